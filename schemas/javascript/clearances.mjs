@@ -1,8 +1,9 @@
 // Find out what became of a request for a clearance (schemas/protocol.md, "What
 // became of a request").
 import {NoAnswer} from "./errors.mjs";
-import {operations, same, sentence, states} from "./messages.mjs";
+import {decode, operations, same, sentence, states} from "./messages.mjs";
 import {blockOf} from "./proofs.mjs";
+/** @import {Refused} from "./errors.mjs" */
 /** @import {Messages} from "#messages" */
 /** @import {Evaluators} from "./evaluator.mjs" */
 /** @import {RequestStatus} from "./index.d.ts" */
@@ -124,6 +125,15 @@ export async function isLanding(evaluators, id, deadline) {
   const {movement, flags} = history?.at(-1).reservation ?? {};
   return movement === ARRIVAL || (flags & AIRBORNE) !== 0;
 }
+
+/**
+ * Return the nonce with which a refused request to land can be repeated, or null.
+ * @param {Pick<Refused, "code" | "details">} refused
+ */
+export const nextNonce = ({code, details}) =>
+  code === "nonce" && details.former
+    ? decode("op_request_clearance", details.former.body).nonce + 1
+    : null;
 
 /**
  * @param {Evaluators} evaluators

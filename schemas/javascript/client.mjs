@@ -1,7 +1,12 @@
 // The calls of a client. index.d.ts describes them.
 import {randomBytes} from "node:crypto";
 import {readFileSync} from "node:fs";
-import {TAKE_OFF_VALID_MS, isLanding, requestStatus} from "./clearances.mjs";
+import {
+  TAKE_OFF_VALID_MS,
+  isLanding,
+  nextNonce,
+  requestStatus,
+} from "./clearances.mjs";
 import {deviceOf, readRequest, roleNumber, writeRequest} from "./devices.mjs";
 import {NoAnswer, Refused} from "./errors.mjs";
 import {Evaluators} from "./evaluator.mjs";
@@ -211,12 +216,29 @@ export class Client {
       ["request_clearance", {...named, nonce: Date.now(), aircraft}],
     ];
     try {
+      await this.#request(operations, named.reservation, validMs);
+    } catch (error) {
+      const nonce = nextNonce(error);
+      if (nonce === null) throw error;
+      await this.submit([["request_clearance", {...named, nonce, aircraft}]], {
+        validMs,
+      });
+    }
+  }
+
+  /**
+   * @param {[string, Fields][]} operations
+   * @param {Uint8Array} reservation
+   * @param {number} [validMs]
+   */
+  async #request(operations, reservation, validMs) {
+    try {
       await this.submit(operations, {validMs: validMs ?? TAKE_OFF_VALID_MS});
     } catch (error) {
       if (
         error.code !== "expired" ||
         validMs ||
-        !(await isLanding(this.#evaluator, named.reservation, this.#deadline()))
+        !(await isLanding(this.#evaluator, reservation, this.#deadline()))
       )
         throw error;
       await this.submit(operations);

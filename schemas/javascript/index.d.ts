@@ -205,7 +205,7 @@ export class Client {
   /** Return this key's request to become a device of the company with this unique name. It has no secret, and nothing is sent. The whole network can read the label. */
   joinRequest(company: string, label?: string): string;
 
-  /** Admit the device of a join request or its link, and return its key. For a present device, this replaces all three of role, end and label. */
+  /** Admit the device of a join request or its link, and return its key. A present device is refused (`exists`); to change it, submit `add_device` without consent. */
   addDevice(
     request: string,
     options: {

@@ -197,6 +197,16 @@ bool flight_pause_for(struct flight *flight, int64_t how_long)
 	return true;
 }
 
+/* The ledger's clock may be ahead of this wallet's, and so may an abort's
+ * nonce. One of them is enough to show that an abort is old. */
+static bool is_of_earlier_run(const struct flight *flight,
+	const struct leg *leg, const struct perch_transition *abort)
+{
+	return abort->reservation.version <= leg->old_version &&
+	       (abort->time < flight->began ||
+		       abort->reservation.nonce < (uint64_t)flight->began);
+}
+
 static void on_transition(struct flight *flight, struct leg *leg,
 	const struct perch_transition *transition)
 {
@@ -218,7 +228,7 @@ static void on_transition(struct flight *flight, struct leg *leg,
 		(leg->is_emergency ||
 			transition->cause == PERCH_OP_DECLARE_EMERGENCY);
 	if (transition->cause == PERCH_OP_ABORT_TAKE_OFF &&
-		transition->reservation.version > leg->old_version)
+		!is_of_earlier_run(flight, leg, transition))
 		flight->is_aborted = true;
 	print_step(flight, leg, NULL);
 }
@@ -302,6 +312,8 @@ void flight_request(struct flight *flight, struct leg *leg)
 		print_step(flight, leg, wallet_localize(wallet, "requested"));
 		return;
 	}
+	if (request_learn_nonce(&result, &leg->reservation.nonce))
+		leg->sent_nonce = leg->reservation.nonce;
 	/* Print a refusal. After a time-out, a later call tries again. */
 	if (result.tx_status != NULL && !wallet->json)
 		fprintf(stderr, "%s: %s: %s\n", wallet->program, result.reason,
@@ -375,7 +387,7 @@ int flight_end_by_signal(struct flight *flight)
 	const struct leg *departure = &flight->legs[0];
 
 	if (departure->sent_nonce != 0 && !leg_is_over(departure))
-		flight->start = take_off_abort_at_exit(
-			flight->wallet, &departure->reservation.id);
+		flight->start = take_off_abort_at_exit(flight->wallet,
+			&departure->reservation.id, departure->sent_nonce);
 	return flight_print_end(flight, EXIT_UNKNOWN, "interrupted");
 }

@@ -30,8 +30,9 @@ struct leg {
 	int64_t ask_at, explain_at;
 	bool was_on_pad, changed;
 	bool is_emergency; /* contingent by its operator's declaration */
-	unsigned
-		old_version; /* aborts up to it were meant for an earlier run */
+	/* An abort up to this version, from before the flight began, was meant
+	 * for an earlier run. */
+	unsigned old_version;
 	uint64_t cleared_height;
 	struct uncleared uncleared;
 };

@@ -29,6 +29,18 @@ bool request_status_refresh(struct wallet *wallet, struct perch_reservation *r)
 	return false;
 }
 
+bool request_learn_nonce(const struct result *result, uint64_t *nonce)
+{
+	const struct perch_tx_status *status = result->tx_status;
+
+	if (result->exit_code != EXIT_REFUSED || status == NULL ||
+		strcmp(result->reason, "nonce") != 0 || status->op_count != 1 ||
+		status->ops[0].details.size == 0)
+		return false;
+	*nonce = status->ops[0].nonce;
+	return true;
+}
+
 struct request_reason {
 	const char *state, *code, *text;
 };

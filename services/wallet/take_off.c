@@ -10,11 +10,17 @@
 
 enum { EXIT_WAIT_MS = 5000 };
 
-void take_off_write_abort(struct perch_tx *tx, const struct perch_id *id)
+void take_off_write_abort(
+	struct perch_tx *tx, const struct perch_id *id, uint64_t sent_nonce)
 {
+	uint64_t now = (uint64_t)perch_now();
+
 	perch_tx_start(tx, PERCH_ALL);
-	enum perch_err err =
-		perch_tx_abort_take_off(tx, id, (uint64_t)perch_now());
+	enum perch_err err = perch_tx_abort_take_off(
+		tx, id, sent_nonce > now ? sent_nonce : now);
+	/* flight_request has failed on the same nonce, and sent nothing. */
+	if (err != PERCH_OK)
+		err = perch_tx_abort_take_off(tx, id, now);
 	CHECK(err == PERCH_OK);
 }
 
@@ -56,7 +62,7 @@ struct start_verdict take_off_after_abort(
 }
 
 struct start_verdict take_off_abort_at_exit(
-	struct wallet *wallet, const struct perch_id *id)
+	struct wallet *wallet, const struct perch_id *id, uint64_t sent_nonce)
 {
 	struct result result = {.exit_code = EXIT_UNKNOWN, .reason = "timeout"};
 	int64_t until = perch_now() + EXIT_WAIT_MS, left;
@@ -66,7 +72,7 @@ struct start_verdict take_off_abort_at_exit(
 
 	while (signals_take(wallet->signals) != 0)
 		continue;
-	take_off_write_abort(&tx, id);
+	take_off_write_abort(&tx, id, sent_nonce);
 	if (perch_submit(wallet->client, &tx, PERCH_FINAL, &request) !=
 		PERCH_OK)
 		return take_off_after_abort(wallet, &result);

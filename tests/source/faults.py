@@ -665,6 +665,48 @@ FAULTS = [
         "true",
         "unit_day abort_never_lowers_the_nonce",
     ),
+    # An abort that was signed before a high nonce lets the next one through.
+    (
+        CONTRACT + "ops/abort_take_off.c",
+        "self->nonce + 1 >= wanted",
+        "wanted == 0",
+        "unit_devices an_abort_defeats_requests_that_count_on_from_a_high_nonce",
+    ),
+    # An abort that was lowered proves that the aircraft stays.
+    (
+        CONTRACT + "ops/abort_take_off.c",
+        "self->nonce >= op->nonce && ",
+        "",
+        "unit_devices an_abort_defeats_requests_that_count_on_from_a_high_nonce",
+    ),
+    # A client repeats a request to take off that an abort has overtaken.
+    (
+        CONTRACT + "ops/request_clearance.c",
+        "self->movement != MOVEMENT_ARRIVAL &&",
+        "false &&",
+        "unit_devices an_abort_defeats_requests_that_count_on_from_a_high_nonce",
+    ),
+    # A stolen device takes the last nonce of a landing.
+    (
+        CONTRACT + "ops/request_clearance.c",
+        "op->nonce > flight_nonce_max(state, self)",
+        "false",
+        "unit_devices no_device_uses_up_the_nonces_of_a_landing",
+    ),
+    # A forged join request changes a device.
+    (
+        CONTRACT + "ops/add_device.c",
+        "op->consent.size > 0",
+        "false",
+        "unit_refusal a_join_request_changes_no_device",
+    ),
+    # A company takes the key of a device that wants to join another one.
+    (
+        CONTRACT + "ops/add_device.c",
+        "return REFUSAL_CONSENT;",
+        "(void)0;",
+        "unit_refusal add_device_needs_consent_to_this_party",
+    ),
     # An aircraft that leaves early loses its landing.
     (CONTRACT + "ops/departed.c", "depart(context, &leg, time);", ";", "unit_day seen_to_leave"),
     # An owner's departure uses up the hirer's flight.

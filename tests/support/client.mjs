@@ -176,7 +176,12 @@ await assert.rejects(client.requestClearance(flight.departure), {
   code: "expired",
 });
 await client.requestClearance(flight.arrival);
+
+// A request to land follows the nonce of a fast clock.
+Date.now = () => trueNow() + 60000;
+await client.requestClearance(flight.arrival);
 Date.now = trueNow;
+await client.requestClearance(flight.arrival);
 
 await client.requestClearance(flight.departure);
 await client.cancel(flight.departure);

@@ -733,6 +733,22 @@ def an_unusable_pad_is_named(tab):
     tab.shows("unusable", "kansai, pad C cannot be used now: ice")
 
 
+def a_false_nonce_is_forgotten(tab):
+    """The ledger refuses a nonce that is a day ahead."""
+    slot = tab.signers["alice"].reserve("kansai", "C", 9000, 9600, "JA14", 2).hex()
+    tab.fault(row={"nonce": now_ms() + 86400000})
+    tab.go("pilot?reservation=" + slot)
+    tab.sees("#request .sentences", "JA14")
+    tab.press("#request .sign")
+    tab.shows("refused")
+    tab.reload_without_fault()
+    tab.shows("refused")
+    tab.ask(slot)
+    tab.shows("early")
+    tab.reload()
+    tab.shows("early")
+
+
 def a_go_around_ends_the_clearance_at_once(tab):
     """Also if the server keeps it from the ledger. The slot has no aircraft."""
     slot = tab.signers["alice"].reserve("haneda", "A", 2, 900, "", 2).hex()
@@ -829,6 +845,7 @@ def test_desk_flights():
         no_other_aircraft_is_started(tab)
         a_pilot_can_always_ask_to_land(tab)
         an_unusable_pad_is_named(tab)
+        a_false_nonce_is_forgotten(tab)
         slot = a_go_around_ends_the_clearance_at_once(tab)
         an_emergency_is_valid_after_a_sleep(cluster, tab, slot)
         a_late_answer_stays_with_its_flight(tab, landing)

@@ -16,6 +16,7 @@ import pytest
 
 from cluster import BIN, Cluster, until
 from copter import AIR, AUTO, BRAKE, GROUND, GUIDED, LAND, LANDING, RTL, Copter
+from signer import Signer, now_ms
 
 PADS = {
     "haneda/A": (355494000, 1397798000),
@@ -314,6 +315,14 @@ def test_a_new_mission_is_booked_and_aborted():
         one.reads("NOT cleared: take-off aborted")
         one.ends("aborted")
         one.expect_states("cancelled cancelled confirmed confirmed")
+
+        # An abort of an earlier run does not end the next one, whatever its nonce.
+        take_off = bytes.fromhex(one.steps("departure", "cleared")[-1]["reservation"])
+        alice = Signer(cluster, "alice")
+        word = alice.do("op_abort_take_off", reservation=take_off, nonce=now_ms() + 240000)[0]
+        assert word == "granted"
+        cluster.processes[one.name].wait(30)
+        one.start().reads("CLEARED take-off")
 
 
 def test_version_1_lands_an_aircraft_without_a_booking():

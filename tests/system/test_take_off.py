@@ -229,6 +229,31 @@ def slow_clock(cluster):
             assert refused.code == "expired", refused
 
 
+def fast_colleague(cluster):
+    """Another device's clock is 4 minutes ahead. Only a landing follows it."""
+    take_off = book(cluster, "haneda", "A", 10800, "JA8", 1)
+    landing = book(cluster, "kansai", "A", 12600, "JA8", 2)
+    nonce = now_ms() + 240000
+    for leg in take_off, landing:
+        sign(cluster, "alice", "request_clearance", reservation=bytes.fromhex(leg), nonce=nonce)
+
+    cluster.wallet("alice", "request-clearance", landing)
+    assert cluster.wallet("alice", "request-clearance", take_off, code=1)["code"] == "nonce"
+    with client_of(cluster, "alice") as alice:
+        alice.request_clearance(landing)
+        try:
+            raise AssertionError(alice.request_clearance(take_off))
+        except perch.Refused as refused:
+            assert refused.code == "nonce", refused
+    for number, code in (nonce + 2, "nonce"), (nonce + 3, "granted"):
+        fields = {"reservation": bytes.fromhex(landing), "nonce": number}
+        sign(cluster, "alice", "request_clearance", code, **fields)
+
+    assert not cluster.wallet("alice", "abort", take_off)["may_start"]
+    fields = {"reservation": bytes.fromhex(take_off), "nonce": nonce + 1}
+    sign(cluster, "alice", "request_clearance", "nonce", **fields)
+
+
 def test_version_2():
     signal.signal(signal.SIGHUP, signal.default_int_handler)  # undo nohup
     with Cluster(nodes=1) as cluster:
@@ -239,6 +264,7 @@ def test_version_2():
         stay(cluster)
         if not SANITIZED:  # a sanitizer's library must be loaded first
             slow_clock(cluster)
+        fast_colleague(cluster)
         reasons(cluster)
 
 

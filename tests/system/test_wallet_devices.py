@@ -56,7 +56,7 @@ def test_a_device_joins_changes_and_leaves(cluster):
     for text in request, f"{key}.{'0' * 128}.new":
         for more in [], ["--until", "never", "--label", "new"]:
             words = ("add-device", text, "--role", "book", *more)
-            assert "has joined already" in says(cluster, "alice", *words, code=2)
+            assert "has joined already" in says(cluster, "alice", *words, code=1)
 
     # A change keeps what it does not name.
     assert f"replaced: {key}  fly" in says(cluster, "alice", "add-device", label, "--role", "book")
@@ -173,6 +173,8 @@ def test_python_manages_devices(cluster):
             company.add_device(request[:-1], "book")
 
         assert company.add_device("/desk/#join=" + request, "book", until=start) == key
+        with pytest.raises(perch.Refused, match="exists"):
+            company.add_device(request, "manage")
         listed = company.devices()[-1]
         assert (listed.key, listed.role, listed.label, listed.until) == (key, "book", label, start)
         company.cancel(device.reserve("haneda", "A", start, timedelta(minutes=5)))

@@ -5,7 +5,7 @@ from datetime import timedelta
 
 from .errors import NoAnswer, Refused, Unproved
 from .evaluator import Evaluators
-from .messages import OPERATIONS, STATES, Fields, sentence
+from .messages import OPERATIONS, STATES, Fields, decode, sentence
 from .network import Network, Place
 from .proofs import block_of
 from .values import RequestStatus
@@ -104,6 +104,13 @@ def is_landing(evaluators: Evaluators | None, reservation: bytes, deadline: floa
     except (NoAnswer, Refused, Unproved):
         return False
     return bool(last["movement"] == ARRIVAL or last["flags"] & AIRBORNE)
+
+
+def next_nonce(refused: Refused) -> int | None:
+    """Return the nonce with which a refused request to land can be repeated."""
+    if refused.code != "nonce" or "former" not in refused.details:
+        return None
+    return int(decode("op_request_clearance", refused.details["former"]["body"])["nonce"]) + 1
 
 
 def request_status(evaluators: Evaluators, reservation: bytes, deadline: float) -> RequestStatus:

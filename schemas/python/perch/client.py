@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import Any
 
-from .clearances import TAKE_OFF_VALID, is_landing, request_status
+from .clearances import TAKE_OFF_VALID, is_landing, next_nonce, request_status
 from .devices import Device, device_of, read_request, role_number, write_request
 from .errors import Refused
 from .evaluator import Evaluators
@@ -188,7 +188,8 @@ class Client:
         an aircraft that has landed on the pad leaves before its window. `aircraft`
         is for a reservation without one. It expires after 10 s, and is then sent
         again for a minute if the evaluator shows a landing. Give another `valid`
-        (see submit) only for a landing."""
+        (see submit) only for a landing. A request to land is also repeated if
+        another device has used a later nonce."""
         named = {"reservation": id_of(reservation)}
         request = {**named, "nonce": now_ms(), "aircraft": aircraft}
         operations: list[tuple[str, Fields]] = [
@@ -196,12 +197,22 @@ class Client:
             ("request_clearance", request),
         ]
         try:
+            self._request(operations, named["reservation"], valid)
+        except Refused as refused:
+            if (nonce := next_nonce(refused)) is None:
+                raise
+            self.submit(("request_clearance", {**request, "nonce": nonce}), valid=valid)
+
+    def _request(
+        self, operations: list[tuple[str, Fields]], reservation: bytes, valid: timedelta | None
+    ) -> None:
+        try:
             self.submit(*operations, valid=TAKE_OFF_VALID if valid is None else valid)
         except Refused as refused:
             if (
                 refused.code != "expired"
                 or valid
-                or not is_landing(self._evaluator, id_of(reservation), self._deadline())
+                or not is_landing(self._evaluator, reservation, self._deadline())
             ):
                 raise
             self.submit(*operations)
@@ -273,8 +284,8 @@ class Client:
         self, request: str, role: str, *, until: datetime | None = None, label: str | None = None
     ) -> str:
         """Admit the device of a join request or its link, and return its key. `role`
-        is "manage", "book" or "fly"; at a port, "manage" or "control". For a present
-        device, this replaces all three of role, end and label."""
+        is "manage", "book" or "fly"; at a port, "manage" or "control". A present
+        device is Refused ("exists"); to change it, submit "add_device" without consent."""
         fields = read_request(request)
         fields["role"] = role_number(role)
         fields["until"] = 0 if until is None else ms_of("until", until)

@@ -90,6 +90,8 @@ static enum refusal apply_add_device(
 		naive_party(naive, &op.device) != NULL ||
 		is_node(naive, &op.device))
 		return REFUSAL_EXISTS;
+	if (device != NULL && op.consent.size > 0)
+		return REFUSAL_EXISTS;
 	if (device == NULL && !has_consent(naive, &op, signer->name))
 		return REFUSAL_CONSENT;
 

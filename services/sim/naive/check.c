@@ -110,6 +110,20 @@ static bool is_as_priced(struct naive *naive, const struct op_receipt *receipt,
 	       !naive_price_differs(naive, priced);
 }
 
+static bool is_as_numbered(struct naive *naive, struct view details)
+{
+	struct detail_former detail;
+	struct op_request_clearance last;
+
+	bool has_nonce = detail_former_decode(&detail, details) == ERR_OK &&
+			 op_request_clearance_decode(
+				 &last, detail.former.body) == ERR_OK;
+	return !naive_differs(
+		       naive, "a nonce", naive->verdict.has_nonce, has_nonce) &&
+	       (!has_nonce || !naive_differs(naive, "the nonce",
+				      naive->verdict.nonce, last.nonce));
+}
+
 bool naive_details_equal(struct naive *naive, const struct record_party *signer,
 	const struct op_receipt *receipt)
 {
@@ -126,6 +140,8 @@ bool naive_details_equal(struct naive *naive, const struct record_party *signer,
 		       !naive_rule_differs(naive, &rule);
 	if (receipt->code == REFUSAL_BAD_RULE)
 		return !naive_fault_differs(naive, receipt->details);
+	if (receipt->code == REFUSAL_NONCE)
+		return is_as_numbered(naive, receipt->details);
 
 	if (naive->verdict.is_abort &&
 		naive_differs(naive, "a possible start",

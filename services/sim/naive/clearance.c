@@ -80,8 +80,13 @@ static enum refusal apply_request_clearance(
 	if (self->state != RESERVATION_CONFIRMED)
 		return REFUSAL_STATE;
 	if (op.nonce <= self->nonce ||
-		op.nonce != naive_limit_nonce(naive, self, op.nonce))
+		op.nonce != naive_limit_nonce(naive, self, op.nonce)) {
+		naive->verdict.has_nonce =
+			naive->protocol.version >= 2 &&
+			(self->movement == 2 || self->airborne);
+		naive->verdict.nonce = self->nonce;
 		return REFUSAL_NONCE;
+	}
 	if (self->aircraft[0] != '\0') {
 		if (op.aircraft.size > 0 && !has_aircraft(self, op.aircraft))
 			return REFUSAL_AIRCRAFT;

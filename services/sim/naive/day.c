@@ -306,13 +306,19 @@ static enum refusal apply_abort_take_off(
 	}
 	if (self->state == RESERVATION_CLEARED)
 		self->state = RESERVATION_CONFIRMED;
-	if (op.nonce > self->nonce)
-		self->nonce = naive_limit_nonce(naive, self, op.nonce);
+	uint64_t wanted = naive_limit_nonce(naive, self, op.nonce);
+	int64_t lead = (int64_t)self->nonce - naive->now;
+	if (lead > 0 || (lead > -300000 && op.nonce <= self->nonce + 1))
+		self->nonce += 100;
+	if (self->nonce > 9007199254740991)
+		self->nonce = 9007199254740991;
+	if (wanted > self->nonce)
+		self->nonce = wanted;
 	self->asked = 0;
 	self->version++;
 
 	naive->verdict.is_abort = true;
-	naive->verdict.may_start = may_start(naive, self);
+	naive->verdict.may_start = wanted < op.nonce || may_start(naive, self);
 	return REFUSAL_GRANTED;
 }
 

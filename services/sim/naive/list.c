@@ -222,9 +222,9 @@ void naive_set(struct naive_entry *entry, enum reservation_state state)
 uint64_t naive_limit_nonce(const struct naive *naive,
 	const struct naive_entry *entry, uint64_t nonce)
 {
-	uint64_t limit = (uint64_t)naive->now + UINT64_C(86400000000);
+	uint64_t limit = (uint64_t)naive->now + 300000;
 
-	if (naive->protocol.version < 2 || nonce <= limit)
-		return nonce;
-	return entry->nonce >= limit ? entry->nonce + 1 : limit;
+	if (limit < entry->nonce + 100)
+		limit = entry->nonce + 100;
+	return naive->protocol.version < 2 || nonce <= limit ? nonce : limit;
 }

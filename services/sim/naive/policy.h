@@ -70,6 +70,8 @@ struct naive_verdict {
 	const char *unknown; /* port_rule */
 	bool has_no_slots;   /* port_rule: the receipt offers no free slots */
 	bool is_abort, may_start; /* a granted abort_take_off */
+	bool has_nonce;           /* a request to land with a wrong nonce */
+	uint64_t nonce;
 	bool has_price;
 	int64_t price;
 	char currency[9];

@@ -58,7 +58,8 @@ static void add_number(struct sample *s, const char *name, uint64_t value)
 }
 
 /* Choose the numbers of an operation. The nonce is that of the reservation's
- * open clearance request or, if there is none, the next one. */
+ * open clearance request or, if there is none, the next one. Now and then, it
+ * is that of a fast clock. */
 static void choose_numbers(struct sample *s)
 {
 	static const char *const times[] = {"lead", "before", "after",
@@ -86,7 +87,9 @@ static void choose_numbers(struct sample *s)
 	add_number(s, "measured", now - draw(s, 52) * 100);
 	add_number(s, "movement", movement);
 	add_number(s, "pad_state", 3 - movement);
-	add_number(s, "nonce", about->nonce + (about->asked == 0));
+	add_number(s, "nonce",
+		draw(s, 16) == 0 ? now + draw(s, 8) * MINUTE_MS
+				 : about->nonce + (about->asked == 0));
 	add_number(s, "version", about->version);
 	add_number(s, "height", state_height(s->source->state) + draw(s, 4));
 	add_number(s, "wait", draw(s, 3) == 0);
@@ -230,7 +233,7 @@ static struct view bytes_of(const struct sample *s,
 
 	if (strcmp(field->name, "device") == 0 && draw(s, 16) != 0)
 		return view_of(&s->device->key, KEY_SIZE);
-	if (strcmp(field->name, "consent") == 0 && draw(s, 8) != 0)
+	if (strcmp(field->name, "consent") == 0 && draw(s, 3) != 0)
 		return view_of(&s->consent, SIGNATURE_SIZE);
 	if (strcmp(field->name, "node") == 0 && draw(s, 8) != 0) {
 		state_node_at(state, draw(s, state_node_count(state)), node);

@@ -13,7 +13,7 @@ static int run_command(struct wallet *wallet)
 
 	wallet->wait = PERCH_FINAL;
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
-	take_off_write_abort(&tx, &id);
+	take_off_write_abort(&tx, &id, 0);
 
 	struct result result = wallet_send(wallet, &tx, &request);
 	result.start = take_off_after_abort(wallet, &result);

@@ -8,8 +8,6 @@
 
 #include <string.h>
 
-enum { EVALUATOR_MS = 3000 };
-
 static const struct setting own[] = {
 	{"role", "ROLE",
 		"manage, book or fly; at a port, manage or control; needed for "
@@ -62,49 +60,6 @@ static int read_present(
 	return code;
 }
 
-/* Return the evaluator's record of this wallet's party, or NULL. A company can
- * add a device while no evaluator answers. */
-static const struct perch_party_info *try_party(struct wallet *wallet)
-{
-	struct perch_event event;
-	uint64_t request;
-
-	if (!wallet->has_evaluator)
-		return NULL;
-
-	perch_set_timeout(wallet->client, EVALUATOR_MS);
-	(void)wallet_check_evaluator(wallet);
-	bool is_known =
-		perch_ask_party(wallet->client, NULL, &request) == PERCH_OK &&
-		wallet_wait(wallet, request, &event) &&
-		event.type == PERCH_EVENT_PARTY && event.party->has_party;
-	perch_set_timeout(wallet->client, wallet->timeout_ms);
-	return is_known ? event.party : NULL;
-}
-
-/* Exit if a request is of a present device. The ledger would change that device
- * without a look at the consent, and anybody can write such a request. */
-static void check_request(struct wallet *wallet, const struct perch_key *key)
-{
-	const struct perch_party_info *party = try_party(wallet);
-	const struct perch_party_key *found =
-		party == NULL ? NULL : devices_with_key(party, key);
-
-	if (found != NULL && device_is_present(found))
-		wallet_refuse(wallet, "REQUEST",
-			"this device has joined already; to change it, give "
-			"its key or label");
-	if (wallet->json)
-		return;
-
-	device_print_fingerprint(wallet, key);
-	if (party == NULL)
-		fprintf(stderr, "%s: %s\n", wallet->program,
-			wallet_localize(wallet,
-				"no evaluator has listed the devices; if this "
-				"one has joined already, it is changed"));
-}
-
 /* Replace the values that the user has named. Exit if the result is no device.
  */
 static void apply_options(
@@ -147,6 +102,10 @@ static int submit(struct wallet *wallet, struct perch_tx *tx,
 		result.text = wallet_localize(wallet,
 			"this party has no such role; an operator has manage, "
 			"book and fly, and a port manage and control");
+	if (strcmp(result.reason, "exists") == 0)
+		result.text = wallet_localize(wallet,
+			"this key has joined already; to change a device of "
+			"yours, give its key or label");
 	if (result.exit_code == EXIT_GRANTED && !wallet->json)
 		device_print(wallet, "", device);
 	return wallet_finish(wallet, tx, request, &result);
@@ -173,8 +132,8 @@ static int run_command(struct wallet *wallet)
 	wallet_open(wallet,
 		NEED_NODES | NEED_KEY |
 			(is_request || is_complete ? 0u : NEED_EVALUATOR));
-	if (is_request)
-		check_request(wallet, &device.key);
+	if (is_request && !wallet->json)
+		device_print_fingerprint(wallet, &device.key);
 
 	int code = is_request || is_complete
 			   ? EXIT_GRANTED

@@ -4,6 +4,7 @@
  * The port's controller answers with a clearance, or not at all.
  */
 #include "wallet/lookup.h"
+#include "wallet/request_status.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -85,6 +86,16 @@ static int run_command(struct wallet *wallet)
 			began + (is_short ? PERCH_REQUEST_VALID_MS : valid);
 	struct result result = wallet_send(wallet, &tx, &request);
 
+	uint64_t nonce;
+	if (request_learn_nonce(&result, &nonce)) {
+		perch_tx_start(&tx, PERCH_ALL);
+		tx.valid_until = valid != 0 ? began + valid : 0;
+		is_short = false;
+		if (perch_tx_request_clearance(&tx, &id, nonce + 1, aircraft) !=
+			PERCH_OK)
+			return wallet_close(wallet, EXIT_REFUSED);
+		result = wallet_send(wallet, &tx, &request);
+	}
 	if (is_short && result.exit_code == EXIT_REFUSED &&
 		strcmp(result.reason, "expired") == 0)
 		result.text = wallet_localize(wallet,

@@ -249,8 +249,7 @@ static void follow_first(struct trip *trip)
 		if (trip->booked_count > 0)
 			leg->reservation = trip->booked[0].halves[i];
 		leg->sent_nonce = leg->reservation.nonce;
-		if (leg->sent_nonce < (uint64_t)trip->flight.began)
-			leg->old_version = leg->reservation.version;
+		leg->old_version = leg->reservation.version;
 		trip->stage.proofs[i] = (struct perch_clearance){0};
 	}
 	trip->stage.is_followed = true;

@@ -244,7 +244,8 @@ static void drop_flights(struct trip *trip)
 
 	if (take_off->sent_nonce != 0 && !flight->is_aborted &&
 		!leg_is_over(take_off) && !trip->is_version_1) {
-		take_off_write_abort(&tx, &take_off->reservation.id);
+		take_off_write_abort(
+			&tx, &take_off->reservation.id, take_off->sent_nonce);
 		if (!trip_try(trip, &tx))
 			return;
 	}

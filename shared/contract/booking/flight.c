@@ -385,15 +385,22 @@ struct booking_request flight_weather(const struct state *state, uint32_t index,
 	return request;
 }
 
+uint64_t flight_nonce_ahead(const struct reservation *self)
+{
+	/* Under version 1, a request can take the last nonce that encodes. */
+	static const uint64_t step = 100, last = (UINT64_C(1) << 53) - 1;
+
+	return self->nonce < last - step ? self->nonce + step : last;
+}
+
 uint64_t flight_nonce_max(
 	const struct state *state, const struct reservation *self)
 {
-	/* Clients use their clock, which may be very wrong. */
-	static const uint64_t ahead_ms = UINT64_C(1000) * WINDOW_MS_MAX;
-
 	if (!rule_active(state, RULE_NONCE_LIMIT))
 		return UINT64_MAX;
 
-	uint64_t by_time = (uint64_t)state->time + ahead_ms;
-	return self->nonce < by_time ? by_time : self->nonce + 1;
+	/* A clock that is further ahead signs no valid transaction. */
+	uint64_t by_time = (uint64_t)state->time + TX_VALID_MS_MAX;
+	uint64_t by_count = flight_nonce_ahead(self);
+	return by_time > by_count ? by_time : by_count;
 }

@@ -85,6 +85,10 @@ struct booking_request flight_weather(const struct state *state, uint32_t index,
 bool flight_has_landing_place(
 	const struct state *state, struct view aircraft, uint32_t party);
 
+/* A client whose clock is behind a reservation's nonce counts on from that, and
+ * some of its requests get lost. Return the highest nonce that it may reach. */
+uint64_t flight_nonce_ahead(const struct reservation *self);
+
 /* Return the highest nonce that a request or an abort can give a reservation.
  * Without a limit, a stolen device could take the last one, and no colleague
  * could ask to land. */

@@ -61,6 +61,31 @@ static bool stays(const struct state *state, const struct reservation *self)
 	       (self->flags & FLAG_AIRBORNE) == 0;
 }
 
+/* True if a reservation's nonce is a time that the block, or the clock of the
+ * abort's signer, has not passed. Requests on their way may then count on from
+ * it, and that signer need not know. */
+static bool is_ahead(const struct state *state, const struct reservation *self,
+	uint64_t wanted)
+{
+	uint64_t now = (uint64_t)state->time;
+
+	return self->nonce > now ||
+	       (self->nonce + 1 >= wanted &&
+		       self->nonce + TX_VALID_MS_MAX > now);
+}
+
+/* Return the nonce up to which an abort refuses requests. */
+static uint64_t nonce_to_stop(const struct state *state,
+	const struct reservation *self, uint64_t wanted)
+{
+	uint64_t most = flight_nonce_max(state, self);
+	uint64_t counted = flight_nonce_ahead(self);
+
+	if (is_ahead(state, self, wanted) && wanted < counted)
+		return counted;
+	return wanted < most ? wanted : most;
+}
+
 enum refusal op_abort_take_off_apply(
 	struct op_context *context, const struct op_abort_take_off *op)
 {
@@ -87,13 +112,12 @@ enum refusal op_abort_take_off_apply(
 		self->state == RESERVATION_WAITLISTED)
 		return REFUSAL_STATE;
 
-	uint64_t nonce_max = flight_nonce_max(state, self);
-	stop(context, index, op->nonce < nonce_max ? op->nonce : nonce_max);
+	stop(context, index, nonce_to_stop(state, self, op->nonce));
 	context->reservation = self->id;
 	context->has_reservation = true;
 
 	/* These details prove to the pilot that the aircraft stays. */
-	if (stays(state, self))
+	if (self->nonce >= op->nonce && stays(state, self))
 		window_write_grant(context, index);
 	return REFUSAL_GRANTED;
 }

@@ -3,10 +3,12 @@
  *
  * A key can belong to one party only. So the device must consent: otherwise a
  * company could take the key that another one, or the authority, is about to
- * add.
+ * add. An operation with a consent never changes a device: anybody can repeat a
+ * join request, or write one with a present key.
  *
  * Needs: a role that the party has (`malformed`); an end to come (`past`); a
- * device of the party, or else a new key (`exists`, `key_retired`), its consent
+ * device of the party and no consent, or else a new key (`exists`,
+ * `key_retired`), its consent
  * (`consent`) and a place among the party's 128 (`too_many_devices`).
  */
 #include "contract/state/account.h"
@@ -73,7 +75,8 @@ enum refusal op_add_device_apply(
 		return REFUSAL_MALFORMED;
 	if (op->until != 0 && (time_ms)op->until <= context->now)
 		return REFUSAL_PAST;
-	if (old == NULL || old->party != context->party || key_is_retired(old))
+	if (old == NULL || old->party != context->party ||
+		key_is_retired(old) || op->consent.size > 0)
 		RETURN_IF_REFUSED(admit(context, op));
 	else
 		FORMER(context, op_add_device, op->device, old->role,

@@ -17,11 +17,13 @@
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
 #include "contract/state/aircraft.h"
+#include "contract/state/former.h"
 #include "contract/state/mark.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
+#include "gen/table.h"
 
 /* Check that a reservation without an aircraft can get this one. */
 static enum refusal check_free(
@@ -111,6 +113,25 @@ static void land_early(struct op_context *context, uint32_t index)
 		self->movement = MOVEMENT_ARRIVAL;
 }
 
+/* A refused request to land learns the reservation's nonce, so that its client
+ * can ask again at once. One to take off does not: an abort may have overtaken
+ * it. */
+static enum refusal refuse_nonce(
+	struct op_context *context, const struct reservation *self)
+{
+	if (!rule_active(context->state, RULE_NONCE_LIMIT))
+		return REFUSAL_NONCE;
+	if (self->movement != MOVEMENT_ARRIVAL &&
+		(self->flags & FLAG_AIRBORNE) == 0)
+		return REFUSAL_NONCE;
+
+	struct op_request_clearance last = {self->id, self->nonce};
+	uint8_t body[FORMER_BYTES_MAX];
+	size_t size = op_request_clearance_encode(body, sizeof(body), &last);
+	former_write_as(context, OP_REQUEST_CLEARANCE, view_of(body, size));
+	return REFUSAL_NONCE;
+}
+
 enum refusal op_request_clearance_apply(
 	struct op_context *context, const struct op_request_clearance *op)
 {
@@ -130,7 +151,7 @@ enum refusal op_request_clearance_apply(
 		return REFUSAL_STATE;
 	if (op->nonce <= self->nonce ||
 		op->nonce > flight_nonce_max(state, self))
-		return REFUSAL_NONCE;
+		return refuse_nonce(context, self);
 	RETURN_IF_REFUSED(check_aircraft(state, index, self, op->aircraft));
 
 	if (self->aircraft == TABLE_NONE) {

@@ -99,6 +99,23 @@ TEST(abort_never_lowers_the_nonce)
 	assert_int_equal(request_clearance(ALICE, &up, 5), REFUSAL_NONCE);
 }
 
+TEST(abort_keeps_the_last_nonce_of_version_1)
+{
+	const uint64_t last = (UINT64_C(1) << 53) - 1;
+
+	if (test_protocol() != 1)
+		skip();
+	struct id up = plan_flight(0).departure;
+	assert_int_equal(request_clearance(ALICE, &up, last), 0);
+	for (int i = 0; i < NODES; i++)
+		assert_int_equal(signal_version(i, 2), 0);
+	assert_int_equal(upgrade(2, f->height + 1), 0);
+	next_block(1000);
+
+	assert_int_equal(abort_take_off(ALICE, &up, 0), 0);
+	assert_int_equal(record_of(&up).nonce, last);
+}
+
 TEST(abort_after_clearance)
 {
 	needs_version_2();

@@ -193,7 +193,7 @@ TEST(a_device_ends_at_its_time_and_can_get_more)
 	add_reservation(phone_tx(1), "east");
 	assert_int_equal(submit(), REFUSAL_ROLE);
 
-	assert_int_equal(add_device(ALICE, 1, DEVICE_BOOK), 0);
+	assert_int_equal(change_device(ALICE, 1, DEVICE_BOOK), 0);
 	assert_true(may_send(1));
 }
 
@@ -293,28 +293,72 @@ static uint64_t request_by(int number, const struct id *id, uint64_t nonce)
 	return submit_op();
 }
 
-/* Phone 1 is stolen. Its colleague always has the next nonce. */
-TEST(no_device_uses_up_the_nonces_of_a_flight)
+/* Return the nonce that the last receipt names. */
+static uint64_t nonce_in_receipt(void)
 {
-	const uint64_t last = (UINT64_C(1) << 53) - 1;
-	const uint64_t limit = (uint64_t)(f->now + 1000 * 24 * HOUR);
-	struct flight_plan flight = plan_flight(HOUR);
+	struct detail_former detail;
+	struct op_request_clearance op;
+
+	assert_int_equal(
+		detail_former_decode(&detail, f->result.receipt.ops[0].details),
+		ERR_OK);
+	assert_int_equal(
+		op_request_clearance_decode(&op, detail.former.body), ERR_OK);
+	return op.nonce;
+}
+
+/* Return whether the receipt proves that the aircraft stays. */
+static bool abort_by(int number, const struct id *id, uint64_t nonce)
+{
+	struct op_abort_take_off op = {*id, nonce};
+
+	ADD_OP(phone_tx(number), op_abort_take_off, &op);
+	assert_int_equal(submit_op(), 0);
+	return f->result.receipt.ops[0].details.size > 0;
+}
+
+/* Phone 1 is stolen. Its colleague learns the next nonce. */
+TEST(no_device_uses_up_the_nonces_of_a_landing)
+{
+	const uint64_t now = (uint64_t)f->now, limit = now + 5 * MINUTE;
+	struct id landing = plan_flight(HOUR).arrival;
 
 	assert_int_equal(add_device(ALICE, 1, DEVICE_FLY), 0);
 	assert_int_equal(add_device(ALICE, 2, DEVICE_FLY), 0);
 
-	assert_int_equal(request_by(1, &flight.arrival, last), REFUSAL_NONCE);
-	assert_int_equal(
-		request_by(1, &flight.arrival, limit + 1), REFUSAL_NONCE);
-	assert_int_equal(request_by(1, &flight.arrival, limit), 0);
-	assert_int_equal(
-		request_by(1, &flight.arrival, limit + 2), REFUSAL_NONCE);
-	assert_int_equal(request_by(2, &flight.arrival, limit + 1), 0);
+	assert_int_equal(request_by(1, &landing, limit + 1), REFUSAL_NONCE);
+	assert_int_equal(request_by(1, &landing, limit), 0);
+	assert_int_equal(request_by(1, &landing, limit + 101), REFUSAL_NONCE);
+	assert_int_equal(request_by(1, &landing, limit + 100), 0);
 
-	struct op_abort_take_off stop = {flight.departure, last};
-	ADD_OP(phone_tx(1), op_abort_take_off, &stop);
-	assert_int_equal(submit_op(), 0);
-	assert_int_equal(
-		request_by(2, &flight.departure, limit), REFUSAL_NONCE);
-	assert_int_equal(request_by(2, &flight.departure, limit + 1), 0);
+	assert_int_equal(request_by(2, &landing, now), REFUSAL_NONCE);
+	assert_int_equal(nonce_in_receipt(), limit + 100);
+	assert_int_equal(request_by(2, &landing, limit + 101), 0);
+}
+
+TEST(an_abort_defeats_requests_that_count_on_from_a_high_nonce)
+{
+	const uint64_t now = (uint64_t)f->now, limit = now + 5 * MINUTE;
+	struct id up = plan_flight(HOUR).departure;
+
+	assert_int_equal(add_device(ALICE, 1, DEVICE_FLY), 0);
+	assert_int_equal(add_device(ALICE, 2, DEVICE_FLY), 0);
+	assert_false(abort_by(1, &up, limit + 1)); /* lowered */
+	assert_int_equal(request_by(2, &up, limit), REFUSAL_NONCE);
+
+	assert_true(abort_by(2, &up, now));
+	assert_int_equal(request_by(2, &up, limit + 100), REFUSAL_NONCE);
+	assert_int_equal(f->result.receipt.ops[0].details.size, 0);
+	assert_int_equal(request_by(2, &up, limit + 101), 0);
+
+	/* The abort was signed before that time, and arrives after it. */
+	next_block(6 * MINUTE);
+	assert_true(abort_by(2, &up, limit));
+	assert_int_equal(request_by(2, &up, limit + 102), REFUSAL_NONCE);
+
+	/* From then on, a clock is enough. */
+	assert_int_equal(request_by(2, &up, (uint64_t)f->now), 0);
+	next_block(10);
+	assert_true(abort_by(2, &up, (uint64_t)f->now));
+	assert_int_equal(request_by(2, &up, (uint64_t)f->now + 1), 0);
 }

@@ -64,6 +64,7 @@ const MOVEMENTS = {departure: 1, arrival: 2};
  * The latest request for a reservation. All tabs share them.
  * @typedef {object} ClearanceRequest
  * @property {number} nonce
+ * @property {string[]} [entries] the ids of the earlier ones, then its own
  * @property {Moment} sent
  * @property {EntryState} state that of its entry in the outbox
  * @property {string} [code] from the verified block, as are `height` and `time`
@@ -143,6 +144,23 @@ export function withdrawRequest(desk, id) {
 const hasFailed = ({state}) => state === "refused" || state === "lapsed";
 
 /**
+ * True if the ledger has refused a request's nonce. A wrong clock or a false row
+ * can make it too high, so no later request counts on from it.
+ * @param {ClearanceRequest} [request]
+ */
+const isMisnumbered = (request) => request?.code === "nonce";
+
+/**
+ * True if an entry of the outbox follows the latest request.
+ * @param {Entry} entry
+ * @param {ClearanceRequest} latest
+ */
+const follows = (entry, latest) =>
+  !latest.entries?.includes(entry.id) &&
+  (latest.nonce < requestIn(entry).nonce ||
+    (isMisnumbered(latest) && entry.state === "sending"));
+
+/**
  * True if a request has expired without an outcome. None may ever come: a full
  * disk has lost its entry, or the tab has another key now.
  * @param {ClearanceRequest} request
@@ -183,10 +201,14 @@ export function watchRequests(desk, list) {
         height,
       });
 
-    const isLatest = () => requestOf(id)?.nonce === nonce;
-    if (!requestOf(id) || requestOf(id).nonce < nonce)
+    const isLatest = () =>
+      requestOf(id)?.nonce === nonce &&
+      !requestOf(id).entries?.slice(0, -1).includes(entry.id);
+    const latest = requestOf(id);
+    if (!latest || follows(entry, latest))
       storeRequest(id, {
         nonce,
+        entries: [...(latest?.entries ?? []), entry.id],
         state: "sending",
         sent: {...moment(), wall: entry.at},
       });
@@ -222,14 +244,18 @@ export function watchRequests(desk, list) {
 }
 
 /**
- * Return a nonce above all earlier ones. A server that lies must not use them
+ * Return a nonce above all that the ledger may have taken. A server that lies must not use them
  * up.
  * @param {Pick<Row, "reservation" | "nonce">} row
  * @param {number} [now]
  * @returns {number}
  */
 export function nextNonce(row, now = Date.now()) {
-  const own = Math.max(now, (requestOf(row.reservation)?.nonce ?? 0) + 1);
+  const latest = requestOf(row.reservation);
+  const own = Math.max(
+    now,
+    isMisnumbered(latest) ? 0 : (latest?.nonce ?? 0) + 1,
+  );
   return row.nonce >= own && row.nonce < own + NONCES_MAX ? row.nonce + 1 : own;
 }
 

@@ -227,7 +227,7 @@ export function createDevices(root, desk) {
   }
 
   /**
-   * An old request must not change a device: `add_device` would do that.
+   * Open the form for a request, unless its device has joined already.
    * @param {string} text
    */
   function takeRequest(text) {

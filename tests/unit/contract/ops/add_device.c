@@ -54,6 +54,18 @@ TEST(add_device_needs_consent_to_this_party)
 	assert_int_equal(submit_op(), REFUSAL_EXISTS);
 }
 
+TEST(a_join_request_changes_no_device)
+{
+	if (test_protocol() < 2)
+		skip();
+
+	assert_int_equal(add_device(ALICE, 1, DEVICE_FLY), 0);
+	assert_int_equal(add_device(ALICE, 1, DEVICE_MANAGE), REFUSAL_EXISTS);
+	assert_int_equal(
+		add_device_named(phone_tx(1), phone(2), "alice", DEVICE_FLY, 0),
+		REFUSAL_DEVICE_ROLE);
+}
+
 /* Check that no operation gives this key a role. */
 static void assert_key_is_refused(const struct keypair *pair, uint64_t code)
 {
@@ -115,7 +127,7 @@ TEST(a_removed_device_gives_its_place_when_its_transactions_have_expired)
 		assert_int_equal(add_device(ALICE, i, DEVICE_BOOK), 0);
 	assert_int_equal(
 		add_device(ALICE, 200, DEVICE_FLY), REFUSAL_TOO_MANY_DEVICES);
-	assert_int_equal(add_device(ALICE, 7, DEVICE_MANAGE), 0);
+	assert_int_equal(change_device(ALICE, 7, DEVICE_MANAGE), 0);
 	assert_int_equal(add_device(TOWER, 201, DEVICE_CONTROL), 0);
 
 	add_reservation(phone_tx(7), "east");

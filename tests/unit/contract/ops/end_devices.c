@@ -14,7 +14,7 @@ TEST(end_devices)
 
 	/* The thief promotes an old device, and adds one that adds another. */
 	time_ms theft = f->now;
-	assert_int_equal(add_device(ALICE, 2, DEVICE_MANAGE), 0);
+	assert_int_equal(change_device(ALICE, 2, DEVICE_MANAGE), 0);
 	assert_int_equal(add_device(ALICE, 3, DEVICE_MANAGE), 0);
 	assert_int_equal(add_device_named(phone_tx(3), phone(4), "alice",
 				 DEVICE_BOOK, 0),
