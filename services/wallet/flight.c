@@ -197,14 +197,16 @@ bool flight_pause_for(struct flight *flight, int64_t how_long)
 	return true;
 }
 
-/* The ledger's clock may be ahead of this wallet's, and so may an abort's
- * nonce. One of them is enough to show that an abort is old. */
+/* An abort's nonce is the time of its signer, who is often at this machine. One
+ * that is ahead of this clock says nothing, so the block's time decides. */
 static bool is_of_earlier_run(const struct flight *flight,
 	const struct leg *leg, const struct perch_transition *abort)
 {
+	int64_t signed_at = (int64_t)abort->reservation.nonce;
+
 	return abort->reservation.version <= leg->old_version &&
-	       (abort->time < flight->began ||
-		       abort->reservation.nonce < (uint64_t)flight->began);
+	       (signed_at > perch_now() ? abort->time : signed_at) <
+		       flight->began;
 }
 
 static void on_transition(struct flight *flight, struct leg *leg,

@@ -158,7 +158,8 @@ const isMisnumbered = (request) => request?.code === "nonce";
 const follows = (entry, latest) =>
   !latest.entries?.includes(entry.id) &&
   (latest.nonce < requestIn(entry).nonce ||
-    (isMisnumbered(latest) && entry.state === "sending"));
+    (isMisnumbered(latest) &&
+      (entry.state === "sending" || entry.at > latest.sent.wall)));
 
 /**
  * True if a request has expired without an outcome. None may ever come: a full
