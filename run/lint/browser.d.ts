@@ -13,7 +13,7 @@ interface ServiceWorkerScope {
   registration: ServiceWorkerRegistration;
   clients: {matchAll(options: ClientQueryOptions): Promise<unknown[]>};
   skipWaiting(): Promise<void>;
-  oninstall(event: Lasting): void;
+  oninstall(event: Lasting & {addRoutes?(rule: object): Promise<void>}): void;
   onactivate(event: Lasting): void;
   onmessage(event: Lasting & MessageEvent): void;
   onfetch(event: {

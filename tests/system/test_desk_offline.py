@@ -6,6 +6,7 @@ import json
 import re
 import shutil
 import ssl
+import time
 import urllib.request
 from ctypes.util import find_library
 
@@ -39,6 +40,11 @@ const pixels = new Uint32Array(width * height).map((_, i) => {
 });
 return jsQR(new Uint8ClampedArray(pixels.buffer), width, height)?.data;
 """
+ROUTES = """
+return performance.getEntriesByType("resource")
+    .filter(({name}) => name.includes("/api/")).map((one) => one.workerMatchedSourceType);
+"""
+IDLE_S = 15
 BUTTONS = "#view-pilot button[name=emergency]"
 
 
@@ -77,6 +83,7 @@ def a_reload_asks_for_no_file(relay, desk):
     relay.hooks = {}
     files = {path for path in relay.paths if not path.startswith("/api/")}
     assert files <= {"/service_worker.js"}
+    until(lambda: "network" in desk.run(ROUTES), 20, "the API's requests pass the worker by")
 
 
 def both_open_without_a_network(relay, desk):
@@ -139,7 +146,16 @@ def an_update_is_whole_and_waits(relay, desk, checker):
     assert desk.run("return window.isSamePage") and ask(desk, CHECKER) == old
     other.front().driver.close()
 
+    # If a request wakes the old worker now, the new one waits until that stops.
+    # Chromium stops no idle worker while a debugger is attached, so this test does.
+    stop_at = time.monotonic() + IDLE_S
+
     def is_updated():
+        nonlocal stop_at
+        if time.monotonic() > stop_at:
+            desk.driver.execute_cdp_cmd("ServiceWorker.enable", {})
+            desk.driver.execute_cdp_cmd("ServiceWorker.stopAllWorkers", {})
+            stop_at = time.monotonic() + IDLE_S
         desk.run("document.querySelector('#update button')?.click()")
         return not desk.run("return window.isSamePage")
 

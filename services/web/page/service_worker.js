@@ -97,7 +97,13 @@ async function retireIfGone() {
     await worker.registration.unregister();
 }
 
-worker.oninstall = (event) => event.waitUntil(install());
+worker.oninstall = (event) => {
+  // In Chromium, a request that wakes the old worker can delay an update by
+  // minutes. So those of the API pass it by.
+  const urlPattern = {pathname: new URL("api/*", location.href).pathname};
+  event.addRoutes?.({condition: {urlPattern}, source: "network"});
+  event.waitUntil(install());
+};
 worker.onactivate = (event) => event.waitUntil(dropOlderVersions());
 worker.onmessage = (event) => event.waitUntil(takeOver(event.ports[0]));
 worker.onfetch = (event) => {
