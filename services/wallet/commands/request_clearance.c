@@ -87,13 +87,14 @@ static int run_command(struct wallet *wallet)
 	struct result result = wallet_send(wallet, &tx, &request);
 
 	uint64_t nonce;
-	if (request_learn_nonce(&result, &nonce)) {
-		perch_tx_start(&tx, PERCH_ALL);
+	struct perch_tx again;
+	perch_tx_start(&again, PERCH_ALL);
+	if (request_learn_nonce(&result, &nonce) &&
+		perch_tx_request_clearance(&again, &id, nonce + 1, aircraft) ==
+			PERCH_OK) {
+		tx = again;
 		tx.valid_until = valid != 0 ? began + valid : 0;
 		is_short = false;
-		if (perch_tx_request_clearance(&tx, &id, nonce + 1, aircraft) !=
-			PERCH_OK)
-			return wallet_close(wallet, EXIT_REFUSED);
 		result = wallet_send(wallet, &tx, &request);
 	}
 	if (is_short && result.exit_code == EXIT_REFUSED &&

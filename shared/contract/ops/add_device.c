@@ -8,8 +8,8 @@
  *
  * Needs: a role that the party has (`malformed`); an end to come (`past`); a
  * device of the party and no consent, or else a new key (`exists`,
- * `key_retired`), its consent
- * (`consent`) and a place among the party's 128 (`too_many_devices`).
+ * `key_retired`), its consent (`consent`) and a place among the party's 128
+ * (`too_many_devices`).
  */
 #include "contract/state/account.h"
 #include "contract/state/former.h"

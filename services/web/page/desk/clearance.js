@@ -245,8 +245,8 @@ export function watchRequests(desk, list) {
 }
 
 /**
- * Return a nonce above all that the ledger may have taken. A server that lies must not use them
- * up.
+ * Return a nonce above all that the ledger may have taken. A server that lies
+ * must not use them up.
  * @param {Pick<Row, "reservation" | "nonce">} row
  * @param {number} [now]
  * @returns {number}
