@@ -1,0 +1,463 @@
+// A day as rows of bars, with a line for now. On a phone it is an agenda. An
+// operator's board has a row for each aircraft, and a port's one for each pad.
+//
+// All bars together are one stop of the Tab key. The arrow keys move between them.
+import {classes, el} from "../common/dom.js";
+import {percentOf} from "../common/geometry.js";
+import {say} from "../common/words.js";
+import {HOUR, MINUTE, length} from "./local.js";
+/** @import {Period} from "../common/api.js" */
+/** @import {Attributes, Child} from "../common/dom.js" */
+/** @import {Clock} from "./local.js" */
+
+/**
+ * A bar is a button, and a line of the agenda.
+ * @typedef {object} Bar
+ * @property {string} id
+ * @property {number} start
+ * @property {number} end
+ * @property {string} title for the agenda and the tooltip, like "fukue → naru"
+ * @property {string} state in words
+ * @property {string} [text] shown inside, if there is room
+ * @property {string} [mood] "active", "done", "warn", "bad" or "dropped"; each has a sign
+ * @property {boolean} [canShift]
+ */
+
+/**
+ * A band lies behind the bars. The agenda has none.
+ * @typedef {object} Band
+ * @property {"stay" | "gap" | "closed" | "draft"} kind
+ * @property {number} start
+ * @property {number} end
+ * @property {string} [text]
+ */
+
+/**
+ * @typedef {object} Track
+ * @property {string} name unique
+ * @property {Child} [head] in place of the name
+ * @property {Bar[]} bars in order of start
+ * @property {Band[]} bands
+ */
+
+/**
+ * @typedef {object} Picture
+ * @property {string} label
+ * @property {Clock} clock
+ * @property {Period} day
+ * @property {Track[]} tracks
+ * @property {string | null} [selected] the id of a bar
+ */
+
+const PHONE = matchMedia("(max-width: 699px)");
+const SPAN_MIN_MS = 2 * HOUR;
+const BAR_PIXELS = 26; // the least width of a usual bar
+const MARK_PIXELS = 64; // the least distance of the axis' marks
+const MARKS_MS = [5, 10, 15, 30, 60, 120, 180].map((n) => n * MINUTE);
+const DRAG_PIXELS = 5; // a shorter drag is a click
+const SHIFT_MS = 5 * MINUTE;
+const ZOOM_MAX = 16;
+
+/**
+ * Return the part of the day that has bars or drafts, in half hours.
+ * @param {Picture} picture
+ * @returns {Period}
+ */
+function rangeOf({day, tracks}) {
+  const items = tracks.flatMap(({bars, bands}) => [
+    ...bars,
+    ...bands.filter(({kind}) => kind === "draft"),
+  ]);
+  const times = items.flatMap(({start, end}) => [start, end]);
+  if (times.length === 0) return day;
+  if (day.from <= Date.now() && Date.now() < day.until) times.push(Date.now());
+
+  const step = HOUR / 2;
+  /** @param {number} ms */
+  const floor = (ms) => day.from + Math.floor((ms - day.from) / step) * step;
+  const from = Math.max(day.from, floor(Math.min(...times) - 5 * MINUTE));
+  const last = Math.min(day.until + HOUR, Math.max(...times) + 10 * MINUTE);
+  return {from, until: Math.max(from + SPAN_MIN_MS, floor(last) + step)};
+}
+
+/**
+ * Return the width in which a bar of the median length can be hit.
+ * @param {Track[]} tracks
+ * @param {Period} range
+ */
+function pixelsFor(tracks, {from, until}) {
+  const lengths = tracks
+    .flatMap(({bars}) => bars.map(({start, end}) => end - start))
+    .sort((a, b) => a - b);
+  const median = Math.max(2 * MINUTE, lengths[lengths.length >> 1] ?? HOUR);
+  return (BAR_PIXELS * (until - from)) / median;
+}
+
+/** @param {Track[]} tracks */
+const inOrder = (tracks) =>
+  tracks
+    .flatMap((track) => track.bars.map((bar) => ({track, bar})))
+    .sort((a, b) => a.bar.start - b.bar.start);
+
+/**
+ * Return the bar to which a key leads, or undefined.
+ * @param {Track[]} tracks
+ * @param {Bar} bar
+ * @param {string} key
+ */
+function barAt(tracks, bar, key) {
+  const rows = PHONE.matches
+    ? inOrder(tracks).map((line) => [line.bar])
+    : tracks.map(({bars}) => bars).filter((bars) => bars.length > 0);
+  const y = rows.findIndex((bars) => bars.includes(bar));
+  const x = rows[y].indexOf(bar);
+  /** @param {Bar} other */
+  const distance = (other) => Math.abs(other.start - bar.start);
+  /** @param {Bar[]} [bars] */
+  const nearest = (bars) =>
+    bars?.reduce((a, b) => (distance(b) < distance(a) ? b : a));
+  return {
+    ArrowLeft: rows[y][x - 1],
+    ArrowRight: rows[y][x + 1],
+    ArrowUp: nearest(rows[y - 1]),
+    ArrowDown: nearest(rows[y + 1]),
+    Home: rows[y][0],
+    End: rows[y].at(-1),
+  }[key];
+}
+
+/**
+ * Describe the controls that choose a day. pick(ms) gets a moment of that day.
+ * @param {Clock} clock
+ * @param {Period} day
+ * @param {(ms: number) => void} pick
+ * @returns {Child}
+ */
+export function daysShape(clock, {from, until}, pick) {
+  /**
+   * @param {string} name
+   * @param {string} label
+   * @param {string} sign
+   * @param {number} ms
+   */
+  const arrow = (name, label, sign, ms) =>
+    el("button", {name, "aria-label": label, onclick: () => pick(ms)}, sign);
+  return el(
+    "div",
+    {key: "days", class: "choice day-choice"},
+    arrow("day-before", say("The day before"), "‹", from - 1),
+    el("input", {
+      name: "day",
+      type: "date",
+      max: "2099-12-31",
+      "aria-label": say("Day"),
+      "data-value": clock.date(from),
+      onchange({target}) {
+        const ms = clock.at(target.value, "12:00");
+        if (ms > 0) pick(ms);
+      },
+    }),
+    arrow("day-after", say("The day after"), "›", until),
+    el(
+      "button",
+      {name: "today", onclick: () => pick(Date.now())},
+      say("Today"),
+    ),
+  );
+}
+
+/**
+ * onPick(id): the user has chosen a bar. onShift(id, ms, isStep): the user has
+ * dragged it, or has moved it one step further with a key. Return
+ *   shape(picture)
+ *   zoomShape(): two buttons
+ *   drawn(): call it after each fill(). It also gives each field of `root` its
+ *     `data-value`, unless the user is in that field
+ * @param {HTMLElement} root contains the time line
+ * @param {{redraw: () => void, onPick: (id: string) => void, onShift?: (id:
+ *   string, ms: number, isStep: boolean) => void}} options
+ */
+export function createTimeline(root, {redraw, onPick, onShift}) {
+  let zoom = 1;
+  /** @type {{id: string, ms: number} | null} */
+  let drag = null;
+  /** @type {string | null} */
+  let focused = null;
+  let subject = "", // the picture scrolls when this changes
+    scrolled = "";
+
+  /** @param {string} id */
+  const find = (id) => root.querySelector(`[data-bar="${CSS.escape(id)}"]`);
+
+  /**
+   * @param {PointerEvent} down
+   * @param {string} id
+   * @param {Period} range
+   */
+  function beginDrag(down, id, {from, until}) {
+    const button = find(id);
+    const msPerPixel = (until - from) / button.parentElement.offsetWidth;
+    const step = msPerPixel * DRAG_PIXELS > MINUTE ? SHIFT_MS : MINUTE;
+    button.setPointerCapture(down.pointerId);
+    button.onpointermove = ({clientX}) => {
+      const pixels = clientX - down.clientX;
+      const ms = Math.round((pixels * msPerPixel) / step) * step;
+      if (drag ? drag.ms === ms : Math.abs(pixels) < DRAG_PIXELS) return;
+      drag = {id, ms};
+      redraw();
+    };
+    // The click comes after this, and must still see the drag.
+    button.onpointerup = button.onpointercancel = ({type}) => {
+      button.onpointermove = null;
+      if (!drag) return;
+      const {ms} = drag;
+      setTimeout(() => {
+        drag = null;
+        if (ms !== 0 && type === "pointerup") onShift(id, ms, false);
+        redraw();
+      });
+    };
+  }
+
+  /**
+   * @param {Picture} picture
+   * @param {Bar} bar
+   * @returns {Attributes}
+   */
+  const buttonOf = ({tracks, selected}, bar) => ({
+    key: bar.id,
+    "data-bar": bar.id,
+    class: classes("item", bar.mood, bar.canShift && "shifts"),
+    tabindex: bar.id === focused ? 0 : -1,
+    "aria-current": bar.id === selected ? "true" : null,
+    onclick() {
+      focused = bar.id;
+      if (!drag) onPick(bar.id);
+    },
+    onkeydown(event) {
+      const sign = {ArrowLeft: -1, ArrowRight: 1}[event.key];
+      const isShift = event.shiftKey && sign && bar.canShift;
+      const next = isShift ? bar : barAt(tracks, bar, event.key);
+      if (!next || event.altKey || event.metaKey) return;
+      event.preventDefault();
+      focused = next.id;
+      if (isShift) onShift(bar.id, sign * SHIFT_MS, true);
+      redraw();
+      find(next.id).focus();
+    },
+  });
+
+  /**
+   * @param {Picture} picture
+   * @param {Period} range
+   * @param {Track} track
+   */
+  function trackShape(picture, range, {name, head, bars, bands}) {
+    const percent = percentOf(range.from, range.until);
+    const dragged = bars.find(({id}) => id === drag?.id);
+    /** @param {Bar | Band} item */
+    function styleOf({start, end}) {
+      const shift = dragged && start >= dragged.start ? drag.ms : 0;
+      const left = Math.max(0, percent(start + shift));
+      const right = Math.min(100, percent(end + shift));
+      return {left: left + "%", width: Math.max(0, right - left) + "%"};
+    }
+    /** @param {Bar} bar */
+    function barShape(bar) {
+      const time = picture.clock.time(bar.start).slice(0, 5);
+      const title = `${time} ${bar.title}: ${bar.state}`;
+      return el(
+        "button",
+        {
+          ...buttonOf(picture, bar),
+          title,
+          "aria-label": title,
+          "data-time":
+            bar === dragged
+              ? (drag.ms < 0 ? "−" : "+") + length(Math.abs(drag.ms))
+              : time,
+          style: styleOf(bar),
+          onpointerdown(event) {
+            if (bar.canShift && event.button === 0)
+              beginDrag(event, bar.id, range);
+          },
+        },
+        bar.text && el("span", {}, bar.text),
+      );
+    }
+
+    return el(
+      "div",
+      {key: name, class: "strip", role: "group", "aria-label": name},
+      el("div", {class: "head"}, head ?? el("b", {}, name)),
+      el(
+        "div",
+        {class: "items"},
+        bars.map(barShape),
+        bands
+          .filter(({start, end}) => start < range.until && end > range.from)
+          .map((band) =>
+            el("i", {class: band.kind, style: styleOf(band)}, band.text),
+          ),
+      ),
+    );
+  }
+
+  /** @param {Picture} picture */
+  function chartShape(picture) {
+    const {clock, tracks, day} = picture,
+      range = rangeOf(picture),
+      span = range.until - range.from;
+    const least = pixelsFor(tracks, range);
+    const pixels = zoom * Math.max(least, innerWidth / 2);
+    const step =
+      MARKS_MS.find((ms) => (pixels * ms) / span >= MARK_PIXELS) ?? 6 * HOUR;
+    const marks = [];
+    for (let at = day.from; at <= range.until - step / 2; at += step)
+      if (at >= range.from) marks.push(at);
+    /** @param {number} ms */
+    const styleAt = (ms) => ({
+      left: percentOf(range.from, range.until)(ms) + "%",
+    });
+
+    return el(
+      "div",
+      {
+        key: "chart",
+        class: "chart",
+        style: {"--zoom": String(zoom), "--least": Math.round(least) + "px"},
+      },
+      el(
+        "div",
+        {class: "scale", "aria-hidden": true},
+        el("div", {class: "head"}, clock.zone(range.from)),
+        el(
+          "div",
+          {class: "items"},
+          marks.map((at) => el("span", {style: styleAt(at)}, clock.time(at))),
+        ),
+      ),
+      el(
+        "div",
+        {class: "rules"},
+        marks.map((at) => el("i", {style: styleAt(at)})),
+        range.from <= Date.now() &&
+          Date.now() < range.until &&
+          el("i", {key: "now", class: "present", style: styleAt(Date.now())}),
+      ),
+      tracks.map((track) => trackShape(picture, range, track)),
+    );
+  }
+
+  /** @param {Picture} picture */
+  function agendaShape(picture) {
+    const {clock, tracks, day} = picture,
+      now = Date.now();
+    const lines = inOrder(tracks);
+    /** @param {number} ms */
+    const timeShape = (ms) => el("time", {}, clock.time(ms).slice(0, 5));
+    const shapes = lines.map(({track, bar}) =>
+      el(
+        "button",
+        buttonOf(picture, bar),
+        timeShape(bar.start),
+        el("b", {}, bar.title),
+        el("small", {}, `${track.name} · ${bar.state}`),
+      ),
+    );
+    if (day.from <= now && now < day.until && lines.length > 0)
+      shapes.splice(
+        lines.findLastIndex(({bar}) => bar.start <= now) + 1,
+        0,
+        el("p", {class: "present"}, timeShape(now)),
+      );
+    return el(
+      "div",
+      {key: "agenda", class: "agenda"},
+      el(
+        "div",
+        {class: "heads"},
+        tracks.map(
+          ({name, head}) => head && el("div", {key: name, class: "head"}, head),
+        ),
+      ),
+      shapes,
+    );
+  }
+
+  /**
+   * @param {Picture} picture
+   * @returns {Child}
+   */
+  function shape(picture) {
+    const {tracks, selected, day, label} = picture;
+    const ids = tracks.flatMap(({bars}) => bars.map(({id}) => id));
+    focused = [focused, selected].find((id) => ids.includes(id)) ?? ids[0];
+    subject = [day.from, zoom, selected, PHONE.matches, !focused].join();
+    return el(
+      "div",
+      {
+        key: "timeline",
+        class: "time-line",
+        role: "group",
+        "aria-label": label,
+        tabindex: focused ? null : 0,
+      },
+      PHONE.matches ? agendaShape(picture) : chartShape(picture),
+    );
+  }
+
+  function drawn() {
+    for (const field of root.querySelectorAll("[data-value]:not(:focus)"))
+      Object.assign(field, {value: field.dataset.value});
+    const frame = root.querySelector(".time-line");
+    if (!frame || scrolled === subject) return;
+    scrolled = subject;
+
+    // scrollIntoView() would also scroll the page.
+    const chosen = frame.querySelector("[aria-current]");
+    const item = (
+      chosen ?? frame.querySelector(".present")
+    )?.getBoundingClientRect();
+    const {left, right, top, bottom, width, height} =
+      frame.getBoundingClientRect();
+    if (!item) return;
+    if (item.left < left + width / 6 || item.right > right)
+      frame.scrollLeft += item.left - left - width / 3;
+    if ((chosen || PHONE.matches) && (item.top < top || item.bottom > bottom))
+      frame.scrollTop += item.top - top - height / 3;
+  }
+
+  /**
+   * @param {string} label
+   * @param {string} sign
+   * @param {number} wanted
+   */
+  const zoomButton = (label, sign, wanted) =>
+    el(
+      "button",
+      {
+        title: label,
+        "aria-label": label,
+        "aria-disabled": wanted === zoom,
+        onclick() {
+          zoom = wanted;
+          redraw();
+        },
+      },
+      sign,
+    );
+
+  /** @returns {Child} */
+  const zoomShape = () =>
+    !PHONE.matches &&
+    el(
+      "div",
+      {key: "zoom", class: "choice"},
+      zoomButton(say("Show more hours"), "−", Math.max(1, zoom / 2)),
+      zoomButton(say("Show fewer hours"), "+", Math.min(ZOOM_MAX, zoom * 2)),
+    );
+
+  PHONE.addEventListener("change", redraw);
+  return {shape, zoomShape, drawn};
+}
