@@ -10,6 +10,7 @@ from web_client import Web, submit
 
 KEPT = 512  # ended reservations of one operator
 HOUR = 3600000
+BOBS_FLEET = [("JU9", None, None, None), ("JU2", 2500, "alice", None)]
 
 
 class Reader:
@@ -105,6 +106,56 @@ def clearances(cluster, web, alice, _):
     haneda.close()
 
 
+def reasons_of_closures(cluster, web, alice, _):
+    reader = Reader(web, cluster.public_key("alice"))
+    haneda = Signer(cluster, "haneda")
+
+    def close(*closures):
+        ops = [
+            (
+                "op_close_pad",
+                dict(port="haneda", pad=at["pad"], until=at["end"], reason=reason)
+                | {"from": at["start"]},
+            )
+            for (_, at), reason in closures
+        ]
+        submit_together((haneda, ops))
+        for _, op in ops:
+            assert haneda.do("op_open_pad", port="haneda", pad=op["pad"], planned=1)[0] == "granted"
+
+    slots = [slot(80), slot(81, "B"), slot(82, alternate_port="naha", alternate_pad="A")]
+    on_a, on_b, diverted = submit(alice, slots)
+    close((slots[0], "着氷"), (slots[1], "x" * 64))
+    assert reader.sees(on_a, state="revoked")["setback"]["reason"] == "着氷"
+    assert reader.sees(on_b, state="revoked")["setback"]["reason"] == "x" * 64
+
+    close((slots[2], "paint"))
+    assert reader.sees(diverted, port="naha")["setback"]["reason"] == "paint"
+    cluster.wallet("authority", "cancel", diverted.hex())
+    assert "reason" not in reader.sees(diverted, state="cancelled")["setback"]
+    haneda.close()
+
+
+def fleet(cluster, web, name):
+    _, got = web.ask("GET", "/api/v1/aircraft?operator=" + cluster.public_key(name))
+    return [(one["id"], one["mass"], one["lent_by"], one["lent_to"]) for one in got["aircraft"]]
+
+
+def aircraft(cluster, web, alice, bob):
+    alices, bobs = (bytes.fromhex(cluster.public_key(name)) for name in ("alice", "bob"))
+    bob.do("op_register_aircraft", aircraft="JU9", party=bobs)
+    for serial in "JU1", "JU2":
+        alice.do("op_register_aircraft", aircraft=serial, party=alices)
+        alice.do("op_lend_aircraft", aircraft=serial, party=bobs)
+    alice.do("op_lend_aircraft", aircraft="JU1", party=b"")
+    alice.do("op_describe_aircraft", aircraft="JU2", aircraft_class=1, mass=2500)
+
+    until(lambda: fleet(cluster, web, "bob") == BOBS_FLEET, 10, "bob has borrowed one")
+    assert fleet(cluster, web, "alice") == [("JU1", None, None, None), ("JU2", 2500, None, "bob")]
+    web.refuses(400, "GET", "/api/v1/aircraft")
+    web.refuses(404, "GET", "/api/v1/aircraft?operator=" + cluster.public_key("haneda"))
+
+
 def shares(cluster, web, alice, bob):
     """bob ends more reservations than are kept. alice loses none."""
     slow, quick = (Reader(web, cluster.public_key("bob")) for _ in range(2))
@@ -181,6 +232,7 @@ def restart_and_age(cluster, web, _, bob):
     )
     assert reader.read()[0]["begins"], "the cursor is of another server"
     reader.sees(own, granted_in=height)
+    assert fleet(cluster, web, "bob") == BOBS_FLEET, "a loan from before its start"
 
     def age():
         return web.ask("GET", "/api/v1/flights/" + own.hex())[1]["age"]
@@ -207,6 +259,8 @@ def test_web_flights():
         for test in (
             pages_and_news,
             clearances,
+            reasons_of_closures,
+            aircraft,
             shares,
             replaced_key,
             wrong_requests,

@@ -42,8 +42,8 @@ void flights_take(struct web *web, const struct perch_event *event)
 
 /* ---- rows ---- */
 
-static void put_change(
-	struct json *json, const char *name, const struct flight_change *change)
+static void put_change(struct json *json, const char *name,
+	const struct flight_change *change, const char *reason)
 {
 	if (change->height == 0) {
 		json_null(json, name);
@@ -57,6 +57,8 @@ static void put_change(
 	json_text(json, "cause",
 		change->cause == 0 ? "time" : op_find(change->cause)->name);
 	json_bool(json, "moved", change->has_moved);
+	if (reason[0] != '\0')
+		json_text(json, "reason", reason);
 	json_end(json);
 }
 
@@ -71,8 +73,8 @@ static void put_row(struct json *json, const char *name, const struct web *web,
 	describe_text(json, "alternate_port", reservation->alternate_port);
 	describe_text(json, "alternate_pad", reservation->alternate_pad);
 
-	put_change(json, "change", &row->past.last);
-	put_change(json, "setback", &row->past.setback);
+	put_change(json, "change", &row->past.last, "");
+	put_change(json, "setback", &row->past.setback, row->past.reason);
 	json_number(json, "granted_in", (int64_t)row->past.granted);
 	json_number(json, "own_length", row->past.own_length);
 	json_number(json, "cleared_in", (int64_t)row->past.cleared);

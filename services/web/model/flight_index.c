@@ -7,6 +7,7 @@
  */
 #include "flight_index.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -45,6 +46,7 @@ struct row_owner {
 	uint32_t ended_count, ended_first, ended_last;
 	uint64_t dropped; /* highest number of an ended row that was dropped */
 	time_ms may_start_until; /* the latest one of its ended rows */
+	bool has_lent;           /* an aircraft */
 };
 
 struct flight_index {
@@ -174,6 +176,15 @@ static struct row_owner *find_owner(
 		       : NULL;
 }
 
+static void note_loans(struct flight_index *index, uint32_t party)
+{
+	struct key key = state_party_key(index->state, party);
+	struct record_registered fleet;
+
+	state_registered(index->state, &key, &fleet);
+	index->owners[party].has_lent = fleet.loans_count > 0;
+}
+
 /* Follow new parties. They make each one's share of ended rows smaller. */
 static void renew_owners(struct flight_index *index)
 {
@@ -228,10 +239,49 @@ static bool is_of_owner(const struct state *state, const struct key *signer,
 		       party == change->party);
 }
 
-/* `signer`: of the transaction that has caused the change, or NULL. */
+/* Return the reason of a transaction's closures: those of the pad of `record`,
+ * or all if that is NULL. It is empty if their reasons differ. */
+static struct view closure_reason(
+	const struct tx *tx, const struct record_reservation *record)
+{
+	struct view reason = view_text("");
+	struct op_close_pad op;
+	size_t count = 0;
+
+	for (size_t i = 0; i < tx->ops_count; i++) {
+		if (tx->ops[i].kind != OP_CLOSE_PAD ||
+			op_close_pad_decode(&op, tx->ops[i].body) != ERR_OK)
+			continue;
+		if (record != NULL && !(view_equal(op.port, record->port) &&
+					      view_equal(op.pad, record->pad)))
+			continue;
+		if (count++ > 0 && !view_equal(op.reason, reason))
+			return view_text("");
+		reason = op.reason;
+	}
+	return reason;
+}
+
+/* A transition names its transaction, but not the operation in it. */
+static void take_setback(struct flight_past *past,
+	const struct transition *change, const struct tx *tx)
+{
+	past->setback = past->last;
+	past->reason[0] = '\0';
+	if (tx == NULL || change->cause != OP_CLOSE_PAD)
+		return;
+
+	struct view reason = closure_reason(tx, NULL);
+	if (reason.size == 0 && !past->last.has_moved)
+		reason = closure_reason(tx, &change->record);
+	snprintf(past->reason, sizeof(past->reason), "%.*s", (int)reason.size,
+		(const char *)reason.data);
+}
+
+/* `tx`: the transaction that has caused the change, or NULL. */
 static void take_change(struct flight_index *index,
 	const struct perch_block *block, const struct transition *change,
-	const struct key *signer)
+	const struct tx *tx)
 {
 	const struct record_reservation *record = &change->record;
 	uint32_t at = table_find(index->rows, &record->id);
@@ -253,9 +303,9 @@ static void take_change(struct flight_index *index,
 		.cause = change->cause,
 		.has_moved = change->left_port[0] != '\0',
 	};
-	if (is_setback(change, signer != NULL && is_of_owner(index->state,
-							 signer, change)))
-		past->setback = past->last;
+	if (is_setback(change, tx != NULL && is_of_owner(index->state,
+						     &tx->wallet, change)))
+		take_setback(past, change, tx);
 
 	/* An early arrival makes a window longer, but that is no turnaround. */
 	if (!past->is_held && past->own_length > 0 &&
@@ -370,6 +420,16 @@ static void take_movement(struct flight_index *index, const char *aircraft)
 	}
 }
 
+static void take_loan(struct flight_index *index, const char *aircraft)
+{
+	struct record_party owner;
+	bool is_registered;
+
+	if (state_aircraft_party(
+		    index->state, view_text(aircraft), &owner, &is_registered))
+		find_owner(index, &owner.key)->has_lent = true;
+}
+
 void flight_index_take(struct flight_index *index,
 	const struct perch_block *block, const struct transitions *transitions)
 {
@@ -393,7 +453,7 @@ void flight_index_take(struct flight_index *index,
 			CHECK(err == ERR_OK); /* the state has executed it */
 		}
 		take_change(index, block, change,
-			change->cause != 0 ? &tx.body.wallet : NULL);
+			change->cause != 0 ? &tx.body : NULL);
 	}
 
 	while (block_reader_next(&reader, &op, &outcome)) {
@@ -401,6 +461,8 @@ void flight_index_take(struct flight_index *index,
 		if (outcome.code == 0 && (op.kind == PERCH_OP_DEPARTED ||
 						 op.kind == PERCH_OP_LANDED))
 			take_movement(index, op.aircraft);
+		if (outcome.code == 0 && op.kind == PERCH_OP_LEND_AIRCRAFT)
+			take_loan(index, op.aircraft);
 	}
 }
 
@@ -428,6 +490,8 @@ struct flight_index *flight_index_new(const struct state *state)
 	table_init(index->rows, &index->arena, sizeof(struct id),
 		sizeof(struct indexed_row), ROWS_MAX);
 	renew_owners(index);
+	for (uint32_t i = 0; i < index->owner_count; i++)
+		note_loans(index, i);
 
 	for (uint32_t cursor = 0;
 		state_reservation_next(state, &cursor, &record);) {
@@ -512,6 +576,11 @@ bool flight_index_ended_start(const struct flight_index *index,
 time_ms flight_index_starts_known_from(const struct flight_index *index)
 {
 	return index->starts_known_from;
+}
+
+bool flight_index_has_lent(const struct flight_index *index, uint32_t party)
+{
+	return index->owners[party].has_lent;
 }
 
 struct flight_cursor flight_index_begin(const struct flight_index *index)

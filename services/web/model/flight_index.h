@@ -32,6 +32,7 @@ struct flight_past {
 	/* The last change that took something away, and that the operator has
 	 * not asked for. */
 	struct flight_change setback;
+	char reason[64 + 1]; /* a closure gave it for the setback; or empty */
 	/* Heights of the last blocks with a receipt that grants the reservation
 	 * a window, that clears it, and that refuses to clear it; or 0. */
 	uint64_t granted, cleared, uncleared;
@@ -73,6 +74,10 @@ bool flight_index_ended_start(const struct flight_index *index,
 /* Return the time until which a pad may obey an order from a block before this
  * index, or 0. The state has no trace of it if its take-off has ended. */
 time_ms flight_index_starts_known_from(const struct flight_index *index);
+
+/* False if none of the aircraft of the party with this number is lent. The
+ * result stays true after a loan has ended. */
+bool flight_index_has_lent(const struct flight_index *index, uint32_t party);
 
 /* A reader's place among the rows of one operator. */
 struct flight_cursor {
