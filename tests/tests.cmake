@@ -445,6 +445,7 @@ add_library(perch_fuzz STATIC EXCLUDE_FROM_ALL
 	${CMAKE_SOURCE_DIR}/tests/fuzz/roster.c
 	${CMAKE_SOURCE_DIR}/services/wallet/roster.c
 	${CMAKE_SOURCE_DIR}/services/wallet/roster_texts.c
+	${CMAKE_SOURCE_DIR}/tests/fuzz/sheet.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/tracker.c
 	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/download.c
 	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/hold.c
@@ -480,7 +481,7 @@ if(PERCH_FUZZ)
 		mavlink position pad_report connect zap etcd mqtt airway_request
 		airway_token ed25519 expression op_text lab_link aircraft_id
 		opening_hours roster endpoint forwarded snapshot_steps twins
-		preview tracker evaluators aircraft_list)
+		preview tracker evaluators aircraft_list sheet)
 	foreach(file ${CDDL})
 		file(STRINGS ${file} rules REGEX "^[a-z_0-9]+ = \\[")
 		string(REPLACE " = [" "" rules "${rules}")

@@ -446,6 +446,58 @@ paths:
         "413": {$ref: "#/components/responses/Error"}
         "415": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
+  /api/v1/schedule:
+    post:
+      summary: The flights and the mistakes of a schedule in CSV
+      description: >-
+        The body is a file of up to 128 KiB in the format of run/docs/files.md. Nothing is booked or stored,
+        and the answer does not say whether the slots are free.
+      parameters:
+        - {name: lang, in: query, schema: {type: string, enum: [en, ja]}, description: language of the mistakes}
+      requestBody:
+        required: true
+        content: {application/octet-stream: {}}
+      responses:
+        "200":
+          description: the content of the file
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [as_of, mistakes, more, flights]
+                properties:
+                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  mistakes:
+                    type: array
+                    items:
+                      type: object
+                      required: [row, column, text]
+                      properties:
+                        row: {type: integer, description: "from 1, as a spreadsheet counts"}
+                        column: {type: string, description: "the heading; empty: the whole row or file"}
+                        text: {type: string}
+                  more: {type: boolean, description: "the file has more than these 1,000 mistakes"}
+                  flights:
+                    type: array
+                    description: the rows without a mistake, in order of departure
+                    items:
+                      type: object
+                      required: [row, aircraft, from, from_pad, departure, to, to_pad, arrival, slot]
+                      properties:
+                        row: {type: integer}
+                        aircraft: {type: string}
+                        from: {type: string}
+                        from_pad: {type: string, description: "empty: any"}
+                        departure: {type: integer, format: int64}
+                        to: {type: string}
+                        to_pad: {type: string, description: "empty: any"}
+                        arrival: {type: integer, format: int64}
+                        slot: {type: integer, nullable: true, description: "in ms; null: each port's own"}
+        "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
+        "413": {$ref: "#/components/responses/Error"}
+        "415": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
   /api/v1/days/{port}:
     get:
       summary: The movements of one local day at a port, with those that have ended

@@ -78,6 +78,18 @@ bool put_as_of(struct http_request *request, struct json *json)
 
 /* ---- input ---- */
 
+bool web_language(struct http_request *request, bool *is_japanese)
+{
+	const char *language = http_parameter(request, "lang");
+
+	*is_japanese = language != NULL && strcmp(language, "ja") == 0;
+	if (language == NULL || *is_japanese || strcmp(language, "en") == 0)
+		return true;
+	web_refuse(request, HTTP_BAD_REQUEST, "parameter",
+		"lang: expected en or ja");
+	return false;
+}
+
 bool web_number(struct http_request *request, const char *name, uint64_t max,
 	uint64_t *out)
 {

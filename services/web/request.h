@@ -20,6 +20,7 @@ struct web_route {
 	/* The route needs no token in a closed network: it has none of the
 	 * ledger's data, or its handler checks the access (access/access.h). */
 	bool is_public;
+	size_t body_max; /* 0: the size of a transaction */
 };
 
 extern const struct web_route *const web_routes[];
@@ -53,6 +54,9 @@ bool web_number(struct http_request *request, const char *name, uint64_t max,
 /* The same for a text from elsewhere in the request. */
 bool web_parse_number(struct http_request *request, const char *name,
 	const char *text, uint64_t max, uint64_t *out);
+/* Read the parameter `lang`. If it is wrong, answer with 400 and return false.
+ */
+bool web_language(struct http_request *request, bool *is_japanese);
 /* Return true if the body has the type of bytes, which a page of another site
  * cannot send. Otherwise, answer with 415. */
 bool web_has_bytes(struct http_request *request);

@@ -138,6 +138,8 @@ static void identify(struct http_request *request)
 
 	request->ticket.client = web_client_of_address(&web_of(request)->rates,
 		request->address, route != NULL && route->is_urgent);
+	if (route != NULL && route->body_max != 0)
+		request->body_max = route->body_max;
 	check_host(request);
 	check_proxy(request);
 }
@@ -167,7 +169,7 @@ static void refuse(struct http_request *request, enum http_error error)
 	case HTTP_ERROR_LENGTH:
 		web_refuse(request, HTTP_CONTENT_TOO_LARGE, "length",
 			"the body has more than %zu bytes; split the "
-			"transaction",
+			"transaction or the file",
 			request->body_max);
 		break;
 	case HTTP_ERROR_BUSY:

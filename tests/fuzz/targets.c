@@ -315,6 +315,7 @@ const struct fuzz_target fuzz_targets[] = {
 	{"opening_hours", fuzz_opening_hours},
 	{"tracker", fuzz_tracker},
 	{"roster", fuzz_roster},
+	{"sheet", fuzz_sheet},
 	{"aircraft_id", fuzz_aircraft_id},
 	{"endpoint", fuzz_endpoint},
 	{"evaluators", fuzz_evaluators},

@@ -63,6 +63,8 @@ void fuzz_preview(struct view bytes);
 /* roster.c: a list is refused at one of its lines, without its secrets, or
  * gives valid files. */
 void fuzz_roster(struct view bytes);
+/* sheet.c: a file gives possible flights and places, or printable mistakes. */
+void fuzz_sheet(struct view bytes);
 /* tracker.c: any reports of an autopilot give a valid plan, and a disarmed
  * aircraft gets no mode. */
 void fuzz_tracker(struct view bytes);

@@ -21,6 +21,7 @@ ORDER = repo.PURE + [
     "client",
     "service",
     "monitor",
+    "sheet",
     "mavlink",
     "mqtt",
     "http",
@@ -144,7 +145,7 @@ def system(path, name):
         and not any(name.startswith(library) for library in OUTSIDE)
     ):
         return f"<{name}> in a pure layer; it opens the door to the world"
-    if layer and name.startswith("perch/") and layer not in ("client", "monitor"):
+    if layer and name.startswith("perch/") and layer not in ("client", "monitor", "sheet"):
         return f"<{name}> is above {layer}"
     return None
 

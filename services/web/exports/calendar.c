@@ -204,19 +204,15 @@ static bool check_access(struct http_request *request)
 
 void serve_calendar(struct http_request *request)
 {
-	const char *language = http_parameter(request, "lang");
-	bool is_japanese = language != NULL && strcmp(language, "ja") == 0;
+	bool is_japanese;
 	const struct state *state = web_of(request)->replay.state;
 	struct record_party party;
 	uint32_t number;
 
 	if (!check_access(request))
 		return;
-	if (language != NULL && !is_japanese && strcmp(language, "en") != 0) {
-		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
-			"lang: expected en or ja");
+	if (!web_language(request, &is_japanese))
 		return;
-	}
 	if (web_of(request)->monitor.model.is_stale) {
 		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "behind",
 			"this server lacks the newest blocks; ask again later");

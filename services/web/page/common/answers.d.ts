@@ -9,7 +9,8 @@ type Pattern<Route> = Route extends `${infer Start}{${string}}${infer Rest}`
 
 /** The description of a request. Path: below /api/v1/. */
 type Described<Path extends string, Method extends "get" | "post"> = {
-  [Route in keyof paths]: `/api/v1/${Path}` extends Pattern<Route>
+  [Route in keyof paths]: `/api/v1/${Path}` extends
+    Pattern<Route> | `${Route}?${string}`
     ? paths[Route][Method]
     : never;
 }[keyof paths];

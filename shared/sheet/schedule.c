@@ -1,0 +1,241 @@
+/* sheet/schedule.c -- see schedule.h. */
+#include "sheet/schedule.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "contract/contract.h"
+#include "po/po.h"
+#include "sheet/scan.h"
+#include "sheet/times.h"
+
+/* 23:50 to 00:10 crosses midnight, but 12:50 to 1:10 is a slip. */
+#define OVERNIGHT_MS_MAX (6 * LOCAL_HOUR_MS)
+
+static const struct sheet_column columns[] = {
+	[SCHEDULE_AIRCRAFT] = {"aircraft", true},
+	[SCHEDULE_DATE] = {"date", true},
+	[SCHEDULE_FROM] = {"from", true},
+	[SCHEDULE_TO] = {"to", true},
+	[SCHEDULE_DEPARTURE] = {"departure", true},
+	[SCHEDULE_ARRIVAL] = {"arrival", true},
+	[SCHEDULE_FROM_PAD] = {"from_pad"},
+	[SCHEDULE_TO_PAD] = {"to_pad"},
+	[SCHEDULE_SLOT] = {"slot"},
+	{0},
+};
+
+/* ---- cells ---- */
+
+static void read_aircraft(struct sheet *sheet, struct aircraft_id *out)
+{
+	const char *text = sheet->cells[SCHEDULE_AIRCRAFT];
+	enum err err = aircraft_id_read(out, view_text(text));
+
+	if (strstr(text, "E+") != NULL)
+		sheet_refuse(sheet, SCHEDULE_AIRCRAFT,
+			N_("the spreadsheet has rounded this as a number; "
+			   "format "
+			   "the column as text, and type it again"));
+	else if (err != ERR_OK)
+		sheet_refuse(sheet, SCHEDULE_AIRCRAFT,
+			aircraft_id_advice(err, sheet->is_japanese));
+}
+
+/* Return 0 if the row has no valid date. */
+static time_ms read_date(struct sheet *sheet)
+{
+	const char *text = sheet->cells[SCHEDULE_DATE];
+	time_ms date = 0;
+	const char *why =
+		text[0] != '\0' ? sheet_date_parse(&date, text) : NULL;
+
+	if (why != NULL)
+		sheet_refuse(sheet, SCHEDULE_DATE, why);
+	return why == NULL ? date : 0;
+}
+
+static time_ms read_slot(struct sheet *sheet)
+{
+	const char *at = sheet->cells[SCHEDULE_SLOT];
+	int64_t minutes = 0;
+	double fraction = 0;
+
+	if (*at == '\0')
+		return 0;
+	if (scan_digits(&at, &minutes, 1, 4))
+		(void)scan_fraction(&at, &fraction, ".,");
+
+	time_ms slot = (minutes * 60 + (int64_t)(fraction * 60 + 0.5)) * 1000;
+	if (*at != '\0' || slot < WINDOW_MS_MIN || slot > WINDOW_MS_MAX)
+		sheet_refuse(sheet, SCHEDULE_SLOT,
+			N_("expected minutes, like 5, and 1440 at most"));
+	return slot;
+}
+
+static const struct schedule_port *read_port(
+	const struct schedule *self, struct sheet *sheet, size_t column)
+{
+	const char *name = sheet->cells[column];
+	char small[PERCH_NAME_MAX + 1] = "";
+	bool fits = strlen(name) <= PERCH_NAME_MAX;
+
+	if (name[0] == '\0')
+		return NULL;
+	const struct schedule_port *port =
+		fits ? self->find_port(sheet->context, name) : NULL;
+	if (port != NULL)
+		return port;
+
+	for (size_t i = 0; fits && name[i] != '\0'; i++)
+		small[i] = (char)tolower((uint8_t)name[i]);
+	sheet_refuse(sheet, column,
+		fits && self->find_port(sheet->context, small) != NULL
+			? N_("no port has this name; write it in small letters")
+			: N_("no port has this name; give the port's unique "
+			     "name, not its display name"));
+	return NULL;
+}
+
+static void read_pad(struct sheet *sheet, struct schedule_half *half,
+	size_t column, const struct perch_port *port)
+{
+	const char *name = sheet->cells[column];
+	char list[PERCH_PADS_MAX * (PERCH_NAME_MAX + 2)] = "";
+	size_t used = 0;
+
+	if (name[0] == '\0')
+		return;
+	for (size_t i = 0; i < port->pads_count; i++) {
+		if (strcmp(port->pads[i].name, name) == 0) {
+			memcpy(half->pad, port->pads[i].name,
+				sizeof(half->pad));
+			return;
+		}
+		used += (size_t)snprintf(list + used, sizeof(list) - used,
+			"%s%s", i > 0 ? ", " : "", port->pads[i].name);
+	}
+	sheet_mistake(sheet, column,
+		N_("%s has no pad \"%.32s\"; leave the cell empty, or give one "
+		   "of: %s"),
+		port->name, name, list);
+}
+
+/* True if an arrival's time of day means the day after the row's date. */
+static bool is_overnight(const struct sheet_time *time, time_ms date,
+	time_ms departure, const struct local_time *clock)
+{
+	time_ms shown = departure + local_offset_minutes(clock, departure) *
+					    LOCAL_MINUTE_MS;
+
+	return time->date == 0 &&
+	       date + LOCAL_DAY_MS + time->of_day <= shown + OVERNIGHT_MS_MAX;
+}
+
+/* Read the take-off (0) or the landing (1). Its start stays 0 if unknown. */
+static void read_half(const struct schedule *self, struct sheet *sheet,
+	struct schedule_flight *flight, size_t i, time_ms date)
+{
+	const struct schedule_port *port =
+		read_port(self, sheet, SCHEDULE_FROM + i);
+	const char *text = sheet->cells[SCHEDULE_DEPARTURE + i];
+	struct schedule_half *half = &flight->halves[i];
+	struct sheet_time time;
+
+	if (port != NULL) {
+		memcpy(half->port, port->record.name, sizeof(half->port));
+		read_pad(sheet, half, SCHEDULE_FROM_PAD + i, &port->record);
+	}
+	if (text[0] == '\0')
+		return;
+
+	const char *why = sheet_time_parse(&time, text);
+	if (why == NULL && port != NULL && date != 0) {
+		if (i == 1 && is_overnight(&time, date, flight->halves[0].start,
+				      &port->clock))
+			date += LOCAL_DAY_MS;
+		why = sheet_time_resolve(
+			&half->start, &time, date, &port->clock);
+		half->end = half->start +
+			    (flight->slot_ms != 0 ? flight->slot_ms
+						  : port->record.duration);
+	}
+	if (why != NULL)
+		sheet_refuse(sheet, SCHEDULE_DEPARTURE + i, why);
+}
+
+/* ---- flights ---- */
+
+static void read_flight(const struct schedule *self, struct sheet *sheet,
+	struct schedule_flight *out)
+{
+	*out = (struct schedule_flight){.row = sheet->row};
+	read_aircraft(sheet, &out->aircraft);
+	time_ms date = read_date(sheet);
+	out->slot_ms = read_slot(sheet);
+	read_half(self, sheet, out, 0, date);
+	read_half(self, sheet, out, 1, date);
+
+	time_ms leaves = out->halves[0].start, lands = out->halves[1].start;
+	if (leaves != 0 && lands != 0 &&
+		(lands < leaves + PAIR_FLIGHT_MS_MIN ||
+			lands > leaves + PAIR_FLIGHT_MS_MAX))
+		sheet_refuse(sheet, SCHEDULE_ARRIVAL,
+			N_("the arrival must be 1 minute to 24 hours after the "
+			   "departure; each time is on its own port's clock"));
+}
+
+/* Report if an earlier row has the aircraft at the same time. */
+static void check_overlap(const struct schedule *self, struct sheet *sheet,
+	const struct schedule_flight *flight)
+{
+	for (size_t i = 0; i < self->count && !sheet->is_row_wrong; i++) {
+		const struct schedule_flight *other = &self->flights[i];
+
+		if (other->halves[0].start < flight->halves[1].end &&
+			flight->halves[0].start < other->halves[1].end &&
+			strcmp(other->aircraft.text, flight->aircraft.text) ==
+				0)
+			sheet_mistake(sheet, SCHEDULE_DEPARTURE,
+				N_("this overlaps the aircraft's flight in row "
+				   "%zu; a flight lasts to the end of its "
+				   "landing "
+				   "slot, so move one or shorten the slot"),
+				other->row);
+	}
+}
+
+static int by_departure(const void *left, const void *right)
+{
+	const struct schedule_flight *a = left, *b = right;
+
+	if (a->halves[0].start != b->halves[0].start)
+		return a->halves[0].start < b->halves[0].start ? -1 : 1;
+	return (a->row > b->row) - (a->row < b->row);
+}
+
+void schedule_read(
+	struct schedule *self, struct sheet *sheet, struct view bytes)
+{
+	self->count = 0;
+	sheet_open(sheet, bytes, columns);
+	for (size_t rows = 0; sheet_next(sheet); rows++) {
+		if (rows == SCHEDULE_FLIGHTS_MAX) {
+			sheet_mistake(sheet, SHEET_NO_COLUMN,
+				N_("a file has %d rows at most; split it"),
+				SCHEDULE_FLIGHTS_MAX);
+			break;
+		}
+		read_flight(self, sheet, &self->flights[self->count]);
+		check_overlap(self, sheet, &self->flights[self->count]);
+		self->count += !sheet->is_row_wrong;
+	}
+
+	if (self->count == 0 && sheet->mistakes == 0)
+		sheet_mistake(sheet, SHEET_NO_COLUMN,
+			N_("the file has only headings; add rows below them"));
+	qsort(self->flights, self->count, sizeof(self->flights[0]),
+		by_departure);
+}

@@ -1,0 +1,212 @@
+/* tests/unit/sheet/sheet.c -- schedules and coordinates are read correctly, or
+ * refused with their row and column.
+ */
+#include "unit/unit.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "config/duration.h"
+#include "sheet/coordinates.h"
+#include "sheet/schedule.h"
+
+#define HEADINGS "aircraft,date,from,departure,to,arrival"
+#define COUNT_OF(cases) (sizeof(cases) / sizeof((cases)[0]))
+
+static struct schedule schedule;
+static char found[1024];
+
+/* "b" has Berlin's clock of 2027, and "u" has UTC. */
+static const struct schedule_port *on_port(void *context, const char *name)
+{
+	static const struct schedule_port ports[] = {{{.name = "u",
+							     .duration = 300000,
+							     .pads_count = 1,
+							     .pads = {{"A"}}}},
+		{{.name = "b", .duration = 300000},
+			{true, OFFSET_UTC + 60, 2,
+				{{1806195600000, OFFSET_UTC + 120},
+					{1824944400000, OFFSET_UTC + 60}}}}};
+
+	(void)context;
+	for (size_t i = 0; i < COUNT_OF(ports); i++) {
+		if (strcmp(ports[i].record.name, name) == 0)
+			return &ports[i];
+	}
+	return NULL;
+}
+
+static void on_mistake(
+	void *context, size_t row, const char *heading, const char *text)
+{
+	size_t used = strlen(found);
+
+	(void)context;
+	assert_true(text[0] != '\0');
+	snprintf(found + used, sizeof(found) - used, "%s%zu:%s",
+		used > 0 ? " " : "", row, heading);
+}
+
+/* Return the places of the mistakes, or else the first flight's times in UTC.
+ */
+static const char *outcome_of(const char *text)
+{
+	const struct schedule_half *halves = schedule.flights[0].halves;
+	struct sheet sheet = {.on_mistake = on_mistake};
+	char leaves[32], lands[32];
+
+	found[0] = '\0';
+	schedule.find_port = on_port;
+	schedule_read(&schedule, &sheet, view_text(text));
+	if (sheet.mistakes == 0)
+		snprintf(found, sizeof(found), "%s %s",
+			utc_format(leaves, halves[0].start) + 5,
+			utc_format(lands, halves[1].start) + 5);
+	return found;
+}
+
+static const char *row_of(const char *cells)
+{
+	char text[256];
+
+	snprintf(text, sizeof(text), HEADINGS "\nJA1,%s\n", cells);
+	return outcome_of(text);
+}
+
+#define USUAL "01-04T09:05:00Z 01-04T12:30:00Z"
+
+TEST(forms_of_dates_and_times)
+{
+	static const char *const rows[] = {
+		"2027-01-04,u,09:05,u,12:30",
+		"2027/1/4,u,9:05:00 AM,u,12:30 pm",
+		"04.01.2027,u,09:04:59.999,u,12:30:00.001",
+		"46391,u,46391.3784722222,u,0.520833333",
+		"2027-01-04 00:00:00,u,2027-01-04T09:05,u,\"46391,52083\"",
+		"2027年1月4日,ｕ,９：０５,u,　12時30分 ",
+	};
+
+	for (size_t i = 0; i < COUNT_OF(rows); i++)
+		assert_string_equal(row_of(rows[i]), USUAL);
+}
+
+TEST(each_minute_as_a_serial_number)
+{
+	for (int minute = 0; minute < 1440; minute++) {
+		char cells[64], expected[64];
+
+		snprintf(cells, sizeof(cells), "46391,u,%.10f,u,24:00",
+			46391 + minute / 1440.0);
+		snprintf(expected, sizeof(expected),
+			"01-04T%02d:%02d:00Z 01-05T00:00:00Z", minute / 60,
+			minute % 60);
+		assert_string_equal(row_of(cells), expected);
+	}
+}
+
+TEST(midnight_summer_time_and_ambiguity)
+{
+	static const char *const cases[][2] = {
+		{"2027-01-04,u,24:10,u,24:30",
+			"01-05T00:10:00Z 01-05T00:30:00Z"},
+		{"2027-01-04,u,23:50,u,12:10 AM",
+			"01-04T23:50:00Z 01-05T00:10:00Z"},
+		{"2027-01-04,u,12:50,u,1:10", "2:arrival"},
+		{"2027-03-26,b,09:00,u,08:20",
+			"03-26T08:00:00Z 03-26T08:20:00Z"},
+		{"2027-03-29,b,09:00,b,09:20",
+			"03-29T07:00:00Z 03-29T07:20:00Z"},
+		{"2027-03-27,b,25:50,b,27:10",
+			"03-28T00:50:00Z 03-28T01:10:00Z"},
+		{"2027-03-28,b,02:30,b,04:00", "2:departure"},
+		{"2027-10-31,b,02:30,b,04:00", "2:departure"},
+		{"2027-10-31,b,02:50+02:00,b,02:10+01:00",
+			"10-31T00:50:00Z 10-31T01:10:00Z"},
+		{"2027-01-04,u,09:00-09:30,u,20:00", "2:departure"},
+		{"2027-01-04,u,2027-01-06 09:00,u,48:00",
+			"2:departure 2:arrival"},
+		{"1/4/2027,u,1.30,u,0.378", "2:date 2:departure 2:arrival"},
+		{"2027-02-29,u,9:60,u,13:00 PM",
+			"2:date 2:departure 2:arrival"},
+	};
+
+	for (size_t i = 0; i < COUNT_OF(cases); i++)
+		assert_string_equal(row_of(cases[i][0]), cases[i][1]);
+}
+
+TEST(forms_of_files)
+{
+	static const char *const cases[][2] = {
+		{"\xef\xbb\xbf" HEADINGS
+		 "\r\nJA1,46391,u,9:05,u,12:30\r\n,,,,,\r\n",
+			USUAL},
+		{"sep=;\nTo;From;Date;Arrival;Departure;Aircraft\nu;u;46391;12:"
+		 "30;0,378472;JA1",
+			USUAL},
+		{"\raircraft\tdate\tfrom\tdeparture\tto\tarrival\rJA1\t46391\tu"
+		 "\t9:05\tu\t12:30\r",
+			USUAL},
+		/* Shift JIS in a column that is not read, and in one that is */
+		{HEADINGS ",pilot\nJA1,46391,u,9:05,u,12:30,\x89\x48", USUAL},
+		{HEADINGS "\nJA1,46391,\x89\x48,9:05,u,12:30", "2:from"},
+		{HEADINGS ",form pad,slots,To\n", "1:to 1:from_pad 1:slot"},
+		{"aircraft,date,from,departure,total,arrival\n", "1:to"},
+		{HEADINGS "\nJA1,46391,u,9:05,u,12:30,A", "2:"},
+		{HEADINGS "\nJA1,46391,u,9:05,u,\"12:30\n\n", "2:"},
+		{HEADINGS "\n", "1:"},
+		{"PK\3\4", "1:"},
+	};
+
+	for (size_t i = 0; i < COUNT_OF(cases); i++)
+		assert_string_equal(outcome_of(cases[i][0]), cases[i][1]);
+}
+
+TEST(every_mistake_has_its_place)
+{
+	assert_string_equal(outcome_of(HEADINGS ",to_pad,slot,note\n"
+						"ja-1,46391,u,10:00,u,10:10,A,"
+						"2.5,\"two\n\"\"lines\"\",\"\n"
+						"\n"
+						"1.58E+19,46391,U,,u,9:00,B,0\n"
+						"JA1,46391,u,10:12,u,10:30\n"
+						"JA1,46391,u,9:40,u,9:55\n"),
+		"4:departure 4:aircraft 4:slot 4:from 4:to_pad 5:departure");
+	assert_int_equal(schedule.count, 2);
+	assert_int_equal(schedule.flights[0].row, 6);
+	assert_int_equal(schedule.flights[1].slot_ms, 150000);
+	assert_string_equal(schedule.flights[1].halves[1].pad, "A");
+}
+
+TEST(coordinates)
+{
+	static const char *const cases[][2] = {
+		{"353312N 1394652E", "35.553333 139.781111"},
+		{"3533N13947E", "35.550000 139.783333"},
+		{"S3533.5 W13947.25", "-35.558333 -139.787500"},
+		{"512839N 0002741W", "51.477500 -0.461389"},
+		{"51°28'39\", -0°27'41\"", "51.477500 -0.461389"},
+		{"35.55, 139.45", "35.550000 139.450000"},
+		{"35° 139°30′", "35.000000 139.500000"},
+		{"北緯35度33分12秒 東経139度46分52秒", "35.553333 139.781111"},
+		{"139.45, 35.55", ""},
+		{"35.55E 39.45N", ""},
+		{"-35.55S 139.45E", ""},
+		{"35°60' 139°", ""},
+		{"356012N 1394652E", ""},
+		{"512839N 002741W", ""},
+		{"-4958.929, -14853.586", ""},
+		{"35,55, 139,45", ""},
+		{"35°33", ""},
+		{"nan,nan", ""},
+	};
+	double at[2];
+
+	for (size_t i = 0; i < COUNT_OF(cases); i++) {
+		found[0] = '\0';
+		if (coordinates_parse(at, cases[i][0]))
+			snprintf(found, sizeof(found), "%f %f", at[0], at[1]);
+		assert_string_equal(found, cases[i][1]);
+	}
+	assert_true(coordinate_parse(at, "-97,5", AXIS_LONGITUDE));
+	assert_true(at[0] == -97.5);
+}
