@@ -74,6 +74,7 @@ enum perch_err monitor_open(struct monitor *monitor,
 		return err;
 
 	monitor->genesis = genesis;
+	memcpy(monitor->model.network, genesis->name, sizeof(genesis->name));
 	monitor->chain = monitor->model.chain = network.chain;
 	for (size_t i = 0; i < network.chain_count; i++)
 		memcpy(monitor->model.chain_names[network.chains[i].number],
