@@ -44,6 +44,7 @@ static struct setting settings[] = {
 	{"page", "ADDRESS",
 		"address of the web page that shows the same; the view names "
 		"it"},
+	{"desk", "ADDRESS", "address of the booking desk; the view names it"},
 	{"seconds", "N", "stop after N seconds (default: run until stopped)"},
 	{0},
 };
@@ -175,6 +176,7 @@ static void show(struct observer *observer)
 	frame.chains_only = observer->chains_only;
 	frame.directory = options_text(&options, "directory");
 	frame.page = options_text(&options, "page");
+	frame.desk = options_text(&options, "desk");
 
 	if (observer->screen) {
 		show_screen(observer, &frame);

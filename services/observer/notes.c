@@ -209,6 +209,8 @@ static void note_op(struct monitor *monitor, const struct perch_block *block,
 	if (!refused && outcome->displaced > 0)
 		snprintf(also, sizeof(also), ", displaces %u",
 			outcome->displaced);
+	else if (!refused && op->kind == PERCH_OP_RESERVE && op->tier > 0)
+		snprintf(also, sizeof(also), ", tier %u", op->tier);
 	write_contradiction(monitor, outcome, also, sizeof(also));
 	write_policy(outcome, also, sizeof(also));
 

@@ -25,6 +25,21 @@ enum {
 
 /* ---- totals ---- */
 
+static void draw_address(
+	struct frame *frame, const char *address, const char *purpose)
+{
+	struct pieces pieces = {0};
+
+	if (address == NULL)
+		return;
+
+	struct line_writer line = line_begin(frame);
+	line_put(&line, PLAIN, "%s", address);
+	pieces_add(&pieces, 1, DIM, "  %s", purpose);
+	line_put_pieces(&line, &pieces);
+	line_end(&line);
+}
+
 static void draw_head(
 	struct frame *frame, const struct model *model, int64_t now)
 {
@@ -42,11 +57,8 @@ static void draw_head(
 	line_put_pieces(&line, &pieces);
 	line_end(&line);
 
-	if (frame->page != NULL) {
-		line = line_begin(frame);
-		line_put(&line, PLAIN, "%s", frame->page);
-		line_end(&line);
-	}
+	draw_address(frame, frame->desk, "book a flight");
+	draw_address(frame, frame->page, "the same in the browser");
 
 	if (model->alarms > 0) {
 		char alarm[ALARM_SIZE + 8];
@@ -251,6 +263,36 @@ static void draw_row(struct frame *frame, const struct model *model,
 	line_end(&line);
 }
 
+/* Choose `count` pads: first those that have a state to show, and then those
+ * whose next reservation starts soonest. */
+static void choose_rows(bool chosen[MODEL_ROWS_MAX], const struct model *model,
+	size_t count, int64_t now)
+{
+	int64_t next[MODEL_ROWS_MAX];
+	char text[PAD_TEXT_COLUMNS];
+
+	for (size_t i = 0; i < model->row_count; i++) {
+		pad_text(model, i, now, text);
+		next[i] = text[0] != '\0' ? 0 : INT64_MAX;
+	}
+	for (size_t i = 0; i < model->booking_count; i++) {
+		const struct booking *booking = &model->bookings[i];
+
+		if (booking->row < model->row_count &&
+			booking->reservation.start < next[booking->row])
+			next[booking->row] = booking->reservation.start;
+	}
+
+	for (size_t i = 0; i < model->row_count; i++) {
+		size_t rank = 0;
+
+		for (size_t j = 0; j < model->row_count; j++)
+			rank += next[j] < next[i] ||
+				(next[j] == next[i] && j < i);
+		chosen[i] = rank < count;
+	}
+}
+
 static void draw_timetable(struct frame *frame, const struct model *model,
 	unsigned rows, int64_t now)
 {
@@ -272,9 +314,13 @@ static void draw_timetable(struct frame *frame, const struct model *model,
 		shown = rows - 2;
 	}
 
+	bool chosen[MODEL_ROWS_MAX] = {0};
+	choose_rows(chosen, model, shown, now);
 	draw_axis(frame, model, &table);
-	for (size_t i = 0; i < shown; i++)
-		draw_row(frame, model, i, &table);
+	for (size_t i = 0; i < model->row_count; i++) {
+		if (chosen[i])
+			draw_row(frame, model, i, &table);
+	}
 	if (hidden > 0) {
 		struct line_writer line = line_begin(frame);
 		line_put(&line, DIM, "and %zu more pads", hidden);

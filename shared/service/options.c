@@ -162,7 +162,7 @@ static _Noreturn void refuse_file(
 static const char file_settings[] =
 	" "
 	"again aircraft api-key chain clearance "
-	"company control controller data dialect discover disk-limit dji "
+	"company control controller data desk dialect discover disk-limit dji "
 	"dns driver election emergency etcd etcd-ca etcd-cert "
 	"etcd-key etcd-password etcd-user evaluator for from genesis "
 	"health-file "

@@ -570,6 +570,24 @@ TEST(what_does_not_fit_is_counted)
 	assert_true(is_shown("more pads"));
 }
 
+TEST(a_pad_with_a_reservation_is_not_left_out)
+{
+	struct perch_port last = haneda;
+
+	for (int i = 0; i < 7; i++)
+		add_ports(&haneda);
+	memcpy(last.name, "okuura", 7);
+	model_add_port(&model, &last);
+	model_add_booking(&model, &(struct perch_reservation){.port = "okuura",
+					  .pad = "B",
+					  .start = NOW + 5 * MINUTE,
+					  .end = NOW + 10 * MINUTE,
+					  .state = PERCH_CONFIRMED});
+	draw(NOW);
+	assert_true(is_shown("okuura/B"));
+	assert_false(is_shown("okuura/A"));
+}
+
 TEST(an_alarm_comes_first)
 {
 	model_alarm(&model, "two blocks");
@@ -603,7 +621,9 @@ TEST(a_demo_is_shown)
 {
 	frame.directory = "/tmp/perch-demo";
 	frame.page = "http://127.0.0.1:8080/#1234";
+	frame.desk = "http://127.0.0.1:8080/desk/#demo=1234";
 	draw(NOW);
+	assert_line(frame.desk, "book a flight");
 	assert_line("Perch demo", "  /tmp/perch-demo");
 	line_with("http://127.0.0.1:8080/#1234");
 	line_with("5 green_planet");
