@@ -7,7 +7,7 @@ import os
 import time
 
 from console import Failure
-from layout import OPERATORS, PADS, Cluster, read, write
+from layout import OPERATORS, Cluster, read, write
 
 SECRET = "keys/airway.jwk"  # signs the tokens
 TOKEN_S = 86400
@@ -34,7 +34,7 @@ def write_airway(cluster: Cluster, more: list[str]) -> None:
         "# Alice is also the airway's operator, and Bob lets her withdraw his flights.",
         'rescind = "bob=alice"',
         "no-outside-ports = yes",
-        *(f'controller = "{cluster.key(port)}"' for port in PADS),
+        *(f'controller = "{cluster.key(port)}"' for port in cluster.ports),
         f'jwt-keys = "{secret}"',
         "jwt-issuer = demo",
         "jwt-audience = airway",

@@ -6,47 +6,74 @@ import os
 import shutil
 import signal
 import tempfile
+from collections.abc import Iterator
 from pathlib import Path
 
 import processes
 import signals
 from console import Failure, complain, say
-from layout import Cluster, load, locked
+from genesis import first_protocol
+from layout import FLEETS, Cluster, load, locked, read
 from lookup import observer
 from options import Options
 from programs import BIN, NO_STDERR, NO_STDOUT, capture, spawn
+from regions import AIRCRAFT, COMPANIES
 from up import build, lack, prepare, print_next_steps, start_all
 
-# Settings of the ports, so that the booking desk has some to show. Each port has
-# a pad that is always open, because a demo runs at any hour.
-POLICIES = (
-    ("kansai", "set-local-time", "--zone", "+09:00"),
-    ("haneda", "set-local-time", "--zone", "+09:00"),
-    ("naha", "set-local-time", "--zone", "+09:00"),
-    ("kansai", "set-hours", "--pad", "C", "--open", "07:00-21:00"),
-    ("kansai", "set-price", "--name", "base", "--currency", "JPY", "--price", "500 + 20 * length"),
-)
+PRICES = {"fukue": "300 + 10 * length", "kansai": "500 + 20 * length"}
+ISLAND_PRICE = "200 + 5 * length"
+# Only pad C of these ports closes at night, because a demo runs at any hour.
+PORTS_WITH_HOURS = ("kabashima", "kansai")
 
 
-def set_policies(cluster: Cluster) -> None:
-    """Give the ports of a new demo their settings. It runs without them, too."""
-    for port, command, *words in POLICIES:
-        code, _ = capture(
-            [
-                BIN / "perch-wallet",
-                command,
-                "--port",
-                port,
-                *words,
-                "--wait",
-                "received",
-                "--config",
-                cluster.wallet(port),
-            ],
-            NO_STDERR,
-        )
-        if code != 0:
-            complain(f"perch-wallet {command} has failed for {port}; the demo goes on without it")
+def first_commands(cluster: Cluster) -> Iterator[tuple[str, ...]]:
+    """Yield the wallet's commands that set up a new demo, each after its signer."""
+    has_names = cluster.islands and first_protocol(cluster) >= 2
+    for name, port in cluster.ports.items():
+        at = ("--port", name)
+        yield name, "set-local-time", *at, "--zone", "+09:00"
+        if name in PORTS_WITH_HOURS:
+            yield name, "set-hours", *at, "--pad", "C", "--open", "07:00-21:00"
+        if price := PRICES.get(name, ISLAND_PRICE if cluster.islands else ""):
+            yield name, "set-price", *at, "--name", "base", "--currency", "JPY", "--price", price
+        if has_names:
+            yield name, "describe-port", *at, "--display-name", port.display_name
+
+    for company, (display_name, mass, _) in COMPANIES.items():
+        if has_names:
+            yield company, "describe-party", "--display-name", display_name
+        for owner, aircraft, _, _ in AIRCRAFT:
+            if cluster.islands and owner == company:
+                yield company, "register-aircraft", aircraft, "--class", "3", "--mass", mass
+
+
+def set_up(cluster: Cluster) -> None:
+    """Give a new demo its settings. It runs without them, too."""
+    # The fleets must find the prices. Elsewhere, blocks may have to be mined.
+    wait = ("--wait", "final" if cluster.islands else "received")
+    for signer, *words in first_commands(cluster):
+        command = [BIN / "perch-wallet", *words, *wait, "--config", cluster.wallet(signer)]
+        if capture(command, NO_STDERR)[0] != 0:
+            complain(
+                f"perch-wallet {words[0]} has failed for {signer}; the demo goes on without it"
+            )
+
+
+def start_fleets(cluster: Cluster) -> None:
+    """Start the islands' companies, and wait for their schedules. Without a
+    terminal, so many bookings would scroll the addresses away."""
+    say("book: the next hours of a parcel company and a medical one")
+    for name in FLEETS:
+        cluster.log(name).unlink(missing_ok=True)
+    processes.start(cluster, FLEETS)
+
+    for name in FLEETS:
+        for _ in signals.attempts(processes.READY_S):
+            is_booked = "the schedule is booked" in read(cluster.log(name))
+            if is_booked or not processes.find(cluster, name):
+                break
+        if not is_booked:
+            complain(f"{name} has booked no schedule; see {cluster.log(name)}")
 
 
 def temporary_directory() -> str:
@@ -68,11 +95,17 @@ def add_defaults(options: Options) -> None:
         say(f"no page: {no_page}")
     else:
         options.web = True
-    if options.traffic is None:
-        options.traffic = 2
     if engine in ("raft", "bft", "etcd"):
         options.controllers = options.controllers or "sim"
+
+    # The fleets need simulated pads. Other demos book at random, at airports.
+    options.islands = existing.islands if existing else options.controllers == "sim"
+    if options.islands:
+        options.faults = options.faults or "goaround=50"
+        return
     options.faults = options.faults or "goaround=200,lost=100,overstay=50"
+    if options.traffic is None:
+        options.traffic = 2
 
 
 def watch(cluster: Cluster, options: Options) -> None:
@@ -125,7 +158,9 @@ def demo(options: Options) -> int:
             cleanup.callback(finish, cluster)
             start_all(cluster)
         if is_new:
-            set_policies(cluster)
+            set_up(cluster)
+        if cluster.islands:
+            start_fleets(cluster)
 
         say(f"ready: in {cluster.dir}; Ctrl-C stops everything")
         print_next_steps(cluster, options)

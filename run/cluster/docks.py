@@ -4,7 +4,7 @@ ports, which are devices behind an MQTT broker. A device is called PORT-PAD."""
 import itertools
 import json
 
-from layout import PADS, Cluster, write
+from layout import Cluster, write
 from servers import prepare_broker
 
 
@@ -13,15 +13,15 @@ class Docks:
 
     def __init__(self, cluster: Cluster, controllers: str) -> None:
         self.cluster = cluster
-        self.dialects = dict(zip(PADS, itertools.cycle(controllers.split(","))))
+        self.dialects = dict(zip(cluster.ports, itertools.cycle(controllers.split(","))))
 
     def devices(self, dialect: str) -> dict[str, str]:
         """Return the device of each PORT/PAD that has this dialect."""
         return {
             f"{port}/{pad}": f"{port}-{pad}"
-            for port, pads in PADS.items()
+            for port, site in self.cluster.ports.items()
             if self.dialects[port] == dialect
-            for pad in pads
+            for pad in site.pads
         }
 
     def broker_setting(self) -> str:
@@ -30,7 +30,7 @@ class Docks:
 
     def driver_settings(self, port: str) -> list[str]:
         """Return the settings of a controller's driver."""
-        devices = ",".join(f"{pad}:{port}-{pad}" for pad in PADS[port])
+        devices = ",".join(f"{pad}:{port}-{pad}" for pad in self.cluster.ports[port].pads)
         common = [
             "driver = mqtt",
             f"dialect = {self.dialects[port]}",
@@ -65,7 +65,7 @@ class Docks:
 
         return {
             "config": {"app_id": "1", "app_key": "demo", "app_license": "demo"},
-            "routes": {target: route(target) for target in PADS},
+            "routes": {target: route(target) for target in self.cluster.ports},
             "docks": self.devices("dji"),
         }
 
@@ -78,7 +78,7 @@ class Docks:
             f'docks = "{",".join(self.devices("dji").values())}"',
             f'ports = "{",".join(self.devices("iso5491").values())}"',
         )
-        for port in PADS:
+        for port in self.cluster.ports:
             write(
                 self.cluster.dir / "mqtt" / f"{port}.json", json.dumps(self.routes(port), indent=1)
             )

@@ -9,17 +9,11 @@ import shutil
 import time
 
 from console import Failure
-from layout import MARK, OPERATORS, PADS, Cluster, read, write
+from layout import MARK, OPERATORS, Cluster, read, write
 from options import Options
 from programs import BIN, capture, json_object, run
 
 FOLDERS = ("keys", "conf", "data", "wallets", "logs", "pids")
-# Latitude and longitude of each port
-POSITIONS = {
-    "haneda": ("35.5494", "139.7798"),
-    "kansai": ("34.4347", "135.2440"),
-    "naha": ("26.1958", "127.6460"),
-}
 
 
 def make_key(cluster: Cluster, name: str) -> None:
@@ -94,18 +88,19 @@ def genesis(cluster: Cluster, options: Options) -> dict:
         return {**key(name), "request": request, "publish": publish, "peer": peer}
 
     def port(name: str) -> dict:
-        latitude, longitude = POSITIONS[name]
+        site = cluster.ports[name]
         return {
             "controller": public_key(cluster, name),
-            "latitude": latitude,
-            "longitude": longitude,
-            "pads": {pad: {} for pad in PADS[name]},
+            "latitude": site.latitude,
+            "longitude": site.longitude,
+            **({"duration": "3m"} if cluster.islands else {}),
+            "pads": {pad: {} for pad in site.pads},
         }
 
     mining = {"pow": {"interval": options.interval, "bits": options.bits}}
     return {
         "perch": {
-            "name": "demo",
+            "name": "islands" if cluster.islands else "demo",
             "time": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
             "observers": "anyone",
             "protocol-version": options.protocol or newest_protocol(),
@@ -115,7 +110,7 @@ def genesis(cluster: Cluster, options: Options) -> dict:
         **(mining if "pow" in chains(cluster).values() else {}),
         "authority": {"authority": key("authority")},
         "nodes": {name: node(name) for name in cluster.nodes},
-        "ports": {name: port(name) for name in PADS},
+        "ports": {name: port(name) for name in cluster.ports},
         "operators": {
             "alice": {**key("alice"), "quota": 100000},
             "bob": {**key("bob"), "quota": 100000, "tier": 3},
@@ -147,8 +142,8 @@ def description(cluster: Cluster) -> dict:
             "request": address(cluster.evaluator_port),
         },
         "ports": [
-            {"name": name, "pads": pads, "controller": public_key(cluster, name)}
-            for name, pads in PADS.items()
+            {"name": name, "pads": port.pads, "controller": public_key(cluster, name)}
+            for name, port in cluster.ports.items()
         ],
         "wallets": OPERATORS,
         "genesis": str(cluster.genesis),
@@ -193,7 +188,7 @@ def make_cluster(cluster: Cluster, options: Options) -> None:
     for folder in FOLDERS:
         (cluster.dir / folder).mkdir(exist_ok=True)
     (cluster.dir / "keys").chmod(0o700)
-    for name in (*cluster.nodes, "evaluator", *OPERATORS, "authority", *PADS):
+    for name in (*cluster.nodes, "evaluator", *OPERATORS, "authority", *cluster.ports):
         make_key(cluster, name)
 
     write(

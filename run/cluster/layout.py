@@ -11,15 +11,27 @@ from pathlib import Path
 
 from console import Failure
 from options import ENGINES, Options
+from regions import AIRPORTS, ISLANDS
 from signals import attempts
 
 NODE_NAMES = ("the_leader_node", "the_blue_sky", "white_noise", "yellow_submarine", "green_planet")
 OPERATORS = ("alice", "bob")
 PILOTS = ("pilot_alice", "pilot_bob")
-# The drone ports, and their pads. A port's controller has the port's name.
-PADS = {"haneda": ("A", "B"), "kansai": ("A", "B", "C"), "naha": ("A",)}
+FLEETS = ("fleet_alice", "fleet_bob")
+CONTROLLERS = (*AIRPORTS, *ISLANDS)  # a controller has the name of its port
 # Each of these processes belongs to a cluster if it has settings there.
-SERVICES = ("airway", "tls", "web", "traffic", *PILOTS, *PADS, "docks", "broker", "evaluator")
+SERVICES = (
+    "airway",
+    "tls",
+    "web",
+    "traffic",
+    *PILOTS,
+    *FLEETS,
+    *CONTROLLERS,
+    "docks",
+    "broker",
+    "evaluator",
+)
 MARK = "cluster.made"  # a directory without this file has no cluster
 
 
@@ -62,8 +74,12 @@ class Files:
 class Cluster(Files):
     """A cluster's directory, and the facts that never change in it."""
 
-    def __init__(self, directory: Path, size: int, port_base: int, engine: str) -> None:
+    def __init__(
+        self, directory: Path, size: int, port_base: int, engine: str, islands: bool
+    ) -> None:
         super().__init__(directory)
+        self.islands = islands
+        self.ports = ISLANDS if islands else AIRPORTS
         self.engine = engine  # the first one; the ledger may have changed it
         self.nodes = [
             NODE_NAMES[i] if i < len(NODE_NAMES) else f"node_{i + 1}" for i in range(size)
@@ -101,7 +117,8 @@ class Cluster(Files):
         """Record the facts for load(). This completes a new cluster."""
         write(
             self.dir / MARK,
-            f"nodes={len(self.nodes)} port-base={self.tcp_ports[0]} engine={self.engine}",
+            f"nodes={len(self.nodes)} port-base={self.tcp_ports[0]} engine={self.engine}"
+            + (" islands" if self.islands else ""),
         )
 
 
@@ -117,7 +134,7 @@ def load(directory: Path, options: Options) -> Cluster | None:
     if not os.path.isfile(path):
         return None
     facts = re.fullmatch(
-        f"nodes=([1-9]|1[0-6]) port-base=([0-9]{{4,5}}) engine=({'|'.join(ENGINES)})",
+        f"nodes=([1-9]|1[0-6]) port-base=([0-9]{{4,5}}) engine=({'|'.join(ENGINES)})( islands)?",
         read(path).strip(),
     )
     if not facts:
@@ -128,14 +145,14 @@ def load(directory: Path, options: Options) -> Cluster | None:
             f"{dir_option(directory)}, and use another --dir"
         )
 
-    size, base, engine = facts.groups()
+    size, base, engine, islands = facts.groups()
     if options.nodes not in (None, int(size)) or options.port_base not in (None, int(base)):
         raise Failure(
             f"{directory} holds a cluster of {size} nodes on ports "
             f"from {base}, which are part of its network; use "
             "another --dir, or leave --nodes and --port-base out"
         )
-    return Cluster(directory, int(size), int(base), engine)
+    return Cluster(directory, int(size), int(base), engine, bool(islands))
 
 
 def dir_option(directory: str | Path) -> str:

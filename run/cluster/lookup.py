@@ -5,7 +5,7 @@ import os
 from pathlib import Path
 
 from console import Failure, UsageError, show
-from layout import MARK, OPERATORS, PADS, Cluster, dir_option, load
+from layout import MARK, OPERATORS, Cluster, dir_option, load
 from options import Options
 from processes import STOP_S, proc
 from programs import BIN, Command, ask
@@ -63,7 +63,7 @@ def print_key(options: Options) -> int:
     """Print the key file of an operator or a port. The page of a demo runs this
     command, so it never prints the key of a node or of the authority."""
     cluster = open_cluster(find_directory(options), options)
-    parties = (*OPERATORS, *PADS)
+    parties = (*OPERATORS, *cluster.ports)
     if options.words[0] not in parties:
         raise UsageError(f"key needs one of {', '.join(parties)}")
     show(cluster.key(options.words[0]).read_text().rstrip())

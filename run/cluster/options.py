@@ -44,6 +44,8 @@ class Options:
     web: bool = False
     phone: bool = False
 
+    islands: bool = False  # no option: the demo chooses the ports of a new cluster
+
 
 # A reader gets an option's name and text. It returns the value, or raises
 # UsageError. An empty value leaves the default.

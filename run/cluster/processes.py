@@ -13,7 +13,7 @@ from pathlib import Path
 
 import signals
 from console import complain
-from layout import PADS, PILOTS, Cluster, Files, page_address, setting, write, writing
+from layout import FLEETS, PILOTS, Cluster, Files, page_address, setting, write, writing
 from programs import BIN, Command, spawn_daemon
 
 READY_S = 60  # timeout for a new cluster to accept transactions
@@ -104,10 +104,12 @@ def command_of(cluster: Cluster, name: str) -> Command:
     config = ("--config", cluster.conf(name))
     if name in cluster.nodes:
         return [BIN / "perch-node", *config]
-    if name in PADS:
+    if name in cluster.ports:
         return [BIN / "perch-controller", "--json", *config]
     if name in PILOTS:
         return [BIN / "perch-wallet", "fly", *config]
+    if name in FLEETS:
+        return [BIN / "perch-fleet", *config]
     if name == "traffic":
         seed = int.from_bytes(os.urandom(2), "big")
         return [BIN / "perch-traffic", "--seed", str(seed), *config]

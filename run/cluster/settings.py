@@ -11,9 +11,10 @@ import links
 from airway import write_airway
 from docks import Docks
 from genesis import address, public_key
-from layout import OPERATORS, PADS, PILOTS, SERVICES, Cluster, page_address, setting, write
+from layout import FLEETS, OPERATORS, PILOTS, SERVICES, Cluster, page_address, setting, write
 from options import Options
-from programs import BIN, SCRIPT
+from programs import BIN, SCRIPT, VERIFIER
+from regions import AIRCRAFT, COMPANIES
 from servers import prepare_etcd
 
 
@@ -103,6 +104,8 @@ def write_views(cluster: Cluster, options: Options) -> None:
         )
         host, port = page_address(cluster)
         page = [f'page = "http://{host}:{port}/#{token}"']
+        if VERIFIER.is_file():
+            page.append(f'desk = "http://{host}:{port}/desk/#demo={token}"')
     write(cluster.conf("observer"), genesis, *page, mode=0o600)
 
 
@@ -118,7 +121,7 @@ def write_controllers(cluster: Cluster, options: Options, docks: Docks | None) -
     if options.command == "demo":
         # The desk's aircraft (JU...) leave a visitor time to check a clearance.
         sim += ["clearance = 2m", "sim-late = JU"]
-    for port in PADS:
+    for port in cluster.ports:
         write(
             cluster.conf(port),
             f"port = {port}",
@@ -140,6 +143,14 @@ def write_pilots(cluster: Cluster, options: Options) -> None:
         )
 
 
+def write_fleets(cluster: Cluster) -> None:
+    for fleet, (company, (_, _, habits)) in zip(FLEETS, COMPANIES.items()):
+        routes = (
+            f'{duty} = "{name},{pads}"' for owner, name, duty, pads in AIRCRAFT if owner == company
+        )
+        write(cluster.conf(fleet), *client(cluster, company), *habits, *routes)
+
+
 def write_settings(cluster: Cluster, options: Options) -> None:
     for name in (*SERVICES, "observer"):
         cluster.conf(name).unlink(missing_ok=True)
@@ -151,7 +162,7 @@ def write_settings(cluster: Cluster, options: Options) -> None:
 
         write_tls(cluster, options.phone_address)
 
-    for name in (*OPERATORS, "authority", *PADS):
+    for name in (*OPERATORS, "authority", *cluster.ports):
         write(cluster.wallet(name), *wallet(cluster, name), "chain = main")
     if options.traffic:
         write(
@@ -169,7 +180,9 @@ def write_settings(cluster: Cluster, options: Options) -> None:
         docks.write_files()
     if options.controllers:
         write_controllers(cluster, options, docks)
-    if options.controllers and options.command == "demo":
+    if options.command == "demo" and cluster.islands:
+        write_fleets(cluster)
+    elif options.command == "demo" and options.controllers:
         write_pilots(cluster, options)
     if options.airway:
         write_airway(cluster, docks.airway_settings() if docks else [])

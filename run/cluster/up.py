@@ -14,14 +14,13 @@ import signals
 import tcp
 from console import Failure, UsageError, complain, say, warn
 from genesis import describe, first_protocol, make_cluster, newest_protocol
-from layout import Cluster, dir_option, load, locked, port_count, read, setting, writing
+from layout import FLEETS, Cluster, dir_option, load, locked, port_count, read, setting, writing
 from lookup import answering_nodes
 from options import Options
-from programs import BIN, NO_STDERR, ROOT, STDOUT_TO_STDERR, ask, capture, run
+from programs import BIN, NO_STDERR, ROOT, STDOUT_TO_STDERR, VERIFIER, ask, capture, run
 from settings import write_settings
 
 DEFAULT_NODES = 5
-VERIFIER = BIN.resolve().parent / "share/perch/verifier.wasm"
 
 
 def build(programs: bool, verifier: bool) -> None:
@@ -84,7 +83,7 @@ def plan(directory: Path, options: Options, locks: contextlib.ExitStack) -> Clus
         locks.enter_context(tcp.choosing())
         port_base = tcp.free_ports(port_count(size))
 
-    cluster = Cluster(directory, size, port_base, options.engine or "raft")
+    cluster = Cluster(directory, size, port_base, options.engine or "raft", options.islands)
     tcp.check_free(cluster.tcp_ports)
     if options.max_faulty and size <= 3 * options.max_faulty:
         raise UsageError(
@@ -211,7 +210,7 @@ def why_unready(cluster: Cluster) -> str | None:
     if any(chain["numbers"].get("clock_unconfirmed") for node in nodes for chain in node["chains"]):
         return "a clock is not confirmed yet"
 
-    code, _ = capture([wallet, "inquire", "--port", "haneda", *alice], NO_STDERR)
+    code, _ = capture([wallet, "inquire", "--port", min(cluster.ports), *alice], NO_STDERR)
     return "the evaluator does not answer" if code != 0 else None
 
 
@@ -239,7 +238,8 @@ def await_ready(cluster: Cluster) -> None:
 
 
 def start_all(cluster: Cluster) -> None:
-    """Start the nodes, and their clients when the nodes are ready."""
+    """Start the nodes, and their clients when the nodes are ready. The demo
+    starts the fleets itself, when the ports have their prices."""
     signals.hold()
     everyone = cluster.everyone()
     say(f"start: {' '.join(cluster.nodes)} and the evaluator")
@@ -247,7 +247,7 @@ def start_all(cluster: Cluster) -> None:
     processes.start(cluster, [*servers, *cluster.nodes, "evaluator"])
     await_ready(cluster)
 
-    processes.start(cluster, reversed(everyone))
+    processes.start(cluster, (name for name in reversed(everyone) if name not in FLEETS))
     sites = [name for name in ("web", "tls", "airway") if name in everyone]
     if ended := first_ended(cluster, sites):
         warn(processes.last_lines(cluster.log(ended), 2))
@@ -269,21 +269,20 @@ def print_next_steps(cluster: Cluster, options: Options) -> None:
     if options.web:
         page = setting(cluster, "observer", "page")
         say(f"  {page}   the same in the browser")
-        site, _, token = page.partition("#")
-        if VERIFIER.is_file():
-            say(f"  {site}desk/#demo={token}   book a flight there")
-            say(f"  {site}check   check its clearance, also offline")
+        if desk := setting(cluster, "observer", "desk"):
+            say(f"  {desk}   book a flight there")
+            say(f"  {page.partition('#')[0]}check   check its clearance, also offline")
         else:
             say("  no booking desk yet: run/verifier.sh builds what it lacks")
     if options.airway:
         say(f"  {airway.first_call(cluster)}")
     say(
-        f"  {typed('perch-wallet')} reserve --port haneda --pad A --from "
+        f"  {typed('perch-wallet')} reserve --port {min(cluster.ports)} --pad A --from "
         f"+10m --for 5m --config {shlex.quote(str(cluster.wallet('alice')))}"
     )
     if cluster.conf("docks").is_file():
         say(
-            f"  {typed('perch-ports')} --device haneda-A --fault rain "
+            f"  {typed('perch-ports')} --device {min(cluster.ports)}-A --fault rain "
             f"--config {shlex.quote(str(cluster.conf('docks')))}"
         )
     if options.phone:

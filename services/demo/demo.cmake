@@ -6,7 +6,11 @@ add_executable(perch-relay ${demo}/relay.c)
 
 add_executable(perch-traffic ${demo}/traffic.c)
 target_link_libraries(perch-traffic perch_client perch_service)
-add_dependencies(programs perch-relay perch-traffic)
+
+add_executable(perch-fleet ${demo}/fleet/main.c ${demo}/fleet/ledger.c
+	${demo}/fleet/dispatch.c ${demo}/fleet/pilot.c)
+target_link_libraries(perch-fleet perch_client perch_service perch_mavlink)
+add_dependencies(programs perch-relay perch-traffic perch-fleet)
 
 if(NOT HAS_MQTT)
 	file(REMOVE ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/perch-ports)

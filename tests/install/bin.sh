@@ -9,7 +9,7 @@ source=$(cd "$(dirname "$0")/../.." && pwd)
 
 # Beside the services: the programs that run/cluster.sh starts around a demo,
 # and those of run/bench.sh and run/compare.sh.
-demo="ports relay traffic"
+demo="fleet ports relay traffic"
 benchmarks="bench-contract bench-day bench-policy fill history limits load
 	mining replay subscribe"
 

@@ -5,6 +5,7 @@ terminal. A stopped cluster can go on in its directory. No process and no
 temporary file is left behind.
 """
 
+import csv
 import json
 import os
 import pty
@@ -18,6 +19,7 @@ import subprocess
 import tempfile
 import time
 import urllib.request
+from datetime import datetime
 from pathlib import Path
 
 from cluster import BIN, SCRIPT, Cluster, processes, run, until
@@ -92,11 +94,12 @@ class Demo:
 
 
 def test_in_a_terminal():
-    with Demo("--traffic", "10", terminal=True) as demo:
+    with Demo(terminal=True) as demo:
         demo.wait_for("ready: in ")
         for name in NAMES:
             demo.wait_for(rf"[1-5] {name}")
-        demo.wait_for(r"(alice|bob) reserved (haneda|kansai|naha)/[ABC]")
+        demo.wait_for(r"(fukue|hisaka|kabashima|naru|okuura)/[A-H] .*\|alice")
+        demo.wait_for("Perch islands")
         directory = demo.wait_for("ready: in (.*);")[1]
         run(SCRIPT, "kill", "the_blue_sky", "--dir", directory)
         demo.wait_for("the_blue_sky is down")
@@ -113,6 +116,51 @@ def test_without_a_terminal():
         assert demo.wait_end() == 0, demo.process.returncode
         assert not demo.escapes, "escapes without a terminal"
         assert re.search(r"reserved|block", demo.text), demo.text
+
+
+def test_the_island_service():
+    """The schedule has real speeds and turnarounds, and the aircraft follow changes."""
+
+    def wallet(*words):
+        code, out, err = run(BIN / "perch-wallet", *words, "--config", alice)
+        assert code == 0, out + err
+        return out
+
+    def log():
+        rows = csv.DictReader(wallet("history", "--csv", "--aircraft", "PARCEL4").splitlines())
+        return {row["reservation"]: row for row in rows}
+
+    def minutes(first, second):
+        start, end = (datetime.fromisoformat(row["start"]) for row in (first, second))
+        return (end - start).total_seconds() / 60
+
+    def move_to_now(*words):
+        """A slow machine may need more notice."""
+        for notice in "+2s", "+10s", "+30s":
+            code, out, err = run(BIN / "perch-wallet", *words, "--from", notice, "--config", alice)
+            if code == 0:
+                return
+        raise AssertionError(out + err)
+
+    with Demo("--nodes", "1", "--speed", "200", "--faults", "lost=0", terminal=False) as demo:
+        alice = Path(demo.wait_for("ready: in (.*);", 120)[1], "wallets/alice.conf")
+        assert "run/cluster.sh:" not in demo.text, "a step has failed"
+        ids, rows = zip(*log().items())
+        assert minutes(rows[0], rows[-1]) > 180 and rows[0]["start"].endswith("+09:00")
+        assert minutes(rows[0], rows[1]) == 12, "10.1 km at 60 km/h, and the climb"
+        for landing, take_off in zip(rows[1::2], rows[2::2]):
+            assert (landing["pad"], landing["end"]) == (take_off["pad"], take_off["start"])
+
+        move_to_now("amend", ids[0], "--pad", "C")
+        until(lambda: log()[ids[0]]["departed"], 60, "the take-off at its new time")
+        move_to_now("go-around", ids[1], "--port", "kabashima", "--pad", "B", "--for", "2m")
+        until(lambda: log()[ids[1]]["vacated"], 60, "the landing")
+
+        # Without its return, the aircraft cannot fly its third leg.
+        wallet("cancel", ids[2])
+        move_to_now("amend", ids[4], "--pad", "C", "--carried-away")
+        until(lambda: log()[ids[4]]["state"] == "cancelled", 60, "the end of the third leg")
+        assert log()[ids[6]]["state"] == "confirmed"
 
 
 def test_stops_on_sigterm():

@@ -2,6 +2,7 @@
 // which this tab signs. In a demo, it also offers the keys of the demo's parties.
 import {control, failure, wait} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
+import {operatorName, portName, watchNames} from "../common/names.js";
 import {NC_, N_, say, sayWord} from "../common/words.js";
 import {createJoining, fingerprint, requestOf} from "./join.js";
 import {
@@ -19,8 +20,17 @@ import {errorText} from "./signing.js";
 /** @import {Desk, View} from "./main.js" */
 /** @import {Party} from "./party.js" */
 
-// The parties of run/cluster.sh
-const DEMO = {operators: ["alice", "bob"], ports: ["haneda", "kansai", "naha"]};
+/**
+ * Return the parties of run/cluster.sh.
+ * @param {string} network its name
+ */
+const demoParties = (network) => ({
+  operators: ["alice", "bob"],
+  ports:
+    network === "islands"
+      ? ["fukue", "hisaka", "kabashima", "naru", "okuura"]
+      : ["haneda", "kansai", "naha"],
+});
 const KEY_FILE_MAX = 4096; // bytes
 const AWAIT_MS = 1000; // between two questions about a key that is not enrolled
 
@@ -325,7 +335,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
             "bob in another, and let both book one pad.",
         ),
       ),
-      Object.entries(DEMO).map(([kind, names]) => [
+      Object.entries(demoParties(network?.name)).map(([kind, names]) => [
         el("h3", {}, sayWord(DEMO_TITLES, kind)),
         el(
           "div",
@@ -338,7 +348,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
                 class: kind === "operators" ? "primary" : null,
                 onclick: () => borrow(name),
               },
-              name,
+              kind === "operators" ? operatorName(name) : portName(name),
             ),
           ),
         ),
@@ -390,7 +400,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
         ?.filter(openRequestOf)
         .map((one) => joining.requestShape(openRequestOf(one), one.protocol)),
       isInvited && joining.formShape(),
-      token && demoShape(),
+      token && (network || problem) && demoShape(),
       el(
         "section",
         {key: "own", class: "stack"},
@@ -462,6 +472,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
   }
 
   poll();
+  watchNames(() => token && isShown && draw());
   desk.on("party", () => isShown && refresh());
   return {
     show({company, request}) {

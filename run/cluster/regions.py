@@ -1,0 +1,47 @@
+"""run/cluster/regions.py -- the drone ports of a cluster, and who flies there.
+
+`up` has three airports. The demo has an invented service in the Goto islands:
+the places exist, but the ports and the companies do not.
+"""
+
+
+class Port:
+    """A drone port. Each letter of `pads` is the name of a pad."""
+
+    def __init__(self, latitude: str, longitude: str, pads: str, display_name: str = "") -> None:
+        self.latitude, self.longitude = latitude, longitude
+        self.pads = tuple(pads)
+        self.display_name = display_name
+
+
+AIRPORTS = {
+    "haneda": Port("35.5494", "139.7798", "AB"),
+    "kansai": Port("34.4347", "135.2440", "ABC"),
+    "naha": Port("26.1958", "127.6460", "A"),
+}
+ISLANDS = {
+    "fukue": Port("32.6960", "128.8420", "ABCDEFGH", "Fukue Depot"),
+    "hisaka": Port("32.7850", "128.8680", "ABCDEFGH", "Hisaka Village"),
+    "kabashima": Port("32.7600", "128.9920", "ABCDE", "Kabashima Clinic"),
+    "naru": Port("32.8400", "128.9400", "ABCDEF", "Naru Hospital"),
+    "okuura": Port("32.7380", "128.8150", "ABCDE", "Okuura Store"),
+}
+
+# The islands' companies: each one's display name, the mass of its aircraft, and
+# its settings for perch-fleet.
+COMPANIES = {
+    "alice": ("Tsubaki Parcels", "18kg", ("speed = 60", "turnaround = 15")),
+    "bob": ("Island Medical", "9kg", ("speed = 70", "turnaround = 20", "tier = 3")),
+}
+# An aircraft with a schedule has its pads to itself, so a visitor can delay it
+# by any time. The first pads of each port stay free for visitors. The aircraft
+# on call wants the pads of PARCEL4, which causes a conflict now and then.
+AIRCRAFT = (
+    ("alice", "PARCEL1", "route", "fukue/H,okuura/E,hisaka/H"),
+    ("alice", "PARCEL2", "route", "fukue/G,kabashima/E"),
+    ("alice", "PARCEL3", "route", "hisaka/G,naru/F"),
+    ("alice", "PARCEL4", "route", "naru/E,kabashima/D"),
+    ("bob", "MEDIC1", "route", "naru/D,fukue/F"),
+    ("bob", "MEDIC2", "route", "okuura/D,hisaka/F"),
+    ("bob", "MEDIC3", "on-call", "naru/E,kabashima/D"),
+)

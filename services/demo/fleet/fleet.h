@@ -1,0 +1,74 @@
+/* demo/fleet/fleet.h -- perch-fleet: one company's dispatcher and pilots.
+ *
+ * The schedule is only on the ledger, and each round reads it again. So an
+ * aircraft follows when somebody moves, cancels or adds a leg at the desk, and
+ * the program continues after a restart.
+ */
+#ifndef PERCH_DEMO_FLEET_FLEET_H
+#define PERCH_DEMO_FLEET_FLEET_H
+
+#include <perch/client.h>
+
+#include "clock/clock.h"
+
+#define FLEET_MINUTE_MS INT64_C(60000)
+
+enum { FLEET_STOPS_MAX = 8 };
+
+struct fleet_stop {
+	char port[PERCH_NAME_MAX + 1], pad[PERCH_NAME_MAX + 1];
+};
+
+struct fleet_aircraft {
+	char name[PERCH_NAME_MAX + 1];
+	struct fleet_stop route[FLEET_STOPS_MAX]; /* a circle, from its base */
+	size_t stop_count;
+	bool is_on_call; /* flies urgent round trips, and no schedule */
+
+	/* Lines of its flight log. A line that is missing is zero. */
+	struct perch_logged_flight arrived; /* the last landing that happened */
+	struct perch_logged_flight next;    /* the first unused reservation */
+	struct perch_logged_flight last;    /* the last landing to come */
+
+	/* No new leg starts earlier, so a cancelled leg is not booked again. */
+	time_ms free_at;
+	time_ms retry_at;        /* after a leg that could not be booked */
+	time_ms requested_start; /* identifies the last requested take-off */
+};
+
+struct demo_fleet {
+	struct perch *client;
+	struct perch_ports ports;
+	uint64_t height; /* the last transaction is in this block */
+	time_ms ahead_ms, turnaround_ms;
+	unsigned speed_kmh, urgent_tier;
+};
+
+/* ---- ledger.c: false or NULL means that there is no answer ---- */
+
+bool fleet_read_ports(struct demo_fleet *fleet);
+/* Read the aircraft's lines. False also if they lack the last transaction. */
+bool fleet_read_log(struct demo_fleet *fleet, struct fleet_aircraft *aircraft);
+bool fleet_read_reservation(struct demo_fleet *fleet,
+	const struct perch_logged_flight *line, struct perch_reservation *out);
+/* Return the receipt of a dry run, or of a final transaction. It is valid until
+ * the next request. */
+const struct perch_tx_status *fleet_try(
+	struct demo_fleet *fleet, struct perch_tx *tx);
+const struct perch_tx_status *fleet_send(
+	struct demo_fleet *fleet, struct perch_tx *tx);
+/* Return the position of the first operation that is refused or displaces a
+ * reservation, or PERCH_OPS_MAX. */
+size_t fleet_find_obstacle(const struct perch_tx_status *receipt);
+/* Return a port of the ledger, or NULL. */
+const struct perch_port *fleet_port(
+	const struct demo_fleet *fleet, const char *name);
+
+/* ---- dispatch.c, pilot.c: both need a log that was just read ---- */
+
+/* Book one more leg if the schedule is too short. True: it was booked. */
+bool fleet_dispatch(struct demo_fleet *fleet, struct fleet_aircraft *aircraft);
+/* Request the clearance that is due, if there is one. */
+void fleet_pilot(struct demo_fleet *fleet, struct fleet_aircraft *aircraft);
+
+#endif

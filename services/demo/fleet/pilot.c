@@ -1,0 +1,105 @@
+/* demo/fleet/pilot.c -- fly an aircraft's next leg when its window has begun.
+ */
+#include "fleet.h"
+
+#include <string.h>
+
+#include "base/check.h"
+#include "service/log.h"
+
+enum {
+	GO_AROUND_IN_MS = 20000,
+	GO_AROUND_FOR_MS = 180000,
+};
+
+/* Send a transaction unless a dry run refuses it. True: it was granted. */
+static bool send_checked(struct demo_fleet *fleet, struct perch_tx *tx)
+{
+	const struct perch_tx_status *receipt = fleet_try(fleet, tx);
+
+	if (receipt == NULL || fleet_find_obstacle(receipt) != PERCH_OPS_MAX)
+		return false;
+	receipt = fleet_send(fleet, tx);
+	return receipt != NULL && fleet_find_obstacle(receipt) == PERCH_OPS_MAX;
+}
+
+static bool request(struct demo_fleet *fleet, const struct perch_reservation *r)
+{
+	struct perch_tx tx;
+
+	if (r->state != PERCH_CONFIRMED || r->asked != 0)
+		return false;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	tx.valid_until = perch_now() + PERCH_REQUEST_VALID_MS;
+	return perch_tx_request_clearance(&tx, &r->id, r->nonce + 1, NULL) ==
+		       PERCH_OK &&
+	       send_checked(fleet, &tx);
+}
+
+static void take_off(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
+	const struct perch_reservation *r)
+{
+	const char *here = aircraft->arrived.landed != 0
+				   ? aircraft->arrived.port
+				   : aircraft->route[0].port;
+	struct perch_tx tx;
+
+	if (strcmp(here, r->port) == 0) {
+		/* A second request would undo somebody's abort. */
+		if (aircraft->requested_start != r->start && request(fleet, r))
+			aircraft->requested_start = r->start;
+		return;
+	}
+
+	perch_tx_start(&tx, PERCH_ALL);
+	CHECK(perch_tx_cancel(&tx, &r->id) == PERCH_OK);
+	if (send_checked(fleet, &tx))
+		log_info("pilot",
+			"%s is at %s, so its leg from %s is cancelled",
+			aircraft->name, here, r->port);
+}
+
+/* Move a landing that has lost its window to any free pad of its port. */
+static void go_around(
+	struct demo_fleet *fleet, const struct perch_reservation *r)
+{
+	const struct perch_port *port = fleet_port(fleet, r->port);
+	struct perch_go_around to = {.reservation = &r->id, .port = r->port};
+	struct perch_tx tx;
+
+	for (size_t i = 0; port != NULL && i <= port->pads_count; i++) {
+		to.pad = i == 0 ? r->pad : port->pads[i - 1].name;
+		to.start = perch_now() + GO_AROUND_IN_MS;
+		to.end = to.start + GO_AROUND_FOR_MS;
+		perch_tx_start(&tx, PERCH_ALL);
+		CHECK(perch_tx_go_around(&tx, &to) == PERCH_OK);
+
+		const struct perch_tx_status *receipt = fleet_try(fleet, &tx);
+		if (receipt == NULL)
+			return;
+		if (receipt->ops[0].state == PERCH_CONFIRMED) {
+			(void)fleet_send(fleet, &tx);
+			return;
+		}
+	}
+}
+
+void fleet_pilot(struct demo_fleet *fleet, struct fleet_aircraft *aircraft)
+{
+	struct perch_reservation r;
+
+	if (!aircraft->next.has_reservation ||
+		perch_now() < aircraft->next.start ||
+		!fleet_read_reservation(fleet, &aircraft->next, &r) ||
+		perch_now() < r.start)
+		return;
+
+	if (r.movement == PERCH_DEPARTURE)
+		take_off(fleet, aircraft, &r);
+	else if (perch_now() >= r.end ||
+		 (r.state == PERCH_CONTINGENT && !aircraft->next.emergency))
+		go_around(fleet, &r);
+	else
+		(void)request(fleet, &r);
+}
