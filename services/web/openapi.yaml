@@ -85,7 +85,7 @@ paths:
     get:
       summary: Ports and their pads, in order of name
       parameters:
-        - {name: box, in: query, schema: {type: string}, description: "WEST,SOUTH,EAST,NORTH in degrees: only the ports there, in order of distance from its middle"}
+        - {name: box, in: query, schema: {type: string}, description: "WEST,SOUTH,EAST,NORTH in degrees: only the ports there, in order of distance from its middle. If WEST is above EAST, the box crosses the 180th meridian"}
         - {name: prefix, in: query, schema: {type: string}, description: only those whose name begins so}
         - name: search
           in: query
@@ -128,7 +128,7 @@ paths:
     get:
       summary: How many ports are where, counted in a grid
       parameters:
-        - {name: box, in: query, schema: {type: string}, description: "WEST,SOUTH,EAST,NORTH in degrees; default: the smallest one with all ports"}
+        - {name: box, in: query, schema: {type: string}, description: "WEST,SOUTH,EAST,NORTH in degrees; default: the smallest one with all ports. If WEST is above EAST, here or in the answer, the box crosses the 180th meridian"}
         - {name: columns, in: query, schema: {type: integer, maximum: 64}, description: "the grid has between half as many and one more; default: 16"}
         - {name: rows, in: query, schema: {type: integer, maximum: 64}, description: the same}
       responses:

@@ -114,7 +114,7 @@ def places_select_ports(web):
     cells = get(web, "map?box=135,35.00005,135,35.00025")["cells"]
     assert [cell["name"] for cell in cells] == ["town1", "town2"], cells
 
-    for wrong in "1,2,3", "1,2,3,4,", "3,2,1,4", "nan,2,3,4", "1,2,3,91", "":
+    for wrong in "1,2,3", "1,2,3,4,", "1,4,3,2", "nan,2,3,4", "1,2,3,91", "":
         web.refuses(400, "GET", "/api/v1/map?box=" + wrong)
     web.refuses(400, "GET", "/api/v1/map?rows=65")
 

@@ -106,7 +106,8 @@ bool select_pad(struct http_request *request, const struct record_port *port,
 
 /* ---- places ---- */
 
-/* A part of the earth, in degrees. It does not cross the 180th meridian. */
+/* A part of the earth, in degrees. If it crosses the 180th meridian, `east` is
+ * above 180. The API then has an east below the west (RFC 7946, 5.2). */
 struct box {
 	double west, south, east, north;
 };
@@ -128,7 +129,7 @@ static bool read_box(struct http_request *request, struct box *out)
 			!(fabs(edges[count]) <= (count % 2 == 0 ? 180 : 90)))
 			break;
 	}
-	if (count < 4 || edges[0] > edges[2] || edges[1] > edges[3]) {
+	if (count < 4 || edges[1] > edges[3]) {
 		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 			"box: expected WEST,SOUTH,EAST,NORTH in degrees, like "
 			"139.5,35.4,140,35.9");
@@ -136,17 +137,27 @@ static bool read_box(struct http_request *request, struct box *out)
 	}
 
 	*out = (struct box){edges[0], edges[1], edges[2], edges[3]};
+	if (out->east < out->west)
+		out->east += 360;
 	return true;
 }
 
-static bool locate(
-	const struct state *state, size_t port, struct perch_location *out)
+static double wrapped(double longitude)
+{
+	return longitude > 180 ? longitude - 360 : longitude;
+}
+
+/* Find a port's location, with a longitude from `west` to `west` + 360. */
+static bool locate(const struct state *state, size_t port, double west,
+	struct perch_location *out)
 {
 	struct record_location record;
 
 	if (!state_location_at(state, port, &record))
 		return false;
 	record_location_export(out, &record);
+	if (out->longitude < west)
+		out->longitude += 360;
 	return true;
 }
 
@@ -156,23 +167,40 @@ static bool is_inside(const struct box *box, const struct perch_location *place)
 	       box->south <= place->latitude && place->latitude <= box->north;
 }
 
-/* Find the smallest box with all ports. Return false if none has a location. */
-static bool find_bounds(const struct state *state, struct box *out)
+/* Return the smallest box with all ports that does not cross the meridian
+ * `west`. */
+static struct box bounds_from(const struct state *state, double west)
 {
-	struct box box = {180, 90, -180, -90};
+	struct box box = {west + 360, 90, west, -90};
 	struct perch_location place;
 
 	for (size_t i = 0; i < state_port_count(state); i++) {
-		if (locate(state, i, &place))
+		if (locate(state, i, west, &place))
 			box = (struct box){fmin(box.west, place.longitude),
 				fmin(box.south, place.latitude),
 				fmax(box.east, place.longitude),
 				fmax(box.north, place.latitude)};
 	}
+	return box;
+}
 
-	if (box.west <= box.east)
-		*out = box;
-	return box.west <= box.east;
+/* Find a box with all ports, across the 180th meridian if that is narrower.
+ * Return false if no port has a location. */
+static bool find_bounds(const struct state *state, struct box *out)
+{
+	struct box box = bounds_from(state, -180);
+
+	if (box.west > box.east)
+		return false;
+	if (box.east - box.west > 180) {
+		struct box across = bounds_from(state, 0);
+
+		if (across.east - across.west < box.east - box.west)
+			box = across;
+	}
+
+	*out = box;
+	return true;
 }
 
 /* ---- the list ---- */
@@ -278,7 +306,8 @@ static bool measure(
 	double latitude = (box->south + box->north) / 2;
 	struct perch_location place;
 
-	if (!locate(state, match->port, &place) || !is_inside(box, &place))
+	if (!locate(state, match->port, box->west, &place) ||
+		!is_inside(box, &place))
 		return false;
 
 	double x = (place.longitude - longitude) * cos(latitude * M_PI / 180);
@@ -350,7 +379,7 @@ void put_port_at(struct json *json, const char *name, const struct state *state,
 	state_port_at(state, index, &record);
 	record_port_export(&port, &record);
 	put_port(json, name, &port, state_port_profile(state, index),
-		locate(state, index, &place) ? &place : NULL);
+		locate(state, index, -180, &place) ? &place : NULL);
 }
 
 static void serve_ports(struct http_request *request)
@@ -436,7 +465,8 @@ static void put_cell(
 
 	json_object(json, NULL);
 	json_degrees(json, "latitude", cell->latitude / (double)cell->count);
-	json_degrees(json, "longitude", cell->longitude / (double)cell->count);
+	json_degrees(json, "longitude",
+		wrapped(cell->longitude / (double)cell->count));
 	json_number(json, "count", (int64_t)cell->count);
 	if (cell->count == 1) {
 		struct record_profile profile =
@@ -460,7 +490,8 @@ static void put_cells(struct json *json, const struct state *state,
 
 	memset(cells, 0, sizeof(cells));
 	for (size_t i = 0; i < state_port_count(state); i++) {
-		if (!locate(state, i, &place) || !is_inside(box, &place))
+		if (!locate(state, i, box->west, &place) ||
+			!is_inside(box, &place))
 			continue;
 
 		struct cell *cell = &cells[axis_cell(y, place.latitude)]
@@ -502,7 +533,7 @@ static void serve_map(struct http_request *request)
 		json_array(json, "box");
 		json_degrees(json, NULL, box.west);
 		json_degrees(json, NULL, box.south);
-		json_degrees(json, NULL, box.east);
+		json_degrees(json, NULL, wrapped(box.east));
 		json_degrees(json, NULL, box.north);
 		json_end(json);
 	}
