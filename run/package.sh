@@ -101,7 +101,8 @@ rm -rf "$debian"/schemas/*/node_modules "$debian"/schemas/*/__pycache__ \
 mkdir "$debian/docs"
 find run/docs schemas/*.md -name '*.md' -exec cp --parents -t "$debian/docs" {} +
 cp services/airway/openapi.yaml "$debian/airway.yaml"
-cp "$PERCH_BUILD/share/perch/check.licences" "$debian/copyright"
+sed -s '$G' "$PERCH_BUILD/share/perch/check.licences" \
+	services/web/page/coast/LICENSE.txt >"$debian/copyright"
 tar -czf "$place/perch_${version}_lgpl-sources.tar.gz" -C "$PERCH_BUILD/wasm" \
 	qrencode/source zbar/source
 cp run/CHANGELOG.md "$place/perch" # dh_installchangelogs finds it there

@@ -14,7 +14,7 @@
 #   run/setup.sh etcd       etcd, for `run/cluster.sh --engine etcd`
 #   run/setup.sh docks      the broker Mosquitto, for simulated docks
 #   run/setup.sh peers      etcd and PostgreSQL, for `run/bench.sh --peers`
-#   run/setup.sh browser    Chromium, which tests the page
+#   run/setup.sh browser    Chromium, which tests the page, and Leaflet
 #   run/setup.sh browsers   Firefox and WebKit, for `run/test.sh browsers`. Debian
 #                           has no geckodriver: micromamba gets it from conda-forge
 #   run/setup.sh lint       the linters of run/check.sh, into build/lint. This
@@ -47,6 +47,7 @@ core        header:msgpack.h            libmsgpack-dev         msgpack-devel    
 core        header:leveldb/c.h          libleveldb-dev         leveldb-devel        leveldb
 page        header:microhttpd.h         libmicrohttpd-dev      libmicrohttpd-devel  libmicrohttpd
 page        header:utf8proc.h           libutf8proc-dev        utf8proc-devel       libutf8proc
+map         script:leaflet              libjs-leaflet          -                    -
 airway      header:openssl/core_names.h libssl-dev             openssl-devel        openssl
 airway      header:cjose/cjose.h        libcjose-dev           cjose-devel          -
 airway      header:sqlite3.h            libsqlite3-dev         sqlite-devel         sqlite
@@ -144,6 +145,7 @@ has() {
 	program) command -v "$2" || [ -x "/usr/sbin/$2" ] ;;
 	python) [ "$python" != false ] ;;
 	module) "$python" -Bc "import $2" ;;
+	script) [ -d "/usr/share/javascript/$2" ] ;;
 	zone) [ -f "/usr/share/zoneinfo/$2" ] ;;
 	# Debian's package would take over the name of the owner's service.
 	server) has program "$2" || [ -f "/etc/systemd/system/$2.service" ] ;;
@@ -334,13 +336,14 @@ parts="page airway mqtt mqtt,etcd etcd qr"
 needs="" wants="" extras=""
 case $word in
 "")
-	needs="core $parts tests" wants="texts etcd-server docks package"
+	needs="core $parts tests" wants="map texts etcd-server docks package"
 	extras="speed format"
 	;;
-programs) needs=core wants=$parts extras=speed ;;
+programs) needs=core wants="$parts map" extras=speed ;;
 etcd) needs=etcd-server ;;
-docks | browser | container | lint | coverage) needs=$word ;;
-browsers) needs="browser browsers" ;;
+browser) needs="browser map" ;;
+docks | container | lint | coverage) needs=$word ;;
+browsers) needs="browser browsers map" ;;
 tidy) wants=tidy ;;
 peers) needs="etcd-server peers" ;;
 package) needs="core $parts package" extras=speed ;;

@@ -16,6 +16,7 @@
 #include "service/options.h"
 #include "service/process.h"
 #include "web/api/archive.h"
+#include "web/api/basemap.h"
 #include "web/api/demo.h"
 #include "web/exports/downloads.h"
 #include "web/events/events.h"
@@ -62,6 +63,17 @@ static struct setting settings[] = {
 		"evaluator, like KEY@tcp://127.0.0.1:7100, or several with "
 		"commas; needed for statements and flight logs"},
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
+	{"tiles", "URL",
+		"tile server for the map, like "
+		"https://tile.example.com/{z}/{x}/{y}.png (default: a built-in "
+		"coast, and browsers ask no other server)"},
+	{"tiles-credit", "TEXT",
+		"credit that the tile server requires; an https address at its "
+		"end becomes its link"},
+	{"leaflet", "DIR",
+		"folder of Leaflet, which the map needs (default: "
+		"/usr/share/javascript/leaflet)",
+		"/usr/share/javascript/leaflet"},
 	{"control", "FILE",
 		"program that cuts links and stops nodes of a demo cluster"},
 	{"token", "TEXT",
@@ -285,6 +297,7 @@ int main(int argc, char **argv)
 		return EXIT_USAGE;
 	}
 
+	basemap_open(&options);
 	access_open(&web, options_flag(&options, "public"));
 	web.started_wall = clock_wall();
 	web.started_monotonic = clock_monotonic();

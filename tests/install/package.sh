@@ -53,13 +53,15 @@ done
 diff -r -x '*.licences' "$build/share/perch" "$root/usr/share/perch" ||
 	fail "the pages are not where perch-web looks for them"
 for notice in "Apache License" "GNU LESSER GENERAL" "Kentaro Fukuchi" \
-	"Jeff Brown" "Frank Denis" "Built from zbar_"; do
+	"Jeff Brown" "Frank Denis" "Built from zbar_" "Open Database License"; do
 	grep -q "$notice" "$root/usr/share/doc/perch/copyright" ||
 		fail "its copyright file lacks '$notice'"
 done
 tar -tf "$build"/package/perch_*_lgpl-sources.tar.gz qrencode/source/qrencode.c \
 	zbar/source/zbar/scanner.c >/dev/null || fail "sources are missing"
 
+dpkg-deb -f "$build"/package/perch_*.deb Recommends | grep -q libjs-leaflet ||
+	fail "it does not recommend libjs-leaflet"
 depends=$(dpkg-deb -f "$build"/package/perch_*.deb Depends)
 for library in libzmq5 libsodium23 libleveldb1d libmicrohttpd12 \
 	libutf8proc libcjson1; do

@@ -54,6 +54,7 @@ model:*) # unpack these packages
 			case $kind in
 			compiler | program | server) ln -sf "$top/model" "$m/bin/$name" ;;
 			python) ln -sf "$top/model" "$m/bin/python3" ;;
+			script) mkdir -p "$m/usr/share/javascript/$name" ;;
 			zone) : >"$m/usr/share/zoneinfo/$name" ;;
 			esac
 		done
@@ -268,6 +269,13 @@ linux $(but libmicrohttpd-dev)
 setup programs 0
 says "without.*microhttpd.h (for page)"
 setup "" 1
+
+debian $(but libjs-leaflet)
+setup programs 0
+installs libjs-leaflet
+linux $(but libjs-leaflet)
+setup programs 0
+says "without.*leaflet (for map)"
 
 linux $(but etcd-server debhelper)
 setup "" 0

@@ -259,6 +259,7 @@ def expect_page(port, token):
     for got, wanted in (
         (request(port, "/"), 200),
         (request(port, "/verifier.wasm"), 200),
+        (request(port, "/leaflet.js"), 200),
         (request(port, "/check"), 200),
         (request(port, "/", Host=f"localhost:{port}"), 200),
         (request(port, "/", Host=f"evil.example:{port}"), 421),

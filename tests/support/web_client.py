@@ -54,7 +54,7 @@ def schema_of(method, path, status):
 class Web:
     """perch-web, beside a cluster."""
 
-    def __init__(self, cluster):
+    def __init__(self, cluster, *options):
         self.port = cluster.free_ports(1)
         cluster.start(
             "web",
@@ -71,6 +71,7 @@ class Web:
             "perch.example",
             "--host",
             "desk",
+            *options,
         )
         until(self.is_ready, 20, "perch-web has a state")
 

@@ -1,6 +1,6 @@
 """tests/system/test_page_parts.py -- the modules with which the page draws, in a
-browser and without a cluster: elements, the time axis, the map. The expected
-ticks, points, land and prefixes were compared once with those of D3 5. Skipped without Selenium.
+browser and without a cluster: elements and the time axis. The expected
+ticks and prefixes were compared once with those of D3 5. Skipped without Selenium.
 """
 
 import functools
@@ -32,10 +32,9 @@ function writes(action) {
     return observer.takeRecords().map((one) => one.attributeName ?? one.type);
 }
 
-Promise.all(["dom", "geometry", "map", "model", "words"].map(
-    (name) => import(`/common/${name}.js`))).then(async ([{el, fill, set, sizeOf},
-    {fit, island, landPath, mercator, percentOf, projection, ticks},
-    {createMap}, {emptyState}, {metric}]) => {%s}).then(done, (error) => done(error.stack));
+Promise.all(["dom", "geometry", "words"].map(
+    (name) => import(`/common/${name}.js`))).then(async ([{el, fill, set},
+    {percentOf, ticks}, {metric}]) => {%s}).then(done, (error) => done(error.stack));
 """
 
 
@@ -232,71 +231,3 @@ def test_numbers_have_prefixes(driver):
         1.8e19: "18E",
     }
     gives(driver, "return values.map(metric);", [*texts.values()], [*texts])
-
-
-def test_places_fill_the_box(driver):
-    def check(places, wanted):
-        gives(
-            driver,
-            """
-            const points = values.map((place) => mercator(...place));
-            return points.map(projection(fit(points, [468, 170], 1e5), [300, 131]))
-                .map((point) => point.map((value) => Number(value.toFixed(3))));
-            """,
-            wanted,
-            places,
-        )
-
-    check(
-        [[139.7798, 35.5494], [135.2440, 34.4347], [141.6923, 42.7752]],
-        [[320.85, 194.37], [248.748, 216], [351.252, 46]],
-    )
-    check(
-        [[-70.79, -33.39], [151.18, -33.95], [18.92, 69.68]],
-        [[159.862, 215.15], [440.138, 216], [273.137, 46]],
-    )
-    check([[0, 90], [0, -90]], [[300, 46], [300, 216]])
-
-
-def test_land_is_where_it_belongs(driver):
-    """The coast is right near the 180th meridian and the pole, too, in a picture
-    of the world and in one of a few kilometres."""
-    land = [[138.2, 36.6], [-177, 67], [177, 67], [-179, 71.25], [100, -84], [-179.9, -85]]
-    sea = [[135, 40], [-30, 67], [0, 71.2], [0, -16.52], [-170, -75]]
-    gives(
-        driver,
-        """
-        const coast = (await (await fetch("common/coast.json")).json()).flatMap(island);
-        const pen = document.createElement("canvas").getContext("2d");
-        const box = [[0, 0], [4000, 4000]];
-        return [300, 1e6].map((zoom) => values.filter((place) => {
-            const project = projection({at: mercator(...place), zoom}, [2000, 2000]);
-            return pen.isPointInPath(
-                new Path2D(landPath(coast, project, box)), 2000, 2000);
-        }));
-        """,
-        [land, land],
-        land + sea,
-    )
-
-
-def test_near_ports_are_on_the_map(driver):
-    """Ports in one town, and at one place, are in the middle of the picture."""
-    for second in [139.79, 35.555], [139.78, 35.55]:
-        gives(
-            driver,
-            """
-            fill(root, el("svg", {width: 600, height: 272}), el("div",
-                {class: "tools"}), el("p", {class: "note"}));
-            const [svg] = root.children;
-            while (sizeOf(svg).width === 0)
-                await new Promise(requestAnimationFrame);
-            createMap(root).draw({...emptyState(), ports: values.map(
-                ([longitude, latitude], i) =>
-                    ({name: "p" + i, longitude, latitude, pads: []}))}, 0);
-            return [...svg.querySelectorAll(".ports > g")].map((port) =>
-                Math.hypot(port.getCTM().e - 300, port.getCTM().f - 136) < 25);
-            """,
-            [True, True],
-            [[139.78, 35.55], second],
-        )

@@ -140,7 +140,7 @@ def each_path_is_closed(site):
             if not pattern.endswith("/events"):
                 assert ask_url(url, method.upper(), bearer(token))[0] != 401, pattern
 
-    for path in "/", "/desk/", "/desk/main.js", "/verifier.wasm", "/openapi.yaml":
+    for path in "/", "/desk/", "/desk/main.js", "/verifier.wasm", "/map.json", "/openapi.yaml":
         assert ask_url(site.url + path)[0] == 200, path
 
 

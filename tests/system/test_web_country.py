@@ -288,7 +288,7 @@ def search_shows_ports(cluster, view):
         30,
         "the rules of these ports",
     )
-    until(lambda: len(view.read("#map .shown, #map .name")) == 11, 30, "all are on the map")
+    until(lambda: len(view.read("#map .dot.shown")) == 11, 30, "all are on the map")
 
     reserve(cluster, "town5")
     reserve(cluster, "town990")
@@ -304,7 +304,7 @@ def the_map_chooses_ports(view):
     from selenium.webdriver.common.actions.wheel_input import ScrollOrigin
 
     driver = view.driver
-    svg = driver.find_element("css selector", "#map svg")
+    ground = driver.find_element("css selector", "#map .ground")
 
     def found():
         text = re.search(r"of ([\d,]+) on the map", view.read("#search output")[0])
@@ -314,7 +314,7 @@ def the_map_chooses_ports(view):
         return int(view.read("#pads .name")[0].split()[0][4:])
 
     def touch(kind, *gaps):
-        box = driver.execute_script("return arguments[0].getBoundingClientRect()", svg)
+        box = driver.execute_script("return arguments[0].getBoundingClientRect()", ground)
         driver.execute_cdp_cmd(
             "Input.dispatchTouchEvent",
             {
@@ -332,25 +332,30 @@ def the_map_chooses_ports(view):
 
     search(view, "town750")
     view.sees("#search output", "Ports 1–1 of 1")
-    svg.send_keys("++")
+    until(lambda: view.read("#map .dot.shown") == ["town750"], 30, "the map has followed")
+    ground.send_keys("++")
     until(lambda: found() and first() == 750, 30, "the map has the same middle")
     assert view.read("#state")[0].startswith("All"), "the page stays live"
-    count = found()
 
-    svg.send_keys(Keys.ARROW_UP)
+    ground.send_keys(Keys.ARROW_UP)
     until(lambda: first() > 750, 30, "a key moves north")
-    ActionChains(driver).drag_and_drop_by_offset(svg, 0, -160).perform()
+    # The first move only begins the drag. A release in the same frame would cancel the second.
+    ActionChains(driver).click_and_hold(ground).move_by_offset(0, -9).move_by_offset(
+        0, -160
+    ).perform()
     until(lambda: first() < 750, 30, "the mouse moves south")
+    ActionChains(driver).release().perform()
     assert not view.read("#sheet[open]"), "a drag is no click"
 
-    ActionChains(driver).scroll_from_origin(ScrollOrigin.from_element(svg), 0, 300).perform()
+    count = found()
+    ActionChains(driver).scroll_from_origin(ScrollOrigin.from_element(ground), 0, 300).perform()
     until(lambda: found() > 1.8 * count, 30, "the wheel shows more")
     touch("touchStart", -20, 20)
-    touch("touchMove", -80, 80)
-    touch("touchEnd")
+    touch("touchMove", -160, 160)
     until(lambda: found() < 0.6 * count, 30, "two fingers show less")
+    touch("touchEnd")
 
-    svg.send_keys("0")
+    ground.send_keys("0")
     view.sees("#search output", "Ports 1–32 of 1,507")
     until(lambda: "1.5k" in view.read("#map .crowd"), 30, "all towns are counted")
 

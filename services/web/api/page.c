@@ -22,6 +22,7 @@
 #include "base/hex.h"
 #include "crypto/crypto.h"
 #include "web/request.h"
+#include "basemap.h"
 
 /* No other site may show a signing button in a frame. */
 #define EVERY_POLICY                                                           \
@@ -30,11 +31,12 @@
 
 /* For the page and the desk. A worker gets the policy of its script's answer.
  * stream.js and updates.js each make one of the trusted types. */
-static const char page_policy[] = EVERY_POLICY
-	"trusted-types worker service-worker; default-src 'none'; "
-	"script-src 'self' 'wasm-unsafe-eval'; worker-src 'self'; "
-	"style-src 'self'; img-src 'self' data:; connect-src 'self'; "
-	"manifest-src 'self'";
+#define PAGE_POLICY                                                            \
+	EVERY_POLICY                                                           \
+	"trusted-types worker service-worker; default-src 'none'; "            \
+	"script-src 'self' 'wasm-unsafe-eval'; worker-src 'self'; "            \
+	"style-src 'self'; connect-src 'self'; manifest-src 'self'; "          \
+	"img-src 'self' data:"
 
 /* A packed file has a policy of its own, with the hash of its script. Both
  * apply. The checker needs the origin, for the camera and its stored genesis.
@@ -47,6 +49,18 @@ static const char page_policy[] = EVERY_POLICY
 		      "allow-forms"
 
 #define WORKER "service_worker.js"
+#define COASTS "coast/"
+
+/* A tile server may deliver images, and nothing else. */
+static const char *page_policy(void)
+{
+	static char policy[sizeof(PAGE_POLICY) + 1 + BASEMAP_TEXT_MAX];
+	const char *origin = basemap_origin();
+
+	snprintf(policy, sizeof(policy), PAGE_POLICY "%s%s",
+		origin[0] != '\0' ? " " : "", origin);
+	return policy;
+}
 
 /* Return the file at a path. A folder stands for its index.html. */
 static const struct page_file *find(const char *path)
@@ -74,6 +88,7 @@ static const char *type_of(const char *name)
 		{".json", "application/json"},
 		{".png", "image/png"},
 		{".svg", "image/svg+xml"},
+		{".txt", "text/plain; charset=utf-8"},
 		{".wasm", "application/wasm"},
 		{".webmanifest", "application/manifest+json"},
 		{".yaml", "application/yaml"},
@@ -105,7 +120,7 @@ static void serve_page(struct http_request *request)
 	struct view bytes = bytes_of(file);
 	struct hash hash = hash_bytes(bytes);
 	http_respond_constant(request, type_of(file->name), bytes, &hash);
-	http_add_header(request, "Content-Security-Policy", page_policy);
+	http_add_header(request, "Content-Security-Policy", page_policy());
 	/* A site that has opened the desk must not change its view between the
 	 * reading and the click. */
 	http_add_header(request, "Cross-Origin-Opener-Policy", "same-origin");
@@ -191,7 +206,8 @@ static void serve_verifier(struct http_request *request)
 			"start perch-web without --chain");
 		return;
 	}
-	serve_shared(request, "verifier.wasm", "run/verifier.sh", page_policy);
+	serve_shared(
+		request, "verifier.wasm", "run/verifier.sh", page_policy());
 }
 
 /* ---- the service worker ---- */
@@ -207,6 +223,8 @@ static void list_file(FILE *script, struct view path, struct view bytes)
 		(const char *)path.data, text);
 }
 
+/* The coasts and Leaflet are not stored: a pilot's phone shows no map, and a
+ * map needs the server for its ports. */
 static void list_page(FILE *script)
 {
 	for (const struct page_file *file = page_files; file->name != NULL;
@@ -217,6 +235,7 @@ static void list_page(FILE *script)
 		if (index != NULL)
 			path.size = (size_t)(index - file->name);
 		if (strcmp(file->name, WORKER) != 0 &&
+			strncmp(file->name, COASTS, strlen(COASTS)) != 0 &&
 			strcmp(file->name, "openapi.yaml") != 0)
 			list_file(script, path, bytes_of(file));
 	}
@@ -250,6 +269,7 @@ static void serve_worker(struct http_request *request)
 	CHECK(script != NULL);
 	fputs("const FILES = {\n", script);
 	list_page(script);
+	list_file(script, view_text("map.json"), basemap_settings());
 	list_shared(script, "check", "check.html");
 	if (has_desk(request))
 		list_shared(script, "verifier.wasm", "verifier.wasm");
@@ -259,7 +279,7 @@ static void serve_worker(struct http_request *request)
 	/* A stored file keeps its headers, so a new policy is a new version. */
 	struct view source = bytes_of(find(WORKER));
 	const struct view parts[] = {view_of(text, size), source,
-		view_text(page_policy), view_text(CHECKER_POLICY)};
+		view_text(page_policy()), view_text(CHECKER_POLICY)};
 	struct hash hash = sha256_parts(parts, sizeof(parts) / sizeof(*parts));
 
 	hex_encode(version, view_of(&hash, sizeof(hash)));
@@ -268,7 +288,7 @@ static void serve_worker(struct http_request *request)
 	CHECK(fclose(script) == 0);
 
 	http_respond(request, HTTP_OK, type_of(WORKER), view_of(text, size));
-	http_add_header(request, "Content-Security-Policy", page_policy);
+	http_add_header(request, "Content-Security-Policy", page_policy());
 	free(text);
 }
 

@@ -1,32 +1,28 @@
 // The ports on a map, with their pads, clearances, and aircraft on their way.
-// Ports without coordinates are placed on a circle. In a large network, only the
-// state's ports have pads. The others are dots, or numbers where they are dense.
+// Each port is a dot with a label beside it. Without coordinates or Leaflet, the
+// dots are on a circle. In a large network, only the state's ports have pads, and
+// the others are counted where they are dense.
+import {wait} from "./api.js";
+import {createBasemap, loadLibrary, placesOf} from "./basemap.js";
 import {createCells} from "./cells.js";
-import {classes, el, fill, set, sizeOf} from "./dom.js";
-import {
-  cameraWith,
-  degreesOf,
-  fit,
-  island,
-  landPath,
-  mercator,
-  pointAt,
-  projection,
-} from "./geometry.js";
-import {watchGestures} from "./gestures.js";
+import {classes, el, fill, set} from "./dom.js";
+import {placeLabel} from "./geometry.js";
 import {groupBy} from "./lists.js";
 import {padState} from "./timetable.js";
 import {isLarge} from "./view.js";
-import {columns, fullName, operatorName, shortName} from "./names.js";
+import {fullName, operatorName, shortName} from "./names.js";
 import {countdown, metric, number, say} from "./words.js";
 /** @import {Named} from "./names.js" */
 /** @import {Pad, Port, Reservation} from "#openapi" */
 /** @import {Answer} from "./answers.d.ts" */
-/** @import {Camera, Point, Projection, Size} from "./geometry.js" */
+/** @import {Library, Located} from "./basemap.js" */
+/** @import {Child} from "./dom.js" */
+/** @import {Area, Point, Size} from "./geometry.js" */
 /** @import {NetworkState} from "./model.js" */
 
 /**
- * The part of a state that the map shows. A line joins the ports of `route`.
+ * The part of a state that the map shows. A line joins the ports of `route`;
+ * such a map is for choosing ports, and shows no pads.
  * @typedef {Pick<NetworkState, "ports" | "reservations"> &
  *   Partial<Pick<NetworkState, "network" | "flights">> & {view: {total?:
  *   number}, route?: string[]}} MapState
@@ -34,19 +30,29 @@ import {countdown, metric, number, say} from "./words.js";
 
 /** @typedef {Answer<"map">["cells"][number]} Cell */
 
-/**
- * @typedef {{size: Size, project: Projection | null, land: string | null,
- *   cells: (Cell & {pixel: Point})[]}} Scene
- */
+/** @typedef {(port: Located) => Point} Projection */
 
-const PAD = 10; // radius of a pad
+/** @typedef {{size: Size, project: Projection | null, cells: Cell[]}} Scene */
+
+/** @typedef {Area & {pads: Pad[]}} Label */
+
+const DOT = 4.5; // radius of a port
+const PAD = 7; // radius of a pad
+const PAD_WIDTH = 2 * PAD + 2;
+const PADS_ACROSS = 8; // in one row of a label
+const LABEL_HEIGHT = 22; // without pads
+const LABEL_PADDING = 4;
+const LABEL_REACH = 100; // pixels that a label may move away from its port
+const SCALE_WIDTH = 80; // the scale bar's pixels, at most
 const CLEARANCE_MS = 60 * 1000; // a full ring
 const EDGE = 46;
-const ZOOM_MIN = 30,
-  ZOOM_MAX = 1e7; // the world has 190 pixels; one is 64 cm
+const CELLS_MARGIN = 0.1; // part of the map's size that is loaded around it
+const AGAIN_MS = 3000;
+const COAST_CREDIT =
+  "© OpenStreetMap contributors https://www.openstreetmap.org/copyright";
 const FLIGHTS_MAX = 100; // aircraft that are drawn
 const REST_MS = 200; // a map that has not moved for so long is looked at
-const RING = PAD + 3; // radius of the ring, which begins at the top
+const RING = PAD; // radius of the ring, which begins at the top
 const RING_PATH = `M0,${-RING}A${RING},${RING} 0 0,1 0,${RING}A${RING},${
   RING
 } 0 0,1 0,${-RING}`;
@@ -60,46 +66,12 @@ const RANK = [
   "occupied",
 ];
 
-/** @param {{latitude?: number, longitude?: number}} port */
+/** @param {Located} port */
 const onEarth = (port) =>
   Number.isFinite(port.latitude) && Number.isFinite(port.longitude);
 
-/** @param {{latitude?: number, longitude?: number}} port */
-const pointOf = (port) => mercator(port.longitude, port.latitude);
-/** @param {Size} size */
-const middleOf = ({width, height}) => [width / 2, height / 2];
-
 /**
- * Return the camera for some points. The picture is at least 20 km wide at the
- * equator, or 320 km for the only port of a network.
- * @param {Point[]} points
- * @param {Size} size
- * @param {boolean} isAlone
- */
-const cameraFor = (points, {width, height}, isAlone) =>
-  fit(
-    points,
-    [width - 2 * EDGE - 40, height - 2 * EDGE - 10],
-    width * (isAlone ? 20 : 320),
-  );
-
-/**
- * Return [west, south, east, north] of the picture, with a margin in pixels.
- * @param {Camera} camera
- * @param {Size} size
- * @param {number} margin
- */
-function boxOf(camera, size, margin) {
-  /** @param {Point} pixel */
-  const corner = (pixel) => degreesOf(pointAt(camera, middleOf(size), pixel));
-  return [
-    ...corner([-margin, size.height + margin]),
-    ...corner([size.width + margin, -margin]),
-  ].map((value) => value.toFixed(7));
-}
-
-/**
- * Return the pixel of each port, by name. project: null without a camera.
+ * Return the pixel of each port, by name. project: null for a schematic.
  * @param {Port[]} ports
  * @param {Projection | null} project
  * @param {Size} size
@@ -107,9 +79,7 @@ function boxOf(camera, size, margin) {
  */
 function lay(ports, project, {width, height}) {
   const known = project ? ports.filter(onEarth) : [];
-  const places = new Map(
-    known.map((port) => [port.name, project(pointOf(port))]),
-  );
+  const places = new Map(known.map((port) => [port.name, project(port)]));
   const rest = ports.filter((port) => !places.has(port.name));
   rest.forEach((port, i) => {
     const turn = (2 * Math.PI * i) / rest.length - Math.PI / 2;
@@ -170,11 +140,11 @@ function aircraft(state, places, now) {
 /**
  * use: the reservation that decides the pad's look, if there is one.
  * @param {Pad} pad
- * @param {number} x
+ * @param {Point} place
  * @param {Reservation | undefined} use
  * @param {number} now
  */
-function padShape(pad, x, use, now) {
+function padShape(pad, place, use, now) {
   const left = use?.state === "cleared" ? use.until - now : 0;
   const look = padState(pad, now) ? "closed" : (use?.state ?? "unused");
 
@@ -183,7 +153,7 @@ function padShape(pad, x, use, now) {
     {
       key: pad.name,
       class: classes("pad", look),
-      transform: `translate(${x},0)`,
+      transform: `translate(${place})`,
     },
     el("circle", {r: PAD}),
     left > 0 &&
@@ -192,110 +162,93 @@ function padShape(pad, x, use, now) {
         pathLength: 1,
         "stroke-dasharray": `${Math.min(1, left / CLEARANCE_MS)} 1`,
       }),
-    el("text", {class: "letter", y: 4}, pad.name.slice(0, 2)),
-    left > 0 && el("text", {class: "left", y: -PAD - 7}, countdown(left)),
+    el("text", {class: "letter", y: 3}, pad.name.slice(0, 2)),
+    left > 0 && el("text", {class: "left", y: PAD + 15}, countdown(left)),
   );
+}
+
+/** @type {CanvasRenderingContext2D | null} */
+let ruler = null;
+
+/**
+ * Return the pixels of a port's name, in the font of `.map .name`.
+ * @param {Named} port
+ */
+function nameWidth(port) {
+  ruler ??= Object.assign(document.createElement("canvas").getContext("2d"), {
+    font: `650 12px ${getComputedStyle(document.body).fontFamily}`,
+  });
+  return Math.ceil(ruler.measureText(shortName(port)).width);
+}
+
+/**
+ * Find room for a port's label, if need be without its pads, and take that room.
+ * @param {Named} port
+ * @param {Pad[]} wanted
+ * @param {Point} pixel
+ * @param {Parameters<typeof placeLabel>[2]} room
+ * @returns {Label | null}
+ */
+function takeLabel(port, wanted, pixel, room) {
+  for (const pads of wanted.length > 0 ? [wanted, []] : [wanted]) {
+    const row = Math.min(pads.length, PADS_ACROSS) * PAD_WIDTH;
+    const width =
+      Math.max(nameWidth(port) + LABEL_PADDING, row) + 2 * LABEL_PADDING;
+    const height =
+      LABEL_HEIGHT + Math.ceil(pads.length / PADS_ACROSS) * PAD_WIDTH;
+    const area = placeLabel(pixel, {width, height}, room);
+    if (area) {
+      room.taken.push(area);
+      return {...area, pads};
+    }
+  }
+  return null;
+}
+
+/**
+ * Return the line from a port to its label.
+ * @param {Point} pixel
+ * @param {Label} label
+ */
+function leaderShape([x1, y1], {middle: [x, y2], width, height}) {
+  const straight = Math.max(0, width - height) / 2;
+  const x2 = Math.max(x - straight, Math.min(x + straight, x1));
+  return el("line", {x1, y1, x2, y2});
 }
 
 /**
  * current: the port's reservations that concern the present.
- * @param {Port} port
- * @param {Point} place
+ * @param {Named} port
+ * @param {Label} label
  * @param {Reservation[]} current
  * @param {number} now
- * @param {(name: string) => void} pick
  */
-function portShape(port, place, current, now, pick) {
-  const {name, pads} = port;
+function labelShapes(port, {width, height, pads}, current, now) {
   /** @param {Pad} pad */
   const use = (pad) =>
     current
       .filter((r) => r.pad === pad.name)
       .sort((a, b) => RANK.indexOf(b.state) - RANK.indexOf(a.state))[0];
+  const top = -height / 2;
+  const across = Math.min(pads.length, PADS_ACROSS);
+  /** @param {number} i */
+  const place = (i) => [
+    ((i % across) - (across - 1) / 2) * PAD_WIDTH,
+    top + LABEL_HEIGHT + 5 + Math.floor(i / across) * PAD_WIDTH,
+  ];
 
-  return el(
-    "g",
-    {key: name, transform: `translate(${place})`, onclick: () => pick(name)},
-    el("title", {}, fullName(port)),
-    el("text", {class: "name", y: PAD + 19}, shortName(port)),
-    pads.map((pad, i) =>
-      padShape(pad, (i - (pads.length - 1) / 2) * 2.5 * PAD, use(pad), now),
-    ),
-  );
+  return [
+    el("rect", {x: -width / 2, y: top, width, height, rx: 6}),
+    el("text", {class: "name", y: top + 15}, shortName(port)),
+    pads.map((pad, i) => padShape(pad, place(i), use(pad), now)),
+  ];
 }
 
-/**
- * Return the ports whose pads and names cover no other port. others: the
- * pixels of the dots and numbers.
- * @param {Port[]} ports
- * @param {Map<string, Point>} places
- * @param {Point[]} others
- */
-function withRoom(ports, places, others) {
-  const widths = new Map(ports.map((port) => [port, columns(shortName(port))]));
-  /** @param {Port} port */
-  const half = (port) =>
-    Math.max(port.pads.length * 1.25 * PAD, widths.get(port) * 0.4 * PAD);
-  /**
-   * @param {Port} port
-   * @param {Point} point
-   * @param {number} margin
-   * @param {number} height
-   */
-  const covers = (port, [x, y], margin, height) => {
-    const [ownX, ownY] = places.get(port.name);
-    return (
-      Math.abs(x - ownX) < half(port) + margin && Math.abs(y - ownY) < height
-    );
-  };
-  return ports.filter(
-    (port) =>
-      !others.some((pixel) => covers(port, pixel, PAD, 3 * PAD)) &&
-      !ports.some(
-        (other) =>
-          other !== port &&
-          covers(port, places.get(other.name), half(other), EDGE),
-      ),
-  );
-}
+/** @param {number} count of the ports at one place of the picture */
+const radiusOf = (count) => (count > 1 ? 7 + 2.5 * Math.log10(count) : DOT);
 
 /**
- * isShown: the state has the port. pixels: of all ports and numbers; the dot
- * has a name if that covers none of them.
- * @param {Named} port
- * @param {Point} pixel
- * @param {boolean} isShown
- * @param {Point[]} pixels
- * @param {(name: string) => void} pick
- */
-function dotShape(port, pixel, isShown, pixels, pick) {
-  const {name} = port,
-    label = shortName(port),
-    width = columns(label);
-  const hasRoom = !pixels.some(
-    (other) =>
-      other !== pixel &&
-      Math.abs(other[0] - pixel[0]) < (width + 2) * 0.7 * PAD &&
-      Math.abs(other[1] - pixel[1]) < 3 * PAD,
-  );
-
-  return el(
-    "g",
-    {
-      key: name,
-      class: classes("dot", isShown && "shown"),
-      transform: `translate(${pixel})`,
-      onclick: () => pick(name),
-    },
-    el("title", {}, fullName(port)),
-    el("circle", {class: "reach", r: PAD + 2}),
-    el("circle", {r: 4}),
-    hasRoom && el("text", {y: 17}, label),
-  );
-}
-
-/**
- * @param {Scene["cells"][number]} cell
+ * @param {{count: number, pixel: Point}} cell
  * @param {(pixel: Point) => void} enlarge
  */
 const crowdShape = ({count, pixel}, enlarge) =>
@@ -306,7 +259,7 @@ const crowdShape = ({count, pixel}, enlarge) =>
       transform: `translate(${pixel})`,
       onclick: () => enlarge(pixel),
     },
-    el("circle", {r: 7 + 2.5 * Math.log10(count)}),
+    el("circle", {r: radiusOf(count)}),
     el("text", {y: 3.5}, count < 1000 ? count : metric(count)),
   );
 
@@ -337,6 +290,47 @@ function aircraftShape(flight) {
 }
 
 /**
+ * Return the single ports with their labels, and the counts of several.
+ * @param {MapState} state
+ * @param {Map<string, Point>} places
+ * @param {Scene} scene
+ */
+function arrange(state, places, {size, project, cells}) {
+  const others = cells
+    .filter((cell) => !places.has(cell.name))
+    .map((cell) => ({
+      ...cell,
+      name: cell.name,
+      pads: /** @type {Pad[]} */ ([]),
+      pixel: project(cell),
+    }));
+  const own = state.ports.map((port) => ({
+    ...port,
+    count: 1,
+    pixel: places.get(port.name),
+  }));
+  const all = [...own, ...others];
+
+  const taken = all.map(({pixel, count}) => {
+    const width = 2 * radiusOf(count);
+    return {middle: pixel, width, height: width};
+  });
+  // Among the many dots of a large network, nobody could follow a long line.
+  const reach = others.length > 0 ? 0 : LABEL_REACH;
+  const room = {picture: size, taken, reach};
+
+  return {
+    crowds: all.filter(({count}) => count > 1),
+    ports: all
+      .filter(({count}) => count === 1)
+      .map((port) => ({
+        ...port,
+        label: takeLabel(port, state.route ? [] : port.pads, port.pixel, room),
+      })),
+  };
+}
+
+/**
  * @param {SVGSVGElement} svg
  * @param {MapState} state
  * @param {Scene} scene
@@ -353,23 +347,37 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
     ),
     (r) => r.port,
   );
-  /** @param {Port} port */
+  /** @param {Named} port */
   const currentAt = (port) => current.get(port.name) ?? [];
   const places = lay(state.ports, scene.project, scene.size);
   const flying = aircraft(state, places, now);
-  const others = scene.cells.filter((cell) => !places.has(cell.name));
-  const whole = isLarge(state)
-    ? withRoom(
-        state.ports,
-        places,
-        others.map((cell) => cell.pixel),
-      )
-    : state.ports;
-  const pixels = [...places.values(), ...others.map((cell) => cell.pixel)];
+  const {ports, crowds} = arrange(state, places, scene);
+  const labelled = ports.filter(({label}) => label);
+  /**
+   * @param {Named} port
+   * @param {string} kind
+   * @param {Point} pixel
+   * @param {Child} shapes
+   */
+  const portShape = (port, kind, pixel, shapes) =>
+    el(
+      "g",
+      {
+        key: port.name,
+        class: classes(
+          kind,
+          places.has(port.name) && "shown",
+          state.route?.includes(port.name) && "chosen",
+        ),
+        transform: `translate(${pixel})`,
+        onclick: () => pick(port.name),
+      },
+      el("title", {}, fullName(port)),
+      shapes,
+    );
 
   fill(
     svg,
-    el("path", {class: "land", d: scene.land}),
     state.route &&
       el("polyline", {
         class: "route",
@@ -377,40 +385,43 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
       }),
     el(
       "g",
-      {},
-      state.ports
-        .filter((port) => !whole.includes(port))
-        .map((port) =>
-          dotShape(port, places.get(port.name), true, pixels, pick),
-        ),
+      {class: "leaders"},
+      labelled.map(({pixel, label}) => leaderShape(pixel, label)),
     ),
     el(
       "g",
       {},
-      others.map((cell) =>
-        cell.count > 1
-          ? crowdShape(cell, enlarge)
-          : dotShape(
-              {...cell, name: cell.name},
-              cell.pixel,
-              false,
-              pixels,
-              pick,
-            ),
+      ports.map((port) =>
+        portShape(port, "dot", port.pixel, [
+          el("circle", {class: "reach", r: 12}),
+          el("circle", {r: DOT}),
+        ]),
       ),
     ),
     el(
       "g",
-      {class: "ports"},
-      whole.map((port) =>
-        portShape(port, places.get(port.name), currentAt(port), now, pick),
+      {},
+      crowds.map((cell) => crowdShape(cell, enlarge)),
+    ),
+    el(
+      "g",
+      {},
+      labelled.map((port) =>
+        portShape(
+          port,
+          "label",
+          port.label.middle,
+          labelShapes(port, port.label, currentAt(port), now),
+        ),
       ),
     ),
     el(
       "g",
       {class: "aircraft"},
       flying
-        .filter((r) => whole.some((port) => port.name === r.port))
+        .filter(
+          (r) => !isLarge(state) || labelled.some(({name}) => name === r.port),
+        )
         .slice(0, FLIGHTS_MAX)
         .map(aircraftShape),
     ),
@@ -436,10 +447,10 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
 /**
  * @param {HTMLElement} root
  * @param {boolean} isOn
- * @param {(factor: number) => void} enlarge
+ * @param {(levels: number) => void} zoom
  * @param {() => void} home
  */
-function drawButtons(root, isOn, enlarge, home) {
+function drawButtons(root, isOn, zoom, home) {
   /**
    * @param {string} label
    * @param {string} sign
@@ -450,52 +461,71 @@ function drawButtons(root, isOn, enlarge, home) {
   fill(
     root,
     isOn && [
-      button(say("Zoom in"), "+", () => enlarge(2)),
-      button(say("Zoom out"), "−", () => enlarge(0.5)),
+      button(say("Zoom in"), "+", () => zoom(1)),
+      button(say("Zoom out"), "−", () => zoom(-1)),
       button(say("Show all ports"), "⌂", home),
     ],
   );
 }
 
-/** @type {Promise<Point[][]> | null} */
-let coast = null; // a promise; all maps of a page share it
+/**
+ * Return a bar of a round length.
+ * @param {number} metresPerPixel
+ */
+function scaleShape(metresPerPixel) {
+  const most = Math.max(1, SCALE_WIDTH * metresPerPixel);
+  const power = 10 ** Math.floor(Math.log10(most));
+  const metres = power * ([5, 2].find((n) => n * power <= most) ?? 1);
+  const width = `${Math.round((SCALE_WIDTH * metres) / most)}px`;
 
-const loadCoast = () =>
-  (coast ??= fetch(new URL("coast.json", import.meta.url))
-    .then((answer) => answer.json())
-    .then(
-      (islands) => islands.flatMap(island),
-      /** @returns {Point[][]} */ () => [],
-    ));
+  return el(
+    "span",
+    {class: "scale"},
+    el("i", {style: {width}}),
+    metres < 1000 ? `${metres} m` : `${number(metres / 1000)} km`,
+  );
+}
+
+/** @param {string} credit a text, which may end with the address of its link */
+function creditShape(credit) {
+  const [, text, href] = credit.match(/^(.+) (https:\/\/\S+)$/) ?? [];
+  return href
+    ? el("a", {href, target: "_blank", rel: "noreferrer"}, text)
+    : el("span", {}, credit);
+}
 
 /**
- * root: an element with an `svg`, a `.tools` and a `.note`.
+ * Nothing is loaded until the map is visible, and has a port with coordinates.
  * onLook(box): the viewer has moved the map to [west, south, east, north].
  * onPick(name): the viewer has clicked a port. Return
  *   draw(state, now): a line joins the ports that state.route names, if any
  *   show(ports): move the map to these ports; none: to all of the network
- * @param {HTMLElement} root with an `svg`, a `.tools` and a `.note`
+ * @param {HTMLElement} root with a `.ground`, `.credit`, `.tools` and `.note`
  * @param {{onLook?: (box: string[] | null) => void, onPick?: (name: string) =>
  *   void}} [options]
  */
 export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
-  const svg = root.querySelector("svg");
+  const ground = root.querySelector(".ground");
+  fill(ground, el("svg", {role: "img", "aria-label": say("Ports")}));
+  const svg = ground.querySelector("svg");
   /** @type {MapState | null} */
   let state = null;
   let now = 0; // of the last drawing
-  /** @type {Camera | null} */
-  let chosen = null; // the viewer's camera; null: it shows all ports
-  /** @type {Camera | null} */
-  let camera = null; // of the last drawing; null: no port has coordinates
-  /** @type {Point[] | null} */
-  let bounds = null;
+  let size = {width: 0, height: 0};
+  /** @type {"unasked" | "loading" | "failed" | "answered"} */
+  let progress = "unasked";
+  /** @type {Library | null} */
+  let library = null;
+  /** @type {ReturnType<typeof createBasemap> | null} */
+  let basemap = null;
+  /** @type {number[][]} */
+  let sought = []; // the places of show()
+  let isMoved = false; // by the viewer, so the map stays where it is
+  /** @type {number[][] | null} */
+  let corners = null; // of a large network
   /** @type {Cell[]} */
-  let cells = []; // a large network's corners, and its ports
-  /** @type {Point[][] | null} */
-  let islands = null;
-  /** @type {string | null} */
-  let land = null;
-  let drawnFor = "",
+  let cells = [];
+  let fittedFor = "",
     askedFor = "",
     counted = "";
   let frame = 0,
@@ -504,97 +534,146 @@ export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
   function redraw() {
     frame ||= requestAnimationFrame(() => {
       frame = 0;
-      draw(state, now);
+      if (state) draw(state, now);
     });
   }
 
+  new ResizeObserver(([{contentRect}]) => {
+    size = {width: contentRect.width, height: contentRect.height};
+    redraw();
+  }).observe(ground);
+
   const askCells = createCells((answer, isAll) => {
-    const {box} = answer;
     cells = answer.cells;
-    if (isAll)
-      bounds = box ? [mercator(box[0], box[1]), mercator(box[2], box[3])] : [];
+    if (isAll) {
+      const [west, south, east, north] = answer.box ?? [];
+      corners = answer.box
+        ? [
+            [south, west],
+            [north, east < west ? east + 360 : east],
+          ]
+        : [];
+    }
     redraw();
   });
 
-  /** @param {Size} size */
-  function cameraForAll(size) {
-    const points = isLarge(state)
-      ? (bounds ?? [])
-      : state.ports.filter(onEarth).map(pointOf);
-    return points.length === 0
-      ? null
-      : cameraFor(points, size, points.length === 1);
+  async function load() {
+    for (progress = "loading"; progress !== "answered";) {
+      try {
+        library = await loadLibrary();
+        progress = "answered";
+        redraw();
+      } catch {
+        progress = "failed";
+        redraw();
+        await wait(AGAIN_MS);
+      }
+    }
   }
 
-  /** @param {Camera | null} wanted */
-  function look(wanted) {
-    chosen = wanted;
-    camera = wanted ?? cameraForAll(sizeOf(svg));
+  function reportLook() {
     clearTimeout(rest);
-    rest = setTimeout(
-      () => onLook(chosen && boxOf(chosen, sizeOf(svg), 0)),
-      REST_MS,
-    );
-    redraw();
+    rest = setTimeout(() => onLook(isMoved ? basemap.box(0) : null), REST_MS);
   }
 
-  /**
-   * @param {Point} from
-   * @param {Point} to
-   * @param {number} factor
-   */
-  function move(from, to, factor) {
-    if (!camera) return;
-    const middle = middleOf(sizeOf(svg));
-    const zoom = Math.max(ZOOM_MIN, Math.min(ZOOM_MAX, camera.zoom * factor));
-    look(cameraWith(pointAt(camera, middle, from), zoom, middle, to));
+  /** @param {boolean} isByViewer */
+  function onChange(isByViewer) {
+    isMoved ||= isByViewer;
+    if (isByViewer) reportLook();
+    drawScene(); // in this frame, or the ports would lag behind the coast
   }
 
-  const home = () => look(null);
-  /**
-   * @param {number} factor
-   * @param {Point} [from]
-   */
-  const enlarge = (factor, from = middleOf(sizeOf(svg))) =>
-    move(from, middleOf(sizeOf(svg)), factor);
-  watchGestures(svg, {isOn: () => camera !== null, move, home});
+  function onHome() {
+    show([]);
+    reportLook();
+  }
 
-  /**
-   * Load what the camera shows, and compute its coast, if it has moved.
-   * @param {Size} size
-   */
-  function follow(size) {
-    const key = JSON.stringify([camera, size.width, size.height]);
+  /** Return the places that span the network, or null while they are loaded. */
+  function allPlaces() {
+    if (!isLarge(state)) return placesOf(state.ports.filter(onEarth));
+
     const network = [state.network?.network.id, state.view.total].join();
-
-    if (!isLarge(state)) {
-      cells = [];
-    } else if (counted !== network) {
+    if (counted !== network) {
       counted = network;
-      bounds = null;
+      corners = null;
       askedFor = "";
       askCells(null, size);
-    } else if (camera && bounds && askedFor !== key) {
-      askedFor = key;
-      askCells(boxOf(camera, size, EDGE), size);
+    }
+    return corners;
+  }
+
+  function whySchematic() {
+    if (progress === "failed")
+      return say("Schematic: the map could not be loaded. Trying again.");
+    if (progress === "answered" && !library)
+      return say(
+        "Schematic: the server lacks Leaflet (libjs-leaflet) for a map. Choose ports by name.",
+      );
+    return (
+      state.ports.length > 0 && say("Schematic: the ports have no coordinates.")
+    );
+  }
+
+  /** @param {boolean} hasFlights */
+  function drawFrame(hasFlights) {
+    drawButtons(
+      root.querySelector(".tools"),
+      basemap !== null,
+      basemap?.zoom,
+      onHome,
+    );
+    if (basemap) {
+      set(ground, {
+        tabindex: 0,
+        role: "group",
+        "aria-label": say(
+          "Arrows move the map, + and − zoom, 0 shows all ports.",
+        ),
+      });
+      const credits = new Set([
+        library.credit,
+        basemap.hasCoast() && COAST_CREDIT,
+      ]);
+      const shapes = [...credits].filter(Boolean).map(creditShape);
+      fill(
+        root.querySelector(".credit"),
+        scaleShape(basemap.metresPerPixel()),
+        shapes.length > 0 ? shapes : say("No coast at this scale."),
+      );
     }
 
-    if (camera && !islands) {
-      islands = [];
-      loadCoast().then((loaded) => {
-        islands = loaded;
-        drawnFor = "";
-        redraw();
-      });
+    const notes = [
+      basemap &&
+        isLarge(state) &&
+        say(
+          "Move the map to see the pads of other ports. A number counts " +
+            "several of the {0} ports; a filled dot is in the timetable.",
+          number(state.view.total),
+        ),
+      hasFlights && say("Aircraft are drawn where the timetable expects them."),
+      !basemap && whySchematic(),
+    ];
+    fill(root.querySelector(".note"), notes.filter(Boolean).join(" "));
+  }
+
+  function drawScene() {
+    const hasCells = basemap && isLarge(state);
+    const box = hasCells && corners && basemap.box(CELLS_MARGIN);
+    if (box && askedFor !== box.join()) {
+      askedFor = box.join();
+      askCells(box, size);
     }
-    if (drawnFor !== key)
-      land =
-        camera &&
-        landPath(islands, projection(camera, middleOf(size)), [
-          [-5, -5],
-          [size.width + 5, size.height + 5],
-        ]);
-    drawnFor = key;
+
+    const scene = {
+      size,
+      project: basemap?.pixelOf,
+      cells: hasCells ? cells : [],
+    };
+    const hasFlights = drawPicture(svg, state, scene, now, {
+      pick: onPick,
+      enlarge: (pixel) => basemap.zoom(2, pixel),
+    });
+    drawFrame(hasFlights);
   }
 
   /**
@@ -602,62 +681,32 @@ export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
    * @param {number} time
    */
   function draw(newState, time) {
-    const size = sizeOf(svg);
     [state, now] = [newState, time];
-    if (size.width === 0) return;
+    const all = size.width > 0 && allPlaces();
+    if (!all) return;
 
-    camera = chosen ?? cameraForAll(size);
-    follow(size);
-    if (isLarge(state) && !bounds) return;
+    const places = sought.length > 0 ? sought : all;
+    if (places.length > 0 && progress === "unasked") load();
+    if (progress === "loading") return;
 
-    const project = camera && projection(camera, middleOf(size));
-    const hasFlights = drawPicture(
-      svg,
-      state,
-      {
-        size,
-        project,
-        land,
-        cells: cells.map((cell) => ({...cell, pixel: project(pointOf(cell))})),
-      },
-      now,
-      {pick: onPick, enlarge: (pixel) => enlarge(4, pixel)},
-    );
-
-    set(svg, {
-      tabindex: camera && 0,
-      class: camera && "movable",
-      "aria-description":
-        camera && say("Arrows move the map, + and − zoom, 0 shows all ports."),
-    });
-    drawButtons(root.querySelector(".tools"), camera !== null, enlarge, home);
-    fill(
-      root.querySelector(".note"),
-      [
-        camera &&
-          isLarge(state) &&
-          say(
-            "Move the map to see the pads of other ports. A number counts " +
-              "several of the {0} ports; a filled dot is in the timetable.",
-            number(state.view.total),
-          ),
-        hasFlights &&
-          say("Aircraft are drawn where the timetable expects them."),
-        !camera &&
-          state.ports.length > 0 &&
-          say("Schematic: the ports have no coordinates."),
-      ]
-        .filter(Boolean)
-        .join(" "),
-    );
+    // The map may have been hidden since its size was observed.
+    const key = JSON.stringify([places, size]);
+    if (library && places.length > 0 && fittedFor !== key) {
+      if (ground.clientWidth === 0) return;
+      fittedFor = key;
+      if (basemap) basemap.fit(isMoved ? null : places);
+      else basemap = createBasemap(ground, library, places, {onChange, onHome});
+    }
+    drawScene();
   }
 
   /** @param {Port[]} ports */
   function show(ports) {
-    const points = ports.filter(onEarth).map(pointOf);
     clearTimeout(rest);
-    chosen = points.length === 0 ? null : cameraFor(points, sizeOf(svg), false);
-    if (state) redraw();
+    sought = placesOf(ports.filter(onEarth));
+    isMoved = false;
+    fittedFor = "";
+    redraw();
   }
 
   return {draw, show};

@@ -1,7 +1,7 @@
 // The choice of a port: by its name, or on the map. A network can have thousands,
 // so this has only those that the search or the map asks for.
 import {get, wait} from "../common/api.js";
-import {el, fill, onResize} from "../common/dom.js";
+import {el, fill} from "../common/dom.js";
 import {createMap} from "../common/map.js";
 import {createSearch} from "../common/search.js";
 import {PORTS_SHOWN, isLarge} from "../common/view.js";
@@ -45,7 +45,8 @@ export function createPorts(root, onPick) {
     el(
       "div",
       {class: "map"},
-      el("svg", {role: "img", "aria-label": ""}),
+      el("div", {class: "ground"}),
+      el("p", {class: "credit"}),
       el("div", {class: "tools"}),
       el("p", {class: "note"}),
     ),
@@ -124,6 +125,5 @@ export function createPorts(root, onPick) {
     );
   }
 
-  onResize(() => draw(route));
   return {ready: look({}), draw};
 }
