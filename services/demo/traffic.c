@@ -6,7 +6,7 @@
  */
 #include <stdlib.h>
 
-#include <perch/policy.h>
+#include <perch/client.h>
 
 #include "base/check.h"
 #include "base/random.h"
@@ -18,6 +18,8 @@
 #include "service/options.h"
 #include "service/output.h"
 #include "service/process.h"
+
+#define NOTICE_MS_MAX (INT64_C(30) * 86400000) /* any that a port can set */
 
 enum { RECENT = 64, OPEN_REQUESTS_MAX = 256, WALLETS = 2, AHEAD_SLOTS = 24 };
 
@@ -32,6 +34,7 @@ static struct setting settings[] = {
 		"agree to a port's price, and to its hourly rate, up to this "
 		"(10000)",
 		"10000"},
+	{"currency", "CODE", "currency of --max-price (JPY)", "JPY"},
 	{"skip", "N", "leave the next N slots of each pad to others (0)", "0"},
 	{"seed", "N", "seed of the random numbers (1)", "1"},
 	{0},
@@ -63,7 +66,13 @@ static void make_reservation(struct traffic *traffic, struct perch_tx *tx)
 	const struct genesis *genesis = &traffic->genesis;
 	size_t index = random_below(&traffic->random, genesis->port_count);
 	struct perch_port port;
-	struct perch_reserve reserve = {.port = port.name};
+	uint64_t limit =
+		options_number(&options, "max-price", 0, PERCH_PRICE_ANY - 1);
+	struct perch_reserve reserve = {.port = port.name,
+		.price_max = limit,
+		.hourly_max = limit,
+		.currency = options_text(&options, "currency"),
+		.notice_max = NOTICE_MS_MAX};
 	int64_t slot;
 	enum perch_err err;
 
@@ -76,7 +85,8 @@ static void make_reservation(struct traffic *traffic, struct perch_tx *tx)
 	reserve.start = slot * port.duration;
 	reserve.end = reserve.start + port.duration - port.before - port.after;
 	err = perch_tx_reserve(tx, &reserve);
-	CHECK(err == PERCH_OK); /* names from the genesis are valid */
+	if (err != PERCH_OK) /* names from the genesis are valid */
+		options_refuse(&options, "currency", "expected one like JPY");
 }
 
 static void send_one(struct traffic *traffic)
@@ -106,25 +116,6 @@ static void send_one(struct traffic *traffic)
 		actor->open_requests++;
 }
 
-/* Reserve the slot of a quote at its price, unless that is too high. */
-static void agree(struct actor *actor, const struct perch_outcome *quote)
-{
-	uint64_t limit =
-		options_number(&options, "max-price", 0, PERCH_PRICE_ANY - 1);
-	struct perch_reserve reserve = {
-		quote->port, quote->pad, quote->start, quote->end};
-	struct perch_tx tx;
-	uint64_t request;
-
-	perch_tx_start(&tx, PERCH_ALL);
-	if (quote->price <= limit && quote->hourly <= limit &&
-		perch_tx_reserve(&tx, &reserve) == PERCH_OK &&
-		perch_tx_agree(&tx, 0, quote) == PERCH_OK &&
-		perch_submit(actor->client, &tx, PERCH_FINAL, &request) ==
-			PERCH_OK)
-		actor->open_requests++;
-}
-
 static void on_tx_status(
 	struct actor *actor, const struct perch_tx_status *tx_status)
 {
@@ -147,8 +138,6 @@ static void on_tx_status(
 	if (tx_status->status == PERCH_FINAL && code == 0 && op != NULL &&
 		op->has_slot && actor->recent_count < RECENT)
 		actor->recent[actor->recent_count++] = op->reservation;
-	if (op != NULL && op->has_quote)
-		agree(actor, op);
 }
 
 /* Send transactions at this rate until a signal comes. The loop waits for

@@ -16,7 +16,7 @@
 enum {
 	MINUTE_MS = 60 * 1000,
 	ASK_POLL_MS = 250,
-	QUICK_QUOTE_MS = 1000, /* --wait received waits so long for a quote */
+	QUICK_QUOTE_MS = 1000, /* a silent evaluator delays a booking so long */
 };
 
 /* ---- limits ---- */
@@ -294,22 +294,6 @@ static void keep_dry_run(const struct wallet *wallet,
 	}
 }
 
-/* True if the evaluator knows at once that an operation has a price. */
-static bool has_price(struct wallet *wallet, const struct perch_tx *tx)
-{
-	struct perch_outcome quote;
-	bool is_priced = false;
-
-	perch_set_timeout(wallet->client, QUICK_QUOTE_MS);
-	for (size_t i = 0; wallet->has_evaluator && i < tx->op_count; i++)
-		is_priced |= quote_ask(wallet, tx, i, &quote) &&
-			     cost_of(&quote) + quote.hourly +
-					     quote.alternate_hourly >
-				     0;
-	perch_set_timeout(wallet->client, wallet->timeout_ms);
-	return is_priced;
-}
-
 /* False: no answer. `out` is zero if the operation has no quote. */
 bool quote_request(struct wallet *wallet, const struct perch_tx *tx,
 	size_t index, struct perch_outcome *out)
@@ -356,55 +340,124 @@ static const char *agree_turnaround(
 	return why;
 }
 
+/* Write the quote of a result into its transaction, and return true. Return
+ * false if there is no quote, or after explaining why it is not signed. */
+static bool sign_quote(const struct wallet *wallet, struct quotes *quotes,
+	struct perch_tx *tx, struct result *result)
+{
+	size_t index = find_quote(result->tx_status);
+
+	result->quotes = quotes->agreed;
+	if (index >= tx->op_count || index == QUOTES_MAX)
+		return false;
+
+	struct perch_outcome quote =
+		signed_part(tx->ops[index].kind, result->tx_status->ops[index]);
+	const char *why = agree(wallet, quotes, index, &quote);
+	if (why == NULL && perch_tx_agree(tx, index, &quote) == PERCH_OK)
+		return true;
+
+	quotes->was_refused = true;
+	if (why != NULL)
+		result->text = why;
+	if (!quotes->agreed[index].has_quote)
+		result->quotes = NULL;
+	return false;
+}
+
+/* True if the evaluator refuses a dry run with a quote. */
+static bool try_for_quote(
+	struct wallet *wallet, struct perch_tx *tx, struct result *out)
+{
+	int64_t valid_until = tx->valid_until;
+	struct perch_event event;
+	uint64_t request;
+	enum perch_err err = perch_simulate(wallet->client, tx, &request);
+
+	tx->valid_until = valid_until;
+	if (err != PERCH_OK || !wallet_wait(wallet, request, &event) ||
+		event.type != PERCH_EVENT_SIMULATE ||
+		find_quote(event.tx_status) >= QUOTES_MAX)
+		return false;
+
+	*out = (struct result){.id = tx->id,
+		.exit_code = EXIT_REFUSED,
+		.reason = perch_refusal_name(REFUSAL_PRICE),
+		.text = perch_refusal_text(
+			REFUSAL_PRICE, wallet_language(wallet)),
+		.tx_status = event.tx_status,
+		.not_sent = true};
+	return true;
+}
+
+/* Sign the quotes of dry runs, so that the ledger need not refuse for them.
+ * Return false, with the result, if the transaction must not be sent. */
+static bool sign_ahead(struct wallet *wallet, struct quotes *quotes,
+	struct perch_tx *tx, struct result *out)
+{
+	struct pollfd signal = {wallet->signals, POLLIN};
+
+	/* Only a port with a price waits for the evaluator to catch up. */
+	perch_set_timeout(wallet->client, QUICK_QUOTE_MS);
+	bool has_price = try_for_quote(wallet, tx, out);
+	bool goes_on = has_price && wallet_check_evaluator(wallet);
+	while (goes_on)
+		goes_on = try_for_quote(wallet, tx, out) &&
+			  sign_quote(wallet, quotes, tx, out);
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+
+	if (has_price && wallet->wait < PERCH_ORDERED)
+		wallet->wait = PERCH_ORDERED;
+	if (quotes->was_refused)
+		return false;
+	if (poll(&signal, 1, 0) <= 0)
+		return true;
+
+	*out = (struct result){.id = tx->id,
+		.exit_code = EXIT_UNKNOWN,
+		.reason = "interrupted",
+		.text = wallet_localize(
+			wallet, "interrupted; nothing was sent"),
+		.not_sent = true};
+	return false;
+}
+
 struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 	struct perch_tx *tx, uint64_t *request)
 {
+	struct result result;
+
+	*request = 0;
+	quotes->was_refused = false;
 	for (size_t i = 0; i < QUOTES_MAX; i++)
 		quotes->agreed[i].has_quote = false;
 
 	const char *refusal = agree_turnaround(wallet, quotes, tx);
 	if (refusal != NULL) {
 		quotes->was_refused = true;
-		*request = 0;
 		return (struct result){.exit_code = EXIT_REFUSED,
 			.reason = perch_refusal_name(REFUSAL_PRICE),
 			.text = refusal};
 	}
 
-	/* Only a receipt has a quote. Without that, `received` would be the
-	 * answer to a transaction that the ledger is sure to refuse. */
-	if (wallet->wait < PERCH_ORDERED &&
-		(quotes->max_price > 0 || has_price(wallet, tx)))
+	if (wallet->has_evaluator && !wallet->is_dry_run &&
+		!quotes->is_in_air && !sign_ahead(wallet, quotes, tx, &result))
+		return result;
+
+	/* Only a receipt shows whether the ledger has accepted a price. */
+	if (wallet->wait < PERCH_ORDERED && quotes->max_price > 0)
 		wallet->wait = PERCH_ORDERED;
 
-	for (;;) {
+	do {
 		if (quotes->will_send != NULL)
 			quotes->will_send(quotes->context, tx);
+		result = wallet_send(wallet, tx, request);
+	} while (sign_quote(wallet, quotes, tx, &result));
 
-		struct result result = wallet_send(wallet, tx, request);
-		size_t index = find_quote(result.tx_status);
-
-		result.quotes = quotes->agreed;
-		if (index >= tx->op_count || index == QUOTES_MAX) {
-			if (wallet->is_dry_run && result.tx_status != NULL)
-				keep_dry_run(
-					wallet, quotes, tx, result.tx_status);
-			return result;
-		}
-
-		struct perch_outcome quote = signed_part(
-			tx->ops[index].kind, result.tx_status->ops[index]);
-		const char *why = agree(wallet, quotes, index, &quote);
-		if (why != NULL ||
-			perch_tx_agree(tx, index, &quote) != PERCH_OK) {
-			quotes->was_refused = true;
-			result.text = why != NULL ? why : result.text;
-			result.quotes = quotes->agreed[index].has_quote
-						? result.quotes
-						: NULL;
-			return result;
-		}
-	}
+	if (wallet->is_dry_run && result.tx_status != NULL &&
+		!quotes->was_refused)
+		keep_dry_run(wallet, quotes, tx, result.tx_status);
+	return result;
 }
 
 int quotes_submit(struct wallet *wallet, struct perch_tx *tx)

@@ -1,8 +1,8 @@
 /* wallet/quote.h -- show a price, and sign exactly that one.
  *
- * The wallet first signs "free only", so a port without prices books at once.
- * Any other port refuses, and that receipt has the quote. So a quote needs no
- * evaluator, and has the ledger's proof.
+ * A transaction begins as "free only", which a port with prices refuses with
+ * its quote. The wallet gets that refusal from a dry run at the evaluator, so
+ * it is in no block. If no evaluator answers, the ledger's receipt has it.
  */
 #ifndef PERCH_WALLET_QUOTE_H
 #define PERCH_WALLET_QUOTE_H
@@ -34,6 +34,7 @@ struct quotes {
 	char currency[CURRENCY_SIZE]; /* or any */
 	bool was_refused; /* a price has stopped the command: do not try again
 			   */
+	bool is_in_air;   /* the aircraft cannot wait for a silent evaluator */
 	struct perch_outcome agreed[QUOTES_MAX]; /* by operation */
 	/* The wallet has added time, so its price needs a yes or a limit. */
 	bool is_turnaround[QUOTES_MAX];

@@ -163,7 +163,7 @@ struct result {
 	/* The transaction may still get into a block until then. 0: it cannot,
 	 * or nothing is known about it. */
 	int64_t valid_until;
-	bool not_sent; /* no node was reached, so none has the transaction */
+	bool not_sent; /* no node has the transaction */
 	/* The quote that each operation has signed (quote.h), or NULL. */
 	const struct perch_outcome *quotes;
 	size_t first_op; /* JSON lists the receipts before this one last */

@@ -88,6 +88,20 @@ def test_a_free_port_takes_one_transaction(cluster):
     assert after["height"] == before["height"] + 1 and "signed" not in after, after
 
 
+def test_a_price_leaves_no_refusal(cluster):
+    """Both halves have a price. Each transaction would have a block of its own."""
+    pair = "pair", *slot(20, "kansai"), "--to-port", "naha", "--arrive", DAY + "T21:00:00Z"
+    set_price(cluster, "kansai", 1000)
+    set_price(cluster, "naha", 1000)
+    before = cluster.wallet("bob", "reserve", *slot(20))
+
+    row = cluster.wallet("bob", *pair, "--max-price", 1999, code=1)
+    assert (row["code"], row["status"], row["height"]) == ("price", "unknown", None), row
+    assert "nothing was sent" in text(cluster, "bob", *pair, "--max-price", 1, code=1)
+    row = cluster.wallet("bob", *pair)
+    assert len(row["signed"]) == 2 and row["height"] == before["height"] + 1, row
+
+
 def test_each_command_signs_its_quote(cluster):
     set_price(cluster, "haneda", "300 + 20 * length")
     (made,) = cluster.wallet("alice", "reserve", *slot(2))["receipts"]
@@ -209,7 +223,7 @@ def test_received_is_no_certain_refusal(cluster):
     """A fast node has a receipt anyway, so the question is checked, too."""
     with LyingEvaluator(cluster) as lying:
         row = cluster.wallet("alice", "reserve", *slot(14), "--wait", "received", *lying.option)
-    assert "quote_query" in dict(lying.heard), lying.heard
+    assert "simulate_query" in dict(lying.heard), lying.heard
     assert row["receipts"][0]["price"] == 299, row
 
 
@@ -425,3 +439,4 @@ def test_the_traffic_agrees(cluster):
     """Each port has a price by now."""
     with cluster.traffic(20) as traffic:
         until(lambda: any(row["code"] == "granted" for _, row in traffic.rows), 20, "a reservation")
+    assert all(row["code"] != "price" for _, row in traffic.rows)

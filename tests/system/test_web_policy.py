@@ -123,7 +123,8 @@ def outcomes_are_explained(cluster, web):
         ), op
     op = operation(web, reserve(cluster, "B", 0))
     assert (op["price"], op["currency"]) == (1000, "JPY"), op
-    op = operation(web, cluster.wallet("alice", "reservation", "haneda", "--max-price", 1, code=1))
+    too_low = "--max-price", 1, "--evaluator="  # so that the ledger refuses it
+    op = operation(web, cluster.wallet("alice", "reservation", "haneda", *too_low, code=1))
     assert op["code"] == "price" and op["quote"]["hourly"] == 1200, op
     signer = Signer(cluster, "authority")  # the wallet sends no wrong expression
     signed = signer.sign(

@@ -228,7 +228,7 @@ static int print_json(const struct wallet *wallet, const struct result *result)
 	json_text(&json, "result", result_name(result->exit_code));
 	json_text(&json, "code", result->reason);
 	json_text(&json, "text", result->text);
-	if (tx_status != NULL)
+	if (tx_status != NULL && !result->not_sent)
 		json_number(&json, "height", (int64_t)tx_status->height);
 	else
 		json_null(&json, "height");
@@ -342,7 +342,7 @@ static void print_receipt(
 				: wallet_localize(wallet, command->granted));
 	for (size_t i = 0; i < tx_status->op_count; i++)
 		print_outcome(wallet, &tx_status->ops[i]);
-	if (wallet->is_dry_run) {
+	if (wallet->is_dry_run || result->not_sent) {
 		puts(wallet_localize(wallet, "  nothing was sent"));
 		return;
 	}

@@ -496,6 +496,7 @@ static bool read_limits(struct trip *trip, struct quotes *out)
 		quotes_would_ask(trip->wallet))
 		limits = trip->limits;
 
+	limits.is_in_air = trip->stage.was_in_air;
 	limits.may_wait = on_question;
 	limits.will_send = on_send;
 	limits.context = trip;
