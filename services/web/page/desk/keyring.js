@@ -322,6 +322,16 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
     );
   }
 
+  /**
+   * Only the islands' parties have display names from the start.
+   * @param {string} kind
+   * @param {string} name
+   */
+  function demoLabel(kind, name) {
+    if (network?.name !== "islands") return name;
+    return kind === "operators" ? operatorName(name) : portName(name);
+  }
+
   const demoShape = () =>
     el(
       "section",
@@ -348,7 +358,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
                 class: kind === "operators" ? "primary" : null,
                 onclick: () => borrow(name),
               },
-              kind === "operators" ? operatorName(name) : portName(name),
+              demoLabel(kind, name),
             ),
           ),
         ),
