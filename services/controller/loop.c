@@ -24,6 +24,7 @@
 #include "contract/refusal.h"
 #include "controller/core/query.h"
 #include "client/block_reader.h"
+#include "client/host.h"
 #include "controller/core/concern.h"
 #include "controller/core/marks.h"
 #include "monitor/admission.h"
@@ -957,12 +958,22 @@ static time_ms rest_ms(struct loop *loop, int64_t now)
 	return until - now < TIMETABLE_MS ? until - now : TIMETABLE_MS;
 }
 
-/* Renew the time of the health file. After an error, the time stays old, which
- * is the right answer for a health check. */
+/* Send a heartbeat, and renew the time of the health file. After an error, they
+ * stay old, which is the right answer for a health check. */
 static void show_health(struct loop *loop, time_ms now)
 {
-	if (loop->health_fd < 0 || now < loop->health_at ||
-		!core_is_synced(&loop->core) || loop->key_fault != KEY_IN_ORDER)
+	uint64_t request;
+
+	if (!core_is_synced(&loop->core) || loop->key_fault != KEY_IN_ORDER)
+		return;
+
+	if (now >= loop->heartbeat_at) {
+		loop->heartbeat_at = now + PERCH_HEARTBEAT_MS;
+		(void)perch_ask_heartbeat(loop->client, loop->evaluator,
+			loop->core.config.port, true, &request);
+	}
+
+	if (loop->health_fd < 0 || now < loop->health_at)
 		return;
 	loop->health_at = now + HEALTH_MS;
 	(void)futimens(loop->health_fd, NULL);

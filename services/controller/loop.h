@@ -57,6 +57,7 @@ struct loop {
 	int rest_fd;   /* readable on a signal or news of the device; 0: none */
 	int health_fd; /* the setting health-file; -1: none */
 	time_ms health_at;              /* when to renew its time next */
+	time_ms heartbeat_at;           /* when to send the next heartbeat */
 	struct port_reader port_reader; /* the timetable and its proof */
 	struct rule_reader rule_reader;
 	struct key_watch key_watch;

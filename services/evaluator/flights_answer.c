@@ -225,6 +225,42 @@ static bool make_line(struct log_reader *reader,
 	return true;
 }
 
+/* Return when the flight of a reported landing took off, or 0. */
+static uint64_t find_take_off(
+	struct log_reader *reader, const struct logged_flight *line)
+{
+	struct history_entry entries[ENTRIES_ROUND];
+	uint8_t prefix[ARCHIVE_PREFIX_MAX];
+	uint64_t after = 0, took_off = 0;
+	size_t count;
+	bool more;
+
+	/* An aircraft can return on the reservation of its take-off. */
+	if (line->departed != 0 && line->departed <= line->landed)
+		return line->departed;
+	if (line->landed == 0 || line->pair.size == 0)
+		return 0;
+
+	struct view name = archive_prefix(prefix, 'r', line->pair);
+	while ((count = archive_find(reader->archive, name, after, entries,
+			ENTRIES_ROUND, &more)) > 0) {
+		after = entries[count - 1].sequence;
+		reader->entries_read += count;
+		for (size_t i = 0; i < count; i++) {
+			if (entries[i].cause != OP_DEPARTED ||
+				!view_equal(entries[i].reservation.aircraft,
+					line->aircraft))
+				continue;
+
+			struct flight_step step = flights_step(
+				reader->archive, entries[i].sequence);
+			if (step.observed != 0 && step.observed <= line->landed)
+				took_off = step.observed;
+		}
+	}
+	return took_off;
+}
+
 /* True if the entry after a place's last one shows that the reservation has
  * moved. This spares reading a long history once for each of its windows. */
 static bool has_moved(const struct log_reader *reader,
@@ -318,10 +354,14 @@ enum err flights_answer(struct evaluator *evaluator, const struct query *query,
 			&reader, place, &found.flights[count], &bytes[count]);
 		found.booked_by[count] = reader.booked_by;
 		found.requested_by[count] = reader.requested_by;
+		if (found.flights_count > count)
+			found.took_off[count] =
+				find_take_off(&reader, &found.flights[count]);
 		big_put64(made, big_get64(made) + 1);
 	}
 
 	found.booked_by_count = found.requested_by_count = found.flights_count;
+	found.took_off_count = found.flights_count;
 	found.gaps_count = gaps_list(evaluator->archive, found.gaps);
 	flight_log_write(out, &found);
 	return ERR_OK;

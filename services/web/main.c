@@ -17,6 +17,7 @@
 #include "service/process.h"
 #include "web/api/archive.h"
 #include "web/api/basemap.h"
+#include "web/api/controllers.h"
 #include "web/api/demo.h"
 #include "web/exports/downloads.h"
 #include "web/events/events.h"
@@ -194,6 +195,7 @@ static void take_event(const struct perch_event *event)
 	flights_take(&web, event);
 	flight_stream_take(&web, event);
 	downloads_take(&web, event);
+	controllers_take(&web, event);
 	probes_take(&web, event);
 	freshness_update(&web.freshness, &web.monitor);
 	metrics_take(&web, event);

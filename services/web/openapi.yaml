@@ -187,6 +187,30 @@ paths:
         "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
+  /api/v1/controllers/{port}:
+    get:
+      summary: Whether a port's controller is alive
+      description: >-
+        A controller sends a heartbeat to its evaluator every 5 s, while it follows the ledger with a key that may
+        clear aircraft. The server asks its own evaluators for it. Their answers have no proof.
+      parameters:
+        - {name: port, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: the controller's state
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [state]
+                properties:
+                  state:
+                    type: string
+                    enum: [alive, silent, unknown]
+                    description: "`alive`: an evaluator has a heartbeat of the last 15 s. `silent`: none has. `unknown`: the server has no evaluator, or one does not answer or has just started"
+        "401": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
   /api/v1/aircraft:
     get:
       summary: The aircraft that an operator has registered, in order of id, and then those that it has borrowed

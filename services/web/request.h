@@ -33,6 +33,9 @@ struct web_request {
 	unsigned step;     /* enum perch_status that it waits for; 0: no `tx` */
 	bool has_reader;   /* a closed network has admitted it */
 	struct key reader; /* the key of its token */
+	/* controllers.c: the evaluator that is asked, and how many before it
+	 * have had no heartbeat for too long */
+	unsigned evaluator, silent_count;
 };
 
 static inline struct web *web_of(const struct http_request *request)

@@ -357,18 +357,16 @@ enum perch_err perch_history(struct perch *client,
 		.port = text_or_empty(port), .after = after);
 }
 
-enum perch_err perch_probe_evaluator(
-	struct perch *client, unsigned evaluator, uint64_t *request)
+static enum perch_err ask_one_evaluator(struct perch *client,
+	unsigned evaluator, uint8_t query_type, uint8_t answer_type,
+	struct view body, uint64_t *request)
 {
-	static const struct key nobody;
 	struct request *pending;
 
 	if (evaluator >= client->failover.count)
 		return PERCH_ERR_NOT_FOUND;
-	enum err err = ask_new(client, EVALUATOR, &pending,
-		MESSAGE_HISTORY_QUERY, MESSAGE_HISTORY,
-		ENCODE(client, history_query,
-			.wallet = view_of(&nobody, sizeof(nobody))));
+	enum err err = ask_new(
+		client, EVALUATOR, &pending, query_type, answer_type, body);
 	if (err != ERR_OK)
 		return (enum perch_err)err;
 
@@ -379,6 +377,28 @@ enum perch_err perch_probe_evaluator(
 	if (conn->state == PERCH_IDLE)
 		conn_open(client, conn);
 	return ask_send(client, pending, request);
+}
+
+enum perch_err perch_probe_evaluator(
+	struct perch *client, unsigned evaluator, uint64_t *request)
+{
+	static const struct key nobody;
+
+	return ask_one_evaluator(client, evaluator, MESSAGE_HISTORY_QUERY,
+		MESSAGE_HISTORY,
+		ENCODE(client, history_query,
+			.wallet = view_of(&nobody, sizeof(nobody))),
+		request);
+}
+
+enum perch_err perch_ask_heartbeat(struct perch *client, unsigned evaluator,
+	const char *port, bool is_ready, uint64_t *request)
+{
+	return ask_one_evaluator(client, evaluator, MESSAGE_HEARTBEAT_QUERY,
+		MESSAGE_LAST_HEARTBEAT,
+		ENCODE(client, heartbeat_query, .port = text_or_empty(port),
+			.ready = is_ready),
+		request);
 }
 
 enum perch_err perch_ask_flight_log(struct perch *client,

@@ -82,6 +82,7 @@ struct query {
 		struct names_query names;
 		struct aircraft_query aircraft;
 		struct party_query party;
+		struct heartbeat_query heartbeat;
 		struct policy_query policy;
 		struct week_query week;
 		struct rule_trial_query rule_trial;

@@ -91,6 +91,7 @@ enum perch_event_type {
 	PERCH_EVENT_CERTIFIED,  /* a block and its certificate, as bytes */
 	PERCH_EVENT_PARTY,      /* the answer to perch_ask_party */
 	PERCH_EVENT_PROFILES,   /* the answer to perch_ask_profiles */
+	PERCH_EVENT_HEARTBEAT,  /* the last heartbeat of a port's controller */
 };
 
 struct perch_event {
@@ -117,6 +118,7 @@ struct perch_event {
 		const struct perch_name_hints *names;
 		const struct perch_aircraft_owner *owner;
 		const struct perch_party_info *party;
+		const struct perch_last_heartbeat *heartbeat;
 		const struct perch_policy_answer *policy;
 		const struct perch_week *week;
 		const struct perch_rule_trial *trial;
