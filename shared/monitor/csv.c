@@ -4,6 +4,8 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "config/duration.h"
+
 /* Spreadsheets for Japanese also take the signs of full width. */
 static bool is_formula(const char *text)
 {
@@ -21,7 +23,7 @@ static bool is_formula(const char *text)
 /* A spreadsheet would compute a cell that begins like a formula, so an
  * apostrophe stands before that. In many countries, a semicolon begins a cell,
  * too. A port can report any text as an aircraft. */
-static void write_cell(FILE *out, const char *text)
+void csv_cell(FILE *out, const char *text)
 {
 	bool quoted = strpbrk(text, ",\"\r\n") != NULL;
 
@@ -34,16 +36,12 @@ static void write_cell(FILE *out, const char *text)
 		fputc(*at, out);
 	}
 	fputs(quoted ? "\"" : "", out);
-}
-
-void csv_cell(FILE *out, const char *text)
-{
-	write_cell(out, text);
 	fputc(',', out);
 }
 
-void csv_last_cell(FILE *out, const char *text)
+const char *csv_local_time(char out[32], int64_t time, int offset)
 {
-	write_cell(out, text);
-	fputs("\r\n", out);
+	offset_format(out, time, offset);
+	out[time == 0 ? 0 : strlen("2027-01-31T09:05:00")] = '\0';
+	return out;
 }

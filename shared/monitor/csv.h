@@ -2,11 +2,16 @@
 #ifndef PERCH_MONITOR_CSV_H
 #define PERCH_MONITOR_CSV_H
 
+#include <stdint.h>
 #include <stdio.h>
 
 /* Write a text as a cell, and a comma. The cell never becomes a formula. */
 void csv_cell(FILE *out, const char *text);
-/* The same for the last cell of a line, with the line's end. */
-void csv_last_cell(FILE *out, const char *text);
+/* Format a time like 2027-01-31T09:05:00, as a clock shows it that is `offset`
+ * minutes east of UTC. LibreOffice 7.4 reads a time as text if it has an
+ * offset, and by default also with a space for the T. The time 0 gives "".
+ * Return `out`.
+ */
+const char *csv_local_time(char out[32], int64_t time, int offset);
 
 #endif

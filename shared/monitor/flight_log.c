@@ -24,7 +24,8 @@ static const char header[] =
 	"cleared,cleared_until,departed,landed,vacated,"
 	"reservation,pair,operator,clearance_transaction,transaction,signer,"
 	"height,note,booked_by,booked_by_label,requested_by,"
-	"requested_by_label\r\n";
+	"requested_by_label,start_clock,end_clock,departed_clock,landed_clock,"
+	"flight_seconds\r\n";
 enum { NOTE_COLUMN = 25, PLACE_SIZE = 32 };
 
 /* ---- cells ---- */
@@ -107,7 +108,27 @@ static void write_signers(
 	csv_cell(out, booked->label);
 	write_hex(out, requested->has_key, &requested->key,
 		sizeof(requested->key));
-	csv_last_cell(out, requested->label);
+	csv_cell(out, requested->label);
+}
+
+/* Only a landing has the flight's duration, so the column can be summed. An
+ * evaluator of release 1.0 names no take-off. */
+static void write_local_times(
+	FILE *out, const struct perch_flight_log *part, size_t index)
+{
+	const struct perch_logged_flight *line = &part->flights[index];
+	const int64_t times[] = {
+		line->start, line->end, line->departed, line->landed};
+	int64_t took_off =
+		index < part->took_off_count ? part->took_off[index] : 0;
+	char text[32];
+
+	for (size_t i = 0; i < sizeof(times) / sizeof(*times); i++)
+		csv_cell(out, csv_local_time(text, times[i], offset_of(line)));
+	if (took_off != 0)
+		fprintf(out, "%" PRId64,
+			(line->landed - took_off + 500) / 1000);
+	fputs("\r\n", out);
 }
 
 static void write_line(FILE *out, const struct perch_logged_flight *line)
@@ -146,7 +167,8 @@ static void write_gap(FILE *out, const struct perch_gap *gap)
 	write_time(out, gap->until, 0);
 	for (int column = 3; column < NOTE_COLUMN; column++)
 		fputc(',', out);
-	fprintf(out, "blocks %" PRIu64 " to %" PRIu64 " are missing,,,,\r\n",
+	fprintf(out,
+		"blocks %" PRIu64 " to %" PRIu64 " are missing,,,,,,,,,\r\n",
 		gap->first, gap->last);
 }
 
@@ -206,6 +228,7 @@ bool flight_log_take(struct flight_log_reader *reader,
 			continue;
 		write_line(out, line);
 		write_signers(out, part, i);
+		write_local_times(out, part, i);
 	}
 	if (listing_advance(&reader->place, part->next, PLACE_SIZE))
 		return true;

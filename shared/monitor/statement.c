@@ -17,7 +17,7 @@ enum { PLACE_SIZE = 40 };
 static const char header[] =
 	"start,end,port,pad,operator_name,aircraft,state,payment,price,"
 	"currency,reservation,operator,transaction,height,kind,reason,seconds,"
-	"signed,evidence,signer\r\n";
+	"signed,evidence,signer,start_clock,end_clock\r\n";
 
 /* ---- lines ---- */
 
@@ -156,11 +156,16 @@ static void write_line(FILE *out, const struct perch_charge *charge,
 		perch_hex(key, &charge->operator_key,
 			sizeof(charge->operator_key)),
 		perch_hex(tx, &charge->tx, sizeof(charge->tx)), charge->height);
-	fprintf(out, "%s,%s,%" PRId64 ",%" PRIu64 ",%s,%s\r\n",
+	fprintf(out, "%s,%s,%" PRId64 ",%" PRIu64 ",%s,%s,",
 		charge_kind(charge), charge_reason(charge),
 		charge_seconds(charge), charge->limit,
 		charge_evidence(evidence, charge),
 		perch_hex(key, signer, sizeof(*signer)));
+	fprintf(out, "%s,%s\r\n",
+		csv_local_time(start, charge->start,
+			(int)charge->start_offset - PERCH_OFFSET_UTC),
+		csv_local_time(end, charge->end,
+			(int)charge->end_offset - PERCH_OFFSET_UTC));
 }
 
 /* ---- the statement ---- */

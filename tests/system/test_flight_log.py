@@ -136,7 +136,13 @@ def diverted_flight_of_a_lent_aircraft(cluster, alice):
         "note"
     ], (first, second)
     assert second["signer"] == cluster.public_key("naha"), second
+    seconds = (landed - left + 500) // 1000
+    assert [first["flight_seconds"], second["flight_seconds"]] == ["", str(seconds)], second
+    (at_naha,) = flight_log(cluster, "bob", "--port", "naha")
+    assert at_naha["flight_seconds"] == str(seconds), "also without the take-off's line"
     for line in first, second:
+        for name in "start", "end", "departed", "landed":
+            assert line[name + "_clock"] == line[name][:19], line
         check_proofs(cluster, line)
     for port in "kansai", "naha":
         assert ids(flight_log(cluster, "bob", "--port", port)) == [back.hex()], port

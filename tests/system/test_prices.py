@@ -59,6 +59,8 @@ def test_dates_are_local(cluster):
         ask = "bob", "statement", "--month", DAY[:7], "--port", port
         (line,) = csv.DictReader(text(cluster, *ask, "--csv").splitlines())
         assert line["start"] == start and line["end"].endswith(zone), line
+        for name in "start", "end":
+            assert line[name + "_clock"] == line[name][:19], line
         assert cluster.wallet_rows(*ask)[0]["local_start"] == start, "JSON"
         assert text(cluster, *ask).startswith(start), "text"
 
