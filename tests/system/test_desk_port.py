@@ -2,16 +2,19 @@
 what its previews show is what the ledger then does.
 """
 
+import collections
+import csv
 import random
 import time
 from urllib.parse import quote
 
 import pytest
+import zmq
 
 from browser import axe, browser
-from cluster import Cluster, until
+from cluster import BIN, Cluster, until
 from desk import Desk
-from pyclient import identity_of, unpack
+from pyclient import Link, identity_of, unpack
 from signer import CODES, Signer
 from web_client import RAW, Web, get
 
@@ -140,6 +143,10 @@ def live(web, port):
     return web.ask("GET", "/api/v1/reservations?port=" + port)[1]["reservations"]
 
 
+def row_of(pad):
+    return f'#port-board [aria-label="Pad {pad}"] '
+
+
 def draft(desk, kind, action="new"):
     desk.press(f"[data-kind={kind}] [data-draft={action}]")
 
@@ -215,6 +222,9 @@ def test_preview_is_what_the_ledger_does(cluster, web, desk, is_accessible):
 
     draft(desk, "hours")
     desk.enter(".period [name=from]", "9:30")
+    desk.enter(".period [name=until]", "5")
+    desk.sees(".slip", "write 17:00")
+    desk.enter(".period [name=until]", "17")
     desk.press("#port-add-period")
     desk.press(".period:last-of-type [value=Sa]")
     desk.press(".period:last-of-type [value=Su]")
@@ -227,6 +237,7 @@ def test_preview_is_what_the_ledger_does(cluster, web, desk, is_accessible):
     desk.sees(".sentences", "22:00 to 02:00 of the next day")
     desk.sees("[data-effect=outside]", "19:10–19:15")
     desk.has(".sign[aria-disabled=false]")
+    assert not desk.read(".slip"), "22:00 to 02:00 is a usual night"
     desk.check_looks(is_accessible, "port-hours")
     desk.has(".sign[aria-disabled=false]")
     week = desk.run(WEEK)
@@ -252,14 +263,15 @@ def test_preview_is_what_the_ledger_does(cluster, web, desk, is_accessible):
 def test_a_day_names_each_offset(cluster, web, desk):
     """Also on the day when the clock goes back."""
     desk.press("[data-choice=day]")
-    desk.tab_to("[name=date]", Keys.ARROW_UP)
-    assert desk.read("[name=date]:focus"), "the date's field keeps the focus"
+    desk.tab_to("#port-board [name=day]", Keys.ARROW_UP)
+    assert desk.read("#port-board [name=day]:focus"), "the date's field keeps the focus"
 
     reserve(cluster, "bob", "haneda", [BACK + 10 * MINUTE], pad="B")
-    desk.enter("[name=date]", date_of(2))
+    desk.enter("#port-board [name=day]", date_of(2))
     hours = (OFFSET - HOUR) // HOUR
     zone = (f"UTC{hours:+d}").replace("+0", "").replace("-", "−")
-    desk.sees(".movements [data-pad=B]", f"01:10–01:15 ({zone})")
+    desk.press(row_of("B") + "[title^='01:10']")
+    desk.sees("#port-movement", f"01:10–01:15 ({zone})")
     desk.press("[data-choice=policy]")
 
 
@@ -418,6 +430,9 @@ def test_busy_pad_is_closed_wholly(cluster, web, desk, is_accessible):
     desk.has("[data-task=close]")
     desk.run("document.querySelector('[data-task=close]').focus()")
     type_keys(desk, Keys.ENTER)
+    desk.sees(".affected", "No reservation")  # by default, it ends before tomorrow
+    desk.tab_to("[data-hours='0']")
+    desk.tab_to("[name=reason]", Keys.END)
     desk.sees(".operators", "alice: 600 × revoked")
     desk.sees(".operators", "bob: 2 × moves to its alternate")
     assert not desk.read("button.sign"), "a closure at once needs a reason"
@@ -435,21 +450,26 @@ def test_busy_pad_is_closed_wholly(cluster, web, desk, is_accessible):
         lambda: [one["pad"] for one in live(web, "kansai")] == ["B", "B"], 10, "only bob's are left"
     )
 
-    desk.enter("[name=date]", date_of(2))
-    until(lambda: len(desk.read("[data-state=revoked]")) == 200, 20, "a page")
+    desk.enter("#port-board [name=day]", date_of(2))
+    until(lambda: len(desk.read("#port-board .dropped")) == 200, 20, "a page")
     desk.press("[data-page=later]")
     until(
-        lambda: len(desk.read("[data-state=revoked]")) == 1 + 288 - 200,
+        lambda: len(desk.read("#port-board .dropped")) == 1 + 288 - 200,
         20,
         "the rest of the day, with the slot that began the day before",
     )
-    desk.press("[data-turn=today]")
+    desk.press("#port-board [name=today]")
     (gone,) = reserve(cluster, "bob", "kansai", [TODAY + 19 * HOUR], pad="C")
     cluster.wallet("bob", "cancel", gone["reservation"].hex())
     reserve(cluster, "bob", "kansai", [TODAY + 18 * HOUR], pad="C", aircraft="JU123456890")
-    desk.sees(".movements [data-pad=C]", "18:00–18:05")
-    assert len(desk.read(".movements tbody tr")) == 1, "a cancelled one is no movement"
+    desk.tab_to(row_of("C") + "[title^='18:00']")
+    desk.sees("#port-movement", "18:00–18:05")
+    assert len(desk.read("#port-board [data-bar]")) == 1, "a cancelled one is no movement"
+
+
+def test_a_closure_has_an_end(desk, is_accessible):
     desk.press("[data-pad=C] [data-task=close]")
+    desk.press("[data-hours='24']")
     desk.sees("[data-effect=revoked]", "bob, JU123456890")
     desk.press("[data-hours='1']")
     desk.sees(".affected", "No reservation")
@@ -458,13 +478,19 @@ def test_busy_pad_is_closed_wholly(cluster, web, desk, is_accessible):
     desk.enter("[name=reason]", "ice")
     desk.press("[data-choice=planned]")
     desk.enter("[name=from]", date_of(0) + "T17:30")
+    desk.sees(".sentences", ", 18:30 (")  # the end follows the start
+    desk.enter("[name=until]", date_of(0) + "T19:45")
+    desk.enter("[name=from]", date_of(0) + "T17:30")
+    desk.sees(".sentences", ", 19:45 (")  # unless it was typed
     desk.press("[data-hours='3']")
     desk.sees(".sentences", ", 20:30 (")
     desk.sees("[data-effect=revoked]", "18:00–18:05")
     desk.check_looks(is_accessible, "port-day")
+    assert desk.read(row_of("A") + ".closed") and not desk.read(row_of("B") + ".closed")
     desk.press("[data-task=open]")
     sign(desk, "End the port's immediate closure of pad A")
-    desk.sees("#port-pads [data-pad=A] .badge", "in service")
+    desk.sees("#port-pads [data-pad=A] .badge", "no controller")
+    assert not desk.read(row_of("A") + ".closed")
 
 
 def test_half_a_closure_is_not_closed(cluster, web, desk):
@@ -500,8 +526,8 @@ def test_lies_are_neither_signed_unseen_nor_repeated(cluster, web, desk):
     sign(desk, "Close pad C")
     desk.has("#outbox [data-state=waiting]")
     desk.run("window.lied = false")
-    desk.press("[data-turn=day_after]")
-    desk.sees("#port-movements [aria-busy=false]", "alice")
+    desk.press("#port-board [name=day-after]")
+    desk.sees("#port-board [aria-busy=false]", "alice")
     assert desk.run("return window.lied"), "the server has lied"
     assert desk.read("#port-pads [data-pad=C] .badge") == ["change not verified yet"] and desk.read(
         "#port-report"
@@ -625,6 +651,13 @@ def test_statement_is_the_ports(cluster, web, desk):
     until(lambda: path.exists() and path.stat().st_size, 20, "a statement")
     text = path.read_text(encoding="utf-8")
     assert "alice" in text and "JPY" in text and "kansai" not in text, text[:500]
+
+    sums = collections.Counter()
+    for line in csv.DictReader(text.splitlines()):
+        for name in line["operator_name"], "All operators":
+            sums[name] += int(line["price"]) * (line["payment"] == "open")
+    rows = [[name, "0", f"{sums[name]:,}", "0"] for name in ("alice", "bob", "All operators")]
+    until(lambda: desk.read(".sums :is(tbody, tfoot) tr > *") == sum(rows, []), 20, str(rows))
 
 
 def test_answers_are_described(cluster, web):
@@ -769,6 +802,77 @@ def test_a_pilot_without_a_connection_can_call(cluster, web, desk):
     desk.sees("dialog .message", "Call the port now.")
     desk.has("dialog .message " + CALL)
     desk.driver.execute_cdp_cmd("Network.setBlockedURLs", {"urls": []})
+
+
+def heartbeat(cluster, who, port, ready=1):
+    """Send a heartbeat, or only ask. Return whether the evaluator has one of that port."""
+    evaluator = cluster.json["evaluator"]
+    link = Link(
+        zmq.Context.instance(),
+        identity_of(cluster, who),
+        evaluator["request"],
+        bytes.fromhex(evaluator["key"]),
+    )
+    _, answer = link.ask("heartbeat_query", port=port, ready=ready)
+    link.close()
+    return answer["received"]
+
+
+def test_only_a_controllers_key_sends_heartbeats(cluster):
+    cluster.new_wallet("stranger")
+    for name, role in ("office", "manage"), ("tower", "control"), ("stolen", "control"):
+        cluster.add_device("kansai", name, role)
+    cluster.wallet("kansai", "remove-device", cluster.public_key("stolen"))
+    until(lambda: "removed" in str(cluster.wallet_rows("kansai", "devices")), 20, "the removal")
+
+    for who in "stranger", "alice", "authority", "naha", "office", "stolen":
+        assert not heartbeat(cluster, who, "kansai"), who
+    assert not heartbeat(cluster, "tower", "haneda"), "another port"
+    assert not heartbeat(cluster, "tower", "kansai", ready=0), "a question"
+    assert heartbeat(cluster, "tower", "kansai")
+
+
+def test_a_dead_controller_is_not_in_service(cluster, web, desk, is_accessible):
+    def shows(state, badge):
+        desk.has(f"[data-controller={state}]", 60)
+        desk.sees(row_of("B") + ".badge", badge)
+
+    evaluator = cluster.json["evaluator"]
+    cluster.start(
+        "controller",
+        BIN / "perch-controller",
+        *("--genesis", cluster.json["genesis"], "--key", cluster.dir / "keys/haneda.key"),
+        *("--evaluator", f"{evaluator['key']}@{evaluator['request']}", "--port", "haneda"),
+        *("--driver", "sim", "--sim-world", cluster.dir / "world"),
+    )
+    desk.reload()
+    desk.become("haneda")
+    desk.go("port")
+    shows("alive", "in service")
+    assert get(web, "controllers/haneda") == {"state": "unknown"}, "this server has no evaluator"
+    web.refuses(404, "GET", "/api/v1/controllers/none")
+
+    desk.run("window.honest = fetch; window.fetch = () => Promise.reject(new TypeError())")
+    shows("unknown", "state unknown")
+    cluster.processes["controller"].kill()
+    desk.run("window.fetch = honest")
+
+    # A request waits, whichever day the board shows.
+    (made,) = reserve(
+        cluster, "alice", "haneda", [int(time.time()) * 1000 + MINUTE], pad="B", aircraft="JU55"
+    )
+    alice = Signer(cluster, "alice")
+    assert alice.request(made["reservation"], 1) == "granted"
+    alice.close()
+    desk.press(row_of("B") + ".warn[title*='asked to land']")
+    desk.check_looks(is_accessible, "port-request")
+    desk.press("#port-board [name=day-before]")
+    desk.sees("#port-movement", "No movements")
+    desk.sees("#port-requests", "alice, JU55")
+
+    shows("silent", "no controller")
+    cluster.script("kill", "evaluator")
+    shows("unknown", "state unknown")
 
 
 def test_no_script_has_failed(cluster, web, desk):

@@ -116,7 +116,7 @@ def a_colleagues_request_is_seen_and_stopped(tab, port, first):
     with never_red(tab):
         tab.reload()
         tab.shows("other_asked")
-    port.front().sees(".movements .request", "asked to take off")
+    port.front().sees("#port-requests .request", "asked to take off")
     shot(port, "port-asked")
     tab.front().go("flights")
     tab.sees(".flight .request", "A request to take off is open")
@@ -222,7 +222,7 @@ def staff_report_a_parked_aircraft_gone(tab, port):
     tab.signers["haneda"].do("op_parked", port="haneda", pad="A", aircraft="JA04")
     tab.go("flights")
     tab.has(".flight[data-state=parked]")
-    port.front().sees(".movements", "parked")
+    port.front().press("#port-board [data-bar][title*=parked]")
     port.press("[data-pad=A] [data-task=vacate]")
     shot(port, "vacate")
     port.press("#port-task .sign")

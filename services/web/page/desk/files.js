@@ -2,15 +2,20 @@
 import {loadBytes, queryText} from "../common/api.js";
 import {el} from "../common/dom.js";
 import {say} from "../common/words.js";
-import {amount} from "./local.js";
+import {amount, clockOf} from "./local.js";
 import {errorText} from "./signing.js";
 /** @import {Failure} from "../common/api.js" */
 /** @import {Child} from "../common/dom.js" */
 /** @import {Desk} from "./main.js" */
 
 /**
- * @typedef {{currency: string, due: number, open: number, disputed: number}}
- *   Sums
+ * @typedef {{operator: string, payment: string, price: number, currency:
+ *   string}} Charge
+ */
+
+/**
+ * @typedef {{operator: string, currency: string, due: number, open: number,
+ *   disputed: number}} Sums
  */
 
 /** @typedef {{month?: string, partial?: number}} FileQuery */
@@ -38,22 +43,50 @@ export const copyText = (desk, text) =>
     () => desk.notify(say("The browser does not let the desk copy."), "warn"),
   );
 
-// A statement's cells `payment`, `price`, `currency` and `reservation`.
-const PAYMENT = /,(due|open|disputed),(\d+),([^,]*),[0-9a-f]{32},/g;
+/**
+ * @param {string} name "statement" or "flight-log"
+ * @param {object} query
+ * @returns {Promise<Uint8Array<ArrayBuffer>>}
+ */
+export const loadReport = (name, query) =>
+  loadBytes(`${name}.csv?${queryText(query)}`, {}, SAVE_MS);
 
 /**
- * Return the sums of a statement, for each currency.
+ * Read a statement. Its cells have only names, words and numbers, so none is
+ * quoted. An apostrophe guards a name that begins with a hyphen.
  * @param {Uint8Array} bytes
+ * @returns {Charge[]}
+ */
+export function chargesOf(bytes) {
+  const [header, ...lines] = new TextDecoder()
+    .decode(bytes)
+    .trimEnd()
+    .split("\r\n");
+  const columns = ["operator_name", "payment", "price", "currency"].map(
+    (name) => header.split(",").indexOf(name),
+  );
+  return lines.map((line) => {
+    const cells = line.split(/,'?/);
+    const [operator, payment, price, currency] = columns.map((i) => cells[i]);
+    return {operator, payment, price: Number(price), currency};
+  });
+}
+
+/**
+ * Return the sums for each currency, or for each operator and currency.
+ * @param {Charge[]} charges
+ * @param {boolean} [isByOperator]
  * @returns {Sums[]}
  */
-function sumsOf(bytes) {
+export function sumsOf(charges, isByOperator) {
   const sums = new Map();
-  for (const [, payment, price, currency] of new TextDecoder()
-    .decode(bytes)
-    .matchAll(PAYMENT)) {
-    if (!sums.has(currency))
-      sums.set(currency, {currency, due: 0, open: 0, disputed: 0});
-    sums.get(currency)[payment] += Number(price);
+  for (const {operator: name, payment, price, currency} of charges) {
+    if (!["due", "open", "disputed"].includes(payment)) continue;
+    const operator = isByOperator ? name : "";
+    const key = `${operator} ${currency}`;
+    if (!sums.has(key))
+      sums.set(key, {operator, currency, due: 0, open: 0, disputed: 0});
+    sums.get(key)[payment] += price;
   }
   return [...sums.values()];
 }
@@ -84,9 +117,10 @@ const sumsShape = ({name, sums}) =>
  * @param {Desk} desk
  * @param {{operator: string} | {port: string}} whose
  * @param {() => void} redraw
+ * @param {(month: string) => Child} [monthShape] shown below the buttons
  * @returns {() => Child}
  */
-export function createReports(desk, whose, redraw) {
+export function createReports(desk, whose, redraw, monthShape) {
   // A statement has the slots of its month, so the next one has lines already.
   const months = Array.from({length: 14}, (_, i) =>
     new Date(
@@ -95,7 +129,12 @@ export function createReports(desk, whose, redraw) {
       .toISOString()
       .slice(0, 7),
   );
-  let month = months[1];
+  let chosen = "";
+  const month = () =>
+    chosen ||
+    ("port" in whose
+      ? clockOf(whose.port).date(Date.now()).slice(0, 7)
+      : months[1]);
   /**
    * @type {{error: Failure, path: string, query: FileQuery, name: string} |
    *   null}
@@ -112,10 +151,9 @@ export function createReports(desk, whose, redraw) {
   async function load(path, query, name) {
     failed = saved = null;
     try {
-      const address = `${path}.csv?${queryText({...whose, ...query})}`;
-      const bytes = await loadBytes(address, {}, SAVE_MS);
+      const bytes = await loadReport(path, {...whose, ...query});
       saveFile(name + ".csv", bytes);
-      if (path === "statement") saved = {name, sums: sumsOf(bytes)};
+      if (path === "statement") saved = {name, sums: sumsOf(chargesOf(bytes))};
     } catch (error) {
       failed = {error, path, query, name};
     }
@@ -153,8 +191,13 @@ export function createReports(desk, whose, redraw) {
         el("span", {}, say("Month")),
         el(
           "select",
-          {onchange: ({target}) => (month = target.value)},
-          months.map((one) => el("option", {selected: one === month}, one)),
+          {
+            onchange({target}) {
+              chosen = target.value;
+              redraw();
+            },
+          },
+          months.map((one) => el("option", {selected: one === month()}, one)),
         ),
       ),
       el(
@@ -162,7 +205,11 @@ export function createReports(desk, whose, redraw) {
         {
           id: "statement",
           onclick: () =>
-            load("statement", {month}, `statement-${desk.party.name}-${month}`),
+            load(
+              "statement",
+              {month: month()},
+              `statement-${desk.party.name}-${month()}`,
+            ),
         },
         say("Statement (CSV)"),
       ),
@@ -176,6 +223,7 @@ export function createReports(desk, whose, redraw) {
         say("Flight log (CSV)"),
       ),
     ),
+    monthShape?.(month()),
     el(
       "div",
       {id: "statement-sums", role: "status"},

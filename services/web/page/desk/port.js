@@ -1,4 +1,4 @@
-// The view of a port's owner: the day's movements and the pads, or the hours and
+// The view of a port's owner: the day's board and the pads, or the hours and
 // prices. The files in port/ draw the parts.
 import {get} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
@@ -6,16 +6,23 @@ import {fullName, watchNames} from "../common/names.js";
 import {N_, say} from "../common/words.js";
 import {createReports} from "./files.js";
 import {MINUTE, loadClock} from "./local.js";
+import {createBoard} from "./port/board.js";
+import {createController} from "./port/controller.js";
 import {createLoader} from "./port/loader.js";
-import {createMovements} from "./port/movements.js";
+import {requestsShape} from "./port/movements.js";
 import {createPads} from "./port/pads.js";
 import {choice, errorText, message} from "./port/parts.js";
 import {createPolicy} from "./port/policy.js";
+import {createSums} from "./port/sums.js";
+/** @import {Reservation} from "#openapi" */
 /** @import {Answer, Query} from "../common/answers.d.ts" */
 /** @import {Desk, View} from "./main.js" */
 /** @import {Loader} from "./port/loader.js" */
 
-/** @typedef {Answer<"days/PORT">} PortDay */
+/**
+ * `coming` has the next reservations from now on, whichever day is shown.
+ * @typedef {Answer<"days/PORT"> & {coming: Reservation[]}} PortDay
+ */
 
 /**
  * The view, as its parts see it.
@@ -28,6 +35,8 @@ import {createPolicy} from "./port/policy.js";
  */
 
 const PAUSE_MS = 1000;
+const TICK_MS = 3000;
+const COMING_MAX = 200;
 const TABS = [
   ["day", N_("Day and pads")],
   ["policy", N_("Hours and prices")],
@@ -53,11 +62,13 @@ export function createPort(root, desk) {
       root.querySelector(selector)?.focus();
     },
   };
-  const movements = createMovements(port, redraw);
-  const pads = createPads(view),
+  const controller = createController(port, redraw);
+  const pads = createPads(view, controller.state),
     policy = createPolicy(view);
-  const reportsShape = createReports(desk, {port}, redraw);
-  const parts = [loader, pads, policy];
+  const board = createBoard(root, view, pads);
+  const sums = createSums(port, redraw);
+  const reportsShape = createReports(desk, {port}, redraw, sums.shape);
+  const parts = [loader, controller, pads, policy, sums];
   /** @type {string | null} */
   let tab = null; // null: the view is hidden. A closure still goes on.
   /** @type {PortDay | null} */
@@ -65,15 +76,38 @@ export function createPort(root, desk) {
 
   /** @param {Query<"days/PORT">} query */
   async function loadDay(query) {
-    const [answer] = await Promise.all([
+    const [answer, {reservations}] = await Promise.all([
       get(`days/${encodeURIComponent(port)}`, query),
+      get("reservations", {port, limit: COMING_MAX}),
       loadClock(port),
     ]);
-    return answer;
+    return {...answer, coming: reservations};
   }
 
+  /** @param {boolean} isCurrent */
+  const dayShape = (isCurrent) => [
+    board.shape(day, isCurrent),
+    el(
+      "div",
+      {key: "day", class: "columns"},
+      pads.shape(day),
+      // Requests come and go, so no button that signs may stand below them.
+      el(
+        "div",
+        {class: "stack"},
+        requestsShape(day.coming),
+        el(
+          "section",
+          {class: "files stack"},
+          el("h3", {}, say("The month by operator")),
+          reportsShape(),
+        ),
+      ),
+    ),
+  ];
+
   function shape() {
-    const query = movements.query();
+    const query = board.query();
     const {data, error, isCurrent} = loader.get(JSON.stringify(query), () =>
       loadDay(query),
     );
@@ -100,21 +134,8 @@ export function createPort(root, desk) {
             day && " " + say("What you see may be old."),
           ),
       ),
-      day &&
-        (tab === "policy"
-          ? policy.shape(day.port)
-          : el(
-              "div",
-              {key: "day", class: "columns daily"},
-              pads.shape(day),
-              movements.shape(day, isCurrent),
-              el(
-                "section",
-                {class: "files stack"},
-                el("h3", {}, say("Files")),
-                reportsShape(),
-              ),
-            )),
+      controller.shape(),
+      day && (tab === "policy" ? policy.shape(day.port) : dayShape(isCurrent)),
     );
   }
 
@@ -132,6 +153,7 @@ export function createPort(root, desk) {
               ),
             ),
       );
+    board.drawn();
   }
 
   const renew = () => parts.forEach((part) => part.renew());
@@ -141,6 +163,11 @@ export function createPort(root, desk) {
   desk.on("party", redraw);
   desk.outbox.watch(redraw);
   setInterval(renew, MINUTE); // closures and days begin and end without a block
+  // A controller also dies without a block, and the line for now moves.
+  setInterval(() => {
+    controller.renew();
+    redraw();
+  }, TICK_MS);
 
   return {
     show(parameters) {

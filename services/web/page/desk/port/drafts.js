@@ -9,6 +9,7 @@ import {
   EVENTS,
   HOLIDAY,
   dateNumber,
+  findSlip,
   isDate,
   readHours,
   readPrice,
@@ -374,6 +375,27 @@ export function readDraft(port, draft) {
   return read.problem
     ? read
     : (kind === "hours" ? hoursOps : priceOps)(common, draft, read.expression);
+}
+
+/**
+ * Return a warning if the draft is valid but probably not meant so.
+ * @param {Draft} draft
+ * @returns {string | false | undefined}
+ */
+export function slipText(draft) {
+  const slip =
+    draft.kind === "hours" &&
+    !draft.removes &&
+    findSlip(readExpression(draft).expression ?? "");
+  return (
+    slip &&
+    say(
+      "{0} to {1} keeps the port open through the night. To close on the same day, write {2}.",
+      slip.from,
+      slip.until,
+      slip.meant,
+    )
+  );
 }
 
 // ---- the fields ----

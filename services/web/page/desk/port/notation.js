@@ -46,6 +46,24 @@ export const endsNextDay = ({from, until}) =>
   CLOCK.test(from) && CLOCK.test(until) && until <= from;
 
 /**
+ * Find a span whose end is probably meant as p.m., like 09:00-05:00. Return it
+ * with the end that is 12 hours later, or undefined.
+ * @param {string} hours
+ * @returns {(Span & {meant: string}) | undefined}
+ */
+export const findSlip = (hours) =>
+  [...hours.matchAll(/(\d\d:\d\d) ?- ?((\d\d)(:\d\d))/g)]
+    .map(([, from, until, hour, minute]) => ({
+      from,
+      until,
+      meant: Number(hour) + 12 + minute,
+    }))
+    .find(
+      ({from, until, meant}) =>
+        from < "13:00" && until <= from && meant >= "13:00" && meant <= "24:00",
+    );
+
+/**
  * After `;`, a day also loses what the night before had opened. So `,` must
  * join the days if a period can pass midnight. In the far north, a sunset does.
  * @param {Span} span

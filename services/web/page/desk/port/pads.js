@@ -42,6 +42,8 @@ import {FOR_EVER, periodText, whereText} from "./sentences.js";
  * @property {string} when "now" or "planned"
  * @property {number} from
  * @property {number} until
+ * @property {number} [hours] the end follows the start by so many hours, until
+ *   the user types one
  * @property {string} reason
  * @property {number} edition a new one resets the field `until`
  * @property {string} [opened] closuresOf() the pad when the form opened, if the
@@ -56,6 +58,7 @@ import {FOR_EVER, periodText, whereText} from "./sentences.js";
 const REASON_BYTES = 64;
 const VACATED_VALID_MS = 30000; // a late report could end the next aircraft's stay
 const USUAL_HOURS = [1, 3, 24];
+const DEFAULT_HOURS = 3; // a closure without an end revokes all later days, too
 const QUARTER = 15 * MINUTE; // more than the notice that a planned closure needs
 
 /**
@@ -174,8 +177,24 @@ const TASK_TITLES = {
   vacate: N_("Report pad {0} empty"),
 };
 
-/** @param {PortView} view */
-export function createPads(view) {
+/**
+ * Let a closure end so many hours after its start. 0: no end.
+ * @param {Task} task
+ * @param {number} hours
+ */
+function setLength(task, hours) {
+  const start =
+    (task.when === "planned" && task.from) || roundUp(Date.now(), MINUTE);
+  task.hours = hours;
+  task.until = hours && start + hours * HOUR;
+  task.edition++;
+}
+
+/**
+ * @param {PortView} view
+ * @param {() => string} controllerState
+ */
+export function createPads(view, controllerState) {
   const {desk, port, redraw} = view;
   const signer = createSigner(desk, redraw);
   const preview = createPreview(desk, port, redraw);
@@ -212,6 +231,7 @@ export function createPads(view) {
       edition: 0,
       ...next,
     };
+    if (!("until" in next)) setLength(task, DEFAULT_HOURS);
     report = null;
     preview.stop();
     view.focus(
@@ -416,9 +436,26 @@ export function createPads(view) {
     )
       return ["bad", say(NC_("pad", "closed"))];
     if (pad.blocked) return ["bad", say("blocked")];
-    return pad.unusable_until > Date.now()
-      ? ["warn", say("unusable")]
-      : ["good", say("in service")];
+    if (controllerState() === "silent") return ["bad", say("no controller")];
+    if (pad.unusable_until > Date.now()) return ["warn", say("unusable")];
+    return controllerState() === "alive"
+      ? ["good", say("in service")]
+      : ["warn", say("state unknown")];
+  }
+
+  /** @param {Pad} pad */
+  const shownClosures = (pad) =>
+    isUnsettled(pad.name)
+      ? []
+      : pad.closures.filter(({until}) => until > Date.now());
+
+  /**
+   * @param {Pad} pad
+   * @param {PortDay} day
+   */
+  function badge(pad, day) {
+    const [mood, text] = padState(pad, shownClosures(pad), day);
+    return el("span", {class: "badge " + mood}, text);
   }
 
   /**
@@ -426,11 +463,6 @@ export function createPads(view) {
    * @param {PortDay} day
    */
   function padShape(pad, day) {
-    const closures = isUnsettled(pad.name)
-      ? []
-      : pad.closures.filter(({until}) => until > Date.now());
-    const [mood, text] = padState(pad, closures, day);
-
     return el(
       "li",
       {key: pad.name, "data-pad": pad.name, class: "stack"},
@@ -442,7 +474,7 @@ export function createPads(view) {
           {},
           el("b", {}, say("Pad {0}", pad.name)),
           " ",
-          el("span", {class: "badge " + mood}, text),
+          badge(pad, day),
         ),
         !pad.open &&
           button("open", {
@@ -453,7 +485,7 @@ export function createPads(view) {
         button("close", {kind: "close", pad: pad.name}),
         button("vacate", {kind: "vacate", pad: pad.name}),
       ),
-      closures.map((closure) => closureShape(pad, closure, day)),
+      shownClosures(pad).map((closure) => closureShape(pad, closure, day)),
       task?.pad === pad.name &&
         (isBusy() || compare(pad)
           ? taskShape()
@@ -473,17 +505,24 @@ export function createPads(view) {
       {
         type: "button",
         "data-hours": hours,
+        "aria-pressed": task.hours === hours,
         onclick() {
-          const start =
-            (task.when === "planned" && task.from) ||
-            roundUp(Date.now(), MINUTE);
-          task.until = hours && start + hours * HOUR;
-          task.edition++;
+          setLength(task, hours);
           redraw();
         },
       },
       hours ? say("For {0}", length(hours * HOUR)) : say("No end"),
     );
+
+  function onStart() {
+    if (task.hours) setLength(task, task.hours);
+    redraw();
+  }
+
+  function onEnd() {
+    task.hours = task.until === 0 ? 0 : undefined;
+    redraw();
+  }
 
   /** @param {string} wrong */
   function closeFields(wrong) {
@@ -503,15 +542,18 @@ export function createPads(view) {
           task.when,
           (when) => {
             task.when = when;
-            redraw();
+            onStart();
           },
         ),
         task.when === "planned" &&
-          field(N_("From (the port's time)"), inputs.moment("from", clock)),
+          field(
+            N_("From (the port's time)"),
+            bind(task, onStart, wrong).moment("from", clock),
+          ),
       ),
       field(
         N_("Until (the port's time; empty: no end)"),
-        inputs.moment("until", clock, task.edition),
+        bind(task, onEnd, wrong).moment("until", clock, task.edition),
       ),
       el("div", {class: "choice"}, [...USUAL_HOURS, 0].map(lengthButton)),
     ];
@@ -596,6 +638,8 @@ export function createPads(view) {
   return {
     renew: () => isBusy() || preview.renew(),
     stop: preview.stop,
+    badge,
+    closures: shownClosures,
     /** @param {PortDay} day */
     shape: (day) =>
       el(

@@ -13,6 +13,7 @@ import {
   newDraft,
   readDraft,
   rewrite,
+  slipText,
 } from "./drafts.js";
 import {bind, errorText, field, form, message, problemShape} from "./parts.js";
 import {
@@ -447,6 +448,8 @@ export function createPolicy(view) {
       el(
         "div",
         {class: "stack", "aria-busy": !isCurrent},
+        slipText(draft) &&
+          el("p", {class: "slip message warn", role: "alert"}, slipText(draft)),
         namesakes.length > 0 &&
           el(
             "div",

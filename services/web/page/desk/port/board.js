@@ -1,0 +1,228 @@
+// A port's day as a time line, with a row for each pad.
+import {el} from "../../common/dom.js";
+import {NC_, N_, say, sayWord} from "../../common/words.js";
+import {clockOf} from "../local.js";
+import {createTimeline, daysShape} from "../timeline.js";
+import {barOf, movementShape} from "./movements.js";
+import {field} from "./parts.js";
+/** @import {Pad} from "#openapi" */
+/** @import {Child} from "../../common/dom.js" */
+/** @import {PortDay, PortView} from "../port.js" */
+/** @import {Track} from "../timeline.js" */
+/** @import {createPads} from "./pads.js" */
+
+const ALL = {pad: "", ended: 1};
+const TURNS = {earlier: N_("Earlier"), later: NC_("next page", "Later")};
+
+/**
+ * @param {HTMLElement} root
+ * @param {PortView} view
+ * @param {ReturnType<typeof createPads>} pads
+ */
+export function createBoard(root, {port, redraw}, pads) {
+  /** @type {number | null} */
+  let at = null; // a time of the day; null: today, also after midnight
+  let filter = ALL;
+  /** @type {PortDay["next"][]} */
+  let pages = []; // where each page after the first begins
+  /** @type {string | null} */
+  let selected = null;
+  const timeline = createTimeline(root, {
+    redraw,
+    onPick(id) {
+      selected = id === selected ? null : id;
+      redraw();
+    },
+  });
+
+  /** @param {() => void} change */
+  function select(change) {
+    pages = [];
+    change();
+    redraw();
+  }
+
+  /** @param {number} time */
+  function pickDay(time) {
+    const {date} = clockOf(port);
+    select(() => (at = date(time) === date(Date.now()) ? null : time));
+  }
+
+  /**
+   * @param {Pad} pad
+   * @param {PortDay} day
+   * @returns {Track}
+   */
+  function trackOf(pad, day) {
+    const name = say("Pad {0}", pad.name);
+    const bars = day.movements.filter((one) => one.pad === pad.name).map(barOf);
+    return {
+      name,
+      head: [
+        el("b", {}, name),
+        pads.badge(pad, day),
+        // Bars can lie beyond the edge of the screen.
+        !day.next &&
+          pages.length === 0 &&
+          el("small", {}, say("Movements: {0}", bars.length)),
+      ],
+      bars,
+      bands: (pad.open ? pads.closures(pad) : [day]).map(({from, until}) => ({
+        kind: "closed",
+        start: from,
+        end: until,
+        text: say(NC_("pad", "closed")),
+      })),
+    };
+  }
+
+  /** @param {PortDay} day */
+  const filterShape = (day) => [
+    field(
+      N_("Pads"),
+      el(
+        "select",
+        {
+          name: "shown",
+          oninput: ({target}) =>
+            select(() => (filter = {...filter, pad: target.value})),
+        },
+        el("option", {value: ""}, say("All")),
+        day.port.pads.map(({name}) =>
+          el("option", {value: name, selected: name === filter.pad}, name),
+        ),
+      ),
+    ),
+    el(
+      "label",
+      {class: "check"},
+      el("input", {
+        type: "checkbox",
+        name: "ended",
+        checked: filter.ended === 1,
+        onchange: ({target}) =>
+          select(() => (filter = {...filter, ended: Number(target.checked)})),
+      }),
+      say("Also those that have ended"),
+    ),
+  ];
+
+  /**
+   * Describe the tools for a day that has more movements than one answer.
+   * @param {PortDay} day
+   * @param {boolean} isCurrent
+   */
+  function pager(day, isCurrent) {
+    /**
+     * @param {string} name
+     * @param {PortDay["next"][]} next
+     */
+    const button = (name, next) =>
+      el(
+        "button",
+        {
+          type: "button",
+          "data-page": name,
+          "aria-disabled": !next,
+          onclick() {
+            pages = next && isCurrent ? next : pages;
+            redraw();
+          },
+        },
+        sayWord(TURNS, name),
+      );
+    const hasPages = Boolean(day.next) || pages.length > 0;
+    return (
+      (hasPages || filter !== ALL) &&
+      el(
+        "div",
+        {key: "pager", class: "row pager"},
+        filterShape(day),
+        hasPages && [
+          el(
+            "p",
+            {class: "message warn"},
+            say(
+              "A busy day: this is page {0}, in order of time.",
+              pages.length + 1,
+            ),
+          ),
+          button("earlier", pages.length > 0 && pages.slice(0, -1)),
+          button("later", day.next && [...pages, day.next]),
+        ],
+      )
+    );
+  }
+
+  /**
+   * @param {PortDay} day
+   * @param {boolean} isCurrent
+   * @returns {Child}
+   */
+  function shape(day, isCurrent) {
+    const clock = clockOf(port);
+    const label = say(
+      "Movements on {0} ({1})",
+      clock.day(day.from),
+      clock.zone(day.from),
+    );
+    const tracks = day.port.pads
+      .filter(({name}) => !filter.pad || name === filter.pad)
+      .map((pad) => trackOf(pad, day));
+    const chosen = day.movements.find((one) => one.reservation === selected);
+
+    return el(
+      "section",
+      {key: "board", id: "port-board", class: "stack"},
+      el(
+        "div",
+        {class: "bar"},
+        el("h3", {}, label),
+        daysShape(clock, clock.dayOf(at ?? Date.now()), pickDay),
+        timeline.zoomShape(),
+      ),
+      pager(day, isCurrent),
+      el(
+        "div",
+        {key: "picture", "aria-busy": !isCurrent},
+        timeline.shape({label, clock, day, tracks, selected}),
+      ),
+      el(
+        "div",
+        {key: "chosen", id: "port-movement", role: "status"},
+        chosen
+          ? movementShape(chosen)
+          : el(
+              "p",
+              {class: "note"},
+              day.movements.length === 0
+                ? say("No movements.")
+                : say("Choose a movement to see its details."),
+            ),
+      ),
+      filter.ended === 1 &&
+        day.ended_since > day.from &&
+        el(
+          "p",
+          {class: "note gap"},
+          say(
+            "Reservations that ended before {0} may be missing: this server " +
+              "keeps only its last changes. The flight log has all.",
+            clock.moment(day.ended_since),
+          ),
+        ),
+    );
+  }
+
+  return {
+    shape,
+    drawn: timeline.drawn,
+    // Return the parameters for /api/v1/days.
+    query: () => ({
+      ...(at !== null && {at}),
+      ...(filter.pad && {pad: filter.pad}),
+      ended: filter.ended,
+      ...pages.at(-1),
+    }),
+  };
+}
