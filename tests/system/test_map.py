@@ -44,7 +44,8 @@ Promise.all([import("/common/dom.js"), import("/common/map.js")]).then(
     fill(root, ["ground", "credit", "tools", "note"].map((name) => el("div", {class: name})));
     window.picked = [];
     createMap(root, {onPick: (name) => picked.push(name)}).draw({
-        view: {}, reservations: new Map(),
+        view: {}, reservations: new Map([["A", 50000], ["B", 40000]].map(
+            ([pad, until]) => [pad, {port: "port0", pad, state: "cleared", until}])),
         ports: places.map(([latitude, longitude], i) => ({name: "port" + i, latitude, longitude,
             pads: [..."AB"].map((name) => ({name, open: true, closures: []}))}))}, 0);
     done();
@@ -147,7 +148,7 @@ def the_ports_of_a_town_are_apart(page):
 
     # Beside a far port, the town is one pixel.
     page.show(*[(35.55 + i / 1000, 139.78) for i in range(5)], LAND["Naru"])
-    assert len(page.read("#tested .pad")) == 12
+    assert len(page.read("#tested .pad")) == 12 and page.read("#tested .left") == ["B 0:40"]
     for a, b in itertools.combinations(page.run(BOXES, ".label"), 2):
         across = min(a["right"], b["right"]) - max(a["left"], b["left"])
         down = min(a["bottom"], b["bottom"]) - max(a["top"], b["top"])

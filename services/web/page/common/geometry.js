@@ -45,6 +45,11 @@ export function ticks(begin, end, step, isUtc) {
 
 /** @typedef {Size & {middle: Point}} Area */
 
+/**
+ * reach: the pixels that a label may move away from its point.
+ * @typedef {{picture: Size, taken: Area[], reach: number}} Room
+ */
+
 const GAP = 2; // pixels between two areas
 const NEAREST = 9; // pixels between a point and its label
 const FURTHER = 14; // pixels from one try to the next
@@ -72,7 +77,7 @@ const overlap = (a, b) =>
  * side away from the picture's middle is preferred: the routes are inside.
  * @param {Point} point
  * @param {Size} label
- * @param {{picture: Size, taken: Area[], reach: number}} room reach: in pixels
+ * @param {Room} room
  * @returns {Area | null}
  */
 export function placeLabel(point, label, {picture, taken, reach}) {

@@ -17,7 +17,7 @@ import {countdown, metric, number, say} from "./words.js";
 /** @import {Answer} from "./answers.d.ts" */
 /** @import {Library, Located} from "./basemap.js" */
 /** @import {Child} from "./dom.js" */
-/** @import {Area, Point, Size} from "./geometry.js" */
+/** @import {Area, Point, Room, Size} from "./geometry.js" */
 /** @import {NetworkState} from "./model.js" */
 
 /**
@@ -34,7 +34,7 @@ import {countdown, metric, number, say} from "./words.js";
 
 /** @typedef {{size: Size, project: Projection | null, cells: Cell[]}} Scene */
 
-/** @typedef {Area & {pads: Pad[]}} Label */
+/** @typedef {Area & {pads: Pad[], note: string}} Label */
 
 const DOT = 4.5; // radius of a port
 const PAD = 7; // radius of a pad
@@ -163,43 +163,55 @@ function padShape(pad, place, use, now) {
         "stroke-dasharray": `${Math.min(1, left / CLEARANCE_MS)} 1`,
       }),
     el("text", {class: "letter", y: 3}, pad.name.slice(0, 2)),
-    left > 0 && el("text", {class: "left", y: PAD + 15}, countdown(left)),
   );
+}
+
+/**
+ * Return the pad and the remaining time of the clearance that ends first, or "".
+ * @param {Reservation[]} current
+ * @param {number} now
+ */
+function countdownOf(current, now) {
+  const [first] = current
+    .filter((r) => r.state === "cleared" && r.until > now)
+    .sort((a, b) => a.until - b.until);
+  return first ? `${first.pad} ${countdown(first.until - now)}` : "";
 }
 
 /** @type {CanvasRenderingContext2D | null} */
 let ruler = null;
 
 /**
- * Return the pixels of a port's name, in the font of `.map .name`.
- * @param {Named} port
+ * Return the pixels of a text in the font of `.map .name`.
+ * @param {string} name
  */
-function nameWidth(port) {
+function nameWidth(name) {
   ruler ??= Object.assign(document.createElement("canvas").getContext("2d"), {
     font: `650 12px ${getComputedStyle(document.body).fontFamily}`,
   });
-  return Math.ceil(ruler.measureText(shortName(port)).width);
+  return Math.ceil(ruler.measureText(name).width);
 }
 
 /**
  * Find room for a port's label, if need be without its pads, and take that room.
  * @param {Named} port
  * @param {Pad[]} wanted
+ * @param {string} note a line below the pads, or ""
  * @param {Point} pixel
- * @param {Parameters<typeof placeLabel>[2]} room
+ * @param {Room} room
  * @returns {Label | null}
  */
-function takeLabel(port, wanted, pixel, room) {
+function takeLabel(port, wanted, note, pixel, room) {
+  const text = Math.max(nameWidth(shortName(port)), nameWidth(note));
   for (const pads of wanted.length > 0 ? [wanted, []] : [wanted]) {
+    const rows = Math.ceil(pads.length / PADS_ACROSS) + (note ? 1 : 0);
     const row = Math.min(pads.length, PADS_ACROSS) * PAD_WIDTH;
-    const width =
-      Math.max(nameWidth(port) + LABEL_PADDING, row) + 2 * LABEL_PADDING;
-    const height =
-      LABEL_HEIGHT + Math.ceil(pads.length / PADS_ACROSS) * PAD_WIDTH;
+    const width = Math.max(text + LABEL_PADDING, row) + 2 * LABEL_PADDING;
+    const height = LABEL_HEIGHT + rows * PAD_WIDTH;
     const area = placeLabel(pixel, {width, height}, room);
     if (area) {
       room.taken.push(area);
-      return {...area, pads};
+      return {...area, pads, note};
     }
   }
   return null;
@@ -223,7 +235,7 @@ function leaderShape([x1, y1], {middle: [x, y2], width, height}) {
  * @param {Reservation[]} current
  * @param {number} now
  */
-function labelShapes(port, {width, height, pads}, current, now) {
+function labelShapes(port, {width, height, pads, note}, current, now) {
   /** @param {Pad} pad */
   const use = (pad) =>
     current
@@ -241,6 +253,7 @@ function labelShapes(port, {width, height, pads}, current, now) {
     el("rect", {x: -width / 2, y: top, width, height, rx: 6}),
     el("text", {class: "name", y: top + 15}, shortName(port)),
     pads.map((pad, i) => padShape(pad, place(i), use(pad), now)),
+    note && el("text", {class: "left", y: -top - 4}, note),
   ];
 }
 
@@ -263,8 +276,12 @@ const crowdShape = ({count, pixel}, enlarge) =>
     el("text", {y: 3.5}, count < 1000 ? count : metric(count)),
   );
 
-/** @param {ReturnType<typeof aircraft>[number]} flight */
-function aircraftShape(flight) {
+/**
+ * The aircraft has its name if there is room beside it, and takes that room.
+ * @param {ReturnType<typeof aircraft>[number]} flight
+ * @param {Room} room
+ */
+function aircraftShape(flight, room) {
   const {
     from: [x1, y1],
     to: [x2, y2],
@@ -272,6 +289,10 @@ function aircraftShape(flight) {
     y,
   } = flight;
   const degrees = (Math.atan2(y2 - y1, x2 - x1) * 180) / Math.PI;
+  const name = flight.aircraft ?? operatorName(flight.operator);
+  const size = {width: nameWidth(name), height: 12};
+  const area = placeLabel([x, y], size, {...room, reach: 0});
+  if (area) room.taken.push(area);
 
   return el(
     "g",
@@ -281,21 +302,24 @@ function aircraftShape(flight) {
       d: "M11,0L-7,-7L-3,0L-7,7Z",
       transform: `translate(${x},${y})rotate(${degrees})`,
     }),
-    el(
-      "text",
-      {x, y: y - 12},
-      flight.aircraft ?? operatorName(flight.operator),
-    ),
+    area &&
+      el(
+        "text",
+        {class: "name", x: area.middle[0], y: area.middle[1] + 4},
+        name,
+      ),
   );
 }
 
 /**
- * Return the single ports with their labels, and the counts of several.
+ * Return the single ports with their labels, the counts of several, and the room
+ * that they leave.
  * @param {MapState} state
  * @param {Map<string, Point>} places
  * @param {Scene} scene
+ * @param {(port: Named) => string} noteOf
  */
-function arrange(state, places, {size, project, cells}) {
+function arrange(state, places, {size, project, cells}, noteOf) {
   const others = cells
     .filter((cell) => !places.has(cell.name))
     .map((cell) => ({
@@ -320,12 +344,19 @@ function arrange(state, places, {size, project, cells}) {
   const room = {picture: size, taken, reach};
 
   return {
+    room,
     crowds: all.filter(({count}) => count > 1),
     ports: all
       .filter(({count}) => count === 1)
       .map((port) => ({
         ...port,
-        label: takeLabel(port, state.route ? [] : port.pads, port.pixel, room),
+        label: takeLabel(
+          port,
+          state.route ? [] : port.pads,
+          noteOf(port),
+          port.pixel,
+          room,
+        ),
       })),
   };
 }
@@ -351,7 +382,11 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
   const currentAt = (port) => current.get(port.name) ?? [];
   const places = lay(state.ports, scene.project, scene.size);
   const flying = aircraft(state, places, now);
-  const {ports, crowds} = arrange(state, places, scene);
+  const {ports, crowds, room} = arrange(state, places, scene, (port) =>
+    countdownOf(currentAt(port), now),
+  );
+  for (const {x, y} of flying.slice(0, FLIGHTS_MAX))
+    room.taken.push({middle: [x, y], width: 12, height: 12});
   const labelled = ports.filter(({label}) => label);
   /**
    * @param {Named} port
@@ -423,7 +458,7 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
           (r) => !isLarge(state) || labelled.some(({name}) => name === r.port),
         )
         .slice(0, FLIGHTS_MAX)
-        .map(aircraftShape),
+        .map((flight) => aircraftShape(flight, room)),
     ),
   );
 
