@@ -43,6 +43,11 @@ static void add_number(struct op_line *line, const struct schema_field *field)
 
 	if (strcmp(field->type, "utc_offset") == 0) {
 		add(line, " %s=%+dmin", field->name, (int)value - OFFSET_UTC);
+	} else if (strcmp(field->type, "latitude") == 0 ||
+		   strcmp(field->type, "longitude") == 0) {
+		/* The middle of the range is 0 degrees. */
+		add(line, " %s=%.10g", field->name,
+			((double)value - (double)field->max / 2) / 1e7);
 	} else if (strcmp(field->type, "time") == 0 && value >= DATE_MIN) {
 		strftime(date, sizeof(date), "%FT%T", gmtime_r(&seconds, &utc));
 		add(line, " %s=%s", field->name, date);
