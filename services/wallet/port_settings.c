@@ -8,24 +8,12 @@
 #include "policy.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "location.h"
 #include "zone.h"
 
 enum { SETTINGS_MAX = 2 }; /* the location and the local time */
-
-/* No real clock is further from the sun: western China's is 3 hours ahead. */
-enum { SUN_LAG_MINUTES_MAX = 4 * 60, DAY_MINUTES = 24 * 60 };
-
-static bool fits_clock(const struct local_time *clock, uint64_t longitude)
-{
-	int64_t sun = (int64_t)(longitude / 2500000) - DAY_MINUTES / 2;
-	int64_t lag = llabs(local_offset_minutes(clock, perch_now()) - sun);
-
-	return !clock->is_set || lag <= SUN_LAG_MINUTES_MAX ||
-	       llabs(lag - DAY_MINUTES) <= SUN_LAG_MINUTES_MAX;
-}
 
 static bool accept_location(const struct wallet *wallet,
 	const struct clause_change *change, struct view body)
@@ -37,7 +25,10 @@ static bool accept_location(const struct wallet *wallet,
 		!view_equal(op.port, view_text(port)))
 		return false;
 
-	if (!fits_clock(&change->clock, op.longitude)) {
+	if (change->clock.is_set &&
+		!location_fits_offset((double)op.longitude / 1e7 - 180,
+			(unsigned)local_date_at(&change->clock, perch_now())
+				.offset)) {
 		fprintf(stderr,
 			wallet_localize(wallet, "%s has set a location that is "
 						"far from its time zone.\n"),

@@ -64,9 +64,7 @@ static void read_display_name(const struct wallet *wallet, const char *text,
 	memcpy(out->display_name, text, strlen(text) + 1);
 }
 
-/* Write a number in the ledger's form: "(03) 0000.0000" as "03 0000 0000".
- * Return false if it is no number. */
-static bool normalize_telephone(const char *text, struct perch_profile *out)
+bool profile_parse_telephone(const char *text, struct perch_profile *out)
 {
 	size_t size = 0, digits = 0;
 	char separator = '\0';
@@ -115,7 +113,7 @@ unsigned profile_read(const struct wallet *wallet, struct perch_profile *out)
 	if (number != NULL)
 		out->telephone[0] = '\0';
 	if (number != NULL && number[0] != '\0' &&
-		!normalize_telephone(number, out))
+		!profile_parse_telephone(number, out))
 		wallet_refuse(wallet, "--telephone",
 			"expected 3 to 15 digits in at most 24 characters, "
 			"like "

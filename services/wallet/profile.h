@@ -24,6 +24,10 @@
  * counts. Return how many are given. Exit if one is malformed. */
 unsigned profile_read(const struct wallet *wallet, struct perch_profile *out);
 
+/* Write a number in the ledger's form: "(03) 0000.0000" as "03 0000 0000".
+ * Return false if it is no number. */
+bool profile_parse_telephone(const char *text, struct perch_profile *out);
+
 /* Exit unless --name is a valid unique name. The error proposes one. If the
  * text has no Latin letter or digit, that is `kind` and a part of the key. */
 void profile_check_name(const struct wallet *wallet, const char *kind,

@@ -94,8 +94,7 @@ static bool has_other_currency(
 		       strcmp(quote->alternate_currency, unit) != 0);
 }
 
-/* Return why the limits forbid the quote of an operation, or NULL. */
-static const char *check_limits(const struct wallet *wallet,
+const char *quotes_check_limits(const struct wallet *wallet,
 	const struct quotes *self, size_t index,
 	const struct perch_outcome *quote)
 {
@@ -161,9 +160,7 @@ static bool must_ask(const struct wallet *wallet, const struct quotes *self)
 	return !self->has_max_price && quotes_would_ask(wallet);
 }
 
-/* True if the user answers yes. A signal counts as no, and a line that was
- * typed before the question does not count. */
-static bool ask(const struct wallet *wallet, const struct quotes *self)
+bool quotes_ask_user(const struct wallet *wallet, const struct quotes *self)
 {
 	struct pollfd inputs[] = {
 		{STDIN_FILENO, POLLIN}, {wallet->signals, POLLIN}};
@@ -229,13 +226,14 @@ static const char *agree(const struct wallet *wallet, struct quotes *self,
 			"nothing has changed; give --max-price (--dry-run "
 			"shows the price), or --carried-away");
 
-	const char *why = check_limits(wallet, self, index, quote);
+	const char *why = quotes_check_limits(wallet, self, index, quote);
 	if (why != NULL)
 		return why;
 
 	if (!is_known && (!wallet->json || must_ask(wallet, self)))
 		quote_print(wallet, stderr, quote);
-	if (!is_known && must_ask(wallet, self) && !ask(wallet, self))
+	if (!is_known && must_ask(wallet, self) &&
+		!quotes_ask_user(wallet, self))
 		return wallet_localize(wallet, "you have not agreed to the "
 					       "price, so nothing has changed");
 	*agreed = *quote;

@@ -49,6 +49,13 @@ struct quotes {
 struct quotes quotes_read(const struct wallet *wallet);
 /* True if a price without a limit would wait for an answer on the terminal. */
 bool quotes_would_ask(const struct wallet *wallet);
+/* True if the user answers yes. A signal counts as no, and a line that was
+ * typed before the question does not count. */
+bool quotes_ask_user(const struct wallet *wallet, const struct quotes *self);
+/* Return why the limits forbid the quote of an operation, or NULL. */
+const char *quotes_check_limits(const struct wallet *wallet,
+	const struct quotes *self, size_t index,
+	const struct perch_outcome *quote);
 /* Like wallet_send, for a transaction whose operations name no price yet. */
 struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 	struct perch_tx *tx, uint64_t *request);

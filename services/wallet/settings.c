@@ -3,6 +3,7 @@
  */
 #include "wallet.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -174,7 +175,7 @@ struct wallet_place wallet_place(const struct wallet *wallet, const char *name)
 	return place;
 }
 
-static bool read_pads(struct perch_port *port, const char *list)
+bool wallet_parse_pads(struct perch_port *port, const char *list)
 {
 	for (const char *at = list; at != NULL && *at != '\0';) {
 		size_t size = strcspn(at, ","), name = strcspn(at, "/,");
@@ -206,24 +207,23 @@ bool wallet_port(const struct wallet *wallet, struct perch_port *out)
 	out->hold = wallet_duration(wallet, "hold");
 	out->no_show = wallet_duration(wallet, "no-show");
 	return take_name(out->name, name, strlen(name)) &&
-	       read_pads(out, wallet_text(wallet, "pads"));
+	       wallet_parse_pads(out, wallet_text(wallet, "pads"));
 }
 
-bool wallet_add_location(const struct wallet *wallet, struct perch_tx *tx)
+size_t wallet_read_file(const struct wallet *wallet, const char *path,
+	uint8_t *out, size_t size_max)
 {
-	const char *text = wallet_text(wallet, "at");
-	double latitude, longitude;
-	char rest;
+	bool is_stdin = strcmp(path, "-") == 0;
+	FILE *file = is_stdin ? stdin : fopen(path, "rb");
+	size_t size = 0;
 
-	if (text == NULL)
-		return false;
-	if (sscanf(text, "%lf ,%lf%c", &latitude, &longitude, &rest) != 2 ||
-		perch_tx_set_location(tx, wallet_text(wallet, "name"), latitude,
-			longitude) != PERCH_OK)
-		wallet_refuse(wallet, "--at",
-			"a location is LATITUDE,LONGITUDE in degrees, like "
-			"35.5494,139.7798");
-	return true;
+	if (file != NULL)
+		size = fread(out, 1, size_max, file);
+	if (file == NULL || ferror(file))
+		wallet_refuse(wallet, path, strerror(errno));
+	if (!is_stdin)
+		fclose(file);
+	return size;
 }
 
 const char *wallet_aircraft(const struct wallet *wallet, const char *text)

@@ -262,10 +262,7 @@ int64_t stops_own_length(struct wallet *wallet, const struct stop *stop,
 
 /* ---- a pad for a stop ---- */
 
-enum pad_use { PAD_USE_NONE, PAD_USE_LIKELY, PAD_USE_PRESENT };
-
-/* Return whether another aircraft stands on a pad that is free at this time. */
-static enum pad_use use_of(const struct perch_timetable *timetable,
+enum pad_use stops_pad_use(const struct perch_timetable *timetable,
 	const char *pad, const char *aircraft, int64_t time)
 {
 	enum pad_use use = PAD_USE_NONE;
@@ -308,7 +305,7 @@ bool stops_free_pad(struct wallet *wallet, char out[PERCH_NAME_MAX + 1],
 	for (size_t i = 0; timetable != NULL && i < found.free_count; i++) {
 		const char *pad = found.free[(first + i) % found.free_count];
 		enum pad_use use =
-			use_of(timetable, pad, wanted->aircraft, from);
+			stops_pad_use(timetable, pad, wanted->aircraft, from);
 
 		if (use < best) {
 			best = use;

@@ -43,6 +43,11 @@ int64_t stops_own_length(struct wallet *wallet, const struct stop *stop,
 	const struct perch_reservation *landing,
 	const struct perch_id *take_off);
 
+enum pad_use { PAD_USE_NONE, PAD_USE_LIKELY, PAD_USE_PRESENT };
+
+/* Return whether another aircraft stands on a pad that is free at this time. */
+enum pad_use stops_pad_use(const struct perch_timetable *timetable,
+	const char *pad, const char *aircraft, int64_t time);
 /* Find a pad that is free in [from, until), and has no other aircraft
  * on it now. Prefer one on which none has just landed by then. False: there is
  * none, or no answer. */

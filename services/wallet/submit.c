@@ -6,6 +6,7 @@
  */
 #include "wallet.h"
 
+#include <poll.h>
 #include <string.h>
 
 enum {
@@ -224,6 +225,16 @@ struct result wallet_simulate(struct wallet *wallet, struct perch_tx *tx)
 	result.not_sent = true;
 	result.valid_until = 0;
 	return result;
+}
+
+int wallet_check_signal(const struct wallet *wallet)
+{
+	struct pollfd signals = {wallet->signals, POLLIN};
+
+	if (poll(&signals, 1, 0) <= 0)
+		return EXIT_GRANTED;
+	return wallet_print_error(wallet, EXIT_UNKNOWN, "interrupted",
+		wallet_localize(wallet, "interrupted; nothing was sent"));
 }
 
 struct result wallet_send(

@@ -1,7 +1,6 @@
 /* wallet/turnaround.c -- hold an aircraft's pad between two legs. */
 #include "turnaround.h"
 
-#include <poll.h>
 #include <string.h>
 
 #include "client/host.h"
@@ -62,18 +61,6 @@ bool turnaround_is_version_1(struct wallet *wallet)
 	       perch_status_number(chain, "protocol_version") <= 1;
 }
 
-/* A command goes on without an answer of the evaluator, but not after a signal.
- */
-static int check_signal(const struct wallet *wallet)
-{
-	struct pollfd signals = {wallet->signals, POLLIN};
-
-	if (poll(&signals, 1, 0) <= 0)
-		return EXIT_GRANTED;
-	return wallet_print_error(wallet, EXIT_UNKNOWN, "interrupted",
-		wallet_localize(wallet, "interrupted; nothing was sent"));
-}
-
 /* ---- messages ---- */
 
 /* Return a sentence followed by a reservation, valid until the next call. */
@@ -89,9 +76,24 @@ static const char *with_slot(
 	return text;
 }
 
+static struct {
+	void (*on_warning)(void *context, const char *text);
+	void *context;
+} redirect;
+
+void turnaround_redirect(
+	void (*on_warning)(void *context, const char *text), void *context)
+{
+	redirect.on_warning = on_warning;
+	redirect.context = context;
+}
+
 static void warn(const struct wallet *wallet, const char *text)
 {
-	fprintf(stderr, "%s: %s\n", wallet->program, text);
+	if (redirect.on_warning != NULL)
+		redirect.on_warning(redirect.context, text);
+	else
+		fprintf(stderr, "%s: %s\n", wallet->program, text);
 }
 
 static void warn_about(const struct wallet *wallet, const char *sentence,
@@ -241,7 +243,7 @@ static void hold(const struct wallet *wallet, struct perch_tx *tx,
 		return;
 	}
 
-	if (!wallet->json)
+	if (!wallet->json && redirect.on_warning == NULL)
 		fprintf(stderr,
 			wallet_localize(wallet, "  turnaround: this also books "
 						"%s %s until %s\n"),
@@ -375,7 +377,7 @@ int turnaround_book(struct wallet *wallet, struct perch_tx *tx,
 	must_fit(wallet, perch_tx_pair(tx, take_off, landing));
 	if (keeps && before->exists)
 		hold(wallet, tx, before, take_off->start, take_off->end);
-	return check_signal(wallet);
+	return wallet_check_signal(wallet);
 }
 
 /* ---- moving and cancelling ---- */
@@ -401,7 +403,7 @@ static int amend_take_off(struct wallet *wallet, struct perch_tx *tx,
 	must_fit(wallet, perch_tx_amend(tx, to));
 	if (keeps && may_hold(wallet))
 		hold(wallet, tx, stop, to->start, to->end);
-	return check_signal(wallet);
+	return wallet_check_signal(wallet);
 }
 
 static void amend_landing(struct wallet *wallet, struct perch_tx *tx,
@@ -457,7 +459,7 @@ int turnaround_amend(struct wallet *wallet, struct perch_tx *tx,
 	if (old->movement == PERCH_DEPARTURE)
 		return amend_take_off(wallet, tx, old, &to, &stops.before);
 	amend_landing(wallet, tx, old, to, &stops.after);
-	return check_signal(wallet);
+	return wallet_check_signal(wallet);
 }
 
 int turnaround_cancel(
@@ -476,7 +478,7 @@ int turnaround_cancel(
 		take_off.state > PERCH_CONFIRMED ||
 		!stops_find(wallet, &stops, take_off.aircraft, take_off.start,
 			take_off.end, id))
-		return check_signal(wallet);
+		return wallet_check_signal(wallet);
 	if (after->exists)
 		warn_about(wallet,
 			N_("without this flight, check that the aircraft gets "
@@ -493,7 +495,7 @@ int turnaround_cancel(
 			wallet, &both, before, &take_off.id, take_off.start) &&
 		wallet_simulate(wallet, &both).exit_code == EXIT_GRANTED)
 		*tx = both;
-	return check_signal(wallet);
+	return wallet_check_signal(wallet);
 }
 
 /* ---- a hold that is refused ---- */

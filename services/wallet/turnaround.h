@@ -28,6 +28,10 @@ struct planned_flight {
 	size_t first_op; /* the take-off's position in the transaction */
 };
 
+/* From now on, pass warnings to a function, and do not print the held stops. */
+void turnaround_redirect(
+	void (*on_warning)(void *context, const char *text), void *context);
+
 /* Find the stops of a flight, or warn that they are unknown. */
 void turnaround_find(struct wallet *wallet, struct planned_flight *flight);
 

@@ -74,9 +74,12 @@ struct wallet_place wallet_place(const struct wallet *wallet, const char *name);
  * --before, --after, --duration, --hold and --no-show. A time that is not set
  * is -1. Return false if a name or the pad list is malformed. */
 bool wallet_port(const struct wallet *wallet, struct perch_port *out);
-/* If --at is given, add the operation that sets the location of the port
- * --name. Return false if it is not given. Exit if it is malformed. */
-bool wallet_add_location(const struct wallet *wallet, struct perch_tx *tx);
+/* Add the pads of such a list to a port. Return false if it is malformed. */
+bool wallet_parse_pads(struct perch_port *port, const char *list);
+/* Read the start of a file ("-": standard input) and return its size, or exit.
+ */
+size_t wallet_read_file(const struct wallet *wallet, const char *path,
+	uint8_t *out, size_t size_max);
 /* Print what is wrong with a setting, in the user's language, and exit with
  * EXIT_USAGE. */
 _Noreturn void wallet_refuse(
@@ -173,6 +176,9 @@ struct result {
 };
 /* True if the ledger has refused an operation as unknown to its version. */
 bool wallet_needs_version_2(const struct result *result);
+/* A command may go on without an answer of the evaluator, but not after a
+ * signal. Return EXIT_GRANTED, or the exit code after printing the error. */
+int wallet_check_signal(const struct wallet *wallet);
 /* Sign and send a transaction, and wait for the status wallet->wait; in a dry
  * run, simulate it. The result
  * is valid until the next request. `request`: number of this request. */

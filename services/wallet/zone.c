@@ -10,6 +10,7 @@
 #include <time.h>
 
 #include "base/check.h"
+#include "config/duration.h"
 #include "service/nearest.h"
 
 /* The parts of TZ, from POSIX.1-2024, section 8.3. */
@@ -28,6 +29,8 @@
 
 /* Shorter names are abbreviations: one letter away is another continent. */
 enum { SUGGESTED_MIN = 5 };
+
+enum { DAY = 24 * 60 * 60, DAYS_AHEAD = 20 * 366 };
 
 static const char *database(void)
 {
@@ -91,7 +94,9 @@ static void visit_zones(void (*visit)(void *, const char *), void *context)
 		fts_close(tree);
 }
 
-char *zone_enter(const char *name)
+/* Make a zone that of the process. Return the former value of TZ, which
+ * zone_leave sets again and frees. */
+static char *zone_enter(const char *name)
 {
 	char *former = getenv("TZ") != NULL ? strdup(getenv("TZ")) : NULL;
 
@@ -100,7 +105,7 @@ char *zone_enter(const char *name)
 	return former;
 }
 
-void zone_leave(char *former)
+static void zone_leave(char *former)
 {
 	if (former != NULL)
 		setenv("TZ", former, 1);
@@ -108,6 +113,65 @@ void zone_leave(char *former)
 		unsetenv("TZ");
 	tzset();
 	free(former);
+}
+
+static bool is_on_earth(int64_t minutes)
+{
+	return minutes >= -12 * 60 && minutes <= 14 * 60;
+}
+
+/* Read an offset like +09:00. */
+static bool read_fixed(struct zone *out, const char *text)
+{
+	char moment[48];
+	time_ms at;
+	snprintf(moment, sizeof(moment), "1970-01-02T00:00:00%s", text);
+	if ((text[0] != '+' && text[0] != '-') ||
+		rfc3339_parse(moment, &at) != ERR_OK)
+		return false;
+	int64_t minutes = DAY / 60 - at / 60000;
+	*out = (struct zone){.offset = (unsigned)(PERCH_OFFSET_UTC + minutes)};
+	return is_on_earth(minutes);
+}
+
+static unsigned offset_at(time_t moment)
+{
+	struct tm here;
+	return (unsigned)(PERCH_OFFSET_UTC +
+			  localtime_r(&moment, &here)->tm_gmtoff / 60);
+}
+
+/* Find the offsets of the process's time zone, from the start of this day on.
+ * So two keys of the authority that sign on one day sign the same. */
+static void read_changes(struct zone *out)
+{
+	time_t day = (time_t)(perch_now() / 1000 / DAY * DAY);
+	*out = (struct zone){.offset = offset_at(day)};
+	for (int i = 0; i < DAYS_AHEAD && out->count < PERCH_OFFSET_CHANGES_MAX;
+		i++, day += DAY) {
+		time_t at = day;
+		if (offset_at(day) == offset_at(day + DAY))
+			continue;
+		while (offset_at(at) == offset_at(day))
+			at += 60;
+		out->changes[out->count++] = (struct perch_offset_change){
+			(int64_t)at * 1000, offset_at(at)};
+	}
+}
+
+bool zone_read(struct zone *out, const char *name)
+{
+	/* For POSIX, UTC+9 is nine hours west. Most people mean east. */
+	if (strncmp(name, "UTC+", 4) == 0 || strncmp(name, "UTC-", 4) == 0 ||
+		strncmp(name, "GMT+", 4) == 0 || strncmp(name, "GMT-", 4) == 0)
+		return false;
+	if (!zone_is_known(name))
+		return read_fixed(out, name);
+
+	char *own_zone = zone_enter(name);
+	read_changes(out);
+	zone_leave(own_zone);
+	return is_on_earth((int64_t)out->offset - PERCH_OFFSET_UTC);
 }
 
 struct clock_search {

@@ -1,9 +1,11 @@
-/* wallet/zone.h -- check the name of a time zone.
+/* wallet/zone.h -- read a time zone, and check its name.
  *
  * The C library takes a name that it does not know for UTC, without a word.
  */
 #ifndef PERCH_WALLET_ZONE_H
 #define PERCH_WALLET_ZONE_H
+
+#include <perch/policy.h>
 
 #include "contract/policy/local_time.h"
 #include "wallet.h"
@@ -16,10 +18,15 @@ bool zone_is_known(const char *name);
 _Noreturn void zone_refuse(const struct wallet *wallet, const char *setting,
 	const char *name, const char *offset);
 
-/* Make a zone that of the process. Return the former value of TZ, which
- * zone_leave sets again and frees. */
-char *zone_enter(const char *name);
-void zone_leave(char *former);
+/* A clock as the ledger has it: an offset and its next changes. */
+struct zone {
+	unsigned offset;
+	size_t count;
+	struct perch_offset_change changes[PERCH_OFFSET_CHANGES_MAX];
+};
+
+/* Read a zone like Asia/Tokyo, or an offset like +09:00. */
+bool zone_read(struct zone *out, const char *name);
 /* True if a zone of the database has each change of this clock after `from`. */
 bool zone_has_clock(const struct local_time *local, time_ms from);
 

@@ -220,22 +220,13 @@ void schedule_read(
 	struct schedule *self, struct sheet *sheet, struct view bytes)
 {
 	self->count = 0;
-	sheet_open(sheet, bytes, columns);
-	for (size_t rows = 0; sheet_next(sheet); rows++) {
-		if (rows == SCHEDULE_FLIGHTS_MAX) {
-			sheet_mistake(sheet, SHEET_NO_COLUMN,
-				N_("a file has %d rows at most; split it"),
-				SCHEDULE_FLIGHTS_MAX);
-			break;
-		}
+	sheet_open(sheet, bytes, columns, SCHEDULE_FLIGHTS_MAX);
+	while (sheet_next(sheet)) {
 		read_flight(self, sheet, &self->flights[self->count]);
 		check_overlap(self, sheet, &self->flights[self->count]);
 		self->count += !sheet->is_row_wrong;
 	}
 
-	if (self->count == 0 && sheet->mistakes == 0)
-		sheet_mistake(sheet, SHEET_NO_COLUMN,
-			N_("the file has only headings; add rows below them"));
 	qsort(self->flights, self->count, sizeof(self->flights[0]),
 		by_departure);
 }

@@ -251,8 +251,9 @@ static void read_headings(struct sheet *self)
 }
 
 void sheet_open(struct sheet *self, struct view bytes,
-	const struct sheet_column *columns)
+	const struct sheet_column *columns, size_t rows_max)
 {
+	self->rows_max = rows_max;
 	self->columns = columns;
 	self->row = 1;
 
@@ -329,8 +330,18 @@ bool sheet_next(struct sheet *self)
 	while (self->rest.size > 0) {
 		self->row++;
 		self->is_row_wrong = false;
-		if (read_row(self))
+		if (!read_row(self))
+			continue;
+		if (self->rows_read++ < self->rows_max)
 			return true;
+		sheet_mistake(self, SHEET_NO_COLUMN,
+			N_("a file has %d rows at most; split it"),
+			(int)self->rows_max);
+		self->rest.size = 0;
 	}
+
+	if (self->rows_read == 0 && self->mistakes == 0)
+		sheet_mistake(self, SHEET_NO_COLUMN,
+			N_("the file has only headings; add rows below them"));
 	return false;
 }

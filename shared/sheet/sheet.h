@@ -5,7 +5,7 @@
  * reports all of them.
  *
  *	struct sheet sheet = {.on_mistake = print};
- *	sheet_open(&sheet, bytes, columns);
+ *	sheet_open(&sheet, bytes, columns, 1000);
  *	while (sheet_next(&sheet))
  *		use(sheet.cells[0]);
  */
@@ -41,17 +41,18 @@ struct sheet {
 
 	const struct sheet_column *columns;
 	size_t positions[SHEET_COLUMNS_MAX]; /* from 1; 0: the file lacks it */
-	size_t width;
+	size_t width, rows_read, rows_max;
 	char separator;
 	struct view rest;
 };
 
 /* Read the headings. After a mistake in them, the sheet has no rows. `columns`
- * ends with an empty entry. The file's other columns are ignored. Both
- * arguments are borrowed until the last row. */
+ * ends with an empty entry. The file's other columns are ignored. The bytes
+ * and the columns are borrowed until the last row. */
 void sheet_open(struct sheet *self, struct view bytes,
-	const struct sheet_column *columns);
-/* Read the next row that has a value. False: the file has ended. */
+	const struct sheet_column *columns, size_t rows_max);
+/* Read the next row that has a value. False: the file has ended. A file
+ * without rows, or with too many, is a mistake. */
 bool sheet_next(struct sheet *self);
 
 /* Report a mistake in self->row. `format` is translated here: mark it N_. */

@@ -1,9 +1,234 @@
 """tests/system/test_import.py -- schedules and ports from CSV, and the warnings
 about likely slips. tests/unit/sheet has the forms of cells."""
 
+import json
+import os
+import pty
+import subprocess
+import time
+
+import pytest
+
+from cluster import BIN, Cluster
+from legs import CAP, DAY, at, book, expect_stop, set_kansai
+from signer import Signer, now_ms
 from web_client import Web, get
 
 HEADINGS = "aircraft,date,from,departure,to,arrival,from_pad,to_pad\n"
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with Cluster(nodes=1) as running:
+        set_kansai(running)
+        running.wallet("authority", "set-port", "--name=haneda", "--duration=5m")
+        for port in "haneda", "kansai":
+            running.wallet(port, "set-local-time", "--port", port, "--zone=+00:00")
+        yield running
+
+
+def schedule(cluster, *legs, day=DAY):
+    """Write legs like "JA1 haneda/A 10:00 kansai 10:15". Return the command."""
+    text = HEADINGS
+    for aircraft, origin, leaves, goal, lands in map(str.split, legs):
+        origin, _, from_pad = origin.partition("/")
+        goal, _, to_pad = goal.partition("/")
+        text += f"{aircraft},{day},{origin},{leaves},{goal},{lands},{from_pad},{to_pad}\n"
+    (cluster.dir / "day.csv").write_text(text)
+    return "import-schedule", cluster.dir / "day.csv"
+
+
+def run(cluster, *command, code=0, party="alice"):
+    """Return the printed objects by their event, or else by their code."""
+    got, out, err = cluster.try_wallet(party, *command)
+    assert got == code, out + err
+    events = {}
+    for line in map(json.loads, out.splitlines()):
+        events.setdefault(line.get("event") or line["code"], []).append(line)
+    return events
+
+
+def rows(events, name):
+    return [line["row"] for line in events.get(name, [])]
+
+
+def mistakes(events):
+    assert "imported" not in events
+    return sorted(f"{line['row']} {line['column']}" for line in events["mistake"])
+
+
+def test_a_day_is_booked_once_at_the_agreed_price(cluster):
+    day = schedule(
+        cluster,
+        "JA1 kansai 11:00 haneda 11:15",
+        "JA1 haneda 10:00 kansai 10:15",
+        "JA2 haneda 10:00 kansai 10:30",
+        "JA2 kansai/A 10:45 haneda 11:15",
+    )
+    dry = run(cluster, *day, "--dry-run")
+    assert [line["price"] for line in dry["total"]] == [10 * (44 + 5 + 14 + 5)]
+    for limit in [], ["--max-price=679"], ["--max-price=680EUR"], [*CAP, "--max-hourly=1"]:
+        assert "price" in run(cluster, *day, *limit, code=1)
+    expect_stop(cluster, "JA1")
+
+    made = run(cluster, *day, "--max-price=680JPY")
+    assert rows(made, "imported") == [3, 4, 5, 2] and made["planned"] == dry["planned"]
+    expect_stop(cluster, "JA1", "B 10:15-10:59", "B 11:00-11:05")
+    expect_stop(cluster, "JA2", "A 10:30-10:44", "A 10:45-10:50")
+
+    cancelled, delayed = (line["id"] for line in made["imported"][2:])
+    take_off, landing = cluster.wallet("alice", "status", delayed)["receipts"][:2]
+    for half, start in (landing, "12:15"), (take_off, "12:00"):
+        cluster.wallet("alice", "amend", half["reservation"], "--from", at(start), *CAP)
+    cluster.wallet("alice", "cancel", cancelled)
+    expect_stop(cluster, "JA2", "A 10:30-10:35")
+
+    again = run(cluster, *day, *CAP)
+    assert rows(again, "existing") == [3, 4, 2] and rows(again, "imported") == [5]
+    assert rows(again, "warning") == [5, 2] and "T12:00" in again["warning"][1]["text"]
+
+
+def test_a_flown_flight_is_not_booked_again(cluster):
+    leaves, lands = (time.strftime("%FT%T", time.gmtime(time.time() + s)) for s in (120, 600))
+    day = schedule(cluster, f"JA3 haneda/A {leaves} kansai {lands}", day=leaves[:10])
+    made = run(cluster, *day, *CAP)["imported"][0]["id"]
+    take_off = cluster.wallet("alice", "status", made)["receipts"][0]["reservation"]
+    Signer(cluster, "haneda").do(
+        "op_departed",
+        port="haneda",
+        pad="A",
+        aircraft="JA3",
+        time=now_ms(),
+        reservation=bytes.fromhex(take_off),
+    )
+    assert run(cluster, *day)["existing"][0]["text"] == "already flown"
+
+
+def test_every_conflict_has_its_row_and_column(cluster):
+    day = schedule(cluster, "JA4 nowhere 9.30 kansai/Z 10:00", "JA4 羽田 10:30 kansai 11:00")
+    assert mistakes(run(cluster, *day, code=1)) == ["2 departure", "2 from", "2 to_pad", "3 from"]
+
+    cluster.wallet("bob", "reserve", "--port=kansai", "--pad=A", "--from", at("14:30"))
+    day = schedule(
+        cluster,
+        "JA4 haneda 14:00 kansai/A 14:15",
+        "JA4 kansai 15:00 haneda 15:15",  # bob is in its stop
+        "JA4 kansai 16:00 haneda 16:15",  # the aircraft is at haneda
+        "JA5 haneda 14:20 kansai/A 14:45",  # the stop of row 2
+    )
+    assert mistakes(run(cluster, *day, *CAP, code=1)) == ["3 departure", "4 from", "5 arrival"]
+    assert len(run(cluster, *day, *CAP, "--carried-away")["imported"]) == 4
+
+
+def test_legs_fit_into_a_held_stop(cluster):
+    book(cluster, "JA6", "haneda 02:00 kansai/B 02:15")
+    book(cluster, "JA6", "kansai 06:00 haneda 06:15")
+    day = schedule(
+        cluster,
+        "JA6 kansai 03:00 haneda 03:15",
+        "JA6 haneda 03:30 kansai/B 03:45",
+        "JA6 kansai 04:00 haneda 04:15",
+        "JA6 haneda 04:30 kansai 04:45",
+    )
+    run(cluster, *day, *CAP)
+    windows = "02:15-02:59 03:00-03:05 03:45-03:59 04:00-04:05 04:45-05:59 06:00-06:05"
+    expect_stop(cluster, "JA6", *("B " + window for window in windows.split()))
+
+
+def test_a_terminal_is_asked_once_and_a_rise_stops(cluster):
+    day = schedule(cluster, "JA7 haneda 20:00 kansai/A 20:15", "JA7 kansai 20:30 haneda 20:45")
+    surcharge = "kansai", "set-price", "--port=kansai", "--name=more"
+
+    def answer(word, meanwhile=None):
+        ours, theirs = pty.openpty()
+        command = [BIN / "perch-wallet", *day, "--config", cluster.wallet_conf("alice")]
+        with subprocess.Popen(command, stdin=theirs, stderr=theirs) as wallet:
+            os.close(theirs)
+            shown = b""
+            while b"[y/N]" not in shown:
+                shown += os.read(ours, 1000)
+            if meanwhile:
+                cluster.wallet(*meanwhile)
+            os.write(ours, word)
+        os.close(ours)
+        assert b"190 JPY" in shown
+        return wallet.returncode
+
+    assert answer(b"n\n") == 1
+    assert answer(b"y\n", (*surcharge, "--currency=JPY", "--price=1")) == 1
+    expect_stop(cluster, "JA7")
+    cluster.wallet(*surcharge, "--remove")
+    assert answer(b"y\n") == 0
+    expect_stop(cluster, "JA7", "A 20:15-20:29", "A 20:30-20:35")
+
+
+def test_the_limit_covers_prices_that_earlier_rows_raise(cluster):
+    price = "haneda", "set-price", "--port=haneda", "--name=traffic"
+    cluster.wallet(*price, "--currency=JPY", "--price=100 * per_hour")
+    day = schedule(cluster, *(f"JB{i} haneda 08:{i}0 kansai 09:{i}0" for i in range(3)))
+    # The dry run finds 150 JPY for each. They cost 150, 250 and 350.
+    made = run(cluster, *day, "--max-price=749", code=1)
+    assert rows(made, "imported") == [2, 3] and "price" in made
+    cluster.wallet(*price, "--remove")
+
+
+def test_an_import_continues_after_the_quota(cluster):
+    key = cluster.new_wallet("small")
+    cluster.wallet("authority", "register", "operator", "--name=small", "--party", key, "--quota=3")
+    day = schedule(cluster, "JA8 haneda 22:00 haneda 22:15", "JA8 haneda 22:30 haneda 22:45")
+    assert mistakes(run(cluster, *day, party="small", code=1)) == ["3 arrival"]
+
+    day = schedule(cluster, "JA8 haneda 22:00 haneda 22:15", "JA9 haneda 22:30 haneda 22:45")
+    first = run(cluster, *day, party="small", code=1)
+    assert rows(first, "imported") == [2] and rows(first, "stopped") == [3] and "quota" in first
+    cluster.wallet("authority", "set-party", "--party", key, "--quota=4")
+    assert rows(run(cluster, *day, party="small"), "imported") == [3]
+
+
+def test_ports_are_registered_once(cluster):
+    pier, dallas = cluster.new_wallet("pier"), cluster.new_wallet("dallas")
+    file = cluster.dir / "ports.csv"
+    good = (
+        "Name;Controller;Pads;Latitude;Longitude;Zone;Display name;after;datum;platform\r\n"
+        f"pier;{pier};A/n, B/n C;353312N;1394652E;Asia/Tokyo;第１桟橋;30s;JGD2011;7\r\n"
+        f"dallas;{dallas};A;32,9;-97,04;America/Chicago\r\n"
+    )
+
+    def load(text, *more, code=0):
+        file.write_text(text, encoding="utf-8-sig")
+        return run(cluster, "import-ports", file, *more, party="authority", code=code)
+
+    wrong = good.replace("-97", "97") + (
+        f"PIER;{pier};A A;139;35;Mars;;5;Tokyo\n"
+        f"naha;{cluster.public_key('bob')};A\n"
+        f"other;{cluster.public_key('naha')};A\n"
+    )
+    columns = "after controller datum latitude name pads zone".split()
+    expected = ["3 longitude", *("4 " + name for name in columns), "5 name", "6 controller"]
+    assert mistakes(load(wrong, code=1)) == expected
+    assert "35.553333,139.781111  UTC+09:00" in load(good, "--dry-run")["planned"][0]["text"]
+
+    assert rows(load(good), "imported") == [2, 3]
+    again = load(good.replace("32,9", "32,8"))
+    assert rows(again, "existing") == [2, 3] and rows(again, "warning") == [3]
+    assert "第１桟橋" in str(cluster.wallet("alice", "inquire", "pier"))
+
+    _, out, err = cluster.try_wallet("authority", "set-port", "--name=dallas", "--at=3254N09702E")
+    assert "32.900000,97.033333" in err and "far from the time zone" in err
+    assert "latitude=32.9 longitude=-97.04" in out
+
+
+def test_likely_slips_bring_a_warning(cluster):
+    def warning(*command):
+        code, _, err = cluster.try_wallet("naha", *command)
+        assert code == 0, err
+        return err
+
+    assert "far from" in warning("set-local-time", "--port=naha", "--zone=-09:00")
+    assert not warning("set-local-time", "--port=naha", "--zone=+09:00")
+    assert not warning("set-port", "--name=naha", "--at=26.2,127.6")
+    assert "write 17:00" in warning("set-hours", "--port=naha", "--open=Mo-Fr 9:00-5:00")
+    assert not warning("set-hours", "--port=naha", "--open=Mo 18:00-07:00; Fr 06:00-00:30")
 
 
 def test_the_server_reads_a_schedule(cluster):

@@ -4,6 +4,7 @@
  * A new port's controller is registered in a separate transaction, which may be
  * refused: the controller may be on the ledger already.
  */
+#include "wallet/location.h"
 #include "wallet/profile.h"
 
 #include <string.h>
@@ -68,7 +69,7 @@ static enum perch_err write_port(
 	port.controller = *key;
 	err = perch_tx_register_port(tx, &port);
 	if (err == PERCH_OK)
-		wallet_add_location(wallet, tx);
+		location_add(wallet, tx);
 	return err;
 }
 

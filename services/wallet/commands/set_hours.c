@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "contract/policy/hours.h"
+#include "contract/policy/sun.h"
 
 enum { TEXT_SIZE = sizeof(((struct perch_clause *)0)->text) };
 enum { TEXT_JA_SIZE = sizeof(((struct perch_clause *)0)->text_ja) };
@@ -58,6 +59,30 @@ static void warn_of_dates(
 			stderr);
 }
 
+/* Warn of a span like 9:00-5:00, whose end is probably meant as p.m. */
+static void warn_of_night(
+	const struct wallet *wallet, const struct opening_hours *hours)
+{
+	enum { HOUR = 60, NOON = 12 * HOUR };
+
+	for (size_t i = 0; i < hours->span_count; i++) {
+		const struct opening_span *span = &hours->spans[i];
+		int from = span->from.minutes,
+		    end = span->until.minutes - 2 * NOON;
+
+		if (span->from.event < SUN_EVENT_COUNT ||
+			span->until.event < SUN_EVENT_COUNT || end < HOUR ||
+			end > NOON || end > from || from >= NOON + HOUR)
+			continue;
+		fprintf(stderr,
+			wallet_localize(wallet,
+				"%02d:%02d-%02d:%02d lasts through the night. "
+				"To end on the same day, write %02d:%02d.\n"),
+			from / HOUR, from % HOUR, end / HOUR, end % HOUR,
+			(end + NOON) / HOUR, end % HOUR);
+	}
+}
+
 /* Set the text that --open and --when give together, and the fields that it
  * reads. Exit if one of them is wrong. */
 static void read_hours(
@@ -74,6 +99,7 @@ static void read_hours(
 				wallet, opening_faults[error.fault].text),
 			text, error.span);
 	warn_of_dates(wallet, &hours);
+	warn_of_night(wallet, &hours);
 
 	change->expression = text;
 	change->fields = hours_fields(&hours);

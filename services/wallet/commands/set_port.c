@@ -1,7 +1,7 @@
 /* wallet/commands/set_port.c -- `set-port`: change a port's location and time
  * settings, add pads, or change pad groups.
  */
-#include "wallet/wallet.h"
+#include "wallet/location.h"
 
 static const struct setting own[] = {
 	{"name", "NAME", "name of the port", NULL, true},
@@ -38,14 +38,18 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	struct perch_port port;
 	bool is_valid = wallet_port(wallet, &port);
+	bool only_moves =
+		is_valid && location_add(wallet, tx) && stays_same(&port);
 
-	if (is_valid && wallet_add_location(wallet, tx) && stays_same(&port))
-		return EXIT_GRANTED;
-	if (!is_valid || perch_tx_set_port(tx, &port) != PERCH_OK)
+	if (!is_valid ||
+		(!only_moves && perch_tx_set_port(tx, &port) != PERCH_OK))
 		wallet_refuse(wallet, "--name --pads",
 			"names are 1 to 32 letters, digits, _ or -; a port has "
 			"at most 16 pads");
-	return EXIT_GRANTED;
+
+	wallet_open(wallet, NEED_NODES | NEED_KEY);
+	location_check_at(wallet, port.name);
+	return wallet_check_signal(wallet);
 }
 
 const struct command command_set_port = {

@@ -5,7 +5,6 @@
  */
 #include "wallet/print/clearance_file.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -41,23 +40,6 @@ static unsigned movement_of(const struct wallet *wallet)
 	if (strcmp(text, "arrival") == 0)
 		return 2;
 	wallet_refuse(wallet, "--movement", "expected departure or arrival");
-}
-
-/* Read at most INPUT_MAX bytes. A longer file fails the check all the same. */
-static size_t read_file(
-	const struct wallet *wallet, const char *path, uint8_t out[INPUT_MAX])
-{
-	bool is_stdin = strcmp(path, "-") == 0;
-	FILE *file = is_stdin ? stdin : fopen(path, "rb");
-	size_t size = 0;
-
-	if (file != NULL)
-		size = fread(out, 1, INPUT_MAX, file);
-	if (file == NULL || ferror(file))
-		wallet_refuse(wallet, path, strerror(errno));
-	if (!is_stdin)
-		fclose(file);
-	return size;
 }
 
 /* True if a Windows program has converted the text of a QR code to UTF-16. A
@@ -99,7 +81,9 @@ static int run_command(struct wallet *wallet)
 	}
 	wallet_select_chain(wallet, &network);
 	perch_members_read(&network);
-	size_t size = read_file(wallet, wallet->options.args[0], bytes);
+	/* A longer file fails the check all the same. */
+	size_t size = wallet_read_file(
+		wallet, wallet->options.args[0], bytes, INPUT_MAX);
 	if (is_utf16(view_of(bytes, size)))
 		wallet_refuse(wallet, wallet->options.args[0], WALLET_UTF16);
 	enum perch_verdict verdict = perch_clearance_check(
