@@ -3,7 +3,7 @@
 clusters.
 
     picture.py [SECONDS]    run the demonstration in tmux, kill the leader after
-                            SECONDS (20), and write .github/picture.svg
+                            SECONDS (75), and write .github/picture.svg
     picture.py page         cut two miners off from the others, and write
                             .github/page.png (needs run/setup.sh browser)
 
@@ -62,12 +62,10 @@ def capture(seconds):
         "-e",
         "COLORTERM=truecolor",  # use 256 colours
         ROOT / "run/cluster.sh",
-        "--traffic",
-        "3",
     )
     try:
         wait_for("5 green_planet")
-        time.sleep(seconds)  # wait for some blocks and reservations
+        time.sleep(seconds)  # wait for the first take-offs
         cluster("kill", "leader")
         wait_for("is down")
         time.sleep(1)  # until the new leader has proposed some blocks
@@ -208,7 +206,7 @@ def picture_of_page():
 
 
 def main():
-    words = sys.argv[1:] or ["20"]
+    words = sys.argv[1:] or ["75"]
     if words in (["--help"], ["-h"]):
         sys.exit(print(__doc__))
     if words == ["page"]:
