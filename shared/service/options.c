@@ -174,7 +174,8 @@ static const char file_settings[] =
 	"mqtt-devices mqtt-key mqtt-password mqtt-telemetry mqtt-user "
 	"no-outside-ports node other owner pad pads page passphrase-file peer "
 	"port port-id program proxy public publish request rescind sim-faults "
-	"sim-seed sim-speed sim-world skew stay tier timeout to token "
+	"sim-seed sim-speed sim-world skew stay tier tiles tiles-credit "
+	"timeout to token "
 	"topology user wait weather-span ";
 
 /* True if the file may be that of another program, which has this setting. */
