@@ -133,6 +133,8 @@ def only_our_scripts_run(driver, site, elsewhere):
 
 def data_have_no_origin(driver, site, _):
     """A document without an origin has no access to the keys."""
+    # The desk of the step before may still reload, which would cancel a navigation.
+    driver.switch_to.new_window("tab")
     for path in "api/v1/status", "metrics", "nothing.html":
         driver.get(site + path)
         assert driver.execute_script("return origin") == "null", path
