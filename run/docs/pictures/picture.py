@@ -166,7 +166,7 @@ def photograph(address, base):
     try:
         driver.execute_cdp_cmd(
             "Emulation.setDeviceMetricsOverride",
-            {"width": 1280, "height": 860, "deviceScaleFactor": 1, "mobile": False},
+            {"width": 1280, "height": 1050, "deviceScaleFactor": 1, "mobile": False},
         )
         driver.get(address)
         time.sleep(35)  # wait for some blocks and reservations
