@@ -388,6 +388,18 @@ static bool try_for_quote(
 	return true;
 }
 
+/* True if the evaluator's quote may be signed. It has no proof, and the signed
+ * amounts limit what an overstay or a go-around costs. So the user must see or
+ * limit them. Nothing signed limits the forfeit of an `amend`. */
+static bool may_trust(const struct wallet *wallet, const struct quotes *quotes,
+	const struct perch_tx *tx, const struct result *dry_run)
+{
+	size_t index = find_quote(dry_run->tx_status);
+
+	return (quotes->has_max_price || must_ask(wallet, quotes)) &&
+	       index < tx->op_count && tx->ops[index].kind != PERCH_OP_AMEND;
+}
+
 /* Sign the quotes of dry runs, so that the ledger need not refuse for them.
  * Return false, with the result, if the transaction must not be sent. */
 static bool sign_ahead(struct wallet *wallet, struct quotes *quotes,
@@ -398,9 +410,11 @@ static bool sign_ahead(struct wallet *wallet, struct quotes *quotes,
 	/* Only a port with a price waits for the evaluator to catch up. */
 	perch_set_timeout(wallet->client, QUICK_QUOTE_MS);
 	bool has_price = try_for_quote(wallet, tx, out);
-	bool goes_on = has_price && wallet_check_evaluator(wallet);
+	bool goes_on = has_price && may_trust(wallet, quotes, tx, out) &&
+		       wallet_check_evaluator(wallet);
 	while (goes_on)
 		goes_on = try_for_quote(wallet, tx, out) &&
+			  may_trust(wallet, quotes, tx, out) &&
 			  sign_quote(wallet, quotes, tx, out);
 	perch_set_timeout(wallet->client, wallet->timeout_ms);
 

@@ -2,7 +2,8 @@
  *
  * A transaction begins as "free only", which a port with prices refuses with
  * its quote. The wallet gets that refusal from a dry run at the evaluator, so
- * it is in no block. If no evaluator answers, the ledger's receipt has it.
+ * it is in no block. If no evaluator answers, or a false quote could cost more
+ * than the user has agreed to, it takes the ledger's receipt.
  */
 #ifndef PERCH_WALLET_QUOTE_H
 #define PERCH_WALLET_QUOTE_H

@@ -11,7 +11,7 @@ import pytest
 
 from cluster import BIN, Cluster, run, until
 from lying_evaluator import LyingEvaluator
-from pyclient import Link, expect_refused, now_ms
+from pyclient import Link, expect_refused, now_ms, pack, unpack
 from signer import Signer
 
 DAY = (datetime.date.today() + datetime.timedelta(3)).isoformat()
@@ -100,7 +100,7 @@ def test_a_price_leaves_no_refusal(cluster):
     row = cluster.wallet("bob", *pair, "--max-price", 1999, code=1)
     assert (row["code"], row["status"], row["height"]) == ("price", "unknown", None), row
     assert "nothing was sent" in text(cluster, "bob", *pair, "--max-price", 1, code=1)
-    row = cluster.wallet("bob", *pair)
+    row = cluster.wallet("bob", *pair, "--max-price", 2000)
     assert len(row["signed"]) == 2 and row["height"] == before["height"] + 1, row
 
 
@@ -241,10 +241,22 @@ def test_the_evaluator_cannot_submit_a_dry_run(cluster):
             expect_refused("signature", lambda: link.ask("submit", tx=tx, wait=2, chain=0))
 
 
+def falsify_dry_run(name, fields, **amounts):
+    if name != "simulate":
+        return
+    receipt = unpack("receipt", fields["receipt"])
+    for op in receipt["ops"]:
+        if op["code"] != 0:
+            quote = unpack("detail_quote", op["details"])
+            op["details"] = pack("detail_quote", **{**quote, **amounts})
+    fields["receipt"] = pack("receipt", **receipt)
+
+
 def test_a_false_quote_is_not_signed(cluster):
     def lie(name, fields):
         if name == "quote_answer":
             fields["quote"][0].update(price=10**11, hourly=10**11)
+        falsify_dry_run(name, fields, price=10**11, hourly=10**11)
 
     with LyingEvaluator(cluster, lie) as lying:
         (quote,) = cluster.wallet("alice", "inquire", *slot(15), *lying.option)["quotes"]
@@ -254,6 +266,19 @@ def test_a_false_quote_is_not_signed(cluster):
     assert quote["price"] == 10**11 and lines_of(cluster, made) == [("booked", "open", 299, 299)], (
         made
     )
+
+
+def test_a_false_quote_hides_no_forfeit(cluster):
+    notice = "naha", "set-notice", "--port=naha", "--notice"
+    set_price(cluster, "naha", 1000)
+    cluster.wallet(*notice, "10d")
+    (made,) = cluster.wallet("bob", "reserve", *slot(3, "naha"))["receipts"]
+    cluster.wallet(*notice, "0s")
+
+    move = "bob", "amend", made["reservation"], "--from", DAY + "T12:00:00Z"
+    with LyingEvaluator(cluster, lambda *answer: falsify_dry_run(*answer, forfeit=0)) as lying:
+        row = cluster.wallet(*move, "--max-price", 1000, *lying.option, code=1)
+    assert "--max-price" in row["text"], row
 
 
 def test_a_limit_holds_for_the_whole_flight(cluster):
