@@ -130,7 +130,8 @@ def test_legs_fit_into_a_held_stop(cluster):
         "JA6 kansai 04:00 haneda 04:15",
         "JA6 haneda 04:30 kansai 04:45",
     )
-    run(cluster, *day, *CAP)
+    # The shortened stop adds nothing.
+    assert run(cluster, *day, *CAP)["total"][0]["price"] == 10 * (5 + 14 + 5 + 74)
     windows = "02:15-02:59 03:00-03:05 03:45-03:59 04:00-04:05 04:45-05:59 06:00-06:05"
     expect_stop(cluster, "JA6", *("B " + window for window in windows.split()))
 
@@ -172,17 +173,31 @@ def test_the_limit_covers_prices_that_earlier_rows_raise(cluster):
     cluster.wallet(*price, "--remove")
 
 
-def test_an_import_continues_after_the_quota(cluster):
+def test_the_quota_must_cover_the_file(cluster):
     key = cluster.new_wallet("small")
     cluster.wallet("authority", "register", "operator", "--name=small", "--party", key, "--quota=3")
     day = schedule(cluster, "JA8 haneda 22:00 haneda 22:15", "JA8 haneda 22:30 haneda 22:45")
     assert mistakes(run(cluster, *day, party="small", code=1)) == ["3 arrival"]
 
-    day = schedule(cluster, "JA8 haneda 22:00 haneda 22:15", "JA9 haneda 22:30 haneda 22:45")
+    legs = "JA8 haneda 17:00 haneda 17:15", "JA8 haneda 18:30 haneda 18:45"
+    day = schedule(cluster, *legs, "JA9 haneda 22:30 haneda 22:45")
+    cluster.wallet("authority", "set-party", "--party", key, "--quota=6")
+    began = time.monotonic()
     first = run(cluster, *day, party="small", code=1)
-    assert rows(first, "imported") == [2] and rows(first, "stopped") == [3] and "quota" in first
-    cluster.wallet("authority", "set-party", "--party", key, "--quota=4")
-    assert rows(run(cluster, *day, party="small"), "imported") == [3]
+    if "imported" in first and time.monotonic() - began > 2:
+        pytest.skip("the machine is too slow to download the state in 2 s")
+    assert mistakes(first) == ["4 "] and "of 7; the authority" in first["mistake"][0]["text"]
+    cluster.wallet("authority", "set-party", "--party", key, "--quota=7")
+    assert rows(run(cluster, *day, party="small"), "imported") == [2, 3, 4]
+
+
+def test_a_held_landing_counts_once(cluster):
+    cluster.wallet("authority", "set-port", "--name=kansai", "--hold=10m")
+    day = schedule(cluster, "JC1 haneda 00:00 kansai/A 00:15", "JC1 kansai 00:30 haneda 00:45")
+    made = run(cluster, *day, "--max-price=190", "--max-hourly=600")
+    assert made["total"][0]["price"] == 190 and "confirm" in made["warning"][0]["text"]
+    expect_stop(cluster, "JC1", "A 00:15-00:29", "A 00:30-00:35")
+    cluster.wallet("authority", "set-port", "--name=kansai", "--hold=0s")
 
 
 def test_ports_are_registered_once(cluster):

@@ -98,27 +98,33 @@ static uint64_t cost_of(const struct perch_outcome *quote)
 	return quote->has_quote ? quote->price + quote->forfeit : 0;
 }
 
-static const struct perch_outcome *quote_at(
+/* Return a quote with the price that it adds. */
+static struct perch_outcome quote_at(
 	const struct import_plan *plan, size_t index)
 {
-	return &plan->legs[index / LEG_OPS_MAX].quotes[index % LEG_OPS_MAX];
+	const struct import_leg *leg = &plan->legs[index / LEG_OPS_MAX];
+	struct perch_outcome quote = leg->quotes[index % LEG_OPS_MAX];
+
+	quote.price -= leg->paid[index % LEG_OPS_MAX];
+	return quote;
 }
 
 /* Print the sum in a quote's currency, unless an earlier quote has that. */
 static void print_total(const struct import_plan *plan, size_t index)
 {
 	const struct wallet *wallet = plan->import.wallet;
-	const char *currency = quote_at(plan, index)->currency;
+	const struct perch_outcome first = quote_at(plan, index);
+	const char *currency = first.currency;
 	uint64_t sum = 0;
 
 	for (size_t i = 0; i < plan->count * LEG_OPS_MAX; i++) {
-		const struct perch_outcome *quote = quote_at(plan, i);
+		const struct perch_outcome quote = quote_at(plan, i);
 
-		if (!quote->has_quote || strcmp(quote->currency, currency) != 0)
+		if (!quote.has_quote || strcmp(quote.currency, currency) != 0)
 			continue;
 		if (i < index)
 			return;
-		sum += cost_of(quote);
+		sum += cost_of(&quote);
 	}
 
 	if (wallet->json) {
@@ -146,15 +152,15 @@ static const char *agree(const struct import_plan *plan, struct quotes *limits)
 	bool has_price = false;
 
 	for (size_t i = 0; i < plan->count * LEG_OPS_MAX; i++) {
-		const struct perch_outcome *quote = quote_at(plan, i);
+		const struct perch_outcome quote = quote_at(plan, i);
 
-		if (!quote->has_quote)
+		if (!quote.has_quote)
 			continue;
 		has_price = true;
 		print_total(plan, i);
 		if (why == NULL)
-			why = quotes_check_limits(wallet, limits, 0, quote);
-		limits->spent += cost_of(quote);
+			why = quotes_check_limits(wallet, limits, 0, &quote);
+		limits->spent += cost_of(&quote);
 	}
 
 	if (why != NULL || !has_price || limits->has_max_price ||
@@ -207,7 +213,15 @@ static struct result send_leg(struct wallet *wallet, struct quotes *limits,
 		return result;
 	}
 
-	limits->spent -= quotes.max_price;
+	/* The new quotes replace the leg's old ones, and the price of a stop
+	 * that it amends. An earlier run may have paid for that stop. */
+	for (size_t i = 0; i < LEG_OPS_MAX; i++) {
+		uint64_t old = cost_of(&leg->quotes[i]);
+
+		if (i >= tx.op_count || tx.ops[i].kind != PERCH_OP_AMEND)
+			old -= leg->paid[i];
+		limits->spent -= old < limits->spent ? old : limits->spent;
+	}
 	quotes = *limits;
 	tx = *unpriced;
 	tx.id = perch_id_random();

@@ -24,8 +24,7 @@ static int by_id(const void *a, const void *b)
 		sizeof(struct perch_id));
 }
 
-static void take_page(
-	struct import_plan *self, const struct perch_flight_log *page)
+static void take_page(const struct perch_flight_log *page)
 {
 	struct perch_logged_flight *more = reallocarray(
 		lines, line_count + page->flights_count + 1, sizeof(*lines));
@@ -35,10 +34,6 @@ static void take_page(
 	for (size_t i = 0; i < page->flights_count; i++) {
 		const struct perch_logged_flight *line = &page->flights[i];
 
-		if (line->state >= PERCH_HELD &&
-			line->state <= PERCH_WAITLISTED)
-			self->quota_used +=
-				plan_pad_hours(line->start, line->end);
 		if (line->has_pair)
 			lines[line_count++] = *line;
 	}
@@ -64,7 +59,7 @@ static bool read_log(struct import_plan *self)
 
 		import_require(
 			import, import_await(import, err, &request, &event));
-		take_page(self, event.flight_log);
+		take_page(event.flight_log);
 		next.size = event.flight_log->next.size;
 		if (next.size > 0)
 			memcpy(cursor, event.flight_log->next.data, next.size);

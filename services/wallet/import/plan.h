@@ -30,13 +30,15 @@ struct import_leg {
 	unsigned state;  /* the landing's state */
 	bool holds_stop; /* the leg lengthens the landing before it */
 	struct perch_outcome quotes[LEG_OPS_MAX];
+	/* An `amend` quotes the whole stop. This much of it was due before. */
+	uint64_t paid[LEG_OPS_MAX];
+	int64_t pad_hours; /* change in the use of the quota */
 };
 
 struct import_plan {
 	struct import import;
 	struct import_leg *legs;
 	size_t count;
-	int64_t quota_used; /* pad-hours of the company's live reservations */
 };
 
 /* existing.c: remove the legs that were booked before. */
@@ -53,11 +55,5 @@ struct planned_flight plan_flight_of(const struct import_leg *leg);
 enum { ROUTE_TEXT_SIZE = 400 };
 const char *plan_format_route(char out[ROUTE_TEXT_SIZE],
 	const struct import_leg *leg, const struct schedule_flight *flight);
-
-/* A quota counts each hour that a window has begun. */
-static inline int64_t plan_pad_hours(time_ms from, time_ms until)
-{
-	return (until - from + LOCAL_HOUR_MS - 1) / LOCAL_HOUR_MS;
-}
 
 #endif

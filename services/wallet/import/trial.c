@@ -103,9 +103,11 @@ static struct stop add_previous(const struct wallet *wallet,
 		.other = {.start = landing->start,
 			.end = landing->end,
 			.state = leg->state,
-			.version = 1},
+			.version = 1,
+			.terms_count = 1},
 		.buffers_ms = port->before + port->after,
 		.slot_ms = port->duration};
+	stop.other.terms->due = leg->quotes[leg->first_op + 1].price;
 	memcpy(&stop.other.id, &id, sizeof(id));
 	memcpy(stop.other.port, landing->port, sizeof(landing->port));
 	memcpy(stop.other.pad, landing->pad, sizeof(landing->pad));
@@ -207,6 +209,27 @@ static void print_leg(const struct import *import, const struct import_leg *leg)
 	fflush(stdout);
 }
 
+/* A quota counts each hour that a window has begun. */
+static int64_t pad_hours(time_ms from, time_ms until)
+{
+	return (until - from + LOCAL_HOUR_MS - 1) / LOCAL_HOUR_MS;
+}
+
+/* Count a granted operation of a leg. All but its halves change `stop`. */
+static void count_op(struct import_leg *leg, size_t i, unsigned kind,
+	const struct perch_outcome *granted,
+	const struct perch_reservation *stop)
+{
+	leg->pad_hours += pad_hours(granted->start, granted->end);
+	if (kind != PERCH_OP_RESERVE)
+		leg->pad_hours -= pad_hours(stop->start, stop->end);
+	if (kind != PERCH_OP_AMEND || stop->terms_count == 0)
+		return;
+
+	uint64_t due = stop->terms->due + stop->terms->added;
+	leg->paid[i] = due < leg->quotes[i].price ? due : leg->quotes[i].price;
+}
+
 static void try_leg(struct import *import, struct import_leg *leg)
 {
 	static struct perch_tx tx;
@@ -235,43 +258,43 @@ static void try_leg(struct import *import, struct import_leg *leg)
 		return;
 	}
 	leg->state = result.tx_status->ops[flight.first_op + 1].state;
+	for (size_t op = own; op < tx.op_count; op++)
+		count_op(leg, op - own, tx.ops[op].kind,
+			&result.tx_status->ops[op], &flight.stops.before.other);
 	import->planned++;
 	print_leg(import, leg);
 }
 
-/* No dry run has all legs, and no query has the quota. The downloaded state may
- * be old, so this only warns. A slow download leaves a request in flight, so no
- * query or booking may follow. */
-static void warn_of_quota(struct import_plan *self)
+/* No dry run has all legs, and no query has the quota. So it comes from the
+ * ledger's state, if that is small enough. */
+static void check_quota(struct import_plan *self)
 {
 	const struct wallet *wallet = self->import.wallet;
-	const struct state *state = names_state(wallet);
+	const struct state *state = names_current_state(wallet);
 	struct perch_key company = company_key(wallet);
-	int64_t needed = self->quota_used;
 	struct record_party party;
 	struct key key;
-	char text[400];
 
 	memcpy(&key, &company, sizeof(key));
 	if (state == NULL || !state_party(state, &key, &party))
 		return;
-	for (size_t k = 0; k < 2 * self->count; k++) {
-		const struct import_leg *leg = &self->legs[k / 2];
 
-		if (needed <= (int64_t)party.quota)
-			self->import.sheet.row = leg->flight->row;
-		needed += plan_pad_hours(
-			leg->held[k % 2].from, leg->held[k % 2].until);
+	int64_t quota = (int64_t)party.quota, used = (int64_t)party.live;
+	int64_t needed = 0;
+	for (size_t i = 0; i < self->count; i++) {
+		if (needed <= quota)
+			self->import.sheet.row = self->legs[i].flight->row;
+		used += self->legs[i].pad_hours;
+		if (used > needed)
+			needed = used;
 	}
 
-	snprintf(text, sizeof(text),
-		wallet_localize(wallet,
-			"your quota of %lld pad-hours ends near this row, and "
-			"the whole file needs a quota of about %lld; the "
-			"authority raises it with `set-party --quota`"),
-		(long long)party.quota, (long long)needed);
-	if (needed > (int64_t)party.quota)
-		import_warn(&self->import, text);
+	if (needed > quota)
+		sheet_mistake(&self->import.sheet, SHEET_NO_COLUMN,
+			N_("your quota of %lld pad-hours ends at this row, and "
+			   "the whole file needs a quota of %lld; the "
+			   "authority raises it with `set-party --quota`"),
+			(long long)quota, (long long)needed);
 }
 
 void plan_try(struct import_plan *self)
@@ -281,7 +304,6 @@ void plan_try(struct import_plan *self)
 		if (!self->legs[i].is_wrong)
 			try_leg(&self->import, &self->legs[i]);
 	}
-	if (self->import.wallet->is_dry_run && self->count > 1 &&
-		self->import.sheet.mistakes == 0)
-		warn_of_quota(self);
+	if (self->count > 1 && self->import.sheet.mistakes == 0)
+		check_quota(self);
 }
