@@ -34,6 +34,9 @@ BENCHMARKS = {
         "[SECONDS]", "processor time of perch-web with 100 readers", ["light.py", "web"]
     ),
     "lab": Benchmark("[SLOWDOWN]", "frames a second of the laboratory in Chromium", ["lab.py"]),
+    "board": Benchmark(
+        "", "time to open the dispatcher's board with 1,000 flights", ["open_board.py"]
+    ),
     "contract": Benchmark(
         "[LIVE [BLOCKS]]",
         "the contract's time for a block",
@@ -67,6 +70,8 @@ def builds(name):
     programs."""
     if name == "lab":
         return [["run/setup.sh", "browser"], ["run/lab.sh"]]
+    if name == "board":
+        return [["run/setup.sh", "browser"], ["run/verifier.sh"]]
     target = BENCHMARKS[name].target
     return [["ninja", "-C", "build/release", "--quiet", target]] * bool(target)
 

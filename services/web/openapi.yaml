@@ -443,30 +443,41 @@ paths:
           content:
             application/json:
               schema:
-                type: object
-                required: [as_of, receipt, quotes, fees]
-                properties:
-                  as_of: {$ref: "#/components/schemas/AsOf"}
-                  receipt: {type: string, description: "the encoded `receipt`, in hexadecimal digits"}
-                  quotes:
-                    type: array
-                    description: "what each operation costs, whatever its limits are; null: it has no price"
-                    items:
-                      oneOf: [{$ref: "#/components/schemas/Quote"}, {type: object, nullable: true, enum: [null]}]
-                  fees:
-                    type: array
-                    description: what the wallet still pays for the windows that it cancels, moves or shortens
-                    items:
-                      type: object
-                      required: [port, amount, currency]
-                      properties:
-                        port: {type: string}
-                        amount: {type: integer}
-                        currency: {type: string}
+                allOf:
+                  - $ref: "#/components/schemas/DryRun"
+                  - {type: object, required: [as_of], properties: {as_of: {$ref: "#/components/schemas/AsOf"}}}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "403": {$ref: "#/components/responses/Error"}
         "409": {$ref: "#/components/responses/Error"}
+        "413": {$ref: "#/components/responses/Error"}
+        "415": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
+  /api/v1/simulate-series:
+    post:
+      summary: The same for several transactions, each after the one before it
+      description: >-
+        The body is up to 64 byte strings of msgpack in a row, 128 KiB at most. Each is
+        an encoded `tx` of mode 0, with up to 64 operations `reserve`, `amend`, `extend`,
+        `confirm`, `split` or `join`. The results end after the first refusal. If the series is too large, they end
+        early, or with a whole transaction that is refused with `full`.
+      requestBody:
+        required: true
+        content: {application/octet-stream: {}}
+      responses:
+        "200":
+          description: the results, in the same order
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [as_of, results]
+                properties:
+                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  results: {type: array, items: {$ref: "#/components/schemas/DryRun"}}
+        "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
+        "403": {$ref: "#/components/responses/Error"}
         "413": {$ref: "#/components/responses/Error"}
         "415": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
@@ -1279,19 +1290,41 @@ components:
         - $ref: "#/components/schemas/Reservation"
         - type: object
           description: a reservation as it is now, or as it has ended. The server knows no change from before its own start
-          required: [nonce, alternate_port, alternate_pad, change, setback, granted_in, own_length, cleared_in, uncleared_in, asked_in, may_start_until]
+          required: [nonce, alternate_port, alternate_pad, change, setback, booked_in, granted_in, own_length, cleared_in, uncleared_in, asked_in, may_start_until]
           properties:
             nonce: {type: integer, description: of the last request for a clearance}
             alternate_port: {type: string, nullable: true}
             alternate_pad: {type: string, nullable: true}
             change: {$ref: "#/components/schemas/FlightChange", description: the last one}
             setback: {$ref: "#/components/schemas/FlightChange", description: "the last change that took something away, and that the operator has not asked for"}
+            booked_in: {type: integer, description: "height of the block that has made it; 0: not known"}
             granted_in: {type: integer, description: height of the last block with a receipt that gives it a window}
             own_length: {type: integer, description: "ms of its window without a turnaround, which is time added to reach the aircraft's next take-off; 0: not known"}
             cleared_in: {type: integer, description: "height of the block with its last clearance, or 0"}
             uncleared_in: {type: integer, description: "height of the last block that refused its port's `clear`, or 0"}
             asked_in: {type: integer, description: "height of the block with its last request for a clearance, or 0"}
             may_start_until: {type: integer, description: "until then, the pad may obey an order to take off, even if the reservation has ended. 0: no take-off was cleared, or the port has reported its outcome"}
+    DryRun:
+      type: object
+      required: [receipt, quotes, fees]
+      properties:
+        receipt: {type: string, description: "the encoded `receipt`, in hexadecimal digits"}
+        quotes:
+          type: array
+          description: "what each operation costs, whatever its limits are; null: it has no price"
+          items:
+            oneOf: [{$ref: "#/components/schemas/Quote"}, {type: object, nullable: true, enum: [null]}]
+        fees:
+          type: array
+          description: what the wallet still pays for the windows that it cancels, moves or shortens
+          items:
+            type: object
+            required: [port, amount, currency]
+            properties:
+              port: {type: string}
+              amount: {type: integer}
+              currency: {type: string}
+
     FlightChange:
       type: object
       nullable: true

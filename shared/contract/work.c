@@ -44,16 +44,21 @@ static size_t signature_steps(
 	return is_paid ? 0 : WORK_SIGNATURE;
 }
 
+size_t work_of_operations(const struct state *state)
+{
+	/* After each evaluation of a rule, the search for the next moment at
+	 * which its value changes takes as long again. */
+	return state->work + 2 * state->rules_work;
+}
+
 void work_charge(struct work_shares *shares, const struct state *state,
 	const struct tx_view *tx, size_t receipt_size)
 {
 	struct work_account *account = &shares->accounts[account_of(
 		state, &tx->body.wallet)][tx_is_emergency(tx)];
-	/* After each evaluation of a rule, the search for the next moment at
-	 * which its value changes takes as long again. */
 	size_t steps = WORK_TX + signature_steps(account, tx) +
 		       WORK_BYTE * (tx->bytes.size + receipt_size) +
-		       state->work + 2 * state->rules_work;
+		       work_of_operations(state);
 	uint64_t work_us = steps * WORK_STEP_NS / 1000;
 	uint64_t now_us = 1000 * (uint64_t)shares->now;
 

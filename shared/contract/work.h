@@ -56,6 +56,9 @@ struct work_shares {
 	} accounts[WORK_ACCOUNTS_MAX][2]; /* [1]: for emergencies */
 };
 
+/* Return the steps of the operations that `state` has just executed. */
+size_t work_of_operations(const struct state *state);
+
 /* Charge a wallet for the transaction that `state` has just executed.
  * Batch-signed
  * transactions that follow each other pay for their signature once. */

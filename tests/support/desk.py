@@ -40,6 +40,8 @@ def desk_address(cluster):
 class Desk(Page):
     """One tab. party: alice, bob or a port; None: nobody yet."""
 
+    begins_at = "book"  # an operator's tab goes on to this view
+
     def __init__(self, driver, cluster, party=None, new_tab=False, at=None):
         if new_tab:
             driver.switch_to.new_window("tab")
@@ -70,6 +72,13 @@ class Desk(Page):
             20,
             "the tab is " + party,
         )
+        if self.read(f'#tabs [href="#{self.begins_at}"]'):
+            self.go(self.begins_at)
+
+    def choose(self, reservation):
+        """Show a flight's card beside the board."""
+        self.go("flights?flight=" + reservation)
+        self.has(f'[data-flight="{reservation}"]')
 
     def go(self, view):
         """Show a view, like "flights" or "pilot?reservation=..."."""

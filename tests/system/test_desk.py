@@ -138,10 +138,11 @@ def the_clock_has_summer_time(desk):
     assert got == [23, 25, "03:30", "UTC+2"]
 
 
-def three_clicks_book_a_flight(cluster, desk):
+def four_clicks_book_a_flight(cluster, desk):
     """From the demo's address. The last click is a double one."""
     desk.press("#desk")
     desk.press("[data-party=alice]")
+    desk.press("#board .empty a")
     desk.sees("#offer .sentences", "You pay at most 500 JPY")
     desk.sees("#offer .sentences", "(UTC+9)")
     ActionChains(desk.driver).double_click(
@@ -150,6 +151,9 @@ def three_clicks_book_a_flight(cluster, desk):
     desk.sees("#booked", "Reserved")
     desk.sees("#booked", "500 JPY")
     has_reservations(cluster, 2)
+
+    assert desk.run("return document.querySelector('#book_travel').value") == "433"
+    assert not desk.read("#speed")
 
 
 def wish(desk, time_text):
@@ -167,6 +171,8 @@ def wish(desk, time_text):
 def a_rule_says_why(desk):
     """The rule's text is a stranger's."""
     desk.press("#again")
+    desk.enter("#book_travel", "2")
+    desk.sees("#speed", "km in 2 min needs")
     wish(desk, "05:00")
     desk.enter("#day-1 select", "C")
     desk.sees("#obstacle", HOSTILE)
@@ -273,7 +279,7 @@ def test_desk():
         only_a_demo_gives_keys(cluster)
         wrong_questions_are_refused(cluster)
         desk = Desk(driver, cluster, at=address(cluster))
-        three_clicks_book_a_flight(cluster, desk)
+        four_clicks_book_a_flight(cluster, desk)
         a_dry_run_changes_nothing(cluster, desk)
         the_clock_has_summer_time(desk)
         a_rule_says_why(desk)

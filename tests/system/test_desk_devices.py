@@ -103,7 +103,7 @@ def a_request_for_another_company_is_explained(office):
     office.sees("#device-task .sentences", "Role: manage")
     shot(office, "admit")
     sign(office)
-    has_tabs(phone.front(), "Book", "My flights", "Pilot", "Devices")
+    has_tabs(phone.front(), "My flights", "Book", "Pilot", "Devices")
     return phone, link.split("#join=")[1][:64]
 
 
@@ -120,7 +120,7 @@ def an_old_form_undoes_nothing(office, manager, key):
 
 
 def views_follow_the_role(office, phone, key):
-    has_tabs(phone, "Book", "My flights", "Pilot")
+    has_tabs(phone, "My flights", "Book", "Pilot")
     phone.go("book")
     phone.run("window.isSamePage = true")
     edit(office, key)
@@ -147,6 +147,7 @@ def only_a_colleagues_booking_is_mine(phone, first):
     bobs = phone.signers["bob"].reserve("naha", "A", 2, 600, "JA08", 2).hex()
     lie = {**phone.row(bobs), "wallet": own["wallet"], "operator": "alice"}
     phone.lists({first: lie})
+    phone.choose(bobs)
     phone.has(f'[data-flight="{bobs}"][data-state=unverified]')
     phone.lists({})
     phone.has(f'[data-flight="{first}"][data-state=confirmed]')
@@ -166,9 +167,9 @@ def only_a_colleagues_booking_is_mine(phone, first):
 
 def a_device_outlasts_its_flight(cluster, phone, key, landing):
     cluster.wallet("alice", "add-device", key, "--until", "+80m")
-    phone.go("flights")
+    phone.go("flights?flight=" + landing)
     phone.sees("#key-state", "This device ends on")
-    phone.sees(".flight .ends", "less than an hour after the landing")
+    phone.sees(".flight [data-risk=ends]", "less than an hour after the landing")
     phone.go("pilot?reservation=" + landing)
     phone.sees("#request .ends", "less than an hour after the landing")
     assert not phone.read(TAKE_OFF), "it can ask to take off"
@@ -232,7 +233,7 @@ def the_key_is_replaced_in_the_air(cluster, office, phone, landing):
 
 def a_colleague_takes_over(phone, landing):
     """The lost phone's request is still open."""
-    phone.go("flights")
+    phone.go("flights?flight=" + landing)
     phone.has(f'.flight a.fly[href$="{landing}"]')
     assert not phone.read("#notices .bad"), phone.read("#notices")
     phone.press(f'.flight a.fly[href$="{landing}"]')

@@ -133,7 +133,7 @@ def set_price(cluster, price):
 def a_flight_is_moved(cluster, tab):
     """An obstacle and a higher price come first. Return the flight."""
     tab.go("flights")
-    tab.sees("#flights-live", "You have no flight")
+    tab.sees("#board", "You have no flight")
     _, (first, landing) = book(cluster, at("10:00"), at("10:30"), "JA01")
     tab.sees(".flight[data-state=confirmed]", "10:30–10:50 (UTC+9)200 JPY")
 
@@ -224,7 +224,8 @@ def only_a_block_says_reserved(tab, first, landing):
 
 def a_held_slot_is_confirmed(cluster, tab):
     cluster.wallet("authority", "set-port", "--name", "naha", "--hold", "10m")
-    cluster.wallet("alice", "reserve", "--port", "naha", "--pad", "A", "--from", at("10:00"))
+    made = cluster.wallet("alice", "reserve", "--port", "naha", "--pad", "A", "--from", at("10:00"))
+    tab.choose(made["receipts"][0]["reservation"])
     cluster.wallet("authority", "set-port", "--name", "naha", "--hold", "0s")
     tab.press("[data-state=held] [name=confirm]")
     tab.press(".change .sign")
@@ -276,6 +277,7 @@ def the_fee_is_shown_and_paid(cluster, tab):
     cluster.wallet("kansai", "set-notice", "--port", "kansai", "--notice", "7d")
     _, (first, _) = book(cluster, at("10:00"), at("10:30"), "JA02")
     flight = f'[data-flight="{first}"]'
+    tab.choose(first)
     tab.press(flight + " [name=cancel]")
     tab.sees(".change .fee", "you still pay 400 JPY (kansai)")
     tab.looks("cancel")
@@ -312,7 +314,7 @@ def setbacks_are_told(cluster, tab):
         book(cluster, at(hour + ":00"), at(hour + ":30"), "JA" + hour)[1][0]
         for hour in ("16", "18")
     ]
-    tab.has(f'[data-flight="{ids[1]}"]')
+    tab.choose(ids[1])
     tab.go("book")
     cluster.wallet(
         "bob", "reserve", "--port", "haneda", "--pad", "A", "--from", at("16:00"), "--tier", "3"
@@ -339,6 +341,8 @@ def setbacks_are_told(cluster, tab):
     tab.driver.get(page)
     tab.sees("#notices .bad", "18:00 (UTC+9): Revoked, because a pad was closed")
     assert len(tab.read("#notices .bad")) == 1, tab.read("#notices")
+    tab.sees("#lost", HOSTILE)
+    tab.choose(ids[0])
     tab.has(f'[data-flight="{ids[0]}"][data-state=preempted]')
     tab.looks("flights")
     tab.close_notices()
@@ -389,7 +393,8 @@ def fits_a_phone(tab, name):
 def a_reload_keeps_the_request(tab, first):
     """The node gets the request, and the page no answer. The device has
     slept before, so the page's steady clock is behind."""
-    tab.press(f'[data-flight="{first}"] .fly')
+    tab.choose(first)
+    tab.press(".flight .fly")
     tab.shows("unasked", "Not cleared")
     sounds(tab, RED)
     tab.looks("pilot-unasked")

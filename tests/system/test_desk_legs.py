@@ -46,9 +46,12 @@ def sign(desk, *texts):
 
 def change(desk, index, action):
     desk.go("flights")
-    buttons = f"#view-flights [name={action}]"
-    until(lambda: len(desk.read(buttons)) > index, 20, "the flight is listed")
-    desk.run("document.querySelectorAll(arguments[0])[arguments[1]].click()", buttons, index)
+    ids = (
+        "return [...document.querySelectorAll('.item:not(.dropped)')].map((b) => ({...b.dataset}))"
+    )
+    until(lambda: len(desk.run(ids)) > index, 20, "the flight is listed")
+    desk.choose(sorted(desk.run(ids), key=lambda bar: bar["time"])[index]["bar"])
+    desk.press(f".flight [name={action}]")
 
 
 def sign_change(desk, *texts):
@@ -127,7 +130,7 @@ def own_time_is_kept(cluster, desk):
     wish(desk, "JA2", "kansai", "naha", "07:00")
     sign(desk, "Turnaround at kansai, pad B")
     desk.go("flights")
-    shows(desk, "#flights-live", "07:00")
+    desk.has('[data-time="07:00"]')
     change(desk, 1, "cancel")
     sign_change(desk, "You give back kansai")
     expect_stop(cluster, "JA2", "B 06:15-06:35")
@@ -139,8 +142,9 @@ def an_unused_hold_is_shown(cluster, desk):
         0
     ]["reservation"]
     cluster.wallet("alice", "amend", landing, "--for", "44m")
-    shows(desk, "#flights-live", "06:59")
-    assert not desk.read(".idle-hold")
+    desk.press('[data-time="06:00"]')
+    shows(desk, ".flight", "06:59")
+    assert not desk.read("[data-risk=idle-hold]")
 
     cluster.wallet(
         "naha",
@@ -154,11 +158,11 @@ def an_unused_hold_is_shown(cluster, desk):
         "--until",
         at("08:00"),
     )
-    desk.has(".idle-hold")
+    desk.has("[data-risk=idle-hold]")
     change(desk, 0, "shorten")
     desk.enter(".change [name=minutes1]", "20")
     sign_change(desk, "06:35")
-    until(lambda: not desk.read(".idle-hold"), 20, "the warning has gone")
+    until(lambda: not desk.read("[data-risk=idle-hold]"), 20, "the warning has gone")
 
 
 def test_desk_legs():

@@ -64,7 +64,7 @@ def the_first_visit_survives_lost_files(relay, driver):
     desk.become("alice")  # the token has survived the reload
     desk.go("flights")  # the map is slow to draw
 
-    width = "return getComputedStyle(document.body).maxWidth"
+    width = "return getComputedStyle(document.querySelector('#party')).maxWidth"
     assert desk.run(width) == "none"
     until(lambda: ask(desk, STATES) == [None, None, None], 60, "no worker lacks a file")
     relay.lost = set()

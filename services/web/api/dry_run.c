@@ -10,18 +10,31 @@
 #include "clock/clock.h"
 #include "contract/busy.h"
 #include "contract/prices/due.h"
+#include "contract/work.h"
 #include "flights.h"
+#include "gen/table.h"
 #include "gen/export.h"
 #include "web/request.h"
 #include "ports.h"
 
 enum { DRY_RUN_OPS_MAX = 16, ANSWER_SLOTS_MAX = 3, LEGS_PASSED_MAX = 16 };
 
+/* Limits of a series. No further transaction begins after 50 ms of work. */
+enum {
+	SERIES_TXS_MAX = 64,
+	SERIES_BYTES_MAX = 128 << 10,
+	SERIES_STEPS_MAX = 50000000 / WORK_STEP_NS,
+};
+
+/* The results of one transaction. They are too large for the stack. */
+static uint8_t receipt_bytes[RECEIPT_SCRATCH];
+static struct transitions changes;
+
 /* ---- transactions ---- */
 
-bool dry_run_read(struct http_request *request, struct tx_view *out)
+static bool read_tx(struct http_request *request, struct tx_view *out,
+	struct view body, size_t ops_max)
 {
-	struct view body = request->body;
 	struct record_party party;
 
 	*out = (struct tx_view){
@@ -31,10 +44,10 @@ bool dry_run_read(struct http_request *request, struct tx_view *out)
 		web_refuse(request, HTTP_BAD_REQUEST, "encoding",
 			"expected a `tx` of schemas/protocol.md without an "
 			"envelope, and no hidden character in its texts");
-	else if (out->body.ops_count > DRY_RUN_OPS_MAX)
+	else if (out->body.ops_count > ops_max)
 		web_refuse(request, HTTP_BAD_REQUEST, "length",
-			"a trial has %d operations at most; split it",
-			DRY_RUN_OPS_MAX);
+			"a trial has %zu operations at most; split it",
+			ops_max);
 	/* Anybody can ask in any party's name, and some operations of the
 	 * authority take much work. */
 	else if (!state_party(web_of(request)->replay.state, &out->body.wallet,
@@ -46,6 +59,11 @@ bool dry_run_read(struct http_request *request, struct tx_view *out)
 	else
 		return true;
 	return false;
+}
+
+bool dry_run_read(struct http_request *request, struct tx_view *out)
+{
+	return read_tx(request, out, request->body, DRY_RUN_OPS_MAX);
 }
 
 /* Add what each operation costs, or null. */
@@ -91,8 +109,6 @@ static void put_fees(struct json *json, const struct transitions *transitions,
 
 static void serve_simulate(struct http_request *request)
 {
-	static uint8_t receipt[RECEIPT_SCRATCH];
-	static struct transitions transitions;
 	struct replay *replay = &web_of(request)->replay;
 	time_ms now = replay_next_time(replay, clock_wall());
 	struct record_party party;
@@ -103,9 +119,9 @@ static void serve_simulate(struct http_request *request)
 		!dry_run_read(request, &tx))
 		return;
 
-	transitions_rollback(&transitions, (struct transitions_mark){0});
+	transitions_rollback(&changes, (struct transitions_mark){0});
 	arena_mark mark = replay_try_begin(replay, now);
-	size_t size = replay_try_execute(replay, &tx, receipt, &transitions);
+	size_t size = replay_try_execute(replay, &tx, receipt_bytes, &changes);
 	replay_try_end(replay, mark);
 	if (size == 0) {
 		web_refuse(request, HTTP_CONFLICT, "exists",
@@ -115,9 +131,114 @@ static void serve_simulate(struct http_request *request)
 	}
 
 	CHECK(state_party(replay->state, &tx.body.wallet, &party));
-	json_hex(json, "receipt", view_of(receipt, size));
+	json_hex(json, "receipt", view_of(receipt_bytes, size));
 	put_quotes(json, replay->state, &tx.body, now);
-	put_fees(json, &transitions, &party.key);
+	put_fees(json, &changes, &party.key);
+	web_answer(request, json);
+}
+
+/* ---- a series of transactions ---- */
+
+/* A series has many more operations than a dry run, so it takes only those
+ * whose work is small. */
+static bool only_books(const struct tx *tx)
+{
+	for (size_t i = 0; i < tx->ops_count; i++) {
+		uint64_t kind = tx->ops[i].kind;
+
+		if (kind != OP_RESERVE && kind != OP_AMEND &&
+			kind != OP_EXTEND && kind != OP_CONFIRM &&
+			kind != OP_SPLIT && kind != OP_JOIN)
+			return false;
+	}
+	return tx->mode == TX_MODE_ALL;
+}
+
+/* Return the number of transactions in the body, or 0 after a refusal. */
+static size_t read_series(
+	struct http_request *request, struct tx_view out[SERIES_TXS_MAX])
+{
+	struct wire_reader reader = wire_reader_of(request->body);
+	struct view bodies[SERIES_TXS_MAX];
+
+	size_t count = 0;
+	do
+		bodies[count++] = wire_read_bytes(&reader, 1, TX_BYTES_MAX);
+	while (reader.at < reader.end && count < SERIES_TXS_MAX);
+	if (wire_read_end(&reader) != ERR_OK) {
+		web_refuse(request, HTTP_BAD_REQUEST, "encoding",
+			"expected 1 to %d byte strings of msgpack, "
+			"each an encoded `tx`",
+			SERIES_TXS_MAX);
+		return 0;
+	}
+
+	for (size_t i = 0; i < count; i++) {
+		if (!read_tx(request, &out[i], bodies[i], TX_OPS_MAX))
+			return 0;
+		if (!only_books(&out[i].body)) {
+			web_refuse(request, HTTP_BAD_REQUEST, "parameter",
+				"a series takes only mode 0, with reserve, "
+				"amend, extend, confirm, split and join; for "
+				"others, use "
+				"/api/v1/simulate");
+			return 0;
+		}
+	}
+	return count;
+}
+
+/* Execute a transaction of a series, and add its result. True: it is granted.
+ */
+static bool put_result(struct json *json, struct replay *replay,
+	const struct tx_view *tx, time_ms now)
+{
+	struct receipt receipt = {.code = REFUSAL_REPLAY};
+	struct record_party party;
+
+	json_object(json, NULL);
+	put_quotes(json, replay->state, &tx->body, now);
+
+	transitions_rollback(&changes, (struct transitions_mark){0});
+	size_t size = replay_try_execute(replay, tx, receipt_bytes, &changes);
+	if (size == 0)
+		size = receipt_encode(receipt_bytes, RECEIPT_SCRATCH, &receipt);
+	struct view bytes = view_of(receipt_bytes, size);
+	CHECK(receipt_decode(&receipt, bytes) == ERR_OK);
+	CHECK(state_party(replay->state, &tx->body.wallet, &party));
+
+	json_hex(json, "receipt", bytes);
+	put_fees(json, &changes, &party.key);
+	json_end(json);
+	return receipt.code == REFUSAL_GRANTED &&
+	       receipt.ops[0].code == REFUSAL_GRANTED;
+}
+
+/* All transactions are in one block, whose limits keep the undo journal whole.
+ */
+static void serve_series(struct http_request *request)
+{
+	static struct tx_view txs[SERIES_TXS_MAX];
+	struct replay *replay = &web_of(request)->replay;
+	time_ms now = replay_next_time(replay, clock_wall());
+
+	struct json *json = json_start();
+	if (!web_has_bytes(request) || !put_as_of(request, json))
+		return;
+	size_t count = read_series(request, txs), steps = 0;
+	if (count == 0)
+		return;
+
+	json_array(json, "results");
+	arena_mark mark = replay_try_begin(replay, now);
+	for (size_t i = 0; i < count && steps < SERIES_STEPS_MAX; i++) {
+		if (!put_result(json, replay, &txs[i], now))
+			break;
+		/* The quotes have evaluated the same prices before. */
+		steps += 2 * work_of_operations(replay->state);
+	}
+	replay_try_end(replay, mark);
+	json_end(json);
 	web_answer(request, json);
 }
 
@@ -206,5 +327,7 @@ static void serve_free_slots(struct http_request *request)
 const struct web_route routes_dry_run[] = {
 	{{"GET", "/api/v1/free-slots/"}, serve_free_slots},
 	{{"POST", "/api/v1/simulate"}, serve_simulate},
+	{{"POST", "/api/v1/simulate-series"}, serve_series,
+		.body_max = SERIES_BYTES_MAX},
 	{{0}},
 };

@@ -291,8 +291,10 @@ static void take_change(struct flight_index *index,
 		drop_oldest(index, &index->owners[row_at(index, at)->owner]);
 		at = table_find(index->rows, &record->id);
 	}
-	if (at == TABLE_NONE)
+	if (at == TABLE_NONE) {
 		at = add_row(index, &record->id, change->party);
+		row_at(index, at)->past.booked = block->height;
+	}
 
 	struct flight_past *past = &row_at(index, at)->past;
 	past->last = (struct flight_change){

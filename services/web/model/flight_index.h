@@ -36,7 +36,8 @@ struct flight_past {
 	/* Heights of the last blocks with a receipt that grants the reservation
 	 * a window, that clears it, and that refuses to clear it; or 0. */
 	uint64_t granted, cleared, uncleared;
-	uint64_t asked; /* the same for a granted request for a clearance */
+	uint64_t booked; /* the same for the block that has made it */
+	uint64_t asked;  /* the same for a granted request for a clearance */
 	/* Until then, the pad may obey an order to take off, even if the
 	 * reservation has ended or has become a landing. 0: no take-off was
 	 * cleared, or the port has reported its outcome. */

@@ -3,7 +3,8 @@
  * are right.
  *
  * PERCH_SHIFT_MS is the difference. If it is a path instead, the difference is
- * in that file, and a test can change it while the program runs.
+ * in that file, and a test can change it while the program runs. With
+ * PERCH_SHIFT_SYNCHRONISED, the clock counts as right.
  */
 #include <fcntl.h>
 #include <stdlib.h>
@@ -56,5 +57,6 @@ int clock_gettime(clockid_t which, struct timespec *out)
 int adjtimex(struct timex *state)
 {
 	(void)state;
-	return TIME_ERROR;
+	return getenv("PERCH_SHIFT_SYNCHRONISED") != NULL ? TIME_OK
+							  : TIME_ERROR;
 }

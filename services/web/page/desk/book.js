@@ -8,6 +8,7 @@ import {createOffer} from "./book_offer.js";
 import {createPorts} from "./book_ports.js";
 import {MINUTE, clockOf, loadClock} from "./local.js";
 import {recall, remember} from "./memory.js";
+import {speedWarning, travelTime} from "./speed.js";
 import {carriedShape} from "./turnaround_view.js";
 /** @import {Port} from "#openapi" */
 /** @import {Attributes, Child} from "../common/dom.js" */
@@ -17,6 +18,7 @@ import {carriedShape} from "./turnaround_view.js";
 /** @import {Stop} from "./turnaround.js" */
 
 /**
+ * `travel` is null until the user enters a time for this route.
  * @typedef {Omit<Wish, "stops"> & {isFlight: boolean, names: (string | null)[],
  *   pads: string[]}} BookingForm
  */
@@ -24,8 +26,6 @@ import {carriedShape} from "./turnaround_view.js";
 const TICK_MS = 2000;
 const DAY_MS = 1000; // time between two loads of the days
 const ITEM_MS = 5; // more time for each of their reservations
-const TRAVEL_MINUTES = 15,
-  DEMO_TRAVEL_MINUTES = 2;
 
 // An aircraft of a demo stays where it has landed. A new one is at any port.
 const newAircraft = () =>
@@ -48,9 +48,7 @@ function firstForm(desk) {
     length: null,
     isCarried: false,
     movesStop: null,
-    travel:
-      last.travel ??
-      (desk.isDemo ? DEMO_TRAVEL_MINUTES : TRAVEL_MINUTES) * MINUTE,
+    travel: last.travel ?? null,
     aircraft: desk.isDemo
       ? newAircraft()
       : (last.aircraft ?? desk.party.aircraft[0] ?? ""),
@@ -133,6 +131,7 @@ export function createBook(root, desk) {
   /** @type {Map<string, Day>} */
   const days = new Map(); // the same
   let picking = 0; // the stop that gets the next chosen port
+  let aircraft = ""; // its id in the ledger's form
   let advice = ""; // why the aircraft's id is wrong
   let daysAt = 0,
     isLoading = false,
@@ -143,6 +142,7 @@ export function createBook(root, desk) {
 
   const names = () => form.names.slice(0, form.isFlight ? 2 : 1);
   const route = () => names().map((name) => ports.get(name));
+  const travel = () => form.travel ?? travelTime(aircraft, ...route());
   const places = createPorts(find("#places"), pick);
   const offer = createOffer(desk, {
     loadWish,
@@ -157,7 +157,7 @@ export function createBook(root, desk) {
    * @param {number} i
    */
   const startAt = (i) =>
-    (form.start ?? offer.legs()[0]?.start ?? Date.now()) + i * form.travel;
+    (form.start ?? offer.legs()[0]?.start ?? Date.now()) + i * travel();
 
   // ---- loading ----
 
@@ -176,7 +176,6 @@ export function createBook(root, desk) {
       desk.ledger.verifier(),
       ...names().filter(Boolean).map(loadStop),
     ]);
-    let aircraft = "";
     try {
       advice = "";
       aircraft =
@@ -189,6 +188,7 @@ export function createBook(root, desk) {
       : {
           ...form,
           aircraft,
+          travel: travel(),
           stops: route().map((port, i) => ({port, pad: form.pads[i]})),
         };
   }
@@ -244,6 +244,7 @@ export function createBook(root, desk) {
     const i = picking;
     picking = (i + 1) % names().length;
     edit({
+      travel: name === form.names[i] ? form.travel : null,
       names: replaced(form.names, i, name),
       pads: replaced(form.pads, i, ""),
     });
@@ -399,8 +400,8 @@ export function createBook(root, desk) {
         }),
       ),
       form.isFlight &&
-        minutesField("book_travel", say("Flight, min"), form.travel, (travel) =>
-          edit({travel}),
+        minutesField("book_travel", say("Flight, min"), travel(), (ms) =>
+          edit({travel: ms}),
         ),
       minutesField(
         "book_length",
@@ -476,8 +477,16 @@ export function createBook(root, desk) {
           wallet: desk.party.hex,
           around: isZoomed ? startAt(i) : null,
           pick: (pad, start) =>
-            edit({...setPad(pad), start: start - i * form.travel}),
+            edit({...setPad(pad), start: start - i * travel()}),
         }),
+    );
+  }
+
+  function speedShape() {
+    const [from, to] = route();
+    const text = speedWarning(aircraft, from, to, travel());
+    return (
+      text && el("p", {key: "speed", id: "speed", class: "message warn"}, text)
     );
   }
 
@@ -508,6 +517,7 @@ export function createBook(root, desk) {
       ),
     ),
     fieldsShape(),
+    speedShape(),
     advice && el("p", {class: "message bad", role: "alert"}, advice),
     form.isFlight &&
       carriedShape(form.isCarried, (isCarried) => edit({isCarried})),

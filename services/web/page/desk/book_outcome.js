@@ -14,7 +14,7 @@ import {hasState, outcomeText} from "./signing.js";
  * @param {Obstacle} obstacle
  * @param {Desk} desk
  */
-function detailTexts({leg, details}, desk) {
+export function detailTexts({leg, details}, desk) {
   switch (details?.type) {
     case "slot_taken":
       if (details.conflicts.length === 0) return [desk.refusal("slot_taken")];
@@ -48,7 +48,8 @@ function detailTexts({leg, details}, desk) {
     case "quota":
       return [
         say(
-          "You may reserve {0} pad-hours, and have {1}.",
+          "You may reserve {0} pad-hours, and have {1}. The network's " +
+            "authority can raise this quota.",
           number(details.quota),
           number(details.used),
         ),
@@ -192,7 +193,10 @@ export function bookedShape(entry, steps, desk, again) {
         ),
       el(
         "a",
-        {class: classes("button", !isFirm && "primary"), href: "#flights"},
+        {
+          class: classes("button", !isFirm && "primary"),
+          href: "#flights?flight=" + made[0].reservation,
+        },
         say("My flights"),
       ),
       el("button", {id: "again", onclick: again}, say("Book another")),

@@ -236,7 +236,7 @@ async function legsAt(desk, wish, start) {
  * @param {string} aircraft
  * @returns {Step}
  */
-function reserveStep(leg, aircraft) {
+export function reserveStep(leg, aircraft) {
   const {port, pad, start, end, stop} = leg,
     movement = MOVEMENTS.indexOf(leg.movement);
   return {
@@ -270,7 +270,7 @@ const priced = (offer, quotes) => ({
 
 /**
  * Return the obstacle in an offer's receipt, or null.
- * @param {Offer} offer
+ * @param {Pick<Offer, "steps">} offer
  * @param {Receipt} receipt
  * @returns {Obstacle | null}
  */

@@ -1,11 +1,14 @@
 // Ask the server what a transaction would get now. The answer has no proof: it
 // helps to choose, and is never shown as an outcome.
 import {post} from "../common/api.js";
-import {openReceipt, unhex, unsignedTx} from "./wire.js";
+import {packEach} from "../javascript/codec.mjs";
+import {DAY} from "./local.js";
+import {openReceipt, operation, unhex, unsignedTx} from "./wire.js";
 /** @import {OperationFields} from "#messages" */
 /** @import {Quote} from "#openapi" */
 /** @import {Answer} from "../common/answers.d.ts" */
 /** @import {Desk} from "./main.js" */
+/** @import {Step} from "./turnaround.js" */
 /** @import {EncodedOp, Receipt} from "./wire.js" */
 
 /**
@@ -14,13 +17,30 @@ import {openReceipt, unhex, unsignedTx} from "./wire.js";
  */
 
 /**
+ * @typedef {{receipt: Receipt} & Pick<Answer<"simulate", "post">, "quotes" |
+ *   "fees">} Result
+ */
+
+const SERIES_TXS_MAX = 64;
+const SERIES_BYTES_MAX = 128 * 1024;
+const SERIES_MS = 30000; // a large series can wait for its client's turn
+const ANY = 1e12; // as a highest price: any. Only dry runs have it
+const NO_LIMITS = {
+  price: ANY,
+  hourly: ANY,
+  alternate_price: ANY,
+  alternate_hourly: ANY,
+  notice: 30 * DAY,
+  currency: "",
+};
+
+/**
  * Each operation has a quote or null, whatever its
  * limits are. The fees are for windows that the operations give up.
  * @param {Desk} desk
  * @param {EncodedOp[]} ops
  * @param {number} [mode]
- * @returns {Promise<{receipt: Receipt} & Pick<Answer<"simulate", "post">,
- *   "quotes" | "fees">>}
+ * @returns {Promise<Result>}
  */
 export async function simulate(desk, ops, mode = 0) {
   const {receipt, quotes, fees} = await post(
@@ -28,6 +48,26 @@ export async function simulate(desk, ops, mode = 0) {
     unsignedTx(desk.party.key.hex, ops, mode),
   );
   return {receipt: openReceipt(unhex(receipt)), quotes, fees};
+}
+
+/**
+ * Try transactions one after the other. The results end after the first refusal,
+ * or early if the series is too large.
+ * @param {Desk} desk
+ * @param {EncodedOp[][]} series
+ * @returns {Promise<Result[]>}
+ */
+export async function simulateSeries(desk, series) {
+  const body = packEach(
+    series.map((ops) => unsignedTx(desk.party.key.hex, ops)),
+  );
+  if (series.length > SERIES_TXS_MAX || body.length > SERIES_BYTES_MAX)
+    return [];
+  const {results} = await post("simulate-series", body, SERIES_MS);
+  return results.map((one) => ({
+    ...one,
+    receipt: openReceipt(unhex(one.receipt)),
+  }));
 }
 
 /**
@@ -51,3 +91,35 @@ export function limitsOf(name, quote) {
     },
   }[name];
 }
+
+/**
+ * @param {Step[]} steps
+ * @param {(i: number) => Price} quoteAt
+ */
+const encode = (steps, quoteAt) =>
+  steps.map(({name, fields, leg}, i) =>
+    operation(name, leg ? {...fields, ...limitsOf(name, quoteAt(i))} : fields),
+  );
+
+/**
+ * Return operations that agree to any price. Never sign them.
+ * @param {Step[]} steps
+ * @returns {EncodedOp[]}
+ */
+export const unlimitedOps = (steps) => encode(steps, () => NO_LIMITS);
+
+/**
+ * Return operations with the prices of that dry run as their limits. A quote does
+ * not know the operations before it, but a receipt does.
+ * @param {Step[]} steps
+ * @param {Result} result
+ * @returns {EncodedOp[]}
+ */
+export const agreedOps = (steps, {quotes, receipt}) =>
+  encode(steps, (i) => ({
+    hourly: 0,
+    notice: 0,
+    currency: "",
+    ...quotes[i],
+    price: receipt.ops[i].details?.price ?? 0,
+  }));

@@ -15,7 +15,7 @@ import {
   outcomeText,
   outdatedShape,
 } from "./signing.js";
-import {limitsOf, simulate} from "./dry_run.js";
+import {agreedOps, simulate, unlimitedOps} from "./dry_run.js";
 import {amendStep, arrange, flightsOf, stopAtFault} from "./turnaround.js";
 import {
   carriedShape,
@@ -23,13 +23,12 @@ import {
   padFor,
   stopShape,
 } from "./turnaround_view.js";
-import {hex, operation, unhex} from "./wire.js";
+import {hex, unhex} from "./wire.js";
 /** @import {Operations} from "#messages" */
 /** @import {Port, State} from "#openapi" */
 /** @import {Answer} from "../common/answers.d.ts" */
 /** @import {Failure} from "../common/api.js" */
 /** @import {Attributes, Child} from "../common/dom.js" */
-/** @import {Price} from "./dry_run.js" */
 /** @import {Flight, Row} from "./flight_list.js" */
 /** @import {Desk} from "./main.js" */
 /** @import {Entry} from "./outbox.js" */
@@ -74,15 +73,6 @@ import {hex, operation, unhex} from "./wire.js";
  */
 
 const DRY_RUN_MS = 5000; // a fee grows with time, so a dry run is repeated
-const ANY = 1e12; // as a highest price: any. Only dry runs have it
-const NO_LIMITS = {
-  price: ANY,
-  hourly: ANY,
-  alternate_price: ANY,
-  alternate_hourly: ANY,
-  notice: 30 * DAY,
-  currency: "",
-};
 
 // ---- words for the operations ----
 
@@ -310,15 +300,6 @@ function planOf(form, old, around) {
 }
 
 /**
- * @param {Step[]} steps
- * @param {(i: number) => Price} quoteAt
- */
-const encode = (steps, quoteAt) =>
-  steps.map(({name, fields, leg}, i) =>
-    operation(name, leg ? {...fields, ...limitsOf(name, quoteAt(i))} : fields),
-  );
-
-/**
  * Make a dry run. Without operations, first find the limits
  * for them. They stay null if the ledger refuses the steps at any price.
  * @param {Desk} desk
@@ -328,10 +309,7 @@ const encode = (steps, quoteAt) =>
  */
 async function tryOut(desk, steps, ops) {
   if (ops) return {...(await simulate(desk, ops)), ops};
-  const found = await simulate(
-    desk,
-    encode(steps, () => NO_LIMITS),
-  );
+  const found = await simulate(desk, unlimitedOps(steps));
   const code = causeOf(found.receipt);
   if (code) {
     const step = steps[found.receipt.ops.findIndex((op) => op.code === code)];
@@ -342,17 +320,7 @@ async function tryOut(desk, steps, ops) {
       pad: step?.stop && code === "slot_taken" ? await padFor(step.stop) : null,
     };
   }
-  // A quote does not know the operations before it, but a receipt does.
-  return {
-    ...found,
-    ops: encode(steps, (i) => ({
-      hourly: 0,
-      notice: 0,
-      currency: "",
-      ...found.quotes[i],
-      price: found.receipt.ops[i].details.price ?? 0,
-    })),
-  };
+  return {...found, ops: agreedOps(steps, found)};
 }
 
 /**

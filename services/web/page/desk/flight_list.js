@@ -1,5 +1,6 @@
 // The flights of this tab's operator, kept up to date for all views.
 import {get} from "../common/api.js";
+import {groupBy} from "../common/lists.js";
 import {loadClock} from "./local.js";
 import {hasKey} from "./party.js";
 import {states} from "./wire.js";
@@ -162,6 +163,10 @@ function openList(desk) {
   const ports = new Set(); // their clocks are loaded
   /** @type {Map<string, Row>} */
   let rows = new Map();
+  /** @type {Map<string, Flight>} */
+  let byId = new Map(); // by the id of each half
+  /** @type {Map<string | null, Flight[]>} */
+  let byAircraft = new Map();
   /** @type {string | null} */
   let cursor = null;
   let isLoading = false,
@@ -195,6 +200,10 @@ function openList(desk) {
     list.flights = joinHalves(
       new Map([...rows].map(([id, row]) => [id, correct(row)])),
     );
+    byId = new Map();
+    for (const flight of list.flights)
+      flight.legs.forEach(({reservation}) => byId.set(reservation, flight));
+    byAircraft = groupBy(list.flights, ({legs}) => legs[0].aircraft);
     report();
   }
 
@@ -352,10 +361,9 @@ function openList(desk) {
     /** @param {string} id */
     rowOf: (id) => rows.get(id),
     /** @param {string} id */
-    flightOf: (id) =>
-      list.flights?.find(({legs}) =>
-        legs.some((leg) => leg.reservation === id),
-      ),
+    flightOf: (id) => byId.get(id),
+    /** @param {string | null} aircraft */
+    ofAircraft: (aircraft) => byAircraft.get(aircraft) ?? [],
   });
 }
 
@@ -368,7 +376,8 @@ let opened = null;
  *   isComplete    false: the operator has more rows than a page keeps
  *   problem       the error of the last request, or null
  *   loaded()      a promise of `flights`, which fails until an answer has come
- *   watch(fn), rowOf(id), flightOf(id), proofOf(row, flight), needClocks(rows)
+ *   watch(fn), rowOf(id), flightOf(id), ofAircraft(aircraft),
+ *   proofOf(row, flight), needClocks(rows)
  * @param {Desk} desk
  * @returns {FlightList}
  */

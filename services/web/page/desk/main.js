@@ -12,9 +12,9 @@ import {
   settings,
   translatePage,
 } from "../common/words.js";
+import {createBoard} from "./board.js";
 import {createBook} from "./book.js";
 import {createDevices} from "./devices.js";
-import {createFlights} from "./flights.js";
 import {createKeyring} from "./keyring.js";
 import {listKeys} from "./keys.js";
 import {createLasting} from "./lasting.js";
@@ -81,8 +81,8 @@ const SAME_MS = 2000; // a screen reader would repeat each new text about the cl
 /** @type {Record<string, Record<string, CreateView>>} */
 const VIEWS = {
   operator: {
+    flights: createBoard,
     book: createBook,
-    flights: createFlights,
     pilot: createPilot,
     devices: createDevices,
   },

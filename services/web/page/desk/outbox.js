@@ -266,6 +266,7 @@ export function openOutbox(ledger) {
 
   return {
     ready, // a promise: the entries of earlier pages are known
+    resume, // also take those that other tabs have stored since
     send,
     /**
      * Return the entries of a wallet, the oldest first.

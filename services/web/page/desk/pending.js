@@ -9,6 +9,7 @@ import {outcomeText, sentencesShape} from "./signing.js";
 
 /** @typedef {ReturnType<typeof createPending>} Pending */
 
+export const PART_NOTE = "part of "; // board/job.js shows these transactions
 /** @type {Record<string, string>} */
 const MOODS = {granted: "good", refused: "bad", lapsed: "bad", waiting: "warn"};
 
@@ -81,6 +82,7 @@ export function createPending(root, desk) {
 
   /** @param {Entry} entry */
   function take(entry) {
+    if (entry.note?.startsWith(PART_NOTE)) return;
     if (shown.has(entry.id)) draw();
     else if (entry.at < openedAt || entry.state === "waiting") show(entry);
   }

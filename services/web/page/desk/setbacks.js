@@ -3,7 +3,7 @@
 //
 // The browser stores which setbacks a visible page has told, and which flights
 // were live. So it also notices a flight that the server no longer lists.
-import {portName} from "../common/names.js";
+import {isolated, portName} from "../common/names.js";
 import {N_, say, sayWord} from "../common/words.js";
 import {isLive} from "./flight_list.js";
 import {clockOf, DAY, loadClock} from "./local.js";
@@ -80,7 +80,10 @@ export const setbackText = ({setback, port, pad, start, end}) =>
     portName(port),
     pad,
     clockOf(port).span(start, end),
-  );
+  ) +
+  (setback.reason
+    ? " " + say("The port's reason: {0}", isolated(setback.reason))
+    : "");
 
 /**
  * Return the port that a setback's text says to call, if any.

@@ -30,6 +30,8 @@ import {openOperation, states} from "./wire.js";
  * @property {boolean} [isUrgent] it is tried also while the connection seems lost
  * @property {() => Promise<boolean>} [mayProceed] is asked after the click; false
  *   signs nothing
+ * @property {Child} [words] shorter ones for many operations, made from their bytes
+ * @property {() => Promise<void>} [send] signs them as several transactions
  * @property {() => void} [onSign]
  * @property {(entry: Entry) => void} [onSettled]
  * @property {boolean} [danger] the button is red, and works also while the
@@ -363,7 +365,7 @@ export function createSigner(desk, redraw) {
    */
   async function sign(
     ops,
-    {mode, note, now, validMs, isUrgent, mayProceed, onSign, onSettled},
+    {mode, note, now, validMs, isUrgent, mayProceed, send, onSign, onSettled},
   ) {
     const address = location.hash;
     let entry = null;
@@ -371,7 +373,8 @@ export function createSigner(desk, redraw) {
     onSign?.();
     redraw();
     try {
-      if (!mayProceed || (await mayProceed()))
+      if (send) await send();
+      else if (!mayProceed || (await mayProceed()))
         entry = await desk.outbox.send(desk.party.key, ops, {
           mode,
           note,
@@ -411,7 +414,7 @@ export function createSigner(desk, redraw) {
       "div",
       {key: "signing", class: "signing"},
       el("p", {class: "note"}, say("You sign this")),
-      sentencesShape(opened),
+      options.words ?? sentencesShape(opened),
       el(
         "button",
         {

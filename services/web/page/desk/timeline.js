@@ -26,7 +26,7 @@ import {HOUR, MINUTE, length} from "./local.js";
 /**
  * A band lies behind the bars. The agenda has none.
  * @typedef {object} Band
- * @property {"stay" | "gap" | "closed" | "draft"} kind
+ * @property {"stay" | "gap" | "origin" | "closed" | "draft" | "draft shifted"} kind
  * @property {number} start
  * @property {number} end
  * @property {string} [text]
@@ -66,7 +66,7 @@ const ZOOM_MAX = 16;
 function rangeOf({day, tracks}) {
   const items = tracks.flatMap(({bars, bands}) => [
     ...bars,
-    ...bands.filter(({kind}) => kind === "draft"),
+    ...bands.filter(({kind}) => kind.startsWith("draft")),
   ]);
   const times = items.flatMap(({start, end}) => [start, end]);
   if (times.length === 0) return day;

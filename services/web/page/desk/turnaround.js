@@ -82,13 +82,13 @@ import {unhex} from "./wire.js";
 export const isOnPad = (row) =>
   row.on_pad || ["occupied", "overstay"].includes(row.state);
 /** @param {Leg} row */
-const isPlanned = (row) =>
+export const isPlanned = (row) =>
   ["held", "confirmed"].includes(row.state) && !row.airborne && !row.unreported;
 /**
  * @param {Leg} a
  * @param {Leg} b
  */
-const isSamePad = (a, b) => a.port === b.port && a.pad === b.pad;
+export const isSamePad = (a, b) => a.port === b.port && a.pad === b.pad;
 /** @param {Slot} slot */
 const lengthOf = ({start, end}) => end - start;
 /**
@@ -118,7 +118,8 @@ export function flightsOf(list, aircraft, own = null) {
     aircraft &&
     row.aircraft === aircraft &&
     (isOnPad(row) || !["waitlisted", "contingent"].includes(row.state));
-  return (list.flights ?? [])
+  return list
+    .ofAircraft(aircraft)
     .filter(({id}) => id !== own)
     .map(({legs}) => legs.filter(counts))
     .filter((legs) => legs.length > 0);
@@ -150,24 +151,6 @@ export function neighboursOf(flights, time) {
  */
 export const ownLength = (row) =>
   Math.min(row.own_length || Infinity, lengthOf(row));
-
-/**
- * Return true if a landing still holds its pad for a take-off that has ended.
- * @param {FlightList} list
- * @param {Leg} row
- * @returns {boolean}
- */
-export function isHeldInVain(list, row) {
-  if (
-    !["held", "confirmed", "occupied"].includes(row.state) ||
-    !row.own_length ||
-    row.movement !== "arrival" ||
-    ownLength(row) === lengthOf(row)
-  )
-    return false;
-  const [, next] = neighboursOf(flightsOf(list, row.aircraft), row.end);
-  return !next || !isSamePad(row, next);
-}
 
 /**
  * Return the earliest end of a reservation before a take-off. A landing keeps a
@@ -239,7 +222,7 @@ export const stopAtFault = (step, code) =>
  * @param {Leg} row
  * @param {number} end
  */
-function whyUnheld(row, end) {
+export function whyUnheld(row, end) {
   if (isOnPad(row) && row.until > end + 2 * DAY) return "parked";
   if (end - row.start > DAY) return "long";
   if (isOnPad(row)) return row.state === "occupied" ? null : "irregular";
@@ -249,18 +232,18 @@ function whyUnheld(row, end) {
 }
 
 /**
- * @param {FlightEdit} edit
+ * @param {Pick<FlightEdit, "ports">} edit
  * @param {Leg} leg
  */
 const buffersAt = ({ports}, {port}) =>
   ports.has(port) ? ports.get(port).before + ports.get(port).after : 0;
 
 /**
- * @param {FlightEdit} change
+ * @param {Pick<FlightEdit, "ports">} change
  * @param {Leg} landing
  * @param {Leg} takeOff
  */
-const isHeld = (change, landing, takeOff) =>
+export const isHeld = (change, landing, takeOff) =>
   Boolean(landing && takeOff) &&
   isSamePad(landing, takeOff) &&
   landing.end + buffersAt(change, landing) >= takeOff.start;

@@ -40,7 +40,7 @@ const NOTES = {
  * @param {string} word
  * @param {Leg} leg
  */
-const rowText = (word, {port, pad, start, end}) =>
+export const noteText = (word, {port, pad, start, end}) =>
   sayWord(NOTES, word, portName(port), pad, clockOf(port).span(start, end));
 
 /**
@@ -57,7 +57,7 @@ export const notesShape = (notes) =>
           CALM.includes(word) ? "note" : "message warn",
         ),
       },
-      rowText(word, row),
+      noteText(word, row),
       word === "irregular" && callShape([row.port]),
     ),
   );
@@ -110,7 +110,7 @@ export const stopShape = ({code, stop, pad}, move) => [
     {},
     code === "aircraft_elsewhere"
       ? [
-          rowText("apart_" + stop.side, stop.row),
+          noteText("apart_" + stop.side, stop.row),
           " ",
           say(
             "Choose that place, book the leg between first, or say that the " +

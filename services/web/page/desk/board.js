@@ -1,0 +1,717 @@
+// The view "My flights": a day with a row for each aircraft. Beside it is the chosen
+// flight, or a task that changes many flights (board/README.md).
+import {loadPorts} from "../common/api.js";
+import {classes, el, fill} from "../common/dom.js";
+import {groupBy} from "../common/lists.js";
+import {watchNames} from "../common/names.js";
+import {NC_, number, say} from "../common/words.js";
+import {addFleetSentences, openFleet} from "./board/fleet.js";
+import {button} from "./board/forms.js";
+import {openJobs} from "./board/job.js";
+import {bandsOf, barOf} from "./board/picture.js";
+import {isLanding} from "./board/plan.js";
+import {openReview} from "./board/review.js";
+import {isDropped, risksOf} from "./board/risks.js";
+import {
+  againTask,
+  confirmTask,
+  delayTask,
+  fleetOf,
+  heldRows,
+  importTask,
+  lostTrips,
+  reasonsOf,
+  repeatTask,
+  restTask,
+} from "./board/tasks.js";
+import {tripTask} from "./board/trip.js";
+import {createCalendar} from "./calendar.js";
+import {callShape} from "./call.js";
+import {createReports} from "./files.js";
+import {createCard} from "./flight_card.js";
+import {flightList, isLive} from "./flight_list.js";
+import {MINUTE, clockOf, ownClock} from "./local.js";
+import {recall, remember} from "./memory.js";
+import {may} from "./party.js";
+import {hitLeg, watchSetbacks} from "./setbacks.js";
+import {errorText} from "./signing.js";
+import {createTimeline, daysShape} from "./timeline.js";
+import {isOnPad} from "./turnaround.js";
+/** @import {Port} from "#openapi" */
+/** @import {Period} from "../common/api.js" */
+/** @import {Child} from "../common/dom.js" */
+/** @import {Effect} from "./board/effect.js" */
+/** @import {Job} from "./board/job.js" */
+/** @import {Task} from "./board/review.js" */
+/** @import {Risk} from "./board/risks.js" */
+/** @import {Trip} from "./board/trip.js" */
+/** @import {Flight} from "./flight_list.js" */
+/** @import {Desk, View} from "./main.js" */
+
+/**
+ * A form that takes the place of the chosen flight.
+ * @typedef {object} Panel
+ * @property {() => string} title
+ * @property {() => Child} shape
+ * @property {() => boolean} isBusy
+ * @property {() => void} [close]
+ * @property {() => Effect[][]} [effects]
+ * @property {Task & {add?: (ms: number) => void, open?: (trip: Trip) => void}} [task]
+ */
+
+const TICK_MS = 10000; // the line for now moves, and the ports' pads are loaded again
+const RENEWED_MAX = 16; // ports in one tick
+const ALERTS_MAX = 50;
+const DELAY_MS = 15 * MINUTE;
+const MORNING = "09:00"; // the first take-off that is proposed for another day
+const COLUMNS = "aircraft, date, from, departure, to, arrival";
+
+/**
+ * Keep the ports of the flights that are shown.
+ * @param {() => void} redraw
+ */
+function followPorts(redraw) {
+  /** @type {Map<string, Port>} */
+  const ports = new Map();
+  /** @type {Map<string, number>} */
+  const asked = new Map(); // by name: the time of the last request
+  /** @type {string[]} */
+  let wanted = [];
+
+  /** @param {string[]} names */
+  async function load(names) {
+    names.forEach((name) => asked.set(name, Date.now()));
+    const found = await loadPorts(names).catch(
+      /** @returns {Port[]} */ () => [],
+    );
+    found.forEach((port) => ports.set(port.name, port));
+    if (found.length > 0) redraw();
+  }
+
+  return {
+    ports,
+    /** @param {{port: string}[]} legs */
+    need(legs) {
+      wanted = [...new Set(legs.map(({port}) => port))];
+      load(wanted.filter((name) => !asked.has(name)).slice(0, RENEWED_MAX));
+    },
+    renew: () =>
+      load(
+        wanted
+          .sort((a, b) => (asked.get(a) ?? 0) - (asked.get(b) ?? 0))
+          .slice(0, RENEWED_MAX),
+      ),
+  };
+}
+
+/**
+ * @param {string} id
+ * @param {string} mood
+ * @param {Child} text
+ * @param {...Child} buttons
+ */
+const bannerShape = (id, mood, text, ...buttons) =>
+  el(
+    "div",
+    {key: id, id, class: classes("message", "banner", mood)},
+    el("p", {}, text),
+    buttons,
+  );
+
+/** @param {Risk} risk */
+const riskShape = ({word, mood, text, ports}) =>
+  el(
+    "p",
+    {class: classes("message", mood), "data-risk": word},
+    text,
+    ports && callShape(ports),
+  );
+
+/**
+ * @param {HTMLElement} root
+ * @param {Desk} desk
+ * @returns {View}
+ */
+export function createBoard(root, desk) {
+  const list = flightList(desk),
+    known = followPorts(drawSoon),
+    card = createCard(root, desk, draw),
+    jobs = openJobs(desk, draw);
+  const timeline = createTimeline(root, {redraw: draw, onPick, onShift});
+  const calendarShape = createCalendar(desk, draw),
+    reportsShape = createReports(desk, {operator: desk.party.key.hex}, draw);
+  // Until the user chooses them, the board follows today and its next flight.
+  /** @type {{date?: string, id?: string}} */
+  const chosen = {};
+  /** @type {Panel | null} */
+  let panel = null;
+  /** @type {Flight | undefined} */
+  let selected;
+  let timer = 0,
+    soon = 0,
+    linked = "";
+
+  const hiddenName = "lost " + desk.party.key.hex; // the last loss that the user has closed
+  const mayBook = () => may(desk.party, "book");
+  const isBusy = () => card.isBusy() || panel?.isBusy();
+  const drafts = () => panel?.effects?.() ?? [];
+  const flights = () => list.flights ?? [];
+
+  /** The board has the clock of its first flight's port. */
+  function clock() {
+    const port = flights()[0]?.legs[0].port ?? drafts()[0]?.[0].port;
+    return port ? clockOf(port) : ownClock();
+  }
+
+  /** @param {Period} period */
+  const flightsIn = ({from, until}) =>
+    flights().filter(
+      ({legs}) =>
+        legs[0].start < until && (legs[1]?.start ?? legs[0].end) > from,
+    );
+
+  /** @param {Flight[]} among */
+  const nextOf = (among) =>
+    among.find(({legs}) => isLive(legs.at(-1)) && !isOnPad(legs.at(-1))) ??
+    among.findLast(({legs}) => legs.some(isLive));
+
+  /** Return the day that is shown. If today has no flight, it is the next one's. */
+  function day() {
+    const {at, dayOf} = clock(),
+      today = dayOf(Date.now());
+    if (chosen.date) return dayOf(at(chosen.date, "12:00"));
+    const flight =
+      list.flightOf(chosen.id) ?? nextOf(flightsIn(today)) ?? nextOf(flights());
+    const start = flight?.legs[0].start ?? Date.now();
+    return chosen.id || start > today.from ? dayOf(start) : today;
+  }
+
+  // ---- the user's choices ----
+
+  /**
+   * @param {Panel | null} next
+   * @param {string | null} [focus]
+   */
+  function setPanel(next, focus = "#side :is(h2, h3)") {
+    panel?.close?.();
+    card.close();
+    panel = next;
+    fill(root.querySelector("#side")); // no field keeps the text of another form
+    draw();
+    if (focus) root.querySelector(focus)?.focus();
+  }
+
+  /**
+   * @param {(ask: () => void) => Panel["task"]} createTask
+   * @param {string | null} [focus]
+   */
+  function openTask(createTask, focus) {
+    if (isBusy()) return;
+    const review = openReview(desk, createTask, {
+      jobs,
+      redraw: draw,
+      onSigned: () => setPanel(null),
+      onOffer(effects) {
+        const {from, until} = day();
+        const starts = effects
+          .filter(([{old}]) => !old)
+          .map(([{start}]) => start);
+        if (
+          starts.length > 0 &&
+          !starts.some((start) => from <= start && start < until)
+        )
+          showDay(starts[0]);
+      },
+    });
+    setPanel(review, focus);
+  }
+
+  /** @param {number} ms */
+  function showDay(ms) {
+    Object.assign(chosen, {
+      date: clock().date(ms),
+      id: card.isBusy() ? chosen.id : undefined,
+    });
+    draw();
+  }
+
+  /** @param {string} id */
+  function onPick(id) {
+    if (isBusy()) return;
+    const isHere = flightsIn(day()).some((one) => one.id === id);
+    Object.assign(chosen, {
+      id,
+      date: isHere ? clock().date(day().from) : undefined,
+    });
+    setPanel(null);
+  }
+
+  /**
+   * @param {string} id
+   * @param {number} ms
+   * @param {boolean} isStep
+   */
+  function onShift(id, ms, isStep) {
+    if (isBusy()) return;
+    if (isStep && id === chosen.id && panel?.task?.add)
+      return panel.task.add(ms);
+    chosen.id = id;
+    openTask(
+      (ask) => delayTask(desk, list.flightOf(id), ms, ask),
+      isStep ? null : undefined,
+    );
+  }
+
+  /**
+   * Plan legs after a flight: by default, after the aircraft's last one until this day.
+   * @param {string} aircraft
+   * @param {Flight} [after]
+   * @param {...string} goals
+   */
+  function openTrip(aircraft, after, ...goals) {
+    const {from, until} = day();
+    const leg = (
+      after ??
+      list
+        .ofAircraft(aircraft)
+        .findLast((one) => !isDropped(one) && one.legs[0].start < until)
+    )?.legs.at(-1);
+    const landed = isLanding(leg) && leg.start >= from ? leg.start : 0;
+    const trip = {
+      aircraft,
+      route: isLanding(leg) ? [leg.port, ...goals] : [],
+      date: landed ? clockOf(leg.port).date(landed) : clock().date(from),
+      time: landed || from <= Date.now() ? "" : MORNING,
+      landed,
+    };
+    if (panel?.task?.open && !isBusy()) {
+      panel.task.open(trip);
+      draw();
+      root.querySelector("#side h2").focus();
+    } else {
+      openTask((ask) => tripTask(desk, trip, ask, draw));
+    }
+  }
+
+  // ---- drawing ----
+
+  /** @param {Job} job */
+  function jobShape(job) {
+    const {title, done, batches, problem} = job;
+    const text = [
+      el("strong", {}, title),
+      " ",
+      say("Steps that are done: {0} of {1}.", done, batches.length),
+      " ",
+      problem ?? jobs.waitText(),
+    ];
+    return problem
+      ? bannerShape(
+          "job",
+          "bad",
+          text,
+          button("rest", say("Plan the rest"), () =>
+            openTask((ask) => restTask(desk, job, ask)),
+          ),
+          button("drop", say("Drop the rest"), jobs.forget),
+        )
+      : bannerShape(
+          "job",
+          "",
+          text,
+          el("progress", {
+            value: done,
+            max: batches.length,
+            "aria-label": title,
+          }),
+        );
+  }
+
+  const againShape = () =>
+    button("again", say("Book again"), () =>
+      openTask((ask) => againTask(desk, ask)),
+    );
+
+  function bannersShape() {
+    const hidden = Number(recall("localStorage", hiddenName));
+    const lost = lostTrips(list).flat(),
+      newest = Math.max(0, ...lost.map((one) => hitLeg(one).setback.height)),
+      held = heldRows(list);
+    return [
+      list.problem &&
+        desk.isOnline &&
+        bannerShape("list-problem", "bad", errorText(list.problem)),
+      list.flights &&
+        !list.isComplete &&
+        bannerShape(
+          "list-part",
+          "warn",
+          say(
+            "You have more reservations than this page can keep, so some are " +
+              "missing here. The flight log has all.",
+          ),
+        ),
+      jobs.current() && jobShape(jobs.current()),
+      newest > hidden &&
+        bannerShape(
+          "lost",
+          "bad",
+          [
+            el("strong", {}, say("Lost flights: {0}.", number(lost.length))),
+            " ",
+            reasonsOf(lost).join(" "),
+          ],
+          mayBook() && againShape(),
+          button("hide", say("Close"), () => {
+            remember("localStorage", hiddenName, String(newest));
+            draw();
+          }),
+        ),
+      held.length > 0 &&
+        bannerShape(
+          "held",
+          "warn",
+          say(
+            "Flights that end unless you confirm them: {0}.",
+            number(held.length),
+          ),
+          mayBook() &&
+            button("confirm-all", say("Confirm all"), () =>
+              openTask(() => confirmTask(desk)),
+            ),
+        ),
+    ];
+  }
+
+  const toolsShape = () =>
+    el(
+      "div",
+      {key: "tools", class: "choice"},
+      button("register", say("Register aircraft"), () => {
+        const fleet = () =>
+          [...new Set([...desk.party.aircraft, ...fleetOf(list)])].sort();
+        if (!isBusy())
+          setPanel(
+            openFleet(desk, {
+              fleet,
+              redraw: draw,
+              onSigned: () => setPanel(null),
+            }),
+            "[name=ids]",
+          );
+      }),
+      button(
+        "import",
+        say("Import CSV"),
+        () => root.querySelector("#schedule").click(),
+        {title: COLUMNS},
+      ),
+      el("input", {
+        id: "schedule",
+        type: "file",
+        accept: ".csv,.tsv,.txt",
+        hidden: true,
+        onchange({target}) {
+          const [file] = target.files;
+          if (file) openTask((ask) => importTask(desk, file, ask));
+          target.value = ""; // the corrected file has the same name
+        },
+      }),
+    );
+
+  /** @param {string} aircraft */
+  const headShape = (aircraft) => [
+    el("b", {}, aircraft),
+    mayBook() &&
+      button("add", "+ " + say("Next leg"), () => openTrip(aircraft), {
+        "data-aircraft": aircraft,
+        "aria-label": `${say("Next leg")}: ${aircraft}`,
+      }),
+  ];
+
+  /**
+   * @param {Period} period
+   * @param {Flight[]} shown
+   * @param {Map<Flight, Risk[]>} risks
+   */
+  function tracksOf({from, until}, shown, risks) {
+    const own = groupBy(shown, ({legs}) => legs[0].aircraft ?? "");
+    const planned = groupBy(
+      drafts().filter(([{start}]) => from <= start && start < until),
+      ([{aircraft}]) => aircraft ?? "",
+    );
+    return [
+      ...new Set([...desk.party.aircraft, ...own.keys(), ...planned.keys()]),
+    ]
+      .sort(new Intl.Collator("en", {numeric: true}).compare)
+      .map((aircraft) => ({
+        name: aircraft || say("No aircraft"),
+        head: aircraft ? headShape(aircraft) : undefined,
+        bars: (own.get(aircraft) ?? []).map((one) =>
+          barOf(one, risks.get(one), mayBook()),
+        ),
+        bands: bandsOf(own.get(aircraft) ?? [], planned.get(aircraft) ?? []),
+      }));
+  }
+
+  /**
+   * List the live flights that have a risk: requests first, then impossible flights.
+   * @param {Map<Flight, Risk[]>} risks
+   */
+  function alertsShape(risks) {
+    /** @param {Risk} risk */
+    const rank = ({word, mood}) =>
+      word === "request" ? 0 : mood === "bad" ? 1 : 2;
+    const alerts = [...risks]
+      .filter(([{legs}]) => legs.some(isLive))
+      .flatMap(([flight, own]) => own.map((risk) => ({flight, risk})))
+      .sort((a, b) => rank(a.risk) - rank(b.risk));
+    return (
+      alerts.length > 0 && [
+        el("h3", {}, say("Needs attention: {0}", number(alerts.length))),
+        el(
+          "ul",
+          {id: "alerts", class: "long"},
+          alerts.slice(0, ALERTS_MAX).map(
+            ({
+              flight: {
+                id,
+                legs: [first],
+              },
+              risk,
+            }) =>
+              el(
+                "li",
+                {key: id + risk.word, class: risk.mood, "data-risk": risk.word},
+                button(
+                  "show",
+                  `${clockOf(first.port).time(first.start)} ${first.aircraft ?? ""}`,
+                  () => onPick(id),
+                ),
+                risk.text,
+              ),
+          ),
+        ),
+      ]
+    );
+  }
+
+  /** @param {Flight} flight */
+  function tasksShape(flight) {
+    const {legs} = flight,
+      [{aircraft, port}] = legs;
+    if (!mayBook() || !aircraft) return null;
+    if (isDropped(flight))
+      return lostTrips(list).flat().includes(flight) && againShape();
+    return el(
+      "div",
+      {key: "tasks", class: "choice tasks"},
+      isLanding(legs.at(-1)) &&
+        button("next-leg", say("Next leg"), () => openTrip(aircraft, flight)),
+      legs.length === 2 &&
+        button("return", say("Return"), () => openTrip(aircraft, flight, port)),
+      button("delay", say("Delay from here"), () =>
+        onShift(flight.id, DELAY_MS, false),
+      ),
+      legs.length === 2 &&
+        button("repeat", say("Repeat"), () =>
+          openTask((ask) => repeatTask(desk, flight, ask)),
+        ),
+    );
+  }
+
+  /** @param {Map<Flight, Risk[]>} risks */
+  function sideShape(risks) {
+    if (panel)
+      return [
+        el(
+          "div",
+          {key: "title", class: "bar title"},
+          el("h2", {tabindex: -1}, panel.title()),
+          button("close", say("Close"), () => setPanel(null), {
+            disabled: panel.isBusy(),
+          }),
+        ),
+        panel.shape(),
+      ];
+    if (selected)
+      return card.shape(
+        selected,
+        risks.get(selected).map(riskShape),
+        tasksShape(selected),
+      );
+    return [
+      el(
+        "h3",
+        {key: "start", tabindex: -1},
+        mayBook() ? say("Plan a day") : say("No flight is chosen."),
+      ),
+      mayBook() && [
+        el(
+          "p",
+          {},
+          say(
+            "Register your aircraft. Then press Next leg in an aircraft's row, and name its ports.",
+          ),
+        ),
+        el(
+          "p",
+          {},
+          say("Or import a CSV file with these columns: {0}.", COLUMNS),
+        ),
+      ],
+    ];
+  }
+
+  function draw() {
+    clearTimeout(soon);
+    soon = 0;
+    if (!timer) return;
+    const period = day(),
+      shown = flightsIn(period);
+    selected = list.flightOf(chosen.id) ?? nextOf(shown);
+    // A flight that has begun, or may begin, matters whichever day is shown.
+    const begun = flights().filter(({legs}) =>
+      legs.some(
+        (leg) =>
+          isLive(leg) &&
+          (leg.asked > 0 || leg.start < Date.now() || leg.airborne),
+      ),
+    );
+    const watched = [
+      ...new Set([...shown, ...begun, selected, flights()[0]]),
+    ].filter(Boolean);
+    const legs = watched.flatMap((one) => one.legs);
+    list.needClocks(legs);
+    known.need(legs);
+    const risks = new Map(
+      watched.map((one) => [
+        one,
+        risksOf(one, {
+          flights: list.ofAircraft(one.legs[0].aircraft),
+          ports: known.ports,
+          party: desk.party,
+        }),
+      ]),
+    );
+    const tracks = tracksOf(period, shown, risks),
+      label = say(NC_("heading", "My flights"));
+
+    fill(
+      root,
+      el(
+        "div",
+        {key: "banners", id: "banners", class: "stack", role: "status"},
+        bannersShape(),
+      ),
+      el(
+        "section",
+        {key: "board", id: "board", class: "stack"},
+        el(
+          "div",
+          {key: "title", class: "bar"},
+          el(
+            "h2",
+            {},
+            clock().day(period.from),
+            " ",
+            el("small", {}, clock().zone(period.from)),
+          ),
+          daysShape(clock(), period, showDay),
+          timeline.zoomShape(),
+          mayBook() && toolsShape(),
+        ),
+        tracks.length > 0 &&
+          timeline.shape({
+            label,
+            clock: clock(),
+            day: period,
+            tracks,
+            selected: selected?.id,
+          }),
+        shown.length === 0
+          ? el(
+              "p",
+              {class: "empty"},
+              list.flights
+                ? say("You have no flight on this day.")
+                : say("Loading…"),
+              " ",
+              mayBook() && el("a", {href: "#book"}, say("Book one.")),
+            )
+          : mayBook() &&
+              el(
+                "p",
+                {class: "note hint"},
+                say(
+                  "To delay the rest of a day, drag a flight, or press Shift and an arrow key.",
+                ),
+              ),
+        alertsShape(risks),
+      ),
+      el(
+        "section",
+        {key: "side", id: "side", class: "stack", onkeydown: leaveSide},
+        sideShape(risks),
+      ),
+      el(
+        "section",
+        {key: "files", class: "files stack"},
+        el("h2", {}, say("Files and calendar")),
+        reportsShape(),
+        calendarShape(),
+      ),
+    );
+    timeline.drawn();
+  }
+
+  // Answers come in bursts, and one drawing serves them all.
+  function drawSoon() {
+    soon ||= setTimeout(draw);
+  }
+
+  /** @param {KeyboardEvent} event */
+  function leaveSide({key, isComposing}) {
+    if (key === "Escape" && !isComposing && !isBusy())
+      setPanel(null, '[data-bar][tabindex="0"]');
+  }
+
+  // The flight whose card the user touches stays, whatever the ledger does.
+  for (const type of ["pointerdown", "keydown", "click"]) {
+    root.addEventListener(
+      type,
+      ({target}) => {
+        if (target instanceof Element && target.closest(".flight"))
+          chosen.id = selected?.id;
+      },
+      {capture: true},
+    );
+  }
+  addFleetSentences(desk);
+  watchSetbacks(desk, list);
+  list.watch(drawSoon);
+  watchNames(drawSoon);
+  desk.on("link", draw);
+
+  return {
+    show({flight = ""}) {
+      if (flight && flight !== linked && !isBusy()) {
+        Object.assign(chosen, {id: flight, date: undefined});
+        panel?.close?.();
+        panel = null;
+      }
+      linked = flight;
+      timer = setInterval(() => {
+        if (!document.hidden) known.renew();
+        draw();
+      }, TICK_MS);
+      draw();
+    },
+    hide() {
+      clearInterval(timer);
+      timer = 0;
+      // A new language hides the view, and shows it again at once.
+      queueMicrotask(() => timer || card.close());
+    },
+  };
+}

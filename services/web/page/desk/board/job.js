@@ -1,0 +1,138 @@
+// Sign and send the transactions of a confirmed plan, one after the other.
+//
+// The browser stores the operations that the user has seen, and how many transactions
+// are granted. So a reload goes on, and signs nothing else. The outbox has the
+// transaction that was on its way, and finds its outcome.
+import {failure} from "../../common/api.js";
+import {MINUTE} from "../local.js";
+import {recall, remember} from "../memory.js";
+import {PART_NOTE} from "../pending.js";
+import {errorText, outcomeText} from "../signing.js";
+import {hex, unhex} from "../wire.js";
+import {number, say} from "../../common/words.js";
+/** @import {Desk} from "../main.js" */
+/** @import {EncodedOp} from "../wire.js" */
+/** @import {Purpose} from "./plan.js" */
+
+/**
+ * @typedef {object} Job
+ * @property {string} id
+ * @property {string} title
+ * @property {number} at the time of the confirmation
+ * @property {{ops: [number, string][], purpose: Purpose}[]} batches
+ * @property {number} done so many batches are granted
+ * @property {string} [problem] why it has stopped
+ */
+
+/** @typedef {ReturnType<typeof openJobs>} Jobs */
+
+const CONSENT_MS = 10 * MINUTE; // after this, the user must look at the rest again
+
+/**
+ * A key has one job at a time, which all its tabs show.
+ * @param {Desk} desk
+ * @param {() => void} redraw
+ */
+export function openJobs(desk, redraw) {
+  const {key} = desk.party,
+    name = "job " + key.hex;
+  /** @returns {Job | null} */
+  const load = () => JSON.parse(recall("localStorage", name));
+  let shown = load();
+
+  /** @param {Job | null} job */
+  function store(job) {
+    remember("localStorage", name, JSON.stringify(job));
+    shown = job;
+    redraw();
+  }
+
+  /**
+   * Return the settled entry of a job's next transaction.
+   * @param {Job} job
+   */
+  async function sendNext({id, at, batches, done}) {
+    const note = `${PART_NOTE}${id} ${done}`;
+    const sent = desk.outbox.entries(key.hex).find((one) => one.note === note);
+    if (sent && !["sending", "waiting"].includes(sent.state)) return sent;
+    if (!sent && Math.abs(Date.now() - at) > CONSENT_MS)
+      throw failure("old", say("You confirmed it more than 10 minutes ago."));
+    const ops = batches[done].ops.map(([kind, body]) => ({
+      kind,
+      body: unhex(body),
+    }));
+    return desk.outbox.send(key, ops, {note});
+  }
+
+  /** @param {Job} job */
+  async function run(job) {
+    try {
+      await desk.outbox.resume(); // another tab may have signed the next one
+      while (job.done < job.batches.length) {
+        const entry = await sendNext(job);
+        if (entry.state !== "granted")
+          throw failure("", outcomeText(entry, desk));
+        job.done++;
+        store(job.done < job.batches.length ? job : null);
+        desk.outbox.dismiss(entry.id).catch(() => {});
+        if (!shown)
+          desk.notify(
+            say(
+              "{0}: done. This browser has verified block {1}.",
+              job.title,
+              number(entry.height),
+            ),
+          );
+      }
+    } catch (error) {
+      store({...job, problem: errorText(error)});
+      desk.notify(say("{0}: stopped. See My flights.", job.title), "bad");
+    }
+  }
+
+  // The lock passes to another tab when this one is closed.
+  const resume = () =>
+    navigator.locks.request(name, async () => {
+      shown = load();
+      if (shown && !shown.problem) await run(shown);
+    });
+
+  addEventListener("storage", (event) => {
+    if (event.key !== name) return;
+    shown = load();
+    redraw();
+    resume();
+  });
+  desk.outbox.watch(redraw);
+  if (shown) resume();
+
+  return {
+    current: () => shown,
+    /** Return why the present step takes long, or undefined. */
+    waitText: () =>
+      desk.outbox
+        .entries(key.hex)
+        .filter(
+          ({note, state}) => note?.startsWith(PART_NOTE) && state === "waiting",
+        )
+        .map((entry) => outcomeText(entry, desk))[0],
+    forget: () => store(null),
+    /**
+     * @param {string} title
+     * @param {{ops: EncodedOp[], purpose: Purpose}[]} batches
+     */
+    start(title, batches) {
+      store({
+        id: crypto.randomUUID(),
+        title,
+        at: Date.now(),
+        done: 0,
+        batches: batches.map(({ops, purpose}) => ({
+          ops: ops.map(({kind, body}) => [kind, hex(body)]),
+          purpose,
+        })),
+      });
+      resume();
+    },
+  };
+}

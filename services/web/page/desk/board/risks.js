@@ -1,0 +1,283 @@
+// The reasons for which a flight needs the dispatcher. They rest on the server's word.
+import {portName} from "../../common/names.js";
+import {N_, say, sayWord} from "../../common/words.js";
+import {isLive} from "../flight_list.js";
+import {DAY, HOUR, clockOf} from "../local.js";
+import {endsTooSoon, tooSoonText} from "../party.js";
+import {hitLeg, portsToCall, setbackText} from "../setbacks.js";
+import {speedWarning} from "../speed.js";
+import {canTakeOff} from "../start.js";
+import {
+  isHeld,
+  isOnPad,
+  isPlanned,
+  isSamePad,
+  ownLength,
+  whyUnheld,
+} from "../turnaround.js";
+import {noteText} from "../turnaround_view.js";
+import {isLanding, isNight} from "./plan.js";
+/** @import {Port} from "#openapi" */
+/** @import {Flight, Row} from "../flight_list.js" */
+/** @import {Party} from "../party.js" */
+
+/**
+ * "bad": the flight cannot go as it is booked. `ports`: those that the text says to call.
+ * @typedef {{word: string, mood: "bad" | "warn", text: string, ports?: string[]}} Risk
+ */
+
+const MISSED_MS = 12 * HOUR; // a lost flight is offered again for so long
+
+const REQUESTS = {
+  asked_start: N_(
+    "A request to take off is open since {0}. The aircraft may start.",
+  ),
+  asked_land: N_("A request to land is open since {0}."),
+  unreported: N_(
+    "The port has not reported the outcome of the take-off. The aircraft " +
+      "may start, or be in the air.",
+  ),
+};
+
+/** @type {(word: string, text: string) => Risk} */
+const bad = (word, text) => ({word, mood: "bad", text});
+/** @type {(word: string, text: string) => Risk} */
+const warn = (word, text) => ({word, mood: "warn", text});
+
+/**
+ * True if a flight has ended without being flown.
+ * @param {Flight} flight
+ * @returns {boolean}
+ */
+export const isDropped = ({legs}) =>
+  !legs.some((leg) => isLive(leg) || leg.state === "released");
+
+/**
+ * Return the flights of one aircraft that were revoked, displaced or missed, and not booked
+ * again. A flight that was booked afterwards, on the same route and within a day,
+ * stands for one of them.
+ * @param {Flight[]} flights in order of start
+ * @returns {Flight[]}
+ */
+export function lostFlights(flights) {
+  const spare = new Set(flights);
+  return flights.filter((flight) => {
+    const {legs} = flight,
+      hit = isDropped(flight) && legs.length === 2 && hitLeg(flight);
+    if (!hit || !["revoked", "preempted", "no_show"].includes(hit.state))
+      return false;
+    const successor = [...spare].find(
+      ({legs: [takeOff, landing]}) =>
+        takeOff.booked_in > hit.setback.height &&
+        takeOff.port === legs[0].port &&
+        landing?.port === legs[1].port &&
+        Math.abs(takeOff.start - Math.max(legs[0].start, hit.setback.time)) <
+          DAY,
+    );
+    return !spare.delete(successor) && legs[0].start > Date.now() - MISSED_MS;
+  });
+}
+
+/**
+ * A dispatcher must see what can start an aircraft, whichever device has asked.
+ * @param {Row} leg
+ */
+function requestRisk(leg) {
+  const word =
+    leg.asked > 0
+      ? canTakeOff(leg) && !leg.airborne
+        ? "asked_start"
+        : "asked_land"
+      : leg.unreported && "unreported";
+  return (
+    word &&
+    warn(
+      "request",
+      sayWord(REQUESTS, word, clockOf(leg.port).moment(leg.asked)),
+    )
+  );
+}
+
+/**
+ * @param {Row} leg
+ * @param {Map<string, Port>} ports
+ */
+function padRisk(leg, ports) {
+  const pad = ports.get(leg.port)?.pads.find(({name}) => name === leg.pad);
+  if (!pad || isOnPad(leg)) return null;
+  if (pad.unusable_until > Math.max(leg.start, Date.now()))
+    return warn(
+      "pad",
+      say(
+        "{0}, pad {1}, cannot be used now: {2}",
+        portName(leg.port),
+        leg.pad,
+        pad.unusable,
+      ),
+    );
+  return (
+    pad.blocked &&
+    leg.start < Date.now() + HOUR &&
+    warn(
+      "pad",
+      say(
+        "{0}, pad {1}, is blocked until the port measures it empty.",
+        portName(leg.port),
+        leg.pad,
+      ),
+    )
+  );
+}
+
+/** @param {Row} landing */
+const isLate = (landing) =>
+  landing.airborne &&
+  !isOnPad(landing) &&
+  isLive(landing) &&
+  Date.now() > landing.start + ownLength(landing);
+
+/**
+ * @param {Row} leg a live one
+ * @param {Map<string, Port>} ports
+ */
+const legRisks = (leg, ports) => [
+  leg.stranded &&
+    bad(
+      "stranded",
+      say(
+        "The landing after this take-off was taken away. Book another one " +
+          "before you fly.",
+      ),
+    ),
+  leg.state === "overstay" &&
+    bad(
+      "overstay",
+      say(
+        "The aircraft is still on the pad after its slot. Leave, or carry it away.",
+      ),
+    ),
+  leg.state === "contingent" &&
+    !leg.setback &&
+    bad(
+      "contingent",
+      say(
+        "It has no regular slot at {0} any more. Call the port.",
+        portName(leg.port),
+      ),
+    ),
+  isLate(leg) &&
+    warn("late", say("The aircraft is late: it has not landed yet.")),
+  requestRisk(leg),
+  padRisk(leg, ports),
+];
+
+/**
+ * Check the time on the ground before a take-off.
+ * @param {Flight[]} earlier the aircraft's flights before it
+ * @param {Row} takeOff
+ * @param {Map<string, Port>} ports
+ */
+function stopRisk(earlier, takeOff, ports) {
+  const at = earlier.findLastIndex((flight) => !isDropped(flight));
+  const landing = earlier[at]?.legs.at(-1);
+  if (!isLanding(landing) || (isNight(landing, takeOff) && !isOnPad(landing))) {
+    const lost = earlier
+      .slice(at + 1)
+      .find((one) => hitLeg(one) && !isNight(one.legs[0], takeOff));
+    return (
+      lost &&
+      lost.legs[0].port !== takeOff.port &&
+      bad(
+        "elsewhere",
+        say(
+          "The leg that brings the aircraft to {0} is lost.",
+          portName(takeOff.port),
+        ),
+      )
+    );
+  }
+
+  if (!isSamePad(landing, takeOff))
+    return bad("elsewhere", noteText("apart_0", landing));
+  if (isLate(landing) || (isLive(landing) && landing.start >= takeOff.start))
+    return warn("late", say("The aircraft's leg before it is late."));
+  return (
+    isLive(landing) &&
+    ports.has(landing.port) &&
+    !isHeld({ports}, landing, takeOff) &&
+    whyUnheld(landing, takeOff.start) !== "parked" &&
+    warn(
+      "unheld",
+      say(
+        "The pad is not held before this take-off. Hold it with Move, or carry the aircraft away.",
+      ),
+    )
+  );
+}
+
+/**
+ * True if a landing still holds its pad for a take-off that has ended.
+ * @param {Row} landing
+ * @param {Row} [next] the aircraft's next live reservation
+ */
+const isHeldInVain = (landing, next) =>
+  ["held", "confirmed", "occupied"].includes(landing.state) &&
+  landing.movement === "arrival" &&
+  ownLength(landing) < landing.end - landing.start &&
+  !(next?.movement === "departure" && isSamePad(landing, next));
+
+/**
+ * Return a flight's risks, the worst first.
+ * @param {Flight} flight
+ * @param {{flights: Flight[], ports: Map<string, Port>, party: Party}} around
+ *   `flights` are all of its aircraft, in order of start
+ * @returns {Risk[]}
+ */
+export function risksOf(flight, {flights, ports, party}) {
+  const {legs} = flight,
+    [first] = legs,
+    last = legs.at(-1),
+    hit = hitLeg(flight),
+    at = flights.indexOf(flight);
+  const isAhead = isPlanned(first) && first.movement === "departure";
+  const next = flights.find((one, i) => i > at && isLive(one.legs[0]))?.legs[0];
+  const tooFast =
+    isAhead &&
+    speedWarning(
+      first.aircraft,
+      ports.get(first.port),
+      ports.get(last.port),
+      last.start - first.start,
+    );
+
+  return [
+    hit &&
+      (hit.setback.height === hit.change.height || hit.setback.moved) && {
+        ...bad("setback", setbackText(hit)),
+        ports: portsToCall(hit),
+      },
+    ...legs.filter(isLive).flatMap((leg) => legRisks(leg, ports)),
+    isAhead && first.aircraft && stopRisk(flights.slice(0, at), first, ports),
+    tooFast && warn("speed", tooFast),
+    first.state === "held" &&
+      warn(
+        "held",
+        say(
+          "Confirm it before {0}, or it ends.",
+          clockOf(first.port).moment(first.until),
+        ),
+      ),
+    isAhead && endsTooSoon(party, last.end) && warn("ends", tooSoonText(party)),
+    isHeldInVain(last, next) &&
+      warn(
+        "idle-hold",
+        say(
+          "The pad is still booked for a turnaround, at its price, but no next " +
+            "leg starts there. Book one, or give the time back with Shorten " +
+            "while the aircraft is on the ground.",
+        ),
+      ),
+  ]
+    .filter(Boolean)
+    .sort((a, b) => Number(a.mood === "warn") - Number(b.mood === "warn"));
+}

@@ -1,0 +1,334 @@
+// One flight or single slot: its state, what a block proves of it, and the forms
+// that change it.
+import {classes, el} from "../common/dom.js";
+import {portName} from "../common/names.js";
+import {NC_, N_, isParked, number, say, sayWord} from "../common/words.js";
+import {
+  actionName,
+  movementText,
+  actionsOf,
+  addChangeSentences,
+  openChange,
+  shortId,
+} from "./flight_change.js";
+import {flightList, isLive, pilotAddress} from "./flight_list.js";
+import {fingerprint} from "./join.js";
+import {amount, clockOf} from "./local.js";
+import {may} from "./party.js";
+import {routeOf} from "./setbacks.js";
+/** @import {Child} from "../common/dom.js" */
+/** @import {Flight, FlightList, Proof, Row} from "./flight_list.js" */
+/** @import {Desk} from "./main.js" */
+/** @import {Party} from "./party.js" */
+
+/** @type {Record<string, string>} */
+const MOODS = {
+  confirmed: "good",
+  held: "warn",
+  waitlisted: "warn",
+  unverified: "warn",
+  overstay: "bad",
+  contingent: "bad",
+  preempted: "bad",
+  revoked: "bad",
+  no_show: "bad",
+  expired: "bad",
+};
+
+// ---- one flight ----
+
+/**
+ * Return the word for a flight's state that needs no proof.
+ * @param {Flight} flight
+ * @returns {string}
+ */
+export function listedState(flight) {
+  const live = flight.legs.filter(isLive),
+    leg = live.at(-1) ?? flight.legs.at(-1);
+  if (
+    live.length > 0 &&
+    leg.state !== "confirmed" &&
+    leg.state !== "cleared" &&
+    leg.state !== "held"
+  )
+    return isParked(leg) ? "parked" : leg.state;
+  if (
+    live.some(
+      (one) => one.airborne || one.unreported || one.state === "cleared",
+    )
+  )
+    return "under_way";
+  if (live.length > 0) return "planned";
+  return leg.state === "cancelled" ? "ended" : leg.state;
+}
+
+/**
+ * Only a proof says "reserved" or "cancelled", and only the pilot's view says
+ * "cleared".
+ * @param {Flight} flight
+ * @param {FlightList} list
+ */
+function stateOf(flight, list) {
+  const listed = listedState(flight);
+  if (!["planned", "ended"].includes(listed)) return listed;
+
+  const live = flight.legs.filter(isLive),
+    leg = live.at(-1) ?? flight.legs.at(-1);
+  const proofs = (live.length > 0 ? live : [leg]).map((one) =>
+    list.proofOf(one, flight),
+  );
+  if (proofs.includes(undefined)) return "checking";
+  if (proofs.every((proof) => proof?.state === leg.state)) return leg.state;
+  return live.length > 0 ? "unverified" : "ended";
+}
+
+/**
+ * @param {Row} leg
+ * @param {Proof | null | undefined} proof
+ */
+function priceText(leg, proof) {
+  const {price = 0, currency} = proof?.price ?? leg.terms ?? {};
+  const text = price > 0 ? amount(price, currency) : say(NC_("price", "free"));
+  return proof?.price
+    ? text
+    : proof === undefined
+      ? ""
+      : say("{0} (not verified)", text);
+}
+
+/**
+ * @param {Row} leg
+ * @param {Flight} flight
+ * @param {FlightList} list
+ */
+function legShape(leg, flight, list) {
+  const clock = clockOf(leg.port);
+  return el(
+    "li",
+    {key: leg.reservation, class: classes(!isLive(leg) && "over")},
+    el("span", {class: "movement"}, movementText(leg.movement)),
+    el("b", {}, say("{0}, pad {1}", portName(leg.port), leg.pad)),
+    el("span", {class: "when"}, clock.span(leg.start, leg.end)),
+    el(
+      "span",
+      {class: "price"},
+      isLive(leg) && priceText(leg, list.proofOf(leg, flight)),
+    ),
+  );
+}
+
+const unverifiedShape = () =>
+  el(
+    "p",
+    {class: "note"},
+    say(
+      "The server lists this, but has no block that proves this time and " +
+        "pad. That is usual after a waiting list, a diversion, an early " +
+        "start or a new key, and for old blocks.",
+    ),
+  );
+
+/**
+ * No block proves whose a key is. So name each other key that a proof rests on.
+ * @param {Party} party
+ * @param {Flight} flight
+ * @param {FlightList} list
+ */
+function signerShape(party, flight, list) {
+  const signers = flight.legs
+    .filter(isLive)
+    .map((leg) => list.proofOf(leg, flight)?.signer)
+    .filter((key) => key && key !== party.key.hex);
+  const names = [...new Set(signers)].map((key) =>
+    key === party.hex
+      ? say("the company's own key")
+      : party.keys.find((one) => one.key === key).label || fingerprint(key),
+  );
+  return (
+    names.length > 0 &&
+    el(
+      "p",
+      {key: "signer", class: "note signer"},
+      say(
+        "Signed by {0}. The server lists that key for {1}.",
+        names.join(", "),
+        party.name,
+      ),
+    )
+  );
+}
+
+// ---- the card ----
+
+const DONE = {
+  move: N_("{0} is moved. This browser has verified block {1}."),
+  shorten: N_("{0} is shortened. This browser has verified block {1}."),
+  cancel: N_("{0} is cancelled. This browser has verified block {1}."),
+  confirm: N_("{0} is confirmed. This browser has verified block {1}."),
+};
+
+const STATES = {
+  planned: NC_("flight", "planned"),
+  parked: N_("parked"),
+  checking: N_("verifying…"),
+  unverified: N_("not verified"),
+  confirmed: NC_("reservation", "reserved"),
+  held: N_("held"),
+  waitlisted: N_("on the waiting list"),
+  under_way: N_("under way"),
+  occupied: N_("on the pad"),
+  overstay: N_("overstays"),
+  contingent: N_("not as planned"),
+  released: NC_("reservation", "done"),
+  cancelled: NC_("reservation", "cancelled"),
+  ended: N_("ended, not verified"),
+  expired: N_("expired"),
+  no_show: N_("not used"),
+  preempted: N_("displaced"),
+  revoked: NC_("reservation", "revoked"),
+};
+
+/**
+ * @param {string} state of listedState()
+ * @returns {string}
+ */
+export const flightStateText = (state) => sayWord(STATES, state);
+
+/**
+ * Return {shape(flight, remarks, buttons), close(), isBusy()}.
+ * @param {HTMLElement} root
+ * @param {Desk} desk
+ * @param {() => void} draw
+ */
+export function createCard(root, desk, draw) {
+  const list = flightList(desk);
+  /**
+   * @type {(ReturnType<typeof openChange> & {id: string, action: string}) |
+   *   null}
+   */
+  let change = null; // the open form
+
+  /**
+   * @param {string} id
+   * @param {string} [selector]
+   */
+  const focus = (id, selector = "h3") =>
+    root
+      .querySelector(`[data-flight="${CSS.escape(id)}"] ${selector}`)
+      ?.focus();
+
+  /** @param {Flight} flight */
+  const actionsFor = (flight) =>
+    may(desk.party, "book") ? actionsOf(flight) : [];
+
+  function closeChange() {
+    change?.close();
+    change = null;
+  }
+
+  /**
+   * @param {Flight} flight
+   * @param {string} action
+   */
+  function toggle(flight, action) {
+    const wasOpen = change?.id === flight.id && change.action === action;
+    if (change?.isBusy()) return;
+    closeChange();
+    if (!wasOpen) {
+      change = {
+        id: flight.id,
+        action,
+        ...openChange(desk, flight, action, {
+          redraw: draw,
+          again() {
+            closeChange();
+            toggle(list.flightOf(flight.id), action);
+            focus(flight.id, ".change");
+          },
+          onDone({height}) {
+            closeChange();
+            desk.notify(
+              sayWord(DONE, action, routeOf(flight.legs), number(height)),
+            );
+            draw();
+            focus(flight.id);
+          },
+        }),
+      };
+    }
+    draw();
+  }
+
+  /**
+   * @param {Flight} flight
+   * @param {Child} remarks
+   * @param {Child} buttons more of them
+   */
+  function shape(flight, remarks, buttons) {
+    const {id, legs} = flight,
+      state = stateOf(flight, list),
+      actions = actionsFor(flight);
+    const isOpen = change?.id === id && actions.includes(change.action);
+    if (!isOpen && !isBusy()) closeChange();
+    list.needClocks(legs);
+    return el(
+      "div",
+      {key: id, class: "flight stack", "data-flight": id, "data-state": state},
+      el(
+        "div",
+        {class: "bar"},
+        el(
+          "h3",
+          {tabindex: -1},
+          routeOf(legs),
+          " ",
+          el(
+            "small",
+            {},
+            [legs[0].aircraft, shortId(id)].filter(Boolean).join(" · "),
+          ),
+        ),
+        el(
+          "span",
+          {class: classes("badge", MOODS[state])},
+          sayWord(STATES, state),
+        ),
+      ),
+      el(
+        "ul",
+        {class: "legs"},
+        legs.map((leg) => legShape(leg, flight, list)),
+      ),
+      remarks,
+      state === "unverified" && unverifiedShape(),
+      signerShape(desk.party, flight, list),
+      legs.some(isLive) &&
+        el(
+          "div",
+          {key: "actions", class: "choice"},
+          el(
+            "a",
+            {class: "button fly", href: pilotAddress(flight)},
+            say("Fly"),
+          ),
+          actions.map((action) =>
+            el(
+              "button",
+              {
+                key: action,
+                name: action,
+                "aria-expanded": isOpen && change.action === action,
+                onclick: () => toggle(flight, action),
+              },
+              actionName(action),
+            ),
+          ),
+        ),
+      isOpen ? change.shape(flight) : buttons,
+    );
+  }
+
+  addChangeSentences(desk);
+  const isBusy = () => Boolean(change?.isBusy());
+  return {shape, isBusy, close: () => isBusy() || closeChange()};
+}

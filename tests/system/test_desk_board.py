@@ -1,0 +1,372 @@
+"""tests/system/test_desk_board.py -- a dispatcher plans, delays and mends whole days."""
+
+import calendar
+import time
+
+import msgpack
+
+from board import FLEET, MINUTE, SIGN, Board, check_turnarounds, date, make_islands, ring, schedule
+from browser import axe, browser
+from cluster import Cluster, until
+from pyclient import identity_of, now_ms, unpack
+from signer import CODES, Signer, read_codes
+from web_client import Web
+
+from selenium.webdriver import ActionChains, Keys
+
+DAY = date(1)
+NINE = 1000 * calendar.timegm(time.strptime(DAY + " 09", "%Y-%m-%d %H"))
+# After so many transactions, each request is lost, or else its answer.
+LOSE = """
+let [left, isSent] = arguments;
+const load = fetch;
+window.fetch = async (address, options) => {
+    if (!/transactions$/.test(address) || left-- > 0)
+        return load(address, options);
+    if (isSent)
+        await load(address, options);
+    window.hasLost = true;
+    throw new TypeError("lost");
+};
+"""
+
+
+def iso(ms):
+    return time.strftime("%FT%TZ", time.gmtime(ms / 1000))
+
+
+def bar(row):
+    return f'[data-bar="{row["reservation"]}"]'
+
+
+def shifts(before, after):
+    """Return by how many minutes each reservation has moved."""
+    assert [row["reservation"] for row in before] == [row["reservation"] for row in after]
+    return [(new["start"] - old["start"]) // MINUTE for old, new in zip(before, after)]
+
+
+def set_price(cluster, price):
+    words = "--port", "kansai", "--name", "base", "--currency", "JPY", "--price", price
+    cluster.wallet("kansai", "set-price", *words)
+
+
+def bob_takes(cluster, port, pad, start, length="1m"):
+    words = "--port", port, "--pad", pad, "--from", iso(start), "--for", length
+    return cluster.wallet("bob", "reserve", *words, "--max-price", "9000")["receipts"][0][
+        "reservation"
+    ]
+
+
+def delay(board, row, minutes, scope=None):
+    board.choose(row["reservation"])
+    board.press("[name=delay]")
+    board.enter("[name=minutes]", str(minutes))
+    if scope:
+        board.press(f"#side [name={scope}]")
+
+
+def interrupt(board, after, is_sent):
+    board.run(LOSE, after, is_sent)
+    board.press(SIGN)
+    until(lambda: board.run("return window.hasLost"), 30, "a transaction is lost")
+
+
+# ---- a day by hand ----
+
+
+def forty_flights_take_few_actions(board, is_accessible):
+    board.press("[name=register]")
+    board.enter("[name=ids]", ", ".join(FLEET).lower())
+    board.press("#side .sign")
+    board.enter("[name=day]", DAY)
+    routes = ("kansai haneda", "haneda kansai") * 2 + ("kansai naha",)
+    for aircraft, route in zip(FLEET, routes):
+        board.press(f"[data-aircraft={aircraft}]")
+        for port in route.split():
+            board.press(f"[data-stop={port}]")
+        board.press("[name=back]")
+        board.enter("[name=rounds]", "4")
+    board.offers("New flights: 40.")
+    board.check_looks(is_accessible, "board-plan")
+    [limits] = board.read(".effect .limits")
+    rows = board.sign("transactions: 2")
+
+    assert len(rows) == 80 and board.actions <= 50, board.actions
+    print("actions for a day:", board.actions)
+    check_turnarounds(rows, MINUTE)
+    assert (rows[0]["start"], rows[1]["start"]) == (NINE, NINE + 7 * MINUTE), "5.8 km at 60 km/h"
+    assert f"at most {sum(row.get('terms', {}).get('price', 0) for row in rows):,} JPY" in limits
+    assert not board.read("#alerts")
+    return rows
+
+
+def a_drag_delays_the_fleet(board, rows):
+    board.actions = 1
+    element = board.driver.find_element("css selector", bar(rows[0]))
+    pixels = round(element.rect["width"] * 20 / 7)
+    ActionChains(board.driver).drag_and_drop_by_offset(element, pixels, 0).perform()
+    board.press("[name=fleet]")
+    moved = board.sign("Moved flights: 40.")
+    assert shifts(rows, moved) == [20] * 80 and board.actions <= 4
+    check_turnarounds(moved, MINUTE)
+    return moved
+
+
+def each_step_leaves_whole_flights(board, rows):
+    """The page is reloaded when the answer to the first step is lost."""
+    delay(board, rows[0], -20, "fleet")
+    board.offers("Moved flights: 40.")
+    interrupt(board, after=0, is_sent=True)
+    between = board.rows()
+    check_turnarounds(between, MINUTE)
+    moved = shifts(rows, between)
+    assert set(moved) == {0, -20} and moved[::2] == moved[1::2]
+
+    board.reload()
+    until(lambda: not board.read("#job"), 30, "the job is done")
+    assert shifts(rows, board.rows()) == [-20] * 80
+    return board.rows()
+
+
+def keys_delay_around_another_company(cluster, board, rows):
+    """JA5 flies to naha, which has one pad."""
+    taken = bob_takes(cluster, "naha", "A", rows[-2]["end"] + 3 * MINUTE)
+    board.tab_to("[data-bar]", *[Keys.DOWN] * 4, Keys.END, Keys.LEFT)
+    ActionChains(board.driver).key_down(Keys.SHIFT).send_keys(Keys.RIGHT * 2).key_up(
+        Keys.SHIFT
+    ).perform()
+    board.offers("bob has naha, pad A", "are free with")
+    assert not board.read("#side .sign")
+
+    cluster.wallet("bob", "cancel", taken)
+    board.rows()
+    board.keys(Keys.RIGHT)
+    ActionChains(board.driver).key_down(Keys.SHIFT).send_keys(Keys.RIGHT * 12).key_up(
+        Keys.SHIFT
+    ).perform()
+    board.offers("Moved flights: 1.", "Changed turnarounds: 1.")
+
+    # The ledger changes while the user reads. The landing then gets another pad.
+    bob_takes(cluster, "kansai", rows[-1]["pad"], rows[-1]["start"] + 60 * MINUTE)
+    board.rows()
+    board.tab_to(SIGN)
+    board.offers("Nothing was sent", "bob has kansai")
+    board.tab_to("[name=plan]")
+    moved = board.sign(f"in place of {rows[-1]['pad']}")
+    assert shifts(rows, moved) == [0] * 78 + [60] * 2
+    check_turnarounds(moved, MINUTE)
+    return moved
+
+
+def a_closure_is_mended(cluster, board, rows, is_accessible):
+    """The stop of JA5 at naha is lost, and its next one only begins later."""
+    landing = rows[-3]
+    times = "--from", iso(landing["start"]), "--until", iso(landing["start"] + 10 * MINUTE)
+    cluster.wallet("naha", "close-pad", "--port", "naha", "--pad", "A", *times, "--reason", "Crane")
+    board.sees("#lost", "Crane")
+    board.sees("#alerts [data-risk=elsewhere]", "The aircraft lands at kansai")
+    board.has(bar(rows[-2]) + ".bad")
+    board.run("document.querySelectorAll('#notices button').forEach((button) => button.click())")
+    board.check_looks(is_accessible, "board-closure")
+
+    board.press("[name=again]")
+    mended = board.sign("New flights: 1.")
+    assert mended[-3]["start"] == landing["start"] + 10 * MINUTE
+    check_turnarounds(mended, MINUTE)
+    until(lambda: not board.read("#lost, #alerts"), 20, "nothing needs attention")
+
+
+def a_route_is_repeated(cluster, board, rows):
+    cluster.wallet(
+        "authority", "set-party", "--party", cluster.public_key("alice"), "--quota", "100"
+    )
+    board.rows()
+    board.actions = 0
+    board.press(bar(rows[0]))
+    board.press("[name=repeat]")
+    board.press("#side [name=flight]")
+    board.offers("a quota of 121 pad-hours, and alice has 100", "authority")
+    cluster.wallet(
+        "authority", "set-party", "--party", cluster.public_key("alice"), "--quota", "1000"
+    )
+    board.rows()
+    board.press("[name=plan]")
+    added = [row for row in board.sign("New flights: 20.") if row["start"] > NINE + 900 * MINUTE]
+    starts = [time.gmtime(row["start"] / 1000) for row in added[::2]]
+    assert len(starts) == 20 and board.actions <= 6
+    assert all(at.tm_wday < 5 and (at.tm_hour, at.tm_min) == (9, 0) for at in starts)
+
+
+def a_return_starts_where_the_aircraft_is(cluster, board, rows):
+    """Its port only holds a slot, and the aircraft has become slow."""
+    cluster.wallet("authority", "set-port", "--name", "naha", "--hold", "10m")
+    board.enter("[name=day]", DAY)
+    board.press("[name=register]")
+    board.enter("[name=speed-JA5]", "30")
+    board.sees("#alerts [data-risk=speed]", "5.8 km in 7 min needs 50 km/h")
+    board.press(bar(rows[-2]))
+    board.press("[name=return]")
+    board.sign("New flights: 1.")
+    board.press("[name=confirm-all]")
+    *_, before, take_off, landing = board.sign("Flights to confirm: 1.")
+    check_turnarounds([before, take_off, landing], MINUTE)
+    assert (landing["port"], landing["start"] - take_off["start"]) == ("naha", 13 * MINUTE)
+
+
+def test_a_day_by_hand():
+    with axe() as is_accessible, Cluster(nodes=1, web=True) as cluster, browser() as driver:
+        make_islands(cluster, "--before", "30s", "--after", "30s", "--duration", "3m")
+        set_price(cluster, "100 + 10 * length")
+        board = Board(driver, cluster)
+        rows = forty_flights_take_few_actions(board, is_accessible)
+        rows = a_drag_delays_the_fleet(board, rows)
+        rows = each_step_leaves_whole_flights(board, rows)
+        rows = keys_delay_around_another_company(cluster, board, rows)
+        a_closure_is_mended(cluster, board, rows, is_accessible)
+        a_route_is_repeated(cluster, board, rows)
+        a_return_starts_where_the_aircraft_is(cluster, board, rows)
+        board.check_console()
+
+
+# ---- a day from a file ----
+
+
+def a_file_is_booked_once(board, path, flights):
+    path.write_text(schedule(path, flights).read_text().replace("09:10:00", "9h"))
+    board.upload(path)
+    board.offers("Row 3, column departure")
+    assert not board.read("#side .sign")
+
+    board.actions = 0
+    board.upload(schedule(path, flights))
+    board.offers("New flights: 40.")
+    interrupt(board, after=1, is_sent=False)
+    board.sees("#job", "1 of 2")
+    assert len(board.rows()) == 64 and board.actions <= 4
+    board.reload()
+    until(lambda: not board.read("#job"), 30, "the job is done")
+
+    rows = board.rows()
+    assert sorted(row["start"] for row in rows[::2]) == [flight[2] for flight in flights]
+    check_turnarounds(rows)
+    board.upload(path)
+    board.offers("left out: 40 of 40")
+    assert not board.read("#side .sign")
+    return rows
+
+
+def a_refused_step_is_planned_again(cluster, board, rows):
+    """The price rises between the two steps."""
+    delay(board, rows[0], 20, "fleet")
+    board.offers("Moved flights: 40.")
+    interrupt(board, after=1, is_sent=False)
+    check_turnarounds(board.rows())
+    set_price(cluster, "500")
+    board.reload()
+    board.sees("#job", "Refused")
+    board.run("document.querySelectorAll('#notices button').forEach((button) => button.click())")
+    board.press("[name=rest]")
+    moved = board.sign("500 JPY")
+    assert shifts(rows, moved) == [20] * 80
+    check_turnarounds(moved)
+    return moved
+
+
+def a_colleagues_change_is_seen(cluster, board, rows):
+    delay(board, rows[-2], 1)
+    board.offers("Moved flights: 1.")
+    cluster.wallet("alice", "amend", rows[-1]["reservation"], "--for", "1m", "--max-price", "500")
+    board.has("#side .outdated")
+    assert not board.read("#side .sign")
+
+
+def test_a_day_from_a_file(tmp_path):
+    """Five aircraft share the five pads of two ports, with protocol version 1."""
+    path = tmp_path / "day.csv"
+    flights = ring(NINE, ["haneda", "kansai"], 10 * MINUTE, 15 * MINUTE)
+    with Cluster(nodes=1, web=True, protocol=1) as cluster, browser() as driver:
+        make_islands(cluster, "--duration", "3m")
+        board = Board(driver, cluster)
+        rows = a_file_is_booked_once(board, path, flights)
+        rows = a_refused_step_is_planned_again(cluster, board, rows)
+        board.upload(path)
+        board.offers("Row 41, column departure: Left out")
+        assert not board.read("#side .sign")
+        a_colleagues_change_is_seen(cluster, board, rows)
+        board.check_console()
+
+
+# ---- a day that has begun ----
+
+
+def a_waiting_aircraft_keeps_its_pad(cluster, board, path):
+    """JA1 stands ready. JA2 and bob would land on its pad during the delay."""
+    start = (now_ms() // MINUTE + 30) * MINUTE
+    legs = [("JA1", "haneda", start, "naha"), ("JA2", "kansai", start, "haneda")]
+    board.upload(schedule(path, [(*leg, start + 10 * MINUTE) for leg in legs]))
+    rows = board.sign("New flights: 2.")
+    assert rows[0]["pad"] == rows[3]["pad"]
+    bob_takes(cluster, "haneda", rows[0]["pad"], start + 20 * MINUTE)
+    board.rows()
+    delay(board, rows[0], 30)
+    moved = board.sign("Carry the aircraft off the pad while it waits. bob has")
+    assert shifts(rows, moved) == [30, 30, 0, 0]
+    assert rows[0]["pad"] == moved[0]["pad"] != moved[3]["pad"]
+
+
+def a_parked_aircraft_starts_from_its_dock(cluster, board):
+    alice, port = Signer(cluster, "alice"), Signer(cluster, "kansai")
+    slot = alice.reserve("kansai", "C", 1, 600, "JA3", 2)
+    assert alice.request(slot, 1) == "granted"
+    fields = {"reservation": slot, "nonce": 1, "movement": 2, "pad_state": 1}
+    until(
+        lambda: (
+            port.do("op_clear", **fields, measured=now_ms(), until=now_ms() + MINUTE)[0]
+            == "granted"
+        ),
+        30,
+        "a clearance",
+    )
+    place = {"port": "kansai", "pad": "C", "aircraft": "JA3"}
+    assert port.do("op_landed", **place, reservation=slot, time=now_ms())[0] == "granted"
+    assert port.do("op_parked", **place)[0] == "granted"
+
+    board.choose(slot.hex())
+    board.has(".flight[data-state=parked]")
+    board.press("[name=next-leg]")
+    board.enter("#side [name=date]", date(2))
+    board.press("[data-stop=naha]")
+    assert board.sign("New flights: 1.")[-2]["pad"] == "C"
+
+
+def test_a_day_that_has_begun(tmp_path):
+    with Cluster(nodes=1, web=True) as cluster, browser() as driver:
+        make_islands(cluster)
+        board = Board(driver, cluster)
+        a_waiting_aircraft_keeps_its_pad(cluster, board, tmp_path / "day.csv")
+        a_parked_aircraft_starts_from_its_dock(cluster, board)
+        board.check_console()
+
+
+def test_a_series_changes_nothing():
+    with Cluster(nodes=1) as cluster:
+        web, alice = Web(cluster), identity_of(cluster, "alice")
+        read_codes()
+        slot = "op_reserve", {"port": "naha", "pad": "A", "start": NINE, "end": NINE + MINUTE}
+        first, second, third = (msgpack.packb(alice.tx([slot])[1]) for _ in range(3))
+
+        def ask(body):
+            headers = {"Content-Type": "application/octet-stream"}
+            return web.ask("POST", "/api/v1/simulate-series", body, headers)
+
+        def codes(body):
+            receipts = [
+                unpack("receipt", bytes.fromhex(one["receipt"])) for one in ask(body)[1]["results"]
+            ]
+            return [CODES[one["code"] or one["ops"][0]["code"]] for one in receipts]
+
+        assert codes(first + second + third) == ["granted", "slot_taken"]
+        assert codes(second + second) == ["granted", "replay"]
+        cancel = msgpack.packb(alice.tx([("op_cancel", {"reservation": bytes(16)})])[1])
+        for body in b"", first[:-1], first * 65, first + cancel:
+            assert ask(body)[0] == 400
