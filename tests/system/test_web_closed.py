@@ -297,6 +297,7 @@ def a_new_key_opens_both_pages(site, driver):
 
 
 def a_lost_token_is_renewed(desk):
+    desk.go("book")
     desk.has("#offer .sign:not([aria-disabled=true])", 60)
     assert desk.run("return document.cookie") == ""
     desk.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
