@@ -211,37 +211,6 @@ paths:
         "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
-  /api/v1/aircraft:
-    get:
-      summary: The aircraft that an operator has registered, in order of id, and then those that it has borrowed
-      parameters:
-        - {name: operator, in: query, required: true, schema: {$ref: "#/components/schemas/Hash"}, description: "its key, or that of one of its devices"}
-      responses:
-        "200":
-          description: the aircraft
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [as_of, aircraft, more]
-                properties:
-                  as_of: {$ref: "#/components/schemas/AsOf"}
-                  aircraft:
-                    type: array
-                    items:
-                      type: object
-                      required: [id, class, mass, lent_by, lent_to]
-                      properties:
-                        id: {type: string}
-                        class: {type: integer, nullable: true, description: "null: nobody has described it"}
-                        mass: {type: integer, nullable: true, description: grams}
-                        lent_by: {type: string, nullable: true, description: "the name of its owner, if it is borrowed"}
-                        lent_to: {type: string, nullable: true, description: "the name of its hirer, if the operator has lent it"}
-                  more: {type: boolean, description: "borrowed aircraft beyond 1,024 are left out"}
-        "400": {$ref: "#/components/responses/Error"}
-        "401": {$ref: "#/components/responses/Error"}
-        "404": {$ref: "#/components/responses/Error"}
-        "503": {$ref: "#/components/responses/Error"}
   /api/v1/flights:
     get:
       summary: One operator's reservations, live and recently ended, in order of their last change

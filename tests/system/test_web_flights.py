@@ -10,7 +10,6 @@ from web_client import Web, submit
 
 KEPT = 512  # ended reservations of one operator
 HOUR = 3600000
-BOBS_FLEET = [("JU9", None, None, None), ("JU2", 2500, "alice", None)]
 
 
 class Reader:
@@ -136,26 +135,6 @@ def reasons_of_closures(cluster, web, alice, _):
     haneda.close()
 
 
-def fleet(cluster, web, name):
-    _, got = web.ask("GET", "/api/v1/aircraft?operator=" + cluster.public_key(name))
-    return [(one["id"], one["mass"], one["lent_by"], one["lent_to"]) for one in got["aircraft"]]
-
-
-def aircraft(cluster, web, alice, bob):
-    alices, bobs = (bytes.fromhex(cluster.public_key(name)) for name in ("alice", "bob"))
-    bob.do("op_register_aircraft", aircraft="JU9", party=bobs)
-    for serial in "JU1", "JU2":
-        alice.do("op_register_aircraft", aircraft=serial, party=alices)
-        alice.do("op_lend_aircraft", aircraft=serial, party=bobs)
-    alice.do("op_lend_aircraft", aircraft="JU1", party=b"")
-    alice.do("op_describe_aircraft", aircraft="JU2", aircraft_class=1, mass=2500)
-
-    until(lambda: fleet(cluster, web, "bob") == BOBS_FLEET, 10, "bob has borrowed one")
-    assert fleet(cluster, web, "alice") == [("JU1", None, None, None), ("JU2", 2500, None, "bob")]
-    web.refuses(400, "GET", "/api/v1/aircraft")
-    web.refuses(404, "GET", "/api/v1/aircraft?operator=" + cluster.public_key("haneda"))
-
-
 def shares(cluster, web, alice, bob):
     """bob ends more reservations than are kept. alice loses none."""
     slow, quick = (Reader(web, cluster.public_key("bob")) for _ in range(2))
@@ -232,7 +211,6 @@ def restart_and_age(cluster, web, _, bob):
     )
     assert reader.read()[0]["begins"], "the cursor is of another server"
     reader.sees(own, granted_in=height)
-    assert fleet(cluster, web, "bob") == BOBS_FLEET, "a loan from before its start"
 
     def age():
         return web.ask("GET", "/api/v1/flights/" + own.hex())[1]["age"]
@@ -260,7 +238,6 @@ def test_web_flights():
             pages_and_news,
             clearances,
             reasons_of_closures,
-            aircraft,
             shares,
             replaced_key,
             wrong_requests,

@@ -46,7 +46,6 @@ struct row_owner {
 	uint32_t ended_count, ended_first, ended_last;
 	uint64_t dropped; /* highest number of an ended row that was dropped */
 	time_ms may_start_until; /* the latest one of its ended rows */
-	bool has_lent;           /* an aircraft */
 };
 
 struct flight_index {
@@ -174,15 +173,6 @@ static struct row_owner *find_owner(
 	return state_party_number(index->state, key, &party)
 		       ? &index->owners[party]
 		       : NULL;
-}
-
-static void note_loans(struct flight_index *index, uint32_t party)
-{
-	struct key key = state_party_key(index->state, party);
-	struct record_registered fleet;
-
-	state_registered(index->state, &key, &fleet);
-	index->owners[party].has_lent = fleet.loans_count > 0;
 }
 
 /* Follow new parties. They make each one's share of ended rows smaller. */
@@ -422,16 +412,6 @@ static void take_movement(struct flight_index *index, const char *aircraft)
 	}
 }
 
-static void take_loan(struct flight_index *index, const char *aircraft)
-{
-	struct record_party owner;
-	bool is_registered;
-
-	if (state_aircraft_party(
-		    index->state, view_text(aircraft), &owner, &is_registered))
-		find_owner(index, &owner.key)->has_lent = true;
-}
-
 void flight_index_take(struct flight_index *index,
 	const struct perch_block *block, const struct transitions *transitions)
 {
@@ -463,8 +443,6 @@ void flight_index_take(struct flight_index *index,
 		if (outcome.code == 0 && (op.kind == PERCH_OP_DEPARTED ||
 						 op.kind == PERCH_OP_LANDED))
 			take_movement(index, op.aircraft);
-		if (outcome.code == 0 && op.kind == PERCH_OP_LEND_AIRCRAFT)
-			take_loan(index, op.aircraft);
 	}
 }
 
@@ -492,8 +470,6 @@ struct flight_index *flight_index_new(const struct state *state)
 	table_init(index->rows, &index->arena, sizeof(struct id),
 		sizeof(struct indexed_row), ROWS_MAX);
 	renew_owners(index);
-	for (uint32_t i = 0; i < index->owner_count; i++)
-		note_loans(index, i);
 
 	for (uint32_t cursor = 0;
 		state_reservation_next(state, &cursor, &record);) {
@@ -578,11 +554,6 @@ bool flight_index_ended_start(const struct flight_index *index,
 time_ms flight_index_starts_known_from(const struct flight_index *index)
 {
 	return index->starts_known_from;
-}
-
-bool flight_index_has_lent(const struct flight_index *index, uint32_t party)
-{
-	return index->owners[party].has_lent;
 }
 
 struct flight_cursor flight_index_begin(const struct flight_index *index)

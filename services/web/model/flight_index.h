@@ -76,10 +76,6 @@ bool flight_index_ended_start(const struct flight_index *index,
  * index, or 0. The state has no trace of it if its take-off has ended. */
 time_ms flight_index_starts_known_from(const struct flight_index *index);
 
-/* False if none of the aircraft of the party with this number is lent. The
- * result stays true after a loan has ended. */
-bool flight_index_has_lent(const struct flight_index *index, uint32_t party);
-
 /* A reader's place among the rows of one operator. */
 struct flight_cursor {
 	uint64_t index; /* a random number of the index */
