@@ -387,11 +387,11 @@ def live_count(cluster):
     ]["taken"]
 
 
-def book_ending(cluster, count, prices):
-    """Book reservations that begin to end soon. Return that time, 3 s before
+def book_ending(cluster, count, prices, lead_s):
+    """Book reservations that begin to end soon. Return that time, `lead_s` before
     it. A slow machine is too late at first, and needs more time."""
-    for spare_s in 4, 12, 36, 108:
-        at = time.time() + spare_s + count / BOOKED_PER_S
+    for spare_s in 1, 9, 33, 105:
+        at = time.time() + lead_s + spare_s + count / BOOKED_PER_S
         try:
             cluster.fill(
                 "--ending", count, "--ending-at", int(1000 * (at - 1)), *["--prices"] * prices
@@ -399,8 +399,8 @@ def book_ending(cluster, count, prices):
         except SystemExit as failure:
             if "refused: past" not in str(failure):
                 raise
-        if time.time() < at - 3:
-            time.sleep(max(0, at - 3 - time.time()))
+        if time.time() < at - lead_s:
+            time.sleep(max(0, at - lead_s - time.time()))
             return at
     sys.exit("run/bench.sh: the reservations end before all are booked")
 
@@ -422,9 +422,13 @@ def measure_ending(out, options, ledgers):
         return {"ended": count, "ended_s": time.time() - at, "is_late": is_late}
 
     for _ in range(options.waits):
-        before = live_count(country)
-        at = book_ending(country, count, options.prices)
-        result = load_during(country, lambda: all_end(before, at), options.seconds)
+        # The load must run before the first one ends. A slow machine starts it late.
+        for lead_s in 3, 12, 48:
+            before = live_count(country)
+            at = book_ending(country, count, options.prices, lead_s)
+            result = load_during(country, lambda: all_end(before, at), options.seconds)
+            if not result["is_late"]:
+                break
         out.add(**{**result, "name": "country_ending"})
         country.settle()
         out.add(
