@@ -427,8 +427,8 @@ paths:
       summary: The same for several transactions, each after the one before it
       description: >-
         The body is up to 64 byte strings of msgpack in a row, 128 KiB at most. Each is
-        an encoded `tx` of mode 0, with up to 64 operations `reserve`, `amend`, `extend`,
-        `confirm`, `split` or `join`. The results end after the first refusal. If the series is too large, they end
+        an encoded `tx` of mode 0, with up to 64 operations `reserve`, `amend`, `extend`
+        or `confirm`. The results end after the first refusal. If the series is too large, they end
         early, or with a whole transaction that is refused with `full`.
       requestBody:
         required: true

@@ -17,6 +17,7 @@
 #include "contract/governance/epoch.h"
 #include "contract/governance/protocol.h"
 #include "contract/replay_cache.h"
+#include "contract/rule_changes.h"
 #include "contract/state/account.h"
 #include "contract/state/party.h"
 #include "contract/state/undo.h"
@@ -132,9 +133,7 @@ static bool device_may_sign(
 	       (kind->devices >> device->role & 1) != 0;
 }
 
-/* A transaction that builds a flight may free a window and take it again. The
- * waiting list gets only what is still free after its `join`.  */
-static bool waits_for_join(const struct op_context *context)
+static bool waits_for_join_v1(const struct op_context *context)
 {
 	const struct tx *tx = &context->tx->body;
 
@@ -143,6 +142,18 @@ static bool waits_for_join(const struct op_context *context)
 			return tx->mode == TX_MODE_ALL;
 	}
 	return false;
+}
+
+/* A transaction may free a window and take it again, as when a delayed
+ * take-off passes its time to the turnaround. If it takes effect as a whole,
+ * the waiting lists get only what is still free at its end. */
+static bool serves_later(const struct op_context *context)
+{
+	const struct tx *tx = &context->tx->body;
+
+	if (!rule_active(context->state, RULE_WAITERS_AFTER_ALL))
+		return waits_for_join_v1(context);
+	return tx->mode == TX_MODE_ALL && context->op_index + 1 < tx->ops_count;
 }
 
 /* A transaction's first operation may be a fact or an emergency. Then it does
@@ -161,7 +172,7 @@ static enum refusal apply_op(struct op_context *context, const struct op *op)
 	RETURN_IF_REFUSED(op_apply(context, op));
 
 	waiting_note_op(context->state, op, context->party);
-	if (!waits_for_join(context)) {
+	if (!serves_later(context)) {
 		struct cause freed = context->cause;
 
 		freed.kind = 0;

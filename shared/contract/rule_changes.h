@@ -52,7 +52,10 @@ enum { PROTOCOL_NEWEST = 2 };
 	X(KEYS_RETIRE, 2, "a replaced key can never be used again")            \
 	X(UNIQUE_NAMES, 2, "a new party needs a name that no other one has")   \
 	X(NONCE_LIMIT, 2,                                                      \
-		"no request or abort can use up a reservation's nonces")
+		"no request or abort can use up a reservation's nonces")       \
+	X(WAITERS_AFTER_ALL, 2,                                                \
+		"waiting lists get only what is free after a whole "           \
+		"transaction of the mode `all`")
 
 enum rule_change {
 #define X(name, version, text) RULE_##name,

@@ -222,10 +222,11 @@ bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
 		return false;
 
 	/* The waiting list is served only from this operation on. */
-	size_t last_join = 0;
+	size_t served_from = 0;
 	for (size_t i = 0; i < count && tx->body.mode == TX_MODE_ALL; i++) {
-		if (tx->body.ops[i].kind == OP_JOIN)
-			last_join = i;
+		if (naive->protocol.version >= 2 ||
+			tx->body.ops[i].kind == OP_JOIN)
+			served_from = i;
 	}
 
 	if (count > 0)
@@ -235,7 +236,7 @@ bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
 	for (size_t i = 0; i < count; i++) {
 		context.index = i;
 		context.body = tx->body.ops[i].body;
-		if (i == 0 || i > last_join)
+		if (i == 0 || i > served_from)
 			naive->freed_count = 0;
 		naive->verdict = (struct naive_verdict){.unknown = ""};
 		naive->is_later_op = i > 0;
@@ -248,7 +249,7 @@ bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
 		if (code == REFUSAL_GRANTED) {
 			naive_op_done(
 				naive, &tx->body.ops[i], &context.signer->key);
-			if (i >= last_join)
+			if (i >= served_from)
 				naive_serve(naive);
 		} else if (tx->body.mode == TX_MODE_ALL) {
 			naive_copy(naive, &before);

@@ -147,8 +147,7 @@ static bool only_books(const struct tx *tx)
 		uint64_t kind = tx->ops[i].kind;
 
 		if (kind != OP_RESERVE && kind != OP_AMEND &&
-			kind != OP_EXTEND && kind != OP_CONFIRM &&
-			kind != OP_SPLIT && kind != OP_JOIN)
+			kind != OP_EXTEND && kind != OP_CONFIRM)
 			return false;
 	}
 	return tx->mode == TX_MODE_ALL;
@@ -179,8 +178,7 @@ static size_t read_series(
 		if (!only_books(&out[i].body)) {
 			web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 				"a series takes only mode 0, with reserve, "
-				"amend, extend, confirm, split and join; for "
-				"others, use "
+				"amend, extend and confirm; for others, use "
 				"/api/v1/simulate");
 			return 0;
 		}

@@ -1,5 +1,5 @@
 /* tests/unit/contract/waiting.c -- the waiting list obeys the rules of the
- * moment, comes before newcomers, and waits for a transaction's `join`. */
+ * moment, comes before newcomers, and waits for a transaction's end. */
 #include "contract/state/layout.h"
 #include "contract/work.h"
 #include "halves.h"
@@ -35,6 +35,43 @@ TEST(a_window_that_is_taken_again_is_not_given_away)
 	add_join(tx, halves);
 	assert_int_equal(submit_op(), 0);
 	assert_int_equal(state_of(&waits), RESERVATION_WAITLISTED);
+}
+
+/* Alice delays a take-off, and her landing before it takes over the first of
+ * its five minutes. Bob waits for this minute, and Carol for the last one. */
+static void delay_beside_waiters(uint64_t mode, bool is_kept)
+{
+	time_ms landed = f->now + HOUR, at = landed + 5 * MINUTE;
+	struct id landing = book_half("west", "b", landed, 0);
+	struct id take_off = book_half("west", "b", at, 0);
+
+	assert_int_equal(reserve_wait(BOB, "west", "b", at, at + MINUTE), 0);
+	struct id bobs = granted_id();
+	assert_int_equal(reserve_wait(CAROL, "west", "b", at + 4 * MINUTE,
+				 at + 5 * MINUTE),
+		0);
+	struct id carols = granted_id();
+
+	struct tx_builder *tx = new_tx(ALICE, mode);
+	add_amend(tx, &take_off, 1, "b", at + HOUR, at + HOUR + MINUTE);
+	add_amend(tx, &landing, 1, "b", landed, at + MINUTE);
+	bool has_moved = submit_op() == REFUSAL_GRANTED;
+
+	assert_int_equal(has_moved, is_kept || mode != TX_MODE_ALL);
+	assert_int_equal(record_at(&landing).end, is_kept ? at + MINUTE : at);
+	assert_int_equal(
+		state_of(&bobs) == RESERVATION_CONFIRMED, mode != TX_MODE_ALL);
+	assert_int_equal(state_of(&carols) == RESERVATION_CONFIRMED, has_moved);
+}
+
+TEST(a_whole_transaction_passes_time_between_its_reservations)
+{
+	delay_beside_waiters(TX_MODE_ALL, test_protocol() >= 2);
+}
+
+TEST(separate_operations_do_not)
+{
+	delay_beside_waiters(TX_MODE_EACH, false);
 }
 
 TEST(no_group_is_forgotten_before_a_join)
