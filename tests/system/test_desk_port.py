@@ -468,6 +468,11 @@ def test_busy_pad_is_closed_wholly(cluster, web, desk, is_accessible):
 
 
 def test_a_closure_has_an_end(desk, is_accessible):
+    desk.press("[data-pad=A] [data-task=close]")
+    desk.sees(".longer", "until further notice")
+    desk.press("[data-hours='0']")
+    assert not desk.read(".longer")
+
     desk.press("[data-pad=C] [data-task=close]")
     desk.press("[data-hours='24']")
     desk.sees("[data-effect=revoked]", "bob, JU123456890")

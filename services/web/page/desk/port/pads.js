@@ -488,7 +488,7 @@ export function createPads(view, controllerState) {
       shownClosures(pad).map((closure) => closureShape(pad, closure, day)),
       task?.pad === pad.name &&
         (isBusy() || compare(pad)
-          ? taskShape()
+          ? taskShape(pad)
           : outdatedShape(say("Start again"), () => end(null))),
     );
   }
@@ -595,7 +595,30 @@ export function createPads(view, controllerState) {
     ];
   }
 
-  function taskShape() {
+  /**
+   * The ledger merges two immediate closures, and keeps the later end.
+   * @param {Pad} pad
+   */
+  function longerShape({closures}) {
+    const present = closures.find((one) => !one.by_authority && !one.planned);
+    return (
+      task.when === "now" &&
+      task.until > Date.now() &&
+      present?.until > task.until &&
+      el(
+        "p",
+        {class: "longer message warn", role: "alert"},
+        say(
+          "The pad is already closed {0}. A new closure does not shorten " +
+            "that. For an earlier end, open the pad when it is ready.",
+          periodText({port, ...present}),
+        ),
+      )
+    );
+  }
+
+  /** @param {Pad} pad */
+  function taskShape(pad) {
     const {tried, ops, problem: found} = readTask(port, task);
     return el(
       "div",
@@ -622,6 +645,7 @@ export function createPads(view, controllerState) {
             "fieldset",
             {class: "stack", disabled: isBusy()},
             closeFields(found?.field),
+            longerShape(pad),
           ),
         tried && !isFinishing && dryRunShape(tried, ops),
         task.kind === "vacate" &&
