@@ -664,6 +664,17 @@ def test_statement_is_the_ports(cluster, web, desk):
     rows = [[name, "0", f"{sums[name]:,}", "0"] for name in ("alice", "bob", "All operators")]
     until(lambda: desk.read(".sums :is(tbody, tfoot) tr > *") == sum(rows, []), 20, str(rows))
 
+    (made,) = reserve(cluster, "bob", "haneda", [BACK + 5 * HOUR], pad="B")
+    total = sums["All operators"] + unpack("detail_priced", made["details"])["price"]
+
+    def is_updated():
+        shown = desk.read(".sums tfoot td")
+        if shown and f"{total:,}" not in shown:  # the evaluator can be a block behind
+            desk.press("#port-sums button")
+        return f"{total:,}" in shown
+
+    until(is_updated, 20, "the sums have the new slot")
+
 
 def test_answers_are_described(cluster, web):
     close = ("op_close_pad", {"port": "kansai", "pad": "B", "from": 0, "until": 0, "reason": "x"})

@@ -1,5 +1,4 @@
-// A month's sums by operator. They are added up from the port's statement, so the
-// table and the file cannot differ.
+// A month's sums by operator. They are added up from the port's statement.
 import {el} from "../../common/dom.js";
 import {operatorName} from "../../common/names.js";
 import {NC_, number, say} from "../../common/words.js";
@@ -120,11 +119,21 @@ export function createSums(port, redraw) {
     ];
   }
 
+  function reload() {
+    loader.stop();
+    redraw();
+  }
+
   return {
     renew: loader.renew,
     stop: loader.stop,
     /** @param {string} month */
     shape: (month) =>
-      el("div", {id: "port-sums", class: "stack"}, content(month)),
+      el(
+        "div",
+        {id: "port-sums", class: "stack"},
+        el("div", {class: "stack"}, content(month)),
+        el("p", {}, el("button", {onclick: reload}, say("Update the sums"))),
+      ),
   };
 }
