@@ -104,11 +104,8 @@ static struct options options = {
 	.reads_any_file = true,
 };
 
-static struct web web = {
-	.blocks = {.bytes_max = FEED_BYTES_MAX},
-	.brief = {.feed = {.bytes_max = FEED_BRIEF_BYTES_MAX}},
-	.live = {.bytes_max = FEED_LIVE_BYTES_MAX},
-};
+/* An initializer would put all 16 MB of it into the program's file. */
+static struct web web;
 
 /* Keep the file's bytes, too: browsers verify blocks against them. */
 static bool load_genesis(struct genesis *genesis, char *why)
@@ -278,6 +275,10 @@ int main(int argc, char **argv)
 	limits_set();
 	crypto_start();
 	int signal_fd = signals_open();
+
+	web.blocks.bytes_max = FEED_BYTES_MAX;
+	web.brief.feed.bytes_max = FEED_BRIEF_BYTES_MAX;
+	web.live.bytes_max = FEED_LIVE_BYTES_MAX;
 
 	web.control.program = options_text(&options, "control");
 	web.token = options_text(&options, "token");
