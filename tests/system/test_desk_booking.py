@@ -10,6 +10,16 @@ from browser import address, browser
 from cluster import Cluster, until
 from desk import Desk
 
+# Open the booking view with a clock that is an hour ahead. Can its offer be signed?
+RETURN_LATE = """
+const {now} = Date;
+history.replaceState(null, "", "#book");
+Date.now = () => now() + 3600000;
+dispatchEvent(new Event("hashchange"));
+Date.now = now;
+return document.querySelector("#offer .sign").ariaDisabled !== "true";
+"""
+
 
 def flights_of(cluster, operator):
     page = address(cluster).partition("#")[0]
@@ -21,6 +31,10 @@ def flights_of(cluster, operator):
 def test_a_dispatcher_books_a_flight():
     with Cluster(nodes=1, web=True) as cluster, browser() as driver:
         desk = Desk(driver, cluster, "alice")
+        desk.has("#offer .sign:not([aria-disabled=true])")
+        desk.go("flights")
+        assert not desk.run(RETURN_LATE), "an offer whose time has passed is replaced first"
+
         desk.press("#offer .sign")
         desk.sees("#booked", "Reserved")
 

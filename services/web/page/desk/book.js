@@ -136,6 +136,7 @@ export function createBook(root, desk) {
   let daysAt = 0,
     isLoading = false,
     isZoomed = false,
+    hasBegun = false,
     hasChanged = false;
   /** @type {number | null} */
   let timer = null;
@@ -555,14 +556,19 @@ export function createBook(root, desk) {
     hasChanged = true;
     if (timer) offer.watch();
   });
+
   // A demo proposes a flight. Elsewhere, the first ports by name mean nothing.
-  places.ready.then((first) => {
+  async function begin() {
+    hasBegun = true;
+    const first = await places.ready;
     const isNew = desk.isDemo && !form.names[0] && first.length > 1;
     edit(isNew ? {names: [first[0].name, first[1].name]} : {});
-  });
+  }
 
   return {
     show() {
+      if (hasBegun) offer.resume();
+      else begin();
       draw();
       timer = setInterval(() => {
         offer.watch();

@@ -51,6 +51,7 @@ const limitsOf = ({quotes}) =>
  * another pad for a stop. Return
  *   ask(): find an offer for the wish
  *   watch(): look whether the offer still holds
+ *   resume(): replace an offer whose time has passed while nobody watched it
  *   legs(): those of the offer or of the booking, or none
  *   shape(), isBusy()
  * @param {Desk} desk
@@ -93,17 +94,25 @@ export function createOffer(
         : {};
     });
 
+  /** @param {Offer} offer */
+  const isTooLate = ({legs}) =>
+    wish.start === null &&
+    legs.some(
+      ({start}, i) => start < Date.now() + wish.stops[i].port.lead + LATE_MS,
+    );
+
+  function resume() {
+    if (!isAsking && !signer.isBusy() && shown.offer && isTooLate(shown.offer))
+      ask();
+  }
+
   /**
    * Return what to show after a look at the present state.
    * @returns {Promise<Shown>}
    */
   async function review() {
     const {offer} = shown;
-    const isLate =
-      wish.start === null &&
-      offer.legs.some(
-        ({start}, i) => start < Date.now() + wish.stops[i].port.lead + LATE_MS,
-      );
+    const isLate = isTooLate(offer);
     const obstacle = isLate
       ? {code: "past", leg: offer.legs[0]}
       : ((await check(desk, offer)) ??
@@ -278,6 +287,7 @@ export function createOffer(
   return {
     ask,
     watch,
+    resume,
     shape,
     legs: () => shown.offer?.legs ?? shown.legs ?? [],
     isBusy: signer.isBusy,
