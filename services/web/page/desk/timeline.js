@@ -59,7 +59,7 @@ const SHIFT_MS = 5 * MINUTE;
 const ZOOM_MAX = 16;
 
 /**
- * Return the part of the day that has bars or drafts, in half hours.
+ * Return the part of the day that has bars, drafts or a closure's start, in half hours.
  * @param {Picture} picture
  * @returns {Period}
  */
@@ -71,6 +71,9 @@ function rangeOf({day, tracks}) {
   const times = items.flatMap(({start, end}) => [start, end]);
   if (times.length === 0) return day;
   if (day.from <= Date.now() && Date.now() < day.until) times.push(Date.now());
+  for (const {kind, start} of tracks.flatMap(({bands}) => bands))
+    if (kind === "closed" && day.from < start && start < day.until)
+      times.push(start);
 
   const step = HOUR / 2;
   /** @param {number} ms */
