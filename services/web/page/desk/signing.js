@@ -3,6 +3,7 @@
 // The words are made from the decoded bytes of the operations, not from the form
 // that has produced them. An operation without words cannot be signed.
 import {classes, el} from "../common/dom.js";
+import {groupBy} from "../common/lists.js";
 import {N_, number, say, sayWord} from "../common/words.js";
 import {amount, clockOf, length} from "./local.js";
 import {openOperation, states} from "./wire.js";
@@ -62,36 +63,52 @@ export const addSentences = (added) =>
   );
 
 /**
- * Return the sentences for the highest prices that an operation has.
- * @param {OperationFields} fields
+ * Return for each currency the sum of the prices, and the highest price of an hour.
+ * @param {OperationFields[]} all
+ * @param {"" | "alternate_"} place
+ */
+const totalsOf = (all, place) =>
+  [...groupBy(all, (one) => one[`${place}currency`])]
+    .map(([currency, own]) => ({
+      currency,
+      price: own.reduce((sum, one) => sum + (one[`${place}price_max`] ?? 0), 0),
+      hourly: Math.max(...own.map((one) => one[`${place}hourly_max`] ?? 0)),
+    }))
+    .filter(({price, hourly}) => price + hourly > 0);
+
+/**
+ * Return the sentences for the highest prices that operations have together.
+ * @param {...OperationFields} all
  * @returns {string[]}
  */
-export function limitSentences(fields) {
-  const {
-    price_max: price = 0,
-    hourly_max: hourly = 0,
-    notice_max: notice,
-    alternate_price_max: otherPrice = 0,
-    alternate_hourly_max: otherHourly = 0,
-    currency,
-    alternate_currency: otherCurrency,
-  } = fields;
-  if (price + hourly + otherPrice + otherHourly === 0)
+export function limitSentences(...all) {
+  const booked = totalsOf(all, ""),
+    alternates = totalsOf(all, "alternate_");
+  if (booked.length + alternates.length === 0)
     return [say("It is free of charge.")];
 
+  const prices = booked.map(({price, currency}) => amount(price, currency));
+  const notice = Math.max(...all.map((one) => one.notice_max ?? -1));
   return [
-    say("You pay at most {0}.", amount(price, currency)),
-    hourly > 0 &&
-      say(
-        "If you stay longer, an hour costs at most {0}.",
-        amount(hourly, currency),
-      ),
-    otherPrice + otherHourly > 0 &&
+    say(
+      "You pay at most {0}.",
+      prices.join(" + ") || amount(0, all[0].currency),
+    ),
+    ...booked.map(
+      ({hourly, currency}) =>
+        hourly > 0 &&
+        say(
+          "If you stay longer, an hour costs at most {0}.",
+          amount(hourly, currency),
+        ),
+    ),
+    ...alternates.map(({price, hourly, currency}) =>
       say(
         "At the alternate, you pay at most {0}, and {1} for an hour more.",
-        amount(otherPrice, otherCurrency),
-        amount(otherHourly, otherCurrency),
+        amount(price, currency),
+        amount(hourly, currency),
       ),
+    ),
     notice > 0 &&
       say("Cancelling is free until {0} before the start.", length(notice)),
     notice === 0 && say("Cancelling is free until the start."),

@@ -54,8 +54,8 @@ export function effectsOf(ops, list) {
     };
     // A job can stop after any step, so the highest limit of all steps counts.
     const effect = {...before, ...fields};
-    for (const limit of LIMITS)
-      effect[limit] = Math.max(before[limit] ?? 0, fields[limit] ?? 0);
+    for (const limit of LIMITS.filter((one) => one in fields))
+      effect[limit] = Math.max(before[limit] ?? 0, fields[limit]);
     if (name === "extend")
       effect.price_max = (before.price_max ?? 0) + fields.price_max;
     effect.currency = before.currency || fields.currency;
@@ -89,34 +89,6 @@ export const sumText = (prices) =>
 /** @param {Effect[]} effects */
 const limitText = (effects) =>
   sumText(effects.map(({price_max: price, currency}) => ({price, currency})));
-
-/**
- * Return for each currency the sums of the prices, and the highest other limits.
- * @param {Effect[]} effects
- */
-function limitsText(effects) {
-  const priced = effects.filter((one) =>
-    LIMITS.some((limit) => limit !== "notice_max" && one[limit] > 0),
-  );
-  if (priced.length === 0) return say("It is free of charge.");
-  return [
-    ...groupBy(
-      priced,
-      (one) => one.currency + "/" + (one.alternate_currency ?? ""),
-    ).values(),
-  ]
-    .flatMap((own) => {
-      const all = {...own[0]};
-      for (const limit of LIMITS) {
-        const values = own.map((one) => one[limit] ?? 0);
-        all[limit] = limit.endsWith("price_max")
-          ? values.reduce((a, b) => a + b)
-          : Math.max(...values);
-      }
-      return limitSentences(all);
-    })
-    .join(" ");
-}
 
 /** @param {Effect} effect */
 function windowShape({port, pad, start, end, old}) {
@@ -192,7 +164,8 @@ export function effectShape(flights, list) {
       {},
       [...counts].map(([text, own]) => say(text, number(own.length))).join(" "),
     ),
-    isPriced && el("p", {class: "limits"}, limitsText(effects)),
+    isPriced &&
+      el("p", {class: "limits"}, limitSentences(...effects).join(" ")),
     el(
       "ul",
       {tabindex: 0, "aria-label": say("You sign this")},
