@@ -76,8 +76,13 @@ export function delayTask(desk, {id}, ms, ask) {
   const list = flightList(desk),
     form = {minutes: String(ms / MINUTE), scope: "aircraft"},
     edit = editorOf(form, ask);
-  const first = () => list.flightOf(id)?.legs[0];
-  const opened = first();
+  const [opened] = list.flightOf(id).legs;
+  const seen = new Map(
+    list.flights.flatMap(({legs}) => legs).map((row) => [row.reservation, row]),
+  );
+  /** @param {Row} row */
+  const hasMoved = (row) =>
+    row.start !== (seen.get(row.reservation) ?? row).start;
   const by = () => Number(form.minutes) * MINUTE;
   const most = DELAY_MS_MAX / MINUTE;
 
@@ -90,13 +95,6 @@ export function delayTask(desk, {id}, ms, ask) {
         ),
       );
     const {aircraft, port, start} = opened;
-    if (first() && first().start !== start)
-      return refused(
-        say(
-          "This flight was moved to {0} meanwhile. To delay it further, close this form, and begin again.",
-          clockOf(port).time(first().start),
-        ),
-      );
     const period = {
       from: start,
       until: (await loadClock(port)).dayOf(start).until,
@@ -105,6 +103,21 @@ export function delayTask(desk, {id}, ms, ask) {
       form.scope === "fleet" ? fleetOf(list) : [aircraft]
     ).flatMap((one) => restOfDay(flightsOf(list, one), period));
     const rows = flights.filter((legs) => legs.every(isPlanned)).flat();
+
+    // A colleague may have entered the same delay, also from another flight.
+    const moved = [list.rowOf(opened.reservation) ?? opened, ...rows].find(
+      hasMoved,
+    );
+    if (moved)
+      return refused(
+        about(
+          seen.get(moved.reservation),
+          say(
+            "This flight was moved to {0} meanwhile. To delay it further, close this form, and begin again.",
+            clockOf(moved.port).time(moved.start),
+          ),
+        ),
+      );
     return rows.length > 0
       ? planMoves(list, rows, by())
       : refused(
