@@ -38,7 +38,7 @@ import {blockText, copyOf, overlap} from "./timetable.js";
  * @property {Row[]} rows
  * @property {string} pad
  * @property {boolean} isHeld
- * @property {number} [until] the landing can be held only so long
+ * @property {number} [until] the new end of a landing that is not held throughout
  * @property {boolean} [leaps] its pad cannot be held from the old time to the new one
  */
 
@@ -101,18 +101,23 @@ function findStays({days, moving, by, timetable}, plan) {
     )
       continue;
     const wasHeld = isHeld(timetable, landing, takeOff);
+    const waits = moving.has(takeOff) && !moving.has(landing);
     const why =
-      wasHeld &&
-      by > 0 &&
-      moving.has(takeOff) &&
-      !moving.has(landing) &&
-      whyUnheld(landing, landing.end + by);
+      wasHeld && by > 0 && waits && whyUnheld(landing, landing.end + by);
     if (why && why !== "parked")
       plan.warnings.push(about(takeOff, noteText(why, landing)));
     /** @type {Stay} */
     const stay = {rows, pad: landing.pad, isHeld: wasHeld && !why};
     if (why === "airborne" && landing.state === "confirmed")
-      stay.until = Math.floor((Date.now() + HOUR) / MINUTE - 1) * MINUTE;
+      stay.until = Math.max(
+        landing.end,
+        Math.floor((Date.now() + HOUR) / MINUTE - 1) * MINUTE,
+      );
+    if (waits && !wasHeld)
+      stay.until = Math.min(
+        landing.end,
+        takeOff.start + by - timetable.buffers(landing.port),
+      );
     rows.forEach((row) => stays.set(row, stay));
   }
   return stays;
@@ -135,10 +140,10 @@ function movedRow({stays, by, moving}, row, moved = moving) {
     ...row,
     pad: stay.pad,
     start: row.start + shift(row),
-    end: Math.max(
-      stay.until ?? 0,
-      row.end + shift(stay.isHeld ? together.at(-1) : row),
-    ),
+    end:
+      stay.until && row === stay.rows[0]
+        ? stay.until
+        : row.end + shift(stay.isHeld ? together.at(-1) : row),
   };
 }
 
@@ -195,10 +200,15 @@ const standsOf = ({moving, stays, by}) =>
         (hasLanded || (first === row && row.start < Date.now() + HOUR))
       );
     })
-    .map((row) => ({...row, end: row.start + by}));
+    .map((row) => ({
+      ...row,
+      start: Math.max(row.start, stays.get(row).until ?? 0),
+      end: row.start + by,
+    }));
 
 /**
- * Warn of each landing that meets such an aircraft.
+ * Warn of each landing that meets such an aircraft. The timetable has no waiting
+ * lists, so a pad that seems free gets a warning, too.
  * @param {Arranged} delay
  * @param {Plan} plan
  */
@@ -211,7 +221,16 @@ function warnOfStands(delay, plan) {
   for (const [row, {pad}] of delay.stays)
     if (row.movement !== "departure")
       landings.add({...movedRow(delay, row), pad});
-  for (const stand of standsOf(delay)) {
+
+  const stands = standsOf(delay);
+  if (stands.length > 0)
+    plan.warnings.push(
+      say(
+        "No slot holds the pad while these aircraft wait: {0}. Another company can get it, from the waiting list even at once.",
+        [...new Set(stands.map(({aircraft}) => aircraft))].join(", "),
+      ),
+    );
+  for (const stand of stands) {
     const block = landings.blocker(stand);
     if (block)
       plan.warnings.unshift(
