@@ -1,11 +1,23 @@
 """tests/system/test_desk_board.py -- a dispatcher plans, delays and mends whole days."""
 
 import calendar
+import json
 import time
 
 import msgpack
 
-from board import FLEET, MINUTE, SIGN, Board, check_turnarounds, date, make_islands, ring, schedule
+from board import (
+    FLEET,
+    MINUTE,
+    SIGN,
+    Board,
+    check_turnarounds,
+    date,
+    make_islands,
+    ring,
+    rows_of,
+    schedule,
+)
 from browser import axe, browser
 from cluster import Cluster, until
 from pyclient import identity_of, now_ms, unpack
@@ -14,8 +26,9 @@ from web_client import Web
 
 from selenium.webdriver import ActionChains, Keys
 
-DAY = date(1)
+DAY = date(2)  # still a later day if midnight passes
 NINE = 1000 * calendar.timegm(time.strptime(DAY + " 09", "%Y-%m-%d %H"))
+DISMISS = "document.querySelectorAll('#notices button').forEach((button) => button.click())"
 # After so many transactions, each request is lost, or else its answer.
 LOSE = """
 let [left, isSent] = arguments;
@@ -27,6 +40,18 @@ window.fetch = async (address, options) => {
         await load(address, options);
     window.hasLost = true;
     throw new TypeError("lost");
+};
+"""
+# While `isEarly` is set, dry runs have half of each fee, as they had some minutes ago.
+EARLY = """
+const load = fetch;
+window.isEarly = true;
+window.fetch = async (address, options) => {
+    const answer = await load(address, options);
+    if (!window.isEarly || !/simulate-series$/.test(address))
+        return answer;
+    const halve = (name, value) => (name === "amount" ? value >> 1 : value);
+    return new Response(JSON.stringify(await answer.json(), halve), answer);
 };
 """
 
@@ -45,13 +70,13 @@ def shifts(before, after):
     return [(new["start"] - old["start"]) // MINUTE for old, new in zip(before, after)]
 
 
-def set_price(cluster, price):
-    words = "--port", "kansai", "--name", "base", "--currency", "JPY", "--price", price
-    cluster.wallet("kansai", "set-price", *words)
+def set_price(cluster, price, port="kansai"):
+    words = "--port", port, "--name", "base", "--currency", "JPY", "--price", price
+    cluster.wallet(port, "set-price", *words)
 
 
-def bob_takes(cluster, port, pad, start, length="1m"):
-    words = "--port", port, "--pad", pad, "--from", iso(start), "--for", length
+def bob_takes(cluster, port, pad, start, *more):
+    words = "--port", port, "--pad", pad, "--from", iso(start), "--for", "1m", *more
     return cluster.wallet("bob", "reserve", *words, "--max-price", "9000")["receipts"][0][
         "reservation"
     ]
@@ -69,6 +94,17 @@ def interrupt(board, after, is_sent):
     board.run(LOSE, after, is_sent)
     board.press(SIGN)
     until(lambda: board.run("return window.hasLost"), 30, "a transaction is lost")
+
+
+def signed_prices(board):
+    """Return each reservation's highest prices in the steps of a job that only amends."""
+    name = "job " + board.cluster.public_key("alice")
+    prices = {}
+    for batch in json.loads(board.run("return localStorage[arguments[0]]", name))["batches"]:
+        for _, body in batch["ops"]:
+            op = unpack("op_amend", bytes.fromhex(body))
+            prices.setdefault(op["reservation"], []).append(op["price_max"])
+    return prices.values()
 
 
 # ---- a day by hand ----
@@ -116,7 +152,12 @@ def each_step_leaves_whole_flights(board, rows):
     """The page is reloaded when the answer to the first step is lost."""
     delay(board, rows[0], -20, "fleet")
     board.offers("Moved flights: 40.")
+    [limits] = board.read(".effect .limits")
     interrupt(board, after=0, is_sent=True)
+    prices = signed_prices(board)
+    assert any(own[0] > own[-1] for own in prices), "a turnaround is longer between the steps"
+    assert f"You pay at most {sum(map(max, prices)):,} JPY." in limits
+
     between = board.rows()
     check_turnarounds(between, MINUTE)
     moved = shifts(rows, between)
@@ -166,7 +207,7 @@ def a_closure_is_mended(cluster, board, rows, is_accessible):
     board.sees("#lost", "Crane")
     board.sees("#alerts [data-risk=elsewhere]", "The aircraft lands at kansai")
     board.has(bar(rows[-2]) + ".bad")
-    board.run("document.querySelectorAll('#notices button').forEach((button) => button.click())")
+    board.run(DISMISS)
     board.check_looks(is_accessible, "board-closure")
 
     board.press("[name=again]")
@@ -185,16 +226,20 @@ def a_route_is_repeated(cluster, board, rows):
     board.press(bar(rows[0]))
     board.press("[name=repeat]")
     board.press("#side [name=flight]")
-    board.offers("a quota of 121 pad-hours, and alice has 100", "authority")
+    # The last day of the four weeks can be too far ahead for the ledger.
+    last = board.run("return document.querySelector('#side [name=until]').value")
+    days = [time.gmtime(NINE / 1000 + 86400 * i) for i in range(1, 29)]
+    days = [at for at in days if at.tm_wday < 5 and time.strftime("%F", at) <= last]
+    board.offers(f"a quota of {81 + 2 * len(days)} pad-hours, and alice has 100", "authority")
     cluster.wallet(
         "authority", "set-party", "--party", cluster.public_key("alice"), "--quota", "1000"
     )
     board.rows()
     board.press("[name=plan]")
-    added = [row for row in board.sign("New flights: 20.") if row["start"] > NINE + 900 * MINUTE]
-    starts = [time.gmtime(row["start"] / 1000) for row in added[::2]]
-    assert len(starts) == 20 and board.actions <= 6
-    assert all(at.tm_wday < 5 and (at.tm_hour, at.tm_min) == (9, 0) for at in starts)
+    booked = board.sign(f"New flights: {len(days)}.")
+    added = [row for row in booked if row["start"] > NINE + 900 * MINUTE]
+    assert [time.gmtime(row["start"] / 1000) for row in added[::2]] == days
+    assert len(days) >= 19 and board.actions <= 6
 
 
 def a_return_starts_where_the_aircraft_is(cluster, board, rows):
@@ -264,7 +309,7 @@ def a_refused_step_is_planned_again(cluster, board, rows):
     set_price(cluster, "500")
     board.reload()
     board.sees("#job", "Refused")
-    board.run("document.querySelectorAll('#notices button').forEach((button) => button.click())")
+    board.run(DISMISS)
     board.press("[name=rest]")
     moved = board.sign("500 JPY")
     assert shifts(rows, moved) == [20] * 80
@@ -309,16 +354,16 @@ def a_waiting_aircraft_keeps_its_pad(cluster, board, path):
     bob_takes(cluster, "haneda", rows[0]["pad"], start + 20 * MINUTE)
     board.rows()
     delay(board, rows[0], 30)
-    moved = board.sign("Carry the aircraft off the pad while it waits. bob has")
+    moved = board.sign(
+        "Carry the aircraft off the pad while it waits. bob has", "aircraft wait: JA1."
+    )
     assert shifts(rows, moved) == [30, 30, 0, 0]
     assert rows[0]["pad"] == moved[0]["pad"] != moved[3]["pad"]
 
 
-def a_parked_aircraft_starts_from_its_dock(cluster, board):
-    alice, port = Signer(cluster, "alice"), Signer(cluster, "kansai")
-    slot = alice.reserve("kansai", "C", 1, 600, "JA3", 2)
+def clear(alice, port, slot, **fields):
     assert alice.request(slot, 1) == "granted"
-    fields = {"reservation": slot, "nonce": 1, "movement": 2, "pad_state": 1}
+    fields |= {"reservation": slot, "nonce": 1}
     until(
         lambda: (
             port.do("op_clear", **fields, measured=now_ms(), until=now_ms() + MINUTE)[0]
@@ -327,6 +372,12 @@ def a_parked_aircraft_starts_from_its_dock(cluster, board):
         30,
         "a clearance",
     )
+
+
+def a_parked_aircraft_starts_from_its_dock(cluster, board):
+    alice, port = Signer(cluster, "alice"), Signer(cluster, "kansai")
+    slot = alice.reserve("kansai", "C", 1, 600, "JA3", 2)
+    clear(alice, port, slot, movement=2, pad_state=1)
     place = {"port": "kansai", "pad": "C", "aircraft": "JA3"}
     assert port.do("op_landed", **place, reservation=slot, time=now_ms())[0] == "granted"
     assert port.do("op_parked", **place)[0] == "granted"
@@ -334,9 +385,93 @@ def a_parked_aircraft_starts_from_its_dock(cluster, board):
     board.choose(slot.hex())
     board.has(".flight[data-state=parked]")
     board.press("[name=next-leg]")
-    board.enter("#side [name=date]", date(2))
+    board.enter("#side [name=date]", DAY)
     board.press("[data-stop=naha]")
     assert board.sign("New flights: 1.")[-2]["pad"] == "C"
+
+
+def take_off_for_two_legs(cluster, board):
+    """JA4 flies to kansai, and later to naha, with an alternate. Return its open rows."""
+    alice, haneda = Signer(cluster, "alice"), Signer(cluster, "haneda")
+    set_price(cluster, "100 + 10 * length")
+    set_price(cluster, "150 * length", "naha")
+    cluster.wallet("naha", "set-notice", "--port", "naha", "--notice", "7d")
+    now = now_ms() // MINUTE * MINUTE
+
+    def reserve(port, pad, start, end, movement, **fields):
+        fields |= {"port": port, "pad": pad, "aircraft": "JA4", "movement": movement}
+        fields |= {"start": now + start * MINUTE, "end": now + end * MINUTE}
+        limits = {"price_max": 90000, "hourly_max": 90000, "currency": "JPY"}
+        limits |= {"alternate_" + name: value for name, value in limits.items()}
+        word, slot, _ = alice.do("op_reserve", **fields, **limits, notice_max=7 * 1440 * MINUTE)
+        assert word == "granted"
+        return slot
+
+    slot = alice.reserve("haneda", "A", 1, 300, "JA4", 1)
+    alternate = {"alternate_port": "kansai", "alternate_pad": "A"}
+    for take_off, landing in (
+        (slot, reserve("kansai", "B", 10, 15, 2)),
+        (reserve("kansai", "B", 15, 17, 1), reserve("naha", "A", 25, 27, 2, **alternate)),
+    ):
+        assert alice.do("op_join", first=take_off, second=landing)[0] == "granted"
+    clear(alice, haneda, slot, movement=1, pad_state=2, on_pad="JA4")
+    place = {"port": "haneda", "pad": "A", "aircraft": "JA4"}
+    assert haneda.do("op_departed", **place, reservation=slot, time=now_ms())[0] == "granted"
+    return board.rows()[-3:]
+
+
+def a_turnaround_comes_before_the_waiting_list(cluster, board, rows):
+    waiting = bob_takes(cluster, "kansai", "B", rows[1]["start"], "--queue")
+    board.rows()
+    delay(board, rows[1], 10)
+    # 10 more minutes on the pad, the take-off, and the landing.
+    total = f"You pay at most {100 + 120 + 300} JPY."
+    moved = board.sign(total, "At the alternate, you pay at most 120 JPY")[-3:]
+    assert shifts(rows, moved) == [0, 10, 10]
+    check_turnarounds(moved)
+    assert waiting in [row["reservation"] for row in rows_of(cluster, "bob", "waitlisted")]
+    return moved
+
+
+def a_risen_fee_is_confirmed_again(board, rows):
+    board.run(EARLY)
+    delay(board, rows[1], 5)
+    board.offers("you also pay 150 JPY")
+    board.run("window.isEarly = false")
+    board.press(SIGN)
+    board.sees("#notices", "The fee has risen")
+    assert shifts(rows, board.rows()[-3:]) == [0, 0, 0]
+    board.run(DISMISS)
+    moved = board.sign("you also pay 300 JPY")[-3:]
+    assert shifts(rows, moved) == [0, 5, 5]
+    return moved
+
+
+def a_landing_in_the_air_is_held_for_an_hour(board, rows):
+    """The delay is then taken back."""
+    began = now_ms()
+    delay(board, rows[1], 90)
+    moved = board.sign("Moved flights: 1.")[-3:]
+    assert shifts(rows, moved) == [0, 90, 90]
+    assert began + 58 * MINUTE < moved[0]["end"] < now_ms() + 60 * MINUTE
+
+    delay(board, rows[1], -90)
+    assert [row["end"] for row in board.sign("Moved flights: 1.")[-3:]] == [
+        row["end"] for row in rows
+    ]
+
+
+def a_colleagues_delay_is_not_doubled(cluster, board, rows):
+    """The delay begins at the flight in the air, which itself never moves."""
+    delay(board, rows_of(cluster, state="released")[-1], 5)
+    board.offers("Moved flights: 1.")
+    for row in rows[2], rows[1]:
+        words = "--from", iso(row["start"] + 5 * MINUTE), "--for", "2m", "--max-price", "9000"
+        cluster.wallet("alice", "amend", row["reservation"], *words)
+    board.rows()
+    board.press("#side .outdated button")
+    board.offers("This flight was moved to")
+    assert not board.read("#side .sign")
 
 
 def test_a_day_that_has_begun(tmp_path):
@@ -345,6 +480,11 @@ def test_a_day_that_has_begun(tmp_path):
         board = Board(driver, cluster)
         a_waiting_aircraft_keeps_its_pad(cluster, board, tmp_path / "day.csv")
         a_parked_aircraft_starts_from_its_dock(cluster, board)
+        rows = take_off_for_two_legs(cluster, board)
+        rows = a_turnaround_comes_before_the_waiting_list(cluster, board, rows)
+        rows = a_risen_fee_is_confirmed_again(board, rows)
+        a_landing_in_the_air_is_held_for_an_hour(board, rows)
+        a_colleagues_delay_is_not_doubled(cluster, board, rows)
         board.check_console()
 
 
