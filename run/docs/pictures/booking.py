@@ -1,6 +1,7 @@
 #!/usr/bin/python3
-"""run/docs/pictures/booking.py -- writes .github/desk.png: alice books a flight in the
-demo, and her pilot gets its clearance on a phone. It needs run/setup.sh browser.
+"""run/docs/pictures/booking.py -- writes .github/desk.png: alice delays an aircraft on
+the demo's board, and her pilot gets a clearance on a phone. It needs
+run/setup.sh browser, and some minutes until aircraft are in the air.
 """
 
 import re
@@ -14,7 +15,7 @@ sys.path.insert(0, str(ROOT / "tests/support"))
 from browser import browser  # noqa: E402
 from desk import Desk  # noqa: E402
 
-HEIGHT = 900
+WIDTH, HEIGHT, PHONE = 1320, 720, 390
 SIDE_BY_SIDE = """
 document.body.style.cssText = "margin: 0; display: flex; gap: 24px";
 const pictures = arguments[0].map((png) =>
@@ -35,20 +36,26 @@ def resize(driver, width):
 def photograph(driver, address):
     desk = Desk(driver, None, "alice", at=address)
     driver.execute_cdp_cmd("Emulation.setScrollbarsHidden", {"hidden": True})
-    resize(driver, 1200)
-    desk.has("#offer .sign:not([aria-disabled=true])")
-    booking = driver.get_screenshot_as_base64()
+    resize(driver, WIDTH)
+    desk.go("flights")
+    desk.has("[aria-label=PARCEL1] .item.done", 600)
+    desk.press("[aria-label=PARCEL3] .item.shifts")
+    desk.press("[title='Show fewer hours']")
+    desk.press("[name=delay]")
+    desk.has("#side .sign:not([aria-disabled=true])")
+    board = driver.get_screenshot_as_base64()
 
+    desk.go("book")
     desk.press("#offer .sign")
     desk.press("#booked .primary")
     desk.press("#request .sign")
-    resize(driver, 390)
+    resize(driver, PHONE)
     desk.has(".qr", 120)
     clearance = driver.get_screenshot_as_base64()
 
     driver.get("about:blank")
-    resize(driver, 1200 + 24 + 390)
-    driver.execute_async_script(SIDE_BY_SIDE, [booking, clearance])
+    resize(driver, WIDTH + 24 + PHONE)
+    driver.execute_async_script(SIDE_BY_SIDE, [board, clearance])
     driver.save_screenshot(str(ROOT / ".github/desk.png"))
 
 
