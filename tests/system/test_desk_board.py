@@ -42,13 +42,13 @@ window.fetch = async (address, options) => {
     throw new TypeError("lost");
 };
 """
-# While `isEarly` is set, dry runs have half of each fee, as they had some minutes ago.
+# The next `early` dry runs have half of each fee, as they had some minutes ago.
 EARLY = """
 const load = fetch;
-window.isEarly = true;
+window.early = Infinity;
 window.fetch = async (address, options) => {
     const answer = await load(address, options);
-    if (!window.isEarly || !/simulate-series$/.test(address))
+    if (!/simulate-series$/.test(address) || window.early-- <= 0)
         return answer;
     const halve = (name, value) => (name === "amount" ? value >> 1 : value);
     return new Response(JSON.stringify(await answer.json(), halve), answer);
@@ -437,7 +437,15 @@ def a_risen_fee_is_confirmed_again(board, rows):
     board.run(EARLY)
     delay(board, rows[1], 5)
     board.offers("you also pay 150 JPY")
-    board.run("window.isEarly = false")
+    board.run("window.early = 1")  # it rises after the click, before the step is signed
+    board.press(SIGN)
+    board.sees("#job", "The fee has risen")
+    board.run(DISMISS)
+
+    board.run("window.early = Infinity")
+    board.press("[name=rest]")
+    board.offers("you also pay 150 JPY")
+    board.run("window.early = 0")  # it rises while the user reads
     board.press(SIGN)
     board.sees("#notices", "The fee has risen")
     assert shifts(rows, board.rows()[-3:]) == [0, 0, 0]

@@ -24,6 +24,7 @@ import {openReceipt, operation, unhex, unsignedTx} from "./wire.js";
 const SERIES_TXS_MAX = 64;
 const SERIES_BYTES_MAX = 128 * 1024;
 const SERIES_MS = 30000; // a large series can wait for its client's turn
+const FEE_RISE = 1.05;
 const ANY = 1e12; // as a highest price: any. Only dry runs have it
 const NO_LIMITS = {
   price: ANY,
@@ -69,6 +70,30 @@ export async function simulateSeries(desk, series) {
     receipt: openReceipt(unhex(one.receipt)),
   }));
 }
+
+/**
+ * @param {Result[]} results
+ * @returns {Price[]}
+ */
+export const feesOf = (results) =>
+  results.flatMap(({fees}) => fees).map((fee) => ({...fee, price: fee.amount}));
+
+/**
+ * A fee grows with each second, so a small rise needs no new confirmation.
+ * @param {Price[]} shown
+ * @param {Price[]} fees
+ * @returns {boolean}
+ */
+export const hasRisen = (shown, fees) =>
+  fees.some(({currency}) => {
+    const [before, after] = [shown, fees].map((all) =>
+      all.reduce(
+        (sum, one) => sum + (one.currency === currency ? one.price : 0),
+        0,
+      ),
+    );
+    return after > before * FEE_RISE;
+  });
 
 /**
  * Return the price limits with which an operation of this name agrees to a

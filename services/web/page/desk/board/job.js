@@ -3,13 +3,15 @@
 // The browser stores the operations that the user has seen, and how many transactions
 // are granted. So a reload goes on, and signs nothing else. The outbox has the
 // transaction that was on its way, and finds its outcome.
-import {failure} from "../../common/api.js";
+import {failure, wait} from "../../common/api.js";
+import {feesOf, hasRisen, simulateSeries} from "../dry_run.js";
 import {MINUTE} from "../local.js";
 import {recall, remember} from "../memory.js";
 import {PART_NOTE} from "../pending.js";
 import {errorText, outcomeText} from "../signing.js";
 import {hex, unhex} from "../wire.js";
 import {number, say} from "../../common/words.js";
+/** @import {Price} from "../dry_run.js" */
 /** @import {Desk} from "../main.js" */
 /** @import {EncodedOp} from "../wire.js" */
 /** @import {Purpose} from "./plan.js" */
@@ -19,7 +21,7 @@ import {number, say} from "../../common/words.js";
  * @property {string} id
  * @property {string} title
  * @property {number} at the time of the confirmation
- * @property {{ops: [number, string][], purpose: Purpose}[]} batches
+ * @property {{ops: [number, string][], purpose: Purpose, fees: Price[]}[]} batches
  * @property {number} done so many batches are granted
  * @property {string} [problem] why it has stopped
  */
@@ -27,6 +29,28 @@ import {number, say} from "../../common/words.js";
 /** @typedef {ReturnType<typeof openJobs>} Jobs */
 
 const CONSENT_MS = 10 * MINUTE; // after this, the user must look at the rest again
+const AGAIN_MS = 2000; // after a dry run without an answer
+
+/**
+ * Throw unless a confirmation still covers a step. An operation has limits for its
+ * prices, but none for the fee, which grows with time.
+ * @param {Desk} desk
+ * @param {EncodedOp[]} ops
+ * @param {{at: number, fees: Price[]}} confirmed
+ */
+async function checkConsent(desk, ops, {at, fees}) {
+  for (; Math.abs(Date.now() - at) <= CONSENT_MS; await wait(AGAIN_MS)) {
+    const results = await simulateSeries(desk, [ops]).catch(() => {});
+    if (!results) continue;
+    if (hasRisen(fees, feesOf(results)))
+      throw failure(
+        "fee",
+        say("The fee has risen. Read it, and confirm again."),
+      );
+    return;
+  }
+  throw failure("old", say("You confirmed it more than 10 minutes ago."));
+}
 
 /**
  * A key has one job at a time, which all its tabs show.
@@ -55,12 +79,11 @@ export function openJobs(desk, redraw) {
     const note = `${PART_NOTE}${id} ${done}`;
     const sent = desk.outbox.entries(key.hex).find((one) => one.note === note);
     if (sent && !["sending", "waiting"].includes(sent.state)) return sent;
-    if (!sent && Math.abs(Date.now() - at) > CONSENT_MS)
-      throw failure("old", say("You confirmed it more than 10 minutes ago."));
     const ops = batches[done].ops.map(([kind, body]) => ({
       kind,
       body: unhex(body),
     }));
+    if (!sent) await checkConsent(desk, ops, {at, fees: batches[done].fees});
     return desk.outbox.send(key, ops, {note});
   }
 
@@ -119,7 +142,7 @@ export function openJobs(desk, redraw) {
     forget: () => store(null),
     /**
      * @param {string} title
-     * @param {{ops: EncodedOp[], purpose: Purpose}[]} batches
+     * @param {{ops: EncodedOp[], purpose: Purpose, fees: Price[]}[]} batches
      */
     start(title, batches) {
       store({
@@ -127,9 +150,10 @@ export function openJobs(desk, redraw) {
         title,
         at: Date.now(),
         done: 0,
-        batches: batches.map(({ops, purpose}) => ({
+        batches: batches.map(({ops, purpose, fees}) => ({
           ops: ops.map(({kind, body}) => [kind, hex(body)]),
           purpose,
+          fees,
         })),
       });
       resume();

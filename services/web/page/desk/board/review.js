@@ -6,7 +6,13 @@ import {classes, el} from "../../common/dom.js";
 import {number, say} from "../../common/words.js";
 import {detailTexts} from "../book_outcome.js";
 import {obstacleOf} from "../book_plan.js";
-import {agreedOps, simulateSeries, unlimitedOps} from "../dry_run.js";
+import {
+  agreedOps,
+  feesOf,
+  hasRisen,
+  simulateSeries,
+  unlimitedOps,
+} from "../dry_run.js";
 import {flightList, isLive} from "../flight_list.js";
 import {HOUR} from "../local.js";
 import {
@@ -41,7 +47,6 @@ import {about, emptyPlan} from "./plan.js";
  *   seen?: Flight[]}} Offer
  */
 
-const FEE_RISE = 1.05;
 const TYPING_MS = 150;
 const LISTED_MAX = 3; // more texts get a box that scrolls
 
@@ -124,26 +129,6 @@ async function findOffer(desk, task) {
   const effects = effectsOf(ops.flat().map(openOperation), list);
   return {...plan, ops, effects, seen, fees: feesOf(results)};
 }
-
-/** @param {Awaited<ReturnType<typeof simulateSeries>>} results */
-const feesOf = (results) =>
-  results.flatMap(({fees}) => fees).map((fee) => ({...fee, price: fee.amount}));
-
-/**
- * A fee grows with each second, so a small rise needs no new confirmation.
- * @param {Price[]} shown
- * @param {Price[]} fees
- */
-const hasRisen = (shown, fees) =>
-  fees.some(({currency}) => {
-    const [before, after] = [shown, fees].map((all) =>
-      all.reduce(
-        (sum, one) => sum + (one.currency === currency ? one.price : 0),
-        0,
-      ),
-    );
-    return after > before * FEE_RISE;
-  });
 
 /**
  * True if a leg of the offer's aircraft was added, moved or lost since the offer.
@@ -248,7 +233,11 @@ export function openReview(
     if (jobs.current() && !(task.isRest && jobs.current().problem)) return;
     jobs.start(
       task.title(),
-      batches.map(({purpose}, i) => ({purpose, ops: ops[i]})),
+      batches.map(({purpose}, i) => ({
+        purpose,
+        ops: ops[i],
+        fees: feesOf([results[i]]),
+      })),
     );
     onSigned();
   }
