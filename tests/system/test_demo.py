@@ -135,14 +135,14 @@ def test_the_island_service():
         return (end - start).total_seconds() / 60
 
     def move_to_now(*words):
-        """A slow machine may need more notice."""
+        """A slow machine may need more notice. A late go-around is granted without its window."""
         for notice in "+2s", "+10s", "+30s":
             code, out, err = run(BIN / "perch-wallet", *words, "--from", notice, "--config", alice)
-            if code == 0:
+            if code == 0 and "not free" not in err:
                 return
         raise AssertionError(out + err)
 
-    with Demo("--nodes", "1", "--speed", "200", "--faults", "lost=0", terminal=False) as demo:
+    with Demo("--nodes", "1", "--speed", "30", "--faults", "lost=0", terminal=False) as demo:
         alice = Path(demo.wait_for("ready: in (.*);", 120)[1], "wallets/alice.conf")
         assert "run/cluster.sh:" not in demo.text, "a step has failed"
         ids, rows = zip(*log().items())
