@@ -387,6 +387,9 @@ def a_parked_aircraft_starts_from_its_dock(cluster, board):
     board.press("[name=next-leg]")
     board.enter("#side [name=date]", DAY)
     board.press("[data-stop=naha]")
+    board.enter("#side [name=travel]", "12.5")
+    board.offers("JA3: enter a day, whole minutes")
+    board.enter("#side [name=travel]", "")
     assert board.sign("New flights: 1.")[-2]["pad"] == "C"
 
 
@@ -464,6 +467,7 @@ def a_landing_in_the_air_is_held_for_an_hour(board, rows):
     assert began + 58 * MINUTE < moved[0]["end"] < now_ms() + 60 * MINUTE
 
     delay(board, rows[1], -90)
+    board.offers("the aircraft must land by " + iso(rows[0]["end"])[11:16])
     assert [row["end"] for row in board.sign("Moved flights: 1.")[-3:]] == [
         row["end"] for row in rows
     ]

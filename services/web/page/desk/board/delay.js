@@ -7,13 +7,14 @@
 // moved. So a turnaround has no gap between two transactions either.
 import {groupBy, pairs} from "../../common/lists.js";
 import {say} from "../../common/words.js";
-import {DAY, HOUR, MINUTE} from "../local.js";
+import {DAY, HOUR, MINUTE, clockOf} from "../local.js";
 import {
   firstEnd,
   isHeld,
   isOnPad,
   isPlanned,
   isSamePad,
+  ownLength,
   whyUnheld,
 } from "../turnaround.js";
 import {noteText} from "../turnaround_view.js";
@@ -117,6 +118,17 @@ function findStays({days, moving, by, timetable}, plan) {
       stay.until = Math.min(
         landing.end,
         takeOff.start + by - timetable.buffers(landing.port),
+      );
+    const end = stay.isHeld && waits ? landing.end + by : stay.until;
+    if (end < landing.start + ownLength(landing) && !isOnPad(landing))
+      plan.warnings.push(
+        about(
+          landing,
+          say(
+            "This landing's slot gets shorter: the aircraft must land by {0}.",
+            clockOf(landing.port).time(end),
+          ),
+        ),
       );
     rows.forEach((row) => stays.set(row, stay));
   }

@@ -11,10 +11,10 @@ import {loadTimetable} from "./timetable.js";
 /** @import {NewFlight, Plan} from "./plan.js" */
 
 /**
- * take(text) gets each input: "" if that is not valid.
+ * take(text) gets each input: null if that is not valid.
  * @param {string} label
  * @param {Attributes & {name: string}} attributes
- * @param {(text: string) => void} take
+ * @param {(text: string | null) => void} take
  * @returns {Child}
  */
 export const inputField = (label, {value, ...attributes}, take) =>
@@ -25,7 +25,7 @@ export const inputField = (label, {value, ...attributes}, take) =>
     el("input", {
       ...attributes,
       "data-value": value,
-      oninput: ({target}) => take(target.validity.valid ? target.value : ""),
+      oninput: ({target}) => take(target.validity.valid ? target.value : null),
     }),
   );
 

@@ -8,7 +8,7 @@ import {feesOf, hasRisen, simulateSeries} from "../dry_run.js";
 import {MINUTE} from "../local.js";
 import {recall, remember} from "../memory.js";
 import {PART_NOTE} from "../pending.js";
-import {errorText, outcomeText} from "../signing.js";
+import {causeOf, errorText, outcomeText} from "../signing.js";
 import {hex, unhex} from "../wire.js";
 import {number, say} from "../../common/words.js";
 /** @import {Price} from "../dry_run.js" */
@@ -22,6 +22,7 @@ import {number, say} from "../../common/words.js";
  * @property {string} title
  * @property {number} at the time of the confirmation
  * @property {{ops: [number, string][], purpose: Purpose, fees: Price[]}[]} batches
+ * @property {Price[]} fees as confirmed; a batch has those of its last dry run
  * @property {number} done so many batches are granted
  * @property {string} [problem] why it has stopped
  */
@@ -30,27 +31,6 @@ import {number, say} from "../../common/words.js";
 
 const CONSENT_MS = 10 * MINUTE; // after this, the user must look at the rest again
 const AGAIN_MS = 2000; // after a dry run without an answer
-
-/**
- * Throw unless a confirmation still covers a step. An operation has limits for its
- * prices, but none for the fee, which grows with time.
- * @param {Desk} desk
- * @param {EncodedOp[]} ops
- * @param {{at: number, fees: Price[]}} confirmed
- */
-async function checkConsent(desk, ops, {at, fees}) {
-  for (; Math.abs(Date.now() - at) <= CONSENT_MS; await wait(AGAIN_MS)) {
-    const results = await simulateSeries(desk, [ops]).catch(() => {});
-    if (!results) continue;
-    if (hasRisen(fees, feesOf(results)))
-      throw failure(
-        "fee",
-        say("The fee has risen. Read it, and confirm again."),
-      );
-    return;
-  }
-  throw failure("old", say("You confirmed it more than 10 minutes ago."));
-}
 
 /**
  * A key has one job at a time, which all its tabs show.
@@ -63,6 +43,8 @@ export function openJobs(desk, redraw) {
   /** @returns {Job | null} */
   const load = () => JSON.parse(recall("localStorage", name));
   let shown = load();
+  /** @type {Error | null} */
+  let unanswered = null; // the last dry run's error
 
   /** @param {Job | null} job */
   function store(job) {
@@ -72,10 +54,53 @@ export function openJobs(desk, redraw) {
   }
 
   /**
+   * Return a step's dry run. Ask again for as long as the confirmation lasts.
+   * @param {Job} job
+   * @param {EncodedOp[]} ops
+   */
+  async function tryOut({at}, ops) {
+    for (; Math.abs(Date.now() - at) <= CONSENT_MS; await wait(AGAIN_MS)) {
+      try {
+        return await simulateSeries(desk, [ops]);
+      } catch (error) {
+        if (!error.isUnanswered && error.code !== "busy") throw error;
+        unanswered = error;
+        redraw();
+      }
+    }
+    throw failure("old", say("You confirmed it more than 10 minutes ago."));
+  }
+
+  /**
+   * Throw unless the confirmation covers the next step. An operation has limits for
+   * its prices, but none for the fee, which grows with time.
+   * @param {Job} job
+   * @param {EncodedOp[]} ops
+   */
+  async function checkConsent(job, ops) {
+    const results = await tryOut(job, ops).finally(() => (unanswered = null));
+    const code = causeOf(results[0].receipt);
+    if (code) throw failure(code, say("Refused: {0}", desk.refusal(code)));
+
+    job.batches[job.done].fees = feesOf(results);
+    if (
+      hasRisen(
+        job.fees,
+        job.batches.flatMap(({fees}) => fees),
+      )
+    )
+      throw failure(
+        "fee",
+        say("The fee has risen. Read it, and confirm again."),
+      );
+  }
+
+  /**
    * Return the settled entry of a job's next transaction.
    * @param {Job} job
    */
-  async function sendNext({id, at, batches, done}) {
+  async function sendNext(job) {
+    const {id, batches, done} = job;
     const note = `${PART_NOTE}${id} ${done}`;
     const sent = desk.outbox.entries(key.hex).find((one) => one.note === note);
     if (sent && !["sending", "waiting"].includes(sent.state)) return sent;
@@ -83,7 +108,7 @@ export function openJobs(desk, redraw) {
       kind,
       body: unhex(body),
     }));
-    if (!sent) await checkConsent(desk, ops, {at, fees: batches[done].fees});
+    if (!sent) await checkConsent(job, ops);
     return desk.outbox.send(key, ops, {note});
   }
 
@@ -133,22 +158,27 @@ export function openJobs(desk, redraw) {
     current: () => shown,
     /** Return why the present step takes long, or undefined. */
     waitText: () =>
-      desk.outbox
-        .entries(key.hex)
-        .filter(
-          ({note, state}) => note?.startsWith(PART_NOTE) && state === "waiting",
-        )
-        .map((entry) => outcomeText(entry, desk))[0],
+      unanswered
+        ? errorText(unanswered)
+        : desk.outbox
+            .entries(key.hex)
+            .filter(
+              ({note, state}) =>
+                note?.startsWith(PART_NOTE) && state === "waiting",
+            )
+            .map((entry) => outcomeText(entry, desk))[0],
     forget: () => store(null),
     /**
      * @param {string} title
      * @param {{ops: EncodedOp[], purpose: Purpose, fees: Price[]}[]} batches
+     * @param {Price[]} confirmed the fees that the user has seen
      */
-    start(title, batches) {
+    start(title, batches, confirmed) {
       store({
         id: crypto.randomUUID(),
         title,
         at: Date.now(),
+        fees: confirmed,
         done: 0,
         batches: batches.map(({ops, purpose, fees}) => ({
           ops: ops.map(({kind, body}) => [kind, hex(body)]),

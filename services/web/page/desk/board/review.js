@@ -238,6 +238,7 @@ export function openReview(
         ops: ops[i],
         fees: feesOf([results[i]]),
       })),
+      offer.fees,
     );
     onSigned();
   }

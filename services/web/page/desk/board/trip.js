@@ -10,7 +10,7 @@ import {errorText} from "../signing.js";
 import {travelTime} from "../speed.js";
 import {button, createStops, inputField} from "./forms.js";
 import {planFlights} from "./place.js";
-import {about} from "./plan.js";
+import {about, emptyPlan} from "./plan.js";
 import {searchTrips} from "./search.js";
 /** @import {Port} from "#openapi" */
 /** @import {Desk} from "../main.js" */
@@ -24,7 +24,7 @@ import {searchTrips} from "./search.js";
  * @property {string} date on the clock of the first port
  * @property {string} time of the first take-off; "": as soon as possible
  * @property {number} landed start of the landing before it, or 0
- * @property {string} [rounds] the text of its field, like the next two
+ * @property {string} [rounds] the text of its field, like the next two; null: not valid
  * @property {string} [ground] minutes from a landing to the next take-off
  * @property {string} [travel] minutes of each leg; "": by its distance
  */
@@ -35,6 +35,13 @@ const GROUND_MINUTES = "15";
 
 /** @param {Trip} trip */
 const isRound = ({route}) => route.length > 1 && route[0] === route.at(-1);
+
+/** @param {Trip} trip */
+const isValid = (trip) =>
+  trip.date &&
+  trip.ground &&
+  trip.travel !== null &&
+  (trip.rounds || !isRound(trip));
 
 /**
  * @param {Trip} trip
@@ -102,6 +109,7 @@ function createPicker(add, redraw) {
       .slice(0, picked ? -1 : undefined)
       .filter(Boolean);
     const ports = await Promise.all(words.map(find));
+    if (words.length > 0 && !field.value) return; // an earlier Enter has taken them
     const missing = words.find((_, i) => ports[i].length === 0);
     if (missing) throw new Error(say("No port has the name {0}.", missing));
     add([...ports.map(([{name}]) => name), picked].filter(Boolean));
@@ -166,7 +174,7 @@ function createPicker(add, redraw) {
 export function tripTask(desk, first, ask, redraw) {
   const stops = createStops(desk, ask);
   /** @type {Trip} */
-  let trip = {...first, ground: GROUND_MINUTES, rounds: "1"};
+  let trip = {...first, ground: GROUND_MINUTES, rounds: "1", travel: ""};
   const trips = new Map([[trip.aircraft, trip]]);
 
   /** @param {Partial<Trip>} changes */
@@ -179,9 +187,18 @@ export function tripTask(desk, first, ask, redraw) {
   const pickerShape = createPicker(add, redraw);
 
   async function plan() {
-    const own = [...trips.values()].filter(
-      ({route, date}) => route.length > 1 && date,
-    );
+    const own = [...trips.values()].filter(({route}) => route.length > 1);
+    const obstacles = own
+      .filter((one) => !isValid(one))
+      .map(({aircraft}) =>
+        say(
+          "{0}: enter a day, whole minutes from 1 to 1440, and up to {1} rounds.",
+          aircraft,
+          ROUNDS_MAX,
+        ),
+      );
+    if (obstacles.length > 0) return {...emptyPlan(), obstacles};
+
     const wanted = await Promise.all(own.map(legsOf));
     const setting = await stops.settingFor(wanted.flat());
     const found = searchTrips(wanted, setting);
@@ -223,7 +240,7 @@ export function tripTask(desk, first, ask, redraw) {
         type: "number",
         min: 1,
         max,
-        value: trip[name] ?? "",
+        value: trip[name],
         placeholder: name === "travel" ? say("auto") : null,
       },
       (text) => edit({[name]: text}),
@@ -263,7 +280,7 @@ export function tripTask(desk, first, ask, redraw) {
           ? `${say("Take-off")} (${clockOf(trip.route[0]).zone(Date.parse(trip.date))})`
           : say("Take-off: the soonest"),
         {name: "time", type: "time", value: trip.time},
-        (time) => edit({time}),
+        (time) => edit({time: time ?? ""}),
       ),
       numberField("travel", say("Flight, min"), 1440),
       numberField("ground", say("Turnaround, min"), 1440),
@@ -281,6 +298,7 @@ export function tripTask(desk, first, ask, redraw) {
         ...next,
         ground,
         rounds,
+        travel: "",
         ...(isFirst && {date, time}),
       };
       trips.set(trip.aircraft, trip);
