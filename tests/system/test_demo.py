@@ -102,7 +102,7 @@ def test_in_a_terminal():
         demo.wait_for("Perch islands")
         directory = demo.wait_for("ready: in (.*);")[1]
         run(SCRIPT, "kill", "the_blue_sky", "--dir", directory)
-        demo.wait_for(r"the_blue_sky +\d+ down since")
+        demo.wait_for("the_blue_sky is down")
         os.write(demo.output, b"p")
         demo.wait_for("paused  p go on")
         os.write(demo.output, b"\x03")
@@ -335,7 +335,7 @@ def test_frozen_node():
         try:
             for form in ([], ["--json"]):
                 code, out, err = run(SCRIPT, "status", *form, "--dir", cluster.dir)
-                assert code == 1 and re.search(f"no answer: [^;]*{name}", err), out + err
+                assert code == 1 and "no answer: " + name in err, out + err
         finally:
             os.kill(cluster.pid(name), signal.SIGCONT)
 
@@ -359,14 +359,14 @@ class Lesson:
 
     def fix(self, problem):
         """The status must report exactly this problem. Run the command that it
-        names as the fix. On a busy machine, other nodes can be silent for a moment."""
+        names as the fix."""
 
         def reported():
             code, _, err = self.run("status")
-            is_alone = err.count("run/cluster.sh ") == 1
-            return code == 1 and err.startswith(problem) and is_alone and err
+            return code == 1 and err.startswith(problem) and err
 
         err = until(reported, 20, problem)
+        assert err.count("run/cluster.sh ") == 1, err
         self.do(*err.split("run/cluster.sh ")[1].split())
         until(lambda: self.run("status")[0] == 0, 20, "all is well")
 

@@ -26,7 +26,8 @@ from web_client import Web
 
 from selenium.webdriver import ActionChains, Keys
 
-DAY = date(2)  # still a later day if midnight passes
+IS_LATE = time.gmtime().tm_hour == 23  # midnight may pass, and DAY must stay a later day
+DAY = date(1 + IS_LATE)
 NINE = 1000 * calendar.timegm(time.strptime(DAY + " 09", "%Y-%m-%d %H"))
 DISMISS = "document.querySelectorAll('#notices button').forEach((button) => button.click())"
 # After so many transactions, each request is lost, or else its answer.
@@ -226,7 +227,7 @@ def a_route_is_repeated(cluster, board, rows):
     board.press(bar(rows[0]))
     board.press("[name=repeat]")
     board.press("#side [name=flight]")
-    # The last day of the four weeks can be too far ahead for the ledger.
+    # If IS_LATE, the last day of the four weeks can be too far ahead for the ledger.
     last = board.run("return document.querySelector('#side [name=until]').value")
     days = [time.gmtime(NINE / 1000 + 86400 * i) for i in range(1, 29)]
     days = [at for at in days if at.tm_wday < 5 and time.strftime("%F", at) <= last]
@@ -239,7 +240,7 @@ def a_route_is_repeated(cluster, board, rows):
     booked = board.sign(f"New flights: {len(days)}.")
     added = [row for row in booked if row["start"] > NINE + 900 * MINUTE]
     assert [time.gmtime(row["start"] / 1000) for row in added[::2]] == days
-    assert len(days) >= 19 and board.actions <= 6
+    assert len(days) >= 20 - IS_LATE and board.actions <= 6
 
 
 def a_return_starts_where_the_aircraft_is(cluster, board, rows):
@@ -385,7 +386,7 @@ def a_parked_aircraft_starts_from_its_dock(cluster, board):
     board.choose(slot.hex())
     board.has(".flight[data-state=parked]")
     board.press("[name=next-leg]")
-    board.enter("#side [name=date]", DAY)
+    board.enter("#side [name=date]", date(2))
     board.press("[data-stop=naha]")
     board.enter("#side [name=travel]", "12.5")
     board.offers("JA3: enter a day, whole minutes")
