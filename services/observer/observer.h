@@ -43,7 +43,7 @@ void note_block(struct monitor *monitor, const struct perch_block *block,
 /* ---- print.c: JSON lines ---- */
 /* Print the selected lines for an event that the monitor has processed. */
 void print_event(struct observer *observer, const struct perch_event *event);
-/* Print the last alarm as a JSON line, or else on standard error. Skip an alarm
+/* Print each alarm as a JSON line, or else on standard error. Skip an alarm
  * that was printed before, or that the terminal shows. */
 void print_alarm(struct observer *observer);
 

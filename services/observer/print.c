@@ -205,16 +205,17 @@ void print_event(struct observer *observer, const struct perch_event *event)
 
 void print_alarm(struct observer *observer)
 {
-	const char *text = observer->monitor.model.alarm;
-	if (observer->printed_alarms == observer->monitor.model.alarms)
-		return;
-	observer->printed_alarms = observer->monitor.model.alarms;
-	if (observer->json_events & JSON_NODE) {
-		struct json json = begin("alarm");
-		json_text(&json, "text", text);
-		json_number(&json, "time", clock_wall());
-		finish(&json);
-	} else if (!observer->screen) {
-		fprintf(stderr, "perch-observer: ALARM %s\n", text);
+	const char *text;
+
+	while ((text = model_next_alarm(&observer->monitor.model,
+			&observer->printed_alarms)) != NULL) {
+		if (observer->json_events & JSON_NODE) {
+			struct json json = begin("alarm");
+			json_text(&json, "text", text);
+			json_number(&json, "time", clock_wall());
+			finish(&json);
+		} else if (!observer->screen) {
+			fprintf(stderr, "perch-observer: ALARM %s\n", text);
+		}
 	}
 }

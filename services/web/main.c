@@ -178,9 +178,9 @@ static void log_event(const struct perch_event *event)
 			event->failure->text);
 	admission_log(web.monitor.client, event);
 	log_impossible(model);
-	if (model->alarms != alarms)
-		log_error("alarm", "%s", model->alarm);
-	alarms = model->alarms;
+	for (const char *text;
+		(text = model_next_alarm(model, &alarms)) != NULL;)
+		log_error("alarm", "%s", text);
 }
 
 static void take_event(const struct perch_event *event)

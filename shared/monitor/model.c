@@ -107,7 +107,19 @@ void model_alarm(struct model *model, const char *format, ...)
 	va_start(arguments, format);
 	vsnprintf(model->alarm, sizeof(model->alarm), format, arguments);
 	va_end(arguments);
-	model->alarms++;
+	memcpy(model->recent_alarms[model->alarms++ % MODEL_ALARMS_MAX],
+		model->alarm, ALARM_SIZE);
+}
+
+const char *model_next_alarm(const struct model *model, unsigned *seen)
+{
+	if (*seen >= model->alarms) {
+		*seen = model->alarms;
+		return NULL;
+	}
+	if (model->alarms - *seen > MODEL_ALARMS_MAX)
+		*seen = model->alarms - MODEL_ALARMS_MAX;
+	return model->recent_alarms[(*seen)++ % MODEL_ALARMS_MAX];
 }
 
 void model_note(struct model *model, int64_t time, bool refused,

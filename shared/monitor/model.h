@@ -23,6 +23,7 @@ enum {
 	MODEL_PARTY_SLOTS = 1 << 15,
 	MODEL_RATE_SECONDS = 10,
 	ALARM_SIZE = 400,
+	MODEL_ALARMS_MAX = 64,
 	MODEL_SPAN_MS = 60 * 60 * 1000, /* time that the timetable covers */
 	MODEL_HEIGHTS_MAX = 256, /* number of last heights checked for forks */
 	MODEL_RIVALS_MAX = 16,   /* maximum of blocks stored for one height */
@@ -193,6 +194,7 @@ struct model {
 	int64_t waiting_since, stalled_ms;
 	unsigned alarms;
 	char alarm[ALARM_SIZE]; /* text of the last alarm */
+	char recent_alarms[MODEL_ALARMS_MAX][ALARM_SIZE]; /* a ring */
 	/* totals of the verified blocks so far */
 	uint64_t first_height, height, txs, granted, refused;
 	int64_t rate_second; /* newest second counted in `rate` */
@@ -211,6 +213,8 @@ struct happening *model_happening(struct model *model, enum happening_kind kind,
 	size_t node, int64_t now);
 void model_alarm(struct model *model, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
+/* Return the next alarm that is still stored, or NULL. `seen` starts at 0. */
+const char *model_next_alarm(const struct model *model, unsigned *seen);
 void model_note(struct model *model, int64_t time, bool refused,
 	const char *format, ...) __attribute__((format(printf, 4, 5)));
 

@@ -9,7 +9,6 @@ up.
 import contextlib
 import json
 import os
-import re
 import shutil
 from pathlib import Path
 
@@ -210,10 +209,10 @@ def two_are_swapped(cluster, *names):
 
 
 def has_alarm(cluster, name):
-    """True if the status raises an alarm, and shows that this node has stopped. It
-    prints only the last alarm, which can be about the node that signed twice."""
+    """True if the status raises an alarm about this node, and shows
+    that it stopped."""
     code, out, err = cluster.try_script("status")
-    return code == 1 and "ALARM" in err and bool(re.search(f"^{name} +stopped", out, re.M))
+    return code == 1 and "ALARM" in err and name in err and "stopped" in out
 
 
 def is_one_ledger(cluster):

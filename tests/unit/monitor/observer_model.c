@@ -516,3 +516,18 @@ TEST(an_impossible_height_is_ignored)
 	assert_int_equal(model.note_count, 1);
 	assert_int_equal(model.alarms, 0);
 }
+
+TEST(an_alarm_does_not_hide_the_one_before)
+{
+	unsigned seen = model.alarms;
+
+	model_alarm(&model, "stopped");
+	model_alarm(&model, "signed twice");
+	assert_string_equal(model_next_alarm(&model, &seen), "stopped");
+	assert_string_equal(model_next_alarm(&model, &seen), "signed twice");
+	assert_null(model_next_alarm(&model, &seen));
+
+	for (int i = 0; i <= MODEL_ALARMS_MAX; i++)
+		model_alarm(&model, "%d", i);
+	assert_string_equal(model_next_alarm(&model, &seen), "1");
+}
