@@ -15,7 +15,7 @@ import zmq
 from cluster import Cluster, memory_kb, until
 from pyclient import Link, now_ms
 from signer import Signer
-from web_client import API, RAW, TOKEN, Web, check
+from web_client import API, RAW, TOKEN, Web, check, get
 
 MANY = 70  # reservations; an evaluator answers with 64 at most
 READERS = 600  # more than perch-web serves at a time
@@ -193,7 +193,7 @@ def no_gaps(cluster, web):
                     last = height
             cluster.stop("web")
             web.__init__(cluster)
-        _, got = web.ask("GET", f"/api/v1/blocks?from={first}&limit=50")
+        got = get(web, f"blocks?from={first}&limit=50", after={"height": last})
         assert [b["height"] for b in got["blocks"]] == list(range(first, first + 50)), got["blocks"]
     with Events(web, f"?from={10**9}") as events:
         assert events.status == 503
@@ -259,10 +259,14 @@ def readers(web):
         )
 
 
-def is_refused(link):
-    """True if the answer is that there are too many readers."""
-    link.settimeout(60)
-    return link.recv(12) == b"HTTP/1.1 503"
+def is_one_refused(links):
+    """True if an answer is that there are too many readers. It need not be the
+    last one: requests that wait together are served in any order."""
+    for link in reversed(links):
+        link.settimeout(60)
+        if link.recv(12) == b"HTTP/1.1 503":
+            return True
+    return False
 
 
 def many_readers(cluster, web):
@@ -276,7 +280,7 @@ def many_readers(cluster, web):
             link.sendall(b"GET /api/v1/events?from=1 HTTP/1.1\r\nHost: localhost\r\n\r\n")
             idle.append(link)
         until(lambda: web.ask("GET", "/api/v1/status")[0] == 200, 10, "a status")
-        assert is_refused(idle[-1]), "there is room for all readers"
+        assert is_one_refused(idle), "there is room for all readers"
         for link in idle[:200]:
             link.close()
 
@@ -339,7 +343,7 @@ def strangers(_, web):
             link.close()
     until(lambda: readers(web) == 0, 20, "all readers are gone")
     links = [connect(web, "127.0.0.1", events) for _ in range(READERS)]
-    assert is_refused(links[-1]), "there is room for all readers"
+    assert is_one_refused(links), "there is room for all readers"
     until(
         lambda: status_of(web, "/api/v1/events") == 200, 40, "readers that take nothing are ended"
     )
