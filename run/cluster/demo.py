@@ -16,7 +16,7 @@ from genesis import first_protocol
 from layout import FLEETS, Cluster, load, locked, read
 from lookup import observer
 from options import Options
-from programs import BIN, NO_STDERR, NO_STDOUT, capture, spawn
+from programs import BIN, NO_STDOUT, STDERR_TO_STDOUT, capture, spawn
 from regions import AIRCRAFT, COMPANIES
 from up import build, lack, prepare, print_next_steps, start_all
 
@@ -53,10 +53,9 @@ def set_up(cluster: Cluster) -> None:
     wait = ("--wait", "final" if cluster.islands else "received")
     for signer, *words in first_commands(cluster):
         command = [BIN / "perch-wallet", *words, *wait, "--config", cluster.wallet(signer)]
-        if capture(command, NO_STDERR)[0] != 0:
-            complain(
-                f"perch-wallet {words[0]} has failed for {signer}; the demo goes on without it"
-            )
+        code, output = capture(command, STDERR_TO_STDOUT)
+        if code != 0:
+            complain(f"the demo goes on without {words[0]} for {signer}: {output.strip()}")
 
 
 def start_fleets(cluster: Cluster) -> None:

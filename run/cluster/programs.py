@@ -25,6 +25,7 @@ NO_STDIN = (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0)
 NO_STDOUT = (os.POSIX_SPAWN_OPEN, 1, os.devnull, os.O_WRONLY, 0)
 NO_STDERR = (os.POSIX_SPAWN_OPEN, 2, os.devnull, os.O_WRONLY, 0)
 STDOUT_TO_STDERR = (os.POSIX_SPAWN_DUP2, 2, 1)
+STDERR_TO_STDOUT = (os.POSIX_SPAWN_DUP2, 1, 2)
 
 
 def spawn(command: Command, *redirections: tuple) -> int:

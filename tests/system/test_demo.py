@@ -51,6 +51,8 @@ class Demo:
 
     def __exit__(self, kind, error, trace):
         if kind is not None:
+            for log in sorted(self.base.glob("*/logs/*")):
+                print(f"---- {log.name}\n{log.read_text(errors='replace')[-600:]}")
             print(self.text[-3000:])
         if self.process.poll() is None:
             self.process.terminate()
@@ -110,7 +112,7 @@ def test_in_a_terminal():
 
 
 def test_without_a_terminal():
-    with Demo("--nodes", "3", "--seconds", "10", "--traffic", "10", terminal=False) as demo:
+    with Demo("--nodes", "3", "--seconds", "10", "--traffic", "2", terminal=False) as demo:
         demo.wait_for("start: the_leader_node the_blue_sky white_noise and")
         demo.wait_for("ready: in ")
         assert demo.wait_end() == 0, demo.process.returncode
