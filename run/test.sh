@@ -3,7 +3,7 @@
 #
 # No test gets a second try: one that fails now and then has a race, in the test
 # or in Perch. The last lines name each test that lacks a tool:
-# "skipped: NAME: REASON".
+# "skipped: NAME: REASON", and repeat the cause of each failure.
 #
 # usage:
 #   run/test.sh            the short run: five minutes at most on two cores. It
@@ -65,7 +65,18 @@ fi
 export PERCH_SEED
 echo "== PERCH_SEED=$PERCH_SEED"
 
-bad="" skipped=""
+bad="" skipped="" failures=""
+
+# Print why the tests of the last ctest have failed: the lines in which pytest,
+# cmocka and the sanitizers name a place and a cause.
+causes() {
+	awk '/^[0-9]+\/[0-9]+ Test: / { test = $3; text = ""; count = 0 }
+	/^E  |: in [a-z_0-9]+$|ERROR|error:|^\[ +(LINE|FAILED)/ && count++ < 12 {
+		text = text "\n    " substr($0, 1, 300)
+	}
+	/^Test Failed/ { print "failed: " test text }' \
+		"build/$name/Testing/Temporary/LastTest.log"
+}
 
 # Tests with real processes mostly wait, so ten run at a time. The limit of
 # time only ends a test that hangs: on a busy machine, miners are very slow.
@@ -74,6 +85,8 @@ tests() {
 		--timeout 1800 --no-tests=error "$@"
 	code=$?
 
+	[ $code = 0 ] || failures="$failures
+$(causes)"
 	skipped="$skipped
 $(awk '/^[0-9]+\/[0-9]+ Test: / { test = $3 }
 	sub(/^(skipped|SKIPPED [^:]*:[0-9]+): /, "") { print "skipped: " test ": " $0 }' \
@@ -189,6 +202,7 @@ long)
 esac
 printf '%s\n' "$skipped" | sed '/^$/d' | sort -u
 [ -z "$bad" ] || {
+	printf '%s\n' "$failures" | sed '/^$/d'
 	echo "run/test.sh: not good:$bad" >&2
 	exit 1
 }
