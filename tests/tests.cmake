@@ -389,6 +389,10 @@ foreach(file ${system_tests})
 	set_tests_properties(${tests} PROPERTIES
 		LABELS "system;rest;long" COST 100 ENVIRONMENT
 		"PERCH_BIN=${CMAKE_BINARY_DIR}/bin;PERCH_BUILD_TYPE=${CMAKE_BUILD_TYPE};ASAN_OPTIONS=detect_leaks=0;TSAN_OPTIONS=ignore_noninstrumented_modules=1:halt_on_error=1")
+	file(STRINGS ${file} has_browser REGEX "^ *from (board|browser|desk|desk_tab) ")
+	if(has_browser)
+		list(APPEND busy_tests ${tests})
+	endif()
 endforeach()
 set_property(TEST system_session APPEND PROPERTY ENVIRONMENT
 	ASAN_OPTIONS=detect_leaks=1)
@@ -512,6 +516,15 @@ set_property(TEST unit_backup APPEND PROPERTY LABELS rest)
 set_tests_properties(unit_raft_exhaustive unit_bft_exhaustive unit_backup
 	source_tidy PROPERTIES COST 50)
 set_tests_properties(fuzz_replay source_format source_words PROPERTIES COST 40)
+
+# Ten tests run at a time, which suits those that mostly wait. A test that keeps
+# a core busy counts as three: beside nine browsers, a cluster gets so little
+# time that its requests time out. Two short tests in a browser must start early.
+list(REMOVE_ITEM busy_tests system_desk_booking system_page)
+set_tests_properties(${busy_tests} attack_airway_flood install_minimal
+	source_planted source_tidy system_airway_groups system_airway_scans
+	system_bench system_conformance_javascript system_demo system_gaps
+	unit_bft_exhaustive unit_raft_exhaustive PROPERTIES PROCESSORS 3)
 
 # run/test.sh arm64: the unit tests of the controller and of libperch, and of
 # the encodings that must be the same on each processor.

@@ -5,6 +5,9 @@ function(sim_test name labels)
 	add_test(NAME sim_${name} COMMAND perch-sim ${ARGN})
 	set_tests_properties(sim_${name} PROPERTIES LABELS "sim;${labels}" COST 40
 		ENVIRONMENT "ASAN_OPTIONS=abort_on_error=1:detect_leaks=0;UBSAN_OPTIONS=abort_on_error=1:print_stacktrace=1")
+	if("rest" IN_LIST labels) # it keeps a core busy: see tests/tests.cmake
+		set_tests_properties(sim_${name} PROPERTIES PROCESSORS 3)
+	endif()
 endfunction()
 
 # At most one run in ten may be void, so each test has enough seeds for that.
