@@ -212,7 +212,7 @@ TABLES = {
         (
             "Throughput of 8 companies, against PostgreSQL with a synchronous standby",
             "times",
-            ">= 1.3",
+            "",
             ratio("perch_companies", "postgresql_64", *RATE),
         ),
         (

@@ -38,7 +38,7 @@ def measure(headings, *arguments):
 
 
 def verdicts_of(companies, **more):
-    """Judge a run in which PostgreSQL has answered 1,000 requests a second."""
+    """Judge a run in which etcd has answered 1,000 requests a second."""
     load = {
         "name": "perch_companies",
         "conflicts": True,
@@ -47,7 +47,7 @@ def verdicts_of(companies, **more):
         **more,
     }
     rows = [
-        {"name": "postgresql_64", "per_second": 1000},
+        {"name": "etcd_64", "per_second": 1000},
         *({**load, "per_second": rate} for rate in companies),
     ]
     with tempfile.TemporaryDirectory() as directory:
@@ -57,17 +57,17 @@ def verdicts_of(companies, **more):
             (ROOT / "run/docs/internals/performance.md").read_text(), directory
         )
         ((_, value, _, word, _),) = rows_of(directory, "Against other systems")
-    assert f"| {value} | ≥ 1.3" in page, page
+    assert f"| {value} | ≥ 2.3" in page, page
     return word
 
 
 def test_a_target_is_met_by_the_unrounded_median():
     for word, wanted in (
-        (verdicts_of([1300]), "met"),
-        (verdicts_of([1299]), "MISSED"),
-        (verdicts_of([1000, 1200, 9000]), "MISSED"),
-        (verdicts_of([2000], lost=1), "VOID"),
-        (verdicts_of([2000], ops_refused=1200), "VOID"),
+        (verdicts_of([2300]), "met"),
+        (verdicts_of([2299]), "MISSED"),
+        (verdicts_of([2000, 2200, 9000]), "MISSED"),
+        (verdicts_of([3000], lost=1), "VOID"),
+        (verdicts_of([3000], ops_refused=1200), "VOID"),
     ):
         assert word == wanted, f"{word} in place of {wanted}"
 
