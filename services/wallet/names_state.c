@@ -21,7 +21,8 @@ const struct genesis *names_genesis(const struct wallet *wallet)
 	char why[GENESIS_WHY];
 
 	if (!is_loaded && path != NULL)
-		is_loaded = genesis_load(&genesis, path, why) == ERR_OK;
+		is_loaded =
+			genesis_load_as_client(&genesis, path, why) == ERR_OK;
 	return is_loaded ? &genesis : NULL;
 }
 

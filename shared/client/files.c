@@ -22,7 +22,7 @@ enum perch_err perch_genesis_read(
 
 	CHECK(genesis != NULL);
 	crypto_start();
-	err = genesis_load(genesis, path, why);
+	err = genesis_load_as_client(genesis, path, why);
 	if (err == ERR_OK && strlen(path) >= sizeof(out->genesis)) {
 		snprintf(why, PERCH_WHY_MAX, "%.100s...: this path is too long",
 			path);

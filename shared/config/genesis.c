@@ -28,6 +28,8 @@ struct genesis_reader {
 	char at[120]; /* current section or entry: "ports/haneda/pads" */
 	struct genesis *out;
 	bool nodes_only; /* skip the ports, the operators and the observers */
+	bool is_client;  /* see genesis_load_as_client */
+	bool checks_points; /* check that the keys of this section are valid */
 };
 
 static bool streq(const char *a, const char *b)
@@ -113,7 +115,7 @@ static bool read_key(
 		hex_decode(out->bytes, KEY_SIZE, text) != ERR_OK)
 		return refuse(reader,
 			"a key is 64 hex digits (perch-wallet key show)");
-	return key_is_valid(out) ||
+	return !reader->checks_points || key_is_valid(out) ||
 	       refuse(reader, "not a valid Ed25519 public key");
 }
 
@@ -579,10 +581,13 @@ static bool read_section(
 {
 	struct genesis *out = to;
 	const char *name = section->name;
-	if (reader->nodes_only &&
-		(streq(name, "ports") || streq(name, "operators") ||
-			streq(name, "observers")))
+	bool has_clients = streq(name, "ports") || streq(name, "operators") ||
+			   streq(name, "observers");
+
+	if (reader->nodes_only && has_clients)
 		return true;
+	reader->checks_points = !reader->is_client || !has_clients;
+
 	if (streq(name, "perch"))
 		return read_perch(reader, section);
 	if (streq(name, "pow"))
@@ -675,13 +680,28 @@ static enum err read_tree(struct genesis_reader *reader, struct zpl *root)
 	return good ? ERR_OK : ERR_CONFIG;
 }
 
+static enum err load(struct genesis_reader *reader)
+{
+	struct genesis *out = reader->out;
+	struct zpl *root = NULL;
+	memset(out, 0, sizeof(*out));
+	enum err err =
+		zpl_load(&root, &out->network, reader->path, reader->why);
+	return err != ERR_OK ? err : read_tree(reader, root);
+}
+
 enum err genesis_load(struct genesis *out, const char *path, char *why)
 {
 	struct genesis_reader reader = {.path = path, .why = why, .out = out};
-	struct zpl *root = NULL;
-	memset(out, 0, sizeof(*out));
-	enum err err = zpl_load(&root, &out->network, path, why);
-	return err != ERR_OK ? err : read_tree(&reader, root);
+	return load(&reader);
+}
+
+enum err genesis_load_as_client(
+	struct genesis *out, const char *path, char *why)
+{
+	struct genesis_reader reader = {
+		.path = path, .why = why, .out = out, .is_client = true};
+	return load(&reader);
 }
 
 static enum err parse(struct genesis_reader *reader, struct view text)

@@ -16,7 +16,13 @@ enum { GENESIS_WHY = 300 };
  * setting, and the fix. ERR_IO. */
 MUST_CHECK enum err genesis_load(
 	struct genesis *out, const char *path, char *why);
-/* The same for a text in memory. Messages name it `path`. */
+/* The same, but do not check that the keys of controllers, operators and
+ * observers are valid points, which takes 0.15 ms for each. No node starts with
+ * an invalid key, and each certificate signs the hash of this file. So a file
+ * with such a key never gets a certified answer. */
+MUST_CHECK enum err genesis_load_as_client(
+	struct genesis *out, const char *path, char *why);
+/* Like genesis_load, for a text in memory. Messages name it `path`. */
 MUST_CHECK enum err genesis_parse(
 	struct genesis *out, const char *path, struct view text, char *why);
 /* The same, but skip the ports, the operators and the observers. A verifier of

@@ -414,6 +414,32 @@ TEST(a_key_of_small_order_is_refused)
 	genesis_free(&genesis);
 }
 
+/* Each key in turn is invalid. The first three are those of the authority and
+ * the nodes. A client may skip the others only because a node does not. */
+TEST(a_node_checks_all_keys_and_a_client_those_that_it_trusts)
+{
+	char text[TEXT_MAX], hex[2 * KEY_SIZE + 1], path[PATH_SIZE];
+	char why[GENESIS_WHY];
+
+	path_of(path, top, "genesis.zpl");
+	for (unsigned i = 0; i < 8; i++) {
+		struct key key = pair_of(i).key;
+
+		fill_in(text, good);
+		hex_encode(hex, view_of(key.bytes, KEY_SIZE));
+		char *at = strstr(text, hex);
+		CHECK(at != NULL);
+		memset(at, '0', 2 * KEY_SIZE);
+		at[1] = '1';
+
+		assert_int_equal(load_bytes(view_text(text), why), ERR_CONFIG);
+		genesis_free(&genesis);
+		assert_int_equal(genesis_load_as_client(&genesis, path, why),
+			i < 3 ? ERR_CONFIG : ERR_OK);
+		genesis_free(&genesis);
+	}
+}
+
 /* Load the valid genesis with these lines in its section `limits`. */
 static enum err load_limits(const char *lines, char why[GENESIS_WHY])
 {

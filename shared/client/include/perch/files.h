@@ -40,7 +40,8 @@ struct perch_network {
 	struct perch_voter_change changes[PERCH_CHANGES_MAX];
 };
 
-/* Read a genesis file. `why`: PERCH_WHY_MAX bytes to explain an error. */
+/* Read a genesis file. `why`: PERCH_WHY_MAX bytes to explain an error. Only
+ * nodes check that the keys of ports, operators and observers are valid. */
 enum perch_err perch_genesis_read(
 	const char *path, struct perch_network *out, char *why);
 /* Use the chain with this name, or with NULL the first one, as after
