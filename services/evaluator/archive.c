@@ -38,6 +38,7 @@ static const struct database_kind database_kind = {
 	.open_tables_max = 200,
 	.buffer_bytes = 32 << 20,
 	.block_bytes = 8 << 10,
+	.is_compressed = true,
 };
 
 struct archive {

@@ -212,8 +212,9 @@ static void make_options(struct database *database)
 	leveldb_options_set_block_size(database->options,
 		database->kind->block_bytes > 0 ? database->kind->block_bytes
 						: TABLE_BLOCK_BYTES);
-	leveldb_options_set_compression(
-		database->options, leveldb_no_compression);
+	leveldb_options_set_compression(database->options,
+		database->kind->is_compressed ? leveldb_snappy_compression
+					      : leveldb_no_compression);
 	if (database->kind->open_tables_max > 0)
 		leveldb_options_set_max_open_files(database->options,
 			database->kind->open_tables_max + OTHER_FILES);

@@ -33,6 +33,9 @@ struct database_kind {
 	/* Each block of a table costs a system call to write, and a checksum at
 	 * each read. 0: 1 KiB, for a database that is read often. */
 	size_t block_bytes;
+	/* Write new tables with Snappy. Each block says whether it is
+	 * compressed, so this is no part of `format`. */
+	bool is_compressed;
 };
 
 /* Open or create the database in `directory`, and lock it. `verify`: read every

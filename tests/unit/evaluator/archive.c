@@ -9,6 +9,7 @@
 
 #include <errno.h>
 #include <glob.h>
+#include <sys/stat.h>
 
 #include "unit/fixtures/directory.h"
 #include "evaluator/archive.h"
@@ -160,7 +161,7 @@ TEST(a_damaged_block_leaves_no_hole_in_the_history)
 {
 	char path[PATH_SIZE], name[32];
 
-	for (off_t percent = 60; percent < 100; percent += 2) {
+	for (off_t percent = 20; percent < 100; percent += 4) {
 		snprintf(name, sizeof(name), "%d", (int)percent);
 		make_archive(name);
 		assert_true(find_file(path, "archive/*.ldb"));
@@ -240,4 +241,16 @@ static void open_another_format(void *unused)
 TEST(another_format_is_refused)
 {
 	assert_int_equal(unit_run(open_another_format, NULL), 0);
+}
+
+/* An entry takes 42 bytes here, and 157 without compression. */
+TEST(tables_are_compressed)
+{
+	char path[PATH_SIZE];
+	struct stat table;
+
+	make_archive("compressed");
+	assert_true(find_file(path, "archive/*.ldb"));
+	assert_int_equal(stat(path, &table), 0);
+	assert_in_range(table.st_size / (BLOCKS * CHANGES), 1, 70);
 }
