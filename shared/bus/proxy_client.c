@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <sys/epoll.h>
 #include <unistd.h>
+#include <zmq.h>
 
 #include "base/check.h"
 #include "clock/clock.h"
@@ -331,6 +332,38 @@ static void limit_unread(struct proxy *proxy)
 			"has the most of it");
 }
 
+/* Send the greeting of libzmq's CURVE server: signature, version and mechanism
+ * (ZeroMQ RFC 37). libzmq has ZMTP 3.1 from its release 4.3.3 on. */
+static void send_greeting(struct client *client)
+{
+	int major, minor, patch;
+
+	zmq_version(&major, &minor, &patch);
+	bool has_3_1 = ZMQ_MAKE_VERSION(major, minor, patch) >=
+		       ZMQ_MAKE_VERSION(4, 3, 3);
+	const uint8_t greeting[GREETING_SIZE] = {
+		0xff, [8] = 1, 0x7f, 3, has_3_1, 'C', 'U', 'R', 'V', 'E'};
+
+	flow_send(
+		&client->out, client->fds[CLIENT], greeting, sizeof(greeting));
+}
+
+/* libzmq holds back most of its greeting until it has the client's version,
+ * which costs a round trip. So the client gets the whole greeting in place of
+ * the first part, and the later parts are dropped. */
+static void forward_to_client(
+	struct client *client, const uint8_t *bytes, size_t size)
+{
+	size_t missing = GREETING_SIZE - client->greeted;
+	size_t dropped = size < missing ? size : missing;
+
+	if (client->greeted == 0)
+		send_greeting(client);
+	client->greeted += dropped;
+	flow_send(&client->out, client->fds[CLIENT], bytes + dropped,
+		size - dropped);
+}
+
 static void on_inner(
 	struct proxy *proxy, struct client *client, uint32_t events)
 {
@@ -341,8 +374,7 @@ static void on_inner(
 		flow_flush(&client->in, client->fds[INNER]);
 	ssize_t size = receive(proxy, client->fds[INNER], PROXY_READ_SIZE);
 	if (size > 0)
-		flow_send(&client->out, client->fds[CLIENT], proxy->bytes,
-			(size_t)size);
+		forward_to_client(client, proxy->bytes, (size_t)size);
 	if (size < 0 && client->reset_at != 0) {
 		/* libzmq may close a refused connection at once, or late. */
 		close_side(client, INNER);

@@ -14,9 +14,10 @@
 
 enum {
 	PROXY_READ_SIZE = 65536,
-	LINGER_MS = 1000,  /* time for a client to read its last bytes */
-	REFUSED_MS = 1000, /* time until a client without a place is reset */
-	WAITING_MS = 5000, /* the same for one that waits to shake hands */
+	GREETING_SIZE = 64, /* the first bytes of each side in ZMTP 3 */
+	LINGER_MS = 1000,   /* time for a client to read its last bytes */
+	REFUSED_MS = 1000,  /* time until a client without a place is reset */
+	WAITING_MS = 5000,  /* the same for one that waits to shake hands */
 
 	NOTICES_MAX = 16,
 };
@@ -43,6 +44,7 @@ struct client {
 	int fds[2];          /* sockets to client and libzmq; -1: closed */
 	uint32_t watched[2]; /* epoll events of each fd */
 	struct flow in, out; /* buffers: to libzmq, and to the client */
+	size_t greeted;      /* bytes of its greeting that libzmq has sent */
 	uint64_t forwarded;  /* bytes sent to libzmq */
 	uint64_t exempt;     /* bytes (heartbeats) not counted as waiting */
 	uint64_t exempt_since_message; /* exempt bytes since the last message */

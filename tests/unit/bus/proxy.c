@@ -418,17 +418,51 @@ static int connect_silently(const struct sockaddr_in *to, in_addr_t from)
 	return fd;
 }
 
+static struct sockaddr_in address_of(const char *endpoint)
+{
+	return (struct sockaddr_in){.sin_family = AF_INET,
+		.sin_addr.s_addr = htonl(INADDR_LOOPBACK),
+		.sin_port = htons((uint16_t)strtoul(
+			strrchr(endpoint, ':') + 1, NULL, 10))};
+}
+
+/* Connect, send `first`, and read the server's greeting. */
+static void read_greeting(
+	uint8_t out[GREETING_SIZE], const char *endpoint, struct view first)
+{
+	struct sockaddr_in address = address_of(endpoint);
+	int fd = connect_silently(&address, INADDR_LOOPBACK);
+
+	assert_int_equal(send(fd, first.data, first.size, 0), first.size);
+	assert_int_equal(
+		recv(fd, out, GREETING_SIZE, MSG_WAITALL), GREETING_SIZE);
+	close(fd);
+}
+
+/* libzmq's own port sends the same bytes, but only after the client's. */
+TEST(the_whole_greeting_comes_at_once)
+{
+	uint8_t of_proxy[GREETING_SIZE], of_libzmq[GREETING_SIZE];
+	char inner[ENDPOINT_SIZE];
+	size_t size = sizeof(inner);
+	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
+
+	assert_int_equal(
+		zmq_getsockopt(server->socket, ZMQ_LAST_ENDPOINT, inner, &size),
+		0);
+	read_greeting(of_proxy, fixture.bound, view_text(""));
+	read_greeting(of_libzmq, inner, view_of(of_proxy, GREETING_SIZE));
+	assert_memory_equal(of_proxy, of_libzmq, GREETING_SIZE);
+}
+
 /* Connections that send nothing do not keep other clients out, nor do they end
  * the handshake of a slow client with another address. */
 TEST(silent_connections)
 {
 	int fds[2 * PROXY_PENDING_MAX];
-	uint8_t bytes[16];
+	uint8_t bytes[GREETING_SIZE];
 	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
-	struct sockaddr_in address = {.sin_family = AF_INET,
-		.sin_addr.s_addr = htonl(INADDR_LOOPBACK),
-		.sin_port = htons((uint16_t)strtoul(
-			strrchr(fixture.bound, ':') + 1, NULL, 10))};
+	struct sockaddr_in address = address_of(fixture.bound);
 
 	int slow = connect_silently(&address, INADDR_LOOPBACK + 1);
 	for (size_t i = 0; i < 2 * PROXY_PENDING_MAX; i++)
