@@ -8,6 +8,7 @@
 
 #include "clock/clock.h"
 #include "config/genesis.h"
+#include "monitor/admission.h"
 #include "observer.h"
 #include "render.h"
 #include "screen.h"
@@ -201,6 +202,8 @@ static void take_event(
 	if (event->type == PERCH_EVENT_MEMBERS && network->unkept[0] != '\0' &&
 		!observer->screen)
 		fprintf(stderr, "perch-observer: %s\n", network->unkept);
+	if (!observer->screen)
+		admission_log(monitor->client, event);
 	print_event(observer, event);
 }
 
@@ -318,7 +321,8 @@ int main(int argc, char **argv)
 		if (code == EXIT_SILENCE)
 			fprintf(stderr,
 				"perch-observer: no node answered; are they "
-				"running, and is this their genesis?\n");
+				"running, is this their genesis, and do they "
+				"admit this key?\n");
 	}
 
 	monitor_close(monitor);

@@ -88,6 +88,10 @@ def test_enrolled(closed):
         "dora", "reserve", "--port", "naha", "--pad", "A", "--from", "+1h", "--timeout", "3s"
     )
     assert code != 0 and row["code"] == "role", row
+    cluster.start("refused", BIN / "perch-observer", "--genesis", cluster.dir / "genesis.zpl")
+    until(lambda: "do not admit" in cluster.log("refused"), 20, "the observer names the cause")
+    cluster.processes["refused"].terminate()
+    assert cluster.processes.pop("refused").wait(20) == 3
     # The client in Python tries again after this refusal, too.
     os.environ["PYTHONPATH"] = str(ROOT / "schemas/python")
     cluster.start("client", sys.executable, "-c", CLIENT, cluster.dir, "dora")
