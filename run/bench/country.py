@@ -166,31 +166,16 @@ def measure_memory(out, options):
 def evaluator(cluster, reservations):
     """Run an evaluator, and wait until it lists about so many reservations of a
     port. Yield its process, and the wallet's command for that list."""
-    endpoint = genesis.endpoints(cluster.first_port, len(genesis.NAMES))["request"]
-    process = cluster.spawn(
-        "evaluator", cluster.server("perch-evaluator", "evaluator", "--request", endpoint)
-    )
-    command = cluster.command(
-        "perch-wallet",
-        "inquire",
-        "p7",
-        "--json",
-        "--evaluator",
-        f"{genesis.public_key(cluster.path('evaluator.key'))}@{endpoint}",
-    )
+    with cluster.evaluator() as (process, address):
+        command = cluster.command("perch-wallet", "inquire", "p7", "--json", "--evaluator", address)
 
-    def has_all():
-        machine.check_alive(process, cluster.path("evaluator.log"))
-        return machine.output(*command, check=False).count('"aircraft"') >= reservations
+        def has_all():
+            machine.check_alive(process, cluster.path("evaluator.log"))
+            return machine.output(*command, check=False).count('"aircraft"') >= reservations
 
-    cluster.helpers.append(process)
-    try:
         until(has_all, "the evaluator lists the reservations", pause_s=0.5)
         cluster.settle()
         yield process, command
-    finally:
-        cluster.helpers.remove(process)
-        machine.stop([process])
 
 
 def time_queries(process, command):

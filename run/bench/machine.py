@@ -254,6 +254,20 @@ class Cluster(Running):
             self.init_node(name)
             self.start_node(name)
 
+    @contextlib.contextmanager
+    def evaluator(self):
+        """Run an evaluator. Yield its process, and its address for clients."""
+        endpoint = genesis.endpoints(self.first_port, len(genesis.NAMES))["request"]
+        process = self.spawn(
+            "evaluator", self.server("perch-evaluator", "evaluator", "--request", endpoint)
+        )
+        self.helpers.append(process)
+        try:
+            yield process, f"{genesis.public_key(self.path('evaluator.key'))}@{endpoint}"
+        finally:
+            self.helpers.remove(process)
+            stop([process])
+
     def status(self):
         """Return what perch-observer says about each node that is up. The
         benchmark ends if a node has ended."""
@@ -402,6 +416,33 @@ class Distant(Cluster):
                 if one == name
             ),
         )
+
+
+class DistantClients(Cluster):
+    """Nodes whose messages to and from clients take `delay_ms` in each
+    direction. A relay has the addresses of the genesis. It does not delay
+    TCP's own handshake."""
+
+    def __init__(self, delay_ms, **network):
+        super().__init__(**network)
+        self.delay_ms = delay_ms
+
+    def tcp_ports(self, name):
+        endpoints = genesis.endpoints(self.first_port, genesis.NAMES.index(name))
+        return {kind: endpoints[kind].rpartition(":")[2] for kind in ("request", "publish")}
+
+    def start(self):
+        with open(self.path("links"), "w") as file:
+            for name in genesis.NAMES[: self.network.nodes]:
+                for port in self.tcp_ports(name).values():
+                    print(f"client node 127.0.0.1:{port} 127.0.0.2:{port}", file=file)
+        self.path("rules").write_text(f"1\ndelay client node {self.delay_ms}\n")
+        self.helpers.append(self.spawn("relay", [program("perch-relay"), self.dir]))
+        super().start()
+
+    def start_node(self, name, *options):
+        own = (f"--{kind}=tcp://127.0.0.2:{port}" for kind, port in self.tcp_ports(name).items())
+        super().start_node(name, *options, *own)
 
 
 class Subscribers:

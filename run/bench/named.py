@@ -15,6 +15,9 @@ BENCHMARKS = {
     "country": Benchmark(
         "[PART...] [OPTION...]", "10,000 ports with 2 million reservations", ["country.py"]
     ),
+    "release": Benchmark(
+        "DIR [OPTION...]", "compare with a built checkout of release 1.0.0", ["release.py"]
+    ),
     "fill": Benchmark(
         "DIR [OPTION...]", "write a country's ledger, for other experiments", ["fill.py"]
     ),
@@ -54,7 +57,7 @@ BENCHMARKS = {
     ),
 }
 # These benchmarks explain their options themselves.
-WITH_HELP = {"country", "fill"}
+WITH_HELP = {"country", "fill", "release"}
 
 
 def help_text():

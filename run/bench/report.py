@@ -103,6 +103,10 @@ def ratio(one, other, field, unit, more=lambda results: ""):
     return value
 
 
+def against_release(part, field, unit):
+    return ratio("new_" + part, "old_" + part, field, unit)
+
+
 def share_of_checks(results):
     rate = results.get("5_nodes_256", "tx_per_second")
     most = 1e6 / results.check_us() * os.cpu_count() / 5
@@ -264,6 +268,44 @@ TABLES = {
         ("PostgreSQL", "µs", "", busiest("postgresql_64")),
         ("PostgreSQL with 8 inserts in a statement", "µs", "", busiest("postgresql_batches")),
         ("etcd", "µs", "", busiest("etcd_64")),
+    ],
+    "Against release 1.0.0": [
+        (
+            "Time of a wallet's command with 1,000 parties",
+            "times",
+            "<= 0.2",
+            against_release("wallet", "ms", "ms"),
+        ),
+        (
+            "The archive's bytes for a reservation",
+            "times",
+            "<= 0.55",
+            against_release("archive", "bytes", "bytes"),
+        ),
+        (
+            "Time of the first booking in Python",
+            "times",
+            "<= 0.4",
+            against_release("first", "python", "round trips"),
+        ),
+        (
+            "The same in JavaScript",
+            "times",
+            "<= 0.4",
+            against_release("first", "javascript", "round trips"),
+        ),
+        (
+            "Throughput of JavaScript with 64 bookings under way",
+            "times",
+            ">= 6",
+            against_release("javascript", "per_second", "bookings/s"),
+        ),
+        (
+            "Bytes of Python's `inquire` at a port with 8,000 reservations",
+            "times",
+            "<= 0.1",
+            against_release("inquire", "bytes", "bytes"),
+        ),
     ],
     "A country": [
         (

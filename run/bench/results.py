@@ -28,7 +28,7 @@ def build(text):
     return Path(text).resolve()
 
 
-def add_options(parser):
+def add_options(parser, rounds=5, has_against=True):
     """Add the options that all tables have."""
     parser.add_argument(
         "--seconds", type=positive, default=3, metavar="N", help="duration of each measurement (3)"
@@ -36,16 +36,18 @@ def add_options(parser):
     parser.add_argument(
         "--rounds",
         type=positive,
-        default=5,
+        default=rounds,
         metavar="N",
-        help="turns of the things that are compared (5)",
+        help=f"turns of the things that are compared ({rounds})",
     )
-    parser.add_argument(
-        "--against",
-        type=build,
-        metavar="DIR",
-        help="also compare with the programs in this directory, such as those of the last release",
-    )
+    if has_against:
+        parser.add_argument(
+            "--against",
+            type=build,
+            metavar="DIR",
+            help="also compare with the programs in this directory, such as those "
+            "of the last release",
+        )
     parser.add_argument(
         "--out",
         metavar="DIR",

@@ -31,9 +31,9 @@ class Installed:
         return [self.program, shutil.copy(ROOT / path, self.folder)]
 
 
-def copy_package(language, where):
+def copy_package(language, where, root=ROOT):
     return shutil.copytree(
-        ROOT / "schemas" / language,
+        root / "schemas" / language,
         Path(where, language),
         ignore=shutil.ignore_patterns("node_modules", "build", "*.egg-info"),
     )
@@ -46,9 +46,9 @@ def succeed(*command, **more):
 
 
 @contextlib.contextmanager
-def python():
+def python(root=ROOT):
     with tempfile.TemporaryDirectory(prefix="perch-test-pip-") as where:
-        source = copy_package("python", where)
+        source = copy_package("python", where, root)
         program = Path(where, "venv", "bin", "python")
         succeed(
             sys.executable,
@@ -64,11 +64,11 @@ def python():
 
 
 @contextlib.contextmanager
-def javascript(*more):
+def javascript(*more, root=ROOT):
     """more: other packages, and options of npm. With --install-links, it
     installs what `npm pack` makes. Without, it links to the folder."""
     with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as where:
         project = Path(where, "project")
         project.mkdir()
-        npm(project, [*more, copy_package("javascript", where)])
+        npm(project, [*more, copy_package("javascript", where, root)])
         yield Installed(project, "node")

@@ -1,0 +1,185 @@
+#!/usr/bin/python3
+"""run/bench/release.py -- compares this checkout with release 1.0.0.
+
+Each side has its own nodes, programs and packages, and its clients verify.
+Times are measured in alternating rounds, and bytes once. The parts are:
+
+  wallet      a command of perch-wallet, with 1,000 parties in the genesis
+  archive     the bytes of a reservation in the evaluator's archive
+  first       the first booking of each package, over a slow link
+  javascript  the bookings of one client with 64 under way
+  inquire     the bytes of Python's inquire, at a port with 8,000 reservations
+"""
+
+import argparse
+import contextlib
+import functools
+import itertools
+import json
+import time
+from pathlib import Path
+
+import genesis
+import machine
+import packages
+import report
+import results
+from cluster import BIN, ROOT
+
+DELAY_MS = 100  # each way; so long that processor time hardly counts
+COMMANDS = 10  # of the wallet, in each round
+ARCHIVED = 100_000
+AT_ONE_PORT = 8000
+
+
+class Side:
+    """A checkout. Its packages are installed at their first use, and removed
+    with `stack`."""
+
+    def __init__(self, root, build, stack):
+        self.root, self.build, self.stack = root, build, stack
+
+    @functools.cached_property
+    def python(self):
+        installed = self.stack.enter_context(packages.python(root=self.root))
+        return installed.command("run/bench/package_client.py")
+
+    @functools.cached_property
+    def javascript(self):
+        installed = self.stack.enter_context(packages.javascript("--install-links", root=self.root))
+        return installed.command("run/bench/package_client.mjs")
+
+
+def run_client(command, cluster, job, *arguments):
+    files = cluster.path("genesis.zpl"), cluster.path("load.key")
+    return json.loads(machine.output(*command, *files, job, *arguments))
+
+
+@contextlib.contextmanager
+def evaluator(cluster):
+    """Run an evaluator, and yield its address when it has all final blocks."""
+    height = cluster.status()[cluster.leader]["chains"][0]["final_height"]
+    with cluster.evaluator() as (process, address):
+        command = cluster.command("perch-wallet", "inquire", "--json", "--evaluator", address)
+
+        def has_all():
+            machine.check_alive(process, cluster.path("evaluator.log"))
+            answer = json.loads(machine.output(*command, check=False) or "{}")
+            return "as_of" in answer and answer["as_of"]["height"] >= height
+
+        machine.until(has_all, "the evaluator has all blocks", pause_s=0.5)
+        cluster.settle()
+        yield address
+
+
+# Each part is a generator, which sets up one side and yields the result of each
+# round. To add a part, name it in PARTS, and give it a row in report.py.
+
+
+def wallet(side, _):
+    with machine.Cluster(side.build, nodes=1, wallets=500, ports=500) as cluster:
+        reserve = cluster.command(
+            "perch-wallet", "reserve", "--pad", "a", "--key", cluster.path("load.key")
+        )
+        cluster.wait_for_leader()
+        cluster.settle()
+        for hour in itertools.count(1):
+            begun = time.monotonic()
+            for port in range(COMMANDS):
+                machine.output(*reserve, "--port", f"p{port}", "--from", f"+{hour}h")
+            yield {"ms": 1000 * (time.monotonic() - begun) / COMMANDS}
+
+
+def archive(side, _):
+    with machine.Cluster(side.build, nodes=1, limits=genesis.LIMITS_MAX) as cluster:
+        cluster.fill("--reservations", ARCHIVED, "--prices", ports=500)
+        # The second start turns LevelDB's log into a table. In an archive of
+        # many days, that log does not count.
+        for _ in range(2):
+            with evaluator(cluster):
+                pass
+        size = sum(file.stat().st_size for file in cluster.path("evaluator", "archive").iterdir())
+    yield {"bytes": size / ARCHIVED}
+
+
+def first(side, _):
+    commands = {"python": side.python, "javascript": side.javascript}
+    with machine.DistantClients(DELAY_MS, build=side.build, wallets=1) as cluster:
+        cluster.wait_for_leader()
+        hours = itertools.count(1)
+        while True:
+            yield {
+                name: run_client(command, cluster, "first", next(hours))["ms"] / (2 * DELAY_MS)
+                for name, command in commands.items()
+            }
+
+
+def javascript(side, options):
+    while True:
+        with machine.Cluster(side.build, wallets=1) as cluster:
+            cluster.wait_for_leader()
+            result = run_client(side.javascript, cluster, "many", options.seconds, cluster.ports)
+        yield result
+
+
+def inquire(side, _):
+    with machine.Cluster(side.build, wallets=1, ports=2) as cluster:
+        cluster.fill("--reservations", cluster.ports * AT_ONE_PORT)
+        with evaluator(cluster) as address:
+            result = run_client(side.python, cluster, "inquire", address)
+    yield result
+
+
+PARTS = {part.__name__: part for part in (wallet, archive, first, javascript, inquire)}
+
+
+def alternate(directory, part, sides, options):
+    out = results.Writer(directory, "release-" + part)
+    with contextlib.ExitStack() as stack:
+        runs = {
+            name: stack.enter_context(contextlib.closing(PARTS[part](side, options)))
+            for name, side in sides.items()
+        }
+        for measured in itertools.islice(zip(*runs.values()), options.rounds):
+            for name, result in zip(runs, measured):
+                out.add(name=f"{name}_{part}", **result)
+
+
+def checkout(text):
+    if not Path(text, "build/release/bin/perch-node").exists():
+        raise argparse.ArgumentTypeError(
+            f"{text} has no build/release/bin/perch-node; name a checkout of 1.0.0, "
+            "and run `run/build.sh programs` there"
+        )
+    return Path(text).resolve()
+
+
+def parse():
+    parser = argparse.ArgumentParser(
+        prog="run/bench.sh release",
+        description=__doc__.partition("\n\n")[2],
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+    )
+    parser.add_argument("old", type=checkout, metavar="DIR", help="a built checkout of 1.0.0")
+    parser.add_argument(
+        "--only", choices=PARTS, action="append", help="measure only this part; may be repeated"
+    )
+    results.add_options(parser, rounds=3, has_against=False)
+    return parser.parse_args()
+
+
+def main():
+    machine.end_on_signals()
+    options = parse()
+    with results.directory(options) as directory, contextlib.ExitStack() as stack:
+        sides = {
+            "new": Side(ROOT, BIN, stack),
+            "old": Side(options.old, options.old / "build/release/bin", stack),
+        }
+        for part in options.only or PARTS:
+            alternate(directory, part, sides, options)
+        print(report.text(directory))
+
+
+if __name__ == "__main__":
+    main()
