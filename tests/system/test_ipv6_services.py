@@ -511,7 +511,7 @@ def test_python():
     for path in descriptions():
         links, node = links_of(path)
         assert links.ask(node, "head_query")["height"] >= 1, "a block"
-        assert len(links.sockets[node]) == 1, "one socket stays"
+        assert len(links.io.connections[node].sockets) == 1, "one socket stays"
 
 
 class SlowIdentity(pyclient.keys.Identity):

@@ -61,6 +61,10 @@ except perch.NoAnswer as error:
     print(error, flush=True)
 print(perch.Client(*files).ask("head"), flush=True)
 """
+READER = """
+import sys, perch
+print(next(perch.Client(*sys.argv[1:]).blocks()), flush=True)
+"""
 
 
 @pytest.fixture(scope="module")
@@ -98,7 +102,11 @@ def test_enrolled(closed):
     until(
         lambda: "does not admit this key" in cluster.log("client"), 20, "a client that is refused"
     )
+    files = cluster.dir / "genesis.zpl", cluster.dir / "keys/dora.key"
+    cluster.start("stream", sys.executable, "-c", READER, *files)
+    until(lambda: "register observer" in cluster.log("stream"), 20, "a stream names the cure")
     cluster.wallet("authority", "register", "operator", "--name", "dora", "--party", dora)
+    until(lambda: "height=1" in cluster.log("stream"), 20, "the stream goes on")
     until(lambda: "final_height" in cluster.log("client"), 20, "an answer")
     made = reserves(cluster, "dora", 60)
     cluster.wallet("authority", "replace-key", "--party", dora, "--by", doris)

@@ -18,12 +18,14 @@ def outcome(*nodes):
     """Each node is (its answer to `submit`, its answer to `tx_query`). An answer
     is the word of a refusal, or the fields of `tx_status`."""
 
-    def ask(node, rule, *_, **__):
+    def ask(node, rule, expected=None, delivery=None, **_):
+        if delivery:
+            delivery.was_sent = True
         submit, query = nodes[NAMES.index(node.name)]
         reply = {"submit": submit, "tx_query": query, "head_query": {}}.get(rule, "not_found")
         if isinstance(reply, str):
             raise perch.Refused(reply, "")
-        return {"status": 0, "height": 1, "as_of_time": 0, "since": 1, **reply}
+        return {"status": 0, "height": 1, "block": b"", "as_of_time": 0, "since": 1, **reply}
 
     with tempfile.NamedTemporaryFile("w") as genesis, tempfile.NamedTemporaryFile("w") as key:
         print(
@@ -40,13 +42,10 @@ def outcome(*nodes):
         )
         print("seed", 64 * "0", file=key, flush=True)
         client = perch.Client(genesis.name, key.name)
-    client._links.ask = ask
+    client._network.links = unittest.mock.MagicMock(ask=ask)
     try:
         # Each look at the clock takes a second of the client's minute.
-        with (
-            unittest.mock.patch("time.monotonic", itertools.count().__next__),
-            unittest.mock.patch("time.sleep"),
-        ):
+        with unittest.mock.patch("time.monotonic", itertools.count().__next__):
             client.cancel(32 * "0")
     except perch.OutcomeUnknown:
         return "unknown"

@@ -6,9 +6,10 @@
 Perch's run/docs/integrating/clients.md explains it.
 """
 
+from .calls import Stream
 from .client import Client
 from .devices import Device
-from .errors import NoAnswer, OtherHistory, OutcomeUnknown, PerchError, Refused, Unproved
+from .errors import NoAnswer, OtherHistory, OutcomeUnknown, PerchError, Pruned, Refused, Unproved
 from .messages import STATES, aircraft_id
 from .values import (
     Abort,
@@ -38,11 +39,13 @@ __all__ = [
     "OutcomeUnknown",
     "PerchError",
     "Price",
+    "Pruned",
     "Refused",
     "RequestStatus",
     "Reservation",
     "STATES",
     "Slot",
+    "Stream",
     "Transaction",
     "Unproved",
     "aircraft_id",

@@ -4,10 +4,12 @@ import os
 import pathlib
 import re
 import time
+import weakref
 from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
-from typing import Any
+from typing import Any, Literal, TypeVar
 
+from .calls import Stream
 from .clearances import TAKE_OFF_VALID, is_landing, next_nonce, request_status
 from .devices import Device, device_of, read_request, role_number, write_request
 from .errors import Refused
@@ -34,6 +36,7 @@ from .values import (
     window_of,
 )
 
+T = TypeVar("T")
 Path = str | os.PathLike[str]
 DEPARTURE, ARRIVAL = 1, 2  # movements
 AIRBORNE = 1  # a flag of a reservation
@@ -47,10 +50,11 @@ class Client:
                without one, you can only read
     evaluator  KEY@tcp://host:port, for inquire(); a genesis has no such address.
                For failover, give a list, or several with commas
-    timeout    then a call raises NoAnswer; blocks() waits for ever
+    timeout    then a call raises NoAnswer; a stream logs why it waits, and goes on
 
     Calls that sign return when a certified block has the transaction. They raise
     Refused if it has no effect, and OutcomeUnknown if that is not known in time.
+    Any other NoAnswer means that the transaction was not sent.
     With `file`, they store the signed bytes there before they send them. If that
     file exists, they send its bytes again, and these take effect only once.
     """
@@ -70,6 +74,7 @@ class Client:
         )
         self._links = Links(self._identity, read.chain)
         self._network = Network(read, self._links)
+        self._streams: set[weakref.ref[Stream[Any]]] = set()
         self._evaluator = (
             None if evaluator is None else Evaluators(self._network, parse_evaluators(evaluator))
         )
@@ -80,8 +85,12 @@ class Client:
         return self._identity.key.hex()
 
     def close(self) -> None:
-        """Close this thread's connections. Others end with their threads."""
-        self._links.sockets.close_all()
+        """End all streams, and close the connections. Other calls that are under
+        way go on, and a later call connects again."""
+        for reference in self._streams.copy():
+            if stream := reference():
+                stream.close()
+        self._links.close()
 
     def __enter__(self) -> "Client":
         return self
@@ -320,13 +329,25 @@ class Client:
         and its refusal are proved; the rest is the evaluator's word."""
         return request_status(self._need_evaluator(), id_of(reservation), self._deadline())
 
-    def blocks(self, height: int = 1, parent: str | None = None) -> Iterator[Block]:
-        """Yield all certified blocks from a height on, in order, for ever.
-        `parent` is the hash of the block before, if you have read that."""
+    def blocks(self, height: int | Literal["now"] = 1, parent: str | None = None) -> Stream[Block]:
+        """Yield all certified blocks from a height on, in order, until close().
+        "now" is fixed before this call returns. `parent` is the hash of the block
+        before, if you have read that. Pruned: the nodes lack the next block."""
+        before = None if parent is None else parse_hex("parent", parent, 32)
+        first = self._first_height(height)
+        return self._stream(first, map(block_of, self._network.blocks(first, before)))
+
+    def _first_height(self, height: int | Literal["now"]) -> int:
+        if height == "now":
+            return self._network.final_height(self._deadline()) + 1
         check("next_query", {"from": height})
         must(height >= 1, "height: the first block has the height 1")
-        before = None if parent is None else parse_hex("parent", parent, 32)
-        return map(block_of, self._network.blocks(height, before))
+        return height
+
+    def _stream(self, height: int, items: Iterator[T]) -> Stream[T]:
+        stream = Stream(height, items)
+        self._streams.add(weakref.ref(stream, self._streams.discard))
+        return stream
 
     def ask(self, name: str, /, **fields: Any) -> Fields:
         """Send the request NAME_query of schemas/messages.md. The answer is one

@@ -37,8 +37,16 @@ class Refused(PerchError):
         return f"{self.code}: {self.text}"
 
 
+class Pruned(Refused):
+    """The nodes have deleted a block. `first_height` is the oldest one that a
+    node has proved to have."""
+
+    first_height = 0
+
+
 class NoAnswer(PerchError, TimeoutError):
-    """No answer was proved in time. The text has each server's problem."""
+    """No answer was proved in time. The text has each server's problem. A call
+    that signs has not sent its transaction, unless this is an OutcomeUnknown."""
 
 
 class OutcomeUnknown(NoAnswer):

@@ -1,20 +1,28 @@
 """perch/evaluator.py -- asks an evaluator, and proves a port's reservations
 (schemas/protocol.md, section 8)."""
 
+import contextlib
+import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from dataclasses import replace
 from typing import TypeVar
 
+from .calls import pause
 from .errors import NoAnswer, Refused, Unproved, verify
 from .genesis import Server
 from .messages import Fields, Malformed, decode, sentence
-from .network import PAUSE_S, Network
+from .network import PAUSE_S, Network, Outage
 from .proofs import live_hash, open_header, state_root
 from .values import Inquiry, reservation_of
 
 T = TypeVar("T")
 # Other refusals are about the evaluator, such as its alarm.
 WRONG_QUERY = {"not_found", "exists", "length", "time", "text", "encoding"}
+# An evaluator keeps one timetable for each connection, and these replace it.
+PAGED = ("first_query", "proof_query", "timetable_query")
+LANES_MAX = 8  # connections to an evaluator
+LANE_WAIT_S = 0.02
 
 
 def is_free(port: Fields, pad: Fields, reservations: list[Fields], start: int, end: int) -> bool:
@@ -45,6 +53,7 @@ class Evaluators:
         left = self.all[self.current :] + self.all[: self.current]
         refusal: Refused | None = None
         failure: Exception
+        outage = Outage(deadline)
         while True:
             for evaluator in list(left):
                 try:
@@ -65,9 +74,8 @@ class Evaluators:
 
             if refusal or not left or time.monotonic() > deadline:
                 raise refusal or failure
-            if not any(each.server in self.links.sockets for each in left):
-                self.links.allow_slow_links()
-            time.sleep(PAUSE_S)
+            outage.report(str(failure))
+            pause(PAUSE_S)
 
     def share(self, deadline: float) -> float:
         """Return the deadline for one evaluator, so that an endless timetable
@@ -80,7 +88,11 @@ class Evaluators:
         height = self.network.height
 
         def question(evaluator: Evaluator) -> Fields:
-            answer = self.links.ask(evaluator.server, rule, **fields)
+            if rule in PAGED:
+                with evaluator.lane(self.share(deadline)) as lane:
+                    answer = self.links.ask(lane, rule, **fields)
+            else:
+                answer = self.links.ask(evaluator.server, rule, **fields)
             if "as_of" in answer and answer["as_of"]["height"] < height:
                 raise NoAnswer(f"it lacks block {height}")
             return answer
@@ -119,24 +131,46 @@ class Evaluators:
 class Evaluator:
     def __init__(self, network: Network, server: Server) -> None:
         self.network, self.links, self.server = network, network.links, server
+        more = (replace(server, name=f"{server.name} {i}") for i in range(1, LANES_MAX))
+        self.lanes = {each: threading.Lock() for each in (server, *more)}
+
+    @contextlib.contextmanager
+    def lane(self, deadline: float) -> Iterator[Server]:
+        """Lend a connection on which no other thread reads a timetable."""
+        while True:
+            for lane, lock in self.lanes.items():
+                if lock.acquire(blocking=False):
+                    try:
+                        yield lane
+                    finally:
+                        lock.release()
+                    return
+            if time.monotonic() > deadline:
+                raise NoAnswer("other calls of this client are still reading timetables")
+            pause(LANE_WAIT_S)
 
     def read_port(self, name: str, least: int, deadline: float) -> tuple[int, Fields, list[Fields]]:
         """Return the height, the record and all live reservations of a port,
         proved by a block that is not below `least`."""
-        proof = self.ask_proof(name, least)
+        with self.lane(deadline) as lane:
+            proof = self.ask_proof(lane, name, least)
+            header, port = self.open_proof(proof, name, least)
+            records = self.read_timetable(lane, name, header["height"], deadline)
+        verify(
+            live_hash(proof, records) == proof["live"], "reservations that do not match their proof"
+        )
+        self.confirm(header, deadline)
+        return header["height"], port, records
+
+    def open_proof(self, proof: Fields, name: str, least: int) -> tuple[Fields, Fields]:
+        """Return the header and the port's record. See confirm() for the header."""
         header = open_header(self.network.genesis, proof["header"])
         port = decode("record_port", proof["port"])
         verify(port["name"] == name, "the proof of another port")
         verify(state_root(proof) == header["state_root"], "a proof that does not match its block")
         if header["height"] < least:
             raise NoAnswer(f"it lacks block {least}")
-
-        records = self.read_timetable(name, header["height"], deadline)
-        verify(
-            live_hash(proof, records) == proof["live"], "reservations that do not match their proof"
-        )
-        self.confirm(header, deadline)
-        return header["height"], port, records
+        return header, port
 
     def read_history(self, reservation: bytes, least: int, deadline: float) -> list[Fields]:
         entries: list[Fields] = []
@@ -168,9 +202,9 @@ class Evaluator:
             raise NoAnswer(f"no node has its block {height}") from refused
         verify(statement["hash"] == header["hash"], "a block that the voters have not signed")
 
-    def ask_proof(self, name: str, least: int) -> Fields:
+    def ask_proof(self, lane: Server, name: str, least: int) -> Fields:
         try:
-            return self.links.ask(self.server, "proof_query", "proof", port=name)
+            return self.links.ask(lane, "proof_query", "proof", port=name)
         except Refused:
             # An evaluator that is behind lacks new ports, and at first all.
             ports = self.links.ask(self.server, "ports_query", "ports", prefix=name)
@@ -180,15 +214,13 @@ class Evaluator:
                 raise NoAnswer("it has no proof of this port yet") from None
             raise
 
-    def read_timetable(self, name: str, height: int, deadline: float) -> list[Fields]:
+    def read_timetable(self, lane: Server, name: str, height: int, deadline: float) -> list[Fields]:
         """Pages overlap. The evaluator serves them from a copy that it made for
         the last proof on this connection."""
         records: dict[bytes, Fields] = {}
         start = 0
         while time.monotonic() <= deadline:
-            page = self.links.ask(
-                self.server, "timetable_query", "timetable", port=name, from_=start
-            )
+            page = self.links.ask(lane, "timetable_query", "timetable", port=name, from_=start)
             if page["as_of"]["height"] != height:
                 raise NoAnswer("its timetable is of another block than its proof")
             count = len(records)

@@ -1,139 +1,245 @@
-"""perch/links.py -- sends one request to one server (schemas/protocol.md,
-sections 3 and 5)."""
+"""perch/links.py -- lets all threads of a client ask over the same connections.
 
+A socket of ZeroMQ works in one thread only. So an I/O thread owns the sockets,
+and callers pass it their requests. They check the answers themselves.
+"""
+
+import collections
 import contextlib
+import copy
+import math
 import os
-import re
+import socket
 import threading
 import time
+import weakref
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 import zmq
 
+from .calls import current
+from .connection import ANSWER_S, Connecting, Connection, Delivery, Request
 from .errors import NoAnswer, Refused, verify
 from .genesis import Server
 from .keys import Identity
 from .messages import NAMES, RULES, Fields, decode, pack
 
-WIRE_VERSION = 6
-ANSWER_S = 3.0  # a server that has not answered by then is down
-HELLO_MAX_S = 12.0  # over a slow link, the first answer takes longer
+HEAD_START_S = 0.25  # of the preferred server's handshake, as in RFC 8305
+CHECK_S = 0.05
 TEMPORARY = ("behind", "busy", "disk_full", "full", "signers", "timeout", "unreachable", "waits")
 
 
-def ipv6_options(endpoint: str) -> list[bool]:
-    """Return the option IPV6 of each socket that tries to reach an endpoint. A
-    socket tries one address only, so a name needs a socket for each kind."""
-    is_address = re.match(r"tcp://(\[|[0-9.]+:)", endpoint)
-    return [True] if is_address else [True, False]
+class Waits(NoAnswer):
+    """Another next_query waits on this connection."""
 
 
 def printable(text: str) -> str:
     return "".join(each if each.isprintable() else "?" for each in text)
 
 
-class Sockets(dict[Server, list["zmq.Socket[bytes]"]]):
-    """The sockets of one thread. Of those to one server, only the first that
-    gets an answer stays. They are closed with their thread."""
+class IoThread:
+    def __init__(self, identity: Identity, chain: int) -> None:
+        self.identity, self.chain, self.process = identity, chain, os.getpid()
+        self.connections: dict[Server, Connection] = {}
+        self.inbox: collections.deque[Request] = collections.deque()
+        self.is_stopping = self.is_woken = self.has_ended = False
+        self.context: zmq.Context[zmq.Socket[bytes]] = zmq.Context()
+        self.reader, self.writer = socket.socketpair()
+        self.writer.setblocking(False)
+        self.writer_lock = threading.RLock()
+        self.poller = zmq.Poller()
+        self.poller.register(self.reader.fileno(), zmq.POLLIN)
+        threading.Thread(target=self.run, name="perch-io", daemon=True).start()
 
-    def close(self, server: Server, but: object = None) -> None:
-        for socket in self.pop(server, []):
-            if socket is but:
-                self[server] = [socket]
-            else:
-                socket.close()
+    def wake(self) -> None:
+        if not self.is_woken and self.process == os.getpid():
+            with self.writer_lock, contextlib.suppress(OSError):  # full, or closed
+                try:
+                    self.is_woken = True
+                finally:  # also after Ctrl-C
+                    self.writer.send(b"\0")
 
-    def close_all(self) -> None:
-        for server in list(self):
-            self.close(server)
+    def stop(self) -> None:
+        """End when no caller waits for an answer."""
+        self.is_stopping = True
+        self.wake()
 
-    __del__ = close_all
+    def is_needed(self) -> bool:
+        return bool(not self.is_stopping or self.inbox) or any(
+            not request.is_withdrawn
+            for connection in self.connections.values()
+            for request in connection.requests()
+        )
+
+    def run(self) -> None:
+        try:
+            while self.is_needed():
+                self.turn()
+        finally:
+            self.has_ended = True
+            for connection in self.connections.values():
+                connection.fail(NoAnswer("the connection is closed"))
+            with self.writer_lock:
+                self.writer.close()
+            self.reader.close()
+            self.context.destroy(0)
+
+    def turn(self) -> None:
+        while self.inbox:
+            self.route(self.inbox.popleft())
+        now = time.monotonic()
+        due = now + CHECK_S if self.is_stopping else math.inf
+        for connection in self.connections.values():
+            due = min(due, connection.flush(now), connection.expire(now))
+
+        timeout_ms = None if due == math.inf else max(0, math.ceil(1000 * (due - now)))
+        ready = dict(self.poller.poll(timeout_ms))
+        if self.reader.fileno() in ready:
+            self.reader.recv(4096)
+            self.is_woken = False
+        for connection in self.connections.values():
+            connection.read(ready)
+
+    def route(self, request: Request) -> None:
+        connection = self.connections.get(request.server)
+        if not connection or not connection.sockets and time.monotonic() >= connection.retry_at:
+            connection = Connection(self.identity, self.chain, request.server, self.poller)
+            self.connections[request.server] = connection
+            connection.open(self.context)
+        if connection.failure and not connection.sockets:
+            request.finish(connection.failure)
+        else:
+            connection.unsent.append(request)
+
+
+class SentAhead(threading.local):
+    def __init__(self) -> None:
+        self.requests: dict[tuple[Server, bytes], tuple[IoThread, Request]] = {}
 
 
 class Links:
-    """The connections of a client. Each thread and each forked process has its
-    own, because a socket of ZeroMQ works in one thread only."""
+    """The connections of a client. They open on demand, also after close() and
+    in a forked process."""
 
     def __init__(self, identity: Identity, chain: int) -> None:
         self.identity, self.chain = identity, chain
-        self.own = threading.local()
-        self.hello_s = ANSWER_S
+        self.io: IoThread | None = None
+        self.finalizer: Any = None  # stops the thread of a client that nobody closes
+        self.lock, self.early = threading.RLock(), SentAhead()
 
-    @property
-    def sockets(self) -> Sockets:
-        if getattr(self.own, "process", None) != os.getpid():
-            self.own.process, self.own.sockets = os.getpid(), Sockets()
-        sockets: Sockets = self.own.sockets
-        return sockets
+    def close(self) -> None:
+        if self.io:
+            self.io.stop()
 
-    def allow_slow_links(self) -> None:
-        """Wait longer for the next connection."""
-        self.hello_s = min(2 * self.hello_s, HELLO_MAX_S)
+    def running(self) -> IoThread:
+        with self.lock:
+            current.call.check()
+            io = self.io
+            if not io or io.is_stopping or io.has_ended or io.process != os.getpid():
+                if self.finalizer:
+                    self.finalizer.detach()
+                io = IoThread(self.identity, self.chain)
+                self.finalizer = weakref.finalize(self, io.stop)
+                self.finalizer.atexit = False
+                self.io = io
+            return io
+
+    def post(
+        self,
+        server: Server,
+        rule: str = "",
+        envelope: bytes = b"",
+        delivery: Delivery | None = None,
+    ) -> tuple[IoThread, Request]:
+        io, request = self.running(), Request(server, rule, envelope, delivery)
+        io.inbox.append(request)
+        io.wake()
+        return io, request
+
+    def encode(self, rule: str, fields: Fields) -> bytes:
+        if "chain" in RULES[rule]["fields"]:
+            fields = {"chain": self.chain, **fields}
+        return self.identity.envelope(rule, pack(rule, **fields))
+
+    def reach(self, server: Server, others: list[Server]) -> None:
+        """Wait for the connection to a server, and connect to the others
+        meanwhile. Raise NoAnswer if one of those is much faster. So a machine
+        that is off costs no timeout, and its handshake goes on."""
+        connection = self.running().connections.get(server)
+        if connection and connection.is_up:
+            return
+        io, request = self.post(server)
+        for other in others:
+            self.post(other)[1].withdraw()
+
+        try:
+            while request.result is None and not io.has_ended:
+                known = io.connections.copy()
+                if (connection := known.get(server)) and connection.sockets:
+                    age = time.monotonic() - connection.opened_at
+                    times = (known[each].handshake_s for each in others if each in known)
+                    if (
+                        age > 2 * min(times, default=math.inf) + HEAD_START_S
+                        and not connection.is_up
+                    ):
+                        kind = Connecting if age < ANSWER_S else NoAnswer
+                        raise kind(f"{server.request} does not answer")
+                request.call.wait(lambda: request.result is not None, CHECK_S)
+        finally:
+            request.withdraw()
+        if isinstance(request.result, NoAnswer):
+            raise copy.copy(request.result)
+
+    @contextlib.contextmanager
+    def ahead(
+        self,
+        servers: Iterable[Server],
+        rule: str,
+        delivery: Delivery | None = None,
+        /,
+        **fields: Any,
+    ) -> Iterator[None]:
+        """Send a request to several servers at once. Within the block, this
+        thread's first equal ask() takes each answer."""
+        envelope, early = self.encode(rule, fields), self.early.requests
+        keys = [(server, envelope) for server in servers if (server, envelope) not in early]
+        try:
+            for key in keys:
+                early[key] = self.post(key[0], rule, envelope, delivery)
+            yield
+        finally:
+            for key in early.keys() & keys:
+                early.pop(key)[1].withdraw()
 
     def ask(
-        self, server: Server, rule: str, expected: str | None = None, /, **fields: Any
+        self,
+        server: Server,
+        rule: str,
+        expected: str | None = None,
+        delivery: Delivery | None = None,
+        /,
+        **fields: Any,
     ) -> Fields:
         """Return the answer, which must be the message `expected`. NoAnswer:
         there is none, or the server cannot answer at present."""
-        if server not in self.sockets:
-            self.open(server)
-        if "chain" in RULES[rule]["fields"]:
-            fields = {"chain": self.chain, **fields}
-        return self.exchange(server, rule, expected, fields, ANSWER_S)
-
-    def open(self, server: Server) -> None:
-        begun = time.monotonic()
-        sockets = self.sockets[server] = []
+        envelope = self.encode(rule, fields)
+        early = self.early.requests.pop((server, envelope), None)
+        io, request = early or self.post(server, rule, envelope, delivery)
         try:
-            for ipv6 in ipv6_options(server.request):
-                sockets.append(zmq.Context.instance().socket(zmq.DEALER))
-                self.identity.connect(sockets[-1], server.request, server.key, ipv6)
-            self.exchange(
-                server,
-                "hello",
-                "hello",
-                {
-                    "wire_version": WIRE_VERSION,
-                    "release": "perch.py",
-                    "network": self.identity.network,
-                    "key": self.identity.key,
-                },
-                self.hello_s,
-            )
-        except BaseException as error:
-            self.sockets.close(server)
-            if isinstance(error, zmq.ZMQError):  # the ledger takes any endpoint
-                raise NoAnswer(f"{server.request}: {error}") from error
-            raise
-        self.hello_s = min(max(ANSWER_S, 2 * (time.monotonic() - begun)), HELLO_MAX_S)
+            request.call.wait(lambda: request.result or io.has_ended)
+        finally:
+            request.withdraw()
 
-    def exchange(
-        self, server: Server, rule: str, expected: str | None, fields: Fields, seconds: float
-    ) -> Fields:
-        request = os.urandom(8)
-        frames = [request, self.identity.envelope(rule, pack(rule, **fields))]
-        for socket in self.sockets[server]:
-            # After a refused handshake, a send would wait for ever.
-            with contextlib.suppress(zmq.Again):
-                socket.send_multipart(frames, zmq.DONTWAIT)
-
-        envelope = decode("envelope", self.receive(server, request, seconds))
-        name = NAMES.get(envelope["type"], "")
+        result = request.result or NoAnswer("the connection is closed")
+        if isinstance(result, Exception):
+            raise copy.copy(result)  # other threads raise it, too
+        name = NAMES.get(result["type"], "")
         if name == "refused":
-            refused = decode(name, envelope["body"])
+            refused = decode(name, result["body"])
             code, text = printable(refused["code"]), printable(refused["text"])
-            raise (NoAnswer(f"{code}: {text}") if code in TEMPORARY else Refused(code, text))
+            if code in TEMPORARY:
+                raise (Waits if code == "waits" else NoAnswer)(f"{code}: {text}")
+            raise Refused(code, text)
         verify(name and expected in (None, name), "an answer of another type")
-        return decode(name, envelope["body"])
-
-    def receive(self, server: Server, request: bytes, seconds: float) -> bytes:
-        end = time.monotonic() + seconds
-        while (left := end - time.monotonic()) > 0:
-            ready = zmq.select(self.sockets[server], [], [], left)[0]
-            if ready:
-                self.sockets.close(server, but=ready[0])
-                frames: list[bytes] = ready[0].recv_multipart()
-                if len(frames) == 2 and frames[0] == request:
-                    return frames[1]
-        self.sockets.close(server)
-        raise NoAnswer(f"{server.request} does not answer, or does not admit this key")
+        return decode(name, result["body"])

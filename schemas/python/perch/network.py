@@ -6,16 +6,19 @@ fails, the next node gets the question. A refusal has no proof, so it counts onl
 if a quorum of the voters gives the same one.
 """
 
+import contextlib
 import logging
 import math
 import threading
 import time
 from collections.abc import Callable, Iterator
-from typing import NamedTuple, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
-from .errors import NoAnswer, OtherHistory, Refused, Unproved, verify
+from .calls import pause
+from .connection import Connecting, Delivery, NotAdmitted
+from .errors import NoAnswer, OtherHistory, Pruned, Refused, Unproved, verify
 from .genesis import Genesis, Server
-from .links import Links
+from .links import Links, Waits
 from .members import (
     Members,
     TooFewSigners,
@@ -35,6 +38,8 @@ AVOID_S = 30  # a node that has failed is asked last for so long
 SEARCH_S = 60  # between searches for changes of the members
 WAIT_MS = 1000  # a node waits so long for the next block
 LATE_MS = 10000  # a node may have held back a block of this age
+QUIET_S, REMIND_S = 10, 60  # until a stream's first warning, and between later ones
+RECENT_MAX = 8  # verified blocks that are kept for other callers' receipts
 
 log = logging.getLogger("perch")
 
@@ -55,6 +60,34 @@ def other_history(height: int) -> OtherHistory:
     )
 
 
+class Outage:
+    """Logs why a call without a deadline makes no progress."""
+
+    def __init__(self, deadline: float) -> None:
+        self.is_endless = deadline == math.inf
+        self.warn_at, self.has_warned = time.monotonic() + QUIET_S, False
+
+    def report(self, text: str, is_lasting: bool = False) -> None:
+        now = time.monotonic()
+        if self.is_endless and (now >= self.warn_at or is_lasting and not self.has_warned):
+            log.warning("the stream waits, and keeps trying. %s", text)
+            self.warn_at, self.has_warned = now + REMIND_S, True
+
+
+def is_not_admitted(problems: dict[str, object]) -> bool:
+    return any(isinstance(each, NotAdmitted) for each in problems.values())
+
+
+def explain(problems: dict[str, object]) -> str:
+    text = "; ".join(f"{name}: {why}" for name, why in problems.items())
+    if is_not_admitted(problems):
+        text += (
+            ". Give Client the file of a key that the authority has enrolled "
+            "(perch-wallet register observer --name NAME --party KEY)"
+        )
+    return text
+
+
 class Network:
     """Each `deadline` is a value of time.monotonic()."""
 
@@ -64,15 +97,15 @@ class Network:
         self.height = 0  # of the newest block that was proved
         self.search_at = -math.inf
         self.has_seen_change = False  # then the search asks every node
-        self.turn = 0  # position of the node that is asked first
+        self.recent: dict[int, tuple[Members, Fields, Fields]] = {}  # see certified_block
         self.avoided: dict[bytes, float] = {}  # until when, by key
-        self.lock = threading.Lock()
+        self.lock = threading.RLock()
 
     # ---- one node after another ----
 
-    def in_order(self) -> list[Server]:
+    def in_order(self, turn: int = 0) -> list[Server]:
         nodes, now = list(self.members.nodes.values()), time.monotonic()
-        first = self.turn % len(nodes)
+        first = turn % len(nodes)
         return sorted(
             nodes[first:] + nodes[:first],
             key=lambda node: max(now, self.avoided.get(node.key, now)),
@@ -89,35 +122,46 @@ class Network:
         self.avoided[node.key] = now + AVOID_S
 
     def survey(
-        self, question: Callable[[Server], T], deadline: float, prepare: Callable[[], None]
+        self,
+        question: Callable[[Server], T],
+        deadline: float,
+        prepare: Callable[[], None],
+        turn: int = 0,
     ) -> Iterator[tuple[list[T], bool]]:
         """Ask all nodes in turn, in rounds, until the caller has enough. After
         each node, yield the round's answers, and whether the round is over.
-        `prepare` runs before each round."""
+        `prepare` runs before each round. `turn` is the position of the first node."""
+        outage = Outage(deadline)
         problems: dict[str, object] = {}
         while True:
             prepare()
             answers: list[T] = []
             refusals: dict[bytes, Refused] = {}
-            nodes = self.in_order()
+            nodes = self.in_order(turn)
             for node in nodes:
                 try:
+                    self.links.reach(node, nodes)
                     answers.append(question(node))
                     problems[node.name] = "it answers, but too few others agree"
                 except (NoAnswer, Refused, Unproved, Malformed) as error:
-                    problems[node.name] = error
+                    # A traceback would keep the client's connections alive.
+                    problems[node.name] = error.with_traceback(None)
                     self.avoid(node, error)
                     if isinstance(error, Refused):
                         refusals[node.key] = error
                 yield answers, node is nodes[-1]
-                if node is nodes[-1]:
+                is_late = time.monotonic() > deadline
+                # A distant node may have a block that all others have pruned.
+                if node is nodes[-1] and (
+                    is_late
+                    or not any(isinstance(problems[each.name], Connecting) for each in nodes)
+                ):
                     self.raise_agreed(refusals)
-                if time.monotonic() > deadline:
-                    raise NoAnswer("; ".join(f"{name}: {why}" for name, why in problems.items()))
+                if is_late:
+                    raise NoAnswer(explain(problems))
 
-            if not self.links.sockets:
-                self.links.allow_slow_links()
-            time.sleep(PAUSE_S)
+            outage.report(explain(problems), is_not_admitted(problems))
+            pause(PAUSE_S)
 
     def raise_agreed(self, refusals: dict[bytes, Refused]) -> None:
         for refusal in refusals.values():
@@ -126,11 +170,11 @@ class Network:
             ):
                 raise refusal
 
-    def first(self, question: Callable[[Server], T], deadline: float) -> T:
+    def first(self, question: Callable[[Server], T], deadline: float, turn: int = 0) -> T:
         """Return the first answer that passes the question's checks."""
         return next(
             answers[0]
-            for answers, _ in self.survey(question, deadline, lambda: self.follow(deadline))
+            for answers, _ in self.survey(question, deadline, lambda: self.follow(deadline), turn)
             if answers
         )
 
@@ -170,11 +214,31 @@ class Network:
 
     # ---- changes of the members ----
 
+    def is_search_due(self) -> bool:
+        return time.monotonic() >= self.search_at or self.has_seen_change
+
+    def search_ahead(self) -> contextlib.AbstractContextManager[None]:
+        return self.links.ahead(self.in_order(), "change_query", after=self.members.height)
+
+    @contextlib.contextmanager
+    def beside_search(self, rule: str, delivery: Delivery, /, **fields: Any) -> Iterator[None]:
+        """If a search is due, send a request in the same round trip. Its answer
+        is still read only after the search."""
+        with contextlib.ExitStack() as stack:
+            if self.is_search_due():
+                stack.enter_context(self.search_ahead())
+                stack.enter_context(self.links.ahead(self.in_order()[:1], rule, delivery, **fields))
+            yield
+
     def follow(self, deadline: float) -> None:
         """Apply all changes of the members, if a search is due."""
-        if time.monotonic() < self.search_at and not self.has_seen_change:
+        if not self.is_search_due():
             return
-        while changed := self.next_change(deadline):
+        while True:
+            with self.search_ahead():
+                changed = self.next_change(deadline)
+            if not changed:
+                break
             self.adopt(load_changes(changed))
             try:
                 store_changes(self.members)
@@ -249,11 +313,26 @@ class Network:
 
     def certified_block(self, node: Server, height: int) -> Fields:
         certified = self.links.ask(node, "certified_query", "certified", height=height)
-        block = open_block(self.genesis, certified["block"])
-        self.verify(
-            block["height"], statement_of(block, certified["round"]), certified["signatures"]
-        )
-        return block
+        with self.lock:  # the callers of a batch get the same answer
+            members, known = self.members, self.recent.get(height)
+            if known and known[0] is members and known[1] == certified:
+                return known[2]
+
+            block = open_block(self.genesis, certified["block"])
+            self.verify(
+                block["height"], statement_of(block, certified["round"]), certified["signatures"]
+            )
+            self.recent[height] = members, certified, block
+            if len(self.recent) > RECENT_MAX:
+                del self.recent[next(iter(self.recent))]
+            return block
+
+    def recent_block(self, height: int, block_hash: bytes) -> Fields | None:
+        """Return a block if it was just verified, with the present members."""
+        known = self.recent.get(height)
+        if known and known[0] is self.members and known[2]["hash"] == block_hash:
+            return known[2]
+        return None
 
     def final_height(self, deadline: float) -> int:
         """Return a height that includes all that was final before this call."""
@@ -263,11 +342,13 @@ class Network:
             if head["final_height"] > self.height:
                 self.certified_statement(node, head["final_height"])
 
-        return next(
-            self.height
-            for answers, is_over in self.survey(ask, deadline, lambda: self.follow(deadline))
-            if self.are_enough(len(answers), is_over)
-        )
+        needed = self.in_order()[: max(2, self.genesis.max_faulty + 1)]
+        with self.links.ahead(needed, "head_query", fresh=1):
+            return next(
+                self.height
+                for answers, is_over in self.survey(ask, deadline, lambda: self.follow(deadline))
+                if self.are_enough(len(answers), is_over)
+            )
 
     # ---- blocks ----
 
@@ -298,9 +379,15 @@ class Network:
     def next_blocks(self, node: Server, place: Place) -> list[Fields]:
         """Return some blocks from a place on. Each has the hash of the one
         before, so the certificate of the last one proves all."""
-        answer = self.links.ask(
-            node, "next_query", "blocks", from_=place.height, blocks_max=256, wait=WAIT_MS
-        )
+        try:
+            answer = self.links.ask(
+                node, "next_query", "blocks", from_=place.height, blocks_max=256, wait=WAIT_MS
+            )
+        except Waits:  # another stream waits for another height, so poll
+            pause(PAUSE_S)
+            answer = self.links.ask(
+                node, "blocks_query", "blocks", from_=place.height, blocks_max=256
+            )
         blocks = [open_block(self.genesis, data) for data in answer["blocks"]]
         if not blocks:
             self.check_end(node, place)
@@ -315,12 +402,38 @@ class Network:
         verify(statement["hash"] == blocks[-1]["hash"], "a block that the voters have not signed")
         return blocks
 
+    def pruned(self, height: int) -> Pruned | None:
+        """Return the error for a deleted block. A node must prove its oldest
+        block, so a liar cannot name one that no node has."""
+
+        def ask(node: Server) -> int:
+            first: int = self.links.ask(node, "head_query", "head")["first_height"]
+            if first <= height or not self.next_blocks(node, Place(first, None, 0, set())):
+                raise NoAnswer("it lacks the block that it calls its oldest")
+            return first
+
+        firsts = next(each for each, is_over in self.survey(ask, math.inf, lambda: None) if is_over)
+        if not firsts:
+            return None
+        error = Pruned(
+            "not_found",
+            f"the nodes have pruned block {height}, and their oldest block is {min(firsts)}; "
+            'begin at that height, or at "now"',
+        )
+        error.first_height = min(firsts)
+        return error
+
     def blocks(self, height: int, parent: bytes | None) -> Iterator[Fields]:
-        place = Place(height, parent, 0, set())
+        place, turn = Place(height, parent, 0, set()), 0
         while True:
-            blocks = self.first(lambda node: self.next_blocks(node, place), math.inf)
+            try:
+                blocks = self.first(lambda node: self.next_blocks(node, place), math.inf, turn)
+            except Refused as refused:
+                if refused.code == "not_found" and (pruned := self.pruned(place.height)):
+                    raise pruned from None
+                raise
             if not blocks or blocks[-1]["time"] < 1000 * time.time() - LATE_MS:
-                self.turn += 1  # so no node can hold blocks back
+                turn += 1  # so no node can hold blocks back
 
             for block in blocks:
                 if place.parent not in (None, block["parent"]):

@@ -11,6 +11,9 @@ import pathlib
 import time
 from collections.abc import Sequence
 
+from .batches import may_be_batched
+from .calls import Cancelled
+from .connection import WAIT_FINAL, Delivery
 from .errors import NoAnswer, OutcomeUnknown, Refused, Unproved, verify
 from .files import write_durably
 from .genesis import Server
@@ -23,7 +26,6 @@ from .values import Operation, Transaction
 VALID_MS = 60000  # a new transaction can get into a block for so long
 VALID_MAX_MS = 300000  # no block has a transaction longer before its valid_until
 UNKNOWN, FINAL = 0, 3  # of tx_status
-WAIT_FINAL = 2  # of submit
 # Refusals of the transaction itself. Others are about the node that gives them.
 REJECTIONS = (
     "encoding",
@@ -64,9 +66,10 @@ def encode_operations(operations: Sequence[tuple[str, Fields]]) -> list[Fields]:
 
 
 class Signed:
-    """A signed transaction. `source` names it in errors."""
+    """A signed transaction. `source` names it in errors. `is_new`: this call
+    has signed it, so no earlier call can have sent it."""
 
-    def __init__(self, network: bytes, data: bytes, source: object) -> None:
+    def __init__(self, network: bytes, data: bytes, source: object, is_new: bool = False) -> None:
         try:
             envelope = decode("envelope", data)
             self.tx = decode("tx", envelope["body"])
@@ -76,7 +79,8 @@ class Signed:
             ) from None
         # Nodes would refuse a damaged copy, although a block has the original.
         must(
-            len(envelope["signature"]) == 64
+            is_new
+            or len(envelope["signature"]) == 64
             and has_signed(
                 self.tx["wallet"],
                 envelope["signature"],
@@ -85,6 +89,8 @@ class Signed:
             f"{source} is damaged, or is for another network",
         )
         self.data, self.hash = data, h(envelope["body"]).hex()
+        self.body, self.source, self.is_new = envelope["body"], source, is_new
+        self.delivery = Delivery()
 
 
 def has_operation(ops: list[Fields], name: str) -> bool:
@@ -98,6 +104,10 @@ def advice_for(ops: list[Fields]) -> str:
     if has_operation(ops, "abort_take_off"):
         return "the aircraft may start: stay clear, and call abort() again"
     return "do not book again: call resume()"
+
+
+def advice_if_unsent(ops: list[Fields]) -> str:
+    return advice_for(ops) if has_operation(ops, "abort_take_off") else "repeat the same call"
 
 
 def sign(
@@ -116,11 +126,12 @@ def sign(
     data = identity.envelope("tx", pack("tx", **tx))
     check("submit", {"tx": data})
     if file is None:
-        return Signed(identity.network, data, "the transaction")
+        return Signed(identity.network, data, "the transaction", is_new=True)
 
     if not file.exists():
         write_durably(file, data, replace=False)
-    signed = Signed(identity.network, file.read_bytes(), file)
+    stored = file.read_bytes()
+    signed = Signed(identity.network, stored, file, is_new=stored == data)
     must(
         (signed.tx["wallet"], signed.tx["ops"]) == (identity.key, ops),
         f"{file} has another transaction; resume() returns its outcome, and a "
@@ -133,7 +144,9 @@ def ask_status(network: Network, node: Server, signed: Signed) -> Fields:
     """Submit a transaction to a node. Return its status, or raise Denied."""
 
     def submit() -> Fields:
-        return network.links.ask(node, "submit", "tx_status", tx=signed.data, wait=WAIT_FINAL)
+        return network.links.ask(
+            node, "submit", "tx_status", signed.delivery, tx=signed.data, wait=WAIT_FINAL
+        )
 
     try:
         status, refusal = submit(), Refused("expired", sentence("expired"))
@@ -165,7 +178,10 @@ def ask_outcome(network: Network, node: Server, signed: Signed) -> Transaction:
         status = ask_status(network, node, signed)
         if status["status"] != FINAL:
             raise NoAnswer("the transaction is not final yet")
-        block = network.certified_block(node, status["height"])
+        height = status["height"]
+        block = network.recent_block(height, status["block"]) or network.certified_block(
+            node, height
+        )
     except Denied:
         raise
     except Refused as refused:  # this says nothing about the transaction
@@ -181,15 +197,23 @@ def ask_outcome(network: Network, node: Server, signed: Signed) -> Transaction:
 
 def settle(network: Network, signed: Signed, deadline: float) -> list[Operation]:
     """Send a transaction until it is final. Return its granted operations."""
+    voters = len(network.members.weights)
+    if signed.is_new and may_be_batched(signed.tx, len(signed.body), voters, deadline):
+        signed.delivery.body = signed.body
     try:
-        final = network.first(lambda node: ask_outcome(network, node, signed), deadline)
+        with network.beside_search("submit", signed.delivery, tx=signed.data, wait=WAIT_FINAL):
+            final = network.first(lambda node: ask_outcome(network, node, signed), deadline)
     except Denied as denied:
         raise Refused(denied.code, denied.text) from None
     except (NoAnswer, Refused) as error:
+        if signed.is_new and not signed.delivery.was_sent:
+            raise NoAnswer(
+                f"{signed.source} was not sent, so {advice_if_unsent(signed.tx['ops'])}. {error}"
+            ) from None
         raise OutcomeUnknown(
             f"the outcome is not known yet, so {advice_for(signed.tx['ops'])}. {error}", signed.data
         ) from None
-    except KeyboardInterrupt:
+    except (KeyboardInterrupt, Cancelled):
         if has_operation(signed.tx["ops"], "request_clearance"):
             log.warning(
                 "the request may be open, so the aircraft may start: stay clear, or call abort()"

@@ -1,0 +1,261 @@
+"""tests/system/test_python_links.py -- the package in Python inside a program: threads,
+batches, streams, and nodes that are down. Gates show what each node receives.
+"""
+
+import contextlib
+import gc
+import multiprocessing
+import os
+import socket
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from datetime import timedelta
+
+import pytest
+
+import lies
+import perch
+import pyclient
+from cluster import Cluster, until
+from conformance import World
+from gate import SILENCE, Conduct, opened, refused
+
+WAIT_S = 60
+
+
+@pytest.fixture(scope="module")
+def world():
+    with Cluster(nodes=3) as cluster, World(cluster, None, None) as world:
+        yield world
+
+
+@pytest.fixture
+def patient(monkeypatch):
+    """Nothing times out, so a client that waits for a timeout fails the test."""
+    for name in "connection.ANSWER_S", "connection.HANDSHAKE_S", "links.ANSWER_S":
+        monkeypatch.setattr("perch." + name, 2 * WAIT_S)
+
+
+def client_of(world, seconds=WAIT_S, kind=perch.Client):
+    cluster = world.cluster
+    return kind(
+        cluster.json["genesis"],
+        cluster.dir / "keys/alice.key",
+        evaluator="{key}@{request}".format(**cluster.json["evaluator"]),
+        timeout=timedelta(seconds=seconds),
+    )
+
+
+def book(client, slot, **more):
+    times = map(perch.values.time_of, (slot["start"], slot["end"]))
+    return client.reserve(slot["port"], slot["pad"], *times, **more)
+
+
+class Records(Conduct):
+    """Records all requests, and drops those with these names."""
+
+    def __init__(self, *dropped):
+        self.dropped, self.heard = dropped, []
+
+    def answer(self, name, query):
+        self.heard.append((name, query))
+        return SILENCE if name in self.dropped else None
+
+    def all(self, name):
+        return [query for each, query in self.heard if each == name]
+
+
+@contextlib.contextmanager
+def recording(world, *dropped):
+    records = Records(*dropped)
+    with world.conduct(records, records):
+        yield records
+
+
+@contextlib.contextmanager
+def down(*gates):
+    for gate in gates:
+        gate.stop()
+    try:
+        yield
+    finally:
+        for gate in gates:
+            gate.start()
+
+
+def test_threads_share_connections(world, patient):
+    barrier = threading.Barrier(70)
+
+    def ask(port):
+        barrier.wait(WAIT_S)
+        start = perch.values.time_of(pyclient.now_ms())
+        return {each.port for each in client.inquire(port, start, timedelta(days=9)).reservations}
+
+    with recording(world) as records, client_of(world) as client, ThreadPoolExecutor(70) as pool:
+        assert list(pool.map(ask, 35 * ["haneda", "naha"])) == 35 * [{"haneda"}, set()]
+    assert len(records.all("hello")) <= 3
+
+
+def test_close_ends_streams(world):
+    with ThreadPoolExecutor() as pool, client_of(world) as client:
+        # The first stream waits for another height on the same connections.
+        far = pool.submit(list, client.blocks(1 << 40))
+        streams = [client.blocks("now") for _ in range(3)]
+        made = book(client, world.free_slot())
+
+        def finds(stream):
+            booked = (
+                op.reservation
+                for each in stream
+                for tx in each.transactions
+                for op in tx.operations
+            )
+            return next(filter(None, booked))
+
+        assert list(pool.map(finds, streams, timeout=WAIT_S)) == 3 * [made]
+        io = client._links.io
+        client.close()
+        assert far.result(WAIT_S) == [] and list(streams[0]) == []
+        until(lambda: io.has_ended, 20, "the connections are closed")
+        client.cancel(made)
+
+
+def test_a_client_survives_a_fork_and_leaves_no_thread(world):
+    client = client_of(world)
+    client.ask("head")
+    child = multiprocessing.get_context("fork").Process(
+        target=client.ask, args=["head"], daemon=True
+    )
+    child.start()
+    child.join(WAIT_S)
+    assert child.exitcode == 0 and client.ask("head")
+
+    io = client._links.io
+    del client
+    gc.collect()
+    until(lambda: io.has_ended, 20, "the thread ends")
+
+
+def test_a_node_that_is_down_costs_no_timeout(world, patient):
+    port = int(world.gates[0].front["request"].rpartition(":")[2])
+    with down(world.gates[0]):
+        with client_of(world) as client:
+            assert book(client, world.free_slot()).state == "confirmed"
+        with socket.create_server(("127.0.0.1", port)), client_of(world) as client:  # it is silent
+            assert book(client, world.free_slot()).state == "confirmed"
+
+
+def test_only_a_sent_transaction_is_unknown(world, tmp_path, caplog, monkeypatch):
+    slot, file = world.free_slot(), tmp_path / "tx"
+    monkeypatch.setattr("perch.network.QUIET_S", 0)
+    with down(*world.gates), ThreadPoolExecutor() as pool, client_of(world, seconds=0) as client:
+        for more in {}, {"file": file}:
+            with pytest.raises(perch.NoAnswer, match="was not sent") as raised:
+                book(client, slot, **more)
+            assert not isinstance(raised.value, perch.OutcomeUnknown)
+        with pytest.raises(perch.OutcomeUnknown):  # an earlier call may have sent the file
+            book(client, slot, file=file)
+
+        pool.submit(list, client.blocks())
+        until(lambda: "cannot be reached" in caplog.text, 20, "a stream says why it waits")
+
+
+def test_the_first_booking_leaves_with_the_search_for_members(world, patient):
+    """Its answer still counts only after that search."""
+    call = perch.calls.Call()
+    with (
+        recording(world, "change_query") as records,
+        client_of(world) as client,
+        ThreadPoolExecutor() as pool,
+    ):
+        booking = pool.submit(call.run, lambda: book(client, world.free_slot()))
+        try:
+            until(lambda: len(records.all("change_query")) == 3, 20, "all nodes are asked at once")
+            (submit,) = until(lambda: records.all("submit"), 20, "the submission")
+            world.ask("submit", tx=submit["tx"], wait=2)
+            assert not booking.done()
+        finally:
+            call.cancel()
+
+
+class HasPruned(Conduct):
+    def __init__(self, first, claimed):
+        self.first, self.claimed = first, claimed
+
+    def answer(self, name, query):
+        if name in lies.BLOCK_QUERIES and query["from"] < self.first:
+            return refused("not_found")
+        return None
+
+    def change(self, name, answer):
+        return (name, {**answer, "first_height": self.claimed}) if name == "head" else None
+
+
+def test_the_oldest_block_is_named(world, patient):
+    world.cluster.wait_final(world.add(2))
+    with (
+        world.conduct(HasPruned(4, claimed=2), HasPruned(3, claimed=3)),
+        client_of(world) as client,
+    ):
+        with pytest.raises(perch.Pruned, match="not_found: .* oldest block is 3") as raised:
+            next(client.blocks())
+        assert next(client.blocks(raised.value.first_height)).height == 3
+
+
+def test_batches_of_each_size_are_valid():
+    identity = pyclient.Identity(bytes(32), bytes(32))
+    for count in range(2, 17):
+        bodies = [os.urandom(80) for _ in range(count)]
+        signed = perch.batches.sign_together(identity, bodies)
+        assert [pyclient.open_envelope(bytes(32), each)[2] for each in signed] == bodies
+
+
+class SwapsReceipts(Records):
+    """Gives each transaction of a bundle the status of the next one."""
+
+    def change(self, name, answer):
+        if name != "bundle":
+            return None
+        items = answer["items"]
+        pairs = zip(items, items[1:] + items[:1])
+        return name, {"items": [{**item, "envelope": other["envelope"]} for item, other in pairs]}
+
+
+@pytest.mark.parametrize("conduct", [Records, SwapsReceipts])
+def test_each_call_of_a_batch_has_its_own_result(world, patient, monkeypatch, conduct):
+    monkeypatch.setattr("perch.connection.BATCH_WAIT_S", WAIT_S)
+    monkeypatch.setattr("perch.links.HEAD_START_S", WAIT_S)
+    slots = [world.free_slot("kansai") for _ in range(16)]
+    slots[3]["pad"], slots[9]["port"] = "nowhere", "kan\u200bsai"
+    first, stuck = conduct("submit"), perch.calls.Call()
+
+    def outcome(slot):
+        try:
+            return perch.values.ms_of("start", book(client, slot).start)
+        except perch.Refused as refusal:
+            return refusal.code
+
+    with (
+        world.conduct(first, world.honest),
+        ThreadPoolExecutor(17) as pool,
+        client_of(world) as client,
+    ):
+        # The batch fills behind a submission that gets no answer.
+        client.ask("head")
+        client._network.avoided.clear()
+        pool.submit(stuck.run, lambda: book(client, world.free_slot()))
+        until(lambda: first.all("submit"), 20, "the first submission")
+        first.dropped = ()
+        stuck.cancel()
+        outcomes = list(pool.map(outcome, slots))
+
+    expected = [slot["start"] for slot in slots]
+    expected[3], expected[9] = "unknown_pad", "text"
+    assert outcomes == expected
+    (bundle,) = first.all("bundle")
+    txs = [
+        pyclient.unpack("envelope", opened(each["envelope"])[1]["tx"]) for each in bundle["items"]
+    ]
+    assert len(txs) == 16 and len({tx["signature"][:64] for tx in txs}) == 1
+    if conduct is Records:
+        assert len(first.all("submit")) <= 2, "the node has refused the batch's signature"
