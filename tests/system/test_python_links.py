@@ -259,3 +259,13 @@ def test_each_call_of_a_batch_has_its_own_result(world, patient, monkeypatch, co
     assert len(txs) == 16 and len({tx["signature"][:64] for tx in txs}) == 1
     if conduct is Records:
         assert len(first.all("submit")) <= 2, "the node has refused the batch's signature"
+
+
+def test_changes_withstand_a_forged_block(world):
+    lie = lies.Forges(world.forged(world.keys[:1]))
+    with ThreadPoolExecutor() as pool, client_of(world) as client:
+        true, stream = next(client.changes(height=1)), client.changes(height=1)
+        with world.lying(lie):
+            assert pool.submit(next, stream).result(WAIT_S) == true
+            assert client.reservation(true.reservation).start == true.start
+    assert lie.told

@@ -14,6 +14,7 @@ from .messages import STATES, aircraft_id
 from .values import (
     Abort,
     Block,
+    Change,
     Conflict,
     Flight,
     Inquiry,
@@ -28,6 +29,7 @@ from .values import (
 __all__ = [
     "Abort",
     "Block",
+    "Change",
     "Client",
     "Conflict",
     "Device",

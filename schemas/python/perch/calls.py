@@ -6,6 +6,7 @@ stream wherever that is waiting.
 
 import contextlib
 import math
+import os
 import queue
 import threading
 import time
@@ -69,6 +70,16 @@ current = Current()
 
 def pause(seconds: float) -> None:
     current.call.wait(lambda: False, seconds)
+
+
+class ProcessLock:
+    """A reentrant lock that a forked process never inherits as held."""
+
+    def __init__(self) -> None:
+        self.locks = {os.getpid(): threading.RLock()}
+
+    def __call__(self) -> contextlib.AbstractContextManager[bool]:
+        return self.locks.setdefault(os.getpid(), threading.RLock())
 
 
 class Stream(Iterator[T]):

@@ -116,9 +116,7 @@ def next_nonce(refused: Refused) -> int | None:
 def request_status(evaluators: Evaluators, reservation: bytes, deadline: float) -> RequestStatus:
     least = evaluators.network.final_height(deadline)
     port = evaluators.history(reservation, deadline)[-1]["reservation"]["port"]
-    _, _, records = evaluators.port(port, least, deadline)
-
-    live = next((each for each in records if each["id"] == reservation), None)
+    live = evaluators.port(port, least, deadline).records.get(reservation)
     if live and live["state"] == CONFIRMED and live["asked"]:
         return status_of("open", why_open(evaluators.network, live, deadline))
 

@@ -10,6 +10,7 @@ from datetime import datetime, timedelta
 from typing import Any, Literal, TypeVar
 
 from .calls import Stream
+from .changes import Changes, read_reservation
 from .clearances import TAKE_OFF_VALID, is_landing, next_nonce, request_status
 from .devices import Device, device_of, read_request, role_number, write_request
 from .errors import Refused
@@ -25,6 +26,7 @@ from .values import (
     MILLISECOND,
     Abort,
     Block,
+    Change,
     Flight,
     Inquiry,
     Operation,
@@ -48,7 +50,7 @@ class Client:
 
     key        the file of the key that signs, a company's own or a device's;
                without one, you can only read
-    evaluator  KEY@tcp://host:port, for inquire(); a genesis has no such address.
+    evaluator  KEY@tcp://host:port, for inquire(), reservation() and changes().
                For failover, give a list, or several with commas
     timeout    then a call raises NoAnswer; a stream logs why it waits, and goes on
 
@@ -328,6 +330,41 @@ class Client:
         """Return what became of the last request for a clearance. An open request
         and its refusal are proved; the rest is the evaluator's word."""
         return request_status(self._need_evaluator(), id_of(reservation), self._deadline())
+
+    def reservation(self, reservation: Reservation | str) -> Reservation:
+        """Return a reservation after all that was final before this call. A live
+        one is proved. For any other, it is proved that its ports do not have it.
+        Its state, and Refused ("not_found"), are then the evaluator's word."""
+        wanted, evaluators, deadline = id_of(reservation), self._need_evaluator(), self._deadline()
+        least = self._network.final_height(deadline)
+        return evaluators.retry(
+            lambda each: read_reservation(each, wanted, least, evaluators.share(deadline)), deadline
+        )
+
+    def changes(
+        self,
+        *,
+        port: str | None = None,
+        company: str | None = None,
+        height: int | Literal["now"] = "now",
+    ) -> Stream[Change]:
+        """Yield the changes and requests of reservations, in order, until close():
+        those at a port, of the company with this key, or by default of your own.
+        "now" is fixed before this call returns. To resume, give the height of the
+        last event: that block's events come again. Unproved: each evaluator
+        contradicts a proof."""
+        evaluators = self._need_evaluator()
+        key = None if company is None else parse_key("company", company)
+        if port is not None:
+            check("proof_query", {"port": port})
+        elif key is None:
+            must(self._can_sign, "this client has no key file; give changes() a port or a company")
+            key = self._identity.key
+
+        first = self._first_height(height)
+        if height != "now":
+            self._network.final_height(self._deadline())  # the first proof must be fresh
+        return self._stream(first, iter(Changes(evaluators, port, key, first, self._timeout_s)))
 
     def blocks(self, height: int | Literal["now"] = 1, parent: str | None = None) -> Stream[Block]:
         """Yield all certified blocks from a height on, in order, until close().

@@ -2,11 +2,13 @@
 (schemas/protocol.md, section 8)."""
 
 import contextlib
+import itertools
+import math
 import threading
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import replace
-from typing import TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from .calls import pause
 from .errors import NoAnswer, Refused, Unproved, verify
@@ -23,6 +25,17 @@ WRONG_QUERY = {"not_found", "exists", "length", "time", "text", "encoding"}
 PAGED = ("first_query", "proof_query", "timetable_query")
 LANES_MAX = 8  # connections to an evaluator
 LANE_WAIT_S = 0.02
+COUNT_MAX = 65535  # of first_query
+SPARE = 16  # a port may gain so many reservations between two queries
+
+
+class Timetable(NamedTuple):
+    """A port after the block `height`. `records` are by id, in order of start."""
+
+    height: int
+    port: Fields
+    records: dict[bytes, Fields]
+    live: bytes
 
 
 def is_free(port: Fields, pad: Fields, reservations: list[Fields], start: int, end: int) -> bool:
@@ -99,8 +112,10 @@ class Evaluators:
 
         return self.retry(question, deadline)
 
-    def port(self, name: str, least: int, deadline: float) -> tuple[int, Fields, list[Fields]]:
-        return self.retry(lambda each: each.read_port(name, least, self.share(deadline)), deadline)
+    def port(self, name: str, least: int, deadline: float, until: float = math.inf) -> Timetable:
+        return self.retry(
+            lambda each: each.read_port(name, least, self.share(deadline), until), deadline
+        )
 
     def history(self, reservation: bytes, deadline: float) -> list[Fields]:
         """Return the changes of a reservation, at least one, without a proof."""
@@ -116,7 +131,8 @@ class Evaluators:
                 raise Refused("not_found", sentence("unknown_pad"))
             return Inquiry(list(self.network.genesis.pads[name]), [], 0)
 
-        height, port, records = self.port(name, least, deadline)
+        height, port, by_id, _ = self.port(name, least, deadline, end)
+        records = list(by_id.values())
         return Inquiry(
             [pad["name"] for pad in port["pads"] if is_free(port, pad, records, start, end)],
             [
@@ -149,18 +165,68 @@ class Evaluator:
                 raise NoAnswer("other calls of this client are still reading timetables")
             pause(LANE_WAIT_S)
 
-    def read_port(self, name: str, least: int, deadline: float) -> tuple[int, Fields, list[Fields]]:
-        """Return the height, the record and all live reservations of a port,
-        proved by a block that is not below `least`."""
+    def read_port(
+        self, name: str, least: int, deadline: float, until: float = math.inf
+    ) -> Timetable:
+        """Return a port, proved by a block that is not below `least`. It has all
+        live reservations that start before `until` plus the port's buffers."""
         with self.lane(deadline) as lane:
-            proof = self.ask_proof(lane, name, least)
+            proof, cuts = self.ask_proof(lane, name, least), []
             header, port = self.open_proof(proof, name, least)
-            records = self.read_timetable(lane, name, header["height"], deadline)
+            pages = self.read_timetable(lane, name, header["height"], deadline)
+            records: list[Fields] = []
+
+            def is_enough() -> bool:
+                return bool(
+                    records and records[-1]["start"] >= until + port["before"] + port["after"]
+                )
+
+            while not is_enough() and (record := next(pages, None)):
+                records.append(record)
+            records += itertools.islice(pages, SPARE)
+            if is_enough() and len(records) > COUNT_MAX:
+                records += pages
+            elif is_enough() and live_hash(proof, records) != proof["live"]:
+                # Ask for the hashes of the unread reservations.
+                count, known = len(records), proof["live"]
+                first = self.links.ask(
+                    lane, "first_query", "first_proof", port=name, count=count, known=known
+                )
+                proof, cuts = first["proof"], first["cuts"]
+                header, port = self.open_proof(proof, name, least)
+                verify(not cuts or first["covered"] >= count, "a proof of too few reservations")
+                if proof["live"] != known:  # the port has changed meanwhile
+                    records, pages = [], self.read_timetable(lane, name, header["height"], deadline)
+                records += itertools.islice(
+                    pages, first["covered"] - len(records) if cuts else None
+                )
+
         verify(
-            live_hash(proof, records) == proof["live"], "reservations that do not match their proof"
+            live_hash(proof, records, cuts) == proof["live"],
+            "reservations that do not match their proof",
         )
+        records.sort(key=lambda each: (each["start"], each["id"]))
+        if cuts and not is_enough():
+            return self.read_port(name, least, deadline)
         self.confirm(header, deadline)
-        return header["height"], port, records
+        return Timetable(
+            header["height"], port, {each["id"]: each for each in records}, proof["live"]
+        )
+
+    def reread_port(
+        self, name: str, known: Timetable | None, least: int, deadline: float
+    ) -> Timetable:
+        """Return a whole port. Read its reservations only if they have changed."""
+        if known:
+            with contextlib.suppress(Refused), self.lane(deadline) as lane:  # see ask_proof()
+                first = self.links.ask(
+                    lane, "first_query", "first_proof", port=name, known=known.live
+                )
+                header, port = self.open_proof(first["proof"], name, least)
+                if first["proof"]["live"] == known.live:
+                    self.confirm(header, deadline)
+                    return known._replace(height=header["height"], port=port)
+        return self.read_port(name, least, deadline)
 
     def open_proof(self, proof: Fields, name: str, least: int) -> tuple[Fields, Fields]:
         """Return the header and the port's record. See confirm() for the header."""
@@ -172,24 +238,27 @@ class Evaluator:
             raise NoAnswer(f"it lacks block {least}")
         return header, port
 
+    def page(
+        self, name: str, least: int, deadline: float, expected: str = "", /, **fields: Any
+    ) -> Fields:
+        """Return an answer without a proof, of a block that is not below `least`."""
+        if time.monotonic() > deadline:
+            raise NoAnswer(f"its {name} does not end")
+        page = self.links.ask(self.server, name + "_query", expected or name, **fields)
+        if page["as_of"]["height"] < least:
+            raise NoAnswer(f"it lacks block {least}")
+        return page
+
     def read_history(self, reservation: bytes, least: int, deadline: float) -> list[Fields]:
         entries: list[Fields] = []
-        while time.monotonic() <= deadline:
-            page = self.links.ask(
-                self.server,
-                "history_query",
-                "history",
-                reservation=reservation,
-                after=entries[-1]["sequence"] if entries else 0,
-            )
-            if page["as_of"]["height"] < least:
-                raise NoAnswer(f"it lacks block {least}")
+        while True:
+            after = entries[-1]["sequence"] if entries else 0
+            page = self.page("history", least, deadline, reservation=reservation, after=after)
             entries += page["transitions"]
             if not entries:
                 raise Refused("not_found", "the evaluator has no such reservation")
             if not page["more"]:
                 return entries
-        raise NoAnswer("its history does not end")
 
     def confirm(self, header: Fields, deadline: float) -> None:
         """Check that the voters have signed a header."""
@@ -214,18 +283,21 @@ class Evaluator:
                 raise NoAnswer("it has no proof of this port yet") from None
             raise
 
-    def read_timetable(self, lane: Server, name: str, height: int, deadline: float) -> list[Fields]:
+    def read_timetable(
+        self, lane: Server, name: str, height: int, deadline: float
+    ) -> Iterator[Fields]:
         """Pages overlap. The evaluator serves them from a copy that it made for
         the last proof on this connection."""
-        records: dict[bytes, Fields] = {}
+        seen: set[bytes] = set()
         start = 0
         while time.monotonic() <= deadline:
             page = self.links.ask(lane, "timetable_query", "timetable", port=name, from_=start)
             if page["as_of"]["height"] != height:
                 raise NoAnswer("its timetable is of another block than its proof")
-            count = len(records)
-            records.update((each["id"], each) for each in page["reservations"])
-            if not page["more"] or len(records) == count:
-                return sorted(records.values(), key=lambda each: (each["start"], each["id"]))
+            new = {each["id"]: each for each in page["reservations"] if each["id"] not in seen}
+            seen.update(new)
+            yield from new.values()
+            if not page["more"] or not new:
+                return
             start = page["reservations"][-1]["start"]
         raise NoAnswer("it is behind, or its timetable does not end")

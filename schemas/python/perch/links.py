@@ -18,7 +18,7 @@ from typing import Any
 
 import zmq
 
-from .calls import current
+from .calls import ProcessLock, current
 from .connection import ANSWER_S, Connecting, Connection, Delivery, Request
 from .errors import NoAnswer, Refused, verify
 from .genesis import Server
@@ -126,14 +126,14 @@ class Links:
         self.identity, self.chain = identity, chain
         self.io: IoThread | None = None
         self.finalizer: Any = None  # stops the thread of a client that nobody closes
-        self.lock, self.early = threading.RLock(), SentAhead()
+        self.lock, self.early = ProcessLock(), SentAhead()
 
     def close(self) -> None:
         if self.io:
             self.io.stop()
 
     def running(self) -> IoThread:
-        with self.lock:
+        with self.lock():
             current.call.check()
             io = self.io
             if not io or io.is_stopping or io.has_ended or io.process != os.getpid():

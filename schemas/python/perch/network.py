@@ -9,12 +9,11 @@ if a quorum of the voters gives the same one.
 import contextlib
 import logging
 import math
-import threading
 import time
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple, TypeVar
 
-from .calls import pause
+from .calls import ProcessLock, pause
 from .connection import Connecting, Delivery, NotAdmitted
 from .errors import NoAnswer, OtherHistory, Pruned, Refused, Unproved, verify
 from .genesis import Genesis, Server
@@ -99,7 +98,7 @@ class Network:
         self.has_seen_change = False  # then the search asks every node
         self.recent: dict[int, tuple[Members, Fields, Fields]] = {}  # see certified_block
         self.avoided: dict[bytes, float] = {}  # until when, by key
-        self.lock = threading.RLock()
+        self.lock = ProcessLock()
 
     # ---- one node after another ----
 
@@ -253,7 +252,7 @@ class Network:
         self.has_seen_change = False
 
     def adopt(self, members: Members) -> None:
-        with self.lock:
+        with self.lock():
             if members.height > self.members.height:
                 self.members = members
 
@@ -297,7 +296,7 @@ class Network:
         except TooFewSigners:
             self.has_seen_change = True
             raise
-        with self.lock:
+        with self.lock():
             self.height = max(self.height, height)
 
     def certified_statement(self, node: Server, height: int) -> Fields:
@@ -313,7 +312,7 @@ class Network:
 
     def certified_block(self, node: Server, height: int) -> Fields:
         certified = self.links.ask(node, "certified_query", "certified", height=height)
-        with self.lock:  # the callers of a batch get the same answer
+        with self.lock():  # the callers of a batch get the same answer
             members, known = self.members, self.recent.get(height)
             if known and known[0] is members and known[1] == certified:
                 return known[2]

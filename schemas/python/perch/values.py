@@ -61,6 +61,32 @@ class Reservation(Slot):
 
 
 @dataclass(frozen=True)
+class Change(Slot):
+    """An event of Client.changes(). It never permits a movement.
+
+    kind      "changed": the reservation with this id has a new state or window;
+              "requested": its operator asks for a clearance, with this `nonce`
+    cause     the operation, such as "reserve" for a displacement; or "time"
+    movement  "departure", "arrival" or "any"
+    proved    a proved timetable of this or a later block has this state and window,
+              has this request open, or lacks this ended reservation
+    """
+
+    height: int
+    time: datetime
+    kind: str
+    reservation: str
+    state: str
+    port: str
+    cause: str
+    operator: str
+    aircraft: str
+    movement: str
+    nonce: int
+    proved: bool
+
+
+@dataclass(frozen=True)
 class Abort:
     """If `may_start`, the take-off was cleared, and the port has not yet
     measured that the aircraft stays; or another leg can start it. Stay clear,

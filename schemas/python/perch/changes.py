@@ -1,0 +1,421 @@
+"""perch/changes.py -- follows the reservations of a port or a company.
+
+A block does not name the reservations that it displaces or lets expire. So the
+changes come from an evaluator's history, with two checks: they must lead from one
+proved timetable to the next, and each must fit its certified block.
+"""
+
+import collections
+import contextlib
+import itertools
+import math
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass, field, replace
+
+from .errors import NoAnswer, Refused, Unproved, verify
+from .evaluator import Evaluator, Evaluators, Timetable
+from .genesis import Server
+from .messages import OPERATIONS, Fields, sentence
+from .proofs import block_of
+from .values import Block, Change, Operation, Reservation, reservation_of
+
+OPERATOR = 1  # a role
+CONFIRMED, CLEARED, CONTINGENT, WAITLISTED = 2, 3, 6, 7  # higher states have ended
+MOVEMENTS = "any", "departure", "arrival"
+DAY_MS, SEQUENCE_MAX = 86400000, 2**53 - 1
+
+
+def is_live(record: Fields) -> bool:
+    return bool(0 < record["state"] < WAITLISTED)
+
+
+def place_in(port: str, record: Fields | None) -> tuple[object, ...] | None:
+    """Return the fields of a timetable's record that never change without an
+    entry in the history. An emergency shortens contingent windows without one."""
+    if not record or record["port"] != port or not is_live(record):
+        return None
+    end = record["end"] if record["state"] != CONTINGENT else None
+    return record["state"], record["pad"], record["start"], end
+
+
+def identity_of(entry: Fields) -> tuple[bytes, int, int]:
+    return entry["reservation"]["id"], entry["height"], entry["to"]
+
+
+def last_entries(entries: list[Fields], height: int) -> dict[bytes, Fields]:
+    return {each["reservation"]["id"]: each for each in entries if each["height"] <= height}
+
+
+def granted_in(block: Block) -> list[tuple[bytes, Operation]]:
+    return [
+        (bytes.fromhex(tx.wallet), op)
+        for tx in block.transactions
+        for op in tx.operations
+        if op.code == "granted"
+    ]
+
+
+def change_of(block: Block, record: Fields, cause: str, proved: bool) -> Change:
+    now = reservation_of(record)
+    return Change(
+        pad=now.pad,
+        start=now.start,
+        end=now.end,
+        height=block.height,
+        time=block.time,
+        kind="changed",
+        reservation=now.id,
+        state=now.state,
+        port=now.port,
+        cause=cause,
+        operator=now.operator,
+        aircraft=record["aircraft"],
+        movement=MOVEMENTS[record["movement"]],
+        nonce=record["nonce"],
+        proved=proved,
+    )
+
+
+# ---- one reservation ----
+
+
+def booked_ports(evaluator: Evaluator, record: Fields, deadline: float) -> set[str]:
+    """Return the port and the alternate that a certified block has for a booking."""
+    network = evaluator.network
+
+    def ask(node: Server) -> Fields:
+        block = network.certified_block(node, record["height"])
+        verify(block["height"] == record["height"], "another block")
+        return block
+
+    try:
+        block = network.first(ask, deadline)
+    except Refused:
+        verify(0 < record["height"] <= network.height, "a booking in a block that does not exist")
+        return set()  # the block is pruned
+    for _, op in granted_in(block_of(block)):
+        if op.reservation and op.reservation.id == record["id"].hex():
+            return {op.reservation.port, op.fields.get("alternate_port", "")} - {""}
+    raise Unproved("a booking that its block does not have")
+
+
+def read_reservation(
+    evaluator: Evaluator, wanted: bytes, least: int, deadline: float
+) -> Reservation:
+    """Prove a live reservation, or else that none of its ports has it."""
+    history = evaluator.read_history(wanted, least, deadline)
+    last = history[-1]["reservation"]
+    verify(last["id"] == wanted, "the history of another reservation")
+    ports, until = {last["port"]}, last["start"] + 1
+    if not is_live(last):
+        ports |= {each["reservation"]["port"] for each in history}
+        ports, until = ports | booked_ports(evaluator, last, deadline), math.inf
+
+    for port in sorted(ports):
+        table = evaluator.read_port(port, least, deadline, until)
+        if wanted in table.records:
+            return reservation_of(table.records[wanted])
+    if is_live(last):
+        verify(
+            evaluator.read_history(wanted, table.height, deadline) != history,
+            "a reservation that its port does not have",
+        )
+        raise NoAnswer("the reservation keeps changing")
+    return reservation_of(last)
+
+
+# ---- the stream ----
+
+
+@dataclass
+class View:
+    """An evaluator's checked answers. They have all changes up to `height`. An
+    entry that a timetable confirms has the proved record as `proved`."""
+
+    source: Evaluator | None = None
+    height: int = 0
+    tables: dict[str, Timetable] = field(default_factory=dict)
+    entries: collections.deque[Fields] = field(default_factory=collections.deque)
+
+
+class Changes:
+    """`seconds` limits each try with an evaluator."""
+
+    def __init__(
+        self,
+        evaluators: Evaluators,
+        port: str | None,
+        company: bytes | None,
+        first: int,
+        seconds: float,
+    ) -> None:
+        self.evaluators, self.network, self.seconds = evaluators, evaluators.network, seconds
+        self.port, self.company, self.done = port, company, first - 1
+        self.keys: set[bytes] = set()  # of the company and its devices
+        self.cursors: dict[Evaluator, int] = {}  # each numbers its history by itself
+        self.view = View()
+        self.least = self.network.height  # fixed while an evaluator catches up
+        deadline = time.monotonic() + seconds
+        self.view = evaluators.retry(
+            lambda each: self.first_view(each, evaluators.share(deadline)), deadline
+        )
+
+    def __iter__(self) -> Iterator[Change]:
+        for block in map(block_of, self.network.blocks(self.done + 1, None)):
+            self.follow_keys(block)
+            self.least = self.network.height
+            self.view, changes = self.evaluators.retry(
+                lambda each: self.step(each, block), math.inf
+            )
+            self.done = block.height
+            while self.view.entries and self.view.entries[0]["height"] <= self.done:
+                self.view.entries.popleft()
+            yield from changes
+
+    def step(self, evaluator: Evaluator, block: Block) -> tuple[View, list[Change]]:
+        view = self.view
+        if view.source is not evaluator or view.height < block.height:
+            ports = {each["reservation"]["port"] for each in view.entries} | {
+                port
+                for port, table in view.tables.items()
+                if any(map(self.is_wanted, table.records.values()))
+            }
+            view = self.read_view(evaluator, ports, time.monotonic() + self.seconds)
+        return view, self.changes_in(view, block)
+
+    # ---- the company ----
+
+    def is_wanted(self, record: Fields) -> bool:
+        return not self.company or record["operator_key"] in self.keys
+
+    def follow_keys(self, block: Block) -> None:
+        for wallet, op in granted_in(block):
+            if op.name == "add_device" and wallet in self.keys:
+                self.keys.add(op.fields["device"])
+            elif op.name == "replace_key" and op.fields["party"] in self.keys:
+                self.company = op.fields["by"]
+                self.keys.add(op.fields["by"])
+
+    def first_view(self, evaluator: Evaluator, deadline: float) -> View:
+        ports: set[str] = set()
+        if self.company:
+            self.keys = {self.company} | self.read_keys(evaluator, deadline)
+        if self.least == 0:  # no block can prove the state of the genesis
+            if self.port and self.port not in self.network.genesis.pads:
+                raise Refused("not_found", sentence("unknown_pad"))
+            return View()
+
+        now = int(1000 * time.time())
+        span: Fields = {"from": now - 2 * DAY_MS, "until": now + 400 * DAY_MS, "next": b""}
+        while not self.port:
+            log = evaluator.page("flight_log", self.least, deadline, wallet=self.company, **span)
+            ports |= {each["port"] for each in log["flights"] if is_live(each)}
+            span["next"] = log["next"]
+            if not log["next"]:
+                break
+        return self.read_view(evaluator, ports, deadline)
+
+    def read_keys(self, evaluator: Evaluator, deadline: float) -> set[bytes]:
+        try:
+            party = evaluator.page("party", self.least, deadline, "party_info", key=self.company)
+        except Refused:  # release 1.0 has no devices
+            return set()
+        if party["role"] != OPERATOR:
+            raise Refused(
+                "not_found",
+                "no operator has this key; give changes() a port, or an operator's key as company",
+            )
+        return {party["party"], *(each["key"] for each in party["keys"] if each["role"])}
+
+    # ---- the history, and its check against timetables ----
+
+    def read_entries(self, evaluator: Evaluator, least: int, deadline: float) -> list[Fields]:
+        """Return the entries after the block `done`. A query names no height, so
+        find the first one by an exponential search."""
+        subject: Fields = {"port": self.port} if self.port else {"wallet": self.company}
+        low, high, probe = 0, 0, self.cursors.get(evaluator, 0)
+        while True:
+            page = evaluator.page("history", least, deadline, after=probe, **subject)
+            old = [each for each in page["transitions"] if each["height"] <= self.done]
+            if old:
+                low = old[-1]["sequence"]
+                if len(old) < len(page["transitions"]) or not page["more"]:
+                    break
+            elif probe == low:
+                break
+            else:
+                high = probe
+            probe = max(low, (low + high) // 2) if high else min(2 * low, SEQUENCE_MAX)
+        self.cursors[evaluator] = max(0, low - 1)
+
+        if (last := max((gap["last"] for gap in page["gaps"]), default=0)) > self.done:
+            raise Refused(
+                "not_found",
+                f"the evaluator lacks the changes up to block {last}; "
+                "begin after it, or use another evaluator",
+            )
+        entries: list[Fields] = page["transitions"][len(old) :]
+        while page["more"] and entries:
+            page = evaluator.page(
+                "history", least, deadline, after=entries[-1]["sequence"], **subject
+            )
+            entries += page["transitions"]
+        return entries
+
+    def read_view(self, evaluator: Evaluator, ports: set[str], deadline: float) -> View:
+        least, tables = self.least, dict[str, Timetable]()
+        ports = {self.port} if self.port else ports
+        while True:
+            for port in sorted(ports - tables.keys()):
+                known = self.view.tables.get(port)
+                tables[port] = evaluator.reread_port(port, known, least, deadline)
+            heights = [table.height for table in tables.values()] or [least]
+            entries = self.read_entries(evaluator, max(heights), deadline)
+            ports = {each["reservation"]["port"] for each in entries}
+            if ports <= tables.keys():
+                break
+            verify(not self.port, "the history of another port")
+
+        if self.port:
+            entries += self.read_diversions(evaluator, tables[self.port], entries, deadline)
+            entries.sort(key=lambda each: int(each["sequence"]))
+
+        self.check_order(entries)
+        for port, table in tables.items():
+            verify(
+                not self.unexplained(port, table, entries), "a history that contradicts its proof"
+            )
+            for key, entry in last_entries(entries, table.height).items():
+                record = entry["reservation"]
+                if record["port"] == port and record["state"] != WAITLISTED:
+                    entry["proved"] = table.records.get(key, record)
+        return View(evaluator, min(heights), tables, collections.deque(entries))
+
+    def read_diversions(
+        self, evaluator: Evaluator, table: Timetable, entries: list[Fields], deadline: float
+    ) -> list[Fields]:
+        """Return the moves to other ports, which a port's history lacks."""
+        port, found = table.port["name"], list[Fields]()
+        pending = [each["reservation"] for each in self.view.entries]
+        moved = {each["id"] for each in pending if each["port"] != port}
+        for key in moved | self.unexplained(port, table, entries):
+            with contextlib.suppress(Refused):  # the reservation stays unexplained
+                history = evaluator.read_history(key, table.height, deadline)
+                found += [
+                    entry
+                    for before, entry in zip(history, history[1:])
+                    if entry["height"] > self.done
+                    and before["reservation"]["port"] == port != entry["reservation"]["port"]
+                ]
+        return found
+
+    def check_order(self, entries: list[Fields]) -> None:
+        height, states = self.done + 1, dict[bytes, int]()
+        for entry in entries:
+            record = entry["reservation"]
+            verify(entry["height"] >= height, "a history that is out of order")
+            verify(entry["to"] == record["state"], "an entry with two states")
+            verify(
+                states.get(record["id"], 0) <= WAITLISTED or entry["from"] == 0,
+                "a change after a reservation's end",
+            )
+            height, states[record["id"]] = entry["height"], entry["to"]
+
+    def unexplained(self, port: str, table: Timetable, entries: list[Fields]) -> set[bytes]:
+        """Return the reservations whose proved state does not follow from the
+        port's former timetable and these entries."""
+        known = self.view.tables.get(port, table)
+        former = (known if known.height >= self.done else table).records
+        if not self.view.source and self.done == 0:
+            former = {}
+        last = {
+            key: each["reservation"] for key, each in last_entries(entries, table.height).items()
+        }
+        changed = [] if former is table.records else [*former.values(), *table.records.values()]
+        wrong = {
+            key
+            for key in last.keys() | {each["id"] for each in changed if self.is_wanted(each)}
+            if place_in(port, last.get(key) or former.get(key))
+            != place_in(port, table.records.get(key))
+        }
+
+        # The former timetable can be ahead of the stream. Its changes must stay.
+        present = set(map(identity_of, entries))
+        return wrong | {
+            each["reservation"]["id"]
+            for each in self.view.entries
+            if "proved" in each and identity_of(each) not in present
+        }
+
+    # ---- the check against a block ----
+
+    def changes_in(self, view: View, block: Block) -> list[Change]:
+        entries = list(
+            itertools.takewhile(lambda each: each["height"] == block.height, view.entries)
+        )
+        granted = granted_in(block)
+        causes = {"time"} | {op.name for tx in block.transactions for op in tx.operations}
+        cleared = {op.fields["reservation"] for _, op in granted if op.name == "clear"}
+        booked = {op.reservation_id for _, op in granted if op.reservation}
+
+        changes = []
+        for entry in entries:
+            record, proved = entry["reservation"], entry.get("proved", entry["reservation"])
+            cause = (
+                OPERATIONS.get(entry["cause"], "unknown").removeprefix("op_")
+                if entry["cause"]
+                else "time"
+            )
+            verify(
+                cause in causes
+                and (entry["from"] != 0 or record["id"].hex() in booked)
+                and (entry["to"] != CLEARED or entry["from"] == CLEARED or record["id"] in cleared),
+                "a change that its block does not have",
+            )
+            if not self.port or self.is_wanted(record) or self.is_wanted(proved):
+                changes.append(
+                    change_of(block, proved | {"nonce": record["nonce"]}, cause, "proved" in entry)
+                )
+
+        listed = {each["reservation"]["id"].hex() for each in entries}
+        for wallet, op in granted:
+            if op.reservation and (
+                op.reservation.port == self.port if self.port else wallet in self.keys
+            ):
+                verify(op.reservation_id in listed, "a history that lacks a booking")
+            if op.name == "request_clearance":
+                self.add_request(changes, view, block, op.fields)
+        return changes
+
+    def add_request(self, changes: list[Change], view: View, block: Block, request: Fields) -> None:
+        """A request is in no history. Put it before the changes that answer it."""
+        key, nonce = request["reservation"], request["nonce"]
+        live = [table.records[key] for table in view.tables.values() if key in table.records]
+        records = live or [
+            each["reservation"] for each in view.entries if each["reservation"]["id"] == key
+        ]
+        if not records or not self.is_wanted(records[0]):
+            return
+        is_open = bool(
+            live
+            and live[0]["state"] == CONFIRMED
+            and live[0]["asked"]
+            and live[0]["nonce"] == nonce
+        )
+        change = change_of(block, records[0], "request_clearance", is_open)
+        later = (
+            i
+            for i, each in enumerate(changes)
+            if each.reservation == key.hex() and each.nonce >= nonce
+        )
+        changes.insert(
+            next(later, len(changes)),
+            replace(
+                change,
+                kind="requested",
+                state="confirmed",
+                nonce=nonce,
+                port=self.port or change.port,
+            ),
+        )

@@ -1,0 +1,286 @@
+"""tests/system/test_python_changes.py -- reservation(), changes() and the window of
+inquire() in Python, also with an evaluator that lies, and the example of a controller.
+"""
+
+import contextlib
+import itertools
+import os
+import subprocess
+import sys
+import threading
+from datetime import datetime, timedelta, timezone
+
+import pytest
+
+import perch
+from cluster import ROOT, Cluster, until
+from lying_evaluator import LyingEvaluator
+from perch.values import window_of
+from signer import Signer
+
+MINUTE, HOUR = timedelta(minutes=1), timedelta(hours=1)
+STARTS = (datetime.now(timezone.utc).replace(microsecond=0) + i * HOUR for i in itertools.count(2))
+WAIT_S = 120
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with Cluster(nodes=3) as cluster:
+        yield cluster
+
+
+def evaluator_of(cluster):
+    return "{key}@{request}".format(**cluster.json["evaluator"])
+
+
+@pytest.fixture
+def client(cluster):
+    """Return a function that makes a client. A timer ends streams that lack an event."""
+
+    def make(name, *evaluators):
+        key = cluster.dir / "keys" / f"{name}.key"
+        made = perch.Client(
+            cluster.json["genesis"], key, evaluator=evaluators or evaluator_of(cluster)
+        )
+        timer = threading.Timer(WAIT_S, made.close)
+        timer.start()
+        stack.callback(timer.cancel)
+        return stack.enter_context(made)
+
+    with contextlib.ExitStack() as stack:
+        yield make
+
+
+def reserve(port, pad, start, **more):
+    return "reserve", dict(port=port, pad=pad, **window_of(start, MINUTE), **more)
+
+
+def displace(bob, slot):
+    return bob.submit(reserve(slot.port, slot.pad, slot.start, tier=2))[0].reservation
+
+
+def take(stream, count):
+    return list(itertools.islice(stream, count))
+
+
+def brief(changes):
+    return [(each.reservation, each.state, each.cause) for each in changes]
+
+
+def test_a_displaced_flight_is_reported(client):
+    alice, bob, start = client("alice"), client("bob"), next(STARTS)
+    earlier = alice.changes()
+    flight = alice.fly("JA01", ("haneda", "A", start), ("naha", "A", start + 30 * MINUTE))
+    assert alice.reservation(flight.arrival.id) == flight.arrival
+    own, port = alice.changes(), bob.changes(port="naha")
+    both = alice.changes(port="naha", company=bob.key)
+
+    winner = displace(bob, flight.arrival)
+    lost = take(own, 2)
+    assert set(brief(lost)) == {(half.id, "preempted", "reserve") for half in flight}
+    assert all(each.proved for each in lost)
+    assert [alice.reservation(half).state for half in flight] == 2 * ["preempted"]
+    won = winner.id, "confirmed", "reserve"
+    assert brief(take(port, 2)) == [(flight.arrival.id, "preempted", "reserve"), won]
+    assert brief(take(both, 1)) == [won]
+
+    assert [each.proved for each in take(earlier, 4)] == [False, False, True, True]
+    assert take(bob.changes(company=alice.key, height=lost[0].height), 2) == lost
+    for wrong in (
+        lambda: alice.reservation(32 * "0"),
+        lambda: alice.changes(port="x"),
+        client("naha").changes,
+    ):
+        with pytest.raises(perch.Refused, match="not_found"):
+            wrong()
+
+
+def test_a_diversion_and_a_closure_are_reported(cluster, client):
+    cluster.add_device("alice", "phone", "fly")
+    alice, start = client("alice"), next(STARTS)
+    (made,) = alice.submit(reserve("naha", "A", start, alternate_port="haneda", alternate_pad="B"))
+    port, phone = alice.changes(port="naha"), client("phone").changes()
+    displace(client("bob"), made.reservation)
+    for change in next(port), next(phone):
+        assert (change.reservation, change.port) == (made.reservation_id, "haneda")
+
+    window = window_of(start, MINUTE)
+    client("haneda").submit(
+        ("close_pad", dict(port="haneda", pad="B", from_=window["start"], until=window["end"]))
+    )
+    assert brief(take(phone, 1)) == [(made.reservation_id, "revoked", "close_pad")]
+
+
+def test_a_stream_can_begin_at_a_later_height(client):
+    alice = client("alice")
+    stream = alice.changes(port="naha", height=alice.blocks("now").height + 1)
+    made = [alice.reserve("naha", "A", next(STARTS), MINUTE).id for _ in range(2)]
+    change = next(stream)
+    assert change.height >= stream.height and change.reservation in made
+
+
+def hides(entries):
+    entries[:] = [each for each in entries if each["from"] == 0]
+
+
+def keeps_it_alive(entries):
+    for each in entries:
+        each["to"] = each["reservation"]["state"] = 2
+
+
+def blames_the_operator(entries):
+    for each in entries:
+        each["cause"] = 3
+
+
+def hides_everything(entries):
+    entries.clear()
+
+
+def lying_history(cluster, lie):
+    return LyingEvaluator(
+        cluster, lambda name, fields: name == "history" and lie(fields["transitions"])
+    )
+
+
+@pytest.mark.parametrize("lie", [hides, keeps_it_alive, blames_the_operator, hides_everything])
+@pytest.mark.parametrize("port", [None, "naha"])
+def test_a_false_history_is_noticed(cluster, client, lie, port):
+    made = client("alice").reserve("naha", "A", next(STARTS), MINUTE)
+    with lying_history(cluster, lie) as liar:
+        alone = client("alice", liar.option[1])
+        streams = [
+            each.changes(port=port)
+            for each in (alone, client("alice", liar.option[1], evaluator_of(cluster)))
+        ]
+        displace(client("bob"), made)
+        with pytest.raises(perch.Unproved):
+            next(streams[0])
+        assert brief(take(streams[1], 1)) == [(made.id, "preempted", "reserve")]
+        if lie in (hides, keeps_it_alive):
+            with pytest.raises(perch.Unproved):
+                alone.reservation(made)
+
+
+def test_an_invented_end_and_a_hidden_booking_are_noticed(cluster, client):
+    def ends_elsewhere(entries):
+        for each in entries:
+            each["to"] = 12
+            each["reservation"].update(state=12, port="haneda")
+
+    made = client("alice").reserve("naha", "A", next(STARTS), MINUTE)
+    with lying_history(cluster, ends_elsewhere) as liar:
+        alice = client("alice", liar.option[1])
+        assert alice.reservation(made.id) == made
+    with lying_history(cluster, hides_everything) as liar:
+        alice = client("alice", liar.option[1])
+        stream = alice.changes()
+        alice.cancel(alice.reserve("naha", "A", next(STARTS), MINUTE))
+        with pytest.raises(perch.Unproved, match="lacks a booking"):
+            next(stream)
+
+
+def test_the_example_clears_a_landing(cluster, client):
+    alice = client("alice")
+    files = (
+        ROOT / "schemas/examples/controller.py",
+        cluster.json["genesis"],
+        cluster.dir / "keys/naha.key",
+    )
+    with contextlib.closing(Signer(cluster, "alice")) as signer:
+        landing = signer.reserve("naha", "A", 1, 600, "JA02", 2).hex()
+    start = alice.reservation(landing).start
+    stream = alice.changes()
+    with subprocess.Popen(
+        [sys.executable, "-B", *files, evaluator_of(cluster), "naha"],
+        env={**os.environ, "PYTHONPATH": str(ROOT / "schemas/python")},
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        text=True,
+    ) as example:
+        try:
+            assert example.stdout.readline() == "Waiting for requests.\n"
+            print(*"yyy", sep="\n", file=example.stdin, flush=True)
+            until(lambda: datetime.now(timezone.utc) > start, 10, "the window begins")
+            alice.request_clearance(landing)
+            assert [(each.kind, each.state) for each in take(stream, 4)] == [
+                ("requested", "confirmed"),
+                ("changed", "cleared"),
+                ("changed", "occupied"),
+                ("changed", "released"),
+            ]
+        finally:
+            example.kill()
+
+
+@pytest.fixture(scope="module")
+def crowd(cluster):
+    """Return 640 reservations at kansai, in order. The first one lasts for hours."""
+    start = next(STARTS) + 100 * HOUR
+    with perch.Client(cluster.json["genesis"], cluster.dir / "keys/bob.key") as bob:
+        made = [bob.reserve("kansai", "B", start, 20 * HOUR)]
+        ops = [reserve("kansai", "A", start + i * MINUTE) for i in range(1, 640)]
+        for at in range(0, len(ops), 64):
+            made += [each.reservation for each in bob.submit(*ops[at : at + 64])]
+    return made
+
+
+def test_a_stream_resumes_in_a_long_history(client, crowd):
+    bob = client("bob")
+    whole = take(bob.changes(port="kansai", height=1), len(crowd))
+    assert [each.reservation for each in whole] == [each.id for each in crowd]
+    for first in whole[1], whole[65], whole[321], whole[577]:
+        assert next(bob.changes(port="kansai", height=first.height)) == first
+
+
+def test_inquire_reads_up_to_its_window(cluster, client, crowd, monkeypatch):
+    monkeypatch.setattr("perch.connection.ANSWER_S", WAIT_S)  # no page is asked for twice
+    with LyingEvaluator(cluster) as counter:
+        alice = client("alice", counter.option[1])
+        alice.reservation(crowd[-1])  # the evaluator has all blocks
+        for at, pages in (10, 1), (90, 2), (620, 10), (639, 10):
+            counter.heard.clear()
+            found = alice.inquire("kansai", crowd[at].start, MINUTE)
+            assert found.reservations == [crowd[0], crowd[at]] and not {"A", "B"} & set(found.free)
+            assert [name for name, _ in counter.heard].count("timetable_query") == pages
+
+
+@pytest.mark.parametrize("count", [1, 60])
+def test_inquire_while_the_port_changes(cluster, client, crowd, count):
+    """60 new reservations push the window out of the second proof."""
+    bob, first = client("bob"), crowd[0].start - 2 * count * MINUTE
+    ops = [reserve("kansai", "A", first + i * MINUTE) for i in range(count)]
+
+    def book(name, _):
+        if name == "timetable" and ops:
+            bob.reservation(bob.submit(*ops)[0].reservation)
+            ops.clear()
+
+    with LyingEvaluator(cluster, book) as evaluator:
+        found = client("alice", evaluator.option[1]).inquire("kansai", crowd[10].start, MINUTE)
+    assert found.reservations == [crowd[0], crowd[10]] and not ops
+
+
+@pytest.mark.parametrize("hidden", [0, 10])
+def test_a_window_with_a_hidden_reservation_is_unproved(cluster, client, crowd, hidden):
+    def lie(name, fields):
+        if name == "timetable":
+            fields["reservations"] = [
+                each for each in fields["reservations"] if each["id"].hex() != crowd[hidden].id
+            ]
+        if name == "first_proof":
+            fields["covered"] -= 1
+
+    with LyingEvaluator(cluster, lie) as liar, pytest.raises(perch.Unproved):
+        client("alice", liar.option[1]).inquire("kansai", crowd[10].start, MINUTE)
+
+
+def test_an_expiry_is_reported_after_the_loss_of_a_node(cluster, client):
+    """This test is the last one, because it changes the cluster."""
+    alice = client("alice")
+    same = dict.fromkeys(("lead", "before", "after", "duration", "no_show"), 2**53 - 1)
+    client("authority").submit(("set_port", dict(same, port="haneda", hold=1000)))
+    stream = alice.changes()
+    cluster.script("kill", cluster.json["nodes"][0]["name"])
+    held = alice.reserve("haneda", "A", next(STARTS), MINUTE)
+    assert brief(take(stream, 2)) == [(held.id, "held", "reserve"), (held.id, "expired", "time")]
