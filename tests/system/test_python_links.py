@@ -1,7 +1,8 @@
 """tests/system/test_python_links.py -- the package in Python inside a program: threads,
-batches, streams, and nodes that are down. Gates show what each node receives.
+asyncio, batches, streams, and nodes that are down. Gates show what each node receives.
 """
 
+import asyncio
 import contextlib
 import gc
 import multiprocessing
@@ -269,3 +270,43 @@ def test_changes_withstand_a_forged_block(world):
             assert pool.submit(next, stream).result(WAIT_S) == true
             assert client.reservation(true.reservation).start == true.start
     assert lie.told
+
+
+def calls_end():
+    until(
+        lambda: all(each.name != "perch-call" for each in threading.enumerate()), 10, "no call runs"
+    )
+
+
+def test_asyncio(world):
+    async def main():
+        async with client_of(world, kind=perch.AsyncClient) as client:
+            assert {name for name in dir(perch.Client) if name[0] != "_"} <= set(dir(client))
+            stream = await client.changes(port="naha")
+            with pytest.raises(asyncio.TimeoutError):
+                await asyncio.wait_for(anext(stream), 0.05)
+
+            made = await asyncio.gather(*(book(client, world.free_slot("naha")) for _ in range(70)))
+            assert {(await anext(stream)).reservation for _ in made} == {each.id for each in made}
+            with pytest.raises(perch.Refused, match="slot_taken"):
+                await client.reserve("naha", "A", made[0].start, made[0].end)
+            rest = asyncio.ensure_future(anext(stream, None))
+        assert await rest is None
+
+    asyncio.run(asyncio.wait_for(main(), 2 * WAIT_S))
+    calls_end()
+
+
+def test_a_cancelled_call_ends_and_can_be_resumed(world, patient, tmp_path):
+    async def main():
+        async with client_of(world, kind=perch.AsyncClient) as client:
+            with recording(world, "submit") as records:
+                task = asyncio.create_task(book(client, world.free_slot(), file=tmp_path / "tx"))
+                await asyncio.to_thread(until, lambda: records.all("submit"), 20, "the submission")
+                task.cancel()
+                with pytest.raises(asyncio.CancelledError):
+                    await task
+                calls_end()
+            assert (await client.resume(tmp_path / "tx"))[0].code == "granted"
+
+    asyncio.run(main())

@@ -6,6 +6,7 @@
 Perch's run/docs/integrating/clients.md explains it.
 """
 
+from .aio import AsyncClient, AsyncStream
 from .calls import Stream
 from .client import Client
 from .devices import Device
@@ -28,6 +29,8 @@ from .values import (
 
 __all__ = [
     "Abort",
+    "AsyncClient",
+    "AsyncStream",
     "Block",
     "Change",
     "Client",

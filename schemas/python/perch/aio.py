@@ -1,0 +1,136 @@
+"""perch/aio.py -- the client for asyncio.
+
+Each call runs the code of Client in a thread. So both clients verify alike, and
+no check blocks the event loop. The loop's own executor stays free.
+"""
+
+import asyncio
+import concurrent.futures
+import functools
+import threading
+import weakref
+from collections.abc import AsyncIterator, Callable, Coroutine, Sequence
+from datetime import timedelta
+from typing import Any, Concatenate, ParamSpec, TypeVar
+
+from .calls import Call, Stream
+from .client import Client, Path
+
+P = ParamSpec("P")
+T = TypeVar("T")
+CALLS_MAX = 64  # bookings and queries under way
+
+
+def in_thread(work: Callable[[], T]) -> "asyncio.Future[T]":
+    future: concurrent.futures.Future[T] = concurrent.futures.Future()
+
+    def run() -> None:
+        if future.set_running_or_notify_cancel():
+            try:
+                future.set_result(work())
+            except BaseException as error:
+                future.set_exception(error)
+
+    threading.Thread(target=run, name="perch-call", daemon=True).start()
+    return asyncio.wrap_future(future)
+
+
+class AsyncStream(AsyncIterator[T]):
+    """A Stream for `async for`. A cancelled wait loses no item."""
+
+    def __init__(self, stream: Stream[T]) -> None:
+        self.height, self._stream = stream.height, stream
+        self._next: asyncio.Future[T | None] | None = None
+        self._reading = asyncio.Lock()
+        weakref.finalize(self, stream.close)
+
+    async def __anext__(self) -> T:
+        async with self._reading:
+            stream = self._stream
+            self._next = future = self._next or in_thread(lambda: next(stream, None))
+            await asyncio.wait([future])  # this never cancels the future
+            self._next = None
+        if (item := future.result()) is None:
+            raise StopAsyncIteration
+        return item
+
+    def close(self) -> None:
+        """End the loop over this stream."""
+        self._stream.close()
+
+
+def awaitable(
+    method: Callable[Concatenate[Client, P], T], is_urgent: bool = False
+) -> Callable[Concatenate["AsyncClient", P], Coroutine[Any, Any, T]]:
+    """An urgent call may concern a moving aircraft, so it waits for no other."""
+
+    async def run(self: "AsyncClient", /, *arguments: P.args, **more: P.kwargs) -> T:
+        call, work = Call(), functools.partial(method, self._client, *arguments, **more)
+        async with asyncio.Semaphore() if is_urgent else self._places:
+            try:
+                return await in_thread(lambda: call.run(work))
+            finally:
+                call.cancel()
+
+    functools.update_wrapper(run, method)
+    return run
+
+
+def streaming(
+    method: Callable[Concatenate[Client, P], Stream[T]],
+) -> Callable[Concatenate["AsyncClient", P], Coroutine[Any, Any, AsyncStream[T]]]:
+    async def run(self: "AsyncClient", /, *arguments: P.args, **more: P.kwargs) -> AsyncStream[T]:
+        return AsyncStream(await awaitable(method)(self, *arguments, **more))
+
+    functools.update_wrapper(run, method)
+    return run
+
+
+class AsyncClient:
+    """A Client whose calls are coroutines, for one event loop.
+
+    A cancelled call sends nothing more, but a transaction that it has sent can
+    take effect. So give it a `file`, and pass that to resume().
+    """
+
+    def __init__(
+        self,
+        genesis: Path,
+        key: Path | None = None,
+        *,
+        evaluator: str | Sequence[str] | None = None,
+        timeout: timedelta = timedelta(minutes=1),
+    ) -> None:
+        self._client = Client(genesis, key, evaluator=evaluator, timeout=timeout)
+        self._places = asyncio.Semaphore(CALLS_MAX)
+        # These never wait.
+        self.key, self.close = self._client.key, self._client.close
+        self.join_request = self._client.join_request
+
+    async def __aenter__(self) -> "AsyncClient":
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        self.close()
+
+    reserve = awaitable(Client.reserve)
+    fly = awaitable(Client.fly)
+    cancel = awaitable(Client.cancel)
+    add_device = awaitable(Client.add_device)
+    devices = awaitable(Client.devices)
+    inquire = awaitable(Client.inquire)
+    reservation = awaitable(Client.reservation)
+    request_status = awaitable(Client.request_status)
+    ask = awaitable(Client.ask)
+
+    request_clearance = awaitable(Client.request_clearance, is_urgent=True)
+    abort = awaitable(Client.abort, is_urgent=True)
+    end_flight = awaitable(Client.end_flight, is_urgent=True)
+    vacated = awaitable(Client.vacated, is_urgent=True)
+    parked = awaitable(Client.parked, is_urgent=True)
+    remove_device = awaitable(Client.remove_device, is_urgent=True)
+    submit = awaitable(Client.submit, is_urgent=True)
+    resume = awaitable(Client.resume, is_urgent=True)
+
+    blocks = streaming(Client.blocks)
+    changes = streaming(Client.changes)
