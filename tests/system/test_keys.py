@@ -104,7 +104,7 @@ def test_enrolled(closed):
     )
     files = cluster.dir / "genesis.zpl", cluster.dir / "keys/dora.key"
     cluster.start("stream", sys.executable, "-c", READER, *files)
-    until(lambda: "register observer" in cluster.log("stream"), 20, "a stream names the cure")
+    until(lambda: "register observer" in cluster.log("stream"), 20, "a stream names the fix")
     cluster.wallet("authority", "register", "operator", "--name", "dora", "--party", dora)
     until(lambda: "height=1" in cluster.log("stream"), 20, "the stream goes on")
     until(lambda: "final_height" in cluster.log("client"), 20, "an answer")
