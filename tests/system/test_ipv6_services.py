@@ -508,9 +508,13 @@ def links_of(path, kind=pyclient.keys.Identity):
 
 
 def test_python():
+    def head():
+        with contextlib.suppress(perch.NoAnswer):  # the restarted node may not listen yet
+            return links.ask(node, "head_query")
+
     for path in descriptions():
         links, node = links_of(path)
-        assert links.ask(node, "head_query")["height"] >= 1, "a block"
+        assert until(head, 10, "an answer")["height"] >= 1, "a block"
         assert len(links.io.connections[node].sockets) == 1, "one socket stays"
 
 

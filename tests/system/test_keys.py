@@ -55,10 +55,12 @@ CLIENT = """
 import datetime, sys, perch
 folder, name = sys.argv[1:]
 files = folder + "/genesis.zpl", f"{folder}/keys/{name}.key"
-try:
-    perch.Client(*files, timeout=datetime.timedelta(0)).ask("head")
-except perch.NoAnswer as error:
-    print(error, flush=True)
+hasty, problem = perch.Client(*files, timeout=datetime.timedelta(seconds=1)), ""
+while "does not admit" not in problem:
+    try:
+        sys.exit(f"admitted: {hasty.ask('head')}")
+    except perch.NoAnswer as error:
+        print(problem := str(error), flush=True)
 print(perch.Client(*files).ask("head"), flush=True)
 """
 READER = """
