@@ -19,6 +19,7 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(ROOT / "schemas/python"))
 from perch import NoAnswer  # noqa: E402
+from perch.connection import ANSWER_S  # noqa: E402
 from perch.genesis import read_genesis  # noqa: E402
 from perch.keys import Identity, h, read_seed, signed_bytes  # noqa: E402
 from perch.links import Links  # noqa: E402
@@ -89,7 +90,15 @@ class Byzantine(Identity):
 
     def address(self, node):
         """Return where a node receives the messages of other nodes."""
-        peers = self.links.ask(node, "peers_query")["peers"]
+        end = time.monotonic() + ANSWER_S
+        while True:
+            try:
+                peers = self.links.ask(node, "peers_query")["peers"]
+                break
+            except NoAnswer:  # a restarted node may not listen yet
+                if time.monotonic() > end:
+                    raise
+                time.sleep(PAUSE_S)
         return next(peer["peer"] for peer in peers if peer["key"] == node.key)
 
     def sign(self, name, body):
