@@ -1,23 +1,22 @@
 // Keys, signatures and hashes (schemas/protocol.md, sections 3 and 4).
 //
 // Only libsodium decides whether a signature is valid: Node.js itself accepts
-// some that the nodes refuse.
+// some that the nodes refuse. Its native build loads synchronously, which
+// require() needs.
 import {readFileSync} from "node:fs";
-import {createRequire} from "node:module";
+import sodium from "sodium-native";
 import {Dealer} from "zeromq";
 import {must, pack, parseHex, rules} from "./messages.mjs";
-
-// Node.js 18, which Debian 12 has, cannot import this module.
-/** @type {typeof import("libsodium-wrappers")} */
-const sodium = createRequire(import.meta.url)("libsodium-wrappers");
-await sodium.ready;
 
 /**
  * @param {...Uint8Array} parts
  * @returns {Uint8Array}
  */
-export const h = (...parts) =>
-  sodium.crypto_generichash(32, Buffer.concat(parts), null);
+export function h(...parts) {
+  const hash = Buffer.allocUnsafe(32);
+  sodium.crypto_generichash(hash, Buffer.concat(parts));
+  return hash;
+}
 
 /**
  * @param {string} name
@@ -38,7 +37,11 @@ export const hasSigned = (key, signature, message) =>
   sodium.crypto_sign_verify_detached(signature, message, key);
 
 /** @param {Uint8Array} key */
-const curveKey = (key) => sodium.crypto_sign_ed25519_pk_to_curve25519(key);
+function curveKey(key) {
+  const converted = Buffer.alloc(32);
+  sodium.crypto_sign_ed25519_pk_to_curve25519(converted, key);
+  return converted;
+}
 
 /**
  * @param {string} name
@@ -83,17 +86,21 @@ function z85(key) {
 
 // A key pair in a network. It signs, and authenticates connections.
 export class Identity {
-  #secret;
+  key = Buffer.alloc(32);
+  #secret = Buffer.alloc(64);
+  #curveSecret = Buffer.alloc(32);
 
   /**
    * @param {Uint8Array} network
    * @param {Uint8Array} seed
    */
   constructor(network, seed) {
-    const {publicKey, privateKey} = sodium.crypto_sign_seed_keypair(seed);
     this.network = network;
-    this.key = publicKey;
-    this.#secret = privateKey;
+    sodium.crypto_sign_seed_keypair(this.key, this.#secret, seed);
+    sodium.crypto_sign_ed25519_sk_to_curve25519(
+      this.#curveSecret,
+      this.#secret,
+    );
   }
 
   /**
@@ -101,10 +108,13 @@ export class Identity {
    * @param {Uint8Array} body
    */
   sign(name, body) {
-    return sodium.crypto_sign_detached(
+    const signature = Buffer.alloc(64);
+    sodium.crypto_sign_detached(
+      signature,
       signedBytes(name, this.network, body),
       this.#secret,
     );
+    return signature;
   }
 
   /**
@@ -139,9 +149,7 @@ export class Identity {
       heartbeatTimeout: 6000,
       receiveHighWaterMark: 0,
       curvePublicKey: z85(curveKey(this.key)),
-      curveSecretKey: z85(
-        sodium.crypto_sign_ed25519_sk_to_curve25519(this.#secret),
-      ),
+      curveSecretKey: z85(this.#curveSecret),
       curveServerKey: z85(curveKey(server)),
     });
     socket.connect(endpoint);

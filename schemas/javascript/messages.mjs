@@ -1,6 +1,6 @@
 // The messages of this release with their codec, and the forms of ids and words.
-import {readFileSync} from "node:fs";
 import {createCodec} from "./codec.mjs";
+import json from "./tables.cjs";
 /** @import {DetailFields} from "#messages" */
 /** @import {Fields, Rule} from "./codec.mjs" */
 
@@ -10,9 +10,7 @@ export {Malformed, refuseUnknown} from "./codec.mjs";
  * @type {{rules: Record<string, Rule>, engines: string[], states: string[],
  *   refusals: string[], sentences: Record<string, string>}}
  */
-const tables = JSON.parse(
-  readFileSync(new URL("messages.json", import.meta.url), "utf8"),
-);
+const tables = json;
 export const {engines, rules, states} = tables;
 const codec = createCodec(rules);
 export const {check, decode, openOperation, operations, pack} = codec;

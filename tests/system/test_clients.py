@@ -347,6 +347,23 @@ def example_runs(cluster, installed, example):
     assert re.fullmatch("1 [0-9a-f]{64}\n", line), "the example prints " + line
 
 
+def commonjs_runs(cluster, installed):
+    """A program uses the client right after require(), also as a bundle."""
+    in_project = partial(succeed, cwd=installed.folder)
+    Path(installed.folder, "plain.cjs").write_text("""
+        const client = new (require("perch-client").Client)(process.argv[2]);
+        client.blocks().next().then(({value}) => {
+          console.log(String(value.height));
+          client.close();
+        });
+    """)
+    options = "--bundle --platform=node --external:zeromq --external:sodium-native"
+    in_project("node_modules/.bin/esbuild", "plain.cjs", "--outfile=bundle.cjs", *options.split())
+    assert in_project("node", "bundle.cjs", cluster.json["genesis"]) == "1\n"
+    if "true" in in_project("node", "--print", "process.features.require_module"):
+        assert in_project("node", "plain.cjs", cluster.json["genesis"]) == "1\n"
+
+
 def clusters(booker):
     for engine in ENGINES if LONG else ["bft"]:
         with Cluster(engine=engine, **ENGINES[engine]) as cluster:
@@ -385,7 +402,7 @@ def test_python():
 @pytest.mark.separate
 def test_javascript():
     """client.mjs expects what the steps in Python leave in the ledger."""
-    with packages.javascript("--install-links", "typescript@5") as installed:
+    with packages.javascript("--install-links", "typescript@5", "esbuild@0.25") as installed:
         script = installed.command("tests/support/client.mjs")
         example = example_of(installed, "javascript", "example.mts")
         succeed(
@@ -402,6 +419,7 @@ def test_javascript():
         )
         for cluster in clusters(installed.command("tests/support/booker.mjs")):
             succeed(*script, cluster.dir)
+            commonjs_runs(cluster, installed)
             example_runs(cluster, installed, example.with_suffix(".mjs"))
 
 
