@@ -1,6 +1,7 @@
 // The functions of sodium-native that schemas/javascript calls. It has no types.
 declare module "sodium-native" {
   type Bytes = Uint8Array;
+  function randombytes_buf(to: Bytes): void;
   function crypto_generichash(hash: Bytes, message: Bytes): void;
   function crypto_sign_seed_keypair(
     key: Bytes,

@@ -1,6 +1,7 @@
 // The calls of a client. index.d.ts describes them.
 import {randomBytes} from "node:crypto";
 import {readFileSync} from "node:fs";
+import {Batcher} from "./batches.mjs";
 import {
   TAKE_OFF_VALID_MS,
   isLanding,
@@ -51,6 +52,7 @@ const idOf = (reservation) =>
 
 export class Client {
   #identity;
+  #batcher;
   #links;
   #network;
   #evaluator;
@@ -76,6 +78,7 @@ export class Client {
       genesis.network,
       this.#canSign ? readSeed(key) : randomBytes(32),
     );
+    this.#batcher = new Batcher(this.#identity);
     this.#links = new Links(this.#identity, genesis.chain);
     this.#network = new Network(genesis, this.#links);
     if (evaluator !== undefined)
@@ -289,7 +292,13 @@ export class Client {
     );
     return settle(
       this.#network,
-      sign(this.#identity, ops, file, validMs),
+      await sign(
+        this.#batcher,
+        this.#network.members.weights.size,
+        ops,
+        file,
+        validMs,
+      ),
       this.#deadline(),
     );
   }
@@ -377,15 +386,43 @@ export class Client {
     );
   }
 
-  /** @param {Argument<"blocks", 0>} [from] */
-  async *blocks(from = {}) {
+  /** @param {{height?: number | "now", parent?: string}} [from] */
+  blocks(from = {}) {
+    if (from?.height !== "now") return this.#untilClosed(this.#blocks(from));
+    optionsOf("from", from, "height");
+    return this.#firstHeight("now").then((height) =>
+      this.#untilClosed(this.#blocks({height})),
+    );
+  }
+
+  /** @param {{height?: number | "now", parent?: string}} from */
+  async *#blocks(from) {
     const {height = 1, parent} = optionsOf("from", from, "height", "parent");
+    const first = await this.#firstHeight(height);
+    const before = parent === undefined ? null : parseHex("parent", parent, 32);
+    for await (const block of this.#network.blocks(first, before))
+      yield blockOf(block);
+  }
+
+  /** @param {number | "now"} height */
+  async #firstHeight(height) {
+    if (height === "now")
+      return (await this.#network.finalHeight(this.#deadline())) + 1;
     check("next_query", {from: height});
     must(height >= 1, "height: the first block has the height 1");
-    const before = parent === undefined ? null : parseHex("parent", parent, 32);
+    return height;
+  }
+
+  /**
+   * @template Item
+   * @param {AsyncGenerator<Item>} items
+   */
+  async *#untilClosed(items) {
     try {
-      for await (const block of this.#network.blocks(height, before))
-        yield blockOf(block);
+      for await (const item of items) {
+        if (this.#links.isClosed) return;
+        yield item;
+      }
     } catch (error) {
       if (!(error instanceof NoAnswer && this.#links.isClosed)) throw error;
     }

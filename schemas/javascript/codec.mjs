@@ -41,7 +41,19 @@ const FORMS = {
   bytes: {first: 0x00, small: 0, wide: [[0xc4, 1], [0xc5, 2], [0xc6, 4]]},
   list: {first: 0x90, small: 16, wide: [[0xdc, 2], [0xdd, 4]]},
 };
-const TYPES = /** @type {Type[]} */ (Object.keys(FORMS));
+
+// The meaning of each first byte. A size below `least` has a shorter form.
+/** @type {{type: Type, width: number, least: number}[]} */
+const HEADS = [];
+for (const type of /** @type {Type[]} */ (Object.keys(FORMS))) {
+  const {first, small, wide} = FORMS[type];
+  let least = 0;
+  for (; least < small; least++) HEADS[first + least] = {type, width: 0, least};
+  for (const [mark, width] of wide) {
+    HEADS[mark] = {type, width, least};
+    least = 256 ** width;
+  }
+}
 
 /** @type {Record<string, [(value: any) => boolean, string]>} */
 const EXPECTED = {
@@ -83,8 +95,8 @@ const typeOf = (kind) =>
  */
 function emptyOf(kind) {
   const type = typeOf(kind);
-  if (type !== "rule")
-    return {uint: 0, text: "", bytes: new Uint8Array(), list: []}[type];
+  if (type === "bytes") return new Uint8Array();
+  if (type !== "rule") return {uint: 0, text: "", list: []}[type];
   return Object.fromEntries(
     Object.entries(kind).map(([name, of]) => [name, emptyOf(of)]),
   );
@@ -99,11 +111,14 @@ function headOf(type, size) {
   const {first, small, wide} = FORMS[type];
   if (size < small) return [first + size];
 
-  const form = wide.find(([, width]) => size < 256 ** width);
-  if (!form) throw new RangeError(`${size} is too large`);
-  const head = [form[0]];
-  for (let i = form[1] - 1; i >= 0; i--)
-    head.push(Math.floor(size / 256 ** i) % 256);
+  if (size >= 2 ** (8 * wide[wide.length - 1][1]))
+    throw new RangeError(`${size} is too large`);
+  let form = wide.length - 1;
+  while (size < HEADS[wide[form][0]].least) form--;
+  const [mark, width] = wide[form];
+  const head = new Array(1 + width).fill(mark);
+  for (let i = width; i > 0; i--, size = Math.floor(size / 256))
+    head[i] = size % 256;
   return head;
 }
 
@@ -138,7 +153,8 @@ function concat(parts) {
   );
   let at = 0;
   for (const part of parts) {
-    bytes.set(part, at);
+    if (part.length === 1) bytes[at] = part[0];
+    else bytes.set(part, at);
     at += part.length;
   }
   return bytes;
@@ -196,13 +212,13 @@ class Writer {
       return;
     }
 
-    const content = type === "text" ? encoder.encode(value) : value;
+    const content = type === "text" && value ? encoder.encode(value) : value;
     const size = type === "uint" ? value : content.length;
     checkSize(name, type, limits, size);
     this.parts.push(headOf(type, size));
     if (type === "list")
       for (const item of value) this.value(name, kind[0], limits[2], item);
-    else if (type !== "uint") this.parts.push(content);
+    else if (type !== "uint" && size > 0) this.parts.push(content);
   }
 }
 
@@ -242,14 +258,7 @@ class Reader {
 
   /** Return the type of the next value. */
   peek() {
-    const byte = this.bytes[this.at];
-    const type = TYPES.find((each) => {
-      const {first, small, wide} = FORMS[each];
-      return (
-        (byte >= first && byte < first + small) ||
-        wide.some(([mark]) => mark === byte)
-      );
-    });
+    const type = HEADS[this.bytes[this.at]]?.type;
     if (!type)
       throw new Malformed(
         this.isAtEnd ? "it ends early" : "a type that Perch does not use",
@@ -261,14 +270,15 @@ class Reader {
   size(type) {
     if (this.peek() !== type)
       throw new Malformed(`a ${this.peek()}, not a ${type}`);
-    const byte = this.bytes[this.at++];
-    const form = FORMS[type].wide.find(([mark]) => mark === byte);
-    if (!form) return byte - FORMS[type].first;
+    const {width, least} = HEADS[this.bytes[this.at++]];
+    if (width === 0) return least;
+    if (width > this.bytes.length - this.at)
+      throw new Malformed("it ends early");
 
-    const size = this.take(form[1]).reduce((sum, next) => 256 * sum + next, 0);
     // Above 2 ** 53, a Number is rounded. No rule admits so much, but a later one may.
-    if (headOf(type, Math.min(size, 2 ** 53))[0] !== byte)
-      throw new Malformed("not the shortest form");
+    let size = 0;
+    for (let i = 0; i < width; i++) size = 256 * size + this.bytes[this.at++];
+    if (size < least) throw new Malformed("not the shortest form");
     return size;
   }
 
@@ -298,7 +308,8 @@ class Reader {
 
     /** @type {Fields} */
     const fields = {};
-    for (const [i, name] of names.entries()) {
+    for (let i = 0; i < names.length; i++) {
+      const name = names[i];
       fields[name] =
         i < count
           ? this.value(name, kinds[name], limits[name])
@@ -389,13 +400,13 @@ export function createCodec(rules) {
   const pack = (rule, fields) => concat(write(new Writer(false), rule, fields));
 
   /**
-   * Throw the errors of pack(), and also refuse null and undefined. In the fields
+   * Like pack(), but also refuse null and undefined. In the fields
    * of an application, they are more likely a mistake than a wish for 0.
    * @param {string} rule
    * @param {Fields} fields
    */
   function check(rule, fields) {
-    write(new Writer(true), rule, fields);
+    return concat(write(new Writer(true), rule, fields));
   }
 
   /**

@@ -27,6 +27,21 @@ export class Refused extends PerchError {
   }
 }
 
+export class Pruned extends Refused {
+  /**
+   * @param {number} height
+   * @param {number} firstHeight
+   */
+  constructor(height, firstHeight) {
+    super(
+      "not_found",
+      `the nodes have pruned block ${height}, and their oldest block is ` +
+        `${firstHeight}; begin at that height, or at "now"`,
+    );
+    this.firstHeight = firstHeight;
+  }
+}
+
 export class NoAnswer extends PerchError {}
 
 export class OutcomeUnknown extends NoAnswer {

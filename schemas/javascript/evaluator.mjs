@@ -13,6 +13,8 @@ import {reservationOf} from "./values.mjs";
 /** @import {Network} from "./network.mjs" */
 /** @import {Window} from "./values.mjs" */
 
+const FIRST_COUNT = 56; // a proof covers a few more, and a page has 64
+const FIRST_COUNT_MAX = 65535;
 // Other refusals are about the evaluator, such as its alarm.
 const WRONG_QUERY = [
   "not_found",
@@ -142,10 +144,11 @@ export class Evaluators {
    * @param {string} name
    * @param {number} least
    * @param {number} deadline
+   * @param {number} [until] Later reservations may be left out.
    */
-  port(name, least, deadline) {
+  port(name, least, deadline, until = Infinity) {
     return this.#retry(
-      (each) => each.readPort(name, least, this.#share(deadline)),
+      (each) => each.readPort(name, least, this.#share(deadline), until),
       deadline,
     );
   }
@@ -178,7 +181,12 @@ export class Evaluators {
       return {free: [...pads], reservations: [], height: 0};
     }
 
-    const {height, port, records} = await this.port(name, least, deadline);
+    const {height, port, records} = await this.port(
+      name,
+      least,
+      deadline,
+      window.end,
+    );
     return {
       free: port.pads
         .filter((pad) => isFree(port, pad, records, window))
@@ -243,24 +251,58 @@ class Evaluator {
    * @param {string} name
    * @param {number} least
    * @param {number} deadline
+   * @param {number} until
    */
-  readPort(name, least, deadline) {
+  readPort(name, least, deadline, until) {
     const result = this.#reading.then(() =>
-      this.#readPort(name, least, deadline),
+      this.#readUntil(name, least, deadline, until),
     );
     this.#reading = result.catch(() => {});
     return result;
   }
 
   /**
-   * Return the height, the record and all live reservations of a port, proved
-   * by a block that is not below `least`.
+   * Return a port's record, and at least those live reservations that can be in
+   * the way before `until`, proved by a block that is not below `least`.
    * @param {string} name
    * @param {number} least
    * @param {number} deadline
+   * @param {number} until
    */
-  async #readPort(name, least, deadline) {
-    const proof = await this.#askProof(name, least);
+  async #readUntil(name, least, deadline, until) {
+    for (let count = until === Infinity ? Infinity : FIRST_COUNT; ;) {
+      const {header, port, records, isAll} = await this.#readFirst(
+        name,
+        least,
+        deadline,
+        count,
+      );
+      const end = until + port.before + port.after;
+      if (isAll || records.at(-1).start >= end) {
+        await this.#confirm(header, deadline);
+        return {height: header.height, port, records};
+      }
+
+      // Expect the density of the later half, with a margin.
+      const {length} = records,
+        last = records.at(-1).start;
+      const span = Math.max(1, last - records[length >> 1].start);
+      count =
+        length + Math.ceil(length * Math.max(1, (0.6 * (end - last)) / span));
+    }
+  }
+
+  /**
+   * Return the first `count` reservations of a port or more, and the header that
+   * proves them.
+   * @param {string} name
+   * @param {number} least
+   * @param {number} deadline
+   * @param {number} count
+   */
+  async #readFirst(name, least, deadline, count) {
+    const {proof, covered, cuts} = await this.#askProof(name, least, count);
+    const isAll = cuts.length === 0;
     const header = openHeader(this.network.genesis, proof.header);
     const port = decode("record_port", proof.port),
       {height} = header;
@@ -271,13 +313,18 @@ class Evaluator {
     );
     if (height < least) throw new NoAnswer(`it lacks block ${least}`);
 
-    const records = await this.#readTimetable(name, height, deadline);
+    const records = await this.#readTimetable(
+      name,
+      height,
+      deadline,
+      isAll ? Infinity : covered,
+    );
+    verify(isAll || records.length >= count, "a proof of too few reservations");
     verify(
-      same(liveHash(proof, records), proof.live),
+      same(liveHash(proof, records, cuts), proof.live),
       "reservations that do not match their proof",
     );
-    await this.#confirm(header, deadline);
-    return {height, port, records};
+    return {header, port, records, isAll};
   }
 
   /**
@@ -303,10 +350,19 @@ class Evaluator {
   /**
    * @param {string} name
    * @param {number} least
+   * @param {number} count
+   * @returns {Promise<Messages["first_proof"]>}
    */
-  async #askProof(name, least) {
+  async #askProof(name, least, count) {
     try {
-      return await this.#ask("proof_query", "proof", {port: name});
+      if (count <= FIRST_COUNT_MAX)
+        return await this.#ask("first_query", "first_proof", {
+          port: name,
+          count,
+          known: new Uint8Array(32),
+        });
+      const proof = await this.#ask("proof_query", "proof", {port: name});
+      return {proof, covered: 0, cuts: []};
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
       // An evaluator that is behind lacks new ports, and at first all.
@@ -325,8 +381,9 @@ class Evaluator {
    * @param {string} port
    * @param {number} height
    * @param {number} deadline
+   * @param {number} wanted
    */
-  async #readTimetable(port, height, deadline) {
+  async #readTimetable(port, height, deadline, wanted) {
     /** @type {Map<string, Messages["record_reservation"]>} */
     const records = new Map();
     for (let from = 0; !this.network.isOver(deadline);) {
@@ -338,10 +395,10 @@ class Evaluator {
         throw new NoAnswer("its timetable is of another block than its proof");
       const count = records.size;
       for (const each of page.reservations) records.set(hex(each.id), each);
-      if (!page.more || records.size === count)
-        return [...records.values()].sort(
-          (a, b) => a.start - b.start || Buffer.compare(a.id, b.id),
-        );
+      if (!page.more || records.size === count || records.size >= wanted)
+        return [...records.values()]
+          .sort((a, b) => a.start - b.start || Buffer.compare(a.id, b.id))
+          .slice(0, wanted);
       from = page.reservations.at(-1).start;
     }
     throw new NoAnswer("it is behind, or its timetable does not end");

@@ -131,7 +131,8 @@ export interface Place {
 /**
  * Calls that sign resolve when a certified block has the transaction. They throw
  * Refused if it has no effect, and OutcomeUnknown if that is not known in time.
- * Many calls can wait at the same time.
+ * Many calls can wait at the same time, and take effect in any order. Bookings of
+ * one turn of the event loop share signatures and messages.
  */
 export class Client {
   constructor(
@@ -141,7 +142,7 @@ export class Client {
       key?: string;
       /** KEY@tcp://host:port, for inquire(). A genesis has no such address. For failover, give an array, or several with commas. */
       evaluator?: string | string[];
-      /** Then a call throws NoAnswer; a minute by default. blocks() waits for ever. */
+      /** Then a call throws NoAnswer; a minute by default. A stream waits for ever, and emits a PerchWarning with the cause. */
       timeoutMs?: number;
     },
   );
@@ -236,7 +237,10 @@ export class Client {
    */
   inquire(window: {port: string; start: Date; end: Date}): Promise<Inquiry>;
 
-  /** Yield all certified blocks from a height on, in order, for ever. `parent` is the hash of the block before, if you have read that. */
+  /** Begin after the newest final block. That height is fixed when the promise resolves, so the stream has every later booking. */
+  blocks(from: {height: "now"}): Promise<AsyncGenerator<Block, void>>;
+
+  /** Yield all certified blocks from a height on, in order, until close(). It throws Pruned if the nodes lack the next one. `parent` is the hash of the block before, if you have read that. */
   blocks(from?: {
     height?: number;
     parent?: string;
@@ -245,7 +249,7 @@ export class Client {
   /** Send the request NAME_query of schemas/messages.md. The answer is one server's word, and is not verified. Only "tx" is confirmed, by more than max-faulty voters. */
   ask(name: string, fields?: Fields): Promise<Fields>;
 
-  /** Close the connections, which keep Node.js running. blocks() ends, and other calls throw NoAnswer. */
+  /** Close the connections, which keep Node.js running. Streams end, and other calls throw NoAnswer. */
   close(): void;
 }
 
@@ -269,7 +273,13 @@ export class Refused extends PerchError {
   details: Fields;
 }
 
-/** No answer was proved in time. The message has each server's problem. */
+/** The nodes have deleted a block. */
+export class Pruned extends Refused {
+  /** The oldest block that a node has proved to have. */
+  firstHeight: number;
+}
+
+/** No answer was proved in time. The message has each server's problem. A call that signs has not sent its transaction, unless this is an OutcomeUnknown. */
 export class NoAnswer extends PerchError {}
 
 /** A transaction may have taken effect, or may still do so. Do not book again: pass `transaction`, or its file, to resume(). */

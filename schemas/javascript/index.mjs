@@ -6,6 +6,7 @@ export {
   OtherHistory,
   OutcomeUnknown,
   PerchError,
+  Pruned,
   Refused,
   Unproved,
 } from "./errors.mjs";

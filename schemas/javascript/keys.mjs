@@ -36,6 +36,13 @@ export const signedBytes = (name, network, body) =>
 export const hasSigned = (key, signature, message) =>
   sodium.crypto_sign_verify_detached(signature, message, key);
 
+/** Return 16 random bytes. */
+export function newId() {
+  const id = Buffer.allocUnsafe(16);
+  sodium.randombytes_buf(id);
+  return id;
+}
+
 /** @param {Uint8Array} key */
 function curveKey(key) {
   const converted = Buffer.alloc(32);
@@ -134,12 +141,14 @@ export class Identity {
 
   /**
    * Return a connected socket. Only the server with this key can answer. ipv6:
-   * use the IPv6 address of a host that has one.
+   * use the IPv6 address of a host that has one. `watch` gets the socket before
+   * it connects, and so misses no event.
    * @param {string} endpoint
    * @param {Uint8Array} server
    * @param {boolean} ipv6
+   * @param {(socket: Dealer) => void} watch
    */
-  connect(endpoint, server, ipv6) {
+  connect(endpoint, server, ipv6, watch) {
     const socket = new Dealer({
       ipv6,
       linger: 0,
@@ -152,6 +161,7 @@ export class Identity {
       curveSecretKey: z85(this.#curveSecret),
       curveServerKey: z85(curveKey(server)),
     });
+    watch(socket);
     socket.connect(endpoint);
     return socket;
   }

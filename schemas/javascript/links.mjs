@@ -1,5 +1,4 @@
 // Send one request to one server (schemas/protocol.md, sections 3 and 5).
-import {randomBytes} from "node:crypto";
 import {NoAnswer, Refused, verify} from "./errors.mjs";
 import {decode, hex, names, pack, rules} from "./messages.mjs";
 /** @import {Fields, FieldsOf} from "./codec.mjs" */
@@ -7,10 +6,26 @@ import {decode, hex, names, pack, rules} from "./messages.mjs";
 /** @import {Identity} from "./keys.mjs" */
 
 /** @typedef {import("zeromq").Dealer} Socket */
+/** @typedef {{request: Uint8Array, envelope: Uint8Array}} Frames */
 
 const WIRE_VERSION = 6;
 const ANSWER_MS = 3000; // a server that has not answered by then is down
 const HELLO_MAX_MS = 12000; // over a slow link, the first answer takes longer
+const BUNDLE_MAX = 16;
+// The events of a socket that end a link: the cause, and the milliseconds until
+// the next attempt. A server limits the rate of each address's handshakes.
+/** @type {Record<string, [string, number]>} */
+const FAILURES = {
+  "connect:retry": ["accepts no connection", 0],
+  disconnect: ["has closed the connection", 500],
+  "handshake:error:auth": [
+    "does not admit this key; give Client an enrolled key " +
+      "(perch-wallet register observer)",
+    3000,
+  ],
+  "handshake:error:other": ["has another key, or no free connection", 1000],
+  "handshake:error:protocol": ["is no server of this network", 3000],
+};
 const TEMPORARY = [
   "behind",
   "busy",
@@ -33,6 +48,20 @@ const ipv6Options = (endpoint) =>
 /** @param {string} text */
 const printable = (text) => text.replace(/\p{C}/gu, "?");
 
+/**
+ * Return the answers in a message.
+ * @param {Frames} frames
+ */
+function unbundle(frames) {
+  try {
+    const {type, body} = decode("envelope", frames.envelope);
+    if (type === rules.bundle.message) return decode("bundle", body).items;
+  } catch {
+    // The request that waits for this message reports it.
+  }
+  return [frames];
+}
+
 // The connection to one server. Many requests can wait at the same time. Of its
 // sockets, only the first that gets an answer stays.
 class Link {
@@ -40,6 +69,17 @@ class Link {
   sockets = new Set();
   /** @type {Promise<void>} */
   greeted;
+  isConnecting = true;
+  /** @type {(nothing?: void) => void} */
+  #endHandshake;
+  handshake = new Promise((end) => (this.#endHandshake = end)).then(
+    () => (this.isConnecting = false),
+  );
+  problem = "does not answer";
+  retryAt = 0; // until then, a failed link is not replaced
+  #requests = 0;
+  /** @type {Frames[]} */
+  #bundle = []; // not sent yet
   /** @type {Map<string, (envelope?: Uint8Array) => void>} */
   #waiting = new Map(); // functions that take an answer, by request id
   /** @type {Promise<unknown>} */
@@ -58,22 +98,41 @@ class Link {
     const {request, key} = this.server;
     try {
       for (const ipv6 of ipv6Options(request)) {
-        const socket = this.identity.connect(request, key, ipv6);
-        this.sockets.add(socket);
+        const socket = this.identity.connect(request, key, ipv6, (made) => {
+          this.sockets.add(made);
+          this.#watch(made).catch(() => {});
+        });
         this.#read(socket).catch(() => {}); // it ends with the socket
       }
     } catch (error) {
       // the ledger takes any endpoint
-      throw new NoAnswer(`${request}: ${error.message}`);
+      this.problem = `cannot be used: ${error.message}`;
+      this.close();
+    }
+  }
+
+  /** @param {Socket} socket */
+  async #watch(socket) {
+    for await (const {type} of socket.events) {
+      if (type === "handshake") this.#endHandshake();
+      if (!FAILURES[type] || !this.sockets.delete(socket)) continue;
+      socket.close();
+
+      // Of two sockets, the one that has reached a server has the better cause.
+      const [problem, pauseMs] = FAILURES[type];
+      if (performance.now() + pauseMs > this.retryAt)
+        [this.problem, this.retryAt] = [problem, performance.now() + pauseMs];
+      if (this.sockets.size === 0) this.close();
     }
   }
 
   /** @param {Socket} socket */
   async #read(socket) {
-    for await (const [id, envelope] of socket) {
+    for await (const [id, data] of socket) {
       // A socket that was just closed can still deliver its answer.
       if (this.sockets.has(socket)) this.#closeSockets(socket);
-      this.#waiting.get(hex(id))?.(envelope);
+      for (const {request, envelope} of unbundle({request: id, envelope: data}))
+        this.#waiting.get(hex(request))?.(envelope);
     }
   }
 
@@ -85,27 +144,56 @@ class Link {
 
   close() {
     this.#closeSockets();
+    this.#endHandshake();
     for (const take of this.#waiting.values()) take(undefined);
+  }
+
+  /** @param {Frames} frames */
+  #send({request, envelope}) {
+    // A socket can send one message at a time.
+    this.#sending = this.#sending.then(() =>
+      Promise.allSettled(
+        [...this.sockets].map(async (socket) =>
+          socket.send([request, envelope]),
+        ),
+      ),
+    );
+  }
+
+  #sendBundle() {
+    const items = this.#bundle.splice(0);
+    if (items.length === 1) this.#send(items[0]);
+    if (items.length > 1)
+      this.#send({
+        request: items[0].request,
+        envelope: this.identity.envelope("bundle", pack("bundle", {items})),
+      });
   }
 
   /**
    * Return the envelope of the answer. If none comes in time, close the link.
    * @param {Uint8Array} envelope
    * @param {number} ms
+   * @param {boolean} mayBundle
    * @returns {Promise<Uint8Array | undefined>}
    */
-  async #roundTrip(envelope, ms) {
+  async #roundTrip(envelope, ms, mayBundle) {
     if (this.sockets.size === 0) return undefined;
-    const id = randomBytes(8);
+    const id = Buffer.alloc(8);
+    id.writeUIntBE(++this.#requests, 2, 6);
     const answer = new Promise((take) => this.#waiting.set(hex(id), take));
-    const timer = setTimeout(() => this.close(), ms);
-    // A socket can send one message at a time.
-    this.#sending = this.#sending.then(() =>
-      Promise.allSettled(
-        [...this.sockets].map(async (socket) => socket.send([id, envelope])),
-      ),
-    );
+
+    if (!mayBundle || this.#bundle.length === BUNDLE_MAX) this.#sendBundle();
+    if (!mayBundle) this.#send({request: id, envelope});
+    else if (this.#bundle.push({request: id, envelope}) === 1)
+      process.nextTick(() => this.#sendBundle());
+
+    let timer;
     try {
+      // A request follows `hello` at once, but its time and its answer count
+      // only after that exchange.
+      await this.greeted;
+      timer = setTimeout(() => this.close(), ms);
       return await answer;
     } finally {
       clearTimeout(timer);
@@ -120,16 +208,13 @@ class Link {
    * @param {number} ms
    * @returns {Promise<Fields>}
    */
-  async exchange(rule, expected, fields, ms) {
+  async exchange(rule, expected, fields, ms, mayBundle = false) {
     const data = await this.#roundTrip(
       this.identity.envelope(rule, pack(rule, fields)),
       ms,
+      mayBundle,
     );
-    if (!data)
-      throw new NoAnswer(
-        `${this.server.request} does not answer, or does ` +
-          "not admit this key",
-      );
+    if (!data) throw new NoAnswer(`${this.server.request} ${this.problem}`);
 
     const {type, body} = decode("envelope", data),
       name = names.get(type);
@@ -163,12 +248,37 @@ export class Links {
   }
 
   /**
-   * Wait longer for the next connection, if none of these servers has one.
+   * Wait longer for the next connection, if none of these servers has one, and
+   * one of them was silent.
    * @param {Server[]} servers
    */
   allowSlowLinks(servers) {
-    if (!servers.some((server) => this.#find(server)))
+    if (
+      !servers.some((server) => this.#find(server)?.sockets.size) &&
+      servers.some((server) => !this.#find(server)?.retryAt)
+    )
       this.#helloMs = Math.min(2 * this.#helloMs, HELLO_MAX_MS);
+  }
+
+  /** @param {Server} server */
+  isConnecting(server) {
+    return this.#find(server)?.isConnecting ?? false;
+  }
+
+  /** @param {Server} server */
+  isConnected(server) {
+    return this.#find(server)?.sockets.size > 0 && !this.isConnecting(server);
+  }
+
+  /**
+   * Wait until a server has accepted the connection.
+   * @param {Server} server
+   */
+  async reach(server) {
+    const link = this.#linkTo(server);
+    await link.handshake;
+    if (link.sockets.size === 0)
+      throw new NoAnswer(`${server.request} ${link.problem}`);
   }
 
   /**
@@ -180,14 +290,19 @@ export class Links {
    * @param {Name} rule
    * @param {Expected | null} expected
    * @param {Partial<FieldsOf<Name>>} fields
+   * @param {boolean} [mayBundle] It is a `submit` of a batch.
    * @returns {Promise<FieldsOf<Expected>>}
    */
-  async ask(server, rule, expected, fields) {
-    if (this.isClosed) throw new NoAnswer("the client is closed");
-    const link = this.#find(server) ?? this.#open(server);
-    await link.greeted;
+  async ask(server, rule, expected, fields, mayBundle) {
+    const link = this.#linkTo(server);
     if ("chain" in rules[rule].fields) fields = {chain: this.chain, ...fields};
-    const answer = await link.exchange(rule, expected, fields, ANSWER_MS);
+    const answer = await link.exchange(
+      rule,
+      expected,
+      fields,
+      ANSWER_MS,
+      mayBundle,
+    );
     return /** @type {FieldsOf<Expected>} */ (answer);
   }
 
@@ -198,15 +313,19 @@ export class Links {
 
   /** @param {Server} server */
   #find({key, request}) {
-    const link = this.#links.get(hex(key) + request);
-    return link?.sockets.size ? link : undefined;
+    return this.#links.get(hex(key) + request);
   }
 
   /** @param {Server} server */
-  #open(server) {
+  #linkTo(server) {
+    if (this.isClosed) throw new NoAnswer("the client is closed");
+    const last = this.#find(server);
+    if (last?.sockets.size || performance.now() < last?.retryAt) return last;
+
     const link = new Link(this.identity, server);
     this.#links.set(hex(server.key) + server.request, link);
     link.greeted = this.#greet(link);
+    link.greeted.catch(() => {}); // each request reports it
     return link;
   }
 

@@ -4,7 +4,14 @@
 // fails, the next node gets the question. A refusal has no proof, so it counts
 // only if a quorum of the voters gives the same one.
 import {setTimeout as sleep} from "node:timers/promises";
-import {NoAnswer, OtherHistory, Refused, Unproved, verify} from "./errors.mjs";
+import {
+  NoAnswer,
+  OtherHistory,
+  Pruned,
+  Refused,
+  Unproved,
+  verify,
+} from "./errors.mjs";
 import {
   Members,
   TooFewSigners,
@@ -30,6 +37,8 @@ export const PAUSE_MS = 100; // after all nodes were asked in vain
 const AVOID_MS = 30000; // a node that has failed is asked last for so long
 const SEARCH_MS = 60000; // between searches for changes of the members
 const WAIT_MS = 1000; // a node waits so long for the next block
+const WARN_MS = 5000; // a call without a time limit then says why it waits
+const REMIND_MS = 60000;
 const LATE_MS = 10000; // a node may have held back a block of this age
 
 /**
@@ -67,6 +76,8 @@ export class Network {
   #turn = 0; // position of the node that is asked first
   /** @type {Map<string, number>} */
   #avoided = new Map(); // until when, by key
+  /** @type {Map<string, Promise<unknown>>} */
+  #shared = new Map();
 
   /**
    * @param {Genesis} genesis
@@ -85,14 +96,18 @@ export class Network {
 
   // ---- one node after another ----
 
-  #inOrder() {
+  inOrder() {
     const nodes = [...this.members.nodes.values()],
       now = performance.now();
     const first = this.#turn % nodes.length;
     /** @param {Server} server */
     const from = ({key}) => Math.max(now, this.#avoided.get(hex(key)) ?? 0);
+    // A handshake that is slower than another node's may never end.
+    const hasLink = nodes.some((node) => this.links.isConnected(node));
+    /** @param {Server} server */
+    const late = (server) => Number(hasLink && this.links.isConnecting(server));
     return [...nodes.slice(first), ...nodes.slice(0, first)].sort(
-      (a, b) => from(a) - from(b),
+      (a, b) => from(a) - from(b) || late(a) - late(b),
     );
   }
 
@@ -114,45 +129,90 @@ export class Network {
   /**
    * Ask all nodes in turn, in rounds, until the caller has enough. After each
    * node, yield the round's answers, and whether the round is over. `prepare`
-   * runs before each round.
+   * runs before each round. The first `width` nodes are asked at once.
    * @template Answer
    * @param {Question<Answer>} question
    * @param {number} deadline
    * @param {() => void | Promise<void>} prepare
    * @returns {AsyncGenerator<[Answer[], boolean]>}
    */
-  async *#survey(question, deadline, prepare) {
+  async *#survey(question, deadline, prepare, width = 1) {
     const problems = new Map();
+    const summary = () =>
+      [...problems].map(([name, why]) => `${name}: ${why}`).join("; ");
+    let warnAt = deadline === Infinity ? performance.now() + WARN_MS : Infinity;
     for (;;) {
       await prepare();
       const answers = [],
         refusals = new Map(),
-        nodes = this.#inOrder();
-      for (const node of nodes) {
-        try {
-          answers.push(await question(node));
-          problems.set(node.name, "it answers, but too few others agree");
-        } catch (error) {
-          if (
-            !(error instanceof NoAnswer || error instanceof Refused) &&
-            !isFalse(error)
-          )
-            throw error;
-          problems.set(node.name, error.message);
-          this.#avoid(node, error);
-          if (error instanceof Refused) refusals.set(hex(node.key), error);
-        }
-        yield [answers, node === nodes.at(-1)];
-        if (node === nodes.at(-1)) this.#throwAgreed(refusals);
-        if (this.isOver(deadline))
-          throw new NoAnswer(
-            [...problems].map(([name, why]) => `${name}: ${why}`).join("; "),
-          );
+        nodes = this.inOrder();
+      const left = [...nodes],
+        running = new Map();
+      while (left.length + running.size > 0) {
+        const wanted = Math.max(1, width - answers.length);
+        for (const node of left.splice(0, wanted - running.size))
+          running.set(node, this.#attempt(question, node));
+        const {node, answer, error} = await Promise.race(running.values());
+        running.delete(node);
+
+        problems.set(
+          node.name,
+          error?.message ?? "it answers, but too few others agree",
+        );
+        if (!error) answers.push(answer);
+        if (error instanceof Refused) refusals.set(hex(node.key), error);
+        const isLast = left.length + running.size === 0;
+        yield [answers, isLast];
+        if (isLast) this.#throwAgreed(refusals);
+        if (this.isOver(deadline)) throw new NoAnswer(summary());
       }
 
+      if (performance.now() > warnAt) {
+        warn(`still waiting for the nodes. ${summary()}`);
+        warnAt = performance.now() + REMIND_MS;
+      }
       this.links.allowSlowLinks(nodes);
       await sleep(PAUSE_MS);
     }
+  }
+
+  /**
+   * Ask one node. Throw only an error that is not this node's fault.
+   * @template Answer
+   * @param {Question<Answer>} question
+   * @param {Server} node
+   */
+  async #attempt(question, node) {
+    try {
+      return {node, answer: await question(node)};
+    } catch (error) {
+      if (
+        !(error instanceof NoAnswer || error instanceof Refused) &&
+        !isFalse(error)
+      )
+        throw error;
+      this.#avoid(node, error);
+      return {node, error};
+    }
+  }
+
+  /**
+   * Let callers share a request that is under way. Only those that ask the same
+   * node do, so a node cannot delay or deceive the callers of another one.
+   * @template Answer
+   * @param {Server} node
+   * @param {string} subject
+   * @param {() => Promise<Answer>} ask
+   * @returns {Promise<Answer>}
+   */
+  #share(node, subject, ask) {
+    const key = `${hex(node.key)} ${subject}`;
+    if (!this.#shared.has(key))
+      this.#shared.set(
+        key,
+        ask().finally(() => this.#shared.delete(key)),
+      );
+    return /** @type {Promise<Answer>} */ (this.#shared.get(key));
   }
 
   /** @param {Map<string, Refused>} refusals */
@@ -190,6 +250,11 @@ export class Network {
    */
   #areEnough(count, isOver) {
     return this.members.includeHonest(count) && (count > 1 || isOver);
+  }
+
+  /** The number of answers that are always enough. */
+  get #witnesses() {
+    return Math.max(2, this.genesis.maxFaulty + 1);
   }
 
   /**
@@ -233,12 +298,16 @@ export class Network {
 
   // ---- changes of the members ----
 
+  get isSearchDue() {
+    return performance.now() >= this.#searchAt || this.#hasSeenChange;
+  }
+
   /**
    * Apply all changes of the members, if a search is due.
    * @param {number} deadline
    */
   async #follow(deadline) {
-    if (performance.now() < this.#searchAt && !this.#hasSeenChange) return;
+    if (!this.isSearchDue) return;
     for (let changed; (changed = await this.#nextChange(deadline));) {
       this.#adopt(loadChanges(changed));
       try {
@@ -282,8 +351,11 @@ export class Network {
     };
 
     // The user may copy the file with a reset at any time.
-    for await (const [answers, isOver] of this.#survey(ask, deadline, () =>
-      this.#adopt(loadChanges(this.members)),
+    for await (const [answers, isOver] of this.#survey(
+      ask,
+      deadline,
+      () => this.#adopt(loadChanges(this.members)),
+      this.#witnesses + 1, // one may be silent
     )) {
       const shown = answers.filter(Boolean).sort((a, b) => a.height - b.height);
       if (this.members !== known) return this.members;
@@ -340,20 +412,22 @@ export class Network {
    * @param {Server} node
    * @param {number} height
    */
-  async certifiedBlock(node, height) {
-    const certified = await this.links.ask(
-      node,
-      "certified_query",
-      "certified",
-      {height},
-    );
-    const block = openBlock(this.genesis, certified.block);
-    this.#verify(
-      block.height,
-      statementOf(block, certified.round),
-      certified.signatures,
-    );
-    return block;
+  certifiedBlock(node, height) {
+    return this.#share(node, `block ${height}`, async () => {
+      const certified = await this.links.ask(
+        node,
+        "certified_query",
+        "certified",
+        {height},
+      );
+      const block = openBlock(this.genesis, certified.block);
+      this.#verify(
+        block.height,
+        statementOf(block, certified.round),
+        certified.signatures,
+      );
+      return block;
+    });
   }
 
   /**
@@ -367,8 +441,11 @@ export class Network {
       if (head.final_height > this.height)
         await this.certifiedStatement(node, head.final_height);
     };
-    for await (const [answers, isOver] of this.#survey(ask, deadline, () =>
-      this.#follow(deadline),
+    for await (const [answers, isOver] of this.#survey(
+      ask,
+      deadline,
+      () => this.#follow(deadline),
+      this.#witnesses,
     ))
       if (this.#areEnough(answers.length, isOver)) return this.height;
   }
@@ -414,11 +491,14 @@ export class Network {
    */
   async nextBlocks(node, place) {
     const {height} = place;
-    const answer = await this.links.ask(node, "next_query", "blocks", {
-      from: height,
-      blocks_max: 256,
-      wait: WAIT_MS,
-    });
+    // On a connection, only one next_query can wait.
+    const answer = await this.#share(node, `next ${height}`, () =>
+      this.links.ask(node, "next_query", "blocks", {
+        from: height,
+        blocks_max: 256,
+        wait: WAIT_MS,
+      }),
+    );
     const blocks = answer.blocks.map((data) => openBlock(this.genesis, data));
     if (blocks.length === 0) {
       await this.#checkEnd(node, place);
@@ -442,6 +522,33 @@ export class Network {
   }
 
   /**
+   * Return the error for a deleted block. A node must prove its oldest block, so
+   * a liar cannot name one that no node has.
+   * @param {number} height
+   */
+  async #pruned(height) {
+    /** @param {Server} node */
+    const ask = async (node) => {
+      const head = await this.links.ask(node, "head_query", "head", {});
+      const place = {
+        height: head.first_height,
+        parent: /** @type {null} */ (null),
+      };
+      if (
+        place.height <= height ||
+        (await this.nextBlocks(node, place)).length === 0
+      )
+        throw new NoAnswer("it lacks the block that it calls its oldest");
+      return place.height;
+    };
+    for await (const [firsts, isOver] of this.#survey(ask, Infinity, () => {}))
+      if (isOver)
+        return firsts.length > 0
+          ? new Pruned(height, Math.min(...firsts))
+          : null;
+  }
+
+  /**
    * @param {number} height
    * @param {Uint8Array | null} parent
    */
@@ -450,7 +557,12 @@ export class Network {
       const blocks = await this.first(
         (node) => this.nextBlocks(node, place),
         Infinity,
-      );
+      ).catch(async (error) => {
+        throw (
+          (error.code === "not_found" && (await this.#pruned(place.height))) ||
+          error
+        );
+      });
       if (blocks.length === 0 || blocks.at(-1).time < Date.now() - LATE_MS)
         this.#turn++; // so no node can hold blocks back
 

@@ -3,8 +3,8 @@
 // A caller that gets Refused may book again. So that needs a certified receipt,
 // or the word of a quorum that the transaction is in no block and cannot get
 // into one. In all other cases the outcome is unknown.
-import {randomBytes} from "node:crypto";
 import {existsSync, readFileSync} from "node:fs";
+import {isSignedBy, mayBatch} from "./batches.mjs";
 import {
   NoAnswer,
   OutcomeUnknown,
@@ -13,7 +13,7 @@ import {
   verify,
 } from "./errors.mjs";
 import {writeDurably} from "./files.mjs";
-import {h, hasSigned, signedBytes} from "./keys.mjs";
+import {h, newId} from "./keys.mjs";
 import {
   check,
   decode,
@@ -27,13 +27,21 @@ import {
 } from "./messages.mjs";
 import {transactionOf} from "./proofs.mjs";
 /** @import {Messages} from "#messages" */
+/** @import {Batcher} from "./batches.mjs" */
 /** @import {Fields} from "./codec.mjs" */
 /** @import {Server} from "./genesis.mjs" */
 /** @import {Operation} from "./index.d.ts" */
-/** @import {Identity} from "./keys.mjs" */
 /** @import {Network} from "./network.mjs" */
 
-/** @typedef {{data: Uint8Array, tx: Messages["tx"], hash: string}} Signed */
+/**
+ * @typedef {object} Signed
+ * @property {Uint8Array} data
+ * @property {Messages["tx"]} tx
+ * @property {string} hash
+ * @property {boolean} [isUnsent] this call has signed it, and not sent it yet
+ * @property {boolean} [isBatched]
+ * @property {{node: Server, answer: ReturnType<typeof submit>}} [ahead]
+ */
 
 const VALID_MS = 60000; // a new transaction can get into a block for so long
 const VALID_MAX_MS = 300000; // no block has a transaction longer before its valid_until
@@ -78,8 +86,8 @@ export function encodeOperations(operations) {
   return operations.map(([name, given]) => {
     const rule = `op_${name}`,
       fields = withIds(rule, given);
-    check(rule, fields);
-    return {kind: rules[rule].op, body: pack(rule, fields)};
+    const body = check(rule, fields);
+    return {kind: rules[rule].op, body};
   });
 }
 
@@ -102,12 +110,7 @@ export function openSigned(network, data, source) {
   }
   // Nodes would refuse a damaged copy, although a block has the original.
   must(
-    envelope.signature.length === 64 &&
-      hasSigned(
-        tx.wallet,
-        envelope.signature,
-        signedBytes("tx", network, envelope.body),
-      ),
+    isSignedBy(network, tx.wallet, envelope),
     `${source} is damaged, or is for another network`,
   );
   return {data, tx, hash: hex(h(envelope.body))};
@@ -143,24 +146,31 @@ const textOf = (name, code) =>
 
 /**
  * Sign operations. If the file exists, return its transaction instead.
- * @param {Identity} identity
+ * @param {Batcher} batcher
+ * @param {number} voters
  * @param {Messages["op"][]} ops
  * @param {string} file
  * @param {number} [validMs]
- * @returns {Signed}
+ * @returns {Promise<Signed>}
  */
-export function sign(identity, ops, file, validMs = VALID_MS) {
+export async function sign(batcher, voters, ops, file, validMs = VALID_MS) {
+  const {identity} = batcher;
   const tx = {
-    id: randomBytes(16),
+    id: newId(),
     wallet: identity.key,
+    mode: 0,
     ops,
     valid_until: Date.now() + validMs,
   };
-  check("tx", tx);
-  const data = identity.envelope("tx", pack("tx", tx));
+  const body = pack("tx", tx);
+  const unsent = {tx, hash: hex(h(body)), isUnsent: true};
+  if (file === undefined && mayBatch(tx, body.length, voters))
+    return {...unsent, data: await batcher.sign(body), isBatched: true};
+
+  batcher.flush();
+  const data = identity.envelope("tx", body);
   check("submit", {tx: data});
-  if (file === undefined)
-    return openSigned(identity.network, data, "the transaction");
+  if (file === undefined) return {...unsent, data};
 
   if (!existsSync(file)) writeDurably(file, data, {replace: false});
   const signed = openSigned(identity.network, readFileSync(file), file);
@@ -172,7 +182,46 @@ export function sign(identity, ops, file, validMs = VALID_MS) {
     `${file} has another transaction; resume() returns its outcome, and a new ` +
       "one needs another file",
   );
-  return signed;
+  return {...signed, isUnsent: same(signed.data, data)};
+}
+
+/**
+ * Return a node's answer or refusal.
+ * @param {Network["links"]} links
+ * @param {Server} node
+ * @param {Signed} signed
+ * @returns {Promise<Messages["tx_status"] | Refused>}
+ */
+function submit(links, node, signed) {
+  // Retries go alone: a node refuses most of a bundle if it lacks the key.
+  const mayBundle = signed.isBatched && signed.isUnsent;
+  signed.isUnsent = false;
+  return links
+    .ask(
+      node,
+      "submit",
+      "tx_status",
+      {tx: signed.data, wait: WAIT_FINAL},
+      mayBundle,
+    )
+    .catch((error) => {
+      if (error instanceof Refused) return error;
+      throw error;
+    });
+}
+
+/**
+ * Submit during the search for changes of the members, to save a round trip.
+ * The answer is read and verified only after the search.
+ * @param {Network} network
+ * @param {Signed} signed
+ */
+async function submitAhead(network, signed) {
+  const [node] = network.inOrder();
+  await network.links.reach(node);
+  if (!signed.isUnsent) return;
+  signed.ahead = {node, answer: submit(network.links, node, signed)};
+  await signed.ahead.answer;
 }
 
 /**
@@ -181,21 +230,19 @@ export function sign(identity, ops, file, validMs = VALID_MS) {
  * @param {Server} node
  * @param {Signed} signed
  */
-async function askStatus({links}, node, {data, tx}) {
-  const submit = () =>
-    links
-      .ask(node, "submit", "tx_status", {tx: data, wait: WAIT_FINAL})
-      .catch((error) => {
-        if (error instanceof Refused) return error;
-        throw error;
-      });
+async function askStatus({links}, node, signed) {
+  await links.reach(node);
+  const {tx, ahead} = signed;
+  signed.ahead = undefined;
 
-  let status = await submit();
-  let refusal = new Refused("expired", sentence("expired"));
+  let status = await (ahead?.node === node
+    ? ahead.answer
+    : submit(links, node, signed));
+  let refusal;
   if (status instanceof Refused) {
     // A node that is behind may lack the wallet's key. It refuses this query.
     await links.ask(node, "head_query", "head", {fresh: 1});
-    const again = await submit();
+    const again = await submit(links, node, signed);
     if (!(again instanceof Refused)) return again;
     refusal = again;
     status = await links.ask(node, "tx_query", "tx_status", {
@@ -205,6 +252,7 @@ async function askStatus({links}, node, {data, tx}) {
   }
   if (status.status !== UNKNOWN) return status;
 
+  refusal ??= new Refused("expired", sentence("expired"));
   if (!REJECTIONS.includes(refusal.code)) throw refusal;
   if (status.since === 0 || status.since >= tx.valid_until - VALID_MAX_MS)
     throw new NoAnswer("it lacks old blocks that may have the transaction");
@@ -248,11 +296,22 @@ async function askOutcome(network, node, signed) {
  * @returns {Promise<Operation[]>}
  */
 export async function settle(network, signed, deadline) {
+  if (network.isSearchDue) submitAhead(network, signed).catch(() => {});
   const final = await network
     .first((node) => askOutcome(network, node, signed), deadline)
     .catch((error) => {
+      const {isUnsent} = signed;
+      signed.isUnsent = false; // so a late handshake sends nothing
       if (error instanceof Denied) throw new Refused(error.code, error.text);
       if (!(error instanceof PerchError)) throw error;
+      if (isUnsent)
+        throw new NoAnswer(
+          "the transaction was not sent, so " +
+            (hasOperation(signed.tx.ops, "abort_take_off")
+              ? adviceFor(signed.tx.ops)
+              : "repeat the same call") +
+            `. ${error.message}`,
+        );
       throw new OutcomeUnknown(
         "the outcome is not known yet, so " +
           `${adviceFor(signed.tx.ops)}. ${error.message}`,

@@ -1,0 +1,76 @@
+// support/javascript/windows.mjs -- inquire() proves a port only up to its window.
+import assert from "node:assert/strict";
+import test from "node:test";
+import {Links} from "./node_modules/perch-client/links.mjs";
+import {
+  clientOf,
+  disableTimeouts,
+  reserveOp,
+  slotAt,
+  tamper,
+} from "./world.mjs";
+
+const slots = Array.from({length: 640}, () => slotAt("kansai"));
+const made = [];
+const inquire = (client, {port, start, end}) =>
+  client.inquire({port, start, end});
+
+test("an early window takes few pages, and has a long reservation", async (t) => {
+  const bob = clientOf(t, "bob");
+  slots[0] = {...slots[0], pad: "B", end: slots.at(-1).end};
+  for (let at = 0; at < slots.length; at += 64)
+    for (const op of await bob.submit(
+      slots.slice(at, at + 64).map((slot) => reserveOp(slot)),
+    ))
+      made.push(op.reservation);
+
+  let pages;
+  disableTimeouts(t);
+  tamper(t, (rule) => (pages += rule === "timetable_query"));
+  for (const [at, most] of [
+    [10, 1],
+    [90, 4],
+    [400, 9],
+    [639, 11],
+  ]) {
+    pages = 0;
+    const {reservations, free} = await inquire(bob, slots[at]);
+    assert.deepEqual(reservations, [made[0], made[at]]);
+    assert(!free.includes("A") && !free.includes("B"));
+    assert(pages <= most, `${pages} pages for the window ${at}`);
+  }
+});
+
+for (const hidden of [0, 10])
+  test(`an evaluator cannot hide the reservation ${hidden}`, async (t) => {
+    tamper(t, (rule, answer) => {
+      if (rule === "timetable_query")
+        answer.reservations = answer.reservations.filter(
+          ({start}) => start !== +slots[hidden].start,
+        );
+    });
+    await assert.rejects(inquire(clientOf(t, "bob"), slots[10]), {
+      name: "Unproved",
+    });
+  });
+
+test("a true proof that ends before the window is refused", async (t) => {
+  const {ask} = Links.prototype;
+  t.mock.method(
+    Links.prototype,
+    "ask",
+    function (server, rule, expected, query) {
+      return ask.call(
+        this,
+        server,
+        rule,
+        expected,
+        rule === "first_query" ? {...query, count: 1} : query,
+      );
+    },
+  );
+  await assert.rejects(
+    inquire(clientOf(t, "bob"), slots[30]),
+    /too few reservations/,
+  );
+});

@@ -1,0 +1,21 @@
+"""tests/system/test_javascript_calls.py -- runs the tests in support/javascript with
+the installed package. They change answers and addresses inside their process.
+"""
+
+import pytest
+
+import packages
+from cluster import Cluster
+
+
+@pytest.fixture(scope="module")
+def project():
+    with packages.javascript("--install-links") as installed, Cluster(nodes=3) as cluster:
+        installed.command("tests/support/javascript/world.mjs")
+        yield installed, cluster
+
+
+@pytest.mark.parametrize("name", ["links", "windows"])
+def test_script(project, name):
+    installed, cluster = project
+    packages.succeed(*installed.command(f"tests/support/javascript/{name}.mjs"), cluster.dir)
