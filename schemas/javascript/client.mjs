@@ -2,6 +2,7 @@
 import {randomBytes} from "node:crypto";
 import {readFileSync} from "node:fs";
 import {Batcher} from "./batches.mjs";
+import {Changes} from "./changes.mjs";
 import {
   TAKE_OFF_VALID_MS,
   isLanding,
@@ -25,6 +26,7 @@ import {
 } from "./messages.mjs";
 import {Network} from "./network.mjs";
 import {blockOf} from "./proofs.mjs";
+import {readReservation} from "./reservations.mjs";
 import {encodeOperations, openSigned, settle, sign} from "./transactions.mjs";
 import {limitsOf, msOf, optionsOf, windowOf} from "./values.mjs";
 /** @import {Details, Messages} from "#messages" */
@@ -375,6 +377,46 @@ export class Client {
     const window = windowOf(start, end);
     check("inquire_query", {port, ...window});
     return this.#needEvaluator().inquire(port, window, this.#deadline());
+  }
+
+  /** @param {Reservation | string} reservation */
+  async reservation(reservation) {
+    const id = idOf(reservation),
+      evaluators = this.#needEvaluator(),
+      deadline = this.#deadline();
+    const least = await this.#network.finalHeight(deadline);
+    return evaluators.retry(
+      (each) => readReservation(each, id, least, evaluators.share(deadline)),
+      deadline,
+    );
+  }
+
+  /** @param {Argument<"changes", 0>} [options] */
+  async changes(options = {}) {
+    const {
+      port,
+      company,
+      height = "now",
+    } = optionsOf("options", options, "port", "company", "height");
+    let key = company === undefined ? undefined : parseKey("company", company);
+    if (port !== undefined) check("proof_query", {port});
+    else if (!key) {
+      must(
+        this.#canSign,
+        "this client has no key file; give changes() a port or a company",
+      );
+      key = this.#identity.key;
+    }
+    const changes = new Changes(
+      this.#needEvaluator(),
+      {port, company: key},
+      this.#timeoutMs,
+    );
+
+    const first = await this.#firstHeight(height);
+    // The first proof must be fresh.
+    if (height !== "now") await this.#network.finalHeight(this.#deadline());
+    return this.#untilClosed(await changes.begin(first));
   }
 
   /** @param {Reservation | string} reservation */

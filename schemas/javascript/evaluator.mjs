@@ -3,7 +3,7 @@
 import {setTimeout as sleep} from "node:timers/promises";
 import {NoAnswer, Refused, Unproved, verify} from "./errors.mjs";
 import {decode, hex, same, sentence} from "./messages.mjs";
-import {PAUSE_MS, isFalse} from "./network.mjs";
+import {PAUSE_MS, isFalse, outageReporter} from "./network.mjs";
 import {liveHash, openHeader, stateRoot} from "./proofs.mjs";
 import {reservationOf} from "./values.mjs";
 /** @import {Messages} from "#messages" */
@@ -12,6 +12,12 @@ import {reservationOf} from "./values.mjs";
 /** @import {Inquiry} from "./index.d.ts" */
 /** @import {Network} from "./network.mjs" */
 /** @import {Window} from "./values.mjs" */
+
+/**
+ * A port after the block `height`. `live` is the hash of all its reservations.
+ * @typedef {{height: number, port: Messages["record_port"],
+ *   records: Messages["record_reservation"][], live: Uint8Array}} Timetable
+ */
 
 const FIRST_COUNT = 56; // a proof covers a few more, and a page has 64
 const FIRST_COUNT_MAX = 65535;
@@ -90,8 +96,9 @@ export class Evaluators {
    * @param {number} deadline
    * @returns {Promise<Answer>}
    */
-  async #retry(question, deadline) {
+  async retry(question, deadline) {
     const left = new Set([...this.#all.slice(this.#current), ...this.#all]);
+    const report = outageReporter(deadline);
     for (let failure, refusal; ;) {
       for (const evaluator of left) {
         try {
@@ -108,6 +115,7 @@ export class Evaluators {
 
       if (refusal || left.size === 0 || this.network.isOver(deadline))
         throw refusal ?? failure;
+      report(failure.message);
       this.network.links.allowSlowLinks([...left].map((each) => each.server));
       await sleep(PAUSE_MS);
     }
@@ -118,7 +126,7 @@ export class Evaluators {
    * time for the others.
    * @param {number} deadline
    */
-  #share(deadline) {
+  share(deadline) {
     const now = performance.now();
     return now + (deadline - now) / this.#all.length;
   }
@@ -132,7 +140,7 @@ export class Evaluators {
    */
   ask(rule, fields, deadline) {
     const {height} = this.network;
-    return this.#retry(async ({server}) => {
+    return this.retry(async ({server}) => {
       const answer = await this.network.links.ask(server, rule, null, fields);
       if (answer.as_of?.height < height)
         throw new NoAnswer(`it lacks block ${height}`);
@@ -147,8 +155,8 @@ export class Evaluators {
    * @param {number} [until] Later reservations may be left out.
    */
   port(name, least, deadline, until = Infinity) {
-    return this.#retry(
-      (each) => each.readPort(name, least, this.#share(deadline), until),
+    return this.retry(
+      (each) => each.readPort(name, least, this.share(deadline), until),
       deadline,
     );
   }
@@ -160,8 +168,8 @@ export class Evaluators {
    */
   history(id, deadline) {
     const {height} = this.network;
-    return this.#retry(
-      (each) => each.readHistory(id, height, this.#share(deadline)),
+    return this.retry(
+      (each) => each.readHistory(id, height, this.share(deadline)),
       deadline,
     );
   }
@@ -199,7 +207,7 @@ export class Evaluators {
   }
 }
 
-class Evaluator {
+export class Evaluator {
   /** @type {Promise<unknown>} */
   #reading = Promise.resolve();
 
@@ -224,6 +232,24 @@ class Evaluator {
   }
 
   /**
+   * Return an answer without a proof, of a block that is not below `least`.
+   * @template {"history" | "flight_log" | "party_info"} Name
+   * @param {Name} name
+   * @param {Fields} query
+   * @param {number} least
+   * @param {number} deadline
+   */
+  async page(name, query, least, deadline) {
+    if (this.network.isOver(deadline))
+      throw new NoAnswer(`its ${name} does not end`);
+    const rule = name.replace("_info", "") + "_query";
+    const page = await this.#ask(rule, name, query);
+    if (page.as_of.height < least)
+      throw new NoAnswer(`it lacks block ${least}`);
+    return page;
+  }
+
+  /**
    * @param {Uint8Array} reservation
    * @param {number} least
    * @param {number} deadline
@@ -231,19 +257,19 @@ class Evaluator {
   async readHistory(reservation, least, deadline) {
     /** @type {Messages["history"]["transitions"]} */
     const entries = [];
-    while (!this.network.isOver(deadline)) {
-      const page = await this.#ask("history_query", "history", {
-        reservation,
-        after: entries.at(-1)?.sequence ?? 0,
-      });
-      if (page.as_of.height < least)
-        throw new NoAnswer(`it lacks block ${least}`);
+    for (;;) {
+      const after = entries.at(-1)?.sequence ?? 0;
+      const page = await this.page(
+        "history",
+        {reservation, after},
+        least,
+        deadline,
+      );
       entries.push(...page.transitions);
       if (entries.length === 0)
         throw new Refused("not_found", "the evaluator has no such reservation");
       if (!page.more) return entries;
     }
-    throw new NoAnswer("its history does not end");
   }
 
   /**
@@ -252,13 +278,49 @@ class Evaluator {
    * @param {number} least
    * @param {number} deadline
    * @param {number} until
+   * @param {Timetable} [known] A whole port, which is read again only if it has changed.
+   * @returns {Promise<Timetable>}
    */
-  readPort(name, least, deadline, until) {
-    const result = this.#reading.then(() =>
-      this.#readUntil(name, least, deadline, until),
+  readPort(name, least, deadline, until, known) {
+    const result = this.#reading.then(
+      async () =>
+        (known && (await this.#renew(known, least, deadline))) ??
+        this.#readUntil(name, least, deadline, until),
     );
     this.#reading = result.catch(() => {});
     return result;
+  }
+
+  /**
+   * Return a timetable at a later height, or null if its reservations have changed.
+   * @param {Timetable} known
+   * @param {number} least
+   * @param {number} deadline
+   */
+  async #renew(known, least, deadline) {
+    const {name} = known.port;
+    const {proof} = await this.#askProof(name, least, 1, known.live);
+    const {header, port} = this.#openProof(proof, name, least);
+    if (!same(proof.live, known.live)) return null;
+    await this.#confirm(header, deadline);
+    return {...known, height: header.height, port};
+  }
+
+  /**
+   * @param {Messages["proof"]} proof
+   * @param {string} name
+   * @param {number} least
+   */
+  #openProof(proof, name, least) {
+    const header = openHeader(this.network.genesis, proof.header);
+    const port = decode("record_port", proof.port);
+    verify(port.name === name, "the proof of another port");
+    verify(
+      same(stateRoot(proof), header.state_root),
+      "a proof that does not match its block",
+    );
+    if (header.height < least) throw new NoAnswer(`it lacks block ${least}`);
+    return {header, port};
   }
 
   /**
@@ -271,7 +333,7 @@ class Evaluator {
    */
   async #readUntil(name, least, deadline, until) {
     for (let count = until === Infinity ? Infinity : FIRST_COUNT; ;) {
-      const {header, port, records, isAll} = await this.#readFirst(
+      const {header, port, records, live, isAll} = await this.#readFirst(
         name,
         least,
         deadline,
@@ -280,7 +342,7 @@ class Evaluator {
       const end = until + port.before + port.after;
       if (isAll || records.at(-1).start >= end) {
         await this.#confirm(header, deadline);
-        return {height: header.height, port, records};
+        return {height: header.height, port, records, live};
       }
 
       // Expect the density of the later half, with a margin.
@@ -302,20 +364,12 @@ class Evaluator {
    */
   async #readFirst(name, least, deadline, count) {
     const {proof, covered, cuts} = await this.#askProof(name, least, count);
+    const {header, port} = this.#openProof(proof, name, least);
     const isAll = cuts.length === 0;
-    const header = openHeader(this.network.genesis, proof.header);
-    const port = decode("record_port", proof.port),
-      {height} = header;
-    verify(port.name === name, "the proof of another port");
-    verify(
-      same(stateRoot(proof), header.state_root),
-      "a proof that does not match its block",
-    );
-    if (height < least) throw new NoAnswer(`it lacks block ${least}`);
 
     const records = await this.#readTimetable(
       name,
-      height,
+      header.height,
       deadline,
       isAll ? Infinity : covered,
     );
@@ -324,7 +378,7 @@ class Evaluator {
       same(liveHash(proof, records, cuts), proof.live),
       "reservations that do not match their proof",
     );
-    return {header, port, records, isAll};
+    return {header, port, records, live: proof.live, isAll};
   }
 
   /**
@@ -351,15 +405,16 @@ class Evaluator {
    * @param {string} name
    * @param {number} least
    * @param {number} count
+   * @param {Uint8Array} known
    * @returns {Promise<Messages["first_proof"]>}
    */
-  async #askProof(name, least, count) {
+  async #askProof(name, least, count, known = new Uint8Array(32)) {
     try {
       if (count <= FIRST_COUNT_MAX)
         return await this.#ask("first_query", "first_proof", {
           port: name,
           count,
-          known: new Uint8Array(32),
+          known,
         });
       const proof = await this.#ask("proof_query", "proof", {port: name});
       return {proof, covered: 0, cuts: []};

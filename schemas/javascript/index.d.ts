@@ -43,6 +43,27 @@ export interface Reservation extends Slot {
   parked?: boolean;
 }
 
+/** An event of changes(). It never permits a movement. */
+export interface Change extends Slot {
+  height: number;
+  time: Date;
+  /** The reservation has a new state or window, or its operator asks for a clearance with this `nonce`. */
+  kind: "changed" | "requested";
+  /** An id. */
+  reservation: string;
+  /** A word of `states`, such as "preempted", "revoked" or "expired". */
+  state: string;
+  port: string;
+  /** The operation, such as "reserve" for a displacement; or "time". */
+  cause: string;
+  operator: string;
+  aircraft: string;
+  movement: "departure" | "arrival" | "any";
+  nonce: number;
+  /** A proved timetable of this or a later block has this state and window, has this request open, or lacks this ended reservation. */
+  proved: boolean;
+}
+
 /** The last request for a clearance. It never permits a movement. */
 export interface RequestStatus {
   state: "none" | "open" | "closed";
@@ -140,7 +161,7 @@ export class Client {
     options?: {
       /** The file of the key that signs: a company's own, or a device's. Without one, you can only read. */
       key?: string;
-      /** KEY@tcp://host:port, for inquire(). A genesis has no such address. For failover, give an array, or several with commas. */
+      /** KEY@tcp://host:port, for inquire(), reservation() and changes(). A genesis has no such address. For failover, give an array, or several with commas. */
       evaluator?: string | string[];
       /** Then a call throws NoAnswer; a minute by default. A stream waits for ever, and emits a PerchWarning with the cause. */
       timeoutMs?: number;
@@ -236,6 +257,23 @@ export class Client {
    * Only Refused ("not_found": there is no such port) is the evaluator's word.
    */
   inquire(window: {port: string; start: Date; end: Date}): Promise<Inquiry>;
+
+  /**
+   * Return a reservation after all that was final before this call. A live one is proved. For any other, it is proved that its ports
+   * do not have it. Its state, and Refused ("not_found"), are then the evaluator's word.
+   */
+  reservation(reservation: Reservation | string): Promise<Reservation>;
+
+  /**
+   * Return a stream of the changes and requests of reservations, in order, until close(): those at a port, of the company with this key,
+   * or by default of your own. It begins at "now", which is fixed when the promise resolves. To resume, give the height of the last event:
+   * that block's events come again. Unproved: each evaluator contradicts a proof.
+   */
+  changes(options?: {
+    port?: string;
+    company?: string;
+    height?: number | "now";
+  }): Promise<AsyncGenerator<Change, void>>;
 
   /** Begin after the newest final block. That height is fixed when the promise resolves, so the stream has every later booking. */
   blocks(from: {height: "now"}): Promise<AsyncGenerator<Block, void>>;

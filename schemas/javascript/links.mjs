@@ -11,6 +11,7 @@ import {decode, hex, names, pack, rules} from "./messages.mjs";
 const WIRE_VERSION = 6;
 const ANSWER_MS = 3000; // a server that has not answered by then is down
 const HELLO_MAX_MS = 12000; // over a slow link, the first answer takes longer
+const SILENT = "does not answer";
 const BUNDLE_MAX = 16;
 // The events of a socket that end a link: the cause, and the milliseconds until
 // the next attempt. A server limits the rate of each address's handshakes.
@@ -75,7 +76,7 @@ class Link {
   handshake = new Promise((end) => (this.#endHandshake = end)).then(
     () => (this.isConnecting = false),
   );
-  problem = "does not answer";
+  problem = SILENT;
   retryAt = 0; // until then, a failed link is not replaced
   #requests = 0;
   /** @type {Frames[]} */
@@ -193,7 +194,10 @@ class Link {
       // A request follows `hello` at once, but its time and its answer count
       // only after that exchange.
       await this.greeted;
-      timer = setTimeout(() => this.close(), ms);
+      timer = setTimeout(() => {
+        [this.problem, this.retryAt] = [SILENT, 0];
+        this.close();
+      }, ms);
       return await answer;
     } finally {
       clearTimeout(timer);
@@ -255,7 +259,7 @@ export class Links {
   allowSlowLinks(servers) {
     if (
       !servers.some((server) => this.#find(server)?.sockets.size) &&
-      servers.some((server) => !this.#find(server)?.retryAt)
+      servers.some((server) => this.#find(server)?.problem === SILENT)
     )
       this.#helloMs = Math.min(2 * this.#helloMs, HELLO_MAX_MS);
   }

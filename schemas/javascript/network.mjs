@@ -59,6 +59,20 @@ const otherHistory = (height) =>
 const warn = (text) => process.emitWarning(text, "PerchWarning");
 
 /**
+ * Return a function that says, now and then, why a call without a deadline waits.
+ * @param {number} deadline
+ * @returns {(cause: string) => void}
+ */
+export function outageReporter(deadline) {
+  let warnAt = performance.now() + WARN_MS;
+  return (cause) => {
+    if (deadline < Infinity || performance.now() < warnAt) return;
+    warn(`the client waits, and keeps trying. ${cause}`);
+    warnAt = performance.now() + REMIND_MS;
+  };
+}
+
+/**
  * The place of a reader of blocks.
  * @typedef {object} ReaderPlace
  * @property {number} height of the next block
@@ -73,7 +87,6 @@ export class Network {
   height = 0; // of the newest block that was proved
   #searchAt = -Infinity;
   #hasSeenChange = false; // then the search asks every node
-  #turn = 0; // position of the node that is asked first
   /** @type {Map<string, number>} */
   #avoided = new Map(); // until when, by key
   /** @type {Map<string, Promise<unknown>>} */
@@ -96,10 +109,11 @@ export class Network {
 
   // ---- one node after another ----
 
-  inOrder() {
+  /** @param {number} turn The position of the first node. */
+  inOrder(turn = 0) {
     const nodes = [...this.members.nodes.values()],
       now = performance.now();
-    const first = this.#turn % nodes.length;
+    const first = turn % nodes.length;
     /** @param {Server} server */
     const from = ({key}) => Math.max(now, this.#avoided.get(hex(key)) ?? 0);
     // A handshake that is slower than another node's may never end.
@@ -136,16 +150,16 @@ export class Network {
    * @param {() => void | Promise<void>} prepare
    * @returns {AsyncGenerator<[Answer[], boolean]>}
    */
-  async *#survey(question, deadline, prepare, width = 1) {
+  async *#survey(question, deadline, prepare, width = 1, turn = 0) {
     const problems = new Map();
     const summary = () =>
       [...problems].map(([name, why]) => `${name}: ${why}`).join("; ");
-    let warnAt = deadline === Infinity ? performance.now() + WARN_MS : Infinity;
+    const report = outageReporter(deadline);
     for (;;) {
       await prepare();
       const answers = [],
         refusals = new Map(),
-        nodes = this.inOrder();
+        nodes = this.inOrder(turn);
       const left = [...nodes],
         running = new Map();
       while (left.length + running.size > 0) {
@@ -167,10 +181,7 @@ export class Network {
         if (this.isOver(deadline)) throw new NoAnswer(summary());
       }
 
-      if (performance.now() > warnAt) {
-        warn(`still waiting for the nodes. ${summary()}`);
-        warnAt = performance.now() + REMIND_MS;
-      }
+      report(summary());
       this.links.allowSlowLinks(nodes);
       await sleep(PAUSE_MS);
     }
@@ -235,9 +246,13 @@ export class Network {
    * @param {number} deadline
    * @returns {Promise<Answer>}
    */
-  async first(question, deadline) {
-    for await (const [answers] of this.#survey(question, deadline, () =>
-      this.#follow(deadline),
+  async first(question, deadline, turn = 0) {
+    for await (const [answers] of this.#survey(
+      question,
+      deadline,
+      () => this.#follow(deadline),
+      1,
+      turn,
     ))
       if (answers.length > 0) return answers[0];
   }
@@ -553,10 +568,12 @@ export class Network {
    * @param {Uint8Array | null} parent
    */
   async *blocks(height, parent) {
+    let turn = 0;
     for (let place = {height, parent, latest: 0, restored: new Set()}; ;) {
       const blocks = await this.first(
         (node) => this.nextBlocks(node, place),
         Infinity,
+        turn,
       ).catch(async (error) => {
         throw (
           (error.code === "not_found" && (await this.#pruned(place.height))) ||
@@ -564,7 +581,7 @@ export class Network {
         );
       });
       if (blocks.length === 0 || blocks.at(-1).time < Date.now() - LATE_MS)
-        this.#turn++; // so no node can hold blocks back
+        turn++; // so no node can hold blocks back
 
       for (const block of blocks) {
         if (place.parent && !same(place.parent, block.parent))

@@ -1,4 +1,5 @@
-// support/javascript/windows.mjs -- inquire() proves a port only up to its window.
+// support/javascript/windows.mjs -- inquire() proves a port only up to its window,
+// and changes() finds its place in the same port's long history.
 import assert from "node:assert/strict";
 import test from "node:test";
 import {Links} from "./node_modules/perch-client/links.mjs";
@@ -7,6 +8,7 @@ import {
   disableTimeouts,
   reserveOp,
   slotAt,
+  take,
   tamper,
 } from "./world.mjs";
 
@@ -73,4 +75,16 @@ test("a true proof that ends before the window is refused", async (t) => {
     inquire(clientOf(t, "bob"), slots[30]),
     /too few reservations/,
   );
+});
+
+test("a stream resumes in a long history", async (t) => {
+  const bob = clientOf(t, "bob"),
+    from = (height) => bob.changes({port: "kansai", height});
+  const all = await take(await from(1), made.length);
+  assert.deepEqual(
+    all.map((each) => each.reservation),
+    made.map(({id}) => id),
+  );
+  for (const at of [64, 320, 576])
+    assert.deepEqual(await take(await from(all[at].height), 1), [all[at]]);
 });

@@ -1,0 +1,175 @@
+// support/javascript/changes.mjs -- tests of reservation() and changes().
+import assert from "node:assert/strict";
+import test from "node:test";
+import {NoAnswer} from "perch-client";
+import {
+  MINUTE,
+  clientOf,
+  honest,
+  nodes,
+  reserveOp,
+  slotAt,
+  take,
+  tamper,
+} from "./world.mjs";
+
+const CONFIRMED = 2,
+  PREEMPTED = 12,
+  OP_CANCEL = 3;
+const brief = ({reservation, state, cause}) => [reservation, state, cause];
+const next = async (stream, count = 1) =>
+  (await take(stream, count)).map(brief);
+const book = async (client, slot, more) =>
+  (await client.submit([reserveOp(slot, more)]))[0].reservation;
+const displace = (t, slot) => book(clientOf(t, "bob"), slot, {tier: 2});
+
+/** The evaluator at the usual address edits each history. Return an honest address. */
+function lieInHistory(t, lie) {
+  tamper(t, (rule, {transitions}, {request}) => {
+    if (rule === "history_query" && honest.endsWith(request)) lie(transitions);
+  });
+  return honest.replace("127.0.0.1", "localhost");
+}
+
+test("a request and a displaced flight are reported", async (t) => {
+  const alice = clientOf(t, "alice"),
+    bob = clientOf(t, "bob");
+  const place = (port) => ({port, pad: "A", start: slotAt(port).start});
+  const {departure, arrival} = await alice.fly({
+    aircraft: "JA01",
+    slotMs: MINUTE,
+    departure: place("haneda"),
+    arrival: place("naha"),
+  });
+  assert.deepEqual(await alice.reservation(arrival.id), arrival);
+  const own = await alice.changes(),
+    port = await bob.changes({port: "naha"});
+  const both = await alice.changes({port: "naha", company: bob.key});
+
+  await alice.requestClearance(arrival);
+  for (const stream of [own, port]) {
+    const [{kind, reservation, movement, proved}] = await take(stream, 1);
+    assert.deepEqual(
+      [kind, reservation, movement, proved],
+      ["requested", arrival.id, "arrival", true],
+    );
+  }
+
+  const won = [(await displace(t, arrival)).id, "confirmed", "reserve"];
+  const lost = [arrival, departure].map(({id}) => [id, "preempted", "reserve"]);
+  const events = await take(own, 2),
+    [{height}] = events;
+  assert.deepEqual(new Set(events.map(brief)), new Set(lost));
+  assert(events.every(({proved}) => proved));
+  assert.equal((await alice.reservation(departure)).state, "preempted");
+  assert.deepEqual(await next(port, 2), [lost[0], won]);
+  assert.deepEqual(await next(both), [won]);
+  assert.deepEqual(
+    await take(await bob.changes({company: alice.key, height}), 2),
+    events,
+  );
+
+  const waiting = own.next();
+  alice.close();
+  assert((await waiting).done);
+});
+
+test("a wrong subject is named", async (t) => {
+  const naha = clientOf(t, "naha");
+  await assert.rejects(naha.reservation("00".repeat(16)), {code: "not_found"});
+  await assert.rejects(naha.changes({port: "x"}), {code: "not_found"});
+  await assert.rejects(naha.changes(), /no operator has this key/);
+  await assert.rejects(naha.changes({company: "alice"}), /company: not a key/);
+});
+
+test("a diversion and a closure are reported", async (t) => {
+  const alice = clientOf(t, "alice");
+  const made = await book(alice, slotAt("naha"), {
+    alternate_port: "haneda",
+    alternate_pad: "A",
+  });
+  const streams = [await alice.changes(), await alice.changes({port: "naha"})];
+  await displace(t, made);
+  for (const stream of streams) {
+    const [{reservation, port}] = await take(stream, 1);
+    assert.deepEqual([reservation, port], [made.id, "haneda"]);
+  }
+
+  await clientOf(t, "haneda").submit([
+    [
+      "close_pad",
+      {port: "haneda", pad: "A", from: +made.start, until: +made.end},
+    ],
+  ]);
+  assert.deepEqual(await next(streams[0]), [[made.id, "revoked", "close_pad"]]);
+});
+
+const LIES = {
+  hides: (all) =>
+    all.splice(0, all.length, ...all.filter(({from}) => from === 0)),
+  keepsAlive: (all) =>
+    all.forEach((each) => (each.to = each.reservation.state = CONFIRMED)),
+  blames: (all) => all.forEach((each) => (each.cause = OP_CANCEL)),
+};
+for (const [name, lie] of Object.entries(LIES))
+  for (const port of [undefined, "naha"])
+    test(`a false history is noticed: ${name}, ${port ?? "own"}`, async (t) => {
+      const alone = clientOf(t, "alice"),
+        made = await book(alone, slotAt("naha"));
+      const evaluator = [honest, lieInHistory(t, lie)];
+      const deceived = await alone.changes({port});
+      const spared = await clientOf(t, "alice", {evaluator}).changes({port});
+      await displace(t, made);
+
+      await assert.rejects(deceived.next(), {name: "Unproved"});
+      assert.deepEqual(await next(spared), [[made.id, "preempted", "reserve"]]);
+      if (lie !== LIES.blames)
+        await assert.rejects(alone.reservation(made), {name: "Unproved"});
+    });
+
+test("an end at another port cannot be invented", async (t) => {
+  const alice = clientOf(t, "alice"),
+    made = await book(alice, slotAt("naha"));
+  lieInHistory(t, (all) => {
+    for (const {reservation} of all)
+      Object.assign(reservation, {state: PREEMPTED, port: "haneda"});
+  });
+  assert.deepEqual(await alice.reservation(made.id), made);
+});
+
+test("a short-lived booking cannot be hidden", async (t) => {
+  lieInHistory(t, (all) => all.splice(0));
+  const alice = clientOf(t, "alice"),
+    stream = await alice.changes();
+  await alice.cancel(await book(alice, slotAt("naha")));
+  await assert.rejects(stream.next(), /lacks a booking/);
+});
+
+test("an expiry is reported while one node is lost and one lies", async (t) => {
+  const same = Number.MAX_SAFE_INTEGER;
+  await clientOf(t, "authority").submit([
+    [
+      "set_port",
+      {
+        port: "naha",
+        hold: 1000,
+        lead: same,
+        before: same,
+        after: same,
+        duration: same,
+        no_show: same,
+      },
+    ],
+  ]);
+  const alice = clientOf(t, "alice"),
+    stream = await alice.changes();
+  tamper(t, (rule, answer, {name}) => {
+    if (name === nodes[0].name) throw new NoAnswer("lost");
+    if (name === nodes[1].name && rule === "next_query") answer.blocks.shift();
+  });
+  const {id} = await book(alice, slotAt("naha"));
+  assert.deepEqual(await next(stream, 2), [
+    [id, "held", "reserve"],
+    [id, "expired", "time"],
+  ]);
+});
