@@ -17,7 +17,7 @@ const BUNDLE_MAX = 16;
 // the next attempt. A server limits the rate of each address's handshakes.
 /** @type {Record<string, [string, number]>} */
 const FAILURES = {
-  "connect:retry": ["accepts no connection", 0],
+  "connect:retry": ["accepts no connection", 250],
   disconnect: ["has closed the connection", 500],
   "handshake:error:auth": [
     "does not admit this key; give Client an enrolled key " +

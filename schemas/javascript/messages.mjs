@@ -24,7 +24,8 @@ for (const [name, {message}] of Object.entries(rules))
  * @param {Uint8Array} bytes
  * @returns {string}
  */
-export const hex = (bytes) => Buffer.from(bytes).toString("hex");
+export const hex = (bytes) =>
+  (Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes)).toString("hex");
 /**
  * @param {Uint8Array} a
  * @param {Uint8Array} b

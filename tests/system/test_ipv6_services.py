@@ -572,8 +572,13 @@ const links = new Links(new (class extends Identity {
         return socket;
     }
 })(Buffer.from(network, "hex"), Buffer.alloc(32, 7)), 0);
-await Promise.all([1, 2, 3].map(() => links.ask(
-    { key: Buffer.from(key, "hex"), request }, "head_query", "head", {})));
+const ask = () => links.ask({ key: Buffer.from(key, "hex"), request }, "head_query", "head", {})
+    .catch(async (error) => {  // the restarted node may not listen yet
+        if (!error.message.endsWith("accepts no connection")) throw error;
+        await new Promise((resolve) => setTimeout(resolve, 100));
+        return ask();
+    });
+await Promise.all([ask(), ask(), ask()]);
 console.log(sockets.filter((socket) => !socket.closed).length);
 links.close();"""
 
