@@ -27,6 +27,7 @@ import {
 import {Network} from "./network.mjs";
 import {blockOf} from "./proofs.mjs";
 import {readReservation} from "./reservations.mjs";
+import sodium from "./sodium.cjs";
 import {encodeOperations, openSigned, settle, sign} from "./transactions.mjs";
 import {limitsOf, msOf, optionsOf, windowOf} from "./values.mjs";
 /** @import {Details, Messages} from "#messages" */
@@ -67,6 +68,7 @@ export class Client {
    *   [options]
    */
   constructor(path, options = {}) {
+    if (sodium.failure) throw sodium.failure;
     const {
       key,
       evaluator,

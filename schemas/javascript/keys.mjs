@@ -1,12 +1,11 @@
 // Keys, signatures and hashes (schemas/protocol.md, sections 3 and 4).
 //
 // Only libsodium decides whether a signature is valid: Node.js itself accepts
-// some that the nodes refuse. Its native build loads synchronously, which
-// require() needs.
+// some that the nodes refuse.
 import {readFileSync} from "node:fs";
-import sodium from "sodium-native";
 import {Dealer} from "zeromq";
 import {must, pack, parseHex, rules} from "./messages.mjs";
+import sodium from "./sodium.cjs";
 
 /**
  * @param {...Uint8Array} parts

@@ -357,8 +357,10 @@ def commonjs_runs(cluster, installed):
           client.close();
         });
     """)
+    Path(installed.folder, "imports.mjs").write_text('export {Client} from "perch-client";')
     options = "--bundle --platform=node --external:zeromq --external:sodium-native"
-    in_project("node_modules/.bin/esbuild", "plain.cjs", "--outfile=bundle.cjs", *options.split())
+    for source in "imports.mjs", "plain.cjs":
+        in_project("node_modules/.bin/esbuild", source, "--outfile=bundle.cjs", *options.split())
     assert in_project("node", "bundle.cjs", cluster.json["genesis"]) == "1\n"
     if "true" in in_project("node", "--print", "process.features.require_module"):
         assert in_project("node", "plain.cjs", cluster.json["genesis"]) == "1\n"

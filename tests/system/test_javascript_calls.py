@@ -15,7 +15,7 @@ def project():
         yield installed, cluster
 
 
-@pytest.mark.parametrize("name", ["links", "windows", "changes"])
+@pytest.mark.parametrize("name", ["links", "windows", "changes", "wasm"])
 def test_script(project, name):
     installed, cluster = project
     packages.succeed(*installed.command(f"tests/support/javascript/{name}.mjs"), cluster.dir)

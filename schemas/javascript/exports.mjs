@@ -1,0 +1,13 @@
+// The entry for require() and bundlers. They cannot wait for WebAssembly, so
+// they need the native libsodium.
+export {Client} from "./client.mjs";
+export {
+  NoAnswer,
+  OtherHistory,
+  OutcomeUnknown,
+  PerchError,
+  Pruned,
+  Refused,
+  Unproved,
+} from "./errors.mjs";
+export {aircraftId, states} from "./messages.mjs";
