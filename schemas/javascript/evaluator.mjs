@@ -21,6 +21,7 @@ import {reservationOf} from "./values.mjs";
 
 const FIRST_COUNT = 56; // a proof covers a few more, and a page has 64
 const FIRST_COUNT_MAX = 65535;
+const EMPTY = new Uint8Array(32); // the hash of no reservations
 // Other refusals are about the evaluator, such as its alarm.
 const WRONG_QUERY = [
   "not_found",
@@ -365,6 +366,9 @@ export class Evaluator {
   async #readFirst(name, least, deadline, count) {
     const {proof, covered, cuts} = await this.#askProof(name, least, count);
     const {header, port} = this.#openProof(proof, name, least);
+    // The evaluator takes an empty port as known, and keeps no copy of it.
+    if (same(proof.live, EMPTY))
+      return {header, port, records: [], live: proof.live, isAll: true};
     const isAll = cuts.length === 0;
 
     const records = await this.#readTimetable(
@@ -408,7 +412,7 @@ export class Evaluator {
    * @param {Uint8Array} known
    * @returns {Promise<Messages["first_proof"]>}
    */
-  async #askProof(name, least, count, known = new Uint8Array(32)) {
+  async #askProof(name, least, count, known = EMPTY) {
     try {
       if (count <= FIRST_COUNT_MAX)
         return await this.#ask("first_query", "first_proof", {

@@ -17,6 +17,13 @@ const made = [];
 const inquire = (client, {port, start, end}) =>
   client.inquire({port, start, end});
 
+test("an empty port needs no page, which could be of a later block", async (t) => {
+  const bob = clientOf(t, "bob");
+  await assert.rejects(bob.cancel("00".repeat(16))); // makes a block
+  tamper(t, (rule) => assert.notEqual(rule, "timetable_query"));
+  assert.deepEqual((await inquire(bob, slots[0])).free, ["A", "B", "C"]);
+});
+
 test("an early window takes few pages, and has a long reservation", async (t) => {
   const bob = clientOf(t, "bob");
   slots[0] = {...slots[0], pad: "B", end: slots.at(-1).end};
