@@ -3,9 +3,16 @@
 // Only libsodium decides whether a signature is valid: Node.js itself accepts
 // some that the nodes refuse.
 import {readFileSync} from "node:fs";
-import {Dealer} from "zeromq";
+import {Dealer, context} from "zeromq";
 import {must, pack, parseHex, rules} from "./messages.mjs";
 import sodium from "./sodium.cjs";
+
+// A connection with its monitor takes three sockets. The default of 1,023 would
+// serve only about a hundred clients in a process.
+context.maxSockets = Math.max(
+  context.maxSockets,
+  Math.min(16384, context.maxSocketsLimit),
+);
 
 /**
  * @param {...Uint8Array} parts

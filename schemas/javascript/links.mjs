@@ -101,7 +101,7 @@ class Link {
       for (const ipv6 of ipv6Options(request)) {
         const socket = this.identity.connect(request, key, ipv6, (made) => {
           this.sockets.add(made);
-          this.#watch(made).catch(() => {});
+          this.#watch(made, made.events).catch(() => {});
         });
         this.#read(socket).catch(() => {}); // it ends with the socket
       }
@@ -112,9 +112,12 @@ class Link {
     }
   }
 
-  /** @param {Socket} socket */
-  async #watch(socket) {
-    for await (const {type} of socket.events) {
+  /**
+   * @param {Socket} socket
+   * @param {Socket["events"]} events The caller opens them, because that can fail.
+   */
+  async #watch(socket, events) {
+    for await (const {type} of events) {
       if (type === "handshake") this.#endHandshake();
       if (!FAILURES[type] || !this.sockets.delete(socket)) continue;
       socket.close();
