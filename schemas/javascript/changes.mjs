@@ -108,6 +108,8 @@ export class Changes {
   #least = 0; // height that an evaluator needs; fixed while it catches up
   /** @type {Set<string>} */
   #keys = new Set(); // of the company and its devices
+  /** @type {Set<string>} */
+  #owned = new Set(); // ids that a proof or a block gives to the company
   /** @type {Map<Evaluator, number>} */
   #cursors = new Map(); // each numbers its history by itself
   /** @type {View} */
@@ -144,7 +146,7 @@ export class Changes {
   async *#follow() {
     for await (const opened of this.network.blocks(this.#done + 1, null)) {
       const block = blockOf(opened);
-      this.#followKeys(block);
+      this.#followCompany(block);
       this.#least = this.network.height;
       yield* await this.evaluators.retry(
         (each) => this.#step(each, block),
@@ -174,7 +176,9 @@ export class Changes {
     let count = 0;
     while (view.entries[count]?.height === block.height) count++;
     const changes = this.#changesIn(view, block, view.entries.slice(0, count));
-    view.entries.splice(0, count);
+    for (const entry of view.entries.splice(0, count))
+      if (entry.proved && entry.to > WAITLISTED)
+        this.#owned.delete(idOf(entry));
     [this.#view, this.#done] = [view, block.height];
     return changes;
   }
@@ -182,13 +186,23 @@ export class Changes {
   // ---- the company ----
 
   /** @param {Booking} record */
-  #isWanted({operator_key}) {
-    return !this.company || this.#keys.has(hex(operator_key));
+  #isWanted({id, operator_key}) {
+    return (
+      !this.company ||
+      this.#keys.has(hex(operator_key)) ||
+      this.#owned.has(hex(id))
+    );
   }
 
   /** @param {Block} block */
-  #followKeys(block) {
-    for (const {wallet, name, fields} of grantedIn(block)) {
+  #followCompany(block) {
+    for (const {wallet, name, fields, reservation} of grantedIn(block)) {
+      if (
+        this.port &&
+        reservation?.port === this.port &&
+        this.#keys.has(wallet)
+      )
+        this.#owned.add(reservation.id);
       if (name === "add_device" && this.#keys.has(wallet))
         this.#keys.add(hex(fields.device));
       if (name === "replace_key" && this.#keys.has(hex(fields.party))) {
@@ -324,10 +338,12 @@ export class Changes {
       Infinity,
       known,
     );
-    const byId =
-      table.records === known?.records
-        ? known.byId
-        : new Map(table.records.map((each) => [hex(each.id), each]));
+    if (table.records === known?.records) return {...table, byId: known.byId};
+
+    const byId = new Map(table.records.map((each) => [hex(each.id), each]));
+    if (this.port && this.company)
+      for (const [id, record] of byId)
+        if (this.#isWanted(record)) this.#owned.add(id);
     return {...table, byId};
   }
 
@@ -456,7 +472,9 @@ export class Changes {
         .filter(({name}) => name === "clear")
         .map(({fields}) => hex(fields.reservation)),
     );
-    const booked = new Set(granted.map(({reservation}) => reservation?.id));
+    const booked = new Map(
+      granted.map(({reservation}) => [reservation?.id, reservation?.port]),
+    );
 
     const changes = [];
     for (const entry of entries) {
@@ -466,7 +484,7 @@ export class Changes {
         : "time";
       verify(
         causes.has(cause) &&
-          (from !== 0 || booked.has(idOf(entry))) &&
+          (from !== 0 || booked.get(idOf(entry)) === portOf(entry)) &&
           (to !== CLEARED || from === CLEARED || cleared.has(idOf(entry))),
         "a change that its block does not have",
       );
@@ -480,7 +498,7 @@ export class Changes {
         );
     }
 
-    const listed = new Set(entries.map(idOf));
+    const listed = new Set(entries.filter(({from}) => from === 0).map(idOf));
     for (const {wallet, name, fields, reservation} of granted) {
       if (
         reservation &&

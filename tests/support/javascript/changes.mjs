@@ -46,7 +46,7 @@ test("a request and a displaced flight are reported", async (t) => {
     port = await bob.changes({port: "naha"});
   const both = await alice.changes({port: "naha", company: bob.key});
 
-  await alice.requestClearance(arrival);
+  await alice.requestClearance(arrival, {validMs: MINUTE});
   for (const stream of [own, port]) {
     const [{kind, reservation, movement, proved}] = await take(stream, 1);
     assert.deepEqual(
@@ -135,6 +135,40 @@ test("an end at another port cannot be invented", async (t) => {
       Object.assign(reservation, {state: PREEMPTED, port: "haneda"});
   });
   assert.deepEqual(await alice.reservation(made.id), made);
+});
+
+test("a booking cannot be moved to a port that lacks it", async (t) => {
+  const bob = clientOf(t, "bob");
+  const stream = await bob.changes();
+  await book(bob, slotAt("haneda"));
+  lieInHistory(t, (all) => {
+    for (const each of all) {
+      each.to = each.reservation.state = PREEMPTED;
+      each.reservation.port = "naha";
+    }
+  });
+  await assert.rejects(stream.next(), {name: "Unproved"});
+});
+
+test("a false owner hides no displacement", async (t) => {
+  const alice = clientOf(t, "alice"),
+    older = await book(alice, slotAt("naha"));
+  const stream = await alice.changes({port: "naha", company: alice.key});
+  lieInHistory(t, (all) => {
+    for (const {reservation} of all)
+      reservation.operator_key = Buffer.alloc(32);
+  });
+  const newer = await book(alice, slotAt("naha"));
+  await displace(t, older);
+  await displace(t, newer);
+  await book(alice, slotAt("naha")); // so a deceived stream does not wait
+
+  for (const expected of [
+    [newer.id, "confirmed", "reserve"],
+    [older.id, "preempted", "reserve"],
+    [newer.id, "preempted", "reserve"],
+  ])
+    assert.deepEqual(await next(stream), [expected]);
 });
 
 test("a short-lived booking cannot be hidden", async (t) => {
