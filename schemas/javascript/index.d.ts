@@ -190,7 +190,7 @@ export class Client {
     },
   ): Promise<Flight>;
 
-  /** Cancel a reservation, and the other half of its flight. With the `after` of `fly`, a second transaction gives the turnaround back. */
+  /** Cancel a reservation, and the other half of its flight. With the `after` of `fly`, a second transaction gives the turnaround back. An error can then concern only that one, with the flight already cancelled. */
   cancel(
     reservation: Reservation | string,
     options?: Signing & {after?: Reservation},
