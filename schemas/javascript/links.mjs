@@ -133,6 +133,7 @@ class Link {
   /** @param {Socket} socket */
   async #read(socket) {
     for await (const [id, data] of socket) {
+      this.#endHandshake(); // an answer can overtake that event
       // A socket that was just closed can still deliver its answer.
       if (this.sockets.has(socket)) this.#closeSockets(socket);
       for (const {request, envelope} of unbundle({request: id, envelope: data}))

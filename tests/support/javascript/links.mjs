@@ -4,6 +4,7 @@ import {on, once} from "node:events";
 import {createServer} from "node:net";
 import test from "node:test";
 import {NoAnswer, Refused} from "perch-client";
+import {Observer} from "zeromq";
 import {Identity} from "./node_modules/perch-client/keys.mjs";
 import {Links} from "./node_modules/perch-client/links.mjs";
 import {decode} from "./node_modules/perch-client/messages.mjs";
@@ -46,6 +47,22 @@ test("a first node that is silent costs no timeout", async (t) => {
 
   // The first call is the one that the booking does not wait for.
   assert.notEqual(reach.mock.calls[1].arguments[0].name, nodes[0].name);
+});
+
+test("an answer can come before the event of the handshake", async (t) => {
+  const {prototype} = Observer,
+    original = prototype[Symbol.asyncIterator];
+  t.after(() => (prototype[Symbol.asyncIterator] = original));
+  prototype[Symbol.asyncIterator] = async function* () {
+    while (!this.closed) {
+      const event = await this.receive();
+      if (event.type !== "handshake") yield event;
+    }
+  };
+  const ask = t.mock.method(Links.prototype, "ask");
+  await clientOf(t, "alice").ask("head");
+  const call = ask.mock.calls.at(-1);
+  assert(!call.this.isConnecting(call.arguments[0]));
 });
 
 test("a transaction that was not sent has no unknown outcome", async (t) => {
