@@ -131,12 +131,18 @@ def read_reservation(
 @dataclass
 class View:
     """An evaluator's checked answers. They have all changes up to `height`. An
-    entry that a timetable confirms has the proved record as `proved`."""
+    entry that a timetable confirms has the proved record as `proved`. `were_live`
+    has the ports and ids that a former timetable or a certified booking has shown."""
 
     source: Evaluator | None = None
     height: int = 0
     tables: dict[str, Timetable] = field(default_factory=dict)
     entries: collections.deque[Fields] = field(default_factory=collections.deque)
+    were_live: set[tuple[str, bytes]] = field(default_factory=set)
+
+    def has_seen(self, port: str, key: bytes) -> bool:
+        table = self.tables.get(port)
+        return (port, key) in self.were_live or bool(table and key in table.records)
 
 
 class Changes:
@@ -153,6 +159,7 @@ class Changes:
         self.evaluators, self.network, self.seconds = evaluators, evaluators.network, seconds
         self.port, self.company, self.done = port, company, first - 1
         self.keys: set[bytes] = set()  # of the company and its devices
+        self.owned: set[bytes] = set()  # ids that a proof or a block gives to the company
         self.cursors: dict[Evaluator, int] = {}  # each numbers its history by itself
         self.view = View()
         self.least = self.network.height  # fixed while an evaluator catches up
@@ -163,14 +170,16 @@ class Changes:
 
     def __iter__(self) -> Iterator[Change]:
         for block in map(block_of, self.network.blocks(self.done + 1, None)):
-            self.follow_keys(block)
+            self.follow_company(block)
             self.least = self.network.height
             self.view, changes = self.evaluators.retry(
                 lambda each: self.step(each, block), math.inf
             )
             self.done = block.height
             while self.view.entries and self.view.entries[0]["height"] <= self.done:
-                self.view.entries.popleft()
+                entry = self.view.entries.popleft()
+                if "proved" in entry and entry["to"] > WAITLISTED:
+                    self.owned.discard(entry["reservation"]["id"])
             yield from changes
 
     def step(self, evaluator: Evaluator, block: Block) -> tuple[View, list[Change]]:
@@ -187,11 +196,13 @@ class Changes:
     # ---- the company ----
 
     def is_wanted(self, record: Fields) -> bool:
-        return not self.company or record["operator_key"] in self.keys
+        return not self.company or record["operator_key"] in self.keys or record["id"] in self.owned
 
-    def follow_keys(self, block: Block) -> None:
+    def follow_company(self, block: Block) -> None:
         for wallet, op in granted_in(block):
-            if op.name == "add_device" and wallet in self.keys:
+            if op.reservation and op.reservation.port == self.port and wallet in self.keys:
+                self.owned.add(bytes.fromhex(op.reservation.id))
+            elif op.name == "add_device" and wallet in self.keys:
                 self.keys.add(op.fields["device"])
             elif op.name == "replace_key" and op.fields["party"] in self.keys:
                 self.company = op.fields["by"]
@@ -277,6 +288,9 @@ class Changes:
                 break
             verify(not self.port, "the history of another port")
 
+        if self.port and self.company:
+            records = tables[self.port].records.values()
+            self.owned.update(each["id"] for each in records if self.is_wanted(each))
         if self.port:
             entries += self.read_diversions(evaluator, tables[self.port], entries, deadline)
             entries.sort(key=lambda each: int(each["sequence"]))
@@ -290,7 +304,9 @@ class Changes:
                 record = entry["reservation"]
                 if record["port"] == port and record["state"] != WAITLISTED:
                     entry["proved"] = table.records.get(key, record)
-        return View(evaluator, min(heights), tables, collections.deque(entries))
+        named = ((each["reservation"]["port"], each["reservation"]["id"]) for each in entries)
+        were_live = {each for each in named if self.view.has_seen(*each)}
+        return View(evaluator, min(heights), tables, collections.deque(entries), were_live)
 
     def read_diversions(
         self, evaluator: Evaluator, table: Timetable, entries: list[Fields], deadline: float
@@ -357,7 +373,12 @@ class Changes:
         granted = granted_in(block)
         causes = {"time"} | {op.name for tx in block.transactions for op in tx.operations}
         cleared = {op.fields["reservation"] for _, op in granted if op.name == "clear"}
-        booked = {op.reservation_id for _, op in granted if op.reservation}
+        booked = {op.reservation_id: op.reservation.port for _, op in granted if op.reservation}
+        view.were_live.update(
+            (op.reservation.port, bytes.fromhex(op.reservation.id))
+            for _, op in granted
+            if op.reservation and op.reservation.state != "waitlisted"
+        )
 
         changes = []
         for entry in entries:
@@ -369,16 +390,18 @@ class Changes:
             )
             verify(
                 cause in causes
-                and (entry["from"] != 0 or record["id"].hex() in booked)
+                and (entry["from"] != 0 or booked.get(record["id"].hex()) == record["port"])
                 and (entry["to"] != CLEARED or entry["from"] == CLEARED or record["id"] in cleared),
                 "a change that its block does not have",
             )
+            # A timetable also lacks the reservations that it has never had.
+            is_proved = "proved" in entry and view.has_seen(record["port"], record["id"])
             if not self.port or self.is_wanted(record) or self.is_wanted(proved):
                 changes.append(
-                    change_of(block, proved | {"nonce": record["nonce"]}, cause, "proved" in entry)
+                    change_of(block, proved | {"nonce": record["nonce"]}, cause, is_proved)
                 )
 
-        listed = {each["reservation"]["id"].hex() for each in entries}
+        listed = {each["reservation"]["id"].hex() for each in entries if each["from"] == 0}
         for wallet, op in granted:
             if op.reservation and (
                 op.reservation.port == self.port if self.port else wallet in self.keys

@@ -4,6 +4,7 @@
 import contextlib
 import itertools
 import math
+import os
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -62,7 +63,7 @@ class Evaluators:
     def retry(self, question: Callable[["Evaluator"], T], deadline: float) -> T:
         """Return the first good answer. An evaluator that lies or refuses is
         not asked again in this call. A refusal of the query itself stands when
-        each evaluator has had its turn."""
+        each evaluator has had its turn. A stream waits for all their answers."""
         left = self.all[self.current :] + self.all[: self.current]
         refusal: Refused | None = None
         failure: Exception
@@ -85,7 +86,7 @@ class Evaluators:
                 except NoAnswer as error:
                     failure = NoAnswer(f"the evaluator: {error}")
 
-            if refusal or not left or time.monotonic() > deadline:
+            if (refusal and deadline < math.inf) or not left or time.monotonic() > deadline:
                 raise refusal or failure
             outage.report(str(failure))
             pause(PAUSE_S)
@@ -148,13 +149,16 @@ class Evaluator:
     def __init__(self, network: Network, server: Server) -> None:
         self.network, self.links, self.server = network, network.links, server
         more = (replace(server, name=f"{server.name} {i}") for i in range(1, LANES_MAX))
-        self.lanes = {each: threading.Lock() for each in (server, *more)}
+        self.lanes = server, *more
+        # By process, because a fork copies a lock without the thread that holds it.
+        self.locks: dict[tuple[int, Server], threading.Lock] = {}
 
     @contextlib.contextmanager
     def lane(self, deadline: float) -> Iterator[Server]:
         """Lend a connection on which no other thread reads a timetable."""
         while True:
-            for lane, lock in self.lanes.items():
+            for lane in self.lanes:
+                lock = self.locks.setdefault((os.getpid(), lane), threading.Lock())
                 if lock.acquire(blocking=False):
                     try:
                         yield lane

@@ -208,7 +208,8 @@ def settle(network: Network, signed: Signed, deadline: float) -> list[Operation]
     except (NoAnswer, Refused) as error:
         if signed.is_new and not signed.delivery.was_sent:
             raise NoAnswer(
-                f"{signed.source} was not sent, so {advice_if_unsent(signed.tx['ops'])}. {error}"
+                f"{signed.source} was not sent by this call, "
+                f"so {advice_if_unsent(signed.tx['ops'])}. {error}"
             ) from None
         raise OutcomeUnknown(
             f"the outcome is not known yet, so {advice_for(signed.tx['ops'])}. {error}", signed.data

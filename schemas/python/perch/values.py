@@ -69,7 +69,8 @@ class Change(Slot):
     cause     the operation, such as "reserve" for a displacement; or "time"
     movement  "departure", "arrival" or "any"
     proved    a proved timetable of this or a later block has this state and window,
-              has this request open, or lacks this ended reservation
+              has this request open, or lacks this ended reservation, which was
+              proved to be live at this port before
     """
 
     height: int
