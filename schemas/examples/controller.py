@@ -10,6 +10,7 @@ import time
 import perch
 
 ARRIVAL, EMPTY = 2, 1
+MARGIN_S = 10  # no movement may begin so close to the end of its clearance
 genesis, key, evaluator, port = sys.argv[1:]
 
 
@@ -24,24 +25,39 @@ def says_yes(question):
             return answer == "y"
 
 
+def submit(client, name, **fields):
+    """Outlast an outage. Sign again only if the last transaction has no effect."""
+    pending = None
+    while True:
+        try:
+            return client.resume(pending) if pending else client.submit((name, fields))
+        except (perch.NoAnswer, perch.Refused) as error:
+            if isinstance(error, perch.Refused) and error.code != "expired":
+                raise
+            pending = error.transaction if isinstance(error, perch.OutcomeUnknown) else None
+            print(f"Let no aircraft move. Trying '{name}' again: {error}", flush=True)
+            time.sleep(1)
+
+
 def land(client, request):
-    named = {"reservation": bytes.fromhex(request.reservation)}
-    pad, aircraft = request.pad, request.aircraft
+    booking, pad, aircraft = bytes.fromhex(request.reservation), request.pad, request.aircraft
     if not says_yes(f"{aircraft} asks to land. Is pad {pad} empty?"):
         return
     until = min(now() + 120_000, int(1000 * request.end.timestamp()))
-    client.submit(("clear", dict(named, nonce=request.nonce, movement=ARRIVAL,
-                                 until=until, pad_state=EMPTY, measured=now())))
+    submit(client, "clear", reservation=booking, nonce=request.nonce, movement=ARRIVAL,
+           until=until, pad_state=EMPTY, measured=now())
 
     # submit() has verified the certificate. Only that permits the movement.
-    seconds = (until - now()) // 1000
-    if not says_yes(f"{aircraft} is cleared for {seconds} s. Has it landed?"):
-        client.submit(("revoke", named))
+    seconds = (until - now()) // 1000 - MARGIN_S
+    if seconds <= 0 or not says_yes(f"{aircraft} is cleared for {seconds} s. Answer y when it "
+                                    "has landed, or n to revoke the clearance."):
+        print(f"Stop {aircraft}: it must not land.", flush=True)
+        submit(client, "revoke", reservation=booking)
         return
-    client.submit(("landed", dict(named, port=port, pad=pad, aircraft=aircraft, time=now())))
+    submit(client, "landed", reservation=booking, port=port, pad=pad, aircraft=aircraft, time=now())
     while not says_yes(f"Is pad {pad} empty again?"):
         pass
-    client.vacated(port, pad)
+    submit(client, "vacated", port=port, pad=pad, time=now())
 
 
 with perch.Client(genesis, key, evaluator=evaluator) as client:
