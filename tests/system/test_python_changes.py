@@ -5,10 +5,13 @@ inquire() in Python, also with an evaluator that lies, and the example of a cont
 import contextlib
 import itertools
 import os
+import runpy
 import subprocess
 import sys
 import threading
+from dataclasses import replace
 from datetime import datetime, timedelta, timezone
+from unittest import mock
 
 import pytest
 
@@ -16,7 +19,6 @@ import perch
 from cluster import ROOT, Cluster, until
 from lying_evaluator import LyingEvaluator
 from perch.values import window_of
-from signer import Signer
 
 MINUTE, HOUR = timedelta(minutes=1), timedelta(hours=1)
 STARTS = (datetime.now(timezone.utc).replace(microsecond=0) + i * HOUR for i in itertools.count(2))
@@ -85,7 +87,8 @@ def test_a_displaced_flight_is_reported(client):
     assert brief(take(both, 1)) == [won]
 
     assert [each.proved for each in take(earlier, 4)] == [False, False, True, True]
-    assert take(bob.changes(company=alice.key, height=lost[0].height), 2) == lost
+    resumed = bob.changes(company=alice.key, height=lost[0].height)  # it never sees them live
+    assert take(resumed, 2) == [replace(each, proved=False) for each in lost]
     for wrong in (
         lambda: alice.reservation(32 * "0"),
         lambda: alice.changes(port="x"),
@@ -180,6 +183,103 @@ def test_an_invented_end_and_a_hidden_booking_are_noticed(cluster, client):
             next(stream)
 
 
+@pytest.mark.parametrize("victim", ["unknown", "elsewhere", "waiting"])
+def test_an_end_is_proved_only_where_the_reservation_was_live(cluster, client, victim):
+    def invents(entries):
+        if entries and entries[-1]["reservation"]["id"].hex() == ids.get("waiting"):
+            record = entries[-1]["reservation"] | {"id": bytes.fromhex(ids[victim]), "state": 10}
+            entries.append(entries[-1] | {"from": 2, "to": 10, "cause": 0, "reservation": record})
+
+    alice, start = client("alice"), next(STARTS)
+    ids = {"unknown": 32 * "f", "elsewhere": alice.reserve("haneda", "A", start, MINUTE).id}
+    client("bob").reserve("naha", "A", start, MINUTE)
+    with lying_history(cluster, invents) as liar:
+        stream = client("alice", liar.option[1]).changes(port="naha")
+        ids["waiting"] = alice.submit(reserve("naha", "A", start, wait=1))[0].reservation_id
+        _, end = take(stream, 2)
+    assert (end.reservation, end.state, end.proved) == (ids[victim], "expired", False)
+
+
+def test_a_booking_cannot_be_moved_to_a_port_that_lacks_it(cluster, client):
+    def moves(entries):
+        for each in entries:
+            each["reservation"]["port"] = "haneda"
+
+    with lying_history(cluster, moves) as liar:
+        bob = client("bob", liar.option[1])
+        stream = bob.changes()
+        made = bob.reserve("naha", "A", next(STARTS), MINUTE)
+        bob.cancel(made)  # so no timetable contradicts the lie
+        with pytest.raises(perch.Unproved, match="its block does not have"):
+            next(stream)
+
+
+def test_a_false_owner_hides_no_displacement(cluster, client):
+    def disowns(entries):
+        for each in entries:
+            each["reservation"]["operator_key"] = bytes(32)
+
+    with lying_history(cluster, disowns) as liar:
+        alice, bob = client("alice", liar.option[1]), client("bob")
+        older = alice.reserve("naha", "A", next(STARTS), MINUTE)
+        stream = alice.changes(port="naha", company=alice.key)
+        newer = alice.reserve("naha", "A", next(STARTS), MINUTE)
+        displace(bob, older)
+        displace(bob, newer)
+        alice.reserve("naha", "A", next(STARTS), MINUTE)  # so a deceived stream does not wait
+        for made, state in (newer, "confirmed"), (older, "preempted"), (newer, "preempted"):
+            assert brief(take(stream, 1)) == [(made.id, state, "reserve")]
+
+
+def test_a_stream_outlasts_one_refusal(cluster, client):
+    def has_a_gap(name, fields):
+        if name == "history" and made:
+            fields["gaps"] = [{"first": 1, "last": 1 << 40}]
+
+    def lags_once(name, fields):
+        if name == "history" and made and next(answers) == 0:
+            fields["as_of"]["height"] = 0
+
+    made, answers = None, itertools.count()
+    with LyingEvaluator(cluster, has_a_gap) as first, LyingEvaluator(cluster, lags_once) as second:
+        alone = client("alice", first.option[1]).changes(port="naha")
+        stream = client("alice", first.option[1], second.option[1]).changes(port="naha")
+        made = client("alice").reserve("naha", "A", next(STARTS), MINUTE)
+        with pytest.raises(perch.Refused, match="lacks the changes"):
+            next(alone)
+        assert next(stream).reservation == made.id
+
+
+def test_the_example_revokes_a_clearance_that_comes_late(monkeypatch, capsys):
+    end = datetime.now(timezone.utc) + timedelta(seconds=5)
+    client = mock.Mock()
+    client.changes.return_value = [
+        mock.Mock(kind="requested", movement="arrival", reservation=32 * "0", end=end)
+    ]
+    unknown = perch.OutcomeUnknown("", b"clear")
+    client.submit.side_effect = unknown, perch.NoAnswer(), perch.Refused("expired", ""), []
+    client.resume.side_effect = unknown, []
+    monkeypatch.setattr("perch.Client", lambda *_, **__: contextlib.nullcontext(client))
+    monkeypatch.setattr("sys.argv", 5 * [""])
+    monkeypatch.setattr("builtins.input", lambda: "y")
+    monkeypatch.setattr("time.sleep", lambda _: None)
+
+    runpy.run_path(str(ROOT / "schemas/examples/controller.py"))
+    assert [each.args[0][0] for each in client.submit.mock_calls] == ["clear", *3 * ["revoke"]]
+    assert client.resume.mock_calls == 2 * [mock.call(b"clear")]
+    assert "is cleared" not in capsys.readouterr().out
+
+
+def book_a_landing_soon(alice, lead=timedelta(seconds=1)):
+    start = datetime.now(timezone.utc) + lead
+    landing = dict(port="naha", pad="A", aircraft="JA02", movement=2)
+    try:
+        return alice.submit(("reserve", landing | window_of(start, 10 * MINUTE)))[0].reservation
+    except perch.Refused as refused:
+        assert refused.code == "past"
+        return book_a_landing_soon(alice, 2 * lead)
+
+
 def test_the_example_clears_a_landing(cluster, client):
     alice = client("alice")
     files = (
@@ -187,9 +287,7 @@ def test_the_example_clears_a_landing(cluster, client):
         cluster.json["genesis"],
         cluster.dir / "keys/naha.key",
     )
-    with contextlib.closing(Signer(cluster, "alice")) as signer:
-        landing = signer.reserve("naha", "A", 1, 600, "JA02", 2).hex()
-    start = alice.reservation(landing).start
+    landing = book_a_landing_soon(alice)
     stream = alice.changes()
     with subprocess.Popen(
         [sys.executable, "-B", *files, evaluator_of(cluster), "naha"],
@@ -198,18 +296,25 @@ def test_the_example_clears_a_landing(cluster, client):
         stdout=subprocess.PIPE,
         text=True,
     ) as example:
+        timer = threading.Timer(WAIT_S, example.kill)
+        timer.start()
         try:
             assert example.stdout.readline() == "Waiting for requests.\n"
-            print(*"yyy", sep="\n", file=example.stdin, flush=True)
-            until(lambda: datetime.now(timezone.utc) > start, 10, "the window begins")
-            alice.request_clearance(landing)
-            assert [(each.kind, each.state) for each in take(stream, 4)] == [
-                ("requested", "confirmed"),
+            print(*10 * "y", sep="\n", file=example.stdin, flush=True)
+            until(lambda: datetime.now(timezone.utc) > landing.start, 20, "the window begins")
+            requests, answer = 0, "pad_stale"
+            while "pad_stale" in answer:  # a measurement is valid for 5 s only
+                alice.request_clearance(landing)
+                assert "asks to land" in example.stdout.readline()
+                requests, answer = requests + 1, example.stdout.readline()
+            assert [(each.kind, each.state) for each in take(stream, requests + 3)] == [
+                *requests * [("requested", "confirmed")],
                 ("changed", "cleared"),
                 ("changed", "occupied"),
                 ("changed", "released"),
             ]
         finally:
+            timer.cancel()
             example.kill()
 
 

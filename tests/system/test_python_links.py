@@ -10,7 +10,7 @@ import os
 import socket
 import threading
 from concurrent.futures import ThreadPoolExecutor
-from datetime import timedelta
+from datetime import datetime, timedelta, timezone
 
 import pytest
 
@@ -53,14 +53,21 @@ def book(client, slot, **more):
 
 
 class Records(Conduct):
-    """Records all requests, and drops those with these names."""
+    """Records all requests and refusals, and drops the requests with these names."""
 
     def __init__(self, *dropped):
-        self.dropped, self.heard = dropped, []
+        self.dropped, self.heard, self.refusals = dropped, [], set()
 
     def answer(self, name, query):
+        is_dropped = name in self.dropped  # a test may change this once it sees the request
         self.heard.append((name, query))
-        return SILENCE if name in self.dropped else None
+        return SILENCE if is_dropped else None
+
+    def change(self, name, answer):
+        if name == "refused":
+            self.refusals.add(answer["code"])
+        for item in answer["items"] if name == "bundle" else []:
+            self.change(*opened(item["envelope"]))
 
     def all(self, name):
         return [query for each, query in self.heard if each == name]
@@ -125,9 +132,12 @@ def test_a_client_survives_a_fork_and_leaves_no_thread(world):
     client = client_of(world)
     client.ask("head")
     child = multiprocessing.get_context("fork").Process(
-        target=client.ask, args=["head"], daemon=True
+        target=client.inquire, args=["naha", datetime.now(timezone.utc), timedelta(1)], daemon=True
     )
-    child.start()
+    with contextlib.ExitStack() as stack:  # as if other threads were reading timetables
+        for _ in range(perch.evaluator.LANES_MAX):
+            stack.enter_context(client._evaluator.all[0].lane(0))
+        child.start()
     child.join(WAIT_S)
     assert child.exitcode == 0 and client.ask("head")
 
@@ -151,7 +161,7 @@ def test_only_a_sent_transaction_is_unknown(world, tmp_path, caplog, monkeypatch
     monkeypatch.setattr("perch.network.QUIET_S", 0)
     with down(*world.gates), ThreadPoolExecutor() as pool, client_of(world, seconds=0) as client:
         for more in {}, {"file": file}:
-            with pytest.raises(perch.NoAnswer, match="was not sent") as raised:
+            with pytest.raises(perch.NoAnswer, match="was not sent by this call") as raised:
                 book(client, slot, **more)
             assert not isinstance(raised.value, perch.OutcomeUnknown)
         with pytest.raises(perch.OutcomeUnknown):  # an earlier call may have sent the file
@@ -259,7 +269,7 @@ def test_each_call_of_a_batch_has_its_own_result(world, patient, monkeypatch, co
     ]
     assert len(txs) == 16 and len({tx["signature"][:64] for tx in txs}) == 1
     if conduct is Records:
-        assert len(first.all("submit")) <= 2, "the node has refused the batch's signature"
+        assert first.refusals <= {"text", "not_found", *perch.links.TEMPORARY}, "an invalid batch"
 
 
 def test_changes_withstand_a_forged_block(world):
