@@ -15,12 +15,13 @@ import {reservationOf} from "./values.mjs";
 
 /**
  * An entry that a timetable confirms has the proved record as `proved`. A view is
- * an evaluator's checked answers, with all changes up to `height`.
+ * an evaluator's checked answers, with all changes up to `height`. `wereLive` has
+ * each "ID PORT" that a former timetable or a certified booking has shown.
  * @typedef {Messages["record_reservation"]} Booking
  * @typedef {Messages["history_entry"] & {proved?: Booking}} Entry
  * @typedef {Timetable & {byId: Map<string, Booking>}} Table
  * @typedef {{source?: Evaluator, height: number, tables: Map<string, Table>,
- *   entries: Entry[]}} View
+ *   entries: Entry[], wereLive: Set<string>}} View
  */
 
 const OPERATOR = 1; // a role
@@ -36,6 +37,16 @@ const idOf = ({reservation}) => hex(reservation.id);
 const portOf = ({reservation}) => reservation.port;
 /** @param {Entry} entry */
 const identityOf = (entry) => `${idOf(entry)} ${entry.height} ${entry.to}`;
+/** @param {Entry} entry */
+const stayOf = (entry) => `${idOf(entry)} ${portOf(entry)}`;
+
+/**
+ * @param {View} view
+ * @param {Entry} entry
+ */
+const hasSeen = ({wereLive, tables}, entry) =>
+  tables.get(portOf(entry))?.byId.has(idOf(entry)) ||
+  wereLive.has(stayOf(entry));
 
 /**
  * Return the fields of a timetable's record that never change without an entry in
@@ -113,7 +124,7 @@ export class Changes {
   /** @type {Map<Evaluator, number>} */
   #cursors = new Map(); // each numbers its history by itself
   /** @type {View} */
-  #view = {height: 0, tables: new Map(), entries: []};
+  #view = {height: 0, tables: new Map(), entries: [], wereLive: new Set()};
 
   /**
    * @param {Evaluators} evaluators
@@ -390,7 +401,11 @@ export class Changes {
         if (portOf(entry) === port && entry.to !== WAITLISTED)
           entry.proved = table.byId.get(id) ?? entry.reservation;
     }
-    return {source: evaluator, height: Math.min(...heights), tables, entries};
+    const height = Math.min(...heights);
+    const wereLive = new Set(
+      entries.filter((each) => hasSeen(this.#view, each)).map(stayOf),
+    );
+    return {source: evaluator, height, tables, entries, wereLive};
   }
 
   /**
@@ -475,6 +490,9 @@ export class Changes {
     const booked = new Map(
       granted.map(({reservation}) => [reservation?.id, reservation?.port]),
     );
+    for (const {reservation} of granted)
+      if (reservation && reservation.state !== "waitlisted")
+        view.wereLive.add(`${reservation.id} ${reservation.port}`);
 
     const changes = [];
     for (const entry of entries) {
@@ -493,7 +511,8 @@ export class Changes {
           changeOf(block, proved, {
             cause,
             nonce: reservation.nonce,
-            proved: "proved" in entry,
+            // A timetable also lacks the reservations that it has never had.
+            proved: "proved" in entry && hasSeen(view, entry),
           }),
         );
     }

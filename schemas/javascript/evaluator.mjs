@@ -114,7 +114,8 @@ export class Evaluators {
         }
       }
 
-      if (refusal || left.size === 0 || this.network.isOver(deadline))
+      const isRefused = refusal && deadline < Infinity; // a stream waits for all
+      if (isRefused || left.size === 0 || this.network.isOver(deadline))
         throw refusal ?? failure;
       report(failure.message);
       this.network.links.allowSlowLinks([...left].map((each) => each.server));

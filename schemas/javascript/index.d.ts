@@ -60,7 +60,7 @@ export interface Change extends Slot {
   aircraft: string;
   movement: "departure" | "arrival" | "any";
   nonce: number;
-  /** A proved timetable of this or a later block has this state and window, has this request open, or lacks this ended reservation. */
+  /** A proved timetable of this or a later block has this state and window, has this request open, or lacks this ended reservation, which was proved to be live at this port before. */
   proved: boolean;
 }
 

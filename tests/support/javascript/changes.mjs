@@ -1,7 +1,7 @@
 // support/javascript/changes.mjs -- tests of reservation() and changes().
 import assert from "node:assert/strict";
 import test from "node:test";
-import {NoAnswer} from "perch-client";
+import {NoAnswer, Refused} from "perch-client";
 import {
   MINUTE,
   clientOf,
@@ -66,7 +66,7 @@ test("a request and a displaced flight are reported", async (t) => {
   assert.deepEqual(await next(both), [won]);
   assert.deepEqual(
     await take(await bob.changes({company: alice.key, height}), 2),
-    events,
+    events.map((each) => ({...each, proved: false})), // it never sees them live
   );
 
   const waiting = own.next();
@@ -169,6 +169,39 @@ test("a false owner hides no displacement", async (t) => {
     [newer.id, "preempted", "reserve"],
   ])
     assert.deepEqual(await next(stream), [expected]);
+});
+
+test("an end is proved only where the reservation was live", async (t) => {
+  const alice = clientOf(t, "alice"),
+    elsewhere = await book(alice, slotAt("haneda"));
+  const stream = await alice.changes({port: "naha"});
+  const made = await book(alice, slotAt("naha"));
+  await alice.cancel(made);
+  lieInHistory(t, (all) => {
+    const last = all.at(-1),
+      id = Buffer.from(elsewhere.id, "hex");
+    all.push({...last, reservation: {...last.reservation, id}});
+  });
+  const [, real, invented] = await take(stream, 3);
+  assert.deepEqual(
+    [real.reservation, real.proved, invented.reservation, invented.proved],
+    [made.id, true, elsewhere.id, false],
+  );
+});
+
+test("a stream outlasts one refusal", async (t) => {
+  const evaluator = [honest, honest.replace("127.0.0.1", "localhost")];
+  const alice = clientOf(t, "alice", {evaluator}),
+    stream = await alice.changes({port: "naha"});
+  const {id} = await book(alice, slotAt("naha"));
+  await alice.reservation(id); // the evaluator has the block
+  let answers = 0;
+  tamper(t, (rule, answer, {request}) => {
+    if (honest.endsWith(request) && rule === "history_query")
+      throw new Refused("not_found", "a gap");
+    if (rule === "history_query" && answers++ === 0) answer.as_of.height = 0;
+  });
+  assert.deepEqual(await next(stream), [[id, "confirmed", "reserve"]]);
 });
 
 test("a short-lived booking cannot be hidden", async (t) => {
