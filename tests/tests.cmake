@@ -419,6 +419,9 @@ set_tests_properties(attack_denial_of_service attack_beside_attackers
 	PROPERTIES RUN_SERIAL ON)
 # One process makes 4,500 handshakes. Beside other tests, it may never finish.
 set_tests_properties(system_connections PROPERTIES RUN_SERIAL ON)
+# Bookings share a signature only within 10 ms. On a busy machine, the service
+# waits longer than that for a core.
+set_tests_properties(system_airway_joined PROPERTIES RUN_SERIAL ON)
 # These wait longest.
 set_tests_properties(system_clocks system_controller system_docks system_forks
 	system_lost_disk system_mining system_tour PROPERTIES COST 200)
