@@ -55,6 +55,8 @@ export class OutcomeUnknown extends NoAnswer {
   }
 }
 
+export class NotSent extends OutcomeUnknown {}
+
 export class Unproved extends PerchError {}
 
 export class OtherHistory extends PerchError {}

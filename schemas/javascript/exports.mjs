@@ -3,6 +3,7 @@
 export {Client} from "./client.mjs";
 export {
   NoAnswer,
+  NotSent,
   OtherHistory,
   OutcomeUnknown,
   PerchError,

@@ -317,13 +317,16 @@ export class Pruned extends Refused {
   firstHeight: number;
 }
 
-/** No answer was proved in time. The message has each server's problem. A call that signs has not sent its transaction, unless this is an OutcomeUnknown. */
+/** No answer was proved in time. The message has each server's problem. */
 export class NoAnswer extends PerchError {}
 
 /** A transaction may have taken effect, or may still do so. Do not book again: pass `transaction`, or its file, to resume(). */
 export class OutcomeUnknown extends NoAnswer {
   transaction: Uint8Array;
 }
+
+/** This call has reached no node, so it is safe to repeat it. Programs for release 1.0 catch the base class, and resume `transaction`: that works, too. */
+export class NotSent extends OutcomeUnknown {}
 
 /** A server's answer is malformed, or contradicts its proof. */
 export class Unproved extends PerchError {}

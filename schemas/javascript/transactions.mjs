@@ -7,6 +7,7 @@ import {existsSync, readFileSync} from "node:fs";
 import {isSignedBy, mayBatch} from "./batches.mjs";
 import {
   NoAnswer,
+  NotSent,
   OutcomeUnknown,
   PerchError,
   Refused,
@@ -305,12 +306,13 @@ export async function settle(network, signed, deadline) {
       if (error instanceof Denied) throw new Refused(error.code, error.text);
       if (!(error instanceof PerchError)) throw error;
       if (isUnsent)
-        throw new NoAnswer(
+        throw new NotSent(
           "the transaction was not sent, so " +
             (hasOperation(signed.tx.ops, "abort_take_off")
               ? adviceFor(signed.tx.ops)
               : "repeat the same call") +
             `. ${error.message}`,
+          signed.data,
         );
       throw new OutcomeUnknown(
         "the outcome is not known yet, so " +

@@ -161,14 +161,18 @@ def test_only_a_sent_transaction_is_unknown(world, tmp_path, caplog, monkeypatch
     monkeypatch.setattr("perch.network.QUIET_S", 0)
     with down(*world.gates), ThreadPoolExecutor() as pool, client_of(world, seconds=0) as client:
         for more in {}, {"file": file}:
-            with pytest.raises(perch.NoAnswer, match="was not sent by this call") as raised:
+            with pytest.raises(perch.NotSent, match="was not sent by this call") as raised:
                 book(client, slot, **more)
-            assert not isinstance(raised.value, perch.OutcomeUnknown)
-        with pytest.raises(perch.OutcomeUnknown):  # an earlier call may have sent the file
+        # An earlier call may have sent the file.
+        with pytest.raises(perch.OutcomeUnknown, match="not known yet"):
             book(client, slot, file=file)
 
         pool.submit(list, client.blocks())
         until(lambda: "cannot be reached" in caplog.text, 20, "a stream says why it waits")
+
+    with client_of(world) as client:  # as a program for release 1.0 does
+        assert isinstance(raised.value, perch.OutcomeUnknown)
+        assert client.resume(raised.value.transaction)
 
 
 def test_the_first_booking_leaves_with_the_search_for_members(world, patient):

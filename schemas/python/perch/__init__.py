@@ -10,7 +10,16 @@ from .aio import AsyncClient, AsyncStream
 from .calls import Stream
 from .client import Client
 from .devices import Device
-from .errors import NoAnswer, OtherHistory, OutcomeUnknown, PerchError, Pruned, Refused, Unproved
+from .errors import (
+    NoAnswer,
+    NotSent,
+    OtherHistory,
+    OutcomeUnknown,
+    PerchError,
+    Pruned,
+    Refused,
+    Unproved,
+)
 from .messages import STATES, aircraft_id
 from .values import (
     Abort,
@@ -39,6 +48,7 @@ __all__ = [
     "Flight",
     "Inquiry",
     "NoAnswer",
+    "NotSent",
     "Operation",
     "OtherHistory",
     "OutcomeUnknown",

@@ -56,7 +56,7 @@ class Client:
 
     Calls that sign return when a certified block has the transaction. They raise
     Refused if it has no effect, and OutcomeUnknown if that is not known in time.
-    Any other NoAnswer means that this call has not sent the transaction.
+    NotSent means that this call has not sent the transaction.
     With `file`, they store the signed bytes there before they send them. If that
     file exists, they send its bytes again, and these take effect only once.
     """

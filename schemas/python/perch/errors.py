@@ -45,8 +45,7 @@ class Pruned(Refused):
 
 
 class NoAnswer(PerchError, TimeoutError):
-    """No answer was proved in time. The text has each server's problem. A call
-    that signs has not sent its transaction, unless this is an OutcomeUnknown."""
+    """No answer was proved in time. The text has each server's problem."""
 
 
 class OutcomeUnknown(NoAnswer):
@@ -56,6 +55,11 @@ class OutcomeUnknown(NoAnswer):
     def __init__(self, text: str, transaction: bytes = b"") -> None:
         super().__init__(text)
         self.transaction = transaction
+
+
+class NotSent(OutcomeUnknown):
+    """This call has reached no node, so it is safe to repeat it. Programs for
+    release 1.0 catch the base class, and resume `transaction`: that works, too."""
 
 
 class Unproved(PerchError):

@@ -14,7 +14,7 @@ from collections.abc import Sequence
 from .batches import may_be_batched
 from .calls import Cancelled
 from .connection import WAIT_FINAL, Delivery
-from .errors import NoAnswer, OutcomeUnknown, Refused, Unproved, verify
+from .errors import NoAnswer, NotSent, OutcomeUnknown, Refused, Unproved, verify
 from .files import write_durably
 from .genesis import Server
 from .keys import Identity, h, has_signed, signed_bytes
@@ -207,9 +207,10 @@ def settle(network: Network, signed: Signed, deadline: float) -> list[Operation]
         raise Refused(denied.code, denied.text) from None
     except (NoAnswer, Refused) as error:
         if signed.is_new and not signed.delivery.was_sent:
-            raise NoAnswer(
+            raise NotSent(
                 f"{signed.source} was not sent by this call, "
-                f"so {advice_if_unsent(signed.tx['ops'])}. {error}"
+                f"so {advice_if_unsent(signed.tx['ops'])}. {error}",
+                signed.data,
             ) from None
         raise OutcomeUnknown(
             f"the outcome is not known yet, so {advice_for(signed.tx['ops'])}. {error}", signed.data

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import {on, once} from "node:events";
 import {createServer} from "node:net";
 import test from "node:test";
-import {NoAnswer, Refused} from "perch-client";
+import {NoAnswer, OutcomeUnknown, Refused} from "perch-client";
 import {Observer} from "zeromq";
 import {Identity} from "./node_modules/perch-client/keys.mjs";
 import {Links} from "./node_modules/perch-client/links.mjs";
@@ -71,10 +71,16 @@ test("a transaction that was not sent has no unknown outcome", async (t) => {
   const client = clientOf(t, "alice", {timeoutMs: 50});
   const [slot] = slots(1),
     file = `${directory}/unsent.tx`;
-  const unsent = {name: "NoAnswer", message: /not sent.*accepts no connection/};
+  const unsent = {name: "NotSent", message: /not sent.*accepts no connection/};
   await assert.rejects(client.reserve(slot), unsent);
   await assert.rejects(client.reserve({...slot, file}), unsent);
   await assert.rejects(client.abort("00".repeat(16)), /not sent.*stay clear/);
+
+  // A program for release 1.0 can resume it.
+  await assert.rejects(
+    client.reserve(slot),
+    (error) => error instanceof OutcomeUnknown && error.transaction.length > 0,
+  );
 
   // An earlier call may have sent these.
   await assert.rejects(client.reserve({...slot, file}), {
