@@ -25,16 +25,21 @@ def says_yes(question):
             return answer == "y"
 
 
-def submit(client, name, **fields):
-    """Outlast an outage. Sign again only if the last transaction has no effect."""
+def submit(client, name, question=None, **fields):
+    """Outlast an outage. Sign again only if the last transaction has no effect.
+    Each signature needs a new yes to `question`, because an old one may be false."""
     pending = None
     while True:
+        if question and not pending:
+            if not says_yes(question):
+                continue
+            fields["time"] = now()
         try:
             return client.resume(pending) if pending else client.submit((name, fields))
         except (perch.NoAnswer, perch.Refused) as error:
             if isinstance(error, perch.Refused) and error.code != "expired":
                 raise
-            pending = error.transaction if isinstance(error, perch.OutcomeUnknown) else None
+            pending = error.transaction if type(error) is perch.OutcomeUnknown else None
             print(f"Let no aircraft move. Trying '{name}' again: {error}", flush=True)
             time.sleep(1)
 
@@ -55,9 +60,7 @@ def land(client, request):
         submit(client, "revoke", reservation=booking)
         return
     submit(client, "landed", reservation=booking, port=port, pad=pad, aircraft=aircraft, time=now())
-    while not says_yes(f"Is pad {pad} empty again?"):
-        pass
-    submit(client, "vacated", port=port, pad=pad, time=now())
+    submit(client, "vacated", f"Is pad {pad} empty again?", port=port, pad=pad)
 
 
 with perch.Client(genesis, key, evaluator=evaluator) as client:

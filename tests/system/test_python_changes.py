@@ -250,24 +250,38 @@ def test_a_stream_outlasts_one_refusal(cluster, client):
         assert next(stream).reservation == made.id
 
 
-def test_the_example_revokes_a_clearance_that_comes_late(monkeypatch, capsys):
-    end = datetime.now(timezone.utc) + timedelta(seconds=5)
-    client = mock.Mock()
+def run_example(monkeypatch, client, window):
+    """Let it serve one request. Return the names of the operations that it signs."""
+    end = datetime.now(timezone.utc) + window
     client.changes.return_value = [
         mock.Mock(kind="requested", movement="arrival", reservation=32 * "0", end=end)
     ]
-    unknown = perch.OutcomeUnknown("", b"clear")
-    client.submit.side_effect = unknown, perch.NoAnswer(), perch.Refused("expired", ""), []
-    client.resume.side_effect = unknown, []
     monkeypatch.setattr("perch.Client", lambda *_, **__: contextlib.nullcontext(client))
     monkeypatch.setattr("sys.argv", 5 * [""])
     monkeypatch.setattr("builtins.input", lambda: "y")
     monkeypatch.setattr("time.sleep", lambda _: None)
 
     runpy.run_path(str(ROOT / "schemas/examples/controller.py"))
-    assert [each.args[0][0] for each in client.submit.mock_calls] == ["clear", *3 * ["revoke"]]
+    return [each.args[0][0] for each in client.submit.mock_calls]
+
+
+def test_the_example_revokes_a_clearance_that_comes_late(monkeypatch, capsys):
+    client = mock.Mock()
+    unknown, unsent = perch.OutcomeUnknown("", b"clear"), perch.NotSent("", b"revoke")
+    client.submit.side_effect = unknown, unsent, perch.Refused("expired", ""), []
+    client.resume.side_effect = unknown, []
+
+    assert run_example(monkeypatch, client, timedelta(seconds=5)) == ["clear", *3 * ["revoke"]]
     assert client.resume.mock_calls == 2 * [mock.call(b"clear")]
     assert "is cleared" not in capsys.readouterr().out
+
+
+def test_the_example_frees_no_pad_on_an_old_answer(monkeypatch, capsys):
+    client = mock.Mock()
+    client.submit.side_effect = [], [], perch.Refused("expired", ""), []
+
+    assert run_example(monkeypatch, client, 10 * MINUTE) == ["clear", "landed", *2 * ["vacated"]]
+    assert capsys.readouterr().out.count("empty again?") == 2
 
 
 def book_a_landing_soon(alice, lead=timedelta(seconds=1)):
