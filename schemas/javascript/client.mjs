@@ -76,7 +76,8 @@ export class Client {
     } = optionsOf("options", options, "key", "evaluator", "timeoutMs");
     const genesis = readGenesis(path);
     must(timeoutMs >= 0, `timeoutMs: ${timeoutMs}, not a number from 0 on`);
-    this.#timeoutMs = Number(timeoutMs);
+    // Only a stream has no deadline.
+    this.#timeoutMs = Math.min(Number(timeoutMs), Number.MAX_SAFE_INTEGER);
     this.#canSign = key !== undefined;
     this.#identity = new Identity(
       genesis.network,

@@ -307,7 +307,7 @@ export async function settle(network, signed, deadline) {
       if (!(error instanceof PerchError)) throw error;
       if (isUnsent)
         throw new NotSent(
-          "the transaction was not sent, so " +
+          "the transaction was not sent by this call, so " +
             (hasOperation(signed.tx.ops, "abort_take_off")
               ? adviceFor(signed.tx.ops)
               : "repeat the same call") +

@@ -18,7 +18,7 @@ def check(root, only=None):
         "--format=json",
         "--cache",
         "--cache-location=build/cache/eslint.json",
-        *(only or repo.files(root, ".js", ".mjs")),
+        *(only or repo.files(root, ".js", ".mjs", ".cjs")),
     )
     if not done.stdout:
         yield CONFIG, 1, f"ESLint failed: {done.stderr}"

@@ -15,7 +15,7 @@ def check(root, only=None):
         "--list-different",
         "--cache",
         "--cache-location=build/cache/prettier.json",
-        *(only or repo.files(root, ".js", ".mjs", ".ts")),
+        *(only or repo.files(root, ".js", ".mjs", ".cjs", ".ts")),
     )
     for path in done.stdout.splitlines():
         yield path, 1, f"not as Prettier has it; {FIX}"
