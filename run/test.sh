@@ -10,7 +10,7 @@
 #                          books once in Chromium, if that is installed
 #   run/test.sh all        also run/lab.sh, run/verifier.sh, all other tests,
 #                          and those that can show memory errors again with the
-#                          address and undefined behaviour sanitizers: 30 to 40
+#                          address and undefined behaviour sanitizers: 30 to 60
 #                          minutes in all
 #   run/test.sh asan       these two sanitizers only, also the longest tests
 #   run/test.sh tsan       tests of multi-threaded code, with the thread sanitizer
@@ -78,8 +78,9 @@ causes() {
 		"build/$name/Testing/Temporary/LastTest.log"
 }
 
-# Tests with real processes mostly wait, so ten run at a time. The limit of
-# time only ends a test that hangs: on a busy machine, miners are very slow.
+# Tests with real processes mostly wait, so ten run at a time, or six of the
+# larger ones. The limit of time only ends a test that hangs: on a busy machine,
+# miners are very slow.
 tests() {
 	ctest --test-dir "build/$name" -j10 --output-on-failure \
 		--timeout 1800 --no-tests=error "$@"
@@ -172,7 +173,7 @@ all)
 		PERCH_BUILD=build/release run/$part.sh >/dev/null || bad="$bad $part"
 	done
 	try release -LE rest
-	try release -L rest -LE sanitized
+	try release -L rest -LE sanitized -j6
 	wait
 	try asan -LE "source|long"
 	;;

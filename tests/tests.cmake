@@ -520,14 +520,14 @@ set_tests_properties(unit_raft_exhaustive unit_bft_exhaustive unit_backup
 	source_tidy PROPERTIES COST 50)
 set_tests_properties(fuzz_replay source_format source_words PROPERTIES COST 40)
 
-# Ten tests run at a time, which suits those that mostly wait. A test that keeps
-# a core busy counts as three: beside nine browsers, a cluster gets so little
-# time that its requests time out. Two short tests in a browser must start early.
+# Six tests with the label `rest` run at a time. One that keeps a core busy counts
+# as two: beside many browsers, a cluster gets so little time that its requests
+# time out. Two short tests in a browser must start early.
 list(REMOVE_ITEM busy_tests system_desk_booking system_page)
 set_tests_properties(${busy_tests} attack_airway_flood install_minimal
 	source_planted source_tidy system_airway_groups system_airway_scans
 	system_bench system_conformance_javascript system_demo system_gaps
-	unit_bft_exhaustive unit_raft_exhaustive PROPERTIES PROCESSORS 3)
+	unit_bft_exhaustive unit_raft_exhaustive PROPERTIES PROCESSORS 2)
 
 # run/test.sh arm64: the unit tests of the controller and of libperch, and of
 # the encodings that must be the same on each processor.

@@ -6,7 +6,7 @@ function(sim_test name labels)
 	set_tests_properties(sim_${name} PROPERTIES LABELS "sim;${labels}" COST 40
 		ENVIRONMENT "ASAN_OPTIONS=abort_on_error=1:detect_leaks=0;UBSAN_OPTIONS=abort_on_error=1:print_stacktrace=1")
 	if("rest" IN_LIST labels) # it keeps a core busy: see tests/tests.cmake
-		set_tests_properties(sim_${name} PROPERTIES PROCESSORS 3)
+		set_tests_properties(sim_${name} PROPERTIES PROCESSORS 2)
 	endif()
 endfunction()
 

@@ -1,5 +1,5 @@
 """tests/system/test_missions.py -- `fly --mavlink` books and clears a mission, with a
-real ledger and real controllers. The stories mostly wait, so ten run at once.
+real ledger and real controllers. The stories mostly wait, so several run at once.
 To run one, give its name.
 """
 
