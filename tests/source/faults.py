@@ -195,8 +195,8 @@ FAULTS = [
     # A node offers to sign a block that is not final.
     (
         NODE + "io/read.c",
-        "height > replica_final(io->replica)",
-        "false",
+        "if (height > replica_final(io->replica))",
+        "if (false)",
         "unit_io_follower true_blocks_are_kept",
     ),
     # write_durably does not sync the file.

@@ -72,6 +72,7 @@ OWN = {
     "DROPPED_MAX",
     # The newest entry replaces the oldest one.
     "MUTED_MAX",
+    "NEWEST_CERTIFICATES",
     "RECENT_EVENTS_MAX",
     "RECENT_KEPT",
     "UNDO_POINTS_MAX",

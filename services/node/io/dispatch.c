@@ -74,6 +74,20 @@ static void keep(struct io *io, enum index_kind kind,
 	io_index(io, index_job_new(kind, effect->height, effect->bytes));
 }
 
+/* A certificate that was gathered for an old block evicts no newer one. */
+static void keep_in_memory(struct io *io, const struct replica_effect *effect)
+{
+	struct newest_certificate *kept =
+		&io->certificates[effect->height % NEWEST_CERTIFICATES];
+
+	if (effect->height < kept->height)
+		return;
+	CHECK(effect->bytes.size <= sizeof(kept->bytes));
+	kept->height = effect->height;
+	kept->size = effect->bytes.size;
+	memcpy(kept->bytes, effect->bytes.data, kept->size);
+}
+
 static void keep_certificate(struct io *io, const struct replica_effect *effect)
 {
 	uint8_t proof[CERTIFIED_BYTES_MAX];
@@ -89,6 +103,7 @@ static void keep_certificate(struct io *io, const struct replica_effect *effect)
 				  &size) == ERR_OK)
 		io_keep_change(io, effect->height, view_of(proof, size));
 	keep(io, INDEX_CERTIFICATE, effect);
+	keep_in_memory(io, effect);
 
 	/* If blocks are mined, a block is final only with its certificate, so
 	 * write the certificate to disk at once. */

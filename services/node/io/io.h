@@ -123,8 +123,9 @@ void io_transfer(struct io *io);
  * node has halted. ERR_NOT_FOUND: the log no longer has it. ERR_BUSY: too many
  * were requested in this round. */
 MUST_CHECK enum err io_certify(struct io *io, uint64_t height);
-/* Read a stored certificate. False if there is none, or if it lacks signatures
- * of today's voters and has to be gathered again. */
+/* Read a certificate: that of a new block from memory, others from the index.
+ * False if there is none, or if it lacks signatures of today's voters and has
+ * to be gathered again. */
 bool io_certificate(struct io *io, uint64_t height,
 	uint8_t out[CERTIFICATE_BYTES_MAX], size_t *size);
 /* Encode a certificate together with its block, as struct certified. Errors:

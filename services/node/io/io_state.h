@@ -27,6 +27,16 @@ enum {
 	HALTED_MS = 1000,       /* longest wait of a halted I/O loop */
 	INLINE_MAX = 2, /* maximum of signatures verified without a worker */
 	LATER_MAX = 8,  /* maximum of events that wait for the next round */
+	NEWEST_CERTIFICATES =
+		128, /* heights whose certificates are in memory */
+};
+
+/* A certificate of one of the newest blocks. The index returns a certificate
+ * only after its next commit, up to INDEX_COMMIT_MS later. */
+struct newest_certificate {
+	uint64_t height;
+	size_t size; /* 0: unused entry */
+	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 };
 
 /* Buffer in which a message with attached blocks is encoded. */
@@ -114,6 +124,8 @@ struct io {
 	uint64_t handled_final;  /* height of the last block handled as final */
 	uint64_t snapshot_height;  /* newest durable snapshot */
 	uint64_t certified_height; /* highest block with a certificate */
+	/* Index: height % NEWEST_CERTIFICATES. */
+	struct newest_certificate certificates[NEWEST_CERTIFICATES];
 	struct space space;
 	struct scrub scrub;
 	struct backfill backfill;

@@ -82,11 +82,28 @@ enum err io_statement(
 	return err;
 }
 
+/* Until a height is final, this node may have another block there than the one
+ * that the certificate names. */
+static bool find_in_memory(const struct io *io, uint64_t height,
+	uint8_t out[CERTIFICATE_BYTES_MAX], size_t *size)
+{
+	const struct newest_certificate *kept =
+		&io->certificates[height % NEWEST_CERTIFICATES];
+
+	if (kept->size == 0 || kept->height != height ||
+		height > replica_final(io->replica))
+		return false;
+	memcpy(out, kept->bytes, kept->size);
+	*size = kept->size;
+	return true;
+}
+
 bool io_certificate(struct io *io, uint64_t height,
 	uint8_t out[CERTIFICATE_BYTES_MAX], size_t *size)
 {
-	return index_find_proof(io->index, INDEX_CERTIFICATE, height, out, size,
-		       CERTIFICATE_BYTES_MAX) &&
+	return (find_in_memory(io, height, out, size) ||
+		       index_find_proof(io->index, INDEX_CERTIFICATE, height,
+			       out, size, CERTIFICATE_BYTES_MAX)) &&
 	       replica_certificate_suffices(io->replica, view_of(out, *size));
 }
 

@@ -123,3 +123,31 @@ TEST(a_lost_block_is_signed)
 	io_on_query(bench.io, &node_keys(1)->key, 3);
 	assert_int_equal(bench.io->replica->rollback.signed_height, 3);
 }
+
+/* The index returns a certificate only after its next commit. */
+TEST(a_new_block_has_its_certificate_at_once)
+{
+	uint8_t bytes[CERTIFICATE_BYTES_MAX];
+	struct certificate certificate;
+	struct vote_statement statement;
+	size_t size;
+
+	start_io();
+	until_final(1);
+	for (uint64_t height = 2; height <= NEWEST_CERTIFICATES + 2; height++) {
+		assert_int_equal(
+			io_submit(bench.io, NULL, small_signed_tx(height), 1),
+			ERR_OK);
+		until_final(height);
+
+		assert_true(io_certificate(bench.io, height, bytes, &size));
+		assert_int_equal(
+			certificate_decode(&certificate, view_of(bytes, size)),
+			ERR_OK);
+		assert_int_equal(vote_statement_decode(
+					 &statement, certificate.statement),
+			ERR_OK);
+		assert_int_equal(statement.height, height);
+		assert_false(has_certificate(height + 1));
+	}
+}
