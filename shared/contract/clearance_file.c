@@ -115,50 +115,6 @@ static enum err read_item(struct clearance_contents *out, struct view tx_bytes,
 	return err == ERR_OK ? find_op(out, &out->tx, &receipt) : err;
 }
 
-/* ---- Merkle paths ---- */
-
-/* Return one bit for each hash of a Merkle path: 1 if it is a left sibling. */
-static uint64_t sides_of(size_t index, size_t count)
-{
-	uint64_t sides = 0, bit = 1;
-
-	for (size_t last = count - 1; last > 0; last >>= 1, index >>= 1) {
-		if ((index & 1) == 1)
-			sides |= bit;
-		if ((index & 1) == 1 || index != last)
-			bit <<= 1; /* only nodes with a sibling have a bit */
-	}
-	return sides;
-}
-
-/* True if the Merkle path leads from the item to the root. `sides` marks the
- * left siblings, which gives the item's position. So the file needs no index
- * that could contradict it. */
-static bool path_leads_to(const struct hash *root, struct view item,
-	const struct hash *path, size_t length, uint64_t sides)
-{
-	struct hash at = merkle_leaf(item);
-
-	for (size_t i = 0; i < length; i++) {
-		at = (sides >> i & 1) == 1 ? merkle_node(&path[i], &at)
-					   : merkle_node(&at, &path[i]);
-	}
-	return sides >> length == 0 && hash_equal(&at, root);
-}
-
-static size_t path_of(struct hash path[CLEARANCE_FILE_RECEIPT_PATH_MAX],
-	const struct view *items, size_t count, size_t index)
-{
-	struct hash leaves[BLOCK_TXS_MAX], whole[MERKLE_PATH_MAX];
-
-	for (size_t i = 0; i < count; i++)
-		leaves[i] = merkle_leaf(items[i]);
-	size_t length = merkle_path(whole, leaves, count, index);
-	CHECK(length <= CLEARANCE_FILE_RECEIPT_PATH_MAX);
-	memcpy(path, whole, length * sizeof(*path));
-	return length;
-}
-
 /* ---- writing a file ---- */
 
 /* Find the block's last transaction that cleared the reservation. If there is
@@ -200,6 +156,7 @@ enum err clearance_file_make(uint8_t out[CLEARANCE_FILE_BYTES_MAX],
 	const struct certificate *certificate)
 {
 	struct block block;
+	struct merkle_tree tree;
 	size_t index;
 	struct vote_statement statement;
 	enum err err = block_decode(&block, bytes);
@@ -216,14 +173,14 @@ enum err clearance_file_make(uint8_t out[CLEARANCE_FILE_BYTES_MAX],
 		.version = FILE_VERSION,
 		.reservation = *reservation,
 		.header = block.header,
-		.sides = sides_of(index, block.txs_count),
 		.tx = block.txs[index],
 		.receipt = block.receipts[index],
 		.signatures_count = certificate->signatures_count,
 		.round = statement.round,
 	};
-	file.receipt_path_count = path_of(
-		file.receipt_path, block.receipts, block.receipts_count, index);
+	merkle_tree_build(&tree, block.receipts, block.receipts_count);
+	file.receipt_path_count =
+		merkle_tree_path(&tree, index, file.receipt_path, &file.sides);
 	memcpy(file.signatures, certificate->signatures,
 		sizeof(file.signatures));
 	size_t used =
@@ -284,8 +241,9 @@ enum err clearance_file_open(struct clearance_contents *out, struct view bytes,
 		err = check_header(&contents, &file, network, signers);
 	if (err != ERR_OK)
 		return err;
-	if (!path_leads_to(&contents.block.header.receipt_root, file.receipt,
-		    file.receipt_path, file.receipt_path_count, file.sides))
+	if (!merkle_path_leads_to(&contents.block.header.receipt_root,
+		    file.receipt, file.receipt_path, file.receipt_path_count,
+		    file.sides))
 		return ERR_ROOT;
 	contents.reservation = file.reservation;
 	err = read_item(&contents, file.tx, file.receipt);

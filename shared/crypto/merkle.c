@@ -1,5 +1,5 @@
-/* crypto/merkle.c -- Merkle roots and audit paths. The only memory that they
- * need is one hash for each level of the tree.
+/* crypto/merkle.c -- Merkle roots and audit paths. A root needs only one hash
+ * of memory for each level of the tree.
  */
 #include "crypto/merkle.h"
 
@@ -53,44 +53,63 @@ struct hash merkle_root(const struct hash *leaves, size_t count)
 	return stack[0];
 }
 
-/* Return the largest power of two below `count`, which is at least 2. */
-static size_t split_of(size_t count)
+/* The last node of a level with an odd number moves up as it is. That gives the
+ * same shape as merkle_root. */
+void merkle_tree_build(
+	struct merkle_tree *out, const struct view *items, size_t count)
 {
-	size_t split = 1;
+	struct hash *level = out->nodes;
 
-	while (split * 2 < count)
-		split *= 2;
-	return split;
+	CHECK(count >= 1 && count <= MERKLE_TREE_LEAVES_MAX);
+	out->count = count;
+	for (size_t i = 0; i < count; i++)
+		level[i] = merkle_leaf(items[i]);
+
+	for (; count > 1; level += count, count = (count + 1) / 2) {
+		for (size_t i = 0; i < count; i += 2)
+			level[count + i / 2] =
+				i + 1 < count
+					? merkle_node(&level[i], &level[i + 1])
+					: level[i];
+	}
 }
 
-size_t merkle_path(struct hash path[MERKLE_PATH_MAX], const struct hash *leaves,
-	size_t count, size_t index)
+size_t merkle_tree_path(const struct merkle_tree *tree, size_t index,
+	struct hash path[MERKLE_TREE_PATH_MAX], uint64_t *sides)
 {
+	const struct hash *level = tree->nodes;
 	size_t length = 0;
 
-	CHECK(index < count);
-	CHECK(((uint64_t)count - 1) >> MERKLE_PATH_MAX == 0);
-	/* Walk from the root to the leaf, and add the sibling's root on each
-	 * level. */
-	while (count > 1) {
-		size_t split = split_of(count);
-
-		if (index < split) {
-			path[length++] =
-				merkle_root(leaves + split, count - split);
-			count = split;
-		} else {
-			path[length++] = merkle_root(leaves, split);
-			leaves += split;
-			count -= split;
-			index -= split;
+	CHECK(index < tree->count);
+	*sides = 0;
+	for (size_t count = tree->count; count > 1; count = (count + 1) / 2) {
+		if ((index ^ 1) < count) {
+			*sides |= (uint64_t)(index & 1) << length;
+			path[length++] = level[index ^ 1];
 		}
-	}
-	for (size_t i = 0; i < length / 2; i++) {
-		struct hash other = path[length - 1 - i];
-
-		path[length - 1 - i] = path[i];
-		path[i] = other;
+		level += count;
+		index /= 2;
 	}
 	return length;
+}
+
+bool merkle_path_leads_to(const struct hash *root, struct view item,
+	const struct hash *path, size_t length, uint64_t sides)
+{
+	struct hash at = merkle_leaf(item);
+
+	for (size_t i = 0; i < length; i++) {
+		at = (sides >> i & 1) == 1 ? merkle_node(&path[i], &at)
+					   : merkle_node(&at, &path[i]);
+	}
+	return sides >> length == 0 && hash_equal(&at, root);
+}
+
+size_t merkle_right_turns(size_t length, uint64_t sides)
+{
+	size_t count = 0;
+
+	while (count < length && (sides >> (length - 1 - count) & 1) == 1)
+		count++;
+	return count;
 }

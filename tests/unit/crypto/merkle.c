@@ -82,15 +82,32 @@ TEST(roots)
 
 TEST(paths)
 {
+	static struct merkle_tree tree;
+	uint8_t data[LEAVES_MAX];
+	struct view items[LEAVES_MAX];
+
 	for (size_t n = 1; n <= LEAVES_MAX; n++) {
+		struct hash root = merkle_root(leaves, n);
+
+		data[n - 1] = (uint8_t)(n - 1);
+		items[n - 1] = view_of(&data[n - 1], 1);
+		merkle_tree_build(&tree, items, n);
 		for (size_t m = 0; m < n; m++) {
-			struct hash path[MERKLE_PATH_MAX], expected[8];
-			size_t length = merkle_path(path, leaves, n, m);
+			struct hash path[MERKLE_TREE_PATH_MAX], expected[8];
+			uint64_t sides;
+			size_t length =
+				merkle_tree_path(&tree, m, path, &sides);
 
 			assert_int_equal(
 				length, naive_path(expected, leaves, n, m));
 			assert_memory_equal(
 				path, expected, length * sizeof(path[0]));
+			assert_true(merkle_path_leads_to(
+				&root, items[m], path, length, sides));
+			for (size_t bit = 0; bit <= length; bit++)
+				assert_false(merkle_path_leads_to(&root,
+					items[m], path, length,
+					sides ^ 1U << bit));
 		}
 	}
 }
