@@ -106,6 +106,12 @@ struct node_chain {
 	time_ms next_pause; /* no answers before this time */
 };
 
+/* The answer to a submission, before it is sent. */
+struct tx_answer {
+	struct origin origin;
+	struct tx_status tx_status;
+};
+
 struct waiters; /* defined in waiters.c */
 
 struct node {
@@ -177,6 +183,13 @@ struct index_extent searched_blocks(const struct node_chain *chain);
 /* Find a transaction's status. Return false if this node has no trace of it. */
 bool find_tx_status(struct node_chain *chain, const struct key *wallet,
 	const struct id *id, struct replica_tx_status *out);
+
+/* ---- tx_proofs.c: answers that bring their proof ---- */
+/* Answer submissions whose transactions are in this block, which node->decoded
+ * has. An answer has a proof if it is final, its client takes proofs, and this
+ * node has a certificate. This reorders `answers`. */
+void send_tx_answers(struct node_chain *chain, const struct block_ref *block,
+	struct tx_answer *answers, size_t count);
 
 /* ---- waiters.c: clients that wait for their transactions ---- */
 struct waiters *waiters_new(void);

@@ -27,7 +27,7 @@ static void send_envelope(struct server *server, const struct origin *origin,
 			err_name(err));
 }
 
-static bool same_client(const struct origin *a, const struct origin *b)
+bool origin_same_client(const struct origin *a, const struct origin *b)
 {
 	return a->client == b->client &&
 	       view_equal(view_of(a->route, a->route_size),
@@ -46,7 +46,7 @@ static void send_bundle(struct server *server, size_t first)
 		i < held->count && bundle.items_count < BUNDLE_ITEMS_MAX; i++) {
 		struct held_answer *answer = &held->answers[i];
 		if (answer->envelope.size == 0 ||
-			!same_client(&answer->origin, origin))
+			!origin_same_client(&answer->origin, origin))
 			continue;
 		bundle.items[bundle.items_count++] = (struct bundled){
 			.request = view_of(answer->origin.request,
@@ -163,6 +163,18 @@ static void refuse_frame(struct server *server, const struct origin *origin,
 		server_refuse(server, origin, err);
 }
 
+static void note_features(
+	struct server *server, uint32_t client, const struct hello *hello)
+{
+	uint64_t *noted = &server->takes_proofs[client % BUS_CLIENTS_MAX];
+
+	*noted = 0;
+	for (size_t i = 0; i < hello->features_count; i++) {
+		if (view_equal(hello->features[i], view_text("proofs")))
+			*noted = (uint64_t)client + 1;
+	}
+}
+
 static enum err serve_hello(struct server *server, const struct query *query)
 {
 	struct hello hello;
@@ -174,6 +186,8 @@ static enum err serve_hello(struct server *server, const struct query *query)
 		return ERR_VERSION;
 	if (!hash_equal(&hello.network, server->network))
 		return ERR_NETWORK;
+	note_features(server, query->origin.client, &hello);
+
 	hello = (struct hello){
 		.wire_version = WIRE_VERSION,
 		.release = view_text(PERCH_RELEASE),
@@ -330,6 +344,9 @@ static void serve_message(struct server *server, const struct service *service,
 	origin->route_size = message->route_size;
 	origin->client = message->client;
 	origin->is_bundled = false;
+	origin->takes_proofs =
+		server->takes_proofs[origin->client % BUS_CLIENTS_MAX] ==
+		(uint64_t)origin->client + 1;
 	query.sender = message->sender;
 	query.share = message->share;
 	memcpy(origin->request, message->frames[0].data,

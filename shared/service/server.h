@@ -22,7 +22,8 @@ struct origin {
 	size_t route_size;
 	uint32_t client; /* number of the connection: see struct bus_message */
 	uint8_t request[REQUEST_ID_SIZE];
-	bool is_bundled; /* the request came in a bundle */
+	bool is_bundled;   /* the request came in a bundle */
+	bool takes_proofs; /* the connection's hello had the feature `proofs` */
 };
 
 /* Answers to bundled requests, until server_flush. */
@@ -43,6 +44,9 @@ struct server {
 	/* The service encodes an answer here, and then calls server_answer. */
 	uint8_t body[ENVELOPE_BODY_BYTES_MAX];
 	struct held_answers held;
+	/* The number of each connection that takes proofs, plus 1. Index:
+	 * client % BUS_CLIENTS_MAX. */
+	uint64_t takes_proofs[BUS_CLIENTS_MAX];
 };
 
 struct query {
@@ -91,6 +95,9 @@ struct query {
 		struct proposals_query proposals;
 	};
 };
+
+/* True if two requests came over one connection. */
+bool origin_same_client(const struct origin *a, const struct origin *b);
 
 /* Decode the body of a query. ERR_TYPE: the message is not a query. */
 MUST_CHECK enum err query_decode(struct query *query);

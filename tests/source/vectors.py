@@ -595,6 +595,80 @@ def clearance_example(
             "round": number,
         },
     )
+    if label == "cleared":
+        tx_proofs_example(out, network, nodes, header, txs, receipts)
+
+
+def tx_proofs_example(out, network, nodes, header, txs, receipts):
+    out.note(
+        "The answer to the `submit` of that third transaction. Its block 4 has no\n"
+        "certificate of its own, so the proof ends with the header of block 5."
+    )
+    later = {
+        "version": 1,
+        "network": network,
+        "chain": 0,
+        "height": 5,
+        "parent": blake2b(header),
+        "time": START + 1004,
+        "proposer": nodes[0].verify_key.encode(),
+        "tx_root": merkle_root([]),
+        "receipt_root": merkle_root([]),
+        "state_root": blake2b(b"the state after block 5"),
+        "engine": out.pack("raft_field", {"term": 3}),
+    }
+    headers = [header, out.pack("header", later)]
+    statement = out.pack(
+        "vote_statement",
+        {
+            "chain": 0,
+            "height": 5,
+            "hash": blake2b(headers[1]),
+            "state_root": later["state_root"],
+            "round": 0,
+        },
+    )
+    _, _, wallet, body, _ = msgpack.unpackb(txs[2])
+    out.value("proved_tx_hash", blake2b(body))
+    status = out.vector(
+        "tx_status",
+        "proved",
+        {
+            "wallet": wallet,
+            "id": bytes([2]) * 16,
+            "status": 3,
+            "chain": 0,
+            "height": 4,
+            "index": 2,
+            "block": blake2b(header),
+            "receipt": receipts[2],
+            "as_of": 5,
+            "as_of_time": later["time"],
+            "since": 0,
+        },
+    )
+
+    def way(index):
+        leaves = [blake2b(b"\0", item) for item in receipts]
+        return {"sides": sides(index, 3), "path": merkle_path(leaves, index)}
+
+    out.vector(
+        "tx_proofs",
+        "proved",
+        {
+            "headers": headers,
+            "signatures": [
+                {
+                    "signer": node.verify_key.encode(),
+                    "signature": node.sign(signed(network, "precommit", statement)).signature,
+                }
+                for node in nodes[:2]
+            ],
+            "round": 0,
+            "answers": [{"request": bytes(range(8)), "status": status, **way(2)}],
+            "earlier": [{"receipt": receipts[0], **way(0)}],
+        },
+    )
 
 
 def device_example(out, network):

@@ -377,10 +377,10 @@ void on_received(void *context, uint64_t token)
 	answer_waiter(node, waiter);
 }
 
-static void answer_step(struct node *node, struct waiter *waiter,
+/* Free the slot, and return the answer for its client. */
+static struct tx_answer take_answer(struct node *node, struct waiter *waiter,
 	const struct block_ref *block, size_t index, enum tx_stage status)
 {
-	struct server *server = &node->server;
 	struct replica_head head;
 
 	replica_final_head(waiter->chain->io->replica, &head);
@@ -399,15 +399,15 @@ static void answer_step(struct node *node, struct waiter *waiter,
 
 	struct origin origin = waiter->origin;
 	free_slot(node->waiters, waiter);
-	server_answer(server, &origin, MESSAGE_TX_STATUS,
-		tx_status_encode(
-			server->body, sizeof(server->body), &tx_status));
+	return (struct tx_answer){origin, tx_status};
 }
 
 void waiters_block(struct node_chain *chain, const struct block_ref *block,
 	enum tx_stage status)
 {
 	struct node *node = chain->node;
+	struct tx_answer answers[BLOCK_TXS_MAX];
+	size_t count = 0;
 
 	if (node->waiters->for_block->count == 0)
 		return;
@@ -426,8 +426,11 @@ void waiters_block(struct node_chain *chain, const struct block_ref *block,
 			add_latency(waiter, status);
 		waiter->was_ordered = true;
 		if (status >= waiter->wait)
-			answer_step(node, waiter, block, i, status);
+			answers[count++] =
+				take_answer(node, waiter, block, i, status);
 	}
+
+	send_tx_answers(chain, block, answers, count);
 	server_flush(&node->server);
 }
 

@@ -39,6 +39,11 @@ void server_dismiss(struct server *server, const struct origin *origin,
 	server_refuse_because(server, origin, err, text);
 }
 
+bool origin_same_client(const struct origin *a, const struct origin *b)
+{
+	return a->client == b->client;
+}
+
 void server_flush(struct server *server)
 {
 	(void)server;

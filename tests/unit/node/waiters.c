@@ -61,6 +61,15 @@ void answer_tx_status(struct node_chain *chain, const struct origin *origin,
 	calls.tx_statuses++;
 }
 
+void send_tx_answers(struct node_chain *chain, const struct block_ref *block,
+	struct tx_answer *answers, size_t count)
+{
+	(void)chain;
+	(void)block;
+	(void)answers;
+	calls.tx_statuses += count;
+}
+
 enum err wait_for_majority(struct node_chain *chain, const struct query *query)
 {
 	(void)chain;

@@ -162,6 +162,49 @@ TEST(only_submissions_are_served)
 	assert_answered_once(2);
 }
 
+static void greet(uint32_t client, const char *feature)
+{
+	uint8_t body[HELLO_BYTES_MAX], id[REQUEST_ID_SIZE] = {0};
+	struct hello hello = {
+		.wire_version = WIRE_VERSION,
+		.release = view_text("any"),
+		.features = {view_text("later"), view_text(feature)},
+		.features_count = 2,
+		.network = network,
+	};
+	size_t size =
+		envelope_build(scene.frame, sizeof(scene.frame), MESSAGE_HELLO,
+			view_of(body, hello_encode(body, sizeof(body), &hello)),
+			keys_of(ALICE), &network);
+
+	scene.message = (struct bus_message){
+		.route_size = 1,
+		.client = client,
+		.frames = {view_of(id, sizeof(id)), view_of(scene.frame, size)},
+		.frame_count = 2,
+	};
+	assert_false(server_work(&scene.server, 2, serve, NULL));
+}
+
+static bool takes_proofs(uint8_t client)
+{
+	receive(client, true, MESSAGE_SUBMIT);
+	return scene.origins[scene.served - 1].takes_proofs;
+}
+
+/* A client of release 1.0 would take `tx_proofs` for a false answer. */
+TEST(only_a_connection_that_has_asked_takes_proofs)
+{
+	greet(1, "proofs");
+	greet(2, "proof");
+	greet(3 + BUS_CLIENTS_MAX, "proofs"); /* an earlier one in that place */
+	assert_true(takes_proofs(1));
+	assert_false(takes_proofs(0) || takes_proofs(2) || takes_proofs(3));
+
+	greet(1, "none");
+	assert_false(takes_proofs(1));
+}
+
 /* The answers are more than the server can hold, by number or by size. */
 TEST(many_answers_and_large_ones)
 {
