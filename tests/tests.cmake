@@ -259,6 +259,9 @@ endforeach()
 target_compile_options(unit_fly_loop PRIVATE -Wno-unused-parameter)
 # This one connects the evaluator's second client before its first query.
 target_link_options(unit_present PRIVATE -Wl,--wrap=perch_open)
+# This one replaces the node's chain and its server.
+target_link_options(unit_tx_proofs PRIVATE -Wl,--wrap=server_answer
+	-Wl,--wrap=replica_final,--wrap=io_certificate,--wrap=io_open_block)
 # This one replaces the bus.
 target_link_options(unit_bundles PRIVATE
 	-Wl,--wrap=bus_receive,--wrap=bus_answer,--wrap=bus_charge)

@@ -13,6 +13,43 @@
 
 /* ---- the outcome of a transaction ---- */
 
+/* Report a final transaction, whose block has this header. */
+static enum err report_proved(struct perch *client, struct request *request,
+	const struct conn *conn, struct tx_status tx_status,
+	const struct header *header, struct perch_event *event)
+{
+	if (confirm_is_needed(client, request)) { /* no later block is proved */
+		tx_status.as_of = header->height;
+		tx_status.as_of_time = header->time;
+	}
+	return tx_status_report(client, request, conn, &tx_status, true, event);
+}
+
+/* Verify the proof that came with a final status, or ask for its block. A
+ * receipt names only its transaction's hash. So a request that has only a
+ * wallet and an id needs the block. */
+static enum err answer_final(struct perch *client, struct request *request,
+	const struct conn *conn, const struct tx_status *tx_status,
+	const struct proved_status *proof, struct perch_event *event)
+{
+	struct header header;
+
+	request_assign(client, request, conn);
+	enum err err = tx_status_check(
+		client, request, tx_status, &client->decoded->receipt);
+	if (err != ERR_OK)
+		return err;
+	if (proof == NULL || !request->tx.has_content)
+		return prove_start(client, request, tx_status);
+
+	request->checked |= UINT64_C(1) << conn->index;
+	err = prove_receipt(
+		client, &header, tx_status, proof, &client->inbox.proofs);
+	if (err != ERR_OK)
+		return err;
+	return report_proved(client, request, conn, *tx_status, &header, event);
+}
+
 static enum err answer_tx_status(struct perch *client, struct request *request,
 	const struct conn *conn, struct view body, struct perch_event *event)
 {
@@ -31,13 +68,9 @@ static enum err answer_tx_status(struct perch *client, struct request *request,
 				clock_monotonic() + CLIENT_TX_RETRY_MS);
 		return ERR_OK;
 	}
-	if (client->prove && tx_status.status == PERCH_FINAL) {
-		request_assign(client, request, conn);
-		err = tx_status_check(
-			client, request, &tx_status, &client->decoded->receipt);
-		return err == ERR_OK ? prove_start(client, request, &tx_status)
-				     : err;
-	}
+	if (client->prove && tx_status.status == PERCH_FINAL)
+		return answer_final(client, request, conn, &tx_status,
+			inbox_proof_of(&client->inbox, body), event);
 
 	if (confirm_is_needed(client, request)) {
 		err = tx_status_check(
@@ -57,7 +90,6 @@ static enum err answer_proof_of_tx_status(struct perch *client,
 	struct perch_event *event)
 {
 	struct certified *certified = &client->decoded->certified;
-	struct tx_status tx_status = request->tx.tx_status;
 	struct header header;
 	enum err err = certified_decode(certified, body);
 
@@ -67,12 +99,8 @@ static enum err answer_proof_of_tx_status(struct perch *client,
 		err = header_decode(&header, client->block->header);
 	if (err != ERR_OK)
 		return err;
-
-	if (confirm_is_needed(client, request)) { /* no later block is proved */
-		tx_status.as_of = header.height;
-		tx_status.as_of_time = header.time;
-	}
-	return tx_status_report(client, request, conn, &tx_status, true, event);
+	return report_proved(
+		client, request, conn, request->tx.tx_status, &header, event);
 }
 
 bool answer_unproved(struct perch *client, struct request *request,

@@ -143,14 +143,19 @@ static bool inbox_read(
 		const struct inbox_answer *answer =
 			&inbox->answers[inbox->taken++];
 		int node = node_index_of(client, &inbox->sender);
-		struct envelope envelope;
+		struct envelope envelope = {
+			.type = MESSAGE_TX_STATUS,
+			.body = answer->envelope,
+		};
 
 		if (node < 0 || client->conns[node].state != PERCH_UP)
 			continue;
 
 		struct conn *conn = &client->conns[node];
-		enum err err =
-			reply_open(client, conn, &envelope, answer->envelope);
+		enum err err = ERR_OK;
+		if (!inbox->has_proofs)
+			err = reply_open(
+				client, conn, &envelope, answer->envelope);
 		if (err != ERR_OK)
 			reply_reject(client, conn, err);
 		else if (reply_handle(client, conn, answer->request, &envelope,
@@ -175,11 +180,15 @@ static bool reply_read(struct perch *client, struct conn *conn,
 	if (err == ERR_OK && envelope.type == MESSAGE_BUNDLE)
 		err = inbox_open_bundle(
 			&client->inbox, &conn->key, envelope.body);
+	if (err == ERR_OK && envelope.type == MESSAGE_TX_PROOFS)
+		err = inbox_open_proofs(
+			&client->inbox, &conn->key, envelope.body);
 	if (err != ERR_OK) {
 		reply_reject(client, conn, err);
 		return false;
 	}
-	if (envelope.type == MESSAGE_BUNDLE)
+	if (envelope.type == MESSAGE_BUNDLE ||
+		envelope.type == MESSAGE_TX_PROOFS)
 		return inbox_read(client, event, now);
 
 	memcpy(&id, message->frames[0].data, sizeof(id));

@@ -14,6 +14,7 @@
 #include "clock/clock.h"
 #include "contract/proof.h"
 #include "contract/state.h"
+#include "crypto/merkle.h"
 #include "ledger/vote.h"
 
 enum err block_check(const struct perch *client, struct block_ref *out,
@@ -33,20 +34,108 @@ enum err block_check(const struct perch *client, struct block_ref *out,
  * few have. Verify a block's signatures only once, because many transactions of
  * one block may be checked one after the other. */
 static enum err check_signatures(struct perch *client,
-	const struct block_ref *ref, const struct certified *certified)
+	const struct block_ref *ref, const struct commit_signature *signatures,
+	size_t count, uint64_t round)
 {
 	struct vote_statement statement = statement_of(ref);
 
 	if (hash_equal(&client->certified, &ref->hash))
 		return ERR_OK;
-	statement.round = certified->round;
-	enum err err = statement_verify(&statement, certified->signatures,
-		certified->signatures_count, &client->network,
-		&client->signers);
+	statement.round = round;
+	enum err err = statement_verify(&statement, signatures, count,
+		&client->network, &client->signers);
 	if (err == ERR_OK)
 		client->certified = ref->hash;
 	return err;
 }
+
+/* ---- a proof that comes with the answer ---- */
+
+/* Open the first header. Each of the others must have the hash of the one
+ * before it, and a quorum must have signed the last. */
+static enum err check_headers(struct perch *client, struct block_ref *first,
+	const struct tx_proofs *proofs)
+{
+	static const struct signature none = {{0}};
+	struct block_ref last;
+	enum err err = block_open_header(
+		first, proofs->headers[0], &none, &client->network);
+
+	if (err != ERR_OK)
+		return err;
+	if (first->header.chain != client->chain)
+		return ERR_NETWORK;
+
+	last = *first;
+	for (size_t i = 1; i < proofs->headers_count; i++) {
+		struct hash parent = last.hash;
+
+		err = block_open_header(
+			&last, proofs->headers[i], &none, &client->network);
+		if (err != ERR_OK)
+			return err;
+		if (!hash_equal(&last.header.parent, &parent))
+			return ERR_PARENT;
+	}
+	return check_signatures(client, &last, proofs->signatures,
+		proofs->signatures_count, proofs->round);
+}
+
+/* True if the receipt with this valid path has this index. A header does not
+ * count its receipts, so the last of 2 has the same sides as the last of 3. The
+ * subtrees that a path passes before its first left turn are full: the depth of
+ * any receipt in one of them gives its size. */
+static bool has_index(const struct hash *root, uint64_t index,
+	const struct proved_status *proof, const struct tx_proofs *proofs)
+{
+	size_t subtrees = merkle_right_turns(proof->path_count, proof->sides);
+	uint64_t found =
+		proof->sides & ((1U << (proof->path_count - subtrees)) - 1);
+
+	if (subtrees > proofs->earlier_count)
+		return false;
+	for (size_t i = 0; i < subtrees; i++) {
+		const struct proved_receipt *other = &proofs->earlier[i];
+		size_t length = other->path_count;
+
+		if (length <= i ||
+			merkle_right_turns(length, other->sides) != i ||
+			!merkle_path_leads_to(root, other->receipt, other->path,
+				length, other->sides))
+			return false;
+		found += 1U << (length - i - 1);
+	}
+	return found == index;
+}
+
+/*~ A wallet acts on the word "final", so libperch does not trust a single node
+ * for it. With config.prove the node's answer brings a proof: the Merkle path
+ * from the receipt to the block's header, and the signatures of a quorum of the
+ * voters. If it has none, the client fetches the certified block. If a node can
+ * show neither, the client drops the node and sends the same signed transaction
+ * to the next one. */
+enum err prove_receipt(struct perch *client, struct header *out,
+	const struct tx_status *tx_status, const struct proved_status *proof,
+	const struct tx_proofs *proofs)
+{
+	struct block_ref ref;
+	enum err err = check_headers(client, &ref, proofs);
+
+	if (err != ERR_OK)
+		return err;
+
+	const struct hash *root = &ref.header.receipt_root;
+	if (ref.header.height != tx_status->height ||
+		!hash_equal(&ref.hash, &tx_status->block) ||
+		!merkle_path_leads_to(root, tx_status->receipt, proof->path,
+			proof->path_count, proof->sides) ||
+		!has_index(root, tx_status->index, proof, proofs))
+		return ERR_ROOT;
+	*out = ref.header;
+	return ERR_OK;
+}
+
+/* ---- the certified block as a proof ---- */
 
 /* Ask for the block of a request, unless another one has just asked the same
  * node for it. Batch-signed transactions are mostly in one block. */
@@ -109,11 +198,6 @@ static enum err check_shared_block(
 	return err;
 }
 
-/*~ A wallet acts on the word "final", so libperch does not trust a single node
- * for it. With config.prove the client fetches the block that the node names.
- * It looks for its transaction there, and verifies that a quorum of the voters
- * has signed the header. If a node cannot show such a block, the client drops
- * the node and sends the same signed transaction to the next one. */
 enum err prove_start(struct perch *client, struct request *request,
 	const struct tx_status *tx_status)
 {
@@ -145,7 +229,8 @@ enum err prove_finish(struct perch *client, const struct request *request,
 	enum err err = check_shared_block(client, &ref, certified->block);
 
 	if (err == ERR_OK)
-		err = check_signatures(client, &ref, certified);
+		err = check_signatures(client, &ref, certified->signatures,
+			certified->signatures_count, certified->round);
 	if (err != ERR_OK)
 		return err;
 	if (ref.header.height != tx_status->height ||
@@ -179,8 +264,11 @@ enum err prove_block(struct perch *client, uint64_t height,
 	/* Others will read these very signatures, so verify them also if the
 	 * block is known to be final. */
 	client->certified = (struct hash){{0}};
-	return check_signatures(client, &ref, certified);
+	return check_signatures(client, &ref, certified->signatures,
+		certified->signatures_count, certified->round);
 }
+
+/* ---- the proof of a port ---- */
 
 /* Keep only the replaced keys that this port still hashes. */
 static void export_live(struct perch_live *out, const struct proof *proof)

@@ -8,6 +8,12 @@
  * header. `decoded` points into `bytes`. */
 MUST_CHECK enum err block_check(const struct perch *client,
 	struct block_ref *out, struct block *decoded, struct view bytes);
+/* Check the receipt, height, index and block hash of a final status against the
+ * proof that came with it: `proof` is its item of `proofs`. Set `out` to the
+ * block's header. The caller checks that the receipt is its transaction's. */
+MUST_CHECK enum err prove_receipt(struct perch *client, struct header *out,
+	const struct tx_status *tx_status, const struct proved_status *proof,
+	const struct tx_proofs *proofs);
 /* Store a node's report that a transaction is final, and ask for the block. */
 MUST_CHECK enum err prove_start(struct perch *client, struct request *request,
 	const struct tx_status *tx_status);

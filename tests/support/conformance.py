@@ -211,13 +211,14 @@ class World:
         with self.lying(lie, count), Client(self) as client:
             client.reach(len(self.blocks()))
 
-    def books(self, lie, is_taken):
-        """The client must print what the ledger has."""
+    def books(self, lie, is_taken, others=None):
+        """The client must print what the ledger has. `others` is the conduct of
+        the honest gates, if they need not wait for a lie."""
         slot = self.free_slot()
         if is_taken:
             self.do("bob", "op_reserve", **slot)
         with (
-            self.lying(lie),
+            self.conduct(lie, others or lies.Waits(lie)),
             Client(self, "reserve", self.cluster.dir / "keys/alice.key", *slot.values()) as client,
         ):
             printed = client.wait(1)
@@ -780,7 +781,102 @@ def false_height(world):
     world.books(lies.Boasts(), is_taken=False)
 
 
+# ---- cases of a proof that comes with the answer ----
+
+
+def withstands_proof(world, prove):
+    """The slot is taken, and the first node says "granted"."""
+    world.books(lies.AttachesProof(prove), is_taken=True)
+
+
+def with_receipt(world, block, tx, receipt, **fields):
+    return lies.invented(world.keys[0], block, [tx], [receipt], **fields)
+
+
+def attached_false_receipt(world):
+    """A node attaches a true, certified header to a receipt that is not under it.
+    It sends the transaction to another node, and prints the refusal.
+    section 8: the proof in an answer, step 3."""
+    true = world.true_proof(world.add(1))
+    withstands_proof(world, lambda _, receipt: (true, receipt))
+
+
+def attached_other_receipt(world):
+    """A node attaches the true receipt and proof of another, granted transaction.
+    It sends the transaction to another node, and prints the refusal.
+    section 8: the proof in an answer, step 4."""
+    true = world.true_proof(world.add(1))
+    withstands_proof(world, lambda *_: (true, unpack("block", true["block"])["receipts"][0]))
+
+
+def attached_false_header(world):
+    """A node attaches a false header, with the signatures of the true one.
+    It sends the transaction to another node, and prints the refusal.
+    section 8: the proof in an answer, step 2."""
+    true = world.true_proof(1)
+    withstands_proof(
+        world,
+        lambda tx, receipt: (
+            {**true, "block": with_receipt(world, true["block"], tx, receipt)},
+            receipt,
+        ),
+    )
+
+
+def attached_few_signers(world):
+    """A node attaches a false header that three of five voters have signed.
+    It sends the transaction to another node, and prints the refusal.
+    section 8: the proof in an answer, step 2."""
+    first = world.blocks()[0]
+    withstands_proof(
+        world,
+        lambda tx, receipt: (
+            lies.certified(with_receipt(world, first, tx, receipt), world.keys[:3]),
+            receipt,
+        ),
+    )
+
+
+def attached_false_parent(world):
+    """A node attaches a false header, and after it a true one with its certificate.
+    It sends the transaction to another node, and prints the refusal.
+    section 8: the proof in an answer, step 1."""
+    first, true = world.blocks()[0], world.true_proof(2)
+    withstands_proof(
+        world, lambda tx, receipt: (true, receipt, with_receipt(world, first, tx, receipt))
+    )
+
+
+def attached_other_chain(world):
+    """A node attaches a header that all voters have signed, but on another chain.
+    It sends the transaction to another node, and prints the refusal.
+    section 8: the proof in an answer, step 1."""
+    first, chain = world.blocks()[0], world.chain ^ 1
+    withstands_proof(
+        world,
+        lambda tx, receipt: (
+            lies.certified(with_receipt(world, first, tx, receipt, chain=chain), world.keys),
+            receipt,
+        ),
+    )
+
+
 # ---- cases of calls that only Perch's own clients have ----
+
+
+def proof_in_answer(world):
+    """Nodes answer without a proof, as those of release 1.0 do, and then with one.
+    It asks for the certified block only in the first case.
+    section 8: the proof in an answer."""
+
+    def queries(drops_proofs):
+        counter = lies.CountsProofs(drops_proofs)
+        world.books(counter, is_taken=False, others=counter)
+        return counter.asked
+
+    assert queries(drops_proofs=True) > 0, "has not verified an answer without a proof"
+    # A node that has fallen behind can lack the certificate of a block.
+    assert any(queries(drops_proofs=False) == 0 for _ in range(5)), "always asks for the block"
 
 
 def denied_booking(world):
@@ -1011,6 +1107,14 @@ SUBMITTING = (
     withheld_proof,
     false_height,
 )
+ATTACHING = (
+    attached_false_receipt,
+    attached_other_receipt,
+    attached_false_header,
+    attached_few_signers,
+    attached_false_parent,
+    attached_other_chain,
+)
 INQUIRING = (
     honest_evaluator,
     hidden_reservation,
@@ -1063,7 +1167,7 @@ def conforms(observer, booker, engine, booking):
     return f"{client}, engine {engine}: {sum(passed)} of {len(cases)} cases passed", all(passed)
 
 
-def all_conform(observer, booker, engines, booking=SUBMITTING + INQUIRING):
+def all_conform(observer, booker, engines, booking=SUBMITTING + ATTACHING + INQUIRING):
     """Run all cases with each engine, at the same time. Return True
     if all pass."""
     no_etcd = why_no_etcd()

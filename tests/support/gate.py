@@ -28,6 +28,7 @@ class Conduct:
 
     told = 0
     times = 1  # honest gates wait until the lie was told so often
+    drops_proofs = False  # sends each answer of `tx_proofs` alone, as release 1.0 does
 
     def answer(self, name, query):
         """Return (name, fields) to answer a request without the node."""
@@ -117,7 +118,12 @@ class Gate(Member):
         socket.send_multipart([request, envelope])
 
     def on_answer(self, route, request, envelope):
-        if route not in self.spared and (answer := self.conduct.change(*opened(envelope))):
+        name, fields = opened(envelope)
+        if name == "tx_proofs" and self.conduct.drops_proofs:
+            for each in fields["answers"]:
+                status = self.identity.envelope("tx_status", each["status"])
+                self.on_answer(route, each["request"], status)
+        elif route not in self.spared and (answer := self.conduct.change(name, fields)):
             self.send(route, request, *answer)
         else:
             self.clients.send_multipart([route, request, envelope])
@@ -125,6 +131,9 @@ class Gate(Member):
             self.on_request(route, *frames)
 
     def send(self, route, request, name, fields):
+        if name == "tx_proofs":  # a conduct has no request ids for invented answers
+            answers = [{"request": request, **each} for each in fields["answers"]]
+            fields = {**fields, "answers": answers}
         if (name, fields) != SILENCE:
             self.clients.send_multipart(
                 [route, request, self.identity.envelope(name, pack(name, **fields))]

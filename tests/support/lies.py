@@ -20,8 +20,9 @@ def header_of(block):
     return unpack("header", unpack("block", block)["header"])
 
 
-def invented(proposer, block, txs=(), receipts=(), time=None):
-    """Return a block with another content, in place of a true one."""
+def invented(proposer, block, txs=(), receipts=(), time=None, **fields):
+    """Return a block with another content, in place of a true one. `fields` are
+    those of its header."""
     header = pack(
         "header",
         **{
@@ -30,6 +31,7 @@ def invented(proposer, block, txs=(), receipts=(), time=None):
             "time": time or header_of(block)["time"] + 1,
             "tx_root": merkle_root(txs),
             "receipt_root": merkle_root(receipts),
+            **fields,
         },
     )
     return pack(
@@ -297,6 +299,8 @@ class Replays(Withholds):
 class FallsSilent(Conduct):
     """Passes a transaction on, and never answers about it."""
 
+    drops_proofs = True
+
     def change(self, name, answer):
         if name != "tx_status":
             return None
@@ -328,11 +332,52 @@ class SaysFinal(Conduct):
         return self.proof and Forges(self.proof).answer(name, query)
 
 
+class AttachesProof(Conduct):
+    """Says that a transaction is granted, keeps it, and sends a proof with that.
+    prove(tx, receipt) returns a `certified`, the receipt to show, and the blocks
+    whose headers go before that of the `certified`. The first block of all has
+    one receipt."""
+
+    def __init__(self, prove):
+        self.prove = prove
+
+    def answer(self, name, query):
+        if name != "submit":
+            return None
+        self.told += 1
+        proof, shown, *before = self.prove(query["tx"], receipt(query["tx"]))
+        headers = [unpack("block", block)["header"] for block in (*before, proof["block"])]
+        _, status = tx_status(
+            query["tx"],
+            status=3,
+            chain=query["chain"],
+            receipt=shown,
+            height=unpack("header", headers[0])["height"],
+            block=h(headers[0]),
+        )
+        return "tx_proofs", {
+            "headers": headers,
+            "signatures": proof["signatures"],
+            "round": proof["round"],
+            "answers": [{"status": pack("tx_status", **status)}],
+        }
+
+
+class CountsProofs(Conduct):
+    """Is honest, and counts the queries for certified blocks."""
+
+    def __init__(self, drops_proofs):
+        self.drops_proofs, self.asked = drops_proofs, 0
+
+    def answer(self, name, query):
+        self.asked += name == "certified_query"
+
+
 class ChangesReceipt(Conduct):
     """Passes a transaction on, and says that it was granted. Header and
     certificate are true."""
 
-    tx = None
+    tx, drops_proofs = None, True
 
     def answer(self, name, query):
         if name == "submit":
@@ -361,7 +406,7 @@ class Denies(Conduct):
     """Passes a transaction on. Then it refuses it with `code`, and says that no
     block has it or will have it."""
 
-    tx = None
+    tx, drops_proofs = None, True
 
     def __init__(self, code=None):
         self.code = code
@@ -402,6 +447,8 @@ class Keeps(Conduct):
 
 class Answers(Conduct):
     """Gives one answer to all requests with these names, without its node."""
+
+    drops_proofs = True
 
     def __init__(self, names, false):
         self.names, self.false = names, false

@@ -122,6 +122,8 @@ struct fake {
 	uint64_t since;
 	bool lacks_txs; /* the node finds no transaction */
 	bool keeps_txs; /* the node has them on disk, and in no block */
+	/* Each final status comes in `tx_proofs`; else as from release 1.0. */
+	bool attaches_proofs;
 	/* Number of blocks that this evaluator has not executed yet. It
 	 * executes one after each history query. */
 	uint64_t lag;

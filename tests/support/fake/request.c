@@ -101,6 +101,34 @@ static struct place first_in(const struct fake_chain *chain, uint64_t height)
 	return (struct place){height, 0, block.receipts[0]};
 }
 
+static struct vote_statement sign_statement(const struct fake *fake,
+	struct view block, struct commit_signature out[3]);
+
+/* The status must be of a block with one transaction. */
+static void answer_tx_proofs(struct fake *fake, const struct bus_message *to,
+	const struct tx_status *tx_status)
+{
+	static struct block block;
+	uint8_t status[2048];
+	struct view bytes =
+		view_of(fake->chain->blocks[tx_status->height].bytes,
+			fake->chain->blocks[tx_status->height].size);
+
+	CHECK(block_decode(&block, bytes) == ERR_OK && block.txs_count == 1);
+	struct tx_proofs proofs = {
+		.headers = {block.header},
+		.headers_count = 1,
+		.signatures_count = 3,
+		.answers[0].request = to->frames[0],
+		.answers[0].status = view_of(status,
+			tx_status_encode(status, sizeof(status), tx_status)),
+		.answers_count = 1,
+	};
+	proofs.round = sign_statement(fake, bytes, proofs.signatures).round;
+	fake_answer(fake, to, MESSAGE_TX_PROOFS,
+		view_of(body, tx_proofs_encode(body, sizeof(body), &proofs)));
+}
+
 static void answer_tx_status(struct fake *fake, const struct bus_message *to,
 	const struct key *wallet, const struct id *id)
 {
@@ -140,6 +168,10 @@ static void answer_tx_status(struct fake *fake, const struct bus_message *to,
 	}
 	if (fake->lie == FAKE_OTHER_ID)
 		tx_status.id.bytes[3] ^= 1;
+	if (fake->attaches_proofs && tx_status.status == TX_FINAL) {
+		answer_tx_proofs(fake, to, &tx_status);
+		return;
+	}
 	fake_answer(fake, to,
 		fake->lie == FAKE_TYPE ? MESSAGE_STATUS_QUERY
 				       : MESSAGE_TX_STATUS,

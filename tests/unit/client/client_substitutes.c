@@ -87,6 +87,39 @@ TEST(a_transaction_of_another_wallet)
 	assert_tx_is_found(PERCH_ERR_ROOT);
 }
 
+/* A receipt names neither wallet nor id, so its proof cannot answer a query. */
+TEST(a_proved_receipt_with_another_id)
+{
+	net.nodes[0].attaches_proofs = true;
+	add_tx(&net.chain, WALLET, ID + 1);
+	assert_tx_is_found(PERCH_ERR_ROOT);
+}
+
+/* Node 1 is honest, and needs no second request. The time of the status is that
+ * of the proved header. */
+TEST(a_proved_receipt_of_another_submission)
+{
+	struct perch_tx tx;
+	uint64_t request;
+
+	add_tx(&net.chain, WALLET, ID);
+	net.network.max_faulty = 1;
+	net.chain.forced_time = 1800000000000;
+	net.nodes[0].substitute = 1;
+	net.nodes[0].attaches_proofs = net.nodes[1].attaches_proofs = true;
+	open_connected();
+	fake_network_tx(&tx);
+	assert_int_equal(
+		perch_submit(net.client, &tx, PERCH_FINAL, &request), PERCH_OK);
+
+	assert_int_equal(answered(request)->type, PERCH_EVENT_TX_STATUS);
+	assert_true(net.event.tx_status->proved);
+	assert_int_equal(net.event.tx_status->height, 2);
+	assert_int_equal(net.event.tx_status->as_of_time, net.chain.time);
+	assert_int_equal(requests_of(MESSAGE_CERTIFIED_QUERY), 0);
+	assert_node_err(0, PERCH_ERR_REPLAY);
+}
+
 /* The same voters sign both chains of a network. */
 TEST(a_transaction_on_another_chain)
 {
