@@ -226,17 +226,33 @@ def test_batches_of_each_size_are_valid():
 
 
 class SwapsReceipts(Records):
-    """Gives each transaction of a bundle the status of the next one."""
+    """Gives each transaction of a bundle the status and the proof of the next one."""
 
     def change(self, name, answer):
-        if name != "bundle":
+        if name != "tx_proofs":
             return None
-        items = answer["items"]
+        items = answer["answers"]
         pairs = zip(items, items[1:] + items[:1])
-        return name, {"items": [{**item, "envelope": other["envelope"]} for item, other in pairs]}
+        self.told += len(items) > 1
+        return name, {
+            **answer,
+            "answers": [{**other, "request": item["request"]} for item, other in pairs],
+        }
 
 
-@pytest.mark.parametrize("conduct", [Records, SwapsReceipts])
+class SwapsPlaces(Records):
+    """Sends no proofs, and gives each transaction the place of its neighbour."""
+
+    drops_proofs = True
+
+    def change(self, name, answer):
+        if name != "tx_status":
+            return None
+        self.told += 1
+        return name, {**answer, "index": answer["index"] ^ 1}
+
+
+@pytest.mark.parametrize("conduct", [Records, SwapsReceipts, SwapsPlaces])
 def test_each_call_of_a_batch_has_its_own_result(world, patient, monkeypatch, conduct):
     monkeypatch.setattr("perch.connection.BATCH_WAIT_S", WAIT_S)
     monkeypatch.setattr("perch.links.HEAD_START_S", WAIT_S)

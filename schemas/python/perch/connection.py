@@ -21,7 +21,7 @@ from .calls import current
 from .errors import NoAnswer, Unproved
 from .genesis import Server
 from .keys import Identity
-from .messages import NAMES, Fields, Malformed, decode, pack
+from .messages import NAMES, RULES, Fields, Malformed, decode, pack
 
 WIRE_VERSION = 6
 WAIT_FINAL = 2  # of submit
@@ -165,6 +165,7 @@ class Connection:
                 "hello",
                 wire_version=WIRE_VERSION,
                 release="perch.py",
+                features=["proofs"],
                 network=self.identity.network,
                 key=self.identity.key,
             )
@@ -205,6 +206,11 @@ class Connection:
         elif name == "bundle":
             for item in decode("bundle", envelope["body"])["items"]:
                 self.finish(item["request"], decode("envelope", item["envelope"]))
+        elif name == "tx_proofs":
+            proofs = decode(name, envelope["body"])
+            for item in proofs.pop("answers"):
+                status = {"type": RULES["tx_status"]["message"], "body": item["status"]}
+                self.finish(item["request"], {**status, "proof": proofs | item})
         else:
             self.finish(frames[0], envelope)
 

@@ -222,7 +222,8 @@ class Links:
         **fields: Any,
     ) -> Fields:
         """Return the answer, which must be the message `expected`. NoAnswer:
-        there is none, or the server cannot answer at present."""
+        there is none, or the server cannot answer at present. The answer to a
+        `submit` may have a `proof`: the fields of tx_proofs, and of its item."""
         envelope = self.encode(rule, fields)
         early = self.early.requests.pop((server, envelope), None)
         io, request = early or self.post(server, rule, envelope, delivery)
@@ -242,4 +243,7 @@ class Links:
                 raise (Waits if code == "waits" else NoAnswer)(f"{code}: {text}")
             raise Refused(code, text)
         verify(name and expected in (None, name), "an answer of another type")
-        return decode(name, result["body"])
+        answer = decode(name, result["body"])
+        if rule == "submit" and "proof" in result:
+            answer["proof"] = result["proof"]
+        return answer

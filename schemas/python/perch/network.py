@@ -29,7 +29,7 @@ from .members import (
     store_changes,
 )
 from .messages import Fields, Malformed, decode
-from .proofs import open_block
+from .proofs import open_block, open_receipt_proof
 
 T = TypeVar("T")
 PAUSE_S = 0.1  # after all nodes were asked in vain
@@ -97,6 +97,7 @@ class Network:
         self.search_at = -math.inf
         self.has_seen_change = False  # then the search asks every node
         self.recent: dict[int, tuple[Members, Fields, Fields]] = {}  # see certified_block
+        self.certified: tuple[Members, bytes] | None = None  # see check_receipt
         self.avoided: dict[bytes, float] = {}  # until when, by key
         self.lock = ProcessLock()
 
@@ -325,6 +326,17 @@ class Network:
             if len(self.recent) > RECENT_MAX:
                 del self.recent[next(iter(self.recent))]
             return block
+
+    def check_receipt(self, receipt: bytes, proof: Fields) -> None:
+        """Verify that a final block has this receipt."""
+        headers = open_receipt_proof(self.genesis, receipt, proof)
+        height, last = headers[0]["height"], headers[-1]
+        with self.lock():  # the callers of a batch get the same signatures
+            known, members = self.certified, self.members
+            if not known or known[0] is not members or known[1] != last["hash"]:
+                self.verify(height, statement_of(last, proof["round"]), proof["signatures"])
+                self.certified = members, last["hash"]
+            self.height = max(self.height, height)
 
     def recent_block(self, height: int, block_hash: bytes) -> Fields | None:
         """Return a block if it was just verified, with the present members."""

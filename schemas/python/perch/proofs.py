@@ -49,6 +49,23 @@ def open_block(genesis: Genesis, data: bytes) -> Fields:
     return {**block, **header}
 
 
+def open_receipt_proof(genesis: Genesis, receipt: bytes, proof: Fields) -> list[Fields]:
+    """Return the headers of a proof: that of the receipt's block, and of the
+    blocks after it. The certificate of the last one proves all."""
+    headers = [open_header(genesis, data) for data in proof["headers"]]
+    verify(
+        all(header["parent"] == before["hash"] for before, header in zip(headers, headers[1:])),
+        "headers that do not follow each other",
+    )
+
+    node, sides = h(b"\0", receipt), proof["sides"]
+    for other in proof["path"]:
+        node = h(b"\1", other, node) if sides & 1 else h(b"\1", node, other)
+        sides >>= 1
+    verify(sides == 0 and node == headers[0]["receipt_root"], "a receipt that is not its header's")
+    return headers
+
+
 def operation_of(wallet: bytes, op: Fields, result: Fields) -> Operation:
     """Anybody can put any bytes into an operation. It is refused then, and its
     name here is "unknown"."""

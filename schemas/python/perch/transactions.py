@@ -173,11 +173,24 @@ def ask_status(network: Network, node: Server, signed: Signed) -> Fields:
     raise Denied(refusal.code, refusal.text)
 
 
+def proved_outcome(network: Network, signed: Signed, status: Fields) -> Transaction:
+    """Verify the proof that came with a status."""
+    network.check_receipt(status["receipt"], status["proof"])
+    verify(
+        decode("receipt", status["receipt"])["tx"].hex() == signed.hash,
+        "the receipt of another transaction",
+    )
+    return transaction_of(signed.data, status["receipt"])
+
+
 def ask_outcome(network: Network, node: Server, signed: Signed) -> Transaction:
     try:
         status = ask_status(network, node, signed)
         if status["status"] != FINAL:
             raise NoAnswer("the transaction is not final yet")
+        if "proof" in status:
+            return proved_outcome(network, signed, status)
+
         height = status["height"]
         block = network.recent_block(height, status["block"]) or network.certified_block(
             node, height
