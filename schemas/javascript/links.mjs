@@ -1,12 +1,15 @@
 // Send one request to one server (schemas/protocol.md, sections 3 and 5).
 import {NoAnswer, Refused, verify} from "./errors.mjs";
 import {decode, hex, names, pack, rules} from "./messages.mjs";
+/** @import {Messages} from "#messages" */
 /** @import {Fields, FieldsOf} from "./codec.mjs" */
 /** @import {Server} from "./genesis.mjs" */
 /** @import {Identity} from "./keys.mjs" */
 
 /** @typedef {import("zeromq").Dealer} Socket */
 /** @typedef {{request: Uint8Array, envelope: Uint8Array}} Frames */
+/** @typedef {Messages["tx_proofs"] & Messages["proved_status"]} Proof */
+/** @typedef {{request: Uint8Array, envelope?: Uint8Array, proof?: Proof}} Answer */
 
 const WIRE_VERSION = 6;
 const ANSWER_MS = 3000; // a server that has not answered by then is down
@@ -52,11 +55,19 @@ const printable = (text) => text.replace(/\p{C}/gu, "?");
 /**
  * Return the answers in a message.
  * @param {Frames} frames
+ * @returns {Answer[]}
  */
 function unbundle(frames) {
   try {
     const {type, body} = decode("envelope", frames.envelope);
     if (type === rules.bundle.message) return decode("bundle", body).items;
+    if (type === rules.tx_proofs.message) {
+      const proofs = decode("tx_proofs", body);
+      return proofs.answers.map((item) => ({
+        request: item.request,
+        proof: {...proofs, ...item},
+      }));
+    }
   } catch {
     // The request that waits for this message reports it.
   }
@@ -81,7 +92,7 @@ class Link {
   #requests = 0;
   /** @type {Frames[]} */
   #bundle = []; // not sent yet
-  /** @type {Map<string, (envelope?: Uint8Array) => void>} */
+  /** @type {Map<string, (answer?: Answer) => void>} */
   #waiting = new Map(); // functions that take an answer, by request id
   /** @type {Promise<unknown>} */
   #sending = Promise.resolve();
@@ -136,8 +147,8 @@ class Link {
       this.#endHandshake(); // an answer can overtake that event
       // A socket that was just closed can still deliver its answer.
       if (this.sockets.has(socket)) this.#closeSockets(socket);
-      for (const {request, envelope} of unbundle({request: id, envelope: data}))
-        this.#waiting.get(hex(request))?.(envelope);
+      for (const answer of unbundle({request: id, envelope: data}))
+        this.#waiting.get(hex(answer.request))?.(answer);
     }
   }
 
@@ -176,11 +187,11 @@ class Link {
   }
 
   /**
-   * Return the envelope of the answer. If none comes in time, close the link.
+   * Return the answer. If none comes in time, close the link.
    * @param {Uint8Array} envelope
    * @param {number} ms
    * @param {boolean} mayBundle
-   * @returns {Promise<Uint8Array | undefined>}
+   * @returns {Promise<Answer | undefined>}
    */
   async #roundTrip(envelope, ms, mayBundle) {
     if (this.sockets.size === 0) return undefined;
@@ -217,14 +228,20 @@ class Link {
    * @returns {Promise<Fields>}
    */
   async exchange(rule, expected, fields, ms, mayBundle = false) {
-    const data = await this.#roundTrip(
+    const answer = await this.#roundTrip(
       this.identity.envelope(rule, pack(rule, fields)),
       ms,
       mayBundle,
     );
-    if (!data) throw new NoAnswer(`${this.server.request} ${this.problem}`);
+    if (!answer) throw new NoAnswer(`${this.server.request} ${this.problem}`);
 
-    const {type, body} = decode("envelope", data),
+    const {envelope, proof} = answer;
+    if (proof) {
+      verify(rule === "submit", "an answer of another type");
+      return {...decode("tx_status", proof.status), proof};
+    }
+
+    const {type, body} = decode("envelope", envelope),
       name = names.get(type);
     if (name === "refused") {
       const refused = decode(name, body);
@@ -291,7 +308,8 @@ export class Links {
 
   /**
    * Return the answer, which must be the message `expected`. NoAnswer: there is
-   * none, or the server cannot answer at present.
+   * none, or the server cannot answer at present. The answer to a `submit` may
+   * have a `proof`.
    * @template {string} Name
    * @template {string} Expected
    * @param {Server} server
@@ -346,7 +364,13 @@ export class Links {
       await link.exchange(
         "hello",
         "hello",
-        {wire_version: WIRE_VERSION, release: "perch.mjs", network, key},
+        {
+          wire_version: WIRE_VERSION,
+          release: "perch.mjs",
+          features: ["proofs"],
+          network,
+          key,
+        },
         this.#helloMs,
       );
     } catch (error) {

@@ -22,11 +22,11 @@ import {
   storeChanges,
 } from "./members.mjs";
 import {Malformed, decode, hex, pack, same} from "./messages.mjs";
-import {openBlock} from "./proofs.mjs";
+import {openBlock, openReceiptProof} from "./proofs.mjs";
 /** @import {Messages} from "#messages" */
 /** @import {Fields} from "./codec.mjs" */
 /** @import {Genesis, Server} from "./genesis.mjs" */
-/** @import {Links} from "./links.mjs" */
+/** @import {Links, Proof} from "./links.mjs" */
 
 /**
  * @template Answer
@@ -91,6 +91,8 @@ export class Network {
   #avoided = new Map(); // until when, by key
   /** @type {Map<string, Promise<unknown>>} */
   #shared = new Map();
+  /** @type {{members?: Members, hash?: Uint8Array}} */
+  #certified = {}; // the last header whose signatures checkReceipt has verified
 
   /**
    * @param {Genesis} genesis
@@ -443,6 +445,25 @@ export class Network {
       );
       return block;
     });
+  }
+
+  /**
+   * Verify that a final block has this receipt.
+   * @param {Uint8Array} receipt
+   * @param {Proof} proof
+   */
+  checkReceipt(receipt, proof) {
+    const headers = openReceiptProof(this.genesis, receipt, proof);
+    const [{height}] = headers,
+      last = headers.at(-1);
+
+    // The callers of a batch get the same signatures.
+    const {members, hash} = this.#certified;
+    if (members !== this.members || !same(hash, last.hash)) {
+      this.#verify(height, statementOf(last, proof.round), proof.signatures);
+      this.#certified = {members: this.members, hash: last.hash};
+    }
+    this.height = Math.max(this.height, height);
   }
 
   /**

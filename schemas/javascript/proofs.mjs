@@ -16,6 +16,7 @@ import {
 import {reservationOf} from "./values.mjs";
 /** @import {Messages} from "#messages" */
 /** @import {Genesis} from "./genesis.mjs" */
+/** @import {Proof} from "./links.mjs" */
 
 /** @typedef {ReturnType<typeof openBlock>} OpenBlock */
 
@@ -72,6 +73,34 @@ export function openBlock(genesis, data) {
       `a block whose ${items} are not its header's`,
     );
   return {...block, ...header};
+}
+
+/**
+ * Return the headers of a proof: that of the receipt's block, and of the blocks
+ * after it. The certificate of the last one proves all.
+ * @param {Genesis} genesis
+ * @param {Uint8Array} receipt
+ * @param {Proof} proof
+ */
+export function openReceiptProof(genesis, receipt, proof) {
+  const headers = proof.headers.map((data) => openHeader(genesis, data));
+  verify(
+    headers.slice(1).every(({parent}, i) => same(parent, headers[i].hash)),
+    "headers that do not follow each other",
+  );
+
+  let node = leafOf(receipt);
+  for (const [i, other] of proof.path.entries())
+    node =
+      (proof.sides >> i) & 1
+        ? h(Buffer.of(1), other, node)
+        : h(Buffer.of(1), node, other);
+  verify(
+    proof.sides >> proof.path.length === 0 &&
+      same(node, headers[0].receipt_root),
+    "a receipt that is not its header's",
+  );
+  return headers;
 }
 
 /**

@@ -32,7 +32,10 @@ import {transactionOf} from "./proofs.mjs";
 /** @import {Fields} from "./codec.mjs" */
 /** @import {Server} from "./genesis.mjs" */
 /** @import {Operation} from "./index.d.ts" */
+/** @import {Proof} from "./links.mjs" */
 /** @import {Network} from "./network.mjs" */
+
+/** @typedef {Messages["tx_status"] & {proof?: Proof}} Status */
 
 /**
  * @typedef {object} Signed
@@ -191,7 +194,7 @@ export async function sign(batcher, voters, ops, file, validMs = VALID_MS) {
  * @param {Network["links"]} links
  * @param {Server} node
  * @param {Signed} signed
- * @returns {Promise<Messages["tx_status"] | Refused>}
+ * @returns {Promise<Status | Refused>}
  */
 function submit(links, node, signed) {
   // Retries go alone: a node refuses most of a bundle if it lacks the key.
@@ -230,6 +233,7 @@ async function submitAhead(network, signed) {
  * @param {Network} network
  * @param {Server} node
  * @param {Signed} signed
+ * @returns {Promise<Status>}
  */
 async function askStatus({links}, node, signed) {
   await links.reach(node);
@@ -265,6 +269,21 @@ async function askStatus({links}, node, signed) {
 }
 
 /**
+ * Verify the proof that came with a status.
+ * @param {Network} network
+ * @param {Signed} signed
+ * @param {Status} status
+ */
+function provedOutcome(network, signed, {receipt, proof}) {
+  network.checkReceipt(receipt, proof);
+  verify(
+    hex(decode("receipt", receipt).tx) === signed.hash,
+    "the receipt of another transaction",
+  );
+  return transactionOf(signed.data, receipt);
+}
+
+/**
  * @param {Network} network
  * @param {Server} node
  * @param {Signed} signed
@@ -275,6 +294,7 @@ async function askOutcome(network, node, signed) {
     status = await askStatus(network, node, signed);
     if (status.status !== FINAL)
       throw new NoAnswer("the transaction is not final yet");
+    if (status.proof) return provedOutcome(network, signed, status);
     block = await network.certifiedBlock(node, status.height);
   } catch (error) {
     if (error instanceof Denied || !(error instanceof Refused)) throw error;

@@ -125,7 +125,6 @@ test("bookings share signatures and messages, but no results", async (t) => {
   all[6].pad = "nowhere";
   const sign = t.mock.method(Identity.prototype, "sign");
   const envelope = t.mock.method(Identity.prototype, "envelope");
-  const ask = t.mock.method(Links.prototype, "ask");
   const urgent = assert.rejects(client.abort("00".repeat(16)), Refused);
   const results = await bookAll(client, all);
   await urgent;
@@ -140,7 +139,17 @@ test("bookings share signatures and messages, but no results", async (t) => {
     ["tx", "joined", "joined"],
   );
   assert.equal(callsWith(envelope, "bundle").length, 2);
-  assert(callsWith(ask, "certified_query").length < 27);
+});
+
+test("answers without a proof share their certified block", async (t) => {
+  let queries = 0;
+  tamper(t, (rule, answer) => {
+    delete answer.proof;
+    if (rule === "certified_query") queries++;
+  });
+  const results = await bookAll(clientOf(t, "alice"), slots(16));
+  assert(results.every(({state}) => state === "confirmed"));
+  assert(queries > 0 && queries < 16);
 });
 
 test("a transaction that the nodes refuse harms no other of its batch", async (t) => {
@@ -156,7 +165,9 @@ test("a transaction that the nodes refuse harms no other of its batch", async (t
 test("a node cannot give a caller the receipt of its neighbour", async (t) => {
   let liar;
   tamper(t, (rule, answer, {name}) => {
-    if (rule === "submit" && name === (liar ??= name)) answer.index ^= 1;
+    if (rule !== "submit" || name !== (liar ??= name)) return;
+    delete answer.proof;
+    answer.index ^= 1;
   });
   const all = slots(4),
     results = await bookAll(clientOf(t, "alice"), all);
