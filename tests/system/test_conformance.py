@@ -10,6 +10,7 @@ import pytest
 import packages
 from cluster import DOUBLES, ENGINES, LONG, needs_etcd
 from conformance import (
+    ATTACHING,
     INQUIRING,
     SUBMITTING,
     PortWorld,
@@ -18,6 +19,7 @@ from conformance import (
     false_readiness,
     false_split,
     new_cluster,
+    proof_in_answer,
     run_case,
 )
 
@@ -29,7 +31,7 @@ def package_conforms(installed, ending):
         installed.command("schemas/observers/observer" + ending),
         installed.command("tests/support/booker" + ending),
         ENGINES if LONG else ["bft"],
-        (*SUBMITTING, *INQUIRING, denied_booking),
+        (*SUBMITTING, *ATTACHING, *INQUIRING, proof_in_answer, denied_booking),
     ), "see above"
 
 
@@ -49,7 +51,8 @@ def test_libperch():
     """libperch leaves the check of an evaluator's pages to its caller, so
     INQUIRING does not apply. tests/attack covers those callers."""
     command = [DOUBLES / "perch-booker"]
-    assert all_conform(command, command, ENGINES if LONG else ["bft"], SUBMITTING), "see above"
+    cases = *SUBMITTING, *ATTACHING, proof_in_answer
+    assert all_conform(command, command, ENGINES if LONG else ["bft"], cases), "see above"
 
 
 @pytest.mark.separate
