@@ -32,7 +32,7 @@ from pathlib import Path
 
 import etcd_client
 import genesis
-from machine import Cluster, Meter, Running, output, until
+from machine import Cluster, Meter, Running, output, program, until
 
 # A pad of Perch holds 31,744 reservations, so a long run needs many pads.
 PORTS = 100
@@ -56,8 +56,12 @@ WINDOW = r"""
 ROW = "(:pad{i}, tstzrange(to_timestamp(:start{i}), to_timestamp(:start{i} + 30)), 'load')"
 
 
+def has_postgresql():
+    return bool(glob.glob(POSTGRESQL + "/pgbench"))
+
+
 def are_installed():
-    return bool(glob.glob(POSTGRESQL + "/pgbench") and shutil.which("etcd"))
+    return has_postgresql() and bool(shutil.which("etcd"))
 
 
 def check_share(granted, answered):
@@ -162,15 +166,7 @@ class PostgreSQL(Peer):
             f"log_min_messages = fatal\nport = {self.port}\n",
         )
         self.postgres("primary")
-        until(
-            lambda: (
-                subprocess.run(
-                    [self.bin + "/pg_isready", "-q", *self.server()], check=False
-                ).returncode
-                == 0
-            ),
-            "PostgreSQL is ready",
-        )
+        until(self.is_ready, "PostgreSQL is ready")
         self.run(
             self.bin + "/pg_basebackup",
             "-D",
@@ -194,6 +190,10 @@ class PostgreSQL(Peer):
 
     def server(self):
         return "-h", "127.0.0.1", "-p", str(self.port), "-U", "perch"
+
+    def is_ready(self):
+        command = [self.bin + "/pg_isready", "-q", *self.server()]
+        return subprocess.run(command, check=False).returncode == 0
 
     def postgres(self, name):
         self.spawn(name, self.bin + "/postgres", "-D", name)
@@ -309,6 +309,37 @@ class PostgreSQL(Peer):
             "p50_ms": statistics.median(took_us for granted, took_us in measured if granted) / 1000,
             **meter.costs(answered),
         }
+
+
+class DistantPostgreSQL(PostgreSQL):
+    """Its clients are behind the relay of machine.DistantClients."""
+
+    def __init__(self, delay_ms):
+        super().__init__()
+        self.delay_ms, self.relay = delay_ms, None
+
+    def start(self):
+        super().start()
+        front = self.first_port + 2
+        self.write("links", f"client node 127.0.0.1:{front} 127.0.0.1:{self.port}\n")
+        self.write("rules", f"1\ndelay client node {self.delay_ms}\n")
+        with open(self.path("relay.log"), "w") as log:
+            self.relay = subprocess.Popen(
+                [program("perch-relay"), self.dir], stdout=log, stderr=log
+            )
+        self.port = front
+        until(self.is_ready, "the relay listens")
+
+    def running(self):
+        return [*self.processes, *filter(None, [self.relay])]
+
+    def booking_ms(self, seconds):
+        """Return the median time of one client's granted requests."""
+        self.sql("TRUNCATE reservation")
+        for path in [*self.dir.glob("1.sql"), *self.dir.glob("log1.*")]:
+            path.unlink()  # or this run would append to the script of the last one
+        self.pgbench(seconds, "1")
+        return statistics.median(us for granted, us, _ in self.statements("1") if granted) / 1000
 
 
 class Etcd(Peer):

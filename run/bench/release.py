@@ -9,6 +9,9 @@ Times are measured in alternating rounds, and bytes once. The parts are:
   first       the first booking of each package, over a slow link
   javascript  the bookings of one client with 64 under way
   inquire     the bytes of Python's inquire, at a port with 8,000 reservations
+  link        a booking on an open connection over a slow link, and PostgreSQL's
+  companies   the throughput of 8 companies with 64 requests under way
+  bft         the time of one client's booking, with `bft` between distant nodes
 """
 
 import argparse
@@ -22,11 +25,14 @@ from pathlib import Path
 import genesis
 import machine
 import packages
+import peers
 import report
 import results
 from cluster import BIN, ROOT
 
 DELAY_MS = 100  # each way; so long that processor time hardly counts
+LINK_MS = 50  # each way, of a mobile link
+NODES_MS = 16  # each way, between distant nodes
 COMMANDS = 10  # of the wallet, in each round
 ARCHIVED = 100_000
 AT_ONE_PORT = 8000
@@ -53,6 +59,10 @@ class Side:
 def run_client(command, cluster, job, *arguments):
     files = cluster.path("genesis.zpl"), cluster.path("load.key")
     return json.loads(machine.output(*command, *files, job, *arguments))
+
+
+def without_name(load):
+    return {field: value for field, value in load.items() if field != "name"}
 
 
 @contextlib.contextmanager
@@ -130,7 +140,37 @@ def inquire(side, _):
     yield result
 
 
-PARTS = {part.__name__: part for part in (wallet, archive, first, javascript, inquire)}
+def link(side, options):
+    """PostgreSQL runs in each round of the new side, if it is installed."""
+    with contextlib.ExitStack() as stack:
+        cluster = stack.enter_context(machine.DistantClients(LINK_MS, build=side.build, wallets=1))
+        has_peer = side.root == ROOT and peers.has_postgresql()
+        peer = has_peer and stack.enter_context(peers.DistantPostgreSQL(LINK_MS))
+        while True:
+            load = cluster.load(options.seconds, "--flight", 1, "--wallets", 1, "--prove")
+            others = {"postgresql_ms": peer.booking_ms(options.seconds)} if peer else {}
+            yield {**without_name(load), **others}
+
+
+def companies(side, options):
+    while True:
+        with peers.Perch(build=side.build) as cluster:
+            result = cluster.reserve(options.seconds, "proving")
+        yield result
+
+
+def bft(side, options):
+    network = {"nodes": 4, "engine": "bft", "max_faulty": 1, "wallets": 2}
+    with machine.Distant(NODES_MS, build=side.build, **network) as cluster:
+        while True:
+            load = cluster.load(options.seconds, "--flight", 1, "--wallets", 2, "--prove")
+            yield without_name(load)
+
+
+PARTS = {
+    part.__name__: part
+    for part in (wallet, archive, first, javascript, inquire, link, companies, bft)
+}
 
 
 def alternate(directory, part, sides, options):

@@ -107,6 +107,11 @@ def against_release(part, field, unit):
     return ratio("new_" + part, "old_" + part, field, unit)
 
 
+def link_against_postgresql(results):
+    own, other = (results.get("new_link", field) for field in ("p50_ms", "postgresql_ms"))
+    return own / other, f"{number(own)} and {number(other)} ms"
+
+
 def share_of_checks(results):
     rate = results.get("5_nodes_256", "tx_per_second")
     most = 1e6 / results.check_us() * os.cpu_count() / 5
@@ -305,6 +310,25 @@ TABLES = {
             "times",
             "<= 0.1",
             against_release("inquire", "bytes", "bytes"),
+        ),
+        (
+            "Time of a booking on an open connection with a round trip of 100 ms",
+            "times",
+            "",
+            against_release("link", "p50_ms", "ms"),
+        ),
+        ("The same against PostgreSQL", "times", "<= 1.1", link_against_postgresql),
+        (
+            "Throughput of 8 companies with 64 requests under way",
+            "times",
+            ">= 1.35",
+            against_release("companies", "per_second", "requests/s"),
+        ),
+        (
+            "Time of one client's booking with `bft`, and 16 ms each way between the nodes",
+            "times",
+            "<= 0.78",
+            against_release("bft", "p50_ms", "ms"),
         ),
     ],
     "A country": [
