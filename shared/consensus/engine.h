@@ -48,6 +48,9 @@ struct engine_config {
 	bool leads_first;
 	time_ms election_ms; /* random timeouts are in [this, 2 * this) */
 	time_ms heartbeat_ms;
+	/* A leader's quorum is distant if the round trip to it takes at least
+	 * this long. 0: the engine does not measure that. */
+	time_ms distant_ms;
 	/* This node acknowledged blocks up to this height that its repaired log
 	 * lacks. The other nodes count on them. Until they are back, it votes
 	 * only for a candidate that certainly has them. 0: none. */
@@ -86,6 +89,7 @@ struct engine_status {
 	uint64_t term;
 	bool has_leader;
 	struct key leader;
+	bool is_distant; /* the leader's quorum is: see distant_ms */
 	uint64_t tip;
 	uint64_t commit; /* committed height; 0 if blocks are mined */
 	uint64_t final;

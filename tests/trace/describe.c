@@ -99,6 +99,10 @@ static void add_message(
 	case RAFT_COPY_REPLY:
 		add_reply(out, decoded);
 		return;
+	case RAFT_PEER_ACK:
+		fprintf(out, "I have on disk what %c has, up to %lu",
+			decoded->hash.bytes[0], decoded->height);
+		return;
 	case RAFT_SNAPSHOT:
 		fprintf(out,
 			"my log begins after block %lu; fetch the state "

@@ -149,6 +149,8 @@ static bool do_global(struct trace *trace, const char *line)
 	unsigned ms;
 	if (strcmp(line, "start all") == 0)
 		net_start_all(net);
+	else if (strcmp(line, "nodes are distant") == 0)
+		net->is_distant = true;
 	else if (strcmp(line, "show") == 0)
 		trace_show(trace);
 	else if (strcmp(line, "in silence") == 0)

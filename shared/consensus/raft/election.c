@@ -35,6 +35,15 @@ void raft_election_reset(struct raft *r)
 	r->election_at = r->now + r->election_ms + (time_ms)extra;
 }
 
+/* An acknowledgement counts only for one leader in one term. */
+static void forget_acknowledgements(struct raft *r)
+{
+	for (size_t i = 0; i < r->peer_count; i++) {
+		r->peers[i].match = 0;
+		r->peers[i].must_recover = false;
+	}
+}
+
 void raft_become_follower(struct raft *r, struct effects *out, uint64_t term,
 	const struct key *leader)
 {
@@ -70,10 +79,11 @@ void raft_become_follower(struct raft *r, struct effects *out, uint64_t term,
 	}
 
 	if (fresh) {
-		r->leader_match = r->leader_durable = r->acked = 0;
-		r->reply_due = false;
+		r->leader_match = r->acked = 0;
+		r->reply_due = r->is_distant = false;
 		r->reply_round = 0;
 		raft_drop_removed(r);
+		forget_acknowledgements(r);
 	}
 
 	if (role_changed || leader != NULL)
@@ -385,6 +395,7 @@ bool raft_on_election(struct raft *r, struct effects *out,
 	case RAFT_APPEND:
 	case RAFT_APPEND_REPLY:
 	case RAFT_COPY_REPLY:
+	case RAFT_PEER_ACK:
 	case RAFT_SNAPSHOT:
 	case RAFT_SNAPSHOT_REPLY:
 	case RAFT_READ:

@@ -28,6 +28,7 @@ static void init(void *state, const struct engine_config *config)
 	r->self = config->self;
 	r->election_ms = config->election_ms;
 	r->heartbeat_ms = config->heartbeat_ms;
+	r->distant_ms = config->distant_ms;
 	r->max_faulty = config->max_faulty;
 	r->trusts_commit = config->max_faulty == 0;
 	r->lost_height = config->lost_height;
@@ -259,6 +260,9 @@ static void on_receive(
 	case RAFT_SNAPSHOT_REPLY:
 		raft_on_reply(r, out, from, &message);
 		return;
+	case RAFT_PEER_ACK:
+		raft_on_peer_ack(r, out, from, &message);
+		return;
 	case RAFT_READ:
 		raft_on_read(r, out, from, &message);
 		return;
@@ -387,6 +391,7 @@ static void status(const void *state, struct engine_status *out)
 	out->term = r->term;
 	out->has_leader = r->has_leader;
 	out->leader = r->leader;
+	out->is_distant = r->is_distant;
 
 	out->tip = r->entries.tip;
 	out->commit = r->commit;

@@ -9,6 +9,8 @@
  */
 #include "consensus/raft/follower.h"
 
+#include <string.h>
+
 #include "base/check.h"
 #include "consensus/raft/election.h"
 #include "consensus/raft/log.h"
@@ -51,33 +53,99 @@ void raft_reject_leader(struct raft *r, struct effects *out, uint64_t height)
 		effects_add(out, EFFECT_REPLAY)->replay.height = r->final;
 }
 
-/* ---- replies to the leader ---- */
+/* ---- committing without the leader's word ----
+ *
+ * A block is committed once a quorum has acknowledged it in the term in which
+ * it was made (RAFT §5.4.2). That is a fact about their disks, and holds
+ * whichever node counts them. So a follower counts, too, and signs sooner. It
+ * counts only what its leader could count:
+ *
+ * - The leader reports its own disk in an append. A RAFT_PEER_ACK leaves
+ *   together with the reply to the leader, so the blocks are durable and valid.
+ *   A node that recovers from a lost disk sends none, and does not count.
+ * - A RAFT_PEER_ACK names its term and its leader. A Byzantine member can pose
+ *   as a second leader of a term, so the term alone would not identify a log.
+ * - A Byzantine follower can acknowledge a block that it lacks, as it can to
+ *   the leader. But any two quorums share an honest voter. That one has the
+ *   block, and votes for no candidate without it.
+ * - A follower counts only while the last change of members in its log is
+ *   final. The leader may be one change ahead, but those quorums overlap
+ *   (ONGARO §4.1). A second change needs the first one to be final, and with it
+ *   all blocks that this follower has acknowledged.
+ *
+ * A follower must not sign before the quorum is complete. The block may never
+ * be committed, and a client that knows an earlier, smaller list of voters
+ * would accept too few signatures. */
 
-/* True if this node and its leader are a quorum, as two of three voters are,
- * and no change of the members is under way. */
-static bool counts(const struct raft *r)
+static bool may_count(const struct raft *r)
 {
-	return r->trusts_commit && !r->must_recover && raft_quorum(r) == 2 &&
-	       r->members.height <= r->final && r->self_role == MEMBER_VOTER &&
+	return !r->must_recover && r->members.height <= r->final &&
+	       r->self_role == MEMBER_VOTER &&
 	       engine_is_voter(r->members.list, r->members.count, &r->leader);
 }
 
-/* If two are a quorum, a block of this term is committed as soon as the leader
- * and this node have it on disk (RAFT §5.4.2). So the signature leaves with the
- * acknowledgement, and the block is final one round trip earlier.
- *
- * With a larger quorum, signing at that moment is unsafe: the block may never
- * be committed, and a client that knows an earlier, smaller list of voters
- * would accept too few signatures. */
-static void commit_with_leader(struct raft *r, struct effects *out)
+/* True if this node and its leader are a quorum, as two of three voters are.
+ * Then the signature leaves with the acknowledgement, and the block is final
+ * one round trip earlier. */
+static bool counts(const struct raft *r)
 {
-	uint64_t height = min(r->acked, r->leader_durable), term;
-	if (height <= r->commit || !counts(r) ||
-		!entries_term(&r->entries, height, &term) || term != r->term)
+	return r->trusts_commit && raft_quorum(r) == 2 && may_count(r);
+}
+
+static void commit_by_counting(struct raft *r, struct effects *out)
+{
+	if (r->is_distant ? !may_count(r) : !counts(r))
+		return;
+
+	/* Above `acked`, this log may differ from the leader's. */
+	uint64_t height = min(r->acked, raft_quorum_height(r, r->acked)), term;
+	if (height <= r->commit || !entries_term(&r->entries, height, &term) ||
+		term != r->term)
 		return;
 	r->commit = height;
 	raft_finalise(r, out);
 }
+
+static void note_durable(struct raft *r, const struct key *at, uint64_t height)
+{
+	struct raft_peer *peer = raft_find_peer(r, at);
+	if (peer != NULL)
+		peer->match = max(peer->match, height);
+}
+
+/* Repeat a new acknowledgement to the other followers, if they need it for a
+ * quorum. That saves half a round trip, which is worth the messages only
+ * between distant nodes. */
+static void send_peer_acks(const struct raft *r, struct effects *out)
+{
+	if (!r->is_distant || r->acked <= r->commit || !may_count(r) ||
+		counts(r))
+		return;
+
+	struct raft_message message = raft_new_message(r, RAFT_PEER_ACK);
+	message.height = r->acked;
+	memcpy(message.hash.bytes, r->leader.bytes, KEY_SIZE);
+	for (size_t i = 0; i < r->peer_count; i++) {
+		const struct raft_peer *peer = &r->peers[i];
+		if (peer->role == MEMBER_VOTER &&
+			!key_equal(&peer->key, &r->leader))
+			raft_send(out, &peer->key, &message, 0, 0);
+	}
+}
+
+void raft_on_peer_ack(struct raft *r, struct effects *out,
+	const struct key *from, const struct raft_message *message)
+{
+	if (r->role != ENGINE_FOLLOWER || !r->has_leader ||
+		message->term != r->term ||
+		memcmp(message->hash.bytes, r->leader.bytes, KEY_SIZE) != 0)
+		return;
+	note_durable(r, from, message->height);
+	if (raft_record_durable(r))
+		commit_by_counting(r, out);
+}
+
+/* ---- replies to the leader ---- */
 
 static struct raft_message append_reply(const struct raft *r)
 {
@@ -119,7 +187,8 @@ void raft_follower_reply(struct raft *r, struct effects *out)
 	}
 
 	uint64_t match = min(r->leader_match, r->durable);
-	if (r->reply_due || match > r->acked) {
+	bool is_new = match > r->acked;
+	if (r->reply_due || is_new) {
 		struct raft_message reply = append_reply(r);
 		reply.height = match;
 		reply.round = r->reply_round;
@@ -127,8 +196,10 @@ void raft_follower_reply(struct raft *r, struct effects *out)
 		r->acked = match;
 		r->reply_due = false;
 	}
+	if (is_new)
+		send_peer_acks(r, out);
 
-	commit_with_leader(r, out);
+	commit_by_counting(r, out);
 }
 
 static void schedule_reply(
@@ -285,7 +356,8 @@ void raft_on_append(struct raft *r, struct effects *out, const struct key *from,
 		r->has_successor = false; /* leadership was not handed over */
 
 	r->leader_commit = message->commit;
-	r->leader_durable = max(r->leader_durable, message->hint);
+	r->is_distant = (message->flags & RAFT_DISTANT) != 0;
+	note_durable(r, from, message->hint);
 	if (min(message->commit, end) > r->commit)
 		r->commit = min(message->commit, end);
 

@@ -16,5 +16,8 @@ void raft_on_snapshot(struct raft *r, struct effects *out,
 	const struct key *from, const struct raft_message *message);
 void raft_on_fetched_state(
 	struct raft *r, struct effects *out, const struct event *event);
+/* Count the acknowledgement that another follower has sent to the leader. */
+void raft_on_peer_ack(struct raft *r, struct effects *out,
+	const struct key *from, const struct raft_message *message);
 
 #endif

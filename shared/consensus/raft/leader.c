@@ -16,45 +16,6 @@
 #include "consensus/raft/promise.h"
 #include "consensus/raft/replicate.h"
 
-/* Return the greatest value (a height, heartbeat round or time) that a quorum
- * of the voters has reached. A voter that recovers from a lost disk counts as
- * one that never replied. A leader that has lost the other voters
- * (EVENT_LEAD_ALONE) counts only itself. */
-static uint64_t quorum_value(const struct raft *r, uint64_t self,
-	uint64_t (*get)(const struct raft_peer *))
-{
-	uint64_t values[ENGINE_MEMBERS_MAX + 1];
-	size_t count = 0;
-
-	if (r->alone_until != 0)
-		return self;
-
-	for (size_t i = 0; i <= r->peer_count; i++) {
-		bool is_self = i == r->peer_count;
-		uint8_t role = is_self ? r->self_role : r->peers[i].role;
-		if (role != MEMBER_VOTER)
-			continue;
-
-		uint64_t value = self;
-		if (!is_self)
-			value = r->peers[i].must_recover ? 0
-							 : get(&r->peers[i]);
-
-		size_t at = count++;
-		for (; at > 0 && values[at - 1] < value; at--)
-			values[at] = values[at - 1];
-		values[at] = value;
-	}
-
-	CHECK(count == r->voter_count);
-	return values[raft_quorum(r) - 1];
-}
-
-static uint64_t peer_match(const struct raft_peer *peer)
-{
-	return peer->match;
-}
-
 static uint64_t peer_round(const struct raft_peer *peer)
 {
 	return peer->round;
@@ -72,7 +33,8 @@ static time_ms quorum_deadline(const struct raft *r)
 {
 	if (r->alone_until != 0)
 		return r->alone_until;
-	uint64_t received_at = quorum_value(r, INT64_MAX, peer_received_at);
+	uint64_t received_at =
+		raft_quorum_value(r, INT64_MAX, peer_received_at);
 	if (received_at == INT64_MAX)
 		return INT64_MAX;
 	return (time_ms)received_at + r->election_ms + r->idle_ms;
@@ -105,9 +67,46 @@ static time_ms heartbeat_pause(const struct raft *r)
 	return pause < 3 * r->heartbeat_ms ? pause : 3 * r->heartbeat_ms;
 }
 
+/* ---- the distance to a quorum ----
+ *
+ * A pipeline saves waiting, but its blocks are smaller and need more messages.
+ * So it pays only if the round trip is long. Load delays most replies, and
+ * distance delays all of them: one quick reply to a heartbeat therefore shows
+ * for a long time that a peer is near. Safety does not depend on the result. */
+
+static void measure_distance(
+	const struct raft *r, struct raft_peer *peer, uint64_t round)
+{
+	if (round == r->round && r->now < r->round_at + r->distant_ms)
+		peer->near_until = r->now + RAFT_NEAR_TIMEOUTS * r->election_ms;
+}
+
+static uint64_t peer_near_until(const struct raft_peer *peer)
+{
+	return (uint64_t)peer->near_until;
+}
+
+static void check_distance(struct raft *r)
+{
+	if (r->distant_ms == 0 || r->round < RAFT_MEASURED_ROUNDS)
+		return;
+
+	/* If a near peer has failed, the quorum may need a distant one. */
+	for (size_t i = 0; i < r->peer_count; i++) {
+		struct raft_peer *peer = &r->peers[i];
+		if (r->now >= peer->received_at + 2 * r->election_ms)
+			peer->near_until = 0;
+	}
+	r->is_distant = raft_quorum_value(r, INT64_MAX, peer_near_until) <=
+			(uint64_t)r->now;
+}
+
 static void heartbeat(struct raft *r, struct effects *out)
 {
+	check_distance(r);
 	r->round++;
+	r->round_at = r->now;
+
 	time_ms pause = heartbeat_pause(r);
 	if (pause > r->heartbeat_ms)
 		r->idle_ms = pause - r->heartbeat_ms;
@@ -165,7 +164,7 @@ void raft_lead(struct raft *r, struct effects *out)
 	r->term_start = r->entries.tip + 1;
 	r->round = 0;
 	r->idle_ms = 0;
-	r->transferring = false;
+	r->transferring = r->is_distant = false;
 
 	raft_add_removed(r);
 	for (size_t i = 0; i < r->peer_count; i++)
@@ -292,7 +291,7 @@ static void step_down(struct raft *r, struct effects *out)
  * overwritten. */
 static bool commit(struct raft *r)
 {
-	uint64_t height = quorum_value(r, r->durable, peer_match);
+	uint64_t height = raft_quorum_height(r, r->durable);
 	if (height <= r->commit || height < r->term_start ||
 		!raft_record_durable(r))
 		return false;
@@ -311,7 +310,8 @@ void raft_advance(struct raft *r, struct effects *out)
 
 	for (size_t i = 0; i < r->peer_count; i++) {
 		struct raft_peer *peer = &r->peers[i];
-		if (committed ? !raft_replicate(r, out, peer) : peer->counts)
+		if (committed ? !raft_replicate(r, out, peer)
+			      : peer->counts || r->is_distant)
 			raft_peer_send_commit(r, out, peer);
 	}
 
@@ -343,6 +343,7 @@ void raft_on_reply(struct raft *r, struct effects *out, const struct key *from,
 	peer->received_at = r->now;
 	if (message->round > peer->round)
 		peer->round = message->round;
+	measure_distance(r, peer, message->round);
 
 	if (message->kind != RAFT_SNAPSHOT_REPLY) {
 		peer->must_recover = message->kind == RAFT_COPY_REPLY;
@@ -367,7 +368,7 @@ void raft_on_reply(struct raft *r, struct effects *out, const struct key *from,
 static bool must_renew(const struct raft *r)
 {
 	return r->renew_round != 0 && r->now >= r->renew_at &&
-	       quorum_value(r, r->round, peer_round) >= r->renew_round;
+	       raft_quorum_value(r, r->round, peer_round) >= r->renew_round;
 }
 
 static void renew(struct raft *r, struct effects *out)

@@ -38,6 +38,46 @@ size_t raft_quorum(const struct raft *r)
 				   : quorum_of(r->voter_count, r->max_faulty);
 }
 
+uint64_t raft_quorum_value(const struct raft *r, uint64_t self,
+	uint64_t (*get)(const struct raft_peer *))
+{
+	uint64_t values[ENGINE_MEMBERS_MAX + 1];
+	size_t count = 0;
+
+	if (r->alone_until != 0)
+		return self;
+
+	for (size_t i = 0; i <= r->peer_count; i++) {
+		bool is_self = i == r->peer_count;
+		uint8_t role = is_self ? r->self_role : r->peers[i].role;
+		if (role != MEMBER_VOTER)
+			continue;
+
+		uint64_t value = self;
+		if (!is_self)
+			value = r->peers[i].must_recover ? 0
+							 : get(&r->peers[i]);
+
+		size_t at = count++;
+		for (; at > 0 && values[at - 1] < value; at--)
+			values[at] = values[at - 1];
+		values[at] = value;
+	}
+
+	CHECK(count == r->voter_count);
+	return values[raft_quorum(r) - 1];
+}
+
+static uint64_t peer_match(const struct raft_peer *peer)
+{
+	return peer->match;
+}
+
+uint64_t raft_quorum_height(const struct raft *r, uint64_t self)
+{
+	return raft_quorum_value(r, self, peer_match);
+}
+
 bool raft_was_voter(const struct raft *r)
 {
 	return engine_is_voter(r->previous.list, r->previous.count, &r->self);

@@ -7,6 +7,15 @@
 void raft_peer_reset(struct raft_peer *peer, uint64_t next, time_ms now);
 struct raft_peer *raft_find_peer(struct raft *r, const struct key *key);
 size_t raft_quorum(const struct raft *r);
+/* Return the greatest value (a height, heartbeat round or time) that a quorum
+ * of the voters has reached. A voter that recovers from a lost disk counts as
+ * one that never replied. A leader that has lost the other voters
+ * (EVENT_LEAD_ALONE) counts only itself. */
+uint64_t raft_quorum_value(const struct raft *r, uint64_t self,
+	uint64_t (*get)(const struct raft_peer *));
+/* Return the height up to which a quorum has acknowledged the leader's blocks.
+ * `self`: the height that counts for this node. */
+uint64_t raft_quorum_height(const struct raft *r, uint64_t self);
 /* True if this node was a voter before the latest change of the members. */
 bool raft_was_voter(const struct raft *r);
 /* Drop the peers that are no longer members. */

@@ -56,6 +56,10 @@ static bool promise(struct raft *r)
 		r->wanted.type == EFFECT_FETCH_SNAPSHOT ||
 		height <= r->promised || height <= r->sign_above)
 		return false;
+	/* Signatures wait for the latest promise. In a pipeline, a new one
+	 * could always come before a slow disk has saved the last. */
+	if (r->is_distant && r->promise_task > r->saved_task)
+		return false;
 
 	r->promised = height;
 	if (!r->trusts_commit)
@@ -84,6 +88,19 @@ static void sign(const struct raft *r, struct effects *out, uint64_t height)
 	effect->sign.hash = hash;
 }
 
+/* Sign the new blocks below the promised one, which the promise covers, too. A
+ * client verifies the certificate of its own block. To gather it later would
+ * take another round trip between the nodes. */
+static void sign_skipped(const struct raft *r, struct effects *out)
+{
+	if (!r->is_distant || r->members.height > r->final)
+		return;
+	uint64_t last = r->promised - min(r->promised, RAFT_SIGNS_MAX);
+	for (uint64_t at = max(last, r->signed_height) + 1; at < r->promised;
+		at++)
+		sign(r, out, at);
+}
+
 void raft_sign(struct raft *r, struct effects *out)
 {
 	bool is_requested = r->signed_height == r->promised;
@@ -91,6 +108,8 @@ void raft_sign(struct raft *r, struct effects *out)
 		r->promise_task > r->saved_task ||
 		(is_requested && r->now < r->signed_at + r->heartbeat_ms))
 		return;
+
+	sign_skipped(r, out);
 	r->signed_height = r->promised;
 	r->signed_at = r->now;
 	sign(r, out, r->promised);

@@ -31,9 +31,12 @@ enum raft_kind {
 	/* Reply to an append, from a follower that recovers from a lost disk.
 	 * It acknowledges no block. */
 	RAFT_COPY_REPLY,
+	/* A follower repeats its acknowledgement to another follower. */
+	RAFT_PEER_ACK,
 };
-/* RAFT_COUNTS: this follower and its leader are a quorum (follower.c). */
-enum { RAFT_REJECT = 1, RAFT_NO_REPLY = 4, RAFT_COUNTS = 8 };
+/* RAFT_DISTANT: the leader's quorum is far away (leader.c). RAFT_COUNTS: this
+ * follower and its leader are a quorum (follower.c). */
+enum { RAFT_REJECT = 1, RAFT_DISTANT = 2, RAFT_NO_REPLY = 4, RAFT_COUNTS = 8 };
 extern const struct engine_ops engine_raft;
 
 #endif

@@ -16,7 +16,9 @@
 /* Return the height up to which a peer may count this node's disk; 0: none. */
 static uint64_t durable_for(const struct raft *r, const struct raft_peer *peer)
 {
-	bool counts = peer->counts && r->self_role == MEMBER_VOTER &&
+	bool is_wanted =
+		peer->counts || (r->is_distant && peer->role == MEMBER_VOTER);
+	bool counts = is_wanted && r->self_role == MEMBER_VOTER &&
 		      r->members.height <= r->final && r->alone_until == 0 &&
 		      r->durable >= r->term_start && raft_record_durable(r);
 	return counts ? r->durable : 0;
@@ -31,7 +33,7 @@ static void send_append(struct raft *r, struct effects *out,
 	(void)entries_hash(&r->entries, message.height, &message.hash);
 	message.commit = r->commit;
 	message.round = r->round;
-	message.flags = flags;
+	message.flags = flags | (r->is_distant ? RAFT_DISTANT : 0);
 	message.hint = durable_for(r, peer);
 	peer->sent_durable = message.hint;
 	uint64_t commit = min(r->commit, message.height + count);
@@ -136,8 +138,14 @@ void raft_peer_send_commit(
 	uint64_t height = max(r->commit, durable);
 	uint64_t known =
 		max(peer->sent_commit, min(durable, peer->sent_durable));
+	/* A peer that needs other followers for a quorum may get no
+	 * RAFT_PEER_ACK, or ignore it, as release 1.0 does. */
+	bool needs_commit = !peer->counts &&
+			    min(r->commit, peer->next - 1) > peer->sent_commit;
+
 	if (peer->state == PEER_REPLICATE &&
-		min(height, peer->next - 1) > known && has_prev_term(r, peer))
+		(min(height, peer->next - 1) > known || needs_commit) &&
+		has_prev_term(r, peer))
 		send_append(r, out, peer, 0, RAFT_NO_REPLY);
 }
 

@@ -29,6 +29,12 @@ enum {
 	RAFT_ALONE_TIMEOUTS = 20, /* max. election timeouts without quorum */
 	RAFT_LOSER_TIMEOUTS = 4,
 	RAFT_VOTES_MAX = 3, /* max. votes for a candidate that never leads */
+	/* A new leader checks its distance after this many heartbeats. */
+	RAFT_MEASURED_ROUNDS = 8,
+	/* After a quick reply, a peer is near for this many election timeouts.
+	 */
+	RAFT_NEAR_TIMEOUTS = 100,
+	RAFT_SIGNS_MAX = 8, /* maximum of new blocks that are signed at once */
 };
 
 /* Larger terms are invalid, so that sums of terms fit the wire type `height`.
@@ -49,14 +55,17 @@ struct raft_peer {
 	bool must_recover; /* lost its disk, so it acknowledges no block */
 	bool counts;       /* its last reply had RAFT_COUNTS */
 	enum peer_state state;
-	bool waiting;          /* an append of PEER_PROBE is unanswered */
-	uint64_t match;        /* blocks up to here are on the peer's disk */
+	bool waiting; /* an append of PEER_PROBE is unanswered */
+	/* The leader's blocks up to here are on the peer's disk. A follower
+	 * uses this field, too. */
+	uint64_t match;
 	uint64_t match_round;  /* heartbeat round in which `match` was set */
 	uint64_t next;         /* next block to send to the peer */
 	uint64_t sent_commit;  /* highest commit height sent to the peer */
 	uint64_t sent_durable; /* `hint` of the last append to the peer */
 	uint64_t round; /* latest heartbeat round that the peer answered */
 	time_ms received_at;
+	time_ms near_until; /* the peer counts as near before this time */
 	uint32_t inflight_first;
 	uint32_t inflight_count;
 	/* Last height in each append that the peer has not answered. */
@@ -87,6 +96,7 @@ struct raft {
 	struct key self;
 	time_ms election_ms;
 	time_ms heartbeat_ms;
+	time_ms distant_ms; /* see struct engine_config */
 	size_t max_faulty;  /* number of Byzantine voters that are tolerated */
 	bool trusts_commit; /* a committed block is never replaced */
 	time_ms now;        /* time of the current step */
@@ -142,6 +152,7 @@ struct raft {
 	enum engine_role role; /* FOLLOWER, CANDIDATE or LEADER */
 	bool has_leader;
 	struct key leader;
+	bool is_distant; /* the leader has found that its quorum is far away */
 	time_ms election_at;
 	time_ms received_at; /* time of the leader's last message */
 	time_ms timer_at;    /* time of the requested EVENT_TIMER */
@@ -156,10 +167,9 @@ struct raft {
 	size_t voter_count;
 
 	/* State of a follower. */
-	uint64_t leader_match;   /* the log equals the leader's up to here */
-	uint64_t leader_durable; /* the leader's disk has blocks up to here */
-	uint64_t acked;          /* last height that this node acknowledged */
-	bool reply_due;          /* the leader's last message needs a reply */
+	uint64_t leader_match; /* the log equals the leader's up to here */
+	uint64_t acked;        /* last height that this node acknowledged */
+	bool reply_due;        /* the leader's last message needs a reply */
 	bool reply_reject;
 	uint64_t reply_height;
 	uint64_t reply_term; /* term of the leader's block at reply_height */
@@ -179,6 +189,7 @@ struct raft {
 	uint64_t renew_round;
 	time_ms renew_at;
 	uint64_t round;
+	time_ms round_at; /* when that round began */
 	time_ms heartbeat_at;
 	time_ms idle_ms; /* extra pause of idle heartbeats in this term */
 	bool transferring;

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "base/integers.h"
+#include "consensus/raft/members.h"
 
 /* ---- the simulated cluster ---- */
 
@@ -249,6 +250,9 @@ static void plant_bug(struct net *net, struct raft *r)
 	for (size_t i = 0; net->bug == NET_COPIES_COUNT && i < r->peer_count;
 		i++)
 		r->peers[i].must_recover = false;
+	if (net->bug == NET_LEADER_ASSUMED && r->role == ENGINE_FOLLOWER &&
+		r->has_leader)
+		raft_find_peer(r, &r->leader)->match = r->leader_match;
 }
 
 static void step(struct net *net, size_t at, struct event *event)
@@ -262,6 +266,8 @@ static void step(struct net *net, size_t at, struct event *event)
 	effects_clear(&net->effects);
 	plant_bug(net, node->engine);
 	bool led = node->engine->role == ENGINE_LEADER;
+	if (led && net->distant_ms == 0)
+		node->engine->is_distant = net->is_distant;
 	engine_raft.step(node->engine, &net->effects, event);
 	for (size_t i = 0; i < net->effects.count; i++)
 		dispatch(net, at, &net->effects.items[i]);
@@ -387,6 +393,7 @@ void net_start(struct net *net, size_t at)
 			bytes, raft_field_encode(bytes, sizeof(bytes), &field)),
 		.election_ms = net->election_ms,
 		.heartbeat_ms = net->heartbeat_ms,
+		.distant_ms = net->distant_ms,
 		.max_faulty = net->max_faulty,
 		.lost_height = node->lost_height,
 		.must_recover = node->return_payload != 0 &&

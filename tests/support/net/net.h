@@ -129,6 +129,7 @@ enum net_bug {
 	NET_LOSS_UNKNOWN,    /* bug: a node that lost its disk votes at once */
 	NET_COPIES_COUNT,    /* bug: a recovering node's copies count as acks */
 	NET_RETURNS_EARLY,   /* bug: a node votes before its return is final */
+	NET_LEADER_ASSUMED,  /* bug: what a leader sends counts as durable */
 };
 
 /* How an engine gets the certificates of blocks (signatures of a quorum). */
@@ -145,6 +146,12 @@ struct net {
 	time_ms now;
 	time_ms election_ms;
 	time_ms heartbeat_ms;
+	time_ms distant_ms; /* see struct engine_config */
+	/* Each leader acts as if it had measured a distant quorum. */
+	bool is_distant;
+	/* Check that each committed block is on the disks of a quorum. No disk
+	 * may be lost then, and the members must not change. */
+	bool checks_commit;
 	size_t max_faulty; /* Byzantine voters that the nodes tolerate */
 	/* Each event gets this random number, unless draws_random is set. */
 	uint64_t random_value;

@@ -88,6 +88,13 @@ void net_check_send(struct net *net, size_t at, const struct effect *effect)
 			check_ack(net, at, net_find(net, &effect->send.to),
 				&message);
 		return;
+	case RAFT_PEER_ACK:
+		if (message.term != term || node->engine->must_recover)
+			net_violated(
+				net, "acknowledged by a node that may not");
+		check_ack(net, at, net_find(net, &node->engine->leader),
+			&message);
+		return;
 	case RAFT_APPEND:
 	case RAFT_COPY_REPLY:
 	case RAFT_SNAPSHOT:
@@ -167,6 +174,21 @@ void net_check_leader(struct net *net, size_t at)
 	}
 }
 
+static void check_commit(struct net *net, const struct net_node *node)
+{
+	uint64_t height = node->engine->commit;
+	size_t voters = node->engine->voter_count, copies = 0;
+
+	for (size_t i = 0; i < voters; i++) {
+		const struct net_log *disk = &net->nodes[i].disk;
+		copies += height <= disk->base ||
+			  net_log_at(disk, height) ==
+				  net_log_at(&node->chain, height);
+	}
+	if (copies < quorum_of(voters, net->max_faulty))
+		net_violated(net, "committed before a quorum has it on disk");
+}
+
 void net_check_state(struct net *net, size_t at)
 {
 	const struct net_node *node = &net->nodes[at];
@@ -179,4 +201,6 @@ void net_check_state(struct net *net, size_t at)
 		net_violated(net, "engine and chain differ in height");
 	if (status.final > status.tip)
 		net_violated(net, "final above the tip");
+	if (net->checks_commit)
+		check_commit(net, node);
 }

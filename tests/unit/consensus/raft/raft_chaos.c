@@ -237,6 +237,7 @@ static uint64_t run(
 	net->certificates = NET_SIGNED;
 	chaos->calm = (unsigned)(seed % 3) * 5;
 	net->saves_at_once = seed % 4 == 3;
+	net->is_distant = seed % 5 < 2;
 
 	net_start_all(net);
 	for (int i = 0; i < MOVES && net->violation == NULL; i++)

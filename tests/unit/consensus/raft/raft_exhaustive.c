@@ -5,7 +5,9 @@
  * The test tries every order of delivery, every moment at which a disk write
  * ends, and every point at which a node crashes and loses what was not durable.
  * A lost message is one that is never delivered, so losses are covered. After
- * every step, net/net.h checks the invariants. Nothing is random.
+ * every step, net/net.h checks the invariants. Nothing is random. Followers
+ * acknowledge to each other only if a quorum is three, so that takes four
+ * nodes.
  *
  * A state that was reached before is not explored again. A digest of all that
  * can make a difference identifies a state. The digest has no times: an
@@ -40,6 +42,7 @@ struct budget {
 	uint8_t returns; /* announcements of nodes that lost their disk */
 	bool slow_disks; /* a disk write can end later, not only at once */
 	bool empties;    /* appends without blocks are delivered, not dropped */
+	bool distant;    /* there are four nodes, far apart */
 	bool late;       /* a leader adds its first block later, if at all */
 };
 
@@ -54,11 +57,12 @@ struct exploration {
 /* ---- digests that identify a state ---- */
 
 /* Two states are the same if only the names of the nodes differ. So compute a
- * digest for each renaming, and take the least one. */
-enum { NODES = 3, NAMINGS = 6 };
+ * digest for each renaming, and take the least one. A fourth node keeps its
+ * name. */
+enum { NODES = 3, NODES_MAX = 4, NAMINGS = 6 };
 
-static const uint8_t namings[NAMINGS][NODES] = {
-	{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}};
+static const uint8_t namings[NAMINGS][NODES_MAX] = {{0, 1, 2, 3}, {0, 2, 1, 3},
+	{1, 0, 2, 3}, {1, 2, 0, 3}, {2, 0, 1, 3}, {2, 1, 0, 3}};
 
 static uint64_t mix_key(
 	uint64_t sum, const uint8_t *names, bool is, const struct key *key)
@@ -77,6 +81,8 @@ static uint64_t mix_blocks(uint64_t sum, const uint32_t *blocks, size_t count)
 static uint64_t mix_peer(
 	uint64_t sum, const struct raft *r, const struct raft_peer *peer)
 {
+	if (r->role == ENGINE_FOLLOWER)
+		return mix(sum, peer->match);
 	sum = mix(sum, (uint64_t)peer->must_recover << 16 |
 			       (uint64_t)peer->voted << 8 | peer->waiting);
 	if (r->role != ENGINE_LEADER)
@@ -91,7 +97,7 @@ static uint64_t mix_peer(
 static uint64_t mix_peers(
 	uint64_t sum, const uint8_t *names, const struct raft *r)
 {
-	for (uint8_t name = 0; name < NODES; name++) {
+	for (uint8_t name = 0; name <= r->peer_count; name++) {
 		for (size_t i = 0; i < r->peer_count; i++) {
 			const struct raft_peer *peer = &r->peers[i];
 			if (names[peer->key.bytes[0] - 'A'] == name)
@@ -116,7 +122,7 @@ static uint64_t mix_engine(
 
 	if (r->role == ENGINE_FOLLOWER) {
 		sum = mix(sum, r->leader_match << 32 | r->acked);
-		sum = mix(sum, r->leader_durable << 32 | r->reply_round);
+		sum = mix(sum, r->reply_round << 1 | r->is_distant);
 		if (r->reply_due)
 			sum = mix(sum, r->reply_height << 32 |
 					       r->reply_term << 1 |
@@ -125,9 +131,7 @@ static uint64_t mix_engine(
 
 	if (r->role == ENGINE_LEADER)
 		sum = mix(sum, r->term_start << 32 | r->round);
-	if (r->role != ENGINE_FOLLOWER)
-		sum = mix_peers(sum, names, r);
-	return sum;
+	return mix_peers(sum, names, r);
 }
 
 /* Add the engine's record to the digest: the term, whether the node has voted,
@@ -164,8 +168,8 @@ static uint64_t mix_node(
 static uint64_t digest_nodes(const struct net *net, const uint8_t *names)
 {
 	uint64_t sum = 1;
-	for (uint8_t name = 0; name < NODES; name++) {
-		for (size_t i = 0; i < NODES; i++) {
+	for (uint8_t name = 0; name < net->node_count; name++) {
+		for (size_t i = 0; i < net->node_count; i++) {
 			if (names[i] == name)
 				sum = mix_node(sum, names, &net->nodes[i]);
 		}
@@ -524,7 +528,8 @@ static struct result try_all(const char *name, const struct budget *budget,
 		fault == NET_NO_BUG ? STATES_MAX : PLANTED_MAX);
 
 	struct net *net = search->nets[0];
-	net_init(net, NODES, 0, 0);
+	net_init(net, budget->distant ? NODES_MAX : NODES, 0, 0);
+	net->is_distant = net->checks_commit = budget->distant;
 	net->saves_at_once = false;
 	net->bug = fault;
 	net->only_global = fault != NET_NO_BUG;
@@ -532,6 +537,8 @@ static struct result try_all(const char *name, const struct budget *budget,
 	if (old_terms)
 		set_old_terms(net);
 	net_start_all(net);
+	if (budget->distant) /* that election would multiply the states */
+		net_elect(net, NODES_MAX - 1);
 
 	clock_t begun = clock();
 	enter(search, 0, budget);
@@ -611,6 +618,19 @@ TEST(figure_8)
 		true);
 }
 
+TEST(distant_nodes)
+{
+	expect_clean("distant, a crash, slow disks, an entry",
+		(struct budget){.entries = 1,
+			.crashes = 1,
+			.slow_disks = true,
+			.distant = true},
+		false);
+	expect_clean("distant, an election, an entry",
+		(struct budget){.elections = 1, .entries = 1, .distant = true},
+		false);
+}
+
 /* The largest scenarios take longer than all others together. They run only if
  * the program has an argument. */
 static void test_large(void **state)
@@ -630,6 +650,15 @@ static void test_large(void **state)
 		false);
 	expect_clean("a crash, two elections, two entries",
 		(struct budget){.elections = 2, .entries = 2, .crashes = 1},
+		false);
+	expect_clean("distant, slow disks, an election, an entry",
+		(struct budget){.elections = 1,
+			.entries = 1,
+			.slow_disks = true,
+			.distant = true},
+		false);
+	expect_clean("distant, appends without blocks, an entry",
+		(struct budget){.entries = 1, .empties = true, .distant = true},
 		false);
 }
 
@@ -659,6 +688,10 @@ TEST(planted_faults_are_found)
 	expect_bug("copies counted", loss, false, NET_COPIES_COUNT);
 	expect_bug(
 		"a return before it is final", loss, false, NET_RETURNS_EARLY);
+	struct budget distant = {
+		.entries = 1, .slow_disks = true, .distant = true};
+	expect_bug("the leader's disk assumed", distant, false,
+		NET_LEADER_ASSUMED);
 }
 
 int main(int argc, char **argv)

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "consensus/raft/members.h"
 #include "support/net/net.h"
 
 enum { A, B, C, D, E, F };
@@ -37,6 +38,14 @@ static inline const struct raft *engine(size_t node)
 static inline bool leads(size_t node)
 {
 	return engine(node)->role == ENGINE_LEADER;
+}
+
+/* Return up to which height `peer` has the leader's blocks, as far as `node`
+ * has been told. */
+static inline uint64_t disk_of(size_t peer, size_t node)
+{
+	struct key key = net_key(peer);
+	return raft_find_peer(net.nodes[node].engine, &key)->match;
 }
 
 /* Check the terms of a node's blocks: "112" is a log of three blocks. */

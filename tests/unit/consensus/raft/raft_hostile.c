@@ -68,7 +68,7 @@ static void lie(size_t from, size_t to)
 
 	(void)entries_term(&r->entries, prev, &term);
 	struct raft_message message = {
-		.kind = draw(13),
+		.kind = draw(RAFT_PEER_ACK + 2),
 		.term = near(r->term),
 		.height = prev,
 		.log_term = near(term),
@@ -94,6 +94,8 @@ static void lie(size_t from, size_t to)
 		message.log_term = draw(2) == 0 ? 0 : message.log_term;
 	}
 
+	if (message.kind == RAFT_PEER_ACK && draw(4) > 0)
+		memcpy(message.hash.bytes, r->leader.bytes, KEY_SIZE);
 	if (r->reads.count > 0 && draw(3) == 0)
 		message.round = r->reads.round;
 	net_inject(&net, from, to, &message, blocks, count);
@@ -152,6 +154,7 @@ TEST(no_message_stops_a_node)
 		random_seed(&net.random, seed);
 		net.draws_random = true;
 		net.only_global = true;
+		net.is_distant = seed % 5 < 2;
 		net.watch = watch;
 		net_start_all(&net);
 		for (int i = 0; i < MOVES; i++)

@@ -585,7 +585,7 @@ TEST(a_follower_counts_only_its_own_disk)
 	write_at_a();
 	while (net_deliver(&net, A, C))
 		continue;
-	assert_int_equal(engine(C)->leader_durable, 2);
+	assert_int_equal(disk_of(A, C), 2);
 	assert_int_equal(engine(C)->commit, 1);
 }
 
@@ -641,7 +641,7 @@ TEST(two_of_four_are_no_quorum)
 			.height = 2,
 			.log_term = 1,
 			.hint = 2});
-	assert_int_equal(engine(B)->leader_durable, 2);
+	assert_int_equal(disk_of(A, B), 2);
 	assert_int_equal(net.nodes[B].signed_height, 1);
 }
 
