@@ -423,6 +423,7 @@ void host_init(struct replica *replica, struct view field, bool leads_first)
 		.pow = replica->config.genesis->pow,
 		.election_ms = replica->config.election_ms,
 		.heartbeat_ms = replica->config.heartbeat_ms,
+		.distant_ms = replica->config.distant_ms,
 		.lost_height = replica->recovery.lost_height,
 		.final_height = replica->config.disk.final_height,
 		.must_recover = replica->recovery.needed,

@@ -31,12 +31,6 @@ static bool is_complete(const struct replica *replica)
 	       batched < replica->pool.txs_added - convoy->txs_added;
 }
 
-static bool waits_for_convoy(const struct replica *replica)
-{
-	return replica->tick.now < replica->convoy.until &&
-	       !is_complete(replica);
-}
-
 /* Begin the wait if this node's last block has just been committed. */
 static void expect_convoy(struct replica *replica)
 {
@@ -56,6 +50,7 @@ static void note_built(struct replica *replica, uint64_t height)
 	const struct convoy *last = &replica->convoy;
 	struct convoy next = {
 		.height = height,
+		.built_at = replica->tick.now,
 		.txs_added = replica->pool.txs_added,
 		.batched_added = replica->pool.batched_added,
 		/* If leaders take turns, the others have answered most. */
@@ -75,12 +70,35 @@ static void note_built(struct replica *replica, uint64_t height)
 	replica->convoy = next;
 }
 
+/* ---- the pipeline between distant nodes ----
+ *
+ * A transaction that waits for the last block's commit loses up to a round
+ * trip. So a distant leader builds the next block after a short gap. The engine
+ * still limits the blocks that are not final (RAFT_WINDOW), and the mempool has
+ * room to take them all back. While the members change, blocks go one by one,
+ * because a block that is built meanwhile must refuse a further change. */
+
+static bool is_pipelined(const struct replica *replica)
+{
+	return replica->host.status.is_distant &&
+	       replica->host.job.type == EFFECT_PROPOSE &&
+	       replica->host.job.job.member_free;
+}
+
+/* Return the time until which a few transactions wait for more. */
+static time_ms held_until(const struct replica *replica)
+{
+	if (is_pipelined(replica))
+		return replica->convoy.built_at + PIPELINE_GAP_MS;
+	return is_complete(replica) ? 0 : replica->convoy.until;
+}
+
 time_ms replica_block_due(const struct replica *replica)
 {
 	time_ms at = pool_first_tx_at(replica);
 
-	if (at < replica->convoy.until && waits_for_convoy(replica))
-		return replica->convoy.until;
+	if (at < held_until(replica))
+		at = held_until(replica);
 	return at > replica->tick.now ? at : INT64_MAX;
 }
 
@@ -107,15 +125,19 @@ static bool should_build(const struct replica *replica)
 	if (uncommitted == 0 &&
 		state_block_due(replica->ledger.state) <= replica->tick.wall)
 		return true;
-	return (are_many ? uncommitted < BUILD_UNCOMMITTED_MAX
-			 : uncommitted == 0 && !waits_for_convoy(replica)) &&
+
+	uint64_t uncommitted_max = are_many ? BUILD_UNCOMMITTED_MAX : 1;
+	if (is_pipelined(replica))
+		uncommitted_max = PIPELINE_BLOCKS_MAX;
+	return uncommitted < uncommitted_max &&
+	       (are_many || replica->tick.now >= held_until(replica)) &&
 	       pool_has_txs(replica);
 }
 
-/*~ Only one block at a time is uncommitted, until a quarter of a block waits.
- * The transactions that arrive while a majority writes this block to disk make
- * the next block. So batches grow with the load, and a single transaction never
- * waits for others to arrive. */
+/*~ Between near nodes, only one block at a time is uncommitted, until a quarter
+ * of a block waits. The transactions that arrive while a majority writes this
+ * block to disk make the next block. So batches grow with the load, and a
+ * single transaction never waits for others to arrive. */
 static bool build_block(struct replica *replica, struct engine_block *built,
 	struct replica_effects *out)
 {

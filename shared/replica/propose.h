@@ -7,6 +7,8 @@
 enum {
 	CONVOY_WAIT_MS = 5, /* from the last block's commit on */
 	CONVOY_PAUSE_MS_MAX = 1000,
+	PIPELINE_GAP_MS = 4,      /* between two blocks that are not large */
+	PIPELINE_BLOCKS_MAX = 12, /* uncommitted ones */
 };
 
 /* The batch-signed transactions that a leader expects for its next block. */
@@ -14,6 +16,7 @@ struct convoy {
 	/* This node's last block, the mempool's counts when it was built, and
 	 * how many batch-signed transactions had come for it. */
 	uint64_t height, txs_added, batched_added, size;
+	time_ms built_at;
 	bool is_committed; /* that block is; the rest is set then */
 	uint64_t expected; /* batch-signed transactions since that block */
 	time_ms until;     /* the end of the wait; 0: there is none */

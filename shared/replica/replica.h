@@ -71,6 +71,8 @@ struct replica_disk {
 	struct restored restored; /* the backup that all nodes restored */
 };
 
+enum { REPLICA_DISTANT_MS = 8 }; /* time for two blocks of a pipeline */
+
 struct replica_config {
 	/* The first engine of the ledger. The authority can change it later
 	 * (`set_engine`), unless this engine mines. */
@@ -81,6 +83,9 @@ struct replica_config {
 	time_ms election_ms;  /* the election timeout, as in RAFT §5.2 */
 	time_ms heartbeat_ms; /* between a leader's messages; much shorter */
 	time_ms skew_ms;      /* how far a block may be ahead of tick.wall */
+	/* A leader pipelines its blocks if the round trip to a quorum takes at
+	 * least this long: REPLICA_DISTANT_MS, or 0 for never. */
+	time_ms distant_ms;
 
 	bool mesh; /* send transactions to all members, not only the leader */
 	enum replica_mine mine; /* when to mine, if the engine mines */
@@ -109,7 +114,7 @@ enum err replica_step(struct replica *replica,
  * REPLICA_EVENT_FLUSH although nothing has arrived. INT64_MAX: never. The first
  * is for asking again for the signatures that clients wait for. The second is
  * for transactions that no block may have yet: their wallets have used up
- * their share of work, or the leader expects more (propose.c). */
+ * their share of work, or the leader waits for more (propose.c). */
 time_ms replica_due(const struct replica *replica);
 time_ms replica_block_due(const struct replica *replica);
 /* True if a REPLICA_EVENT_SIGN would sign a block. */

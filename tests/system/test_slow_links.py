@@ -8,10 +8,10 @@ elsewhere.
 import itertools
 import re
 
-from cluster import BIN, SANITIZED, Cluster, run, until
+from cluster import BIN, SANITIZED, Cluster, run, until, wait_finals
 from slow_link import Relay, reserve
 
-CLIENT_MS, NODE_MS = 600, 300
+CLIENT_MS, NODE_MS, PIPELINE_MS = 600, 300, 100
 RESERVED_S = 10
 
 
@@ -49,3 +49,22 @@ def test_nodes_name_the_setting():
         terms = [cluster.log(name).count(" in term ") for name in names]
         print(f"reserved in {reserve(cluster):.1f} s")
         assert terms == [cluster.log(name).count(" in term ") for name in names], "another election"
+
+
+def test_distant_nodes_pipeline_their_blocks():
+    """Without a pipeline, a leader has one block that is not committed, and one
+    or two that wait for signatures."""
+    with Cluster(nodes=3, chaos=True) as cluster:
+        names = [node["name"] for node in cluster.json["nodes"]]
+        for one, other in itertools.combinations(names, 2):
+            cluster.script("delay", one, other, PIPELINE_MS)
+        # A leader that has measured the links without delay would keep that result.
+        cluster.script("stop", cluster.wait_leader())
+
+        def is_pipelined():
+            chain = cluster.chains(cluster.wait_leader())[0]
+            return chain["height"] - chain["final_height"] >= 5
+
+        with cluster.traffic(40) as traffic:
+            until(is_pipelined, 60, "five blocks under way")
+            wait_finals(traffic, 20)

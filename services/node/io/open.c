@@ -98,6 +98,7 @@ static enum err open_replica(struct io *io, char why[300])
 		.election_ms = io->config.election_ms,
 		.heartbeat_ms = io->config.heartbeat_ms,
 		.skew_ms = io->config.skew_ms,
+		.distant_ms = REPLICA_DISTANT_MS,
 		.mesh = io->config.mesh,
 		.mine = io->config.mine,
 		.disk.base = block_log_base(io->log),

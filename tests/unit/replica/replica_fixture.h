@@ -170,6 +170,7 @@ static void init_replica(const char *engine, enum replica_mine mine)
 		.election_ms = ELECTION_MS,
 		.heartbeat_ms = HEARTBEAT_MS,
 		.skew_ms = SKEW_MS,
+		.distant_ms = REPLICA_DISTANT_MS,
 		.mine = mine,
 		.disk = self.disk,
 	};
