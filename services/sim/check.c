@@ -118,7 +118,7 @@ static bool is_voted(const struct sim_node *node, const struct sim_block *block)
  * a quorum of one voter more or one fewer is accepted too.
  */
 static void check_durable(struct sim_world *world, const struct sim_node *node,
-	const struct sim_block *block)
+	const struct sim_block *block, const char *stage)
 {
 	const struct checker *checker = &world->checker;
 	bool voted = is_voted(node, block);
@@ -151,8 +151,8 @@ static void check_durable(struct sim_world *world, const struct sim_node *node,
 
 	if (!enough)
 		world_fail(world, RESULT_WRONG,
-			"height %llu is final and durable on %zu of %zu votes",
-			(big)block->ref.header.height, has, all);
+			"height %llu is %s and durable on %zu of %zu votes",
+			(big)block->ref.header.height, stage, has, all);
 }
 
 static void check_next(struct sim_world *world, const struct sim_block *block)
@@ -361,7 +361,7 @@ void check_final(struct sim_world *world, const struct sim_node *node,
 	}
 
 	check_next(world, block);
-	check_durable(world, node, block);
+	check_durable(world, node, block, "final");
 	if (world->result != RESULT_PASSED)
 		return;
 
@@ -400,6 +400,13 @@ void check_signed(struct sim_world *world, const struct sim_node *node,
 			"node %u signs two blocks at height %llu", node->number,
 			(big)height);
 	*at = block;
+
+	/* With `raft`, a voter signs only committed blocks, unless its leader
+	 * lies. The checker has only the members of the final blocks. */
+	if (replica_epoch(node->replica).engine == CHAIN_RAFT &&
+		height > world->checker.final_tip && world->lies.count == 0 &&
+		world->fault.member_changes == 0 && !world->options->by_hand)
+		check_durable(world, node, block, "signed");
 }
 
 void check_transitions(struct sim_world *world, const struct sim_node *node,

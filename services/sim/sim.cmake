@@ -20,6 +20,7 @@ target_link_options(perch-sim PRIVATE
 	-Wl,--wrap=state_executed_tx,--wrap=arena_rollback,--wrap=contract_execute
 	-Wl,--wrap=signer_answer_query,--wrap=saves_have_done
 	-Wl,--wrap=saves_verified,--wrap=signature_make,--wrap=signature_check
+	-Wl,--wrap=raft_on_peer_ack
 	-Wl,--wrap=bft_load,--wrap=bft_store_record,--wrap=bft_read_record
 	-Wl,--wrap=bft_send_states,--wrap=bft_is_quorum,--wrap=engine_quorum)
 # bug_flight.c names the functions that it replaces.

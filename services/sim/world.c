@@ -83,12 +83,13 @@ static void trace_raft(struct sim_world *world, struct view bytes)
 		return;
 	static const char *const kinds[] = {"?", "pre-vote", "pre-vote reply",
 		"vote", "vote reply", "append", "append reply", "snapshot",
-		"snapshot reply", "timeout-now", "read", "read reply"};
+		"snapshot reply", "timeout-now", "?", "?", "successor", "read",
+		"read reply", "copy reply", "peer ack"};
 	trace_remark(&world->trace,
 		"%s term %" PRIu64 " height %" PRIu64 " (term %" PRIu64
 		") commit %" PRIu64 " round %" PRIu64 " flags %" PRIu64
 		" hint %" PRIu64 " (term %" PRIu64 ")",
-		message.kind < 12 ? kinds[message.kind] : "?", message.term,
+		message.kind <= 16 ? kinds[message.kind] : "?", message.term,
 		message.height, message.log_term, message.commit, message.round,
 		message.flags, message.hint, message.hint_term);
 }

@@ -78,6 +78,9 @@ struct sim_world {
 	bool healed;
 	time_ms election_ms, heartbeat_ms;
 	bool mesh;
+	/* So many nodes share a site, and the sites are far apart. 0: all nodes
+	 * are near, and no leader pipelines its blocks. */
+	size_t site_nodes;
 	struct replica_limits limits;
 	struct plan_queue plans;
 	uint64_t same_time; /* events so far at now_us */

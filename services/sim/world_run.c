@@ -95,6 +95,10 @@ static void draw_settings(
 	world->election_ms = world_between(world, 100, 300);
 	world->heartbeat_ms = world->election_ms / 6;
 	world->mesh = world_chance(world, 300);
+	/* Two of seven networks have distant sites, of one or two nodes. */
+	world->site_nodes = 0;
+	if (options->engine->chain == CHAIN_RAFT && world->seed % 7 < 2)
+		world->site_nodes = 1 + world->seed % 7;
 	world->limits = replica_limits_small;
 	world->limits.snapshot_every = (uint64_t)world_between(world, 4, 40);
 	/* With small slices, blocks, reverts and crashes fall into a snapshot.

@@ -55,6 +55,7 @@ static struct replica *fresh_replica(
 		.election_ms = world->election_ms / (is_eager ? 2 : 1),
 		.heartbeat_ms = world->heartbeat_ms,
 		.skew_ms = SKEW_MS,
+		.distant_ms = world->site_nodes > 0 ? REPLICA_DISTANT_MS : 0,
 		.mesh = world->mesh,
 		/* A Byzantine node signs anything. */
 		.ignores_rollback =

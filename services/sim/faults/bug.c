@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "consensus/raft/follower.h"
 #include "replica/saves.h"
 #include "replica/signer.h"
 #include "sim/world.h"
@@ -231,6 +232,18 @@ bool __wrap_saves_verified(struct saves *saves, uint64_t task);
 bool __wrap_saves_verified(struct saves *saves, uint64_t task)
 {
 	return __real_saves_verified(saves, task) || planted == BUG_LATE_RESULT;
+}
+
+void __real_raft_on_peer_ack(struct raft *r, struct effects *out,
+	const struct key *from, const struct raft_message *message);
+void __wrap_raft_on_peer_ack(struct raft *r, struct effects *out,
+	const struct key *from, const struct raft_message *message);
+void __wrap_raft_on_peer_ack(struct raft *r, struct effects *out,
+	const struct key *from, const struct raft_message *message)
+{
+	__real_raft_on_peer_ack(r, out, from, message);
+	for (size_t i = 0; planted == BUG_PEER_ACK && i < r->peer_count; i++)
+		__real_raft_on_peer_ack(r, out, &r->peers[i].key, message);
 }
 
 /* Overlook an invalid signature, or take the result of a write for the block

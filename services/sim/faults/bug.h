@@ -57,6 +57,8 @@
 		"a node signs any block that another one asks for")            \
 	X(FORGET_SAVE, "forget-save",                                          \
 		"a write counts as done before it is on disk")                 \
+	X(PEER_ACK, "peer-ack",                                                \
+		"a follower takes one peer's acknowledgement for that of all") \
 	X(ANY_SIGNATURE, "any-signature",                                      \
 		"a Byzantine node's invalid signature under a block counts "   \
 		"as valid")                                                    \

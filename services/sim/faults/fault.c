@@ -46,9 +46,17 @@ bool fault_parse(const char *text, unsigned *bits)
 void fault_reset_links(struct sim_world *world)
 {
 	const struct link calm = {.latency_us = 300, .jitter_us = 700};
-	for (size_t i = 0; i < world->node_count; i++)
-		for (size_t j = 0; j < world->node_count; j++)
-			world->net.links[i][j] = calm;
+	size_t site = world->site_nodes;
+
+	for (size_t i = 0; i < world->node_count; i++) {
+		for (size_t j = 0; j < world->node_count; j++) {
+			struct link *link = &world->net.links[i][j];
+			*link = calm;
+			if (site > 0 && i / site != j / site) /* 5 to 15 ms */
+				link->latency_us =
+					world->election_ms * 1000 / 20;
+		}
+	}
 	world->net.client = calm;
 }
 
