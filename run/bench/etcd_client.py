@@ -8,6 +8,7 @@ gRPC itself, which is HTTP/2 with protobuf messages. It needs about 25 us of
 processor time for a request. All requests share one connection.
 """
 
+import select
 import socket
 import struct
 import time
@@ -82,10 +83,7 @@ def is_granted(body):
     return body[7 + body[6] : 9 + body[6]] == GRANTED
 
 
-def load(port, seconds, clients, prefix, pads):
-    """Keep `clients` requests under way. Return the duration in seconds, the
-    number of answers, and the times of those that granted a window, in
-    microseconds."""
+def connect(port):
     connection = socket.create_connection(("127.0.0.1", port))
     connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     # The window of 2 GB for all answers together is never used up.
@@ -94,6 +92,14 @@ def load(port, seconds, clients, prefix, pads):
         + frame(SETTINGS, 0, 0, b"")
         + frame(8, 0, 0, struct.pack(">I", 0x7FFF0000))
     )
+    return connection
+
+
+def load(port, seconds, clients, prefix, pads):
+    """Keep `clients` requests under way. Return the duration in seconds, the
+    number of answers, and the times of those that granted a window, in
+    microseconds."""
+    connection = connect(port)
     number, answered, granted, sent = 0, 0, [], {}
     begin = time.monotonic()
     out = []
@@ -124,3 +130,27 @@ def load(port, seconds, clients, prefix, pads):
             out.append(frame(kind, ACK, 0, body if kind == PING else b""))
     connection.close()
     return time.monotonic() - begin, answered, granted
+
+
+def load_at_rate(port, seconds, rate, prefix):
+    """Ask for `rate` free windows a second, without waiting for answers. Return
+    the time of each, in microseconds."""
+    count, sent, granted = int(seconds * rate), [], []
+    with connect(port) as connection:
+        begin = time.monotonic()
+        for kind, flags, stream, body in frames(connection):
+            if kind == DATA:
+                assert is_granted(body), "etcd has refused a free window"
+                granted.append(1e6 * (time.monotonic() - sent[stream // 2]))
+            elif kind in (SETTINGS, PING) and not flags & ACK:
+                connection.sendall(frame(kind, ACK, 0, body if kind == PING else b""))
+            if len(granted) == count:
+                break
+            while kind is None and len(sent) < count:
+                wait_s = max(0, begin + len(sent) / rate - time.monotonic())
+                if select.select([connection], [], [], wait_s)[0]:
+                    break
+                number = len(sent)
+                sent.append(time.monotonic())
+                connection.sendall(request(2 * number + 1, b"%s/%d" % (prefix, number)))
+    return granted

@@ -345,12 +345,29 @@ class DistantPostgreSQL(PostgreSQL):
 class Etcd(Peer):
     JOBS = {"1": 1, "64": 64}  # requests under way
 
+    def __init__(self, members=3, delay_ms=0):
+        """With `delay_ms`, each message between two members takes that long."""
+        super().__init__()
+        self.members, self.delay_ms = members, delay_ms
+
+    def urls(self, group):
+        first = self.first_port + group * self.members
+        return [f"http://127.0.0.1:{port}" for port in range(first, first + self.members)]
+
+    def start_relay(self, fronts, backs):
+        for front, back in zip(fronts, backs):
+            self.write("links", f"one other {front} {back}\n".replace("http://", ""))
+        self.write("rules", f"1\ndelay one other {self.delay_ms}\n")
+        # `nobody` may have no access to the checkout.
+        self.processes.append(subprocess.Popen([program("perch-relay"), self.dir]))
+
     def start(self):
-        ports = range(self.first_port, self.first_port + 6)
-        self.clients = [f"http://127.0.0.1:{port}" for port in ports[:3]]
-        peers = [f"http://127.0.0.1:{port}" for port in ports[3:]]
+        self.clients, listens = self.urls(0), self.urls(1)
+        peers = self.urls(2) if self.delay_ms else listens
+        if self.delay_ms:
+            self.start_relay(peers, listens)
         members = ",".join(f"m{i}={peer}" for i, peer in enumerate(peers))
-        for i, (client, peer) in enumerate(zip(self.clients, peers)):
+        for i, (client, listen, peer) in enumerate(zip(self.clients, listens, peers)):
             name = f"m{i}"
             self.spawn(
                 name,
@@ -364,7 +381,7 @@ class Etcd(Peer):
                 "--advertise-client-urls",
                 client,
                 "--listen-peer-urls",
-                peer,
+                listen,
                 "--initial-advertise-peer-urls",
                 peer,
                 "--initial-cluster",
@@ -388,6 +405,11 @@ class Etcd(Peer):
                 self.port = int(url.rsplit(":", 1)[1])
                 return True
         return False
+
+    def reserve_at_rate(self, seconds, rate):
+        until(self.find_leader, "a leader of etcd")
+        times = etcd_client.load_at_rate(self.port, seconds, rate, b"%d" % time.monotonic_ns())
+        return {"p50_ms": statistics.median(times) / 1000}
 
     def reserve(self, seconds, job):
         meter = Meter(

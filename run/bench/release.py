@@ -12,6 +12,8 @@ Times are measured in alternating rounds, and bytes once. The parts are:
   link        a booking on an open connection over a slow link, and PostgreSQL's
   companies   the throughput of 8 companies with 64 requests under way
   bft         the time of one client's booking, with `bft` between distant nodes
+  distant_3   the time until final with 3 distant nodes, also against etcd
+  distant_5   the same with 5 nodes
 """
 
 import argparse
@@ -19,6 +21,7 @@ import contextlib
 import functools
 import itertools
 import json
+import shutil
 import time
 from pathlib import Path
 
@@ -36,6 +39,8 @@ NODES_MS = 16  # each way, between distant nodes
 COMMANDS = 10  # of the wallet, in each round
 ARCHIVED = 100_000
 AT_ONE_PORT = 8000
+CITY_RATE = 47  # transactions a second
+MEASURED_S = 2  # by then, a new leader has measured its distance
 
 
 class Side:
@@ -167,10 +172,30 @@ def bft(side, options):
             yield without_name(load)
 
 
+def distant(nodes, side, options):
+    # libperch holds a request back while its wallet has another one under way.
+    job = "--rate", CITY_RATE, "--flight", 16, "--wallets", 16, "--prove"
+    with machine.Distant(NODES_MS, build=side.build, nodes=nodes, wallets=16) as cluster:
+        cluster.load(MEASURED_S, *job)
+        while True:
+            load = cluster.load(options.seconds, *job)
+            yield {field: load[field] for field in ("p50_ms", "p99_ms", "lost", "leader_us")}
+
+
+def distant_etcd(members, options):
+    with peers.Etcd(members, NODES_MS) as etcd:
+        etcd.reserve_at_rate(1, CITY_RATE)
+        while True:
+            yield etcd.reserve_at_rate(options.seconds, CITY_RATE)
+
+
 PARTS = {
     part.__name__: part
     for part in (wallet, archive, first, javascript, inquire, link, companies, bft)
 }
+PARTS |= {f"distant_{count}": functools.partial(distant, count) for count in (3, 5)}
+# In these parts, etcd is a third side, if it is installed.
+ETCD_PARTS = {f"distant_{count}": functools.partial(distant_etcd, count) for count in (3, 5)}
 
 
 def alternate(directory, part, sides, options):
@@ -180,6 +205,8 @@ def alternate(directory, part, sides, options):
             name: stack.enter_context(contextlib.closing(PARTS[part](side, options)))
             for name, side in sides.items()
         }
+        if part in ETCD_PARTS and shutil.which("etcd"):
+            runs["etcd"] = stack.enter_context(contextlib.closing(ETCD_PARTS[part](options)))
         for measured in itertools.islice(zip(*runs.values()), options.rounds):
             for name, result in zip(runs, measured):
                 out.add(name=f"{name}_{part}", **result)

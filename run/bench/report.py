@@ -112,6 +112,13 @@ def link_against_postgresql(results):
     return own / other, f"{number(own)} and {number(other)} ms"
 
 
+def against_etcd(part):
+    def old(results):
+        return f"; 1.0.0 needs {number(results.get('old_' + part, 'p50_ms'))} ms"
+
+    return ratio("new_" + part, "etcd_" + part, "p50_ms", "ms", old)
+
+
 def share_of_checks(results):
     rate = results.get("5_nodes_256", "tx_per_second")
     most = 1e6 / results.check_us() * os.cpu_count() / 5
@@ -330,6 +337,13 @@ TABLES = {
             "<= 0.78",
             against_release("bft", "p50_ms", "ms"),
         ),
+        (
+            "Time until final with 3 distant nodes at 47 transactions a second, against etcd",
+            "times",
+            "<= 1.05",
+            against_etcd("distant_3"),
+        ),
+        ("The same with 5 nodes and 5 members", "times", "<= 1.5", against_etcd("distant_5")),
     ],
     "A country": [
         (
