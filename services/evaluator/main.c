@@ -208,17 +208,23 @@ static void follow(struct evaluator *evaluator, time_ms wait_ms)
 		       archive_is_committing(evaluator->archive);
 	bool has_query;
 	bool is_saving = saver_step(&evaluator->saver);
+	bool is_behind = signatures_are_behind(evaluator) || is_full;
 	struct perch_event event;
 
+	bus_set_idle(evaluator->server.socket,
+		!is_behind && !is_saving && !evaluator->marking.is_needed);
 	if (evaluator->marking.is_needed && !is_full) {
 		gaps_mark(evaluator);
 		bus_wait(evaluator->bus, NULL, NULL, 0, -1, NULL, 0);
-	} else if (signatures_are_behind(evaluator) || is_full) {
+	} else if (is_behind) {
 		bus_wait(evaluator->bus, &evaluator->server.socket, &has_query,
 			1, -1, NULL, is_saving ? 0 : BEHIND_MS);
 	} else if (perch_next(evaluator->client, &event,
 			   present_wait(evaluator, is_saving ? 0 : wait_ms))) {
 		on_event(evaluator, &event);
+		/* More blocks may wait, and they come first. */
+		if (event.type == PERCH_EVENT_BLOCK)
+			bus_set_idle(evaluator->server.socket, false);
 	}
 
 	if (archive_is_due(evaluator->archive))

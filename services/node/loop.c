@@ -59,6 +59,14 @@ static bool is_leader(const struct node *node)
 	return leads;
 }
 
+static bool is_idle(const struct node *node)
+{
+	bool idle = true;
+	for (size_t i = 0; i < node->chain_count; i++)
+		idle = idle && io_is_idle(node->chains[i].io);
+	return idle;
+}
+
 /* Wait for a socket or until a timer is due. Return true after a signal. */
 static bool wait(struct node *node, int signal_fd, time_ms most)
 {
@@ -127,6 +135,7 @@ int node_run(struct node *node, int signal_fd)
 		io_start(node->chains[i].io);
 
 	while (!node->halted && clock_monotonic() < leave_at) {
+		bus_set_idle(node->server.socket, !more && is_idle(node));
 		bool signalled = wait(node, signal_fd, more ? 0 : ROUND_MS_MAX);
 		more = work(node);
 		more |= update_keys(node);

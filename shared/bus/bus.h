@@ -174,6 +174,10 @@ MUST_CHECK enum err bus_answer(struct bus_socket *socket,
  * time must wait with its next request. All clients without an enrolled key
  * have one share together, and so have the keys of a party. */
 void bus_charge(struct bus_socket *socket, uint64_t extra);
+/* Say whether the server has finished all work, also that of its earlier
+ * requests. If so, enrolled clients that have used up their share get one short
+ * turn. Call this on a BUS_REQUEST_SERVER before each wait. */
+void bus_set_idle(struct bus_socket *socket, bool is_idle);
 /* Close a connection to a BUS_REQUEST_SERVER in a second or two, when the
  * client has got the last answers. `client`: as in struct bus_message. */
 void bus_dismiss(struct bus_socket *socket, uint32_t client);

@@ -159,16 +159,10 @@ static void account_for(struct bus_socket *socket, uint32_t id,
 		THROTTLE_MESSAGE_COST + part_count, socket->received_at);
 }
 
-/* Receive a waiting request whose client may use the server's time again.
- * Return false if there is none. */
-static bool receive_queued(struct bus_socket *socket, struct bus_message *out)
+/* Receive a request that has waited, and free it. id: its connection. */
+static void receive_queued(struct bus_socket *socket, struct bus_message *out,
+	struct queued_request *request, uint32_t id)
 {
-	uint32_t id;
-	struct queued_request *request = throttle_next(
-		socket->throttle, &id, socket->bus->proxy, socket->received_at);
-
-	if (request == NULL)
-		return false;
 	memcpy(socket->parts, request->parts,
 		request->count * sizeof(request->parts[0]));
 	socket->part_count = request->count;
@@ -178,25 +172,48 @@ static bool receive_queued(struct bus_socket *socket, struct bus_message *out)
 	enum err err = fill_message(socket, socket->part_count, out);
 	CHECK(err == ERR_OK); /* only valid requests are queued */
 	out->client = id;
-	return true;
+}
+
+/* Receive a waiting request in idle time. ERR_TIMEOUT: there is none. */
+static enum err receive_spare(
+	struct bus_socket *socket, struct bus_message *out)
+{
+	uint32_t id;
+
+	socket->received_at = clock_monotonic_us();
+	struct queued_request *request =
+		throttle_next_spare(socket->throttle, &id, socket->received_at);
+	if (request == NULL)
+		return ERR_TIMEOUT;
+
+	receive_queued(socket, out, request, id);
+	return ERR_OK;
 }
 
 /* Receive a request: first those that had to wait, then new ones from libzmq. A
- * new request must wait if its sender has used up its share of time. */
+ * new request must wait if its sender has used up its share of time. It gets
+ * idle time only when libzmq has no more, so that it delays no other request.
+ */
 static enum err receive_in_turn(
 	struct bus_socket *socket, struct bus_message *out)
 {
 	struct proxy *proxy = socket->bus->proxy;
 	struct throttle *throttle = socket->throttle;
+	uint32_t id;
 
 	socket->received_at = clock_monotonic_us();
-	if (receive_queued(socket, out))
+	struct queued_request *request =
+		throttle_next(throttle, &id, proxy, socket->received_at);
+	if (request != NULL) {
+		receive_queued(socket, out, request, id);
 		return ERR_OK;
+	}
+
 	for (size_t i = 0; i < QUEUED_PER_RECEIVE; i++) {
 		size_t count = parts_receive(socket);
 		if (count == 0)
-			return ERR_TIMEOUT;
-		uint32_t id = proxy_client_id(
+			return receive_spare(socket, out);
+		id = proxy_client_id(
 			zmq_msg_gets(&socket->parts[1], "Peer-Address"));
 		enum err err = fill_message(socket, count, out);
 		out->client = id;
@@ -205,6 +222,8 @@ static enum err receive_in_turn(
 		if (err != ERR_OK ||
 			throttle_is_due(throttle, id, socket->account,
 				socket->received_at)) {
+			throttle_expect(
+				throttle, socket->account, socket->received_at);
 			account_for(socket, id, socket->wire_bytes, count);
 			return err;
 		}
@@ -250,9 +269,16 @@ void bus_charge(struct bus_socket *socket, uint64_t extra)
 
 	CHECK(socket->throttle != NULL);
 	throttle_charge(socket->throttle, socket->account,
-		now - socket->received_at + extra, now);
+		now - socket->received_at, now);
 	if (extra > 0)
-		throttle_pause(socket->throttle, socket->account, now);
+		throttle_charge_elsewhere(
+			socket->throttle, socket->account, extra, now);
+}
+
+void bus_set_idle(struct bus_socket *socket, bool is_idle)
+{
+	CHECK(socket->throttle != NULL);
+	throttle_set_idle(socket->throttle, is_idle);
 }
 
 void bus_dismiss(struct bus_socket *socket, uint32_t client)

@@ -10,7 +10,7 @@
 #include <sys/queue.h>
 
 #include "base/check.h"
-#include "base/token_bucket.h"
+#include "base/spare_time.h"
 #include "bus/key_map.h"
 #include "clock/clock.h"
 
@@ -56,6 +56,7 @@ struct throttle {
 	uint64_t paused_until[THROTTLE_ACCOUNTS_MAX]; /* us */
 	struct token_bucket key_buckets[1 << KEY_BUCKET_BITS];
 	uint64_t secret; /* so that nobody can choose a key that collides */
+	struct spare_time spare; /* its clients are the buckets of keys */
 	struct client_queue clients[PROXY_CLIENTS_MAX];
 	TAILQ_HEAD(, client_queue) waiting; /* the next turn first */
 };
@@ -127,6 +128,11 @@ static uint64_t later(uint64_t a, uint64_t b)
 	return a > b ? a : b;
 }
 
+static uint64_t earlier(uint64_t a, uint64_t b)
+{
+	return a < b ? a : b;
+}
+
 /* Return the time from which a party is neither throttled nor paused, or a
  * modest key may use the reserve. */
 static uint64_t ready_at(
@@ -142,29 +148,62 @@ static uint64_t ready_at(
 	uint64_t modest_at = later(token_bucket_ready_at(party, &RESERVE_RATE),
 		token_bucket_ready_at(
 			&throttle->key_buckets[account.key], &MODEST_RATE));
-	return modest_at < at ? modest_at : at;
+	return earlier(modest_at, at);
 }
 
-void throttle_charge(struct throttle *throttle, struct throttle_account account,
-	uint64_t cost_us, uint64_t now_us)
+/* Return the time from which an account may use the present turn. */
+static uint64_t spare_at(
+	const struct throttle *throttle, struct throttle_account account)
 {
-	token_bucket_charge(&throttle->buckets[account.party], rate_of(account),
-		cost_us, now_us);
+	if (account.party == UNKNOWN_CLIENTS)
+		return UINT64_MAX;
+	return spare_time_ready_at(&throttle->spare, account.key,
+		token_bucket_ready_at(
+			&throttle->buckets[account.party], &KEY_RATE),
+		THROTTLE_CREDIT);
+}
+
+static void charge(struct throttle *throttle, struct throttle_account account,
+	uint64_t cost_us, uint64_t step_max_us, uint64_t now_us)
+{
+	spare_time_charge(&throttle->buckets[account.party], rate_of(account),
+		cost_us, account.is_spare ? step_max_us : 0, THROTTLE_CREDIT,
+		now_us);
+	spare_time_use(&throttle->spare, cost_us);
 	if (account.party != UNKNOWN_CLIENTS)
 		token_bucket_charge(&throttle->key_buckets[account.key],
 			&MODEST_RATE, cost_us, now_us);
 }
 
+void throttle_charge(struct throttle *throttle, struct throttle_account account,
+	uint64_t cost_us, uint64_t now_us)
+{
+	charge(throttle, account, cost_us, THROTTLE_STEP_MAX, now_us);
+}
+
 /* A request that is served during a pause does not prolong it. */
-void throttle_pause(struct throttle *throttle, struct throttle_account account,
-	uint64_t now_us)
+void throttle_charge_elsewhere(struct throttle *throttle,
+	struct throttle_account account, uint64_t cost_us, uint64_t now_us)
 {
 	uint64_t *until = &throttle->paused_until[account.party];
 
+	charge(throttle, account, cost_us, THROTTLE_ELSEWHERE_MAX, now_us);
 	if (*until <= now_us &&
 		token_bucket_is_throttled(&throttle->buckets[account.party],
 			rate_of(account), now_us))
 		*until = now_us + THROTTLE_PAUSE;
+}
+
+void throttle_set_idle(struct throttle *throttle, bool is_idle)
+{
+	spare_time_offer(&throttle->spare, is_idle ? THROTTLE_TURN : 0);
+}
+
+void throttle_expect(struct throttle *throttle, struct throttle_account account,
+	uint64_t now_us)
+{
+	if (account.party != UNKNOWN_CLIENTS)
+		spare_time_expect(&throttle->spare, account.key, now_us);
 }
 
 bool throttle_is_due(const struct throttle *throttle, uint32_t id,
@@ -202,6 +241,20 @@ void throttle_put(struct throttle *throttle, uint32_t id,
 	client->last = request;
 }
 
+/* Take a connection's first request, and give the others the next turn. */
+static struct queued_request *take_first(
+	struct throttle *throttle, struct client_queue *client, uint32_t *id)
+{
+	struct queued_request *request = client->first;
+
+	client->first = request->next;
+	TAILQ_REMOVE(&throttle->waiting, client, link);
+	if (client->first != NULL)
+		TAILQ_INSERT_TAIL(&throttle->waiting, client, link);
+	*id = client->id;
+	return request;
+}
+
 struct queued_request *throttle_next(struct throttle *throttle, uint32_t *id,
 	struct proxy *proxy, uint64_t now_us)
 {
@@ -211,19 +264,36 @@ struct queued_request *throttle_next(struct throttle *throttle, uint32_t *id,
 		next = TAILQ_NEXT(client, link);
 		if (!proxy_is_connected(proxy, client->id))
 			drop_all(throttle, client);
-		struct queued_request *request = client->first;
-		if (request == NULL ||
-			ready_at(throttle, request->account) > now_us)
-			continue;
-
-		client->first = request->next;
-		TAILQ_REMOVE(&throttle->waiting, client, link);
-		if (client->first != NULL)
-			TAILQ_INSERT_TAIL(&throttle->waiting, client, link);
-		*id = client->id;
-		return request;
+		if (client->first != NULL &&
+			ready_at(throttle, client->first->account) <= now_us)
+			return take_first(throttle, client, id);
 	}
 	return NULL;
+}
+
+/* The party with the least debt goes first. Among parties that have used their
+ * credit, that is the one whose last turn is the oldest. */
+struct queued_request *throttle_next_spare(
+	struct throttle *throttle, uint32_t *id, uint64_t now_us)
+{
+	struct client_queue *client, *next = NULL;
+	uint64_t least = UINT64_MAX;
+
+	TAILQ_FOREACH (client, &throttle->waiting, link) {
+		struct throttle_account account = client->first->account;
+		uint64_t debt = token_bucket_refill_time(
+			&throttle->buckets[account.party], now_us);
+
+		if (debt < least && spare_at(throttle, account) <= now_us) {
+			least = debt;
+			next = client;
+		}
+	}
+	if (next == NULL)
+		return NULL;
+
+	next->first->account.is_spare = true;
+	return take_first(throttle, next, id);
 }
 
 uint64_t throttle_next_at(const struct throttle *throttle)
@@ -232,10 +302,10 @@ uint64_t throttle_next_at(const struct throttle *throttle)
 	uint64_t at = UINT64_MAX;
 
 	TAILQ_FOREACH (client, &throttle->waiting, link) {
-		uint64_t client_at = ready_at(throttle, client->first->account);
+		struct throttle_account account = client->first->account;
 
-		if (client_at < at)
-			at = client_at;
+		at = earlier(at, earlier(ready_at(throttle, account),
+					 spare_at(throttle, account)));
 	}
 	return at;
 }

@@ -8,6 +8,9 @@
  *
  * A modest key does not wait for its party's other keys: it may overdraw the
  * party's account by a reserve, which the others then wait for.
+ *
+ * An enrolled party waits only while the server has other work: the parties
+ * that have used their share take turns in its idle time (base/spare_time.h).
  */
 #ifndef PERCH_BUS_THROTTLE_H
 #define PERCH_BUS_THROTTLE_H
@@ -35,6 +38,14 @@ enum {
 	/* Approximate microseconds that the threads of libzmq and the proxy
 	 * spend on a message. */
 	THROTTLE_MESSAGE_COST = 20,
+	/* A turn in idle time ends after this cost: two transactions, or one
+	 * bundle. The others' latency grows with it. */
+	THROTTLE_TURN = 1000,
+	/* A request in a turn is charged in full for its cost above these
+	 * microseconds: in the serving thread, and elsewhere. */
+	THROTTLE_STEP_MAX = 300,
+	THROTTLE_ELSEWHERE_MAX = 2500,
+	THROTTLE_CREDIT = 20000,
 };
 
 struct throttle;
@@ -43,6 +54,7 @@ struct throttle;
  */
 struct throttle_account {
 	uint32_t party, key;
+	bool is_spare; /* the request is served in idle time */
 };
 
 /* A waiting message with its parts as libzmq returned them, the route first. */
@@ -61,12 +73,18 @@ void throttle_free(struct throttle **throttle);
  * without an enrolled key (`share` NULL) have one account. */
 struct throttle_account throttle_account(
 	struct throttle *throttle, const struct share *share);
+/* Charge time of the serving thread. */
 void throttle_charge(struct throttle *throttle, struct throttle_account account,
 	uint64_t cost_us, uint64_t now_us);
-/* If this account has used up its share, let its clients wait for
- * THROTTLE_PAUSE.
- */
-void throttle_pause(struct throttle *throttle, struct throttle_account account,
+/* Charge what a transaction costs other threads and nodes. If the account has
+ * then used up its share, it gets only idle time for THROTTLE_PAUSE. */
+void throttle_charge_elsewhere(struct throttle *throttle,
+	struct throttle_account account, uint64_t cost_us, uint64_t now_us);
+/* Offer one turn if the server is idle, or else withdraw the offer. */
+void throttle_set_idle(struct throttle *throttle, bool is_idle);
+/* Note that a request is served without a wait. Its sender may send another one
+ * soon, so the next turn begins a little later. */
+void throttle_expect(struct throttle *throttle, struct throttle_account account,
 	uint64_t now_us);
 /* True if a new request can be served now: no earlier request of its connection
  * waits, and its client has not used up its share of time. */
@@ -81,7 +99,11 @@ void throttle_put(struct throttle *throttle, uint32_t id,
  * request. Requests of closed connections are dropped. */
 struct queued_request *throttle_next(struct throttle *throttle, uint32_t *id,
 	struct proxy *proxy, uint64_t now_us);
-/* Return the time in us at which throttle_next will have a request;
+/* The same for a request that may use the present turn in idle time. Parties
+ * take turns, however many connections each one has. */
+struct queued_request *throttle_next_spare(
+	struct throttle *throttle, uint32_t *id, uint64_t now_us);
+/* Return the time in us at which one of these two will have a request;
  * UINT64_MAX: none waits. */
 uint64_t throttle_next_at(const struct throttle *throttle);
 

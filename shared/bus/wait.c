@@ -28,7 +28,10 @@ static time_ms request_due_at(const struct bus_socket *socket)
 	uint64_t at = socket->throttle == NULL
 			      ? UINT64_MAX
 			      : throttle_next_at(socket->throttle);
-	return at == UINT64_MAX ? INT64_MAX : (time_ms)(at / 1000 + 1);
+
+	if (at == UINT64_MAX)
+		return INT64_MAX;
+	return at <= clock_monotonic_us() ? 0 : (time_ms)(at / 1000 + 1);
 }
 
 /* Ask libzmq whether a message can be read, and update socket->idle. */

@@ -146,3 +146,22 @@ def test_operator_floods():
 
 def test_operator_floods_with_joined_transactions():
     others_are_served_beside(JoiningAlice)
+
+
+def test_an_idle_node_does_not_throttle():
+    """A node charges 2.4 ms for each of these submissions, but refuses it in
+    microseconds. So alice's share of a quarter would need 38 s for them."""
+    with Cluster(nodes=1) as cluster:
+        cluster.wait_leader()
+        alice = Alice(cluster, cluster.json["nodes"][0])
+        message, socket = alice.submission(bytes(4000)), alice.link.socket
+        begun = time.monotonic()
+        for _ in range(80):
+            for number in range(50):
+                socket.send_multipart([number.to_bytes(8, "big"), message])
+            for _ in range(50):
+                assert socket.poll(60000), "the node does not answer"
+                socket.recv_multipart()
+        took = time.monotonic() - begun
+        alice.context.destroy(0)
+    assert took < 30

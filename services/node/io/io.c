@@ -212,6 +212,18 @@ size_t io_sockets(
 	return count;
 }
 
+bool io_is_idle(const struct io *io)
+{
+	struct replica *replica = io->replica;
+	struct replica_head final;
+
+	replica_final_head(replica, &final);
+	return tx_queue_count(io->unverified) == 0 &&
+	       io->txs_at_verifier == 0 &&
+	       mempool_count(replica_mempool(replica)) == 0 &&
+	       final.tip.height >= chain_tip(replica_chain(replica)).height;
+}
+
 time_ms io_timeout(const struct io *io)
 {
 	time_ms now = clock_monotonic();

@@ -107,6 +107,9 @@ MUST_CHECK enum err io_submit(struct io *io, const struct share *client,
 /* Verify the queued transactions, build blocks and send messages. Call this
  * once after each round of io_work and client requests. */
 void io_flush(struct io *io);
+/* True if no transaction waits at this node, and its newest block is final.
+ * Transactions that other nodes have received count once a block has them. */
+bool io_is_idle(const struct io *io);
 
 /* Store a waiting transaction, so that it survives a crash of this node.
  * on_received is called with `token` when the transaction is durable. */

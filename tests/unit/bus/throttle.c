@@ -1,6 +1,8 @@
 /* tests/unit/bus/throttle.c -- no client uses up a server's time. */
 #include "unit/unit.h"
 
+#include <stdlib.h>
+
 #include "bus/throttle.h"
 
 enum { ID = 1, START = 1000000000 };
@@ -8,7 +10,7 @@ enum { ID = 1, START = 1000000000 };
 /* throttle_account can hash two keys to one bucket. This function cannot. */
 static struct throttle_account account_of(uint32_t party, uint32_t key)
 {
-	return (struct throttle_account){party, key};
+	return (struct throttle_account){.party = party, .key = key};
 }
 
 /* Serve requests of this cost for as long as they are due. Return how many. */
@@ -18,8 +20,7 @@ static uint64_t serve(struct throttle *throttle,
 	uint64_t count = 0;
 
 	while (throttle_is_due(throttle, ID, account, now)) {
-		throttle_charge(throttle, account, cost, now);
-		throttle_pause(throttle, account, now);
+		throttle_charge_elsewhere(throttle, account, cost, now);
 		count++;
 	}
 	return count;
@@ -114,5 +115,127 @@ TEST(each_party_has_its_own_account)
 	struct throttle_account first = throttle_account(throttle, &share);
 	memset(share.key.bytes, 0, 8);
 	assert_int_not_equal(throttle_account(throttle, &share).key, first.key);
+	throttle_free(&throttle);
+}
+
+/* ---- idle time ---- */
+
+static void put(
+	struct throttle *throttle, uint32_t id, struct throttle_account account)
+{
+	zmq_msg_t none;
+
+	account.is_spare = false;
+	throttle_put(throttle, id, account, 0, &none, 0);
+}
+
+/* Use up a party's share, and let so many of its connections wait. */
+static void exhaust(
+	struct throttle *throttle, uint32_t party, uint32_t connections)
+{
+	struct throttle_account account = account_of(party, party);
+
+	serve(throttle, account, 500, START);
+	for (uint32_t i = 0; i < connections; i++)
+		put(throttle, 100 * (party + 1) + i, account);
+}
+
+/* Serve one turn, in which each request takes `cost` of the thread. Each
+ * connection sends its next request at once. `served` counts by party. */
+static void serve_turn(struct throttle *throttle, uint64_t cost, uint64_t *now,
+	uint64_t *served)
+{
+	struct queued_request *request;
+	uint32_t id;
+
+	throttle_set_idle(throttle, true);
+	while ((request = throttle_next_spare(throttle, &id, *now)) != NULL) {
+		*now += cost;
+		throttle_charge(throttle, request->account, cost, *now);
+		served[request->account.party]++;
+		put(throttle, id, request->account);
+		free(request);
+	}
+}
+
+static void serve_idle_second(
+	struct throttle *throttle, uint64_t cost, uint64_t *served)
+{
+	for (uint64_t now = START; now < START + 1000000; now++)
+		serve_turn(throttle, cost, &now, served);
+}
+
+TEST(a_lone_party_gets_all_idle_time_and_unknown_clients_none)
+{
+	struct throttle *throttle = throttle_new();
+	uint64_t served[2] = {0};
+
+	exhaust(throttle, 0, 1);
+	exhaust(throttle, 1, 1);
+	serve_idle_second(throttle, 200, served);
+	assert_int_equal(served[0], 0);
+	assert_in_range(served[1] * 200, 990000, 1001000);
+
+	/* The party has its share again soon. */
+	assert_true(throttle_is_due(throttle, ID, account_of(1, 1),
+		START + 1001000 + THROTTLE_CREDIT));
+	throttle_free(&throttle);
+}
+
+TEST(a_turn_is_short_and_needs_an_idle_server)
+{
+	struct throttle *throttle = throttle_new();
+	uint64_t served[2] = {0}, now = START;
+	uint32_t id;
+
+	exhaust(throttle, 1, 64);
+	serve_turn(throttle, 200, &now, served);
+	assert_int_equal(served[1], THROTTLE_TURN / 200);
+	assert_true(throttle_next_at(throttle) > now);
+
+	throttle_set_idle(throttle, true);
+	assert_true(throttle_next_at(throttle) <= now);
+	throttle_set_idle(throttle, false);
+	assert_null(throttle_next_spare(throttle, &id, now));
+	throttle_free(&throttle);
+}
+
+TEST(only_an_enrolled_client_holds_off_a_turn)
+{
+	struct throttle *throttle = throttle_new();
+
+	exhaust(throttle, 1, 1);
+	throttle_set_idle(throttle, true);
+	throttle_expect(throttle, account_of(0, 0), START);
+	assert_true(throttle_next_at(throttle) <= START);
+
+	throttle_expect(throttle, account_of(1, 2), START); /* a colleague */
+	assert_true(throttle_next_at(throttle) > START);
+	throttle_free(&throttle);
+}
+
+TEST(more_connections_get_no_more_idle_time)
+{
+	struct throttle *throttle = throttle_new();
+	uint64_t served[3] = {0};
+
+	exhaust(throttle, 1, 64);
+	exhaust(throttle, 2, 1);
+	serve_idle_second(throttle, 200, served);
+	assert_in_range(served[1], 2450, 2550);
+	assert_in_range(served[2], 2450, 2550);
+	throttle_free(&throttle);
+}
+
+/* Another client would wait for the whole of such a request. */
+TEST(long_requests_get_no_more_than_the_share)
+{
+	struct throttle *throttle = throttle_new();
+	uint64_t served[2] = {0};
+
+	exhaust(throttle, 1, 1);
+	serve_idle_second(throttle, 10000, served);
+	assert_in_range(
+		served[1], THROTTLE_KEY_PERCENT, THROTTLE_KEY_PERCENT + 2);
 	throttle_free(&throttle);
 }
