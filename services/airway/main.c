@@ -22,6 +22,7 @@
 #include "airway/api/environment.h"
 #include "server.h"
 #include "airway/ledger/identity.h"
+#include "airway/ledger/ledger.h"
 #include "airway/ledger/names.h"
 #include "airway/store/list.h"
 
@@ -384,6 +385,7 @@ static void run(int signal_fd)
 		}
 
 		time_ms until = earlier(tick_at, dispatch_expire(&airway, now));
+		airway_rates_set_idle(&airway.rates, ledger_is_idle(&airway));
 		if (perch_next(airway.monitor.client, &event,
 			    earlier(until - now,
 				    http_server_timeout(airway.server))) &&

@@ -11,6 +11,7 @@ import contextlib
 import http.client
 import itertools
 import resource
+import signal
 import socket
 import struct
 import time
@@ -22,16 +23,18 @@ from airways import COMPANIES, Caller, Service, element, token
 from cluster import Cluster
 
 USERS = [f"user{i}" for i in range(200)]  # of alice
-BURST_S = 0.1  # of services/airway/rates.h, times the share
-# For each flood: its status, the answers to wait for, and the least time that
-# each one costs, times the share.
+QUEUE_S = 5  # a call that has waited so long is refused
+BURST_S = 0.125  # of services/airway/rates.h, times the share
+# For each flood: its status, the answers to wait for, and the least cost of each
+# one, times the share. A lone company may use all of the service's own time, so
+# only its cost at the nodes counts.
 SHARES = {
-    floods.bookings: (200, 800, 4 * 240e-6),  # when joined
-    floods.refused_bookings: (409, 800, 4 * 240e-6),  # when joined
-    floods.long_bookings: (409, 100, 4 * 2000e-6),
-    floods.deletes: (200, 400, 4 * 400e-6),
-    floods.small_questions: (200, 1000, 4 * 400e-6),
-    floods.too_big_bodies: (413, 4000, 4 * 100e-6),
+    floods.bookings: (200, 800, 4 * 120e-6),  # when joined
+    floods.refused_bookings: (409, 800, 4 * 120e-6),  # when joined
+    floods.long_bookings: (409, 100, 4 * 1000e-6),
+    floods.deletes: (200, 400, 4 * 300e-6),
+    floods.small_questions: (200, 1000, 4 * 300e-6),
+    floods.too_big_bodies: (413, 4000, 0),
     floods.bad_tokens: (401, 1000, 16 * 100e-6),
 }
 
@@ -76,7 +79,14 @@ def test_a_flood_gets_its_share(service):
 
 
 def test_a_long_queue_is_refused(service):
+    """A fast machine writes all lists in its idle time, so the service is stopped
+    while they wait."""
     with answers_to(service, floods.lists) as answers:
+        next(answers)
+        service.process.send_signal(signal.SIGSTOP)
+        time.sleep(QUEUE_S)
+        service.process.send_signal(signal.SIGCONT)
+
         for status in itertools.islice(answers, 1000):
             bob_books(service)
             if status != 200:

@@ -61,7 +61,24 @@ void ledger_give_up(
 		perch_err_name(err));
 }
 
+bool ledger_is_idle(const struct airway *airway)
+{
+	const struct airway_request *at = airway_first_waiting(airway);
+
+	/* A queued request waits only for its company's turn. */
+	while (at != NULL && at->http.ticket.is_queued)
+		at = airway_next_waiting(at);
+	return at == NULL;
+}
+
 /* ---- requests ---- */
+
+static void charge_nodes(struct airway_request *request, uint64_t cost_us)
+{
+	http_charge(&request->http, cost_us);
+	airway_rates_charge_nodes(
+		&request->airway->rates, cost_us, clock_monotonic_us());
+}
 
 bool ledger_is_fresh(struct airway_request *request)
 {
@@ -69,7 +86,7 @@ bool ledger_is_fresh(struct airway_request *request)
 		return true;
 
 	request->had_height = state_height(ledger_state(request->airway));
-	http_charge(&request->http, QUESTION_US);
+	charge_nodes(request, QUESTION_US);
 	enum perch_err err = perch_ask_head(request->airway->monitor.client,
 		true, &request->ledger_request);
 	if (err == PERCH_OK)
@@ -119,7 +136,7 @@ void ledger_submit(struct airway_request *request, const struct keypair *signer,
 	enum perch_err err = perch_submit_as(
 		client, signer, tx, PERCH_FINAL, &request->ledger_request);
 
-	http_charge(&request->http,
+	charge_nodes(request,
 		TRANSACTION_US + body.size / 2 +
 			(perch_was_batched(client) ? 0 : SIGNATURE_US));
 	if (err != PERCH_OK) {

@@ -16,5 +16,7 @@ time_ms ledger_valid_until(const struct airway *airway);
 /* Refuse a request because the ledger has not answered it, and log why. */
 void ledger_give_up(
 	struct airway_request *request, enum perch_err err, const char *why);
+/* True if no request waits for the ledger. */
+bool ledger_is_idle(const struct airway *airway);
 
 #endif

@@ -101,11 +101,11 @@ TEST(a_company_gets_more_when_it_is_alone)
 {
 	struct http_ticket call;
 
-	flood(ALICE, 50000);
-	for (int i = 0; i < 100; i++) {
+	flood(ALICE, 5000);
+	for (int i = 0; i < 2000; i++) {
 		arrive(&call, BOB);
 		http_queue_charge(&queue, &call, 2000, now);
-		run(SECOND);
+		run(SECOND / 20);
 	}
 	assert_in_range(percent(ALICE), 5, 6);
 
@@ -135,7 +135,7 @@ TEST(a_company_that_is_alone_gets_its_turns_together)
 }
 
 /* Take the turns of one long list, which has to queue after each. */
-static void write_list(uint64_t time)
+static void write_list(uint64_t time, bool is_idle)
 {
 	struct http_ticket call;
 
@@ -146,6 +146,7 @@ static void write_list(uint64_t time)
 		worked[ALICE] += 500;
 		http_queue_add(&queue, &call, now);
 		http_queue_charge(&queue, &call, 500, now);
+		airway_rates_set_idle(&rates, is_idle);
 		now = http_queue_next_at(&queue, now) > now
 			      ? http_queue_next_at(&queue, now)
 			      : now;
@@ -153,19 +154,82 @@ static void write_list(uint64_t time)
 	}
 }
 
-TEST(a_list_uses_the_idle_time_until_another_company_calls)
+TEST(a_list_uses_the_idle_time_until_another_company_waits)
 {
-	struct http_ticket call;
-
-	write_list(SECOND);
+	write_list(SECOND, true);
 	assert_int_equal(percent(ALICE), 100);
 
-	arrive(&call, BOB);
-	assert_true(http_queue_admit(&queue, &call, now));
-	http_queue_charge(&queue, &call, 2000, now);
 	worked[ALICE] = 0;
-	write_list(9 * SECOND);
-	assert_in_range(percent(ALICE), 22, 23); /* a quarter of 9 s in 10 */
+	write_list(9 * SECOND, false);
+	assert_in_range(percent(ALICE), 21, 23); /* a quarter of 9 s in 10 */
+}
+
+enum { BOOKING_US = 400, ROUND_US = 2000 };
+
+/* Serve one batch of calls, as the server does. Each asks `nodes_us` of the
+ * nodes, and is followed by its connection's next call. Return their number. */
+static uint64_t serve_turn(uint64_t nodes_us)
+{
+	struct http_ticket *due = http_queue_next(&queue, now);
+	uint64_t count = 0;
+	size_t most = due == NULL
+			      ? 0
+			      : airway_http_rates.batch_size(&rates, due, now);
+
+	for (; count < most && (due = http_queue_next(&queue, now)) != NULL;
+		count++) {
+		http_queue_remove(&queue, due);
+		now += BOOKING_US;
+		http_queue_charge(&queue, due, BOOKING_US, now);
+		airway_rates_charge_nodes(&rates, nodes_us, now);
+		http_queue_arrive(&queue, due);
+		http_queue_add(&queue, due, now);
+	}
+	return count;
+}
+
+/* Alice books for 10 s, and the ledger answers each turn after ROUND_US. Bob
+ * calls once a second. Return her bookings a second. */
+static uint64_t book_beside_bob(uint64_t nodes_us)
+{
+	struct http_ticket call;
+	uint64_t count = 0;
+
+	flood(ALICE, BOOKING_US);
+	for (int second = 0; second < 10; second++) {
+		arrive(&call, BOB);
+		assert_true(http_queue_admit(&queue, &call, now));
+		http_queue_charge(&queue, &call, BOOKING_US, now);
+
+		for (uint64_t end = now + SECOND; now < end; now += ROUND_US) {
+			airway_rates_set_idle(&rates, true);
+			count += serve_turn(nodes_us);
+		}
+	}
+	return count / 10;
+}
+
+TEST(bookings_use_the_idle_time_in_short_turns)
+{
+	assert_in_range(book_beside_bob(0), 1700,
+		12 * SECOND / (12 * BOOKING_US + ROUND_US) + 12);
+
+	airway_rates_set_idle(&rates, false);
+	assert_int_equal(serve_turn(0), 0);
+	airway_rates_set_idle(&rates, true);
+	assert_int_equal(serve_turn(0), 12);
+}
+
+TEST(turns_stay_within_the_share_of_the_nodes)
+{
+	assert_in_range(book_beside_bob(250), 800, 820);
+}
+
+TEST(calls_without_a_company_get_no_idle_time)
+{
+	flood(AIRWAY_ANONYMOUS, BOOKING_US);
+	airway_rates_set_idle(&rates, true);
+	assert_null(http_queue_next(&queue, now));
 }
 
 TEST(an_earlier_call_goes_first)
