@@ -14,6 +14,8 @@ Times are measured in alternating rounds, and bytes once. The parts are:
   bft         the time of one client's booking, with `bft` between distant nodes
   distant_3   the time until final with 3 distant nodes, also against etcd
   distant_5   the same with 5 nodes
+  airway      the bookings of one company at perch-airway, beside a quiet one
+  company     the same with libperch and 64 under way, at the nodes
 """
 
 import argparse
@@ -29,6 +31,7 @@ import genesis
 import machine
 import packages
 import peers
+import rate_limits
 import report
 import results
 from cluster import BIN, ROOT
@@ -196,6 +199,7 @@ PARTS = {
 PARTS |= {f"distant_{count}": functools.partial(distant, count) for count in (3, 5)}
 # In these parts, etcd is a third side, if it is installed.
 ETCD_PARTS = {f"distant_{count}": functools.partial(distant_etcd, count) for count in (3, 5)}
+PARTS.update(airway=rate_limits.airway, company=rate_limits.company)
 
 
 def alternate(directory, part, sides, options):

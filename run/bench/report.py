@@ -117,6 +117,20 @@ def against_etcd(part):
         return f"; 1.0.0 needs {number(results.get('old_' + part, 'p50_ms'))} ms"
 
     return ratio("new_" + part, "etcd_" + part, "p50_ms", "ms", old)
+def beside_flood(part):
+    """Compare a company's time beside a flood with its quiet time."""
+
+    def value(results):
+        def times(side):
+            return [results.get(f"{side}_{part}", field) for field in ("beside_ms", "quiet_ms")]
+
+        (beside, quiet), (old_beside, old_quiet) = times("new"), times("old")
+        return (
+            beside / quiet,
+            f"{beside:.2f} and {quiet:.2f} ms; 1.0.0: {old_beside:.2f} and {old_quiet:.2f} ms",
+        )
+
+    return value
 
 
 def share_of_checks(results):
@@ -344,6 +358,25 @@ TABLES = {
             against_etcd("distant_3"),
         ),
         ("The same with 5 nodes and 5 members", "times", "<= 1.5", against_etcd("distant_5")),
+        (
+            "Throughput of the port service beside a company that calls once a second",
+            "times",
+            ">= 7",
+            against_release("airway", "per_second", "bookings/s"),
+        ),
+        ("Time of that company, against its quiet time", "times", "<= 3", beside_flood("airway")),
+        (
+            "Throughput of a lone company with libperch and 64 under way",
+            "times",
+            "",
+            against_release("company", "per_second", "bookings/s"),
+        ),
+        (
+            "Time of another company beside it, against its quiet time",
+            "times",
+            "<= 3",
+            beside_flood("company"),
+        ),
     ],
     "A country": [
         (
