@@ -30,7 +30,7 @@
 #include "web/api/transactions.h"
 
 enum {
-	FEED_BYTES_MAX = 64 << 20,
+	EVENTS_BYTES_MAX = 64 << 20,
 	FEED_BRIEF_BYTES_MAX = 1 << 20,
 	FEED_LIVE_BYTES_MAX = 4 << 20,
 	ARCHIVE_MS = 5, /* pause between two looks for old blocks */
@@ -276,7 +276,7 @@ int main(int argc, char **argv)
 	crypto_start();
 	int signal_fd = signals_open();
 
-	web.blocks.bytes_max = FEED_BYTES_MAX;
+	web.blocks.bytes_max = EVENTS_BYTES_MAX;
 	web.brief.feed.bytes_max = FEED_BRIEF_BYTES_MAX;
 	web.live.bytes_max = FEED_LIVE_BYTES_MAX;
 

@@ -72,7 +72,7 @@ struct web {
 	struct web_rates rates;
 	struct web_access access;
 	/* events.c */
-	struct feed blocks, live;
+	struct event_feed blocks, live;
 	struct brief brief;
 	bool has_news[PERCH_NODES_MAX], has_status[PERCH_NODES_MAX];
 	uint64_t sent_happenings;

@@ -85,7 +85,7 @@ static void answer(struct archive_reader *reader)
 static void answer_from_feed(struct http_request *request, uint64_t number,
 	uint64_t limit, uint64_t newest)
 {
-	const struct feed *blocks = &web_of(request)->blocks;
+	const struct event_feed *blocks = &web_of(request)->blocks;
 	struct archive_reader reader = {
 		.request = request, .newest_bytes = newest};
 	for (; number < blocks->next && limit > 0 &&

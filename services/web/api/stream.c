@@ -20,7 +20,7 @@ struct event_reader {
 	struct web *web;
 	char *greeting; /* owned */
 	size_t greeting_size, greeted;
-	const struct feed *block_feed; /* all blocks, or the brief ones */
+	const struct event_feed *block_feed; /* all blocks, or the brief ones */
 	struct feed_position blocks, live;
 	time_ms sent_at;
 };
@@ -42,12 +42,12 @@ static int64_t read_feeds(struct event_reader *reader, char *out, size_t size)
 	const struct web *web = reader->web;
 	int64_t blocks = 0, live = 0;
 	if (reader->live.offset == 0)
-		blocks = feed_read(
+		blocks = feed_copy(
 			reader->block_feed, &reader->blocks, out, size);
 	if (blocks < 0)
 		return blocks;
 	if (reader->blocks.offset == 0)
-		live = feed_read(&web->live, &reader->live, out + blocks,
+		live = feed_copy(&web->live, &reader->live, out + blocks,
 			size - (size_t)blocks);
 	return live < 0 ? live : blocks + live;
 }
@@ -95,7 +95,7 @@ static void on_free(void *context)
 static bool find_start(
 	struct http_request *request, bool is_brief, uint64_t *number)
 {
-	const struct feed *blocks = &web_of(request)->blocks;
+	const struct event_feed *blocks = &web_of(request)->blocks;
 	const char *last = http_header(request, "Last-Event-ID");
 	uint64_t from = 0;
 

@@ -123,7 +123,7 @@ void brief_restart(struct brief *brief, uint64_t height)
 
 uint64_t brief_find(const struct brief *brief, uint64_t height)
 {
-	const struct feed *feed = &brief->feed;
+	const struct event_feed *feed = &brief->feed;
 	uint64_t number = feed->next;
 
 	for (; number > feed->first; number--) {

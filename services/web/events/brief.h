@@ -14,7 +14,7 @@ enum { BRIEF_LINKS_MAX = 128, BRIEF_BLOCK_BYTES_MAX = 8 << 10 };
 
 /* Zeros and feed.bytes_max: an empty one. */
 struct brief {
-	struct feed feed;
+	struct event_feed feed;
 	time_ms spent_until; /* the budget has paid for all blocks then */
 	/* The blocks since the last flush that the feed lacks. */
 	uint64_t skipped, skipped_txs, height;

@@ -72,7 +72,7 @@ const char *events_block(struct web *web, const struct perch_block *block,
  * feed continues after it. */
 static void take_state(struct web *web, const struct perch_event *event)
 {
-	struct feed *blocks = &web->blocks;
+	struct event_feed *blocks = &web->blocks;
 	uint64_t height = chain_tip(web->replay.chain).height;
 	if (height == blocks->height)
 		return;

@@ -8,13 +8,14 @@
 
 #include "base/check.h"
 
-static struct feed_message **slot(const struct feed *feed, uint64_t number)
+static struct feed_message **slot(
+	const struct event_feed *feed, uint64_t number)
 {
 	return (struct feed_message **)&feed
 		->messages[number % FEED_MESSAGES_MAX];
 }
 
-static void drop_first(struct feed *feed)
+static void drop_first(struct event_feed *feed)
 {
 	struct feed_message **message = slot(feed, feed->first++);
 	feed->bytes -= (*message)->size;
@@ -22,21 +23,21 @@ static void drop_first(struct feed *feed)
 	*message = NULL;
 }
 
-void feed_clear(struct feed *feed)
+void feed_clear(struct event_feed *feed)
 {
 	while (feed->first < feed->next)
 		drop_first(feed);
 }
 
-void feed_restart(struct feed *feed, uint64_t height)
+void feed_restart(struct event_feed *feed, uint64_t height)
 {
 	feed_clear(feed);
 	feed->first = ++feed->next; /* no reader has this number */
 	feed->height = height;
 }
 
-void feed_add(
-	struct feed *feed, uint64_t height, const char *event, const char *data)
+void feed_add(struct event_feed *feed, uint64_t height, const char *event,
+	const char *data)
 {
 	char id[32] = "", head[100];
 
@@ -64,7 +65,7 @@ void feed_add(
 	feed->bytes += size;
 }
 
-struct view feed_data(const struct feed *feed, uint64_t number)
+struct view feed_data(const struct event_feed *feed, uint64_t number)
 {
 	static const char mark[] = "\ndata: ";
 	const struct feed_message *message = *slot(feed, number);
@@ -73,7 +74,7 @@ struct view feed_data(const struct feed *feed, uint64_t number)
 	return view_of(data, message->size - before - 2);
 }
 
-bool feed_find(const struct feed *feed, uint64_t height, uint64_t *number)
+bool feed_find(const struct event_feed *feed, uint64_t height, uint64_t *number)
 {
 	uint64_t count = feed->next - feed->first;
 	if (height > feed->height + 1 || height + count <= feed->height)
@@ -82,7 +83,7 @@ bool feed_find(const struct feed *feed, uint64_t height, uint64_t *number)
 	return true;
 }
 
-int64_t feed_read(const struct feed *feed, struct feed_position *position,
+int64_t feed_copy(const struct event_feed *feed, struct feed_position *position,
 	char *out, size_t size)
 {
 	size_t used = 0;

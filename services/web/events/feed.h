@@ -21,7 +21,7 @@ struct feed_message {
 };
 
 /* Zeros and bytes_max: an empty feed. Messages are numbered from 0 on. */
-struct feed {
+struct event_feed {
 	size_t bytes_max, bytes;
 	uint64_t height; /* height of the newest block, also without message */
 	uint64_t first, next; /* numbers of the oldest and the next message */
@@ -35,23 +35,24 @@ struct feed_position {
 	size_t offset;
 };
 
-void feed_clear(struct feed *feed);
+void feed_clear(struct event_feed *feed);
 /* Drop all messages, because the next block is not the one after the newest: it
  * follows the block of this height. Every reader loses its place. */
-void feed_restart(struct feed *feed, uint64_t height);
+void feed_restart(struct event_feed *feed, uint64_t height);
 /* Add `event`, a name, and `data`, one line of JSON, as a server-sent event. A
  * reader that comes back names the last `height` that it has. */
-void feed_add(struct feed *feed, uint64_t height, const char *event,
+void feed_add(struct event_feed *feed, uint64_t height, const char *event,
 	const char *data);
 /* Return the data of the message with this number. */
-struct view feed_data(const struct feed *feed, uint64_t number);
+struct view feed_data(const struct event_feed *feed, uint64_t number);
 /* Return the number of the block's message: that of the next message if the
  * height is the one after the newest block. Return false if the feed does not
  * have the block, or if the height is too high. */
-bool feed_find(const struct feed *feed, uint64_t height, uint64_t *number);
+bool feed_find(
+	const struct event_feed *feed, uint64_t height, uint64_t *number);
 /* Copy the next bytes for a reader to `out`, at most `size`. Return how many, 0
  * if there are none now, or -1 if they were dropped. */
-int64_t feed_read(const struct feed *feed, struct feed_position *position,
+int64_t feed_copy(const struct event_feed *feed, struct feed_position *position,
 	char *out, size_t size);
 
 #endif

@@ -8,7 +8,7 @@
 
 enum { BYTES_MAX = 1000 };
 
-static struct feed feed;
+static struct event_feed feed;
 
 static void setup(void)
 {
@@ -41,7 +41,7 @@ TEST(readers_get_every_byte_once)
 	add_blocks(7, 7);
 	feed_add(&feed, 0, "node", "{\"up\":true}");
 	/* Each read has room for a part of a message only. */
-	for (int64_t part; (part = feed_read(&feed, &position, got + size, 5));)
+	for (int64_t part; (part = feed_copy(&feed, &position, got + size, 5));)
 		size += (size_t)part;
 	assert_string_equal(got, both);
 	assert_int_equal(position.number, 2);
@@ -76,13 +76,13 @@ TEST(a_slow_reader_loses_its_place)
 	struct feed_position slow = {0}, quick;
 
 	add_blocks(1, 1);
-	assert_int_equal(feed_read(&feed, &slow, &byte, 1), 1);
+	assert_int_equal(feed_copy(&feed, &slow, &byte, 1), 1);
 	add_blocks(2, 100);
 	assert_true(feed.bytes <= BYTES_MAX);
-	assert_int_equal(feed_read(&feed, &slow, &byte, 1), -1);
+	assert_int_equal(feed_copy(&feed, &slow, &byte, 1), -1);
 	assert_false(feed_find(&feed, 1, &number));
 	quick = (struct feed_position){.number = feed.first};
-	assert_int_equal(feed_read(&feed, &quick, &byte, 1), 1);
+	assert_int_equal(feed_copy(&feed, &quick, &byte, 1), 1);
 	assert_int_equal(byte, 'i');
 }
 
@@ -95,15 +95,15 @@ TEST(nobody_continues_after_blocks_that_are_left_out)
 
 	add_blocks(1, 2);
 	position.number = feed.next;
-	assert_int_equal(feed_read(&feed, &position, &byte, 1), 0);
+	assert_int_equal(feed_copy(&feed, &position, &byte, 1), 0);
 	feed_restart(&feed, 8);
-	assert_int_equal(feed_read(&feed, &position, &byte, 1), -1);
+	assert_int_equal(feed_copy(&feed, &position, &byte, 1), -1);
 	add_blocks(9, 9);
-	assert_int_equal(feed_read(&feed, &position, &byte, 1), -1);
+	assert_int_equal(feed_copy(&feed, &position, &byte, 1), -1);
 	assert_false(feed_find(&feed, 3, &number));
 	assert_true(feed_find(&feed, 9, &number));
 	position = (struct feed_position){.number = number};
-	assert_int_equal(feed_read(&feed, &position, &byte, 1), 1);
+	assert_int_equal(feed_copy(&feed, &position, &byte, 1), 1);
 }
 
 TEST(the_number_of_messages_is_limited)
