@@ -149,6 +149,7 @@ int node_run(struct node *node, int signal_fd)
 		for (size_t i = 0; i < node->chain_count; i++) {
 			log_role(&node->chains[i]);
 			answer_next(&node->chains[i], now);
+			answer_feeds(&node->chains[i], now);
 			/* With two engines, the leader of the raft chain
 			 * does not mine. */
 			io_let_mine(node->chains[i].io, !leads);

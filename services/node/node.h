@@ -5,6 +5,7 @@
 
 #include "gen/topic.h"
 #include "node/io/io_state.h"
+#include "node/rpc/feed_index.h"
 #include "service/parties.h"
 #include "service/server.h"
 #include "service/worker.h"
@@ -33,13 +34,33 @@ enum {
 struct waiting_query {
 	struct node_chain *chain; /* NULL: unused entry */
 	struct query query;       /* the views in this copy are invalid */
-	uint64_t task; /* the question to the majority; 0: the next one */
+	uint64_t task;   /* the question to the majority; 0: the next one */
+	uint64_t height; /* of the certificate */
 };
 
 /* A query that waits for the next final block. */
 struct next_waiter {
 	time_ms until;      /* 0: unused entry */
 	struct query query; /* the views in this copy are invalid */
+};
+
+/* A query that waits for the next block about a port or a company. */
+struct feed_waiter {
+	time_ms until; /* 0: unused entry */
+	uint32_t subject;
+	uint64_t next;      /* no block below this height concerns it */
+	struct query query; /* the views in this copy are invalid */
+};
+
+/* The feeds of a chain. Each connection has one place, as for next_waiter. */
+struct feeds {
+	struct feed_index index;
+	struct feed_waiter waiters[BUS_CLIENTS_MAX];
+	struct feed_waiter *list[BUS_CLIENTS_MAX]; /* those in use */
+	size_t count;
+	uint64_t searched; /* index.next at the last search for answers */
+	uint64_t revoked;  /* parties.revoked at that search */
+	time_ms due;       /* when the first waiter's time is over */
 };
 
 /* A message that is queued for subscribers. */
@@ -104,6 +125,7 @@ struct node_chain {
 	time_ms next_due;   /* time of the next search; INT64_MAX: none waits */
 	bool next_recheck;  /* a key has lost its validity since then */
 	time_ms next_pause; /* no answers before this time */
+	struct feeds feeds;
 };
 
 /* The answer to a submission, before it is sent. */
@@ -151,6 +173,13 @@ bool serve_requests(struct node *node);
 void refuse_requests(struct node *node);
 /* Answer the queries whose block is final now, or whose time is over. */
 void answer_next(struct node_chain *chain, time_ms now);
+/* Refuse a query whose sender may not read the ledger. Return true if so. */
+bool refuse_sender(struct node *node, const struct query *query);
+
+/* ---- feed.c: the blocks about one port or company ---- */
+enum err serve_feed(struct node_chain *chain, const struct query *query);
+/* Answer the queries that a new block concerns, or whose time is over. */
+void answer_feeds(struct node_chain *chain, time_ms now);
 
 /* ---- waiting.c: queries whose answer waits for other nodes ---- */
 /* Put a query into a table with `max` places. A party may take as many as are
@@ -167,6 +196,10 @@ void answer_head(struct node_chain *chain, const struct origin *origin);
 
 /* ---- certify.c: certificates and evidence ---- */
 enum err serve_certificate(struct node_chain *chain, const struct query *query);
+/* Answer a query as soon as the certificate of this height is gathered. For a
+ * feed_query, this is the first block that concerns its subject. */
+enum err wait_for_certificate(
+	struct node_chain *chain, const struct query *query, uint64_t height);
 enum err serve_change(struct node_chain *chain, const struct query *query);
 enum err serve_evidence(struct node_chain *chain, const struct query *query);
 /* Answer the queries that wait for this certificate. If effect has no bytes,

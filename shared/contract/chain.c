@@ -486,6 +486,7 @@ void chain_build(struct chain *chain, struct mempool *pool,
 	CHECK(chain_supports_next(chain));
 	begin(chain, time, transitions);
 	add_txs(chain, pool, template, transitions);
+	transitions_list_ports(transitions, chain->state);
 	struct header header = header_of(chain, template, time);
 	size_t size =
 		header_encode(header_bytes, sizeof(header_bytes), &header);
@@ -600,6 +601,7 @@ enum err chain_connect(struct chain *chain, const struct block_ref *block,
 	for (size_t i = 0; err == ERR_OK && i < chain->body.txs_count; i++)
 		err = connect_tx(chain, i, transitions);
 	if (err == ERR_OK) {
+		transitions_list_ports(transitions, chain->state);
 		struct hash root = state_root(chain->state);
 		if (!hash_equal(&root, &block->header.state_root))
 			err = ERR_ROOT;

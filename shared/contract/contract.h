@@ -63,7 +63,18 @@ struct transitions {
 	size_t more_max;
 	struct transition items[TRANSITIONS_MAX];
 	struct due dues[DUES_MAX];
+	/* The numbers of the ports whose record or timetable the block has
+	 * changed, also without a transition. A port can be listed twice, or
+	 * because of a change that was reverted. Those beyond TRANSITIONS_MAX
+	 * are counted, not stored. */
+	size_t port_count;
+	uint32_t ports[TRANSITIONS_MAX];
 };
+
+/* Fill in `ports` at the end of a block, before state_root. `transitions` may
+ * be NULL. */
+void transitions_list_ports(
+	struct transitions *transitions, struct state *state);
 
 /* Return the number of changes that are stored, with those in `more`, and one
  * of them. */

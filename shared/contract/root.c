@@ -26,6 +26,7 @@
 #include "contract/booking/outage.h"
 #include "contract/booking/tolerance.h"
 #include "contract/booking/unpaired_leg.h"
+#include "contract/contract.h"
 #include "contract/governance/approvals.h"
 #include "contract/governance/epoch.h"
 #include "contract/governance/protocol.h"
@@ -52,24 +53,46 @@ static struct view encode_port(
 	return view_of(bytes, size);
 }
 
-static struct hash ports_root(struct state *state)
+static void list_port(struct transitions *changed, uint32_t port)
+{
+	if (changed != NULL && changed->port_count++ < TRANSITIONS_MAX)
+		changed->ports[changed->port_count - 1] = port;
+}
+
+static struct hash ports_root(struct state *state, struct transitions *changed)
 {
 	uint8_t bytes[RECORD_PORT_BYTES_MAX];
 	uint32_t at;
 
-	while (tree_next_marked(&state->ports_tree, &at))
+	while (tree_next_marked(&state->ports_tree, &at)) {
 		tree_set(&state->ports_tree, at,
 			merkle_leaf(encode_port(&state->ports[at], bytes)));
+		list_port(changed, at);
+	}
 	return tree_root(&state->ports_tree);
 }
 
-static struct hash live_root(struct state *state)
+static struct hash live_root(struct state *state, struct transitions *changed)
 {
 	uint32_t at;
 
-	while (tree_next_marked(&state->live_tree, &at))
+	while (tree_next_marked(&state->live_tree, &at)) {
 		tree_set(&state->live_tree, at, live_hash(state, at));
+		list_port(changed, at);
+	}
 	return tree_root(&state->live_tree);
+}
+
+/* A port has changed if its leaf is out of date. So no operation can forget to
+ * report a change that a proof would show. */
+void transitions_list_ports(
+	struct transitions *transitions, struct state *state)
+{
+	if (transitions == NULL)
+		return;
+	transitions->port_count = 0;
+	(void)ports_root(state, transitions);
+	(void)live_root(state, transitions);
 }
 
 static struct hash party_leaf(const struct state *state, uint32_t number)
@@ -243,8 +266,8 @@ static struct hash state_rest(struct state *state)
 static struct root_parts parts_of(struct state *state)
 {
 	return (struct root_parts){
-		.ports = ports_root(state),
-		.live = live_root(state),
+		.ports = ports_root(state, NULL),
+		.live = live_root(state, NULL),
 		.rest = state_rest(state),
 		.port_count = state->port_count,
 		.rekeys = &state->rekeys,

@@ -211,6 +211,10 @@ bool state_location_at(
 	const struct state *state, size_t index, struct record_location *out);
 bool state_port_find(
 	const struct state *state, struct view name, size_t *index);
+/* Find a port's number, in order of registration. Unlike its position in order
+ * of name, the number never changes. */
+bool state_port_number(
+	const struct state *state, struct view name, uint32_t *out);
 size_t state_node_count(const struct state *state);
 void state_node_at(
 	const struct state *state, size_t index, struct record_node *out);

@@ -213,6 +213,8 @@ enum err query_decode(struct query *query)
 		return blocks_query_decode(&query->blocks, body);
 	case MESSAGE_NEXT_QUERY:
 		return next_query_decode(&query->next, body);
+	case MESSAGE_FEED_QUERY:
+		return feed_query_decode(&query->feed, body);
 	case MESSAGE_HEADERS_QUERY:
 		return headers_query_decode(&query->headers, body);
 	case MESSAGE_STATE_QUERY:

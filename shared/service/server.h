@@ -66,6 +66,7 @@ struct query {
 		struct head_query head;
 		struct blocks_query blocks;
 		struct next_query next; /* begins as `blocks` does */
+		struct feed_query feed;
 		struct headers_query headers;
 		struct state_query state;
 		struct certificate_query certificate;

@@ -35,10 +35,48 @@ static void send_certificate(struct node_chain *chain,
 		server_refuse(server, &query->origin, err);
 }
 
+/* Answer a feed_query with the block at this height. */
+static void send_feed(struct node_chain *chain, const struct query *query,
+	uint64_t height, struct view certificate)
+{
+	struct server *server = &chain->node->server;
+	uint8_t certified[CERTIFIED_BYTES_MAX];
+	size_t size;
+	enum err err =
+		io_add_block(chain->io, height, certificate, certified, &size);
+
+	if (err != ERR_OK) {
+		server_refuse(server, &query->origin, err);
+		return;
+	}
+
+	struct feed feed = {.chain = chain->number,
+		.from = query->feed.from,
+		.next = height + 1,
+		.blocks_count = 1,
+		.blocks = {view_of(certified, size)}};
+	server_answer(server, &query->origin, MESSAGE_FEED,
+		feed_encode(server->body, sizeof(server->body), &feed));
+}
+
+enum err wait_for_certificate(
+	struct node_chain *chain, const struct query *query, uint64_t height)
+{
+	struct waiting_query *wait = waiting_add(
+		chain->node->certificates, CERTIFICATES_MAX, chain, query);
+	if (wait == NULL)
+		return ERR_BUSY;
+
+	wait->height = height;
+	enum err err = io_certify(chain->io, height);
+	if (err != ERR_OK)
+		wait->chain = NULL;
+	return err;
+}
+
 /* Answer a query for a certificate at once, or as soon as it is gathered. */
 enum err serve_certificate(struct node_chain *chain, const struct query *query)
 {
-	struct node *node = chain->node;
 	uint64_t height = query->certificate.height;
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 	size_t size;
@@ -47,16 +85,7 @@ enum err serve_certificate(struct node_chain *chain, const struct query *query)
 		send_certificate(chain, query, view_of(bytes, size));
 		return ERR_OK;
 	}
-
-	struct waiting_query *wait =
-		waiting_add(node->certificates, CERTIFICATES_MAX, chain, query);
-	if (wait == NULL)
-		return ERR_BUSY;
-
-	enum err err = io_certify(chain->io, height);
-	if (err != ERR_OK)
-		wait->chain = NULL;
-	return err;
+	return wait_for_certificate(chain, query, height);
 }
 
 enum err serve_change(struct node_chain *chain, const struct query *query)
@@ -88,8 +117,7 @@ void answer_certificates(
 	for (size_t i = 0; i < CERTIFICATES_MAX; i++) {
 		struct waiting_query *wait = &node->certificates[i];
 		const struct query *query = &wait->query;
-		if (wait->chain != chain ||
-			query->certificate.height != effect->height)
+		if (wait->chain != chain || wait->height != effect->height)
 			continue;
 
 		wait->chain = NULL;
@@ -97,6 +125,8 @@ void answer_certificates(
 			server_refuse(&node->server, &query->origin,
 				effect->err != ERR_OK ? effect->err
 						      : ERR_SIGNERS);
+		else if (query->type == MESSAGE_FEED_QUERY)
+			send_feed(chain, query, effect->height, effect->bytes);
 		else
 			send_certificate(chain, query, effect->bytes);
 	}

@@ -59,8 +59,7 @@ static bool may_have_effect(
 		       tx_status.status >= TX_ORDERED);
 }
 
-/* Refuse a query whose sender may not read the ledger. Return true if so. */
-static bool refuse_sender(struct node *node, const struct query *query)
+bool refuse_sender(struct node *node, const struct query *query)
 {
 	time_ms now = clock_wall();
 
@@ -320,6 +319,7 @@ static const struct {
 	{MESSAGE_HEAD_QUERY, true, serve_head},
 	{MESSAGE_BLOCKS_QUERY, true, serve_blocks},
 	{MESSAGE_NEXT_QUERY, true, serve_next},
+	{MESSAGE_FEED_QUERY, true, serve_feed},
 	{MESSAGE_HEADERS_QUERY, true, serve_headers},
 	{MESSAGE_STATE_QUERY, true, serve_state},
 	{MESSAGE_CERTIFICATE_QUERY, true, serve_certificate},

@@ -70,6 +70,12 @@ uint32_t port_number(const struct state *state, size_t rank)
 	return order_of(state)->numbers[rank];
 }
 
+bool state_port_number(
+	const struct state *state, struct view name, uint32_t *out)
+{
+	return port_find(state, name, out);
+}
+
 bool port_find(const struct state *state, struct view name, uint32_t *index)
 {
 	struct name key;

@@ -1,0 +1,217 @@
+/* node/rpc/feed_index.c -- see feed_index.h. */
+#include "feed_index.h"
+
+#include <string.h>
+
+#include "base/check.h"
+#include "contract/governance/node_change.h"
+#include "contract/keys.h"
+#include "contract/refusal.h"
+#include "gen/table.h"
+
+/* ---- subjects ---- */
+
+static bool find_company(
+	const struct state *state, const struct key *key, uint32_t *out)
+{
+	uint32_t party;
+
+	if (!state_key(state, key, &party, NULL))
+		return false;
+	*out = FEED_PARTIES + party;
+	return true;
+}
+
+bool feed_subject(const struct state *state, struct view port,
+	struct view company, uint32_t *out)
+{
+	struct key key;
+
+	if (port.size > 0)
+		return state_port_number(state, port, out);
+	if (company.size != sizeof(key))
+		return false;
+	memcpy(&key, company.data, sizeof(key));
+	return find_company(state, &key, out);
+}
+
+/* ---- adding a block ---- */
+
+void feed_index_start(struct feed_index *index, uint64_t height)
+{
+	CHECK(height >= index->next);
+	index->first = index->next = height;
+}
+
+/* Note that the block at index->next concerns a subject. */
+static void note(struct feed_index *index, uint32_t subject)
+{
+	size_t at = index->count % FEED_ENTRIES_MAX;
+
+	CHECK(subject <= FEED_EVERYBODY);
+	if (index->newest[subject] == index->next)
+		return;
+
+	if (index->heights[at] >= index->first)
+		index->first = index->heights[at] + 1;
+	index->heights[at] = index->newest[subject] = index->next;
+	index->subjects[at] = subject;
+	index->count++;
+}
+
+static void note_port(
+	struct feed_index *index, const struct state *state, struct view name)
+{
+	uint32_t port;
+
+	if (state_port_number(state, name, &port))
+		note(index, port);
+}
+
+static struct receipt receipt_of(struct view bytes)
+{
+	struct receipt receipt;
+	enum err err = receipt_decode(&receipt, bytes);
+
+	CHECK(err == ERR_OK); /* an executed block is valid */
+	return receipt;
+}
+
+/* In protocol version 1, the state forgets a key as soon as it is replaced. So
+ * an unknown key in an executed transaction can be that of any company. */
+static void note_key(struct feed_index *index, const struct state *state,
+	const struct key *key, struct view receipt)
+{
+	uint32_t company;
+	struct record_node node;
+
+	if (find_company(state, key, &company))
+		note(index, company);
+	else if (!state_node(state, key, &node) &&
+		 receipt_of(receipt).code == REFUSAL_GRANTED)
+		note(index, FEED_EVERYBODY);
+}
+
+/* Read the port of an operation that changes no timetable, but that the port's
+ * controller needs. False: this is no such operation. */
+static bool read_port(const struct op *op, struct view *out)
+{
+	struct wire_reader reader = wire_reader_of(op->body);
+
+	if (op->kind != OP_VACATED && op->kind != OP_SET_PORT_RULE &&
+		op->kind != OP_SET_HOURS && op->kind != OP_SET_PRICE)
+		return false;
+	(void)wire_read_list(&reader, 1, op->body.size);
+	*out = wire_read_text(&reader, 1, op->body.size); /* the first field */
+	return reader.err == ERR_OK;
+}
+
+static bool is_granted(struct view bytes, size_t op)
+{
+	struct receipt receipt = receipt_of(bytes);
+
+	return op < receipt.ops_count &&
+	       receipt.ops[op].code == REFUSAL_GRANTED;
+}
+
+static void note_tx(struct feed_index *index, const struct state *state,
+	struct view bytes, struct view receipt)
+{
+	static const struct hash unused;
+	struct op_replace_key replace;
+	struct tx_view tx;
+	struct view port;
+
+	tx_open_again(&tx, bytes, &unused);
+	note_key(index, state, &tx.body.wallet, receipt);
+
+	for (size_t i = 0; i < tx.body.ops_count; i++) {
+		const struct op *op = &tx.body.ops[i];
+
+		if (read_port(op, &port) && is_granted(receipt, i))
+			note_port(index, state, port);
+		else if (op->kind == OP_REPLACE_KEY && is_granted(receipt, i) &&
+			 op_replace_key_decode(&replace, op->body) == ERR_OK)
+			note_key(index, state, &replace.by, receipt);
+	}
+}
+
+static void note_changes(struct feed_index *index, const struct state *state,
+	const struct transitions *transitions)
+{
+	if (transitions == NULL || transitions->lost > 0 ||
+		transitions->port_count > TRANSITIONS_MAX) {
+		note(index, FEED_EVERYBODY);
+		return;
+	}
+
+	for (size_t i = 0; i < transitions->port_count; i++)
+		note(index, transitions->ports[i]);
+	for (size_t i = 0; i < transitions->count; i++) {
+		const struct transition *each = &transitions->items[i];
+
+		note(index, FEED_PARTIES + each->party);
+		/* A waiting list is no part of the timetable. */
+		if (each->from == RESERVATION_WAITLISTED ||
+			each->to == RESERVATION_WAITLISTED)
+			note_port(index, state, each->record.port);
+	}
+}
+
+void feed_index_add(struct feed_index *index, const struct state *state,
+	const struct block_ref *block, const struct transitions *transitions)
+{
+	struct node_change change;
+	struct block body;
+
+	if (block->header.height < index->next)
+		return;
+	if (block->header.height > index->next)
+		feed_index_start(index, block->header.height);
+
+	enum err err = block_decode(&body, block->bytes);
+	CHECK(err == ERR_OK);
+
+	note_changes(index, state, transitions);
+	for (size_t i = 0; i < body.txs_count; i++)
+		note_tx(index, state, body.txs[i], body.receipts[i]);
+	if (node_change_find(&body, &change))
+		note(index, FEED_EVERYBODY);
+	index->next++;
+}
+
+/* ---- searching ---- */
+
+/* Return the number of the first entry at this height or above. */
+static uint64_t first_entry(const struct feed_index *index, uint64_t height)
+{
+	uint64_t high = index->count;
+	uint64_t low = high > FEED_ENTRIES_MAX ? high - FEED_ENTRIES_MAX : 0;
+
+	while (low < high) {
+		uint64_t middle = low + (high - low) / 2;
+
+		if (index->heights[middle % FEED_ENTRIES_MAX] < height)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+uint64_t feed_index_find(
+	const struct feed_index *index, uint32_t subject, uint64_t from)
+{
+	CHECK(from >= index->first && subject < FEED_EVERYBODY);
+	if (index->newest[subject] < from &&
+		index->newest[FEED_EVERYBODY] < from)
+		return index->next;
+
+	for (uint64_t i = first_entry(index, from); i < index->count; i++) {
+		uint32_t found = index->subjects[i % FEED_ENTRIES_MAX];
+
+		if (found == subject || found == FEED_EVERYBODY)
+			return index->heights[i % FEED_ENTRIES_MAX];
+	}
+	return index->next;
+}

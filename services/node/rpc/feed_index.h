@@ -1,0 +1,46 @@
+/* node/rpc/feed_index.h -- the ports and companies that each of the last final
+ * blocks concerns.
+ *
+ * The index is a ring in memory, so a search reads no block and has a fixed
+ * bound. It may name a block that does not concern a subject, but it leaves
+ * none out. schemas/protocol.md, section 5, has the rule.
+ */
+#ifndef PERCH_NODE_RPC_FEED_INDEX_H
+#define PERCH_NODE_RPC_FEED_INDEX_H
+
+#include "contract/contract.h"
+#include "contract/state/tree.h"
+
+/* A subject is a port's number, or FEED_PARTIES plus a party's number. */
+enum {
+	FEED_PARTIES = TREE_LEAVES_MAX,
+	FEED_EVERYBODY = 2 * TREE_LEAVES_MAX,
+	FEED_ENTRIES_MAX = 131072, /* two minutes of a country's peak */
+};
+
+/* A zeroed index has not started. */
+struct feed_index {
+	uint64_t first, next; /* it covers the heights [first, next) */
+	uint64_t count; /* entries so far; the ring has the last of them */
+	uint64_t heights[FEED_ENTRIES_MAX];
+	uint32_t subjects[FEED_ENTRIES_MAX];
+	uint64_t newest[FEED_EVERYBODY + 1]; /* last height of each subject */
+};
+
+/* Drop the blocks below `height`, which is the next one to be added. */
+void feed_index_start(struct feed_index *index, uint64_t height);
+/* Add a final block. If blocks before it were skipped, the index starts anew.
+ * `state` is that of this block or a later one. `transitions` may be NULL. */
+void feed_index_add(struct feed_index *index, const struct state *state,
+	const struct block_ref *block, const struct transitions *transitions);
+
+/* Find the subject of a port or, if `port` is empty, of a company's key. False:
+ * the state has none. */
+bool feed_subject(const struct state *state, struct view port,
+	struct view company, uint32_t *out);
+/* Return the first height from `from` on that concerns a subject, or else
+ * index->next. `from` is not below index->first. */
+uint64_t feed_index_find(
+	const struct feed_index *index, uint32_t subject, uint64_t from);
+
+#endif
