@@ -173,6 +173,8 @@ bool serve_requests(struct node *node);
 void refuse_requests(struct node *node);
 /* Answer the queries whose block is final now, or whose time is over. */
 void answer_next(struct node_chain *chain, time_ms now);
+
+/* ---- senders.c: keys that are no longer valid ---- */
 /* Refuse a query whose sender may not read the ledger. Return true if so. */
 bool refuse_sender(struct node *node, const struct query *query);
 

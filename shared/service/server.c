@@ -199,38 +199,10 @@ static enum err serve_hello(struct server *server, const struct query *query)
 	return ERR_OK;
 }
 
-enum err query_decode(struct query *query)
+static enum err decode_for_evaluator(struct query *query)
 {
 	struct view body = query->body;
 	switch (query->type) {
-	case MESSAGE_SUBMIT:
-		return submit_decode(&query->submit, body);
-	case MESSAGE_TX_QUERY:
-		return tx_query_decode(&query->tx, body);
-	case MESSAGE_HEAD_QUERY:
-		return head_query_decode(&query->head, body);
-	case MESSAGE_BLOCKS_QUERY:
-		return blocks_query_decode(&query->blocks, body);
-	case MESSAGE_NEXT_QUERY:
-		return next_query_decode(&query->next, body);
-	case MESSAGE_FEED_QUERY:
-		return feed_query_decode(&query->feed, body);
-	case MESSAGE_HEADERS_QUERY:
-		return headers_query_decode(&query->headers, body);
-	case MESSAGE_STATE_QUERY:
-		return state_query_decode(&query->state, body);
-	case MESSAGE_CERTIFICATE_QUERY:
-		return certificate_query_decode(&query->certificate, body);
-	case MESSAGE_CERTIFIED_QUERY:
-		return certified_query_decode(&query->certified, body);
-	case MESSAGE_CHANGE_QUERY:
-		return change_query_decode(&query->change, body);
-	case MESSAGE_EVIDENCE_QUERY:
-		return evidence_query_decode(&query->evidence, body);
-	case MESSAGE_PEERS_QUERY:
-		return peers_query_decode(&query->peers, body);
-	case MESSAGE_STATUS_QUERY:
-		return status_query_decode(&query->status, body);
 	case MESSAGE_INQUIRE_QUERY:
 		return inquire_query_decode(&query->inquire, body);
 	case MESSAGE_TIMETABLE_QUERY:
@@ -271,6 +243,42 @@ enum err query_decode(struct query *query)
 		return proposals_query_decode(&query->proposals, body);
 	}
 	return ERR_TYPE;
+}
+
+enum err query_decode(struct query *query)
+{
+	struct view body = query->body;
+	switch (query->type) {
+	case MESSAGE_SUBMIT:
+		return submit_decode(&query->submit, body);
+	case MESSAGE_TX_QUERY:
+		return tx_query_decode(&query->tx, body);
+	case MESSAGE_HEAD_QUERY:
+		return head_query_decode(&query->head, body);
+	case MESSAGE_BLOCKS_QUERY:
+		return blocks_query_decode(&query->blocks, body);
+	case MESSAGE_NEXT_QUERY:
+		return next_query_decode(&query->next, body);
+	case MESSAGE_FEED_QUERY:
+		return feed_query_decode(&query->feed, body);
+	case MESSAGE_HEADERS_QUERY:
+		return headers_query_decode(&query->headers, body);
+	case MESSAGE_STATE_QUERY:
+		return state_query_decode(&query->state, body);
+	case MESSAGE_CERTIFICATE_QUERY:
+		return certificate_query_decode(&query->certificate, body);
+	case MESSAGE_CERTIFIED_QUERY:
+		return certified_query_decode(&query->certified, body);
+	case MESSAGE_CHANGE_QUERY:
+		return change_query_decode(&query->change, body);
+	case MESSAGE_EVIDENCE_QUERY:
+		return evidence_query_decode(&query->evidence, body);
+	case MESSAGE_PEERS_QUERY:
+		return peers_query_decode(&query->peers, body);
+	case MESSAGE_STATUS_QUERY:
+		return status_query_decode(&query->status, body);
+	}
+	return decode_for_evaluator(query);
 }
 
 struct service {

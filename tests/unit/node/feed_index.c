@@ -1,0 +1,93 @@
+/* tests/unit/node/feed_index.c -- the index of the feeds leaves no block out,
+ * also when its ring is full, or when it lacks a block's changes. */
+#include "unit/unit.h"
+
+#include <stdlib.h>
+
+#include "node/rpc/feed_index.h"
+
+static struct feed_index *feeds;
+static struct transitions *changes;
+
+static void set_up(void)
+{
+	feeds = calloc(1, sizeof(*feeds));
+	changes = calloc(1, sizeof(*changes));
+}
+
+static void tear_down(void)
+{
+	free(feeds);
+	free(changes);
+}
+AROUND_EACH(set_up, tear_down);
+
+/* A block without transactions needs no state. */
+static void add(uint64_t height, const struct transitions *transitions)
+{
+	static const uint8_t header[200];
+	static struct block body;
+	uint8_t bytes[512];
+	struct block_ref block = {.header.height = height};
+
+	body.header = view_of(header, sizeof(header));
+	block.bytes = view_of(bytes, block_encode(bytes, sizeof(bytes), &body));
+	feed_index_add(feeds, NULL, &block, transitions);
+}
+
+/* Add a block that changes `count` ports, from the number `first` on. */
+static void add_ports(uint64_t height, uint32_t first, size_t count)
+{
+	changes->port_count = count;
+	for (uint32_t i = 0; i < count; i++)
+		changes->ports[i] = first + i;
+	add(height, changes);
+}
+
+TEST(a_search_finds_the_next_block_of_its_subject)
+{
+	for (uint32_t height = 5; height < 20; height++)
+		add_ports(height, height % 4, 1);
+
+	assert_int_equal(feeds->first, 5);
+	assert_int_equal(feed_index_find(feeds, 0, 5), 8);
+	assert_int_equal(feed_index_find(feeds, 0, 8), 8);
+	assert_int_equal(feed_index_find(feeds, 0, 9), 12);
+	assert_int_equal(feed_index_find(feeds, 0, 17), 20);
+	assert_int_equal(feed_index_find(feeds, FEED_PARTIES, 5), 20);
+}
+
+TEST(a_block_with_unknown_changes_concerns_everybody)
+{
+	add(1, NULL);
+	changes->port_count = TRANSITIONS_MAX + 1;
+	add(2, changes);
+	add_ports(3, 0, 1);
+	changes->lost = 1;
+	add_ports(4, 0, 1);
+
+	assert_int_equal(feed_index_find(feeds, 7, 1), 1);
+	assert_int_equal(feed_index_find(feeds, 7, 2), 2);
+	assert_int_equal(feed_index_find(feeds, FEED_PARTIES, 3), 4);
+}
+
+TEST(skipped_blocks_are_not_covered)
+{
+	add_ports(1, 0, 1);
+	add_ports(3, 1, 1);
+	assert_int_equal(feeds->first, 3);
+	assert_int_equal(feed_index_find(feeds, 1, 3), 3);
+}
+
+TEST(a_block_that_is_partly_overwritten_is_not_covered)
+{
+	enum { EACH = 1000, BLOCKS = FEED_ENTRIES_MAX / EACH + 1 };
+
+	for (uint64_t height = 1; height < BLOCKS; height++)
+		add_ports(height, 0, EACH);
+	assert_int_equal(feeds->first, 1);
+	add_ports(BLOCKS, 0, EACH);
+	assert_int_equal(feeds->first, 2);
+	for (uint64_t height = 2; height <= BLOCKS; height++)
+		assert_int_equal(feed_index_find(feeds, 0, height), height);
+}
