@@ -605,7 +605,7 @@ static time_ms attempt_timeout(const struct perch *client,
 		    request->tx.wait > PERCH_RECEIVED;
 
 	return client->attempt_timeout_ms * (slow ? CLIENT_MINING_FACTOR : 1) +
-	       2 * conn->round_trip;
+	       2 * conn->round_trip + request->wait_ms;
 }
 
 void conn_note_sent(struct perch *client, struct conn *conn,

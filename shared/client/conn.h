@@ -19,6 +19,14 @@ struct sequence {
 	uint64_t counter;
 };
 
+/* One node's part in the feed (feed.c). */
+struct conn_feed {
+	uint64_t request_id; /* 0: the node is not asked */
+	uint64_t next;       /* the node has covered the blocks below this */
+	bool has_answered;   /* since it was last chosen */
+	time_ms retry_at;    /* do not choose it before this time */
+};
+
 struct conn {
 	struct perch_node node;
 	struct key key; /* the node's public key */
@@ -40,6 +48,7 @@ struct conn {
 	time_ms received_at; /* time of the last answer from the node */
 	unsigned in_flight;
 	unsigned answers_left; /* messages that the node may still send */
+	struct conn_feed feed;
 	/* messages that the node publishes */
 	struct bus_socket *publish_socket;
 	unsigned topics;      /* PERCH_TOPIC_* that the user wants */

@@ -14,6 +14,7 @@
 #include "client/conn.h"
 #include "client/convert.h"
 #include "client/failover.h"
+#include "client/feed.h"
 #include "client/inbox.h"
 #include "client/batcher.h"
 #include "client/members.h"
@@ -123,6 +124,7 @@ struct perch {
 	size_t sharers; /* all requests that wait for another one's answer */
 
 	struct stream stream;
+	struct client_feed feed;
 
 	size_t watched_count;
 	struct watched_tx *watched;

@@ -1,7 +1,7 @@
 /* client/next.c -- perch_next: return the next event.
  *
- * Time-outs and retries come first, then the stream, then received messages. If
- * none of them gives an event, wait for more.
+ * Time-outs and retries come first, then feed and stream, then received
+ * messages. If none of them gives an event, wait for more.
  */
 #include <string.h>
 
@@ -72,6 +72,11 @@ static bool reply_handle(struct perch *client, struct conn *conn, uint64_t id,
 		(envelope->type == MESSAGE_REFUSED ||
 			!request_was_sent(pending, conn)))
 		return false; /* another node has the request now */
+
+	if (pending->purpose == REQUEST_FEED) {
+		feed_on_answer(client, conn, pending, envelope, now);
+		return feed_tick(client, event, now);
+	}
 
 	/* A faulty node could answer each request just before its timeout. */
 	if (confirm_is_needed(client, pending) &&
@@ -290,6 +295,7 @@ static bool wait_for_more(struct perch *client, time_ms now, time_ms until)
 
 	at = earliest(at, conns_deadline(client, now));
 	at = earliest(at, stream_deadline(client));
+	at = earliest(at, feed_deadline(client, now));
 	at = earliest(at, watch_deadline(client));
 	at = earliest(at, members_deadline(client));
 	at = earliest(at, batcher_deadline(client));
@@ -335,6 +341,7 @@ bool perch_next(
 		batcher_tick(client, now);
 		if (due_event(client, event) ||
 			requests_tick(client, event, now) ||
+			feed_tick(client, event, now) ||
 			stream_tick(client, event, now) ||
 			receive_event(client, event, now)) {
 			if (event->type == PERCH_EVENT_TX_STATUS)

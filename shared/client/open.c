@@ -132,7 +132,8 @@ static struct perch *client_new(const struct perch_config *config)
 					     : config->patience_ms;
 	client->requests_max =
 		or_default(config->requests_max, CLIENT_REQUESTS_DEFAULT);
-	client->table_size = client->requests_max + CLIENT_REQUESTS_OWN;
+	client->table_size =
+		client->requests_max + CLIENT_REQUESTS_OWN + FEED_NODES_MAX;
 	client->requests =
 		zeroed(client->table_size, sizeof(*client->requests));
 	client->check_at = INT64_MAX;
@@ -168,6 +169,7 @@ void perch_close(struct perch **closed)
 	free(client->requests);
 	free(client->watched);
 	free(client->stream.buffer);
+	free(client->feed.buffer);
 	free(client->answer);
 	free(client->decoded);
 	free(client->block);

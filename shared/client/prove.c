@@ -30,6 +30,22 @@ enum err block_check(const struct perch *client, struct block_ref *out,
 	return err;
 }
 
+void block_export(const struct perch *client, const struct block_ref *ref,
+	uint64_t final_height, struct perch_block *out)
+{
+	out->chain = (unsigned)ref->header.chain;
+	out->height = ref->header.height;
+	convert_hash(&out->hash, &ref->hash);
+	convert_hash(&out->parent, &ref->header.parent);
+	out->time = (int64_t)ref->header.time;
+	convert_key(&out->proposer, &ref->header.proposer);
+	convert_hash(&out->state_root, &ref->header.state_root);
+	out->tx_count = client->block->txs_count;
+	out->bytes = ref->bytes.data;
+	out->size = ref->bytes.size;
+	out->final_height = final_height;
+}
+
 /* Check that a quorum of the known voters has signed a block. ERR_SIGNERS: too
  * few have. Verify a block's signatures only once, because many transactions of
  * one block may be checked one after the other. */

@@ -14,6 +14,9 @@ MUST_CHECK enum err block_check(const struct perch *client,
 MUST_CHECK enum err prove_receipt(struct perch *client, struct header *out,
 	const struct tx_status *tx_status, const struct proved_status *proof,
 	const struct tx_proofs *proofs);
+/* Convert a block that block_check has decoded into client->block. */
+void block_export(const struct perch *client, const struct block_ref *ref,
+	uint64_t final_height, struct perch_block *out);
 /* Store a node's report that a transaction is final, and ask for the block. */
 MUST_CHECK enum err prove_start(struct perch *client, struct request *request,
 	const struct tx_status *tx_status);

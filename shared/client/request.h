@@ -20,6 +20,7 @@ enum request_purpose {
 	REQUEST_WATCH,   /* query whether a transaction's block was reverted */
 	REQUEST_MEMBERS, /* query for changes of the network's members */
 	REQUEST_LEADER,  /* query for the leader */
+	REQUEST_FEED,    /* query for the next blocks of the feed */
 };
 
 /* A transaction that a request is about. The answer is checked against it. */
@@ -85,6 +86,7 @@ struct request {
 	struct view kept;   /* part of the earlier answer, to compare; owned */
 	uint64_t shared_id; /* the request whose answer it shares, or 0 */
 	time_ms sent_at;
+	time_ms wait_ms; /* how long the node may hold the answer back */
 	/* Earliest time to send the request. INT64_MAX: first ask the nodes for
 	 * changes of members, because an answer had an unknown signer. */
 	time_ms not_before;

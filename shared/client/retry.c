@@ -40,7 +40,7 @@ static void request_fail_own(struct perch *client, struct request *request,
 		watch_on_failure(client, now);
 	else if (purpose == REQUEST_MEMBERS)
 		members_on_failure(client, node, err == ERR_NOT_FOUND, now);
-	else if (purpose != REQUEST_LEADER)
+	else if (purpose != REQUEST_LEADER && purpose != REQUEST_FEED)
 		stream_on_failure(client, err, now);
 }
 

@@ -159,22 +159,6 @@ static void publisher_tick(struct perch *client, time_ms now)
 
 /* ---- delivering the next block ---- */
 
-static void block_fill(struct perch *client, const struct block_ref *ref,
-	struct perch_block *out)
-{
-	out->chain = (unsigned)ref->header.chain;
-	out->height = ref->header.height;
-	convert_hash(&out->hash, &ref->hash);
-	convert_hash(&out->parent, &ref->header.parent);
-	out->time = (int64_t)ref->header.time;
-	convert_key(&out->proposer, &ref->header.proposer);
-	convert_hash(&out->state_root, &ref->header.state_root);
-	out->tx_count = client->block->txs_count;
-	out->bytes = ref->bytes.data;
-	out->size = ref->bytes.size;
-	out->final_height = client->stream.final;
-}
-
 /* True if this final block is in place of one that was delivered. Only the last
  * one's hash is known. But each block of a history is later than its parent, so
  * an older block cannot have a later time. The exception is a time that was
@@ -237,7 +221,7 @@ static enum err stream_deliver(
 	stream->members_asked = false;
 	stream->lacking = 0;
 	stream->replacing = 0;
-	block_fill(client, &ref, out);
+	block_export(client, &ref, stream->final, out);
 	members_on_block(client, ref.header.height, client->block);
 	event->type = PERCH_EVENT_BLOCK;
 	event->node = stream->source;
@@ -734,6 +718,7 @@ enum err stream_on_answer(struct perch *client, struct conn *conn,
 	case REQUEST_WATCH:
 	case REQUEST_MEMBERS:
 	case REQUEST_LEADER:
+	case REQUEST_FEED:
 		break;
 	case REQUEST_HEAD:
 		return on_head(client, conn, body, now);

@@ -293,6 +293,44 @@ class Replays(Withholds):
         return ("certified", self.later) if name == "change_query" else None
 
 
+# ---- lies about a feed ----
+
+
+class HidesFeed(Conduct):
+    """Says that it serves a feed, and that no block concerns it."""
+
+    def answer(self, name, query):
+        if name != "feed_query":
+            return None
+        self.told += 1
+        empty = {"chain": query["chain"], "from": query["from"], "next": query["from"]}
+        return SILENCE if query["wait"] else ("feed", empty)
+
+
+class SkipsFeed(Conduct):
+    """Leaves out the blocks, and says that it has searched far ahead."""
+
+    def change(self, name, answer):
+        if name != "feed":
+            return None
+        self.told += 1
+        return name, {**answer, "next": answer["next"] + 1000, "blocks": []}
+
+
+class ChangesFeed(Conduct):
+    """Sends forge(true) in place of each `certified` of a feed."""
+
+    def __init__(self, forge):
+        self.forge = forge
+
+    def change(self, name, answer):
+        if name != "feed" or not answer["blocks"]:
+            return None
+        self.told += 1
+        false = (self.forge(unpack("certified", each)) for each in answer["blocks"])
+        return name, {**answer, "blocks": [pack("certified", **each) for each in false]}
+
+
 # ---- lies about a transaction ----
 
 

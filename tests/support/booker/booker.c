@@ -1,5 +1,6 @@
 /* tests/support/booker/booker.c -- libperch, with the commands that
- * run/conformance.sh describes: follow the blocks, or reserve.
+ * run/conformance.sh describes: follow the blocks, or reserve. It also follows
+ * a feed.
  */
 #include <perch/client.h>
 
@@ -7,21 +8,43 @@
 #include <stdlib.h>
 #include <string.h>
 
+static void print_block(const struct perch_block *block)
+{
+	char hash[2 * sizeof(block->hash) + 1];
+
+	printf("%llu %s\n", (unsigned long long)block->height,
+		perch_hex(hash, &block->hash, sizeof(block->hash)));
+	fflush(stdout);
+}
+
+/* words: PORT or a company's key, and the first height */
+static int follow_feed(struct perch *client, char **words)
+{
+	uint64_t from = strtoull(words[1], NULL, 10);
+	struct perch_event event;
+	struct perch_key company;
+	bool is_company =
+		perch_unhex(&company, sizeof(company), words[0]) == PERCH_OK;
+
+	if ((is_company ? perch_feed_company(client, &company, from)
+			: perch_feed_port(client, words[0], from)) != PERCH_OK)
+		return 2;
+	while (perch_next(client, &event, -1)) {
+		if (event.type == PERCH_EVENT_FEED_BLOCK)
+			print_block(event.block);
+	}
+	return 1;
+}
+
 static int follow(struct perch *client)
 {
-	char hash[2 * sizeof(struct perch_hash) + 1];
 	struct perch_event event;
 
 	if (perch_follow(client, 1, NULL) != PERCH_OK)
 		return 2;
 	while (perch_next(client, &event, -1)) {
-		if (event.type == PERCH_EVENT_BLOCK) {
-			printf("%llu %s\n",
-				(unsigned long long)event.block->height,
-				perch_hex(hash, &event.block->hash,
-					sizeof(event.block->hash)));
-			fflush(stdout);
-		}
+		if (event.type == PERCH_EVENT_BLOCK)
+			print_block(event.block);
 		if (event.type != PERCH_EVENT_STALLED)
 			continue;
 
@@ -82,7 +105,9 @@ int main(int argc, char **argv)
 {
 	static struct perch_network network;
 	char why[PERCH_WHY_MAX] =
-		"usage: booker GENESIS [reserve KEY PORT PAD START END]";
+		"usage: booker GENESIS [reserve KEY PORT PAD START END | "
+		"feed SUBJECT FROM]";
+	bool feeds = argc == 5 && strcmp(argv[2], "feed") == 0;
 	bool reserves = argc == 8 && strcmp(argv[2], "reserve") == 0;
 	uint8_t seed[32];
 	struct perch_config config = {
@@ -92,7 +117,7 @@ int main(int argc, char **argv)
 	};
 	struct perch *client;
 
-	if ((argc != 2 && !reserves) ||
+	if ((argc != 2 && !reserves && !feeds) ||
 		perch_genesis_read(argv[1], &network, why) != PERCH_OK ||
 		(reserves &&
 			perch_key_read(argv[3], NULL, seed, why) != PERCH_OK) ||
@@ -101,7 +126,9 @@ int main(int argc, char **argv)
 		return 2;
 	}
 
-	int code = reserves ? reserve(client, argv + 4) : follow(client);
+	int code = reserves ? reserve(client, argv + 4)
+		   : feeds  ? follow_feed(client, argv + 3)
+			    : follow(client);
 	perch_close(&client);
 	return code;
 }

@@ -222,6 +222,26 @@ enum perch_err perch_follow(
 	struct perch *client, uint64_t from, const struct perch_hash *parent);
 void perch_unfollow(struct perch *client);
 
+/* Get only the final blocks that concern a port or a company (any of its keys),
+ * from a height of at least 1 on, as PERCH_EVENT_FEED_BLOCK. protocol.md,
+ * section 5, says which blocks these are. A new call replaces the feed.
+ *
+ * Nothing proves that a node has left no block out. So the client asks
+ * max_faulty + 1 nodes at the same time, and at least two if it can. A block
+ * that one node hides can then come after later ones. A block can come twice if
+ * one node is 256 of these blocks behind another.
+ *
+ * Nodes of release 1.0 have no feed, and no node has one for old blocks: see
+ * PERCH_EVENT_FEED_STATE. Then use perch_follow and perch_feed_skip.
+ * PERCH_ERR_LENGTH: the name or the height is invalid. */
+enum perch_err perch_feed_port(
+	struct perch *client, const char *port, uint64_t from);
+enum perch_err perch_feed_company(
+	struct perch *client, const struct perch_key *company, uint64_t from);
+/* Let the feed leave out the blocks up to this height. */
+void perch_feed_skip(struct perch *client, uint64_t height);
+void perch_feed_end(struct perch *client);
+
 /* Subscribe to messages that a node publishes (hints). topics: PERCH_TOPIC_*,
  * or-ed; 0: none. event.lost counts lost messages. They are not sent again. */
 enum {

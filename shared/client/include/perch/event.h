@@ -92,6 +92,12 @@ enum perch_event_type {
 	PERCH_EVENT_PARTY,      /* the answer to perch_ask_party */
 	PERCH_EVENT_PROFILES,   /* the answer to perch_ask_profiles */
 	PERCH_EVENT_HEARTBEAT,  /* the last heartbeat of a port's controller */
+	/* events of the feed (perch_feed_port, perch_feed_company) */
+	PERCH_EVENT_FEED_BLOCK, /* event.block: a final block, verified */
+	/* With event.err PERCH_OK, enough nodes serve the feed to include an
+	 * honest one. Otherwise too few have done so for 2 s: see
+	 * event.failure. The client keeps trying. */
+	PERCH_EVENT_FEED_STATE,
 };
 
 struct perch_event {
