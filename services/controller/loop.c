@@ -5,9 +5,10 @@
  * (the timetable) from the evaluator whenever a block may have changed them,
  * and uses them only if they match the ledger's proof.
  *
- * The blocks have the traffic of all ports. So while no reservation is near,
- * the controller dozes: it takes no blocks, and shows with a new proof after
- * each head that its timetable is current.
+ * The blocks have the traffic of all ports. So the controller dozes if it can:
+ * it takes only the blocks of the port's feed, and shows with a new proof after
+ * each head that its timetable is current (pace.h). If the nodes have no feed,
+ * it dozes only while no reservation is near.
  */
 #include "loop.h"
 
@@ -52,9 +53,11 @@ enum {
 /* Return the newest final height that this controller knows. */
 static uint64_t newest_height(const struct loop *loop)
 {
-	return loop->core.height > loop->followed_height
-		       ? loop->core.height
-		       : loop->followed_height;
+	uint64_t read = loop->feed_height > loop->followed_height
+				? loop->feed_height
+				: loop->followed_height;
+
+	return loop->core.height > read ? loop->core.height : read;
 }
 
 /* Mark the timetable as outdated, so that it is read again soon. */
@@ -64,6 +67,17 @@ static void mark_outdated(struct loop *loop)
 		loop->lag.since = clock_wall();
 	loop->timetable_outdated = true;
 	loop->changed_height = newest_height(loop);
+}
+
+/* Note that something needs attention. An idle controller renews its view. */
+static void stir(struct loop *loop)
+{
+	int64_t now = clock_wall();
+
+	if (!pace_stir(&loop->pace, now))
+		return;
+	loop->next_head = 0;
+	loop->next_timetable = now + TIMETABLE_SOON_MS;
 }
 
 /* ---- carrying out the core's actions (core.h) ---- */
@@ -253,10 +267,13 @@ static void feed(struct loop *loop, const struct core_event *event)
 	struct core_event with_time = *event;
 
 	with_time.now = clock_wall();
+	loop->core.is_excused =
+		pace_excuses(&loop->pace, loop->core.synced_at, with_time.now);
 	core_step(&loop->core, &with_time, &actions);
 	for (size_t i = 0; i < actions.count; i++)
 		act(loop, &actions.items[i]);
-	if (core_is_synced(&loop->core) != loop->reported_synced) {
+	if ((core_is_synced(&loop->core) || loop->core.is_excused) !=
+		loop->reported_synced) {
 		loop->reported_synced = !loop->reported_synced;
 		print_synced(loop, loop->reported_synced);
 	}
@@ -286,7 +303,8 @@ static void on_vacated(struct loop *loop, const struct perch_block *block,
 	int pad = core_pad_named(&loop->core, op->pad);
 
 	if (strcmp(op->port, loop->core.config.port) != 0 || pad < 0 ||
-		op->time <= loop->vacating[pad].own_at)
+		op->time <= loop->vacating[pad].own_at ||
+		block->height <= loop->vacating[pad].height)
 		return;
 	loop->vacating[pad].staff_at =
 		op->time < block->time ? op->time : block->time;
@@ -394,6 +412,13 @@ static bool is_outdated(struct loop *loop)
 	return is_long || !loop->reported_synced;
 }
 
+static void doze(struct loop *loop)
+{
+	perch_unfollow(loop->client);
+	loop->follows = false;
+	loop->is_dozing = true;
+}
+
 static void on_synced(struct loop *loop)
 {
 	struct core_event event = {
@@ -403,8 +428,18 @@ static void on_synced(struct loop *loop)
 		return;
 	loop->sync_asked = 0;
 	feed(loop, &event);
+
+	/* If the head has gone back, the nodes may have been restored. Only the
+	 * chain of all blocks can show that. */
+	if (loop->follows && loop->stall == PERCH_OK &&
+		loop->sync_height >= loop->head_floor &&
+		pace_may_begin(&loop->pace, loop->core.now - event.as_of,
+			loop->core.now))
+		doze(loop);
 }
 
+/* An operation can come twice, and after later ones: the feed and the stream
+ * overlap. */
 static void read_op(struct loop *loop, const struct perch_block *block,
 	const struct perch_op *op, const struct perch_outcome *outcome)
 {
@@ -432,10 +467,11 @@ static void read_op(struct loop *loop, const struct perch_block *block,
 		event.type = CORE_ABORTED;
 		event.id = outcome->reservation; /* `op` may name the landing */
 	} else if (op->kind == PERCH_OP_SET_PORT_RULE &&
-		   strcmp(op->port, loop->core.config.port) == 0) {
+		   strcmp(op->port, loop->core.config.port) == 0 &&
+		   block->height > loop->rules_height) {
 		event.type = CORE_RULES;
 		event.needs_weather = true; /* until the rules are read */
-		loop->rule_reader.height = block->height;
+		loop->rule_reader.height = loop->rules_height = block->height;
 		loop->may_lack_rules = false;
 	} else {
 		return;
@@ -449,25 +485,61 @@ static bool may_rest(const struct loop *loop)
 	       !loop->timetable_outdated && core_may_rest(&loop->core);
 }
 
-static void on_block(struct loop *loop, const struct perch_block *block)
+static bool may_doze(const struct loop *loop)
+{
+	return may_rest(loop) ||
+	       pace_may_go_on(&loop->pace, loop->core.synced_at, clock_wall());
+}
+
+/* Note that no event up to this block is missing. A feed that is not served
+ * goes on from here, because nodes have none for old blocks. */
+static void set_followed(
+	struct loop *loop, uint64_t height, const struct perch_hash *hash)
+{
+	loop->followed_height = height;
+	loop->followed_hash = *hash;
+	if (!loop->pace.has_feed)
+		perch_feed_skip(loop->client, height);
+}
+
+static void read_block(struct loop *loop, const struct perch_block *block)
 {
 	static struct block_reader reader; /* too large for the stack */
 	struct perch_op op;
 	struct perch_outcome outcome;
 
-	loop->followed_height = block->height;
-	loop->stall = PERCH_OK;
 	block_reader_start(&reader, block);
 	while (block_reader_next(&reader, &op, &outcome))
 		read_op(loop, block, &op, &outcome);
+}
+
+/* A block of the feed says nothing about those before it. */
+static void on_feed_block(struct loop *loop, const struct perch_block *block)
+{
+	stir(loop);
+	if (block->height > loop->feed_height)
+		loop->feed_height = block->height;
+	if (block->height > loop->core.read_height)
+		mark_outdated(loop);
+	read_block(loop, block);
+}
+
+static void on_feed_state(struct loop *loop, const struct perch_event *event)
+{
+	stir(loop);
+	loop->pace.has_feed = event->err == PERCH_OK;
+}
+
+static void on_block(struct loop *loop, const struct perch_block *block)
+{
+	set_followed(loop, block->height, &block->hash);
+	loop->stall = PERCH_OK;
+	read_block(loop, block);
 	on_synced(loop);
 
 	loop->foreign_blocks = may_rest(loop) ? loop->foreign_blocks + 1 : 0;
-	if (loop->foreign_blocks >= DOZE_BLOCKS) {
-		perch_unfollow(loop->client);
-		loop->follows = false;
-		loop->is_dozing = true;
-	}
+	if (loop->foreign_blocks >= DOZE_BLOCKS)
+		doze(loop);
 }
 
 static void on_head(struct loop *loop, const struct perch_head *head)
@@ -493,25 +565,46 @@ static size_t count_near(const struct port_reader *reader)
 	return count;
 }
 
-/* Go on after the timetable's block. Those before it were skipped, and may have
- * changed the port's rules. */
-static void follow_after(struct loop *loop, const struct perch_proof *proof)
+/* Go on after the block at followed_height. Those before it were skipped, and
+ * may have changed the port's rules. */
+static void follow(struct loop *loop)
 {
 	int64_t now = clock_wall();
 
-	loop->is_dozing = loop->is_dozing && may_rest(loop);
 	if (!loop->is_dozing || llabs(now - loop->rules_at) > DOZE_RULES_MS) {
 		if (loop->rule_reader.height == 0)
 			loop->may_lack_rules = true;
-		loop->rule_reader.height = proof->height;
+		if (loop->rule_reader.height < loop->followed_height)
+			loop->rule_reader.height = loop->followed_height;
 		loop->rules_at = now;
 	}
 
-	loop->followed_height = proof->height;
 	loop->foreign_blocks = 0;
 	loop->follows = !loop->is_dozing &&
-			perch_follow(loop->client, proof->height + 1,
-				&proof->hash) == PERCH_OK;
+			perch_follow(loop->client, loop->followed_height + 1,
+				&loop->followed_hash) == PERCH_OK;
+}
+
+/* Go on after a timetable, unless the core has ignored it as too old. */
+static void follow_after(struct loop *loop, const struct perch_proof *proof)
+{
+	if (loop->is_dozing && proof->height != loop->core.read_height)
+		return;
+	loop->is_dozing = loop->is_dozing && may_doze(loop);
+	set_followed(loop, proof->height, &proof->hash);
+	follow(loop);
+}
+
+/* Read all blocks again. Near a movement, do not wait for a timetable: the
+ * evaluator may be the cause. At rest, skip the blocks of an outage. */
+static void end_dozing(struct loop *loop, int64_t now)
+{
+	loop->is_dozing = false;
+	pace_hold(&loop->pace, now);
+	if (core_may_rest(&loop->core))
+		mark_outdated(loop);
+	else
+		follow(loop);
 }
 
 /* Pass the timetable to the core. The first time, also open the pad driver and
@@ -523,6 +616,7 @@ static void on_timetable(struct loop *loop)
 		.type = CORE_LEDGER,
 		.height = proof->height,
 		.block = proof->hash,
+		.is_certified = true, /* libperch verifies that of each proof */
 		.port = &proof->port,
 		.reservations = loop->port_reader.list,
 		.count = count_near(&loop->port_reader),
@@ -531,6 +625,9 @@ static void on_timetable(struct loop *loop)
 	};
 
 	lag_on_timetable(&loop->lag, proof->height);
+	loop->pace.read_ms = proof->height >= loop->sync_height
+				     ? clock_wall() - loop->lag.last.at + 1
+				     : 0;
 	if (proof->height >= loop->core.read_height)
 		key_watch_on_port(&loop->key_watch, &proof->port);
 	if (proof->height >= loop->lag.last.height)
@@ -550,6 +647,8 @@ static void on_timetable(struct loop *loop)
 			&loop->key_watch.self, &proof->port, clock_wall());
 		open_pads(loop);
 		loop->rule_reader.height = proof->height;
+		(void)perch_feed_port(loop->client, loop->core.config.port,
+			proof->height + 1);
 	}
 	if (loop->controller->driver->timetable != NULL &&
 		proof->height >= loop->core.height)
@@ -626,7 +725,9 @@ static void on_answer(struct loop *loop, const struct perch_event *event)
 
 	bool is_too_slow = loop->has_driver && !loop->reported_synced &&
 			   clock_wall() - loop->lag.last.at > OUTDATED_MS;
-	loop->next_timetable = clock_wall() + TIMETABLE_MS;
+	bool is_idle = pace_is_idle(&loop->pace, clock_wall());
+	loop->next_timetable =
+		clock_wall() + (is_idle ? PACE_IDLE_MS : TIMETABLE_MS);
 	if (result == PORT_READ_PROVED)
 		on_timetable(loop);
 	else if (result == PORT_READ_FALSE)
@@ -660,6 +761,7 @@ static void on_rules(struct loop *loop, const struct perch_event *answer)
 static void on_node(struct loop *loop, const struct perch_event *event)
 {
 	loop->is_unadmitted |= admission_is_refused(loop->client);
+	stir(loop); /* the majority or the evaluator may be gone */
 
 	if (event->node != PERCH_EVALUATOR ||
 		(event->err != PERCH_ERR_ROOT &&
@@ -744,6 +846,7 @@ static void on_tx_status(struct loop *loop, const struct perch_event *from)
 	 * matches it. */
 	if (tx_status->proved)
 		event.block = tx_status->block;
+	event.is_certified = tx_status->proved;
 
 	if (tx_status->status == PERCH_FINAL && tx_status->has_receipt) {
 		event.code = tx_status->code != 0 ? tx_status->code
@@ -811,27 +914,43 @@ static void begin_reading(struct loop *loop, int64_t now)
 	port_reader_request(reader, loop->client);
 }
 
+static bool lacks_proof(const struct loop *loop)
+{
+	return loop->is_dozing && loop->sync_asked != 0 &&
+	       loop->followed_height < loop->sync_height;
+}
+
+/* On a slow link, each proof would come after the next head. So wait for it. */
+static void ask_head(struct loop *loop, int64_t now)
+{
+	if (loop->head_request != 0 || now < loop->next_head ||
+		lacks_proof(loop) ||
+		perch_ask_head(loop->client, true, &loop->head_request) !=
+			PERCH_OK)
+		return;
+
+	loop->head_asked = now;
+	loop->head_floor = loop->followed_height;
+	loop->next_head = now + (may_rest(loop) ? HEAD_REST_MS : HEAD_MS);
+	if (pace_is_idle(&loop->pace, now))
+		loop->next_head = now + PACE_IDLE_MS;
+}
+
 static void send_due_requests(struct loop *loop, int64_t now)
 {
-	if (loop->head_request == 0 && now >= loop->next_head &&
-		perch_ask_head(loop->client, true, &loop->head_request) ==
-			PERCH_OK) {
-		loop->head_asked = now;
-		loop->next_head =
-			now + (may_rest(loop) ? HEAD_REST_MS : HEAD_MS);
-	}
+	if (!loop->is_dozing || !may_rest(loop) ||
+		core_weather_is_due(&loop->core))
+		stir(loop);
+	if (loop->is_dozing && !may_doze(loop))
+		end_dozing(loop, now);
 
+	ask_head(loop, now);
 	rule_reader_step(
 		&loop->rule_reader, loop->client, loop->core.config.port, now);
-	key_watch_step(&loop->key_watch, loop->client, now);
+	if (!pace_is_idle(&loop->pace, now) || loop->head_request != 0)
+		key_watch_step(&loop->key_watch, loop->client, now);
 
-	if (loop->is_dozing && !may_rest(loop)) {
-		loop->is_dozing = false;
-		mark_outdated(loop);
-	}
-	bool lacks_proof = loop->is_dozing && loop->sync_asked != 0 &&
-			   loop->followed_height < loop->sync_height;
-	if ((loop->timetable_outdated || lacks_proof) &&
+	if ((loop->timetable_outdated || lacks_proof(loop)) &&
 		loop->next_timetable > now + TIMETABLE_SOON_MS)
 		loop->next_timetable = now + TIMETABLE_SOON_MS;
 	limit_reading(loop);
@@ -928,6 +1047,10 @@ static void on_event(struct loop *loop, const struct perch_event *event)
 		on_members(loop);
 	else if (event->type == PERCH_EVENT_BLOCK)
 		on_block(loop, event->block);
+	else if (event->type == PERCH_EVENT_FEED_BLOCK)
+		on_feed_block(loop, event->block);
+	else if (event->type == PERCH_EVENT_FEED_STATE)
+		on_feed_state(loop, event);
 	else if (event->type == PERCH_EVENT_FAILED)
 		on_failed(loop, event);
 	else if (event->type == PERCH_EVENT_STALLED)
@@ -948,7 +1071,8 @@ static time_ms rest_ms(struct loop *loop, int64_t now)
 	if (until != 0 && loop->rest_fd == 0)
 		loop->rest_fd = signals_join(controller->signals, fd);
 
-	if (until > loop->core.synced_at + CORE_SYNCED_MS)
+	if (!loop->core.is_excused &&
+		until > loop->core.synced_at + CORE_SYNCED_MS)
 		until = loop->core.synced_at + CORE_SYNCED_MS + 1;
 	if (loop->head_request == 0 && until > loop->next_head)
 		until = loop->next_head;
@@ -964,7 +1088,7 @@ static void show_health(struct loop *loop, time_ms now)
 {
 	uint64_t request;
 
-	if (!core_is_synced(&loop->core) || loop->key_fault != KEY_IN_ORDER)
+	if (!loop->reported_synced || loop->key_fault != KEY_IN_ORDER)
 		return;
 
 	if (now >= loop->heartbeat_at) {

@@ -13,6 +13,7 @@
 #include "controller/core/key_watch.h"
 #include "controller/core/lag.h"
 #include "controller/core/other_half.h"
+#include "controller/core/pace.h"
 #include "controller/core/rule_reader.h"
 
 /* The reports that one pad is empty. Staff sign with the controller's key, so
@@ -43,8 +44,13 @@ struct loop {
 	time_ms pages_at;      /* when the last proof came; 0: not yet */
 	time_ms read_extra_ms; /* more time for its pages, on a slow link */
 	/* progress in reading the final blocks */
-	bool follows; /* false: begin after the next timetable */
-	uint64_t followed_height;
+	bool follows;             /* false: begin after the next timetable */
+	uint64_t followed_height; /* no event up to it is missing */
+	struct perch_hash followed_hash;
+	uint64_t feed_height;  /* of the newest block from the feed */
+	uint64_t rules_height; /* of the newest block that has set a rule */
+	uint64_t head_floor;   /* followed_height when the head was asked for */
+	struct pace pace;
 	enum perch_err stall;    /* last stall reported since the last block */
 	unsigned foreign_blocks; /* blocks in a row that have left it at rest */
 	bool is_dozing;          /* proofs are read in place of blocks */

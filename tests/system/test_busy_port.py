@@ -82,14 +82,7 @@ def test_only_the_first_are_read():
         alice = signer.Signer(cluster, "alice")
         for other in "haneda", "kansai":
             cluster.script("kill", other)
-        until(
-            lambda: (
-                cluster.log_rows("naha", event="synced", synced=True)
-                and a_controller_follows(cluster)
-            ),
-            20,
-            "naha follows the blocks",
-        )
+        cluster.wait_rows("naha", event="synced", synced=True)
         book(alice)
         until(lambda: not a_controller_follows(cluster), 20, "naha dozes")
 
@@ -120,12 +113,11 @@ def test_only_the_first_are_read():
                 not a_controller_follows(cluster)
                 and cluster.log_rows("naha", event="synced")[-1]["synced"]
             ),
-            1,
+            20,
             "naha is current without blocks",
         )
 
         lands(cluster, alice, "naha", "JA01")
-        assert a_controller_follows(cluster), "naha follows the blocks again"
         cluster.script("restart", "kansai")
         lands(cluster, alice, "kansai", "JA02")
         alice.close()

@@ -272,7 +272,8 @@ static void answer_requests(struct core *core, struct core_actions *out)
 			return;
 		best->is_tried = true;
 		obstacle = find_obstacle(core, best);
-		core_report_obstacle(best, best->pad, obstacle, out);
+		if (obstacle != OBSTACLE_CUT_OFF || !core->is_excused)
+			core_report_obstacle(best, best->pad, obstacle, out);
 		if (obstacle == OBSTACLE_NOT_THERE)
 			report_absence(core, best, out);
 		if (obstacle == OBSTACLE_NONE &&

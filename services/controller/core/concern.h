@@ -1,7 +1,7 @@
 /* controller/core/concern.h -- which operations of a block can change this
  * port's timetable.
  *
- * A controller reads every block of the country. If it asked the evaluator
+ * A controller may read every block of the country. If it asked the evaluator
  * after each flight somewhere else, it would never stop asking.
  */
 #ifndef PERCH_CONTROLLER_CORE_CONCERN_H

@@ -111,6 +111,7 @@ struct core_event {
 	uint64_t height;
 	int64_t since; /* TX_STATUS_UNKNOWN: as in struct perch_tx_status */
 	struct perch_hash block; /* hash of the block at `height` */
+	bool is_certified;       /* a certificate has proved `block` already */
 	int64_t as_of; /* CORE_SYNC: query time; CORE_REQUEST: block time */
 	const struct pad_state *states; /* CORE_PADS: the state of each pad */
 	const struct perch_port *port;  /* CORE_LEDGER: the port's record */
@@ -225,6 +226,9 @@ struct core_pad {
 struct core {
 	struct core_config config;
 	int64_t now, synced_at;
+	/* The caller has let the view expire (pace.h). That clears nothing, but
+	 * is not reported as an obstacle. */
+	bool is_excused;
 	uint64_t height;      /* the newest final height that was seen */
 	uint64_t read_height; /* height at which the port was last read */
 	bool has_ledger;

@@ -1,9 +1,9 @@
 /* controller/core/permit.c -- permits to move, and their proof.
  *
  * An aircraft may move on a clearance that this controller has signed itself,
- * or in an emergency. At first only one node reports that the block with the
- * clearance or the emergency is final. Nothing moves before a certificate
- * proves it.
+ * or in an emergency. Nothing moves before a certificate proves the block with
+ * the clearance or the emergency. If the event has come without one, the core
+ * asks for it.
  */
 #include "permit.h"
 
@@ -55,6 +55,7 @@ void core_permit_clear(struct core *core, struct core_reservation *reservation,
 		.number = clearance->nonce,
 		.height = event->height,
 		.block = event->block,
+		.is_certified = event->is_certified,
 		.since = core->now,
 		.pad = (size_t)pad,
 		.movement = {.is_arrival = clearance->movement == PERCH_ARRIVAL,
@@ -76,6 +77,7 @@ void core_permit_emergency(struct core *core,
 		.number = r->version,
 		.height = event->height,
 		.block = event->block,
+		.is_certified = event->is_certified,
 		.since = core->now,
 		.pad = reservation->pad,
 		.movement = {.is_arrival = true, .until = r->end},

@@ -220,15 +220,23 @@ static void name_missing(struct core *core, struct core_actions *out)
 		action->code = watch->missing = missing;
 }
 
+bool core_weather_is_due(const struct core *core)
+{
+	const struct weather_watch *watch = &core->weather;
+
+	return core->weather_report.is_sent ||
+	       (watch->is_needed &&
+		       (watch->is_expected || watch->has_new_rules) &&
+		       llabs(core->now - watch->sent_at) >= report_delay(core));
+}
+
 void core_report_weather(struct core *core, struct core_actions *out)
 {
 	struct weather_watch *watch = &core->weather;
 	struct core_tx tx = {.kind = CORE_TX_WEATHER, .weather = watch->worst};
 
 	name_missing(core, out);
-	if (!watch->is_needed || !core_is_synced(core) ||
-		!(watch->is_expected || watch->has_new_rules) ||
-		llabs(core->now - watch->sent_at) < report_delay(core) ||
+	if (!core_is_synced(core) || !core_weather_is_due(core) ||
 		!core_submit(core, &core->weather_report, &tx,
 			(uint64_t)core->now, out))
 		return;

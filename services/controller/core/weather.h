@@ -69,6 +69,8 @@ void core_weather_sent(struct core *core, const struct core_weather *weather);
 /* True if a value that a rule reads is measured for less than a report's span,
  * as after a restart. Then it may be a lull. */
 bool core_weather_is_new(const struct core *core);
+/* True if a report is due, or waits for its result. */
+bool core_weather_is_due(const struct core *core);
 /* Keep the ledger's report true, and name the values that rules lack. */
 void core_report_weather(struct core *core, struct core_actions *out);
 /* Process the refusal of a `clear` by a rule. */

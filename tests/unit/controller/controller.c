@@ -311,6 +311,39 @@ TEST(nothing_moves_unproved)
 	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
 }
 
+TEST(a_verified_result_needs_no_second_certificate)
+{
+	struct core_tx tx = request_clear(begin_reserved(PERCH_ARRIVAL));
+	struct perch_outcome outcome = clear_outcome(&tx);
+
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.height = ++fixture.height,
+		.is_certified = true,
+		.id = tx.id,
+		.tx_status = TX_STATUS_GRANTED,
+		.outcome = &outcome});
+	assert_false(has_action(ACTION_CERTIFY, CORE_TX_NONE));
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+TEST(an_excused_view_clears_nothing)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	fixture.now += CORE_SYNCED_MS + 1;
+	fixture.core.is_excused = true;
+	send_pads();
+	request_clearance(r);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+	assert_int_equal(found_obstacle(), OBSTACLE_NONE);
+
+	fixture.core.is_excused = false;
+	send_pads();
+	assert_int_equal(found_obstacle(), OBSTACLE_CUT_OFF);
+	send_sync();
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
 /* A clearance on the ledger permits no movement unless it comes from this
  * controller's own `clear`. */
 TEST(nothing_moves_on_a_foreign_clearance)

@@ -1,0 +1,236 @@
+"""tests/system/test_feed.py -- the feed of a port or a company: what a node sends,
+and what libperch and perch-controller do if nodes hide, forge or replay its blocks.
+"""
+
+import contextlib
+import os
+import signal
+
+import pytest
+
+import lies
+import signer
+from cluster import DOUBLES, Cluster, until
+from conformance import Client, PortWorld, World, new_cluster
+from gate import Conduct, refused
+from pyclient import expect_refused, h, pack, unpack
+
+ARRIVAL = 2
+SETTLE_S = 10  # until a controller is idle
+
+
+def heights_of(feed):
+    blocks = (unpack("certified", each)["block"] for each in feed["blocks"])
+    return [lies.header_of(block)["height"] for block in blocks]
+
+
+def read_feed(link, first, **subject):
+    """Return the heights of all blocks of a feed."""
+    last, heights = link.ask("head_query", chain=0)[1]["final_height"], []
+    while first <= last:
+        _, feed = link.ask("feed_query", chain=0, from_=first, **subject)
+        assert feed["from"] == first < feed["next"], feed
+        heights += heights_of(feed)
+        first = feed["next"]
+    return heights
+
+
+def height_of(who, rule, code="granted", **fields):
+    """Return the height of an operation, and its reservation."""
+    _, status = who.link.ask("submit", chain=0, wait=2, tx=who.sign(rule, **fields))
+    result = unpack("receipt", status["receipt"])["ops"][0]
+    assert signer.CODES[result["code"]] == code, result
+    return status["height"], result["reservation"]
+
+
+def slot(port, hours, **more):
+    start = (signer.now_ms() // 60000 + 60 * hours) * 60000
+    return {"port": port, "pad": "A", "start": start, "end": start + 120000, **more}
+
+
+def test_a_node_sends_what_concerns_the_subject():
+    with Cluster(nodes=1) as cluster:
+        alice, bob, naha = (signer.Signer(cluster, who) for who in ("alice", "bob", "naha"))
+        link, wanted = alice.link, slot("naha", 1, aircraft="JA01", movement=ARRIVAL)
+        booked, landing = height_of(alice, "op_reserve", **wanted)
+        elsewhere, _ = height_of(bob, "op_reserve", **slot("kansai", 1))
+        asked, _ = height_of(alice, "op_request_clearance", reservation=landing, nonce=1)
+        wanted["aircraft"] = "JA02"
+        taken, _ = height_of(bob, "op_reserve", "slot_taken", **wanted)
+        waits, _ = height_of(bob, "op_reserve", **wanted, wait=1)
+        moved_up, _ = height_of(alice, "op_cancel", reservation=landing)
+        vacated = {"port": "naha", "pad": "A", "time": signer.now_ms()}
+        empty, _ = height_of(naha, "op_vacated", **vacated)
+        foreign, _ = height_of(bob, "op_vacated", "role", **vacated)
+
+        assert read_feed(link, booked, port="naha") == [booked, asked, waits, moved_up, empty]
+        assert read_feed(link, booked, port="kansai") == [elsewhere]
+        assert read_feed(link, booked, company=alice.identity.key) == [booked, asked, moved_up]
+        of_bob = [elsewhere, taken, waits, moved_up, foreign]
+        assert read_feed(link, booked, company=bob.identity.key) == of_bob
+        for unknown in {"port": "nowhere"}, {"company": bytes(32)}, {}:
+            expect_refused("not_found", lambda: link.ask("feed_query", from_=booked, **unknown))
+
+        query = pack("feed_query", from_=foreign + 1, port="kansai", wait=30000)
+        first, second = (link.send("feed_query", query) for _ in range(2))
+        expect_refused("waits", lambda: link.receive(first))
+        height_of(bob, "op_reserve", **slot("haneda", 2))
+        later, _ = height_of(bob, "op_reserve", **slot("kansai", 2))
+        assert heights_of(link.receive(second)[1]) == [later]
+        _, feed = link.ask("feed_query", from_=later, port="naha", wait=1)
+        assert not feed["blocks"] and feed["next"] > later, "the time is over"
+
+
+def test_a_node_names_the_blocks_that_it_has_not_indexed():
+    with Cluster(nodes=1) as cluster:
+        name = cluster.json["nodes"][0]["name"]
+        booked, _ = height_of(signer.Signer(cluster, "alice"), "op_reserve", **slot("naha", 1))
+        cluster.script("stop", name)
+        cluster.script("restart", name)
+        cluster.wait_final(booked)
+
+        _, feed = signer.Signer(cluster, "alice").link.ask("feed_query", from_=booked, port="naha")
+        assert feed["from"] > booked or heights_of(feed) == [booked], "a silent gap"
+        _, feed = signer.Signer(cluster, "alice").link.ask("feed_query", from_=0, port="naha")
+        assert feed["from"] == feed["next"] > 0 and not feed["blocks"], feed
+
+
+# ---- libperch ----
+
+
+class FeedWorld(World):
+    def line_of(self, height):
+        return f"{height} {h(unpack('block', self.true_proof(height)['block'])['header']).hex()}"
+
+    def follows(self, lie, subject="haneda"):
+        """The client must print each of alice's blocks once, although the first node lies."""
+        first = self.add(1)
+        with (
+            self.conduct(lie, lies.Waits(lie, only="feed_query")),
+            Client(self, "feed", subject, first) as client,
+        ):
+            heights = [first]
+            for count in range(1, 3):
+                client.wait(count)
+                self.do("bob", "op_reserve", **self.free_slot("kansai"))
+                heights.append(self.add(1))
+            assert client.wait(3) == list(map(self.line_of, heights)), type(lie).__name__
+        assert lie.told, type(lie).__name__
+
+
+@pytest.mark.separate
+def test_libperch():
+    command = [DOUBLES / "perch-booker"]
+    with new_cluster("bft") as cluster, FeedWorld(cluster, command, command) as world:
+        old, keys = world.true_proof(1), world.keys
+        world.follows(lies.HidesFeed(), cluster.public_key("alice"))
+        for lie in (
+            lies.SkipsFeed(),
+            lies.ChangesFeed(lambda true: old),
+            lies.ChangesFeed(
+                lambda true: lies.certified(lies.invented(keys[0], true["block"]), keys[:3])
+            ),
+            lies.ChangesFeed(lambda true: {**true, "block": lies.invented(keys[0], true["block"])}),
+            lies.ChangesFeed(
+                lambda true: {
+                    **true,
+                    "block": lies.with_content(true["block"], txs=[], receipts=[]),
+                }
+            ),
+            lies.Answers(["feed_query"], refused("type")),
+        ):
+            world.follows(lie)
+
+
+# ---- perch-controller ----
+
+
+class Counts(Conduct):
+    """Is `inner`, and counts the requests by name."""
+
+    def __init__(self, inner):
+        self.inner, self.names = inner, []
+
+    def answer(self, name, query):
+        self.names.append(name)
+        return self.inner.answer(name, query)
+
+    def change(self, name, answer):
+        return self.inner.change(name, answer)
+
+
+def follows_blocks(world):
+    """True if a gate has a subscriber beside the evaluator."""
+    ports = {f":{int(gate.front['publish'].rsplit(':', 1)[1]):04X}" for gate in world.gates}
+    with open("/proc/net/tcp") as file:
+        return sum(row[2][-5:] in ports and row[3] == "01" for row in map(str.split, file)) > 1
+
+
+@contextlib.contextmanager
+def controller(world, port, conduct):
+    """Run a port's controller, with this conduct at all gates. Yield the names of its requests."""
+    before, counts = len(world.cluster.log_rows(port, event="synced", synced=True)), Counts(conduct)
+    with world.conduct(counts, counts), world.fault("restart", port, fix=["stop", port]):
+        world.cluster.wait_rows(port, count=before + 1, event="synced", synced=True)
+        yield counts.names
+
+
+def lands(world, alice, port, aircraft):
+    landing = alice.reserve(port, "A", 1, 280, aircraft, ARRIVAL)
+    assert alice.request(landing, 1) == "granted"
+    world.wait_row(port, event="order", order="land", aircraft=aircraft)
+    return landing
+
+
+@pytest.mark.separate
+def test_controller():
+    """Even if all nodes hide the feed's blocks, the proofs show a request. If the evaluator
+    stops, too, all blocks show a revocation. Nodes of release 1.0 have no feed."""
+    with Cluster(nodes=3, controllers="sim", speed=1) as cluster, PortWorld(cluster) as world:
+        alice, kansai = (signer.Signer(cluster, who) for who in ("alice", "kansai"))
+        alice.reserve("kansai", "C", 300, 360, "JA00", ARRIVAL)  # a movement is near
+
+        with controller(world, "kansai", lie := lies.HidesFeed()) as names:
+            until(
+                lambda: names.count("head_query") > 3 and not follows_blocks(world),
+                30,
+                "the controller takes only its feed",
+            )
+            landing = lands(world, alice, "kansai", "JA01")
+            assert lie.told
+            os.kill(cluster.pid("evaluator"), signal.SIGSTOP)
+            try:
+                assert kansai.do("op_revoke", reservation=landing)[0] == "granted"
+                world.wait_row("kansai", event="order", order="abort", pad="A")
+            finally:
+                os.kill(cluster.pid("evaluator"), signal.SIGCONT)
+
+        with controller(world, "naha", lie := lies.Answers(["feed_query"], refused("type"))):
+            until(lambda: follows_blocks(world), 20, "the controller takes all blocks")
+            until(lambda: world.add(8) and not follows_blocks(world), 20, "none while it rests")
+            lands(world, alice, "naha", "JA02")
+            until(lambda: follows_blocks(world), 20, "all blocks near a movement")
+            assert lie.told
+
+
+@pytest.mark.separate
+def test_idle_controller():
+    """An idle controller lets its view expire without an alarm, and renews it for a request."""
+    with Cluster(nodes=2, controllers="sim", speed=1) as cluster, PortWorld(cluster) as world:
+        alice = signer.Signer(cluster, "alice")
+        with controller(world, "kansai", Conduct()) as names:
+            heads = []
+
+            def is_idle():
+                """True after 5 s without a query for the head."""
+                heads.append((names.count("head_query"), signer.now_ms()))
+                return heads[-1][1] - next(t for n, t in heads if n == heads[-1][0]) > 5000
+
+            until(is_idle, 3 * SETTLE_S, "the controller is idle")
+            begun, rows = signer.now_ms(), len(cluster.log_rows("kansai"))
+            assert cluster.log_rows("kansai", event="synced")[-1]["synced"]
+            lands(world, alice, "kansai", "JA01")
+
+            assert signer.now_ms() - begun < 20000, "the next regular proof is due after 25 s"
+            assert names.count("head_query") > heads[-1][0], "a majority has confirmed"
+            assert all(row.get("code") != "cut_off" for row in cluster.log_rows("kansai")[rows:])
