@@ -16,9 +16,12 @@ Times are measured in alternating rounds, and bytes once. The parts are:
   distant_5   the same with 5 nodes
   airway      the bookings of one company at perch-airway, beside a quiet one
   company     the same with libperch and 64 under way, at the nodes
+  port_bytes  the bytes of an active and an idle controller; both sides at once
+  order       a controller's time from a request to its order, over a slow link
 """
 
 import argparse
+import concurrent.futures
 import contextlib
 import functools
 import itertools
@@ -29,6 +32,7 @@ from pathlib import Path
 
 import genesis
 import machine
+import metered
 import packages
 import peers
 import rate_limits
@@ -200,6 +204,8 @@ PARTS |= {f"distant_{count}": functools.partial(distant, count) for count in (3,
 # In these parts, etcd is a third side, if it is installed.
 ETCD_PARTS = {f"distant_{count}": functools.partial(distant_etcd, count) for count in (3, 5)}
 PARTS.update(airway=rate_limits.airway, company=rate_limits.company)
+PARTS |= {part.__name__: part for part in (metered.port_bytes, metered.order)}
+AT_ONCE = {"port_bytes"}  # they take minutes, and count only bytes
 
 
 def alternate(directory, part, sides, options):
@@ -211,6 +217,9 @@ def alternate(directory, part, sides, options):
         }
         if part in ETCD_PARTS and shutil.which("etcd"):
             runs["etcd"] = stack.enter_context(contextlib.closing(ETCD_PARTS[part](options)))
+        if part in AT_ONCE:
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                runs = dict(zip(runs, pool.map(list, runs.values())))
         for measured in itertools.islice(zip(*runs.values()), options.rounds):
             for name, result in zip(runs, measured):
                 out.add(name=f"{name}_{part}", **result)

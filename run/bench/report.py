@@ -131,6 +131,11 @@ def beside_flood(part):
         )
 
     return value
+def at_country_peak(results):
+    """The target is a share of the bytes that 1.0.0 needs at a city's peak."""
+    new, old = (results.get(side + "_port_bytes", "active_country") for side in ("new", "old"))
+    city = results.get("old_port_bytes", "active")
+    return new / city, f"{number(new)} MB a day; 1.0.0 needs {number(old)} at this rate"
 
 
 def share_of_checks(results):
@@ -296,6 +301,25 @@ TABLES = {
         ("etcd", "µs", "", busiest("etcd_64")),
     ],
     "Against release 1.0.0": [
+        (
+            "Bytes of an active port, with 47 transactions a second elsewhere",
+            "times",
+            "<= 0.05",
+            against_release("port_bytes", "active", "MB a day"),
+        ),
+        ("The same with 521, against 1.0.0 with 47", "times", "<= 0.05", at_country_peak),
+        (
+            "Bytes of an idle port",
+            "times",
+            "<= 0.25",
+            against_release("port_bytes", "idle", "MB a day"),
+        ),
+        (
+            "Time from a final request to the pad's order, 100 ms round trip",
+            "times",
+            "<= 0.35",
+            against_release("order", "round_trips", "round trips"),
+        ),
         (
             "Time of a wallet's command with 1,000 parties",
             "times",
