@@ -4,6 +4,7 @@
 // changes come from an evaluator's history, with two checks: they must lead from
 // one proved timetable to the next, and each must fit its certified block.
 import {Refused, verify} from "./errors.mjs";
+import {Feed} from "./feed.mjs";
 import {hex, operations, sentence} from "./messages.mjs";
 import {blockOf} from "./proofs.mjs";
 import {WAITLISTED, grantedIn, isLive} from "./reservations.mjs";
@@ -155,7 +156,15 @@ export class Changes {
   }
 
   async *#follow() {
-    for await (const opened of this.network.blocks(this.#done + 1, null)) {
+    const subject = () => ({port: this.port, company: this.company});
+    // A port's feed lacks the changes of a company's keys.
+    const feed =
+      this.port && this.company ? null : new Feed(this.network, subject);
+    for await (const opened of this.network.blocks(
+      this.#done + 1,
+      null,
+      feed,
+    )) {
       const block = blockOf(opened);
       this.#followCompany(block);
       this.#least = this.network.height;
@@ -185,7 +194,7 @@ export class Changes {
     }
 
     let count = 0;
-    while (view.entries[count]?.height === block.height) count++;
+    while (view.entries[count]?.height <= block.height) count++;
     const changes = this.#changesIn(view, block, view.entries.slice(0, count));
     for (const entry of view.entries.splice(0, count))
       if (entry.proved && entry.to > WAITLISTED)
@@ -501,7 +510,8 @@ export class Changes {
         ? (operations.get(entry.cause)?.slice("op_".length) ?? "unknown")
         : "time";
       verify(
-        causes.has(cause) &&
+        entry.height === block.height && // else the feed has skipped its block
+          causes.has(cause) &&
           (from !== 0 || booked.get(idOf(entry)) === portOf(entry)) &&
           (to !== CLEARED || from === CLEARED || cleared.has(idOf(entry))),
         "a change that its block does not have",

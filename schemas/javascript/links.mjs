@@ -41,6 +41,9 @@ const TEMPORARY = [
   "waits",
 ];
 
+// Another next_query or feed_query waits on this connection.
+export class Waits extends NoAnswer {}
+
 /**
  * Return the option ipv6 of each socket that tries to reach an endpoint. A
  * socket tries one address only, so a name needs a socket for each kind.
@@ -248,7 +251,7 @@ class Link {
       const code = printable(refused.code),
         text = printable(refused.text);
       throw TEMPORARY.includes(code)
-        ? new NoAnswer(`${code}: ${text}`)
+        ? new (code === "waits" ? Waits : NoAnswer)(`${code}: ${text}`)
         : new Refused(code, text);
     }
     verify(name && name === (expected ?? name), "an answer of another type");

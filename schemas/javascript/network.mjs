@@ -25,6 +25,7 @@ import {Malformed, decode, hex, pack, same} from "./messages.mjs";
 import {openBlock, openReceiptProof} from "./proofs.mjs";
 /** @import {Messages} from "#messages" */
 /** @import {Fields} from "./codec.mjs" */
+/** @import {Feed} from "./feed.mjs" */
 /** @import {Genesis, Server} from "./genesis.mjs" */
 /** @import {Links, Proof} from "./links.mjs" */
 
@@ -36,7 +37,7 @@ import {openBlock, openReceiptProof} from "./proofs.mjs";
 export const PAUSE_MS = 100; // after all nodes were asked in vain
 const AVOID_MS = 30000; // a node that has failed is asked last for so long
 const SEARCH_MS = 60000; // between searches for changes of the members
-const WAIT_MS = 1000; // a node waits so long for the next block
+export const WAIT_MS = 1000; // a node waits so long for the next block
 const WARN_MS = 5000; // a call without a time limit then says why it waits
 const REMIND_MS = 60000;
 const LATE_MS = 10000; // a node may have held back a block of this age
@@ -242,6 +243,18 @@ export class Network {
   }
 
   /**
+   * Ask the present nodes one after another, and yield as #survey does.
+   * @template Answer
+   * @param {Question<Answer>} question
+   * @param {number} deadline
+   * @param {number} turn
+   */
+  inTurn(question, deadline, turn) {
+    const follow = () => this.#follow(deadline);
+    return this.#survey(question, deadline, follow, 1, turn);
+  }
+
+  /**
    * Return the first answer that passes the question's checks.
    * @template Answer
    * @param {Question<Answer>} question
@@ -249,13 +262,7 @@ export class Network {
    * @returns {Promise<Answer>}
    */
   async first(question, deadline, turn = 0) {
-    for await (const [answers] of this.#survey(
-      question,
-      deadline,
-      () => this.#follow(deadline),
-      1,
-      turn,
-    ))
+    for await (const [answers] of this.inTurn(question, deadline, turn))
       if (answers.length > 0) return answers[0];
   }
 
@@ -270,7 +277,7 @@ export class Network {
   }
 
   /** The number of answers that are always enough. */
-  get #witnesses() {
+  get witnesses() {
     return Math.max(2, this.genesis.maxFaulty + 1);
   }
 
@@ -372,7 +379,7 @@ export class Network {
       ask,
       deadline,
       () => this.#adopt(loadChanges(this.members)),
-      this.#witnesses + 1, // one may be silent
+      this.witnesses + 1, // one may be silent
     )) {
       const shown = answers.filter(Boolean).sort((a, b) => a.height - b.height);
       if (this.members !== known) return this.members;
@@ -437,14 +444,15 @@ export class Network {
         "certified",
         {height},
       );
-      const block = openBlock(this.genesis, certified.block);
-      this.#verify(
-        block.height,
-        statementOf(block, certified.round),
-        certified.signatures,
-      );
-      return block;
+      return this.openCertified(certified);
     });
+  }
+
+  /** @param {Messages["certified"]} certified */
+  openCertified({block: data, round, signatures}) {
+    const block = openBlock(this.genesis, data);
+    this.#verify(block.height, statementOf(block, round), signatures);
+    return block;
   }
 
   /**
@@ -481,7 +489,7 @@ export class Network {
       ask,
       deadline,
       () => this.#follow(deadline),
-      this.#witnesses,
+      this.witnesses,
     ))
       if (this.#areEnough(answers.length, isOver)) return this.height;
   }
@@ -585,32 +593,44 @@ export class Network {
   }
 
   /**
+   * @param {ReaderPlace} place
+   * @param {number} turn
+   */
+  readAll(place, turn) {
+    return this.first(
+      (node) => this.nextBlocks(node, place),
+      Infinity,
+      turn,
+    ).catch(async (error) => {
+      throw (
+        (error.code === "not_found" && (await this.#pruned(place.height))) ||
+        error
+      );
+    });
+  }
+
+  /**
+   * Yield all blocks from a height on, or those that a feed selects.
    * @param {number} height
    * @param {Uint8Array | null} parent
+   * @param {Feed} [feed]
    */
-  async *blocks(height, parent) {
+  async *blocks(height, parent, feed) {
     let turn = 0;
     for (let place = {height, parent, latest: 0, restored: new Set()}; ;) {
-      const blocks = await this.first(
-        (node) => this.nextBlocks(node, place),
-        Infinity,
-        turn,
-      ).catch(async (error) => {
-        throw (
-          (error.code === "not_found" && (await this.#pruned(place.height))) ||
-          error
-        );
-      });
+      const blocks = await (feed?.read(place, turn) ??
+        this.readAll(place, turn));
       if (blocks.length === 0 || blocks.at(-1).time < Date.now() - LATE_MS)
         turn++; // so no node can hold blocks back
 
       for (const block of blocks) {
-        if (place.parent && !same(place.parent, block.parent))
+        const isNext = block.height === place.height;
+        if (isNext && place.parent && !same(place.parent, block.parent))
           throw otherHistory(place.height - 1);
         if (block.height > this.members.height && changeIn(block))
           this.#hasSeenChange = true;
         place = {
-          height: place.height + 1,
+          height: block.height + 1,
           parent: block.hash,
           latest: Math.max(place.latest, block.time),
           restored: new Set(),

@@ -9,6 +9,7 @@ import runpy
 import subprocess
 import sys
 import threading
+import time
 from dataclasses import replace
 from datetime import datetime, timedelta, timezone
 from unittest import mock
@@ -18,6 +19,8 @@ import pytest
 import perch
 from cluster import ROOT, Cluster, until
 from lying_evaluator import LyingEvaluator
+from perch.feed import Feed
+from perch.links import Links
 from perch.values import window_of
 
 MINUTE, HOUR = timedelta(minutes=1), timedelta(hours=1)
@@ -122,6 +125,103 @@ def test_a_stream_can_begin_at_a_later_height(client):
     assert change.height >= stream.height and change.reservation in made
 
 
+def tamper(monkeypatch, change):
+    """change(rule, answer, server) may edit each answer, or raise."""
+    ask = Links.ask
+
+    def tampered(links, server, rule, *more, **fields):
+        answer = ask(links, server, rule, *more, **fields)
+        change(rule, answer, server)
+        return answer
+
+    monkeypatch.setattr(Links, "ask", tampered)
+
+
+def test_a_stream_reads_no_blocks_of_others(client, monkeypatch):
+    alice, bob, rules = client("alice"), client("bob"), set()
+    streams = alice.changes(), alice.changes(port="naha")
+    tamper(monkeypatch, lambda rule, *_: rules.add(rule))
+
+    for _ in range(2):
+        bob.reserve("haneda", "A", next(STARTS), MINUTE)
+        made = alice.reserve("naha", "A", next(STARTS), MINUTE)
+        assert [next(each).reservation for each in streams] == 2 * [made.id]
+    assert "feed_query" in rules and "next_query" not in rules
+
+
+def test_an_idle_stream_moves_on(client, monkeypatch):
+    def note(rule, answer, _):
+        if rule == "feed_query" and answer["from"] > stream.height:
+            stream.close()
+
+    monkeypatch.setattr("perch.feed.ADVANCE_S", 0)
+    stream = client("alice").changes(port="naha")
+    client("bob").reserve("haneda", "A", next(STARTS), MINUTE)
+    tamper(monkeypatch, note)
+    begun = time.monotonic()
+    assert list(stream) == [] and time.monotonic() - begun < WAIT_S / 2
+
+
+def omits_a_block(feed):
+    del feed["blocks"][:1]
+
+
+def forges_a_block(feed):
+    feed["blocks"] = [each[:-1] + bytes([each[-1] ^ 1]) for each in feed["blocks"]]
+
+
+def stays_behind(feed):
+    feed.update(next=feed["from"], blocks=[])
+
+
+def skips_ahead(feed):
+    feed.update({"from": feed["next"], "blocks": []})
+
+
+def has_release_1_0(_):
+    raise perch.Refused("type", "")
+
+
+@pytest.mark.parametrize(
+    "lie, liars",
+    [
+        (omits_a_block, 1),
+        (forges_a_block, 1),
+        (stays_behind, 1),
+        (skips_ahead, 3),
+        (has_release_1_0, 2),
+        (has_release_1_0, 3),
+    ],
+)
+def test_a_false_feed_hides_no_request(cluster, client, monkeypatch, lie, liars):
+    """Only its block shows a request: the evaluator's history lacks it."""
+    names = [each["name"] for each in cluster.json["nodes"][:liars]]
+    alice, start = client("alice"), next(STARTS)
+    aircraft = f"JA{int(start.timestamp())}"
+    made = alice.submit(reserve("naha", "A", start, aircraft=aircraft, movement=2))[0].reservation
+    stream = alice.changes(port="naha")
+    alice.request_clearance(made)
+    alice.cancel(made)
+
+    tamper(
+        monkeypatch,
+        lambda rule, feed, node: rule == "feed_query" and node.name in names and lie(feed),
+    )
+    assert [each.cause for each in take(stream, 1)] == ["request_clearance"]
+    assert [each.cause for each in take(stream, 1)] == ["cancel"]
+
+
+def test_a_feed_does_not_continue_on_another_history(client, monkeypatch):
+    alice = client("alice")
+    first = alice.blocks("now").height
+    client("bob").reserve("haneda", "A", next(STARTS), MINUTE)
+    alice.reserve("naha", "A", next(STARTS), MINUTE)
+
+    feed = Feed(alice._network, lambda: {"port": "naha"})
+    with pytest.raises(perch.OtherHistory):
+        next(alice._network.blocks(first, bytes(32), feed.read))
+
+
 def hides(entries):
     entries[:] = [each for each in entries if each["from"] == 0]
 
@@ -210,6 +310,20 @@ def test_a_booking_cannot_be_moved_to_a_port_that_lacks_it(cluster, client):
         stream = bob.changes()
         made = bob.reserve("naha", "A", next(STARTS), MINUTE)
         bob.cancel(made)  # so no timetable contradicts the lie
+        with pytest.raises(perch.Unproved, match="its block does not have"):
+            next(stream)
+
+
+def test_a_change_cannot_be_moved_to_a_skipped_block(cluster, client):
+    def backdates(entries):
+        for each in entries:
+            each["height"] -= each["height"] > stream.height if stream else 0
+
+    made, stream = client("alice").reserve("naha", "A", next(STARTS), MINUTE), None
+    with lying_history(cluster, backdates) as liar:
+        stream = client("alice", liar.option[1]).changes(port="naha")
+        client("bob").reserve("haneda", "A", next(STARTS), MINUTE)
+        displace(client("bob"), made)
         with pytest.raises(perch.Unproved, match="its block does not have"):
             next(stream)
 

@@ -15,6 +15,7 @@ from dataclasses import dataclass, field, replace
 
 from .errors import NoAnswer, Refused, Unproved, verify
 from .evaluator import Evaluator, Evaluators, Timetable
+from .feed import Feed
 from .genesis import Server
 from .messages import OPERATIONS, Fields, sentence
 from .proofs import block_of
@@ -169,7 +170,9 @@ class Changes:
         )
 
     def __iter__(self) -> Iterator[Change]:
-        for block in map(block_of, self.network.blocks(self.done + 1, None)):
+        # A port's feed lacks the changes of a company's keys.
+        read = None if self.port and self.company else Feed(self.network, self.subject).read
+        for block in map(block_of, self.network.blocks(self.done + 1, None, read)):
             self.follow_company(block)
             self.least = self.network.height
             self.view, changes = self.evaluators.retry(
@@ -181,6 +184,9 @@ class Changes:
                 if "proved" in entry and entry["to"] > WAITLISTED:
                     self.owned.discard(entry["reservation"]["id"])
             yield from changes
+
+    def subject(self) -> Fields:
+        return {"port": self.port} if self.port else {"company": self.company}
 
     def step(self, evaluator: Evaluator, block: Block) -> tuple[View, list[Change]]:
         view = self.view
@@ -368,7 +374,7 @@ class Changes:
 
     def changes_in(self, view: View, block: Block) -> list[Change]:
         entries = list(
-            itertools.takewhile(lambda each: each["height"] == block.height, view.entries)
+            itertools.takewhile(lambda each: each["height"] <= block.height, view.entries)
         )
         granted = granted_in(block)
         causes = {"time"} | {op.name for tx in block.transactions for op in tx.operations}
@@ -389,7 +395,8 @@ class Changes:
                 else "time"
             )
             verify(
-                cause in causes
+                entry["height"] == block.height  # else it names a block that the feed has skipped
+                and cause in causes
                 and (entry["from"] != 0 or booked.get(record["id"].hex()) == record["port"])
                 and (entry["to"] != CLEARED or entry["from"] == CLEARED or record["id"] in cleared),
                 "a change that its block does not have",

@@ -31,7 +31,7 @@ TEMPORARY = ("behind", "busy", "disk_full", "full", "signers", "timeout", "unrea
 
 
 class Waits(NoAnswer):
-    """Another next_query waits on this connection."""
+    """Another next_query or feed_query waits on this connection."""
 
 
 def printable(text: str) -> str:

@@ -311,6 +311,13 @@ class Network:
         self.verify(height, certificate["statement"], certificate["signatures"])
         return statement
 
+    def open_certified(self, certified: Fields) -> Fields:
+        block = open_block(self.genesis, certified["block"])
+        self.verify(
+            block["height"], statement_of(block, certified["round"]), certified["signatures"]
+        )
+        return block
+
     def certified_block(self, node: Server, height: int) -> Fields:
         certified = self.links.ask(node, "certified_query", "certified", height=height)
         with self.lock():  # the callers of a batch get the same answer
@@ -318,10 +325,7 @@ class Network:
             if known and known[0] is members and known[1] == certified:
                 return known[2]
 
-            block = open_block(self.genesis, certified["block"])
-            self.verify(
-                block["height"], statement_of(block, certified["round"]), certified["signatures"]
-            )
+            block = self.open_certified(certified)
             self.recent[height] = members, certified, block
             if len(self.recent) > RECENT_MAX:
                 del self.recent[next(iter(self.recent))]
@@ -434,24 +438,33 @@ class Network:
         error.first_height = min(firsts)
         return error
 
-    def blocks(self, height: int, parent: bytes | None) -> Iterator[Fields]:
+    def read_all(self, place: Place, turn: int) -> list[Fields]:
+        try:
+            return self.first(lambda node: self.next_blocks(node, place), math.inf, turn)
+        except Refused as refused:
+            if refused.code == "not_found" and (pruned := self.pruned(place.height)):
+                raise pruned from None
+            raise
+
+    def blocks(
+        self,
+        height: int,
+        parent: bytes | None,
+        read: Callable[[Place, int], list[Fields]] | None = None,
+    ) -> Iterator[Fields]:
+        """Yield all blocks from a height on, or those that `read` selects."""
         place, turn = Place(height, parent, 0, set()), 0
         while True:
-            try:
-                blocks = self.first(lambda node: self.next_blocks(node, place), math.inf, turn)
-            except Refused as refused:
-                if refused.code == "not_found" and (pruned := self.pruned(place.height)):
-                    raise pruned from None
-                raise
+            blocks = (read or self.read_all)(place, turn)
             if not blocks or blocks[-1]["time"] < 1000 * time.time() - LATE_MS:
                 turn += 1  # so no node can hold blocks back
 
             for block in blocks:
-                if place.parent not in (None, block["parent"]):
+                if block["height"] == place.height and place.parent not in (None, block["parent"]):
                     raise other_history(place.height - 1)
                 if block["height"] > self.members.height and change_in(block):
                     self.has_seen_change = True
                 place = Place(
-                    place.height + 1, block["hash"], max(place.latest, block["time"]), set()
+                    block["height"] + 1, block["hash"], max(place.latest, block["time"]), set()
                 )
                 yield block

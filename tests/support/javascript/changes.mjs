@@ -104,6 +104,76 @@ test("a diversion and a closure are reported", async (t) => {
   assert.deepEqual(await next(streams[0]), [[made.id, "revoked", "close_pad"]]);
 });
 
+test("a stream reads no blocks of others", async (t) => {
+  const alice = clientOf(t, "alice"),
+    rules = new Set();
+  const streams = [await alice.changes(), await alice.changes({port: "naha"})];
+  tamper(t, (rule) => rules.add(rule));
+
+  for (let i = 0; i < 2; i++) {
+    await book(clientOf(t, "bob"), slotAt("haneda"));
+    const {id} = await book(alice, slotAt("naha"));
+    for (const stream of streams)
+      assert.deepEqual(await next(stream), [[id, "confirmed", "reserve"]]);
+  }
+  assert(rules.has("feed_query") && !rules.has("next_query"));
+});
+
+function refuseType() {
+  throw new Refused("type", "");
+}
+
+// The number of nodes that lie, and the lie. Only its block shows a request.
+const FALSE_FEEDS = {
+  omitsABlock: [1, ({blocks}) => blocks.shift()],
+  forgesABlock: [
+    1,
+    ({blocks}) => blocks.forEach((each) => (each[each.length - 1] ^= 1)),
+  ],
+  staysBehind: [
+    1,
+    (feed) => Object.assign(feed, {next: feed.from, blocks: []}),
+  ],
+  skipsAhead: [3, (feed) => Object.assign(feed, {from: feed.next, blocks: []})],
+  someHaveRelease1: [2, refuseType],
+  allHaveRelease1: [3, refuseType],
+};
+for (const [title, [liars, lie]] of Object.entries(FALSE_FEEDS))
+  test(`a false feed hides no request: ${title}`, async (t) => {
+    const alice = clientOf(t, "alice"),
+      names = nodes.slice(0, liars).map(({name}) => name);
+    const made = await book(alice, slotAt("naha"), {
+      aircraft: "JA03",
+      movement: 2,
+    });
+    const stream = await alice.changes({port: "naha"});
+    await alice.requestClearance(made, {validMs: MINUTE});
+    await alice.cancel(made);
+
+    tamper(t, (rule, feed, {name}) => {
+      if (rule === "feed_query" && names.includes(name)) lie(feed);
+    });
+    for (const cause of ["request_clearance", "cancel"])
+      assert.equal((await stream.next()).value.cause, cause);
+  });
+
+test("a feed does not continue from another parent", async (t) => {
+  const alice = clientOf(t, "alice"),
+    stream = await alice.changes({port: "naha"});
+  await book(alice, slotAt("naha"));
+  await stream.next();
+  await book(alice, slotAt("haneda"));
+  await book(alice, slotAt("naha"));
+
+  let hasReadAll = false;
+  tamper(t, (rule, {headers}) => {
+    if (rule === "headers_query") headers[0].header[50] ^= 1;
+    hasReadAll ||= rule === "next_query";
+  });
+  await stream.next();
+  assert(hasReadAll);
+});
+
 const LIES = {
   hides: (all) =>
     all.splice(0, all.length, ...all.filter(({from}) => from === 0)),
@@ -232,7 +302,8 @@ test("an expiry is reported while one node is lost and one lies", async (t) => {
     stream = await alice.changes();
   tamper(t, (rule, answer, {name}) => {
     if (name === nodes[0].name) throw new NoAnswer("lost");
-    if (name === nodes[1].name && rule === "next_query") answer.blocks.shift();
+    if (name === nodes[1].name && rule.match(/^(next|feed)_/))
+      answer.blocks.shift();
   });
   const {id} = await book(alice, slotAt("naha"));
   assert.deepEqual(await next(stream, 2), [
