@@ -11,6 +11,7 @@
 #include "contract/keys.h"
 #include "contract/policy/policy.h"
 #include "contract/proof.h"
+#include "contract/window_proof.h"
 #include "ledger/dry_run.h"
 #include "service/known_names.h"
 #include "operators.h"
@@ -232,6 +233,34 @@ static enum err on_first(struct evaluator *evaluator, const struct query *query,
 	if (!hash_equal(&asked->known, &first.proof.live))
 		timetable_copy(evaluator, query, index, 0,
 			first.cuts_count > 0 ? first.covered : SIZE_MAX);
+	return ERR_OK;
+}
+
+static enum err on_window(struct evaluator *evaluator,
+	const struct query *query, struct wire_writer *out)
+{
+	const struct window_query *asked = &query->window;
+	struct window_proof found;
+	uint8_t port[RECORD_PORT_BYTES_MAX];
+	size_t index;
+
+	if (asked->end <= asked->start)
+		return ERR_TIME;
+	enum err err =
+		prove(evaluator, &found.proof, port, &index, asked->port);
+	if (err != ERR_OK)
+		return err;
+
+	window_proof_make(evaluator->newest->state, (time_ms)asked->start,
+		(time_ms)asked->end, &found);
+	window_proof_write(out, &found);
+
+	size_t sent = found.reservations_count;
+	size_t shown = window_proof_shown(&found);
+	if (sent < shown)
+		timetable_copy_rest(evaluator, query, index,
+			(time_ms)found.reservations[sent - 1].start,
+			shown - sent);
 	return ERR_OK;
 }
 
@@ -476,6 +505,7 @@ static const struct {
 	{MESSAGE_SIMULATE_QUERY, MESSAGE_SIMULATE, on_simulate},
 	{MESSAGE_PROOF_QUERY, MESSAGE_PROOF, on_proof},
 	{MESSAGE_FIRST_QUERY, MESSAGE_FIRST_PROOF, on_first},
+	{MESSAGE_WINDOW_QUERY, MESSAGE_WINDOW_PROOF, on_window},
 	{MESSAGE_PORTS_QUERY, MESSAGE_PORTS, on_ports},
 	{MESSAGE_PROFILES_QUERY, MESSAGE_PROFILES, on_profiles},
 	{MESSAGE_NAMES_QUERY, MESSAGE_NAME_HINTS, on_names},
@@ -494,7 +524,9 @@ static const struct {
  * error says it. */
 static const char *wrong_query(const struct query *query, enum err err)
 {
-	if (query->type == MESSAGE_INQUIRE_QUERY && err == ERR_TIME)
+	if ((query->type == MESSAGE_INQUIRE_QUERY ||
+		    query->type == MESSAGE_WINDOW_QUERY) &&
+		err == ERR_TIME)
 		return "the end is not after the start; correct the window";
 	if (query->type == MESSAGE_HISTORY_QUERY && err == ERR_LENGTH)
 		return "a reservation has 16 bytes, and a wallet 32";

@@ -246,6 +246,10 @@ void answer_requests(struct evaluator *evaluator);
  * `count_max` reservations at most. */
 void timetable_copy(struct evaluator *evaluator, const struct query *query,
 	size_t port, time_ms from, size_t count_max);
+/* The same for the `count` reservations that start next after `last`. The
+ * client has those up to this time, and asks from it. */
+void timetable_copy_rest(struct evaluator *evaluator, const struct query *query,
+	size_t port, time_ms last, size_t count);
 /* Answer a timetable_query. ERR_NOT_FOUND: there is no such port. */
 MUST_CHECK enum err timetable_answer(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out);

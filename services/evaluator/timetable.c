@@ -125,13 +125,12 @@ static size_t count_late(const struct state *state, size_t port, time_ms from)
  * its copy, it asks again from the start of the last reservation. Many aircraft
  * can be late then. So only LATE_MAX of them are copied: otherwise they could
  * fill the answer, and the client would not get on. */
-static struct copy *copy_timetable(
-	const struct state *state, size_t port, time_ms from, size_t count_max)
+static struct copy *copy_timetable(const struct state *state, size_t port,
+	time_ms from, uint64_t cursor, size_t count_max)
 {
 	struct copy *copy = calloc(1, sizeof(*copy));
 	struct record_port port_record;
 	struct record_reservation record;
-	uint64_t cursor = 0;
 
 	CHECK(copy != NULL);
 	state_port_at(state, port, &port_record);
@@ -156,12 +155,10 @@ static struct copy *copy_timetable(
 	return copy;
 }
 
-void timetable_copy(struct evaluator *evaluator, const struct query *query,
-	size_t port, time_ms from, size_t count_max)
+static void keep(struct evaluator *evaluator, const struct query *query,
+	struct copy *copy)
 {
 	struct copy **place = place_of(evaluator, &query->origin);
-	struct copy *copy =
-		copy_timetable(evaluator->newest->state, port, from, count_max);
 	struct copies *copies = &evaluator->copies;
 
 	copy->client = query->origin.client;
@@ -180,6 +177,24 @@ void timetable_copy(struct evaluator *evaluator, const struct query *query,
 	copies->bytes += copy->room;
 	*bytes_of(copies, &copy->party) += copy->room;
 	*place = copy;
+}
+
+void timetable_copy(struct evaluator *evaluator, const struct query *query,
+	size_t port, time_ms from, size_t count_max)
+{
+	keep(evaluator, query,
+		copy_timetable(
+			evaluator->newest->state, port, from, 0, count_max));
+}
+
+void timetable_copy_rest(struct evaluator *evaluator, const struct query *query,
+	size_t port, time_ms last, size_t count)
+{
+	struct copy *copy = copy_timetable(evaluator->newest->state, port, 0,
+		state_timetable_cursor(last + 1), count);
+
+	copy->next = last;
+	keep(evaluator, query, copy);
 }
 
 /* ---- answering ---- */

@@ -15,6 +15,7 @@ enum {
 	/* No aircraft can use less. A port can ask for more with a rule about
 	 * `length`. */
 	WINDOW_MS_MIN = 1000,
+	/* Clients rely on this bound: see window_proof.h. */
 	WINDOW_MS_MAX = 24 * 60 * 60 * 1000,
 	/* Minimum time between the starts of a flight's two slots. */
 	PAIR_FLIGHT_MS_MIN = 60 * 1000,

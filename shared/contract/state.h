@@ -227,6 +227,8 @@ bool state_timetable_next(const struct state *state, size_t port, time_ms from,
 /* Return a cursor that skips reservations that have ended at `from`. */
 uint64_t state_timetable_seek(
 	const struct state *state, size_t port, time_ms from);
+/* Return a cursor that skips reservations that start before `start`. */
+uint64_t state_timetable_cursor(time_ms start);
 /* Like state_timetable_next, for the live reservations that start at `from` or
  * later, in the group of the port's pad with this index. */
 bool state_group_next(const struct state *state, size_t port, size_t pad,

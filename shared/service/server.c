@@ -217,6 +217,8 @@ static enum err decode_for_evaluator(struct query *query)
 		return proof_query_decode(&query->proof, body);
 	case MESSAGE_FIRST_QUERY:
 		return first_query_decode(&query->first, body);
+	case MESSAGE_WINDOW_QUERY:
+		return window_query_decode(&query->window, body);
 	case MESSAGE_PORTS_QUERY:
 		return ports_query_decode(&query->ports, body);
 	case MESSAGE_PROFILES_QUERY:

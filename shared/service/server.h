@@ -82,6 +82,7 @@ struct query {
 		struct simulate_query simulate;
 		struct proof_query proof;
 		struct first_query first;
+		struct window_query window;
 		struct ports_query ports;
 		struct profiles_query profiles;
 		struct names_query names;

@@ -352,7 +352,7 @@ def proof_example(out, network, node):
         for i, name in enumerate(("haneda", "itami", "narita", "sendai", "urayasu"))
     ]
     rekeys = {"keys": [{"former": bytes([8]) * 32, "key": bytes([9]) * 32, "from_port": 1}]}
-    buckets = [b""] * 4
+    buckets, records = [b""] * 4, []
     for i, first in enumerate((7, 7, 9, 0x30, 0x41, 0x42, 0x7F, 0xC0, 0xF0)):
         record = {
             "id": bytes([first, i] + [0x55] * 14),
@@ -379,6 +379,7 @@ def proof_example(out, network, node):
             "terms": [],
         }
         out.vector("record_reservation", f"proof_{i}", record)
+        records.append(record)
         # The highest bits in which the starts differ are 24 and 25.
         buckets[record["start"] >> 24 & 3] += blake2b(
             b"\0", out.pack("record_reservation", {**record, "operator_key": bytes([8]) * 32})
@@ -421,21 +422,32 @@ def proof_example(out, network, node):
             "engine": out.pack("raft_field", {"term": 3}),
         },
     )
+    proof = {
+        "header": header,
+        "signature": node.sign(signed(network, "block", header)).signature,
+        "port": out.vector("record_port", "narita", ports[2]),
+        "live": live,
+        "index": 2,
+        "count": len(ports),
+        "path": path,
+        "live_path": live_path,
+        "rest": rest,
+        "rekeys": rekeys,
+    }
+    out.vector("proof", "narita", proof)
+
+    out.note("The same port, for the window of its first reservation. One set is hidden.")
+    shown = len(next(filter(None, buckets))) // 32
+    out.vector("window_query", "narita", {"port": "narita", "start": START, "end": START + 300000})
+    parts, hashes = [0], []
+    for leaves in buckets:
+        is_hidden = leaves and sum(part > 2 for part in parts) > 0
+        parts.append(1 if is_hidden else 2 + len(leaves) // 32)
+        hashes += [blake2b(b"\2", leaves)] if is_hidden else []
     out.vector(
-        "proof",
+        "window_proof",
         "narita",
-        {
-            "header": header,
-            "signature": node.sign(signed(network, "block", header)).signature,
-            "port": out.vector("record_port", "narita", ports[2]),
-            "live": live,
-            "index": 2,
-            "count": len(ports),
-            "path": path,
-            "live_path": live_path,
-            "rest": rest,
-            "rekeys": rekeys,
-        },
+        {"proof": proof, "parts": parts, "hashes": hashes, "reservations": records[:shown]},
     )
 
 

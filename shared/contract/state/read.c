@@ -199,6 +199,11 @@ bool state_timetable_next(const struct state *state, size_t port, time_ms from,
 	return next_of(state, at->groups, at->group_count, from, cursor, out);
 }
 
+uint64_t state_timetable_cursor(time_ms start)
+{
+	return (uint64_t)start * CURSOR_PADS;
+}
+
 uint64_t state_timetable_seek(
 	const struct state *state, size_t port, time_ms from)
 {
@@ -213,7 +218,7 @@ uint64_t state_timetable_seek(
 		if (group_peek(state, &reader) != NULL)
 			start = earlier_of(start, reader.next->start);
 	}
-	return (uint64_t)start * CURSOR_PADS;
+	return state_timetable_cursor(start);
 }
 
 bool state_group_next(const struct state *state, size_t port, size_t pad,
