@@ -305,6 +305,12 @@ static enum err check_subject(
 	return ERR_OK;
 }
 
+static enum perch_event_type proof_event(const struct request *request)
+{
+	return request->proof_type == MESSAGE_WINDOW_PROOF ? PERCH_EVENT_WINDOW
+							   : PERCH_EVENT_PROOF;
+}
+
 /* Decode a proof of a port's reservations. If the signatures of its block are
  * not verified yet, ask a node for them first. */
 static enum err answer_proof(struct perch *client, struct request *request,
@@ -312,16 +318,15 @@ static enum err answer_proof(struct perch *client, struct request *request,
 {
 	struct vote_statement block;
 
-	request->wants_first =
-		request->query.answer_type == MESSAGE_FIRST_PROOF;
-	enum err err = prove_port(client, request->wants_first, body,
-		&client->answer->proof, &block);
+	request->proof_type = request->query.answer_type;
+	enum err err = prove_port(client, request->proof_type, body, &block);
 
 	if (err != ERR_OK ||
 		failover_on_answer(client, request, clock_monotonic()))
 		return err;
 	if (hash_equal(&block.hash, &client->certified)) {
-		request_report(client, request, conn, PERCH_EVENT_PROOF, event);
+		request_report(
+			client, request, conn, proof_event(request), event);
 		return ERR_OK;
 	}
 
@@ -343,8 +348,8 @@ static enum err answer_proof_certified(struct perch *client,
 	struct conn *evaluator =
 		conn_of_evaluator(client, request->round.asked);
 	struct vote_statement block, signed_block;
-	enum err err = prove_port(client, request->wants_first, request->kept,
-		&client->answer->proof, &block);
+	enum err err =
+		prove_port(client, request->proof_type, request->kept, &block);
 
 	if (err == ERR_OK)
 		err = certificate_decode(&client->decoded->certificate, body);
@@ -365,15 +370,14 @@ static enum err answer_proof_certified(struct perch *client,
 	}
 	client->certified = block.hash;
 	request->query.evaluator = true;
-	request_report(client, request, evaluator, PERCH_EVENT_PROOF, event);
+	request_report(client, request, evaluator, proof_event(request), event);
 	return ERR_OK;
 }
 
 enum err answer_read(struct perch *client, struct request *request,
 	struct conn *conn, struct view body, struct perch_event *event)
 {
-	if (request->query.answer_type == MESSAGE_PROOF ||
-		request->query.answer_type == MESSAGE_FIRST_PROOF)
+	if (is_port_proof(request->query.answer_type))
 		return answer_proof(client, request, conn, body, event);
 	if (request->checking && request->first.answer_type == MESSAGE_HEAD)
 		return answer_head_certified(

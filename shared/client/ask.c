@@ -451,6 +451,14 @@ enum perch_err perch_prove_first(struct perch *client, const char *port,
 		.port = text_or_empty(port), .count = count, .known = live);
 }
 
+enum perch_err perch_prove_window(struct perch *client, const char *port,
+	int64_t start, int64_t end, uint64_t *request)
+{
+	return ASK(EVALUATOR, WINDOW_QUERY, WINDOW_PROOF, window_query,
+		.port = text_or_empty(port), .start = (uint64_t)start,
+		.end = (uint64_t)end);
+}
+
 enum perch_err perch_ports(struct perch *client, uint64_t *request)
 {
 	return perch_ports_after(client, NULL, 0, request);

@@ -2,6 +2,7 @@
 #include "client/failover.h"
 
 #include "client/internal.h"
+#include "client/prove.h"
 #include "clock/clock.h"
 
 /* Time for an evaluator to execute a block that the client knows as final. */
@@ -120,7 +121,7 @@ void failover_on_event(
 /* Return the height of the block that an evaluator's answer was read from. */
 static uint64_t height_of(const union answer *answer, uint8_t type)
 {
-	if (type == MESSAGE_PROOF || type == MESSAGE_FIRST_PROOF)
+	if (is_port_proof(type))
 		return answer->proof.height;
 	if (type == MESSAGE_SIMULATE)
 		return answer->tx_status.as_of;
@@ -139,8 +140,7 @@ bool failover_on_answer(
 		return false;
 
 	/* After a proof, the pages of a timetable keep the proof's height. */
-	self->reads_proofs |=
-		type == MESSAGE_PROOF || type == MESSAGE_FIRST_PROOF;
+	self->reads_proofs |= is_port_proof(type);
 	bool is_copy = type == MESSAGE_TIMETABLE && self->reads_proofs;
 	uint64_t height = height_of(client->answer, type);
 

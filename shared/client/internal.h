@@ -56,6 +56,7 @@ union answer {
 	union public_message message;
 	struct perch_tx_status tx_status;
 	struct perch_proof proof;
+	struct perch_window window; /* begins with its proof */
 	struct perch_certificate certificate;
 	struct perch_bytes certified;
 	struct perch_evidence evidence;
@@ -69,6 +70,7 @@ union decoded {
 	struct receipt receipt;
 	struct simulate simulate;
 	struct first_proof first;
+	struct window_proof window;
 	struct certificate certificate;
 	struct certified certified;
 	struct evidence evidence;

@@ -41,7 +41,7 @@ void port_reader_request(struct port_reader *reader, struct perch *client)
 		reader->request = 0;
 }
 
-static bool has_reservation(
+bool port_reader_has(
 	const struct port_reader *reader, const struct perch_reservation *r)
 {
 	for (size_t i = reader->count; i-- > 0;) {
@@ -101,7 +101,7 @@ static enum port_read_result on_page(struct port_reader *reader,
 		reader->is_mixed = true;
 	reader->has_more = page->more;
 	for (size_t i = 0; i < page->reservations_count; i++) {
-		if (has_reservation(reader, &page->reservations[i]))
+		if (port_reader_has(reader, &page->reservations[i]))
 			continue;
 		if (reader->count < wanted)
 			reader->list[reader->count++] = page->reservations[i];

@@ -40,5 +40,8 @@ void port_reader_request(struct port_reader *reader, struct perch *client);
 /* Process the evaluator's answer to the open request. */
 enum port_read_result port_reader_on_answer(struct port_reader *reader,
 	struct perch *client, const struct perch_event *event);
+/* True if a page repeats this reservation: the list has it, or a later one. */
+bool port_reader_has(
+	const struct port_reader *reader, const struct perch_reservation *r);
 
 #endif

@@ -14,6 +14,7 @@
 #include "clock/clock.h"
 #include "contract/proof.h"
 #include "contract/state.h"
+#include "contract/window_proof.h"
 #include "crypto/merkle.h"
 #include "ledger/vote.h"
 
@@ -347,20 +348,37 @@ static bool import_cuts(struct proof_cut *out, const struct perch_proof *proof)
 	return true;
 }
 
-enum err prove_port(struct perch *client, bool is_first, struct view body,
-	struct perch_proof *out, struct vote_statement *block)
+static void export_window(
+	struct perch_window *out, const struct window_proof *in)
 {
-	struct first_proof *first = &client->decoded->first;
-	struct proof *proof = &first->proof;
+	_Static_assert(
+		(int)PERCH_PARTS_MAX == WINDOW_PROOF_PARTS_MAX &&
+			(int)PERCH_PARTS_MAX == WINDOW_PROOF_HASHES_MAX &&
+			(int)PERCH_WINDOW_MAX == WINDOW_PROOF_RESERVATIONS_MAX,
+		"all fit");
+	out->proof.covered = out->proof.cuts_count = 0;
+	out->shown = window_proof_shown(in);
+
+	out->count = in->reservations_count;
+	for (size_t i = 0; i < out->count; i++)
+		record_reservation_export(
+			&out->reservations[i], &in->reservations[i]);
+
+	out->parts_count = in->parts_count;
+	for (size_t i = 0; i < in->parts_count; i++)
+		out->parts[i] = (uint32_t)in->parts[i];
+	out->hashes_count = in->hashes_count;
+	memcpy(out->hashes, in->hashes, in->hashes_count * HASH_SIZE);
+}
+
+static enum err open_proof(const struct perch *client, struct perch_proof *out,
+	struct vote_statement *block, const struct proof *proof)
+{
 	struct record_port port;
 	struct block_ref ref;
+	enum err err = block_open_header(
+		&ref, proof->header, &proof->signature, &client->network);
 
-	first->cuts_count = 0;
-	enum err err = is_first ? first_proof_decode(first, body)
-				: proof_decode(proof, body);
-	if (err == ERR_OK)
-		err = block_open_header(&ref, proof->header, &proof->signature,
-			&client->network);
 	if (err == ERR_OK)
 		err = record_port_decode(&port, proof->port);
 	if (err != ERR_OK)
@@ -379,8 +397,33 @@ enum err prove_port(struct perch *client, bool is_first, struct view body,
 	convert_hash(&out->state_root, &ref.header.state_root);
 	record_port_export(&out->port, &port);
 	export_live(&out->live, proof);
-	export_cuts(out, first);
 	return ERR_OK;
+}
+
+enum err prove_port(struct perch *client, uint8_t type, struct view body,
+	struct vote_statement *block)
+{
+	struct window_proof *window = &client->decoded->window;
+	struct first_proof *first = &client->decoded->first;
+	union answer *out = client->answer;
+	enum err err;
+
+	if (type == MESSAGE_WINDOW_PROOF) {
+		err = window_proof_decode(window, body);
+		if (err != ERR_OK)
+			return err;
+		export_window(&out->window, window);
+		return open_proof(
+			client, &out->window.proof, block, &window->proof);
+	}
+
+	first->cuts_count = 0;
+	err = type == MESSAGE_FIRST_PROOF ? first_proof_decode(first, body)
+					  : proof_decode(&first->proof, body);
+	if (err != ERR_OK)
+		return err;
+	export_cuts(&out->proof, first);
+	return open_proof(client, &out->proof, block, &first->proof);
 }
 
 static struct record_rate rate_of(const struct perch_rate *in)
@@ -458,6 +501,20 @@ static void record_of(
 			view_of(&in->commitment, sizeof(in->commitment));
 }
 
+/* Return the records in the order of a proof. The caller frees them. */
+static struct record_reservation *sorted_records(
+	const struct perch_reservation *reservations, size_t count)
+{
+	struct record_reservation *records =
+		calloc(count + 1, sizeof(*records));
+
+	CHECK(records != NULL);
+	for (size_t i = 0; i < count; i++)
+		record_of(&records[i], &reservations[i]);
+	qsort(records, count, sizeof(*records), proof_order);
+	return records;
+}
+
 enum perch_err perch_proof_check(const struct perch_proof *proof,
 	const struct perch_reservation *reservations, size_t count)
 {
@@ -473,13 +530,41 @@ enum perch_err perch_proof_check(const struct perch_proof *proof,
 		return PERCH_ERR_ROOT;
 
 	import_live(&live, &proof->live);
-	records = calloc(count + 1, sizeof(*records));
-	CHECK(records != NULL);
-	for (size_t i = 0; i < count; i++)
-		record_of(&records[i], &reservations[i]);
-	qsort(records, count, sizeof(*records), proof_order);
+	records = sorted_records(reservations, count);
 	enum err err =
 		proof_first(&live, cuts, proof->cuts_count, records, count);
 	free(records);
 	return (enum perch_err)(err == ERR_OK ? ERR_OK : ERR_ROOT);
+}
+
+enum perch_err perch_window_check(const struct perch_window *window,
+	const char *port, int64_t start, int64_t end,
+	const struct perch_reservation *reservations, size_t count)
+{
+	const struct perch_proof *proof = &window->proof;
+
+	if (count > PERCH_PROOF_MAX || window->parts_count > PERCH_PARTS_MAX ||
+		window->hashes_count > PERCH_PARTS_MAX ||
+		proof->live.rekeys_count > PERCH_REKEYS_MAX)
+		return PERCH_ERR_FULL;
+	if (strcmp(proof->port.name, port) != 0)
+		return PERCH_ERR_ROOT;
+
+	struct window_proof *in = malloc(sizeof(*in));
+	CHECK(in != NULL);
+	import_live(&in->proof, &proof->live);
+	in->parts_count = window->parts_count;
+	for (size_t i = 0; i < in->parts_count; i++)
+		in->parts[i] = window->parts[i];
+	in->hashes_count = window->hashes_count;
+	memcpy(in->hashes, window->hashes, in->hashes_count * HASH_SIZE);
+
+	struct window_starts starts = window_starts_of(start, end,
+		proof->port.before + proof->port.after, proof->time);
+	struct record_reservation *records =
+		sorted_records(reservations, count);
+	enum err err = window_proof_check(in, &starts, records, count);
+	free(records);
+	free(in);
+	return err == ERR_OK ? PERCH_OK : PERCH_ERR_ROOT;
 }

@@ -4,6 +4,13 @@
 
 #include "client/internal.h"
 
+static inline bool is_port_proof(uint8_t answer_type)
+{
+	return answer_type == MESSAGE_PROOF ||
+	       answer_type == MESSAGE_FIRST_PROOF ||
+	       answer_type == MESSAGE_WINDOW_PROOF;
+}
+
 /* Decode a block, and check that its transactions and receipts match its
  * header. `decoded` points into `bytes`. */
 MUST_CHECK enum err block_check(const struct perch *client,
@@ -32,10 +39,9 @@ MUST_CHECK enum err prove_finish(struct perch *client,
  * of the known voters has signed it. */
 MUST_CHECK enum err prove_block(struct perch *client, uint64_t height,
 	const struct certified *certified);
-/* Decode a proof of a port's reservations, and check it against the block
- * header in it. The caller checks that a quorum has signed `block`. */
-MUST_CHECK enum err prove_port(struct perch *client, bool is_first,
-	struct view body, struct perch_proof *out,
-	struct vote_statement *block);
+/* Decode a port's proof, a message of this type, into client->answer, and check
+ * it against its header. The caller checks that a quorum has signed `block`. */
+MUST_CHECK enum err prove_port(struct perch *client, uint8_t type,
+	struct view body, struct vote_statement *block);
 
 #endif

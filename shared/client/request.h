@@ -81,7 +81,7 @@ struct request {
 	uint64_t height; /* height of the requested certificate; or 0 */
 	/* While `query` checks the answer to an earlier query: */
 	bool checking;
-	bool wants_first; /* the proof that is checked is a first_proof */
+	uint8_t proof_type; /* message of the port's proof that is checked */
 	struct encoded_query first; /* the earlier query */
 	struct view kept;   /* part of the earlier answer, to compare; owned */
 	uint64_t shared_id; /* the request whose answer it shares, or 0 */

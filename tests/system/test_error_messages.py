@@ -415,7 +415,7 @@ def no_such_thing(cluster, alice):
     for words, arguments in (
         (["--for", "longer than 0s"], ["inquire", "naha", "--from", "+1h", "--for", "0s"]),
         (["--for", "longer than 0s"], ["fly", "--for", "0s"]),
-        (["--prove", "leave out --from"], ["inquire", "naha", "--prove", "--from", "+1h"]),
+        (["--prove", "name PORT"], ["inquire", "--prove", "--from", "+1h"]),
         (["--quota --set", "missing"], ["set-party", "--party", "58" + "66" * 31]),
         (["--at", "LATITUDE,LONGITUDE"], ["set-port", "--name", "naha", "--at", "95,0"]),
         (["none.clearance", "No such file"], ["verify", "none.clearance"]),

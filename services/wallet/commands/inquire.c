@@ -32,11 +32,17 @@ static const struct setting own[] = {
 		"else"},
 	{"prove", NULL,
 		"verify the list of reservations with a proof from the ledger; "
-		"not with --from"},
+		"with --from, show no prices"},
 	{"all", NULL,
 		"list all reservations of PORT, not only the first 1,000"},
 	{0},
 };
+
+static void refuse_names(struct wallet *wallet)
+{
+	wallet_refuse(wallet, "--port --pad",
+		"names are 1 to 32 letters, digits, _ or -");
+}
 
 /* Wait for the evaluator's answer. `err`: the result of sending the query.
  * Return EXIT_GRANTED, or the exit code after printing the error. */
@@ -44,8 +50,7 @@ static int await_answer(struct wallet *wallet, enum perch_err err,
 	uint64_t request, struct perch_event *event)
 {
 	if (err != PERCH_OK)
-		wallet_refuse(wallet, "--port --pad",
-			"names are 1 to 32 letters, digits, _ or -");
+		refuse_names(wallet);
 	if (!wallet_wait(wallet, request, event))
 		return EXIT_UNKNOWN;
 	if (event->type == PERCH_EVENT_FAILED)
@@ -232,17 +237,30 @@ static int print_party(struct wallet *wallet, const struct perch_key *key)
 
 /* ---- a time window ---- */
 
+static void print_reservation(const struct wallet *wallet, struct json *json,
+	const struct perch_reservation *r)
+{
+	if (wallet->json)
+		wallet_json_reservation(json, NULL, r);
+	else
+		wallet_print_reservation(wallet, r);
+}
+
+static void print_free_pad(const struct wallet *wallet, struct json *json,
+	const char *port, const char *pad)
+{
+	json_text(json, NULL, pad);
+	if (!wallet->json)
+		output_line("%s %s %s", wallet_localize(wallet, "free:"), port,
+			pad);
+}
+
 static void print_free(const struct wallet *wallet, struct json *json,
 	const char *port, const struct perch_inquire *answer)
 {
 	json_array(json, "free");
-	for (size_t i = 0; i < answer->free_count; i++) {
-		json_text(json, NULL, answer->free[i]);
-		if (!wallet->json)
-			output_line("%s %s %s",
-				wallet_localize(wallet, "free:"), port,
-				answer->free[i]);
-	}
+	for (size_t i = 0; i < answer->free_count; i++)
+		print_free_pad(wallet, json, port, answer->free[i]);
 
 	if (!wallet->json &&
 		answer->free_count + answer->reservations_count == 0)
@@ -322,10 +340,7 @@ static bool print_new(const struct wallet *wallet, struct json *json,
 		if (has_reservation(last, &r->id))
 			continue;
 		found = true;
-		if (wallet->json)
-			wallet_json_reservation(json, NULL, r);
-		else
-			wallet_print_reservation(wallet, r);
+		print_reservation(wallet, json, r);
 	}
 	return found && answer->more;
 }
@@ -378,6 +393,23 @@ static int print_window(struct wallet *wallet, const char *port, int64_t start)
 
 enum { TRIES_MAX = 8, LISTED_MAX = 1000 };
 
+/* Print why no answer was proved, and return the exit code. */
+static int print_unproved(struct wallet *wallet, enum port_read_result result)
+{
+	const char *code = "busy";
+	const char *text = wallet_localize(
+		wallet, "blocks come faster than the proof; try again");
+
+	if (result == PORT_READ_FALSE) {
+		code = perch_err_name(PERCH_ERR_ROOT);
+		text = wallet_localize(wallet,
+			"the evaluator's answer is not what the ledger "
+			"proves; do not use it");
+	}
+	fprintf(stderr, "%s: %s: %s\n", wallet->program, code, text);
+	return EXIT_UNKNOWN;
+}
+
 /* Read a port's reservations and their proof. Both must be of one height, so
  * read both again if a block became final in between. On success, `event` has
  * the last page of reservations. */
@@ -385,9 +417,6 @@ static int read_port(struct wallet *wallet, struct port_reader *reader,
 	struct perch_event *event)
 {
 	enum port_read_result result = PORT_READ_OUTDATED;
-	const char *code = "busy";
-	const char *text = wallet_localize(
-		wallet, "blocks come faster than the proof; try again");
 
 	for (int i = 0; i < TRIES_MAX; i++) {
 		port_reader_request(reader, wallet->client);
@@ -410,15 +439,7 @@ static int read_port(struct wallet *wallet, struct port_reader *reader,
 			result == PORT_READ_FALSE)
 			break;
 	}
-
-	if (result == PORT_READ_FALSE) {
-		code = perch_err_name(PERCH_ERR_ROOT);
-		text = wallet_localize(wallet,
-			"the evaluator's answer is not what the ledger "
-			"proves; do not use it");
-	}
-	fprintf(stderr, "%s: %s: %s\n", wallet->program, code, text);
-	return EXIT_UNKNOWN;
+	return print_unproved(wallet, result);
 }
 
 static bool has_pad(const struct perch_port *port, const char *name)
@@ -430,9 +451,36 @@ static bool has_pad(const struct perch_port *port, const char *name)
 	return false;
 }
 
-static int print_timetable(struct wallet *wallet, const char *port)
+static int print_no_pad(struct wallet *wallet)
 {
-	static struct port_reader reader;
+	return wallet_print_not_found(wallet,
+		"this port has no such pad; see `perch-wallet inquire`");
+}
+
+static struct perch_as_of as_of_proof(const struct perch_proof *proof)
+{
+	return (struct perch_as_of){.height = proof->height,
+		.time = proof->time,
+		.hash = proof->hash,
+		.state_root = proof->state_root};
+}
+
+static void print_proved(const struct wallet *wallet)
+{
+	printf("%s\n", wallet_localize(wallet,
+			       "proved: nothing is missing, added or changed"));
+}
+
+static bool is_wanted(const struct wallet *wallet, const char *pad)
+{
+	const char *wanted = wallet_text(wallet, "pad");
+
+	return wanted == NULL || strcmp(wanted, pad) == 0;
+}
+
+static int print_timetable(struct wallet *wallet, struct port_reader *reader)
+{
+	const char *port = reader->port;
 	bool proved = options_flag(&wallet->options, "prove");
 	const char *pad = wallet_text(wallet, "pad");
 	struct perch_event event;
@@ -440,43 +488,30 @@ static int print_timetable(struct wallet *wallet, const char *port)
 	struct json json;
 	int code;
 
-	reader.port = port;
-	reader.needs_no_proof = !proved;
-	reader.first = options_flag(&wallet->options, "all") ? 0 : LISTED_MAX;
-	code = read_port(wallet, &reader, &event);
+	reader->needs_no_proof = !proved;
+	reader->first = options_flag(&wallet->options, "all") ? 0 : LISTED_MAX;
+	code = read_port(wallet, reader, &event);
 	if (code != EXIT_GRANTED)
 		return code;
 
-	as_of = event.timetable->as_of;
-	if (proved) { /* the evaluator may have claimed another block */
-		as_of.height = reader.proof.height;
-		as_of.time = reader.proof.time;
-		as_of.hash = reader.proof.hash;
-		as_of.state_root = reader.proof.state_root;
-	}
-
+	/* The evaluator may have claimed another block than it has proved. */
+	as_of = proved ? as_of_proof(&reader->proof) : event.timetable->as_of;
 	if (pad != NULL && !has_pad(&event.timetable->port, pad))
-		return wallet_print_not_found(wallet,
-			"this port has no such pad; see `perch-wallet "
-			"inquire`");
+		return print_no_pad(wallet);
 
 	json = wallet_json();
 	json_text(&json, "port", port);
 	wallet_json_as_of(&json, &as_of);
 	json_bool(&json, "proved", proved);
-	json_bool(&json, "more", reader.has_more);
+	json_bool(&json, "more", reader->has_more);
 	if (!proved) /* no proof covers the profile */
 		profile_print(wallet, &json, port,
 			profiles_find(profiles_ask(wallet, port, 0), port));
 
 	json_array(&json, "reservations");
-	for (size_t i = 0; i < reader.count; i++) {
-		if (pad != NULL && strcmp(pad, reader.list[i].pad) != 0)
-			continue;
-		if (wallet->json)
-			wallet_json_reservation(&json, NULL, &reader.list[i]);
-		else
-			wallet_print_reservation(wallet, &reader.list[i]);
+	for (size_t i = 0; i < reader->count; i++) {
+		if (is_wanted(wallet, reader->list[i].pad))
+			print_reservation(wallet, &json, &reader->list[i]);
 	}
 	json_end(&json);
 
@@ -485,20 +520,198 @@ static int print_timetable(struct wallet *wallet, const char *port)
 		return EXIT_GRANTED;
 	}
 
-	if (reader.has_more)
+	if (reader->has_more)
 		printf("%s\n", wallet_localize(wallet,
 				       "the port has later reservations; --all "
 				       "lists them"));
 	if (proved)
-		printf("%s\n",
-			wallet_localize(wallet, "proved: nothing is missing, "
-						"added or changed"));
+		print_proved(wallet);
+	print_as_of(wallet, &as_of);
+	return EXIT_GRANTED;
+}
+
+/* ---- a proved window ---- */
+
+enum { FIRST_COUNT = 56 }; /* a proof covers a few more, and a page has 64 */
+
+/* Read a port from its first reservation to the end of a window. */
+static int read_until(
+	struct wallet *wallet, struct port_reader *reader, int64_t end)
+{
+	const struct perch_port *port = &reader->proof.port;
+	struct perch_event event;
+	int code;
+
+	reader->first = FIRST_COUNT;
+	do { /* the first proof gives the port's buffers */
+		reader->until = end + port->before + port->after;
+		code = read_port(wallet, reader, &event);
+	} while (code == EXIT_GRANTED &&
+		 reader->until < end + port->before + port->after);
+	return code;
+}
+
+/* Add a page's reservations that are not in the list yet, up to `count_max`.
+ * Return true if there were any. */
+static bool add_page(struct port_reader *reader,
+	const struct perch_timetable *page, size_t count_max)
+{
+	size_t before = reader->count;
+
+	for (size_t i = 0;
+		i < page->reservations_count && reader->count < count_max;
+		i++) {
+		if (!port_reader_has(reader, &page->reservations[i]))
+			reader->list[reader->count++] = page->reservations[i];
+	}
+	return reader->count > before;
+}
+
+/* Put the reservations that a window's proof shows into the reader's list. */
+static int read_shown(struct wallet *wallet, struct port_reader *reader,
+	const struct perch_window *window)
+{
+	size_t wanted = window->shown < PERCH_PROOF_MAX ? window->shown
+							: PERCH_PROOF_MAX;
+
+	reader->is_mixed = false;
+	reader->count = window->count;
+	memcpy(reader->list, window->reservations,
+		window->count * sizeof(reader->list[0]));
+
+	for (bool more = reader->count > 0; more && reader->count < wanted;) {
+		struct perch_event event;
+		uint64_t request = 0;
+		enum perch_err err = perch_timetable(wallet->client,
+			reader->port, reader->list[reader->count - 1].start,
+			&request);
+		int code = await_answer(wallet, err, request, &event);
+
+		if (code != EXIT_GRANTED)
+			return code;
+		reader->is_mixed =
+			event.timetable->as_of.height != window->proof.height;
+		more = !reader->is_mixed &&
+		       add_page(reader, event.timetable, wanted);
+	}
+	return EXIT_GRANTED;
+}
+
+/* Prove a window. The reader's list then has at least its reservations. */
+static int read_window(struct wallet *wallet, struct port_reader *reader,
+	int64_t start, int64_t end)
+{
+	static struct perch_window window; /* outlasts the next request */
+	enum port_read_result result = PORT_READ_OUTDATED;
+
+	for (int i = 0; i < TRIES_MAX; i++) {
+		struct perch_event event;
+		uint64_t request = 0;
+
+		if (perch_prove_window(wallet->client, reader->port, start, end,
+			    &request) != PERCH_OK)
+			refuse_names(wallet);
+		if (!wallet_wait(wallet, request, &event))
+			return EXIT_UNKNOWN;
+		if (event.err ==
+			PERCH_ERR_TYPE) /* an evaluator of release 1.0 */
+			return read_until(wallet, reader, end);
+		if (event.type == PERCH_EVENT_FAILED)
+			return wallet_print_failure(wallet, &event);
+
+		window = *event.window;
+		int code = read_shown(wallet, reader, &window);
+		if (code != EXIT_GRANTED)
+			return code;
+		if (perch_window_check(&window, reader->port, start, end,
+			    reader->list, reader->count) == PERCH_OK) {
+			reader->proof = window.proof;
+			return EXIT_GRANTED;
+		}
+
+		result =
+			reader->is_mixed ? PORT_READ_OUTDATED : PORT_READ_FALSE;
+		if (!perch_switch_evaluator(wallet->client) &&
+			result == PORT_READ_FALSE)
+			break;
+	}
+	return print_unproved(wallet, result);
+}
+
+/* True if a pad is open, and no reservation of its group is in the way. */
+static bool is_free(const struct port_reader *reader,
+	const struct perch_pad *pad, int64_t start, int64_t end)
+{
+	const struct perch_port *port = &reader->proof.port;
+	int64_t gap = port->before + port->after;
+
+	for (size_t i = 0; i < reader->count; i++) {
+		const struct perch_reservation *r = &reader->list[i];
+
+		if (r->start >= end + gap || r->end + gap <= start)
+			continue;
+		for (size_t k = 0; k < port->pads_count; k++) {
+			if (strcmp(port->pads[k].name, r->pad) == 0 &&
+				strcmp(port->pads[k].group, pad->group) == 0)
+				return false;
+		}
+	}
+	return pad->open && perch_pad_closure(pad, start, end) == NULL;
+}
+
+static int print_proved_window(
+	struct wallet *wallet, struct port_reader *reader, int64_t start)
+{
+	const struct perch_port *port = &reader->proof.port;
+	const char *pad = wallet_text(wallet, "pad");
+	int64_t end = start + wallet_duration(wallet, "for");
+	int code = read_window(wallet, reader, start, end);
+
+	if (code != EXIT_GRANTED)
+		return code;
+	if (pad != NULL && !has_pad(port, pad))
+		return print_no_pad(wallet);
+
+	struct perch_as_of as_of = as_of_proof(&reader->proof);
+	struct json json = wallet_json();
+	json_text(&json, "port", port->name);
+	wallet_json_as_of(&json, &as_of);
+	json_bool(&json, "proved", true);
+
+	json_array(&json, "free");
+	for (size_t i = 0; i < port->pads_count; i++) {
+		if (is_wanted(wallet, port->pads[i].name) &&
+			is_free(reader, &port->pads[i], start, end))
+			print_free_pad(
+				wallet, &json, port->name, port->pads[i].name);
+	}
+	json_end(&json);
+
+	json_array(&json, "reservations");
+	for (size_t i = 0; i < reader->count; i++) {
+		const struct perch_reservation *r = &reader->list[i];
+
+		if (r->start < end && start < r->end &&
+			is_wanted(wallet, r->pad))
+			print_reservation(wallet, &json, r);
+	}
+	json_end(&json);
+
+	if (wallet->json) {
+		wallet_json_print(&json);
+		return EXIT_GRANTED;
+	}
+	print_proved(wallet);
+	printf("%s\n", wallet_localize(wallet, "the port's hours and rules can "
+					       "still refuse a free pad"));
 	print_as_of(wallet, &as_of);
 	return EXIT_GRANTED;
 }
 
 static int run_command(struct wallet *wallet)
 {
+	static struct port_reader reader;
+	bool proved = options_flag(&wallet->options, "prove");
 	const char *port, *aircraft = wallet_aircraft(
 				  wallet, wallet_text(wallet, "aircraft"));
 	bool has_party = wallet_text(wallet, "party") != NULL;
@@ -513,11 +726,11 @@ static int run_command(struct wallet *wallet)
 	port = wallet_text(wallet, "port");
 	if (wallet->options.arg_count == 1)
 		port = wallet->options.args[0];
-	if (options_flag(&wallet->options, "prove") &&
-		(port == NULL || start >= 0))
+	reader.port = port;
+	if (proved && port == NULL)
 		wallet_refuse(wallet, "--prove",
 			"only a port's list of reservations can be proved; "
-			"name PORT, and leave out --from");
+			"name PORT");
 	wallet_open(wallet, NEED_EVALUATOR);
 	wallet_await_evaluator(wallet);
 	if (aircraft != NULL)
@@ -526,10 +739,12 @@ static int run_command(struct wallet *wallet)
 		code = print_party(wallet, &party);
 	else if (port == NULL)
 		code = print_ports(wallet);
+	else if (start >= 0 && proved)
+		code = print_proved_window(wallet, &reader, start);
 	else if (start >= 0)
 		code = print_window(wallet, port, start);
 	else
-		code = print_timetable(wallet, port);
+		code = print_timetable(wallet, &reader);
 	return wallet_close(wallet, code);
 }
 

@@ -68,6 +68,29 @@ enum { PERCH_PROOF_MAX = 131072 };
 enum perch_err perch_proof_check(const struct perch_proof *proof,
 	const struct perch_reservation *reservations, size_t count);
 
+enum { PERCH_PARTS_MAX = 256, PERCH_WINDOW_MAX = 512 };
+
+/* The proof of a window. It needs `shown` reservations, also some that are not
+ * in the window. If `count` is less, read the others with perch_timetable, from
+ * the start of the last one. None is verified before perch_window_check. */
+struct perch_window {
+	struct perch_proof proof;
+	size_t shown, count, parts_count, hashes_count;
+	struct perch_reservation reservations[PERCH_WINDOW_MAX];
+	uint32_t parts[PERCH_PARTS_MAX];
+	struct perch_hash hashes[PERCH_PARTS_MAX];
+};
+
+/* Ask for the proof of a port's reservations in [start, end). An evaluator of
+ * release 1.0 refuses this with PERCH_ERR_TYPE: use perch_prove_first then. */
+enum perch_err perch_prove_window(struct perch *client, const char *port,
+	int64_t start, int64_t end, uint64_t *request);
+/* Return PERCH_OK if these are live reservations of this port, and none is
+ * missing that overlaps [start, end) or its buffers. Errors: as above. */
+enum perch_err perch_window_check(const struct perch_window *window,
+	const char *port, int64_t start, int64_t end,
+	const struct perch_reservation *reservations, size_t count);
+
 enum {
 	PERCH_SIGNERS_MAX = 16, /* maximum number of signers of a certificate */
 	PERCH_CERTIFICATE_BYTES_MAX = 1710,

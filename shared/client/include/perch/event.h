@@ -92,6 +92,7 @@ enum perch_event_type {
 	PERCH_EVENT_PARTY,      /* the answer to perch_ask_party */
 	PERCH_EVENT_PROFILES,   /* the answer to perch_ask_profiles */
 	PERCH_EVENT_HEARTBEAT,  /* the last heartbeat of a port's controller */
+	PERCH_EVENT_WINDOW,     /* the answer to perch_prove_window */
 	/* events of the feed (perch_feed_port, perch_feed_company) */
 	PERCH_EVENT_FEED_BLOCK, /* event.block: a final block, verified */
 	/* With event.err PERCH_OK, enough nodes serve the feed to include an
@@ -119,6 +120,7 @@ struct perch_event {
 		const struct perch_history *history;
 		const struct perch_flight_log *flight_log;
 		const struct perch_proof *proof;
+		const struct perch_window *window;
 		const struct perch_ports *ports;
 		const struct perch_profiles *profiles;
 		const struct perch_name_hints *names;
