@@ -4,7 +4,13 @@ import {setTimeout as sleep} from "node:timers/promises";
 import {NoAnswer, Refused, Unproved, verify} from "./errors.mjs";
 import {decode, hex, same, sentence} from "./messages.mjs";
 import {PAUSE_MS, isFalse, outageReporter} from "./network.mjs";
-import {liveHash, openHeader, stateRoot} from "./proofs.mjs";
+import {
+  checkWindow,
+  liveHash,
+  openHeader,
+  shownCount,
+  stateRoot,
+} from "./proofs.mjs";
 import {reservationOf} from "./values.mjs";
 /** @import {Messages} from "#messages" */
 /** @import {Fields, FieldsOf} from "./codec.mjs" */
@@ -47,6 +53,12 @@ function failureOf(error) {
   if (error instanceof Refused) return error;
   throw error;
 }
+
+/**
+ * @param {Messages["record_reservation"]} a
+ * @param {Messages["record_reservation"]} b
+ */
+const proofOrder = (a, b) => a.start - b.start || Buffer.compare(a.id, b.id);
 
 /**
  * Pads of one group exclude each other, and so do the port's buffers.
@@ -154,11 +166,10 @@ export class Evaluators {
    * @param {string} name
    * @param {number} least
    * @param {number} deadline
-   * @param {number} [until] Later reservations may be left out.
    */
-  port(name, least, deadline, until = Infinity) {
+  port(name, least, deadline) {
     return this.retry(
-      (each) => each.readPort(name, least, this.share(deadline), until),
+      (each) => each.readPort(name, least, this.share(deadline), Infinity),
       deadline,
     );
   }
@@ -191,11 +202,9 @@ export class Evaluators {
       return {free: [...pads], reservations: [], height: 0};
     }
 
-    const {height, port, records} = await this.port(
-      name,
-      least,
+    const {height, port, records} = await this.retry(
+      (each) => each.readWindow(name, window, least, this.share(deadline)),
       deadline,
-      window.end,
     );
     return {
       free: port.pads
@@ -276,6 +285,63 @@ export class Evaluator {
 
   /**
    * The evaluator keeps one copy of a timetable for each connection.
+   * @param {() => Promise<Timetable>} read
+   */
+  #inTurn(read) {
+    const result = this.#reading.then(read);
+    this.#reading = result.catch(() => {});
+    return result;
+  }
+
+  /**
+   * Return a port's record, and at least those live reservations that overlap a
+   * window or its buffers, proved by a block that is not below `least`.
+   * @param {string} name
+   * @param {Window} window
+   * @param {number} least
+   * @param {number} deadline
+   */
+  readWindow(name, {start, end}, least, deadline) {
+    return this.#inTurn(async () => {
+      let window;
+      try {
+        window = await this.#ask("window_query", "window_proof", {
+          port: name,
+          start,
+          end,
+        });
+      } catch (error) {
+        if (!(error instanceof Refused)) throw error;
+        return this.#readUntil(name, least, deadline, end); // release 1.0, or see #askProof
+      }
+
+      const {header, port} = this.#openProof(window.proof, name, least);
+      const sent = window.reservations;
+      const missing = shownCount(window) - sent.length;
+      const rest =
+        missing > 0
+          ? await this.#readTimetable(
+              name,
+              header.height,
+              deadline,
+              missing,
+              sent.at(-1)?.start,
+            )
+          : [];
+      const records = [...sent, ...rest].sort(proofOrder);
+
+      const gap = port.before + port.after;
+      checkWindow(window, records, {
+        now: header.time,
+        start: start - gap,
+        end: end + gap,
+      });
+      await this.#confirm(header, deadline);
+      return {height: header.height, port, records, live: window.proof.live};
+    });
+  }
+
+  /**
    * @param {string} name
    * @param {number} least
    * @param {number} deadline
@@ -284,13 +350,11 @@ export class Evaluator {
    * @returns {Promise<Timetable>}
    */
   readPort(name, least, deadline, until, known) {
-    const result = this.#reading.then(
+    return this.#inTurn(
       async () =>
         (known && (await this.#renew(known, least, deadline))) ??
         this.#readUntil(name, least, deadline, until),
     );
-    this.#reading = result.catch(() => {});
-    return result;
   }
 
   /**
@@ -442,11 +506,12 @@ export class Evaluator {
    * @param {number} height
    * @param {number} deadline
    * @param {number} wanted
+   * @param {number} [after] Skip the reservations that start by this time.
    */
-  async #readTimetable(port, height, deadline, wanted) {
+  async #readTimetable(port, height, deadline, wanted, after = -1) {
     /** @type {Map<string, Messages["record_reservation"]>} */
     const records = new Map();
-    for (let from = 0; !this.network.isOver(deadline);) {
+    for (let from = Math.max(after, 0); !this.network.isOver(deadline);) {
       const page = await this.#ask("timetable_query", "timetable", {
         port,
         from,
@@ -454,11 +519,10 @@ export class Evaluator {
       if (page.as_of.height !== height)
         throw new NoAnswer("its timetable is of another block than its proof");
       const count = records.size;
-      for (const each of page.reservations) records.set(hex(each.id), each);
+      for (const each of page.reservations)
+        if (each.start > after) records.set(hex(each.id), each);
       if (!page.more || records.size === count || records.size >= wanted)
-        return [...records.values()]
-          .sort((a, b) => a.start - b.start || Buffer.compare(a.id, b.id))
-          .slice(0, wanted);
+        return [...records.values()].sort(proofOrder).slice(0, wanted);
       from = page.reservations.at(-1).start;
     }
     throw new NoAnswer("it is behind, or its timetable does not end");

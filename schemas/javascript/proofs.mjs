@@ -21,6 +21,8 @@ import {reservationOf} from "./values.mjs";
 /** @typedef {ReturnType<typeof openBlock>} OpenBlock */
 
 const SET_LEAVES_MAX = 7; // a larger set of reservations is split
+const [BRANCH, HIDDEN, SHOWN] = [0, 1, 2]; // the parts of a window_proof
+const LENGTH_MS_MAX = 24 * 3600 * 1000; // of a reservation that has not begun
 const NOTHING = new Uint8Array();
 
 /** @param {Uint8Array} item */
@@ -251,6 +253,21 @@ function hashedKey(proof, key) {
 }
 
 /**
+ * @param {Messages["proof"]} proof
+ * @param {Messages["record_reservation"][]} reservations
+ */
+const leavesOf = (proof, reservations) =>
+  reservations.map((record) => ({
+    start: BigInt(record.start),
+    hash: leafOf(
+      pack("record_reservation", {
+        ...record,
+        operator_key: hashedKey(proof, record.operator_key),
+      }),
+    ),
+  }));
+
+/**
  * Return the value that `live` of a proof has for these reservations. They are
  * in order of start, then of id.
  * @param {Messages["proof"]} proof
@@ -259,15 +276,55 @@ function hashedKey(proof, key) {
  * @returns {Uint8Array}
  */
 export const liveHash = (proof, reservations, cuts) =>
-  cutHash(
-    reservations.map((record) => ({
-      start: BigInt(record.start),
-      hash: leafOf(
-        pack("record_reservation", {
-          ...record,
-          operator_key: hashedKey(proof, record.operator_key),
-        }),
-      ),
-    })),
-    cuts,
+  cutHash(leavesOf(proof, reservations), cuts);
+
+/** @param {Messages["window_proof"]} window */
+export const shownCount = ({parts}) =>
+  parts.reduce((sum, part) => sum + Math.max(0, part - SHOWN), 0);
+
+/**
+ * Check that these are the reservations that a proof shows, and that it hides
+ * none that overlaps [start, end).
+ * @param {Messages["window_proof"]} window
+ * @param {Messages["record_reservation"][]} records In order of start, then of id.
+ * @param {{now: number, start: number, end: number}} times `now`: of its block.
+ */
+export function checkWindow(window, records, {now, start, end}) {
+  const leaves = leavesOf(window.proof, records);
+  const parts = [...window.parts],
+    hashes = [...window.hashes];
+  const mismatch = "reservations that do not match their proof";
+  let at = 0;
+
+  // A hidden set lies between the shown reservations beside it.
+  const mayHide = () =>
+    at > 0 &&
+    (records[at - 1].start >= end ||
+      (at < records.length &&
+        records[at - 1].start >= now &&
+        records[at].start < start - LENGTH_MS_MAX));
+
+  /** @returns {Uint8Array} */
+  function hashNext() {
+    verify(parts.length > 0, mismatch);
+    const part = parts.shift();
+    if (part === BRANCH)
+      return h(hashNext(), hashNext(), hashNext(), hashNext());
+    if (part === HIDDEN) {
+      verify(
+        hashes.length > 0 && mayHide(),
+        "a proof that hides a part of the window",
+      );
+      return hashes.shift();
+    }
+    const first = at;
+    at += part - SHOWN;
+    return setHash(leaves.slice(first, at));
+  }
+
+  verify(shownCount(window) === records.length, mismatch);
+  verify(
+    same(hashNext(), window.proof.live) && parts.length + hashes.length === 0,
+    mismatch,
   );
+}

@@ -4,7 +4,7 @@ import {hex, same} from "./messages.mjs";
 import {blockOf} from "./proofs.mjs";
 import {reservationOf} from "./values.mjs";
 /** @import {Messages} from "#messages" */
-/** @import {Evaluator} from "./evaluator.mjs" */
+/** @import {Evaluator, Timetable} from "./evaluator.mjs" */
 /** @import {Block} from "./index.d.ts" */
 /** @import {Network} from "./network.mjs" */
 
@@ -63,26 +63,35 @@ export async function readReservation(evaluator, id, least, deadline) {
   const history = await evaluator.readHistory(id, least, deadline);
   const last = history.at(-1).reservation;
   verify(same(last.id, id), "the history of another reservation");
-  const until = isLive(last) ? last.start + 1 : Infinity;
-  const ports = isLive(last)
-    ? [last.port]
-    : [
-        ...history.map(({reservation}) => reservation.port),
-        ...(await bookedPorts(evaluator.network, last, deadline)),
-      ];
+  /** @param {Timetable} table */
+  const find = ({records}) => records.find((each) => same(each.id, id));
 
-  let table;
-  for (const port of new Set(ports)) {
-    table = await evaluator.readPort(port, least, deadline, until);
-    const record = table.records.find((each) => same(each.id, id));
+  if (isLive(last)) {
+    const window = {start: last.start, end: last.start + 1};
+    const table = await evaluator.readWindow(
+      last.port,
+      window,
+      least,
+      deadline,
+    );
+    if (find(table)) return reservationOf(find(table));
+    const later = await evaluator.readHistory(id, table.height, deadline);
+    verify(
+      later.length > history.length,
+      "a reservation that its port does not have",
+    );
+    throw new NoAnswer("the reservation keeps changing");
+  }
+
+  const ports = new Set([
+    ...history.map(({reservation}) => reservation.port),
+    ...(await bookedPorts(evaluator.network, last, deadline)),
+  ]);
+  for (const port of ports) {
+    const record = find(
+      await evaluator.readPort(port, least, deadline, Infinity),
+    );
     if (record) return reservationOf(record);
   }
-  if (!isLive(last)) return reservationOf(last);
-
-  const later = await evaluator.readHistory(id, table.height, deadline);
-  verify(
-    later.length > history.length,
-    "a reservation that its port does not have",
-  );
-  throw new NoAnswer("the reservation keeps changing");
+  return reservationOf(last);
 }

@@ -21,17 +21,19 @@ ARRIVAL = 2
 def hides(name, fields):
     if name == "timetable":
         fields.update(reservations=[], more=0)
+    if name == "window_proof":
+        fields.update(reservations=[])
 
 
 def claims_a_new_block(name, fields):
     """The wrong list then looks like a race with the ledger."""
+    hides(name, fields)
     if name == "timetable":
-        hides(name, fields)
         fields["as_of"]["height"] += 1
 
 
 def forges(name, fields):
-    if name in ("proof", "first_proof"):
+    if name in ("proof", "first_proof", "window_proof"):
         fields.get("proof", fields)["live"] = bytes(32)
 
 

@@ -26,7 +26,7 @@ import pyclient
 import signer
 from cluster import ENGINES, LONG, POLL_S, TIMEOUT_FACTOR, Cluster, has_ipv6, until, why_no_etcd
 from gate import SILENCE, Conduct, Gate, refused
-from lying_evaluator import LyingEvaluator
+from lying_evaluator import LyingEvaluator, as_release_1_0
 from pyclient import h, identity_of, pack, unpack
 
 LIMIT_S = 30  # for the client, to print what it lacks
@@ -948,12 +948,12 @@ def false_readiness(world):
 # ---- cases of a client that inquires ----
 
 
-def inquires(world, lie, may_end=True):
+def inquires(world, lie, may_end=True, ask=None):
     """The client must print the one reservation of a window."""
     slot = world.free_slot("kansai")
     _, result = world.do("bob", "op_reserve", **slot)
     with (
-        LyingEvaluator(world.cluster, lie) as evaluator,
+        LyingEvaluator(world.cluster, lie, ask) as evaluator,
         Client(
             world, "inquire", evaluator.option[1], "kansai", slot["start"], slot["end"]
         ) as client,
@@ -965,13 +965,15 @@ def inquires(world, lie, may_end=True):
     )
 
 
-def hide(_, fields):
-    if "reservations" in fields:
+def hide(name, fields):
+    if name == "window_proof":
+        fields.update(reservations=[], parts=[2], hashes=[])
+    elif "reservations" in fields:
         fields.update(reservations=[], more=0)
 
 
 def proof_in(name, fields):
-    return {"proof": fields, "first_proof": fields.get("proof")}.get(name)
+    return fields if name == "proof" else fields.get("proof") if name.endswith("_proof") else None
 
 
 def true_answers(world, port):
@@ -983,7 +985,13 @@ def true_answers(world, port):
         20,
         "the evaluator has all blocks",
     )
-    answers = dict([link.ask("proof_query", port=port), link.ask("timetable_query", port=port)])
+    answers = dict(
+        [
+            link.ask("window_query", port=port, start=0, end=pyclient.now_ms() + 31 * 86400000),
+            link.ask("proof_query", port=port),
+            link.ask("timetable_query", port=port),
+        ]
+    )
     link.close()
     return {**answers, "first_proof": {"proof": answers["proof"], "covered": 0, "cuts": []}}
 
@@ -1000,6 +1008,32 @@ def hidden_reservation(world):
     It ends without an answer.
     section 8: the proof of a port, step 7."""
     inquires(world, hide)
+
+
+def old_evaluator(world):
+    """The evaluator is of release 1.0, and refuses to prove a window.
+    It prints the reservation.
+    section 8: the proof of a window."""
+    inquires(world, lambda *_: None, may_end=False, ask=as_release_1_0)
+
+
+def hidden_by_old_evaluator(world):
+    """The evaluator refuses to prove a window, and then leaves the reservations out.
+    It ends without an answer.
+    section 8: the proof of a port, step 7."""
+    inquires(world, hide, ask=as_release_1_0)
+
+
+def hidden_window(world):
+    """The evaluator sends the true hash of the port in place of its reservations.
+    It ends without an answer.
+    section 8: the proof of a window, step 3."""
+
+    def lie(name, fields):
+        if name == "window_proof":
+            fields.update(reservations=[], parts=[1], hashes=[fields["proof"]["live"]])
+
+    inquires(world, lie)
 
 
 def false_proof(world, has_header=False):
@@ -1039,7 +1073,7 @@ def another_port(world):
     answers = {}
 
     def lie(name, fields):
-        if name in ("proof", "first_proof"):
+        if proof_in(name, fields):
             answers.update(true_answers(world, "naha"))
         fields.update(answers.get(name, {}))
 
@@ -1117,7 +1151,10 @@ ATTACHING = (
 )
 INQUIRING = (
     honest_evaluator,
+    old_evaluator,
     hidden_reservation,
+    hidden_by_old_evaluator,
+    hidden_window,
     false_proof,
     false_state,
     another_port,

@@ -9,15 +9,22 @@ from zmq.utils import z85
 import pyclient
 
 
+def as_release_1_0(name, _):
+    """As `ask`, this refuses the proof of a window."""
+    return "type" if name == "window_query" else None
+
+
 class LyingEvaluator:
     """lie(name, fields) changes an answer in place. `heard` has each query as
-    (name, fields), and `option` makes a wallet ask this evaluator."""
+    (name, fields), and `option` makes a wallet ask this evaluator. ask(name, fields)
+    changes a query in place, or returns the word with which it is refused."""
 
-    def __init__(self, cluster, lie=lambda name, fields: None):
-        self.lie, self.heard, self.is_over = lie, [], False
+    def __init__(self, cluster, lie=lambda name, fields: None, ask=None):
+        self.lie, self.ask, self.heard, self.is_over = lie, ask, [], False
         self.identity = pyclient.identity_of(cluster, "evaluator")
         self.context = zmq.Context()
-        self.real = pyclient.identity_of(cluster, "alice").connect(
+        self.asker = pyclient.identity_of(cluster, "alice")
+        self.real = self.asker.connect(
             self.context, zmq.DEALER, cluster.json["evaluator"]["request"], self.identity.key
         )
 
@@ -35,6 +42,20 @@ class LyingEvaluator:
         name, _, body = pyclient.open_envelope(self.identity.network, envelope)
         return name, pyclient.unpack(name, body)
 
+    def answer(self, client, request, name, fields):
+        self.socket.send_multipart(
+            [client, request, self.identity.envelope(name, pyclient.pack(name, **fields))]
+        )
+
+    def forward(self, client, request, envelope):
+        name, fields = self.open(envelope)
+        if self.ask and name != "hello":
+            if code := self.ask(name, fields):
+                self.answer(client, request, "refused", {"code": code, "text": code})
+                return
+            envelope = self.asker.envelope(name, pyclient.pack(name, **fields))
+        self.real.send_multipart([request, envelope])
+
     def serve(self):
         client = None
         while not self.is_over:
@@ -42,15 +63,13 @@ class LyingEvaluator:
             if self.socket in ready:
                 client, request, envelope = self.socket.recv_multipart()
                 self.heard.append(self.open(envelope))
-                self.real.send_multipart([request, envelope])
+                self.forward(client, request, envelope)
 
             if self.real in ready:
                 request, envelope = self.real.recv_multipart()
                 name, fields = self.open(envelope)
                 self.lie(name, fields)
-                self.socket.send_multipart(
-                    [client, request, self.identity.envelope(name, pyclient.pack(name, **fields))]
-                )
+                self.answer(client, request, name, fields)
 
     def __enter__(self):
         self.thread.start()

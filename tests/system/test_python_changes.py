@@ -18,7 +18,7 @@ import pytest
 
 import perch
 from cluster import ROOT, Cluster, until
-from lying_evaluator import LyingEvaluator
+from lying_evaluator import LyingEvaluator, as_release_1_0
 from perch.feed import Feed
 from perch.links import Links
 from perch.values import window_of
@@ -466,9 +466,9 @@ def test_a_stream_resumes_in_a_long_history(client, crowd):
         assert next(bob.changes(port="kansai", height=first.height)) == first
 
 
-def test_inquire_reads_up_to_its_window(cluster, client, crowd, monkeypatch):
+def test_an_old_evaluator_is_read_up_to_the_window(cluster, client, crowd, monkeypatch):
     monkeypatch.setattr("perch.connection.ANSWER_S", WAIT_S)  # no page is asked for twice
-    with LyingEvaluator(cluster) as counter:
+    with LyingEvaluator(cluster, ask=as_release_1_0) as counter:
         alice = client("alice", counter.option[1])
         alice.reservation(crowd[-1])  # the evaluator has all blocks
         for at, pages in (10, 1), (90, 2), (620, 10), (639, 10):
@@ -489,7 +489,7 @@ def test_inquire_while_the_port_changes(cluster, client, crowd, count):
             bob.reservation(bob.submit(*ops)[0].reservation)
             ops.clear()
 
-    with LyingEvaluator(cluster, book) as evaluator:
+    with LyingEvaluator(cluster, book, as_release_1_0) as evaluator:
         found = client("alice", evaluator.option[1]).inquire("kansai", crowd[10].start, MINUTE)
     assert found.reservations == [crowd[0], crowd[10]] and not ops
 
@@ -504,7 +504,7 @@ def test_a_window_with_a_hidden_reservation_is_unproved(cluster, client, crowd, 
         if name == "first_proof":
             fields["covered"] -= 1
 
-    with LyingEvaluator(cluster, lie) as liar, pytest.raises(perch.Unproved):
+    with LyingEvaluator(cluster, lie, as_release_1_0) as liar, pytest.raises(perch.Unproved):
         client("alice", liar.option[1]).inquire("kansai", crowd[10].start, MINUTE)
 
 

@@ -108,21 +108,22 @@ def read_reservation(
     history = evaluator.read_history(wanted, least, deadline)
     last = history[-1]["reservation"]
     verify(last["id"] == wanted, "the history of another reservation")
-    ports, until = {last["port"]}, last["start"] + 1
-    if not is_live(last):
-        ports |= {each["reservation"]["port"] for each in history}
-        ports, until = ports | booked_ports(evaluator, last, deadline), math.inf
-
-    for port in sorted(ports):
-        table = evaluator.read_port(port, least, deadline, until)
+    if is_live(last):
+        start = last["start"]
+        table = evaluator.read_window(last["port"], start, start + 1, least, deadline)
         if wanted in table.records:
             return reservation_of(table.records[wanted])
-    if is_live(last):
         verify(
             evaluator.read_history(wanted, table.height, deadline) != history,
             "a reservation that its port does not have",
         )
         raise NoAnswer("the reservation keeps changing")
+
+    ports = {each["reservation"]["port"] for each in history}
+    for port in sorted(ports | booked_ports(evaluator, last, deadline)):
+        table = evaluator.read_port(port, least, deadline)
+        if wanted in table.records:
+            return reservation_of(table.records[wanted])
     return reservation_of(last)
 
 

@@ -16,14 +16,14 @@ from .errors import NoAnswer, Refused, Unproved, verify
 from .genesis import Server
 from .messages import Fields, Malformed, decode, sentence
 from .network import PAUSE_S, Network, Outage
-from .proofs import live_hash, open_header, state_root
+from .proofs import check_window, live_hash, open_header, shown_count, state_root
 from .values import Inquiry, reservation_of
 
 T = TypeVar("T")
 # Other refusals are about the evaluator, such as its alarm.
 WRONG_QUERY = {"not_found", "exists", "length", "time", "text", "encoding"}
 # An evaluator keeps one timetable for each connection, and these replace it.
-PAGED = ("first_query", "proof_query", "timetable_query")
+PAGED = ("first_query", "proof_query", "timetable_query", "window_query")
 LANES_MAX = 8  # connections to an evaluator
 LANE_WAIT_S = 0.02
 COUNT_MAX = 65535  # of first_query
@@ -37,6 +37,11 @@ class Timetable(NamedTuple):
     port: Fields
     records: dict[bytes, Fields]
     live: bytes
+
+
+def timetable_of(header: Fields, port: Fields, records: list[Fields], proof: Fields) -> Timetable:
+    records = sorted(records, key=lambda each: (each["start"], each["id"]))
+    return Timetable(header["height"], port, {each["id"]: each for each in records}, proof["live"])
 
 
 def is_free(port: Fields, pad: Fields, reservations: list[Fields], start: int, end: int) -> bool:
@@ -113,10 +118,8 @@ class Evaluators:
 
         return self.retry(question, deadline)
 
-    def port(self, name: str, least: int, deadline: float, until: float = math.inf) -> Timetable:
-        return self.retry(
-            lambda each: each.read_port(name, least, self.share(deadline), until), deadline
-        )
+    def port(self, name: str, least: int, deadline: float) -> Timetable:
+        return self.retry(lambda each: each.read_port(name, least, self.share(deadline)), deadline)
 
     def history(self, reservation: bytes, deadline: float) -> list[Fields]:
         """Return the changes of a reservation, at least one, without a proof."""
@@ -132,7 +135,9 @@ class Evaluators:
                 raise Refused("not_found", sentence("unknown_pad"))
             return Inquiry(list(self.network.genesis.pads[name]), [], 0)
 
-        height, port, by_id, _ = self.port(name, least, deadline, end)
+        height, port, by_id, _ = self.retry(
+            lambda each: each.read_window(name, start, end, least, self.share(deadline)), deadline
+        )
         records = list(by_id.values())
         return Inquiry(
             [pad["name"] for pad in port["pads"] if is_free(port, pad, records, start, end)],
@@ -168,6 +173,31 @@ class Evaluator:
             if time.monotonic() > deadline:
                 raise NoAnswer("other calls of this client are still reading timetables")
             pause(LANE_WAIT_S)
+
+    def read_window(
+        self, name: str, start: int, end: int, least: int, deadline: float
+    ) -> Timetable:
+        """Return a port, proved by a block that is not below `least`. It has all
+        live reservations that overlap [start, end) or the port's buffers."""
+        window: Fields = {}
+        with self.lane(deadline) as lane:
+            with contextlib.suppress(Refused):  # release 1.0, or see ask_proof()
+                window = self.links.ask(
+                    lane, "window_query", "window_proof", port=name, start=start, end=end
+                )
+            if window:
+                header, port = self.open_proof(window["proof"], name, least)
+                records = window["reservations"]
+                last = records[-1]["start"] if records else -1
+                rest = self.read_timetable(lane, name, header["height"], deadline, last)
+                records += itertools.islice(rest, max(0, shown_count(window) - len(records)))
+        if not window:
+            return self.read_port(name, least, deadline, end)
+
+        gap = port["before"] + port["after"]
+        check_window(window, records, header["time"], start - gap, end + gap)
+        self.confirm(header, deadline)
+        return timetable_of(header, port, records, window["proof"])
 
     def read_port(
         self, name: str, least: int, deadline: float, until: float = math.inf
@@ -209,13 +239,11 @@ class Evaluator:
             live_hash(proof, records, cuts) == proof["live"],
             "reservations that do not match their proof",
         )
-        records.sort(key=lambda each: (each["start"], each["id"]))
+        records.sort(key=lambda each: int(each["start"]))
         if cuts and not is_enough():
             return self.read_port(name, least, deadline)
         self.confirm(header, deadline)
-        return Timetable(
-            header["height"], port, {each["id"]: each for each in records}, proof["live"]
-        )
+        return timetable_of(header, port, records, proof)
 
     def reread_port(
         self, name: str, known: Timetable | None, least: int, deadline: float
@@ -288,17 +316,21 @@ class Evaluator:
             raise
 
     def read_timetable(
-        self, lane: Server, name: str, height: int, deadline: float
+        self, lane: Server, name: str, height: int, deadline: float, after: int = -1
     ) -> Iterator[Fields]:
-        """Pages overlap. The evaluator serves them from a copy that it made for
-        the last proof on this connection."""
+        """Yield the reservations that start after `after`. Pages overlap. The evaluator
+        serves them from a copy that it made for the last proof on this connection."""
         seen: set[bytes] = set()
-        start = 0
+        start = max(after, 0)
         while time.monotonic() <= deadline:
             page = self.links.ask(lane, "timetable_query", "timetable", port=name, from_=start)
             if page["as_of"]["height"] != height:
                 raise NoAnswer("its timetable is of another block than its proof")
-            new = {each["id"]: each for each in page["reservations"] if each["id"] not in seen}
+            new = {
+                each["id"]: each
+                for each in page["reservations"]
+                if each["id"] not in seen and each["start"] > after
+            }
             seen.update(new)
             yield from new.values()
             if not page["more"] or not new:

@@ -15,6 +15,9 @@ from .messages import OPERATIONS, Fields, Malformed, decode, open_details, pack,
 from .values import Block, Operation, Transaction, reservation_of, time_of
 
 SET_LEAVES_MAX = 7  # a larger set of reservations is split
+DEPTH_MAX = 21  # branches above a reservation
+BRANCH, HIDDEN, SHOWN = range(3)  # the parts of a window_proof
+LENGTH_MS_MAX = 24 * 3600 * 1000  # of a reservation that has not begun
 
 
 # ---- blocks ----
@@ -174,9 +177,7 @@ def first_hash(leaves: list[Leaf], cuts: Sequence[Fields]) -> bytes:
     return h(*map(set_hash, parts[:-1]), first_hash(parts[-1], cuts[1:]), *later)
 
 
-def live_hash(proof: Fields, reservations: list[Fields], cuts: Sequence[Fields] = ()) -> bytes:
-    """Return the value that `live` of a proof has for these reservations: all
-    of a port, or with `cuts` its first ones."""
+def leaves_of(proof: Fields, reservations: list[Fields]) -> list[Leaf]:
     leaves = []
     for record in reservations:
         key = record["operator_key"]
@@ -190,4 +191,49 @@ def live_hash(proof: Fields, reservations: list[Fields], cuts: Sequence[Fields] 
                 h(b"\0", pack("record_reservation", **{**record, "operator_key": key})),
             )
         )
-    return first_hash(sorted(leaves), cuts)
+    return sorted(leaves)
+
+
+def live_hash(proof: Fields, reservations: list[Fields], cuts: Sequence[Fields] = ()) -> bytes:
+    """Return the value that `live` of a proof has for these reservations: all
+    of a port, or with `cuts` its first ones."""
+    return first_hash(leaves_of(proof, reservations), cuts)
+
+
+def shown_count(window: Fields) -> int:
+    return sum(part - SHOWN for part in window["parts"] if part >= SHOWN)
+
+
+def check_window(
+    window: Fields, reservations: list[Fields], now: int, start: int, end: int
+) -> None:
+    """Check that these are the reservations that a window_proof shows, and that
+    it hides none that overlaps [start, end). `now` is the time of its block."""
+    leaves = leaves_of(window["proof"], reservations)
+    parts, hashes, at = window["parts"][::-1], window["hashes"][::-1], 0
+    mismatch = "reservations that do not match their proof"
+
+    def may_hide() -> bool:
+        """A hidden set lies between the shown reservations beside it."""
+        if at > 0 and leaves[at - 1].start >= end:
+            return True
+        return (
+            0 < at < len(leaves)
+            and leaves[at - 1].start >= now
+            and leaves[at].start < start - LENGTH_MS_MAX
+        )
+
+    def hash_next(depth: int) -> bytes:
+        nonlocal at
+        verify(parts and depth <= DEPTH_MAX, mismatch)
+        part = parts.pop()
+        if part == BRANCH:
+            return h(*(hash_next(depth + 1) for _ in range(4)))
+        if part == HIDDEN:
+            verify(hashes and may_hide(), "a proof that hides a part of the window")
+            return bytes(hashes.pop())
+        first, at = at, at + part - SHOWN
+        return set_hash(leaves[first:at])
+
+    verify(shown_count(window) == len(leaves), mismatch)
+    verify(hash_next(0) == window["proof"]["live"] and not parts and not hashes, mismatch)

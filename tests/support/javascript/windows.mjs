@@ -1,7 +1,8 @@
-// support/javascript/windows.mjs -- inquire() proves a port only up to its window,
-// and changes() finds its place in the same port's long history.
+// support/javascript/windows.mjs -- with an evaluator of release 1.0, inquire() proves
+// a port only up to its window. changes() finds its place in the same port's long history.
 import assert from "node:assert/strict";
 import test from "node:test";
+import {Refused} from "./node_modules/perch-client/errors.mjs";
 import {Links} from "./node_modules/perch-client/links.mjs";
 import {
   clientOf,
@@ -16,6 +17,13 @@ const slots = Array.from({length: 640}, () => slotAt("kansai"));
 const made = [];
 const inquire = (client, {port, start, end}) =>
   client.inquire({port, start, end});
+
+// Release 1.0 has no proof of a window.
+const {ask: askAnyRelease} = Links.prototype;
+Links.prototype.ask = async function (server, rule, ...rest) {
+  if (rule === "window_query") throw new Refused("type", "unknown message");
+  return askAnyRelease.call(this, server, rule, ...rest);
+};
 
 test("an empty port needs no page, which could be of a later block", async (t) => {
   const bob = clientOf(t, "bob");
