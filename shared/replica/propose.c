@@ -75,7 +75,7 @@ static void note_built(struct replica *replica, uint64_t height)
  * A transaction that waits for the last block's commit loses up to a round
  * trip. So a distant leader builds the next block after a short gap. The engine
  * still limits the blocks that are not final (RAFT_WINDOW), and the mempool has
- * room to take them all back. While the members change, blocks go one by one,
+ * room to take them all back. While the members change, there is no pipeline,
  * because a block that is built meanwhile must refuse a further change. */
 
 static bool is_pipelined(const struct replica *replica)

@@ -53,7 +53,7 @@ void raft_reject_leader(struct raft *r, struct effects *out, uint64_t height)
 		effects_add(out, EFFECT_REPLAY)->replay.height = r->final;
 }
 
-/* ---- committing without the leader's word ----
+/* ---- committing before the leader reports the commit ----
  *
  * A block is committed once a quorum has acknowledged it in the term in which
  * it was made (RAFT §5.4.2). That is a fact about their disks, and holds
