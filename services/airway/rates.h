@@ -32,7 +32,7 @@ enum {
 	/* While another company has called lately, a company with a queue gets
 	 * this part of its share at most. */
 	AIRWAY_BUSY_MIN = 4,
-	AIRWAY_LATELY_US = 150000,
+	AIRWAY_LATELY_US = 150000, /* with a bucket's 100 ms: so 50 ms */
 	AIRWAY_REST_US = 30000,
 	AIRWAY_BATCH_MAX = 16, /* one signature covers so many requests */
 

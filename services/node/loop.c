@@ -88,6 +88,12 @@ static bool wait(struct node *node, int signal_fd, time_ms most)
 
 	sockets[count++] = node->server.socket;
 	bus_wait(node->bus, sockets, ready, count, signal_fd, &signalled, most);
+
+	/* A peer's message may carry a clearance, so it comes before a turn. */
+	for (size_t i = 0; i < count - 1; i++) {
+		if (ready[i])
+			bus_set_idle(node->server.socket, false);
+	}
 	return signalled;
 }
 
