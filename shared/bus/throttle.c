@@ -31,6 +31,12 @@ static const struct token_rate KEY_RATE = {
 	.burst = THROTTLE_KEY_BURST * 100 / THROTTLE_KEY_PERCENT,
 };
 
+static const struct token_rate STORED_RATE = {
+	.tokens = THROTTLE_KEY_PERCENT,
+	.period = 100,
+	.burst = UINT64_C(1000000) * THROTTLE_AHEAD_S,
+};
+
 static const struct token_rate RESERVE_RATE = {
 	.tokens = THROTTLE_KEY_PERCENT,
 	.period = 100,
@@ -53,7 +59,8 @@ struct client_queue {
 struct throttle {
 	struct key_map accounts; /* the number of each party's account */
 	struct token_bucket buckets[THROTTLE_ACCOUNTS_MAX];
-	uint64_t paused_until[THROTTLE_ACCOUNTS_MAX]; /* us */
+	struct token_bucket stored[THROTTLE_ACCOUNTS_MAX]; /* transactions */
+	uint64_t paused_until[THROTTLE_ACCOUNTS_MAX];      /* us */
 	struct token_bucket key_buckets[1 << KEY_BUCKET_BITS];
 	uint64_t secret; /* so that nobody can choose a key that collides */
 	struct spare_time spare; /* its clients are the buckets of keys */
@@ -157,10 +164,14 @@ static uint64_t spare_at(
 {
 	if (account.party == UNKNOWN_CLIENTS)
 		return UINT64_MAX;
-	return spare_time_ready_at(&throttle->spare, account.key,
+
+	uint64_t turn_at = spare_time_ready_at(&throttle->spare, account.key,
 		token_bucket_ready_at(
 			&throttle->buckets[account.party], &KEY_RATE),
 		THROTTLE_CREDIT);
+	return later(
+		turn_at, token_bucket_ready_at(&throttle->stored[account.party],
+				 &STORED_RATE));
 }
 
 static void charge(struct throttle *throttle, struct throttle_account account,
@@ -188,6 +199,8 @@ void throttle_charge_elsewhere(struct throttle *throttle,
 	uint64_t *until = &throttle->paused_until[account.party];
 
 	charge(throttle, account, cost_us, THROTTLE_ELSEWHERE_MAX, now_us);
+	token_bucket_charge(&throttle->stored[account.party], &STORED_RATE,
+		cost_us, now_us);
 	if (*until <= now_us &&
 		token_bucket_is_throttled(&throttle->buckets[account.party],
 			rate_of(account), now_us))

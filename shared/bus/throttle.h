@@ -46,6 +46,10 @@ enum {
 	THROTTLE_STEP_MAX = 300,
 	THROTTLE_ELSEWHERE_MAX = 2500,
 	THROTTLE_CREDIT = 20000,
+	/* A transaction stays on every disk, also if the server was idle. So
+	 * turns end when a party's transactions are this many seconds ahead of
+	 * its share. */
+	THROTTLE_AHEAD_S = 3600,
 };
 
 struct throttle;

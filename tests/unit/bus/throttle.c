@@ -239,3 +239,33 @@ TEST(long_requests_get_no_more_than_the_share)
 		served[1], THROTTLE_KEY_PERCENT, THROTTLE_KEY_PERCENT + 2);
 	throttle_free(&throttle);
 }
+
+/* Otherwise a party could fill the disks of an idle network several times as
+ * fast as those of a busy one. */
+TEST(turns_store_at_most_an_hour_more_than_the_share)
+{
+	struct throttle *throttle = throttle_new();
+	const uint64_t ahead = UINT64_C(1000000) * THROTTLE_AHEAD_S;
+	const uint64_t cost = THROTTLE_ELSEWHERE_MAX;
+	uint64_t stored = 0;
+	uint32_t id;
+
+	exhaust(throttle, 1, 1);
+	for (uint64_t now = START; now < START + ahead; now += cost) {
+		throttle_set_idle(throttle, true);
+		struct queued_request *request =
+			throttle_next_spare(throttle, &id, now);
+		if (request == NULL)
+			continue;
+
+		throttle_charge_elsewhere(
+			throttle, request->account, cost, now);
+		stored += cost;
+		put(throttle, id, request->account);
+		free(request);
+	}
+
+	uint64_t two_hours = 2 * ahead * THROTTLE_KEY_PERCENT / 100;
+	assert_in_range(stored, two_hours - 1000000, two_hours + cost);
+	throttle_free(&throttle);
+}
