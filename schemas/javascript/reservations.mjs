@@ -67,6 +67,7 @@ export async function readReservation(evaluator, id, least, deadline) {
   const find = ({records}) => records.find((each) => same(each.id, id));
 
   if (isLive(last)) {
+    verify(last.start < last.end, "a reservation that ends before its start");
     const window = {start: last.start, end: last.start + 1};
     const table = await evaluator.readWindow(
       last.port,

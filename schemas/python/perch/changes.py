@@ -110,6 +110,7 @@ def read_reservation(
     verify(last["id"] == wanted, "the history of another reservation")
     if is_live(last):
         start = last["start"]
+        verify(start < last["end"], "a reservation that ends before its start")
         table = evaluator.read_window(last["port"], start, start + 1, least, deadline)
         if wanted in table.records:
             return reservation_of(table.records[wanted])

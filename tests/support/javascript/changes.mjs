@@ -207,6 +207,15 @@ test("an end at another port cannot be invented", async (t) => {
   assert.deepEqual(await alice.reservation(made.id), made);
 });
 
+test("a start at the end of time causes a failover", async (t) => {
+  const spare = lieInHistory(t, (all) => {
+    for (const {reservation} of all) reservation.start = 4102444800000;
+  });
+  const alice = clientOf(t, "alice", {evaluator: [honest, spare]}),
+    made = await book(alice, slotAt("naha"));
+  assert.deepEqual(await alice.reservation(made.id), made);
+});
+
 test("a booking cannot be moved to a port that lacks it", async (t) => {
   const bob = clientOf(t, "bob");
   const stream = await bob.changes();
