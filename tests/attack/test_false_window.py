@@ -134,6 +134,17 @@ def test_an_evaluator_of_release_1_0(cluster, booked, inquire):
             assert inquire(evaluators, *WINDOW) == overlapping(booked, *WINDOW)
 
 
+def test_an_evaluator_of_release_1_0_beside_a_liar(cluster, booked, inquire):
+    with (
+        LyingEvaluator(cluster, ask=as_release_1_0) as old,
+        LyingEvaluator(
+            cluster, lambda name, proof: name == "window_proof" and omits(proof)
+        ) as liar,
+    ):
+        evaluators = f"{liar.option[1]},{old.option[1]}"
+        assert inquire(evaluators, *WINDOW) == overlapping(booked, *WINDOW)
+
+
 def test_free_pads(cluster, booked):
     free = cluster.wallet("alice", *wallet_words(*WINDOW))["free"]
     with client_of(cluster) as client:
