@@ -86,7 +86,8 @@ struct perch_window {
 enum perch_err perch_prove_window(struct perch *client, const char *port,
 	int64_t start, int64_t end, uint64_t *request);
 /* Return PERCH_OK if these are live reservations of this port, and none is
- * missing that overlaps [start, end) or its buffers. Errors: as above. */
+ * missing that overlaps [start, end) or its buffers. protocol.md, section 8,
+ * names one exception, after clocks were a day ahead. Errors: as above. */
 enum perch_err perch_window_check(const struct perch_window *window,
 	const char *port, int64_t start, int64_t end,
 	const struct perch_reservation *reservations, size_t count);
