@@ -62,8 +62,11 @@ static void send_feed(struct node_chain *chain, const struct query *query,
 enum err wait_for_certificate(
 	struct node_chain *chain, const struct query *query, uint64_t height)
 {
-	struct waiting_query *wait = waiting_add(
-		chain->node->certificates, CERTIFICATES_MAX, chain, query);
+	/* One block can wake all feeds. They must leave room for clearances. */
+	size_t places = query->type == MESSAGE_FEED_QUERY ? CERTIFICATES_MAX / 2
+							  : CERTIFICATES_MAX;
+	struct waiting_query *wait =
+		waiting_add(chain->node->certificates, places, chain, query);
 	if (wait == NULL)
 		return ERR_BUSY;
 
