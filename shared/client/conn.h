@@ -21,10 +21,11 @@ struct sequence {
 
 /* One node's part in the feed (feed.c). */
 struct conn_feed {
-	uint64_t request_id; /* 0: the node is not asked */
-	uint64_t next;       /* the node has covered the blocks below this */
-	bool has_answered;   /* since it was last chosen */
-	time_ms retry_at;    /* do not choose it before this time */
+	uint64_t request_id;   /* 0: the node is not asked */
+	uint64_t next;         /* the node has covered the blocks below this */
+	uint64_t final_height; /* a block that was final before the query */
+	bool has_answered;     /* since it was last chosen */
+	time_ms retry_at;      /* do not choose it before this time */
 };
 
 struct conn {

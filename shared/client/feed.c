@@ -124,6 +124,8 @@ static void ask(struct perch *client, struct conn *conn, time_ms now)
 		return;
 	}
 	conn->feed.request_id = request->id;
+	conn->feed.final_height =
+		wait_ms > 0 ? client->failover.final_height : 0;
 	request->pinned = true;
 	request->pin = conn->index;
 	request->wait_ms = wait_ms;
@@ -200,12 +202,19 @@ static uint64_t nodes_at(const struct perch *client, uint64_t next)
 	return nodes;
 }
 
+/* Even where no node may lie, one can be cut off. So two must serve. */
+static bool are_enough(const struct perch *client, uint64_t nodes)
+{
+	return confirm_has_honest(client, nodes) &&
+	       (__builtin_popcountll(nodes) > 1 || client->signers.count == 1);
+}
+
 /* ---- answers ---- */
 
-static bool was_seen(const struct client_feed *feed, uint64_t height)
+static bool was_seen(const struct client_feed *feed, const struct hash *block)
 {
 	for (size_t i = 0; i < FEED_SEEN_MAX; i++) {
-		if (feed->seen[i] == height)
+		if (hash_equal(&feed->seen[i], block))
 			return true;
 	}
 	return false;
@@ -230,18 +239,19 @@ static enum err take_block(
 	if (height < *from || height >= next)
 		return ERR_PARENT;
 	*from = height + 1;
-	if (was_seen(feed, height))
+	if (was_seen(feed, &ref.hash))
 		return ERR_OK;
 
 	err = prove_block(client, height, certified);
 	if (err != ERR_OK)
 		return err;
-	feed->seen[feed->seen_count++ % FEED_SEEN_MAX] = height;
+	feed->seen[feed->seen_count++ % FEED_SEEN_MAX] = ref.hash;
 	feed->blocks[feed->count++] = certified->block;
 	return ERR_OK;
 }
 
-/* ERR_NOT_FOUND: the node has not indexed the blocks that were asked for. */
+/* ERR_NOT_FOUND: the node has not indexed the blocks that were asked for.
+ * ERR_BEHIND: it has waited, and still lacks a block that was final before. */
 static enum err take_answer(struct perch *client, struct conn *conn,
 	struct view body, bool is_early)
 {
@@ -266,6 +276,8 @@ static enum err take_answer(struct perch *client, struct conn *conn,
 		!block_is_possible(answer.next, clock_wall()) ||
 		(answer.blocks_count == 0 && is_early))
 		return ERR_LENGTH;
+	if (answer.blocks_count == 0 && answer.next <= conn->feed.final_height)
+		return ERR_BEHIND;
 
 	for (size_t i = 0; err == ERR_OK && i < answer.blocks_count; i++)
 		err = take_block(client, answer.blocks[i], &from, answer.next);
@@ -281,7 +293,7 @@ static void advance(struct perch *client)
 		uint64_t next = client->conns[i].feed.next;
 
 		if (next > client->feed.next &&
-			confirm_has_honest(client, nodes_at(client, next)))
+			are_enough(client, nodes_at(client, next)))
 			client->feed.next = next;
 	}
 }
@@ -323,7 +335,7 @@ void feed_on_answer(struct perch *client, struct conn *conn,
 	/* Unknown signers may be new members. */
 	if (err == ERR_SIGNERS && members_refresh(client, conn, now) == ERR_OK)
 		return;
-	if (err != ERR_NOT_FOUND)
+	if (err != ERR_NOT_FOUND && err != ERR_BEHIND)
 		conn_distrust(client, conn, err,
 			"its feed does not hold; the next node is asked");
 }
@@ -366,7 +378,7 @@ static bool report_state(
 	struct perch *client, struct perch_event *event, time_ms now)
 {
 	struct client_feed *feed = &client->feed;
-	bool is_served = confirm_has_honest(client, nodes_at(client, 0));
+	bool is_served = are_enough(client, nodes_at(client, 0));
 
 	if (is_served)
 		feed->stall_at = 0;

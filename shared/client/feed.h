@@ -20,8 +20,8 @@ struct client_feed {
 	char port[PERCH_NAME_MAX + 1]; /* empty: the feed is a company's */
 	struct key company;
 	uint64_t next; /* an honest node has covered the blocks below this */
-	/* a ring of the last heights that were accepted */
-	uint64_t seen[FEED_SEEN_MAX];
+	/* a ring of the last blocks that were accepted */
+	struct hash seen[FEED_SEEN_MAX];
 	size_t seen_count;
 	/* verified blocks of the last answer that are not delivered yet */
 	uint8_t *buffer; /* the answer; BUS_FRAME_MAX bytes, or NULL */

@@ -227,9 +227,11 @@ void perch_unfollow(struct perch *client);
  * section 5, says which blocks these are. A new call replaces the feed.
  *
  * Nothing proves that a node has left no block out. So the client asks
- * max_faulty + 1 nodes at the same time, and at least two if it can. A block
- * that one node hides can then come after later ones. A block can come twice if
- * one node is 256 of these blocks behind another.
+ * max_faulty + 1 voters at the same time, and at least two if there are. A
+ * block that one node hides can then come after later ones. A block can come
+ * twice if one node is 256 of these blocks behind another. After the nodes were
+ * restored from a backup, a lying one can send a lost block: its certificate
+ * still holds.
  *
  * Nodes of release 1.0 have no feed, and no node has one for old blocks: see
  * PERCH_EVENT_FEED_STATE. Then use perch_follow and perch_feed_skip.
