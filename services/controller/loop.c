@@ -429,8 +429,6 @@ static void on_synced(struct loop *loop)
 	loop->sync_asked = 0;
 	feed(loop, &event);
 
-	/* If the head has gone back, the nodes may have been restored. Only the
-	 * chain of all blocks can show that. */
 	if (loop->follows && loop->stall == PERCH_OK &&
 		loop->sync_height >= loop->head_floor &&
 		pace_may_begin(&loop->pace, loop->core.now - event.as_of,
@@ -513,15 +511,19 @@ static void read_block(struct loop *loop, const struct perch_block *block)
 		read_op(loop, block, &op, &outcome);
 }
 
-/* A block of the feed says nothing about those before it. */
+/* A block of the feed says nothing about those before it. One that is older
+ * than the feed may have been lost in a restore, so it only causes a proof. */
 static void on_feed_block(struct loop *loop, const struct perch_block *block)
 {
+	bool is_recent = block->time >= loop->feed_since;
+
 	stir(loop);
-	if (block->height > loop->feed_height)
+	if (is_recent && block->height > loop->feed_height)
 		loop->feed_height = block->height;
 	if (block->height > loop->core.read_height)
 		mark_outdated(loop);
-	read_block(loop, block);
+	if (is_recent)
+		read_block(loop, block);
 }
 
 static void on_feed_state(struct loop *loop, const struct perch_event *event)
@@ -540,15 +542,6 @@ static void on_block(struct loop *loop, const struct perch_block *block)
 	loop->foreign_blocks = may_rest(loop) ? loop->foreign_blocks + 1 : 0;
 	if (loop->foreign_blocks >= DOZE_BLOCKS)
 		doze(loop);
-}
-
-static void on_head(struct loop *loop, const struct perch_head *head)
-{
-	loop->head_request = 0;
-	loop->is_unadmitted = false;
-	loop->sync_height = head->final_height;
-	loop->sync_asked = loop->head_asked;
-	on_synced(loop);
 }
 
 /* Count the reservations, ordered by start, that can be in the way of a
@@ -607,6 +600,22 @@ static void end_dozing(struct loop *loop, int64_t now)
 		follow(loop);
 }
 
+static void on_head(struct loop *loop, const struct perch_head *head)
+{
+	loop->head_request = 0;
+	loop->is_unadmitted = false;
+	loop->sync_height = head->final_height;
+	loop->sync_asked = loop->head_asked;
+
+	/* If the head has gone back, the nodes may have been restored. Only the
+	 * chain of all blocks can show that. */
+	if (!loop->follows && loop->sync_height < loop->head_floor) {
+		loop->is_dozing = false;
+		follow(loop);
+	}
+	on_synced(loop);
+}
+
 /* Pass the timetable to the core. The first time, also open the pad driver and
  * start to follow the blocks after the timetable. */
 static void on_timetable(struct loop *loop)
@@ -647,6 +656,7 @@ static void on_timetable(struct loop *loop)
 			&loop->key_watch.self, &proof->port, clock_wall());
 		open_pads(loop);
 		loop->rule_reader.height = proof->height;
+		loop->feed_since = clock_wall();
 		(void)perch_feed_port(loop->client, loop->core.config.port,
 			proof->height + 1);
 	}

@@ -213,6 +213,53 @@ def test_controller():
             assert lie.told
 
 
+class LowersHead(Conduct):
+    is_on = False
+
+    def change(self, name, answer):
+        return (name, {**answer, "final_height": 1}) if name == "head" and self.is_on else None
+
+
+class SendsLostBlock(Conduct):
+    """Answers the first query that waits with this `certified`."""
+
+    def __init__(self, lost):
+        self.lost = lost
+
+    def answer(self, name, query):
+        if name != "feed_query" or not query["wait"] or self.told:
+            return None
+        self.told += 1
+        end = lies.header_of(self.lost["block"])["height"] + 1
+        feed = {"chain": query["chain"], "from": query["from"], "next": end}
+        return "feed", {**feed, "blocks": [pack("certified", **self.lost)]}
+
+
+@pytest.mark.separate
+def test_controller_after_a_restore():
+    """A lost block keeps its certificate, and the nodes' head goes back."""
+    with Cluster(nodes=2, controllers="sim", speed=1) as cluster, PortWorld(cluster) as world:
+        alice = signer.Signer(cluster, "alice")
+        landing = alice.reserve("kansai", "A", 1, 280, "JA01", ARRIVAL)
+        revoke = signer.Signer(cluster, "kansai").sign("op_revoke", reservation=landing)
+        true = world.true_proof(1)["block"]
+        block = lies.invented(world.keys[0], true, [revoke], [lies.receipt(revoke)], height=5000)
+
+        with controller(world, "kansai", lie := SendsLostBlock(lies.certified(block, world.keys))):
+            until(lambda: lie.told, 30, "the controller waits for its feed")
+            assert alice.request(landing, 1) == "granted"
+            world.wait_row("kansai", event="order", order="land", aircraft="JA01")
+
+        with controller(world, "naha", lie := LowersHead()) as names:
+            until(
+                lambda: names.count("head_query") > 3 and not follows_blocks(world),
+                30,
+                "the controller takes only its feed",
+            )
+            lie.is_on = True
+            until(lambda: follows_blocks(world), 45, "the controller takes all blocks")
+
+
 @pytest.mark.separate
 def test_idle_controller():
     """An idle controller lets its view expire without an alarm, and renews it for a request."""
