@@ -1,11 +1,11 @@
 // Read only the blocks that concern a port or a company (schemas/protocol.md,
 // section 5).
 //
-// A certificate proves each block of a feed, but not that none is missing. So the
-// reader skips a block only if more than max-faulty voters have left it out. If too
-// few of them serve the feed, it reads all blocks for a while.
+// A certificate does not prove that no block is missing, or that no restore has lost
+// its block. So more than max-faulty voters must send the same blocks. If too few of
+// them do, the reader takes all blocks for a while.
 import {setTimeout as sleep} from "node:timers/promises";
-import {Refused, verify} from "./errors.mjs";
+import {Refused} from "./errors.mjs";
 import {h} from "./keys.mjs";
 import {Waits} from "./links.mjs";
 import {decode, hex, same} from "./messages.mjs";
@@ -14,9 +14,9 @@ import {PAUSE_MS, WAIT_MS} from "./network.mjs";
 /** @import {Network, ReaderPlace} from "./network.mjs" */
 
 /**
- * A node's answer: the subject's verified blocks below the height `end`.
+ * A node's answer: the subject's next blocks, with valid certificates.
  * @typedef {ReturnType<Network["openCertified"]>} Opened
- * @typedef {{node: Server, end: number, blocks: Opened[]}} Span
+ * @typedef {{node: Server, blocks: Opened[]}} Span
  */
 
 const ADVANCE_MS = 30000; // an idle reader then moves on: nodes index only recent blocks
@@ -25,6 +25,7 @@ const FALLBACK_MS = 30000; // it reads all blocks for so long, and then tries th
 export class Feed {
   #advanceAt = performance.now() + ADVANCE_MS;
   #retryAt = -Infinity;
+  #marker = 0; // a height: see #withMarker
 
   /**
    * @param {Network} network
@@ -53,43 +54,48 @@ export class Feed {
   }
 
   /**
-   * Return null if too few voters serve the feed.
+   * Return null if too few voters agree on the feed.
    * @param {ReaderPlace} place
    * @param {number} turn
    */
   async #readConfirmed(place, turn) {
+    this.#marker = 0;
     for await (const [answers, isOver] of this.network.inTurn(
       (node) => this.#ask(node, place),
       Infinity,
       turn,
     )) {
-      const spans = answers.filter(Boolean),
-        end = this.#confirmedEnd(spans);
-      const found = new Map(
-        spans.flatMap(({blocks}) => blocks).map((each) => [each.height, each]),
-      );
-      const blocks = [...found.values()].filter(({height}) => height < end);
-
+      const spans = answers.filter(Boolean);
       // One node's word is enough to wait on: the next turn asks another one.
-      const isFirst = answers.length === 1 && spans.length === 1;
-      if (blocks.length > 0 || (found.size === 0 && (end > 0 || isFirst)))
-        return blocks.sort((a, b) => a.height - b.height);
-      if (isOver && answers.length > 0) return null;
+      if (answers.length === 1 && spans[0]?.blocks.length === 0) return [];
+
+      const blocks = spans.length > 0 ? this.#agreed(spans) : null;
+      if (blocks || (isOver && answers.length > 0)) return blocks;
     }
   }
 
   /**
-   * Return the height up to which enough voters have answered, or 0. Even where
-   * no node may lie, a second one must.
+   * Return the first blocks of the last answer, as far as enough voters have
+   * sent the same. Even where no node may lie, a second one must.
    * @param {Span[]} spans
    */
-  #confirmedEnd(spans) {
-    const voters = this.network.members.weights;
-    const ends = spans
-      .filter(({node}) => voters.has(hex(node.key)))
-      .map(({end}) => end)
-      .sort((a, b) => a - b);
-    return ends.at(-Math.min(this.network.witnesses, voters.size)) ?? 0;
+  #agreed(spans) {
+    const voters = this.network.members.weights,
+      last = spans.at(-1);
+    const needed = Math.min(this.network.witnesses, voters.size);
+    const sent = spans.filter(({node}) => voters.has(hex(node.key)));
+
+    for (let count = Math.max(1, last.blocks.length); count > 0; count--) {
+      /** @param {Span} span */
+      const start = ({blocks}) =>
+        blocks
+          .slice(0, count)
+          .map(({hash}) => hex(hash))
+          .join();
+      if (sent.filter((each) => start(each) === start(last)).length >= needed)
+        return last.blocks.slice(0, count);
+    }
+    return null;
   }
 
   /**
@@ -112,18 +118,30 @@ export class Feed {
     }
     if (!hasParent || feed.from !== height) return null;
 
-    const end = feed.next;
     const blocks = feed.blocks.map((data) =>
       this.network.openCertified(decode("certified", data)),
     );
-    const isDue = performance.now() >= this.#advanceAt;
-    if (blocks.length === 0 && end > height && isDue)
-      blocks.push(await this.network.certifiedBlock(node, end - 1));
-    verify(
-      blocks.every((each) => height <= each.height && each.height < end),
-      "a feed with a block outside its heights",
-    );
-    return {node, end, blocks};
+    return {
+      node,
+      blocks: await this.#withMarker(node, height, blocks, feed.next),
+    };
+  }
+
+  /**
+   * An idle reader moves on with any block: the first node's newest one.
+   * @param {Server} node
+   * @param {number} from
+   * @param {Opened[]} blocks
+   * @param {number} end
+   */
+  async #withMarker(node, from, blocks, end) {
+    const isDue = blocks.length === 0 && performance.now() >= this.#advanceAt;
+    const marker = this.#marker || (isDue ? end - 1 : 0);
+    if (marker < from || marker >= (blocks[0]?.height ?? end)) return blocks;
+
+    const block = await this.network.certifiedBlock(node, marker);
+    this.#marker = marker;
+    return [block];
   }
 
   /**

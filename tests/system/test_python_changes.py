@@ -170,6 +170,10 @@ def forges_a_block(feed):
     feed["blocks"] = [each[:-1] + bytes([each[-1] ^ 1]) for each in feed["blocks"]]
 
 
+def repeats_a_block(feed):
+    feed["blocks"][:0] = feed["blocks"][-1:]
+
+
 def stays_behind(feed):
     feed.update(next=feed["from"], blocks=[])
 
@@ -187,6 +191,7 @@ def has_release_1_0(_):
     [
         (omits_a_block, 1),
         (forges_a_block, 1),
+        (repeats_a_block, 1),
         (stays_behind, 1),
         (skips_ahead, 3),
         (has_release_1_0, 2),

@@ -1,9 +1,9 @@
 """perch/feed.py -- reads only the blocks that concern a port or a company
 (schemas/protocol.md, section 5).
 
-A certificate proves each block of a feed, but not that none is missing. So the
-reader skips a block only if more than max-faulty voters have left it out. If too
-few of them serve the feed, it reads all blocks for a while.
+A certificate does not prove that no block is missing, or that no restore has lost
+its block. So more than max-faulty voters must send the same blocks. If too few of
+them do, the reader takes all blocks for a while.
 """
 
 import math
@@ -12,7 +12,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from .calls import pause
-from .errors import Refused, verify
+from .errors import Refused
 from .genesis import Server
 from .keys import h
 from .links import Waits
@@ -24,10 +24,9 @@ FALLBACK_S = 30  # it reads all blocks for so long, and then tries the feed agai
 
 
 class Span(NamedTuple):
-    """A node's answer: the subject's verified blocks below the height `end`."""
+    """A node's answer: the subject's next blocks, with valid certificates."""
 
     node: Server
-    end: int
     blocks: list[Fields]
 
 
@@ -37,6 +36,7 @@ class Feed:
     def __init__(self, network: Network, subject: Callable[[], Fields]) -> None:
         self.network, self.links, self.subject = network, network.links, subject
         self.advance_at, self.retry_at = time.monotonic() + ADVANCE_S, -math.inf
+        self.marker = 0  # a height: see with_marker
 
     def read(self, place: Place, turn: int) -> list[Fields]:
         """Return the next blocks that concern the subject, and possibly others."""
@@ -51,31 +51,35 @@ class Feed:
         return blocks or []
 
     def read_confirmed(self, place: Place, turn: int) -> list[Fields] | None:
-        """Return None if too few voters serve the feed."""
-        network = self.network
+        """Return None if too few voters agree on the feed."""
+        network, self.marker = self.network, 0
         for answers, is_over in network.survey(
             lambda node: self.ask(node, place), math.inf, lambda: network.follow(math.inf), turn
         ):
             spans = [each for each in answers if each]
-            found = {block["height"]: block for span in spans for block in span.blocks}
-            end = self.confirmed_end(spans)
-            blocks = [found[height] for height in sorted(found) if height < end]
-
             # One node's word is enough to wait on: the next turn asks another one.
-            is_idle = not found and (end or len(spans) == len(answers) == 1)
-            if blocks or is_idle:
+            if len(spans) == len(answers) == 1 and not spans[0].blocks:
+                return []
+            if spans and (blocks := self.agreed(spans)) is not None:
                 return blocks
             if is_over and answers:
                 break
         return None
 
-    def confirmed_end(self, spans: list[Span]) -> int:
-        """Return the height up to which enough voters have answered, or 0. Even
-        where no node may lie, a second one must."""
-        voters = self.network.members.weights
+    def agreed(self, spans: list[Span]) -> list[Fields] | None:
+        """Return the first blocks of the last answer, as far as enough voters have
+        sent the same. Even where no node may lie, a second one must."""
+        voters, last = self.network.members.weights, spans[-1]
         needed = min(max(2, self.network.genesis.max_faulty + 1), len(voters))
-        ends = sorted(each.end for each in spans if each.node.key in voters)
-        return ends[-needed] if len(ends) >= needed else 0
+        sent = [
+            [block["hash"] for block in each.blocks] for each in spans if each.node.key in voters
+        ]
+        hashes = [block["hash"] for block in last.blocks]
+
+        for count in range(max(1, len(hashes)), 0, -1):
+            if sum(each[:count] == hashes[:count] for each in sent) >= needed:
+                return last.blocks[:count]
+        return None
 
     def ask(self, node: Server, place: Place) -> Span | None:
         """Return None if the node has no feed that continues from this place: it
@@ -93,15 +97,22 @@ class Feed:
         if feed["from"] != place.height:
             return None
 
-        end = feed["next"]
         blocks = [self.network.open_certified(decode("certified", each)) for each in feed["blocks"]]
-        if not blocks and end > place.height and time.monotonic() >= self.advance_at:
-            blocks = [self.network.certified_block(node, end - 1)]
-        verify(
-            all(place.height <= each["height"] < end for each in blocks),
-            "a feed with a block outside its heights",
-        )
-        return Span(node, end, blocks)
+        return Span(node, self.with_marker(node, place, blocks, feed["next"]))
+
+    def with_marker(
+        self, node: Server, place: Place, blocks: list[Fields], end: int
+    ) -> list[Fields]:
+        """An idle reader moves on with any block: the first node's newest one."""
+        first = blocks[0]["height"] if blocks else end
+        is_due = not blocks and time.monotonic() >= self.advance_at
+        marker = self.marker or (end - 1 if is_due else 0)
+        if not place.height <= marker < first:
+            return blocks
+
+        block = self.network.certified_block(node, marker)
+        self.marker = marker
+        return [block]
 
     def ask_feed(self, node: Server, height: int) -> Fields:
         query = {"from_": height, **self.subject()}

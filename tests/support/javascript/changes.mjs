@@ -130,6 +130,7 @@ const FALSE_FEEDS = {
     1,
     ({blocks}) => blocks.forEach((each) => (each[each.length - 1] ^= 1)),
   ],
+  repeatsABlock: [1, ({blocks}) => blocks.unshift(...blocks.slice(-1))],
   staysBehind: [
     1,
     (feed) => Object.assign(feed, {next: feed.from, blocks: []}),
