@@ -198,13 +198,14 @@ def distant_etcd(members, options):
 
 PARTS = {
     part.__name__: part
-    for part in (wallet, archive, first, javascript, inquire, link, companies, bft)
+    for part in (
+        *(wallet, archive, first, javascript, inquire, link, companies, bft),
+        *(rate_limits.airway, rate_limits.company, metered.port_bytes, metered.order),
+    )
 }
 PARTS |= {f"distant_{count}": functools.partial(distant, count) for count in (3, 5)}
 # In these parts, etcd is a third side, if it is installed.
 ETCD_PARTS = {f"distant_{count}": functools.partial(distant_etcd, count) for count in (3, 5)}
-PARTS.update(airway=rate_limits.airway, company=rate_limits.company)
-PARTS |= {part.__name__: part for part in (metered.port_bytes, metered.order)}
 AT_ONCE = {"port_bytes"}  # they take minutes, and count only bytes
 
 

@@ -117,6 +117,8 @@ def against_etcd(part):
         return f"; 1.0.0 needs {number(results.get('old_' + part, 'p50_ms'))} ms"
 
     return ratio("new_" + part, "etcd_" + part, "p50_ms", "ms", old)
+
+
 def beside_flood(part):
     """Compare a company's time beside a flood with its quiet time."""
 
@@ -131,6 +133,8 @@ def beside_flood(part):
         )
 
     return value
+
+
 def at_country_peak(results):
     """The target is a share of the bytes that 1.0.0 needs at a city's peak."""
     new, old = (results.get(side + "_port_bytes", "active_country") for side in ("new", "old"))
