@@ -111,8 +111,7 @@ void failover_on_event(
 
 	if (event->type == PERCH_EVENT_HEAD)
 		height = event->head->final_height;
-	else if (event->type == PERCH_EVENT_BLOCK ||
-		 event->type == PERCH_EVENT_FEED_BLOCK)
+	else if (event->type == PERCH_EVENT_BLOCK)
 		height = event->block->height;
 	else if (event->type == PERCH_EVENT_TX_STATUS &&
 		 event->tx_status->status == PERCH_FINAL)
