@@ -948,6 +948,8 @@ static void ask_head(struct loop *loop, int64_t now)
 
 static void send_due_requests(struct loop *loop, int64_t now)
 {
+	if (loop->feed_since > now) /* the clock was set back */
+		loop->feed_since = now;
 	if (!loop->is_dozing || !may_rest(loop) ||
 		core_weather_is_due(&loop->core))
 		stir(loop);
