@@ -26,6 +26,7 @@ export class Feed {
   #advanceAt = performance.now() + ADVANCE_MS;
   #retryAt = -Infinity;
   #marker = 0; // a height: see #withMarker
+  #isDue = false;
 
   /**
    * @param {Network} network
@@ -60,6 +61,7 @@ export class Feed {
    */
   async #readConfirmed(place, turn) {
     this.#marker = 0;
+    this.#isDue = performance.now() >= this.#advanceAt;
     for await (const [answers, isOver] of this.network.inTurn(
       (node) => this.#ask(node, place),
       Infinity,
@@ -135,7 +137,7 @@ export class Feed {
    * @param {number} end
    */
   async #withMarker(node, from, blocks, end) {
-    const isDue = blocks.length === 0 && performance.now() >= this.#advanceAt;
+    const isDue = this.#isDue && blocks.length === 0;
     const marker = this.#marker || (isDue ? end - 1 : 0);
     if (marker < from || marker >= (blocks[0]?.height ?? end)) return blocks;
 

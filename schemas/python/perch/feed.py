@@ -36,7 +36,7 @@ class Feed:
     def __init__(self, network: Network, subject: Callable[[], Fields]) -> None:
         self.network, self.links, self.subject = network, network.links, subject
         self.advance_at, self.retry_at = time.monotonic() + ADVANCE_S, -math.inf
-        self.marker = 0  # a height: see with_marker
+        self.marker, self.is_due = 0, False  # see with_marker
 
     def read(self, place: Place, turn: int) -> list[Fields]:
         """Return the next blocks that concern the subject, and possibly others."""
@@ -52,7 +52,8 @@ class Feed:
 
     def read_confirmed(self, place: Place, turn: int) -> list[Fields] | None:
         """Return None if too few voters agree on the feed."""
-        network, self.marker = self.network, 0
+        network = self.network
+        self.marker, self.is_due = 0, time.monotonic() >= self.advance_at
         for answers, is_over in network.survey(
             lambda node: self.ask(node, place), math.inf, lambda: network.follow(math.inf), turn
         ):
@@ -105,8 +106,7 @@ class Feed:
     ) -> list[Fields]:
         """An idle reader moves on with any block: the first node's newest one."""
         first = blocks[0]["height"] if blocks else end
-        is_due = not blocks and time.monotonic() >= self.advance_at
-        marker = self.marker or (end - 1 if is_due else 0)
+        marker = self.marker or (end - 1 if self.is_due and not blocks else 0)
         if not place.height <= marker < first:
             return blocks
 
