@@ -48,8 +48,8 @@ struct loop {
 	uint64_t followed_height; /* no event up to it is missing */
 	struct perch_hash followed_hash;
 	int64_t feed_since;    /* when the feed began, by the wall clock */
-	uint64_t feed_height;  /* of the newest block from the feed */
-	uint64_t rules_height; /* of the newest block that has set a rule */
+	uint64_t feed_height;  /* the newest block from the feed */
+	uint64_t rules_height; /* the newest block that has set a rule */
 	uint64_t head_floor;   /* followed_height when the head was asked for */
 	struct pace pace;
 	enum perch_err stall;    /* last stall reported since the last block */

@@ -35,7 +35,7 @@ struct waiting_query {
 	struct node_chain *chain; /* NULL: unused entry */
 	struct query query;       /* the views in this copy are invalid */
 	uint64_t task;   /* the question to the majority; 0: the next one */
-	uint64_t height; /* of the certificate */
+	uint64_t height; /* the block whose certificate is wanted */
 };
 
 /* A query that waits for the next final block. */

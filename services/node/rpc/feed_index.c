@@ -77,7 +77,7 @@ static struct receipt receipt_of(struct view bytes)
 	return receipt;
 }
 
-/* In protocol version 1, the state forgets a key as soon as it is replaced. So
+/* The state of protocol version 1 forgets a key as soon as it is replaced. So
  * an unknown key in an executed transaction can be that of any company. */
 static void note_key(struct feed_index *index, const struct state *state,
 	const struct key *key, struct view receipt)

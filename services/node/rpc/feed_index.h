@@ -20,7 +20,7 @@ enum {
 
 /* A zeroed index has not started. */
 struct feed_index {
-	uint64_t first, next; /* it covers the heights [first, next) */
+	uint64_t first, next; /* heights [first, next) are indexed */
 	uint64_t count; /* entries so far; the ring has the last of them */
 	uint64_t heights[FEED_ENTRIES_MAX];
 	uint32_t subjects[FEED_ENTRIES_MAX];
