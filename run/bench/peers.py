@@ -73,7 +73,7 @@ class Perch(Cluster):
     # A node limits the transactions of one wallet. A single client that waits
     # for each answer can be faster, so it uses several wallets in turn.
     JOBS = {
-        "1": ("--flight", 1, "--wallets", 8),
+        "1": ("--flight", 1, "--wallets", 8, "--prove"),
         "64": ("--flight", 64, "--wallets", 64),
         "companies": ("--flight", 64, "--wallets", 8),
         "proving": ("--flight", 64, "--wallets", 8, "--prove"),
