@@ -535,7 +535,7 @@ static const char *wrong_query(const struct query *query, enum err err)
 	if (query->type == MESSAGE_STATEMENT_QUERY && err == ERR_LENGTH)
 		return "name a wallet or a port";
 	if (query->type == MESSAGE_RULE_TRIAL_QUERY && err == ERR_ENCODING)
-		return "`when` is no rule; see run/docs/integrating/policy.md";
+		return "`when` is no rule; see run/docs/reference/policy.md";
 	return NULL;
 }
 

@@ -302,7 +302,7 @@ paths:
   /api/v1/policies/{port}:
     get:
       summary: A port's hours, rules and prices, its local time, holidays and weather, and its coming week
-      description: run/docs/integrating/policy.md explains the expressions.
+      description: run/docs/reference/policy.md explains the expressions.
       parameters:
         - {name: port, in: path, required: true, schema: {type: string}}
       responses:
@@ -454,7 +454,7 @@ paths:
     post:
       summary: The flights and the mistakes of a schedule in CSV
       description: >-
-        The body is a file of up to 128 KiB in the format of run/docs/files.md. Nothing is booked or stored,
+        The body is a file of up to 128 KiB in the format of run/docs/reference/files.md. Nothing is booked or stored,
         and the answer does not say whether the slots are free.
       parameters:
         - {name: lang, in: query, schema: {type: string, enum: [en, ja]}, description: language of the mistakes}
@@ -1341,7 +1341,7 @@ components:
                       properties: {amount: {type: integer}, currency: {type: string}, varies: {type: boolean}}
     Terms:
       type: object
-      description: what a reservation costs if it is used as booked; run/docs/integrating/policy.md explains it
+      description: what a reservation costs if it is used as booked; run/docs/reference/policy.md explains it
       required: [price, currency, hourly, notice]
       properties:
         price: {type: integer}
@@ -1409,7 +1409,7 @@ components:
               from: {type: integer}
               until: {type: integer, description: "0: no end"}
         quote: {$ref: "#/components/schemas/Quote"}
-        fault: {type: string, description: "of a refusal with `bad_rule`: a word of run/docs/integrating/policy.md"}
+        fault: {type: string, description: "of a refusal with `bad_rule`: a word of run/docs/reference/policy.md"}
         at: {type: integer, description: "first byte of the wrong part of the expression, from 0"}
         size: {type: integer, description: bytes of that part}
         rule:

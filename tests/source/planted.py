@@ -152,7 +152,7 @@ PLANTED = [
     (documents, PAGE, "`run/nowhere.sh --help`\n", "no file run/nowhere.sh"),
     (documents, PAGE, "`nowhere.c`\n", "no file nowhere.c"),
     (documents, PAGE, "`shared/NAME/nowhere`\n", "no file shared/NAME"),
-    (documents, C, c('"see run/docs/start.md#none";\n'), "#none is not there"),
+    (documents, C, c('"see run/docs/tutorials/start.md#none";\n'), "#none is not there"),
     (documents, PAGE, "x\n" * 31, "has 31 lines"),
     (documents, "run/docs/planted.md", "x\n", "no link leads here"),
     (documents, "tests/planted.md", "x\n", "prose belongs in run/docs"),

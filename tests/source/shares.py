@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tests/source/shares.py -- checks that run/docs/limits.md says, for each table
+"""tests/source/shares.py -- checks that run/docs/reference/limits.md says, for each table
 that others fill, what one party can use of it.
 
 A table is an array of structs in a struct, with a fixed size, in a folder that
@@ -118,7 +118,7 @@ def check(root):
             r"`([A-Z][A-Z0-9_]*)`",
             "\n".join(
                 row
-                for row in repo.read(root, "run/docs/limits.md").split("\n")
+                for row in repo.read(root, "run/docs/reference/limits.md").split("\n")
                 if row.startswith("|")
             ),
         )
@@ -130,7 +130,7 @@ def check(root):
                     yield (
                         path,
                         line,
-                        f"{size} has no row in run/docs/limits.md: state what one "
+                        f"{size} has no row in run/docs/reference/limits.md: state what one "
                         "party can use of this table, and what happens then",
                     )
 

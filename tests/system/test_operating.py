@@ -1,5 +1,5 @@
 """tests/system/test_operating.py -- runs all commands of run/docs/operating and of
-run/docs/first-flight.md, one after another.
+run/docs/flying/first-flight.md, one after another.
 
 Each machine of the handbook is a directory here. Each command must print what
 the handbook shows.
@@ -173,7 +173,7 @@ def test_every_command():
 def test_the_first_flight():
     """Without routers and autopilots, the guide leads to ports that list both
     aircraft, and to wallets that wait for them."""
-    found = steps(re.sub(r"(?ms)^```.*?^```", "", (HANDBOOK / "../first-flight.md").read_text()))
+    found = steps(re.sub(r"(?ms)^```.*?^```", "", (HANDBOOK / "../flying/first-flight.md").read_text()))
     ports = {}
 
     def udp_port(address):

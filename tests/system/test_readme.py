@@ -1,5 +1,5 @@
 """tests/system/test_readme.py -- runs the sessions of the README and of
-run/docs/start.md, and compares what they print.
+run/docs/tutorials/start.md, and compares what they print.
 
 A line that begins with `$` is a command, and the lines below it are its output.
 `...` stands for more lines. Times, hashes, heights and the leader's name may
@@ -153,7 +153,7 @@ def test_the_japanese_readme_is_true():
 def test_the_first_page_is_true():
     """The page starts perch-web too. A flight takes more than a minute, so it
     is left out."""
-    follow("run/docs/start.md", "C.UTF-8", 0, skipped=("perch-wallet fly", "perch-wallet verify"))
+    follow("run/docs/tutorials/start.md", "C.UTF-8", 0, skipped=("perch-wallet fly", "perch-wallet verify"))
 
 
 def test_both_show_the_same():

@@ -1,7 +1,7 @@
 /* sim/flights/sky_evening.c -- the check that a day has left no dead end.
  *
  * Only the honest operators and ports act, by the table in "The life of an
- * aircraft" (run/docs/concepts.md). Nobody
+ * aircraft" (run/docs/explanation/concepts.md). Nobody
  * visits a dock. No transaction is lost and nobody interferes, so each step
  * must be granted. After a failure, the remaining steps do nothing.
  */

@@ -1,7 +1,7 @@
 /* sim/naive/policy.h -- the naive contract (naive.h): the rules,
  * prices and local times of ports.
  *
- * It follows run/docs/integrating/policy.md. It shares only the languages of
+ * It follows run/docs/reference/policy.md. It shares only the languages of
  * expressions and of hours with the ledger. It evaluates a rule minute by
  * minute, takes the calendar from the C library, and keeps ended reservations
  * in a list.

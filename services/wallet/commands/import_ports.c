@@ -457,7 +457,8 @@ const struct command command_import_ports = {
 	       "optionally latitude, longitude, zone, display_name and "
 	       "telephone. If a row has a mistake, nothing is registered. A "
 	       "second run skips the ports that exist. The authority must sign "
-	       "this. run/docs/files.md has more columns, and the forms of "
+	       "this. run/docs/reference/files.md has more columns, and the "
+	       "forms of "
 	       "coordinates.",
 	.words = "FILE",
 	.examples = "  perch-wallet import-ports ports.csv --dry-run --config "

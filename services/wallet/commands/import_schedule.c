@@ -313,7 +313,7 @@ const struct command command_import_schedule = {
 	       "own clock. As with `pair`, an aircraft keeps its pad between "
 	       "two legs. If a row has a mistake, nothing is booked. A second "
 	       "run skips the flights that are booked, moved or flown. "
-	       "run/docs/files.md has the details.",
+	       "run/docs/reference/files.md has the details.",
 	.words = "FILE",
 	.examples = "  perch-wallet import-schedule monday.csv --dry-run "
 		    "--config alice.conf\n"

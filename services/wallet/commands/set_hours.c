@@ -226,7 +226,7 @@ static const char *notes(void)
 	       "added. `PH` is a date of set-holidays. `sunrise` and `sunset` "
 	       "need the port's location (set-port --at). The wallet also "
 	       "reads `daily`, `mon-fri` and `9:00-12:00 13:00-17:00`, and "
-	       "shows what it has made of them. run/docs/integrating/hours.md "
+	       "shows what it has made of them. run/docs/reference/hours.md "
 	       "has the "
 	       "details.\n\n";
 }

@@ -2,7 +2,7 @@
  *
  * An expression compares and adds up integers. It has no loop, so its cost is
  * known when it is set. Every step has one result on every machine: there is no
- * float, and an overflow gives NO_VALUE. run/docs/integrating/policy.md has the
+ * float, and an overflow gives NO_VALUE. run/docs/reference/policy.md has the
  * grammar.
  *
  * Nodes must agree on what is an expression. So a change of the parser or its

@@ -2,7 +2,7 @@
  * "Mo-Fr 08:00-12:00,13:00-sunset; PH off".
  *
  * A text has OpenStreetMap's meaning, or it is refused.
- * run/docs/integrating/hours.md has the grammar and the meaning. Nodes must
+ * run/docs/reference/hours.md has the grammar and the meaning. Nodes must
  * agree on both.
  */
 #ifndef PERCH_CONTRACT_POLICY_OPENING_HOURS_H
@@ -78,7 +78,7 @@ struct opening_place {
 
 /* Return the first closed moment in [from, until), or else `until`. Times are
  * from 0 to 2^62. The cost grows with the days up to the answer, so the caller
- * bounds `until`. The sun follows run/docs/integrating/hours.md up to the year
+ * bounds `until`. The sun follows run/docs/reference/hours.md up to the year
  * 10000. */
 time_ms opening_hours_first_closed(const struct opening_hours *self,
 	const struct opening_place *place, time_ms from, time_ms until);

@@ -1,5 +1,5 @@
 /* contract/policy/policy.h -- queries about the policy of a port: its own
- * rules, its prices and its local time. run/docs/integrating/policy.md explains
+ * rules, its prices and its local time. run/docs/reference/policy.md explains
  * them.
  *
  * `port` is a port's position in order of name. Texts borrow from the state.

@@ -3,7 +3,7 @@
  *
  * A minute is day if the sun is up at its second 30. That is how Japan's
  * observatory rounds the times which the law refers to.
- * run/docs/integrating/hours.md defines every step. Seconds and minutes count
+ * run/docs/reference/hours.md defines every step. Seconds and minutes count
  * from 1970, in UTC.
  */
 #ifndef PERCH_CONTRACT_POLICY_SUN_H

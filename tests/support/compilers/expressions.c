@@ -1,7 +1,7 @@
 /* tests/support/compilers/expressions.c -- compares the ledger's expressions
  * with a naive evaluator, and all their answers with those of other builds.
  *
- * The naive evaluator follows run/docs/integrating/policy.md. It walks a tree,
+ * The naive evaluator follows run/docs/reference/policy.md. It walks a tree,
  * and computes with a sign and a magnitude, so it shares no idea with the code
  * that it checks. No two random numbers are drawn in one statement: C leaves
  * their order open.

@@ -1,7 +1,7 @@
 /* tests/support/compilers/sun.c -- compares the sun's events with those of
  * other builds, from pole to pole and from 1970 to 2170.
  *
- * run/docs/integrating/hours.md describes these cases, so other programs can
+ * run/docs/reference/hours.md describes these cases, so other programs can
  * check themselves.
  */
 #include <inttypes.h>

@@ -165,11 +165,11 @@ TEST(schemas_have_all_words)
 		snprintf(row, sizeof(row), "| `%s` | %d to %d |",
 			field_kinds[i].name, (int)field_kinds[i].min,
 			(int)field_kinds[i].max);
-		expect_in("run/docs/integrating/policy.md", "%s", row);
+		expect_in("run/docs/reference/policy.md", "%s", row);
 		expect_in("schemas/policy.abnf", "%%s\"%s\"",
 			field_kinds[i].name);
 	}
 	for (size_t i = 0; i < FAULT_COUNT; i++)
-		expect_in("run/docs/integrating/policy.md", "| `%s` |",
+		expect_in("run/docs/reference/policy.md", "| `%s` |",
 			fault_kinds[i].name);
 }

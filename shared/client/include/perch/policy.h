@@ -1,6 +1,6 @@
 /* perch/policy.h -- a port's hours, rules, prices and local time, and
  * operations that wait for more keys of the authority.
- * run/docs/integrating/policy.md explains them.
+ * run/docs/reference/policy.md explains them.
  *
  * The queries go to the evaluator. Without one, they return PERCH_ERR_CONFIG.
  * Its answers have no proof, but a receipt does: ask for the transaction of a

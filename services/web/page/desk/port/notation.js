@@ -1,6 +1,6 @@
 // The simple forms for hours and prices, and the texts that the ledger has for
 // them. A form only writes a text: the ledger's own parser gives it a meaning
-// (run/docs/integrating/hours.md, policy.md). A text that a form could not say
+// (run/docs/reference/hours.md, policy.md). A text that a form could not say
 // exactly is not read at all, and stays a text.
 
 export const DAYS = ["Mo", "Tu", "We", "Th", "Fr", "Sa", "Su"];
