@@ -18,7 +18,7 @@ START_S = 5  # time for an etcd that is starting
 READ_KEY = '{"key": "cGVyY2gv"}'  # perch/ in base64
 NO_ACCESS = (
     "The nodes of this script have no user and no certificates; use "
-    "--etcd new, or see run/docs/operating/configure.md"
+    "--etcd new, or see run/docs/operating/consensus.md"
 )
 
 

@@ -68,7 +68,7 @@ def status(options: Options) -> int:
 
     found = problems(cluster, roles, dir_option(options.dir) if options.dir else "")
     if not found and code != 0:
-        found = ["run/docs/operating/monitor.md, Troubleshooting, has the fix"]
+        found = ["run/docs/operating/troubleshooting.md has the fix"]
     if not found and not {"leader", *LEADERLESS_ROLES} & {*roles.values()}:
         found = ["no node leads yet; the nodes elect one within seconds"]
 

@@ -2,7 +2,7 @@
 #
 # Copy it, put in your own keys (perch-wallet key show) and give every node and
 # wallet the same bytes: their hash is the network id. See
-# run/docs/operating/configure.md.
+# run/docs/reference/genesis.md.
 perch
     name = example
     time = 2026-01-01T00:00:00Z

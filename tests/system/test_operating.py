@@ -32,7 +32,7 @@ def handbook():
     def read(name):
         return (HANDBOOK / name).read_text()
 
-    pages = re.findall(r"^\| \[.*?\]\((.*?)\)", read("README.md"), re.M)
+    pages = re.findall(r"^- \[.*?\]\((.*?)\)", read("README.md"), re.M)
     assert {*pages, "README.md"} == set(os.listdir(HANDBOOK)), pages
     pages.remove("containers.md")  # it has another network, and its own test
     return re.sub(r"^```.*?^```", "", "".join(map(read, pages)), flags=re.M | re.S)
