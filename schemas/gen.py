@@ -586,49 +586,43 @@ def doc(aliases, rules):
     def row(*cells):
         return "| " + " | ".join(str(c).replace("|", "\\|") for c in cells) + " |"
 
+    def link(rule):
+        return f"[`{rule.name}`](#{rule.name})"
+
+    def type_of(field):
+        anchor = field.item.name if isinstance(field.item, Rule) else None
+        return f"[`{field.text}`](#{anchor})" if anchor else f"`{field.text}`"
+
     lines = [row("number", "message", "signed", "in"), "|---|---|---|---|"]
     for rule in sorted(rules, key=lambda rule: rule.message):
         if rule.message:
             lines.append(
-                row(
-                    rule.message,
-                    f"`{rule.name}`",
-                    "yes" if rule.signed else "",
-                    rule.schema + ".cddl",
-                )
+                row(rule.message, link(rule), "yes" if rule.signed else "", rule.schema + ".cddl")
             )
     lines += ["", row("op.kind", "operation"), "|---|---|"]
     lines += [
-        row(rule.op, f"`{rule.name}`")
-        for rule in sorted(rules, key=lambda rule: rule.op)
-        if rule.op
+        row(rule.op, link(rule)) for rule in sorted(rules, key=lambda rule: rule.op) if rule.op
     ]
-    lines += ["", row("short name", "is", ""), "|---|---|---|"]
+    lines += ["", "## Scalar types", "", row("type", "encoding", "description"), "|---|---|---|"]
     lines += [row(f"`{name}`", f"`{a.text}`", a.comment) for name, a in aliases.items()]
     schema = None
     for rule in rules:
         if rule.schema != schema:
             schema = rule.schema
-            lines += ["", f"### {schema}.cddl"]
-        head = f"**`{rule.name}`**"
+            lines += ["", f"## {schema}.cddl"]
+        facts = [f"{rule.bytes_max} bytes at most"]
         if rule.message:
-            head += f" – message {rule.message}{', signed' if rule.signed else ''}"
+            facts.insert(0, f"Message {rule.message}{', signed' if rule.signed else ''}")
         if rule.op:
-            head += f" – operation {rule.op}"
+            facts.insert(0, f"Operation {rule.op}")
         if rule.open:
-            head += " – more fields may follow"
+            facts.append("more fields may follow")
         if rule.short:
-            head += " – without the last field if that is 0"
-        lines += [
-            "",
-            f"{head}, {rule.bytes_max} bytes at most. "
-            f"{' '.join(rule.comment + ([rule.rights] if rule.op else []))}",
-            "",
-        ]
-        lines += [row("", "field", "type", ""), "|---|---|---|---|"]
-        lines += [
-            row(i, f"`{m.name}`", f"`{m.text}`", m.comment) for i, m in enumerate(rule.fields)
-        ]
+            facts.append("without the last field if that is 0")
+        lines += ["", f"### {rule.name}", "", " ".join(rule.comment), ""]
+        lines += ["; ".join(facts) + "." + (" " + rule.rights if rule.op else ""), ""]
+        lines += [row("position", "field", "type", "description"), "|---|---|---|---|"]
+        lines += [row(i, f"`{m.name}`", type_of(m), m.comment) for i, m in enumerate(rule.fields)]
     return "\n".join(lines)
 
 

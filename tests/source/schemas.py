@@ -6,7 +6,8 @@ what they generate.
                           of protocol.md are what gen.py and the C
                           headers give, that both programs refuse bad schemas
                           with file and line, and that they do not rewrite
-                          unchanged files
+                          unchanged files; and that each type, rule and field
+                          has a description, with its unit
     schemas.py --write    write the tables
 """
 
@@ -20,8 +21,10 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "shared/po"))
+sys.path.insert(0, str(ROOT / "schemas"))
 sys.dont_write_bytecode = True
 import catalog  # noqa: E402
+import cddl  # noqa: E402
 
 GEN = ROOT / "schemas/gen.py"
 PUBLIC = ROOT / "schemas/public.py"
@@ -83,6 +86,9 @@ AGAIN = {
     "OTHER_NODE": "another node",
     "OTHER_OR_LATER": "another node, or later",
 }
+
+# The word that the description of a field of this type must have.
+UNITS = {"time": "ms", "new_time": "ms", "amount": "currency", "utc_offset": "minutes"}
 
 ENVELOPE = "envelope = [\n  body: bytes .size (0..99),\n]\n"
 # Bad schemas, and the error message of gen.py for each.
@@ -288,6 +294,30 @@ def check_pages(write):
     return problems
 
 
+def undescribed(paths):
+    """Yield a problem for each type, rule and field that lacks its description."""
+    parsed = cddl.parse(paths)
+    for name, item in {**parsed.aliases, **parsed.rules}.items():
+        if not item.comment:
+            yield f"{name} has no description; add a comment in its schema"
+    for rule in parsed.rules.values():
+        for field in rule.fields:
+            place = f"schemas/{rule.schema}.cddl:{rule.place[1]}: {rule.name}.{field.name}"
+            unit = UNITS.get(field.type_name)
+            if not field.comment:
+                yield f"{place} has no description; add a comment at the end of its line"
+            elif unit and unit not in re.findall("[a-z]+", field.comment):
+                yield f"{place} has no unit; name it in the comment ({unit})"
+
+
+def check_descriptions(folder):
+    path = Path(folder, "bare.cddl")
+    path.write_text("time = uint .le 9\nr = [\n  a: time,\n  b: time, ; items\n]\n")
+    if len(list(undescribed([path]))) != 4:
+        return ["the check of descriptions misses a planted error"]
+    return list(undescribed(CDDL))
+
+
 def check_errors(folder):
     path = Path(folder, "bad.cddl")
     problems = []
@@ -320,7 +350,7 @@ def main(arguments):
     write = arguments == ["--write"]
     problems = check_pages(write) + check_messages(write)
     with tempfile.TemporaryDirectory() as folder:
-        problems += check_errors(folder) + check_unchanged(folder)
+        problems += check_errors(folder) + check_unchanged(folder) + check_descriptions(folder)
     for problem in problems:
         print(problem)
     print(f"schemas: {'bad' if problems else 'current'}")
