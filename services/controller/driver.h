@@ -4,7 +4,7 @@
  * drone's autopilot, a sensor or a simulation. It must report only what the
  * device reports. If the device is silent, the driver reports PAD_UNKNOWN and
  * never PAD_EMPTY, because the next aircraft is sent to an empty pad.
- * run/docs/integrating/pads.md explains how to write a driver. The build finds
+ * run/docs/internals/drivers.md explains how to write a driver. The build finds
  * every file drivers/NAME/driver.c by its name, and each driver must pass the
  * tests of tests/unit/controller/pads.c.
  *

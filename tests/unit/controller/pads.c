@@ -1,6 +1,6 @@
 /* tests/unit/controller/pads.c -- the tests that every pad driver must pass:
  * the simulation, MAVLink, MQTT, a program, and the example of
- * run/docs/integrating/pads.md. For each driver, a rig (pads/rig.h) simulates
+ * run/docs/internals/drivers.md. For each driver, a rig (pads/rig.h) simulates
  * the device.
  *
  * The suite checks what the ledger relies on: a driver reports only what its

@@ -2,7 +2,7 @@
  * measures and controls. It can be written in any language.
  *
  * The program reads commands from its standard input, and prints a line with
- * the state of a pad. run/docs/integrating/pads.md ("Connect a pad") lists
+ * the state of a pad. run/docs/reference/pads/line-protocol.md lists
  * both. A state counts for FRESH_MS, and the driver asks for the next one in
  * time. So if the program hangs, ends or prints nonsense, its pads are unknown,
  * never empty.

@@ -2,8 +2,7 @@
  * has printed, such as "A occupied JA01XY".
  *
  * The line may have any bytes, because the program may have any faults.
- * run/docs/integrating/pads.md
- * ("Connect a pad") lists the words.
+ * run/docs/reference/pads/line-protocol.md lists the words.
  */
 #ifndef PERCH_CONTROLLER_DRIVERS_PROGRAM_PAD_REPORT_H
 #define PERCH_CONTROLLER_DRIVERS_PROGRAM_PAD_REPORT_H
