@@ -7,7 +7,7 @@
 #   run/check.sh            run all checks of tests/source
 #   run/check.sh layers     run one of them
 #   run/check.sh --write    renew the generated files, after a change of a
-#                           schema, an operation or a translated text
+#                           schema, an operation, a help text or a translated text
 set -u
 cd "$(dirname "$0")/.." || exit 1
 python=$(run/python.sh) || exit 1
@@ -38,6 +38,9 @@ if [ "${1:-}" = --write ]; then
 		*) bad=1 ;;
 		esac
 	done
+	# The reference has the programs' help, so it comes last.
+	run/build.sh programs && "$python" tests/source/reference.py --write ||
+		[ $? = 77 ] || bad=1
 	exit $bad
 fi
 

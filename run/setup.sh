@@ -19,6 +19,7 @@
 #                           has no geckodriver: micromamba gets it from conda-forge
 #   run/setup.sh lint       the linters of run/check.sh, into build/lint. This
 #                           needs root only if Node.js or npm is missing
+#   run/setup.sh site       MkDocs, Doxygen and TypeDoc, for run/site.sh
 #   run/setup.sh tidy       clang-tidy 14, for `run/check.sh tidy`
 #   run/setup.sh coverage   gcovr, for `run/test.sh coverage`
 #   run/setup.sh container  Podman and its helpers, for `run/test.sh container`
@@ -96,6 +97,13 @@ browsers    program:WebKitWebDriver     webkit2gtk-driver      -                
 browsers    program:Xvfb                xvfb                   -                    -
 lint        program:node                nodejs                 nodejs               nodejs
 lint        program:npm                 npm                    npm                  npm
+site        module:mkdocs               mkdocs                 -                    -
+site        debian:mkdocs-material      mkdocs-material        -                    -
+site        module:mkdocstrings         mkdocstrings           -                    -
+site        debian:python-handler       mkdocstrings-python-handlers -              -
+site        module:pymdownx             python3-pymdownx       -                    -
+site        module:black                black                  -                    -
+site        program:doxygen             doxygen                doxygen              doxygen
 container   program:podman              podman                 podman               podman
 container   program:podman-compose      podman-compose         podman-compose       podman-compose
 container   program:runc                runc                   runc                 runc
@@ -344,6 +352,7 @@ etcd) needs=etcd-server ;;
 browser) needs="browser map" ;;
 docks | container | lint | coverage) needs=$word ;;
 browsers) needs="browser browsers map" ;;
+site) needs="site lint" ;;
 tidy) wants=tidy ;;
 peers) needs="etcd-server peers" ;;
 package) needs="core $parts package" extras=speed ;;
@@ -379,6 +388,7 @@ elif [ -n "$wanted" ]; then
 fi >&2
 
 [ "$word" != lint ] || exec run/lint/install.sh
+[ "$word" != site ] || exec run/lint/install.sh --without-ruff
 if [ "$word" = browsers ] && ! command -v geckodriver >/dev/null &&
 	[ ! -x build/geckodriver/bin/geckodriver ]; then
 	command -v micromamba >/dev/null || {

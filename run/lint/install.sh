@@ -1,6 +1,7 @@
 #!/bin/sh
 # Install the linters into build/lint, for `run/setup.sh lint`. This needs no
-# root. If the pinned versions are there already, do nothing.
+# root. If the pinned versions are there already, do nothing. The manual's site
+# needs only the packages of npm, and passes --without-ruff.
 #
 # build/lint works wherever it is moved: .ci/run copies it for another user.
 set -eu
@@ -44,11 +45,11 @@ work=$(mktemp -d "$PWD/$lint/new-XXXXXX")
 trap 'rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM HUP
 
-is_pinned_ruff $lint/bin/ruff || {
+[ "${1:-}" = --without-ruff ] || is_pinned_ruff $lint/bin/ruff || {
 	echo "setup: installing ruff $ruff_version into $lint"
 	install_ruff
 }
 cmp -s run/lint/package-lock.json $lint/package-lock.json || {
-	echo "setup: installing TypeScript, ESLint and Prettier into $lint"
+	echo "setup: installing TypeScript, ESLint, Prettier and TypeDoc into $lint"
 	install_packages
 }

@@ -67,6 +67,7 @@ def metrics_while_nodes_fail():
         moments = [web.samples()]
         check_numbers(moments[0], leader, shutil.disk_usage(cluster.dir).total)
         texts = [web.get("/metrics")[1]]
+        check_reference(texts[0])
         for query in queries():  # the dashboard names metrics of perch-web
             assert names(query) <= names(texts[0]), query
         cluster.script("kill", leader)
@@ -99,6 +100,22 @@ def metrics_while_nodes_fail():
         until(web.is_well, 30, "perch-web is healthy again")
         until(late.is_well, 30, "the new one is healthy, too")
     return moments, texts
+
+
+def check_reference(text):
+    """The manual has exactly the metrics of this answer, with their labels."""
+    page = (ROOT / "run/docs/reference/metrics.md").read_text()
+    listed = {
+        name: (kind, re.findall(r"`(\w+)`", rest))
+        for name, kind, rest in re.findall(
+            r"## (?!perch_airway)(\w+)\n\n.*\n\nType: (\w+)(.*)", page
+        )
+    }
+    kinds = dict(re.findall(r"# TYPE (\w+) (\w+)", text))
+    assert kinds == {name: kind for name, (kind, _) in listed.items()}
+    for name, (_, labels) in listed.items():
+        for sample in re.findall(rf"(?m)^{name}(?:_bucket)?\b(.*)", text):
+            assert re.findall(r'(\w+)="', sample) == labels, name
 
 
 def check_numbers(samples, leader, disk):

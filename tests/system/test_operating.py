@@ -173,7 +173,9 @@ def test_every_command():
 def test_the_first_flight():
     """Without routers and autopilots, the guide leads to ports that list both
     aircraft, and to wallets that wait for them."""
-    found = steps(re.sub(r"(?ms)^```.*?^```", "", (HANDBOOK / "../flying/first-flight.md").read_text()))
+    found = steps(
+        re.sub(r"(?ms)^```.*?^```", "", (HANDBOOK / "../flying/first-flight.md").read_text())
+    )
     ports = {}
 
     def udp_port(address):

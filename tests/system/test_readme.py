@@ -153,7 +153,12 @@ def test_the_japanese_readme_is_true():
 def test_the_first_page_is_true():
     """The page starts perch-web too. A flight takes more than a minute, so it
     is left out."""
-    follow("run/docs/tutorials/start.md", "C.UTF-8", 0, skipped=("perch-wallet fly", "perch-wallet verify"))
+    follow(
+        "run/docs/tutorials/start.md",
+        "C.UTF-8",
+        0,
+        skipped=("perch-wallet fly", "perch-wallet verify"),
+    )
 
 
 def test_both_show_the_same():
