@@ -287,7 +287,8 @@ TEST(words)
 	assert_string_equal(perch_state_name(14), "unknown");
 	assert_string_equal(perch_refusal_name(1), "slot_taken");
 	assert_string_equal(perch_refusal_text(13, "ja"),
-		"予約の状態がこの操作を許しません。履歴を確かめてください");
+		"この予約か、同じ飛行のもう一方の予約が、この操作をできない状態"
+		"です。両方の状態を確かめてください");
 }
 
 /* A program that has crashed builds its transaction again, and gets a quote. */

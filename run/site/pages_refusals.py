@@ -1,0 +1,136 @@
+"""run/site/pages_refusals.py -- the pages of refusals and errors, and the
+packages' copies of the refusals' messages.
+"""
+
+import json
+import re
+import sys
+
+from page import REFERENCE, ROOT, document, escape, link_pages, read
+
+sys.path += [str(ROOT / "schemas"), str(ROOT / "shared/po")]
+import catalog
+import cddl
+
+PACKAGES = "schemas/python/perch", "schemas/javascript"
+STRING = r'"((?:[^"\\]|\\.)*)"'
+# The schemas do not list these codes for each operation that can have them.
+GENERAL = {
+    **dict.fromkeys(("role", "malformed", "rolled_back", "full"), "any operation"),
+    **dict.fromkeys(("suspended", "expired", "replay"), "a whole transaction"),
+    **dict.fromkeys(("approvals", "proposals"), "a whole transaction of the authority"),
+    "device_role": "any operation that a device signs",
+}
+RETRY = {
+    "NEVER": "does not help until the cause is removed",
+    "LATER": "can help, after a pause",
+    "OTHER_NODE": "can help at another node",
+    "OTHER_OR_LATER": "can help at another node, or after a pause",
+}
+
+
+def rows(path, macro):
+    """Return the arguments of each use of a macro: words, and joined strings."""
+    text = re.sub(r"/\*.*?\*/|\\\n|\bN_\(", "", read(path), flags=re.S)
+    text = re.sub(r'"\s+"', "", text)
+    return [
+        [string or word for string, word in re.findall(STRING + r"|(\w+)", match[1])]
+        for match in re.finditer(rf'\b{macro}\(([A-Z](?:{STRING}|[^")])*)\)', text)
+    ]
+
+
+def refusals():
+    """Return (number, code, retry, message) of each refusal."""
+    return [row[1:] for row in rows("shared/contract/refusals.def", "X")[1:]]
+
+
+def causes(macro="CAUSE"):
+    """Return the rows of causes.def by their code."""
+    found = {}
+    for name, *rest in rows("shared/contract/causes.def", macro):
+        found.setdefault(name.lower(), []).append(rest)
+    return found
+
+
+def conditions_of(text):
+    """Return {fact: its permitted values, or None for any value}."""
+    parts = (condition.partition("=") for condition in text.split())
+    return {fact: values.split("|") if sign else None for fact, sign, values in parts}
+
+
+def operations():
+    names = re.search(r"set\(SCHEMAS (.*)\)", read("CMakeLists.txt"))[1].split()
+    parser = cddl.parse([str(ROOT / f"schemas/{name}.cddl") for name in names])
+    return {name[3:]: rule for name, rule in sorted(parser.rules.items()) if rule.op}
+
+
+def notes(name):
+    parts = re.split(r"^== (\w+)\n", read(f"run/site/{name}.txt"), flags=re.M)
+    return dict(zip(parts[1::2], parts[2::2]))
+
+
+def cause_item(conditions, message, label=""):
+    names = conditions_of(conditions).get("op")
+    if names:
+        label = ", ".join(f"`{name}`" for name in names) + " – "
+    cause, fix = escape(re.sub(r"\{(\w+)\}", lambda m: m[1].upper(), message)).split("; ", 1)
+    return f"- {label}{cause}. **Fix:** {fix}."
+
+
+def refusals_page():
+    texts, specific, commands, rules = notes("refusals"), causes(), causes("COMMAND"), operations()
+    blocks = [texts["introduction"]]
+    for number, code, retry, message in sorted(refusals(), key=lambda row: row[1]):
+        if code not in texts:
+            sys.exit(f"run/site/refusals.txt: explain the refusal under a line `== {code}`")
+        items = [cause_item(*row) for row in specific.get(code, [])]
+        items.insert(0, cause_item("", message, "In general: " if items else "Message: "))
+        sources = [GENERAL[code]] if code in GENERAL else []
+        sources += [f"`{n}`" for n, rule in rules.items() if code in rule.refusals]
+        summary = [f"See `{command}`." for (command,) in commands.get(code, [])]
+        summary += [f"A retry {RETRY[retry]}.", f"Number {number}, returned for {', '.join(sources)}."]
+        blocks += [f"## {code}", texts[code], "\n".join(items), " ".join(summary)]
+    source = "run/site/refusals.txt, and refusals.def and causes.def in shared/contract"
+    return document("Refusals", source, blocks)
+
+
+def errors_page():
+    texts, shared = notes("errors"), {row[1] for row in refusals()}
+    blocks = [texts["introduction"]]
+    for name, code, retry, message in sorted(rows("shared/base/err.h", "X")[1:]):
+        summary = f"A retry {RETRY[retry]}. In libperch: `PERCH_ERR_{name}`."
+        if code in shared:
+            summary += f" In a receipt, this code is [the ledger's refusal](refusals.md#{code})."
+        sentence = link_pages(escape(message[0].upper() + message[1:]), REFERENCE) + "."
+        blocks += [f"## {code}", sentence, texts.get(code), summary]
+    return document("Errors and exit codes", "run/site/errors.txt and shared/base/err.h", blocks)
+
+
+def messages():
+    """Return [code, conditions, English, Japanese] in the order in which a client
+    tries them. The general sentence is the last row of its code."""
+    japanese = {entry.key("\4"): entry.msgstr for entry in catalog.read(ROOT / "shared/po/ja.po")}
+    specific = causes()
+    return [
+        [code, conditions_of(conditions), text, japanese.get(text) or text]
+        for _, code, _, general in refusals()
+        for conditions, text in [*specific.get(code, []), ("", general)]
+    ]
+
+
+def package_table():
+    roles = "operator", "controller", "authority"
+    signers = {
+        name: "+".join(role for role in roles if role in rule.roles)
+        for name, rule in operations().items()
+    }
+    lines = ",\n".join(json.dumps(row, ensure_ascii=False) for row in messages())
+    return f'{{\n"signers": {json.dumps(signers)},\n"messages": [\n{lines}\n]\n}}\n'
+
+
+def pages():
+    return {
+        f"{REFERENCE}/refusals.md": refusals_page(),
+        f"{REFERENCE}/errors.md": errors_page(),
+        **dict.fromkeys((f"{folder}/refusals.json" for folder in PACKAGES), package_table()),
+    }
