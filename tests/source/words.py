@@ -155,6 +155,7 @@ OTHER_SENSES = {
     "standby": (
         "run/bench/",
         "README.md",
+        "run/docs/explanation/choosing.md",
         "run/docs/internals/performance.md",
         "services/controller/drivers/mqtt/",
     ),
