@@ -1,5 +1,5 @@
 /* observer/print.c -- print events as JSON, one object a line.
- * run/docs/integrating/scripts.md lists the fields.
+ * run/docs/reference/interfaces/observer.md lists the fields.
  */
 #include "observer.h"
 

@@ -1,7 +1,7 @@
 /* monitor/describe.h -- blocks, transactions, reservations and nodes as JSON.
  *
  * Each function adds fields to the object that is open in `json`.
- * run/docs/integrating/scripts.md explains them.
+ * run/docs/reference/interfaces/observer.md explains them.
  */
 #ifndef PERCH_MONITOR_DESCRIBE_H
 #define PERCH_MONITOR_DESCRIBE_H
