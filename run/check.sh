@@ -31,7 +31,7 @@ case ${1:-} in --help | -h) usage 0 ;; esac
 bad=0
 if [ "${1:-}" = --write ]; then
 	# The vectors come first: a page that schemas.py writes quotes them.
-	for name in vectors schemas operations translations; do
+	for name in vectors schemas translations; do
 		"$python" "tests/source/$name.py" --write
 		case $? in
 		0 | 77) ;;

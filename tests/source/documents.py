@@ -21,6 +21,7 @@ INDEX = "run/docs/README.md"
 CHANGELOG = "run/CHANGELOG.md"  # it may name files of earlier releases
 ELSEWHERE = {CHANGELOG, "schemas/protocol.md", "schemas/messages.md"}
 README_LINES_MAX = 30
+GENERATED = "<!-- Generated from "  # such an index may be longer
 TOP = "services", "shared", "schemas", "tests", "run", "findings"
 ENDINGS = (".c", ".h", ".py", ".sh", ".js", ".mjs", ".cddl", ".def", ".cmake", ".md")
 MENTIONS = (
@@ -144,7 +145,7 @@ def check_places(root, pages):
 
     for path, text in pages.items():
         count = text.count("\n")
-        if path.endswith("/README.md") and count > README_LINES_MAX:
+        if path.endswith("/README.md") and count > README_LINES_MAX and GENERATED not in text:
             yield (
                 path,
                 1,

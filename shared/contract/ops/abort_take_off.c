@@ -3,9 +3,6 @@
  * Before the clearance, this is certain: no clearance can follow. After it, the
  * aircraft may be starting. So the take-off remains unreported, and its landing
  * protected, until the port reports `stayed` or `departed`.
- *
- * Needs: a take-off that has not been reported as `departed` (`airborne`,
- * `state`).
  */
 #include "contract/booking/flight.h"
 #include "contract/booking/reservation.h"

@@ -5,11 +5,6 @@
  * company could take the key that another one, or the authority, is about to
  * add. An operation with a consent never changes a device: anybody can repeat a
  * join request, or write one with a present key.
- *
- * Needs: a role that the party has (`malformed`); an end to come (`past`); a
- * device of the party and no consent, or else a new key (`exists`,
- * `key_retired`), its consent (`consent`) and a place among the party's 128
- * (`too_many_devices`).
  */
 #include "contract/state/account.h"
 #include "contract/state/former.h"

@@ -1,12 +1,6 @@
 /* contract/ops/amend.c -- `amend`: move a reservation to another time or pad.
  *
  * If the operation is refused, the reservation stays as it is.
- *
- * Needs: `held` or `confirmed`, or `occupied` to end earlier (`state`); the
- * present version (`version`); a free window, unless it only gives back the
- * rest of one that has begun; quota, if it counts more hours (`quota`); an
- * aircraft that it could reserve for (`aircraft_taken`); in the air, an end
- * within an hour (`airborne`).
  */
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"

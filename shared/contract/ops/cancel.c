@@ -2,9 +2,6 @@
  *
  * A flight needs both its take-off and its landing, so both are cancelled
  * together.
- *
- * Needs: `waitlisted`, `held` or `confirmed` (`state`); aircraft not in the air
- * (`airborne`), or [not coming](#when-two-ports-report-different-things).
  */
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"

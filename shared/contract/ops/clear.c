@@ -4,9 +4,6 @@
  * time. A reservation is only the right to a window. So every check here is
  * about this moment: which aircraft is on the pad, measured seconds ago, which
  * other aircraft may be moving, and whether the flight has a place to land.
- *
- * Needs: the port's controller, an open request, a fresh measurement and a free
- * pad; for a take-off, a landing that could be cleared.
  */
 #include "contract/booking/deadline.h"
 #include "contract/booking/flight.h"

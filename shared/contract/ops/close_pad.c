@@ -10,8 +10,6 @@
  * none of the four changes another. A second immediate closure is merged with
  * the first. A second plan is refused until the first is over, or ended. But
  * the same plan can be repeated, to handle the next reservations.
- *
- * Needs: 10 minutes' notice, or a reason (`notice`).
  */
 #include "contract/booking/divert.h"
 #include "contract/booking/flight.h"

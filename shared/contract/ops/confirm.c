@@ -2,9 +2,6 @@
  *
  * A hold expires if it is not confirmed in time. A flight's take-off and
  * landing are confirmed together.
- *
- * Needs: `held` (`state`); the present version (`version`); in time
- * (`expired`).
  */
 #include "contract/booking/deadline.h"
 #include "contract/booking/flight.h"

@@ -5,9 +5,6 @@
  * others. During its window, no other aircraft is cleared on the same approach.
  * So it has one pad for minutes, and only an aircraft that can be moving has
  * one. The port can end its window earlier (`revoke`).
- *
- * Needs: not `waitlisted` (`unknown_reservation`); an aircraft in the air,
- * [seen to leave](#several-legs), cleared or on a pad (`grounded`).
  */
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"

@@ -2,10 +2,6 @@
  *
  * Its clearance has protected its landing place already. If it left without
  * one, or the landing was booked later, this report does.
- *
- * Needs: nothing: a movement without a clearance is recorded as an incursion. A
- * report is not about a reservation that is more than 15 minutes ahead, unless
- * its aircraft may be in the air.
  */
 #include "contract/booking/fact.h"
 #include "contract/booking/flight.h"

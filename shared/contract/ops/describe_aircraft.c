@@ -3,10 +3,6 @@
  *
  * The ledger cannot weigh it. It records what the operator has signed, until
  * the authority signs a description: only the authority changes that one.
- *
- * Needs: a registered aircraft (`unregistered`); its operator or the authority
- * (`aircraft_taken`); the authority, to change its own description
- * (`authority_mass`).
  */
 #include "contract/state/aircraft.h"
 #include "contract/state/former.h"

@@ -1,7 +1,5 @@
 /* contract/ops/describe_party.c -- `describe_party`: set an operator's display
  * name and telephone number.
- *
- * Needs: that operator or the authority (`role`); a number (`telephone`).
  */
 #include "contract/state/former.h"
 #include "contract/state/mark.h"

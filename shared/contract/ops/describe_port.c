@@ -1,7 +1,5 @@
 /* contract/ops/describe_port.c -- `describe_port`: set a port's display name
  * and telephone number.
- *
- * Needs: a number (`telephone`).
  */
 #include "contract/policy/rights.h"
 #include "contract/state/former.h"

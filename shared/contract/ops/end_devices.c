@@ -3,8 +3,6 @@
  *
  * The rule goes by time, and not by signer: the thief's devices can add others.
  * Older devices stay, so their pilots fly on.
- *
- * Needs: nothing.
  */
 #include "contract/state/account.h"
 #include "gen/operations.h"

@@ -2,10 +2,6 @@
  *
  * No port sees a landing in a field, so the operator's word counts. It decides
  * only about the operator's own aircraft, and frees no pad on which one stands.
- *
- * Needs: the landing of an aircraft in the air whose take-off has no valid
- * clearance, or a window that is left over after a landing on another pad
- * (`state`).
  */
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"

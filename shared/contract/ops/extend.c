@@ -3,10 +3,6 @@
  * The reservation keeps its pad and its start. So it can be extended after its
  * start, too, and while its aircraft is on the pad. An open request for a
  * clearance stays open.
- *
- * Needs: `confirmed` or `occupied` (`state`); a later end, a day after the
- * start at most (`bad_window`); a free pad until then; quota (`quota`); in the
- * air, an end within an hour (`airborne`).
  */
 #include "contract/booking/landing.h"
 #include "contract/booking/quota.h"

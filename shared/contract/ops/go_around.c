@@ -7,8 +7,6 @@
  * No quota applies, so the new window is short and soon. It counts one
  * pad-hour, which is the least that the old one counted. Only a turnaround
  * keeps the rest of its window.
- *
- * Needs: the aircraft is in the air, or cleared to land (`state`).
  */
 #include "contract/booking/divert.h"
 #include "contract/booking/flight.h"

@@ -2,8 +2,6 @@
  *
  * A tier is a priority: a higher one displaces a lower one. The operator may
  * reserve with tiers up to this one. Its present reservations keep their tier.
- *
- * Needs: nothing.
  */
 #include "contract/state/former.h"
 #include "contract/state/mark.h"

@@ -2,10 +2,6 @@
  *
  * Some systems book a take-off and its landing in two calls. Joined, they are
  * what a pair of `reserve` would have made: if one ends, the other ends, too.
- *
- * Needs: two `confirmed` reservations without a pair, not in the air (`state`);
- * one aircraft (`aircraft`), which the operator may use if a half gets it
- * (`aircraft_taken`); one tier, and the times of a flight (`pair_time`).
  */
 #include "contract/booking/flight.h"
 #include "contract/booking/reservation.h"

@@ -1,8 +1,4 @@
 /* contract/ops/landed.c -- `landed`: an aircraft is on the pad.
- *
- * Needs: nothing: a movement without a clearance is recorded as an incursion. A
- * report is not about a reservation that is more than 15 minutes ahead, unless
- * its aircraft may be in the air.
  */
 #include <string.h>
 

@@ -4,10 +4,6 @@
  * pad, so it takes nothing from others there. This is an operation of its own,
  * because a mere early request must not start an aircraft: people may work at
  * it until its window.
- *
- * Needs: a `confirmed` take-off (`state`); its aircraft has landed on that pad,
- * which is free from now on (`too_early`); a landing that can begin earlier by
- * as much (`destination`).
  */
 #include "contract/booking/early.h"
 #include "contract/booking/flight.h"

@@ -4,8 +4,6 @@
  * The hirer reserves with its own key, so it uses its own quota and pays the
  * ports' prices. The owner can take the aircraft back at any time, but a flight
  * that has begun keeps its landing place.
- *
- * Needs: a registered aircraft (`unregistered`); its owner (`aircraft_taken`).
  */
 #include "contract/booking/divert.h"
 #include "contract/state/aircraft.h"

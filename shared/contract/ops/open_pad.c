@@ -3,8 +3,6 @@
  * Nobody ends the closure of another party, who may know of another danger.
  * A pad that is blocked after an incursion stays blocked until it is measured
  * empty.
- *
- * Needs: the signer's own closure, if the pad is closed now (`other_closure`).
  */
 #include "contract/state/freed.h"
 #include "contract/state/mark.h"

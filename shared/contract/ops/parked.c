@@ -2,8 +2,6 @@
  *
  * The port says this, because only the port loses the price of an overstay. The
  * pad remains occupied for everybody else.
- *
- * Needs: a reservation that has this aircraft on the pad (`state`).
  */
 #include "contract/booking/fact.h"
 #include "contract/booking/stay.h"

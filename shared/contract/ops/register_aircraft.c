@@ -4,11 +4,6 @@
  * Nobody else can reserve for it then, or ask for a clearance. An operator can
  * register a free aircraft for itself. The authority can register any aircraft
  * for any operator, which settles a dispute.
- *
- * Needs: a free aircraft (`aircraft_taken`) or the authority, which can decide
- * for any operator; a place among the operator's 256 (`too_many_aircraft`); the
- * authority, to end the registration of one that it has described
- * (`authority_mass`); see also `lend_aircraft`.
  */
 #include "contract/booking/divert.h"
 #include "contract/state/aircraft.h"

@@ -2,8 +2,6 @@
  *
  * The party is an operator, a controller or an observer. Its role never
  * changes.
- *
- * Needs: a new key (`exists`, `key_retired`); a new name (`name_taken`).
  */
 #include "contract/booking/window.h"
 #include "contract/rule_changes.h"

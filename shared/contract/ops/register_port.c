@@ -2,9 +2,6 @@
  *
  * All pads are open at first. The controller must be a registered party that
  * controls no other port.
- *
- * Needs: a new name (`exists`); a controller (`not_controller`) without a port
- * (`exists`).
  */
 #include <string.h>
 

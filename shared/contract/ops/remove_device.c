@@ -2,8 +2,6 @@
  *
  * The party remembers the key, so that its phone can learn what has happened,
  * and a flight log can name its label.
- *
- * Needs: a device of the signer's party (`unknown_device`).
  */
 #include "contract/state/account.h"
 #include "gen/operations.h"

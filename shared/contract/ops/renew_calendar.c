@@ -3,8 +3,6 @@
  *
  * The ledger has no secrets. It only counts, and each web server derives the
  * address from this number and its own key.
- *
- * Needs: nothing.
  */
 #include "contract/state/mark.h"
 #include "contract/state/party.h"

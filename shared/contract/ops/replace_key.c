@@ -3,9 +3,6 @@
  * This is for a key that was lost or stolen. Reservations refer to their party
  * by its index in the table, so they stay the same. Their records show the key,
  * so they are hashed again, in this block and the next ones (state/rekey.h).
- *
- * Needs: a new key (`exists`, `key_retired`); fewer than 64 earlier ones
- * (`full`).
  */
 #include "contract/booking/rehash.h"
 #include "contract/rule_changes.h"

@@ -3,8 +3,6 @@
  *
  * The report changes no reservation. It lapses unless the controller repeats
  * it, so a forgotten one does not stay.
- *
- * Needs: nothing.
  */
 #include <string.h>
 

@@ -3,8 +3,6 @@
  *
  * Nobody knows the weather when a pad is reserved. So rules about it decide
  * about clearances, with the last report.
- *
- * Needs: a measurement of the last hour (`measured`).
  */
 #include "contract/policy/clauses.h"
 #include "contract/policy/policy.h"

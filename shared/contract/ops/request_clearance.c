@@ -4,11 +4,6 @@
  * off or land. The request is open until it is answered or the aircraft moves.
  * So a clearance never answers a request from before the aircraft's last
  * movement.
- *
- * Needs: `confirmed` (`state`); a higher nonce, within its limit (`nonce`); its
- * aircraft (`aircraft`); an operator that is not suspended, or an aircraft in
- * the air (`suspended`); for a take-off, no landing that was taken away
- * (`landing_lost`).
  */
 #include "contract/booking/early.h"
 #include "contract/booking/flight.h"

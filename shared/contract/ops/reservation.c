@@ -3,8 +3,6 @@
  * This is a short form of `reserve`, from the first prototypes. The window
  * begins as soon as the port's lead time allows, and has the port's default
  * duration.
- *
- * Needs: a free window on any pad of the port.
  */
 #include "contract/booking/draft.h"
 #include "contract/booking/window.h"

@@ -3,8 +3,6 @@
  * Two of these operations can reserve a pair: the take-off and the landing of a
  * flight. If the slot is taken, the reservation can wait for it, or displace
  * one of a lower tier (priority).
- *
- * Needs: a free window.
  */
 #include <string.h>
 

@@ -3,9 +3,6 @@
  * This is for a network in which most voters have lost their disks. No quorum
  * can agree to a change then, so the authority decides. The voter that stays
  * orders this operation without the other nodes (replica/reset.c).
- *
- * Needs: a voter (`unknown_node`); the only change of nodes in its block
- * (`membership`).
  */
 #include <string.h>
 

@@ -4,9 +4,6 @@
  * overdue, or an emergency's right to block the pad. A dispute is not enough:
  * any port can raise one, and a `revoke` that was meant for a clearance may
  * arrive after its end.
- *
- * Needs: `cleared`, `contingent` in its window, or an aircraft that is [an hour
- * overdue](#when-two-ports-report-different-things) (`state`).
  */
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"

@@ -3,8 +3,6 @@
  * Each operation that the authority signs then needs that many of its keys.
  * A number above that of the existing keys is refused, because nothing could be
  * changed after that.
- *
- * Needs: the authority has that many keys (`too_few_keys`).
  */
 #include "contract/governance/approvals.h"
 

@@ -1,10 +1,6 @@
 /* contract/ops/set_engine.c -- `set_engine`: plan a change of the engine.
  *
  * The nodes report which engines they can run only after this (epoch.c).
- *
- * Needs: no `pow` before or after the change (`engine`); a height to come
- * (`past`); the weight 1 for each voter, unless the new engine is `bft`
- * (`one_vote`).
  */
 #include "contract/state/former.h"
 #include "contract/governance/epoch.h"

@@ -3,9 +3,6 @@
  *
  * The port and the authority each have a list of their own. So neither erases
  * a date of the other, and no rule of the authority reads a date of the port.
- *
- * Needs: real dates up to two years ahead, and a place among the signer's 128
- * (`holiday_date`).
  */
 #include "contract/policy/clauses.h"
 #include "contract/policy/rights.h"

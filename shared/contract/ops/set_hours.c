@@ -2,11 +2,6 @@
  *
  * They decide about later requests, as a rule does. Reservations that exist
  * stay.
- *
- * Needs: as `set_port_rule`, and no other hours of the signer for the same
- * requests (`other_hours`). Hours, rules and prices need the location
- * (`no_location`) and holidays (`no_holidays`) that they read; the authority
- * needs its own local time and location (`port_setting`).
  */
 #include "contract/policy/set.h"
 #include "gen/operations.h"

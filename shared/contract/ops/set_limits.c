@@ -1,8 +1,6 @@
 /* contract/ops/set_limits.c -- `set_limits`: let the network hold more.
  *
  * A limit never falls, because operators have planned with it.
- *
- * Needs: no limit falls, and none exceeds its maximum (`bad_limit`).
  */
 #include "contract/state/room.h"
 #include "gen/operations.h"

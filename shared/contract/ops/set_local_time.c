@@ -1,8 +1,5 @@
 /* contract/ops/set_local_time.c -- `set_local_time`: set the clock that a
  * port's rules and prices use.
- *
- * Needs: the authority, if it has hours, a rule or a price there
- * (`authority_rule`).
  */
 #include "contract/policy/clauses.h"
 #include "contract/policy/rights.h"

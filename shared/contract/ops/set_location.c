@@ -1,7 +1,4 @@
 /* contract/ops/set_location.c -- `set_location`: set the location of a port.
- *
- * Needs: the authority, if its hours, rules or prices read the sun there
- * (`authority_rule`).
  */
 #include "contract/policy/clauses.h"
 #include "contract/policy/rights.h"

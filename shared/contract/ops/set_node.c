@@ -2,8 +2,6 @@
  *
  * A block has one such change and no other transaction. The engine allows the
  * next change when this one is final (Ongaro's thesis on Raft, §4.1).
- *
- * Needs: the only change of nodes in its block; a voter stays (`membership`).
  */
 #include <string.h>
 

@@ -1,7 +1,5 @@
 /* contract/ops/set_notice.c -- `set_notice`: say until when giving a window
  * back is free. Reservations that exist keep the notice of their terms.
- *
- * Needs: 30 days at most (`malformed`).
  */
 #include "contract/policy/clauses.h"
 #include "contract/state/former.h"

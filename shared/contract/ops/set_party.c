@@ -4,8 +4,6 @@
  * facts (such as `landed`) and go-arounds. The authority is never suspended,
  * because nobody could change that again. A quota below the number of live
  * reservations prevents new ones, but ends no existing one.
- *
- * Needs: does not suspend the authority (`role`).
  */
 #include "contract/state/former.h"
 #include "contract/state/mark.h"

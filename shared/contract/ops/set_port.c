@@ -4,9 +4,6 @@
  * Reservations stay as they are. So a change is refused if it would make two of
  * them overlap. A pad keeps its position and is never removed, because records
  * of the past name it.
- *
- * Needs: no conflict of live reservations (`slot_taken`, `pad_busy`,
- * `waitlist_full`).
  */
 #include <string.h>
 

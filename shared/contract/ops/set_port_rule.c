@@ -2,11 +2,6 @@
  * own.
  *
  * The rule decides about later requests. Reservations that exist stay.
- *
- * Needs: an expression that can apply (`bad_rule`); a place among the signer's
- * 8 or 4 at one time (`too_many_rules`); the authority, to change one of its
- * own (`authority_rule`); see
- * [policy.md](../reference/policy.md#who-sets-them).
  */
 #include "contract/policy/set.h"
 #include "gen/operations.h"

@@ -2,11 +2,6 @@
  *
  * The ledger moves no money. It records the price in the receipt of a
  * reservation, so that the port and the operator can both prove it.
- *
- * Needs: an expression that can apply (`bad_rule`); a place among the signer's
- * 8 or 4 at one time (`too_many_rules`); the authority, to change one of its
- * own (`authority_rule`); one currency (`currency`); see
- * [policy.md](../reference/policy.md#who-sets-them).
  */
 #include "contract/policy/set.h"
 #include "gen/operations.h"

@@ -2,9 +2,6 @@
  * jump.
  *
  * The next block's time may then be earlier than that of this one (outage.c).
- *
- * Needs: an outage of more than 5 minutes that ended less than 5 minutes ago
- * (`no_jump`).
  */
 #include "contract/booking/outage.h"
 

@@ -1,9 +1,5 @@
 /* contract/ops/set_weight.c -- `set_weight`: set how much a voter's vote
  * counts.
- *
- * Needs: an engine whose votes have weights (`one_vote`); a voter
- * (`unknown_node`); the only change of nodes in its block (`membership`); no
- * *f* voters with a third of all votes (`unbalanced`).
  */
 #include "contract/governance/weight.h"
 

@@ -14,11 +14,6 @@
  * operation. A false proof shares a block with others, and is refused there
  * without being verified. The code is the same, because other nodes verify it
  * if the block has no other transaction by chance.
- *
- * Needs: an engine whose votes have weights (`one_vote`); two signatures in one
- * round by a voter with a weight, and a block of its own (`evidence`); at most
- * *f* voters without a weight, or the same balance as for `set_weight`
- * (`unbalanced`); the only operation of its transaction (`malformed`).
  */
 #include "contract/governance/weight.h"
 

@@ -2,9 +2,6 @@
  *
  * This undoes `join`. So a take-off can get another landing and keep its slot
  * and its id: `split`, `cancel`, `reserve` and `join` in one transaction.
- *
- * Needs: a flight whose halves are `confirmed`, and not in the air (`state`);
- * windows that do not overlap, if it names an aircraft (`aircraft_busy`).
  */
 #include "contract/booking/reservation.h"
 #include "contract/state/timetable.h"

@@ -3,9 +3,6 @@
  * The port has measured it on the pad after the clearance for its take-off was
  * over. Only this report makes the flight an ordinary reservation again, which
  * can be cancelled and displaced.
- *
- * Needs: nothing. A report is not about a reservation that is more than 15
- * minutes ahead, unless its aircraft may be in the air.
  */
 #include "contract/booking/divert.h"
 #include "contract/booking/fact.h"

@@ -4,8 +4,6 @@
  * But it can be lost, or never have existed. So the authority can end such a
  * flight, and any reservation of a suspended operator. The reason stays in the
  * block.
- *
- * Needs: a suspended operator, or an aircraft that may be in the air (`state`).
  */
 #include "contract/booking/flight.h"
 #include "contract/booking/reservation.h"

@@ -2,9 +2,6 @@
  *
  * The ledger follows the new version from a given height on. Each voter must
  * have reported that its release supports that version (`signal_version`).
- *
- * Needs: a later version that all voters support (`protocol_version`); a height
- * to come (`past`).
  */
 #include <string.h>
 

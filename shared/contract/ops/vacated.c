@@ -3,8 +3,6 @@
  * Only this operation unblocks a pad after an incursion. An overstay ends with
  * `vacated` or `departed`, never by time alone. If a pad has more aircraft on
  * record than a block can release, it stays occupied until the next report.
- *
- * Needs: nothing.
  */
 #include "contract/booking/fact.h"
 #include "contract/booking/reservation.h"

@@ -2,9 +2,6 @@
  *
  * A proposal waits for a day. Without this operation, other keys could put one
  * in force that its author has corrected since.
- *
- * Needs: a proposal that this key has signed (`no_proposal`); no other key's
- * approval.
  */
 #include "contract/governance/approvals.h"
 

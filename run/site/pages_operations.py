@@ -1,0 +1,197 @@
+"""run/site/pages_operations.py -- a reference page for each operation of the ledger.
+
+The schemas give an operation's purpose, signers, fields and refusal codes.
+operations/NAME.txt has its other sections, in Markdown:
+
+    ## Group      one of GROUPS
+    ## Rules
+    ## Refusals   lines "code: cause". common.txt has the usual cause of a code
+    ## Example    tests/system/test_manual_rules.py runs it
+
+In these texts, op_NAME becomes a link, and other links begin at the repository's root.
+"""
+
+import os
+import re
+import sys
+from pathlib import Path
+
+from page import REFERENCE, ROOT, document, link_pages, outside_code, table
+
+sys.path.insert(0, str(ROOT / "schemas"))
+import cddl  # noqa: E402
+
+FOLDER = f"{REFERENCE}/operations"
+SOURCES = "run/site/operations"
+GROUPS = (
+    "Reservations",
+    "Flights",
+    "Clearances and reports",
+    "Ports",
+    "Hours, rules and prices",
+    "Aircraft",
+    "Parties and devices",
+    "The network",
+)
+UNDECLARED = ("role", "malformed")  # any operation can have these refusals
+SIGNERS = {
+    "operator": "an operator",
+    "controller": "the port's controller",
+    "authority": "the authority",
+    "node": "a node",
+}
+INTRODUCTION = """\
+An operation is one request to the ledger. A transaction has up to 64 operations, and is atomic
+unless it asks for a result for each. [The wallet](../commands/perch-wallet.md), the desk and the
+client libraries build operations for you."""
+CONVENTIONS = """\
+## Refusals of any operation
+
+- [`role`](../refusals.md#role), [`device_role`](../refusals.md#device_role) and
+  [`suspended`](../refusals.md#suspended): the key may not sign the operation.
+- [`malformed`](../refusals.md#malformed): a field is invalid, or the protocol version in force
+  lacks the operation.
+- [`full`](../refusals.md#full): a table of the ledger, or the work for one block, is at its limit.
+- [`rolled_back`](../refusals.md#rolled_back): another operation of the transaction was refused.
+- [`expired`](../refusals.md#expired) and [`replay`](../refusals.md#replay): the transaction is
+  outside its validity, or its id was used with other content.
+- [`approvals`](../refusals.md#approvals) and [`proposals`](../refusals.md#proposals): more keys of
+  the authority must sign, or too many proposals wait.
+
+## How to read the examples
+
+alice and bob are operators, and haneda and kansai are ports. `--config` selects who signs.
+A word such as `$LANDING` stands for an id or a key that an earlier command has printed.
+Each command is granted, unless the comment below it names a refusal.
+
+A timeline has one transaction in each line: the time, the signer, the operation with its main
+fields, and after the arrow the result. R1, T1 and L1 name a reservation, a take-off and a landing.
+
+In the tables of fields, "Unix ms" means milliseconds since 1970-01-01 UTC."""
+
+
+def operations(root=ROOT):
+    """Return {name: rule of the schemas}."""
+    names = "common", "ledger", "terms", "contract", "request", "policy"
+    rules = cddl.parse([Path(root, "schemas", name + ".cddl") for name in names]).rules
+    return {name.removeprefix("op_"): rule for name, rule in rules.items() if rule.op}
+
+
+def sections(name, root=ROOT):
+    """Return {heading: text} of a source; nothing if the file is missing."""
+    path = Path(root, SOURCES, name + ".txt")
+    parts = re.split(r"(?m)^## (.*)\n", path.read_text(encoding="utf-8") if path.exists() else "")
+    return dict(zip(parts[1::2], map(str.strip, parts[2::2])))
+
+
+def causes(name, root=ROOT):
+    return dict(re.findall(r"(?m)^(\w+): (.*)", sections(name, root).get("Refusals", "")))
+
+
+def problems(name, rule, root=ROOT):
+    """Yield each way in which an operation's source disagrees with its schema."""
+    parts, own = sections(name, root), causes(name, root)
+    if not (parts.get("Group") in GROUPS and parts.get("Rules") and parts.get("Example")):
+        yield f"{name} is not documented: write its Group, Rules and Example"
+    for code in sorted(own.keys() - {*rule.refusals, *UNDECLARED}):
+        yield f"the schema of {name} has no refusal `{code}`"
+    for code in sorted(set(rule.refusals) - own.keys() - causes("common", root).keys()):
+        yield f"explain when {name} is refused with `{code}`"
+
+
+def link_operations(text):
+    return outside_code(text, lambda part: re.sub(r"\bop_(\w+)", r"[`\1`](\1.md)", part))
+
+
+def prose(text):
+    """Return a text of a source with the links of a page."""
+    relative = re.sub(r"(?<=\]\()[^)#]+", lambda path: os.path.relpath(path[0], FOLDER), text)
+    return link_operations(relative)
+
+
+def summary(name, rule, example):
+    facts = {"Signed by": " or ".join(SIGNERS[role] for role in rule.roles)}
+    if rule.devices:
+        roles = ", ".join(f"`{role}`" for role in rule.devices)
+        facts["[Device roles](../../explanation/ownership.md#devices)"] = roles
+        facts["While suspended"] = "may be signed" if rule.suspended else "refused"
+    facts["Protocol version"] = f"{rule.since} and later"
+    if commands := dict.fromkeys(re.findall(r"(?m)^perch-wallet ([\w-]+)", example)):
+        facts["Wallet commands in the example"] = ", ".join(
+            f"[`{command}`](../commands/perch-wallet.md#{command})" for command in commands
+        )
+    encoding = os.path.relpath("schemas/messages.md", FOLDER)
+    facts["Encoding"] = f"[`op_{name}`]({encoding}#op_{name}), operation {rule.op}"
+    return "\n".join(f"- **{label}:** {value}" for label, value in facts.items())
+
+
+def type_of(field):
+    item = field.item
+    if isinstance(item, cddl.Rule):
+        text = "records"
+    elif item.kind == "uint":
+        text = f"integer, 0 to {item.max}" if item.max <= 10**7 else "integer"
+    else:
+        size = item.max if item.min == item.max else f"{item.min} to {item.max}"
+        text = f"text, {size} bytes" if item.kind == "text" else f"{size} bytes"
+    return "list ({} to {}) of {}".format(*field.many, text) if field.many else text
+
+
+def field_rows(rule, prefix=""):
+    for field in rule.fields:
+        text = field.comment
+        if field.type_name in ("latitude", "longitude"):
+            text += ", as " + field.item.comment
+        elif field.type_name == "new_time":
+            text += f"; {field.item.max}: no change"
+        yield f"`{prefix}{field.name}`", type_of(field), link_operations(link_pages(text, FOLDER))
+        if isinstance(field.item, cddl.Rule):
+            yield from field_rows(field.item, f"{field.name}[].")
+
+
+def refusals(name, rule):
+    texts = causes("common") | causes(name)
+    return "\n".join(
+        f"- [`{code}`](../refusals.md#{code}): {prose(texts[code])}"
+        for code in sorted({*rule.refusals, *causes(name)})
+    )
+
+
+def operation_page(name, rule):
+    for problem in problems(name, rule):
+        sys.exit(f"{SOURCES}/{name}.txt:1: {problem}")
+
+    parts = sections(name)
+    blocks = [
+        link_operations(" ".join(rule.comment)),
+        summary(name, rule, parts["Example"]),
+        "## Rules",
+        prose(parts["Rules"]),
+        "## Example",
+        prose(parts["Example"]),
+        "See [how to read the examples](README.md#how-to-read-the-examples).",
+        "## Fields",
+        table(("field", "type", "description"), field_rows(rule)),
+        "## Refusals",
+        refusals(name, rule),
+        "See also the [refusals of any operation](README.md#refusals-of-any-operation).",
+    ]
+    return document(name, f"schemas/{rule.schema}.cddl and {SOURCES}/{name}.txt", blocks)
+
+
+def index(rules):
+    blocks = [INTRODUCTION]
+    for group in GROUPS:
+        items = [
+            f"- [`{name}`]({name}.md): {' '.join(rule.comment).split('. ')[0].rstrip('.')}."
+            for name, rule in sorted(rules.items())
+            if sections(name)["Group"] == group
+        ]
+        blocks += [f"## {group}", "\n".join(items)]
+    return document("Operations", "run/site/pages_operations.py", [*blocks, CONVENTIONS])
+
+
+def pages():
+    rules = operations()
+    made = {f"{FOLDER}/{name}.md": operation_page(name, rule) for name, rule in rules.items()}
+    return made | {f"{FOLDER}/README.md": index(rules)}
