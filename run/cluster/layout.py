@@ -216,7 +216,9 @@ def locked(directory: Path, seconds: float = 60) -> Iterator[None]:
     try:
         file = open(directory / "lock", "wb")
     except OSError:
-        raise Failure(f"cannot write {directory}/lock; whose is this directory?") from None
+        raise Failure(
+            f"cannot write {directory}/lock; check its owner, or use another --dir"
+        ) from None
     with file:
         if not try_lock(file.fileno(), seconds):
             raise Failure(f"another run/cluster.sh works in {directory}; wait for it")

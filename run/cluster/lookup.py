@@ -42,7 +42,9 @@ def only_running_cluster() -> str:
 
 
 def no_cluster(directory: Path) -> Failure:
-    return Failure(f"{directory} is no cluster's; run/cluster.sh up" + dir_option(directory))
+    return Failure(
+        f"{directory} holds no cluster; start one with run/cluster.sh up" + dir_option(directory)
+    )
 
 
 def find_directory(options: Options) -> Path:

@@ -90,13 +90,15 @@ READERS: dict[str, Reader] = {
     "--max-faulty": number(0, 5),
     "--protocol": number(1, 99),
     "--engine": matching(
-        "|".join((*ENGINES, "ordered")), "there are raft, pow, bft, etcd and compare"
+        "|".join((*ENGINES, "ordered")), "expected raft, pow, bft, etcd or compare"
     ),
     "--etcd": any_text,
     "--topology": matching("star|mesh", "expected star or mesh"),
     "--port-base": number(1024, 65535),
     "--listen": host_and_port,
-    "--phone-address": matching(r"[0-9]{1,3}(\.[0-9]{1,3}){3}", "expected one like 192.168.1.20"),
+    "--phone-address": matching(
+        r"[0-9]{1,3}(\.[0-9]{1,3}){3}", "expected an IP address like 192.168.1.20"
+    ),
     "--traffic": number(0, 99999),
     "--seconds": number(1, 99999),
     "--mine": matching("always|demand|never", "expected always, demand or never"),

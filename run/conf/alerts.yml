@@ -41,7 +41,7 @@ groups:
           summary: "{{ $labels.node }} is up, but takes no part"
           description: >-
             It stays behind, does not sign, or still recovers. Run perch-node
-            doctor there. Ask perch-observer --may-stop before you stop another.
+            doctor there. Ask perch-observer --may-stop before you stop another node.
           handbook: run/docs/operating/monitor.md#may-i-stop-this-node
 
       - alert: PerchTimeAhead
@@ -51,7 +51,8 @@ groups:
           summary: "The ledger's time is ahead: it refuses every transaction"
           description: >-
             The nodes' clocks were wrong when they made a block. The ledger is
-            {{ $value | humanizeDuration }} ahead of the clock.
+            {{ $value | humanizeDuration }} ahead of the clock. Correct the clocks;
+            then wait, or have the authority run perch-wallet set-time.
           handbook: run/docs/operating/recover.md#the-ledgers-time-is-ahead
 
       - alert: PerchReplayCacheFull
@@ -61,7 +62,8 @@ groups:
           summary: "Somebody sends too many transactions"
           description: >-
             {{ $value | humanizePercentage }} of the ledger's replay cache
-            is used. The logs of the nodes name the party.
+            is used. The logs of the nodes name the party. Ask it to send less,
+            or suspend it with perch-wallet set-party.
           handbook: run/docs/operating/monitor.md#monitor-the-network
 
       - alert: PerchLimitNear
@@ -70,7 +72,7 @@ groups:
         annotations:
           summary: "The network is near its limit of {{ $labels.of }}"
           description: >-
-            {{ $value | humanizePercentage }} are taken. The authority can
+            {{ $value | humanizePercentage }} of the limit is used. The authority can
             raise the limit: perch-wallet set-limits --{{ $labels.of }} N.
           handbook: run/docs/operating/configure.md#let-the-network-hold-more
 
@@ -148,7 +150,7 @@ groups:
           summary: "Nobody watches the Perch network"
           description: >-
             perch-web does not run, or gets no blocks. Until it does, no other
-            alert can come. Start it, and read its log.
+            alert can fire. Start it, and read its log.
           handbook: run/docs/operating/monitor.md#monitor-the-network
 
       - alert: PerchEvaluatorDown
@@ -192,7 +194,7 @@ groups:
         annotations:
           summary: "The page on {{ $labels.instance }} does not answer"
           description: >-
-            Its pilots cannot request a clearance. Send them to another page,
+            Its pilots cannot request a clearance. Send them to another perch-web,
             and start perch-web again.
           handbook: run/docs/operating/monitor.md#the-programs-that-a-landing-needs
 

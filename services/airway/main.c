@@ -52,7 +52,8 @@ static struct setting settings[] = {
 		"key file of an enrolled observer, for the connections to the "
 		"nodes (default: that of a company)"},
 	{"data", "DIR",
-		"directory for what the ledger lacks, such as descriptions",
+		"directory of the service's database, for data that is not on "
+		"the ledger, such as descriptions of ports",
 		NULL, true},
 	{"jwt-keys", "FILE",
 		"keys of the tokens' issuer: a JWKS, a JWK, or a public key in "
@@ -94,7 +95,10 @@ static struct setting settings[] = {
 	TELEMETRY_SETTING,
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"node", "NAME", "node to ask first"},
-	{"timeout", "TIME", "time until an outcome is unknown (20s)", "20s"},
+	{"timeout", "TIME",
+		"how long a call waits for the ledger before it reports an "
+		"unknown outcome, up to 4m (default: 20s)",
+		"20s"},
 	{"lang", "LANG",
 		"language of errors without Accept-Language: en or ja "
 		"(default: "
@@ -186,7 +190,7 @@ static const char *add_rescind(char *word)
 static const char *add_controller(char *word)
 {
 	if (airway.controller_count == CONTROLLER_KEYS_MAX)
-		return "one service has 64 of them at most";
+		return "too many controller keys; one service has 64 at most";
 	read_key(&airway.controllers[airway.controller_count++], word);
 	return NULL;
 }
@@ -195,7 +199,7 @@ static const char *add_alias(char *word)
 {
 	const char *uuid = strsep(&word, "=");
 	if (airway.alias_count == ALIASES_MAX)
-		return "one service has 1024 of them at most";
+		return "given too often; one service takes 1024 at most";
 	struct alias *alias = &airway.aliases[airway.alias_count++];
 	if (word == NULL || word[0] == '\0' ||
 		!uuid_read(&alias->aircraft, uuid))
@@ -217,7 +221,7 @@ static const char *add_pad_alias(char *word)
 		return "use the form OPERATOR-MAKER-101=haneda/A, with an ID "
 		       "of 100 bytes at most";
 	if (airway.pad_alias_count == ALIASES_MAX)
-		return "one service has 1024 of them at most";
+		return "given too often; one service takes 1024 at most";
 
 	for (size_t i = 0; i < airway.pad_alias_count; i++) {
 		const struct pad_alias *other = &airway.pad_aliases[i];
@@ -259,7 +263,8 @@ static void read_settings(void)
 	read_words("aircraft", " ", add_alias);
 
 	if (options_text(&options, "owner") != NULL && airway.owner == NULL)
-		options_refuse(&options, "owner", "name an ID of --company");
+		options_refuse(&options, "owner",
+			"expected one of the IDs that --company defines");
 	if (api_key != NULL &&
 		hex_decode(airway.api_key.bytes, HASH_SIZE, api_key) != ERR_OK)
 		options_refuse(&options, "api-key",
@@ -346,7 +351,7 @@ static void take_event(const struct perch_event *event)
 	dispatch_event(&airway, event);
 	identity_take(&airway, event);
 	if (event->type == PERCH_EVENT_STALLED)
-		log_warn("follow", "blocks do not come: %s",
+		log_warn("follow", "cannot fetch blocks: %s",
 			event->failure->text);
 	if (model->alarms != alarms)
 		log_error("alarm", "%s", model->alarm);

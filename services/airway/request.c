@@ -73,7 +73,8 @@ void airway_fail(struct airway_request *request)
 void airway_forbid(struct airway_request *request)
 {
 	airway_refuse(request, HTTP_FORBIDDEN,
-		TEXT(request, "this is not permitted"));
+		TEXT(request, "this reservation belongs to another company; "
+			      "use a token of that company"));
 }
 
 void airway_refuse_busy(struct airway_request *request)

@@ -49,7 +49,10 @@ static void refuse_unknown(struct airway_request *request, const char *why)
 {
 	log_info("token", "refused a call: %s", why);
 	airway_refuse(request, HTTP_UNAUTHORIZED,
-		TEXT(request, "valid credentials are needed"));
+		TEXT(request,
+			"valid credentials are needed: send a current bearer "
+			"token, or ASSET-API-Key for publicDataExtract. The "
+			"service's log has the cause"));
 }
 
 static void check_api_key(struct airway_request *request)
@@ -60,7 +63,7 @@ static void check_api_key(struct airway_request *request)
 		request->company = &request->airway->open_data;
 	else
 		refuse_unknown(
-			request, "its ASSET-API-Key does not fit --api-key");
+			request, "its ASSET-API-Key does not match --api-key");
 }
 
 static void check_token(struct airway_request *request, bool needs_owner)
@@ -85,7 +88,17 @@ static void check_token(struct airway_request *request, bool needs_owner)
 	log_info("token", "refused a call: %s does not name %s",
 		request->company == NULL ? "--company or --user" : "--owner",
 		id);
-	airway_forbid(request);
+	if (request->company == NULL)
+		airway_refuse(request, HTTP_FORBIDDEN,
+			TEXT(request,
+				"the token's operator_id is not registered "
+				"here; ask this service's administrator to add "
+				"it with --company or --user"));
+	else
+		airway_refuse(request, HTTP_FORBIDDEN,
+			TEXT(request,
+				"only the ports' owner may make this call; use "
+				"a token of the company that --owner names"));
 }
 
 /* ---- clients ---- */
@@ -243,7 +256,8 @@ static void refuse(struct http_request *http, enum http_error error)
 		airway_refuse_busy(request);
 		break;
 	case HTTP_ERROR_STOPPING:
-		ledger_give_up(request, PERCH_ERR_TIMEOUT, "the service stops");
+		ledger_give_up(request, PERCH_ERR_TIMEOUT,
+			"the service is shutting down; try again later");
 		break;
 	}
 }

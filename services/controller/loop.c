@@ -406,9 +406,9 @@ static bool is_outdated(struct loop *loop)
 	if (is_long && loop->evaluator_fault == NULL)
 		report_evaluator_fault(loop, "old_answer",
 			print_localize(loop->controller,
-				"it does not show what final blocks have "
-				"changed here, so nothing is cleared; see that "
-				"it runs and follows the nodes"));
+				"its answers lack this port's latest final "
+				"changes, so nothing is cleared; check that it "
+				"runs and follows the nodes"));
 	return is_long || !loop->reported_synced;
 }
 
@@ -646,8 +646,9 @@ static void on_timetable(struct loop *loop)
 		loop->timetable_outdated = false;
 	if (loop->has_driver &&
 		proof->port.pads_count != loop->core.port.pads_count) {
-		print_event(
-			loop, "pads", "the port has other pads now; restart");
+		print_event(loop, "pads",
+			"the port's pads have changed on the ledger; restart "
+			"this controller");
 		return;
 	}
 	if (!loop->has_driver) {
@@ -687,9 +688,9 @@ static void on_false_timetable(struct loop *loop)
 {
 	report_evaluator_fault(loop, "false_answer",
 		print_localize(loop->controller,
-			"its answer is not what the ledger proves, so nothing "
-			"is cleared on it; use another evaluator, and ask who "
-			"runs this one"));
+			"its answer does not match the ledger's proof, so "
+			"nothing is cleared on it; use another evaluator, and "
+			"tell the operator of this one"));
 	mark_outdated(loop);
 }
 
@@ -791,8 +792,8 @@ static void on_certificate(struct loop *loop, const struct perch_event *event)
 	if (perch_certificate_check(network, certificate->bytes,
 		    certificate->size, &proved) != PERCH_OK) {
 		print_event(loop, "certificate",
-			"a node shows one that does not hold; the next node is "
-			"asked");
+			"a node sent an invalid certificate; switching to the "
+			"next node");
 		perch_prefer(loop->client,
 			((size_t)event->node + 1) % network->node_count);
 		return;

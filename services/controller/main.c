@@ -39,17 +39,17 @@ static const struct setting own[] = {
 		"how long a clearance is valid, 15s to 290s (default: 60s, and "
 		"180s for a landing with the driver mavlink)"},
 	{"weather-span", "TIME",
-		"report the worst weather of this time, 1s to 30m (default: "
-		"2m)",
+		"period over which the worst measured weather is reported, 1s "
+		"to 30m (default: 2m)",
 		"2m"},
 	{"data", "DIR",
 		"directory for open orders, in PORT.pads (default: where the "
 		"key file is)"},
 	{"health-file", "FILE",
-		"empty file whose time of change is renewed every few seconds "
-		"while the controller follows the ledger and its key may "
-		"clear; use a file system in "
-		"memory, like /dev/shm"},
+		"file for health checks: its modification time is updated "
+		"every few seconds while the controller follows the ledger and "
+		"its key may clear; use a file system in memory, like "
+		"/dev/shm"},
 	{"free", "PAD",
 		"delete the open order of this pad, and exit. First stop the "
 		"controller, and check on site that nothing moves there"},
@@ -131,7 +131,8 @@ static void read_pads(struct driver_setup *setup)
 		if (size == 0 || size > PERCH_NAME_MAX ||
 			setup->pad_count == PERCH_PADS_MAX)
 			options_refuse(&options, "pads",
-				"1 to 16 names of up to 32 letters, like A,B");
+				"expected 1 to 16 names of up to 32 "
+				"characters, like A,B");
 		memcpy(setup->pads[setup->pad_count++], at, size);
 		at += size + (at[size] == ',');
 	}
@@ -145,9 +146,11 @@ static int make_fault(struct controller *controller, const char *name)
 
 	if (driver->fault == NULL)
 		options_refuse(&options, "fault",
-			"only a simulation goes wrong on demand");
+			"only simulated pads can have a fault injected; use "
+			"--driver sim");
 	if (duration_parse(options_text(&options, "for"), &how_long) != ERR_OK)
-		options_refuse(&options, "for", "a duration is like 90s or 5m");
+		options_refuse(
+			&options, "for", "expected a duration like 90s or 5m");
 	controller_open(controller);
 	for (size_t i = 0; i < controller->setup.pad_count; i++) {
 		enum err err =
@@ -206,7 +209,8 @@ static int free_pad(struct controller *controller, const char *pad)
 
 	if (data_folder() == NULL)
 		options_refuse(&options, "free",
-			"which port's orders? give its --config, or --data");
+			"the directory of the orders is unknown; give the "
+			"controller's --config, or --data");
 	for (size_t i = 0; i < record->count; i++)
 		printf("%s: %s was ordered to %s\n", record->orders[i].pad,
 			record->orders[i].movement.aircraft,
@@ -231,7 +235,7 @@ static const char *require_text(const char *name)
 
 	if (text == NULL || text[0] == '\0')
 		options_refuse(&options, name,
-			"is needed, unless with --try or --fault");
+			"is needed, except with --try or --fault");
 	return text;
 }
 
@@ -315,12 +319,14 @@ static int run(struct controller *controller)
 		config.landing_ms = controller->driver->landing_ms;
 	else if (duration_parse(length, &clearance) != ERR_OK ||
 		 clearance < CORE_CLEARANCE_MIN || clearance > 290000)
-		options_refuse(&options, "clearance", "from 15s to 290s");
+		options_refuse(&options, "clearance",
+			"expected a duration from 15s to 290s");
 	config.clearance_ms = clearance;
 	if (duration_parse(options_text(&options, "weather-span"),
 		    &config.weather_ms) != ERR_OK ||
 		config.weather_ms < 1000 || config.weather_ms > 30 * 60000)
-		options_refuse(&options, "weather-span", "from 1s to 30m");
+		options_refuse(&options, "weather-span",
+			"expected a duration from 1s to 30m");
 	snprintf(config.port, sizeof(config.port), "%s",
 		options_text(&options, "port"));
 	loop.controller = controller;

@@ -297,5 +297,5 @@ void print_evaluator_fault(
 		info.node.request, what);
 	json_text(&json, "code", code);
 	json_text(&json, "text", message);
-	end(loop->controller, &json, "not believed: %s", message);
+	end(loop->controller, &json, "answer rejected: %s", message);
 }

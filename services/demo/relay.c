@@ -381,8 +381,11 @@ int main(int argc, char **argv)
 	struct signalfd_siginfo info;
 
 	if (argc != 2 || argv[1][0] == '-') {
-		fprintf(stderr, "usage: perch-relay DIR; its files are told at "
-				"the top of services/demo/relay.c\n");
+		fprintf(stderr,
+			"usage: perch-relay DIR\nCut or delay the links of a "
+			"demo cluster, as the files DIR/links and "
+			"DIR/rules\nspecify. run/cluster.sh --chaos starts "
+			"this program.\n");
 		return 2;
 	}
 	if (chdir(argv[1]) != 0)

@@ -28,15 +28,20 @@ static struct setting settings[] = {
 	{"key", "FILE", "key file of the first wallet", NULL, true},
 	{"other", "FILE", "key file of the second wallet", NULL, true},
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
-	{"timeout", "TIME", "time until an outcome is unknown (10s)", "10s"},
-	{"rate", "TX/S", "transactions a second (1)", "1"},
+	{"timeout", "TIME",
+		"how long to wait for the outcome of a transaction (default: "
+		"10s)",
+		"10s"},
+	{"rate", "TX/S", "transactions per second (default: 1)", "1"},
 	{"max-price", "AMOUNT",
 		"agree to a port's price, and to its hourly rate, up to this "
-		"(10000)",
+		"amount (default: 10000)",
 		"10000"},
-	{"currency", "CODE", "currency of --max-price (JPY)", "JPY"},
-	{"skip", "N", "leave the next N slots of each pad to others (0)", "0"},
-	{"seed", "N", "seed of the random numbers (1)", "1"},
+	{"currency", "CODE", "currency of --max-price (default: JPY)", "JPY"},
+	{"skip", "N",
+		"leave the next N slots of each pad to others (default: 0)",
+		"0"},
+	{"seed", "N", "seed of the random numbers (default: 1)", "1"},
 	{0},
 };
 
@@ -86,7 +91,8 @@ static void make_reservation(struct traffic *traffic, struct perch_tx *tx)
 	reserve.end = reserve.start + port.duration - port.before - port.after;
 	err = perch_tx_reserve(tx, &reserve);
 	if (err != PERCH_OK) /* names from the genesis are valid */
-		options_refuse(&options, "currency", "expected one like JPY");
+		options_refuse(&options, "currency",
+			"expected a currency code like JPY");
 }
 
 static void send_one(struct traffic *traffic)
@@ -173,7 +179,8 @@ static void open_wallets(struct traffic *traffic)
 	static struct perch_network network;
 	static const char *const keys[WALLETS] = {"key", "other"};
 	const char *path = options_text(&options, "genesis");
-	char why[GENESIS_WHY + PERCH_WHY_MAX] = "it has no ports";
+	char why[GENESIS_WHY + PERCH_WHY_MAX] =
+		"the genesis has no ports to book";
 	uint8_t seed[32];
 	struct perch_config config = {
 		.network = &network,

@@ -529,13 +529,15 @@ static const char *wrong_query(const struct query *query, enum err err)
 		err == ERR_TIME)
 		return "the end is not after the start; correct the window";
 	if (query->type == MESSAGE_HISTORY_QUERY && err == ERR_LENGTH)
-		return "a reservation has 16 bytes, and a wallet 32";
+		return "expected a reservation id of 16 bytes, or a wallet key "
+		       "of 32 bytes";
 	if (query->type == MESSAGE_FLIGHT_LOG_QUERY && err == ERR_LENGTH)
 		return "name a wallet, an aircraft or a port";
 	if (query->type == MESSAGE_STATEMENT_QUERY && err == ERR_LENGTH)
 		return "name a wallet or a port";
 	if (query->type == MESSAGE_RULE_TRIAL_QUERY && err == ERR_ENCODING)
-		return "`when` is no rule; see run/docs/reference/policy.md";
+		return "`when` is not a valid rule expression; see "
+		       "run/docs/reference/policy.md";
 	return NULL;
 }
 

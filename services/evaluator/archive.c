@@ -31,9 +31,9 @@ enum {
 static const struct database_kind database_kind = {
 	.name = "archive",
 	.format = "perch-archive 8",
-	.if_found = "the next start makes the archive again from the nodes' "
+	.if_found = "the next start rebuilds the archive from the nodes' "
 		    "blocks. " ARCHIVE_KEPT,
-	.if_refused = "it is made again from the blocks",
+	.if_refused = "it is rebuilt from the blocks",
 	.if_dropped = "their blocks are executed again",
 	.open_tables_max = 200,
 	.buffer_bytes = 32 << 20,

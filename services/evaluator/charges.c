@@ -248,9 +248,9 @@ void charges_add_lines(struct archive *archive, const struct state *state,
 
 	if (transitions->dues_lost > 0)
 		log_error("statement",
-			"block %llu has %zu lines of statements more than can "
-			"be listed; the receipts of that block have their "
-			"prices",
+			"block %llu exceeds the limit of statement lines per "
+			"block, so statements lack %zu lines; take their "
+			"prices from the receipts of that block",
 			(unsigned long long)state_height(state),
 			transitions->dues_lost);
 }

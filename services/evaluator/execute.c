@@ -65,13 +65,20 @@ static enum err restore(struct evaluator *evaluator, char *why)
 {
 	enum err err = execute_load(
 		evaluator, STORED_NEWEST, archive_height(evaluator->archive));
+	if (err == ERR_NETWORK) {
+		snprintf(why, WHY_MAX,
+			"the data directory belongs to another network than "
+			"the genesis; correct the setting genesis, or use "
+			"another directory");
+		return err;
+	}
 	if (err != ERR_OK) {
 		bool moved = err != ERR_VERSION &&
 			     archive_mark_damaged(evaluator->archive);
-		snprintf(why, WHY_MAX, "the kept state does not load (%s); %s",
+		snprintf(why, WHY_MAX, "cannot load the stored state (%s); %s",
 			err_name(err),
-			moved ? "start again: it is made again from the "
-				"nodes' blocks. " ARCHIVE_KEPT
+			moved ? "start the evaluator again, which rebuilds it "
+				"from the nodes' blocks. " ARCHIVE_KEPT
 			      : "keep the data directory under another name, "
 				"and start again: a new one is made from the "
 				"nodes' blocks, and --fill adds older ones");
@@ -186,8 +193,9 @@ static void archive_block(
 
 	if (replay->transitions.lost > replay->transitions.more_max)
 		log_error("history",
-			"block %llu has more changes than can be listed; its "
-			"receipts have them",
+			"block %llu exceeds the limit of changes per block, so "
+			"the history lacks some; read them from the receipts "
+			"of that block",
 			(unsigned long long)replay->head.header.height);
 }
 

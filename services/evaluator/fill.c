@@ -135,7 +135,7 @@ static const char *take_block(struct filling *self, struct view bytes)
 
 	enum err err = block_open(&block, bytes, network);
 	if (err == ERR_NETWORK)
-		return "is of another network";
+		return "belongs to another network";
 	if (err != ERR_OK || block_verify(&block, network) != ERR_OK ||
 		block_decode(body, bytes) != ERR_OK ||
 		!block_is_whole(&block.header, body))
@@ -144,7 +144,7 @@ static const char *take_block(struct filling *self, struct view bytes)
 	bool is_last = self->tip.height + 1 == self->gap.blocks.last;
 	if (!hash_equal(&block.header.parent, &self->tip.hash) ||
 		(is_last && !hash_equal(&block.hash, &self->gap.hash)))
-		return "is of another history than the archive";
+		return "belongs to another history than the archive";
 
 	self->tip.height++;
 	self->tip.hash = block.hash;
@@ -241,10 +241,9 @@ static bool save(struct filling *self)
 	if (!signatures_wait(evaluator))
 		return false;
 	if (self->gap.sequence > self->gap.marks) {
-		log_error("fill",
-			"the gap has more changes than the history has numbers "
-			"for it; start a second evaluator with a new data "
-			"directory, and fill that one");
+		log_error("fill", "the gap has too many changes to insert into "
+				  "this archive; start a second evaluator with "
+				  "a new data directory, and fill that one");
 		return false;
 	}
 

@@ -30,11 +30,10 @@ static struct setting settings[] = {
 		NULL, true},
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"fill", "BACKUP",
-		"do not answer queries, but fill the gaps of the history, and "
-		"exit. The blocks come from this directory of `perch-node "
-		"backup`, from further ones that follow it, or else from the "
-		"nodes. The exit code is 1 if a gap "
-		"is left"},
+		"fill the gaps of the history from BACKUP, a directory that "
+		"`perch-node backup` has written, and exit. More such "
+		"directories may follow; blocks that they lack come from the "
+		"nodes. The exit code is 1 if a gap is left"},
 	{"log-level", "LEVEL",
 		"lowest level that is logged: debug, info (default), warn or "
 		"error",
@@ -155,7 +154,8 @@ static void on_stalled(struct evaluator *evaluator, enum perch_err err)
 	if (err == PERCH_ERR_RESTORED)
 		execute_restored(evaluator, &evaluator->replay);
 	else if (err != PERCH_ERR_NOT_FOUND)
-		log_warn("follow", "cannot go on: %s", perch_err_text(err));
+		log_warn("follow", "cannot fetch the next block: %s",
+			perch_err_text(err));
 	else if (next > 1)
 		log_warn("follow",
 			"no node that answers has block %llu. Start the nodes "
@@ -290,7 +290,8 @@ int main(int argc, char **argv)
 	const char *backup = options_text(&options, "fill");
 	if (backup == NULL && options.arg_count > 0)
 		options_refuse(&options, "fill",
-			"is missing before the directories of backups");
+			"missing; arguments are accepted only as backup "
+			"directories after --fill");
 	int fd = backup == NULL ? signals_open() : -1;
 
 	evaluator.self = &pair;

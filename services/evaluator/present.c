@@ -127,8 +127,8 @@ static void on_download(
 	else if (result == DOWNLOAD_NO_STATE)
 		present_close(evaluator);
 	else if (result == DOWNLOAD_REJECTED)
-		log_warn("state", "a state from the nodes is not taken: %s",
-			err == ERR_TIMEOUT ? "it arrives too slowly"
+		log_warn("state", "cannot fetch a snapshot from the nodes: %s",
+			err == ERR_TIMEOUT ? "the download timed out"
 					   : err_text(err));
 }
 

@@ -31,7 +31,7 @@ static void read_results(struct evaluator *evaluator, struct verify_job *job)
 			continue;
 		log_error("alarm",
 			"block %llu has a transaction that its wallet did not "
-			"sign. Stop granting on it and ask the nodes' "
+			"sign. Stop granting clearances, and ask the nodes' "
 			"operators who forged it",
 			(unsigned long long)job->items[i].token);
 		evaluator->alarm = ERR_ROOT;

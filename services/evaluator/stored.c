@@ -244,8 +244,8 @@ static bool publish(struct saver *saver)
 		saver->state_bytes = size;
 	else
 		log_warn("state",
-			"cannot write the snapshot of block %llu: %s; see that "
-			"the disk of the data directory has room",
+			"cannot write the snapshot of block %llu: %s; check "
+			"the free space of the data directory",
 			(unsigned long long)height, strerror(-error));
 	return error == 0;
 }

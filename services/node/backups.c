@@ -163,7 +163,7 @@ static void print_blocks(const char *path, const struct backup_blocks *blocks)
 		printf(", and none before %llu",
 			(unsigned long long)blocks->first);
 	if (blocks->time > 0) {
-		printf("\nits last block is of %s, ",
+		printf("\nits last block is from %s, ",
 			utc_format(time, blocks->time));
 		print_age(clock_wall() - blocks->time);
 	}
@@ -195,11 +195,11 @@ static bool check_current(const struct survey *survey, unsigned chain,
 		find_chain(survey, survey->self, chain);
 
 	if (survey->diagnosis.client == NULL)
-		warn("the backup may be old: no node can be asked. %s",
+		warn("the backup may be old: cannot query the nodes. %s",
 			survey->why);
 	else if (is_of_another_network(survey, blocks))
-		warn("the backup is of another network than the genesis. Check "
-		     "the settings data and genesis");
+		warn("the backup belongs to another network than the genesis. "
+		     "Check the settings data and genesis");
 	else if (blocks->tip < newest->height)
 		warn("the backup is old: %s has final blocks up to %llu, and "
 		     "this node %s. Run perch-node doctor",
@@ -296,8 +296,8 @@ static bool check_copy(const struct survey *survey, size_t index)
 
 	print_blocks(directory, &blocks);
 	if (is_of_another_network(survey, &blocks))
-		warn("%s is of another network than the genesis. Take another "
-		     "copy",
+		warn("%s belongs to another network than the genesis. Use "
+		     "another backup, or correct the setting genesis",
 			directory);
 	else if (blocks.tip < newest.height)
 		warn("%s runs, and has newer blocks, up to %llu. Do not start "

@@ -33,11 +33,14 @@ static struct setting settings[] = {
 		"it, the ledger can change to the engine etcd (default if it "
 		"is the first engine: http://127.0.0.1:2379)"},
 	{"etcd-ca", "FILE",
-		"etcd: certificate of the authority that its members have"},
-	{"etcd-cert", "FILE", "etcd: certificate of this node"},
-	{"etcd-key", "FILE", "etcd: private key of that certificate"},
+		"etcd: CA certificate that signs the certificates of etcd's "
+		"members, in PEM (default: the system's CAs)"},
+	{"etcd-cert", "FILE",
+		"etcd: TLS client certificate of this node, in PEM"},
+	{"etcd-key", "FILE", "etcd: private key of --etcd-cert, in PEM"},
 	{"etcd-user", "NAME", "etcd: user that may write below perch/"},
-	{"etcd-password", "FILE", "etcd: file with the user's password"},
+	{"etcd-password", "FILE",
+		"etcd: file with the password of --etcd-user"},
 	{"topology", "star|mesh",
 		"send transactions to the leader only (star, the default) or "
 		"to every node (mesh)",
@@ -69,12 +72,13 @@ static struct setting settings[] = {
 		"shortest election timeout in ms, 10 to 60000 (default: 500)",
 		"500"},
 	{"heartbeat", "MS",
-		"time between two heartbeats of the leader in ms, 1 to 10000; "
+		"time between two heartbeats of the leader in ms, 1 to 10000, "
+		"well below --election; "
 		"up to three times as long while idle (default: 100)",
 		"100"},
 	{"skew", "MS",
-		"how far the time of a block may be ahead of this clock, in ms "
-		"(default: 10000)",
+		"largest tolerated clock skew: how far the time of a block may "
+		"be ahead of this machine's clock, in ms (default: 10000)",
 		"10000"},
 	{"keep-gb", "N",
 		"delete the oldest blocks when all of them take more than N "
@@ -183,8 +187,8 @@ static void check_ports(void)
 				ENDPOINT_LISTEN) == NULL &&
 			parsed.port == 0)
 			options_refuse(&options, names[i],
-				"others cannot find this node without a fixed "
-				"port; use one like tcp://*:7003");
+				"other programs cannot find this node without "
+				"a fixed port; use one like tcp://*:7003");
 	}
 }
 
@@ -400,8 +404,9 @@ static int run_doctor(const struct genesis *genesis)
 static int run_backup(const struct genesis *genesis, const char *to)
 {
 	if (to == NULL || to[0] == '\0') {
-		fprintf(stderr, "perch-node: backup needs the directory that "
-				"the copy goes to\n");
+		fprintf(stderr,
+			"perch-node: backup needs the directory to copy to, "
+			"like: perch-node backup /mnt/backup\n");
 		return EXIT_USAGE;
 	}
 
@@ -416,12 +421,17 @@ static void print_failure(const char *word, enum err err, const char *why)
 	const char *fix = "";
 
 	if (err == ERR_EXISTS && strcmp(word, "restore") == 0)
-		fix = ", and it is no copy that can be restored. Nothing was "
-		      "changed. If this disk was rolled back, run perch-node "
-		      "rejoin before the start; else start the node without a "
-		      "command";
-	else if (err == ERR_EXISTS || err == ERR_NOT_FOUND ||
-		 err == ERR_DAMAGED)
+		fix = ", and it is not a copy that can be restored. Nothing "
+		      "was changed. If this disk was rolled back, run "
+		      "perch-node rejoin before the start; else start the node "
+		      "without a command";
+	else if (err == ERR_NOT_FOUND && strcmp(word, "restore") == 0)
+		fix = ", so nothing was restored. Copy the backup into the "
+		      "data directory first, or correct the setting data";
+	else if (err == ERR_NOT_FOUND)
+		fix = ". Check the setting data. A node with an empty "
+		      "directory needs no rejoin: start it without a command";
+	else if (err == ERR_EXISTS || err == ERR_DAMAGED)
 		fix = ". Nothing was changed: start the node without a command";
 	fprintf(stderr, "perch-node: %s%s\n", why, fix);
 }
@@ -446,7 +456,10 @@ static int run_command(const struct genesis *genesis, const char *word)
 	while (command < COUNT && strcmp(word, commands[command].word) != 0)
 		command++;
 	if (command == COUNT) {
-		fprintf(stderr, "perch-node: %s is no command; see --help\n",
+		fprintf(stderr,
+			"perch-node: unknown command \"%s\"; expected init, "
+			"restore, rejoin, backup or doctor. To run the node, "
+			"give no command\n",
 			word);
 		return EXIT_USAGE;
 	}
@@ -544,7 +557,9 @@ static void restart_process(char **argv)
 {
 	log_flush();
 	execv("/proc/self/exe", argv);
-	log_error("node", "cannot begin again: %s. Start it", strerror(errno));
+	log_error("node",
+		"cannot restart itself: %s. Start the node again by hand",
+		strerror(errno));
 }
 
 /* Run the command that the arguments name, in place of the node. */
@@ -555,8 +570,10 @@ static int run_arguments(struct genesis *genesis)
 	char why[GENESIS_WHY];
 
 	if (options.arg_count > 1 && !is_backup) {
-		fprintf(stderr, "perch-node: %s is said alone; see --help\n",
-			word);
+		fprintf(stderr,
+			"perch-node: unexpected argument \"%s\" after %s; name "
+			"the data directory with --data or --config\n",
+			options.args[1], word);
 		return EXIT_USAGE;
 	}
 
@@ -623,7 +640,8 @@ int main(int argc, char **argv)
 	node.waiters = waiters_new();
 
 	if (bus_open(&node.bus, &pair) != ERR_OK) {
-		fprintf(stderr, "perch-node: cannot open sockets\n");
+		fprintf(stderr, "perch-node: cannot open sockets; check the "
+				"limit of open files (ulimit -n)\n");
 		return 1;
 	}
 

@@ -41,11 +41,13 @@ static struct setting settings[] = {
 		"first block to print with --json or --follow (default: the "
 		"next new one)"},
 	{"json", NULL, "print all events as JSON lines"},
-	{"directory", "DIR", "directory of a demo cluster; the view names it"},
+	{"directory", "DIR",
+		"directory of a demo cluster, to display in the terminal view"},
 	{"page", "ADDRESS",
-		"address of the web page that shows the same; the view names "
-		"it"},
-	{"desk", "ADDRESS", "address of the booking desk; the view names it"},
+		"address of the network's web page, to display in the terminal "
+		"view"},
+	{"desk", "ADDRESS",
+		"address of the booking desk, to display in the terminal view"},
 	{"seconds", "N", "stop after N seconds (default: run until stopped)"},
 	{0},
 };
@@ -273,7 +275,9 @@ static void choose_view(struct observer *observer)
 	if (((observer->json_events & JSON_SLOT) ||
 		    (is_text && !observer->chains_only)) &&
 		monitor_execute(&observer->monitor, &replay) != ERR_OK)
-		options_refuse(&options, "genesis", "it cannot be used");
+		options_refuse(&options, "genesis",
+			"cannot build the ledger's first state from this file; "
+			"use the same genesis as the nodes");
 	observer->screen = is_text && screen_open();
 }
 

@@ -199,7 +199,7 @@ void print_event(struct observer *observer, const struct perch_event *event)
 		 (selected & JSON_STATUS))
 		print_status(observer, event);
 	else if (event->type == PERCH_EVENT_STALLED && selected != 0)
-		fprintf(stderr, "perch-observer: blocks do not come: %s\n",
+		fprintf(stderr, "perch-observer: cannot fetch blocks: %s\n",
 			event->failure->text);
 }
 

@@ -468,9 +468,9 @@ int report_status(struct observer *observer, bool as_json)
 	if (!monitor->answered)
 		return 3;
 	if (!perch_network_of(monitor->client)->settled) {
-		fprintf(stderr,
-			"perch-observer: no node says who votes now; look at "
-			"the nodes' logs if it stays so\n");
+		fprintf(stderr, "perch-observer: the nodes have not confirmed "
+				"the current set of voters; if this persists, "
+				"read the nodes' logs\n");
 		return 1;
 	}
 

@@ -6,30 +6,38 @@
 #include "service/options.h"
 #include "study.h"
 
+#define FAULT_WORD(name, word) " " word
+
 static struct setting settings[] = {
 	{"engine", "NAME", "consensus engine: raft (default), pow, bft or etcd",
 		"raft"},
-	{"seed", "S", "first seed (1)", "1"},
-	{"seeds", "N", "number of seeds to run (100)", "100"},
+	{"seed", "S", "first seed (default: 1)", "1"},
+	{"seeds", "N", "number of seeds to run (default: 100)", "100"},
 	{"nodes", "N",
-		"number of voters; 0: the seed decides. With engine pow and 15 "
-		"to 10000 nodes, measure forks and retargeting, without "
-		"ledgers",
+		"number of voters; 0 (default): the seed decides. With engine "
+		"pow and 15 to 10000 nodes, measure forks and retargeting, "
+		"without ledgers",
 		"0"},
 	{"seconds", "T",
-		"simulated seconds with faults in each run; 0: no cluster (30)",
+		"simulated seconds with faults in each run; 0: no cluster "
+		"(default: 30)",
 		"30"},
-	{"hours", "H", "simulated hours of flights before the cluster (4)",
+	{"hours", "H",
+		"simulated hours of flights before the cluster (default: 4)",
 		"4"},
 	{"mode", "NAME",
 		"live: the faults end, and all transactions must be final soon "
 		"after; harsh: the faults never end; mixed (default): the seed "
 		"decides",
 		"mixed"},
-	{"jobs", "N", "number of parallel processes (2)", "2"},
-	{"faults", "A,B", "use only these kinds of faults (all)"},
+	{"jobs", "N", "number of parallel processes (default: 2)", "2"},
+	{"faults", "A,B",
+		"inject only these kinds of faults, like crash,split (default: "
+		"all)"},
 	{"byzantine", "N",
-		"number of voters that send false messages, 0 to 2 (0)", "0"},
+		"number of voters that send false messages, 0 to 2 (default: "
+		"0)",
+		"0"},
 	{"plant", "NAME", "plant this bug; a run must find it"},
 	{"plant-all", NULL, "plant each bug in turn; the runs must find it"},
 	{"shrink", NULL, "after a failure, search for a shorter run with it"},
@@ -74,8 +82,8 @@ static int replay(const char *text)
 	char error[LAB_ERROR_MAX];
 	if (strchr(text, '=') == NULL)
 		options_refuse(&given, "replay",
-			"this is no link of the laboratory; copy it there, and "
-			"put it in single quotes");
+			"this is not a link of the laboratory; copy it there, "
+			"and put it in single quotes");
 	if (!lab_link_read(&link, error, view_text(text)))
 		options_refuse(&given, "replay", error);
 	return lab_replay(&link, options_flag(&given, "trace"),
@@ -113,15 +121,18 @@ int main(int argc, char **argv)
 			&given, "engine", "expected raft, pow, bft or etcd");
 	if (faults != NULL && !fault_parse(faults, &options.faults))
 		options_refuse(&given, "faults",
-			"services/sim/faults/fault.h has the names");
+			"expected some of these, with commas:" FAULT_LIST(
+				FAULT_WORD));
 	if (bug != NULL && !bug_find(bug, &options.bug))
 		options_refuse(&given, "plant",
-			"services/sim/faults/bug.h has the names");
+			"unknown bug; services/sim/faults/bug.h and "
+			"bug_flight.h list the names");
 
 	if (options.nodes > ENGINE_MEMBERS_MAX - 2) {
 		if (!options.engine->mines)
 			options_refuse(&given, "nodes",
-				"only engine pow can have so many");
+				"too many nodes; use 14 at most, or --engine "
+				"pow");
 		return study_run(&options);
 	}
 

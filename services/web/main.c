@@ -52,8 +52,8 @@ static struct setting settings[] = {
 		"none, except a proxy's address in a closed network"},
 	{"proxy", "ADDRESS...",
 		"address of your reverse proxy, like 127.0.0.1; its header "
-		"X-Forwarded-For is trusted, so that each of its clients gets "
-		"a share of this server"},
+		"X-Forwarded-For is trusted, so that each of its clients has "
+		"its own rate limit"},
 	{"key", "FILE",
 		"key file; needed if the genesis admits only enrolled "
 		"observers"},
@@ -78,8 +78,8 @@ static struct setting settings[] = {
 	{"control", "FILE",
 		"program that cuts links and stops nodes of a demo cluster"},
 	{"token", "TEXT",
-		"word that a viewer needs for that; the page finds it in its "
-		"address, like http://127.0.0.1:8080/#TEXT"},
+		"secret that a viewer needs to use --control; the page reads "
+		"it from its address, like http://127.0.0.1:8080/#TEXT"},
 	{"log-level", "LEVEL",
 		"lowest level that is logged: debug, info (default), warn or "
 		"error",
@@ -174,7 +174,7 @@ static void log_event(const struct perch_event *event)
 	const struct model *model = &web.monitor.model;
 	static unsigned alarms;
 	if (event->type == PERCH_EVENT_STALLED)
-		log_warn("follow", "blocks do not come: %s",
+		log_warn("follow", "cannot fetch blocks: %s",
 			event->failure->text);
 	admission_log(web.monitor.client, event);
 	log_impossible(model);

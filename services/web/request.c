@@ -119,7 +119,7 @@ bool web_has_bytes(struct http_request *request)
 	if (type != NULL && strcmp(type, "application/octet-stream") == 0)
 		return true;
 	web_refuse(request, HTTP_UNSUPPORTED_MEDIA_TYPE, "type",
-		"send the transaction as it is, with the header "
+		"send the transaction's raw bytes, with the header "
 		"`Content-Type: application/octet-stream`");
 	return false;
 }

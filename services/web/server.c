@@ -127,8 +127,8 @@ static void check_proxy(const struct http_request *request)
 
 	web->has_named_proxy = true;
 	log_warn("proxy",
-		"%s forwards requests, and all its clients have one share; if "
-		"it is your proxy, name it with --proxy",
+		"%s forwards requests, and all its clients share one rate "
+		"limit; if it is your proxy, name it with --proxy",
 		ip_print(text, request->peer));
 }
 
@@ -163,8 +163,8 @@ static void refuse(struct http_request *request, enum http_error error)
 		/* fall through */
 	case HTTP_ERROR_METHOD:
 		web_refuse(request, HTTP_METHOD_NOT_ALLOWED, "method",
-			"%.10s is not possible here; use %s", request->method,
-			request->allowed);
+			"the method %.10s is not allowed for this path; use %s",
+			request->method, request->allowed);
 		break;
 	case HTTP_ERROR_LENGTH:
 		web_refuse(request, HTTP_CONTENT_TOO_LARGE, "length",
@@ -174,19 +174,18 @@ static void refuse(struct http_request *request, enum http_error error)
 		break;
 	case HTTP_ERROR_BUSY:
 		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "busy",
-			"the server is busy, and this client has had its "
-			"share; send "
-			"fewer requests at a time, and ask again in a second");
+			"the server is busy, and this client has exceeded its "
+			"rate limit; send fewer requests at a time, and retry "
+			"in a second");
 		break;
 	case HTTP_ERROR_MEMORY:
 		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "busy",
-			"other clients have not read their answers yet; ask "
-			"again in a "
-			"second");
+			"the server's response buffers are full, because "
+			"clients read too slowly; retry in a second");
 		break;
 	case HTTP_ERROR_STOPPING:
 		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "unreachable",
-			"the server stops; ask again later");
+			"the server is shutting down; retry later");
 		break;
 	}
 }

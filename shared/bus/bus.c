@@ -239,8 +239,8 @@ static const char *parse_server(struct endpoint *out, const char *text)
 	const char *why = endpoint_parse(out, view_text(text), ENDPOINT_LISTEN);
 
 	if (why == NULL && endpoint_has_name(out))
-		return "a name tells others where to connect; listen at an "
-		       "address of this machine, or at all: tcp://*:PORT";
+		return "a host name is not allowed here; use an IP address of "
+		       "this machine, or tcp://*:PORT for all of them";
 	return why;
 }
 

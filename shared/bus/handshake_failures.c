@@ -7,13 +7,13 @@ static const char *const texts[] = {
 	[FAILURE_CLIENT_KEY] = "its key is not enrolled here; enrol it, or "
 			       "correct its settings",
 	[FAILURE_SERVER_KEY] = "it expects another key of this server, or is "
-			       "no client of Perch; correct its settings",
+			       "not a Perch client; correct its settings",
 	[FAILURE_PLACES] = "too many clients without an enrolled key are "
-			   "connected; it tries again",
-	[FAILURE_CONNECTIONS] = "its key has too many connections. Let its "
-				"program keep one",
-	[FAILURE_FULL] = "this server has no place for more connections; "
-			 "raise its LimitNOFILE to 262144, or add a server",
+			   "connected; enrol its key, or let it retry",
+	[FAILURE_CONNECTIONS] = "its key has too many connections. Make its "
+				"program reuse one connection",
+	[FAILURE_FULL] = "this server has reached its connection limit; raise "
+			 "its LimitNOFILE to 262144, or add a server",
 	[FAILURE_FRAMES] = "it sends messages of many frames, as no node does. "
 			   "If it is a node of this network, replace it",
 };

@@ -212,8 +212,8 @@ static void serve_waiting(struct proxy *proxy)
 }
 
 static const char too_often[] =
-	"is refused: it, or its IPv6 network, connects more than 200 times a "
-	"second, or more than 5 times while many others do";
+	"is refused by the rate limit: it, or its IPv6 network, connects more "
+	"than 200 times a second, or 5 times under load; reuse connections";
 
 static void accept_clients(struct proxy *proxy, struct listener *listener)
 {
@@ -449,8 +449,9 @@ static bool find_unknown_place(struct proxy *proxy, const struct client *fresh)
 	if (chosen == count)
 		return false;
 	client_disconnect(proxy, others[chosen],
-		"is cut: clients without an enrolled key need a place, and it, "
-		"or its IPv6 network, has the most of them");
+		"is disconnected: clients without an enrolled key are at their "
+		"connection limit, and it, or its IPv6 network, has the most; "
+		"enrol its key");
 	return true;
 }
 
@@ -528,7 +529,7 @@ static struct client *first_of_key(struct proxy *proxy, const struct key *key)
 	return own == NULL ? NULL : LIST_FIRST(&own->clients);
 }
 
-static const char revoked[] = "is cut: its key is no longer valid";
+static const char revoked[] = "is disconnected: its key is no longer valid";
 
 void proxy_cut_key(struct proxy *proxy, const struct key *key, size_t listener)
 {
@@ -590,8 +591,8 @@ void proxy_count_unused(struct proxy *proxy, uint32_t id, bool subscribed)
 	if (client != NULL && subscribed &&
 		++client->unused_topics > PROXY_UNUSED_TOPICS_MAX)
 		client_disconnect(proxy, client,
-			"is cut: it subscribes to much that is never "
-			"published");
+			"is disconnected: it subscribes to too many unknown "
+			"topics; correct its subscriptions");
 	else if (client != NULL && !subscribed && client->unused_topics > 0)
 		client->unused_topics--;
 	unlock(proxy);

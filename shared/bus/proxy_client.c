@@ -31,8 +31,9 @@ enum {
 	STALLED_TICKS = 8, /* seconds with a full window and no message */
 };
 
-static const char stalled[] = "is cut: as much as it may have under way "
-			      "waits, and too long";
+static const char stalled[] =
+	"is disconnected: its input buffer was full for 8 s without a complete "
+	"message being processed; it should send less at once";
 
 size_t proxy_client_index(uint32_t id)
 {
@@ -324,12 +325,14 @@ static void limit_unread(struct proxy *proxy)
 {
 	if (proxy->unread_unknown > PROXY_UNREAD_ALL_UNKNOWN)
 		client_disconnect(proxy, slowest(proxy, UNKNOWN),
-			"is cut: clients without an enrolled key do not read "
-			"their answers, and it has the most of them");
+			"is disconnected: clients without an enrolled key have "
+			"too many unread answers, and it has the most; it must "
+			"read faster");
 	else if (proxy->unread > PROXY_UNREAD_ALL)
 		client_disconnect(proxy, slowest(proxy, ENROLLED),
-			"is cut: many do not read what they asked for, and it "
-			"has the most of it");
+			"is disconnected: the buffer for all clients' unread "
+			"answers is full, and it has the most; it must read "
+			"faster");
 }
 
 /* Send the greeting of libzmq's CURVE server: signature, version and mechanism
@@ -392,7 +395,8 @@ static void on_inner(
 	}
 	if (client->out.used > unread_max) {
 		client_disconnect(proxy, client,
-			"is cut: it does not read what it asked for");
+			"is disconnected: it has too many unread answers; it "
+			"must read faster, or request less");
 		return;
 	}
 	client_update_events(proxy, client);

@@ -89,7 +89,8 @@ void resolver_open(
 	int failed = pthread_create(&thread, NULL, work, resolver);
 	pthread_sigmask(SIG_SETMASK, &before, NULL);
 	if (failed != 0) {
-		resolver->answer.failed = "no thread can be started";
+		resolver->answer.failed =
+			"cannot start a thread for the DNS lookup";
 		resolver->state = DONE;
 		return;
 	}

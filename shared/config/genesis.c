@@ -102,8 +102,9 @@ static bool read_name(
 	struct genesis_reader *reader, const char *text, struct view *out)
 {
 	if (!is_name(text))
-		return refuse_below(
-			reader, text, "a name is 1 to 32 of a-z A-Z 0-9 _ -");
+		return refuse_below(reader, text,
+			"expected a name of 1 to 32 characters: a-z A-Z 0-9 _ "
+			"-");
 	*out = copy_text(text);
 	return true;
 }
@@ -113,8 +114,8 @@ static bool read_key(
 {
 	if (strlen(text) != 2 * KEY_SIZE ||
 		hex_decode(out->bytes, KEY_SIZE, text) != ERR_OK)
-		return refuse(reader,
-			"a key is 64 hex digits (perch-wallet key show)");
+		return refuse(reader, "expected a public key of 64 hex digits, "
+				      "as perch-wallet key show prints it");
 	return !reader->checks_points || key_is_valid(out) ||
 	       refuse(reader, "not a valid Ed25519 public key");
 }
@@ -131,8 +132,8 @@ static bool read_duration(
 {
 	time_ms value;
 	if (duration_parse(text, &value) != ERR_OK)
-		return refuse(
-			reader, "a duration is like 250ms, 5s, 10m or 2h");
+		return refuse(reader,
+			"expected a duration like 250ms, 5s, 10m or 2h");
 	*out = (uint64_t)value;
 	return true;
 }
@@ -166,7 +167,7 @@ static bool read_time(
 	else if (utc_parse(text, out) != ERR_OK)
 		*out = 0;
 	return (*out > 0 && *out <= 4102444800000) ||
-	       refuse(reader, "a time is like 2026-01-31T08:30:00Z");
+	       refuse(reader, "expected a time like 2026-01-31T08:30:00Z");
 }
 
 /* Read a latitude or longitude from -limit to limit, in the units of
@@ -189,9 +190,9 @@ static bool read_degrees(struct genesis_reader *reader, const char *text,
 	}
 
 	if (!is_whole || *at != '\0' || value > limit * unit)
-		return refuse(reader,
-			"degrees are like 35.5494 or -43; a latitude is up to "
-			"90, a longitude up to 180");
+		return refuse(
+			reader, "expected degrees like 35.5494 or -43; a "
+				"latitude is up to 90, a longitude up to 180");
 	*out = is_negative ? limit * unit - value : limit * unit + value;
 	return true;
 }
@@ -215,19 +216,31 @@ static bool read_perch_item(
 		       refuse(reader, "expected 1 to 8");
 	}
 
-	if (streq(name, "name") && is_name(text))
+	if (streq(name, "name")) {
+		if (!is_name(text))
+			return refuse(reader, "expected a name of 1 to 32 "
+					      "characters: a-z A-Z 0-9 _ -");
 		snprintf(out->name, sizeof(out->name), "%s", text);
-	else if (streq(name, "observers") && streq(text, "anyone"))
-		out->observers_anyone = true;
-	else if (streq(name, "max-faulty") && is_number(text, 1))
+	} else if (streq(name, "observers")) {
+		out->observers_anyone = streq(text, "anyone");
+		if (!out->observers_anyone && !streq(text, "enrolled"))
+			return refuse(reader, "expected anyone or enrolled");
+	} else if (streq(name, "max-faulty")) {
+		if (!is_number(text, 1))
+			return refuse(
+				reader, "expected the number of Byzantine "
+					"nodes to tolerate, like 0 or 1");
 		out->max_faulty = (uint32_t)strtoul(text, NULL, 10);
-	else if (streq(name, "protocol-version") && is_number(text, 2) &&
-		 strtoul(text, NULL, 10) > 0)
+	} else if (streq(name, "protocol-version")) {
+		if (!is_number(text, 2) || strtoul(text, NULL, 10) == 0)
+			return refuse(
+				reader, "expected a version, like 1 or 2");
 		out->protocol_version = (uint8_t)strtoul(text, NULL, 10);
-	else if (!streq(name, "observers") || !streq(text, "enrolled"))
+	} else {
 		return refuse(reader,
-			"expected name, time, observers (anyone or enrolled), "
-			"max-faulty, approvals, protocol-version");
+			"unknown setting; expected name, time, observers, "
+			"max-faulty, approvals or protocol-version");
+	}
 	return true;
 }
 
@@ -251,8 +264,8 @@ static bool read_bits(
 	if (strlen(text) != 8 || hex_decode(bytes, 4, text) != ERR_OK ||
 		bytes[0] > 0x20 || bytes[0] < 4 || bytes[1] > 0x7f ||
 		(bytes[1] | bytes[2]) == 0)
-		return refuse(
-			reader, "a target in compact form is like 1e010000");
+		return refuse(reader,
+			"expected a target in compact form, like 1e010000");
 	*out = (uint32_t)bytes[0] << 24 | (uint32_t)bytes[1] << 16 |
 	       (uint32_t)bytes[2] << 8 | bytes[3];
 	return true;
@@ -302,7 +315,8 @@ static bool read_pow_item(
 	if (!read_duration(reader, text, &duration))
 		return false;
 	if (duration == 0)
-		return refuse(reader, "it must not be zero");
+		return refuse(
+			reader, "expected a duration above zero, like 2s");
 
 	if (streq(name, "interval"))
 		rules->interval_ms = (time_ms)duration;
@@ -345,9 +359,9 @@ static bool add_party(struct genesis_reader *reader, const struct zpl *entry,
 	struct genesis *out = reader->out;
 	for (size_t i = 0; i < out->party_count; i++) {
 		if (key_equal(&out->parties[i].key, &party->key))
-			return refuse(reader,
-				"this key has a role already; one key, one "
-				"role");
+			return refuse(reader, "this key has a role already; "
+					      "create a separate key for each "
+					      "role (perch-wallet key new)");
 	}
 	if (out->party_count == GENESIS_PARTIES_MAX)
 		return refuse(reader, "a genesis has at most 1024 keys; add "
@@ -421,7 +435,8 @@ static bool read_node(struct genesis_reader *reader, const struct zpl *entry)
 {
 	struct genesis *out = reader->out;
 	if (out->node_count == sizeof(out->nodes) / sizeof(out->nodes[0]))
-		return refuse(reader, "too many nodes");
+		return refuse(
+			reader, "too many nodes; a network has at most 16");
 	struct record_node *node = &out->nodes[out->node_count++];
 	node->role = 2;
 	if (!read_name(reader, entry->name, &node->name) ||
@@ -451,7 +466,8 @@ static bool read_pad(
 	if (item == NULL && *entry->value == '\0')
 		return true;
 	if (item == NULL || !streq(item->name, "group") || item->next != NULL)
-		return refuse(reader, "a pad has at most: group = NAME");
+		return refuse(reader,
+			"unknown setting; a pad takes only group = NAME");
 	return read_name(reader, item->value, &pad->group);
 }
 
@@ -533,7 +549,8 @@ static bool read_chain(struct genesis_reader *reader, const struct zpl *entry)
 	unsigned engine = engine_number(entry->value);
 
 	if (!is_name(name))
-		return refuse(reader, "a name is 1 to 32 of a-z A-Z 0-9 _ -");
+		return refuse(reader, "expected a name of 1 to 32 characters: "
+				      "a-z A-Z 0-9 _ -");
 	if (engine_number(name) != CHAINS)
 		return refuse(reader,
 			"a chain keeps its name when its engine changes, so "
@@ -595,7 +612,9 @@ static bool read_section(
 	if (streq(name, "limits"))
 		return read_items(reader, section, read_limit, &out->limits);
 	if (section->child == NULL)
-		return refuse(reader, "an unknown or empty section");
+		return refuse(reader, "unknown or empty section; a genesis has "
+				      "perch, chains, limits, pow, authority, "
+				      "nodes, ports, operators and observers");
 	return read_items(reader, section, read_entry, (void *)name);
 }
 
@@ -649,7 +668,8 @@ static bool read_all(struct genesis_reader *reader, const struct zpl *root)
 	if (out->name[0] == '\0')
 		return refuse_below(reader, "perch", "this section is missing");
 	if (out->node_count == 0)
-		return refuse_below(reader, "nodes", "at least one is needed");
+		return refuse_below(
+			reader, "nodes", "at least one node is needed");
 	if (out->chain_count == 0)
 		out->chains[out->chain_count++] =
 			(struct genesis_chain){"main", CHAIN_RAFT};

@@ -185,7 +185,8 @@ static const char *exposed(int fd, const struct stat *info)
 	if (!is_given)
 		return (info->st_mode & 077) == 0
 			       ? NULL
-			       : "others may read this key; chmod 600";
+			       : "other users may read this key file; run "
+				 "chmod 600 on it";
 	return (info->st_mode & 037) == 0
 		       ? NULL
 		       : "others may read this key; root has to give it the "
@@ -236,7 +237,8 @@ static enum err read_text(const char *path, char text[FILE_MAX], char *why)
 	if (fstat(fd, &info) != 0)
 		err = fail(ERR_IO, why, path, strerror(errno));
 	else if (!S_ISREG(info.st_mode))
-		err = fail(ERR_ENCODING, why, path, "not a file");
+		err = fail(ERR_ENCODING, why, path,
+			"not a file; give the path of the key file itself");
 	else if ((cause = exposed(fd, &info)) != NULL)
 		err = fail(ERR_MODE, why, path, cause);
 	else
@@ -250,7 +252,9 @@ static enum err read_text(const char *path, char text[FILE_MAX], char *why)
 	if (windows_is_utf16(view_of(text, (size_t)size)))
 		return fail(ERR_ENCODING, why, path, WINDOWS_UTF16);
 	if (memchr(text, '\0', (size_t)size) != NULL)
-		return fail(ERR_ENCODING, why, path, "not a text");
+		return fail(ERR_ENCODING, why, path,
+			"not a key file: it contains binary data; use a file "
+			"from perch-wallet key new");
 	end_lines(text, windows_clean(text, (size_t)size));
 	return ERR_OK;
 }
@@ -259,7 +263,9 @@ static enum err parse(const char *path, const char *text,
 	const char *passphrase, struct key *key, uint8_t seed[SEED_SIZE],
 	char *why)
 {
-	static const char *const malformed = "not a key file of this format";
+	static const char *const malformed =
+		"not a key file, or a damaged one; use a file from "
+		"perch-wallet key new, or restore its backup";
 	struct encrypted_seed encrypted;
 	size_t length = strlen(FORMAT "\n");
 
@@ -306,7 +312,8 @@ enum err keyfile_load(const char *path, const char *passphrase,
 		keypair_from_seed(&pair, seed);
 		if (!key_equal(&pair.key, &key))
 			err = fail(ERR_KEY, why, path,
-				"public key and secret do not belong together");
+				"the key file is damaged: its public key does "
+				"not match its secret; restore its backup");
 	}
 	sodium_memzero(seed, sizeof(seed));
 

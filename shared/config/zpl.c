@@ -80,7 +80,7 @@ static const char *read_value(const char **out, char *text)
 		return NULL;
 	text = after_spaces(text);
 	if (*text != '=')
-		return "a name, then perhaps \"= value\", is expected";
+		return "syntax error; expected \"name\" or \"name = value\"";
 	text = after_spaces(text + 1);
 	if (*text == '#' && text[-1] == ' ') /* czmq takes it for the value */
 		return "a value is missing before the comment";
@@ -90,7 +90,8 @@ static const char *read_value(const char **out, char *text)
 		if (end == NULL)
 			return "a quotation mark is not closed";
 		if (!is_end(end + 1))
-			return "something follows the value";
+			return "unexpected text after the value; put a value "
+			       "with spaces in double quotes";
 		text++;
 	} else {
 		end = text + strcspn(text, "#");
@@ -106,7 +107,7 @@ static const char *read_value(const char **out, char *text)
 static const char *read_line(struct zpl_reader *reader, char *line)
 {
 	if (strlen(line) > LINE_MAX_BYTES)
-		return "a line is at most 500 bytes";
+		return "the line is longer than 500 bytes";
 	for (const char *at = line; *at != '\0'; at++)
 		if ((unsigned char)*at < ' ' || *at == 0x7f)
 			return "tabs and control characters are not allowed; "
@@ -118,11 +119,11 @@ static const char *read_line(struct zpl_reader *reader, char *line)
 	if (indent % INDENT != 0 || level > reader->depth)
 		return "indent by 4 spaces, one level at a time";
 	if (level >= DEPTH_MAX)
-		return "too deep";
+		return "nested too deep; the limit is 8 levels";
 
 	char *name = line + indent, *end = name + strspn(name, NAME_BYTES);
 	if (end == name)
-		return "a name is of a-z A-Z 0-9 _ -";
+		return "a name may contain only a-z A-Z 0-9 _ -";
 	struct zpl *item = reader->unused++;
 	const char *wrong = read_value(&item->value, end);
 	*end = '\0';
@@ -173,9 +174,11 @@ static const char *check_tree(const struct zpl *item, char path[PATH_BYTES])
 			length == 0 ? "" : "/", child->name);
 
 		if (child->child != NULL && *child->value != '\0')
-			return "this has settings below it and takes no value";
+			return "a section takes no value; remove the value, or "
+			       "unindent the lines below it";
 		if (++count > ZPL_SIBLINGS_MAX)
-			return "there are too many beside it";
+			return "too many entries in this section; the limit is "
+			       "4096";
 		if (zpl_find(item, child->name) != child)
 			return "this is here twice; remove one";
 
@@ -193,7 +196,7 @@ static const char *check_encoding(char *bytes, size_t size)
 	if (windows_is_utf16(view_of(bytes, size)))
 		return WINDOWS_UTF16;
 	if (strlen(bytes) != size)
-		return "a byte 0 is in it; it is not text";
+		return "not a text file: it contains a NUL byte";
 	return windows_clean(bytes, size) == size ? NULL : WINDOWS_BYTES;
 }
 

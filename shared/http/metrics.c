@@ -23,7 +23,7 @@ static void put_server(FILE *out, const struct http_server *server)
 	const char *service = server->service.name;
 
 	put_family(out, service, "answers_total", "counter",
-		"HTTP answers, by their status code.");
+		"Number of HTTP responses, by status code.");
 	for (unsigned status = 0; status < HTTP_STATUS_MAX; status++) {
 		if (server->responses[status] > 0)
 			fprintf(out, "%s_answers_total{code=\"%u\"} %llu\n",
@@ -32,14 +32,14 @@ static void put_server(FILE *out, const struct http_server *server)
 	}
 
 	put_gauge(out, service, "connections",
-		"Open HTTP connections. At the limit, a new one evicts an idle "
-		"one.",
+		"Number of open HTTP connections. At the limit, a new "
+		"connection evicts an idle connection.",
 		server->connection_count);
 	if (server->service.streams_max > 0)
 		put_gauge(out, service, "event_readers",
-			"Readers of the event stream. At the limit, a new one "
-			"is refused, or evicts one of the client that has the "
-			"most.",
+			"Number of open event streams. At the limit, a new "
+			"stream is refused, or evicts a stream of the client "
+			"that has the most.",
 			server->stream_count);
 }
 

@@ -57,7 +57,8 @@ void evidence_event(struct monitor *monitor, const struct perch_event *event)
 			continue;
 		model_alarm(&monitor->model,
 			"%s signed two blocks at %llu of chain %u: %s and %s; "
-			"its key must be taken out of the network",
+			"ask the authority to remove that node (perch-wallet "
+			"set-node --role none)",
 			model_name(&monitor->model, &item->signer, room),
 			(unsigned long long)item->height, item->chain,
 			perch_hex(a, &item->first, 5),

@@ -39,7 +39,7 @@ static bool report_contradiction(struct model *model,
 	if (!final_block->disputed)
 		model_alarm(model,
 			"two %s final at %llu: %s %s, %s %s; stop granting "
-			"and compare these nodes",
+			"clearances and compare these nodes",
 			what, (unsigned long long)final_block->height,
 			reporter_name(model, &final_block->node, first),
 			perch_hex(a, before, 5),
@@ -225,8 +225,8 @@ static bool update_chain(struct model *model, size_t node,
 	if (!good)
 		model_alarm(model,
 			"%s has stopped: it signed a block at height %llu, and "
-			"a quorum signed another one; stop granting and read "
-			"its log",
+			"a quorum signed another one; stop granting clearances "
+			"and read its log",
 			model->nodes[node].name, (unsigned long long)height);
 
 	return check_final(model, status->chain, &model->nodes[node].key,

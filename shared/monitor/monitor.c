@@ -36,8 +36,8 @@ static void subscribe(struct monitor *monitor, size_t node)
 		monitor->client, node, PERCH_TOPIC_STATUS | PERCH_TOPIC_CHAIN);
 	if (err != PERCH_OK)
 		model_note(&monitor->model, clock_wall(), true,
-			"%s is asked only: %s", monitor->model.nodes[node].name,
-			perch_err_text(err));
+			"cannot subscribe to %s, so it is only polled: %s",
+			monitor->model.nodes[node].name, perch_err_text(err));
 }
 
 /* Update the model to the network's current nodes. */
@@ -299,7 +299,7 @@ static void on_stalled(struct monitor *monitor, enum perch_err err)
 		err == PERCH_ERR_BEHIND || err == PERCH_ERR_NOT_FOUND;
 	monitor->model.is_stale = true;
 	model_note(&monitor->model, clock_wall(), true,
-		"blocks do not come: %s", perch_err_text(err));
+		"cannot fetch blocks: %s", perch_err_text(err));
 	if (err == PERCH_ERR_RESTORED) {
 		on_restored(monitor);
 	} else if (are_deleted && monitor->replay != NULL) {

@@ -130,8 +130,8 @@ bool progress_explain(const struct model *model, char text[PROGRESS_TEXT_SIZE],
 		snprintf(text, PROGRESS_TEXT_SIZE,
 			"%s is behind: its last final block is %" PRIu64
 			", that of the others %" PRIu64
-			". Wait while its number rises; if it stays, read that "
-			"node's log",
+			". Wait while its height rises; if it does not, read "
+			"that node's log",
 			node->name, node->chains[model->chain].final_height,
 			model->confirmed);
 	else if (strcmp(fault, "mute") == 0)
@@ -336,7 +336,8 @@ bool progress_may_stop(const struct model *model, char text[PROGRESS_TEXT_SIZE],
 			votes, needed);
 		add_missing(model, text, network, node);
 	} else if (!network->settled) {
-		add(text, "too few nodes confirm who votes. Ask again");
+		add(text, "too few nodes confirm the current set of voters. "
+			  "Try again");
 	} else if (progress_is_stalled(model)) {
 		add(text, PROGRESS_STALLED_TEXT);
 	} else if (!can_agree(model, network, node)) {

@@ -96,8 +96,9 @@ static void on_subscribe(struct mosquitto *client, void *self, int id,
 	for (size_t i = 0; i < (size_t)count && i < b->topic_count; i++) {
 		if (granted[i] == REFUSED_TOPIC)
 			log_warn("mqtt",
-				"the broker refuses the topic %s; let this "
-				"user read it",
+				"the broker refuses the topic %s; give "
+				"mqtt-user read access to it in the broker's "
+				"ACL",
 				b->topics[i]);
 	}
 	log_info("mqtt", "connected to %s", b->address);
@@ -124,8 +125,9 @@ static void on_message(struct mosquitto *client, void *self,
 
 	if (message->payloadlen > BROKER_MESSAGE_MAX) {
 		log_warn("mqtt",
-			"a message of %d bytes is too long, and dropped",
-			message->payloadlen);
+			"dropped a message of %d bytes: it is too long; the "
+			"limit is %d",
+			message->payloadlen, BROKER_MESSAGE_MAX);
 		return;
 	}
 
@@ -153,7 +155,7 @@ static void log_failure(struct broker *b, int code)
 						   : mosquitto_strerror(code));
 	if (strcmp(b->why, b->logged) != 0)
 		log_warn("mqtt",
-			"no link to the broker %s (%s); see that it runs, "
+			"no link to the broker %s (%s); check that it runs, "
 			"and check mqtt-broker, mqtt-user, mqtt-password, "
 			"mqtt-ca, mqtt-cert and mqtt-key",
 			b->address, b->why);
@@ -275,7 +277,7 @@ static void set_user(struct broker *b, const struct options *options)
 
 	if (mosquitto_username_pw_set(b->client, user,
 		    path == NULL ? NULL : password) != MOSQ_ERR_SUCCESS)
-		options_refuse(options, "mqtt-user", "is no valid UTF-8");
+		options_refuse(options, "mqtt-user", "is not valid UTF-8");
 	explicit_bzero(password, sizeof(password));
 }
 
@@ -297,7 +299,8 @@ static const char *tls_file(
 			"needs TLS: let mqtt-broker begin with mqtts://");
 	if (file != NULL && access(file, R_OK) != 0)
 		options_refuse(options, setting,
-			"name a readable file in the format PEM");
+			"cannot read this file; name a readable file in the "
+			"format PEM");
 	return file;
 }
 

@@ -25,13 +25,13 @@ enum {
 	{"mqtt-broker", "URL", \
 		"MQTT broker, like mqtts://broker.example:8883 (TLS) or " \
 		"mqtt://127.0.0.1:1883"}, \
-	{"mqtt-user", "NAME", "user at the broker"}, \
-	{"mqtt-password", "FILE", "file with this user's password"}, \
+	{"mqtt-user", "NAME", "user name at the MQTT broker"}, \
+	{"mqtt-password", "FILE", "file with the password of --mqtt-user in its first line"}, \
 	{"mqtt-ca", "FILE", \
-		"certificates that sign the broker's (default: the system's)"}, \
+		"CA certificates that sign the broker's certificate, in PEM (default: the system's CAs)"}, \
 	{"mqtt-cert", "FILE", \
-		"this client's certificate, if the broker asks for one"}, \
-	{"mqtt-key", "FILE", "key of that certificate, without a passphrase"}
+		"TLS client certificate in PEM, if the broker requires one"}, \
+	{"mqtt-key", "FILE", "private key of --mqtt-cert in PEM, without a passphrase"}
 #define TELEMETRY_SETTING \
 	{"mqtt-telemetry", "TOPIC", \
 		"topic of the ports' telemetry. A level + stands for each " \

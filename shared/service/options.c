@@ -65,8 +65,10 @@ static void take_argument(struct options *options, const char *word)
 	CHECK(options->args_max <= OPTIONS_ARGS_MAX);
 	if (options->arg_count == options->args_max)
 		options_refuse(options, word,
-			options->args_max == 0 ? "no such word"
-					       : "one word too many");
+			options->args_max == 0 ? "unexpected argument; this "
+						 "command takes only options"
+					       : "too many arguments; put a "
+						 "value with spaces in quotes");
 	options->args[options->arg_count++] = word;
 }
 
@@ -238,13 +240,13 @@ static void take_setting(struct options_parser *parser, zconfig_t *item)
 			zconfig_name(item));
 	if (zconfig_child(item) != NULL)
 		refuse_file(parser, setting->name,
-			"nothing belongs below it; begin the next line without "
-			"spaces");
+			"the next line is indented; remove its leading spaces");
 
 	size_t index = (size_t)(setting - parser->options->settings);
 	bool again = parser->written[index];
 	if (again && !repeats(setting))
-		refuse_file(parser, setting->name, "is there twice");
+		refuse_file(parser, setting->name,
+			"given twice; remove the duplicate");
 	parser->written[index] = true;
 
 	if (setting->given)
@@ -269,7 +271,9 @@ static void read_text(
 	if (windows_is_utf16(view_of(text, size)))
 		refuse_file(parser, NULL, WINDOWS_UTF16);
 	if (size == FILE_SIZE_MAX || memchr(text, '\0', size) != NULL)
-		refuse_file(parser, NULL, "not a text of at most 64 KiB");
+		refuse_file(parser, NULL,
+			"not a text file of at most 64 KiB; check the path of "
+			"--config");
 	text[windows_clean(text, size)] = '\0';
 }
 

@@ -135,7 +135,9 @@ static int pass_key(struct parties *parties, struct bus *bus,
 		if (err == ERR_OK)
 			bus_put_key(bus, key);
 		else
-			log_warn("party", "a key cannot be used: %s",
+			log_warn("party",
+				"an enrolled key is invalid, so its owner "
+				"cannot connect: %s",
 				err_text(err));
 		return work + KEY_WORK;
 	}

@@ -28,10 +28,15 @@ void limits_set(void)
 					 ? limit.rlim_max
 					 : BUS_DESCRIPTORS;
 		if (setrlimit(RLIMIT_NOFILE, &limit) != 0)
-			log_warn("limits", "cannot open more files");
+			log_warn("limits",
+				"cannot raise the limit of open files, so "
+				"fewer clients can connect; raise it with "
+				"ulimit -n, or LimitNOFILE of systemd");
 	}
 	if (prctl(PR_SET_DUMPABLE, 0) != 0)
-		log_warn("limits", "a crash may write keys into a core file");
+		log_warn("limits",
+			"cannot disable core dumps, so a crash may write keys "
+			"into a core file; set ulimit -c 0");
 }
 
 int signals_open(void)

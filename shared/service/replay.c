@@ -178,7 +178,8 @@ enum err replay_block(struct replay *replay, struct view bytes,
 	enum err err = block_open(block, bytes, &replay->genesis->network);
 	if (err != ERR_OK) {
 		snprintf(alarm, REPLAY_ALARM_MAX,
-			"a final block does not open: %s", err_text(err));
+			"cannot decode or verify a final block: %s",
+			err_text(err));
 		return err;
 	}
 
@@ -190,16 +191,18 @@ enum err replay_block(struct replay *replay, struct view bytes,
 			"one",
 			(unsigned long long)block->header.height);
 	else if (err != ERR_OK)
-		what = err == ERR_ROLE ? "its proposer may not propose"
-				       : err_text(err);
+		what = err == ERR_ROLE
+			       ? "its proposer is not allowed to propose blocks"
+			       : err_text(err);
 	else if (violation_in_block(&replay->recent, replay->state, block,
 			 &replay->transitions, &replay->violation))
 		report_violation(replay, alarm);
 
 	if (what != NULL)
 		snprintf(alarm, REPLAY_ALARM_MAX,
-			"block %llu (%.10s) by %.10s is not what it says: %s. "
-			"Stop granting on it and compare the nodes' releases",
+			"block %llu (%.10s) by %.10s failed verification: %s. "
+			"Stop granting clearances, and compare the nodes' "
+			"releases",
 			(unsigned long long)block->header.height,
 			hex_encode(hash, view_of(&block->hash, HASH_SIZE)),
 			hex_encode(proposer,

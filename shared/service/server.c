@@ -23,7 +23,7 @@ static void send_envelope(struct server *server, const struct origin *origin,
 	 * send its request again. */
 	enum err err = bus_answer(server->socket, &to, frames, 2);
 	if (err != ERR_OK)
-		log_debug("request", "an answer was not taken: %s",
+		log_debug("request", "cannot deliver an answer to a client: %s",
 			err_name(err));
 }
 

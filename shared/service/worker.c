@@ -157,8 +157,9 @@ static void join(pthread_t thread)
 	int failed = JOIN(thread, &at);
 	if (failed == ETIMEDOUT) {
 		log_error("worker",
-			"a thread has not ended in %d s, probably for the "
-			"disk; check it (dmesg). The process ends without it",
+			"a worker thread did not stop within %d s, probably "
+			"because the disk hangs; check the disk (dmesg). The "
+			"process exits anyway",
 			STOP_MS_MAX / 1000);
 		log_flush();
 		_exit(1);

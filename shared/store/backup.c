@@ -65,7 +65,8 @@ static void explain_copy(
 	snprintf(why, BACKUP_WHY, "%.120s cannot be copied to %.120s: %.50s%s",
 		backup->directory, backup->to, strerror(error),
 		error == ENOSPC || error == EDQUOT
-			? ". The last backup is as it was; make room there"
+			? ". The last backup is unchanged; free space on that "
+			  "disk"
 			: "");
 }
 
@@ -246,8 +247,8 @@ static enum err explain_damage(
 	if (is_joined && bad <= last->acked + 1 &&
 		last->generation != backup->vote.generation)
 		snprintf(why, BACKUP_WHY,
-			"the node's log has begun anew after block %llu, and "
-			"does not continue the one in %.120s. " KEEP_IT,
+			"the node's log was reset after block %llu, and does "
+			"not continue the one in %.120s. " KEEP_IT,
 			(unsigned long long)deleted, backup->to);
 	else
 		snprintf(why, BACKUP_WHY,
@@ -563,7 +564,7 @@ static enum err open_last(struct backup *backup, char why[BACKUP_WHY])
 		snprintf(why, BACKUP_WHY,
 			"%.120s has a log, an index or snapshots, but no valid "
 			"log/" VOTE
-			": it is no backup, or a damaged one. " KEEP_IT,
+			": it is not a backup, or is damaged. " KEEP_IT,
 			to);
 		return ERR_EXISTS;
 	}
@@ -575,7 +576,8 @@ static enum err open_last(struct backup *backup, char why[BACKUP_WHY])
 	if (!vote->must_recover || vote->backup.round == 0 ||
 		is_same_directory(backup->last.log.fd, backup->from.log.fd)) {
 		snprintf(why, BACKUP_WHY,
-			"%.120s has the log of a node, and no backup. " KEEP_IT,
+			"%.120s is the data directory of a node, not a "
+			"backup. " KEEP_IT,
 			to);
 		return ERR_EXISTS;
 	}
@@ -647,7 +649,7 @@ static enum err set_aside(
 	if (made == 0 && sync_parent_directory(aside) &&
 		rename(from, to) == 0 && sync_parent_directory(from))
 		return replace(backup, aside, "log", why);
-	snprintf(why, BACKUP_WHY, "%.120s cannot be made: %.50s", aside,
+	snprintf(why, BACKUP_WHY, "cannot create %.120s: %.50s", aside,
 		strerror(errno));
 	return ERR_IO;
 }
@@ -723,7 +725,9 @@ enum err backup_verify(
 	uint64_t bad;
 
 	if (!has_entry(directory, "log/" VOTE)) {
-		snprintf(why, BACKUP_WHY, "%.120s has no log", directory);
+		snprintf(why, BACKUP_WHY,
+			"%.120s has no log of blocks; check the path",
+			directory);
 		return ERR_NOT_FOUND;
 	}
 

@@ -179,16 +179,16 @@ static enum err check_tail(struct opening *opening, struct segment_walk *walk,
 
 	opening->dirty = info.dirty;
 	if (info.durable >= next)
-		return damaged(
-			opening, next, "it does not hold, and later blocks do");
+		return damaged(opening, next,
+			"it is invalid, but later blocks are valid");
 	switch (info.tail) {
 	case TAIL_EMPTY:
 	case TAIL_OLD:
 	case TAIL_TORN:
 		return ERR_OK;
 	case TAIL_ROT:
-		return damaged(opening, next,
-			"what is there does not match its checksum");
+		return damaged(
+			opening, next, "its data does not match its checksum");
 	case TAIL_UNREADABLE:
 		return damaged(opening, next,
 			"the file ends too early or cannot be read");
@@ -236,7 +236,7 @@ static enum err walk_segment(struct opening *opening, struct segment_walk *walk,
 		return io_error(opening, walk->file);
 	if (!segment_walk_head(walk, segment, !first)) {
 		err = damaged(opening, next,
-			"the head of its file does not match its checksum");
+			"the header of its file does not match its checksum");
 		goto out;
 	}
 	if (!opening->whole)
@@ -309,7 +309,7 @@ static enum err walk_segments(struct opening *opening, size_t from)
 	free(walk.window);
 	if (!err && log->tip < data->acked)
 		err = damaged(opening, log->tip + 1,
-			"it was acknowledged and is not there");
+			"it was acknowledged, but is missing");
 	return err;
 }
 
@@ -393,16 +393,17 @@ static enum err finish(struct opening *opening, enum err err, char why[200])
 		return ERR_OK;
 	if (err == ERR_EXISTS || err == ERR_NOT_FOUND)
 		snprintf(why, 200, "%s: there is %s", disk.where,
-			err == ERR_EXISTS ? "a log already" : "no log");
+			err == ERR_EXISTS ? "a block log already"
+					  : "no block log");
 	else if (err == ERR_DAMAGED && opening->bad == 0)
 		snprintf(why, 200,
-			"%s: %s; repair begins the log anew, and the node must "
-			"not vote before it has recovered",
+			"%s: %s; repair clears the log, and the node must not "
+			"vote until it has recovered",
 			disk.where, opening->what);
 	else if (err == ERR_DAMAGED)
 		snprintf(why, 200,
-			"%s: block %" PRIu64 ": %s; repair cuts the log there, "
-			"then peers give the rest",
+			"%s: block %" PRIu64 ": %s; repair truncates the log; "
+					     "the rest comes from peers",
 			disk.where, opening->bad, opening->what);
 	else
 		snprintf(why, 200, "%s: cannot be read or written: %s",

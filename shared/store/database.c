@@ -69,8 +69,8 @@ bool database_mark_damaged(const struct database *database)
 _Noreturn static void stop(
 	const struct database *database, const char *action, const char *error)
 {
-	const char *fix = "make room, or check the disk (dmesg, "
-			  "smartctl) and the rights of its files";
+	const char *fix = "free disk space, or check the disk (dmesg, "
+			  "smartctl) and the file permissions";
 
 	if (is_damage(error)) {
 		fix = database->kind->if_found;
@@ -375,7 +375,7 @@ static enum err refuse(
 	const char *cause = strrchr(error, ':');
 
 	snprintf(why, 200,
-		"%.80s%.70s; make room, or check the disk and its rights",
+		"%.80s%.70s; check free space, the disk and permissions",
 		database->where, cause ? cause : "");
 	return ERR_IO;
 }

@@ -59,10 +59,11 @@ enum err directory_lock(struct directory *out, const char *parent,
 	int top = open_or_create(AT_FDCWD, parent);
 
 	if (top < 0)
-		return refuse(why, parent, child, "make the directory", errno);
+		return refuse(
+			why, parent, child, "create the directory", errno);
 	taken.fd = open_or_create(top, child);
 	if (taken.fd < 0) {
-		err = refuse(why, parent, child, "make the directory", errno);
+		err = refuse(why, parent, child, "create the directory", errno);
 		goto out;
 	}
 	taken.lock =

@@ -373,7 +373,7 @@ void disk_failed(
 {
 	const char *fix =
 		error == -ENOSPC || error == -EDQUOT
-			? "the disk is full: make room there and start again"
+			? "the disk is full: free space on it and start again"
 			: "check the disk (dmesg, smartctl) and start again";
 
 	fprintf(stderr,

@@ -22,7 +22,7 @@ const struct database_kind index_database = {
 	.format = "perch-index 7",
 	.if_found = "the next start removes it, and the log rebuilds it",
 	.if_refused = "remove it: the log rebuilds it",
-	.if_dropped = "the log gives the blocks again",
+	.if_dropped = "they are rebuilt from the block log",
 	/* Only questions about old transactions read many tables. */
 	.open_tables_max = 64,
 };

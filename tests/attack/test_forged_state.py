@@ -89,7 +89,7 @@ def false_block(byzantine, height):
 
 def expect_refusal(cluster, byzantine, name, why):
     """The node may refuse an earlier offer again, so look for this height."""
-    refusal = f"at height {byzantine.height} is not taken: {why}"
+    refusal = f"discarding the snapshot at height {byzantine.height}: {why}"
 
     def offer():
         byzantine.send_offer(name)

@@ -98,7 +98,7 @@ def test_transactions_that_do_nothing():
         flood.start()
         try:
             until(
-                lambda: any("this party has sent" in word for word in mallory.answers),
+                lambda: any("this party has too many" in word for word in mallory.answers),
                 20,
                 "mallory has used her share",
             )
@@ -113,7 +113,7 @@ def test_transactions_that_do_nothing():
             code, row = cluster.try_json(
                 "alice", "reserve", "--port", "naha", "--from", "+1h", "--timeout", "2s"
             )
-            assert code != 0 and "this party has sent" in row["text"], row
+            assert code != 0 and "this party has too many" in row["text"], row
         finally:
             mallory.stop.set()
             flood.join()

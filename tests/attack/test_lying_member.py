@@ -58,7 +58,7 @@ def send_false_blocks(cluster, byzantine, name, wrong):
         byzantine.send_raft(
             name, APPEND, term + 1, [block], height=chain["height"], hash=chain["hash"], round=1
         )
-        return "gave an invalid block" in cluster.log(name)[seen:]
+        return "proposed an invalid block" in cluster.log(name)[seen:]
 
     until(send_block, 20, f"{name} refuses the block")
 

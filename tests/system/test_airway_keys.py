@@ -93,7 +93,7 @@ def test_certificates(cluster, service):
     ):
         assert status_with(service, text) == status, text
     logs(cluster, service, f"key number 3 of {service.keys}: it is too short")
-    logs(cluster, service, f"key number 4 of {service.keys}: it is no public key")
+    logs(cluster, service, f"key number 4 of {service.keys}: it is neither a public key")
 
 
 def test_withdrawn_keys(cluster, service):
@@ -169,8 +169,8 @@ def test_names_what_it_cannot_use(cluster):
     reasons = {
         "edwards": ({"kty": "OKP", "crv": "Ed25519", "x": "AA"}, "its type"),
         "koblitz": (jwk(key, crv="secp256k1"), "its curve"),
-        "beside": (jwk(key, y=jwk(key)["x"]), "its numbers"),
-        "chain": ({"kty": "RSA", "x5c": ["AA"]}, "its numbers"),
+        "beside": (jwk(key, y=jwk(key)["x"]), "its key parameters"),
+        "chain": ({"kty": "RSA", "x5c": ["AA"]}, "its key parameters"),
         "weak": (jwk(rsa.generate_private_key(65537, 1024)), "it is too short"),
         "wraps": (jwk(key, key_ops=["wrapKey"]), "its use"),
     }
@@ -194,7 +194,7 @@ def test_names_what_it_cannot_use(cluster):
         (token("alice", key, headers={"kid": "spare"}), "has not signed"),
         (token("alice", ed25519.Ed25519PrivateKey.generate(), "EdDSA"), "alg EdDSA"),
         (token("alice", headers={"crit": ["x"], "x": 1}), "has crit"),
-        ("opaque", "no signed JWT"),
+        ("opaque", "not a signed JWT"),
     ):
         # The log drops a line that comes too often.
         until(

@@ -20,7 +20,7 @@ def tip_of(out):
     """Return the height that `backup` or `restore` has printed, with its age."""
     found = re.search(
         r"has the blocks up to (\d+)\n"
-        r"its last block is of 20\S+Z, \d+ \w+ old\n",
+        r"its last block is from 20\S+Z, \d+ \w+ old\n",
         out,
     )
     assert found, out
@@ -124,7 +124,7 @@ def test_old_backups():
             assert tip_of(back_up(cluster, first, "nightly")) >= height
         back_up(cluster, first, "monday")
         back_up(
-            cluster, first, "nightly", 3, "no node can be asked", "--key", cluster.base / "none"
+            cluster, first, "nightly", 3, "cannot query the nodes", "--key", cluster.base / "none"
         )
 
         cluster.script("kill", first)

@@ -208,7 +208,7 @@ def test_an_hour():
             cluster.script("restart", leader)
             cluster.wait_leader(but=name)
             cluster.script("stop", name)
-            assert "stopping" in cluster.log(name) and "has not ended" not in cluster.log(name), (
+            assert "stopping" in cluster.log(name) and "did not stop" not in cluster.log(name), (
                 cluster.log(name)
             )
 

@@ -15,7 +15,7 @@ import pyclient
 from cluster import LONG, SCRIPT, Cluster, finals, memory_kb, run, until, wait_finals
 
 RATE = 50 if LONG else 15
-GONE = "is gone from"  # log message for a dead connection that was closed
+GONE = "lost the connection to"  # log message for a dead connection that was closed
 
 
 def ask_confirmed(cluster, name):

@@ -183,7 +183,7 @@ def test_all_but_one_are_new():
             30,
             "who came last has the ledger: " + last.log(),
         )
-        until(lambda: f"{kept} tells of " in last.log(), 20, last.log())
+        until(lambda: f"{kept} announced the node " in last.log(), 20, last.log())
         # There are three voters, and only one of them is in the genesis.
         until(
             lambda: (
@@ -286,7 +286,7 @@ def test_bad_settings():
         expect_error(["dns", "HOST:PORT"], "dns = seed")
         expect_error(["discover", "gossip", "genesis"], "discover = gossip")
         expect_error(
-            ["peer", "one too many"],
+            ["peer", "too many addresses"],
             'peer = "{}"'.format(" ".join(f"n{i}=tcp://10.0.0.1:1" for i in range(200))),
         )
         # The node must report an unknown name, its own name, and a DNS name

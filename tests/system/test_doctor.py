@@ -40,7 +40,7 @@ def finds(cluster, text, *more, env=()):
 def test_running():
     with Cluster(nodes=3, chaos=True) as cluster:
         until(lambda: "Nothing is wrong.\n" in doctor(cluster), 20, "a healthy node")
-        finds(cluster, "% full, so nothing new is taken", "--disk-limit", 1)
+        finds(cluster, "% full, so the node refuses new transactions", "--disk-limit", 1)
         finds(cluster, "the clock of this machine is 60 s ahead", env=SHIFT)
         copy = cluster.base / "copy.zpl"
         with open(cluster.json["genesis"], "rb") as file, open(copy, "wb") as other:

@@ -113,7 +113,7 @@ def test_a_new_node_joins():
         until(lambda: new.has(last + RATE), 20, "the planned height is over")
         assert engines(cluster) == {"bft"}, f"a node cannot follow: {engines(cluster)}"
         until(
-            lambda: "fourth has not reported that it can run it" in new.log(),
+            lambda: "fourth has not reported that it supports that engine" in new.log(),
             20,
             "the log says why",
         )

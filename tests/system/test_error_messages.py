@@ -202,7 +202,7 @@ def test_files_and_ports():
         check(1, ["in use by another process", data], node)
         cluster.script("stop", name)
         key.chmod(0o644)
-        check(2, [key, "others may read", "chmod 600"], node)
+        check(2, [key, "other users may read", "chmod 600"], node)
         key.chmod(0o600)
         check(2, ["none.key", "No such file"], node + ["--key", "none.key"])
         with socket.socket() as busy:
@@ -245,10 +245,30 @@ def damage(cluster, name, data):
     cluster.script("restart", name)
     cluster.wait_agreement()
     output = cluster.log(name)[before:]
-    assert re.search(r"warn +store: .*block \d+.*peers give the rest", output), (
+    assert re.search(r"warn +store: .*block \d+.*the rest comes from peers", output), (
         "no word of the damage: " + output
     )
     cluster.script("stop", name)
+
+
+def test_wrong_data_directories():
+    """A mistaken genesis must not cost the evaluator its archive, and a failed
+    restore must not advise a start with an empty directory."""
+    with Cluster(nodes=1) as cluster:
+        slot = ["--port", "haneda", "--pad", "A", "--from", "+1h", "--for", "5m"]
+        made = cluster.wallet("alice", "reserve", *slot)["receipts"][0]["reservation"]
+        history = [WALLET, "history", made, "--config", cluster.dir / "wallets/alice.conf"]
+        until(lambda: "confirmed" in run(*history)[1], 30, "the evaluator has a block")
+        cluster.script("stop", "evaluator")
+
+        other = write(cluster.base / "other.zpl", read(cluster.json["genesis"]) + "# other\n")
+        evaluator = [BIN / "perch-evaluator", "--config", cluster.conf("evaluator")]
+        check(1, ["another network", "setting genesis"], [*evaluator, "--genesis", other])
+        cluster.script("restart", "evaluator")
+        until(lambda: "goes on from height" in cluster.log("evaluator"), 30, "its state is kept")
+
+        empty = ["--config", cluster.conf("the_leader_node"), "--data", cluster.base / "empty"]
+        check(1, ["nothing was restored", "setting data"], [NODE, "restore", *empty])
 
 
 def test_wallets():
@@ -594,7 +614,7 @@ def test_launcher():
         ):
             check(2, words, [SCRIPT, *arguments])
         check(1, ["is up already", "down --dir"], [SCRIPT, "up", "--dir", cluster.dir])
-        check(1, ["is no cluster's"], [SCRIPT, "status", "--dir", cluster.base])
+        check(1, ["holds no cluster"], [SCRIPT, "status", "--dir", cluster.base])
         used = cluster.json["nodes"][0]["request"].split(":")[-1]
         second = cluster.base / "second"
         check(

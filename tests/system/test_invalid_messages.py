@@ -93,7 +93,9 @@ def wrong_bytes(cluster, alice):
         lambda: evaluator.ask("timetable_query", port="x" * 40),
         "`port` has 40 bytes, not 1 to 32",
     )
-    expect_refused("length", lambda: evaluator.ask("history_query", wallet=b"x"), "a wallet 32")
+    expect_refused(
+        "length", lambda: evaluator.ask("history_query", wallet=b"x"), "a wallet key of 32"
+    )
     expect_refused(
         "time",
         lambda: evaluator.ask("inquire_query", port="naha"),

@@ -238,7 +238,7 @@ def test_a_gap():
                 "the doctor",
             )
             until(
-                lambda: f"{other} is not reached: {cause}" in link.hosts[name].log("perch-node"),
+                lambda: f"cannot reach {other}: {cause}" in link.hosts[name].log("perch-node"),
                 20,
                 "the log",
             )
@@ -288,7 +288,7 @@ def test_limits():
             ("2001:db8:b:%x::1", "2001:db8:c::1"),
         ):
             desk.start(sys.executable, "-c", FLOOD, flood)
-            refused = flood[:11] + r"\S+ is refused: it, or its IPv6 network"
+            refused = flood[:11] + r"\S+ is refused by the rate limit: it, or its IPv6 network"
             until(
                 lambda: re.search(refused, blue.log("perch-node")),
                 30,

@@ -27,7 +27,7 @@ def finals(seen):
 
 def test_wrong_links_are_explained():
     for text, cause in [
-        ("lab.html", "no link"),
+        ("lab.html", "not a link"),
         ("engine=paxos", "this build lacks"),
         ("nodes=8", '"nodes". Use a number from 2 to 7'),
         ("nodes=3&max_faulty=1", '"max_faulty". Use a number from 0 to 0'),

@@ -59,7 +59,7 @@ def test_blocks_go_on():
             ),
         )
         until(lambda: agree(cluster), 120, "the new node has caught up")
-        assert "is not taken" not in cluster.log(new), cluster.log(new)[-2000:]
+        assert "discarding the snapshot" not in cluster.log(new), cluster.log(new)[-2000:]
 
         # On a busy machine, the others prune their blocks during the first download,
         # and the node needs a second one. The restart must need none.

@@ -207,7 +207,7 @@ def mistakes(public, seed):
         ("network other", "5: line 1 names the network already"),
         ("port p pads=A, B", "5: pads= has a wrong value"),
         ("port p pads=A,A", "5: ports/p/pads/A: this is here twice"),
-        ("port p pads=A at=91,0", "5: ports/p/latitude: degrees are"),
+        ("port p pads=A at=91,0", "5: ports/p/latitude: expected degrees"),
         ("port p pads=A driver=simm", "5: driver= has a wrong value"),
         ("operator o tier=8", "5: operators/o/tier: expected"),
         (f"observer a key={public}\nobserver b key=a.pub", "6: line 5 has the same key"),

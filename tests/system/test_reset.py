@@ -83,7 +83,11 @@ def test_one_stays():
         shutil.rmtree(cluster.dir / "data" / lost)
         before = len(cluster.log(lost))
         cluster.script("restart", lost)
-        until(lambda: "not let this node in" in cluster.log(lost)[before:], 30, "it is refused")
+        until(
+            lambda: "rejects the key of this node" in cluster.log(lost)[before:],
+            30,
+            "it is refused",
+        )
         for role in "learner", "voter":
             add(cluster, lost, role)
         cluster.wait_agreement(names=[stays, lost])

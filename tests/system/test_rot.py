@@ -14,7 +14,7 @@ ROUNDS = 60 if LONG else 9
 PAGE = 4096
 # Expected messages. There is none for a vote, because the file has a second
 # copy of it. Damage in the index is found only when the record is read.
-MESSAGES = {"log": "peers give the rest", "index": "", "vote": ""}
+MESSAGES = {"log": "the rest comes from peers", "index": "", "vote": ""}
 
 
 def index_files(data):

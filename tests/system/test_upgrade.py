@@ -107,7 +107,7 @@ def test_left_behind():
         planned = upgrade(cluster, "--height", height + 20)["height"]
         fourth.stop()
         fourth.start()
-        until(lambda: f"knows {LATER - 1}. This node stops then" in fourth.log(), 20, "it warns")
+        until(lambda: f"up to {LATER - 1}. This node stops at" in fourth.log(), 20, "it warns")
         for minute in range(10, 10 + height + 20 - planned):
             last = cluster.wallet(
                 "alice",

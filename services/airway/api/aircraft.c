@@ -287,8 +287,9 @@ static void store_claim(struct airway_request *request)
 		airway_fail(request);
 	else if (stored->child == NULL)
 		airway_refuse(request, HTTP_CONFLICT,
-			TEXT(request, "this company has %d reservations of "
-				      "aircraft; cancel one"),
+			TEXT(request,
+				"this company has reached its limit of %d "
+				"reservations of aircraft; cancel one"),
 			CLAIMS_MAX);
 
 	cJSON_Delete(stored);

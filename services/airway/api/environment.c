@@ -146,10 +146,9 @@ static void take(struct airway *airway, const struct broker_message *received,
 	}
 
 	if (read.observed > clock_wall() + AHEAD_MS)
-		log_warn("telemetry",
-			"only the warnings of a message count: its "
-			"observationTime is in the future; set the port's "
-			"clock");
+		log_warn("telemetry", "ignored all but the warnings of a "
+				      "message: its observationTime is in the "
+				      "future; set the port's clock");
 	keep(object_in(airway->weather, read.port), &read);
 }
 

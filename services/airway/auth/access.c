@@ -39,7 +39,7 @@ const char *access_add_user(struct airway *airway, char *word)
 	if (access_company(airway, id) != NULL)
 		return "name each user once, and no ID of --company as a user";
 	if (airway->user_count == USERS_MAX)
-		return "one service has 4096 of them at most";
+		return "too many users; one service has 4096 at most";
 
 	airway->users[airway->user_count++] = (struct api_user){id, company};
 	return NULL;

@@ -20,7 +20,7 @@ struct key_number {
 
 static const char unknown_type[] =
 	"its type is not RSA, EC or oct; cjose knows no other, such as Ed25519";
-static const char wrong_numbers[] = "its numbers are missing, or are no key";
+static const char wrong_numbers[] = "its key parameters are missing or invalid";
 
 cjose_jwk_kty_t issuer_key_type(const char *algorithm)
 {
@@ -194,7 +194,7 @@ static const char *read_public_key(cjose_jwk_t **out, const EVP_PKEY *key)
 	char curve[64] = "";
 
 	if (key == NULL)
-		return "it is no public key and no certificate";
+		return "it is neither a public key nor a certificate";
 	if (EVP_PKEY_is_a(key, "RSA") || EVP_PKEY_is_a(key, "RSA-PSS"))
 		return make_rsa(out, export(&a, key, OSSL_PKEY_PARAM_RSA_N),
 			export(&b, key, OSSL_PKEY_PARAM_RSA_E));

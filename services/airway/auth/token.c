@@ -159,14 +159,14 @@ const char *tokens_read_claims(const struct tokens *tokens,
 
 	out->from = 0;
 	if (json == NULL)
-		wrong = "its claims are no JSON object";
+		wrong = "its claims are not a JSON object";
 	else if (!is_text(field_of(json, "iss"), tokens->issuer))
-		wrong = "its claim iss is not that of --jwt-issuer";
+		wrong = "its claim iss does not match --jwt-issuer";
 	else if (!has_audience(field_of(json, "aud"), tokens->audience))
-		wrong = "its claim aud is not that of --jwt-audience";
+		wrong = "its claim aud does not match --jwt-audience";
 	else if (!read_seconds(&out->until, field_of(json, "exp")) ||
 		 (from != NULL && !read_seconds(&out->from, from)))
-		wrong = "its claim exp or nbf is no time";
+		wrong = "its claim exp or nbf is not a valid time";
 	else if (id == NULL || strlen(id) > OPERATOR_ID_MAX)
 		wrong = "it has no usable claim operator_id";
 	else
@@ -213,8 +213,8 @@ static const char *check_header(struct tokens *tokens, const cJSON *header)
 	char name[16];
 
 	if (header == NULL)
-		return "it is no signed JWT: three parts in base64url, of 24 "
-		       "KB at most";
+		return "it is not a signed JWT: expected three parts in "
+		       "base64url, of 24 KB at most";
 	if (field_of(header, "crit") != NULL)
 		return "its header has crit, and no extension is known here";
 	if (issuer_key_type(algorithm) != 0)

@@ -51,9 +51,9 @@ void marks_list(const struct directory *directory, const char *kind,
 	int count = scandirat(directory->fd, ".", &entries, NULL, NULL);
 	if (count < 0)
 		log_error("controller",
-			"the files beside the orders cannot be listed (%s), so "
-			"a pad may have a wrong state; make the folder of "
-			"--data readable",
+			"cannot list the pad state files (%s), so a pad may "
+			"have a wrong state; make the folder of --data "
+			"readable",
 			strerror(errno));
 
 	for (int i = 0; i < count; i++) {
@@ -101,9 +101,9 @@ static bool put_durably(const struct directory *directory, struct pad_mark mark,
 		return true;
 
 	log_error("controller",
-		"the file %s beside the orders cannot be %s (%s), so %s%s "
-		"may have a wrong state after a restart; make the folder of "
-		"--data writable",
+		"the pad state file %s cannot be %s (%s), so %s%s may have a "
+		"wrong state after a restart; make the folder of --data "
+		"writable",
 		name, is_set ? "created" : "removed", strerror(errno),
 		mark.pad[0] != '\0' ? "pad " : "a pad", mark.pad);
 	return false;

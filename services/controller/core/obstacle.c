@@ -9,18 +9,21 @@ static const struct {
 } obstacles[OBSTACLES] = {
 	[OBSTACLE_NONE] = {"none", N_("nothing")},
 	[OBSTACLE_NO_LEDGER] = {"no_ledger",
-		N_("the ledger was not read yet; is the evaluator there?")},
+		N_("the controller has not read the ledger yet; check that the "
+		   "evaluator runs")},
 	[OBSTACLE_CUT_OFF] = {"cut_off",
-		N_("no majority confirms that this is the newest of the "
-		   "ledger; nothing is cleared until one does")},
+		N_("no majority of the nodes confirms that the controller's "
+		   "state is current, so nothing is cleared; check the nodes "
+		   "and the network")},
 	[OBSTACLE_UNMEASURED] = {"unmeasured",
-		N_("the pad is not measured, or too long ago; see its device")},
+		N_("the pad has no recent measurement; check its device")},
 	[OBSTACLE_NOT_THERE] = {"not_there",
 		N_("the aircraft is not on the pad")},
 	[OBSTACLE_OCCUPIED] = {"occupied",
 		N_("another aircraft is on the pad")},
 	[OBSTACLE_BLOCKED] = {"blocked",
-		N_("after an incursion, until the pad is measured empty")},
+		N_("the pad is blocked after an incursion, until it is "
+		   "measured empty")},
 	[OBSTACLE_CLOSED] = {"closed", N_("the pad is closed")},
 	[OBSTACLE_GROUP] = {"group", N_("another movement in the pad's group")},
 	[OBSTACLE_MOVING] = {"moving",
@@ -29,10 +32,11 @@ static const struct {
 		   "for good, see perch-controller --free")},
 	[OBSTACLE_UNPROVED] = {"unproved",
 		N_("too few nodes have signed the block with its clearance; "
-		   "see that a majority is up")},
+		   "check that a majority is up")},
 	[OBSTACLE_EARLY] = {"early", N_("the window has not begun")},
 	[OBSTACLE_LATE] = {"late", N_("too little of the window is left")},
-	[OBSTACLE_GROUND] = {"ground", N_("its departure has not left")},
+	[OBSTACLE_GROUND] = {"ground",
+		N_("the aircraft has not taken off from its departure port")},
 	[OBSTACLE_WEATHER] = {"weather",
 		N_("the weather is measured for too short a time, so this may "
 		   "be a lull; take-offs wait for --weather-span")},

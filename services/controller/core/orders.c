@@ -81,8 +81,8 @@ static enum err load(struct orders *orders, char *why)
 	got = fd < 0 ? -1 : read(fd, file.bytes, sizeof(file.bytes));
 	if (got < 0)
 		snprintf(why, ORDERS_WHY,
-			"%s cannot be read (%s), so nobody knows which "
-			"aircraft are on their way here; make it readable",
+			"%s cannot be read (%s), so the controller cannot tell "
+			"which aircraft are cleared; make it readable",
 			orders->path, strerror(errno));
 	if (fd >= 0)
 		close(fd);
@@ -102,9 +102,9 @@ static enum err load(struct orders *orders, char *why)
 	}
 
 	snprintf(why, ORDERS_WHY,
-		"%s is damaged, so nobody knows which aircraft are on their "
-		"way here; go and see that nothing moves on any pad of this "
-		"port, then remove that file and start again",
+		"%s is damaged, so the controller cannot tell which aircraft "
+		"are cleared; check on site that nothing moves on any pad of "
+		"this port, then remove that file and start again",
 		orders->path);
 	return ERR_DAMAGED;
 }
@@ -187,8 +187,8 @@ static bool save(struct orders *orders)
 static enum err disk_error(const struct orders *orders, char *why)
 {
 	snprintf(why, ORDERS_WHY,
-		"%s cannot be written (%s), and nobody moves on an order that "
-		"is not on disk; make room, or make it writable",
+		"%s cannot be written (%s), and no aircraft may move until its "
+		"order is on disk; free disk space, or make the file writable",
 		orders->path, strerror(errno));
 	return ERR_DISK;
 }

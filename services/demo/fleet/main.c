@@ -30,14 +30,18 @@ static struct setting settings[] = {
 		"PARCEL1,fukue/A,naru/B",
 		""},
 	{"on-call", "ROUTE...",
-		"the same for an aircraft that leaves its first port only for "
-		"urgent flights, at random times",
+		"like --route, for an aircraft that leaves its first port only "
+		"for urgent flights, at random times",
 		""},
-	{"tier", "N", "priority tier of urgent flights (0)", "0"},
-	{"speed", "KM/H", "cruising speed (60)", "60"},
-	{"turnaround", "MINUTES", "from a landing to the next take-off (12)",
+	{"tier", "N", "priority tier of urgent flights (default: 0)", "0"},
+	{"speed", "KM/H", "cruising speed in km/h, 10 to 500 (default: 60)",
+		"60"},
+	{"turnaround", "MINUTES",
+		"minutes from a landing to the next take-off (default: 12)",
 		"12"},
-	{"ahead", "HOURS", "length of the schedule (4)", "4"},
+	{"ahead", "HOURS",
+		"hours for which the schedule is booked ahead (default: 4)",
+		"4"},
 	{0},
 };
 

@@ -22,7 +22,8 @@ static struct setting settings[] = {
 		"cover (stuck), stop (emergency stop), rain, intruder, outside "
 		"(a landing misses the pad) or clock (30 s ahead)"},
 	{"device", "ID", "the dock or port that has the fault"},
-	{"for", "TIME", "how long it lasts; 0 ends it (default: 30s)", "30s"},
+	{"for", "TIME", "how long the fault lasts; 0 ends it (default: 30s)",
+		"30s"},
 	{0},
 };
 
@@ -59,7 +60,8 @@ static cJSON *read_fault(void)
 	if (device == NULL)
 		options_refuse(&options, "device", "is needed with --fault");
 	if (duration_parse(options_text(&options, "for"), &how_long) != ERR_OK)
-		options_refuse(&options, "for", "a duration is like 90s or 5m");
+		options_refuse(
+			&options, "for", "expected a duration like 90s or 5m");
 
 	json = cJSON_CreateObject();
 	cJSON_AddStringToObject(json, "device", device);

@@ -94,8 +94,9 @@ static void check_disk(struct diagnosis *diagnosis, const char *directory)
 	int percent = (int)(100 * used / (used + (double)disk.f_bavail));
 	if (percent >= diagnosis->config->disk_percent)
 		doctor_fault(diagnosis,
-			"the disk of %s is %d %% full, so nothing new is "
-			"taken. Make room",
+			"the disk of %s is %d %% full, so the node refuses new "
+			"transactions. Free disk space, or raise the setting "
+			"disk-limit",
 			directory, percent);
 	else
 		doctor_good("the disk of %s is %d %% full", directory, percent);

@@ -48,14 +48,14 @@ static void report_link(struct diagnosis *diagnosis, const struct probe *probe)
 	case BUS_LINK_UP:
 		return;
 	case BUS_LINK_REFUSED:
-		why = "it does not let this node in. If the authority has "
-		      "removed this node, stop it; else it is added with "
-		      "perch-wallet set-node";
+		why = "it rejects the key of this node. If the authority has "
+		      "removed this node, stop it; otherwise ask the authority "
+		      "to add it with perch-wallet set-node";
 		break;
 	case BUS_LINK_SHAKING:
 		why = "its machine answers, but slowly, or the program there "
-		      "is stopped. Look at the way between the two machines "
-		      "(ping, mtr)";
+		      "is stopped. Check the network path between the two "
+		      "machines (ping, mtr)";
 		break;
 	case BUS_LINK_DOWN:
 	case BUS_LINK_FULL:
@@ -196,8 +196,9 @@ static void report_large(struct diagnosis *diagnosis, const struct probe *probe)
 			links_lossy_text);
 	else
 		doctor_fault(diagnosis,
-			"the way to %s is too slow: a message of %llu bytes "
-			"takes more than %d s",
+			"the link to %s is too slow: a message of %llu bytes "
+			"takes more than %d s. Check its bandwidth and packet "
+			"loss (mtr)",
 			probe->peer->name,
 			(unsigned long long)(probe->until - probe->from),
 			LARGE_MS / 1000);
@@ -268,7 +269,7 @@ static void report_silent(struct diagnosis *diagnosis,
 			doctor_fault(diagnosis,
 				"%s is up, but nothing comes from it to this "
 				"node. Run perch-node doctor on its machine, "
-				"which tests the way to %s",
+				"which tests the connection to %s",
 				peers->peers[i].name, endpoint);
 	}
 }

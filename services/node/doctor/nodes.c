@@ -204,7 +204,7 @@ static void check_chain(
 		doctor_fault(diagnosis,
 			"from block %llu on the ledger has a protocol version "
 			"that this release does not support. Install a newer "
-			"release before",
+			"release before that block",
 			(unsigned long long)perch_status_number(
 				own, "protocol_from"));
 
@@ -244,8 +244,7 @@ static void check_others(struct diagnosis *diagnosis, size_t self)
 			doctor_good("%s answers at %s%s", info.node.name,
 				info.node.request,
 				doctor_recovers(&diagnosis->answers[i])
-					? ", and recovers what its disk has "
-					  "lost"
+					? ", and is recovering its lost data"
 					: "");
 			continue;
 		}
@@ -316,8 +315,9 @@ static void check_recovery(struct diagnosis *diagnosis, size_t self)
 			votes.recovering, votes.recovering + votes.others);
 	else if (diagnosis->runs && doctor_recovers(&diagnosis->answers[self]))
 		doctor_fault(diagnosis,
-			"this node recovers what its disk has lost. It votes "
-			"when the others have made its return final%s",
+			"this node is recovering its lost data. It votes again "
+			"when the other nodes have recorded its return in a "
+			"final block%s",
 			votes.down > 0 ? ". Start those that are down" : "");
 }
 
@@ -337,9 +337,9 @@ static void check_distance(struct diagnosis *diagnosis)
 
 	if (needed > 0)
 		doctor_fault(diagnosis,
-			"the voters are far apart, so elections do not end, or "
-			"begin again and again. Set election = %llu on all "
-			"nodes",
+			"the latency between the voters exceeds what the "
+			"election timeout allows, so elections fail or repeat. "
+			"Set election = %llu on all nodes",
 			(unsigned long long)needed);
 }
 

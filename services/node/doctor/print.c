@@ -69,7 +69,7 @@ static const char *error_text(int error)
 		return "its machine is up, but nobody listens there. Start the "
 		       "node, or correct its address";
 	case ETIMEDOUT:
-		return "nothing comes back from its machine. That is off, the "
+		return "the connection timed out. Its machine is off, the "
 		       "address is wrong, or a firewall drops the packets";
 	case EHOSTUNREACH:
 		return "its machine is off, the address is wrong, or a "

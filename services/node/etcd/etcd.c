@@ -71,33 +71,33 @@ static const struct etcd_fault {
 		"it, switch its auto-compaction on, and then run etcdctl alarm "
 		"disarm"},
 	{"permission denied", "etcd_rights",
-		"the user may not write there. Run etcdctl role "
+		"the etcd user may not write below perch/. Run etcdctl role "
 		"grant-permission ROLE --prefix=true readwrite perch/"},
 	{"authentication failed", "etcd_password",
 		"etcd does not accept this user and password. Correct "
 		"etcd-user "
 		"and the file etcd-password"},
 	{"user name is empty", "etcd_user",
-		"etcd wants to know the user. Set etcd-user and etcd-password"},
+		"etcd requires authentication. Set etcd-user and "
+		"etcd-password"},
 	{"CommonName", "etcd_tls",
 		"with authentication, etcd's JSON gateway takes only "
-		"certificates without a common name (CN). Make such a one for "
-		"this node"},
+		"certificates without a common name (CN). Issue such a "
+		"certificate for this node"},
 	{"ertificate", "etcd_tls",
 		"this node and etcd do not accept each other's certificate. "
 		"Correct etcd-ca, etcd-cert and etcd-key"},
 	{"Server returned nothing", "etcd_tls",
-		"etcd wants an encrypted connection. Begin its address with "
-		"https://"},
+		"etcd requires TLS. Begin its address with https://"},
 	{"SSL", "etcd_tls",
-		"there is no encrypted connection. Correct etcd-ca, etcd-cert "
-		"and etcd-key"},
+		"the TLS handshake with etcd failed. Correct etcd-ca, "
+		"etcd-cert and etcd-key"},
 	{"", "etcd_unreachable",
 		"no block can be ordered until a majority of etcd's members "
 		"answers. Start them, or correct the setting etcd"},
 };
 static const struct etcd_fault not_understood = {NULL, "etcd_answer",
-	"this node does not understand an answer, and asks again. Correct the "
+	"this node cannot parse a response of etcd, and retries. Correct the "
 	"setting etcd if another program answers there"};
 
 static void report_as(struct etcd_client *etcd, const struct etcd_fault *fault,
@@ -485,7 +485,10 @@ static enum err read_password(struct etcd_client *etcd, char why[300])
 	if (err == ERR_ENCODING)
 		snprintf(why, 300, "%.100s: " WINDOWS_UTF16, path);
 	else
-		snprintf(why, 300, "etcd-password: cannot read %.200s", path);
+		snprintf(why, 300,
+			"etcd-password: cannot read %.200s; check the path and "
+			"its permissions",
+			path);
 	return ERR_CONFIG;
 }
 

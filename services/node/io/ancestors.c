@@ -165,7 +165,8 @@ void io_ancestors_work(struct io *io, time_ms now)
 
 	if (err != ERR_OK) {
 		/* A peer that is behind asks, too, and lacks the headers. */
-		log_debug("finality", "the headers up to %llu: %s",
+		log_debug("finality",
+			"cannot fetch the block headers up to height %llu: %s",
 			(unsigned long long)walk->height, err_text(err));
 		walk->call.is_open = false;
 	} else if (walk->height >= walk->wanted) {

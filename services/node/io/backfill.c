@@ -226,8 +226,8 @@ static void give_up(struct io *io, enum err err, time_ms now)
 		links_find(io->links, &io->backfill.call.peer);
 
 	log_warn("store",
-		"%s does not give the old blocks up to %llu: %s. The members "
-		"are asked in turn",
+		"%s did not send the old blocks up to %llu: %s. Retrying with "
+		"the next node",
 		peer == NULL ? "a former member" : peer->name,
 		(unsigned long long)io->backfill.batch->height, err_text(err));
 	pause_until(io, now + CHECK_MS);
@@ -341,8 +341,8 @@ static void on_stored(struct io *io, time_ms now)
 
 	if (batch->error != 0) {
 		log_warn("store",
-			"old blocks are not stored in %s: %s. The node tries "
-			"again later. Check that disk, and make room there",
+			"cannot store old blocks in %s: %s. The node retries "
+			"later. Check that disk, and free space on it",
 			io->config.directory, strerror(-batch->error));
 		drop_prefix(fill);
 		pause_until(io, now + AGAIN_MS);

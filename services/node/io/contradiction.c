@@ -67,7 +67,11 @@ void io_on_contradiction(struct io *io, const struct replica_effect *effect)
 
 	if (file == NULL || fflush(file) != 0 || fsync(fileno(file)) != 0 ||
 		!sync_parent_directory(path))
-		log_error("node", "%s cannot be written", path);
+		log_error("node",
+			"cannot write the evidence to %s. Save this log, check "
+			"that disk, and do not restart this node until you "
+			"know which block is right",
+			path);
 	if (file != NULL)
 		fclose(file);
 

@@ -124,7 +124,8 @@ static void keep_evidence(struct io *io, const struct replica_effect *effect)
 	io_slash(io, effect);
 	log_error("finality",
 		"%s signed two blocks at height %llu; the evidence is kept. "
-		"Its key must be taken out of the network",
+		"Ask the authority to remove that node: perch-wallet set-node "
+		"--role none",
 		peer == NULL ? "a node" : peer->name,
 		(unsigned long long)effect->height);
 }
@@ -174,9 +175,9 @@ static void log_fault(struct io *io, const struct replica_effect *effect)
 			name, hash);
 	else
 		log_error("leader",
-			"%s gave an invalid block at height %llu. It is "
-			"refused, and another leader is supported. Look at "
-			"the machine and the release of %s",
+			"%s proposed an invalid block at height %llu. This "
+			"node rejects the block, and supports another leader. "
+			"Check the machine and the release of %s",
 			name, (unsigned long long)effect->height, name);
 }
 
@@ -243,9 +244,9 @@ static void log_rollback(struct io *io, const struct replica_effect *effect)
 	const struct peer *peer = links_find(io->links, &effect->to);
 	log_error("store",
 		"%s was rolled back: %s has a signature of this node for block "
-		"%llu, which is not there. This node begins again and "
-		"recovers. If its key is in use on another machine, too, stop "
-		"that one",
+		"%llu, which is not there. This node restarts and recovers "
+		"from the other nodes. If its key is in use on another "
+		"machine, too, stop that one",
 		io->config.directory,
 		peer == NULL ? "another node" : peer->name,
 		(unsigned long long)effect->height);

@@ -30,10 +30,10 @@ void io_fetch_stop(struct io *io)
 static void give_up(struct io *io, enum err err)
 {
 	log_warn("snapshot",
-		"the state at height %llu is not taken: %s. Another member is "
-		"asked",
+		"discarding the snapshot at height %llu: %s. Retrying with "
+		"another node",
 		(unsigned long long)io->fetched.download.height,
-		err == ERR_TIMEOUT ? "it arrives too slowly" : err_text(err));
+		err == ERR_TIMEOUT ? "the download timed out" : err_text(err));
 	if (err == ERR_TIMEOUT)
 		io->fetched.late_peers++;
 	io_fetch_stop(io);
@@ -90,8 +90,8 @@ static void begin(struct io *io)
 	if (err == ERR_OK)
 		io->fetched.phase = FETCH_DOWNLOADING;
 	else
-		log_warn("snapshot", "cannot ask %s: %s", peer->name,
-			err_text(err));
+		log_warn("snapshot", "cannot request a snapshot from %s: %s",
+			peer->name, err_text(err));
 }
 
 /* An engine asks again after its timeout. If it asks for the same, the
@@ -186,7 +186,7 @@ void io_fetch_work(struct io *io)
 
 	if (err == ERR_OK) {
 		log_info("snapshot",
-			"%llu bytes have arrived, and are checked now",
+			"received a snapshot of %llu bytes; verifying it",
 			(unsigned long long)fetched->download.total);
 		bus_drop(io->config.bus, &fetched->download.socket);
 		io_snapshots_command(io, SOURCE_FETCHED, SNAPSHOT_JOB_VALIDATE,

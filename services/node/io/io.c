@@ -58,7 +58,10 @@ static void take_justified(struct io *io, struct view certificate)
 	};
 	enum err err = io_step(io, &event);
 	if (err != ERR_OK)
-		log_warn("finality", "the kept prevotes: %s", err_text(err));
+		log_warn("finality",
+			"ignoring the prevotes that were stored before the "
+			"restart: %s",
+			err_text(err));
 }
 
 static struct index_job *next_indexed(struct io *io)
@@ -115,7 +118,7 @@ static void take_etcd_answer(struct io *io)
 
 	enum err err = io_step(io, &event);
 	if (err != ERR_OK)
-		log_warn("etcd", "a block in etcd is not used yet: %s",
+		log_warn("etcd", "cannot apply a block from etcd yet: %s",
 			err_text(err));
 	free(result);
 }

@@ -245,8 +245,10 @@ static void take_change(
 
 	enum err err = apply_next_change(io, certified);
 	if (err != ERR_OK) {
-		log_debug("members", "%s shows no next change: %s", peer->name,
-			err_text(err));
+		log_debug("members",
+			"%s sent no valid proof of the next membership change: "
+			"%s",
+			peer->name, err_text(err));
 		return;
 	}
 

@@ -233,8 +233,8 @@ static bool repair_log(
 	block_log_close(&io->log);
 	enum err err = block_log_repair(directory, height, failed);
 	snprintf(why, 300,
-		"block %llu of the log in %.120s does not hold (%s); the log "
-		"is cut there and peers give the rest%s%.60s",
+		"block %llu of the log in %.120s is invalid (%s); the log is "
+		"truncated; the rest comes from peers%s%.60s",
 		(unsigned long long)height, directory, err_name(damage),
 		err == ERR_OK ? "" : ", but: ", err == ERR_OK ? "" : failed);
 	return err == ERR_OK;
@@ -271,8 +271,8 @@ static void explain_block(const struct io *io,
 {
 	if (verdict->err == ERR_NETWORK)
 		snprintf(why, 300,
-			"the log in %s is of another network or chain; use "
-			"the genesis that wrote it, or another directory",
+			"the log in %s belongs to another network or chain; "
+			"use the genesis that wrote it, or another directory",
 			io->config.directory);
 	else
 		snprintf(why, 300,
@@ -302,15 +302,17 @@ static bool obey(
 		return false;
 
 	case RESTORE_RESET:
-		snprintf(why, 300, "the log begins anew after height %llu",
+		snprintf(why, 300,
+			"the block log was reset, and continues after height "
+			"%llu",
 			height);
 		block_log_reset(io->log, height);
 		return true;
 	case RESTORE_CLEAR:
 		snprintf(why, 300,
-			"the log in %s begins at height %llu but there is no "
-			"snapshot of the state there; it begins anew, and "
-			"peers give the state",
+			"the log in %s begins at height %llu, but the snapshot "
+			"for that height is missing; clearing the log, to "
+			"fetch the state from peers",
 			directory, height);
 		block_log_clear(io->log);
 		return true;
@@ -567,8 +569,8 @@ static void resubmit_received(struct io *io)
 		enum err err = io_queue_tx(io, NULL, view_of(bytes, size), 0);
 		if (err != ERR_OK)
 			log_warn("store",
-				"a transaction that was received waits no "
-				"more: %s",
+				"dropped a pending transaction that was "
+				"received before the restart: %s",
 				err_text(err));
 	}
 }
@@ -644,7 +646,8 @@ void io_start(struct io *io)
 	if (replica_is_rolled_back(io->replica)) {
 		log_error("store",
 			"%s has lost blocks from before a change of the "
-			"engine. This node begins again and recovers",
+			"engine. This node restarts and recovers from the "
+			"other nodes",
 			io->config.directory);
 		return;
 	}
@@ -653,8 +656,8 @@ void io_start(struct io *io)
 	if (block_log_must_recover(io->log))
 		log_warn("store",
 			"%s/log is %s: this node has to recover. It votes and "
-			"signs again when the others have made its return "
-			"final",
+			"signs again when the other nodes have recorded its "
+			"return in a final block",
 			io->config.directory,
 			block_log_is_copy(io->log) ? "a copy"
 						   : "new or was damaged");

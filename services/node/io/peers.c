@@ -55,8 +55,8 @@ static void check_peer_setting(const struct io *io)
 
 		if (is_self(io, member))
 			log_warn("discover",
-				"peer: %s at %s is this node itself; it is "
-				"passed over",
+				"peer: %s at %s is this node itself; ignoring "
+				"that address",
 				name, endpoint_print(text, &address->endpoint));
 		else if (!is_member(io, member))
 			log_warn("discover",
@@ -86,7 +86,9 @@ static void take_saved(struct io *io, struct view bytes)
 
 	enum err err = peer_entry_decode(&entry, bytes);
 	if (err != ERR_OK) {
-		log_warn("discover", "a saved peer cannot be read: %s",
+		log_warn("discover",
+			"ignoring a saved peer address that cannot be decoded: "
+			"%s",
 			err_text(err));
 		return;
 	}
@@ -103,7 +105,7 @@ static void take_saved(struct io *io, struct view bytes)
 	err = finder_add_address(
 		links->finder, ADDRESS_SAVED, &entry.key, entry.peer, why);
 	if (err == ERR_CONFIG)
-		log_warn("discover", "a saved peer is passed over: %s", why);
+		log_warn("discover", "ignoring a saved peer address: %s", why);
 }
 
 void io_peers_start(struct io *io)
@@ -113,9 +115,8 @@ void io_peers_start(struct io *io)
 	size_t size;
 	links_update(io->links, io_ledger(io));
 	if (io->links->joining)
-		log_info("node",
-			"this key is not in the ledger yet; the authority adds "
-			"it (perch-wallet set-node)");
+		log_info("node", "this key is not in the ledger yet; ask the "
+				 "authority to add it (perch-wallet set-node)");
 	check_peer_setting(io);
 	if (!io->links->finder->uses[ADDRESS_SAVED])
 		return;
@@ -157,7 +158,8 @@ static void log_clock(enum clock_fault fault, time_ms ahead)
 		log_error("clock",
 			"this clock is %lld s %s those of the other nodes. "
 			"This node does not lead until that is fixed: set the "
-			"clock, and see that it is synchronised (timedatectl)",
+			"clock, and check that it is synchronised "
+			"(timedatectl)",
 			llabs(ahead) / 1000, ahead > 0 ? "ahead of" : "behind");
 		return;
 	case CLOCK_UNCONFIRMED:
@@ -165,7 +167,7 @@ static void log_clock(enum clock_fault fault, time_ms ahead)
 			"this clock may be far ahead: it has jumped, or the "
 			"last block is over an hour old. This node does not "
 			"lead until the clock is synchronised, or for %d s. "
-			"See that a time service runs (timedatectl)",
+			"Check that a time service runs (timedatectl)",
 			CLOCK_WAIT_MS / 1000);
 		return;
 	}
@@ -230,9 +232,8 @@ static void watch_recovery(struct io *io, time_ms now)
 			  "them, and run perch-node restore for each"
 			: "If the network is new, stop all nodes, delete the "
 			  "data directory of each, and run perch-node init for "
-			  "each. If their disks were lost, "
-			  "run/docs/operating/recover.md has the fix: Back up, "
-			  "and restore");
+			  "each. If their disks were lost, restore a backup: "
+			  "see run/docs/operating/recover.md");
 }
 
 bool io_is_member(const struct io *io)
@@ -299,10 +300,11 @@ static void watch_removal(struct io *io, time_ms now)
 			"a member. Unless the authority has added it again, "
 			"stop it");
 	else
-		log_warn("members",
-			"this node reaches other nodes, but none sends to it. "
-			"If the authority has removed it, stop it; else see "
-			"that they can connect to its port");
+		log_warn(
+			"members", "this node reaches other nodes, but none "
+				   "sends to it. If the authority has removed "
+				   "it, stop it; otherwise check that they can "
+				   "connect to its peer port (setting listen)");
 }
 
 static void update_members(struct io *io)

@@ -72,7 +72,8 @@ static void receive_forward(
 		 * which the wallet sent it still has it. */
 		enum err err = io_queue_forwarded(io, peer, forward.txs[i]);
 		if (err != ERR_OK)
-			log_debug("peer", "a forwarded transaction: %s",
+			log_debug("peer",
+				"rejected a forwarded transaction: %s",
 				err_name(err));
 	}
 }

@@ -80,9 +80,9 @@ static void warn(struct io *io, time_ms now)
 		return;
 	io->reports.protocol_warn_at = now + WARN_MS;
 	log_warn("upgrade",
-		"with block %llu the ledger has protocol version %u, "
-		"and this release knows %u. This node stops then. Install a "
-		"newer release before",
+		"with block %llu the ledger has protocol version %u, but this "
+		"release supports only up to %u. This node stops at that "
+		"block. Install a newer release before then",
 		(unsigned long long)protocol.height, protocol.next,
 		protocol_supported());
 }
@@ -134,7 +134,8 @@ static void log_dropped(const struct io *io, struct engine_plan plan)
 		if ((state_node_engines(state, &node.key) >> plan.engine & 1) ==
 			0)
 			snprintf(why, sizeof(why),
-				"%.*s has not reported that it can run it",
+				"%.*s has not reported that it supports that "
+				"engine",
 				(int)node.name.size,
 				(const char *)node.name.data);
 	}
@@ -224,9 +225,9 @@ void io_distance_work(struct io *io, time_ms now)
 		return;
 	reports->far_warn_at = now + WARN_MS;
 	log_warn("role",
-		"the other voters are far away, so elections do not end, or "
-		"begin again and again. Set election = %lld on all nodes, in "
-		"place of %lld",
+		"the latency to the other voters exceeds what the election "
+		"timeout allows, so elections fail or repeat. Set election = "
+		"%lld on all nodes, in place of %lld",
 		(long long)needed, (long long)io->config.election_ms);
 }
 

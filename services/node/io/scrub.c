@@ -31,10 +31,10 @@ void io_scrub_start(struct io *io)
 static void report(struct io *io, uint64_t height)
 {
 	log_error("store",
-		"block %llu in %s/log is damaged or missing. This node goes "
-		"on, and gives it to nobody. Check the disk. Then stop the "
-		"node, and copy the block's file from its backup, or start it "
-		"with an empty directory",
+		"block %llu in %s/log is damaged or missing. This node keeps "
+		"running, but cannot serve that block. Check the disk. Then "
+		"stop the node, and copy the block's file from its backup, or "
+		"start it with an empty directory",
 		(unsigned long long)height, io->config.directory);
 	io->scrub.has_reported = true;
 }

@@ -115,8 +115,8 @@ static void on_damaged(struct io *io, uint64_t height)
 {
 	log_error("snapshot",
 		"the state at height %llu in %s is damaged, and was deleted. "
-		"Check that disk (dmesg, smartctl). A restart makes the "
-		"newest state again",
+		"Check that disk (dmesg, smartctl). A restart rebuilds the "
+		"newest snapshot",
 		(unsigned long long)height, io->config.directory);
 	if (height == io->snapshot_height)
 		io->snapshot_height = snapshot_file_newest(

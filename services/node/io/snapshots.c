@@ -95,8 +95,8 @@ static void fail(struct io *io, enum snapshot_source source, uint64_t height,
 	struct draft_feed *feed = &io->snapshots.feeds[source];
 
 	log_warn("snapshot",
-		"the state at height %llu is not stored in %s: %s. The node "
-		"tries again later. Check that disk, and make room there",
+		"cannot store the snapshot at height %llu in %s: %s. The node "
+		"retries later. Check that disk, and free space on it",
 		(unsigned long long)height, io->config.directory, cause);
 	if (height != feed->height)
 		return;

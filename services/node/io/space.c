@@ -105,7 +105,7 @@ static void warn_near(struct io *io)
 	io->space.has_warned = true;
 	log_warn("disk",
 		"the blocks in %s take %.1f GB. At %.1f GB, this node deletes "
-		"the oldest ones%s. To have all of them, copy them before with "
+		"the oldest ones%s. To preserve them, copy them first with "
 		"perch-node backup, or set keep-gb = 0",
 		io->config.directory, (double)used / GB, (double)limit / GB,
 		io->space.keeps_records
@@ -152,9 +152,9 @@ static uint64_t spare_records(struct io *io, uint64_t height)
 		return old;
 	log_warn("disk",
 		"the disk of %s is too small for the blocks of 24 months, "
-		"which prove the flight log, so younger ones are deleted. Make "
-		"room, "
-		"or keep them with perch-node backup",
+		"which prove the flight log, so this node deletes blocks "
+		"before they are that old. Free disk space, or preserve them "
+		"with perch-node backup",
 		io->config.directory);
 	return forced < height ? forced : height;
 }
@@ -286,9 +286,10 @@ bool space_limits(struct space *space, const struct share *share,
 		space->warn_at = now + WARN_MS;
 		log_warn("disk",
 			"the wallet %s sends more than %d bytes a second, and "
-			"is slowed down, because the disk has little room for "
-			"the blocks of 24 months. Have the authority suspend "
-			"it, or make room",
+			"is rate limited, because the disk has little room for "
+			"the blocks of 24 months. Free disk space, or ask the "
+			"authority to suspend that wallet (perch-wallet "
+			"set-party)",
 			hex_encode(text, view_of(wallet, KEY_SIZE)),
 			SPACE_WALLET_BYTES);
 	}
@@ -349,11 +350,15 @@ void io_space_work(struct io *io, time_ms now)
 
 	if (low && !io->space.is_low)
 		log_warn("disk",
-			"%d %% of the disk of %s is used: nothing new is taken "
-			"from wallets; make room there",
+			"%d %% of the disk of %s is used, so this node refuses "
+			"new transactions. Free disk space, or raise the "
+			"setting disk-limit",
 			used, io->config.directory);
 	if (!low && io->space.is_low)
-		log_info("disk", "there is room again: %d %% used", used);
+		log_info("disk",
+			"disk usage is down to %d %%; this node accepts "
+			"transactions again",
+			used);
 
 	io->space.is_low = low;
 	io->space.free = space.free;

@@ -119,9 +119,11 @@ static enum err add_setting(struct finder *finder, enum address_source source,
 	enum err err = address_book_put(
 		&finder->address_book, source, member, endpoint);
 	if (err == ERR_EXISTS)
-		return refuse(why, ERR_CONFIG, word, "is there twice");
+		return refuse(why, ERR_CONFIG, word,
+			"given twice; remove the duplicate");
 	if (err == ERR_FULL)
-		return refuse(why, err, word, "one too many; 128 are enough");
+		return refuse(
+			why, err, word, "too many addresses; the limit is 128");
 	return err;
 }
 
@@ -139,8 +141,8 @@ enum err finder_set_peers(
 			parse_member(&member, view_of(word.data, size)) !=
 				ERR_OK)
 			return refuse(why, ERR_CONFIG, word,
-				"expected NAME=tcp://HOST:PORT; where this "
-				"node itself listens is the setting listen");
+				"expected NAME=tcp://HOST:PORT; for this "
+				"node's own address, use the setting listen");
 
 		const char *fault = endpoint_parse(&endpoint,
 			view_of(equals + 1, word.size - size - 1),
@@ -187,8 +189,8 @@ static void update_address(struct peer_address *address,
 	}
 	if (address->resolved.failed == NULL)
 		log_warn("discover",
-			"the name %s is not resolved: %s; check it, or give "
-			"an address",
+			"cannot resolve the host name %s: %s; check the name "
+			"and DNS, or give an IP address",
 			address->endpoint.name, answer->failed);
 	address->resolved.failed = answer->failed;
 	address->resolve_at = now + FINDER_RETRY_MS;

@@ -197,7 +197,7 @@ struct peer *links_add_vouched(struct links *links, const char *by_name,
 	copy_text(peer->name, sizeof(peer->name), entry->name);
 	copy_text(peer->request, sizeof(peer->request), entry->request);
 	copy_text(peer->publish, sizeof(peer->publish), entry->publish);
-	log_info("discover", "%s tells of %s", by_name, peer->name);
+	log_info("discover", "%s announced the node %s", by_name, peer->name);
 	return peer;
 }
 
@@ -221,8 +221,9 @@ void links_add_address(struct links *links, const struct peer *by,
 		links->finder, ADDRESS_PEERS, &entry->key, entry->peer, why);
 	if (err == ERR_CONFIG)
 		log_warn("discover",
-			"what %s tells of %s cannot be used: %s; see its "
-			"entry in the ledger (perch-wallet set-node)",
+			"%s announced an unusable address for %s: %s; correct "
+			"that node's entry in the ledger (perch-wallet "
+			"set-node)",
 			by->name, peer->name, why);
 }
 

@@ -50,18 +50,18 @@ static bool next_address(const struct links *links, struct peer *peer,
 static const char *unreached_text(const struct peer *peer, bool tried)
 {
 	if (peer->refuses)
-		return "it does not let this node in. If the authority has "
-		       "removed this node, stop it; else it is added with "
-		       "perch-wallet set-node";
+		return "it rejects the key of this node. If the authority has "
+		       "removed this node, stop it; otherwise ask the "
+		       "authority to add it with perch-wallet set-node";
 	if (peer->hangs)
-		return "its machine answers, but no handshake ends; it is "
-		       "stopped or overloaded, or the way there takes more "
-		       "than 500 ms";
+		return "its machine answers, but the handshake times out; the "
+		       "node is stopped or overloaded, or the network delay "
+		       "exceeds 500 ms";
 	if (tried)
-		return "nobody with its key answers at any address that is "
-		       "known; is it running, and is its port open? Another "
-		       "address is given with --peer";
-	return "no address of it is known; give one with --peer";
+		return "no node with its key answers at any known address; "
+		       "check that it runs and that its peer port is open, or "
+		       "give another address with --peer";
+	return "its address is unknown; give it with --peer";
 }
 
 /* Log a warning once if a member is not reached for LINKS_WARN_MS. */
@@ -76,7 +76,7 @@ static void warn_unreached(
 
 	const char *why = address_book_route_fault(
 		&links->finder->address_book, &peer->key, peer->name);
-	log_warn("discover", "%s is not reached: %s", peer->name,
+	log_warn("discover", "cannot reach %s: %s", peer->name,
 		why != NULL ? why : unreached_text(peer, tried));
 }
 
@@ -143,7 +143,8 @@ static void on_lost(struct peer *peer, time_ms now)
 	peer->rtt_us = 0;
 	peer->next_at = now + LINKS_TRY_MS;
 	peer->cursor = 0; /* try all known addresses again */
-	log_info("discover", "%s is gone from %s", peer->name, peer->address);
+	log_info("discover", "lost the connection to %s at %s", peer->name,
+		peer->address);
 }
 
 static void disconnect(struct links *links, struct peer *peer)
@@ -191,9 +192,9 @@ static void check_link(struct links *links, struct peer *peer, time_ms now)
 /* ---- links that lose large packets ---- */
 
 const char links_lossy_text[] =
-	"A tunnel or VPN between drops them. Set the MTU of both machines to "
-	"what it can carry, or let their kernels find out: sysctl -w "
-	"net.ipv4.tcp_mtu_probing=2";
+	"A tunnel or VPN with a smaller MTU drops them. Set the MTU of both "
+	"machines to what it can carry, or let their kernels find out: sysctl "
+	"-w net.ipv4.tcp_mtu_probing=2";
 
 void links_watch_packets(struct links *links, time_ms now)
 {

@@ -151,8 +151,9 @@ static void on_halt(struct node *node, const struct replica_effect *effect)
 static void on_replay(struct node *node, const struct replica_effect *effect)
 {
 	log_warn("node",
-		"begins again with block %llu: what the nodes have signed "
-		"leaves this chain where it cannot be reverted",
+		"restarts to replay from block %llu: the nodes have signed a "
+		"fork that is too deep to revert while running. No action is "
+		"needed",
 		(unsigned long long)effect->height);
 	node->halted = node->restart = true;
 }

@@ -213,7 +213,8 @@ static void submit_to_others(
 		enum err err = io_submit(
 			node->chains[i].io, &query->share, query->submit.tx, 0);
 		if (err != ERR_OK)
-			log_debug("node", "not for the other chain: %s",
+			log_debug("node",
+				"the other chain rejected a transaction: %s",
 				err_name(err));
 	}
 }
@@ -279,10 +280,10 @@ static void refuse_tx(struct node_chain *chain, const struct origin *origin,
 			&chain->node->server, origin, err, invalid);
 	else if (err == ERR_BUSY && is_share_used(chain, &tx->body.wallet))
 		server_refuse_because(&chain->node->server, origin, err,
-			"this party has sent so many transactions in the last "
-			"minutes that the ledger takes no more of them now. "
-			"Send fewer, or let each be valid for a shorter time. "
-			"Some will expire soon: then try again");
+			"rate limit: this party has too many recent "
+			"transactions in the ledger's replay cache. Try again "
+			"when some have expired, in 5 minutes at most. Send "
+			"fewer, or let each be valid for a shorter time");
 	else if (explain_tx(text, tx->bytes, err))
 		server_refuse_because(&chain->node->server, origin, err, text);
 	else

@@ -232,7 +232,8 @@ static bool read_page(struct http_request *request, struct day_page *page)
 	if (id != NULL && perch_unhex(&page->first.id, sizeof(page->first.id),
 				  id) != PERCH_OK) {
 		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
-			"id: expected that of `next` in the answer before");
+			"id: expected the id in `next` of the previous "
+			"response");
 		return false;
 	}
 

@@ -92,8 +92,8 @@ static void serve_demo(struct http_request *request)
 			"address that run/cluster.sh has printed");
 	else if (names < 0)
 		web_refuse(request, HTTP_NOT_FOUND, "not_found",
-			"the commands are cut, heal, key, kill, stop and "
-			"restart");
+			"unknown command; expected cut, heal, key, kill, stop "
+			"or restart");
 	else if ((names > 0 && count == 0) || (names > 1 && !is_name(b)))
 		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 			"a%s: name a node, or use all; a takes up to %d names",

@@ -46,7 +46,8 @@ static bool read_tx(struct http_request *request, struct tx_view *out,
 			"envelope, and no hidden character in its texts");
 	else if (out->body.ops_count > ops_max)
 		web_refuse(request, HTTP_BAD_REQUEST, "length",
-			"a trial has %zu operations at most; split it",
+			"a dry run takes %zu operations at most; split the "
+			"transaction",
 			ops_max);
 	/* Anybody can ask in any party's name, and some operations of the
 	 * authority take much work. */
@@ -54,8 +55,9 @@ static bool read_tx(struct http_request *request, struct tx_view *out,
 			 &party) ||
 		 (party.role != ROLE_OPERATOR && party.role != ROLE_CONTROLLER))
 		web_refuse(request, HTTP_FORBIDDEN, "role",
-			"the wallet is no operator and no controller; others "
-			"use perch-wallet --dry-run");
+			"this dry run is only for enrolled operators and "
+			"controllers; for another wallet, use perch-wallet "
+			"--dry-run");
 	else
 		return true;
 	return false;

@@ -143,7 +143,7 @@ static bool read_cursor(struct http_request *request, struct flight_cursor *out)
 	if (text == NULL || perch_unhex(out, sizeof(*out), text) == PERCH_OK)
 		return true;
 	web_refuse(request, HTTP_BAD_REQUEST, "parameter",
-		"after: expected the `next` of the answer before");
+		"after: expected the `next` of the previous response");
 	return false;
 }
 
@@ -223,7 +223,7 @@ bool flights_find(
 {
 	if (perch_unhex(id, sizeof(*id), request->rest) != PERCH_OK) {
 		web_refuse(request, HTTP_BAD_REQUEST, "encoding",
-			"the id of a reservation has 32 hexadecimal digits");
+			"expected a reservation id of 32 hexadecimal digits");
 		return false;
 	}
 	if (!put_as_of(request, json_start()))

@@ -21,8 +21,8 @@ static void check_freshness(struct http_health *health, const struct web *web)
 			"and the setting `chain`");
 	else if (age > FRESH_S)
 		http_health_fail(health, "behind",
-			"no news of the ledger for %.0f s; check the network "
-			"between this machine and the nodes",
+			"no update from the nodes for %.0f s; check the "
+			"network between this machine and the nodes",
 			age);
 }
 

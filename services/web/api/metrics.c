@@ -151,7 +151,7 @@ static void put_final_times(
 {
 	static const struct family family = {"perch_block_final_seconds",
 		"histogram",
-		"Time from the creation of a block until perch-web has "
+		"Seconds from the creation of a block until perch-web has "
 		"verified it as final."};
 	uint64_t count = 0;
 	char limit[20];
@@ -244,27 +244,30 @@ _Static_assert((int)NODE_FAMILIES <= VALUES_MAX, "struct measured has room");
 
 static const struct family node_families[NODE_FAMILIES] = {
 	[NODE_UP] = {"perch_node_up", "gauge",
-		"1: the node reports its status."},
+		"1 if the node reports its status to perch-web, otherwise 0."},
 	[NODE_DOUBLE_SIGNINGS] = {"perch_node_double_signings", "gauge",
 		"Proved cases in which the node signed two blocks of one "
 		"height."},
 	[NODE_TERM] = {"perch_node_term", "gauge",
-		"Number of the last election that the node has seen. With the "
-		"engine bft: round of the votes on the next block."},
+		"Election term of the node. With the engine bft: the voting "
+		"round of the next block."},
 	[NODE_MEMPOOL] = {"perch_node_mempool_transactions", "gauge",
-		"Transactions in the mempool."},
+		"Number of transactions that wait for a block in the node's "
+		"mempool."},
 	[NODE_PEERS] = {"perch_node_peers", "gauge",
-		"Other nodes to which the node is connected."},
+		"Number of other nodes to which the node is connected."},
 	[NODE_UPTIME] = {"perch_node_uptime_seconds", "gauge",
-		"Time since the node started."},
+		"Seconds since the node started."},
 	[NODE_CLOCK] = {"perch_node_clock_offset_seconds", "gauge",
 		"Difference between the node's clock and the median of the "
-		"voters' clocks. Above 0: the node's clock is ahead."},
+		"voters' clocks, in seconds. Above 0: the node's clock is "
+		"ahead."},
 	[NODE_DISK_FREE] = {"perch_node_disk_free_bytes", "gauge",
-		"Free space of the disk with the ledger."},
+		"Free bytes on the disk of the node's data directory."},
 	[NODE_DISK_FULL] = {"perch_node_disk_full", "gauge",
-		"1: the disk is so full that the node refuses new "
-		"transactions."},
+		"1 if the node's disk usage has reached its setting "
+		"disk-limit, so that it refuses new transactions, otherwise "
+		"0."},
 	[NODE_LOG_UNVERIFIED] = {"perch_node_unverified_blocks", "gauge",
 		"Old blocks whose checksums the node still has to verify."},
 	[NODE_LOG_MISSING] = {"perch_node_missing_blocks", "gauge",
@@ -312,11 +315,11 @@ static struct measured measure_node(
 static void put_states(FILE *out, const struct model *model)
 {
 	static const struct family state = {"perch_node_state", "gauge",
-		"1 for the present state: leader, follower, candidate, "
-		"learner, miner, voter, alone, recovers, behind, mute, stopped "
-		"or down."};
-	static const struct family info = {
-		"perch_node_info", "gauge", "1, with the node's release."};
+		"Always 1. The label state is the node's current state: "
+		"leader, follower, candidate, learner, miner, voter, alone, "
+		"recovers, behind, mute, stopped or down."};
+	static const struct family info = {"perch_node_info", "gauge",
+		"Always 1. The label release is the node's software release."};
 
 	put_family(out, &state);
 	for (size_t i = 0; i < model->node_count; i++) {
@@ -357,16 +360,21 @@ static const struct family chain_families[CHAIN_FAMILIES] = {
 	[CHAIN_FINAL_HEIGHT] = {"perch_node_final_height", "gauge",
 		"Height of the newest block that the node reports as final."},
 	[CHAIN_REORGANISATIONS] = {"perch_node_reorganisations_total",
-		"counter", "Times that the node replaced blocks by others."},
+		"counter",
+		"Number of chain reorganisations, in which the node replaced "
+		"blocks by those of another branch."},
 	[CHAIN_DEEPEST] = {"perch_node_deepest_reorganisation_blocks", "gauge",
-		"Most blocks that the node replaced at once."},
+		"Largest number of blocks that the node replaced in one "
+		"reorganisation."},
 	[CHAIN_TXS_RECEIVED] = {"perch_node_received_median_seconds", "gauge",
-		"Median time in which the node stored the last transactions of "
-		"its clients."},
+		"Median seconds until the node had stored a transaction, over "
+		"the recent transactions of its clients."},
 	[CHAIN_TXS_ORDERED] = {"perch_node_ordered_median_seconds", "gauge",
-		"Median time until these transactions were in a block."},
+		"Median seconds until a transaction was in a block, over the "
+		"recent transactions of the node's clients."},
 	[CHAIN_TXS_FINAL] = {"perch_node_final_median_seconds", "gauge",
-		"Median time until these transactions were final."},
+		"Median seconds until a transaction was final, over the recent "
+		"transactions of the node's clients."},
 	[CHAIN_HASHES] = {"perch_node_hashes_total", "counter",
 		"Hashes that the node has computed to mine blocks."},
 };
@@ -421,18 +429,19 @@ static void put_network(FILE *out, const struct web *web)
 	const struct monitor *monitor = &web->monitor;
 	struct quorum quorum = monitor_quorum(monitor);
 
-	put_single(out, "perch_voters", "gauge", "Nodes that may vote.",
-		(double)quorum.voters);
+	put_single(out, "perch_voters", "gauge",
+		"Number of nodes that may vote.", (double)quorum.voters);
 	put_single(out, "perch_voters_up", "gauge",
-		"Voters that are up, keep up, and sign blocks.",
+		"Number of voters that are up, are not behind, and sign "
+		"blocks.",
 		(double)quorum.up);
 	put_single(out, "perch_voters_needed", "gauge",
-		"Signatures that a final block needs. With fewer voters, "
-		"nothing new becomes final.",
+		"Quorum: the number of signatures that a final block needs. "
+		"With fewer voters up, nothing new becomes final.",
 		(double)quorum.needed);
 
 	put_single(out, "perch_stalled_seconds", "gauge",
-		"Time for which transactions have waited at more than "
+		"Seconds for which transactions have waited at more than "
 		"max-faulty voters without a new final block.",
 		(double)monitor->model.stalled_ms / 1000);
 	put_single(out, "perch_contradictions_total", "counter",
@@ -445,19 +454,20 @@ static void put_network(FILE *out, const struct web *web)
 		"Always 0 if all is well.",
 		monitor->violations);
 	put_single(out, "perch_ledger_ahead_seconds", "gauge",
-		"How far the ledger's time is ahead of the clock, if "
+		"Seconds by which the ledger's time is ahead of the clock, if "
 		"transactions expire because of it. Always 0 if all is well.",
 		(double)model_ahead(&monitor->model, clock_wall()) / 1000);
 	put_single(out, "perch_replay_cache_full_ratio", "gauge",
-		"Used part of the ledger's replay cache, from "
-		"about half on. Always 0 if all is well.",
+		"Used fraction of the ledger's replay cache, 0 to 1. Reported "
+		"as 0 until about half is used.",
 		(double)model_replay_cache_full(&monitor->model) / 100);
 
 	put_single(out, "perch_state_height", "gauge",
-		"Newest final block that perch-web has verified and executed.",
+		"Height of the newest final block that perch-web has verified "
+		"and executed.",
 		(double)chain_tip(web->replay.chain).height);
 	put_single(out, "perch_state_age_seconds", "gauge",
-		"Time for which perch-web has lacked final blocks, or has "
+		"Seconds for which perch-web has lacked final blocks, or has "
 		"reached no node.",
 		freshness_age(&web->freshness, &web->monitor));
 }
@@ -465,10 +475,11 @@ static void put_network(FILE *out, const struct web *web)
 static void put_limits(FILE *out, const struct state *state)
 {
 	static const struct family limit = {"perch_limit", "gauge",
-		"How many reservations, ports or operators the network may "
-		"have."};
-	static const struct family taken = {
-		"perch_limit_taken", "gauge", "How many of them it has."};
+		"The network's limit of live reservations, ports or operators. "
+		"The label `of` says which."};
+	static const struct family taken = {"perch_limit_taken", "gauge",
+		"Current number of live reservations, ports or operators. "
+		"Compare it with perch_limit."};
 
 	put_family(out, &limit);
 	for (size_t i = 0; i < LIMIT_KINDS; i++)
@@ -487,8 +498,8 @@ static void put_evaluators(FILE *out, const struct web *web)
 {
 	static const struct family current = {"perch_evaluator_current",
 		"gauge",
-		"1: the evaluator answers, and has the blocks that were final "
-		"some seconds ago."};
+		"1 if the evaluator answers and has the blocks that were final "
+		"some seconds ago, otherwise 0."};
 
 	put_family(out, &current);
 	for (size_t i = 0; i < web->monitor.evaluator_count; i++)
@@ -521,8 +532,8 @@ static void put_landings(FILE *out, const struct state *state)
 {
 	static const struct family waits = {"perch_landing_wait_seconds",
 		"gauge",
-		"Age of the oldest open request to land, for each port at "
-		"which an aircraft waits in the air."};
+		"Age in seconds of the oldest open request to land, for each "
+		"port at which an aircraft waits in the air."};
 	time_ms now = clock_wall();
 	struct record_port port;
 	char name[PERCH_NAME_MAX + 1];
@@ -543,7 +554,8 @@ static void put_landings(FILE *out, const struct state *state)
 static void put_forks(FILE *out, const struct model *model)
 {
 	static const struct family forks = {"perch_forks_total", "counter",
-		"Blocks beside another one of the same height."};
+		"Number of forks: blocks that were seen at a height that "
+		"already had another block."};
 	put_family(out, &forks);
 	for (unsigned chain = 0; chain < CHAINS; chain++) {
 		if (model->chain_names[chain][0] != '\0')
@@ -555,7 +567,8 @@ static void put_forks(FILE *out, const struct model *model)
 static void put_info(FILE *out, const struct web *web)
 {
 	static const struct family info = {"perch_web_info", "gauge",
-		"1, with the release of perch-web and the network's name."};
+		"Always 1. The labels are the release of perch-web and the "
+		"network's name."};
 
 	put_family(out, &info);
 	put_sample(out, info.name, 1, "release", PERCH_RELEASE, "network",
@@ -565,9 +578,13 @@ static void put_info(FILE *out, const struct web *web)
 static void put_metrics(FILE *out, void *context)
 {
 	static const struct family transactions = {"perch_transactions_total",
-		"counter", "Final transactions, by their result."};
+		"counter",
+		"Number of final transactions, by result: the label code is "
+		"granted or a refusal code."};
 	static const struct family operations = {"perch_operations_total",
-		"counter", "Final operations, by their result."};
+		"counter",
+		"Number of operations in final transactions, by result: the "
+		"label code is granted or a refusal code."};
 	const struct web *web = context;
 	const struct metrics *metrics = &web->metrics;
 	const char *chain =

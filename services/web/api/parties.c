@@ -125,7 +125,7 @@ static void serve_party(struct http_request *request)
 
 	if (perch_unhex(&key, sizeof(key), request->rest) != PERCH_OK) {
 		web_refuse(request, HTTP_BAD_REQUEST, "encoding",
-			"a public key has 64 hexadecimal digits");
+			"expected a public key of 64 hexadecimal digits");
 		return;
 	}
 

@@ -193,8 +193,8 @@ static bool select_rest(
 		port_set_next(&selection->ports, selection->port) !=
 			selection->port) {
 		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
-			"after: expected the `next` of the answer before, and "
-			"the same ports");
+			"after: expected the `next` of the previous response, "
+			"and the same ports");
 		return false;
 	}
 	return true;
@@ -253,7 +253,7 @@ static void serve_reservation(struct http_request *request)
 
 	if (perch_unhex(&id, sizeof(id), request->rest) != PERCH_OK) {
 		web_refuse(request, HTTP_BAD_REQUEST, "encoding",
-			"the id of a reservation has 32 hexadecimal digits");
+			"expected a reservation id of 32 hexadecimal digits");
 		return;
 	}
 

@@ -127,8 +127,8 @@ static void refuse_failure(
 			 event->err == PERCH_ERR_UNREACHABLE;
 
 	web_refuse(request, HTTP_GATEWAY_TIMEOUT, event->failure->code, "%s",
-		is_silent ? "the evaluator does not answer; see that it runs, "
-			    "and that --evaluator has its key and address"
+		is_silent ? "the evaluator does not answer; check that it "
+			    "runs, and that --evaluator has its key and address"
 			  : event->failure->text);
 }
 
@@ -374,7 +374,8 @@ void serve_statement(struct http_request *request)
 	const char *month = http_parameter(request, "month");
 
 	if (month == NULL || !statement_set_month(&download.statement, month)) {
-		refuse_parameter(request, "month: expected one like 2027-01");
+		refuse_parameter(
+			request, "month: expected a month like 2027-01");
 		return;
 	}
 	snprintf(download.name, NAME_SIZE, "statement-%s-", month);

@@ -105,7 +105,7 @@ TEST(what_is_never_taken_is_bounded)
 	round_trip(server, alice, &fixture.pairs[ALICE].key);
 	for (size_t i = 0; i < 2; i++) {
 		UNTIL(hostile_saw(&hostile[i], IS_CUT));
-		UNTIL(is_logged("waits, and too long"));
+		UNTIL(is_logged("input buffer was full"));
 		hostile_close(&hostile[i]);
 	}
 	hostile_close(&first);
@@ -158,7 +158,7 @@ TEST(clients_that_do_not_read_are_cut)
 	UNTIL(bus_receive(server, &message) == ERR_OK);
 	UNTIL((err = bus_answer(server, &message, &frame, 1)) ==
 		ERR_UNREACHABLE);
-	assert_true(is_logged("does not read"));
+	assert_true(is_logged("it has too many unread answers"));
 	hostile_close(&requester);
 
 	struct bus_socket *publisher = bind_server(BUS_PUBLISH);
@@ -168,7 +168,7 @@ TEST(clients_that_do_not_read_are_cut)
 	zmq_connect(subscriber.socket, fixture.bound);
 	UNTIL(bus_has_subscriber(publisher, "topic"));
 	UNTIL((err = bus_send(publisher, &frame, 1),
-		is_logged("does not read")));
+		is_logged("it has too many unread answers")));
 	hostile_close(&subscriber);
 }
 
@@ -522,7 +522,7 @@ TEST(useless_subscriptions)
 		zmq_setsockopt(
 			alice.socket, ZMQ_SUBSCRIBE, topic, sizeof(topic) - i);
 	UNTIL(hostile_saw(&alice, IS_CUT));
-	assert_true(is_logged("never published"));
+	assert_true(is_logged("unknown topics"));
 	hostile_close(&alice);
 }
 

@@ -255,8 +255,8 @@ static const struct {
 	{"    name = demo", "        name = demo", "line 3: indent"},
 	{"    name = demo", "\tname = demo", "line 3: tabs"},
 	{"    name = demo", "    name = \"demo", "not closed"},
-	{"    name = demo", "    name = \"demo\" or", "follows the value"},
-	{"    name = demo", "    name is demo", "\"= value\""},
+	{"    name = demo", "    name = \"demo\" or", "after the value"},
+	{"    name = demo", "    name is demo", "\"name = value\""},
 	{"    name = demo", "    = demo", "line 3: a name"},
 	{"# a comment", "# a comment\f", "line 1: tabs and control"},
 	/* bytes that Windows programs add */
@@ -269,16 +269,16 @@ static const struct {
 	{"            B\n", "            A\n", "ports/haneda/pads/A: this"},
 	{"    naha\n", "    haneda\n", "ports/haneda: this is here twice"},
 	{"observers\n", "operators\n", "operators: this is here twice"},
-	{"nodes\n", "nodes = 2\n", "nodes: this has settings below it"},
+	{"nodes\n", "nodes = 2\n", "nodes: a section takes no value"},
 	/* unknown settings */
 	{"operators\n", "pilots\n", "pilots/alice: expected perch"},
 	{"    observers = enrolled", "    colour = red", "perch/colour"},
 	{"lead = 30s", "led = 30s", "ports/haneda/led: expected"},
 	{"role = learner", "rank = learner", "nodes/white/rank: expected"},
 	{"group = north\n            B", "area = north\n            B",
-		"ports/haneda/pads/A: a pad has"},
+		"ports/haneda/pads/A: unknown setting; a pad"},
 	{"            C\n", "            C = 5\n",
-		"ports/haneda/pads/C: a pad"},
+		"ports/haneda/pads/C: unknown setting; a pad"},
 	{"quota = 7", "limit = 7", "operators/alice/limit: expected"},
 	{"key = $7", "key = $7\n        quota = 5", "observers/eve/quota"},
 	/* wrong numbers of Byzantine nodes */
@@ -287,27 +287,29 @@ static const struct {
 	{"max-faulty = 0", "max-faulty = some", "perch/max-faulty: expected"},
 	/* A misnamed setting must not leave the default of 0 in place. */
 	{"max-faulty = 0", "liars = 1",
-		"perch/liars: expected name, time, observers (anyone or "
-		"enrolled), max-faulty"},
+		"perch/liars: unknown setting; expected name, time, observers, "
+		"max-faulty"},
 	/* wrong chains */
 	{"tokyo = raft", "tokyo = coin", "chains/tokyo: expected the chain's"},
 	{"tokyo = raft", "tokyo", "chains/tokyo: expected the chain's"},
 	{"tokyo = raft", "raft = raft", "chains/raft: a chain keeps its name"},
 	{"tokyo = raft", "a23456789012345678901234567890123 = raft",
-		"a name is"},
+		"expected a name of"},
 	{"tokyo = raft", "tokyo = bft", "chains/side: expected one chain"},
 	{"side = pow", "side = raft", "chains/side: expected one chain"},
 	{"side = pow", "side = pow\n    third = pow",
 		"chains/third: expected one chain"},
 	{"side = pow", "tokyo = pow", "tokyo"},
 	/* wrong settings for proof of work */
-	{"interval = 10s", "interval = 0s", "pow/interval: it must not"},
+	{"interval = 10s", "interval = 0s",
+		"pow/interval: expected a duration above"},
 	{"interval = 10s", "pause = 10s", "pow/pause: expected interval"},
-	{"half-life = 1h", "half-life = long", "pow/half-life: a duration"},
-	{"bits = 1d00ffff", "bits = 1d00fff", "pow/bits: a target"},
-	{"bits = 1d00ffff", "bits = 1d80ffff", "pow/bits: a target"},
-	{"bits = 1d00ffff", "bits = 2100ffff", "pow/bits: a target"},
-	{"bits = 1d00ffff", "bits = 1d0000ff", "pow/bits: a target"},
+	{"half-life = 1h", "half-life = long",
+		"pow/half-life: expected a duration"},
+	{"bits = 1d00ffff", "bits = 1d00fff", "pow/bits: expected a target"},
+	{"bits = 1d00ffff", "bits = 1d80ffff", "pow/bits: expected a target"},
+	{"bits = 1d00ffff", "bits = 2100ffff", "pow/bits: expected a target"},
+	{"bits = 1d00ffff", "bits = 1d0000ff", "pow/bits: expected a target"},
 	{"retarget = window", "retarget = daily",
 		"pow/retarget: expected asert"},
 	{"depth = 12", "depth = 101", "pow/depth: expected interval"},
@@ -322,18 +324,19 @@ static const struct {
 	{"name = demo", "name = \"our town\"", "perch/name: expected"},
 	{"name = demo", "name = a23456789012345678901234567890123",
 		"perch/name"},
-	{"2026-01-31T08:30:00Z", "yesterday", "perch/time: a time is like"},
+	{"2026-01-31T08:30:00Z", "yesterday", "perch/time: expected a time"},
 	{"2026-01-31T08:30:00Z", "2026-01-31T08:30:00", "perch/time"},
-	{"observers = enrolled", "observers = all", "perch/observers"},
-	{"lead = 30s", "lead = 30", "ports/haneda/lead: a duration"},
-	{"lead = 30s", "lead = -30s", "ports/haneda/lead: a duration"},
-	{"lead = 30s", "lead = 400d", "ports/haneda/lead: a duration"},
-	{"key = $0", "key = 1234", "authority/city/key: a key is 64"},
-	{"key = $0", "key = x$0", "authority/city/key: a key is 64"},
-	{"= 35.5494", "= 90.0000001", "haneda/latitude: degrees are like"},
-	{"= 35.5494", "= 35.5494N", "haneda/latitude: degrees are like"},
-	{"= 35.5494", "= .5", "haneda/latitude: degrees are like"},
-	{"= -0.12345678", "= -180.1", "haneda/longitude: degrees are like"},
+	{"observers = enrolled", "observers = all",
+		"perch/observers: expected anyone or enrolled"},
+	{"lead = 30s", "lead = 30", "ports/haneda/lead: expected a duration"},
+	{"lead = 30s", "lead = -30s", "ports/haneda/lead: expected a duration"},
+	{"lead = 30s", "lead = 400d", "ports/haneda/lead: expected a duration"},
+	{"key = $0", "key = 1234", "authority/city/key: expected a public key"},
+	{"key = $0", "key = x$0", "authority/city/key: expected a public key"},
+	{"= 35.5494", "= 90.0000001", "haneda/latitude: expected degrees"},
+	{"= 35.5494", "= 35.5494N", "haneda/latitude: expected degrees"},
+	{"= 35.5494", "= .5", "haneda/latitude: expected degrees"},
+	{"= -0.12345678", "= -180.1", "haneda/longitude: expected degrees"},
 	{"        latitude = 35.5494\n", "", "haneda: give latitude and"},
 	{"protocol-version = 1", "protocol-version = 0",
 		"perch/protocol-version: expected"},
@@ -351,7 +354,7 @@ static const struct {
 	{":65535", ":*", "nodes/white/peer: the port must"},
 	{"tier = 3", "tier = 8", "operators/alice/tier: expected"},
 	{"duration = 2h", "duration = 999ms", "a window lasts at least 1s"},
-	{"hold = 3m", "hold = 3", "ports/haneda/hold: a duration"},
+	{"hold = 3m", "hold = 3", "ports/haneda/hold: expected a duration"},
 	{"quota = 7", "quota = many", "operators/alice/quota: expected"},
 	{"quota = 7", "quota = 1000000", "operators/alice/quota: expected"},
 	/* keys with two roles */
@@ -540,7 +543,7 @@ TEST(no_list_overflows)
 	load_many(PERCH "ports\n",
 		"    #\n        controller = $\n        pads\n            A\n",
 		GENESIS_PORTS_MAX + 1, "at most 1024 ports");
-	load_many(PERCH, "", 0, "nodes: at least one is needed");
+	load_many(PERCH, "", 0, "nodes: at least one node is needed");
 }
 
 TEST(only_the_nodes_are_read)
@@ -605,7 +608,7 @@ TEST(files_that_are_not_there)
 	assert_int_equal(load_bytes(view_of(NULL, 0), why), ERR_CONFIG);
 	assert_non_null(strstr(why, "perch: this section is missing"));
 	assert_int_equal(load_bytes(view_of("perch\0x", 7), why), ERR_CONFIG);
-	assert_non_null(strstr(why, "byte 0"));
+	assert_non_null(strstr(why, "NUL byte"));
 	assert_int_equal(
 		load_bytes(view_of("\xff\xfep\0e\0", 6), why), ERR_CONFIG);
 	assert_non_null(strstr(why, "UTF-16"));

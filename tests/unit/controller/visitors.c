@@ -521,7 +521,7 @@ TEST(each_fault_in_the_file_is_named)
 		{FIRST "    system = 256\n", "1 to 255"},
 		{FIRST "    home = C\n", "a pad of this port"},
 		{FIRST "    pad = A\n", "unknown setting"},
-		{FIRST "    listen = localhost:9\n", "in numbers"},
+		{FIRST "    listen = localhost:9\n", "an IP address"},
 		{FIRST "    system = 7\n", "same system id"},
 		{FIRST "ja-01\n    key = two\n", "twice"},
 		{"JA07\n    key = two\n", "twice"},

@@ -89,7 +89,7 @@ TEST(two_spellings_are_one_address)
 	for (size_t i = 0; i < sizeof(twice) / sizeof(twice[0]); i++) {
 		assert_int_equal(
 			finder_set_peers(&finder, twice[i], why), ERR_CONFIG);
-		assert_non_null(strstr(why, "is there twice"));
+		assert_non_null(strstr(why, "given twice"));
 	}
 	assert_order(&blue, "a", "command tcp://[2001:db8::1]:1\n");
 }

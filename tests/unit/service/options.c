@@ -286,7 +286,7 @@ TEST(wrong_command_line)
 		{"--data d --key k --colour red", "--colour"},
 		{"--data d --key", "--key"},
 		{"--data d --key k --json=1", "--json"},
-		{"--data d --key k 1 2 3", "3: one word too many"},
+		{"--data d --key k 1 2 3", "3: too many arguments"},
 		{"--data d --key k --election 9",
 			"election: \"9\" is not a number from 10 to 60000"},
 		{"--data d --key k --election 60001", "is not a number from"},
@@ -314,7 +314,7 @@ TEST(japanese)
 			"--electoin: このようなオプションはありません。"
 			"\"election\" のことですか"},
 		{"--data d --key", "値が必要です"},
-		{"--data d --key k 1 2 3", "3: 語が一つ多すぎます"},
+		{"--data d --key k 1 2 3", "3: 引数が多すぎます"},
 		{"--data d --key k --election 9",
 			"\"9\" は 10 から 60000 までの数ではありません"},
 	};
@@ -337,9 +337,9 @@ TEST(wrong_file)
 			"unknown setting \"datta\"; did you mean \"data\"?"},
 		{"elektion = 5\n", "did you mean \"election\"?"},
 		{"zzzzzzzzz = 5\n", "unknown setting \"zzzzzzzzz\" (see"},
-		{"data\n    key = k\n", "data: nothing belongs below it"},
+		{"data\n    key = k\n", "data: the next line is indented"},
 		{"dat\n    key = k\n", "unknown setting \"dat\"; did"},
-		{"data = d\ndata = d\n", "data: is there twice"},
+		{"data = d\ndata = d\n", "data: given twice"},
 		{"config = x\n", "unknown setting \"config\""},
 		{"data d\n", "not ZPL"},
 		{"\xff\xfe"
@@ -363,7 +363,7 @@ TEST(wrong_file)
 	large[69999] = '\0';
 	got = run_file(large, "");
 	assert_int_equal(got.exit_code, EXIT_USAGE);
-	assert_non_null(strstr(got.error, "not a text of at most 64 KiB"));
+	assert_non_null(strstr(got.error, "not a text file of at most 64 KiB"));
 	free(large);
 }
 

@@ -467,7 +467,7 @@ TEST(a_backup_that_nothing_can_be_added_to)
 	must_refuse("is a backup of another node");
 	directory_remove(to);
 	assert_int_equal(block_log_init(to, why), ERR_OK);
-	must_refuse("has the log of a node");
+	must_refuse("is the data directory of a node");
 }
 
 /* ---- no backup destroys a block ---- */
@@ -588,7 +588,7 @@ TEST(a_node_that_has_fetched_a_snapshot)
 
 	append_large(log, 14);
 	assert_int_equal(backup_make(&made, from, to, NOW, why), ERR_DAMAGED);
-	assert_non_null(strstr(why, "has begun anew after block 9"));
+	assert_non_null(strstr(why, "was reset after block 9"));
 	check_blocks(1, 10);
 	block_log_close(&log);
 }
@@ -627,7 +627,7 @@ TEST(a_damaged_backup)
 	assert_int_equal(made.aside, 1);
 
 	assert_int_equal(unlink(path_of(path, to, "log/vote")), 0);
-	must_refuse("no backup, or a damaged one");
+	must_refuse("not a backup, or is damaged");
 	first_file();
 	block_log_close(&log);
 }

@@ -298,7 +298,7 @@ static void cannot_be_read(void)
 	struct index *index = NULL;
 
 	must(index_open(&index, top, why) == ERR_IO);
-	must(strstr(why, "rights"));
+	must(strstr(why, "permissions"));
 }
 
 TEST(an_unreadable_index_is_kept)

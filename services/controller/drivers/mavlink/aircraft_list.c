@@ -31,7 +31,7 @@ static const char *read_serial(struct listed_aircraft *out,
 	if (aircraft_list_find(list, id.text) != NULL)
 		return "this aircraft is in the list twice; name it once";
 	if (list->count == FLEET_VEHICLES_MAX)
-		return "64 aircraft at most";
+		return "too many aircraft; 64 aircraft at most";
 	memcpy(out->serial, id.text, sizeof(id.text));
 	return NULL;
 }
@@ -93,7 +93,7 @@ static const char *read_listen(struct endpoint *out, const char *text)
 	if (endpoint_parse_bare(out, view_text(text), ENDPOINT_LISTEN) !=
 			NULL ||
 		endpoint_has_name(out) || out->port == 0)
-		return "listen needs an address in numbers and a port, like "
+		return "listen needs an IP address and a port, like "
 		       "\"10.8.0.1:14561\"";
 	return NULL;
 }

@@ -34,8 +34,8 @@ static const struct setting settings[] = {
 		"port. A change needs no restart"},
 	{"mavlink-key", "FILE",
 		"mavlink: file with the passphrase of the signatures, or with "
-		"their key as 64 hex digits. Then only signed messages of "
-		"mavlink-vehicles count"},
+		"their key as 64 hex digits. With it, unsigned messages of "
+		"--mavlink-vehicles are ignored"},
 	{"mavlink-system", "ID",
 		"mavlink: system id of this controller, 1 to 255, as in PX4's "
 		"COM_ARM_AUTH_ID (default: 10)",

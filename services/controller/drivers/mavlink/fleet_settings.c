@@ -63,7 +63,9 @@ static double read_radius(const struct options *options)
 	double radius = strtod(options_text(options, "mavlink-radius"), &rest);
 
 	if (!(radius > 0 && radius <= 1000) || *rest != '\0')
-		options_refuse(options, "mavlink-radius", "metres, up to 1000");
+		options_refuse(options, "mavlink-radius",
+			"expected a distance in metres, above 0 and up to "
+			"1000");
 	return radius;
 }
 

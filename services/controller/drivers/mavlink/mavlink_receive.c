@@ -45,7 +45,7 @@ static void log_fault(const struct vehicle *vehicle,
 	if (fault == CLAIM_UNSIGNED)
 		log_warn("mavlink",
 			"messages of %s from %s have no valid signature, so "
-			"they do not count. If it is really there, give its "
+			"they are ignored. If it is really there, give its "
 			"autopilot the key that this port has for it. If it is "
 			"another aircraft, list that in the file of "
 			"mavlink-aircraft",
@@ -53,18 +53,17 @@ static void log_fault(const struct vehicle *vehicle,
 	else if (fault == CLAIM_LATE)
 		log_warn("mavlink",
 			"messages of %s from %s were signed more than a minute "
-			"ago, or before this controller had its key, "
-			"so they do not count. Perhaps somebody repeats "
-			"them. If not, correct the clock of its autopilot or "
-			"of this machine",
+			"ago, or before this controller had its key, so they "
+			"are ignored. This may be a replay attack. If not, "
+			"correct the clock of its autopilot or of this machine",
 			vehicle->aircraft, address_text(address, from));
 	else if (fault == CLAIM_REPEATED)
 		log_warn("mavlink",
 			"signatures of %s from %s have a timestamp that is not "
-			"later than the one before, so these messages do not "
-			"count. Let the sender raise the timestamp with each "
-			"message, and send them by one route. If it does, "
-			"somebody repeats them",
+			"later than the one before, so these messages are "
+			"ignored. The sender must raise the timestamp with "
+			"each message, and use a single route. If it does, "
+			"this is a replay attack",
 			vehicle->aircraft, address_text(address, from));
 	else if (fault == CLAIM_DISPUTED)
 		log_warn("mavlink",
@@ -161,8 +160,8 @@ static void log_unknown(struct mav *mav, const struct reception *in)
 		return;
 	mav->unknown_at = mav->fleet.now;
 	log_info("mavlink",
-		"messages of system %u from %s fit no listed aircraft, so they "
-		"do not count. To serve it, list it in the file of "
+		"messages of system %u from %s match no listed aircraft, so "
+		"they are ignored. To serve it, list it in the file of "
 		"mavlink-aircraft, with this system id and its key or port",
 		in->frame.system, address_text(address, &in->from.remote));
 }

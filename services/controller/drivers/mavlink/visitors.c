@@ -244,8 +244,8 @@ static bool read_file(struct mav *mav, const char *path, bool is_start)
 		options_refuse(mav->setup.options, "mavlink-aircraft", why);
 	else
 		log_warn("mavlink",
-			"%s. The aircraft stay as they were. Correct the file "
-			"before the next start",
+			"%s. The previous list of aircraft stays in use. "
+			"Correct the file before the next start",
 			why);
 	return err == ERR_OK;
 }

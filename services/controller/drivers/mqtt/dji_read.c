@@ -266,7 +266,9 @@ static void read_paired(const struct mqtt *m, struct dji_dock *dock,
 	read_text(reader, serial, sizeof(serial), "data.sub_device.device_sn");
 	enum err err = aircraft_id_read(&id, view_text(serial));
 	if (err != ERR_OK && strcmp(serial, dock->aircraft) != 0)
-		log_warn("dji", "%s reports a device_sn that is no id: %s",
+		log_warn("dji",
+			"%s reports a device_sn that is not a valid aircraft "
+			"id: %s",
 			dock->serial, aircraft_id_advice(err, false));
 
 	snprintf(dock->aircraft, sizeof(dock->aircraft), "%s",

@@ -34,7 +34,7 @@ static cJSON *read_file(const struct driver_setup *setup, const char *path)
 		line += *at == '\n';
 	free(text);
 
-	snprintf(why, sizeof(why), "no JSON object; correct line %zu", line);
+	snprintf(why, sizeof(why), "not a JSON object; correct line %zu", line);
 	if (!cJSON_IsObject(json))
 		driver_refuse(setup, "dji", path, why);
 	return json;
@@ -67,7 +67,7 @@ static void check_home(const struct driver_setup *setup, const cJSON *item)
 	if (driver_pad(setup, item->string) < 0 || !cJSON_IsString(item) ||
 		aircraft_id_read(&id, view_text(item->valuestring)) != ERR_OK)
 		driver_refuse(setup, "dji", item->string,
-			"homes has pads of this port, each with the id of its "
+			"homes must map pads of this port to the ids of their "
 			"aircraft, like \"A\": \"JA01XY\"");
 }
 
@@ -94,7 +94,7 @@ static void check_fields(const struct driver_setup *setup, const cJSON *json)
 			is_known |= strcmp(field->string, names[i]) == 0;
 		if (!is_known || !cJSON_IsObject(field))
 			driver_refuse(setup, "dji", field->string,
-				"the file has the objects config, task, "
+				"expected only the objects config, task, "
 				"aircraft, routes, docks and homes");
 	}
 }

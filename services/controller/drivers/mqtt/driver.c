@@ -203,7 +203,8 @@ static void receive(struct mqtt *m, const struct broker_message *message)
 		m->dialect->receive(m, message, NULL);
 	snprintf(topic, sizeof(topic), "%s", message->topic);
 	text_make_plain(topic);
-	log_warn("mqtt", "a message on %s is no JSON object", topic);
+	log_warn("mqtt", "ignored a message on %s: it is not a JSON object",
+		topic);
 }
 
 static enum err mqtt_abort(void *self, size_t pad)
@@ -236,7 +237,7 @@ static void mqtt_poll(void *self, time_ms now)
 		if (is_over && m->pads[i].is_permitted)
 			log_warn("mqtt",
 				"pad %s has not seen %s %s while it was "
-				"permitted; see where the aircraft is",
+				"permitted; check where the aircraft is",
 				m->setup.pads[i], order->aircraft,
 				order->is_arrival ? "land" : "take off");
 		if (is_over || is_set_back || claim_has_rival(m, i))

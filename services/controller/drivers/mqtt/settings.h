@@ -9,7 +9,7 @@
 #include "mqtt/broker.h"
 
 static const struct setting settings[] = {
-	{"dialect", "NAME", "mqtt: language of the devices: iso5491 or dji"},
+	{"dialect", "NAME", "mqtt: protocol of the devices: iso5491 or dji"},
 	{"mqtt-devices", "LIST",
 		"mqtt: each pad's device, like A:7CTDM5900B3X1B,B:...; a "
 		"dock's serial number, or a port's dronePortId"},
@@ -21,7 +21,8 @@ static const struct setting settings[] = {
 		"iso5491: the values of droneportStatus that mean an empty "
 		"pad"},
 	{"iso5491-occupied", "LIST",
-		"iso5491: those that mean an aircraft on the pad"},
+		"iso5491: the values of droneportStatus that mean an aircraft "
+		"on the pad"},
 	{"dji", "FILE", "dji: JSON file with the licence and the routes"},
 	{0},
 };

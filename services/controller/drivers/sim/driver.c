@@ -214,8 +214,8 @@ static void sim_open(void *self, const struct driver_setup *setup, time_ms now)
 	begin_world(sim, setup);
 	if (!find_pads(sim, setup))
 		driver_refuse(setup, "sim-world", path,
-			"not a world of this release, or with too many pads; "
-			"remove it");
+			"the file is from another release, or has too many "
+			"pads; remove it");
 }
 
 static void sim_end(void *self)
