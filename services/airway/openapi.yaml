@@ -119,7 +119,7 @@ paths:
     get:
       operationId: extractReservations
       description: >-
-        The same list for open data, with the ids of all companies of this
+        List reservations for open data, with the ids of all companies of this
         service.
       security: [{apiKey: []}]
       parameters:
@@ -492,7 +492,7 @@ paths:
       operationId: readAircraft
       servers: *api
       description: >-
-        Read one of these aircraft.
+        Read an aircraft that the company owns or has hired.
       parameters:
         - $ref: "#/components/parameters/uuid"
         - $ref: "#/components/parameters/isRequiredPriceInfo"
@@ -523,7 +523,7 @@ paths:
     get:
       operationId: healthz
       servers: [{url: "http://127.0.0.1:8081"}]
-      description: The same check, in the format of perch-web's /healthz.
+      description: Check the service's health, in the format of perch-web's /healthz.
       security: []
       responses:
         "200": {$ref: "#/components/responses/Health"}
@@ -553,8 +553,17 @@ components:
     apiKey: {type: apiKey, in: header, name: ASSET-API-Key}
   parameters:
     uuid:
-      {name: id, in: path, required: true, schema: {type: string, format: uuid}}
-    port: {name: id, in: path, required: true, schema: {type: string}}
+      name: id
+      in: path
+      required: true
+      schema: {type: string, format: uuid}
+      description: Id of the reservation, group or aircraft.
+    port:
+      name: id
+      in: path
+      required: true
+      schema: {type: string}
+      description: The dronePortId.
     aircraftReservationIdFlag:
       name: aircraftReservationIdFlag
       in: query
@@ -563,6 +572,7 @@ components:
     neededAircraftId:
       name: aircraftId
       in: query
+      description: The aircraft whose reservations are listed.
       required: true
       schema: {type: string, format: uuid}
     resourceId:
@@ -579,10 +589,12 @@ components:
     effectiveStartTime:
       name: effectiveStartTime
       in: query
+      description: Start of the window to price.
       schema: {type: string, format: date-time}
     effectiveEndTime:
       name: effectiveEndTime
       in: query
+      description: End of the window to price.
       schema: {type: string, format: date-time}
     dronePortReservationIdFlag:
       name: dronePortReservationIdFlag
@@ -594,23 +606,27 @@ components:
     groupReservationId:
       name: groupReservationId
       in: query
+      description: Only reservations of this group.
       schema: {type: string, format: uuid}
     dronePortId:
       name: dronePortId
       in: query
+      description: Only reservations of this port.
       schema: {type: string, maxLength: 100}
     dronePortName:
       name: dronePortName
       in: query
-      description: A part of the text.
+      description: Only ports whose name contains this text.
       schema: {type: string, maxLength: 24}
     aircraftId:
       name: aircraftId
       in: query
+      description: Only reservations of this aircraft.
       schema: {type: string, format: uuid}
     routeReservationId:
       name: routeReservationId
       in: query
+      description: Only reservations for this airway reservation.
       schema: {type: string, format: uuid}
     timeFrom:
       name: timeFrom
@@ -625,71 +641,77 @@ components:
     reserveProviderId:
       name: reserveProviderId
       in: query
+      description: Only reservations of this company.
       schema: {type: string, maxLength: 100}
     address:
       name: address
       in: query
-      description: A part of the text.
+      description: Only ports whose address contains this text.
       schema: {type: string, maxLength: 50}
     manufacturer:
       name: manufacturer
       in: query
-      description: A part of the text.
+      description: Only ports whose maker's name contains this text.
       schema: {type: string, maxLength: 24}
     serialNumber:
       name: serialNumber
       in: query
-      description: A part of the text.
+      description: Only ports whose serial number contains this text.
       schema: {type: string, maxLength: 20}
     supportDroneType:
       name: supportDroneType
       in: query
-      description: A part of the text.
+      description: Only ports whose supportDroneType contains this text.
       schema: {type: string, maxLength: 24}
     portType:
       name: portType
       in: query
+      description: Only these types, with commas. 0 for emergencies only, 1 unmanned, 2 manned.
       schema: {type: string, pattern: "^[0-2](,[0-2])*$"}
     activeStatus:
       name: activeStatus
       in: query
+      description: Only these states, with commas. 1 being prepared, 2 usable, 3 not usable, 4 maintenance.
       schema: {type: string, pattern: "^[1-4](,[1-4])*$"}
     minLat:
       name: minLat
       in: query
-      description: Give all four sides of the box, or none.
+      description: Southern side of a box, in degrees. Give all four sides, or none.
       schema: {type: number, minimum: -90, maximum: 90}
     minLon:
       name: minLon
       in: query
+      description: Western side of the box, in degrees.
       schema: {type: number, minimum: -180, maximum: 180}
     maxLat:
       name: maxLat
       in: query
+      description: Northern side of the box, in degrees.
       schema: {type: number, minimum: -90, maximum: 90}
     maxLon:
       name: maxLon
       in: query
+      description: Eastern side of the box, in degrees.
       schema: {type: number, minimum: -180, maximum: 180}
     publicFlag:
       name: publicFlag
       in: query
-      description: Counts for the owner only.
+      description: Only public, or only hidden ports. Ignored except for the owner.
       schema: {type: boolean}
     isRequiredPriceInfo:
       name: isRequiredPriceInfo
       in: query
-      description: Otherwise priceInfos is empty.
+      description: True includes the prices. Otherwise priceInfos is empty.
       schema: {type: boolean}
     perPage:
       name: perPage
       in: query
-      description: Without pages, a list has 10,000 elements at most.
+      description: Elements per page. Without pages, a list has 10,000 elements at most.
       schema: {type: integer, minimum: 1, maximum: 100}
     page:
       name: page
       in: query
-      description: Give it together with perPage.
+      description: Number of the page, from 1. Give it together with perPage.
       schema: {type: integer, minimum: 1, maximum: 2147483647}
     sortOrders:
       name: sortOrders
@@ -710,15 +732,24 @@ components:
             type: object
             required: [status]
             properties:
-              status: {type: string, enum: [ok, unhealthy]}
+              status:
+                type: string
+                enum: [ok, unhealthy]
+                description: The result of the check.
               reasons:
                 type: array
+                description: Why the service is unhealthy.
                 items:
                   type: object
                   required: [error, text]
                   properties:
-                    error: {type: string, enum: [ledger]}
-                    text: {type: string}
+                    error:
+                      type: string
+                      enum: [ledger]
+                      description: A code that never changes.
+                    text:
+                      type: string
+                      description: The cause, then the fix.
     Wrong:
       description: The request is malformed, or names something that is not there.
       content:
@@ -748,7 +779,7 @@ components:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
     TooMany:
-      description: The company has used its share. Try again.
+      description: The company has exceeded its rate limit. Try again.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
@@ -768,13 +799,17 @@ components:
       additionalProperties: false
       required: [errorDetail]
       properties:
-        errorDetail: {type: string, minLength: 1}
+        errorDetail:
+          type: string
+          minLength: 1
+          description: What happened, and what to do.
     Booking:
       type: object
       required: [data]
       properties:
         data:
           type: array
+          description: The reservations to book, all or none.
           minItems: 1
           maxItems: 32
           items: {$ref: "#/components/schemas/Element"}
@@ -786,17 +821,35 @@ components:
       required: [groupReservationId, dronePortId, usageType,
         reservationTimeFrom, reservationTimeTo]
       properties:
-        groupReservationId: {type: string, format: uuid}
-        dronePortId: {type: string, maxLength: 100}
-        aircraftId: {type: string, format: uuid}
-        routeReservationId: {type: string, format: uuid}
+        groupReservationId:
+          type: string
+          format: uuid
+          description: The caller's id for the reservations of one trip.
+        dronePortId:
+          type: string
+          maxLength: 100
+          description: Id of the port, which is one pad on the ledger.
+        aircraftId:
+          type: string
+          format: uuid
+          description: Id of the aircraft.
+        routeReservationId:
+          type: string
+          format: uuid
+          description: Id of the airway reservation that this belongs to.
         usageType:
           type: integer
           minimum: 1
           maximum: 3
           description: 1 take-off, 2 landing, 3 other.
-        reservationTimeFrom: {type: string, format: date-time}
-        reservationTimeTo: {type: string, format: date-time}
+        reservationTimeFrom:
+          type: string
+          format: date-time
+          description: Start of the reservation.
+        reservationTimeTo:
+          type: string
+          format: date-time
+          description: End of the reservation.
     Booked:
       type: object
       additionalProperties: false
@@ -810,23 +863,44 @@ components:
       type: object
       required: [dronePortReservationId]
       properties:
-        dronePortReservationId: {type: string, format: uuid}
-        dronePortId: {type: string, maxLength: 100}
-        aircraftId: {type: string, format: uuid}
-        routeReservationId: {type: string, format: uuid}
+        dronePortReservationId:
+          type: string
+          format: uuid
+          description: The reservation's id on the ledger, as a UUID.
+        dronePortId:
+          type: string
+          maxLength: 100
+          description: Id of the port, which is one pad on the ledger.
+        aircraftId:
+          type: string
+          format: uuid
+          description: Id of the aircraft.
+        routeReservationId:
+          type: string
+          format: uuid
+          description: Id of the airway reservation that this belongs to.
         usageType:
           type: integer
           minimum: 1
           maximum: 3
           description: 1 take-off, 2 landing, 3 other.
-        reservationTimeFrom: {type: string, format: date-time}
-        reservationTimeTo: {type: string, format: date-time}
+        reservationTimeFrom:
+          type: string
+          format: date-time
+          description: Start of the reservation.
+        reservationTimeTo:
+          type: string
+          format: date-time
+          description: End of the reservation.
     Changed:
       type: object
       additionalProperties: false
       required: [dronePortReservationId]
       properties:
-        dronePortReservationId: {type: string, format: uuid}
+        dronePortReservationId:
+          type: string
+          format: uuid
+          description: The reservation's id on the ledger, as a UUID.
     Reservation:
       type: object
       additionalProperties: false
@@ -835,71 +909,166 @@ components:
         reservationTimeTo, dronePortName, aircraftName, visDronePortCompanyId,
         reservationActiveFlag, reserveProviderId, operatorId]
       properties:
-        dronePortReservationId: {type: string, format: uuid}
-        groupReservationId: {type: string, format: uuid, nullable: true}
-        dronePortId: {type: string}
-        aircraftId: {type: string, format: uuid, nullable: true}
-        routeReservationId: {type: string, format: uuid, nullable: true}
+        dronePortReservationId:
+          type: string
+          format: uuid
+          description: The reservation's id on the ledger, as a UUID.
+        groupReservationId:
+          type: string
+          format: uuid
+          nullable: true
+          description: The caller's id for the reservations of one trip.
+        dronePortId:
+          type: string
+          description: Id of the port, which is one pad on the ledger.
+        aircraftId:
+          type: string
+          format: uuid
+          nullable: true
+          description: Id of the aircraft.
+        routeReservationId:
+          type: string
+          format: uuid
+          nullable: true
+          description: Id of the airway reservation that this belongs to.
         usageType:
           type: integer
           minimum: 1
           maximum: 3
           description: 1 take-off, 2 landing, 3 other.
-        reservationTimeFrom: {type: string, format: date-time}
-        reservationTimeTo: {type: string, format: date-time}
-        dronePortName: {type: string}
+        reservationTimeFrom:
+          type: string
+          format: date-time
+          description: Start of the reservation.
+        reservationTimeTo:
+          type: string
+          format: date-time
+          description: End of the reservation.
+        dronePortName:
+          type: string
+          description: Name of the port, for people.
         aircraftName:
           type: string
           nullable: true
           description: The serial number on the ledger, unless that is the aircraftId.
-        visDronePortCompanyId: {type: string, nullable: true}
+        visDronePortCompanyId:
+          type: string
+          nullable: true
+          description: Id of the port's company in the VIS, as its owner gave it.
         reservationActiveFlag:
           type: boolean
           description: False once it has ended.
-        reserveProviderId: {type: string, nullable: true}
-        operatorId: {type: string, nullable: true}
+        reserveProviderId:
+          type: string
+          nullable: true
+          description: The same as operatorId.
+        operatorId:
+          type: string
+          nullable: true
+          description: Id of the company that has booked; null if it is hidden.
         inactiveTimeFrom:
           type: string
           format: date-time
           nullable: true
           description: The closure of the pad; in lists only.
-        inactiveTimeTo: {type: string, format: date-time, nullable: true}
+        inactiveTimeTo:
+          type: string
+          format: date-time
+          nullable: true
+          description: End of the closure; null without a closure or an end.
     ReservationList:
       type: object
       additionalProperties: false
       required: [data]
       properties:
-        data: {type: array, items: {$ref: "#/components/schemas/Reservation"}}
+        data:
+          type: array
+          items: {$ref: "#/components/schemas/Reservation"}
+          description: The elements of the list.
     ReservationPage:
       type: object
       additionalProperties: false
       required: [data, perPage, currentPage, lastPage, total]
       properties:
-        data: {type: array, items: {$ref: "#/components/schemas/Reservation"}}
-        perPage: {type: integer, nullable: true}
-        currentPage: {type: integer, nullable: true}
-        lastPage: {type: integer, nullable: true}
-        total: {type: integer, nullable: true}
+        data:
+          type: array
+          items: {$ref: "#/components/schemas/Reservation"}
+          description: The elements of the list.
+        perPage:
+          type: integer
+          nullable: true
+          description: Elements per page; null without pages.
+        currentPage:
+          type: integer
+          nullable: true
+          description: Number of this page, from 1; null without pages.
+        lastPage:
+          type: integer
+          nullable: true
+          description: Number of the last page; null without pages.
+        total:
+          type: integer
+          nullable: true
+          description: Number of elements on all pages; null without pages.
     PortChange:
       type: object
       properties:
-        dronePortId: {type: string, maxLength: 100}
-        dronePortName: {type: string, maxLength: 24}
-        dronePortManufacturerId: {type: string, maxLength: 100}
+        dronePortId:
+          type: string
+          maxLength: 100
+          description: Id of the port, which is one pad on the ledger.
+        dronePortName:
+          type: string
+          maxLength: 24
+          description: Name of the port, for people.
+        dronePortManufacturerId:
+          type: string
+          maxLength: 100
+          description: The maker's id. Without dronePortId, POST finds the pad by it.
         portType:
           type: integer
           minimum: 0
           maximum: 2
           description: 0 for emergencies only, 1 unmanned, 2 manned.
-        address: {type: string, maxLength: 50}
-        manufacturer: {type: string, maxLength: 24}
-        serialNumber: {type: string, maxLength: 20}
-        visDronePortCompanyId: {type: string, maxLength: 100}
-        storedAircraftId: {type: string, format: uuid}
-        lat: {type: number, minimum: -90, maximum: 90}
-        lon: {type: number, minimum: -180, maximum: 180}
-        alt: {type: number, minimum: 0, maximum: 100}
-        supportDroneType: {type: string, maxLength: 24}
+        address:
+          type: string
+          maxLength: 50
+          description: Postal address of the port.
+        manufacturer:
+          type: string
+          maxLength: 24
+          description: Name of the port's maker.
+        serialNumber:
+          type: string
+          maxLength: 20
+          description: Serial number of the port.
+        visDronePortCompanyId:
+          type: string
+          maxLength: 100
+          description: Id of the port's company in the VIS, as its owner gave it.
+        storedAircraftId:
+          type: string
+          format: uuid
+          description: Id of the aircraft that is kept at the port.
+        lat:
+          type: number
+          minimum: -90
+          maximum: 90
+          description: Latitude in degrees.
+        lon:
+          type: number
+          minimum: -180
+          maximum: 180
+          description: Longitude in degrees.
+        alt:
+          type: number
+          minimum: 0
+          maximum: 100
+          description: Height of the landing surface, as the owner gave it.
+        supportDroneType:
+          type: string
+          maxLength: 24
+          description: Types of aircraft that the port supports, as free text.
         activeStatus:
           type: integer
           minimum: 1
@@ -916,7 +1085,9 @@ components:
         imageData:
           type: string
           description: A data URI of png, jpeg or heif, with 2 MiB at most.
-        publicFlag: {type: boolean}
+        publicFlag:
+          type: boolean
+          description: False hides the port from all but the owner. It can still be booked.
         priceInfos:
           type: array
           maxItems: 8
@@ -931,7 +1102,10 @@ components:
           minimum: 1
           maximum: 3
           description: 1 add; 2 change; 3 remove.
-        priceId: {type: string, format: uuid}
+        priceId:
+          type: string
+          format: uuid
+          description: Id of the price.
         priceType:
           type: integer
           minimum: 1
@@ -939,14 +1113,24 @@ components:
           description: >-
             Second, minute, hour, day, week, month or year. Give it together with
             pricePerUnit, for a unit of whole minutes.
-        pricePerUnit: {type: integer, minimum: 1, maximum: 2147483647}
+        pricePerUnit:
+          type: integer
+          minimum: 1
+          maximum: 2147483647
+          description: Number of units of priceType that the price pays for.
         price:
           type: integer
           minimum: 0
           maximum: 2147483647
           description: Yen for pricePerUnit units.
-        effectiveStartTime: {type: string, format: date-time}
-        effectiveEndTime: {type: string, format: date-time}
+        effectiveStartTime:
+          type: string
+          format: date-time
+          description: Time from which the price applies.
+        effectiveEndTime:
+          type: string
+          format: date-time
+          description: Time until which the price applies.
         priority:
           type: integer
           minimum: 1
@@ -958,21 +1142,54 @@ components:
       required: [priceId, primaryRouteOperatorId, operatorId, priceType,
         pricePerUnit, price, effectiveStartTime, effectiveEndTime, priority]
       properties:
-        priceId: {type: string, format: uuid}
-        primaryRouteOperatorId: {type: string, format: uuid}
-        operatorId: {type: string, format: uuid}
-        priceType: {type: integer, minimum: 1, maximum: 7}
-        pricePerUnit: {type: integer, minimum: 1, maximum: 2147483647}
-        price: {type: integer, minimum: 0, maximum: 2147483647}
-        effectiveStartTime: {type: string, format: date-time}
-        effectiveEndTime: {type: string, format: date-time}
-        priority: {type: integer, minimum: 1, maximum: 100}
+        priceId:
+          type: string
+          format: uuid
+          description: Id of the price.
+        primaryRouteOperatorId:
+          type: string
+          format: uuid
+          description: The same as operatorId.
+        operatorId:
+          type: string
+          format: uuid
+          description: The operatorId of the port.
+        priceType:
+          type: integer
+          minimum: 1
+          maximum: 7
+          description: "Unit of time, from 1: second, minute, hour, day, week, month, year."
+        pricePerUnit:
+          type: integer
+          minimum: 1
+          maximum: 2147483647
+          description: Number of units of priceType that the price pays for.
+        price:
+          type: integer
+          minimum: 0
+          maximum: 2147483647
+          description: Yen for pricePerUnit units.
+        effectiveStartTime:
+          type: string
+          format: date-time
+          description: Time from which the price applies.
+        effectiveEndTime:
+          type: string
+          format: date-time
+          description: Time until which the price applies.
+        priority:
+          type: integer
+          minimum: 1
+          maximum: 100
+          description: Always 1.
     PortId:
       type: object
       additionalProperties: false
       required: [dronePortId]
       properties:
-        dronePortId: {type: string}
+        dronePortId:
+          type: string
+          description: Id of the port, which is one pad on the ledger.
     Port:
       type: object
       additionalProperties: false
@@ -984,67 +1201,162 @@ components:
         dronePortId:
           type: string
           description: That of --port-id, or else PORT or PORT.PAD.
-        dronePortName: {type: string}
+        dronePortName:
+          type: string
+          description: Name of the port, for people.
         portType:
           type: integer
           minimum: 0
           maximum: 2
           description: 0 for emergencies only, 1 unmanned, 2 manned.
-        address: {type: string, maxLength: 50, nullable: true}
-        manufacturer: {type: string, maxLength: 24, nullable: true}
-        serialNumber: {type: string, maxLength: 20, nullable: true}
-        visDronePortCompanyId: {type: string, maxLength: 100, nullable: true}
-        storedAircraftId: {type: string, format: uuid, nullable: true}
-        lat: {type: number, minimum: -90, maximum: 90, nullable: true}
-        lon: {type: number, minimum: -180, maximum: 180, nullable: true}
-        alt: {type: number, minimum: 0, maximum: 100, nullable: true}
-        supportDroneType: {type: string, maxLength: 24, nullable: true}
+        address:
+          type: string
+          maxLength: 50
+          nullable: true
+          description: Postal address of the port.
+        manufacturer:
+          type: string
+          maxLength: 24
+          nullable: true
+          description: Name of the port's maker.
+        serialNumber:
+          type: string
+          maxLength: 20
+          nullable: true
+          description: Serial number of the port.
+        visDronePortCompanyId:
+          type: string
+          maxLength: 100
+          nullable: true
+          description: Id of the port's company in the VIS, as its owner gave it.
+        storedAircraftId:
+          type: string
+          format: uuid
+          nullable: true
+          description: Id of the aircraft that is kept at the port.
+        lat:
+          type: number
+          minimum: -90
+          maximum: 90
+          nullable: true
+          description: Latitude in degrees.
+        lon:
+          type: number
+          minimum: -180
+          maximum: 180
+          nullable: true
+          description: Longitude in degrees.
+        alt:
+          type: number
+          minimum: 0
+          maximum: 100
+          nullable: true
+          description: Height of the landing surface, as the owner gave it.
+        supportDroneType:
+          type: string
+          maxLength: 24
+          nullable: true
+          description: Types of aircraft that the port supports, as free text.
         activeStatus:
           type: integer
           minimum: 1
           maximum: 4
           description: 1 being prepared, 2 usable, 3 not usable, 4 maintenance.
-        scheduledStatus: {type: integer, minimum: 3, maximum: 4, nullable: true}
-        inactiveTimeFrom: {type: string, format: date-time, nullable: true}
-        inactiveTimeTo: {type: string, format: date-time, nullable: true}
-        operatorId: {type: string, format: uuid}
-        publicFlag: {type: boolean}
-        updateTime: {type: string, format: date-time, nullable: true}
-        priceInfos: {type: array, items: {$ref: "#/components/schemas/Price"}}
+        scheduledStatus:
+          type: integer
+          minimum: 3
+          maximum: 4
+          nullable: true
+          description: The activeStatus of a planned closure, or null.
+        inactiveTimeFrom:
+          type: string
+          format: date-time
+          nullable: true
+          description: Start of the present or next closure.
+        inactiveTimeTo:
+          type: string
+          format: date-time
+          nullable: true
+          description: End of the closure; null without a closure or an end.
+        operatorId:
+          type: string
+          format: uuid
+          description: A UUID for the company that has described the port, or for the port.
+        publicFlag:
+          type: boolean
+          description: False hides the port from all but the owner. It can still be booked.
+        updateTime:
+          type: string
+          format: date-time
+          nullable: true
+          description: When the port's description was last changed.
+        priceInfos:
+          type: array
+          items: {$ref: "#/components/schemas/Price"}
+          description: The port's prices, as rates.
         imageData:
           type: string
           nullable: true
-          description: Not in lists.
+          description: A picture, as a data URI. Not in lists.
     PortList:
       type: object
       additionalProperties: false
       required: [data]
       properties:
-        data: {type: array, items: {$ref: "#/components/schemas/Port"}}
+        data:
+          type: array
+          items: {$ref: "#/components/schemas/Port"}
+          description: The elements of the list.
     PortPage:
       type: object
       additionalProperties: false
       required: [data, perPage, currentPage, lastPage, total]
       properties:
-        data: {type: array, items: {$ref: "#/components/schemas/Port"}}
-        perPage: {type: integer, nullable: true}
-        currentPage: {type: integer, nullable: true}
-        lastPage: {type: integer, nullable: true}
-        total: {type: integer, nullable: true}
+        data:
+          type: array
+          items: {$ref: "#/components/schemas/Port"}
+          description: The elements of the list.
+        perPage:
+          type: integer
+          nullable: true
+          description: Elements per page; null without pages.
+        currentPage:
+          type: integer
+          nullable: true
+          description: Number of this page, from 1; null without pages.
+        lastPage:
+          type: integer
+          nullable: true
+          description: Number of the last page; null without pages.
+        total:
+          type: integer
+          nullable: true
+          description: Number of elements on all pages; null without pages.
     Resources:
       type: object
       additionalProperties: false
       required: [resources]
       properties:
-        resources: {type: array, items: {$ref: "#/components/schemas/Resource"}}
+        resources:
+          type: array
+          items: {$ref: "#/components/schemas/Resource"}
+          description: One element for each requested port that is on the ledger.
     Resource:
       type: object
       additionalProperties: false
       required: [resourceId, resourceType, priceInfos]
       properties:
-        resourceId: {type: string}
-        resourceType: {type: integer, enum: [20]}
-        priceInfos: {type: array, items: {$ref: "#/components/schemas/Price"}}
+        resourceId:
+          type: string
+          description: The dronePortId.
+        resourceType:
+          type: integer
+          enum: [20]
+          description: Always 20, a port.
+        priceInfos:
+          type: array
+          items: {$ref: "#/components/schemas/Price"}
+          description: The port's prices, as rates.
         isExact:
           type: boolean
           description: >-
@@ -1056,16 +1368,31 @@ components:
       required: [groupReservationId, aircraftId, reservationTimeFrom,
         reservationTimeTo]
       properties:
-        groupReservationId: {type: string, format: uuid}
-        aircraftId: {type: string, format: uuid}
-        reservationTimeFrom: {type: string, format: date-time}
-        reservationTimeTo: {type: string, format: date-time}
+        groupReservationId:
+          type: string
+          format: uuid
+          description: The caller's id for the reservations of one trip.
+        aircraftId:
+          type: string
+          format: uuid
+          description: Id of the aircraft.
+        reservationTimeFrom:
+          type: string
+          format: date-time
+          description: Start of the reservation.
+        reservationTimeTo:
+          type: string
+          format: date-time
+          description: End of the reservation.
     AircraftBooked:
       type: object
       additionalProperties: false
       required: [aircraftReservationId]
       properties:
-        aircraftReservationId: {type: string, format: uuid}
+        aircraftReservationId:
+          type: string
+          format: uuid
+          description: Id of the aircraft's reservation.
     AircraftReservation:
       type: object
       additionalProperties: false
@@ -1073,14 +1400,40 @@ components:
         aircraftName, reservationTimeFrom, reservationTimeTo, reserveProviderId,
         operatorId]
       properties:
-        aircraftReservationId: {type: string, format: uuid}
-        groupReservationId: {type: string, format: uuid, nullable: true}
-        aircraftId: {type: string, format: uuid, nullable: true}
-        aircraftName: {type: string, nullable: true}
-        reservationTimeFrom: {type: string, format: date-time}
-        reservationTimeTo: {type: string, format: date-time}
-        reserveProviderId: {type: string, nullable: true}
-        operatorId: {type: string, nullable: true}
+        aircraftReservationId:
+          type: string
+          format: uuid
+          description: Id of the aircraft's reservation.
+        groupReservationId:
+          type: string
+          format: uuid
+          nullable: true
+          description: The caller's id for the reservations of one trip.
+        aircraftId:
+          type: string
+          format: uuid
+          nullable: true
+          description: Id of the aircraft.
+        aircraftName:
+          type: string
+          nullable: true
+          description: The serial number on the ledger.
+        reservationTimeFrom:
+          type: string
+          format: date-time
+          description: Start of the reservation.
+        reservationTimeTo:
+          type: string
+          format: date-time
+          description: End of the reservation.
+        reserveProviderId:
+          type: string
+          nullable: true
+          description: The same as operatorId.
+        operatorId:
+          type: string
+          nullable: true
+          description: Id of the company that has booked; null if it is hidden.
     AircraftReservationPage:
       type: object
       additionalProperties: false
@@ -1088,34 +1441,66 @@ components:
       properties:
         data:
           type: array
+          description: The elements of the list.
           items: {$ref: "#/components/schemas/AircraftReservation"}
-        perPage: {type: integer, nullable: true}
-        currentPage: {type: integer, nullable: true}
-        lastPage: {type: integer, nullable: true}
-        total: {type: integer, nullable: true}
+        perPage:
+          type: integer
+          nullable: true
+          description: Elements per page; null without pages.
+        currentPage:
+          type: integer
+          nullable: true
+          description: Number of this page, from 1; null without pages.
+        lastPage:
+          type: integer
+          nullable: true
+          description: Number of the last page; null without pages.
+        total:
+          type: integer
+          nullable: true
+          description: Number of elements on all pages; null without pages.
     Aircraft:
       type: object
       additionalProperties: false
       required: [aircraftId, aircraftName, maxTakeoffWeight, ownerType, ownerId,
         operatorId, publicFlag, priceInfos, payloadInfos]
       properties:
-        aircraftId: {type: string, format: uuid}
+        aircraftId:
+          type: string
+          format: uuid
+          description: Id of the aircraft.
         aircraftName:
           type: string
           description: The serial number on the ledger.
         maxTakeoffWeight:
           type: number
           nullable: true
-          description: kg
+          description: Maximum take-off mass in kg.
         ownerType:
           type: integer
           enum: [1, 2]
           description: 1 the company's own, 2 hired.
-        ownerId: {type: string, format: uuid}
-        operatorId: {type: string, format: uuid}
-        publicFlag: {type: boolean}
-        priceInfos: {type: array, maxItems: 0, items: {}}
-        payloadInfos: {type: array, maxItems: 0, items: {}}
+        ownerId:
+          type: string
+          format: uuid
+          description: Id of the aircraft's owner.
+        operatorId:
+          type: string
+          format: uuid
+          description: The same as ownerId.
+        publicFlag:
+          type: boolean
+          description: Always true.
+        priceInfos:
+          type: array
+          maxItems: 0
+          items: {}
+          description: Always empty.
+        payloadInfos:
+          type: array
+          maxItems: 0
+          items: {}
+          description: Always empty.
     AircraftPage:
       type: object
       additionalProperties: false
@@ -1123,37 +1508,59 @@ components:
       properties:
         data:
           type: array
+          description: The elements of the list.
           items: {$ref: "#/components/schemas/Aircraft"}
-        perPage: {type: integer, nullable: true}
-        currentPage: {type: integer, nullable: true}
-        lastPage: {type: integer, nullable: true}
-        total: {type: integer, nullable: true}
+        perPage:
+          type: integer
+          nullable: true
+          description: Elements per page; null without pages.
+        currentPage:
+          type: integer
+          nullable: true
+          description: Number of this page, from 1; null without pages.
+        lastPage:
+          type: integer
+          nullable: true
+          description: Number of the last page; null without pages.
+        total:
+          type: integer
+          nullable: true
+          description: Number of elements on all pages; null without pages.
     Environment:
       type: object
       additionalProperties: false
       required: [dronePortId, windSpeed, windDirection, rainfall, temp,
         pressure, obstacleDetected, observationTime]
       properties:
-        dronePortId: {type: string}
+        dronePortId:
+          type: string
+          description: Id of the port, which is one pad on the ledger.
         windSpeed:
           type: number
           nullable: true
-          description: m/s
+          description: Wind speed in m/s.
         windDirection:
           type: number
           nullable: true
-          description: degrees
+          description: Wind direction in degrees.
         rainfall:
           type: number
           nullable: true
-          description: mm
+          description: Rainfall in mm.
         temp:
           type: number
           nullable: true
-          description: degrees Celsius
+          description: Temperature in degrees Celsius.
         pressure:
           type: number
           nullable: true
-          description: hPa
-        obstacleDetected: {type: boolean, nullable: true}
-        observationTime: {type: string, format: date-time, nullable: true}
+          description: Air pressure in hPa.
+        obstacleDetected:
+          type: boolean
+          nullable: true
+          description: True if the port has recently detected an intruder.
+        observationTime:
+          type: string
+          format: date-time
+          nullable: true
+          description: Time of the last measurement.

@@ -18,9 +18,9 @@ info:
     network is closed: a request needs the token of an enrolled key, from
     `/api/v1/session`. Otherwise it gets 401 with the error `sign_in`. Paths
     with an empty `security` need none. When a key is removed or ends, its open
-    requests and streams are cut.
+    requests and streams are closed.
 
-    Each client has a share of the server. Requests above it wait, and any of
+    Each client has a rate limit. Requests above it wait, and any of
     them can get 503 with the error `busy`: ask again after `Retry-After`.
 
     To keep a copy without gaps, read `/api/v1/reservations`, and then
@@ -32,6 +32,7 @@ paths:
   /api/v1/challenge:
     get:
       summary: A text to sign, for `/api/v1/session`
+      description: Returns a challenge. Sign it with an enrolled key to get a token for a closed network.
       security: []
       responses:
         "200":
@@ -43,7 +44,7 @@ paths:
                 required: [challenge, network]
                 properties:
                   challenge: {type: string, description: "hexadecimal digits; sign nothing else"}
-                  network: {$ref: "#/components/schemas/Hash"}
+                  network: {$ref: "#/components/schemas/Hash", description: "the network id, which the signature covers"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/session:
     post:
@@ -58,7 +59,7 @@ paths:
         and `role` (the key is not enrolled). The answer also sets the token as a cookie.
       security: []
       parameters:
-        - {name: X-Perch-Proof, in: header, required: true, schema: {type: string}}
+        - {name: X-Perch-Proof, in: header, required: true, schema: {type: string}, description: "the signed challenge, as `KEY.SIGNATURE.CHALLENGE.HOST`"}
       responses:
         "200":
           description: the token
@@ -69,7 +70,7 @@ paths:
                 required: [token, valid_ms]
                 properties:
                   token: {type: string, description: "send it as `Authorization: Bearer TOKEN`"}
-                  valid_ms: {type: integer, description: "new requests can use it for so long; an open stream goes on"}
+                  valid_ms: {type: integer, description: for how many ms new requests can use the token; an open stream continues after that}
         "400": {$ref: "#/components/responses/Error"}
         "403": {$ref: "#/components/responses/Error"}
         "413": {$ref: "#/components/responses/Error"}
@@ -77,6 +78,7 @@ paths:
   /api/v1/status:
     get:
       summary: The network and its nodes now
+      description: Returns the engine, the quorum, the alarms, and each node's last report about itself.
       responses:
         "200": {$ref: "#/components/responses/Status"}
         "401": {$ref: "#/components/responses/Error"}
@@ -84,9 +86,10 @@ paths:
   /api/v1/ports:
     get:
       summary: Ports and their pads, in order of name
+      description: Lists the ports with their settings and the state of each pad. Page through a long list with `skip` and `limit`.
       parameters:
         - {name: box, in: query, schema: {type: string}, description: "WEST,SOUTH,EAST,NORTH in degrees: only the ports there, in order of distance from its middle. If WEST is above EAST, the box crosses the 180th meridian"}
-        - {name: prefix, in: query, schema: {type: string}, description: only those whose name begins so}
+        - {name: prefix, in: query, schema: {type: string}, description: only ports whose name begins with this text}
         - name: search
           in: query
           schema: {type: string}
@@ -94,8 +97,8 @@ paths:
             Only the ports whose unique or display name has each of the first 8 words, anywhere.
             Case, width, accents, punctuation and the kind of kana do not count. Whole names come
             first, then beginnings of names, then those of words. 256 bytes at most.
-        - {name: skip, in: query, schema: {type: integer}, description: "leave out so many of them, to continue a long list"}
-        - {name: limit, in: query, schema: {type: integer, maximum: 256}}
+        - {name: skip, in: query, schema: {type: integer}, description: "number of ports to skip, to continue a long list; default: 0"}
+        - {name: limit, in: query, schema: {type: integer, maximum: 256}, description: "largest number of results; default: the maximum"}
       responses:
         "200": {$ref: "#/components/responses/Ports"}
         "400": {$ref: "#/components/responses/Error"}
@@ -108,7 +111,7 @@ paths:
         A name that is unknown, has neither value, or belongs to several operators is left out.
       parameters:
         - {name: port, in: query, schema: {type: string}, description: "up to 64 unique names, with commas between them"}
-        - {name: operator, in: query, schema: {type: string}, description: the same}
+        - {name: operator, in: query, schema: {type: string}, description: "up to 64 names of operators, with commas between them"}
       responses:
         "200":
           description: the profiles, in any order
@@ -118,19 +121,20 @@ paths:
                 type: object
                 required: [as_of, ports, operators]
                 properties:
-                  as_of: {$ref: "#/components/schemas/AsOf"}
-                  ports: {type: array, items: {$ref: "#/components/schemas/Profile"}}
-                  operators: {type: array, items: {$ref: "#/components/schemas/Profile"}}
+                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
+                  ports: {type: array, items: {$ref: "#/components/schemas/Profile"}, description: the profiles of the requested ports}
+                  operators: {type: array, items: {$ref: "#/components/schemas/Profile"}, description: the profiles of the requested operators}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/map:
     get:
       summary: How many ports are where, counted in a grid
+      description: Groups the ports of an area into grid cells, so that a map can show many ports as clusters.
       parameters:
         - {name: box, in: query, schema: {type: string}, description: "WEST,SOUTH,EAST,NORTH in degrees; default: the smallest one with all ports. If WEST is above EAST, here or in the answer, the box crosses the 180th meridian"}
-        - {name: columns, in: query, schema: {type: integer, maximum: 64}, description: "the grid has between half as many and one more; default: 16"}
-        - {name: rows, in: query, schema: {type: integer, maximum: 64}, description: the same}
+        - {name: columns, in: query, schema: {type: integer, maximum: 64}, description: "desired number of columns; the grid has between half as many and one more; default: 16"}
+        - {name: rows, in: query, schema: {type: integer, maximum: 64}, description: "desired number of rows, as for `columns`"}
       responses:
         "200":
           description: the cells that have a port
@@ -140,19 +144,20 @@ paths:
                 type: object
                 required: [as_of, box, cells]
                 properties:
-                  as_of: {$ref: "#/components/schemas/AsOf"}
-                  box: {type: array, nullable: true, items: {type: number}, description: "null: no port has a location"}
+                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
+                  box: {type: array, nullable: true, items: {type: number}, description: "the area, as west, south, east and north in degrees; null: no port has a location"}
                   cells:
                     type: array
+                    description: the cells that contain a port
                     items:
                       type: object
                       required: [latitude, longitude, count]
                       properties:
-                        latitude: {type: number, description: mean of its ports}
-                        longitude: {type: number}
-                        count: {type: integer}
-                        name: {type: string, description: of its only port}
-                        display_name: {type: string, description: "of that port, if it has one"}
+                        latitude: {type: number, description: "mean latitude of the cell's ports, in degrees"}
+                        longitude: {type: number, description: "mean longitude of the cell's ports, in degrees"}
+                        count: {type: integer, description: number of ports in the cell}
+                        name: {type: string, description: "name of the port, if the cell has only one"}
+                        display_name: {type: string, description: "display name of that port, if it has one"}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
@@ -165,7 +170,7 @@ paths:
       parameters:
         - {name: port, in: query, required: true, schema: {type: string}, description: "up to 64 names, with commas between them"}
         - {name: from, in: query, required: true, schema: {type: integer, minimum: 1}, description: height of the first block}
-        - {name: to, in: query, schema: {type: integer}, description: only reservations that start earlier}
+        - {name: to, in: query, schema: {type: integer}, description: "only reservations that start before this time, in ms since 1970"}
       responses:
         "200":
           description: the changes up to the block `as_of`
@@ -175,14 +180,15 @@ paths:
                 type: object
                 required: [as_of, complete, changes]
                 properties:
-                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
                   complete: {type: boolean, description: "false: they are more than 1,000, or older than the network's last 65,536. The list is empty: read the reservations again"}
                   changes:
                     type: array
+                    description: the changes, oldest first
                     items:
                       allOf:
                         - $ref: "#/components/schemas/Change"
-                        - {type: object, required: [height, time], properties: {height: {type: integer}, time: {type: integer}}}
+                        - {type: object, required: [height, time], properties: {height: {type: integer, description: height of the block}, time: {type: integer, description: "time of the block, in ms since 1970"}}}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
@@ -194,7 +200,7 @@ paths:
         A controller sends a heartbeat to its evaluator every 5 s, while it follows the ledger with a key that may
         clear aircraft. The server asks its own evaluators for it. Their answers have no proof.
       parameters:
-        - {name: port, in: path, required: true, schema: {type: string}}
+        - {name: port, in: path, required: true, schema: {type: string}, description: name of the port}
       responses:
         "200":
           description: the controller's state
@@ -219,9 +225,9 @@ paths:
         reservation comes again after each change. The server has the operator's last 512
         ended ones (fewer with more than 1,024 operators), but none from before its own start.
       parameters:
-        - {name: operator, in: query, required: true, schema: {$ref: "#/components/schemas/Hash"}, description: its key}
-        - {name: after, in: query, schema: {type: string}, description: "`next` of the answer before"}
-        - {name: limit, in: query, schema: {type: integer, maximum: 500}}
+        - {name: operator, in: query, required: true, schema: {$ref: "#/components/schemas/Hash"}, description: public key of the operator}
+        - {name: after, in: query, schema: {type: string}, description: "`next` of the previous response"}
+        - {name: limit, in: query, schema: {type: integer, maximum: 500}, description: "largest number of results; default: the maximum"}
       responses:
         "200":
           description: the next reservations
@@ -231,11 +237,11 @@ paths:
                 type: object
                 required: [as_of, begins, flights, next, more]
                 properties:
-                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
                   begins: {type: boolean, description: "the list begins here, also if the server cannot continue at `after`: forget what you have"}
-                  flights: {type: array, items: {$ref: "#/components/schemas/Flight"}}
-                  next: {type: string}
-                  more: {type: boolean}
+                  flights: {type: array, items: {$ref: "#/components/schemas/Flight"}, description: the reservations of this page}
+                  next: {type: string, description: cursor to send as `after` in the next request}
+                  more: {type: boolean, description: "true: more reservations follow now"}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
@@ -247,7 +253,7 @@ paths:
         Each request makes the server ask a majority of the nodes for their final height, five
         times a second at most. The next requests show the result, so ask twice a second.
       parameters:
-        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}, description: id of the reservation}
       responses:
         "200":
           description: the reservation
@@ -257,13 +263,13 @@ paths:
                 type: object
                 required: [as_of, age, now, started, uptime, protocol, flight, take_offs, starts_known_from]
                 properties:
-                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
                   age: {type: integer, nullable: true, description: "the answer includes all blocks that were final so many ms ago; null: not known"}
                   now: {type: integer, description: the server's clock}
                   started: {type: integer, description: "the server's clock when it started; `uptime` of two answers can be compared if this is the same"}
-                  uptime: {type: integer, description: "ms since then, by a monotonic clock"}
+                  uptime: {type: integer, description: "ms since the server started, by a monotonic clock"}
                   protocol: {type: integer, description: the protocol version in force}
-                  flight: {$ref: "#/components/schemas/Flight"}
+                  flight: {$ref: "#/components/schemas/Flight", description: the reservation}
                   starts_known_from: {type: integer, description: "before this time, `take_offs` may lack a take-off that was cleared before the server started"}
                   take_offs:
                     type: array
@@ -276,12 +282,13 @@ paths:
   /api/v1/reservations:
     get:
       summary: Live reservations, for each port in order of start
+      description: Lists the live reservations that overlap a period. Page through a long list with `after`.
       parameters:
         - {name: port, in: query, schema: {type: string}, description: "up to 64 names, with commas between them; default: all"}
-        - {name: from, in: query, schema: {type: integer}, description: "only those that end later; default: now"}
-        - {name: to, in: query, schema: {type: integer}, description: only those that start earlier}
-        - {name: limit, in: query, schema: {type: integer, maximum: 1000}}
-        - {name: after, in: query, schema: {type: string}, description: "`next` of the answer before, to continue a long list"}
+        - {name: from, in: query, schema: {type: integer}, description: "only reservations that end after this time, in ms since 1970; default: now"}
+        - {name: to, in: query, schema: {type: integer}, description: "only reservations that start before this time, in ms since 1970"}
+        - {name: limit, in: query, schema: {type: integer, maximum: 1000}, description: "largest number of results; default: the maximum"}
+        - {name: after, in: query, schema: {type: string}, description: "`next` of the previous response, to continue a long list"}
       responses:
         "200": {$ref: "#/components/responses/Reservations"}
         "400": {$ref: "#/components/responses/Error"}
@@ -291,8 +298,9 @@ paths:
   /api/v1/reservations/{id}:
     get:
       summary: One live reservation
+      description: Returns a list with this reservation, or 404 if it has ended. `/api/v1/flights/{id}` also has recently ended reservations.
       parameters:
-        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}, description: id of the reservation}
       responses:
         "200": {$ref: "#/components/responses/Reservations"}
         "400": {$ref: "#/components/responses/Error"}
@@ -304,7 +312,7 @@ paths:
       summary: A port's hours, rules and prices, its local time, holidays and weather, and its coming week
       description: run/docs/reference/policy.md explains the expressions.
       parameters:
-        - {name: port, in: path, required: true, schema: {type: string}}
+        - {name: port, in: path, required: true, schema: {type: string}, description: name of the port}
       responses:
         "200": {$ref: "#/components/responses/Policy"}
         "401": {$ref: "#/components/responses/Error"}
@@ -319,9 +327,9 @@ paths:
         `set_port_rule`, `set_hours`, `set_holidays`, `set_location` or `set_local_time`: ask again after a block that has one.
       parameters:
         - {name: port, in: query, schema: {type: string}, description: "up to 64 names, with commas between them; default: all"}
-        - {name: from, in: query, schema: {type: integer}, description: "default: now"}
-        - {name: to, in: query, schema: {type: integer}, description: "at most 24 hours after `from`, which is the default"}
-        - {name: after, in: query, schema: {type: string}, description: "`next` of the answer before, to continue a long list"}
+        - {name: from, in: query, schema: {type: integer}, description: "start of the period, in ms since 1970; default: now"}
+        - {name: to, in: query, schema: {type: integer}, description: "end of the period; at most 24 hours after `from`, which is the default"}
+        - {name: after, in: query, schema: {type: string}, description: "`next` of the previous response, to continue a long list"}
       responses:
         "200": {$ref: "#/components/responses/Forbidden"}
         "400": {$ref: "#/components/responses/Error"}
@@ -335,7 +343,7 @@ paths:
         The key is the party's own one, or that of a device. A key that cannot sign gets
         the role `none`, and no data of a party: `key_state` says why. So it needs no token.
       parameters:
-        - {name: key, in: path, required: true, schema: {$ref: "#/components/schemas/Hash"}}
+        - {name: key, in: path, required: true, schema: {$ref: "#/components/schemas/Hash"}, description: public key of a party or of a device}
       responses:
         "200":
           description: the party
@@ -345,20 +353,20 @@ paths:
                 type: object
                 required: [as_of, key, key_state, protocol, name, role, up, tier, quota, ports, more, aircraft, party, device, keys]
                 properties:
-                  as_of: {$ref: "#/components/schemas/AsOf"}
-                  key: {$ref: "#/components/schemas/Hash"}
+                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
+                  key: {$ref: "#/components/schemas/Hash", description: the requested key}
                   key_state: {type: string, enum: [own, device, ended, removed, replaced, unknown], description: "only `own` and `device` can sign. Protocol version 1 forgets a replaced key"}
                   protocol: {type: integer, description: "the ledger's protocol version; devices need 2"}
-                  name: {type: string}
-                  display_name: {type: string, nullable: true, description: "of an operator, as in Profile"}
-                  telephone: {type: string, nullable: true}
+                  name: {type: string, description: unique name of the party}
+                  display_name: {type: string, nullable: true, description: "display name of an operator; null: not set"}
+                  telephone: {type: string, nullable: true, description: "telephone number; null: not set"}
                   role: {type: string, enum: [none, operator, controller, authority, observer, node], description: "none: the key is not registered"}
                   up: {type: boolean, description: "false: the party is suspended"}
-                  tier: {type: integer, description: the highest one with which it may reserve}
-                  quota: {type: integer, description: pad-hours}
-                  ports: {type: array, maxItems: 256, items: {type: string}, description: those that it controls}
+                  tier: {type: integer, description: highest priority tier with which the party may reserve}
+                  quota: {type: integer, description: pad-hours that the party may have reserved at once}
+                  ports: {type: array, maxItems: 256, items: {type: string}, description: names of the ports that the party controls}
                   more: {type: boolean, description: "true: it controls more ports"}
-                  aircraft: {type: array, items: {type: string}, description: those that it has registered}
+                  aircraft: {type: array, items: {type: string}, description: ids of the aircraft that the party has registered}
                   party: {type: string, nullable: true, description: "the party's own key, which its reservations show"}
                   device: {$ref: "#/components/schemas/PartyKey", description: "the record of `key`, if that is a device"}
                   keys: {type: array, maxItems: 192, items: {$ref: "#/components/schemas/PartyKey"}, description: "the party's devices, also removed ones, and its replaced keys"}
@@ -372,10 +380,10 @@ paths:
         The slots respect buffers, closures, the lead time, and the hours and rules that
         refuse every request of tier 0. The search is bounded, so it may find fewer.
       parameters:
-        - {name: port, in: path, required: true, schema: {type: string}}
-        - {name: pad, in: query, schema: {type: string}, description: "default: any; a pad that does not exist has no slots"}
+        - {name: port, in: path, required: true, schema: {type: string}, description: name of the port}
+        - {name: pad, in: query, schema: {type: string}, description: "name of a pad; default: any. A pad that does not exist has no slots"}
         - {name: from, in: query, schema: {type: integer}, description: "earliest start; default: now"}
-        - {name: length, in: query, schema: {type: integer}, description: "ms; default: the port's `duration`"}
+        - {name: length, in: query, schema: {type: integer}, description: "length of the slot in ms; default: the port's `duration`"}
         - {name: aircraft, in: query, schema: {type: string}, description: "skip the times of this aircraft's other legs. Give its id in the ledger's form, and `operator`"}
         - {name: operator, in: query, schema: {type: string}, description: "with `aircraft`: the key of its operator"}
         - {name: flight, in: query, schema: {type: integer}, description: "with `aircraft`: the slot is a take-off, and a landing of the same length starts so many ms later"}
@@ -388,10 +396,11 @@ paths:
                 type: object
                 required: [as_of, slots]
                 properties:
-                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
                   slots:
                     type: array
-                    items: {type: object, required: [pad, start, end], properties: {pad: {type: string}, start: {type: integer}, end: {type: integer}}}
+                    description: the free slots, in order of start
+                    items: {type: object, required: [pad, start, end], properties: {pad: {type: string, description: name of the pad}, start: {type: integer, description: "start of the slot, in ms since 1970"}, end: {type: integer, description: "end of the slot, in ms since 1970"}}}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
@@ -414,7 +423,7 @@ paths:
               schema:
                 allOf:
                   - $ref: "#/components/schemas/DryRun"
-                  - {type: object, required: [as_of], properties: {as_of: {$ref: "#/components/schemas/AsOf"}}}
+                  - {type: object, required: [as_of], properties: {as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}}}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "403": {$ref: "#/components/responses/Error"}
@@ -424,7 +433,7 @@ paths:
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/simulate-series:
     post:
-      summary: The same for several transactions, each after the one before it
+      summary: Dry run of several transactions, each on the result of the previous one
       description: >-
         The body is up to 64 byte strings of msgpack in a row, 128 KiB at most. Each is
         an encoded `tx` of mode 0, with up to 64 operations `reserve`, `amend`, `extend`
@@ -442,8 +451,8 @@ paths:
                 type: object
                 required: [as_of, results]
                 properties:
-                  as_of: {$ref: "#/components/schemas/AsOf"}
-                  results: {type: array, items: {$ref: "#/components/schemas/DryRun"}}
+                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
+                  results: {type: array, items: {$ref: "#/components/schemas/DryRun"}, description: "the result of each transaction, in the order of the request"}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "403": {$ref: "#/components/responses/Error"}
@@ -470,16 +479,17 @@ paths:
                 type: object
                 required: [as_of, mistakes, more, flights]
                 properties:
-                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
                   mistakes:
                     type: array
+                    description: the mistakes in the file
                     items:
                       type: object
                       required: [row, column, text]
                       properties:
-                        row: {type: integer, description: "from 1, as a spreadsheet counts"}
+                        row: {type: integer, description: "number of the row, from 1, as a spreadsheet counts"}
                         column: {type: string, description: "the heading; empty: the whole row or file"}
-                        text: {type: string}
+                        text: {type: string, description: "what is wrong, in the language of `lang`"}
                   more: {type: boolean, description: "the file has more than these 1,000 mistakes"}
                   flights:
                     type: array
@@ -488,15 +498,15 @@ paths:
                       type: object
                       required: [row, aircraft, from, from_pad, departure, to, to_pad, arrival, slot]
                       properties:
-                        row: {type: integer}
-                        aircraft: {type: string}
-                        from: {type: string}
-                        from_pad: {type: string, description: "empty: any"}
-                        departure: {type: integer, format: int64}
-                        to: {type: string}
-                        to_pad: {type: string, description: "empty: any"}
-                        arrival: {type: integer, format: int64}
-                        slot: {type: integer, nullable: true, description: "in ms; null: each port's own"}
+                        row: {type: integer, description: "number of the row, from 1, as a spreadsheet counts"}
+                        aircraft: {type: string, description: id of the aircraft}
+                        from: {type: string, description: name of the port of departure}
+                        from_pad: {type: string, description: "pad of departure; empty: any"}
+                        departure: {type: integer, format: int64, description: "time of the take-off, in ms since 1970"}
+                        to: {type: string, description: name of the port of arrival}
+                        to_pad: {type: string, description: "pad of arrival; empty: any"}
+                        arrival: {type: integer, format: int64, description: "time of the landing, in ms since 1970"}
+                        slot: {type: integer, nullable: true, description: "length of each slot in ms; null: each port's default"}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "413": {$ref: "#/components/responses/Error"}
@@ -507,12 +517,12 @@ paths:
       summary: The movements of one local day at a port, with those that have ended
       description: An answer has 200 at most, in order of start and id. A reservation that waits for a slot, was cancelled or has expired is no movement.
       parameters:
-        - {name: port, in: path, required: true, schema: {type: string}}
+        - {name: port, in: path, required: true, schema: {type: string}, description: name of the port}
         - {name: at, in: query, schema: {type: integer}, description: "any time of the day; default: now"}
-        - {name: pad, in: query, schema: {type: string}, description: "default: all"}
+        - {name: pad, in: query, schema: {type: string}, description: "name of a pad; default: all"}
         - {name: ended, in: query, schema: {type: integer}, description: "0: only live reservations"}
-        - {name: start, in: query, schema: {type: integer}, description: "of `next` in the answer before"}
-        - {name: id, in: query, schema: {type: string}, description: the same}
+        - {name: start, in: query, schema: {type: integer}, description: "`next.start` of the previous response, to continue a long list"}
+        - {name: id, in: query, schema: {type: string}, description: "`next.id` of the previous response"}
       responses:
         "200":
           description: the day
@@ -522,10 +532,10 @@ paths:
                 type: object
                 required: [as_of, port, unfinished, from, until, ended_since, movements, next]
                 properties:
-                  as_of: {$ref: "#/components/schemas/AsOf"}
+                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
                   from: {type: integer, description: the start of the local day}
-                  until: {type: integer, description: its end}
-                  port: {$ref: "#/components/schemas/Port"}
+                  until: {type: integer, description: the end of the local day}
+                  port: {$ref: "#/components/schemas/Port", description: the port and its pads}
                   unfinished:
                     type: array
                     description: closures in which reservations may be left; send the same `close_pad` again
@@ -533,31 +543,33 @@ paths:
                       type: object
                       required: [pad, by_authority, planned]
                       properties:
-                        pad: {type: string}
-                        by_authority: {type: boolean}
-                        planned: {type: boolean}
+                        pad: {type: string, description: name of the pad}
+                        by_authority: {type: boolean, description: "true: the authority has closed the pad; false: the port has"}
+                        planned: {type: boolean, description: "true: a planned closure; false: an immediate closure"}
                   ended_since: {type: integer, description: reservations that ended until this time may be missing}
-                  movements: {type: array, items: {$ref: "#/components/schemas/Reservation"}}
+                  movements: {type: array, items: {$ref: "#/components/schemas/Reservation"}, description: the reservations of the day}
                   next:
                     type: object
+                    description: "cursor for the next page; null: this is the last page"
                     nullable: true
                     required: [start, id]
                     properties:
-                      start: {type: integer}
-                      id: {$ref: "#/components/schemas/Id"}
+                      start: {type: integer, description: value for the parameter `start`}
+                      id: {$ref: "#/components/schemas/Id", description: value for the parameter `id`}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/previews/{port}:
     parameters:
-      - {name: port, in: path, required: true, schema: {type: string}}
-      - {name: pad, in: query, schema: {type: string}, description: "default: the first one"}
+      - {name: port, in: path, required: true, schema: {type: string}, description: name of the port}
+      - {name: pad, in: query, schema: {type: string}, description: "name of a pad; default: the port's first pad"}
       - {name: from, in: query, schema: {type: integer}, description: "a time of the first day; default, and at the earliest: now"}
       - {name: length, in: query, schema: {type: integer}, description: "ms of the slot that is priced; default: the port's duration"}
       - {name: movement, in: query, schema: {type: integer}, description: "1: a take-off; 2, the default: a landing"}
     get:
       summary: Seven days of a pad, hour by hour, with their prices
+      description: Shows for each hour of seven days when the pad is open, and what a slot costs.
       responses:
         "200":
           description: the week
@@ -567,14 +579,14 @@ paths:
                 type: object
                 required: [as_of, before]
                 properties:
-                  as_of: {$ref: "#/components/schemas/AsOf"}
-                  before: {$ref: "#/components/schemas/Week"}
+                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
+                  before: {$ref: "#/components/schemas/Week", description: the week under the present policy}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
     post:
-      summary: The same before and after a transaction, and the reservations that it concerns
+      summary: A pad's week before and after a transaction, and the reservations that it concerns
       description: >-
         The body is that of /api/v1/simulate, with one `close_pad`, `open_pad`, `set_hours`, `set_price` or `set_holidays`.
         Nothing changes. A `close_pad` of this pad is repeated, as its owner will do.
@@ -591,18 +603,19 @@ paths:
                 type: object
                 required: [as_of, before, after, receipt, affected, complete]
                 properties:
-                  as_of: {$ref: "#/components/schemas/AsOf"}
-                  before: {$ref: "#/components/schemas/Week"}
-                  after: {$ref: "#/components/schemas/Week"}
+                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
+                  before: {$ref: "#/components/schemas/Week", description: the week under the present policy}
+                  after: {$ref: "#/components/schemas/Week", description: the week as it would be after the transaction}
                   receipt: {type: string, description: "in hexadecimal digits; empty: the ledger has executed this transaction"}
                   spelled: {type: string, description: "the hours of a `set_hours` without their condition, as the wallet writes them"}
                   complete: {type: boolean, description: "false: later reservations were not tried; the list has 1,000 at most"}
                   affected:
                     type: array
+                    description: the reservations that the transaction concerns
                     items:
                       allOf:
                         - $ref: "#/components/schemas/Reservation"
-                        - {type: object, required: [effect], properties: {effect: {type: string, enum: [stays, outside, revoked, diverted, contingent]}}}
+                        - {type: object, required: [effect], properties: {effect: {type: string, enum: [stays, outside, revoked, diverted, contingent], description: "what would happen to the reservation; `outside`: it stays, but lies outside the opening hours"}}}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "403": {$ref: "#/components/responses/Error"}
@@ -613,6 +626,7 @@ paths:
   /api/v1/proposals:
     get:
       summary: Operations that wait for more keys of the authority
+      description: Lists the operations that some keys of the authority have signed, but not yet as many as the network requires.
       responses:
         "200": {$ref: "#/components/responses/Proposals"}
         "401": {$ref: "#/components/responses/Error"}
@@ -625,7 +639,7 @@ paths:
         one. An empty list means that there are no later blocks yet.
       parameters:
         - {name: from, in: query, required: true, schema: {type: integer, minimum: 1}, description: height of the first block}
-        - {name: limit, in: query, schema: {type: integer, maximum: 100}}
+        - {name: limit, in: query, schema: {type: integer, maximum: 100}, description: "largest number of results; default: the maximum"}
         - {name: newest, in: query, schema: {type: integer, maximum: 1048576}, description: "only the newest of these blocks, as far as they fit into so many bytes"}
       responses:
         "200":
@@ -636,7 +650,7 @@ paths:
                 type: object
                 required: [blocks]
                 properties:
-                  blocks: {type: array, items: {$ref: "#/components/schemas/Block"}}
+                  blocks: {type: array, items: {$ref: "#/components/schemas/Block"}, description: "the blocks, in order of height"}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "410": {$ref: "#/components/responses/Error"}
@@ -650,8 +664,8 @@ paths:
         transaction that proves it. Give one of `operator` and `port`.
       parameters:
         - {name: month, in: query, required: true, schema: {type: string}, description: "like 2027-01, in the local time of each port"}
-        - {name: operator, in: query, schema: {type: string}, description: a key that it has or had}
-        - {name: port, in: query, schema: {type: string}}
+        - {name: operator, in: query, schema: {type: string}, description: a present or former public key of the operator}
+        - {name: port, in: query, schema: {type: string}, description: name of the port}
         - {name: partial, in: query, schema: {type: integer, maximum: 1}, description: "1: send the file although the evaluator lacks blocks; its name then ends with -partial.csv"}
       responses: &download
         "200":
@@ -669,21 +683,21 @@ paths:
   /api/v1/flight-log.csv:
     get:
       summary: A flight log, as `perch-wallet history --csv` prints it
-      description: As for the statement. Give one of `operator`, `port` and `aircraft`.
+      description: The lines come from the evaluator, and are not verified. Give one of `operator`, `port` and `aircraft`.
       parameters:
-        - {name: operator, in: query, schema: {type: string}, description: a key that it has or had}
-        - {name: port, in: query, schema: {type: string}}
-        - {name: aircraft, in: query, schema: {type: string}}
+        - {name: operator, in: query, schema: {type: string}, description: a present or former public key of the operator}
+        - {name: port, in: query, schema: {type: string}, description: name of the port}
+        - {name: aircraft, in: query, schema: {type: string}, description: id of the aircraft}
         - {name: from, in: query, schema: {type: string}, description: "the first day, like 2027-01-01, in the local time of each port"}
         - {name: to, in: query, schema: {type: string}, description: the last day}
-        - {name: partial, in: query, schema: {type: integer, maximum: 1}, description: as for the statement}
+        - {name: partial, in: query, schema: {type: integer, maximum: 1}, description: "1: send the file although the evaluator lacks blocks; its name then ends with -partial.csv"}
       responses: *download
   /api/v1/calendars/{operator}:
     get:
       summary: The parameters of an operator's `/api/v1/calendar.ics`
       description: In a closed network, only that operator's own keys and devices get them.
       parameters:
-        - {name: operator, in: path, required: true, schema: {$ref: "#/components/schemas/Hash"}, description: a key that it has or had}
+        - {name: operator, in: path, required: true, schema: {$ref: "#/components/schemas/Hash"}, description: a present or former public key of the operator}
       responses:
         "200":
           description: the parameters
@@ -693,8 +707,8 @@ paths:
                 type: object
                 required: [as_of, operator, secret, may_renew]
                 properties:
-                  as_of: {$ref: "#/components/schemas/AsOf"}
-                  operator: {$ref: "#/components/schemas/Hash"}
+                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
+                  operator: {$ref: "#/components/schemas/Hash", description: value for the calendar's parameter `operator`}
                   secret: {type: string, nullable: true, description: "null: the network is open, and the address needs none"}
                   may_renew: {type: boolean, description: "true: the token's key can change the secret, with the operation `renew_calendar`"}
         "400": {$ref: "#/components/responses/Error"}
@@ -711,9 +725,9 @@ paths:
         used, such as a cancelled or a displaced one, is left out, so subscribers
         delete it. The used ones stay as long as `/api/v1/flights` has them.
       parameters:
-        - {name: operator, in: query, required: true, schema: {type: string}, description: a key that it has or had}
+        - {name: operator, in: query, required: true, schema: {type: string}, description: a present or former public key of the operator}
         - {name: secret, in: query, schema: {type: string}, description: "from `/api/v1/calendars/{operator}`; it takes the place of a token"}
-        - {name: lang, in: query, schema: {type: string, enum: [en, ja]}}
+        - {name: lang, in: query, schema: {type: string, enum: [en, ja]}, description: "language of the events; default: en"}
       responses:
         "200":
           description: all events; 5,000 at most
@@ -752,7 +766,7 @@ paths:
         A brief stream that cannot continue at `from` begins later. After a gap,
         read `/api/v1/changes`.
       parameters:
-        - {name: brief, in: query, schema: {type: integer, enum: [0, 1]}}
+        - {name: brief, in: query, schema: {type: integer, enum: [0, 1]}, description: "1: limit whole blocks to 50 kB a second, and summarise the others; default: 0"}
         - {name: from, in: query, schema: {type: integer}, description: "height of the first block; default: the next one"}
         - {name: Last-Event-ID, in: header, schema: {type: integer}, description: height of the last block that you have}
       responses:
@@ -776,7 +790,7 @@ paths:
         Request `/api/v1/flights/{id}` every few seconds, too. An event whose `uptime` is
         700 more than that answer's was made at least 700 ms after you sent the request.
       parameters:
-        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}, description: id of the reservation}
       responses:
         "200": {description: the events, content: {text/event-stream: {}}}
         "400": {$ref: "#/components/responses/Error"}
@@ -806,9 +820,10 @@ paths:
   /api/v1/transactions/{wallet}/{id}:
     get:
       summary: How far a transaction has come
+      description: Returns the status of a transaction, and its result once it is in a block. Use it after a timeout.
       parameters:
-        - {name: wallet, in: path, required: true, schema: {$ref: "#/components/schemas/Hash"}}
-        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
+        - {name: wallet, in: path, required: true, schema: {$ref: "#/components/schemas/Hash"}, description: public key that has signed the transaction}
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}, description: id of the transaction}
       responses:
         "200": {$ref: "#/components/responses/Transaction"}
         "400": {$ref: "#/components/responses/Error"}
@@ -839,7 +854,7 @@ paths:
         changes of the members, it proves the block's transactions and receipts. 404: no node
         that answers has the block, or this server has neither seen it nor answered with its height.
       parameters:
-        - {name: height, in: path, required: true, schema: {type: integer}}
+        - {name: height, in: path, required: true, schema: {type: integer}, description: height of a final block}
       responses:
         "200": {description: the message, content: {application/octet-stream: {}}}
         "400": {$ref: "#/components/responses/Error"}
@@ -850,6 +865,7 @@ paths:
   /api/v1/refusals:
     get:
       summary: Why an operation can be refused, in English and Japanese
+      description: Returns an object that maps each refusal code to its sentences.
       security: []
       responses:
         "200":
@@ -862,12 +878,12 @@ paths:
                   type: object
                   required: [en, ja]
                   properties:
-                    en: {type: string}
-                    ja: {type: string}
+                    en: {type: string, description: the sentence in English}
+                    ja: {type: string, description: the sentence in Japanese}
                     faults:
                       type: object
                       description: "of `bad_rule`: the sentences for each `fault` of an outcome"
-                      additionalProperties: {type: object, required: [en, ja], properties: {en: {type: string}, ja: {type: string}}}
+                      additionalProperties: {type: object, required: [en, ja], properties: {en: {type: string, description: the sentence in English}, ja: {type: string, description: the sentence in Japanese}}}
         "503": {$ref: "#/components/responses/Error"}
   /healthz:
     get:
@@ -885,6 +901,7 @@ paths:
   /metrics:
     get:
       summary: Numbers about the network, its nodes and perch-web, for Prometheus
+      description: Returns all metrics in the Prometheus text format. It needs no token, also in a closed network.
       security: []
       responses:
         "200": {description: Prometheus' text format, content: {text/plain: {}}}
@@ -892,9 +909,10 @@ paths:
   /api/v1/demo/{command}:
     post:
       summary: Cut links and stop nodes of a demo cluster, or get the key file of one of its parties
+      description: Runs a command of run/cluster.sh. It works only if perch-web has the settings `control` and `token`.
       security: []
       parameters:
-        - {name: command, in: path, required: true, schema: {type: string, enum: [cut, heal, key, kill, stop, restart]}}
+        - {name: command, in: path, required: true, schema: {type: string, enum: [cut, heal, key, kill, stop, restart]}, description: the command of run/cluster.sh}
         - {name: a, in: query, schema: {type: string}, description: "a node, or several with commas between them (not for heal); key: an operator or a port"}
         - {name: b, in: query, schema: {type: string}, description: "cut: another node; or all, which cuts the nodes off from all others, but not from each other"}
         - {name: X-Perch-Token, in: header, required: true, schema: {type: string}, description: from the address that run/cluster.sh prints}
@@ -903,7 +921,7 @@ paths:
           description: done
           content:
             application/json:
-              schema: {type: object, required: [text], properties: {text: {type: string}}}
+              schema: {type: object, required: [text], properties: {text: {type: string, description: the output of the command}}}
         "400": {$ref: "#/components/responses/Error"}
         "403": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
@@ -932,23 +950,25 @@ components:
             type: object
             required: [status]
             properties:
-              status: {type: string, enum: [ok, unhealthy]}
+              status: {type: string, enum: [ok, unhealthy], description: the result of the check}
               reasons:
                 type: array
+                description: why the server is unhealthy
                 items:
                   type: object
                   required: [error, text]
                   properties:
-                    error: {type: string, enum: [behind, quorum, leader, stalled, time]}
+                    error: {type: string, enum: [behind, quorum, leader, stalled, time], description: a code that never changes}
                     text: {type: string, description: "the cause, then the fix"}
               warnings:
                 type: array
+                description: problems that stop nothing yet
                 items:
                   type: object
                   required: [error, text]
                   properties:
-                    error: {type: string, enum: [replay_cache_full]}
-                    text: {type: string}
+                    error: {type: string, enum: [replay_cache_full], description: a code that never changes}
+                    text: {type: string, description: "the cause, then the fix"}
     Status:
       description: the network and its nodes
       content:
@@ -959,29 +979,31 @@ components:
             properties:
               network:
                 type: object
+                description: the network that this server follows
                 required: [name, id]
-                properties: {name: {type: string}, id: {$ref: "#/components/schemas/Hash"}}
-              release: {type: string}
-              chain: {$ref: "#/components/schemas/Chain"}
+                properties: {name: {type: string, description: name in the genesis}, id: {$ref: "#/components/schemas/Hash", description: "the network id: the hash of the genesis"}}
+              release: {type: string, description: software release of perch-web}
+              chain: {$ref: "#/components/schemas/Chain", description: name of the chain}
               engine: {type: string, nullable: true, enum: [raft, pow, bft, etcd, unknown, null], description: "makes the next blocks; null: no node has answered yet"}
               next_engine: {type: string, nullable: true, enum: [raft, pow, bft, etcd, unknown, null], description: "null: no change of the engine is planned"}
               next_engine_from: {type: integer, description: "height of the first block of `next_engine`, or 0"}
               height: {type: integer, description: newest verified block}
-              stale: {type: boolean, description: "true: blocks do not come"}
+              stale: {type: boolean, description: "true: the server currently gets no blocks, so the data may be out of date"}
               now: {type: integer, description: the server's clock}
               ahead: {type: integer, description: "milliseconds by which the ledger's time is ahead of the clock, if transactions expire because of it; else 0"}
               replay_cache_full: {type: integer, description: "used part of the ledger's replay cache, in percent, from about half on; else 0"}
               final:
                 type: object
+                description: the quorum for a final block
                 required: [signatures_needed, voters, voters_up]
                 properties:
-                  signatures_needed: {type: integer}
-                  voters: {type: integer}
-                  voters_up: {type: integer}
-              alarms: {type: integer}
-              alarm: {type: string, nullable: true, description: the last one}
+                  signatures_needed: {type: integer, description: number of signatures that a final block needs}
+                  voters: {type: integer, description: number of nodes that may vote}
+                  voters_up: {type: integer, description: number of voters that are up and sign blocks}
+              alarms: {type: integer, description: number of alarms since perch-web started}
+              alarm: {type: string, nullable: true, description: "text of the last alarm; null: none"}
               demo: {type: boolean, description: "true: /api/v1/demo works here"}
-              nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
+              nodes: {type: array, items: {$ref: "#/components/schemas/Node"}, description: the last report of each node}
     Ports:
       description: the ports
       content:
@@ -990,11 +1012,11 @@ components:
             type: object
             required: [as_of, total, found, more, ports]
             properties:
-              as_of: {$ref: "#/components/schemas/AsOf"}
-              total: {type: integer, description: all ports of the network}
-              found: {type: integer, description: those that `prefix` and `box` select}
+              as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
+              total: {type: integer, description: number of ports in the network}
+              found: {type: integer, description: number of ports that match the filters}
               more: {type: boolean, description: "true: others follow; ask again with a higher `skip`"}
-              ports: {type: array, items: {$ref: "#/components/schemas/Port"}}
+              ports: {type: array, items: {$ref: "#/components/schemas/Port"}, description: the ports of this page}
     Reservations:
       description: reservations
       content:
@@ -1003,8 +1025,8 @@ components:
             type: object
             required: [as_of, reservations, more, next]
             properties:
-              as_of: {$ref: "#/components/schemas/AsOf"}
-              reservations: {type: array, items: {$ref: "#/components/schemas/Reservation"}}
+              as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
+              reservations: {type: array, items: {$ref: "#/components/schemas/Reservation"}, description: the reservations of this page}
               more: {type: boolean, description: "true: there are more than the limit"}
               next: {type: string, nullable: true, description: "ask again with this as `after` for the others; null: there are none"}
     Policy:
@@ -1017,8 +1039,8 @@ components:
               - type: object
                 required: [as_of, port, week]
                 properties:
-                  as_of: {$ref: "#/components/schemas/AsOf"}
-                  port: {type: string}
+                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
+                  port: {type: string, description: name of the port}
                   week:
                     type: object
                     description: when neither hours nor a rule refuses every request of tier 0, on seven local days from today on
@@ -1028,6 +1050,7 @@ components:
                       lacking_year: {type: integer, description: "not 0: the holidays of this year are needed within 90 days, and missing"}
                       pads:
                         type: array
+                        description: the open periods of each pad
                         items:
                           type: object
                           required: [pad, until, open]
@@ -1036,7 +1059,8 @@ components:
                             until: {type: integer, description: "the end of the week; earlier beyond 64 times, or if the rules take too much work"}
                             open:
                               type: array
-                              items: {type: object, required: [from, until], properties: {from: {type: integer}, until: {type: integer}}}
+                              description: the periods in which the pad is open
+                              items: {type: object, required: [from, until], properties: {from: {type: integer, description: "start of the period, in ms since 1970"}, until: {type: integer, description: "end of the period, in ms since 1970"}}}
     Forbidden:
       description: the hours and then the rules of each port that forbid a time, in order of port and name
       content:
@@ -1045,22 +1069,23 @@ components:
             type: object
             required: [as_of, rules, more, next]
             properties:
-              as_of: {$ref: "#/components/schemas/AsOf"}
+              as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
               rules:
                 type: array
+                description: the hours and rules that forbid some time of the period
                 items:
                   type: object
                   required: [port, name, pad, text, text_ja, times]
                   properties:
-                    port: {type: string}
-                    name: {type: string}
+                    port: {type: string, description: name of the port}
+                    name: {type: string, description: name of the hours or the rule}
                     pad: {type: string, description: "empty: all pads"}
-                    text: {type: string}
-                    text_ja: {type: string}
+                    text: {type: string, description: the owner's explanation}
+                    text_ja: {type: string, description: "the explanation in Japanese, or empty"}
                     times:
                       type: array
                       description: in order, and cut off at `from` and `to` of the request
-                      items: {type: object, required: [from, until], properties: {from: {type: integer}, until: {type: integer}}}
+                      items: {type: object, required: [from, until], properties: {from: {type: integer, description: "start of the period, in ms since 1970"}, until: {type: integer, description: "end of the period, in ms since 1970"}}}
               more: {type: boolean, description: "true: there are more ports"}
               next: {type: string, nullable: true, description: "ask again with this as `after` for the others; null: there are none"}
     Proposals:
@@ -1071,21 +1096,22 @@ components:
             type: object
             required: [as_of, needed, proposals]
             properties:
-              as_of: {$ref: "#/components/schemas/AsOf"}
+              as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
               needed: {type: integer, description: number of keys that must sign}
               proposals:
                 type: array
+                description: the open proposals, oldest first
                 maxItems: 16
                 items:
                   type: object
                   required: [hash, until, approvers, op_count, ops]
                   properties:
-                    hash: {$ref: "#/components/schemas/Hash"}
+                    hash: {$ref: "#/components/schemas/Hash", description: hash that identifies the proposal}
                     until: {type: integer, description: the other keys must sign before this time}
                     approvers:
                       type: array
                       description: the keys that have signed
-                      items: {type: object, required: [name, key], properties: {name: {type: string}, key: {$ref: "#/components/schemas/Hash"}}}
+                      items: {type: object, required: [name, key], properties: {name: {type: string, description: name of the authority's key}, key: {$ref: "#/components/schemas/Hash", description: the public key}}}
                     op_count: {type: integer, description: "0: not known, because perch-web began with a later state; `perch-wallet proposals` asks the evaluator"}
                     ops: {type: array, maxItems: 8, items: {type: string}, description: "the first operations, as lines for people"}
     Transaction:
@@ -1096,15 +1122,15 @@ components:
             type: object
             required: [id, wallet, status, as_of, as_of_time]
             properties:
-              id: {$ref: "#/components/schemas/Id"}
-              wallet: {$ref: "#/components/schemas/Hash"}
-              status: {type: string, enum: [unknown, received, ordered, final]}
+              id: {$ref: "#/components/schemas/Id", description: id of the transaction}
+              wallet: {$ref: "#/components/schemas/Hash", description: public key that has signed the transaction}
+              status: {type: string, enum: [unknown, received, ordered, final], description: how far the transaction has come; only `final` cannot be reverted}
               code: {type: string, description: "`granted`, or why the whole transaction was refused"}
-              height: {type: integer}
-              block: {$ref: "#/components/schemas/Hash"}
+              height: {type: integer, description: height of the block that contains the transaction}
+              block: {$ref: "#/components/schemas/Hash", description: hash of that block}
               proved: {type: boolean, description: a quorum has signed the block}
-              ops: {type: array, items: {$ref: "#/components/schemas/Outcome"}}
-              as_of: {type: integer}
+              ops: {type: array, items: {$ref: "#/components/schemas/Outcome"}, description: the result of each operation}
+              as_of: {type: integer, description: height of the block up to which the answer is current}
               as_of_time: {type: integer, description: "status unknown: the transaction is in no block up to this time"}
               since: {type: integer, description: "status unknown: an older block may have it, because no node that answers has all of them. 1: none has it; if its valid_until is not after as_of_time, it cannot take effect any more. 0: not known"}
   schemas:
@@ -1118,35 +1144,35 @@ components:
       nullable: true
       required: [key, role, since, until, label]
       properties:
-        key: {$ref: "#/components/schemas/Hash"}
-        role: {type: string, enum: [manage, book, fly, control, removed, replaced]}
+        key: {$ref: "#/components/schemas/Hash", description: the public key}
+        role: {type: string, enum: [manage, book, fly, control, removed, replaced], description: what the device may sign; `removed` and `replaced` keys sign nothing}
         since: {type: integer, description: "when it was added, or last changed"}
         until: {type: integer, description: "when it ends, or was removed or replaced; 0: it has no end"}
-        label: {type: string}
+        label: {type: string, description: "name of the device, for people"}
     AsOf:
       type: object
       description: the block from whose state the answer was read
       required: [height, hash, time, stale]
       properties:
-        height: {type: integer}
-        hash: {$ref: "#/components/schemas/Hash"}
-        time: {type: integer}
-        stale: {type: boolean, description: "true: blocks do not come now"}
+        height: {type: integer, description: height of the block}
+        hash: {$ref: "#/components/schemas/Hash", description: hash of the block}
+        time: {type: integer, description: "time of the block, in ms since 1970"}
+        stale: {type: boolean, description: "true: the server currently gets no blocks, so the data may be out of date"}
     Profile:
       type: object
       required: [name, display_name, telephone]
       properties:
-        name: {type: string}
+        name: {type: string, description: unique name of the port or operator}
         display_name: {type: string, nullable: true, description: "for people, in any script; it need not be unique, so show `name`, too"}
-        telephone: {type: string, nullable: true}
+        telephone: {type: string, nullable: true, description: "telephone number; null: not set"}
     Port:
       type: object
       required: [name, display_name, telephone, controller, lead, before, after, duration, hold, no_show, pads]
       properties:
-        name: {type: string}
-        display_name: {type: string, nullable: true, description: as in Profile}
-        telephone: {type: string, nullable: true}
-        controller: {$ref: "#/components/schemas/Hash"}
+        name: {type: string, description: unique name of the port}
+        display_name: {type: string, nullable: true, description: "name for people, in any script; null: not set"}
+        telephone: {type: string, nullable: true, description: "telephone number; null: not set"}
+        controller: {$ref: "#/components/schemas/Hash", description: public key of the port's controller}
         lead: {type: integer, description: ms from now to the earliest start}
         before: {type: integer, description: "buffer before a slot, ms"}
         after: {type: integer, description: "buffer after a slot, ms"}
@@ -1155,14 +1181,14 @@ components:
         latitude: {type: number, description: "degrees north; absent: unknown"}
         longitude: {type: number, description: degrees east}
         no_show: {type: integer, description: "ms from its start that an unused slot is kept; 0: to its end"}
-        pads: {type: array, items: {$ref: "#/components/schemas/Pad"}}
+        pads: {type: array, items: {$ref: "#/components/schemas/Pad"}, description: the pads of the port}
     Pad:
       type: object
       required: [name, group, open, blocked, closures, unusable, unusable_until, incursions]
       properties:
-        name: {type: string}
+        name: {type: string, description: name of the pad}
         group: {type: string, nullable: true, description: pads of one group share an approach}
-        open: {type: boolean}
+        open: {type: boolean, description: "false: the genesis has closed the pad, and nobody has opened it. Other closures are in `closures`"}
         blocked: {type: boolean, description: "after an incursion, until the pad is measured empty"}
         closures:
           type: array
@@ -1171,13 +1197,13 @@ components:
             type: object
             required: [by_authority, planned, from, until]
             properties:
-              by_authority: {type: boolean}
-              planned: {type: boolean}
-              from: {type: integer}
-              until: {type: integer}
+              by_authority: {type: boolean, description: "true: the authority has closed the pad; false: the port has"}
+              planned: {type: boolean, description: "true: a planned closure; false: an immediate closure"}
+              from: {type: integer, description: "start of the period, in ms since 1970"}
+              until: {type: integer, description: "end of the period, in ms since 1970"}
         unusable: {type: string, nullable: true, description: why the pad cannot be used before unusable_until}
-        unusable_until: {type: integer}
-        incursions: {type: integer}
+        unusable_until: {type: integer, description: "end of the port's report that the pad is unusable, in ms since 1970"}
+        incursions: {type: integer, description: number of incursions on this pad so far}
     Policy:
       description: the hours, rules and prices of a port, and its local time
       type: object
@@ -1187,63 +1213,66 @@ components:
         offset: {type: integer, description: "minutes east of UTC, before the first change"}
         changes:
           type: array
-          description: changes of the offset, in order of time
-          items: {type: object, required: [at, offset], properties: {at: {type: integer}, offset: {type: integer}}}
-        holidays: {type: array, items: {type: string}, description: "those of the port's controller, like 2027-01-01"}
-        authority_holidays: {type: array, items: {type: string}}
+          description: "changes of the offset, in order of time"
+          items: {type: object, required: [at, offset], properties: {at: {type: integer, description: "time of the change, in ms since 1970"}, offset: {type: integer, description: minutes east of UTC from then on}}}
+        holidays: {type: array, items: {type: string}, description: "holidays that the port's controller has set, like 2027-01-01"}
+        authority_holidays: {type: array, items: {type: string}, description: holidays that the authority has set}
         hours:
           type: array
+          description: the opening hours
           items: {allOf: [{$ref: "#/components/schemas/Clause"}, {required: [open, when, text, text_ja]}]}
         rules:
           type: array
+          description: the rules that can refuse a request
           items: {allOf: [{$ref: "#/components/schemas/Clause"}, {required: [when, text, text_ja]}]}
         prices:
           type: array
+          description: the prices
           items: {allOf: [{$ref: "#/components/schemas/Clause"}, {required: [formula, currency]}]}
-        notice: {type: integer, description: "ms; time that is given back is free if it lies that far ahead"}
+        notice: {type: integer, description: "notice period in ms: time that is given back at least this far ahead is free"}
         weather:
           type: object
           description: the last report, with the values that were measured. Rules use it for an hour
           required: [measured]
           properties:
-            measured: {type: integer}
-            wind: {type: integer, description: m/s}
-            gust: {type: integer, description: m/s}
-            rain: {type: integer, description: mm/h}
-            visibility: {type: integer, description: m}
+            measured: {type: integer, description: "time of the measurement, in ms since 1970"}
+            wind: {type: integer, description: wind speed in m/s}
+            gust: {type: integer, description: speed of gusts in m/s}
+            rain: {type: integer, description: rainfall in mm/h}
+            visibility: {type: integer, description: visibility in m}
     Clause:
       type: object
       description: opening hours, a rule or a price of a port
       required: [name, pad, from, until, by_authority]
       properties:
-        name: {type: string}
+        name: {type: string, description: "name of the hours, rule or price"}
         open: {type: string, description: "of hours: in the notation of OpenStreetMap's opening_hours"}
         when: {type: string, description: "of a rule: it refuses if this is true, or has no value. Of hours: the requests that they are for; empty: all"}
         text: {type: string, description: "of a rule: its owner's words"}
         text_ja: {type: string, description: "the same in Japanese, or empty"}
-        formula: {type: string, description: of a price}
+        formula: {type: string, description: the expression that computes a price}
         currency: {type: string, description: "of a price; empty: not named"}
         pad: {type: string, description: "empty: all pads"}
-        from: {type: integer}
-        until: {type: integer, description: "0: no end"}
+        from: {type: integer, description: "time from which the clause applies, in ms since 1970"}
+        until: {type: integer, description: "time until which the clause applies; 0: no end"}
         by_authority: {type: boolean, description: "true: the port's controller cannot change it"}
     Reservation:
       type: object
       required: [reservation, port, pad, start, end, state, wallet, operator, aircraft, version, movement, pair, tier, until, asked, airborne, on_pad, disputed, presumed, delayed, stranded, unreported]
       properties:
-        reservation: {$ref: "#/components/schemas/Id"}
-        port: {type: string}
-        pad: {type: string}
-        start: {type: integer}
-        end: {type: integer}
-        state: {$ref: "#/components/schemas/State"}
-        wallet: {$ref: "#/components/schemas/Hash"}
-        operator: {type: string, nullable: true}
-        aircraft: {type: string, nullable: true}
-        version: {type: integer}
-        movement: {type: string, enum: [any, departure, arrival]}
+        reservation: {$ref: "#/components/schemas/Id", description: id of the reservation}
+        port: {type: string, description: name of the port}
+        pad: {type: string, description: name of the pad}
+        start: {type: integer, description: "start of the slot, in ms since 1970"}
+        end: {type: integer, description: "end of the slot, in ms since 1970"}
+        state: {$ref: "#/components/schemas/State", description: state of the reservation}
+        wallet: {$ref: "#/components/schemas/Hash", description: public key of the operator}
+        operator: {type: string, nullable: true, description: name of the operator}
+        aircraft: {type: string, nullable: true, description: "id of the aircraft; null: not named"}
+        version: {type: integer, description: 1 at first; each new state or window adds 1}
+        movement: {type: string, enum: [any, departure, arrival], description: "whether the slot is for a take-off, a landing or either"}
         pair: {type: string, nullable: true, description: the other half of the flight}
-        tier: {type: integer}
+        tier: {type: integer, description: "priority tier, 0 to 7; a higher tier can displace a lower tier"}
         until: {type: integer, description: "held: confirm it before; cleared: end of the clearance; else 0"}
         asked: {type: integer, description: "time of the open request for a clearance, or 0"}
         airborne: {type: boolean, description: "an arrival whose aircraft may be in the air: its take-off was cleared"}
@@ -1253,7 +1282,7 @@ components:
         delayed: {type: boolean, description: "the weather has cost this landing a window, and refuses no further one"}
         stranded: {type: boolean, description: "a take-off whose landing was taken away"}
         unreported: {type: boolean, description: "a take-off that was cleared; its port has not reported whether the aircraft left"}
-        terms: {$ref: "#/components/schemas/Terms"}
+        terms: {$ref: "#/components/schemas/Terms", description: the agreed price}
     Flight:
       allOf:
         - $ref: "#/components/schemas/Reservation"
@@ -1261,10 +1290,10 @@ components:
           description: a reservation as it is now, or as it has ended. The server knows no change from before its own start
           required: [nonce, alternate_port, alternate_pad, change, setback, booked_in, granted_in, own_length, cleared_in, uncleared_in, asked_in, may_start_until]
           properties:
-            nonce: {type: integer, description: of the last request for a clearance}
-            alternate_port: {type: string, nullable: true}
-            alternate_pad: {type: string, nullable: true}
-            change: {$ref: "#/components/schemas/FlightChange", description: the last one}
+            nonce: {type: integer, description: nonce of the last request for a clearance}
+            alternate_port: {type: string, nullable: true, description: "port to divert to; null: no alternate"}
+            alternate_pad: {type: string, nullable: true, description: "pad to divert to; null: no alternate"}
+            change: {$ref: "#/components/schemas/FlightChange", description: the last change of the reservation}
             setback: {$ref: "#/components/schemas/FlightChange", description: "the last change that took something away, and that the operator has not asked for"}
             booked_in: {type: integer, description: "height of the block that has made it; 0: not known"}
             granted_in: {type: integer, description: height of the last block with a receipt that gives it a window}
@@ -1290,19 +1319,19 @@ components:
             type: object
             required: [port, amount, currency]
             properties:
-              port: {type: string}
-              amount: {type: integer}
-              currency: {type: string}
+              port: {type: string, description: name of the port}
+              amount: {type: integer, description: "the fee, in `currency`"}
+              currency: {type: string, description: "currency code, like JPY; empty: not named"}
 
     FlightChange:
       type: object
       nullable: true
       required: [height, time, from, to, cause, moved]
       properties:
-        height: {type: integer}
-        time: {type: integer}
-        from: {$ref: "#/components/schemas/State"}
-        to: {$ref: "#/components/schemas/State"}
+        height: {type: integer, description: height of the block}
+        time: {type: integer, description: "time of the block, in ms since 1970"}
+        from: {$ref: "#/components/schemas/State", description: state before the change}
+        to: {$ref: "#/components/schemas/State", description: state after the change}
         cause: {type: string, description: "an operation, or `time`"}
         moved: {type: boolean, description: it got another window or pad}
         reason: {type: string, description: "only in a `setback` by a closure that gave a reason. If one transaction has closures with different reasons, only a reservation that has stayed on its closed pad has it"}
@@ -1310,16 +1339,17 @@ components:
       type: object
       required: [policy, lacking_year, days]
       properties:
-        policy: {$ref: "#/components/schemas/Policy"}
-        lacking_year: {type: integer, description: as in /api/v1/policies}
+        policy: {$ref: "#/components/schemas/Policy", description: "the port's hours, rules and prices"}
+        lacking_year: {type: integer, description: "not 0: the holidays of this year are needed within 90 days, and missing"}
         days:
           type: array
+          description: the seven local days
           items:
             type: object
             required: [from, until, hours]
             properties:
-              from: {type: integer}
-              until: {type: integer}
+              from: {type: integer, description: "start of the period, in ms since 1970"}
+              until: {type: integer, description: "end of the period, in ms since 1970"}
               hours:
                 type: array
                 description: of the port's clock; they end early where `until` of the policy's week does
@@ -1327,27 +1357,27 @@ components:
                   type: object
                   required: [from, until, open, price]
                   properties:
-                    from: {type: integer}
-                    until: {type: integer}
+                    from: {type: integer, description: "start of the period, in ms since 1970"}
+                    until: {type: integer, description: "end of the period, in ms since 1970"}
                     open:
                       type: array
                       description: by hours, rules and closures, for tier 0
-                      items: {type: object, required: [from, until], properties: {from: {type: integer}, until: {type: integer}}}
+                      items: {type: object, required: [from, until], properties: {from: {type: integer, description: "start of the period, in ms since 1970"}, until: {type: integer, description: "end of the period, in ms since 1970"}}}
                     price:
                       type: object
                       nullable: true
                       description: "of a slot at the first open minute. null: closed, or no value. varies: a later start may cost another amount"
                       required: [amount, currency, varies]
-                      properties: {amount: {type: integer}, currency: {type: string}, varies: {type: boolean}}
+                      properties: {amount: {type: integer, description: "the price of the slot, in `currency`"}, currency: {type: string, description: "currency code, like JPY; empty: not named"}, varies: {type: boolean, description: "true: a later start in this hour may cost another amount"}}
     Terms:
       type: object
       description: what a reservation costs if it is used as booked; run/docs/reference/policy.md explains it
       required: [price, currency, hourly, notice]
       properties:
-        price: {type: integer}
+        price: {type: integer, description: "price of the booked slot, in `currency`"}
         currency: {type: string, description: "empty: not named"}
         hourly: {type: integer, description: price of an hour of overstay}
-        notice: {type: integer, description: "ms; time that is given back is free if it lies that far ahead"}
+        notice: {type: integer, description: "notice period in ms: time that is given back at least this far ahead is free"}
     Quote:
       allOf:
         - $ref: "#/components/schemas/Terms"
@@ -1355,14 +1385,14 @@ components:
           description: "of a refusal with `price`; sign these amounts as the operation's highest prices to get it"
           required: [port, pad, least, overstay, forfeit, alternate_price, alternate_hourly, alternate_currency]
           properties:
-            port: {type: string}
-            pad: {type: string}
+            port: {type: string, description: name of the port}
+            pad: {type: string, description: name of the pad}
             least: {type: integer, description: the least that a flight pays}
             overstay: {type: integer, description: "ms; an overstay is paid for this long at most"}
             forfeit: {type: integer, description: "of an `amend`: the part of the old price that stays due"}
-            alternate_price: {type: integer}
-            alternate_hourly: {type: integer}
-            alternate_currency: {type: string}
+            alternate_price: {type: integer, description: price of the slot at the alternate}
+            alternate_hourly: {type: integer, description: price of an hour of overstay at the alternate}
+            alternate_currency: {type: string, description: currency of the alternate's two prices}
     Change:
       allOf:
         - $ref: "#/components/schemas/Reservation"
@@ -1370,8 +1400,8 @@ components:
           description: a reservation after a change
           required: [from, to, cause]
           properties:
-            from: {$ref: "#/components/schemas/State"}
-            to: {$ref: "#/components/schemas/State"}
+            from: {$ref: "#/components/schemas/State", description: state before the change}
+            to: {$ref: "#/components/schemas/State", description: state after the change}
             cause: {type: string, description: "an operation, or `time`"}
     Outcome:
       type: object
@@ -1379,13 +1409,13 @@ components:
       required: [code]
       properties:
         code: {type: string, description: "`granted`, or a name from /api/v1/refusals"}
-        reservation: {type: string, nullable: true}
-        port: {type: string}
-        pad: {type: string}
-        start: {type: integer}
-        end: {type: integer}
-        state: {$ref: "#/components/schemas/State"}
-        until: {type: integer}
+        reservation: {type: string, nullable: true, description: id of the reservation}
+        port: {type: string, description: name of the port}
+        pad: {type: string, description: name of the pad}
+        start: {type: integer, description: "start of the slot, in ms since 1970"}
+        end: {type: integer, description: "end of the slot, in ms since 1970"}
+        state: {$ref: "#/components/schemas/State", description: state of the reservation}
+        until: {type: integer, description: "for a held reservation, the time by which to confirm it; for a cleared reservation, the end of the clearance"}
         displaced: {type: integer, description: number of reservations that had to give way}
         quota: {type: integer, description: "pad-hours that the operator may reserve; of a refusal with `quota`"}
         used: {type: integer, description: pad-hours of its live reservations}
@@ -1404,11 +1434,11 @@ components:
             properties:
               effect: {type: string, enum: [replaced, stays, beside], description: "in [from, until)"}
               expression: {type: string, description: "a long one is cut"}
-              currency: {type: string}
-              pad: {type: string}
-              from: {type: integer}
+              currency: {type: string, description: "currency code, like JPY; empty: not named"}
+              pad: {type: string, description: name of the pad}
+              from: {type: integer, description: "start of the period, in ms since 1970"}
               until: {type: integer, description: "0: no end"}
-        quote: {$ref: "#/components/schemas/Quote"}
+        quote: {$ref: "#/components/schemas/Quote", description: "the amounts to sign, after a refusal with `price`"}
         fault: {type: string, description: "of a refusal with `bad_rule`: a word of run/docs/reference/policy.md"}
         at: {type: integer, description: "first byte of the wrong part of the expression, from 0"}
         size: {type: integer, description: bytes of that part}
@@ -1417,8 +1447,8 @@ components:
           description: "of a refusal with `port_rule`"
           required: [port, name, is_price, text, text_ja]
           properties:
-            port: {type: string}
-            name: {type: string}
+            port: {type: string, description: name of the port}
+            name: {type: string, description: name of the rule or price}
             is_price: {type: boolean, description: "true: this is a price that has no value"}
             text: {type: string, description: the owner's words}
             text_ja: {type: string, description: "the same in Japanese, or empty"}
@@ -1430,11 +1460,11 @@ components:
             type: object
             required: [reservation, pad, start, end, state, operator]
             properties:
-              reservation: {$ref: "#/components/schemas/Id"}
-              pad: {type: string}
-              start: {type: integer}
-              end: {type: integer}
-              state: {$ref: "#/components/schemas/State"}
+              reservation: {$ref: "#/components/schemas/Id", description: id of the reservation}
+              pad: {type: string, description: name of the pad}
+              start: {type: integer, description: "start of the slot, in ms since 1970"}
+              end: {type: integer, description: "end of the slot, in ms since 1970"}
+              state: {$ref: "#/components/schemas/State", description: state of the reservation}
               operator: {type: string, nullable: true, description: "null: it has confidential details"}
         free:
           type: array
@@ -1442,7 +1472,7 @@ components:
           items:
             type: object
             required: [pad, start, end]
-            properties: {pad: {type: string}, start: {type: integer}, end: {type: integer}}
+            properties: {pad: {type: string, description: name of the pad}, start: {type: integer, description: "start of the slot, in ms since 1970"}, end: {type: integer, description: "end of the slot, in ms since 1970"}}
     Operation:
       allOf:
         - $ref: "#/components/schemas/Outcome"
@@ -1452,36 +1482,37 @@ components:
             kind: {type: string, description: "like `reserve`"}
             name: {type: string, description: "of the rule or price that `set_port_rule` or `set_price` sets"}
             expression: {type: string, description: "its new expression; empty: it is removed"}
-            aircraft: {type: string}
+            aircraft: {type: string, description: id of the aircraft}
     Block:
       type: object
       required: [chain, height, hash, parent, time, proposer, proposer_name, state_root, txs, granted, refused, transactions, changes, changes_left_out]
       properties:
-        chain: {$ref: "#/components/schemas/Chain"}
-        height: {type: integer}
-        hash: {$ref: "#/components/schemas/Hash"}
-        parent: {$ref: "#/components/schemas/Hash"}
-        time: {type: integer}
-        proposer: {$ref: "#/components/schemas/Hash"}
-        proposer_name: {type: string, nullable: true}
-        state_root: {$ref: "#/components/schemas/Hash"}
+        chain: {$ref: "#/components/schemas/Chain", description: name of the chain}
+        height: {type: integer, description: height of the block}
+        hash: {$ref: "#/components/schemas/Hash", description: hash of the block}
+        parent: {$ref: "#/components/schemas/Hash", description: hash of the previous block}
+        time: {type: integer, description: "time of the block, in ms since 1970"}
+        proposer: {$ref: "#/components/schemas/Hash", description: public key of the node that proposed or mined the block}
+        proposer_name: {type: string, nullable: true, description: "name of that node; null: unknown"}
+        state_root: {$ref: "#/components/schemas/Hash", description: hash of the ledger's state after the block}
         txs: {type: integer, description: number of transactions}
-        granted: {type: integer, description: number of operations}
-        refused: {type: integer}
+        granted: {type: integer, description: number of granted operations}
+        refused: {type: integer, description: number of refused operations}
         transactions:
           type: array
+          description: the transactions, in order of execution
           items:
             type: object
             required: [id, hash, wallet, operator, mode, code, ops]
             properties:
-              id: {$ref: "#/components/schemas/Id"}
-              hash: {$ref: "#/components/schemas/Hash"}
-              wallet: {$ref: "#/components/schemas/Hash"}
-              operator: {type: string, nullable: true}
+              id: {$ref: "#/components/schemas/Id", description: id of the transaction}
+              hash: {$ref: "#/components/schemas/Hash", description: hash of the transaction}
+              wallet: {$ref: "#/components/schemas/Hash", description: public key that has signed the transaction}
+              operator: {type: string, nullable: true, description: "name of the party that has signed; null: unknown"}
               device: {type: string, nullable: true, description: "the present label of the device that has signed, or else the first digits of its key; null: the party's own key"}
-              mode: {type: string, enum: [all, each]}
-              code: {type: string}
-              ops: {type: array, items: {$ref: "#/components/schemas/Operation"}}
+              mode: {type: string, enum: [all, each], description: "`all`: all operations take effect, or none; `each`: each is granted or refused by itself"}
+              code: {type: string, description: "`granted`, or why the whole transaction was refused"}
+              ops: {type: array, items: {$ref: "#/components/schemas/Operation"}, description: the operations with their results}
         changes:
           type: array
           nullable: true
@@ -1493,46 +1524,47 @@ components:
       description: a node's report about itself
       required: [node, key, up, why, since, release, role, term, leader, mempool, peers, links, uptime, score, chains]
       properties:
-        node: {type: string}
-        key: {$ref: "#/components/schemas/Hash"}
-        up: {type: boolean}
+        node: {type: string, description: name of the node}
+        key: {$ref: "#/components/schemas/Hash", description: public key of the node}
+        up: {type: boolean, description: "true: the node answers"}
         why: {type: string, nullable: true, description: "why it is down, or does not vote"}
-        since: {type: integer}
-        release: {type: string}
-        role: {type: string, nullable: true, enum: [leader, follower, candidate, learner, miner, voter, unknown, null]}
-        term: {type: integer}
-        leader: {type: string, nullable: true}
+        since: {type: integer, description: "time at which the node came up or went down, in ms since 1970"}
+        release: {type: string, description: software release of the node}
+        role: {type: string, nullable: true, enum: [leader, follower, candidate, learner, miner, voter, unknown, null], description: the node's role in the consensus}
+        term: {type: integer, description: "election term; with `bft`, the voting round"}
+        leader: {type: string, nullable: true, description: "the node that this node takes for the leader; null: none"}
         mempool: {type: integer, description: transactions that wait for a block}
         peers: {type: integer, description: number of connected nodes}
         links: {type: array, items: {type: string}, description: "their names; they follow a change of the number within a second"}
-        uptime: {type: integer, description: ms}
+        uptime: {type: integer, description: ms since the node started}
         score: {type: integer, description: final blocks that the node proposed or mined since perch-web began}
         chains:
           type: array
+          description: the node's progress on each chain
           items:
             type: object
             required: [chain, engine, height, hash, final_height, final_hash, state_root, numbers, reorganisations, deepest]
             properties:
-              chain: {$ref: "#/components/schemas/Chain"}
-              engine: {$ref: "#/components/schemas/Engine"}
-              height: {type: integer}
-              hash: {$ref: "#/components/schemas/Hash"}
-              final_height: {type: integer}
-              final_hash: {$ref: "#/components/schemas/Hash"}
-              state_root: {$ref: "#/components/schemas/Hash"}
+              chain: {$ref: "#/components/schemas/Chain", description: name of the chain}
+              engine: {$ref: "#/components/schemas/Engine", description: the engine that makes the chain's blocks}
+              height: {type: integer, description: height of the node's newest block}
+              hash: {$ref: "#/components/schemas/Hash", description: hash of the node's newest block}
+              final_height: {type: integer, description: height of the node's newest final block}
+              final_hash: {$ref: "#/components/schemas/Hash", description: hash of the node's newest final block}
+              state_root: {$ref: "#/components/schemas/Hash", description: the state root that the node reports}
               numbers: {type: object, additionalProperties: {type: integer}, description: "like `hash_rate`; section 7 of schemas/protocol.md explains them"}
-              reorganisations: {type: integer}
-              deepest: {type: integer}
+              reorganisations: {type: integer, description: number of times that the node replaced blocks since perch-web started}
+              deepest: {type: integer, description: largest number of blocks that the node replaced at once}
     Recent:
       type: object
       description: the newest blocks of a node
       required: [node, chain, height, final_height, blocks, reverted_above, reverted]
       properties:
-        node: {type: string}
-        chain: {$ref: "#/components/schemas/Chain"}
-        height: {type: integer, description: of the last block in the list}
-        final_height: {type: integer}
-        blocks: {type: array, items: {$ref: "#/components/schemas/RecentBlock"}}
+        node: {type: string, description: name of the node}
+        chain: {$ref: "#/components/schemas/Chain", description: name of the chain}
+        height: {type: integer, description: height of the last block in the list}
+        final_height: {type: integer, description: height of the node's newest final block}
+        blocks: {type: array, items: {$ref: "#/components/schemas/RecentBlock"}, description: "the node's newest blocks, oldest first"}
         reverted_above: {type: integer, description: height below the first reverted block}
         reverted: {type: array, items: {$ref: "#/components/schemas/RecentBlock"}, description: the last branch that the node has left}
     RecentBlock:
@@ -1546,8 +1578,8 @@ components:
       description: blocks that a brief stream leaves out
       required: [height, txs, parent, blocks]
       properties:
-        height: {type: integer, description: of the last one}
-        txs: {type: integer, description: of all of them}
+        height: {type: integer, description: height of the last skipped block}
+        txs: {type: integer, description: number of transactions in all skipped blocks}
         parent: {type: string, description: the hash before those in `blocks`}
         blocks: {type: array, description: the last 128, items: {$ref: "#/components/schemas/RecentBlock"}}
     Happening:
@@ -1555,20 +1587,20 @@ components:
       required: [number, time]
       properties:
         number: {type: integer, description: "counts all happenings; alarms are counted apart"}
-        time: {type: integer}
-        node: {type: string}
-        up: {type: boolean}
-        why: {type: string}
-        role: {type: string}
-        term: {type: integer}
-        chain: {$ref: "#/components/schemas/Chain"}
+        time: {type: integer, description: "time of the event, in ms since 1970"}
+        node: {type: string, description: name of the node}
+        up: {type: boolean, description: "event `node`: true if the node came up, false if it went down"}
+        why: {type: string, description: "event `node`: why the node is down"}
+        role: {type: string, description: "event `role`: the node's new role"}
+        term: {type: integer, description: "election term; with `bft`, the voting round"}
+        chain: {$ref: "#/components/schemas/Chain", description: name of the chain}
         height: {type: integer, description: of a fork}
-        hash: {$ref: "#/components/schemas/Hash"}
-        beside: {$ref: "#/components/schemas/Hash"}
+        hash: {$ref: "#/components/schemas/Hash", description: "event `fork`: hash of the new block"}
+        beside: {$ref: "#/components/schemas/Hash", description: "event `fork`: hash of the other block at that height"}
         above: {type: integer, description: height below the reverted blocks}
         depth: {type: integer, description: number of reverted blocks}
-        left: {$ref: "#/components/schemas/Hash"}
-        joined: {$ref: "#/components/schemas/Hash"}
-        engine: {$ref: "#/components/schemas/Engine"}
+        left: {$ref: "#/components/schemas/Hash", description: "event `reorganisation`: a block hash of the abandoned branch"}
+        joined: {$ref: "#/components/schemas/Hash", description: "event `reorganisation`: a block hash of the new branch"}
+        engine: {$ref: "#/components/schemas/Engine", description: "event `engine`: the new engine"}
         from: {type: integer, description: height of the engine's first block}
         text: {type: string, description: of an alarm}
