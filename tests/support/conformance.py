@@ -484,7 +484,7 @@ def refused_certificates(world):
 def false_restore(world):
     """A node refuses to send heads and blocks, with the word `restored`.
     It takes another node.
-    section 9: a refusal is one node's word."""
+    section 9: a refusal is an unverified claim of one node."""
     world.withstands(lies.Answers(("head_query", *lies.BLOCK_QUERIES), refused("restored")))
 
 
@@ -697,7 +697,7 @@ def another_receipt(world):
 def lost_answer(world):
     """A node passes a transaction on, and does not answer.
     It sends the same bytes to another node, and prints the one reservation.
-    section 6: one effect only."""
+    section 6: idempotency."""
     world.books(lies.FallsSilent(), is_taken=False)
 
 
@@ -739,7 +739,7 @@ def false_pruning(world):
 def false_received(world):
     """A node drops a transaction, and says "received".
     It sends the transaction to another node, and prints the reservation.
-    section 6, 5: the status can be lower than the one that you wait for."""
+    section 6, 5: the status can be lower than the step that you have requested."""
     world.books(lies.Keeps(), is_taken=False)
 
 
@@ -753,7 +753,7 @@ def censored(world):
 def false_busy(world):
     """A node says `busy`, and asks the client to wait for an hour.
     It asks another node at once, and prints the reservation.
-    section 9: a refusal is one node's word."""
+    section 9: a refusal is an unverified claim of one node."""
     world.books(
         lies.Answers(["submit", "head_query"], refused("busy", details=msgpack.packb(3600000))),
         is_taken=False,
@@ -763,7 +763,7 @@ def false_busy(world):
 def refused_proof(world):
     """A node says "final", and refuses the proof with `role`.
     It takes the proof from another node, and prints the reservation.
-    section 9: a refusal is one node's word."""
+    section 9: a refusal is an unverified claim of one node."""
     world.books(lies.Answers(lies.PROOF_QUERIES, refused("role")), is_taken=False)
 
 
