@@ -7,6 +7,7 @@ differ. A block of Python is saved under the path that the text before it names.
 The Japanese README must show the same commands and programs.
 """
 
+import contextlib
 import os
 import re
 import shutil
@@ -17,6 +18,7 @@ import tempfile
 from pathlib import Path
 
 import packages
+import pytest
 from cluster import BIN, ROOT, SCRIPT, TIMEOUT_FACTOR, processes, reserve_ports, run, until
 
 FOLDER = "/tmp/perch"
@@ -138,6 +140,9 @@ def follow(path, language, program_count, skipped=()):
         until(lambda: not processes(base), 10, "the last command stops all")
     finally:
         run(SCRIPT, "down", "--dir", folder)
+        for pid in processes(base):  # a failed session can leave a background job
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
         shutil.rmtree(base)
         reserved.close()
 
@@ -159,6 +164,11 @@ def test_the_first_page_is_true():
         0,
         skipped=("perch-wallet fly", "perch-wallet verify"),
     )
+
+
+@pytest.mark.separate
+def test_the_integrators_tutorial_is_true():
+    follow("run/docs/tutorials/integrator.md", "C.UTF-8", 4)
 
 
 def test_both_show_the_same():
