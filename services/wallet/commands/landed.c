@@ -2,6 +2,7 @@
  * proved.
  */
 #include "wallet/lookup.h"
+#include "wallet/request_status.h"
 
 #include "clock/clock.h"
 
@@ -14,6 +15,10 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	int code = lookup_reservation(wallet, &id, &landing, NULL);
 	if (code != EXIT_GRANTED)
 		return code;
+
+	/* The history has no entry when a landing becomes airborne. */
+	if (landing.state == PERCH_CONFIRMED)
+		(void)request_status_refresh(wallet, &landing);
 
 	bool is_awaited = (landing.flags & PERCH_AIRBORNE) != 0 ||
 			  (landing.movement == PERCH_ARRIVAL &&
