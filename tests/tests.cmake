@@ -555,6 +555,12 @@ endforeach()
 add_executable(open_minutes ${CMAKE_SOURCE_DIR}/tests/support/osm/open_minutes.c)
 target_link_libraries(open_minutes perch_contract)
 
+# system_manual_rules runs the timelines of the manual with this program.
+add_executable(timeline ${CMAKE_SOURCE_DIR}/tests/support/timeline/timeline.c)
+target_include_directories(timeline PRIVATE ${CMAKE_SOURCE_DIR}/tests)
+target_link_libraries(timeline perch_contract perch_service Library::cmocka)
+target_compile_options(timeline PRIVATE -Wno-deprecated-declarations)
+
 # system_conformance runs libperch as this program.
 add_executable(perch-booker ${CMAKE_SOURCE_DIR}/tests/support/booker/booker.c)
 target_link_libraries(perch-booker perch_client)

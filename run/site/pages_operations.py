@@ -142,6 +142,8 @@ def field_rows(rule, prefix=""):
         text = field.comment
         if field.type_name in ("latitude", "longitude"):
             text += ", as " + field.item.comment
+        elif field.name == "price_max":
+            text += f"; {field.item.max}: any price"
         elif field.type_name == "new_time":
             text += f"; {field.item.max}: no change"
         yield f"`{prefix}{field.name}`", type_of(field), link_operations(link_pages(text, FOLDER))

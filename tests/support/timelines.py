@@ -17,9 +17,9 @@ import re
 import subprocess
 
 from nacl.signing import SigningKey
-from perch import messages
 
 from cluster import DOUBLES
+from perch import messages
 
 MIDNIGHT = 1_800_057_600_000
 MINUTE = 60_000
