@@ -12,6 +12,7 @@ import shlex
 import sys
 
 import pytest
+
 from cluster import ROOT, Cluster, run, wrap_programs
 
 # The package's `inquire` returns only when the evaluator has all final blocks.

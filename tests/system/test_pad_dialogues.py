@@ -11,6 +11,7 @@ import re
 import subprocess
 
 import pytest
+
 from cluster import BIN, ROOT, until
 
 PAGE = (ROOT / "run/docs/reference/pads/line-protocol.md").read_text()

@@ -17,8 +17,9 @@ import sys
 import tempfile
 from pathlib import Path
 
-import packages
 import pytest
+
+import packages
 from cluster import BIN, ROOT, SCRIPT, TIMEOUT_FACTOR, processes, reserve_ports, run, until
 
 FOLDER = "/tmp/perch"

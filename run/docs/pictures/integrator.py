@@ -11,6 +11,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 sys.path[:0] = [str(ROOT / "tests/support"), str(ROOT / "tests/system")]
 import test_readme  # noqa: E402
+
 from browser import Page, browser  # noqa: E402
 
 PICTURE = Path(__file__).with_name("integrator-flight.png")
