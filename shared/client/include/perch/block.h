@@ -13,17 +13,19 @@
 extern "C" {
 #endif
 
+/* A final block that libperch has verified. */
 struct perch_block {
-	unsigned chain;
-	uint64_t height;
+	unsigned chain;  /* number of the chain */
+	uint64_t height; /* the block's number, from 1 */
+	/* this block's hash, and its parent's */
 	struct perch_hash hash, parent;
-	int64_t time;
-	struct perch_key proposer;
+	int64_t time;              /* the ledger's time in this block, ms UTC */
+	struct perch_key proposer; /* the node that made the block */
 	struct perch_hash state_root; /* root of the state after this block */
-	size_t tx_count;
-	const uint8_t *bytes; /* the encoded block */
-	size_t size;
-	uint64_t final_height; /* newest final height that is known */
+	size_t tx_count;              /* number of transactions */
+	const uint8_t *bytes;         /* the encoded block */
+	size_t size;                  /* length of `bytes` */
+	uint64_t final_height;        /* newest final height that is known */
 };
 
 /* Return the name of a refusal, such as "slot_taken", or its sentence in a
@@ -31,14 +33,15 @@ struct perch_block {
 const char *perch_refusal_name(unsigned code);
 const char *perch_refusal_text(unsigned code, const char *language);
 
+/* A transaction in a block. */
 struct perch_block_tx {
-	struct perch_id id;
-	struct perch_key wallet;
-	struct perch_hash hash;
-	int64_t valid_until;
-	enum perch_mode mode;
-	size_t op_count;
-	unsigned code; /* not 0: the whole transaction was refused */
+	struct perch_id id;      /* the id that the signer chose */
+	struct perch_key wallet; /* the signer */
+	struct perch_hash hash;  /* hash of the transaction */
+	int64_t valid_until;     /* expiry time, ms UTC */
+	enum perch_mode mode;    /* whether the operations are atomic */
+	size_t op_count;         /* number of operations */
+	unsigned code;           /* not 0: the whole transaction was refused */
 };
 
 /* Read a transaction of a block by its index. Return false if there is none. */

@@ -40,7 +40,8 @@ extern "C" {
 
 /* ---- a client ---- */
 
-enum { PERCH_EVALUATORS_MAX = 8 };
+enum { PERCH_EVALUATORS_MAX = 8 }; /* limit of evaluator_count */
+/* The settings for perch_open. Fields that are 0 get their default. */
 struct perch_config {
 	const struct perch_network *network; /* needed; perch_open copies it */
 	const struct perch_node *evaluator;  /* NULL: no evaluator is used */
@@ -87,25 +88,27 @@ enum perch_err perch_wait(
 
 /* ---- nodes ---- */
 
+/* The state of the connection to a node or an evaluator. */
 enum perch_link { PERCH_IDLE, PERCH_CONNECTING, PERCH_UP, PERCH_DOWN };
 
+/* A node or an evaluator, and the client's connection to it. */
 struct perch_node_info {
-	struct perch_node node;
-	enum perch_link link;
+	struct perch_node node; /* name, key and addresses */
+	enum perch_link link;   /* state of the connection */
 	enum perch_err err; /* last failure; PERCH_OK while the node is up */
 	char why[PERCH_WHY_MAX]; /* why the node is not connected, or empty */
-	char release[PERCH_NAME_MAX + 1];
-	unsigned in_flight;      /* number of unanswered requests */
+	char release[PERCH_NAME_MAX + 1]; /* the server's release */
+	unsigned in_flight;               /* number of unanswered requests */
 	enum perch_err hint_err; /* last error in a published message */
 };
 
 /* Return the network. After PERCH_EVENT_MEMBERS, nodes may have new indices. */
 const struct perch_network *perch_network_of(const struct perch *client);
-/* Describe a node or the current evaluator. Return false if there is none. */
 enum { PERCH_EVALUATOR = -1 };
+/* Describe a node or the current evaluator. Return false if there is none. */
 bool perch_node_at(
 	const struct perch *client, int index, struct perch_node_info *out);
-/* The same for the evaluator with this index in the configuration. */
+/* Like perch_node_at, for the evaluator with this index in the config. */
 bool perch_evaluator_at(const struct perch *client, unsigned index,
 	struct perch_node_info *out);
 /* Send later queries to the next evaluator, for example because
@@ -130,12 +133,13 @@ void perch_set_timeout(struct perch *client, int64_t timeout_ms);
  * signature. perch_next sends them within 10 ms, and perch_flush at once. */
 enum perch_err perch_submit(struct perch *client, struct perch_tx *tx,
 	enum perch_status wait, uint64_t *request);
-void perch_flush(struct perch *client);
+void perch_flush(struct perch *client); /* send waiting bookings now */
+enum { PERCH_TX_BYTES_MAX = 40000 };
 /* Sign a transaction, and write it to `out` (PERCH_TX_BYTES_MAX bytes) instead
  * of sending it. Any client can submit it until tx->valid_until, even twice. */
-enum { PERCH_TX_BYTES_MAX = 40000 };
 enum perch_err perch_sign(
 	struct perch *client, struct perch_tx *tx, uint8_t *out, size_t *size);
+/* Send the bytes of perch_sign. The answer is as for perch_submit. */
 enum perch_err perch_submit_signed(struct perch *client, const uint8_t *bytes,
 	size_t size, enum perch_status wait, uint64_t *request);
 
@@ -158,7 +162,8 @@ enum perch_err perch_ask_status(
 /* Ask for a part of a snapshot of the ledger's state. height 0: the newest. */
 enum perch_err perch_ask_state(struct perch *client, uint64_t height,
 	uint64_t offset, uint64_t *request);
-/* The same of one node, for all later parts: two nodes' bytes can differ. */
+/* Like perch_ask_state, from one node. Use it for all later parts, because two
+ * nodes' bytes can differ. */
 enum perch_err perch_ask_state_of(struct perch *client, size_t node,
 	uint64_t height, uint64_t offset, uint64_t *request);
 /* Ask for the certificate of a final block, for perch_certificate_check. If a
@@ -202,13 +207,13 @@ enum perch_err perch_prove_port(
 enum perch_err perch_ports(struct perch *client, uint64_t *request);
 enum perch_err perch_ports_after(struct perch *client, const char *prefix,
 	unsigned skip, uint64_t *request);
-/* The same for these ports' display names and telephone numbers. */
+/* Like perch_ports_after, for display names and telephone numbers. */
 enum perch_err perch_ask_profiles(struct perch *client, const char *prefix,
 	unsigned skip, uint64_t *request);
-/* Ask whose an aircraft is. */
+/* Ask which operator owns an aircraft. */
 enum perch_err perch_aircraft(
 	struct perch *client, const char *aircraft, uint64_t *request);
-/* Ask whose a key is (NULL: the client's), and for that party's devices. */
+/* Ask for the party of a key (NULL: the client's), and for its devices. */
 enum perch_err perch_ask_party(
 	struct perch *client, const struct perch_key *key, uint64_t *request);
 
@@ -220,7 +225,7 @@ enum perch_err perch_ask_party(
  * block by its signatures. A new call replaces the stream. */
 enum perch_err perch_follow(
 	struct perch *client, uint64_t from, const struct perch_hash *parent);
-void perch_unfollow(struct perch *client);
+void perch_unfollow(struct perch *client); /* end the stream */
 
 /* Get only the final blocks that concern a port or a company (any of its keys),
  * from a height of at least 1 on, as PERCH_EVENT_FEED_BLOCK. protocol.md,
@@ -242,16 +247,16 @@ enum perch_err perch_feed_company(
 	struct perch *client, const struct perch_key *company, uint64_t from);
 /* Let the feed leave out the blocks up to this height. */
 void perch_feed_skip(struct perch *client, uint64_t height);
-void perch_feed_end(struct perch *client);
+void perch_feed_end(struct perch *client); /* end the feed */
 
+enum {
+	PERCH_TOPIC_STATUS = 1, /* for PERCH_EVENT_HINT_STATUS */
+	PERCH_TOPIC_TX = 2,     /* for PERCH_EVENT_HINT_TX */
+	PERCH_TOPIC_SLOT = 4,   /* for PERCH_EVENT_HINT_SLOT */
+	PERCH_TOPIC_CHAIN = 8,  /* for PERCH_EVENT_HINT_CHAIN */
+};
 /* Subscribe to messages that a node publishes (hints). topics: PERCH_TOPIC_*,
  * or-ed; 0: none. event.lost counts lost messages. They are not sent again. */
-enum {
-	PERCH_TOPIC_STATUS = 1,
-	PERCH_TOPIC_TX = 2,
-	PERCH_TOPIC_SLOT = 4,
-	PERCH_TOPIC_CHAIN = 8,
-};
 enum perch_err perch_subscribe(
 	struct perch *client, size_t node, unsigned topics);
 /* Drop published messages that perch_next has not returned yet. Call this about

@@ -15,15 +15,16 @@ extern "C" {
 #endif
 
 enum {
-	PERCH_READERS_MAX = 3,
+	PERCH_READERS_MAX = 3,   /* maximum number of readers */
 	PERCH_DETAILS_MAX = 111, /* maximum bytes of text, without its NUL */
-	PERCH_SALT_SIZE = 16,
-	PERCH_SEALED_MAX = 384,
+	PERCH_SALT_SIZE = 16,    /* bytes of a salt */
+	PERCH_SEALED_MAX = 384,  /* maximum bytes of encrypted details */
 };
 
+/* The decrypted details of a reservation. */
 struct perch_details {
-	uint8_t salt[PERCH_SALT_SIZE];
-	char text[PERCH_DETAILS_MAX + 1];
+	uint8_t salt[PERCH_SALT_SIZE]; /* random; prevents guessing the text */
+	char text[PERCH_DETAILS_MAX + 1]; /* the private text */
 };
 
 /* Encrypt a text for 1 to PERCH_READERS_MAX readers. Pass `sealed` and

@@ -25,11 +25,11 @@ extern "C" {
 /* The roles in perch_party_key. An operator's device is MANAGE, BOOK or FLY,
  * and each of these includes the next. A port's device is MANAGE or CONTROL. */
 enum perch_device_role {
-	PERCH_DEVICE_REMOVED,
-	PERCH_DEVICE_MANAGE,
-	PERCH_DEVICE_BOOK,
-	PERCH_DEVICE_FLY,
-	PERCH_DEVICE_CONTROL,
+	PERCH_DEVICE_REMOVED,  /* can no longer sign */
+	PERCH_DEVICE_MANAGE,   /* may add and remove devices */
+	PERCH_DEVICE_BOOK,     /* may book, change and cancel flights */
+	PERCH_DEVICE_FLY,      /* may request clearances */
+	PERCH_DEVICE_CONTROL,  /* may clear aircraft, and close pads */
 	PERCH_DEVICE_REPLACED, /* an earlier key of the party itself */
 };
 
@@ -38,11 +38,13 @@ const char *perch_device_role_name(unsigned role);
 
 enum {
 	PERCH_LABEL_MAX = 64, /* maximum bytes of a label, without its NUL */
+	/* Bytes of a request's text, with its NUL. */
 	PERCH_JOIN_TEXT_SIZE = 64 + 1 + 128 + 1 + 3 * PERCH_LABEL_MAX + 1,
 };
 
+/* A device's request to join a company. */
 struct perch_join_request {
-	struct perch_key device;
+	struct perch_key device; /* the device's public key */
 	uint8_t consent[64]; /* the device's signature over the company's name
 			      */
 	char label[PERCH_LABEL_MAX + 1]; /* a proposal; it is not signed */

@@ -10,33 +10,34 @@
 extern "C" {
 #endif
 
-/* A chain, as the genesis names it. Most networks have only one. */
 enum { PERCH_CHAINS_MAX = 2 };
+/* A chain, as the genesis names it. Most networks have only one. */
 struct perch_chain {
-	char name[PERCH_NAME_MAX + 1];
-	unsigned number; /* messages and events carry this */
+	char name[PERCH_NAME_MAX + 1]; /* the chain's name, like "main" */
+	unsigned number;               /* messages and events carry this */
 };
 
 /* A network and its nodes: the genesis plus all changes that are known. */
 struct perch_network {
-	struct perch_hash id; /* hash of the genesis */
-	char name[PERCH_NAME_MAX + 1];
-	char genesis[PERCH_PATH_MAX]; /* path of the genesis file, or empty */
-	bool observers_anyone;        /* any key may read, enrolled or not */
-	size_t chain_count;
-	struct perch_chain chains[PERCH_CHAINS_MAX];
+	struct perch_hash id;          /* hash of the genesis */
+	char name[PERCH_NAME_MAX + 1]; /* the network's name */
+	char genesis[PERCH_PATH_MAX];  /* path of the genesis file, or empty */
+	bool observers_anyone;         /* any key may read, enrolled or not */
+	size_t chain_count;            /* length of `chains` */
+	struct perch_chain chains[PERCH_CHAINS_MAX]; /* as in the genesis */
 	unsigned chain;   /* number of the chain that a client uses */
 	uint64_t changed; /* height of the last known change of nodes, or 0 */
 	bool settled;     /* nodes confirmed that no later change exists */
 	char unkept[PERCH_WHY_MAX]; /* empty, or why changes were not saved */
-	size_t node_count;
+	size_t node_count;          /* length of `nodes` */
 	struct perch_node nodes[PERCH_NODES_MAX]; /* nodes are asked in order */
 	unsigned max_faulty; /* number of Byzantine voters that are tolerated */
 	size_t signers_needed; /* signatures needed, each with its weight */
 	size_t signer_count;   /* number of voters, which sign certificates */
-	struct perch_key signers[PERCH_NODES_MAX];
+	struct perch_key signers[PERCH_NODES_MAX]; /* the voters' keys */
 	unsigned weights[PERCH_NODES_MAX]; /* the signers' weights, mostly 1 */
 	size_t change_count; /* latest changes of voters, oldest first */
+	/* The changes, with which older certificates are verified. */
 	struct perch_voter_change changes[PERCH_CHANGES_MAX];
 };
 

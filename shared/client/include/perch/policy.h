@@ -19,10 +19,10 @@ extern "C" {
 enum { PERCH_OFFSET_UTC = 720, PERCH_OFFSET_CHANGES_MAX = 16 };
 /* Bits of `has` in a report of the weather: the values that were measured. */
 enum {
-	PERCH_HAS_WIND = 1,
-	PERCH_HAS_GUST = 2,
-	PERCH_HAS_RAIN = 4,
-	PERCH_HAS_VISIBILITY = 8,
+	PERCH_HAS_WIND = 1,       /* mean wind speed */
+	PERCH_HAS_GUST = 2,       /* gust speed */
+	PERCH_HAS_RAIN = 4,       /* rainfall */
+	PERCH_HAS_VISIBILITY = 8, /* visibility */
 };
 
 /* Set the local time of a port: its offset, and `count` changes of that, in
@@ -44,8 +44,8 @@ enum perch_err perch_ask_quote(struct perch *client,
 	const struct perch_key *wallet, const struct perch_tx *tx, size_t index,
 	uint64_t *request);
 
-/* Add holidays of a port, and remove some. A date is like 20270101. */
 enum { PERCH_HOLIDAYS_AT_ONCE_MAX = 64 };
+/* Add holidays of a port, and remove some. A date is like 20270101. */
 enum perch_err perch_tx_set_holidays(struct perch_tx *tx, const char *port,
 	const unsigned *added, size_t added_count, const unsigned *removed,
 	size_t removed_count);
@@ -61,7 +61,7 @@ enum perch_err perch_ask_policy(
 enum perch_err perch_try_rule(struct perch *client,
 	const struct perch_set_port_rule *rule, uint64_t next,
 	uint64_t *request);
-/* The same for opening hours. */
+/* Like perch_try_rule, for opening hours. */
 enum perch_err perch_try_hours(struct perch *client,
 	const struct perch_set_hours *hours, uint64_t next, uint64_t *request);
 /* Ask for the prices of a month's reservations, those of an operator or else

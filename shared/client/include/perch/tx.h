@@ -25,11 +25,13 @@
 extern "C" {
 #endif
 
+/* Whether a transaction is atomic. */
 enum perch_mode {
 	PERCH_ALL,  /* all operations take effect, or none */
 	PERCH_EACH, /* each operation alone: a refusal affects no other */
 };
 
+/* A transaction's default validity in ms, and an operation's largest size. */
 enum { PERCH_VALID_MS = 60000, PERCH_OP_BYTES_MAX = 1280 };
 
 /* For a request to take off, set `valid_until` to perch_now() plus this time: a
@@ -40,17 +42,18 @@ enum { PERCH_REQUEST_VALID_MS = 10000 };
  */
 #define PERCH_PRICE_ANY UINT64_C(1000000000000)
 
+/* An unsigned transaction. Begin it with perch_tx_start. */
 struct perch_tx {
-	struct perch_id id;
-	int64_t valid_until; /* at most 5 min ahead; 0: 60 s after signing */
-	enum perch_mode mode;
-	unsigned pairs; /* number of calls of perch_tx_pair */
-	size_t op_count;
+	struct perch_id id;   /* with the signer, identifies the transaction */
+	int64_t valid_until;  /* at most 5 min ahead; 0: 60 s after signing */
+	enum perch_mode mode; /* whether the operations are atomic */
+	unsigned pairs;       /* number of calls of perch_tx_pair */
+	size_t op_count;      /* length of `ops` */
 	struct {
-		uint8_t kind;
-		uint16_t size;
-		uint8_t body[PERCH_OP_BYTES_MAX];
-	} ops[PERCH_OPS_MAX];
+		uint8_t kind;  /* the operation's number, PERCH_OP_NAME */
+		uint16_t size; /* length of `body` */
+		uint8_t body[PERCH_OP_BYTES_MAX]; /* the encoded operation */
+	} ops[PERCH_OPS_MAX];                     /* the operations, in order */
 };
 
 /* Three functions that add an operation are here, the others in perch/ops.h.
@@ -63,21 +66,24 @@ struct perch_tx {
 /* Start an empty transaction with a random id. */
 void perch_tx_start(struct perch_tx *tx, enum perch_mode mode);
 
+/* The purpose of a reservation: unspecified, a take-off, or a landing. */
 enum perch_movement { PERCH_ANY, PERCH_DEPARTURE, PERCH_ARRIVAL };
+/* A node is removed, only replicates the ledger, or counts for a quorum. */
 enum perch_node_role { PERCH_NODE_NONE, PERCH_NODE_LEARNER, PERCH_NODE_VOTER };
 /* If a pad was not measured, report it as unknown, never as empty. */
 enum perch_pad_state {
-	PERCH_PAD_UNKNOWN,
-	PERCH_PAD_EMPTY,
-	PERCH_PAD_OCCUPIED,
+	PERCH_PAD_UNKNOWN,  /* no valid measurement */
+	PERCH_PAD_EMPTY,    /* measured as empty */
+	PERCH_PAD_OCCUPIED, /* measured as occupied */
 };
+/* The role of a key. Each key has exactly one role. */
 enum perch_role {
-	PERCH_ROLE_NONE,
-	PERCH_ROLE_OPERATOR,
-	PERCH_ROLE_CONTROLLER,
-	PERCH_ROLE_AUTHORITY,
-	PERCH_ROLE_OBSERVER,
-	PERCH_ROLE_NODE,
+	PERCH_ROLE_NONE,       /* not enrolled */
+	PERCH_ROLE_OPERATOR,   /* reserves pads, and requests clearances */
+	PERCH_ROLE_CONTROLLER, /* clears and reports movements at its port */
+	PERCH_ROLE_AUTHORITY,  /* enrols parties, and changes the network */
+	PERCH_ROLE_OBSERVER,   /* only reads */
+	PERCH_ROLE_NODE,       /* orders, executes and signs blocks */
 };
 
 /* Reserve a take-off and its landing together: both are granted or neither, and

@@ -16,67 +16,70 @@ extern "C" {
 #endif
 
 enum {
-	PERCH_NAME_MAX = 32, /* maximum bytes of a name, without its NUL */
-	PERCH_ENDPOINT_MAX = 128,
+	PERCH_NAME_MAX = 32,      /* maximum bytes of a name, without its NUL */
+	PERCH_ENDPOINT_MAX = 128, /* maximum bytes of tcp://host:port */
 	PERCH_OPS_MAX = 64,  /* maximum number of operations in a transaction */
 	PERCH_PADS_MAX = 16, /* maximum number of pads of a port */
-	PERCH_NODES_MAX = 64,
+	PERCH_NODES_MAX = 64,   /* size of the arrays of nodes */
 	PERCH_CHANGES_MAX = 64, /* maximum number of stored voter changes */
 	PERCH_PATH_MAX = 1000,  /* bytes of a genesis file's path, with NUL */
 	PERCH_WHY_MAX = 300,    /* bytes of an error's explanation, with NUL */
 };
 
+/* A hash, for example of a block or a genesis. */
 struct perch_hash {
 	uint8_t bytes[32]; /* BLAKE2b-256 */
 };
+/* The public key of a party, a device or a node. */
 struct perch_key {
 	uint8_t bytes[32]; /* Ed25519 public key: an identity */
 };
+/* An id. Programs print it as 32 hex digits. */
 struct perch_id {
 	uint8_t bytes[16]; /* id of a transaction or a reservation */
 };
 /* Bytes that this struct does not own: do not free them. */
 struct perch_bytes {
-	const uint8_t *data;
-	size_t size;
+	const uint8_t *data; /* the first byte */
+	size_t size;         /* number of bytes */
 };
 
 /* Errors. Each has a name that never changes, and a sentence to explain it. */
 enum perch_err {
-	PERCH_OK,
-	PERCH_ERR_ENCODING,
-	PERCH_ERR_LENGTH,
-	PERCH_ERR_TYPE,
-	PERCH_ERR_VERSION,
-	PERCH_ERR_NETWORK,
-	PERCH_ERR_KEY,
-	PERCH_ERR_SIGNATURE,
-	PERCH_ERR_ROLE,
-	PERCH_ERR_REPLAY,
-	PERCH_ERR_EXPIRED,
-	PERCH_ERR_BUSY,
-	PERCH_ERR_FULL,
-	PERCH_ERR_NOT_FOUND,
-	PERCH_ERR_EXISTS,
-	PERCH_ERR_PARENT,
-	PERCH_ERR_ROOT,
-	PERCH_ERR_TIME,
-	PERCH_ERR_DAMAGED,
-	PERCH_ERR_IO,
-	PERCH_ERR_CONFIG,
-	PERCH_ERR_PASSPHRASE,
-	PERCH_ERR_MODE,
-	PERCH_ERR_IN_USE,
-	PERCH_ERR_TIMEOUT,
-	PERCH_ERR_UNREACHABLE,
-	PERCH_ERR_BEHIND,
-	PERCH_ERR_SIGNERS,
-	PERCH_ERR_DISK,
-	PERCH_ERR_CHAIN,
-	PERCH_ERR_TEXT,
-	PERCH_ERR_RESET,
-	PERCH_ERR_WAITS,
-	PERCH_ERR_RESTORED,
+	PERCH_OK,              /* success */
+	PERCH_ERR_ENCODING,    /* a message or value is malformed */
+	PERCH_ERR_LENGTH,      /* a value is too long or too short */
+	PERCH_ERR_TYPE,        /* unknown or unexpected message type */
+	PERCH_ERR_VERSION,     /* the peer uses another wire version */
+	PERCH_ERR_NETWORK,     /* the peer has another genesis */
+	PERCH_ERR_KEY,         /* a key is invalid, or not the expected key */
+	PERCH_ERR_SIGNATURE,   /* a signature does not verify */
+	PERCH_ERR_ROLE,        /* the key is not enrolled, or not permitted */
+	PERCH_ERR_REPLAY,      /* another transaction has used this id */
+	PERCH_ERR_EXPIRED,     /* valid_until is past, or over 5 min ahead */
+	PERCH_ERR_BUSY,        /* overload or rate limit; retry later */
+	PERCH_ERR_FULL,        /* a queue or table is full */
+	PERCH_ERR_NOT_FOUND,   /* no such name, id or block */
+	PERCH_ERR_EXISTS,      /* the name or file exists already */
+	PERCH_ERR_PARENT,      /* a block does not follow its predecessor */
+	PERCH_ERR_ROOT,        /* data does not match its hash or proof */
+	PERCH_ERR_TIME,        /* a time is out of range */
+	PERCH_ERR_DAMAGED,     /* data does not match its checksum */
+	PERCH_ERR_IO,          /* the operating system reported an error */
+	PERCH_ERR_CONFIG,      /* a setting is missing or invalid */
+	PERCH_ERR_PASSPHRASE,  /* the passphrase is missing or wrong */
+	PERCH_ERR_MODE,        /* other users can read the key file */
+	PERCH_ERR_IN_USE,      /* an address, database or client is in use */
+	PERCH_ERR_TIMEOUT,     /* no answer in time; the outcome is unknown */
+	PERCH_ERR_UNREACHABLE, /* no connection to the server */
+	PERCH_ERR_BEHIND,      /* the server is cut off or behind */
+	PERCH_ERR_SIGNERS,     /* too few signatures for a quorum */
+	PERCH_ERR_DISK,        /* the node's disk is nearly full */
+	PERCH_ERR_CHAIN,       /* the network has no such chain */
+	PERCH_ERR_TEXT,        /* a text has invisible characters */
+	PERCH_ERR_RESET,       /* nodes were reset; get GENESIS.members */
+	PERCH_ERR_WAITS,       /* another query waits for the next block */
+	PERCH_ERR_RESTORED,    /* a quorum has replaced a final block */
 };
 
 /* Return the name of an error, such as "timeout". Never NULL. */
@@ -84,25 +87,22 @@ const char *perch_err_name(enum perch_err err);
 /* Return an English sentence with an error's cause and fix. Never NULL. */
 const char *perch_err_text(enum perch_err err);
 
-/* The states of a reservation; live ones are 1 to 6. HELD: must be confirmed in
- * time. CLEARED: has a valid clearance. OCCUPIED: the aircraft is on the pad.
- * OVERSTAY: it is still there after the end. CONTINGENT: something did not go
- * as planned, for example an emergency, and people must decide. */
+/* The states of a reservation; the live states are 1 to 6. */
 enum perch_reservation_state {
-	PERCH_NONE,
-	PERCH_HELD,
-	PERCH_CONFIRMED,
-	PERCH_CLEARED,
-	PERCH_OCCUPIED,
-	PERCH_OVERSTAY,
-	PERCH_CONTINGENT,
-	PERCH_WAITLISTED,
-	PERCH_RELEASED,
-	PERCH_CANCELLED,
-	PERCH_EXPIRED,
-	PERCH_NO_SHOW,
-	PERCH_PREEMPTED,
-	PERCH_REVOKED,
+	PERCH_NONE,       /* no reservation */
+	PERCH_HELD,       /* expires unless it is confirmed in time */
+	PERCH_CONFIRMED,  /* has its slot, but no clearance */
+	PERCH_CLEARED,    /* has a valid clearance */
+	PERCH_OCCUPIED,   /* the aircraft is on the pad */
+	PERCH_OVERSTAY,   /* the aircraft is on the pad after the end */
+	PERCH_CONTINGENT, /* not as planned; people must decide */
+	PERCH_WAITLISTED, /* on the waiting list, without a slot */
+	PERCH_RELEASED,   /* ended after use */
+	PERCH_CANCELLED,  /* ended by a cancellation */
+	PERCH_EXPIRED,    /* ended before it was confirmed or got a slot */
+	PERCH_NO_SHOW,    /* ended because it was not used in time */
+	PERCH_PREEMPTED,  /* displaced by a higher priority */
+	PERCH_REVOKED,    /* ended by the port or the authority */
 };
 
 /* Return the word of a state, such as "confirmed", or "unknown". */
@@ -132,18 +132,18 @@ const char *perch_pad_unusable(const struct perch_pad *pad, int64_t now);
 
 /* A node, or an evaluator, and its addresses. */
 struct perch_node {
-	char name[PERCH_NAME_MAX + 1];
-	struct perch_key key;
+	char name[PERCH_NAME_MAX + 1]; /* the server's name in messages */
+	struct perch_key key;          /* the server's public key */
 	char request[PERCH_ENDPOINT_MAX + 1]; /* tcp://host:port */
 	char publish[PERCH_ENDPOINT_MAX + 1]; /* empty: publishes nothing */
 };
 
 /* A node became a voter, stopped being one, or got another weight. */
 struct perch_voter_change {
-	uint64_t height; /* height of the block that made the change */
-	int64_t time;
-	struct perch_key key;
-	unsigned weight; /* weight of its vote before; 0: it had none */
+	uint64_t height;      /* height of the block that made the change */
+	int64_t time;         /* time of that block, ms UTC */
+	struct perch_key key; /* the node's public key */
+	unsigned weight;      /* weight of its vote before; 0: it had none */
 };
 
 /* ---- keys, hashes and ids as text ---- */
