@@ -189,8 +189,8 @@ static void open_wallets(struct traffic *traffic)
 
 	if (duration_parse(options_text(&options, "timeout"),
 		    &config.timeout_ms) != ERR_OK)
-		options_refuse(
-			&options, "timeout", "expected a duration like 10s");
+		options_refuse(&options, "timeout",
+			"expected a duration above zero, like 10s");
 	if (perch_genesis_read(path, &network, why) != PERCH_OK ||
 		genesis_load(&traffic->genesis, path, why) != ERR_OK ||
 		traffic->genesis.port_count == 0)

@@ -57,8 +57,8 @@ extern const struct command *const commands[]; /* all commands, ended by NULL */
 #define SETTING_DRY_RUN                                                        \
 	{                                                                      \
 		"dry-run", NULL,                                               \
-			"send nothing; show the answer and the price as of "   \
-			"now"                                                  \
+			"dry run: send nothing, and show the result and the "  \
+			"price that apply now"                                 \
 	}
 
 #endif

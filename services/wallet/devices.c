@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "wire/wire.h"
+#include "wallet/values.h"
 
 int devices_read(struct wallet *wallet, const struct perch_key *key,
 	const struct perch_party_info **out)
@@ -43,8 +44,9 @@ const struct perch_party_key *devices_find(const struct wallet *wallet,
 			continue;
 		if (found != NULL)
 			wallet_refuse(wallet, word,
-				"several devices have this label; name one by "
-				"its key from `perch-wallet devices`");
+				"several devices have this label; name the "
+				"device by its key from `perch-wallet "
+				"devices`");
 		found = device;
 	}
 
@@ -76,8 +78,8 @@ int64_t devices_read_since(const struct wallet *wallet, const char *name)
 
 	int64_t since = wallet_time(wallet, name);
 	if (since < 0 || since > perch_now())
-		wallet_refuse(wallet, name,
-			"expected a time before the theft, like -2h or "
-			"2026-01-31T08:30, or the word all");
+		wallet_refuse_option(wallet, name,
+			N_("expected a time before the theft, like -2h or "
+			   "2026-01-31T08:30, or the word all"));
 	return since;
 }

@@ -9,6 +9,7 @@
 #include "client/host.h"
 #include "gaps.h"
 #include "wire/wire.h"
+#include "wallet/values.h"
 
 enum { BLOCKS_AHEAD = 10, CLOSURE_MS = 3000 };
 
@@ -138,8 +139,9 @@ int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
 		return lookup_print_not_found(wallet, &history);
 	if (code == EXIT_GRANTED && history.cursor.after > 0 && out->state == 0)
 		return lookup_print_unknown(wallet, &history,
-			wallet_localize(wallet, "this reservation has ended, "
-						"and how is unknown"));
+			wallet_localize(wallet,
+				"this reservation has ended, but its "
+				"final state is unknown"));
 	if (found != NULL)
 		*found = history.cursor.after > 0;
 	return code;
@@ -287,7 +289,7 @@ int lookup_pad(struct wallet *wallet, const char *port, int64_t start,
 
 	if (perch_inquire(wallet->client, port, NULL, start, end, &request) !=
 		PERCH_OK)
-		wallet_refuse(wallet, port, "not a name of a port");
+		wallet_refuse_values(wallet, "--from --for");
 	if (!wallet_wait(wallet, request, &event))
 		return EXIT_UNKNOWN;
 	if (event.type != PERCH_EVENT_INQUIRE)

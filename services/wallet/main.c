@@ -20,7 +20,7 @@ enum { WORDS_MAX = 256 };
 static const char *const groups[COMMAND_GROUPS] = {
 	[GROUP_RESERVE] = "Reservations",
 	[GROUP_FLY] = "Flights and clearances",
-	[GROUP_ASK] = "Questions",
+	[GROUP_ASK] = "Queries",
 	[GROUP_CONTROL] = "For controllers and the authority",
 	[GROUP_AUTHORITY] = "For the authority",
 	[GROUP_KEYS] = "Keys, and a new network",
@@ -111,8 +111,8 @@ static int without_command(int argc, char **argv)
 	}
 
 	fprintf(stderr,
-		po_text(uses_japanese(), "perch-wallet: %s: and which command? "
-					 "(see perch-wallet --help)\n"),
+		po_text(uses_japanese(), "perch-wallet: %s: a command is "
+					 "missing (see perch-wallet --help)\n"),
 		argv[1]);
 	return EXIT_USAGE;
 }
@@ -167,7 +167,8 @@ int main(int argc, char **argv)
 	if (wallet.command == NULL)
 		return refuse_command(argv[command_index]);
 	if (argc > WORDS_MAX) {
-		fprintf(stderr, "perch-wallet: too many words\n");
+		fprintf(stderr,
+			"perch-wallet: too many arguments; give at most 255\n");
 		return EXIT_USAGE;
 	}
 	snprintf(wallet.program, sizeof(wallet.program), "perch-wallet %s",

@@ -14,6 +14,7 @@
 #include "devices.h"
 #include "service/known_names.h"
 #include "wire/wire.h"
+#include "wallet/values.h"
 
 static char hint[NEAREST_TEXT_SIZE + 160];
 
@@ -291,7 +292,7 @@ void names_check_filter(const struct wallet *wallet)
 
 	if (find_hint(wallet, "not_found")[0] != '\0')
 		fprintf(stderr, "%s: --port: %s%s\n", wallet->program,
-			wallet_localize(wallet, "nothing may be printed"),
+			wallet_localize(wallet, "the output may stay empty"),
 			hint);
 }
 
@@ -318,9 +319,9 @@ static _Noreturn void refuse_key(const struct wallet *wallet, const char *name)
 				"genesis, \"%s\" has the key %s"),
 			nearest.names[0].text,
 			perch_hex(hex, &party->key, KEY_SIZE));
-		wallet_refuse(wallet, name, text);
+		wallet_refuse_option(wallet, name, text);
 	}
-	wallet_refuse(wallet, name, "a key is 64 hex digits");
+	wallet_refuse_option(wallet, name, N_("a key is 64 hex digits"));
 }
 
 /* Exit because the setting `name` has the form of a key, but is none. */
@@ -336,9 +337,9 @@ static _Noreturn void refuse_point(struct wallet *wallet, const char *name)
 
 	fprintf(stderr, "%s: %s: %s%s\n", wallet->program, name,
 		wallet_localize(wallet,
-			"this is no public key; copy it again from "
-			"`perch-wallet key show FILE`, and never the seed of a "
-			"key file"),
+			"this is not a valid public key; copy it again "
+			"from `perch-wallet key show FILE`, and never "
+			"the seed of a key file"),
 		slip);
 	exit(EXIT_USAGE);
 }

@@ -15,6 +15,7 @@
 #include "config/secret.h"
 #include "monitor/node_names.h"
 #include "service/process.h"
+#include "wallet/values.h"
 
 enum { PASSPHRASE_MAX = 256 };
 enum { CATCH_UP_MS = 1000, CATCH_UP_PART = 10, CATCH_UP_STEP_MS = 5 };
@@ -38,14 +39,15 @@ const char *wallet_passphrase(const struct wallet *wallet)
 		return getenv("PERCH_PASSPHRASE");
 	file = fopen(path, "r");
 	if (file == NULL)
-		wallet_refuse(wallet, path, strerror(errno));
+		wallet_refuse_value(wallet, "passphrase-file", strerror(errno));
 	err = secret_read(file, passphrase, sizeof(passphrase));
 	fclose(file);
 	if (err == ERR_ENCODING)
 		wallet_refuse(wallet, path, WALLET_UTF16);
 	passphrase[strcspn(passphrase, "\r")] = '\0';
 	if (err != ERR_OK || passphrase[0] == '\0')
-		wallet_refuse(wallet, path, "its first line is empty");
+		wallet_refuse(wallet, path,
+			"the first line is empty; write the passphrase there");
 	return passphrase;
 }
 
@@ -91,17 +93,18 @@ static void check_needs(const struct wallet *wallet, unsigned needs)
 {
 	if (wallet_text(wallet, "genesis") == NULL)
 		wallet_refuse(wallet, "--genesis",
-			"which network? give its genesis file, or --config");
+			"missing; give the network's genesis file, or "
+			"--config");
 
 	if ((needs & NEED_EVALUATOR) &&
 		wallet_text(wallet, "evaluator") == NULL)
 		wallet_refuse(wallet, "--evaluator",
-			"this needs the evaluator; give its "
+			"this command needs the evaluator; give its "
 			"KEY@tcp://host:port");
 
 	if ((needs & NEED_KEY) && wallet_text(wallet, "key") == NULL)
 		wallet_refuse(wallet, "--key",
-			"this is signed; give the wallet's key file "
+			"this command needs a key; give the wallet's key file "
 			"(perch-wallet key new)");
 }
 
@@ -164,7 +167,8 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 	wallet_select_chain(wallet, &network);
 	if (!wallet->has_key && !network.observers_anyone)
 		wallet_refuse(wallet, "--key",
-			"this network admits enrolled keys only");
+			"this network admits enrolled keys only; give the key "
+			"file of a registered party");
 
 	config.network = &network;
 	if (needs & NEED_EVERY_NODE)

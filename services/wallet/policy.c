@@ -12,13 +12,13 @@
 
 #include "config/duration.h"
 #include "wire/wire.h"
+#include "wallet/values.h"
 
 int policy_await(struct wallet *wallet, enum perch_err err,
 	const uint64_t *request, struct perch_event *event)
 {
 	if (err != PERCH_OK)
-		wallet_refuse(wallet, "--port --pad",
-			"names are 1 to 32 letters, digits, _ or -");
+		wallet_refuse_values(wallet, "--port --pad");
 
 	if (!wallet_wait(wallet, *request, event))
 		return EXIT_UNKNOWN;
@@ -162,9 +162,7 @@ void policy_refuse_at(const struct wallet *wallet, const char *option,
 
 void policy_refuse_names(const struct wallet *wallet)
 {
-	wallet_refuse(wallet, "--port --name --pad --text --text-ja",
-		"names are 1 to 32 letters, digits, _ or -; a text has 110 "
-		"bytes at most, a Japanese one 150 (50 characters)");
+	wallet_refuse_values(wallet, "--text --text-ja --from --until");
 }
 
 const char *policy_expression(const struct wallet *wallet, const char *name)
@@ -297,8 +295,8 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 	if (wallet_text(wallet, "until") != NULL &&
 		(change->until <= change->from || change->until <= perch_now()))
 		wallet_refuse(wallet, "--until",
-			"the end is not after the start, or it is past; give a "
-			"later one");
+			"the end must be in the future, and after --from; give "
+			"a later time");
 
 	if (policy != NULL && policy->has_local_time)
 		change->clock = policy_local_time(policy);
@@ -328,11 +326,12 @@ const char *policy_help(void)
 	snprintf(text + used, sizeof(text) - used,
 		"\nEach reservation is one movement. A rule must permit every "
 		"minute of a window: `minute >= 22:00` also refuses 21:55 to "
-		"22:05. That needs a number or a time on the other side: "
-		"anywhere else, and in a price, `minute` is the same as "
-		"`start`. A request is also refused if the result depends on a "
-		"field that is not known, or on a division by zero. "
-		"`register-aircraft` gives class and mass. `report-weather` "
-		"gives the weather, which prices cannot use.\n\n");
+		"22:05. This works only if `minute` is compared with a number "
+		"or a time. Anywhere else, and in a price, `minute` is the "
+		"same as `start`. A request is also refused if the result "
+		"depends on a field that is not known, or on a division by "
+		"zero. `register-aircraft` gives class and mass. "
+		"`report-weather` gives the weather, which prices cannot "
+		"use.\n\n");
 	return text;
 }

@@ -37,14 +37,15 @@ static void read_display_name(const struct wallet *wallet, const char *text,
 	if (strlen(text) >= sizeof(out->display_name)) {
 		snprintf(why, sizeof(why),
 			wallet_localize(wallet,
-				"it has %zu bytes, and the ledger takes 128; "
-				"shorten it (a Japanese character has 3)"),
+				"the name has %zu bytes, and the limit "
+				"is 128; shorten it (a Japanese "
+				"character has 3 bytes)"),
 			strlen(text));
 		wallet_refuse(wallet, "--display-name", why);
 	}
 	if (!text_is_utf8(view_text(text)))
 		wallet_refuse(wallet, "--display-name",
-			"it is not UTF-8; set the terminal's encoding to "
+			"the name is not UTF-8; set the terminal's encoding to "
 			"UTF-8");
 
 	for (const char *at = text; *at != '\0';) {

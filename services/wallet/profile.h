@@ -9,7 +9,7 @@
 #define SETTING_DISPLAY_NAME                                                   \
 	{                                                                      \
 		"display-name", "TEXT",                                        \
-			"name for people, in any script; 128 bytes at most"    \
+			"display name, in any script, up to 128 bytes"         \
 	}
 #define SETTING_TELEPHONE                                                      \
 	{                                                                      \

@@ -41,7 +41,8 @@ static bool read_amount(const struct wallet *wallet, const char *option,
 			strcmp(unit, quotes->currency) != 0))
 		wallet_refuse(wallet, option,
 			"give a whole number of up to 12 digits, like 500 or "
-			"500JPY; both limits have one currency");
+			"500JPY; --max-price and --max-hourly must have the "
+			"same currency");
 	if (unit[0] != '\0')
 		memcpy(quotes->currency, unit, strlen(unit) + 1);
 	return true;
@@ -108,13 +109,13 @@ const char *quotes_check_limits(const struct wallet *wallet,
 	if (self->currency[0] != '\0' &&
 		has_other_currency(quote, self->currency))
 		return wallet_localize(wallet,
-			"the price is in another currency than your "
-			"limit; give the limit in that one, or without "
-			"one if the ports have two");
+			"the price is in another currency than your limit; "
+			"give the limit in the port's currency, or without a "
+			"currency if the two ports use different currencies");
 	if (self->has_max_price && sum > self->max_price)
 		return wallet_localize(wallet,
-			"the price is above --max-price; raise that, "
-			"or choose another slot");
+			"the price is above --max-price; raise "
+			"--max-price, or choose another slot");
 	if (larger(quote->hourly, quote->alternate_hourly) >
 		hourly_limit(self, quote))
 		return wallet_localize(wallet,

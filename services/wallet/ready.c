@@ -40,10 +40,10 @@ static bool has_enough_votes(const struct wallet *wallet,
 		return true;
 	snprintf(reason, REASON_SIZE,
 		wallet_localize(wallet,
-			"it would stop the network: voters with %zu of "
-			"%zu votes would be up, and %zu are needed; "
-			"start the others first, or see in `perch-observer "
-			"--status` which are behind or mute"),
+			"this change would stop the network: voters with %zu "
+			"of %zu votes would be up, and %zu are needed; start "
+			"the others first, or see in `perch-observer --status` "
+			"which are behind or do not sign"),
 		up, all, later.needed);
 	return false;
 }

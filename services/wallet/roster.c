@@ -164,8 +164,9 @@ static bool check_name(struct roster *roster, const char *name)
 	return (consists_of(name, NAME_BYTES, NAME_BYTES_MAX) &&
 		       name[0] != '-') ||
 	       roster_refuse(roster,
-		       TEXT(roster, "\"%s\" is no name; use 1 to 32 of a-z A-Z "
-				    "0-9 _ -, and no - at the start"),
+		       TEXT(roster,
+			       "\"%s\" is not a valid name; use 1 to 32 of a-z "
+			       "A-Z 0-9 _ -, and no - at the start"),
 		       shown(name));
 }
 
@@ -224,10 +225,10 @@ bool roster_take_key(
 				     "`perch-wallet key show FILE`"));
 	if (!key_is_valid(&key))
 		return roster_refuse(roster, "%s",
-			TEXT(roster,
-				"key= is no public key; copy it again from "
-				"`perch-wallet key show FILE`. If it is the "
-				"secret seed of a key file, make a new key"));
+			TEXT(roster, "key= is not a valid public key; copy it "
+				     "again from `perch-wallet key show FILE`. "
+				     "If it is the secret seed of a key file, "
+				     "make a new key"));
 
 	for (size_t i = 0; i < roster->count; i++) {
 		if (key_equal(&roster->parties[i].key, &key))

@@ -12,6 +12,7 @@
 #include "config/duration.h"
 #include "service/translate.h"
 #include "wire/aircraft_id.h"
+#include "wallet/values.h"
 
 static const struct setting common[] = {
 	{"genesis", "FILE", "genesis file, which defines the network"},
@@ -28,13 +29,13 @@ static const struct setting common[] = {
 		"commas"},
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"wait", "STEP",
-		"wait until the transaction is received, ordered or final "
-		"(default)",
+		"how far to wait for the transaction: received (on a node's "
+		"disk), ordered (in a block) or final (default)",
 		"final"},
 	{"stay", NULL,
 		"with --wait ordered: go on until the transaction is final, "
 		"and report if it is reverted before"},
-	{"timeout", "TIME",
+	{"timeout", "DURATION",
 		"how long to wait before the outcome is reported as unknown "
 		"(default: 10s); above 60s, the transaction also stays valid "
 		"that long, up to 4m",
@@ -135,8 +136,8 @@ void wallet_read(struct wallet *wallet, int argc, char **argv)
 	wallet->timeout_ms = wallet->tx_timeout_ms =
 		wallet_duration(wallet, "timeout");
 	if (wallet->timeout_ms <= 0)
-		wallet_refuse(
-			wallet, "--timeout", "expected a duration like 10s");
+		wallet_refuse(wallet, "--timeout",
+			"expected a duration above zero, like 10s");
 }
 
 int64_t wallet_duration(const struct wallet *wallet, const char *name)
@@ -147,7 +148,9 @@ int64_t wallet_duration(const struct wallet *wallet, const char *name)
 	if (text == NULL)
 		return -1;
 	if (duration_parse(text, &out) != ERR_OK)
-		wallet_refuse(wallet, name, "a duration is like 90s, 5m or 2h");
+		wallet_refuse_value(wallet, name,
+			N_("expected a duration with its unit, like 90s, 5m or "
+			   "2h"));
 	return out;
 }
 
@@ -171,7 +174,8 @@ struct wallet_place wallet_place(const struct wallet *wallet, const char *name)
 	size = strcspn(text, "/");
 	if (text[size] == '\0' || !take_name(place.port, text, size) ||
 		!take_name(place.pad, text + size + 1, strlen(text + size + 1)))
-		wallet_refuse(wallet, name, "a place is PORT/PAD");
+		wallet_refuse_value(
+			wallet, name, N_("expected PORT/PAD, like haneda/A"));
 	return place;
 }
 
@@ -245,6 +249,8 @@ struct perch_id wallet_id(const struct wallet *wallet, const char *text)
 	struct perch_id id;
 
 	if (perch_unhex(&id, sizeof(id), text) != PERCH_OK)
-		wallet_refuse(wallet, text, "an id is 32 hex digits");
+		wallet_refuse(wallet, text,
+			"an id is 32 hex digits; copy the whole id, for "
+			"example from `perch-wallet history`");
 	return id;
 }

@@ -107,15 +107,15 @@ static struct result answered_result(const struct wallet *wallet,
 		result.valid_until = tx->valid_until;
 		if (tx_status->status == PERCH_UNKNOWN &&
 			is_in_no_block(tx, tx_status))
-			result.text =
-				wallet_localize(wallet, "no block has it yet");
+			result.text = wallet_localize(
+				wallet, "no block has the transaction yet");
 		return result;
 	}
 	result.exit_code = EXIT_REFUSED;
 	result.reason = perch_err_name(PERCH_ERR_EXPIRED);
-	result.text =
-		wallet_localize(wallet, "it expired before a block had it, and "
-					"has no effect; send a new one");
+	result.text = wallet_localize(wallet,
+		"the transaction expired before a block had it, and "
+		"has no effect; run the command again");
 	return result;
 }
 
@@ -154,14 +154,16 @@ static struct result result_of(struct wallet *wallet, const struct perch_tx *tx,
 	result.reason = failure.code;
 	if (result.tx_status == NULL) {
 		result.text = wallet_localize(wallet,
-			"a node has it on disk, but it is in no block yet");
+			"a node has the transaction on disk, but it is "
+			"in no block yet");
 		return result;
 	}
 
 	result.tx_status = NULL; /* the block can still be reverted */
 	result.exit_code = EXIT_UNKNOWN;
-	result.text = wallet_localize(wallet,
-		"it is in a block that is not final, and may be reverted");
+	result.text =
+		wallet_localize(wallet, "the transaction is in a block that is "
+					"not final, and may be reverted");
 	return result;
 }
 
@@ -263,7 +265,8 @@ struct result wallet_send(
 	if (wallet_wait(wallet, *request, &event))
 		return result_of(wallet, tx, &event);
 	return unknown_result(wallet, tx, PERCH_ERR_TIMEOUT, "interrupted",
-		wallet_localize(wallet, "interrupted; it may have been sent"));
+		wallet_localize(wallet,
+			"interrupted; the transaction may have been sent"));
 }
 
 bool wallet_needs_version_2(const struct result *result)

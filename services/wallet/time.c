@@ -11,6 +11,7 @@
 
 #include "config/duration.h"
 #include "zone.h"
+#include "wallet/values.h"
 
 enum { DAY = 24 * 60 * 60, FORMATTED_MAX = 32 };
 
@@ -26,7 +27,7 @@ static _Noreturn void refuse(const struct wallet *wallet, const char *name,
 	strftime(texts[1], FORMATTED_MAX, format, second);
 	snprintf(why, sizeof(why), wallet_localize(wallet, "%s: use %s or %s"),
 		wallet_localize(wallet, text), texts[0], texts[1]);
-	wallet_refuse(wallet, name, why);
+	wallet_refuse_option(wallet, name, why);
 }
 
 /* Refuse a date like 2026-02-30. */
@@ -156,7 +157,7 @@ int64_t wallet_time(const struct wallet *wallet, const char *name)
 	if (utc_parse(text, &out) == ERR_OK || read_with_offset(text, &out) ||
 		read_local(wallet, name, text, &out))
 		return out;
-	wallet_refuse(wallet, name,
-		"a time is like +10m, 2026-01-31T08:30 (here) or "
-		"2026-01-31T08:30:00Z");
+	wallet_refuse_value(wallet, name,
+		N_("expected a time like +10m, 2026-01-31T08:30 (local time) "
+		   "or 2026-01-31T08:30:00Z"));
 }

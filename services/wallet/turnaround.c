@@ -8,6 +8,7 @@
 #include "contract/contract.h"
 #include "lookup.h"
 #include "quote.h"
+#include "wallet/values.h"
 
 enum {
 	/* The landing of an aircraft in the air ends within this time. */
@@ -147,12 +148,10 @@ static int refuse_pad(
 static void must_fit(const struct wallet *wallet, enum perch_err err)
 {
 	if (err != PERCH_OK)
-		wallet_refuse(wallet,
-			strcmp(wallet->command->name, "fly") == 0
-				? "--from --pad --to --to-pad --for"
-				: "--port --pad --to-port --to-pad",
-			"names are 1 to 32 letters, digits, _ or -; the times "
-			"are before 2100");
+		wallet_refuse_values(
+			wallet, strcmp(wallet->command->name, "fly") == 0
+					? "--depart --flight --for"
+					: "--from --arrive --for");
 }
 
 static void set_end(const struct wallet *wallet, struct perch_tx *tx,

@@ -23,7 +23,7 @@ enum again {
 #define ERR_LIST(X)                                                            \
 	X(OK, "ok", NEVER, N_("done"))                                         \
 	X(ENCODING, "encoding", NEVER,                                         \
-		"not the canonical encoding of this type; see "                \
+		"the message is not canonically encoded; see "                 \
 		"schemas/protocol.md")                                         \
 	X(LENGTH, "length", NEVER,                                             \
 		"a length is outside the limits of the schema; see "           \
@@ -31,12 +31,13 @@ enum again {
 	X(TYPE, "type", NEVER,                                                 \
 		"unknown or unexpected message type; see schemas/protocol.md") \
 	X(VERSION, "version", NEVER,                                           \
-		N_("another wire version; use the same release"))              \
+		N_("another wire version; run compatible releases"))           \
 	X(NETWORK, "network", NEVER,                                           \
-		N_("another network; use the genesis file of this one"))       \
+		N_("the peer belongs to another network; use the same "        \
+		   "genesis file on both sides"))                              \
 	X(KEY, "key", NEVER,                                                   \
-		N_("not a valid key, or not the key of the sender; use the "   \
-		   "one in the genesis"))                                      \
+		N_("the key is invalid, or is not the sender's key; use the "  \
+		   "key in the genesis"))                                      \
 	X(SIGNATURE, "signature", NEVER,                                       \
 		N_("the signature does not verify; sign the bytes that are "   \
 		   "sent, for this network and type"))                         \
@@ -50,26 +51,24 @@ enum again {
 		   "minutes ahead; compare this clock with the node's, then "  \
 		   "sign again"))                                              \
 	X(BUSY, "busy", LATER,                                                 \
-		N_("this node has too much to do; send again later"))          \
+		N_("overloaded or rate-limited; try again later"))             \
 	X(FULL, "full", LATER,                                                 \
-		N_("a table has reached its limit; try again later"))          \
+		N_("a queue or table is full; try again later"))               \
 	X(NOT_FOUND, "not_found", OTHER_NODE,                                  \
-		N_("nothing here has this name; correct it, or ask another "   \
-		   "node"))                                                    \
-	X(EXISTS, "exists", NEVER, "it exists already; use another name")      \
+		N_("this name or id was not found; correct it, or ask "        \
+		   "another node"))                                            \
+	X(EXISTS, "exists", NEVER, "this name is taken; use another")          \
 	X(PARENT, "parent", NEVER,                                             \
-		"the block does not follow the tip; ask for what is between")  \
+		"the block does not follow the tip; fetch its ancestors")      \
 	X(ROOT, "root", NEVER,                                                 \
-		"a root differs from what the transactions give; do not "      \
-		"trust its proposer")                                          \
+		"a Merkle root does not match its data; do not trust the "     \
+		"sender")                                                      \
 	X(TIME, "time", NEVER,                                                 \
 		"block time is not later than its parent's, or too far from "  \
 		"this clock; synchronise the clocks")                          \
 	X(DAMAGED, "damaged", OTHER_NODE,                                      \
 		"stored data does not match its checksum; repair from peers")  \
-	X(IO, "io", OTHER_NODE,                                                \
-		"the operating system refused an input or output; see the "    \
-		"log")                                                         \
+	X(IO, "io", OTHER_NODE, "an I/O operation failed; see the log")        \
 	X(CONFIG, "config", NEVER,                                             \
 		"a setting is unknown, missing or malformed; see "             \
 		"run/docs/operating/configure.md")                             \
@@ -79,29 +78,30 @@ enum again {
 		"the key file must not be readable by others; chmod 600")      \
 	X(IN_USE, "in_use", NEVER,                                             \
 		"the address or database is in use by another process; stop "  \
-		"that one, or use another")                                    \
-	X(TIMEOUT, "timeout", LATER, N_("no answer in time; ask again by id")) \
+		"that process, or use another address or database")            \
+	X(TIMEOUT, "timeout", LATER,                                           \
+		N_("no answer in time; try again, but look up a sent "         \
+		   "transaction by its id first"))                             \
 	X(UNREACHABLE, "unreachable", OTHER_OR_LATER,                          \
-		N_("no connection to the peer; see that it runs and can be "   \
-		   "reached"))                                                 \
+		N_("no connection to the peer; check that it is running, its " \
+		   "address, and the firewall"))                               \
 	X(BEHIND, "behind", OTHER_OR_LATER,                                    \
-		N_("this node or evaluator is cut off or behind and vouches "  \
-		   "for nothing; try again later, or ask another one"))        \
+		N_("this node or evaluator is cut off or behind; try again "   \
+		   "later, or ask another server"))                            \
 	X(SIGNERS, "signers", LATER,                                           \
-		N_("too few signatures of this network's signers; ask again "  \
-		   "when more nodes are up"))                                  \
+		N_("too few signatures of this network's voters for a "        \
+		   "quorum; try again when more nodes are up"))                \
 	X(DISK, "disk_full", OTHER_OR_LATER,                                   \
-		N_("this node's disk is nearly full and it takes nothing "     \
-		   "new; make room there, or use another node"))               \
+		N_("this node's disk is nearly full, so it accepts nothing "   \
+		   "new; free space there, or use another node"))              \
 	X(CHAIN, "chain", NEVER,                                               \
-		N_("this network has no such chain; choose the other one"))    \
+		N_("this network has no such chain; see its genesis"))         \
 	X(TEXT, "text", NEVER,                                                 \
-		N_("a name or a text has characters that cannot be seen; "     \
-		   "write it without them"))                                   \
+		N_("a text has invisible characters; remove them"))            \
 	X(RESET, "reset", NEVER,                                               \
-		N_("a node says that the authority left it as the only one; "  \
-		   "ask the authority, and copy its file GENESIS.members "     \
-		   "beside this genesis"))                                     \
+		N_("a node reports that the authority has reset the network "  \
+		   "to this node alone; ask the authority, and copy its file " \
+		   "GENESIS.members beside this genesis"))                     \
 	X(WAITS, "waits", LATER,                                               \
 		N_("a query of this connection waits for the next block "      \
 		   "already; read its answer first, or use another "           \

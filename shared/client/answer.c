@@ -364,8 +364,8 @@ static enum err answer_proof_certified(struct perch *client,
 	if (!statement_same_block(&signed_block, &block)) {
 		request_requeue(client, request, clock_monotonic());
 		conn_distrust(client, evaluator, ERR_SIGNERS,
-			"its proof is of a block that the members did not "
-			"sign");
+			"the server's proof is for a block that the members "
+			"did not sign");
 		return ERR_OK;
 	}
 	client->certified = block.hash;

@@ -329,7 +329,7 @@ void confirm_explain(const struct perch *client, const struct request *request,
 		return;
 	snprintf(failure->text, sizeof(failure->text),
 		"too few nodes agree: %u of %u have answered, and %u may lie; "
-		"see that the others are up%s",
+		"check that the others are up%s",
 		count_of(request->claims->nodes),
 		(unsigned)client->net.node_count, client->net.max_faulty,
 		request->claims->last_refusal);

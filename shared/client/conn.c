@@ -15,6 +15,7 @@
 #include "clock/clock.h"
 #include "inet/endpoint.h"
 #include "ledger/envelope.h"
+#include "po/po.h"
 
 /* libzmq needs that many to connect. */
 enum { HANDSHAKE_ROUND_TRIPS = 5 };
@@ -156,16 +157,16 @@ static enum err hello_send(struct perch *client, struct conn *conn)
 static const char *unreached_text(const struct conn *conn)
 {
 	if (bus_link_is_unresolved(conn->request_socket))
-		return "its name is still being looked up; is the name server "
-		       "slow or down?";
+		return N_("the DNS lookup of the host name has not finished; "
+			  "check the name server");
 	if (!bus_link_has_address(conn->request_socket))
-		return "this machine finds no address for its name; is the "
-		       "name right, and the name server up?";
+		return N_("the host name does not resolve; check the name and "
+			  "the name server");
 	const char *why = bus_link_route_fault(conn->request_socket);
 	if (why != NULL)
 		return why;
-	return "nobody listens there; is the node running, and its address "
-	       "right?";
+	return N_("no server accepts the connection; check that the server is "
+		  "running, its address, and the firewall");
 }
 
 /* Return why the node is not connected yet, and set `err` to the error of that
@@ -178,30 +179,31 @@ static const char *unconnected_text(const struct conn *conn, enum err *err)
 		return unreached_text(conn);
 	case BUS_LINK_SHAKING:
 		*err = ERR_TIMEOUT;
-		return "its machine answers, but the connection is not ready "
-		       "yet: the link is slow, or the node is stopped or "
-		       "overloaded";
+		return N_("the host answers, but the connection is not ready "
+			  "yet: the link is slow, or the node is stopped or "
+			  "overloaded");
 	case BUS_LINK_UP:
 		*err = ERR_TIMEOUT;
-		return "connected, but hello is not answered; is the node "
-		       "stopped or overloaded?";
+		return N_("connected, but hello is not answered; check whether "
+			  "the server is stopped or overloaded");
 	case BUS_LINK_REFUSED:
 		*err = ERR_ROLE;
-		return "it does not admit this key; ask the authority to "
-		       "enrol it, or your company to add it as a device";
+		return N_(
+			"the server does not admit this key; ask the authority "
+			"to enrol it, or your company to add it as a device");
 	case BUS_LINK_FULL:
 		*err = ERR_FULL;
-		return "it has no place for another client at present, is just "
-		       "stopping, or forwards to a stopped node; try again "
-		       "later";
+		return N_("the server has reached its connection limit, is "
+			  "shutting down, or forwards to a stopped node; try "
+			  "again later");
 	case BUS_LINK_WRONG_SERVER:
 		break;
 	}
 
 	*err = ERR_KEY;
-	return "who listens there does not shake hands: it has another key, is "
-	       "no node of Perch, or forwards (Docker, ssh -L) to a stopped "
-	       "node; correct address and key, or start the node";
+	return N_("the handshake failed: the server has another key, is not a "
+		  "Perch server, or forwards (Docker, ssh -L) to a stopped "
+		  "node; correct address and key, or start the node");
 }
 
 const char *conn_why(const struct conn *conn)
@@ -283,7 +285,8 @@ static void up_tick(struct perch *client, struct conn *conn)
 {
 	if (bus_link_state(conn->request_socket) != BUS_LINK_UP)
 		conn_fail(client, conn, ERR_UNREACHABLE,
-			"the connection was lost; is the node down?");
+			N_("the connection was lost; check that the server is "
+			   "running"));
 }
 
 /* True if this connection is one of the conns_max that the client wants. A node
@@ -759,8 +762,8 @@ void conns_explain_unreachable(
 	const struct perch *client, size_t index, struct perch_failure *failure)
 {
 	static const char replaced[] =
-		"If all nodes were replaced, copy the file GENESIS.members "
-		"from a machine that knows the new ones";
+		N_("If all nodes were replaced, copy the file GENESIS.members "
+		   "from a machine that knows the new ones");
 	const struct conn *conn = &client->conns[index];
 	const char *why = conn_why(conn);
 	bool advise =
@@ -771,9 +774,6 @@ void conns_explain_unreachable(
 	snprintf(failure->code, sizeof(failure->code), "%s",
 		err_name(conn->err != ERR_OK ? conn->err : ERR_UNREACHABLE));
 	snprintf(failure->text, sizeof(failure->text), "%s: %.250s%s%s",
-		conn->node.name, why,
-		!advise                       ? ""
-		: why[strlen(why) - 1] == '?' ? " "
-					      : ". ",
+		conn->node.name, why, advise ? ". " : "",
 		advise ? replaced : "");
 }

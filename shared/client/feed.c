@@ -337,7 +337,8 @@ void feed_on_answer(struct perch *client, struct conn *conn,
 		return;
 	if (err != ERR_NOT_FOUND && err != ERR_BEHIND)
 		conn_distrust(client, conn, err,
-			"its feed does not hold; the next node is asked");
+			"the node's feed failed verification; trying the next "
+			"node");
 }
 
 /* ---- events ---- */

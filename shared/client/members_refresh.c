@@ -151,9 +151,9 @@ static void store_change(struct perch *client, struct view certified)
 		member_changes_write(&client->member_changes, path) == ERR_OK)
 		return;
 	snprintf(net->unkept, sizeof(net->unkept),
-		"%.150s cannot be written (%s). Let this program write it: it "
-		"says which nodes there are now, and those of the genesis may "
-		"be gone one day",
+		"%.150s cannot be written (%s). Make the file writable: it "
+		"lists the current nodes, and is needed once those of the "
+		"genesis are replaced",
 		path, strerror(errno));
 }
 

@@ -115,9 +115,10 @@ static bool reply_handle(struct perch *client, struct conn *conn, uint64_t id,
 
 	if (err != ERR_OK)
 		conn_distrust(client, conn, err,
-			err == ERR_RESET ? err_text(err)
-					 : "its answer does not hold; the next "
-					   "node is asked");
+			err == ERR_RESET
+				? err_text(err)
+				: "the node's answer failed verification; "
+				  "trying the next node");
 	return event->type != PERCH_EVENT_NONE;
 }
 
@@ -134,7 +135,7 @@ static enum err reply_open(const struct perch *client, const struct conn *conn,
 static void reply_reject(struct perch *client, struct conn *conn, enum err err)
 {
 	conn_distrust(client, conn, err,
-		"what it sends makes no sense; the next node is asked");
+		"the node sent a malformed message; trying the next node");
 }
 
 /* Handle the inbox's answers until one gives an event. If their node has failed
@@ -225,15 +226,15 @@ static bool receive_answer(struct perch *client, struct conn *conn,
 		enum err err = bus_receive(conn->request_socket, &message);
 
 		if (err == ERR_LENGTH)
-			conn_distrust(
-				client, conn, err, "it sends too many frames");
+			conn_distrust(client, conn, err,
+				"the node sends too many frames");
 		if (err != ERR_OK)
 			return false;
 
 		if (conn->answers_left == 0) {
 			conn_distrust(client, conn, ERR_FULL,
-				"it sends more answers than it got requests; "
-				"the next node is asked");
+				"the node sends more answers than it got "
+				"requests; trying the next node");
 			return false;
 		}
 		conn->answers_left--;

@@ -18,22 +18,25 @@ static enum err config_check(const struct perch_config *config, char *why)
 	const char *wrong = NULL;
 
 	if (config->network == NULL)
-		wrong = "no network is given";
+		wrong = "no network is given; set config.network";
 	else if (config->network->node_count == 0 && config->evaluator == NULL)
 		wrong = "neither a node nor an evaluator is given";
 	else if (config->network->node_count > PERCH_NODES_MAX)
 		wrong = "more than 64 nodes are given";
 	else if (config->network->node_count > 0 &&
 		 config->network->signers_needed == 0)
-		wrong = "no signers are given";
+		wrong = "no signers are given; fill config.network with "
+			"perch_genesis_read";
 	else if (config->evaluator_count > PERCH_EVALUATORS_MAX)
 		wrong = "more than 8 evaluators are given";
 	else if (config->requests_max > CLIENT_REQUESTS_MAX)
 		wrong = "requests_max is above 32768";
 	else if (config->network->chain > 7)
-		wrong = "there is no such chain";
+		wrong = "there is no such chain; select a chain with "
+			"perch_chain_select";
 	else if (config->timeout_ms < 0 || config->patience_ms < 0)
-		wrong = "a time is negative";
+		wrong = "a timeout in the config is negative; use 0 for the "
+			"default";
 	if (wrong == NULL)
 		return ERR_OK;
 	snprintf(why, PERCH_WHY_MAX, "%s", wrong);

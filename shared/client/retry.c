@@ -99,7 +99,7 @@ static void request_overdue(
 	if (conn->received_at <= request->sent_at &&
 		request->purpose != REQUEST_MEMBERS) {
 		conn_distrust(client, conn, ERR_TIMEOUT,
-			"it does not answer; the next node is asked");
+			"the server does not answer; trying the next node");
 		return;
 	}
 	if (failover_on_refusal(client, request, ERR_TIMEOUT, now))
@@ -346,8 +346,8 @@ bool request_on_refusal(struct perch *client, struct request *request,
 		return false;
 	if (err == ERR_BEHIND && conn->has_moved) {
 		conn_fail(client, conn, err,
-			"it is behind at its old address; the new one is "
-			"tried");
+			"the node is behind at its old address; trying its new "
+			"address");
 		return false;
 	}
 

@@ -283,7 +283,8 @@ static void blocks_drop(
 static void blocks_reject(struct perch *client, enum err err, time_ms now)
 {
 	blocks_drop(client, err, now,
-		"it sent a block that does not hold; the next node is asked");
+		"the node sent a block that failed verification; trying the "
+		"next node");
 }
 
 /* Check that each block of an answer has the hash of the previous one. Then
@@ -750,8 +751,8 @@ void stream_on_failure(struct perch *client, enum err err, time_ms now)
 	stream->request_id = 0;
 	if (stream->count > 0 && !stream->is_proved)
 		blocks_drop(client, err, now,
-			"nobody could prove that its newest blocks are final; "
-			"the next node is asked");
+			"no certificate proves that this node's newest blocks "
+			"are final; trying the next node");
 	else
 		stall(client, err, now);
 }

@@ -239,8 +239,8 @@ static void read_headings(struct sheet *self)
 		if (self->positions[i] == 0 && slips[i] != 0)
 			sheet_mistake(self, i,
 				N_("column %zu has almost this heading; "
-				   "correct "
-				   "it, or give it a clearly different one"),
+				   "correct the spelling, or rename that "
+				   "column"),
 				slips[i]);
 		else if (self->positions[i] == 0 &&
 			 self->columns[i].is_required)

@@ -396,7 +396,7 @@ def test_members(scene, driver):
     page.choose("members", scene.write("cut", scene.members.read_bytes()[:-1]))
     page.sees("#network-problem", "damaged")
     page.choose("genesis", scene.cleared)
-    page.sees("#network-problem", "no genesis")
+    page.sees("#network-problem", "not a genesis")
     page.sees("#known", "4, as in the genesis")
     page.choose("members", scene.members)
     page.sees("#verdict", "No clearance")

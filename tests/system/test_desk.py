@@ -258,7 +258,7 @@ def a_new_key_waits_for_the_authority(cluster, desk, is_accessible):
     cluster.wallet("authority", "register", "operator", "--name", "carol", "--party", key)
     desk.sees(row, "carol")
     desk.press(row + " .forget")
-    desk.sees(row, "cannot be got back")
+    desk.sees(row, "cannot be recovered")
     desk.press(row + " .danger")
     until(lambda: not desk.read(row), 10, "the key is gone")
 

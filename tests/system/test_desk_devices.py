@@ -168,7 +168,7 @@ def only_a_colleagues_booking_is_mine(phone, first):
 def a_device_outlasts_its_flight(cluster, phone, key, landing):
     cluster.wallet("alice", "add-device", key, "--until", "+80m")
     phone.go("flights?flight=" + landing)
-    phone.sees("#key-state", "This device ends on")
+    phone.sees("#key-state", "This device expires on")
     phone.sees(".flight [data-risk=ends]", "less than an hour after the landing")
     phone.go("pilot?reservation=" + landing)
     phone.sees("#request .ends", "less than an hour after the landing")
@@ -252,7 +252,7 @@ def an_ended_device_says_so(cluster, phone, key):
     """No block marks the end."""
     phone.go("flights")
     cluster.wallet("safe", "add-device", key, "--until", "+3s")
-    is_out(phone, "This device has reached its end")
+    is_out(phone, "This device has expired")
 
 
 def a_ports_owner_has_a_phone(cluster, office, phone):

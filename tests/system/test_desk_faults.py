@@ -312,7 +312,7 @@ def a_reset_needs_the_users_word(cluster, desk):
         desk.has("#members")
         desk.driver.find_element("css selector", "#members").send_keys(path)
         if path == cluster.json["genesis"]:
-            desk.sees("#view-keys [role=alert]", "no file GENESIS.members")
+            desk.sees("#view-keys [role=alert]", "not the file GENESIS.members")
     desk.sees("#view-keys .note", "Network demo")
     desk.go("book")
     hour = wish(desk)

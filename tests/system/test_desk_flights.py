@@ -215,7 +215,7 @@ def only_a_block_says_reserved(tab, first, landing):
     assert "No block proves" not in tab.read(".change .sentences")[0], "a doubt"
     tab.lists({first: {"state": "waitlisted", "pad": "B"}})
     tab.press(".outdated button")
-    tab.sees(".change .sentences", "No block proves that this is that reservation")
+    tab.sees(".change .sentences", "No block proves the details of this reservation")
     tab.press("[name=cancel]")
     tab.lists({})
     tab.has(".flight[data-state=confirmed]")

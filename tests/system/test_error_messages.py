@@ -278,9 +278,9 @@ def test_wallets():
         reserve = [WALLET, "reserve", *alice, "--port", "naha", "--pad", "A"]
         check(2, ["Usage"], [WALLET])
         check(2, ["dive", "no such command"], [WALLET, "dive"])
-        check(2, ["--nonsense", "which command"], [WALLET, "--nonsense"])
+        check(2, ["--nonsense", "a command is missing"], [WALLET, "--nonsense"])
         check(2, ["dive", "コマンド"], [WALLET, "dive"], {"LC_ALL": "ja_JP.UTF-8"})
-        check(0, ["nothing has happened yet"], [WALLET, "history", *alice])
+        check(0, ["no reservation has changed yet"], [WALLET, "history", *alice])
         no_such_thing(cluster, alice)
         check(2, ["--portt"], [WALLET, "reserve", *alice, "--portt", "x"])
         check(2, ["--port", "missing"], [WALLET, "reserve", *alice])
@@ -395,7 +395,7 @@ def test_late_evaluator():
 def no_such_thing(cluster, alice):
     """Exit code 1: the thing does not exist. Exit code 2: the request can never
     be valid. Exit code 3: the result is not known."""
-    port = ["not_found", "nothing here has this name"]
+    port = ["not_found", "this name or id was not found"]
     none = ["not_found", "no reservation has this id"]
     for words, arguments in (
         (port, ["inquire", "nowhere"]),
@@ -431,7 +431,7 @@ def no_such_thing(cluster, alice):
     )
     check(0, ["naha A  (closed)"], [WALLET, "inquire", *alice])
     cluster.wallet("authority", "open-pad", "--port", "naha", "--pad", "A")
-    check(3, ["not_found", "the ledger does not have it"], [WALLET, "status", NOBODY, *alice])
+    check(3, ["not_found", "does not have this transaction"], [WALLET, "status", NOBODY, *alice])
     for words, arguments in (
         (["--for", "longer than 0s"], ["inquire", "naha", "--from", "+1h", "--for", "0s"]),
         (["--for", "longer than 0s"], ["fly", "--for", "0s"]),
@@ -498,7 +498,7 @@ def wrong_identity(cluster, reserve):
     )
     check(
         3,
-        ["network", "genesis file of this one"],
+        ["network", "same genesis file on both sides"],
         reserve + ["--genesis", other, "--timeout", "8s"],
     )
 

@@ -216,7 +216,7 @@ def mistakes(public, seed):
         ("observer a key=two", "5: key= needs one public key"),
         ("observer a key=none.pub", "5: cannot read the file of key="),
         ("observer a key=/dev/zero", "5: cannot read the file of key="),
-        (f"observer a key={seed}", "5: key= is no public key"),
+        (f"observer a key={seed}", "5: key= is not a valid public key"),
         (f"observer a key={seed[1:]}", "5: key= needs one public key"),
         (f"observer a key={seed}.", "5: cannot read the file of key="),
         (f"observer a {seed}", '5: "..." is not expected'),
@@ -280,7 +280,7 @@ def test_seed_is_not_sent():
                 "--config",
                 base / "islands/authority/authority.conf",
             )
-            assert code == 2 and "no public key" in err, out + err
+            assert code == 2 and "not a valid public key" in err, out + err
             assert seed not in out + err, out + err
 
 

@@ -305,7 +305,7 @@ def test_a_limit_holds_for_the_whole_flight(cluster):
     assert "--max-price" in row["text"], row
 
     set_price(cluster, "haneda", 3, "EUR")
-    assert "have two" in text(cluster, *pair, "--max-price", "2000JPY", code=1), "fix"
+    assert "different currencies" in text(cluster, *pair, "--max-price", "2000JPY", code=1), "fix"
     row = cluster.wallet(*pair)
     assert [(each["price"], each["currency"]) for each in row["signed"]] == [
         (3, "EUR"),

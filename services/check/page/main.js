@@ -255,7 +255,8 @@ const useGenesis = (bytes) =>
   changeNetwork(
     bytes,
     N_(
-      "This is no genesis. Use an unchanged copy of the network's file. ({0})",
+      "This is not a genesis file. Use an unchanged copy of the network's " +
+        "file. ({0})",
     ),
     network.setGenesis,
   );

@@ -97,7 +97,7 @@ function why({verdict, text, clearance}, network) {
       );
     case "network":
       return say(
-        "This is of another network than {0}, or it was changed.",
+        "This clearance belongs to a network other than {0}, or it was changed.",
         network.name,
       );
     case "signers":

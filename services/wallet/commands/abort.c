@@ -28,11 +28,11 @@ const struct command command_abort = {
 	       "clearance. The slot stays. ID is the id of either half of the "
 	       "flight. After a clearance, the aircraft may still start until "
 	       "the port has measured it on its pad. The last line says "
-	       "whether it may (with --json: may_start); the exit code says "
-	       "only whether the abort was granted. Repeat the command to ask "
-	       "again. It always waits for a final block. With protocol "
-	       "version 1, use `cancel` before the clearance, and the port's "
-	       "`revoke` after it.",
+	       "whether the aircraft may start (with --json: may_start); the "
+	       "exit code says only whether the abort was granted. Repeat the "
+	       "command to ask again. The command always waits for a final "
+	       "block. With protocol version 1, use `cancel` before the "
+	       "clearance, and the port's `revoke` after it.",
 	.words = "ID",
 	.examples = "  perch-wallet abort 5f0c... --config alice.conf",
 	.granted = N_("aborted; the slot stays"),

@@ -10,14 +10,14 @@
 
 static const struct setting own[] = {
 	{"role", "ROLE",
-		"manage, book or fly; at a port, manage or control; needed for "
-		"a new device"},
+		"role of the device: manage, book or fly for an operator; "
+		"manage or control for a port; required for a new device"},
 	{"until", "TIME",
-		"end of the device, like +720h or 2027-03-31T18:00, or never "
-		"(default for a new device)"},
+		"when the device expires: +720h, 2027-03-31T18:00 or never "
+		"(default for a new device: never)"},
 	{"label", "TEXT",
-		"name of the device (default: that of the request); the whole "
-		"network can read it"},
+		"name of the device, up to 64 bytes (default: the label in the "
+		"request); the whole network can read it"},
 	{0},
 };
 
@@ -82,7 +82,7 @@ static void apply_options(
 			"port, manage or control");
 	if (device->until != 0 && device->until <= perch_now())
 		wallet_refuse(wallet, "--until",
-			"the end of the device has passed; give a later one, "
+			"this expiry time is in the past; give a later time, "
 			"or never");
 }
 
@@ -121,7 +121,8 @@ static int run_command(struct wallet *wallet)
 	bool is_request = perch_join_request_read(&request, word) == PERCH_OK;
 	if (!is_request && strlen(word) > PERCH_LABEL_MAX)
 		wallet_refuse(wallet, "REQUEST",
-			"this is no join request; copy all of it again");
+			"this is not a complete join request; copy all of it "
+			"again");
 	bool has_key = is_request || wallet_parse_key(&request.device, word);
 	bool is_complete =
 		has_key && read_role(wallet) != PERCH_DEVICE_REMOVED &&
@@ -156,7 +157,7 @@ static int run_command(struct wallet *wallet)
 const struct command command_add_device = {
 	.name = "add-device",
 	.group = GROUP_KEYS,
-	.summary = "let a device sign for your company, or change one",
+	.summary = "add a device to your company, or change a device",
 	.doc = "Let a device sign for your company. REQUEST is its join "
 	       "request, as text or link, from `request-device` or the desk. "
 	       "Its first 16 digits are the fingerprint: compare them with "

@@ -7,6 +7,7 @@
 #include "wallet/lookup.h"
 #include "wallet/quote.h"
 #include "wallet/turnaround.h"
+#include "wallet/values.h"
 
 #include <string.h>
 
@@ -15,7 +16,7 @@ static const struct setting own[] = {
 	{"from", "TIME",
 		"new start: +20m or 2026-01-31T08:30:00Z (default: the same "
 		"start)"},
-	{"for", "TIME", "new length, like 5m (default: the same length)"},
+	{"for", "DURATION", "new length, like 5m (default: the same length)"},
 	SETTING_CARRIED_AWAY,
 	SETTING_DRY_RUN,
 	SETTINGS_PRICE,
@@ -34,7 +35,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (pad == NULL && start < 0 && duration < 0 &&
 		!options_flag(&wallet->options, "carried-away"))
 		wallet_refuse(wallet, "--from --for --pad",
-			"what shall be different?");
+			"nothing to change; give at least one of these "
+			"options");
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
 	/* The signed change names the reservation's version, so that
 	 * simultaneous changes cannot overwrite each other. */
@@ -52,7 +54,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_amend to = {
 		&id, old.version, pad, start, start + duration};
 	if (perch_tx_amend(tx, &to) != PERCH_OK)
-		wallet_refuse(wallet, pad, "not a name of a pad");
+		wallet_refuse_values(wallet, "--from --for");
 	perch_tx_start(tx, PERCH_ALL);
 	return turnaround_amend(wallet, tx, &old, to);
 }
@@ -62,13 +64,12 @@ const struct command command_amend = {
 	.group = GROUP_RESERVE,
 	.summary = "move a reservation to another time or pad",
 	.doc = "Move a reservation to another time or pad, at the present "
-	       "prices. With --for alone, it keeps its prices, "
+	       "prices. With --for alone, the reservation keeps its prices, "
 	       "and can end earlier also after it has begun. Time that you "
-	       "give back after the port's notice is still paid. "
+	       "give back within the port's notice period is still charged. "
 	       "The pad stays booked between two legs, and a landing takes the "
-	       "next take-off to its new pad. "
-	       "If the ledger refuses, the reservation stays as it was. ID is "
-	       "the id of the reservation.",
+	       "next take-off to its new pad. If the ledger refuses, the "
+	       "reservation stays as it was. ID is the id of the reservation.",
 	.words = "ID",
 	.examples = "  perch-wallet amend 5f0c... --from +20m --config "
 		    "alice.conf",

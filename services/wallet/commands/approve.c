@@ -42,21 +42,22 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			return EXIT_GRANTED;
 	}
 	return wallet_print_not_found(wallet,
-		"no such proposal waits, or it needs the first key's "
-		"command; see `perch-wallet proposals`");
+		"no pending proposal has this hash, or you must "
+		"approve it by repeating the proposer's command; see "
+		"`perch-wallet proposals`");
 }
 
 const struct command command_approve = {
 	.name = "approve",
 	.group = GROUP_AUTHORITY,
-	.summary = "agree to a change that another authority has proposed",
+	.summary = "approve a change that another authority key has proposed",
 	.doc = "Sign the operations that another key of the authority has "
 	       "proposed (see set-approvals). Read them in `perch-wallet "
 	       "proposals`, which shows their HASH. They take effect when "
-	       "enough keys have signed; until then, the code is approvals. "
-	       "This also works if the first command had a time like +3h, "
-	       "which is another time when you run it. `withdraw` takes your "
-	       "approval back.",
+	       "enough keys have signed; until then, the command is refused "
+	       "with the code approvals, and your approval is recorded. You "
+	       "sign exactly the proposed times, even if the proposer typed a "
+	       "relative time like +3h. `withdraw` takes your approval back.",
 	.words = "HASH",
 	.examples = "  perch-wallet approve 7d1e... --config authority.conf",
 	.granted = N_("enough keys have agreed; the change is made"),

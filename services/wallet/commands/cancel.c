@@ -71,13 +71,14 @@ const struct command command_cancel = {
 	.name = "cancel",
 	.group = GROUP_RESERVE,
 	.summary = "cancel a reservation",
-	.doc = "Cancel a reservation, and the other half of its pair. ID is "
-	       "the id of the reservation, or of the transaction that made "
-	       "it. After the clearance of its take-off, an aircraft may be in "
-	       "the air. It keeps its landing place until a port reports that "
-	       "it is on the ground there, or an hour "
-	       "after its window. A pad that was held for the take-off is "
-	       "given back.",
+	.doc = "Cancel a reservation. If it is part of a flight, both the "
+	       "take-off and the landing are cancelled. ID is the id of the "
+	       "reservation, or of the transaction that made it. A pad that "
+	       "was held for the turnaround before the take-off is released. "
+	       "Once the take-off is cleared, the aircraft may be in the air. "
+	       "Its landing then cannot be cancelled until a port reports the "
+	       "aircraft on the ground there, or until an hour after the "
+	       "landing's window. See also `abort` and `end-flight`.",
 	.words = "ID",
 	.examples = "  perch-wallet cancel 5f0c... --config alice.conf",
 	.granted = N_("cancelled"),

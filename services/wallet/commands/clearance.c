@@ -17,7 +17,7 @@
 enum { AGAIN_MS = 100 };
 
 static const struct setting own[] = {
-	{"out", "FILE", "file to write"},
+	{"out", "FILE", "write the clearance to this file"},
 	{"qr", "FILE",
 		"write the clearance as a QR code: FILE.png or FILE.svg, or "
 		"without FILE in the terminal",
@@ -142,8 +142,8 @@ static int find_block(struct wallet *wallet, const struct perch_id *id,
 static int print_no_block(struct wallet *wallet, struct perch_event *event)
 {
 	static const struct perch_failure deleted = {OLD_BLOCKS,
-		"no node that answers has the clearance's block any more; ask "
-		"when a node is up that keeps more blocks"};
+		"the nodes that answer have pruned the clearance's block; try "
+		"again when a node that keeps more blocks is up"};
 
 	if (event->err == PERCH_ERR_NOT_FOUND) {
 		event->err = PERCH_ERR_BEHIND;
@@ -221,7 +221,7 @@ static const char *read_qr(const struct wallet *wallet)
 		return text == NULL ? NULL : "";
 	if (qr_format(text) == QR_NO_PICTURE)
 		wallet_refuse(wallet, "--qr",
-			"the name of a picture ends with .png or .svg");
+			"the file name must end with .png or .svg");
 	return text;
 }
 
@@ -305,7 +305,9 @@ static int run_command(struct wallet *wallet)
 
 	id = wallet_id(wallet, wallet->options.args[0]);
 	if (read_qr(wallet) == NULL && wallet_text(wallet, "out") == NULL)
-		wallet_refuse(wallet, "--out", "which file? or --qr");
+		wallet_refuse(wallet, "--out",
+			"missing; give --out FILE for a file, or --qr for a QR "
+			"code");
 
 	wallet_open(wallet, NEED_NODES);
 	until = perch_now() + wallet->timeout_ms;
@@ -333,10 +335,11 @@ static int run_command(struct wallet *wallet)
 			wallet_print_error(wallet, EXIT_REFUSED,
 				perch_err_name(err),
 				wallet_localize(wallet,
-					"its transaction is too large for a "
-					"clearance file. The port's controller "
-					"clears it all the same; for a file, "
-					"reserve with fewer operations in one "
+					"the reservation's transaction is too "
+					"large for a clearance file. The "
+					"port's controller can still clear the "
+					"movement; for a file, reserve with "
+					"fewer operations in one "
 					"transaction")));
 	if (err != PERCH_OK) {
 		fprintf(stderr, "%s: %s\n", wallet->program,

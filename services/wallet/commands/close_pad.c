@@ -5,6 +5,7 @@
  * the pad.
  */
 #include "wallet/policy.h"
+#include "wallet/values.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -17,7 +18,9 @@ static const struct setting own[] = {
 	{"from", "TIME",
 		"start of the closure: +1h or 2026-01-31T08:30:00Z, at least "
 		"10m ahead (default: now, with --reason)"},
-	{"until", "TIME", "end of the closure (default: until open-pad)"},
+	{"until", "TIME",
+		"end of the closure: +3h or 2026-01-31T10:30:00Z (default: "
+		"until open-pad)"},
 	{"reason", "TEXT",
 		"reason for the closure, up to 64 bytes; needed without "
 		"--from"},
@@ -36,9 +39,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		    or_zero(wallet_time(wallet, "from")),
 		    or_zero(wallet_time(wallet, "until")),
 		    wallet_text(wallet, "reason")) != PERCH_OK)
-		wallet_refuse(wallet, "--port --pad --reason",
-			"names are 1 to 32 letters, digits, _ or -; a reason "
-			"is at most 64 bytes");
+		wallet_refuse_values(wallet, "--reason --from --until");
 	return EXIT_GRANTED;
 }
 
@@ -95,13 +96,14 @@ const struct command command_close_pad = {
 	.name = "close-pad",
 	.group = GROUP_CONTROL,
 	.summary = "close a pad, now or later",
-	.doc = "Close a pad, at once or later. Reservations during the "
-	       "closure move to their alternates, or end. That of an aircraft "
+	.doc = "Close a pad, at once or later. Reservations during the closure "
+	       "move to their alternates, or end. The landing of an aircraft "
 	       "in the air never ends: without a free alternate, it becomes "
-	       "contingent. The port's controller or the authority must sign "
-	       "this. Each of them can have one immediate and one planned "
-	       "closure of a pad, and none changes another. To plan anew, use "
-	       "open-pad --planned first.",
+	       "contingent, and people must decide. The port's controller or "
+	       "the authority must sign this. Each of them can have one "
+	       "immediate and one planned closure of a pad. These closures are "
+	       "independent. To change a planned closure, use open-pad "
+	       "--planned first.",
 	.examples = "  perch-wallet close-pad --port haneda --pad A --reason "
 		    "ice \\\n"
 		    "      --config authority.conf\n"

@@ -22,9 +22,10 @@ const struct command command_confirm = {
 	.name = "confirm",
 	.group = GROUP_RESERVE,
 	.summary = "confirm a held reservation before it expires",
-	.doc = "Confirm a reservation that is held, and the other half of its "
-	       "pair. A held reservation expires if nobody confirms it in "
-	       "time. ID is the reservation's id.",
+	.doc = "Confirm a held reservation, and the other half of its flight. "
+	       "At a port with a hold time, a new reservation expires unless "
+	       "you confirm it within that time. ID is the id of the "
+	       "reservation.",
 	.words = "ID",
 	.examples = "  perch-wallet confirm 5f0c... --config alice.conf",
 	.granted = N_("reserved"),

@@ -2,6 +2,7 @@
  * and telephone number.
  */
 #include "wallet/profile.h"
+#include "wallet/values.h"
 
 #include <string.h>
 
@@ -18,15 +19,13 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_profile profile;
 
 	if (port == NULL || strlen(port) > PERCH_NAME_MAX)
-		wallet_refuse(wallet, "--port",
-			"names are 1 to 32 letters, digits, _ or -");
+		wallet_refuse_values(wallet, "--port");
 
 	int code = profile_change(wallet, port, NULL, &profile);
 	if (code == EXIT_GRANTED &&
 		perch_tx_describe_port(tx, port, profile.display_name,
 			profile.telephone) != PERCH_OK)
-		wallet_refuse(wallet, "--port",
-			"names are 1 to 32 letters, digits, _ or -");
+		wallet_refuse_values(wallet, "--port");
 	return code;
 }
 

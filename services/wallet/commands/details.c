@@ -17,7 +17,7 @@
 #include "service/output.h"
 
 static const struct setting own[] = {
-	{"text", "TEXT", "with --salt: check this text, do not decrypt"},
+	{"text", "TEXT", "with --salt: verify this text instead of decrypting"},
 	{"salt", "HEX", "with --text: salt of that text, 32 hex digits"},
 	{0},
 };
@@ -37,12 +37,15 @@ static const struct {
 	[DETAILS_DECRYPTED] = {"opened", N_("these are the details"),
 		EXIT_GRANTED},
 	[DETAILS_MATCH] = {"fit",
-		N_("these are the details that were committed to"),
+		N_("the text and the salt match the reservation's details"),
 		EXIT_GRANTED},
 	[DETAILS_MISMATCH] = {"others",
-		N_("not what was committed to: another text, or another salt"),
+		N_("the text or the salt does not match the reservation's "
+		   "details; ask a reader for the exact values"),
 		EXIT_REFUSED},
-	[DETAILS_UNREADABLE] = {"sealed", N_("sealed, and not to this key"),
+	[DETAILS_UNREADABLE] = {"sealed",
+		N_("the details are not encrypted for this key; use a key that "
+		   "was given as --reader"),
 		EXIT_REFUSED},
 	[DETAILS_NONE] = {"none",
 		N_("no such reservation, or it has no details"), EXIT_REFUSED},
@@ -167,7 +170,7 @@ static int run_command(struct wallet *wallet)
 		(salt != NULL && perch_unhex(details.salt, sizeof(details.salt),
 					 salt) != PERCH_OK))
 		wallet_refuse(wallet, "--text --salt",
-			"both, and a salt is 32 hex digits");
+			"give both options; the salt has 32 hex digits");
 	wallet_open(wallet, NEED_NODES | NEED_EVALUATOR |
 				    (text == NULL ? (unsigned)NEED_KEY : 0));
 	int code = lookup_reservation(wallet, &id, &found, &exists);

@@ -79,9 +79,9 @@ const struct command command_devices = {
 	.name = "devices",
 	.group = GROUP_KEYS,
 	.summary = "list the devices of a company",
-	.doc = "List the devices of a company, each with its key, role, end "
-	       "and label. Removed devices and replaced keys are listed, too. "
-	       "This needs the evaluator, and the answer has no proof.",
+	.doc = "List the devices of a company, each with its key, role, expiry "
+	       "time and label. Removed devices and replaced keys are listed, "
+	       "too. This needs the evaluator, and the answer has no proof.",
 	.examples = "  perch-wallet devices --config alice.conf\n"
 		    "  perch-wallet devices --party b1c4... --json --config "
 		    "authority.conf",

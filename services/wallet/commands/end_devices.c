@@ -5,7 +5,8 @@
 #include "wallet/policy.h"
 
 static const struct setting own[] = {
-	{"party", "KEY", "the party's own key", NULL, true},
+	{"party", "KEY", "public key of the party itself, not of a device",
+		NULL, true},
 	{"since", "TIME",
 		"a time before the theft, like -2h or 2026-01-31T08:30, or all",
 		NULL, true},

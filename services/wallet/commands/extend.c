@@ -1,5 +1,6 @@
 /* wallet/commands/extend.c -- `extend`: let a reservation end later. */
 #include "wallet/quote.h"
+#include "wallet/values.h"
 
 static const struct setting own[] = {
 	{"until", "TIME",
@@ -17,17 +18,17 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 
 	if (perch_tx_extend(tx, &id, wallet_time(wallet, "until"), 0, NULL) !=
 		PERCH_OK)
-		wallet_refuse(wallet, "--until", "the time is before 2100");
+		wallet_refuse_values(wallet, "--until");
 	return EXIT_GRANTED;
 }
 
 const struct command command_extend = {
 	.name = "extend",
 	.group = GROUP_RESERVE,
-	.summary = "let a reservation end later",
-	.doc = "Let a confirmed reservation end later, if its pad is free "
-	       "until then. This also works after it has begun, and while its "
-	       "aircraft is on the pad. ID is the id of the reservation.",
+	.summary = "extend a reservation to a later end",
+	.doc = "Extend a confirmed reservation, if its pad is free until the "
+	       "new end. This also works after the window has begun, and while "
+	       "the aircraft is on the pad. ID is the id of the reservation.",
 	.words = "ID",
 	.examples = "  perch-wallet extend 5f0c... --until +20m --config "
 		    "alice.conf",

@@ -49,16 +49,16 @@ static const struct setting own[] = {
 		"start of the take-off's window: +3s (default) or "
 		"2026-01-31T08:30:00Z",
 		"+3s"},
-	{"flight", "TIME",
+	{"flight", "DURATION",
 		"time between the starts of both windows, at least 60s "
 		"(default: 60s)",
 		"60s"},
-	{"for", "TIME", "length of each window (default: 3m)", "3m"},
+	{"for", "DURATION", "length of each window (default: 3m)", "3m"},
 	{"tier", "N",
 		"priority tier from 0 (default) to 7, as granted by the "
-		"authority; a higher one displaces a lower one",
+		"authority; a higher tier displaces a lower tier",
 		"0"},
-	{"again", NULL, "when a flight has ended, start another one"},
+	{"again", NULL, "repeat: start another flight when a flight has ended"},
 	{"emergency", "PERCENT",
 		"percentage of flights that declare an emergency in the air "
 		"(default: 0)",
@@ -78,7 +78,8 @@ static const struct setting own[] = {
 		"file with the aircraft's signing passphrase, or its key as 64 "
 		"hex digits"},
 	{"mavlink-system", "ID",
-		"system id of the aircraft, if the link has several"},
+		"MAVLink system id of the aircraft; needed if several aircraft "
+		"share the link"},
 	{"hold", NULL,
 		"with --mavlink: hold the mission short of each pad until the "
 		"landing is cleared"},
@@ -112,8 +113,9 @@ static int choose_ports(struct flight *flight)
 	if (event.type != PERCH_EVENT_PORTS)
 		return wallet_print_failure(wallet, &event);
 	if (event.ports->ports_count < 2)
-		return wallet_print_not_found(
-			wallet, "there are no two ports to fly between");
+		return wallet_print_not_found(wallet,
+			"the network has fewer than two ports; name the same "
+			"port in --from and --to for a round trip");
 	for (size_t i = 0; i < 2; i++) {
 		const char *other = flight->ports[1 - i];
 
@@ -243,9 +245,11 @@ static int reserve_pair(struct flight *flight)
 	int code = TRY_AGAIN;
 
 	if (wallet_duration(wallet, "for") <= 0)
-		wallet_refuse(wallet, "--for", "longer than 0s");
+		wallet_refuse(
+			wallet, "--for", "the duration must be longer than 0s");
 	if (flight_ms < FLIGHT_MS)
-		wallet_refuse(wallet, "--flight", "at least 60s");
+		wallet_refuse(wallet, "--flight",
+			"the flight time must be at least 60s");
 	wallet_await_evaluator(wallet);
 	for (int i = 1; code == TRY_AGAIN; i++) {
 		start = wallet_time(wallet, "depart");
@@ -470,15 +474,15 @@ static int run_command(struct wallet *wallet)
 const struct command command_fly = {
 	.name = "fly",
 	.group = GROUP_FLY,
-	.summary = "do a whole flight, from reserving to leaving the pad",
-	.doc = "Do a whole flight: reserve a take-off and a landing, request "
-	       "each clearance, and follow the flight until the pad is empty "
-	       "again. Ctrl-C aborts a take-off that was requested. With "
+	.summary = "reserve a flight, request its clearances and follow it",
+	.doc = "Carry out a whole flight: reserve a take-off and a landing, "
+	       "request each clearance, and follow the flight until the pad is "
+	       "empty again. Ctrl-C aborts a take-off that was requested. With "
 	       "--mavlink, the flights are those of the autopilot's mission: "
 	       "each landing is requested as the aircraft comes near, and the "
 	       "ground station shows the answers. This never arms or disarms "
-	       "the aircraft. A device must last for an hour after the "
-	       "landing's window.",
+	       "the aircraft. If the key is a device, it must stay valid for "
+	       "an hour after the landing's window.",
 	.examples = "  perch-wallet fly --from haneda --to kansai --config "
 		    "alice.conf\n"
 		    "  perch-wallet fly --clearance-out landing.clearance "

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "contract/contract.h"
+#include "wallet/values.h"
 
 static const struct setting own[] = {
 	{"port", "NAME", "port to land at (default: the alternate)"},
@@ -15,13 +16,13 @@ static const struct setting own[] = {
 		"start of the new window: +1m (default) or "
 		"2026-01-31T08:30:00Z",
 		"+1m"},
-	{"for", "TIME", "length of the new window, up to 15m (default: 5m)",
+	{"for", "DURATION", "length of the new window, up to 15m (default: 5m)",
 		"5m"},
 	{"max-price", "AMOUNT",
-		"let the go-around add up to this, with its currency: 500JPY "
-		"(default: 0)"},
+		"pay at most this much extra for the go-around, with its "
+		"currency: 500JPY (default: 0)"},
 	{"max-hourly", "AMOUNT",
-		"the same for an hour at a port that you have not booked "
+		"pay at most this per hour at a port that you have not booked "
 		"(default: --max-price)"},
 	{0},
 };
@@ -37,8 +38,8 @@ static void check_window(
 			"shorter one, longer than 0s");
 	if (end > perch_now() + GO_AROUND_MS_MAX)
 		wallet_refuse(wallet, "--from --for",
-			"the window of a go-around ends within 30m from now; "
-			"give an earlier one");
+			"the window of a go-around must end within 30m from "
+			"now; give an earlier --from or a shorter --for");
 }
 
 static int run_command(struct wallet *wallet)
@@ -60,9 +61,11 @@ static int run_command(struct wallet *wallet)
 					    wallet_text(wallet, "pad"),
 					    start,
 					    end,
-				    }) != PERCH_OK)
+				    }) != PERCH_OK) {
+		wallet_check_values(wallet);
 		wallet_refuse(wallet, "--port --pad",
-			"name both, a port and a pad, or neither");
+			"give both a port and a pad, or neither");
+	}
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	if (port != NULL)
@@ -87,15 +90,16 @@ static int run_command(struct wallet *wallet)
 const struct command command_go_around = {
 	.name = "go-around",
 	.group = GROUP_FLY,
-	.summary = "break off a landing, and get another slot",
-	.doc = "Break off a landing. The aircraft gets the slot that --port "
-	       "and --pad name, or else the reservation's alternate. That slot "
-	       "lasts 15 minutes at most, and ends within 30. If "
-	       "neither is free and permitted by the port's rules, it keeps "
-	       "its slot, and the reservation becomes contingent: people must "
-	       "decide. No rule then refuses a slot at the same port that ends "
-	       "within 15 minutes. No price refuses a go-around: it costs at "
-	       "most what you have signed with the booking, or give as "
+	.summary = "abort a landing, and get another slot",
+	.doc = "Abort a landing. ID is the id of the landing. The aircraft "
+	       "gets the slot that --port and --pad name, or else the "
+	       "reservation's alternate. That slot lasts 15 minutes at most, "
+	       "and ends within 30 minutes. If neither is free and permitted "
+	       "by the port's rules, the aircraft keeps its old slot, and the "
+	       "reservation becomes contingent: people must decide. No rule "
+	       "then refuses a slot at the same port that ends within 15 "
+	       "minutes. A go-around is never refused for its price: it costs "
+	       "at most what you have signed with the booking, or give as "
 	       "--max-price. If that is less than the price, the ledger counts "
 	       "an emergency.",
 	.words = "ID",
@@ -103,6 +107,6 @@ const struct command command_go_around = {
 		    "--from +2m --for 5m \\\n"
 		    "      --config alice.conf",
 	.settings = own,
-	.granted = N_("it has a place to land"),
+	.granted = N_("the aircraft has a slot to land in"),
 	.run = run_command,
 };

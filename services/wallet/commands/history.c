@@ -8,6 +8,7 @@
 #include "monitor/flight_log.h"
 #include "wallet/gaps.h"
 #include "wallet/policy.h"
+#include "wallet/values.h"
 
 static const struct setting own[] = {
 	{"port", "NAME", "list the changes at this port"},
@@ -39,8 +40,7 @@ static int print_transitions(
 	}
 
 	if (history.event.type == PERCH_EVENT_NONE) /* no query was sent */
-		wallet_refuse(wallet, "--port",
-			"a name is 1 to 32 letters, digits, _ or -");
+		wallet_refuse_values(wallet, "--port");
 
 	code = history_check(wallet, &history);
 	if (code == EXIT_GRANTED && history.cursor.after == 0 &&
@@ -48,8 +48,8 @@ static int print_transitions(
 		return lookup_print_not_found(wallet, &history);
 	if (code == EXIT_GRANTED && history.cursor.after == 0 && !wallet->json)
 		puts(history.since == 1
-				? wallet_localize(
-					  wallet, "nothing has happened yet")
+				? wallet_localize(wallet,
+					  "no reservation has changed yet")
 				: wallet_localize(wallet,
 					  "the evaluator has no changes"));
 
@@ -72,11 +72,12 @@ static void read_days(const struct wallet *wallet,
 
 	if (fault == FLIGHT_LOG_NO_DAY)
 		wallet_refuse(wallet, "--from --to",
-			"the last day is before the first one");
+			"the day of --to is before the day of --from; swap "
+			"them");
 	if (fault != FLIGHT_LOG_OK)
 		wallet_refuse(wallet,
 			fault == FLIGHT_LOG_BAD_FROM ? "--from" : "--to",
-			"a date is like 2027-01-31");
+			"expected a date like 2027-01-31");
 }
 
 static int print_log(struct wallet *wallet, struct flight_log_reader *log)
@@ -94,9 +95,9 @@ static int print_log(struct wallet *wallet, struct flight_log_reader *log)
 
 	if (fflush(stdout) != 0 || ferror(stdout))
 		return wallet_print_error(wallet, EXIT_UNKNOWN, "io",
-			wallet_localize(wallet,
-				"the log is not written completely; make room "
-				"on the disk, and try again"));
+			wallet_localize(wallet, "the flight log could not be "
+						"written completely; make room "
+						"on the disk, and try again"));
 	return gaps_check(wallet, event.flight_log->gaps,
 		event.flight_log->gaps_count, log->days);
 }
@@ -133,13 +134,13 @@ static int run_command(struct wallet *wallet)
 		       (log.aircraft != NULL);
 	if (subjects > 1)
 		wallet_refuse(wallet, "ID --port --wallet --aircraft",
-			"one of them at a time");
+			"give only one of these");
 	if (is_log && (has_id || wallet->json))
 		wallet_refuse(wallet, has_id ? "ID --csv" : "--csv --json",
 			"give one of the two");
 	if (!is_log && (log.aircraft != NULL || from != NULL || to != NULL))
 		wallet_refuse(wallet, "--aircraft --from --to",
-			"these select from the flight log; add --csv");
+			"these options filter the flight log; add --csv");
 	read_days(wallet, &log, from, to);
 
 	wallet_open(wallet,
@@ -173,9 +174,11 @@ const struct command command_history = {
 	       "3 if the log may lack lines.",
 	.words = "[ID]",
 	.examples = "  perch-wallet history --config alice.conf\n"
-		    "  perch-wallet history --port haneda --json\n"
+		    "  perch-wallet history --port haneda --json --config "
+		    "alice.conf\n"
 		    "  perch-wallet history --csv --aircraft JA001P \\\n"
-		    "      --from 2027-01-01 --to 2027-03-31 >flights.csv",
+		    "      --from 2027-01-01 --to 2027-03-31 --config "
+		    "alice.conf >flights.csv",
 	.settings = own,
 	.run = run_command,
 };

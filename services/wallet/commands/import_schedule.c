@@ -318,7 +318,8 @@ const struct command command_import_schedule = {
 	.examples = "  perch-wallet import-schedule monday.csv --dry-run "
 		    "--config alice.conf\n"
 		    "  perch-wallet import-schedule monday.csv --max-price "
-		    "12000JPY",
+		    "12000JPY \\\n"
+		    "      --config alice.conf",
 	.settings = own,
 	.run = run_command,
 };

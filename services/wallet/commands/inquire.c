@@ -14,19 +14,21 @@
 #include "monitor/describe.h"
 #include "service/output.h"
 #include "wallet/profile.h"
+#include "wallet/values.h"
 
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port, instead of PORT"},
 	{"prefix", "TEXT",
-		"without PORT: list only the ports whose names begin so"},
+		"without PORT: list only the ports whose names begin with "
+		"TEXT"},
 	{"pad", "NAME", "show only this pad"},
 	{"from", "TIME",
 		"show which pads are free from this time on: +10m or "
 		"2026-01-31T08:30:00Z"},
-	{"for", "TIME",
+	{"for", "DURATION",
 		"with --from: how long the pad must be free (default: 5m)",
 		"5m"},
-	{"aircraft", "SERIAL", "show whose this aircraft is, and nothing else"},
+	{"aircraft", "SERIAL", "show only which operator owns this aircraft"},
 	{"party", "KEY",
 		"show this operator's names and telephone number, and nothing "
 		"else"},
@@ -40,8 +42,7 @@ static const struct setting own[] = {
 
 static void refuse_names(struct wallet *wallet)
 {
-	wallet_refuse(wallet, "--port --pad",
-		"names are 1 to 32 letters, digits, _ or -");
+	wallet_refuse_values(wallet, "--prefix --from --for");
 }
 
 /* Wait for the evaluator's answer. `err`: the result of sending the query.
@@ -264,10 +265,11 @@ static void print_free(const struct wallet *wallet, struct json *json,
 
 	if (!wallet->json &&
 		answer->free_count + answer->reservations_count == 0)
-		output_line(wallet_localize(wallet,
-				    "no pad is free: it is too soon or "
-				    "too far, the pads are closed, or "
-				    "see `perch-wallet rules %s`"),
+		output_line(
+			wallet_localize(wallet,
+				"no pad is free: the time is too soon or too "
+				"far ahead, the pads are closed, or a rule "
+				"forbids it; see `perch-wallet rules %s`"),
 			port);
 	json_end(json);
 }
@@ -397,8 +399,8 @@ enum { TRIES_MAX = 8, LISTED_MAX = 1000 };
 static int print_unproved(struct wallet *wallet, enum port_read_result result)
 {
 	const char *code = "busy";
-	const char *text = wallet_localize(
-		wallet, "blocks come faster than the proof; try again");
+	const char *text = wallet_localize(wallet,
+		"the timetable changed while it was being verified; try again");
 
 	if (result == PORT_READ_FALSE) {
 		code = perch_err_name(PERCH_ERR_ROOT);
@@ -722,7 +724,8 @@ static int run_command(struct wallet *wallet)
 
 	start = wallet_time(wallet, "from");
 	if (wallet_duration(wallet, "for") <= 0)
-		wallet_refuse(wallet, "--for", "longer than 0s");
+		wallet_refuse(
+			wallet, "--for", "the duration must be longer than 0s");
 	port = wallet_text(wallet, "port");
 	if (wallet->options.arg_count == 1)
 		port = wallet->options.args[0];
@@ -753,17 +756,16 @@ const struct command command_inquire = {
 	.alias = "inquiry",
 	.group = GROUP_ASK,
 	.summary = "list ports, reservations or free pads",
-	.doc = "List all ports, their display names, numbers and pads. With "
-	       "PORT, list its "
-	       "reservations. With PORT and --from, list the pads that are "
-	       "free then, their prices, and the reservations in the way. With "
-	       "--aircraft, "
-	       "show whose an aircraft is.",
+	.doc = "List all ports, their display names, telephone numbers and "
+	       "pads. With PORT, list its reservations. With PORT and --from, "
+	       "list the pads that are free then, their prices, and the "
+	       "reservations in the way. With --aircraft, show which operator "
+	       "owns an aircraft.",
 	.words = "[PORT]",
 	.examples = "  perch-wallet inquire --config alice.conf\n"
 		    "  perch-wallet inquire haneda --config alice.conf\n"
-		    "  perch-wallet inquire --port haneda --from +10m --for "
-		    "5m",
+		    "  perch-wallet inquire --port haneda --from +10m --for 5m "
+		    "--config alice.conf",
 	.settings = own,
 	.run = run_command,
 };

@@ -13,11 +13,11 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 const struct command command_join = {
 	.name = "join",
 	.group = GROUP_RESERVE,
-	.summary = "make a take-off and a landing one flight",
-	.doc = "Make two confirmed reservations of one aircraft a flight, as "
-	       "if `pair` had made them: if one ends before the take-off, the "
-	       "other ends, too. The earlier one is the take-off. Give their "
-	       "ids in either order.",
+	.summary = "link a take-off and a landing into one flight",
+	.doc = "Link two confirmed reservations of one aircraft into a flight, "
+	       "as if `pair` had made them: if either reservation ends before "
+	       "the take-off, the other ends, too. The earlier reservation is "
+	       "the take-off. Give the two ids in either order.",
 	.words = "ID ID",
 	.examples = "  perch-wallet join 5f0c... 91be... --config alice.conf",
 	.granted = N_("joined"),

@@ -9,7 +9,7 @@
 #include "crypto/crypto.h"
 
 static const struct setting own[] = {
-	{"out", "FILE", "new: name of the file to create"},
+	{"out", "FILE", "with `key new`: the key file to create"},
 	{0},
 };
 
@@ -55,8 +55,8 @@ static int run_command(struct wallet *wallet)
 	if (path == NULL)
 		path = wallet_text(wallet, "key");
 	if (path == NULL)
-		wallet_refuse(
-			wallet, is_new ? "--out" : "--key", "which file?");
+		wallet_refuse(wallet, is_new ? "--out" : "--key",
+			"missing; give the path of the key file");
 	if (!is_new) {
 		wallet_seed(wallet, path, seed);
 		key = perch_key_of(seed);

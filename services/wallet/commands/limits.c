@@ -120,7 +120,7 @@ static int run_command(struct wallet *wallet)
 const struct command command_limits = {
 	.name = "limits",
 	.group = GROUP_ASK,
-	.summary = "show how much the network may hold",
+	.summary = "show the network's capacity limits and their use",
 	.doc = "Show how many live reservations, ports and operators the "
 	       "network has, and how many it may have. Name each node that has "
 	       "too little memory for these limits. The authority raises them "

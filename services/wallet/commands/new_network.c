@@ -218,9 +218,9 @@ static bool write_folder(struct new_network *job)
 	struct stat info;
 
 	if (lstat(job->folder, &info) == 0)
-		return refuse_writing(
-			job, wallet_localize(job->wallet,
-				     "it exists, and is never overwritten"));
+		return refuse_writing(job,
+			wallet_localize(job->wallet,
+				"the folder exists, and is never overwritten"));
 	if (!temporary_path(
 		    job->draft, sizeof(job->draft), job->folder, ".XXXXXX") ||
 		mkdtemp(job->draft) == NULL)

@@ -2,6 +2,7 @@
  * planned one.
  */
 #include "wallet/wallet.h"
+#include "wallet/values.h"
 
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
@@ -15,8 +16,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (perch_tx_open_pad(tx, wallet_text(wallet, "port"),
 		    wallet_text(wallet, "pad"),
 		    options_flag(&wallet->options, "planned")) != PERCH_OK)
-		wallet_refuse(wallet, "--port --pad",
-			"names are 1 to 32 letters, digits, _ or -");
+		wallet_refuse_values(wallet, "--port --pad");
 	return EXIT_GRANTED;
 }
 

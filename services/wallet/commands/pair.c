@@ -21,7 +21,8 @@ static const struct setting own[] = {
 		"start of the landing's window; the earliest is 60s after "
 		"--from",
 		NULL, true},
-	{"for", "TIME", "length of each window, up to 24h (default: 5m)", "5m"},
+	{"for", "DURATION", "length of each window, up to 24h (default: 5m)",
+		"5m"},
 	{"aircraft", "SERIAL",
 		"serial number of the aircraft (ASTM F3411); without it, a "
 		"pair gets no clearance"},
@@ -30,7 +31,7 @@ static const struct setting own[] = {
 		"higher tier"},
 	{"tier", "N",
 		"priority tier from 0 (default) to 7, as granted by the "
-		"authority; a higher one displaces a lower one",
+		"authority; a higher tier displaces a lower tier",
 		"0"},
 	SETTING_CARRIED_AWAY,
 	SETTING_DRY_RUN,
@@ -73,10 +74,11 @@ const struct command command_pair = {
 	.name = "pair",
 	.group = GROUP_RESERVE,
 	.summary = "reserve a take-off and its landing together",
-	.doc = "Reserve a take-off and its landing together: both are "
-	       "granted, or neither. Cancelling one of them later cancels "
-	       "both. A next leg starts on the pad of the aircraft's last "
-	       "landing, and that pad is booked for the time between.",
+	.doc = "Reserve a take-off and its landing together: both are granted, "
+	       "or neither. Cancelling one of them later cancels both. The "
+	       "aircraft's next leg starts on the pad of the aircraft's last "
+	       "landing, and that pad is booked for the turnaround between the "
+	       "legs.",
 	.examples = "  perch-wallet pair --port haneda --pad A --from +10m "
 		    "\\\n"
 		    "      --to-port kansai --to-pad B --arrive +70m \\\n"

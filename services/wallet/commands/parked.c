@@ -17,12 +17,12 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 const struct command command_parked = {
 	.name = "parked",
 	.group = GROUP_CONTROL,
-	.summary = "report that an aircraft is at home on its pad",
-	.doc = "Report that an aircraft is at home on the pad on which it has "
-	       "landed. Its reservation lasts until it leaves, and is no "
-	       "overstay. No other aircraft is cleared for the pad meanwhile. "
-	       "ID is the id of the landing. The port's controller must sign "
-	       "this.",
+	.summary = "report that an aircraft is parked on its pad",
+	.doc = "Report that an aircraft is parked on the pad on which it has "
+	       "landed, such as its home dock. Its reservation lasts until the "
+	       "aircraft leaves, and does not count as an overstay. No other "
+	       "aircraft is cleared for the pad meanwhile. ID is the id of the "
+	       "landing. The port's controller must sign this.",
 	.words = "ID",
 	.examples = "  perch-wallet parked 5f0c... --config haneda.conf",
 	.granted = N_("reported"),

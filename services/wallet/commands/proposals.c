@@ -28,8 +28,8 @@ static void print_proposal(const struct wallet *wallet,
 		printf("  %s\n", text_of(text, &proposal->ops[i]));
 	if (proposal->op_count == 0)
 		puts(wallet_localize(wallet,
-			"  the evaluator lacks the block with its "
-			"operations; ask who has agreed"));
+			"  the evaluator lacks the block with this proposal's "
+			"operations; ask the holder of a key that has agreed"));
 	else if (proposal->ops_count < proposal->op_count)
 		printf(wallet_localize(wallet, "  and %zu more operations\n"),
 			proposal->op_count - proposal->ops_count);
@@ -98,8 +98,8 @@ static void print_all(
 	}
 
 	if (all->waiting_count == 0)
-		printf(wallet_localize(wallet,
-			       "nothing waits; keys that a change needs: %u\n"),
+		printf(wallet_localize(wallet, "no proposal is pending; keys "
+					       "that a change needs: %u\n"),
 			all->needed);
 	for (size_t i = 0; i < all->waiting_count; i++)
 		print_proposal(wallet, &all->waiting[i], all->needed);
@@ -122,14 +122,14 @@ static int run_command(struct wallet *wallet)
 const struct command command_proposals = {
 	.name = "proposals",
 	.group = GROUP_ASK,
-	.summary = "list the changes that wait for more authorities",
+	.summary = "list the changes that wait for more approvals",
 	.doc = "List the changes that too few keys of the authority have "
 	       "signed so far (see set-approvals): what they are, who has "
 	       "agreed, and until when others can. To agree, run the `approve` "
 	       "command that is shown here, with your own key. A corrected "
 	       "proposal does not end the wrong one: take your approval back "
-	       "with the `withdraw` command. A key can begin two proposals: "
-	       "a third one is refused.",
+	       "with the `withdraw` command. Each key can have two proposals "
+	       "of its own pending; a third is refused.",
 	.examples = "  perch-wallet proposals --config authority.conf",
 	.run = run_command,
 };

@@ -6,6 +6,7 @@
  */
 #include "wallet/location.h"
 #include "wallet/profile.h"
+#include "wallet/values.h"
 
 #include <string.h>
 
@@ -29,26 +30,26 @@ static const struct setting own[] = {
 	{"at", "LAT,LON",
 		"port: latitude and longitude in degrees, like "
 		"35.5494,139.7798, for maps"},
-	{"lead", "TIME",
-		"port: how long before its start a slot must be reserved "
-		"(default: 0s)",
+	{"lead", "DURATION",
+		"port: lead time, the least time between a booking and its "
+		"start (default: 0s)",
 		"0s"},
-	{"before", "TIME",
-		"port: time that a pad stays free before a reservation "
-		"(default: 0s)",
+	{"before", "DURATION",
+		"port: buffer during which a pad stays free before a "
+		"reservation (default: 0s)",
 		"0s"},
-	{"after", "TIME",
-		"port: time that a pad stays free after a reservation "
-		"(default: 0s)",
+	{"after", "DURATION",
+		"port: buffer during which a pad stays free after a "
+		"reservation (default: 0s)",
 		"0s"},
-	{"duration", "TIME",
+	{"duration", "DURATION",
 		"port: length of a reservation that names no end (default: 5m)",
 		"5m"},
-	{"hold", "TIME",
+	{"hold", "DURATION",
 		"port: time to confirm a new reservation before it expires; 0s "
 		"(default): no need to confirm",
 		"0s"},
-	{"no-show", "TIME",
+	{"no-show", "DURATION",
 		"port: how long a slot is kept from its start if no aircraft "
 		"comes; 0s (default): to its end",
 		"0s"},
@@ -129,7 +130,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		profile.display_name[0] != '\0' || profile.telephone[0] != '\0';
 	if (is_described && !has_profile)
 		wallet_refuse(wallet, "--display-name --telephone",
-			"only a port or an operator has these");
+			"only a port or an operator has these; leave these "
+			"options out");
 
 	if (is_port)
 		err = write_port(wallet, tx, &key);
@@ -145,9 +147,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 					profile.display_name,
 					profile.telephone);
 	if (err != PERCH_OK)
-		wallet_refuse(wallet, "--name --pads",
-			"names are 1 to 32 letters, digits, _ or -; a port has "
-			"1 to 16 pads");
+		wallet_refuse_values(wallet, "--pads --lead --before --after "
+					     "--duration --hold --no-show");
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	return is_port ? register_controller(wallet, &key, name) : EXIT_GRANTED;
@@ -163,12 +164,13 @@ const struct command command_register = {
 	       "its own. The authority must sign this.",
 	.words = "WHAT",
 	.examples =
-		"  perch-wallet register operator --name alice --party "
-		"b1c4... \\\n"
+		"  perch-wallet register operator --name alice --party b1c4... "
+		"\\\n"
 		"      --config authority.conf\n"
-		"  perch-wallet register port --name naha --party "
-		"c2d5... \\\n"
-		"      --pads A/north,B/north,C --display-name 'Naha Harbor'",
+		"  perch-wallet register port --name naha --party c2d5... \\\n"
+		"      --pads A/north,B/north,C --display-name 'Naha Harbor' "
+		"\\\n"
+		"      --config authority.conf",
 	.settings = own,
 	.granted = N_("registered"),
 	.in_version_1 = PROFILE_IN_VERSION_1,

@@ -9,8 +9,8 @@
 
 static const struct setting own[] = {
 	{"party", "KEY",
-		"the authority: public key of the operator that has the "
-		"aircraft"},
+		"for the authority: public key of the aircraft's operator "
+		"(default: the signer)"},
 	{"mass", "MASS",
 		"maximum take-off mass, like 249g or 4.2kg, for the rules and "
 		"prices of ports; with --class"},
@@ -94,16 +94,16 @@ const struct command command_register_aircraft = {
 	       "except while it is in the air or on a pad. An operator can "
 	       "register 256 aircraft.",
 	.words = "SERIAL",
-	.examples =
-		"  perch-wallet register-aircraft 1581F4BND223Q00A --config "
-		"alice.conf\n"
-		"  perch-wallet register-aircraft 1581F4BND223Q00A --class 2 "
-		"--mass 3.9kg\n"
-		"  perch-wallet register-aircraft 1581F4BND223Q00A --party "
-		"b1c4... \\\n"
-		"      --config authority.conf",
+	.examples = "  perch-wallet register-aircraft 1581F4BND223Q00A "
+		    "--config alice.conf\n"
+		    "  perch-wallet register-aircraft 1581F4BND223Q00A --class "
+		    "2 --mass 3.9kg \\\n"
+		    "      --config alice.conf\n"
+		    "  perch-wallet register-aircraft 1581F4BND223Q00A --party "
+		    "b1c4... \\\n"
+		    "      --config authority.conf",
 	.settings = own,
-	.granted =
-		N_("done; `perch-wallet inquire --aircraft` shows whose it is"),
+	.granted = N_("done; `perch-wallet inquire --aircraft` shows the "
+		      "aircraft's operator"),
 	.write_tx = write_tx,
 };

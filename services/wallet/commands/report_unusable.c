@@ -2,6 +2,7 @@
  * be used now, for ports that run no perch-controller.
  */
 #include "wallet/wallet.h"
+#include "wallet/values.h"
 
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
@@ -17,9 +18,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (perch_tx_report_unusable(tx, wallet_text(wallet, "port"),
 		    wallet_text(wallet, "pad"),
 		    wallet_text(wallet, "reason")) != PERCH_OK)
-		wallet_refuse(wallet, "--port --pad --reason",
-			"names are 1 to 32 letters, digits, _ or -; a reason "
-			"is at most 64 bytes");
+		wallet_refuse_values(wallet, "--reason");
 	return EXIT_GRANTED;
 }
 
@@ -34,7 +33,8 @@ const struct command command_report_unusable = {
 	       "by itself, and withdraws a report that its device does not "
 	       "confirm: use close-pad there.",
 	.examples = "  perch-wallet report-unusable --port haneda --pad A "
-		    "--reason shower",
+		    "--reason shower \\\n"
+		    "      --config haneda.conf",
 	.settings = own,
 	.granted = N_("the pad's state is reported"),
 	.write_tx = write_tx,

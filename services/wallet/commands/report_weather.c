@@ -2,17 +2,18 @@
  * the ledger, for ports whose devices do not measure it.
  */
 #include "wallet/policy.h"
+#include "wallet/values.h"
 
 #include <stdlib.h>
 
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
-	{"wind", "M/S", "mean wind in metres a second"},
-	{"gust", "M/S", "gusts in metres a second"},
-	{"rain", "MM/H", "rain in millimetres an hour"},
+	{"wind", "M/S", "mean wind speed in metres per second"},
+	{"gust", "M/S", "gust speed in metres per second"},
+	{"rain", "MM/H", "rainfall in millimetres per hour"},
 	{"visibility", "M", "visibility in metres"},
 	{"measured", "TIME",
-		"when it was measured: now (default), or like -10m", "now"},
+		"time of the measurement: now (default), or like -10m", "now"},
 	{0},
 };
 
@@ -30,9 +31,9 @@ static unsigned read_measure(
 	double value = strtod(text, &end);
 	if (end == text || *end != '\0' ||
 		!(value >= 0 && value <= (double)kind->max))
-		wallet_refuse(wallet, kind->name,
-			"give a number without a unit, like 4.5; --help has "
-			"the unit");
+		wallet_refuse_value(wallet, kind->name,
+			N_("give a number without a unit, like 4.5; --help has "
+			   "the unit"));
 
 	unsigned whole = (unsigned)value;
 	*has |= 1u << (field - FIELD_WIND);
@@ -55,8 +56,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			"give at least one of them");
 
 	if (perch_tx_report_weather(tx, &report) != PERCH_OK)
-		wallet_refuse(wallet, "--port",
-			"a name is 1 to 32 letters, digits, _ or -");
+		wallet_refuse_values(
+			wallet, "--wind --gust --rain --visibility --measured");
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	return EXIT_GRANTED;
 }
@@ -71,7 +72,8 @@ const struct command command_report_weather = {
 	       "clearances. The port's controller must sign this. "
 	       "perch-controller does it if its device measures the weather.",
 	.examples = "  perch-wallet report-weather --port haneda --wind 4.5 "
-		    "--gust 7 --rain 0",
+		    "--gust 7 --rain 0 \\\n"
+		    "      --config haneda.conf",
 	.settings = own,
 	.granted = N_("the weather is reported"),
 	.write_tx = write_tx,

@@ -18,10 +18,10 @@ static const struct setting own[] = {
 	{"now", NULL,
 		"take off before the window: move the flight forward to now, "
 		"if the aircraft has landed on this pad"},
-	{"valid", "TIME",
-		"the request expires if no block has it by then, up to 4m; "
-		"raise it only for a landing (default: 10s, or 60s if the "
-		"evaluator shows a landing)"},
+	{"valid", "DURATION",
+		"the request expires unless it is in a block within this time, "
+		"up to 4m; raise it only for a landing (default: 10s, or 60s "
+		"if the evaluator shows a landing)"},
 	{0},
 };
 
@@ -34,8 +34,8 @@ static int64_t read_validity(const struct wallet *wallet)
 
 	int64_t valid = wallet_duration(wallet, "valid");
 	if (valid <= 0 || valid > WALLET_VALID_MS_MAX)
-		wallet_refuse(
-			wallet, "--valid", "longer than 0s, and up to 4m");
+		wallet_refuse(wallet, "--valid",
+			"the duration must be longer than 0s, and up to 4m");
 	return valid;
 }
 
@@ -117,17 +117,17 @@ const struct command command_request_clearance = {
 	.name = "request-clearance",
 	.group = GROUP_FLY,
 	.summary = "ask for a clearance to take off or land",
-	.doc = "Ask the port's controller for a clearance to take off or "
-	       "land. The request stays open after this command has ended, so "
-	       "the aircraft may start at any time in its window; "
-	       "`perch-wallet abort ID` stops that. "
+	.doc = "Ask the port's controller for a clearance to take off or land. "
+	       "ID is the id of the reservation. The request stays open after "
+	       "this command has ended, so the aircraft may start at any time "
+	       "in its window; `perch-wallet abort ID` stops that. "
 	       "`perch-wallet status ID` shows the answer, or why there is "
 	       "none.",
 	.words = "ID",
 	.examples =
 		"  perch-wallet request-clearance 5f0c... --config alice.conf",
 	.settings = own,
-	.granted = N_("asked; the controller answers"),
+	.granted = N_("clearance requested; wait for the port's answer"),
 	.in_version_1 = N_("protocol version 1 has no --now; `amend` the "
 			   "flight, or wait for its window"),
 	.run = run_command,

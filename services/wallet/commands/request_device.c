@@ -3,6 +3,7 @@
  */
 #include "wallet/devices.h"
 #include "wallet/print/clearance_file.h"
+#include "wallet/values.h"
 
 #include <string.h>
 
@@ -31,8 +32,7 @@ static struct perch_join_request make_request(const struct wallet *wallet)
 	explicit_bzero(seed, sizeof(seed));
 
 	if (err != PERCH_OK)
-		wallet_refuse(wallet, "--company",
-			"names are 1 to 32 letters, digits, _ or -");
+		wallet_refuse_values(wallet, "--company");
 	return request;
 }
 
@@ -55,7 +55,7 @@ static int run_command(struct wallet *wallet)
 
 	if (picture != NULL && qr_format(picture) == QR_NO_PICTURE)
 		wallet_refuse(wallet, "--qr",
-			"the name of a picture ends with .png or .svg");
+			"the file name must end with .png or .svg");
 
 	struct perch_join_request request = make_request(wallet);
 	perch_join_request_text(text, &request);

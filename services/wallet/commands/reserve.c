@@ -4,6 +4,7 @@
  */
 #include "wallet/lookup.h"
 #include "wallet/quote.h"
+#include "wallet/values.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -19,7 +20,8 @@ static const struct setting own[] = {
 		"start of the window: +10m or 2026-01-31T08:30:00Z (default: "
 		"+1m)",
 		"+1m"},
-	{"for", "TIME", "length of the window, up to 24h (default: 5m)", "5m"},
+	{"for", "DURATION", "length of the window, up to 24h (default: 5m)",
+		"5m"},
 	{"aircraft", "SERIAL", "serial number of the aircraft (ASTM F3411)"},
 	{"movement", "KIND",
 		"departure or arrival (default: either; a port's rules may "
@@ -29,7 +31,7 @@ static const struct setting own[] = {
 		"higher tier"},
 	{"tier", "N",
 		"priority tier from 0 (default) to 7, as granted by the "
-		"authority; a higher one displaces a lower one",
+		"authority; a higher tier displaces a lower tier",
 		"0"},
 	{"details", "TEXT",
 		"private text of up to 111 bytes, which only the keys of "
@@ -69,9 +71,12 @@ static void encrypt_details(struct wallet *wallet, struct perch_reserve *want)
 	}
 	if ((at != NULL && *at != '\0') ||
 		perch_details_seal(text, readers, count, encrypted, &size,
-			&commitment) != PERCH_OK)
-		wallet_refuse(wallet, "--details --reader",
-			"at most 111 bytes, for 1 to 3 readers");
+			&commitment) != PERCH_OK) {
+		wallet_check_values(wallet);
+		wallet_refuse(wallet, "--reader",
+			"--details needs 1 to 3 readers; give a valid public "
+			"key for each");
+	}
 	want->commitment = &commitment;
 	want->sealed = (struct perch_bytes){encrypted, size};
 }
@@ -92,11 +97,8 @@ static void make_tx(const struct wallet *wallet,
 	const struct perch_reserve *want, struct perch_tx *tx)
 {
 	perch_tx_start(tx, PERCH_ALL);
-	enum perch_err err = perch_tx_reserve(tx, want);
-	if (err != PERCH_OK)
-		wallet_refuse(wallet, perch_err_name(err),
-			"a port or pad has a name of 1 to 32 letters, digits, "
-			"_ or -; the times are before 2100");
+	if (perch_tx_reserve(tx, want) != PERCH_OK)
+		wallet_refuse_values(wallet, "--from --for");
 }
 
 /* Make the transaction for a free pad, the one at *pick or a later one: a rule
@@ -203,12 +205,12 @@ const struct command command_reserve = {
 	.doc = "Reserve a pad of a port for a time window. If the pad is "
 	       "taken, the answer lists the reservations in the way and the "
 	       "next free slots.",
-	.examples = "  perch-wallet reserve --port haneda --pad A --from "
-		    "+10m --for 5m \\\n"
+	.examples = "  perch-wallet reserve --port haneda --pad A --from +10m "
+		    "--for 5m \\\n"
 		    "      --config alice.conf\n"
 		    "  perch-wallet reserve --port haneda --from "
 		    "2026-01-31T08:30:00Z \\\n"
-		    "      --aircraft JA01XY",
+		    "      --aircraft JA01XY --config alice.conf",
 	.settings = own,
 	.granted = N_("reserved"),
 	.run = run_command,

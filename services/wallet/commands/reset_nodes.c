@@ -19,7 +19,8 @@ enum { STATUS_MS = 2000, SEQUENCE_BITS = 53 };
 
 static const struct setting own[] = {
 	{"name", "NODE", "name of the voter that stays", NULL, true},
-	{"yes", NULL, "make the change, and not only show what is lost"},
+	{"yes", NULL,
+		"make the change (default: only show what would be lost)"},
 	{0},
 };
 
@@ -54,9 +55,9 @@ static int check_reset(
 	if (!can_vote(status) || !signers_have(&signers, &key))
 		return wallet_print_error(wallet, EXIT_REFUSED, "not_ready",
 			wallet_localize(wallet,
-				"this node is no voter, has to "
-				"recover, or does not answer; start "
-				"it, or name another one"));
+				"this node is not a voter, is "
+				"recovering, or does not answer; start "
+				"it, or name another voter"));
 
 	*out = *status;
 	uint64_t highest = status->height;
@@ -82,8 +83,8 @@ static int check_reset(
 	if (best == survivor)
 		return 0;
 	snprintf(reason, sizeof(reason),
-		wallet_localize(
-			wallet, "%s has a later block; let that one stay"),
+		wallet_localize(wallet,
+			"%s has a later block; give that node as --name"),
 		network->nodes[best].name);
 	return wallet_print_error(wallet, EXIT_REFUSED, "not_ready", reason);
 }
@@ -191,8 +192,8 @@ static int run_command(struct wallet *wallet)
 	if (!options_flag(&wallet->options, "yes")) {
 		if (!wallet->json)
 			puts(wallet_localize(wallet,
-				"Nothing is changed yet. Repeat it "
-				"with --yes to do it."));
+				"Nothing is changed yet. To reset the nodes, "
+				"repeat the command with --yes."));
 		return wallet_close(wallet, EXIT_GRANTED);
 	}
 	perch_prefer(wallet->client, survivor);

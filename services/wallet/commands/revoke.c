@@ -8,7 +8,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 
 	if (perch_tx_revoke(tx, &id) != PERCH_OK)
-		wallet_refuse(wallet, wallet->options.args[0], "no such id");
+		wallet_refuse(wallet, wallet->options.args[0],
+			"this is not a valid reservation id");
 	return EXIT_GRANTED;
 }
 
@@ -16,11 +17,11 @@ const struct command command_revoke = {
 	.name = "revoke",
 	.group = GROUP_CONTROL,
 	.summary = "withdraw an unused clearance, or end an emergency",
-	.doc = "Withdraw a clearance that was not used yet. Or let an "
-	       "emergency no longer block its pad: the aircraft keeps its "
-	       "reservation, but needs another window. Or end the landing "
-	       "place of an aircraft that has not come an hour after its "
-	       "window. ID is the id of the reservation. The port's "
+	.doc = "Withdraw a clearance that was not used yet. For a reservation "
+	       "with an emergency, stop blocking the pad: the aircraft keeps "
+	       "its reservation, but needs another window. For a landing whose "
+	       "aircraft has not arrived an hour after its window, end the "
+	       "reservation. ID is the id of the reservation. The port's "
 	       "controller or the authority must sign this.",
 	.words = "ID",
 	.examples = "  perch-wallet revoke 5f0c... --config authority.conf",

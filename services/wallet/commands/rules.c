@@ -125,8 +125,8 @@ static void print_policy(
 			wallet, policy, &policy->prices[i], EXPRESSION_PRICE);
 	if (policy->prices_count > 0 || policy->notice > 0) {
 		puts(wallet_localize(wallet,
-			"terms: a no-show pays all; an overstay pays "
-			"like an extension"));
+			"terms: a no-show pays the full price; an "
+			"overstay is charged like an extension"));
 		quote_print_notice(wallet, stdout, policy->notice);
 	}
 	print_weather(wallet, policy);

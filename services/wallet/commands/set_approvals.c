@@ -20,18 +20,18 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 const struct command command_set_approvals = {
 	.name = "set-approvals",
 	.group = GROUP_AUTHORITY,
-	.summary = "set how many authorities must agree",
-	.doc = "Set how many keys of the authority must sign whatever it does, "
-	       "also close-pad, cancel and register-aircraft. One stolen key "
-	       "then changes nothing. The first key runs the command, which is "
-	       "refused with the code approvals. `perch-wallet proposals` "
-	       "lists it, and the other keys agree within a day, with "
-	       "`perch-wallet approve` or the same command. A key can "
-	       "withdraw its approval until then. A port's "
+	.summary = "set how many authority keys must approve a change",
+	.doc = "Set how many keys of the authority must sign each of its "
+	       "operations, including close-pad, cancel and register-aircraft. "
+	       "One stolen key then changes nothing. The first key runs the "
+	       "command, which is refused with the code approvals. "
+	       "`perch-wallet proposals` lists it, and the other keys agree "
+	       "within a day, with `perch-wallet approve` or the same command. "
+	       "A key can withdraw its approval until then. A port's "
 	       "controller still closes its pads alone.",
 	.examples = "  perch-wallet set-approvals --keys 2 --config "
 		    "authority.conf",
 	.settings = own,
-	.granted = N_("so many authorities must agree from now on"),
+	.granted = N_("the number of required approvals is set"),
 	.write_tx = write_tx,
 };

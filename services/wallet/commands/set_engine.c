@@ -27,8 +27,8 @@ static unsigned read_engine(const struct wallet *wallet)
 
 	if (engine == CHAIN_POW)
 		wallet_refuse(wallet, "ENGINE",
-			"pow takes no part in changes of the engine; use raft, "
-			"bft or etcd");
+			"a network cannot switch to or from pow; use raft, bft "
+			"or etcd");
 	if (engine == CHAINS)
 		wallet_refuse(wallet, "ENGINE", "expected raft, bft or etcd");
 	return engine;
@@ -101,7 +101,7 @@ static int submit(struct wallet *wallet, struct perch_tx *tx)
 const struct command command_set_engine = {
 	.name = "set-engine",
 	.group = GROUP_AUTHORITY,
-	.summary = "let another engine make the blocks",
+	.summary = "switch to another consensus engine",
 	.doc = "Change the engine that makes the blocks, without a pause: "
 	       "raft, bft or etcd. Each node that can run the new engine "
 	       "reports that on the ledger by itself. If one of them has not "

@@ -7,13 +7,16 @@
 #include <string.h>
 
 #include "contract/policy/holidays.h"
+#include "wallet/values.h"
 
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"add", "DATES",
 		"up to 64 holidays, like '2027-01-01 2027-01-11'; a date "
-		"without a year has that of the one before"},
-	{"remove", "DATES", "dates that are no holidays after all"},
+		"without a year takes the year of the previous date"},
+	{"remove", "DATES",
+		"up to 64 dates to remove from the holidays, written as for "
+		"--add"},
 	{0},
 };
 
@@ -63,8 +66,8 @@ static size_t read_dates(const struct wallet *wallet, const char *option,
 		if (date == 0 || count == PERCH_HOLIDAYS_AT_ONCE_MAX)
 			policy_refuse_at(wallet, option,
 				wallet_localize(wallet,
-					"write up to 64 days of the calendar, "
-					"like 2027-01-01 01-11"),
+					"expected up to 64 valid "
+					"dates, like 2027-01-01 01-11"),
 				text,
 				(struct text_span){
 					(uint16_t)at, (uint16_t)size});
@@ -85,8 +88,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			"no date is given; write one like 2027-01-01");
 	if (perch_tx_set_holidays(tx, wallet_text(wallet, "port"), added,
 		    added_count, removed, removed_count) != PERCH_OK)
-		wallet_refuse(wallet, "--port",
-			"a name is 1 to 32 letters, digits, _ or -");
+		wallet_refuse_values(wallet, "--port");
 	return EXIT_GRANTED;
 }
 
@@ -95,17 +97,19 @@ const struct command command_set_holidays = {
 	.group = GROUP_CONTROL,
 	.summary = "add holidays for a port's hours, rules and prices",
 	.doc = "Add dates to the holidays of a port: `PH` in its opening "
-	       "hours, and `holiday` in its rules and prices. The dates that "
-	       "it has stay. Give all holidays of a year at once, at least 30 "
-	       "days before it begins: in a year without any date, a request "
-	       "is refused if the answer depends on holidays. The port's "
-	       "controller or the authority must sign this. Each has a list of "
-	       "its own. The port's hours, rules and prices read both lists, "
-	       "and those of the authority only its own.",
-	.examples = "  perch-wallet set-holidays --port haneda --add "
-		    "'2027-01-01 01-11 02-11 02-23'\n"
+	       "hours, and `holiday` in its rules and prices. Existing "
+	       "holidays stay. Give all holidays of a year at once, at least "
+	       "30 days before it begins: in a year without any date, a "
+	       "request is refused if the answer depends on holidays. The "
+	       "port's controller or the authority must sign this. Each has a "
+	       "list of its own. The port's hours, rules and prices read both "
+	       "lists, while the authority's read only the authority's list.",
+	.examples = "  perch-wallet set-holidays --port haneda \\\n"
+		    "      --add '2027-01-01 01-11 02-11 02-23' --config "
+		    "haneda.conf\n"
 		    "  perch-wallet set-holidays --port haneda --remove "
-		    "2027-02-23",
+		    "2027-02-23 \\\n"
+		    "      --config haneda.conf",
 	.settings = own,
 	.granted = N_("the holidays are changed"),
 	.write_tx = write_tx,

@@ -16,21 +16,25 @@ static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"open", "HOURS", "the opening hours; see below"},
 	{"pad", "NAME",
-		"the hours of this pad only; those of the port hold, too"},
+		"apply the hours to this pad only; the port's hours apply as "
+		"well"},
 	{"from", "DAY",
-		"apply them from this day on, like 2027-01-01, or from a time "
-		"(default: at once)"},
-	{"until", "DAY", "apply them only before this day or time"},
+		"apply the hours from this day on, like 2027-01-01, or from a "
+		"time (default: at once)"},
+	{"until", "DAY",
+		"apply the hours only before this day or time (default: no "
+		"end)"},
 	{"when", "CONDITION",
-		"apply them only to requests for which this is true; "
+		"apply the hours only to requests for which this is true; "
 		"`set-rule --help` has the fields"},
 	{"name", "NAME",
-		"their name (default: hours, and a mark of --when if that is "
-		"given)"},
+		"name of these hours (default: hours, with a suffix derived "
+		"from --when if that is given)"},
 	{"text", "TEXT",
-		"the words that a refused operator reads, up to 110 bytes "
-		"(default without --when: the hours)"},
-	{"text-ja", "TEXT", "the same in Japanese, up to 50 characters"},
+		"message for a refused operator, up to 110 bytes (default "
+		"without --when: the hours)"},
+	{"text-ja", "TEXT",
+		"Japanese version of --text, up to 150 bytes (50 characters)"},
 	{"dry-run", NULL,
 		"send nothing; list the port's reservations that the hours "
 		"would have refused"},
@@ -178,8 +182,8 @@ static void check_settings(const struct wallet *wallet)
 	if (has_condition && !wallet->is_dry_run &&
 		wallet_text(wallet, "text") == NULL)
 		wallet_refuse(wallet, "--text",
-			"a refused operator must know for whom the hours are; "
-			"give a sentence");
+			"hours with --when need a message that tells a refused "
+			"operator to whom they apply; give a sentence");
 }
 
 /* Hours for different conditions, such as summer and winter, must not replace
@@ -238,25 +242,28 @@ const struct command command_set_hours = {
 	.doc = "Give a port, or one of its pads, opening hours. A window must "
 	       "lie wholly within them. Reservations that exist stay, and an "
 	       "emergency is never refused. The port's controller or the "
-	       "authority must sign this; the hours of both hold. New hours "
-	       "replace the signer's present ones from --from on, and those "
-	       "come back at --until. First set the port's clock with "
-	       "set-local-time. `perch-wallet rules PORT` prints the coming "
-	       "week.",
-	.examples =
-		"  perch-wallet set-hours --port haneda \\\n"
-		"      --open 'Mo-Fr 08:30-12:00,13:00-18:00; We 08:30-12:00; "
-		"PH off'\n"
-		"  perch-wallet set-hours --port haneda --pad B --open "
-		"sunrise-sunset\n"
-		"  perch-wallet set-hours --port haneda --open off --from "
-		"2027-12-29 \\\n"
-		"      --until 2028-01-04\n"
-		"  perch-wallet set-hours --port haneda --name heavy --open "
-		"09:00-17:00 \\\n"
-		"      --when 'mass > 25000' --text 'Above 25 kg: 09:00 to "
-		"17:00'\n"
-		"  perch-wallet set-hours --port haneda --pad B --remove",
+	       "authority must sign this; if both set hours, both apply. New "
+	       "hours replace the signer's present hours from --from on, and "
+	       "the old hours apply again from --until on. First set the "
+	       "port's clock with set-local-time. `perch-wallet rules PORT` "
+	       "prints the coming week.",
+	.examples = "  perch-wallet set-hours --port haneda \\\n"
+		    "      --open 'Mo-Fr 08:30-12:00,13:00-18:00; We "
+		    "08:30-12:00; PH off' \\\n"
+		    "      --config haneda.conf\n"
+		    "  perch-wallet set-hours --port haneda --pad B --open "
+		    "sunrise-sunset \\\n"
+		    "      --config haneda.conf\n"
+		    "  perch-wallet set-hours --port haneda --open off --from "
+		    "2027-12-29 \\\n"
+		    "      --until 2028-01-04 --config haneda.conf\n"
+		    "  perch-wallet set-hours --port haneda --name heavy "
+		    "--open 09:00-17:00 \\\n"
+		    "      --when 'mass > 25000' --text 'Above 25 kg: 09:00 to "
+		    "17:00' \\\n"
+		    "      --config haneda.conf\n"
+		    "  perch-wallet set-hours --port haneda --pad B --remove "
+		    "--config haneda.conf",
 	.notes = notes,
 	.settings = own,
 	.run = hours_run,

@@ -4,9 +4,12 @@
 #include "service/limit_use.h"
 
 static const struct setting own[] = {
-	{"reservations", "N", "live reservations, up to 4194304"},
-	{"ports", "N", "ports, up to 16384"},
-	{"operators", "N", "operators, up to 16384"},
+	{"reservations", "N",
+		"limit of live reservations, up to 4194304 (default: "
+		"unchanged)"},
+	{"ports", "N", "limit of ports, up to 16384 (default: unchanged)"},
+	{"operators", "N",
+		"limit of operators, up to 16384 (default: unchanged)"},
 	{0},
 };
 
@@ -25,8 +28,9 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		has_one = true;
 	}
 	if (!has_one)
-		wallet_refuse(wallet, "reservations",
-			"give this, --ports or --operators");
+		wallet_refuse(wallet, "--reservations",
+			"give at least one of --reservations, --ports and "
+			"--operators");
 
 	return perch_tx_set_limits(tx, limits[0], limits[1], limits[2]) ==
 			       PERCH_OK
@@ -37,7 +41,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 const struct command command_set_limits = {
 	.name = "set-limits",
 	.group = GROUP_AUTHORITY,
-	.summary = "let the network hold more",
+	.summary = "raise the network's capacity limits",
 	.doc = "Raise the number of live reservations, ports or operators that "
 	       "the network may have. The other limits stay, and none can be "
 	       "lowered again. No node needs a restart. `perch-wallet limits` "

@@ -11,6 +11,7 @@
 #include "config/duration.h"
 #include "wallet/location.h"
 #include "wallet/zone.h"
+#include "wallet/values.h"
 
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
@@ -33,8 +34,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 
 	if (perch_tx_set_local_time(tx, wallet_text(wallet, "port"),
 		    zone.offset, zone.changes, zone.count) != PERCH_OK)
-		wallet_refuse(wallet, "--port",
-			"a name is 1 to 32 letters, digits, _ or -");
+		wallet_refuse_values(wallet, "--port");
 
 	int size = snprintf(granted, sizeof(granted),
 		wallet_localize(wallet, "the port's local time is UTC%s"),
@@ -61,8 +61,9 @@ const struct command command_set_local_time = {
 	       "next 16 changes: with summer time, that is 8 years. The port's "
 	       "controller or the authority must sign this; only the authority "
 	       "if it has set hours, a rule or a price there.",
-	.examples =
-		"  perch-wallet set-local-time --port haneda --zone Asia/Tokyo",
+	.examples = "  perch-wallet set-local-time --port haneda --zone "
+		    "Asia/Tokyo \\\n"
+		    "      --config haneda.conf",
 	.settings = own,
 	.write_tx = write_tx,
 };

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "inet/endpoint.h"
+#include "wallet/values.h"
 
 static const struct setting own[] = {
 	{"name", "NAME", "name of the node", NULL, true},
@@ -18,7 +19,9 @@ static const struct setting own[] = {
 	{"request", "TCP",
 		"address where clients send requests, like "
 		"tcp://192.0.2.4:7001 (default: as before)"},
-	{"publish", "TCP", "address where it publishes (default: as before)"},
+	{"publish", "TCP",
+		"address where the node publishes to subscribers (default: as "
+		"before)"},
 	{"peer", "TCP", "address for other nodes (default: as before)"},
 	{0},
 };
@@ -46,7 +49,7 @@ static void read_endpoint(
 	const char *why =
 		endpoint_parse(&endpoint, view_text(text), ENDPOINT_CONNECT);
 	if (why != NULL)
-		wallet_refuse(wallet, name, why);
+		wallet_refuse_option(wallet, name, why);
 	endpoint_print(out, &endpoint);
 }
 
@@ -119,8 +122,7 @@ static void write_change(const struct wallet *wallet, struct perch_tx *tx,
 
 	perch_tx_start(tx, PERCH_ALL);
 	if (perch_tx_set_node(tx, &change) != PERCH_OK)
-		wallet_refuse(wallet, "--name",
-			"a name is 1 to 32 letters, digits, _ or -");
+		wallet_refuse_values(wallet, "--name");
 }
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)

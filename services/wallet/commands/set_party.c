@@ -8,8 +8,8 @@
 static const struct setting own[] = {
 	{"party", "KEY", "public key of the party", NULL, true},
 	{"quota", "N",
-		"how many pad-hours it may reserve at a time (default: as "
-		"before)"},
+		"how many pad-hours the party may reserve at a time (default: "
+		"as before)"},
 	{"set", "WORD",
 		"suspended, or active to readmit the party (default: as "
 		"before)"},

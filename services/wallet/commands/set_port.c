@@ -2,24 +2,31 @@
  * settings, add pads, or change pad groups.
  */
 #include "wallet/location.h"
+#include "wallet/values.h"
 
 static const struct setting own[] = {
 	{"name", "NAME", "name of the port", NULL, true},
 	{"pads", "LIST",
 		"pads to add or to move to another group, like C,D/north. Pads "
 		"of one group share an approach. Without a group, a pad keeps "
-		"the one that it has; A/A gives it its own"},
+		"its present group; A/A gives pad A a group of its own"},
 	{"at", "LAT,LON",
 		"latitude and longitude in degrees, like 35.5494,139.7798, for "
 		"maps and for daylight"},
-	{"lead", "TIME", "how long before its start a slot must be reserved"},
-	{"before", "TIME", "time that a pad stays free before a reservation"},
-	{"after", "TIME", "time that a pad stays free after a reservation"},
-	{"duration", "TIME", "length of a reservation that names no end"},
-	{"hold", "TIME",
+	{"lead", "DURATION",
+		"lead time, like 10m: the least time between a booking and its "
+		"start"},
+	{"before", "DURATION",
+		"buffer, like 2m, during which a pad stays free before a "
+		"reservation"},
+	{"after", "DURATION",
+		"buffer, like 2m, during which a pad stays free after a "
+		"reservation"},
+	{"duration", "DURATION", "length of a reservation that names no end"},
+	{"hold", "DURATION",
 		"time to confirm a new reservation before it expires; 0s: no "
 		"need to confirm"},
-	{"no-show", "TIME",
+	{"no-show", "DURATION",
 		"how long a slot is kept from its start if no aircraft comes; "
 		"0s: to its end"},
 	{0},
@@ -43,9 +50,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 
 	if (!is_valid ||
 		(!only_moves && perch_tx_set_port(tx, &port) != PERCH_OK))
-		wallet_refuse(wallet, "--name --pads",
-			"names are 1 to 32 letters, digits, _ or -; a port has "
-			"at most 16 pads");
+		wallet_refuse_values(wallet, "--pads --lead --before --after "
+					     "--duration --hold --no-show");
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	location_check_at(wallet, port.name);
@@ -57,12 +63,12 @@ const struct command command_set_port = {
 	.group = GROUP_AUTHORITY,
 	.summary = "change a port's location, times, pads and groups",
 	.doc = "Change a port. Settings that are not given stay as they are, "
-	       "and so do all reservations: a change is refused if two of "
-	       "them would conflict. Use close-pad to take a pad out of "
-	       "service. Restart the port's controller after you have added "
-	       "pads. The authority must sign this. The port's controller can "
-	       "sign it, too, if you give only --at, and if no rule of the "
-	       "authority reads the sun there.",
+	       "and so do all reservations: a change is refused if two of them "
+	       "would conflict. Use close-pad to take a pad out of service. "
+	       "Restart the port's controller after you have added pads. The "
+	       "authority must sign this. The port's controller can sign it, "
+	       "too, if you give only --at, and if no rule of the authority "
+	       "depends on sunrise or sunset there.",
 	.examples = "  perch-wallet set-port --name naha --pads C/north "
 		    "--after 2m \\\n"
 		    "      --config authority.conf\n"

@@ -2,6 +2,7 @@
  * one.
  */
 #include "wallet/policy.h"
+#include "wallet/values.h"
 
 #include <string.h>
 
@@ -11,8 +12,8 @@
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"name", "NAME",
-		"name of the price; for its time, it replaces the one of this "
-		"name and pad",
+		"name of the price; from --from to --until, it replaces a "
+		"price with the same name and pad",
 		NULL, true},
 	{"price", "FORMULA",
 		"the price of one reservation, a whole number; see below"},
@@ -20,12 +21,12 @@ static const struct setting own[] = {
 		"unit of all prices of the port, up to 8 characters: JPY, or "
 		"EUR-cent for hundredths (default: that of its other prices)"},
 	{"pad", "NAME",
-		"apply the price to this pad only; prices without a pad are "
-		"added, also one of the same name"},
+		"apply the price to this pad only; prices for the whole port "
+		"are added to it, even with the same name"},
 	{"from", "DAY",
-		"apply it to windows that start from this day on, like "
+		"apply the price to windows that start from this day on, like "
 		"2027-01-01 (default: at once)"},
-	{"until", "DAY", "apply it only before this day or time"},
+	{"until", "DAY", "stop applying at this day or time (default: no end)"},
 	{"remove", NULL,
 		"remove the price of this name and pad, planned ones too; with "
 		"--from or --until, only for that time"},
@@ -66,9 +67,7 @@ static int run_command(struct wallet *wallet)
 		    price.currency[strspn(price.currency, NAME_LETTERS)] !=
 			    '\0') ||
 		perch_tx_set_price(&tx, &price) != PERCH_OK)
-		wallet_refuse(wallet, "--port --name --pad --currency",
-			"names are 1 to 32 letters, digits, _ or -; a currency "
-			"has 8 of them at most");
+		wallet_refuse_values(wallet, "--price --from --until");
 
 	if (change.expression == NULL)
 		wallet->granted =
@@ -79,31 +78,32 @@ static int run_command(struct wallet *wallet)
 const struct command command_set_price = {
 	.name = "set-price",
 	.group = GROUP_CONTROL,
-	.summary = "give a port a price",
-	.doc = "Give a port a price. A port has up to 4 at one time. An older "
-	       "one of the same name and pad applies until --from, and again "
-	       "after --until; a planned one stays. To end a price, set it "
-	       "again with --until. A reservation "
-	       "costs their sum at its start; a negative one is a discount. "
-	       "The receipt records that sum, and `perch-wallet statement` "
-	       "adds up a month. A take-off and its landing are two "
-	       "reservations. Those that exist keep their price until they are "
-	       "amended. An extension or a go-around adds the difference. The "
-	       "ledger moves no money. The port's controller or the authority "
-	       "must sign this.",
+	.summary = "set or remove a price of a port",
+	.doc = "Set or remove a price of a port. A port has up to 4 prices at "
+	       "a time. A reservation costs the sum of the prices that apply "
+	       "at its start; a negative price is a discount. A take-off and "
+	       "its landing are two reservations. The receipt records the sum, "
+	       "and `perch-wallet statement` adds up a month. The ledger moves "
+	       "no money.\n\nAn older price with the same name and pad applies "
+	       "until --from, and again after --until; a planned price stays. "
+	       "To end a price, set it again with --until. Existing "
+	       "reservations keep their price until they are amended. An "
+	       "extension or a go-around adds the difference. The port's "
+	       "controller or the authority must sign this.",
 	.examples = "  perch-wallet set-price --port haneda --name base "
 		    "--currency JPY \\\n"
-		    "      --price '300 + 20 * length'\n"
+		    "      --price '300 + 20 * length' --config haneda.conf\n"
 		    "  perch-wallet set-price --port haneda --name evening "
 		    "--currency JPY \\\n"
 		    "      --price '500 * (minute >= 18:00 and movement == "
-		    "arrival)'\n"
+		    "arrival)' \\\n"
+		    "      --config haneda.conf\n"
 		    "  perch-wallet set-price --port haneda --name base "
 		    "--price 400 \\\n"
-		    "      --from 2027-04-01\n"
+		    "      --from 2027-04-01 --config haneda.conf\n"
 		    "  perch-wallet set-price --port haneda --name evening "
 		    "--remove \\\n"
-		    "      --from 2027-04-01",
+		    "      --from 2027-04-01 --config haneda.conf",
 	.notes = policy_help,
 	.settings = own,
 	.granted = N_("the price is set"),

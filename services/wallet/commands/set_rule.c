@@ -8,18 +8,19 @@
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"name", "NAME",
-		"name of the rule; for its time, it replaces the one of this "
-		"name and pad (default "
-		"with --open: hours, and a mark of --when if that is given)"},
+		"name of the rule; from --from to --until, it replaces a rule "
+		"with the same name and pad (default with --open: as for "
+		"set-hours)"},
 	{"when", "CONDITION", "refuse a request if this is true; see below"},
 	{"open", "HOURS", "set opening hours, as `set-hours` does"},
-	{"text", "TEXT", "the words that an operator reads, up to 110 bytes"},
-	{"text-ja", "TEXT", "the same in Japanese, up to 50 characters"},
+	{"text", "TEXT", "message for a refused operator, up to 110 bytes"},
+	{"text-ja", "TEXT",
+		"Japanese version of --text, up to 150 bytes (50 characters)"},
 	{"pad", "NAME", "apply the rule to this pad only"},
 	{"from", "DAY",
-		"apply it from this day on, like 2027-01-01, or from a time "
-		"(default: at once)"},
-	{"until", "DAY", "apply it only before this day or time"},
+		"apply the rule from this day on, like 2027-01-01, or from a "
+		"time (default: at once)"},
+	{"until", "DAY", "stop applying at this day or time (default: no end)"},
 	{"dry-run", NULL,
 		"send nothing; list the port's reservations that the rule "
 		"would have refused"},
@@ -47,8 +48,8 @@ static void check_settings(const struct wallet *wallet,
 			wallet, "--name", "give the rule's name, like curfew");
 	if (!removes && text == NULL)
 		wallet_refuse(wallet, "--text",
-			"an operator that is refused must know why; give a "
-			"sentence");
+			"missing; give a sentence that tells a refused "
+			"operator why");
 }
 
 /* If no rule has the name, it may be that of hours, which `--open` has set. */
@@ -110,32 +111,38 @@ const struct command command_set_rule = {
 	.group = GROUP_CONTROL,
 	.summary = "give a port a rule, such as a curfew",
 	.doc = "Give a port a rule of its own: daylight only, a curfew, a "
-	       "limit of movements, of mass or of wind. A port has up to 8 at "
-	       "one time. An older one of the same name and pad applies until "
-	       "--from, and again after --until; a planned one stays. A "
-	       "rule says when to REFUSE. It decides about new, amended and "
-	       "extended reservations and about go-arounds; if it reads the "
-	       "weather, about clearances instead. Reservations that exist "
-	       "stay, and an emergency is never refused. The port's controller "
-	       "or the authority must sign this. First set the port's clock "
-	       "with set-local-time. `perch-wallet rules PORT` lists the "
-	       "rules.",
-	.examples =
-		"  perch-wallet set-rule --port haneda --name daylight \\\n"
-		"      --when 'not daylight and tier < 3' --text 'No flights "
-		"at night'\n"
-		"  perch-wallet set-rule --port haneda --name curfew \\\n"
-		"      --when 'tier < 6 and (minute >= 22:00 or minute < "
-		"06:00)' \\\n"
-		"      --text 'No flights between 22:00 and 06:00' --dry-run\n"
-		"  perch-wallet set-rule --port haneda --name busy \\\n"
-		"      --when 'per_hour > 12 or own_per_hour > 4' \\\n"
-		"      --text '12 an hour, 4 for each operator' --from "
-		"2027-04-01\n"
-		"  perch-wallet set-rule --port haneda --name light --pad B "
-		"\\\n"
-		"      --when 'mass > 25000' --text 'Pad B carries 25 kg'\n"
-		"  perch-wallet set-rule --port haneda --name curfew --remove",
+	       "limit of movements, of mass or of wind. A port has up to 8 "
+	       "rules at a time. An older rule with the same name and pad "
+	       "applies until --from, and again after --until; a planned rule "
+	       "stays. A rule says when to REFUSE. It applies to new, amended "
+	       "and extended reservations, and to go-arounds. A rule that "
+	       "reads the weather applies to clearances instead. Reservations "
+	       "that exist stay, and an emergency is never refused. The port's "
+	       "controller or the authority must sign this. First set the "
+	       "port's clock with set-local-time. `perch-wallet rules PORT` "
+	       "lists the rules.",
+	.examples = "  perch-wallet set-rule --port haneda --name daylight \\\n"
+		    "      --when 'not daylight and tier < 3' --text 'No "
+		    "flights at night' \\\n"
+		    "      --config haneda.conf\n"
+		    "  perch-wallet set-rule --port haneda --name curfew \\\n"
+		    "      --when 'tier < 6 and (minute >= 22:00 or minute < "
+		    "06:00)' \\\n"
+		    "      --text 'No flights between 22:00 and 06:00' "
+		    "--dry-run \\\n"
+		    "      --config haneda.conf\n"
+		    "  perch-wallet set-rule --port haneda --name busy \\\n"
+		    "      --when 'per_hour > 12 or own_per_hour > 4' \\\n"
+		    "      --text '12 an hour, 4 for each operator' --from "
+		    "2027-04-01 \\\n"
+		    "      --config haneda.conf\n"
+		    "  perch-wallet set-rule --port haneda --name light --pad "
+		    "B \\\n"
+		    "      --when 'mass > 25000' --text 'Pad B carries 25 kg' "
+		    "--config haneda.conf\n"
+		    "  perch-wallet set-rule --port haneda --name curfew "
+		    "--remove \\\n"
+		    "      --config haneda.conf",
 	.notes = policy_help,
 	.settings = own,
 	.granted = N_("the rule is set"),

@@ -34,15 +34,15 @@ const struct command command_set_time = {
 	.group = GROUP_AUTHORITY,
 	.summary = "correct the ledger's time after the nodes' clocks were "
 		   "ahead",
-	.doc = "If the clocks of most nodes were ahead, even for seconds, the "
-	       "ledger's time is ahead, too, and it refuses everything as "
-	       "expired until that time has come. First see that the clocks "
-	       "are right. Then this command takes the ledger's time back. No "
-	       "reservation is lost. That is possible while the ledger has "
-	       "worked for less than five minutes with the wrong time. Up to "
-	       "five minutes later, it works as usual. The authority must sign "
-	       "this; if several keys must sign, all within these five "
-	       "minutes.",
+	.doc = "Set the ledger's time back. If the clocks of most nodes were "
+	       "ahead, even for seconds, the ledger's time is ahead, too, and "
+	       "it refuses everything as expired until that time has come. "
+	       "Correct the nodes' clocks first, and then run this command. No "
+	       "reservation is lost. The correction is possible while the "
+	       "ledger has worked for less than five minutes with the wrong "
+	       "time. The ledger works as usual again within five minutes. The "
+	       "authority must sign this; if several keys must sign, all "
+	       "within these five minutes.",
 	.examples = "  perch-wallet set-time --config authority.conf",
 	.settings = own,
 	.granted = N_("the ledger's time is being corrected; it works as usual "

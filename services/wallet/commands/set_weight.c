@@ -41,11 +41,11 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 const struct command command_set_weight = {
 	.name = "set-weight",
 	.group = GROUP_AUTHORITY,
-	.summary = "set how much a voter's vote counts",
-	.doc = "Set how much the vote of a node counts: 1 at first, and 0 to "
-	       "1000000 are possible. Only the engine bft counts votes by "
-	       "weight. A voter that signs two blocks in one round loses its "
-	       "weight for good: replace it by a node with a new key. "
+	.summary = "set the voting weight of a node",
+	.doc = "Set the voting weight of the node named NODE. WEIGHT is 0 to "
+	       "1000000; a new voter has 1. Only the engine bft counts votes "
+	       "by weight. A voter that signs two blocks in one round loses "
+	       "its weight for good: replace it by a node with a new key. "
 	       "`perch-observer --status` shows the weights. The change is not "
 	       "sent if it would stop the network. The authority must sign "
 	       "this.",

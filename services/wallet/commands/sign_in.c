@@ -48,7 +48,8 @@ static struct hash read_network(const struct wallet *wallet)
 	struct hash id;
 
 	if (path == NULL)
-		wallet_refuse(wallet, "--genesis", "which file?");
+		wallet_refuse(wallet, "--genesis",
+			"missing; give the network's genesis file");
 	if (perch_genesis_read(path, &network, why) != PERCH_OK)
 		wallet_refuse(wallet, "--genesis", why);
 	memcpy(&id, &network.id, sizeof(id));
@@ -89,7 +90,8 @@ static int run_command(struct wallet *wallet)
 	snprintf(body, sizeof(body), "%s.%.*s", challenge, (int)host.size,
 		host.data);
 	if (path == NULL)
-		wallet_refuse(wallet, "--key", "which file?");
+		wallet_refuse(wallet, "--key",
+			"missing; give the path of the key file");
 
 	struct hash network = read_network(wallet);
 	wallet_seed(wallet, path, seed);
@@ -105,12 +107,12 @@ static int run_command(struct wallet *wallet)
 const struct command command_sign_in = {
 	.name = "sign-in",
 	.group = GROUP_KEYS,
-	.summary = "prove your key to perch-web, for a token of its API",
+	.summary = "sign in to perch-web, to get a token for its API",
 	.doc = "Sign a challenge of the perch-web at URL, and print the proof. "
 	       "Within 2 minutes, that server gives a token for it, with which "
 	       "a script reads the API of a closed network for an hour. The "
 	       "proof signs no transaction, and a server with another name "
-	       "does not take it.",
+	       "rejects it.",
 	.words = "URL CHALLENGE",
 	.examples =
 		"  url=https://perch.example.com\n"

@@ -11,7 +11,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 const struct command command_split = {
 	.name = "split",
 	.group = GROUP_RESERVE,
-	.summary = "make a flight two single reservations",
+	.summary = "split a flight into two separate reservations",
 	.doc = "Undo `join` or `pair` before the take-off is cleared. Then you "
 	       "can cancel one half, and join the other with a new one. Give "
 	       "the id of either half.",

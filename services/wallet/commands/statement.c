@@ -282,7 +282,8 @@ static int run_command(struct wallet *wallet)
 	if (has_wallet)
 		reader.wallet = wallet_key(wallet, "wallet");
 	if (!statement_set_month(&reader, wallet_text(wallet, "month")))
-		wallet_refuse(wallet, "--month", "a month is like 2027-01");
+		wallet_refuse(
+			wallet, "--month", "expected a month like 2027-01");
 	if ((has_wallet && run.port != NULL) || (run.csv && wallet->json))
 		wallet_refuse(wallet,
 			run.csv && wallet->json ? "--csv --json"
@@ -302,7 +303,7 @@ static int run_command(struct wallet *wallet)
 const struct command command_statement = {
 	.name = "statement",
 	.group = GROUP_ASK,
-	.summary = "add up the prices of a month",
+	.summary = "list and add up the charges of a month",
 	.doc = "List what a month's reservations cost, and add that up: for an "
 	       "operator, or at a port. "
 	       "A line is a time for which a pad was blocked: a window, its "
@@ -319,7 +320,8 @@ const struct command command_statement = {
 	.examples =
 		"  perch-wallet statement --month 2027-01 --config alice.conf\n"
 		"  perch-wallet statement --month 2027-01 --port haneda --csv "
-		">january.csv",
+		"\\\n"
+		"      --config alice.conf >january.csv",
 	.settings = own,
 	.run = run_command,
 };

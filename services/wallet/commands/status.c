@@ -78,10 +78,10 @@ const struct command command_status = {
 	.group = GROUP_ASK,
 	.summary = "look up a transaction or a reservation",
 	.doc = "Show the outcome of a transaction, or with --evaluator the "
-	       "state of a reservation and of its request for a clearance. The "
-	       "exit code is 1 if two nodes have "
-	       "different final blocks at one height: then no outcome is "
-	       "reliable.",
+	       "state of a reservation and of its request for a clearance. ID "
+	       "is the id of the transaction or the reservation. The exit code "
+	       "is 1 if two nodes have different final blocks at one height: "
+	       "then no outcome is reliable.",
 	.words = "ID",
 	.examples = "  perch-wallet status 5f0c... --config alice.conf",
 	.settings = own,

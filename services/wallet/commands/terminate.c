@@ -4,8 +4,9 @@
 #include "wallet/wallet.h"
 
 static const struct setting own[] = {
-	{"reason", "TEXT", "why it ends, up to 64 bytes; the ledger keeps this",
-		NULL, true},
+	{"reason", "TEXT",
+		"reason, 1 to 64 bytes; it is recorded on the ledger", NULL,
+		true},
 	{0},
 };
 
@@ -15,7 +16,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 
 	if (perch_tx_terminate(tx, &id, wallet_text(wallet, "reason")) !=
 		PERCH_OK)
-		wallet_refuse(wallet, "--reason", "a reason is 1 to 64 bytes");
+		wallet_refuse(wallet, "--reason",
+			"the reason must have 1 to 64 bytes");
 	return EXIT_GRANTED;
 }
 
@@ -24,12 +26,12 @@ const struct command command_terminate = {
 	.group = GROUP_AUTHORITY,
 	.summary = "end a lost flight, or a suspended party's slot",
 	.doc = "End a reservation that `cancel` and `revoke` cannot end: any "
-	       "of a suspended operator, or one of an aircraft that may be in "
-	       "the air and is lost. The other half of its pair ends, too. "
-	       "Make sure first that no aircraft is on its way: it would have "
-	       "no landing place. A pad with the aircraft on it stays blocked "
-	       "until it is measured empty. ID is the id of the reservation. "
-	       "The authority must sign this.",
+	       "reservation of a suspended operator, or that of a lost "
+	       "aircraft that counts as in the air. The other half of its pair "
+	       "ends, too. Make sure first that no aircraft is on its way: it "
+	       "would have no landing place. A pad with the aircraft on it "
+	       "stays blocked until it is measured empty. ID is the id of the "
+	       "reservation. The authority must sign this.",
 	.words = "ID",
 	.examples = "  perch-wallet terminate 5f0c... --reason \"lost at sea\" "
 		    "\\\n"

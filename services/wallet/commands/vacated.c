@@ -2,6 +2,7 @@
  * empty.
  */
 #include "wallet/lookup.h"
+#include "wallet/values.h"
 
 static const struct setting own[] = {
 	{"port", "NAME", "port of the pad, in place of ID"},
@@ -30,8 +31,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	}
 
 	if (perch_tx_vacated(tx, port, pad, perch_now()) != PERCH_OK)
-		wallet_refuse(wallet, "--port --pad",
-			"a name is 1 to 32 letters, digits, _ or -");
+		wallet_refuse_values(wallet, "--port --pad");
 	return EXIT_GRANTED;
 }
 

@@ -61,7 +61,7 @@ static int run_command(struct wallet *wallet)
 
 	if (wallet_text(wallet, "genesis") == NULL)
 		wallet_refuse(wallet, "--genesis",
-			"which network? give its genesis file");
+			"missing; give the network's genesis file");
 	expected = (struct perch_expected){
 		.port = wallet_text(wallet, "port"),
 		.pad = wallet_text(wallet, "pad"),
@@ -102,7 +102,8 @@ const struct command command_verify = {
 	       "`perch-wallet clearance`, or the text that a QR reader or a "
 	       "phone returns for its code. If FILE is -, read standard input. "
 	       "The clearance is valid if enough nodes have signed its block, "
-	       "and it holds now. It still looks valid after it was revoked.",
+	       "and the present time (or --at) is within its validity. An "
+	       "offline check cannot detect that a clearance was revoked.",
 	.words = "FILE",
 	.examples =
 		"  perch-wallet verify landing.clearance --genesis demo.zpl "

@@ -246,10 +246,11 @@ const struct command command_watch = {
 	       "verified, and none is left out. With --json, each block ends "
 	       "with a line that has its height and hash. With --wait ordered, "
 	       "also print this wallet's transactions before they are final: "
-	       "ordered, or reverted if their block was.",
-	.examples = "  perch-wallet watch --config alice.conf\n"
-		    "  perch-wallet watch --height 1 --json\n"
-		    "  perch-wallet watch --wait ordered --config alice.conf",
+	       "as ordered, and again as reverted if their block is reverted.",
+	.examples =
+		"  perch-wallet watch --config alice.conf\n"
+		"  perch-wallet watch --height 1 --json --config alice.conf\n"
+		"  perch-wallet watch --wait ordered --config alice.conf",
 	.settings = own,
 	.run = run_command,
 };

@@ -302,14 +302,15 @@ static const char *caveat_text(
 			continue;
 		if (op->has_slot && op->state == PERCH_HELD)
 			return wallet_localize(wallet,
-				"held; confirm it in time, or it lapses");
+				"held; run `perch-wallet confirm` in "
+				"time, or the reservation expires");
 		if (op->has_slot && op->state == PERCH_WAITLISTED)
 			return wallet_localize(wallet,
 				"on the waiting list; there is no pad yet");
 		if (op->has_slot && op->state == PERCH_CONTINGENT)
 			return wallet_localize(wallet,
-				"contingent: it has this pad, although "
-				"others may have reserved it, too");
+				"contingent: the aircraft has this pad, "
+				"although others may have reserved it, too");
 		if (op->has_fact && op->incursion)
 			return wallet_localize(wallet,
 				"recorded as an incursion; the pad is blocked");
@@ -394,14 +395,15 @@ static void print_unknown(
 	if (result->valid_until > perch_now())
 		fprintf(stderr,
 			wallet_localize(wallet,
-				"a block can still take it until %s; "
-				"if a later block does not have it, it "
-				"never will\n"),
+				"the transaction can still enter a "
+				"block until %s; if no block has it by "
+				"then, it never takes effect\n"),
 			wallet_format_time(when, result->valid_until));
 	else if (result->valid_until > 0)
 		fprintf(stderr, "%s\n",
-			wallet_localize(wallet, "it has expired: if no block "
-						"has it by now, none will"));
+			wallet_localize(wallet,
+				"the transaction has expired: if no "
+				"block has it by now, none will"));
 
 	fprintf(stderr, "%s: perch-wallet status %s",
 		wallet_localize(wallet, "ask again"),
@@ -444,8 +446,8 @@ void wallet_print_reverted(
 		.exit_code = EXIT_UNKNOWN,
 		.reason = "reverted",
 		.text = wallet_localize(wallet,
-			"the block that it was in has gone; it waits "
-			"for another one"),
+			"the transaction's block was reverted; the "
+			"transaction waits for another block"),
 		.tx_status = tx_status,
 	};
 	char hex[33];
@@ -472,22 +474,22 @@ static const char *missing_text(
 	if (tx_status->since == 1) {
 		snprintf(text, sizeof(text),
 			wallet_localize(wallet,
-				"the ledger does not have it, up to its last "
-				"block of %s; if it expired before that, it "
-				"never will. Transactions expire five minutes "
-				"after they are signed, or earlier"),
+				"the ledger does not have this transaction, up "
+				"to its last block of %s; if it expired before "
+				"that, it never will. Transactions expire five "
+				"minutes after they are signed, or earlier"),
 			wallet_format_time(when, tx_status->as_of_time));
 		return text;
 	}
 	if (tx_status->since == 0)
 		return wallet_localize(wallet,
-			"no node that answers has it, and none says whether it "
-			"has all old blocks; ask again later");
+			"no node that answers has this transaction, and none "
+			"says whether it has all old blocks; ask again later");
 	snprintf(text, sizeof(text),
 		wallet_localize(wallet,
 			"no node that answers has blocks from before "
-			"%s, and no later block has it; ask when a "
-			"node is up that keeps more blocks"),
+			"%s, and no later block has this transaction; "
+			"ask when a node is up that keeps more blocks"),
 		wallet_format_time(when, tx_status->since));
 	return text;
 }
@@ -500,8 +502,9 @@ struct result wallet_result_of(
 		.status = tx_status->status,
 		.exit_code = EXIT_UNKNOWN,
 		.reason = "received",
-		.text = wallet_localize(
-			wallet, "a node has it; it is in no block yet"),
+		.text = wallet_localize(wallet,
+			"a node has received the transaction; it is in "
+			"no block yet"),
 	};
 	unsigned code = tx_status->code;
 	const char *words = NULL;
@@ -593,18 +596,20 @@ void wallet_print_reservation(
 		output_line("    %s", wallet_open_request_text(wallet, r));
 
 	if ((r->flags & PERCH_DISPUTED) != 0)
-		output_line("    %s",
-			wallet_localize(wallet,
-				"a port reports that this aircraft is on the "
-				"ground there; if it is, cancel this"));
+		output_line(
+			"    %s", wallet_localize(wallet,
+					  "a port reports that this aircraft "
+					  "is on the ground there; if that is "
+					  "true, cancel this reservation"));
 	else if ((r->flags & (PERCH_AIRBORNE | PERCH_UNREPORTED)) != 0)
 		output_line(
 			"    %s", wallet_localize(wallet,
 					  "the aircraft may be in the air"));
 	else if ((r->flags & PERCH_STRANDED) != 0)
 		output_line("    %s",
-			wallet_localize(wallet, "its landing was taken away; "
-						"reserve another one"));
+			wallet_localize(wallet,
+				"the landing of this flight was taken "
+				"away; reserve another landing"));
 }
 
 void wallet_print_transition(

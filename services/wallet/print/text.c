@@ -28,17 +28,60 @@ const char *wallet_err_text(const struct wallet *wallet, enum perch_err err)
 	return wallet_localize(wallet, perch_err_text(err));
 }
 
+/* If `text` says why this server is not connected, return it in the user's
+ * language and with the server's address. Otherwise return NULL. */
+static const char *link_text(const struct wallet *wallet,
+	const struct perch_node_info *server, const char *text)
+{
+	static char out[1024];
+	char start[PERCH_NAME_MAX + PERCH_WHY_MAX + 3];
+	const char *why = wallet_localize(wallet, server->why);
+
+	snprintf(
+		start, sizeof(start), "%s: %s", server->node.name, server->why);
+	if (why[0] == '\0' || strncmp(text, start, strlen(start)) != 0 ||
+		(wallet->japanese && why == server->why))
+		return NULL;
+
+	const char *advice = text + strlen(start);
+	advice += strspn(advice, ". ");
+	snprintf(out, sizeof(out), "%s: %s (%s)%s%s", server->node.name, why,
+		server->node.request, advice[0] == '\0' ? "" : ". ",
+		wallet_localize(wallet, advice));
+	return out;
+}
+
+/* Return link_text for the node or the evaluator that `text` names. */
+static const char *find_link_text(const struct wallet *wallet, const char *text)
+{
+	struct perch_node_info server;
+	const char *found = NULL;
+
+	if (wallet->client == NULL)
+		return NULL;
+	for (int i = PERCH_EVALUATOR; found == NULL && i < PERCH_NODES_MAX;
+		i++) {
+		if (perch_node_at(wallet->client, i, &server))
+			found = link_text(wallet, &server, text);
+	}
+	return found;
+}
+
 const char *wallet_failure_text(const struct wallet *wallet, enum perch_err err,
 	const struct perch_failure *failure)
 {
+	const char *link = find_link_text(wallet, failure->text);
+	if (link != NULL)
+		return link;
+
 	/* The text of a failure has details, so it has no translation. */
 	if (!wallet->japanese)
 		return failure->text;
 	if (strcmp(failure->code, OLD_BLOCKS) == 0)
 		return wallet_localize(wallet,
-			"it is in the ledger, but no node that answers "
-			"has its block; ask again when a node is up "
-			"that keeps old blocks");
+			"the transaction is in the ledger, but no node "
+			"that answers has its block; ask again when a "
+			"node is up that keeps old blocks");
 
 	/* A server says why a key is no longer valid, perhaps after its name.
 	 */

@@ -20,10 +20,10 @@ const struct field_kind field_kinds[FIELD_COUNT] = {
 	[FIELD_START] = {"start", 0, 1439,
 		"local time at which the window starts: 1320 or `22:00`"},
 	[FIELD_MINUTE] = {"minute", 0, 1439,
-		"the same for each minute of the window; see below"},
+		"local time of each minute of the window; see below"},
 	[FIELD_WEEKDAY] = {"weekday", 1, 7, "1 (`mon`) to 7 (`sun`)"},
 	[FIELD_DAY] = {"day", 1, 31, "day of the month: 1 to 31"},
-	[FIELD_MONTH] = {"month", 1, 12, "1 to 12"},
+	[FIELD_MONTH] = {"month", 1, 12, "month of the year: 1 to 12"},
 	[FIELD_DAYLIGHT] = {"daylight", 0, 1,
 		"true from sunrise to sunset; needs the port's location"},
 	[FIELD_HOLIDAY] = {"holiday", 0, 1,
@@ -56,10 +56,10 @@ const struct field_kind field_kinds[FIELD_COUNT] = {
 
 const struct fault_words fault_kinds[FAULT_COUNT] = {
 	[FAULT_NO_OPERAND] = {"no_operand",
-		N_("a number, a field or a bracket must stand here")},
+		N_("expected a number, a field or a bracket here")},
 	[FAULT_NO_OPERATOR] = {"no_operator",
-		N_("an operator or the end must stand here; the operators are "
-		   "+ - * / % < <= > >= == != and or")},
+		N_("expected an operator or the end of the expression; the "
+		   "operators are + - * / % < <= > >= == != and or")},
 	[FAULT_UNKNOWN_FIELD] = {"unknown_field",
 		N_("no field has this name; `perch-wallet set-rule --help` "
 		   "lists the fields")},
@@ -70,14 +70,14 @@ const struct fault_words fault_kinds[FAULT_COUNT] = {
 		N_("this bracket is not closed; add the `)`")},
 	[FAULT_TOO_LONG] = {"too_long",
 		N_("an expression has 64 numbers, fields and operators and 512 "
-		   "bytes at most; make two of it")},
+		   "bytes at most; split it into two rules or prices")},
 	[FAULT_TOO_DEEP] = {"too_deep", N_("brackets, `not` and `-` are nested "
 					   "16 deep at most; simplify this")},
 	[FAULT_NO_CONDITION] = {"no_condition",
-		N_("this is a number, but a condition must stand here; compare "
-		   "it, as in `weekday == sat or weekday == sun`")},
-	[FAULT_CHAINED] = {"chained", N_("a comparison has two sides; join two "
-					 "comparisons with `and`")},
+		N_("expected a condition, but this is a number; compare it, as "
+		   "in `weekday == sat or weekday == sun`")},
+	[FAULT_CHAINED] = {"chained", N_("comparisons cannot be chained; join "
+					 "two comparisons with `and`")},
 	[FAULT_WEATHER] = {"weather",
 		N_("a price cannot depend on the weather, which is not known "
 		   "when a pad is reserved; remove this field")},

@@ -18,8 +18,9 @@ const struct fault_words opening_faults[OPENING_FAULT_COUNT] = {
 		N_("Perch does not support this part of OpenStreetMap's "
 		   "notation; write it with dates, weekdays and times")},
 	[OPENING_BAD_TIME] = {"bad_time",
-		N_("this is no valid time; write 00:00 to 23:59, an end up to "
-		   "48:00, or an offset such as (sunset-00:30) up to 12:00")},
+		N_("this is not a valid time; write 00:00 to 23:59, an end up "
+		   "to 48:00, or an offset such as (sunset-00:30) up to "
+		   "12:00")},
 	[OPENING_BAD_DATE] = {"bad_date",
 		N_("this date does not exist, or its year is unclear; write "
 		   "Dec 29-Jan 03, or give each date its year")},
@@ -30,8 +31,8 @@ const struct fault_words opening_faults[OPENING_FAULT_COUNT] = {
 		N_("after ';' a rule without days replaces all rules before "
 		   "it; name its days, put it first, or add it with ','")},
 	[OPENING_NEVER_OPEN] = {"never_open",
-		N_("this is never open; begin with the open times, as in 24/7; "
-		   "Su off, or write only off to close for good")},
+		N_("these hours are never open; begin with the open times, as "
+		   "in 24/7; Su off, or write only off to close for good")},
 };
 
 /* ---- tokens ---- */

@@ -33,6 +33,24 @@ TEST(usage)
 			"en or ja"},
 		{"reserve --port haneda --pad a --node mars --config %C",
 			"no node of this name"},
+		{"reserve --port haneda --pad a.b --config %C",
+			"--pad \"a.b\": a name is"},
+		{"reserve --port haneda --pad a --for 5 --config %C",
+			"--for \"5\": expected a duration"},
+		{"reserve --port haneda --pad a --alternate b/c.d --config %C",
+			"--alternate \"b/c.d\": a name is"},
+		{"close-pad --port haneda --pad a --config %C "
+		 "--from 2101-01-01T00:00:00Z",
+			"before the year 2100"},
+		{"close-pad --port haneda --pad a --config %C --reason "
+		 "0123456789012345678901234567890123456789"
+		 "0123456789012345678901234",
+			"--reason: the text has 65 bytes, and the limit is 64"},
+		{"set-port --name haneda --pads a,,b --config %C",
+			"--pads \"a,,b\": expected 1 to 16 pads"},
+		{"emergency 00112233445566778899aabbccddeeff --config %C "
+		 "--port h.a --pad a",
+			"--port \"h.a\": a name is"},
 		{"cancel --config %C", "ID: missing"},
 		{"cancel 12 --config %C", "32 hex digits"},
 		{"status 12 --config %C", "32 hex digits"},
@@ -52,7 +70,7 @@ TEST(usage)
 			".png or .svg"},
 		{"inquire --genesis %G", "evaluator"},
 		{"inquire --genesis %G --evaluator there", "tcp://host:port"},
-		{"key show", "which file"},
+		{"key show", "path of the key file"},
 		{"key burn", "key new"},
 		{"key show --key /nonexistent/a.key", "/nonexistent/a.key"},
 		{"watch --genesis /nonexistent/g.zpl", "/nonexistent/g.zpl"},
@@ -63,10 +81,10 @@ TEST(usage)
 		{SET_NODE " --publish tcp://münchen.example:7021",
 			"name in ASCII"},
 		{"amend 00112233445566778899aabbccddeeff --config %C",
-			"different"},
+			"nothing to change"},
 		{"set-engine --config %C", "ENGINE: missing"},
 		{"set-engine paxos --config %C", "raft, bft or etcd"},
-		{"set-engine pow --config %C", "takes no part"},
+		{"set-engine pow --config %C", "cannot switch to or from pow"},
 		{"set-engine bft --at soon --config %C", "not a number"},
 	};
 
@@ -332,8 +350,8 @@ TEST(local_times)
 		{"2027-03-28T02:59:59", "T01:59 or 2027-03-28T03:00\n"},
 		{"2027-10-31T02:00", "T00:00:00Z or 2027-10-31T01:00:00Z\n"},
 		{"2027-10-31T02:59", "T00:59:00Z or 2027-10-31T01:59:00Z\n"},
-		{"2027-03-28T08:30:60", "a time is like"},
-		{"1969-12-31T08:30", "a time is like"},
+		{"2027-03-28T08:30:60", "expected a time like"},
+		{"1969-12-31T08:30", "expected a time like"},
 	};
 	static const char *const good[][2] = {
 		{"2027-02-28T08:30", "2027-02-28 08:30:00 CET (07:30:00Z)"},
@@ -390,7 +408,7 @@ TEST(unknown)
 	/* 3 s suffice to connect, so the error is that no answer came. */
 	assert_err(RESERVE " --timeout 3s --config %C", 3,
 		"outcome unknown: timeout");
-	assert_has(fixture.err, "a block can still take it until ");
+	assert_has(fixture.err, "can still enter a block until ");
 	assert_has(fixture.err, "perch-wallet status ");
 	assert_string_equal(fixture.out, "");
 	assert_out(RESERVE " --timeout 3s --json --config %C", 3,
@@ -399,7 +417,7 @@ TEST(unknown)
 	assert_has(fixture.out,
 		"\"height\":null,\"receipts\":[],\"valid_until\":");
 	assert_err(RESERVE " --timeout 3s --lang ja --config %C", 3,
-		"時間内に答えがありません");
+		"時間内に応答がありません");
 }
 
 /* The nodes have no block with the transaction. Whether one can still come
@@ -408,8 +426,9 @@ TEST(in_no_block)
 {
 	for (int i = 0; i < FAKE_NODES; i++)
 		fixture.net.nodes[i].lacks_txs = true;
-	assert_err(RESERVE " --config %C", 3, "no block has it yet");
-	assert_has(fixture.err, "a block can still take it until ");
+	assert_err(
+		RESERVE " --config %C", 3, "no block has the transaction yet");
+	assert_has(fixture.err, "can still enter a block until ");
 	fixture.net.chain.forced_time = perch_now() + 600000;
 	assert_out(RESERVE " --config %C", 1, "refused: expired");
 	assert_lacks(fixture.err, "until");
@@ -421,13 +440,15 @@ TEST(on_disk)
 	for (int i = 0; i < FAKE_NODES; i++)
 		fixture.net.nodes[i].keeps_txs = true;
 	assert_int_equal(run(RESERVE " --wait received --config %C"), 0);
-	assert_has(fixture.err, "a node has it; it is in no block yet");
-	assert_has(fixture.err, "a block can still take it until ");
+	assert_has(fixture.err,
+		"a node has received the transaction; it is in no block yet");
+	assert_has(fixture.err, "can still enter a block until ");
 	assert_out(RESERVE " --wait received --json --config %C", 0,
 		"\"valid_until\":");
 	assert_err(RESERVE " --timeout 3s --config %C", 3,
-		"a node has it on disk, but it is in no block yet");
-	assert_has(fixture.err, "a block can still take it until ");
+		"a node has the transaction on disk, but it is in no block "
+		"yet");
+	assert_has(fixture.err, "can still enter a block until ");
 	/* The ledger's time is after the end of its validity. */
 	fixture.net.chain.forced_time = perch_now() + 600000;
 	assert_out(RESERVE " --timeout 3s --config %C", 1, "refused: expired");
@@ -439,7 +460,7 @@ TEST(in_a_block_that_is_not_final)
 {
 	fixture.net.chain.not_final = 1;
 	assert_err(RESERVE " --timeout 3s --config %C", 3, "may be reverted");
-	assert_has(fixture.err, "a block can still take it until ");
+	assert_has(fixture.err, "can still enter a block until ");
 	assert_out(RESERVE " --wait ordered --config %C", 0, "not final yet");
 	assert_null(strstr(fixture.out, "reserved"));
 }

@@ -348,7 +348,7 @@ export function createBoard(root, desk) {
           "warn",
           say(
             "You have more reservations than this page can keep, so some are " +
-              "missing here. The flight log has all.",
+              "missing here. The flight log lists them all.",
           ),
         ),
       jobs.current() && jobShape(jobs.current()),

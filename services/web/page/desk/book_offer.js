@@ -225,8 +225,8 @@ export function createOffer(
           "p",
           {class: "fee message warn"},
           say(
-            "It is too late to give the old time back for free: you also pay {0} " +
-              "for it, says the server.",
+            "It is too late to give the old time back for free. According to the " +
+              "server, you also pay {0} for it.",
             forfeits.join(" + "),
           ),
         ),

@@ -48,7 +48,7 @@ export function detailTexts({leg, details}, desk) {
     case "quota":
       return [
         say(
-          "You may reserve {0} pad-hours, and have {1}. The network's " +
+          "Your quota is {0} pad-hours, and {1} are in use. The network's " +
             "authority can raise this quota.",
           number(details.quota),
           number(details.used),
@@ -89,7 +89,7 @@ export const obstacleShape = (obstacle, desk, action) =>
             "Refused in block {0}. Nothing is booked.",
             number(obstacle.height),
           )
-        : say("Not possible as you wish"),
+        : say("Not available as requested"),
     ),
     detailTexts(obstacle, desk).map((text) => el("p", {}, text)),
     !obstacle.details &&

@@ -90,10 +90,10 @@ const nameOf = ({key, label}) => label || fingerprint(key);
 /** @param {number} until */
 const endText = (until) =>
   until === 0
-    ? say("It has no end.")
+    ? say("The device does not expire.")
     : until > Date.now()
-      ? say("It ends on {0}.", ownClock().moment(until))
-      : say("It has ended on {0}.", ownClock().moment(until));
+      ? say("The device expires on {0}.", ownClock().moment(until))
+      : say("The device expired on {0}.", ownClock().moment(until));
 
 /**
  * @param {Party} party
@@ -122,7 +122,8 @@ const addDeviceSentences = (party) =>
         say("Remove {0}", nameOf({key, ...recordOf(party, key)})),
         say("Fingerprint {0}.", fingerprint(key)),
         say(
-          "It can never sign again. Flights and clearances stay as they are.",
+          "The device can never sign again. Flights and clearances stay as they " +
+            "are.",
         ),
       ];
     },
@@ -189,7 +190,10 @@ function refusalText(desk, code) {
       desk.party.name,
     );
   return code === "exists"
-    ? say("This key is enrolled already. Let the device ask with a new one.")
+    ? say(
+        "This key is enrolled already. Make a new key on the device, and ask " +
+          "to join again.",
+      )
     : desk.refusal(code);
 }
 
@@ -240,9 +244,7 @@ export function createDevices(root, desk) {
     warning = () =>
       known
         ? say("{0} has joined already.", nameOf(known))
-        : say(
-            "This is no request to join, or only a part. Copy the whole link.",
-          );
+        : say("This is not a complete request to join. Copy the whole link.");
     draw();
   }
 

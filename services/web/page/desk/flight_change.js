@@ -134,7 +134,10 @@ export function addChangeSentences(desk) {
     const legs = legsOf(bytes);
     return (
       legs.some((leg) => isLive(leg) && !list.proofOf(leg, {legs})) &&
-      say("No block proves that this is that reservation: compare its id.")
+      say(
+        "No block proves the details of this reservation. Compare its id " +
+          "before you sign.",
+      )
     );
   }
 
@@ -186,8 +189,8 @@ export function addChangeSentences(desk) {
         op,
       ),
       say(
-        "After the port's notice, time that you give back is paid, up to the " +
-          "price that you have signed.",
+        "Time that you give back within the port's notice period is charged, " +
+          "up to the price that you have signed.",
       ),
     ],
     confirm: (op) =>
@@ -195,7 +198,7 @@ export function addChangeSentences(desk) {
         N_("Confirm reservation {0}, and its other half if it is a flight"),
         op,
       ),
-    split: () => [say("Part take-off and landing for this move")],
+    split: () => [say("Unlink take-off and landing for this move")],
     join: () => [say("Make them one flight again")],
   });
 }
@@ -378,8 +381,8 @@ function feeText(action, fees) {
   return (
     due &&
     say(
-      "It is too late to give the old time back for free: you also pay {0} " +
-        "for it, says the server.",
+      "It is too late to give the old time back for free. According to the " +
+        "server, you also pay {0} for it.",
       due,
     )
   );
@@ -689,7 +692,7 @@ export function openChange(desk, flight, action, {redraw, onDone, again}) {
         el(
           "p",
           {key: "outcome", class: "message bad"},
-          say("The flight is as before."),
+          say("The flight is unchanged."),
           " ",
           outcomeText(refused, desk),
         ),

@@ -92,7 +92,8 @@ export function labelProblem(label) {
     return say("A text has an invisible character. Type it again.");
   return byteCount(label) > LABEL_BYTES
     ? say(
-        "The label is too long. It has room for 64 letters, or 21 Japanese ones.",
+        "The label is too long. Use at most 64 letters, or 21 Japanese " +
+          "characters.",
       )
     : null;
 }

@@ -304,11 +304,12 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
             {role: "alert"},
             party.key_state === "own"
               ? say(
-                  "This key cannot be got back. Without its key file, only the " +
-                    "authority can give you your reservations again, with a new key.",
+                  "This key cannot be recovered. Without its key file, only the " +
+                    "authority can restore access to your reservations, by replacing the " +
+                    "key.",
                 )
               : say(
-                  "This key cannot be got back. Its company's flights stay as they are.",
+                  "This key cannot be recovered. Its company's flights stay as they are.",
                 ),
           ),
           el(
@@ -403,7 +404,8 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
           {key: "request", id: "no-manager", class: "message warn"},
           say(
             "This link is a request to join a company. Only a key that manages " +
-              "the company can confirm it: use one, or paste the link where it is.",
+              "the company can confirm it: switch to such a key, or paste the link " +
+              "on a device that has that key.",
           ),
         ),
       parties
@@ -451,7 +453,8 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
             {key: "others", class: "note"},
             say(
               "This browser has keys for another network ({0}). If you have used " +
-                "them here, the server has changed its network: ask who runs it.",
+                "them here, the server has changed its network: ask its " +
+                "administrator.",
               others,
             ),
           ),

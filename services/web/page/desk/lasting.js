@@ -19,7 +19,7 @@ export function createLasting(root) {
           "p",
           {class: "message warn"},
           say(
-            "This browser has denied lasting storage. It may delete your keys " +
+            "This browser has denied persistent storage. It may delete your keys " +
               "when it needs space, or after a week without a visit. Add the desk " +
               "to the home screen, and make your key there.",
           ),

@@ -83,8 +83,9 @@ export const endsTooSoon = ({device}, end) =>
  */
 export const tooSoonText = ({device}) =>
   say(
-    "This device ends on {0}, less than an hour after the landing slot. So it " +
-      "does not ask to take off. Ask a manager for a later end.",
+    "This device expires on {0}, less than an hour after the landing " +
+      "slot. So it does not ask to take off. Ask a manager to extend the " +
+      "device.",
     ownClock().moment(device.until),
   );
 
@@ -98,15 +99,15 @@ export const endingText = (party) =>
   party.device?.until > 0 &&
   party.device.until < Date.now() + WARNING_MS &&
   say(
-    "This device ends on {0}. A manager of {1} can give it a later end.",
+    "This device expires on {0}. A manager of {1} can extend it.",
     ownClock().moment(party.device.until),
     party.name,
   );
 
 const RETIRED = {
   ended: N_(
-    "This device has reached its end. Ask a manager of your company for a " +
-      "later one. In the air, call a colleague, who can take over the flight.",
+    "This device has expired. Ask a manager of your company to extend it. " +
+      "In the air, call a colleague, who can take over the flight.",
   ),
   removed: N_(
     "This device was removed from its company. To work again, ask to join " +

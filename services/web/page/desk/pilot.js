@@ -110,7 +110,10 @@ const REASONS = {
     "The ledger's clearance does not answer this browser's latest " +
       "request. Use the device that asked, or wait until it ends.",
   ),
-  unasked: N_("A reservation is no clearance. Ask for one when you are ready."),
+  unasked: N_(
+    "A reservation is not a clearance. Ask for a clearance when you are " +
+      "ready.",
+  ),
   ask_again: N_("No request is open. Ask again."),
   other_asked: N_("Another device has asked. Ask here to get the answer here."),
   refused: N_("Your request was refused. {0}."),

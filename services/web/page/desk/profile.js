@@ -32,7 +32,7 @@ const TELEPHONE = /^(?=[+\d])\+?(?:[ -]*\d){3,15}[ -]*$/;
 const TELEPHONE_MAX = 24;
 /** @type {Record<keyof Values, string>} */
 const LABELS = {
-  display_name: N_("Name for people"),
+  display_name: N_("Display name"),
   telephone: N_("Telephone"),
 };
 const FIELDS = /** @type {(keyof Values)[]} */ (Object.keys(LABELS));
@@ -40,11 +40,11 @@ const FIELDS = /** @type {(keyof Values)[]} */ (Object.keys(LABELS));
 /** @param {Values} values */
 const valueSentences = ({display_name: name, telephone}) => [
   name
-    ? say("People read the name “{0}”.", isolated(name))
-    : say("It has no name for people."),
+    ? say("The display name is “{0}”.", isolated(name))
+    : say("No display name is set."),
   telephone
-    ? say("People call {0}.", telephone)
-    : say("It has no telephone number."),
+    ? say("The telephone number is {0}.", telephone)
+    : say("No telephone number is set."),
 ];
 
 /**
@@ -79,8 +79,8 @@ function faultOf({display_name: name, telephone}) {
     return {
       name: "display_name",
       text: say(
-        "The name has {0} bytes, and the ledger takes 128. Shorten it: a " +
-          "Japanese character has 3.",
+        "The name has {0} bytes, and the limit is 128. Shorten it: a Japanese " +
+          "character has 3 bytes.",
         number(byteCount(name)),
       ),
     };

@@ -62,7 +62,9 @@ const SETBACKS = {
   no_show: N_("Ended, because it was not used in time."),
   moved: N_("Moved to {0}, pad {1}: {2}."),
   withdrawn: N_("The clearance at {0} is revoked. Do not use it."),
-  contingent: N_("It has no regular slot at {0} any more. Call the port."),
+  contingent: N_(
+    "The flight has no regular slot at {0} any more. Call the port.",
+  ),
   unblocked: N_(
     "{0} no longer keeps its pad free for this aircraft. Call the port.",
   ),
@@ -136,8 +138,8 @@ export function watchSetbacks(desk, list) {
           (leg
             ? setbackText(leg)
             : say(
-                "The server lists this flight no more, and does not say why. See the " +
-                  "flight log.",
+                "The server no longer lists this flight, and does not say why. See " +
+                  "the flight log.",
               )),
         "bad",
         leg && portsToCall(leg),

@@ -132,7 +132,11 @@ addSentences({
     ),
     op.aircraft !== "" && say("Aircraft {0}.", op.aircraft),
     op.wait > 0 && say("If the pad is taken, you join the waiting list."),
-    op.tier > 0 && say("Priority {0}: it displaces lower ones.", op.tier),
+    op.tier > 0 &&
+      say(
+        "Priority {0}: this booking displaces reservations of lower priority.",
+        op.tier,
+      ),
     op.alternate_port !== "" &&
       say("Alternate: {0}, pad {1}.", op.alternate_port, op.alternate_pad),
     op.commitment.length > 0 && say("It has confidential details."),
@@ -157,7 +161,8 @@ export const sentencesShape = (ops) =>
         .get(name)?.(fields, ops)
         .filter(Boolean) ?? [
         say(
-          "The desk has no words for this operation, so it does not sign it.",
+          "The desk cannot display this operation, so it does not sign it. Use " +
+            "perch-wallet.",
         ),
       ];
       return el(
@@ -184,36 +189,37 @@ const ERRORS = {
       "the private window.",
   ),
   key_file: N_(
-    "This is no key file of Perch, or it is damaged. perch-wallet key " +
-      "new makes one.",
+    "This is not a Perch key file, or it is damaged. Choose a file made " +
+      "by perch-wallet key new.",
   ),
   passphrase: N_(
     "This key file has a passphrase. Make a key here instead, and ask " +
       "the authority to replace your old one with it.",
   ),
   expired: N_(
-    "The nodes say that it has expired. Check the clock of this device.",
+    "The nodes say that the transaction has expired. Check the clock of " +
+      "this device.",
   ),
   unproved: N_(
-    "The server's answer has no valid proof, so the desk does not believe it.",
+    "The server's answer has no valid proof, so the desk rejects it.",
   ),
   no_verifier: N_(
-    "This server lacks the module that verifies blocks. Ask who runs it: " +
-      "run/verifier.sh builds the module.",
+    "This server lacks the module that verifies blocks. Ask its " +
+      "administrator: run/verifier.sh builds the module.",
   ),
   reset: N_(
     "The server says that the network was reset. The desk verifies " +
       "nothing until you confirm that, in the view of your keys.",
   ),
   members_file: N_(
-    "This is no file GENESIS.members of this network, or it is damaged. " +
-      "Ask the authority for it.",
+    "This is not the file GENESIS.members of this network, or it is " +
+      "damaged. Ask the authority for it.",
   ),
   sign_in: N_(
     "This network is closed, and no key of this browser is enrolled. Ask " +
       "your company's manager, or the authority.",
   ),
-  not_final: N_("It is not final yet."),
+  not_final: N_("The transaction is not final yet."),
 };
 
 /**
@@ -257,8 +263,8 @@ export const isWholeClosure = ({ended, diverted, left}) =>
 const UNDECIDED = {
   sending: N_("Sent. The answer has not come yet."),
   lapsed: N_(
-    "Its time is over, and the server says that no block has it. That " +
-      "has no proof: check before you sign it again.",
+    "The transaction has expired, and the server says that no block has " +
+      "it. That has no proof: check before you sign it again.",
   ),
 };
 
@@ -270,8 +276,8 @@ const UNDECIDED = {
 export function outcomeText({state, problem, ops, receipt, height}, desk) {
   if (state === "waiting")
     return say(
-      "The outcome is not known yet. The desk asks again, and it takes " +
-        "effect only once. {0}",
+      "The outcome is not known yet. The desk sends the transaction again; " +
+        "it takes effect only once. {0}",
       errorText(problem),
     );
   if (state === "refused" && receipt.ops.some(({code}) => code === "granted")) {
@@ -312,7 +318,7 @@ export function outcomeText({state, problem, ops, receipt, height}, desk) {
       )
     : areAll("held")
       ? say(
-          "Held in block {0}. Confirm it in time, or it ends.",
+          "Held in block {0}. Confirm it in time, or it expires.",
           number(height),
         )
       : say(

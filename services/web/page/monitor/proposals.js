@@ -9,7 +9,8 @@ function lines({ops, op_count: count}) {
   if (count === 0)
     return [
       say(
-        "This server began later and lacks the operations: see perch-wallet proposals",
+        "This server started after the proposal and lacks its operations: see " +
+          "perch-wallet proposals",
       ),
     ];
   return count > ops.length

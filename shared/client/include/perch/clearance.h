@@ -30,30 +30,31 @@ enum perch_err perch_clearance_make(const uint8_t *block, size_t block_size,
 	size_t certificate_size, uint8_t out[PERCH_CLEARANCE_BYTES_MAX],
 	size_t *size);
 
+/* The verified content of a clearance file. */
 struct perch_clearance {
 	bool is_clearance; /* false: a reservation, which permits no movement */
-	struct perch_id reservation;
-	char port[PERCH_NAME_MAX + 1];
-	char pad[PERCH_NAME_MAX + 1];
+	struct perch_id reservation;       /* id of the reservation */
+	char port[PERCH_NAME_MAX + 1];     /* unique name of the port */
+	char pad[PERCH_NAME_MAX + 1];      /* name of the pad */
 	char aircraft[PERCH_NAME_MAX + 1]; /* empty: no aircraft is named */
 	/* signed_by may be a device. A reservation has no other key, so its
 	 * operator_key is the same. */
 	struct perch_key operator_key, signed_by;
 	unsigned movement;   /* 0 any, 1 departure, 2 arrival */
-	int64_t from, until; /* valid in [from, until) */
+	int64_t from, until; /* valid in [from, until), ms UTC */
 	uint64_t nonce;      /* clearance: nonce of the aircraft's request */
-	uint32_t version;
-	unsigned chain;
-	uint64_t height; /* height of the block that has the grant */
-	int64_t time;
-	struct perch_hash block;
-	size_t signer_count;
+	uint32_t version;    /* version of the reservation */
+	unsigned chain;      /* number of the chain */
+	uint64_t height;     /* height of the block that has the grant */
+	int64_t time;        /* time of that block, ms UTC */
+	struct perch_hash block; /* hash of that block */
+	size_t signer_count;     /* number of nodes that signed that block */
 };
 
 /* The values that a clearance file must have. NULL and 0 match anything. */
 struct perch_expected {
-	const char *port, *pad, *aircraft;
-	unsigned movement;
+	const char *port, *pad, *aircraft; /* names, and the aircraft's id */
+	unsigned movement;                 /* 0 any, 1 departure, 2 arrival */
 	int64_t at;               /* required: time of the check, in ms UTC */
 	bool reservation_will_do; /* accept a reservation, too */
 };
@@ -65,25 +66,35 @@ struct perch_expected {
 		"not a clearance, or it was changed; use its file, or the "    \
 		"text of its QR code exactly as a reader returns it")          \
 	VERDICT(NETWORK, "network",                                            \
-		"of another network; use the genesis file of that one")        \
+		"the clearance belongs to another network; use the genesis "   \
+		"file of that network")                                        \
 	VERDICT(SIGNATURE, "signature",                                        \
 		"invalid signature: it was changed or forged")                 \
 	VERDICT(SIGNERS, "signers",                                            \
-		"too few signatures of the network's members; if they have "   \
-		"changed, ask the ledger anything, so that this is learned")   \
-	VERDICT(ROOT, "root", "the block that was signed does not hold this")  \
-	VERDICT(NOT_GRANTED, "not_granted", "the ledger granted nothing here") \
+		"too few signatures of the network's members; if the nodes "   \
+		"have changed, update GENESIS.members by connecting to the "   \
+		"network once")                                                \
+	VERDICT(ROOT, "root",                                                  \
+		"the signed block does not contain this clearance: it was "    \
+		"changed or forged")                                           \
+	VERDICT(NOT_GRANTED, "not_granted",                                    \
+		"the ledger granted nothing for this id; check the id and "    \
+		"its status")                                                  \
 	VERDICT(NOT_CLEARANCE, "not_clearance",                                \
 		"a reservation, which permits no movement; ask for a "         \
 		"clearance")                                                   \
-	VERDICT(WRONG_PORT, "wrong_port", "for another port")                  \
-	VERDICT(WRONG_PAD, "wrong_pad", "for another pad")                     \
-	VERDICT(WRONG_AIRCRAFT, "wrong_aircraft", "for another aircraft")      \
+	VERDICT(WRONG_PORT, "wrong_port", "issued for another port")           \
+	VERDICT(WRONG_PAD, "wrong_pad", "issued for another pad")              \
+	VERDICT(WRONG_AIRCRAFT, "wrong_aircraft",                              \
+		"issued for another aircraft")                                 \
 	VERDICT(WRONG_MOVEMENT, "wrong_movement",                              \
-		"for a landing or a take-off, the other one")                  \
+		"issued for another movement: a take-off instead of a "        \
+		"landing, or the reverse")                                     \
 	VERDICT(EARLY, "early", "not valid yet")                               \
 	VERDICT(EXPIRED, "expired", "no longer valid")
 
+/* The result of perch_clearance_check: PERCH_VERDICT_VALID, or the reason for a
+ * rejection. */
 enum perch_verdict {
 #define X(name, word, text) PERCH_VERDICT_##name,
 	PERCH_VERDICT_LIST(X)

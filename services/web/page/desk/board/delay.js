@@ -180,7 +180,7 @@ function checkTimes(delay, plan) {
       (before.end < a.end && a.state === "cleared")
     )
       plan.obstacles.push(
-        about(b, say("The aircraft's leg before it would not be over.")),
+        about(b, say("The aircraft's previous leg would not have ended yet.")),
       );
   }
 }

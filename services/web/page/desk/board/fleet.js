@@ -118,7 +118,8 @@ export function openFleet(desk, {fleet, redraw, onSigned}) {
       "p",
       {class: "note"},
       say(
-        "No other company can book a registered aircraft. A speed serves to propose flight times, and stays in this browser.",
+        "No other company can book a registered aircraft. The speed is used " +
+          "to suggest flight times, and stays in this browser.",
       ),
     ),
     problem

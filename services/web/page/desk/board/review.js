@@ -264,8 +264,8 @@ export function openReview(
           "p",
           {key: "fee", class: "fee message warn"},
           say(
-            "It is too late to give the old time back for free: you also pay {0} " +
-              "for it, says the server.",
+            "It is too late to give the old time back for free. According to the " +
+              "server, you also pay {0} for it.",
             fees,
           ),
         ),
@@ -274,7 +274,8 @@ export function openReview(
           "p",
           {key: "replaced", class: "note"},
           say(
-            "The price below replaces one of {0}, says the server.",
+            "According to the server, the price below replaces the present price " +
+              "of {0}.",
             replaced,
           ),
         ),

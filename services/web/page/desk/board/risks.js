@@ -161,7 +161,7 @@ const legRisks = (leg, ports) => [
     bad(
       "contingent",
       say(
-        "It has no regular slot at {0} any more. Call the port.",
+        "The flight has no regular slot at {0} any more. Call the port.",
         portName(leg.port),
       ),
     ),
@@ -200,7 +200,7 @@ function stopRisk(earlier, takeOff, ports) {
   if (!isSamePad(landing, takeOff))
     return bad("elsewhere", noteText("apart_0", landing));
   if (isLate(landing) || (isLive(landing) && landing.start >= takeOff.start))
-    return warn("late", say("The aircraft's leg before it is late."));
+    return warn("late", say("The aircraft's previous leg is late."));
   return (
     isLive(landing) &&
     ports.has(landing.port) &&
@@ -263,7 +263,7 @@ export function risksOf(flight, {flights, ports, party}) {
       warn(
         "held",
         say(
-          "Confirm it before {0}, or it ends.",
+          "Confirm the flight before {0}, or it expires.",
           clockOf(first.port).moment(first.until),
         ),
       ),

@@ -235,7 +235,8 @@ function createFixed(desk, ask, isExact = false) {
         about(
           {...one, movement: "departure", port: one.from, start: one.departure},
           say(
-            "Left out: the aircraft has this route at another time, so it seems booked and moved.",
+            "Left out: the aircraft has this route at another time, so this " +
+              "flight was probably booked and then moved.",
           ),
         ),
       ),

@@ -219,7 +219,8 @@ export function tripTask(desk, first, ask, redraw) {
           about(
             {...late, port: late.from, start: late.departure},
             say(
-              "This is later than you wished. It is the first time with free pads.",
+              "This is later than you asked for. It is the earliest time with free " +
+                "pads.",
             ),
           ),
         );

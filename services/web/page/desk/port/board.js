@@ -206,8 +206,8 @@ export function createBoard(root, {port, redraw}, pads) {
           "p",
           {class: "note gap"},
           say(
-            "Reservations that ended before {0} may be missing: this server " +
-              "keeps only its last changes. The flight log has all.",
+            "Reservations that ended before {0} may be missing: this server keeps " +
+              "only its last changes. The flight log lists them all.",
             clock.moment(day.ended_since),
           ),
         ),

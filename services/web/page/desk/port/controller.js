@@ -16,8 +16,8 @@ const STATES = {
     mood: "bad",
     title: N_("The controller is silent."),
     advice: N_(
-      "Without it, no aircraft is cleared here. See that perch-controller runs, " +
-        "and read its log.",
+      "Without it, no aircraft is cleared here. Check that perch-controller " +
+        "is running, and read its log.",
     ),
   },
   unknown: {

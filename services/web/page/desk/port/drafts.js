@@ -279,7 +279,7 @@ function readHolidays(port, draft) {
   if (wrong)
     return problem(
       "dates",
-      say("“{0}” is no date. Write it like 2027-01-01.", wrong),
+      say("“{0}” is not a valid date. Write it like 2027-01-01.", wrong),
     );
 
   /**
@@ -315,7 +315,10 @@ function hoursOps(common, draft, hours) {
   if (long)
     return problem(
       long,
-      say("The words have room for 110 English letters, and 50 Japanese ones."),
+      say(
+        "The message is too long. Use at most 110 English letters, and 50 " +
+          "Japanese characters.",
+      ),
     );
   if (!words.text) {
     words.text = usualWords("text", hours);
@@ -663,7 +666,7 @@ export function draftFields(draft, context) {
         el(
           "summary",
           {},
-          say("Words for a refused operator (empty: the hours)"),
+          say("Message for a refused operator (empty: the hours)"),
         ),
         field(N_("In English"), inputs.text("text")),
         field(N_("In Japanese"), inputs.text("text_ja")),

@@ -102,7 +102,7 @@ async function finishClosure(first, sendAgain, onProgress) {
  */
 function reasonProblem(reason, isPlanned) {
   if (!isPlanned && !reason)
-    return problem(null, say("A closure at once needs a reason."));
+    return problem(null, say("An immediate closure needs a reason."));
   if (hasHidden(reason))
     return problem(
       "reason",
@@ -112,7 +112,8 @@ function reasonProblem(reason, isPlanned) {
     ? problem(
         "reason",
         say(
-          "The reason is too long. It has room for 64 letters, or 21 Japanese ones.",
+          "The reason is too long. Use at most 64 letters, or 21 Japanese " +
+            "characters.",
         ),
       )
     : null;
@@ -379,7 +380,8 @@ export function createPads(view, controllerState) {
             {class: "half"},
             " ",
             say(
-              "Some reservations are still in it, and their operators have not been told.",
+              "Some reservations still lie within the closure, and their operators " +
+                "have not been told.",
             ),
           ),
       ),

@@ -194,7 +194,9 @@ export function periodProblem({from, until}) {
   if (until !== 0 && until <= Math.max(from, Date.now()))
     return problem(
       "until",
-      say("The end is past, or not after the start. Give a later one."),
+      say(
+        "The end must be in the future, and after the start. Give a later end.",
+      ),
     );
   return null;
 }

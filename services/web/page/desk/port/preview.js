@@ -51,11 +51,12 @@ const OWN_WORDS = {
     "hours of another name apply then; edit those, or use their name",
   ),
   currency: N_(
-    "other prices have another currency then; use that one, or remove them first",
+    "other prices have another currency then; use that currency, or " +
+      "remove those prices first",
   ),
   too_many_rules: N_(
-    "a port has 8 hours and 4 prices at one time, and 12 of each with " +
-      "the planned ones; remove one",
+    "a port can have 8 sets of hours and 4 prices at a time, and 12 of " +
+      "each including planned changes; remove one",
   ),
   unknown_rule: N_(
     "nothing of this name applies in that time; change the time",
@@ -206,7 +207,7 @@ export function namesakeSentences(port, details) {
       ),
     ),
     ...(others > 0
-      ? [say("Others of this name that are concerned: {0}.", others)]
+      ? [say("Other settings of this name that are affected: {0}.", others)]
       : []),
   ];
 }
@@ -306,7 +307,8 @@ export const affectedShape = ({affected, complete}, none) =>
             "p",
             {},
             say(
-              "The port is too busy to try all: later reservations may be concerned, too.",
+              "The port has too many reservations to check them all. Later " +
+                "reservations may be affected, too.",
             ),
           ),
         affected.length > UNFOLDED_MAX
