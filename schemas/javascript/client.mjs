@@ -530,7 +530,8 @@ export class Client {
     if (quote && quote.price > (quote.currency === currency ? price_max : 0))
       throw new Refused(
         "price",
-        "the turnaround costs more than " + "turnaroundPriceMax; raise that",
+        "the turnaround costs more than " +
+          "turnaroundPriceMax; raise that limit",
         quote,
         2,
       );
@@ -570,7 +571,7 @@ export class Client {
   #needKey() {
     must(
       this.#canSign,
-      "this is signed; give Client the wallet's key file " +
+      "this call needs a key; give Client the wallet's key file " +
         "(perch-wallet key new)",
     );
   }
@@ -578,7 +579,7 @@ export class Client {
   #needEvaluator() {
     must(
       this.#evaluator,
-      "this needs an evaluator, and a genesis has no " +
+      "this call needs an evaluator, and a genesis has no " +
         'address of one; give Client { evaluator: "KEY@tcp://host:port" }, ' +
         "as in the wallet's settings",
     );

@@ -65,7 +65,7 @@ export function readRequest(text) {
     };
   } catch {
     throw new RangeError(
-      "request: this is no join request; copy all of it again",
+      "request: this is not a complete join request; copy all of it again",
     );
   }
 }

@@ -278,7 +278,10 @@ export class Evaluator {
       );
       entries.push(...page.transitions);
       if (entries.length === 0)
-        throw new Refused("not_found", "the evaluator has no such reservation");
+        throw new Refused(
+          "not_found",
+          "the evaluator has no such reservation; check the id",
+        );
       if (!page.more) return entries;
     }
   }

@@ -73,7 +73,7 @@ function genesisOf(path, data) {
   const [engine = "raft"] = tree.get("chains")?.values() ?? [];
   must(
     engines.includes(engine),
-    `chains: this client lacks the engine ${engine}`,
+    `chains: this client lacks the engine ${engine}; update the package`,
   );
 
   /** @type {Server[]} */

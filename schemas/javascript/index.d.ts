@@ -3,159 +3,206 @@
 /** The fields of a message of schemas/messages.md. Its times are milliseconds. */
 export type Fields = Record<string, any>;
 
-/** A port's quote, or the most that you agree to pay, in whole units of `currency`. */
+/** A port's quote, or the most that you agree to pay. */
 export interface Price {
-  /** For the slot. */
+  /** The price of the slot, in whole units of `currency`. */
   amount: number;
+  /** The unit of the amounts, such as "JPY" or "EUR-cent". */
   currency: string;
-  /** For each hour of overstay. */
+  /** The price of each hour of overstay, in whole units of `currency`. */
   hourly?: number;
-  /** Cancelling is free until so long before the start. */
+  /** The notice period in milliseconds: cancelling is free until this long before the start. */
   noticeMs?: number;
 }
 
+/** A pad and a time window. */
 export interface Slot {
+  /** The name of the pad. */
   pad: string;
+  /** The start of the window, inclusive. */
   start: Date;
+  /** The end of the window, exclusive. */
   end: Date;
 }
 
-/** A reservation that is in the way. */
+/** A reservation that is in the way of a refused booking. */
 export interface Conflict extends Slot {
+  /** The id of the reservation: 32 hex digits. */
   id: string;
-  /** A name, or empty if the reservation is confidential. */
+  /** The operator's unique name, or empty if the reservation is confidential. */
   operator: string;
 }
 
+/** The right to a slot. A reservation is not a clearance, and permits no movement. */
 export interface Reservation extends Slot {
+  /** The id of the reservation: 32 hex digits. */
   id: string;
+  /** The unique name of the port. */
   port: string;
-  /** A word of `states`. Only "confirmed" is firm: "held" ends unless you confirm it. */
+  /** The state. Only "confirmed" is firm: a "held" reservation expires unless you confirm it. */
   state: string;
-  /** A key. */
+  /** The operator's public key: 64 hex digits. */
   operator: string;
-  /** For the slot, in `currency`. */
+  /** The price of the slot, in whole units of `currency`. */
   price: number;
+  /** The unit of `price`, such as "JPY". It may be empty if the slot is free. */
   currency: string;
-  /** The time of an open request for a clearance. */
+  /** The time of the open request for a clearance, if there is such a request. */
   asked?: Date | null;
-  /** The aircraft may rest on the pad beyond the window. */
+  /** True if the aircraft is parked, and may stay on the pad beyond the window. */
   parked?: boolean;
 }
 
-/** An event of changes(). It never permits a movement. */
+/** An event of Client.changes(). It never permits a movement. */
 export interface Change extends Slot {
+  /** The height of the block with the change. Pass it to changes() to resume. */
   height: number;
+  /** The time of that block. */
   time: Date;
-  /** The reservation has a new state or window, or its operator asks for a clearance with this `nonce`. */
+  /** "changed" for a new state or window, or "requested" for a request for a clearance. */
   kind: "changed" | "requested";
-  /** An id. */
+  /** The id of the reservation: 32 hex digits. */
   reservation: string;
-  /** A word of `states`, such as "preempted", "revoked" or "expired". */
+  /** The state after the change, such as "preempted", "revoked" or "expired". */
   state: string;
+  /** The unique name of the port. */
   port: string;
-  /** The operation, such as "reserve" for a displacement; or "time". */
+  /** The operation that made the change, such as "reserve", or "time" for a deadline. */
   cause: string;
+  /** The operator's public key: 64 hex digits. */
   operator: string;
+  /** The id of the aircraft, or empty if the reservation names none. */
   aircraft: string;
+  /** "departure", "arrival" or "any". */
   movement: "departure" | "arrival" | "any";
+  /** The number that identifies the request for a clearance. */
   nonce: number;
-  /** A proved timetable of this or a later block has this state and window, has this request open, or lacks this ended reservation, which was proved to be live at this port before. */
+  /** True if a proved timetable of this or a later block confirms the event: it has this state and window, has this request open, or lacks this ended reservation, which was proved to be live at this port before. */
   proved: boolean;
 }
 
-/** The last request for a clearance. It never permits a movement. */
+/** The status of the last request for a clearance. It never permits a movement. */
 export interface RequestStatus {
+  /** "none" if no clearance was requested, otherwise "open" or "closed". */
   state: "none" | "open" | "closed";
-  /**
-   * Open: "waiting", or the ledger's refusal of the port's `clear`.
-   * Closed: "cleared", "aborted", "moved", "movement", "contingent" or "ended".
-   */
+  /** The reason for the state. Open: "waiting", or the ledger's refusal of the port's `clear`. Closed: "cleared", "aborted", "moved", "movement", "contingent" or "ended". Without a request: "none". */
   code: string;
+  /** An English sentence that explains `code`. */
   text: string;
 }
 
+/** The option that limits how long a transaction stays valid. */
 export interface Validity {
-  /** The transaction expires if no block has it by then: by default a minute. Up to 4 minutes. */
+  /** The transaction expires unless it is in a block within this many milliseconds: 60,000 by default, and 240,000 at most. */
   validMs?: number;
 }
 
+/** A take-off and its landing, which were granted together. */
 export interface Flight {
+  /** The reservation of the take-off. */
   departure: Reservation;
+  /** The reservation of the landing. */
   arrival: Reservation;
 }
 
-/** A port in a window, after the block `height`. */
+/** The free pads and the reservations of a port in a time window. */
 export interface Inquiry {
-  /** Pads that are open, with no reservation in the way. The port's hours and rules can still refuse them. */
+  /** The pads that are open and have no reservation in the way. The port's hours and rules can still refuse a booking. */
   free: string[];
-  /** Without those on the waiting list. */
+  /** The reservations in the window, without those on the waiting list. */
   reservations: Reservation[];
+  /** The height of the block as of which the answer is proved. */
   height: number;
 }
 
-/** An operation and its result. */
+/** An operation of a transaction, and its result. */
 export interface Operation {
+  /** The name of the operation, such as "reserve". */
   name: string;
+  /** The signed fields, as in schemas/messages.md. Times are milliseconds since 1970, UTC. */
   fields: Fields;
-  /** "granted", or the word of a refusal. */
+  /** "granted", or the code of a refusal, such as "slot_taken". */
   code: string;
+  /** The details of the receipt, as in schemas/messages.md. */
   details: Fields;
-  /** The reservation that it has made, changed or cancelled. */
+  /** The id of the reservation that the operation has made, changed or cancelled. */
   reservationId: string;
-  /** The reservation that it has made. */
+  /** The new reservation, if the operation has made one. */
   reservation: Reservation | null;
 }
 
+/** Operations that were signed together, and their results. */
 export interface Transaction {
+  /** The id that the signer chose: 32 hex digits. */
   id: string;
+  /** The hash of the transaction: 64 hex digits. */
   hash: string;
+  /** The signer's public key: 64 hex digits. */
   wallet: string;
-  /** If this is not "granted", no operation ran, and each has this code. */
+  /** If this is not "granted", no operation ran, and each operation has this code. */
   code: string;
+  /** The operations, in the signed order. */
   operations: Operation[];
 }
 
+/** A final block that the client has verified. */
 export interface Block {
+  /** The number of the block. The first block has the height 1. */
   height: number;
+  /** The hash of the block: 64 hex digits. */
   hash: string;
+  /** The hash of the previous block. */
   parent: string;
+  /** The ledger's time in this block. */
   time: Date;
+  /** The public key of the node that made the block. */
   proposer: string;
+  /** The transactions in the order of execution, including refused transactions. */
   transactions: Transaction[];
 }
 
+/** A key that signs for a company, or did so earlier. */
 export interface Device {
+  /** The device's public key: 64 hex digits. */
   key: string;
-  /** "replaced" is an earlier key of the company itself. */
+  /** "manage", "book", "fly", "control" or "removed". An earlier key of the company itself is "replaced". */
   role: "manage" | "book" | "fly" | "control" | "removed" | "replaced";
+  /** The name of the device. The whole network can read it. */
   label: string;
-  /** When it was added or changed. */
+  /** When the device was added or last changed. */
   since: Date | null;
-  /** When it ends, or was removed. */
+  /** When the device expires or was removed. A device without this time does not expire. */
   until: Date | null;
 }
 
+/** The option that makes a call safe to repeat after a crash. */
 export interface Signing {
   /** The signed bytes are stored here before they are sent. If the file exists, its bytes are sent again, and take effect only once. */
   file?: string;
 }
 
+/** The pad and the start of a take-off or a landing, and a price limit. */
 export interface Place {
+  /** The unique name of the port. */
   port: string;
+  /** The name of the pad. */
   pad: string;
+  /** The start of the window. */
   start: Date;
-  /** Without it, the slot must cost nothing. */
+  /** The most that you agree to pay. Without it, a slot with a price is refused with the code "price" and a quote. */
   priceMax?: Price | null;
 }
 
 /**
+ * A client of a Perch network.
+ *
  * Calls that sign resolve when a certified block has the transaction. They throw
  * Refused if it has no effect, and OutcomeUnknown if that is not known in time.
  * Many calls can wait at the same time, and take effect in any order. Bookings of
  * one turn of the event loop share signatures and messages.
  */
 export class Client {
+  /** Create a client of the network that the file at the path `genesis` defines. Call close() when you are done. */
   constructor(
     genesis: string,
     options?: {
@@ -163,15 +210,15 @@ export class Client {
       key?: string;
       /** KEY@tcp://host:port, for inquire(), reservation() and changes(). A genesis has no such address. For failover, give an array, or several with commas. */
       evaluator?: string | string[];
-      /** Then a call throws NoAnswer; a minute by default. A stream waits for ever, and emits a PerchWarning with the cause. */
+      /** The time limit of a call in milliseconds, 60,000 by default. The call then throws NoAnswer. A stream waits for ever, and emits a PerchWarning with the cause. */
       timeoutMs?: number;
     },
   );
 
-  /** The public key of this client. */
+  /** The public key of this client: 64 hex digits. */
   readonly key: string;
 
-  /** Reserve a pad. */
+  /** Reserve a pad from `start` to `end`, and return the reservation. Throws Refused, for example "slot_taken" with the next `free` slots, or "price" with a `quote` if the slot costs more than `priceMax`. */
   reserve(
     slot: Place & Signing & {end: Date; aircraft?: string},
   ): Promise<Reservation>;
@@ -206,7 +253,7 @@ export class Client {
     options?: Validity & {now?: boolean; aircraft?: string},
   ): Promise<void>;
 
-  /** Return what became of the last request for a clearance. An open request and its refusal are proved; the rest is the evaluator's word. */
+  /** Return what became of the last request for a clearance. An open request and its refusal are proved; the rest comes from the evaluator without proof. */
   requestStatus(reservation: Reservation | string): Promise<RequestStatus>;
 
   /**
@@ -215,13 +262,13 @@ export class Client {
    */
   abort(reservation: Reservation | string): Promise<{mayStart: boolean}>;
 
-  /** Give up the landing of an aircraft that is on the ground elsewhere. */
+  /** Give up the landing of an aircraft that is on the ground elsewhere. Never call this while the aircraft flies: it loses its landing slot. */
   endFlight(landing: Reservation | string): Promise<void>;
 
   /** Report, with the port's key, that you see this pad empty now. */
   vacated(place: {port: string; pad: string}): Promise<void>;
 
-  /** Report, with the port's key, that an aircraft is at home on this pad. */
+  /** Report, with the port's key, that an aircraft is parked on this pad. */
   parked(place: {port: string; pad: string; aircraft: string}): Promise<void>;
 
   /** Return this key's request to become a device of the company with this unique name. It has no secret, and nothing is sent. The whole network can read the label. */
@@ -237,10 +284,10 @@ export class Client {
     },
   ): Promise<string>;
 
-  /** End a device at once. Its reservations and clearances stay. */
+  /** Remove the device with this public key at once. Its reservations and clearances stay. */
   removeDevice(key: string): Promise<void>;
 
-  /** Return the devices of this key's company, also removed ones. This is the evaluator's word. */
+  /** Return the devices of this key's company, also removed ones. The list comes from the evaluator, without proof. */
   devices(): Promise<Device[]>;
 
   /** Sign any operations of schemas/messages.md, as [NAME, fields] for op_NAME. All take effect, or none. */
@@ -254,20 +301,20 @@ export class Client {
 
   /**
    * Return a port's free pads and reservations in a window. The answer is proved, and includes all that was final before this call.
-   * Only Refused ("not_found": there is no such port) is the evaluator's word.
+   * Only Refused ("not_found": there is no such port) comes from the evaluator without proof.
    */
   inquire(window: {port: string; start: Date; end: Date}): Promise<Inquiry>;
 
   /**
    * Return a reservation after all that was final before this call. A live one is proved. For any other, it is proved that its ports
-   * do not have it. Its state, and Refused ("not_found"), are then the evaluator's word.
+   * do not have it. Its state, and Refused ("not_found"), then come from the evaluator without proof.
    */
   reservation(reservation: Reservation | string): Promise<Reservation>;
 
   /**
    * Return a stream of the changes and requests of reservations, in order, until close(): those at a port, of the company with this key,
    * or by default of your own. It begins at "now", which is fixed when the promise resolves. To resume, give the height of the last event:
-   * that block's events come again. Unproved: each evaluator contradicts a proof.
+   * that block's events come again. Throws Unproved if every evaluator contradicts a proof.
    */
   changes(options?: {
     port?: string;
@@ -284,14 +331,14 @@ export class Client {
     parent?: string;
   }): AsyncGenerator<Block, void>;
 
-  /** Send the request NAME_query of schemas/messages.md. The answer is one server's word, and is not verified. Only "tx" is confirmed, by more than max-faulty voters. */
+  /** Send the request NAME_query of schemas/messages.md. The answer comes from a single server, and is not verified. Only "tx" is confirmed, by more than max-faulty voters. */
   ask(name: string, fields?: Fields): Promise<Fields>;
 
   /** Close the connections, which keep Node.js running. Streams end, and other calls throw NoAnswer. */
   close(): void;
 }
 
-/** The base of the errors below. A wrong argument is a TypeError or a RangeError. */
+/** The base class of this package's errors. A wrong argument is a TypeError or a RangeError. */
 export class PerchError extends Error {}
 
 /** The network has refused. A refused transaction has had no effect. */
@@ -302,6 +349,7 @@ export class Refused extends PerchError {
   text: string;
   /** The position of the refused operation, from 0. */
   operation: number | null;
+  /** The reservations that are in the way. */
   conflicts: Conflict[];
   /** The next free slots. */
   free: Slot[];
@@ -322,6 +370,7 @@ export class NoAnswer extends PerchError {}
 
 /** A transaction may have taken effect, or may still do so. Do not book again: pass `transaction`, or its file, to resume(). */
 export class OutcomeUnknown extends NoAnswer {
+  /** The signed bytes of the transaction, for resume(). */
   transaction: Uint8Array;
 }
 
@@ -334,7 +383,7 @@ export class Unproved extends PerchError {}
 /** The nodes have certified a block in place of one that was read: they were restored from a backup, or reset. */
 export class OtherHistory extends PerchError {}
 
-/** Convert an aircraft's id to the ledger's form. */
+/** Convert an aircraft's id to the ledger's form, such as "ja-01xy" to "JA01XY". Throws a RangeError if the id has other characters than letters, digits and separators, or is too long. */
 export function aircraftId(text: string): string;
 
 /** The states of a reservation, by number. */

@@ -68,7 +68,7 @@ export function parseKey(name, digits) {
     return key;
   } catch {
     throw new RangeError(
-      `${name}: not a key; that is 64 hex digits (perch-wallet key show)`,
+      `${name}: not a key; expected 64 hex digits (perch-wallet key show)`,
     );
   }
 }
@@ -79,7 +79,10 @@ export function parseKey(name, digits) {
  */
 export function readSeed(path) {
   const seed = /^seed ([0-9a-f]{64})$/m.exec(readFileSync(path, "utf8"));
-  must(seed, `${path} has no key, or one with a passphrase`);
+  must(
+    seed,
+    `${path} has no key, or one with a passphrase; use an unencrypted key file`,
+  );
   return Buffer.from(seed[1], "hex");
 }
 

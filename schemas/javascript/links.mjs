@@ -28,7 +28,7 @@ const FAILURES = {
     3000,
   ],
   "handshake:error:other": ["has another key, or no free connection", 1000],
-  "handshake:error:protocol": ["is no server of this network", 3000],
+  "handshake:error:protocol": ["is not a server of this network", 3000],
 };
 const TEMPORARY = [
   "behind",

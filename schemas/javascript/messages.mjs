@@ -115,7 +115,8 @@ export const refusal = (code) => tables.refusals[code] ?? "unknown";
  * @returns {string}
  */
 export const sentence = (word) =>
-  tables.sentences[word] ?? "this client lacks the reason; update it";
+  tables.sentences[word] ??
+  "this client does not know this code; update the package";
 
 /**
  * Decode the details in the result of an operation. Those of a later release

@@ -582,7 +582,7 @@ export class Network {
         place.height <= height ||
         (await this.nextBlocks(node, place)).length === 0
       )
-        throw new NoAnswer("it lacks the block that it calls its oldest");
+        throw new NoAnswer("it lacks the block that it reports as its oldest");
       return place.height;
     };
     for await (const [firsts, isOver] of this.#survey(ask, Infinity, () => {}))

@@ -81,7 +81,9 @@ export async function readReservation(evaluator, id, least, deadline) {
       later.length > history.length,
       "a reservation that its port does not have",
     );
-    throw new NoAnswer("the reservation keeps changing");
+    throw new NoAnswer(
+      "the reservation changed while it was being verified; try again",
+    );
   }
 
   const ports = new Set([

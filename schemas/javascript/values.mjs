@@ -43,7 +43,10 @@ export function msOf(name, time) {
  */
 export function windowOf(start, end) {
   const window = {start: msOf("start", start), end: msOf("end", end)};
-  must(window.start < window.end, "the end is not after the start");
+  must(
+    window.start < window.end,
+    "the end is not after the start; give a later end",
+  );
   return window;
 }
 

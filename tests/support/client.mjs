@@ -197,7 +197,7 @@ const joinRequest = phone.joinRequest("Bob", label);
 assert(joinRequest.endsWith(".%E8%91%B5%27s%20100%25%20phone%2E"));
 await assert.rejects(
   client.addDevice(joinRequest.slice(1), {role: "book"}),
-  /no join request/,
+  /not a complete join request/,
 );
 await assert.rejects(
   client.addDevice(joinRequest, {role: "removed"}),

@@ -169,7 +169,7 @@ def test_python_manages_devices(cluster):
         request = device.join_request("Bob", label)
         asked = cluster.wallet("script", "request-device", "--company", "bob", "--label", label)
         assert request == asked["request"]
-        with pytest.raises(ValueError, match="no join request"):
+        with pytest.raises(ValueError, match="not a complete join request"):
             company.add_device(request[:-1], "book")
 
         assert company.add_device("/desk/#join=" + request, "book", until=start) == key

@@ -114,23 +114,42 @@ class AsyncClient:
         self.close()
 
     reserve = awaitable(Client.reserve)
+    """Client.reserve() as a coroutine."""
     fly = awaitable(Client.fly)
+    """Client.fly() as a coroutine."""
     cancel = awaitable(Client.cancel)
+    """Client.cancel() as a coroutine."""
     add_device = awaitable(Client.add_device)
+    """Client.add_device() as a coroutine."""
     devices = awaitable(Client.devices)
+    """Client.devices() as a coroutine."""
     inquire = awaitable(Client.inquire)
+    """Client.inquire() as a coroutine."""
     reservation = awaitable(Client.reservation)
+    """Client.reservation() as a coroutine."""
     request_status = awaitable(Client.request_status)
+    """Client.request_status() as a coroutine."""
     ask = awaitable(Client.ask)
+    """Client.ask() as a coroutine."""
 
     request_clearance = awaitable(Client.request_clearance, is_urgent=True)
+    """Client.request_clearance() as a coroutine."""
     abort = awaitable(Client.abort, is_urgent=True)
+    """Client.abort() as a coroutine."""
     end_flight = awaitable(Client.end_flight, is_urgent=True)
+    """Client.end_flight() as a coroutine."""
     vacated = awaitable(Client.vacated, is_urgent=True)
+    """Client.vacated() as a coroutine."""
     parked = awaitable(Client.parked, is_urgent=True)
+    """Client.parked() as a coroutine."""
     remove_device = awaitable(Client.remove_device, is_urgent=True)
+    """Client.remove_device() as a coroutine."""
     submit = awaitable(Client.submit, is_urgent=True)
+    """Client.submit() as a coroutine."""
     resume = awaitable(Client.resume, is_urgent=True)
+    """Client.resume() as a coroutine."""
 
     blocks = streaming(Client.blocks)
+    """Client.blocks() as a coroutine that returns an AsyncStream."""
     changes = streaming(Client.changes)
+    """Client.changes() as a coroutine that returns an AsyncStream."""

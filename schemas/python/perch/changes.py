@@ -118,7 +118,7 @@ def read_reservation(
             evaluator.read_history(wanted, table.height, deadline) != history,
             "a reservation that its port does not have",
         )
-        raise NoAnswer("the reservation keeps changing")
+        raise NoAnswer("the reservation changed while it was being verified; try again")
 
     ports = {each["reservation"]["port"] for each in history}
     for port in sorted(ports | booked_ports(evaluator, last, deadline)):

@@ -48,11 +48,16 @@ EVALUATOR_FROM = 40  # messages with lower numbers are for nodes
 class Client:
     """A client of the network that `genesis` defines. Threads can share it.
 
-    key        the file of the key that signs, a company's own or a device's;
-               without one, you can only read
-    evaluator  KEY@tcp://host:port, for inquire(), reservation() and changes().
-               For failover, give a list, or several with commas
-    timeout    then a call raises NoAnswer; a stream logs why it waits, and goes on
+    - `genesis` is the path of the network's genesis file.
+    - `key` is the path of the key file that signs: a company's own, or a device's.
+      It must have no passphrase. Without a key, the client can only read.
+    - `evaluator` is `KEY@tcp://host:port`, for inquire(), reservation() and changes().
+      For failover, give a list, or several with commas.
+    - `timeout` limits each call, which then raises NoAnswer. A stream logs why it
+      waits, and goes on.
+
+    Each datetime needs a time zone; returned times are in UTC. A wrong argument
+    raises TypeError or ValueError.
 
     Calls that sign return when a certified block has the transaction. They raise
     Refused if it has no effect, and OutcomeUnknown if that is not known in time.
@@ -83,7 +88,7 @@ class Client:
 
     @property
     def key(self) -> str:
-        """The public key of this client."""
+        """The public key of this client: 64 hex digits."""
         return self._identity.key.hex()
 
     def close(self) -> None:
@@ -113,7 +118,10 @@ class Client:
         price_max: Price | None = None,
         file: Path | None = None,
     ) -> Reservation:
-        """Reserve a pad. Without `price_max`, the slot must cost nothing."""
+        """Reserve a pad from `start` to `end`, which is a time or a length, and return the
+        reservation. Raises Refused, for example "slot_taken" with the next `free` slots, or
+        "price" with a `quote` if the slot costs more than `price_max`. Without `price_max`, the
+        slot must cost nothing."""
         (made,) = self.submit(
             (
                 "reserve",
@@ -237,7 +245,8 @@ class Client:
         return Abort(may_start="state" not in done.details)
 
     def end_flight(self, landing: Reservation | str) -> None:
-        """Give up the landing of an aircraft that is on the ground elsewhere."""
+        """Give up the landing of an aircraft that is on the ground elsewhere.
+        Never call this while the aircraft flies: it loses its landing slot."""
         self.submit(("end_flight", {"reservation": id_of(landing)}))
 
     def vacated(self, port: str, pad: str) -> None:
@@ -245,7 +254,7 @@ class Client:
         self.submit(("vacated", {"port": port, "pad": pad, "time": now_ms()}))
 
     def parked(self, port: str, pad: str, aircraft: str) -> None:
-        """Report, with the port's key, that an aircraft is at home on this pad."""
+        """Report, with the port's key, that an aircraft is parked on this pad."""
         self.submit(("parked", {"port": port, "pad": pad, "aircraft": aircraft}))
 
     def submit(
@@ -306,12 +315,13 @@ class Client:
         return bytes(fields["device"]).hex()
 
     def remove_device(self, key: str) -> None:
-        """End a device at once. Its reservations and clearances stay."""
+        """Remove the device with this public key at once.
+        Its reservations and clearances stay."""
         self.submit(("remove_device", {"device": parse_key("key", key)}))
 
     def devices(self) -> list[Device]:
-        """Return the devices of this key's company, also removed ones. This is
-        the evaluator's word."""
+        """Return the devices of this key's company, also removed ones. The
+        list comes from the evaluator, without proof."""
         return [device_of(each) for each in self.ask("party", key=self._identity.key)["keys"]]
 
     # ---- calls that read ----
@@ -319,7 +329,7 @@ class Client:
     def inquire(self, port: str, start: datetime, end: datetime | timedelta) -> Inquiry:
         """Return a port's free pads and reservations in a window. The answer is
         proved, and includes all that was final before this call. Only Refused
-        ("not_found": there is no such port) is the evaluator's word."""
+        ("not_found": there is no such port) comes from the evaluator without proof."""
         window = window_of(start, end)
         check("inquire_query", {"port": port, **window})
         return self._need_evaluator().inquire(
@@ -328,13 +338,13 @@ class Client:
 
     def request_status(self, reservation: Reservation | str) -> RequestStatus:
         """Return what became of the last request for a clearance. An open request
-        and its refusal are proved; the rest is the evaluator's word."""
+        and its refusal are proved; the rest comes from the evaluator without proof."""
         return request_status(self._need_evaluator(), id_of(reservation), self._deadline())
 
     def reservation(self, reservation: Reservation | str) -> Reservation:
         """Return a reservation after all that was final before this call. A live
         one is proved. For any other, it is proved that its ports do not have it.
-        Its state, and Refused ("not_found"), are then the evaluator's word."""
+        Its state, and Refused ("not_found"), then come from the evaluator without proof."""
         wanted, evaluators, deadline = id_of(reservation), self._need_evaluator(), self._deadline()
         least = self._network.final_height(deadline)
         return evaluators.retry(
@@ -351,8 +361,8 @@ class Client:
         """Yield the changes and requests of reservations, in order, until close():
         those at a port, of the company with this key, or by default of your own.
         "now" is fixed before this call returns. To resume, give the height of the
-        last event: that block's events come again. Unproved: each evaluator
-        contradicts a proof."""
+        last event: that block's events come again. Raises Unproved if every
+        evaluator contradicts a proof."""
         evaluators = self._need_evaluator()
         key = None if company is None else parse_key("company", company)
         if port is not None:
@@ -369,7 +379,7 @@ class Client:
     def blocks(self, height: int | Literal["now"] = 1, parent: str | None = None) -> Stream[Block]:
         """Yield all certified blocks from a height on, in order, until close().
         "now" is fixed before this call returns. `parent` is the hash of the block
-        before, if you have read that. Pruned: the nodes lack the next block."""
+        before, if you have read that. Raises Pruned if the nodes lack the next block."""
         before = None if parent is None else parse_hex("parent", parent, 32)
         first = self._first_height(height)
         return self._stream(first, map(block_of, self._network.blocks(first, before)))
@@ -387,8 +397,8 @@ class Client:
         return stream
 
     def ask(self, name: str, /, **fields: Any) -> Fields:
-        """Send the request NAME_query of schemas/messages.md. The answer is one
-        server's word, and is not verified. Only "tx" is confirmed, by more than
+        """Send the request NAME_query of schemas/messages.md. The answer comes from
+        a single server, and is not verified. Only "tx" is confirmed, by more than
         max-faulty voters."""
         rule = name + "_query"
         fields = with_ids(rule, fields)
@@ -441,7 +451,7 @@ class Client:
             if quote["price"] > (limits["price_max"] if is_same else 0):
                 raise Refused(
                     "price",
-                    "the turnaround costs more than turnaround_price_max; raise that",
+                    "the turnaround costs more than turnaround_price_max; raise that limit",
                     quote,
                     2,
                 )
@@ -479,13 +489,13 @@ class Client:
     def _need_key(self) -> None:
         must(
             self._can_sign,
-            "this is signed; give Client the wallet's key file (perch-wallet key new)",
+            "this call needs a key; give Client the wallet's key file (perch-wallet key new)",
         )
 
     def _need_evaluator(self) -> Evaluators:
         if self._evaluator is None:
             raise ValueError(
-                "this needs an evaluator, and a genesis has no "
+                "this call needs an evaluator, and a genesis has no "
                 'address of one; give Client evaluator="KEY@tcp://'
                 "host:port\", as in the wallet's settings"
             )

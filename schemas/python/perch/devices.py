@@ -16,15 +16,19 @@ REQUEST = re.compile(r"(?:.*#join=)?([0-9a-f]{64})\.([0-9a-f]{128})\.((?:[^%]|%[
 
 @dataclass(frozen=True)
 class Device:
-    """`role` is "manage", "book", "fly", "control" or "removed"; an earlier key of
-    the company itself is "replaced". `since`: it was added or changed. `until`:
-    it ends, or was removed."""
+    """A key that signs for a company, or did so earlier."""
 
     key: str
+    """The device's public key: 64 hex digits."""
     role: str
+    """The value is "manage", "book", "fly", "control" or "removed". An earlier key of the
+    company itself is "replaced"."""
     label: str
+    """The name of the device. The whole network can read it."""
     since: datetime | None
+    """When the device was added or last changed."""
     until: datetime | None
+    """When the device expires or was removed. A device without this time does not expire."""
 
 
 def device_of(record: Fields) -> Device:
@@ -56,7 +60,7 @@ def read_request(text: str) -> Fields:
     """Return the fields of op_add_device that a request, or its link, has."""
     found = REQUEST.fullmatch(text.strip()) if isinstance(text, str) else None
     if not found:
-        raise ValueError("request: this is no join request; copy all of it again")
+        raise ValueError("request: this is not a complete join request; copy all of it again")
     return {
         "device": bytes.fromhex(found[1]),
         "consent": bytes.fromhex(found[2]),

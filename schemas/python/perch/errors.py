@@ -6,19 +6,19 @@ from .values import Conflict, Price, Slot, conflict_of, quote_of, slot_of
 
 
 class PerchError(Exception):
-    """The base of the errors below."""
+    """The base class of this package's errors."""
 
 
 class Refused(PerchError):
     """The network has refused. A refused transaction has had no effect.
 
-    code       a word of schemas/messages.md, such as "slot_taken"
-    text       the cause and the fix, as a sentence
-    operation  the position of the refused operation, from 0; otherwise None
-    conflicts  reservations that are in the way
-    free       the next free slots
-    quote      with the code "price": the price that the port asks
-    details    all details of the receipt, such as a port's rule
+    - `code`: a word of schemas/messages.md, such as "slot_taken"
+    - `text`: the cause and the fix, as a sentence
+    - `operation`: the position of the refused operation, from 0; otherwise None
+    - `conflicts`: reservations that are in the way
+    - `free`: the next free slots
+    - `quote`: with the code "price": the price that the port asks
+    - `details`: all details of the receipt, such as a port's rule
     """
 
     def __init__(
@@ -55,6 +55,7 @@ class OutcomeUnknown(NoAnswer):
     def __init__(self, text: str, transaction: bytes = b"") -> None:
         super().__init__(text)
         self.transaction = transaction
+        """The signed bytes of the transaction, for Client.resume()."""
 
 
 class NotSent(OutcomeUnknown):

@@ -288,7 +288,7 @@ class Evaluator:
             page = self.page("history", least, deadline, reservation=reservation, after=after)
             entries += page["transitions"]
             if not entries:
-                raise Refused("not_found", "the evaluator has no such reservation")
+                raise Refused("not_found", "the evaluator has no such reservation; check the id")
             if not page["more"]:
                 return entries
 

@@ -67,7 +67,7 @@ def parse_zpl(text: str) -> dict[str, Any]:
 def genesis_of(path: pathlib.Path, data: bytes) -> Genesis:
     tree = parse_zpl(data.decode("latin-1"))  # a comment may have any bytes
     engine = next(iter(tree.get("chains", {}).values()), "raft")
-    must(engine in ENGINES, f"chains: this client lacks the engine {engine}")
+    must(engine in ENGINES, f"chains: this client lacks the engine {engine}; update the package")
     nodes = [
         Server(name, parse_key(name, node["key"]), node["request"])
         for name, node in tree["nodes"].items()

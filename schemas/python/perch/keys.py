@@ -42,7 +42,7 @@ def parse_key(name: str, digits: str) -> bytes:
         curve_key(key)
     except (ValueError, nacl.exceptions.CryptoError):
         raise ValueError(
-            f"{name}: not a key; that is 64 hex digits (perch-wallet key show)"
+            f"{name}: not a key; expected 64 hex digits (perch-wallet key show)"
         ) from None
     return key
 
@@ -50,7 +50,9 @@ def parse_key(name: str, digits: str) -> bytes:
 def read_seed(path: pathlib.Path) -> bytes:
     seed = re.search(rb"(?m)^seed ([0-9a-f]{64})\r?$", path.read_bytes())
     if not seed:
-        raise ValueError(f"{path} has no key, or one with a passphrase")
+        raise ValueError(
+            f"{path} has no key, or one with a passphrase; use an unencrypted key file"
+        )
     return bytes.fromhex(seed[1].decode())
 
 

@@ -17,6 +17,7 @@ TABLES = json.loads((resources.files("perch") / "messages.json").read_bytes())
 RULES: dict[str, Fields] = TABLES["rules"]
 ENGINES: list[str] = TABLES["engines"]
 STATES: list[str] = TABLES["states"]
+"""The names of a reservation's states, such as "confirmed", by number."""
 NAMES = {rule["message"]: name for name, rule in RULES.items() if "message" in rule}
 OPERATIONS = {rule["op"]: name for name, rule in RULES.items() if "op" in rule}
 # Details differ in their number of fields, or in whether the first is an array.
@@ -42,7 +43,9 @@ def must(condition: object, text: str) -> None:
 
 
 def aircraft_id(text: str) -> str:
-    """Convert an aircraft's id to the ledger's form (protocol.md, section 2)."""
+    """Convert an aircraft's id to the ledger's form (protocol.md, section 2), such as
+    "ja-01xy" to "JA01XY". Raises ValueError if the id has other characters than
+    letters, digits and separators, or is too long."""
     narrow = re.sub("[\uff01-\uff5e]", lambda match: chr(ord(match[0]) - 0xFEE0), text)
     bare = re.sub("[-._ \0\t-\r\xa0\u2010-\u2015\u2212\u3000\u30fc]", "", narrow)
     must(
@@ -183,7 +186,7 @@ def refusal(code: int) -> str:
 
 def sentence(word: str) -> str:
     sentences: dict[str, str] = TABLES["sentences"]
-    return sentences.get(word, "this client lacks the reason; update it")
+    return sentences.get(word, "this client does not know this code; update the package")
 
 
 def open_details(data: bytes) -> Fields:

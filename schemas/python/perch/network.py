@@ -424,7 +424,7 @@ class Network:
         def ask(node: Server) -> int:
             first: int = self.links.ask(node, "head_query", "head")["first_height"]
             if first <= height or not self.next_blocks(node, Place(first, None, 0, set())):
-                raise NoAnswer("it lacks the block that it calls its oldest")
+                raise NoAnswer("it lacks the block that it reports as its oldest")
             return first
 
         firsts = next(each for each, is_over in self.survey(ask, math.inf, lambda: None) if is_over)

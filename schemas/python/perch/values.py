@@ -17,150 +17,192 @@ MILLISECOND = timedelta(milliseconds=1)
 
 @dataclass(frozen=True)
 class Price:
-    """A port's quote, or the most that you agree to pay, in whole units of
-    `currency`. `amount` is for the slot, and `hourly` for each hour of overstay.
-    Cancelling is free until `notice` before the start."""
+    """A port's quote, or the most that you agree to pay."""
 
     amount: int
+    """The price of the slot, in whole units of `currency`."""
     currency: str
+    """The unit of the amounts, such as "JPY" or "EUR-cent"."""
     hourly: int = 0
+    """The price of each hour of overstay, in whole units of `currency`."""
     notice: timedelta = timedelta(0)
+    """The notice period: cancelling is free until this long before the start."""
 
 
 @dataclass(frozen=True)
 class Slot:
+    """A pad and a time window."""
+
     pad: str
+    """The name of the pad."""
     start: datetime
+    """The start of the window, inclusive."""
     end: datetime
+    """The end of the window, exclusive."""
 
 
 @dataclass(frozen=True)
 class Conflict(Slot):
-    """A reservation that is in the way. `operator` is a name, or empty if the
-    reservation is confidential."""
+    """A reservation that is in the way of a refused booking."""
 
     id: str
+    """The id of the reservation: 32 hex digits."""
     operator: str
+    """The operator's unique name, or empty if the reservation is confidential."""
 
 
 @dataclass(frozen=True)
 class Reservation(Slot):
-    """`state` is a word of STATES. Only "confirmed" is firm: a reservation that
-    is "held" ends unless you confirm it. `operator` is a key. `price` is for
-    the slot, in `currency`. `asked` is the time of an open request for a
-    clearance. A `parked` aircraft may rest on the pad beyond the window."""
+    """The right to a slot. A reservation is not a clearance, and permits no movement."""
 
     id: str
+    """The id of the reservation: 32 hex digits."""
     port: str
+    """The unique name of the port."""
     state: str
+    """The state. Only "confirmed" is firm: a "held" reservation expires unless you confirm
+    it."""
     operator: str
+    """The operator's public key: 64 hex digits."""
     price: int
+    """The price of the slot, in whole units of `currency`."""
     currency: str
+    """The unit of `price`, such as "JPY". It may be empty if the slot is free."""
     asked: datetime | None = None
+    """The time of the open request for a clearance, if there is such a request."""
     parked: bool = False
+    """True if the aircraft is parked, and may stay on the pad beyond the window."""
 
 
 @dataclass(frozen=True)
 class Change(Slot):
-    """An event of Client.changes(). It never permits a movement.
-
-    kind      "changed": the reservation with this id has a new state or window;
-              "requested": its operator asks for a clearance, with this `nonce`
-    cause     the operation, such as "reserve" for a displacement; or "time"
-    movement  "departure", "arrival" or "any"
-    proved    a proved timetable of this or a later block has this state and window,
-              has this request open, or lacks this ended reservation, which was
-              proved to be live at this port before
-    """
+    """An event of Client.changes(). It never permits a movement."""
 
     height: int
+    """The height of the block with the change. Pass it to changes() to resume."""
     time: datetime
+    """The time of that block."""
     kind: str
+    """The value is "changed" for a new state or window, or "requested" for a request for a
+    clearance."""
     reservation: str
+    """The id of the reservation: 32 hex digits."""
     state: str
+    """The state after the change, such as "preempted", "revoked" or "expired"."""
     port: str
+    """The unique name of the port."""
     cause: str
+    """The operation that made the change, such as "reserve", or "time" for a deadline."""
     operator: str
+    """The operator's public key: 64 hex digits."""
     aircraft: str
+    """The id of the aircraft, or empty if the reservation names none."""
     movement: str
+    """The value is "departure", "arrival" or "any"."""
     nonce: int
+    """The number that identifies the request for a clearance."""
     proved: bool
+    """True if a proved timetable of this or a later block confirms the event: it has this state
+    and window, has this request open, or lacks this ended reservation, which was proved to be
+    live at this port before."""
 
 
 @dataclass(frozen=True)
 class Abort:
-    """If `may_start`, the take-off was cleared, and the port has not yet
-    measured that the aircraft stays; or another leg can start it. Stay clear,
-    and abort again to ask."""
+    """The result of Client.abort()."""
 
     may_start: bool
+    """True if the aircraft may still start: the take-off was cleared, and the port has not yet
+    measured that the aircraft stays; or another leg can start it. Stay clear, and call abort()
+    again to ask."""
 
 
 @dataclass(frozen=True)
 class RequestStatus:
-    """The last request for a clearance. It never permits a movement.
-
-    state   code
-    none    "none"
-    open    "waiting", or the ledger's refusal of the port's `clear`
-    closed  "cleared", "aborted", "moved", "movement", "contingent" or "ended"
-    """
+    """The status of the last request for a clearance. It never permits a movement."""
 
     state: str
+    """The value is "none" if no clearance was requested, otherwise "open" or "closed"."""
     code: str
+    """The reason for the state. Open: "waiting", or the ledger's refusal of the port's `clear`.
+    Closed: "cleared", "aborted", "moved", "movement", "contingent" or "ended". Without a
+    request: "none"."""
     text: str
+    """An English sentence that explains `code`."""
 
 
 class Flight(NamedTuple):
+    """A take-off and its landing, which were granted together."""
+
     departure: Reservation
+    """The reservation of the take-off."""
     arrival: Reservation
+    """The reservation of the landing."""
 
 
 @dataclass(frozen=True)
 class Inquiry:
-    """A port in a window, after the block `height`. A pad is `free` if it is
-    open and no reservation is in the way. The port's hours and rules can still
-    refuse it. `reservations` lacks those on the waiting list."""
+    """The free pads and the reservations of a port in a time window."""
 
     free: list[str]
+    """The pads that are open and have no reservation in the way. The port's hours and rules can
+    still refuse a booking."""
     reservations: list[Reservation]
+    """The reservations in the window, without those on the waiting list."""
     height: int
+    """The height of the block as of which the answer is proved."""
 
 
 @dataclass(frozen=True)
 class Operation:
-    """An operation and its result. `fields` and `details` are as in
-    schemas/messages.md. `code` is "granted", or the word of a refusal.
-    `reservation_id` names the reservation that it has made, changed or
-    cancelled. `reservation` is the one that it has made."""
+    """An operation of a transaction, and its result."""
 
     name: str
+    """The name of the operation, such as "reserve"."""
     fields: Fields
+    """The signed fields, as in schemas/messages.md. Times are milliseconds since 1970, UTC."""
     code: str
+    """The value is "granted", or the code of a refusal, such as "slot_taken"."""
     details: Fields
+    """The details of the receipt, as in schemas/messages.md."""
     reservation_id: str
+    """The id of the reservation that the operation has made, changed or cancelled."""
     reservation: Reservation | None
+    """The new reservation, if the operation has made one."""
 
 
 @dataclass(frozen=True)
 class Transaction:
-    """If `code` is not "granted", no operation ran, and each has this code."""
+    """Operations that were signed together, and their results."""
 
     id: str
+    """The id that the signer chose: 32 hex digits."""
     hash: str
+    """The hash of the transaction: 64 hex digits."""
     wallet: str
+    """The signer's public key: 64 hex digits."""
     code: str
+    """If this is not "granted", no operation ran, and each operation has this code."""
     operations: list[Operation]
+    """The operations, in the signed order."""
 
 
 @dataclass(frozen=True)
 class Block:
+    """A final block that the client has verified."""
+
     height: int
+    """The number of the block. The first block has the height 1."""
     hash: str
+    """The hash of the block: 64 hex digits."""
     parent: str
+    """The hash of the previous block."""
     time: datetime
+    """The ledger's time in this block."""
     proposer: str
+    """The public key of the node that made the block."""
     transactions: list[Transaction]
+    """The transactions in the order of execution, including refused transactions."""
 
 
 # ---- to the wire ----
@@ -180,7 +222,7 @@ def window_of(start: datetime, end: datetime | timedelta) -> Fields:
     """A timedelta is time that passes, also when summer time begins."""
     start_ms = ms_of("start", start)
     end_ms = start_ms + end // MILLISECOND if isinstance(end, timedelta) else ms_of("end", end)
-    must(start_ms < end_ms, "the end is not after the start")
+    must(start_ms < end_ms, "the end is not after the start; give a later end")
     return {"start": start_ms, "end": end_ms}
 
 
