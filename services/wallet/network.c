@@ -83,6 +83,10 @@ void wallet_seed(
 		if (passphrase != NULL)
 			err = perch_key_read(path, passphrase, seed, why);
 	}
+	if (err == PERCH_ERR_NOT_FOUND)
+		wallet_refuse(wallet,
+			wallet_localize(wallet, "cannot read the key file"),
+			why);
 	if (err != PERCH_OK)
 		refuse(wallet, why);
 }
@@ -116,7 +120,7 @@ void wallet_read_genesis(
 	check_needs(wallet, needs);
 	if (perch_genesis_read(wallet_text(wallet, "genesis"), out, why) !=
 		PERCH_OK)
-		refuse(wallet, why);
+		wallet_refuse(wallet, "--genesis", why);
 }
 
 size_t wallet_node(const struct wallet *wallet, const char *name)

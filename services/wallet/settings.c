@@ -47,13 +47,20 @@ static const struct setting common[] = {
 
 static void add(struct wallet *wallet, const struct setting *from)
 {
+	static char docs[WALLET_SETTINGS_MAX][256];
 	size_t count = 0;
 
 	while (wallet->settings[count].name != NULL)
 		count++;
 	for (; from != NULL && from->name != NULL; from++) {
 		CHECK(count + 1 < WALLET_SETTINGS_MAX);
-		wallet->settings[count++] = *from;
+		wallet->settings[count] = *from;
+		if (from->required) {
+			snprintf(docs[count], sizeof(docs[count]),
+				"%s (required)", from->doc);
+			wallet->settings[count].doc = docs[count];
+		}
+		count++;
 	}
 }
 

@@ -20,7 +20,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		port = wallet->options.args[0];
 	if (port == NULL ||
 		perch_tx_reservation(tx, port, 0, 0, NULL, 0) != PERCH_OK)
-		wallet_refuse(wallet, "--port", "which port?");
+		wallet_refuse(wallet, "--port",
+			"name a port; `perch-wallet inquire` lists them");
 	return EXIT_GRANTED;
 }
 

@@ -33,24 +33,6 @@ TEST(usage)
 			"en or ja"},
 		{"reserve --port haneda --pad a --node mars --config %C",
 			"no node of this name"},
-		{"reserve --port haneda --pad a.b --config %C",
-			"--pad \"a.b\": a name is"},
-		{"reserve --port haneda --pad a --for 5 --config %C",
-			"--for \"5\": expected a duration"},
-		{"reserve --port haneda --pad a --alternate b/c.d --config %C",
-			"--alternate \"b/c.d\": a name is"},
-		{"close-pad --port haneda --pad a --config %C "
-		 "--from 2101-01-01T00:00:00Z",
-			"before the year 2100"},
-		{"close-pad --port haneda --pad a --config %C --reason "
-		 "0123456789012345678901234567890123456789"
-		 "0123456789012345678901234",
-			"--reason: the text has 65 bytes, and the limit is 64"},
-		{"set-port --name haneda --pads a,,b --config %C",
-			"--pads \"a,,b\": expected 1 to 16 pads"},
-		{"emergency 00112233445566778899aabbccddeeff --config %C "
-		 "--port h.a --pad a",
-			"--port \"h.a\": a name is"},
 		{"cancel --config %C", "ID: missing"},
 		{"cancel 12 --config %C", "32 hex digits"},
 		{"status 12 --config %C", "32 hex digits"},
@@ -101,11 +83,36 @@ TEST(usage)
 	assert_int_equal(fixture.net.chain.count, 0);
 }
 
+/* The message names the option that is wrong, and its value. */
+TEST(wrong_values)
+{
+	assert_err("reserve --port haneda --pad a.b --config %C", 2,
+		"--pad \"a.b\": a name is");
+	assert_err("reserve --port haneda --pad a --for 5 --config %C", 2,
+		"--for \"5\": expected a duration");
+	assert_err(
+		"reserve --port haneda --pad a --alternate b/c.d --config %C",
+		2, "--alternate \"b/c.d\": a name is");
+	assert_err("close-pad --port haneda --pad a --config %C "
+		   "--from 2101-01-01T00:00",
+		2, "before the year 2100");
+	assert_err("close-pad --port haneda --pad a --config %C --reason "
+		   "0123456789012345678901234567890123456789"
+		   "0123456789012345678901234",
+		2, "--reason: the text has 65 bytes, and the limit is 64");
+	assert_err("set-port --name haneda --pads a,,b --config %C", 2,
+		"--pads \"a,,b\": expected 1 to 16 pads");
+	assert_err("emergency 00112233445566778899aabbccddeeff --config %C "
+		   "--port h.a --pad a",
+		2, "--port \"h.a\": a name is");
+}
+
 TEST(help)
 {
 	assert_out("--help", 0, "reserve");
 	assert_out("--version", 0, "perch ");
 	assert_out("reserve --help", 0, "--aircraft");
+	assert_has(fixture.out, "name of the port (required)");
 	assert_has(fixture.out, "perch-wallet reserve --port haneda");
 }
 
@@ -418,6 +425,20 @@ TEST(unknown)
 		"\"height\":null,\"receipts\":[],\"valid_until\":");
 	assert_err(RESERVE " --timeout 3s --lang ja --config %C", 3,
 		"時間内に応答がありません");
+}
+
+#define INQUIRE_NOBODY                                                         \
+	"inquire --genesis %G --key %K --timeout 3s --evaluator "              \
+	"d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"     \
+	"@tcp://127.0.0.1:1"
+
+/* A failed connection names the server and its address, in both languages. */
+TEST(unreachable)
+{
+	assert_err(INQUIRE_NOBODY, 3, "evaluator: no server accepts");
+	assert_has(fixture.err, "(tcp://127.0.0.1:1)");
+	assert_err(INQUIRE_NOBODY " --lang ja", 3, "evaluator: 接続できません");
+	assert_has(fixture.err, "(tcp://127.0.0.1:1)");
 }
 
 /* The nodes have no block with the transaction. Whether one can still come
