@@ -1,7 +1,7 @@
 # alerts.yml -- alerts for Prometheus, from the metrics of perch-web.
 #
-# Each one is worth being woken up for. Section "Monitor the network" of
-# run/docs/operating/monitor.md says more about each.
+# Each one is worth being woken up for.
+# run/docs/operating/troubleshooting.md says more about each.
 groups:
   - name: perch
     rules:
@@ -15,7 +15,7 @@ groups:
             Voters that are up and reach each other: {{ $value }}. Start the
             nodes that are down, and repair the network of those that are alone:
             perch_node_state names them. Nothing is lost.
-          handbook: run/docs/operating/monitor.md#monitor-the-network
+          handbook: run/docs/operating/troubleshooting.md#too-few-voters-are-up
 
       # With `pow`, a block needs a while to become final: use more than ten
       # times pow/interval here.
@@ -30,7 +30,7 @@ groups:
           description: >-
             Enough nodes are up, but they do not agree on a new block. Compare
             their clocks, and check the network between them.
-          handbook: run/docs/operating/monitor.md#monitor-the-network
+          handbook: run/docs/operating/troubleshooting.md#the-network-is-stalled
 
       - alert: PerchNodeStuck
         expr: >-
@@ -42,7 +42,7 @@ groups:
           description: >-
             It stays behind, does not sign, or still recovers. Run perch-node
             doctor there. Ask perch-observer --may-stop before you stop another node.
-          handbook: run/docs/operating/monitor.md#may-i-stop-this-node
+          handbook: run/docs/operating/troubleshooting.md#a-node-runs-but-does-not-vote
 
       - alert: PerchTimeAhead
         expr: perch_ledger_ahead_seconds > 0
@@ -64,7 +64,7 @@ groups:
             {{ $value | humanizePercentage }} of the ledger's replay cache
             is used. The logs of the nodes name the party. Ask it to send less,
             or suspend it with perch-wallet set-party.
-          handbook: run/docs/operating/monitor.md#monitor-the-network
+          handbook: run/docs/operating/troubleshooting.md#a-party-floods-the-ledger
 
       - alert: PerchLimitNear
         expr: perch_limit_taken / perch_limit >= 0.8
@@ -74,7 +74,7 @@ groups:
           description: >-
             {{ $value | humanizePercentage }} of the limit is used. The authority can
             raise the limit: perch-wallet set-limits --{{ $labels.of }} N.
-          handbook: run/docs/operating/configure.md#let-the-network-hold-more
+          handbook: run/docs/operating/configure.md#raise-the-networks-limits
 
       - alert: PerchNoSpareNode
         expr: perch_voters_up == perch_voters_needed and perch_voters > perch_voters_needed
@@ -85,7 +85,7 @@ groups:
           description: >-
             Only {{ $value }} voters are up. Start the nodes that are down:
             perch_node_state names them.
-          handbook: run/docs/operating/monitor.md#monitor-the-network
+          handbook: run/docs/operating/troubleshooting.md#a-node-is-down
 
       - alert: PerchInvariantBroken
         expr: increase(perch_invariant_violations_total[1h]) > 0
@@ -106,7 +106,7 @@ groups:
             The log of perch-web names the nodes and the block. Restart perch-web
             after the fix: the alert then ends. If the nodes were just restored
             from a backup, only restart perch-web.
-          handbook: run/docs/operating/monitor.md#monitor-the-network
+          handbook: run/docs/operating/troubleshooting.md#two-final-blocks-conflict
 
       - alert: PerchDoubleSigning
         expr: perch_node_double_signings > 0
@@ -116,7 +116,7 @@ groups:
           description: >-
             Its key is used twice, or was stolen. Remove the node:
             perch-wallet set-node --role none. The alert then ends.
-          handbook: run/docs/operating/monitor.md#monitor-the-network
+          handbook: run/docs/operating/troubleshooting.md#a-node-has-signed-two-blocks
 
       - alert: PerchDiskFull
         expr: perch_node_disk_full == 1
@@ -127,7 +127,7 @@ groups:
           description: >-
             The node refuses new transactions, and stops when nothing is free.
             Free some space; the node continues by itself.
-          handbook: run/docs/operating/monitor.md#monitor-the-network
+          handbook: run/docs/operating/troubleshooting.md#the-disk-is-full
 
       - alert: PerchBlockDamaged
         expr: perch_node_damaged_height > 0
@@ -151,7 +151,7 @@ groups:
           description: >-
             perch-web does not run, or gets no blocks. Until it does, no other
             alert can fire. Start it, and read its log.
-          handbook: run/docs/operating/monitor.md#monitor-the-network
+          handbook: run/docs/operating/troubleshooting.md#the-page-is-down
 
       - alert: PerchEvaluatorDown
         expr: perch_evaluator_current == 0
@@ -162,7 +162,7 @@ groups:
           description: >-
             It is down, frozen, behind or has an alarm. A port without another
             evaluator clears nothing. Read its log, and start it again.
-          handbook: run/docs/operating/monitor.md#the-programs-that-a-landing-needs
+          handbook: run/docs/operating/troubleshooting.md#an-evaluator-is-down
 
       - alert: PerchLandingWaits
         expr: perch_landing_wait_seconds > 60
@@ -172,7 +172,7 @@ groups:
           description: >-
             Call the port and the pilot. If the port's controller runs, its log
             says why it does not clear the aircraft.
-          handbook: run/docs/operating/monitor.md#the-programs-that-a-landing-needs
+          handbook: run/docs/operating/troubleshooting.md#an-aircraft-waits-for-its-landing-clearance
 
       - alert: PerchControllerDown
         expr: >-
@@ -185,7 +185,7 @@ groups:
           description: >-
             It is down, frozen, or cut off from the nodes or from all its
             evaluators. Read its log, and start it again.
-          handbook: run/docs/operating/monitor.md#the-programs-that-a-landing-needs
+          handbook: run/docs/operating/troubleshooting.md#a-controller-is-down
 
       - alert: PerchPageDown
         expr: up{job="perch"} == 0
@@ -196,7 +196,7 @@ groups:
           description: >-
             Its pilots cannot request a clearance. Send them to another perch-web,
             and start perch-web again.
-          handbook: run/docs/operating/monitor.md#the-programs-that-a-landing-needs
+          handbook: run/docs/operating/troubleshooting.md#the-page-is-down
 
       - alert: PerchAirwayDown
         expr: up{job="perch-airway"} == 0
@@ -207,4 +207,4 @@ groups:
           description: >-
             perch-airway is down, frozen or cut off from the nodes. Read its
             log, and start it again.
-          handbook: run/docs/operating/monitor.md#the-programs-that-a-landing-needs
+          handbook: run/docs/operating/troubleshooting.md#the-port-service-is-down

@@ -15,6 +15,9 @@ import urllib.error
 import urllib.request
 from pathlib import Path
 
+import pytest
+
+import node_tutorial
 from cluster import BIN, PORTS_EACH, ROOT, TIMEOUT_FACTOR, processes, reserve_ports, run, until
 
 PROGRAMS = "perch-node", "perch-evaluator", "perch-controller"
@@ -204,6 +207,14 @@ def test_the_first_flight():
             until(lambda: has_printed(name, "aircraft's telemetry"), 20, name + " waits")
 
 
+@pytest.mark.separate
+def test_the_tutorial():
+    def page_is_healthy(picture, address, printed):
+        until(lambda: is_healthy(address.removeprefix("http://")), 20, picture)
+
+    node_tutorial.follow(page_is_healthy)
+
+
 def sources():
     for folder in "shared", "services":
         for top, _, names in os.walk(ROOT / folder):
@@ -214,8 +225,15 @@ def sources():
 
 def test_every_message():
     """Each message that the handbook explains must be in the source code."""
-    quoted = re.findall(r"^\| `([^`-][^`]* [^`]*)` \|", handbook(), re.M)
+    symptoms = " ".join(re.findall(r"^\*\*Symptom:.*", handbook(), re.M))
+    quoted = [words for words in re.findall("`(.*?)`", symptoms) if " " in words]
     code = re.sub(r'"\s*"', "", "\n".join(sources()))
-    assert len(quoted) > 5, quoted
-    for words in quoted:
-        assert words in code, f"no program says {words!r}"
+    assert len(quoted) > 20, quoted
+    assert [words for words in quoted if words not in code] == [], "no program says this"
+
+
+def test_every_alert():
+    """Each alert must be a symptom in the handbook."""
+    alerts = re.findall(r"alert: (\w+)", (ROOT / "run/conf/alerts.yml").read_text())
+    symptoms = " ".join(re.findall(r"^\*\*Symptom:.*", handbook(), re.M))
+    assert set(re.findall(r"`(Perch\w+)`", symptoms)) == set(alerts)

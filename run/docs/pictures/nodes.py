@@ -1,0 +1,35 @@
+#!/usr/bin/python3
+"""run/docs/pictures/nodes.py -- makes the pictures of the node operator's tutorial,
+while it runs the tutorial's commands. It needs run/setup.sh browser, and pngquant.
+
+    PYTHONPATH=tests/support run/docs/pictures/nodes.py
+"""
+
+import subprocess
+import time
+from pathlib import Path
+
+import node_tutorial
+import picture
+from browser import Page, browser
+
+SCREEN = {"width": 1100, "height": 610, "deviceScaleFactor": 1, "mobile": False}
+
+
+def draw(driver, name, address, printed):
+    path = Path(__file__).with_name(name)
+    if path.suffix == ".svg":
+        picture.COLUMNS = max(map(len, printed.splitlines()))
+        path.write_text(picture.svg(printed))
+        return
+
+    Page(driver, address).sees("body", "white")
+    time.sleep(5)  # until the newest block has moved into the picture
+    driver.save_screenshot(str(path))
+    subprocess.run(["pngquant", "--force", "--output", path, "64", path], check=True)
+
+
+if __name__ == "__main__":
+    with browser("--hide-scrollbars") as chromium:
+        chromium.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", SCREEN)
+        node_tutorial.follow(lambda *step: draw(chromium, *step))
