@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "contract/policy/expression.h"
+#include "unit/fixtures/manual.h"
 
 static int64_t value_of(const char *text)
 {
@@ -172,4 +173,74 @@ TEST(schemas_have_all_words)
 	for (size_t i = 0; i < FAULT_COUNT; i++)
 		expect_in("run/docs/reference/policy.md", "| `%s` |",
 			fault_kinds[i].name);
+}
+
+/* Read a request like "tier 0, mass unknown". Other fields are unknown, too. */
+static void read_request(int64_t values[FIELD_COUNT], char *text)
+{
+	char name[32], value[32];
+
+	for (size_t i = 0; i < FIELD_COUNT; i++)
+		values[i] = NO_VALUE;
+	while (text != NULL) {
+		size_t i = 0;
+
+		assert_int_equal(
+			sscanf(strsep(&text, ","), "%31s %31s", name, value),
+			2);
+		while (i < FIELD_COUNT &&
+			strcmp(field_kinds[i].name, name) != 0)
+			i++;
+		assert_true(i < FIELD_COUNT);
+		if (i < FIELD_COUNT && strcmp(value, "unknown") != 0)
+			values[i] = value_of(value);
+	}
+}
+
+static void check_examples(const char *header, enum expression_use use)
+{
+	char *rows = manual_table("reference/policy.md", header);
+	char cells[4][CELL_SIZE], result[32];
+	int64_t values[FIELD_COUNT];
+	struct expression expression;
+	struct expression_error error;
+
+	while (manual_row(&rows, cells, 4)) {
+		if (cells[1][0] != '\0')
+			assert_true(expression_check(
+				&expression, &error, view_text(cells[1]), use));
+		read_request(values, cells[2]);
+
+		int64_t value = expression_run(&expression, values);
+		snprintf(result, sizeof(result), "%lld", (long long)value);
+		if (use == EXPRESSION_PRICE && value != NO_VALUE)
+			assert_string_equal(cells[3], result);
+		else
+			assert_string_equal(
+				cells[3], value == 0 ? "permitted" : "refused");
+	}
+}
+
+TEST(the_examples_of_the_manual_are_true)
+{
+	check_examples("| purpose | rule |", EXPRESSION_RULE);
+	check_examples("| purpose | price |", EXPRESSION_PRICE);
+}
+
+TEST(the_mistakes_of_the_manual_have_their_faults)
+{
+	char *rows = manual_table("reference/policy.md", "| `fault` |");
+	char cells[3][CELL_SIZE];
+	struct expression expression;
+	struct expression_error error;
+
+	while (manual_row(&rows, cells, 3)) {
+		if (strcmp(cells[1], "-") == 0)
+			continue;
+		assert_false(expression_check(&expression, &error,
+			view_text(cells[1]),
+			strstr(cells[2], "a price") ? EXPRESSION_PRICE
+						    : EXPRESSION_RULE));
+		assert_string_equal(fault_kinds[error.fault].name, cells[0]);
+	}
 }

@@ -8,6 +8,7 @@
 
 #include "contract/policy/opening_hours.h"
 #include "contract/policy/sun.h"
+#include "unit/fixtures/manual.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -337,5 +338,40 @@ TEST(limits)
 				k < cases[i].most ? "accepted"
 						  : cases[i].fault);
 		}
+	}
+}
+
+TEST(the_examples_of_the_manual_are_true)
+{
+	char *rows = manual_table("reference/hours.md", "| purpose |");
+	char cells[4][CELL_SIZE], hours[CELL_SIZE] = "";
+	int year, month, day;
+
+	while (manual_row(&rows, cells, 4)) {
+		if (cells[1][0] != '\0')
+			memcpy(hours, cells[1], sizeof(hours));
+		assert_int_equal(
+			sscanf(cells[2], "%*s %d-%d-%d", &year, &month, &day),
+			3);
+
+		const char *open = open_times(
+			hours, &tokyo, year * 10000 + month * 100 + day);
+		assert_string_equal(cells[3], *open != '\0' ? open : "closed");
+	}
+}
+
+TEST(the_mistakes_of_the_manual_have_their_faults)
+{
+	char *rows = manual_table("reference/hours.md", "| `fault` |");
+	char cells[2][CELL_SIZE];
+	struct opening_hours hours;
+	struct opening_error error;
+
+	while (manual_row(&rows, cells, 2)) {
+		if (strcmp(cells[1], "-") == 0)
+			continue;
+		assert_false(opening_hours_parse(
+			&hours, &error, view_text(cells[1])));
+		assert_string_equal(opening_faults[error.fault].name, cells[0]);
 	}
 }
