@@ -1371,7 +1371,7 @@ components:
                       properties: {amount: {type: integer, description: "the price of the slot, in `currency`"}, currency: {type: string, description: "currency code, like JPY; empty: not named"}, varies: {type: boolean, description: "true: a later start in this hour may cost another amount"}}
     Terms:
       type: object
-      description: what a reservation costs if it is used as booked; run/docs/reference/policy.md explains it
+      description: what a reservation costs if it is used as booked; run/docs/reference/prices.md explains it
       required: [price, currency, hourly, notice]
       properties:
         price: {type: integer, description: "price of the booked slot, in `currency`"}

@@ -1,6 +1,6 @@
 /* sim/naive/terms.h -- the naive contract (naive.h): the terms on which an
  * operator and a port agree. It follows "Prices" in
- * run/docs/reference/policy.md.
+ * run/docs/reference/prices.md.
  */
 #ifndef PERCH_SIM_NAIVE_TERMS_H
 #define PERCH_SIM_NAIVE_TERMS_H

@@ -130,7 +130,7 @@ bool trip_can_afford(struct trip *trip, uint64_t price)
 	       (trip_price_left(trip, &left) && price <= left);
 }
 
-/* policy.md: newly blocked time is an extension, at `hourly_max` at most. A
+/* prices.md: newly blocked time is an extension, at `hourly_max` at most. A
  * take-off keeps its length, so it blocks more time only by its notice. */
 uint64_t trip_early_price(const struct trip *trip,
 	const struct booked_flight *flight, time_ms ahead)

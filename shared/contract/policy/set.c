@@ -4,7 +4,7 @@
  * The clauses of one name and pad are a time line. A new one is cut into it:
  * older ones keep the time before and after it, and a planned one inside it
  * stays. So all the work is done here, and a decision only compares times.
- * run/docs/reference/policy.md has the rules, under "A new setting".
+ * run/docs/reference/policy.md has the rules, under "Planned changes".
  *
  * The contract rolls a refused operation back, so the limits are checked last.
  */

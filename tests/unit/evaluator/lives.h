@@ -2,7 +2,7 @@
  * naive account of them.
  *
  * The account reads nothing that the contract has computed. It counts the
- * seconds for which a pad was blocked, as run/docs/reference/policy.md says,
+ * seconds for which a pad was blocked, as run/docs/reference/prices.md says,
  * and prices them with the tariff that the test had set at the booking.
  */
 #ifndef PERCH_TESTS_UNIT_EVALUATOR_LIVES_H
