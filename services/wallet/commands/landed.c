@@ -17,8 +17,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		return code;
 
 	/* The history has no entry when a landing becomes airborne. */
-	if (landing.state == PERCH_CONFIRMED)
-		(void)request_status_refresh(wallet, &landing);
+	(void)request_status_refresh(wallet, &landing);
 
 	bool is_awaited = (landing.flags & PERCH_AIRBORNE) != 0 ||
 			  (landing.movement == PERCH_ARRIVAL &&
