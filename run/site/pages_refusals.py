@@ -86,9 +86,14 @@ def refusals_page():
         items = [cause_item(*row) for row in specific.get(code, [])]
         items.insert(0, cause_item("", message, "In general: " if items else "Message: "))
         sources = [GENERAL[code]] if code in GENERAL else []
-        sources += [f"`{n}`" for n, rule in rules.items() if code in rule.refusals]
+        sources += [
+            f"[{n}](operations/{n}.md)" for n, rule in rules.items() if code in rule.refusals
+        ]
         summary = [f"See `{command}`." for (command,) in commands.get(code, [])]
-        summary += [f"A retry {RETRY[retry]}.", f"Number {number}, returned for {', '.join(sources)}."]
+        summary += [
+            f"A retry {RETRY[retry]}.",
+            f"Number {number}, returned for {', '.join(sources)}.",
+        ]
         blocks += [f"## {code}", texts[code], "\n".join(items), " ".join(summary)]
     source = "run/site/refusals.txt, and refusals.def and causes.def in shared/contract"
     return document("Refusals", source, blocks)

@@ -1,4 +1,5 @@
 // The errors of a client. index.d.ts says what each one means.
+import {japaneseOf} from "./refusals.mjs";
 import {conflictOf, quoteOf, slotOf} from "./values.mjs";
 /** @import {DetailFields} from "#messages" */
 
@@ -14,11 +15,19 @@ export class Refused extends PerchError {
    * @param {string} text
    * @param {DetailFields} [details]
    * @param {number | null} [operation]
+   * @param {string} [textJa]
    */
-  constructor(code, text, details = {}, operation = null) {
+  constructor(
+    code,
+    text,
+    details = {},
+    operation = null,
+    textJa = japaneseOf(text),
+  ) {
     super(`${code}: ${text}`);
     this.code = code;
     this.text = text;
+    this.textJa = textJa;
     this.details = details;
     this.operation = operation;
     this.conflicts = (details.conflicts ?? []).map(conflictOf);

@@ -347,6 +347,8 @@ export class Refused extends PerchError {
   code: string;
   /** The cause and the fix, as a sentence. */
   text: string;
+  /** The same in Japanese, for a refusal of the ledger; otherwise `text`. */
+  textJa: string;
   /** The position of the refused operation, from 0. */
   operation: number | null;
   /** The reservations that are in the way. */

@@ -27,6 +27,7 @@ import {
   withIds,
 } from "./messages.mjs";
 import {transactionOf} from "./proofs.mjs";
+import {explain} from "./refusals.mjs";
 /** @import {Messages} from "#messages" */
 /** @import {Batcher} from "./batches.mjs" */
 /** @import {Fields} from "./codec.mjs" */
@@ -64,15 +65,6 @@ const REJECTIONS = [
   "text",
   "version",
 ];
-/** @type {Record<string, string>} */
-const IN_VERSION_1 = {
-  abort_take_off:
-    "the aircraft may start: stay clear, and call cancel(). If " +
-    "that is refused, ask the port to revoke the clearance",
-  leave_early: "amend the flight, or wait for its window",
-  end_flight: "cancel the landing an hour after its window",
-  parked: "the operator can extend the landing",
-};
 
 // A node is certain that a transaction has no effect, now or later.
 class Denied extends Refused {}
@@ -138,15 +130,6 @@ function adviceFor(ops) {
     return "the aircraft may start: stay clear, and call abort() again";
   return "do not book again: call resume()";
 }
-
-/**
- * @param {string} name
- * @param {string} code
- */
-const textOf = (name, code) =>
-  code === "malformed" && IN_VERSION_1[name]
-    ? `protocol version 1 has no ${name}; ${IN_VERSION_1[name]}`
-    : sentence(code);
 
 /**
  * Sign operations. If the file exists, return its transaction instead.
@@ -343,8 +326,10 @@ export async function settle(network, signed, deadline) {
 
   if (final.code !== "granted")
     throw new Refused(final.code, sentence(final.code));
-  for (const [i, {name, code, details}] of final.operations.entries())
-    if (code !== "granted" && code !== "rolled_back")
-      throw new Refused(code, textOf(name, code), details, i);
+  for (const [i, {name, fields, code, details}] of final.operations.entries())
+    if (code !== "granted" && code !== "rolled_back") {
+      const [text, textJa] = explain(code, name, {...fields, ...details});
+      throw new Refused(code, text, details, i, textJa);
+    }
   return final.operations;
 }

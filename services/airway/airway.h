@@ -121,6 +121,7 @@ struct airway_request {
 	bool is_granted; /* the outcome of its last transaction: granted, */
 	struct perch_outcome refusal; /* or refused, if `code` is not 0 */
 	size_t refused_op;
+	unsigned refused_kind; /* that operation's kind, or 0 */
 	/* reserve.c owns these. */
 	bool is_booking;        /* the request has sent a `reserve` */
 	bool is_one_way;        /* a single end gets no half on its own pad */

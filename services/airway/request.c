@@ -8,6 +8,7 @@
 
 #include "base/check.h"
 #include "http/health.h"
+#include "monitor/refusal_facts.h"
 
 enum { DETAIL_MAX = 2048 }; /* more than the longest sentence needs */
 
@@ -187,11 +188,25 @@ static void append_rule(
 			refusal->unknown);
 }
 
+/* The API's users know neither the ledger's names nor its other operations. */
+static const char *cause_of(
+	char out[CAUSE_TEXT_SIZE], const struct airway_request *request)
+{
+	struct refusal_facts facts = {0};
+	unsigned kind = request->refused_kind;
+
+	refusal_facts_add_outcome(&facts, &request->refusal);
+	if (kind == PERCH_OP_CANCEL || kind == PERCH_OP_AMEND)
+		refusal_facts_add_op(&facts, kind, view_text(""));
+	return cause_text(out, (enum refusal)request->refusal.code, facts.text,
+		request->is_japanese);
+}
+
 void airway_explain(struct airway_request *request, const char *id)
 {
 	const struct perch_outcome *refusal = &request->refusal;
 	const char *comma = TEXT(request, ", ");
-	char text[DETAIL_MAX] = "";
+	char text[DETAIL_MAX] = "", cause[CAUSE_TEXT_SIZE];
 
 	if (refusal->code == REFUSAL_DEVICE_ROLE) {
 		airway_refuse(request, HTTP_FORBIDDEN,
@@ -206,9 +221,7 @@ void airway_explain(struct airway_request *request, const char *id)
 		return;
 	}
 
-	append(text, "%s: %s (%s)", id,
-		perch_refusal_text(
-			refusal->code, request->is_japanese ? "ja" : "en"),
+	append(text, "%s: %s (%s)", id, cause_of(cause, request),
 		perch_refusal_name(refusal->code));
 	if (refusal->has_rule)
 		append_rule(text, request);

@@ -14,6 +14,7 @@
 #include "client/convert.h"
 #include "client/members.h"
 #include "config/genesis.h"
+#include "contract/cause.h"
 #include "contract/clearance_file.h"
 #include "po/po.h"
 #include "service/json.h"
@@ -347,12 +348,14 @@ EXPORT(aircraft_id)(const uint8_t *text, size_t size, const char *language)
 	return answer_text(view_text(id.text));
 }
 
-EXPORT(sentence_of)(const char *word, const char *language)
+EXPORT(sentence_of)(const char *word, const char *language, const char *facts)
 {
+	char text[CAUSE_TEXT_SIZE];
+
 	for (enum refusal code = 0; code <= (int)REFUSAL_LAST; code++) {
 		if (strcmp(word, refusal_name(code)) == 0)
-			return answer_text(
-				view_text(refusal_text(code, language)));
+			return answer_text(view_text(cause_text(
+				text, code, facts, is_japanese(language))));
 	}
 	for (enum err err = 0; err <= (int)ERR_LAST; err++) {
 		if (strcmp(word, err_name(err)) == 0)

@@ -8,6 +8,7 @@
 
 #include "clock/clock.h"
 #include "config/duration.h"
+#include "contract/cause.h"
 #include "contract/policy/expression.h"
 #include "po/po.h"
 #include "service/json.h"
@@ -106,6 +107,22 @@ static void put_rule(struct json *json, char text[LINE_BYTES / 2],
 	text_make_plain(text);
 }
 
+static void write_cause(char out[CAUSE_TEXT_SIZE], const struct loop *loop,
+	const struct core_tx *tx, unsigned code)
+{
+	char facts[256] = "";
+
+	/* This code can also be about the controller itself. */
+	if (code != REFUSAL_SUSPENDED)
+		snprintf(facts, sizeof(facts),
+			"op=%s\nport=%s\npad=%s\naircraft=%s\n"
+			"movement=%u\npad_state=%u",
+			core_tx_name(tx->kind), loop->core.config.port,
+			pad_name(loop, tx->pad), tx->aircraft,
+			(unsigned)tx->movement, (unsigned)tx->state.is);
+	cause_text(out, (enum refusal)code, facts, loop->controller->japanese);
+}
+
 void print_tx(
 	const struct loop *loop, const char *event, const struct core_action *a)
 {
@@ -131,9 +148,7 @@ void print_tx(
 	if (refused && a->outcome != NULL && a->outcome->has_rule)
 		put_rule(&json, why, loop->controller, a->outcome);
 	else if (refused)
-		snprintf(why, sizeof(why), "%s",
-			perch_refusal_text(a->code,
-				loop->controller->japanese ? "ja" : "en"));
+		write_cause(why, loop, tx, a->code);
 	end(loop->controller, &json, "%s %s/%s %s %.8s%s%s%s",
 		core_tx_name(tx->kind), loop->core.config.port, pad,
 		tx->kind == CORE_TX_UNUSABLE ? tx->state.refusal : tx->aircraft,

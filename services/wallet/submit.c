@@ -9,6 +9,8 @@
 #include <poll.h>
 #include <string.h>
 
+#include "wallet/refused.h"
+
 enum {
 	QUERY_AGAIN_MS = 3000,
 	AGAIN_MS = 100,
@@ -99,7 +101,7 @@ static bool query_again(struct wallet *wallet, const struct perch_tx *tx,
 static struct result answered_result(const struct wallet *wallet,
 	const struct perch_tx *tx, const struct perch_tx_status *tx_status)
 {
-	struct result result = wallet_result_of(wallet, tx_status);
+	struct result result = refused_result_of(wallet, tx, tx_status);
 
 	if (tx_status->status == PERCH_FINAL)
 		return result;
@@ -220,7 +222,7 @@ struct result wallet_simulate(struct wallet *wallet, struct perch_tx *tx)
 	enum perch_err err = perch_simulate(wallet->client, tx, &request);
 	if (err == PERCH_OK && wallet_wait(wallet, request, &event) &&
 		event.type == PERCH_EVENT_SIMULATE)
-		return wallet_result_of(wallet, event.tx_status);
+		return refused_result_of(wallet, tx, event.tx_status);
 	err = err != PERCH_OK ? err : event.err;
 	struct result result =
 		unknown_result(wallet, tx, err, perch_err_name(err), NULL);
@@ -286,6 +288,7 @@ int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
 		wallet_needs_version_2(result))
 		result->text =
 			wallet_localize(wallet, wallet->command->in_version_1);
+	refused_add_state(wallet, tx, result);
 	code = wallet_print_result(wallet, result);
 	fflush(stdout);
 	if (wallet->stays && result->tx_status != NULL &&

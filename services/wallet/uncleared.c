@@ -9,8 +9,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "contract/refusal.h"
 #include "monitor/describe.h"
+#include "monitor/refusal_facts.h"
 #include "wire/wire.h"
 
 enum {
@@ -31,8 +31,9 @@ static bool is_answer(unsigned code)
 	       code == REFUSAL_DESTINATION;
 }
 
-/* Store the outcome of the block's last `clear` of this reservation. */
-static void find_clear(struct perch_outcome *out,
+/* Store the outcome and the facts of the block's last `clear` of this
+ * reservation. */
+static void find_clear(struct perch_outcome *out, struct refusal_facts *facts,
 	const struct perch_block *block, const struct perch_id *id)
 {
 	struct perch_outcome outcome;
@@ -42,14 +43,19 @@ static void find_clear(struct perch_outcome *out,
 			perch_block_op_at(block, i, j, &op, &outcome); j++) {
 			if (op.kind == PERCH_OP_CLEAR &&
 				is_answer(outcome.code) &&
-				memcmp(&op.reservation, id, sizeof(*id)) == 0)
+				memcmp(&op.reservation, id, sizeof(*id)) == 0) {
 				*out = outcome;
+				*facts = (struct refusal_facts){0};
+				refusal_facts_add_op(facts, op.kind,
+					view_of(op.body.data, op.body.size));
+			}
 		}
 	}
 }
 
 static void read_blocks(struct wallet *wallet, struct perch_outcome *out,
-	struct uncleared *search, const struct perch_reservation *r)
+	struct refusal_facts *facts, struct uncleared *search,
+	const struct perch_reservation *r)
 {
 	struct perch_event event;
 	uint64_t request;
@@ -80,7 +86,7 @@ static void read_blocks(struct wallet *wallet, struct perch_outcome *out,
 			continue;
 		search->height = event.block->height + 1;
 		if (event.block->time >= since && event.block->time >= r->asked)
-			find_clear(out, event.block, &r->id);
+			find_clear(out, facts, event.block, &r->id);
 	}
 
 	perch_unfollow(wallet->client);
@@ -174,12 +180,15 @@ static bool explain_refusal(struct wallet *wallet, struct uncleared *search,
 	const struct perch_reservation *r, struct perch_outcome *outcome,
 	char *out)
 {
-	read_blocks(wallet, outcome, search, r);
+	struct refusal_facts facts = {0};
+	char cause[CAUSE_TEXT_SIZE];
+
+	read_blocks(wallet, outcome, &facts, search, r);
 	if (!outcome->has_rule) {
 		snprintf(out, sizeof(search->text), "%s: %s",
 			perch_refusal_name(outcome->code),
-			perch_refusal_text(
-				outcome->code, wallet_language(wallet)));
+			cause_text(cause, (enum refusal)outcome->code,
+				facts.text, wallet->japanese));
 		return outcome->code != REFUSAL_GRANTED;
 	}
 

@@ -180,6 +180,7 @@ def test_an_hour():
                 *wallet, env={**os.environ, "LD_PRELOAD": SHIFT, "PERCH_SHIFT_MS": str(shift)}
             )
             assert code == 1 and "expired" in out and "compare this clock" in out, out + err
+            assert ("minutes ahead" in out) == (shift > 0), out
             restart(cluster, name, shift)
             until(
                 lambda at=word: (

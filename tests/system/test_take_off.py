@@ -280,5 +280,5 @@ def test_version_1():
         try:
             raise AssertionError(client_of(cluster, "alice").abort(row["reservation"]))
         except perch.Refused as refused:
-            assert "cancel()" in refused.text, refused
+            assert "stay clear, and cancel" in refused.text, refused
         reasons(cluster)

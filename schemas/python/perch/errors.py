@@ -2,6 +2,7 @@
 a ValueError."""
 
 from .messages import Fields
+from .refusals import JAPANESE
 from .values import Conflict, Price, Slot, conflict_of, quote_of, slot_of
 
 
@@ -14,6 +15,7 @@ class Refused(PerchError):
 
     - `code`: a word of schemas/messages.md, such as "slot_taken"
     - `text`: the cause and the fix, as a sentence
+    - `text_ja`: the same in Japanese, for a refusal of the ledger; otherwise `text`
     - `operation`: the position of the refused operation, from 0; otherwise None
     - `conflicts`: reservations that are in the way
     - `free`: the next free slots
@@ -22,10 +24,16 @@ class Refused(PerchError):
     """
 
     def __init__(
-        self, code: str, text: str, details: Fields | None = None, operation: int | None = None
+        self,
+        code: str,
+        text: str,
+        details: Fields | None = None,
+        operation: int | None = None,
+        text_ja: str = "",
     ) -> None:
         super().__init__(code, text)
         self.code, self.text, self.operation = code, text, operation
+        self.text_ja = text_ja or JAPANESE.get(text, text)
         self.details = details or {}
         self.conflicts: list[Conflict] = [
             conflict_of(each) for each in self.details.get("conflicts", [])

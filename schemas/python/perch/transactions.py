@@ -21,6 +21,7 @@ from .keys import Identity, h, has_signed, signed_bytes
 from .messages import RULES, Fields, Malformed, check, decode, must, pack, sentence, with_ids
 from .network import Network, log
 from .proofs import transaction_of
+from .refusals import explain
 from .values import Operation, Transaction
 
 VALID_MS = 60000  # a new transaction can get into a block for so long
@@ -38,13 +39,6 @@ REJECTIONS = (
     "text",
     "version",
 )
-IN_VERSION_1 = {
-    "abort_take_off": "the aircraft may start: stay clear, and call cancel(). If "
-    "that is refused, ask the port to revoke the clearance",
-    "leave_early": "amend the flight, or wait for its window",
-    "end_flight": "cancel the landing an hour after its window",
-    "parked": "the operator can extend the landing",
-}
 
 
 class Denied(Refused):
@@ -239,11 +233,6 @@ def settle(network: Network, signed: Signed, deadline: float) -> list[Operation]
         raise Refused(final.code, sentence(final.code))
     for i, op in enumerate(final.operations):
         if op.code not in ("granted", "rolled_back"):
-            fix = IN_VERSION_1.get(op.name) if op.code == "malformed" else None
-            raise Refused(
-                op.code,
-                f"protocol version 1 has no {op.name}; {fix}" if fix else sentence(op.code),
-                op.details,
-                i,
-            )
+            text, text_ja = explain(op.code, op.name, {**op.fields, **op.details})
+            raise Refused(op.code, text, op.details, i, text_ja)
     return final.operations

@@ -171,14 +171,17 @@ time_ms dispatch_expire(struct airway *airway, time_ms now)
 /* ---- answers and blocks ---- */
 
 /* Store the outcome of a request's transaction. */
-static void read_receipt(struct airway_request *request, struct view bytes)
+static void read_receipt(struct airway_request *request, struct view signed_tx,
+	struct view bytes)
 {
+	struct tx_view tx;
 	struct receipt receipt;
 	enum err err = receipt_decode(&receipt, bytes);
 	CHECK(err == ERR_OK); /* the replay has made the same one */
 	request->refusal =
 		(struct perch_outcome){.code = (unsigned)receipt.code};
 	request->refused_op = 0;
+	request->refused_kind = 0;
 	for (size_t i = 0; i < receipt.ops_count; i++) {
 		if (receipt.ops[i].code == REFUSAL_GRANTED ||
 			receipt.ops[i].code == REFUSAL_ROLLED_BACK)
@@ -186,6 +189,8 @@ static void read_receipt(struct airway_request *request, struct view bytes)
 		err = convert_outcome(&request->refusal, &receipt.ops[i]);
 		CHECK(err == ERR_OK);
 		request->refused_op = i;
+		if (tx_open(&tx, signed_tx) == ERR_OK)
+			request->refused_kind = (unsigned)tx.body.ops[i].kind;
 	}
 	request->is_granted = request->refusal.code == REFUSAL_GRANTED;
 }
@@ -218,7 +223,8 @@ static void find_tx(
 	enum err err =
 		block_decode(&decoded, view_of(block->bytes, block->size));
 	CHECK(err == ERR_OK && executed.index < decoded.receipts_count);
-	read_receipt(request, decoded.receipts[executed.index]);
+	read_receipt(request, decoded.txs[executed.index],
+		decoded.receipts[executed.index]);
 
 	request->has_tx = request->needs_no_state = false;
 	request->is_fresh = true;

@@ -16,6 +16,7 @@
 #include "base/check.h"
 #include "base/table.h"
 #include "clock/clock.h"
+#include "contract/cause.h"
 #include "ledger/fair_queue.h"
 #include "monitor/ahead.h"
 #include "service/log.h"
@@ -260,6 +261,19 @@ static struct key_refusal refusal_of(
 		wallet, clock_wall());
 }
 
+/* Say on which side of the permitted times a transaction's validity ends. */
+static void refuse_expired(struct node_chain *chain,
+	const struct origin *origin, const struct tx_view *tx, time_ms tip_time)
+{
+	time_ms until = (time_ms)tx->body.valid_until;
+	bool is_past = until <= tip_time || until <= clock_wall();
+	char text[CAUSE_TEXT_SIZE];
+
+	cause_text(text, REFUSAL_EXPIRED,
+		is_past ? "validity=past" : "validity=ahead", false);
+	server_refuse_because(&chain->node->server, origin, ERR_EXPIRED, text);
+}
+
 /* If a transaction has expired because the ledger's time is far ahead, say so:
  * the wallet's clock is right. If it is malformed, name the wrong byte. */
 static void refuse_tx(struct node_chain *chain, const struct origin *origin,
@@ -275,6 +289,8 @@ static void refuse_tx(struct node_chain *chain, const struct origin *origin,
 	if (err == ERR_EXPIRED && ahead > 0)
 		server_refuse_because(&chain->node->server, origin, err,
 			ahead_text(ahead_room, ahead));
+	else if (err == ERR_EXPIRED)
+		refuse_expired(chain, origin, tx, tip.time);
 	else if (invalid != NULL)
 		server_refuse_because(
 			&chain->node->server, origin, err, invalid);

@@ -7,6 +7,7 @@
 #include "wallet/location.h"
 #include "wallet/profile.h"
 #include "wallet/values.h"
+#include "wallet/refused.h"
 
 #include <string.h>
 
@@ -94,7 +95,7 @@ static int register_controller(
 	if (event.failure != NULL)
 		return EXIT_GRANTED;
 
-	struct result result = wallet_result_of(wallet, event.tx_status);
+	struct result result = refused_result_of(wallet, &tx, event.tx_status);
 	if (strcmp(result.reason, "name_taken") == 0 ||
 		strcmp(result.reason, "key_retired") == 0)
 		return wallet_print_result(wallet, &result);

@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "service/output.h"
+#include "wallet/refused.h"
 
 bool import_is_name(const char *text)
 {
@@ -146,7 +147,7 @@ struct result import_simulate(struct import *self, struct perch_tx *tx)
 
 	import_require(self, import_await(self, err, &request, &event) &&
 				     event.tx_status->has_receipt);
-	return wallet_result_of(self->wallet, event.tx_status);
+	return refused_result_of(self->wallet, tx, event.tx_status);
 }
 
 /* ---- start and end ---- */

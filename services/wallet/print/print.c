@@ -17,6 +17,7 @@
 #include "monitor/describe.h"
 #include "wallet/policy.h"
 #include "wallet/quote.h"
+#include "wallet/refused.h"
 #include "service/output.h"
 
 /* ---- JSON objects ---- */
@@ -343,6 +344,8 @@ static void print_receipt(
 				: wallet_localize(wallet, command->granted));
 	for (size_t i = 0; i < tx_status->op_count; i++)
 		print_outcome(wallet, &tx_status->ops[i]);
+	if (result->exit_code == EXIT_REFUSED)
+		refused_print_command(wallet, tx_status);
 	if (wallet->is_dry_run || result->not_sent) {
 		puts(wallet_localize(wallet, "  nothing was sent"));
 		return;

@@ -83,12 +83,15 @@ const char *wallet_failure_text(const struct wallet *wallet, enum perch_err err,
 			"that answers has its block; ask again when a "
 			"node is up that keeps old blocks");
 
-	/* A server says why a key is no longer valid, perhaps after its name.
+	/* A server says why a key or a transaction is not valid, perhaps after
+	 * its name.
 	 */
 	const char *colon = strrchr(failure->text, ':');
 	const char *cause =
 		colon != NULL && colon[1] == ' ' ? colon + 2 : failure->text;
-	if (strcmp(failure->code, perch_err_name(PERCH_ERR_ROLE)) == 0 &&
+	if ((err == PERCH_ERR_EXPIRED ||
+		    strcmp(failure->code, perch_err_name(PERCH_ERR_ROLE)) ==
+			    0) &&
 		wallet_localize(wallet, cause) != cause)
 		return wallet_localize(wallet, cause);
 

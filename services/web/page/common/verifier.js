@@ -317,9 +317,19 @@ export async function loadVerifier(wasm) {
      * Return the sentence of a refusal or an error; "" for an unknown word.
      * @param {string} word
      * @param {string} [language]
+     * @param {Record<string, unknown>} [facts] see shared/contract/cause.h
      * @returns {string}
      */
-    refusalText: (word, language = "en") =>
-      call("sentence_of", String(word), String(language)).text,
+    refusalText(word, language = "en", facts = {}) {
+      const lines = Object.entries(facts)
+        .filter(([, value]) => ["string", "number"].includes(typeof value))
+        .map(([name, value]) => `${name}=${value}`.replaceAll("\n", " "));
+      return call(
+        "sentence_of",
+        String(word),
+        String(language),
+        lines.join("\n"),
+      ).text;
+    },
   };
 }

@@ -99,7 +99,7 @@ export const obstacleShape = (obstacle, desk, action) =>
         {},
         obstacle.code === "itinerary"
           ? say("The aircraft's other flights have changed.")
-          : desk.refusal(obstacle.code),
+          : desk.refusal(obstacle.code, obstacle.step),
       ),
     action,
   );

@@ -280,6 +280,7 @@ export function obstacleOf({steps}, receipt) {
   return code
     ? {
         code,
+        step: steps[i],
         leg: steps[i]?.leg,
         details: receipt.ops[i]?.details,
         stop: stopAtFault(steps[i], code),

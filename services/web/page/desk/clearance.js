@@ -42,6 +42,7 @@ import {hex, unhex, VALID_MS} from "./wire.js";
  * @property {string} [pad]
  * @property {string} [text] why that pad is unusable
  * @property {string} [code] why the request was refused
+ * @property {string} [operation] the name of its refused operation
  * @property {OpOutcome} [refusal] the port's refused `clear`
  * @property {number} [error] ms between two clocks
  */
@@ -68,6 +69,7 @@ const MOVEMENTS = {departure: 1, arrival: 2};
  * @property {Moment} sent
  * @property {EntryState} state that of its entry in the outbox
  * @property {string} [code] from the verified block, as are `height` and `time`
+ * @property {string} [operation] the name of the operation that has this code
  * @property {number} [height]
  * @property {number} [time]
  * @property {boolean} [isOver]
@@ -216,12 +218,15 @@ export function watchRequests(desk, list) {
 
     const time = state === "granted" && (await desk.ledger.block(height)).time;
     if (isLatest()) {
+      const code = entry.receipt && causeOf(entry.receipt);
+      const at = entry.receipt?.ops.findIndex((op) => op.code === code);
       storeRequest(id, {
         ...requestOf(id),
         state,
         height,
         time,
-        code: entry.receipt && causeOf(entry.receipt),
+        code,
+        operation: entry.ops[at]?.name,
       });
     }
   }
@@ -430,7 +435,11 @@ function whyUnasked(row, request) {
     ? request.height >= Math.max(row.asked_in, row.change?.height ?? 0)
     : request?.nonce > row.nonce;
   if (isNewest && request.state === "refused")
-    return {reason: "refused", code: request.code};
+    return {
+      reason: "refused",
+      code: request.code,
+      operation: request.operation,
+    };
   if (isNewest && request.state === "lapsed") return {reason: "lapsed"};
   return {reason: row.nonce > 0 ? whyClosed(row) : "unasked"};
 }

@@ -615,7 +615,7 @@ export function openChange(desk, flight, action, {redraw, onDone, again}) {
         {},
         details?.type === "port_rule"
           ? `${portName(details.port)}: ${ownerWords(details)}`
-          : desk.refusal(code),
+          : desk.refusal(code, steps[at], details),
       ),
       details?.conflicts?.map((other) =>
         el(

@@ -60,8 +60,8 @@ import {errorText} from "./signing.js";
  * @property {Notify} notify
  * @property {(type: LinkEvent[0] | "party", take: () => void) => void} on
  * @property {(view: string, parameters?: Record<string, string>) => void} go
- * @property {(word: string) => string} refusal gives the sentence for the word
- *   of a refusal
+ * @property {(word: string, op?: {name: string, fields?: object} | null, details?:
+ *   object | null) => string} refusal gives the cause and the fix of a refusal
  */
 
 /**
@@ -136,10 +136,15 @@ const desk = {
     const query = String(new URLSearchParams(parameters));
     location.hash = name + (query && "?" + query);
   },
-  refusal(word) {
-    if (word === "expired" && clockError !== 0) return clockText(clockError);
-    const text = verifier?.refusalText(word, settings.language) || word;
-    return text[0].toUpperCase() + text.slice(1);
+  refusal(word, op, details) {
+    if (word === "expired" && !op?.name && clockError !== 0)
+      return clockText(clockError);
+    const facts = {op: op?.name, ...op?.fields, ...details};
+    const text = verifier?.refusalText(word, settings.language, facts) || word;
+    // A Japanese sentence can begin with a name, which keeps its spelling.
+    return settings.language === "ja"
+      ? text
+      : text[0].toUpperCase() + text.slice(1);
   },
 };
 

@@ -194,11 +194,11 @@ function reasonText(desk, verdict, row) {
   const valuesOf = {
     not_free: () => [clockOf(row.port).moment(row.start)],
     early: () => [clockOf(row.port).moment(row.start)],
-    refused: () => [desk.refusal(code)],
+    refused: () => [desk.refusal(code, {name: verdict.operation})],
     port_refused: () => [
       refusal.details?.type === "port_rule"
         ? `${refusal.details.port}: ${ownerWords(refusal.details)}`
-        : desk.refusal(refusal.code),
+        : desk.refusal(refusal.code, refusal),
     ],
   };
   const values = valuesOf[reason]?.() ?? [port, pad, text];

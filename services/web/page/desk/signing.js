@@ -243,6 +243,19 @@ export const causeOf = (receipt) =>
   )?.code;
 
 /**
+ * Return the cause and the fix of a receipt's refusal.
+ * @param {Desk} desk
+ * @param {{name: string, fields: object}[]} ops
+ * @param {Receipt} receipt
+ * @returns {string}
+ */
+export function causeText(desk, ops, receipt) {
+  const code = causeOf(receipt),
+    at = receipt.ops.findIndex((op) => op.code === code);
+  return desk.refusal(code, ops[at], receipt.ops[at]?.details);
+}
+
+/**
  * True if an operation of a receipt has made a reservation with this state.
  * @param {OpReceipt} receipt
  * @param {State} state
@@ -284,21 +297,17 @@ export function outcomeText({state, problem, ops, receipt, height}, desk) {
     return ops
       .map(({name, fields}, i) =>
         receipt.ops[i].code === "granted"
-          ? say(
-              "{0}: granted.",
-              describers.get(name)?.(fields, ops)[0] ?? name,
-              desk.refusal(receipt.ops[i].code),
-            )
+          ? say("{0}: granted.", describers.get(name)?.(fields, ops)[0] ?? name)
           : say(
               "{0}: refused ({1}).",
               describers.get(name)?.(fields, ops)[0] ?? name,
-              desk.refusal(receipt.ops[i].code),
+              desk.refusal(receipt.ops[i].code, ops[i], receipt.ops[i].details),
             ),
       )
       .join(" ");
   }
   if (state === "refused")
-    return say("Refused: {0}", desk.refusal(causeOf(receipt)));
+    return say("Refused: {0}", causeText(desk, ops, receipt));
   if (state !== "granted") return sayWord(UNDECIDED, state);
   if (ops[0].name === "close_pad" && !isWholeClosure(receipt.ops[0].details))
     return say(

@@ -40,6 +40,7 @@ import {unhex} from "./wire.js";
  * The reason why operations are refused.
  * @typedef {object} Obstacle
  * @property {string} code
+ * @property {Step} [step] the refused operation
  * @property {Leg} [leg]
  * @property {OpDetails | null} [details]
  * @property {Stop | null} [stop] the cause, if that is a stop

@@ -8,8 +8,8 @@ import {feesOf, hasRisen, simulateSeries} from "../dry_run.js";
 import {MINUTE} from "../local.js";
 import {recall, remember} from "../memory.js";
 import {PART_NOTE} from "../pending.js";
-import {causeOf, errorText, outcomeText} from "../signing.js";
-import {hex, unhex} from "../wire.js";
+import {causeOf, causeText, errorText, outcomeText} from "../signing.js";
+import {hex, openOperation, unhex} from "../wire.js";
 import {number, say} from "../../common/words.js";
 /** @import {Price} from "../dry_run.js" */
 /** @import {Desk} from "../main.js" */
@@ -80,7 +80,14 @@ export function openJobs(desk, redraw) {
   async function checkConsent(job, ops) {
     const results = await tryOut(job, ops).finally(() => (unanswered = null));
     const code = causeOf(results[0].receipt);
-    if (code) throw failure(code, say("Refused: {0}", desk.refusal(code)));
+    if (code)
+      throw failure(
+        code,
+        say(
+          "Refused: {0}",
+          causeText(desk, ops.map(openOperation), results[0].receipt),
+        ),
+      );
 
     job.batches[job.done].fees = feesOf(results);
     if (

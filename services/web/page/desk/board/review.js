@@ -98,7 +98,7 @@ async function tryOut(desk, {batches}, ops) {
       refusal: say(
         "This needs a quota of {0} pad-hours, and {1} has {2}. Each slot counts " +
           "at least one. Book fewer flights, or ask the network's authority to " +
-          "raise the quota with perch-wallet set-party.",
+          "raise the quota.",
         number(needed),
         desk.party.name,
         number(details.quota),
@@ -107,7 +107,7 @@ async function tryOut(desk, {batches}, ops) {
   }
   const text = details
     ? detailTexts(obstacle, desk).join(" ")
-    : desk.refusal(code);
+    : desk.refusal(code, obstacle.step);
   return {refusal: leg ? about(leg, text) : text};
 }
 

@@ -176,7 +176,7 @@ export const refusalShape = (desk, preview, ...more) =>
             "The ledger would refuse this: {0}",
             Object.hasOwn(OWN_WORDS, preview.code)
               ? say(OWN_WORDS[preview.code])
-              : desk.refusal(preview.code),
+              : desk.refusal(preview.code, preview.op),
           ),
         ),
     more,

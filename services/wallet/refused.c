@@ -1,0 +1,146 @@
+/* wallet/refused.c -- names the cause of a refused transaction. */
+#include "wallet/refused.h"
+
+#include <stdio.h>
+
+#include "monitor/refusal_facts.h"
+#include "wallet/lookup.h"
+#include "wire/wire.h"
+
+enum { LOOKUP_MS = 500, LOOKUP_STEP_MS = 20 };
+
+static char message[CAUSE_TEXT_SIZE];
+
+/* Return the index of the first operation that was itself refused, or op_count.
+ */
+static size_t find_refused(const struct perch_tx_status *tx_status)
+{
+	for (size_t i = 0; i < tx_status->op_count && tx_status->code == 0;
+		i++) {
+		unsigned code = tx_status->ops[i].code;
+
+		if (code != REFUSAL_GRANTED && code != REFUSAL_ROLLED_BACK)
+			return i;
+	}
+	return tx_status->op_count;
+}
+
+/* `reservation`: NULL if its state is unknown. */
+static void write_message(const struct wallet *wallet,
+	const struct perch_tx *tx, const struct perch_tx_status *tx_status,
+	const struct perch_reservation *reservation)
+{
+	size_t index = find_refused(tx_status);
+	struct refusal_facts facts = {0};
+
+	refusal_facts_add_outcome(&facts, &tx_status->ops[index]);
+	refusal_facts_add_op(&facts, tx->ops[index].kind,
+		view_of(tx->ops[index].body, tx->ops[index].size));
+	if (reservation != NULL)
+		refusal_facts_add_reservation(&facts, reservation);
+	cause_text(message, (enum refusal)tx_status->ops[index].code,
+		facts.text, wallet->japanese);
+}
+
+struct result refused_result_of(const struct wallet *wallet,
+	const struct perch_tx *tx, const struct perch_tx_status *tx_status)
+{
+	struct result result = wallet_result_of(wallet, tx_status);
+	if (result.exit_code != EXIT_REFUSED ||
+		tx_status->op_count != tx->op_count)
+		return result;
+
+	/* A port's rule and a wrong expression have their own texts. */
+	size_t index = find_refused(tx_status);
+	if (index == tx->op_count || tx_status->ops[index].has_rule ||
+		tx_status->ops[index].has_fault)
+		return result;
+
+	write_message(wallet, tx, tx_status, NULL);
+	result.text = message;
+	return result;
+}
+
+/* Read the reservation that the first operation names, if that changes a
+ * booking. */
+static bool read_booking_id(const struct perch_tx *tx, struct perch_id *id)
+{
+	unsigned kind = tx->ops[0].kind;
+	struct wire_reader reader =
+		wire_reader_of(view_of(tx->ops[0].body, tx->ops[0].size));
+
+	if (kind != PERCH_OP_CONFIRM && kind != PERCH_OP_AMEND &&
+		kind != PERCH_OP_CANCEL && kind != PERCH_OP_SPLIT)
+		return false;
+
+	wire_read_list(&reader, 1, PERCH_OP_BYTES_MAX);
+	wire_read_fixed(&reader, (uint8_t *)id, sizeof(*id));
+	return true;
+}
+
+/* Read a reservation as it was during a block. False: that is unknown, also if
+ * this block has changed the reservation. */
+static bool read_at_height(struct wallet *wallet, const struct perch_id *id,
+	uint64_t height, struct perch_reservation *out)
+{
+	int64_t until = perch_now() + LOOKUP_MS;
+
+	for (int64_t left = LOOKUP_MS; left > 0; left = until - perch_now()) {
+		struct history_reader history = {.reservation = id};
+		const struct perch_transition *change;
+		bool is_known = false;
+
+		perch_set_timeout(wallet->client, left);
+		while ((change = history_next(wallet, &history)) != NULL) {
+			if (perch_now() > until)
+				return false;
+			if (change->height <= height) {
+				*out = change->reservation;
+				is_known = change->height < height;
+			}
+		}
+
+		if (history.event.type != PERCH_EVENT_HISTORY)
+			return false;
+		if (history.event.history->as_of.height >= height)
+			return is_known;
+		perch_next(wallet->client, &history.event, LOOKUP_STEP_MS);
+	}
+	return false;
+}
+
+void refused_add_state(
+	struct wallet *wallet, const struct perch_tx *tx, struct result *result)
+{
+	static struct perch_tx_status kept;
+	struct perch_reservation reservation = {0};
+	struct perch_id id;
+
+	/* A later operation sees a state that the earlier ones have changed. */
+	if (result->text != message || result->tx_status == NULL ||
+		result->status != PERCH_FINAL || wallet->is_dry_run ||
+		wallet->is_urgent || !wallet->has_evaluator ||
+		(result->tx_status->ops[0].code != REFUSAL_STATE &&
+			result->tx_status->ops[0].code !=
+				REFUSAL_UNKNOWN_RESERVATION) ||
+		!read_booking_id(tx, &id))
+		return;
+
+	kept = *result->tx_status; /* the next request reuses its memory */
+	result->tx_status = &kept;
+	if (read_at_height(wallet, &id, kept.height, &reservation))
+		write_message(wallet, tx, &kept, &reservation);
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+}
+
+void refused_print_command(
+	const struct wallet *wallet, const struct perch_tx_status *tx_status)
+{
+	size_t index = find_refused(tx_status);
+	unsigned code = index < tx_status->op_count ? tx_status->ops[index].code
+						    : tx_status->code;
+	const char *command = cause_command((enum refusal)code);
+
+	if (command != NULL)
+		printf(wallet_localize(wallet, "  see: %s\n"), command);
+}

@@ -1,0 +1,106 @@
+/* monitor/refusal_facts.c -- collects the facts about a refusal. */
+#include "monitor/refusal_facts.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "contract/contract.h"
+#include "wire/explain.h"
+#include "wire/wire.h"
+
+static void add(
+	struct refusal_facts *facts, const char *name, struct view value)
+{
+	size_t used = strlen(facts->text), room = sizeof(facts->text) - used;
+
+	/* Messages quote only names. A line break would begin another fact. */
+	if (value.size > PERCH_NAME_MAX)
+		return;
+	for (size_t i = 0; i < value.size; i++) {
+		if (value.data[i] < ' ')
+			return;
+	}
+
+	int size = snprintf(facts->text + used, room, "%s=%.*s\n", name,
+		(int)value.size,
+		value.size > 0 ? (const char *)value.data : "");
+	if ((size_t)size >= room)
+		facts->text[used] = '\0';
+}
+
+static void add_number(
+	struct refusal_facts *facts, const char *name, uint64_t value)
+{
+	char digits[24];
+
+	snprintf(digits, sizeof(digits), "%" PRIu64, value);
+	add(facts, name, view_text(digits));
+}
+
+static void add_signers(struct refusal_facts *facts, unsigned roles)
+{
+	char text[40] = "";
+
+	snprintf(text, sizeof(text), "%s%s%s",
+		roles >> ROLE_OPERATOR & 1 ? "+operator" : "",
+		roles >> ROLE_CONTROLLER & 1 ? "+controller" : "",
+		roles >> ROLE_AUTHORITY & 1 ? "+authority" : "");
+	add(facts, "signers", view_text(text + 1));
+}
+
+/* Add the fields before the first list. Bytes are a fact only if empty. */
+static void add_fields(struct refusal_facts *facts,
+	const struct schema_rule *rule, struct view body)
+{
+	struct wire_reader reader = wire_reader_of(body);
+
+	wire_read_array(&reader, rule->field_count);
+	for (size_t i = 0; i < rule->field_count; i++) {
+		const struct schema_field *field = &rule->fields[i];
+
+		if (field->is_list || field->kind == SCHEMA_RULE)
+			return;
+		if (field->kind == SCHEMA_UINT)
+			add_number(facts, field->name,
+				wire_read_uint(&reader, field->max));
+		else if (field->kind == SCHEMA_TEXT)
+			add(facts, field->name,
+				wire_read_text(&reader, 0, field->max));
+		else if (wire_read_bytes(&reader, 0, field->max).size == 0)
+			add(facts, field->name, view_text(""));
+	}
+}
+
+void refusal_facts_add_op(
+	struct refusal_facts *facts, unsigned kind, struct view body)
+{
+	const struct op_kind *found = op_find(kind);
+	if (found == NULL)
+		return;
+
+	const struct schema_rule *rule = schema_of_op((uint8_t)kind);
+	add(facts, "op", view_text(rule->name + strlen("op_")));
+	add_signers(facts, found->roles);
+	if (schema_accepts(rule, body))
+		add_fields(facts, rule, body);
+}
+
+void refusal_facts_add_outcome(
+	struct refusal_facts *facts, const struct perch_outcome *outcome)
+{
+	if (!outcome->has_quota)
+		return;
+
+	add_number(facts, "quota", outcome->quota);
+	add_number(facts, "used", outcome->used);
+	add_number(facts, "present", outcome->present);
+	add_number(facts, "wanted", outcome->wanted);
+}
+
+void refusal_facts_add_reservation(struct refusal_facts *facts,
+	const struct perch_reservation *reservation)
+{
+	add(facts, "state", view_text(perch_state_name(reservation->state)));
+	add_number(facts, "paired", reservation->has_pair);
+}
