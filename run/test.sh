@@ -28,14 +28,18 @@
 #   run/test.sh browsers   the desk's main path in Firefox and WebKit
 #   run/test.sh container  build the image with Podman, and run the demo and the
 #                          Compose network in it: up to 12 minutes
+#   run/test.sh upgrade OLD_BIN
+#                          upgrade a network of release 1.0.0, whose programs
+#                          are in OLD_BIN, while aircraft fly: about 15 minutes
 set -u
+[ "$#:${1:-}" != 2:upgrade ] || old=$(cd "$2" && pwd) || exit 2
 cd "$(dirname "$0")/.." || exit 1
 
 usage() {
 	sed '1d;/^[^#]/,$d;s/^# \{0,1\}//' "run/test.sh"
 	exit "$1"
 }
-[ $# -le 1 ] || [ "$1" = coverage ] || usage 2 >&2
+[ $# -le 1 ] || [ "$1" = coverage ] || [ "$1" = upgrade ] || usage 2 >&2
 case ${1:-short} in
 short | all | asan | tsan | long | arm64) ;;
 coverage) run/setup.sh coverage || exit 1 ;;
@@ -49,6 +53,11 @@ container)
 	run/setup.sh container && PYTHONPATH=tests/support \
 		exec "$(run/python.sh)" -B tests/install/test_container.py
 	exit 1
+	;;
+upgrade)
+	[ $# = 2 ] || usage 2 >&2
+	[ -n "${PERCH_BIN:-}" ] || { run/setup.sh && run/build.sh programs; } || exit 1
+	PERCH_OLD_BIN=$old exec "$(run/python.sh)" -m pytest --capture=no tests/upgrade
 	;;
 --help | -h) usage 0 ;;
 *) usage 2 >&2 ;;

@@ -1,0 +1,367 @@
+"""tests/upgrade/test_from_release.py -- upgrades a running network of the real
+programs of release 1.0.0, as run/docs/operating/upgrade.md says.
+
+    run/test.sh upgrade OLD_BIN
+
+Two companies reserve all the time, and an aircraft takes off every few seconds.
+Bob's wallets and the controller of naha are never upgraded. At the end, each
+acknowledged transaction must be in the ledger, and each aircraft must have
+landed with a clearance, in its first window.
+"""
+
+import contextlib
+import csv
+import itertools
+import os
+import re
+import threading
+import time
+import urllib.request
+from pathlib import Path
+
+import pytest
+
+from cluster import BIN, WALLET_S, Cluster, finals, print_gap, run, set_line, until, wait_finals
+from lines import Lines
+
+OLD, NEW = Path(os.environ["PERCH_OLD_BIN"]), BIN
+NODES = {"raft": ("blue", "white", "sky"), "bft": ("blue", "white", "sky", "red")}
+EVALUATORS = "chart", "atlas"
+FORGOTTEN = "late"  # an evaluator that is upgraded only after the protocol version
+PORTS = "haneda", "kansai", "naha"
+WALLETS = "alice", "bob", "authority", "second"
+RATE = 10  # transactions a second
+TAKE_OFF_EVERY_S = 5
+SPEED = 12  # a flight takes 50 s, a landing 2.5 s, a stay 5 s
+MONTH = time.strftime("%Y-%m", time.gmtime())
+
+
+class Network(Cluster):
+    """A network that the old release's new-network has made. Each service can
+    run either release; `programs` is that of the administrator's machine."""
+
+    def __init__(self, engine):
+        super().__init__(programs=OLD)
+        self.engine, self.nodes = engine, NODES[engine]
+        self.kinds = {
+            **dict.fromkeys(self.nodes, "node"),
+            **dict.fromkeys((*EVALUATORS, FORGOTTEN), "evaluator"),
+            **dict.fromkeys(PORTS, "controller"),
+            "page": "web",
+        }
+
+    def try_script(self, *words):
+        return 0, "", ""  # run/cluster.sh has started nothing
+
+    def conf(self, name):
+        return self.dir / name / f"{self.kinds.get(name, name)}.conf"
+
+    wallet_conf = conf
+
+    def address(self, name):
+        return f"127.0.0.1:{self.first_port + 3 * list(self.kinds).index(name)}"
+
+    def public_key(self, name):
+        return re.search("public (.*)", self.conf(name).with_suffix(".key").read_text())[1]
+
+    def evaluator(self, *names):
+        return ",".join(f"{self.public_key(name)}@tcp://{self.address(name)}" for name in names)
+
+    def write_files(self):
+        parties = [
+            f"network cluster engine={self.engine} max-faulty={len(self.nodes) - 3}",
+            *(f"node {name} {self.address(name)}" for name in self.nodes),
+            *(f"evaluator {name} {self.address(name)}" for name in (*EVALUATORS, FORGOTTEN)),
+            *(f"port {name} pads={','.join('ABCDEFGHIJKLMNOP')} driver=sim" for name in PORTS),
+            *(f"operator {name} quota=9999" for name in ("alice", "bob")),
+            f"page page {self.address('page')}",
+            "observer observer\nauthority\nauthority second\n",
+        ]
+        (self.base / "list").write_text("\n".join(parties))
+        code, _, err = run(OLD / "perch-wallet", "new-network", "list", cwd=self.base)
+        assert code == 0, err
+
+        (self.dir / "logs").mkdir()
+        for name in WALLETS:
+            set_line(self.conf(name), f"timeout = {WALLET_S}s")
+        for name in PORTS:
+            self.set_conf(name, "sim-world = ../world")
+            self.set_conf(name, f"sim-speed = {SPEED}")
+
+    def up(self):
+        self.write_files()
+        for name in self.nodes:
+            self.run_node(name, "init")
+        for name in self.kinds:
+            self.launch(name, OLD)
+
+        for port in PORTS:
+            price = "--name", "base", "--price", "300 + 20 * length", "--currency", "JPY"
+            self.wallet("authority", "set-price", "--port", port, *price)
+            self.wait_rows(port, event="synced", synced=True)
+        self.wallet("authority", "set-approvals", "--keys", 2)
+
+    def launch(self, name, release):
+        options = ["--json"] * (name in PORTS)
+        program = release / f"perch-{self.kinds[name]}"
+        self.start(name, program, "--config", self.conf(name), *options)
+
+    def stop_cleanly(self, name):
+        process = self.processes[name]
+        self.stop(name)
+        assert process.returncode == 0, name
+
+    def install(self, name, release):
+        self.stop_cleanly(name)
+        self.launch(name, release)
+
+    def observe(self, *words):
+        return run(NEW / "perch-observer", *words, "--config", self.conf("observer"))
+
+    def http_status(self, path):
+        try:
+            with urllib.request.urlopen(f"http://{self.address('page')}{path}", timeout=20):
+                return 200
+        except OSError as error:
+            return getattr(error, "code", None)
+
+    def export(self, evaluator, *command):
+        """Return the CSV rows of all ports, once this evaluator has them."""
+
+        def ask(port):
+            code, out, _ = run(
+                *(self.programs / "perch-wallet", *command, "--csv", "--port", port),
+                *("--evaluator", self.evaluator(evaluator), "--config", self.conf("alice")),
+            )
+            return code == 0 and out.lstrip("\ufeff").splitlines()
+
+        files = (until(lambda: ask(port), 30, f"{evaluator}: {command}") for port in PORTS)
+        return [row for file in files for row in csv.DictReader(file)]
+
+    def statement(self, evaluator):
+        return self.export(evaluator, "statement", "--month", MONTH)
+
+
+class Flight(Lines):
+    def __init__(self, network, number, releases):
+        company = ("alice", "bob")[number % 2]
+        origin, self.goal = PORTS[number % 3], PORTS[(number + 1) % 3]
+        self.aircraft, self.release = f"JA{number:04}", releases[company]
+        super().__init__(
+            *(self.release / "perch-wallet", "fly", "--from", origin, "--to", self.goal),
+            *("--aircraft", self.aircraft, "--max-price", 5000),
+            *("--json", "--config", network.conf(company)),
+        )
+
+    def time_of(self, leg, step):
+        found = (at for at, row in self.rows if (row.get("leg"), row.get("step")) == (leg, step))
+        return next(found, None)
+
+    def has_landed(self):
+        return bool(self.time_of("arrival", "occupied"))
+
+    def is_airborne(self):
+        return bool(self.time_of("departure", "released")) and not self.has_landed()
+
+    def waits_for(self, port):
+        is_open = self.time_of("arrival", "requested") and not self.time_of("arrival", "cleared")
+        return self.goal == port and is_open
+
+
+class Service(contextlib.ExitStack):
+    """The companies' reservations and flights."""
+
+    def __init__(self, network):
+        super().__init__()
+        self.network, self.flights = network, []
+        self.releases = {"alice": OLD, "bob": OLD}
+        self.traffic = self.enter_context(
+            Lines(
+                *(OLD / "perch-traffic", "--rate", RATE, "--skip", 24),
+                *("--config", network.conf("alice"), "--other", network.dir / "bob/bob.key"),
+            )
+        )
+        self.closed = threading.Event()
+        self.dispatcher = threading.Thread(target=self.dispatch)
+        self.dispatcher.start()
+
+    def __exit__(self, *why):
+        self.stop_take_offs()
+        return super().__exit__(*why)
+
+    def dispatch(self):
+        for number in itertools.count():
+            self.flights.append(self.enter_context(Flight(self.network, number, self.releases)))
+            if self.closed.wait(TAKE_OFF_EVERY_S):
+                return
+
+    def stop_take_offs(self):
+        self.closed.set()
+        self.dispatcher.join()
+
+    def airborne(self):
+        return [flight for flight in self.flights if flight.is_airborne()]
+
+    @contextlib.contextmanager
+    def step(self, text):
+        """Do a step while aircraft fly. Then landings and reservations must go on."""
+        flying = until(self.airborne, 30, "an aircraft is in the air")
+        print(f"{time.strftime('%X')} {text}: {len(flying)} in the air", flush=True)
+        yield
+        flying = until(self.airborne, 30, "an aircraft is in the air")
+        until(lambda: any(flight.has_landed() for flight in flying), 60, "a landing")
+        wait_finals(self.traffic, RATE)
+
+
+def with_rollback(names):
+    """Return (name, release) for each restart. The first program is rolled back once."""
+    return [(names[0], NEW), (names[0], OLD), *((name, NEW) for name in names)]
+
+
+def title(name, release):
+    return f"{'upgrade' if release == NEW else 'roll back'} {name}"
+
+
+def upgrade_nodes(network, service):
+    for name, release in with_rollback(network.nodes):
+        until(lambda: network.observe("--may-stop", name, "--keep-disk")[0] == 0, 60, "may stop")
+        with service.step(title(name, release)):
+            early = "upgrade", "--protocol-version", 2, "--timeout", "1s"
+            assert network.wallet("authority", *early, code=1)["code"] == "not_ready"
+            network.install(name, release)
+
+
+def upgrade_evaluators(network, service):
+    for name, release in with_rollback(EVALUATORS):
+        with service.step(title(name, release)):
+            network.install(name, release)
+            network.statement(name)
+
+
+def upgrade_controllers(network, service):
+    """Stop each controller at a bad moment."""
+
+    def await_order(port, order):
+        count = len(network.log_rows(port, event="order", order=order))
+        network.wait_rows(port, 60, count + 1, event="order", order=order)
+
+    for release, order in (NEW, "depart"), (OLD, "land"), (NEW, "land"):
+        with service.step(f"{title('haneda', release)} after its order to {order}"):
+            await_order("haneda", order)
+            evaluators = EVALUATORS if release == NEW else EVALUATORS[:1]
+            network.set_conf("haneda", f'evaluator = "{network.evaluator(*evaluators)}"')
+            network.install("haneda", release)
+
+    with service.step("upgrade kansai while an aircraft waits for it"):
+        network.stop_cleanly("kansai")
+        until(lambda: any(each.waits_for("kansai") for each in service.flights), 60, "a request")
+        network.launch("kansai", NEW)
+
+
+def upgrade_page(network, service):
+    assert network.http_status("/api/v1/ports") == 200
+    with service.step("upgrade the page"):
+        network.set_conf("page", "public = yes")
+        network.install("page", NEW)
+        until(lambda: network.http_status("/api/v1/ports") == 200, 30, "the page is public")
+
+
+def raise_version(network, service):
+    def versions():
+        return {network.chains(name)[0]["numbers"]["protocol_version"] for name in network.nodes}
+
+    until(lambda: {each.release for each in service.airborne()} == {OLD, NEW}, 60, "both fly")
+    assert versions() == {1} and "--protocol-version 2" in network.observe("--status")[1]
+    with service.step("raise the protocol version"):
+        height = network.chains("blue")[0]["height"] + 15 * RATE
+        command = "upgrade", "--protocol-version", 2, "--height", height
+        assert network.wallet("second", *command, code=1)["code"] == "approvals"
+        network.wallet("authority", *command)
+        until(lambda: versions() == {2}, 60, "version 2 is in force")
+        assert {each.release for each in service.airborne()} == {OLD, NEW}
+
+    # The old controller and the old wallets must get past operations that they lack.
+    network.wallet("naha", "describe-port", "--port", "naha", "--display-name", "Naha")
+    network.wallet("bob", "describe-party", "--display-name", "Bob")
+
+    with service.step("upgrade the forgotten evaluator"):
+        until(lambda: "All queries are refused" in network.log(FORGOTTEN), 30, "it has stopped")
+        network.stop(FORGOTTEN)
+        network.launch(FORGOTTEN, NEW)
+
+    count = len(service.flights) + 2 * len(PORTS)
+    until(lambda: len(service.flights) >= count, 60, "each company books each route again")
+
+
+def check_flights(network, flights):
+    for flight in flights:
+        until(lambda: flight.process.poll() is not None, 120, flight.aircraft + " arrives")
+        assert flight.stop() == 0 and flight.rows[-1][1]["code"] == "arrived", flight.rows
+
+    # The note names each incursion, go-around, diversion and withdrawn clearance.
+    log = [row for row in network.export("chart", "history") if row["aircraft"]]
+    assert [row for row in log if row["note"] or not row["cleared"]] == []
+    assert sorted(row["aircraft"] for row in log if row["landed"]) == [f.aircraft for f in flights]
+    wait = max(f.time_of("arrival", "cleared") - f.time_of("arrival", "requested") for f in flights)
+    print(f"{len(flights)} flights have landed, after {wait:.1f} s without a clearance at most")
+
+
+def check_ledger(network, traffic):
+    print_gap(traffic)
+    assert [row for _, row in traffic.rows if row["status"] != "final"] == []
+    assert {row["code"] for _, row in traffic.rows} <= {"granted", "slot_taken", "price"}
+    network.expect_all([row for _, row in finals(traffic)])
+    network.wait_agreement()
+    until(lambda: network.http_status("/healthz") == 200, 30, "the page follows the ledger")
+    for name, process in network.processes.items():
+        assert process.poll() is None and "invariant" not in network.log(name), name
+
+
+def check_statements(network, settled):
+    """Settled lines stay. An upgraded archive equals one that is built from the blocks."""
+    now = network.statement("chart")
+    old_columns = [{name: row[name] for name in settled[0]} for row in now]
+    assert [row for row in settled if row not in old_columns] == []
+    assert {(row["payment"], row["reason"]) for row in now if row["aircraft"]} == {("due", "used")}
+    assert network.statement(FORGOTTEN) == now
+
+    network.stop_cleanly("atlas")
+    (network.dir / "atlas/evaluator").rename(network.dir / "atlas/evaluator.old")
+    network.launch("atlas", NEW)
+    assert network.statement("atlas") == now
+    print(f"{len(settled)} settled lines have stayed; the statements have {len(now)}")
+
+
+def check_late_rollback(network):
+    """The old node refuses a ledger of version 2, and damages nothing."""
+    network.install("blue", OLD)
+    until(lambda: network.processes["blue"].poll() == 1, 30, "the old node stops")
+    network.launch("blue", NEW)
+    network.wait_agreement()
+    assert "has to recover" not in network.log("blue")
+
+
+@pytest.mark.parametrize("engine", NODES)
+def test_upgrade(engine):
+    assert "--may-stop" not in run(OLD / "perch-observer", "--help")[1], "this is not release 1.0"
+    with Network(engine) as network, Service(network) as service:
+        until(lambda: service.flights and service.flights[0].process.poll() == 0, 90, "a flight")
+        settled = [row for row in network.statement("chart") if row["reason"] not in ("", "open")]
+        assert any(row["reason"] == "used" for row in settled)
+        network.run_node("sky", "backup", network.base / "backup")
+
+        network.programs = NEW
+        upgrade_nodes(network, service)
+        upgrade_evaluators(network, service)
+        upgrade_controllers(network, service)
+        upgrade_page(network, service)
+        service.releases["alice"] = NEW
+        raise_version(network, service)
+
+        service.stop_take_offs()
+        check_flights(network, service.flights)
+        service.traffic.stop()
+        check_ledger(network, service.traffic)
+        check_statements(network, settled)
+        network.run_node("sky", "backup", network.base / "backup")
+        check_late_rollback(network)
