@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tests/source/shares.py -- checks that run/docs/reference/limits.md says, for each table
+"""tests/source/shares.py -- checks that run/docs/internals/resources.md says, for each table
 that others fill, what one party can use of it.
 
 A table is an array of structs in a struct, with a fixed size, in a folder that
@@ -11,6 +11,7 @@ import re
 
 from common import repo
 
+PAGE = "run/docs/internals/resources.md"
 FOLDERS = [
     "services/node",
     "services/evaluator",
@@ -113,16 +114,7 @@ def tables(text):
 
 
 def check(root):
-    listed = set(
-        re.findall(
-            r"`([A-Z][A-Z0-9_]*)`",
-            "\n".join(
-                row
-                for row in repo.read(root, "run/docs/reference/limits.md").split("\n")
-                if row.startswith("|")
-            ),
-        )
-    )
+    listed = set(re.findall(r"`([A-Z][A-Z0-9_]*)`", repo.read(root, PAGE)))
     for folder in FOLDERS:
         for path in repo.files(root, ".c", ".h", under=folder):
             for line, size in tables(repo.read(root, path)):
@@ -130,7 +122,7 @@ def check(root):
                     yield (
                         path,
                         line,
-                        f"{size} has no row in run/docs/reference/limits.md: state what one "
+                        f"{size} has no entry in {PAGE}: state what one "
                         "party can use of this table, and what happens then",
                     )
 

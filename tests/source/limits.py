@@ -1,0 +1,136 @@
+#!/usr/bin/env python3
+"""tests/source/limits.py -- checks the numbers of run/docs/reference/limits.md, and the
+examples that follow from them, against the constants of the code.
+
+PHRASES has, for each source file, phrases that the page must contain. Braces hold an
+expression of that file's constants; for a schema, of the bounds of its lists.
+"""
+
+import re
+
+from common import repo
+
+PAGE = "run/docs/reference/limits.md"
+UNITS = {"s": 1000, "minute": 60000, "hour": 3600000, "day": 86400000, "KiB": 1024, "MiB": 1 << 20}
+PHRASES = {
+    "shared/config/genesis.c": [
+        "hold {QUOTA_DEFAULT} pad-hours",
+        "for {QUOTA_DEFAULT / 2} short flights",
+    ],
+    "shared/contract/contract.h": [
+        "from {WINDOW_MS_MIN / s} second to {WINDOW_MS_MAX / hour} hours",
+        "end within {HORIZON_MS / day} days",
+        "on 1 March you can book until noon on {1 + HORIZON_MS / day} March",
+        "at least {PAIR_FLIGHT_MS_MIN / minute} minute after",
+        "clearance, at most | {CLEARANCE_MS_MAX / minute} minutes",
+        "go-around at most | {EMERGENCY_MS / minute} minutes",
+    ],
+    "shared/contract/limits.h": [
+        "| ports | {LIMIT_PORTS_DEFAULT} | {LIMIT_PORTS_MAX} |",
+        "| operators | {LIMIT_OPERATORS_DEFAULT} | {LIMIT_OPERATORS_MAX} |",
+        "| {LIMIT_RESERVATIONS_DEFAULT} | {LIMIT_RESERVATIONS_MAX} |",
+        "other parties | | {LIMIT_PARTIES_MAX - LIMIT_OPERATORS_MAX} |",
+        "group holds {GROUP_LIVE_MAX * 31 / 32} live",
+        "one port {PORT_LIVE_MAX * 31 / 32}.",
+        "have {GROUP_LIVE_MAX * 7 / 8} and {PORT_LIVE_MAX * 7 / 8} of them",
+    ],
+    "shared/contract/booking/window.h": ["of an aircraft | {AIRCRAFT_LIVE_MAX} |"],
+    "shared/contract/genesis.h": ["KiB, {GENESIS_PARTIES_MAX} parties"],
+    "shared/contract/governance/approvals.c": ["other keys | {WAIT_MS / hour} hours"],
+    "shared/contract/keys.h": ["devices of a party | {DEVICES_MAX} |"],
+    "shared/contract/ops/reserve.c": ["displaces at most {DISPLACED_MAX} reservations"],
+    "shared/contract/policy/policy.h": ["weather report | {WEATHER_MS_MAX / minute} minutes"],
+    "shared/contract/state/layout.h": ["pad group has {WAITING_MAX} places"],
+    "shared/contract/work.h": ["limit: {WORK_PERCENT} % of the nodes' time"],
+    "schemas/contract.cddl": ["of an operator | {aircraft} |", "pads of a port | {pads} |"],
+    "schemas/policy.cddl": ["holidays of a port | {holidays} |"],
+    "shared/consensus/member.h": ["| nodes | | {ENGINE_MEMBERS_MAX} |"],
+    "shared/ledger/block.h": [
+        "and {TX_BYTES_MAX} bytes",
+        "for {TX_VALID_MS_MAX / minute} minutes at most",
+    ],
+    "shared/client/include/perch/types.h": [
+        "at most {PERCH_OPS_MAX} operations",
+        "at most {PERCH_OPS_MAX / 2} flights",
+    ],
+    "shared/client/include/perch/tx.h": ["valid for {PERCH_VALID_MS / s} seconds"],
+    "shared/bus/throttle.h": [
+        "a party gets {THROTTLE_KEY_PERCENT} %",
+        "server's time, with a burst of {THROTTLE_KEY_BURST / 1000} ms",
+        "together get {THROTTLE_UNKNOWN_PERCENT} %",
+    ],
+    "shared/bus/proxy.h": [
+        "of one party | {PROXY_PER_PARTY_MAX}, and {PROXY_PER_KEY_LEAST} more",
+        "anonymous clients | {PROXY_UNKNOWN_MAX} |",
+        "1,024 files, that is {1024 / 4 - PROXY_PENDING_MAX} connections",
+        "more than {PROXY_UNREAD_ENROLLED / MiB} MiB of answers unread is",
+        "anonymous client at {PROXY_UNREAD_UNKNOWN / MiB} MiB",
+    ],
+    "shared/bus/handshake_limiter.h": [
+        "one address | {s / HANDSHAKE_COST_MS} a second",
+        "only {s / HANDSHAKE_COST_KNOWN_MS} a second, or {s / HANDSHAKE_COST_UNKNOWN_MS} if",
+    ],
+    "services/web/rates.h": [
+        "use {100 / WEB_SHARE} % of the time of `perch-web`",
+        "`perch-web`, with a burst of {WEB_BURST_US / 1000} ms",
+        "counts as {WEB_QUESTION_US / 1000} ms",
+        "about {1000 * s // WEB_SHARE // WEB_QUESTION_US} such requests",
+        "queue has {QUEUE_MAX} places",
+    ],
+    "services/web/rates.c": ["requests queue for up to {timeout_us / 1000 / s} seconds"],
+    "services/web/web.h": ["in total | {CONNECTIONS_MAX} |", "streams | {STREAMS_MAX} |"],
+    "services/web/server.c": ["to `perch-web` | {IDLE_S} seconds"],
+    "services/web/access/tokens.h": ["token of `perch-web` | {TOKEN_MS / minute} minutes"],
+    "services/web/exports/downloads.c": ["| {FILE_BYTES_MAX / MiB} MiB, within {TIMEOUT_MS / s} s"],
+    "services/web/exports/calendar.c": ["| {CALENDAR_EVENTS_MAX} events"],
+    "services/web/model/flight_index.h": ["at the desk | {ENDED_OWN_MAX} |"],
+    "services/airway/rates.h": [
+        "use {100 / AIRWAY_SHARE} % of the time of `perch-airway`",
+        "`perch-airway`, with a burst of {AIRWAY_BURST_US / 1000} ms",
+    ],
+    "services/airway/rates.c": ["calls queue for up to {timeout_us / 1000 / s} seconds"],
+    "services/airway/airway.h": [
+        "of one company | {COMPANY_CONNECTIONS_MAX} |",
+        "token, in total | {ANONYMOUS_CONNECTIONS_MAX} |",
+        "429 if it leaves more than {UNREAD_BYTES_MAX / MiB} MiB",
+    ],
+    "services/airway/server.c": [
+        "to `perch-airway` | {IDLE_S} seconds",
+        "| {BODY_MAX / KiB} KiB; a port's description {PORT_BODY_MAX / MiB} MiB",
+    ],
+    "services/airway/api/aircraft.c": ["have {CLAIMS_MAX} reservations of aircraft"],
+    "services/wallet/roster.h": ["`new-network` | {ROSTER_BYTES_MAX / KiB} KiB"],
+    "services/wallet/mavlink/mission.h": ["| {MISSION_ITEMS_MAX} items"],
+    "services/wallet/mavlink/aircraft.h": ["items, {MISSION_LEGS_MAX} legs"],
+}
+
+
+class Constants(dict):
+    """The constants of one source file, which are evaluated on demand."""
+
+    def __init__(self, text):
+        super().__init__(UNITS, INT64_C=int)
+        self.text = text
+
+    def __missing__(self, name):
+        found = re.search(
+            rf"(?:\b{name} =|#define {name}) ([^,}}\n]+)|\b{name}: \[\d\*(\d+)", self.text
+        )
+        if not found:
+            raise KeyError(name)
+        return eval(found[1] or found[2], {}, self)
+
+    def fill(self, phrase):
+        return re.sub(r"{(.*?)}", lambda part: f"{eval(part[1], {}, self):,.10g}", phrase)
+
+
+def check(root):
+    page = " ".join(repo.read(root, PAGE).replace("**", "").split())
+    for path, phrases in PHRASES.items():
+        for phrase in map(Constants(repo.read(root, path)).fill, phrases):
+            if phrase not in page:
+                yield PAGE, 1, f'by {path}, the page must say "{phrase}"'
+
+
+if __name__ == "__main__":
+    repo.main(check, "limits")
