@@ -24,7 +24,7 @@ from cluster import BIN, ROOT, SCRIPT, TIMEOUT_FACTOR, processes, reserve_ports,
 
 FOLDER = "/tmp/perch"
 EXPORT = "export PATH=$PWD/build/release/bin:$PATH"
-FAILS = "slot_taken|voter is missing"  # such a command exits with 1
+FAILS = "slot_taken|refused: port_rule|voter is missing"  # such a command exits with 1
 COMMAND_S = 120  # timeout; one command also makes a venv and runs pip
 RESERVATION = r"reservation ([0-9a-f]{32})"
 VARIES = (
@@ -107,11 +107,11 @@ def execute(command, shown, language):
         return printed()
 
 
-def follow(path, language, program_count, skipped=()):
+def follow(path, language, program_count, skipped=(), sequel=""):
     base = tempfile.mkdtemp(prefix="perch-test-")
     folder = Path(base, "perch")
     first_port, reserved = reserve_ports()
-    text = read(path).replace(FOLDER, str(folder))
+    text = (read(path) + sequel).replace(FOLDER, str(folder))
     assert len(commands(text)) > 5 and len(programs(text)) == program_count, (
         f"{path} has lost its sessions"
     )
@@ -170,6 +170,24 @@ def test_the_first_page_is_true():
 @pytest.mark.separate
 def test_the_integrators_tutorial_is_true():
     follow("run/docs/tutorials/integrator.md", "C.UTF-8", 4)
+
+
+@pytest.mark.separate
+def test_the_port_owners_tutorial_is_true(monkeypatch):
+    """Each command has its own shell, so the test exports the page's variable."""
+    path = "run/docs/tutorials/port-owner.md"
+    export = re.search("export DAY=.*", read(path))[0]
+    monkeypatch.setenv("DAY", execute(export + "; echo $DAY", "...\n", "C.UTF-8").strip())
+    follow(path, "C.UTF-8", 0, skipped=(export,))
+
+
+@pytest.mark.separate
+def test_the_port_owners_guides_are_true():
+    """The index starts a network, and its pages use that in their order."""
+    index = "run/docs/ports/README.md"
+    names = re.findall(r"(?m)^- \[.*?\]\((.*?)\)", read(index))
+    pages = "".join(read("run/docs/ports/" + name) for name in names)
+    follow(index, "C.UTF-8", 0, sequel=pages + "```console\n$ run/cluster.sh down\n...\n```")
 
 
 def test_both_show_the_same():
