@@ -60,7 +60,8 @@ PHRASES = {
         "together get {THROTTLE_UNKNOWN_PERCENT} %",
     ],
     "shared/bus/proxy.h": [
-        "of one party | {PROXY_PER_PARTY_MAX}, and {PROXY_PER_KEY_LEAST} more",
+        "of one party | {PROXY_PER_PARTY_MAX};",
+        "each key can still have {PROXY_PER_KEY_LEAST} |",
         "anonymous clients | {PROXY_UNKNOWN_MAX} |",
         "1,024 files, that is {1024 / 4 - PROXY_PENDING_MAX} connections",
         "more than {PROXY_UNREAD_ENROLLED / MiB} MiB of answers unread is",
