@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/python3
 """run/docs/pictures/picture.py -- makes the pictures of start.md: screens of real
 clusters.
 
@@ -19,7 +19,8 @@ import tempfile
 import time
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
+from studio import ROOT, save
+
 COLUMNS, ROWS = 100, 27
 WIDTH, HEIGHT, MARGIN = 8.4, 18, 14  # character size and margin, pixels
 FRONT = {
@@ -49,7 +50,7 @@ def wait_for(text):
         time.sleep(0.1)
 
 
-def capture(seconds):
+def capture(seconds, base):
     """Return the screen of the demonstration, with escape sequences, soon after
     another leader has been elected. `seconds`: delay after its start."""
     tmux(
@@ -62,16 +63,19 @@ def capture(seconds):
         "-e",
         "COLORTERM=truecolor",  # use 256 colours
         ROOT / "run/cluster.sh",
+        "--dir",
+        base,
     )
     try:
         wait_for("5 green_planet")
         time.sleep(seconds)  # wait for the first take-offs
-        cluster("kill", "leader")
+        cluster("kill", "leader", "--dir", base)
         wait_for("is down")
         time.sleep(1)  # until the new leader has proposed some blocks
         return tmux("capture-pane", "-p", "-e")
     finally:
         tmux("send-keys", "C-c")
+        cluster("down", "--dir", base)
 
 
 def xterm(number):
@@ -173,7 +177,7 @@ def photograph(address, base):
         cluster("cut", "the_leader_node", "the_blue_sky", "all", "--dir", base)
         WebDriverWait(driver, 300).until(has_long_fork)
         time.sleep(1)  # until the newest block has moved into the picture
-        driver.save_screenshot(str(ROOT / ".github/page.png"))
+        save(ROOT / ".github/page.png", driver.get_screenshot_as_png())
     finally:
         driver.quit()
 
@@ -214,7 +218,8 @@ def main():
     if len(words) != 1 or not words[0].isdigit():
         print("usage: run/docs/pictures/picture.py [SECONDS | page]", file=sys.stderr)
         sys.exit(2)
-    screen = capture(int(words[0]))
+    with tempfile.TemporaryDirectory(prefix="perch-") as base:
+        screen = capture(int(words[0]), base)
     (ROOT / ".github/picture.svg").write_text(svg(screen), encoding="utf-8")
 
 

@@ -1,0 +1,111 @@
+#!/usr/bin/python3
+"""run/docs/pictures/dispatcher.py -- follows run/docs/tutorials/dispatcher.md in the
+demo, and writes dispatcher-*.png. The flight takes six minutes.
+"""
+
+import sys
+import time
+
+from studio import ROOT, demo, resize, save, screenshot, side_by_side
+
+sys.path.insert(0, str(ROOT / "tests/support"))
+from browser import browser  # noqa: E402
+from desk import Desk  # noqa: E402
+
+SCREEN, PHONE = (1240, 850), (390, 720)
+JAPAN_S = 9 * 3600
+MOVEMENT_S = 300
+READY = ".sign:not([aria-disabled=true])"
+
+
+def press(desk, selector, label):
+    """Press a button that must have the label which the tutorial quotes."""
+    desk.sees(selector, label, MOVEMENT_S)
+    desk.press(selector)
+
+
+def set_take_off(desk, seconds_ahead, clock="%H:%M"):
+    desk.has("#offer " + READY)
+    then = time.gmtime(time.time() + JAPAN_S + seconds_ahead)
+    desk.enter("#date", time.strftime("%F", then))
+    desk.enter("#time", time.strftime(clock, then))
+
+
+def ask_for_tomorrow(desk):
+    resize(desk.driver, *SCREEN)
+    set_take_off(desk, 86400, "10:00")
+    desk.enter("#day-0 select", "A")
+    desk.has("#offer " + READY)
+    desk.has("#day-1 > :nth-child(2)")
+
+
+def book(alice):
+    ask_for_tomorrow(alice)
+    alice.sees("#offer .total", "545")
+    save("dispatcher-book.png", screenshot(alice.driver))
+    press(alice, "#offer .sign", "Sign and book")
+    alice.sees("#booked", "Reserved")
+
+
+def meet_a_refusal(bob):
+    ask_for_tomorrow(bob)
+    bob.has("#obstacle[data-code=slot_taken]")
+    save("dispatcher-refusal.png", screenshot(bob.driver))
+    press(bob, "#offer .sign", "Sign and book this next free time")
+    bob.sees("#booked", "Reserved")
+
+
+def delay(alice):
+    alice.go("flights")
+    alice.press("[aria-label=PARCEL3] .item.shifts ~ .item.shifts")
+    press(alice, "[name=delay]", "Delay from here")
+    alice.has("#side " + READY)
+    save("dispatcher-delay.png", screenshot(alice.driver))
+    press(alice, "#side .sign", "Sign and move")
+    alice.sees("body", ": done.")
+
+
+def take_off(alice):
+    """Yield the phone's screens."""
+    alice.go("book")
+    press(alice, "#again", "Book another")
+    set_take_off(alice, 140)
+    press(alice, "#offer .sign", "Sign and book")
+    press(alice, "#booked .primary", "Get the clearance")
+    resize(alice.driver, *PHONE)
+    alice.sees("#verdict", "The port will not start")
+    yield screenshot(alice.driver)
+
+    press(alice, "#request .sign", "Ask to take off")
+    alice.sees("#verdict", "You have asked")
+    yield screenshot(alice.driver)
+    alice.sees("#verdict", "Cleared to take off", MOVEMENT_S)
+    yield screenshot(alice.driver)
+
+
+def land(alice):
+    """Yield the phone's screens."""
+    alice.sees("#request " + READY, "Ask to land early", MOVEMENT_S)
+    yield screenshot(alice.driver)
+    alice.press("#request .sign")
+    alice.sees("#verdict", "Cleared to land", MOVEMENT_S)
+    yield screenshot(alice.driver)
+    alice.sees("#verdict", "The aircraft has landed", 70)
+    yield screenshot(alice.driver)
+
+
+def main():
+    with demo("--faults", "goaround=0") as address, browser() as driver:
+        alice = Desk(driver, None, "alice", at=address)
+        book(alice)
+        meet_a_refusal(Desk(driver, None, "bob", new_tab=True, at=address))
+        driver.close()
+        delay(alice.front())
+
+        departure, arrival = list(take_off(alice)), list(land(alice))
+        save("dispatcher-take-off.png", side_by_side(driver, departure))
+        save("dispatcher-landing.png", side_by_side(driver, arrival))
+
+
+if __name__ == "__main__":
+    main()

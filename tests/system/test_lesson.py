@@ -1,0 +1,8 @@
+"""tests/system/test_lesson.py -- runs the sessions of the teacher's tutorial."""
+
+from lesson import give_lesson
+
+
+def test_the_lesson_is_true():
+    """The lesson starts perch-web too."""
+    give_lesson()
