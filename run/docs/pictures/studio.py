@@ -15,7 +15,8 @@ Promise.allSettled(ending.map((animation) => animation.finished))
     .then(() => requestAnimationFrame(() => requestAnimationFrame(arguments[0])));
 """
 SIDE_BY_SIDE = """
-document.body.style.cssText = "margin: 0; display: flex; gap: 24px; width: max-content";
+document.body.style.cssText =
+    "margin: 0; display: flex; align-items: start; gap: 24px; width: max-content";
 const pictures = arguments[0].map((png) =>
     Object.assign(new Image, {src: "data:image/png;base64," + png}));
 pictures.forEach((picture) => picture.style.border = "1px solid #bbb");
