@@ -71,11 +71,14 @@ void airway_fail(struct airway_request *request)
 			"the cause"));
 }
 
+/* All causes get the same text, so that it reveals nothing to a stranger. */
 void airway_forbid(struct airway_request *request)
 {
 	airway_refuse(request, HTTP_FORBIDDEN,
-		TEXT(request, "this reservation belongs to another company; "
-			      "use a token of that company"));
+		TEXT(request, "this is not permitted; use a token of the "
+			      "company that owns the reservation or the port, "
+			      "or ask this service's administrator to register "
+			      "your operator_id"));
 }
 
 void airway_refuse_busy(struct airway_request *request)

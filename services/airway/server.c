@@ -88,17 +88,7 @@ static void check_token(struct airway_request *request, bool needs_owner)
 	log_info("token", "refused a call: %s does not name %s",
 		request->company == NULL ? "--company or --user" : "--owner",
 		id);
-	if (request->company == NULL)
-		airway_refuse(request, HTTP_FORBIDDEN,
-			TEXT(request,
-				"the token's operator_id is not registered "
-				"here; ask this service's administrator to add "
-				"it with --company or --user"));
-	else
-		airway_refuse(request, HTTP_FORBIDDEN,
-			TEXT(request,
-				"only the ports' owner may make this call; use "
-				"a token of the company that --owner names"));
+	airway_forbid(request);
 }
 
 /* ---- clients ---- */
