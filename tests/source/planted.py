@@ -148,7 +148,7 @@ PLANTED = [
     (texts, "schemas/python/setup.cfg", "# x\nversion = 0.0.1\n", "the release's version"),
     (texts, "schemas/javascript/package.json", '{"version": "0.0.1"}\n', "the release's version"),
     (documents, PAGE, "[x](nowhere.md)\n", "nowhere.md is not there"),
-    (documents, PAGE, "[x\ny](../docs/start.md#none)\n", "has no heading #none"),
+    (documents, PAGE, "[x\ny](../docs/tutorials/start.md#none)\n", "has no heading #none"),
     (documents, PAGE, "```\n# Code\n```\n[x](#code)\n", "has no heading"),
     (documents, PAGE, "`run/nowhere.sh --help`\n", "no file run/nowhere.sh"),
     (documents, PAGE, "`nowhere.c`\n", "no file nowhere.c"),
