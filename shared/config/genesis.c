@@ -39,7 +39,7 @@ static bool streq(const char *a, const char *b)
 
 static bool refuse(const struct genesis_reader *reader, const char *cause)
 {
-	snprintf(reader->why, GENESIS_WHY, "%.84s: %.119s: %s", reader->path,
+	snprintf(reader->why, GENESIS_WHY, "%.84s: %.94s: %s", reader->path,
 		reader->at, cause);
 	return false;
 }
