@@ -158,14 +158,17 @@ static struct result result_of(struct wallet *wallet, const struct perch_tx *tx,
 		result.text = wallet_localize(wallet,
 			"a node has the transaction on disk, but it is "
 			"in no block yet");
-		return result;
+	} else {
+		result.tx_status = NULL; /* the block can still be reverted */
+		result.exit_code = EXIT_UNKNOWN;
+		result.text = wallet_localize(wallet,
+			"the transaction is in a block that is "
+			"not final, and may be reverted");
 	}
 
-	result.tx_status = NULL; /* the block can still be reverted */
-	result.exit_code = EXIT_UNKNOWN;
-	result.text =
-		wallet_localize(wallet, "the transaction is in a block that is "
-					"not final, and may be reverted");
+	/* After a reset, waiting does not help: keep the text with the fix. */
+	if (err == PERCH_ERR_RESET)
+		result.text = wallet_failure_text(wallet, err, &failure);
 	return result;
 }
 
