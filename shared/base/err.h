@@ -71,7 +71,7 @@ enum again {
 	X(IO, "io", OTHER_NODE, "an I/O operation failed; see the log")        \
 	X(CONFIG, "config", NEVER,                                             \
 		"a setting is unknown, missing or malformed; see "             \
-		"run/docs/operating/configure.md")                             \
+		"run/docs/reference/settings.md")                              \
 	X(PASSPHRASE, "passphrase", NEVER,                                     \
 		"the key file needs its passphrase; give --passphrase-file")   \
 	X(MODE, "mode", NEVER,                                                 \

@@ -190,9 +190,9 @@ static bool read_degrees(struct genesis_reader *reader, const char *text,
 	}
 
 	if (!is_whole || *at != '\0' || value > limit * unit)
-		return refuse(
-			reader, "expected degrees like 35.5494 or -43; a "
-				"latitude is up to 90, a longitude up to 180");
+		return refuse(reader,
+			"expected degrees like 35.5494 or -43; a "
+			"latitude is up to 90, a longitude up to 180");
 	*out = is_negative ? limit * unit - value : limit * unit + value;
 	return true;
 }
@@ -227,9 +227,9 @@ static bool read_perch_item(
 			return refuse(reader, "expected anyone or enrolled");
 	} else if (streq(name, "max-faulty")) {
 		if (!is_number(text, 1))
-			return refuse(
-				reader, "expected the number of Byzantine "
-					"nodes to tolerate, like 0 or 1");
+			return refuse(reader,
+				"expected the number of Byzantine "
+				"nodes to tolerate, like 0 or 1");
 		out->max_faulty = (uint32_t)strtoul(text, NULL, 10);
 	} else if (streq(name, "protocol-version")) {
 		if (!is_number(text, 2) || strtoul(text, NULL, 10) == 0)

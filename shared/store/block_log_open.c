@@ -403,7 +403,7 @@ static enum err finish(struct opening *opening, enum err err, char why[200])
 	else if (err == ERR_DAMAGED)
 		snprintf(why, 200,
 			"%s: block %" PRIu64 ": %s; repair truncates the log; "
-					     "the rest comes from peers",
+			"the rest comes from peers",
 			disk.where, opening->bad, opening->what);
 	else
 		snprintf(why, 200, "%s: cannot be read or written: %s",

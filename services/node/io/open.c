@@ -627,7 +627,8 @@ static bool predates_reset(struct io *io)
 		return false;
 	log_error("store",
 		"%s is from before the authority reset the nodes in block "
-		"%llu. Stop this node and delete that directory. Until then it "
+		"%llu. Stop this node and move that directory aside: it may "
+		"hold lost blocks. Until then the node "
 		"votes for nobody",
 		io->config.directory, (unsigned long long)reset->height);
 	return true;

@@ -300,11 +300,11 @@ static void watch_removal(struct io *io, time_ms now)
 			"a member. Unless the authority has added it again, "
 			"stop it");
 	else
-		log_warn(
-			"members", "this node reaches other nodes, but none "
-				   "sends to it. If the authority has removed "
-				   "it, stop it; otherwise check that they can "
-				   "connect to its peer port (setting listen)");
+		log_warn("members",
+			"this node reaches other nodes, but none "
+			"sends to it. If the authority has removed "
+			"it, stop it; otherwise check that they can "
+			"connect to its peer port (setting listen)");
 }
 
 static void update_members(struct io *io)

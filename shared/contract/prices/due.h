@@ -1,6 +1,6 @@
 /* contract/prices/due.h -- the lines of statements, and quotes.
  *
- * run/docs/reference/policy.md has the rules, under "Prices". The ledger
+ * run/docs/reference/prices.md has the rules. The ledger
  * computes each amount. A reader takes the lines of a block from `struct
  * moves`, and only lists them.
  */
