@@ -23,7 +23,7 @@ def resolve(cluster: Cluster, word: str) -> str:
 def check_names(names: list[str], known: list[str]) -> None:
     for name in names:
         if name not in known:
-            raise UsageError(f"this cluster has no process '{name}'; there are: " + " ".join(known))
+            raise UsageError(f"unknown name '{name}'; expected one of: " + " ".join(known))
 
 
 def check_nodes(cluster: Cluster, names: list[str]) -> None:

@@ -133,7 +133,7 @@ def test_wrong_words():
         expect_output(2, ["two names"], "cut", one, *at)
         expect_output(2, ["two names"], "cut", one, other, one, *at)
         expect_output(2, ["two names"], "cut", "all", *at)
-        expect_output(2, ["called 'all'"], "cut", "all", one, *at)
+        expect_output(2, ["unknown name 'all'"], "cut", "all", one, *at)
         expect_output(2, ["nobody", one], "cut", one, "nobody", *at)
         expect_output(2, ["itself"], "cut", one, one, *at)
         expect_output(2, ["everything"], "heal", one, *at)
