@@ -18,12 +18,15 @@ def for_doxygen(header):
 
     def mark(match):
         code, text = match.groups()
-        if text.startswith(" ----"):  # the title of a section
+        # Doxygen would give these comments to the next declaration.
+        if text.startswith(" ----") or re.fullmatch(r"struct \w+; ", code):
             return code
         if match.start() == 0:
             return "/** @file\n * " + text.split(" -- ", 1)[-1].replace("*\t", "*      ") + "*/"
         return f"{code}/**{'<' if code.strip() else ''}{text}*/"
 
+    # Drop a forward declaration from between a function and its comment.
+    header = re.sub(r"\*/\nstruct \w+;\n(?=\w)", "*/\n", header)
     # A comment above several functions describes each of them.
     several = r"(?ms)^/\* (?!----)(?:(?!\*/).)*\*/\n(?:\w[^;{}/]*\);\n){2,}"
     grouped = re.sub(several, r"///@{\n\g<0>///@}\n", header)
@@ -34,7 +37,9 @@ def symbols(header):
     """Yield an item for each struct, enum and function in a header's XML."""
     for struct in header.iter("innerclass"):
         yield f"- [`struct {struct.text}`](libperch/{struct.get('refid')}.html)"
-    for member in header.iter("memberdef"):
+    for member in sorted(
+        header.iter("memberdef"), key=lambda m: int(m.find("location").get("line"))
+    ):
         if (member.findtext("name") or "").startswith("perch_"):
             file, anchor = member.get("id").rsplit("_1", 1)
             yield f"- [`{member.findtext('name')}`](libperch/{file}.html#{anchor}) {brief(member)}"
