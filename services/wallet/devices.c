@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "wire/wire.h"
-#include "wallet/values.h"
 
 int devices_read(struct wallet *wallet, const struct perch_key *key,
 	const struct perch_party_info **out)

@@ -14,7 +14,6 @@
 #include "devices.h"
 #include "service/known_names.h"
 #include "wire/wire.h"
-#include "wallet/values.h"
 
 static char hint[NEAREST_TEXT_SIZE + 160];
 

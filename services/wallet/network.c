@@ -15,7 +15,6 @@
 #include "config/secret.h"
 #include "monitor/node_names.h"
 #include "service/process.h"
-#include "wallet/values.h"
 
 enum { PASSPHRASE_MAX = 256 };
 enum { CATCH_UP_MS = 1000, CATCH_UP_PART = 10, CATCH_UP_STEP_MS = 5 };

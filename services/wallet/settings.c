@@ -12,7 +12,6 @@
 #include "config/duration.h"
 #include "service/translate.h"
 #include "wire/aircraft_id.h"
-#include "wallet/values.h"
 
 static const struct setting common[] = {
 	{"genesis", "FILE", "genesis file, which defines the network"},
@@ -86,6 +85,25 @@ void wallet_refuse(
 	fprintf(stderr, "%s: %s: %s\n", wallet->program, name,
 		wallet_localize(wallet, text));
 	exit(EXIT_USAGE);
+}
+
+void wallet_refuse_option(
+	const struct wallet *wallet, const char *name, const char *text)
+{
+	char option[64];
+
+	snprintf(option, sizeof(option), "--%s", name);
+	wallet_refuse(wallet, option, text);
+}
+
+void wallet_refuse_value(
+	const struct wallet *wallet, const char *name, const char *text)
+{
+	char option[256];
+
+	snprintf(option, sizeof(option), "--%s \"%.160s\"", name,
+		wallet_text(wallet, name));
+	wallet_refuse(wallet, option, text);
 }
 
 static enum perch_status read_wait(const struct wallet *wallet)

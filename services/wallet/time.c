@@ -11,7 +11,6 @@
 
 #include "config/duration.h"
 #include "zone.h"
-#include "wallet/values.h"
 
 enum { DAY = 24 * 60 * 60, FORMATTED_MAX = 32 };
 

@@ -24,25 +24,6 @@ static const struct {
 	{0},
 };
 
-void wallet_refuse_option(
-	const struct wallet *wallet, const char *name, const char *text)
-{
-	char option[64];
-
-	snprintf(option, sizeof(option), "--%s", name);
-	wallet_refuse(wallet, option, text);
-}
-
-void wallet_refuse_value(
-	const struct wallet *wallet, const char *name, const char *text)
-{
-	char option[256];
-
-	snprintf(option, sizeof(option), "--%s \"%.160s\"", name,
-		wallet_text(wallet, name));
-	wallet_refuse(wallet, option, text);
-}
-
 /* True if the text is a name, or names with separators between them. */
 static bool has_only_names(const char *text, const char *separators)
 {

@@ -1,5 +1,5 @@
 /* wallet/values.h -- report a wrong value of an option, and exit with
- * EXIT_USAGE. `name` has no dashes, and `text` is marked with N_.
+ * EXIT_USAGE.
  */
 #ifndef PERCH_WALLET_VALUES_H
 #define PERCH_WALLET_VALUES_H
@@ -7,13 +7,6 @@
 #include "wallet/wallet.h"
 
 #define WALLET_NAME_RULE N_("a name is 1 to 32 letters, digits, _ or -")
-
-/* Print the option without its value, which may be a secret. */
-_Noreturn void wallet_refuse_option(
-	const struct wallet *wallet, const char *name, const char *text);
-/* Print the option and its value. The option must have a value. */
-_Noreturn void wallet_refuse_value(
-	const struct wallet *wallet, const char *name, const char *text);
 
 /* After libperch has rejected an operation or a query, report the command's
  * first invalid name, text or time. Return if there is none. */

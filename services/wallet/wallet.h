@@ -84,6 +84,13 @@ size_t wallet_read_file(const struct wallet *wallet, const char *path,
  * EXIT_USAGE. */
 _Noreturn void wallet_refuse(
 	const struct wallet *wallet, const char *name, const char *text);
+/* Print the option without its value, which may be a secret. `name` has no
+ * dashes, and `text` is marked with N_. */
+_Noreturn void wallet_refuse_option(
+	const struct wallet *wallet, const char *name, const char *text);
+/* Print the option and its value. The option must have a value. */
+_Noreturn void wallet_refuse_value(
+	const struct wallet *wallet, const char *name, const char *text);
 
 /* ---- names.c ---- */
 
