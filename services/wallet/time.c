@@ -156,6 +156,12 @@ int64_t wallet_time(const struct wallet *wallet, const char *name)
 	if (utc_parse(text, &out) == ERR_OK || read_with_offset(text, &out) ||
 		read_local(wallet, name, text, &out))
 		return out;
+
+	struct tm typed = {0};
+	if (strptime(text, "%Y-%m-%dT", &typed) != NULL &&
+		typed.tm_year + 1900 >= 2100)
+		wallet_refuse_value(wallet, name,
+			N_("the time must be before the year 2100"));
 	wallet_refuse_value(wallet, name,
 		N_("expected a time like +10m, 2026-01-31T08:30 (local time) "
 		   "or 2026-01-31T08:30:00Z"));

@@ -430,10 +430,18 @@ def no_such_thing(cluster, alice):
         [WALLET, "reserve", "--port", "naha", *alice],
     )
     check(0, ["naha A  (closed)"], [WALLET, "inquire", *alice])
+    for cause, window in (
+        ("a closure overlaps", ["--from", "+1h"]),
+        ("in the past", ["--from", "2020-01-01T00:00:00Z"]),
+        ("within 30 days", ["--from", "+800h"]),
+        ("1s to 24h", ["--from", "+1h", "--for", "25h"]),
+    ):
+        check(0, ["no pad is free", cause], [WALLET, "inquire", "naha", *window, *alice])
     cluster.wallet("authority", "open-pad", "--port", "naha", "--pad", "A")
     check(3, ["not_found", "does not have this transaction"], [WALLET, "status", NOBODY, *alice])
     for words, arguments in (
         (["--for", "longer than 0s"], ["inquire", "naha", "--from", "+1h", "--for", "0s"]),
+        (["--from", "year 2100"], ["inquire", "naha", "--from", "2101-01-01T00:00:00Z"]),
         (["--for", "longer than 0s"], ["fly", "--for", "0s"]),
         (["--prove", "name PORT"], ["inquire", "--prove", "--from", "+1h"]),
         (["--quota --set", "missing"], ["set-party", "--party", "58" + "66" * 31]),

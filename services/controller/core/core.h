@@ -136,6 +136,7 @@ struct core_config {
 	int64_t clearance_ms; /* how long a clearance lasts */
 	int64_t landing_ms;   /* the same for a landing, if not 0 */
 	int64_t weather_ms;   /* span of a weather report */
+	bool japanese;        /* the language of reported reasons */
 	const struct interlock *interlock; /* open orders */
 	/* The driver's function, or NULL, and its argument once it is open. */
 	enum err (*check_aircraft)(const void *device, const char *aircraft);

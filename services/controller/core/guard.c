@@ -12,6 +12,7 @@
 
 #include "actions.h"
 #include "facts.h"
+#include "po/po.h"
 #include "query.h"
 #include "unusable.h"
 
@@ -101,7 +102,8 @@ static const char *guard_unknown(
 	const char *reason =
 		p->state.refusal[0] != '\0'
 			? p->state.refusal
-			: "state unknown: the pad's device is silent";
+			: po_text(core->config.japanese,
+				  "state unknown: the pad's device is silent");
 
 	/* The aircraft may have used its clearance, which the report of the
 	 * take-off then needs. */
@@ -417,8 +419,9 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 		trouble = guard_unknown(core, pad, out);
 	}
 	if (contradicts_staff(core, pad) && trouble == NULL)
-		trouble = "reported as empty, but its device sees something on "
-			  "it";
+		trouble = po_text(
+			core->config.japanese, "reported as empty, but its "
+					       "device sees something on it");
 	core_report_trouble(core, pad, trouble, out);
 
 	for (size_t i = 0; i < core->count; i++) {

@@ -159,8 +159,8 @@ static void log_fault(struct io *io, const struct replica_effect *effect)
 		log_error("store",
 			"%s is a backup up to block %llu, but the other nodes "
 			"have later blocks. A single node needs no backup: "
-			"stop it, delete that directory, and start it again. "
-			"Then it recovers",
+			"stop it, move that directory aside, and start it "
+			"again. Then it recovers",
 			io->config.directory,
 			(unsigned long long)effect->height);
 	else if (io->config.engine->mines)

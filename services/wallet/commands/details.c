@@ -27,7 +27,9 @@ enum details_result {
 	DETAILS_MATCH,
 	DETAILS_MISMATCH,
 	DETAILS_UNREADABLE,
-	DETAILS_NONE
+	DETAILS_NO_RESERVATION,
+	DETAILS_NONE,
+	DETAILS_NOT_IN_BLOCK
 };
 
 static const struct {
@@ -47,8 +49,18 @@ static const struct {
 		N_("the details are not encrypted for this key; use a key that "
 		   "was given as --reader"),
 		EXIT_REFUSED},
+	[DETAILS_NO_RESERVATION] = {"none",
+		N_("no such reservation; check the id in `perch-wallet "
+		   "history`"),
+		EXIT_REFUSED},
 	[DETAILS_NONE] = {"none",
-		N_("no such reservation, or it has no details"), EXIT_REFUSED},
+		N_("this reservation has no details; it was made without "
+		   "--details"),
+		EXIT_REFUSED},
+	[DETAILS_NOT_IN_BLOCK] = {"none",
+		N_("the block that the evaluator names has no details of this "
+		   "reservation; ask another evaluator"),
+		EXIT_REFUSED},
 };
 
 /* Find the operation of this block that made the reservation. Return false if
@@ -178,13 +190,16 @@ static int run_command(struct wallet *wallet)
 		return wallet_close(wallet, code);
 	if (!exists || !found.has_commitment)
 		return wallet_close(wallet,
-			print_details(wallet, DETAILS_NONE, NULL, NULL));
+			print_details(wallet,
+				exists ? DETAILS_NONE : DETAILS_NO_RESERVATION,
+				NULL, NULL));
 	block = block_at(wallet, found.height, &event);
 	if (block == NULL)
 		return wallet_close(wallet, EXIT_UNKNOWN);
 	if (!find_op(block, &id, &op))
-		return wallet_close(wallet,
-			print_details(wallet, DETAILS_NONE, NULL, NULL));
+		return wallet_close(
+			wallet, print_details(wallet, DETAILS_NOT_IN_BLOCK,
+					NULL, NULL));
 	return wallet_close(wallet,
 		print_details(wallet, check_details(wallet, &op, &details), &op,
 			&details));

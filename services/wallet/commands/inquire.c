@@ -11,6 +11,8 @@
 #include <string.h>
 
 #include "client/port_reader.h"
+#include "config/duration.h"
+#include "contract/contract.h"
 #include "monitor/describe.h"
 #include "service/output.h"
 #include "wallet/profile.h"
@@ -262,16 +264,66 @@ static void print_free(const struct wallet *wallet, struct json *json,
 	json_array(json, "free");
 	for (size_t i = 0; i < answer->free_count; i++)
 		print_free_pad(wallet, json, port, answer->free[i]);
-
-	if (!wallet->json &&
-		answer->free_count + answer->reservations_count == 0)
-		output_line(
-			wallet_localize(wallet,
-				"no pad is free: the time is too soon or too "
-				"far ahead, the pads are closed, or a rule "
-				"forbids it; see `perch-wallet rules %s`"),
-			port);
 	json_end(json);
+}
+
+/* True if each pad, or the one that --pad names, has a closure in the window.
+ */
+static bool is_closed(const struct wallet *wallet,
+	const struct perch_port *port, int64_t start, int64_t end)
+{
+	const char *name = wallet_text(wallet, "pad");
+
+	for (size_t i = 0; i < port->pads_count; i++) {
+		const struct perch_pad *pad = &port->pads[i];
+
+		if ((name == NULL || strcmp(name, pad->name) == 0) &&
+			perch_pad_closure(pad, start, end) == NULL)
+			return false;
+	}
+	return true;
+}
+
+/* Print why no pad is free in a window without reservations. `now` is the
+ * ledger's time. */
+static void print_none_free(struct wallet *wallet, const char *port,
+	int64_t start, int64_t end, int64_t now)
+{
+	struct perch_event event;
+	uint64_t request;
+	char lead[32];
+
+	if (end - start < WINDOW_MS_MIN || end - start > WINDOW_MS_MAX)
+		puts(wallet_localize(wallet, "no pad is free: a window lasts "
+					     "1s to 24h; change --for"));
+	else if (end - now > HORIZON_MS)
+		puts(wallet_localize(
+			wallet, "no pad is free: a window must end within 30 "
+				"days; give an earlier --from"));
+	else if (start < now)
+		puts(wallet_localize(wallet, "no pad is free: the start is in "
+					     "the past; give a later --from"));
+	else if (perch_timetable(wallet->client, port, end, &request) !=
+			 PERCH_OK ||
+		 !wallet_wait(wallet, request, &event) ||
+		 event.type != PERCH_EVENT_TIMETABLE)
+		puts(wallet_localize(wallet, "no pad is free"));
+	else if (is_closed(wallet, &event.timetable->port, start, end))
+		puts(wallet_localize(
+			wallet, "no pad is free: a closure overlaps this "
+				"window; choose another time"));
+	else if (start < now + event.timetable->port.lead)
+		output_line(wallet_localize(wallet,
+				    "no pad is free: this port must be booked "
+				    "%s ahead; give a later --from"),
+			duration_format(lead, event.timetable->port.lead));
+	else
+		output_line(wallet_localize(wallet,
+				    "no pad is free: the port's hours or rules "
+				    "forbid this window (`perch-wallet rules "
+				    "%s`), or another reservation is too close "
+				    "(`perch-wallet inquire %s`)"),
+			port, port);
 }
 
 /* A price that reads the aircraft or the movement has no quote here. */
@@ -371,6 +423,11 @@ static int print_window(struct wallet *wallet, const char *port, int64_t start)
 			as_of = answer.as_of;
 			wallet_json_as_of(&json, &as_of);
 			print_free(wallet, &json, port, &answer);
+			if (!wallet->json &&
+				answer.free_count + answer.reservations_count ==
+					0)
+				print_none_free(
+					wallet, port, start, end, as_of.time);
 			print_quotes(wallet, &json, &answer,
 				(struct perch_reserve){.port = port,
 					.start = start,

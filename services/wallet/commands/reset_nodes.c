@@ -33,6 +33,22 @@ static bool can_vote(const struct perch_chain_status *status)
 	       perch_status_number(status, "contradiction") == 0;
 }
 
+/* Return why a node that is no voter, or cannot vote, cannot stay. */
+static const char *unfit_text(
+	const struct perch_chain_status *status, bool is_voter)
+{
+	if (!is_voter)
+		return N_("this node is not a voter; give a voter as --name");
+	if (status == NULL)
+		return N_("this node does not answer; start it, or name "
+			  "another voter");
+	if (perch_status_number(status, "contradiction") != 0)
+		return N_("this node has stopped, because two blocks "
+			  "contradict each other; read its log first");
+	return N_("this node is recovering its lost data; name another voter, "
+		  "or restore a backup");
+}
+
 /* Check that this node can go on as the only voter: it can vote, no other voter
  * has a later block, and too few voters are up to go on without a reset. Return
  * 0, or the exit code after printing the reason. */
@@ -54,10 +70,9 @@ static int check_reset(
 
 	if (!can_vote(status) || !signers_have(&signers, &key))
 		return wallet_print_error(wallet, EXIT_REFUSED, "not_ready",
-			wallet_localize(wallet,
-				"this node is not a voter, is "
-				"recovering, or does not answer; start "
-				"it, or name another voter"));
+			wallet_localize(
+				wallet, unfit_text(status,
+						signers_have(&signers, &key))));
 
 	*out = *status;
 	uint64_t highest = status->height;

@@ -43,6 +43,45 @@ const OPERATIONS = {
   describe_party: N_("sets a display name and telephone"),
   describe_port: N_("sets the display name and telephone of"),
   renew_calendar: N_("changes the address of its calendar"),
+  reservation: N_("reserves the next free slot:"),
+  join: N_("links two reservations into a flight:"),
+  split: N_("splits a flight:"),
+  terminate: N_("terminates a reservation:"),
+  register_port: N_("registers a port:"),
+  set_port: N_("changes a port:"),
+  set_location: N_("sets a port's location:"),
+  set_notice: N_("sets a notice period:"),
+  register_party: N_("registers a party"),
+  set_party: N_("changes a party's quota or status"),
+  grant_tier: N_("grants a priority tier"),
+  replace_key: N_("replaces a key"),
+  register_aircraft: N_("registers or releases an aircraft"),
+  set_node: N_("adds, changes or removes a node"),
+  set_weight: N_("sets a node's voting weight"),
+  reset_nodes: N_("resets the network to one node"),
+  slash: N_("reports a node that signed two blocks"),
+  set_engine: N_("plans a change of the engine"),
+  signal_engines: N_("reports the engines that it supports"),
+  upgrade: N_("raises the protocol version"),
+  signal_version: N_("reports the protocol version that it supports"),
+  set_time: N_("corrects the ledger's time"),
+};
+
+// The words if no port follows: the receipt names none, or the page does not
+// have the reservation.
+const WITHOUT_PORT = {
+  ...OPERATIONS,
+  reserve: N_("reserves a pad"),
+  confirm: N_("confirms a reservation"),
+  amend: N_("changes a reservation"),
+  extend: N_("extends a reservation"),
+  cancel: N_("cancels a reservation"),
+  close_pad: N_("closes a pad"),
+  open_pad: N_("opens a pad"),
+  set_holidays: N_("changes a port's holidays"),
+  set_local_time: N_("sets a port's local time"),
+  report_weather: N_("reports the weather"),
+  describe_port: N_("sets a port's display name and telephone"),
 };
 
 /**
@@ -55,14 +94,17 @@ export const signerText = (party, device) =>
 
 /**
  * Return what an operation does. An empty expression removes its rule or price.
- * @param {{kind: string, expression?: string}} op
+ * @param {{kind: string, expression?: string, port?: string}} op
  * @returns {string}
  */
-export const kindText = (op) =>
-  sayWord(
-    OPERATIONS,
+export function kindText(op) {
+  const kind =
     op.expression !== ""
       ? op.kind
       : ({set_price: "remove_price", set_hours: "remove_hours"}[op.kind] ??
-          "remove_rule"),
-  );
+        "remove_rule");
+
+  return op.port
+    ? sayWord(OPERATIONS, kind)
+    : sayWord(WITHOUT_PORT, kind).replace(/:$/, "");
+}
