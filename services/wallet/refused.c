@@ -1,8 +1,6 @@
 /* wallet/refused.c -- names the cause of a refused transaction. */
 #include "wallet/refused.h"
 
-#include <stdio.h>
-
 #include "monitor/refusal_facts.h"
 #include "wallet/lookup.h"
 #include "wire/wire.h"
@@ -11,26 +9,12 @@ enum { LOOKUP_MS = 500, LOOKUP_STEP_MS = 20 };
 
 static char message[CAUSE_TEXT_SIZE];
 
-/* Return the index of the first operation that was itself refused, or op_count.
- */
-static size_t find_refused(const struct perch_tx_status *tx_status)
-{
-	for (size_t i = 0; i < tx_status->op_count && tx_status->code == 0;
-		i++) {
-		unsigned code = tx_status->ops[i].code;
-
-		if (code != REFUSAL_GRANTED && code != REFUSAL_ROLLED_BACK)
-			return i;
-	}
-	return tx_status->op_count;
-}
-
 /* `reservation`: NULL if its state is unknown. */
 static void write_message(const struct wallet *wallet,
 	const struct perch_tx *tx, const struct perch_tx_status *tx_status,
 	const struct perch_reservation *reservation)
 {
-	size_t index = find_refused(tx_status);
+	size_t index = wallet_find_refused(tx_status);
 	struct refusal_facts facts = {0};
 
 	refusal_facts_add_outcome(&facts, &tx_status->ops[index]);
@@ -51,7 +35,7 @@ struct result refused_result_of(const struct wallet *wallet,
 		return result;
 
 	/* A port's rule and a wrong expression have their own texts. */
-	size_t index = find_refused(tx_status);
+	size_t index = wallet_find_refused(tx_status);
 	if (index == tx->op_count || tx_status->ops[index].has_rule ||
 		tx_status->ops[index].has_fault)
 		return result;
@@ -131,16 +115,4 @@ void refused_add_state(
 	if (read_at_height(wallet, &id, kept.height, &reservation))
 		write_message(wallet, tx, &kept, &reservation);
 	perch_set_timeout(wallet->client, wallet->timeout_ms);
-}
-
-void refused_print_command(
-	const struct wallet *wallet, const struct perch_tx_status *tx_status)
-{
-	size_t index = find_refused(tx_status);
-	unsigned code = index < tx_status->op_count ? tx_status->ops[index].code
-						    : tx_status->code;
-	const char *command = cause_command((enum refusal)code);
-
-	if (command != NULL)
-		printf(wallet_localize(wallet, "  see: %s\n"), command);
 }

@@ -14,8 +14,4 @@ struct result refused_result_of(const struct wallet *wallet,
 void refused_add_state(struct wallet *wallet, const struct perch_tx *tx,
 	struct result *result);
 
-/* Print the command that helps with a receipt's refusal, if there is one. */
-void refused_print_command(
-	const struct wallet *wallet, const struct perch_tx_status *tx_status);
-
 #endif

@@ -212,6 +212,9 @@ void wallet_print_reverted(
  * `tx_status` (its status and receipt). The result points to `tx_status`. */
 struct result wallet_result_of(
 	const struct wallet *wallet, const struct perch_tx_status *tx_status);
+/* Return the index of the first operation that was itself refused, or op_count.
+ */
+size_t wallet_find_refused(const struct perch_tx_status *tx_status);
 /* Print why a query failed. Return EXIT_REFUSED if the answer was no (not
  * found, not permitted, no such chain), EXIT_UNKNOWN if there was no answer. */
 int wallet_print_failure(

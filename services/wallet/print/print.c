@@ -17,7 +17,7 @@
 #include "monitor/describe.h"
 #include "wallet/policy.h"
 #include "wallet/quote.h"
-#include "wallet/refused.h"
+#include "monitor/refusal_facts.h"
 #include "service/output.h"
 
 /* ---- JSON objects ---- */
@@ -319,6 +319,31 @@ static const char *caveat_text(
 	return NULL;
 }
 
+size_t wallet_find_refused(const struct perch_tx_status *tx_status)
+{
+	for (size_t i = 0; i < tx_status->op_count && tx_status->code == 0;
+		i++) {
+		unsigned code = tx_status->ops[i].code;
+
+		if (code != REFUSAL_GRANTED && code != REFUSAL_ROLLED_BACK)
+			return i;
+	}
+	return tx_status->op_count;
+}
+
+/* Print the command that helps with a receipt's refusal, if there is one. */
+static void print_helpful_command(
+	const struct wallet *wallet, const struct perch_tx_status *tx_status)
+{
+	size_t index = wallet_find_refused(tx_status);
+	unsigned code = index < tx_status->op_count ? tx_status->ops[index].code
+						    : tx_status->code;
+	const char *command = cause_command((enum refusal)code);
+
+	if (command != NULL)
+		printf(wallet_localize(wallet, "  see: %s\n"), command);
+}
+
 static void print_receipt(
 	const struct wallet *wallet, const struct result *result)
 {
@@ -345,7 +370,7 @@ static void print_receipt(
 	for (size_t i = 0; i < tx_status->op_count; i++)
 		print_outcome(wallet, &tx_status->ops[i]);
 	if (result->exit_code == EXIT_REFUSED)
-		refused_print_command(wallet, tx_status);
+		print_helpful_command(wallet, tx_status);
 	if (wallet->is_dry_run || result->not_sent) {
 		puts(wallet_localize(wallet, "  nothing was sent"));
 		return;
