@@ -12,7 +12,8 @@ import {blockOf} from "./proofs.mjs";
 const CONFIRMED = 2,
   CLEARED = 3,
   CONTINGENT = 6;
-const ARRIVAL = 2; // a movement
+const ANY = 0, // movements
+  ARRIVAL = 2;
 const AIRBORNE = 1; // a flag
 export const TAKE_OFF_VALID_MS = 10000; // a late request must not start an aircraft
 const BLOCKS_BACK = 512;
@@ -119,11 +120,18 @@ async function whyOpen(network, record, deadline) {
  * @returns {Promise<boolean>}
  */
 export async function isLanding(evaluators, id, deadline) {
-  const history = await evaluators
-    ?.history(id, deadline)
-    .catch(/** @returns {null} */ () => null);
-  const {movement, flags} = history?.at(-1).reservation ?? {};
-  return movement === ARRIVAL || (flags & AIRBORNE) !== 0;
+  if (!evaluators) return false;
+  try {
+    const last = (await evaluators.history(id, deadline)).at(-1).reservation;
+    if (last.movement !== ANY) return last.movement === ARRIVAL;
+
+    // The history has no entry when the flag airborne is set or removed.
+    const least = await evaluators.network.finalHeight(deadline);
+    const {records} = await evaluators.port(last.port, least, deadline);
+    return records.some((each) => same(each.id, id) && each.flags & AIRBORNE);
+  } catch {
+    return false;
+  }
 }
 
 /**

@@ -7,6 +7,8 @@ import signal
 import time
 from unittest import mock
 
+import pytest
+
 import perch
 from cluster import BIN, DOUBLES, SANITIZED, Cluster, run, until
 from flight_logs import flight_log
@@ -266,6 +268,40 @@ def test_version_2():
             slow_clock(cluster)
         fast_colleague(cluster)
         reasons(cluster)
+
+
+@pytest.mark.skipif(SANITIZED, reason="a sanitizer's library must be loaded first")
+def test_a_slot_for_any_movement_is_a_landing_only_while_airborne():
+    """The history records neither change of the flag. With a clock that is 15 s
+    behind, only a request to land is valid for long enough."""
+    shift = {"LD_PRELOAD": f"{DOUBLES}/libperch-shift.so", "PERCH_SHIFT_MS": "-15000"}
+
+    with Cluster(nodes=1) as cluster, client_of(cluster, "alice") as alice:
+        row = row_of(cluster, "haneda", take_off := book(cluster, "haneda", "A", 5, "JA9", 1))
+        slot = book(cluster, "kansai", "A", 900, "JA9", 0)
+
+        def wallet_code():
+            with mock.patch.dict(os.environ, shift):
+                return cluster.try_wallet("alice", "request-clearance", slot)[0]
+
+        def package_asks():
+            with mock.patch("time.time", lambda: time.time_ns() / 1e9 - 15):
+                alice.request_clearance(slot)
+
+        sign(cluster, "alice", "request_clearance", reservation=bytes.fromhex(take_off), nonce=1)
+        until(lambda: now_ms() > row["start"], 30, "the window")
+        clear(cluster, row, 1)
+        until(lambda: wallet_code() == 0, 30, "the wallet asks to land")
+        package_asks()
+
+        # This change writes the flag into the history, and `stayed` leaves it there.
+        cluster.wallet("alice", "extend", slot, "--until", "+30m")
+        cluster.wallet("alice", "abort", take_off)
+        cluster.wallet("haneda", "stayed", take_off)
+        until(lambda: not row_of(cluster, "kansai", slot)["airborne"], 30, "it has stayed")
+        assert wallet_code() == 1
+        with pytest.raises(perch.Refused, match="expired"):
+            package_asks()
 
 
 def test_version_1():

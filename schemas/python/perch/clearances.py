@@ -11,7 +11,7 @@ from .proofs import block_of
 from .values import RequestStatus
 
 CONFIRMED, CLEARED, CONTINGENT = 2, 3, 6
-ARRIVAL = 2  # a movement
+ANY, ARRIVAL = 0, 2  # movements
 AIRBORNE = 1  # a flag
 TAKE_OFF_VALID = timedelta(seconds=10)  # a late request must not start an aircraft
 BLOCKS_BACK = 512
@@ -101,9 +101,15 @@ def is_landing(evaluators: Evaluators | None, reservation: bytes, deadline: floa
         return False
     try:
         last = evaluators.history(reservation, deadline)[-1]["reservation"]
+        if last["movement"] != ANY:
+            return bool(last["movement"] == ARRIVAL)
+
+        # The history has no entry when the flag airborne is set or removed.
+        least = evaluators.network.final_height(deadline)
+        live = evaluators.port(last["port"], least, deadline).records.get(reservation)
     except (NoAnswer, Refused, Unproved):
         return False
-    return bool(last["movement"] == ARRIVAL or last["flags"] & AIRBORNE)
+    return bool(live and live["flags"] & AIRBORNE)
 
 
 def next_nonce(refused: Refused) -> int | None:

@@ -49,16 +49,27 @@ static bool is_landing(struct wallet *wallet, const struct perch_id *id)
 	if (!wallet->has_evaluator)
 		return false;
 
+	int64_t until = perch_now() + LOOKUP_MS;
 	perch_set_timeout(wallet->client, LOOKUP_MS);
 	while ((change = history_next(wallet, &history)) != NULL)
 		last = change->reservation;
+
+	/* The history has no entry when the flag airborne is set or removed. */
+	int64_t left = until - perch_now();
+	bool is_airborne = false;
+	if (history.event.type == PERCH_EVENT_HISTORY &&
+		last.movement == PERCH_ANY && left > 0) {
+		perch_set_timeout(wallet->client, left);
+		is_airborne = request_status_refresh(wallet, &last) &&
+			      (last.flags & PERCH_AIRBORNE) != 0;
+	}
 	perch_set_timeout(wallet->client, wallet->timeout_ms);
 
 	/* After Ctrl-C, no request may be sent. */
-	if (history.event.type == PERCH_EVENT_WAKE)
+	if (history.event.type == PERCH_EVENT_WAKE ||
+		wallet_check_signal(wallet) != EXIT_GRANTED)
 		exit(wallet_close(wallet, EXIT_UNKNOWN));
-	return last.movement == PERCH_ARRIVAL ||
-	       (last.flags & PERCH_AIRBORNE) != 0;
+	return last.movement == PERCH_ARRIVAL || is_airborne;
 }
 
 static int run_command(struct wallet *wallet)
