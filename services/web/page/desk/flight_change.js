@@ -594,6 +594,19 @@ export function openChange(desk, flight, action, {redraw, onDone, again}) {
       ),
     );
 
+  /**
+   * Return the state in which a step has found its reservation, or null. A row can
+   * be outdated, but the ledger checks the step's version before the state.
+   * @param {Step} [step]
+   */
+  function stateOf(step) {
+    const {reservation, version} = /** @type {Partial<Operations["amend"]>} */ (
+      step?.fields ?? {}
+    );
+    const row = reservation && flightList(desk).rowOf(hex(reservation));
+    return row && row.version === version ? {state: row.state} : null;
+  }
+
   /** @param {Tried & DryRun} dryRun */
   function refusalShape({name, steps, receipt, pad}) {
     const code = causeOf(receipt),
@@ -615,7 +628,7 @@ export function openChange(desk, flight, action, {redraw, onDone, again}) {
         {},
         details?.type === "port_rule"
           ? `${portName(details.port)}: ${ownerWords(details)}`
-          : desk.refusal(code, steps[at], details),
+          : desk.refusal(code, steps[at], details ?? stateOf(steps[at])),
       ),
       details?.conflicts?.map((other) =>
         el(
