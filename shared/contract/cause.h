@@ -6,8 +6,8 @@
  *	op             the refused operation, like "confirm"
  *	signers        the roles that may sign it, like "controller+authority"
  *	port, pad ...  its fields, and those of the receipt's details
- *	state, paired  the reservation's state when it was refused; 1 in a
- *flight validity       "past" or "ahead": valid_until by a node's clock
+ *	state, paired  the reservation's state then; 1 in a flight
+ *	validity       "past" or "ahead": valid_until by a node's clock
  *
  * A refusal of the whole transaction has no facts about an operation.
  */
