@@ -9,6 +9,7 @@ import subprocess
 import sys
 
 import pytest
+
 from browser import Page, browser
 from cluster import ROOT, skip, until
 
