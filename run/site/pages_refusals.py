@@ -69,7 +69,7 @@ def notes(name):
     return dict(zip(parts[1::2], parts[2::2]))
 
 
-def cause_item(conditions, message, label=""):
+def cause_item(conditions, message, label="With details: "):
     names = conditions_of(conditions).get("op")
     if names:
         label = ", ".join(f"`{name}`" for name in names) + " – "
