@@ -53,6 +53,9 @@ def test_the_search_finds_each_kind_of_reference(tmp_path):
             ("noticeMs", "javascript.html"),
         ):
             until(lambda: f"{tmp_path}/reference/{address}" in search(page, words), 60, words)
+
+        answer = f"{tmp_path}/flying/trouble.html"
+        until(lambda: answer in search(page, "it landed in a field")[:8], 60, "a high rank")
         assert [line for line in driver.get_log("browser") if line["level"] == "SEVERE"] == []
 
 
