@@ -99,7 +99,8 @@ rm -rf "$debian"/schemas/*/node_modules "$debian"/schemas/*/__pycache__ \
 	"$debian"/schemas/python/*.egg-info
 # Documents keep their paths, by which error messages name them.
 mkdir "$debian/docs"
-find run/docs schemas/*.md -name '*.md' -exec cp --parents -t "$debian/docs" {} +
+find run/docs schemas/*.md \( -name '*.md' -o -name '*.png' -o -name '*.svg' \) \
+	-exec cp --parents -t "$debian/docs" {} +
 cp services/airway/openapi.yaml "$debian/airway.yaml"
 sed -s '$G' "$PERCH_BUILD/share/perch/check.licences" \
 	services/web/page/coast/LICENSE.txt >"$debian/copyright"
