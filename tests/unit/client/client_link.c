@@ -132,7 +132,8 @@ TEST(config)
 	net.network.node_count = 1;
 	assert_int_equal(
 		perch_open(&client, &net.config, why), PERCH_ERR_CONFIG);
-	assert_string_equal(why, "no signers are given");
+	assert_string_equal(why, "no signers are given; fill config.network "
+				 "with perch_genesis_read");
 	net.network.signers_needed = 1;
 	memset(&net.network.nodes[0].key, 0, sizeof(struct perch_key));
 	assert_int_equal(perch_open(&client, &net.config, why), PERCH_ERR_KEY);
