@@ -9,6 +9,7 @@ from unittest import mock
 
 import pytest
 
+import packages
 import perch
 from cluster import BIN, DOUBLES, SANITIZED, Cluster, run, until
 from flight_logs import flight_log
@@ -270,15 +271,22 @@ def test_version_2():
         reasons(cluster)
 
 
+@pytest.mark.separate
 @pytest.mark.skipif(SANITIZED, reason="a sanitizer's library must be loaded first")
-def test_a_slot_for_any_movement_is_a_landing_only_while_airborne():
-    """The history records neither change of the flag. With a clock that is 15 s
+def test_any_movement():
+    """A slot for any movement is a landing only while it has the flag airborne.
+    The history records neither change of the flag. With a clock that is 15 s
     behind, only a request to land is valid for long enough."""
     shift = {"LD_PRELOAD": f"{DOUBLES}/libperch-shift.so", "PERCH_SHIFT_MS": "-15000"}
 
-    with Cluster(nodes=1) as cluster, client_of(cluster, "alice") as alice:
-        row = row_of(cluster, "haneda", take_off := book(cluster, "haneda", "A", 5, "JA9", 1))
+    with (
+        packages.javascript() as project,
+        Cluster(nodes=1) as cluster,
+        client_of(cluster, "alice") as alice,
+    ):
+        row = row_of(cluster, "haneda", take_off := book(cluster, "haneda", "A", 15, "JA9", 1))
         slot = book(cluster, "kansai", "A", 900, "JA9", 0)
+        javascript = *project.command("tests/support/javascript/slow_clock.mjs"), cluster.dir, slot
 
         def wallet_code():
             with mock.patch.dict(os.environ, shift):
@@ -293,6 +301,7 @@ def test_a_slot_for_any_movement_is_a_landing_only_while_airborne():
         clear(cluster, row, 1)
         until(lambda: wallet_code() == 0, 30, "the wallet asks to land")
         package_asks()
+        assert packages.succeed(*javascript) == "granted\n"
 
         # This change writes the flag into the history, and `stayed` leaves it there.
         cluster.wallet("alice", "extend", slot, "--until", "+30m")
@@ -300,6 +309,7 @@ def test_a_slot_for_any_movement_is_a_landing_only_while_airborne():
         cluster.wallet("haneda", "stayed", take_off)
         until(lambda: not row_of(cluster, "kansai", slot)["airborne"], 30, "it has stayed")
         assert wallet_code() == 1
+        assert packages.succeed(*javascript) == "expired\n"
         with pytest.raises(perch.Refused, match="expired"):
             package_asks()
 
