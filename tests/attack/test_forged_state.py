@@ -117,7 +117,7 @@ def test_a_false_state():
             expect_refusal(cluster, byzantine, behind, "too few signatures")
             assert byzantine.given == 0, "it asked for the state"
             byzantine.offer(*real)
-            expect_refusal(cluster, byzantine, behind, "not canonically encoded")
+            expect_refusal(cluster, byzantine, behind, "the message is not canonically encoded")
             assert byzantine.given > 0, "it did not ask for the state"
         assert cluster.chains(behind)[0]["state_root"] == before, "another state"
         cluster.script("restart", first)
