@@ -419,9 +419,9 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 		trouble = guard_unknown(core, pad, out);
 	}
 	if (contradicts_staff(core, pad) && trouble == NULL)
-		trouble = po_text(
-			core->config.japanese, "reported as empty, but its "
-					       "device sees something on it");
+		trouble = po_text(core->config.japanese,
+			"reported as empty, but its "
+			"device sees something on it");
 	core_report_trouble(core, pad, trouble, out);
 
 	for (size_t i = 0; i < core->count; i++) {

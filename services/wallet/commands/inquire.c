@@ -297,9 +297,9 @@ static void print_none_free(struct wallet *wallet, const char *port,
 		puts(wallet_localize(wallet, "no pad is free: a window lasts "
 					     "1s to 24h; change --for"));
 	else if (end - now > HORIZON_MS)
-		puts(wallet_localize(
-			wallet, "no pad is free: a window must end within 30 "
-				"days; give an earlier --from"));
+		puts(wallet_localize(wallet,
+			"no pad is free: a window must end within 30 "
+			"days; give an earlier --from"));
 	else if (start < now)
 		puts(wallet_localize(wallet, "no pad is free: the start is in "
 					     "the past; give a later --from"));
@@ -309,9 +309,9 @@ static void print_none_free(struct wallet *wallet, const char *port,
 		 event.type != PERCH_EVENT_TIMETABLE)
 		puts(wallet_localize(wallet, "no pad is free"));
 	else if (is_closed(wallet, &event.timetable->port, start, end))
-		puts(wallet_localize(
-			wallet, "no pad is free: a closure overlaps this "
-				"window; choose another time"));
+		puts(wallet_localize(wallet,
+			"no pad is free: a closure overlaps this "
+			"window; choose another time"));
 	else if (start < now + event.timetable->port.lead)
 		output_line(wallet_localize(wallet,
 				    "no pad is free: this port must be booked "
