@@ -42,6 +42,9 @@ void core_permit_clear(struct core *core, struct core_reservation *reservation,
 		r->movement = clearance->movement;
 		r->until = clearance->until;
 		r->asked = 0;
+		/* A timetable from before the request may have come since. */
+		if (r->nonce < clearance->nonce)
+			r->nonce = clearance->nonce;
 		if (r->movement == PERCH_DEPARTURE)
 			r->flags |= PERCH_UNREPORTED;
 	}
