@@ -114,6 +114,16 @@ def test_after_pruning():
         alice, names = Member(cluster, "alice"), names_of(cluster)
         keep_blocks(cluster, 30)
         make_blocks(cluster, alice, 62)
+
+        def has_pruned(name):
+            return len(list((cluster.dir / "data" / name).rglob("*.snapshot"))) >= 2
+
+        # A node prunes with its second snapshot. If it lagged, that comes later.
+        until(
+            lambda: all(map(has_pruned, names)) or make_blocks(cluster, alice, 1),
+            60,
+            "all nodes have pruned",
+        )
         for name in names:
             renew(cluster, name)
 
