@@ -45,6 +45,7 @@ void core_permit_clear(struct core *core, struct core_reservation *reservation,
 		/* A timetable from before the request may have come since. */
 		if (r->nonce < clearance->nonce)
 			r->nonce = clearance->nonce;
+		memcpy(r->aircraft, clearance->aircraft, sizeof(r->aircraft));
 		if (r->movement == PERCH_DEPARTURE)
 			r->flags |= PERCH_UNREPORTED;
 	}
