@@ -18,7 +18,7 @@
 
 #include "contract/state.h"
 
-/* Version 1 is that of release 1.0. Version 2 may change until release 1.1. */
+/* Version 1 is that of release 1.0, and version 2 that of release 1.1. */
 enum { PROTOCOL_NEWEST = 2 };
 
 /* X(name, first version, the rule from that version on) */
