@@ -92,7 +92,8 @@ static enum refusal apply_add_device(
 		return REFUSAL_EXISTS;
 	if (device != NULL && op.consent.size > 0)
 		return REFUSAL_EXISTS;
-	if (device == NULL && !has_consent(naive, &op, signer->name))
+	if (device == NULL && (!key_is_valid(&op.device) ||
+				      !has_consent(naive, &op, signer->name)))
 		return REFUSAL_CONSENT;
 
 	if (device == NULL) {

@@ -226,8 +226,10 @@ bool consent_is_signed(const struct state *state, const struct key *device,
 	if (signature.size != SIGNATURE_SIZE)
 		return false;
 	memcpy(&copy, signature.data, SIGNATURE_SIZE);
-	work_add(state, WORK_SIGNATURE);
-	return signature_check(&copy, device, CONSENT_TYPE, &state->network,
+	/* Checking the key's order costs about as much as a signature. */
+	work_add(state, 2 * WORK_SIGNATURE);
+	return key_is_valid(device) &&
+	       signature_check(&copy, device, CONSENT_TYPE, &state->network,
 		       name_view(&name)) == ERR_OK;
 }
 

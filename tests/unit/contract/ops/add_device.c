@@ -3,6 +3,8 @@
  */
 #include "unit/fixtures/device_ops.h"
 
+#include "support/signatures.h"
+
 TEST(add_device_needs_a_role_and_an_end_to_come)
 {
 	if (test_protocol() < 2)
@@ -30,6 +32,36 @@ TEST(only_a_manager_adds_a_device)
 	assert_int_equal(add_device_named(phone_tx(1), phone(1), "alice",
 				 DEVICE_MANAGE, 0),
 		REFUSAL_DEVICE_ROLE);
+}
+
+/* A key of mixed order can have a signature that verifies. */
+TEST(add_device_needs_a_key_of_prime_order)
+{
+	static const char prefix[] = "perch/1/consent";
+	uint8_t message[sizeof(prefix) + HASH_SIZE + 5];
+	struct odd_signature odd;
+	struct signature consent;
+	uint8_t nonce = 0;
+
+	if (test_protocol() < 2)
+		skip();
+
+	memcpy(message, prefix, sizeof(prefix));
+	memcpy(message + sizeof(prefix), &f->genesis->network, HASH_SIZE);
+	memcpy(message + sizeof(prefix) + HASH_SIZE, "alice", 5);
+	do {
+		assert_in_range(++nonce, 1, 100);
+		odd = odd_sign((struct odd_point){5, 4},
+			(struct odd_point){nonce, 0},
+			view_of(message, sizeof(message)));
+		memcpy(&consent, odd.bytes, sizeof(consent));
+	} while (signature_check(&consent, &odd.key, "consent",
+			 &f->genesis->network, view_text("alice")) != ERR_OK);
+
+	struct op_add_device op = {odd.key, DEVICE_FLY,
+		.consent = view_of(&consent, sizeof(consent))};
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_add_device, &op);
+	assert_int_equal(submit_op(), REFUSAL_CONSENT);
 }
 
 /* Bob has seen the join request of a phone that wants to join Alice. */
