@@ -174,6 +174,18 @@ static bool is_busy(const struct naive *naive, const struct naive_entry *self,
 	return false;
 }
 
+/* True if an aircraft on a pad can be expected to have left at this time. */
+static bool leaves_by(
+	struct naive *naive, const struct naive_entry *stay, time_ms time)
+{
+	if (stay->state != RESERVATION_OCCUPIED || stay->until == 0)
+		return stay->end > naive->now;
+
+	const struct naive_entry *next = naive_next_plan(naive, stay);
+	return next != NULL && next->start < time &&
+	       (stay->end > naive->now || stay->until <= time);
+}
+
 /* True if the port of a landing has no reason to refuse it, but the weather. */
 static bool is_ready(struct naive *naive, const struct naive_entry *up,
 	const struct naive_entry *landing, time_ms until)
@@ -187,9 +199,8 @@ static bool is_ready(struct naive *naive, const struct naive_entry *up,
 		const struct naive_entry *at = &naive->list[i];
 
 		if (at->port == landing->port && at->pad == landing->pad &&
-			naive_is_on_pad(at) && at->end <= naive->now &&
-			(at->state != RESERVATION_OCCUPIED || at->until == 0 ||
-				at->until > landing->start) &&
+			naive_is_on_pad(at) &&
+			!leaves_by(naive, at, landing->start) &&
 			strcmp(at->aircraft, landing->aircraft) != 0)
 			return false;
 	}

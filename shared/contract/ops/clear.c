@@ -170,9 +170,23 @@ static enum refusal check_pad(const struct state *state,
 	return REFUSAL_GRANTED;
 }
 
-/* True if another aircraft has outstayed its window on the landing's pad, and
- * is not parked for a take-off before that landing. */
-static bool is_overstayed(
+/* True if an aircraft is parked, and has booked nothing before this time. */
+static bool stays_parked(
+	const struct state *state, const struct reservation *stay, time_ms time)
+{
+	if (!rule_active(state, RULE_OWN_PAD))
+		return false;
+	if (stay->state != RESERVATION_OCCUPIED || stay->until == 0)
+		return false;
+
+	uint32_t next = itinerary_neighbour(state, stay, true);
+	return next == TABLE_NONE || reservation_at(state, next)->start >= time;
+}
+
+/* True if another aircraft stays parked on the landing's pad. Also true if it
+ * has outstayed its window, and is not parked for a take-off before that
+ * landing. */
+static bool stays_occupied(
 	const struct state *state, const struct reservation *landing)
 {
 	struct occupant_walk walk =
@@ -185,7 +199,8 @@ static bool is_overstayed(
 		bool leaves_before = other->state == RESERVATION_OCCUPIED &&
 				     other->until != 0 &&
 				     other->until <= landing->start;
-		if (other->end <= state->time && !leaves_before &&
+		bool overstays = other->end <= state->time && !leaves_before;
+		if ((overstays || stays_parked(state, other, landing->start)) &&
 			!has_same_aircraft(state, other, landing))
 			return true;
 	}
@@ -215,7 +230,7 @@ static bool can_land(const struct state *state,
 	       pad_is_open(pad, landing->start, landing->end) &&
 	       (frees_own_pad(state, departure, landing) ||
 		       pad_is_in_service(state, landing->port, landing->pad)) &&
-	       !is_overstayed(state, landing);
+	       !stays_occupied(state, landing);
 }
 
 /* Apply the port's rules about the weather, for the time of the clearance. */

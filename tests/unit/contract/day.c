@@ -855,6 +855,19 @@ TEST(not_parked_for_a_take_off_from_another_pad)
 	assert_int_equal(state_of(&down), RESERVATION_OVERSTAY);
 }
 
+/* Book a flight of X2 to the pad of fly_west(). Return its take-off. */
+static struct id follow_west(void)
+{
+	struct tx_builder *tx = new_tx(ALICE, TX_MODE_ALL);
+
+	add_reserve(tx, "east", "a", f->now, f->now + MINUTE, "X2", 1,
+		MOVEMENT_DEPARTURE);
+	add_reserve(tx, "west", "b", f->now + 30 * MINUTE, f->now + HOUR, "X2",
+		1, MOVEMENT_ARRIVAL);
+	assert_int_equal(submit_both(), 0);
+	return granted_id();
+}
+
 TEST(parked_at_home)
 {
 	needs_version_2();
@@ -865,14 +878,40 @@ TEST(parked_at_home)
 	next_block(12 * HOUR);
 	assert_int_equal(state_of(&out.arrival), RESERVATION_OCCUPIED);
 
-	/* No other aircraft is sent there. */
-	struct tx_builder *tx = new_tx(ALICE, TX_MODE_ALL);
-	add_reserve(tx, "east", "a", f->now, f->now + MINUTE, "X2", 1,
-		MOVEMENT_DEPARTURE);
-	add_reserve(tx, "west", "b", f->now + MINUTE, f->now + HOUR, "X2", 1,
-		MOVEMENT_ARRIVAL);
-	assert_int_equal(submit_both(), 0);
-	struct id up = granted_id();
+	struct id up = follow_west();
+	assert_int_equal(ask_and_clear(TOWER, &up, MOVEMENT_DEPARTURE),
+		REFUSAL_DESTINATION);
+}
+
+/* The parked aircraft's window still runs, but its end will free nothing. */
+TEST(no_flight_to_a_parked_aircraft_without_a_take_off)
+{
+	needs_version_2();
+	fly_west();
+	assert_int_equal(parked(WEST_TOWER, "west", "b", "X1"), 0);
+	struct id up = follow_west();
+
+	assert_int_equal(ask_and_clear(TOWER, &up, MOVEMENT_DEPARTURE),
+		REFUSAL_DESTINATION);
+	book_single(ALICE, "west", "b", 2 * HOUR, MOVEMENT_DEPARTURE);
+	assert_int_equal(
+		clear(TOWER, &up, MOVEMENT_DEPARTURE), REFUSAL_DESTINATION);
+	book_single(ALICE, "west", "b", 10 * MINUTE, MOVEMENT_DEPARTURE);
+	assert_int_equal(clear(TOWER, &up, MOVEMENT_DEPARTURE), 0);
+}
+
+TEST(no_flight_to_an_aircraft_that_has_cancelled_its_turnaround)
+{
+	needs_version_2();
+	struct flight_plan out = fly_west();
+	struct id onward =
+		book_single(ALICE, "west", "b", 5 * MINUTE, MOVEMENT_DEPARTURE);
+
+	next_block(6 * MINUTE);
+	assert_int_equal(cancel(ALICE, &onward), 0);
+	assert_int_equal(state_of(&out.arrival), RESERVATION_OCCUPIED);
+
+	struct id up = follow_west();
 	assert_int_equal(ask_and_clear(TOWER, &up, MOVEMENT_DEPARTURE),
 		REFUSAL_DESTINATION);
 }
