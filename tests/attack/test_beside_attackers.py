@@ -5,7 +5,8 @@ One after the other: an operator and the controller of a port send transactions
 to all nodes without a pause, first cheap ones and then those that cost the most
 work. Strangers open connections, and a member forwards transactions with invalid
 signatures. Each of bob's reservations must be final, and the median must take
-less than SLOWER_MAX times as long as on a quiet network.
+less than SLOWER_MAX times as long as on a quiet network. Beside a flood that the
+nodes admit, it may also take up to FLOODED_MAX_MS.
 """
 
 import contextlib
@@ -26,9 +27,10 @@ PROCESSES = 2  # for each attack
 RESERVATIONS, PAUSE = 40, 0.02  # seconds
 TRIES = 6  # other programs can disturb a measurement
 SLOWER_MAX = 3
-# If a quiet network needs this long, the machine is so slow that the requests
-# which the nodes admit fill its cores. The wait then has an absolute limit.
-SLOW_QUIET_MS, SLOW_MAX_MS = 4, 100
+# Each node gives an enrolled party its share and its idle time. Here all nodes
+# share one machine, so that load can fill its cores, and a ratio would measure
+# the number of cores. unit_throttle checks the shares themselves.
+FLOODED_MAX_MS = 100
 ORDERED = 1  # field `wait` of submit: answer when a block has the transaction
 FORWARDED = 64  # transactions in one message
 OPS_MAX, EACH = 64, 1  # of a transaction; its mode in which no refusal ends it
@@ -213,16 +215,13 @@ def median_ms(bob):
     return statistics.median(waits)
 
 
-def withstands(cluster, attack, bob):
-    quiets = []
+def withstands(cluster, attack, bob, allowed_ms=0):
     for _ in range(TRIES):
         quiet = median_ms(bob)
-        quiets.append(quiet)
         with attacked(attack, cluster):
             beside = median_ms(bob)
         print(f"{attack.__name__}: {beside:.2f} ms, quiet {quiet:.2f} ms", flush=True)
-        is_slow = len(quiets) > 1 and min(quiets) > SLOW_QUIET_MS
-        if beside < SLOWER_MAX * quiet or SANITIZED or (is_slow and beside < SLOW_MAX_MS):
+        if beside < max(SLOWER_MAX * quiet, allowed_ms) or SANITIZED:
             return
     raise AssertionError(f"{attack.__name__}: {beside:.2f} ms instead of {quiet:.2f} ms")
 
@@ -231,11 +230,12 @@ def test_an_honest_operator():
     with Cluster(nodes=3) as cluster:
         cluster.wait_leader()
         bob = Signer(cluster, "bob")
-        for attack in (operator, controller, strangers):
-            withstands(cluster, attack, bob)
+        for attack in (operator, controller):
+            withstands(cluster, attack, bob, FLOODED_MAX_MS)
+        withstands(cluster, strangers, bob)
         set_costly_rules(cluster)
         for attack in (costly_requests, new_rules):
-            withstands(cluster, attack, bob)
+            withstands(cluster, attack, bob, FLOODED_MAX_MS)
         bob.close()
         leader = cluster.leader()
         cluster.stopped = next(
