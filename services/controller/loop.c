@@ -767,12 +767,14 @@ static void on_rules(struct loop *loop, const struct perch_event *answer)
 	on_synced(loop);
 }
 
-/* Note whether the nodes admit the key. If libperch disconnected the evaluator
- * for an invalid proof, report it. */
+/* Note whether the nodes admit the key. Report an evaluator that is too old, or
+ * that libperch has disconnected for an invalid proof. */
 static void on_node(struct loop *loop, const struct perch_event *event)
 {
 	loop->is_unadmitted |= admission_is_refused(loop->client);
 	stir(loop); /* the majority or the evaluator may be gone */
+	if (event->node == PERCH_EVALUATOR)
+		print_if_old(loop, event->evaluator);
 
 	if (event->node != PERCH_EVALUATOR ||
 		(event->err != PERCH_ERR_ROOT &&

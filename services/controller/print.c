@@ -10,9 +10,11 @@
 #include "config/duration.h"
 #include "contract/cause.h"
 #include "contract/policy/expression.h"
+#include "contract/state.h"
 #include "po/po.h"
 #include "service/json.h"
 #include "service/output.h"
+#include "service/release.h"
 #include "wire/wire.h"
 
 const char *print_localize(
@@ -286,6 +288,28 @@ void print_key_end(const struct loop *loop, int64_t until)
 		utc_format(when, until));
 	json_text(&json, "code", "device_ends");
 	json_number(&json, "until", until);
+	json_text(&json, "text", message);
+	end(loop->controller, &json, "%s", message);
+}
+
+void print_if_old(const struct loop *loop, unsigned evaluator)
+{
+	char message[LINE_BYTES / 2];
+	struct perch_node_info info;
+
+	if (!perch_evaluator_at(loop->client, evaluator, &info) ||
+		info.link != PERCH_UP ||
+		!release_lacks(info.release, protocol_supported()))
+		return;
+
+	struct json json = begin("warning");
+	snprintf(message, sizeof(message),
+		print_localize(loop->controller,
+			"the evaluator %s has release %s, which refuses all "
+			"queries under protocol version %u; have it upgraded, "
+			"because no landing is cleared without an evaluator"),
+		info.node.request, info.release, protocol_supported());
+	json_text(&json, "code", "old_evaluator");
 	json_text(&json, "text", message);
 	end(loop->controller, &json, "%s", message);
 }

@@ -24,6 +24,8 @@ void print_unmeasured(const struct loop *loop, unsigned kinds);
 void print_silent(const struct loop *loop, size_t pad);
 /* Warn that the controller's device ends soon. */
 void print_key_end(const struct loop *loop, int64_t until);
+/* Warn if this evaluator's release lacks the newest protocol version. */
+void print_if_old(const struct loop *loop, unsigned evaluator);
 void print_synced(const struct loop *loop, bool synced);
 void print_event(const struct loop *loop, const char *event, const char *what);
 /* Report why the evaluator is not trusted, as a word and as a sentence. */

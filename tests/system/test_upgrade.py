@@ -10,6 +10,7 @@ from functools import partial
 
 from cluster import BIN, DOUBLES, LONG, Cluster, finals, print_gap, until, wait_finals
 from joiner import Joiner
+from lying_evaluator import LyingEvaluator
 
 RATE = 50 if LONG else 15
 RAFT, BFT = 0, 2  # numbers of engines
@@ -127,6 +128,66 @@ def test_left_behind():
         until(lambda: fourth.has(last["height"]), 20, "a newer one goes on")
         fourth.stop()
         fourth.close()
+
+
+def evaluator_of(cluster, release, ask=None):
+    def lie(name, fields):
+        if name == "hello":
+            fields["release"] = release
+
+    return LyingEvaluator(cluster, lie, ask)
+
+
+def test_checks_the_evaluators():
+    """The wallet names each old or silent evaluator. Another list is the way out."""
+    os.environ["PERCH_BIN"] = str(BIN)
+    with (
+        Cluster(nodes=1, protocol=1) as cluster,
+        evaluator_of(cluster, "1.0.12") as old_one,
+        evaluator_of(cluster, "1.10.0") as later_one,
+    ):
+        old, later = old_one.option[1], later_one.option[1]
+        present = "{key}@{request}".format(**cluster.json["evaluator"])
+        dead = f"{cluster.public_key('evaluator')}@tcp://127.0.0.1:1"
+
+        def plan(version, evaluators, *more, code=0):
+            words = "--protocol-version", version, "--evaluator", ",".join(evaluators)
+            return cluster.wallet("authority", "upgrade", *words, *more, code=code)
+
+        row = plan(2, [present, old], code=1)
+        assert row["code"] == "not_ready" and row["text"].count("tcp://") == 1, row
+        assert old.split("@")[1] + " has the old release 1.0.12" in row["text"], row
+        row = plan(2, [dead, old], "--timeout", "3s", code=1)
+        assert ":1 does not answer" in row["text"] and row["text"].count("tcp://") == 2, row
+        assert cluster.status()["protocol"]["planned"] == 0
+
+        plan(2, [present, later])
+        plan(0, [dead, old])
+        cluster.script("stop", "evaluator")
+        plan(2, [])
+
+
+def test_controller_leaves_an_old_evaluator():
+    """The controller warns ahead, and fails over when the evaluator refuses all queries."""
+    os.environ["PERCH_BIN"] = str(BIN)
+    refusal = None
+    with (
+        Cluster(nodes=1, controllers="sim") as cluster,
+        evaluator_of(cluster, "1.0.0", lambda *_: refusal) as old,
+    ):
+        spare = cluster.json["evaluator"]
+        cluster.script("stop", "naha")
+        cluster.start(
+            *("port", BIN / "perch-controller", "--json", "--config", cluster.conf("naha")),
+            *("--evaluator", f"{old.option[1]},{spare['key']}@{spare['request']}"),
+        )
+        cluster.wait_rows("port", code="old_evaluator")
+
+        refusal = "root"
+        cluster.wallet("bob", "reserve", "--port", "naha", "--from", "+1m", "--for", "1m")
+        cluster.wait_rows("port", 60, event="failover", text=spare["request"])
+        for row in cluster.log_rows("port", code="old_evaluator"):
+            assert old.option[1].split("@")[1] + " has release 1.0.0" in row["text"], row
 
 
 def test_plans_an_engine():

@@ -273,8 +273,12 @@ def raise_version(network, service):
     until(lambda: {each.release for each in service.airborne()} == {OLD, NEW}, 60, "both fly")
     assert versions() == {1} and "--protocol-version 2" in network.observe("--status")[1]
     with service.step("raise the protocol version"):
+        command = "upgrade", "--protocol-version", 2, "--evaluator"
+        row = network.wallet("second", *command, network.evaluator(*EVALUATORS, FORGOTTEN), code=1)
+        assert f"{network.address(FORGOTTEN)} has the old release 1.0.0" in row["text"], row
+
         height = network.chains("blue")[0]["height"] + 15 * RATE
-        command = "upgrade", "--protocol-version", 2, "--height", height
+        command += network.evaluator(*EVALUATORS), "--height", height
         assert network.wallet("second", *command, code=1)["code"] == "approvals"
         network.wallet("authority", *command)
         until(lambda: versions() == {2}, 60, "version 2 is in force")
@@ -343,7 +347,8 @@ def check_late_rollback(network):
 
 @pytest.mark.parametrize("engine", NODES)
 def test_upgrade(engine):
-    assert "--may-stop" not in run(OLD / "perch-observer", "--help")[1], "this is not release 1.0"
+    old, new = (run(each / "perch-node", "--version")[1].split()[1] for each in (OLD, NEW))
+    assert old == "1.0.0" != new, (old, new)
     with Network(engine) as network, Service(network) as service:
         until(lambda: service.flights and service.flights[0].process.poll() == 0, 90, "a flight")
         settled = [row for row in network.statement("chart") if row["reason"] not in ("", "open")]

@@ -1,14 +1,19 @@
 /* wallet/commands/upgrade.c -- `upgrade`: switch the ledger to a later
  * protocol version.
  *
- * `upgrade` first waits until every node's release supports that version.
+ * `upgrade` first waits until every node's release supports that version. It
+ * then checks the wallet's evaluators, because a port whose evaluator cannot
+ * execute the new blocks clears no landing. The user chooses that list, so no
+ * evaluator's owner can block an upgrade.
  */
 #include "wallet/lookup.h"
 #include "wallet/policy.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "client/host.h"
+#include "service/release.h"
 
 enum { STATUS_MS = 2000, RETRY_MS = 300 };
 
@@ -81,6 +86,86 @@ static int wait_until_ready(struct wallet *wallet, uint64_t version)
 	return wallet_print_error(wallet, EXIT_REFUSED, "not_ready", reason);
 }
 
+/* Connect to each evaluator that has not named its release yet. Return false if
+ * another attempt is needed; after a signal, it is not. */
+static bool greet_evaluators(struct wallet *wallet)
+{
+	struct perch *client = wallet->client;
+	struct perch_node_info info;
+	struct perch_event event;
+	uint64_t request;
+	bool has_all = true;
+
+	for (unsigned i = 0; perch_evaluator_at(client, i, &info); i++) {
+		if (info.release[0] == '\0' &&
+			perch_probe_evaluator(client, i, &request) ==
+				PERCH_OK &&
+			!wallet_wait(wallet, request, &event))
+			return true;
+		has_all &= perch_evaluator_at(client, i, &info) &&
+			   info.release[0] != '\0';
+	}
+	return has_all;
+}
+
+/* Append a clause for each evaluator that is silent or too old. */
+static void list_unready(
+	const struct wallet *wallet, char *out, size_t size, uint64_t version)
+{
+	struct perch_node_info info;
+
+	for (unsigned i = 0; perch_evaluator_at(wallet->client, i, &info);
+		i++) {
+		size_t used = strlen(out);
+
+		if (info.release[0] == '\0')
+			snprintf(out + used, size - used,
+				wallet_localize(wallet,
+					"the evaluator %s does not answer; "),
+				info.node.request);
+		else if (release_lacks(info.release, version))
+			snprintf(out + used, size - used,
+				wallet_localize(wallet, "the evaluator %s has "
+							"the old release %s; "),
+				info.node.request, info.release);
+	}
+}
+
+/* Check that each evaluator supports this version. Retry silent evaluators for
+ * --timeout. Return 0, or the exit code. */
+static int check_evaluators(struct wallet *wallet, uint64_t version)
+{
+	int64_t until = perch_now() + wallet->timeout_ms;
+	char reason[PERCH_EVALUATORS_MAX * PERCH_WHY_MAX] = "";
+	struct perch_event event;
+
+	perch_set_timeout(wallet->client, STATUS_MS);
+	while (!greet_evaluators(wallet) && perch_now() < until)
+		perch_next(wallet->client, &event, RETRY_MS);
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+
+	int code = wallet_check_signal(wallet);
+	if (code != EXIT_GRANTED)
+		return code;
+	if (!wallet->has_evaluator)
+		fprintf(stderr, "%s: %s\n", wallet->program,
+			wallet_localize(wallet,
+				"no evaluator is checked, because --evaluator "
+				"lists none"));
+
+	list_unready(wallet, reason, sizeof(reason), version);
+	size_t used = strlen(reason);
+	if (used == 0)
+		return EXIT_GRANTED;
+	snprintf(reason + used, sizeof(reason) - used, "%s",
+		wallet_localize(wallet,
+			"a port with only such evaluators would clear no "
+			"landing. Upgrade and start each evaluator, or leave "
+			"it "
+			"out of --evaluator if no port needs it"));
+	return wallet_print_error(wallet, EXIT_REFUSED, "not_ready", reason);
+}
+
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	uint64_t version, height = 0;
@@ -92,6 +177,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			&wallet->options, "height", 1, INT64_MAX >> 10);
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVERY_NODE);
 	code = version == 0 ? EXIT_GRANTED : wait_until_ready(wallet, version);
+	if (code == EXIT_GRANTED && version != 0)
+		code = check_evaluators(wallet, version);
 	if (version == 0 && height == 0)
 		height = 1; /* ignored, but the same for all keys */
 	if (code == EXIT_GRANTED && height == 0)
@@ -108,9 +195,11 @@ const struct command command_upgrade = {
 	.group = GROUP_AUTHORITY,
 	.summary = "switch to a later protocol version",
 	.doc = "Switch the ledger to a later protocol version. First "
-	       "upgrade all nodes, evaluators, observers and controllers: the "
-	       "change is refused while a node does not support that version, "
-	       "and no program can go back to an older release afterwards. "
+	       "upgrade all nodes, evaluators, observers and controllers. The "
+	       "change is refused while a node, or an evaluator in "
+	       "--evaluator, is down or too old. Other programs are not "
+	       "checked. "
+	       "No program can go back to an older release afterwards. "
 	       "`perch-observer --status --json` shows the current version "
 	       "(protocol_version), and the one that each node supports "
 	       "(protocol_supported). "
