@@ -1,6 +1,7 @@
 /* tests/unit/contract/pauses.c -- reservations outlast a time without blocks,
  * and the authority corrects the ledger's time (`set_time`). */
 #include "contract/state/layout.h"
+#include "unit/fixtures/flight_ops.h"
 #include "unit/fixtures/ledger_ops.h"
 
 enum { SECOND = 1000, GRACE = 5 * MINUTE };
@@ -197,6 +198,25 @@ TEST(clocks_that_were_ahead)
 	assert_int_equal(set_time(now), REFUSAL_NO_JUMP);
 	next_block(9 * HOUR);
 	assert_int_equal(state_live_count(f->memory.state), 0);
+}
+
+/* The proof of a window can lack this emergency (schemas/protocol.md). */
+TEST(an_emergency_from_a_wrong_time_keeps_its_pad_until_it_is_vacated)
+{
+	time_ms now = f->now, far = now + 48 * HOUR;
+	struct id id = reserve_at(now + 10 * MINUTE, HOUR);
+
+	assert_int_equal(landed(TOWER, "east", "a", &id, "X1"), 0);
+	next_block_after_outage(72 * HOUR);
+	assert_int_equal(emergency(ALICE, &id, "", ""), 0);
+	assert_int_equal(set_time(now), 0);
+	begin_block(state_time_floor(f->memory.state) + 1);
+
+	struct op_reserve wanted = reserve_op("east", "a", far, far + HOUR);
+	assert_int_equal(reserve_as(BOB, &wanted), REFUSAL_SLOT_TAKEN);
+
+	assert_int_equal(vacated(TOWER, "east", "a"), 0);
+	assert_int_equal(reserve_as(BOB, &wanted), 0);
 }
 
 /* The clocks jump ahead twice, and are still ahead when the authority corrects
