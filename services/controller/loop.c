@@ -464,6 +464,9 @@ static void read_op(struct loop *loop, const struct perch_block *block,
 	} else if (op->kind == PERCH_OP_ABORT_TAKE_OFF) {
 		event.type = CORE_ABORTED;
 		event.id = outcome->reservation; /* `op` may name the landing */
+	} else if (op->kind == PERCH_OP_AMEND ||
+		   op->kind == PERCH_OP_GO_AROUND) {
+		event.type = CORE_MOVED;
 	} else if (op->kind == PERCH_OP_SET_PORT_RULE &&
 		   strcmp(op->port, loop->core.config.port) == 0 &&
 		   block->height > loop->rules_height) {

@@ -197,6 +197,7 @@ static bool has_request(
 {
 	return reservation->ledger.state == PERCH_CONFIRMED &&
 	       reservation->ledger.asked != 0 &&
+	       reservation->moved_height <= core->read_height &&
 	       core->now < reservation->ledger.end &&
 	       !reservation->pending.is_sent;
 }

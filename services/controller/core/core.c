@@ -200,20 +200,6 @@ static void on_ledger(struct core *core, const struct core_event *event)
 		take_over_orders(core);
 }
 
-static void on_request(struct core *core, const struct core_event *event)
-{
-	struct core_reservation *reservation = core_find(core, &event->id);
-
-	if (reservation == NULL || event->nonce <= reservation->ledger.nonce)
-		return; /* an old request, or an unknown reservation */
-	reservation->ledger.nonce = event->nonce;
-	reservation->ledger.asked = event->as_of;
-	if (event->aircraft != NULL && event->aircraft[0] != '\0')
-		snprintf(reservation->ledger.aircraft,
-			sizeof(reservation->ledger.aircraft), "%s",
-			event->aircraft);
-}
-
 /* Blocks, timetables and receipts arrive in any order. The height keeps an
  * older one from restoring the clearance. */
 static void withdraw(const struct core *core,
@@ -227,6 +213,22 @@ static void withdraw(const struct core *core,
 	end_clearance(reservation);
 }
 
+/* The ledger grants a request only if the last clearance is over. */
+static void on_request(struct core *core, const struct core_event *event)
+{
+	struct core_reservation *reservation = core_find(core, &event->id);
+
+	if (reservation == NULL || event->nonce <= reservation->ledger.nonce)
+		return; /* an old request, or an unknown reservation */
+	withdraw(core, reservation, event->height);
+	reservation->ledger.nonce = event->nonce;
+	reservation->ledger.asked = event->as_of;
+	if (event->aircraft != NULL && event->aircraft[0] != '\0')
+		snprintf(reservation->ledger.aircraft,
+			sizeof(reservation->ledger.aircraft), "%s",
+			event->aircraft);
+}
+
 /* Stop a take-off without waiting for the evaluator. */
 static void on_aborted(struct core *core, const struct core_event *event)
 {
@@ -237,29 +239,47 @@ static void on_aborted(struct core *core, const struct core_event *event)
 	withdraw(core, reservation, event->height);
 }
 
+/* A `clear` names no pad. So it must wait for a timetable with the new slot, or
+ * it would carry the measurement of the old pad. */
+static void on_moved(struct core *core, const struct core_event *event)
+{
+	struct core_reservation *reservation = core_find(core, &event->id);
+
+	if (reservation != NULL && event->height > reservation->moved_height)
+		reservation->moved_height = event->height;
+}
+
+/* ---- receipts ---- */
+
+/* The flight may have been diverted to another port of the same key. */
+static bool clears_here(
+	const struct core *core, const struct perch_outcome *outcome)
+{
+	return outcome != NULL && outcome->has_clearance &&
+	       strcmp(outcome->port, core->config.port) == 0;
+}
+
 /* Update the pad and its reservation after the ledger has recorded a take-off,
  * a landing or a vacated pad. */
-static void on_fact(struct core *core, const struct core_tx *tx,
-	const struct perch_outcome *outcome)
+static void apply_fact(struct core *core, const struct core_tx *tx,
+	const struct core_event *event)
 {
+	const struct perch_outcome *outcome = event->outcome;
 	struct core_pad *pad = &core->pads[tx->pad];
 	struct core_reservation *reservation =
 		tx->has_reservation ? core_find(core, &tx->reservation) : NULL;
 
-	pad->has_order = false;
-	if (tx->kind == CORE_TX_DEPARTED)
-		pad->has_flown = false;
-	if (tx->kind != CORE_TX_LANDED && !pad->state.is_vouched)
-		pad->is_unvacated = false;
 	if (outcome == NULL || !outcome->has_fact)
 		return;
 	pad->ledger.blocked = outcome->blocked;
 	if (outcome->incursion)
 		pad->ledger.incursions++;
+
 	if (tx->kind == CORE_TX_VACATED)
 		reservation = core_occupant(core, tx->pad);
 	if (reservation == NULL || outcome->state == PERCH_NONE)
 		return;
+	withdraw(core, reservation, event->height);
 	reservation->ledger.state = outcome->state;
 	reservation->ledger.flags &= PERCH_AIRBORNE;
 	if (tx->kind == CORE_TX_LANDED)
@@ -267,8 +287,81 @@ static void on_fact(struct core *core, const struct core_tx *tx,
 	reservation->ledger.asked = 0;
 }
 
-/* A newer timetable may show the next clearance already. If the ledger has
- * ignored the report, the clock is wrong, and each repetition takes a block. */
+/* The event CORE_LEDGER brings the new slot. The pad's order may be for the
+ * aircraft that was in the way. */
+static void apply_go_around(
+	struct core_pad *pad, struct core_reservation *reservation)
+{
+	reservation->ledger.state = PERCH_CONTINGENT;
+	reservation->permit.height = 0;
+	if (core_same_id(&pad->ordered_id, &reservation->ledger.id))
+		pad->has_order = false;
+}
+
+/* Update the copy of the ledger from a receipt, until the next timetable comes.
+ * A timetable of the receipt's block or a later one has its effect already, and
+ * perhaps later changes. */
+static void apply_receipt(struct core *core, const struct core_tx *tx,
+	const struct core_event *event)
+{
+	struct core_reservation *reservation =
+		core_find(core, &tx->reservation);
+	const struct perch_outcome *outcome = event->outcome;
+
+	if (event->height <= core->read_height)
+		return;
+
+	switch (tx->kind) {
+	case CORE_TX_CLEAR:
+		if (reservation != NULL && clears_here(core, outcome))
+			core_apply_clear(core, reservation, event);
+		return;
+	case CORE_TX_REVOKE:
+		withdraw(core, reservation, event->height);
+		return;
+	case CORE_TX_STAYED:
+		/* The receipt of the next clearance may have come first. */
+		if (reservation != NULL && outcome != NULL &&
+			outcome->state != PERCH_NONE &&
+			event->height > reservation->permit.height)
+			reservation->ledger.flags &=
+				~(unsigned)PERCH_UNREPORTED;
+		return;
+	case CORE_TX_GO_AROUND:
+		if (reservation != NULL)
+			apply_go_around(&core->pads[tx->pad], reservation);
+		return;
+	case CORE_TX_DEPARTED:
+	case CORE_TX_LANDED:
+	case CORE_TX_VACATED:
+		apply_fact(core, tx, event);
+		return;
+	case CORE_TX_UNUSABLE:
+	case CORE_TX_USABLE:
+		core_apply_report(core, tx);
+		return;
+	case CORE_TX_PARKED:
+		if (reservation != NULL)
+			reservation->ledger.until = CLOSED_FOR_EVER;
+		return;
+	case CORE_TX_WEATHER:
+	case CORE_TX_NONE:
+		return;
+	}
+}
+
+/* The pad gets no new order while such a report is unanswered. */
+static void on_fact(struct core_pad *pad, const struct core_tx *tx)
+{
+	pad->has_order = false;
+	if (tx->kind == CORE_TX_DEPARTED)
+		pad->has_flown = false;
+	if (tx->kind != CORE_TX_LANDED && !pad->state.is_vouched)
+		pad->is_unvacated = false;
+}
+
+/* If the ledger has ignored the report, the clock is wrong, and each repetition
+ * takes a block. */
 static void on_stayed(struct core *core, struct core_pad *pad,
 	struct core_reservation *reservation, const struct core_event *event)
 {
@@ -280,11 +373,8 @@ static void on_stayed(struct core *core, struct core_pad *pad,
 
 	if (event->outcome == NULL || event->outcome->state == PERCH_NONE)
 		pad->pending.retry_at = core->now + CORE_IGNORED_MS;
-	else if (reservation != NULL && event->height > core->read_height)
-		reservation->ledger.flags &= ~(unsigned)PERCH_UNREPORTED;
 }
 
-/* The event CORE_LEDGER brings the new slot. */
 static void on_gone_around(
 	struct core_reservation *reservation, const struct core_tx *tx)
 {
@@ -293,12 +383,10 @@ static void on_gone_around(
 	reservation->unasked_nonce = reservation->ledger.nonce;
 	if (tx->slot.pad[0] != '\0')
 		reservation->unasked++;
-
-	reservation->ledger.state = PERCH_CONTINGENT;
-	reservation->permit.height = 0;
 	reservation->ruled_since = 0;
 }
 
+/* Note what no timetable shows. That counts however late the receipt is. */
 static void on_granted(struct core *core, const struct core_tx *tx,
 	const struct core_event *event)
 {
@@ -308,12 +396,8 @@ static void on_granted(struct core *core, const struct core_tx *tx,
 
 	switch (tx->kind) {
 	case CORE_TX_CLEAR:
-		if (reservation != NULL && event->outcome != NULL &&
-			event->outcome->has_clearance)
+		if (reservation != NULL && clears_here(core, event->outcome))
 			core_permit_clear(core, reservation, event);
-		return;
-	case CORE_TX_REVOKE:
-		withdraw(core, reservation, event->height);
 		return;
 	case CORE_TX_STAYED:
 		on_stayed(core, pad, reservation, event);
@@ -321,21 +405,18 @@ static void on_granted(struct core *core, const struct core_tx *tx,
 	case CORE_TX_GO_AROUND:
 		if (reservation != NULL)
 			on_gone_around(reservation, tx);
-		pad->has_order = false;
 		return;
 	case CORE_TX_DEPARTED:
 	case CORE_TX_LANDED:
 	case CORE_TX_VACATED:
-		on_fact(core, tx, event->outcome);
+		on_fact(pad, tx);
 		return;
 	case CORE_TX_UNUSABLE:
 	case CORE_TX_USABLE:
 		core_on_report(core, tx);
 		return;
+	case CORE_TX_REVOKE:
 	case CORE_TX_PARKED:
-		if (reservation != NULL)
-			reservation->ledger.until = CLOSED_FOR_EVER;
-		return;
 	case CORE_TX_WEATHER:
 	case CORE_TX_NONE:
 		return;
@@ -467,6 +548,7 @@ static void on_tx_status(struct core *core, const struct core_event *event,
 
 	if (event->tx_status == TX_STATUS_GRANTED) {
 		report_elsewhere(&pending->tx, event, out);
+		apply_receipt(core, &pending->tx, event);
 		on_granted(core, &pending->tx, event);
 		return;
 	}
@@ -480,6 +562,8 @@ static void on_tx_status(struct core *core, const struct core_event *event,
 		event->code != REFUSAL_STATE && !event->is_expired)
 		core->park_at = core->now + CORE_UPGRADE_MS;
 }
+
+/* ---- measurements and decisions ---- */
 
 static void note_idle(struct core_pad *pad, const struct pad_state *state)
 {
@@ -609,6 +693,9 @@ void core_step(struct core *core, const struct core_event *event,
 		break;
 	case CORE_ABORTED:
 		on_aborted(core, event);
+		break;
+	case CORE_MOVED:
+		on_moved(core, event);
 		break;
 	case CORE_TX_STATUS:
 		on_tx_status(core, event, out);

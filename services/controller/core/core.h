@@ -96,6 +96,7 @@ enum core_event_type {
 	CORE_REQUEST,   /* a clearance was requested in a final block */
 	CORE_REVOKED,   /* a clearance was revoked in a final block */
 	CORE_ABORTED,   /* a take-off was aborted in a final block */
+	CORE_MOVED,     /* a reservation got another slot in a final block */
 	CORE_TX_STATUS, /* the result of a transaction */
 	CORE_CERTIFIED, /* a certificate proves that a block is final */
 	CORE_RULES,     /* the port's own rules were read, or have changed */
@@ -159,7 +160,8 @@ struct core_reservation {
 	struct perch_reservation ledger;
 	size_t pad; /* index into port.pads */
 	struct permit permit;
-	uint64_t withdrawn_height; /* block of the last revoke or abort */
+	uint64_t withdrawn_height; /* no clearance outlasts this block */
+	uint64_t moved_height;     /* block of the last CORE_MOVED */
 	/* The last transaction about the reservation. */
 	struct pending_submit pending;
 	int64_t prepared_at; /* when the pad was last prepared; 0: never */

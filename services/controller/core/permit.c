@@ -26,33 +26,44 @@ bool core_has_permit(const struct core_reservation *reservation)
 	       reservation->permit.number == number_of(&reservation->ledger);
 }
 
-/* Take the permit from the transaction's receipt, not from the evaluator. Do
- * not update the reservation if the ledger was read at the same height or
- * later: the reservation is up to date then. */
-void core_permit_clear(struct core *core, struct core_reservation *reservation,
-	const struct core_event *event)
+void core_apply_clear(const struct core *core,
+	struct core_reservation *reservation, const struct core_event *event)
 {
 	const struct perch_outcome *clearance = event->outcome;
 	int pad = core_pad_named(core, clearance->pad);
 	struct perch_reservation *r = &reservation->ledger;
 
-	if (event->height > core->read_height &&
-		event->height > reservation->withdrawn_height) {
-		r->state = PERCH_CLEARED;
-		r->movement = clearance->movement;
-		r->until = clearance->until;
-		r->asked = 0;
-		/* A timetable from before the request may have come since. */
-		if (r->nonce < clearance->nonce)
-			r->nonce = clearance->nonce;
-		memcpy(r->aircraft, clearance->aircraft, sizeof(r->aircraft));
-		if (r->movement == PERCH_DEPARTURE)
-			r->flags |= PERCH_UNREPORTED;
+	if (event->height <= reservation->withdrawn_height)
+		return;
+	r->state = PERCH_CLEARED;
+	r->movement = clearance->movement;
+	r->until = clearance->until;
+	r->asked = 0;
+	if (r->movement == PERCH_DEPARTURE)
+		r->flags |= PERCH_UNREPORTED;
+
+	/* The timetable may be from before the request. */
+	if (r->nonce < clearance->nonce)
+		r->nonce = clearance->nonce;
+	memcpy(r->aircraft, clearance->aircraft, sizeof(r->aircraft));
+	if (pad >= 0) {
+		reservation->pad = (size_t)pad;
+		memcpy(r->pad, clearance->pad, sizeof(r->pad));
 	}
+}
+
+/* Take the permit from the transaction's receipt, not from the evaluator. Keep
+ * the permit of an emergency that has followed the clearance. */
+void core_permit_clear(struct core *core, struct core_reservation *reservation,
+	const struct core_event *event)
+{
+	const struct perch_outcome *clearance = event->outcome;
+	int pad = core_pad_named(core, clearance->pad);
+
 	if (clearance->until > reservation->cleared_until)
 		reservation->cleared_until = clearance->until;
 	reservation->ruled_since = 0;
-	if (pad < 0)
+	if (pad < 0 || event->height <= reservation->permit.height)
 		return;
 	reservation->permit = (struct permit){
 		.state = PERCH_CLEARED,

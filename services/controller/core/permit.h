@@ -17,5 +17,8 @@ bool core_has_permit(const struct core_reservation *reservation);
 bool core_require_proof(struct core *core, struct core_reservation *reservation,
 	struct core_actions *out);
 void core_certified(struct core *core, const struct core_event *event);
+/* Put a granted `clear` into the copy of the ledger, unless it is over. */
+void core_apply_clear(const struct core *core,
+	struct core_reservation *reservation, const struct core_event *event);
 
 #endif

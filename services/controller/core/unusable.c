@@ -102,8 +102,7 @@ void core_report_trouble(struct core *core, size_t pad, const char *reason,
 
 void core_on_report(struct core *core, const struct core_tx *tx)
 {
-	struct core_pad *p = &core->pads[tx->pad];
-	struct outage *outage = &p->outage;
+	struct outage *outage = &core->pads[tx->pad].outage;
 
 	if (tx->kind == CORE_TX_USABLE)
 		outage->ended_at = core->now;
@@ -115,6 +114,12 @@ void core_on_report(struct core *core, const struct core_tx *tx)
 	}
 
 	outage->pending.attempt = 0;
+}
+
+void core_apply_report(struct core *core, const struct core_tx *tx)
+{
+	struct core_pad *p = &core->pads[tx->pad];
+
 	snprintf(p->ledger.unusable, sizeof(p->ledger.unusable), "%s",
 		tx->state.refusal);
 	p->ledger.unusable_until =

@@ -477,6 +477,7 @@ static void answer_anything(
 	outcome.has_fact = true;
 	outcome.blocked = random_chance(random, 300);
 	outcome.state = (unsigned)random_below(random, PERCH_WAITLISTED);
+	fixture.height += random_below(random, 2); /* 0: it may be late */
 	send_event((struct core_event){.type = CORE_TX_STATUS,
 		.height = fixture.height,
 		.id = action->tx.id,

@@ -257,6 +257,7 @@ UNUSED static struct perch_outcome clear_outcome(const struct core_tx *tx)
 {
 	struct perch_outcome outcome = {
 		.has_clearance = true,
+		.port = "haneda",
 		.movement = tx->movement,
 		.nonce = tx->nonce,
 		.from = fixture.now,
@@ -269,10 +270,10 @@ UNUSED static struct perch_outcome clear_outcome(const struct core_tx *tx)
 	return outcome;
 }
 
-/* Report to the core that its transaction is granted. If `outcome` is NULL, a
- * `clear` gets its usual receipt, and other transactions get none. */
-UNUSED static void grant(
-	const struct core_tx *tx, const struct perch_outcome *outcome)
+/* Report to the core that this block has granted its transaction. If `outcome`
+ * is NULL, a `clear` gets its usual receipt, and others get none. */
+UNUSED static void grant_at(uint64_t height, const struct core_tx *tx,
+	const struct perch_outcome *outcome)
 {
 	struct perch_outcome clearance = clear_outcome(tx);
 
@@ -286,10 +287,17 @@ UNUSED static void grant(
 	}
 	fixture.actions.count = 0;
 	send_event((struct core_event){.type = CORE_TX_STATUS,
-		.height = ++fixture.height,
+		.height = height,
 		.id = tx->id,
 		.tx_status = TX_STATUS_GRANTED,
 		.outcome = outcome});
+}
+
+/* Grant the transaction in a new block. */
+UNUSED static void grant(
+	const struct core_tx *tx, const struct perch_outcome *outcome)
+{
+	grant_at(++fixture.height, tx, outcome);
 }
 
 /* Get a clearance for this reservation, and put it into the ledger. */

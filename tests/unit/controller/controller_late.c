@@ -1,0 +1,227 @@
+/* tests/unit/controller/controller_late.c -- receipts, blocks and timetables
+ * that reach a controller after newer ones. */
+#include "core_fixture.h"
+
+static const struct perch_outcome occupied = {
+	.has_fact = true, .state = PERCH_OCCUPIED};
+
+static void make_contingent(struct perch_reservation *r)
+{
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE;
+	r->version++;
+	send_ledger();
+}
+
+static struct core_tx break_off(void)
+{
+	fixture.pads[PAD_A].broken_off++;
+	send_pads();
+	return submitted_tx(CORE_TX_GO_AROUND);
+}
+
+/* True if the core gives or repeats an order. */
+static bool orders_a_movement(void)
+{
+	fixture.actions.count = 0;
+	pass_time(2 * CORE_RETRY_MS);
+	return has_action(ACTION_MOVE, CORE_TX_NONE);
+}
+
+/* ---- a receipt after a newer timetable ---- */
+
+TEST(a_late_go_around_keeps_the_newer_permit)
+{
+	struct perch_reservation *r = begin_cleared();
+	struct core_tx tx = break_off();
+
+	make_contingent(r);
+	grant_at(fixture.height, &tx, NULL);
+	assert_true(orders_a_movement());
+}
+
+TEST(an_order_is_still_aborted_after_a_late_go_around)
+{
+	struct perch_reservation *r = begin_cleared();
+	struct core_tx tx = break_off();
+
+	make_contingent(r);
+	assert_true(orders_a_movement());
+	grant_at(fixture.height, &tx, NULL);
+
+	fixture.count = 0;
+	send_ledger();
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+}
+
+TEST(a_late_go_around_leads_to_a_new_clearance)
+{
+	struct perch_reservation *r = begin_cleared();
+	struct core_tx tx = break_off();
+
+	r->state = PERCH_CONFIRMED;
+	send_ledger();
+	grant_at(fixture.height, &tx, NULL);
+	assert_false(orders_a_movement());
+	clear(r);
+}
+
+TEST(a_late_clearance_keeps_the_permit_of_an_emergency)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+	struct core_tx tx = request_clear(r);
+
+	make_contingent(r);
+	grant_at(fixture.height, &tx, NULL);
+	assert_true(orders_a_movement());
+}
+
+TEST(a_late_vacated_does_not_free_the_pad_of_the_next_aircraft)
+{
+	begin();
+	fixture.port.pads[PAD_A].blocked = true;
+	send_ledger();
+	struct core_tx tx = submitted_tx(CORE_TX_VACATED);
+	uint64_t height = ++fixture.height;
+
+	add_reservation(PAD_A, "JA02", PERCH_ARRIVAL)->state = PERCH_OCCUPIED;
+	send_ledger();
+	grant_at(height, &tx,
+		&(struct perch_outcome){
+			.has_fact = true, .state = PERCH_RELEASED});
+	assert_true(fixture.core.pads[PAD_A].ledger.blocked);
+	assert_int_equal(
+		fixture.core.reservations[0].ledger.state, PERCH_OCCUPIED);
+}
+
+/* The count is part of the next report's id. */
+TEST(a_late_incursion_counts_once)
+{
+	begin();
+	set_pad(PAD_A, "JA02", true);
+	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
+
+	fixture.port.pads[PAD_A].blocked = true;
+	fixture.port.pads[PAD_A].incursions = 1;
+	send_ledger();
+	grant_at(fixture.height, &tx,
+		&(struct perch_outcome){
+			.has_fact = true, .incursion = true, .blocked = true});
+	assert_int_equal(fixture.core.pads[PAD_A].ledger.incursions, 1);
+}
+
+TEST(a_late_usable_keeps_a_newer_report)
+{
+	begin();
+	memcpy(fixture.port.pads[PAD_A].unusable, "ice", sizeof("ice"));
+	send_ledger();
+	pass_time(CORE_RECOVER_MS);
+	struct core_tx tx = submitted_tx(CORE_TX_USABLE);
+	uint64_t height = ++fixture.height;
+
+	send_ledger();
+	grant_at(height, &tx, NULL);
+	assert_string_equal(fixture.core.pads[PAD_A].ledger.unusable, "ice");
+}
+
+/* ---- while the timetable is behind ---- */
+
+TEST(a_late_clearance_does_not_undo_its_landing)
+{
+	struct core_tx tx = request_clear(begin_reserved(PERCH_ARRIVAL));
+	uint64_t height = ++fixture.height;
+
+	set_pad(PAD_A, "JA01", true);
+	struct core_tx landed = submitted_tx(CORE_TX_LANDED);
+	grant(&landed, &occupied);
+	grant_at(height, &tx, NULL);
+	assert_int_equal(
+		fixture.core.reservations[0].ledger.state, PERCH_OCCUPIED);
+}
+
+TEST(a_late_stay_does_not_report_the_next_take_off)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	r->flags = PERCH_UNREPORTED;
+	r->until = fixture.now - 10 * MINUTE;
+	send_ledger();
+	struct core_tx stayed = submitted_tx(CORE_TX_STAYED);
+	uint64_t height = ++fixture.height;
+
+	struct core_tx tx = request_clear(r);
+	grant(&tx, NULL);
+	grant_at(height, &stayed,
+		&(struct perch_outcome){
+			.has_fact = true, .state = PERCH_CONFIRMED});
+	assert_int_equal(
+		fixture.core.reservations[0].ledger.flags, PERCH_UNREPORTED);
+}
+
+/* The operator has gone around, and asks again. */
+TEST(an_older_timetable_does_not_restore_the_clearance_before_a_request)
+{
+	struct perch_reservation *r = begin_cleared();
+	struct perch_reservation before = *r;
+
+	request_clearance(r);
+	send_event((struct core_event){.type = CORE_LEDGER,
+		.height = fixture.height - 1,
+		.port = &fixture.port,
+		.reservations = &before,
+		.count = 1});
+	assert_false(orders_a_movement());
+}
+
+TEST(a_moved_reservation_is_cleared_on_the_measurement_of_its_new_pad)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	memcpy(r->pad, "C", sizeof("C"));
+	send_event((struct core_event){
+		.type = CORE_MOVED, .height = ++fixture.height, .id = r->id});
+	request_clearance(r);
+	send_ledger();
+	assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_C);
+}
+
+/* A closure has diverted the reservation just before its request. */
+TEST(the_guards_watch_the_pad_that_the_receipt_names)
+{
+	struct core_tx tx = request_clear(begin_reserved(PERCH_ARRIVAL));
+
+	tx.pad = PAD_C;
+	grant(&tx, NULL);
+	set_pad(PAD_C, "JA02", false);
+	assert_int_equal(submitted_tx(CORE_TX_REVOKE).pad, PAD_C);
+}
+
+TEST(a_clearance_at_another_port_moves_nothing_here)
+{
+	struct core_tx tx = request_clear(begin_reserved(PERCH_ARRIVAL));
+	struct perch_outcome outcome = clear_outcome(&tx);
+
+	memcpy(outcome.port, "narita", sizeof("narita"));
+	grant(&tx, &outcome);
+	assert_false(orders_a_movement());
+}
+
+TEST(a_go_around_keeps_the_order_of_the_aircraft_in_its_way)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+	struct perch_reservation *other =
+		add_reservation(PAD_A, "JA02", PERCH_ARRIVAL);
+
+	set_pad(PAD_A, "JA01", false);
+	other->end = fixture.now;
+	make_contingent(other);
+	pass_time(CORE_STRANDED_MS);
+	struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
+
+	clear(r);
+	grant(&tx, NULL);
+	send_event((struct core_event){
+		.type = CORE_ABORTED, .height = ++fixture.height, .id = r->id});
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+}
