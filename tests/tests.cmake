@@ -228,7 +228,8 @@ target_link_options(unit_key_watch PRIVATE
 	-Wl,--wrap=perch_ask_party,--wrap=perch_submit)
 target_compile_options(unit_key_watch PRIVATE -Wno-unused-parameter)
 # This one replaces libperch and the core around the controller's loop.
-foreach(name controller_close core_step orders_save perch_ask_tx perch_certificate_check
+foreach(name block_reader_next block_reader_start
+	controller_close core_step orders_save perch_ask_tx perch_certificate_check
 	perch_network_of perch_next perch_prefer perch_submit perch_switch_evaluator
 	perch_wake_on port_reader_on_answer print_event signals_take)
 	target_link_options(unit_loop_events PRIVATE -Wl,--wrap=${name})

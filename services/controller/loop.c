@@ -451,8 +451,10 @@ static void read_op(struct loop *loop, const struct perch_block *block,
 
 	if (outcome->code != 0)
 		return;
-	if (op_concerns(
-		    &loop->port_reader, !loop->timetable_outdated, op, outcome))
+
+	bool concerns = op_concerns(
+		&loop->port_reader, !loop->timetable_outdated, op, outcome);
+	if (concerns)
 		mark_outdated(loop);
 	if (op->kind == PERCH_OP_VACATED)
 		on_vacated(loop, block, op);
@@ -464,8 +466,7 @@ static void read_op(struct loop *loop, const struct perch_block *block,
 	} else if (op->kind == PERCH_OP_ABORT_TAKE_OFF) {
 		event.type = CORE_ABORTED;
 		event.id = outcome->reservation; /* `op` may name the landing */
-	} else if (op->kind == PERCH_OP_AMEND ||
-		   op->kind == PERCH_OP_GO_AROUND) {
+	} else if (concerns && op_may_move(op)) {
 		event.type = CORE_MOVED;
 	} else if (op->kind == PERCH_OP_SET_PORT_RULE &&
 		   strcmp(op->port, loop->core.config.port) == 0 &&

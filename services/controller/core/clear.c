@@ -192,12 +192,21 @@ void core_report_dispute(
 	reservation->dispute_reported = is_disputed;
 }
 
+/* A `clear` names no pad, so it could carry the measurement of a former pad.
+ * But each move ends an open request. So a request that a timetable shows is
+ * safe to answer, and no later move can prolong its wait. */
+static bool knows_pad(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	return !reservation->is_request_newer ||
+	       core->moved_height <= core->read_height;
+}
+
 static bool has_request(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	return reservation->ledger.state == PERCH_CONFIRMED &&
-	       reservation->ledger.asked != 0 &&
-	       reservation->moved_height <= core->read_height &&
+	       reservation->ledger.asked != 0 && knows_pad(core, reservation) &&
 	       core->now < reservation->ledger.end &&
 	       !reservation->pending.is_sent;
 }

@@ -61,3 +61,19 @@ bool op_concerns(const struct port_reader *timetable, bool is_current,
 		return true;
 	}
 }
+
+bool op_may_move(const struct perch_op *op)
+{
+	switch (op->kind) {
+	case PERCH_OP_AMEND:
+	case PERCH_OP_GO_AROUND:
+	case PERCH_OP_DECLARE_EMERGENCY:
+	case PERCH_OP_CLOSE_PAD:
+	case PERCH_OP_STAYED: /* on a pad that was closed meanwhile */
+		return true;
+	case PERCH_OP_RESERVE:
+		return op->tier > 0;
+	default:
+		return false;
+	}
+}

@@ -15,5 +15,8 @@
  * `is_current`: the timetable has all changes that are known so far. */
 bool op_concerns(const struct port_reader *timetable, bool is_current,
 	const struct perch_op *op, const struct perch_outcome *outcome);
+/* True if this operation can move a reservation to another pad. No receipt
+ * names the reservations that were diverted to their alternates. */
+bool op_may_move(const struct perch_op *op);
 
 #endif

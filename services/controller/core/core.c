@@ -189,6 +189,7 @@ static void on_ledger(struct core *core, const struct core_event *event)
 		}
 		reservation->ledger = *r;
 		reservation->pad = (size_t)pad;
+		reservation->is_request_newer = false;
 		note_clearance(core, reservation);
 		if (event->height < reservation->withdrawn_height)
 			end_clearance(reservation);
@@ -223,6 +224,7 @@ static void on_request(struct core *core, const struct core_event *event)
 	withdraw(core, reservation, event->height);
 	reservation->ledger.nonce = event->nonce;
 	reservation->ledger.asked = event->as_of;
+	reservation->is_request_newer = true;
 	if (event->aircraft != NULL && event->aircraft[0] != '\0')
 		snprintf(reservation->ledger.aircraft,
 			sizeof(reservation->ledger.aircraft), "%s",
@@ -237,16 +239,6 @@ static void on_aborted(struct core *core, const struct core_event *event)
 	if (reservation != NULL && event->height > core->read_height)
 		reservation->ledger.asked = 0;
 	withdraw(core, reservation, event->height);
-}
-
-/* A `clear` names no pad. So it must wait for a timetable with the new slot, or
- * it would carry the measurement of the old pad. */
-static void on_moved(struct core *core, const struct core_event *event)
-{
-	struct core_reservation *reservation = core_find(core, &event->id);
-
-	if (reservation != NULL && event->height > reservation->moved_height)
-		reservation->moved_height = event->height;
 }
 
 /* ---- receipts ---- */
@@ -695,7 +687,8 @@ void core_step(struct core *core, const struct core_event *event,
 		on_aborted(core, event);
 		break;
 	case CORE_MOVED:
-		on_moved(core, event);
+		if (event->height > core->moved_height)
+			core->moved_height = event->height;
 		break;
 	case CORE_TX_STATUS:
 		on_tx_status(core, event, out);

@@ -96,7 +96,7 @@ enum core_event_type {
 	CORE_REQUEST,   /* a clearance was requested in a final block */
 	CORE_REVOKED,   /* a clearance was revoked in a final block */
 	CORE_ABORTED,   /* a take-off was aborted in a final block */
-	CORE_MOVED,     /* a reservation got another slot in a final block */
+	CORE_MOVED,     /* a final block may have changed a reservation's pad */
 	CORE_TX_STATUS, /* the result of a transaction */
 	CORE_CERTIFIED, /* a certificate proves that a block is final */
 	CORE_RULES,     /* the port's own rules were read, or have changed */
@@ -161,7 +161,7 @@ struct core_reservation {
 	size_t pad; /* index into port.pads */
 	struct permit permit;
 	uint64_t withdrawn_height; /* no clearance outlasts this block */
-	uint64_t moved_height;     /* block of the last CORE_MOVED */
+	bool is_request_newer;     /* its request is newer than the timetable */
 	/* The last transaction about the reservation. */
 	struct pending_submit pending;
 	int64_t prepared_at; /* when the pad was last prepared; 0: never */
@@ -232,8 +232,9 @@ struct core {
 	/* The caller has let the view expire (pace.h). That clears nothing, but
 	 * is not reported as an obstacle. */
 	bool is_excused;
-	uint64_t height;      /* the newest final height that was seen */
-	uint64_t read_height; /* height at which the port was last read */
+	uint64_t height;       /* the newest final height that was seen */
+	uint64_t read_height;  /* height at which the port was last read */
+	uint64_t moved_height; /* the newest block of a CORE_MOVED */
 	bool has_ledger;
 	struct perch_port port;
 	struct weather_watch weather;

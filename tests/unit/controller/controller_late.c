@@ -174,19 +174,53 @@ TEST(an_older_timetable_does_not_restore_the_clearance_before_a_request)
 	assert_false(orders_a_movement());
 }
 
+static void send_move(uint64_t height)
+{
+	send_event((struct core_event){.type = CORE_MOVED, .height = height});
+}
+
 TEST(a_moved_reservation_is_cleared_on_the_measurement_of_its_new_pad)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 
 	memcpy(r->pad, "C", sizeof("C"));
-	send_event((struct core_event){
-		.type = CORE_MOVED, .height = ++fixture.height, .id = r->id});
+	send_move(++fixture.height);
 	request_clearance(r);
 	send_ledger();
 	assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_C);
 }
 
-/* A closure has diverted the reservation just before its request. */
+TEST(a_move_counts_for_a_reservation_that_is_read_after_it)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	send_move(fixture.height + 2);
+	send_move(fixture.height); /* a block can come twice */
+	send_ledger();
+	request_clearance(r);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(later_moves_do_not_prolong_the_wait_of_a_request)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	send_move(++fixture.height);
+	request_clearance(r);
+	send_move(fixture.height + 2);
+	send_ledger();
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(a_move_that_the_timetable_shows_delays_no_request)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	send_move(fixture.height);
+	assert_int_equal(request_clear(r).pad, PAD_A);
+}
+
+/* A node of the feed has hidden the block that diverted the reservation. */
 TEST(the_guards_watch_the_pad_that_the_receipt_names)
 {
 	struct core_tx tx = request_clear(begin_reserved(PERCH_ARRIVAL));

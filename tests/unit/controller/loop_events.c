@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "client/block_reader.h"
 #include "contract/refusal.h"
 #include "controller/loop.h"
 #include "controller/print.h"
@@ -21,6 +22,8 @@ static struct fake_round {
 	struct perch_event event;
 	enum perch_err verdict;      /* on a certificate */
 	struct core_actions actions; /* the core's answer to each event */
+	const struct perch_op *op;   /* the unread operation of a block */
+	struct perch_outcome outcome;
 
 	size_t steps, submitted, saves, preferred;
 	struct core_event fed;
@@ -86,6 +89,22 @@ WRAP(enum port_read_result, port_reader_on_answer, struct port_reader *reader,
 	struct perch *client, const struct perch_event *event)
 {
 	return PORT_READ_PROVED;
+}
+
+WRAP(void, block_reader_start, struct block_reader *reader,
+	const struct perch_block *block)
+{
+}
+
+WRAP(bool, block_reader_next, struct block_reader *reader, struct perch_op *out,
+	struct perch_outcome *outcome)
+{
+	if (fake.op == NULL)
+		return false;
+	*out = *fake.op;
+	*outcome = fake.outcome;
+	fake.op = NULL;
+	return true;
 }
 
 WRAP(void, core_step, struct core *core, const struct core_event *event,
@@ -228,6 +247,50 @@ TEST(a_former_key_gives_a_permit_only_with_a_clearance_at_this_port)
 	memcpy(status.ops[0].port, "haneda", sizeof("haneda"));
 	receive(event);
 	assert_int_equal(fake.fed.tx_status, TX_STATUS_GRANTED);
+}
+
+/* True if the core learns of a move from a block with this operation. */
+static bool reports_move(struct perch_op op, struct perch_outcome outcome)
+{
+	static const struct perch_block block = {.height = HEIGHT};
+
+	set_up();
+	loop.port_reader.port = "haneda";
+	fake.op = &op;
+	fake.outcome = outcome;
+	receive((struct perch_event){
+		.type = PERCH_EVENT_FEED_BLOCK, .block = &block});
+	fake.op = NULL;
+	return fake.fed.type == CORE_MOVED && fake.fed.height == HEIGHT;
+}
+
+TEST(the_core_learns_of_each_operation_that_can_move_a_reservation)
+{
+	const struct perch_outcome here = {.port = "haneda"};
+	const struct perch_outcome refused = {.code = REFUSAL_STATE};
+	static const struct perch_op ops[] = {
+		{.kind = PERCH_OP_AMEND},
+		{.kind = PERCH_OP_GO_AROUND},
+		{.kind = PERCH_OP_DECLARE_EMERGENCY},
+		{.kind = PERCH_OP_CLOSE_PAD},
+		{.kind = PERCH_OP_STAYED},
+		{.kind = PERCH_OP_RESERVE, .tier = 1},
+	};
+
+	for (size_t i = 0; i < sizeof(ops) / sizeof(ops[0]); i++) {
+		assert_true(reports_move(ops[i], here));
+		assert_false(reports_move(ops[i], refused));
+	}
+	assert_true(reports_move((struct perch_op){.kind = PERCH_OP_GO_AROUND},
+		(struct perch_outcome){.port = "naha"}));
+}
+
+TEST(ordinary_bookings_delay_no_clearance)
+{
+	assert_false(reports_move((struct perch_op){.kind = PERCH_OP_RESERVE},
+		(struct perch_outcome){.port = "haneda"}));
+	assert_false(reports_move((struct perch_op){.kind = PERCH_OP_AMEND},
+		(struct perch_outcome){.port = "naha"}));
 }
 
 static void dispatch(struct core_action action)
