@@ -526,8 +526,14 @@ static void on_feed_block(struct loop *loop, const struct perch_block *block)
 		loop->feed_height = block->height;
 	if (block->height > loop->core.read_height)
 		mark_outdated(loop);
-	if (is_recent)
-		read_block(loop, block);
+	if (!is_recent)
+		return;
+
+	/* A Byzantine node may have hidden a move before this block. */
+	if (perch_network_of(loop->client)->max_faulty > 0)
+		feed(loop, &(struct core_event){.type = CORE_MOVED,
+				   .height = block->height - 1});
+	read_block(loop, block);
 }
 
 static void on_feed_state(struct loop *loop, const struct perch_event *event)

@@ -19,6 +19,7 @@ static struct loop loop;
 
 static struct fake_round {
 	bool has_run;
+	struct perch_network network;
 	struct perch_event event;
 	enum perch_err verdict;      /* on a certificate */
 	struct core_actions actions; /* the core's answer to each event */
@@ -51,9 +52,7 @@ WRAP(bool, perch_next, struct perch *client, struct perch_event *event,
 
 WRAP(const struct perch_network *, perch_network_of, const struct perch *client)
 {
-	static const struct perch_network network = {.node_count = NODES};
-
-	return &network;
+	return &fake.network;
 }
 
 WRAP(enum perch_err, perch_certificate_check,
@@ -145,6 +144,7 @@ static void set_up(void)
 	static const struct driver driver;
 
 	fake = (struct fake_round){.preferred = NOBODY, .printed = ""};
+	fake.network.node_count = NODES;
 	controller = (struct controller){.driver = &driver};
 	memset(&loop, 0, sizeof(loop));
 	loop.controller = &controller;
@@ -283,6 +283,20 @@ TEST(the_core_learns_of_each_operation_that_can_move_a_reservation)
 	}
 	assert_true(reports_move((struct perch_op){.kind = PERCH_OP_GO_AROUND},
 		(struct perch_outcome){.port = "naha"}));
+}
+
+TEST(only_a_byzantine_node_can_hide_a_move)
+{
+	static const struct perch_block block = {.height = HEIGHT};
+
+	for (unsigned faulty = 0; faulty <= 1; faulty++) {
+		set_up();
+		fake.network.max_faulty = faulty;
+		receive((struct perch_event){
+			.type = PERCH_EVENT_FEED_BLOCK, .block = &block});
+		assert_int_equal(fake.fed.type == CORE_MOVED, faulty > 0);
+	}
+	assert_int_equal(fake.fed.height, HEIGHT - 1);
 }
 
 TEST(ordinary_bookings_delay_no_clearance)
