@@ -199,3 +199,41 @@ TEST(a_late_report_of_a_joined_landing_blocks_the_pad)
 		landed_at(start + 1, TOWER, "east", "a", &landing, "X1"), 0);
 	assert_int_equal(pad_at("east", 0).blocked, test_protocol() > 1);
 }
+
+static uint64_t plan_closure(enum who who, time_ms from, time_ms until)
+{
+	struct op_close_pad op = {.port = view_text("east"),
+		.pad = view_text("a"),
+		.from = (uint64_t)from,
+		.until = (uint64_t)until};
+
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_close_pad, &op);
+	uint64_t code = submit();
+	return code != 0 ? code : f->result.receipt.ops[0].code;
+}
+
+TEST(one_key_repeats_only_the_same_planned_closure)
+{
+	time_ms from = f->now + HOUR, until = from + HOUR;
+
+	add_party(f->genesis, AUTHORITY_2, "second", ROLE_AUTHORITY, 0, true);
+	f->genesis->approvals = 2;
+	ledger_restart(&state_limits_small);
+	assert_int_equal(
+		plan_closure(AUTHORITY, from, until), REFUSAL_APPROVALS);
+	assert_int_equal(plan_closure(AUTHORITY_2, from, until), 0);
+
+	assert_int_equal(plan_closure(AUTHORITY, from, until),
+		test_protocol() < 2 ? REFUSAL_APPROVALS : 0);
+	assert_int_equal(
+		plan_closure(AUTHORITY, from + 1, until), REFUSAL_APPROVALS);
+	assert_int_equal(
+		plan_closure(AUTHORITY_2, from, until - 1), REFUSAL_APPROVALS);
+}
+
+TEST(a_second_party_with_the_same_name)
+{
+	assert_int_equal(register_party(AUTHORITY, &node_keys(8)->key, "alice",
+				 ROLE_OPERATOR),
+		test_protocol() < 2 ? 0 : REFUSAL_NAME_TAKEN);
+}

@@ -99,6 +99,28 @@ TEST(abort_never_lowers_the_nonce)
 	assert_int_equal(request_clearance(ALICE, &up, 5), REFUSAL_NONCE);
 }
 
+TEST(bounds_of_the_nonce_after_an_abort)
+{
+	/* Each nonce is relative to the block's time. */
+	enum { OLD = -TX_VALID_MS_MAX };
+	static const struct {
+		time_ms request, abort, after;
+	} cases[] = {{0, 2, 2}, {1, 3, 101}, {0, 1, 100}, {OLD, OLD, OLD},
+		{OLD + 1, OLD + 1, OLD + 101}};
+
+	needs_version_2();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct id up = plan_flight(0).departure;
+		uint64_t asked = (uint64_t)(f->now + cases[i].request);
+		uint64_t aborted = (uint64_t)(f->now + cases[i].abort);
+
+		assert_int_equal(request_clearance(ALICE, &up, asked), 0);
+		assert_int_equal(abort_take_off(ALICE, &up, aborted), 0);
+		assert_int_equal(record_of(&up).nonce, f->now + cases[i].after);
+		assert_int_equal(cancel(ALICE, &up), 0);
+	}
+}
+
 TEST(abort_keeps_the_last_nonce_of_version_1)
 {
 	const uint64_t last = (UINT64_C(1) << 53) - 1;
@@ -558,6 +580,47 @@ TEST(leaves_early_after_the_buffers)
 		leave_early(ALICE, &later.departure), REFUSAL_TOO_EARLY);
 	assert_int_equal(leave_early(ALICE, &back.departure), 0);
 	assert_int_equal(record_of(&back.departure).start, f->now + MINUTE + 1);
+}
+
+TEST(leaves_an_hour_early_at_most)
+{
+	needs_version_2();
+	fly_west();
+	next_block(MINUTE);
+	struct id up = plan_return(HOUR + 1).departure;
+
+	assert_int_equal(leave_early(ALICE, &up), REFUSAL_TOO_EARLY);
+	next_block(1);
+	assert_int_equal(leave_early(ALICE, &up), 0);
+}
+
+TEST(a_stay_keeps_its_first_millisecond)
+{
+	needs_version_2();
+	fly_west();
+	struct id up = plan_return(10 * MINUTE).departure;
+
+	assert_int_equal(leave_early(ALICE, &up), 0);
+	assert_int_equal(record_of(&up).start, f->now + 1);
+	assert_int_equal(leave_early(ALICE, &up), REFUSAL_TOO_EARLY);
+}
+
+TEST(an_early_arrival_lasts_a_day_at_most)
+{
+	needs_version_2();
+	time_ms end = f->now + WINDOW_MS_MAX + MINUTE;
+	struct flight_plan flight = plan_flight(0);
+
+	assert_int_equal(extend(ALICE, &flight.arrival, end), 0);
+	assert_int_equal(
+		departed(TOWER, "east", "a", &flight.departure, "X1"), 0);
+
+	next_block(MINUTE - 1);
+	assert_int_equal(request_clearance(ALICE, &flight.arrival, 1), 0);
+	assert_int_equal(record_of(&flight.arrival).start, flight.lands);
+	next_block(1);
+	assert_int_equal(request_clearance(ALICE, &flight.arrival, 2), 0);
+	assert_int_equal(record_of(&flight.arrival).start, f->now);
 }
 
 TEST(only_the_next_leg_leaves_early)

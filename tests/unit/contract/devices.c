@@ -119,7 +119,7 @@ TEST(every_operation_with_every_role)
 	}
 
 	for (uint64_t kind = OP_RESERVE; kind <= OP_LAST; kind++) {
-		/* A later operation gets its row when version 2 is frozen. */
+		/* A new operation gets its row when its version is frozen. */
 		if (rights[kind] == NULL && kind > OP_RENEW_CALENDAR)
 			continue;
 		for (int i = 0; i < SIGNERS; i++) {

@@ -299,6 +299,30 @@ TEST(leaving_early_pays_no_time_twice)
 	}
 }
 
+TEST(leaving_early_from_a_free_stay)
+{
+	GRANT(set_price(WEST_TOWER, "west", "p", ""));
+	struct booked stay = book_landing(30);
+	GRANT(set_price(WEST_TOWER, "west", "p", "5000 + 100 * length"));
+	struct booked up = book_take_off(stay.start + 30 * MINUTE, 5);
+
+	land(&stay);
+	wait_until(stay.start + 10 * MINUTE);
+	GRANT(leave_early(ALICE, &up.id));
+	wait_until(f->now + HOUR);
+	assert_int_equal(bill(&up.id), 5000 + 100 * 10);
+}
+
+TEST(a_late_move_to_a_lower_rate_pays_for_both_windows)
+{
+	struct booked made = book_landing(600);
+
+	GRANT(set_price(WEST_TOWER, "west", "p", "10 * length"));
+	GRANT(move_to(&made.id, made.start + 9 * HOUR, 120));
+	wait_until(made.start + DAY);
+	assert_int_equal(bill(&made.id), 5000 + 100 * 600 + 10 * 120);
+}
+
 /* ---- rule 2 ---- */
 
 TEST(only_the_tier_of_another_operator_frees_a_flight)
@@ -507,4 +531,31 @@ TEST(an_excuse_of_version_1_is_a_dispute_after_the_upgrade)
 	wait_until(made.start + HOUR);
 	assert_int_equal(disputed(&made.id), 6000);
 	assert_int_equal(last_line()->reason, DUE_WITHDRAWN);
+}
+
+/* ---- time that no take-off covers ---- */
+
+TEST(a_take_off_elsewhere_covers_no_overstay)
+{
+	struct booked stay = book_landing(10);
+	time_ms end = stay.start + 10 * MINUTE;
+
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "a", end, end + HOUR,
+		"X1", 0, MOVEMENT_DEPARTURE);
+	GRANT(submit_op());
+	land(&stay);
+	measure_until(&stay.id, end + 5 * MINUTE);
+	GRANT(vacated(WEST_TOWER, "west", "b"));
+	assert_int_equal(bill(&stay.id), 6000 + 500);
+}
+
+TEST(a_delayed_take_off_pays_for_no_stay_that_ends_before_it)
+{
+	struct booked stay = book_landing(10);
+	struct booked up = book_take_off(stay.start + 11 * MINUTE, 5);
+
+	GRANT(move_to(&up.id, up.start + 5 * MINUTE, 5));
+	GRANT(extend(ALICE, &stay.id, up.start + 5 * MINUTE));
+	wait_until(stay.start + HOUR);
+	assert_int_equal(bill(&stay.id), 6000 + 600);
 }

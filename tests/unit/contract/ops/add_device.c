@@ -155,6 +155,12 @@ TEST(a_removed_device_gives_its_place_when_its_transactions_have_expired)
 	if (test_protocol() < 2)
 		skip();
 
+	/* A replaced key takes no place. */
+	f->genesis->parties[0].key = phone(202)->key;
+	ledger_restart(&state_limits_small);
+	assert_int_equal(
+		replace_key(&phone(202)->key, &keys_of(ALICE)->key), 0);
+
 	for (int i = 0; i < DEVICES_MAX; i++)
 		assert_int_equal(add_device(ALICE, i, DEVICE_BOOK), 0);
 	assert_int_equal(

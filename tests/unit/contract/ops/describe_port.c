@@ -21,6 +21,10 @@ TEST(describe_port)
 	assert_int_equal(describe(TOWER, "south", ""), REFUSAL_UNKNOWN_PAD);
 	assert_int_equal(describe(TOWER, "west", ""), REFUSAL_NOT_CONTROLLER);
 	assert_int_equal(describe(TOWER, "east", "tower"), REFUSAL_TELEPHONE);
+	assert_int_equal(describe(TOWER, "east", "11"), REFUSAL_TELEPHONE);
+	assert_int_equal(
+		describe(TOWER, "east", "0123456789012345"), REFUSAL_TELEPHONE);
+	assert_int_equal(describe(TOWER, "east", "012345678901234"), 0);
 	assert_int_equal(describe(AUTHORITY, "west", ""), 0);
 	assert_snapshot_loads();
 
