@@ -5,13 +5,15 @@ tests/corpus/check.py build/release/tests/corpus_replay
 """
 
 import lzma
+import re
 import subprocess
 import sys
 from itertools import zip_longest
-from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-ROOT = HERE.parents[1]
+from record import HERE, ROOT, operations
+
+# The number of files of each released protocol version.
+RELEASED = {1: 33, 2: 44}
 
 
 def difference(program, recorded):
@@ -27,18 +29,38 @@ def difference(program, recorded):
     )
 
 
-def main(program):
-    paths = sorted(HERE.glob("[0-9]*/*.xz"), key=lambda path: path.stat().st_size)
-    assert paths, "the corpus is missing"
+def check_version(program, version):
+    paths = sorted(HERE.glob(f"{version}/*.xz"), key=lambda path: path.stat().st_size)
+    if len(paths) != RELEASED[version]:
+        sys.exit(f"tests/corpus/{version} has {len(paths)} files, not {RELEASED[version]}")
+
+    granted = set()
     for path in paths:
-        if found := difference(program, lzma.decompress(path.read_bytes()).decode()):
+        recorded = lzma.decompress(path.read_bytes()).decode()
+        if found := difference(program, recorded):
             sys.exit(
                 f"{path.relative_to(ROOT)}:{found}\n"
-                f"A rule of protocol version {path.parent.name} has changed. "
+                "A rule of a released protocol version has changed. "
                 "Keep the old behaviour unless rule_active(): see "
                 "tests/corpus/README.md"
             )
-    print(f"{len(paths)} files give the recorded results")
+        granted.update(map(int, re.findall(r"\n op (\d+) granted", recorded)))
+
+    for rule in operations():
+        if rule.since <= version and rule.op not in granted:
+            sys.exit(
+                f"Protocol version {version} was released without {rule.name}. "
+                f"A new operation needs `;@ since {max(RELEASED) + 1}` in its schema."
+            )
+    print(f"version {version}: {len(paths)} files give the recorded results")
+
+
+def main(program):
+    for folder in HERE.glob("[0-9]*"):
+        if int(folder.name) not in RELEASED:
+            sys.exit(f"Add version {folder.name} to RELEASED in tests/corpus/check.py")
+    for version in RELEASED:
+        check_version(program, version)
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """tests/corpus/record.py -- record the corpus of a protocol version.
 
-    tests/corpus/record.py VERSION [UNIT_TEST ...]
+    tests/corpus/record.py VERSION [NAME ...]
 
 Run it with the contract of the release that freezes this version. It runs the
 unit tests of the contract, and writes their ledgers to VERSION/NAME.xz. It
@@ -25,16 +25,20 @@ import cddl  # noqa: E402
 
 SCHEMAS = "common ledger terms contract snapshot request policy".split()
 
-TESTS = """aircraft airborne boundaries closures codes disputes emergencies epochs
-    flight ledger_changes loans loose_ends network_limits operation pauses policy
-    policy_state port_hours quota rare_cases refusal rekey replay_cache rules
-    settings terms terms_hostile waiting weights""".split()
+TESTS = """aircraft airborne bills boundaries closures codes day devices disputes
+    emergencies epochs fees flight ledger_changes loans loose_ends named_late
+    network_limits operation pauses policy policy_state port_hours quota rare_cases
+    refusal rekey replay_cache rules settings terms terms_hostile waiting weights""".split()
+# NAME.before is the test NAME in the previous protocol version. These files have
+# the old side of each rule change.
+BEFORE = "bills boundaries day ledger_changes loose_ends waiting".split()
+TESTS += [f"{name}.before" for name in BEFORE]
 # For each ledger of these tests: the most lines, and the most with variants.
 LARGE_TESTS = {
     "backlog": (9000, 0),
     "busy_port": (9000, 0),
     "domain": (2500, 15),
-    "statements": (3000, 100),
+    "statements": (25000, 100),
 }
 
 # No block reaches this refusal: time removes an expired hold before `confirm`.
@@ -54,6 +58,9 @@ DEADLINES = {
 
 def run_test(name, version):
     """Return the recorder's lines."""
+    if name.endswith(".before"):
+        return run_test(name.removesuffix(".before"), str(int(version) - 1))
+
     log = BUILD / "recording"
     settings = {"PERCH_RECORDING": str(log), "PERCH_PROTOCOL": version, "PERCH_SEED": "1"}
     subprocess.run(["ninja", "-C", BUILD, "--quiet", f"unit_{name}"], check=True)
@@ -120,12 +127,16 @@ def record(name, version, path):
     print(f"{path.name}: {len(histories)} ledgers, {path.stat().st_size} bytes")
 
 
+def operations():
+    paths = [str(ROOT / f"schemas/{name}.cddl") for name in SCHEMAS]
+    return [rule for rule in cddl.parse(paths).rules.values() if rule.op]
+
+
 def missing(version, text):
     """Yield what a version has, but its corpus lacks."""
     results = set(re.findall(r"^ op (\d+) (\w+)", text, re.M))
-    paths = [str(ROOT / f"schemas/{name}.cddl") for name in SCHEMAS]
-    for rule in cddl.parse(paths).rules.values():
-        if rule.op and rule.since <= version:
+    for rule in operations():
+        if rule.since <= version:
             for code in ["granted", "role", "malformed", *rule.refusals]:
                 if (str(rule.op), code) not in results:
                     yield f"{rule.name}: {code}"
@@ -154,7 +165,10 @@ def main(version="", *names):
             record(name, version, path)
 
     text = "".join(
-        lzma.decompress(path.read_bytes()).decode() for path in (HERE / version).iterdir()
+        ledger
+        for path in (HERE / version).iterdir()
+        for ledger in lzma.decompress(path.read_bytes()).decode().split("genesis ")
+        if ledger.startswith(version + " ")
     )
     if lacks := sorted(set(missing(int(version), text)) - UNREACHABLE):
         sys.exit("The corpus lacks " + ", ".join(lacks))

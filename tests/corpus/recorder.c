@@ -48,6 +48,8 @@ static void log_genesis(
 		hex_encode(text, view_of(&genesis->network, HASH_SIZE)));
 	fprintf(line_of(state), "limits %s\n",
 		ENCODED(record_limits, &genesis->limits));
+	if (genesis->approvals != 0)
+		fprintf(line_of(state), "approvals %u\n", genesis->approvals);
 
 	for (size_t i = 0; i < genesis->port_count; i++) {
 		fprintf(line_of(state), "port %s\n",

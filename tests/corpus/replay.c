@@ -5,7 +5,7 @@
  * A line at the margin is input, and is printed again. The indented lines below
  * it are its results. Indented input is skipped, so a recorded history must
  * give itself. run/docs/internals/testing.md has the format, which must not
- *change.
+ * change.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -106,6 +106,7 @@ static void print_changes(void)
 static void on_genesis(const char *text)
 {
 	genesis.port_count = genesis.party_count = genesis.node_count = 0;
+	genesis.approvals = 0;
 	input_used = earlier_count = 0;
 	CHECK(sscanf(text, GENESIS_FORMAT, &genesis.protocol_version,
 		      &genesis.time, &genesis.max_faulty) == 3);
@@ -119,6 +120,11 @@ static void on_network(const char *text)
 static void on_limits(const char *text)
 {
 	DECODE(record_limits, &genesis.limits, text);
+}
+
+static void on_approvals(const char *text)
+{
+	genesis.approvals = (uint32_t)strtoul(text, NULL, 10);
 }
 
 static void on_port(const char *text)
@@ -183,6 +189,12 @@ static void on_tx(const char *text)
 	CHECK(tx_decode(&tx.body, tx.signed_bytes) == ERR_OK);
 	tx.hash = hash_bytes(tx.signed_bytes);
 
+	/* No valid block has such a transaction. The files of version 1 lack
+	 * this line. */
+	if (state_protocol(state).version > 1 &&
+		!state_may_send(state, &tx.body.wallet))
+		puts(" unknown signer");
+
 	if (contract_execute(state, &tx, index, &is_free, &receipt, scratch,
 		    &transitions))
 		print_receipt(&tx.body, &receipt);
@@ -230,6 +242,7 @@ static void execute(const char *line)
 		{"genesis ", on_genesis},
 		{"network ", on_network},
 		{"limits ", on_limits},
+		{"approvals ", on_approvals},
 		{"port ", on_port},
 		{"location ", on_location},
 		{"party ", on_party},
