@@ -23,6 +23,7 @@ import pytest
 
 import hosts
 from cluster import BIN, DOUBLES, ROOT, TIMEOUT_FACTOR, Cluster, run, until, wait_finals
+from controllers import fault
 
 RELEASES = ROOT / "tests/releases"
 MESSAGES = ROOT / "schemas/messages.json"
@@ -57,6 +58,91 @@ def fly(cluster, name):
     start = cluster.try_json("alice", "verify", path)[1]["from"]
     moment = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(start // 1000 + 1))
     return ["verify", name + ".clearance", "--at", moment, "--json"]
+
+
+def raise_protocol(cluster):
+    newest = int(re.search(r"protocol version (\d+)", program("wallet", "--version"))[1])
+    until(
+        lambda: cluster.try_json("authority", "upgrade", "--protocol-version", newest)[0] == 0,
+        60,
+        "all nodes support the newest version",
+    )
+    # Each refusal makes a block.
+    until(lambda: cluster.try_json("alice", "renew-calendar")[0] == 0, 60, "the upgrade")
+
+
+def fill_accounts(cluster):
+    """Add devices, display names and a replaced key. Return questions about them."""
+    cluster.add_device("alice", "dispatcher", "book")
+    cluster.add_device("alice", "pilot", "fly", until="+720h")
+    cluster.add_device("haneda", "gate", "control")
+    cluster.wallet("alice", "remove-device", cluster.add_device("alice", "lost", "manage"))
+
+    profile = "--telephone", "+81-3-0000-0000", "--display-name"
+    cluster.wallet("alice", "describe-party", *profile, "Island Parcels")
+    cluster.wallet("naha", "describe-port", "--port", "naha", *profile, "那覇港")
+
+    old, new = cluster.new_wallet("stolen"), cluster.new_wallet("carol")
+    cluster.wallet("authority", "register", "operator", "--party", old, "--name", "carol")
+    cluster.wallet("authority", "replace-key", "--party", old, "--by", new)
+    alice = cluster.public_key("alice")
+    return [
+        *(
+            ["devices", "--party", key, "--json"]
+            for key in (alice, new, cluster.public_key("haneda"))
+        ),
+        ["inquire", "--party", alice, "--json"],
+        ["inquire", "--json"],
+    ]
+
+
+def begin_day(cluster):
+    """Let devices fly. One aircraft stays in the air, and one is parked before
+    its next leg. No deadline is within an hour. Return questions about them."""
+
+    def book(aircraft, words):
+        words += f" --aircraft {aircraft} --max-price 9000JPY"
+        booked = cluster.wallet("dispatcher", "pair", *words.split())
+        return [receipt["reservation"] for receipt in booked["receipts"][-2:]]
+
+    def move(reservation, state):
+        cluster.wallet("pilot", "request-clearance", reservation)
+        until(
+            lambda: cluster.try_json("alice", "status", reservation)[1].get("code") == state,
+            120,
+            f"the reservation is {state}",
+        )
+
+    first = book(
+        "JA01", "--port kansai --from +10s --to-port haneda --to-pad A --arrive +5m --for 2m"
+    )
+    second = book("JA01", "--port haneda --from +2h --to-port kansai --arrive +3h")
+    far = book("JA02", "--port kansai --from +10s --to-port naha --arrive +4h")
+    move(first[0], "released")
+    move(far[0], "released")
+
+    # The simulated crew must not carry the aircraft away.
+    fault(cluster, "haneda", "A", "overstay", "1h")
+    move(first[1], "occupied")
+    cluster.script("stop", "haneda")
+    cluster.wallet("gate", "parked", first[1])
+    cluster.wallet("pilot", "abort", second[0])
+    return [
+        *(["status", reservation, "--json"] for reservation in (first[1], second[0], far[1])),
+        ["history", "--aircraft", "JA01", "--csv"],
+    ]
+
+
+def write_default_genesis():
+    """Write the genesis that new-network makes by default. Return a question whose
+    answer depends on the network's id."""
+    nodes = "".join(f"node node{i} 192.0.2.{i}\n" for i in range(1, 5))
+    others = "evaluator chart 192.0.2.5\nport haneda pads=A driver=sim\noperator alice\n"
+    keys = "".join(f"authority key{i}\n" for i in range(3))
+    Path("default.txt").write_text("network default\n" + nodes + others + keys)
+    program("wallet", "new-network", "default.txt")
+    shutil.copy("default/alice/genesis.zpl", "default.zpl")
+    return ["request-device", "--company", "alice", "--genesis", "default.zpl", "--json"]
 
 
 def live(cluster):
@@ -108,7 +194,8 @@ def live(cluster):
         "--reason",
         "repairs",
     )
-    flights = [fly(cluster, "raft")]
+    raise_protocol(cluster)
+    questions = [fly(cluster, "raft"), *fill_accounts(cluster), *begin_day(cluster)]
 
     # A change of the engine also writes a snapshot. It takes some blocks.
     cluster.wallet(
@@ -130,13 +217,13 @@ def live(cluster):
         60,
         "bft",
     )
-    flights.append(fly(cluster, "bft"))
+    questions.append(fly(cluster, "bft"))
     with cluster.traffic(200) as watched:  # at this rate, requests share signatures
         wait_finals(watched, 100)
 
     month = time.strftime("%Y-%m", time.gmtime(time.time() + (9 + 4) * 3600))
     return [
-        *flights,
+        *questions,
         ["status", kept["id"], "--json"],
         ["details", reservation, "--json"],
         ["inquire", "haneda", "--json"],
@@ -154,10 +241,10 @@ def test_write_archive():
     archive = RELEASES / (release + ".tar.xz")
     assert not archive.exists(), f"{archive} exists, and must never change"
 
-    with Cluster(nodes=3, controllers="sim") as cluster:
+    with Cluster(nodes=3, controllers="sim", protocol=1) as cluster:
         os.chdir(cluster.dir)
-        questions = live(cluster)
-        cluster.script("stop", "haneda", "kansai", "naha")
+        questions = [write_default_genesis(), *live(cluster)]
+        cluster.script("stop", "kansai", "naha")
         os.environ["PERCH_PASSPHRASE"] = PASSPHRASE
         program("wallet", "key", "new", "--out", "keys/sealed.key")
         cluster.wait_agreement(names=NODES)
@@ -189,6 +276,7 @@ def test_write_archive():
                 "messages.json",
                 "genesis.zpl",
                 "genesis.zpl.members",
+                "default.zpl",
                 "raft.clearance",
                 "bft.clearance",
                 "keys",
@@ -200,6 +288,8 @@ def test_write_archive():
 
 
 def anonymous(entry):
+    if Path(entry.name).stem == "LOG":  # LevelDB's messages name the folder
+        return None
     entry.uid = entry.gid = 0
     entry.uname = entry.gname = ""
     return entry
@@ -293,8 +383,10 @@ def goes_on(then):
 
 
 def archives():
+    """Return the archive of each minor release in the changelog, from 1.0 on."""
+    releases = re.findall(r"^## ([1-9]\d*\.\d+)\.0", (ROOT / "run/CHANGELOG.md").read_text(), re.M)
     found = sorted(RELEASES.glob("*.tar.xz"))
-    assert found, "tests/releases has no archive"
+    assert {path.name for path in found} == {name + ".tar.xz" for name in releases}
     return found
 
 
@@ -329,13 +421,12 @@ def begins_with(new, old):
     return new == old
 
 
-@pytest.mark.namespace
 def test_messages():
     """Each message, operation, state and refusal keeps its number and fields."""
     new = json.loads(MESSAGES.read_text())
     for archive in archives():
-        with unpacked(archive):
-            old = json.loads(Path("messages.json").read_text())
+        with tarfile.open(archive) as tar:
+            old = next(json.load(tar.extractfile(it)) for it in tar if it.name == MESSAGES.name)
         for name in ("refusals", "states", "engines"):
             assert begins_with(new[name], old[name]), name + " have changed"
         for name, rule in old["rules"].items():
