@@ -215,7 +215,7 @@ def fire_alerts(healthy, one_lost, two_lost):
         "/dev/stdin",
         text=json.dumps(
             {
-                "rule_files": [path],
+                "rule_files": [str(path)],
                 "evaluation_interval": "15s",
                 "tests": [
                     {
