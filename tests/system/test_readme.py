@@ -82,6 +82,8 @@ def execute(command, shown, language):
             stdout=output,
             stderr=output,
             start_new_session=True,
+            # A background job of a script ignores Ctrl-C, and its children inherit that.
+            preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
         ) as child,
     ):
 
