@@ -1,19 +1,21 @@
 #!/usr/bin/python3
 """run/docs/pictures/nodes.py -- makes the pictures of the node operator's tutorial,
 while it runs the tutorial's commands. It needs run/setup.sh browser, and pngquant.
-
-    PYTHONPATH=tests/support run/docs/pictures/nodes.py
 """
 
 import subprocess
+import sys
 import time
 from pathlib import Path
 
-import node_tutorial
 import picture
-from browser import Page, browser
+from studio import ROOT
 
-SCREEN = {"width": 1100, "height": 610, "deviceScaleFactor": 1, "mobile": False}
+sys.path.insert(0, str(ROOT / "tests/support"))
+import node_tutorial  # noqa: E402
+from browser import Page, browser  # noqa: E402
+
+SCREEN = {"width": 1280, "height": 850, "deviceScaleFactor": 1, "mobile": False}
 
 
 def draw(driver, name, address, printed):

@@ -21,7 +21,7 @@ from pathlib import Path
 
 from studio import ROOT, save
 
-COLUMNS, ROWS = 100, 27
+COLUMNS, ROWS = 106, 27
 WIDTH, HEIGHT, MARGIN = 8.4, 18, 14  # character size and margin, pixels
 FRONT = {
     30: "#101418",
@@ -151,6 +151,11 @@ def cluster(*words):
     subprocess.run([ROOT / "run/cluster.sh", *words], check=True)
 
 
+def has_long_chain(driver):
+    heights = re.findall(r'class="height"[^>]*>(\d+)<', driver.page_source)
+    return any(int(height) >= 25 for height in heights)
+
+
 def has_long_fork(driver):
     fork = re.search(r"Fork from block (\d+) to (\d+)", driver.page_source)
     return fork and int(fork[2]) - int(fork[1]) >= 6
@@ -173,7 +178,7 @@ def photograph(address, base):
             {"width": 1280, "height": 1050, "deviceScaleFactor": 1, "mobile": False},
         )
         driver.get(address)
-        time.sleep(35)  # wait for some blocks and reservations
+        WebDriverWait(driver, 300).until(has_long_chain)
         cluster("cut", "the_leader_node", "the_blue_sky", "all", "--dir", base)
         WebDriverWait(driver, 300).until(has_long_fork)
         time.sleep(1)  # until the newest block has moved into the picture
@@ -190,6 +195,8 @@ def picture_of_page():
         "pow",
         "--interval",
         "1500ms",
+        "--bits",
+        "1f010000",  # easy enough for the miners of a busy machine
         "--traffic",
         "1",
         "--chaos",
@@ -218,7 +225,7 @@ def main():
     if len(words) != 1 or not words[0].isdigit():
         print("usage: run/docs/pictures/picture.py [SECONDS | page]", file=sys.stderr)
         sys.exit(2)
-    with tempfile.TemporaryDirectory(prefix="perch-") as base:
+    with tempfile.TemporaryDirectory(prefix="perch-demo-") as base:
         screen = capture(int(words[0]), base)
     (ROOT / ".github/picture.svg").write_text(svg(screen), encoding="utf-8")
 
