@@ -931,6 +931,14 @@ static struct id follow_west(void)
 	return granted_id();
 }
 
+TEST(a_flight_may_follow_an_aircraft_that_is_within_its_window)
+{
+	fly_west();
+	struct id up = follow_west();
+
+	assert_int_equal(ask_and_clear(TOWER, &up, MOVEMENT_DEPARTURE), 0);
+}
+
 TEST(parked_at_home)
 {
 	needs_version_2();
@@ -1056,4 +1064,23 @@ TEST(lost_landing_is_replaced)
 		f->now + 2 * HOUR, "X1", 0, MOVEMENT_ARRIVAL);
 	assert_int_equal(submit_op(), 0);
 	assert_int_equal(ask_and_clear(TOWER, &up, MOVEMENT_DEPARTURE), 0);
+}
+
+TEST(an_overlapping_leg_of_version_1_may_change_only_its_pad)
+{
+	if (test_protocol() != 1)
+		skip();
+	time_ms start = f->now + 5 * MINUTE, end = start + 5 * MINUTE;
+
+	plan_flight(0);
+	struct id id =
+		book_single(ALICE, "east", "c", 5 * MINUTE, MOVEMENT_ANY);
+	for (int i = 0; i < NODES; i++)
+		assert_int_equal(signal_version(i, 2), 0);
+	assert_int_equal(upgrade(2, f->height + 1), 0);
+	next_block(1000);
+
+	assert_int_equal(amend(ALICE, &id, 1, "b", start, end - 1),
+		REFUSAL_AIRCRAFT_BUSY);
+	assert_int_equal(amend(ALICE, &id, 1, "b", start, end), 0);
 }
