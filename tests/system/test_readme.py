@@ -15,6 +15,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import time
 from pathlib import Path
 
 import pytest
@@ -189,6 +190,8 @@ def test_the_port_owners_guides_are_true():
     index = "run/docs/ports/README.md"
     names = re.findall(r"(?m)^- \[.*?\]\((.*?)\)", read(index))
     pages = "".join(read("run/docs/ports/" + name) for name in names)
+    # The ledger refuses the holidays of a year that is long past.
+    pages = pages.replace("--add '2027-", f"--add '{max(2027, time.gmtime().tm_year)}-")
     follow(index, "C.UTF-8", 0, sequel=pages + "```console\n$ run/cluster.sh down\n...\n```")
 
 
