@@ -350,7 +350,18 @@ TEST(the_system_resolves_localhost)
 		finder_work(&finder, 1);
 		assert_true(clock_monotonic() < deadline);
 	}
-	assert_order(&blue, "blue", "dns tcp://127.0.0.1:7003\n");
+
+	/* On most systems, the name also has an IPv6 address. */
+	char next[ENDPOINT_SIZE];
+	size_t cursor = 0, ipv4_count = 0;
+	while (address_book_next(
+		&finder.address_book, &blue, "blue", &cursor, next)) {
+		if (strcmp(next, "tcp://127.0.0.1:7003") == 0)
+			ipv4_count++;
+		else
+			assert_string_equal(next, "tcp://[::1]:7003");
+	}
+	assert_int_equal(ipv4_count, 1);
 }
 
 static void start(void)
