@@ -22,6 +22,8 @@ ARGUMENTS = [
     "--no-sandbox",
     "--window-size=1280,900",
     "--disable-dev-shm-usage",
+    # On a busy machine, a new renderer needs longer to connect than the default allows.
+    "--ipc-connection-timeout=300",
     # No test opens the address bar's menus, which take a second to load.
     "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup",
 ]
