@@ -17,8 +17,8 @@ set(PERCH_VECTORS ${CMAKE_SOURCE_DIR}/../shared/vectors CACHE PATH
 set(CMAKE_INSTALL_LIBDIR lib CACHE STRING "folder of libperch") # not lib64
 include(GNUInstallDirs)
 
-include(run/compiler.cmake)
-include(run/libraries.cmake)
+include(run/cmake/compiler.cmake)
+include(run/cmake/libraries.cmake)
 
 # ---- messages: schemas/*.cddl -> C ----
 set(GEN ${CMAKE_BINARY_DIR}/gen)
@@ -285,10 +285,9 @@ endif()
 
 include(services/demo/demo.cmake)
 include(services/sim/sim.cmake)
-include(run/wasm/wasm.cmake)
+include(run/cmake/wasm/wasm.cmake)
 include(services/lab/lab.cmake)
 include(services/check/check.cmake)
-include(run/bench/bench.cmake)
 
 # ---- libperch: the client library for wallets and observers ----
 include(shared/client/install.cmake)
@@ -296,6 +295,7 @@ include(shared/client/install.cmake)
 # ---- tests ----
 if(HAS_TESTS)
 	enable_testing()
+	include(tests/bench/bench.cmake)
 	# Users put bin on their PATH, so the tests' programs have their own folder.
 	set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 	include(services/sim/tests.cmake)

@@ -5,4 +5,4 @@
 cd "$(dirname "$0")/.." || exit 1
 run/python.sh >/dev/null 2>&1 || run/setup.sh || exit 1
 export PYTHONPATH="$PWD/tests/support" # the benchmarks use the tests' clients
-exec "$(run/python.sh)" run/bench/bench.py "$@"
+exec "$(run/python.sh)" tests/bench/bench.py "$@"

@@ -31,7 +31,7 @@ dev) type=Dev ;;
 asan) type=Asan ;;
 tsan) type=Tsan ;;
 arm64)
-	type=Release target=programs toolchain=--toolchain=run/arm64.cmake
+	type=Release target=programs toolchain=--toolchain=run/cmake/arm64.cmake
 	run/setup.sh arm64 >&2
 	;;
 --help | -h) usage 0 ;;

@@ -33,7 +33,7 @@ cd "$(dirname "$0")/.."
 
 # Each row has a group, the question that has() asks, and the package's name for
 # apt, dnf and pacman (-: none is known). Only the names for apt are tested. The
-# headers are those that run/libraries.cmake looks for.
+# headers are those that run/cmake/libraries.cmake looks for.
 table='
 core        compiler:gcc                gcc                    gcc                  gcc
 core        header:stdio.h              libc6-dev              glibc-devel          glibc
@@ -387,8 +387,8 @@ elif [ -n "$wanted" ]; then
 	advise
 fi >&2
 
-[ "$word" != lint ] || exec run/lint/install.sh
-[ "$word" != site ] || exec run/lint/install.sh --without-ruff
+[ "$word" != lint ] || exec tests/lint/install.sh
+[ "$word" != site ] || exec tests/lint/install.sh --without-ruff
 if [ "$word" = browsers ] && ! command -v geckodriver >/dev/null &&
 	[ ! -x build/geckodriver/bin/geckodriver ]; then
 	command -v micromamba >/dev/null || {

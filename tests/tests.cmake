@@ -604,7 +604,7 @@ endforeach()
 
 # Valgrind cannot run a program with a sanitizer, or of another processor.
 if(CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT CMAKE_CROSSCOMPILING)
-	add_test(NAME bench_policy COMMAND ${CMAKE_SOURCE_DIR}/run/bench/policy.sh
+	add_test(NAME bench_policy COMMAND ${CMAKE_SOURCE_DIR}/tests/bench/policy.sh
 		--check $<TARGET_FILE:perch-bench-policy>)
 	set_tests_properties(bench_policy PROPERTIES LABELS "system;long" COST 40
 		SKIP_RETURN_CODE 77)

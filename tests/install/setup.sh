@@ -300,8 +300,8 @@ setup docks 0
 
 # The table has each library that the build looks for, under the same name.
 sed -n 's/^library([^ ]* \([^ ]*\) \([^ ]*\) .*/\1 \2/p' \
-	"$source/run/libraries.cmake" >"$top/libraries"
-[ -s "$top/libraries" ] || fail "run/libraries.cmake names no library"
+	"$source/run/cmake/libraries.cmake" >"$top/libraries"
+[ -s "$top/libraries" ] || fail "run/cmake/libraries.cmake names no library"
 while read -r package header; do
 	grep -q "^header:$header  *$package " "$top/table" ||
 		fail "its table lacks $header of $package"

@@ -91,7 +91,7 @@ def forbid_other_headers():
     """The compiler searches C_INCLUDE_PATH after the prefix, and before the
     system's folders."""
     for header in re.findall(
-        r"^library\(\S+ \S+ (\S+)", Path(ROOT, "run/libraries.cmake").read_text(), re.M
+        r"^library\(\S+ \S+ (\S+)", Path(ROOT, "run/cmake/libraries.cmake").read_text(), re.M
     ) + ["openssl/sha.h"]:
         (FORBIDDEN / header).parent.mkdir(parents=True, exist_ok=True)
         (FORBIDDEN / header).write_text("#error not in the prefix\n")

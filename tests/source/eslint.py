@@ -7,7 +7,7 @@ from pathlib import Path
 
 from common import linters, repo
 
-CONFIG = "run/lint/eslint.config.mjs"
+CONFIG = "tests/lint/eslint.config.mjs"
 
 
 def check(root, only=None):

@@ -68,13 +68,13 @@ def check(root):
         yield OPENAPI, 1, f"openapi-typescript failed: {done.stderr}"
         return
 
-    for config in sorted(Path(root, "run/lint").glob("tsconfig.*.json")):
+    for config in sorted(Path(root, "tests/lint").glob("tsconfig.*.json")):
         done = linters.node(root, "@typescript/native/bin/tsc", "--project", config)
         errors = re.findall(r"^(\S+)\((\d+),\d+\): error (.*(?:\n .*)*)", done.stdout, re.M)
         for path, line, text in errors:
             yield path, int(line), text
         if done.returncode and not errors:
-            yield f"run/lint/{config.name}", 1, done.stdout + done.stderr
+            yield f"tests/lint/{config.name}", 1, done.stdout + done.stderr
 
 
 if __name__ == "__main__":

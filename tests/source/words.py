@@ -153,7 +153,7 @@ OTHER_SENSES = {
     "patience": ("shared/client/include/perch/client.h", "shared/client/open.c"),
     # PostgreSQL's replicas, and a mode of DJI's aircraft.
     "standby": (
-        "run/bench/",
+        "tests/bench/",
         "README.md",
         "run/docs/explanation/choosing.md",
         "run/docs/internals/performance.md",

@@ -1,6 +1,6 @@
 // The offline checker. It keeps the bytes of the last clearance, and never a
 // verdict: each drawing verifies them again, for the present time.
-import {unpackModule} from "../../../run/wasm/unpack.js";
+import {unpackModule} from "../../../run/cmake/wasm/unpack.js";
 import {el, fill} from "../../web/page/common/dom.js";
 import {offerUpdates} from "../../web/page/common/updates.js";
 import {loadVerifier} from "../../web/page/common/verifier.js";

@@ -1,6 +1,6 @@
 // The laboratory: connects the player with the pictures, the controls and the
 // page's address.
-import {unpackModule} from "../../../run/wasm/unpack.js";
+import {unpackModule} from "../../../run/cmake/wasm/unpack.js";
 import {createBench} from "./bench.js";
 import {createCommands, createHands} from "./hands.js";
 import {SECOND, formatLink, isLink, newRun, parseLink} from "./link.js";

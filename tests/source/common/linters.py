@@ -13,7 +13,7 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-PINNED = ROOT / "run/lint"
+PINNED = ROOT / "tests/lint"
 INSTALLED = ROOT / "build/lint"
 RUFF = INSTALLED / "bin/ruff"
 PACKAGES = INSTALLED / "node_modules"

@@ -14,7 +14,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 PURE = ["po", "base", "wire", "crypto", "ledger", "contract", "consensus", "replica"]
 # Folders whose C files test or measure Perch, and are no part of it.
-TESTS = ("tests/", "run/bench/", "run/compare/")
+TESTS = ("tests/", "run/compare/")
 
 
 @functools.lru_cache(None)

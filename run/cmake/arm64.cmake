@@ -1,0 +1,16 @@
+# The toolchain of `run/build.sh arm64`: Debian's cross compiler, the libraries
+# that run/sysroot.sh has unpacked, and QEMU to run the tests.
+set(CMAKE_SYSTEM_NAME Linux)
+set(CMAKE_SYSTEM_PROCESSOR aarch64)
+set(CMAKE_C_COMPILER aarch64-linux-gnu-gcc)
+get_filename_component(CMAKE_SYSROOT ../../build/arm64/root ABSOLUTE
+	BASE_DIR ${CMAKE_CURRENT_LIST_DIR})
+# The Cortex-A53 has only the instructions that every arm64 board has. QEMU's
+# default processor also signs each return address, which slows the tests down
+# up to 20 times.
+set(CMAKE_CROSSCOMPILING_EMULATOR qemu-aarch64 -cpu cortex-a53
+	-L ${CMAKE_SYSROOT})
+
+set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)
+set(CMAKE_FIND_ROOT_PATH_MODE_LIBRARY ONLY)
+set(CMAKE_FIND_ROOT_PATH_MODE_INCLUDE ONLY)

@@ -1,0 +1,59 @@
+#!/usr/bin/python3
+"""tests/bench/fill.py -- fills a new network with ports and flights, stops its
+nodes, and keeps their directories.
+
+genesis.py names the keys, and fill.c describes the flights.
+"""
+
+import argparse
+import shlex
+from pathlib import Path
+
+import genesis
+import machine
+
+
+def main():
+    machine.end_on_signals()
+    parser = argparse.ArgumentParser(prog="run/bench.sh fill", description=__doc__.split("-- ")[1])
+    parser.add_argument("directory", metavar="DIR", help="a new directory")
+    for name, default, text in (
+        ("nodes", 1, "voters"),
+        ("ports", 1000, "ports with 4 pads"),
+        ("reservations", 100000, "live reservations"),
+        ("operators", 0, "operators without reservations, beside 64 with"),
+    ):
+        parser.add_argument(
+            "--" + name, type=int, default=default, metavar="N", help=f"{text} ({default})"
+        )
+    parser.add_argument("--prices", action="store_true", help="give the ports a price")
+    parser.add_argument(
+        "--node-options", default="", metavar="WORDS", help="such as '--keep-blocks 500'"
+    )
+    options = parser.parse_args()
+    if Path(options.directory).exists():
+        parser.error(f"{options.directory} exists; name a new directory")
+    Path(options.directory).mkdir(parents=True)
+
+    with machine.Cluster(
+        directory=Path(options.directory).resolve(),
+        options=shlex.split(options.node_options),
+        nodes=options.nodes,
+        ports=min(20, options.ports),
+        limits=genesis.LIMITS_MAX,
+    ) as cluster:
+        cluster.fill(
+            "--reservations",
+            options.reservations,
+            "--operators",
+            options.operators,
+            *["--prices"] * options.prices,
+            ports=options.ports,
+        )
+        cluster.settle()
+        print("These commands start the nodes again:")
+        for process in cluster.nodes.values():
+            print(shlex.join(map(str, process.args)))
+
+
+main()

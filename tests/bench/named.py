@@ -1,0 +1,89 @@
+"""tests/bench/named.py -- the benchmarks that `run/bench.sh NAME` selects."""
+
+import collections
+import os
+import sys
+from pathlib import Path
+
+from cluster import BIN, ROOT
+
+# `command` begins with a script of this folder, or with a program. `target` is
+# the program that the benchmark needs beside the usual ones.
+Benchmark = collections.namedtuple("Benchmark", "arguments text command target", defaults=[None])
+
+BENCHMARKS = {
+    "country": Benchmark(
+        "[PART...] [OPTION...]", "10,000 ports with 2 million reservations", ["country.py"]
+    ),
+    "release": Benchmark(
+        "DIR [OPTION...]", "compare with a built checkout of release 1.0.0", ["release.py"]
+    ),
+    "fill": Benchmark(
+        "DIR [OPTION...]", "write a country's ledger, for other experiments", ["fill.py"]
+    ),
+    "clearance": Benchmark(
+        "[SAMPLES [SECONDS]]", "time until a clearance is final", ["clearance.py"]
+    ),
+    "airway": Benchmark(
+        "[TURNS [NODES]]", "time that perch-airway adds to a reservation", ["airway.py"]
+    ),
+    "airway-flood": Benchmark(
+        "[NODES [FLOOD...]]", "a booking while another company floods it", ["airway_fairness.py"]
+    ),
+    "idle": Benchmark(
+        "[SECONDS [OPTION...]]", "wake-ups and processor time without traffic", ["light.py", "idle"]
+    ),
+    "web": Benchmark(
+        "[SECONDS]", "processor time of perch-web with 100 readers", ["light.py", "web"]
+    ),
+    "lab": Benchmark("[SLOWDOWN]", "frames a second of the laboratory in Chromium", ["lab.py"]),
+    "board": Benchmark(
+        "", "time to open the dispatcher's board with 1,000 flights", ["open_board.py"]
+    ),
+    "contract": Benchmark(
+        "[LIVE [BLOCKS]]",
+        "the contract's time for a block",
+        ["perch-bench-contract"],
+        "perch-bench-contract",
+    ),
+    "policy": Benchmark(
+        "", "instructions and memory that ports' rules cost", ["policy.sh"], "perch-bench-policy"
+    ),
+    "day": Benchmark(
+        "[--hours N]", "the contract executes a city's day", ["perch-bench-day"], "perch-bench-day"
+    ),
+    "catch-up": Benchmark(
+        "[HOURS [DIR]]", "real programs catch up with that day", ["day.py"], "perch-bench-day"
+    ),
+}
+# These benchmarks explain their options themselves.
+WITH_HELP = {"country", "fill", "release"}
+
+
+def help_text():
+    return "other benchmarks, as in run/bench.sh NAME [ARGUMENT...]:\n" + (
+        "\n".join(
+            f"  {name + ' ' + row.arguments:<32} {row.text}" for name, row in BENCHMARKS.items()
+        )
+    )
+
+
+def builds(name):
+    """Return the commands that build what a benchmark needs beside the usual
+    programs."""
+    if name == "lab":
+        return [["run/setup.sh", "browser"], ["run/lab.sh"]]
+    if name == "board":
+        return [["run/setup.sh", "browser"], ["run/verifier.sh"]]
+    target = BENCHMARKS[name].target
+    return [["ninja", "-C", "build/release", "--quiet", target]] * bool(target)
+
+
+def run(name, arguments):
+    """Replace this process by a benchmark."""
+    first, *words = BENCHMARKS[name].command
+    folder = BIN if first.startswith("perch-") else ROOT / "tests/bench"
+    program = Path(folder, first)
+    if not os.access(program, os.X_OK):
+        sys.exit(f"run/bench.sh: there is no {program}; build it, or unset PERCH_BIN")
+    os.execv(program, [program, *words, *arguments])

@@ -1,0 +1,266 @@
+#!/usr/bin/python3
+"""tests/bench/release.py -- compares this checkout with release 1.0.0.
+
+Each side has its own nodes, programs and packages, and its clients verify.
+Times are measured in alternating rounds, and bytes once. The parts are:
+
+  wallet      a command of perch-wallet, with 1,000 parties in the genesis
+  archive     the bytes of a reservation in the evaluator's archive
+  first       the first booking of each package, over a slow link
+  javascript  the bookings of one client with 64 under way
+  inquire     the bytes of Python's inquire, at a port with 8,000 reservations
+  link        a booking on an open connection over a slow link, and PostgreSQL's
+  companies   the throughput of 8 companies with 64 requests under way
+  bft         the time of one client's booking, with `bft` between distant nodes
+  distant_3   the time until final with 3 distant nodes, also against etcd
+  distant_5   the same with 5 nodes
+  airway      the bookings of one company at perch-airway, beside a quiet one
+  company     the same with libperch and 64 under way, at the nodes
+  port_bytes  the bytes of an active and an idle controller; both sides at once
+  order       a controller's time from a request to its order, over a slow link
+"""
+
+import argparse
+import concurrent.futures
+import contextlib
+import functools
+import itertools
+import json
+import shutil
+import time
+from pathlib import Path
+
+import genesis
+import machine
+import metered
+import packages
+import peers
+import rate_limits
+import report
+import results
+from cluster import BIN, ROOT
+
+DELAY_MS = 100  # each way; so long that processor time hardly counts
+LINK_MS = 50  # each way, of a mobile link
+NODES_MS = 16  # each way, between distant nodes
+COMMANDS = 10  # of the wallet, in each round
+ARCHIVED = 100_000
+AT_ONE_PORT = 8000
+CITY_RATE = 47  # transactions a second
+MEASURED_S = 2  # by then, a new leader has measured its distance
+
+
+class Side:
+    """A checkout. Its packages are installed at their first use, and removed
+    with `stack`."""
+
+    def __init__(self, root, build, stack):
+        self.root, self.build, self.stack = root, build, stack
+
+    @functools.cached_property
+    def python(self):
+        installed = self.stack.enter_context(packages.python(root=self.root))
+        return installed.command("tests/bench/package_client.py")
+
+    @functools.cached_property
+    def javascript(self):
+        installed = self.stack.enter_context(packages.javascript("--install-links", root=self.root))
+        return installed.command("tests/bench/package_client.mjs")
+
+
+def run_client(command, cluster, job, *arguments):
+    files = cluster.path("genesis.zpl"), cluster.path("load.key")
+    return json.loads(machine.output(*command, *files, job, *arguments))
+
+
+def without_name(load):
+    return {field: value for field, value in load.items() if field != "name"}
+
+
+@contextlib.contextmanager
+def evaluator(cluster):
+    """Run an evaluator, and yield its address when it has all final blocks."""
+    height = cluster.status()[cluster.leader]["chains"][0]["final_height"]
+    with cluster.evaluator() as (process, address):
+        command = cluster.command("perch-wallet", "inquire", "--json", "--evaluator", address)
+
+        def has_all():
+            machine.check_alive(process, cluster.path("evaluator.log"))
+            answer = json.loads(machine.output(*command, check=False) or "{}")
+            return "as_of" in answer and answer["as_of"]["height"] >= height
+
+        machine.until(has_all, "the evaluator has all blocks", pause_s=0.5)
+        cluster.settle()
+        yield address
+
+
+# Each part is a generator, which sets up one side and yields the result of each
+# round. To add a part, name it in PARTS, and give it a row in report.py.
+
+
+def wallet(side, _):
+    with machine.Cluster(side.build, nodes=1, wallets=500, ports=500) as cluster:
+        reserve = cluster.command(
+            "perch-wallet", "reserve", "--pad", "a", "--key", cluster.path("load.key")
+        )
+        cluster.wait_for_leader()
+        cluster.settle()
+        for hour in itertools.count(1):
+            begun = time.monotonic()
+            for port in range(COMMANDS):
+                machine.output(*reserve, "--port", f"p{port}", "--from", f"+{hour}h")
+            yield {"ms": 1000 * (time.monotonic() - begun) / COMMANDS}
+
+
+def archive(side, _):
+    with machine.Cluster(side.build, nodes=1, limits=genesis.LIMITS_MAX) as cluster:
+        cluster.fill("--reservations", ARCHIVED, "--prices", ports=500)
+        # The second start turns LevelDB's log into a table. In an archive of
+        # many days, that log does not count.
+        for _ in range(2):
+            with evaluator(cluster):
+                pass
+        size = sum(file.stat().st_size for file in cluster.path("evaluator", "archive").iterdir())
+    yield {"bytes": size / ARCHIVED}
+
+
+def first(side, _):
+    commands = {"python": side.python, "javascript": side.javascript}
+    with machine.DistantClients(DELAY_MS, build=side.build, wallets=1) as cluster:
+        cluster.wait_for_leader()
+        hours = itertools.count(1)
+        while True:
+            yield {
+                name: run_client(command, cluster, "first", next(hours))["ms"] / (2 * DELAY_MS)
+                for name, command in commands.items()
+            }
+
+
+def javascript(side, options):
+    while True:
+        with machine.Cluster(side.build, wallets=1) as cluster:
+            cluster.wait_for_leader()
+            result = run_client(side.javascript, cluster, "many", options.seconds, cluster.ports)
+        yield result
+
+
+def inquire(side, _):
+    with machine.Cluster(side.build, wallets=1, ports=2) as cluster:
+        cluster.fill("--reservations", cluster.ports * AT_ONE_PORT)
+        with evaluator(cluster) as address:
+            result = run_client(side.python, cluster, "inquire", address)
+    yield result
+
+
+def link(side, options):
+    """PostgreSQL runs in each round of the new side, if it is installed."""
+    with contextlib.ExitStack() as stack:
+        cluster = stack.enter_context(machine.DistantClients(LINK_MS, build=side.build, wallets=1))
+        has_peer = side.root == ROOT and peers.has_postgresql()
+        peer = has_peer and stack.enter_context(peers.DistantPostgreSQL(LINK_MS))
+        while True:
+            load = cluster.load(options.seconds, "--flight", 1, "--wallets", 1, "--prove")
+            others = {"postgresql_ms": peer.booking_ms(options.seconds)} if peer else {}
+            yield {**without_name(load), **others}
+
+
+def companies(side, options):
+    while True:
+        with peers.Perch(build=side.build) as cluster:
+            result = cluster.reserve(options.seconds, "proving")
+        yield result
+
+
+def bft(side, options):
+    network = {"nodes": 4, "engine": "bft", "max_faulty": 1, "wallets": 2}
+    with machine.Distant(NODES_MS, build=side.build, **network) as cluster:
+        while True:
+            load = cluster.load(options.seconds, "--flight", 1, "--wallets", 2, "--prove")
+            yield without_name(load)
+
+
+def distant(nodes, side, options):
+    # libperch holds a request back while its wallet has another one under way.
+    job = "--rate", CITY_RATE, "--flight", 16, "--wallets", 16, "--prove"
+    with machine.Distant(NODES_MS, build=side.build, nodes=nodes, wallets=16) as cluster:
+        cluster.load(MEASURED_S, *job)
+        while True:
+            load = cluster.load(options.seconds, *job)
+            yield {field: load[field] for field in ("p50_ms", "p99_ms", "lost", "leader_us")}
+
+
+def distant_etcd(members, options):
+    with peers.Etcd(members, NODES_MS) as etcd:
+        etcd.reserve_at_rate(1, CITY_RATE)
+        while True:
+            yield etcd.reserve_at_rate(options.seconds, CITY_RATE)
+
+
+PARTS = {
+    part.__name__: part
+    for part in (
+        *(wallet, archive, first, javascript, inquire, link, companies, bft),
+        *(rate_limits.airway, rate_limits.company, metered.port_bytes, metered.order),
+    )
+}
+PARTS |= {f"distant_{count}": functools.partial(distant, count) for count in (3, 5)}
+# In these parts, etcd is a third side, if it is installed.
+ETCD_PARTS = {f"distant_{count}": functools.partial(distant_etcd, count) for count in (3, 5)}
+AT_ONCE = {"port_bytes"}  # they take minutes, and count only bytes
+
+
+def alternate(directory, part, sides, options):
+    out = results.Writer(directory, "release-" + part)
+    with contextlib.ExitStack() as stack:
+        runs = {
+            name: stack.enter_context(contextlib.closing(PARTS[part](side, options)))
+            for name, side in sides.items()
+        }
+        if part in ETCD_PARTS and shutil.which("etcd"):
+            runs["etcd"] = stack.enter_context(contextlib.closing(ETCD_PARTS[part](options)))
+        if part in AT_ONCE:
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                runs = dict(zip(runs, pool.map(list, runs.values())))
+        for measured in itertools.islice(zip(*runs.values()), options.rounds):
+            for name, result in zip(runs, measured):
+                out.add(name=f"{name}_{part}", **result)
+
+
+def checkout(text):
+    if not Path(text, "build/release/bin/perch-node").exists():
+        raise argparse.ArgumentTypeError(
+            f"{text} has no build/release/bin/perch-node; name a checkout of 1.0.0, "
+            "and run `run/build.sh programs` there"
+        )
+    return Path(text).resolve()
+
+
+def parse():
+    parser = argparse.ArgumentParser(
+        prog="run/bench.sh release",
+        description=__doc__.partition("\n\n")[2],
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+    )
+    parser.add_argument("old", type=checkout, metavar="DIR", help="a built checkout of 1.0.0")
+    parser.add_argument(
+        "--only", choices=PARTS, action="append", help="measure only this part; may be repeated"
+    )
+    results.add_options(parser, rounds=3, has_against=False)
+    return parser.parse_args()
+
+
+def main():
+    machine.end_on_signals()
+    options = parse()
+    with results.directory(options) as directory, contextlib.ExitStack() as stack:
+        sides = {
+            "new": Side(ROOT, BIN, stack),
+            "old": Side(options.old, options.old / "build/release/bin", stack),
+        }
+        for part in options.only or PARTS:
+            alternate(directory, part, sides, options)
+        print(report.text(directory))
+
+
+if __name__ == "__main__":
+    main()

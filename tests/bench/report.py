@@ -1,0 +1,617 @@
+#!/usr/bin/python3
+"""tests/bench/report.py -- makes the table of run/bench.sh from its results.
+
+    tests/bench/report.py DIR             print the table again
+
+Most rows compare Perch with a limit of the machine, or with another system,
+that the same run has measured. VOID means that a request was lost, that more
+than 1 % of the operations were refused beside the planned conflicts, that a
+load began after its event, or that a new node fetched a half-filled state.
+"""
+
+import math
+import os
+import re
+import statistics
+import sys
+from pathlib import Path
+
+import plot
+from results import lines
+
+ROOT = Path(__file__).resolve().parents[2]
+DISTURBED = 0.05  # share of the CPUs that other programs may use
+
+
+class Results:
+    """All results of a directory, by name."""
+
+    def __init__(self, directory):
+        self.rows = {}
+        for path in Path(directory).glob("*.jsonl"):
+            for row in lines(path):
+                self.rows.setdefault(row.get("limit") or row.get("name"), []).append(row)
+        self.used = set()  # names of the results that one row of a table needs
+
+    def all(self, name, field):
+        """Return a field of each round. KeyError: there is no such result."""
+        values = [row[field] for row in self.rows[name]]
+        self.used.add(name)
+        return values
+
+    def get(self, name, field):
+        return statistics.median(self.all(name, field))
+
+    def check_us(self):
+        """Return the processor time to verify a signature."""
+        return self.get("ed25519_verify", "cpu_us")
+
+    def verifier(self):
+        """Return the name of the library that verifies signatures."""
+        return self.rows["ed25519_verify"][0].get("verifier", "libsodium")
+
+    def void(self):
+        """True if a result in `used` is VOID."""
+        for row in (row for name in self.used for row in self.rows[name]):
+            refused = row.get("ops_refused", 0)
+            ops = row.get("ops_granted", 0) + refused
+            planned = ops / 3 if row.get("conflicts") else 0
+            if row.get("lost") or abs(refused - planned) > ops / 100 + 8:
+                return True
+            if row.get("is_late") or row.get("fetched_height", 0) < row.get("filled_height", 0):
+                return True
+        return False
+
+
+def number(value):
+    return format(
+        value, ",.0f" if value >= 100 or value == int(value) else ".1f" if value >= 10 else ".2f"
+    )
+
+
+# Each function below returns a value, and the measurements behind it.
+
+
+def processor_time(field):
+    def value(results):
+        used, check = results.get("3_nodes_64", field), results.check_us()
+        return (used / check, f"{used:.0f} µs; one check {check:.0f} µs, with {results.verifier()}")
+
+    return value
+
+
+def one_client(results):
+    took = results.get("leader_1", "p50_ms")
+    sync = results.get("fdatasync_4k", "p50_us") / 1000
+    return took / sync, f"{took:.2f} ms; one fdatasync of 4 KiB {sync:.2f} ms"
+
+
+def ratio(one, other, field, unit, more=lambda results: ""):
+    """Compare the medians. The ratios of the single rounds show the noise."""
+
+    def value(results):
+        dividend, divisor = results.get(one, field), results.get(other, field)
+        each = [x / y for x, y in zip(results.all(one, field), results.all(other, field))]
+        noise = (
+            f"; in {len(each)} rounds, {min(each):.2f} to {max(each):.2f}" if len(each) > 1 else ""
+        )
+        return (
+            dividend / divisor,
+            f"{number(dividend)} and {number(divisor)} {unit}{noise}{more(results)}",
+        )
+
+    return value
+
+
+def against_release(part, field, unit):
+    return ratio("new_" + part, "old_" + part, field, unit)
+
+
+def link_against_postgresql(results):
+    own, other = (results.get("new_link", field) for field in ("p50_ms", "postgresql_ms"))
+    return own / other, f"{number(own)} and {number(other)} ms"
+
+
+def against_etcd(part):
+    def old(results):
+        return f"; 1.0.0 needs {number(results.get('old_' + part, 'p50_ms'))} ms"
+
+    return ratio("new_" + part, "etcd_" + part, "p50_ms", "ms", old)
+
+
+def beside_flood(part):
+    """Compare a company's time beside a flood with its quiet time."""
+
+    def value(results):
+        def times(side):
+            return [results.get(f"{side}_{part}", field) for field in ("beside_ms", "quiet_ms")]
+
+        (beside, quiet), (old_beside, old_quiet) = times("new"), times("old")
+        return (
+            beside / quiet,
+            f"{beside:.2f} and {quiet:.2f} ms; 1.0.0: {old_beside:.2f} and {old_quiet:.2f} ms",
+        )
+
+    return value
+
+
+def at_country_peak(results):
+    """The target is a share of the bytes that 1.0.0 needs at a city's peak."""
+    new, old = (results.get(side + "_port_bytes", "active_country") for side in ("new", "old"))
+    city = results.get("old_port_bytes", "active")
+    return new / city, f"{number(new)} MB a day; 1.0.0 needs {number(old)} at this rate"
+
+
+def share_of_checks(results):
+    rate = results.get("5_nodes_256", "tx_per_second")
+    most = 1e6 / results.check_us() * os.cpu_count() / 5
+    return (100 * rate / most, f"{format(rate, ',.0f')} of {format(most, ',.0f')} transactions/s")
+
+
+def plain(name, field):
+    return lambda results: (results.get(name, field), "")
+
+
+def busiest(name):
+    return lambda results: (
+        results.get(name, "busiest_us"),
+        f"the client needs {results.get(name, 'client_us'):.0f} µs",
+    )
+
+
+def distant(name):
+    def value(results):
+        took = results.get(name, "p50_ms")
+        return took, f"{took / 2 / results.get(name, 'delay_ms'):.1f} round trips"
+
+    return value
+
+
+def size_of(name):
+    return lambda results: (
+        f"; {number(results.get(name, 'live'))} reservations at "
+        f"{number(results.get(name, 'ports'))} ports"
+    )
+
+
+def evaluator_time(query):
+    return lambda results: "; the evaluator needs {:.0f} and {:.0f} µs".format(
+        *(results.get(name + query, "evaluator_us") for name in ("country", "small"))
+    )
+
+
+def events_of_wait(results):
+    seconds, fetched, joined = (
+        results.get("country_wait", field) for field in ("seconds", "fetched_s", "joined_s")
+    )
+    return (
+        f"; runs of {seconds:.0f} s, in which a new node had the whole state after"
+        f" {fetched:.0f} s, and had caught up after {joined:.0f}"
+    )
+
+
+def backup_size(results):
+    return (
+        f"; {results.get('country_backup', 'backup_gb'):.1f} GB in "
+        f"{results.get('country_backup', 'backup_s'):.0f} s"
+    )
+
+
+def ended(results):
+    return (
+        f"; {number(results.get('country_ending', 'ended'))} ended within "
+        f"{math.ceil(results.get('country_ending', 'ended_s')):.0f} s"
+    )
+
+
+def elections(results):
+    def count(ledger):
+        names = [
+            name
+            for name in (ledger + "_wait", ledger + "_backup", ledger + "_ending")
+            if name in results.rows
+        ]
+        if not names:
+            raise KeyError(ledger)
+        return sum(sum(results.all(name, "elections")) for name in names)
+
+    return count("country"), f"{count('empty')} with the empty ledger"
+
+
+def peak(results):
+    peaks = max(results.all("country_wait", "peaks_mb"), key=lambda nodes: max(nodes.values()))
+    *voters, newcomer = map(number, peaks.values())
+    return (
+        max(peaks.values()),
+        f"voters {', '.join(voters)}; the new node {newcomer}{size_of('country_wait')(results)}",
+    )
+
+
+def port_memory(results):
+    after, ports, before = (
+        number(results.get("port", field)) for field in ("after_mb", "ports", "before_mb")
+    )
+    return results.get("port", "kb"), f"{after} MB with {ports} ports, {before} with 20"
+
+
+def log_size(results):
+    return (
+        f"; {results.get('long_log', 'log_gb'):.1f} GB in "
+        f"{number(results.get('long_log', 'blocks'))} blocks, and "
+        f"{results.get('long_log', 'index_gb'):.1f} GB of index"
+    )
+
+
+MS, RATE = ("p50_ms", "ms"), ("per_second", "requests/s")
+
+# Each row has its text, its unit, its target if there is one, and its function.
+# Each table is below the heading of this name in performance.md.
+TABLES = {
+    "Against other systems": [
+        (
+            "Throughput of 8 companies, against PostgreSQL with a synchronous standby",
+            "times",
+            "",
+            ratio("perch_companies", "postgresql_64", *RATE),
+        ),
+        (
+            "The same against etcd with 3 members",
+            "times",
+            ">= 2.3",
+            ratio("perch_companies", "etcd_64", *RATE),
+        ),
+        (
+            "The same against PostgreSQL with 8 inserts in a statement",
+            "times",
+            "",
+            ratio("perch_companies", "postgresql_batches", *RATE),
+        ),
+        (
+            "8 companies that verify each block's certificate, against PostgreSQL",
+            "times",
+            "",
+            ratio("perch_proving", "postgresql_64", *RATE),
+        ),
+        (
+            "64 separate wallets, against PostgreSQL",
+            "times",
+            "",
+            ratio("perch_64", "postgresql_64", *RATE),
+        ),
+        ("64 separate wallets, against etcd", "times", "", ratio("perch_64", "etcd_64", *RATE)),
+        (
+            "64 separate wallets, against the other build",
+            "times",
+            ">= 1",
+            ratio("perch_64", "other_64", *RATE),
+        ),
+        (
+            "Time of one client's reservation, against PostgreSQL (less is better)",
+            "times",
+            "",
+            ratio("perch_1", "postgresql_1", *MS),
+        ),
+        ("The same against etcd", "times", "", ratio("perch_1", "etcd_1", *MS)),
+        ("The same against the other build", "times", "<= 1", ratio("perch_1", "other_1", *MS)),
+        (
+            "Processor time of a request on the busiest machine: Perch with 8 companies",
+            "µs",
+            "",
+            busiest("perch_companies"),
+        ),
+        ("Perch with 64 separate wallets", "µs", "", busiest("perch_64")),
+        ("PostgreSQL", "µs", "", busiest("postgresql_64")),
+        ("PostgreSQL with 8 inserts in a statement", "µs", "", busiest("postgresql_batches")),
+        ("etcd", "µs", "", busiest("etcd_64")),
+    ],
+    "Against release 1.0.0": [
+        (
+            "Bytes of an active port, with 47 transactions a second elsewhere",
+            "times",
+            "<= 0.05",
+            against_release("port_bytes", "active", "MB a day"),
+        ),
+        ("The same with 521, against 1.0.0 with 47", "times", "<= 0.05", at_country_peak),
+        (
+            "Bytes of an idle port",
+            "times",
+            "<= 0.25",
+            against_release("port_bytes", "idle", "MB a day"),
+        ),
+        (
+            "Time from a final request to the pad's order, 100 ms round trip",
+            "times",
+            "<= 0.35",
+            against_release("order", "round_trips", "round trips"),
+        ),
+        (
+            "Time of a wallet's command with 1,000 parties",
+            "times",
+            "<= 0.2",
+            against_release("wallet", "ms", "ms"),
+        ),
+        (
+            "The archive's bytes for a reservation",
+            "times",
+            "<= 0.55",
+            against_release("archive", "bytes", "bytes"),
+        ),
+        (
+            "Time of the first booking in Python",
+            "times",
+            "<= 0.4",
+            against_release("first", "python", "round trips"),
+        ),
+        (
+            "The same in JavaScript",
+            "times",
+            "<= 0.4",
+            against_release("first", "javascript", "round trips"),
+        ),
+        (
+            "Throughput of JavaScript with 64 bookings under way",
+            "times",
+            ">= 6",
+            against_release("javascript", "per_second", "bookings/s"),
+        ),
+        (
+            "Bytes of Python's `inquire` at a port with 8,000 reservations",
+            "times",
+            "<= 0.1",
+            against_release("inquire", "bytes", "bytes"),
+        ),
+        (
+            "Time of a booking on an open connection with a round trip of 100 ms",
+            "times",
+            "",
+            against_release("link", "p50_ms", "ms"),
+        ),
+        ("The same against PostgreSQL", "times", "<= 1.1", link_against_postgresql),
+        (
+            "Throughput of 8 companies with 64 requests under way",
+            "times",
+            ">= 1.35",
+            against_release("companies", "per_second", "requests/s"),
+        ),
+        (
+            "Time of one client's booking with `bft`, and 16 ms each way between the nodes",
+            "times",
+            "<= 0.78",
+            against_release("bft", "p50_ms", "ms"),
+        ),
+        (
+            "Time until final with 3 distant nodes at 47 transactions a second, against etcd",
+            "times",
+            "<= 1.05",
+            against_etcd("distant_3"),
+        ),
+        ("The same with 5 nodes and 5 members", "times", "<= 1.5", against_etcd("distant_5")),
+        (
+            "Throughput of the port service beside a company that calls once a second",
+            "times",
+            ">= 7",
+            against_release("airway", "per_second", "bookings/s"),
+        ),
+        ("Time of that company, against its quiet time", "times", "<= 3", beside_flood("airway")),
+        (
+            "Throughput of a lone company with libperch and 64 under way",
+            "times",
+            "",
+            against_release("company", "per_second", "bookings/s"),
+        ),
+        (
+            "Time of another company beside it, against its quiet time",
+            "times",
+            "<= 3",
+            beside_flood("company"),
+        ),
+    ],
+    "A country": [
+        (
+            "Throughput of 8 companies, against the empty ledger",
+            "times",
+            ">= 0.9",
+            ratio("country_load", "empty_load", *RATE, size_of("country_load")),
+        ),
+        (
+            "The same while nodes write snapshots and one joins",
+            "times",
+            "",
+            ratio("country_wait", "empty_wait", *RATE),
+        ),
+        (
+            "Longest wait of a client meanwhile, against the empty ledger",
+            "times",
+            "<= 3",
+            ratio("country_wait", "empty_wait", "max_ms", "ms", events_of_wait),
+        ),
+        (
+            "The same during a backup of the leader",
+            "times",
+            "<= 3",
+            ratio("country_backup", "empty_backup", "max_ms", "ms", backup_size),
+        ),
+        (
+            "The same while a day's reservations end together",
+            "times",
+            "<= 3",
+            ratio("country_ending", "empty_ending", "max_ms", "ms", ended),
+        ),
+        ("Elections meanwhile", "", "<= 0", elections),
+        ("Peak of a node's memory", "MB", "<= 800", peak),
+        ("Memory of a port without reservations", "kB", "<= 8", port_memory),
+        (
+            "Memory of an empty node, against the other build",
+            "times",
+            "<= 0.5",
+            ratio("empty_node", "other_empty_node", "mb", "MB"),
+        ),
+        (
+            "Start with a long log, against the same state without it",
+            "times",
+            "<= 1.5",
+            ratio("long_log", "short_log", "ms", "ms", log_size),
+        ),
+        (
+            "`inquire` of one port, against a ledger of 20 ports",
+            "times",
+            "<= 2",
+            ratio("country_inquire", "small_inquire", *MS, evaluator_time("_inquire")),
+        ),
+        (
+            "The same with `--prove`",
+            "times",
+            "<= 2",
+            ratio("country_proof", "small_proof", *MS, evaluator_time("_proof")),
+        ),
+    ],
+    "Distant nodes": [
+        (
+            "Time until final with 16 ms each way between the nodes: 3 nodes",
+            "ms",
+            "",
+            distant("distant_3"),
+        ),
+        ("5 nodes", "ms", "", distant("distant_5")),
+        ("4 nodes with `bft`", "ms", "", distant("distant_bft")),
+    ],
+    "Against the machine": [
+        (
+            "Processor time of a transaction at the leader (3 nodes, 64 wallets)",
+            "signature checks",
+            "",
+            processor_time("leader_us"),
+        ),
+        ("The same at a follower", "signature checks", "", processor_time("follower_us")),
+        ("Time until a reservation is final (3 nodes, one client)", "disk syncs", "", one_client),
+        (
+            "The same if the client asks a follower, against the leader",
+            "times",
+            "<= 1.1",
+            ratio("follower_1", "leader_1", *MS),
+        ),
+        (
+            "The same with 100 observers at the node, against none",
+            "times",
+            "<= 1.3",
+            ratio("observed_1", "leader_1", *MS),
+        ),
+        (
+            "Throughput, of what the signature checks alone allow (5 nodes, 256 wallets)",
+            "%",
+            "",
+            share_of_checks,
+        ),
+        (
+            "Reservations with 64 in each transaction (5 nodes, 64 wallets)",
+            "a second",
+            "",
+            plain("5_nodes_64_ops", "reservations_per_second"),
+        ),
+        (
+            "Time until final at 47 transactions a second (5 nodes), median",
+            "ms",
+            "<= 5",
+            plain("5_nodes_slow", "p50_ms"),
+        ),
+        ("The same, 99th percentile", "ms", "<= 50", plain("5_nodes_slow", "p99_ms")),
+        (
+            "Mining on one core, against OpenSSL's bare loop",
+            "times",
+            ">= 0.8",
+            ratio("sha256d_mining", "sha256d_openssl", "per_second", "hashes/s"),
+        ),
+    ],
+}
+
+
+def verdict(results, value, target):
+    """Return "met", "MISSED", "VOID" or "". The value is not rounded."""
+    if results.void():
+        return "VOID"
+    if not target:
+        return ""
+    sign, bound = target.split()
+    is_met = value <= float(bound) if sign == "<=" else value >= float(bound)
+    return "met" if is_met else "MISSED"
+
+
+def measured_rows(results, rows):
+    """Yield the text, value, target, verdict and measurements of each row that
+    has results."""
+    for what, unit, target, function in rows:
+        results.used.clear()
+        try:
+            value, detail = function(results)
+        except KeyError:
+            continue
+        yield (
+            what,
+            (f"{number(value)} {unit}").strip(),
+            target,
+            verdict(results, value, target),
+            detail,
+        )
+
+
+def text(directory):
+    """Return the tables for a terminal."""
+    results = Results(directory)
+    out = []
+    for heading, rows in TABLES.items():
+        rows = list(measured_rows(results, rows))
+        out += ["", heading] if rows else []
+        for what, value, target, word, detail in rows:
+            out.append(f"{word!s:<7} {value!s:>22}  {target!s:<7}  {what}")
+            if detail:
+                out.append(" " * 42 + detail)
+    others = max(
+        (row.get("others", 0) for rows in results.rows.values() for row in rows), default=0
+    )
+    if others > DISTURBED:
+        out.append(
+            f"\nOther programs used up to {100 * others:.0f} % of the CPUs, which "
+            "disturbs these figures."
+        )
+    return "\n".join(out)
+
+
+def markdown(rows):
+    out = ["| | result | target | measured |", "|---|---|---|---|"]
+    for what, value, target, word, detail in rows:
+        goal = target.replace("<=", "≤").replace(">=", "≥")
+        goal += "" if word in ("", "met") else f" **{word.lower()}**"
+        out.append("| " + " | ".join([what, value, goal, detail]) + " |")
+    return "\n".join(out) + "\n"
+
+
+def with_tables(page, directory):
+    """Return a page in which each table that has results is replaced."""
+    results = Results(directory)
+    for heading, rows in TABLES.items():
+        rows = list(measured_rows(results, rows))
+        before, line, after = page.partition(f"\n## {heading}\n")
+        if not line:
+            sys.exit("run/bench.sh: the page has no heading " + heading)
+        if rows:
+            page = (
+                before
+                + line
+                + re.sub(r"(^\|.*\n)+", lambda _: markdown(rows), after, count=1, flags=re.M)
+            )
+    return page
+
+
+def write_docs(directory):
+    """Replace the tables, and the plot, for which there are results."""
+    path = ROOT / "run/docs/internals/performance.md"
+    page = with_tables(path.read_text(), directory)
+    path.write_text(page)
+    if Path(directory, "growth.jsonl").exists():
+        plot.write(directory, ROOT / ".github/growth.svg")
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 2 or not Path(sys.argv[1]).is_dir():
+        sys.exit(__doc__)
+    print(text(sys.argv[1]))
