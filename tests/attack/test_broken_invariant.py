@@ -83,7 +83,7 @@ def test_half_a_flight():
         cluster.script("restart", "evaluator")
         be_cleared(cluster, alice, "kansai", "JA02")
 
-        cluster.wallet("authority", "upgrade", "--protocol-version", 2)
+        cluster.wallet("authority", "upgrade --protocol-version 2")
         later = iter(range(26, 60))
         until(
             lambda: book_half_a_flight(bob, next(later))[0] == "pair_time",

@@ -31,10 +31,10 @@ def test_a_censored_wallet():
         )
         lead(cluster, censor)
         seen = {name: len(cluster.log(name)) for name in others}
-        row = cluster.wallet("bob", "reserve", "--port", "haneda")
+        row = cluster.wallet("bob", "reserve --port haneda")
         assert row["status"] == "final", row
         assert cluster.leader() == censor, "another one leads already"
-        row = cluster.wallet("alice", "reserve", "--port", "haneda", "--node", others[0])
+        row = cluster.wallet("alice", f"reserve --port haneda --node {others[0]}")
         assert row["status"] == "final", row
         assert cluster.leader() != censor, "it leads on"
         until(

@@ -45,19 +45,7 @@ def make_twin(cluster, name):
 def reserve(cluster, wallet, node, slot):
     return cluster.try_json(
         wallet,
-        "reserve",
-        "--port",
-        "naha",
-        "--pad",
-        "A",
-        "--from",
-        slot,
-        "--for",
-        "5m",
-        "--node",
-        node,
-        "--timeout",
-        f"{WAIT_S}s",
+        f"reserve --port naha --pad A --from {slot} --for 5m --node {node} --timeout {WAIT_S}s",
     )
 
 
@@ -87,5 +75,5 @@ def test_two_with_one_key():
             set_peers(cluster, name, {n: ports[n] for n in names if n != name})
             cluster.script("restart", name)
         cluster.wait_agreement()
-        row = cluster.wallet("alice", "reserve", "--port", "haneda")
+        row = cluster.wallet("alice", "reserve --port haneda")
         assert row["status"] == "final", row

@@ -22,23 +22,8 @@ def take_off(cluster, alice, aircraft, pad):
     reservation of its landing at kansai."""
     row = cluster.wallet(
         "alice",
-        "pair",
-        "--port",
-        "haneda",
-        "--pad",
-        pad,
-        "--from",
-        "+3s",
-        "--to-port",
-        "kansai",
-        "--to-pad",
-        pad,
-        "--arrive",
-        "+63s",
-        "--for",
-        "4m",
-        "--aircraft",
-        aircraft,
+        f"pair --port haneda --pad {pad} --from +3s --to-port kansai --to-pad {pad} "
+        f"--arrive +63s --for 4m --aircraft {aircraft}",
     )
     departure, arrival = (bytes.fromhex(receipt["reservation"]) for receipt in row["receipts"])
     cluster.wait_rows("haneda", event="pad", aircraft=aircraft)

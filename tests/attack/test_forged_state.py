@@ -103,7 +103,7 @@ def test_a_false_state():
         first, second, behind = [node["name"] for node in cluster.json["nodes"]]
         cluster.wait_leader()
         cluster.script("kill", behind)
-        reply = cluster.wallet("alice", "reserve", "--port", "haneda")
+        reply = cluster.wallet("alice", "reserve --port haneda")
         assert reply["status"] == "final", reply
         real = real_block(cluster, first)
         cluster.script("stop", "evaluator")  # it would ask for a state, too

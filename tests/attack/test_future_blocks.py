@@ -38,9 +38,9 @@ def test_a_miner_ahead():
         begun = height(cluster, byzantine)
         until(lambda: height(cluster, byzantine) > begun + 3, 60, "it mines")
         for minute in (10, 20, 30):
-            row = cluster.wallet("alice", "reserve", "--port", "haneda", "--from", f"+{minute}m")
+            row = cluster.wallet("alice", f"reserve --port haneda --from +{minute}m")
             assert row["status"] == "final", row
-        with cluster.lines("alice", "watch", "--height", 1) as watched:
+        with cluster.lines("alice", "watch --height 1") as watched:
             until(
                 lambda: watched.rows and watched.rows[-1][1]["height"] >= row["height"],
                 30,

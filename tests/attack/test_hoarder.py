@@ -38,13 +38,7 @@ def test_one_operator_wants_all():
     with Cluster(nodes=1) as cluster:
         cluster.wait_leader()
         cluster.wallet(
-            "authority",
-            "register",
-            "operator",
-            "--name",
-            "mallory",
-            "--party",
-            cluster.new_wallet("mallory"),
+            "authority", f"register operator --name mallory --party {cluster.new_wallet('mallory')}"
         )
         mallory, bob = Signer(cluster, "mallory"), Signer(cluster, "bob")
         pads = [(port["name"], pad) for port in cluster.json["ports"] for pad in port["pads"]]
@@ -63,19 +57,7 @@ def test_one_operator_wants_all():
         for made, start in short:
             word, _, _ = mallory.do("op_extend", reservation=made, end=start + DAY)
             assert word == "quota"
-        row = cluster.wallet(
-            "mallory",
-            "reserve",
-            "--port",
-            "naha",
-            "--pad",
-            "A",
-            "--from",
-            "+20h",
-            "--for",
-            "1h",
-            code=1,
-        )
+        row = cluster.wallet("mallory", "reserve --port naha --pad A --from +20h --for 1h", code=1)
         assert (row["code"], row["receipts"][0]["used"], row["receipts"][0]["quota"]) == (
             "quota",
             QUOTA,

@@ -106,13 +106,9 @@ def test_transactions_that_do_nothing():
             end, made = time.monotonic() + SECONDS, 0
             while time.monotonic() < end:
                 made += 1
-                row = cluster.wallet(
-                    "bob", "reserve", "--port", "haneda", "--from", f"+{10 * made}m", "--for", "5m"
-                )
+                row = cluster.wallet("bob", f"reserve --port haneda --from +{10 * made}m --for 5m")
                 assert row["status"] == "final", row
-            code, row = cluster.try_json(
-                "alice", "reserve", "--port", "naha", "--from", "+1h", "--timeout", "2s"
-            )
+            code, row = cluster.try_json("alice", "reserve --port naha --from +1h --timeout 2s")
             assert code != 0 and "this party has too many" in row["text"], row
         finally:
             mallory.stop.set()

@@ -31,7 +31,7 @@ def test_an_impossible_report():
         cluster.start(
             byzantine, DOUBLES / "perch-boaster", "--config", cluster.dir / f"conf/{byzantine}.conf"
         )
-        row = cluster.wallet("alice", "reserve", "--port", "haneda")
+        row = cluster.wallet("alice", "reserve --port haneda")
         assert row["status"] == "final", row
         port = cluster.free_ports(1)
         cluster.start(

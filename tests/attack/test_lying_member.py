@@ -18,9 +18,7 @@ ROUNDS = 30
 
 
 def is_final(cluster, minutes):
-    row = cluster.wallet(
-        "alice", "reserve", "--port", "haneda", "--from", f"+{minutes}m", "--for", "5m"
-    )
+    row = cluster.wallet("alice", f"reserve --port haneda --from +{minutes}m --for 5m")
     assert row["status"] == "final", row
 
 

@@ -76,7 +76,7 @@ def test_many_frames():
             20,
             "the log names the member's address",
         )
-        row = cluster.wallet("alice", "reserve", "--port", "haneda")
+        row = cluster.wallet("alice", "reserve --port haneda")
         assert row["status"] == "final", row
         grown = peak_mb(cluster, victim) - before
         print(f"{grown} MB more")

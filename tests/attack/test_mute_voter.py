@@ -18,9 +18,7 @@ def test_a_mute_voter():
         hours = iter(range(1, 700))
 
         def reserve():
-            return cluster.wallet(
-                "alice", "reserve", "--port", "naha", "--from", f"+{next(hours)}h"
-            )
+            return cluster.wallet("alice", f"reserve --port naha --from +{next(hours)}h")
 
         cluster.script("stop", mute)
         cluster.start(mute, DOUBLES / "perch-mute", "--config", cluster.conf(mute))

@@ -31,9 +31,7 @@ def slash_all(cluster):
 
 
 def reserve(cluster, hours, **more):
-    return cluster.wallet(
-        "bob", "reserve", "--port", "naha", "--pad", "A", "--from", f"+{hours}h", **more
-    )
+    return cluster.wallet("bob", f"reserve --port naha --pad A --from +{hours}h", **more)
 
 
 def first_change(signer):

@@ -93,9 +93,7 @@ class Node(Server):
 
 def ask(cluster, name, signers):
     with Node(cluster, name, signers) as node:
-        code, row = cluster.try_json(
-            "alice", "reserve", "--port", "haneda", "--timeout", f"{WAIT_S}s"
-        )
+        code, row = cluster.try_json("alice", f"reserve --port haneda --timeout {WAIT_S}s")
     assert node.answers > 0, "the wallet did not ask"
     return code, row["status"]
 

@@ -5,6 +5,7 @@ dead. The wallet, the controller and the packages go on with the second.
 import contextlib
 import os
 import time
+from shlex import split
 
 import pytest
 
@@ -69,7 +70,7 @@ def inquires(inquire):
 def test_wallet():
     inquires(
         lambda cluster, evaluators: cluster.try_wallet(
-            "alice", "inquire", "kansai", "--prove", "--evaluator", evaluators
+            "alice", f"inquire kansai --prove --evaluator {evaluators}"
         )
     )
 
@@ -155,9 +156,7 @@ def test_controller():
                     BIN / "perch-controller",
                     "--config",
                     cluster.conf(port),
-                    "--json",
-                    "--evaluator",
-                    evaluators,
+                    *split(f"--json --evaluator {evaluators}"),
                 )
                 cluster.wait_rows(lie.__name__, 10, event="order", order="land", aircraft=aircraft)
                 cluster.wait_rows(lie.__name__, event="failover")

@@ -127,9 +127,7 @@ def others_are_served_beside(flooder):
             end, made = time.monotonic() + SECONDS, 0
             while time.monotonic() < end:
                 made += 1
-                row = cluster.wallet(
-                    "bob", "reserve", "--port", "haneda", "--from", f"+{10 * made}m", "--for", "5m"
-                )
+                row = cluster.wallet("bob", f"reserve --port haneda --from +{10 * made}m --for 5m")
                 assert row["status"] == "final", row
                 assert processes(f"{cluster.dir}/conf/") == before, "a node died"
         finally:

@@ -43,7 +43,7 @@ def take_off(cluster, aircraft):
     start, end = FLIGHTS[aircraft]
 
     def reserved():
-        flight = cluster.lines("alice", "fly", "--from", start, "--to", end, "--aircraft", aircraft)
+        flight = cluster.lines("alice", f"fly --from {start} --to {end} --aircraft {aircraft}")
         until(lambda: flight.rows, 20, "an answer about " + aircraft)
         row = flight.rows[0][1]
         if "step" in row:
@@ -59,7 +59,7 @@ def wait_owner(cluster, aircraft, registered):
     """Wait until the evaluator says that the aircraft belongs to alice."""
 
     def is_right():
-        row = cluster.wallet("alice", "inquire", "--aircraft", aircraft)
+        row = cluster.wallet("alice", f"inquire --aircraft {aircraft}")
         return (row.get("name"), row.get("registered")) == ("alice", registered)
 
     until(is_right, 10, f"{aircraft} belongs to alice")
@@ -69,9 +69,7 @@ def take_first(cluster, bob, aircraft):
     """Let bob use and register an aircraft of alice before she does. She is
     refused then, and the authority registers it for her."""
     assert steal(bob, aircraft) == ["granted"] * 2, "bob is first"
-    row = cluster.wallet(
-        "alice", "reserve", "--port", "haneda", "--from", "+9h", "--aircraft", aircraft, code=1
-    )
+    row = cluster.wallet("alice", f"reserve --port haneda --from +9h --aircraft {aircraft}", code=1)
     assert row["code"] == TAKEN, row
     cluster.wallet(
         "authority", "register-aircraft", aircraft, "--party", cluster.public_key("alice")
@@ -86,10 +84,8 @@ def take_first(cluster, bob, aircraft):
 def test_honest_operator_flies():
     with Cluster(nodes=3, controllers="sim", speed=30) as cluster:
         bob, stop, answers = signer.Signer(cluster, "bob"), threading.Event(), set()
-        cluster.wallet("alice", "register-aircraft", "JA01")
-        cluster.wallet(
-            "alice", "reserve", "--port", "haneda", "--from", "+9h", "--aircraft", "JA02"
-        )
+        cluster.wallet("alice", "register-aircraft JA01")
+        cluster.wallet("alice", "reserve --port haneda --from +9h --aircraft JA02")
         take_first(cluster, bob, "JA03")
         for aircraft in AIRCRAFT:
             wait_owner(cluster, aircraft, aircraft != "JA02")

@@ -12,6 +12,7 @@ import re
 import shutil
 import tempfile
 from pathlib import Path
+from shlex import split
 
 from cluster import BUILD as MAIN_BUILD
 from cluster import ROOT, SCRIPT, Cluster, run
@@ -61,9 +62,9 @@ def configure(*options, code=0):
         "-B",
         BUILD,
         *generator,
-        "-DCMAKE_BUILD_TYPE=None",
-        "-DCMAKE_C_FLAGS=-g0",
-        "-DCMAKE_FIND_USE_CMAKE_SYSTEM_PATH=OFF",
+        *split(
+            "-DCMAKE_BUILD_TYPE=None -DCMAKE_C_FLAGS=-g0 -DCMAKE_FIND_USE_CMAKE_SYSTEM_PATH=OFF"
+        ),
         "-DCMAKE_FIND_USE_CMAKE_ENVIRONMENT_PATH=OFF",
         "-DPERCH_WERROR=" + CACHE["PERCH_WERROR"],
         f"-DCMAKE_PREFIX_PATH={PREFIX}",
@@ -181,23 +182,13 @@ def absent_parts_name_the_fix(cluster, reservation):
             "MQTT",
             2,
             "perch-controller",
-            "--port",
-            "haneda",
-            "--driver",
-            "mqtt",
-            "--dialect",
-            "dji",
-            "--mqtt-broker",
-            "mqtt://127.0.0.1",
+            *split("--port haneda --driver mqtt --dialect dji --mqtt-broker mqtt://127.0.0.1"),
         ),
         (
             "QR",
             2,
             "perch-wallet",
-            "clearance",
-            reservation,
-            "--reservation",
-            "--qr",
+            *split(f"clearance {reservation} --reservation --qr"),
             "--config",
             cluster.wallet_conf("alice"),
         ),
@@ -217,9 +208,7 @@ def absent_parts_name_the_fix(cluster, reservation):
 
 def programs_reserve():
     with Cluster(nodes=3, programs=INSTALLED / "bin") as cluster:
-        answer = cluster.wallet(
-            "alice", "reserve", "--port", "haneda", "--pad", "A", "--from", "+10m", "--for", "5m"
-        )
+        answer = cluster.wallet("alice", "reserve --port haneda --pad A --from +10m --for 5m")
         assert answer["status"] == "final", str(answer)
         cluster.wait_agreement()
         absent_parts_name_the_fix(cluster, answer["id"])

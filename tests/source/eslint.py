@@ -4,6 +4,7 @@
 import json
 import os
 from pathlib import Path
+from shlex import split
 
 from common import linters, repo
 
@@ -15,9 +16,7 @@ def check(root, only=None):
         root,
         "eslint/bin/eslint.js",
         f"--config={CONFIG}",
-        "--format=json",
-        "--cache",
-        "--cache-location=build/cache/eslint.json",
+        *split("--format=json --cache --cache-location=build/cache/eslint.json"),
         *(only or repo.files(root, ".js", ".mjs", ".cjs")),
     )
     if not done.stdout:

@@ -13,6 +13,7 @@ import subprocess
 import sys
 import tempfile
 from pathlib import Path
+from shlex import split
 
 import calls
 import documents
@@ -311,19 +312,7 @@ def archives(folder, source):
         if name.exists():
             name.unlink()
         subprocess.run(
-            [
-                "cc",
-                "-x",
-                "c",
-                "-w",
-                "-fPIC",
-                "-fcf-protection",
-                "-fno-builtin",
-                "-c",
-                "-o",
-                folder / "x.o",
-                "-",
-            ],
+            [*split("cc -x c -w -fPIC -fcf-protection -fno-builtin -c"), "-o", folder / "x.o", "-"],
             input=text,
             text=True,
             check=True,

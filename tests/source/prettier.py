@@ -2,6 +2,7 @@
 """tests/source/prettier.py -- checks the format of JavaScript with Prettier."""
 
 import re
+from shlex import split
 
 from common import linters, repo
 
@@ -12,9 +13,7 @@ def check(root, only=None):
     done = linters.node(
         root,
         "prettier/bin/prettier.cjs",
-        "--list-different",
-        "--cache",
-        "--cache-location=build/cache/prettier.json",
+        *split("--list-different --cache --cache-location=build/cache/prettier.json"),
         *(only or repo.files(root, ".js", ".mjs", ".cjs", ".ts")),
     )
     for path in done.stdout.splitlines():

@@ -17,6 +17,7 @@ import subprocess
 import sys
 import tempfile
 from pathlib import Path
+from shlex import split
 
 from common import repo  # noqa: E402
 
@@ -177,11 +178,7 @@ def write(root):
         extract(root, template.name)
         subprocess.run(
             [
-                "msgmerge",
-                "--quiet",
-                "--previous",
-                "--no-wrap",
-                "--add-location=file",
+                *split("msgmerge --quiet --previous --no-wrap --add-location=file"),
                 "--output",
                 PO,
                 PO,

@@ -16,6 +16,7 @@ import sqlite3
 import time
 import urllib.parse
 import uuid
+from shlex import split
 
 import jsonschema
 import jwt
@@ -244,10 +245,7 @@ class Service:
             cluster.json["genesis"],
             "--data",
             cluster.base / name,
-            "--lang",
-            "en",
-            "--listen",
-            f"127.0.0.1:{self.port}",
+            *split(f"--lang en --listen 127.0.0.1:{self.port}"),
             "--jwt-keys",
             self.keys,
             "--jwt-issuer",

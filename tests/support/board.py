@@ -27,7 +27,7 @@ def date(days):
 def make_islands(cluster, *settings):
     """Put the ports 6 to 9 km apart."""
     for name, place in PORTS.items():
-        cluster.wallet("authority", "set-port", "--name", name, "--at", place, *settings)
+        cluster.wallet("authority", "set-port --name", name, "--at", place, *settings)
 
 
 def schedule(path, flights):

@@ -32,15 +32,7 @@ class World:
         port = self.running.json["ports"][0]
         row = self.running.wallet(
             "alice",
-            "reserve",
-            "--port",
-            port["name"],
-            "--pad",
-            port["pads"][0],
-            "--from",
-            f"+{minutes}m",
-            "--for",
-            "5m",
+            f"reserve --port {port['name']} --pad {port['pads'][0]} --from +{minutes}m --for 5m",
         )
         return row["height"]
 

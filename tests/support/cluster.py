@@ -1,7 +1,7 @@
 """tests/support/cluster.py -- a cluster of real processes for one test.
 
     with Cluster(nodes=3) as cluster:
-        answer = cluster.wallet("alice", "reserve", "--port", "haneda", ...)
+        answer = cluster.wallet("alice", "reserve --port haneda --from +1h")
 
 run/cluster.sh starts it in a temporary directory on free ports. At the end of
 the test, all processes are stopped and the directory is deleted. If the test
@@ -23,6 +23,7 @@ import tempfile
 import time
 import unittest
 from pathlib import Path
+from shlex import split
 
 import lines
 
@@ -477,16 +478,16 @@ class Cluster:
         self.wait_final(added["height"])
         return key
 
+    def wallet_words(self, name, command, *arguments):
+        """Return a command line of perch-wallet --json. `command` is split into
+        words as by a shell. Each further argument, such as a path, is one word."""
+        first, *rest = split(command)
+        options = "--config", self.wallet_conf(name), "--json"
+        return self.programs / "perch-wallet", first, *options, *rest, *arguments
+
     def try_wallet(self, name, command, *arguments):
         """Run perch-wallet --json. Return (exit code, stdout, stderr)."""
-        return run(
-            self.programs / "perch-wallet",
-            command,
-            "--config",
-            self.wallet_conf(name),
-            "--json",
-            *arguments,
-        )
+        return run(*self.wallet_words(name, command, *arguments))
 
     def try_json(self, name, command, *arguments):
         """Run perch-wallet --json. Return (exit code, the printed object)."""
@@ -508,14 +509,7 @@ class Cluster:
     def lines(self, name, command, *arguments):
         """Run a command of perch-wallet that goes on until it is
         stopped. Return lines.Lines."""
-        return lines.Lines(
-            self.programs / "perch-wallet",
-            command,
-            "--config",
-            self.wallet_conf(name),
-            "--json",
-            *arguments,
-        )
+        return lines.Lines(*self.wallet_words(name, command, *arguments))
 
     def traffic(self, rate):
         """Start reservations by alice and bob, `rate` per second. Each line is
@@ -524,10 +518,7 @@ class Cluster:
             self.programs / "perch-traffic",
             "--config",
             self.wallet_conf("alice"),
-            "--rate",
-            rate,
-            "--seed",
-            random.randrange(1 << 31),
+            *split(f"--rate {rate} --seed {random.randrange(1 << 31)}"),
             "--other",
             self.dir / "keys/bob.key",
         )

@@ -1,5 +1,7 @@
 """tests/support/controllers.py -- a cluster with port controllers, and steps of a flight."""
 
+from shlex import split
+
 import signer
 from cluster import BIN, Cluster, run, until
 
@@ -26,10 +28,7 @@ def wait_state(cluster, reservation, state, seconds=30):
 def fault(cluster, port, pads, name, how_long):
     code, _, err = run(
         BIN / "perch-controller",
-        "--port",
-        port,
-        "--driver",
-        "sim",
+        *split(f"--port {port} --driver sim"),
         "--sim-world",
         cluster.dir / "world",
         "--pads",

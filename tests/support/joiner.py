@@ -88,8 +88,7 @@ class Joiner:
         )
         return self.cluster.wallet(
             wallet,
-            "set-node",
-            "--name",
+            "set-node --name",
             self.name,
             "--node-key",
             self.key,

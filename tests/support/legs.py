@@ -16,29 +16,9 @@ def clock_of(ms):
 
 def set_kansai(cluster):
     """Give kansai a minute of buffers, and a price of 10 JPY a minute."""
+    cluster.wallet("authority", "set-port --name kansai --before 30s --after 30s --duration 5m")
     cluster.wallet(
-        "authority",
-        "set-port",
-        "--name",
-        "kansai",
-        "--before",
-        "30s",
-        "--after",
-        "30s",
-        "--duration",
-        "5m",
-    )
-    cluster.wallet(
-        "kansai",
-        "set-price",
-        "--port",
-        "kansai",
-        "--name",
-        "base",
-        "--currency",
-        "JPY",
-        "--price",
-        "10 * length",
+        "kansai", "set-price --port kansai --name base --currency JPY --price '10 * length'"
     )
 
 
@@ -61,9 +41,7 @@ def book(cluster, aircraft, text, *more):
 
 def expect_stop(cluster, aircraft, *wanted):
     """Compare an aircraft's windows at kansai, like "B 10:15-10:20"."""
-    rows = cluster.wallet("alice", "inquire", "kansai", "--from", at("00:00"), "--for", "24h")[
-        "reservations"
-    ]
+    rows = cluster.wallet("alice", f"inquire kansai --from {at('00:00')} --for 24h")["reservations"]
     found = tuple(
         f"{row['pad']} {clock_of(row['start'])}-{clock_of(row['end'])}"
         for row in rows

@@ -20,7 +20,7 @@ def ms(moment):
 
 def reserve(cluster, port, moment, *more, who="alice", code=0):
     return cluster.wallet(
-        who, "reserve", "--port", port, "--from", moment.isoformat(), *more, code=code
+        who, f"reserve --port {port} --from {moment.isoformat()}", *more, code=code
     )
 
 

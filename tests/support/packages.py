@@ -11,6 +11,7 @@ import shutil
 import sys
 import tempfile
 from pathlib import Path
+from shlex import split
 
 from cluster import ROOT, npm, run
 
@@ -52,9 +53,7 @@ def python(root=ROOT):
         program = Path(where, "venv", "bin", "python")
         succeed(
             sys.executable,
-            "-m",
-            "venv",
-            "--system-site-packages",
+            *split("-m venv --system-site-packages"),
             "--without-pip",
             Path(where, "venv"),
         )

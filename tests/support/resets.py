@@ -26,8 +26,7 @@ def add(cluster, name, role):
     host, port = node["publish"].rsplit(":", 1)
     cluster.wallet(
         "authority",
-        "set-node",
-        "--name",
+        "set-node --name",
         name,
         "--node-key",
         node["key"],

@@ -73,5 +73,5 @@ def reserve(cluster, *more, minutes=10):
     """Reserve a pad so long from now. Return after how many seconds the wallet
     has ended."""
     begun = time.monotonic()
-    cluster.wallet("alice", "reserve", "--port", "haneda", "--from", f"+{minutes}m", *more)
+    cluster.wallet("alice", f"reserve --port haneda --from +{minutes}m", *more)
     return time.monotonic() - begun

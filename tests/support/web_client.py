@@ -3,6 +3,7 @@
 import http.client
 import json
 import re
+from shlex import split
 
 import jsonschema
 import yaml
@@ -65,12 +66,7 @@ class Web:
             f"127.0.0.1:{self.port}",
             "--token",
             TOKEN,
-            "--control",
-            "/bin/echo",
-            "--host",
-            "perch.example",
-            "--host",
-            "desk",
+            *split("--control /bin/echo --host perch.example --host desk"),
             *options,
         )
         until(self.is_ready, 20, "perch-web has a state")

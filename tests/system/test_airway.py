@@ -15,6 +15,7 @@ import shutil
 import signal
 import socket
 import time
+from shlex import split
 
 import paho.mqtt.publish
 import pytest
@@ -55,14 +56,9 @@ def service(cluster):
     for name, more in ("chichibu", []), (HOLDING, ["--hold", "1m"]):
         cluster.wallet(
             "authority",
-            "register",
-            "port",
-            "--name",
+            "register port --name",
             name,
-            "--party",
-            cluster.new_wallet(name),
-            "--pads",
-            "A",
+            *split(f"--party {cluster.new_wallet(name)} --pads A"),
             *more,
         )
     cluster.new_wallet("dave")  # not on the ledger
@@ -297,9 +293,9 @@ def test_two_calls_make_a_flight(cluster, service):
 def test_a_port_begins_to_hold(cluster, service):
     alice = Caller(service, "alice")
     alice.listed(dronePortId="naha")
-    cluster.wallet("authority", "set-port", "--name", "naha", "--hold", "1m")
+    cluster.wallet("authority", "set-port --name naha --hold 1m")
     [made] = alice.book(element("naha", 3100))
-    cluster.wallet("authority", "set-port", "--name", "naha", "--hold", "0")
+    cluster.wallet("authority", "set-port --name naha --hold 0")
     [later] = alice.book(element("naha", 3110))
     for one in made, later:
         has(timetable(cluster, "naha")[one], state="confirmed")
@@ -313,9 +309,9 @@ def test_lists(cluster, service):
         *[element("kansai.B", 100 + 10 * i, 1 + i % 2) for i in range(4)],
         element("kansai.C", 140, routeReservationId=route, aircraftId=aircraft),
     )
-    other = cluster.wallet("bob", "reserve", "--port", "kansai", "--pad", "B", "--from", at(150))[
-        "receipts"
-    ][0]["reservation"]
+    other = cluster.wallet("bob", f"reserve --port kansai --pad B --from {at(150)}")["receipts"][0][
+        "reservation"
+    ]
     ours = {"timeFrom": at(100), "timeTo": at(160)}
     everything = alice.listed(**ours)
     assert everything[:5] == made
@@ -654,25 +650,23 @@ def test_closes_pads(cluster, service):
     [row] = bob.ok("GET", "/reserve/list", groupReservationId=group)["data"]
     has(row, dronePortReservationId=made, reservationActiveFlag=False, inactiveTimeTo=at(310))
     has(
-        cluster.wallet("bob", "reserve", "--port", "naha", "--pad", "A", "--from", at(300), code=1),
+        cluster.wallet("bob", f"reserve --port naha --pad A --from {at(300)}", code=1),
         code="pad_closed",
     )
     alice.ok("PUT", "/info", {"dronePortId": "naha", "activeStatus": 2})
     bob.book(element("naha", 300))
-    cluster.wallet("authority", "close-pad", "--port", HOLDING, "--pad", "A", "--reason", "ice")
+    cluster.wallet("authority", f"close-pad --port {HOLDING} --pad A --reason ice")
     assert bob.ports(activeStatus="3") == [HOLDING]
 
     # Neither a plan nor a status of the port ends the authority's closure.
-    cluster.wallet(
-        "authority", "close-pad", "--port", "naha", "--pad", "A", "--reason", "cracked deck"
-    )
+    cluster.wallet("authority", "close-pad --port naha --pad A --reason 'cracked deck'")
     alice.ok("PUT", "/info", {**closure, "inactiveTimeFrom": at(500), "inactiveTimeTo": at(510)})
     alice.refused(409, "PUT", "/info", {"dronePortId": "naha", "activeStatus": 2})
     has(
-        cluster.wallet("bob", "reserve", "--port", "naha", "--pad", "A", "--from", at(400), code=1),
+        cluster.wallet("bob", f"reserve --port naha --pad A --from {at(400)}", code=1),
         code="pad_closed",
     )
-    cluster.wallet("authority", "open-pad", "--port", "naha", "--pad", "A")
+    cluster.wallet("authority", "open-pad --port naha --pad A")
     has(
         bob.ok("GET", "/info/detail/naha"),
         activeStatus=2,
@@ -869,17 +863,10 @@ def test_rules_and_prices(cluster, service):
         "kansai",
         "set-rule",
         *port,
-        "works",
-        "--when",
-        "tier < 6",
-        "--text",
-        "Closed for works",
-        "--text-ja",
-        "工事中です",
-        "--from",
-        at(5000),
-        "--until",
-        at(5060),
+        *split(
+            "works --when 'tier < 6' --text 'Closed for works' --text-ja 工事中です "
+            f"--from {at(5000)} --until {at(5060)}"
+        ),
     )
     request = "POST", "/reserve", {"data": [element("kansai", 5010)]}
     text = alice.refused(409, *request)

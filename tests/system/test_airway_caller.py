@@ -10,6 +10,7 @@ import contextlib
 import json
 import re
 import types
+from shlex import split
 
 import pytest
 
@@ -141,7 +142,7 @@ def test_users_and_rescind(cluster, service):
         "/reserve",
         {"dronePortReservationId": other.port_ids[0], "reservationTimeTo": at(5110)},
     )
-    cluster.wallet("bob", "reserve", "--port", "kansai", "--from", at(5100))
+    cluster.wallet("bob", f"reserve --port kansai --from {at(5100)}")
     [private] = timetable(cluster, "kansai")
     ann.refused(403, "DELETE", "/reserve/" + private, dronePortReservationIdFlag="true")
     assert len(on_ledger(cluster)) == 5
@@ -226,7 +227,7 @@ def test_a_rented_aircraft(cluster, service):
     has(rows[plan.port_ids[0]], operator=cluster.public_key("bob"), aircraft=serial)
     has(
         cluster.wallet(
-            "alice", "reserve", "--port", "kansai", "--from", at(7000), "--aircraft", serial, code=1
+            "alice", f"reserve --port kansai --from {at(7000)} --aircraft {serial}", code=1
         ),
         code="aircraft_busy",
     )
@@ -239,19 +240,9 @@ def test_a_rented_aircraft(cluster, service):
 def charged(cluster, port, start, minutes, *more):
     """Return the price in the receipt of a reservation of Bob."""
     [receipt] = cluster.wallet(
-        "bob",
-        "reserve",
-        "--port",
-        port,
-        "--pad",
-        "A",
-        "--from",
-        at(start),
-        "--for",
-        f"{minutes}m",
-        *more,
+        "bob", f"reserve --port {port} --pad A --from {at(start)} --for {minutes}m", *more
     )["receipts"]
-    cluster.wallet("bob", "cancel", receipt["reservation"])
+    cluster.wallet("bob", f"cancel {receipt['reservation']}")
     return receipt.get("price", 0)
 
 
@@ -263,12 +254,7 @@ def test_the_price_is_the_ledgers(cluster, service):
         "authority",
         *price,
         "tax",
-        "--price",
-        "7 * length",
-        "--currency",
-        "JPY",
-        "--from",
-        at(midnight + 700),
+        *split(f"--price '7 * length' --currency JPY --from {at(midnight + 700)}"),
     )
 
     # The list of ports has a price exactly if a rate can express it.
@@ -303,10 +289,7 @@ def test_the_price_is_the_ledgers(cluster, service):
         "kansai",
         *price,
         "fee",
-        "--price",
-        "mass * (1 + (movement == arrival))",
-        "--currency",
-        "JPY",
+        *split("--price 'mass * (1 + (movement == arrival))' --currency JPY"),
     )
     bob.caller.refused(409, "GET", PRICES, **window)
     for serial, mass, most in ("B1", "2kg", 4000), ("B2", "3kg", 6000):
@@ -371,7 +354,7 @@ def test_a_booking_costs_what_was_told(cluster, service):
         told = bob.hold(plan)
         bob.confirm(plan)
         start = plan.ends[0][2]
-        lines = cluster.wallet_rows("bob", "statement", "--month", at(start)[:7])
+        lines = cluster.wallet_rows("bob", "statement --month", at(start)[:7])
         assert (
             sum(
                 line["price"]
@@ -403,13 +386,7 @@ def test_a_lender_does_not_raise_the_price(cluster, service):
     serial = heavy.replace("-", "").upper()
     price = "set-price", "--port", "kansai", "--name", "fee"
     cluster.wallet(
-        "authority",
-        "register",
-        "operator",
-        "--name",
-        "carol",
-        "--party",
-        cluster.new_wallet("carol"),
+        "authority", f"register operator --name carol --party {cluster.new_wallet('carol')}"
     )
     cluster.wallet("carol", "register-aircraft", serial, "--class", 1, "--mass", "90kg")
     cluster.wallet("carol", "lend-aircraft", serial, "--party", cluster.public_key("bob"))
@@ -521,7 +498,7 @@ def test_the_owner_sets_prices(cluster):
     alice.ok(*change({**same_id, "effectiveEndTime": at(11200)}))
     assert [charged(cluster, "haneda", start, 21) for start in (11150, 11300)] == [800, 0]
     alice.ok(*change({**same_id, "processingType": 3}))
-    assert cluster.wallet("bob", "rules", "haneda")["prices"] == []
+    assert cluster.wallet("bob", "rules haneda")["prices"] == []
 
 
 def test_health(cluster, service):

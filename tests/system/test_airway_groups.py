@@ -30,20 +30,8 @@ def cluster():
 def services(cluster):
     cluster.wallet(
         "authority",
-        "register",
-        "port",
-        "--name",
-        "slow",
-        "--party",
-        cluster.new_wallet("slow"),
-        "--pads",
-        "A",
-        "--hold",
-        "1m",
-        "--before",
-        "1m",
-        "--after",
-        "2m",
+        f"register port --name slow --party {cluster.new_wallet('slow')} --pads A --hold 1m "
+        "--before 1m --after 2m",
     )
     return [
         Service(
@@ -215,19 +203,10 @@ def test_a_waiting_rival_gets_no_half(cluster, services):
         minute = (seconds(start) - EPOCH) / 60 + (6, 2)[way[0]]
         [receipt] = cluster.wallet(
             "bob",
-            "reserve",
-            "--port",
-            first["dronePortId"],
-            "--pad",
-            "A",
-            "--from",
-            at(minute),
-            "--for",
-            "2m",
-            "--queue",
+            f"reserve --port {first['dronePortId']} --pad A --from {at(minute)} --for 2m --queue",
         )["receipts"]
         up, down = book_ends((there, there), both, way)
-        cluster.wallet("bob", "cancel", receipt["reservation"])
+        cluster.wallet("bob", f"cancel {receipt['reservation']}")
         assert flights(cluster) == {up: down}
         here.cancel(up)
 
@@ -240,15 +219,7 @@ def test_another_company_has_the_same_group(cluster, services):
     assert alice.listed(groupReservationId=up["groupReservationId"]) == made
 
     [receipt] = cluster.wallet(
-        "bob",
-        "reserve",
-        "--port",
-        "naha",
-        "--pad",
-        "A",
-        "--from",
-        down["reservationTimeFrom"],
-        code=1,
+        "bob", f"reserve --port naha --pad A --from {down['reservationTimeFrom']}", code=1
     )["receipts"]
     assert [one["operator"] for one in receipt["conflicts"]] == ["alice"]
 
@@ -384,7 +355,7 @@ def test_a_ban_binds_every_service(cluster, services):
     for caller in there, here:
         assert "emergencies only" in caller.refused(409, *request), "reason"
         assert caller.ok("GET", path)["portType"] == 0
-    cluster.wallet("bob", "reserve", "--port", "kansai", "--pad", "C", "--from", at(0), code=1)
+    cluster.wallet("bob", f"reserve --port kansai --pad C --from {at(0)}", code=1)
     there.cancel(*there.book(element("kansai.B", 0)))
 
     here.ok("DELETE", "/info/kansai.C")
@@ -439,13 +410,13 @@ def test_a_round_trip_is_flown(cluster, services):
     cluster.wait_rows("kansai", event="final", op="departed", aircraft="SN9")
     row = ledger(cluster)[landing]
     assert row["airborne"] and row["aircraft"] == "SN9", row
-    cluster.wallet("authority", "cancel", row["reservation"], code=1)
+    cluster.wallet("authority", f"cancel {row['reservation']}", code=1)
     text = here.refused(409, "DELETE", "/reserve/" + made, dronePortReservationIdFlag="true")
     assert "airborne" in text, text
 
     if LONG:
         until(lambda: 1000 * time.time() > row["start"], 100, "its window")
-        cluster.wallet("alice", "request-clearance", row["reservation"])
+        cluster.wallet("alice", f"request-clearance {row['reservation']}")
         cluster.wait_rows("kansai", 60, event="final", op="landed", aircraft="SN9")
 
 
@@ -474,7 +445,7 @@ def test_the_ledger_is_restored():
 
         # Other blocks in place of final ones raise an alarm. The metrics stay.
         for hours in 100, 101, 102:
-            cluster.wallet("bob", "reserve", "--port", "kansai", "--from", f"+{hours}h")
+            cluster.wallet("bob", f"reserve --port kansai --from +{hours}h")
         until(lambda: "alarm" in str(alice.ask("GET", "/healthz")), 30, "an alarm")
         assert "perch_airway_connections" in Caller(service).ok("GET", "/metrics")
 

@@ -233,15 +233,13 @@ def test_one_key_is_suspended_and_replaced(cluster, service):
     group, old = new_id(), cluster.public_key("alice")
     [made] = post("alice", group)[1]["dronePortReservationIds"]
 
-    cluster.wallet(
-        "authority", "set-party", "--party", old, "--set", "suspended", "--quota", "1000"
-    )
+    cluster.wallet("authority", f"set-party --party {old} --set suspended --quota 1000")
     status, answer = post("alice")
     assert status == 409 and "suspended" in answer["errorDetail"], answer
     bob_books()
     logs(cluster, service, "connecting with that of " + airways.COMPANIES["bob"])
 
-    cluster.wallet("authority", "replace-key", "--party", old, "--by", cluster.new_wallet("alice2"))
+    cluster.wallet("authority", f"replace-key --party {old} --by", cluster.new_wallet("alice2"))
     until(
         lambda: cluster.try_wallet("alice2", "history")[0] == 0,
         20,

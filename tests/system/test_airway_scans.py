@@ -31,14 +31,8 @@ def cluster():
 def service(cluster):
     cluster.wallet(
         "authority",
-        "register",
-        "port",
-        "--name",
-        "big",
-        "--party",
-        cluster.new_wallet("big"),
-        "--pads",
-        ",".join("ABCDEFGHIJ"),
+        f"register port --name big --party {cluster.new_wallet('big')} "
+        f"--pads {','.join('ABCDEFGHIJ')}",
     )
     service = Service(cluster, "airway", "--timeout", "2m")
     alice = Caller(service, "alice")
@@ -172,14 +166,7 @@ def test_a_long_list_lets_others_pass(cluster, service):
         if passed == 3:
             cluster.wallet(
                 "authority",
-                "register",
-                "port",
-                "--name",
-                "aomori",
-                "--party",
-                cluster.new_wallet("aomori"),
-                "--pads",
-                "A",
+                f"register port --name aomori --party {cluster.new_wallet('aomori')} --pads A",
             )
 
     _, page = alice.receive()

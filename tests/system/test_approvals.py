@@ -7,6 +7,7 @@ import shutil
 import time
 from datetime import timedelta
 from pathlib import Path
+from shlex import split
 
 import perch
 from cluster import Cluster, until, wait_finals
@@ -57,29 +58,13 @@ def test_relative_times():
             cluster,
             "set-price",
             *PAD,
-            "--name",
-            "base",
-            "--price",
-            "300",
-            "--currency",
-            "JPY",
-            "--from",
-            "now",
-            "--until",
-            "+9d",
+            *split("--name base --price 300 --currency JPY --from now --until +9d"),
         )
         agree(
             cluster,
             "set-rule",
             *PAD,
-            "--name",
-            "night",
-            "--text",
-            "No",
-            "--when",
-            "not daylight",
-            "--from",
-            "+3d",
+            *split("--name night --text No --when 'not daylight' --from +3d"),
         )
         keys = "--party", cluster.public_key("bob"), "--by", cluster.new_wallet("bob2")
         agree(cluster, "replace-key", *keys, "--end-devices-since", "-2h")
@@ -105,7 +90,7 @@ def test_default_heights():
         with cluster.traffic(10) as watched:
             wait_finals(watched, 1)
             propose(cluster, "authority", "set-engine", "bft")
-            cluster.wallet("second", "set-engine", "bft")
+            cluster.wallet("second", "set-engine bft")
         assert not waiting(cluster)
 
 
@@ -117,9 +102,9 @@ def test_steady_traffic():
         for hour in range(1, 21):
             cluster.wallet("alice", "reserve", *slot(hour))
             if hour == 10:
-                code, _, err = cluster.try_wallet("authority", "set-engine", "bft")
+                code, _, err = cluster.try_wallet("authority", "set-engine bft")
                 assert code == 1 and "too far ahead" in err, err
-        cluster.wallet("second", "set-engine", "bft")
+        cluster.wallet("second", "set-engine bft")
         assert len(waiting(cluster)) == 1, waiting(cluster)
 
 
@@ -200,7 +185,7 @@ def test_lost_quorum():
         code, text = reset(cluster, stays, "--yes", "--timeout", "3s")
         assert code == 3 and "within four minutes" in text, text
         code, out, err = cluster.try_wallet(
-            "second", "reset-nodes", "--name", stays, "--yes", "--timeout", "60s"
+            "second", "reset-nodes --name", stays, "--yes", "--timeout", "60s"
         )
         assert code == 0, out + err
 

@@ -28,9 +28,7 @@ def tip_of(out):
 
 
 def reserve(cluster, hours):
-    return cluster.wallet(
-        "alice", "reserve", "--port", "naha", "--pad", "A", "--from", f"+{hours}h"
-    )
+    return cluster.wallet("alice", f"reserve --port naha --pad A --from +{hours}h")
 
 
 def back_up(cluster, name, to, code=0, words="", *more):
@@ -64,7 +62,7 @@ def lose_all(**options):
             wait_finals(watched, RATE)
             tip = tip_of(out)
             until(
-                lambda: cluster.wallet("alice", "inquire", "haneda")["as_of"]["height"] > tip,
+                lambda: cluster.wallet("alice", "inquire haneda")["as_of"]["height"] > tip,
                 40,
                 "the evaluator has newer blocks",
             )
@@ -79,7 +77,7 @@ def lose_all(**options):
             assert code == 0, out + err
         cluster.script("restart", *names)
         until(
-            lambda: cluster.try_json("alice", "inquire", "haneda")[1].get("code") == "restored",
+            lambda: cluster.try_json("alice", "inquire haneda")[1].get("code") == "restored",
             20,
             "the evaluator refuses to answer",
         )
@@ -87,7 +85,7 @@ def lose_all(**options):
         cluster.script("kill", "evaluator")
         shutil.rmtree(cluster.dir / "data/evaluator")
         cluster.script("restart", "evaluator")
-        cluster.wallet("alice", "inquire", "haneda")
+        cluster.wallet("alice", "inquire haneda")
         with cluster.traffic(RATE) as watched:
             wait_finals(watched, RATE)
         cluster.expect_all(final)
@@ -161,7 +159,7 @@ def test_restored_by_mistake():
 
         assert tip_of(restore(cluster, name, "nightly")) == good
         reserve(cluster, 10)
-        row = cluster.wallet("alice", "status", made["id"])
+        row = cluster.wallet("alice", f"status {made['id']}")
         assert row["status"] == "final", row
         assert tip_of(back_up(cluster, name, "nightly")) > good
 

@@ -6,6 +6,7 @@ import json
 import os
 import pwd
 import tempfile
+from shlex import split
 
 import peers
 import report
@@ -22,10 +23,7 @@ def measure(headings, *arguments):
         code, out, err = run(
             ROOT / "run/bench.sh",
             *arguments,
-            "--seconds",
-            1,
-            "--rounds",
-            1,
+            *split("--seconds 1 --rounds 1"),
             "--against",
             BIN,
             "--out",
@@ -84,11 +82,7 @@ def test_the_systems_are_compared():
     has_peers = peers.are_installed() and not why_no_etcd() and has_account()
     missing = measure(
         ["Against other systems", "Distant nodes"],
-        "--only",
-        "compare",
-        "--only",
-        "distance",
-        "--no-real-time",
+        *split("--only compare --only distance --no-real-time"),
         *["--peers"] * has_peers,
     )
     assert all(not has_peers and ("PostgreSQL" in text or "etcd" in text) for text in missing), (
@@ -100,17 +94,10 @@ def test_a_small_country_is_measured():
     missing = measure(
         ["A country"],
         "country",
-        "--ports",
-        50,
-        "--reservations",
-        2000,
+        *split("--ports 50 --reservations 2000"),
         "--log-gb",
         0.01,
-        "--keep-blocks",
-        100,
-        "--waits",
-        1,
-        "--prices",
+        *split("--keep-blocks 100 --waits 1 --prices"),
     )
     assert not missing, f"not measured: {missing}"
 

@@ -4,6 +4,7 @@ takes none of these blocks.
 """
 
 import time
+from shlex import split
 
 import pyclient
 import signer
@@ -89,17 +90,13 @@ def test_only_the_first_are_read():
         for words in ((), ("--prove",)):
             until(
                 lambda: (
-                    len(
-                        cluster.wallet("alice", "inquire", "kansai", "--all", *words)[
-                            "reservations"
-                        ]
-                    )
+                    len(cluster.wallet("alice", "inquire kansai --all", *words)["reservations"])
                     == BOOKED
                 ),
                 20,
                 "--all lists all",
             )
-            row = cluster.wallet("alice", "inquire", "kansai", *words)
+            row = cluster.wallet("alice", "inquire kansai", *words)
             assert row["more"] and 1000 <= len(row["reservations"]) < 1020, len(row["reservations"])
         check_first_proof(cluster, alice)
 
@@ -200,16 +197,13 @@ def test_all_that_are_due_are_read():
             BIN / "perch-controller",
             "--config",
             cluster.wallet_conf("busy"),
-            "--port",
-            "busy",
-            "--driver",
-            "sim",
+            *split("--port busy --driver sim"),
             "--sim-world",
             cluster.base / "world",
             "--json",
         )
         lands(cluster, alice, "busy", "JA01")
-        count = len(cluster.wallet("alice", "inquire", "busy")["reservations"])
+        count = len(cluster.wallet("alice", "inquire busy")["reservations"])
         assert count >= STALE, f"only {count} landings have stayed"
         alice.close()
         keeper.close()

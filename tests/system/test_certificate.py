@@ -12,6 +12,7 @@ import struct
 import subprocess
 import termios
 from pathlib import Path
+from shlex import split
 
 import zmq
 
@@ -384,26 +385,17 @@ def test_valid_offline():
         port = running.json["ports"][0]
         row = running.wallet(
             "alice",
-            "reserve",
-            "--port",
-            port["name"],
-            "--pad",
-            port["pads"][0],
-            "--from",
-            "+10s",
-            "--for",
-            "5m",
-            "--aircraft",
-            "JA001P",
+            f"reserve --port {port['name']} --pad {port['pads'][0]} --from +10s --for 5m "
+            "--aircraft JA001P",
         )
         reservation = row["receipts"][0]["reservation"]
         file = running.base / "clearance"
-        answer = running.wallet("alice", "clearance", reservation, "--out", file, code=1)
+        answer = running.wallet("alice", f"clearance {reservation} --out", file, code=1)
         must(answer["code"] == "not_clearance", f"too early: {answer}")
         must(not file.exists(), "written all the same")
-        running.wallet("alice", "clearance", row["id"], "--out", file, "--reservation")
+        running.wallet("alice", f"clearance {row['id']} --out", file, "--reservation")
         clear(world, bytes.fromhex(reservation))
-        answer = running.wallet("alice", "clearance", reservation, "--out", file)
+        answer = running.wallet("alice", f"clearance {reservation} --out", file)
         must(answer["kind"] == "clearance" and answer["signers"] >= 2, f"{answer}")
         check_qr(running, reservation)
         for name in world.names:
@@ -413,14 +405,10 @@ def test_valid_offline():
             file,
             "--genesis",
             running.json["genesis"],
-            "--port",
-            port["name"],
-            "--pad",
-            port["pads"][0],
-            "--aircraft",
-            "JA001P",
-            "--movement",
-            "arrival",
+            *split(
+                f"--port {port['name']} --pad {port['pads'][0]} --aircraft JA001P "
+                "--movement arrival"
+            ),
         )
         data = check_wrong_uses(running, file, port["name"])
         must(len(data) <= 2953, f"{len(data)} bytes")
@@ -446,8 +434,7 @@ def test_signers_change():
         def remove_node(name):
             running.wallet(
                 "authority",
-                "set-node",
-                "--name",
+                "set-node --name",
                 name,
                 "--node-key",
                 world.keys[name].hex(),
@@ -458,18 +445,11 @@ def test_signers_change():
         def reserve_and_save(minutes):
             row = running.wallet(
                 "alice",
-                "reserve",
-                "--port",
-                port["name"],
-                "--pad",
-                port["pads"][0],
-                "--from",
-                f"+{minutes}m",
-                "--for",
-                "5m",
+                f"reserve --port {port['name']} --pad {port['pads'][0]} --from +{minutes}m "
+                "--for 5m",
             )
             return row["height"], running.wallet(
-                "alice", "clearance", row["id"], "--reservation", "--out", file
+                "alice", f"clearance {row['id']} --reservation --out", file
             )
 
         def is_valid(minutes, genesis, code="valid"):
@@ -478,9 +458,7 @@ def test_signers_change():
                 file,
                 "--genesis",
                 genesis,
-                "--reservation",
-                "--at",
-                f"+{minutes}m",
+                *split(f"--reservation --at +{minutes}m"),
                 code=code,
             )
 

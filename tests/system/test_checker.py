@@ -108,18 +108,7 @@ class Scene:
         self.start = pyclient.now_ms() + 60 * MINUTE
 
         row = cluster.wallet(
-            "alice",
-            "reserve",
-            "--port",
-            "haneda",
-            "--pad",
-            "A",
-            "--from",
-            "+5s",
-            "--for",
-            "5m",
-            "--aircraft",
-            "JA001P",
+            "alice", "reserve --port haneda --pad A --from +5s --for 5m --aircraft JA001P"
         )
         self.reservation = bytes.fromhex(row["receipts"][0]["reservation"])
         clearances.clear(self.world, self.reservation)
@@ -134,8 +123,7 @@ class Scene:
         for name in self.world.names[2:]:
             cluster.wallet(
                 "authority",
-                "set-node",
-                "--name",
+                "set-node --name",
                 name,
                 "--node-key",
                 self.world.keys[name].hex(),

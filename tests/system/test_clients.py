@@ -16,6 +16,7 @@ import unittest.mock
 from datetime import datetime, timedelta, timezone
 from functools import partial
 from pathlib import Path
+from shlex import split
 
 import pytest
 
@@ -231,7 +232,7 @@ def aircraft_ids(cluster):
         cluster.wallet("alice", "register-aircraft", twins[-1])
         for twin in twins:
             assert perch.aircraft_id(twin) == canonical, twin
-            owner = cluster.wallet("bob", "inquire", "--aircraft", twin)
+            owner = cluster.wallet("bob", "inquire --aircraft", twin)
             assert (owner["aircraft"], owner["name"]) == (canonical, "alice"), owner
         fails(
             "aircraft_taken",
@@ -273,9 +274,7 @@ def a_restore_is_noticed(cluster, booker):
     new one ends it, long before the chain is as high again."""
 
     def reserve(hours):
-        return cluster.wallet(
-            "bob", "reserve", "--port", "haneda", "--pad", "B", "--from", f"+{hours}h"
-        )["height"]
+        return cluster.wallet("bob", f"reserve --port haneda --pad B --from +{hours}h")["height"]
 
     names, backup = ([node["name"] for node in cluster.json["nodes"]], cluster.base / "backup")
     cluster.wait_agreement()
@@ -308,9 +307,7 @@ def members_change(cluster, booker):
                 "reset-nodes",
                 "--name",
                 stays,
-                "--yes",
-                "--timeout",
-                "60s",
+                *split("--yes --timeout 60s"),
                 "--config",
                 cluster.wallet_conf("authority"),
             )[0]
@@ -408,13 +405,7 @@ def test_javascript():
         script = installed.command("tests/support/client.mjs")
         example = example_of(installed, "javascript", "example.mts")
         succeed(
-            "node",
-            "node_modules/typescript/bin/tsc",
-            "--strict",
-            "--module",
-            "node16",
-            "--target",
-            "es2022",
+            *split("node node_modules/typescript/bin/tsc --strict --module node16 --target es2022"),
             "--skipDefaultLibCheck",
             example,
             cwd=installed.folder,

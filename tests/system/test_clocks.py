@@ -12,6 +12,7 @@ import os
 import re
 import time
 from pathlib import Path
+from shlex import split
 
 import pytest
 
@@ -64,10 +65,8 @@ def shifted(cluster, name):
 def times(cluster):
     """Return the block time of each final transaction, in the order of the
     ledger. The last one is made now."""
-    top = cluster.wallet("alice", "reserve", "--port", "naha", "--pad", "A", "--from", "+9h")[
-        "height"
-    ]
-    with cluster.lines("alice", "watch", "--height", 1) as watched:
+    top = cluster.wallet("alice", "reserve --port naha --pad A --from +9h")["height"]
+    with cluster.lines("alice", "watch --height 1") as watched:
         until(lambda: watched.rows and watched.rows[-1][1]["height"] >= top, 30, "the ledger")
     return [row["time"] for _, row in watched.rows if "id" in row]
 
@@ -143,9 +142,7 @@ def test_ledger_ahead():
         cluster.script("restart", "all")
         web = Web(cluster)
         cause = re.compile("the ledger's time is 3[12][0-9]{3} s ahead")
-        code, out, err = cluster.try_wallet(
-            "alice", "reserve", "--port", "naha", "--pad", "A", "--from", "+1h"
-        )
+        code, out, err = cluster.try_wallet("alice", "reserve --port naha --pad A --from +1h")
         assert code == 1 and cause.search(out), out + err
         code, _, err = cluster.try_script("status")
         assert code == 1 and cause.search(err), err
@@ -166,11 +163,7 @@ def test_an_hour():
         all_jump(cluster)
         wallet = [
             BIN / "perch-wallet",
-            "reserve",
-            "--port",
-            "naha",
-            "--pad",
-            "A",
+            *split("reserve --port naha --pad A"),
             "--config",
             cluster.wallet_conf("alice"),
         ]
@@ -197,12 +190,7 @@ def test_an_hour():
             for hour in range(3):
                 cluster.wallet(
                     "alice",
-                    "reserve",
-                    "--port",
-                    "kansai",
-                    "--pad",
-                    "A",
-                    "--from",
+                    "reserve --port kansai --pad A --from",
                     f"+{3 * (shift > 0) + hour + 1}h",
                 )
             cluster.script("stop", leader)
@@ -222,9 +210,9 @@ def test_corrected():
     early = list(SHIFTS)[:2]
     right = 6 * 60 * 1000  # so that old transactions have expired
     with Cluster(nodes=3) as cluster:
-        kept = cluster.wallet("alice", "reserve", "--port", "naha", "--pad", "A", "--from", "+20m")[
-            "receipts"
-        ][0]["reservation"]
+        kept = cluster.wallet("alice", "reserve --port naha --pad A --from +20m")["receipts"][0][
+            "reservation"
+        ]
         cluster.script("stop", *SHIFTS)
         for name in early:
             restart(cluster, name, ahead)

@@ -114,7 +114,7 @@ def test_thousands_connect():
         print(f"a connection takes {each} kB")
         if os.environ.get("PERCH_BUILD_TYPE", "Release") == "Release":
             assert each < CONNECTION_KB, f"{each} kB for a connection"
-        cluster.wallet("alice", "reserve", "--port", "naha", "--pad", "A", "--from", "+1h")
+        cluster.wallet("alice", "reserve --port naha --pad A --from +1h")
 
         cluster.script("kill", node["name"])
         cluster.script("restart", node["name"])

@@ -9,6 +9,7 @@ port whose timetable changes all the time; and a port with rules of its own.
 import json
 import shutil
 import time
+from shlex import split
 
 import signer
 from busy_port import Changes
@@ -67,12 +68,7 @@ def test_whole_flight():
         cluster.start(
             "round",
             BIN / "perch-wallet",
-            "fly",
-            "--json",
-            "--from",
-            "naha",
-            "--to",
-            "naha",
+            *split("fly --json --from naha --to naha"),
             "--config",
             cluster.wallet_conf("bob"),
         )
@@ -83,11 +79,7 @@ def test_whole_flight():
             "fly",
             "--config",
             cluster.wallet_conf("alice"),
-            "--json",
-            "--from",
-            "haneda",
-            "--to",
-            "kansai",
+            *split("--json --from haneda --to kansai"),
             "--clearance-out",
             out,
             seconds=180,
@@ -124,9 +116,7 @@ def test_whole_flight():
             out,
             "--genesis",
             cluster.json["genesis"],
-            "--aircraft",
-            aircraft,
-            "--json",
+            *split(f"--aircraft {aircraft} --json"),
         )
         assert code == 0, (text, err)
 
@@ -203,7 +193,7 @@ def lost_in_a_landing():
             "a revoked clearance",
         )
         assert port_pad(cluster, "kansai", "A")["is"] == "unknown", cluster.log_rows("kansai")
-        free = cluster.wallet("alice", "inquire", "kansai", "--from", "now")
+        free = cluster.wallet("alice", "inquire kansai --from now")
         assert "A" not in free["free"], free
         # No other aircraft can reserve the pad meanwhile.
         word, _, _ = alice.do(
@@ -416,10 +406,7 @@ def test_goes_around():
                 "alice",
                 "go-around",
                 arrival.hex(),
-                "--port",
-                "naha",
-                "--pad",
-                "A",
+                *split("--port naha --pad A"),
                 option,
                 "26m" if option == "--for" else "+26m",
             )
@@ -475,14 +462,7 @@ def refused_for_its_destination(cluster):
     cluster.start(
         "inbound",
         BIN / "perch-wallet",
-        "fly",
-        "--json",
-        "--from",
-        "kansai",
-        "--to",
-        "haneda",
-        "--flight",
-        "2h",
+        *split("fly --json --from kansai --to haneda --flight 2h"),
         "--config",
         cluster.wallet_conf("bob"),
     )
@@ -503,7 +483,7 @@ def test_wind_and_curfew():
             *rule, "storm", "--when", "wind > 8", "--text", "Too windy"
         )
         assert code == 0 and "has not reported `wind`" in err, err
-        cluster.wallet("haneda", "set-price", "--port", "haneda", "--name", "fee", "--price", "300")
+        cluster.wallet("haneda", "set-price --port haneda --name fee --price 300")
         fault(cluster, "haneda", "A", "wind", "10m")
         cluster.set_conf("haneda", "weather-span = 2s")
         cluster.script("restart", "haneda")  # it must read the rule, not only see it
@@ -525,16 +505,14 @@ def test_wind_and_curfew():
             "Too windy",
             "",
         ), refused
-        weather = cluster.wallet("alice", "rules", "haneda")["weather"]
+        weather = cluster.wallet("alice", "rules haneda")["weather"]
         assert weather["wind"] == refused["weather"]["wind"] == 15, weather
         cluster.wait_rows("fly", not_cleared=refused["reservation"], text="haneda/storm: Too windy")
         for command in ["history"], ["clearance", "--out", out]:
             _, text, _ = run(
                 BIN / "perch-wallet",
                 *command,
-                refused["reservation"],
-                "--lang",
-                "en",
+                *split(f"{refused['reservation']} --lang en"),
                 "--config",
                 cluster.wallet_conf("alice"),
             )
@@ -548,23 +526,14 @@ def test_wind_and_curfew():
         cluster.wait_rows("haneda", event="order", order="depart")
         until(lambda: out.exists(), 10, "a clearance file")
         cluster.wallet("alice", "verify", out)
-        assert cluster.wallet("alice", "rules", "haneda")["weather"]["wind"] == 3, (
+        assert cluster.wallet("alice", "rules haneda")["weather"]["wind"] == 3, (
             "the report of the calm"
         )
         cluster.stop("fly")
         # A controller that runs learns of a new rule before its first refusal.
         wait_ready(cluster, "naha")
         cluster.wallet(
-            "naha",
-            "set-rule",
-            "--port",
-            "naha",
-            "--name",
-            "fog",
-            "--when",
-            "visibility < 500",
-            "--text",
-            "Fog",
+            "naha", "set-rule --port naha --name fog --when 'visibility < 500' --text Fog"
         )
         bob = signer.Signer(cluster, "bob")
         request_now(cluster, bob, bob.reserve("naha", "A", 1, 60, "JA09", 2))

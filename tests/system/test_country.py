@@ -19,7 +19,7 @@ def the_wallet(cluster):
     towns = [port for port in ports if port["name"].startswith("town")]
     assert len({port["latitude"] for port in towns}) == PORTS, "locations"
 
-    found = cluster.wallet("alice", "inquire", "--prefix", "town150")["ports"]
+    found = cluster.wallet("alice", "inquire --prefix town150")["ports"]
     assert [port["name"] for port in found] == [
         "town150",
         "town1500",
@@ -27,13 +27,13 @@ def the_wallet(cluster):
         "town1502",
         "town1503",
     ], found
-    assert '"town999"' in cluster.wallet("alice", "inquire", "twon999", code=1)["text"], "no hint"
+    assert '"town999"' in cluster.wallet("alice", "inquire twon999", code=1)["text"], "no hint"
 
-    cluster.wallet("alice", "reserve", "--port", "town999", "--from", "+1h")
-    proved = cluster.wallet("alice", "inquire", "town999", "--prove")
+    cluster.wallet("alice", "reserve --port town999 --from +1h")
+    proved = cluster.wallet("alice", "inquire town999 --prove")
     assert proved["proved"] and len(proved["reservations"]) == 1, proved
-    cluster.wallet("alice", "inquire", "town999", "--from", "+2h")
-    assert len(cluster.wallet_rows("alice", "history", "--port", "town999")) == 1
+    cluster.wallet("alice", "inquire town999 --from +2h")
+    assert len(cluster.wallet_rows("alice", "history --port town999")) == 1
 
 
 def the_port_service(cluster, service):
@@ -54,7 +54,7 @@ def the_port_service(cluster, service):
 def fill(cluster, port, count):
     alice, first = Signer(cluster, "alice"), now_ms() + 3600000
     cluster.wallet(
-        "authority", "set-party", "--party", cluster.public_key("alice"), "--quota", 2 * count
+        "authority", f"set-party --party {cluster.public_key('alice')} --quota", 2 * count
     )
     for at_once in range(0, count, 60):
         alice.link.ask(
@@ -83,13 +83,11 @@ def a_busy_pad_is_closed(cluster, service):
     """Each closure takes three transactions."""
     count = 600
     fill(cluster, "town7", count)
-    done = cluster.wallet(
-        "authority", "close-pad", "--port", "town7", "--pad", "A", "--from", "+30m"
-    )["receipts"][0]
+    done = cluster.wallet("authority", "close-pad --port town7 --pad A --from +30m")["receipts"][0]
     assert (done["ended"], done["left"]) == (count, 0), done
 
     def live():
-        found = cluster.wallet("alice", "inquire", "naha", "--prove")
+        found = cluster.wallet("alice", "inquire naha --prove")
         return len(found["reservations"])
 
     alice, now = Caller(service, "alice"), (time.time() - EPOCH) / 60

@@ -108,7 +108,7 @@ def test_three_neighbours():
             "everybody hears everybody",
         )
         assert cluster.cuts() == []
-        cluster.wallet("alice", "reserve", "--port", "naha", "--pad", "A", "--from", "+9h")
+        cluster.wallet("alice", "reserve --port naha --pad A --from +9h")
         cluster.wait_agreement()
 
 
@@ -119,7 +119,7 @@ def test_slow_link():
         cluster.script("delay", names[0], names[1], 60)
         code, out, err = cluster.try_script("status")
         assert code == 1 and "60 ms" in out and "30 ms" not in out and "heal" in err, out + err
-        cluster.wallet("alice", "reserve", "--port", "naha", "--pad", "A", "--from", "+9h")
+        cluster.wallet("alice", "reserve --port naha --pad A --from +9h")
 
 
 def test_wrong_words():

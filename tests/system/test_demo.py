@@ -189,13 +189,13 @@ def test_early_ctrl_c():
 def test_goes_on():
     """After `down` and `up`, the cluster has the same ledger."""
     with Cluster(nodes=3, traffic=10) as cluster:
-        made = cluster.wallet("alice", "reserve", "--port", "naha", "--pad", "A", "--from", "+5h")
+        made = cluster.wallet("alice", "reserve --port naha --pad A --from +5h")
         cluster.script("down")
         assert not processes(cluster.dir)
         assert "continue: the ledger in" in cluster.script("up"), (
             "up says that the ledger is not new"
         )
-        state = cluster.wallet("alice", "status", made["id"])
+        state = cluster.wallet("alice", f"status {made['id']}")
         assert state["height"] == made["height"], state
         cluster.wait_agreement()
 
@@ -388,7 +388,7 @@ def test_lesson():
         assert any(
             "traffic" in row and "traffic.conf" in row for row in processes(cluster.dir).values()
         ), processes(cluster.dir)
-        cluster.wallet("alice", "inquire", "naha")
+        cluster.wallet("alice", "inquire naha")
         name = lesson.do("cut", "leader", "all").split()[-1]
         assert all(name in pair for pair in cluster.cuts()), name
         lesson.fix("links are cut")

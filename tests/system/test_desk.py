@@ -41,34 +41,14 @@ def has_reservations(cluster, count):
 
 def set_policies(cluster):
     for port in "haneda", "kansai":
-        cluster.wallet(port, "set-local-time", "--port", port, "--zone", "+09:00")
-    cluster.wallet(
-        "kansai",
-        "set-hours",
-        "--port",
-        "kansai",
-        "--pad",
-        "C",
-        "--open",
-        "07:00-21:00",
-        "--text",
-        HOSTILE,
-    )
+        cluster.wallet(port, f"set-local-time --port {port} --zone +09:00")
+    cluster.wallet("kansai", "set-hours --port kansai --pad C --open 07:00-21:00 --text", HOSTILE)
     set_price(cluster, 500)
 
 
 def set_price(cluster, price):
     cluster.wallet(
-        "kansai",
-        "set-price",
-        "--port",
-        "kansai",
-        "--name",
-        "base",
-        "--currency",
-        "JPY",
-        "--price",
-        str(price),
+        "kansai", "set-price --port kansai --name base --currency JPY --price", str(price)
     )
 
 
@@ -185,16 +165,7 @@ def the_next_free_time_is_one_click(cluster, desk):
     wish(desk, "10:00")
     desk.sees("#offer .sentences", "10:02–10:07")
     cluster.wallet(
-        "bob",
-        "reserve",
-        "--port",
-        "kansai",
-        "--pad",
-        "C",
-        "--from",
-        TOMORROW + "T10:00:00+09:00",
-        "--for",
-        "30m",
+        "bob", "reserve --port kansai --pad C --from", TOMORROW + "T10:00:00+09:00", "--for", "30m"
     )
     desk.sees("#obstacle", "bob has kansai, pad C")
     desk.sees("#offer .sentences", "10:02–10:07")  # it has not moved by itself
@@ -255,7 +226,7 @@ def a_new_key_waits_for_the_authority(cluster, desk, is_accessible):
     desk.check_looks(is_accessible, "keys")
     key = desk.read("[data-key]:has(.badge.warn) code")[0]
     row = f'[data-key="{key}"]'
-    cluster.wallet("authority", "register", "operator", "--name", "carol", "--party", key)
+    cluster.wallet("authority", f"register operator --name carol --party {key}")
     desk.sees(row, "carol")
     desk.press(row + " .forget")
     desk.sees(row, "cannot be recovered")

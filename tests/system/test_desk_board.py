@@ -204,7 +204,7 @@ def a_closure_is_mended(cluster, board, rows, is_accessible):
     """The stop of JA5 at naha is lost, and its next one only begins later."""
     landing = rows[-3]
     times = "--from", iso(landing["start"]), "--until", iso(landing["start"] + 10 * MINUTE)
-    cluster.wallet("naha", "close-pad", "--port", "naha", "--pad", "A", *times, "--reason", "Crane")
+    cluster.wallet("naha", "close-pad --port naha --pad A", *times, "--reason", "Crane")
     board.sees("#lost", "Crane")
     board.sees("#alerts [data-risk=elsewhere]", "The aircraft lands at kansai")
     board.has(bar(rows[-2]) + ".bad")
@@ -219,9 +219,7 @@ def a_closure_is_mended(cluster, board, rows, is_accessible):
 
 
 def a_route_is_repeated(cluster, board, rows):
-    cluster.wallet(
-        "authority", "set-party", "--party", cluster.public_key("alice"), "--quota", "100"
-    )
+    cluster.wallet("authority", f"set-party --party {cluster.public_key('alice')} --quota 100")
     board.rows()
     board.actions = 0
     board.press(bar(rows[0]))
@@ -232,9 +230,7 @@ def a_route_is_repeated(cluster, board, rows):
     days = [time.gmtime(NINE / 1000 + 86400 * i) for i in range(1, 29)]
     days = [at for at in days if at.tm_wday < 5 and time.strftime("%F", at) <= last]
     board.offers(f"a quota of {81 + 2 * len(days)} pad-hours, and alice has 100", "authority")
-    cluster.wallet(
-        "authority", "set-party", "--party", cluster.public_key("alice"), "--quota", "1000"
-    )
+    cluster.wallet("authority", f"set-party --party {cluster.public_key('alice')} --quota 1000")
     board.rows()
     board.press("[name=plan]")
     booked = board.sign(f"New flights: {len(days)}.")
@@ -245,7 +241,7 @@ def a_route_is_repeated(cluster, board, rows):
 
 def a_return_starts_where_the_aircraft_is(cluster, board, rows):
     """Its port only holds a slot, and the aircraft has become slow."""
-    cluster.wallet("authority", "set-port", "--name", "naha", "--hold", "10m")
+    cluster.wallet("authority", "set-port --name naha --hold 10m")
     board.enter("[name=day]", DAY)
     board.press("[name=register]")
     board.enter("[name=speed-JA5]", "30")
@@ -399,7 +395,7 @@ def take_off_for_two_legs(cluster, board):
     alice, haneda = Signer(cluster, "alice"), Signer(cluster, "haneda")
     set_price(cluster, "100 + 10 * length")
     set_price(cluster, "150 * length", "naha")
-    cluster.wallet("naha", "set-notice", "--port", "naha", "--notice", "7d")
+    cluster.wallet("naha", "set-notice --port naha --notice 7d")
     now = now_ms() // MINUTE * MINUTE
 
     def reserve(port, pad, start, end, movement, **fields):
@@ -480,7 +476,7 @@ def a_colleagues_delay_is_not_doubled(cluster, board, rows):
     board.offers("Moved flights: 1.")
     for row in rows[2], rows[1]:
         words = "--from", iso(row["start"] + 5 * MINUTE), "--for", "2m", "--max-price", "9000"
-        cluster.wallet("alice", "amend", row["reservation"], *words)
+        cluster.wallet("alice", f"amend {row['reservation']}", *words)
     board.rows()
     board.press("#side .outdated button")
     board.offers("This flight was moved to")

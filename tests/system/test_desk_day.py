@@ -103,14 +103,14 @@ def test_a_delayed_day_is_flown(tmp_path, monkeypatch):
         del os.environ["LD_PRELOAD"]
         wait_ready(cluster)
         for port in "haneda", "kansai", "naha":
-            cluster.wallet("authority", "set-port", "--name", port, "--duration", "2m")
+            cluster.wallet("authority", "set-port --name", port, "--duration", "2m")
         rows = book_and_delay(cluster, tmp_path / "day.csv")
         fly(cluster, clock, rows)
 
         os.environ["LD_PRELOAD"] = str(SHIFT)
         for row in rows:
             history = [
-                one["to"] for one in cluster.wallet_rows("alice", "history", row["reservation"])
+                one["to"] for one in cluster.wallet_rows("alice", f"history {row['reservation']}")
             ]
             stay = ["occupied"] * (row["movement"] == "arrival")
             assert list(dict.fromkeys(history)) == ["confirmed", "cleared", *stay, "released"], row

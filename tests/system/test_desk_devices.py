@@ -223,7 +223,7 @@ def the_key_is_replaced_in_the_air(cluster, office, phone, landing):
     old, new = cluster.public_key("alice"), cluster.new_wallet("safe")
     with unnoticed(phone):
         row = phone.ask(landing)
-        cluster.wallet("authority", "replace-key", "--party", old, "--by", new)
+        cluster.wallet("authority", f"replace-key --party {old} --by", new)
         assert phone.clear(row)["wallet"] == new
         phone.shows("cleared", "Cleared to land")
         report(phone, "op_landed", row)
@@ -284,7 +284,7 @@ def test_desk_devices():
         an_old_form_undoes_nothing(office, ben, aikos)
         views_follow_the_role(office, aiko, aikos)
 
-        cluster.wallet("authority", "set-port", "--name", "haneda", "--no-show", "20m")
+        cluster.wallet("authority", "set-port --name haneda --no-show 20m")
         cluster.add_device("alice", "tablet", "book")
         tablet = Signer(cluster, "tablet")
         own, others = book(tablet, "JA01", "A"), book(tablet, "JA02", "B")

@@ -59,9 +59,7 @@ def booked(cluster, hour):
     )
 
     def present():
-        found = cluster.wallet(
-            "bob", "inquire", "haneda", "--from", f"{DAY}T{hour}:00:00Z", "--for", "59m"
-        )
+        found = cluster.wallet("bob", f"inquire haneda --from {DAY}T{hour}:00:00Z --for 59m")
         return found["as_of"]["height"] >= final and found
 
     names = {cluster.public_key(name): name for name in ("alice", "bob")}
@@ -216,9 +214,7 @@ def final_needs_a_proof(cluster, relay, desk):
         return [[*rest, bytes([last[0] ^ 1]) + last[1:]] for *rest, last in signatures]
 
     # The named block is final, but has another transaction.
-    other = cluster.wallet(
-        "bob", "reserve", "--port", "naha", "--pad", "A", "--from", "+9h", "--for", "5m"
-    )["height"]
+    other = cluster.wallet("bob", "reserve --port naha --pad A --from +9h --for 5m")["height"]
     final = json.dumps({"status": "final", "height": other}).encode()
     doubts(cluster, relay, desk, "no valid proof", transactions=lambda *_: (200, final))
     for change in (spoil, lambda signatures: signatures[:1], lambda signatures: 3 * signatures[:1]):
@@ -293,7 +289,7 @@ def a_reset_needs_the_users_word(cluster, desk):
     until(
         lambda: (
             cluster.try_wallet(
-                "authority", "reset-nodes", "--name", stays, "--yes", "--timeout", "60s"
+                "authority", "reset-nodes --name", stays, "--yes", "--timeout", "60s"
             )[0]
             == 0
         ),
@@ -324,16 +320,7 @@ def a_reset_needs_the_users_word(cluster, desk):
 def test_desk_faults():
     with Cluster(nodes=3, web=True) as cluster, Relay(cluster) as relay, browser() as driver:
         cluster.wallet(
-            "haneda",
-            "set-price",
-            "--port",
-            "haneda",
-            "--name",
-            "base",
-            "--currency",
-            "JPY",
-            "--price",
-            str(PRICE),
+            "haneda", "set-price --port haneda --name base --currency JPY --price", str(PRICE)
         )
         desk = Desk(driver, cluster, "alice", at=relay.desk)
         for case in (

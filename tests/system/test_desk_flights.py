@@ -15,6 +15,7 @@ import signal
 import time
 import urllib.parse
 from pathlib import Path
+from shlex import split
 
 from browser import axe, browser
 from cluster import BIN, Cluster, npm, run, until
@@ -85,25 +86,8 @@ def book(cluster, start, arrive, aircraft, pad="A"):
     """Return the exit code, and the ids of a flight's halves."""
     code, answer = cluster.try_json(
         "alice",
-        "pair",
-        "--port",
-        "haneda",
-        "--pad",
-        pad,
-        "--from",
-        start,
-        "--to-port",
-        "kansai",
-        "--to-pad",
-        "A",
-        "--arrive",
-        arrive,
-        "--aircraft",
-        aircraft,
-        "--for",
-        "20m",
-        "--max-price",
-        "5000JPY",
+        f"pair --port haneda --pad {pad} --from {start} --to-port kansai --to-pad A "
+        f"--arrive {arrive} --aircraft {aircraft} --for 20m --max-price 5000JPY",
     )
     return code, [op.get("reservation") for op in answer["receipts"]]
 
@@ -113,18 +97,7 @@ def at(time_text, day=DAY):
 
 
 def set_price(cluster, price):
-    cluster.wallet(
-        "kansai",
-        "set-price",
-        "--port",
-        "kansai",
-        "--name",
-        "base",
-        "--currency",
-        "JPY",
-        "--price",
-        price,
-    )
+    cluster.wallet("kansai", "set-price --port kansai --name base --currency JPY --price", price)
 
 
 # ---- My flights ----
@@ -137,9 +110,7 @@ def a_flight_is_moved(cluster, tab):
     _, (first, landing) = book(cluster, at("10:00"), at("10:30"), "JA01")
     tab.sees(".flight[data-state=confirmed]", "10:30–10:50 (UTC+9)200 JPY")
 
-    cluster.wallet(
-        "bob", "reserve", "--port", "haneda", "--pad", "A", "--from", at("12:00"), "--for", "1h"
-    )
+    cluster.wallet("bob", f"reserve --port haneda --pad A --from {at('12:00')} --for 1h")
     tab.press("[name=move]")
     tab.sees(".change [name=pad0]", "B")
     tab.enter(".change [name=time]", "12:30")
@@ -223,10 +194,10 @@ def only_a_block_says_reserved(tab, first, landing):
 
 
 def a_held_slot_is_confirmed(cluster, tab):
-    cluster.wallet("authority", "set-port", "--name", "naha", "--hold", "10m")
-    made = cluster.wallet("alice", "reserve", "--port", "naha", "--pad", "A", "--from", at("10:00"))
+    cluster.wallet("authority", "set-port --name naha --hold 10m")
+    made = cluster.wallet("alice", f"reserve --port naha --pad A --from {at('10:00')}")
     tab.choose(made["receipts"][0]["reservation"])
-    cluster.wallet("authority", "set-port", "--name", "naha", "--hold", "0s")
+    cluster.wallet("authority", "set-port --name naha --hold 0s")
     tab.press("[data-state=held] [name=confirm]")
     tab.press(".change .sign")
     tab.sees(".flight[data-state=confirmed]", "naha, pad A")
@@ -250,16 +221,7 @@ def the_form_moves_nothing_by_itself(cluster, tab):
 
     # So is the next free one.
     cluster.wallet(
-        "bob",
-        "reserve",
-        "--port",
-        "naha",
-        "--pad",
-        "A",
-        "--from",
-        DAY + "T10:20:00+10:00",
-        "--for",
-        "20m",
+        "bob", "reserve --port naha --pad A --from", DAY + "T10:20:00+10:00", "--for", "20m"
     )
     tab.enter(".change [name=time]", "10:20")
     tab.sees(".change .free", "09:40–09:45 (UTC+9)")
@@ -274,7 +236,7 @@ def the_fee_is_shown_and_paid(cluster, tab):
     tab.sees(".change .fee", "is free")
     tab.press("[name=cancel]")
 
-    cluster.wallet("kansai", "set-notice", "--port", "kansai", "--notice", "7d")
+    cluster.wallet("kansai", "set-notice --port kansai --notice 7d")
     _, (first, _) = book(cluster, at("10:00"), at("10:30"), "JA02")
     flight = f'[data-flight="{first}"]'
     tab.choose(first)
@@ -316,9 +278,7 @@ def setbacks_are_told(cluster, tab):
     ]
     tab.choose(ids[1])
     tab.go("book")
-    cluster.wallet(
-        "bob", "reserve", "--port", "haneda", "--pad", "A", "--from", at("16:00"), "--tier", "3"
-    )
+    cluster.wallet("bob", f"reserve --port haneda --pad A --from {at('16:00')} --tier 3")
     tab.sees("#notices .bad", "16:00 (UTC+9): Displaced")
     sounds(tab, SETBACK)
 
@@ -326,16 +286,7 @@ def setbacks_are_told(cluster, tab):
     tab.driver.get("about:blank")
     cluster.wallet(
         "haneda",
-        "close-pad",
-        "--port",
-        "haneda",
-        "--pad",
-        "A",
-        "--from",
-        at("17:30"),
-        "--until",
-        at("19:00"),
-        "--reason",
+        f"close-pad --port haneda --pad A --from {at('17:30')} --until {at('19:00')} --reason",
         HOSTILE,
     )
     tab.driver.get(page)
@@ -439,14 +390,7 @@ def the_wallet_accepts_all_three_forms(cluster, tab):
             "--json",
             "--genesis",
             cluster.json["genesis"],
-            "--port",
-            "haneda",
-            "--pad",
-            "B",
-            "--aircraft",
-            "JA07",
-            "--movement",
-            "departure",
+            *split("--port haneda --pad B --aircraft JA07 --movement departure"),
         )
         assert json.loads(out)["code"] == "valid", out + err
 
@@ -813,9 +757,9 @@ def a_late_answer_stays_with_its_flight(tab, landing):
 def test_desk_flights():
     with axe() as is_accessible, Cluster(nodes=3, web=True) as cluster, browser() as driver:
         for port in "haneda", "kansai", "naha":
-            cluster.wallet(port, "set-local-time", "--port", port, "--zone", "+09:00")
-            cluster.wallet("authority", "set-port", "--name", port, "--no-show", "20m")
-            cluster.wallet(port, "describe-port", "--port", port, "--telephone", "+81 3 0000 0001")
+            cluster.wallet(port, f"set-local-time --port {port} --zone +09:00")
+            cluster.wallet("authority", "set-port --name", port, "--no-show", "20m")
+            cluster.wallet(port, f"describe-port --port {port} --telephone '+81 3 0000 0001'")
         set_price(cluster, "10 * length")
         npm(cluster.base, ["jsqr"])
         desk = urllib.parse.urlsplit(desk_address(cluster))

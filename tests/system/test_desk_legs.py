@@ -101,7 +101,7 @@ def the_hold_follows_its_leg(cluster, desk):
 
 
 def a_taken_stop_gets_another_pad(cluster, desk):
-    cluster.wallet("bob", "reserve", "--port", "kansai", "--pad", "A", "--from", at("10:40"))
+    cluster.wallet("bob", f"reserve --port kansai --pad A --from {at('10:40')}")
     for clock in "10:40", "11:00":
         wish(desk, "JA1", "kansai", "naha", clock)
         shows(desk, "#obstacle", "bob has", "cannot be held")
@@ -126,7 +126,7 @@ def another_place_needs_the_word(cluster, desk):
 
 def own_time_is_kept(cluster, desk):
     _, landing = book(cluster, "JA2", "haneda/A 06:00 kansai/B 06:15")
-    cluster.wallet("alice", "amend", landing, "--for", "20m")
+    cluster.wallet("alice", f"amend {landing} --for 20m")
     wish(desk, "JA2", "kansai", "naha", "07:00")
     sign(desk, "Turnaround at kansai, pad B")
     desk.go("flights")
@@ -138,25 +138,16 @@ def own_time_is_kept(cluster, desk):
 
 def an_unused_hold_is_shown(cluster, desk):
     book(cluster, "JA2", "kansai/B 07:00 naha 07:15")
-    landing = cluster.wallet("alice", "inquire", "kansai", "--from", at("06:15"))["reservations"][
-        0
-    ]["reservation"]
-    cluster.wallet("alice", "amend", landing, "--for", "44m")
+    landing = cluster.wallet("alice", f"inquire kansai --from {at('06:15')}")["reservations"][0][
+        "reservation"
+    ]
+    cluster.wallet("alice", f"amend {landing} --for 44m")
     desk.press('[data-time="06:00"]')
     shows(desk, ".flight", "06:59")
     assert not desk.read("[data-risk=idle-hold]")
 
     cluster.wallet(
-        "naha",
-        "close-pad",
-        "--port",
-        "naha",
-        "--pad",
-        "A",
-        "--from",
-        at("07:00"),
-        "--until",
-        at("08:00"),
+        "naha", f"close-pad --port naha --pad A --from {at('07:00')} --until {at('08:00')}"
     )
     desk.has("[data-risk=idle-hold]")
     change(desk, 0, "shorten")

@@ -199,15 +199,7 @@ def test_preview_is_what_the_ledger_does(cluster, web, desk, is_accessible):
     )
     cluster.wallet(
         "haneda",
-        "set-price",
-        "--port",
-        "haneda",
-        "--name",
-        "night",
-        "--currency",
-        "JPY",
-        "--price",
-        "500 * (start < 06:00)",
+        "set-price --port haneda --name night --currency JPY --price '500 * (start < 06:00)'",
     )
     desk.become("haneda")
     desk.press("[data-choice=policy]")
@@ -278,10 +270,7 @@ def test_a_day_names_each_offset(cluster, web, desk):
 def test_wallet_and_desk_share_hours(cluster, web, desk, is_accessible):
     cluster.wallet(
         "haneda",
-        "set-hours",
-        "--port",
-        "haneda",
-        "--text",
+        "set-hours --port haneda --text",
         MARKUP,
         "--open",
         "mon-fri 8:30-12:00 13:00-18:00; wed 8:30-12:00",
@@ -514,16 +503,7 @@ def test_half_a_closure_is_not_closed(cluster, web, desk):
 
 def test_lies_are_neither_signed_unseen_nor_repeated(cluster, web, desk):
     cluster.wallet(
-        "kansai",
-        "set-price",
-        "--port",
-        "kansai",
-        "--name",
-        "base",
-        "--currency",
-        "JPY",
-        "--price",
-        "500 + 20 * length",
+        "kansai", "set-price --port kansai --name base --currency JPY --price '500 + 20 * length'"
     )
     desk.run(LIES)
     desk.press("[data-pad=C] [data-task=close]")
@@ -560,18 +540,7 @@ def test_lies_are_neither_signed_unseen_nor_repeated(cluster, web, desk):
 
 
 def test_a_plan_without_a_currency_is_edited(cluster, web, desk):
-    cluster.wallet(
-        "naha",
-        "set-price",
-        "--port",
-        "naha",
-        "--name",
-        "base",
-        "--price",
-        "300",
-        "--from",
-        date_of(1),
-    )
+    cluster.wallet("naha", f"set-price --port naha --name base --price 300 --from {date_of(1)}")
     desk.become("naha")
     desk.go("port?tab=policy")
     draft(desk, "price", "edit")
@@ -601,12 +570,10 @@ def test_a_colleagues_change_stays(cluster, web, desk):
     """First the page sees the change. Then its list is old, and the click finds it."""
 
     def set_price(price):
-        cluster.wallet("naha", "set-price", "--port", "naha", "--name", "extra", "--price", price)
+        cluster.wallet("naha", "set-price --port naha --name extra --price", price)
 
     def close(*more):
-        cluster.wallet(
-            "naha", "close-pad", "--port", "naha", "--pad", "A", "--reason", "ice", *more
-        )
+        cluster.wallet("naha", "close-pad --port naha --pad A --reason ice", *more)
 
     def pad():
         return web.ask("GET", "/api/v1/ports?prefix=naha")[1]["ports"][0]["pads"][0]
@@ -729,17 +696,17 @@ def test_the_wallet_gives_names_and_numbers(cluster, web):
     both = ("--display-name", "慈恵ヘリポート", "--telephone", "（０３）００００ー０００１")
     cluster.wallet("authority", *port, "Bergan-Naha", *both)
     assert profile_of(cluster, "Bergan-Naha") == ("慈恵ヘリポート", "03 0000-0001")
-    cluster.wallet("mercy", "describe-port", "--port", "Bergan-Naha", "--telephone", "")
+    cluster.wallet("mercy", "describe-port --port Bergan-Naha --telephone ''")
     assert profile_of(cluster, "Bergan-Naha") == ("慈恵ヘリポート", None)
-    cluster.wallet("naha", "describe-port", "--port", "naha", "--telephone", "+81 (0)98-000-0002")
-    cluster.wallet("authority", "describe-port", "--port", "naha", "--display-name", HEBREW)
+    cluster.wallet("naha", "describe-port --port naha --telephone '+81 (0)98-000-0002'")
+    cluster.wallet("authority", "describe-port --port naha --display-name", HEBREW)
     listed = {row["name"]: row for row in cluster.wallet("alice", "inquire")["ports"]}
     assert (listed["naha"]["display_name"], listed["naha"]["telephone"]) == (HEBREW, NAHA_NUMBER)
 
     carol = cluster.new_wallet("carol")
-    cluster.wallet("authority", "register", "operator", "--name", "carol", "--party", carol, *both)
-    last = cluster.wallet("carol", "describe-party", "--display-name", "Carol Air")
-    row = cluster.wallet("alice", "inquire", "--party", carol)
+    cluster.wallet("authority", f"register operator --name carol --party {carol}", *both)
+    last = cluster.wallet("carol", "describe-party --display-name 'Carol Air'")
+    row = cluster.wallet("alice", f"inquire --party {carol}")
     assert (row["display_name"], row["telephone"]) == ("Carol Air", "03 0000-0001")
 
     answer = get(web, "profiles?port=naha,kansai,none&operator=bob,carol,naha", after=last)
@@ -759,7 +726,7 @@ def test_the_wallet_gives_names_and_numbers(cluster, web):
 
 def test_a_form_keeps_a_colleagues_name(cluster, web, desk):
     def describe(*words):
-        cluster.wallet("authority", "describe-port", "--port", "kansai", *words)
+        cluster.wallet("authority", "describe-port --port kansai", *words)
 
     name, number = "#profile [name=display_name]", "#profile [name=telephone]"
     desk.become("kansai")
@@ -789,7 +756,7 @@ def test_a_form_keeps_a_colleagues_name(cluster, web, desk):
 
 def test_a_pilot_without_a_connection_can_call(cluster, web, desk):
     slot = ("--port", "Bergan-Naha", "--pad", "A", "--from", "+3h", "--for", "5m")
-    cluster.wallet("mercy", "describe-port", "--port", "Bergan-Naha", "--telephone", "03-0000-0003")
+    cluster.wallet("mercy", "describe-port --port Bergan-Naha --telephone 03-0000-0003")
     row = cluster.wallet("bob", "reserve", *slot, "--aircraft", "JU0000000077")
     desk.become("bob")
     desk.go("devices")

@@ -8,7 +8,7 @@ from signer import Signer, now_ms
 
 def test_a_refusal_names_the_aircraft_in_both_languages():
     with Cluster(nodes=1, web=True) as cluster, browser() as driver:
-        cluster.wallet("bob", "register-aircraft", "JA77")
+        cluster.wallet("bob", "register-aircraft JA77")
         desk = Desk(driver, cluster, "alice")
         desk.has("#offer .sign")
 

@@ -102,7 +102,7 @@ def the_ledger_is_upgraded(tab):
         height = tab.get("status")["height"]
         return (
             tab.cluster.try_wallet(
-                "authority", "upgrade", "--protocol-version", "2", "--height", str(height + 2)
+                "authority", f"upgrade --protocol-version 2 --height {height + 2}"
             )[0]
             == 0
         )
@@ -261,7 +261,7 @@ def test_desk_start():
         version_1_cancels_or_declares(tab.front())
         the_ledger_is_upgraded(tab)
 
-        cluster.wallet("authority", "set-port", "--name", "haneda", "--no-show", "20m")
+        cluster.wallet("authority", "set-port --name haneda --no-show 20m")
         first, landing = flight(tab, "JA03", "haneda/A", "naha/A")
         a_colleagues_request_is_seen_and_stopped(tab, port, first)
         an_abort_overtakes_a_lost_request(tab, first)

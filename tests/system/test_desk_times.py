@@ -64,7 +64,7 @@ def click(desk):
 def wallet(cluster, turn):
     """The whole command, for one reservation."""
     begun = time.monotonic()
-    cluster.wallet("bob", "reserve", "--port", "naha", "--pad", "A", "--from", f"+{1 + turn}h")
+    cluster.wallet("bob", f"reserve --port naha --pad A --from +{1 + turn}h")
     return 1000 * (time.monotonic() - begun)
 
 

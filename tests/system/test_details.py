@@ -81,9 +81,7 @@ def check_shown_text(cluster, reservation, opened):
     def check(text, salt, code):
         row = cluster.wallet(
             "bob",
-            "details",
-            reservation,
-            "--text",
+            f"details {reservation} --text",
             text,
             "--salt",
             salt,
@@ -95,7 +93,7 @@ def check_shown_text(cluster, reservation, opened):
     check(TEXT + "2", opened["salt"], "others")
     check(TEXT, "00" * 16, "others")
     check("x" * 200, opened["salt"], "others")
-    code, _, err = cluster.try_wallet("bob", "details", reservation, "--text", TEXT)
+    code, _, err = cluster.try_wallet("bob", f"details {reservation} --text", TEXT)
     assert code == 2 and "--salt" in err, err
 
 
@@ -121,13 +119,13 @@ def test_few_readers(cluster):
     )
     assert code == 2, "four readers"
     for name in readers:
-        opened = cluster.wallet(name, "details", reservation)
+        opened = cluster.wallet(name, f"details {reservation}")
         assert opened["code"] == "opened" and opened["details"] == TEXT, opened
     for name in ("bob", "naha"):
-        answer = cluster.wallet(name, "details", reservation, code=1)
+        answer = cluster.wallet(name, f"details {reservation}", code=1)
         assert answer["code"] == "sealed" and "details" not in answer, answer
     # Other clients see the commitment and the window, but no name.
-    seen = cluster.wallet("bob", "inquire", "haneda")["reservations"][0]
+    seen = cluster.wallet("bob", "inquire haneda")["reservations"][0]
     assert (
         seen["commitment"] == opened["commitment"]
         and seen["aircraft"] == ""
@@ -151,9 +149,9 @@ def test_few_readers(cluster):
     for ask in (
         ("0" * 32,),
         (
-            cluster.wallet("bob", "reserve", "--port", "kansai", "--pad", "A", "--from", "+10m")[
-                "receipts"
-            ][0]["reservation"],
+            cluster.wallet("bob", "reserve --port kansai --pad A --from +10m")["receipts"][0][
+                "reservation"
+            ],
         ),
     ):
         answer = cluster.wallet("alice", "details", *ask, code=1)

@@ -98,9 +98,7 @@ def test_one_after_another():
 
 
 def reserve(cluster, hours):
-    return cluster.wallet(
-        "alice", "reserve", "--port", "naha", "--pad", "A", "--from", f"+{hours}h"
-    )["height"]
+    return cluster.wallet("alice", f"reserve --port naha --pad A --from +{hours}h")["height"]
 
 
 def test_first_one_dies():
@@ -148,8 +146,7 @@ def test_all_but_one_are_new():
             until(lambda: node.has(height), 20, "a new voter follows")
         cluster.wallet(
             "authority",
-            "set-node",
-            "--name",
+            "set-node --name",
             gone,
             "--node-key",
             cluster.public_key(gone),
@@ -165,10 +162,7 @@ def test_all_but_one_are_new():
         last = Joiner(cluster, "last", "discover = genesis peers", ports=ports + 6, files=[""])
         cluster.wallet(
             "authority",
-            "set-node",
-            "--name",
-            "last",
-            "--node-key",
+            "set-node --name last --node-key",
             last.key,
             "--role",
             "learner",

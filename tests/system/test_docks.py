@@ -12,6 +12,7 @@ import signal
 import socket
 import subprocess
 import time
+from shlex import split
 
 import paho.mqtt.client
 import paho.mqtt.publish
@@ -72,7 +73,7 @@ def fault(cluster, device, name, how_long="10m"):
 
 
 def fly(cluster, start, end, aircraft):
-    return cluster.lines("alice", "fly", "--from", start, "--to", end, "--aircraft", aircraft)
+    return cluster.lines("alice", f"fly --from {start} --to {end} --aircraft {aircraft}")
 
 
 def outcome(flight, seconds):
@@ -103,19 +104,9 @@ def test_paired_by_clearance():
     def reserve(port, movement, start):
         return cluster.wallet_rows(
             "alice",
-            "reserve",
-            "--port",
-            port,
-            "--pad",
-            "A",
-            "--movement",
+            f"reserve --port {port} --pad A --movement",
             movement,
-            "--aircraft",
-            "JA06",
-            "--from",
-            start,
-            "--for",
-            "2m",
+            *split(f"--aircraft JA06 --from {start} --for 2m"),
         )[-1]["receipts"][0]["reservation"]
 
     with start_cluster() as cluster:
@@ -155,7 +146,7 @@ def refusals(cluster):
     assert "naha A  (unusable: the dock's emergency stop is pressed)" in unusable(cluster), (
         unusable(cluster)
     )
-    cluster.wallet("bob", "reserve", "--port", "naha", "--from", "+2h")
+    cluster.wallet("bob", "reserve --port naha --from +2h")
     fault(cluster, "naha-A", "stop", "0")
 
 
@@ -164,7 +155,7 @@ def unseen_landing(cluster):
     is the aircraft."""
 
     def transitions():
-        return [row for row in cluster.wallet_rows("alice", "history", landing) if "to" in row]
+        return [row for row in cluster.wallet_rows("alice", f"history {landing}") if "to" in row]
 
     def is_occupied():
         paho.mqtt.publish.single(
@@ -185,21 +176,9 @@ def unseen_landing(cluster):
     fault(cluster, "kansai-C", "outside")
     landing = cluster.wallet_rows(
         "alice",
-        "reserve",
-        "--port",
-        "kansai",
-        "--pad",
-        "C",
-        "--movement",
-        "arrival",
-        "--aircraft",
-        "JA05",
-        "--from",
-        "+2s",
-        "--for",
-        "2m",
+        "reserve --port kansai --pad C --movement arrival --aircraft JA05 --from +2s --for 2m",
     )[-1]["receipts"][0]["reservation"]
-    cluster.wallet("alice", "request-clearance", landing)
+    cluster.wallet("alice", f"request-clearance {landing}")
     cluster.wait_rows("kansai", event="order", order="land", aircraft="JA05")
     fault(cluster, "kansai-C", "silence")
     wait_pad(cluster, "kansai", "C", **{"is": "unknown"})
@@ -231,7 +210,7 @@ def unseen_landing(cluster):
 def nothing_ended(cluster):
     """No refusal and no outage of the broker has ended a reservation."""
     for port in PADS:
-        states = [row.get("to") for row in cluster.wallet_rows("alice", "history", "--port", port)]
+        states = [row.get("to") for row in cluster.wallet_rows("alice", f"history --port {port}")]
         assert "confirmed" in states and not {"revoked", "no_show"} & set(states), (port, states)
 
 
@@ -289,14 +268,7 @@ def secure_broker(cluster):
     (cluster.dir / "password").write_text("right\n")
     for command in [["mosquitto_passwd", "-c", "-b", "users", "naha", "right"]] + [
         [
-            "openssl",
-            "req",
-            "-x509",
-            "-newkey",
-            "ed25519",
-            "-nodes",
-            "-subj",
-            "/CN=localhost",
+            *split("openssl req -x509 -newkey ed25519 -nodes -subj /CN=localhost"),
             "-keyout",
             name + ".key",
             "-out",
@@ -356,18 +328,10 @@ def start_strict_broker(cluster, port):
     for user in "haneda", "airway", DEVICE, "neighbour":
         assert (
             run(
-                "openssl",
-                "req",
-                "-x509",
-                "-newkey",
-                "ed25519",
-                "-nodes",
+                *split("openssl req -x509 -newkey ed25519 -nodes"),
                 "-subj",
                 "/CN=" + user,
-                "-CA",
-                "own.pem",
-                "-CAkey",
-                "own.key",
+                *split("-CA own.pem -CAkey own.key"),
                 "-keyout",
                 user + ".key",
                 "-out",

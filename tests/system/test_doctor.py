@@ -119,7 +119,7 @@ def test_large_packets():
             r"peer = .*:(\d+)", (cluster.dir / "genesis.zpl").read_text(encoding="utf-8")
         )
         run("nft", f"add rule ip t c tcp dport {{ {', '.join(ports)} }} ip length > 700 drop")
-        cluster.try_wallet("alice", "reserve", "--port", "haneda", "--timeout", "1s")
+        cluster.try_wallet("alice", "reserve --port haneda --timeout 1s")
         until(
             lambda: "packets of 1280 bytes vanish" in cluster.try_script("status")[2],
             20,

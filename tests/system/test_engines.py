@@ -108,7 +108,7 @@ def test_a_new_node_joins():
         until(lambda: new.has(height), 20, "the learner has the ledger")
         height = new.change("voter")["height"]
         until(lambda: new.has(height), 20, "the voter follows")
-        cluster.wallet("authority", "set-engine", "etcd")
+        cluster.wallet("authority", "set-engine etcd")
         last = cluster.chains(cluster.json["nodes"][0]["name"])[0]["height"] + 10
         until(lambda: new.has(last + RATE), 20, "the planned height is over")
         assert engines(cluster) == {"bft"}, f"a node cannot follow: {engines(cluster)}"

@@ -15,6 +15,7 @@ import tempfile
 import threading
 import urllib.request
 from pathlib import Path
+from shlex import split
 
 from cluster import BIN, SCRIPT, Cluster, processes, reserve_ports, run, until, wrap_programs
 
@@ -120,11 +121,7 @@ def test_settings():
                 [script, cause, "sed -i"],
                 [
                     BIN / "perch-controller",
-                    "--port",
-                    "naha",
-                    "--try",
-                    "--driver",
-                    "program",
+                    *split("--port naha --try --driver program"),
                     "--program",
                     script,
                     "--pads",
@@ -191,9 +188,7 @@ def test_files_and_ports():
     repairs a damaged block, and an empty disk."""
     with Cluster(nodes=3) as cluster:
         for hour in range(1, 7):
-            cluster.wallet(
-                "alice", "reserve", "--port", "naha", "--pad", "A", "--from", f"+{hour}h"
-            )
+            cluster.wallet("alice", f"reserve --port naha --pad A --from +{hour}h")
         cluster.wait_agreement()
         name = next(n["name"] for n in cluster.json["nodes"] if n["name"] != cluster.leader())
         node = [NODE, "--config", cluster.conf(name)]
@@ -318,7 +313,7 @@ def test_wallets():
             reserve + ["--from", "2020-01-01T00:00:00Z"],
             {"LC_ALL": "ja_JP.UTF-8"},
         )
-        made = cluster.wallet("alice", "reserve", "--port", "kansai", "--pad", "A")
+        made = cluster.wallet("alice", "reserve --port kansai --pad A")
         check(
             1,
             ["not_owner"],
@@ -341,9 +336,7 @@ def test_wallets():
             [WALLET, "fly", *alice, "--from", "haneda", "--to", "kansai", "--timeout", "8s"],
         )
         cluster.script("stop", "all")
-        row = cluster.wallet(
-            "alice", "reserve", "--port", "naha", "--pad", "A", "--timeout", "3s", code=3
-        )
+        row = cluster.wallet("alice", "reserve --port naha --pad A --timeout 3s", code=3)
         assert (
             row["code"] == "unreachable"
             and len(row["id"]) == 32
@@ -362,17 +355,7 @@ def test_ordered_only():
         def is_ordered():
             """On a busy machine, the miner may get no time for a block."""
             row = cluster.wallet(
-                "alice",
-                "reserve",
-                "--port",
-                "naha",
-                "--pad",
-                "A",
-                "--from",
-                f"+{next(hours)}h",
-                "--timeout",
-                "8s",
-                code=3,
+                "alice", f"reserve --port naha --pad A --from +{next(hours)}h --timeout 8s", code=3
             )
             assert (row["result"], row["code"]) == ("unknown", "timeout"), row
             return row["status"] == "ordered"
@@ -386,7 +369,7 @@ def test_late_evaluator():
     with Cluster(nodes=3) as cluster:
         pid = cluster.pid("evaluator")
         os.kill(pid, signal.SIGSTOP)
-        made = cluster.wallet("alice", "reserve", "--port", "naha", "--pad", "A")
+        made = cluster.wallet("alice", "reserve --port naha --pad A")
         threading.Timer(2.5, os.kill, (pid, signal.SIGCONT)).start()
         rows = cluster.wallet_rows("alice", "history", made["receipts"][0]["reservation"])
         assert [row["to"] for row in rows] == ["confirmed"], rows
@@ -414,11 +397,9 @@ def no_such_thing(cluster, alice):
         check(1, words, [WALLET, *arguments, *alice])
     code, _, err = run(WALLET, "fly", "--from", "nowhere", "--to", "naha", *alice)
     assert code == 1 and err.count(port[0]) == 1 and port[1] in err, err
-    row = cluster.wallet("alice", "inquire", "nowhere", code=1)
+    row = cluster.wallet("alice", "inquire nowhere", code=1)
     assert (row["result"], row["code"]) == ("refused", "not_found"), row
-    closed = cluster.wallet(
-        "authority", "close-pad", "--port", "naha", "--pad", "A", "--reason", "ice"
-    )
+    closed = cluster.wallet("authority", "close-pad --port naha --pad A --reason ice")
     check(
         1,
         ["not_found", "reserved nothing"],
@@ -437,7 +418,7 @@ def no_such_thing(cluster, alice):
         ("1s to 24h", ["--from", "+1h", "--for", "25h"]),
     ):
         check(0, ["no pad is free", cause], [WALLET, "inquire", "naha", *window, *alice])
-    cluster.wallet("authority", "open-pad", "--port", "naha", "--pad", "A")
+    cluster.wallet("authority", "open-pad --port naha --pad A")
     check(3, ["not_found", "does not have this transaction"], [WALLET, "status", NOBODY, *alice])
     for words, arguments in (
         (["--for", "longer than 0s"], ["inquire", "naha", "--from", "+1h", "--for", "0s"]),
@@ -466,7 +447,7 @@ def unwritable_output(cluster, alice):
         assert done.returncode == 3 and "disk full" in done.stderr, (
             f"{command[:2]}: {done.returncode}: {done.stderr}"
         )
-    made = cluster.wallet("alice", "reserve", "--port", "naha", "--pad", "A", "--from", "+9h")
+    made = cluster.wallet("alice", "reserve --port naha --pad A --from +9h")
     path = cluster.base / "a.clearance"
     write = [
         WALLET,
@@ -522,17 +503,10 @@ def test_controllers():
                 "authority",
                 "register",
                 what,
-                "--name",
-                "early",
-                "--party",
-                early,
-                "--pads",
-                "A",
-                "--at",
-                "-1.5,2",
+                *split(f"--name early --party {early} --pads A --at -1.5,2"),
                 code=code,
             )
-        cluster.wallet("naha", "set-port", "--name", "naha", "--at", "26.2, 127.6")
+        cluster.wallet("naha", "set-port --name naha --at '26.2, 127.6'")
         places = {
             port["name"]: (port["latitude"], port["longitude"])
             for port in cluster.wallet("alice", "inquire")["ports"]
@@ -572,18 +546,8 @@ def test_controllers():
             try:
                 until(lambda: in_log("naha", "not that of this port's"), 20, "whose key it is not")
                 until(lambda: in_log("nara", "no port nara yet"), 20, "no port")
-                public = cluster.wallet("alice", "key", "show", key)["key"]
-                cluster.wallet(
-                    "authority",
-                    "register",
-                    "port",
-                    "--name",
-                    "nara",
-                    "--party",
-                    public,
-                    "--pads",
-                    "A",
-                )
+                public = cluster.wallet("alice", "key show", key)["key"]
+                cluster.wallet("authority", f"register port --name nara --party {public} --pads A")
                 until(lambda: in_log("nara", "pad nara/A"), 20, "the new port")
                 rows = read(cluster.base / "nara").split("\n")
                 assert (
@@ -682,15 +646,10 @@ def interrupted(second):
     with subprocess.Popen(
         [
             SCRIPT,
-            "up",
-            "--nodes",
-            "2",
+            *split("up --nodes 2"),
             "--dir",
             second,
-            "--engine",
-            "compare",
-            "--port-base",
-            str(base),
+            *split(f"--engine compare --port-base {base}"),
         ],
         env={**os.environ, "PERCH_BIN": slow},
         text=True,

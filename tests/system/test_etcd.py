@@ -423,7 +423,7 @@ def test_random_kills():
         kills = 0
         random.seed(os.environ.get("PERCH_SEED"))
         with cluster.traffic(RATE) as watched:
-            cluster.wallet("authority", "set-engine", "etcd")
+            cluster.wallet("authority", "set-engine etcd")
             until(
                 lambda: (
                     {n["chains"][0]["engine"] for n in cluster.status()["nodes"] if n["chains"]}

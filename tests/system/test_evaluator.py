@@ -20,16 +20,7 @@ def reserve_until(cluster, height):
     ids, made = [], None
     while not made or made["height"] < height:
         made = cluster.wallet(
-            "alice",
-            "reserve",
-            "--port",
-            "haneda",
-            "--pad",
-            "A",
-            "--from",
-            f"+{30 + 10 * len(ids)}m",
-            "--for",
-            "5m",
+            "alice", f"reserve --port haneda --pad A --from +{30 + 10 * len(ids)}m --for 5m"
         )
         ids.append(made["receipts"][0]["reservation"])
         cluster.wallet("alice", "cancel", ids[-1])
@@ -38,7 +29,7 @@ def reserve_until(cluster, height):
 
 def transitions(cluster, reservation):
     return [
-        (row["from"], row["to"]) for row in cluster.wallet_rows("alice", "history", reservation)
+        (row["from"], row["to"]) for row in cluster.wallet_rows("alice", f"history {reservation}")
     ]
 
 
@@ -66,9 +57,9 @@ def test_starts_from_a_state():
 def test_begins_where_the_log_begins():
     with Cluster(nodes=1) as cluster:
         first, _ = reserve_until(cluster, 3)
-        live = cluster.wallet(
-            "alice", "reserve", "--port", "haneda", "--pad", "B", "--from", "+9h"
-        )["receipts"][0]["reservation"]
+        live = cluster.wallet("alice", "reserve --port haneda --pad B --from +9h")["receipts"][0][
+            "reservation"
+        ]
         keep_blocks(cluster, KEPT)
         fill(cluster, LOG_BYTES + (LOG_BYTES >> 3))
         start_new(cluster, "the history lacks the blocks 1 to")

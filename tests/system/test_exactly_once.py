@@ -8,6 +8,7 @@ as the wallets start; with PERCH_LONG=1, it sends 20 per second.
 import concurrent.futures
 import random
 import time
+from shlex import split
 
 from cluster import LONG, Cluster, until
 
@@ -30,17 +31,9 @@ def reserve(cluster, number, start):
     node = random.Random(number).choice(cluster.json["nodes"])["name"]
     return cluster.try_wallet(
         ("alice", "bob")[number % 2],
-        "reserve",
-        "--port",
-        port,
-        "--pad",
-        pad,
-        "--from",
+        f"reserve --port {port} --pad {pad} --from",
         f"+{60 + 10 * (number // len(PADS))}m",
-        "--for",
-        "5m",
-        "--node",
-        node,
+        *split(f"--for 5m --node {node}"),
     )
 
 
@@ -57,7 +50,7 @@ def test_all_of_them():
             return [
                 row
                 for port in ("haneda", "kansai", "naha")
-                for row in cluster.wallet_rows("alice", "history", "--port", port)
+                for row in cluster.wallet_rows("alice", f"history --port {port}")
             ]
 
         until(lambda: len(history()) >= COUNT, 10, "all in the history")

@@ -4,6 +4,7 @@ aircraft: its times, its proofs, its pages, and whose flights it has.
 
 import datetime
 import time
+from shlex import split
 
 from cluster import Cluster, until
 from flight_logs import flight_log
@@ -64,19 +65,15 @@ def check_proofs(cluster, line):
     assert reply["height"] == int(line["height"]), (reply, line)
 
     path = cluster.dir / "line.clearance"
-    cluster.wallet("bob", "clearance", line["reservation"], "--out", path)
+    cluster.wallet("bob", f"clearance {line['reservation']} --out", path)
     proved = cluster.wallet(
         "bob",
         "verify",
         path,
-        "--at",
-        line["cleared"],
-        "--port",
-        line["port"],
-        "--pad",
-        line["pad"],
-        "--aircraft",
-        line["aircraft"],
+        *split(
+            f"--at {line['cleared']} --port {line['port']} --pad {line['pad']} "
+            f"--aircraft {line['aircraft']}"
+        ),
         "--movement",
         line["movement"],
     )
@@ -85,8 +82,8 @@ def check_proofs(cluster, line):
 
 def diverted_flight_of_a_lent_aircraft(cluster, alice):
     haneda, naha = Signer(cluster, "haneda"), Signer(cluster, "naha")
-    cluster.wallet("bob", "register-aircraft", "JA001P")
-    cluster.wallet("bob", "lend-aircraft", "JA001P", "--party", cluster.public_key("alice"))
+    cluster.wallet("bob", "register-aircraft JA001P")
+    cluster.wallet("bob", f"lend-aircraft JA001P --party {cluster.public_key('alice')}")
     out = alice.reserve("haneda", "A", 1, 40, "JA001P", 1)
     back = alice.reserve("kansai", "A", 41, 200, "JA001P", 2)
 
@@ -148,7 +145,7 @@ def diverted_flight_of_a_lent_aircraft(cluster, alice):
         assert ids(flight_log(cluster, "bob", "--port", port)) == [back.hex()], port
 
     # The aircraft's log has both operators, and a landing without any.
-    cluster.wallet("bob", "lend-aircraft", "JA001P", "--end")
+    cluster.wallet("bob", "lend-aircraft JA001P --end")
     own = book(Signer(cluster, "bob"), "kansai", now_ms() + HOUR, aircraft="JA001P")
     do(
         haneda, "op_landed", port="haneda", pad="B", reservation=b"", aircraft="ja-001p", time=0
@@ -242,7 +239,7 @@ def replaced_key(cluster, live):
     """The log follows the operator, not the key, which another party gets."""
     old, new = cluster.public_key("alice"), cluster.new_wallet("alice2")
     before = ids(flight_log(cluster, "alice"))
-    cluster.wallet("authority", "replace-key", "--party", old, "--by", new)
+    cluster.wallet("authority", f"replace-key --party {old} --by", new)
     until(lambda: cluster.try_wallet("alice2", "cancel", live)[0] == 0, 20, "cancel")
     for key in old, new:
         lines = flight_log(cluster, "bob", "--wallet", key)
@@ -257,7 +254,7 @@ def replaced_key(cluster, live):
         quota=10,
     )
     until(
-        lambda: cluster.try_wallet("alice", "reserve", "--port", "kansai", "--from", "+5h")[0] == 0,
+        lambda: cluster.try_wallet("alice", "reserve --port kansai --from +5h")[0] == 0,
         20,
         "the old key's new party",
     )
@@ -285,18 +282,7 @@ class Owners:
                 party=bytes.fromhex(cluster.new_wallet(name)),
                 quota=100,
             )
-        cluster.wallet(
-            "kansai",
-            "set-price",
-            "--port",
-            "kansai",
-            "--name",
-            "base",
-            "--currency",
-            "JPY",
-            "--price",
-            "1000",
-        )
+        cluster.wallet("kansai", "set-price --port kansai --name base --currency JPY --price 1000")
 
     def key(self, name):
         return self.cluster.public_key(self.wallets[name])
@@ -327,7 +313,7 @@ class Owners:
         month = time.strftime("%Y-%m", time.gmtime(self.START // 1000))
         for lines in (
             flight_log(self.cluster, "bob", *words),
-            self.cluster.wallet_rows("bob", "statement", "--month", month, *words),
+            self.cluster.wallet_rows("bob", "statement --month", month, *words),
         ):
             listed = [
                 (line["reservation"], line["operator_name"])

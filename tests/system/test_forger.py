@@ -175,17 +175,8 @@ def goes_on(cluster, names, minutes):
     port = cluster.json["ports"][0]
     cluster.wallet(
         "alice",
-        "reserve",
-        "--port",
-        port["name"],
-        "--pad",
-        port["pads"][0],
-        "--from",
-        f"+{minutes}m",
-        "--for",
-        "5m",
-        "--timeout",
-        "50s",
+        f"reserve --port {port['name']} --pad {port['pads'][0]} --from +{minutes}m --for 5m "
+        "--timeout 50s",
     )
     until(
         lambda: min(chain(cluster, name)["final_height"] for name in names) > final,

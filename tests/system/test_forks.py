@@ -10,6 +10,7 @@ of 200. With PERCH_LONG=1, there are 200, and the links are cut for a minute.
 import concurrent.futures
 import random
 import time
+from shlex import split
 
 from cluster import LONG, Cluster, until
 
@@ -36,21 +37,9 @@ def reserve(cluster, number, start):
     node = random.Random(number).choice(cluster.json["nodes"])["name"]
     return cluster.try_wallet(
         ("alice", "bob")[number % 2],
-        "reserve",
-        "--port",
-        port,
-        "--pad",
-        pad,
-        "--from",
+        f"reserve --port {port} --pad {pad} --from",
         f"+{60 + 10 * (number // len(PADS))}m",
-        "--for",
-        "5m",
-        "--node",
-        node,
-        "--wait",
-        "received",
-        "--timeout",
-        "4m",
+        *split(f"--for 5m --node {node} --wait received --timeout 4m"),
     )
 
 
@@ -70,7 +59,7 @@ def history(cluster):
     return [
         row
         for port in ("haneda", "kansai", "naha")
-        for row in cluster.wallet_rows("alice", "history", "--port", port)
+        for row in cluster.wallet_rows("alice", f"history --port {port}")
     ]
 
 

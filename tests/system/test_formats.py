@@ -64,7 +64,7 @@ def old_logs(cluster, name):
 def test_old_data():
     with Cluster(nodes=1, airway=True) as cluster:
         name = cluster.json["nodes"][0]["name"]
-        cluster.wallet("alice", "inquire", "--port", "haneda")
+        cluster.wallet("alice", "inquire --port haneda")
         cluster.script("stop", "all")
 
         old_logs(cluster, name)

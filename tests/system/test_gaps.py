@@ -17,6 +17,7 @@ import time
 import urllib.error
 import urllib.request
 from pathlib import Path
+from shlex import split
 
 from airways import Caller, Service, flight
 from cluster import BIN, Cluster, run, until
@@ -29,17 +30,15 @@ EVALUATOR = BIN / "perch-evaluator"
 
 
 def reserve(cluster, hours, *words):
-    return cluster.wallet(
-        "alice", "reserve", "--port", "naha", "--pad", "A", "--from", f"+{hours}h", *words
-    )["receipts"][0]["reservation"]
+    return cluster.wallet("alice", f"reserve --port naha --pad A --from +{hours}h", *words)[
+        "receipts"
+    ][0]["reservation"]
 
 
 def replace_key(cluster):
     """Give alice a new key, and return the former one."""
     former = cluster.public_key("alice")
-    cluster.wallet(
-        "authority", "replace-key", "--party", former, "--by", cluster.new_wallet("alice2")
-    )
+    cluster.wallet("authority", f"replace-key --party {former} --by", cluster.new_wallet("alice2"))
     (cluster.dir / "keys/alice2.key").replace(cluster.dir / "keys/alice.key")
     return former
 
@@ -62,7 +61,7 @@ def statement(cluster, *words):
     for month in sorted(
         {time.strftime("%Y-%m", time.gmtime(cluster.began + ahead)) for ahead in (0, 86400)}
     ):
-        code, out, _ = cluster.try_wallet("alice", "statement", "--month", month, *words)
+        code, out, _ = cluster.try_wallet("alice", "statement --month", month, *words)
         codes.add(code)
         rows += map(json.loads, out.splitlines())
     return codes, rows
@@ -201,18 +200,7 @@ def test_an_evaluator_was_off():
             address,
         )
         second = ("--evaluator", cluster.public_key("evaluator") + "@" + address)
-        cluster.wallet(
-            "naha",
-            "set-price",
-            "--port",
-            "naha",
-            "--name",
-            "base",
-            "--currency",
-            "JPY",
-            "--price",
-            "1000",
-        )
+        cluster.wallet("naha", "set-price --port naha --name base --currency JPY --price 1000")
         ended, kept, moved = (reserve(cluster, hours) for hours in (2, 3, 4))
         first = cluster.wallet_rows("alice", "history", moved)[0]["height"] + 1
         cluster.script("stop", "evaluator")
@@ -294,10 +282,7 @@ def test_readers_were_cut_off():
             BIN / "perch-observer",
             "--config",
             cluster.conf("observer"),
-            "--follow",
-            "block",
-            "--from",
-            "1",
+            *split("--follow block --from 1"),
         )
         until(lambda: cluster.log_rows("blocks"), 30, "the observer's first block")
         cluster.wait_rows("naha", event="synced", synced=True)
@@ -334,7 +319,7 @@ def test_readers_were_cut_off():
             return cluster.log_rows("blocks")[-1]["height"] > 500
 
         until(is_observer_back, 60, "the observer is back before the flight")
-        with cluster.lines("bob", "fly", "--from", "naha", "--to", "haneda"):
+        with cluster.lines("bob", "fly --from naha --to haneda"):
             cluster.wait_rows("naha", event="final", op="departed")
         # The controller has asked for the deleted block after each old timetable.
         stalls = [row["text"] for row in cluster.log_rows("naha", event="stalled")]

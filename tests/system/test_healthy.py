@@ -16,7 +16,7 @@ def test_any_pad(cluster):
             results = list(
                 pool.map(
                     lambda wallet, number=number: cluster.wallet(
-                        wallet, "reserve", "--port", "kansai", "--from", f"+{60 + 10 * number}m"
+                        wallet, f"reserve --port kansai --from +{60 + 10 * number}m"
                     ),
                     ["alice", "bob", "alice"],
                 )

@@ -2,6 +2,8 @@
 commands that a port's owner and an operator type.
 """
 
+from shlex import split
+
 import pytest
 
 from cluster import Cluster
@@ -29,7 +31,7 @@ def times_of_week(printed, title):
 
 def test_a_sign_becomes_hours(cluster):
     hours = "haneda", "set-hours", "--port", "haneda"
-    cluster.wallet("haneda", "set-local-time", "--port", "haneda", "--zone", "+09:00")
+    cluster.wallet("haneda", "set-local-time --port haneda --zone +09:00")
     old = reserve(cluster, "haneda", tokyo(15, 0, WED))["receipts"][0]["reservation"]
     sign = "--open", "mon-fri: 8:30-12:30 14:00-18:00; wed 8:30-12:30"
 
@@ -53,7 +55,7 @@ def test_a_sign_becomes_hours(cluster):
     assert row["text"].startswith("haneda/hours: Open Mo-Fr") and row["receipts"][0]["free"][0][
         "start"
     ] == ms(tokyo(14, 0, TUE)), row
-    assert not cluster.wallet("bob", "inquire", "haneda", "--from", tokyo(13, 0, TUE).isoformat())[
+    assert not cluster.wallet("bob", f"inquire haneda --from {tokyo(13, 0, TUE).isoformat()}")[
         "free"
     ], "free at lunch"
 
@@ -64,9 +66,9 @@ def test_a_second_name_does_not_close_the_port(cluster):
     assert row["code"] == "other_hours", row
 
     cluster.wallet(*rule, "hours", "--remove")
-    (left,) = cluster.wallet("bob", "rules", "haneda")["hours"]
+    (left,) = cluster.wallet("bob", "rules haneda")["hours"]
     assert (left["pad"], left["open"]) == ("B", "Mo-Su 10:00-15:00"), left
-    cluster.wallet("haneda", "set-hours", "--port", "haneda", "--pad", "B", "--remove")
+    cluster.wallet("haneda", "set-hours --port haneda --pad B --remove")
 
 
 def test_mistakes_are_marked(cluster):
@@ -95,7 +97,7 @@ def test_holidays_are_dates(cluster):
     for date in dates:
         cluster.wallet(*holidays, "--add", date)
     cluster.wallet(*hours)
-    assert cluster.wallet("bob", "rules", "naha")["holidays"] == dates, "both stay"
+    assert cluster.wallet("bob", "rules naha")["holidays"] == dates, "both stay"
     assert "unknown" not in reserve(cluster, "naha", day, code=1)["receipts"][0]["rule"], (
         "a holiday"
     )
@@ -108,49 +110,33 @@ def test_holidays_are_dates(cluster):
 
 
 def test_the_authority_signs_the_location(cluster):
-    rule = (
-        "authority",
-        "set-rule",
-        "--port",
-        "kansai",
-        "--name",
-        "daylight",
-        "--when",
-        "not daylight and tier < 3",
-        "--text",
-        "By day only",
+    rule = split(
+        "authority set-rule --port kansai --name daylight "
+        "--when 'not daylight and tier < 3' --text 'By day only'"
     )
     brazil = "kansai", "set-port", "--name", "kansai", "--at", "-34.4,-44.8"
-    cluster.wallet("kansai", "set-local-time", "--port", "kansai", "--zone", "+09:00")
+    cluster.wallet("kansai", "set-local-time --port kansai --zone +09:00")
     cluster.wallet(*brazil)
     assert cluster.wallet(*rule, code=1)["code"] == "port_setting", "the port's"
 
-    cluster.wallet("kansai", "set-port", "--name", "kansai", "--at", "34.5,135.3")
+    cluster.wallet("kansai", "set-port --name kansai --at 34.5,135.3")
     said = text(cluster, *rule)
     assert "location that kansai has set: 34.5000,135.3000" in said, said
-    cluster.wallet("authority", "set-port", "--name", "kansai", "--at", "34.4,135.2")
+    cluster.wallet("authority", "set-port --name kansai --at 34.4,135.2")
     assert cluster.wallet(*brazil, code=1)["code"] == "authority_rule", "it moves"
 
     reserve(cluster, "kansai", tokyo(12))
     free = reserve(cluster, "kansai", tokyo(1), code=1)["receipts"][0]["free"]
-    week = cluster.wallet("bob", "rules", "kansai")["week"]["pads"][0]["open"]
+    week = cluster.wallet("bob", "rules kansai")["week"]["pads"][0]["open"]
     assert ms(tokyo(4, 30)) < free[0]["start"] < ms(tokyo(7, 15)) and free[0]["start"] in [
         time["from"] for time in week
     ], (free, week)
 
 
 def test_the_authority_signs_no_invented_clock(cluster):
-    price = (
-        "authority",
-        "set-price",
-        "--port",
-        "haneda",
-        "--name",
-        "night",
-        "--price",
-        "100 * (start >= 22:00)",
-        "--currency",
-        "JPY",
+    price = split(
+        "authority set-price --port haneda --name night "
+        "--price '100 * (start >= 22:00)' --currency JPY"
     )
     clock = "haneda", "set-local-time", "--port", "haneda", "--zone"
     cluster.wallet(*clock, "AAA-9BBB3,M3.1.0,M11.1.0")
@@ -158,10 +144,10 @@ def test_the_authority_signs_no_invented_clock(cluster):
     assert row["code"] == "port_setting" and "set_local_time" in row["receipts"][0]["setting"], row
 
     cluster.wallet(*clock, "Europe/Berlin")
-    before = cluster.wallet("bob", "rules", "haneda")["changes"]
+    before = cluster.wallet("bob", "rules haneda")["changes"]
     said = text(cluster, *price)
     assert "with changes for summer time" in said, said
-    assert cluster.wallet("bob", "rules", "haneda")["changes"] == before
+    assert cluster.wallet("bob", "rules haneda")["changes"] == before
     assert cluster.wallet(*clock, "+09:00", code=1)["code"] == "authority_rule", "own"
 
 
@@ -171,14 +157,14 @@ def test_two_keys_sign_the_settings_without_an_evaluator(cluster):
     )
     cluster.script("restart", "evaluator")
     cluster.wait_leader()
-    cluster.wallet("authority", "set-approvals", "--keys", 2)
-    cluster.wallet("naha", "set-local-time", "--port", "naha", "--zone", "Asia/Tokyo")
-    cluster.wallet("naha", "set-port", "--name", "naha", "--at", "26.2,127.6")
+    cluster.wallet("authority", "set-approvals --keys 2")
+    cluster.wallet("naha", "set-local-time --port naha --zone Asia/Tokyo")
+    cluster.wallet("naha", "set-port --name naha --at 26.2,127.6")
 
     hours = ("set-hours", "--port", "naha", "--open", "06:00-sunset", "--evaluator", "")
     said = text(cluster, "authority", *hours, code=1)
     assert "approvals" in said and "26.2000,127.6000" in said and "UTC+09:00." in said, said
     assert len(cluster.wallet("bob", "proposals")["proposals"]) == 1, "one proposal"
-    assert not cluster.wallet("bob", "rules", "naha")["hours"], "one key is not enough"
+    assert not cluster.wallet("bob", "rules naha")["hours"], "one key is not enough"
     cluster.wallet("second", *hours)
     assert reserve(cluster, "naha", tokyo(5), code=1)["code"] == "port_rule", "early"

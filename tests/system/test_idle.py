@@ -49,7 +49,7 @@ def test_wakes_rarely(cluster):
 
 def test_is_small(cluster):
     for hour in range(1, 6):
-        cluster.wallet("alice", "reserve", "--port", "naha", "--pad", "A", "--from", f"+{hour}h")
+        cluster.wallet("alice", f"reserve --port naha --pad A --from +{hour}h")
     sizes = [memory_kb(cluster.pid(node["name"]), "VmHWM") for node in cluster.json["nodes"]]
     print(sizes, "kB")
     assert SANITIZED or max(sizes) <= NODE_KB_MAX, "a node is too large"

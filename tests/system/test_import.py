@@ -21,9 +21,9 @@ HEADINGS = "aircraft,date,from,departure,to,arrival,from_pad,to_pad\n"
 def cluster():
     with Cluster(nodes=1) as running:
         set_kansai(running)
-        running.wallet("authority", "set-port", "--name=haneda", "--duration=5m")
+        running.wallet("authority", "set-port --name=haneda --duration=5m")
         for port in "haneda", "kansai":
-            running.wallet(port, "set-local-time", "--port", port, "--zone=+00:00")
+            running.wallet(port, f"set-local-time --port {port} --zone=+00:00")
         yield running
 
 
@@ -79,7 +79,7 @@ def test_a_day_is_booked_once_at_the_agreed_price(cluster):
     cancelled, delayed = (line["id"] for line in made["imported"][2:])
     take_off, landing = cluster.wallet("alice", "status", delayed)["receipts"][:2]
     for half, start in (landing, "12:15"), (take_off, "12:00"):
-        cluster.wallet("alice", "amend", half["reservation"], "--from", at(start), *CAP)
+        cluster.wallet("alice", f"amend {half['reservation']} --from {at(start)}", *CAP)
     cluster.wallet("alice", "cancel", cancelled)
     expect_stop(cluster, "JA2", "A 10:30-10:35")
 
@@ -108,7 +108,7 @@ def test_every_conflict_has_its_row_and_column(cluster):
     day = schedule(cluster, "JA4 nowhere 9.30 kansai/Z 10:00", "JA4 羽田 10:30 kansai 11:00")
     assert mistakes(run(cluster, *day, code=1)) == ["2 departure", "2 from", "2 to_pad", "3 from"]
 
-    cluster.wallet("bob", "reserve", "--port=kansai", "--pad=A", "--from", at("14:30"))
+    cluster.wallet("bob", f"reserve --port=kansai --pad=A --from {at('14:30')}")
     day = schedule(
         cluster,
         "JA4 haneda 14:00 kansai/A 14:15",
@@ -175,29 +175,29 @@ def test_the_limit_covers_prices_that_earlier_rows_raise(cluster):
 
 def test_the_quota_must_cover_the_file(cluster):
     key = cluster.new_wallet("small")
-    cluster.wallet("authority", "register", "operator", "--name=small", "--party", key, "--quota=3")
+    cluster.wallet("authority", f"register operator --name=small --party {key} --quota=3")
     day = schedule(cluster, "JA8 haneda 22:00 haneda 22:15", "JA8 haneda 22:30 haneda 22:45")
     assert mistakes(run(cluster, *day, party="small", code=1)) == ["3 arrival"]
 
     legs = "JA8 haneda 17:00 haneda 17:15", "JA8 haneda 18:30 haneda 18:45"
     day = schedule(cluster, *legs, "JA9 haneda 22:30 haneda 22:45")
-    cluster.wallet("authority", "set-party", "--party", key, "--quota=6")
+    cluster.wallet("authority", f"set-party --party {key} --quota=6")
     began = time.monotonic()
     first = run(cluster, *day, party="small", code=1)
     if "imported" in first and time.monotonic() - began > 2:
         pytest.skip("the machine is too slow to download the state in 2 s")
     assert mistakes(first) == ["4 "] and "of 7; the authority" in first["mistake"][0]["text"]
-    cluster.wallet("authority", "set-party", "--party", key, "--quota=7")
+    cluster.wallet("authority", f"set-party --party {key} --quota=7")
     assert rows(run(cluster, *day, party="small"), "imported") == [2, 3, 4]
 
 
 def test_a_held_landing_counts_once(cluster):
-    cluster.wallet("authority", "set-port", "--name=kansai", "--hold=10m")
+    cluster.wallet("authority", "set-port --name=kansai --hold=10m")
     day = schedule(cluster, "JC1 haneda 00:00 kansai/A 00:15", "JC1 kansai 00:30 haneda 00:45")
     made = run(cluster, *day, "--max-price=190", "--max-hourly=600")
     assert made["total"][0]["price"] == 190 and "confirm" in made["warning"][0]["text"]
     expect_stop(cluster, "JC1", "A 00:15-00:29", "A 00:30-00:35")
-    cluster.wallet("authority", "set-port", "--name=kansai", "--hold=0s")
+    cluster.wallet("authority", "set-port --name=kansai --hold=0s")
 
 
 def test_ports_are_registered_once(cluster):
@@ -226,9 +226,9 @@ def test_ports_are_registered_once(cluster):
     assert rows(load(good), "imported") == [2, 3]
     again = load(good.replace("32,9", "32,8"))
     assert rows(again, "existing") == [2, 3] and rows(again, "warning") == [3]
-    assert "第１桟橋" in str(cluster.wallet("alice", "inquire", "pier"))
+    assert "第１桟橋" in str(cluster.wallet("alice", "inquire pier"))
 
-    _, out, err = cluster.try_wallet("authority", "set-port", "--name=dallas", "--at=3254N09702E")
+    _, out, err = cluster.try_wallet("authority", "set-port --name=dallas --at=3254N09702E")
     assert "32.900000,97.033333" in err and "far from the time zone" in err
     assert "latitude=32.9 longitude=-97.04" in out
 
@@ -248,7 +248,7 @@ def test_likely_slips_bring_a_warning(cluster):
 
 def test_the_server_reads_a_schedule(cluster):
     web = Web(cluster)
-    zone = cluster.wallet("naha", "set-local-time", "--port=naha", "--zone=+09:00")
+    zone = cluster.wallet("naha", "set-local-time --port=naha --zone=+09:00")
     get(web, "status", after=zone)
 
     def post(rows):

@@ -5,6 +5,7 @@ families, survive the leader's death. Limits count networks of addresses.
 import json
 import re
 import sys
+from shlex import split
 
 import pytest
 
@@ -99,11 +100,7 @@ class Network:
             "perch-wallet",
             *words,
             *CONFIG,
-            "--json",
-            "--timeout",
-            f"{20 * TIMEOUT_FACTOR}s",
-            "--evaluator",
-            self.evaluator,
+            *split(f"--json --timeout {20 * TIMEOUT_FACTOR}s --evaluator {self.evaluator}"),
         )
         assert code == 0, f"{words} on {desk.name}: {out}{err}"
         return out
@@ -114,10 +111,7 @@ class Network:
             self.wallet(
                 desk,
                 "reserve",
-                "--port",
-                "haneda",
-                "--pad",
-                "A",
+                *split("--port haneda --pad A"),
                 "--from",
                 f"+{1 + len(self.reservations)}h",
             )

@@ -18,6 +18,7 @@ import subprocess
 import tempfile
 import threading
 from pathlib import Path
+from shlex import split
 
 import pytest
 import zmq
@@ -90,16 +91,10 @@ def certificate():
     """Make a certificate that is valid for ::1 and for the name `both`."""
     assert (
         run(
-            "openssl",
-            "req",
-            "-x509",
-            "-newkey",
-            "ed25519",
-            "-nodes",
-            "-subj",
-            "/CN=server",
-            "-addext",
-            "subjectAltName=IP:::1,DNS:both",
+            *split(
+                "openssl req -x509 -newkey ed25519 -nodes -subj /CN=server "
+                "-addext subjectAltName=IP:::1,DNS:both"
+            ),
             "-keyout",
             file("own.key"),
             "-out",
@@ -385,22 +380,14 @@ def test_mqtt():
             ("mqtt://::1", "brackets"),
         ):
             with controller(
-                "--driver",
-                "mqtt",
-                "--dialect",
-                "iso5491",
+                *split("--driver mqtt --dialect iso5491"),
                 "--data",
                 file("data"),
-                "--iso5491-operator",
-                "owner",
-                "--iso5491-utm",
-                "00000000-0000-4000-8000-000000000001",
-                "--iso5491-empty",
-                "EMPTY",
-                "--iso5491-occupied",
-                "OCCUPIED",
-                "--mqtt-devices",
-                "A:PAD",
+                *split(
+                    "--iso5491-operator owner "
+                    "--iso5491-utm 00000000-0000-4000-8000-000000000001 "
+                    "--iso5491-empty EMPTY --iso5491-occupied OCCUPIED --mqtt-devices A:PAD"
+                ),
                 "--mqtt-broker",
                 url,
                 *(["--mqtt-ca", file("own.pem")] if "s:" in url else []),
@@ -409,18 +396,7 @@ def test_mqtt():
 
 
 def reserve(cluster, minutes):
-    cluster.wallet(
-        "alice",
-        "reserve",
-        "--port",
-        "haneda",
-        "--pad",
-        "A",
-        "--from",
-        f"+{minutes}m",
-        "--for",
-        "5m",
-    )
+    cluster.wallet("alice", f"reserve --port haneda --pad A --from +{minutes}m --for 5m")
 
 
 @pytest.mark.separate

@@ -28,16 +28,7 @@ def reserves(cluster, name, minutes):
 
     def tries():
         code, row = cluster.try_json(
-            name,
-            "reserve",
-            "--port",
-            "naha",
-            "--pad",
-            "A",
-            "--from",
-            f"+{minutes}m",
-            "--timeout",
-            "3s",
+            name, f"reserve --port naha --pad A --from +{minutes}m --timeout 3s"
         )
         return row if code == 0 else None
 
@@ -90,9 +81,7 @@ def test_enrolled(closed):
         "nothing is wrong",
     )
     dora, doris = (cluster.new_wallet(name) for name in ("dora", "doris"))
-    code, row = cluster.try_json(
-        "dora", "reserve", "--port", "naha", "--pad", "A", "--from", "+1h", "--timeout", "3s"
-    )
+    code, row = cluster.try_json("dora", "reserve --port naha --pad A --from +1h --timeout 3s")
     assert code != 0 and row["code"] == "role", row
     cluster.start("refused", BIN / "perch-observer", "--genesis", cluster.dir / "genesis.zpl")
     until(lambda: "do not admit" in cluster.log("refused"), 20, "the observer names the cause")
@@ -107,11 +96,11 @@ def test_enrolled(closed):
     files = cluster.dir / "genesis.zpl", cluster.dir / "keys/dora.key"
     cluster.start("stream", sys.executable, "-c", READER, *files)
     until(lambda: "register observer" in cluster.log("stream"), 20, "a stream names the fix")
-    cluster.wallet("authority", "register", "operator", "--name", "dora", "--party", dora)
+    cluster.wallet("authority", f"register operator --name dora --party {dora}")
     until(lambda: "height=1" in cluster.log("stream"), 20, "the stream goes on")
     until(lambda: "final_height" in cluster.log("client"), 20, "an answer")
     made = reserves(cluster, "dora", 60)
-    cluster.wallet("authority", "replace-key", "--party", dora, "--by", doris)
+    cluster.wallet("authority", f"replace-key --party {dora} --by", doris)
     reserves(cluster, "doris", 120)
     cluster.wallet("doris", "cancel", made["receipts"][0]["reservation"])
 
@@ -290,28 +279,19 @@ def test_two_authorities():
             cluster, "nodes\n", f"    second\n        key = {cluster.new_wallet('second')}\nnodes\n"
         )
         cluster.wait_leader()
-        cluster.wallet("authority", "set-approvals", "--keys", 2)
+        cluster.wallet("authority", "set-approvals --keys 2")
         for name, quota, code in (("authority", 0, 1), ("second", 1, 1), ("second", 0, 0)):
             row = cluster.wallet(
-                name,
-                "set-party",
-                "--party",
-                cluster.public_key("alice"),
-                "--quota",
-                quota,
-                code=code,
+                name, f"set-party --party {cluster.public_key('alice')} --quota", quota, code=code
             )
             assert row["code"] == ("approvals" if code else "granted"), row
-        answer = cluster.wallet(
-            "alice", "reserve", "--port", "naha", "--pad", "A", "--from", "+1h", code=1
-        )
+        answer = cluster.wallet("alice", "reserve --port naha --pad A --from +1h", code=1)
         assert answer["code"] == "quota", answer
         third = cluster.json["nodes"][2]
         for name, code in (("authority", 1), ("second", 0)):
             cluster.wallet(
                 name,
-                "set-node",
-                "--name",
+                "set-node --name",
                 third["name"],
                 "--node-key",
                 third["key"],
@@ -319,8 +299,6 @@ def test_two_authorities():
                 "learner",
                 code=code,
             )
-            cluster.wallet(
-                "bob", "reserve", "--port", "naha", "--pad", "A", "--from", f"+{2 + code}h"
-            )
+            cluster.wallet("bob", f"reserve --port naha --pad A --from +{2 + code}h")
             cluster.wait_agreement()
         assert cluster.node(third["name"])["role"] == "learner", cluster.status()

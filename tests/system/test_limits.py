@@ -4,15 +4,14 @@ too small.
 """
 
 import shutil
+from shlex import split
 
 from cluster import BIN, Cluster, run, until
 
 NODE = BIN / "perch-node"
 # Runs a command that sees a control group with 600 MB.
 SMALL = (
-    "unshare",
-    "-rm",
-    "sh",
+    *split("unshare -rm sh"),
     "-ec",
     """
     mount -t tmpfs none /sys/fs/cgroup; mkdir /sys/fs/cgroup/memory
@@ -41,9 +40,7 @@ def warnings_of_status(cluster):
 
 
 def reserve(cluster, hours, code=0):
-    return cluster.wallet(
-        "alice", "reserve", "--port", "naha", "--pad", "A", "--from", f"+{hours}h", code=code
-    )
+    return cluster.wallet("alice", f"reserve --port naha --pad A --from +{hours}h", code=code)
 
 
 def test_reaches_and_raises():
@@ -62,9 +59,9 @@ def test_reaches_and_raises():
         assert reserve(cluster, 6, code=1)["code"] == "full", "five are the limit"
 
         for wallet, number, code in (("alice", 9, "role"), ("authority", 4, "bad_limit")):
-            row = cluster.wallet(wallet, "set-limits", "--reservations", number, code=1)
+            row = cluster.wallet(wallet, "set-limits --reservations", number, code=1)
             assert row["code"] == code, row
-        cluster.wallet("authority", "set-limits", "--reservations", 100, "--operators", 10)
+        cluster.wallet("authority", "set-limits --reservations 100 --operators 10")
         cluster.wallet("authority", *enrol)
         reserve(cluster, 6)
 
@@ -92,7 +89,7 @@ def test_small_machine():
         cluster.start("small", *SMALL, *command)
         cluster.wait_leader()
         assert cluster.wallet("alice", "limits")["small_nodes"] == [], "600 MB do"
-        cluster.wallet("authority", "set-limits", "--reservations", 4194304)
+        cluster.wallet("authority", "set-limits --reservations 4194304")
         until(lambda: "too small" in cluster.log("small"), 20, "the node warns")
         assert cluster.wallet("alice", "limits")["small_nodes"] == [node], node
         assert "too little memory" in warnings_of_status(cluster), "no warning"

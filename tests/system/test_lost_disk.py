@@ -31,9 +31,7 @@ def older(cluster, name):
 def lose(how, engine="raft", **options):
     with Cluster(nodes=3, engine=engine, **options) as cluster:
         first, second, third = (n["name"] for n in cluster.json["nodes"])
-        cluster.wallet(
-            "alice", "reserve", "--port", "kansai", "--pad", "A", "--from", "+3h", "--for", "10m"
-        )
+        cluster.wallet("alice", "reserve --port kansai --pad A --from +3h --for 10m")
         cluster.script("stop", second)
         shutil.copytree(cluster.dir / "data" / second, cluster.dir / "backup")
         cluster.script("restart", second)
@@ -53,15 +51,13 @@ def lose(how, engine="raft", **options):
         cluster.script("restart", first)
         cluster.wait_agreement(60)
         cluster.wallet("bob", "reserve", *SLOT, code=1)
-        row = cluster.wallet("alice", "status", made["id"], "--node", second)
+        row = cluster.wallet("alice", f"status {made['id']} --node {second}")
         assert row["status"] == "final", row
         # The second node votes again: it and the third one are a majority
         # without the first one.
         until(lambda: "has recovered" in cluster.log(second), 30, "it recovers")
         cluster.script("stop", first)
-        cluster.wallet(
-            "bob", "reserve", "--port", "haneda", "--pad", "A", "--from", "+2h", "--for", "10m"
-        )
+        cluster.wallet("bob", "reserve --port haneda --pad A --from +2h --for 10m")
 
 
 def test_an_empty_disk():
@@ -109,18 +105,7 @@ def test_a_disk_rolled_back():
         )
         cluster.script("stop", third)
         for hour in range(3, 9):
-            cluster.wallet(
-                "alice",
-                "reserve",
-                "--port",
-                "naha",
-                "--pad",
-                "A",
-                "--from",
-                f"+{hour}h",
-                "--for",
-                "10m",
-            )
+            cluster.wallet("alice", f"reserve --port naha --pad A --from +{hour}h --for 10m")
         cluster.script("restart", third)
         cluster.wait_agreement()
         # An ordinary restart is no rollback.
@@ -173,7 +158,7 @@ def test_all_nodes_move():
             cluster.run_node(name, "restore")
         cluster.script("restart", "all")
         cluster.wallet("bob", "reserve", *SLOT, code=1)
-        row = cluster.wallet("alice", "status", made["id"])
+        row = cluster.wallet("alice", f"status {made['id']}")
         assert row["status"] == "final", row
         two_are_swapped(cluster, *names[:2])
 
@@ -203,9 +188,7 @@ def two_are_swapped(cluster, *names):
     swap(cluster, *names)
     for name in names:
         cluster.script("restart", name)
-    cluster.wallet(
-        "bob", "reserve", "--port", "haneda", "--pad", "A", "--from", "+2h", "--for", "10m"
-    )
+    cluster.wallet("bob", "reserve --port haneda --pad A --from +2h --for 10m")
 
 
 def has_alarm(cluster, name):
@@ -243,7 +226,7 @@ def test_a_wrong_init():
     it to alice."""
     with Cluster(nodes=3) as cluster:
         first, second, third = (n["name"] for n in cluster.json["nodes"])
-        cluster.wallet("alice", "reserve", "--port", "naha", "--from", "+5h")
+        cluster.wallet("alice", "reserve --port naha --from +5h")
         cluster.wait_agreement()
         cluster.script("stop", third)
         made = cluster.wallet("alice", "reserve", *SLOT)
@@ -275,6 +258,6 @@ def test_a_wrong_init():
             cluster.run_node(name, "restore")
         cluster.script("restart", "all")
         cluster.wallet("bob", "reserve", *SLOT, code=1)
-        row = cluster.wallet("alice", "status", made["id"])
+        row = cluster.wallet("alice", f"status {made['id']}")
         assert row["status"] == "final", row
         until(lambda: is_one_ledger(cluster), 30, "one ledger on every node")

@@ -120,7 +120,7 @@ class Scene:
         return self.submit("alice", self.slot("kansai", now() + 120 * MINUTE))[0]
 
     def held(self):
-        self.cluster.wallet("authority", "set-port", "--name", self.named("haneda"), "--hold", "1h")
+        self.cluster.wallet("authority", "set-port --name", self.named("haneda"), "--hold", "1h")
         return self.reservation()
 
     def take_off(self):

@@ -15,6 +15,7 @@ import subprocess
 import tempfile
 import threading
 from pathlib import Path
+from shlex import split
 
 import pytest
 
@@ -106,14 +107,7 @@ class Airfield:
         self.pad = self.stack.enter_context(
             Talk(
                 BIN / "perch-controller",
-                "--port",
-                "haneda",
-                "--driver",
-                "mavlink",
-                "--pads",
-                "A",
-                "--try",
-                "--json",
+                *split("--port haneda --driver mavlink --pads A --try --json"),
                 "--mavlink-listen",
                 ("[%s]:%d" if ":" in self.address else "%s:%d") % (self.address, self.port),
                 "--mavlink-vehicles",

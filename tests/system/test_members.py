@@ -20,9 +20,7 @@ BFT = 2  # number of the chain
 
 
 def reserve(cluster, hours):
-    made = cluster.wallet(
-        "alice", "reserve", "--port", "naha", "--pad", "A", "--from", f"+{hours}h"
-    )
+    made = cluster.wallet("alice", f"reserve --port naha --pad A --from +{hours}h")
     return made["height"]
 
 
@@ -82,8 +80,7 @@ def test_endpoints_stay():
         until(lambda: cluster.node(first["name"])["peers"] == 0, 20, "it is cut off")
         cluster.wallet(
             "authority",
-            "set-node",
-            "--name",
+            "set-node --name",
             node["name"],
             "--node-key",
             node["key"],
@@ -199,8 +196,7 @@ def test_would_stop_the_network():
         # once it is up.
         cluster.wallet(
             "authority",
-            "set-node",
-            "--name",
+            "set-node --name",
             first,
             "--node-key",
             cluster.public_key(first),

@@ -46,17 +46,7 @@ def rates(cluster):
 
 def reserve(cluster, wallet, minutes, code=0):
     return cluster.wallet(
-        wallet,
-        "reserve",
-        "--port",
-        "haneda",
-        "--pad",
-        "A",
-        "--from",
-        f"+{minutes}m",
-        "--for",
-        "5m",
-        code=code,
+        wallet, f"reserve --port haneda --pad A --from +{minutes}m --for 5m", code=code
     )
 
 

@@ -11,6 +11,7 @@ import socket
 import subprocess
 import threading
 import time
+from shlex import split
 
 import pytest
 
@@ -52,9 +53,7 @@ def two_ports(**options):
             cluster.start(
                 port,
                 BIN / "perch-controller",
-                "--port",
-                port,
-                "--json",
+                *split(f"--port {port} --json"),
                 *(f"--{name}={value}" for name, value in access),
                 "--data",
                 cluster.dir,
@@ -77,7 +76,7 @@ def frozen(cluster, name):
 
 def set_price(cluster, port, price="10 * length", notice="0s"):
     cluster.wallet(
-        port, "set-price", "--name=base", "--port=" + port, "--price=" + price, "--currency=JPY"
+        port, "set-price --name=base", "--port=" + port, "--price=" + price, "--currency=JPY"
     )
     cluster.wallet(port, "set-notice", "--port=" + port, "--notice=" + notice)
 
@@ -167,7 +166,7 @@ class Pilot(Copter):
         return sum(
             line["price"]
             for month in months
-            for line in self.cluster.wallet_rows("alice", "statement", "--month", month)
+            for line in self.cluster.wallet_rows("alice", "statement --month", month)
             if line.get("aircraft") == self.name
         )
 
@@ -188,13 +187,7 @@ class Pilot(Copter):
 def test_a_delivery_with_a_rival_and_a_restart():
     with two_ports() as cluster:
         cluster.wallet(
-            "authority",
-            "set-port",
-            "--name=kansai",
-            "--before=2s",
-            "--after=2s",
-            "--lead=3s",
-            "--hold=2m",
+            "authority", "set-port --name=kansai --before=2s --after=2s --lead=3s --hold=2m"
         )
         one = Pilot(cluster, "haneda/A", "kansai/A", "haneda/A", wait=15).start("--hold")
         one.reads("stop on kansai/A too short")
@@ -252,9 +245,7 @@ def test_a_return_to_a_taken_pad_is_an_emergency():
     with two_ports() as cluster:
         one = Pilot(cluster, "haneda/A", "kansai/A").start("--again")
         one.take_off("haneda/A")
-        rival = cluster.wallet(
-            "bob", "reserve", "--port=haneda", "--pad=A", "--from=+20s", "--for=10m"
-        )
+        rival = cluster.wallet("bob", "reserve --port=haneda --pad=A --from=+20s --for=10m")
         one.set(mode=RTL, is_failsafe=True)
         one.approach("haneda/A")
         one.reads("EMERGENCY at haneda/A")
@@ -262,7 +253,7 @@ def test_a_return_to_a_taken_pad_is_an_emergency():
         one.ends("landed_elsewhere")
         assert not any("CLEARED to land" in text for text in one.texts), one.texts
 
-        cluster.wallet("bob", "cancel", rival["id"])
+        cluster.wallet("bob", f"cancel {rival['id']}")
         one.upload(PADS["kansai/B"])
         one.reads("CLEARED take-off haneda/A")
 
@@ -274,15 +265,8 @@ def test_a_booked_flight_is_found_and_extended():
         one = Pilot(cluster, "haneda/A", "kansai/B")
         cluster.wallet(
             "alice",
-            "pair",
-            "--aircraft=JA1",
-            "--port=haneda",
-            "--pad=A",
-            "--from=+15s",
-            "--to-port=kansai",
-            "--to-pad=A",
-            "--arrive=+80s",
-            "--for=4m",
+            "pair --aircraft=JA1 --port=haneda --pad=A --from=+15s --to-port=kansai "
+            "--to-pad=A --arrive=+80s --for=4m",
         )
         one.start("--key", cluster.dir / "keys/pilot.key").reads("NOT cleared: lands on kansai/B")
         one.upload(FIELD, PADS["kansai/A"], PADS["haneda/A"], wait=300)
@@ -340,15 +324,8 @@ def test_the_desk_keeps_its_flight():
     with two_ports() as cluster:
         cluster.wallet(
             "alice",
-            "pair",
-            "--aircraft=JA1",
-            "--port=haneda",
-            "--pad=A",
-            "--from=+90m",
-            "--to-port=kansai",
-            "--to-pad=A",
-            "--arrive=+95m",
-            "--for=2m",
+            "pair --aircraft=JA1 --port=haneda --pad=A --from=+90m --to-port=kansai "
+            "--to-pad=A --arrive=+95m --for=2m",
         )
         one = Pilot(cluster, "haneda/A", "kansai/A")
         one.set(is_armed=True)
@@ -357,15 +334,8 @@ def test_the_desk_keeps_its_flight():
 
         cluster.wallet(
             "alice",
-            "pair",
-            "--aircraft=JA2",
-            "--port=kansai",
-            "--pad=B",
-            "--from=+30m",
-            "--to-port=haneda",
-            "--to-pad=B",
-            "--arrive=+35m",
-            "--for=2m",
+            "pair --aircraft=JA2 --port=kansai --pad=B --from=+30m --to-port=haneda "
+            "--to-pad=B --arrive=+35m --for=2m",
         )
         two = Pilot(cluster, "field", "kansai/B", system=2)
         two.leave()
@@ -520,15 +490,12 @@ def test_a_port_moves_a_holding_aircraft():
     with two_ports() as cluster:
         one = Pilot(cluster, "haneda/A", "kansai/A").start("--hold")
         one.take_off("haneda/A")
-        cluster.wallet("kansai", "close-pad", "--port=kansai", "--pad=A", "--reason=repair")
+        cluster.wallet("kansai", "close-pad --port=kansai --pad=A --reason=repair")
         cluster.wallet(
             "kansai",
             "go-around",
             one.steps("arrival", "confirmed")[-1]["reservation"],
-            "--port=kansai",
-            "--pad=B",
-            "--from=+5s",
-            "--for=10m",
+            *split("--port=kansai --pad=B --from=+5s --for=10m"),
         )
         one.approach("kansai/A")
         one.reads("NOT cleared: fly to kansai/B")
@@ -564,30 +531,17 @@ def test_a_lost_landing_costs_the_desk_no_later_flight():
         one = Pilot(cluster, "field", "kansai/A", "haneda/A")
         first = cluster.wallet(
             "alice",
-            "reserve",
-            "--aircraft=JA1",
-            "--port=kansai",
-            "--pad=A",
-            "--from=+1m",
-            "--for=5m",
-            "--movement=arrival",
+            "reserve --aircraft=JA1 --port=kansai --pad=A --from=+1m --for=5m --movement=arrival",
         )
         cluster.wallet(
             "alice",
-            "pair",
-            "--aircraft=JA1",
-            "--port=kansai",
-            "--pad=A",
-            "--from=+50m",
-            "--to-port=haneda",
-            "--to-pad=A",
-            "--arrive=+55m",
-            "--for=2m",
+            "pair --aircraft=JA1 --port=kansai --pad=A --from=+50m --to-port=haneda "
+            "--to-pad=A --arrive=+55m --for=2m",
         )
         one.start().reads("landing slot haneda/A")
         one.leave()
         one.reads("will ask to land")
-        cluster.wallet("alice", "cancel", first["id"])
+        cluster.wallet("alice", f"cancel {first['id']}")
         one.land("kansai/A")
         assert not cluster.log_rows("JA1", code="given_back"), one.texts
 
@@ -629,10 +583,7 @@ def test_free_moves_leave_the_price_limit_alone():
             "kansai",
             "go-around",
             one.steps("arrival", "confirmed")[-1]["reservation"],
-            "--port=kansai",
-            "--pad=A",
-            "--from=+15s",
-            "--for=5m",
+            *split("--port=kansai --pad=A --from=+15s --for=5m"),
         )
         one.land("kansai/A")
         one.reads("CLEARED take-off kansai/A")
@@ -678,22 +629,9 @@ def test_a_late_aircraft_books_the_desks_later_flights_again():
         ):
             cluster.wallet(
                 "alice",
-                "pair",
-                "--aircraft=JA1",
-                "--port",
-                start[:-2],
-                "--pad",
-                start[-1],
-                "--to-port",
+                f"pair --aircraft=JA1 --port {start[:-2]} --pad {start[-1]} --to-port",
                 end[:-2],
-                "--to-pad",
-                end[-1],
-                "--from",
-                depart,
-                "--arrive",
-                arrive,
-                "--for",
-                length,
+                *split(f"--to-pad {end[-1]} --from {depart} --arrive {arrive} --for {length}"),
             )
         one.start().take_off("haneda/A")
         one.reads("given back: 2")

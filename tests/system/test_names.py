@@ -5,6 +5,7 @@ ones, and an unknown time zone is refused.
 import datetime
 import os
 import re
+from shlex import split
 
 from nacl.bindings import crypto_core_ed25519_is_valid_point
 
@@ -33,19 +34,7 @@ def unknown_names(cluster, *more):
     refused("alice", "haneda", "reserve", "--port", "Haneda", "--pad", "A")
     refused("alice", "chubu", "reserve", "--port", "chuub", "--pad", "A")
     refused("alice", "north", "reserve", "--port", "chubu", "--pad", "nort")
-    refused(
-        "alice",
-        "naha",
-        "reserve",
-        "--port",
-        "haneda",
-        "--pad",
-        "A",
-        "--from",
-        "+9h",
-        "--alternate",
-        "nahe/A",
-    )
+    refused("alice", "naha", *split("reserve --port haneda --pad A --from +9h --alternate nahe/A"))
     refused("authority", "curfew", "set-rule", "--port", "naha", "--name", "curfw", "--remove")
     refused("alice", "JU1234567890", "lend-aircraft", "JU1234567891", "--party", cluster.key)
 
@@ -58,52 +47,32 @@ def unknown_names(cluster, *more):
         1 if is_sent else 2,
         f'did you mean "{cluster.key}"?',
         "grant-tier",
-        "--tier",
-        "1",
-        "--party",
-        slip,
+        *split(f"--tier 1 --party {slip}"),
         *more,
     )
 
 
 def controller(cluster):
     """Enrol a new controller, and return its key."""
-    key = cluster.wallet("alice", "key", "new", "--out", cluster.base / "new.key")["key"]
-    cluster.wallet("authority", "register", "controller", "--name", "chubu", "--party", key)
+    key = cluster.wallet("alice", "key new --out", cluster.base / "new.key")["key"]
+    cluster.wallet("authority", f"register controller --name chubu --party {key}")
     return key
 
 
 def names(cluster):
     cluster.key = re.search("[0-9a-f]{64}", says(cluster, "bob", 0, "", "key", "show"))[0]
     cluster.wallet(
-        "authority",
-        "register",
-        "port",
-        "--name",
-        "chubu",
-        "--pads",
-        "north,south",
-        "--party",
-        controller(cluster),
+        "authority", f"register port --name chubu --pads north,south --party {controller(cluster)}"
     )
     cluster.wallet(
-        "authority",
-        "set-rule",
-        "--port",
-        "naha",
-        "--name",
-        "curfew",
-        "--when",
-        "tier > 6",
-        "--text",
-        "closed",
+        "authority", "set-rule --port naha --name curfew --when 'tier > 6' --text closed"
     )
-    cluster.wallet("alice", "register-aircraft", "JU1234567890")
+    cluster.wallet("alice", "register-aircraft JU1234567890")
     unknown_names(cluster)
 
-    made = cluster.wallet("alice", "reserve", "--port", "kansai", "--pad", "A", "--from", "+1h")[
-        "receipts"
-    ][0]["reservation"]
+    made = cluster.wallet("alice", "reserve --port kansai --pad A --from +1h")["receipts"][0][
+        "reservation"
+    ]
     says(cluster, "alice", 1, 'nearest names: "A"', "amend", made, "--pad", "Q", "--from", "+2h")
     for command in (
         ["reserve", "--port", "Haneda"],
@@ -133,13 +102,7 @@ def zones(cluster):
             code,
             words,
             "reserve",
-            "--port",
-            "haneda",
-            "--pad",
-            "B",
-            "--from",
-            f"{DAY}T12:00",
-            "--dry-run",
+            *split(f"--port haneda --pad B --from {DAY}T12:00 --dry-run"),
             **env,
         )
 

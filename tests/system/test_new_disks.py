@@ -68,7 +68,7 @@ def test_after_a_change_of_the_engine():
     with Cluster(nodes=3) as cluster:
         alice, names = Member(cluster, "alice"), names_of(cluster)
         make_blocks(cluster, alice, 140)  # more than one answer has headers
-        cluster.wallet("authority", "set-engine", "bft")
+        cluster.wallet("authority", "set-engine bft")
         until(
             lambda: (
                 make_blocks(cluster, alice, 5) or "bft makes the blocks" in cluster.log(names[0])

@@ -14,6 +14,7 @@ import subprocess
 import tempfile
 import urllib.request
 from pathlib import Path
+from shlex import split
 
 from cluster import BIN, ROOT, reserve_ports, run, until
 from web_session import bearer, sign_in
@@ -323,13 +324,7 @@ def test_pad_program():
             with subprocess.Popen(
                 [
                     BIN / "perch-controller",
-                    "--try",
-                    "--port",
-                    "p",
-                    "--driver",
-                    "program",
-                    "--config",
-                    "a port/conf",
+                    *split("--try --port p --driver program --config 'a port/conf'"),
                     *words,
                 ],
                 cwd=base,

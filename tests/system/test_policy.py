@@ -6,6 +6,7 @@ import csv
 import datetime
 import os
 import zoneinfo
+from shlex import split
 
 import pytest
 
@@ -29,25 +30,17 @@ def test_curfew(cluster):
     def tokyo(hour, minute=0):
         return local("Asia/Tokyo", hour, minute)
 
-    rule = (
-        "set-rule",
-        "--port",
-        "haneda",
-        "--name",
-        "curfew",
-        "--text",
-        "No flights at night",
-        "--text-ja",
-        "夜間は不可",
-        "--when",
+    rule = split(
+        "set-rule --port haneda --name curfew --text 'No flights at night' "
+        "--text-ja 夜間は不可 --when"
     )
     old = reserve(cluster, "haneda", tokyo(23))["receipts"][0]["reservation"]
     reserve(cluster, "haneda", tokyo(12))
     assert "those of UTC" in text(cluster, "bob", *rule, CURFEW, "--dry-run"), "UTC"
-    cluster.wallet("haneda", "set-local-time", "--port", "haneda", "--zone", "+09:00")
+    cluster.wallet("haneda", "set-local-time --port haneda --zone +09:00")
     row = cluster.wallet("haneda", *rule, CURFEW, "--dry-run")
     assert [r["reservation"] for r in row["refused"]] == [old] and row["checked"] == 2, row
-    assert cluster.wallet("bob", "rules", "haneda")["rules"] == [], "it was set"
+    assert cluster.wallet("bob", "rules haneda")["rules"] == [], "it was set"
     said = text(cluster, "haneda", *rule, "tier < 6 and\n  minuet > 5", code=2)
     assert said.endswith("and minuet > 5\n" + " " * 15 + "^~~~~~\n"), said
     assert cluster.wallet("naha", *rule, CURFEW, code=1)["code"] == "not_controller", (
@@ -62,33 +55,31 @@ def test_curfew(cluster):
             and row["receipts"][0]["free"][0]["start"] == ms(tokyo(6)) + 86400000
             and (row["status"] == "final") != bool(more)
         ), row
-    assert not cluster.wallet("bob", "inquire", "haneda", "--from", tokyo(3).isoformat())["free"], (
+    assert not cluster.wallet("bob", f"inquire haneda --from {tokyo(3).isoformat()}")["free"], (
         "free at night"
     )
-    cluster.wallet("authority", "grant-tier", "--party", cluster.public_key("bob"), "--tier", 6)
+    cluster.wallet("authority", f"grant-tier --party {cluster.public_key('bob')} --tier 6")
     reserve(cluster, "haneda", tokyo(3), "--tier", 6, who="bob")
     later = ("--from", tokyo(0).date().isoformat())
     cluster.wallet("haneda", *rule, CURFEW, *later)
-    assert cluster.wallet("bob", "rules", "haneda")["rules"][0]["from"] in (0, None), (
+    assert cluster.wallet("bob", "rules haneda")["rules"][0]["from"] in (0, None), (
         "a later rule ends the present one"
     )
-    cluster.wallet(
-        "haneda", "set-rule", "--port", "haneda", "--open", "08:00-18:00", "--pad", "A", *later
-    )
-    assert cluster.wallet("bob", "rules", "haneda")["hours"][0]["from"] == ms(tokyo(0)), (
+    cluster.wallet("haneda", "set-rule --port haneda --open 08:00-18:00 --pad A", *later)
+    assert cluster.wallet("bob", "rules haneda")["hours"][0]["from"] == ms(tokyo(0)), (
         "the day begins at the port's midnight"
     )
     row = reserve(cluster, "haneda", tokyo(7))
     assert row["receipts"][0]["pad"] == "B", row
     cluster.wallet(
-        "bob", "set-rule", "--port", "haneda", "--when", "day == 1", "--dry-run"
+        "bob", "set-rule --port haneda --when 'day == 1' --dry-run"
     )  # a trial needs no name
     cluster.wallet("alice", "cancel", old)
 
 
 def test_summer_time(cluster):
-    cluster.wallet("naha", "set-local-time", "--port", "naha", "--zone", "Australia/Lord_Howe")
-    changes = cluster.wallet("bob", "rules", "naha")["changes"]
+    cluster.wallet("naha", "set-local-time --port naha --zone Australia/Lord_Howe")
+    changes = cluster.wallet("bob", "rules naha")["changes"]
     zone = zoneinfo.ZoneInfo("Australia/Lord_Howe")
     for change in changes:
         before, after = (
@@ -108,7 +99,7 @@ def statement(cluster, who, months, *more):
     rows = [
         row
         for month in sorted(months)
-        for row in cluster.wallet_rows(who, "statement", "--month", month, *more)
+        for row in cluster.wallet_rows(who, "statement --month", month, *more)
     ]
     return [row for row in rows if "price" in row], [
         sum(total[key] for row in rows for total in row.get("totals", []))
@@ -119,22 +110,11 @@ def statement(cluster, who, months, *more):
 def hold_back(cluster):
     """Let a rule about the wind refuse the clearance of a short window."""
     cluster.wallet(
-        "kansai",
-        "set-rule",
-        "--port",
-        "kansai",
-        "--name",
-        "storm",
-        "--when",
-        "wind > 8",
-        "--text",
-        "Too windy",
+        "kansai", "set-rule --port kansai --name storm --when 'wind > 8' --text 'Too windy'"
     )
-    cluster.wallet("kansai", "report-weather", "--port", "kansai", "--wind", "8.1")
+    cluster.wallet("kansai", "report-weather --port kansai --wind 8.1")
     for wind in "", " ", "nan", "-1", "21,5":  # none of them is calm
-        code, out, err = cluster.try_wallet(
-            "kansai", "report-weather", "--port", "kansai", "--wind", wind
-        )
+        code, out, err = cluster.try_wallet("kansai", "report-weather --port kansai --wind", wind)
         assert code == 2 and "wind" in out + err, (wind, code, out, err)
     bob, tower = Signer(cluster, "bob"), Signer(cluster, "kansai")
     made = bob.reserve("kansai", "B", 1, 9, "W1", 2)
@@ -165,16 +145,7 @@ def released_early(cluster):
         microsecond=0
     ) + datetime.timedelta(minutes=10)
     (made,) = reserve(
-        cluster,
-        "kansai",
-        start,
-        "--pad",
-        "C",
-        "--aircraft",
-        "E1",
-        "--movement",
-        "departure",
-        who="bob",
+        cluster, "kansai", start, *split("--pad C --aircraft E1 --movement departure"), who="bob"
     )["receipts"]
     tower = Signer(cluster, "kansai")
     tower.do(
@@ -201,9 +172,7 @@ def test_prices(cluster):
         ),
     }
     cluster.wallet(*price, "--price", "300 + 20 * length", "--currency", "JPY")
-    cluster.wallet(
-        "alice", "reserve", "--port", "kansai", "--pad", "A", "--from", "+10s", "--for", "2s"
-    )
+    cluster.wallet("alice", "reserve --port kansai --pad A --from +10s --for 2s")
     hold_back(cluster)
     released_early(cluster)
     ids = [
@@ -254,7 +223,7 @@ def test_prices(cluster):
     cluster.script("kill", "evaluator")
     cluster.script("restart", "evaluator")
     until(
-        lambda: cluster.try_wallet("bob", "statement", "--month", min(months))[0] == 0,
+        lambda: cluster.try_wallet("bob", "statement --month", min(months))[0] == 0,
         30,
         "the evaluator has its history",
     )
@@ -272,10 +241,7 @@ def test_prices(cluster):
     month = ("statement", "--month", noon.strftime("%Y-%m"))
     cluster.wallet(
         "authority",
-        "replace-key",
-        "--party",
-        cluster.public_key("bob"),
-        "--by",
+        f"replace-key --party {cluster.public_key('bob')} --by",
         cluster.new_wallet("bobby"),
     )
     assert "JPY due, 400 JPY open" in text(cluster, "bobby", *month), "bob"
@@ -314,7 +280,7 @@ def keys_return(cluster, noon, month):
         )["receipts"][0]["price"]
 
     def replace(old, new):
-        cluster.wallet("authority", "replace-key", "--party", cluster.public_key(old), "--by", new)
+        cluster.wallet("authority", f"replace-key --party {cluster.public_key(old)} --by", new)
 
     price = ("kansai", "set-price", "--port", "kansai", "--name", "base")
     cluster.wallet(*price, "--price", "7", "--currency", "JPY")
@@ -322,7 +288,7 @@ def keys_return(cluster, noon, month):
     replace("bob", cluster.new_wallet("bobby"))
     bobs += book("bobby", 2)
     cluster.wallet(
-        "authority", "register", "operator", "--name", "carol", "--party", cluster.public_key("bob")
+        "authority", f"register operator --name carol --party {cluster.public_key('bob')}"
     )
     carols = book("bob", 3)
     owes("bob", carols)
@@ -349,16 +315,13 @@ def test_examples(cluster):
     assert sorted(cases) == sorted(name for name in os.listdir(folder) if name.endswith(".sh")), (
         "a new example"
     )
-    cluster.wallet("alice", "register-aircraft", "JA1", "--class", 2, "--mass", "4kg")
+    cluster.wallet("alice", "register-aircraft JA1 --class 2 --mass 4kg")
     ask = ("--aircraft", "JA1", "--movement", "arrival", "--for", "90m", "--dry-run")
-    cluster.wallet("naha", "set-port", "--name", "naha", "--at", "26.1958,127.6460")
+    cluster.wallet("naha", "set-port --name naha --at 26.1958,127.6460")
     # The example's holidays end, and this test does not.
     cluster.wallet(
         "naha",
-        "set-holidays",
-        "--port",
-        "naha",
-        "--add",
+        "set-holidays --port naha --add",
         " ".join(f"{local('UTC', 0).year + i}-01-01" for i in (-1, 0, 1)),
     )
     for name, (zone, hour, weekday, price) in cases.items():
@@ -377,7 +340,7 @@ def test_examples(cluster):
         noon += datetime.timedelta(7 * ((noon.month, noon.day) == (11, 1)))
         row = reserve(cluster, "naha", noon, *ask)
         assert row["receipts"][0].get("price") == price, row
-        policy = cluster.wallet("bob", "rules", "naha")
+        policy = cluster.wallet("bob", "rules naha")
         for command, kind in (
             ("set-rule", "rules"),
             ("set-price", "prices"),
@@ -395,10 +358,10 @@ def test_votes(cluster):
     )
     cluster.script("restart", "evaluator")
     cluster.wait_leader()
-    cluster.wallet("authority", "set-approvals", "--keys", 2)
+    cluster.wallet("authority", "set-approvals --keys 2")
     rule = ("set-rule", "--port", "naha", "--open", "06:00-22:00")
     for who, code in ("authority", 1), ("second", 0):
-        cluster.wallet(who, "set-local-time", "--port", "naha", "--zone", "+09:00", code=code)
+        cluster.wallet(who, "set-local-time --port naha --zone +09:00", code=code)
     assert cluster.wallet("authority", *rule, code=1)["code"] == "approvals", "one"
     cluster.script("stop", "evaluator")
     cluster.script("restart", "evaluator")
@@ -411,7 +374,7 @@ def test_votes(cluster):
     assert "1 of 2 keys" in text(cluster, "bob", "proposals"), "for people"
     cluster.wallet("second", *rule)
     assert cluster.wallet("bob", "proposals")["proposals"] == [], "it still waits"
-    assert cluster.wallet("bob", "rules", "naha")["hours"][0]["by_authority"], "set"
+    assert cluster.wallet("bob", "rules naha")["hours"][0]["by_authority"], "set"
 
 
 def proposed(cluster, *command):
@@ -431,14 +394,9 @@ def test_every_command_needs_votes(cluster):
         (*close, "+3h"),
         ("open-pad", *pad),
         (
-            "register-aircraft",
-            "JA01",
-            "--party",
-            cluster.public_key("bob"),
-            "--class",
-            2,
-            "--mass",
-            "30kg",
+            *split(
+                f"register-aircraft JA01 --party {cluster.public_key('bob')} --class 2 --mass 30kg"
+            ),
         ),
     ):
         one = proposed(cluster, *command)
@@ -446,9 +404,7 @@ def test_every_command_needs_votes(cluster):
         cluster.wallet("second", "approve", one["hash"])
         cluster.wallet("second", "approve", one["hash"], code=1)
     assert (
-        cluster.wallet("bob", "register-aircraft", "JA01", "--class", 2, "--mass", "1kg", code=1)[
-            "code"
-        ]
+        cluster.wallet("bob", "register-aircraft JA01 --class 2 --mass 1kg", code=1)["code"]
         == "authority_mass"
     ), "a lower mass"
 

@@ -6,6 +6,7 @@ import json
 import os
 import pty
 import subprocess
+from shlex import split
 
 import pytest
 
@@ -32,16 +33,7 @@ def text(cluster, who, *words, code=0):
 
 def set_price(cluster, port, formula, currency="JPY"):
     cluster.wallet(
-        port,
-        "set-price",
-        "--port",
-        port,
-        "--name",
-        "base",
-        "--price",
-        formula,
-        "--currency",
-        currency,
+        port, f"set-price --port {port} --name base --price", formula, "--currency", currency
     )
 
 
@@ -53,7 +45,7 @@ def test_dates_are_local(cluster):
         cluster.wallet(*set_zone, "--zone=" + zone)
         set_price(cluster, port, 1000)
         start = DAY + clock + zone
-        cluster.wallet("bob", "reserve", "--port", port, "--from", start)
+        cluster.wallet("bob", f"reserve --port {port} --from {start}")
         cluster.wallet(*set_zone, "--zone=+00:00")
 
         ask = "bob", "statement", "--month", DAY[:7], "--port", port
@@ -79,7 +71,7 @@ def lines_of(cluster, made):
     month = month_of(made)
     return [
         (row["kind"], row["reason"], row["price"], row["signed"])
-        for row in cluster.wallet_rows("alice", "statement", "--month", month)
+        for row in cluster.wallet_rows("alice", "statement --month", month)
         if row.get("reservation") == made["reservation"]
     ]
 
@@ -128,17 +120,7 @@ def test_each_command_signs_its_quote(cluster):
         ], row
 
     rows = cluster.try_wallet(
-        "alice",
-        "fly",
-        "--from",
-        "haneda",
-        "--to",
-        "naha",
-        "--depart",
-        "+1h",
-        "--max-price",
-        1359,
-        "--again",
+        "alice", "fly --from haneda --to naha --depart +1h --max-price 1359 --again"
     )
     assert rows[0] == 1 and "--max-price" in rows[1], rows
     for wrong in "", "-1", "1.5", "1,000", "JPY", 10**12:
@@ -186,9 +168,7 @@ def test_a_terminal_is_asked(cluster):
     assert code == 1 and "has risen" in out and f"{10**11} JPY" in out, out
     set_price(cluster, "haneda", 300)
     code, out = on_terminal(
-        cluster,
-        b"y\n",
-        lambda: cluster.wallet("haneda", "set-notice", "--port", "haneda", "--notice", "30d"),
+        cluster, b"y\n", lambda: cluster.wallet("haneda", "set-notice --port haneda --notice 30d")
     )
     assert code == 1 and "has risen" in out and "720h ahead" in out, out
     code, out = on_terminal(cluster, b"y\n")
@@ -293,10 +273,7 @@ def test_a_limit_holds_for_the_whole_flight(cluster):
         "alice",
         "pair",
         *slot(16),
-        "--to-port",
-        "naha",
-        "--to-pad",
-        "A",
+        *split("--to-port naha --to-pad A"),
         "--arrive",
         DAY + "T17:00:00Z",
     )
@@ -311,7 +288,7 @@ def test_a_limit_holds_for_the_whole_flight(cluster):
         (3, "EUR"),
         (1000, "JPY"),
     ], row
-    totals = cluster.wallet_rows("alice", "statement", "--month", DAY[:7])[-1]["totals"]
+    totals = cluster.wallet_rows("alice", "statement --month", DAY[:7])[-1]["totals"]
     assert {"currency": "EUR", "due": 0, "open": 303, "disputed": 0} in totals, totals
     set_price(cluster, "haneda", 299)
 
@@ -336,7 +313,7 @@ def test_an_unknown_line_is_no_success(cluster):
 
 def test_a_late_cancellation_is_listed(cluster):
     set_price(cluster, "haneda", "10 * length")
-    cluster.wallet("haneda", "set-notice", "--port", "haneda", "--notice", "2h")
+    cluster.wallet("haneda", "set-notice --port haneda --notice 2h")
     window = "--port", "haneda", "--pad", "B", "--from", "+90m", "--for", "1h"
     assert "2h ahead" in text(cluster, "bob", "rules", "haneda"), "rules"
     (quote,) = cluster.wallet("bob", "inquire", *window)["quotes"]
@@ -348,26 +325,15 @@ def test_a_late_cancellation_is_listed(cluster):
 
     (made,) = cluster.wallet("alice", "reserve", *window)["receipts"]
     assert "price: 600 JPY" in text(cluster, "bob", "inquire", "haneda"), "inquire"
-    cluster.wallet("alice", "cancel", made["reservation"])
+    cluster.wallet("alice", f"cancel {made['reservation']}")
     assert lines_of(cluster, made) == [("booked", "given_back", 310, 600)]
 
 
 def cleared_landing(cluster):
     alice, tower = Signer(cluster, "alice"), Signer(cluster, "haneda")
-    cluster.wallet("haneda", "set-notice", "--port", "haneda", "--notice", 0)
+    cluster.wallet("haneda", "set-notice --port haneda --notice 0")
     (made,) = cluster.wallet(
-        "alice",
-        "reserve",
-        "--port",
-        "haneda",
-        "--pad",
-        "B",
-        "--from",
-        "+2s",
-        "--movement",
-        "arrival",
-        "--aircraft",
-        "JA01",
+        "alice", "reserve --port haneda --pad B --from +2s --movement arrival --aircraft JA01"
     )["receipts"]
     alice.request(bytes.fromhex(made["reservation"]), 1)
     until(
@@ -396,7 +362,7 @@ def test_a_disputed_line_has_its_own_sum(cluster):
     tower = Signer(cluster, "haneda")
     tower.do("op_revoke", reservation=bytes.fromhex(made["reservation"]))
     tower.close()
-    cluster.wallet("alice", "cancel", made["reservation"])
+    cluster.wallet("alice", f"cancel {made['reservation']}")
 
     ask = "alice", "statement", "--month", month_of(made)
     *lines, sums = cluster.wallet_rows(*ask)
@@ -449,15 +415,7 @@ def test_a_quote_needs_no_evaluator(cluster):
     assert row["signed"][0]["price"] == row["receipts"][0]["price"] == 50, row
 
     row = cluster.wallet(
-        "alice",
-        "go-around",
-        cluster.in_air,
-        "--port",
-        "naha",
-        "--pad",
-        "A",
-        "--max-price",
-        "800JPY",
+        "alice", "go-around", cluster.in_air, *split("--port naha --pad A --max-price 800JPY")
     )
     assert row["receipts"][0]["price"] == 800, row
 

@@ -21,18 +21,7 @@ def test_one_winner():
 
             def reserve(wallet, node, when=f"+{60 + 6 * number}m"):
                 return cluster.try_json(
-                    wallet,
-                    "reserve",
-                    "--port",
-                    "haneda",
-                    "--pad",
-                    "A",
-                    "--from",
-                    when,
-                    "--for",
-                    "5m",
-                    "--node",
-                    node,
+                    wallet, f"reserve --port haneda --pad A --from {when} --for 5m --node {node}"
                 )
 
             first = number % 5

@@ -59,7 +59,7 @@ def refusal(cluster, *command):
 
 
 def book(cluster, start):
-    row = cluster.wallet("alice", "reserve", "--port", "haneda", "--pad", "A", "--from", start)
+    row = cluster.wallet("alice", f"reserve --port haneda --pad A --from {start}")
     return row["receipts"][0]["reservation"]
 
 

@@ -18,6 +18,7 @@ import tarfile
 import tempfile
 import time
 from pathlib import Path
+from shlex import split
 
 import pytest
 
@@ -54,7 +55,7 @@ def ask(*words):
 def fly(cluster, name):
     """Fly, and keep the landing's clearance. Return the question about it."""
     path = cluster.dir / f"{name}.clearance"
-    cluster.wallet_rows("alice", "fly", "--from", "kansai", "--to", "naha", "--clearance-out", path)
+    cluster.wallet_rows("alice", "fly --from kansai --to naha --clearance-out", path)
     start = cluster.try_json("alice", "verify", path)[1]["from"]
     moment = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(start // 1000 + 1))
     return ["verify", name + ".clearance", "--at", moment, "--json"]
@@ -63,7 +64,7 @@ def fly(cluster, name):
 def raise_protocol(cluster):
     newest = int(re.search(r"protocol version (\d+)", program("wallet", "--version"))[1])
     until(
-        lambda: cluster.try_json("authority", "upgrade", "--protocol-version", newest)[0] == 0,
+        lambda: cluster.try_json("authority", "upgrade --protocol-version", newest)[0] == 0,
         60,
         "all nodes support the newest version",
     )
@@ -80,11 +81,11 @@ def fill_accounts(cluster):
 
     profile = "--telephone", "+81-3-0000-0000", "--display-name"
     cluster.wallet("alice", "describe-party", *profile, "Island Parcels")
-    cluster.wallet("naha", "describe-port", "--port", "naha", *profile, "那覇港")
+    cluster.wallet("naha", "describe-port --port naha", *profile, "那覇港")
 
     old, new = cluster.new_wallet("stolen"), cluster.new_wallet("carol")
-    cluster.wallet("authority", "register", "operator", "--party", old, "--name", "carol")
-    cluster.wallet("authority", "replace-key", "--party", old, "--by", new)
+    cluster.wallet("authority", f"register operator --party {old} --name carol")
+    cluster.wallet("authority", f"replace-key --party {old} --by", new)
     alice = cluster.public_key("alice")
     return [
         *(
@@ -106,9 +107,9 @@ def begin_day(cluster):
         return [receipt["reservation"] for receipt in booked["receipts"][-2:]]
 
     def move(reservation, state):
-        cluster.wallet("pilot", "request-clearance", reservation)
+        cluster.wallet("pilot", f"request-clearance {reservation}")
         until(
-            lambda: cluster.try_json("alice", "status", reservation)[1].get("code") == state,
+            lambda: cluster.try_json("alice", f"status {reservation}")[1].get("code") == state,
             120,
             f"the reservation is {state}",
         )
@@ -154,21 +155,14 @@ def live(cluster):
         "haneda",
         "set-price",
         *haneda,
-        "--name",
-        "base",
-        "--currency",
-        "JPY",
-        "--price",
-        "300 + 20 * length",
+        *split("--name base --currency JPY --price '300 + 20 * length'"),
     )
     slot = *haneda, "--pad", "A", "--max-price", "1000JPY", "--from"
     kept = cluster.wallet(
         "alice",
         "reserve",
         *slot,
-        "+2h",
-        "--details",
-        "a parcel",
+        *split("+2h --details 'a parcel'"),
         "--reader",
         cluster.public_key("alice"),
     )
@@ -179,20 +173,9 @@ def live(cluster):
         cluster.wallet("bob", "reserve", *slot, "+3h")["receipts"][0]["reservation"],
     )
     reservation = kept["receipts"][0]["reservation"]
-    cluster.wallet("alice", "amend", reservation, "--from", "+4h", "--max-price", "1000JPY")
+    cluster.wallet("alice", f"amend {reservation} --from +4h --max-price 1000JPY")
     cluster.wallet(
-        "kansai",
-        "close-pad",
-        "--port",
-        "kansai",
-        "--pad",
-        "C",
-        "--from",
-        "+5h",
-        "--until",
-        "+6h",
-        "--reason",
-        "repairs",
+        "kansai", "close-pad --port kansai --pad C --from +5h --until +6h --reason repairs"
     )
     raise_protocol(cluster)
     questions = [fly(cluster, "raft"), *fill_accounts(cluster), *begin_day(cluster)]
@@ -200,15 +183,10 @@ def live(cluster):
     # A change of the engine also writes a snapshot. It takes some blocks.
     cluster.wallet(
         "authority",
-        "set-node",
-        "--name",
-        "white_noise",
-        "--role",
-        "none",
-        "--node-key",
+        "set-node --name white_noise --role none --node-key",
         cluster.public_key("white_noise"),
     )
-    cluster.wallet("authority", "set-engine", "bft")
+    cluster.wallet("authority", "set-engine bft")
     until(
         lambda: (
             cluster.wallet("bob", "reserve", *slot, "+4h", code=1)
@@ -368,16 +346,7 @@ def goes_on(then):
             new = ask(*words)
             assert keeps(new, old), f"{words}: {new}, not {old}"
         (booked,) = ask(
-            "reserve",
-            "--port",
-            "haneda",
-            "--pad",
-            "A",
-            "--from",
-            "+20d",
-            "--max-price",
-            "1000JPY",
-            "--json",
+            *split("reserve --port haneda --pad A --from +20d --max-price 1000JPY --json")
         )
         assert booked["height"] > then["height"], booked
 

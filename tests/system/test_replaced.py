@@ -19,14 +19,12 @@ KEPT = 20  # setting keep-blocks: blocks that a node keeps in its log
 
 
 def reserve(cluster, minutes):
-    return cluster.wallet(
-        "alice", "reserve", "--port", "naha", "--pad", "A", "--from", f"+{minutes}m", "--for", "5m"
-    )
+    return cluster.wallet("alice", f"reserve --port naha --pad A --from +{minutes}m --for 5m")
 
 
 def remove(cluster, node):
     cluster.wallet(
-        "authority", "set-node", "--name", node["name"], "--node-key", node["key"], "--role", "none"
+        "authority", "set-node --name", node["name"], "--node-key", node["key"], "--role", "none"
     )
 
 
@@ -78,7 +76,7 @@ def every_node(chain, members, rate, **options):
         # A clearance can be verified without a node.
         made = reserve(cluster, 20000)  # later than all other reservations
         file = cluster.base / "clearance"
-        cluster.wallet("alice", "clearance", made["id"], "--reservation", "--out", file)
+        cluster.wallet("alice", f"clearance {made['id']} --reservation --out", file)
         cluster.wallet("alice", "verify", file, "--reservation", "--at", "+20001m")
         # The nodes that signed the first blocks are gone, but all blocks can
         # still be verified.

@@ -14,6 +14,7 @@ import signal
 import subprocess
 import tempfile
 from pathlib import Path
+from shlex import split
 
 import figures
 from cluster import ROOT, processes, run, until, wrap_programs
@@ -104,17 +105,10 @@ def test_report():
     base = tempfile.mkdtemp(prefix="perch-test-")
     try:
         code, out, err = compare(
-            "--quick",
-            "--seconds",
-            2,
-            "--nodes",
-            NODES,
-            "--rate",
-            10,
-            "--engines",
-            "raft,pow,bft",
-            "--bits",
-            "1f010000",
+            *split(
+                f"--quick --seconds 2 --nodes {NODES} --rate 10 --engines raft,pow,bft "
+                "--bits 1f010000"
+            ),
             "--out",
             base,
         )

@@ -50,7 +50,7 @@ def test_one_stays():
         assert code == 0, text
         print(text)
 
-        assert cluster.wallet("alice", "status", kept["id"])["status"] == "final", (
+        assert cluster.wallet("alice", f"status {kept['id']}")["status"] == "final", (
             "what the node has stays"
         )
         cluster.wallet("alice", "reserve", *slot(3))

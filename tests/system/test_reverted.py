@@ -53,25 +53,15 @@ def check_watchers():
             lines.Lines(
                 BIN / "perch-observer", "--config", cluster.conf("observer"), "--follow", "chain"
             ) as seen,
-            cluster.lines("alice", "watch", "--wait", "ordered", "--node", lonely) as watched,
+            cluster.lines("alice", f"watch --wait ordered --node {lonely}") as watched,
         ):
             until(lambda: seen.rows, 20, "the observer sees the chain")
             for other in others:
                 cluster.script("cut", lonely, other)
             with cluster.lines(
                 "alice",
-                "reserve",
-                "--node",
-                lonely,
-                "--port",
-                "naha",
-                "--from",
-                "+2h",
-                "--wait",
-                "ordered",
-                "--stay",
-                "--timeout",
-                "2m",
+                f"reserve --node {lonely} --port naha --from +2h --wait ordered --stay "
+                "--timeout 2m",
             ) as holder:
                 until(lambda: holder.rows, 60, "ordered on the lonely branch")
                 first = holder.rows[0][1]

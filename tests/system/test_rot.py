@@ -93,9 +93,7 @@ def test_everything():
     must rebuild the index."""
     with Cluster(nodes=3) as cluster:
         for hour in range(1, 4):
-            made = cluster.wallet(
-                "alice", "reserve", "--port", "naha", "--pad", "A", "--from", f"+{hour}h"
-            )
+            made = cluster.wallet("alice", f"reserve --port naha --pad A --from +{hour}h")
         name = cluster.json["nodes"][2]["name"]
         cluster.script("stop", name)
         for path in index_files(cluster.dir / "data" / name):
@@ -106,4 +104,4 @@ def test_everything():
         cluster.wait_agreement()
         logged = cluster.log(name)[before:]
         assert "index" in logged and "the log rebuilds it" in logged, logged
-        cluster.wallet("alice", "status", made["id"], "--node", name)
+        cluster.wallet("alice", f"status {made['id']} --node {name}")

@@ -44,7 +44,7 @@ def remove_device(cluster, company, name):
 
 def replace_key(cluster, party, by):
     old = cluster.public_key(party)
-    cluster.wallet("authority", "replace-key", "--party", old, "--by", cluster.new_wallet(by))
+    cluster.wallet("authority", f"replace-key --party {old} --by", cluster.new_wallet(by))
 
 
 def restart_with(cluster, port, name):
@@ -157,10 +157,10 @@ def check_hints(cluster, key, reservation, start):
 def test_a_company_outlives_its_keys(cluster):
     """The evaluator answers for the company, and the observer names the device."""
     dave = cluster.new_wallet("dave")
-    cluster.wallet("authority", "register", "operator", "--name", "dave", "--party", dave)
+    cluster.wallet("authority", f"register operator --name dave --party {dave}")
     device = cluster.add_device("dave", "desk", "manage")
     price = "--name", "base", "--currency", "JPY", "--price", "700"
-    cluster.wallet("haneda", "set-price", "--port", "haneda", *price)
+    cluster.wallet("haneda", "set-price --port haneda", *price)
     start = time.time() + 7200
 
     def book(name, hours, *more):
@@ -182,11 +182,11 @@ def test_a_company_outlives_its_keys(cluster):
     remove_device(cluster, "desk", "desk")
 
     for key in dave, device, cluster.public_key("dave2"):
-        rows = cluster.wallet_rows("bob", "history", "--wallet", key)
+        rows = cluster.wallet_rows("bob", "history --wallet", key)
         assert [row["reservation"]["reservation"] for row in rows] == made, rows
         check_hints(cluster, bytes.fromhex(key), bytes.fromhex(made[0]), start)
     month = time.strftime("%Y-%m", time.gmtime(start))
-    line = cluster.wallet_rows("bob", "statement", "--month", month, "--wallet", device)[0]
+    line = cluster.wallet_rows("bob", "statement --month", month, "--wallet", device)[0]
     assert [line["operator"], line["signer"]] == [dave, device], line
     proof = cluster.wallet("bob", "status", line["transaction"], "--wallet", line["signer"])
     assert proof["height"] == line["height"], proof
@@ -205,7 +205,7 @@ def test_a_company_outlives_its_keys(cluster):
 
 def test_the_port_service(cluster):
     key = cluster.new_wallet("erin")
-    cluster.wallet("authority", "register", "operator", "--name", "erin", "--party", key)
+    cluster.wallet("authority", f"register operator --name erin --party {key}")
     cluster.add_device("erin", "gateway", "book")
     cluster.add_device("erin", "twin", "book")
     cluster.add_device("naha", "gate", "control")

@@ -15,7 +15,7 @@ SLOT = ["--port", "haneda", "--pad", "A", "--from", "+10h", "--for", "5m"]
 def transitions(cluster, reservation):
     """Return the changes of a reservation's state, as (from, to), oldest first.
     The list is empty while the evaluator does not have the reservation yet."""
-    code, out, err = cluster.try_wallet("alice", "history", reservation)
+    code, out, err = cluster.try_wallet("alice", f"history {reservation}")
     assert code in (0, 1), f"history ends with {code}: {out}{err}"
     rows = [json.loads(row) for row in out.splitlines()] if code == 0 else []
     return [(row["from"], row["to"]) for row in rows]
@@ -44,17 +44,17 @@ def session(cluster, node):
     assert (receipt["port"], receipt["pad"]) == ("haneda", "A"), made
     reservation = receipt["reservation"]
     wait_transitions(cluster, reservation, [("none", "confirmed")])
-    state = cluster.wallet("alice", "status", made["id"], *at)
+    state = cluster.wallet("alice", f"status {made['id']}", *at)
     assert (state["status"], state["result"], state["height"]) == (
         "final",
         "granted",
         made["height"],
     ), state
-    gone = cluster.wallet("alice", "cancel", reservation, *at)
+    gone = cluster.wallet("alice", f"cancel {reservation}", *at)
     assert gone["status"] == "final" and gone["result"] == "granted", gone
     assert gone["height"] > made["height"], gone
     wait_transitions(cluster, reservation, [("none", "confirmed"), ("confirmed", "cancelled")])
-    again = cluster.wallet("alice", "cancel", reservation, *at, code=1)
+    again = cluster.wallet("alice", f"cancel {reservation}", *at, code=1)
     assert (
         again["result"] == "refused"
         and again["status"] == "final"

@@ -54,18 +54,9 @@ def test_a_price_for_some_days(cluster):
 def test_unnamed_hours_for_two_seasons(cluster):
     for when in "month >= 5", "month < 5", "month >= 5":
         cluster.wallet(
-            "naha",
-            "set-rule",
-            "--port",
-            "naha",
-            "--open",
-            "08:00-17:00",
-            "--when",
-            when,
-            "--text",
-            "Closed",
+            "naha", "set-rule --port naha --open 08:00-17:00 --when", when, "--text", "Closed"
         )
-    rules = cluster.wallet("naha", "rules", "naha")["hours"]
+    rules = cluster.wallet("naha", "rules naha")["hours"]
     assert len(rules) == 2, rules
 
 
@@ -91,7 +82,7 @@ def test_a_new_pad_splits_no_approach(cluster):
 
 def test_answers_show_the_former_value(cluster):
     key = cluster.public_key("alice")
-    cluster.wallet("alice", "register-aircraft", "JA01")
+    cluster.wallet("alice", "register-aircraft JA01")
     for who, command, first, second, shown in (
         ("authority", ("grant-tier", "--party", key, "--tier"), "5", "2", "tier=5"),
         (

@@ -11,6 +11,7 @@ import os
 import signal
 import time
 import urllib.request
+from shlex import split
 
 import pytest
 
@@ -71,9 +72,7 @@ class World:
             cluster.json["genesis"],
             "--key",
             cluster.dir / "keys/kansai.key",
-            "--port",
-            "kansai",
-            "--json",
+            *split("--port kansai --json"),
             *both,
             "--driver",
             "program",
@@ -116,7 +115,7 @@ class World:
         if name in self.pages:
             until(lambda: self.is_healthy(name), 20, name + " is healthy")
         elif name in self.evaluators:
-            self.cluster.wallet("alice", "inquire", "kansai", "--evaluator", self.evaluators[name])
+            self.cluster.wallet("alice", f"inquire kansai --evaluator {self.evaluators[name]}")
         else:
             self.cluster.wait_agreement()
         self.failed = None

@@ -29,7 +29,7 @@ def expect_request(cluster, reservation, *expected):
     """The wallet and the package agree on the state and the code."""
     with client_of(cluster, "alice") as client:
         python = vars(client.request_status(reservation))
-    for said in python, cluster.wallet("alice", "status", reservation)["request"]:
+    for said in python, cluster.wallet("alice", f"status {reservation}")["request"]:
         assert (said["state"], said["code"]) == expected, (said, expected)
 
 
@@ -59,7 +59,7 @@ def book(cluster, port, pad, start, aircraft, movement):
 
 def fly(cluster, aircraft, port="haneda"):
     return cluster.lines(
-        "alice", "fly", "--from", port, "--to", "kansai", "--aircraft", aircraft, "--depart", "now"
+        "alice", f"fly --from {port} --to kansai --aircraft {aircraft} --depart now"
     )
 
 
@@ -114,7 +114,7 @@ def signal_closes_request(cluster, number):
     clear(cluster, row, nonce, "nonce")
     expect_request(cluster, row["reservation"], "closed", "aborted")
     assert flying.rows[-1][1]["may_start"] is False, flying.rows
-    cluster.wallet("alice", "cancel", row["reservation"])
+    cluster.wallet("alice", f"cancel {row['reservation']}")
 
 
 def abort_after_clearance(cluster):
@@ -125,12 +125,12 @@ def abort_after_clearance(cluster):
         assert cluster.wallet("bob", "abort", row["pair"], code=1)["may_start"], "bob"
         assert "Stay clear" in text_of(cluster, "abort", row["pair"]), "no warning"
         assert client_of(cluster, "alice").abort(row["pair"]).may_start, "Python"
-        cluster.wallet("haneda", "stayed", row["reservation"])
+        cluster.wallet("haneda", f"stayed {row['reservation']}")
         until(lambda: flying.rows[-1][1].get("code") == "aborted", 20, "fly ends")
     assert row_of(cluster, "haneda", row["reservation"])["asked"] == 0, "asked again"
     assert not cluster.wallet("alice", "abort", row["pair"])["may_start"], "it stays"
     assert not client_of(cluster, "alice").abort(row["pair"]).may_start, "Python"
-    cluster.wallet("alice", "cancel", row["reservation"])
+    cluster.wallet("alice", f"cancel {row['reservation']}")
 
 
 def abort_too_late(cluster):
@@ -164,17 +164,17 @@ def stay(cluster):
     sign(cluster, "alice", "request_clearance", reservation=bytes.fromhex(landing), nonce=1)
     until(lambda: now_ms() > row["start"], 5, "the window")
     clear(cluster, row, 1, movement=2, pad_state=1, on_pad="")
-    cluster.wallet("kansai", "landed", landing)
-    cluster.wallet("kansai", "parked", landing)
+    cluster.wallet("kansai", f"landed {landing}")
+    cluster.wallet("kansai", f"parked {landing}")
     assert row_of(cluster, "kansai", landing)["parked"], "parked"
     client_of(cluster, "kansai").parked("kansai", "A", "JA4")
 
-    cluster.wallet("alice", "request-clearance", take_off, "--now")
+    cluster.wallet("alice", f"request-clearance {take_off} --now")
     moved = row_of(cluster, "kansai", take_off)
     assert moved["asked"] and moved["start"] < now_ms() + 300000, moved
-    cluster.wallet("kansai", "vacated", landing)
-    assert cluster.wallet("alice", "status", landing)["code"] == "released", "vacated"
-    cluster.wallet("kansai", "vacated", "--port", "kansai", "--pad", "B")
+    cluster.wallet("kansai", f"vacated {landing}")
+    assert cluster.wallet("alice", f"status {landing}")["code"] == "released", "vacated"
+    cluster.wallet("kansai", "vacated --port kansai --pad B")
 
 
 def reasons(cluster):
@@ -198,7 +198,7 @@ def reasons(cluster):
 
     alice.request_clearance(take_off)
     expect_request(cluster, take_off, "open", "waiting")
-    cluster.wallet("alice", "amend", take_off, "--from", "+5h")
+    cluster.wallet("alice", f"amend {take_off} --from +5h")
     expect_request(cluster, take_off, "closed", "moved")
     alice.request_clearance(take_off)
     report(cluster, "landed", {**row, "reservation": ""})
@@ -217,8 +217,8 @@ def slow_clock(cluster):
 
     shift = {"LD_PRELOAD": f"{DOUBLES}/libperch-shift.so", "PERCH_SHIFT_MS": "-15000"}
     with mock.patch.dict(os.environ, shift):
-        cluster.wallet("alice", "request-clearance", landing)
-        late = cluster.wallet("alice", "request-clearance", take_off, code=1)
+        cluster.wallet("alice", f"request-clearance {landing}")
+        late = cluster.wallet("alice", f"request-clearance {take_off}", code=1)
     assert late["code"] == "expired" and "clock" in late["text"], late
 
     with (
@@ -240,8 +240,8 @@ def fast_colleague(cluster):
     for leg in take_off, landing:
         sign(cluster, "alice", "request_clearance", reservation=bytes.fromhex(leg), nonce=nonce)
 
-    cluster.wallet("alice", "request-clearance", landing)
-    assert cluster.wallet("alice", "request-clearance", take_off, code=1)["code"] == "nonce"
+    cluster.wallet("alice", f"request-clearance {landing}")
+    assert cluster.wallet("alice", f"request-clearance {take_off}", code=1)["code"] == "nonce"
     with client_of(cluster, "alice") as alice:
         alice.request_clearance(landing)
         try:
@@ -252,7 +252,7 @@ def fast_colleague(cluster):
         fields = {"reservation": bytes.fromhex(landing), "nonce": number}
         sign(cluster, "alice", "request_clearance", code, **fields)
 
-    assert not cluster.wallet("alice", "abort", take_off)["may_start"]
+    assert not cluster.wallet("alice", f"abort {take_off}")["may_start"]
     fields = {"reservation": bytes.fromhex(take_off), "nonce": nonce + 1}
     sign(cluster, "alice", "request_clearance", "nonce", **fields)
 
@@ -305,8 +305,8 @@ def test_any_movement():
 
         # This change writes the flag into the history, and `stayed` leaves it there.
         cluster.wallet("alice", "extend", slot, "--until", "+30m")
-        cluster.wallet("alice", "abort", take_off)
-        cluster.wallet("haneda", "stayed", take_off)
+        cluster.wallet("alice", f"abort {take_off}")
+        cluster.wallet("haneda", f"stayed {take_off}")
         until(lambda: not row_of(cluster, "kansai", slot)["airborne"], 30, "it has stayed")
         assert wallet_code() == 1
         assert packages.succeed(*javascript) == "expired\n"
@@ -320,7 +320,7 @@ def test_version_1():
             row, _ = wait_request(flying)
         for said in (
             flying.rows[-1][1],
-            cluster.wallet("alice", "abort", row["reservation"], code=1),
+            cluster.wallet("alice", f"abort {row['reservation']}", code=1),
         ):
             assert said["may_start"] and "cancel" in said["advice"], said
         try:

@@ -2,6 +2,7 @@
 last landing, and holds that pad for the time between."""
 
 from datetime import datetime, timedelta, timezone
+from shlex import split
 
 import perch
 from cluster import BIN, Cluster, until
@@ -27,16 +28,16 @@ def the_hold_follows_its_leg(cluster):
     expect_stop(cluster, "JA1", "B 10:15-10:59", "B 11:00-11:05")
 
     take_off = made["receipts"][0]["reservation"]
-    cluster.wallet("alice", "amend", take_off, "--from", at("11:30"), *CAP)
+    cluster.wallet("alice", f"amend {take_off} --from {at('11:30')}", *CAP)
     expect_stop(cluster, "JA1", "B 10:15-11:29", "B 11:30-11:35")
-    cluster.wallet("alice", "amend", take_off, "--from", at("10:40"))
+    cluster.wallet("alice", f"amend {take_off} --from {at('10:40')}")
     expect_stop(cluster, "JA1", "B 10:15-10:39", "B 10:40-10:45")
     refused(cluster, "aircraft_elsewhere", "alice", "amend", take_off, "--pad", "A")
-    cluster.wallet("alice", "amend", landing, "--pad", "A", "--from", at("10:20"), *CAP)
+    cluster.wallet("alice", f"amend {landing} --pad A --from {at('10:20')}", *CAP)
     expect_stop(cluster, "JA1", "A 10:20-10:39", "A 10:40-10:45")
 
     # The receipt also names the landing of the first flight, which must stay.
-    cluster.wallet("alice", "cancel", made["id"])
+    cluster.wallet("alice", f"cancel {made['id']}")
     expect_stop(cluster, "JA1", "A 10:20-10:25")
     book(cluster, "JA1", "kansai/B 11:00 naha 11:15", "--carried-away")
     expect_stop(cluster, "JA1", "A 10:20-10:25", "B 11:00-11:05")
@@ -55,16 +56,16 @@ def legs_come_in_any_order(cluster):
     book(cluster, "JA2", "haneda 13:00 kansai 13:15")
     first = "B 12:15-12:29", "B 12:30-12:35"
     expect_stop(cluster, "JA2", *first, "B 13:15-13:59", "B 14:00-14:05")
-    cluster.wallet("alice", "amend", take_off, "--carried-away")
+    cluster.wallet("alice", f"amend {take_off} --carried-away")
     expect_stop(cluster, "JA2", *first, "B 13:15-13:20", "B 14:00-14:05")
 
 
 def own_time_is_kept(cluster):
     _, landing = book(cluster, "JA6", "haneda 06:00 kansai/B 06:15")
-    cluster.wallet("alice", "amend", landing, "--for", "29m")
+    cluster.wallet("alice", f"amend {landing} --for 29m")
     for start in "06:45", "07:00":
         take_off = book(cluster, "JA6", f"kansai {start} naha 07:15")[0]
-        cluster.wallet("alice", "cancel", take_off)
+        cluster.wallet("alice", f"cancel {take_off}")
         expect_stop(cluster, "JA6", "B 06:15-06:44")
 
 
@@ -95,16 +96,7 @@ def a_limit_holds_in_the_air(cluster):
         "price",
         "alice",
         "pair",
-        "--aircraft",
-        "JA7",
-        "--port",
-        "kansai",
-        "--from",
-        "+40m",
-        "--to-port",
-        "haneda",
-        "--arrive",
-        "+50m",
+        *split("--aircraft JA7 --port kansai --from +40m --to-port haneda --arrive +50m"),
     )
 
     def fly_on(price):
@@ -126,7 +118,7 @@ def a_limit_holds_in_the_air(cluster):
 
 def a_taken_stop_gets_another_pad(cluster):
     book(cluster, "JA3", "haneda 16:00 kansai/B 16:15")
-    cluster.wallet("bob", "reserve", "--port", "kansai", "--pad", "B", "--from", at("16:30"))
+    cluster.wallet("bob", f"reserve --port kansai --pad B --from {at('16:30')}")
     for start in "16:30", "17:00":
         onward = leg("JA3", f"kansai {start} naha 17:15")
         code, _, err = cluster.try_wallet(*onward, *CAP)
@@ -137,18 +129,7 @@ def a_taken_stop_gets_another_pad(cluster):
     expect_stop(cluster, "JA3", advice[-1] + " 16:15-16:59", advice[-1] + " 17:00-17:05")
 
     code, _, err = cluster.try_wallet(
-        "alice",
-        "pair",
-        "--aircraft",
-        "JA3",
-        "--port",
-        "naha",
-        "--from",
-        "+120h",
-        "--to-port",
-        "haneda",
-        "--arrive",
-        "+121h",
+        "alice", "pair --aircraft JA3 --port naha --from +120h --to-port haneda --arrive +121h"
     )
     assert code == 0 and "longer than 24 hours" in err, err
 
@@ -173,21 +154,9 @@ def fly(cluster, aircraft, name, *words):
 
 
 def fly_takes_the_pads(cluster):
-    fly(
-        cluster,
-        "JA4",
-        "out",
-        "--from",
-        "naha",
-        "--to",
-        "kansai",
-        "--to-pad",
-        "B",
-        "--depart",
-        at("19:00"),
-    )
+    fly(cluster, "JA4", "out", *split(f"--from naha --to kansai --to-pad B --depart {at('19:00')}"))
     refused_rows = cluster.try_wallet(
-        "alice", "fly", "--aircraft", "JA4", "--pad", "A", "--depart", at("19:30")
+        "alice", f"fly --aircraft JA4 --pad A --depart {at('19:30')}"
     )[1]
     assert "aircraft_elsewhere" in str(refused_rows), refused_rows
     fly(cluster, "JA4", "home", "--to", "naha", "--depart", at("19:30"))
@@ -220,17 +189,7 @@ def the_aircraft_is_on_its_pad(cluster):
     def trial(start):
         return cluster.wallet(
             "alice",
-            "pair",
-            "--aircraft",
-            "JA5",
-            "--port",
-            "kansai",
-            "--from",
-            start,
-            "--to-port",
-            "naha",
-            "--arrive",
-            "+1h",
+            f"pair --aircraft JA5 --port kansai --from {start} --to-port naha --arrive +1h "
             "--dry-run",
         )
 
@@ -260,9 +219,7 @@ def test_version_2():
 def test_version_1_only_warns():
     with Cluster(nodes=1, protocol=1) as cluster:
         book(cluster, "JA1", "haneda/A 10:00 kansai/B 10:15")
-        cluster.wallet(
-            "bob", "reserve", "--port", "naha", "--pad", "A", "--from", at("09:00"), "--for", "55m"
-        )
+        cluster.wallet("bob", f"reserve --port naha --pad A --from {at('09:00')} --for 55m")
         taken = cluster.wallet(*leg("JA1", "naha/A 09:30 haneda 09:45"), code=1)
         assert taken["receipts"][0]["free"] == [], taken
 

@@ -8,6 +8,7 @@ chains.
 import os
 import urllib.error
 import urllib.request
+from shlex import split
 
 from cluster import BIN, Cluster, run, until
 
@@ -24,7 +25,7 @@ def on_chain(cluster, chain, made):
     """Wait until these transactions are final on a chain. Return {id: height}
     of all transactions that a wallet reads there."""
     found = {}
-    with cluster.lines("bob", "watch", "--height", 1, "--chain", chain) as watched:
+    with cluster.lines("bob", "watch --height 1 --chain", chain) as watched:
 
         def all_there():
             found.clear()
@@ -40,7 +41,7 @@ def on_chain(cluster, chain, made):
 def test_both_chains():
     with Cluster(nodes=3, **QUICK) as cluster:
         made = {
-            cluster.wallet("alice", "reserve", "--port", "naha", "--from", f"+{60 + 10 * i}m")["id"]
+            cluster.wallet("alice", f"reserve --port naha --from +{60 + 10 * i}m")["id"]
             for i in range(COUNT)
         }
         raft, pow_ = (on_chain(cluster, chain, made) for chain in ("main", "side"))
@@ -96,10 +97,7 @@ def the_desk_keeps_to_the_first_chain(cluster):
         BIN / "perch-web",
         "--genesis",
         cluster.json["genesis"],
-        "--listen",
-        address,
-        "--chain",
-        "side",
+        *split(f"--listen {address} --chain side"),
     )
     assert b"without --chain" in until(answer, 20, "perch-web answers"), "a desk"
 
@@ -120,7 +118,7 @@ def comes_back(cluster, made):
         )
 
     until(goes_on, 60, f"{name} with both chains: {before}")
-    made.add(cluster.wallet("alice", "reserve", "--port", "naha", "--from", "+6h")["id"])
+    made.add(cluster.wallet("alice", "reserve --port naha --from +6h")["id"])
     on_chain(cluster, "side", made)
 
 

@@ -34,23 +34,11 @@ def numbers(cluster, name):
 
 def reserve_long(cluster, day, code=0):
     """Reserve a window that the later version refuses."""
-    return cluster.wallet(
-        "bob",
-        "reserve",
-        "--port",
-        "naha",
-        "--pad",
-        "A",
-        "--from",
-        f"+{day}d",
-        "--for",
-        "13h",
-        code=code,
-    )
+    return cluster.wallet("bob", f"reserve --port naha --pad A --from +{day}d --for 13h", code=code)
 
 
 def upgrade(cluster, *more, code=0):
-    return cluster.wallet("authority", "upgrade", "--protocol-version", LATER, *more, code=code)
+    return cluster.wallet("authority", "upgrade --protocol-version", LATER, *more, code=code)
 
 
 def test_rolling():
@@ -88,7 +76,7 @@ def test_rolling():
         last = cluster.wallet("bob", "cancel", made["receipts"][0]["reservation"])
         cluster.wait_agreement()
         until(
-            lambda: cluster.wallet("bob", "inquire", "naha")["as_of"]["height"] >= last["height"],
+            lambda: cluster.wallet("bob", "inquire naha")["as_of"]["height"] >= last["height"],
             20,
             "the evaluator follows it",
         )
@@ -111,16 +99,7 @@ def test_left_behind():
         until(lambda: f"up to {LATER - 1}. This node stops at" in fourth.log(), 20, "it warns")
         for minute in range(10, 10 + height + 20 - planned):
             last = cluster.wallet(
-                "alice",
-                "reserve",
-                "--port",
-                "naha",
-                "--pad",
-                "A",
-                "--from",
-                f"+{minute}m",
-                "--for",
-                "1m",
+                "alice", f"reserve --port naha --pad A --from +{minute}m --for 1m"
             )
         until(lambda: cluster.processes["fourth"].poll() == 1, 20, "it stops")
         assert f"stops before block {height + 20}" in fourth.log(), fourth.log()
@@ -184,7 +163,7 @@ def test_controller_leaves_an_old_evaluator():
         cluster.wait_rows("port", code="old_evaluator")
 
         refusal = "root"
-        cluster.wallet("bob", "reserve", "--port", "naha", "--from", "+1m", "--for", "1m")
+        cluster.wallet("bob", "reserve --port naha --from +1m --for 1m")
         cluster.wait_rows("port", 60, event="failover", text=spare["request"])
         for row in cluster.log_rows("port", code="old_evaluator"):
             assert old.option[1].split("@")[1] + " has release 1.0.0" in row["text"], row

@@ -2,6 +2,7 @@
 company's devices, and work with a device's key."""
 
 from datetime import datetime, timedelta, timezone
+from shlex import split
 
 import pytest
 
@@ -63,7 +64,7 @@ def test_a_device_joins_changes_and_leaves(cluster):
     cluster.wallet("alice", "add-device", key, "--label", "aoi")
     cluster.wallet("alice", "add-device", key, "--role", "manage")
     assert devices(cluster, "alice")["aoi"] == ("manage", end_ms)
-    cluster.wallet("alice", "add-device", "aoi", "--until", "never")
+    cluster.wallet("alice", "add-device aoi --until never")
     assert devices(cluster, "alice")["aoi"] == ("manage", 0)
 
     twin = cluster.add_device("alice", "twin", "fly")
@@ -81,7 +82,7 @@ def test_a_device_joins_changes_and_leaves(cluster):
 
 def test_the_authority_ends_the_devices_of_a_thief(cluster):
     keys = [cluster.new_wallet(name) for name in ("carol", "carol2", "carol3")]
-    cluster.wallet("authority", "register", "operator", "--name", "carol", "--party", keys[0])
+    cluster.wallet("authority", f"register operator --name carol --party {keys[0]}")
     cluster.add_device("carol", "old", "fly")
     cluster.add_device("carol", "thief", "manage")
     old, thief = (row["since"] for row in cluster.wallet("carol", "devices")["devices"])
@@ -99,7 +100,7 @@ def test_the_authority_ends_the_devices_of_a_thief(cluster):
     now = devices(cluster, "carol3")
     assert (now["old"][0], now["thief"][0]) == ("fly", "removed")
 
-    cluster.wallet("authority", "end-devices", "--party", keys[2], "--since", "all")
+    cluster.wallet("authority", f"end-devices --party {keys[2]} --since all")
     assert devices(cluster, "carol3")["old"][0] == "removed"
 
     # The old keys stay retired, and the name stays taken, also for a port's controller.
@@ -114,7 +115,7 @@ def test_the_authority_ends_the_devices_of_a_thief(cluster):
 
 def test_a_device_acts_for_its_company(cluster):
     key = cluster.add_device("bob", "desk", "book", until="+2h")
-    cluster.wallet("desk", "register-aircraft", "JA77")
+    cluster.wallet("desk", "register-aircraft JA77")
 
     def books(name, start, end, minutes):
         places = (
@@ -122,12 +123,9 @@ def test_a_device_acts_for_its_company(cluster):
             start,
             "--to-port",
             end,
-            "--from",
-            f"+{minutes}m",
-            "--arrive",
-            f"+{minutes + 10}m",
+            *split(f"--from +{minutes}m --arrive +{minutes + 10}m"),
         )
-        return cluster.wallet(name, "pair", "--aircraft", "JA77", *places)
+        return cluster.wallet(name, "pair --aircraft JA77", *places)
 
     # The second leg holds the pad of the landing that the company has booked.
     landing = books("bob", "haneda", "naha", 10)["receipts"][1]["reservation"]
@@ -139,7 +137,7 @@ def test_a_device_acts_for_its_company(cluster):
     assert f"its device: {key}" in says(
         cluster, "desk", "clearance", leg["id"], "--reservation", "--out", file
     )
-    cluster.wallet("desk", "cancel", leg["id"])
+    cluster.wallet("desk", f"cancel {leg['id']}")
 
     assert "less than an hour" in says(cluster, "desk", "fly", "--depart", "+1h", code=1)
     cluster.wallet("bob", "remove-device", key)
@@ -167,7 +165,7 @@ def test_python_manages_devices(cluster):
     start = datetime.now(timezone.utc).replace(microsecond=0) + timedelta(days=1)
     with client_of("script") as device, client_of("bob") as company:
         request = device.join_request("Bob", label)
-        asked = cluster.wallet("script", "request-device", "--company", "bob", "--label", label)
+        asked = cluster.wallet("script", "request-device --company bob --label", label)
         assert request == asked["request"]
         with pytest.raises(ValueError, match="not a complete join request"):
             company.add_device(request[:-1], "book")

@@ -79,12 +79,8 @@ def everything_is_described(cluster, web):
     until(lambda: web.ask("GET", "/healthz")[0] == 200, 20, "perch-web is healthy")
     _, status = web.ask("GET", "/api/v1/status")
     assert status["engine"] == "raft" and not status["next_engine"], status
-    made = cluster.wallet(
-        "alice", "reserve", "--port", "haneda", "--pad", "A", "--from", "+30m", "--for", "5m"
-    )
-    taken = cluster.wallet(
-        "bob", "reserve", "--port", "haneda", "--pad", "A", "--from", "+30m", "--for", "5m", code=1
-    )
+    made = cluster.wallet("alice", "reserve --port haneda --pad A --from +30m --for 5m")
+    taken = cluster.wallet("bob", "reserve --port haneda --pad A --from +30m --for 5m", code=1)
     with Events(web, "?from=1") as events:
         ops = {}
         while taken["id"] not in ops:
@@ -146,7 +142,7 @@ def long_lists(cluster, web):
         "3h",
     )
     for words in window, ():
-        found = cluster.wallet("alice", "inquire", "kansai", *words)
+        found = cluster.wallet("alice", "inquire kansai", *words)
         assert [r["start"] for r in found["reservations"]] == slots, found
     # perch-web follows the blocks by itself, and may be behind the evaluator.
     until(
@@ -357,18 +353,8 @@ def quiet(cluster, web):
     for node in cluster.json["nodes"]:
         cluster.set_conf(node["name"], "keep-blocks = 1")  # a state of each block
     cluster.script("restart", "all")
-    block = (
-        "alice",
-        "reserve",
-        "--port",
-        "naha",
-        "--pad",
-        "A",
-        "--from",
-        "+50m",
-        "--for",
-        "5m",
-    )  # a refused one makes a block, too
+    # A refused reservation makes a block, too.
+    block = "alice", "reserve --port naha --pad A --from +50m --for 5m"
     cluster.try_wallet(*block)
     cluster.wait_agreement()
     last = cluster.status()["nodes"][0]["chains"][0]["final_height"]

@@ -47,7 +47,7 @@ class Site:
         self.cluster, self.url = cluster, address(cluster).split("/#")[0]
         change_genesis(cluster, "observers = anyone", "observers = enrolled")
         page = cluster.new_wallet("page")
-        cluster.wallet("authority", "register", "observer", "--name", "page", "--party", page)
+        cluster.wallet("authority", f"register observer --name page --party {page}")
         cluster.set_conf("web", f'key = "{cluster.dir}/keys/page.key"')
         cluster.script("restart", "evaluator")
         self.restart()
@@ -99,7 +99,7 @@ class Site:
 
     def replace_key(self, name, by):
         old, new = self.cluster.public_key(name), self.cluster.new_wallet(by)
-        self.cluster.wallet("authority", "replace-key", "--party", old, "--by", new)
+        self.cluster.wallet("authority", f"replace-key --party {old} --by", new)
 
 
 @contextlib.contextmanager
@@ -192,7 +192,7 @@ def a_device_acts_for_its_company(site):
 
     price = "--port", "naha", "--name", "base", "--currency", "JPY", "--price", "1000"
     cluster.wallet("naha", "set-price", *price)
-    cluster.wallet("naha", "set-notice", "--port", "naha", "--notice", "7d")
+    cluster.wallet("naha", "set-notice --port naha --notice 7d")
     made = book(port="naha", price_max=1000, hourly_max=1000, currency="JPY", notice_max=10**9)
     until(lambda: made in rows(), 30, "perch-web has the reservation")
     body = device.tx([("op_cancel", {"reservation": bytes.fromhex(made)})])[1]
@@ -287,7 +287,7 @@ def a_new_key_opens_both_pages(site, driver):
     desk.press("#join button")
     desk.has(".join-request .qr")
     key = desk.run("return document.querySelector('[data-key]').dataset.key")
-    site.cluster.wallet("authority", "register", "operator", "--name", "carol", "--party", key)
+    site.cluster.wallet("authority", f"register operator --name carol --party {key}")
     desk.sees("#party", "carol")
 
     driver.switch_to.window(first_tab)
@@ -366,7 +366,7 @@ def test_web_closed():
         a_calendar_has_a_secret_address(site)
 
         for port in "haneda", "kansai", "naha":  # no flight ends during the test
-            cluster.wallet("authority", "set-port", "--name", port, "--lead", "1h")
+            cluster.wallet("authority", "set-port --name", port, "--lead", "1h")
         with browser() as driver:
             desk = a_new_key_opens_both_pages(site, driver)
             a_lost_token_is_renewed(desk)

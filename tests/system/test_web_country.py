@@ -23,32 +23,18 @@ BOOKED = "town998", "town999", "town99", "haneda"
 
 
 def reserve(cluster, port, start="+20m"):
-    return cluster.wallet(
-        "alice", "reserve", "--port", port, "--pad", "A", "--from", start, "--for", "5m"
-    )
+    return cluster.wallet("alice", f"reserve --port {port} --pad A --from {start} --for 5m")
 
 
 @contextlib.contextmanager
 def served():
     with Cluster(nodes=1) as cluster:
         register(cluster)
-        cluster.wallet(
-            "authority", "set-party", "--party", cluster.public_key("alice"), "--quota", "5000"
-        )
+        cluster.wallet("authority", f"set-party --party {cluster.public_key('alice')} --quota 5000")
         for port in "town997", "town999":
             cluster.wallet(
                 "authority",
-                "set-rule",
-                "--port",
-                port,
-                "--name",
-                "works",
-                "--pad",
-                "B",
-                "--when",
-                "tier < 6",
-                "--text",
-                "Repairs",
+                f"set-rule --port {port} --name works --pad B --when 'tier < 6' --text Repairs",
             )
         rows = [reserve(cluster, port) for port in BOOKED]
         web = Web(cluster)
@@ -129,23 +115,8 @@ def changes_have_their_ports(cluster, web):
 
     first = get(web, "status")["height"] + 1
     reserve(cluster, "town2", "+5h")
-    cluster.wallet(
-        "alice",
-        "reserve",
-        "--port",
-        "town1",
-        "--pad",
-        "A",
-        "--from",
-        "+30m",
-        "--for",
-        "5m",
-        "--alternate",
-        "town3/A",
-    )
-    row = cluster.wallet(
-        "authority", "close-pad", "--port", "town1", "--pad", "A", "--reason", "works"
-    )
+    cluster.wallet("alice", "reserve --port town1 --pad A --from +30m --for 5m --alternate town3/A")
+    row = cluster.wallet("authority", "close-pad --port town1 --pad A --reason works")
 
     moved = [("town1", "confirmed"), ("town3", "confirmed")]
     assert changes("port=town1") == moved
@@ -210,15 +181,9 @@ def a_brief_stream_is_bounded(cluster, web):
 
 def the_observer_counts_a_new_operator(cluster):
     cluster.wallet(
-        "authority",
-        "register",
-        "operator",
-        "--name",
-        "newcomer",
-        "--party",
-        cluster.new_wallet("newcomer"),
+        "authority", f"register operator --name newcomer --party {cluster.new_wallet('newcomer')}"
     )
-    cluster.wallet("newcomer", "reserve", "--port", "town7", "--from", "+3h")
+    cluster.wallet("newcomer", "reserve --port town7 --from +3h")
 
     terminal, other = os.openpty()
     os.set_blocking(terminal, False)
@@ -368,7 +333,7 @@ def no_change_is_lost(cluster, view):
     has_slots(view, *TOWNS[TOWNS.index("town95") :][:11])
     assert view.read("#sample:not([hidden])"), "the stream has skipped blocks"
 
-    cluster.wallet("authority", "close-pad", "--port", "town951", "--pad", "A", "--reason", "works")
+    cluster.wallet("authority", "close-pad --port town951 --pad A --reason works")
     view.sees("#pads .name", "town951 A closed")
 
 

@@ -69,18 +69,7 @@ def book(signer, minute, **more):
 def the_wallets_bytes(cluster, port):
     """The lists have several parts, an operator with a former key, and a name
     that a spreadsheet would compute."""
-    cluster.wallet(
-        "haneda",
-        "set-price",
-        "--port",
-        "haneda",
-        "--name",
-        "base",
-        "--currency",
-        "JPY",
-        "--price",
-        "1000",
-    )
+    cluster.wallet("haneda", "set-price --port haneda --name base --currency JPY --price 1000")
     former, key = cluster.new_wallet("carol"), cluster.new_wallet("carol2")
     Signer(cluster, "authority").do(
         "op_register_party", party=bytes.fromhex(former), name="-1-1", role=OPERATOR, quota=100
@@ -88,7 +77,7 @@ def the_wallets_bytes(cluster, port):
     carol = Signer(cluster, "carol")
     for i in range(MANY):
         book(carol, 10 * i, aircraft="JA001P", **LIMITS)
-    cluster.wallet("authority", "replace-key", "--party", former, "--by", key)
+    cluster.wallet("authority", f"replace-key --party {former} --by", key)
     book(Signer(cluster, "carol2"), 10 * MANY, aircraft="JA001P", **LIMITS)
     until(
         lambda: get(port, "flight-log.csv?operator=" + key)[0] == 200,
@@ -207,12 +196,7 @@ def a_calendar(cluster, port):
     cluster.wallet("alice", "cancel", made)
     cluster.wallet(
         "naha",
-        "close-pad",
-        "--port",
-        "naha",
-        "--pad",
-        "A",
-        "--from",
+        "close-pad --port naha --pad A --from",
         DATE + "T05:00:00Z",
         "--until",
         DATE + "T06:00:00Z",

@@ -65,7 +65,7 @@ def pages_and_news(cluster, web, alice, bob):
         row
     )
 
-    cluster.wallet("authority", "grant-tier", "--party", cluster.public_key("bob"), "--tier", "1")
+    cluster.wallet("authority", f"grant-tier --party {cluster.public_key('bob')} --tier 1")
     old = reader.rows[ids[1].hex()]
     submit(
         bob,
@@ -180,7 +180,7 @@ def replaced_key(cluster, web, *_):
     before = Reader(web, cluster.public_key("alice"))
     before.read()
     key = cluster.new_wallet("carol")
-    cluster.wallet("authority", "replace-key", "--party", cluster.public_key("alice"), "--by", key)
+    cluster.wallet("authority", f"replace-key --party {cluster.public_key('alice')} --by", key)
     until(lambda: web.ask("GET", before.path)[0] == 404, 10, "the key is gone")
     after = Reader(web, key)
     after.read()

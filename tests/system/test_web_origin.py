@@ -13,6 +13,7 @@ import threading
 import urllib.error
 import urllib.request
 from pathlib import Path
+from shlex import split
 
 import pytest
 
@@ -204,18 +205,10 @@ def start_proxy(cluster, folder):
     cluster.script("restart", "web")
 
     code, _, err = run(
-        "openssl",
-        "req",
-        "-x509",
-        "-newkey",
-        "rsa:2048",
-        "-nodes",
+        *split("openssl req -x509 -newkey rsa:2048 -nodes"),
         "-subj",
         "/CN=" + NAME,
-        "-keyout",
-        "perch.key",
-        "-out",
-        "perch.pem",
+        *split("-keyout perch.key -out perch.pem"),
         cwd=folder,
     )
     assert code == 0, err

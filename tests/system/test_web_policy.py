@@ -4,6 +4,7 @@ the API of perch-web, in the observer and on the page.
 
 import contextlib
 import time
+from shlex import split
 
 import pytest
 
@@ -24,24 +25,12 @@ def clock(ms):
 
 
 def set_rule(cluster, name, *arguments, who="authority", code=0):
-    return cluster.wallet(
-        who, "set-rule", "--port", "haneda", "--name", name, *arguments, code=code
-    )
+    return cluster.wallet(who, "set-rule --port haneda --name", name, *arguments, code=code)
 
 
 def reserve(cluster, pad, code):
     return cluster.wallet(
-        "alice",
-        "reserve",
-        "--port",
-        "haneda",
-        "--pad",
-        pad,
-        "--from",
-        "+17m",
-        "--for",
-        "5m",
-        code=code,
+        "alice", f"reserve --port haneda --pad {pad} --from +17m --for 5m", code=code
     )
 
 
@@ -52,7 +41,7 @@ def operation(web, row):
 
 
 def policy_is_served(cluster, web):
-    cluster.wallet("authority", "set-local-time", "--port", "haneda", "--zone", "Asia/Tokyo")
+    cluster.wallet("authority", "set-local-time --port haneda --zone Asia/Tokyo")
     set_rule(
         cluster,
         "show",
@@ -74,15 +63,7 @@ def policy_is_served(cluster, web):
     signer.close()
     last = cluster.wallet(
         "authority",
-        "set-price",
-        "--port",
-        "haneda",
-        "--name",
-        "base",
-        "--currency",
-        "JPY",
-        "--price",
-        "900 + 20 * length",
+        "set-price --port haneda --name base --currency JPY --price '900 + 20 * length'",
     )
     policy = get(web, "policies/haneda", last)
     assert (
@@ -124,7 +105,7 @@ def outcomes_are_explained(cluster, web):
     op = operation(web, reserve(cluster, "B", 0))
     assert (op["price"], op["currency"]) == (1000, "JPY"), op
     too_low = "--max-price", 1, "--evaluator="  # so that the ledger refuses it
-    op = operation(web, cluster.wallet("alice", "reservation", "haneda", *too_low, code=1))
+    op = operation(web, cluster.wallet("alice", "reservation haneda", *too_low, code=1))
     assert op["code"] == "price" and op["quote"]["hourly"] == 1200, op
     signer = Signer(cluster, "authority")  # the wallet sends no wrong expression
     signed = signer.sign(
@@ -147,7 +128,7 @@ def outcomes_are_explained(cluster, web):
 
 def proposal_is_served(cluster, web):
     assert get(web, "proposals")["proposals"] == [], "nothing waits"
-    cluster.wallet("authority", "set-approvals", "--keys", 2)
+    cluster.wallet("authority", "set-approvals --keys 2")
     got = get(web, "proposals", set_rule(cluster, "show", "--remove", code=1))
     (one,) = got["proposals"]
     assert (
@@ -184,7 +165,7 @@ def rules_are_shown(view):
 def week_is_shown(cluster, view):
     """The sheet has the week by the port's clock, and the timetable the hours."""
     hours = "kansai", "set-hours", "--port", "kansai"
-    cluster.wallet("kansai", "set-local-time", "--port", "kansai", "--zone", "+09:00")
+    cluster.wallet("kansai", "set-local-time --port kansai --zone +09:00")
     cluster.wallet(*hours, "--pad", "A", "--open", "off")
     cluster.wallet(*hours, "--open", "00:00-12:00,12:01-24:00; Su 00:00-24:00")
     view.sees("#pads .forbidden", "hours: Open off", 10)
@@ -208,11 +189,7 @@ def page_follows(cluster, view):
         "the proposal and the stripes are gone",
     )
     works = (
-        "works",
-        "--when",
-        "tier < 6",
-        "--text",
-        "Repairs",
+        *split("works --when 'tier < 6' --text Repairs"),
         "--from",
         time.strftime("%FT%TZ", time.gmtime(BEGIN // 1000)),
     )

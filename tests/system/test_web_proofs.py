@@ -6,6 +6,7 @@ import io
 import re
 import urllib.error
 import urllib.request
+from shlex import split
 
 import msgpack
 
@@ -144,15 +145,11 @@ def a_voter_leaves(cluster, web):
             (
                 answer := cluster.try_json(
                     "authority",
-                    "set-node",
-                    "--name",
+                    "set-node --name",
                     gone["name"],
                     "--node-key",
                     gone["key"],
-                    "--role",
-                    "none",
-                    "--timeout",
-                    "60s",
+                    *split("--role none --timeout 60s"),
                 )
             )[0]
             == 0

@@ -97,7 +97,9 @@ def main():
         notices = licences(path for path in files if not path.endswith((".wasm", ".js")))
         page = pack(style, modules, scripts, notices)
     except (OSError, subprocess.CalledProcessError) as error:
-        sys.exit(f"run/cmake/wasm/pack.py: {error}\nThis page needs Debian's esbuild and wasi-libc.")
+        sys.exit(
+            f"run/cmake/wasm/pack.py: {error}\nThis page needs Debian's esbuild and wasi-libc."
+        )
     for path, text in ((out.removesuffix("html") + "licences", notices), (out, page)):
         with open(path, "wb") as file:
             file.write(text.encode())

@@ -100,21 +100,12 @@ def make_code(running, path):
     port = running.json["ports"][0]
     row = running.wallet(
         "alice",
-        "reserve",
-        "--port",
-        port["name"],
-        "--pad",
-        port["pads"][0],
-        "--from",
-        "+10s",
-        "--for",
-        "5m",
-        "--aircraft",
-        "JA001P",
+        f"reserve --port {port['name']} --pad {port['pads'][0]} --from +10s --for 5m "
+        "--aircraft JA001P",
     )
     reservation = row["receipts"][0]["reservation"]
     clearances.clear(world, bytes.fromhex(reservation))
-    return running.wallet("alice", "clearance", reservation, "--qr", path)
+    return running.wallet("alice", f"clearance {reservation} --qr", path)
 
 
 def check(running, text, at):
