@@ -552,6 +552,8 @@ static time_ms read_time(const uint8_t *at)
 	return (time_ms)(time / 1000);
 }
 
+#define FLIGHTS PERCH_SOURCE "/tests/flights/"
+
 /* Each frame follows its time: 8 bytes, big-endian, in µs. */
 static struct tlog {
 	uint8_t bytes[1 << 17];
@@ -563,8 +565,7 @@ static void begin_replay(const char *path, const char *pads)
 {
 	FILE *file = fopen(path, "r");
 
-	if (file == NULL)
-		unit_skip("no test vectors in " PERCH_VECTORS);
+	assert_non_null(file);
 	tlog.size = fread(tlog.bytes, 1, sizeof(tlog.bytes), file);
 	fclose(file);
 
@@ -630,7 +631,7 @@ static void control(struct replay *replay, time_ms abort_at)
 
 static void replay_flight(time_ms abort_at)
 {
-	begin_replay(PERCH_VECTORS "/arducopter_flight.tlog",
+	begin_replay(FLIGHTS "arducopter_flight.tlog",
 		"A@35.5494:139.7798,B@35.5497:139.7798");
 	struct replay replay = {.begin = rig.now};
 	while (send_recorded())
@@ -647,7 +648,7 @@ static void replay_flight(time_ms abort_at)
 	finish();
 }
 
-TEST_APART(a_recorded_flight)
+TEST(a_recorded_flight)
 {
 	for (time_ms at = 88 * SECOND; at <= 118 * SECOND; at += 2 * SECOND)
 		replay_flight(at);
@@ -685,12 +686,12 @@ static void clear_on_b(void)
 }
 
 /* The descent begins at 79 s, before its clearance. */
-TEST_APART(a_recorded_flight_of_px4)
+TEST(a_recorded_flight_of_px4)
 {
 	struct perch_reservation landing = {
 		.pad = "B", .aircraft = "JA01", .flags = PERCH_AIRBORNE};
 
-	begin_replay(PERCH_VECTORS "/px4_flight.tlog",
+	begin_replay(FLIGHTS "px4_flight.tlog",
 		"A@35.5494:139.7798,B@35.5497:139.7798");
 	expect_pads(6, 22, A, "empty");
 	driver()->timetable(rig.device, &landing, 1);
@@ -705,7 +706,7 @@ TEST_APART(a_recorded_flight_of_px4)
 
 /* PX4 asks to arm at 2 to 4 s, at 51 s and at 232 s. It flies to B, gets a new
  * battery there, starts again, and returns by its battery failsafe. */
-#define PX4_DAY PERCH_SOURCE "/tests/flights/px4_day.tlog"
+#define PX4_DAY FLIGHTS "px4_day.tlog"
 
 TEST(a_recorded_day_of_px4)
 {
@@ -745,9 +746,9 @@ TEST(a_recorded_request_to_arm_elsewhere)
 }
 
 /* ArduCopter 4.7 stands on B for 9 s, armed. */
-TEST_APART(a_recorded_delivery)
+TEST(a_recorded_delivery)
 {
-	begin_replay(PERCH_VECTORS "/arducopter_delivery.tlog",
+	begin_replay(FLIGHTS "arducopter_stop.tlog",
 		"A@35.5494:139.7798,B@35.5494:139.7815");
 	expect_pads(11, 48, A, "empty");
 	expect_pads(50, 100, "empty", "empty");
@@ -766,9 +767,9 @@ TEST_APART(a_recorded_delivery)
 
 /* ArduCopter 4.7 returns by command, returns without its ground station, and
  * lands in a field with a low battery. Then it starts again on its pad. */
-TEST_APART(recorded_failsafes)
+TEST(recorded_failsafes)
 {
-	begin_replay(PERCH_VECTORS "/arducopter_failsafes.tlog",
+	begin_replay(FLIGHTS "arducopter_failsafes.tlog",
 		"A@35.5494:139.7798,B@35.5497:139.7798");
 	const struct rig_autopilot *autopilot = rig_autopilot(&rig, A);
 
