@@ -29,6 +29,7 @@ from engines import ENGINES, MAX_FAULTY, quorum
 
 ROOT = Path(__file__).resolve().parents[2]
 BIN = os.environ.get("PERCH_BIN", ROOT / "build/release/bin")
+REPLAY = Path(BIN).resolve().parent / "tests/perch-replay"
 TOPOLOGIES = "star", "mesh"
 WALLETS = ("alice", "bob")
 PADS = [
@@ -278,7 +279,7 @@ class Run:
         epoch = (now // SLOT_MS + 2) * SLOT_MS
         senders = [
             self.start(
-                "perch-replay",
+                REPLAY,
                 "--genesis",
                 self.dir / "genesis.zpl",
                 "--key",
@@ -488,9 +489,9 @@ class Run:
 
 def build():
     """Build Perch, unless there are programs to measure."""
-    if os.access(Path(BIN, "perch-replay"), os.X_OK):
+    if os.access(REPLAY, os.X_OK):
         return
-    for command in ["run/setup.sh"], ["run/build.sh", "programs"]:
+    for command in ["run/setup.sh"], ["run/build.sh", "bench"]:
         if subprocess.run(command, cwd=ROOT, stdout=sys.stderr, check=False).returncode:
             sys.exit(1)
 

@@ -20,7 +20,7 @@ import time
 from pathlib import Path
 
 from airways import BASE, Service, element, token
-from cluster import BIN, Cluster, run
+from cluster import DOUBLES, Cluster, run
 
 RATE, SECONDS = 50, 2
 COUNT = RATE * SECONDS
@@ -36,7 +36,7 @@ def processor_s(pid):
 def wallet_turn(cluster, turn):
     """Return the median time in ms."""
     code, out, err = run(
-        BIN / "perch-load",
+        DOUBLES / "perch-load",
         "--genesis",
         cluster.json["genesis"],
         "--key",

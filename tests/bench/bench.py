@@ -84,7 +84,7 @@ def prepare(has_peers, builds=()):
     if has_peers and not peers.are_installed():
         commands.append(["run/setup.sh", "peers"])
     if not IS_BIN_GIVEN:
-        commands += [["run/setup.sh"], ["run/build.sh", "programs"], *builds]
+        commands += [["run/setup.sh"], ["run/build.sh", "bench"], *builds]
     for command in commands:
         if subprocess.run(command, cwd=ROOT, check=False).returncode:
             sys.exit(1)

@@ -40,11 +40,11 @@ from pathlib import Path
 import nacl.signing
 import zmq
 
-from cluster import BIN, reserve_ports
+from cluster import BIN, DOUBLES, reserve_ports
 from machine import cpu_s, machine_s
 from pyclient import Identity, Link, Refused, Wrong, h
 
-MAKER = BIN / "perch-bench-day"
+MAKER = DOUBLES / "perch-bench-day"
 LEADER, LEARNER, EVALUATOR = "the_leader_node", "the_blue_sky", "evaluator"
 TIMEOUT_S = 1800
 POLL_S = 0.1

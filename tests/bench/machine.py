@@ -26,8 +26,11 @@ TIMEOUT_S = 300
 QUIET = 0.05  # share of a CPU that idle nodes may use
 
 
-def program(name):
-    return BIN / name
+def program(name, programs=BIN):
+    """Return a program of the build whose bin is `programs`. Up to release 1.1.0,
+    the benchmarks' programs are in bin, too."""
+    path = programs.resolve().parent / "tests" / name
+    return path if path.exists() else programs / name
 
 
 def output(*command, check=True):
@@ -226,7 +229,7 @@ class Cluster(Running):
         return [*self.nodes.values(), *self.helpers]
 
     def command(self, name, *words):
-        return [Path(self.build, name), *map(str, words), "--genesis", self.path("genesis.zpl")]
+        return [program(name, self.build), *map(str, words), "--genesis", self.path("genesis.zpl")]
 
     def server(self, program_name, name, *words):
         """Return the command of a program with its own key and directory."""
@@ -307,7 +310,7 @@ class Cluster(Running):
         self.wait_for_leader()
         first, self.ports = self.ports, ports or self.ports
         output(
-            Path(self.build, "perch-fill"),
+            program("perch-fill", self.build),
             "--network",
             self.dir,
             "--wallets",

@@ -5,11 +5,10 @@ import os
 import sys
 from pathlib import Path
 
-from cluster import BIN, ROOT
+from cluster import DOUBLES, ROOT
 
-# `command` begins with a script of this folder, or with a program. `target` is
-# the program that the benchmark needs beside the usual ones.
-Benchmark = collections.namedtuple("Benchmark", "arguments text command target", defaults=[None])
+# `command` begins with a script of this folder, or with a program.
+Benchmark = collections.namedtuple("Benchmark", "arguments text command")
 
 BENCHMARKS = {
     "country": Benchmark(
@@ -41,20 +40,11 @@ BENCHMARKS = {
         "", "time to open the dispatcher's board with 1,000 flights", ["open_board.py"]
     ),
     "contract": Benchmark(
-        "[LIVE [BLOCKS]]",
-        "the contract's time for a block",
-        ["perch-bench-contract"],
-        "perch-bench-contract",
+        "[LIVE [BLOCKS]]", "the contract's time for a block", ["perch-bench-contract"]
     ),
-    "policy": Benchmark(
-        "", "instructions and memory that ports' rules cost", ["policy.sh"], "perch-bench-policy"
-    ),
-    "day": Benchmark(
-        "[--hours N]", "the contract executes a city's day", ["perch-bench-day"], "perch-bench-day"
-    ),
-    "catch-up": Benchmark(
-        "[HOURS [DIR]]", "real programs catch up with that day", ["day.py"], "perch-bench-day"
-    ),
+    "policy": Benchmark("", "instructions and memory that ports' rules cost", ["policy.sh"]),
+    "day": Benchmark("[--hours N]", "the contract executes a city's day", ["perch-bench-day"]),
+    "catch-up": Benchmark("[HOURS [DIR]]", "real programs catch up with that day", ["day.py"]),
 }
 # These benchmarks explain their options themselves.
 WITH_HELP = {"country", "fill", "release"}
@@ -75,14 +65,13 @@ def builds(name):
         return [["run/setup.sh", "browser"], ["run/lab.sh"]]
     if name == "board":
         return [["run/setup.sh", "browser"], ["run/verifier.sh"]]
-    target = BENCHMARKS[name].target
-    return [["ninja", "-C", "build/release", "--quiet", target]] * bool(target)
+    return []
 
 
 def run(name, arguments):
     """Replace this process by a benchmark."""
     first, *words = BENCHMARKS[name].command
-    folder = BIN if first.startswith("perch-") else ROOT / "tests/bench"
+    folder = DOUBLES if first.startswith("perch-") else ROOT / "tests/bench"
     program = Path(folder, first)
     if not os.access(program, os.X_OK):
         sys.exit(f"run/bench.sh: there is no {program}; build it, or unset PERCH_BIN")

@@ -7,7 +7,7 @@
 # With --check PROGRAM, fail if hours, daylight and 8 rules add more than 5 %.
 set -eu
 cd "$(dirname "$0")/../.."
-program=${2:-${PERCH_BIN:-build/release/bin}/perch-bench-policy}
+program=${2:-${PERCH_BIN:-build/release/bin}/../tests/perch-bench-policy}
 out=$(mktemp)
 trap 'rm -f "$out"' EXIT
 

@@ -17,7 +17,7 @@ from pathlib import Path
 from shlex import split
 
 import figures
-from cluster import ROOT, processes, run, until, wrap_programs
+from cluster import DOUBLES, ROOT, processes, run, until, wrap_programs
 
 NODES = 4
 SCRIPT = ROOT / "run/compare.sh"
@@ -184,11 +184,16 @@ def test_interrupted():
         base = tempfile.mkdtemp(prefix="perch-test-")
         slow = tempfile.mkdtemp(prefix="perch-test-")
         try:
-            wrap_programs(slow, {"perch-node": f"[ $1 = init ] || {{ >{slow}/begun; sleep 0.5; }}"})
+            programs = Path(slow, "bin")
+            programs.mkdir()
+            Path(slow, "tests").symlink_to(DOUBLES)
+            wrap_programs(
+                programs, {"perch-node": f"[ $1 = init ] || {{ >{slow}/begun; sleep 0.5; }}"}
+            )
             with subprocess.Popen(
                 [SCRIPT, "--out", Path(base, "out")],
                 text=True,
-                env={**os.environ, "TMPDIR": base, "PERCH_BIN": slow},
+                env={**os.environ, "TMPDIR": base, "PERCH_BIN": programs},
                 start_new_session=True,
                 stderr=subprocess.PIPE,
             ) as begun:
