@@ -68,7 +68,7 @@ def parse():
         help="measure nothing, but write the results that --out has kept in DIR into run/docs",
     )
     options = parser.parse_args()
-    if options.growth and (options.peers or options.only or options.against):
+    if options.growth and (options.peers or options.only):
         parser.error("--growth goes with --seconds and --out only")
     if options.growth and not options.out:
         parser.error("--growth needs --out DIR, for the plot")
@@ -140,8 +140,6 @@ def compare(directory, options):
     """Let the systems take turns with the same job. The speed of a shared
     machine changes from minute to minute."""
     systems = {"perch": peers.Perch}
-    if options.against:
-        systems["other"] = lambda: peers.OtherPerch(build=options.against)
     if options.peers:
         systems.update(postgresql=peers.PostgreSQL, etcd=peers.Etcd)
 

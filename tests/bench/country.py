@@ -5,7 +5,7 @@ reservations, against smaller ones.
 The "empty" ledger has the same ports and operators as the country, but only
 the few reservations of the load. The parts are:
 
-  memory      of a port without reservations; with --against, of an empty node
+  memory      of a port without reservations
   inquire     `perch-wallet inquire` of a port, against a ledger of 20 such ports
   throughput  of 8 companies, against the empty ledger
   wait        the longest wait of a client under that load, while each node
@@ -131,26 +131,11 @@ def size_gb(directory):
 # ---- memory ----
 
 
-def resident_mb(cluster):
-    """Return the memory of the largest node, when all are idle."""
-    cluster.wait_for_leader()
-    cluster.settle()
-    return max(machine.memory_mb(process.pid, "VmRSS") for process in cluster.nodes.values())
-
-
 def measure_memory(out, options):
-    builds = {"empty_node": {"limits": genesis.LIMITS_MAX}}
-    if options.against:
-        builds["other_empty_node"] = {"build": options.against}
-    for _ in range(options.rounds):
-        for name, settings in builds.items():
-            with Cluster(**settings) as cluster:
-                out.add(name=name, mb=resident_mb(cluster))
-
     with Cluster(ports=SMALL_PORTS, limits=genesis.LIMITS_MAX) as cluster:
-        before = resident_mb(cluster)
+        before = machine.resident_mb(cluster)
         cluster.fill(ports=options.ports)
-        after = resident_mb(cluster)
+        after = machine.resident_mb(cluster)
     out.add(
         name="port",
         before_mb=before,

@@ -448,6 +448,13 @@ class DistantClients(Cluster):
         super().start_node(name, *options, *own)
 
 
+def resident_mb(cluster):
+    """Return the memory of the largest node, when all are idle."""
+    cluster.wait_for_leader()
+    cluster.settle()
+    return max(memory_mb(process.pid, "VmRSS") for process in cluster.nodes.values())
+
+
 class Subscribers:
     """Connections that receive all that a node publishes, until the end of
     `with`."""

@@ -15,7 +15,7 @@ BENCHMARKS = {
         "[PART...] [OPTION...]", "10,000 ports with 2 million reservations", ["country.py"]
     ),
     "release": Benchmark(
-        "DIR [OPTION...]", "compare with a built checkout of release 1.0.0", ["release.py"]
+        "DIR [OPTION...]", "compare with a built checkout of another release", ["release.py"]
     ),
     "fill": Benchmark(
         "DIR [OPTION...]", "write a country's ledger, for other experiments", ["fill.py"]

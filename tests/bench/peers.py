@@ -90,14 +90,6 @@ class Perch(Cluster):
         return load
 
 
-class OtherPerch(Perch):
-    """Another build, with its own perch-load. It may hold only 65,536 live
-    reservations."""
-
-    JOBS = {job: Perch.JOBS[job] for job in ("1", "64")}
-    LIVE_MAX = 32000
-
-
 class Peer(Running):
     """Another system, as an ordinary user."""
 

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
-"""tests/bench/release.py -- compares this checkout with release 1.0.0.
+"""tests/bench/release.py -- compares this checkout with another release.
 
-Each side has its own nodes, programs and packages, and its clients verify.
+Each side has its own nodes, programs and packages.
 Times are measured in alternating rounds, and bytes once. The parts are:
 
   wallet      a command of perch-wallet, with 1,000 parties in the genesis
@@ -11,6 +11,9 @@ Times are measured in alternating rounds, and bytes once. The parts are:
   inquire     the bytes of Python's inquire, at a port with 8,000 reservations
   link        a booking on an open connection over a slow link, and PostgreSQL's
   companies   the throughput of 8 companies with 64 requests under way
+  wallets     the same with 64 separate wallets, which verify no answer
+  client      the time of one client's booking
+  memory      the memory of an empty node
   bft         the time of one client's booking, with `bft` between distant nodes
   distant_3   the time until final with 3 distant nodes, also against etcd
   distant_5   the same with 5 nodes
@@ -164,10 +167,17 @@ def link(side, options):
             yield {**without_name(load), **others}
 
 
-def companies(side, options):
+def reserve(job, side, options):
     while True:
         with peers.Perch(build=side.build) as cluster:
-            result = cluster.reserve(options.seconds, "proving")
+            result = cluster.reserve(options.seconds, job)
+        yield result
+
+
+def memory(side, _):
+    while True:
+        with machine.Cluster(side.build, limits=genesis.LIMITS_MAX) as cluster:
+            result = {"mb": machine.resident_mb(cluster)}
         yield result
 
 
@@ -199,9 +209,13 @@ def distant_etcd(members, options):
 PARTS = {
     part.__name__: part
     for part in (
-        *(wallet, archive, first, javascript, inquire, link, companies, bft),
+        *(wallet, archive, first, javascript, inquire, link, memory, bft),
         *(rate_limits.airway, rate_limits.company, metered.port_bytes, metered.order),
     )
+}
+PARTS |= {
+    part: functools.partial(reserve, job)
+    for part, job in (("companies", "proving"), ("wallets", "64"), ("client", "1"))
 }
 PARTS |= {f"distant_{count}": functools.partial(distant, count) for count in (3, 5)}
 # In these parts, etcd is a third side, if it is installed.
@@ -227,10 +241,10 @@ def alternate(directory, part, sides, options):
 
 
 def checkout(text):
-    if not Path(text, "build/release/bin/perch-node").exists():
+    if not machine.program("perch-load", Path(text, "build/release/bin")).exists():
         raise argparse.ArgumentTypeError(
-            f"{text} has no build/release/bin/perch-node; name a checkout of 1.0.0, "
-            "and run `run/build.sh programs` there"
+            f"{text} has no perch-load in build/release; name a checkout of Perch, and run "
+            "`run/build.sh bench` there (up to 1.1.0: `run/build.sh programs`)"
         )
     return Path(text).resolve()
 
@@ -241,11 +255,13 @@ def parse():
         description=__doc__.partition("\n\n")[2],
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
-    parser.add_argument("old", type=checkout, metavar="DIR", help="a built checkout of 1.0.0")
+    parser.add_argument(
+        "old", type=checkout, metavar="DIR", help="a built checkout of another release"
+    )
     parser.add_argument(
         "--only", choices=PARTS, action="append", help="measure only this part; may be repeated"
     )
-    results.add_options(parser, rounds=3, has_against=False)
+    results.add_options(parser, rounds=3)
     return parser.parse_args()
 
 

@@ -103,8 +103,9 @@ def ratio(one, other, field, unit, more=lambda results: ""):
     return value
 
 
-def against_release(part, field, unit):
-    return ratio("new_" + part, "old_" + part, field, unit)
+def against_release(text, part, field, unit):
+    """Return a whole row. It has no target, because the other release can be any."""
+    return text, "times", "", ratio("new_" + part, "old_" + part, field, unit)
 
 
 def link_against_postgresql(results):
@@ -114,7 +115,7 @@ def link_against_postgresql(results):
 
 def against_etcd(part):
     def old(results):
-        return f"; 1.0.0 needs {number(results.get('old_' + part, 'p50_ms'))} ms"
+        return f"; the other release needs {number(results.get('old_' + part, 'p50_ms'))} ms"
 
     return ratio("new_" + part, "etcd_" + part, "p50_ms", "ms", old)
 
@@ -129,17 +130,11 @@ def beside_flood(part):
         (beside, quiet), (old_beside, old_quiet) = times("new"), times("old")
         return (
             beside / quiet,
-            f"{beside:.2f} and {quiet:.2f} ms; 1.0.0: {old_beside:.2f} and {old_quiet:.2f} ms",
+            f"{beside:.2f} and {quiet:.2f} ms; "
+            f"the other release: {old_beside:.2f} and {old_quiet:.2f} ms",
         )
 
     return value
-
-
-def at_country_peak(results):
-    """The target is a share of the bytes that 1.0.0 needs at a city's peak."""
-    new, old = (results.get(side + "_port_bytes", "active_country") for side in ("new", "old"))
-    city = results.get("old_port_bytes", "active")
-    return new / city, f"{number(new)} MB a day; 1.0.0 needs {number(old)} at this rate"
 
 
 def share_of_checks(results):
@@ -280,19 +275,12 @@ TABLES = {
         ),
         ("64 separate wallets, against etcd", "times", "", ratio("perch_64", "etcd_64", *RATE)),
         (
-            "64 separate wallets, against the other build",
-            "times",
-            ">= 1",
-            ratio("perch_64", "other_64", *RATE),
-        ),
-        (
             "Time of one client's reservation, against PostgreSQL (less is better)",
             "times",
             "",
             ratio("perch_1", "postgresql_1", *MS),
         ),
         ("The same against etcd", "times", "", ratio("perch_1", "etcd_1", *MS)),
-        ("The same against the other build", "times", "<= 1", ratio("perch_1", "other_1", *MS)),
         (
             "Processor time of a request on the busiest machine: Perch with 8 companies",
             "µs",
@@ -304,80 +292,58 @@ TABLES = {
         ("PostgreSQL with 8 inserts in a statement", "µs", "", busiest("postgresql_batches")),
         ("etcd", "µs", "", busiest("etcd_64")),
     ],
-    "Against release 1.0.0": [
-        (
+    "Against another release": [
+        against_release(
             "Bytes of an active port, with 47 transactions a second elsewhere",
-            "times",
-            "<= 0.05",
-            against_release("port_bytes", "active", "MB a day"),
+            "port_bytes",
+            "active",
+            "MB a day",
         ),
-        ("The same with 521, against 1.0.0 with 47", "times", "<= 0.05", at_country_peak),
-        (
-            "Bytes of an idle port",
-            "times",
-            "<= 0.25",
-            against_release("port_bytes", "idle", "MB a day"),
-        ),
-        (
+        against_release("The same with 521", "port_bytes", "active_country", "MB a day"),
+        against_release("Bytes of an idle port", "port_bytes", "idle", "MB a day"),
+        against_release(
             "Time from a final request to the pad's order, 100 ms round trip",
-            "times",
-            "<= 0.35",
-            against_release("order", "round_trips", "round trips"),
+            "order",
+            "round_trips",
+            "round trips",
         ),
-        (
-            "Time of a wallet's command with 1,000 parties",
-            "times",
-            "<= 0.2",
-            against_release("wallet", "ms", "ms"),
-        ),
-        (
-            "The archive's bytes for a reservation",
-            "times",
-            "<= 0.55",
-            against_release("archive", "bytes", "bytes"),
-        ),
-        (
-            "Time of the first booking in Python",
-            "times",
-            "<= 0.4",
-            against_release("first", "python", "round trips"),
-        ),
-        (
-            "The same in JavaScript",
-            "times",
-            "<= 0.4",
-            against_release("first", "javascript", "round trips"),
-        ),
-        (
+        against_release("Time of a wallet's command with 1,000 parties", "wallet", "ms", "ms"),
+        against_release("The archive's bytes for a reservation", "archive", "bytes", "bytes"),
+        against_release("Time of the first booking in Python", "first", "python", "round trips"),
+        against_release("The same in JavaScript", "first", "javascript", "round trips"),
+        against_release(
             "Throughput of JavaScript with 64 bookings under way",
-            "times",
-            ">= 6",
-            against_release("javascript", "per_second", "bookings/s"),
+            "javascript",
+            "per_second",
+            "bookings/s",
         ),
-        (
+        against_release(
             "Bytes of Python's `inquire` at a port with 8,000 reservations",
-            "times",
-            "<= 0.1",
-            against_release("inquire", "bytes", "bytes"),
+            "inquire",
+            "bytes",
+            "bytes",
         ),
-        (
+        against_release(
             "Time of a booking on an open connection with a round trip of 100 ms",
-            "times",
-            "",
-            against_release("link", "p50_ms", "ms"),
+            "link",
+            "p50_ms",
+            "ms",
         ),
         ("The same against PostgreSQL", "times", "<= 1.1", link_against_postgresql),
-        (
+        against_release(
             "Throughput of 8 companies with 64 requests under way",
-            "times",
-            ">= 1.35",
-            against_release("companies", "per_second", "requests/s"),
+            "companies",
+            "per_second",
+            "requests/s",
         ),
-        (
+        against_release("The same with 64 separate wallets", "wallets", *RATE),
+        against_release("Time of one client's reservation", "client", *MS),
+        against_release("Memory of an empty node", "memory", "mb", "MB"),
+        against_release(
             "Time of one client's booking with `bft`, and 16 ms each way between the nodes",
-            "times",
-            "<= 0.78",
-            against_release("bft", "p50_ms", "ms"),
+            "bft",
+            "p50_ms",
+            "ms",
         ),
         (
             "Time until final with 3 distant nodes at 47 transactions a second, against etcd",
@@ -386,18 +352,18 @@ TABLES = {
             against_etcd("distant_3"),
         ),
         ("The same with 5 nodes and 5 members", "times", "<= 1.5", against_etcd("distant_5")),
-        (
+        against_release(
             "Throughput of the port service beside a company that calls once a second",
-            "times",
-            ">= 7",
-            against_release("airway", "per_second", "bookings/s"),
+            "airway",
+            "per_second",
+            "bookings/s",
         ),
         ("Time of that company, against its quiet time", "times", "<= 3", beside_flood("airway")),
-        (
+        against_release(
             "Throughput of a lone company with libperch and 64 under way",
-            "times",
-            "",
-            against_release("company", "per_second", "bookings/s"),
+            "company",
+            "per_second",
+            "bookings/s",
         ),
         (
             "Time of another company beside it, against its quiet time",
@@ -440,12 +406,6 @@ TABLES = {
         ("Elections meanwhile", "", "<= 0", elections),
         ("Peak of a node's memory", "MB", "<= 800", peak),
         ("Memory of a port without reservations", "kB", "<= 8", port_memory),
-        (
-            "Memory of an empty node, against the other build",
-            "times",
-            "<= 0.5",
-            ratio("empty_node", "other_empty_node", "mb", "MB"),
-        ),
         (
             "Start with a long log, against the same state without it",
             "times",

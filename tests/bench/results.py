@@ -7,7 +7,6 @@ share a directory, and a part that runs again replaces only its own results.
 import argparse
 import contextlib
 import json
-import os
 import sys
 import tempfile
 from pathlib import Path
@@ -19,16 +18,7 @@ def positive(text):
     return int(text)
 
 
-def build(text):
-    if not os.access(Path(text, "perch-node"), os.X_OK):
-        raise argparse.ArgumentTypeError(
-            f"{text} has no program perch-node; name the directory build/release/bin "
-            "of another checkout"
-        )
-    return Path(text).resolve()
-
-
-def add_options(parser, rounds=5, has_against=True):
+def add_options(parser, rounds=5):
     """Add the options that all tables have."""
     parser.add_argument(
         "--seconds", type=positive, default=3, metavar="N", help="duration of each measurement (3)"
@@ -40,14 +30,6 @@ def add_options(parser, rounds=5, has_against=True):
         metavar="N",
         help=f"turns of the things that are compared ({rounds})",
     )
-    if has_against:
-        parser.add_argument(
-            "--against",
-            type=build,
-            metavar="DIR",
-            help="also compare with the programs in this directory, such as those "
-            "of the last release",
-        )
     parser.add_argument(
         "--out",
         metavar="DIR",

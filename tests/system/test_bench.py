@@ -10,7 +10,7 @@ from shlex import split
 
 import peers
 import report
-from cluster import BIN, ROOT, run, why_no_etcd
+from cluster import BIN, BUILD, ROOT, run, why_no_etcd
 
 
 def rows_of(directory, heading):
@@ -24,8 +24,6 @@ def measure(headings, *arguments):
             ROOT / "run/bench.sh",
             *arguments,
             *split("--seconds 1 --rounds 1"),
-            "--against",
-            BIN,
             "--out",
             directory,
             seconds=300,
@@ -88,6 +86,14 @@ def test_the_systems_are_compared():
     assert all(not has_peers and ("PostgreSQL" in text or "etcd" in text) for text in missing), (
         f"not measured: {missing}"
     )
+
+
+def test_a_release_is_compared(tmp_path):
+    (tmp_path / "build").mkdir()
+    (tmp_path / "build/release").symlink_to(BUILD)
+    heading = "Against another release"
+    missing = measure([heading], "release", tmp_path, *split("--only client --only memory"))
+    assert len(missing) == len(report.TABLES[heading]) - 2, f"not measured: {missing}"
 
 
 def test_a_small_country_is_measured():
