@@ -63,15 +63,11 @@ def parse():
         " the results",
     )
     parser.add_argument(
-        "--docs",
-        metavar="DIR",
-        help="measure nothing, but write the results that --out has kept in DIR into run/docs",
+        "--docs", metavar="DIR", help="measure nothing, but write the results in DIR into run/docs"
     )
     options = parser.parse_args()
     if options.growth and (options.peers or options.only):
         parser.error("--growth goes with --seconds and --out only")
-    if options.growth and not options.out:
-        parser.error("--growth needs --out DIR, for the plot")
     if options.docs and not Path(options.docs).is_dir():
         parser.error(f"--docs: {options.docs} is no directory")
     return options
@@ -159,6 +155,7 @@ def measure_growth(directory, seconds):
 
     def add(what, size, load):
         out.add(
+            name=f"{size} {what}",
             what=what,
             size=size,
             **{
@@ -189,7 +186,7 @@ def measure_growth(directory, seconds):
 
 
 def run(options):
-    with results.directory(options) as directory:
+    with results.directory(options.out) as directory:
         if options.growth:
             measure_limits(directory)
             measure_growth(directory, options.seconds)

@@ -92,6 +92,7 @@ def parse():
 @contextlib.contextmanager
 def ledger(ports, reservations, prices, **settings):
     """Run a network that has so many ports and reservations."""
+    results.progress(f"filling a ledger with {ports:,} ports and {reservations:,} reservations")
     with Cluster(ports=SMALL_PORTS, limits=genesis.LIMITS_MAX, **settings) as cluster:
         cluster.fill("--reservations", reservations, *["--prices"] * prices, ports=ports)
         cluster.filled_height = final_height(cluster, cluster.leader)
@@ -537,7 +538,7 @@ def measure(directory, options):
 def main():
     machine.end_on_signals()
     options = parse()
-    with results.directory(options) as directory:
+    with results.directory(options.out) as directory:
         measure(directory, options)
         print(report.text(directory))
 

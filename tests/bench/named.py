@@ -2,9 +2,12 @@
 
 import collections
 import os
+import signal
+import subprocess
 import sys
 from pathlib import Path
 
+import results
 from cluster import DOUBLES, ROOT
 
 # `command` begins with a script of this folder, or with a program.
@@ -46,7 +49,7 @@ BENCHMARKS = {
     "day": Benchmark("[--hours N]", "the contract executes a city's day", ["perch-bench-day"]),
     "catch-up": Benchmark("[HOURS [DIR]]", "real programs catch up with that day", ["day.py"]),
 }
-# These benchmarks explain their options themselves.
+# These benchmarks explain their options and keep their results themselves.
 WITH_HELP = {"country", "fill", "release"}
 
 
@@ -69,10 +72,24 @@ def builds(name):
 
 
 def run(name, arguments):
-    """Replace this process by a benchmark."""
+    """Run a benchmark, and end with its exit code."""
     first, *words = BENCHMARKS[name].command
     folder = DOUBLES if first.startswith("perch-") else ROOT / "tests/bench"
     program = Path(folder, first)
     if not os.access(program, os.X_OK):
         sys.exit(f"run/bench.sh: there is no {program}; build it, or unset PERCH_BIN")
-    os.execv(program, [program, *words, *arguments])
+    command = [program, *words, *arguments]
+    if name in WITH_HELP:
+        os.execv(program, command)
+
+    results.progress(f"measuring {name}: {BENCHMARKS[name].text}")
+    os.environ["PYTHONUNBUFFERED"] = "1"
+    with (
+        results.directory() as directory,
+        subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process,
+    ):
+        signal.signal(signal.SIGINT, signal.SIG_IGN)  # the terminal sends it to both processes
+        for number in signal.SIGTERM, signal.SIGHUP:
+            signal.signal(number, lambda number, _: process.send_signal(number))
+        results.tabulate(process.stdout, directory / f"{name}.jsonl")
+    sys.exit(process.returncode if process.returncode >= 0 else 128 - process.returncode)

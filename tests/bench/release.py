@@ -268,7 +268,7 @@ def parse():
 def main():
     machine.end_on_signals()
     options = parse()
-    with results.directory(options) as directory, contextlib.ExitStack() as stack:
+    with results.directory(options.out) as directory, contextlib.ExitStack() as stack:
         sides = {
             "new": Side(ROOT, BIN, stack),
             "old": Side(options.old, options.old / "build/release/bin", stack),

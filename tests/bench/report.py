@@ -17,9 +17,8 @@ import sys
 from pathlib import Path
 
 import plot
-from results import lines
+from results import ROOT, lines
 
-ROOT = Path(__file__).resolve().parents[2]
 DISTURBED = 0.05  # share of the CPUs that other programs may use
 
 

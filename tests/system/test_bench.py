@@ -30,6 +30,7 @@ def measure(headings, *arguments):
             env={**os.environ, "PERCH_BIN": BIN},
         )
         assert code == 0 and "VOID" not in out, out + err[-3000:]
+        assert "{" not in out + err and os.path.realpath(directory) in err, out + err
     return [row[0] for heading in headings for row in report.TABLES[heading] if row[0] not in out]
 
 
