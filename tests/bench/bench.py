@@ -11,6 +11,7 @@ from pathlib import Path
 
 import machine
 import named
+import network
 import peers
 import plot
 import report
@@ -99,49 +100,49 @@ def measure_nodes(directory, options):
     seconds = options.seconds
 
     def add(name, load):
-        out.add(**{**load, "name": name})
+        out.add(name=name, **load)
         for limit in machine.busy_limit("ed25519_verify"):
             limits.add(**limit)
 
     one = "--flight", 1, "--wallets", 8, "--live", 3000
-    with machine.Cluster(nodes=3) as cluster:
+    with network.running(nodes=3) as cluster:
         for _ in range(options.rounds):
             limits.add(**machine.limits("fdatasync_4k")[0])
-            add("leader_1", cluster.load(seconds, *one))
-            add("follower_1", cluster.load(seconds, *one, node=cluster.followers()[0]))
-            with machine.Subscribers(cluster, 100):
-                add("observed_1", cluster.load(seconds, *one))
-    with machine.Cluster(nodes=3) as cluster:
-        add("3_nodes_64", cluster.load(seconds, *MANY))
-    with machine.Cluster(nodes=5, wallets=256) as cluster:
-        add("5_nodes_slow", cluster.load(seconds, "--flight", 100, "--rate", 47))
-        add("5_nodes_256", cluster.load(seconds, "--flight", 256, "--wallets", 256))
-    with machine.Cluster(nodes=5) as cluster:
-        add("5_nodes_64_ops", cluster.load(seconds, *MANY, "--ops", 64, "--fill"))
+            add("leader_1", network.load(cluster, seconds, *one))
+            add("follower_1", network.load(cluster, seconds, *one, node=network.follower(cluster)))
+            with network.subscribers(cluster, 100):
+                add("observed_1", network.load(cluster, seconds, *one))
+    with network.running(nodes=3) as cluster:
+        add("3_nodes_64", network.load(cluster, seconds, *MANY))
+    with network.running(nodes=5, wallets=256) as cluster:
+        add("5_nodes_slow", network.load(cluster, seconds, "--flight", 100, "--rate", 47))
+        add("5_nodes_256", network.load(cluster, seconds, "--flight", 256, "--wallets", 256))
+    with network.running(nodes=5) as cluster:
+        add("5_nodes_64_ops", network.load(cluster, seconds, *MANY, "--ops", 64, "--fill"))
 
 
 def measure_distance(directory, options):
     """Measure one client next to the leader, and far from the other nodes."""
     out = results.Writer(directory, "distance", {"delay_ms": DELAY_MS})
-    for name, network in (
-        ("distant_3", {"nodes": 3}),
-        ("distant_5", {"nodes": 5}),
-        ("distant_bft", {"nodes": 4, "engine": "bft", "max_faulty": 1}),
+    for name, nodes, engine in (
+        ("distant_3", 3, "raft"),
+        ("distant_5", 5, "raft"),
+        ("distant_bft", 4, "bft"),
     ):
-        with machine.Distant(DELAY_MS, wallets=1, **network) as cluster:
-            out.add(**{**cluster.load(options.seconds), "name": name})
+        with network.running(nodes=nodes, engine=engine, wallets=1, peers_ms=DELAY_MS) as cluster:
+            out.add(name=name, **network.load(cluster, options.seconds))
 
 
 def compare(directory, options):
     """Let the systems take turns with the same job. The speed of a shared
     machine changes from minute to minute."""
-    systems = {"perch": peers.Perch}
-    if options.peers:
-        systems.update(postgresql=peers.PostgreSQL, etcd=peers.Etcd)
-
+    systems = {"postgresql": peers.PostgreSQL, "etcd": peers.Etcd} if options.peers else {}
     out = results.Writer(directory, "compare")
     with (contextlib.nullcontext if options.no_real_time else machine.real_time)():
         for _ in range(options.rounds):
+            with network.running(ports=peers.PORTS) as cluster:
+                for job in peers.PERCH_JOBS:
+                    out.add(name=f"perch_{job}", **peers.reserve(cluster, options.seconds, job))
             for name, start in systems.items():
                 with start() as system:
                     for job in system.JOBS:
@@ -164,25 +165,29 @@ def measure_growth(directory, seconds):
             },
         )
 
-    with machine.Cluster(nodes=3) as cluster:
+    with network.running(nodes=3) as cluster:
         made = 0
         for size in (1000, 10000, 30000, 60000):
-            made += cluster.load(60, "--flight", 64, "--ops", 64, "--fill", "--live", size - made)[
-                "ops_granted"
-            ]
-            load = cluster.load(seconds, *MANY, "--fill", "--live", 4000)
+            made += network.load(
+                cluster, 60, "--flight", 64, "--ops", 64, "--fill", "--live", size - made
+            )["ops_granted"]
+            load = network.load(cluster, seconds, *MANY, "--fill", "--live", 4000)
             made += load["ops_granted"]
             add("live reservations", size, load)
     for size in (1, 3, 5, 7, 9):
-        with machine.Cluster(nodes=size) as cluster:
-            add("nodes", size, cluster.load(seconds, *MANY, *SHARED))
-    with machine.Cluster(nodes=3) as cluster:
+        with network.running(nodes=size) as cluster:
+            add("nodes", size, network.load(cluster, seconds, *MANY, *SHARED))
+    with network.running(nodes=3) as cluster:
         for size in (0, 10, 30, 100):
-            with machine.Subscribers(cluster, size):
-                add("observers", size, cluster.load(seconds, *MANY, *SHARED))
-    with machine.Cluster(nodes=3, wallets=1000) as cluster:
+            with network.subscribers(cluster, size):
+                add("observers", size, network.load(cluster, seconds, *MANY, *SHARED))
+    with network.running(nodes=3, wallets=1000) as cluster:
         for size in (1, 10, 100, 1000):
-            add("wallets", size, cluster.load(seconds, "--flight", 64, *SHARED, "--wallets", size))
+            add(
+                "wallets",
+                size,
+                network.load(cluster, seconds, "--flight", 64, *SHARED, "--wallets", size),
+            )
 
 
 def run(options):

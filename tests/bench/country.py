@@ -31,12 +31,12 @@ from pathlib import Path
 
 import zmq
 
-import genesis
 import machine
+import network
 import report
 import results
-from machine import Cluster, until
-from pyclient import Identity, Link, h
+from machine import until
+from pyclient import Identity, Link
 
 PARTS = ["memory", "inquire", "throughput", "wait", "backup", "ending", "start"]
 SMALL_PORTS = 20
@@ -93,27 +93,20 @@ def parse():
 def ledger(ports, reservations, prices, **settings):
     """Run a network that has so many ports and reservations."""
     results.progress(f"filling a ledger with {ports:,} ports and {reservations:,} reservations")
-    with Cluster(ports=SMALL_PORTS, limits=genesis.LIMITS_MAX, **settings) as cluster:
-        cluster.fill("--reservations", reservations, *["--prices"] * prices, ports=ports)
-        cluster.filled_height = final_height(cluster, cluster.leader)
+    with network.running(ports=SMALL_PORTS, limits=network.LIMITS_MAX, **settings) as cluster:
+        network.fill(cluster, "--reservations", reservations, *["--prices"] * prices, ports=ports)
+        cluster.json["filled_height"] = network.final_height(cluster, network.leader(cluster))
         # Loads reserve amid the flights, not before all of them.
-        cluster.next_window = ports * len(genesis.PADS) * MIDDLE_MINUTE
-        cluster.settle()
+        cluster.json["next_window"] = ports * len(network.PADS) * MIDDLE_MINUTE
+        network.settle(cluster)
         yield cluster
-
-
-def final_height(cluster, name):
-    """Return the height of a node's newest final block."""
-    nodes = {}
-    until(lambda: nodes.update(cluster.status()) or name in nodes, name + " answers")
-    return nodes[name]["chains"][0]["final_height"]
 
 
 def snapshots(cluster, name):
     """Return the heights of a node's complete snapshots."""
     return [
         int(Path(path).name.split(".")[0])
-        for path in cluster.path(name, "snapshots").glob("*.snapshot")
+        for path in Path(cluster.dir, "data", name, "snapshots").glob("*.snapshot")
     ]
 
 
@@ -133,10 +126,10 @@ def size_gb(directory):
 
 
 def measure_memory(out, options):
-    with Cluster(ports=SMALL_PORTS, limits=genesis.LIMITS_MAX) as cluster:
-        before = machine.resident_mb(cluster)
-        cluster.fill(ports=options.ports)
-        after = machine.resident_mb(cluster)
+    with network.running(ports=SMALL_PORTS, limits=network.LIMITS_MAX) as cluster:
+        before = network.resident_mb(cluster)
+        network.fill(cluster, ports=options.ports)
+        after = network.resident_mb(cluster)
     out.add(
         name="port",
         before_mb=before,
@@ -148,24 +141,14 @@ def measure_memory(out, options):
 # ---- inquire ----
 
 
-@contextlib.contextmanager
-def evaluator(cluster, reservations):
-    """Run an evaluator, and wait until it lists about so many reservations of a
-    port. Yield its process, and the wallet's command for that list."""
-    with cluster.evaluator() as (process, address):
-        command = cluster.command("perch-wallet", "inquire", "p7", "--json", "--evaluator", address)
+def time_queries(cluster, address, reservations, *options):
+    """Measure the wallet's list of a port, which has so many reservations at least."""
+    words = "inquire", "p7", "--json", "--evaluator", address, *options
+    command = network.command(cluster, "perch-wallet", *words)
+    if machine.output(*command).count('"aircraft"') < reservations:
+        sys.exit(f"run/bench.sh: the evaluator lists fewer than {reservations} reservations")
 
-        def has_all():
-            machine.check_alive(process, cluster.path("evaluator.log"))
-            return machine.output(*command, check=False).count('"aircraft"') >= reservations
-
-        until(has_all, "the evaluator lists the reservations", pause_s=0.5)
-        cluster.settle()
-        yield process, command
-
-
-def time_queries(process, command):
-    meter, took = machine.Meter({"evaluator": [process.pid]}), []
+    meter, took = machine.Meter({"evaluator": [cluster.processes["evaluator"].pid]}), []
     for _ in range(QUERIES):
         begin = time.monotonic()
         machine.output(*command)
@@ -179,17 +162,17 @@ def time_queries(process, command):
 
 def measure_inquire(out, options, country):
     # Whole rounds of flights give each port the same number of reservations.
-    step = 2 * len(genesis.PADS)
+    step = 2 * len(network.PADS)
     each = options.reservations // options.ports // step * step
     with (
         ledger(SMALL_PORTS, each * SMALL_PORTS, options.prices) as small,
-        evaluator(small, each) as of_small,
-        evaluator(country, each) as of_country,
+        network.evaluator(small) as of_small,
+        network.evaluator(country) as of_country,
     ):
         for _ in range(options.rounds):
-            for name, (process, command) in (("country", of_country), ("small", of_small)):
-                out.add(name=name + "_inquire", reservations=each, **time_queries(process, command))
-                out.add(name=name + "_proof", **time_queries(process, [*command, "--prove"]))
+            for name, *side in ("country", country, of_country), ("small", small, of_small):
+                out.add(name=name + "_inquire", reservations=each, **time_queries(*side, each))
+                out.add(name=name + "_proof", **time_queries(*side, each, "--prove"))
 
 
 # ---- throughput ----
@@ -198,92 +181,78 @@ def measure_inquire(out, options, country):
 def measure_throughput(out, options, ledgers):
     for _ in range(options.rounds):
         for name, cluster in ledgers.items():
-            out.add(**{**cluster.load(options.seconds, *LOAD), "name": name + "_load"})
-            cluster.settle()
+            out.add(name=name + "_load", **network.load(cluster, options.seconds, *LOAD))
+            network.settle(cluster)
 
 
 # ---- the longest wait ----
 
 
-def set_node(cluster, name, role):
-    addresses = genesis.endpoints(cluster.first_port, cluster.network.nodes)
-    machine.output(
-        *cluster.command(
-            "perch-wallet",
-            "set-node",
-            "--key",
-            cluster.path("authority.key"),
-            "--name",
-            name,
-            "--role",
-            role,
-            "--timeout",
-            "60s",
-            "--node-key",
-            genesis.public_key(cluster.path(name + ".key")),
-            *(f"--{name}={value}" for name, value in addresses.items() if role != "none"),
-        )
-    )
+def set_node(cluster, name, role, *options):
+    words = f"set-node --name {name} --role {role} --node-key {cluster.public_key(name)}".split()
+    words += "--key", network.key_file(cluster, "authority"), "--timeout", "60s"
+    machine.output(*network.command(cluster, "perch-wallet", *words, *options))
 
 
 def wait_for_offer(cluster, first, keep_blocks):
     """Wait until each voter has saved a state after the height `first`, and
     the leader offers that one to new nodes."""
     until(
-        lambda: all(saved(cluster, name) > first for name in cluster.nodes),
+        lambda: all(saved(cluster, name) > first for name in cluster.json["nodes"]),
         "each voter has written a snapshot",
         pause_s=0.2,
     )
+    leader = network.leader(cluster)
     # A node deletes the blocks before its last snapshot but one. It offers the
     # last one when that is --keep-blocks old.
-    until(lambda: len(snapshots(cluster, cluster.leader)) >= 2, "the leader has two snapshots")
-    height = saved(cluster, cluster.leader) + keep_blocks
+    until(lambda: len(snapshots(cluster, leader)) >= 2, "the leader has two snapshots")
+    height = saved(cluster, leader) + keep_blocks
     until(
-        lambda: final_height(cluster, cluster.leader) > height,
+        lambda: network.final_height(cluster, leader) > height,
         "the leader offers its snapshot",
         pause_s=1,
     )
 
 
-def join(cluster, name):
+def join(cluster, name, keep_blocks):
     """Add a node, and wait until it has fetched the state and the blocks that
     were made meanwhile. Return facts about that state."""
 
     def fetched():
-        machine.check_alive(cluster.nodes[name], cluster.path(name + ".log"))
+        network.check_alive(cluster)
         return re.search(r"the state is now that of height (\d+)", cluster.log(name))
 
-    begin = time.monotonic()
-    genesis.new_key(cluster.path(name + ".key"))
-    cluster.init_node(name)
-    set_node(cluster, name, "learner")
-    cluster.start_node(
-        name,
-        *(
-            f"--{name}={value}"
-            for name, value in zip(
-                ("request", "publish", "listen"),
-                genesis.endpoints(cluster.first_port, cluster.network.nodes).values(),
-            )
-        ),
-    )
+    leader, begin = network.leader(cluster), time.monotonic()
+    first = cluster.free_ports(3)
+    request, publish, peer = (f"tcp://127.0.0.1:{first + i}" for i in range(3))
+    sockets = f'request = "{request}"', f'publish = "{publish}"', f'listen = "{peer}"'
+    key = network.key_file(cluster, name)
+    machine.output(cluster.programs / "perch-wallet", "key", "new", "--out", key)
+    network.write_conf(cluster, name, f"keep-blocks = {keep_blocks}", *sockets)
+    cluster.run_node(name, "init")
+    set_node(cluster, name, "learner", "--request", request, "--publish", publish, "--peer", peer)
+    network.start_node(cluster, name)
 
     until(fetched, "the new node has fetched the state", pause_s=0.2)
     facts = {
         "fetched_s": time.monotonic() - begin,
         "fetched_height": int(fetched().group(1)),
-        "filled_height": cluster.filled_height,
+        "filled_height": cluster.json["filled_height"],
     }
 
-    height = final_height(cluster, cluster.leader)
-    until(lambda: final_height(cluster, name) >= height, "the new node has caught up", pause_s=1)
+    height = network.final_height(cluster, leader)
+    until(
+        lambda: network.final_height(cluster, name) >= height,
+        "the new node has caught up",
+        pause_s=1,
+    )
     return {**facts, "joined_s": time.monotonic() - begin}
 
 
 def newest_term(cluster):
     return max(
         int(term)
-        for name in cluster.nodes
+        for name in cluster.processes
         for term in re.findall(r"role: \w+ in term (\d+)", cluster.log(name))
     )
 
@@ -291,7 +260,6 @@ def newest_term(cluster):
 def load_during(cluster, event, seconds_min=0):
     """Load the network while event() runs, and for `seconds_min` at least.
     Return the result of the load, with the facts that event() returns."""
-    cluster.wait_for_leader()
     term, facts = newest_term(cluster), {}
 
     def meanwhile():
@@ -299,25 +267,25 @@ def load_during(cluster, event, seconds_min=0):
         facts.update(event())
         time.sleep(max(0, end - time.monotonic()))
 
-    load = cluster.load(3600, *LOAD, meanwhile=meanwhile)
+    load = network.load(cluster, 3600, *LOAD, meanwhile=meanwhile)
     del load["others"]  # the event counts as another program
     return {**load, **facts, "elections": newest_term(cluster) - term}
 
 
 def wait_with_newcomer(cluster, newcomer, seconds_min, keep_blocks):
     def event():
-        wait_for_offer(cluster, final_height(cluster, cluster.leader), keep_blocks)
-        return join(cluster, newcomer)
+        wait_for_offer(cluster, network.final_height(cluster, network.leader(cluster)), keep_blocks)
+        return join(cluster, newcomer, keep_blocks)
 
     result = load_during(cluster, event, seconds_min)
     result["peaks_mb"] = {
-        name: machine.memory_mb(process.pid, "VmHWM") for name, process in cluster.nodes.items()
+        name: machine.memory_mb(process.pid, "VmHWM") for name, process in cluster.processes.items()
     }
 
-    machine.stop([cluster.nodes.pop(newcomer)])
+    cluster.stop(newcomer)
     set_node(cluster, newcomer, "none")
-    shutil.rmtree(cluster.path(newcomer))
-    cluster.settle()
+    shutil.rmtree(cluster.dir / "data" / newcomer)
+    network.settle(cluster)
     return result
 
 
@@ -328,7 +296,7 @@ def measure_wait(out, options, ledgers):
         seconds = options.seconds
         for name, cluster in ledgers.items():
             result = wait_with_newcomer(cluster, f"newcomer{i}", seconds, options.keep_blocks)
-            out.add(**{**result, "name": name + "_wait"})
+            out.add(name=name + "_wait", **result)
             seconds = min(result["seconds"], options.empty_seconds)
 
 
@@ -336,26 +304,26 @@ def measure_backup(out, options, ledgers):
     """Each backup is a first one, and goes to the disk of all nodes."""
 
     def back_up(cluster):
-        begin = time.monotonic()
+        conf, begin = cluster.conf(network.leader(cluster)), time.monotonic()
         machine.output(
-            *cluster.server("perch-node", cluster.leader, "backup", cluster.path("backup"))
+            cluster.programs / "perch-node", "backup", cluster.dir / "backup", "--config", conf
         )
-        return {"backup_s": time.monotonic() - begin, "backup_gb": size_gb(cluster.path("backup"))}
+        return {"backup_s": time.monotonic() - begin, "backup_gb": size_gb(cluster.dir / "backup")}
 
     for _ in range(options.waits):
         seconds = options.seconds
         for name, cluster in ledgers.items():
             result = load_during(cluster, lambda: back_up(cluster), seconds)
-            out.add(**{**result, "name": name + "_backup"})
+            out.add(name=name + "_backup", **result)
             seconds = result["seconds"]
-            shutil.rmtree(cluster.path("backup"))
-            cluster.settle()
+            shutil.rmtree(cluster.dir / "backup")
+            network.settle(cluster)
 
 
 def live_count(cluster):
-    return json.loads(machine.output(*cluster.command("perch-wallet", "limits", "--json")))[
-        "reservations"
-    ]["taken"]
+    return json.loads(
+        machine.output(*network.command(cluster, "perch-wallet", "limits", "--json"))
+    )["reservations"]["taken"]
 
 
 def book_ending(cluster, count, prices, lead_s):
@@ -364,8 +332,13 @@ def book_ending(cluster, count, prices, lead_s):
     for spare_s in 1, 9, 33, 105:
         at = time.time() + lead_s + spare_s + count / BOOKED_PER_S
         try:
-            cluster.fill(
-                "--ending", count, "--ending-at", int(1000 * (at - 1)), *["--prices"] * prices
+            network.fill(
+                cluster,
+                "--ending",
+                count,
+                "--ending-at",
+                int(1000 * (at - 1)),
+                *["--prices"] * prices,
             )
         except SystemExit as failure:
             if "refused: past" not in str(failure):
@@ -400,38 +373,22 @@ def measure_ending(out, options, ledgers):
             result = load_during(country, lambda: all_end(before, at), options.seconds)
             if not result["is_late"]:
                 break
-        out.add(**{**result, "name": "country_ending"})
-        country.settle()
-        out.add(
-            **{**load_during(ledgers["empty"], dict, result["seconds"]), "name": "empty_ending"}
-        )
-        ledgers["empty"].settle()
+        out.add(name="country_ending", **result)
+        network.settle(country)
+        out.add(name="empty_ending", **load_during(ledgers["empty"], dict, result["seconds"]))
+        network.settle(ledgers["empty"])
 
 
 # ---- start ----
 
 
-class Aged(Cluster):
-    """One node that begins with a log of `log_gb`, and its index."""
-
-    def __init__(self, log_gb, **settings):
-        super().__init__(nodes=1, **settings)
-        self.log_mb = max(1, round(1000 * log_gb))
-
-    def init_node(self, name):
-        machine.output(
-            *self.server(
-                "perch-history", name, "--mb", self.log_mb, "--operator", self.path("load.key")
-            )
-        )
-
-
 def stop_after_snapshot(cluster):
     """Make blocks until the node has a new snapshot, and stop it. The next
     start then replays only a few blocks, however long the log is."""
-    name = cluster.leader
-    first = final_height(cluster, name)
-    cluster.load(
+    (name,) = cluster.json["nodes"]
+    first = network.final_height(cluster, name)
+    network.load(
+        cluster,
         3600,
         "--wallets",
         8,
@@ -441,7 +398,7 @@ def stop_after_snapshot(cluster):
             lambda: saved(cluster, name) > first, "a new snapshot", pause_s=0.005
         ),
     )
-    machine.stop([cluster.nodes.pop(name)])
+    cluster.stop(name)
 
 
 def is_listening(port):
@@ -452,43 +409,43 @@ def is_listening(port):
 def time_start(cluster, context):
     """Start the node with none of its files in the kernel's cache, as after a
     reboot. Measure the time until it answers a query, and stop it."""
-    name = cluster.leader
-    for path in files_of(cluster.path(name)):
+    (name,) = cluster.json["nodes"]
+    for path in files_of(cluster.dir / "data" / name):
         with open(path, "rb") as file:
             os.fsync(file.fileno())
             os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
-    identity = Identity(h(cluster.path("genesis.zpl").read_bytes()), os.urandom(32))
-    key = bytes.fromhex(genesis.public_key(cluster.path(name + ".key")))
+    identity = Identity(bytes.fromhex(cluster.json["network"]), os.urandom(32))
+    key = bytes.fromhex(cluster.public_key(name))
 
     begin = time.monotonic()
-    cluster.start_node(name)
+    network.start_node(cluster, name)
     until(lambda: is_listening(cluster.first_port), "the node listens", pause_s=0.001)
-    link = Link(context, identity, genesis.endpoints(cluster.first_port, 0)["request"], key)
+    link = Link(context, identity, "tcp://" + network.address(cluster, name), key)
     head = link.ask("head_query", chain=0, fresh=0)[1]
     result = {
         "ms": 1000 * (time.monotonic() - begin),
-        "cpu_ms": 1000 * machine.cpu_s(cluster.nodes[name].pid),
+        "cpu_ms": 1000 * machine.cpu_s(cluster.processes[name].pid),
         "blocks": head["height"] - head["first_height"] + 1,
-        "log_gb": size_gb(cluster.path(name, "log")),
-        "index_gb": size_gb(cluster.path(name, "index")),
+        "log_gb": size_gb(Path(cluster.dir, "data", name, "log")),
+        "index_gb": size_gb(Path(cluster.dir, "data", name, "index")),
     }
 
     link.close()
-    machine.stop([cluster.nodes.pop(name)])
+    cluster.stop(name)
     return result
 
 
 def measure_start(out, options):
     """The state is small, because the time to load a large one would hide that
     of the log."""
-    settings = {"ports": SMALL_PORTS, "options": ("--keep-gb", 0)}
+    settings = {"ports": SMALL_PORTS, "settings": ["keep-gb = 0"]}
     with (
-        Aged(options.log_gb, **settings) as long,
-        Cluster(nodes=1, **settings) as short,
+        network.running(nodes=1, log_mb=max(1, round(1000 * options.log_gb)), **settings) as long,
+        network.running(nodes=1, **settings) as short,
         zmq.Context() as context,
     ):
         for cluster in long, short:
-            cluster.fill("--reservations", 4000)
+            network.fill(cluster, "--reservations", 4000)
             stop_after_snapshot(cluster)
 
         for _ in range(options.rounds):
@@ -517,7 +474,7 @@ def measure(directory, options):
                         options.ports,
                         reservations,
                         options.prices,
-                        options=("--keep-blocks", options.keep_blocks),
+                        settings=[f"keep-blocks = {options.keep_blocks}"],
                     )
                 )
         if "inquire" in options.parts:

@@ -1,7 +1,7 @@
 /* tests/bench/fill.c -- perch-fill: fills a running network with ports,
  * operators and flights.
  *
- * The network has the genesis and the keys of genesis.py. This program uses
+ * The network has the genesis and the keys of network.py. This program uses
  * only libperch, so the nodes write all their files themselves. It ends with
  * exit code 1 at the first transaction that has another result than planned.
  *
@@ -146,7 +146,7 @@ static struct perch_key add_party(enum perch_role role, unsigned number)
 }
 
 /* Add a port with its controller. The ports are on a grid of about 4 km, as in
- * genesis.py. */
+ * network.py. */
 static void add_port(unsigned number)
 {
 	static struct perch_port port = {

@@ -2,15 +2,15 @@
 """tests/bench/fill.py -- fills a new network with ports and flights, stops its
 nodes, and keeps their directories.
 
-genesis.py names the keys, and fill.c describes the flights.
+network.py names the keys, and fill.c describes the flights.
 """
 
 import argparse
 import shlex
 from pathlib import Path
 
-import genesis
 import machine
+import network
 
 
 def main():
@@ -28,21 +28,21 @@ def main():
         )
     parser.add_argument("--prices", action="store_true", help="give the ports a price")
     parser.add_argument(
-        "--node-options", default="", metavar="WORDS", help="such as '--keep-blocks 500'"
+        "--setting", action="append", metavar="LINE", help="of each node, like 'keep-blocks = 500'"
     )
     options = parser.parse_args()
     if Path(options.directory).exists():
         parser.error(f"{options.directory} exists; name a new directory")
-    Path(options.directory).mkdir(parents=True)
 
-    with machine.Cluster(
-        directory=Path(options.directory).resolve(),
-        options=shlex.split(options.node_options),
+    with network.running(
+        directory=options.directory,
+        settings=options.setting or (),
         nodes=options.nodes,
         ports=min(20, options.ports),
-        limits=genesis.LIMITS_MAX,
+        limits=network.LIMITS_MAX,
     ) as cluster:
-        cluster.fill(
+        network.fill(
+            cluster,
             "--reservations",
             options.reservations,
             "--operators",
@@ -50,9 +50,9 @@ def main():
             *["--prices"] * options.prices,
             ports=options.ports,
         )
-        cluster.settle()
+        network.settle(cluster)
         print("These commands start the nodes again:")
-        for process in cluster.nodes.values():
+        for process in cluster.processes.values():
             print(shlex.join(map(str, process.args)))
 
 

@@ -19,42 +19,14 @@ import sys
 import time
 
 import machine
-from cluster import SCRIPT
+from cluster import Cluster
 
 SETTLE_S = 5  # time until all programs have connected and caught up
 READERS = 100
 
 
-class Demo(machine.Running):
-    """The programs that run/cluster.sh starts."""
-
-    def __init__(self, *options):
-        super().__init__()
-        self.options = options
-
-    def command(self, *words):
-        return machine.output(SCRIPT, *words, "--dir", self.path("cluster"))
-
-    def start(self):
-        self.command("up", "--web", "--port-base", self.first_port, *self.options)
-
-    def running(self):
-        return []
-
-    def __exit__(self, *_):
-        try:
-            self.command("down")
-        finally:
-            super().__exit__()
-
-    def read(self, name):
-        return self.path("cluster/" + name).read_text()
-
-    def usage(self):
-        return {
-            name: usage(int(self.read("pids/" + name).split()[0]))
-            for name in sorted(os.listdir(self.path("cluster/pids")))
-        }
+def usages(cluster):
+    return {name: usage(cluster.pid(name)) for name in sorted(os.listdir(cluster.dir / "pids"))}
 
 
 def usage(pid):
@@ -70,11 +42,11 @@ def usage(pid):
     return total
 
 
-def measure(demo, seconds, wait, only=None):
+def measure(cluster, seconds, wait, only=None):
     wait(SETTLE_S)
-    before, begin = demo.usage(), time.monotonic()
+    before, begin = usages(cluster), time.monotonic()
     wait(seconds)
-    after, lasted = demo.usage(), time.monotonic() - begin
+    after, lasted = usages(cluster), time.monotonic() - begin
     print(f"{'program':<18} {'wake-ups/s':>10} {'runs/s':>8} {'% of a core':>11}")
     for name in only or after:
         ns, runs, sleeps = ((a - b) / lasted for a, b in zip(after[name], before[name]))
@@ -82,8 +54,10 @@ def measure(demo, seconds, wait, only=None):
 
 
 def idle(seconds=60, *options):
-    with Demo("--nodes", 3, "--controllers", "sim", *options) as demo:
-        measure(demo, float(seconds), time.sleep)
+    cluster = Cluster(web=True, controllers="sim")
+    cluster.options += options
+    with cluster:
+        measure(cluster, float(seconds), time.sleep)
 
 
 def web(seconds=20):
@@ -98,13 +72,13 @@ def web(seconds=20):
                 text = key.fileobj.recv(1 << 20)
                 blocks[key.data] += text.count(b"event: block\n")
 
-    with Demo("--nodes", 5, "--traffic", 50) as demo:
-        port = re.search(r'^listen = ".*:(\d+)"', demo.read("conf/web.conf"), re.M)[1]
+    with Cluster(nodes=5, web=True, traffic=50) as cluster:
+        port = re.search(r'^listen = ".*:(\d+)"', cluster.conf("web").read_text(), re.M)[1]
         for number in range(READERS):
             reader = socket.create_connection(("127.0.0.1", int(port)))
             reader.sendall(b"GET /api/v1/events HTTP/1.1\r\nHost: localhost\r\n\r\n")
             readers.register(reader, selectors.EVENT_READ, number)
-        measure(demo, float(seconds), read, ["web"])
+        measure(cluster, float(seconds), read, ["web"])
     if min(blocks) == 0:
         sys.exit("run/bench.sh: a reader got no block, so this measurement is void")
     print(f"each reader got at least {min(blocks) / float(seconds):.1f} blocks a second")
@@ -113,4 +87,5 @@ def web(seconds=20):
 if __name__ == "__main__":
     if sys.argv[1:2] not in (["idle"], ["web"]):
         sys.exit(__doc__)
+    machine.end_on_signals()
     {"idle": idle, "web": web}[sys.argv[1]](*sys.argv[2:])

@@ -4,7 +4,6 @@ mobile link: its bytes, and its time from a request to the pad's order.
 
 import contextlib
 import itertools
-import json
 import re
 import statistics
 import subprocess
@@ -12,8 +11,8 @@ import time
 
 import zmq
 
-import genesis
 import machine
+import network
 import pyclient
 
 PORTS = 500  # a proof grows with their number
@@ -30,15 +29,13 @@ class Operator:
     """Reserves and asks at the leader, without a delay."""
 
     def __init__(self, cluster, host="127.0.0.1"):
-        network = pyclient.h(cluster.path("genesis.zpl").read_bytes())
-        seed = cluster.path("load.key.1").read_text().split()[5]
-        request = genesis.endpoints(cluster.first_port, genesis.NAMES.index(cluster.leader))
-        self.identity = pyclient.Identity(network, bytes.fromhex(seed))
+        leader, network_id = network.leader(cluster), bytes.fromhex(cluster.json["network"])
+        self.identity = pyclient.Identity(network_id, cluster.seed("load1"))
         self.link = pyclient.Link(
             zmq.Context.instance(),
             self.identity,
-            request["request"].replace("127.0.0.1", host),
-            bytes.fromhex(genesis.public_key(cluster.path(cluster.leader + ".key"))),
+            "tcp://" + network.address(cluster, leader, host=host),
+            bytes.fromhex(cluster.public_key(leader)),
         )
 
     def do(self, rule, **fields):
@@ -61,25 +58,23 @@ class Controller:
     """The controller of the port with this number, until the cluster ends."""
 
     def __init__(self, cluster, port, evaluator):
-        self.cluster, self.name = cluster, f"c{port}"
-        command = cluster.command(
-            *("perch-controller", "--json", "--port", f"p{port}", "--evaluator", evaluator),
-            *("--key", cluster.path(self.name + ".key"), "--driver", "sim"),
-            *("--sim-world", cluster.path("world")),
+        self.cluster, self.name = cluster, f"p{port}"
+        command = network.command(
+            cluster,
+            *("perch-controller", "--json", "--port", self.name, "--evaluator", evaluator),
+            *("--key", network.key_file(cluster, self.name), "--driver", "sim"),
+            *("--sim-world", cluster.dir / "world"),
         )
-        self.process = cluster.spawn(self.name, command)
-        cluster.helpers.append(self.process)
+        cluster.start(self.name, *command)
+        self.process = cluster.processes[self.name]
         self.wait(event="synced", synced=True)
 
     def rows(self, **fields):
-        machine.check_alive(self.process, self.cluster.path(self.name + ".log"))
-        lines = self.cluster.log(self.name).split("\n")[:-1]
-        rows = (json.loads(line) for line in lines if line.startswith("{"))
-        return [row for row in rows if fields.items() <= row.items()]
+        network.check_alive(self.cluster)
+        return self.cluster.log_rows(self.name, **fields)
 
     def wait(self, **fields):
-        machine.until(lambda: self.rows(**fields), f"{self.name} prints {fields}")
-        return self.rows(**fields)[0]
+        return machine.until(lambda: self.rows(**fields), f"{self.name} prints {fields}")[0]
 
     def traffic(self):
         """Return the bytes of each open connection, in both directions."""
@@ -119,17 +114,14 @@ def beside(cluster, rate, work):
     """Return the result of work(), while others book at this rate."""
     results = []
     options = "--rate", rate, "--flight", 256
-    cluster.load(machine.TIMEOUT_S, *options, meanwhile=lambda: results.append(work()))
+    network.load(cluster, machine.TIMEOUT_S, *options, meanwhile=lambda: results.append(work()))
     return results[0]
 
 
 def port_bytes(side, _):
-    with (
-        machine.Cluster(side.build, wallets=2, ports=PORTS) as cluster,
-        cluster.evaluator() as (_, address),
-    ):
-        cluster.wait_for_leader()
-        cluster.ports -= 2  # the load leaves out the last two
+    with network.running(side.build, wallets=2, ports=PORTS) as cluster:
+        address = network.start_evaluator(cluster)
+        cluster.json["ports"] -= 2  # the load leaves out the last two
         with contextlib.closing(Operator(cluster)) as operator:
             operator.reserve(PORTS - 1, "a", 300)
         active, idle = (Controller(cluster, PORTS - i, address) for i in (1, 2))
@@ -145,18 +137,15 @@ def port_bytes(side, _):
 
 def far_evaluator(cluster, address):
     """Return an address of the evaluator that has the nodes' delay."""
-    folder, near = cluster.path("far"), address.rpartition("/")[2]
+    near = address.rpartition("/")[2]
     far = near.replace("127.0.0.1", "127.0.0.3")
-    folder.mkdir()
-    (folder / "links").write_text(f"client evaluator {far} {near}\n")
-    (folder / "rules").write_text(f"1\ndelay client evaluator {DELAY_MS}\n")
-    cluster.helpers.append(cluster.spawn("far", [machine.program("perch-relay"), folder]))
+    network.start_relay(cluster, "far", DELAY_MS, {far: near})
     return address.replace(near, far)
 
 
 def round_trips(cluster, operator, port, evaluator):
     """Return the median over one landing on each pad of a port."""
-    landings = {pad: operator.reserve(port, pad, 2) for pad in genesis.PADS}
+    landings = {pad: operator.reserve(port, pad, 2) for pad in network.PADS}
     controller, took = Controller(cluster, port, evaluator), []
     time.sleep(4)  # a controller begins with all blocks
     for pad, landing in landings.items():
@@ -164,19 +153,16 @@ def round_trips(cluster, operator, port, evaluator):
         final = pyclient.now_ms()
         took.append(controller.wait(event="order", order="land", pad=pad)["time"] - final)
         time.sleep(0.4)
-    machine.stop([controller.process])
+    cluster.stop(controller.name)
     return statistics.median(took) / (2 * DELAY_MS)
 
 
 def order(side, _):
-    with (
-        machine.DistantClients(DELAY_MS, build=side.build, wallets=2, ports=PORTS) as cluster,
-        cluster.evaluator() as (_, address),
-    ):
-        cluster.wait_for_leader()
-        cluster.ports //= 2  # each round takes a port of the other half
+    with network.running(side.build, clients_ms=DELAY_MS, wallets=2, ports=PORTS) as cluster:
+        address = network.start_evaluator(cluster)
+        cluster.json["ports"] //= 2  # each round takes a port of the other half
         far = far_evaluator(cluster, address)
         with contextlib.closing(Operator(cluster, "127.0.0.2")) as operator:
-            for port in itertools.count(cluster.ports):
+            for port in itertools.count(cluster.json["ports"]):
                 trips = beside(cluster, CITY, lambda: round_trips(cluster, operator, port, far))
                 yield {"round_trips": trips}

@@ -29,16 +29,27 @@ import sys
 import time
 import urllib.request
 from pathlib import Path
+from urllib.parse import urlsplit
 
 import etcd_client
-import genesis
-from machine import Cluster, Meter, Running, output, program, until
+import network
+from machine import Meter, output, until
+from networks import BareCluster
 
 # A pad of Perch holds 31,744 reservations, so a long run needs many pads.
 PORTS = 100
-PADS = PORTS * len(genesis.PADS)
+PADS = PORTS * len(network.PADS)
 POSTGRESQL = "/usr/lib/postgresql/*/bin"
 WARM_UP_S = 0.5
+LIVE_MAX = 800000
+# A node limits the transactions of one wallet. A single client that waits for
+# each answer can be faster, so it uses several wallets in turn.
+PERCH_JOBS = {
+    "1": ("--flight", 1, "--wallets", 8, "--prove"),
+    "64": ("--flight", 64, "--wallets", 64),
+    "companies": ("--flight", 64, "--wallets", 8),
+    "proving": ("--flight", 64, "--wallets", 8, "--prove"),
+}
 
 TABLE = """
 CREATE EXTENSION btree_gist;
@@ -69,74 +80,51 @@ def check_share(granted, answered):
         sys.exit(f"run/bench.sh: {granted} of {answered} requests were granted, not two thirds")
 
 
-class Perch(Cluster):
-    # A node limits the transactions of one wallet. A single client that waits
-    # for each answer can be faster, so it uses several wallets in turn.
-    JOBS = {
-        "1": ("--flight", 1, "--wallets", 8, "--prove"),
-        "64": ("--flight", 64, "--wallets", 64),
-        "companies": ("--flight", 64, "--wallets", 8),
-        "proving": ("--flight", 64, "--wallets", 8, "--prove"),
-    }
-    LIVE_MAX = 800000
-
-    def __init__(self, **settings):
-        super().__init__(nodes=3, ports=PORTS, **settings)
-
-    def reserve(self, seconds, job):
-        load = self.load(seconds, *self.JOBS[job], "--conflicts", "--fill", "--live", self.LIVE_MAX)
-        check_share(load["granted"], load["sent"])
-        del load["name"]
-        return load
+def reserve(cluster, seconds, job):
+    """Do the job with Perch."""
+    load = network.load(
+        cluster, seconds, *PERCH_JOBS[job], "--conflicts", "--fill", "--live", LIVE_MAX
+    )
+    check_share(load["granted"], load["sent"])
+    return load
 
 
-class Peer(Running):
+class Peer(BareCluster):
     """Another system, as an ordinary user."""
 
-    def __init__(self):
-        super().__init__()
-        self.processes = []
-        self.prefix = []
+    def up(self):
+        super().up()
+        self.prefix = ["env", "-C", self.dir]
         if os.geteuid() == 0:
             user = pwd.getpwnam("nobody")
-            os.chown(self.dir, user.pw_uid, user.pw_gid)
-            self.prefix = [
-                "setpriv",
-                "--reuid",
-                str(user.pw_uid),
-                "--regid",
-                str(user.pw_gid),
-                "--clear-groups",
-            ]
+            for folder in self.base, self.dir:
+                os.chown(folder, user.pw_uid, user.pw_gid)
+            ids = f"--reuid={user.pw_uid}", f"--regid={user.pw_gid}"
+            self.prefix += "setpriv", *ids, "--clear-groups"
 
-    def running(self):
-        return self.processes
+    def __exit__(self, *failure):
+        # After SIGTERM, PostgreSQL would wait for its clients, and so for the standby.
+        for process in self.processes.values():
+            process.send_signal(signal.SIGINT)
+        super().__exit__(*failure)
 
     def write(self, name, text):
-        with open(self.path(name), "a") as file:
+        with open(self.dir / name, "a") as file:
             file.write(text)
 
     def run(self, *command):
-        return output(*self.prefix, "env", "-C", self.dir, *command)
+        return output(*self.prefix, *command)
 
     def spawn(self, name, *command):
-        with open(self.path(name + ".log"), "w") as log:
-            self.processes.append(
-                subprocess.Popen(
-                    [*self.prefix, *command],
-                    cwd=self.dir,
-                    stdout=log,
-                    stderr=log,
-                    stdin=subprocess.DEVNULL,
-                )
-            )
+        self.start(name, *self.prefix, *command)
 
 
 class PostgreSQL(Peer):
     # Clients, and the requests in each statement.
     JOBS = {"1": (1, 1), "64": (64, 1), "batches": (8, 8)}
 
-    def start(self):
+    def up(self):
+        super().up()
         self.bin = max(glob.glob(POSTGRESQL))
         self.port, second = self.first_port, self.first_port + 1
         self.run(
@@ -173,12 +161,6 @@ class PostgreSQL(Peer):
         self.postgres("standby")
         # This ends when the standby has it, too.
         self.sql(TABLE)
-
-    def __exit__(self, *_):
-        # SIGTERM would wait for the clients, and so for the standby.
-        for process in self.processes:
-            process.send_signal(signal.SIGINT)
-        super().__exit__()
 
     def server(self):
         return "-h", "127.0.0.1", "-p", str(self.port), "-U", "perch"
@@ -221,7 +203,7 @@ class PostgreSQL(Peer):
             f"{', '.join(ROW.format(i=i) for i in range(rows))} ON CONFLICT DO "
             "NOTHING;\n",
         )
-        primary, standby = self.processes
+        servers = {name: self.processes[name] for name in ("primary", "standby")}
         self.spawn(
             "pgbench",
             self.bin + "/pgbench",
@@ -245,23 +227,20 @@ class PostgreSQL(Peer):
             *self.server(),
             "postgres",
         )
-        client = self.processes[-1]
+        client = self.processes["pgbench"]
 
         time.sleep(WARM_UP_S)
         meter = Meter(
             {
                 "client": [client.pid],
-                **{
-                    name: [server.pid, *self.children(server)]
-                    for name, server in (("primary", primary), ("standby", standby))
-                },
+                **{name: [server.pid, *self.children(server)] for name, server in servers.items()},
             }
         )
         time.sleep(seconds)
         meter.stop()
         if client.poll() is not None or client.wait() != 0:
-            sys.exit("run/bench.sh: pgbench has failed: " + self.path("pgbench.log").read_text())
-        self.processes.remove(client)
+            sys.exit("run/bench.sh: pgbench has failed: " + self.log("pgbench"))
+        self.stop("pgbench")
         return meter
 
     def statements(self, job):
@@ -304,26 +283,19 @@ class PostgreSQL(Peer):
 
 
 class DistantPostgreSQL(PostgreSQL):
-    """Its clients are behind the relay of machine.DistantClients."""
+    """Its clients are behind a relay that delays each direction."""
 
     def __init__(self, delay_ms):
         super().__init__()
-        self.delay_ms, self.relay = delay_ms, None
+        self.delay_ms = delay_ms
 
-    def start(self):
-        super().start()
+    def up(self):
+        super().up()
         front = self.first_port + 2
-        self.write("links", f"client node 127.0.0.1:{front} 127.0.0.1:{self.port}\n")
-        self.write("rules", f"1\ndelay client node {self.delay_ms}\n")
-        with open(self.path("relay.log"), "w") as log:
-            self.relay = subprocess.Popen(
-                [program("perch-relay"), self.dir], stdout=log, stderr=log
-            )
+        links = {f"127.0.0.1:{front}": f"127.0.0.1:{self.port}"}
+        network.start_relay(self, "relay", self.delay_ms, links)
         self.port = front
         until(self.is_ready, "the relay listens")
-
-    def running(self):
-        return [*self.processes, *filter(None, [self.relay])]
 
     def booking_ms(self, seconds):
         """Return the median time of one client's granted requests."""
@@ -346,18 +318,13 @@ class Etcd(Peer):
         first = self.first_port + group * self.members
         return [f"http://127.0.0.1:{port}" for port in range(first, first + self.members)]
 
-    def start_relay(self, fronts, backs):
-        for front, back in zip(fronts, backs):
-            self.write("links", f"one other {front} {back}\n".replace("http://", ""))
-        self.write("rules", f"1\ndelay one other {self.delay_ms}\n")
-        # `nobody` may have no access to the checkout.
-        self.processes.append(subprocess.Popen([program("perch-relay"), self.dir]))
-
-    def start(self):
+    def up(self):
+        super().up()
         self.clients, listens = self.urls(0), self.urls(1)
         peers = self.urls(2) if self.delay_ms else listens
         if self.delay_ms:
-            self.start_relay(peers, listens)
+            links = {urlsplit(a).netloc: urlsplit(b).netloc for a, b in zip(peers, listens)}
+            network.start_relay(self, "relay", self.delay_ms, links)
         members = ",".join(f"m{i}={peer}" for i, peer in enumerate(peers))
         for i, (client, listen, peer) in enumerate(zip(self.clients, listens, peers)):
             name = f"m{i}"
@@ -405,7 +372,7 @@ class Etcd(Peer):
 
     def reserve(self, seconds, job):
         meter = Meter(
-            {"client": [os.getpid()], **{member.pid: [member.pid] for member in self.processes}}
+            {"client": [os.getpid()], **{name: [each.pid] for name, each in self.processes.items()}}
         )
         lasted, answered, granted = etcd_client.load(
             self.port, seconds, self.JOBS[job], job.encode() + b"/", PADS

@@ -15,6 +15,7 @@ import airway_fairness
 import airway_floods as floods
 import airways
 import machine
+import network
 
 AIRWAY_SECONDS = 7  # of each flood; the other company calls once a second
 NODE_SECONDS, NODE_RATE = 2, 20
@@ -24,23 +25,23 @@ class Service:
     """perch-airway with the companies alice and bob. It ends with the cluster."""
 
     def __init__(self, cluster):
-        self.port = cluster.first_port + 3 * len(cluster.nodes)
-        cluster.path("jwks").write_text(json.dumps({"keys": [airways.jwk(airways.KEY)]}))
-        command = cluster.command(
+        self.port = cluster.free_ports(1)
+        (cluster.dir / "jwks").write_text(json.dumps({"keys": [airways.jwk(airways.KEY)]}))
+        command = network.command(
+            cluster,
             "perch-airway",
-            f"--data={cluster.path('airway')}",
+            f"--data={cluster.dir / 'airway'}",
             f"--listen=127.0.0.1:{self.port}",
-            f"--jwt-keys={cluster.path('jwks')}",
+            f"--jwt-keys={cluster.dir / 'jwks'}",
             f"--jwt-issuer={airways.ISSUER}",
             f"--jwt-audience={airways.AUDIENCE}",
-            f"--company={airways.COMPANIES['alice']}={cluster.path('load.key')}",
-            f"--company={airways.COMPANIES['bob']}={cluster.path('load.key.1')}",
+            f"--company={airways.COMPANIES['alice']}={network.key_file(cluster, 'load0')}",
+            f"--company={airways.COMPANIES['bob']}={network.key_file(cluster, 'load1')}",
         )
-        process = cluster.spawn("airway", command)
-        cluster.helpers.append(process)
+        cluster.start("airway", *command)
 
         def listens():
-            machine.check_alive(process, cluster.path("airway.log"))
+            network.check_alive(cluster)
             return "the service is at" in cluster.log("airway")
 
         machine.until(listens, "perch-airway listens")
@@ -50,14 +51,13 @@ class Service:
 
 
 def airway(side, _):
-    with machine.Cluster(side.build, wallets=2) as cluster:
-        cluster.wait_for_leader()
+    with network.running(side.build, wallets=2) as cluster:
         service, minutes = Service(cluster), itertools.count(0, 5)
 
         def bookings(_):
             while True:
                 floods.booked.value += 1
-                window, port = divmod(floods.booked.value, cluster.ports - 1)
+                window, port = divmod(floods.booked.value, cluster.json["ports"] - 1)
                 yield floods.post(airways.element(f"p{1 + port}", 5 * window))
 
         def median_ms(count, pause_s):
@@ -88,29 +88,29 @@ def airway(side, _):
 def company(side, _):
     """The flood goes to the leader, and the other company asks a follower."""
     while True:
-        with machine.Cluster(side.build, wallets=2) as cluster:
+        with network.running(side.build, wallets=2) as cluster:
             result = company_round(cluster)
         yield result
 
 
 def company_round(cluster):
-    medians = []
+    medians, follower = [], network.follower(cluster)
 
     def book_now_and_then():
-        command = cluster.command(
+        command = network.command(
+            cluster,
             "perch-load",
             "--prove",
-            f"--key={cluster.path('load.key.1')}",
-            f"--node={cluster.followers()[0]}",
+            f"--key={network.key_file(cluster, 'load1')}",
+            f"--node={follower}",
             f"--rate={NODE_RATE}",
             f"--seconds={NODE_SECONDS}",
             f"--seed={1_000_000 + 100_000 * len(medians)}",
         )
         medians.append(json.loads(machine.output(*command))["p50_ms"])
 
-    cluster.wait_for_leader()
     book_now_and_then()
-    alone = cluster.load(NODE_SECONDS, "--prove", "--flight", 64)
-    cluster.load(machine.TIMEOUT_S, "--prove", "--flight", 64, meanwhile=book_now_and_then)
+    alone = network.load(cluster, NODE_SECONDS, "--prove", "--flight", 64)
+    network.load(cluster, machine.TIMEOUT_S, "--prove", "--flight", 64, meanwhile=book_now_and_then)
     kept = {field: alone[field] for field in ("per_second", "p99_ms", "lost", "others")}
     return {**kept, "quiet_ms": medians[0], "beside_ms": medians[1]}

@@ -33,9 +33,9 @@ import shutil
 import time
 from pathlib import Path
 
-import genesis
 import machine
 import metered
+import network
 import packages
 import peers
 import rate_limits
@@ -72,29 +72,8 @@ class Side:
 
 
 def run_client(command, cluster, job, *arguments):
-    files = cluster.path("genesis.zpl"), cluster.path("load.key")
+    files = cluster.json["genesis"], network.key_file(cluster, "load0")
     return json.loads(machine.output(*command, *files, job, *arguments))
-
-
-def without_name(load):
-    return {field: value for field, value in load.items() if field != "name"}
-
-
-@contextlib.contextmanager
-def evaluator(cluster):
-    """Run an evaluator, and yield its address when it has all final blocks."""
-    height = cluster.status()[cluster.leader]["chains"][0]["final_height"]
-    with cluster.evaluator() as (process, address):
-        command = cluster.command("perch-wallet", "inquire", "--json", "--evaluator", address)
-
-        def has_all():
-            machine.check_alive(process, cluster.path("evaluator.log"))
-            answer = json.loads(machine.output(*command, check=False) or "{}")
-            return "as_of" in answer and answer["as_of"]["height"] >= height
-
-        machine.until(has_all, "the evaluator has all blocks", pause_s=0.5)
-        cluster.settle()
-        yield address
 
 
 # Each part is a generator, which sets up one side and yields the result of each
@@ -102,12 +81,17 @@ def evaluator(cluster):
 
 
 def wallet(side, _):
-    with machine.Cluster(side.build, nodes=1, wallets=500, ports=500) as cluster:
-        reserve = cluster.command(
-            "perch-wallet", "reserve", "--pad", "a", "--key", cluster.path("load.key")
+    with network.running(side.build, nodes=1, wallets=500, ports=500) as cluster:
+        reserve = network.command(
+            cluster,
+            "perch-wallet",
+            "reserve",
+            "--pad",
+            "a",
+            "--key",
+            network.key_file(cluster, "load0"),
         )
-        cluster.wait_for_leader()
-        cluster.settle()
+        network.settle(cluster)
         for hour in itertools.count(1):
             begun = time.monotonic()
             for port in range(COMMANDS):
@@ -116,21 +100,23 @@ def wallet(side, _):
 
 
 def archive(side, _):
-    with machine.Cluster(side.build, nodes=1, limits=genesis.LIMITS_MAX) as cluster:
-        cluster.fill("--reservations", ARCHIVED, "--prices", ports=500)
+    with network.running(side.build, nodes=1, limits=network.LIMITS_MAX) as cluster:
+        network.fill(cluster, "--reservations", ARCHIVED, "--prices", ports=500)
         # The second start turns LevelDB's log into a table. In an archive of
         # many days, that log does not count.
         for _ in range(2):
-            with evaluator(cluster):
+            with network.evaluator(cluster):
                 pass
-        size = sum(file.stat().st_size for file in cluster.path("evaluator", "archive").iterdir())
+        size = sum(
+            file.stat().st_size
+            for file in Path(cluster.dir, "data", "evaluator", "archive").iterdir()
+        )
     yield {"bytes": size / ARCHIVED}
 
 
 def first(side, _):
     commands = {"python": side.python, "javascript": side.javascript}
-    with machine.DistantClients(DELAY_MS, build=side.build, wallets=1) as cluster:
-        cluster.wait_for_leader()
+    with network.running(side.build, clients_ms=DELAY_MS, wallets=1) as cluster:
         hours = itertools.count(1)
         while True:
             yield {
@@ -141,16 +127,17 @@ def first(side, _):
 
 def javascript(side, options):
     while True:
-        with machine.Cluster(side.build, wallets=1) as cluster:
-            cluster.wait_for_leader()
-            result = run_client(side.javascript, cluster, "many", options.seconds, cluster.ports)
+        with network.running(side.build, wallets=1) as cluster:
+            result = run_client(
+                side.javascript, cluster, "many", options.seconds, cluster.json["ports"]
+            )
         yield result
 
 
 def inquire(side, _):
-    with machine.Cluster(side.build, wallets=1, ports=2) as cluster:
-        cluster.fill("--reservations", cluster.ports * AT_ONE_PORT)
-        with evaluator(cluster) as address:
+    with network.running(side.build, wallets=1, ports=2) as cluster:
+        network.fill(cluster, "--reservations", cluster.json["ports"] * AT_ONE_PORT)
+        with network.evaluator(cluster) as address:
             result = run_client(side.python, cluster, "inquire", address)
     yield result
 
@@ -158,44 +145,44 @@ def inquire(side, _):
 def link(side, options):
     """PostgreSQL runs in each round of the new side, if it is installed."""
     with contextlib.ExitStack() as stack:
-        cluster = stack.enter_context(machine.DistantClients(LINK_MS, build=side.build, wallets=1))
+        cluster = stack.enter_context(network.running(side.build, clients_ms=LINK_MS, wallets=1))
         has_peer = side.root == ROOT and peers.has_postgresql()
         peer = has_peer and stack.enter_context(peers.DistantPostgreSQL(LINK_MS))
         while True:
-            load = cluster.load(options.seconds, "--flight", 1, "--wallets", 1, "--prove")
+            load = network.load(cluster, options.seconds, "--flight", 1, "--wallets", 1, "--prove")
             others = {"postgresql_ms": peer.booking_ms(options.seconds)} if peer else {}
-            yield {**without_name(load), **others}
+            yield {**load, **others}
 
 
 def reserve(job, side, options):
     while True:
-        with peers.Perch(build=side.build) as cluster:
-            result = cluster.reserve(options.seconds, job)
+        with network.running(side.build, ports=peers.PORTS) as cluster:
+            result = peers.reserve(cluster, options.seconds, job)
         yield result
 
 
 def memory(side, _):
     while True:
-        with machine.Cluster(side.build, limits=genesis.LIMITS_MAX) as cluster:
-            result = {"mb": machine.resident_mb(cluster)}
+        with network.running(side.build, limits=network.LIMITS_MAX) as cluster:
+            result = {"mb": network.resident_mb(cluster)}
         yield result
 
 
 def bft(side, options):
-    network = {"nodes": 4, "engine": "bft", "max_faulty": 1, "wallets": 2}
-    with machine.Distant(NODES_MS, build=side.build, **network) as cluster:
+    with network.running(
+        side.build, peers_ms=NODES_MS, nodes=4, engine="bft", wallets=2
+    ) as cluster:
         while True:
-            load = cluster.load(options.seconds, "--flight", 1, "--wallets", 2, "--prove")
-            yield without_name(load)
+            yield network.load(cluster, options.seconds, "--flight", 1, "--wallets", 2, "--prove")
 
 
 def distant(nodes, side, options):
     # libperch holds a request back while its wallet has another one under way.
     job = "--rate", CITY_RATE, "--flight", 16, "--wallets", 16, "--prove"
-    with machine.Distant(NODES_MS, build=side.build, nodes=nodes, wallets=16) as cluster:
-        cluster.load(MEASURED_S, *job)
+    with network.running(side.build, peers_ms=NODES_MS, nodes=nodes, wallets=16) as cluster:
+        network.load(cluster, MEASURED_S, *job)
         while True:
-            load = cluster.load(options.seconds, *job)
+            load = network.load(cluster, options.seconds, *job)
             yield {field: load[field] for field in ("p50_ms", "p99_ms", "lost", "leader_us")}
 
 

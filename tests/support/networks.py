@@ -4,6 +4,28 @@ import hashlib
 import shutil
 from pathlib import Path
 
+from cluster import BIN, Cluster
+
+
+class BareCluster(Cluster):
+    """The folders, TCP ports and clean-up of a Cluster, without run/cluster.sh. The
+    caller writes the files and starts the processes. A given `directory` is kept."""
+
+    def __init__(self, programs=BIN, directory=None):
+        super().__init__(programs=programs)
+        self.dir = Path(directory or self.dir).resolve()
+
+    def __exit__(self, kind, error, trace):
+        # A closed generator and sys.exit() need no logs.
+        super().__exit__(None if kind in (GeneratorExit, SystemExit) else kind, error, trace)
+
+    def try_script(self, *_):
+        return 0, "", ""
+
+    def up(self):
+        for folder in "conf", "data", "keys", "logs":
+            (self.dir / folder).mkdir(parents=True, exist_ok=True)
+
 
 def change_genesis(cluster, old, new):
     """Replace a word of the genesis, which makes another network. Restart the

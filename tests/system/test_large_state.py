@@ -5,7 +5,7 @@ of some megabytes, and while a new node fetches one.
 import re
 import shutil
 
-import machine
+import network
 from cluster import until
 
 RESERVATIONS = 40000
@@ -22,52 +22,55 @@ def stored(cluster, name):
 
 
 def under_load(cluster, meanwhile):
-    result = cluster.load(
-        600, "--flight", 8, "--wallets", 8, "--scatter", "--live", 2000, meanwhile=meanwhile
+    result = network.load(
+        cluster,
+        600,
+        "--flight",
+        8,
+        "--wallets",
+        8,
+        "--scatter",
+        "--live",
+        2000,
+        meanwhile=meanwhile,
     )
     assert result["lost"] == 0, result
 
 
-def agree(cluster):
-    nodes = cluster.status().values()
-    return len(nodes) == 3 and len({n["chains"][0]["state_root"] for n in nodes}) == 1
-
-
 def test_blocks_go_on():
-    with machine.Cluster(nodes=3, options=["--keep-blocks", "50"]) as cluster:
-        cluster.fill("--reservations", RESERVATIONS, ports=200)
-        count = len(stored(cluster, cluster.leader))
+    with network.running(nodes=3, settings=["keep-blocks = 50"]) as cluster:
+        network.fill(cluster, "--reservations", RESERVATIONS, ports=200)
+        leader = network.leader(cluster)
+        count = len(stored(cluster, leader))
         under_load(
             cluster,
             lambda: until(
-                lambda: len(stored(cluster, cluster.leader)) > count,
-                180,
-                "a snapshot of the full ledger",
+                lambda: len(stored(cluster, leader)) > count, 180, "a snapshot of the full ledger"
             ),
         )
-        _, size, blocks = stored(cluster, cluster.leader)[-1]
+        _, size, blocks = stored(cluster, leader)[-1]
         assert size > 50 * RESERVATIONS and blocks > 0, (size, blocks)
 
-        new = cluster.followers()[0]
-        machine.stop([cluster.nodes[new]])
-        shutil.rmtree(cluster.path(new))
-        cluster.start_node(new)
+        new = network.follower(cluster)
+        cluster.stop(new)
+        shutil.rmtree(cluster.dir / "data" / new)
+        network.start_node(cluster, new)
         under_load(
             cluster,
             lambda: until(
                 lambda: FETCHED.search(cluster.log(new)), 120, "the new node has a state"
             ),
         )
-        until(lambda: agree(cluster), 120, "the new node has caught up")
+        until(cluster.agree, 120, "the new node has caught up")
         assert "discarding the snapshot" not in cluster.log(new), cluster.log(new)[-2000:]
 
         # On a busy machine, the others prune their blocks during the first download,
         # and the node needs a second one. The restart must need none.
-        machine.stop([cluster.nodes[new]])
+        cluster.stop(new)
         fetched = FETCHED.findall(cluster.log(new))
-        cluster.start_node(new)
-        until(lambda: agree(cluster), 60, "it has started from its own disk")
+        network.start_node(cluster, new)
+        until(cluster.agree, 60, "it has started from its own disk")
         assert FETCHED.findall(cluster.log(new)) == fetched, cluster.log(new)[-2000:]
-        for name in cluster.nodes:
-            folder = cluster.path(name, "snapshots")
+        for name in cluster.json["nodes"]:
+            folder = cluster.dir / "data" / name / "snapshots"
             until(lambda: 1 <= len(list(folder.glob("*.snapshot"))) <= 3, 10, folder)
