@@ -47,7 +47,7 @@ LOAD = ("--flight", 64, "--wallets", 8, "--conflicts", "--scatter", "--live", LO
 DAYS = 30  # of reservations
 BOOKED_PER_S = 5000  # perch-fill is faster than this
 MIDDLE_MINUTE = 14 * 24 * 60
-QUERIES = 20  # in each round
+QUERIES_PER_S = 7  # a round has so many for each of its --seconds
 
 
 def parse():
@@ -141,7 +141,7 @@ def measure_memory(out, options):
 # ---- inquire ----
 
 
-def time_queries(cluster, address, reservations, *options):
+def time_queries(cluster, address, reservations, count, *options):
     """Measure the wallet's list of a port, which has so many reservations at least."""
     words = "inquire", "p7", "--json", "--evaluator", address, *options
     command = network.command(cluster, "perch-wallet", *words)
@@ -149,14 +149,14 @@ def time_queries(cluster, address, reservations, *options):
         sys.exit(f"run/bench.sh: the evaluator lists fewer than {reservations} reservations")
 
     meter, took = machine.Meter({"evaluator": [cluster.processes["evaluator"].pid]}), []
-    for _ in range(QUERIES):
+    for _ in range(count):
         begin = time.monotonic()
         machine.output(*command)
         took.append(1000 * (time.monotonic() - begin))
     meter.stop()
     return {
         "p50_ms": statistics.median(took),
-        "evaluator_us": 1e6 * meter.used["evaluator"] / QUERIES,
+        "evaluator_us": 1e6 * meter.used["evaluator"] / count,
     }
 
 
@@ -164,6 +164,7 @@ def measure_inquire(out, options, country):
     # Whole rounds of flights give each port the same number of reservations.
     step = 2 * len(network.PADS)
     each = options.reservations // options.ports // step * step
+    count = QUERIES_PER_S * options.seconds
     with (
         ledger(SMALL_PORTS, each * SMALL_PORTS, options.prices) as small,
         network.evaluator(small) as of_small,
@@ -171,8 +172,10 @@ def measure_inquire(out, options, country):
     ):
         for _ in range(options.rounds):
             for name, *side in ("country", country, of_country), ("small", small, of_small):
-                out.add(name=name + "_inquire", reservations=each, **time_queries(*side, each))
-                out.add(name=name + "_proof", **time_queries(*side, each, "--prove"))
+                out.add(
+                    name=name + "_inquire", reservations=each, **time_queries(*side, each, count)
+                )
+                out.add(name=name + "_proof", **time_queries(*side, each, count, "--prove"))
 
 
 # ---- throughput ----

@@ -104,7 +104,7 @@ def test_a_small_country_is_measured():
         *split("--ports 50 --reservations 2000"),
         "--log-gb",
         0.01,
-        *split("--keep-blocks 100 --waits 1 --prices"),
+        *split("--keep-blocks 100 --waits 1 --empty-seconds 1 --prices"),
     )
     assert not missing, f"not measured: {missing}"
 
