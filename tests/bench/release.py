@@ -82,15 +82,8 @@ def run_client(command, cluster, job, *arguments):
 
 def wallet(side, _):
     with network.running(side.build, nodes=1, wallets=500, ports=500) as cluster:
-        reserve = network.command(
-            cluster,
-            "perch-wallet",
-            "reserve",
-            "--pad",
-            "a",
-            "--key",
-            network.key_file(cluster, "load0"),
-        )
+        key = network.key_file(cluster, "load0")
+        reserve = network.command(cluster, "perch-wallet", "reserve", "--pad", "a", "--key", key)
         network.settle(cluster)
         for hour in itertools.count(1):
             begun = time.monotonic()

@@ -22,18 +22,8 @@ def stored(cluster, name):
 
 
 def under_load(cluster, meanwhile):
-    result = network.load(
-        cluster,
-        600,
-        "--flight",
-        8,
-        "--wallets",
-        8,
-        "--scatter",
-        "--live",
-        2000,
-        meanwhile=meanwhile,
-    )
+    job = "--flight 8 --wallets 8 --scatter --live 2000".split()
+    result = network.load(cluster, 600, *job, meanwhile=meanwhile)
     assert result["lost"] == 0, result
 
 
