@@ -6,6 +6,7 @@ import collections
 import os
 import signal
 
+import slow_clock
 from airways import Caller, Service, element, timetable
 from cluster import Cluster
 from pyclient import unpack
@@ -44,7 +45,10 @@ def signatures(cluster):
 
 def test_joined_bookings():
     with Cluster(nodes=1) as cluster:
-        service = Service(cluster)
+        # Bookings share a signature only within 10 ms. On a busy machine, the
+        # service waits longer than that for a core.
+        with slow_clock.preloaded():
+            service = Service(cluster)
         # The last two calls of each company want the same window.
         calls = [
             (name, {"data": [element(port, 10 * min(i, CALLS - 2))]})

@@ -1,10 +1,12 @@
 /* tests/support/preload/shift.c -- gives one program (LD_PRELOAD) a wall clock
- * that is wrong, and that no time service has synchronised. All other clocks
- * are right.
+ * that is wrong, and that no time service has synchronised, or a slow monotonic
+ * clock.
  *
  * PERCH_SHIFT_MS is the difference. If it is a path instead, the difference is
  * in that file, and a test can change it while the program runs. With
  * PERCH_SHIFT_SYNCHRONISED, the clock counts as right.
+ *
+ * With PERCH_SLOWDOWN, the monotonic clock runs so many times slower.
  */
 #include <fcntl.h>
 #include <stdlib.h>
@@ -35,10 +37,38 @@ static const char *shift_text(void)
 	return text;
 }
 
+static long long slowdown, origin_ns;
+
+static long long ns_of(struct timespec time)
+{
+	return (long long)time.tv_sec * NS_PER_S + time.tv_nsec;
+}
+
+__attribute__((constructor)) static void read_slowdown(void)
+{
+	const char *text = getenv("PERCH_SLOWDOWN");
+	struct timespec now;
+
+	if (text == NULL || syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &now))
+		return;
+	origin_ns = ns_of(now);
+	slowdown = strtol(text, NULL, 10);
+}
+
+static struct timespec slowed(struct timespec time)
+{
+	long long ns = origin_ns + (ns_of(time) - origin_ns) / slowdown;
+
+	return (struct timespec){
+		.tv_sec = ns / NS_PER_S, .tv_nsec = ns % NS_PER_S};
+}
+
 int clock_gettime(clockid_t which, struct timespec *out)
 {
 	long result = syscall(SYS_clock_gettime, which, out);
 
+	if (result == 0 && which == CLOCK_MONOTONIC && slowdown > 1)
+		*out = slowed(*out);
 	if (result != 0 || which != CLOCK_REALTIME || shift_text() == NULL)
 		return (int)result;
 	long ms = strtol(shift_text(), NULL, 10);
