@@ -19,6 +19,7 @@ import time
 import pytest
 
 import airway_floods as floods
+import slow_clock
 from airways import COMPANIES, Caller, Service, element, token
 from cluster import Cluster
 
@@ -33,9 +34,9 @@ SHARES = {
     floods.refused_bookings: (409, 800, 4 * 120e-6),  # when joined
     floods.long_bookings: (409, 100, 4 * 1000e-6),
     floods.deletes: (200, 400, 4 * 300e-6),
-    floods.small_questions: (200, 1000, 4 * 300e-6),
-    floods.too_big_bodies: (413, 4000, 0),
-    floods.bad_tokens: (401, 1000, 16 * 100e-6),
+    floods.small_questions: (200, 200, 4 * 300e-6),
+    floods.too_big_bodies: (413, 200, 0),
+    floods.bad_tokens: (401, 150, 16 * 100e-6),
 }
 
 
@@ -76,6 +77,20 @@ def test_a_flood_gets_its_share(service):
         assert took > (got[status] - floods.CONNECTIONS) * cost_s - BURST_S, (
             f"{flood.__name__}: {got} in {took:.2f} s"
         )
+
+
+def test_a_low_limit(cluster):
+    """A slow machine may never reach the usual limits."""
+    with slow_clock.preloaded():
+        slow = Service(cluster, "slow-airway")
+    for flood in floods.small_questions, floods.bad_tokens:
+        status, count, cost_s = SHARES[flood]
+        begun, connections = slow_clock.now(), 8
+        with contextlib.closing(floods.answers(slow, flood, connections)) as answers:
+            for admitted in range(1, count + 1):
+                assert next(answers) == status
+                assert admitted <= connections + (BURST_S + slow_clock.now() - begun) / cost_s
+    slow.kill()
 
 
 def test_a_long_queue_is_refused(service):

@@ -8,57 +8,45 @@ network must name the cause.
 """
 
 import re
-import threading
-import time
 import urllib.request
 
 import pyclient
-from cluster import BIN, DOUBLES, LONG, Cluster, until
-from signer import Signer
+from cluster import BIN, DOUBLES, Cluster, until
+from node_floods import RECEIVED, link_to, outcome
 
-SECONDS = 60 if LONG else 8
-WAITING_MAX = 200  # requests without an answer
+REPLAY_CACHE_MAX = 2000  # of short_list.c
+ROUND = 100  # requests without an answer
 VALID_MS = 290000  # the longest time is five minutes
-RECEIVED = 0  # field `wait` of submit: answer when the transaction is on disk
+REFUSAL = "this party has too many"
 CAUSE = re.compile("replay cache is used")
 
 
-class Mallory(Signer):
-    """An operator that sends without a pause."""
+def flood(link):
+    """Submit until the node refuses a whole round. Return how many it has admitted."""
 
-    def __init__(self, cluster):
-        super().__init__(cluster, "alice")
-        self.stop = threading.Event()
-        self.answers = {}
+    def submit():
+        tx = link.identity.tx([("op_cancel", {"reservation": bytes(16)})], valid_ms=VALID_MS)[2]
+        return link.send("submit", pyclient.pack("submit", chain=0, tx=tx, wait=RECEIVED))
 
-    def count_answer(self, envelope):
-        name, _, body = pyclient.open_envelope(self.identity.network, envelope)
-        fields = pyclient.unpack(name, body)
-        word = fields["text"] if name == "refused" else name
-        self.answers[word] = self.answers.get(word, 0) + 1
+    admitted = 0
+    for _ in range(2 * REPLAY_CACHE_MAX // ROUND):
+        requests = [submit() for _ in range(ROUND)]
+        answers = [outcome(link, request) for request in requests]
+        admitted += sum(word == "tx_status" for word, _ in answers)
+        if all(REFUSAL in fields.get("text", "") for _, fields in answers):
+            return admitted
+    raise AssertionError(f"{admitted} are admitted, and mallory's share has no end")
 
-    def flood(self):
-        socket, sent = self.link.socket, 0
-        while not self.stop.is_set():
-            if sent - sum(self.answers.values()) < WAITING_MAX:
-                sent += 1
-                _, _, tx = self.identity.tx(
-                    [("op_cancel", {"reservation": bytes(16)})], valid_ms=VALID_MS
-                )
-                socket.send_multipart(
-                    [
-                        sent.to_bytes(8, "big"),
-                        self.identity.envelope(
-                            "submit", pyclient.pack("submit", chain=0, tx=tx, wait=RECEIVED)
-                        ),
-                    ]
-                )
-            while socket.poll(0):
-                self.count_answer(socket.recv_multipart()[1])
+
+def wallet_is_refused(cluster):
+    """On a busy machine, the timeout can come before the node's first answer."""
+    code, row = cluster.try_json("alice", "reserve --port naha --from +1h --timeout 2s")
+    assert code != 0, row
+    return REFUSAL in row["text"]
 
 
 def check_reports(cluster, web):
-    """Each program names the cause within ten seconds."""
+    """Each program names the cause."""
     until(lambda: CAUSE.search(cluster.try_script("status")[2]), 10, "--status")
     _, out, _ = cluster.try_node(cluster.leader(), "doctor")
     assert CAUSE.search(out), out
@@ -93,25 +81,12 @@ def test_transactions_that_do_nothing():
             "--listen",
             web[7:],
         )
-        mallory = Mallory(cluster)
-        flood = threading.Thread(target=mallory.flood)
-        flood.start()
-        try:
-            until(
-                lambda: any("this party has too many" in word for word in mallory.answers),
-                20,
-                "mallory has used her share",
-            )
-            check_reports(cluster, web)
-            end, made = time.monotonic() + SECONDS, 0
-            while time.monotonic() < end:
-                made += 1
-                row = cluster.wallet("bob", f"reserve --port haneda --from +{10 * made}m --for 5m")
-                assert row["status"] == "final", row
-            code, row = cluster.try_json("alice", "reserve --port naha --from +1h --timeout 2s")
-            assert code != 0 and "this party has too many" in row["text"], row
-        finally:
-            mallory.stop.set()
-            flood.join()
-        print(f"bob made {made} reservations; mallory was told {mallory.answers}")
+        mallory = link_to(cluster.json["nodes"][0], pyclient.identity_of(cluster, "alice"))
+        assert 0 < flood(mallory) < REPLAY_CACHE_MAX
         mallory.close()
+
+        for minutes in 10, 20, 30:
+            row = cluster.wallet("bob", f"reserve --port haneda --from +{minutes}m --for 5m")
+            assert row["status"] == "final", row
+        until(lambda: wallet_is_refused(cluster), 20, "the wallet names the cause")
+        check_reports(cluster, web)

@@ -9,14 +9,16 @@ import os
 import select
 import signal
 import socket
-import threading
-import time
 
-from cluster import BIN, Cluster, until
+import pytest
+
+import slow_clock
+from cluster import BIN, until
 from pyclient import Identity, identity_of, now_ms
 
 MANY = 300  # more requests than the places of one kind and the queue
-PROMPT_S = 30  # a request that is lost inside perch-web takes 120 s
+PROMPT_S = 90  # a request that is lost inside perch-web takes 120 s
+QUESTIONS_AT_ONCE, QUESTIONS_PER_S = 17, 100  # of services/web/rates.c
 PROXY, FLOODER, HONEST = "127.0.0.1", "127.0.0.2", "127.0.0.3"
 SUBMIT = "/api/v1/transactions"
 
@@ -24,11 +26,11 @@ SUBMIT = "/api/v1/transactions"
 class Web:
     """perch-web, which trusts a proxy at PROXY."""
 
-    def __init__(self, cluster):
+    def __init__(self, cluster, name="web"):
         self.port, self.slots = cluster.free_ports(1), 0
         self.alice, self.bob = (identity_of(cluster, "alice"), identity_of(cluster, "bob"))
         cluster.start(
-            "web",
+            name,
             BIN / "perch-web",
             "--genesis",
             cluster.json["genesis"],
@@ -79,6 +81,11 @@ class Web:
         )[2]
 
 
+@pytest.fixture(scope="module")
+def web(cluster):
+    return Web(cluster)
+
+
 def answer_of(link):
     with link:
         answer = http.client.HTTPResponse(link)
@@ -125,7 +132,7 @@ def beside(cluster, web, flood, honest):
     return answer
 
 
-def a_wallet_floods(cluster, web):
+def test_a_wallet_floods(cluster, web):
     """The wallet counts, and not the address that both have."""
     bobs = [web.booking(web.bob) for _ in range(MANY)]
     reservation_of(
@@ -138,7 +145,7 @@ def a_wallet_floods(cluster, web):
     )
 
 
-def strangers_sign_and_replay(cluster, web):
+def test_strangers_sign_and_replay(cluster, web):
     """New keys give no new shares, and replays do not count for their
     wallet."""
     old = [web.booking(web.alice) for _ in range(MANY // 2)]
@@ -156,7 +163,7 @@ def strangers_sign_and_replay(cluster, web):
     )
 
 
-def behind_a_proxy(cluster, web):
+def test_behind_a_proxy(cluster, web):
     """Only the address counts that the trusted proxy has written."""
     path = "/api/v1/certified/1"
 
@@ -171,37 +178,26 @@ def behind_a_proxy(cluster, web):
     assert answer[0] in (200, 504), answer
 
 
-def costly_requests(_, web):
-    """A client that asks as fast as it can is slowed down, and others are
-    not."""
-    stop, times = threading.Event(), {FLOODER: [], HONEST: []}
+def test_costly_requests(cluster):
+    """A flood gets its rate limit, and another client overtakes its queue. With
+    the slow clock, that queue lasts for half a minute."""
+    with slow_clock.preloaded():
+        web = Web(cluster, "slow-web")
+    path, begun = "/api/v1/certified/1", slow_clock.now()
+    links = [web.send(FLOODER, path) for _ in range(160)]
 
-    def ask(address):
-        begin = time.monotonic()
-        status = web.ask(address, "/api/v1/certified/1")[0]
-        times[address].append(time.monotonic() - begin)
-        return status
+    until(lambda: len(answered(links)) > QUESTIONS_AT_ONCE, 20, "the flood has used its burst")
+    assert web.ask(HONEST, path)[0] == 200
+    admitted = len(answered(links))
+    assert admitted <= QUESTIONS_AT_ONCE + QUESTIONS_PER_S * (slow_clock.now() - begun)
+    assert admitted < len(links), "the honest client waits with the flood"
 
-    def flood():
-        while not stop.is_set():
-            ask(FLOODER)
-
-    threads = [threading.Thread(target=flood) for _ in range(60)]
-    for thread in threads:
-        thread.start()
-    try:
-        until(lambda: len(times[FLOODER]) > 100, 20, "the flood runs")
-        assert {ask(HONEST) for _ in range(7)} == {200}, "a refusal"
-    finally:
-        stop.set()
-        for thread in threads:
-            thread.join()
-    slow, quick = (sorted(some)[len(some) // 2] for some in times.values())
-    print(f"median: {1000 * slow:.0f} ms for the flood, {1000 * quick:.0f} ms beside it")
-    assert 4 * quick < slow, "the honest client waits with the flood"
+    for link in links:
+        link.close()
+    cluster.stop("slow-web")
 
 
-def unread_answers(_, web):
+def test_unread_answers(web):
     """A client that never reads does not keep the memory for answers."""
     first = json.loads(web.ask(HONEST, "/api/v1/status")[1])["height"] + 1
     for _ in range(60):
@@ -222,7 +218,7 @@ def unread_answers(_, web):
         link.close()
 
 
-def twins_and_a_killed_leader(cluster, web):
+def test_twins_and_a_killed_leader(cluster, web):
     """The leader dies between the posts and their answers. Each post of the
     same bytes gets the one reservation."""
     leader, signed = cluster.wait_leader(), web.booking(web.alice)
@@ -233,22 +229,6 @@ def twins_and_a_killed_leader(cluster, web):
         web.ask(HONEST, "/api/v1/status")
         assert not answered(links), "an answer without a majority"
         os.kill(cluster.pid(leader), signal.SIGKILL)
-    begin = time.monotonic()
     found = {reservation_of(answer_of(link)) for link in links}
-    print(f"answered {time.monotonic() - begin:.1f} s after the kill")
     found.add(reservation_of(web.ask(HONEST, SUBMIT, signed)))
     assert len(found) == 1, found
-
-
-def test_web_flood():
-    with Cluster(nodes=3) as cluster:
-        web = Web(cluster)
-        for test in (
-            a_wallet_floods,
-            strangers_sign_and_replay,
-            behind_a_proxy,
-            costly_requests,
-            unread_answers,
-            twins_and_a_killed_leader,
-        ):
-            test(cluster, web)

@@ -185,10 +185,10 @@ class Line:
         return answer[0]
 
 
-def answers(service, flood):
+def answers(service, flood, connections=CONNECTIONS):
     """Run a flood, and yield the status of each answer."""
     with selectors.DefaultSelector() as selector:
-        lines = [Line(service, selector, flood(i)) for i in range(CONNECTIONS)]
+        lines = [Line(service, selector, flood(i)) for i in range(connections)]
         try:
             while True:
                 ready = selector.select(120)
