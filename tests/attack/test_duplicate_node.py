@@ -54,8 +54,7 @@ def test_two_with_one_key():
         cluster.wait_leader()
         names = [node["name"] for node in cluster.json["nodes"]]
         ports = {node["name"]: peer_port(node) for node in cluster.json["nodes"]}
-        for name in names:
-            cluster.script("stop", name)
+        cluster.script("stop", *names)
         here, there = names[:3], names[3:]
         twin = make_twin(cluster, names[0])
         for name in here:
@@ -63,8 +62,7 @@ def test_two_with_one_key():
         for name in there:
             set_peers(cluster, name, {names[0]: twin, **{n: ports[n] for n in there if n != name}})
         set_peers(cluster, "twin", {n: ports[n] for n in there})
-        for name in names:
-            cluster.script("restart", name)
+        cluster.script("restart", *names)
         cluster.start("twin", BIN / "perch-node", "--config", cluster.dir / "conf/twin.conf")
         slot = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 3600))
         for wallet, node in (("alice", here[1]), ("bob", there[0])):
@@ -73,7 +71,7 @@ def test_two_with_one_key():
         cluster.stop("twin")
         for name in names:
             set_peers(cluster, name, {n: ports[n] for n in names if n != name})
-            cluster.script("restart", name)
+        cluster.script("restart", *names)
         cluster.wait_agreement()
         row = cluster.wallet("alice", "reserve --port haneda")
         assert row["status"] == "final", row

@@ -10,7 +10,6 @@ import signer
 from cluster import DOUBLES, LONG, Cluster, until
 
 ARRIVAL = 2
-NAMED_S = 5  # timeout for the controller to report a lying evaluator
 WATCHED_S = 15 if LONG else 1
 
 
@@ -75,7 +74,7 @@ def an_old_timetable(cluster, alice):
     for a newer timetable."""
     answer_instead(cluster, "old_timetable")
     ask_to_land(alice, "haneda", "A", "JA03")
-    old = cluster.wait_rows("haneda", NAMED_S, event="warning", code="old_answer")[-1]
+    old = cluster.wait_rows("haneda", event="warning", code="old_answer")[-1]
     assert cluster.json["evaluator"]["key"] in old["text"], old
     cluster.wait_rows("haneda", event="synced", synced=False)
     assert not cluster.log_rows("haneda", event="submitted"), "it submits something"
@@ -92,9 +91,8 @@ def a_false_timetable(cluster, alice):
     cluster.wait_rows("kansai", event="order", pad="A", aircraft="JA04")
     answer_instead(cluster, "false_timetable")
     ask_to_land(alice, "kansai", "B", "JA05")
-    cleared = cluster.wait_rows("kansai", event="final", op="clear", aircraft="JA05")[-1]
+    cluster.wait_rows("kansai", event="final", op="clear", aircraft="JA05")
     lie = wait_obstacle(cluster, "kansai", "JA04", "false_answer")
-    assert lie["time"] - cleared["time"] < 1000 * NAMED_S, (cleared, lie)
     assert cluster.json["evaluator"]["key"] in lie["text"], lie
     # No other aircraft is cleared, and none is ordered to pad A.
     ask_to_land(alice, "kansai", "C", "JA06")

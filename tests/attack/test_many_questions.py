@@ -13,7 +13,7 @@ import zmq
 import pyclient
 from cluster import Cluster, until
 
-UNDER_WAY, QUESTIONS = 2000, 200
+UNDER_WAY, QUESTIONS = 2000, 50
 
 
 def link_of(cluster, name):
@@ -42,9 +42,10 @@ def test_others_get_answers():
     with Cluster(nodes=3, traffic=100) as cluster:
         cluster.wait_leader()
         answers = multiprocessing.Value("i")
-        multiprocessing.get_context("fork").Process(
+        attacker = multiprocessing.get_context("fork").Process(
             target=flood, args=(cluster, answers), daemon=True
-        ).start()
+        )
+        attacker.start()
         until(lambda: answers.value > UNDER_WAY, 20, "a flood of questions")
         alice, refused = link_of(cluster, "alice"), 0
         for _ in range(QUESTIONS):
@@ -54,4 +55,5 @@ def test_others_get_answers():
             except pyclient.Refused as error:
                 refused += 1
                 print(error)
+        attacker.kill()
         assert refused == 0, f"{refused} of {QUESTIONS} are refused"

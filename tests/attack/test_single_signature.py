@@ -7,7 +7,7 @@ must accept the same answer with the signatures of a quorum.
 
 import nacl.signing
 
-from cluster import Cluster
+from cluster import WALLET_S, Cluster
 from member import Member, Server
 from pyclient import h, merkle_root, now_ms, pack, signed_bytes, unpack
 
@@ -91,9 +91,9 @@ class Node(Server):
         )
 
 
-def ask(cluster, name, signers):
+def ask(cluster, name, signers, timeout_s=WAIT_S):
     with Node(cluster, name, signers) as node:
-        code, row = cluster.try_json("alice", f"reserve --port haneda --timeout {WAIT_S}s")
+        code, row = cluster.try_json("alice", f"reserve --port haneda --timeout {timeout_s}s")
     assert node.answers > 0, "the wallet did not ask"
     return code, row["status"]
 
@@ -103,10 +103,9 @@ def test_one_signature():
         names = [node["name"] for node in cluster.json["nodes"]]
         keys = [Member(cluster, name).identity.secret for name in names]
         unknown_key = nacl.signing.SigningKey.generate()
-        for name in names:
-            cluster.script("kill", name)
+        cluster.script("kill", *names)
         for signers in (keys[:1], [keys[0], unknown_key]):
             code, status = ask(cluster, names[0], signers)
             assert (code, status) == (3, "unknown"), f"signed by {len(signers)}: {code} {status}"
-        code, status = ask(cluster, names[0], keys[:2])
+        code, status = ask(cluster, names[0], keys[:2], WALLET_S)
         assert (code, status) == (0, "final"), f"a quorum: {code} {status}"

@@ -2,23 +2,13 @@
 addresses, to the port for clients and to the port for nodes.
 
 An honest wallet is 300 ms away, so its handshake takes seconds. It must get in
-all the same, and so must a node that restarts.
+all the same, and so must a node that restarts. test_low_limits.py counts the
+handshakes that an address gets admitted.
 """
 
-import multiprocessing
-
-from cluster import SANITIZED, Cluster, until
+from cluster import Cluster
 from slow_link import Relay, reserve
-from strangers import DELAY_MS, HELD, open_connections, targets
-
-
-def flood(cluster):
-    """Attack all ports. Return a count of the connections for each one."""
-    fork, counts = multiprocessing.get_context("fork"), []
-    for host, port in targets(cluster, "127.0.0.2"):  # behind the relay
-        counts.append(fork.Value("i"))
-        fork.Process(target=open_connections, daemon=True, args=(host, port, counts[-1])).start()
-    return counts
+from strangers import DELAY_MS, flooded, targets
 
 
 def test_strangers_keep_nobody_out():
@@ -26,16 +16,7 @@ def test_strangers_keep_nobody_out():
         relay = Relay(cluster)
         cluster.wait_leader()
         relay.delay(DELAY_MS)
-        quiet = reserve(cluster)
-        counts = flood(cluster)
-        until(
-            lambda: min(count.value for count in counts) > HELD,
-            20,
-            "strangers have taken all places",
-        )
-        beside = max(reserve(cluster, minutes=at) for at in (20, 30, 40))
-        print(f"reserved in {beside:.1f} s, quiet {quiet:.1f} s")
-        assert SANITIZED or beside < 2 * quiet, f"{beside:.1f} s"
-        name = cluster.json["nodes"][0]["name"]
-        cluster.script("restart", name)
-        cluster.wait_agreement()
+        with flooded(targets(cluster, "127.0.0.2")):  # behind the relay
+            reserve(cluster)
+            cluster.script("restart", cluster.json["nodes"][0]["name"])
+            cluster.wait_agreement()

@@ -1,8 +1,12 @@
 """tests/support/strangers.py -- opens connections that never finish a handshake."""
 
+import contextlib
 import itertools
+import multiprocessing
 import socket
 import time
+
+from cluster import until
 
 ADDRESSES, PER_SECOND, HELD, DELAY_MS = 200, 690, 900, 300
 # What libzmq sends first: the signature and version of ZMTP 3.0, a mechanism.
@@ -35,3 +39,27 @@ def targets(cluster, host="127.0.0.1"):
         request = int(node["request"].rpartition(":")[2])
         yield host, request
         yield "127.0.0.1", request + 2
+
+
+@contextlib.contextmanager
+def flooded(ports, per_second=PER_SECOND):
+    """Open so many connections a second to each (host, port)."""
+    fork = multiprocessing.get_context("fork")
+    counts = {port: fork.RawValue("i") for port in ports}
+    attackers = [
+        fork.Process(target=open_connections, args=(*port, count, per_second))
+        for port, count in counts.items()
+    ]
+    for process in attackers:
+        process.start()
+    try:
+        until(
+            lambda: min(count.value for count in counts.values()) > HELD,
+            60,
+            "strangers have taken all places",
+        )
+        yield
+    finally:
+        for process in attackers:
+            process.kill()
+            process.join()
