@@ -4,19 +4,20 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/resource.h>
 
 #include "clock/clock.h"
 #include "unit/unit.h"
 
-/* A driver call must not wait. Up to SLOW_MAX calls may take CALL_MS or more,
- * because a busy machine can delay any call. */
+/* A driver call must not wait. Up to SLOW_MAX calls may sleep or spin for
+ * CALL_MS or more, because starting a program sleeps, too. */
 enum { CALL_MS = 200, SLOW_MAX = 3 };
 
 struct rig rig;
 static struct options options = {
 	.program = "unit_pads", .settings = rig.settings};
 static struct driver_setup setup;
-static unsigned slow; /* driver calls of CALL_MS or more, in real time */
+static unsigned slow; /* number of such calls */
 bool may_be_empty;
 
 /* ---- driver calls, and how long they take ---- */
@@ -34,20 +35,44 @@ struct pad_state read_pad(size_t pad)
 	return state;
 }
 
-static void timed(time_ms begin)
+struct thread_usage {
+	time_ms at, cpu_ms;
+	long sleeps;
+};
+
+static struct thread_usage read_usage(void)
 {
-	slow += clock_monotonic() - begin >= CALL_MS;
+	struct rusage own;
+
+	assert_int_equal(getrusage(RUSAGE_THREAD, &own), 0);
+	return (struct thread_usage){
+		.at = clock_monotonic(),
+		.cpu_ms = (own.ru_utime.tv_sec + own.ru_stime.tv_sec) * 1000 +
+			  (own.ru_utime.tv_usec + own.ru_stime.tv_usec) / 1000,
+		.sleeps = own.ru_nvcsw,
+	};
+}
+
+/* A call that was only preempted has not waited. */
+static void timed(struct thread_usage begin)
+{
+	struct thread_usage end = read_usage();
+
+	if (end.sleeps > begin.sleeps)
+		slow += end.at - begin.at >= CALL_MS;
+	else
+		slow += end.cpu_ms - begin.cpu_ms >= CALL_MS;
 }
 
 /* Advance the clock by one step and poll the driver. */
 void step(void)
 {
-	time_ms begin;
+	struct thread_usage begin;
 
 	rig.now += STEP_MS;
 	if (rig.ops->send_reports != NULL)
 		rig.ops->send_reports(&rig);
-	begin = clock_monotonic();
+	begin = read_usage();
 	driver()->poll(rig.device, rig.now);
 	timed(begin);
 	if (!may_be_empty)
@@ -74,7 +99,7 @@ enum err send_order(size_t pad,
 {
 	struct movement movement = {
 		.is_arrival = is_arrival, .until = rig.now + for_ms};
-	time_ms begin = clock_monotonic();
+	struct thread_usage begin = read_usage();
 	enum err err;
 
 	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);

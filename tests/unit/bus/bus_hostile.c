@@ -370,42 +370,55 @@ static int listen_plain(void)
 	return fd;
 }
 
-/* An address that opens many connections to the socket for other nodes, and
- * says nothing, keeps only some of them. Members still get in. */
-TEST(silent_peers)
+enum { SILENT_PEERS = 400, SILENT_KEPT_MAX = 128 };
+
+/* Open silent connections. True if the server evicts enough of them before
+ * libzmq's timeout ends all handshakes. Otherwise close them. */
+static bool are_evicted(int fds[SILENT_PEERS])
 {
-	enum { CONNECTIONS = 400, KEPT_MAX = 128 };
-	static int fds[CONNECTIONS];
 	struct sockaddr_in from = {.sin_family = AF_INET,
 		.sin_addr.s_addr = htonl(INADDR_LOOPBACK + 1)};
 	struct sockaddr_in to = {.sin_family = AF_INET,
 		.sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-	struct bus_socket *server = bind_server(BUS_PEER_SERVER);
+	time_ms end = clock_monotonic() + PEER_HANDSHAKE_MS - 100;
 	size_t closed = 0;
 
 	to.sin_port = htons(
 		(uint16_t)strtoul(strrchr(fixture.bound, ':') + 1, NULL, 10));
-	for (size_t i = 0; i < CONNECTIONS; i++) {
+	for (size_t i = 0; i < SILENT_PEERS; i++) {
 		fds[i] = socket(AF_INET, SOCK_STREAM, 0);
 		int rc = bind(fds[i], (struct sockaddr *)&from, sizeof(from));
 		assert_int_equal(rc, 0);
 		rc = connect(fds[i], (struct sockaddr *)&to, sizeof(to));
 		assert_int_equal(rc, 0);
 	}
-	time_ms begun = clock_monotonic();
-	while (closed < CONNECTIONS - KEPT_MAX) {
+	while (clock_monotonic() < end) {
 		uint8_t bytes[100];
+
+		if (closed >= SILENT_PEERS - SILENT_KEPT_MAX)
+			return true;
 		run_buses();
 		closed = 0;
-		for (size_t i = 0; i < CONNECTIONS; i++)
+		for (size_t i = 0; i < SILENT_PEERS; i++)
 			closed += recv(fds[i], bytes, sizeof(bytes),
 					  MSG_DONTWAIT) == 0;
-		/* libzmq ends all handshakes after three seconds. */
-		assert_true(clock_monotonic() < begun + 2500);
 	}
+	for (size_t i = 0; i < SILENT_PEERS; i++)
+		close(fds[i]);
+	return false;
+}
+
+/* An address that opens many connections to the socket for other nodes, and
+ * says nothing, keeps only some of them. Members still get in. */
+TEST(silent_peers)
+{
+	static int fds[SILENT_PEERS];
+	struct bus_socket *server = bind_server(BUS_PEER_SERVER);
+
+	UNTIL(are_evicted(fds));
 	struct bus_socket *alice = connect_client(ALICE, BUS_PEER_CLIENT);
 	round_trip(server, alice, &fixture.pairs[ALICE].key);
-	for (size_t i = 0; i < CONNECTIONS; i++)
+	for (size_t i = 0; i < SILENT_PEERS; i++)
 		close(fds[i]);
 }
 

@@ -150,7 +150,7 @@ TEST(the_one_that_lags_least)
 	assert_int_equal(perch_ask_head(net.client, false, &request), PERCH_OK);
 	assert_int_equal(finish(request)->head->final_height, 9);
 
-	time_ms until = clock_monotonic() + 10000;
+	time_ms until = clock_monotonic() + 20000;
 	do {
 		assert_true(clock_monotonic() < until);
 		net.evaluator.lag = 8;

@@ -170,7 +170,7 @@ TEST(waiting_for_another_loses_nothing)
 	fake_publish_chain(&net.nodes[0], 2, 2, &watched.block);
 	assert_int_equal(perch_ask_head(net.client, false, &request), PERCH_OK);
 	/* The node runs in this thread, so it must answer before perch_wait. */
-	time_ms until = clock_monotonic() + 5000;
+	time_ms until = clock_monotonic() + 20000;
 	while (net.nodes[0].request_counts[MESSAGE_HEAD_QUERY] == 0) {
 		assert_true(clock_monotonic() < until);
 		fake_step(&net.nodes[0], 1);

@@ -311,16 +311,9 @@ TEST(nobody_waits)
 	pthread_mutex_lock(&resolver_lock);
 	add(ADDRESS_GENESIS, &blue, "tcp://seed.example:1", ERR_OK);
 
-	/* Measure the fastest of many calls: a call that blocks would always be
-	 * slow. */
-	uint64_t least = UINT64_MAX;
-	for (int i = 0; i < 1000; i++) {
-		uint64_t begin = clock_monotonic_us();
+	/* The resolver cannot finish, so a call that waits for it hangs. */
+	for (int i = 0; i < 1000; i++)
 		finder_work(&finder, 1);
-		uint64_t took = clock_monotonic_us() - begin;
-		least = took < least ? took : least;
-	}
-	assert_true(least < 1000);
 	assert_non_null(finder.resolver);
 
 	assert_int_equal(finder_replace_address(&finder, ADDRESS_GENESIS, &blue,

@@ -7,12 +7,11 @@
 #include <sched.h>
 #include <stdatomic.h>
 #include <string.h>
-#include <time.h>
 
 #include "clock/clock.h"
 #include "node/io/miner.h"
 
-enum { THREADS = 4, ROUNDS = 20, STOP_MS = 10, DEADLINE_MS = 60000 };
+enum { THREADS = 4, ROUNDS = 20, DEADLINE_MS = 60000 };
 
 /* Write the 80 bytes to hash: header, `extra` and space for the nonce. */
 static void make_header(uint8_t out[MINED_HEADER_SIZE], struct view header,
@@ -130,58 +129,23 @@ TEST(stale)
 	free(bench);
 }
 
-static int64_t cpu_us(pthread_t thread)
-{
-	clockid_t clock;
-	struct timespec at;
-	assert_int_equal(pthread_getcpuclockid(thread, &clock), 0);
-	assert_int_equal(clock_gettime(clock, &at), 0);
-	return (int64_t)at.tv_sec * 1000000 + at.tv_nsec / 1000;
-}
-
-static void *run_timed(void *argument)
-{
-	int64_t *used = malloc(sizeof(*used));
-	run(argument);
-	*used = cpu_us(pthread_self());
-	return used;
-}
-
-static int compare(const void *a, const void *b)
-{
-	int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
-	return (x > y) - (x < y);
-}
-
-/* When a new search round begins, a thread stops within 10 ms of CPU time. The
- * system may pause this test before it begins the round, so only the median
- * counts. */
+/* When a new search round begins, a thread finishes only its present slice. */
 TEST(stops)
 {
-	int64_t used[ROUNDS];
 	for (unsigned round = 0; round < ROUNDS; round++) {
 		struct bench *bench = bench_new();
-		struct start *start = calloc(1, sizeof(*start));
-		void *end;
 
-		start->bench = bench;
 		bench->jobs[0] = job_of(round, 0);
 		memset(bench->jobs[0].target, 0, 32);
-		assert_int_equal(pthread_create(&bench->threads[0], NULL,
-					 run_timed, start),
-			0);
-
+		begin(bench, 0);
 		wait_hashes(bench, 10 * SEARCH_SLICE);
-		int64_t before = cpu_us(bench->threads[0]);
-		atomic_store(&bench->search.round, 2);
-		pthread_join(bench->threads[0], &end);
-		used[round] = *(int64_t *)end - before;
-		assert_false(bench->jobs[0].found);
 
-		free(end);
+		atomic_store(&bench->search.round, 2);
+		uint64_t before = atomic_load(&bench->search.hashes);
+		pthread_join(bench->threads[0], NULL);
+		assert_in_range(atomic_load(&bench->search.hashes), before,
+			before + SEARCH_SLICE);
+		assert_false(bench->jobs[0].found);
 		free(bench);
 	}
-
-	qsort(used, ROUNDS, sizeof(used[0]), compare);
-	assert_true(used[ROUNDS / 2] < STOP_MS * 1000);
 }
