@@ -32,6 +32,9 @@ BENCHMARKS = {
     "airway-flood": Benchmark(
         "[NODES [FLOOD...]]", "a booking while another company floods it", ["airway_fairness.py"]
     ),
+    "attacks": Benchmark("[SAMPLES]", "a request beside attacks on the nodes", ["attacks.py"]),
+    "delays": Benchmark("", "waits after a failure, and over a slow link", ["delays.py"]),
+    "hash-power": Benchmark("", "block interval after the hash power changes", ["hash_power.py"]),
     "idle": Benchmark(
         "[SECONDS [OPTION...]]", "wake-ups and processor time without traffic", ["light.py", "idle"]
     ),
@@ -39,6 +42,7 @@ BENCHMARKS = {
         "[SECONDS]", "processor time of perch-web with 100 readers", ["light.py", "web"]
     ),
     "lab": Benchmark("[SLOWDOWN]", "frames a second of the laboratory in Chromium", ["lab.py"]),
+    "desk": Benchmark("", "time to open the booking desk, and to book", ["desk_times.py"]),
     "board": Benchmark(
         "", "time to open the dispatcher's board with 1,000 flights", ["open_board.py"]
     ),
@@ -66,7 +70,7 @@ def builds(name):
     programs."""
     if name == "lab":
         return [["run/setup.sh", "browser"], ["run/lab.sh"]]
-    if name == "board":
+    if name in ("board", "desk"):
         return [["run/setup.sh", "browser"], ["run/verifier.sh"]]
     return []
 

@@ -1,21 +1,19 @@
 """tests/system/test_bft.py -- four nodes vote on every block, and one may fail.
 
-While one node is dead, the other three go on, without a timeout for each of its
-turns. After all nodes were killed, they continue the same ledger, and none takes
+While one node is dead, the other three go on (unit_bft_network counts their
+timeouts). After all nodes were killed, they continue the same ledger, and none takes
 its own earlier votes for a lost disk. A wallet that has only the genesis accepts
 the certificates. A node that signs two votes in one round loses its weight.
 """
 
 import json
-import time
 
-from cluster import LONG, SANITIZED, Cluster, finals, until, wait_finals
+from cluster import LONG, Cluster, finals, until, wait_finals
 from member import Member
 from pyclient import pack, signed_bytes
 
 BFT = 2  # number of the chain
 RATE = 50 if LONG else 15
-GAP_S = 10 if SANITIZED else 3
 
 
 def test_one_node_fails():
@@ -23,12 +21,8 @@ def test_one_node_fails():
         name = cluster.json["nodes"][1]["name"]
         with cluster.traffic(RATE) as watched:
             wait_finals(watched, RATE)
-            killed = time.monotonic()
             cluster.script("kill", name)
             wait_finals(watched, 4 * RATE)
-            times = [killed, *(at for at, _ in finals(watched) if at > killed)]
-            gap = max(b - a for a, b in zip(times, times[1:]))
-            assert gap < GAP_S, f"{gap:.1f} s without a final answer"
             cluster.script("restart", name)
             wait_finals(watched, RATE)
         cluster.script("kill", "all")
@@ -41,7 +35,7 @@ def test_one_node_fails():
         cluster.wait_agreement()
         for node in cluster.status()["nodes"]:
             assert node["role"] == "voter", f"{node['name']} {node['role']}"
-        print(f"{len(rows)} final, none lost; {gap:.2f} s without one")
+        print(f"{len(rows)} final, none lost")
 
 
 def test_one_node_votes_twice():

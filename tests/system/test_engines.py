@@ -10,12 +10,11 @@ from pathlib import Path
 
 import pytest
 
-from cluster import LONG, SANITIZED, Cluster, finals, needs_etcd, until, wait_finals
+from cluster import LONG, Cluster, finals, needs_etcd, until, wait_finals
 from joiner import Joiner
 
 CHANGES = 100 if LONG else 6
 RATE = 50 if LONG else 15
-GAP_S = 10 if SANITIZED else 1 if LONG else 3
 ORDER = ["bft", "etcd", "raft", "etcd", "bft", "raft"]
 
 
@@ -60,13 +59,6 @@ def change(cluster, engine, tries=3):
         change(cluster, engine, tries - 1)
 
 
-def longest_gap(watched):
-    """Return the longest time without a final answer, and the number of the
-    answer before."""
-    times = [at for at, _ in finals(watched)]
-    return max((b - a, i) for i, (a, b) in enumerate(zip(times, times[1:])))
-
-
 def test_changes():
     with Cluster(nodes=4, engine="raft", etcd="new") as cluster:
         with cluster.traffic(RATE) as watched:
@@ -74,8 +66,6 @@ def test_changes():
             for i in range(CHANGES):
                 change(cluster, ORDER[i % len(ORDER)])
             wait_finals(watched, RATE)
-            gap, _ = longest_gap(watched)
-            assert gap < GAP_S, f"{gap:.2f} s without a final answer"
             away = cluster.json["nodes"][2]["name"]
             cluster.script("kill", away)
             change(cluster, "bft")
@@ -93,7 +83,7 @@ def test_changes():
         rows = [row for _, row in finals(watched)]
         cluster.expect_all(rows)
         cluster.wait_agreement()
-        print(f"{CHANGES} changes, {len(rows)} final, none lost; {gap:.2f} s without one")
+        print(f"{CHANGES} changes, {len(rows)} final, none lost")
 
 
 def test_a_new_node_joins():

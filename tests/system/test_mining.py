@@ -1,7 +1,7 @@
 """tests/system/test_mining.py -- a cluster with the engine `pow`.
 
-Blocks come at their interval, and are published at once. The status shows hash
-rates, and all nodes have the same final blocks. The network does not need a miner
+Retargeting slows the blocks down, and each is published at once. The status shows
+hash rates, and all nodes have the same final blocks. The network does not need a miner
 that was killed. A miner that was down catches up. On demand, miners work only while
 transactions wait.
 """
@@ -69,7 +69,7 @@ def check_published(cluster):
 
 
 def test_steady():
-    """Blocks come at their interval. One of two conflicting
+    """Blocks come no faster than their interval allows. One of two conflicting
     reservations is granted."""
     with Cluster(nodes=3, **RULES) as cluster:
         until(lambda: all(rates(cluster)) and height(cluster) >= SETTLE, 60, "every node mines")
@@ -78,7 +78,7 @@ def test_steady():
         assert reserve(cluster, "bob", 62, code=1)["result"] == "refused", "granted twice"
         for _ in range(ROUNDS):
             took = block_interval(cluster)
-            if 0.5 * INTERVAL_S < took < 2 * INTERVAL_S:
+            if took > 0.5 * INTERVAL_S:
                 break
         else:
             raise AssertionError(f"{took:.2f} s between two blocks")

@@ -8,11 +8,10 @@ elsewhere.
 import itertools
 import re
 
-from cluster import BIN, SANITIZED, Cluster, run, until, wait_finals
+from cluster import BIN, Cluster, run, until, wait_finals
 from slow_link import Relay, reserve
 
 CLIENT_MS, NODE_MS, PIPELINE_MS = 600, 300, 100
-RESERVED_S = 10
 
 
 def test_clients_get_in():
@@ -20,9 +19,7 @@ def test_clients_get_in():
         relay = Relay(cluster)
         cluster.wait_leader()
         relay.delay(CLIENT_MS)
-        seconds = reserve(cluster, "--pad", "A", "--timeout", "10s")
-        print(f"reserved in {seconds:.1f} s")
-        assert SANITIZED or seconds < RESERVED_S, f"{seconds:.1f} s"
+        reserve(cluster, "--pad", "A")
 
 
 def test_nodes_name_the_setting():

@@ -1,16 +1,19 @@
-"""tests/system/test_hash_power.py -- miners return to the block interval after their
+#!/usr/bin/python3
+"""tests/bench/hash_power.py -- miners return to the block interval after their
 hash power has changed.
+
+usage: run/bench.sh hash-power
 
 Their hash power falls to a quarter, and then rises to four times as much. From
 the 20th block after each change on, the mean interval must be within 25 % of
-the set one. The test takes minutes, so it runs only with PERCH_LONG=1.
+the set one. This takes minutes.
 
 One thread per core mines, with the scheduling policy SCHED_IDLE. To take three
 quarters of its CPU time, three other threads per core run with the same policy.
 They have sessions of their own, so that the kernel's grouping of sessions does
 not change the shares. The number of hashes shows how much the power has really
 changed. On a busy machine it changes less. A round with a change below twofold
-is repeated, and in the end the test is skipped.
+is repeated, and in the end the run is void.
 
 How exact is a mean of 120 intervals? ASERT ties the time of these blocks to the
 targets of the first and the last one: 120 intervals + half-life * log2(ratio).
@@ -29,11 +32,10 @@ import subprocess
 import sys
 import time
 
-import pytest
 import zmq
 
 import pyclient
-from cluster import LONG, Cluster, until
+from cluster import Cluster, until
 
 CORES = len(os.sched_getaffinity(0))
 OTHERS = 3  # threads that compete with one miner
@@ -50,9 +52,6 @@ data = bytes(1 << 16)
 while True:
     hashlib.sha256(data)
 """
-
-
-pytestmark = pytest.mark.skipif(not LONG, reason="only with PERCH_LONG=1")
 
 
 class Network:
@@ -134,7 +133,7 @@ def change_hash_power(network):
     return min(before, much) / little
 
 
-def test_four_times_and_a_quarter():
+def main():
     with Cluster(nodes=2, engine="pow", interval="500ms") as cluster:
         network = Network(cluster)
         network.reach(2 * SETTLE)
@@ -142,4 +141,8 @@ def test_four_times_and_a_quarter():
         while len(changes) < ROUNDS and max(changes, default=0) < CHANGED:
             changes.append(change_hash_power(network))
     if max(changes) < CHANGED:
-        pytest.skip(f"the hash power changed only {max(changes):.1f} times")
+        sys.exit(f"void: the hash power changed only {max(changes):.1f} times")
+
+
+if __name__ == "__main__":
+    main()

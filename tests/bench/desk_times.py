@@ -1,15 +1,16 @@
-"""tests/system/test_desk_times.py -- how fast the booking desk is. It measures, so
-run it on a quiet machine; without PERCH_LONG=1 it is skipped.
+#!/usr/bin/python3
+"""tests/bench/desk_times.py -- measures how fast the booking desk is.
 
+usage: run/bench.sh desk
+
+It ends with 1 if the desk misses a target:
 - From the click to the verified "Reserved": at most 50 ms more than a wallet.
 - With 10,000 ports, it opens in at most twice the time that it needs with 3.
 """
 
-import os
 import statistics
+import sys
 import time
-
-import pytest
 
 from browser import browser
 from cluster import Cluster, until
@@ -81,9 +82,7 @@ def medians(name, rows):
     return [statistics.median(column) for column in columns]
 
 
-def test_desk_times():
-    if not os.environ.get("PERCH_LONG"):
-        pytest.skip("only with PERCH_LONG=1")
+def main():
     with (
         Cluster(nodes=3, web=True) as small,
         Cluster(nodes=3, web=True) as large,
@@ -103,5 +102,8 @@ def test_desk_times():
         command, page = medians(
             "wallet and desk", [(wallet(small, turn), click(desks[0])) for turn in range(ROUNDS)]
         )
-        assert many <= 2 * few, "the desk opens too slowly with many ports"
-        assert page <= command + 50, "the desk books too slowly"
+    return many > 2 * few or page > command + 50
+
+
+if __name__ == "__main__":
+    sys.exit(main())
