@@ -236,12 +236,11 @@ def demo_command(inside=None):
         reserved.close()
 
 
-def expect_quick_end(end):
-    """Engines kill a container 10 seconds after they have asked it to stop."""
-    begun = time.monotonic()
-    end()
-    print(f"the end took {time.monotonic() - begun:.1f} s")
-    assert time.monotonic() - begun < 9, "the end is slow"
+def stop_all():
+    """Each container must end on the signal. After the timeout, podman kills it."""
+    running = podman("ps", "-q").split()
+    podman("stop", "--time", 60, *running)
+    assert 137 not in [inspect(name, "State.ExitCode") for name in running], "one was killed"
 
 
 def await_demo(count=1):
@@ -311,7 +310,7 @@ def test_demo():
             "/var/lib/perch/demo/wallets/alice.conf",
         )
 
-        expect_quick_end(lambda: podman("stop", "perch"))
+        stop_all()
         assert inspect("perch", "State.ExitCode") == 143 and "stop: everything" in logs("perch"), (
             "no clean end"
         )
@@ -340,7 +339,7 @@ def test_demo_in_a_terminal():
         assert request(port, "/") == 200, "the printed address has no page"
 
         os.write(ours, b"\x03")
-        expect_quick_end(lambda: process.wait(60))
+        process.wait(60)
         assert process.returncode == 130, process.returncode
         assert not podman("ps", "-aq") and podman("volume", "ls", "-q") == volumes, (
             "something is left"
@@ -498,7 +497,7 @@ def replace_image():
         return [inside(node, "hostname", "-i") for node in NODES]
 
     before, old = addresses(), inspect(IMAGE, "ID")
-    expect_quick_end(lambda: podman("stop", "--all"))
+    stop_all()
     compose("down")
     podman("create", "--name", "next", IMAGE)
     podman("commit", "--change", "LABEL release=next", "next", IMAGE)

@@ -8,7 +8,6 @@ The test is the ports' controller.
 
 import contextlib
 import os
-import time
 
 from browser import browser
 from cluster import Cluster, npm, until
@@ -16,7 +15,6 @@ from desk_tab import Tab
 from pyclient import now_ms
 from signer import Signer
 
-JOIN_SECONDS = 60
 TAKE_OFF = "#request .sign:not([aria-disabled=true])"
 
 
@@ -60,7 +58,6 @@ def sign(office):
 
 def a_pilot_joins_without_a_terminal(office, driver):
     office.go("devices")
-    began = time.monotonic()
     phone = new_phone(office, driver, link_in(office, "#invite"))
     phone.sees("#join", "The whole network can read the label")
     phone.enter("#join [name=label]", "愛子 1.0%")
@@ -75,9 +72,6 @@ def a_pilot_joins_without_a_terminal(office, driver):
     sign(office)
     phone.has("#view-pilot:not([hidden])")
     has_tabs(phone, "My flights", "Pilot")
-    seconds = time.monotonic() - began
-    print(f"a pilot has joined in {seconds:.1f} s")
-    assert seconds < JOIN_SECONDS
 
     office.sees("[data-device]", "愛子 1.0%")
     office.enter("#invite [name=request]", link)

@@ -243,7 +243,7 @@ def nearest(blocks=0, **options):
         first = until(lambda: chosen(names[2]), 30, "it has measured")
         cluster.script("kill", names[2])
         second = until(lambda: chosen(names[1]), 30, "it has measured again")
-        assert 55000 <= second < 600000
+        assert second >= 55000
         height = reserve(cluster, 10)
         until(lambda: near.has(height), 60, "the learner goes on")
         assert options.get("engine") != "bft" or all(

@@ -9,7 +9,6 @@ import runpy
 import subprocess
 import sys
 import threading
-import time
 from dataclasses import replace
 from datetime import datetime, timedelta, timezone
 from unittest import mock
@@ -152,14 +151,15 @@ def test_a_stream_reads_no_blocks_of_others(client, monkeypatch):
 def test_an_idle_stream_moves_on(client, monkeypatch):
     def note(rule, answer, _):
         if rule == "feed_query" and answer["from"] > stream.height:
+            has_moved.set()
             stream.close()
 
+    has_moved = threading.Event()
     monkeypatch.setattr("perch.feed.ADVANCE_S", 0)
     stream = client("alice").changes(port="naha")
     client("bob").reserve("haneda", "A", next(STARTS), MINUTE)
     tamper(monkeypatch, note)
-    begun = time.monotonic()
-    assert list(stream) == [] and time.monotonic() - begun < WAIT_S / 2
+    assert list(stream) == [] and has_moved.is_set()
 
 
 def omits_a_block(feed):

@@ -181,12 +181,13 @@ def reasons(cluster):
     alice = client_of(cluster, "alice")
     row = row_of(cluster, "naha", take_off := book(cluster, "naha", "A", 1, "JA5", 1))
     expect_request(cluster, take_off, "none", "none")
+    before = now_ms()
     alice.submit(
         ("request_clearance", {"reservation": bytes.fromhex(take_off), "nonce": 1}),
         file=cluster.dir / "request.tx",
     )
     signed = decode("tx", decode("envelope", (cluster.dir / "request.tx").read_bytes())["body"])
-    assert signed["valid_until"] > now_ms() + 10000, signed
+    assert signed["valid_until"] > before + 10000, signed
 
     until(lambda: now_ms() > row["start"], 5, "the window")
     clear(cluster, row, 1, "pad_busy", on_pad="JA6")
