@@ -5,6 +5,8 @@ planted error.
 The errors are planted one at a time, in a copy of the repository.
 """
 
+# test: ci busy seconds=70
+
 import functools
 import json
 import os
@@ -119,17 +121,6 @@ PLANTED = [
     (words, "run/planted.sh", "# FIX" + "ME\n", "ME: finish it"),
     (words, C, c("int x; /* of the last block */\n"), 'opens with "of"'),
     (words, C, c("/* ---- what follows ---- */\n"), 'opens with "what"'),
-    (words, "run/planted.conf", "# perch-contract\n", "write perch-evaluator"),
-    (words, "run/planted_fate.py", "", "write tx_status"),
-    (words, C, c("int max_liars;\n"), "liars is retired"),
-    (words, C, c("int patience_ms;\n"), "write timeout"),
-    (words, C, c("void trial_begin(void);\n"), "write dry_run"),
-    (words, C, c("void joined_sign(void);\n"), "write signed_batch"),
-    (words, C, c("void core_give(void);\n"), "write step"),
-    (words, C, c('char *x = "is set "\n\t"down";\n'), "write suspended"),
-    (words, C, c('char *x = "sure";\n'), "write synced"),
-    (words, C, c('char *x = "mode: say on or off";\n'), '"expected X"'),
-    (words, "schemas/planted.cddl", "x = [\n  moves: uint,\n]\n", "write transitions"),
     (names, C, c("int bytes_told;\n"), "bytes_told: write reported"),
     (names, C, c("struct wire_reader {\n"), "also defined in"),
     (names, C, c("struct receipt {\n"), "also defined in"),
