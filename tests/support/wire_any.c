@@ -113,6 +113,11 @@ static void sample_item(struct sample *s, const struct schema_field *field)
 	} else {
 		view.size = (size_t)pick_size(s, field->min, field->max);
 		CHECK(view.size <= sizeof(bytes));
+		/* Most of the time would go into values that do not fit. */
+		s->writer.failed |= view.size > s->writer.size - s->writer.used;
+		if (s->writer.failed)
+			return;
+
 		for (size_t i = 0; i < view.size; i += sizeof(uint64_t))
 			little_put64(bytes + i, random_next(s->random));
 		if (field->kind == SCHEMA_TEXT) {

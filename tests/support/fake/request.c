@@ -692,8 +692,9 @@ void fake_answer_request(struct fake *fake, const struct bus_message *to,
 		{MESSAGE_EVIDENCE_QUERY, NULL, MESSAGE_EVIDENCE,
 			fake->evidence},
 		{MESSAGE_STATE_QUERY, NULL, MESSAGE_STATE_CHUNK, fake->chunk},
-		{MESSAGE_SIMULATE_QUERY, NULL, MESSAGE_SIMULATE,
-			fake->simulated},
+		{MESSAGE_SIMULATE_QUERY,
+			fake->simulated.size == 0 ? on_unknown : NULL,
+			MESSAGE_SIMULATE, fake->simulated},
 	};
 	size_t i = 0;
 

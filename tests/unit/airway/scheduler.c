@@ -1,5 +1,6 @@
 /* tests/unit/airway/scheduler.c -- the companies of perch-airway take turns.
  * The clock is simulated, so the machine's load changes nothing. */
+/* test: short needs=airway */
 #include "unit/unit.h"
 
 #include <string.h>
@@ -54,12 +55,23 @@ static void flood(size_t client, uint64_t cost)
 	}
 }
 
+/* Go to the last step before the next turn, or before `end`. */
+static void skip_idle_steps(uint64_t end)
+{
+	uint64_t next = http_queue_next_at(&queue, now);
+
+	assert_true(next > now);
+	now += ((next < end ? next : end) - now - 1) / STEP_US * STEP_US;
+}
+
 static void run(uint64_t time)
 {
 	for (uint64_t end = now + time; now < end; now += STEP_US) {
 		struct http_ticket *due = http_queue_next(&queue, now);
-		if (due == NULL)
+		if (due == NULL) {
+			skip_idle_steps(end);
 			continue;
+		}
 		assert_true(http_queue_next_at(&queue, now) <= now);
 		http_queue_remove(&queue, due);
 		go_on(due);

@@ -1,5 +1,6 @@
 /* tests/unit/wallet/wallet.c -- perch-wallet as scripts and people use it: exit
  * codes, JSON, both languages. Fake nodes grant, refuse, or do not answer. */
+/* test: short seconds=60 */
 #include "unit/unit.h"
 #include "wallet_fixture.h"
 
@@ -629,7 +630,7 @@ TEST(by_id)
 		1);
 	fixture.net.evaluator.refusal = "behind";
 	assert_int_equal(run("status 99990000000000000000000000000000 "
-			     "--config %C"),
+			     "--timeout 1s --config %C"),
 		3);
 }
 
