@@ -54,7 +54,7 @@ PATTERNS = {
     "date-time": r"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{3})?Z$",
 }
 with open(ROOT / "services/airway/openapi.yaml") as source:
-    API = convert(yaml.safe_load(source))
+    API = convert(yaml.load(source, yaml.CSafeLoader))
 succeeded = set()  # operationId of each call that has got 200
 used = set()  # (operationId, parameter) of these calls
 
@@ -188,20 +188,21 @@ def jwk(key, **more):
     }
 
 
-def timetable(cluster, port):
+def timetable(cluster, *ports):
     """Return {UUID: reservation} as `perch-wallet inquire` prints them, at
     least as new as the nodes' ledger."""
     height = max(
         chain["final_height"] for node in cluster.status()["nodes"] for chain in node["chains"]
     )
 
-    def inquire():
+    def inquire(port):
         code, answer = cluster.try_json("alice", "inquire", port)
         return code == 0 and answer["as_of"]["height"] >= height and answer
 
     return {
         str(uuid.UUID(row["reservation"])): row
-        for row in until(inquire, 30, "the evaluator follows")["reservations"]
+        for port in ports
+        for row in until(lambda: inquire(port), 30, "the evaluator follows")["reservations"]
     }
 
 

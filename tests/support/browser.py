@@ -5,10 +5,9 @@ accessibility rules of axe-core. Without Selenium, the import skips the test.
 import contextlib
 import os
 import re
-import tempfile
 from pathlib import Path
 
-from cluster import BUILD, npm, skip, until
+from cluster import BUILD, npm_package, skip, until
 
 try:
     from selenium import webdriver
@@ -101,6 +100,5 @@ def axe():
         )
         assert found == [], found
 
-    with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as where:
-        npm(where, ["axe-core"])
+    with npm_package("axe-core") as where:
         yield is_accessible

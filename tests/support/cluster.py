@@ -10,6 +10,7 @@ time: until() waits for a condition, with a deadline.
 """
 
 import contextlib
+import fcntl
 import json
 import os
 import random
@@ -36,6 +37,7 @@ IS_BIN_GIVEN = bool(os.environ.get("PERCH_BIN"))
 # With PERCH_BIN, run/cluster.sh installs and builds nothing.
 os.environ["PERCH_BIN"] = str(BIN)
 LONG = bool(os.environ.get("PERCH_LONG"))
+ALL = LONG or os.environ.get("PERCH_LEVEL") == "all"  # try further combinations
 SANITIZED = os.environ.get("PERCH_BUILD_TYPE") in ("Asan", "Tsan")
 POLL_S = 0.05
 TIMEOUT_FACTOR = 3  # factor for all timeouts, because the machine may be busy
@@ -139,6 +141,28 @@ def npm(where, packages):
         skip("npm install takes too long")
     if code:
         skip("npm install: " + " ".join(err[-300:].split()))
+
+
+@contextlib.contextmanager
+def made_once(name, make):
+    """Yield a folder that make(folder) has filled. The tests of one run/test.sh
+    share it, so they must not change it."""
+    with tempfile.TemporaryDirectory(prefix="perch-test-") as own:
+        place = Path(os.environ.get("PERCH_SHARED") or own)
+        folder, done = place / name, place / f"{name}.done"
+        with open(place / f"{name}.lock", "w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            if not done.exists():
+                shutil.rmtree(folder, ignore_errors=True)
+                folder.mkdir()
+                make(folder)
+                done.touch()
+        yield folder
+
+
+def npm_package(name):
+    """Return a context with a folder whose node_modules has this package."""
+    return made_once(name, lambda folder: npm(folder, [name]))
 
 
 def processes(directory):
@@ -257,7 +281,7 @@ class Cluster:
     def __exit__(self, kind, error, trace):
         if kind is not None:
             with contextlib.suppress(OSError):  # the terminal may be closed
-                print(self.log_tails())
+                print(self.log_tails(), file=sys.stderr)
         for name in list(self.processes):
             self.stop(name)
         code, out, err = self.try_script("down")

@@ -13,7 +13,7 @@ import os
 from pathlib import Path
 
 from browser import Page, address
-from cluster import BUILD, skip, until
+from cluster import ALL, BUILD, skip, until
 
 from selenium.common.exceptions import WebDriverException
 from selenium.webdriver import ActionChains, Keys
@@ -156,7 +156,8 @@ class Desk(Page):
         Path(path).write_bytes(base64.b64decode(shot["data"]))
 
     def check_looks(self, is_accessible, name):
-        """Check the page with axe() in each look. It must not scroll sideways."""
+        """Check the page with axe() in each look. It must not scroll sideways.
+        CI runs axe(), which is slow, only for the phone."""
         for width, dark, language in LOOKS:
             self.look(width, dark, language)
             if shots := os.environ.get("PERCH_SHOTS"):
@@ -164,7 +165,8 @@ class Desk(Page):
             assert self.run(
                 "const page = document.documentElement;return page.scrollWidth <= page.clientWidth"
             ), f"{name} is wider than {width} pixels"
-            is_accessible(self)
+            if ALL or width < 700:
+                is_accessible(self)
         self.look()
 
     def check_console(self):

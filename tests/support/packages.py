@@ -10,10 +10,11 @@ import os
 import shutil
 import sys
 import tempfile
+import zlib
 from pathlib import Path
 from shlex import split
 
-from cluster import ROOT, npm, run
+from cluster import ROOT, made_once, npm, run
 
 # With these, pip uses the system's packages instead of PyPI. It reads the second
 # one inverted.
@@ -47,27 +48,36 @@ def succeed(*command, **more):
 
 
 @contextlib.contextmanager
+def project(install, *choices):
+    """Yield an empty folder, and the installation that tests with these choices share."""
+    with (
+        made_once(f"package-{zlib.crc32(repr(choices).encode())}", install) as installation,
+        tempfile.TemporaryDirectory(prefix="perch-test-") as folder,
+    ):
+        yield Path(folder), installation
+
+
+@contextlib.contextmanager
 def python(root=ROOT):
-    with tempfile.TemporaryDirectory(prefix="perch-test-pip-") as where:
-        source = copy_package("python", where, root)
-        program = Path(where, "venv", "bin", "python")
-        succeed(
-            sys.executable,
-            *split("-m venv --system-site-packages"),
-            "--without-pip",
-            Path(where, "venv"),
-        )
-        succeed(program, "-m", "pip", "install", source, env={**os.environ, **PIP_OFFLINE})
+    def install(where):
+        source, venv = copy_package("python", where, root), where / "venv"
+        succeed(sys.executable, *split("-m venv --system-site-packages --without-pip"), venv)
+        succeed(venv / "bin/python", "-m", "pip", "install", source, env=os.environ | PIP_OFFLINE)
         shutil.rmtree(source)
-        yield Installed(where, program)
+
+    with project(install, "python", root) as (folder, installation):
+        yield Installed(folder, installation / "venv/bin/python")
 
 
 @contextlib.contextmanager
 def javascript(*more, root=ROOT):
     """more: other packages, and options of npm. With --install-links, it
     installs what `npm pack` makes. Without, it links to the folder."""
-    with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as where:
-        project = Path(where, "project")
-        project.mkdir()
-        npm(project, [*more, copy_package("javascript", where, root)])
-        yield Installed(project, "node")
+
+    def install(where):
+        (where / "project").mkdir()
+        npm(where / "project", [*more, copy_package("javascript", where, root)])
+
+    with project(install, "javascript", root, more) as (folder, installation):
+        (folder / "node_modules").symlink_to(installation / "project/node_modules")
+        yield Installed(folder, "node")

@@ -5,6 +5,7 @@ It encodes, signs and connects with the package of schemas/python. The checks of
 proofs follow schemas/protocol.md, section 8.
 """
 
+import itertools
 import os
 import sys
 import time
@@ -141,16 +142,11 @@ class Identity(keys.Identity):
         """Sign operations, given as (rule, fields). Return
         (id, body, envelope)."""
         tx_id = tx_id or os.urandom(16)
+        ops = []
+        for (rule, fields), copies in itertools.groupby(operations):  # floods repeat one
+            ops += len(list(copies)) * [{"kind": RULES[rule]["op"], "body": pack(rule, **fields)}]
         body = pack(
-            "tx",
-            id=tx_id,
-            wallet=self.key,
-            mode=mode,
-            valid_until=now_ms() + valid_ms,
-            ops=[
-                {"kind": RULES[rule]["op"], "body": pack(rule, **fields)}
-                for rule, fields in operations
-            ],
+            "tx", id=tx_id, wallet=self.key, mode=mode, valid_until=now_ms() + valid_ms, ops=ops
         )
         return tx_id, body, self.envelope("tx", body)
 

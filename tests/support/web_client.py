@@ -29,7 +29,7 @@ def description():
         return {name: convert(value) for name, value in item.items()}
 
     with open(ROOT / "services/web/openapi.yaml") as file:
-        return convert(yaml.safe_load(file))
+        return convert(yaml.load(file, yaml.CSafeLoader))
 
 
 API = description()

@@ -4,6 +4,8 @@ ledger, whichever of two services gets them, and in whichever order.
 The services have separate data, and follow different nodes.
 """
 
+# test: ci busy seconds=120 needs=airway
+
 import itertools
 import random
 import shutil
@@ -13,7 +15,7 @@ import pytest
 
 from airway_system import seconds
 from airways import EPOCH, Caller, Service, at, element, has, new_id, timetable
-from cluster import LONG, Cluster, until
+from cluster import ALL, LONG, Cluster, until
 from signer import Signer
 
 PORTS = "haneda", "kansai", "naha", "slow"
@@ -66,7 +68,7 @@ def post(one):
 
 
 def ledger(cluster):
-    return {name: row for port in PORTS for name, row in timetable(cluster, port).items()}
+    return timetable(cluster, *PORTS)
 
 
 def flights(cluster):
@@ -132,7 +134,7 @@ def test_legs_in_any_order(cluster, services):
 def test_legs_at_once(cluster, services):
     """Other calls join an end and split it while this one is on its way."""
     four, chance = callers(2 * services), random.Random(1)
-    for _ in range(40 if LONG else 8):
+    for _ in range(40 if LONG else 8 if ALL else 2):
         wanted, groups = {}, [new_id() for _ in range(20)]
         for number, group in enumerate(groups):
             both = {"aircraft": new_id(), "group": group}
