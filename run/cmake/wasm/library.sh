@@ -13,27 +13,37 @@ mkdir -p "$2"
 cd "$2"
 shift 2
 
+# The libraries share apt's lists, which take longer than all else.
+shared=${PWD%/*}/apt
 apt() {
 	apt-get -qq -o Dir::Etc::SourceList="$PWD/sources.list" \
-		-o Dir::Etc::SourceParts=- -o Dir::State::Lists="$PWD/lists" \
+		-o Dir::Etc::SourceParts=- -o Dir::State::Lists="$shared/lists" \
+		-o Dir::State::status=/dev/null -o Acquire::GzipIndexes=false \
 		-o Dir::Cache="$PWD" "$@" >>apt.log 2>&1
 }
 
-# fetch PATTERN: leave out the repositories that match.
-fetch() {
-	rm -rf lists "$name"[-_]* apt.log
-	mkdir -p lists/partial
-	# The variables are apt's own.
-	# shellcheck disable=SC2016
-	apt-get indextargets --no-release-info 'Created-By: Packages' --format \
-		'deb-src $(REPO_URI) $(RELEASE) $(COMPONENT)' |
-		grep -E ' (main|universe)$' | grep -v "$1" | sort -u >sources.list
-	apt update || true # a source of another maker may lack source packages
+download() {
+	rm -rf "$name"[-_]*
 	case $name in
 	# Some mirrors lack Debian's part of this package, which changes no code.
 	qrencode) apt source --tar-only "$name" && tar xf "$name"_*.orig.tar.bz2 ;;
 	*) apt source "$name" ;;
-	esac && mv "$name"-*/ source && rm -rf lists ./*.bin
+	esac && mv "$name"-*/ source && rm -f ./*.bin
+}
+
+fetch() {
+	rm -f apt.log
+	mkdir -p "$shared/lists/partial"
+	# The variables are apt's own. Reading the lists would take a second.
+	# shellcheck disable=SC2016
+	apt-get -o Dir::State::Lists=/nonexistent -o Dir::State::status=/dev/null \
+		indextargets --no-release-info 'Created-By: Packages' --format \
+		'deb-src $(REPO_URI) $(RELEASE) $(COMPONENT)' |
+		grep -E ' (main|universe)$' | sort -u >sources.list
+	# A repository of another maker may lack source packages.
+	(flock 8 && apt update) 8<"$shared" || true
+	# Not every mirror has the sources of security updates.
+	download || { sed -i /security/d sources.list && download; }
 }
 
 # The linker drops all functions that Perch does not call.
@@ -92,8 +102,7 @@ zbar() {
 		$from/symbol.c
 }
 
-# Not every mirror has the sources of security updates.
-[ -d source ] || fetch '^$' || fetch security || {
+[ -d source ] || fetch || {
 	cat apt.log >&2 || :
 	echo "run/cmake/wasm/library.sh: cannot download the source package $name. Check" \
 		"that apt reaches Debian, or unpack that package as $PWD/source" >&2
