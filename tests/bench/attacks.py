@@ -24,6 +24,7 @@ import node_floods as floods
 import pyclient
 import strangers
 from cluster import Cluster
+from machine import end_on_signals
 from member import Member
 from signer import Signer
 
@@ -155,4 +156,5 @@ def main(samples=40):
 
 
 if __name__ == "__main__":
+    end_on_signals()
     main(*map(int, sys.argv[1:]))

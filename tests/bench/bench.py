@@ -181,7 +181,8 @@ def measure_growth(directory, seconds):
         for size in (0, 10, 30, 100):
             with network.subscribers(cluster, size):
                 add("observers", size, network.load(cluster, seconds, *MANY, *SHARED))
-    with network.running(nodes=3, wallets=1000) as cluster:
+    # new-network takes 1,024 parties.
+    with network.running(nodes=3, wallets=1000, ports=19) as cluster:
         for size in (1, 10, 100, 1000):
             add(
                 "wallets",

@@ -13,6 +13,7 @@ import json
 
 import strangers
 from cluster import Cluster, finals, until, wait_finals, why_no_etcd
+from machine import end_on_signals
 from slow_link import Relay, reserve
 
 RATE = 50  # reservations a second
@@ -65,6 +66,7 @@ def slow_links():
 
 
 if __name__ == "__main__":
+    end_on_signals()
     failures()
     engine_changes()
     slow_links()

@@ -15,6 +15,7 @@ import time
 from browser import browser
 from cluster import Cluster, until
 from desk import Desk
+from machine import end_on_signals
 from many_ports import register
 
 ROUNDS = 21
@@ -83,6 +84,7 @@ def medians(name, rows):
 
 
 def main():
+    end_on_signals()
     with (
         Cluster(nodes=3, web=True) as small,
         Cluster(nodes=3, web=True) as large,

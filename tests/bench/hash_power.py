@@ -36,6 +36,7 @@ import zmq
 
 import pyclient
 from cluster import Cluster, until
+from machine import end_on_signals
 
 CORES = len(os.sched_getaffinity(0))
 OTHERS = 3  # threads that compete with one miner
@@ -134,6 +135,7 @@ def change_hash_power(network):
 
 
 def main():
+    end_on_signals()
     with Cluster(nodes=2, engine="pow", interval="500ms") as cluster:
         network = Network(cluster)
         network.reach(2 * SETTLE)
