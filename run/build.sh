@@ -5,10 +5,13 @@
 # usage:
 #   run/build.sh            release: optimised, as it is installed
 #   run/build.sh programs   release, without the tests
+#   run/build.sh bench      these, and the programs of the benchmarks
 #   run/build.sh dev        without optimisation, for a debugger
 #   run/build.sh asan       with the address and undefined behaviour sanitizers
 #   run/build.sh tsan       with the thread sanitizer
 #   run/build.sh arm64      the programs for arm64, with the cross compiler
+#   run/build.sh NAME TARGET...
+#                           only these targets, as in `release unit_block`
 #
 # `programs` leaves out a part whose library is missing, and says so. For the
 # other builds, a missing library is an error.
@@ -22,11 +25,11 @@ usage() {
 	sed '1d;/^[^#]/,$d;s/^# \{0,1\}//' "run/build.sh"
 	exit "$1"
 }
-[ $# -le 1 ] || usage 2 >&2
 name=${1:-release} target=all toolchain="" all=ON
 case $name in
 release) type=Release ;;
 programs) name=release type=Release target=programs all=OFF ;;
+bench) name=release type=Release target=bench ;;
 dev) type=Dev ;;
 asan) type=Asan ;;
 tsan) type=Tsan ;;
@@ -37,9 +40,55 @@ arm64)
 --help | -h) usage 0 ;;
 *) usage 2 >&2 ;;
 esac
+[ $# = 0 ] || shift
+for word; do
+	case $word in -*) usage 2 >&2 ;; esac
+done
+[ $# != 0 ] || set -- $target
+
+# Two builds in one folder would damage each other's files.
+mkdir -p "build/$name"
+exec 9<"build/$name"
+flock -n 9 || { echo "build: waiting for another build in build/$name" >&2 && flock 9; }
+
+# A new folder is configured much sooner if CMake need not search for
+# Python, and if the demo leaves the tests to the next build.
+python="" later=""
+if [ ! -f "build/$name/CMakeCache.txt" ]; then
+	python=$(run/python.sh 2>/dev/null) || :
+	[ "$1" != demo ] || later=ON
+fi
 log=$(cmake -S . -B "build/$name" -G Ninja -DCMAKE_BUILD_TYPE=$type $toolchain \
 	-DPERCH_ALL=$all ${PERCH_WERROR:+"-DPERCH_WERROR=$PERCH_WERROR"} \
+	${python:+"-DPython3_EXECUTABLE=$python"} ${later:+-DPERCH_TESTS_LATER=ON} \
 	--no-warn-unused-cli)
 [ $target = all ] || log=$(echo "$log" | sed '/^-- Without the tests/d')
 echo "$log" | sed -n 's/^-- Without /build: without /p' >&2
-exec ninja -C "build/$name" --quiet $target >&2
+
+set -- ninja -C "build/$name" "$@"
+if [ -t 2 ] && [ "${TERM:-dumb}" != dumb ]; then
+	NINJA_STATUS="build: %p " exec "$@" >&2
+fi
+
+# Without a terminal, print a line for each tenth of a longer build.
+set +e
+{
+	NINJA_STATUS="@step %f %t " "$@" 2>&1
+	echo "@exit $?"
+} | {
+	shown=0 code=1
+	while IFS= read -r line; do
+		case $line in
+		"@step "*)
+			line=${line#* } && finished=${line%% *}
+			line=${line#* } && total=${line%% *}
+			[ "$total" -gt 100 ] && [ $((10 * finished / total)) -gt $shown ] &&
+				shown=$((10 * finished / total)) && echo "build: ${shown}0%"
+			;;
+		"@exit "*) code=${line#* } ;;
+		"ninja: Entering"* | "ninja: no work"*) ;;
+		*) printf '%s\n' "$line" ;;
+		esac
+	done
+	exit "$code"
+} >&2

@@ -17,7 +17,7 @@ libraries="po base wire crypto ledger contract consensus replica node"
 build() {
 	cmake -S . -B $build -G Ninja -DCMAKE_BUILD_TYPE=Release >/dev/null &&
 		for layer in $libraries; do echo "perch_$layer"; done |
-		xargs ninja -C $build --quiet
+		xargs flock $build ninja -C $build --quiet
 }
 
 usage() {

@@ -28,7 +28,7 @@ run/setup.sh wasm >&2
 build=${PERCH_BUILD:-build/release}
 [ -f "$build/build.ninja" ] ||
 	cmake -S . -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Release >/dev/null
-ninja -C "$build" --quiet lab >&2
+flock "$build" ninja -C "$build" --quiet lab >&2
 file=$(realpath "$build/share/perch/lab.html")
 [ -z "$copy" ] || cp "$file" "$copy"
 echo "Open in a browser: file://$file"

@@ -55,5 +55,5 @@ done
 build=${PERCH_BUILD:-build/release}
 [ -f "$build/build.ninja" ] ||
 	cmake -S . -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Release >/dev/null
-ninja -C "$build" --quiet perch-sim >&2
+flock "$build" ninja -C "$build" --quiet perch-sim >&2
 exec "$build/bin/perch-sim" "$@"

@@ -29,7 +29,7 @@ build=${PERCH_BUILD:-build/release}
 [ -f "$build/CMakeCache.txt" ] ||
 	cmake -S . -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Release >/dev/null
 if [ -f "$build/build.ninja" ]; then
-	ninja -C "$build" --quiet verifier
+	flock "$build" ninja -C "$build" --quiet verifier
 else
 	cmake --build "$build" -j "$(nproc)" --target verifier
 fi >&2

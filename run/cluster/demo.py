@@ -16,9 +16,18 @@ from genesis import first_protocol
 from layout import FLEETS, Cluster, load, locked, read
 from lookup import observer
 from options import Options
-from programs import BIN, NO_STDOUT, STDERR_TO_STDOUT, capture, spawn
+from programs import (
+    BIN,
+    CHECKER,
+    NO_STDOUT,
+    STDERR_TO_STDOUT,
+    VERIFIER,
+    capture,
+    spawn,
+    spawn_daemon,
+)
 from regions import AIRCRAFT, COMPANIES
-from up import build, lack, prepare, print_next_steps, start_all
+from up import BUILD, build, lack, needs_all_programs, prepare, print_next_steps, start_all
 
 PRICES = {"fukue": "300 + 10 * length", "kansai": "500 + 20 * length"}
 ISLAND_PRICE = "200 + 5 * length"
@@ -107,6 +116,27 @@ def add_defaults(options: Options) -> None:
         options.traffic = 2
 
 
+@contextlib.contextmanager
+def building_checker(cluster: Cluster) -> Iterator[None]:
+    """Build the offline checker while the demo runs. The desk links to it only
+    from a clearance, and perch-web serves it without a restart."""
+    if os.environ.get("PERCH_BIN") or not VERIFIER.is_file():
+        yield
+        return
+
+    if not CHECKER.is_file():
+        say(f"build: the checker follows in a moment; its log is {cluster.log('build')}")
+    with open(cluster.log("build"), "w") as log:
+        builder = spawn_daemon([*BUILD, "verifier"], log.fileno())
+    try:
+        yield
+    finally:
+        with contextlib.suppress(ChildProcessError):  # watch() has collected it
+            if os.waitpid(builder, os.WNOHANG)[0] == 0:
+                os.killpg(builder, signal.SIGTERM)
+                os.waitpid(builder, 0)
+
+
 def watch(cluster: Cluster, options: Options) -> None:
     """Run the observer until it ends, or a signal comes. Meanwhile, collect the
     processes that other commands stop, so that none stays a zombie."""
@@ -148,7 +178,7 @@ def demo(options: Options) -> int:
         if not options.dir:
             options.dir = temporary_directory()
             cleanup.callback(shutil.rmtree, options.dir, ignore_errors=True)
-        build(programs=True, verifier=True)
+        build("programs" if needs_all_programs(options) else "demo", "desk")
         add_defaults(options)
         is_new = load(Path(options.dir), options) is None
 
@@ -163,5 +193,6 @@ def demo(options: Options) -> int:
 
         say(f"ready: in {cluster.dir}; Ctrl-C stops everything")
         print_next_steps(cluster, options)
-        watch(cluster, options)
+        with building_checker(cluster):
+            watch(cluster, options)
     return 0

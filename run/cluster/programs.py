@@ -17,6 +17,7 @@ ROOT = Path(__file__).resolve().parents[2]
 SCRIPT = ROOT / "run/cluster.sh"
 BIN = Path(os.environ.get("PERCH_BIN") or ROOT / "build/release/bin").absolute()
 VERIFIER = BIN.resolve().parent / "share/perch/verifier.wasm"
+CHECKER = VERIFIER.with_name("check.html")
 
 Command = Sequence[str | Path]
 # Python ignores these signals, and its children must not.

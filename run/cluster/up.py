@@ -17,15 +17,16 @@ from genesis import describe, first_protocol, make_cluster, newest_protocol
 from layout import FLEETS, Cluster, dir_option, load, locked, port_count, read, setting, writing
 from lookup import answering_nodes
 from options import Options
-from programs import BIN, NO_STDERR, ROOT, STDOUT_TO_STDERR, VERIFIER, ask, capture, run
+from programs import BIN, CHECKER, NO_STDERR, ROOT, STDOUT_TO_STDERR, ask, capture, run
 from settings import write_settings
 
 DEFAULT_NODES = 5
+BUILD = ROOT / "run/build.sh", "programs"
 
 
-def build(programs: bool, verifier: bool) -> None:
-    """Install and build these parts, unless PERCH_BIN names programs. All
-    packages come first, so that nobody waits for a question for the password.
+def build(programs: str | None, verifier: str | None) -> None:
+    """Build these two targets, unless PERCH_BIN names programs. All packages
+    come first, so that nobody waits for a question for the password.
     """
 
     def step(title: str, *command: str | Path) -> bool:
@@ -37,18 +38,20 @@ def build(programs: bool, verifier: bool) -> None:
     setup = ROOT / "run/setup.sh"
     if programs and not step("setup: the libraries and tools that Perch needs", setup, "programs"):
         raise SystemExit(1)
-    verifier = verifier and step("setup: the tools for the booking desk", setup, "wasm")
-    if programs and not step("build: into build/release", ROOT / "run/build.sh", "programs"):
+    if verifier and not step("setup: the tools for the booking desk", setup, "wasm"):
+        verifier = None
+
+    # With one build for both, the programs compile during the verifier's downloads.
+    targets = [target for target in (programs, verifier) if target]
+    if not targets or step("build: into build/release", *BUILD, *targets) or not programs:
+        return
+    if not (verifier and step("build: again, without the booking desk", *BUILD, programs)):
         raise SystemExit(1)
-    if verifier and not lack("perch-web", "PERCH_WEB"):
-        step(
-            "build: the booking desk's verifier, and the offline checker",
-            "ninja",
-            "-C",
-            BIN.parent,
-            "--quiet",
-            "verifier",
-        )
+
+
+def needs_all_programs(options: Options) -> bool:
+    """True if the options start a program that the target `demo` lacks."""
+    return options.airway or options.controllers not in ("", "sim")
 
 
 def lack(program: str, option: str) -> str | None:
@@ -292,9 +295,11 @@ def print_next_steps(cluster: Cluster, options: Options) -> None:
 
 
 def up(options: Options) -> int:
+    names = ["node", "airway", "ports"] if needs_all_programs(options) else ["node"]
+    is_built = all(os.access(BIN / f"perch-{name}", os.X_OK) for name in names)
     build(
-        programs=not os.access(BIN / "perch-node", os.X_OK),
-        verifier=options.web and not VERIFIER.is_file(),
+        programs=None if is_built else "programs",
+        verifier="verifier" if options.web and not CHECKER.is_file() else None,
     )
 
     with contextlib.ExitStack() as locks:

@@ -1,5 +1,5 @@
 # Build the verifier and the offline checker: the target `verifier`, which
-# run/verifier.sh makes.
+# run/verifier.sh makes. The target `desk` has only the part that the desk needs.
 set(VERIFIER_WASM ${CMAKE_BINARY_DIR}/share/perch/verifier.wasm)
 set(CHECK_HTML ${CMAKE_BINARY_DIR}/share/perch/check.html)
 
@@ -28,7 +28,9 @@ wasm_page(${CHECK_HTML} ${CMAKE_CURRENT_LIST_DIR}/page/check.css
 	LIBRARIES libsodium qrencode zbar
 	LICENCES ${CMAKE_CURRENT_LIST_DIR}/NOTICE)
 
-add_custom_target(verifier DEPENDS ${VERIFIER_WASM} ${CHECK_HTML})
+add_custom_target(desk DEPENDS ${VERIFIER_WASM})
+add_custom_target(verifier DEPENDS ${CHECK_HTML})
+add_dependencies(verifier desk)
 install(FILES ${VERIFIER_WASM} ${CHECK_HTML} DESTINATION share/perch
 	COMPONENT programs OPTIONAL)
 if(HAS_WEB)
