@@ -293,11 +293,11 @@ include(services/check/check.cmake)
 include(shared/client/install.cmake)
 
 # ---- tests ----
-if(HAS_TESTS)
+if(PERCH_TESTS_LATER) # run/build.sh sets it for one run
+	unset(PERCH_TESTS_LATER CACHE)
+elseif(HAS_TESTS)
 	enable_testing()
-	include(tests/bench/bench.cmake)
 	# Users put bin on their PATH, so the tests' programs have their own folder.
 	set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
-	include(services/sim/tests.cmake)
 	include(tests/tests.cmake)
 endif()

@@ -2,19 +2,26 @@
 # Build Perch and test it. Install missing packages.
 #
 # No test gets a second try: one that fails now and then has a race, in the test
-# or in Perch. The last lines name each test that lacks a tool:
-# "skipped: NAME: REASON", and repeat the cause of each failure.
+# or in Perch. The last lines name the ten most costly tests, and each test that
+# lacks a tool: "skipped: NAME: REASON". They repeat the cause of each failure.
 #
 # usage:
-#   run/test.sh            the short run: five minutes at most on two cores. It
-#                          books once in Chromium, if that is installed
-#   run/test.sh all        also run/lab.sh, run/verifier.sh, all other tests,
-#                          and those that can show memory errors again with the
-#                          address and undefined behaviour sanitizers: 30 to 60
-#                          minutes in all
-#   run/test.sh asan       these two sanitizers only, also the longest tests
+#   run/test.sh            the short run: does this build work? It books once in
+#                          Chromium, if that is installed
+#   run/test.sh ci         for every change: also the checks of the source, each
+#                          engine, driver, client and page with real processes,
+#                          and hostile input under the sanitizers
+#   run/test.sh all        before a release: also exhaustive searches, further
+#                          combinations and packaging
+#   run/test.sh due [COMMIT]
+#                          name the tests that only `all` runs, and whose code
+#                          differs from COMMIT (default: the upstream branch)
+#   run/test.sh only TEST...
+#                          these tests, like system_cut, without sanitizers
+#   run/test.sh asan       every test that runs Perch, with the address and
+#                          undefined behaviour sanitizers
 #   run/test.sh tsan       tests of multi-threaded code, with the thread sanitizer
-#   run/test.sh long       more than an hour: each attack for a minute, every
+#   run/test.sh long       more than an hour: longer attacks, every
 #                          possible run of the largest clusters in
 #                          unit_*_exhaustive, 20 million random operations, and
 #                          2,000 new simulated clusters with a lying node for
@@ -39,9 +46,36 @@ usage() {
 	sed '1d;/^[^#]/,$d;s/^# \{0,1\}//' "run/test.sh"
 	exit "$1"
 }
-[ $# -le 1 ] || [ "$1" = coverage ] || [ "$1" = upgrade ] || usage 2 >&2
+
+# Print the tests of the level `all` that guard a path which differs from a commit.
+due() {
+	upstream='@{upstream}'
+	base=$(git merge-base HEAD "${1:-$upstream}") || {
+		echo "run/test.sh: name the commit before your change: run/test.sh due COMMIT" >&2
+		return 2
+	}
+	run/build.sh release build.ninja || return
+
+	# shellcheck disable=SC2086
+	names=$(while read -r test paths; do
+		git diff --quiet "$base" -- $paths &&
+			[ -z "$(git status --porcelain -- $paths)" ] || echo "$test"
+	done <build/release/guards.txt | xargs)
+	[ -z "$names" ] || echo "run/test.sh only $names"
+	[ -n "$names" ] || echo "No test beyond run/test.sh ci is due." >&2
+}
+
+case $#:${1:-} in
+1:only) usage 2 >&2 ;;
+[01]:* | 2:due | 2:upgrade | *:coverage | *:only) ;;
+*) usage 2 >&2 ;;
+esac
 case ${1:-short} in
-short | all | asan | tsan | long | arm64) ;;
+short | ci | all | only | asan | tsan | long | arm64) ;;
+due)
+	due "${2:-}"
+	exit
+	;;
 coverage) run/setup.sh coverage || exit 1 ;;
 browsers)
 	run/setup.sh && run/setup.sh browsers && run/build.sh programs &&
@@ -62,6 +96,7 @@ upgrade)
 --help | -h) usage 0 ;;
 *) usage 2 >&2 ;;
 esac
+begun=$(date +%s)
 run/setup.sh || exit 1
 
 # Random tests take their seed from the commit, so that a run can be repeated.
@@ -74,41 +109,37 @@ fi
 export PERCH_SEED
 echo "== PERCH_SEED=$PERCH_SEED"
 
-bad="" skipped="" failures=""
+bad="" ahead=""
+# The tests install each package of npm and pip once, into this folder.
+PERCH_SHARED=$(mktemp -d) || exit 1
+export PERCH_SHARED PERCH_LEVEL="${1:-short}"
+logs=$PERCH_SHARED/logs
+: >"$logs"
+trap 'stop_ahead; rm -rf "$PERCH_SHARED"' EXIT
+trap 'exit 130' INT TERM HUP
 
-# Print why the tests of the last ctest have failed: the lines in which pytest,
-# cmocka and the sanitizers name a place and a cause.
-causes() {
-	awk '/^[0-9]+\/[0-9]+ Test: / { test = $3; text = ""; count = 0 }
-	/^E  |: in [a-z_0-9]+$|ERROR|error:|^\[ +(LINE|FAILED)/ && count++ < 12 {
-		text = text "\n    " substr($0, 1, 300)
-	}
-	/^Test Failed/ { print "failed: " test text }' \
-		"build/$name/Testing/Temporary/LastTest.log"
-}
-
-# Tests with real processes mostly wait, so ten run at a time, or six of the
-# larger ones. The limit of time only ends a test that hangs: on a busy machine,
-# miners are very slow.
+# tests BUILD OPTION...: run the tests that these options of ctest choose. Tests
+# with real processes wait much, so many run at a time. The limit of time only
+# ends a test that hangs: on a busy machine, miners are very slow.
 tests() {
-	ctest --test-dir "build/$name" -j10 --output-on-failure \
-		--timeout 1800 --no-tests=error "$@"
-	code=$?
-
-	[ $code = 0 ] || failures="$failures
-$(causes)"
-	skipped="$skipped
-$(awk '/^[0-9]+\/[0-9]+ Test: / { test = $3 }
-	sub(/^(skipped|SKIPPED [^:]*:[0-9]+): /, "") { print "skipped: " test ": " $0 }' \
-		"build/$name/Testing/Temporary/LastTest.log")"
-	return $code
-}
-
-try() {
-	name=$1
+	name=$1 log=build/$1/Testing/Temporary/LastTest.log
 	shift
 	echo "== $name $*"
-	run/build.sh "$name" && tests "$@" || bad="$bad $name"
+	rm -f "$log"
+	ctest --test-dir "build/$name" -j10 --output-on-failure --no-label-summary \
+		--timeout 1800 --no-tests=error "$@" || bad="$bad $name"
+	{ echo "== build $name" && cat "$log"; } >>"$logs"
+}
+
+build() {
+	run/build.sh "$@" || { bad="$bad build_$1" && false; }
+}
+
+# Build all that the tests of the release need, also the pages in WebAssembly.
+build_release() {
+	run/setup.sh wasm && run/build.sh release all verifier lab && return
+	bad="$bad pages"
+	build release
 }
 
 # A run that fails prints the command that replays it.
@@ -122,11 +153,9 @@ simulate() {
 # Build for the sanitizers while the release's tests wait. The build has the
 # lowest priority, but a higher one than the tests' miners, which never rest.
 build_ahead() {
-	run/build.sh release || return
-	nice -n 19 run/build.sh asan &
+	# timeout gives the build a process group, and passes a signal on to it.
+	timeout 0 nice -n 19 run/build.sh asan "$@" >/dev/null 2>&1 &
 	ahead=$!
-	trap stop_ahead EXIT
-	trap 'exit 130' INT TERM HUP
 }
 
 # Stop this build if it still runs. Another process may have its id by now, so
@@ -138,15 +167,16 @@ stop_ahead() {
 # Print the targets that the tests need which these options of ctest choose.
 # A part of a unit test, like unit_fees_version_1, has its program's name first.
 targets_for() {
-	known=$(ninja -C "build/$name" -t targets all | cut -d: -f1 | grep '^unit_')
+	known=$(ninja -C "build/$name" -t targets all | cut -d: -f1 | grep -E '^(unit|fuzz|compilers)_')
 	for test in $(ctest --test-dir "build/$name" -N "$@" |
 		sed -n 's/^ *Test *#[0-9]*: //p'); do
 		while [ "${test%_*}" != "$test" ] &&
 			! echo "$known" | grep -qx "$test"; do
 			test=${test%_*}
 		done
-		case $test in unit_*) echo "$test" ;; *) echo test_programs ;; esac
+		case $test in *_*) echo "$test" ;; *) echo test_programs ;; esac
 	done | sort -u
+	echo meter
 }
 
 # Each process adds its counters to the *.gcda files when it exits. So the
@@ -160,34 +190,59 @@ coverage() {
 	find build/coverage -name '*.gcda' -delete
 	rm -rf $report && mkdir $report || return
 
-	tests "$@" || bad="$bad tests"
+	tests coverage "$@"
 	gcovr -j "$(nproc)" --filter shared/ --filter services/ --print-summary \
 		--txt $report/lines.txt --html-details $report/index.html \
 		build/coverage || return
 	echo "== coverage: $report/index.html and $report/lines.txt"
 }
 
-# The sanitizer builds skip the checks of the source code, which do not run
-# Perch.
 case ${1:-short} in
 short)
 	# The desk needs its verifier. Without it, the test in a browser is skipped.
-	! command -v chromedriver >/dev/null ||
-		PERCH_BUILD=build/release run/verifier.sh >/dev/null
-	try release -LE rest
+	if command -v chromedriver >/dev/null && run/setup.sh wasm &&
+		run/build.sh release desk for_short || build release for_short; then
+		tests release -L '^short$'
+	fi
+	;;
+ci)
+	if build_release; then
+		build_ahead for_sanitized
+		tests release -L '^short$'
+		tests release -j8 -L '^ci$' -LE '^once$'
+		wait
+		build asan for_sanitized && tests asan -j8 -L sanitized -LE '^all$'
+	fi
 	;;
 all)
-	build_ahead
-	for part in verifier lab; do
-		PERCH_BUILD=build/release run/$part.sh >/dev/null || bad="$bad $part"
-	done
-	try release -LE rest
-	try release -L rest -LE sanitized -j6
-	wait
-	try asan -LE "source|long"
+	run/setup.sh site
+	run/setup.sh tidy
+	if build_release; then
+		build_ahead all
+		tests release -L '^short$'
+		tests release -j8 -LE '^short$'
+		wait
+		build asan && tests asan -j8 -L '^(sanitized|short|unit|compilers)$'
+	fi
 	;;
-asan) try asan -LE source ;;
-tsan) try tsan -L threads ;;
+only)
+	shift
+	PERCH_LEVEL=all
+	case $* in *system_site*) run/setup.sh site ;; esac
+	case $* in *source_tidy*) run/setup.sh tidy ;; esac
+	if build_release; then
+		known=$(ctest --test-dir build/release -N | sed -n 's/^ *Test *#[0-9]*: //p')
+		for test; do
+			echo "$known" | grep -qxFe "$test" && continue
+			echo "run/test.sh: there is no test $test;" \
+				"ctest --test-dir build/release -N lists them" >&2
+			exit 2
+		done
+		tests release -j8 -R "^($(echo "$*" | tr ' ' '|'))\$"
+	fi
+	;;
+asan) build asan && tests asan -LE source ;;
+tsan) build tsan for_threads && tests tsan -L threads ;;
 coverage)
 	shift
 	coverage "$@" || bad="$bad coverage"
@@ -195,13 +250,11 @@ coverage)
 arm64)
 	# Under QEMU, these tests calculate most of the time. With more than one
 	# for each core, their requests time out.
-	name=arm64
-	run/build.sh arm64 && ninja -C build/arm64 --quiet tests_on_arm64 &&
-		tests -L arm64 -j"$(nproc)" || bad=" arm64"
+	build arm64 programs for_arm64 && tests arm64 -L arm64 -j"$(nproc)"
 	;;
 long)
 	export PERCH_LONG=1
-	try release -R attack_
+	build release && tests release -R attack_
 	for engine in raft bft; do
 		"build/release/tests/unit_${engine}_exhaustive" large ||
 			bad="$bad ${engine}_exhaustive"
@@ -210,9 +263,8 @@ long)
 	simulate
 	;;
 esac
-printf '%s\n' "$skipped" | sed '/^$/d' | sort -u
+"$(run/python.sh)" tests/support/meter/summary.py "$logs" $(($(date +%s) - begun))
 [ -z "$bad" ] || {
-	printf '%s\n' "$failures" | sed '/^$/d'
 	echo "run/test.sh: not good:$bad" >&2
 	exit 1
 }

@@ -25,3 +25,4 @@ jobs:
           persist-credentials: false
       - run: run/setup.sh lint
       - run: run/test.sh
+      - run: run/check.sh

@@ -1,36 +1,34 @@
 # Define the tests that run perch-sim.
 
-# sim_test(NAME LABELS OPTION...): a test that runs perch-sim.
-function(sim_test name labels)
-	add_test(NAME sim_${name} COMMAND perch-sim ${ARGN})
-	set_tests_properties(sim_${name} PROPERTIES LABELS "sim;${labels}" COST 40
-		ENVIRONMENT "ASAN_OPTIONS=abort_on_error=1:detect_leaks=0;UBSAN_OPTIONS=abort_on_error=1:print_stacktrace=1")
-	if("rest" IN_LIST labels) # it keeps a core busy: see tests/tests.cmake
-		set_tests_properties(sim_${name} PROPERTIES PROCESSORS 2)
-	endif()
+# sim_test(NAME MARKERS OPTION...): a test that runs perch-sim.
+function(sim_test name markers)
+	marked_test(sim_${name} MARKERS seconds=10 ${markers} COMMAND perch-sim ${ARGN}
+		ENVIRONMENT ASAN_OPTIONS=abort_on_error=1:detect_leaks=0
+			UBSAN_OPTIONS=abort_on_error=1:print_stacktrace=1)
 endfunction()
 
 # At most one run in ten may be void, so each test has enough seeds for that.
 # run/test.sh long runs thousands of new ones.
 foreach(engine ${engines})
 	string(REPLACE "engine_" "" engine ${engine})
-	set(labels long)
+	set(markers short)
 	if(engine STREQUAL "bft") # one engine runs with the sanitizers, too
-		set(labels "")
+		list(APPEND markers sanitized)
 	endif()
-	sim_test(${engine} "${labels}" --engine ${engine} --seed 101 --seeds 12)
-	sim_test(byzantine_${engine} "long;rest" --engine ${engine} --byzantine 1
+	sim_test(${engine} "${markers}" --engine ${engine} --seed 101 --seeds 12)
+	sim_test(byzantine_${engine} "ci;busy" --engine ${engine} --byzantine 1
 		--seed 101 --seeds 20)
 	# All nodes fail at once, again and again, at heights up to some hundreds.
-	sim_test(restart_${engine} long --engine ${engine} --faults power
+	sim_test(restart_${engine} ci --engine ${engine} --faults power
 		--seed 110 --seeds 2 --seconds 150)
 endforeach()
-sim_test(study "long;rest" --engine pow --nodes 100)
-sim_test(days "" --seconds 0 --seed 101 --seeds 20)
+sim_test(study "all;busy;guards=services/sim,shared/consensus/pow"
+	--engine pow --nodes 100)
+sim_test(days "short;sanitized" --seconds 0 --seed 101 --seeds 20)
 # A search for a planted bug ends with the first seed that finds it.
-sim_test(planted_raft "long;rest" --plant-all --seed 1060 --seeds 200)
-sim_test(planted_bft "long;rest" --plant-all --engine bft --seed 583 --seeds 200)
-sim_test(planted_byzantine "long;rest" --plant-all --byzantine 1 --seed 712 --seeds 200)
+sim_test(planted_raft "ci;busy" --plant-all --seed 1060 --seeds 200)
+sim_test(planted_bft "ci;busy" --plant-all --engine bft --seed 583 --seeds 200)
+sim_test(planted_byzantine "ci;busy" --plant-all --byzantine 1 --seed 712 --seeds 200)
 
 # The example engine of the handbook, in the simulator's objects with a table of
 # engines of its own.
@@ -49,8 +47,8 @@ example_engines()
 # final block needs C. At most 25 blocks are made before that.
 string(JOIN , clicks 2000000.cut.AB.C 10000000.kill.A 12000000.restart.A
 	16000000.heal 25000000.lose.C 45000000.kill.B)
-add_test(NAME sim_example COMMAND perch-sim-example
+marked_test(sim_example MARKERS short ENVIRONMENT ASAN_OPTIONS=detect_leaks=0
+	COMMAND perch-sim-example
 	--replay "engine=boss&nodes=3&do=${clicks}&at=300000000")
-set_tests_properties(sim_example PROPERTIES LABELS sim
-	ENVIRONMENT ASAN_OPTIONS=detect_leaks=0
+set_tests_properties(sim_example PROPERTIES
 	PASS_REGULAR_EXPRESSION "^boss: 6 clicks, 1[0-9][0-9] final blocks")

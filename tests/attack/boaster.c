@@ -1,4 +1,5 @@
 /* attack/boaster.c -- a node that reports a final block which cannot exist. */
+/* test: links=perch_node */
 #include "gen/request.h"
 
 size_t __real_status_encode(

@@ -2,6 +2,7 @@
  * wallet's transactions, but drops them. The environment variable PERCH_VICTIM
  * has the wallet's public key, in 64 hex digits.
  */
+/* test: links=perch_node */
 #include <stdlib.h>
 #include <string.h>
 

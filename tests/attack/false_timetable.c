@@ -4,6 +4,7 @@
  * The program is built from the sources of services/evaluator. The linker
  * replaces a function of the codec by the one below (--wrap).
  */
+/* test: links=perch_evaluator */
 #include "gen/request.h"
 
 void __real_timetable_write(

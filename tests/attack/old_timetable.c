@@ -3,6 +3,7 @@
  *
  * The linker replaces the evaluator's execute_block by the one below (--wrap).
  */
+/* test: links=perch_evaluator */
 #include <stdbool.h>
 
 #include "base/view.h"

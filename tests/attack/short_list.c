@@ -1,6 +1,7 @@
 /* tests/attack/short_list.c -- a node whose ledger stores only a few executed
  * transactions, so that a test can fill the list in seconds.
  */
+/* test: links=perch_node */
 #include "replica/replica.h"
 
 enum { REPLAY_CACHE_MAX = 2000 };

@@ -6,6 +6,8 @@ less. unit_scheduler has the order of the turns, and tests/bench/airway_fairness
 measures what is left for another company.
 """
 
+# test: ci busy needs=airway
+
 import collections
 import contextlib
 import http.client

@@ -6,6 +6,8 @@ that cost the most work. No node may admit more than the rate limit, and each of
 bob's reservations must be final. `run/bench.sh attacks` measures how long he waits.
 """
 
+# test: ci
+
 import pytest
 
 import node_floods as floods

@@ -5,6 +5,8 @@ transaction. Each reader reports that once, and continues. After an upgrade, the
 ledger refuses such a transaction.
 """
 
+# test: ci needs=web,airway
+
 import os
 import shutil
 import urllib.request

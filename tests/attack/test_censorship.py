@@ -5,6 +5,8 @@ It orders the transactions of all others. Another node must report the leader in
 its log, and the nodes must elect a new leader, so that alice gets her slot.
 """
 
+# test: ci
+
 import os
 
 from cluster import DOUBLES, Cluster, until

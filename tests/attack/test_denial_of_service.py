@@ -7,6 +7,8 @@ wallet. test_low_limits.py counts the requests that such clients get admitted, a
 `run/bench.sh attacks` measures how long the wallet waits.
 """
 
+# test: ci
+
 import contextlib
 
 import hostile_clients as hostile

@@ -6,6 +6,8 @@ two, so each half has three of five members. Neither half may grant a slot,
 because the genesis says that one member may lie.
 """
 
+# test: ci
+
 import shutil
 import time
 

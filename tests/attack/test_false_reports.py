@@ -5,6 +5,8 @@ from haneda to kansai. Then an operator declares an emergency on every pad of
 every port.
 """
 
+# test: ci seconds=70
+
 import signer
 from cluster import BIN, Cluster, run, until
 

@@ -4,6 +4,8 @@ one pad, although it was killed, or its evaluator lies.
 The evaluator first shows an old timetable, and then a false one.
 """
 
+# test: ci
+
 import time
 
 import signer

@@ -2,6 +2,8 @@
 busy port, also with an evaluator of release 1.0. They accept no false proof.
 """
 
+# test: ci seconds=170
+
 import json
 from datetime import timedelta
 

@@ -6,6 +6,8 @@ key only. The second one is a real block with a false state. The node must
 reject both, and keep its own state.
 """
 
+# test: ci sanitized
+
 import nacl.signing
 
 from cluster import Cluster, until

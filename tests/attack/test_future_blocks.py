@@ -6,6 +6,8 @@ ledger's time would be ahead, and each transaction that is valid for a minute
 would be expired. Alice must still get her slots.
 """
 
+# test: ci
+
 import os
 import time
 

@@ -5,6 +5,8 @@ month, first with whole days, then with short slots that she makes longer. Bob
 must still find a free day at each pad.
 """
 
+# test: ci sanitized
+
 from cluster import Cluster
 from pyclient import now_ms
 from signer import Signer

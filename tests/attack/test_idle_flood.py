@@ -7,6 +7,8 @@ so, bob must still get his reservations, and every program that reports on the
 network must name the cause.
 """
 
+# test: ci needs=web
+
 import re
 import urllib.request
 

@@ -5,6 +5,8 @@ perch-observer, perch-web and the doctor of another node must ignore this
 report, and name the member.
 """
 
+# test: ci sanitized needs=web
+
 import json
 import urllib.error
 import urllib.request

@@ -2,6 +2,8 @@
 node whose slow clock makes its rate limits low.
 """
 
+# test: ci
+
 import os
 import socket
 import time

@@ -6,6 +6,8 @@ blocks: the other nodes must report it in their logs and elect an honest leader.
 No node may crash.
 """
 
+# test: ci sanitized
+
 import nacl.signing
 
 from cluster import Cluster, processes, until

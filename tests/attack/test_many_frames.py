@@ -4,6 +4,8 @@ libzmq collects a message before the node gets its first frame. The node must
 disconnect the member before that fills its memory.
 """
 
+# test: ci sanitized
+
 import concurrent.futures
 import contextlib
 import select

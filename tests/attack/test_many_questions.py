@@ -5,6 +5,8 @@ A node answers such a question only when a majority has confirmed that it is not
 behind. Meanwhile the question takes a place, and others must get one, too.
 """
 
+# test: ci sanitized
+
 import multiprocessing
 import os
 

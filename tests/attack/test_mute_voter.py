@@ -4,6 +4,8 @@ The observer and the doctor must name it, and advise against stopping another
 node.
 """
 
+# test: ci seconds=70
+
 from cluster import BIN, DOUBLES, Cluster, run, until
 
 

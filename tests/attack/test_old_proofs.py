@@ -8,6 +8,8 @@ Should there be proofs all the same, the network must go on. The test has the
 keys of the nodes, and makes them itself.
 """
 
+# test: ci seconds=70
+
 from cluster import Cluster, until
 from member import Member
 from pyclient import Refused, h, pack, unpack

@@ -5,6 +5,8 @@ Only this member has signed the block, so the wallet must not print "final". It
 must accept the same answer with the signatures of a quorum.
 """
 
+# test: ci sanitized
+
 import nacl.signing
 
 from cluster import WALLET_S, Cluster

@@ -2,6 +2,8 @@
 dead. The wallet, the controller and the packages go on with the second.
 """
 
+# test: ci
+
 import contextlib
 import os
 import time

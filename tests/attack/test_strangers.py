@@ -6,6 +6,8 @@ all the same, and so must a node that restarts. test_low_limits.py counts the
 handshakes that an address gets admitted.
 """
 
+# test: all guards=shared/bus,shared/inet
+
 from cluster import Cluster
 from slow_link import Relay, reserve
 from strangers import DELAY_MS, flooded, targets

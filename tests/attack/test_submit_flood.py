@@ -7,6 +7,8 @@ the speed of the disk. Her large transactions must stay within the rate limit.
 Every node must survive, and bob must still get his reservations.
 """
 
+# test: ci sanitized
+
 import msgpack
 import pytest
 

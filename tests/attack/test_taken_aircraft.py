@@ -5,6 +5,8 @@ Bob tries this all the time while alice flies with them. The authority settles i
 for the one that he used first.
 """
 
+# test: ci seconds=70
+
 import threading
 
 import signer

@@ -2,6 +2,8 @@
 out: it is served at its first try, and never refused as `busy`.
 """
 
+# test: ci needs=web
+
 import contextlib
 import http.client
 import json

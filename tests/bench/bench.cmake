@@ -1,40 +1,32 @@
-# Build the programs of run/bench.sh and run/compare.sh.
+# Build the programs of run/bench.sh and run/compare.sh: the target `bench`.
+add_custom_target(bench)
+add_dependencies(bench programs)
+
+# bench_program(NAME LIBRARIES SOURCE...): build perch-NAME.
+function(bench_program name libraries)
+	list(TRANSFORM ARGN PREPEND ${CMAKE_CURRENT_LIST_DIR}/)
+	add_executable(perch-${name} ${ARGN})
+	target_link_libraries(perch-${name} ${libraries} perch_service)
+	add_dependencies(bench perch-${name})
+endfunction()
 
 # Programs that measure the machine, or load a cluster.
-set(files tests/bench/fill tests/bench/limits tests/bench/load tests/bench/subscribe run/compare/replay)
+bench_program(limits perch_client limits.c)
+bench_program(subscribe perch_client subscribe.c)
+bench_program(replay perch_client ../../run/compare/replay.c)
 if(HAS_OPENSSL)
-	list(APPEND files tests/bench/mining)
+	bench_program(mining perch_client mining.c)
 endif()
-foreach(file ${files})
-	get_filename_component(name ${file} NAME)
-	add_executable(perch-${name} ${CMAKE_SOURCE_DIR}/${file}.c)
-	target_link_libraries(perch-${name} perch_client perch_service)
-	add_dependencies(programs perch-${name})
-endforeach()
-foreach(program perch-fill perch-load)
-	target_sources(${program} PRIVATE
-		${CMAKE_SOURCE_DIR}/tests/bench/one_context.c)
-	target_link_options(${program} PRIVATE
+foreach(name fill load)
+	bench_program(${name} perch_client ${name}.c one_context.c)
+	target_link_options(perch-${name} PRIVATE
 		-Wl,--wrap=zmq_ctx_new,--wrap=zmq_ctx_term,--wrap=zmq_bind)
 endforeach()
 
 # A node's old blocks, for the benchmark of its start.
-add_executable(perch-history ${CMAKE_SOURCE_DIR}/tests/bench/history.c
-	${CMAKE_SOURCE_DIR}/tests/bench/writer.c)
-target_link_libraries(perch-history perch_node)
-add_dependencies(programs perch-history)
+bench_program(history perch_node history.c writer.c)
 
 # The contract without a network: what a block costs, and a city's day.
-add_executable(perch-bench-contract
-	${CMAKE_SOURCE_DIR}/tests/bench/contract.c)
-target_link_libraries(perch-bench-contract perch_service)
-add_executable(perch-bench-policy ${CMAKE_SOURCE_DIR}/tests/bench/policy.c)
-target_link_libraries(perch-bench-policy perch_service)
-if(HAS_TESTS) # for perch_support
-	add_executable(perch-bench-day
-		${CMAKE_SOURCE_DIR}/tests/bench/day.c
-		${CMAKE_SOURCE_DIR}/tests/bench/city.c
-		${CMAKE_SOURCE_DIR}/tests/bench/city_write.c
-		${CMAKE_SOURCE_DIR}/tests/bench/writer.c)
-	target_link_libraries(perch-bench-day perch_support perch_node)
-endif()
+bench_program(bench-contract perch_contract contract.c)
+bench_program(bench-policy perch_contract policy.c)
+bench_program(bench-day "perch_support;perch_node" day.c city.c city_write.c writer.c)

@@ -3,11 +3,9 @@
 # one reservation with callgrind (package valgrind): it verifies the signature,
 # and executes the block with its roots. Network and disk are left out. Then
 # measure the memory of 4,096 ports.
-#
-# With --check PROGRAM, fail if hours, daylight and 8 rules add more than 5 %.
 set -eu
 cd "$(dirname "$0")/../.."
-program=${2:-${PERCH_BIN:-build/release/bin}/../tests/perch-bench-policy}
+program=${PERCH_BIN:-build/release/bin}/../tests/perch-bench-policy
 out=$(mktemp)
 trap 'rm -f "$out"' EXIT
 
@@ -29,26 +27,17 @@ compare() {
 		exit (a == 0 || 100 * (b - a) > 5 * (a + s)) }'
 }
 
-if [ "${1:-}" = --check ]; then
-	command -v valgrind >/dev/null || {
-		echo "skipped: there is no valgrind; install Debian's valgrind"
-		exit 77
-	}
-	policies=all lives=200
-else
-	command -v valgrind >/dev/null || {
-		echo "run/bench.sh: policy needs valgrind; install it" >&2
-		exit 1
-	}
-	policies="rules all" lives="500 2000 7500"
-fi
+command -v valgrind >/dev/null || {
+	echo "run/bench.sh: policy needs valgrind; install it" >&2
+	exit 1
+}
 
 signature=$(count measured_signatures none 0)
 echo "signature: $signature instructions"
-for live in $lives; do
+for live in 500 2000 7500; do
 	without=$(count measured_block none "$live")
-	for policy in $policies; do
+	for policy in rules all; do
 		compare "$policy" "$live"
 	done
 done
-[ "${1:-}" = --check ] || "$program" memory
+"$program" memory

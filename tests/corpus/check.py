@@ -4,6 +4,8 @@
 tests/corpus/check.py build/release/tests/corpus_replay
 """
 
+# test: short seconds=15
+
 import lzma
 import re
 import subprocess

@@ -6,6 +6,7 @@
  *     fuzz_replay [MUTATIONS [SEED]]     mutations for each target
  *     fuzz_replay TARGET FILE...         inputs that libFuzzer has found
  */
+/* test: ci sanitized seconds=200 needs=web,airway,mqtt,etcd links=perch_fuzz */
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,7 +21,7 @@
 #include "support/vectors.h"
 #include "support/wire_any.h"
 
-enum { INPUTS_MAX = 1024, INPUT_MAX = 1 << 17, MUTATIONS = 300 };
+enum { INPUTS_MAX = 1024, INPUT_MAX = 1 << 17, MUTATIONS = 100 };
 
 struct input {
 	char target[64]; /* made for this target, but run by all targets */

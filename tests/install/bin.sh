@@ -3,15 +3,14 @@
 # programs that they run: no test, and no program that lies on purpose.
 #
 #   bin.sh BUILD
+#
+# test: short
 set -eu
 bin=$1/bin
 source=$(cd "$(dirname "$0")/../.." && pwd)
 
-# Beside the services: the programs that run/cluster.sh starts around a demo,
-# and those of run/bench.sh and run/compare.sh.
+# Beside the services: the programs that run/cluster.sh starts around a demo.
 demo="fleet ports relay traffic"
-benchmarks="bench-contract bench-day bench-policy fill history limits load
-	mining replay subscribe"
 
 [ -x "$bin/perch-node" ] || {
 	echo "install: $bin has no perch-node" >&2
@@ -20,11 +19,11 @@ benchmarks="bench-contract bench-day bench-policy fill history limits load
 code=0
 for file in "$bin"/*; do
 	# shellcheck disable=SC2086
-	for name in $(ls "$source/services") $demo $benchmarks; do
+	for name in $(ls "$source/services") $demo; do
 		[ "$file" != "$bin/perch-$name" ] || continue 2
 	done
 	echo "install: $file is no program for users; define a test's" \
-		"program in tests/tests.cmake, which builds it in $1/tests" >&2
+		"program in tests/support/support.cmake, which builds it in $1/tests" >&2
 	code=1
 done
 exit $code

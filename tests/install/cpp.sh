@@ -2,6 +2,8 @@
 # Check that the installed headers of libperch compile as C++.
 #
 #   cpp.sh BUILD
+#
+# test: short
 set -eu
 command -v c++ >/dev/null || {
 	echo "skipped: there is no c++; install Debian's g++"

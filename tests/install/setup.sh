@@ -6,6 +6,8 @@
 #
 # Lists of packages are split into words on purpose.
 # shellcheck disable=SC2046,SC2086
+#
+# test: all guards=run/setup.sh,run/python.sh,run/cmake/libraries.cmake
 set -eu
 source=$(cd "$(dirname "$0")/../.." && pwd)
 top=$(mktemp -d)

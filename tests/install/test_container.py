@@ -9,6 +9,8 @@ firewall of the machine stays as it is, too.
     PERCH_STORAGE   a directory that keeps the layers for the next run
 """
 
+# test: manual
+
 import contextlib
 import http.client
 import json

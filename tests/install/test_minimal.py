@@ -7,6 +7,8 @@ The libraries that BUILD has found are copied into a prefix, and CMake looks
 nowhere else. The compiler fails on each header of a library outside it.
 """
 
+# test: all busy seconds=160 guards=CMakeLists.txt,run/cmake,services,shared
+
 import os
 import re
 import shutil

@@ -3,6 +3,8 @@
 # isolated. package.sh has made the package.
 #
 #   units.sh BUILD
+#
+# test: all no_sanitizer after=install_package needs=web,mqtt,airway,qr,etcd,openssl guards=run/package
 set -eu
 command -v systemd-analyze >/dev/null || {
 	echo "skipped: there is no systemd-analyze; install Debian's systemd"

@@ -9,6 +9,8 @@ of each library and program, and leaves out generated code: its tables name the
 plug-ins. The folders of the contract are layers, and none calls a higher one.
 """
 
+# test: ci
+
 import collections
 import json
 import os

@@ -8,6 +8,8 @@ from the index. A folder's README is short, and the README of each top folder
 names all its subfolders.
 """
 
+# test: ci
+
 import fnmatch
 import functools
 import glob

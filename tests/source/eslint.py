@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """tests/source/eslint.py -- checks JavaScript with the recommended rules of ESLint."""
 
+# test: ci
+
 import json
 import os
 from pathlib import Path

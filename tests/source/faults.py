@@ -8,6 +8,8 @@ the node's I/O, the store, libperch's proofs and the contract.
                                the release build, and a few minutes
 """
 
+# test: ci
+
 import sys
 from pathlib import Path
 

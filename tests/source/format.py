@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """tests/source/format.py -- checks the format of C files with clang-format 14."""
 
+# test: ci busy seconds=30
+
 import re
 import subprocess
 import sys

@@ -6,6 +6,8 @@ The layer() lines of CMakeLists.txt define which layers each layer uses, for the
 linker and for this check. ORDER is the order that these lines must follow.
 """
 
+# test: ci
+
 import os
 import re
 from pathlib import Path

@@ -6,6 +6,8 @@ PHRASES has, for each source file, phrases that the page must contain. Braces ho
 expression of that file's constants; for a schema, of the bounds of its lists.
 """
 
+# test: ci
+
 import re
 
 from common import repo

@@ -6,6 +6,8 @@ A struct tag is defined once in shared/, services/ and schemas/. The headers of
 the tests define other tags, because one test can include both.
 """
 
+# test: ci
+
 import collections
 import re
 

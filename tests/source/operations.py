@@ -7,6 +7,8 @@ ops/NAME.c or naive_op_NAME, and unit_codes a refusal without a test. This check
 finds the rest. It also compares the manual's diagram of states with the contract.
 """
 
+# test: ci
+
 import re
 import sys
 

@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """tests/source/prettier.py -- checks the format of JavaScript with Prettier."""
 
+# test: ci
+
 import re
 from shlex import split
 

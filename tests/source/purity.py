@@ -10,6 +10,8 @@ draw random numbers or keep state. Exit code 77 (skipped) in a build with a
 sanitizer.
 """
 
+# test: ci
+
 import os
 import re
 import subprocess

@@ -2,6 +2,8 @@
 """tests/source/reference.py -- checks that the generated pages of
 run/docs/reference are current. --write renews them."""
 
+# test: ci
+
 import os
 import sys
 

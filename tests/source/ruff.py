@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """tests/source/ruff.py -- checks Python with Ruff's formatter and linter."""
 
+# test: ci
+
 import json
 import subprocess
 from pathlib import Path

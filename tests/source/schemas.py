@@ -11,6 +11,8 @@ what they generate.
     schemas.py --write    write the tables
 """
 
+# test: ci
+
 import json
 import os
 import re

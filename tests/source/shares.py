@@ -7,6 +7,8 @@ serves clients or stores what they send. A party could fill it, and keep the
 others out. OWN lists the sizes of tables that no client fills.
 """
 
+# test: ci
+
 import re
 
 from common import repo

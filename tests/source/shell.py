@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """tests/source/shell.py -- checks the shell scripts with shellcheck."""
 
+# test: ci
+
 import re
 import shutil
 import subprocess

@@ -8,6 +8,8 @@ lines do not count, so no limit costs a paragraph. clang-format puts the braces 
 C function alone into the first column, so no parser is needed to find them.
 """
 
+# test: ci
+
 import re
 
 from common import repo

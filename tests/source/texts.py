@@ -7,6 +7,8 @@ The changelog begins with the release that is built, and the clients' packages
 have its version.
 """
 
+# test: ci
+
 import os
 import re
 import subprocess

@@ -9,6 +9,8 @@
 the compiler clang is a finding, too.
 """
 
+# test: all busy seconds=180 guards=services,shared,.clang-tidy
+
 import json
 import os
 import re

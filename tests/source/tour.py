@@ -8,6 +8,8 @@ tour.py --break   change that line at each stop, and check that the stop's
                   test fails. This needs the release build, and a minute
 """
 
+# test: ci
+
 import re
 import sys
 

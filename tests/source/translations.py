@@ -8,6 +8,8 @@ marked texts, and that C files and the pages' scripts have no Japanese.
 (skipped) without the tools of GNU gettext.
 """
 
+# test: ci
+
 import html.parser
 import json
 import os

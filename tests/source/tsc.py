@@ -5,6 +5,8 @@ The types of HTTP answers and of messages are generated first, into build/types.
 Scripts import them from "#openapi" and "#messages".
 """
 
+# test: ci
+
 import json
 import re
 from pathlib import Path

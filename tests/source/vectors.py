@@ -12,6 +12,8 @@ signed with PyNaCl, not with the code that Perch itself runs. tests/unit/wire/ge
 and tests/unit/wire/example.c check Perch against the file.
 """
 
+# test: ci
+
 import hashlib
 import json
 import sys

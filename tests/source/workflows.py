@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """tests/source/workflows.py -- checks GitHub's workflows with actionlint."""
 
+# test: ci
+
 import glob
 import re
 import shutil

@@ -5,6 +5,8 @@ All tests share one cluster and one service, so each has minutes of its own.
 PERCH_AIRWAY names another build of the program.
 """
 
+# test: ci seconds=100 needs=airway,mqtt
+
 import base64
 import contextlib
 import json

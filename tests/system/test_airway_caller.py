@@ -5,6 +5,8 @@ The first test has the service of `run/cluster.sh --airway` as it starts. All
 tests share one cluster, so each has minutes of its own.
 """
 
+# test: ci seconds=120 needs=airway
+
 import base64
 import contextlib
 import json

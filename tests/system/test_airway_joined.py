@@ -2,6 +2,8 @@
 together share signatures. Each has its own result, and takes effect once.
 """
 
+# test: ci needs=airway
+
 import collections
 import os
 import signal

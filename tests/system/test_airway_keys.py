@@ -1,6 +1,8 @@
 """tests/system/test_airway_keys.py -- perch-airway uses each key and token, or names
 it with the reason. And a problem with one company's key harms no other one."""
 
+# test: ci needs=airway
+
 import base64
 import datetime
 import json

@@ -6,6 +6,8 @@ and a service are killed while both calls are open. There are 100 rounds, or
 1,000 with PERCH_LONG=1.
 """
 
+# test: all needs=airway guards=services/airway
+
 import collections
 import contextlib
 import http.client

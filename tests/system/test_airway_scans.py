@@ -5,6 +5,8 @@ many. A Caller then fails, in every test. This one adds tens of thousands of
 live and ended reservations, of which each call wants a few.
 """
 
+# test: all busy seconds=130 needs=airway guards=services/airway
+
 import contextlib
 import itertools
 import select

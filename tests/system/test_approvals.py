@@ -2,6 +2,8 @@
 agree. Each key runs the same command, at its own time.
 """
 
+# test: ci seconds=120
+
 import contextlib
 import shutil
 import time

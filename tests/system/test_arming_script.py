@@ -2,6 +2,8 @@
 which ArduPilot has. tests/support/arming_script.lua has the cases.
 """
 
+# test: ci
+
 import subprocess
 
 from cluster import ROOT, needs

@@ -6,6 +6,8 @@ contain all that was final before. An evaluator that has seen what is lost must
 not show it any more.
 """
 
+# test: ci
+
 import re
 import shutil
 

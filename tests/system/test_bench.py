@@ -2,6 +2,9 @@
 with tiny sizes. The figures do not count, because other tests run meanwhile.
 """
 
+# test: all busy seconds=100 guards=tests/bench,run/bench.sh
+# test: guards=tests/support/cluster.py,tests/support/networks.py,services/wallet/roster.c
+
 import json
 import os
 import pwd

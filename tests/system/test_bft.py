@@ -6,6 +6,8 @@ its own earlier votes for a lost disk. A wallet that has only the genesis accept
 the certificates. A node that signs two votes in one round loses its weight.
 """
 
+# test: short
+
 import json
 
 from cluster import LONG, Cluster, finals, until, wait_finals

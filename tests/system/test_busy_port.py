@@ -3,6 +3,8 @@
 takes none of these blocks.
 """
 
+# test: ci
+
 import time
 from shlex import split
 

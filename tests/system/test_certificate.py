@@ -3,6 +3,8 @@ against a node that signs two blocks at one height. A client that was written
 from schemas/protocol.md alone verifies them.
 """
 
+# test: ci needs=qr
+
 import fcntl
 import os
 import pty

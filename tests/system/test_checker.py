@@ -3,6 +3,8 @@ They get the clearances of a real network, and must agree with `perch-wallet
 verify`. Skipped without Selenium, or before run/verifier.sh.
 """
 
+# test: ci busy needs=web,qr
+
 import base64
 import json
 import time
@@ -572,6 +574,7 @@ def test_served(scene, driver):
     driver.get_log("browser")
 
 
+@pytest.mark.separate("all guards=services/check/page,services/web/page/common")
 def test_looks(scene, driver):
     with axe() as is_accessible:
         Checker(driver).check_looks(is_accessible, "check-first")

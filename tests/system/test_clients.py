@@ -5,6 +5,8 @@ They also answer many callers at the same time, and name a wrong argument before
 they write a transaction's file. conformance.py tests them against lies.
 """
 
+# test: ci
+
 import concurrent.futures
 import json
 import os

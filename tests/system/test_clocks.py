@@ -6,6 +6,8 @@ never go back. If all clocks are hours ahead, no block may get their time. If it
 has happened all the same, every program must report it.
 """
 
+# test: ci seconds=110 needs=web
+
 import contextlib
 import json
 import os

@@ -5,6 +5,8 @@ with PERCH_LONG=1, with each engine. perch-controller must clear a landing durin
 each lie of SUBMITTING.
 """
 
+# test: ci seconds=110 needs=etcd
+
 import pytest
 
 import packages
@@ -40,7 +42,7 @@ def test_python():
         package_conforms(installed, ".py")
 
 
-@pytest.mark.separate
+@pytest.mark.separate("busy")
 def test_javascript():
     with packages.javascript() as installed:
         package_conforms(installed, ".mjs")

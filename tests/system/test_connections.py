@@ -6,6 +6,8 @@ time out. So the parties connect in groups, and only with PERCH_LONG=1 do all of
 come back at once.
 """
 
+# test: all busy guards=shared/bus,shared/inet
+
 import contextlib
 import os
 import resource

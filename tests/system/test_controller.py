@@ -6,6 +6,8 @@ off; clearances that no controller would sign; a cluster without a majority; a
 port whose timetable changes all the time; and a port with rules of its own.
 """
 
+# test: ci seconds=300
+
 import json
 import shutil
 import time

@@ -2,6 +2,8 @@
 aborted take-off, and an aircraft that is switched off and carried away.
 """
 
+# test: ci
+
 import contextlib
 import socket
 import struct

@@ -2,6 +2,8 @@
 on a ledger with more ports than a genesis can name.
 """
 
+# test: all needs=airway guards=services/evaluator,services/airway
+
 import time
 
 from airways import EPOCH, Caller, Service, at, element

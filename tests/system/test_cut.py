@@ -6,6 +6,8 @@ all nodes must have one ledger with every acknowledged transaction. In another
 test, each node has three neighbours at most.
 """
 
+# test: ci
+
 import os
 import time
 

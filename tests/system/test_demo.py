@@ -5,6 +5,9 @@ terminal. A stopped cluster can go on in its directory. No process and no
 temporary file is left behind.
 """
 
+# test: all busy seconds=110 needs=web,airway
+# test: guards=run/cluster,run/cluster.sh,services/demo,services/observer
+
 import csv
 import json
 import os
@@ -21,6 +24,8 @@ import time
 import urllib.request
 from datetime import datetime
 from pathlib import Path
+
+import pytest
 
 from cluster import BIN, SCRIPT, Cluster, processes, run, until
 
@@ -120,6 +125,7 @@ def test_without_a_terminal():
         assert re.search(r"reserved|block", demo.text), demo.text
 
 
+@pytest.mark.separate("ci")
 def test_the_island_service():
     """The schedule has real speeds and turnarounds, and the aircraft follow changes."""
 
@@ -200,6 +206,7 @@ def test_goes_on():
         cluster.wait_agreement()
 
 
+@pytest.mark.separate("ci")
 def test_spares_others():
     """A demo in the directory of a running cluster leaves that alone. No signal
     goes to a process that has got the id of a node."""

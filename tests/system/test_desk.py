@@ -2,6 +2,8 @@
 dispatcher's view.
 """
 
+# test: ci busy needs=web
+
 import json
 import time
 import urllib.error

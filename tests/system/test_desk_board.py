@@ -1,5 +1,7 @@
 """tests/system/test_desk_board.py -- a dispatcher plans, delays and mends whole days."""
 
+# test: ci busy seconds=120 needs=web
+
 import calendar
 import json
 import time

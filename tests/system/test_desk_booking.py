@@ -1,7 +1,9 @@
 """tests/system/test_desk_booking.py -- the short run books one flight in a browser.
 
-The other tests of the desk take minutes, and only `run/test.sh all` runs them.
+The other tests of the desk take minutes, and `run/test.sh ci` runs them.
 """
+
+# test: short needs=web
 
 import json
 import urllib.request

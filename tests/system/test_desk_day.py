@@ -4,6 +4,8 @@ board, and flown on simulated pads beside a second company.
 All programs share one wall clock, which skips ahead while no aircraft has to move.
 """
 
+# test: ci busy needs=web
+
 import os
 
 import pytest

@@ -3,6 +3,8 @@ says what is true: in a race, after a reload, when the leader dies, and when its
 server lies.
 """
 
+# test: ci busy seconds=110 needs=web
+
 import contextlib
 import itertools
 import json

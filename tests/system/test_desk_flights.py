@@ -6,6 +6,8 @@ A script in the page plays the server that lies, and the clocks that are wrong. 
 between browser and server plays the mobile network.
 """
 
+# test: ci busy seconds=200 needs=web
+
 import calendar
 import contextlib
 import csv

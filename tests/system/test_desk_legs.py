@@ -3,6 +3,8 @@
 The ledger has protocol version 1, which would grant two flights at once.
 """
 
+# test: ci busy needs=web
+
 from browser import browser
 from cluster import Cluster, until
 from desk import Desk

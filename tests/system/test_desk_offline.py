@@ -2,6 +2,8 @@
 files, reloads, no network, updates, and the demo's address with TLS.
 """
 
+# test: ci busy needs=web
+
 import json
 import re
 import shutil

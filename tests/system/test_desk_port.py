@@ -2,6 +2,8 @@
 what its previews show is what the ledger then does.
 """
 
+# test: ci busy seconds=170 needs=web
+
 import collections
 import csv
 import random

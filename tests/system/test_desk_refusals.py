@@ -1,5 +1,7 @@
 """tests/system/test_desk_refusals.py -- the desk names a refusal's cause and values."""
 
+# test: all busy needs=web guards=services/web/page/desk,shared/contract/causes.def
+
 from browser import browser
 from cluster import Cluster, until
 from desk import Desk

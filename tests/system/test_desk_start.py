@@ -5,6 +5,8 @@ Skipped without Selenium.
 The test is the ports' controller. The ledger begins with protocol version 1.
 """
 
+# test: ci busy needs=web
+
 import contextlib
 import glob
 import os

@@ -4,6 +4,8 @@ Only their readers can decrypt them. Everybody else sees a commitment and the
 window, and can verify a text that a reader shows.
 """
 
+# test: ci sanitized
+
 import os
 from pathlib import Path
 

@@ -5,6 +5,8 @@ another. It also receives addresses from the members that it reaches, so it does
 not depend on the first one. A learner uses the nearest member.
 """
 
+# test: all seconds=110 guards=services/node,shared/bus
+
 import re
 import shutil
 import time

@@ -5,6 +5,8 @@ haneda and naha have docks, and kansai has ports. unit_dji and unit_mqtt try eac
 fault on their own clock; here the ledger, the wallet and mosquitto are real.
 """
 
+# test: ci seconds=190 needs=airway,mqtt
+
 import json
 import os
 import re

@@ -2,6 +2,8 @@
 none for a healthy node.
 """
 
+# test: ci
+
 import os
 import re
 import shutil

@@ -5,6 +5,8 @@ change follows the others, also if the change was made by nodes that were killed
 right after it.
 """
 
+# test: ci seconds=90 needs=etcd
+
 import re
 from pathlib import Path
 

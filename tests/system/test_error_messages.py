@@ -5,6 +5,8 @@ The tests cover settings, files, TCP ports, disks, networks, and refused
 requests of a wallet.
 """
 
+# test: ci seconds=130 needs=web
+
 import os
 import re
 import shutil

@@ -6,6 +6,8 @@ time, the nodes go on, or name the cause and the fix. No final transaction is
 lost or there twice.
 """
 
+# test: ci seconds=80 needs=etcd
+
 import base64
 import contextlib
 import http.server

@@ -5,6 +5,8 @@ With keep-blocks, a node stores a state every few blocks. It deletes the blocks
 before a state when it has stored the next one.
 """
 
+# test: ci
+
 import shutil
 
 from cluster import Cluster, until

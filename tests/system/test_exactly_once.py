@@ -5,6 +5,8 @@ The prototypes kept 26 to 145 of 200 at 20 per second. This test sends as fast
 as the wallets start; with PERCH_LONG=1, it sends 20 per second.
 """
 
+# test: ci
+
 import concurrent.futures
 import random
 import time

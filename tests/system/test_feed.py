@@ -2,6 +2,8 @@
 and what libperch and perch-controller do if nodes hide, forge or replay its blocks.
 """
 
+# test: ci
+
 import contextlib
 import os
 import signal

@@ -2,6 +2,8 @@
 aircraft: its times, its proofs, its pages, and whose flights it has.
 """
 
+# test: ci
+
 import datetime
 import time
 from shlex import split

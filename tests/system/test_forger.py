@@ -7,6 +7,8 @@ honest miners work on demand. So the chain does not grow during the attack, and
 the Byzantine node does not have to be faster than they are.
 """
 
+# test: ci
+
 import hashlib
 import struct
 

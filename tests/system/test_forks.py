@@ -7,6 +7,8 @@ and the ledger all reservations, each exactly once. The prototype kept 26 to 37
 of 200. With PERCH_LONG=1, there are 200, and the links are cut for a minute.
 """
 
+# test: all seconds=150 guards=shared/consensus/pow,shared/replica
+
 import concurrent.futures
 import random
 import time

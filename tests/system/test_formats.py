@@ -4,6 +4,8 @@ are refused, and the data stays as it is.
 The test makes such data from its own: it sets the versions in the files to 1.
 """
 
+# test: ci needs=airway
+
 import contextlib
 import sqlite3
 from pathlib import Path

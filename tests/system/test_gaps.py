@@ -6,6 +6,8 @@ A second evaluator is never off. After the filling, the first one must answer as
 that one does.
 """
 
+# test: ci busy seconds=90 needs=web,airway
+
 import glob
 import json
 import os

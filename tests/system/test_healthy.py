@@ -3,6 +3,8 @@
 They share one, so each uses slots of its own, and breaks nothing.
 """
 
+# test: short sanitized
+
 import concurrent.futures
 
 from cluster import BIN, LONG, run, until

@@ -2,6 +2,8 @@
 commands that a port's owner and an operator type.
 """
 
+# test: ci sanitized
+
 from shlex import split
 
 import pytest

@@ -2,6 +2,8 @@
 they treat a client in the same way. unit_http_server tests the server itself.
 """
 
+# test: ci needs=web,airway
+
 import contextlib
 import http.client
 import json

@@ -2,6 +2,8 @@
 nodes are small.
 """
 
+# test: ci needs=web
+
 import time
 from pathlib import Path
 

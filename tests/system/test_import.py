@@ -1,6 +1,8 @@
 """tests/system/test_import.py -- schedules and ports from CSV, and the warnings
 about likely slips. tests/unit/sheet has the forms of cells."""
 
+# test: ci needs=web
+
 import json
 import os
 import pty

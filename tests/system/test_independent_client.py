@@ -5,6 +5,8 @@ It makes reservations, waits for blocks, receives topics, sends queries, and
 verifies blocks and proofs.
 """
 
+# test: short sanitized
+
 import msgpack
 import zmq
 

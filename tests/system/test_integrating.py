@@ -5,6 +5,8 @@ The examples of a page run as one program. A comment `# prints: TEXT` gives the
 next line of its output.
 """
 
+# test: ci needs=airway
+
 import json
 import os
 import re

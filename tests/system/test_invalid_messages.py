@@ -2,6 +2,8 @@
 refusal has a name and a text, and the node goes on.
 """
 
+# test: ci sanitized
+
 import os
 import time
 

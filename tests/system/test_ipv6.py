@@ -2,6 +2,8 @@
 families, survive the leader's death. Limits count networks of addresses.
 """
 
+# test: ci
+
 import json
 import re
 import sys

@@ -2,6 +2,8 @@
 the installed package. They change answers and addresses inside their process.
 """
 
+# test: ci
+
 import pytest
 
 import packages

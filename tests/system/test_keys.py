@@ -6,6 +6,8 @@ the new key of an operator, and its devices, for as long as they are valid.
 Another test has two authorities.
 """
 
+# test: ci
+
 import itertools
 import os
 import signal

@@ -3,6 +3,8 @@ keyboard, the stories, steps, links, and the accessibility rules of axe-core.
 PERCH_LAB names the file. Skipped without it, or Selenium.
 """
 
+# test: all busy seconds=80 needs=web guards=services/lab,services/sim,shared/consensus
+
 import gzip
 from pathlib import Path
 
@@ -125,6 +127,7 @@ def test_story_follows_the_run(lab):
     lab.sees("#page", "1/3")
 
 
+@pytest.mark.separate("ci")
 def test_faults(lab):
     """Each control adds its click. The link gives the same trace in a new page,
     and in the native simulator."""

@@ -2,6 +2,8 @@
 wrong links are explained. perch-sim runs them, so no browser is needed.
 """
 
+# test: ci
+
 from lab_link import ENGINES, link, random_run, replay, view_of
 
 

@@ -2,6 +2,8 @@
 of some megabytes, and while a new node fetches one.
 """
 
+# test: all guards=services/node,shared/store,shared/replica
+
 import re
 import shutil
 

@@ -1,5 +1,7 @@
 """tests/system/test_lesson.py -- runs the sessions of the teacher's tutorial."""
 
+# test: all needs=web guards=run/docs/tutorials/teacher.md,run/cluster
+
 from lesson import give_lesson
 
 

@@ -3,6 +3,8 @@ programs warn, and the authority raises them. A node says when its machine is
 too small.
 """
 
+# test: ci
+
 import shutil
 from shlex import split
 

@@ -6,6 +6,8 @@ Until then no landing slot may be given to two operators, although a majority is
 up.
 """
 
+# test: ci seconds=130
+
 import contextlib
 import json
 import os

@@ -7,6 +7,8 @@ malformed message, blocks without parents, and floods. The nodes must reject
 each of these, log the reason, count the fault, and go on.
 """
 
+# test: ci seconds=150
+
 import os
 import struct
 

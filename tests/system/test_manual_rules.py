@@ -4,6 +4,8 @@ Timelines run on the contract, with a simulated clock. The commands on an
 operation's page run with the real wallet, and must send that operation.
 """
 
+# test: ci
+
 import contextlib
 import re
 import shlex

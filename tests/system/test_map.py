@@ -4,6 +4,9 @@ real perch-web. test_web_country.py moves it with keys, the mouse and fingers.
 Places are (latitude, longitude). Airports are from OurAirports.
 """
 
+# test: all busy needs=web
+# test: guards=services/web/page/common,services/web/page/coast,services/web/api/basemap.c
+
 import contextlib
 import http.server
 import itertools

@@ -7,6 +7,8 @@ versions of MAVLink, with signatures, and over IPv6. Skipped if
 npm or its registry cannot be reached.
 """
 
+# test: ci seconds=90
+
 import contextlib
 import json
 import os
@@ -19,17 +21,16 @@ from shlex import split
 
 import pytest
 
-from cluster import BIN, ROOT, has_ipv6, npm, reserve_ports, until
+from cluster import BIN, ROOT, has_ipv6, npm_package, reserve_ports, until
 
-PACKAGES = ["node-mavlink@2.3.0"]
+PACKAGE = "node-mavlink@2.3.0"
 ACCEPTED, REJECTED, DENIED = 0, 1, 2
 TIMEOUT, IN_USE = 3, 4
 
 
 @pytest.fixture(scope="module", autouse=True)
 def node_packages():
-    with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as packages:
-        npm(packages, PACKAGES)
+    with npm_package(PACKAGE) as packages:
         os.environ["NODE_PATH"] = f"{packages}/node_modules"
         yield
         del os.environ["NODE_PATH"]
@@ -239,7 +240,7 @@ def test_signed():
     whole(2, "correct horse")
 
 
-@pytest.mark.separate
+@pytest.mark.separate("all guards=shared/inet,shared/mavlink")
 def test_ipv6():
     if not has_ipv6():
         pytest.skip("this machine lacks the address ::1")

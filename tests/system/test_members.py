@@ -5,6 +5,8 @@ It becomes a learner, fetches the ledger, and becomes a voter whose vote is
 needed. The members change one at a time.
 """
 
+# test: ci seconds=90
+
 import os
 from functools import partial
 

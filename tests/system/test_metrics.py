@@ -6,6 +6,8 @@ moments are the input for the alerts, so an alert that names a missing metric
 fails here.
 """
 
+# test: ci needs=web,airway
+
 import json
 import re
 import shutil

@@ -6,6 +6,8 @@ that was killed. A miner that was down catches up. On demand, miners work only w
 transactions wait.
 """
 
+# test: all seconds=190 guards=shared/consensus/pow,services/node/io
+
 import time
 
 import lines

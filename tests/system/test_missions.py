@@ -3,6 +3,8 @@ real ledger and real controllers. The stories mostly wait, so several run at onc
 To run one, give its name.
 """
 
+# test: ci seconds=60
+
 import contextlib
 import os
 import re

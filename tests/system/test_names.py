@@ -2,6 +2,8 @@
 ones, and an unknown time zone is refused.
 """
 
+# test: ci
+
 import datetime
 import os
 import re

@@ -4,6 +4,8 @@ Each one begins with a snapshot of a peer that began with a snapshot itself. All
 must vote again, and the old blocks must stay, with their proofs.
 """
 
+# test: ci
+
 import shutil
 
 from cluster import Cluster, until

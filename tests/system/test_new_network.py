@@ -2,6 +2,8 @@
 refusals, and a network that runs from its folders.
 """
 
+# test: short sanitized needs=web
+
 import contextlib
 import hashlib
 import json

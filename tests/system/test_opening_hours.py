@@ -8,6 +8,8 @@ usage: opening_hours.py [WEEKS [SEED]]
 tests/support/osm/README.md says which parts of the notation stay out, and why.
 """
 
+# test: all guards=shared/contract/policy,tests/support/osm
+
 import datetime
 import os
 import random

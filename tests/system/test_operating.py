@@ -5,6 +5,8 @@ Each machine of the handbook is a directory here. Each command must print what
 the handbook shows.
 """
 
+# test: ci seconds=130 needs=web
+
 import os
 import re
 import shutil

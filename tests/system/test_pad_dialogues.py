@@ -4,6 +4,8 @@ run/docs/reference/pads/line-protocol.md against a real controller.
 The test is both the person who types orders and the pad program.
 """
 
+# test: ci
+
 import itertools
 import json
 import os

@@ -3,6 +3,8 @@ refusal, the past, a server that comes back, and the accessibility rules of
 axe-core.
 """
 
+# test: ci seconds=150 needs=web
+
 import pytest
 
 from browser import Page, address, axe, browser
@@ -204,7 +206,7 @@ def test_page():
         assert errors == []
 
 
-@pytest.mark.separate
+@pytest.mark.separate("all guards=services/web/page/monitor,services/web/page/common")
 def test_accessibility():
     with axe() as is_accessible, miners() as cluster, browser() as driver:
         view = Page(driver, address(cluster))

@@ -3,6 +3,8 @@ browser and without a cluster: elements and the time axis. The expected
 ticks and prefixes were compared once with those of D3 5. Skipped without Selenium.
 """
 
+# test: ci busy
+
 import functools
 import http.server
 import json

@@ -2,6 +2,8 @@
 its owner and an operator type.
 """
 
+# test: ci
+
 import csv
 import datetime
 import os

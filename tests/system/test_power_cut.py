@@ -5,6 +5,8 @@ Their disks lose all writes that were not synced. No acknowledged transaction
 may be lost.
 """
 
+# test: ci
+
 import os
 import signal
 import struct

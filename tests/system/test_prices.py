@@ -1,5 +1,7 @@
 """tests/system/test_prices.py -- what the wallet signs, and what a statement lists."""
 
+# test: ci
+
 import csv
 import datetime
 import json

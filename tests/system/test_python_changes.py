@@ -2,6 +2,8 @@
 inquire() in Python, also with an evaluator that lies, and the example of a controller.
 """
 
+# test: ci
+
 import contextlib
 import itertools
 import os

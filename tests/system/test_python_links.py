@@ -2,6 +2,8 @@
 asyncio, batches, streams, and nodes that are down. Gates show what each node receives.
 """
 
+# test: ci
+
 import asyncio
 import contextlib
 import gc

@@ -6,6 +6,8 @@ that is in the way. There are 50 rounds, or 1,000 with PERCH_LONG=1. If the
 wallets name no pad, each gets one, as long as there are free ones.
 """
 
+# test: ci
+
 import concurrent.futures
 
 from cluster import LONG, Cluster

@@ -7,6 +7,8 @@ differ. A block of Python is saved under the path that the text before it names.
 The Japanese README must show the same commands and programs.
 """
 
+# test: short seconds=50 needs=web
+
 import contextlib
 import os
 import re
@@ -155,6 +157,7 @@ def test_the_readme_is_true():
     follow("README.md", "C.UTF-8", 2)
 
 
+@pytest.mark.separate("all guards=run/docs/README.ja.md,shared/po")
 def test_the_japanese_readme_is_true():
     follow("run/docs/README.ja.md", "ja_JP.UTF-8", 2)
 
@@ -170,12 +173,12 @@ def test_the_first_page_is_true():
     )
 
 
-@pytest.mark.separate
+@pytest.mark.separate("ci")
 def test_the_integrators_tutorial_is_true():
     follow("run/docs/tutorials/integrator.md", "C.UTF-8", 4)
 
 
-@pytest.mark.separate
+@pytest.mark.separate("ci")
 def test_the_port_owners_tutorial_is_true(monkeypatch):
     """Each command has its own shell, so the test exports the page's variable."""
     path = "run/docs/tutorials/port-owner.md"
@@ -184,7 +187,7 @@ def test_the_port_owners_tutorial_is_true(monkeypatch):
     follow(path, "C.UTF-8", 0, skipped=(export,))
 
 
-@pytest.mark.separate
+@pytest.mark.separate("ci")
 def test_the_port_owners_guides_are_true():
     """The index starts a network, and its pages use that in their order."""
     index = "run/docs/ports/README.md"

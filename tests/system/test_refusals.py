@@ -2,6 +2,8 @@
 packages, in English and in Japanese.
 """
 
+# test: ci
+
 import json
 import math
 import re

@@ -8,6 +8,8 @@ it. The programs run in a namespace, because the genesis names their ports, and
 with the clock of that day, so that the reservations have not ended.
 """
 
+# test: ci seconds=90
+
 import contextlib
 import json
 import os

@@ -6,6 +6,8 @@ when no node of the genesis is left, and a node that was down meanwhile.
 PERCH_LONG=1 repeats this with miners.
 """
 
+# test: all seconds=190 guards=services/node,shared/client,shared/contract/governance
+
 import shutil
 
 import pytest

@@ -6,6 +6,8 @@ nothing is lost. The page loads nothing. Its numbers
 follow from the events, and --check finds a wrong number.
 """
 
+# test: all seconds=130 guards=run/compare,run/compare.sh
+
 import html.parser
 import os
 import re

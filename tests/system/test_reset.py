@@ -4,6 +4,8 @@ authority resets the network to the third one.
 The network goes on with the ledger of this node.
 """
 
+# test: ci
+
 import shutil
 
 import pytest

@@ -5,6 +5,8 @@ The wallet that holds it must print `reverted` each time, and its
 final result in the end. The observer must show the fork and the reorganisation.
 """
 
+# test: ci threads seconds=150
+
 import lines
 from cluster import BIN, Cluster, until
 

@@ -4,6 +4,8 @@ The node must start by itself, report the damage and what it does about it, and
 soon have the same ledger as the other nodes.
 """
 
+# test: ci
+
 import os
 import random
 from pathlib import Path

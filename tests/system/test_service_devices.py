@@ -1,6 +1,8 @@
 """tests/system/test_service_devices.py -- the controller, the evaluator, the observer
 and perch-airway with the keys of devices."""
 
+# test: ci needs=airway
+
 import time
 
 import pytest

@@ -5,6 +5,8 @@ The first prototypes had such a session, and their names of the commands still
 work.
 """
 
+# test: short sanitized leaks threads
+
 import json
 
 from cluster import Cluster, until

@@ -2,6 +2,8 @@
 older setting, and its answer shows what it has replaced.
 """
 
+# test: ci sanitized
+
 import pytest
 
 from cluster import BIN, Cluster, run

@@ -5,6 +5,8 @@ the air. A second aircraft books its landing after the failure, so the controlle
 cannot get by with its old timetable. All transactions go through a page.
 """
 
+# test: ci seconds=130 needs=web,etcd
+
 import itertools
 import json
 import os
@@ -278,7 +280,7 @@ def test_bft():
     each_fails("bft")
 
 
-@pytest.mark.separate
+@pytest.mark.separate("all guards=services/node/etcd,shared/consensus/etcd")
 def test_etcd():
     needs_etcd()
     each_fails("etcd")

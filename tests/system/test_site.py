@@ -2,6 +2,8 @@
 without a server.
 """
 
+# test: all busy guards=run/site,run/site.sh,run/docs
+
 import importlib.util
 import os
 import shutil

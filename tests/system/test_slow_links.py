@@ -5,6 +5,8 @@ perch-relay listens where clients look for the nodes, and the nodes listen
 elsewhere.
 """
 
+# test: ci
+
 import itertools
 import re
 

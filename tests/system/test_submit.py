@@ -2,6 +2,8 @@
 nodes that give rare answers. The nodes are a function of this test.
 """
 
+# test: short
+
 import itertools
 import os
 import tempfile

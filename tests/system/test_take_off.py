@@ -2,6 +2,8 @@
 flights by hand. The test signs for the ports, so nothing moves by itself.
 """
 
+# test: ci
+
 import os
 import signal
 import time

@@ -4,6 +4,8 @@ Each cell must print what the notebook shows; hashes may differ. With pytest's
 option --write, the test writes the output into the notebook.
 """
 
+# test: ci
+
 import contextlib
 import io
 import json

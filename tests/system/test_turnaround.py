@@ -1,6 +1,8 @@
 """tests/system/test_turnaround.py -- the wallet starts a next leg on the pad of the
 last landing, and holds that pad for the time between."""
 
+# test: ci
+
 from datetime import datetime, timedelta, timezone
 from shlex import split
 

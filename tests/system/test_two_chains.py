@@ -5,6 +5,8 @@ Requests and answers name their chain. A killed node comes back with both
 chains.
 """
 
+# test: ci seconds=150 needs=web
+
 import os
 import urllib.error
 import urllib.request

@@ -5,6 +5,8 @@ After the last node was upgraded, the authority switches the ledger to the later
 version.
 """
 
+# test: ci
+
 import os
 from functools import partial
 

@@ -1,6 +1,8 @@
 """tests/system/test_wallet_devices.py -- the wallet and the packages manage a
 company's devices, and work with a device's key."""
 
+# test: ci
+
 from datetime import datetime, timedelta, timezone
 from shlex import split
 

@@ -2,6 +2,8 @@
 against clients that are slow, wrong, or many.
 """
 
+# test: ci needs=web
+
 import http.client
 import json
 import re

@@ -2,6 +2,8 @@
 enrolled keys: to scripts, to calendars, and in a browser.
 """
 
+# test: ci busy needs=web
+
 import contextlib
 import http.client
 import itertools

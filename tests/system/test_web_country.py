@@ -2,6 +2,8 @@
 ledger with more ports than a genesis can name.
 """
 
+# test: ci busy needs=web
+
 import contextlib
 import http.client
 import json
@@ -385,7 +387,7 @@ def shown():
         yield cluster, Page(driver, f"http://127.0.0.1:{web.port}/")
 
 
-@pytest.mark.separate
+@pytest.mark.separate("all guards=services/web/page/monitor,services/web/page/common")
 def test_page():
     with shown() as (cluster, view):
         search_shows_ports(cluster, view)
@@ -398,7 +400,7 @@ def test_page():
         assert errors == []
 
 
-@pytest.mark.separate
+@pytest.mark.separate("all guards=services/web/page/monitor,services/web/page/common")
 def test_accessibility():
     from browser import axe
 

@@ -2,6 +2,8 @@
 the wallet's, and a real reader understands its calendar.
 """
 
+# test: ci needs=web
+
 import contextlib
 import datetime
 import http.client

@@ -2,6 +2,8 @@
 perch-web: pages, news, setbacks, shares, and how old an answer is.
 """
 
+# test: ci needs=web
+
 from cluster import Cluster, until
 from pyclient import now_ms
 from rekeying import replacements, submit_together

@@ -3,6 +3,8 @@ desk's keys, so a real browser must run none but ours. It also books through the
 handbook's proxy with TLS. Skipped without Selenium, or nginx.
 """
 
+# test: ci busy needs=web
+
 import functools
 import http.server
 import os

@@ -2,6 +2,8 @@
 the API of perch-web, in the observer and on the page.
 """
 
+# test: ci busy needs=web
+
 import contextlib
 import time
 from shlex import split
@@ -248,7 +250,7 @@ def test_api():
         pass
 
 
-@pytest.mark.separate
+@pytest.mark.separate("all guards=services/web/page/monitor,services/web/page/common")
 def test_page():
     with shown() as (cluster, view):
         view.click("#sheet form button")
@@ -258,7 +260,7 @@ def test_page():
         assert errors == []
 
 
-@pytest.mark.separate
+@pytest.mark.separate("all guards=services/web/page/monitor,services/web/page/common")
 def test_accessibility():
     from browser import axe
 

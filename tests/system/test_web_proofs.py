@@ -2,6 +2,8 @@
 verify a block: the genesis, the changes of the members, and the certificate.
 """
 
+# test: ci needs=web
+
 import io
 import re
 import urllib.error

@@ -5,6 +5,8 @@
  * expected events. "#" starts a comment. With --update, the real events replace
  * the indented lines: read the difference before you commit it.
  */
+/* test: short sanitized sources=trace/describe.c,trace/bft.c */
+/* test: links=perch_net,Library::cmocka */
 #include "trace/trace.h"
 
 #include <stdlib.h>

@@ -2,7 +2,8 @@
  * failed CHECK.
  *
  * A whole test program looks like this. unit.c has its main(), which runs the
- * tests in the order of the file:
+ * tests in the order of the file. Only its line of markers is left out here
+ * (run/docs/internals/testing.md#markers):
  *
  *	#include "unit/unit.h"
  *
@@ -66,7 +67,8 @@
 
 /* Define a test that needs something that a machine may lack. It runs only if
  * the command line names it, and ctest runs it as unit_FILE_NAME. So the file's
- * other tests pass while this one calls unit_skip(). */
+ * other tests pass while this one calls unit_skip(). A comment on its line can
+ * give it a level of its own. */
 #define TEST_APART(name)                                                       \
 	static void test_##name(void **);                                      \
 	UNIT_EARLY static void unit_add_##name(void)                           \
@@ -93,6 +95,9 @@ void unit_add_apart(const char *name, CMUnitTestFunction function);
 
 /* End a test that cannot run here. run/test.sh repeats the reason. */
 void unit_skip(const char *reason);
+#define UNIT_NO_VECTORS                                                        \
+	"PERCH_VECTORS lacks its file; see "                                   \
+	"run/docs/internals/testing.md#published-test-vectors"
 
 /* Run all tests and return the exit code. A program with arguments defines its
  * own main(), which calls this. */

@@ -6,6 +6,7 @@
  * that it checks. No two random numbers are drawn in one statement: C leaves
  * their order open.
  */
+/* test: ci arm64 optimised seconds=15 links=perch_contract */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

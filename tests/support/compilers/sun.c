@@ -4,6 +4,7 @@
  * run/docs/reference/hours.md describes these cases, so other programs can
  * check themselves.
  */
+/* test: short sanitized arm64 optimised links=perch_contract */
 #include <inttypes.h>
 #include <stdio.h>
 

@@ -1,6 +1,7 @@
 /* tests/unit/base/arena.c -- the undo journal, compared with full copies of the
  * arena.
  */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

@@ -1,5 +1,6 @@
 /* tests/unit/base/base.c -- tests of the modules check, err, view, hex, base45
  * and random. */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include <string.h>

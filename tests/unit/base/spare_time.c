@@ -1,5 +1,6 @@
 /* tests/unit/base/spare_time.c -- throttled clients use a server's idle time.
  */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include "base/spare_time.h"

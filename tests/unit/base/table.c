@@ -1,5 +1,6 @@
 /* tests/unit/base/table.c -- compares the hash table, also after rollbacks,
  * with an array that has the expected content. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

@@ -1,5 +1,6 @@
 /* tests/unit/base/token_bucket.c -- a client gets its burst, and then its rate.
  */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include "base/token_bucket.h"

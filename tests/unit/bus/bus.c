@@ -1,6 +1,7 @@
 /* tests/unit/bus/bus.c -- real sockets on loopback: all pairs of socket kinds,
  * admission, the sender's key, full queues, and connections that are restored.
  */
+/* test: short sanitized threads */
 #include "unit/fixtures/bus_fixture.h"
 
 #include <dirent.h>

@@ -4,6 +4,7 @@
  * These peers are plain ZeroMQ sockets, because the bus cannot send such
  * messages.
  */
+/* test: short sanitized threads */
 #include "hostile.h"
 
 #include <netinet/in.h>

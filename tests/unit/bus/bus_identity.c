@@ -4,6 +4,7 @@
  * A client that speaks CURVE by hand (ZeroMQ RFC 26) claims another identity in
  * its metadata. The server still identifies it by its key.
  */
+/* test: short sanitized threads */
 #include "unit/fixtures/bus_fixture.h"
 
 #include <arpa/inet.h>

@@ -2,6 +2,7 @@
  * replaced getaddrinfo lets a name be slow, move, appear later, or have
  * addresses that do not work.
  */
+/* test: short sanitized */
 #include "unit/fixtures/bus_fixture.h"
 
 #include <arpa/inet.h>

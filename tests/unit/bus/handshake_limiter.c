@@ -1,5 +1,6 @@
 /* tests/unit/bus/handshake_limiter.c -- strangers who open many connections
  * keep nobody else out. */
+/* test: short */
 #include "unit/unit.h"
 
 #include "bus/handshake_failures.h"

@@ -1,4 +1,5 @@
 /* tests/unit/bus/throttle.c -- no client uses up a server's time. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <stdlib.h>

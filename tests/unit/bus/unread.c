@@ -1,6 +1,7 @@
 /* tests/unit/bus/unread.c -- the search for endless messages keeps a healthy
  * connection, whatever the kernel has counted.
  */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <sys/socket.h>

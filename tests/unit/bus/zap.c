@@ -1,6 +1,7 @@
 /* tests/unit/bus/zap.c -- which keys may connect, decided without a socket; the
  * table of known keys; and the settings of each kind of socket.
  */
+/* test: short sanitized threads */
 #include "unit/fixtures/bus_fixture.h"
 
 #include "base/random.h"

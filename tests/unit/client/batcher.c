@@ -2,6 +2,7 @@
  * and lets none wait for long. The client's clock moves only when a test moves
  * it.
  */
+/* test: short sanitized arm64 */
 #include "unit/fixtures/client_fixture.h"
 
 #include <sys/eventfd.h>

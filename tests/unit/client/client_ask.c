@@ -1,6 +1,7 @@
 /* tests/unit/client/client_ask.c -- queries that no program of Perch sends
  * through libperch, but other programs may: peers, a snapshot, and the
  * simulation of a transaction. */
+/* test: short sanitized arm64 */
 #include "unit/fixtures/client_fixture.h"
 
 #include "client/host.h"

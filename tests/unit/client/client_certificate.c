@@ -5,6 +5,7 @@
  * certificate must be of the client's chain; perch_certificate_check checks its
  * signatures.
  */
+/* test: short sanitized arm64 */
 #include "unit/fixtures/client_fixture.h"
 
 #include "unit/fixtures/certificate_builder.h"

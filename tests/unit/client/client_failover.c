@@ -1,4 +1,5 @@
 /* tests/unit/client/client_failover.c -- a client with two evaluators. */
+/* test: short sanitized arm64 */
 #include "unit/fixtures/client_fixture.h"
 
 #include "client/host.h"

@@ -1,5 +1,6 @@
 /* tests/unit/client/client_leader.c -- a client with several transactions sends
  * them to the leader, and everything else to the node that it prefers. */
+/* test: short sanitized arm64 */
 #include "unit/fixtures/client_fixture.h"
 
 enum {

@@ -1,6 +1,7 @@
 /* tests/unit/client/client_link.c -- the handshake with a node, and each way in
  * which it can fail. Each failure has its own error, and the client uses the
  * other nodes meanwhile. */
+/* test: short sanitized threads arm64 */
 #include "unit/fixtures/client_fixture.h"
 
 AROUND_EACH(net_setup, net_teardown);

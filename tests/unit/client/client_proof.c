@@ -1,6 +1,7 @@
 /* tests/unit/client/client_proof.c -- a port's timetable is accepted only if a
  * final block proves it. Every change of the proof or of the timetable is
  * detected. */
+/* test: short sanitized arm64 */
 #include "unit/fixtures/ledger_ops.h"
 
 #include "unit/fixtures/client_fixture.h"

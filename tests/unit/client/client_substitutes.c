@@ -3,6 +3,7 @@
  *
  * Node 0 lies, and the client must get the truth from another node.
  */
+/* test: short sanitized arm64 */
 #include "unit/fixtures/client_fixture.h"
 
 #include <poll.h>

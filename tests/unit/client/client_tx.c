@@ -1,5 +1,6 @@
 /* tests/unit/client/client_tx.c -- building transactions: an invalid field is
  * refused at once, and a valid operation is encoded as in the schema. */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include <math.h>

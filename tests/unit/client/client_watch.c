@@ -1,6 +1,7 @@
 /* tests/unit/client/client_watch.c -- a client whose transaction was ordered is
  * notified once if the block is reverted, and then of the new outcome.
  */
+/* test: short sanitized threads arm64 */
 #include "unit/fixtures/client_fixture.h"
 
 /* The transaction that the client watches. */

@@ -1,6 +1,7 @@
 /* tests/unit/client/details.c -- encrypted details of a reservation: only the
  * chosen readers can decrypt them, and a text that a reader has changed is
  * detected. */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include <string.h>

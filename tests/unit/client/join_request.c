@@ -1,4 +1,5 @@
 /* tests/unit/client/join_request.c -- a device's request to join a company. */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include <perch/device.h>

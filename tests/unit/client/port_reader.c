@@ -5,6 +5,7 @@
  * check of the proof. The replaced check compares the reservations with those
  * that the ledger had when the proof was sent.
  */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include <stdio.h>

@@ -1,5 +1,6 @@
 /* tests/unit/clock/clock.c -- the monotonic clock never goes back, and random
  * numbers vary. */
+/* test: short */
 #include "unit/unit.h"
 
 #include "clock/clock.h"

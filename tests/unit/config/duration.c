@@ -1,5 +1,6 @@
 /* tests/unit/config/duration.c -- durations such as `5s`, and points of time
  * such as `2026-01-31T08:30:00Z`. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

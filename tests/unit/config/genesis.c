@@ -1,5 +1,6 @@
 /* tests/unit/config/genesis.c -- reading the genesis file: its settings, the
  * error message for each mistake, and random damage. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

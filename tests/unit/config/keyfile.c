@@ -1,6 +1,7 @@
 /* tests/unit/config/keyfile.c -- keys in files: a stored key is read back
  * unchanged, a file that other users may access is refused, and no key is
  * overwritten. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <dirent.h>

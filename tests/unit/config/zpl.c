@@ -1,5 +1,6 @@
 /* tests/unit/config/zpl.c -- our reader of ZPL gives the same tree as czmq's,
  * with which others read a genesis. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <czmq.h>

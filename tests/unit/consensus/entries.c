@@ -1,5 +1,6 @@
 /* tests/unit/consensus/entries.c -- the table of an engine's log, which drops
  * old entries, compared with a plain array that keeps all. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

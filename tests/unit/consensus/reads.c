@@ -3,6 +3,7 @@
  * Five nodes vote, and the first one reads. The test answers for the other
  * four.
  */
+/* test: short */
 #include "unit/unit.h"
 
 #include <string.h>

@@ -1,4 +1,5 @@
 /* tests/unit/contract/cause.c -- the choice of a refusal's message. */
+/* test: short */
 #include "contract/cause.h"
 
 #include <stdio.h>

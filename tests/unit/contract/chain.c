@@ -1,5 +1,6 @@
 /* tests/unit/contract/chain.c -- blocks that one chain builds and another
  * connects. Both reach the same state, also after blocks were reverted. */
+/* test: short sanitized */
 #include "unit/fixtures/chain_fixture.h"
 
 #include "base/random.h"

@@ -8,6 +8,7 @@
  * is reverted, the state root is computed again from all records, or the state
  * is replaced by its snapshot. PERCH_OPS: number of operations.
  */
+/* test: short sanitized optimised */
 #include "naive_fixture.h"
 
 #include "base/random.h"

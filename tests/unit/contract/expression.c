@@ -1,6 +1,7 @@
 /* tests/unit/contract/expression.c -- the language of a port's rules: values,
  * faults and their places, and its description in schemas/.
  * tests/support/compilers has a million random cases. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <stdio.h>

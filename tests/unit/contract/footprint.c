@@ -5,6 +5,7 @@
  * pages were ever used, so a write anywhere is counted. The bounds are those in
  * run/docs/internals/contract.md.
  */
+/* test: short */
 #include "unit/fixtures/policy_ops.h"
 
 #include <sys/mman.h>

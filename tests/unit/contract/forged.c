@@ -3,6 +3,7 @@
  *
  * Each test changes one thing in a valid block.
  */
+/* test: short sanitized */
 #include "unit/fixtures/chain_fixture.h"
 
 struct forgery {

@@ -1,5 +1,6 @@
 /* tests/unit/contract/group.c -- compares the tree of a pad group, also after
  * rollbacks, with a sorted array. */
+/* test: short */
 #include "unit/fixtures/contract_fixture.h"
 
 #include "base/random.h"

@@ -1,5 +1,6 @@
 /* tests/unit/contract/opening_hours.c -- the meaning of opening hours, and the
  * texts that are refused. system_opening_hours compares with the reference. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <stdio.h>

@@ -11,6 +11,7 @@
  * how many pairs had each result: if all were granted, or all refused, it would
  * show nothing. PERCH_PAIRS sets the number of pairs.
  */
+/* test: ci */
 #include "naive_fixture.h"
 
 #include "base/random.h"

@@ -1,5 +1,6 @@
 /* tests/unit/contract/scripts.c -- runs the fuzz targets of the contract with
  * long random scripts. Those of fuzz_replay are too short to fill a state. */
+/* test: short sanitized sources=fuzz/script.c,fuzz/execute.c */
 #include "unit/fixtures/contract_fixture.h"
 
 #include "base/random.h"

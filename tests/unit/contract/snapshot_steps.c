@@ -1,6 +1,7 @@
 /* tests/unit/contract/snapshot_steps.c -- write a snapshot while a chain goes
  * on, and load it in pieces. The fuzz target snapshot_steps does that with all
  * kinds of operations. */
+/* test: short sanitized */
 #include "unit/fixtures/chain_fixture.h"
 
 #include "contract/snapshot.h"

@@ -3,6 +3,7 @@
  * The sources are Japan's observatory (NAOJ), the US Naval Observatory (USNO)
  * and PyEphem 4.1.4.
  */
+/* test: short */
 #include "unit/unit.h"
 
 #include <stdlib.h>

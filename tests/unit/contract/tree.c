@@ -1,5 +1,6 @@
 /* tests/unit/contract/tree.c -- compares a Merkle tree after updates with one
  * that is computed anew. */
+/* test: short */
 #include "unit/unit.h"
 
 #include <string.h>

@@ -1,6 +1,8 @@
 /* tests/unit/controller/autopilots.c -- the driver `mavlink` with simulated
  * autopilots, and with the recorded flights of real ones. pads.c has the tests
  * of all drivers. */
+/* test: short sanitized arm64 */
+/* test: sources=support/pads/bench.c,support/pads/rig_mavlink.c */
 #include "unit/unit.h"
 
 #include <perch/client.h>

@@ -1,6 +1,7 @@
 /* tests/unit/controller/claims.c -- which pads two MAVLink aircraft keep from
  * each other: side by side, switched off, in a failsafe, and across a restart.
  */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include <perch/client.h>

@@ -1,6 +1,7 @@
 /* tests/unit/controller/concern.c -- a controller reads its timetable again
  * after the flights of its own port, and not after those of the whole country.
  */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include "controller/core/concern.h"

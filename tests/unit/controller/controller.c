@@ -1,6 +1,7 @@
 /* tests/unit/controller/controller.c -- when a port's controller clears an
  * aircraft and when it does not: one test for each case, and then random
  * events. */
+/* test: short sanitized arm64 */
 #include "core_fixture.h"
 
 #include "base/random.h"

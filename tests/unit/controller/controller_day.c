@@ -1,6 +1,7 @@
 /* tests/unit/controller/controller_day.c -- a controller and an aircraft
  * between its legs: early returns, home docks, and the staff's report that a
  * pad is empty. */
+/* test: short sanitized arm64 */
 #include "core_fixture.h"
 
 #include "contract/state/pad.h"

@@ -1,6 +1,7 @@
 /* tests/unit/controller/controller_facts.c -- a controller reports the
  * movements on its pads to the ledger, and acts when a pad is no longer safe.
  */
+/* test: short sanitized arm64 */
 #include "core_fixture.h"
 
 TEST(a_whole_arrival)

@@ -1,6 +1,7 @@
 /* tests/unit/controller/controller_flight.c -- a controller and an aircraft
  * that may be in the air: unused clearances, late reports, round trips and
  * go-arounds. */
+/* test: short sanitized arm64 */
 #include "core_fixture.h"
 
 #include "contract/contract.h"

@@ -1,5 +1,6 @@
 /* tests/unit/controller/controller_late.c -- receipts, blocks and timetables
  * that reach a controller after newer ones. */
+/* test: short sanitized arm64 */
 #include "core_fixture.h"
 
 static const struct perch_outcome occupied = {

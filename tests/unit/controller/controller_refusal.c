@@ -1,5 +1,6 @@
 /* tests/unit/controller/controller_refusal.c -- a pad's device refuses, or must
  * confirm that it is ready. */
+/* test: short sanitized arm64 */
 #include "core_fixture.h"
 
 #include "contract/refusal.h"

@@ -1,5 +1,6 @@
 /* tests/unit/controller/controller_weather.c -- the controller reports the
  * weather for the port's rules, and waits when one of them refuses. */
+/* test: short sanitized arm64 */
 #include "core_fixture.h"
 
 #include <perch/policy.h>

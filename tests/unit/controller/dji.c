@@ -1,6 +1,7 @@
 /* tests/unit/controller/dji.c -- flights of DJI's docks with the pad driver
  * `mqtt`, and what a dock does when something goes wrong. unit_mqtt has the
  * faults of brokers. */
+/* test: short sanitized arm64 needs=mqtt  links=perch_memory_broker */
 #include "mqtt_fixture.h"
 
 #include "controller/drivers/mqtt/dji_dock.h"

@@ -1,5 +1,6 @@
 /* tests/unit/controller/dji_reports.c -- tests how the pad driver `mqtt` reads
  * the reports of DJI's docks and aircraft. */
+/* test: short sanitized arm64 needs=mqtt  links=perch_memory_broker */
 #include "mqtt_fixture.h"
 
 AROUND_EACH(nothing, finish);

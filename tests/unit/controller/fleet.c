@@ -1,5 +1,6 @@
 /* tests/unit/controller/fleet.c -- which aircraft is on which pad, when their
  * autopilots report what they really report. */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include "controller/drivers/mavlink/fleet.h"

@@ -2,6 +2,7 @@
  * whose true places the test knows. Positions are inexact, links and satellites
  * fail, and the controller restarts. No pad with an aircraft may be empty, and
  * no pad may stay unknown when all aircraft are seen elsewhere. */
+/* test: short arm64 */
 #include "unit/unit.h"
 
 #include <perch/client.h>

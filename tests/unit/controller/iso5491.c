@@ -1,5 +1,6 @@
 /* tests/unit/controller/iso5491.c -- the messages of an ISO 5491 port when they
  * are odd, false or out of order, and what proves a landing there. */
+/* test: short sanitized arm64 needs=mqtt  links=perch_memory_broker */
 #include "mqtt_fixture.h"
 
 #include "config/duration.h"

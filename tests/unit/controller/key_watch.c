@@ -1,5 +1,6 @@
 /* tests/unit/controller/key_watch.c -- only the ledger decides whether the
  * controller's key may clear, whatever the evaluator says. */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include "contract/refusal.h"

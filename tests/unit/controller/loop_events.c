@@ -3,6 +3,7 @@
  *
  * The linker replaces both, and each run of the loop has one round.
  */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include <string.h>

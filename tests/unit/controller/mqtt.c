@@ -1,6 +1,7 @@
 /* tests/unit/controller/mqtt.c -- the pad driver `mqtt` when ISO 5491 ports
  * refuse, and when brokers, clocks and controllers go wrong. unit_pads has the
  * rules of all drivers. */
+/* test: short sanitized arm64 needs=mqtt  links=perch_memory_broker */
 #include "mqtt_fixture.h"
 
 AROUND_EACH(nothing, finish);

@@ -2,6 +2,7 @@
  * land is on disk before the pad driver receives it. The order blocks all pads
  * with the same approach until the pad's device shows that the movement has
  * ended, or the order has expired. */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include <stdio.h>

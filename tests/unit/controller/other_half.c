@@ -1,5 +1,6 @@
 /* tests/unit/controller/other_half.c -- an evaluator cannot hide a flight's
  * other half from a controller that has a second evaluator. */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include <string.h>

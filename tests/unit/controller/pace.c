@@ -1,5 +1,6 @@
 /* tests/unit/controller/pace.c -- when proofs replace the blocks, and when a
  * controller is idle. */
+/* test: short sanitized arm64 */
 #include "core_fixture.h"
 
 #include "controller/core/pace.h"

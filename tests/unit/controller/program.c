@@ -4,6 +4,7 @@
  * unit_pads tests the driver with a program that works. The programs here are
  * shell scripts, and the driver's clock moves only when a test moves it.
  */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include <poll.h>

@@ -1,5 +1,6 @@
 /* tests/unit/controller/senders.c -- which messages count if several senders
  * use the system id of one aircraft, or repeat its signed messages. */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include "controller/drivers/mavlink/senders.h"

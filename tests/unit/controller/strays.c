@@ -1,5 +1,6 @@
 /* tests/unit/controller/strays.c -- which reports of another MAVLink aircraft
  * withdraw a clearance. The core gets its measurements from fleet.h. */
+/* test: short sanitized arm64 */
 #include "core_fixture.h"
 
 #include "controller/drivers/mavlink/fleet.h"

@@ -1,6 +1,7 @@
 /* tests/unit/controller/visitors.c -- the driver `mavlink` with aircraft of
  * several operators, all with the system id 1, and its answers to "may I arm?".
  */
+/* test: short arm64 */
 #include "unit/unit.h"
 
 #include <dirent.h>

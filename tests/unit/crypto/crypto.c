@@ -4,6 +4,7 @@
  * Wycheproof's vectors sign bare messages, so they are given to ed25519_verify,
  * and to libsodium: a build with lib25519 must have the same verdicts.
  */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include <sodium.h>
@@ -158,7 +159,7 @@ TEST_APART(wycheproof)
 	char name[16];
 
 	if (text == NULL)
-		unit_skip("no test vectors in " PERCH_VECTORS);
+		unit_skip(UNIT_NO_VECTORS);
 	const char *at = text;
 	while ((at = next_pair(at, name, value)) != NULL) {
 		if (strcmp(name, "pk") == 0) {

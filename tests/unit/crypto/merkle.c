@@ -1,5 +1,6 @@
 /* tests/unit/crypto/merkle.c -- Merkle roots and paths against a recursive
  * version that follows the text of RFC 6962 §2.1. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

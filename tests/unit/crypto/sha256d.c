@@ -1,5 +1,6 @@
 /* tests/unit/crypto/sha256d.c -- compares the double SHA-256 with published
  * digests and Bitcoin's headers, and the nonce search with a simple loop. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <stdio.h>
@@ -73,7 +74,7 @@ TEST_APART(bitcoin)
 	FILE *file = fopen(PERCH_VECTORS "/bitcoin_blocks_1-255.bz2", "r");
 
 	if (file == NULL)
-		unit_skip("no test vectors in " PERCH_VECTORS);
+		unit_skip(UNIT_NO_VECTORS);
 	fclose(file);
 	file = popen("python3 -c 'import bz2, sys; sys.stdout.buffer.write("
 		     "bz2.open(\"" PERCH_VECTORS

@@ -5,6 +5,7 @@
  * LevelDB has a thread that does not survive a fork. So only children open the
  * archive.
  */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <errno.h>

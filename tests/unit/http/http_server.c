@@ -1,6 +1,7 @@
 /* tests/unit/http/http_server.c -- the HTTP server on loopback sockets, with a
  * small service. One thread plays the server and its clients.
  */
+/* test: short sanitized needs=web,airway */
 #include "unit/unit.h"
 
 #include <errno.h>

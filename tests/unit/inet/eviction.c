@@ -1,4 +1,5 @@
 /* tests/unit/inet/eviction.c -- which connection is evicted. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include "inet/eviction.h"

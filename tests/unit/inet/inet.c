@@ -1,5 +1,6 @@
 /* tests/unit/inet/inet.c -- IP addresses, the networks that limits count, and
  * the syntax of endpoints. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <errno.h>

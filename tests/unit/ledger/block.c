@@ -1,4 +1,5 @@
 /* tests/unit/ledger/block.c -- opening and verifying a block's header. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

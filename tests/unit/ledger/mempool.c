@@ -1,5 +1,6 @@
 /* tests/unit/ledger/mempool.c -- the pool of waiting transactions, compared
  * with a plain list in order of arrival. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

@@ -1,5 +1,6 @@
 /* tests/unit/ledger/tx.c -- signed transactions: tx_open accepts those that
  * tx_sign makes, and refuses all others with the right error. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

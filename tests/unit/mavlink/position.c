@@ -1,4 +1,5 @@
 /* tests/unit/mavlink/position.c -- distances, and positions in settings. */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include "mavlink/position.h"

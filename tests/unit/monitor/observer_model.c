@@ -1,5 +1,6 @@
 /* tests/unit/monitor/observer_model.c -- the observer's model of the nodes, and
  * when it raises an alarm. */
+/* test: short */
 #include "unit/unit.h"
 
 #include <stdio.h>

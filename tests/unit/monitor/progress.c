@@ -1,5 +1,6 @@
 /* tests/unit/monitor/progress.c -- verdicts on four voters, of which one may
  * lie. */
+/* test: short */
 #include "unit/unit.h"
 
 #include <stdio.h>

@@ -2,6 +2,7 @@
  *
  * The linker takes the receiving thread away, and the tests play its part.
  */
+/* test: short sanitized needs=mqtt */
 #include "unit/unit.h"
 
 #include <mosquitto.h>

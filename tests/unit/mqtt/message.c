@@ -1,5 +1,6 @@
 /* tests/unit/mqtt/message.c -- a device's value is absent, understood or named.
  */
+/* test: short sanitized needs=mqtt */
 #include "unit/unit.h"
 
 #include <stdio.h>

@@ -1,4 +1,5 @@
 /* tests/unit/node/clock_guard.c -- when a node's clock needs a proof. */
+/* test: short */
 #include "unit/unit.h"
 
 #include "node/peers/clock_guard.h"

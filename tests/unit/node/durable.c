@@ -1,5 +1,6 @@
 /* tests/unit/node/durable.c -- data that the store or a node reports as written
  * to the real file system survives a power cut. */
+/* test: short */
 #include "io_fixture.h"
 
 #include <errno.h>

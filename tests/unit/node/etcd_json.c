@@ -1,5 +1,6 @@
 /* tests/unit/node/etcd_json.c -- the keys in etcd, and its answers, before and
  * after a change of the engine. */
+/* test: short sanitized needs=etcd */
 #include "node/etcd/json.h"
 
 #include <sodium.h>

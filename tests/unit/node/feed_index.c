@@ -1,5 +1,6 @@
 /* tests/unit/node/feed_index.c -- the index of the feeds leaves no block out,
  * also when its ring is full, or when it lacks a block's changes. */
+/* test: short */
 #include "unit/unit.h"
 
 #include <stdlib.h>

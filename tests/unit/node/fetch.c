@@ -3,6 +3,7 @@
  *
  * The clock of the download is simulated.
  */
+/* test: short sanitized */
 #include "unit/fixtures/bus_fixture.h"
 
 #include "unit/fixtures/certificate_builder.h"

@@ -1,5 +1,6 @@
 /* tests/unit/node/finder.c -- finding the addresses of members: the order of
  * the sources, bounded tables, and names that are resolved without blocking. */
+/* test: short sanitized threads */
 #include "unit/unit.h"
 
 #include <pthread.h>

@@ -4,6 +4,7 @@
  * The node under test is node 0 of three. The test plays node 1, the leader.
  * Each lie has a twin test without the lie, in which the node follows.
  */
+/* test: short sanitized */
 #include "io_fixture.h"
 
 #include "unit/fixtures/certificate_builder.h"

@@ -3,6 +3,7 @@
  *
  * Other members can report only a limited number of members and addresses.
  */
+/* test: short sanitized threads */
 #include "unit/fixtures/bus_fixture.h"
 
 #include <dirent.h>

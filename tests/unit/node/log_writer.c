@@ -1,5 +1,6 @@
 /* tests/unit/node/log_writer.c -- a block or record that the log writer reports
  * as written survives a power cut. */
+/* test: short */
 #include "unit/unit.h"
 
 #include <string.h>

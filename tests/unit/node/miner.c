@@ -2,6 +2,7 @@
  * answer, a new task starts at once, and a stop leaves no thread or memory
  * behind.
  */
+/* test: ci threads seconds=60 */
 #include "unit/unit.h"
 
 #include <string.h>

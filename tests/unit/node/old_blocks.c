@@ -1,6 +1,7 @@
 /* tests/unit/node/old_blocks.c -- a node accepts old blocks and headers from a
  * peer only if they lead to a block of its own. system/test_new_disks.py has
  * honest peers. */
+/* test: short */
 #include "io_fixture.h"
 
 enum { COUNT = ANCESTORS_SPAN + 3, ROOM = 600 };

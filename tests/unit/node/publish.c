@@ -1,4 +1,5 @@
 /* tests/unit/node/publish.c -- the queue of messages for subscribers. */
+/* test: short */
 #include "unit/fixtures/bus_fixture.h"
 
 #include <stdlib.h>

@@ -1,6 +1,7 @@
 /* tests/unit/node/search.c -- the threads that search for a nonce: their
  * results, and how soon they stop. The test needs no sockets, so the thread
  * sanitizer can check every access to shared memory. */
+/* test: short threads */
 #include "unit/unit.h"
 
 #include <pthread.h>

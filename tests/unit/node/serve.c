@@ -1,6 +1,7 @@
 /* tests/unit/node/serve.c -- old blocks can be proved, although most voters no
  * longer have them. The test replaces the server, and collects the answers.
  */
+/* test: short sanitized */
 #include "io_fixture.h"
 
 #include "node/node.h"

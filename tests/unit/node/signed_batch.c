@@ -1,6 +1,7 @@
 /* tests/unit/node/signed_batch.c -- batch-signed transactions: each is valid
  * alone, none can be changed or slipped in, and a node verifies and charges
  * their signature once. */
+/* test: short sanitized */
 #include "unit/fixtures/tx_builder.h"
 
 #include "contract/work.h"

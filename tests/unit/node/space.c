@@ -1,5 +1,6 @@
 /* tests/unit/node/space.c -- a node deletes old blocks, and refuses new
  * transactions when its disk is nearly full. */
+/* test: short */
 #include "io_fixture.h"
 
 #include <sys/statvfs.h>

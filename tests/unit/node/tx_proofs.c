@@ -1,6 +1,7 @@
 /* tests/unit/node/tx_proofs.c -- libperch accepts each proof that a node sends
  * with an answer, and none with a changed part. The test replaces the node's
  * chain and its server. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <stdlib.h>

@@ -1,6 +1,7 @@
 /* tests/unit/node/tx_queue.c -- senders take turns to have their signatures
  * verified, and one of them cannot fill the queue.
  */
+/* test: short */
 #include "unit/fixtures/tx_builder.h"
 
 #include "node/io/tx_queue.h"

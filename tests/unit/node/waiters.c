@@ -1,6 +1,7 @@
 /* tests/unit/node/waiters.c -- the number of submissions that wait for the disk
  * is bounded, because the thread that writes them takes WORKER_JOBS_MAX at
  * most. The test replaces the I/O loop, and collects the answers. */
+/* test: short */
 #include "unit/fixtures/tx_builder.h"
 
 #include "node/node.h"

@@ -1,4 +1,5 @@
 /* tests/unit/observer/observer_render.c -- the terminal view, line by line. */
+/* test: short */
 #include "unit/unit.h"
 
 #include <stdio.h>

@@ -1,6 +1,7 @@
 /* tests/unit/observer/observer_report.c -- the observer's requests for the
  * status of nodes, and for evidence of double signing. The test replaces
  * libperch, and decides in which order the answers come. */
+/* test: short */
 #include "unit/unit.h"
 
 #include <string.h>

@@ -1,4 +1,5 @@
 /* tests/unit/po/po.c -- translations are found without a Japanese locale. */
+/* test: short */
 #include "unit/unit.h"
 
 #include <inttypes.h>

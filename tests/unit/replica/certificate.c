@@ -1,6 +1,7 @@
 /* tests/unit/replica/certificate.c -- signatures of precommits are collected
  * into certificates, and a node that signs two precommits at one height is
  * detected. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

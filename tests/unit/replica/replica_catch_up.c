@@ -1,5 +1,6 @@
 /* tests/unit/replica/replica_catch_up.c -- a follower of `raft` executes many
  * blocks of which it has no certificate yet. */
+/* test: short sanitized */
 #include "replica_fixture.h"
 
 #include "consensus/raft/raft.h"

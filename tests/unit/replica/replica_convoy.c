@@ -1,5 +1,6 @@
 /* tests/unit/replica/replica_convoy.c -- a leader waits for the batch-signed
  * transactions of the wallets that it has just answered. */
+/* test: short */
 #include "replica_fixture.h"
 
 #include "ledger/signed_batch.h"

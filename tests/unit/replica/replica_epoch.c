@@ -1,5 +1,6 @@
 /* tests/unit/replica/replica_epoch.c -- a replica and a change of the engine.
  * Node 0 runs. The test plays the other nodes. */
+/* test: short */
 #include "replica_fixture.h"
 
 #include "consensus/etcd/state.h"

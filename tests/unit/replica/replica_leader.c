@@ -1,6 +1,7 @@
 /* tests/unit/replica/replica_leader.c -- a replica that follows a leader, and
  * one that leads. Node 0 runs. The test plays node 1, which leads, and node 2.
  */
+/* test: short */
 #include "contract/booking/reservation.h"
 #include "contract/state/party.h"
 #include "replica_fixture.h"

@@ -1,6 +1,7 @@
 /* tests/unit/replica/replica_mine.c -- which headers a replica gives to its
  * miners, and what it does with the nonces that they find. This test is the
  * only miner. */
+/* test: short */
 #include "replica_fixture.h"
 
 #include "consensus/pow/mined_header.h"

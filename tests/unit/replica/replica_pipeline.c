@@ -1,6 +1,7 @@
 /* tests/unit/replica/replica_pipeline.c -- a distant leader builds blocks
  * before the last ones are committed. Node 0 leads, and the test plays node 1.
  */
+/* test: short */
 #include "replica_fixture.h"
 
 #include "consensus/raft/raft.h"

@@ -1,5 +1,6 @@
 /* tests/unit/replica/replica_precommit.c -- a replica turns signatures of nodes
  * into certificates and final blocks, and into evidence of double signing. */
+/* test: short */
 #include "replica_fixture.h"
 
 AROUND_EACH(set_up, tear_down);

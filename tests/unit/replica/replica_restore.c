@@ -1,5 +1,6 @@
 /* tests/unit/replica/replica_restore.c -- the verdicts of a replica on its
  * disk. */
+/* test: short */
 #include "replica_fixture.h"
 
 AROUND_EACH(set_up, tear_down);

@@ -3,6 +3,7 @@
  *
  * Node 0 is the only voter.
  */
+/* test: short sanitized */
 #include "replica_fixture.h"
 
 #include "replica/replica_state.h"

@@ -1,6 +1,7 @@
 /* tests/unit/replica/replica_step.c -- when a write is done, a rolled back
  * disk, and the halt. The test plays the disk, the threads that verify
  * signatures, and node 1, which leads. */
+/* test: short sanitized */
 #include "replica_fixture.h"
 
 #include "consensus/raft/raft.h"

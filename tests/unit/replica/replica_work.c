@@ -1,5 +1,6 @@
 /* tests/unit/replica/replica_work.c -- a leader gives each wallet a share of
  * work. */
+/* test: short */
 #include "replica_fixture.h"
 
 AROUND_EACH(set_up, tear_down);

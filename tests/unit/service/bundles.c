@@ -1,5 +1,6 @@
 /* tests/unit/service/bundles.c -- a server answers each request of a bundle
  * once, and charges all of them. The test replaces the bus. */
+/* test: short sanitized */
 #include "unit/fixtures/contract_fixture.h"
 
 #include "service/server.h"

@@ -1,6 +1,7 @@
 /* tests/unit/service/hours.c -- common spellings of opening hours become
  * OpenStreetMap's notation, and nothing is guessed.
  */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

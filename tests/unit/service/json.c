@@ -1,5 +1,6 @@
 /* tests/unit/service/json.c -- every line is valid JSON, whatever text it
  * contains. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

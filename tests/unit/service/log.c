@@ -1,6 +1,7 @@
 /* tests/unit/service/log.c -- log lines on standard error, signals that arrive
  * through a file descriptor, the limits that a service sets for its process,
  * and the message to systemd that a service is ready. */
+/* test: short sanitized threads */
 #include "unit/unit.h"
 
 #include <poll.h>

@@ -1,5 +1,6 @@
 /* tests/unit/service/machine.c -- the memory that a process may use, and the
  * warning that a limit of the network is near. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <sys/stat.h>

@@ -1,6 +1,7 @@
 /* tests/unit/service/options.c -- a program's settings, read from the command
  * line and a file. Each run is a process of its own, because a wrong setting
  * ends the program. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <errno.h>

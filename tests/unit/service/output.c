@@ -1,5 +1,6 @@
 /* tests/unit/service/output.c -- a program whose reader is slow does other work
  * while it waits, and loses no output, or goes on without its reader. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <stdio.h>

@@ -1,5 +1,6 @@
 /* tests/unit/service/parties.c -- the bus gets each key of the ledger, only
  * once, and only for as long as the ledger has it. */
+/* test: short sanitized */
 #include "bus/internal.h"
 #include "contract/state/fill.h"
 #include "unit/fixtures/device_ops.h"

@@ -1,5 +1,6 @@
 /* tests/unit/service/verifier.c -- several threads verify signatures: jobs of
  * very different sizes come back in order, and a bad signature is found. */
+/* test: short sanitized */
 #include "unit/fixtures/tx_builder.h"
 
 #include "service/verifier.h"

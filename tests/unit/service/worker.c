@@ -1,5 +1,6 @@
 /* tests/unit/service/worker.c -- jobs go to a thread and come back done, in
  * order and in batches. None is lost when the thread stops. */
+/* test: short sanitized threads */
 #include "unit/unit.h"
 
 #include <pthread.h>

@@ -1,6 +1,7 @@
 /* tests/unit/sheet/sheet.c -- schedules and coordinates are read correctly, or
  * refused with their row and column.
  */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <stdio.h>

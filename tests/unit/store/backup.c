@@ -1,6 +1,7 @@
 /* tests/unit/store/backup.c -- a backup has the blocks and the state of the
  * original, also while other threads write the log and the index. Another one
  * adds to it. */
+/* test: ci */
 #include "unit/unit.h"
 
 #include <errno.h>

@@ -1,5 +1,6 @@
 /* tests/unit/store/draft.c -- a draft of a database agrees with a plain array,
  * after random changes, commits and restarts. */
+/* test: short sanitized threads */
 #include "unit/unit.h"
 
 #include "unit/fixtures/directory.h"

@@ -1,5 +1,6 @@
 /* tests/unit/store/index.c -- the index of blocks and transactions, compared
  * with a model in memory. The index is closed and opened again in between. */
+/* test: short sanitized threads */
 #include "unit/unit.h"
 
 #include <string.h>

@@ -1,5 +1,6 @@
 /* tests/unit/store/snapshot_file.c -- snapshots as files: a power failure, a
  * full disk or a changed byte never gives a wrong state. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <sys/stat.h>

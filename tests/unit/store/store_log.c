@@ -2,6 +2,7 @@
  * simulated disk that loses power or fails at any call, fills up, or writes
  * only a part of the data.
  */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

@@ -1,5 +1,6 @@
 /* tests/unit/store/store_real.c -- the log on real files: a single owner, kill
  * -9, and readers beside the writer. */
+/* test: short sanitized threads */
 #include "unit/unit.h"
 
 #include <pthread.h>

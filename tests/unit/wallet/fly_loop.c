@@ -3,6 +3,7 @@
  * The linker replaces the clock, the autopilot and the ledger. A test gives a
  * story, which is told once in each round, and then reads what the wallet sent.
  */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <stdlib.h>
@@ -253,41 +254,50 @@ WRAP(struct quotes, quotes_read, const struct wallet *self)
 
 /* ---- calls that play no part ---- */
 
-#define ANSWER(value, type, name, ...)                                         \
+#define WRAP_CONSTANT(type, name, value, ...)                                  \
 	WRAP(type, name, __VA_ARGS__)                                          \
 	{                                                                      \
 		return value;                                                  \
 	}
 
 /* clang-format off */
-ANSWER(, void, autopilot_clear, struct autopilot *self, unsigned generation,
+WRAP_CONSTANT(void, autopilot_clear, ,
+	struct autopilot *self, unsigned generation,
 	size_t leg, enum leg_end end, time_ms until)
-ANSWER(, void, autopilot_close, struct autopilot **self)
-ANSWER(NULL, struct autopilot *, autopilot_open, const struct options *options)
-ANSWER(, void, autopilot_set_pad_occupied, struct autopilot *self, bool is)
-ANSWER(false, bool, autopilot_take_note, struct autopilot *self, char *out)
-ANSWER(EXIT_GRANTED, int, flight_check_history, struct wallet *self)
-ANSWER(, void, flight_explain_wait, struct flight *flight, struct leg *leg)
-ANSWER(true, bool, flight_refresh_head, struct flight *flight)
-ANSWER(, void, log_start, enum log_level level, bool is_json)
-ANSWER(NULL, const struct genesis *, names_genesis, const struct wallet *self)
-ANSWER(, void, output_in_background, bool is_json)
-ANSWER(, void, perch_set_timeout, struct perch *client, int64_t timeout_ms)
-ANSWER(PERCH_ERR_FULL, enum perch_err, perch_timetable, struct perch *client,
+WRAP_CONSTANT(void, autopilot_close, , struct autopilot **self)
+WRAP_CONSTANT(struct autopilot *, autopilot_open, NULL,
+	const struct options *options)
+WRAP_CONSTANT(void, autopilot_set_pad_occupied, ,
+	struct autopilot *self, bool is)
+WRAP_CONSTANT(bool, autopilot_take_note, false,
+	struct autopilot *self, char *out)
+WRAP_CONSTANT(int, flight_check_history, EXIT_GRANTED, struct wallet *self)
+WRAP_CONSTANT(void, flight_explain_wait, ,
+	struct flight *flight, struct leg *leg)
+WRAP_CONSTANT(bool, flight_refresh_head, true, struct flight *flight)
+WRAP_CONSTANT(void, log_start, , enum log_level level, bool is_json)
+WRAP_CONSTANT(const struct genesis *, names_genesis, NULL,
+	const struct wallet *self)
+WRAP_CONSTANT(void, output_in_background, , bool is_json)
+WRAP_CONSTANT(void, perch_set_timeout, ,
+	struct perch *client, int64_t timeout_ms)
+WRAP_CONSTANT(enum perch_err, perch_timetable, PERCH_ERR_FULL,
+	struct perch *client,
 	const char *port, int64_t from, uint64_t *request)
-ANSWER(false, bool, stops_find, struct wallet *self, struct stops *out,
+WRAP_CONSTANT(bool, stops_find, false, struct wallet *self, struct stops *out,
 	const char *aircraft, int64_t from, int64_t until,
 	const struct perch_id *own)
-ANSWER(0, int, trip_save_own, const struct trip *trip)
-ANSWER(EXIT_GRANTED, int, turnaround_book, struct wallet *self,
+WRAP_CONSTANT(int, trip_save_own, 0, const struct trip *trip)
+WRAP_CONSTANT(int, turnaround_book, EXIT_GRANTED, struct wallet *self,
 	struct perch_tx *tx, struct planned_flight *flight)
-ANSWER(false, bool, turnaround_explain, struct wallet *self,
+WRAP_CONSTANT(bool, turnaround_explain, false, struct wallet *self,
 	struct result *result)
-ANSWER(false, bool, turnaround_is_version_1, struct wallet *self)
-ANSWER(, void, wallet_await_evaluator, struct wallet *self)
-ANSWER(true, bool, wallet_check_evaluator, struct wallet *self)
-ANSWER(, void, wallet_open, struct wallet *self, unsigned needs)
-ANSWER(code, int, wallet_print_error, const struct wallet *self, int code,
+WRAP_CONSTANT(bool, turnaround_is_version_1, false, struct wallet *self)
+WRAP_CONSTANT(void, wallet_await_evaluator, , struct wallet *self)
+WRAP_CONSTANT(bool, wallet_check_evaluator, true, struct wallet *self)
+WRAP_CONSTANT(void, wallet_open, , struct wallet *self, unsigned needs)
+WRAP_CONSTANT(int, wallet_print_error, code,
+	const struct wallet *self, int code,
 	const char *word, const char *text)
 /* clang-format on */
 

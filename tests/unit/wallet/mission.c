@@ -1,5 +1,6 @@
 /* tests/unit/wallet/mission.c -- the legs that the wallet finds in a mission.
  */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <math.h>

@@ -1,5 +1,6 @@
 /* tests/unit/wallet/qr.c -- the size of a clearance's QR code, for each size of
  * the clearance. */
+/* test: short sanitized needs=qr */
 #include "unit/unit.h"
 
 #include <stdio.h>

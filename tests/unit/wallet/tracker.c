@@ -4,6 +4,7 @@
  * Each test sets the aircraft's reports by hand. tracker_flights.c shows what
  * real autopilots do.
  */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

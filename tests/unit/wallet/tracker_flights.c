@@ -6,6 +6,7 @@
  * seconds. The tracker must send the commands that the autopilot obeyed in that
  * flight.
  */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <stdio.h>

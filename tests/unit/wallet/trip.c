@@ -1,5 +1,6 @@
 /* tests/unit/wallet/trip.c -- the decisions of `fly --mavlink`: pads, windows,
  * and what a landing needs. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

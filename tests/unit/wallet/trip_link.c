@@ -3,6 +3,7 @@
  *
  * The linker replaces the clock and the wallet's requests, so no test waits.
  */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include "wallet/trip/trip.h"

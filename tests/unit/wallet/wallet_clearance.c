@@ -1,5 +1,6 @@
 /* tests/unit/wallet/wallet_clearance.c -- `perch-wallet clearance`: saving and
  * showing a clearance that is old, too large or unknown to the nodes. */
+/* test: short sanitized */
 #include "unit/unit.h"
 #include "wallet_fixture.h"
 

@@ -1,5 +1,6 @@
 /* tests/unit/web/control.c -- commands that the page gives to a demo cluster.
  */
+/* test: short sanitized needs=web */
 #include "unit/unit.h"
 
 #include <poll.h>

@@ -1,5 +1,6 @@
 /* tests/unit/web/web_feed.c -- the messages for all readers of the event
  * stream. */
+/* test: short sanitized needs=web */
 #include "unit/unit.h"
 
 #include <string.h>

@@ -1,4 +1,5 @@
 /* tests/unit/web/web_ical.c -- the lines of an iCalendar file. */
+/* test: short sanitized needs=web */
 #include "unit/unit.h"
 
 #include <stdlib.h>

@@ -1,4 +1,5 @@
 /* tests/unit/web/web_port_search.c -- the search for ports by words. */
+/* test: short sanitized needs=web */
 #include "unit/unit.h"
 
 #include <string.h>

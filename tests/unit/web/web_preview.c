@@ -1,6 +1,7 @@
 /* tests/unit/web/web_preview.c -- runs the fuzz target of perch-web's previews
  * with long random scripts. Those of fuzz_replay are too short to fill a pad.
  */
+/* test: short sanitized needs=web sources=fuzz/script.c,fuzz/preview.c */
 #include "unit/fixtures/contract_fixture.h"
 
 #include "base/random.h"

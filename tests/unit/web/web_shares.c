@@ -1,5 +1,6 @@
 /* tests/unit/web/web_shares.c -- each client's share of perch-web, also behind
  * a proxy. */
+/* test: short sanitized version_1 needs=web */
 #include "unit/fixtures/ledger_fixture.h"
 
 #include <stdio.h>

@@ -1,4 +1,5 @@
 /* tests/unit/web/web_tokens.c -- the texts with which a client signs in. */
+/* test: short sanitized needs=web */
 #include "unit/unit.h"
 
 #include <stdio.h>

@@ -2,6 +2,7 @@
  * derives the same keys, hashes and signatures as the Python code that made the
  * vectors.
  */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include <string.h>

@@ -1,5 +1,6 @@
 /* tests/unit/wire/explain.c -- a refusal names the first wrong byte of a
  * message, and what is right there. The first byte is byte 0. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

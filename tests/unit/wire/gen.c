@@ -2,6 +2,7 @@
  * changed messages, the vectors of schemas/vectors.txt, and the encoders'
  * limits.
  */
+/* test: ci */
 #include "unit/unit.h"
 
 #include <string.h>

@@ -1,5 +1,6 @@
 /* tests/unit/wire/wire.c -- each error of the reader, the limits of the writer,
  * and the msgpack test suite: exactly one encoding of a value is accepted. */
+/* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include <stdio.h>
@@ -416,7 +417,7 @@ TEST_APART(suite)
 	char line[1024], hex[512];
 
 	if (file == NULL)
-		unit_skip("no test vectors in " PERCH_VECTORS);
+		unit_skip(UNIT_NO_VECTORS);
 	while (fgets(line, sizeof(line), file) != NULL) {
 		if (strncmp(line, "  {", 3) == 0) {
 			profile = false;

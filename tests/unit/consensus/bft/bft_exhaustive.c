@@ -24,6 +24,8 @@
  * the ledger refuses, a restart while other writes are slow, and whether every
  * run ends with a decision. The simulator has all of these (services/sim).
  */
+/* test: all optimised busy seconds=100 */
+/* test: guards=shared/consensus,tests/unit/consensus/bft */
 #include "bft_world.h"
 
 #include <time.h>
@@ -520,11 +522,9 @@ TEST(slow_disks)
 			.byzantine = 3, .rounds = 2, .slow_disks = true});
 }
 
-/* These scenarios take a minute. They run only if the program has an argument.
- */
-static void test_large(void **state)
+/* These scenarios take a minute. run/test.sh long runs them. */
+TEST_APART(large) /* test: manual */
 {
-	(void)state;
 	expect_clean("a restart, the Byzantine node proposes first",
 		(struct scenario){.byzantine = 2, .rounds = 2, .crashes = 1});
 	expect_clean("a restart, the Byzantine node proposes next",
@@ -551,7 +551,7 @@ static void expect_bug(
 	assert_non_null(try_all(name, tried));
 }
 
-TEST(planted_bugs_are_found)
+TEST_APART(planted) /* test: ci */
 {
 	expect_bug("an older quorum unlocks", OLD_QUORUM_UNLOCKS, 3, 0);
 	expect_bug("a new block unlocks", NEW_BLOCK_UNLOCKS, 2, 0);
@@ -563,12 +563,4 @@ TEST(planted_bugs_are_found)
 	expect_bug("votes before the write ends", VOTES_BEFORE_SAVED, 2, 1);
 	expect_bug("a restart unlocks", RESTART_UNLOCKS, 2, 1);
 	expect_bug("a restart votes again", RESTART_VOTES_AGAIN, 2, 1);
-}
-
-int main(int argc, char **argv)
-{
-	const struct CMUnitTest large[] = {cmocka_unit_test(test_large)};
-	(void)argv;
-	return argc > 1 ? cmocka_run_group_tests(large, NULL, NULL)
-			: unit_run_tests();
 }

@@ -4,6 +4,7 @@
  * The other three must not stop or disagree, although links are cut. Once the
  * Byzantine node is silent, they decide again.
  */
+/* test: short sanitized */
 #include "bft_fixture.h"
 
 #include "base/random.h"

@@ -1,5 +1,6 @@
 /* tests/unit/consensus/bft/bft_network.c -- four members decide several
  * heights. */
+/* test: short */
 #include "bft_fixture.h"
 
 AROUND_EACH(set_up, tear_down);

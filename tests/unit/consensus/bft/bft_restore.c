@@ -1,5 +1,6 @@
 /* tests/unit/consensus/bft/bft_restore.c -- the engine `bft` after all nodes
  * have restored a backup. */
+/* test: short */
 #include "bft_scene.h"
 
 #include "consensus/bft/members.h"

@@ -1,4 +1,5 @@
 /* tests/unit/consensus/bft/bft_rules.c -- single rules of the engine `bft`. */
+/* test: short */
 #include "bft_scene.h"
 
 #include "consensus/bft/behind.h"

@@ -1,5 +1,6 @@
 /* tests/unit/consensus/etcd/etcd_engine.c -- one node with the engine `etcd`.
  * The test answers for etcd and for the two other voters. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <stdlib.h>

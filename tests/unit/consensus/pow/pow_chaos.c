@@ -7,6 +7,7 @@
  * restarts. The fifth voter lies: it votes for every block. There must never be
  * final blocks on two branches.
  */
+/* test: ci */
 #include "pow_world.h"
 
 #include "base/random.h"

@@ -1,6 +1,7 @@
 /* tests/unit/consensus/pow/pow_checkpoint.c -- a node stays on the chain with
  * the final block, however much work another chain has. If it must leave a
  * chain that it cannot revert, it restarts. */
+/* test: short */
 #include "pow_world.h"
 
 AROUND_EACH(world_open, world_close);

@@ -1,5 +1,6 @@
 /* tests/unit/consensus/pow/pow_read.c -- voters confirm a read by naming the
  * highest block that they have signed. Without a majority the read fails. */
+/* test: short */
 #include "pow_world.h"
 
 static void open_final_3(void)

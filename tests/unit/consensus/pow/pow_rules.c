@@ -1,6 +1,7 @@
 /* tests/unit/consensus/pow/pow_rules.c -- targets, work and retargeting,
  * checked with Bitcoin's numbers: its published retarget cases, 255 real
  * headers and a real fork. */
+/* test: short sanitized */
 #include "unit/unit.h"
 
 #include <stdio.h>
@@ -240,7 +241,7 @@ TEST_APART(bitcoins_first_blocks)
 	struct number work = {{0}};
 
 	if (count == 0)
-		unit_skip("no test vectors in " PERCH_VECTORS);
+		unit_skip(UNIT_NO_VECTORS);
 	assert_int_equal(count, 255);
 	for (size_t i = 0; i < count; i++) {
 		struct number one = work_of_bits(get_32(headers[i] + 72));
@@ -280,7 +281,7 @@ TEST_APART(bitcoins_fork_in_a_tree)
 
 	if (count == 0) {
 		free(tree);
-		unit_skip("no test vectors in " PERCH_VECTORS);
+		unit_skip(UNIT_NO_VECTORS);
 	}
 	assert_int_equal(count, 5);
 	count = headers_of("bitcoin_fork_blk_3A.dat.bz2", headers, count);

@@ -1,6 +1,7 @@
 /* tests/unit/consensus/pow/pow_votes.c -- the two rounds of votes (prevote a
  * block, then sign it), and the three rules that each voter keeps
  * (consensus/pow/votes.c). */
+/* test: short */
 #include "pow_world.h"
 
 AROUND_EACH(world_open, world_close);

@@ -1,5 +1,6 @@
 /* tests/unit/consensus/raft/raft_append.c -- which blocks a follower accepts,
  * and its answers. */
+/* test: short */
 #include "raft_fixture.h"
 
 static void setup(void)

@@ -1,5 +1,6 @@
 /* tests/unit/consensus/raft/raft_distant.c -- a leader measures the distance to
  * its quorum, and distant followers count the quorum themselves. */
+/* test: short */
 #include "raft_fixture.h"
 
 enum { DISTANT_MS = 8 };

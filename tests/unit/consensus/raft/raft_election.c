@@ -1,5 +1,6 @@
 /* tests/unit/consensus/raft/raft_election.c -- which candidates get votes, and
  * which node leads. */
+/* test: short */
 #include "raft_fixture.h"
 
 static void setup(void)

@@ -14,6 +14,8 @@
  * election timeout may come at any moment, and no lease prevents it. (Leases
  * only avoid needless elections; safety must not depend on clocks.)
  */
+/* test: all optimised busy seconds=100 */
+/* test: guards=shared/consensus,tests/support/net */
 #include "unit/unit.h"
 
 #include <string.h>
@@ -631,11 +633,10 @@ TEST(distant_nodes)
 		false);
 }
 
-/* The largest scenarios take longer than all others together. They run only if
- * the program has an argument. */
-static void test_large(void **state)
+/* The largest scenarios take longer than all others together. run/test.sh long
+ * runs them. */
+TEST_APART(large) /* test: manual */
 {
-	(void)state;
 	expect_clean("a crash, slow disks, two entries",
 		(struct budget){.elections = 1,
 			.entries = 2,
@@ -669,7 +670,7 @@ static void expect_bug(const char *name, struct budget budget, bool old_terms,
 	assert_non_null(try_all(name, &budget, old_terms, fault).violation);
 }
 
-TEST(planted_faults_are_found)
+TEST_APART(planted) /* test: ci */
 {
 	struct budget two = {.elections = 2, .entries = 1};
 	struct budget crash = {
@@ -692,12 +693,4 @@ TEST(planted_faults_are_found)
 		.entries = 1, .slow_disks = true, .distant = true};
 	expect_bug("the leader's disk assumed", distant, false,
 		NET_LEADER_ASSUMED);
-}
-
-int main(int argc, char **argv)
-{
-	const struct CMUnitTest large[] = {cmocka_unit_test(test_large)};
-	(void)argv;
-	return argc > 1 ? cmocka_run_group_tests(large, NULL, NULL)
-			: unit_run_tests();
 }

@@ -5,6 +5,7 @@
  * break an invariant, revert a block that the node has made final, or cause
  * more effects than one step may have.
  */
+/* test: short sanitized */
 #include "raft_fixture.h"
 
 enum { MOVES = 4000, SEEDS = RUNS_OF(150) };

@@ -1,6 +1,7 @@
 /* tests/unit/consensus/raft/raft_last.c -- changes of the engine: `raft` makes
  * its last block final although no block follows, and takes over from another
  * engine. */
+/* test: short */
 #include "raft_fixture.h"
 
 static void setup(void)

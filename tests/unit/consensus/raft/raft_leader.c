@@ -1,5 +1,6 @@
 /* tests/unit/consensus/raft/raft_leader.c -- how a leader replicates blocks,
  * counts acknowledgements and hands over leadership. */
+/* test: short */
 #include "raft_fixture.h"
 
 static void setup(void)

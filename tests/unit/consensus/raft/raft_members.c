@@ -1,5 +1,6 @@
 /* tests/unit/consensus/raft/raft_members.c -- learners, changes of members, and
  * snapshots that replace old blocks. */
+/* test: short */
 #include "raft_fixture.h"
 
 static void setup(void)

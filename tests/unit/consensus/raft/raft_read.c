@@ -1,6 +1,7 @@
 /* tests/unit/consensus/raft/raft_read.c -- a read with the engine `raft`
  * returns a state that is at least as new as the request. reads.c tests what
  * the answers prove. */
+/* test: short */
 #include "raft_fixture.h"
 
 static void setup(void)

@@ -1,5 +1,6 @@
 /* tests/unit/consensus/raft/raft_reset.c -- most voters are lost, and the
  * authority lets a remaining one go on alone. */
+/* test: short */
 #include "raft_fixture.h"
 
 static void setup(void)

@@ -1,5 +1,6 @@
 /* tests/unit/consensus/raft/raft_trust.c -- one lying member, and what it
  * cannot do. */
+/* test: short */
 #include "raft_fixture.h"
 
 static void setup(void)

@@ -3,7 +3,9 @@
 # with pkg-config alone, and check that libperch exports only names that begin
 # with perch_.
 #
-#   check.sh BUILD CC CFLAGS
+#   perch.sh BUILD CC CFLAGS
+#
+# test: short
 set -eu
 build=$1 cc=$2 flags=$3
 source=$(cd "$(dirname "$0")/../.." && pwd)

@@ -1,0 +1,51 @@
+# Build the fuzz targets. fuzz_replay runs them on recorded inputs. With PERCH_FUZZ
+# and clang, libFuzzer runs them.
+file(GLOB sources CONFIGURE_DEPENDS ${TESTS}/fuzz/*.c)
+list(FILTER sources EXCLUDE REGEX "/(replay|libfuzzer)[.]c$")
+add_library(perch_fuzz STATIC EXCLUDE_FROM_ALL ${sources}
+	${CMAKE_SOURCE_DIR}/services/wallet/roster.c
+	${CMAKE_SOURCE_DIR}/services/wallet/roster_texts.c
+	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/download.c
+	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/hold.c
+	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/mission.c
+	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/outbox.c
+	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/parameters.c
+	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/reports.c
+	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/tracker.c
+	${CMAKE_SOURCE_DIR}/services/lab/link.c)
+optimise(perch_fuzz)
+# Some of these files belong to the product.
+target_compile_options(perch_fuzz PRIVATE "$<$<CONFIG:Asan>:-fsanitize=undefined>")
+target_link_libraries(perch_fuzz PUBLIC perch_support perch_controller
+	perch_memory_broker perch_node perch_airway perch_web
+	Library::msgpack-c)
+target_compile_definitions(perch_fuzz PUBLIC
+	PERCH_SOURCE="${CMAKE_SOURCE_DIR}")
+
+marked_program(fuzz_replay ${TESTS}/fuzz/replay.c)
+read_markers(markers ${TESTS}/fuzz/replay.c)
+marked_test(fuzz_replay MARKERS ${markers} COMMAND fuzz_replay)
+marked_test(fuzz_replay_more MARKERS ${markers} all guards=schemas,tests/fuzz
+	COMMAND fuzz_replay 300 2)
+
+if(PERCH_FUZZ)
+	# The rows of the table fuzz_targets, and the rules of the schemas.
+	set(row "^\t{\"([a-z0-9_]+)\", fuzz_.*")
+	file(STRINGS ${TESTS}/fuzz/targets.c fuzz_names REGEX "${row}")
+	list(TRANSFORM fuzz_names REPLACE "${row}" "\\1")
+	foreach(file ${CDDL})
+		file(STRINGS ${file} rules REGEX "^[a-z_0-9]+ = \\[")
+		string(REPLACE " = [" "" rules "${rules}")
+		list(APPEND fuzz_names ${rules})
+	endforeach()
+	add_custom_target(fuzz)
+	foreach(name ${fuzz_names})
+		add_executable(fuzz_${name} EXCLUDE_FROM_ALL
+			${TESTS}/fuzz/libfuzzer.c)
+		target_compile_definitions(fuzz_${name} PRIVATE
+			FUZZ_TARGET="${name}")
+		target_link_libraries(fuzz_${name} perch_fuzz
+			-fsanitize=fuzzer)
+		add_dependencies(fuzz fuzz_${name})
+	endforeach()
+endif()
