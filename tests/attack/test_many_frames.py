@@ -4,12 +4,14 @@ libzmq collects a message before the node gets its first frame. The node must
 disconnect the member before that fills its memory.
 """
 
-# test: ci sanitized
+# test: ci
 
 import concurrent.futures
 import contextlib
 import select
 import socket
+
+import pytest
 
 from cluster import SANITIZED, TIMEOUT_FACTOR, Cluster, memory_kb, until
 from member import Member
@@ -65,7 +67,8 @@ def send_message(member, victim):
             carrier.result()
 
 
-def test_many_frames():
+def attack():
+    """Return the growth of the victim's memory, in MB."""
     with Cluster(nodes=3) as cluster:
         byzantine, victim, _ = [node["name"] for node in cluster.json["nodes"]]
         cluster.script("stop", byzantine)
@@ -80,6 +83,14 @@ def test_many_frames():
         )
         row = cluster.wallet("alice", "reserve --port haneda")
         assert row["status"] == "final", row
-        grown = peak_mb(cluster, victim) - before
-        print(f"{grown} MB more")
-        assert SANITIZED or grown < GROWTH_MB, f"the node has taken {grown} MB more"
+        return peak_mb(cluster, victim) - before
+
+
+@pytest.mark.skipif(SANITIZED, reason="a sanitizer keeps freed memory")
+def test_the_node_stays_small():
+    assert attack() < GROWTH_MB
+
+
+@pytest.mark.separate("sanitized")
+def test_memory_safety():
+    attack()
