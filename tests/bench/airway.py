@@ -21,6 +21,7 @@ from pathlib import Path
 
 from airways import BASE, Service, element, token
 from cluster import DOUBLES, Cluster, run
+from machine import end_on_signals
 
 RATE, SECONDS = 50, 2
 COUNT = RATE * SECONDS
@@ -83,6 +84,7 @@ def service_turn(link, turn, bearer):
 
 
 def main(turns=5, nodes=3):
+    end_on_signals()
     with Cluster(nodes=nodes) as cluster:
         cluster.wallet(
             "authority",

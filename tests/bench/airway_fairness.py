@@ -24,6 +24,7 @@ import time
 import airway_floods as floods
 from airways import Caller, Service, element, token
 from cluster import Cluster
+from machine import end_on_signals
 
 ROUNDS, BOOKINGS, RATIO_MAX = 3, 50, 3
 PAUSE = float(os.environ.get("PERCH_PAUSE", 0.02))
@@ -91,6 +92,7 @@ def measure(service, flood):
 
 
 def main(nodes=3, *names):
+    end_on_signals()
     known = {flood.__name__: flood for flood in floods.FLOODS}
     if not set(names) <= known.keys():
         sys.exit("run/bench.sh: the floods are " + ", ".join(known))

@@ -23,6 +23,7 @@ import time
 import signer
 from busy_port import Changes
 from cluster import Cluster, until
+from machine import end_on_signals
 from pyclient import open_envelope, pack, unpack
 
 PADS = [
@@ -212,6 +213,7 @@ def contest(cluster, seconds):
 
 
 def main():
+    end_on_signals()
     samples = int(sys.argv[1]) if len(sys.argv) > 1 else 300
     seconds = float(sys.argv[2]) if len(sys.argv) > 2 else 20
 

@@ -15,6 +15,7 @@ import statistics
 import sys
 
 from browser import LAB, Page, browser
+from machine import end_on_signals
 
 PLAY_MS = 10000
 STEPS = 7
@@ -69,6 +70,7 @@ def measure(driver, engine, slowdown):
 
 
 def main():
+    end_on_signals()
     slowdown = float(sys.argv[1]) if sys.argv[1:] else 4
     with browser() as driver:
         engines = [text.split(":")[0] for text in load(driver, "").read("#engine option")]

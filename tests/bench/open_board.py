@@ -13,6 +13,7 @@ import time
 from board import MINUTE, Board
 from browser import browser
 from cluster import Cluster, until
+from machine import end_on_signals
 from signer import Signer
 from web_client import submit
 
@@ -61,6 +62,7 @@ def fill(cluster):
 
 
 def main():
+    end_on_signals()
     times = {"bob": [], "alice": []}
     with Cluster(nodes=1, web=True) as cluster, browser() as driver:
         fill(cluster)
