@@ -5,10 +5,12 @@ import zoneinfo
 
 from cluster import BIN, run
 
+NOW = datetime.datetime.now(datetime.timezone.utc)  # read once: a test may pass midnight
+
 
 def local(zone, hour, minute=0, weekday=None):
     """Return a moment of a day that is at least three days ahead."""
-    day = datetime.datetime.now(zoneinfo.ZoneInfo(zone)) + datetime.timedelta(3)
+    day = NOW.astimezone(zoneinfo.ZoneInfo(zone)) + datetime.timedelta(3)
     if weekday is not None:
         day += datetime.timedelta((weekday - day.weekday()) % 7)
     return day.replace(hour=hour, minute=minute, second=0, microsecond=0)

@@ -70,9 +70,11 @@ def month_of(made):
 
 
 def lines_of(cluster, made):
-    month = month_of(made)
+    """The line of a go-around may fall into the next month."""
+    months = {month_of(made), month_of({"start": made["start"] + 3_600_000})}
     return [
         (row["kind"], row["reason"], row["price"], row["signed"])
+        for month in sorted(months)
         for row in cluster.wallet_rows("alice", "statement --month", month)
         if row.get("reservation") == made["reservation"]
     ]

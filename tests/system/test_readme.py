@@ -100,7 +100,8 @@ def execute(command, shown, language):
                     COMMAND_S,
                     command,
                 )
-                assert matches(shown + "...\n", printed()), f"{command} prints\n{printed()}"
+                lines = "".join(re.findall(".*\n", printed()))  # without an unfinished one
+                assert matches(shown + "...\n", lines), f"{command} prints\n{printed()}"
             finally:
                 if child.poll() is None:
                     os.killpg(child.pid, signal.SIGINT)
