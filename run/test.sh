@@ -14,8 +14,8 @@
 #   run/test.sh all        before a release: also exhaustive searches, further
 #                          combinations and packaging
 #   run/test.sh due [COMMIT]
-#                          name the tests that only `all` runs, and whose code
-#                          differs from COMMIT (default: the upstream branch)
+#                          name the tests that only `all` runs in full, and whose
+#                          code differs from COMMIT (default: the upstream branch)
 #   run/test.sh only TEST...
 #                          these tests, like system_cut, without sanitizers
 #   run/test.sh asan       every test that runs Perch, with the address and
@@ -47,14 +47,14 @@ usage() {
 	exit "$1"
 }
 
-# Print the tests of the level `all` that guard a path which differs from a commit.
+# Print the tests beyond CI that guard a path which differs from a commit.
 due() {
 	upstream='@{upstream}'
 	base=$(git merge-base HEAD "${1:-$upstream}") || {
 		echo "run/test.sh: name the commit before your change: run/test.sh due COMMIT" >&2
 		return 2
 	}
-	run/build.sh release build.ninja || return
+	run/setup.sh >&2 && run/build.sh release build.ninja || return
 
 	# shellcheck disable=SC2086
 	names=$(while read -r test paths; do

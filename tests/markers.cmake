@@ -12,7 +12,7 @@ foreach(label ${LEVELS} ${GROUPS})
 	add_custom_target(for_${label})
 endforeach()
 
-# For run/test.sh: each line has a test of the level `all`, and what it guards.
+# For run/test.sh: each line has a test, and the paths that it guards.
 set(GUARDS ${CMAKE_BINARY_DIR}/guards.txt)
 file(WRITE ${GUARDS} "")
 
@@ -93,6 +93,17 @@ function(schedule name)
 		FIXTURES_REQUIRED "${after}")
 endfunction()
 
+# Add a test to GUARDS if CI does not run all of it: it has the level `all`, or
+# its file has a lower level and guards more than itself.
+function(list_guards name level)
+	marker_values(guards ${ARGN})
+	list(LENGTH guards count)
+	if(level STREQUAL "all" OR (count GREATER 1 AND NOT "all" IN_LIST ARGN))
+		string(JOIN " " line ${name} ${guards})
+		file(APPEND ${GUARDS} "${line}\n")
+	endif()
+endfunction()
+
 # marked_test(KIND_NAME MARKERS ... COMMAND ... [BUILDS ...] [ENVIRONMENT ...]):
 # add a test. The command may begin with a target. BUILDS names the other
 # targets that it runs. Its labels are KIND, its level and its groups.
@@ -133,11 +144,8 @@ function(marked_test name)
 	if(level STREQUAL "ci" AND "sanitized" IN_LIST labels AND
 		NOT "no_sanitizer" IN_LIST the_MARKERS)
 		list(APPEND labels once)
-	elseif(level STREQUAL "all")
-		marker_values(guards ${the_MARKERS})
-		string(JOIN " " line ${name} ${guards})
-		file(APPEND ${GUARDS} "${line}\n")
 	endif()
+	list_guards(${name} ${level} ${the_MARKERS})
 
 	string(REGEX MATCH "^[a-z]+" kind ${name})
 	set_tests_properties(${name} PROPERTIES LABELS "${kind};${labels}"

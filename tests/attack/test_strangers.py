@@ -6,7 +6,7 @@ all the same, and so must a node that restarts. test_low_limits.py counts the
 handshakes that an address gets admitted.
 """
 
-# test: all guards=shared/bus,shared/inet
+# test: all guards=shared/bus,shared/inet,tests/support/strangers.py
 
 from cluster import Cluster
 from slow_link import Relay, reserve

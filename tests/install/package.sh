@@ -5,7 +5,7 @@
 #   package.sh BUILD
 #
 # test: all no_sanitizer seconds=70 needs=web,mqtt,airway,qr,etcd,openssl
-# test: guards=run/package,run/package.sh,run/conf,CMakeLists.txt
+# test: guards=run/package,run/package.sh,run/conf,run/cmake,CMakeLists.txt
 set -eu
 command -v dh >/dev/null && command -v help2man >/dev/null || {
 	echo "skipped: there is no debhelper or help2man; run/setup.sh package"

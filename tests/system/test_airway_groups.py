@@ -4,7 +4,7 @@ ledger, whichever of two services gets them, and in whichever order.
 The services have separate data, and follow different nodes.
 """
 
-# test: ci busy seconds=120 needs=airway
+# test: ci busy seconds=120 needs=airway guards=services/airway
 
 import itertools
 import random

@@ -2,7 +2,7 @@
 dispatcher's view.
 """
 
-# test: ci busy needs=web
+# test: ci busy needs=web guards=services/web/page/desk,services/web/page/common
 
 import json
 import time

@@ -1,6 +1,6 @@
 """tests/system/test_desk_board.py -- a dispatcher plans, delays and mends whole days."""
 
-# test: ci busy seconds=120 needs=web
+# test: ci busy seconds=120 needs=web guards=services/web/page/desk,services/web/page/common
 
 import calendar
 import json

@@ -2,7 +2,7 @@
 what its previews show is what the ledger then does.
 """
 
-# test: ci busy seconds=170 needs=web
+# test: ci busy seconds=170 needs=web guards=services/web/page/desk,services/web/page/common
 
 import collections
 import csv
