@@ -24,6 +24,8 @@ from common import repo
 
 # Other versions have other findings.
 PROGRAM = "clang-tidy-14"
+# The tests compile some files of the programs again, with options of gcc.
+OPTIONS = "--quiet", "--extra-arg=-Wno-unknown-warning-option"
 BATCH = 16
 FINDING = re.compile(r"^(\S.*?):(\d+):\d+: (?:error|warning): (.*)", re.M)
 
@@ -54,7 +56,7 @@ def only_changed(root, files):
 def analyse(root, build, files):
     """Return the findings of one run of clang-tidy."""
     done = subprocess.run(
-        [PROGRAM, "--quiet", f"--config-file={root / '.clang-tidy'}", "-p", build, *files],
+        [PROGRAM, *OPTIONS, f"--config-file={root / '.clang-tidy'}", "-p", build, *files],
         capture_output=True,
         text=True,
         check=False,
