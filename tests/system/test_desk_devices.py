@@ -6,7 +6,7 @@ The pilot's phone is a browser of its own, and the other one a tab with its own 
 The test is the ports' controller.
 """
 
-# test: ci busy seconds=70 needs=web guards=services/web/page/desk,services/web/page/common
+# test: ci busy seconds=70 needs=web
 
 import contextlib
 import os

@@ -6,7 +6,7 @@ A script in the page plays the server that lies, and the clocks that are wrong. 
 between browser and server plays the mobile network.
 """
 
-# test: ci busy seconds=200 needs=web
+# test: ci busy seconds=200 needs=web guards=services/web/page/desk,services/web/page/common
 
 import calendar
 import contextlib

@@ -5,7 +5,7 @@ Skipped without Selenium.
 The test is the ports' controller. The ledger begins with protocol version 1.
 """
 
-# test: ci busy needs=web guards=services/web/page/desk,services/web/page/common
+# test: ci busy needs=web
 
 import contextlib
 import glob
