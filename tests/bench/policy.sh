@@ -16,7 +16,7 @@ count() {
 	echo $(($(sed -n 's/^totals: //p' "$out") / made))
 }
 
-# Print the cost of a policy, and fail beyond 5 %: POLICY LIVE
+# Print the cost of a policy, and set `missed` beyond 5 %: POLICY LIVE
 compare() {
 	with=$(count measured_block "$1" "$2")
 	awk -v policy="$1" -v live="$2" -v a="$without" -v b="$with" \
@@ -24,7 +24,7 @@ compare() {
 		printf "%d live: block %d, with %s %d (+%.1f %%);", live, a, policy,
 			b, 100 * (b - a) / a
 		printf " with the signature +%.2f %%\n", 100 * (b - a) / (a + s)
-		exit (a == 0 || 100 * (b - a) > 5 * (a + s)) }'
+		exit (a == 0 || 100 * (b - a) > 5 * (a + s)) }' || missed=1
 }
 
 command -v valgrind >/dev/null || {
@@ -32,6 +32,7 @@ command -v valgrind >/dev/null || {
 	exit 1
 }
 
+missed=0
 signature=$(count measured_signatures none 0)
 echo "signature: $signature instructions"
 for live in 500 2000 7500; do
@@ -41,3 +42,5 @@ for live in 500 2000 7500; do
 	done
 done
 "$program" memory
+[ $missed = 0 ] || echo "MISSED: a policy should add at most 5 % with the signature"
+exit $missed
