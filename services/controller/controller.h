@@ -4,7 +4,7 @@
 #ifndef PERCH_CONTROLLER_CONTROLLER_H
 #define PERCH_CONTROLLER_CONTROLLER_H
 
-#include "controller/core/orders.h"
+#include "controller/io/orders.h"
 
 enum { EXIT_REFUSED = 1, EXIT_SILENCE = 3, POLL_MS = 50 };
 

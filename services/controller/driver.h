@@ -114,7 +114,7 @@ struct driver_setup {
 	char pads[PERCH_PADS_MAX][DRIVER_NAME_SIZE];
 	const struct options *options; /* all settings of the program */
 	bool japanese;                 /* the language of refusals */
-	const struct directory *data;  /* for core/marks.h; may be NULL */
+	const struct directory *data;  /* for io/marks.h; may be NULL */
 };
 
 struct driver {

@@ -9,12 +9,12 @@
 #include "client/port_reader.h"
 #include "controller.h"
 #include "controller/core/core.h"
-#include "controller/core/former_key.h"
-#include "controller/core/key_watch.h"
-#include "controller/core/lag.h"
-#include "controller/core/other_half.h"
-#include "controller/core/pace.h"
-#include "controller/core/rule_reader.h"
+#include "controller/io/former_key.h"
+#include "controller/io/key_watch.h"
+#include "controller/view/lag.h"
+#include "controller/io/other_half.h"
+#include "controller/view/pace.h"
+#include "controller/io/rule_reader.h"
 
 /* The reports that one pad is empty. Staff sign with the controller's key, so
  * only the time tells their reports from its own. */

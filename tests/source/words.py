@@ -73,7 +73,7 @@ WORDS = re.compile(
 # Two functions of a pad driver let an aircraft move. Only one file may call
 # them.
 MOVE = re.compile(r"->\s*(clear_departure|clear_arrival)\b")
-MOVE_ALLOWED = ("services/controller/core/orders.c", "tests")
+MOVE_ALLOWED = ("services/controller/io/orders.c", "tests")
 BAD_PYTHON = re.compile(r"(\bos\.system\(|shell[=]True|\bpickle\b)")
 # "Of the last block" makes a reader search for the subject.
 BAD_OPENING = re.compile(

@@ -4,8 +4,8 @@
 /* test: short sanitized arm64 */
 #include "unit/unit.h"
 
-#include "controller/core/concern.h"
-#include "controller/core/lag.h"
+#include "controller/view/concern.h"
+#include "controller/view/lag.h"
 
 enum { OWN = 1, OTHER_HALF, FOREIGN };
 

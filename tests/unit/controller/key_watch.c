@@ -5,7 +5,7 @@
 
 #include "contract/refusal.h"
 #include "contract/state.h"
-#include "controller/core/key_watch.h"
+#include "controller/io/key_watch.h"
 
 enum { QUERY = 1, PROBE, OTHER, ROUND_MS = 5000, HOUR_MS = 3600000 };
 

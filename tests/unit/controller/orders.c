@@ -9,7 +9,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "controller/core/orders.h"
+#include "controller/io/orders.h"
 #include "crypto/crypto.h"
 #include "unit/fixtures/directory.h"
 

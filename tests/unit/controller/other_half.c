@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "controller/core/other_half.h"
+#include "controller/io/other_half.h"
 
 static unsigned queries, failovers;
 

@@ -3,7 +3,7 @@
 /* test: short sanitized arm64 */
 #include "core_fixture.h"
 
-#include "controller/core/pace.h"
+#include "controller/view/pace.h"
 
 TEST(only_a_controller_with_a_feed_becomes_idle)
 {

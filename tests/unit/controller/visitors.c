@@ -12,7 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "controller/core/marks.h"
+#include "controller/io/marks.h"
 #include "controller/drivers/mavlink/mavlink_send.h"
 #include "crypto/crypto.h"
 #include "store/directory.h"

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/hex.h"
-#include "controller/core/marks.h"
+#include "controller/io/marks.h"
 
 enum {
 	/* PX4 keeps an authorisation until it expires, and then asks again. So

@@ -7,7 +7,7 @@
 
 #include "fleet.h"
 
-#include "controller/core/marks.h"
+#include "controller/io/marks.h"
 
 enum { RETRY_MS = 10000 };
 

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "controller/core/marks.h"
+#include "controller/io/marks.h"
 #include "po/po.h"
 #include "service/log.h"
 

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "base/windows.h"
-#include "controller/core/marks.h"
+#include "controller/io/marks.h"
 #include "crypto/crypto.h"
 #include "service/log.h"
 

@@ -1,7 +1,7 @@
-/* controller/core/pace.c -- see pace.h. */
+/* controller/view/pace.c -- see pace.h. */
 #include "pace.h"
 
-#include "core.h"
+#include "controller/core/core.h"
 
 /* False also if the clock was set back to a time before `since`. */
 static bool is_within(int64_t since, int64_t ms, int64_t now)

@@ -1,4 +1,4 @@
-/* controller/core/lag.h -- how old the controller's timetable is.
+/* controller/view/lag.h -- how old the controller's timetable is.
  *
  * At a busy port, new blocks come while the timetable is read, and the
  * evaluator may always be a few blocks behind. So a timetable is as old as a

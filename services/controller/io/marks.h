@@ -1,4 +1,4 @@
-/* controller/core/marks.h -- small facts about pads that outlast a restart.
+/* controller/io/marks.h -- small facts about pads that outlast a restart.
  *
  * A mark is an empty file beside the open orders, so it cannot be damaged. Its
  * name has a kind, a hash for the pad, and an aircraft, which may be "". With a

@@ -1,4 +1,4 @@
-/* controller/core/key_watch.c -- see key_watch.h. */
+/* controller/io/key_watch.c -- see key_watch.h. */
 #include "key_watch.h"
 
 #include <string.h>

@@ -1,4 +1,4 @@
-/* controller/core/orders.c -- see orders.h.
+/* controller/io/orders.c -- see orders.h.
  *
  * The file holds the open orders and a hash over them. Each change is written
  * to a new file, which replaces the old one when it is durable. So a power cut

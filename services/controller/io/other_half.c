@@ -1,4 +1,4 @@
-/* controller/core/other_half.c -- see other_half.h.
+/* controller/io/other_half.c -- see other_half.h.
  */
 #include "other_half.h"
 

@@ -1,4 +1,4 @@
-/* controller/core/rule_reader.c -- see rule_reader.h.
+/* controller/io/rule_reader.c -- see rule_reader.h.
  */
 #include "rule_reader.h"
 

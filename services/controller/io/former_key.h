@@ -1,4 +1,4 @@
-/* controller/core/former_key.h -- lets a controller take over the clearances
+/* controller/io/former_key.h -- lets a controller take over the clearances
  * that it signed with another key before its restart.
  *
  * After a restart, the core sends its `clear` again, and takes the permit from

@@ -1,4 +1,4 @@
-/* controller/core/other_half.h -- finds the other half of a flight for a pad
+/* controller/io/other_half.h -- finds the other half of a flight for a pad
  * driver: where a cleared take-off will land, and where a pad's next landing
  * starts.
  *
@@ -11,7 +11,7 @@
 
 #include "client/port_reader.h"
 #include "controller/controller.h"
-#include "core.h"
+#include "controller/core/core.h"
 
 enum {
 	/* The take-off of a later landing is not searched yet. */

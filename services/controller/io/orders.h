@@ -1,4 +1,4 @@
-/* controller/core/orders.h -- keeps the open orders on disk, and passes them to
+/* controller/io/orders.h -- keeps the open orders on disk, and passes them to
  * the pad driver.
  *
  * Only orders.c calls a driver's clear_departure and clear_arrival. Before
@@ -7,7 +7,7 @@
 #ifndef PERCH_CONTROLLER_CORE_ORDERS_H
 #define PERCH_CONTROLLER_CORE_ORDERS_H
 
-#include "interlock.h"
+#include "controller/core/interlock.h"
 #include "store/directory.h"
 
 enum { ORDERS_WHY = 500 };

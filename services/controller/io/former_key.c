@@ -1,4 +1,4 @@
-/* controller/core/former_key.c -- see former_key.h.
+/* controller/io/former_key.c -- see former_key.h.
  *
  * The file is not synced, and errors are ignored: without it, a pilot must only
  * ask again when the clearance has ended.

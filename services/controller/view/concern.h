@@ -1,4 +1,4 @@
-/* controller/core/concern.h -- which operations of a block can change this
+/* controller/view/concern.h -- which operations of a block can change this
  * port's timetable.
  *
  * A controller may read every block of the country. If it asked the evaluator

@@ -1,4 +1,4 @@
-/* controller/core/key_watch.h -- finds out whether the controller's key may
+/* controller/io/key_watch.h -- finds out whether the controller's key may
  * clear aircraft at its port.
  *
  * A proof shows only the port's own key. For a device, the evaluator gives a

@@ -1,4 +1,4 @@
-/* controller/core/marks.c -- see marks.h. */
+/* controller/io/marks.c -- see marks.h. */
 #include "marks.h"
 
 #include <dirent.h>

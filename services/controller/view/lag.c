@@ -1,4 +1,4 @@
-/* controller/core/lag.c -- see lag.h. */
+/* controller/view/lag.c -- see lag.h. */
 #include "lag.h"
 
 void lag_on_timetable(struct lag *lag, uint64_t height)

@@ -1,4 +1,4 @@
-/* controller/core/concern.c -- see concern.h. */
+/* controller/view/concern.c -- see concern.h. */
 #include "concern.h"
 
 #include <string.h>

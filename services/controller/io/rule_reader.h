@@ -1,4 +1,4 @@
-/* controller/core/rule_reader.h -- finds out which weather the port's rules
+/* controller/io/rule_reader.h -- finds out which weather the port's rules
  * read, and whether a take-off elsewhere may depend on them.
  *
  * Without such a rule, the controller reports no weather.
@@ -9,7 +9,7 @@
 #define PERCH_CONTROLLER_CORE_RULE_READER_H
 
 #include "client/port_reader.h"
-#include "core.h"
+#include "controller/core/core.h"
 
 struct rule_reader {
 	uint64_t height;  /* an answer needs this height; 0: none is wanted */

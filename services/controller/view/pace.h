@@ -1,4 +1,4 @@
-/* controller/core/pace.h -- how much of the ledger a controller reads, and how
+/* controller/view/pace.h -- how much of the ledger a controller reads, and how
  * often.
  *
  * With the port's feed, a proof of the timetable replaces the blocks of other
