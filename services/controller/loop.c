@@ -151,6 +151,9 @@ static enum perch_err add_op(struct perch_tx *tx, const struct loop *loop,
 	case CORE_TX_USABLE:
 		return perch_tx_report_unusable(
 			tx, port, pad, core_tx->state.refusal);
+	case CORE_TX_PROBE:
+		return perch_tx_report_weather(tx,
+			&(struct perch_report_weather){port, .measured = 1});
 	case CORE_TX_NONE:
 		break;
 	}
@@ -175,23 +178,25 @@ static enum perch_err submit(struct loop *loop, const struct core_tx *core_tx)
 	return err;
 }
 
-static void let_move(struct loop *loop, const struct core_action *action)
+static void command(struct loop *loop, const struct core_action *action)
 {
 	char why[ORDERS_WHY];
 
-	(void)orders_submit(&loop->controller->orders, action->pad,
-		&action->movement, clock_wall(), why);
-	if (why[0] == '\0')
+	orders_carry_out(&loop->controller->orders, action, clock_wall(), why);
+	if (why[0] != '\0')
+		print_event(loop, "not_ordered", why);
+	else if (action->type == ACTION_MOVE)
 		print_order(loop,
 			action->movement.is_arrival ? "land" : "depart",
 			action);
-	else
-		print_event(loop, "not_ordered", why);
+	else if (action->type == ACTION_ABORT)
+		print_order(loop, "abort", action);
+	else if (action->type == ACTION_CLOSE)
+		print_order(loop, "close", action);
 }
 
 static void act(struct loop *loop, const struct core_action *action)
 {
-	struct controller *controller = loop->controller;
 	enum perch_err err = PERCH_OK;
 	uint64_t request;
 
@@ -214,35 +219,17 @@ static void act(struct loop *loop, const struct core_action *action)
 		err = perch_ask_certificate(
 			loop->client, action->height, &request);
 		break;
+	case ACTION_SAVE:
 	case ACTION_PREPARE:
-		/* Ignore errors: a silent device's pad becomes unknown. */
-		(void)driver_prepare(controller->driver, controller->device,
-			action->pad, &action->movement);
-		break;
 	case ACTION_MOVE:
-		let_move(loop, action);
-		break;
 	case ACTION_ABORT:
-		print_order(loop, "abort", action);
-		(void)orders_abort(
-			&controller->orders, action->pad, clock_wall());
-		break;
 	case ACTION_CLOSE:
-		print_order(loop, "close", action);
-		(void)controller->driver->close(
-			controller->device, action->pad);
-		break;
 	case ACTION_SHORTEN:
-		interlock_shorten(&controller->orders.interlock, action->pad,
-			action->movement.until);
-		orders_save(&controller->orders);
+		command(loop, action);
 		break;
 	case ACTION_DONE:
 		print_tx(loop, "final", action);
-		if (action->tx.kind == CORE_TX_DEPARTED ||
-			action->tx.kind == CORE_TX_LANDED ||
-			action->tx.kind == CORE_TX_VACATED)
-			orders_save(&controller->orders);
+		command(loop, action);
 		mark_outdated(loop);
 		break;
 	case ACTION_REFUSED:

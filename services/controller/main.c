@@ -310,6 +310,7 @@ static int run(struct controller *controller)
 {
 	static struct loop loop;
 	struct core_config config = {.interlock = &controller->orders.interlock,
+		.journal = &controller->orders.journal,
 		.japanese = controller->japanese,
 		.check_aircraft = controller->driver->check_aircraft,
 		.device = &controller->device};

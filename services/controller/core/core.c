@@ -337,6 +337,7 @@ static void apply_receipt(struct core *core, const struct core_tx *tx,
 			reservation->ledger.until = CLOSED_FOR_EVER;
 		return;
 	case CORE_TX_WEATHER:
+	case CORE_TX_PROBE:
 	case CORE_TX_NONE:
 		return;
 	}
@@ -410,6 +411,7 @@ static void on_granted(struct core *core, const struct core_tx *tx,
 	case CORE_TX_REVOKE:
 	case CORE_TX_PARKED:
 	case CORE_TX_WEATHER:
+	case CORE_TX_PROBE:
 	case CORE_TX_NONE:
 		return;
 	}
@@ -637,8 +639,9 @@ static void repeat(struct core *core, struct pending_submit *pending,
 	pending->retry_at = core->now + CORE_ASK_MS;
 }
 
-static void decide(struct core *core, struct core_actions *out)
+void core_decide(struct core *core, int64_t now, struct core_actions *out)
 {
+	core->now = now;
 	if (!core->has_ledger)
 		return;
 	for (size_t i = 0; i < core->port.pads_count; i++) {
@@ -657,14 +660,39 @@ static void decide(struct core *core, struct core_actions *out)
 	core_report_weather(core, out);
 }
 
-void core_step(struct core *core, const struct core_event *event,
+static void on_op(struct core *core, const struct core_event *event)
+{
+	struct core_event named = *event;
+
+	named.id = event->op->reservation;
+	named.nonce = event->op->nonce;
+	named.aircraft = event->op->aircraft;
+	if (event->op->kind == PERCH_OP_REQUEST_CLEARANCE) {
+		on_request(core, &named);
+	} else if (event->op->kind == PERCH_OP_REVOKE) {
+		withdraw(core, core_find(core, &named.id), event->height);
+	} else if (event->op->kind == PERCH_OP_ABORT_TAKE_OFF) {
+		named.id = event->outcome->reservation;
+		on_aborted(core, &named);
+	}
+}
+
+void core_update(struct core *core, const struct core_event *event,
 	struct core_actions *out)
 {
-	out->count = 0;
 	core->now = event->now;
 
 	switch (event->type) {
 	case CORE_TIME:
+	case CORE_COVERED:
+		break;
+	case CORE_RESTORED:
+		core->height = core->read_height = core->moved_height = 0;
+		core->synced_at = 0;
+		core->count = 0;
+		break;
+	case CORE_OP:
+		on_op(core, event);
 		break;
 	case CORE_PADS:
 		on_pads(core, event);
@@ -700,15 +728,21 @@ void core_step(struct core *core, const struct core_event *event,
 		core_rules_changed(core, event);
 		break;
 	}
+}
 
-	decide(core, out);
+void core_step(struct core *core, const struct core_event *event,
+	struct core_actions *out)
+{
+	out->count = 0;
+	core_update(core, event, out);
+	core_decide(core, event->now, out);
 }
 
 const char *core_tx_name(enum core_tx_kind kind)
 {
 	static const char *const names[] = {"none", "clear", "revoke",
 		"go_around", "departed", "stayed", "landed", "vacated",
-		"report_weather", "unusable", "usable", "parked"};
+		"report_weather", "unusable", "usable", "parked", "probe"};
 
 	return names[kind];
 }

@@ -18,8 +18,10 @@
 #ifndef PERCH_CONTROLLER_CORE_CORE_H
 #define PERCH_CONTROLLER_CORE_CORE_H
 
+#include <perch/block.h>
 #include <perch/client.h>
 
+#include "journal.h"
 #include "obstacle.h"
 #include "transaction.h"
 #include "weather.h"
@@ -60,6 +62,7 @@ enum core_action_type {
 	ACTION_RESEND,  /* send the same transaction again */
 	ACTION_ASK,     /* ask for the transaction's result */
 	ACTION_CERTIFY, /* get the certificate of the block at `height` */
+	ACTION_SAVE,    /* write the journal to disk */
 	ACTION_PREPARE, /* this and the next three: call the pad driver */
 	ACTION_MOVE,
 	ACTION_ABORT,
@@ -89,13 +92,20 @@ struct core_actions {
 };
 
 enum core_event_type {
-	CORE_TIME,      /* only time has passed */
-	CORE_PADS,      /* the pads were measured */
-	CORE_SYNC,      /* the core has all blocks that were final at `as_of` */
-	CORE_LEDGER,    /* the port and its reservations were read */
-	CORE_REQUEST,   /* a clearance was requested in a final block */
-	CORE_REVOKED,   /* a clearance was revoked in a final block */
-	CORE_ABORTED,   /* a take-off was aborted in a final block */
+	CORE_TIME,    /* only time has passed */
+	CORE_PADS,    /* the pads were measured */
+	CORE_SYNC,    /* the core has all blocks that were final at `as_of` */
+	CORE_LEDGER,  /* the port and its reservations were read */
+	CORE_REQUEST, /* a clearance was requested in a final block */
+	CORE_REVOKED, /* a clearance was revoked in a final block */
+	CORE_ABORTED, /* a take-off was aborted in a final block */
+	/* A granted operation of a certified block that concerns this port. It
+	 * can come twice, and after those of later blocks. */
+	CORE_OP,
+	/* No operation that concerns this port is missing up to `height`, or
+	 * the missing ones can no longer be read. */
+	CORE_COVERED,
+	CORE_RESTORED,  /* the nodes have lost blocks: all heights are void */
 	CORE_MOVED,     /* a final block may have changed a reservation's pad */
 	CORE_TX_STATUS, /* the result of a transaction */
 	CORE_CERTIFIED, /* a certificate proves that a block is final */
@@ -113,13 +123,16 @@ struct core_event {
 	int64_t since; /* TX_STATUS_UNKNOWN: as in struct perch_tx_status */
 	struct perch_hash block; /* hash of the block at `height` */
 	bool is_certified;       /* a certificate has proved `block` already */
-	int64_t as_of; /* CORE_SYNC: query time; CORE_REQUEST: block time */
+	/* CORE_SYNC: when the nodes were asked. CORE_OP and TX_STATUS_UNKNOWN:
+	 * the time of the block at `height`. */
+	int64_t as_of;
+	const struct perch_op *op;      /* CORE_OP */
 	const struct pad_state *states; /* CORE_PADS: the state of each pad */
 	const struct perch_port *port;  /* CORE_LEDGER: the port's record */
 	const struct perch_reservation *reservations;
 	size_t count;
 	bool expects_landing; /* CORE_LEDGER: one is booked for soon */
-	struct perch_id id; /* reservation id; CORE_TX_STATUS: transaction id */
+	struct perch_id id; /* CORE_OP, CORE_TX_STATUS: the transaction's id */
 	uint64_t nonce;     /* CORE_REQUEST: number of the request */
 	const char *aircraft; /* CORE_REQUEST: the aircraft to clear */
 	enum core_tx_status tx_status;
@@ -139,6 +152,7 @@ struct core_config {
 	int64_t weather_ms;   /* span of a weather report */
 	bool japanese;        /* the language of reported reasons */
 	const struct interlock *interlock; /* open orders */
+	struct journal *journal;           /* as it was saved, or all zero */
 	/* The driver's function, or NULL, and its argument once it is open. */
 	enum err (*check_aircraft)(const void *device, const char *aircraft);
 	void *const *device;
@@ -247,13 +261,21 @@ struct core {
 
 void core_start(struct core *core, const struct core_config *config);
 void core_end(struct core *core);
-/* Process an event. The actions replace the previous content of `out`. */
+/* Process an event, but decide nothing yet. Append reports to `out`. */
+void core_update(struct core *core, const struct core_event *event,
+	struct core_actions *out);
+/* Append the actions that are due now. Carry them out before the next call. */
+void core_decide(struct core *core, int64_t now, struct core_actions *out);
+/* Do both. The actions replace the previous content of `out`. */
 void core_step(struct core *core, const struct core_event *event,
 	struct core_actions *out);
 
 /* True if no reservation is near and all pads are in order. Then the passing of
  * time causes no action. */
 bool core_may_rest(const struct core *core);
+/* True if a controller has sent this `revoke`, `go_around`, `vacated` or
+ * `report_unusable`, and not the staff, who may sign with the same key. */
+bool core_tx_is_own(const struct perch_id *id);
 /* Return a name for JSON, such as "clear". */
 const char *core_tx_name(enum core_tx_kind kind);
 

@@ -29,6 +29,18 @@ void interlock_add_pad(
 	memcpy(pad->group, group, strlen(group) + 1);
 }
 
+void interlock_regroup(
+	struct interlock *interlock, size_t pad, const char *group)
+{
+	CHECK(pad < interlock->pad_count);
+	memcpy(interlock->pads[pad].group, group, strlen(group) + 1);
+}
+
+void interlock_prove_time(struct interlock *interlock, time_ms at_least)
+{
+	interlock->proved_time = at_least > 0 ? at_least : 1;
+}
+
 /* ---- end of a movement ---- */
 
 static bool stands_there(const struct pad_state *state, const char *aircraft)
@@ -59,15 +71,19 @@ static bool is_done(
  * movement is over or will never happen, unless the aircraft can leave by
  * itself. An order to land ends earlier if the device has accepted an abort
  * after a go-around. */
-static bool has_expired(
+static bool has_expired(const struct interlock *interlock,
 	const struct interlock_order *order, const struct pad_state *state)
 {
 	const struct movement *movement = &order->movement;
+	time_ms proved = interlock->proved_time;
+	time_ms time = proved != 0 && proved < state->measured
+			       ? proved
+			       : state->measured;
 
 	if (!movement->is_arrival && state->may_leave)
 		return false;
 	return state->is != PAD_UNKNOWN &&
-	       (state->measured >= movement->until + INTERLOCK_SETTLE_MS ||
+	       (time >= movement->until + INTERLOCK_SETTLE_MS ||
 		       (movement->is_arrival && order->is_called_off));
 }
 
@@ -108,7 +124,7 @@ enum interlock_end interlock_measured(
 		update_order(order, state);
 		if (is_done(order, state))
 			end = INTERLOCK_DONE;
-		else if (!has_expired(order, state))
+		else if (!has_expired(interlock, order, state))
 			continue;
 		else if (end == INTERLOCK_GOES_ON)
 			end = INTERLOCK_EXPIRED;

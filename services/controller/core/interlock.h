@@ -50,6 +50,7 @@ struct interlock_pad {
 
 struct interlock {
 	struct interlock_record record;
+	time_ms proved_time; /* see interlock_prove_time; 0: never called */
 	size_t pad_count;
 	struct interlock_pad pads[PERCH_PADS_MAX];
 };
@@ -60,6 +61,13 @@ void interlock_start(
 /* Add the next pad of the port. Pads of one group share one approach. */
 void interlock_add_pad(
 	struct interlock *interlock, const char *name, const char *group);
+/* Give a pad another group. Its open orders block that group from now on. */
+void interlock_regroup(
+	struct interlock *interlock, size_t pad, const char *group);
+/* State that the time is `at_least` or later, whatever the wall clock says: by
+ * a block's time plus what the monotonic clock has counted since. From the
+ * first call on, no order expires before this time says so. */
+void interlock_prove_time(struct interlock *interlock, time_ms at_least);
 
 enum interlock_end {
 	INTERLOCK_GOES_ON = 0, /* the measurement ends no movement */

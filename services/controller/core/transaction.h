@@ -21,6 +21,7 @@ enum core_tx_kind {
 	CORE_TX_UNUSABLE,
 	CORE_TX_USABLE,
 	CORE_TX_PARKED,
+	CORE_TX_PROBE, /* a report that is always refused, to cause a block */
 };
 
 /* A transaction about one event. Its id is a hash of its kind, its pad and

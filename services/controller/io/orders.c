@@ -89,7 +89,7 @@ static enum err load(struct orders *orders, char *why)
 	if (got < 0)
 		return ERR_IO;
 	if (got == (ssize_t)sizeof(struct image) && is_whole(&file.image)) {
-		interlock_start(&orders->interlock, &file.image.record);
+		orders->saved.record = file.image.record;
 		return ERR_OK;
 	}
 
@@ -142,7 +142,17 @@ enum err orders_open(
 	err = load(orders, why);
 	if (err != ERR_OK)
 		orders_close(orders);
+	else
+		orders_resume(orders, &orders->saved);
 	return err;
+}
+
+void orders_resume(struct orders *orders, const struct orders_saved *saved)
+{
+	interlock_start(&orders->interlock, &saved->record);
+	orders->journal = saved->journal;
+	if (saved != &orders->saved)
+		orders->saved = *saved;
 }
 
 void orders_close(struct orders *orders)
@@ -171,6 +181,7 @@ static bool save(struct orders *orders)
 	struct image image;
 	int directory = orders->directory.fd;
 
+	orders->saved.record = orders->interlock.record;
 	if (directory < 0)
 		return true;
 	memset(&image, 0, sizeof(image));
@@ -262,4 +273,34 @@ enum err orders_remove(struct orders *orders, const char *pad, char *why)
 	if (!interlock_remove_orders(&orders->interlock, pad))
 		return ERR_NOT_FOUND;
 	return save(orders) ? ERR_OK : disk_error(orders, why);
+}
+
+void orders_carry_out(struct orders *orders, const struct core_action *action,
+	time_ms now, char *why)
+{
+	enum core_action_type type = action->type;
+	enum core_tx_kind kind = action->tx.kind;
+
+	/* The driver's errors are ignored: a silent device's pad is unknown. */
+	why[0] = '\0';
+	if (type == ACTION_SAVE)
+		orders->saved.journal = orders->journal;
+	else if (type == ACTION_PREPARE)
+		(void)driver_prepare(orders->driver, orders->device,
+			action->pad, &action->movement);
+	else if (type == ACTION_MOVE)
+		(void)orders_submit(
+			orders, action->pad, &action->movement, now, why);
+	else if (type == ACTION_ABORT)
+		(void)orders_abort(orders, action->pad, now);
+	else if (type == ACTION_CLOSE)
+		(void)orders->driver->close(orders->device, action->pad);
+	else if (type == ACTION_SHORTEN) {
+		interlock_shorten(&orders->interlock, action->pad,
+			action->movement.until);
+		orders_save(orders);
+	} else if (type == ACTION_DONE &&
+		   (kind == CORE_TX_DEPARTED || kind == CORE_TX_LANDED ||
+			   kind == CORE_TX_VACATED))
+		orders_save(orders);
 }

@@ -7,13 +7,21 @@
 #ifndef PERCH_CONTROLLER_CORE_ORDERS_H
 #define PERCH_CONTROLLER_CORE_ORDERS_H
 
-#include "controller/core/interlock.h"
+#include "controller/core/core.h"
 #include "store/directory.h"
 
 enum { ORDERS_WHY = 500 };
 
+/* The content of the files, as last read or written. */
+struct orders_saved {
+	struct interlock_record record;
+	struct journal journal;
+};
+
 struct orders {
 	struct interlock interlock;
+	struct journal journal;
+	struct orders_saved saved;
 	const struct driver *driver; /* set before the first order */
 	void *device;
 	struct directory directory;
@@ -30,6 +38,14 @@ struct orders {
 MUST_CHECK enum err orders_open(
 	struct orders *orders, const char *folder, const char *port, char *why);
 void orders_close(struct orders *orders);
+/* Continue with what an earlier process has saved. orders_open does that with
+ * its folder; the simulator has none. */
+void orders_resume(struct orders *orders, const struct orders_saved *saved);
+
+/* Do the part of an action of the core that needs the driver or the disk. Call
+ * this with every action. `why`: the cause of a failure, or "". */
+void orders_carry_out(struct orders *orders, const struct core_action *action,
+	time_ms now, char *why);
 
 /* Process the measured state of a pad. Call this for each pad after each poll
  * of the driver. */

@@ -1,0 +1,48 @@
+/* controller/core/journal.h -- the part of the core's state that outlasts a
+ * restart, because neither a timetable nor a device can show it again.
+ *
+ * The core changes the journal, and asks for ACTION_SAVE before any action that
+ * depends on the change. io/orders.h keeps it on disk.
+ */
+#ifndef PERCH_CONTROLLER_CORE_JOURNAL_H
+#define PERCH_CONTROLLER_CORE_JOURNAL_H
+
+#include <perch/client.h>
+
+#include "controller/driver.h"
+
+enum {
+	/* Each pad has a share, so a flickering sensor fills only its own. */
+	JOURNAL_PAD_MOVEMENTS_MAX = 8,
+};
+
+/* A take-off or landing that was measured, and is not final on the ledger. */
+struct measured_movement {
+	char aircraft[DRIVER_NAME_SIZE]; /* "": the device has not named it */
+	bool is_arrival;
+	int64_t time; /* of the lift-off or touchdown, ms UTC */
+	/* The report, once it may have been sent. A restarted controller sends
+	 * the same bytes, which the ledger executes only once. */
+	int64_t valid_until; /* 0: there is no report yet */
+	struct perch_id tx;
+	bool has_reservation;
+	struct perch_id reservation;
+};
+
+struct journal_pad {
+	char name[DRIVER_NAME_SIZE];
+	/* The reason of the staff's stop; "": the pad is not stopped. */
+	char stop[DRIVER_REASON_SIZE];
+	uint64_t stop_height; /* the block of the last stop or release */
+	size_t count;
+	struct measured_movement movements[JOURNAL_PAD_MOVEMENTS_MAX];
+};
+
+struct journal {
+	/* The operations from this block on may still matter, so a restarted
+	 * controller reads them again. 0: the journal is new. */
+	uint64_t resume_height;
+	struct journal_pad pads[PERCH_PADS_MAX]; /* in the ledger's order */
+};
+
+#endif
