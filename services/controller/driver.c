@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "service/log.h"
 #include "wire/wire.h"
 
 const struct driver *driver_find(const char *name)
@@ -14,6 +15,13 @@ const struct driver *driver_find(const char *name)
 			return drivers[i];
 	}
 	return NULL;
+}
+
+void driver_add_pads(const struct driver *driver, void *device,
+	const struct driver_setup *setup, time_ms now)
+{
+	if (driver->add_pads != NULL)
+		driver->add_pads(device, setup, now);
 }
 
 enum err driver_prepare(const struct driver *driver, void *device, size_t pad,
@@ -98,6 +106,14 @@ void driver_refuse(const struct driver_setup *setup, const char *setting,
 
 	snprintf(text, sizeof(text), "\"%.100s\": %s", value, why);
 	options_refuse(setup->options, setting, text);
+}
+
+void driver_warn_of_pad(const char *setting, const char *pad)
+{
+	log_warn("driver",
+		"%s names pad %s, which the port does not have. Correct the "
+		"name, or let the authority add the pad",
+		setting, pad);
 }
 
 const char *pad_is_name(enum pad_is is)

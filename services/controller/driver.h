@@ -132,6 +132,12 @@ struct driver {
 	 * answer yet is no error. */
 	void (*open)(void *self, const struct driver_setup *setup, time_ms now);
 	void (*end)(void *self); /* NULL: there is nothing to release */
+	/* Take the pads that were appended to the setup. The others go on
+	 * undisturbed. Here and in `open`, a pad that the settings do not cover
+	 * is no error: it stays unknown, with the cure as its refusal. NULL:
+	 * the driver keeps no list of pads. */
+	void (*add_pads)(
+		void *self, const struct driver_setup *setup, time_ms now);
 	/* Read what the device has sent. Called at least ten times a second,
 	 * except while the port rests. */
 	void (*poll)(void *self, time_ms now);
@@ -196,6 +202,9 @@ extern const struct driver *const drivers[];
 
 /* Return the driver with this name, or NULL. */
 const struct driver *driver_find(const char *name);
+/* Tell an open driver that pads were appended to its setup. */
+void driver_add_pads(const struct driver *driver, void *device,
+	const struct driver_setup *setup, time_ms now);
 /* Call the driver's `prepare`, if it has one. */
 enum err driver_prepare(const struct driver *driver, void *device, size_t pad,
 	const struct movement *movement);
@@ -221,6 +230,8 @@ int driver_pad(const struct driver_setup *setup, const char *name);
  * and end the program with EXIT_USAGE. */
 _Noreturn void driver_refuse(const struct driver_setup *setup,
 	const char *setting, const char *value, const char *why);
+/* Warn that a setting names a pad that the port does not have yet. */
+void driver_warn_of_pad(const char *setting, const char *pad);
 /* Return "unknown", "empty" or "occupied". */
 const char *pad_is_name(enum pad_is is);
 

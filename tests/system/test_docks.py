@@ -516,7 +516,7 @@ def wrong_settings(cluster):
         ("naha", "mqtt-ca", cluster.conf("naha"), "needs TLS"),
         ("naha", "mqtt-password", cluster.conf("naha"), "mqtt-user"),
         ("naha", "mqtt-devices", "A:#", "like A:DOCK1"),
-        ("naha", "pads", "A,B", "this pad has no device"),
+        ("naha", "pads", "Z", "this pad has no device"),
         ("naha", "dji", cluster.conf("naha"), "correct line 1"),
         ("naha", "mqtt-cert", cluster.conf("naha"), "needs TLS"),
         ("kansai", "mqtt-telemetry", "a/b+", "expected one topic"),

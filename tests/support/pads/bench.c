@@ -143,14 +143,29 @@ void close_driver(void)
 	free(rig.device);
 }
 
+void restart_with_pads(size_t count)
+{
+	close_driver();
+	setup.pad_count = count;
+	rig.pad_count = count < RIG_PADS ? count : RIG_PADS;
+	open_driver();
+}
+
+void add_pad(void)
+{
+	setup.pad_count++;
+	driver_add_pads(driver(), rig.device, &setup, rig.now);
+}
+
 void begin(const struct rig_ops *ops)
 {
-	rig = (struct rig){.ops = ops, .now = clock_wall()};
+	rig = (struct rig){
+		.ops = ops, .now = clock_wall(), .pad_count = RIG_PADS};
 	for (size_t i = 0; ops->driver->settings[i].name != NULL; i++)
 		rig.settings[i] = ops->driver->settings[i];
 	setup = (struct driver_setup){.port = "haneda",
 		.pad_count = RIG_PADS,
-		.pads = {"A", "B"},
+		.pads = {"A", "B", "C"},
 		.options = &options};
 	slow = 0;
 	may_be_empty = true;

@@ -21,6 +21,9 @@ void finish(void);
 /* Start or end the driver alone, as a restart does. */
 void open_driver(void);
 void close_driver(void);
+/* The port's pads are A, B and C. The rig has no device for C. */
+void restart_with_pads(size_t count);
+void add_pad(void);
 
 const struct driver *driver(void);
 struct pad_state read_pad(size_t pad);

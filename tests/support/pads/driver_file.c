@@ -23,7 +23,7 @@ static FILE *open_pad(struct folder *folder, size_t pad, const char *mode)
 	return fopen(path, mode);
 }
 
-static void folder_open(
+static void folder_set_up(
 	void *self, const struct driver_setup *setup, time_ms now)
 {
 	(void)now;
@@ -91,7 +91,8 @@ static const struct setting settings[] = {
 const struct driver driver_file = {.name = "file",
 	.size = sizeof(struct folder),
 	.settings = settings,
-	.open = folder_open,
+	.open = folder_set_up,
+	.add_pads = folder_set_up,
 	.poll = folder_poll,
 	.pad_state = folder_state,
 	.clear_departure = order,

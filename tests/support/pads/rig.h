@@ -47,6 +47,7 @@ struct rig {
 	const struct rig_ops *ops;
 	char directory[64];
 	time_ms now;
+	size_t pad_count; /* the first pads, which the driver can measure */
 	bool is_silent;
 	void *device; /* state of the driver */
 	void *own;    /* state of the rig */

@@ -86,7 +86,7 @@ static bool spares_motors(struct rig *rig)
 
 static bool is_fresh(const struct rig *rig)
 {
-	for (size_t i = 0; i < RIG_PADS; i++) {
+	for (size_t i = 0; i < rig->pad_count; i++) {
 		struct pad_state state;
 
 		rig->ops->driver->pad_state(rig->device, i, &state);

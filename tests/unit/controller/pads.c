@@ -212,6 +212,65 @@ static void measured_anew_after_a_restart(void)
 	may_be_empty = true;
 }
 
+static void a_new_pad_needs_no_restart(void)
+{
+	restart_with_pads(1);
+	wait_for(0, PAD_EMPTY);
+	roll_in(A);
+	assert_int_equal(clear_departure(A, LONG_MS), ERR_OK);
+
+	add_pad();
+	assert_int_equal(read_pad(0).is, PAD_OCCUPIED);
+	departs(A);
+	(void)driver()->abort(rig.device, 0);
+
+	rig.pad_count++;
+	wait_for(1, PAD_EMPTY);
+	rig.ops->roll_in(&rig, 1, B);
+	wait_for(1, PAD_OCCUPIED);
+	assert_int_equal(read_pad(0).is, PAD_EMPTY);
+}
+
+static void a_new_pad_may_be_occupied(void)
+{
+	if (rig.ops == &rig_sim)
+		return; /* its world moves a drone away that nobody needs */
+	rig.ops->roll_in(&rig, 1, B);
+	restart_with_pads(1);
+	advance(SOON_MS);
+
+	add_pad();
+	for (time_ms i = 0; read_pad(1).is != PAD_OCCUPIED; i += STEP_MS) {
+		assert_int_equal(read_pad(1).is, PAD_UNKNOWN);
+		assert_true(i < SOON_MS);
+		rig.pad_count = 2;
+		step();
+	}
+}
+
+/* Only the driver `mqtt` needs a setting for each pad. */
+static void a_pad_without_a_device_stops_no_other(void)
+{
+	add_pad();
+	for (int i = 0; i < 2; i++) {
+		advance(SOON_MS);
+		assert_int_equal(read_pad(0).is, PAD_EMPTY);
+		if (driver() == rig_dji.driver) {
+			assert_int_equal(read_pad(2).is, PAD_UNKNOWN);
+			assert_non_null(
+				strstr(read_pad(2).refusal, "mqtt-devices"));
+			assert_int_equal(send_order(2, driver()->clear_arrival,
+						 B, true, LONG_MS),
+				ERR_UNREACHABLE);
+			assert_int_equal(driver()->close(rig.device, 2),
+				ERR_UNREACHABLE);
+		}
+		restart_with_pads(3);
+	}
+	wait_for(0, PAD_EMPTY);
+	lands_when_cleared();
+}
+
 static const struct {
 	const char *name;
 	void (*run)(void);
@@ -231,6 +290,9 @@ static const struct {
 	{"lost with an aircraft on it", lost_with_an_aircraft_on_it},
 	{"lost in the middle of a landing", lost_in_the_middle_of_a_landing},
 	{"measured anew after a restart", measured_anew_after_a_restart},
+	{"a new pad needs no restart", a_new_pad_needs_no_restart},
+	{"a new pad may be occupied", a_new_pad_may_be_occupied},
+	{"a pad without a device", a_pad_without_a_device_stops_no_other},
 };
 
 /* ---- no driver stops the motors of an aircraft that may be in the air ---- */

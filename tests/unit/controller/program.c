@@ -546,3 +546,68 @@ TEST(a_flicker_at_take_off)
 	assert_true(wait_pad(0, PAD_EMPTY, STEP_MS).by_air);
 	driver->end(device);
 }
+
+/* ---- a new pad that the program does not know ---- */
+
+static void add_unknown_pad(const char *reaction)
+{
+	struct driver_setup grown = setup;
+	char script[300];
+
+	snprintf(script, sizeof(script),
+		"echo start >>$1/commands\n"
+		"while read command pad rest; do case $command$pad in\n"
+		"measureC) %s;;\n"
+		"measure?) echo $pad empty;;\n"
+		"*) echo $command $pad >>$1/commands;;\n"
+		"esac; done\n",
+		reaction);
+	open_script(script);
+	wait_pad(1, PAD_EMPTY, 0);
+
+	grown.pads[grown.pad_count++][0] = 'C';
+	driver_add_pads(driver, device, &grown, now);
+}
+
+/* Let this time pass, and the program answer for pad B each second. */
+static void serve_for(time_ms how_long)
+{
+	for (time_ms end = now + how_long; now < end;) {
+		time_ms begin = clock_monotonic(), asked = now += SECOND;
+
+		while (poll_pad(1).measured < asked) {
+			assert_true(clock_monotonic() - begin < DEADLINE_MS);
+			poll(NULL, 0, 1);
+		}
+	}
+}
+
+TEST(a_program_may_ignore_a_new_pad)
+{
+	add_unknown_pad("true");
+	serve_for(60 * SECOND);
+
+	assert_int_equal(poll_pad(2).is, PAD_UNKNOWN);
+	assert_non_null(strstr(poll_pad(2).refusal, "pad program"));
+	assert_commands("start\n");
+}
+
+TEST(a_new_pad_crashes_a_program_twice_and_not_during_an_order)
+{
+	struct movement landing = {"JA01", true, now + 60 * SECOND};
+	time_ms begin = clock_monotonic();
+
+	add_unknown_pad("exit 1");
+	assert_int_equal(driver->clear_arrival(device, 0, &landing), ERR_OK);
+	serve_for(20 * SECOND);
+	assert_int_equal(driver->abort(device, 0), ERR_OK);
+
+	while (poll_pad(2).refusal[0] == '\0') {
+		assert_true(clock_monotonic() - begin < DEADLINE_MS);
+		poll(NULL, 0, STEP_MS);
+		now += STEP_MS;
+	}
+	now += SECOND;
+	serve_for(60 * SECOND);
+	assert_commands("start\nland A\nstop A\nstart\nstart\n");
+}

@@ -268,6 +268,18 @@ static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 	visitors_open(mav);
 }
 
+static void mav_add_pads(
+	void *self, const struct driver_setup *setup, time_ms now)
+{
+	struct mav *mav = self;
+
+	(void)now;
+	mav->setup = *setup;
+	fleet_add_pads(&mav->fleet, setup);
+	/* The file of the aircraft may have named a new pad too early. */
+	mav->file.is_handled = false;
+}
+
 static void mav_end(void *self)
 {
 	visitors_close(self);
@@ -281,6 +293,7 @@ const struct driver driver_mavlink = {
 	.landing_ms = 180000,
 	.open = mav_open,
 	.end = mav_end,
+	.add_pads = mav_add_pads,
 	.poll = mav_poll,
 	.pad_state = mav_pad_state,
 	.check_aircraft = check_reachable,

@@ -99,6 +99,8 @@ struct fleet {
 
 /* Read the pads and the claims. A wrong setting ends the program. */
 void fleet_read_settings(struct fleet *fleet, const struct driver_setup *setup);
+/* Take the pads that were appended to the setup. */
+void fleet_add_pads(struct fleet *fleet, const struct driver_setup *setup);
 
 /* List an aircraft, with the claims that it has from before. It keeps its index
  * while it is listed or claims a pad. NULL: there is no room. */

@@ -5,11 +5,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "fleet.h"
+#include "fleet_common.h"
 
 #include "service/log.h"
 
-/* Read the positions of the pads, such as "A@35.5494:139.7798". */
+/* Read the positions of the pads, such as "A@35.5494:139.7798". The port may
+ * get a pad later. */
 static void read_positions(
 	struct fleet *fleet, const struct driver_setup *setup)
 {
@@ -25,11 +26,16 @@ static void read_positions(
 			name.size < sizeof(pad))
 			memcpy(pad, name.data, name.size);
 
-		int index = driver_pad(setup, pad);
-		if (index < 0)
+		if (pad[0] == '\0')
 			driver_refuse(setup, "mavlink-pads", item,
 				"expected pad@latitude:longitude, like "
 				"A@35.5494:139.7798");
+
+		int index = driver_pad(setup, pad);
+		if (index < 0) {
+			driver_warn_of_pad("mavlink-pads", pad);
+			continue;
+		}
 		fleet->pads[index].position = position;
 		fleet->pads[index].has_position = true;
 	}
@@ -71,11 +77,28 @@ static double read_radius(const struct options *options)
 
 void fleet_read_settings(struct fleet *fleet, const struct driver_setup *setup)
 {
-	fleet->pad_count = setup->pad_count;
 	fleet->japanese = setup->japanese;
 	fleet->radius = read_radius(setup->options);
 	fleet_load(fleet, setup);
+	fleet_add_pads(fleet, setup);
+}
+
+void fleet_add_pads(struct fleet *fleet, const struct driver_setup *setup)
+{
+	size_t first = fleet->pad_count;
+
+	fleet->pad_count = setup->pad_count;
 	read_positions(fleet, setup);
-	for (size_t i = 0; i < fleet->pad_count; i++)
+	for (size_t i = first; i < fleet->pad_count; i++)
 		check_distance(fleet, setup, i);
+
+	/* An aircraft may be there already, and may be switched off. */
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		struct vehicle *vehicle = &fleet->vehicles[i];
+		unsigned close =
+			pads_within(fleet, vehicle->position, fleet->radius);
+
+		if (vehicle->position_at != 0)
+			vehicle->claims |= close >> first << first;
+	}
 }

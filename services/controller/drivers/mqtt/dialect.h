@@ -52,7 +52,10 @@ struct mqtt_pad {
 };
 
 struct mqtt {
+	/* `setup` has the pads of mqtt-devices, also those that the port lacks
+	 * so far. A dialect's pad is an index into it. */
 	struct driver_setup setup;
+	int served[PERCH_PADS_MAX]; /* that index by the port's pad; -1: none */
 	const struct dialect *dialect;
 	void *own; /* state of the dialect */
 	struct broker *broker;

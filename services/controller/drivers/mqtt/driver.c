@@ -26,6 +26,8 @@ enum {
 };
 
 static const char no_broker[] = N_("no link to the MQTT broker");
+static const char no_device[] =
+	N_("add this pad to mqtt-devices; restart the controller");
 static const char rival[] = N_("two controllers command this pad; stop one");
 static const char silent[] = N_("the pad's device is silent");
 static const char no_echo[] =
@@ -37,26 +39,51 @@ static const char behind[] = N_("the device's clock or link is %s behind");
 
 static void read_device(struct mqtt *m, const char *item)
 {
+	size_t pad = m->setup.pad_count;
 	char name[DRIVER_NAME_SIZE] = "";
-	int size = 0, pad;
+	int size = 0;
+
 	sscanf(item, "%32[^:]:%n", name, &size);
-	pad = driver_pad(&m->setup, name);
-	if (size == 0 || pad < 0 || !mqtt_is_id(item + size))
+	if (size == 0 || pad == PERCH_PADS_MAX || !mqtt_is_id(item + size))
 		driver_refuse(&m->setup, "mqtt-devices", item,
 			"expected a pad of this port and its device, like "
 			"A:DOCK1");
-	for (size_t i = 0; i < m->setup.pad_count; i++) {
+	for (size_t i = 0; i < pad; i++) {
 		if (strcmp(m->pads[i].device, item + size) == 0 ||
-			m->pads[pad].device[0] != '\0')
+			strcmp(m->setup.pads[i], name) == 0)
 			driver_refuse(&m->setup, "mqtt-devices", item,
 				"name each pad and each device once");
 	}
+
+	memcpy(m->setup.pads[pad], name, sizeof(name));
 	snprintf(m->pads[pad].device, DIALECT_ID_SIZE, "%s", item + size);
+	m->setup.pad_count++;
 }
 
-static void read_devices(struct mqtt *m)
+/* All devices are served from the start, so a new pad only needs its index. */
+static void mqtt_add_pads(
+	void *self, const struct driver_setup *setup, time_ms now)
 {
-	const char *at = options_text(m->setup.options, "mqtt-devices");
+	struct mqtt *m = self;
+
+	(void)now;
+	for (size_t i = 0; i < setup->pad_count; i++) {
+		m->served[i] = driver_pad(&m->setup, setup->pads[i]);
+		if (m->served[i] < 0)
+			log_warn("mqtt",
+				"pad %s has no device, so it is unknown. Add "
+				"it to mqtt-devices, like %s:DOCK2, and "
+				"restart the controller",
+				setup->pads[i], setup->pads[i]);
+	}
+}
+
+static void read_devices(struct mqtt *m, const struct driver_setup *setup)
+{
+	const char *at = options_text(setup->options, "mqtt-devices");
+	bool has_device = false;
+
+	m->setup.pad_count = 0;
 	while (at != NULL && *at != '\0') {
 		char item[BROKER_TOPIC_SIZE];
 		size_t size = strcspn(at, ",");
@@ -64,13 +91,17 @@ static void read_devices(struct mqtt *m)
 		read_device(m, item);
 		at += size + (at[size] == ',');
 	}
+
 	for (size_t i = 0; i < m->setup.pad_count; i++) {
-		if (m->pads[i].device[0] == '\0')
-			driver_refuse(&m->setup, "mqtt-devices",
-				m->setup.pads[i],
-				"this pad has no device; use the form "
-				"A:DOCK1,B:DOCK2");
+		if (driver_pad(setup, m->setup.pads[i]) >= 0)
+			has_device = true;
+		else
+			driver_warn_of_pad("mqtt-devices", m->setup.pads[i]);
 	}
+	if (!has_device)
+		driver_refuse(setup, "mqtt-devices", setup->pads[0],
+			"this pad has no device; use the form A:DOCK1,B:DOCK2");
+	mqtt_add_pads(m, setup, m->now);
 }
 
 static void mqtt_open(void *self, const struct driver_setup *setup, time_ms now)
@@ -86,7 +117,7 @@ static void mqtt_open(void *self, const struct driver_setup *setup, time_ms now)
 	else
 		options_refuse(
 			setup->options, "dialect", "expected iso5491 or dji");
-	read_devices(m);
+	read_devices(m, setup);
 	CHECK((m->own = calloc(1, m->dialect->size)) != NULL);
 	m->dialect->open(m);
 	claim_connect(m);
@@ -207,13 +238,29 @@ static void receive(struct mqtt *m, const struct broker_message *message)
 		topic);
 }
 
+static void withdraw(struct mqtt_pad *p)
+{
+	if (p->is_permitted)
+		p->claim_at = 0;
+	p->is_permitted = false;
+}
+
+/* Return the state of a pad of the port, or NULL if it has no device. */
+static struct mqtt_pad *find_pad(struct mqtt *m, size_t pad)
+{
+	return m->served[pad] < 0 ? NULL : &m->pads[m->served[pad]];
+}
+
 static enum err mqtt_abort(void *self, size_t pad)
 {
 	struct mqtt *m = self;
-	if (m->pads[pad].is_permitted)
-		m->pads[pad].claim_at = 0;
-	m->pads[pad].is_permitted = false;
-	return claim_holds(m, pad) && m->pads[pad].state.is != PAD_UNKNOWN
+	struct mqtt_pad *p = find_pad(m, pad);
+
+	if (p == NULL)
+		return ERR_UNREACHABLE;
+	withdraw(p);
+	return claim_holds(m, (size_t)m->served[pad]) &&
+			       p->state.is != PAD_UNKNOWN
 		       ? ERR_OK
 		       : ERR_UNREACHABLE;
 }
@@ -241,7 +288,7 @@ static void mqtt_poll(void *self, time_ms now)
 				m->setup.pads[i], order->aircraft,
 				order->is_arrival ? "land" : "take off");
 		if (is_over || is_set_back || claim_has_rival(m, i))
-			(void)mqtt_abort(m, i);
+			withdraw(&m->pads[i]);
 
 		measure(m, i);
 		m->dialect->step(m, i);
@@ -277,7 +324,7 @@ static void mqtt_end(void *self)
 {
 	struct mqtt *m = self;
 	for (size_t i = 0; i < m->setup.pad_count; i++) {
-		(void)mqtt_abort(m, i);
+		withdraw(&m->pads[i]);
 		m->dialect->step(m, i);
 	}
 	broker_close(&m->broker);
@@ -291,7 +338,14 @@ static void mqtt_end(void *self)
 
 static void mqtt_pad_state(const void *self, size_t pad, struct pad_state *out)
 {
-	*out = ((const struct mqtt *)self)->pads[pad].state;
+	const struct mqtt *m = self;
+
+	if (m->served[pad] >= 0) {
+		*out = m->pads[m->served[pad]].state;
+		return;
+	}
+	*out = (struct pad_state){.is = PAD_UNKNOWN};
+	set_reason(m, out, no_device);
 }
 
 static void mqtt_timetable(
@@ -309,7 +363,10 @@ static void mqtt_timetable(
 static void mqtt_destination(
 	void *self, size_t pad, const struct perch_reservation *landing)
 {
-	struct mqtt_pad *p = &((struct mqtt *)self)->pads[pad];
+	struct mqtt_pad *p = find_pad(self, pad);
+
+	if (p == NULL)
+		return;
 	p->has_destination = landing != NULL;
 	if (landing != NULL)
 		p->destination = *landing;
@@ -318,14 +375,17 @@ static void mqtt_destination(
 static void mqtt_origin(
 	void *self, size_t pad, const struct perch_reservation *departure)
 {
-	((struct mqtt *)self)->pads[pad].origin = *departure;
+	struct mqtt_pad *p = find_pad(self, pad);
+
+	if (p != NULL)
+		p->origin = *departure;
 }
 
 static enum err mqtt_prepare(
 	void *self, size_t pad, const struct movement *movement)
 {
-	struct mqtt_pad *p = &((struct mqtt *)self)->pads[pad];
-	if (p->state.is == PAD_UNKNOWN)
+	struct mqtt_pad *p = find_pad(self, pad);
+	if (p == NULL || p->state.is == PAD_UNKNOWN)
 		return ERR_UNREACHABLE;
 	if (!p->is_permitted)
 		p->next = *movement;
@@ -335,9 +395,9 @@ static enum err mqtt_prepare(
 static enum err mqtt_clear(
 	void *self, size_t pad, const struct movement *movement)
 {
-	struct mqtt_pad *p = &((struct mqtt *)self)->pads[pad];
+	struct mqtt_pad *p = find_pad(self, pad);
 
-	if (p->state.is == PAD_UNKNOWN)
+	if (p == NULL || p->state.is == PAD_UNKNOWN)
 		return ERR_UNREACHABLE;
 	if ((p->is_permitted || p->is_spent) &&
 		driver_same_movement(&p->order, movement))
@@ -357,8 +417,12 @@ static enum err mqtt_clear(
 static void mqtt_resume(void *self, size_t pad, const struct movement *movement)
 {
 	struct mqtt *m = self;
-	m->pads[pad].order = *movement;
-	m->dialect->resume(m, pad);
+	struct mqtt_pad *p = find_pad(m, pad);
+
+	if (p == NULL)
+		return;
+	p->order = *movement;
+	m->dialect->resume(m, (size_t)m->served[pad]);
 }
 
 const struct driver driver_mqtt = {
@@ -367,6 +431,7 @@ const struct driver driver_mqtt = {
 	.settings = settings,
 	.open = mqtt_open,
 	.end = mqtt_end,
+	.add_pads = mqtt_add_pads,
 	.poll = mqtt_poll,
 	.rest = mqtt_rest,
 	.pad_state = mqtt_pad_state,

@@ -6,6 +6,10 @@
  * both. A state counts for FRESH_MS, and the driver asks for the next one in
  * time. So if the program hangs, ends or prints nonsense, its pads are unknown,
  * never empty.
+ *
+ * The port may get a pad that the program does not know. A question for it can
+ * crash the program, so it waits until no order is open, and is not repeated
+ * after CRASHES_MAX crashes.
  */
 #include "controller/driver.h"
 
@@ -31,6 +35,7 @@ enum {
 	CRASH_MS = 10000,  /* the delay if it has run for less than this */
 	SETTLE_MS = 2000,
 	END_MS = 2000, /* time for the program to end by itself */
+	CRASHES_MAX = 2,
 	LINE_BYTES = 256,
 	OUTPUT_MAX = 1 << 16, /* maximum number of bytes read per poll */
 };
@@ -39,6 +44,9 @@ struct program_pad {
 	struct pad_state state;   /* the last known state; perhaps too old */
 	time_ms ask_at;           /* when to ask for the next state */
 	bool is_asked;            /* the last question is unanswered */
+	bool has_answered;        /* the program has ever reported the pad */
+	bool is_ignored;          /* a question for it had to be repeated */
+	unsigned crashes;         /* how often a question has ended it before */
 	struct movement prepared; /* the last movement that was prepared */
 	struct movement order;    /* the last permission to move */
 	enum { ORDER_NONE, ORDER_NEW, ORDER_SENT } step;
@@ -71,6 +79,9 @@ static const struct setting settings[] = {
 		"./pads.py or \"node pads.js /dev/ttyUSB0\""},
 	{0},
 };
+
+static const char not_served[] =
+	N_("add this pad to the pad program; restart the controller");
 
 static const char *command_of(const struct program *p)
 {
@@ -120,14 +131,31 @@ static void restart(struct program *p)
 		command_of(p), strerror(error));
 }
 
+/* Return true if the program may have ended because it does not know a pad. */
+static bool blame_pad(struct program *p)
+{
+	for (size_t i = 1; i < p->setup.pad_count; i++) {
+		struct program_pad *pad = &p->pads[i];
+
+		if (p->pads[0].has_answered && pad->is_asked &&
+			!pad->has_answered) {
+			pad->crashes++;
+			return true;
+		}
+	}
+	return false;
+}
+
 static void check_end(struct program *p)
 {
-	bool is_crash = p->now - p->started_at < CRASH_MS;
-	time_ms delay = is_crash ? CRASH_MS : RESTART_MS;
 	int status;
 
 	if (!child_has_ended(&p->child, &status))
 		return;
+
+	bool is_crash = !blame_pad(p) && p->now - p->started_at < CRASH_MS;
+	time_ms delay = is_crash ? CRASH_MS : RESTART_MS;
+
 	forget(p);
 	p->start_at = p->now + delay;
 	log_warn("program",
@@ -186,6 +214,7 @@ static void on_report(struct program *p, const struct pad_report *report)
 	p->reported_at = p->now;
 	pad->ask_at = p->now + ASK_MS;
 	pad->is_asked = false;
+	pad->has_answered = true;
 	if (pad->is_unread)
 		check_input(p); /* the order may have been read just now */
 	if (!pad->is_unread)
@@ -358,12 +387,26 @@ static void send_order(struct program *p, size_t index)
 	}
 }
 
+static bool may_ask(const struct program *p, const struct program_pad *pad)
+{
+	if (pad->has_answered)
+		return true;
+
+	for (size_t i = 0; i < p->setup.pad_count; i++) {
+		if (p->pads[i].step != ORDER_NONE)
+			return false;
+	}
+	return pad->crashes < CRASHES_MAX;
+}
+
 static void ask(struct program *p, size_t index)
 {
 	struct program_pad *pad = &p->pads[index];
 
-	if (p->now < pad->ask_at || !send_line(p, "measure", index, NULL))
+	if (p->now < pad->ask_at || !may_ask(p, pad) ||
+		!send_line(p, "measure", index, NULL))
 		return;
+	pad->is_ignored = pad->is_asked && p->pads[0].has_answered;
 	if (pad->is_asked)
 		log_warn("program",
 			"no answer to \"measure %s\" for %d s, so the pad is "
@@ -427,6 +470,13 @@ static void program_open(
 	driver_refuse(setup, "program", command_of(p), why);
 }
 
+static void program_add_pads(
+	void *self, const struct driver_setup *setup, time_ms now)
+{
+	(void)now;
+	((struct program *)self)->setup = *setup;
+}
+
 static void program_end(void *self)
 {
 	struct program *p = self;
@@ -488,6 +538,11 @@ static void program_pad_state(
 		out->is = PAD_UNKNOWN;
 	if (p->now - p->pads[pad].refused_at >= DRIVER_REFUSAL_MS)
 		out->refusal[0] = '\0';
+	if (out->refusal[0] == '\0' && !p->pads[pad].has_answered &&
+		(p->pads[pad].is_ignored ||
+			p->pads[pad].crashes >= CRASHES_MAX))
+		driver_copy_reason(out->refusal,
+			view_text(po_text(p->setup.japanese, not_served)));
 }
 
 /* Return ERR_OK if the pad is known, and if the aircraft's name can be a word
@@ -568,6 +623,7 @@ const struct driver driver_program = {
 	.settle_ms = SETTLE_MS,
 	.open = program_open,
 	.end = program_end,
+	.add_pads = program_add_pads,
 	.poll = program_poll,
 	.pad_state = program_pad_state,
 	.prepare = program_prepare,

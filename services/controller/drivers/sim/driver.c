@@ -17,9 +17,12 @@
 #include <sys/inotify.h>
 #include <unistd.h>
 
+#include "po/po.h"
 #include "world.h"
 
 static const char magic[16] = "perch-world 1\n";
+static const char world_is_full[] =
+	N_("too many simulated pads; use another sim-world");
 
 /* Content of the file with the simulated world. */
 struct world_image {
@@ -31,7 +34,8 @@ struct sim {
 	int fd;
 	int changes_fd; /* readable after a write to the file; -1: none */
 	time_ms now;
-	size_t pad_count;
+	struct driver_setup setup;
+	size_t pad_count; /* the first pads of the setup, which the world has */
 	int pads[PERCH_PADS_MAX]; /* indices of the port's pads in world.pads */
 	struct pad_state states[PERCH_PADS_MAX];
 	struct world_image image, old_image;
@@ -173,20 +177,21 @@ static void begin_world(struct sim *sim, const struct driver_setup *setup)
 	flock(sim->fd, LOCK_UN);
 }
 
-static bool find_pads(struct sim *sim, const struct driver_setup *setup)
+/* Add the port's pads to the locked world, as far as it has room. */
+static void find_pads(struct sim *sim)
 {
-	if (!lock_world(sim))
-		return false;
-	sim->pad_count = setup->pad_count;
-	for (size_t i = 0; i < setup->pad_count; i++) {
+	for (; sim->pad_count < sim->setup.pad_count; sim->pad_count++) {
+		size_t i = sim->pad_count;
+
 		sim->pads[i] = world_pad(
-			&sim->image.world, setup->port, setup->pads[i]);
-		if (sim->pads[i] < 0) {
-			flock(sim->fd, LOCK_UN);
-			return false;
-		}
+			&sim->image.world, sim->setup.port, sim->setup.pads[i]);
+		if (sim->pads[i] < 0)
+			break;
 	}
-	return unlock_world(sim);
+
+	for (size_t i = sim->pad_count; i < sim->setup.pad_count; i++)
+		driver_copy_reason(sim->states[i].refusal,
+			view_text(po_text(sim->setup.japanese, world_is_full)));
 }
 
 static int watch_file(const char *path)
@@ -212,10 +217,23 @@ static void sim_open(void *self, const struct driver_setup *setup, time_ms now)
 		driver_refuse(setup, "sim-world", path, strerror(errno));
 	sim->changes_fd = watch_file(path);
 	begin_world(sim, setup);
-	if (!find_pads(sim, setup))
+	sim->setup = *setup;
+
+	bool is_read = lock_world(sim);
+	if (is_read)
+		find_pads(sim);
+	if (!is_read || !unlock_world(sim) || sim->pad_count == 0)
 		driver_refuse(setup, "sim-world", path,
 			"the file is from another release, or has too many "
 			"pads; remove it");
+}
+
+/* The next poll adds them to the world. */
+static void sim_add_pads(
+	void *self, const struct driver_setup *setup, time_ms now)
+{
+	(void)now;
+	((struct sim *)self)->setup = *setup;
 }
 
 static void sim_end(void *self)
@@ -268,6 +286,7 @@ static void sim_poll(void *self, time_ms now)
 
 	sim->now = now;
 	if (good) {
+		find_pads(sim);
 		world_step(&sim->image.world, now);
 		for (size_t i = 0; i < sim->pad_count; i++) {
 			world_pad_state(&sim->image.world, sim->pads[i], now,
@@ -309,7 +328,7 @@ static bool lock_reachable(struct sim *sim, size_t pad)
 {
 	struct pad_state state;
 
-	if (!lock_world(sim))
+	if (pad >= sim->pad_count || !lock_world(sim))
 		return false;
 	world_pad_state(&sim->image.world, sim->pads[pad], sim->now, &state);
 	if (state.is != PAD_UNKNOWN)
@@ -372,6 +391,8 @@ static enum err sim_fault(
 {
 	struct sim *sim = self;
 	enum fault fault = fault_find(name);
+	if (pad >= sim->pad_count)
+		return ERR_UNREACHABLE;
 	if (strcmp(name, "wind") == 0)
 		return begin_storm(sim, pad, sim->now + how_long);
 	if (fault == FAULTS)
@@ -390,6 +411,7 @@ const struct driver driver_sim = {
 	.settings = settings,
 	.open = sim_open,
 	.end = sim_end,
+	.add_pads = sim_add_pads,
 	.poll = sim_poll,
 	.rest = sim_rest,
 	.pad_state = sim_pad_state,
