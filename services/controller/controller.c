@@ -5,8 +5,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "clock/clock.h"
-#include "print.h"
+#include "controller/io/marks.h"
 
 static void resume_movements(struct controller *controller)
 {
@@ -23,48 +22,100 @@ static void resume_movements(struct controller *controller)
 	}
 }
 
-void controller_open(struct controller *controller)
+void controller_open(struct controller *controller, time_ms now)
 {
 	controller->device = calloc(1, controller->driver->size);
 	CHECK(controller->device != NULL);
 	controller->orders.driver = controller->driver;
 	controller->orders.device = controller->device;
 	controller->setup.data = &controller->orders.directory;
-	controller->driver->open(
-		controller->device, &controller->setup, clock_wall());
+	controller->driver->open(controller->device, &controller->setup, now);
 	resume_movements(controller);
-	controller->driver->poll(controller->device, clock_wall());
+	controller->driver->poll(controller->device, now);
 }
 
 void controller_close(struct controller *controller)
 {
-	if (controller->driver->end != NULL)
+	if (controller->device != NULL && controller->driver->end != NULL)
 		controller->driver->end(controller->device);
 	free(controller->device);
+	controller->device = NULL;
 }
 
-static bool has_changed(const struct pad_state *a, const struct pad_state *b)
+void controller_poll(struct controller *controller, time_ms now)
 {
-	return a->is != b->is || a->by_air != b->by_air ||
-	       a->broken_off != b->broken_off ||
-	       strcmp(a->refusal, b->refusal) != 0 ||
-	       (a->is == PAD_OCCUPIED && strcmp(a->aircraft, b->aircraft) != 0);
-}
-
-void controller_measure(struct controller *controller)
-{
-	time_ms now = clock_wall();
-
 	controller->driver->poll(controller->device, now);
 	for (size_t i = 0; i < controller->setup.pad_count; i++) {
-		struct pad_state *state = &controller->states[i], old = *state;
+		struct pad_state *state = &controller->states[i];
 
 		controller->driver->pad_state(controller->device, i, state);
 		driver_settle(controller->driver, &controller->settling[i],
 			state, now);
 		orders_measured(&controller->orders, i, state);
-		if (!controller->was_measured || has_changed(&old, state))
-			print_pad(controller, i);
 	}
-	controller->was_measured = true;
+}
+
+static struct pad_mark unvacated_mark(
+	const struct controller *controller, size_t pad)
+{
+	return (struct pad_mark){"unvacated", controller->setup.pads[pad], ""};
+}
+
+void controller_measure(struct controller *controller, struct port *port,
+	struct clocks clocks, struct port_actions *out)
+{
+	struct port_event event = {.type = PORT_TIME, .clocks = clocks};
+
+	if (controller->device != NULL) {
+		controller_poll(controller, port_time(port, clocks));
+		event.type = PORT_PADS;
+		event.states = controller->states;
+	}
+	port_step(port, &event, out);
+
+	for (size_t i = 0; i < controller->setup.pad_count; i++) {
+		if (controller->is_marked[i] == port->core.pads[i].is_unvacated)
+			continue;
+		controller->is_marked[i] = !controller->is_marked[i];
+		(void)marks_put(&controller->orders.directory,
+			unvacated_mark(controller, i),
+			controller->is_marked[i]);
+	}
+}
+
+static void add_pads(struct controller *controller, struct port *port,
+	const struct perch_port *record)
+{
+	struct driver_setup *setup = &controller->setup;
+
+	for (size_t i = setup->pad_count; i < record->pads_count; i++) {
+		memcpy(setup->pads[i], record->pads[i].name,
+			sizeof(setup->pads[i]));
+		controller->is_marked[i] =
+			marks_has(&controller->orders.directory,
+				unvacated_mark(controller, i));
+		port->core.pads[i].is_unvacated |= controller->is_marked[i];
+	}
+	setup->pad_count = record->pads_count;
+
+	if (controller->device == NULL)
+		controller_open(controller, port->clock.now);
+	else
+		driver_add_pads(controller->driver, controller->device, setup,
+			port->clock.now);
+}
+
+void controller_carry_out(struct controller *controller, struct port *port,
+	const struct port_action *action)
+{
+	const struct driver *driver = controller->driver;
+
+	if (action->type == PORT_ADD_PADS)
+		add_pads(controller, port, action->timetable.port);
+	else if (action->type == PORT_PASS_TIMETABLE &&
+		 driver->timetable != NULL)
+		driver->timetable(controller->device, action->timetable.list,
+			action->timetable.count);
+	else if (action->type == PORT_PASS_VACATED)
+		driver->vacated(controller->device, action->pad, action->time);
 }

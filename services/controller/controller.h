@@ -1,10 +1,14 @@
 /* controller/controller.h -- the pad driver of a running controller, its
  * settings and the open orders.
+ *
+ * These functions read no clock and print nothing, so the simulator calls them
+ * with a driver of its own. Set `driver`, `setup.port` and `orders` first.
  */
 #ifndef PERCH_CONTROLLER_CONTROLLER_H
 #define PERCH_CONTROLLER_CONTROLLER_H
 
 #include "controller/io/orders.h"
+#include "controller/port.h"
 
 enum { EXIT_REFUSED = 1, EXIT_SILENCE = 3, POLL_MS = 50 };
 
@@ -13,18 +17,28 @@ struct controller {
 	int signals;
 	const struct driver *driver;
 	struct driver_setup setup;
-	void *device; /* state of the pad driver */
-	bool was_measured;
+	void *device; /* state of the pad driver; NULL: it is not open */
 	struct settling settling[PERCH_PADS_MAX];
 	struct pad_state states[PERCH_PADS_MAX]; /* last measured states */
+	bool is_marked[PERCH_PADS_MAX]; /* core_pad.is_unvacated, on disk */
 	struct orders orders;
 };
 
-/* Open the pad driver. A wrong setting ends the program. */
-void controller_open(struct controller *controller);
+/* Open the pad driver for the pads of `setup`. A wrong setting ends the
+ * program. PORT_ADD_PADS does this for a port. */
+void controller_open(struct controller *controller, time_ms now);
+/* Close the driver, if it is open. */
 void controller_close(struct controller *controller);
-/* Measure the pads, and print those that have changed. The first time, print
- * all. */
-void controller_measure(struct controller *controller);
+/* Measure the pads into `states`, and end the orders that are over. */
+void controller_poll(struct controller *controller, time_ms now);
+
+/* Do that, and let the port take a step: PORT_PADS, or PORT_TIME until the
+ * driver is open. */
+void controller_measure(struct controller *controller, struct port *port,
+	struct clocks clocks, struct port_actions *out);
+/* Do the part of a port's action that needs the driver. Call this with every
+ * one. */
+void controller_carry_out(struct controller *controller, struct port *port,
+	const struct port_action *action);
 
 #endif

@@ -151,7 +151,7 @@ static int make_fault(struct controller *controller, const char *name)
 	if (duration_parse(options_text(&options, "for"), &how_long) != ERR_OK)
 		options_refuse(
 			&options, "for", "expected a duration like 90s or 5m");
-	controller_open(controller);
+	controller_open(controller, clock_wall());
 	for (size_t i = 0; i < controller->setup.pad_count; i++) {
 		enum err err =
 			driver->fault(controller->device, i, name, how_long);
@@ -249,7 +249,7 @@ static void prefer(struct perch *client)
 				name, uses_japanese()));
 }
 
-static struct perch *open_client(void)
+static struct perch *open_client(size_t *evaluator_count)
 {
 	static struct perch_network network;
 	struct perch_node evaluators[PERCH_EVALUATORS_MAX];
@@ -281,6 +281,7 @@ static struct perch *open_client(void)
 		exit(EXIT_USAGE);
 	}
 	prefer(client);
+	*evaluator_count = config.evaluator_count;
 	return client;
 }
 
@@ -331,15 +332,22 @@ static int run(struct controller *controller)
 			"expected a duration from 1s to 30m");
 	snprintf(config.port, sizeof(config.port), "%s",
 		options_text(&options, "port"));
+
+	struct port_config port = {.core = config,
+		.interlock = &controller->orders.interlock,
+		.takes_vacated = controller->driver->vacated != NULL,
+		.former_key = &loop.former_key};
 	loop.controller = controller;
 	loop.health_fd = open_health_file();
-	loop.port_reader.port = loop.core.config.port;
-	loop.client = open_client();
+	loop.port_reader.port = loop.port.core.config.port;
+	loop.client = open_client(&port.evaluator_count);
 	loop.key_watch.self = perch_self(loop.client);
-	core_start(&loop.core, &config);
+	port.max_faulty = perch_network_of(loop.client)->max_faulty;
+	port_start(&loop.port, &port, loop_clocks());
+
 	systemd_ready();
 	int code = loop_run(&loop);
-	core_end(&loop.core);
+	port_end(&loop.port);
 	perch_close(&loop.client);
 	return code;
 }
@@ -387,7 +395,7 @@ int main(int argc, char **argv)
 		code = run(&controller);
 	} else {
 		read_pads(&controller.setup);
-		controller_open(&controller);
+		controller_open(&controller, clock_wall());
 		code = controller_try(&controller);
 		controller_close(&controller);
 	}

@@ -5,14 +5,17 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "clock/clock.h"
 #include "config/duration.h"
+#include "config/genesis.h"
 #include "contract/cause.h"
 #include "contract/policy/expression.h"
 #include "contract/state.h"
 #include "po/po.h"
 #include "service/json.h"
+#include "service/nearest.h"
 #include "service/output.h"
 #include "service/release.h"
 #include "wire/wire.h"
@@ -25,9 +28,9 @@ const char *print_localize(
 
 enum { LINE_BYTES = 1024 };
 
-static const char *pad_name(const struct loop *loop, size_t pad)
+static const char *pad_name(const struct controller *controller, size_t pad)
 {
-	return loop->core.port.pads[pad].name;
+	return controller->orders.interlock.pads[pad].name;
 }
 
 static struct json begin(const char *event)
@@ -109,8 +112,9 @@ static void put_rule(struct json *json, char text[LINE_BYTES / 2],
 	text_make_plain(text);
 }
 
-static void write_cause(char out[CAUSE_TEXT_SIZE], const struct loop *loop,
-	const struct core_tx *tx, unsigned code)
+static void write_cause(char out[CAUSE_TEXT_SIZE],
+	const struct controller *controller, const struct core_tx *tx,
+	unsigned code)
 {
 	char facts[256] = "";
 
@@ -119,17 +123,17 @@ static void write_cause(char out[CAUSE_TEXT_SIZE], const struct loop *loop,
 		snprintf(facts, sizeof(facts),
 			"op=%s\nport=%s\npad=%s\naircraft=%s\n"
 			"movement=%u\npad_state=%u",
-			core_tx_name(tx->kind), loop->core.config.port,
-			pad_name(loop, tx->pad), tx->aircraft,
+			core_tx_name(tx->kind), controller->setup.port,
+			pad_name(controller, tx->pad), tx->aircraft,
 			(unsigned)tx->movement, (unsigned)tx->state.is);
-	cause_text(out, (enum refusal)code, facts, loop->controller->japanese);
+	cause_text(out, (enum refusal)code, facts, controller->japanese);
 }
 
-void print_tx(
-	const struct loop *loop, const char *event, const struct core_action *a)
+static void print_tx(const struct controller *controller, const char *event,
+	const struct core_action *a)
 {
 	const struct core_tx *tx = &a->tx;
-	const char *pad = pad_name(loop, tx->pad);
+	const char *pad = pad_name(controller, tx->pad);
 	bool refused = a->type == ACTION_REFUSED;
 	char id[33], why[LINE_BYTES / 2] = "";
 	struct json json = begin(event);
@@ -148,11 +152,11 @@ void print_tx(
 	if (tx->weather.measured != 0)
 		put_weather(&json, &tx->weather);
 	if (refused && a->outcome != NULL && a->outcome->has_rule)
-		put_rule(&json, why, loop->controller, a->outcome);
+		put_rule(&json, why, controller, a->outcome);
 	else if (refused)
-		write_cause(why, loop, tx, a->code);
-	end(loop->controller, &json, "%s %s/%s %s %.8s%s%s%s",
-		core_tx_name(tx->kind), loop->core.config.port, pad,
+		write_cause(why, controller, tx, a->code);
+	end(controller, &json, "%s %s/%s %s %.8s%s%s%s", core_tx_name(tx->kind),
+		controller->setup.port, pad,
 		tx->kind == CORE_TX_UNUSABLE ? tx->state.refusal : tx->aircraft,
 		perch_hex(id, &tx->reservation,
 			tx->has_reservation ? sizeof(tx->reservation) : 0),
@@ -160,37 +164,37 @@ void print_tx(
 		refused ? " refused: " : "", why);
 }
 
-void print_order(
-	const struct loop *loop, const char *order, const struct core_action *a)
+static void print_order(const struct controller *controller, const char *order,
+	const struct core_action *a)
 {
 	struct json json = begin("order");
 
 	json_text(&json, "order", order);
-	json_text(&json, "pad", pad_name(loop, a->pad));
+	json_text(&json, "pad", pad_name(controller, a->pad));
 	json_text(&json, "aircraft", a->movement.aircraft);
 	json_number(&json, "until", a->movement.until);
-	end(loop->controller, &json, "order %s/%s: %s %s",
-		loop->core.config.port, pad_name(loop, a->pad), order,
-		a->movement.aircraft);
+	end(controller, &json, "order %s/%s: %s %s", controller->setup.port,
+		pad_name(controller, a->pad), order, a->movement.aircraft);
 }
 
-void print_obstacle(const struct loop *loop, const struct core_action *a)
+static void print_obstacle(
+	const struct controller *controller, const struct core_action *a)
 {
-	const char *why =
-		core_obstacle_text(a->obstacle, loop->controller->japanese);
+	const char *why = core_obstacle_text(a->obstacle, controller->japanese);
 	struct json json = begin("warning");
 
 	put_id(&json, "reservation", &a->tx.reservation);
-	json_text(&json, "pad", pad_name(loop, a->pad));
+	json_text(&json, "pad", pad_name(controller, a->pad));
 	json_text(&json, "code", core_obstacle_name(a->obstacle));
 	json_text(&json, "text", why);
-	end(loop->controller, &json, "%s %s/%s %s: %s",
+	end(controller, &json, "%s %s/%s %s: %s",
 		a->obstacle >= OBSTACLE_DISPUTED ? "in doubt" : "not cleared",
-		loop->core.config.port, pad_name(loop, a->pad), a->tx.aircraft,
-		why);
+		controller->setup.port, pad_name(controller, a->pad),
+		a->tx.aircraft, why);
 }
 
-void print_unmeasured(const struct loop *loop, unsigned kinds)
+static void print_unmeasured(
+	const struct controller *controller, unsigned kinds)
 {
 	for (size_t i = 0; i < WEATHER_KINDS; i++) {
 		const char *name = field_kinds[FIELD_WIND + i].name;
@@ -199,7 +203,7 @@ void print_unmeasured(const struct loop *loop, unsigned kinds)
 		if ((kinds >> i & 1) == 0)
 			continue;
 		snprintf(text, sizeof(text),
-			print_localize(loop->controller,
+			print_localize(controller,
 				"a rule reads `%s`, which no device here "
 				"measures, so it can refuse clearances, also "
 				"take-offs to here; connect a sensor, or "
@@ -211,11 +215,11 @@ void print_unmeasured(const struct loop *loop, unsigned kinds)
 		json_text(&json, "code", "not_measured");
 		json_text(&json, "field", name);
 		json_text(&json, "text", text);
-		end(loop->controller, &json, "warning: %s", text);
+		end(controller, &json, "warning: %s", text);
 	}
 }
 
-void print_pad(const struct controller *controller, size_t pad)
+static void print_pad(const struct controller *controller, size_t pad)
 {
 	const struct pad_state *state = &controller->states[pad];
 	const char *name = controller->setup.pads[pad];
@@ -235,6 +239,52 @@ void print_pad(const struct controller *controller, size_t pad)
 		state->refusal[0] == '\0' ? "" : " - ", state->refusal);
 }
 
+static bool has_changed(const struct pad_state *a, const struct pad_state *b)
+{
+	return a->is != b->is || a->by_air != b->by_air ||
+	       a->broken_off != b->broken_off ||
+	       strcmp(a->refusal, b->refusal) != 0 ||
+	       (a->is == PAD_OCCUPIED && strcmp(a->aircraft, b->aircraft) != 0);
+}
+
+void print_pads(
+	const struct controller *controller, struct printed_pads *printed)
+{
+	for (size_t i = 0; i < controller->setup.pad_count; i++) {
+		if (i < printed->count && !has_changed(&printed->states[i],
+						  &controller->states[i]))
+			continue;
+		printed->states[i] = controller->states[i];
+		print_pad(controller, i);
+	}
+	printed->count = controller->setup.pad_count;
+}
+
+void print_action(
+	const struct controller *controller, const struct core_action *action)
+{
+	enum core_action_type type = action->type;
+
+	if (type == ACTION_SUBMIT)
+		print_tx(controller, "submitted", action);
+	else if (type == ACTION_DONE)
+		print_tx(controller, "final", action);
+	else if (type == ACTION_REFUSED)
+		print_tx(controller, "refused", action);
+	else if (type == ACTION_MOVE)
+		print_order(controller,
+			action->movement.is_arrival ? "land" : "depart",
+			action);
+	else if (type == ACTION_ABORT)
+		print_order(controller, "abort", action);
+	else if (type == ACTION_CLOSE)
+		print_order(controller, "close", action);
+	else if (type == ACTION_OBSTACLE)
+		print_obstacle(controller, action);
+	else if (type == ACTION_UNMEASURED)
+		print_unmeasured(controller, action->code);
+}
+
 void print_result(const struct controller *controller, const char *order,
 	const char *result)
 {
@@ -245,43 +295,43 @@ void print_result(const struct controller *controller, const char *order,
 	end(controller, &json, "%s: %s", order, result);
 }
 
-void print_synced(const struct loop *loop, bool synced)
+static void print_synced(const struct controller *controller, bool synced)
 {
 	struct json json = begin("synced");
 
 	json_bool(&json, "synced", synced);
-	end(loop->controller, &json, "%s",
-		synced ? print_localize(loop->controller,
+	end(controller, &json, "%s",
+		synced ? print_localize(controller,
 				 "has the newest state of the ledger")
 		       : core_obstacle_text(
-				 OBSTACLE_CUT_OFF, loop->controller->japanese));
+				 OBSTACLE_CUT_OFF, controller->japanese));
 }
 
-void print_silent(const struct loop *loop, size_t pad)
+static void print_silent(const struct controller *controller, size_t pad)
 {
-	const char *name = loop->controller->setup.pads[pad];
+	const char *name = pad_name(controller, pad);
 	char message[LINE_BYTES / 2];
 	struct json json = begin("warning");
 
 	snprintf(message, sizeof(message),
-		print_localize(loop->controller,
+		print_localize(controller,
 			"a silent aircraft may be on pad %s; if you see that "
 			"the pad is empty, run `perch-wallet vacated --port %s "
 			"--pad %s`, even if you have done so before"),
-		name, loop->core.config.port, name);
+		name, controller->setup.port, name);
 	json_text(&json, "code", "silent_aircraft");
 	json_text(&json, "pad", name);
 	json_text(&json, "text", message);
-	end(loop->controller, &json, "%s", message);
+	end(controller, &json, "%s", message);
 }
 
-void print_key_end(const struct loop *loop, int64_t until)
+void print_key_end(const struct controller *controller, int64_t until)
 {
 	char message[LINE_BYTES / 2], when[32];
 	struct json json = begin("warning");
 
 	snprintf(message, sizeof(message),
-		print_localize(loop->controller,
+		print_localize(controller,
 			"this controller's device ends at %s, and then nothing "
 			"is cleared; ask a manager of the port to give it a "
 			"later end"),
@@ -289,52 +339,195 @@ void print_key_end(const struct loop *loop, int64_t until)
 	json_text(&json, "code", "device_ends");
 	json_number(&json, "until", until);
 	json_text(&json, "text", message);
-	end(loop->controller, &json, "%s", message);
+	end(controller, &json, "%s", message);
 }
 
-void print_if_old(const struct loop *loop, unsigned evaluator)
+void print_if_old(const struct controller *controller,
+	const struct perch *client, unsigned evaluator)
 {
 	char message[LINE_BYTES / 2];
 	struct perch_node_info info;
 
-	if (!perch_evaluator_at(loop->client, evaluator, &info) ||
+	if (!perch_evaluator_at(client, evaluator, &info) ||
 		info.link != PERCH_UP ||
 		!release_lacks(info.release, protocol_supported()))
 		return;
 
 	struct json json = begin("warning");
 	snprintf(message, sizeof(message),
-		print_localize(loop->controller,
+		print_localize(controller,
 			"the evaluator %s has release %s, which refuses all "
 			"queries under protocol version %u; have it upgraded, "
 			"because no landing is cleared without an evaluator"),
 		info.node.request, info.release, protocol_supported());
 	json_text(&json, "code", "old_evaluator");
 	json_text(&json, "text", message);
-	end(loop->controller, &json, "%s", message);
+	end(controller, &json, "%s", message);
 }
 
-void print_event(const struct loop *loop, const char *event, const char *what)
+void print_event(const struct controller *controller, const char *event,
+	const char *what)
 {
 	struct json json = begin(event);
 
 	json_text(&json, "text", what);
-	end(loop->controller, &json, "%s: %s", event, what);
+	end(controller, &json, "%s: %s", event, what);
 }
 
-void print_evaluator_fault(
-	const struct loop *loop, const char *code, const char *what)
+static void print_evaluator_fault(const struct controller *controller,
+	const struct perch *client, size_t evaluator, const char *code,
+	const char *what)
 {
 	char message[LINE_BYTES / 2], key[65] = "";
 	struct perch_node_info info = {0};
 	struct json json = begin("warning");
 
-	if (perch_evaluator_at(loop->client, loop->evaluator, &info))
+	if (perch_evaluator_at(client, (unsigned)evaluator, &info))
 		perch_hex(key, &info.node.key, sizeof(info.node.key));
 	snprintf(message, sizeof(message), "%s %s@%s: %s",
-		print_localize(loop->controller, "the evaluator"), key,
+		print_localize(controller, "the evaluator"), key,
 		info.node.request, what);
 	json_text(&json, "code", code);
 	json_text(&json, "text", message);
-	end(loop->controller, &json, "answer rejected: %s", message);
+	end(controller, &json, "answer rejected: %s", message);
+}
+
+/* Write the ports of the genesis that are nearest to --port. Return `out`. */
+static const char *suggest_port(char out[NEAREST_TEXT_SIZE], const char *port,
+	const struct perch *client)
+{
+	static struct genesis genesis; /* too large for the stack */
+	struct nearest nearest = {.typed = port};
+	char why[GENESIS_WHY];
+
+	if (genesis_load(&genesis, perch_network_of(client)->genesis, why) ==
+		ERR_OK) {
+		for (size_t i = 0; i < genesis.port_count; i++)
+			nearest_offer(&nearest, genesis.ports[i].name);
+	}
+	genesis_free(&genesis);
+	return nearest_text(out, &nearest, false);
+}
+
+static void print_no_port(
+	const struct controller *controller, const struct perch *client)
+{
+	const char *port = controller->setup.port;
+	char text[256 + NEAREST_TEXT_SIZE], hint[NEAREST_TEXT_SIZE];
+
+	snprintf(text, sizeof(text),
+		"the ledger has no block or no port %s yet; wait for the first "
+		"block, register the port (perch-wallet register port), or "
+		"correct --port%s",
+		port, suggest_port(hint, port, client));
+	print_event(controller, "port", text);
+}
+
+__attribute__((format(printf, 3, 4))) static void print_warning(
+	const struct controller *controller, const char *code,
+	const char *format, ...)
+{
+	char text[LINE_BYTES * 3 / 4];
+	struct json json = begin("warning");
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(text, sizeof(text), format, arguments);
+	va_end(arguments);
+	json_text(&json, "code", code);
+	json_text(&json, "text", text);
+	end(controller, &json, "warning: %s", text);
+}
+
+/* Print a note about the ledger or the clock. */
+static void print_upset(
+	const struct controller *controller, const struct port_action *action)
+{
+	unsigned long long height = action->block.height;
+
+	if (action->note == NOTE_SKIPPED)
+		print_warning(controller, "skipped",
+			print_localize(controller,
+				"the blocks %llu to %llu could not be read in "
+				"time; if the staff have stopped a pad or a "
+				"pilot has declared an emergency in them, they "
+				"must do so again"),
+			height + 1 - action->count, height);
+	else if (action->note == NOTE_RESTORED)
+		print_warning(controller, "restored",
+			print_localize(controller,
+				"the nodes have lost final blocks, up to block "
+				"%llu, as after a restore from a backup; this "
+				"controller goes on with their ledger. Check "
+				"the port's bookings, closures and stops"),
+			height);
+	else if (action->note == NOTE_CLOCK)
+		print_warning(controller, "clock",
+			print_localize(controller,
+				"this machine's clock is %+lld s away from the "
+				"port's time, which is closer to the ledger's "
+				"and still counts; check the time service"),
+			(long long)action->time / 1000);
+	else
+		print_event(controller, "pads",
+			print_localize(controller,
+				"the ledger has other pads in place of some "
+				"that a restore has lost, so nothing is "
+				"cleared; restart this controller"));
+}
+
+void print_note(const struct controller *controller, const struct perch *client,
+	const struct port_action *action)
+{
+	struct perch_node_info info;
+
+	switch (action->note) {
+	case NOTE_SYNCED:
+	case NOTE_CUT_OFF:
+		print_synced(controller, action->note == NOTE_SYNCED);
+		break;
+	case NOTE_FAILOVER:
+		if (perch_evaluator_at(client, (unsigned)action->count, &info))
+			print_event(controller, "failover", info.node.request);
+		break;
+	case NOTE_OLD_ANSWER:
+		print_evaluator_fault(controller, client, action->count,
+			"old_answer",
+			print_localize(controller,
+				"its answers lack this port's latest final "
+				"changes, so nothing is cleared; check that it "
+				"runs and follows the nodes"));
+		break;
+	case NOTE_FALSE_ANSWER:
+		print_evaluator_fault(controller, client, action->count,
+			"false_answer",
+			print_localize(controller,
+				"its answer does not match the ledger's proof, "
+				"so "
+				"nothing is cleared on it; use another "
+				"evaluator, and "
+				"tell the operator of this one"));
+		break;
+	case NOTE_NO_PORT:
+		print_no_port(controller, client);
+		break;
+	case NOTE_NO_TIMETABLE:
+		print_event(controller, "evaluator", action->text);
+		break;
+	case NOTE_STALLED:
+		print_event(controller, "stalled", action->text);
+		break;
+	case NOTE_REFUSED:
+		print_event(controller, "refused_by_node", action->text);
+		break;
+	case NOTE_SILENT_AIRCRAFT:
+		print_silent(controller, action->pad);
+		break;
+	case NOTE_SKIPPED:
+	case NOTE_RESTORED:
+	case NOTE_OTHER_PADS:
+	case NOTE_CLOCK:
+		print_upset(controller, action);
+		break;
+	}
 }

@@ -106,6 +106,7 @@ static bool read_lines(struct console *console)
 int controller_try(struct controller *controller)
 {
 	struct console console = {.controller = controller};
+	struct printed_pads printed = {0};
 	struct pollfd fds[] = {{.fd = controller->signals, .events = POLLIN},
 		{.fd = STDIN_FILENO, .events = POLLIN}};
 
@@ -115,7 +116,8 @@ int controller_try(struct controller *controller)
 		interlock_add_pad(&controller->orders.interlock,
 			controller->setup.pads[i], "");
 	for (;;) {
-		controller_measure(controller);
+		controller_poll(controller, clock_wall());
+		print_pads(controller, &printed);
 		if (ferror(stdout) || poll(fds, 2, POLL_MS) < 0)
 			return EXIT_REFUSED;
 		if (signals_take(controller->signals) != 0)

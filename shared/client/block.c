@@ -101,3 +101,11 @@ bool block_reader_next(struct block_reader *reader, struct perch_op *out,
 		reader->next_op = 0;
 	}
 }
+
+struct perch_id block_reader_tx(const struct block_reader *reader)
+{
+	struct perch_id id;
+
+	memcpy(&id, &reader->tx.body.id, sizeof(id));
+	return id;
+}

@@ -21,5 +21,7 @@ void block_reader_start(
 /* Read the next operation, like perch_block_op_at. False: there is none. */
 bool block_reader_next(struct block_reader *reader, struct perch_op *out,
 	struct perch_outcome *outcome);
+/* Return the id of the transaction of the operation that was read last. */
+struct perch_id block_reader_tx(const struct block_reader *reader);
 
 #endif

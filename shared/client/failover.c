@@ -1,6 +1,7 @@
 /* client/failover.c -- see failover.h. */
 #include "client/failover.h"
 
+#include "client/host.h"
 #include "client/internal.h"
 #include "client/prove.h"
 #include "clock/clock.h"
@@ -102,6 +103,13 @@ static void advance_due_height(struct failover *self, time_ms now)
 		self->coming_height = self->final_height;
 		self->coming_at = now + LAG_MS;
 	}
+}
+
+void perch_forget_heights(struct perch *client)
+{
+	struct failover *self = &client->failover;
+
+	self->final_height = self->coming_height = self->due_height = 0;
 }
 
 void failover_on_event(

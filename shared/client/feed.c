@@ -14,6 +14,7 @@
 
 #include "base/check.h"
 #include "client/confirm.h"
+#include "client/host.h"
 #include "client/internal.h"
 #include "client/prove.h"
 #include "clock/clock.h"
@@ -91,7 +92,27 @@ void perch_feed_skip(struct perch *client, uint64_t height)
 {
 	if (height >= client->feed.next &&
 		block_is_possible(height, clock_wall()))
-		client->feed.next = height + 1;
+		client->feed.reported_next = client->feed.next = height + 1;
+}
+
+void perch_feed_watch(struct perch *client, int64_t since)
+{
+	client->feed.since = since;
+	client->feed.reported_next = client->feed.next;
+}
+
+bool perch_feed_is_alone(const struct perch *client)
+{
+	const struct client_feed *feed = &client->feed;
+
+	return feed->delivered > 0 && feed->is_alone[feed->delivered - 1];
+}
+
+uint64_t perch_feed_covered(const struct perch *client)
+{
+	uint64_t next = client->feed.reported_next;
+
+	return next > 0 ? next - 1 : 0;
 }
 
 /* ---- choosing and asking nodes ---- */
@@ -211,13 +232,14 @@ static bool are_enough(const struct perch *client, uint64_t nodes)
 
 /* ---- answers ---- */
 
-static bool was_seen(const struct client_feed *feed, const struct hash *block)
+/* Return the nodes that have sent a block, or NULL if none has. */
+static uint64_t *senders_of(struct client_feed *feed, const struct hash *block)
 {
 	for (size_t i = 0; i < FEED_SEEN_MAX; i++) {
 		if (hash_equal(&feed->seen[i], block))
-			return true;
+			return &feed->senders[i];
 	}
-	return false;
+	return NULL;
 }
 
 /* Verify a block with a height in [*from, next), and keep it for delivery
@@ -239,14 +261,34 @@ static enum err take_block(
 	if (height < *from || height >= next)
 		return ERR_PARENT;
 	*from = height + 1;
-	if (was_seen(feed, &ref.hash))
-		return ERR_OK;
 
-	err = prove_block(client, height, certified);
-	if (err != ERR_OK)
-		return err;
-	feed->seen[feed->seen_count++ % FEED_SEEN_MAX] = ref.hash;
-	feed->blocks[feed->count++] = certified->block;
+	bool is_old = (time_ms)ref.header.time < feed->since;
+	uint64_t *senders = senders_of(feed, &ref.hash);
+	bool is_new = senders == NULL;
+
+	if (is_new) {
+		size_t index = feed->seen_count % FEED_SEEN_MAX;
+
+		err = prove_block(client, height, certified);
+		if (err != ERR_OK)
+			return err;
+		feed->seen_count++;
+		feed->seen[index] = ref.hash;
+		senders = &feed->senders[index];
+		*senders = 0;
+	} else if (!is_old || are_enough(client, *senders)) {
+		return ERR_OK;
+	} else { /* the hash does not cover this copy's body */
+		err = block_check(
+			client, &ref, client->block, certified->block);
+		if (err != ERR_OK)
+			return err;
+	}
+
+	*senders |= UINT64_C(1) << feed->source;
+	feed->is_alone[feed->count] = is_old && !are_enough(client, *senders);
+	if (is_new || !feed->is_alone[feed->count])
+		feed->blocks[feed->count++] = certified->block;
 	return ERR_OK;
 }
 
@@ -408,6 +450,11 @@ bool feed_tick(struct perch *client, struct perch_event *event, time_ms now)
 		return false;
 	if (feed->delivered < feed->count) {
 		deliver(client, event);
+		return true;
+	}
+	if (feed->since != 0 && feed->reported_next != feed->next) {
+		feed->reported_next = feed->next;
+		event->type = PERCH_EVENT_WAKE;
 		return true;
 	}
 	choose_nodes(client, now);

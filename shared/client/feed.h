@@ -20,12 +20,17 @@ struct client_feed {
 	char port[PERCH_NAME_MAX + 1]; /* empty: the feed is a company's */
 	struct key company;
 	uint64_t next; /* an honest node has covered the blocks below this */
-	/* a ring of the last blocks that were accepted */
+	/* see perch_feed_watch; `since` 0: it was not called */
+	time_ms since;
+	uint64_t reported_next;
+	/* a ring of the last blocks that were accepted, and who sent each */
 	struct hash seen[FEED_SEEN_MAX];
+	uint64_t senders[FEED_SEEN_MAX];
 	size_t seen_count;
 	/* verified blocks of the last answer that are not delivered yet */
 	uint8_t *buffer; /* the answer; BUS_FRAME_MAX bytes, or NULL */
 	struct view blocks[FEED_BLOCKS_MAX];
+	bool is_alone[FEED_BLOCKS_MAX];
 	size_t count, delivered;
 	int source; /* index of their node */
 	/* as last reported by PERCH_EVENT_FEED_STATE; neither at first */

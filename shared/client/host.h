@@ -94,6 +94,18 @@ bool perch_is_fetching(const struct perch *client);
  * restored from a backup. */
 bool perch_is_rolled_back(const struct perch *client);
 
+/* Call this after perch_feed_port, for two more things. PERCH_EVENT_WAKE comes
+ * when perch_feed_covered has grown. And a block before the time `since`, which
+ * a restore may have lost, comes again when enough nodes have sent it to
+ * include an honest one. Until then, perch_feed_is_alone is true after it. */
+void perch_feed_watch(struct perch *client, int64_t since);
+bool perch_feed_is_alone(const struct perch *client);
+/* Return the height up to which the feed has delivered all that an honest node
+ * has sent, or was told to skip. */
+uint64_t perch_feed_covered(const struct perch *client);
+/* After a restore, stop expecting the lost blocks of nodes and evaluators. */
+void perch_forget_heights(struct perch *client);
+
 /* Return the number with this name, like "work", from a node's status, or 0. */
 uint64_t perch_status_number(
 	const struct perch_chain_status *chain, const char *name);

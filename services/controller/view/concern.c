@@ -1,27 +1,61 @@
 /* controller/view/concern.c -- see concern.h. */
 #include "concern.h"
 
+#include <stdlib.h>
 #include <string.h>
+
+#include "base/check.h"
 
 static bool is_same(const struct perch_id *a, const struct perch_id *b)
 {
 	return memcmp(a, b, sizeof(*a)) == 0;
 }
 
-/* True if an operation names a reservation of the timetable, the other half of
- * its flight, or its aircraft. */
-static bool names_flight(const struct port_reader *timetable,
+void known_flights_set(struct known_flights *known,
+	const struct perch_reservation *list, size_t count)
+{
+	if (count > known->count_max) {
+		free(known->list);
+		known->count_max = 2 * count;
+		known->list = malloc(known->count_max * sizeof(*known->list));
+		CHECK(known->list != NULL);
+	}
+
+	known->count = count;
+	for (size_t i = 0; i < count; i++) {
+		struct known_flight *flight = &known->list[i];
+
+		flight->id = list[i].id;
+		flight->pair = list[i].has_pair ? list[i].pair : list[i].id;
+		memcpy(flight->aircraft, list[i].aircraft,
+			sizeof(flight->aircraft));
+	}
+}
+
+void known_flights_end(struct known_flights *known)
+{
+	free(known->list);
+	*known = (struct known_flights){.port = known->port};
+}
+
+bool op_names_port(const struct known_flights *known, const struct perch_op *op,
+	const struct perch_outcome *outcome)
+{
+	return strcmp(op->port, known->port) == 0 ||
+	       strcmp(outcome->port, known->port) == 0;
+}
+
+bool op_names_flight(const struct known_flights *known,
 	const struct perch_op *op, const struct perch_outcome *outcome)
 {
 	const char *aircraft =
 		outcome->aircraft[0] != '\0' ? outcome->aircraft : op->aircraft;
 
-	for (size_t i = 0; i < timetable->count; i++) {
-		const struct perch_reservation *own = &timetable->list[i];
+	for (size_t i = 0; i < known->count; i++) {
+		const struct known_flight *own = &known->list[i];
 
 		if (is_same(&own->id, &op->reservation) ||
-			(own->has_pair &&
-				is_same(&own->pair, &op->reservation)) ||
+			is_same(&own->pair, &op->reservation) ||
 			(aircraft[0] != '\0' &&
 				strcmp(own->aircraft, aircraft) == 0))
 			return true;
@@ -29,11 +63,10 @@ static bool names_flight(const struct port_reader *timetable,
 	return false;
 }
 
-bool op_concerns(const struct port_reader *timetable, bool is_current,
+bool op_concerns(const struct known_flights *known, bool is_current,
 	const struct perch_op *op, const struct perch_outcome *outcome)
 {
-	if (strcmp(op->port, timetable->port) == 0 ||
-		strcmp(outcome->port, timetable->port) == 0)
+	if (op_names_port(known, op, outcome))
 		return true;
 
 	switch (op->kind) {
@@ -53,9 +86,8 @@ bool op_concerns(const struct port_reader *timetable, bool is_current,
 	case PERCH_OP_DEPARTED:
 	case PERCH_OP_LANDED:
 	case PERCH_OP_VACATED:
-		return !is_current || !timetable->is_proved ||
-		       outcome->incursion ||
-		       names_flight(timetable, op, outcome);
+		return !is_current || outcome->incursion ||
+		       op_names_flight(known, op, outcome);
 	default:
 		/* Rare operations, such as a closure that diverts flights. */
 		return true;
@@ -76,4 +108,27 @@ bool op_may_move(const struct perch_op *op)
 	default:
 		return false;
 	}
+}
+
+bool op_may_fly(const struct perch_op *op)
+{
+	switch (op->kind) {
+	case PERCH_OP_REQUEST_CLEARANCE:
+	case PERCH_OP_CLEAR:
+	case PERCH_OP_DEPARTED:
+	case PERCH_OP_LANDED:
+	case PERCH_OP_GO_AROUND:
+	case PERCH_OP_DECLARE_EMERGENCY:
+		return true;
+	default:
+		return false;
+	}
+}
+
+bool op_only_stops(const struct perch_op *op)
+{
+	return op->kind == PERCH_OP_REVOKE ||
+	       op->kind == PERCH_OP_ABORT_TAKE_OFF ||
+	       op->kind == PERCH_OP_GO_AROUND ||
+	       (op->kind == PERCH_OP_REPORT_UNUSABLE && op->reason[0] != '\0');
 }

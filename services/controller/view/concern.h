@@ -9,14 +9,38 @@
 
 #include <perch/block.h>
 
-#include "client/port_reader.h"
+/* What an operation can name of a reservation in the timetable. */
+struct known_flight {
+	struct perch_id id, pair; /* `pair` is `id` if it has no other half */
+	char aircraft[PERCH_NAME_MAX + 1];
+};
 
+struct known_flights {
+	const char *port;
+	size_t count, count_max;
+	struct known_flight *list; /* owned */
+};
+
+void known_flights_set(struct known_flights *known,
+	const struct perch_reservation *list, size_t count);
+void known_flights_end(struct known_flights *known);
+
+bool op_names_port(const struct known_flights *known, const struct perch_op *op,
+	const struct perch_outcome *outcome);
+/* True if an operation names a reservation of the timetable, the other half of
+ * its flight, or its aircraft. */
+bool op_names_flight(const struct known_flights *known,
+	const struct perch_op *op, const struct perch_outcome *outcome);
 /* True if the timetable must be read again after this granted operation.
  * `is_current`: the timetable has all changes that are known so far. */
-bool op_concerns(const struct port_reader *timetable, bool is_current,
+bool op_concerns(const struct known_flights *known, bool is_current,
 	const struct perch_op *op, const struct perch_outcome *outcome);
 /* True if this operation can move a reservation to another pad. No receipt
  * names the reservations that were diverted to their alternates. */
 bool op_may_move(const struct perch_op *op);
+/* True if an aircraft may be in the air or on a pad after this operation. */
+bool op_may_fly(const struct perch_op *op);
+/* True if this operation permits nothing, and only stops a movement. */
+bool op_only_stops(const struct perch_op *op);
 
 #endif

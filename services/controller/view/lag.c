@@ -8,8 +8,7 @@ void lag_on_timetable(struct lag *lag, uint64_t height)
 	if (height < lag->goal.height)
 		return;
 
-	/* The clock may have been set back since the goal's request. */
-	if (lag->since < lag->goal.at && lag->goal.at <= lag->last.at)
+	if (lag->since < lag->goal.at)
 		lag->since = lag->goal.at;
 	lag->goal = lag->last;
 }

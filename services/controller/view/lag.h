@@ -10,7 +10,7 @@
 #include <stdint.h>
 
 struct lag_request {
-	int64_t at;      /* wall clock, ms */
+	int64_t at;      /* monotonic, ms */
 	uint64_t height; /* the newest final block that was known then */
 };
 

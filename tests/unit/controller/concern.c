@@ -9,20 +9,24 @@
 
 enum { OWN = 1, OTHER_HALF, FOREIGN };
 
-static struct port_reader timetable;
+static struct known_flights timetable = {.port = "naha"};
 
 static void set_up(void)
 {
-	timetable.port = "naha";
-	timetable.is_proved = true;
-	timetable.count = 1;
-	timetable.list[0] = (struct perch_reservation){.id = {{OWN}},
+	const struct perch_reservation own = {.id = {{OWN}},
 		.has_pair = true,
 		.pair = {{OTHER_HALF}},
 		.aircraft = "JU1"};
+
+	known_flights_set(&timetable, &own, 1);
 }
 
-AROUND_EACH(set_up, NULL);
+static void tear_down(void)
+{
+	known_flights_end(&timetable);
+}
+
+AROUND_EACH(set_up, tear_down);
 
 static bool concerns(struct perch_op op, struct perch_outcome outcome)
 {
@@ -67,8 +71,6 @@ TEST(an_old_timetable_rules_nothing_out)
 	struct perch_outcome granted = {0};
 
 	assert_true(op_concerns(&timetable, false, &op, &granted));
-	timetable.is_proved = false;
-	assert_true(op_concerns(&timetable, true, &op, &granted));
 }
 
 /* ---- the age of the timetable ---- */

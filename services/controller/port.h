@@ -1,0 +1,68 @@
+/* controller/port.h -- a port's controller as a pure function: an event in,
+ * actions out (view/event.h).
+ *
+ * A step sets the port's time, lets the view work out what is known of the
+ * port and how fresh that is, and lets the core decide once. There is no
+ * socket, clock or disk here, so the simulator runs the same code as loop.c:
+ *
+ *	port_step(&port, &event, &actions);   or controller_measure
+ *	for each of actions.items: controller_carry_out, and send its query
+ *	for each of actions.core.items: orders_carry_out at port.clock.now,
+ *		and send its transaction (port_make_tx) or query
+ */
+#ifndef PERCH_CONTROLLER_PORT_H
+#define PERCH_CONTROLLER_PORT_H
+
+#include "controller/core/core.h"
+#include "controller/io/former_key.h"
+#include "controller/view/event.h"
+#include "controller/view/port_clock.h"
+#include "controller/view/vacating.h"
+#include "controller/view/view.h"
+
+struct port_config {
+	struct core_config core;
+	/* The same as core.interlock, with the orders of an earlier process. */
+	struct interlock *interlock;
+	unsigned max_faulty; /* of the network */
+	size_t evaluator_count;
+	bool takes_vacated; /* the driver has the function `vacated` */
+	const struct former_key *former_key; /* may be NULL */
+};
+
+struct port {
+	struct port_config config;
+	struct port_clock clock;
+	struct port_view view;
+	struct core core;
+	size_t pad_count; /* 0: no timetable has come yet */
+	struct vacating vacating[PERCH_PADS_MAX];
+	/* The log has last said that the view is current, or that of an idle
+	 * port. */
+	bool is_synced;
+	bool clock_differs; /* the log has said that the wall clock does */
+};
+
+/* The port must stay at its address until port_end. */
+void port_start(struct port *port, const struct port_config *config,
+	struct clocks clocks);
+void port_end(struct port *port);
+
+/* Process an event. The actions replace the content of `out`. There must be a
+ * step at least every 100 ms, except while the port rests; a later one only
+ * delays what is due. */
+void port_step(struct port *port, const struct port_event *event,
+	struct port_actions *out);
+/* Return the port's time, and tell the interlock how late it is at least. Call
+ * this before the pads are measured. */
+time_ms port_time(struct port *port, struct clocks clocks);
+/* Return the port's time until which it needs no step without an event. 0: it
+ * does not rest. */
+time_ms port_rests_until(const struct port *port);
+
+/* Write the transaction of ACTION_SUBMIT or ACTION_RESEND. It depends only on
+ * `tx`, so it can be sent again: the ledger executes the same bytes once. */
+enum perch_err port_make_tx(struct perch_tx *out, const struct port *port,
+	const struct core_tx *tx);
+
+#endif

@@ -1,0 +1,155 @@
+/* controller/view/event.h -- what a port's controller learns (events), and what
+ * it asks for (actions). port.h takes the first and returns the second.
+ *
+ * Both are plain data. Whoever makes an event has checked its signatures and
+ * proofs. Pointers are borrowed until the step's actions are carried out.
+ */
+#ifndef PERCH_CONTROLLER_VIEW_EVENT_H
+#define PERCH_CONTROLLER_VIEW_EVENT_H
+
+#include "client/port_reader.h"
+#include "controller/core/core.h"
+
+/* Two readings in ms. `wall` is UTC and can step; `monotonic` never does. */
+struct clocks {
+	time_ms wall, monotonic;
+};
+
+/* A final block that a certificate or a majority of the nodes confirms. */
+struct final_block {
+	uint64_t height;
+	struct perch_hash hash;
+	time_ms time; /* the ledger's time; 0: not known */
+};
+
+/* The first live reservations of the port, in order of start. */
+struct port_timetable {
+	const struct perch_port *port;
+	const struct perch_reservation *list;
+	size_t count;
+	bool has_more; /* the port has later ones */
+};
+
+/* Each comment names the members of port_event that are used. */
+enum port_event_type {
+	PORT_TIME, /* only time has passed */
+	PORT_PADS, /* states: the pads were measured (controller_measure) */
+
+	/* Answers. Each query gets one, unless a newer one has replaced it. */
+	PORT_HEAD,         /* block.height; err: no majority confirms one */
+	PORT_TIMETABLE,    /* read, evaluator; if proved: block, timetable */
+	PORT_NO_TIMETABLE, /* err, text, lacks_block: the query has failed */
+	PORT_RULES,        /* block.height, weather_fields, weather; or err */
+	PORT_TX_STATUS,    /* tx_status; err and text, if the request failed */
+	PORT_CERTIFICATE,  /* block: it is proved to be final */
+
+	/* A block is a PORT_OP for each operation, and then a PORT_BLOCK. */
+	PORT_OP,    /* block, is_from_feed, is_alone, tx, op, outcome */
+	PORT_BLOCK, /* block, is_from_feed, is_alone */
+	/* block.height: enough nodes have sent their feed up to this block, and
+	 * its blocks were delivered. It need not concern the port. */
+	PORT_FEED_COVERED,
+	PORT_FEED_STATE, /* err: why it is not served; PERCH_OK: it is */
+	PORT_STALLED,    /* err, text: PORT_FOLLOW delivers no more blocks */
+	/* A node or an evaluator has come or gone. err, evaluator: this one was
+	 * dropped for a false proof. */
+	PORT_LINK,
+};
+
+struct port_event {
+	enum port_event_type type;
+	struct clocks clocks; /* every event has them */
+	struct final_block block;
+	enum perch_err err;
+	const char *text; /* explains `err` in the log; may be NULL */
+
+	const struct pad_state *states;
+
+	/* PORT_READ_PARTIAL is no answer yet: the proof has come, and its
+	 * pages follow. */
+	enum port_read_result read;
+	struct port_timetable timetable;
+	unsigned evaluator; /* index of the one that has answered */
+	bool lacks_block;   /* no node has the block of the evaluator's proof */
+
+	unsigned weather_fields; /* what the rules read, as in core_event */
+	struct core_weather weather;
+
+	const struct perch_tx_status *tx_status;
+
+	bool is_from_feed; /* false: from PORT_FOLLOW */
+	/* The block is older than the feed, and too few nodes have sent it. So
+	 * it may have been lost in a restore. If enough do, it comes again. */
+	bool is_alone;
+	struct perch_id tx;
+	const struct perch_op *op;
+	const struct perch_outcome *outcome;
+};
+
+/* Each comment names the members of port_action that are used. */
+enum port_action_type {
+	/* For the nodes and the evaluator. */
+	PORT_ASK_HEAD,
+	/* Read the first `count` reservations (0: all), and all that start by
+	 * `time`. This replaces an open query. */
+	PORT_READ_TIMETABLE,
+	PORT_READ_RULES,
+	PORT_SWITCH_EVALUATOR,
+	/* From block.height on, in place of an older feed. Blocks before `time`
+	 * are older than the feed. */
+	PORT_START_FEED,
+	PORT_SKIP_FEED, /* it may leave out all up to block.height */
+	PORT_FOLLOW,   /* deliver all blocks after `block`; its hash may be 0 */
+	PORT_UNFOLLOW, /* end that */
+	PORT_FORGET_HEIGHTS, /* no block that was final need exist any more */
+	PORT_ASK_FORMER_TX,  /* tx: for its result, as signed by the former key
+			      */
+
+	/* For controller_carry_out. */
+	PORT_ADD_PADS,       /* timetable.port has the first pads, or more */
+	PORT_PASS_TIMETABLE, /* timetable: for the driver */
+	PORT_PASS_VACATED,   /* pad, time: the staff's report, for the driver */
+
+	PORT_KEEP_KEY, /* the present key has signed a clearance (former_key.h)
+			*/
+	PORT_LOG,      /* note, and the members that it names */
+};
+
+enum port_note {
+	NOTE_SYNCED,
+	NOTE_CUT_OFF,
+	NOTE_FAILOVER,     /* count: the index of the new evaluator */
+	NOTE_OLD_ANSWER,   /* count: the evaluator's index */
+	NOTE_FALSE_ANSWER, /* the same */
+	NOTE_NO_PORT,      /* the ledger lacks the port */
+	NOTE_NO_TIMETABLE, /* text */
+	NOTE_STALLED,      /* text */
+	NOTE_REFUSED,      /* text: a node has refused a transaction */
+	NOTE_SKIPPED,      /* `count` blocks up to block.height are not read */
+	NOTE_RESTORED,     /* the nodes have lost the block at block.height */
+	NOTE_OTHER_PADS,   /* a pad has another name than before */
+	NOTE_CLOCK,        /* time: how far the wall clock is ahead */
+	NOTE_SILENT_AIRCRAFT /* pad: the staff must report it empty */
+};
+
+struct port_action {
+	enum port_action_type type;
+	enum port_note note;
+	struct final_block block;
+	size_t count, pad;
+	time_ms time;
+	struct perch_id tx;
+	struct port_timetable timetable;
+	const char *text;
+};
+
+enum { PORT_ACTIONS_MAX = 24 + 2 * PERCH_PADS_MAX };
+
+/* Carry out `items` in order, and then the core's actions in order. */
+struct port_actions {
+	size_t count;
+	struct port_action items[PORT_ACTIONS_MAX];
+	struct core_actions core;
+};
+
+#endif

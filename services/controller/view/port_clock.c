@@ -1,0 +1,87 @@
+/* controller/view/port_clock.c -- see port_clock.h. */
+#include "port_clock.h"
+
+#include <stdlib.h>
+
+void port_clock_start(struct port_clock *clock, struct clocks clocks)
+{
+	time_ms offset = clocks.wall - clocks.monotonic;
+
+	*clock = (struct port_clock){.read = clocks,
+		.now = clocks.wall,
+		.offset = offset,
+		.former_offset = offset,
+		.disk_offset = -clocks.monotonic};
+}
+
+void port_clock_resume(struct port_clock *clock, time_ms seen)
+{
+	time_ms offset = seen - clock->read.monotonic;
+
+	if (offset > clock->disk_offset)
+		clock->disk_offset = offset;
+}
+
+static bool is_closer(const struct port_clock *clock, time_ms a, time_ms b)
+{
+	return llabs(a - clock->ledger_offset) <
+	       llabs(b - clock->ledger_offset);
+}
+
+static time_ms choose_offset(const struct port_clock *clock, time_ms wall)
+{
+	time_ms best = clock->offset;
+	bool has_stepped = llabs(wall - best) > PORT_CLOCK_STEP_MS;
+
+	if (clock->newest.height == 0)
+		return has_stepped ? wall : best;
+	if (is_closer(clock, clock->former_offset, best))
+		best = clock->former_offset;
+	return has_stepped && is_closer(clock, wall, best) ? wall : best;
+}
+
+time_ms port_clock_read(struct port_clock *clock, struct clocks clocks)
+{
+	time_ms offset = choose_offset(clock, clocks.wall - clocks.monotonic);
+	time_ms step = offset - clock->offset;
+
+	if (step != 0)
+		clock->former_offset = clock->offset;
+	clock->offset = offset;
+	clock->read = clocks;
+	clock->now = clocks.monotonic + offset;
+	return step;
+}
+
+void port_clock_on_block(
+	struct port_clock *clock, const struct final_block *block)
+{
+	time_ms offset = block->time - clock->read.monotonic;
+
+	if (block->time == 0 || block->height <= clock->newest.height)
+		return;
+	/* The ledger's time goes back only if the authority corrects it. */
+	if (clock->newest.height == 0 || block->time < clock->newest.time ||
+		offset > clock->ledger_offset)
+		clock->ledger_offset = offset;
+	clock->newest = *block;
+}
+
+void port_clock_forget(struct port_clock *clock)
+{
+	clock->newest = (struct final_block){0};
+}
+
+time_ms port_clock_proved(const struct port_clock *clock)
+{
+	bool has_block = clock->newest.height != 0 &&
+			 clock->ledger_offset > clock->disk_offset;
+
+	return clock->read.monotonic +
+	       (has_block ? clock->ledger_offset : clock->disk_offset);
+}
+
+bool port_clock_differs(const struct port_clock *clock)
+{
+	return llabs(clock->read.wall - clock->now) > PORT_CLOCK_STEP_MS;
+}

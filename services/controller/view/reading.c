@@ -1,0 +1,299 @@
+/* controller/view/reading.c -- see reading.h. */
+#include "reading.h"
+
+#include <string.h>
+
+#include "port_clock.h"
+#include "view.h"
+
+enum { EXTRA_MS_MAX = 60000 };
+
+/* ---- the age of the timetable ---- */
+
+static bool is_behind(const struct port_view *view)
+{
+	return view->reading.is_outdated || view_lacks_proof(view);
+}
+
+static bool is_late(const struct step *step)
+{
+	return step->now - step->view->reading.lag.since > READING_OUTDATED_MS;
+}
+
+void reading_expect(const struct step *step)
+{
+	if (!is_behind(step->view))
+		step->view->reading.lag.since = step->now;
+}
+
+void reading_outdate(const struct step *step)
+{
+	struct reading *self = &step->view->reading;
+
+	reading_expect(step);
+	self->is_outdated = true;
+	self->changed_height = step->view->newest;
+}
+
+void reading_look_far(const struct step *step, uint64_t height)
+{
+	struct reading *self = &step->view->reading;
+
+	if (height <= self->far_height)
+		return;
+	self->has_read_far = false;
+	self->far_height = height;
+	reading_outdate(step);
+}
+
+bool reading_is_recent(const struct step *step)
+{
+	return !step->view->reading.is_outdated ||
+	       (step->view->is_synced && !is_late(step));
+}
+
+/* ---- the evaluator ---- */
+
+static void log_fault(const struct step *step, enum evaluator_fault fault)
+{
+	struct reading *self = &step->view->reading;
+
+	if (fault != self->fault)
+		step_log(step, fault == FAULT_OLD ? NOTE_OLD_ANSWER
+						  : NOTE_FALSE_ANSWER)
+			->count = self->evaluator;
+	self->fault = fault;
+}
+
+static void note_evaluator(const struct step *step, unsigned evaluator)
+{
+	struct reading *self = &step->view->reading;
+
+	if (evaluator != self->evaluator)
+		step_log(step, NOTE_FAILOVER)->count = evaluator;
+	self->evaluator = evaluator;
+}
+
+static void switch_evaluator(const struct step *step)
+{
+	if (step->view->reading.can_switch)
+		step_add(step, PORT_SWITCH_EVALUATOR);
+}
+
+void reading_on_head(const struct step *step)
+{
+	const struct port_view *view = step->view;
+	const struct reading *self = &view->reading;
+
+	if (self->proved.height != 0 && self->fault == FAULT_NONE &&
+		self->proved.height < view->heads.waiting[0].height &&
+		is_behind(view) && is_late(step))
+		log_fault(step, FAULT_OLD);
+}
+
+void reading_on_dropped(const struct step *step, unsigned evaluator)
+{
+	note_evaluator(step, evaluator);
+	log_fault(step, FAULT_FALSE);
+	reading_outdate(step);
+}
+
+/* ---- answers ---- */
+
+/* Count the reservations, ordered by start, that can be in the way of a
+ * go-around, or whose aircraft may come early or has done so. */
+static size_t count_near(const struct port_timetable *timetable, time_ms now)
+{
+	const struct perch_reservation *list = timetable->list;
+	size_t count = timetable->count;
+
+	while (count > 0 && list[count - 1].start > now + READING_AHEAD_MS &&
+		(list[count - 1].flags & (PERCH_AIRBORNE | PERCH_ON_PAD)) == 0)
+		count--;
+	return count;
+}
+
+/* Pads are only appended. After a restore, a new one can take the place of one
+ * that was lost, whose device must not get its orders. */
+static bool has_other_pads(
+	const struct core *core, const struct perch_port *port)
+{
+	const struct interlock *known = core->config.interlock;
+
+	for (size_t i = 0; i < port->pads_count && i < known->pad_count; i++) {
+		if (strcmp(port->pads[i].name, known->pads[i].name) != 0)
+			return true;
+	}
+	return false;
+}
+
+static void pass_on(const struct step *step, const struct port_event *event)
+{
+	struct reading *self = &step->view->reading;
+	const struct port_timetable *timetable = &event->timetable;
+	const struct perch_port *port = timetable->port;
+	bool has_same_pads =
+		port->pads_count == step->core->port.pads_count &&
+		memcmp(port->pads, step->core->port.pads,
+			port->pads_count * sizeof(port->pads[0])) == 0;
+	size_t near = count_near(timetable, step->clock->now);
+
+	self->proved = event->block;
+	self->near_count = near;
+	self->near_start = near > 0 ? timetable->list[near - 1].start : 0;
+	known_flights_set(&self->known, timetable->list, timetable->count);
+	if (event->block.height >= self->changed_height)
+		self->is_outdated = false;
+	if ((self->is_far || !timetable->has_more) &&
+		event->block.height >= self->far_height)
+		self->has_read_far = true;
+
+	if (port->pads_count > step->core->config.interlock->pad_count)
+		step_add(step, PORT_ADD_PADS)->timetable = *timetable;
+	step_add(step, PORT_PASS_TIMETABLE)->timetable = *timetable;
+	step_tell(step, (struct core_event){.type = CORE_LEDGER,
+				.height = event->block.height,
+				.block = event->block.hash,
+				.is_certified = true,
+				.port = port,
+				.reservations = timetable->list,
+				.count = near,
+				.expects_landing = rules_expect_landing(
+					timetable, step->clock->now)});
+
+	rules_on_timetable(step, event->block.height);
+	coverage_on_timetable(step, has_same_pads);
+}
+
+/* Return false if the evaluator has a block that the nodes have lost. */
+static bool on_proved(const struct step *step, const struct port_event *event)
+{
+	struct reading *self = &step->view->reading;
+	uint64_t height = event->block.height;
+
+	if (!restore_accepts_block(step, &event->block))
+		return false;
+	view_on_certified(step, &event->block);
+	lag_on_timetable(&self->lag, height);
+	if (height >= self->lag.last.height)
+		self->fault = FAULT_NONE;
+	if (self->pages_at != 0 &&
+		step->now - self->pages_at < READING_PAGES_MS)
+		self->extra_ms = 0;
+
+	bool was_refused = self->has_other_pads;
+	self->has_other_pads =
+		has_other_pads(step->core, event->timetable.port);
+	if (self->has_other_pads && !was_refused)
+		step_log(step, NOTE_OTHER_PADS);
+	if (self->has_other_pads || height < step->core->height)
+		reading_outdate(step);
+	else
+		pass_on(step, event);
+	return true;
+}
+
+void reading_on_answer(const struct step *step, const struct port_event *event)
+{
+	struct port_view *view = step->view;
+	struct reading *self = &view->reading;
+
+	if (self->pages_at == 0)
+		note_evaluator(step, event->evaluator);
+	if (event->read == PORT_READ_PARTIAL) {
+		self->pages_at = step->now;
+		return;
+	}
+
+	bool is_too_slow = self->proved.height != 0 && !view->is_synced &&
+			   step->now - self->lag.last.at > READING_OUTDATED_MS;
+	self->is_open = false;
+	self->next_at =
+		step->now + (pace_is_idle(&view->pace, step->now) ? PACE_IDLE_MS
+								  : READING_MS);
+
+	bool is_good =
+		event->read == PORT_READ_PROVED && on_proved(step, event);
+	if (event->read == PORT_READ_FALSE)
+		log_fault(step, FAULT_FALSE);
+	if (!is_good)
+		reading_outdate(step);
+
+	/* A failover between two pages is not the new evaluator's fault. */
+	if ((!is_good || is_too_slow) && event->evaluator == self->evaluator)
+		switch_evaluator(step);
+}
+
+void reading_on_failure(const struct step *step, const struct port_event *event)
+{
+	struct reading *self = &step->view->reading;
+
+	self->is_open = false;
+	self->next_at = step->now + VIEW_HEAD_MS;
+	if (event->lacks_block)
+		switch_evaluator(step);
+
+	if (self->proved.height != 0)
+		reading_outdate(step);
+	else if (event->text != NULL && event->err != self->failure)
+		step_log(step, event->err == PERCH_ERR_NOT_FOUND
+				       ? NOTE_NO_PORT
+				       : NOTE_NO_TIMETABLE)
+			->text = event->text;
+	self->failure = event->err;
+}
+
+/* ---- queries ---- */
+
+/* An evaluator can send each page just in time, and never finish. Start again
+ * with the next one, and allow more time, because the link may be the cause. */
+static void limit_pages(const struct step *step)
+{
+	struct reading *self = &step->view->reading;
+
+	if (!self->is_open || self->pages_at == 0 || !self->can_switch ||
+		step->now - self->pages_at < READING_PAGES_MS + self->extra_ms)
+		return;
+
+	switch_evaluator(step);
+	self->is_open = false;
+	self->next_at = step->now;
+	if (self->extra_ms < EXTRA_MS_MAX)
+		self->extra_ms += READING_PAGES_MS + self->extra_ms;
+}
+
+/* Landings of aircraft that never came stay in the timetable, so any number can
+ * be near. Only the feed hints at a far flight, so without it read further. */
+static void begin(const struct step *step)
+{
+	struct port_view *view = step->view;
+	struct reading *self = &view->reading;
+	struct port_action *action = step_add(step, PORT_READ_TIMETABLE);
+	time_ms ahead = step->clock->now + READING_AHEAD_MS;
+
+	self->is_far =
+		!self->has_read_far || view->coverage.feed == FEED_STALLED;
+	action->count = self->near_count - self->near_count % READING_STEP +
+			(self->is_far ? READING_FAR_COUNT : 2 * READING_STEP);
+	if (action->count > UINT16_MAX)
+		action->count = 0;
+	action->time = self->near_start > ahead ? self->near_start : ahead;
+
+	self->is_open = true;
+	self->pages_at = 0;
+	self->lag.last = (struct lag_request){step->now, view->newest};
+}
+
+void reading_ask(const struct step *step)
+{
+	struct reading *self = &step->view->reading;
+	bool is_wanted = self->proved.height == 0
+				 ? self->is_outdated
+				 : is_behind(step->view) || !self->has_read_far;
+
+	if (is_wanted && self->next_at > step->now + READING_SOON_MS)
+		self->next_at = step->now + READING_SOON_MS;
+	limit_pages(step);
+	if (!self->is_open && step->now >= self->next_at)
+		begin(step);
+}

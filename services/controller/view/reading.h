@@ -1,0 +1,75 @@
+/* controller/view/reading.h -- when the timetable is read, how much of it, and
+ * from which evaluator.
+ *
+ * A port can have months of bookings. The controller reads those of the next 31
+ * minutes, and some more. But an aircraft can be in the air, or on a pad, long
+ * before its slot. So it reads much further at its start, and whenever an
+ * operation hints at such a flight. Later reads then reach up to that slot.
+ */
+#ifndef PERCH_CONTROLLER_VIEW_READING_H
+#define PERCH_CONTROLLER_VIEW_READING_H
+
+#include "concern.h"
+#include "lag.h"
+#include "step.h"
+
+enum {
+	READING_MS = 2000, /* between two reads without a cause */
+	READING_SOON_MS = 100,
+	READING_OUTDATED_MS = 3000, /* time limit for an outdated timetable */
+	READING_PAGES_MS = 3000,    /* time for one evaluator to send it */
+	READING_AHEAD_MS = 31 * 60000, /* includes any go-around's window */
+	/* Beyond these, 17 to 32 more are read. Another count needs all pages
+	 * again, so it changes in steps. */
+	READING_STEP = 16,
+	READING_FAR_COUNT = 512, /* the same, if it reads further */
+};
+
+enum evaluator_fault { FAULT_NONE, FAULT_OLD, FAULT_FALSE };
+
+struct reading {
+	struct final_block proved; /* of the core's timetable; height 0: none */
+	struct known_flights known;
+	size_t near_count;  /* how many of them the core has */
+	time_ms near_start; /* the start of the last of those */
+
+	bool has_other_pads; /* the last one was refused for that */
+
+	bool is_outdated;
+	uint64_t changed_height; /* a timetable below it is outdated */
+	struct lag lag;
+	/* Read further, until such a timetable is of `far_height` or later. */
+	bool has_read_far;
+	uint64_t far_height;
+
+	bool is_open, is_far; /* a query is unanswered; it reads further */
+	time_ms next_at;
+	time_ms pages_at; /* when its proof came; 0: not yet */
+	time_ms extra_ms; /* more time for its pages, on a slow link */
+
+	bool can_switch;            /* there is another evaluator */
+	unsigned evaluator;         /* index of the last one to answer */
+	enum evaluator_fault fault; /* as last logged */
+	enum perch_err failure;     /* of the last query that failed */
+};
+
+/* Call this before a new head or a change makes the timetable old. */
+void reading_expect(const struct step *step);
+/* Note that the timetable lacks a change, so that it is read again soon. */
+void reading_outdate(const struct step *step);
+/* Read further, in a timetable that has the block at this height. */
+void reading_look_far(const struct step *step, uint64_t height);
+/* True if the timetable lacks no known change. While clearances are issued, it
+ * may do so for READING_OUTDATED_MS. */
+bool reading_is_recent(const struct step *step);
+
+/* Log an evaluator that has stayed behind the nodes. */
+void reading_on_head(const struct step *step);
+void reading_on_answer(const struct step *step, const struct port_event *event);
+void reading_on_failure(
+	const struct step *step, const struct port_event *event);
+/* Process the news that an evaluator was dropped for a false proof. */
+void reading_on_dropped(const struct step *step, unsigned evaluator);
+void reading_ask(const struct step *step);
+
+#endif

@@ -1,0 +1,82 @@
+/* controller/view/restore.c -- see restore.h. */
+#include "restore.h"
+
+#include "port_clock.h"
+#include "view.h"
+
+void restore_settle(struct restore *self, uint64_t newest, time_ms now)
+{
+	if (now < self->next_at)
+		return;
+	self->settled = self->coming;
+	self->coming = newest;
+	self->next_at = now + RESTORE_SETTLE_MS;
+}
+
+void restore_on_ask(struct restore *self)
+{
+	self->asked = self->settled;
+}
+
+bool restore_accepts_head(const struct step *step, uint64_t height)
+{
+	struct restore *self = &step->view->restore;
+
+	self->head = height;
+	if (height >= self->asked) {
+		self->doubted_at = 0;
+		if (height > step->view->newest)
+			step->view->newest = height;
+		return true;
+	}
+
+	if (self->doubted_at == 0)
+		self->doubted_at = step->now;
+	if (step->now - self->doubted_at >= RESTORE_DOUBT_MS)
+		restore_begin_anew(step, height);
+	return false;
+}
+
+/* In one history, a block is later than those before it. The exception is a
+ * time that was ahead of all clocks, and that the authority has corrected. */
+bool restore_accepts_block(
+	const struct step *step, const struct final_block *block)
+{
+	const struct restore *self = &step->view->restore;
+	const struct final_block *newest = &step->clock->newest;
+
+	if (block->height <= newest->height && block->time > newest->time &&
+		block->time <= step->clock->now + RESTORE_SKEW_MS) {
+		restore_begin_anew(step, block->height);
+		return false;
+	}
+	return self->lost_time == 0 || block->time > self->lost_time ||
+	       block->height <= self->head;
+}
+
+void restore_begin_anew(const struct step *step, uint64_t kept)
+{
+	struct port_view *view = step->view;
+	const struct port_view old = *view;
+
+	step_log(step, NOTE_RESTORED)->block.height = old.newest;
+	step_add(step, PORT_FORGET_HEIGHTS);
+	if (old.coverage.is_following)
+		step_add(step, PORT_UNFOLLOW);
+
+	view->newest = 0;
+	view->synced_at = 0;
+	view->heads.count = 0;
+	view->restore = (struct restore){
+		.head = kept, .lost_time = step->clock->newest.time};
+	view->coverage = (struct coverage){
+		.may_lie = old.coverage.may_lie, .resume_height = kept};
+	view->reading = (struct reading){.known = old.reading.known,
+		.can_switch = old.reading.can_switch,
+		.evaluator = old.reading.evaluator};
+	view->rules = (struct rules){.is_open = old.rules.is_open};
+
+	port_clock_forget(step->clock);
+	view_stir(step);
+	step_tell(step, (struct core_event){.type = CORE_RESTORED});
+}

@@ -1,0 +1,43 @@
+/* controller/view/rules.h -- finds out which weather the port's rules read, and
+ * whether a take-off elsewhere may depend on them.
+ *
+ * Without such a rule, the controller reports no weather. The evaluator is
+ * asked at the start, and after each block that changes a rule. A timetable
+ * does not show a rule that the feed has hidden, so it is also asked every
+ * RULES_AGAIN_MS.
+ */
+#ifndef PERCH_CONTROLLER_VIEW_RULES_H
+#define PERCH_CONTROLLER_VIEW_RULES_H
+
+#include <perch/policy.h>
+
+#include "step.h"
+
+enum { RULES_AGAIN_MS = 15000, RULES_RETRY_MS = 2000 };
+
+struct rules {
+	uint64_t height; /* an answer needs this height; 0: none is wanted */
+	uint64_t set_height; /* a rule of this block or an older one is no news
+			      */
+	bool is_routine;   /* no change is known: the same answer is no news */
+	bool is_open;      /* a query is unanswered */
+	bool has_tried;    /* the first one has ended */
+	time_ms next_at;   /* the earliest time for a query */
+	time_ms wanted_at; /* when they were last wanted without a change */
+};
+
+/* Ask for the rules as of this height, in case that a change was missed. */
+void rules_read_again(const struct step *step, uint64_t height);
+void rules_on_timetable(const struct step *step, uint64_t height);
+void rules_on_op(const struct step *step, const struct port_event *event);
+void rules_on_answer(const struct step *step, const struct port_event *event);
+void rules_ask(const struct step *step);
+
+/* Fill in `weather_fields` and `weather` of the event PORT_RULES. */
+void rules_read_policy(
+	struct port_event *out, const struct perch_policy *policy);
+/* True if the timetable may have the landing of a flight that is in the air, or
+ * can take off now. */
+bool rules_expect_landing(const struct port_timetable *timetable, time_ms now);
+
+#endif

@@ -1,0 +1,57 @@
+/* controller/view/vacating.c -- see vacating.h. */
+#include "vacating.h"
+
+#include <string.h>
+
+#include "controller/core/query.h"
+#include "port_clock.h"
+
+void vacating_on_op(const struct step *step, struct vacating *pads,
+	const struct port_event *event)
+{
+	const struct perch_op *op = event->op;
+
+	if (op->kind != PERCH_OP_VACATED || event->outcome->code != 0 ||
+		event->is_alone || core_tx_is_own(&event->tx) ||
+		strcmp(op->port, step->core->config.port) != 0)
+		return;
+
+	int pad = core_pad_named(step->core, op->pad);
+	time_ms at =
+		op->time < event->block.time ? op->time : event->block.time;
+	if (pad < 0 || op->time <= pads[pad].since + step->clock->offset ||
+		event->block.height <= pads[pad].height)
+		return;
+	pads[pad].staff_at = at;
+	pads[pad].height = event->block.height;
+}
+
+/* The ledger does not keep a report, so one that this process has not read is
+ * lost. Say what to do if a pad is free there, but unknown here. */
+static void ask_staff(
+	const struct step *step, struct vacating *self, size_t pad)
+{
+	const struct core_pad *p = &step->core->pads[pad];
+	bool is_needed =
+		self->staff_at == 0 && p->unknown_since != 0 &&
+		step->clock->now - p->unknown_since >= CORE_UNKNOWN_MS &&
+		p->state.is_silent && core_occupant(step->core, pad) == NULL;
+
+	if (is_needed && !self->has_asked)
+		step_log(step, NOTE_SILENT_AIRCRAFT)->pad = pad;
+	self->has_asked = is_needed;
+}
+
+/* The driver gets the report after a timetable that shows its effect. */
+void vacating_on_pad(const struct step *step, struct vacating *self, size_t pad)
+{
+	ask_staff(step, self, pad);
+	if (self->staff_at == 0 || step->core->read_height < self->height ||
+		step->clock->now < self->staff_at + DRIVER_VACATED_MS)
+		return;
+
+	struct port_action *action = step_add(step, PORT_PASS_VACATED);
+	action->pad = pad;
+	action->time = self->staff_at;
+	self->staff_at = 0;
+}

@@ -1,0 +1,248 @@
+/* controller/view/view.c -- see view.h. */
+#include "view.h"
+
+#include <string.h>
+
+#include "controller/core/query.h"
+#include "port_clock.h"
+
+void view_start(struct port_view *view, const char *port,
+	const struct view_config *config, time_ms now)
+{
+	*view = (struct port_view){
+		.pace.stirred_at = now,
+		.reading = {.known.port = port,
+			.can_switch = config->evaluator_count > 1},
+		.coverage = {.may_lie = config->max_faulty > 0,
+			.resume_height = config->resume_height},
+	};
+	/* The earlier process has seen the block before that. */
+	if (config->resume_height > 0)
+		view->restore.settled = view->restore.coming = view->newest =
+			config->resume_height - 1;
+}
+
+void view_end(struct port_view *view)
+{
+	known_flights_end(&view->reading.known);
+}
+
+void view_stir(const struct step *step)
+{
+	struct port_view *view = step->view;
+
+	if (!pace_stir(&view->pace, step->now))
+		return;
+	view->heads.next_at = step->now;
+	view->reading.next_at = step->now + READING_SOON_MS;
+}
+
+void view_on_certified(const struct step *step, const struct final_block *block)
+{
+	port_clock_on_block(step->clock, block);
+	if (block->height > step->view->newest)
+		step->view->newest = block->height;
+}
+
+bool view_may_rest(const struct port_view *view, const struct core *core)
+{
+	return view->is_synced && !view->reading.is_outdated &&
+	       core_may_rest(core);
+}
+
+bool view_lacks_proof(const struct port_view *view)
+{
+	const struct heads *heads = &view->heads;
+
+	return heads->count > 0 && !view->coverage.is_following &&
+	       view->reading.proved.height <
+		       heads->waiting[heads->count - 1].height;
+}
+
+/* ---- heads ---- */
+
+static void drop_heads(struct heads *heads, size_t count)
+{
+	heads->count -= count;
+	memmove(heads->waiting, heads->waiting + count,
+		heads->count * sizeof(heads->waiting[0]));
+}
+
+static void on_head(const struct step *step, const struct port_event *event)
+{
+	struct port_view *view = step->view;
+	struct heads *heads = &view->heads;
+	uint64_t height = event->block.height;
+
+	heads->is_open = false;
+	if (event->err != PERCH_OK || !restore_accepts_head(step, height))
+		return;
+
+	reading_expect(step);
+	if (heads->count == VIEW_HEADS_MAX)
+		drop_heads(heads, 1);
+	heads->waiting[heads->count++] =
+		(struct head_claim){height, heads->asked_at};
+	coverage_on_head(step, height);
+	reading_on_head(step);
+}
+
+/* True if the core has all that has happened here up to this block. */
+static bool has_reached(const struct step *step, uint64_t height)
+{
+	const struct port_view *view = step->view;
+
+	if (!view->rules.has_tried ||
+		!coverage_suffices(&view->coverage, height))
+		return false;
+	return view->reading.proved.height >= height ||
+	       (view->coverage.is_following && reading_is_recent(step) &&
+		       view->coverage.covered.height >= height);
+}
+
+static void confirm_heads(const struct step *step)
+{
+	struct port_view *view = step->view;
+	size_t count = view->heads.count;
+
+	while (count > 0 &&
+		!has_reached(step, view->heads.waiting[count - 1].height))
+		count--;
+	if (count == 0)
+		return;
+
+	view->synced_at = view->heads.waiting[count - 1].asked_at;
+	drop_heads(&view->heads, count);
+	step_tell(
+		step, (struct core_event){.type = CORE_SYNC,
+			      .as_of = view->synced_at + step->clock->offset});
+}
+
+static void ask_head(const struct step *step, bool may_rest)
+{
+	struct heads *heads = &step->view->heads;
+
+	if (heads->is_open || step->now < heads->next_at)
+		return;
+
+	step_add(step, PORT_ASK_HEAD);
+	restore_on_ask(&step->view->restore);
+	heads->is_open = true;
+	heads->asked_at = step->now;
+	if (pace_is_idle(&step->view->pace, step->now))
+		heads->next_at = step->now + PACE_IDLE_MS;
+	else
+		heads->next_at = step->now +
+				 (may_rest ? VIEW_HEAD_REST_MS : VIEW_HEAD_MS);
+}
+
+/* ---- a step ---- */
+
+static void on_event(const struct step *step, const struct port_event *event)
+{
+	switch (event->type) {
+	case PORT_TIME:
+	case PORT_PADS:
+	case PORT_TX_STATUS:
+	case PORT_CERTIFICATE:
+		break;
+	case PORT_HEAD:
+		on_head(step, event);
+		break;
+	case PORT_TIMETABLE:
+		reading_on_answer(step, event);
+		break;
+	case PORT_NO_TIMETABLE:
+		reading_on_failure(step, event);
+		break;
+	case PORT_RULES:
+		rules_on_answer(step, event);
+		break;
+	case PORT_OP:
+		coverage_on_op(step, event);
+		break;
+	case PORT_BLOCK:
+		coverage_on_block(step, event);
+		break;
+	case PORT_FEED_COVERED:
+		coverage_on_feed(step, event->block.height);
+		break;
+	case PORT_FEED_STATE:
+		coverage_on_feed_state(step, event->err == PERCH_OK);
+		break;
+	case PORT_STALLED:
+		coverage_on_stall(step, event);
+		break;
+	case PORT_LINK:
+		view_stir(step); /* the majority or the evaluator may be gone */
+		if (event->err != PERCH_OK)
+			reading_on_dropped(step, event->evaluator);
+		break;
+	}
+}
+
+void view_update(const struct step *step, const struct port_event *event)
+{
+	struct port_view *view = step->view;
+
+	on_event(step, event);
+	if (event->type == PORT_OP)
+		return;
+
+	confirm_heads(step);
+	step->core->is_excused =
+		view->coverage.feed == FEED_SERVED &&
+		pace_excuses(&view->pace, view->synced_at, step->now);
+}
+
+/* A receipt shows that the timetable has changed, or was wrong. */
+static void note_receipts(const struct step *step)
+{
+	const struct core_actions *actions = &step->out->core;
+
+	if (step->core->height > step->view->newest)
+		step->view->newest = step->core->height;
+	for (size_t i = 0; i < actions->count; i++) {
+		if (actions->items[i].type == ACTION_DONE ||
+			actions->items[i].type == ACTION_REFUSED)
+			reading_outdate(step);
+	}
+}
+
+void view_ask(const struct step *step)
+{
+	struct port_view *view = step->view;
+	bool is_synced = core_is_synced(step->core) || step->core->is_excused;
+
+	if (is_synced != view->is_synced)
+		step_log(step, is_synced ? NOTE_SYNCED : NOTE_CUT_OFF);
+	view->is_synced = is_synced;
+	note_receipts(step);
+	restore_settle(&view->restore, view->newest, step->now);
+
+	bool may_rest = view_may_rest(view, step->core);
+	if (!may_rest || view->coverage.feed != FEED_SERVED ||
+		view->restore.doubted_at != 0 ||
+		core_weather_is_due(step->core))
+		view_stir(step);
+
+	coverage_ask(step);
+	ask_head(step, may_rest);
+	rules_ask(step);
+	reading_ask(step);
+}
+
+time_ms view_rests_until(const struct port_view *view, const struct core *core)
+{
+	time_ms until = INT64_MAX;
+
+	if (!view_may_rest(view, core))
+		return 0;
+	if (!core->is_excused)
+		until = view->synced_at + CORE_SYNCED_MS + 1;
+	if (!view->heads.is_open && until > view->heads.next_at)
+		until = view->heads.next_at;
+	if (!view->reading.is_open && until > view->reading.next_at)
+		until = view->reading.next_at;
+	return until;
+}

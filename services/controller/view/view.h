@@ -1,0 +1,88 @@
+/* controller/view/view.h -- turns feeds, receipts and proofs into what is known
+ * of this port, and how fresh that is.
+ *
+ * The view reads the ledger in two ways. Operations come at once, from the
+ * port's feed (coverage.h). The reservations come from the evaluator, as a
+ * timetable with a proof, whenever they may have changed (reading.h).
+ *
+ * Each second, a majority of the nodes names the newest block: the head. The
+ * view is current as of that question when it has a timetable of that block.
+ * Without a feed, all blocks up to the head can stand in for that timetable.
+ */
+#ifndef PERCH_CONTROLLER_VIEW_VIEW_H
+#define PERCH_CONTROLLER_VIEW_VIEW_H
+
+#include "coverage.h"
+#include "pace.h"
+#include "reading.h"
+#include "restore.h"
+#include "rules.h"
+
+enum {
+	VIEW_HEAD_MS = 1000,
+	/* The same at rest. If a node is silent, another one is asked 2 s
+	 * later, and that must be within CORE_SYNCED_MS. */
+	VIEW_HEAD_REST_MS = 1500,
+	VIEW_HEADS_MAX =
+		CORE_SYNCED_MS / VIEW_HEAD_MS, /* older ones are stale */
+};
+
+struct head_claim {
+	uint64_t height;
+	time_ms asked_at;
+};
+
+struct heads {
+	bool is_open; /* a query is unanswered */
+	time_ms asked_at, next_at;
+	/* Confirmed heads that the view has not reached yet, oldest first. */
+	size_t count;
+	struct head_claim waiting[VIEW_HEADS_MAX];
+};
+
+struct port_view {
+	uint64_t newest;   /* the highest final block that is known */
+	time_ms synced_at; /* when the last head that it reached was asked for
+			    */
+	/* The view is current, or that of an idle port, as last logged. */
+	bool is_synced;
+	struct heads heads;
+	struct pace pace;
+	struct reading reading;
+	struct coverage coverage;
+	struct rules rules;
+	struct restore restore;
+};
+
+struct view_config {
+	unsigned max_faulty;
+	size_t evaluator_count;
+	uint64_t resume_height; /* see journal.h */
+};
+
+/* `port`: the port's name, which must stay valid until view_end. */
+void view_start(struct port_view *view, const char *port,
+	const struct view_config *config, time_ms now);
+void view_end(struct port_view *view);
+
+/* Process an event, and pass on to the core what follows from it. */
+void view_update(const struct step *step, const struct port_event *event);
+/* Call this after the core has decided. Ask for what is due. */
+void view_ask(const struct step *step);
+/* Return the monotonic time until which nothing is due. 0: something may be,
+ * because the port does not rest. */
+time_ms view_rests_until(const struct port_view *view, const struct core *core);
+
+/* ---- for the parts of the view ---- */
+
+/* Note that something needs attention. An idle controller renews its view. */
+void view_stir(const struct step *step);
+/* Note a certified block. */
+void view_on_certified(
+	const struct step *step, const struct final_block *block);
+/* True if the view is current, and nothing is near or in trouble. */
+bool view_may_rest(const struct port_view *view, const struct core *core);
+/* True if a head waits for a timetable of its height. */
+bool view_lacks_proof(const struct port_view *view);
+
+#endif
