@@ -11,11 +11,22 @@ struct core_action *core_add_action(
 {
 	struct core_action *action;
 
-	if (out->count == CORE_ACTIONS_MAX)
+	if (out->count >= CORE_ACTIONS_MAX - 1) /* see core_add_save */
 		return NULL;
 	action = &out->items[out->count++];
 	*action = (struct core_action){.type = type, .pad = pad};
 	return action;
+}
+
+void core_add_save(struct core_actions *out)
+{
+	size_t at = 0;
+
+	while (at < out->count && out->items[at].type != ACTION_SUBMIT)
+		at++;
+	memmove(&out->items[at + 1], &out->items[at],
+		(out->count++ - at) * sizeof(out->items[0]));
+	out->items[at] = (struct core_action){.type = ACTION_SAVE};
 }
 
 /* ---- transactions ---- */
@@ -40,9 +51,9 @@ static bool is_unmarked(enum core_tx_kind kind)
 /*~ The ledger executes each transaction id only once, so a transaction can
  * safely be sent again. The id is not random: it is a hash of what the
  * transaction is about, such as the port, the reservation and the number of the
- * request. A controller that is killed between `clear` and `landed` restarts
- * without any state of its own. It sends the same transaction again, and so
- * gets the result of the first one. Only after the ledger has refused a
+ * request. A controller that is killed between `clear` and `landed` restarts,
+ * and needs no state of its own for that. It sends the same transaction again,
+ * and so gets the result of the first one. Only after the ledger has refused a
  * transaction is it tried again under another id. */
 static struct perch_id tx_id(const struct core *core, const struct core_tx *tx,
 	uint64_t about, unsigned attempt)
@@ -98,7 +109,8 @@ bool core_submit(struct core *core, struct pending_submit *pending,
 		return false;
 	pending->tx = *tx;
 	pending->tx.id = tx_id(core, tx, about, pending->attempt);
-	pending->tx.valid_until = core->now + CORE_VALID_MS;
+	if (tx->valid_until == 0)
+		pending->tx.valid_until = core->now + CORE_VALID_MS;
 	pending->is_sent = true;
 	pending->code = 0;
 	pending->id_was_used = false;

@@ -9,13 +9,17 @@
  * again at the next event. */
 struct core_action *core_add_action(
 	struct core_actions *out, enum core_action_type type, size_t pad);
+/* Insert ACTION_SAVE before the first transaction. The list keeps room for
+ * that. */
+void core_add_save(struct core_actions *out);
 /* Prepare a transaction about a reservation, or about the pad if reservation is
  * NULL. */
 struct core_tx core_tx_of(enum core_tx_kind kind, size_t pad,
 	const struct core_reservation *reservation);
 /* Send a transaction. Return false if the previous one is unanswered, or if the
  * same one was refused a moment ago. `about`: a number that distinguishes the
- * transaction from earlier ones of its kind. */
+ * transaction from earlier ones of its kind. It is valid for CORE_VALID_MS,
+ * unless `tx` has a limit. */
 bool core_submit(struct core *core, struct pending_submit *pending,
 	const struct core_tx *tx, uint64_t about, struct core_actions *out);
 

@@ -1,7 +1,7 @@
-/* controller/core/clear.c -- decides which aircraft may move now.
+/* controller/core/clear.c -- answers requests for a clearance, and prepares
+ * pads.
  *
- * Requests become clearances on the ledger, and clearances that are proved
- * become orders to the pad driver.
+ * Requests become clearances on the ledger. decision.c makes orders of them.
  */
 #include "clear.h"
 
@@ -11,66 +11,14 @@
 #include "actions.h"
 #include "contract/refusal.h"
 #include "contract/contract.h"
-#include "facts.h"
 #include "permit.h"
 #include "query.h"
 
-enum { PREPARE_RETRY_MS = 2 * CORE_RETRY_MS };
-
-/* Return the reservation's movement. If the reservation names none, return a
- * departure when the aircraft is on the pad, else an arrival. */
-static enum perch_movement movement_of(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	const struct perch_reservation *r = &reservation->ledger;
-	const struct pad_state *state = &core->pads[reservation->pad].state;
-
-	if (r->movement != PERCH_ANY)
-		return (enum perch_movement)r->movement;
-	return state->is == PAD_OCCUPIED &&
-			       strcmp(state->aircraft, r->aircraft) == 0
-		       ? PERCH_DEPARTURE
-		       : PERCH_ARRIVAL;
-}
-
-/* True if another aircraft is cleared for the same approach (pad group), or
- * about to be. */
-static bool group_is_cleared(
-	const struct core *core, const struct core_reservation *self)
-{
-	for (size_t i = 0; i < core->count; i++) {
-		const struct core_reservation *reservation =
-			&core->reservations[i];
-
-		if (reservation == self ||
-			!core_same_group(core, self->pad, reservation->pad))
-			continue;
-		if (core_is_cleared(core, reservation) ||
-			(reservation->pending.is_sent &&
-				reservation->pending.tx.kind == CORE_TX_CLEAR))
-			return true;
-	}
-	return false;
-}
-
-static enum core_obstacle measured_obstacle(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	const struct pad_state *state = &core->pads[reservation->pad].state;
-
-	if (!core_pad_is_fresh(core, reservation->pad))
-		return OBSTACLE_UNMEASURED;
-	if (state->refusal[0] != '\0' || reservation->refusal[0] != '\0')
-		return OBSTACLE_REFUSED;
-	if (movement_of(core, reservation) == PERCH_ARRIVAL)
-		return state->is == PAD_EMPTY ? OBSTACLE_NONE
-					      : OBSTACLE_OCCUPIED;
-	if (state->is == PAD_EMPTY)
-		return OBSTACLE_NOT_THERE;
-	return strcmp(state->aircraft, reservation->ledger.aircraft) == 0
-		       ? OBSTACLE_NONE
-		       : OBSTACLE_OCCUPIED;
-}
+enum {
+	PREPARE_RETRY_MS = 2 * CORE_RETRY_MS,
+	OVERTAKEN_MS =
+		60000, /* longest way of a request that an abort passes */
+};
 
 /* Keep the planned window when an early request to land moves its start. */
 static void note_window(struct core_reservation *reservation)
@@ -94,7 +42,7 @@ static int64_t clearance_end(
 	const struct perch_reservation *r = &reservation->ledger;
 	int64_t planned = reservation->planned_start;
 	int64_t length = core_clearance_ms(
-		core, movement_of(core, reservation) == PERCH_ARRIVAL);
+		core, core_movement_of(core, reservation) == PERCH_ARRIVAL);
 	int64_t until = core->now + length;
 	int64_t last = core->now + CLEARANCE_MS_MAX - CORE_MARGIN_MS;
 
@@ -110,7 +58,7 @@ static bool is_unready(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	const struct pad_state *state = &core->pads[reservation->pad].state;
-	bool is_arrival = movement_of(core, reservation) == PERCH_ARRIVAL;
+	bool is_arrival = core_movement_of(core, reservation) == PERCH_ARRIVAL;
 
 	/* A dock cannot begin a start while it winds down the last one. The
 	 * landing dock keeps that task until `stayed`. */
@@ -131,9 +79,48 @@ static bool is_blocked(
 
 	if (!core->pads[reservation->pad].ledger.blocked)
 		return false;
-	return movement_of(core, reservation) != PERCH_DEPARTURE ||
-	       measured_obstacle(core, reservation) != OBSTACLE_NONE ||
+	return core_movement_of(core, reservation) != PERCH_DEPARTURE ||
+	       core_measured_obstacle(core, reservation) != OBSTACLE_NONE ||
 	       (last->code == REFUSAL_PAD_BUSY && core->now < last->retry_at);
+}
+
+/* True if the request must not start the aircraft, because nobody may expect
+ * that any more. A request for any movement may have been one to land. A
+ * request's nonce is the time on its signer's clock, which can be ahead: so a
+ * request that was signed before an abort can pass that abort. */
+static bool is_old_request(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	const struct core_pad *p = &core->pads[reservation->pad];
+	const struct core_note *note = core_note_of(core, &r->id);
+	int64_t delay = r->movement == PERCH_ANY ? 0 : CORE_SKEW_MS;
+
+	if (core->now - r->asked > CORE_REQUEST_MS ||
+		r->asked + delay < p->stands_since || r->asked < p->released_at)
+		return true;
+	return note != NULL && r->asked <= note->aborted_at + OVERTAKEN_MS &&
+	       r->nonce <= (uint64_t)(note->aborted_at + CORE_SKEW_MS);
+}
+
+/* Return why the reservation's window or pad forbids a clearance, or
+ * OBSTACLE_NONE. */
+static enum core_obstacle slot_obstacle(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct perch_pad *p = &core->pads[reservation->pad].ledger;
+	int64_t until = clearance_end(core, reservation);
+
+	if (core->now < reservation->ledger.start)
+		return OBSTACLE_EARLY;
+	if (until - core->now < CORE_CLEARANCE_MIN)
+		return OBSTACLE_LATE;
+	if (core_is_stopped(core, reservation->pad))
+		return OBSTACLE_STOPPED;
+	if (core_is_barred(core, reservation->pad, NULL) ||
+		perch_pad_closure(p, core->now, until) != NULL)
+		return OBSTACLE_CLOSED;
+	return is_blocked(core, reservation) ? OBSTACLE_BLOCKED : OBSTACLE_NONE;
 }
 
 /* Return why this request is not granted now, or OBSTACLE_NONE. */
@@ -141,8 +128,7 @@ static enum core_obstacle find_obstacle(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	const struct perch_reservation *r = &reservation->ledger;
-	const struct perch_pad *p = &core->pads[reservation->pad].ledger;
-	int64_t until = clearance_end(core, reservation);
+	bool is_arrival = core_movement_of(core, reservation) == PERCH_ARRIVAL;
 
 	if (!core_is_synced(core))
 		return core->has_ledger ? OBSTACLE_CUT_OFF : OBSTACLE_NO_LEDGER;
@@ -152,32 +138,31 @@ static enum core_obstacle find_obstacle(
 	if (err != ERR_OK)
 		return err == ERR_NOT_FOUND ? OBSTACLE_UNLISTED
 					    : OBSTACLE_SILENT;
-	if (core->now < r->start)
-		return OBSTACLE_EARLY;
-	if (until - core->now < CORE_CLEARANCE_MIN)
-		return OBSTACLE_LATE;
-	if (perch_pad_closure(p, core->now, until) != NULL)
-		return OBSTACLE_CLOSED;
-	if (is_blocked(core, reservation))
-		return OBSTACLE_BLOCKED;
-	if (r->has_pair && movement_of(core, reservation) == PERCH_ARRIVAL &&
-		!core_may_fly(core, reservation))
+
+	enum core_obstacle obstacle = slot_obstacle(core, reservation);
+	if (obstacle != OBSTACLE_NONE)
+		return obstacle;
+	if (r->has_pair && is_arrival && !core_may_fly(core, reservation))
 		return OBSTACLE_GROUND;
-	if (movement_of(core, reservation) == PERCH_DEPARTURE &&
-		core_weather_is_new(core))
+	if (!is_arrival && core_weather_is_new(core))
 		return OBSTACLE_WEATHER;
-	if (group_is_cleared(core, reservation))
+	if (core_group_is_cleared(core, reservation) ||
+		core_group_is_contingent(core, reservation))
 		return OBSTACLE_GROUP;
 	if (interlock_find_blocking(core->config.interlock, reservation->pad,
-		    r->aircraft) != NULL)
+		    r->aircraft) != NULL ||
+		(is_arrival &&
+			core_is_kept(core, reservation->pad, reservation)))
 		return OBSTACLE_MOVING;
-	enum core_obstacle obstacle = measured_obstacle(core, reservation);
-	if (obstacle == OBSTACLE_NONE &&
-		core_is_reported(&core->pads[reservation->pad]))
+
+	obstacle = core_measured_obstacle(core, reservation);
+	if (obstacle != OBSTACLE_NONE)
+		return obstacle;
+	if (core_is_reported(&core->pads[reservation->pad]))
 		return OBSTACLE_RECOVERING;
-	return obstacle == OBSTACLE_NONE && is_unready(core, reservation)
-		       ? OBSTACLE_UNREADY
-		       : obstacle;
+	if (!is_arrival && is_old_request(core, reservation))
+		return OBSTACLE_OLD_REQUEST;
+	return is_unready(core, reservation) ? OBSTACLE_UNREADY : OBSTACLE_NONE;
 }
 
 void core_report_dispute(
@@ -194,12 +179,14 @@ void core_report_dispute(
 
 /* A `clear` names no pad, so it could carry the measurement of a former pad.
  * But each move ends an open request. So a request that a timetable shows is
- * safe to answer, and no later move can prolong its wait. */
+ * safe to answer, and no later move can prolong its wait. A newer request waits
+ * until no node can have hidden a move before it. */
 static bool knows_pad(
 	const struct core *core, const struct core_reservation *reservation)
 {
-	return !reservation->is_request_newer ||
-	       core->moved_height <= core->read_height;
+	return reservation->request_height == 0 ||
+	       (core->covered_height >= reservation->request_height &&
+		       core->moved_height <= core->read_height);
 }
 
 static bool has_request(
@@ -208,6 +195,8 @@ static bool has_request(
 	return reservation->ledger.state == PERCH_CONFIRMED &&
 	       reservation->ledger.asked != 0 && knows_pad(core, reservation) &&
 	       core->now < reservation->ledger.end &&
+	       core->covered_height >= reservation->unexplained_height &&
+	       core_journal(core, reservation->pad)->count == 0 &&
 	       !reservation->pending.is_sent;
 }
 
@@ -226,7 +215,7 @@ static void try_clear(struct core *core, struct core_reservation *reservation,
 	struct core_tx tx =
 		core_tx_of(CORE_TX_CLEAR, reservation->pad, reservation);
 
-	tx.movement = movement_of(core, reservation);
+	tx.movement = core_movement_of(core, reservation);
 	tx.until = clearance_end(core, reservation);
 	tx.state = core->pads[reservation->pad].state;
 	tx.weather = core_weather_to_report(core);
@@ -248,8 +237,7 @@ static void report_absence(struct core *core,
 		core_tx_of(CORE_TX_VACATED, reservation->pad, reservation);
 
 	if (r->terms_count == 0 || reservation->absent_nonce == r->nonce ||
-		pad->has_order || pad->has_flown ||
-		core_occupant(core, reservation->pad) != NULL)
+		pad->has_order || core_occupant(core, reservation->pad) != NULL)
 		return;
 
 	tx.time = pad->state.measured;
@@ -292,75 +280,20 @@ static void answer_requests(struct core *core, struct core_actions *out)
 	}
 }
 
-/* ---- orders to the pad driver ---- */
-
-static void submit_order(struct core *core,
-	struct core_reservation *reservation, struct core_actions *out)
-{
-	const struct permit *permit = &reservation->permit;
-	struct core_action *action;
-
-	/* Wait if a transaction about the pad is unanswered: perhaps it reports
-	 * that this movement is done. */
-	if (core->now >= permit->movement.until ||
-		core->pads[permit->pad].pending.is_sent ||
-		!core_require_proof(core, reservation, out))
-		return;
-	/* A controller that lags behind the ledger may have missed an abort. */
-	if (!permit->movement.is_arrival && !core_is_synced(core))
-		return;
-	if (interlock_find_blocking(core->config.interlock, permit->pad,
-		    permit->movement.aircraft) != NULL) {
-		core_report_obstacle(
-			reservation, permit->pad, OBSTACLE_MOVING, out);
-		return;
-	}
-	if (reservation->ordered_at != 0 &&
-		core->now - reservation->ordered_at < CORE_RETRY_MS)
-		return;
-	action = core_add_action(out, ACTION_MOVE, permit->pad);
-	if (action == NULL)
-		return;
-	action->movement = permit->movement;
-	reservation->ordered_at = core->now;
-	core->pads[permit->pad].has_order = true;
-	core->pads[permit->pad].is_take_off = !permit->movement.is_arrival;
-	core->pads[permit->pad].idle_since = 0;
-	core->pads[permit->pad].ordered_id = reservation->ledger.id;
-}
-
-/* Order a cleared movement if the last measurement of the pad still allows it.
- * After a restart the permit is missing: send the same `clear` again, and take
+/* After a restart the permit is missing: send the same `clear` again, and take
  * the permit from its result. */
-static void order_cleared(struct core *core,
+static void recover_permit(struct core *core,
 	struct core_reservation *reservation, struct core_actions *out)
 {
-	if (core->now >= reservation->ledger.until - CORE_MARGIN_MS ||
-		(reservation->pending.is_sent &&
-			reservation->pending.tx.kind != CORE_TX_CLEAR) ||
-		measured_obstacle(core, reservation) != OBSTACLE_NONE)
-		return;
-	if (core_has_permit(reservation))
-		submit_order(core, reservation, out);
-	else if (core_is_synced(core))
+	if (core_is_cleared(core, reservation) &&
+		!core_has_permit(reservation) && core_is_synced(core) &&
+		core->now < reservation->ledger.until - CORE_MARGIN_MS &&
+		!core_is_barred(core, reservation->pad, NULL) &&
+		core_measured_obstacle(core, reservation) == OBSTACLE_NONE)
 		try_clear(core, reservation, out);
 }
 
-/* An emergency needs no clearance. Order its landing when the pad is empty, and
- * usable. */
-static void order_contingent(struct core *core,
-	struct core_reservation *reservation, struct core_actions *out)
-{
-	const struct perch_reservation *r = &reservation->ledger;
-
-	if (core_may_fly(core, reservation) && core->now >= r->start &&
-		core->now < r->end &&
-		core_pad_is_fresh(core, reservation->pad) &&
-		core->pads[reservation->pad].state.is == PAD_EMPTY &&
-		!core_is_unusable(&core->pads[reservation->pad]) &&
-		!group_is_cleared(core, reservation))
-		submit_order(core, reservation, out);
-}
+/* ---- preparing pads ---- */
 
 /* True if no aircraft is on the pad and no earlier reservation still runs. */
 static bool is_next(struct core *core, const struct core_reservation *self)
@@ -425,7 +358,7 @@ static bool is_due(const struct core *core, const struct core_reservation *self)
 	if (self->ledger.movement == PERCH_ANY && self->ledger.asked == 0)
 		return false;
 	return state->is == PAD_EMPTY ||
-	       (movement_of(core, self) == PERCH_DEPARTURE &&
+	       (core_movement_of(core, self) == PERCH_DEPARTURE &&
 		       core_could_be(self, state->aircraft));
 }
 
@@ -433,7 +366,7 @@ static bool needs_preparation(
 	struct core *core, const struct core_reservation *reservation)
 {
 	const struct perch_reservation *r = &reservation->ledger;
-	bool is_arrival = movement_of(core, reservation) == PERCH_ARRIVAL;
+	bool is_arrival = core_movement_of(core, reservation) == PERCH_ARRIVAL;
 	if ((r->flags & PERCH_ON_PAD) != 0 ||
 		(is_arrival && r->has_pair && !core_may_fly(core, reservation)))
 		return false;
@@ -447,8 +380,8 @@ static void prepare(struct core *core, struct core_reservation *reservation,
 	struct core_actions *out)
 {
 	const struct perch_reservation *r = &reservation->ledger;
-	const struct core_pad *pad = &core->pads[reservation->pad];
-	bool is_arrival = movement_of(core, reservation) == PERCH_ARRIVAL;
+	struct core_pad *pad = &core->pads[reservation->pad];
+	bool is_arrival = core_movement_of(core, reservation) == PERCH_ARRIVAL;
 	struct core_action *action;
 
 	if (r->aircraft[0] == '\0' || core->now < r->start - CORE_PREPARE_MS ||
@@ -458,6 +391,7 @@ static void prepare(struct core *core, struct core_reservation *reservation,
 				PREPARE_RETRY_MS) ||
 		!core_pad_is_fresh(core, reservation->pad) ||
 		core_is_reported(pad) || pad->refused_since != 0 ||
+		core_is_barred(core, reservation->pad, reservation) ||
 		!needs_preparation(core, reservation))
 		return;
 
@@ -468,20 +402,18 @@ static void prepare(struct core *core, struct core_reservation *reservation,
 		(struct movement){.is_arrival = is_arrival, .until = r->end};
 	memcpy(action->movement.aircraft, r->aircraft, sizeof(r->aircraft));
 	reservation->prepared_at = core->now;
+	pad->is_prepared = true;
 }
 
-void core_decide_movements(struct core *core, struct core_actions *out)
+void core_answer_requests(struct core *core, struct core_actions *out)
 {
 	for (size_t i = 0; i < core->count; i++) {
 		struct core_reservation *reservation = &core->reservations[i];
 
 		note_window(reservation);
-		if (core_is_cleared(core, reservation))
-			order_cleared(core, reservation, out);
-		else if (reservation->ledger.state == PERCH_CONTINGENT)
-			order_contingent(core, reservation, out);
+		recover_permit(core, reservation, out);
 		if (reservation->ledger.state == PERCH_CONFIRMED ||
-			reservation->ledger.state == PERCH_CONTINGENT)
+			core_needs_no_clearance(core, reservation))
 			prepare(core, reservation, out);
 	}
 	answer_requests(core, out);

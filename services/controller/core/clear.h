@@ -1,12 +1,13 @@
-/* controller/core/clear.h -- decides which aircraft may move now. */
+/* controller/core/clear.h -- answers requests for a clearance, and prepares
+ * pads. */
 #ifndef PERCH_CONTROLLER_CORE_CLEAR_H
 #define PERCH_CONTROLLER_CORE_CLEAR_H
 
 #include "core.h"
 
-/* Answer requests for a clearance, order the movements whose permit is proved,
- * and prepare pads for the next ones. */
-void core_decide_movements(struct core *core, struct core_actions *out);
+/* Answer the requests that can be granted, and prepare pads for the next
+ * movements. */
+void core_answer_requests(struct core *core, struct core_actions *out);
 /* Report once that another port contradicts the ledger about this aircraft. */
 void core_report_dispute(
 	struct core_reservation *reservation, struct core_actions *out);

@@ -1,11 +1,14 @@
 /* controller/core/facts.c -- detects what happened on a pad, and reports it to
  * the ledger.
  *
- * An event is a difference between the ledger and the measurements.
+ * A take-off or landing goes into the journal when it is measured, and leaves
+ * it when its report is final. The reports of a pad go one at a time, in order.
+ * Other events are a difference between the ledger and the measurements.
  */
 #include "facts.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "actions.h"
@@ -13,109 +16,165 @@
 #include "contract/state/pad.h"
 #include "query.h"
 
-enum { SHORT_WINDOW_MS = 5 * 60000 }; /* a go-around at a busy port */
+/* ---- measurements ---- */
 
-bool core_could_be(
-	const struct core_reservation *reservation, const char *aircraft)
+/* If the pad's share of the journal is full, the movement is lost. The ledger
+ * then gets only the pad's last state. */
+static void add_movement(struct core *core, size_t pad, bool is_arrival,
+	const char *aircraft, int64_t time)
 {
-	return aircraft[0] == '\0' || reservation->ledger.aircraft[0] == '\0' ||
-	       strcmp(reservation->ledger.aircraft, aircraft) == 0;
+	struct journal_pad *kept = core_journal(core, pad);
+	const struct core_pad *p = &core->pads[pad];
+
+	if (kept->count == JOURNAL_PAD_MOVEMENTS_MAX)
+		return;
+	/* The order may be over when the ledger can be told. */
+	if (aircraft[0] == '\0' && p->has_order &&
+		p->order.is_arrival == is_arrival)
+		aircraft = p->order.aircraft;
+
+	struct measured_movement *added = &kept->movements[kept->count++];
+	*added = (struct measured_movement){
+		.is_arrival = is_arrival, .time = time};
+	snprintf(added->aircraft, sizeof(added->aircraft), "%s", aircraft);
+	core->is_unsaved = true;
 }
 
-bool core_is_mere_object(const struct pad_state *state)
+void core_drop_movement(struct core *core, size_t pad)
 {
-	return state->is == PAD_OCCUPIED && state->aircraft[0] == '\0' &&
-	       !state->by_air;
+	struct journal_pad *kept = core_journal(core, pad);
+
+	if (kept->count == 0)
+		return;
+	kept->count--;
+	memmove(kept->movements, kept->movements + 1,
+		kept->count * sizeof(kept->movements[0]));
+	memset(&kept->movements[kept->count], 0, sizeof(kept->movements[0]));
+	core->is_unsaved = true;
 }
 
-struct core_reservation *core_find_unreported(
-	struct core *core, size_t pad, const char *aircraft)
+static int64_t lift_off_time(const struct pad_state *state)
 {
-	for (size_t i = 0; i < core->count; i++) {
-		struct core_reservation *reservation = &core->reservations[i];
+	return state->lifted_at != 0 ? state->lifted_at : state->measured;
+}
 
-		if (reservation->pad == pad &&
-			(reservation->ledger.flags & PERCH_UNREPORTED) != 0 &&
-			core_could_be(reservation, aircraft))
-			return reservation;
+static int64_t touchdown_time(const struct pad_state *state)
+{
+	return state->landed_at != 0 ? state->landed_at : state->measured;
+}
+
+static void note_take_off(
+	struct core *core, size_t pad, const struct pad_state *now)
+{
+	struct core_pad *p = &core->pads[pad];
+
+	/* This aircraft took off before this process began. */
+	if (!p->was_measured && p->departed_aircraft[0] != '\0' &&
+		driver_has_departed(now, p->departed_aircraft)) {
+		if (!core_has_flown(core, pad))
+			add_movement(core, pad, false, p->departed_aircraft,
+				lift_off_time(now));
+		p->was_measured = p->was_empty = true;
 	}
-	return NULL;
-}
 
-/* Unlike `revoke`, an abort keeps the approach until the clearance's old end.
- * A clearance that ends later was given after that abort. */
-bool core_was_aborted(
-	const struct core *core, const struct core_reservation *departure)
-{
-	const struct perch_reservation *r = &departure->ledger;
-	const struct movement *last = &departure->permit.movement;
-	int64_t kept = core->pads[departure->pad].ledger.departing_until;
-
-	return (r->flags & PERCH_UNREPORTED) != 0 && r->until != 0 &&
-	       r->until < kept &&
-	       (last->is_arrival || last->until + CORE_MARGIN_MS <= kept);
-}
-
-/* True if the take-off's aircraft is measured on its pad now. */
-static bool is_still_there(
-	const struct core *core, const struct core_reservation *departure)
-{
-	const struct core_pad *p = &core->pads[departure->pad];
-
-	return core_pad_is_fresh(core, departure->pad) && !p->has_flown &&
-	       p->state.is == PAD_OCCUPIED &&
-	       strcmp(p->state.aircraft, departure->ledger.aircraft) == 0;
-}
-
-bool core_may_fly(
-	const struct core *core, const struct core_reservation *landing)
-{
-	if ((landing->ledger.flags & PERCH_AIRBORNE) == 0)
-		return false;
-
-	for (size_t i = 0; landing->ledger.has_pair && i < core->count; i++) {
-		const struct core_reservation *half = &core->reservations[i];
-
-		if (memcmp(&half->ledger.id, &landing->ledger.pair,
-			    sizeof(half->ledger.id)) == 0)
-			return !is_still_there(core, half);
+	if (core_was_occupied(p) &&
+		driver_has_departed(now, p->state.aircraft)) {
+		add_movement(core, pad, false, p->state.aircraft,
+			lift_off_time(now));
+		memcpy(p->departed_aircraft, p->state.aircraft,
+			sizeof(p->departed_aircraft));
+		p->state.aircraft[0] = '\0';
+		p->was_empty = true;
 	}
-	return true;
 }
 
-/* Return the time of an event. A touchdown counts some seconds later, perhaps
- * after its clearance has ended. */
-static int64_t time_of(const struct core_pad *p, enum core_tx_kind kind,
-	const struct core_reservation *reservation)
+/* An aircraft that gets its name later is the same aircraft. */
+static void note_arrival(
+	struct core *core, size_t pad, const struct pad_state *now)
 {
-	if (kind == CORE_TX_DEPARTED)
-		return p->flown_at;
-	if (kind == CORE_TX_LANDED && reservation != NULL &&
-		p->state.landed_at != 0 &&
-		p->state.landed_at < reservation->ledger.until)
-		return p->state.landed_at;
-	return p->state.measured;
+	struct core_pad *p = &core->pads[pad];
+	bool is_other = p->state.aircraft[0] != '\0' &&
+			now->aircraft[0] != '\0' &&
+			strcmp(p->state.aircraft, now->aircraft) != 0;
+
+	if (p->was_measured && !p->was_empty && !is_other)
+		return;
+	p->stands_since = touchdown_time(now);
+	if (p->was_measured && now->by_air)
+		add_movement(
+			core, pad, true, now->aircraft, touchdown_time(now));
 }
+
+static void note_idle(struct core_pad *pad, const struct pad_state *state)
+{
+	if (state->is != PAD_OCCUPIED || !state->is_idle || state->may_leave ||
+		pad->has_order)
+		pad->idle_since = 0;
+	else if (pad->idle_since == 0 ||
+		 llabs(state->measured - pad->state.measured) > CORE_UNKNOWN_MS)
+		pad->idle_since = state->measured;
+}
+
+/* Keep the last aircraft's name: perhaps it is still on the pad. */
+static void store_unknown(struct pad_state *stored, const struct pad_state *now)
+{
+	stored->is = PAD_UNKNOWN;
+	stored->is_silent = now->is_silent;
+	stored->is_precaution = now->is_precaution;
+	stored->has_touched_down = now->has_touched_down;
+	memcpy(stored->settled_overhead, now->settled_overhead,
+		sizeof(now->settled_overhead));
+	memcpy(stored->refusal, now->refusal, sizeof(now->refusal));
+}
+
+void core_on_measured(
+	struct core *core, size_t pad, const struct pad_state *state)
+{
+	struct core_pad *p = &core->pads[pad];
+
+	note_idle(p, state);
+	if (!p->was_measured)
+		p->broken_off = state->broken_off;
+	note_take_off(core, pad, state);
+	if (state->is == PAD_UNKNOWN) {
+		store_unknown(&p->state, state);
+		return;
+	}
+	if (state->is == PAD_OCCUPIED)
+		note_arrival(core, pad, state);
+
+	if (state->is == PAD_EMPTY ||
+		strcmp(state->aircraft, p->state.aircraft) != 0)
+		p->is_landing_recorded = false;
+	if (state->is == PAD_OCCUPIED)
+		p->departed_aircraft[0] = '\0';
+	if (state->is == PAD_EMPTY ||
+		strcmp(state->aircraft, p->landed_aircraft) != 0)
+		p->landed_aircraft[0] = '\0';
+	p->was_measured = true;
+	p->was_empty = state->is == PAD_EMPTY;
+	p->state = *state;
+}
+
+/* ---- take-offs and landings ---- */
 
 /* Report an event to the ledger. The number of incursions on the pad and the
  * reservation's version are part of the transaction's id, so that a later event
  * of the same kind gets another id. */
-static void submit_fact(struct core *core, size_t pad, enum core_tx_kind kind,
-	const struct core_reservation *reservation, const char *aircraft,
-	struct core_actions *out)
+static bool submit_fact(struct core *core, struct core_tx *tx,
+	const struct core_reservation *reservation, struct core_actions *out)
 {
-	struct core_pad *p = &core->pads[pad];
-	struct core_tx tx = core_tx_of(kind, pad, reservation);
+	struct core_pad *p = &core->pads[tx->pad];
 	uint64_t about = (uint64_t)p->ledger.incursions << 32;
 
 	if (reservation != NULL) {
 		about |= reservation->ledger.version;
-		if (reservation->ledger.aircraft[0] != '\0')
-			aircraft = reservation->ledger.aircraft;
+		if (reservation->ledger.aircraft[0] != '\0' &&
+			tx->kind != CORE_TX_VACATED)
+			memcpy(tx->aircraft, reservation->ledger.aircraft,
+				sizeof(tx->aircraft));
 	}
-	tx.time = time_of(p, kind, reservation);
-	snprintf(tx.aircraft, sizeof(tx.aircraft), "%s", aircraft);
-	core_submit(core, &p->pending, &tx, about, out);
+	return core_submit(core, &p->pending, tx, about, out);
 }
 
 /* True if this landing belongs to a round trip that has not begun. */
@@ -173,8 +232,8 @@ static bool has_landed_unseen(const struct core *core, const struct core_pad *p,
 		       is_on_its_way(core, planned));
 }
 
-static void find_landing(
-	struct core *core, size_t pad, struct core_actions *out)
+/* Find a landing that the device has not seen happen, as before a restart. */
+static void find_unseen_landing(struct core *core, size_t pad)
 {
 	struct core_pad *p = &core->pads[pad];
 	struct core_reservation *cleared = core_find_cleared(core, pad);
@@ -196,17 +255,108 @@ static void find_landing(
 			return;
 		if (core_is_mere_object(&p->state))
 			return; /* core_guard withdraws the clearance */
+		planned = cleared;
 	} else if ((p->ledger.blocked && !is_on_its_way(core, planned)) ||
 		   (!p->state.by_air && !has_landed_unseen(core, p, planned))) {
 		/* The aircraft rolled in, or is reported already. Report it
 		 * again if its take-off came to the ledger after that. */
 		return;
-	} else {
-		cleared = planned;
 	}
 
-	submit_fact(core, pad, CORE_TX_LANDED, cleared, p->state.aircraft, out);
+	/* An old touchdown may be that of an earlier flight. */
+	bool is_covered = planned != NULL &&
+			  touchdown_time(&p->state) < planned->ledger.until;
+	add_movement(core, pad, true, p->state.aircraft,
+		is_covered ? touchdown_time(&p->state) : p->state.measured);
 }
+
+/* Return the reservation with which an aircraft has landed, or NULL. */
+static struct core_reservation *find_arrival(
+	struct core *core, size_t pad, const char *aircraft)
+{
+	struct core_reservation *cleared = core_find_cleared(core, pad);
+
+	return cleared != NULL && cleared->ledger.movement == PERCH_ARRIVAL &&
+			       core_could_be(cleared, aircraft)
+		       ? cleared
+		       : find_planned(core, pad, aircraft, PERCH_ARRIVAL);
+}
+
+/* Return the take-off that the ledger has cleared for an aircraft, or NULL. */
+static struct core_reservation *find_cleared_departure(
+	struct core *core, size_t pad, const char *aircraft)
+{
+	struct core_reservation *cleared = core_find_cleared(core, pad);
+
+	return cleared != NULL && cleared->ledger.movement == PERCH_DEPARTURE &&
+			       core_could_be(cleared, aircraft)
+		       ? cleared
+		       : core_find_unreported(core, pad, aircraft);
+}
+
+/* Return the reservation with which an aircraft has left, or NULL. */
+static struct core_reservation *find_departure(
+	struct core *core, size_t pad, const char *aircraft)
+{
+	struct core_reservation *found =
+		find_cleared_departure(core, pad, aircraft);
+
+	if (found == NULL)
+		found = core_occupant(core, pad);
+	return found != NULL && core_could_be(found, aircraft)
+		       ? found
+		       : find_planned(core, pad, aircraft, PERCH_DEPARTURE);
+}
+
+/* Go on with a report that an earlier process may have sent. */
+static void resume_report(struct pending_submit *pending, struct core_tx *tx,
+	const struct measured_movement *movement)
+{
+	tx->id = movement->tx;
+	tx->valid_until = movement->valid_until;
+	tx->has_reservation = movement->has_reservation;
+	tx->reservation = movement->reservation;
+	*pending = (struct pending_submit){.tx = *tx, .is_sent = true};
+}
+
+/* Report the oldest movement of the pad's journal. */
+static void report_movement(
+	struct core *core, size_t pad, struct core_actions *out)
+{
+	struct core_pad *p = &core->pads[pad];
+	struct measured_movement *movement = core_journal(core, pad)->movements;
+	const struct core_reservation *occupant = core_occupant(core, pad);
+	const struct core_reservation *reservation =
+		(movement->is_arrival ? find_arrival : find_departure)(
+			core, pad, movement->aircraft);
+	struct core_tx tx = core_tx_of(
+		movement->is_arrival ? CORE_TX_LANDED : CORE_TX_DEPARTED, pad,
+		reservation);
+
+	tx.time = movement->time;
+	memcpy(tx.aircraft, movement->aircraft, sizeof(tx.aircraft));
+	if (movement->valid_until != 0) {
+		resume_report(&p->pending, &tx, movement);
+		return;
+	}
+	/* The staff have reported this landing. */
+	if (movement->is_arrival && occupant != NULL &&
+		core_could_be(occupant, movement->aircraft)) {
+		core_drop_movement(core, pad);
+		return;
+	}
+	if (!submit_fact(core, &tx, reservation, out))
+		return;
+
+	memcpy(movement->aircraft, tx.aircraft, sizeof(tx.aircraft));
+	movement->tx = p->pending.tx.id;
+	movement->valid_until = p->pending.tx.valid_until;
+	movement->has_reservation = tx.has_reservation;
+	movement->reservation = tx.reservation;
+	core->is_unsaved = true;
+}
+
+/* ---- aircraft that stay ---- */
 
 /* True if the aircraft can still take off. An abort may come too late, so the
  * interlock must have ended the order. That is not enough: the file of orders
@@ -226,7 +376,8 @@ static bool may_still_leave(
 		state->measured >= departure->ledger.until + CORE_IDLE_MS)
 		return false;
 	return state->may_leave ||
-	       interlock_may_depart(core->config.interlock, departure->pad) ||
+	       interlock_has_order(
+		       core->config.interlock, departure->pad, false) ||
 	       state->measured < departure->cleared_until - CORE_MARGIN_MS +
 					 INTERLOCK_SETTLE_MS;
 }
@@ -244,7 +395,7 @@ static void find_stay(struct core *core, size_t pad, struct core_actions *out)
 		may_still_leave(core, departure))
 		return;
 
-	if (!is_still_there(core, departure)) {
+	if (!core_is_still_there(core, departure)) {
 		if (!departure->unidentified_reported)
 			departure->unidentified_reported = core_add_obstacle(
 				departure, pad, OBSTACLE_UNIDENTIFIED, out);
@@ -256,6 +407,25 @@ static void find_stay(struct core *core, size_t pad, struct core_actions *out)
 	tx.time = p->state.measured;
 	memcpy(tx.aircraft, departure->ledger.aircraft, sizeof(tx.aircraft));
 	core_submit(core, &p->pending, &tx, (uint64_t)tx.time, out);
+}
+
+/* An emergency after `stayed` takes a pad at the destination. Report again that
+ * the aircraft is here. */
+static void repeat_stay(struct core *core, size_t pad, struct core_actions *out)
+{
+	struct core_pad *p = &core->pads[pad];
+	struct core_tx tx = {.kind = CORE_TX_STAYED,
+		.pad = pad,
+		.has_reservation = true,
+		.reservation = p->stay.take_off,
+		.time = p->state.measured};
+
+	if (!p->stay.is_contradicted || p->has_order ||
+		!core_stands_on(core, pad, p->stay.aircraft))
+		return;
+	memcpy(tx.aircraft, p->stay.aircraft, sizeof(tx.aircraft));
+	if (core_submit(core, &p->pending, &tx, (uint64_t)tx.time, out))
+		p->stay = (struct reported_stay){0};
 }
 
 /* Report that an aircraft rests at home. The ledger parks it by itself until a
@@ -323,274 +493,44 @@ static void find_overstay(
 	stay->overstay_reports += r->state != PERCH_OCCUPIED;
 }
 
+/* Bring the ledger up to date about a pad that is measured empty. */
 static void find_leaving(
 	struct core *core, size_t pad, struct core_actions *out)
 {
-	const struct core_pad *p = &core->pads[pad];
-	struct core_reservation *cleared = core_find_cleared(core, pad);
-	struct core_reservation *occupant = core_occupant(core, pad);
-	const char *aircraft = p->departed_aircraft;
-	struct core_reservation *departure =
-		cleared != NULL &&
-				cleared->ledger.movement == PERCH_DEPARTURE &&
-				core_could_be(cleared, aircraft)
-			? cleared
-			: core_find_unreported(core, pad, aircraft);
-
-	if (departure != NULL && (p->has_flown || p->state.by_air)) {
-		submit_fact(
-			core, pad, CORE_TX_DEPARTED, departure, aircraft, out);
-	} else if (p->has_flown) {
-		if (occupant == NULL || !core_could_be(occupant, aircraft))
-			occupant = find_planned(
-				core, pad, aircraft, PERCH_DEPARTURE);
-		submit_fact(
-			core, pad, CORE_TX_DEPARTED, occupant, aircraft, out);
-	} else if (occupant != NULL || p->ledger.blocked) {
-		submit_fact(core, pad, CORE_TX_VACATED, occupant, "", out);
-	}
-}
-
-/* ---- going around ---- */
-
-static bool overlaps(const struct core *core,
-	const struct core_reservation *reservation, size_t pad, int64_t start,
-	int64_t end)
-{
-	const struct perch_reservation *r = &reservation->ledger;
-	int64_t gap = core->port.before + core->port.after;
-
-	return core_same_group(core, reservation->pad, pad) &&
-	       r->state >= PERCH_HELD && r->state <= PERCH_CONTINGENT &&
-	       start < r->end + gap && r->start < end + gap;
-}
-
-/* Return the start of the first free window of this length on a pad, not before
- * `start`. Ignore the reservation `without`. */
-static int64_t first_free(const struct core *core, size_t pad,
-	const struct core_reservation *without, int64_t start, int64_t length)
-{
-	int64_t gap = core->port.before + core->port.after;
-
-	for (size_t i = 0; i < core->count; i++) {
-		const struct core_reservation *reservation =
-			&core->reservations[i];
-
-		if (reservation == without || !overlaps(core, reservation, pad,
-						      start, start + length))
-			continue;
-		start = reservation->ledger.end + gap;
-		i = (size_t)-1; /* new `start`: check all reservations again */
-	}
-	return start;
-}
-
-/* Return when the pad will be empty: after the take-off of the aircraft on it,
- * or at the end of a stay that is not parked. INT64_MAX: nobody knows. */
-static int64_t empty_at(const struct core *core, size_t pad)
-{
-	const struct pad_state *state = &core->pads[pad].state;
-	int64_t at = state->is == PAD_OCCUPIED ? INT64_MAX : core->now;
-
-	for (size_t i = 0; i < core->count; i++) {
-		const struct core_reservation *other = &core->reservations[i];
-		const struct perch_reservation *r = &other->ledger;
-		bool is_take_off = r->movement != PERCH_ARRIVAL &&
-				   (r->state == PERCH_CONFIRMED ||
-					   r->state == PERCH_CLEARED);
-		bool is_visit = r->state == PERCH_OCCUPIED && r->until == 0;
-
-		if (other->pad == pad && (is_take_off || is_visit) &&
-			core_could_be(other, state->aircraft) &&
-			core->now < r->end && r->end < at)
-			at = r->end;
-	}
-	return at;
-}
-
-/* With `may_wait`, ignore an aircraft on the reservation's own pad. */
-static void find_window(const struct core *core,
-	const struct core_reservation *reservation, bool may_wait,
-	struct perch_slot *out)
-{
-	int64_t old = reservation->ledger.end - reservation->ledger.start;
-	int64_t wanted = old < EMERGENCY_MS ? old : EMERGENCY_MS;
-	int64_t length = old < SHORT_WINDOW_MS ? old : SHORT_WINDOW_MS;
-	int64_t last = core->now + GO_AROUND_MS_MAX - CORE_MEASURED_MS;
-	int64_t from = core->now + core->port.lead + CORE_RETRY_MS;
-	int64_t best = last - length;
-
-	for (size_t i = 0; i < core->port.pads_count; i++) {
-		const struct perch_pad *pad = &core->pads[i].ledger;
-		int64_t start = may_wait && i == reservation->pad
-					? from
-					: empty_at(core, i);
-
-		if (start > best || pad->blocked ||
-			core->pads[i].refused_since != 0 ||
-			core->pads[i].unknown_since != 0 ||
-			core_is_reported(&core->pads[i]) ||
-			(core->pads[i].state.is_bound && i != reservation->pad))
-			continue;
-		start = first_free(core, i, reservation,
-			start > from ? start : from, length);
-		/* Its own pad wins a tie, because its next leg starts there. */
-		bool is_own = i == reservation->pad &&
-			      core->pads[i].state.is == PAD_EMPTY;
-		if (start > best || (start == best && !is_own) ||
-			perch_pad_closure(pad, start, start + length) != NULL)
-			continue;
-		best = start;
-		memcpy(out->pad, pad->name, sizeof(out->pad));
-		out->start = start;
-		out->end = start + length;
-		if (start + wanted <= last &&
-			first_free(core, i, reservation, start, wanted) ==
-				start &&
-			perch_pad_closure(pad, start, start + wanted) == NULL)
-			out->end = start + wanted;
-	}
-}
-
-void core_find_window(const struct core *core,
-	const struct core_reservation *reservation, struct perch_slot *out)
-{
-	find_window(core, reservation, false, out);
-	/* The aircraft must keep a landing place, even if all pads are taken.
-	 */
-	if (out->pad[0] == '\0')
-		find_window(core, reservation, true, out);
-}
-
-static void find_go_around(
-	struct core *core, size_t pad, struct core_actions *out)
-{
 	struct core_pad *p = &core->pads[pad];
-	struct core_reservation *reservation = core_find_cleared(core, pad);
-	struct core_tx tx = core_tx_of(CORE_TX_GO_AROUND, pad, reservation);
+	const struct core_reservation *occupant = core_occupant(core, pad);
+	struct core_tx tx = core_tx_of(CORE_TX_VACATED, pad, occupant);
 
-	if (p->state.broken_off == p->broken_off)
-		return;
-	if (reservation == NULL ||
-		reservation->ledger.movement != PERCH_ARRIVAL) {
-		p->broken_off = p->state.broken_off;
-		return;
-	}
-	core_find_window(core, reservation, &tx.slot);
-	if (core_submit(core, &reservation->pending, &tx,
-		    reservation->ledger.version, out)) {
-		/* The aircraft must not repeat its approach. */
-		core_add_action(out, ACTION_ABORT, pad);
-		p->broken_off = p->state.broken_off;
-		p->has_order = false;
-	}
-}
-
-/* An aircraft that does not ask gets a few windows, so that people can end its
- * flight in the end. Before its first request, its take-off's port has time to
- * report that it has stayed. */
-bool core_gets_new_window(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	const struct perch_reservation *r = &reservation->ledger;
-
-	if (r->has_pair && r->nonce == 0 &&
-		core->now < r->end + INTERLOCK_SETTLE_MS)
-		return false;
-	return core->now < r->end + EMERGENCY_MS &&
-	       (reservation->unasked < CORE_UNASKED_MAX ||
-		       reservation->unasked_nonce != r->nonce);
-}
-
-/* True if an emergency flight cannot use its pad: another aircraft stands
- * there, its device refuses, or its slot is over. */
-static bool is_stranded(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	const struct perch_reservation *r = &reservation->ledger;
-	const struct core_pad *pad = &core->pads[reservation->pad];
-
-	if (r->state != PERCH_CONTINGENT || !core_may_fly(core, reservation) ||
-		core->now < r->start || pad->pending.is_sent ||
-		!core_pad_is_fresh(core, reservation->pad) ||
-		(core->now >= r->end &&
-			!core_gets_new_window(core, reservation)))
-		return false;
-	if (pad->state.is != PAD_EMPTY)
-		return strcmp(pad->state.aircraft, r->aircraft) != 0;
-
-	/* The aircraft may have landed elsewhere. If it is unlisted, the staff
-	 * have found its pad empty, and a new window would close that again. */
-	return (core->now >= r->end || core_is_unusable(pad)) &&
-	       (r->flags & PERCH_DISPUTED) == 0 &&
-	       core_check_aircraft(core, r->aircraft) != ERR_NOT_FOUND;
-}
-
-/* Send a flight around that a rule about the weather has kept in the air. The
- * ledger gives it its alternate, or lets it land in spite of the rule. */
-static void end_holding(struct core *core, struct core_reservation *reservation,
-	struct core_actions *out)
-{
-	const struct perch_reservation *r = &reservation->ledger;
-	struct core_tx tx =
-		core_tx_of(CORE_TX_GO_AROUND, reservation->pad, reservation);
-
-	if (r->state != PERCH_CONFIRMED || r->asked == 0 ||
-		reservation->ruled_at == 0 || reservation->ruled_since == 0 ||
-		core->now - reservation->ruled_since < CORE_RULE_HOLDING_MS ||
-		!core_may_fly(core, reservation) || !core_is_synced(core))
-		return;
-
-	core_find_window(core, reservation, &tx.slot);
-	if (core_submit(core, &reservation->pending, &tx, r->version, out))
-		reservation->ruled_since = 0;
-}
-
-void core_divert(struct core *core, struct core_reservation *reservation,
-	struct core_actions *out)
-{
-	struct core_tx tx =
-		core_tx_of(CORE_TX_GO_AROUND, reservation->pad, reservation);
-
-	end_holding(core, reservation, out);
-	if (!is_stranded(core, reservation) || !core_is_synced(core)) {
-		reservation->stranded_since = 0;
-		return;
-	}
-	if (reservation->stranded_since == 0)
-		reservation->stranded_since = core->now;
-	if (core->now - reservation->stranded_since < CORE_STRANDED_MS)
-		return;
-	core_find_window(core, reservation, &tx.slot);
-	if (tx.slot.pad[0] == '\0')
-		return;
-	tx.nonce = (uint64_t)tx.slot.start; /* a new tx id for each slot */
-	if (!core_submit(core, &reservation->pending, &tx,
-		    reservation->ledger.version, out))
-		return;
-	reservation->stranded_since = core->now;
-	/* The landing may have been ordered before the refusal. */
-	if (core->pads[reservation->pad].refused_since != 0)
-		core_add_action(out, ACTION_ABORT, reservation->pad);
+	p->stay = (struct reported_stay){0};
+	tx.time = p->state.measured;
+	if (p->state.by_air &&
+		find_cleared_departure(core, pad, p->departed_aircraft) != NULL)
+		add_movement(core, pad, false, p->departed_aircraft,
+			lift_off_time(&p->state));
+	else if (occupant != NULL || p->ledger.blocked)
+		submit_fact(core, &tx, occupant, out);
 }
 
 void core_facts(struct core *core, size_t pad, struct core_actions *out)
 {
 	const struct core_pad *p = &core->pads[pad];
+	const struct journal_pad *kept = core_journal(core, pad);
 	bool is_fresh = core_pad_is_fresh(core, pad);
 
 	if (p->pending.is_sent)
 		return;
 
-	/* A take-off comes first, whatever has happened on the pad since. */
-	if (p->has_flown || (is_fresh && p->state.is == PAD_EMPTY)) {
+	if (kept->count == 0 && is_fresh && p->state.is == PAD_EMPTY)
 		find_leaving(core, pad, out);
-	} else if (is_fresh) {
-		find_landing(core, pad, out);
+	else if (kept->count == 0 && is_fresh)
+		find_unseen_landing(core, pad);
+
+	if (kept->count > 0) {
+		report_movement(core, pad, out);
+	} else if (is_fresh && p->state.is == PAD_OCCUPIED) {
 		find_stay(core, pad, out);
+		repeat_stay(core, pad, out);
 		find_parking(core, pad, out);
 		find_overstay(core, pad, out);
 	}
-	if (is_fresh)
-		find_go_around(core, pad, out);
 }

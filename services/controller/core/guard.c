@@ -1,34 +1,21 @@
-/* controller/core/guard.c -- stops movements on pads that are not safe any
+/* controller/core/guard.c -- withdraws clearances on pads that are not safe any
  * more, or whose device refuses.
  *
  * The controller never closes a pad: most trouble passes within seconds, and a
  * closure would end reservations of hours. It withdraws the clearance, and
- * reports the pad as unusable (unusable.c). An aircraft in the air that
- * has waited too long is sent to another pad.
+ * reports the pad as unusable (unusable.c). decision.c stops the device.
  */
 #include "guard.h"
 
 #include <string.h>
 
 #include "actions.h"
-#include "facts.h"
 #include "po/po.h"
 #include "query.h"
 #include "unusable.h"
 
 /* A reservation that begins within this time makes a pad's state matter. */
 enum { NEAR_MS = 60000 };
-
-static void revoke(struct core *core, size_t pad,
-	struct core_reservation *reservation, struct core_actions *out)
-{
-	struct core_tx tx = core_tx_of(CORE_TX_REVOKE, pad, reservation);
-	if (core_submit(core, &reservation->pending, &tx,
-		    reservation->ledger.version, out)) {
-		core_add_action(out, ACTION_ABORT, pad);
-		core->pads[pad].has_order = false;
-	}
-}
 
 static bool is_taking_off(
 	const struct core *core, const struct core_reservation *reservation)
@@ -64,32 +51,25 @@ static bool is_asleep(struct core *core, size_t pad)
 	return is_there && (p->state.refusal[0] == '\0' || p->state.is_silent);
 }
 
-/* Move a landing to this slot, or else to its alternate. Without
- * either, the ledger makes it contingent. */
-static void send_around(struct core *core, struct core_reservation *reservation,
-	const struct perch_slot *slot, struct core_actions *out)
+/* Without the flag, only the clearance tells the ledger that a landing aircraft
+ * is in the air. After `revoke`, anybody could displace it. A movement that is
+ * measured keeps its clearance, which its report needs. */
+static void withdraw(struct core *core, struct core_reservation *cleared,
+	struct core_actions *out)
 {
+	const struct perch_reservation *r = &cleared->ledger;
+	bool is_unprotected = r->movement == PERCH_ARRIVAL &&
+			      (r->flags & PERCH_AIRBORNE) == 0;
 	struct core_tx tx =
-		core_tx_of(CORE_TX_GO_AROUND, reservation->pad, reservation);
+		core_tx_of(is_unprotected ? CORE_TX_GO_AROUND : CORE_TX_REVOKE,
+			cleared->pad, cleared);
+	bool has_moved =
+		r->movement == PERCH_ARRIVAL
+			? core_has_unreported_landing(core, r->aircraft)
+			: core_has_flown(core, cleared->pad);
 
-	tx.slot = *slot;
-	if (!core_submit(core, &reservation->pending, &tx,
-		    reservation->ledger.version, out))
-		return;
-	core_add_action(out, ACTION_ABORT, reservation->pad);
-	core->pads[reservation->pad].has_order = false;
-	reservation->hindered_since = 0;
-}
-
-/* Without the flag, only the clearance tells the ledger that this aircraft is
- * in the air. After `revoke`, anybody could displace it. */
-static void withdraw_landing(struct core *core,
-	struct core_reservation *cleared, struct core_actions *out)
-{
-	if ((cleared->ledger.flags & PERCH_AIRBORNE) != 0)
-		revoke(core, cleared->pad, cleared, out);
-	else
-		send_around(core, cleared, &(struct perch_slot){0}, out);
+	if (!has_moved)
+		core_submit(core, &cleared->pending, &tx, r->version, out);
 }
 
 /* Withdraw the clearance on a pad whose state nobody knows. Return why the pad
@@ -108,17 +88,13 @@ static const char *guard_unknown(
 	/* The aircraft may have used its clearance, which the report of the
 	 * take-off then needs. */
 	if (cleared != NULL ? is_taking_off(core, cleared)
-			    : core_find_unreported(core, pad, "") != NULL) {
-		if (p->has_order)
-			core_add_action(out, ACTION_ABORT, pad);
-		p->has_order = false;
+			    : core_find_unreported(core, pad, "") != NULL)
 		return reason;
-	}
 
 	if (!p->is_shut)
 		p->is_shut = core_add_action(out, ACTION_CLOSE, pad) != NULL;
 	if (cleared != NULL)
-		withdraw_landing(core, cleared, out);
+		withdraw(core, cleared, out);
 	return reason;
 }
 
@@ -134,12 +110,10 @@ static void stop_take_off(struct core *core, struct core_reservation *cleared,
 		memcpy(cleared->refusal, p->state.refusal,
 			sizeof(cleared->refusal));
 		cleared->refused_at = core->now;
-		core_add_action(out, ACTION_ABORT, cleared->pad);
 	}
-	if (cleared->refusal[0] != '\0' && !p->has_flown &&
-		p->state.is == PAD_OCCUPIED &&
+	if (cleared->refusal[0] != '\0' && p->state.is == PAD_OCCUPIED &&
 		p->state.measured >= cleared->refused_at + CORE_ABORT_MS)
-		revoke(core, cleared->pad, cleared, out);
+		withdraw(core, cleared, out);
 }
 
 /* Return why the device refuses, if that lasts or somebody waits; else NULL. A
@@ -171,62 +145,16 @@ static const char *guard_refused(
 	return kept;
 }
 
-/* True if an aircraft in the air wants to land now, and its pad keeps it off.
- * core_divert() serves contingent ones on a pad that is measured. */
-static bool is_kept_off(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	const struct perch_reservation *r = &reservation->ledger;
-	const struct core_pad *p = &core->pads[reservation->pad];
-
-	if (core_is_cleared(core, reservation))
-		return r->movement == PERCH_ARRIVAL && core_is_unusable(p);
-	if (!core_may_fly(core, reservation) ||
-		(r->flags & PERCH_DISPUTED) != 0)
-		return false;
-	if (r->state == PERCH_CONTINGENT)
-		return p->unknown_since != 0 && r->start <= core->now &&
-		       (core->now < r->end ||
-			       core_gets_new_window(core, reservation));
-	return core_is_reported(p) && core_is_waiting(core, reservation);
-}
-
-/* Send an aircraft elsewhere that has waited in the air for CORE_HOLDING_MS.
- * If there is no other place, it keeps this one. */
-static void guard_holding(struct core *core,
-	struct core_reservation *reservation, struct core_actions *out)
-{
-	struct perch_slot slot = {0};
-
-	if (!is_kept_off(core, reservation)) {
-		reservation->hindered_since = 0;
-		return;
-	}
-	if (reservation->hindered_since == 0)
-		reservation->hindered_since = core->now;
-	if (core->now - reservation->hindered_since < CORE_HOLDING_MS ||
-		!core_is_synced(core))
-		return;
-
-	/* No other pad of this port would take an unlisted aircraft. */
-	if (core_check_aircraft(core, reservation->ledger.aircraft) !=
-		ERR_NOT_FOUND)
-		core_find_window(core, reservation, &slot);
-	if (slot.pad[0] != '\0' || reservation->ledger.alternate_pad[0] != '\0')
-		send_around(core, reservation, &slot, out);
-}
-
 /* True if another aircraft uses the group's approach, as in a failsafe, before
  * the cleared movement has begun. Later it is safer to finish that movement. */
-static bool has_lost_approach(
-	const struct core *core, const struct core_reservation *cleared)
+static bool has_lost_approach(const struct core *core,
+	const struct core_reservation *cleared, bool is_arrival)
 {
 	const struct perch_reservation *r = &cleared->ledger;
 	const struct pad_state *state = &core->pads[cleared->pad].state;
-	bool has_begun =
-		strcmp(state->overhead, r->aircraft) == 0 ||
-		strcmp(state->overhead, DRIVER_SEVERAL) == 0 ||
-		(state->is == PAD_OCCUPIED) == (r->movement == PERCH_ARRIVAL);
+	bool has_begun = strcmp(state->overhead, r->aircraft) == 0 ||
+			 strcmp(state->overhead, DRIVER_SEVERAL) == 0 ||
+			 (state->is == PAD_OCCUPIED) == is_arrival;
 
 	for (size_t i = 0; i < core->port.pads_count && !has_begun; i++) {
 		const char *other = core->pads[i].state.settled_overhead;
@@ -238,115 +166,66 @@ static bool has_lost_approach(
 	return false;
 }
 
-/* Return how long a pad may be unknown before its clearance is withdrawn. */
-static int64_t unknown_limit_ms(struct core *core, size_t pad)
+/* True if the pad has been unknown for too long for this movement, or for its
+ * silence to pass unreported if `reservation` is NULL. */
+static bool is_long_unknown(const struct core *core, size_t pad,
+	const struct core_reservation *reservation, bool is_arrival)
 {
-	const struct core_reservation *cleared = core_find_cleared(core, pad);
-	const struct pad_state *state = &core->pads[pad].state;
+	const struct core_pad *p = &core->pads[pad];
+	int64_t limit = CORE_UNKNOWN_MS;
 
 	/* A withdrawal would stop nothing now, and would turn the landing into
 	 * an incursion. The touchdown itself keeps the pad unknown. */
-	if (cleared != NULL && cleared->ledger.movement == PERCH_ARRIVAL &&
-		state->has_touched_down)
-		return CORE_TOUCHDOWN_MS;
-
-	return state->is_precaution &&
-			       (cleared == NULL ||
-				       !has_lost_approach(core, cleared))
-		       ? CORE_PRECAUTION_MS
-		       : CORE_UNKNOWN_MS;
+	if (reservation != NULL && is_arrival && p->state.has_touched_down)
+		limit = CORE_TOUCHDOWN_MS;
+	else if (p->state.is_precaution &&
+		 (reservation == NULL ||
+			 !has_lost_approach(core, reservation, is_arrival)))
+		limit = CORE_PRECAUTION_MS;
+	return p->unknown_since != 0 && core->now - p->unknown_since >= limit;
 }
 
-static void guard_known(struct core *core, size_t pad, struct core_actions *out)
+/* True if the pad's known state fits the movement, before or after it. An
+ * object without a name may be the landing aircraft, or may be in its way. */
+static bool fits_state(const struct core *core,
+	const struct core_reservation *reservation, bool is_arrival)
 {
-	struct core_pad *p = &core->pads[pad];
-	struct core_reservation *cleared = core_find_cleared(core, pad);
-	bool safe;
+	const struct pad_state *state = &core->pads[reservation->pad].state;
 
-	if (cleared == NULL)
-		return;
-
-	/* The object may be the aircraft, or may be in its way. */
-	if (cleared->ledger.movement == PERCH_ARRIVAL &&
-		core_is_mere_object(&p->state)) {
-		if (!cleared->unidentified_reported)
-			cleared->unidentified_reported = core_add_obstacle(
-				cleared, pad, OBSTACLE_OBJECT, out);
-		withdraw_landing(core, cleared, out);
-		return;
-	}
-
-	if (p->state.is == PAD_OCCUPIED)
-		safe = core_could_be(cleared, p->state.aircraft);
-	else /* empty: safe for an arrival, or after a take-off */
-		safe = cleared->ledger.movement == PERCH_ARRIVAL ||
-		       p->has_flown || p->state.by_air;
-
-	bool is_blocked = has_lost_approach(core, cleared);
-	if (is_blocked && cleared->ledger.movement == PERCH_ARRIVAL)
-		withdraw_landing(core, cleared, out);
-	else if (is_blocked || !safe)
-		revoke(core, pad, cleared, out);
+	if (has_lost_approach(core, reservation, is_arrival))
+		return false;
+	if (state->is == PAD_OCCUPIED)
+		return core_could_be(reservation, state->aircraft) &&
+		       !(is_arrival && core_is_mere_object(state));
+	return is_arrival || state->by_air ||
+	       core_has_flown(core, reservation->pad);
 }
 
-/* Abort an ordered movement that its reservation does not permit any more. */
-static void guard_order(struct core *core, size_t pad, struct core_actions *out)
+bool core_is_safe(const struct core *core,
+	const struct core_reservation *reservation, bool is_arrival)
 {
-	struct core_pad *p = &core->pads[pad];
+	const struct core_pad *p = &core->pads[reservation->pad];
 
-	if (!p->has_order)
-		return;
-
-	const struct core_reservation *reservation =
-		core_find(core, &p->ordered_id);
-	if (reservation != NULL &&
-		core_permits(core, reservation, p->is_take_off))
-		return;
-
-	bool is_done = p->is_take_off ? p->has_flown
-				      : reservation != NULL &&
-						core_occupant(core, pad) ==
-							reservation;
-	if (is_done || core_add_action(out, ACTION_ABORT, pad) != NULL)
-		p->has_order = false;
+	if (!is_arrival && reservation->refusal[0] != '\0')
+		return false;
+	if (p->unknown_since != 0 || p->state.is == PAD_UNKNOWN)
+		return !is_long_unknown(
+			core, reservation->pad, reservation, is_arrival);
+	return fits_state(core, reservation, is_arrival);
 }
 
-static bool may_land(const struct core *core, const char *aircraft)
+static void guard_known(struct core *core, struct core_reservation *cleared,
+	struct core_actions *out)
 {
-	for (size_t i = 0; i < core->count; i++) {
-		const struct core_reservation *reservation =
-			&core->reservations[i];
+	bool is_arrival = cleared->ledger.movement == PERCH_ARRIVAL;
 
-		if (strcmp(reservation->ledger.aircraft, aircraft) == 0 &&
-			(core_permits(core, reservation, false) ||
-				core_may_fly(core, reservation)))
-			return true;
-	}
-	return false;
-}
-
-/* The order for an emergency lasts up to 15 minutes. If that flight has ended
- * elsewhere, it must not block the group for longer than a landing takes. */
-static void guard_approach(
-	struct core *core, size_t pad, struct core_actions *out)
-{
-	const struct interlock_record *record = &core->config.interlock->record;
-	int64_t until = core->now + core_clearance_ms(core, true);
-
-	for (size_t i = 0; i < record->count && core_is_synced(core); i++) {
-		const struct movement *order = &record->orders[i].movement;
-
-		if (!order->is_arrival || order->until <= until ||
-			core_pad_named(core, record->orders[i].pad) !=
-				(int)pad ||
-			may_land(core, order->aircraft))
-			continue;
-
-		struct core_action *action =
-			core_add_action(out, ACTION_SHORTEN, pad);
-		if (action != NULL)
-			action->movement.until = until;
-	}
+	if (is_arrival &&
+		core_is_mere_object(&core->pads[cleared->pad].state) &&
+		!cleared->unidentified_reported)
+		cleared->unidentified_reported = core_add_obstacle(
+			cleared, cleared->pad, OBSTACLE_OBJECT, out);
+	if (!fits_state(core, cleared, is_arrival))
+		withdraw(core, cleared, out);
 }
 
 /* True if the object on the pad may be the aircraft of a take-off that is due.
@@ -379,7 +258,7 @@ static bool contradicts_staff(struct core *core, size_t pad)
 		p->is_unvacated &= p->state.is_vouched;
 		return false;
 	}
-	if (p->has_flown || p->pending.is_sent)
+	if (core_journal(core, pad)->count > 0 || p->pending.is_sent)
 		return false;
 	if (core_occupant(core, pad) != NULL || p->ledger.blocked) {
 		p->is_unvacated = true;
@@ -408,13 +287,20 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 	else if (p->refused_since == 0 && is_measured)
 		p->refused_since = core->now;
 
+	struct core_reservation *cleared = core_find_cleared(core, pad);
+	bool is_arrival =
+		cleared != NULL && cleared->ledger.movement == PERCH_ARRIVAL;
 	const char *trouble = NULL;
+
+	/* The pilot must not see a clearance that the pad does not get. */
+	if (cleared != NULL && core_is_stopped(core, pad))
+		withdraw(core, cleared, out);
 	if (is_measured) {
 		p->is_shut = false;
 		trouble = guard_refused(core, pad, out);
-		guard_known(core, pad, out);
-	} else if (core->now - p->unknown_since >=
-			   unknown_limit_ms(core, pad) &&
+		if (cleared != NULL)
+			guard_known(core, cleared, out);
+	} else if (is_long_unknown(core, pad, cleared, is_arrival) &&
 		   !is_asleep(core, pad)) {
 		trouble = guard_unknown(core, pad, out);
 	}
@@ -423,11 +309,4 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 			"reported as empty, but its "
 			"device sees something on it");
 	core_report_trouble(core, pad, trouble, out);
-
-	for (size_t i = 0; i < core->count; i++) {
-		if (core->reservations[i].pad == pad)
-			guard_holding(core, &core->reservations[i], out);
-	}
-	guard_order(core, pad, out);
-	guard_approach(core, pad, out);
 }

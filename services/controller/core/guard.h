@@ -1,10 +1,15 @@
-/* controller/core/guard.h -- stops movements on pads that are not safe. */
+/* controller/core/guard.h -- withdraws clearances on pads that are not safe. */
 #ifndef PERCH_CONTROLLER_CORE_GUARD_H
 #define PERCH_CONTROLLER_CORE_GUARD_H
 
 #include "core.h"
 
-/* Revoke clearances, abort movements and report a pad that is not safe. */
+/* True if nothing that the pad's device has shown speaks against going on with
+ * this movement. */
+bool core_is_safe(const struct core *core,
+	const struct core_reservation *reservation, bool is_arrival);
+/* Revoke the clearance on a pad that is not safe or is stopped, and report the
+ * pad. */
 void core_guard(struct core *core, size_t pad, struct core_actions *out);
 
 #endif

@@ -194,17 +194,37 @@ const char *interlock_find_blocking(
 	return find_overhead(interlock, pad, aircraft);
 }
 
-bool interlock_may_depart(const struct interlock *interlock, size_t pad)
+bool interlock_has_order(
+	const struct interlock *interlock, size_t pad, bool is_arrival)
 {
 	for (size_t i = 0; i < interlock->record.count; i++) {
 		const struct interlock_order *order =
 			&interlock->record.orders[i];
 
-		if (!order->movement.is_arrival &&
+		if (order->movement.is_arrival == is_arrival &&
 			strcmp(order->pad, interlock->pads[pad].name) == 0)
 			return true;
 	}
 	return false;
+}
+
+size_t interlock_count_landings(
+	const struct interlock *interlock, size_t pad, const char *aircraft)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < interlock->record.count; i++) {
+		const struct interlock_order *order =
+			&interlock->record.orders[i];
+		const char *group = group_of(interlock, order->pad);
+
+		count +=
+			order->movement.is_arrival &&
+			strcmp(order->movement.aircraft, aircraft) == 0 &&
+			(group == NULL ||
+				strcmp(group, interlock->pads[pad].group) != 0);
+	}
+	return count;
 }
 
 /* A landing needs a fresh measurement that shows no other aircraft on the
@@ -260,16 +280,6 @@ bool interlock_order(struct interlock *interlock, size_t pad,
 	};
 	memcpy(order->pad, p->name, sizeof(order->pad));
 	return true;
-}
-
-void interlock_shorten(struct interlock *interlock, size_t pad, time_ms until)
-{
-	struct interlock_order *order =
-		find(interlock, interlock->pads[pad].name,
-			&(struct movement){.is_arrival = true});
-
-	if (order != NULL && order->movement.until > until)
-		order->movement.until = until;
 }
 
 bool interlock_remove_orders(struct interlock *interlock, const char *pad)

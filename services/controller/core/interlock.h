@@ -81,14 +81,16 @@ enum interlock_end interlock_measured(
 	struct interlock *interlock, size_t pad, const struct pad_state *state);
 /* Process an abort that the device at this pad has accepted. */
 void interlock_aborted(struct interlock *interlock, size_t pad, time_ms now);
-/* Let the pad's aborted order to land end at `until`, if it lasts longer. */
-void interlock_shorten(struct interlock *interlock, size_t pad, time_ms until);
 
 /* Return the aircraft that blocks this one on this pad, or NULL. */
 const char *interlock_find_blocking(
 	const struct interlock *interlock, size_t pad, const char *aircraft);
-/* True if an order to take off from this pad is open. */
-bool interlock_may_depart(const struct interlock *interlock, size_t pad);
+/* True if an order to land on this pad, or to take off from it, is open. */
+bool interlock_has_order(
+	const struct interlock *interlock, size_t pad, bool is_arrival);
+/* Count the aircraft's open orders to land outside of this pad's group. */
+size_t interlock_count_landings(
+	const struct interlock *interlock, size_t pad, const char *aircraft);
 /* If this movement is permitted, record the order and return true. The caller
  * must save the record to disk before the driver gets the order. `is_new`:
  * whether the record has changed. */

@@ -25,6 +25,13 @@ static const struct {
 		N_("the pad is blocked after an incursion, until it is "
 		   "measured empty")},
 	[OBSTACLE_CLOSED] = {"closed", N_("the pad is closed")},
+	[OBSTACLE_STOPPED] = {"stopped",
+		N_("the staff have stopped the pad; they end that with "
+		   "perch-wallet release-pad")},
+	[OBSTACLE_OLD_REQUEST] = {"old_request",
+		N_("the request is older than 2 minutes, or than the "
+		   "aircraft's arrival on the pad, an abort or a stop; request "
+		   "the clearance again")},
 	[OBSTACLE_GROUP] = {"group", N_("another movement in the pad's group")},
 	[OBSTACLE_MOVING] = {"moving",
 		N_("another aircraft climbs or descends there, or was ordered "

@@ -14,6 +14,8 @@ enum core_obstacle {
 	OBSTACLE_OCCUPIED,   /* another aircraft is on the pad */
 	OBSTACLE_BLOCKED,    /* the pad is blocked after an incursion */
 	OBSTACLE_CLOSED,
+	OBSTACLE_STOPPED,     /* the staff have stopped the pad */
+	OBSTACLE_OLD_REQUEST, /* this request must not start the aircraft */
 	OBSTACLE_GROUP,  /* another aircraft is cleared for the same approach */
 	OBSTACLE_MOVING, /* another aircraft is possibly on the approach */
 	OBSTACLE_UNPROVED, /* no certificate proves the clearance yet */

@@ -1,9 +1,8 @@
 /* controller/core/permit.c -- permits to move, and their proof.
  *
- * An aircraft may move on a clearance that this controller has signed itself,
- * or in an emergency. Nothing moves before a certificate proves the block with
- * the clearance or the emergency. If the event has come without one, the core
- * asks for it.
+ * An aircraft may move on a clearance that this controller has signed itself.
+ * Nothing moves before a certificate proves the block with the clearance. If
+ * the receipt has come without one, the core asks for it.
  */
 #include "permit.h"
 
@@ -12,18 +11,25 @@
 #include "actions.h"
 #include "query.h"
 
-/* Return the number that a permit of this reservation must have: the number of
- * the last request or, in an emergency, the reservation's version. */
-static uint64_t number_of(const struct perch_reservation *r)
-{
-	return r->state == PERCH_CONTINGENT ? r->version : r->nonce;
-}
-
 bool core_has_permit(const struct core_reservation *reservation)
 {
 	return reservation->permit.height != 0 &&
-	       reservation->permit.state == reservation->ledger.state &&
-	       reservation->permit.number == number_of(&reservation->ledger);
+	       reservation->ledger.state == PERCH_CLEARED &&
+	       reservation->permit.nonce == reservation->ledger.nonce;
+}
+
+/* Blocks, timetables and receipts arrive in any order. The height keeps an
+ * older one from restoring the clearance. */
+void core_withdraw(const struct core *core,
+	struct core_reservation *reservation, uint64_t height)
+{
+	if (reservation == NULL || height <= core->read_height ||
+		height < reservation->permit.height ||
+		height < reservation->withdrawn_height)
+		return;
+	reservation->withdrawn_height = height;
+	if (reservation->ledger.state == PERCH_CLEARED)
+		reservation->ledger.state = PERCH_CONFIRMED;
 }
 
 void core_apply_clear(const struct core *core,
@@ -52,8 +58,7 @@ void core_apply_clear(const struct core *core,
 	}
 }
 
-/* Take the permit from the transaction's receipt, not from the evaluator. Keep
- * the permit of an emergency that has followed the clearance. */
+/* Take the permit from the transaction's receipt, not from the evaluator. */
 void core_permit_clear(struct core *core, struct core_reservation *reservation,
 	const struct core_event *event)
 {
@@ -66,8 +71,7 @@ void core_permit_clear(struct core *core, struct core_reservation *reservation,
 	if (pad < 0 || event->height <= reservation->permit.height)
 		return;
 	reservation->permit = (struct permit){
-		.state = PERCH_CLEARED,
-		.number = clearance->nonce,
+		.nonce = clearance->nonce,
 		.height = event->height,
 		.block = event->block,
 		.is_certified = event->is_certified,
@@ -77,27 +81,6 @@ void core_permit_clear(struct core *core, struct core_reservation *reservation,
 			.until = clearance->until - CORE_MARGIN_MS},
 	};
 	memcpy(reservation->permit.movement.aircraft, clearance->aircraft,
-		sizeof(reservation->permit.movement.aircraft));
-}
-
-void core_permit_emergency(struct core *core,
-	struct core_reservation *reservation, const struct core_event *event)
-{
-	const struct perch_reservation *r = &reservation->ledger;
-
-	if (r->state != PERCH_CONTINGENT || core_has_permit(reservation))
-		return;
-	reservation->permit = (struct permit){
-		.state = PERCH_CONTINGENT,
-		.number = r->version,
-		.height = event->height,
-		.block = event->block,
-		.is_certified = event->is_certified,
-		.since = core->now,
-		.pad = reservation->pad,
-		.movement = {.is_arrival = true, .until = r->end},
-	};
-	memcpy(reservation->permit.movement.aircraft, r->aircraft,
 		sizeof(reservation->permit.movement.aircraft));
 }
 

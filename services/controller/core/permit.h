@@ -7,10 +7,7 @@
 /* Store the permit after the ledger has granted this controller's `clear`. */
 void core_permit_clear(struct core *core, struct core_reservation *reservation,
 	const struct core_event *event);
-/* Store a permit if the ledger shows that the reservation is an emergency. */
-void core_permit_emergency(struct core *core,
-	struct core_reservation *reservation, const struct core_event *event);
-/* True if the reservation's current state has a permit, proved or not. */
+/* True if the reservation's clearance has a permit, proved or not. */
 bool core_has_permit(const struct core_reservation *reservation);
 /* True if a certificate proves the permit. If only the certificate is missing,
  * request it, and report an obstacle if it stays missing. */
@@ -20,5 +17,9 @@ void core_certified(struct core *core, const struct core_event *event);
 /* Put a granted `clear` into the copy of the ledger, unless it is over. */
 void core_apply_clear(const struct core *core,
 	struct core_reservation *reservation, const struct core_event *event);
+/* End the clearance in the copy of the ledger, because of the block at
+ * `height`. `reservation` may be NULL. */
+void core_withdraw(const struct core *core,
+	struct core_reservation *reservation, uint64_t height);
 
 #endif

@@ -57,6 +57,14 @@ bool core_is_reported(const struct core_pad *pad)
 	return pad->ledger.unusable[0] != '\0';
 }
 
+bool core_stands_on(const struct core *core, size_t pad, const char *aircraft)
+{
+	const struct pad_state *state = &core->pads[pad].state;
+
+	return core_pad_is_fresh(core, pad) && state->is == PAD_OCCUPIED &&
+	       aircraft[0] != '\0' && strcmp(state->aircraft, aircraft) == 0;
+}
+
 int64_t core_clearance_ms(const struct core *core, bool is_arrival)
 {
 	return is_arrival && core->config.landing_ms != 0
@@ -69,6 +77,44 @@ enum err core_check_aircraft(const struct core *core, const char *aircraft)
 	if (core->config.check_aircraft == NULL)
 		return ERR_OK;
 	return core->config.check_aircraft(*core->config.device, aircraft);
+}
+
+/* ---- the journal ---- */
+
+struct journal_pad *core_journal(const struct core *core, size_t pad)
+{
+	return &core->config.journal->pads[pad];
+}
+
+bool core_is_stopped(const struct core *core, size_t pad)
+{
+	return core_journal(core, pad)->stop[0] != '\0';
+}
+
+bool core_has_flown(const struct core *core, size_t pad)
+{
+	const struct journal_pad *kept = core_journal(core, pad);
+
+	for (size_t i = 0; i < kept->count; i++) {
+		if (!kept->movements[i].is_arrival)
+			return true;
+	}
+	return false;
+}
+
+bool core_has_unreported_landing(const struct core *core, const char *aircraft)
+{
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		const struct journal_pad *kept = core_journal(core, i);
+
+		for (size_t j = 0; j < kept->count; j++) {
+			if (kept->movements[j].is_arrival &&
+				strcmp(kept->movements[j].aircraft, aircraft) ==
+					0)
+				return true;
+		}
+	}
+	return false;
 }
 
 /* ---- reservations ---- */
@@ -106,13 +152,6 @@ bool core_is_cleared(
 	       core->now < reservation->ledger.until;
 }
 
-bool core_permits(const struct core *core,
-	const struct core_reservation *reservation, bool is_take_off)
-{
-	return core_is_cleared(core, reservation) ||
-	       (!is_take_off && reservation->ledger.state == PERCH_CONTINGENT);
-}
-
 struct core_reservation *core_find_cleared(struct core *core, size_t pad)
 {
 	for (size_t i = 0; i < core->count; i++) {
@@ -132,4 +171,248 @@ bool core_is_waiting(
 	return core_is_cleared(core, reservation) ||
 	       (r->state == PERCH_CONFIRMED && r->asked != 0 &&
 		       r->start <= core->now && core->now < r->end);
+}
+
+bool core_could_be(
+	const struct core_reservation *reservation, const char *aircraft)
+{
+	return aircraft[0] == '\0' || reservation->ledger.aircraft[0] == '\0' ||
+	       strcmp(reservation->ledger.aircraft, aircraft) == 0;
+}
+
+bool core_is_mere_object(const struct pad_state *state)
+{
+	return state->is == PAD_OCCUPIED && state->aircraft[0] == '\0' &&
+	       !state->by_air;
+}
+
+struct core_reservation *core_find_unreported(
+	struct core *core, size_t pad, const char *aircraft)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		struct core_reservation *reservation = &core->reservations[i];
+
+		if (reservation->pad == pad &&
+			(reservation->ledger.flags & PERCH_UNREPORTED) != 0 &&
+			core_could_be(reservation, aircraft))
+			return reservation;
+	}
+	return NULL;
+}
+
+/* Unlike `revoke`, an abort keeps the approach until the clearance's old end.
+ * A clearance that ends later was given after that abort. */
+bool core_was_aborted(
+	const struct core *core, const struct core_reservation *departure)
+{
+	const struct perch_reservation *r = &departure->ledger;
+	const struct movement *last = &departure->permit.movement;
+	int64_t kept = core->pads[departure->pad].ledger.departing_until;
+
+	return (r->flags & PERCH_UNREPORTED) != 0 && r->until != 0 &&
+	       r->until < kept &&
+	       (last->is_arrival || last->until + CORE_MARGIN_MS <= kept);
+}
+
+enum perch_movement core_movement_of(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	const struct pad_state *state = &core->pads[reservation->pad].state;
+
+	if (r->movement != PERCH_ANY)
+		return (enum perch_movement)r->movement;
+	return state->is == PAD_OCCUPIED &&
+			       strcmp(state->aircraft, r->aircraft) == 0
+		       ? PERCH_DEPARTURE
+		       : PERCH_ARRIVAL;
+}
+
+bool core_group_is_cleared(
+	const struct core *core, const struct core_reservation *self)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		const struct core_reservation *reservation =
+			&core->reservations[i];
+
+		if (reservation == self ||
+			!core_same_group(core, self->pad, reservation->pad))
+			continue;
+		if (core_is_cleared(core, reservation) ||
+			(reservation->pending.is_sent &&
+				reservation->pending.tx.kind == CORE_TX_CLEAR))
+			return true;
+	}
+	return false;
+}
+
+enum core_obstacle core_measured_obstacle(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct pad_state *state = &core->pads[reservation->pad].state;
+
+	if (!core_pad_is_fresh(core, reservation->pad))
+		return OBSTACLE_UNMEASURED;
+	if (state->refusal[0] != '\0' || reservation->refusal[0] != '\0')
+		return OBSTACLE_REFUSED;
+	if (core_movement_of(core, reservation) == PERCH_ARRIVAL)
+		return state->is == PAD_EMPTY ? OBSTACLE_NONE
+					      : OBSTACLE_OCCUPIED;
+	if (state->is == PAD_EMPTY)
+		return OBSTACLE_NOT_THERE;
+	return strcmp(state->aircraft, reservation->ledger.aircraft) == 0
+		       ? OBSTACLE_NONE
+		       : OBSTACLE_OCCUPIED;
+}
+
+bool core_group_is_contingent(
+	const struct core *core, const struct core_reservation *self)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		const struct core_reservation *other = &core->reservations[i];
+		const struct perch_reservation *r = &other->ledger;
+
+		if (r->state == PERCH_CONTINGENT &&
+			r->start <= core->now + core->port.before &&
+			core->now < r->end &&
+			strcmp(r->aircraft, self->ledger.aircraft) != 0 &&
+			core_same_group(core, self->pad, other->pad))
+			return true;
+	}
+	return false;
+}
+
+bool core_is_kept(const struct core *core, size_t pad,
+	const struct core_reservation *self)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		const struct core_reservation *other = &core->reservations[i];
+		const struct perch_reservation *r = &other->ledger;
+
+		if (other != self && core->now < other->kept_until &&
+			other->kept_pad == pad && other->pad != pad &&
+			other->kept_nonce == r->nonce &&
+			r->state == PERCH_CONFIRMED &&
+			(r->flags & PERCH_AIRBORNE) != 0)
+			return true;
+	}
+	return false;
+}
+
+/* ---- flights ---- */
+
+struct core_note *core_note_of(
+	const struct core *core, const struct perch_id *id)
+{
+	for (size_t i = 0; i < core->note_count; i++) {
+		if (core_same_id(&core->notes[i].id, id))
+			return &core->notes[i];
+	}
+	return NULL;
+}
+
+bool core_is_still_there(
+	const struct core *core, const struct core_reservation *departure)
+{
+	return !core_has_flown(core, departure->pad) &&
+	       core_stands_on(core, departure->pad, departure->ledger.aircraft);
+}
+
+bool core_may_fly(
+	const struct core *core, const struct core_reservation *landing)
+{
+	if ((landing->ledger.flags & PERCH_AIRBORNE) == 0)
+		return false;
+
+	for (size_t i = 0; landing->ledger.has_pair && i < core->count; i++) {
+		const struct core_reservation *half = &core->reservations[i];
+
+		if (core_same_id(&half->ledger.id, &landing->ledger.pair))
+			return !core_is_still_there(core, half);
+	}
+	return true;
+}
+
+bool core_is_on_ground(
+	const struct core *core, const struct core_reservation *landing)
+{
+	const struct perch_reservation *r = &landing->ledger;
+	const struct core_note *note = core_note_of(core, &r->id);
+
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		if (core_stands_on(core, i, r->aircraft))
+			return true;
+	}
+	return core_has_unreported_landing(core, r->aircraft) ||
+	       (note != NULL && note->is_grounded &&
+		       (r->flags & PERCH_DISPUTED) != 0);
+}
+
+/* Return the note whose basis holds for this contingent window, or NULL. */
+static const struct core_note *note_of_window(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	const struct core_note *note = core_note_of(core, &r->id);
+
+	return r->state == PERCH_CONTINGENT && note != NULL &&
+			       note->pad == (int)reservation->pad &&
+			       note->start == r->start && core->now < r->end
+		       ? note
+		       : NULL;
+}
+
+bool core_is_emergency(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct core_note *note = note_of_window(core, reservation);
+
+	return note != NULL && note->basis == BASIS_EMERGENCY;
+}
+
+bool core_has_contingent_right(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct core_note *note = note_of_window(core, reservation);
+
+	return note != NULL && (note->basis == BASIS_EMERGENCY ||
+				       (note->basis == BASIS_ASSIGNED &&
+					       !note->has_gone_around));
+}
+
+bool core_needs_no_clearance(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	/* The ledger's time may be a moment ahead of the port's. */
+	return core_has_contingent_right(core, reservation) &&
+	       core->now + CORE_SKEW_MS >= reservation->ledger.start &&
+	       reservation->withdrawn_height <= core->read_height &&
+	       core_may_fly(core, reservation) &&
+	       !core_is_on_ground(core, reservation);
+}
+
+bool core_is_barred(const struct core *core, size_t pad,
+	const struct core_reservation *reservation)
+{
+	const struct core_pad *p = &core->pads[pad];
+	int64_t named_at = 0; /* when an emergency has named this pad */
+
+	if (core_is_stopped(core, pad) || p->closed_height > core->read_height)
+		return true;
+	if (reservation != NULL && core_is_emergency(core, reservation) &&
+		note_of_window(core, reservation)->names_pad)
+		named_at = reservation->ledger.start;
+
+	for (size_t i = 0; i < p->ledger.closures_count; i++) {
+		const struct perch_closure *closure = &p->ledger.closures[i];
+		/* An immediate closure has begun, whatever the port's clock
+		 * says. */
+		bool has_begun =
+			!closure->planned || closure->from <= core->now;
+
+		if (has_begun && core->now < closure->until &&
+			named_at <= closure->from)
+			return true;
+	}
+	return !p->ledger.open && named_at == 0;
 }

@@ -21,10 +21,21 @@ bool core_was_occupied(const struct core_pad *pad);
 bool core_is_unusable(const struct core_pad *pad);
 /* True if the ledger has a report that the pad is unusable. */
 bool core_is_reported(const struct core_pad *pad);
+/* True if this aircraft is measured on the pad now. */
+bool core_stands_on(const struct core *core, size_t pad, const char *aircraft);
 /* Return how long a clearance for a landing or a take-off lasts. */
 int64_t core_clearance_ms(const struct core *core, bool is_arrival);
 /* Call the driver's `check_aircraft`, if it has one. */
 enum err core_check_aircraft(const struct core *core, const char *aircraft);
+
+/* ---- the journal ---- */
+struct journal_pad *core_journal(const struct core *core, size_t pad);
+/* True if the staff have stopped the pad, and have not released it. */
+bool core_is_stopped(const struct core *core, size_t pad);
+/* True if a take-off from the pad is measured, and not final yet. */
+bool core_has_flown(const struct core *core, size_t pad);
+/* The same for a landing of this aircraft on any pad. */
+bool core_has_unreported_landing(const struct core *core, const char *aircraft);
 
 /* ---- reservations ---- */
 struct core_reservation *core_find(
@@ -33,13 +44,74 @@ struct core_reservation *core_find(
 struct core_reservation *core_occupant(struct core *core, size_t pad);
 bool core_is_cleared(
 	const struct core *core, const struct core_reservation *reservation);
-/* True if an order may go on. Only a landing can do without a clearance. */
-bool core_permits(const struct core *core,
-	const struct core_reservation *reservation, bool is_take_off);
 /* Return the reservation that is cleared on this pad now, or NULL. */
 struct core_reservation *core_find_cleared(struct core *core, size_t pad);
 /* True if the reservation is cleared, or its operator waits for that now. */
 bool core_is_waiting(
 	const struct core *core, const struct core_reservation *reservation);
+/* True if the reservation can be for the aircraft with this name. An empty name
+ * matches every name. */
+bool core_could_be(
+	const struct core_reservation *reservation, const char *aircraft);
+/* True if the device has neither named what is on the pad, nor seen it land. */
+bool core_is_mere_object(const struct pad_state *state);
+/* Return the take-off from this pad that was cleared, and of which the ledger
+ * lacks the outcome, or NULL. aircraft "": any. */
+struct core_reservation *core_find_unreported(
+	struct core *core, size_t pad, const char *aircraft);
+/* True if the operator has aborted this take-off after its clearance, and the
+ * ledger lacks the outcome. */
+bool core_was_aborted(
+	const struct core *core, const struct core_reservation *departure);
+/* Return the reservation's movement. If the reservation names none, return a
+ * departure when the aircraft is on the pad, else an arrival. */
+enum perch_movement core_movement_of(
+	const struct core *core, const struct core_reservation *reservation);
+/* True if another aircraft is cleared for the same approach (pad group), or
+ * about to be. */
+bool core_group_is_cleared(
+	const struct core *core, const struct core_reservation *self);
+/* Return why the pad's measurement forbids the movement, or OBSTACLE_NONE. */
+enum core_obstacle core_measured_obstacle(
+	const struct core *core, const struct core_reservation *reservation);
+/* True if another aircraft's contingent window has the approach now. The ledger
+ * then refuses each clearance there. */
+bool core_group_is_contingent(
+	const struct core *core, const struct core_reservation *self);
+/* True if another aircraft may still come to this pad: the port has moved its
+ * landing, and its pilot has not accepted that yet. */
+bool core_is_kept(const struct core *core, size_t pad,
+	const struct core_reservation *self);
+
+/* ---- flights ---- */
+/* Return the note of a reservation's operations, or NULL. */
+struct core_note *core_note_of(
+	const struct core *core, const struct perch_id *id);
+/* True if the take-off's aircraft is measured on its pad, and has not flown. */
+bool core_is_still_there(
+	const struct core *core, const struct core_reservation *departure);
+/* True if the aircraft of this landing may be in the air. The ledger says so
+ * from the take-off's clearance on, but the port of a round trip knows more. */
+bool core_may_fly(
+	const struct core *core, const struct core_reservation *landing);
+/* True if this port, or the port of its take-off, has measured the landing's
+ * aircraft on a pad. The word of a third port does not count. */
+bool core_is_on_ground(
+	const struct core *core, const struct core_reservation *landing);
+/* True if the reservation's window is that of its pilot's emergency, and is not
+ * over. */
+bool core_is_emergency(
+	const struct core *core, const struct core_reservation *reservation);
+/* The same, or the port has assigned this contingent window, and the pilot's
+ * last word is no go-around. */
+bool core_has_contingent_right(
+	const struct core *core, const struct core_reservation *reservation);
+/* True if that right permits a landing now. */
+bool core_needs_no_clearance(
+	const struct core *core, const struct core_reservation *reservation);
+/* True if the pad is stopped or closed for this reservation, or for all if it
+ * is NULL. A closure yields only to a later emergency that names the pad. */
+bool core_is_barred(const struct core *core, size_t pad,
+	const struct core_reservation *reservation);
 
 #endif

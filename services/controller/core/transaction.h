@@ -47,7 +47,9 @@ struct core_tx {
 struct pending_submit {
 	struct core_tx tx;
 	unsigned attempt;
-	int64_t retry_at; /* earliest time to resend or query the tx */
+	unsigned refusals; /* in a row, also across renewed requests */
+	unsigned lapses;   /* transactions in a row that have expired */
+	int64_t retry_at;  /* earliest time to resend or query the tx */
 	bool is_sent;
 	unsigned code;    /* why the ledger last refused it; 0: it has not */
 	bool id_was_used; /* an earlier tx has this id: ask for its result */

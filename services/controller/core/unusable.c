@@ -14,6 +14,7 @@
 #include "actions.h"
 #include "contract/state.h"
 #include "query.h"
+#include "stop.h"
 
 enum {
 	REPEAT_MS = 60000, /* least time between two reports of one trouble */
@@ -50,7 +51,9 @@ static bool submit(struct core *core, size_t pad, const char *reason,
 static bool is_outdated(
 	const struct core *core, const struct core_pad *p, const char *reason)
 {
-	if (!core_is_reported(p))
+	if (!core_is_reported(p) ||
+		core_is_stop_reason(reason) !=
+			core_is_stop_reason(p->ledger.unusable))
 		return true;
 	return core->now - p->outage.sent_at >= REPEAT_MS &&
 	       (strcmp(p->ledger.unusable, reason) != 0 ||
@@ -85,8 +88,18 @@ void core_report_trouble(struct core *core, size_t pad, const char *reason,
 	struct core_pad *p = &core->pads[pad];
 	struct outage *outage = &p->outage;
 
-	if (core->now < outage->seen_at) /* the clock was set back */
-		outage->seen_at = core->now;
+	/* A device's words must not look like the staff's stop. */
+	char quoted[DRIVER_REASON_SIZE];
+	if (reason != NULL && core_is_stop_reason(reason)) {
+		snprintf(quoted, sizeof(quoted), "%s", reason);
+		*strchr(quoted, ':') = ',';
+		reason = quoted;
+	}
+	if (core_is_stopped(core, pad))
+		reason = core_journal(core, pad)->stop;
+
+	if (core->read_height < core_journal(core, pad)->stop_height)
+		return; /* the copy lacks the staff's own report */
 
 	if (reason != NULL) {
 		if (is_outdated(core, p, reason))
@@ -100,10 +113,12 @@ void core_report_trouble(struct core *core, size_t pad, const char *reason,
 	}
 }
 
-void core_on_report(struct core *core, const struct core_tx *tx)
+void core_on_report(
+	struct core *core, const struct core_tx *tx, uint64_t height)
 {
 	struct outage *outage = &core->pads[tx->pad].outage;
 
+	outage->height = height;
 	if (tx->kind == CORE_TX_USABLE)
 		outage->ended_at = core->now;
 	else if (outage->ended_at != 0) {

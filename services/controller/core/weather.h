@@ -11,7 +11,6 @@ enum {
 	 * weather, and in the same. */
 	CORE_RULE_CHANGED_MS = 5000,
 	CORE_RULE_SAME_MS = 20000,
-	CORE_RULE_HOLDING_MS = 60000, /* longest wait in the air for a rule */
 	/* Least time between two reports: if the weather is worse, better or
 	 * the same, and if it is the same and a rule reads `weather_age`. */
 	CORE_WORSE_MS = 10000,

@@ -1,8 +1,9 @@
 /* controller/io/orders.c -- see orders.h.
  *
- * The file holds the open orders and a hash over them. Each change is written
- * to a new file, which replaces the old one when it is durable. So a power cut
- * leaves one complete file, the old or the new one.
+ * One file holds the open orders, and another one the journal. Each begins with
+ * its name and version, and ends with a hash. A change is written to a new
+ * file, which replaces the old one when it is durable. So a power cut leaves
+ * one complete file, the old or the new one.
  */
 #include "orders.h"
 
@@ -15,98 +16,131 @@
 #include "base/format.h"
 #include "crypto/crypto.h"
 
-#define NAME "perch-orders "
-static const char magic[16] = NAME "2\n";
+enum { MAGIC_SIZE = 16 };
 
-struct image {
-	char magic[16];
-	struct interlock_record record;
-	struct hash hash; /* hash of the members above */
+struct file_kind {
+	const char *name, *draft;
+	char magic[MAGIC_SIZE + 1];
+	size_t size; /* of the content between magic and hash */
+	bool (*is_valid)(const void *content);
+	const char *meaning; /* completes "the controller cannot tell ..." */
 };
 
-static struct hash hash_of(const struct image *image)
+/* Room for either file, and one byte more to detect a longer one. */
+struct image {
+	uint8_t bytes[MAGIC_SIZE + sizeof(struct orders_saved) + HASH_SIZE + 1];
+};
+
+static bool is_text(const char *text, size_t size)
 {
-	return hash_bytes(view_of(image, offsetof(struct image, hash)));
+	return memchr(text, '\0', size) != NULL;
 }
 
-/* ---- reading the file of orders ---- */
-
-static bool is_name(const char name[DRIVER_NAME_SIZE])
+static bool is_valid_record(const void *content)
 {
-	return memchr(name, '\0', DRIVER_NAME_SIZE) != NULL;
-}
+	const struct interlock_record *record = content;
 
-static bool is_whole(const struct image *image)
-{
-	const struct interlock_record *record = &image->record;
-	struct hash hash = hash_of(image);
-
-	if (memcmp(image->magic, magic, sizeof(magic)) != 0 ||
-		!hash_equal(&hash, &image->hash) ||
-		record->count > INTERLOCK_ORDERS_MAX)
+	if (record->count > INTERLOCK_ORDERS_MAX)
 		return false;
 	for (size_t i = 0; i < record->count; i++) {
-		if (!is_name(record->orders[i].pad) ||
-			!is_name(record->orders[i].movement.aircraft))
+		const struct interlock_order *order = &record->orders[i];
+
+		if (!is_text(order->pad, DRIVER_NAME_SIZE) ||
+			!is_text(order->movement.aircraft, DRIVER_NAME_SIZE))
 			return false;
 	}
 	return true;
 }
 
-/* Return the version of a file that ends with its hash; 0: it is damaged. */
-static unsigned version_of(struct view file)
+static bool is_valid_journal(const void *content)
 {
-	if (file.size < sizeof(magic) + HASH_SIZE)
-		return 0;
-	size_t size = file.size - HASH_SIZE;
-	struct hash hash = hash_bytes(view_of(file.data, size));
+	const struct journal *journal = content;
 
-	return memcmp(&hash, file.data + size, HASH_SIZE) == 0
-		       ? (unsigned)(file.data[strlen(NAME)] - '0')
-		       : 0;
+	for (size_t i = 0; i < PERCH_PADS_MAX; i++) {
+		const struct journal_pad *pad = &journal->pads[i];
+
+		if (pad->count > JOURNAL_PAD_MOVEMENTS_MAX ||
+			!is_text(pad->name, sizeof(pad->name)) ||
+			!is_text(pad->stop, sizeof(pad->stop)))
+			return false;
+		for (size_t j = 0; j < pad->count; j++) {
+			if (!is_text(pad->movements[j].aircraft,
+				    DRIVER_NAME_SIZE))
+				return false;
+		}
+	}
+	return true;
 }
 
-/* Load the orders. The buffer is one byte too long, to detect a longer file. */
-static enum err load(struct orders *orders, char *why)
+static const struct file_kind orders_file = {"orders", "orders.new",
+	"perch-orders 2\n", sizeof(struct interlock_record), is_valid_record,
+	"which aircraft are cleared"};
+static const struct file_kind journal_file = {"journal", "journal.new",
+	"perch-journal1\n", sizeof(struct journal), is_valid_journal,
+	"which pads are stopped and which movements are unreported"};
+
+/* ---- reading the files ---- */
+
+static bool ends_with_hash(struct view file)
 {
-	union {
-		struct image image;
-		uint8_t bytes[sizeof(struct image) + 1];
-	} file = {0};
-	int fd = openat(orders->directory.fd, "orders", O_RDONLY | O_CLOEXEC);
-	ssize_t got;
+	if (file.size < MAGIC_SIZE + HASH_SIZE)
+		return false;
+
+	size_t size = file.size - HASH_SIZE;
+	struct hash hash = hash_bytes(view_of(file.data, size));
+	return memcmp(&hash, file.data + size, HASH_SIZE) == 0;
+}
+
+static enum err decode(
+	void *content, const struct file_kind *kind, struct view file)
+{
+	if (!ends_with_hash(file))
+		return ERR_DAMAGED;
+	if (memcmp(file.data, kind->magic, MAGIC_SIZE) != 0)
+		return ERR_VERSION;
+	if (file.size != MAGIC_SIZE + kind->size + HASH_SIZE)
+		return ERR_DAMAGED;
+	memcpy(content, file.data + MAGIC_SIZE, kind->size);
+	return kind->is_valid(content) ? ERR_OK : ERR_DAMAGED;
+}
+
+/* Without a file, nothing was ever saved, and `content` stays as it is. */
+static enum err load(struct orders *orders, const struct file_kind *kind,
+	void *content, char *why)
+{
+	struct image image;
+	int fd = openat(orders->directory.fd, kind->name, O_RDONLY | O_CLOEXEC);
 
 	if (fd < 0 && errno == ENOENT)
-		return ERR_OK; /* no file: nothing was ever ordered */
-	got = fd < 0 ? -1 : read(fd, file.bytes, sizeof(file.bytes));
+		return ERR_OK;
+
+	ssize_t got = fd < 0 ? -1 : read(fd, image.bytes, sizeof(image.bytes));
 	if (got < 0)
 		snprintf(why, ORDERS_WHY,
-			"%s cannot be read (%s), so the controller cannot tell "
-			"which aircraft are cleared; make it readable",
-			orders->path, strerror(errno));
+			"%s/%s cannot be read (%s), so the controller cannot "
+			"tell "
+			"%s; make it readable",
+			orders->path, kind->name, strerror(errno),
+			kind->meaning);
 	if (fd >= 0)
 		close(fd);
 	if (got < 0)
 		return ERR_IO;
-	if (got == (ssize_t)sizeof(struct image) && is_whole(&file.image)) {
-		orders->saved.record = file.image.record;
-		return ERR_OK;
-	}
 
-	unsigned version = version_of(view_of(file.bytes, (size_t)got));
-	if (version != 0 && memcmp(file.bytes, magic, sizeof(magic)) != 0) {
+	enum err err = decode(content, kind, view_of(image.bytes, (size_t)got));
+	if (err == ERR_VERSION)
 		snprintf(why, ORDERS_WHY,
-			"%s %s, when nothing moves on any pad of this port",
-			orders->path, FORMAT_REFUSAL);
-		return ERR_VERSION;
-	}
-
-	snprintf(why, ORDERS_WHY,
-		"%s is damaged, so the controller cannot tell which aircraft "
-		"are cleared; check on site that nothing moves on any pad of "
-		"this port, then remove that file and start again",
-		orders->path);
-	return ERR_DAMAGED;
+			"%s/%s %s, when nothing moves on any pad of this port",
+			orders->path, kind->name, FORMAT_REFUSAL);
+	if (err == ERR_DAMAGED)
+		snprintf(why, ORDERS_WHY,
+			"%s/%s is damaged, so the controller cannot tell %s; "
+			"check "
+			"on site that nothing moves on any pad of this port, "
+			"then "
+			"remove that file and start again",
+			orders->path, kind->name, kind->meaning);
+	return err;
 }
 
 enum err orders_open(
@@ -137,9 +171,11 @@ enum err orders_open(
 				cause);
 		return err;
 	}
-	snprintf(orders->path, sizeof(orders->path), "%.250s/%s/orders", folder,
+	snprintf(orders->path, sizeof(orders->path), "%.250s/%s", folder,
 		subfolder);
-	err = load(orders, why);
+	err = load(orders, &orders_file, &orders->saved.record, why);
+	if (err == ERR_OK)
+		err = load(orders, &journal_file, &orders->saved.journal, why);
 	if (err != ERR_OK)
 		orders_close(orders);
 	else
@@ -160,45 +196,68 @@ void orders_close(struct orders *orders)
 	directory_unlock(&orders->directory);
 }
 
-/* ---- writing the file of orders ---- */
+/* ---- writing the files ---- */
 
-static bool write_new(int directory, const struct image *image)
+static bool write_draft(
+	int directory, const struct file_kind *kind, const void *content)
 {
-	int fd = openat(directory, "orders.new",
-		O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	bool good;
+	struct image image;
+	size_t size = MAGIC_SIZE + kind->size;
 
+	memcpy(image.bytes, kind->magic, MAGIC_SIZE);
+	memcpy(image.bytes + MAGIC_SIZE, content, kind->size);
+	struct hash hash = hash_bytes(view_of(image.bytes, size));
+	memcpy(image.bytes + size, &hash, HASH_SIZE);
+	size += HASH_SIZE;
+
+	int fd = openat(directory, kind->draft,
+		O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return false;
 	errno = ENOSPC; /* a short write sets no errno */
-	good = write(fd, image, sizeof(*image)) == (ssize_t)sizeof(*image) &&
-	       fsync(fd) == 0;
+	bool good =
+		write(fd, image.bytes, size) == (ssize_t)size && fsync(fd) == 0;
 	return close(fd) == 0 && good;
+}
+
+static bool replace(const struct orders *orders, const struct file_kind *kind,
+	const void *content)
+{
+	int directory = orders->directory.fd;
+
+	return directory < 0 || (write_draft(directory, kind, content) &&
+					renameat(directory, kind->draft,
+						directory, kind->name) == 0 &&
+					fsync(directory) == 0);
 }
 
 static bool save(struct orders *orders)
 {
-	struct image image;
-	int directory = orders->directory.fd;
-
 	orders->saved.record = orders->interlock.record;
-	if (directory < 0)
-		return true;
-	memset(&image, 0, sizeof(image));
-	memcpy(image.magic, magic, sizeof(magic));
-	image.record = orders->interlock.record;
-	image.hash = hash_of(&image);
 	orders->is_unsaved =
-		!write_new(directory, &image) ||
-		renameat(directory, "orders.new", directory, "orders") != 0 ||
-		fsync(directory) != 0;
+		!replace(orders, &orders_file, &orders->saved.record);
 	return !orders->is_unsaved;
+}
+
+/* A full disk must not keep a report or a stop from the ledger. */
+static void save_journal(struct orders *orders, char *why)
+{
+	orders->saved.journal = orders->journal;
+	if (!replace(orders, &journal_file, &orders->saved.journal))
+		snprintf(why, ORDERS_WHY,
+			"%s/journal cannot be written (%s), so a restart may "
+			"lose a "
+			"measured movement; free disk space, or make the "
+			"folder "
+			"writable",
+			orders->path, strerror(errno));
 }
 
 static enum err disk_error(const struct orders *orders, char *why)
 {
 	snprintf(why, ORDERS_WHY,
-		"%s cannot be written (%s), and no aircraft may move until its "
+		"%s/orders cannot be written (%s), and no aircraft may move "
+		"until its "
 		"order is on disk; free disk space, or make the file writable",
 		orders->path, strerror(errno));
 	return ERR_DISK;
@@ -237,7 +296,8 @@ enum err orders_abort(struct orders *orders, size_t pad, time_ms now)
 	enum err err = orders->driver->abort(orders->device, pad);
 
 	orders->must_abort[pad] =
-		err != ERR_OK && interlock_may_depart(&orders->interlock, pad);
+		err != ERR_OK &&
+		interlock_has_order(&orders->interlock, pad, false);
 	if (err == ERR_OK)
 		interlock_aborted(&orders->interlock, pad, now);
 	return err;
@@ -246,8 +306,8 @@ enum err orders_abort(struct orders *orders, size_t pad, time_ms now)
 /* If a measurement ends an order, abort the order on the device, too: the order
  * was possibly sent again after the device had carried it out. If the file
  * cannot be written, the old order only blocks the pads for longer after a
- * restart. Keep a flight in the file until the ledger has it (orders_save):
- * after a restart, perhaps nothing else shows how the aircraft came or left. */
+ * restart. Keep a flight in the file for now, because the journal does not have
+ * it yet. */
 void orders_measured(
 	struct orders *orders, size_t pad, const struct pad_state *state)
 {
@@ -261,11 +321,6 @@ void orders_measured(
 		return;
 	if (end == INTERLOCK_EXPIRED || !state->by_air)
 		(void)save(orders);
-}
-
-void orders_save(struct orders *orders)
-{
-	(void)save(orders);
 }
 
 enum err orders_remove(struct orders *orders, const char *pad, char *why)
@@ -284,7 +339,7 @@ void orders_carry_out(struct orders *orders, const struct core_action *action,
 	/* The driver's errors are ignored: a silent device's pad is unknown. */
 	why[0] = '\0';
 	if (type == ACTION_SAVE)
-		orders->saved.journal = orders->journal;
+		save_journal(orders, why);
 	else if (type == ACTION_PREPARE)
 		(void)driver_prepare(orders->driver, orders->device,
 			action->pad, &action->movement);
@@ -295,12 +350,8 @@ void orders_carry_out(struct orders *orders, const struct core_action *action,
 		(void)orders_abort(orders, action->pad, now);
 	else if (type == ACTION_CLOSE)
 		(void)orders->driver->close(orders->device, action->pad);
-	else if (type == ACTION_SHORTEN) {
-		interlock_shorten(&orders->interlock, action->pad,
-			action->movement.until);
-		orders_save(orders);
-	} else if (type == ACTION_DONE &&
-		   (kind == CORE_TX_DEPARTED || kind == CORE_TX_LANDED ||
-			   kind == CORE_TX_VACATED))
-		orders_save(orders);
+	else if (type == ACTION_DONE &&
+		 (kind == CORE_TX_DEPARTED || kind == CORE_TX_LANDED ||
+			 kind == CORE_TX_VACATED))
+		(void)save(orders);
 }

@@ -1,5 +1,5 @@
-/* controller/io/orders.h -- keeps the open orders on disk, and passes them to
- * the pad driver.
+/* controller/io/orders.h -- keeps the open orders and the core's journal on
+ * disk, and passes orders to the pad driver.
  *
  * Only orders.c calls a driver's clear_departure and clear_arrival. Before
  * that, interlock.h must permit the order, and the order must be on disk.
@@ -25,7 +25,7 @@ struct orders {
 	const struct driver *driver; /* set before the first order */
 	void *device;
 	struct directory directory;
-	char path[300];  /* path of the file of orders, for messages */
+	char path[300];  /* path of the folder, for messages */
 	bool is_unsaved; /* the last write failed: the file is outdated */
 	/* The abort of the pad's take-off has not reached its device. */
 	bool must_abort[PERCH_PADS_MAX];
@@ -51,9 +51,6 @@ void orders_carry_out(struct orders *orders, const struct core_action *action,
  * of the driver. */
 void orders_measured(
 	struct orders *orders, size_t pad, const struct pad_state *state);
-/* Write the open orders to disk. Call this when the ledger has a take-off,
- * a landing or a vacated pad. */
-void orders_save(struct orders *orders);
 /* Order a movement. ERR_BUSY: the interlock does not permit it; ERR_DISK: the
  * order cannot be written to disk. For other errors, which are the driver's,
  * `why` is empty. */

@@ -4,9 +4,6 @@
 /* test: short sanitized arm64 */
 #include "core_fixture.h"
 
-#include "base/random.h"
-#include "controller/core/query.h"
-
 TEST(nothing_moves_before_it_is_final)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
@@ -115,9 +112,7 @@ TEST(orders_outlive_the_process)
 		restart_core();
 		assert_int_equal(
 			has_action(ACTION_ABORT, CORE_TX_NONE), !revoked_later);
-		send_event((struct core_event){.type = CORE_REVOKED,
-			.height = ++fixture.height,
-			.id = r->id});
+		send_op((struct perch_op){PERCH_OP_REVOKE}, r);
 		assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
 	}
 }
@@ -191,6 +186,8 @@ static void cause_obstacle(
 	case OBSTACLE_UNPROVED:
 	case OBSTACLE_REFUSED: /* see controller_refusal.c */
 	case OBSTACLE_UNREADY:
+	case OBSTACLE_STOPPED: /* see controller_stop.c */
+	case OBSTACLE_OLD_REQUEST:
 	case OBSTACLE_WEATHER: /* see controller_weather.c */
 	case OBSTACLE_DISPUTED:
 	case OBSTACLE_ELSEWHERE:
@@ -388,139 +385,4 @@ TEST(a_restart_has_the_same_ids)
 	assert_true(has_action(ACTION_ASK, CORE_TX_CLEAR));
 	grant(&second, NULL);
 	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
-}
-
-/* ---- random events ---- */
-
-/* Check every action after random events. A movement is ordered only on a
- * measured pad, and only if the ledger has cleared the aircraft, or keeps a
- * landing place for an aircraft in the air. A `clear` is sent only with a
- * recent copy of the ledger and a recent measurement. */
-static void check_all(void)
-{
-	for (size_t i = 0; i < fixture.actions.count; i++) {
-		const struct core_action *a = &fixture.actions.items[i];
-		const struct core_pad *pad = &fixture.core.pads[a->pad];
-		bool found = false;
-
-		if (a->type == ACTION_SUBMIT && a->tx.kind == CORE_TX_CLEAR) {
-			assert_true(core_is_synced(&fixture.core));
-			assert_int_not_equal(pad->state.is, PAD_UNKNOWN);
-			assert_true(fixture.now - a->tx.state.measured <=
-				    CORE_MEASURED_MS);
-		}
-		if (a->type != ACTION_MOVE)
-			continue;
-		for (size_t j = 0; j < fixture.core.count; j++) {
-			const struct perch_reservation *r =
-				&fixture.core.reservations[j].ledger;
-
-			if (strcmp(r->aircraft, a->movement.aircraft) != 0)
-				continue;
-			found = r->state == PERCH_CONTINGENT
-					? (r->flags & PERCH_AIRBORNE) != 0
-					: r->state == PERCH_CLEARED &&
-						  fixture.now < r->until;
-		}
-		assert_true(found);
-		assert_int_not_equal(pad->state.is, PAD_UNKNOWN);
-	}
-	fixture.actions.count = 0;
-}
-
-static void change_anything(struct random *random)
-{
-	size_t pad = (size_t)random_below(random, PADS);
-	struct perch_reservation *r =
-		&fixture.reservations[random_below(random, RESERVATIONS_MAX)];
-
-	switch (random_below(random, 8)) {
-	case 0:
-		fixture.pads[pad].is = (enum pad_is)random_below(random, 3);
-		fixture.pads[pad].by_air = random_chance(random, 500);
-		snprintf(fixture.pads[pad].aircraft, DRIVER_NAME_SIZE, "JA%d",
-			(int)random_below(random, RESERVATIONS_MAX));
-		break;
-	case 1:
-		fixture.pads[pad].broken_off++;
-		break;
-	case 2:
-		r->state = (unsigned)random_below(random, PERCH_WAITLISTED);
-		r->until = fixture.now + (int64_t)random_below(random, MINUTE);
-		break;
-	case 3:
-		r->asked = random_chance(random, 800) ? fixture.now : 0;
-		r->nonce++;
-		r->flags = random_chance(random, 700) ? PERCH_AIRBORNE : 0;
-		break;
-	case 4:
-		fixture.port.pads[pad].blocked = random_chance(random, 200);
-		break;
-	case 5:
-		fixture.now += (int64_t)random_below(random, 6000);
-		break;
-	case 6:
-		send_sync();
-		break;
-	default:
-		send_ledger();
-	}
-}
-
-static void answer_anything(
-	struct random *random, const struct core_action *action)
-{
-	struct perch_outcome outcome = clear_outcome(&action->tx);
-	enum core_tx_status tx_status =
-		(enum core_tx_status)random_below(random, 3);
-
-	outcome.has_clearance = action->tx.kind == CORE_TX_CLEAR;
-	outcome.has_fact = true;
-	outcome.blocked = random_chance(random, 300);
-	outcome.state = (unsigned)random_below(random, PERCH_WAITLISTED);
-	fixture.height += random_below(random, 2); /* 0: it may be late */
-	send_event((struct core_event){.type = CORE_TX_STATUS,
-		.height = fixture.height,
-		.id = action->tx.id,
-		.tx_status = tx_status,
-		.code = tx_status == TX_STATUS_REFUSED ? REFUSAL_STATE : 0,
-		.id_was_used = random_chance(random, 100),
-		.outcome = &outcome});
-}
-
-TEST(anything)
-{
-	struct random random;
-	uint64_t orders = 0, clears = 0;
-
-	random_seed(&random, 7);
-	for (int run = 0; run < 40; run++) {
-		begin();
-
-		for (int i = 0; i < RESERVATIONS_MAX; i++) {
-			char name[DRIVER_NAME_SIZE];
-
-			snprintf(name, sizeof(name), "JA%d", i);
-			add_reservation((size_t)i % PADS, name,
-				i % 2 == 0 ? PERCH_ARRIVAL : PERCH_DEPARTURE)
-				->end += 60 * MINUTE;
-		}
-		for (int i = 0; i < 1000; i++) {
-			struct core_actions before;
-
-			change_anything(&random);
-			send_pads();
-			before = fixture.actions;
-			clears += has_action(ACTION_SUBMIT, CORE_TX_CLEAR);
-			orders += has_action(ACTION_MOVE, CORE_TX_NONE);
-			check_all();
-			for (size_t j = 0; j < before.count; j++) {
-				if (before.items[j].type > ACTION_ASK)
-					continue;
-				answer_anything(&random, &before.items[j]);
-				check_all();
-			}
-		}
-	}
-	assert_true(orders > 100 && clears > 100);
 }

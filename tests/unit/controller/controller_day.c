@@ -150,7 +150,7 @@ static struct perch_slot divert(void)
 	r->flags = PERCH_AIRBORNE;
 	set_pad(PAD_C, "JA09", false);
 	send_ledger();
-	pass_time(CORE_STRANDED_MS + 1000);
+	pass_time(CORE_WAIT_CONTINGENT_MS + 1000);
 	return submitted_tx(CORE_TX_GO_AROUND).slot;
 }
 

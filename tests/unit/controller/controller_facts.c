@@ -159,22 +159,20 @@ static unsigned landings_sent(int64_t but)
 }
 
 /* Report to the core that the transaction is in no block after `since`, up to
- * `height`. */
+ * the newest final one, which has the time `as_of`. */
 static void answer_unknown(
-	const struct core_tx *tx, uint64_t height, int64_t since)
+	const struct core_tx *tx, int64_t as_of, int64_t since)
 {
 	send_event((struct core_event){.type = CORE_TX_STATUS,
 		.id = tx->id,
 		.tx_status = TX_STATUS_UNKNOWN,
-		.height = height,
+		.height = fixture.height,
+		.as_of = as_of,
 		.since = since});
 	pass_time(CORE_ASK_MS);
 }
 
-/* All answers about a landing are lost until its transaction has expired. The
- * controller then asks for the result. It sends the landing again only if no
- * block has it, because a second report would count as an incursion. */
-TEST(a_landing_without_an_answer)
+static struct core_tx lose_landing(void)
 {
 	begin_cleared();
 	set_pad(PAD_A, "JA01", true);
@@ -184,23 +182,76 @@ TEST(a_landing_without_an_answer)
 	assert_int_equal(landings_sent(tx.valid_until), 0);
 	pass_time(2 * CORE_SYNCED_MS);
 	assert_true(has_action(ACTION_ASK, CORE_TX_LANDED));
+	return tx;
+}
 
-	answer_unknown(&tx, 0, 1); /* no node has answered */
-	answer_unknown(
-		&tx, fixture.height - 1, 1); /* a node that lacks a block */
+/* A second report would count as an incursion. The first one may be in a block
+ * that is not final yet, however late the port's clock says that it is. */
+TEST(a_landing_is_reported_again_only_after_a_later_block)
+{
+	struct core_tx tx = lose_landing();
 
-	/* Controller and node are cut off, so both may lack the block. */
-	fixture.now += 2 * CORE_SYNCED_MS;
-	answer_unknown(&tx, fixture.height, 1);
+	pass_time(MINUTE);
+	fixture.actions.count = 0;
+	answer_unknown(&tx, tx.valid_until, 1);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_PROBE));
 	assert_int_equal(landings_sent(tx.valid_until), 0);
 
-	answer_unknown(&tx, fixture.height, 0);
-	assert_int_equal(landings_sent(tx.valid_until), 0);
-	answer_unknown(&tx, fixture.height, tx.valid_until - 1000);
-	assert_int_equal(landings_sent(tx.valid_until), 0);
-
-	answer_unknown(&tx, fixture.height, 1);
+	answer_unknown(&tx, tx.valid_until + 1, 1);
 	assert_true(landings_sent(tx.valid_until) > 0);
+}
+
+TEST(the_timetable_decides_about_a_report_whose_blocks_are_deleted)
+{
+	for (int was_executed = 0; was_executed <= 1; was_executed++) {
+		struct core_tx tx = lose_landing();
+
+		if (was_executed)
+			fixture.reservations[0].state = PERCH_OCCUPIED;
+		fixture.height++;
+		answer_unknown(&tx, fixture.now, tx.valid_until - 1000);
+		assert_int_equal(landings_sent(tx.valid_until), 0);
+
+		send_ledger();
+		answer_unknown(&tx, fixture.now, tx.valid_until - 1000);
+		assert_int_equal(
+			landings_sent(tx.valid_until) > 0, !was_executed);
+		assert_int_equal(
+			fixture.saved.pads[PAD_A].count, !was_executed);
+	}
+}
+
+/* The port is cut off. The aircraft lands and leaves again, and the staff
+ * restart the computer. */
+TEST(measured_movements_outlast_a_restart)
+{
+	begin_cleared();
+	set_pad(PAD_A, "JA01", true);
+	struct core_tx landed = submitted_tx(CORE_TX_LANDED);
+	assert_true(find_action(ACTION_SAVE, CORE_TX_NONE) <
+		    find_action(ACTION_SUBMIT, CORE_TX_LANDED));
+	fixture.now += 5000;
+	set_pad(PAD_A, NULL, true);
+	int64_t left_at = fixture.now;
+
+	fixture.now += 5000;
+	fixture.actions.count = 0;
+	restart_core();
+	const struct core_action *again =
+		find_action(ACTION_RESEND, CORE_TX_LANDED);
+	assert_non_null(again);
+	assert_memory_equal(&again->tx.id, &landed.id, sizeof(landed.id));
+	assert_int_equal(again->tx.time, landed.time);
+	assert_int_equal(again->tx.valid_until, landed.valid_until);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
+
+	grant(&landed, &(struct perch_outcome){
+			       .has_fact = true, .state = PERCH_OCCUPIED});
+	struct core_tx departed = submitted_tx(CORE_TX_DEPARTED);
+	assert_int_equal(departed.time, left_at);
+	grant(&departed, &(struct perch_outcome){
+				 .has_fact = true, .state = PERCH_RELEASED});
+	assert_int_equal(fixture.saved.pads[PAD_A].count, 0);
 }
 
 /* While the ledger's time is ahead, it refuses the landing as expired. The
@@ -217,7 +268,7 @@ TEST(a_landing_while_the_ledger_is_ahead)
 	set_pad(PAD_A, NULL, false);
 	pass_time(CORE_VALID_MS + 2 * CORE_SYNCED_MS);
 	landings_sent(0);
-	answer_unknown(&tx, fixture.height, 1);
+	answer_unknown(&tx, fixture.now, 1);
 	assert_true(landings_sent(tx.valid_until) > 0);
 }
 
@@ -355,10 +406,9 @@ TEST(a_disputed_landing)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 
-	r->state = PERCH_CONTINGENT;
-	r->flags = PERCH_AIRBORNE | PERCH_DISPUTED;
+	r->flags = PERCH_DISPUTED;
 	fixture.actions.count = 0;
-	send_ledger();
+	declare_emergency(r, false);
 	assert_int_equal(count_obstacles(OBSTACLE_DISPUTED), 1);
 	send_ledger();
 	pass_time(2000);
@@ -587,7 +637,8 @@ TEST(an_unseen_departure_is_reported)
 
 TEST(another_on_the_pad_revokes)
 {
-	begin_cleared();
+	begin_cleared()->flags = PERCH_AIRBORNE;
+	send_ledger();
 
 	set_pad(PAD_A, "X", false);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
@@ -605,9 +656,7 @@ TEST(not_cleared_any_more)
 		send_ledger();
 		clear(r);
 		if (revoked != 0)
-			send_event((struct core_event){.type = CORE_REVOKED,
-				.height = ++fixture.height,
-				.id = r->id});
+			send_op((struct perch_op){PERCH_OP_REVOKE}, r);
 		else
 			pass_time(MINUTE + 1000);
 		assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
@@ -646,7 +695,7 @@ TEST(goes_around_to_its_own_pad)
 	send_ledger();
 	fixture.now = r->end;
 	fixture.actions.count = 0;
-	pass_time(CORE_STRANDED_MS + 1000);
+	pass_time(CORE_WAIT_CONTINGENT_MS + 1000);
 	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "C");
 }
 
@@ -660,7 +709,7 @@ TEST(a_taken_pad_gives_another_window)
 	r->flags = PERCH_AIRBORNE;
 	set_pad(PAD_A, "JA09", false);
 	send_ledger();
-	pass_time(CORE_STRANDED_MS - 1000);
+	pass_time(CORE_WAIT_CONTINGENT_MS - 1000);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
 	pass_time(2000);
 	struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
@@ -668,7 +717,7 @@ TEST(a_taken_pad_gives_another_window)
 	assert_int_equal(tx.slot.end - tx.slot.start, r->end - r->start);
 	fixture.actions.count = 0;
 	grant(&tx, NULL);
-	pass_time(CORE_STRANDED_MS - 3000);
+	pass_time(CORE_WAIT_CONTINGENT_MS - 3000);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
 	send_ledger(); /* same reservation: no window was free */
 	pass_time(4000);
@@ -678,16 +727,14 @@ TEST(a_taken_pad_gives_another_window)
 	/* The empty pad is kept for the aircraft until its window is over. */
 	begin();
 	r = add_reservation(PAD_C, "JA01", PERCH_ARRIVAL);
-	r->state = PERCH_CONTINGENT;
-	r->flags = PERCH_AIRBORNE;
-	send_ledger();
+	declare_emergency(r, false);
 	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
 	fixture.actions.count = 0;
-	pass_time(CORE_STRANDED_MS + 1000);
+	pass_time(CORE_WAIT_CONTINGENT_MS + 1000);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
 	fixture.now = r->end;
 	fixture.actions.count = 0;
-	pass_time(CORE_STRANDED_MS + 1000);
+	pass_time(CORE_WAIT_CONTINGENT_MS + 1000);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
 	begin();
@@ -697,7 +744,7 @@ TEST(a_taken_pad_gives_another_window)
 	send_ledger();
 	set_pad(PAD_C, "JA01", true);
 	fixture.actions.count = 0;
-	pass_time(CORE_STRANDED_MS + 1000);
+	pass_time(CORE_WAIT_CONTINGENT_MS + 1000);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
 }
 

@@ -127,7 +127,8 @@ TEST(people_learn_once_that_a_stay_cannot_be_proved)
 		assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
 		if (found_obstacle() != OBSTACLE_UNIDENTIFIED)
 			continue;
-		assert_false(interlock_may_depart(&fixture.interlock, PAD_A));
+		assert_false(
+			interlock_has_order(&fixture.interlock, PAD_A, false));
 		count++;
 	}
 	assert_int_equal(count, 1);
@@ -290,8 +291,8 @@ TEST(the_ledger_shows_which_take_off_lacks_its_report)
 
 static void send_abort(const struct perch_reservation *r, uint64_t height)
 {
-	send_event((struct core_event){
-		.type = CORE_ABORTED, .height = height, .id = r->id});
+	send_op_at(height, (struct perch_op){PERCH_OP_ABORT_TAKE_OFF},
+		(struct perch_outcome){.reservation = r->id});
 }
 
 /* Change the ledger as `abort_take_off` does. */
@@ -325,6 +326,7 @@ TEST(a_late_receipt_does_not_undo_an_abort)
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 
+	r->nonce = (uint64_t)fixture.now;
 	clear(r);
 }
 
@@ -433,13 +435,8 @@ static void end_emergency(int64_t landing_ms, int64_t length)
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
 
 	fixture.core.config.landing_ms = landing_ms;
-	r->state = PERCH_CONTINGENT;
-	r->flags = PERCH_AIRBORNE;
-	r->end = fixture.now + EMERGENCY_MS;
-	send_ledger();
-	pass_time(2000);
+	declare_emergency(r, false);
 	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
-	assert_false(has_action(ACTION_SHORTEN, CORE_TX_NONE));
 
 	fixture.count = 0;
 	send_ledger();
@@ -557,7 +554,8 @@ TEST(the_port_of_the_take_off_has_time_to_report_a_stay)
 {
 	begin_overdue();
 	assert_false(comes_within(CORE_TX_GO_AROUND, INTERLOCK_SETTLE_MS));
-	assert_true(comes_within(CORE_TX_GO_AROUND, CORE_STRANDED_MS + 1000));
+	assert_true(comes_within(
+		CORE_TX_GO_AROUND, CORE_WAIT_CONTINGENT_MS + 1000));
 }
 
 TEST(a_new_window_is_short_and_soon)
@@ -579,8 +577,8 @@ TEST(a_new_window_is_short_and_soon)
 			taken == 20);
 		if (taken == 20)
 			assert_int_equal(
-				submitted_tx(CORE_TX_GO_AROUND).slot.end,
-				BEGIN + 25 * MINUTE);
+				submitted_tx(CORE_TX_GO_AROUND).slot.start,
+				BEGIN + 20 * MINUTE);
 	}
 }
 
@@ -624,6 +622,7 @@ TEST(a_go_around_without_a_window_uses_up_none)
 		assert_true(comes_within(CORE_TX_GO_AROUND, MINUTE));
 		struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
 		grant(&tx, NULL);
+		send_ledger();
 	}
 
 	fixture.now = r->end;
@@ -653,7 +652,8 @@ TEST(the_weather_keeps_no_aircraft_in_the_air)
 		r->end = fixture.now + 120 * MINUTE;
 		send_ledger();
 		request_clearance(r);
-		while (fixture.now < BEGIN + CORE_RULE_HOLDING_MS) {
+		send_ledger();
+		while (fixture.now < BEGIN + CORE_WAIT_MS) {
 			assert_false(
 				has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
 			if (has_action(ACTION_SUBMIT, CORE_TX_CLEAR))

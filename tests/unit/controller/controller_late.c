@@ -36,7 +36,7 @@ TEST(a_late_go_around_keeps_the_newer_permit)
 	struct perch_reservation *r = begin_cleared();
 	struct core_tx tx = break_off();
 
-	make_contingent(r);
+	declare_emergency(r, false);
 	grant_at(fixture.height, &tx, NULL);
 	assert_true(orders_a_movement());
 }
@@ -46,9 +46,9 @@ TEST(an_order_is_still_aborted_after_a_late_go_around)
 	struct perch_reservation *r = begin_cleared();
 	struct core_tx tx = break_off();
 
-	make_contingent(r);
-	assert_true(orders_a_movement());
+	declare_emergency(r, false);
 	grant_at(fixture.height, &tx, NULL);
+	assert_true(orders_a_movement());
 
 	fixture.count = 0;
 	send_ledger();
@@ -72,7 +72,7 @@ TEST(a_late_clearance_keeps_the_permit_of_an_emergency)
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 	struct core_tx tx = request_clear(r);
 
-	make_contingent(r);
+	declare_emergency(r, false);
 	grant_at(fixture.height, &tx, NULL);
 	assert_true(orders_a_movement());
 }
@@ -229,7 +229,7 @@ TEST(the_guards_watch_the_pad_that_the_receipt_names)
 	tx.pad = PAD_C;
 	grant(&tx, NULL);
 	set_pad(PAD_C, "JA02", false);
-	assert_int_equal(submitted_tx(CORE_TX_REVOKE).pad, PAD_C);
+	assert_int_equal(submitted_tx(CORE_TX_GO_AROUND).pad, PAD_C);
 }
 
 TEST(a_clearance_at_another_port_moves_nothing_here)
@@ -251,12 +251,11 @@ TEST(a_go_around_keeps_the_order_of_the_aircraft_in_its_way)
 	set_pad(PAD_A, "JA01", false);
 	other->end = fixture.now;
 	make_contingent(other);
-	pass_time(CORE_STRANDED_MS);
+	pass_time(CORE_WAIT_CONTINGENT_MS);
 	struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
 
 	clear(r);
 	grant(&tx, NULL);
-	send_event((struct core_event){
-		.type = CORE_ABORTED, .height = ++fixture.height, .id = r->id});
+	send_op((struct perch_op){PERCH_OP_ABORT_TAKE_OFF}, r);
 	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
 }

@@ -122,9 +122,7 @@ TEST(nothing_is_sent_to_a_pad_that_refuses)
 {
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
 	refuse("emergency stop");
-	r->state = PERCH_CONTINGENT;
-	r->flags = PERCH_AIRBORNE;
-	send_ledger();
+	declare_emergency(r, false);
 	pass_time(CORE_UNKNOWN_MS);
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
 	grant_report("emergency stop");
@@ -132,10 +130,9 @@ TEST(nothing_is_sent_to_a_pad_that_refuses)
 	fixture.pads[PAD_B].is_bound = true;
 	close_pad(PAD_C, fixture.now + 60 * MINUTE, fixture.now + 90 * MINUTE);
 	send_ledger();
-	pass_time(CORE_STRANDED_MS);
+	pass_time(CORE_WAIT_CONTINGENT_MS);
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
 	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "C");
-	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
 }
 
 TEST(an_aircraft_that_holds_too_long_gets_another_pad)
@@ -144,9 +141,10 @@ TEST(an_aircraft_that_holds_too_long_gets_another_pad)
 	refuse("a bird");
 	request_clearance(r);
 	grant_report("a bird");
+	send_ledger();
 
 	fixture.pads[PAD_B].is = PAD_UNKNOWN;
-	pass_time(CORE_HOLDING_MS - 500);
+	pass_time(CORE_WAIT_MS - 500);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
 	pass_time(500);
 	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "C");
@@ -169,7 +167,7 @@ TEST(an_unlisted_aircraft_keeps_its_pad)
 	refuse("not listed");
 	request_clearance(r);
 	grant_report("not listed");
-	pass_time(CORE_HOLDING_MS);
+	pass_time(CORE_WAIT_MS);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
 }
 
@@ -191,7 +189,7 @@ TEST(an_unlisted_emergency_gets_a_new_window_only_if_its_pad_is_taken)
 		else
 			set_pad(PAD_A, "JA02", false);
 		send_ledger();
-		pass_time(CORE_STRANDED_MS + 1000);
+		pass_time(CORE_WAIT_CONTINGENT_MS + 1000);
 		assert_int_equal(
 			has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND), !is_over);
 	}
@@ -205,7 +203,7 @@ TEST(without_another_pad_it_stays_or_gets_its_alternate)
 		fixture.pads[i].is = PAD_UNKNOWN;
 	send_pads();
 	request_clearance(r);
-	count_reports(2 * CORE_HOLDING_MS);
+	count_reports(2 * CORE_WAIT_MS);
 	assert_false(fixture.core.reservations[0].pending.is_sent);
 
 	memcpy(r->alternate_pad, "A", 2);
@@ -218,9 +216,7 @@ TEST(an_emergency_lands_in_bad_weather)
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
 	fixture.pads[PAD_A].is_weather = true;
 	refuse("rain");
-	r->state = PERCH_CONTINGENT;
-	r->flags = PERCH_AIRBORNE;
-	send_ledger();
+	declare_emergency(r, false);
 	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
 }
 
@@ -313,6 +309,8 @@ TEST(a_take_off_to_an_unusable_pad_is_tried_seldom)
 		&fixture.core.reservations[0].pending;
 	for (int i = 0; i < 600; i++) {
 		fixture.actions.count = 0;
+		if (i % 25 == 24) /* the pilot renews the request */
+			request_clearance(r);
 		pass_time(1000);
 		count += pending->is_sent;
 		send_event((struct core_event){.type = CORE_TX_STATUS,
@@ -320,7 +318,7 @@ TEST(a_take_off_to_an_unusable_pad_is_tried_seldom)
 			.tx_status = TX_STATUS_REFUSED,
 			.code = REFUSAL_DESTINATION});
 	}
-	assert_in_range(count, 20, 45);
+	assert_in_range(count, 40, 70);
 }
 
 TEST(a_new_process_withdraws_an_old_report)

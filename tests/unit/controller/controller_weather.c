@@ -148,8 +148,7 @@ TEST(an_emergency_lands_in_the_storm)
 	struct perch_reservation *r = begin_storm();
 	pass_time(CORE_RULE_SAME_MS - 500);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
-	r->state = PERCH_CONTINGENT;
-	send_ledger();
+	declare_emergency(r, false);
 	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
 }
 

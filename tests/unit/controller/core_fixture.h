@@ -11,6 +11,7 @@
 
 #include "contract/refusal.h"
 #include "controller/core/core.h"
+#include "controller/core/query.h"
 
 enum { PAD_A, PAD_B, PAD_C, PADS, RESERVATIONS_MAX = 8, MINUTE = 60000 };
 
@@ -29,6 +30,9 @@ static struct {
 	bool no_certificates;        /* the nodes certify no block */
 	bool expects_landing; /* also one that is too far ahead for the core */
 	struct interlock interlock;
+	struct journal journal, saved;
+	bool hides_blocks; /* no feed confirms that the operations are complete
+			    */
 } fixture;
 
 /* ---- sending events ---- */
@@ -49,9 +53,8 @@ UNUSED static void act(const struct core_action *action)
 			action->pad, action->movement.aircraft));
 	if (action->type == ACTION_ABORT)
 		interlock_aborted(&fixture.interlock, action->pad, fixture.now);
-	if (action->type == ACTION_SHORTEN)
-		interlock_shorten(&fixture.interlock, action->pad,
-			action->movement.until);
+	if (action->type == ACTION_SAVE)
+		fixture.saved = fixture.journal;
 	if (action->type == ACTION_CERTIFY && !fixture.no_certificates)
 		send_event((struct core_event){
 			.type = CORE_CERTIFIED, .height = action->height});
@@ -79,6 +82,44 @@ UNUSED static void send_pads(void)
 	}
 	send_event(
 		(struct core_event){.type = CORE_PADS, .states = fixture.pads});
+}
+
+UNUSED static void send_covered(uint64_t height)
+{
+	if (!fixture.hides_blocks)
+		send_event((struct core_event){
+			.type = CORE_COVERED, .height = height});
+}
+
+/* Pass a granted operation of the block at `height`, which a person has signed.
+ */
+UNUSED static void send_op_at(
+	uint64_t height, struct perch_op op, struct perch_outcome outcome)
+{
+	send_event((struct core_event){.type = CORE_OP,
+		.height = height,
+		.as_of = fixture.now,
+		.op = &op,
+		.outcome = &outcome});
+	send_covered(height);
+}
+
+/* Pass an operation about a reservation, in a new block. The receipt shows the
+ * reservation as it is. */
+UNUSED static void send_op(
+	struct perch_op op, const struct perch_reservation *r)
+{
+	struct perch_outcome outcome = {.reservation = r->id,
+		.has_slot = op.kind == PERCH_OP_DECLARE_EMERGENCY ||
+			    op.kind == PERCH_OP_GO_AROUND,
+		.start = r->start,
+		.end = r->end,
+		.state = r->state};
+
+	op.reservation = r->id;
+	memcpy(outcome.port, r->port, sizeof(r->port));
+	memcpy(outcome.pad, r->pad, sizeof(r->pad));
+	send_op_at(++fixture.height, op, outcome);
 }
 
 UNUSED static void send_ledger(void)
@@ -112,8 +153,10 @@ UNUSED static void restart_core(void)
 	struct core_config config = {.port = "haneda",
 		.clearance_ms = MINUTE,
 		.weather_ms = 2 * MINUTE,
-		.interlock = &fixture.interlock};
+		.interlock = &fixture.interlock,
+		.journal = &fixture.journal};
 
+	fixture.journal = fixture.saved;
 	core_end(&fixture.core);
 	core_start(&fixture.core, &config);
 	send_ledger();
@@ -136,6 +179,7 @@ UNUSED static void begin(void)
 
 		snprintf(pad->name, sizeof(pad->name), "%s", names[i][0]);
 		snprintf(pad->group, sizeof(pad->group), "%s", names[i][1]);
+		pad->open = true;
 		fixture.pads[i].is = PAD_EMPTY;
 		interlock_add_pad(&fixture.interlock, names[i][0], names[i][1]);
 	}
@@ -183,20 +227,38 @@ UNUSED static void request_clearance(struct perch_reservation *r)
 {
 	r->nonce++;
 	r->asked = fixture.now;
-	send_event((struct core_event){.type = CORE_REQUEST,
-		.height = ++fixture.height,
-		.as_of = fixture.now,
-		.id = r->id,
-		.nonce = r->nonce,
-		.aircraft = ""});
+	send_op((struct perch_op){PERCH_OP_REQUEST_CLEARANCE,
+			.nonce = r->nonce},
+		r);
+}
+
+/* Change the ledger as `declare_emergency` does for an aircraft in the air. */
+UNUSED static void declare_emergency(
+	struct perch_reservation *r, bool names_pad)
+{
+	struct perch_op op = {PERCH_OP_DECLARE_EMERGENCY};
+
+	r->state = PERCH_CONTINGENT;
+	r->flags |= PERCH_AIRBORNE;
+	r->movement = PERCH_ARRIVAL;
+	r->start = fixture.now;
+	r->end = fixture.now + 15 * MINUTE;
+	r->asked = r->until = 0;
+	r->version++;
+	if (names_pad) {
+		memcpy(op.port, r->port, sizeof(op.port));
+		memcpy(op.pad, r->pad, sizeof(op.pad));
+	}
+	send_op(op, r);
+	send_ledger();
 }
 
 UNUSED static void close_pad(size_t pad, int64_t from, int64_t until)
 {
 	struct perch_pad *p = &fixture.port.pads[pad];
 
-	p->closures[p->closures_count++] =
-		(struct perch_closure){.from = from, .until = until};
+	p->closures[p->closures_count++] = (struct perch_closure){
+		.planned = from > fixture.now, .from = from, .until = until};
 }
 
 UNUSED static void set_pad(size_t pad, const char *aircraft, bool by_air)

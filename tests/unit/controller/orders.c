@@ -130,7 +130,40 @@ static enum err land(
 	return orders_submit(&bench->orders, pad, &movement, now, bench->why);
 }
 
+static void carry_out(struct bench *bench, struct core_action action)
+{
+	orders_carry_out(&bench->orders, &action, BEGIN, bench->why);
+}
+
 /* ---- the tests ---- */
+
+TEST(the_journal_outlasts_the_process_and_its_damage_is_named)
+{
+	struct bench *bench = begin();
+	struct journal_pad *pad = &bench->orders.journal.pads[1];
+	char path[PATH_SIZE];
+
+	strcpy(pad->stop, "stop: a crate");
+	pad->count = 1;
+	pad->movements[0].time = BEGIN;
+	carry_out(bench, (struct core_action){ACTION_SAVE});
+	assert_string_equal(bench->why, "");
+	orders_close(&bench->orders);
+	assert_int_equal(try_open(bench), ERR_OK);
+	assert_string_equal(pad->stop, "stop: a crate");
+	assert_int_equal(pad->movements[0].time, BEGIN);
+
+	pad->count = JOURNAL_PAD_MOVEMENTS_MAX + 1;
+	carry_out(bench, (struct core_action){ACTION_SAVE});
+	orders_close(&bench->orders);
+	assert_int_equal(try_open(bench), ERR_DAMAGED);
+	assert_non_null(strstr(bench->why, "haneda.pads/journal is damaged"));
+
+	assert_int_equal(
+		remove(path_of(path, bench->folder, "haneda.pads/journal")), 0);
+	assert_int_equal(try_open(bench), ERR_OK);
+	finish(bench);
+}
 
 TEST(an_order_is_on_disk_first)
 {
@@ -292,12 +325,14 @@ TEST(a_flight_stays_until_the_ledger_has_it)
 		ERR_OK);
 	orders_measured(&bench->orders, 0, &empty);
 	assert_int_equal(count_kept(bench->folder), 1);
-	orders_save(&bench->orders);
+	carry_out(bench,
+		(struct core_action){ACTION_DONE, .tx.kind = CORE_TX_LANDED});
 	assert_int_equal(count_kept(bench->folder), 0);
 	assert_int_equal(land(bench, 0, "JA01", BEGIN + 1000), ERR_OK);
 	measure(bench, 0, "JA01", BEGIN + 2000);
 	assert_int_equal(count_kept(bench->folder), 1);
-	orders_save(&bench->orders);
+	carry_out(bench,
+		(struct core_action){ACTION_DONE, .tx.kind = CORE_TX_LANDED});
 	assert_int_equal(count_kept(bench->folder), 0);
 	measure(bench, 0, NULL, BEGIN + 3000);
 	assert_int_equal(land(bench, 0, "JA01", BEGIN + 3000), ERR_OK);

@@ -1,0 +1,255 @@
+/* controller/core/decision.c -- see decision.h. The numbers of the rules are
+ * those of run/docs/explanation/safety.md.
+ */
+#include "decision.h"
+
+#include <string.h>
+
+#include "actions.h"
+#include "guard.h"
+#include "permit.h"
+#include "query.h"
+
+/* An aircraft whose landing has moved may still come to its old pad, so the
+ * interlock keeps that group. It must not collect all groups in this way. */
+enum { GROUPS_PER_AIRCRAFT_MAX = 2 };
+
+bool core_is_ordered(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct core_pad *p = &core->pads[reservation->pad];
+
+	return p->has_order &&
+	       core_same_id(&p->ordered_id, &reservation->ledger.id);
+}
+
+/* ---- what the ledger permits ---- */
+
+/* True if the controller is taking the reservation's permission back. */
+static bool is_being_withdrawn(const struct core_reservation *reservation)
+{
+	const struct pending_submit *pending = &reservation->pending;
+
+	return pending->is_sent &&
+	       (pending->tx.kind == CORE_TX_REVOKE ||
+		       pending->tx.kind == CORE_TX_GO_AROUND);
+}
+
+/* True if the ledger permits this reservation's movement on its pad now. */
+static bool is_permitted(const struct core *core,
+	const struct core_reservation *reservation, bool is_arrival)
+{
+	if (is_being_withdrawn(reservation) ||
+		core_is_barred(core, reservation->pad, reservation))
+		return false;
+	if (core_is_cleared(core, reservation))
+		return is_arrival ==
+		       (reservation->ledger.movement == PERCH_ARRIVAL);
+	return is_arrival && core_needs_no_clearance(core, reservation);
+}
+
+/* True if an ordered landing may be an emergency's, which the core cannot see
+ * yet: it has just started, or the timetable lacks the emergency. A `stop`
+ * would send an aircraft around that must come down. */
+static bool may_be_emergency(const struct core *core, size_t pad,
+	const struct core_reservation *reservation)
+{
+	const struct core_note *note =
+		core_note_of(core, &reservation->ledger.id);
+
+	if (core_is_stopped(core, pad) ||
+		core->pads[pad].closed_height > core->read_height)
+		return false;
+	if (note == NULL || note->basis_height == 0)
+		return core->synced_at == 0 &&
+		       reservation->ledger.state == PERCH_CONTINGENT &&
+		       !core_is_barred(core, pad, NULL);
+	return note->basis == BASIS_EMERGENCY && note->pad == (int)pad &&
+	       note->basis_height > core->read_height &&
+	       (note->names_pad || !core_is_barred(core, pad, NULL));
+}
+
+/* ---- stopping ---- */
+
+/* True if the pad must give way to another one that has an order, because both
+ * were put into one group. A take-off gives way to a landing. */
+static bool gives_way(const struct core *core, size_t pad)
+{
+	const struct movement *own = &core->pads[pad].order;
+
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		const struct core_pad *other = &core->pads[i];
+
+		if (other->has_order &&
+			strcmp(other->order.aircraft, own->aircraft) != 0 &&
+			core_same_group(core, pad, i) &&
+			(other->order.is_arrival || !own->is_arrival))
+			return true;
+	}
+	return false;
+}
+
+/* A controller that has just started has not lost the ledger yet. */
+static bool has_lost_ledger(const struct core *core)
+{
+	return !core_is_synced(core) &&
+	       (core->synced_at != 0 ||
+		       core->now - core->started_at > CORE_SYNCED_MS);
+}
+
+static bool may_go_on(struct core *core, size_t pad)
+{
+	const struct core_pad *p = &core->pads[pad];
+	const struct core_reservation *reservation =
+		core_find(core, &p->ordered_id);
+	bool is_arrival = p->order.is_arrival;
+
+	/* Rule 1: an order ends when its reservation moves. */
+	if (reservation == NULL || reservation->pad != pad ||
+		gives_way(core, pad))
+		return false;
+	if (core->now >= p->order.until + CORE_MARGIN_MS ||
+		!core_is_safe(core, reservation, is_arrival))
+		return false;
+	/* Rule 4: a take-off ends with the ledger, and a landing finishes. */
+	if (!is_arrival && has_lost_ledger(core))
+		return false;
+	/* Rules 2 and 3. */
+	return is_permitted(core, reservation, is_arrival) ||
+	       (is_arrival && may_be_emergency(core, pad, reservation));
+}
+
+/* A device gets an abort from io/orders.c when the interlock ends its order. */
+static void stop_pad(struct core *core, size_t pad, struct core_actions *out)
+{
+	struct core_pad *p = &core->pads[pad];
+	bool is_over = p->has_order && !may_go_on(core, pad);
+	bool must_undo = p->is_prepared && core_is_barred(core, pad, NULL) &&
+			 (is_over || !p->has_order);
+
+	if (!is_over && !must_undo)
+		return;
+	if ((must_undo || interlock_has_order(core->config.interlock, pad,
+				  p->order.is_arrival)) &&
+		core_add_action(out, ACTION_ABORT, pad) == NULL)
+		return;
+	p->has_order = p->is_prepared = false;
+}
+
+void core_stop_orders(struct core *core, struct core_actions *out)
+{
+	for (size_t i = 0; i < core->port.pads_count; i++)
+		stop_pad(core, i, out);
+}
+
+/* ---- ordering ---- */
+
+/* Return the order for a landing without a clearance. It is as short as a
+ * clearance, and is renewed at half time while the core is current. */
+static struct movement uncleared_landing(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct core_pad *p = &core->pads[reservation->pad];
+	int64_t length = core_clearance_ms(core, true);
+	struct movement order = {
+		.is_arrival = true, .until = core->now + length};
+
+	if (core_is_ordered(core, reservation) &&
+		(p->order.until - core->now > length / 2 ||
+			!core_is_synced(core)))
+		return p->order;
+
+	if (order.until > reservation->ledger.end)
+		order.until = reservation->ledger.end;
+	memcpy(order.aircraft, reservation->ledger.aircraft,
+		sizeof(order.aircraft));
+	return order;
+}
+
+/* Find the order that the ledger and the pad's last measurement justify. */
+static bool find_order(struct core *core, struct core_reservation *reservation,
+	struct movement *order, struct core_actions *out)
+{
+	const struct core_pad *p = &core->pads[reservation->pad];
+
+	if (core_is_cleared(core, reservation)) {
+		*order = reservation->permit.movement;
+		return core_measured_obstacle(core, reservation) ==
+			       OBSTACLE_NONE &&
+		       is_permitted(core, reservation, order->is_arrival) &&
+		       core_require_proof(core, reservation, out);
+	}
+
+	if (reservation->ledger.state != PERCH_CONTINGENT ||
+		!is_permitted(core, reservation, true))
+		return false;
+	*order = uncleared_landing(core, reservation);
+	return core_pad_is_fresh(core, reservation->pad) &&
+	       p->state.is == PAD_EMPTY && !core_is_unusable(p) &&
+	       !core_group_is_cleared(core, reservation) &&
+	       interlock_count_landings(core->config.interlock,
+		       reservation->pad,
+		       order->aircraft) < GROUPS_PER_AIRCRAFT_MAX;
+}
+
+static void give_order(struct core *core, struct core_reservation *reservation,
+	struct core_actions *out)
+{
+	size_t pad = reservation->pad;
+	struct core_pad *p = &core->pads[pad];
+	bool is_repeated = core_is_ordered(core, reservation);
+	struct movement order;
+
+	/* An unanswered report about the pad may say that this movement is
+	 * done. */
+	if (p->pending.is_sent || core_journal(core, pad)->count > 0 ||
+		!find_order(core, reservation, &order, out) ||
+		core->now >= order.until ||
+		!core_is_safe(core, reservation, order.is_arrival))
+		return;
+	/* A core that lags behind the ledger may have missed a stop. */
+	if (!core_is_synced(core) && !(is_repeated && order.is_arrival))
+		return;
+	if (interlock_find_blocking(
+		    core->config.interlock, pad, order.aircraft) != NULL) {
+		core_report_obstacle(reservation, pad, OBSTACLE_MOVING, out);
+		return;
+	}
+	if (p->has_order &&
+		(!is_repeated || core->now - p->ordered_at < CORE_RETRY_MS))
+		return;
+
+	struct core_action *action = core_add_action(out, ACTION_MOVE, pad);
+	if (action == NULL)
+		return;
+	action->movement = p->order = order;
+	p->has_order = true;
+	p->ordered_id = reservation->ledger.id;
+	p->ordered_at = core->now;
+	p->idle_since = 0;
+}
+
+/* The interlock learns of an order only after this step. So a group that has an
+ * order gets no second one. */
+static bool group_has_other_order(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		if (i != reservation->pad && core->pads[i].has_order &&
+			core_same_group(core, reservation->pad, i))
+			return true;
+	}
+	return false;
+}
+
+void core_give_orders(struct core *core, struct core_actions *out)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		struct core_reservation *reservation = &core->reservations[i];
+		unsigned state = reservation->ledger.state;
+
+		if ((state == PERCH_CLEARED || state == PERCH_CONTINGENT) &&
+			!group_has_other_order(core, reservation))
+			give_order(core, reservation, out);
+	}
+}

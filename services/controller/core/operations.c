@@ -1,0 +1,361 @@
+/* controller/core/operations.c -- see operations.h.
+ *
+ * An operation can come twice, or after later ones. So each part of a note has
+ * the height of the block that has set it.
+ */
+#include "operations.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "contract/contract.h"
+#include "po/po.h"
+#include "permit.h"
+#include "query.h"
+#include "stop.h"
+
+enum {
+	/* Beyond so many notes, only a reservation that the timetable has, or
+	 * an emergency, gets one. The ledger bounds the number of both. */
+	NOTES_MAX = 1024,
+	NOTE_MS = 2 * EMERGENCY_MS, /* a restart needs no older note */
+};
+
+static bool is_here(const struct core *core, const char *port)
+{
+	return strcmp(port, core->config.port) == 0;
+}
+
+/* ---- notes ---- */
+
+/* Return the note of a reservation, and make it if the reservation is at this
+ * port. NULL: it is elsewhere. */
+static struct core_note *take_note(struct core *core, const struct perch_id *id,
+	const struct core_event *event)
+{
+	struct core_note *note = core_note_of(core, id);
+	bool has_room = core->note_count < NOTES_MAX ||
+			event->op->kind == PERCH_OP_DECLARE_EMERGENCY;
+
+	if (note == NULL) {
+		if (core_find(core, id) == NULL &&
+			!(has_room && is_here(core, event->outcome->port)))
+			return NULL;
+		core->notes = realloc(
+			core->notes, (core->note_count + 1) * sizeof(*note));
+		CHECK(core->notes != NULL);
+		note = &core->notes[core->note_count++];
+		*note = (struct core_note){.id = *id, .pad = -1};
+	}
+
+	if (event->as_of - note->time > NOTE_MS ||
+		event->height < note->first_height)
+		note->first_height = event->height;
+	if (event->height > note->height) {
+		note->height = event->height;
+		note->time = event->as_of;
+	}
+	return note;
+}
+
+void core_prune_notes(struct core *core)
+{
+	for (size_t i = core->note_count; i-- > 0;) {
+		struct core_note *note = &core->notes[i];
+		const struct core_reservation *own = core_find(core, &note->id);
+
+		if (note->height > core->read_height)
+			continue;
+		if (own == NULL)
+			*note = core->notes[--core->note_count];
+		else if ((own->ledger.flags & PERCH_DISPUTED) == 0)
+			note->is_grounded = false;
+	}
+}
+
+uint64_t core_resume_height(const struct core *core)
+{
+	uint64_t height = core->covered_height + 1;
+
+	for (size_t i = 0; i < core->note_count; i++) {
+		const struct core_note *note = &core->notes[i];
+
+		if (core->now - note->time <= NOTE_MS &&
+			note->first_height < height)
+			height = note->first_height;
+	}
+	return height;
+}
+
+/* Note what permits a movement from this block on, and where. Return false if a
+ * later block has said that already. */
+static bool set_basis(struct core *core, struct core_note *note,
+	enum core_basis basis, const struct core_event *event)
+{
+	const struct perch_outcome *outcome = event->outcome;
+
+	if (note == NULL || event->height < note->basis_height)
+		return false;
+	note->basis = basis;
+	note->basis_height = event->height;
+	note->names_pad = false;
+	if (outcome->has_slot || outcome->has_clearance) {
+		note->start = outcome->start;
+		note->pad = is_here(core, outcome->port)
+				    ? core_pad_named(core, outcome->pad)
+				    : -1;
+	}
+	return true;
+}
+
+static void set_pilot_word(
+	struct core_note *note, bool has_gone_around, uint64_t height)
+{
+	if (note == NULL || height < note->word_height)
+		return;
+	note->has_gone_around = has_gone_around;
+	note->word_height = height;
+}
+
+/* End the clearances of a flight at this port, without waiting for the
+ * evaluator. An operation about a landing also ends its take-off. */
+static void withdraw_flight(
+	struct core *core, const struct perch_id *id, uint64_t height)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		struct core_reservation *reservation = &core->reservations[i];
+		const struct perch_reservation *r = &reservation->ledger;
+
+		if (!core_same_id(&r->id, id) &&
+			!(r->has_pair && r->movement == PERCH_DEPARTURE &&
+				core_same_id(&r->pair, id)))
+			continue;
+		if (height >= reservation->permit.height)
+			reservation->unexplained_height = 0;
+		core_withdraw(core, reservation, height);
+	}
+}
+
+/* ---- the pilot's operations ---- */
+
+/* The ledger grants a request only if the last clearance is over. */
+static void on_request(struct core *core, const struct core_event *event)
+{
+	const struct perch_op *op = event->op;
+	struct core_reservation *reservation =
+		core_find(core, &op->reservation);
+
+	set_pilot_word(
+		core_note_of(core, &op->reservation), false, event->height);
+	if (reservation == NULL || op->nonce <= reservation->ledger.nonce)
+		return;
+
+	if (reservation->ledger.state == PERCH_CLEARED &&
+		event->as_of < reservation->ledger.until)
+		reservation->unexplained_height = event->height;
+	core_withdraw(core, reservation, event->height);
+	reservation->ledger.nonce = op->nonce;
+	reservation->ledger.asked = event->as_of;
+	reservation->request_height = event->height;
+	if (op->aircraft[0] != '\0')
+		memcpy(reservation->ledger.aircraft, op->aircraft,
+			sizeof(reservation->ledger.aircraft));
+}
+
+static void on_abort(struct core *core, const struct core_event *event)
+{
+	/* The operation may name the landing; the receipt names the take-off.
+	 */
+	const struct perch_id *id = &event->outcome->reservation;
+	struct core_reservation *reservation = core_find(core, id);
+	struct core_note *note = take_note(core, id, event);
+
+	if (note != NULL && event->as_of > note->aborted_at)
+		note->aborted_at = event->as_of;
+	if (reservation != NULL && event->height > core->read_height &&
+		event->height >= reservation->request_height)
+		reservation->ledger.asked = 0;
+	withdraw_flight(core, id, event->height);
+}
+
+static void on_emergency(struct core *core, const struct core_event *event)
+{
+	const struct perch_op *op = event->op;
+	const struct perch_outcome *outcome = event->outcome;
+	struct core_note *note = take_note(core, &outcome->reservation, event);
+
+	withdraw_flight(core, &outcome->reservation, event->height);
+	set_pilot_word(note, false, event->height);
+	if (set_basis(core, note, BASIS_EMERGENCY, event)) {
+		note->names_pad = strcmp(op->port, outcome->port) == 0 &&
+				  strcmp(op->pad, outcome->pad) == 0;
+		core->is_unsaved = true;
+	}
+
+	/* The destination must learn again that this aircraft has stayed. */
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		struct reported_stay *stay = &core->pads[i].stay;
+
+		if (stay->aircraft[0] != '\0' &&
+			(core_same_id(&stay->landing, &outcome->reservation) ||
+				core_same_id(
+					&stay->take_off, &op->reservation)))
+			stay->is_contradicted = true;
+	}
+}
+
+/* The port's own go-around leaves an emergency as it is if the ledger could not
+ * move it. The ledger makes the port's window contingent if the aircraft's next
+ * leg overlaps it, and then takes no request for a clearance. */
+static void on_go_around(struct core *core, const struct core_event *event)
+{
+	const struct perch_op *op = event->op;
+	const struct perch_outcome *outcome = event->outcome;
+	struct core_note *note = take_note(core, &op->reservation, event);
+	bool is_own = core_tx_is_own(&event->id);
+	bool is_assigned = is_own && outcome->start == op->start &&
+			   outcome->state == PERCH_CONTINGENT;
+
+	withdraw_flight(core, &op->reservation, event->height);
+	if (note == NULL)
+		return;
+	if (!is_own)
+		set_pilot_word(note, true, event->height);
+	if (!is_own || outcome->state != PERCH_CONTINGENT ||
+		outcome->start != note->start)
+		set_basis(core, note, is_assigned ? BASIS_ASSIGNED : BASIS_NONE,
+			event);
+}
+
+/* ---- the port's operations ---- */
+
+/* Return the pad on which a `revoke` has ended a permission, or -1. The
+ * timetable may show the reservation on another pad already. */
+static int revoked_pad(struct core *core, const struct core_event *event)
+{
+	const struct perch_id *id = &event->op->reservation;
+	const struct core_note *note = core_note_of(core, id);
+	const struct core_reservation *reservation = core_find(core, id);
+
+	/* The landing of a missing aircraft was ended. */
+	if (reservation != NULL &&
+		reservation->ledger.end + OVERDUE_MS <= event->as_of)
+		return -1;
+	if (note != NULL && note->basis != BASIS_NONE &&
+		note->basis_height <= event->height)
+		return note->pad;
+	return reservation == NULL ? -1 : (int)reservation->pad;
+}
+
+static void on_revoke(struct core *core, const struct core_event *event)
+{
+	const struct perch_id *id = &event->op->reservation;
+	int pad = revoked_pad(core, event);
+
+	if (pad >= 0 && !core_tx_is_own(&event->id))
+		core_stop_pad(core, (size_t)pad,
+			po_text(core->config.japanese, "clearance revoked"),
+			event->height);
+	if (core_find(core, id) != NULL)
+		withdraw_flight(core, id, event->height);
+	set_basis(core, core_note_of(core, id), BASIS_NONE, event);
+}
+
+static void on_report(struct core *core, const struct core_event *event)
+{
+	const struct perch_op *op = event->op;
+	int pad = core_pad_named(core, op->pad);
+
+	if (!is_here(core, op->port) || pad < 0 || core_tx_is_own(&event->id))
+		return;
+	if (op->reason[0] != '\0')
+		core_stop_pad(core, (size_t)pad, op->reason, event->height);
+	else
+		core_release_pad(core, (size_t)pad, event);
+}
+
+static void on_closure(struct core *core, const struct core_event *event)
+{
+	const struct perch_op *op = event->op;
+	int pad = core_pad_named(core, op->pad);
+
+	/* A planned closure leaves ten minutes to read the timetable. */
+	if (is_here(core, op->port) && pad >= 0 && op->from == 0 &&
+		event->height > core->pads[pad].closed_height)
+		core->pads[pad].closed_height = event->height;
+}
+
+/* ---- reports of the port of departure ---- */
+
+/* Any port can dispute a flight. But the ledger matches a report to the
+ * take-off only if the take-off's own port has signed it. */
+static void on_take_off_report(
+	struct core *core, const struct core_event *event)
+{
+	const struct perch_op *op = event->op;
+	bool is_matched = event->outcome->state != PERCH_NONE;
+
+	for (size_t i = 0; i < core->count; i++) {
+		const struct perch_reservation *r =
+			&core->reservations[i].ledger;
+
+		if (!r->has_pair || r->movement == PERCH_DEPARTURE ||
+			!core_same_id(&r->pair, &op->reservation))
+			continue;
+
+		struct core_note *note = take_note(core, &r->id, event);
+		if (event->height < note->origin_height ||
+			!(is_matched || strcmp(note->origin, op->port) == 0))
+			continue;
+		note->origin_height = event->height;
+		note->has_departed = op->kind == PERCH_OP_DEPARTED;
+		note->is_grounded = !note->has_departed;
+		snprintf(note->origin, sizeof(note->origin), "%s",
+			note->has_departed ? "" : op->port);
+	}
+}
+
+void core_on_op(struct core *core, const struct core_event *event)
+{
+	const struct perch_id *id = &event->op->reservation;
+
+	switch (event->op->kind) {
+	case PERCH_OP_REQUEST_CLEARANCE:
+		on_request(core, event);
+		return;
+	case PERCH_OP_CLEAR:
+		set_basis(core, take_note(core, id, event), BASIS_CLEARANCE,
+			event);
+		return;
+	case PERCH_OP_ABORT_TAKE_OFF:
+		on_abort(core, event);
+		return;
+	case PERCH_OP_DECLARE_EMERGENCY:
+		on_emergency(core, event);
+		return;
+	case PERCH_OP_GO_AROUND:
+		on_go_around(core, event);
+		return;
+	case PERCH_OP_END_FLIGHT:
+		withdraw_flight(core, id, event->height);
+		set_basis(core, core_note_of(core, id), BASIS_NONE, event);
+		return;
+	case PERCH_OP_REVOKE:
+		on_revoke(core, event);
+		return;
+	case PERCH_OP_REPORT_UNUSABLE:
+		on_report(core, event);
+		return;
+	case PERCH_OP_CLOSE_PAD:
+		on_closure(core, event);
+		return;
+	case PERCH_OP_DEPARTED:
+	case PERCH_OP_STAYED:
+		on_take_off_report(core, event);
+		return;
+	default:
+		return;
+	}
+}

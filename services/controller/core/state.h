@@ -1,0 +1,214 @@
+/* controller/core/state.h -- what the core knows of its port, and its limits of
+ * time. Times are milliseconds UTC on the port's clock.
+ */
+#ifndef PERCH_CONTROLLER_CORE_STATE_H
+#define PERCH_CONTROLLER_CORE_STATE_H
+
+#include <perch/client.h>
+
+#include "interlock.h"
+#include "journal.h"
+#include "obstacle.h"
+#include "transaction.h"
+#include "weather.h"
+
+enum {
+	CORE_MEASURED_MS = 4000, /* age limit of measurements; ledger's: 5000 */
+	CORE_UNKNOWN_MS = 5000,  /* time until trouble is reported */
+	CORE_PRECAUTION_MS = 10000, /* the same for pad_state.is_precaution */
+	CORE_TOUCHDOWN_MS = 20000,  /* and for pad_state.has_touched_down */
+	CORE_SYNCED_MS = 4000, /* how long the ledger counts as current after a
+				  majority confirmed it */
+	CORE_PREPARE_MS = 60000, /* lead time to prepare a pad for a slot */
+	CORE_RETRY_MS = 1000,    /* delay before an order, a query or a refused
+				    transaction is sent again */
+	CORE_ASK_MS = 3000,      /* delay before asking for a missing result */
+	CORE_VALID_MS = 30000,   /* how long a transaction is valid */
+	CORE_RECOVER_MS = 3000, /* least time in order before a pad is usable */
+	CORE_WAIT_MS =
+		30000, /* wait in the air until another slot is offered */
+	CORE_WAIT_CONTINGENT_MS = 10000, /* the same without a usable slot */
+	CORE_REQUEST_MS = 2 * 60000, /* age limit of a request to take off */
+	CORE_SKEW_MS = 5000,  /* error of a pilot's clock; delay of a sensor */
+	CORE_ABORT_MS = 2000, /* after an abort, a take-off may still show */
+	CORE_IDLE_MS = 10000, /* a device shows a start within this time */
+	CORE_MARGIN_MS = 10000,  /* time at the end of a clearance in which no
+				    movement may start */
+	CORE_IGNORED_MS = 60000, /* delay after a `stayed` without effect */
+	CORE_UPGRADE_MS = 10 * 60000, /* delay after an unknown operation */
+	CORE_CLEARANCE_MIN = 15000,
+	CORE_NEAR_MS = 10 * 60000, /* a later reservation needs no attention */
+	CORE_OVERSTAY_MS = 30000,  /* between two reports of an overstay */
+	CORE_OVERSTAY_REPORTS = 481, /* 4 hours are billed at most */
+	CORE_UNASKED_MAX = 3, /* new windows for a flight without a request */
+};
+
+struct core_config {
+	char port[DRIVER_NAME_SIZE];
+	int64_t clearance_ms; /* how long a clearance lasts */
+	int64_t landing_ms;   /* the same for a landing, if not 0 */
+	int64_t weather_ms;   /* span of a weather report */
+	bool japanese;        /* the language of reported reasons */
+	const struct interlock *interlock; /* open orders */
+	struct journal *journal;           /* as it was saved, or all zero */
+	/* The driver's function, or NULL, and its argument once it is open. */
+	enum err (*check_aircraft)(const void *device, const char *aircraft);
+	void *const *device;
+};
+
+/* A clearance of this controller, and the block that has it. */
+struct permit {
+	uint64_t nonce;
+	uint64_t height; /* height of `block`; 0: no permit */
+	struct perch_hash block;
+	bool is_certified;
+	int64_t since, asked; /* times: permit stored, certificate requested */
+	size_t pad;
+	struct movement movement;
+};
+
+/* What permits a reservation's movement. */
+enum core_basis {
+	BASIS_NONE,
+	BASIS_CLEARANCE,
+	BASIS_EMERGENCY, /* its pilot has declared one */
+	BASIS_ASSIGNED,  /* this port has given it a contingent window */
+};
+
+/* The operations about one reservation (operations.h). */
+struct core_note {
+	struct perch_id id;
+	uint64_t first_height, height; /* the oldest and the newest block */
+	int64_t time;                  /* of the newest block */
+	enum core_basis basis;
+	uint64_t basis_height;
+	int pad;              /* where the basis holds; -1: at another port */
+	int64_t start;        /* of the window for which it holds */
+	bool names_pad;       /* the pilot has named the emergency's pad */
+	bool has_gone_around; /* and the pilot has not asked since */
+	uint64_t word_height; /* the block with the pilot's last word */
+	int64_t aborted_at;   /* time of the last abort; 0: none */
+	/* The last report of the port from which the flight takes off. */
+	bool has_departed, is_grounded;
+	char origin[DRIVER_NAME_SIZE]; /* that port, until the aircraft leaves
+					*/
+	uint64_t origin_height;
+};
+
+struct core_reservation {
+	struct perch_reservation ledger;
+	size_t pad; /* index into port.pads */
+	struct permit permit;
+	uint64_t withdrawn_height; /* no clearance outlasts this block */
+	/* The block of a request that the timetable lacks; 0: it has all. */
+	uint64_t request_height;
+	/* Its clearance was withdrawn by this block, and the core has not read
+	 * by whom. That may be the staff's stop. */
+	uint64_t unexplained_height;
+	/* The last transaction about the reservation. */
+	struct pending_submit pending;
+	int64_t prepared_at; /* when the pad was last prepared; 0: never */
+	/* Its window before an early request to land has moved the start. */
+	int64_t planned_start, planned_end;
+	int64_t waiting_since; /* in the air, without an order; 0: it is not */
+	int64_t alternate_tried_at;
+	/* The pad from which the port has moved the landing. The aircraft may
+	 * come there until its pilot sends a request after `kept_nonce`. */
+	size_t kept_pad;
+	uint64_t kept_nonce;
+	int64_t kept_until;
+	char refusal[DRIVER_REASON_SIZE]; /* why the device has refused it */
+	int64_t refused_at;
+	int64_t ruled_at;    /* when a rule refused pending.tx; 0: none did */
+	int64_t ruled_since; /* when a rule first refused its landing, or 0 */
+	unsigned unasked;    /* go-arounds since the request `unasked_nonce` */
+	uint64_t unasked_nonce;
+	enum core_obstacle reported_obstacle;
+	uint64_t obstacle_nonce;
+	uint64_t absent_nonce; /* the request that an empty pad has answered */
+	bool is_tried;         /* this step has looked at its request */
+	bool dispute_reported;
+	int64_t overstay_at; /* the next report is due 30 s after this */
+	unsigned overstay_reports;
+	/* An unreported take-off: the latest end that any of its clearances can
+	 * have had before a `revoke`. */
+	int64_t cleared_until;
+	bool unidentified_reported;
+};
+
+/* The reports that a pad is unusable (unusable.c). */
+struct outage {
+	struct pending_submit pending;
+	int64_t sent_at;   /* when the last report or withdrawal was sent */
+	int64_t seen_at;   /* when the pad was last seen in trouble */
+	int64_t ended_at;  /* when the report was withdrawn; 0: it was not */
+	uint64_t height;   /* the block with the last report or withdrawal */
+	unsigned relapses; /* troubles that came soon after the one before */
+};
+
+/* The last flight whose aircraft was reported to have stayed on a pad. */
+struct reported_stay {
+	struct perch_id take_off, landing;
+	char aircraft[DRIVER_NAME_SIZE]; /* "": there is none */
+	bool is_contradicted; /* its pilot has declared an emergency since */
+};
+
+struct core_pad {
+	struct perch_pad ledger;
+	bool was_measured;
+	struct pad_state state;
+	uint32_t broken_off;   /* count of broken-off approaches handled */
+	int64_t unknown_since; /* when the state became unknown; 0: known */
+	int64_t refused_since; /* 0: the device does not refuse */
+	bool is_shut;          /* the driver has blocked the unknown pad */
+	struct outage outage;
+	uint64_t closed_height; /* the newest block with an immediate closure */
+	int64_t released_at;    /* when the staff last ended a stop */
+	bool is_stop_outdated;  /* the stop on the ledger was released */
+	bool was_empty;         /* in the last state that was known */
+	int64_t stands_since;   /* when the present aircraft was first seen */
+	struct reported_stay stay;
+	/* The aircraft that has left last. Before the first measurement: the
+	 * one that an earlier process has ordered to take off. */
+	char departed_aircraft[DRIVER_NAME_SIZE];
+	/* The aircraft that an earlier process has ordered to land here, until
+	 * a measurement shows that it is not on the pad. */
+	char landed_aircraft[DRIVER_NAME_SIZE];
+	bool is_landing_recorded; /* the ledger has had this aircraft's stay */
+	/* The ledger has had something on the pad, and the device has not
+	 * measured it empty since. The caller keeps this across a restart. */
+	bool is_unvacated;
+	bool is_prepared; /* the device may expect a movement */
+	bool has_order; /* `order` is in force, for reservation `ordered_id` */
+	struct movement order;
+	struct perch_id ordered_id;
+	int64_t ordered_at;
+	int64_t idle_since; /* first measurement with `is_idle`; 0: none */
+	struct pending_submit pending; /* last transaction about the pad */
+};
+
+struct core {
+	struct core_config config;
+	int64_t now, started_at, synced_at;
+	/* The caller has let the view expire (pace.h). That clears nothing, but
+	 * is not reported as an obstacle. */
+	bool is_excused;
+	uint64_t height;         /* the newest final height that was seen */
+	uint64_t read_height;    /* height at which the port was last read */
+	uint64_t moved_height;   /* the newest block of a CORE_MOVED */
+	uint64_t covered_height; /* that of the last CORE_COVERED */
+	bool has_ledger;
+	bool is_unsaved; /* the journal has changed in this step */
+	struct perch_port port;
+	struct weather_watch weather;
+	struct pending_submit weather_report;
+	struct pending_submit probe;
+	int64_t park_at; /* no `parked` is sent before this time */
+	struct core_pad pads[PERCH_PADS_MAX];
+	size_t count;
+	struct core_reservation *reservations; /* owned */
+	size_t note_count;
+	struct core_note *notes; /* owned */
+};
+
+#endif

@@ -1,0 +1,373 @@
+/* tests/unit/controller/controller_stop.c -- stop means stop: closures, the
+ * staff's stop, go-arounds, aborts, and which requests may start an aircraft.
+ */
+/* test: short sanitized arm64 */
+#include "core_fixture.h"
+
+static bool is_stopped(void)
+{
+	return has_action(ACTION_ABORT, CORE_TX_NONE);
+}
+
+/* True if the pads get an order within this time. */
+static bool gets_order(int64_t how_long)
+{
+	bool has_order = false;
+
+	for (int64_t end = fixture.now + how_long; fixture.now < end;) {
+		fixture.actions.count = 0;
+		pass_time(500);
+		has_order |= has_action(ACTION_MOVE, CORE_TX_NONE);
+	}
+	return has_order;
+}
+
+static struct perch_reservation *begin_landing(void)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	clear(r);
+	return r;
+}
+
+static struct perch_reservation *begin_on_pad(enum perch_movement movement)
+{
+	struct perch_reservation *r = begin_reserved(movement);
+
+	r->nonce = (uint64_t)fixture.now;
+	set_pad(PAD_A, "JA01", false);
+	return r;
+}
+
+static struct perch_op op_at_pad_a(unsigned kind)
+{
+	return (struct perch_op){kind, .port = "haneda", .pad = "A"};
+}
+
+/* The staff send `report_unusable`. */
+static void report_by_staff(const char *reason)
+{
+	struct perch_op op = op_at_pad_a(PERCH_OP_REPORT_UNUSABLE);
+	struct perch_pad *pad = &fixture.port.pads[PAD_A];
+
+	snprintf(op.reason, sizeof(op.reason), "%s", reason);
+	memcpy(pad->unusable, op.reason, sizeof(pad->unusable));
+	pad->unusable_until = fixture.now + 10 * MINUTE;
+	send_op_at(++fixture.height, op, (struct perch_outcome){0});
+}
+
+/* ---- closures ---- */
+
+static void close_at_once(struct perch_reservation *r)
+{
+	close_pad(PAD_A, fixture.now, fixture.now + 60 * MINUTE);
+	r->state = PERCH_CONTINGENT;
+	send_op_at(++fixture.height, op_at_pad_a(PERCH_OP_CLOSE_PAD),
+		(struct perch_outcome){0});
+}
+
+TEST(a_closure_stops_the_pad_before_the_timetable_shows_it)
+{
+	close_at_once(begin_landing());
+	assert_true(is_stopped());
+	assert_false(gets_order(2000));
+
+	send_ledger();
+	assert_false(gets_order(CORE_WAIT_CONTINGENT_MS));
+	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "B");
+}
+
+TEST(a_closed_pad_opens_only_for_a_later_emergency_that_names_it)
+{
+	struct perch_reservation *r = begin_landing();
+
+	close_at_once(r);
+	pass_time(1000);
+	declare_emergency(r, false);
+	assert_false(gets_order(2000));
+	declare_emergency(r, true);
+	assert_true(gets_order(2000));
+
+	fixture.port.pads[PAD_A].closures_count = 0;
+	close_at_once(r);
+	assert_true(is_stopped());
+	send_ledger();
+	assert_false(gets_order(2000));
+}
+
+/* ---- emergencies and go-arounds ---- */
+
+TEST(an_emergency_does_not_interrupt_a_landing_on_its_pad)
+{
+	declare_emergency(begin_landing(), false);
+	assert_false(is_stopped());
+}
+
+TEST(the_order_of_an_emergency_is_short_and_renewed)
+{
+	declare_emergency(begin_reserved(PERCH_ARRIVAL), false);
+	for (int i = 0; i < 10; i++) {
+		assert_true(gets_order(20000));
+		assert_in_range(
+			fixture.core.pads[PAD_A].order.until - fixture.now,
+			MINUTE / 2 - 1000, MINUTE);
+	}
+
+	/* Without the ledger, the landing may finish, and no more. */
+	int64_t until = fixture.core.pads[PAD_A].order.until;
+	fixture.now += CORE_SYNCED_MS;
+	fixture.actions.count = 0;
+	while (!is_stopped() && fixture.now < until + MINUTE) {
+		fixture.now += 1000;
+		fixture.actions.count = 0;
+		send_pads();
+	}
+	assert_in_range(fixture.now - until, 0, CORE_MARGIN_MS + 1000);
+}
+
+TEST(a_go_around_ends_the_order_even_of_an_emergency)
+{
+	struct perch_reservation *r = begin_landing();
+
+	declare_emergency(r, false);
+	send_op((struct perch_op){PERCH_OP_GO_AROUND}, r);
+	assert_true(is_stopped());
+	send_ledger();
+	assert_false(gets_order(CORE_WAIT_CONTINGENT_MS));
+	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "A");
+}
+
+TEST(a_moved_emergency_leaves_its_old_pad)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	declare_emergency(r, false);
+	memcpy(r->pad, "C", sizeof("C"));
+	fixture.actions.count = 0;
+	declare_emergency(r, true);
+	assert_int_equal(find_action(ACTION_ABORT, CORE_TX_NONE)->pad, PAD_A);
+	assert_int_equal(find_action(ACTION_MOVE, CORE_TX_NONE)->pad, PAD_C);
+}
+
+TEST(only_the_port_of_departure_ends_an_emergency_on_the_ground)
+{
+	for (int is_origin = 0; is_origin <= 1; is_origin++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+		struct perch_op op = {PERCH_OP_STAYED, .port = "naha"};
+
+		r->has_pair = true;
+		op.reservation = r->pair = (struct perch_id){{9}};
+		declare_emergency(r, false);
+		fixture.actions.count = 0;
+		r->flags |= PERCH_DISPUTED;
+		send_op_at(++fixture.height, op,
+			(struct perch_outcome){.has_fact = true,
+				.state = is_origin ? PERCH_RELEASED
+						   : PERCH_NONE});
+		send_ledger();
+		assert_int_equal(is_stopped(), is_origin);
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_REVOKE), is_origin);
+	}
+}
+
+/* ---- the staff's stop ---- */
+
+TEST(a_stop_holds_against_an_emergency_until_it_is_released)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	fixture.pads[PAD_B].is = fixture.pads[PAD_C].is = PAD_UNKNOWN;
+	declare_emergency(r, true);
+	report_by_staff("stop: a person");
+	assert_true(is_stopped());
+	declare_emergency(r, true);
+	assert_false(gets_order(MINUTE));
+
+	report_by_staff("");
+	send_ledger();
+	assert_true(gets_order(2000));
+}
+
+TEST(the_disk_or_the_ledger_alone_continues_a_stop)
+{
+	for (int has_disk = 0; has_disk <= 1; has_disk++) {
+		struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+		report_by_staff("stop: a person");
+		if (has_disk)
+			fixture.port.pads[PAD_A].unusable[0] = '\0';
+		else
+			memset(&fixture.saved, 0, sizeof(fixture.saved));
+		fixture.now += 11 * MINUTE;
+		r->end = fixture.now + 5 * MINUTE;
+		restart_core();
+
+		assert_string_equal(
+			submitted_tx(CORE_TX_UNUSABLE).state.refusal,
+			"stop: a person");
+		request_clearance(r);
+		assert_int_equal(found_obstacle(), OBSTACLE_STOPPED);
+	}
+}
+
+TEST(a_repeated_stop_does_not_undo_the_release_that_it_overtakes)
+{
+	begin();
+	report_by_staff("a shower");
+	send_ledger();
+	struct core_tx tx = submitted_tx(CORE_TX_UNUSABLE);
+	assert_string_equal(tx.state.refusal, "stop: a shower");
+
+	report_by_staff("");
+	grant(&tx, NULL);
+	send_ledger();
+	pass_time(CORE_RECOVER_MS);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_USABLE));
+}
+
+TEST(a_device_cannot_stop_its_pad_for_good)
+{
+	begin();
+	strcpy(fixture.pads[PAD_A].refusal, "stop: lid");
+	pass_time(CORE_UNKNOWN_MS + 1000);
+	struct core_tx tx = submitted_tx(CORE_TX_UNUSABLE);
+
+	grant(&tx, NULL);
+	send_ledger();
+	assert_false(core_is_stopped(&fixture.core, PAD_A));
+}
+
+static void revoke_by_staff(struct perch_reservation *r)
+{
+	r->state = PERCH_CONFIRMED;
+	r->until = fixture.now;
+}
+
+TEST(a_revoked_take_off_needs_a_release_and_then_a_request)
+{
+	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
+
+	clear(r);
+	revoke_by_staff(r);
+	send_op((struct perch_op){PERCH_OP_REVOKE}, r);
+	assert_true(is_stopped());
+	request_clearance(r);
+	send_ledger();
+	assert_int_equal(found_obstacle(), OBSTACLE_STOPPED);
+
+	pass_time(1000);
+	fixture.actions.count = 0;
+	report_by_staff("");
+	send_ledger();
+	assert_int_equal(found_obstacle(), OBSTACLE_OLD_REQUEST);
+	request_clear(r);
+}
+
+TEST(a_request_waits_until_a_withdrawal_is_explained)
+{
+	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
+
+	clear(r);
+	fixture.hides_blocks = true;
+	revoke_by_staff(r);
+	r->nonce++;
+	r->asked = fixture.now;
+	send_ledger();
+	assert_true(is_stopped());
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+
+	fixture.hides_blocks = false;
+	send_covered(fixture.height);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+/* ---- no start by surprise ---- */
+
+TEST(a_request_to_land_never_starts_the_aircraft)
+{
+	struct perch_reservation *r = begin_with(PERCH_ANY);
+
+	r->start = fixture.now + 20000;
+	send_ledger();
+	request_clearance(r);
+	pass_time(1000);
+	set_pad(PAD_A, "JA01", false);
+	fixture.actions.count = 0;
+	pass_time(20000);
+	assert_int_equal(found_obstacle(), OBSTACLE_OLD_REQUEST);
+	assert_int_equal(request_clear(r).movement, PERCH_DEPARTURE);
+}
+
+TEST(a_request_to_take_off_counts_for_two_minutes)
+{
+	for (int is_old = 0; is_old <= 1; is_old++) {
+		struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
+
+		r->start = fixture.now + CORE_REQUEST_MS + 500 * is_old;
+		send_ledger();
+		request_clearance(r);
+		pass_time(CORE_REQUEST_MS + 1000);
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_CLEAR), !is_old);
+	}
+}
+
+TEST(a_request_from_a_fast_clock_does_not_pass_an_abort)
+{
+	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
+
+	send_op((struct perch_op){PERCH_OP_ABORT_TAKE_OFF}, r);
+	r->nonce = (uint64_t)fixture.now + 3000;
+	pass_time(6000);
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_OLD_REQUEST);
+
+	r->nonce = (uint64_t)fixture.now;
+	request_clear(r);
+}
+
+TEST(a_take_off_ends_with_the_ledger_and_a_landing_goes_on)
+{
+	for (int is_take_off = 0; is_take_off <= 1; is_take_off++) {
+		if (is_take_off)
+			clear(begin_on_pad(PERCH_DEPARTURE));
+		else
+			begin_landing();
+		fixture.now += CORE_SYNCED_MS + 1;
+		send_pads();
+		assert_int_equal(is_stopped(), is_take_off);
+	}
+}
+
+/* ---- an offer does not steer an aircraft ---- */
+
+TEST(a_pad_stays_free_until_its_pilot_accepts_another_one)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->flags = PERCH_AIRBORNE;
+	fixture.pads[PAD_B].is = PAD_UNKNOWN;
+	set_pad(PAD_A, "", false);
+	request_clearance(r);
+	send_ledger();
+	pass_time(CORE_WAIT_MS);
+	struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
+	memcpy(r->pad, tx.slot.pad, sizeof(r->pad));
+	r->asked = 0;
+	grant(&tx, NULL);
+
+	struct perch_reservation *other =
+		add_reservation(PAD_A, "JA02", PERCH_ARRIVAL);
+	set_pad(PAD_A, NULL, false);
+	send_ledger();
+	request_clearance(other);
+	assert_int_equal(found_obstacle(), OBSTACLE_MOVING);
+
+	r->start = fixture.now + MINUTE;
+	send_ledger();
+	request_clearance(r);
+	assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_A);
+}
