@@ -1,6 +1,7 @@
 /* sim/main.c -- perch-sim: a whole cluster in one thread, decided by a seed. */
 #include <string.h>
 
+#include "apron/tally.h"
 #include "lab/replay.h"
 #include "run.h"
 #include "service/options.h"
@@ -37,6 +38,14 @@ static struct setting settings[] = {
 	{"byzantine", "N",
 		"number of voters that send false messages, 0 to 2 (default: "
 		"0)",
+		"0"},
+	{"flights", "N",
+		"simulate N flights with the real controllers, without a "
+		"cluster; of the other options, only --seed, --protocol, "
+		"--jobs, --go-on and --trace count"},
+	{"protocol", "V",
+		"with --flights: protocol version; 0 (default): the seed "
+		"decides",
 		"0"},
 	{"plant", "NAME", "plant this bug; a run must find it"},
 	{"plant-all", NULL, "plant each bug in turn; the runs must find it"},
@@ -90,11 +99,29 @@ static int replay(const char *text)
 		options_flag(&given, "view"));
 }
 
+static int run_flights(void)
+{
+	struct apron_options options = {
+		.seed = options_number(&given, "seed", 0, UINT64_MAX),
+		.flights = options_number(&given, "flights", 1, UINT32_MAX),
+		.jobs = number("jobs", 1, 64),
+		.protocol = number("protocol", 0, protocol_supported()),
+		.trace = options_flag(&given, "trace"),
+		.go_on = options_flag(&given, "go-on"),
+	};
+
+	if (options.trace)
+		options.jobs = 1;
+	return apron_run_all(&options);
+}
+
 int main(int argc, char **argv)
 {
 	options_read(&given, argc, argv);
 	if (options_text(&given, "replay") != NULL)
 		return replay(options_text(&given, "replay"));
+	if (options_text(&given, "flights") != NULL)
+		return run_flights();
 
 	struct sim_options options = {
 		.engine = engine_find(options_text(&given, "engine")),

@@ -13,7 +13,7 @@ file(GLOB lab CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/lab/*.c)
 list(APPEND sim_sources ${lab})
 list(REMOVE_ITEM sim_sources ${naive} ${CMAKE_SOURCE_DIR}/services/lab/browser.c)
 add_executable(perch-sim ${sim_sources})
-target_link_libraries(perch-sim perch_node perch_naive m)
+target_link_libraries(perch-sim perch_node perch_controller perch_naive m)
 # bug.c and bug_bft.c replace these functions to plant bugs, signatures.c to
 # save time.
 target_link_options(perch-sim PRIVATE
@@ -31,5 +31,6 @@ list(TRANSFORM wrapped REPLACE "WRAPPED.([a-z_]+).*" "-Wl,--wrap=\\1")
 target_link_options(perch-sim PRIVATE ${wrapped})
 
 # Each run is a process, and gcov writes its counters only in exit().
-set_property(SOURCE ${CMAKE_CURRENT_LIST_DIR}/run.c PROPERTY
+set_property(SOURCE ${CMAKE_CURRENT_LIST_DIR}/run.c
+	${CMAKE_CURRENT_LIST_DIR}/apron/tally.c PROPERTY
 	COMPILE_DEFINITIONS $<$<CONFIG:Coverage>:_exit=exit>)

@@ -80,6 +80,7 @@ PURE_SYSTEM = {
 # A service includes no other one, but for these: the folders that may use it.
 BORROWS = {
     "sim": ("services/lab/",),
+    "controller": ("services/sim/apron/station",),
     "lab": ("services/sim/main.c",),
     "node": ("services/sim/cluster/files.c",),
     "wallet": ("services/check/verifier.c",),
@@ -176,11 +177,11 @@ def own(root, graph, path, name):
     if layer and first not in graph.get(layer, ()):
         return f"{layer} may not use {first}; an arrow points down a layer only"
     # files.c uses the real log, on the disk in memory of fake_disk.h. main.c
-    # reads the command line.
+    # reads the command line. station_link.c stands in for libperch.
     if (
         folder.startswith("services/sim")
         and first not in repo.PURE
-        and os.path.basename(path) not in ("files.c", "fake_disk.h", "main.c")
+        and os.path.basename(path) not in ("files.c", "fake_disk.h", "main.c", "station_link.c")
     ):
         return "the simulator stands on the pure layers only, not on " + first
     if PRIVATE.search(name) and layer != first and not folder.startswith("tests/unit"):

@@ -29,7 +29,7 @@ CALLS = [
     ),
     (
         "system|popen|fork|vfork",
-        (*repo.TESTS, "services/sim/run.c"),
+        (*repo.TESTS, "services/sim/run.c", "services/sim/apron/tally.c"),
         "no shell and no fork beside sockets",
     ),
     (

@@ -1,0 +1,282 @@
+/* sim/apron/apron.c -- builds the world of a seed, and steps it. */
+#include "apron.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "ledger.h"
+#include "pilot.h"
+#include "rules.h"
+#include "story.h"
+#include "trouble.h"
+
+/* A seed is void if its flights take longer, or if fewer land on an order. */
+enum { HOURS_MAX = 12, ORDERED_PERCENT_MIN = 50 };
+
+#define BEGIN_MS INT64_C(1800000000000)
+
+/* ---- helpers of all parties ---- */
+
+time_ms apron_draw(struct apron *apron, time_ms low, time_ms high)
+{
+	return low + (time_ms)random_below(
+			     &apron->random, (uint64_t)(high - low + 1));
+}
+
+time_ms apron_later(struct apron *apron, time_ms low, time_ms high)
+{
+	return apron->now +
+	       apron_draw(apron, low * SECOND_MS, high * SECOND_MS);
+}
+
+bool apron_chance(struct apron *apron, unsigned percent)
+{
+	return random_chance(&apron->random, 10 * percent);
+}
+
+struct apron_pad *apron_any_pad(struct apron *apron, struct apron_port *port)
+{
+	if (port == NULL)
+		port = &apron->ports[apron_draw(apron, 0, APRON_PORTS - 1)];
+	return &port->pads[apron_draw(apron, 0, (time_ms)port->pad_count - 1)];
+}
+
+/* The names of ports begin with a, b, c, and pads are A, B, C, D. */
+struct apron_pad *apron_pad_named(
+	struct apron *apron, struct view port, struct view pad)
+{
+	if (port.size == 0 || pad.size == 0)
+		return NULL;
+	return &apron->ports[port.data[0] - 'a'].pads[pad.data[0] - 'A'];
+}
+
+const char *apron_pad_name(const struct apron_pad *pad)
+{
+	static const char *const names[STATION_PADS_MAX] = {"A", "B", "C", "D"};
+
+	return names[pad->index];
+}
+
+struct apron_aircraft *apron_aircraft_named(
+	struct apron *apron, struct view name)
+{
+	return name.size == 0
+		       ? NULL
+		       : &apron->aircraft[name.data[name.size - 1] - '1'];
+}
+
+struct apron_aircraft *apron_ordered(
+	struct apron *apron, const struct apron_pad *pad)
+{
+	const struct station_order *order = &pad->device->order;
+
+	return apron->now < order->until
+		       ? apron_aircraft_named(apron, view_text(order->aircraft))
+		       : NULL;
+}
+
+bool apron_is_in_air(const struct apron_aircraft *aircraft)
+{
+	return aircraft->phase >= PHASE_CRUISING;
+}
+
+/* ---- the host of the stations ---- */
+
+static void on_tx(void *self, const struct station *station,
+	const struct station_tx *tx, time_ms due)
+{
+	struct apron *apron = self;
+
+	(void)station;
+	ledger_post(apron,
+		&(struct apron_letter){*tx, apron->now, due, BY_CONTROLLER});
+}
+
+static void on_order(void *self, const struct station *station, size_t index,
+	enum station_change change)
+{
+	struct apron *apron = self;
+	struct apron_pad *pad =
+		&apron->ports[station->config.number].pads[index];
+	const struct station_order *order = &pad->device->order;
+	struct apron_aircraft *aircraft = apron_ordered(apron, pad);
+
+	if (change == STATION_STOPPED)
+		story_add(apron, pad, aircraft, "ORDER stop");
+	else
+		story_add(apron, pad, aircraft, "ORDER %s %s, for %d s%s",
+			order->is_arrival ? "land" : "depart", aircraft->name,
+			(int)((order->until - apron->now) / SECOND_MS),
+			change == STATION_RENEWED ? " from now" : "");
+
+	rules_on_order(apron, pad, change);
+	pilot_on_order(apron, pad, change);
+	if (change == STATION_ORDERED)
+		trouble_invite(apron, pad, 12);
+}
+
+static void on_log(void *self, const struct station *station, const char *text)
+{
+	const struct apron *apron = self;
+
+	story_trace(apron, &apron->ports[station->config.number],
+		"controller %s", text);
+}
+
+/* ---- the beginning ---- */
+
+static void build_port(struct apron *apron, size_t index)
+{
+	static const char *const names[APRON_PORTS] = {"ash", "birch", "cedar"};
+	struct apron_port *port = &apron->ports[index];
+
+	port->name = names[index];
+	port->index = index;
+	port->sees_flights = apron_chance(apron, 50);
+	port->buffers = apron_chance(apron, 30) ? 10 * SECOND_MS : 0;
+	port->pad_count = (size_t)apron_draw(apron, index == 0 ? 1 : 2, 3);
+	for (size_t i = 0; i < STATION_PADS_MAX; i++) {
+		struct apron_pad *pad = &port->pads[i];
+		bool is_shared = i == 1 && apron_chance(apron, 35);
+
+		pad->port = port;
+		pad->index = i;
+		pad->device = &port->station.pads[i];
+		pad->group = (char)('A' + (is_shared ? 0 : i));
+		for (size_t k = 0; k < 2 * APRON_AIRCRAFT; k++)
+			pad->bases[k / 2][k % 2].lost_at = apron->now;
+	}
+}
+
+static void build(struct apron *apron)
+{
+	const struct apron_options *options = apron->options;
+
+	random_seed(&apron->random, apron->seed);
+	apron->began_at = apron->now = apron->check_at = BEGIN_MS;
+	apron->protocol = (unsigned)apron_draw(apron, 1, protocol_supported());
+	if (options->protocol != 0)
+		apron->protocol = options->protocol;
+
+	for (size_t i = 0; i < APRON_PORTS; i++)
+		build_port(apron, i);
+	for (size_t i = 0; i < APRON_AIRCRAFT; i++) {
+		struct apron_aircraft *aircraft = &apron->aircraft[i];
+
+		snprintf(aircraft->name, sizeof(aircraft->name),
+			"JU000000000%zu", i + 1);
+		aircraft->index = i;
+		aircraft->next_at = apron_later(apron, 5, 60);
+	}
+	ledger_open(apron);
+	trouble_start(apron);
+
+	for (size_t i = 0; i < APRON_PORTS; i++) {
+		struct apron_port *port = &apron->ports[i];
+		struct station_config config = {port->name, (uint32_t)i,
+			port->key, apron->archive,
+			{apron, on_tx, on_order,
+				options->trace ? on_log : NULL},
+			random_next(&apron->random)};
+
+		station_open(&port->station, &config, apron->now);
+		port->awake_at = apron->now + 5 * SECOND_MS;
+	}
+}
+
+/* ---- steps ---- */
+
+static void check(struct apron *apron)
+{
+	apron->check_at = apron->now + RULES_EVERY_MS;
+	for (size_t i = 0; i < APRON_PORTS; i++) {
+		for (size_t k = 0; k < apron->ports[i].pad_count; k++) {
+			struct apron_pad *pad = &apron->ports[i].pads[k];
+
+			rules_check_orders(apron, pad);
+			rules_check_records(apron, pad);
+			rules_check_held(apron, pad);
+		}
+	}
+	for (size_t i = 0; i < APRON_AIRCRAFT; i++)
+		rules_check_wait(apron, &apron->aircraft[i]);
+}
+
+static time_ms earliest(time_ms a, time_ms b)
+{
+	return a < b ? a : b;
+}
+
+static time_ms next_time(const struct apron *apron)
+{
+	time_ms next = earliest(earliest(apron->block_at, apron->check_at),
+		earliest(apron->trouble_at, apron->staff_at));
+
+	for (size_t i = 0; i < APRON_PORTS; i++)
+		next = earliest(next, apron->ports[i].station.next_at);
+	for (size_t i = 0; i < APRON_AIRCRAFT; i++)
+		next = earliest(next, apron->aircraft[i].next_at);
+	return latest(next, apron->now);
+}
+
+static void step(struct apron *apron)
+{
+	time_ms now = apron->now = next_time(apron);
+
+	if (now >= apron->block_at)
+		ledger_step(apron);
+	if (now >= apron->trouble_at)
+		trouble_step(apron);
+	if (now >= apron->staff_at)
+		trouble_step_staff(apron);
+	for (size_t i = 0; i < APRON_AIRCRAFT; i++) {
+		if (now >= apron->aircraft[i].next_at)
+			pilot_step(apron, &apron->aircraft[i]);
+	}
+	for (size_t i = 0; i < APRON_PORTS; i++) {
+		if (now >= apron->ports[i].station.next_at)
+			station_step(&apron->ports[i].station, now);
+	}
+	if (now >= apron->check_at)
+		check(apron);
+}
+
+static uint64_t count_landed(const struct apron_tally *tally)
+{
+	return tally->as_planned + tally->diverted + tally->by_hand +
+	       tally->in_field;
+}
+
+struct apron_tally apron_run(const struct apron_options *options, uint64_t seed)
+{
+	struct apron *apron = calloc(1, sizeof(*apron));
+
+	CHECK(apron != NULL);
+	apron->options = options;
+	apron->seed = seed;
+	build(apron);
+
+	time_ms end = apron->now + (time_ms)HOURS_MAX * 60 * MINUTE_MS;
+	while (count_landed(&apron->tally) < APRON_SEED_FLIGHTS &&
+		apron->now < end &&
+		(apron->tally.failed_seeds == 0 || options->go_on))
+		step(apron);
+
+	struct apron_tally tally = apron->tally;
+	tally.seeds = 1;
+	tally.wait_seed = seed;
+	tally.flights = count_landed(&tally);
+	tally.simulated_ms = (uint64_t)(apron->now - apron->began_at);
+	tally.voids = tally.failed_seeds == 0 &&
+		      (tally.flights < APRON_SEED_FLIGHTS ||
+			      100 * (tally.as_planned + tally.diverted) <
+				      ORDERED_PERCENT_MIN * tally.flights);
+
+	for (size_t i = 0; i < APRON_PORTS; i++)
+		station_close(&apron->ports[i].station);
+	ledger_close(apron);
+	free(apron);
+	return tally;
+}

@@ -1,0 +1,268 @@
+/* sim/apron/apron.h -- the closed loop: the real contract and the real
+ * controllers, with simulated aircraft, pads and people.
+ *
+ * There is no consensus: ledger.c makes the blocks itself. Each party has the
+ * time of its next step, and a run jumps from one to the next. The checks
+ * (rules.h) read only this world: the orders at the pads, the true places, and
+ * what people did and when that became final. All times are the true time in
+ * ms, and 0 means "never" or "not now".
+ */
+#ifndef PERCH_SIM_APRON_APRON_H
+#define PERCH_SIM_APRON_APRON_H
+
+#include "station.h"
+#include "tally.h"
+
+enum {
+	APRON_PORTS = 3,
+	APRON_AIRCRAFT = 6,
+	APRON_COMPANIES = 3,
+	APRON_BOOKINGS_MAX = 128,
+	APRON_LETTERS_MAX = 512,
+	APRON_MOVEMENTS_MAX = 32, /* for each pad */
+	APRON_REQUESTS_MAX = 8,
+	APRON_LINES_MAX = 512,
+	APRON_LINE_SIZE = 160,
+	APRON_PHONE_AHEAD_MS = 3000,
+	SECOND_MS = 1000,
+	MINUTE_MS = 60 * SECOND_MS,
+};
+#define APRON_NEVER INT64_MAX
+
+struct apron_aircraft;
+struct apron_port;
+
+/* A true arrival on a pad, or a true departure from it. */
+struct apron_movement {
+	struct apron_aircraft *aircraft; /* NULL: the entry is unused */
+	time_ms at;
+	bool is_arrival;
+	bool by_air;                   /* the device saw it fly */
+	bool was_cleared;              /* by the final ledger at that time */
+	bool was_on_time;              /* the controller's clock was right */
+	bool is_checked, was_measured; /* some seconds later */
+	bool is_reported;
+};
+
+/* Since when the final ledger gives an aircraft no right to move on a pad. */
+struct apron_basis {
+	time_ms lost_at;    /* 0: it has one */
+	time_ms cleared_at; /* its clearance became final; 0: it has none */
+	time_ms cleared_until;
+	bool has_moved_away; /* the landing is at another pad */
+};
+
+struct apron_pad {
+	struct apron_port *port;
+	size_t index;
+	struct station_pad *device;
+	struct apron_aircraft *aircraft; /* the aircraft that stands here */
+	struct apron_aircraft *mover;    /* descends or spins up on an order */
+	/* When the staff mean to open it, release it, and remove a crate. */
+	time_ms open_at, release_at, crate_until;
+
+	/* The final ledger. A `step` counts the granted operations. */
+	char group;
+	struct record_closure closures[2]; /* immediate, planned */
+	time_ms closed_at[2];              /* when each became final */
+	uint64_t closed_step[2];
+	bool is_blocked;
+	time_ms unusable_until;
+	time_ms stopped_at; /* by the staff; 0: not stopped, or released */
+	uint64_t released_step;
+	uint64_t named_step[APRON_AIRCRAFT]; /* an emergency for this pad */
+	struct apron_basis bases[APRON_AIRCRAFT][2]; /* by is_arrival */
+
+	/* For the checks. */
+	time_ms troubled_at; /* the last time with a reason to say stop */
+	time_ms held_until[APRON_AIRCRAFT];  /* an old order may be obeyed */
+	time_ms unusable_at[APRON_AIRCRAFT]; /* last time it could not land */
+	time_ms free_at; /* the last time at which it was not wrongly held */
+	time_ms overruled_at;   /* people have last closed it */
+	time_ms changed_before; /* the change before the last one */
+	size_t movement_count, movements_checked;
+	struct apron_movement movements[APRON_MOVEMENTS_MAX];
+};
+
+struct apron_port {
+	const char *name;
+	size_t index;
+	struct key key;
+	struct station station;
+	bool sees_flights; /* its sensors know a flight without an order, too */
+	time_ms buffers;
+	size_t pad_count;
+	struct apron_pad pads[STATION_PADS_MAX];
+	time_ms awake_at; /* its controller has started and read the ledger */
+	time_ms cut_at, cut_until; /* its last loss of the link */
+	time_ms regrouped_at;
+};
+
+/* A live reservation on the final ledger. */
+struct apron_booking {
+	struct id id;
+	struct apron_aircraft *aircraft;
+	struct apron_pad *pad, *alternate;
+	enum reservation_state state;
+	uint64_t flags, movement, nonce, version;
+	time_ms start, end, until, asked;
+};
+
+struct apron_flight {
+	enum {
+		FLIGHT_NONE,
+		FLIGHT_PAIR,
+		FLIGHT_SINGLES, /* two slots for any movement */
+		FLIGHT_INBOUND, /* from a field to a slot for any movement */
+	} kind;
+	struct id take_off, landing;
+	struct apron_pad *from, *to;
+	time_ms booked_at, starts_at, ends_at; /* the take-off's window */
+	time_ms lands_at;                      /* the landing's start */
+};
+
+/* A granted request for a clearance, and the truth about it. */
+struct apron_request {
+	uint64_t nonce, step;
+	time_ms made_at, block_time;
+	bool is_to_land;
+};
+
+/* The final operations about an aircraft's present flight. */
+struct apron_record {
+	size_t request_count;
+	struct apron_request requests[APRON_REQUESTS_MAX];
+	struct apron_request answered; /* by the last clearance to take off */
+	time_ms answered_time;         /* the block time of that clearance */
+	time_ms aborted_at, abort_made_at; /* final and not lifted; signed */
+	time_ms gone_around_at; /* the same for a pilot's go-around */
+	bool has_emergency;
+	bool is_assigned;  /* a port's go-around has made its landing contingent
+			    */
+	time_ms stayed_at; /* its port has refuted the emergency */
+	bool is_belied;    /* a third port has reported its landing */
+	bool is_ended;     /* people have ended its landing */
+	time_ms excused_at; /* the ledger refused its take-off for a reason */
+};
+
+enum apron_phase {
+	PHASE_IDLE,     /* on the ground, without a flight */
+	PHASE_READY,    /* on the ground, with a flight */
+	PHASE_STARTING, /* spinning up on an order */
+	PHASE_CRUISING,
+	PHASE_WAITING, /* hovering near `port` */
+	PHASE_DESCENDING,
+};
+
+struct apron_aircraft {
+	char name[STATION_NAME_SIZE];
+	size_t index;
+	struct key company;
+	enum apron_phase phase;
+	time_ms next_at;  /* its next step */
+	time_ms phase_at; /* when the phase began */
+	time_ms done_at;  /* when the start, the cruise or the descent ends */
+	struct apron_port *port;  /* its place, or its destination */
+	struct apron_pad *pad;    /* the pad under it, or NULL */
+	struct apron_pad *target; /* the pad of its start or descent */
+	time_ms stands_since, stays_until;
+	struct apron_flight flight, next;
+
+	/* The pilot. */
+	time_ms ask_at;       /* no request before this */
+	time_ms resumes_at;   /* no order is obeyed before this */
+	time_ms tidy_at;      /* left-over reservations stay until then */
+	bool is_by_hand;      /* the descent has no order */
+	bool has_given_up;    /* switched off after an emergency */
+	bool is_in_emergency; /* the pilot has declared one in this flight */
+	bool was_cleared_off; /* this flight began with an order */
+	unsigned emergency_moves; /* more pads that the phone will name */
+	time_ms declare_at;
+	time_ms waited_ms;
+
+	struct apron_record record;
+	time_ms troubled_at; /* as in struct apron_pad */
+	time_ms served_at;   /* the last time at which it did not wait */
+	const struct apron_pad *offered; /* its landing's pad since then */
+	time_ms overruled_at; /* people have last changed its flight */
+};
+
+/* A transaction on its way to the ledger. */
+struct apron_letter {
+	struct station_tx tx;
+	time_ms made_at, due;
+	enum { BY_CONTROLLER, BY_STAFF, BY_PILOT, BY_AUTHORITY } by;
+	struct apron_aircraft *aircraft; /* BY_PILOT */
+	bool is_in_air;                  /* its aircraft, at `made_at` */
+	bool is_to_land;                 /* the meaning of a request */
+};
+
+struct apron_line {
+	time_ms at;
+	const struct apron_port *port;
+	const struct apron_pad *pad;
+	const struct apron_aircraft *aircraft;
+	char text[APRON_LINE_SIZE];
+};
+
+struct apron {
+	const struct apron_options *options;
+	uint64_t seed;
+	struct random random;
+	unsigned protocol;
+	time_ms began_at, now;
+	struct apron_port ports[APRON_PORTS];
+	struct apron_aircraft aircraft[APRON_AIRCRAFT];
+	struct key authority;
+
+	/* ledger.c */
+	struct arena arena;
+	struct state *state;
+	struct sim_archive *archive;
+	time_ms block_at;      /* when the next block is due */
+	time_ms stalled_until; /* no block becomes final before this */
+	bool orders_in_stall;  /* but blocks are made meanwhile */
+	uint64_t serial, step;
+	size_t letter_count, booking_count;
+	struct apron_letter letters[APRON_LETTERS_MAX];
+	struct apron_booking bookings[APRON_BOOKINGS_MAX];
+
+	/* trouble.c */
+	uint64_t troubles; /* bit n: the trouble with index n is on */
+	time_ms trouble_at, trouble_every, staff_at;
+	struct apron_pad *trouble_pad; /* NULL: any */
+	bool has_late_mail;
+
+	time_ms check_at;
+	struct apron_tally tally;
+	size_t line_count;
+	struct apron_line lines[APRON_LINES_MAX];
+};
+
+/* Run one seed, and return its counts. */
+struct apron_tally apron_run(
+	const struct apron_options *options, uint64_t seed);
+
+/* Return a number from `low` to `high`. */
+time_ms apron_draw(struct apron *apron, time_ms low, time_ms high);
+/* Return a time from `low` to `high` seconds from now. */
+time_ms apron_later(struct apron *apron, time_ms low, time_ms high);
+bool apron_chance(struct apron *apron, unsigned percent);
+struct apron_pad *apron_any_pad(struct apron *apron, struct apron_port *port);
+/* These return NULL for a name that the world does not have. */
+struct apron_pad *apron_pad_named(
+	struct apron *apron, struct view port, struct view pad);
+struct apron_aircraft *apron_aircraft_named(
+	struct apron *apron, struct view name);
+const char *apron_pad_name(const struct apron_pad *pad);
+/* Return the aircraft for which the pad has an order now, or NULL. */
+struct apron_aircraft *apron_ordered(
+	struct apron *apron, const struct apron_pad *pad);
+bool apron_is_in_air(const struct apron_aircraft *aircraft);
+
+static inline time_ms latest(time_ms a, time_ms b)
+{
+	return a > b ? a : b;
+}
+
+#endif

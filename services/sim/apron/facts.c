@@ -1,0 +1,410 @@
+/* sim/apron/facts.c -- see facts.h. */
+#include "facts.h"
+
+#include <string.h>
+
+#include "base/check.h"
+#include "ledger.h"
+#include "rules.h"
+#include "story.h"
+#include "trouble.h"
+
+#define DECODE(rule, out, fact)                                                \
+	do {                                                                   \
+		enum err err_ = rule##_decode(out, (fact)->op->body);          \
+		CHECK(err_ == ERR_OK);                                         \
+	} while (0)
+
+/* ---- pilots ---- */
+
+static void on_request(struct apron *apron, const struct apron_fact *fact)
+{
+	const struct apron_letter *letter = fact->letter;
+	struct apron_record *record = &letter->aircraft->record;
+	struct op_request_clearance op;
+
+	DECODE(op_request_clearance, &op, fact);
+	record->requests[record->request_count++ % APRON_REQUESTS_MAX] =
+		(struct apron_request){op.nonce, apron->step, letter->made_at,
+			state_time(apron->state), letter->is_to_land};
+	if (letter->made_at > record->abort_made_at)
+		record->aborted_at = 0;
+	record->gone_around_at = 0;
+
+	story_add(apron, fact->before.pad, letter->aircraft,
+		"ledger: %s asks to %s (signed %.1f s ago)",
+		letter->aircraft->name,
+		letter->is_to_land ? "land" : "take off",
+		(double)(apron->now - letter->made_at) / SECOND_MS);
+	trouble_invite(apron, fact->before.pad, 3);
+}
+
+static void on_abort(struct apron *apron, const struct apron_fact *fact)
+{
+	struct apron_aircraft *aircraft = fact->letter->aircraft;
+	struct apron_record *record = &aircraft->record;
+
+	if (record->aborted_at == 0)
+		record->aborted_at = apron->now;
+	record->abort_made_at =
+		latest(record->abort_made_at, fact->letter->made_at);
+	story_add(apron, fact->before.pad, aircraft,
+		"ledger: the pilot of %s has aborted the take-off",
+		aircraft->name);
+}
+
+static void on_emergency(struct apron *apron, const struct apron_fact *fact)
+{
+	struct apron_aircraft *aircraft = fact->letter->aircraft;
+	struct op_declare_emergency op;
+	struct detail_granted slot;
+
+	DECODE(op_declare_emergency, &op, fact);
+	enum err err = detail_granted_decode(&slot, fact->receipt->details);
+	CHECK(err == ERR_OK);
+	struct apron_pad *named = apron_pad_named(apron, op.port, op.pad);
+	if (named != NULL)
+		named->named_step[aircraft->index] = apron->step;
+	aircraft->record.has_emergency = true;
+	aircraft->record.gone_around_at = aircraft->record.stayed_at = 0;
+
+	story_add(apron, apron_pad_named(apron, slot.port, slot.pad), aircraft,
+		"ledger: %s has an emergency here, %s", aircraft->name,
+		named != NULL ? "for which its pilot has named a pad"
+			      : "without naming a pad");
+}
+
+static void on_go_around(struct apron *apron, const struct apron_fact *fact)
+{
+	struct apron_aircraft *aircraft = fact->before.aircraft;
+	struct apron_booking after = ledger_read(apron, &fact->before.id);
+	bool is_by_pilot = fact->letter->by == BY_PILOT;
+
+	if (is_by_pilot && aircraft->record.gone_around_at == 0)
+		aircraft->record.gone_around_at = apron->now;
+	aircraft->record.is_assigned =
+		!is_by_pilot && after.state == RESERVATION_CONTINGENT;
+
+	story_add(apron, fact->before.pad, aircraft,
+		"ledger: %s sends %s around, to %s %s in %.0f s%s",
+		is_by_pilot ? "its pilot" : "the controller", aircraft->name,
+		after.pad->port->name, apron_pad_name(after.pad),
+		(double)(latest(after.start, apron->now) - apron->now) /
+			SECOND_MS,
+		after.state == RESERVATION_CONTINGENT ? " (contingent)" : "");
+	if (!is_by_pilot)
+		rules_on_withdrawal(apron, &fact->before);
+}
+
+static void on_ended(struct apron *apron, const struct apron_fact *fact)
+{
+	struct apron_aircraft *aircraft = fact->before.aircraft;
+
+	aircraft->record.is_ended |= fact->op->kind != OP_CANCEL;
+	story_add(apron, fact->before.pad, aircraft,
+		"ledger: people have ended a reservation of %s (`%s`)",
+		aircraft->name, op_find(fact->op->kind)->name);
+}
+
+/* ---- staff ---- */
+
+static void on_closed(struct apron *apron, const struct apron_fact *fact)
+{
+	struct op_close_pad op;
+
+	DECODE(op_close_pad, &op, fact);
+	struct apron_pad *pad = apron_pad_named(apron, op.port, op.pad);
+	bool is_planned = op.from != 0;
+
+	pad->closed_at[is_planned] = apron->now;
+	pad->closed_step[is_planned] = apron->step;
+	pad->troubled_at = pad->overruled_at = apron->now;
+	if (is_planned)
+		story_add(apron, pad, NULL,
+			"ledger: the staff close the pad in %.0f s",
+			(double)((time_ms)op.from - apron->now) / SECOND_MS);
+	else
+		story_add(apron, pad, NULL,
+			"ledger: the staff have closed the pad");
+}
+
+static void on_opened(struct apron *apron, const struct apron_fact *fact)
+{
+	struct op_open_pad op;
+
+	DECODE(op_open_pad, &op, fact);
+	story_add(apron, apron_pad_named(apron, op.port, op.pad), NULL,
+		"ledger: the staff have opened the pad");
+}
+
+static void stop_pad(struct apron *apron, struct apron_pad *pad)
+{
+	if (pad->stopped_at == 0)
+		pad->stopped_at = apron->now;
+	pad->troubled_at = apron->now;
+}
+
+static void on_unusable(struct apron *apron, const struct apron_fact *fact)
+{
+	struct op_report_unusable op;
+
+	DECODE(op_report_unusable, &op, fact);
+	struct apron_pad *pad = apron_pad_named(apron, op.port, op.pad);
+
+	if (fact->letter->by == BY_CONTROLLER) {
+		story_add(apron, pad, NULL,
+			"ledger: the controller reports the pad as %s%.*s",
+			op.reason.size == 0 ? "usable" : "unusable: ",
+			(int)op.reason.size, (const char *)op.reason.data);
+	} else if (op.reason.size > 0) {
+		stop_pad(apron, pad);
+		story_add(apron, pad, NULL,
+			"ledger: the staff have stopped the pad");
+	} else {
+		if (pad->stopped_at != 0)
+			pad->released_step = apron->step;
+		pad->stopped_at = 0;
+		story_add(apron, pad, NULL,
+			"ledger: the staff have released the pad");
+	}
+}
+
+static void on_revoked(struct apron *apron, const struct apron_fact *fact)
+{
+	bool is_own = fact->letter->by == BY_CONTROLLER;
+
+	story_add(apron, fact->before.pad, fact->before.aircraft,
+		"ledger: %s revoked the %s of %s",
+		is_own ? "the controller has" : "the staff have",
+		fact->before.state == RESERVATION_CLEARED ? "clearance"
+							  : "window",
+		fact->before.aircraft->name);
+	if (is_own)
+		rules_on_withdrawal(apron, &fact->before);
+	else
+		stop_pad(apron, fact->before.pad);
+}
+
+/* ---- controllers ---- */
+
+static void on_cleared(struct apron *apron, const struct apron_fact *fact)
+{
+	struct apron_aircraft *aircraft = fact->before.aircraft;
+	struct apron_record *record = &aircraft->record;
+	struct op_clear op;
+
+	DECODE(op_clear, &op, fact);
+	story_add(apron, fact->before.pad, aircraft,
+		"ledger: %s is cleared to %s for %.0f s", aircraft->name,
+		op.movement == MOVEMENT_ARRIVAL ? "land" : "take off",
+		(double)((time_ms)op.until - apron->now) / SECOND_MS);
+	if (op.movement == MOVEMENT_ARRIVAL)
+		return;
+
+	record->answered = (struct apron_request){0};
+	record->answered_time = state_time(apron->state);
+	for (size_t i = 0; i < APRON_REQUESTS_MAX; i++) {
+		if (record->requests[i].nonce == op.nonce)
+			record->answered = record->requests[i];
+	}
+	rules_on_take_off_cleared(apron, &fact->before);
+}
+
+/* The operations `landed`, `departed` and `stayed` have the same fields. */
+static void on_report(struct apron *apron, const struct apron_fact *fact)
+{
+	struct detail_fact detail;
+	struct op_landed op;
+
+	DECODE(op_landed, &op, fact);
+	enum err err = detail_fact_decode(&detail, fact->receipt->details);
+	CHECK(err == ERR_OK);
+	struct apron_pad *pad = apron_pad_named(apron, op.port, op.pad);
+	struct apron_aircraft *aircraft =
+		apron_aircraft_named(apron, op.aircraft);
+	bool is_own = fact->letter->by == BY_CONTROLLER;
+
+	story_add(apron, pad, aircraft, "ledger: %s that %s has %s%s",
+		is_own ? "the controller reports" : "the staff falsely report",
+		aircraft != NULL ? aircraft->name : "something",
+		op_find(fact->op->kind)->name,
+		detail.incursion ? ", an incursion" : "");
+	if (!is_own) {
+		aircraft->record.is_belied = true;
+		pad->troubled_at = apron->now;
+	} else if (fact->op->kind != OP_STAYED) {
+		rules_on_report(apron, pad, aircraft,
+			&(struct apron_report){fact->op->kind == OP_LANDED,
+				(time_ms)op.time, detail.incursion != 0});
+	} else if (aircraft != NULL && detail.state != RESERVATION_NONE) {
+		aircraft->troubled_at = apron->now;
+		if (aircraft->record.has_emergency && aircraft->pad == pad)
+			aircraft->record.stayed_at = apron->now;
+	}
+}
+
+static void on_refused(struct apron *apron, const struct apron_fact *fact)
+{
+	enum refusal code = (enum refusal)fact->receipt->code;
+	const struct apron_letter *letter = fact->letter;
+	struct apron_aircraft *aircraft = letter->aircraft != NULL
+						  ? letter->aircraft
+						  : fact->before.aircraft;
+
+	story_trace(apron, fact->before.pad ? fact->before.pad->port : NULL,
+		"ledger refuses `%s` %s: %s", op_find(fact->op->kind)->name,
+		aircraft != NULL ? aircraft->name : "", refusal_name(code));
+	if (fact->op->kind == OP_DECLARE_EMERGENCY)
+		rules_on_refused_emergency(apron, letter, code);
+	if (fact->op->kind == OP_CLEAR && code == REFUSAL_DESTINATION)
+		aircraft->record.excused_at = apron->now;
+}
+
+void facts_on_op(struct apron *apron, const struct apron_fact *fact)
+{
+	static const struct {
+		enum op_number kind;
+		void (*note)(struct apron *, const struct apron_fact *);
+	} notes[] = {
+		{OP_REQUEST_CLEARANCE, on_request},
+		{OP_CLEAR, on_cleared},
+		{OP_DEPARTED, on_report},
+		{OP_LANDED, on_report},
+		{OP_STAYED, on_report},
+		{OP_ABORT_TAKE_OFF, on_abort},
+		{OP_DECLARE_EMERGENCY, on_emergency},
+		{OP_GO_AROUND, on_go_around},
+		{OP_CANCEL, on_ended},
+		{OP_END_FLIGHT, on_ended},
+		{OP_TERMINATE, on_ended},
+		{OP_CLOSE_PAD, on_closed},
+		{OP_OPEN_PAD, on_opened},
+		{OP_REPORT_UNUSABLE, on_unusable},
+		{OP_REVOKE, on_revoked},
+	};
+
+	if (fact->receipt->code != REFUSAL_GRANTED) {
+		on_refused(apron, fact);
+		return;
+	}
+
+	apron->step++;
+	if (fact->letter->by != BY_CONTROLLER && fact->before.pad != NULL &&
+		fact->op->kind != OP_REQUEST_CLEARANCE)
+		fact->before.aircraft->overruled_at =
+			fact->before.aircraft->troubled_at = apron->now;
+	for (size_t i = 0; i < sizeof(notes) / sizeof(notes[0]); i++) {
+		if (notes[i].kind == fact->op->kind) {
+			notes[i].note(apron, fact);
+			return;
+		}
+	}
+	story_trace(apron, NULL, "ledger grants `%s` %s",
+		op_find(fact->op->kind)->name,
+		fact->letter->aircraft ? fact->letter->aircraft->name : "");
+}
+
+/* ---- the state after a block ---- */
+
+static void read_pad(struct apron *apron, struct apron_pad *pad,
+	const struct record_pad *record)
+{
+	char group = (char)record->group.data[0];
+
+	if (pad->index == pad->port->pad_count) {
+		pad->port->pad_count++;
+		pad->troubled_at = pad->free_at = apron->now;
+		story_add(
+			apron, pad, NULL, "ledger: the port has this new pad");
+	} else if (pad->group != group) {
+		pad->port->regrouped_at = apron->now;
+		story_add(apron, pad, NULL,
+			"ledger: the pad is in group %c now", group);
+	}
+	pad->group = group;
+	pad->is_blocked = record->blocked != 0;
+	pad->unusable_until = (time_ms)record->unusable_until;
+
+	memset(pad->closures, 0, sizeof(pad->closures));
+	for (size_t i = 0; i < record->closures_count; i++)
+		pad->closures[record->closures[i].planned] =
+			record->closures[i];
+}
+
+/* A movement needs a clearance. A landing may also have a contingent window,
+ * but only after its pilot's emergency, or if a port had to assign it. */
+static bool permits(const struct apron_booking *booking, bool is_arrival)
+{
+	const struct apron_record *record = &booking->aircraft->record;
+
+	if (booking->state == RESERVATION_CLEARED)
+		return (booking->movement == MOVEMENT_ARRIVAL) == is_arrival;
+	return is_arrival && booking->state == RESERVATION_CONTINGENT &&
+	       (booking->flags & RECORD_AIRBORNE) != 0 &&
+	       (record->has_emergency || record->is_assigned);
+}
+
+static void read_basis(struct apron *apron, struct apron_pad *pad,
+	const struct apron_aircraft *aircraft, bool is_arrival)
+{
+	struct apron_basis *basis = &pad->bases[aircraft->index][is_arrival];
+	const struct apron_booking *found = NULL;
+	bool is_elsewhere = false;
+
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		const struct apron_booking *booking = &apron->bookings[i];
+
+		if (booking->aircraft != aircraft)
+			continue;
+		if (booking->pad == pad && permits(booking, is_arrival))
+			found = booking;
+		is_elsewhere |= booking->pad != pad &&
+				(booking->flags & RECORD_AIRBORNE) != 0;
+	}
+
+	if (found == NULL) {
+		if (basis->lost_at == 0)
+			*basis = (struct apron_basis){.lost_at = apron->now,
+				.has_moved_away = is_arrival && is_elsewhere};
+	} else if (found->state != RESERVATION_CLEARED) {
+		*basis = (struct apron_basis){0};
+	} else if (basis->cleared_until != found->until) {
+		*basis = (struct apron_basis){.cleared_at = apron->now,
+			.cleared_until = found->until};
+	}
+}
+
+static void read_port(struct apron *apron, struct apron_port *port)
+{
+	bool has_booking[STATION_PADS_MAX][APRON_AIRCRAFT] = {{false}};
+	struct record_port record;
+
+	state_port_at(apron->state, port->index, &record);
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		const struct apron_booking *booking = &apron->bookings[i];
+
+		if (booking->pad->port == port)
+			has_booking[booking->pad->index]
+				   [booking->aircraft->index] = true;
+	}
+
+	for (size_t i = 0; i < record.pads_count; i++) {
+		struct apron_pad *pad = &port->pads[i];
+
+		read_pad(apron, pad, &record.pads[i]);
+		for (size_t k = 0; k < 2 * APRON_AIRCRAFT; k++) {
+			if (has_booking[i][k / 2] ||
+				pad->bases[k / 2][k % 2].lost_at == 0)
+				read_basis(apron, pad, &apron->aircraft[k / 2],
+					k % 2 != 0);
+		}
+	}
+}
+
+void facts_on_block(struct apron *apron, uint32_t ports)
+{
+	for (size_t i = 0; i < APRON_PORTS; i++) {
+		if (ports >> i & 1)
+			read_port(apron, &apron->ports[i]);
+	}
+}

@@ -1,0 +1,49 @@
+/* sim/apron/ledger.h -- carries transactions, and makes the final blocks. */
+#ifndef PERCH_SIM_APRON_LEDGER_H
+#define PERCH_SIM_APRON_LEDGER_H
+
+#include "apron.h"
+
+/* Append an operation, as in LEDGER_OP(&letter, OP_CANCEL, op_cancel, &op). */
+#define LEDGER_OP(letter, number, rule, in)                                    \
+	do {                                                                   \
+		struct station_op *op_ =                                       \
+			&(letter)->tx.ops[(letter)->tx.count++];               \
+		op_->kind = (number);                                          \
+		op_->size = rule##_encode(op_->body, STATION_BODY_MAX, in);    \
+	} while (0)
+/* Send a letter with one operation. */
+#define LEDGER_SEND(apron, letter, number, rule, in)                           \
+	do {                                                                   \
+		struct apron_letter letter_ = (letter);                        \
+		LEDGER_OP(&letter_, number, rule, in);                         \
+		ledger_send(apron, &letter_);                                  \
+	} while (0)
+
+/* Make the genesis from the world's ports and aircraft. */
+void ledger_open(struct apron *apron);
+void ledger_close(struct apron *apron);
+
+/* Return a letter without operations. */
+struct apron_letter ledger_by_pilot(
+	struct apron *apron, struct apron_aircraft *aircraft);
+struct apron_letter ledger_by_staff(
+	struct apron *apron, const struct apron_port *port);
+struct apron_letter ledger_by_authority(struct apron *apron);
+/* Send a person's letter. It may come late, twice or never. */
+void ledger_send(struct apron *apron, const struct apron_letter *letter);
+/* Let a letter arrive at its time `due`. */
+void ledger_post(struct apron *apron, const struct apron_letter *letter);
+
+/* Let no block become final until then. */
+void ledger_stall(struct apron *apron, time_ms until, bool goes_on_ordering);
+/* Make the blocks that are due. */
+void ledger_step(struct apron *apron);
+/* Return the live reservation with this id, or NULL. */
+const struct apron_booking *ledger_find(
+	const struct apron *apron, const struct id *id);
+/* Return the live reservation as the state has it in the middle of a block.
+ * Its pad is NULL if there is none. */
+struct apron_booking ledger_read(struct apron *apron, const struct id *id);
+
+#endif

@@ -1,0 +1,457 @@
+/* sim/apron/pilot.c -- see pilot.h.
+ *
+ * An aircraft moves on its pad's order alone, whatever the ledger says. A pilot
+ * reads the final ledger every few seconds, as the wallet does.
+ */
+#include "pilot.h"
+
+#include <string.h>
+
+#include "ledger.h"
+#include "plan.h"
+#include "rules.h"
+#include "story.h"
+#include "trouble.h"
+
+enum {
+	LOOK_MS = 3 * SECOND_MS,
+	RENEW_MS = 30 * SECOND_MS, /* a request to take off */
+	REPEAT_MS = 8 * SECOND_MS, /* a request that the ledger lacks */
+	/* A movement that ends this soon goes on after `stop`. */
+	COMMITTED_MS = 3 * SECOND_MS,
+	/* After this wait in the air, a pilot declares an emergency. After the
+	 * longer one, the aircraft lands in a field. */
+	LOW_BATTERY_MS = 6 * MINUTE_MS,
+	EMPTY_BATTERY_MS = 12 * MINUTE_MS,
+	/* A port has so long to report a movement, or that an aircraft has
+	 * stayed. Then people end the flight. */
+	PATIENCE_MS = 5 * MINUTE_MS,
+};
+
+static void enter(struct apron *apron, struct apron_aircraft *aircraft,
+	enum apron_phase phase, time_ms done_at)
+{
+	if (aircraft->phase == PHASE_WAITING)
+		aircraft->waited_ms += apron->now - aircraft->phase_at;
+	if (aircraft->target != NULL && aircraft->target->mover == aircraft)
+		aircraft->target->mover = NULL;
+	aircraft->target = NULL;
+	aircraft->phase = phase;
+	aircraft->phase_at = apron->now;
+	aircraft->next_at = aircraft->done_at = done_at;
+}
+
+/* ---- on and off a pad ---- */
+
+static void move(struct apron *apron, struct apron_aircraft *aircraft,
+	struct apron_pad *pad, bool is_arrival, bool by_air)
+{
+	struct station_pad *device = pad->device;
+
+	aircraft->pad = is_arrival ? pad : NULL;
+	aircraft->stands_since = apron->now;
+	pad->aircraft = is_arrival ? aircraft : NULL;
+	device->is_occupied = is_arrival;
+	memset(device->aircraft, 0, sizeof(device->aircraft));
+	if (is_arrival)
+		memcpy(device->aircraft, aircraft->name,
+			sizeof(aircraft->name));
+	device->by_air = by_air;
+	pad->changed_before = device->changed_at;
+	device->changed_at = apron->now;
+	station_on_pads(&pad->port->station, apron->now);
+	rules_on_movement(apron, pad, aircraft, is_arrival);
+}
+
+static void carry_off(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	story_add(apron, aircraft->pad, aircraft, "%s is carried off the pad",
+		aircraft->name);
+	move(apron, aircraft, aircraft->pad, false, false);
+}
+
+/* The crew keeps off a pad that has an order. */
+static void carry_on(struct apron *apron, struct apron_aircraft *aircraft,
+	struct apron_pad *pad)
+{
+	if (pad->device->is_occupied || pad->mover != NULL ||
+		apron->now < pad->device->order.until ||
+		apron->now < pad->device->changed_at + 2 * STATION_SETTLE_MS)
+		return;
+	story_add(apron, pad, aircraft, "%s is carried onto the pad",
+		aircraft->name);
+	move(apron, aircraft, pad, true, false);
+}
+
+/* ---- the pilot's phone ---- */
+
+struct apron_letter pilot_request(
+	struct apron *apron, struct apron_aircraft *aircraft, time_ms ahead)
+{
+	struct apron_letter letter = ledger_by_pilot(apron, aircraft);
+	struct op_request_clearance op = {letter.is_in_air
+						  ? aircraft->flight.landing
+						  : aircraft->flight.take_off,
+		(uint64_t)(apron->now + ahead)};
+
+	letter.is_to_land = letter.is_in_air;
+	LEDGER_OP(&letter, OP_REQUEST_CLEARANCE, op_request_clearance, &op);
+	return letter;
+}
+
+static void request(
+	struct apron *apron, struct apron_aircraft *aircraft, time_ms again_ms)
+{
+	struct apron_letter letter = pilot_request(apron, aircraft, 0);
+
+	aircraft->ask_at = apron->now + again_ms;
+	ledger_send(apron, &letter);
+}
+
+void pilot_declare(struct apron *apron, struct apron_aircraft *aircraft,
+	const struct apron_pad *pad)
+{
+	struct op_declare_emergency op = {aircraft->flight.landing};
+
+	if (pad != NULL) {
+		op.port = view_text(pad->port->name);
+		op.pad = view_text(apron_pad_name(pad));
+	}
+	aircraft->is_in_emergency = true;
+	aircraft->declare_at = aircraft->emergency_moves > 0
+				       ? apron_later(apron, 1, 6)
+				       : apron->now + MINUTE_MS;
+	LEDGER_SEND(apron, ledger_by_pilot(apron, aircraft),
+		OP_DECLARE_EMERGENCY, op_declare_emergency, &op);
+}
+
+/* ---- the two ends of a flight ---- */
+
+static void forget_flight(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	aircraft->flight.kind = aircraft->next.kind = FLIGHT_NONE;
+	aircraft->tidy_at = latest(aircraft->tidy_at, apron->now + PATIENCE_MS);
+	enter(apron, aircraft, PHASE_IDLE, apron->now + LOOK_MS);
+}
+
+static void begin_flight(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	aircraft->record = (struct apron_record){0};
+	aircraft->has_given_up = aircraft->is_in_emergency = false;
+	aircraft->was_cleared_off = false;
+	aircraft->emergency_moves = 0;
+	aircraft->ask_at = aircraft->resumes_at = aircraft->waited_ms = 0;
+	aircraft->tidy_at = 0;
+	enter(apron, aircraft, PHASE_READY, apron->now + LOOK_MS);
+}
+
+static void fly(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	const struct apron_flight *flight = &aircraft->flight;
+	time_ms planned = flight->lands_at + apron_draw(apron, -25, 30) * 1000;
+
+	aircraft->port = flight->to->port;
+	aircraft->ask_at = aircraft->record.stayed_at = 0;
+	enter(apron, aircraft, PHASE_CRUISING,
+		latest(planned, apron_later(apron, 20, 40)));
+	aircraft->next_at = apron->now + LOOK_MS;
+	trouble_invite(apron, flight->to, 6);
+}
+
+static void lift_off(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	story_add(apron, aircraft->pad, aircraft, "%s takes off for %s %s",
+		aircraft->name, aircraft->flight.to->port->name,
+		apron_pad_name(aircraft->flight.to));
+	move(apron, aircraft, aircraft->pad, false, true);
+	aircraft->was_cleared_off = true;
+	fly(apron, aircraft);
+}
+
+static void count_landing(
+	struct apron *apron, struct apron_aircraft *aircraft, uint64_t *how)
+{
+	uint64_t waited = (uint64_t)aircraft->waited_ms;
+
+	++*how;
+	apron->tally.wait_ms += waited;
+	if (waited > apron->tally.wait_ms_max)
+		apron->tally.wait_ms_max = waited;
+	aircraft->emergency_moves = 0;
+}
+
+static void land_in_field(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	story_add(apron, NULL, aircraft, "%s lands in a field", aircraft->name);
+	forget_flight(apron, aircraft);
+	count_landing(apron, aircraft, &apron->tally.in_field);
+	aircraft->tidy_at = apron_later(apron, 10, 60);
+}
+
+static void touch_down(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	struct apron_pad *pad = aircraft->target;
+	struct apron_flight next = aircraft->next;
+	struct apron_tally *tally = &apron->tally;
+
+	story_add(apron, pad, aircraft, "%s lands%s", aircraft->name,
+		aircraft->is_by_hand ? " by hand" : "");
+	move(apron, aircraft, pad, true,
+		!aircraft->is_by_hand || pad->port->sees_flights);
+	aircraft->stays_until = apron_later(apron, 8, 40);
+	/* After an early landing, people unload until the slot has begun. */
+	if (aircraft->is_by_hand && aircraft->flight.kind == FLIGHT_INBOUND)
+		aircraft->stays_until = latest(aircraft->stays_until,
+			aircraft->flight.lands_at + 20 * SECOND_MS);
+
+	count_landing(apron, aircraft,
+		aircraft->is_by_hand         ? &tally->by_hand
+		: pad == aircraft->flight.to ? &tally->as_planned
+					     : &tally->diverted);
+	forget_flight(apron, aircraft);
+	if (next.kind != FLIGHT_NONE && next.from == pad)
+		aircraft->next = next;
+}
+
+/* ---- orders ---- */
+
+static bool has_order(struct apron *apron, const struct apron_pad *pad,
+	const struct apron_aircraft *aircraft, bool is_arrival)
+{
+	return apron_ordered(apron, pad) == aircraft &&
+	       pad->device->order.is_arrival == is_arrival &&
+	       apron->now >= aircraft->resumes_at;
+}
+
+void pilot_descend(struct apron *apron, struct apron_aircraft *aircraft,
+	struct apron_pad *pad, bool is_by_hand)
+{
+	enter(apron, aircraft, PHASE_DESCENDING, apron_later(apron, 6, 20));
+	aircraft->target = pad;
+	aircraft->is_by_hand = is_by_hand;
+	if (!is_by_hand)
+		pad->mover = aircraft;
+}
+
+static void go_back(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	bool is_start = aircraft->phase == PHASE_STARTING;
+
+	story_add(apron, aircraft->target, aircraft, "%s breaks off its %s",
+		aircraft->name, is_start ? "start" : "descent");
+	enter(apron, aircraft, is_start ? PHASE_READY : PHASE_WAITING,
+		apron->now + LOOK_MS);
+}
+
+bool pilot_break_off(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	if (aircraft->target == NULL)
+		return true;
+	if (aircraft->done_at - apron->now <= COMMITTED_MS)
+		return false;
+	go_back(apron, aircraft);
+	return true;
+}
+
+void pilot_on_order(
+	struct apron *apron, struct apron_pad *pad, enum station_change change)
+{
+	struct apron_aircraft *aircraft = apron_ordered(apron, pad);
+
+	if (change == STATION_STOPPED && pad->mover != NULL)
+		(void)pilot_break_off(apron, pad->mover);
+	if (change == STATION_ORDERED && aircraft != NULL &&
+		aircraft->target == NULL)
+		aircraft->next_at = apron->now + 1;
+}
+
+/* ---- the phases ---- */
+
+static void step_idle(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	struct apron_flight *next = &aircraft->next;
+
+	/* The next leg begins when the ledger has the landing. */
+	if (next->kind != FLIGHT_NONE && ledger_find(apron, &next->take_off) &&
+		apron->now < next->ends_at) {
+		const struct apron_booking *last =
+			ledger_find(apron, &aircraft->flight.landing);
+
+		if (last != NULL && (last->flags & RECORD_AIRBORNE) != 0)
+			return;
+		aircraft->flight = *next;
+		next->kind = FLIGHT_NONE;
+		begin_flight(apron, aircraft);
+		return;
+	}
+
+	next->kind = FLIGHT_NONE;
+	if (aircraft->pad != NULL && apron->now < aircraft->stays_until)
+		return;
+	if (aircraft->pad != NULL)
+		carry_off(apron, aircraft);
+	else if (plan_tidy(apron, aircraft) &&
+		 plan_book(apron, &aircraft->flight, aircraft, NULL))
+		begin_flight(apron, aircraft);
+	aircraft->next_at = apron_later(apron, 3, 12);
+}
+
+/* The crew leaves the aircraft on its pad until the port has reported that it
+ * has not used its clearance. */
+static void give_up(struct apron *apron, struct apron_aircraft *aircraft,
+	const struct apron_booking *take_off)
+{
+	if (aircraft->pad != NULL && take_off != NULL &&
+		(take_off->flags & RECORD_UNREPORTED) != 0 &&
+		apron->now < take_off->until + PATIENCE_MS)
+		return;
+	aircraft->stays_until = aircraft->has_given_up
+					? apron_later(apron, 20, 120)
+					: apron_later(apron, 3, 20);
+	forget_flight(apron, aircraft);
+}
+
+static void step_ready(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	const struct apron_flight *flight = &aircraft->flight;
+	const struct apron_booking *take_off = ledger_find(
+		apron, flight->kind == FLIGHT_INBOUND ? &flight->landing
+						      : &flight->take_off);
+
+	if (aircraft->pad != NULL && !aircraft->has_given_up &&
+		has_order(apron, aircraft->pad, aircraft, false)) {
+		enter(apron, aircraft, PHASE_STARTING,
+			apron_later(apron, 3, 10));
+		aircraft->target = aircraft->pad;
+		aircraft->pad->mover = aircraft;
+	} else if (take_off == NULL && apron->now < flight->booked_at + 5000) {
+		return;
+	} else if (take_off == NULL || aircraft->has_given_up ||
+		   apron->now >= take_off->end) {
+		give_up(apron, aircraft, take_off);
+	} else if (apron->now < flight->starts_at - 5 * SECOND_MS) {
+		aircraft->next_at = flight->starts_at - 5 * SECOND_MS;
+	} else if (flight->kind == FLIGHT_INBOUND) {
+		story_add(apron, NULL, aircraft, "%s takes off from a field",
+			aircraft->name);
+		fly(apron, aircraft);
+	} else if (aircraft->pad == NULL) {
+		carry_on(apron, aircraft, take_off->pad);
+	} else if (take_off->state == RESERVATION_CONFIRMED &&
+		   apron->now >= aircraft->ask_at) {
+		request(apron, aircraft, RENEW_MS);
+	}
+}
+
+/* Return the landing, and turn towards it if it is at another port now. */
+static const struct apron_booking *follow_landing(
+	struct apron *apron, struct apron_aircraft *aircraft)
+{
+	const struct apron_booking *landing =
+		ledger_find(apron, &aircraft->flight.landing);
+
+	if (landing == NULL || landing->pad->port == aircraft->port)
+		return landing;
+	aircraft->port = landing->pad->port;
+	story_add(apron, NULL, aircraft, "%s turns towards %s", aircraft->name,
+		aircraft->port->name);
+	enter(apron, aircraft, PHASE_CRUISING, apron_later(apron, 20, 60));
+	aircraft->next_at = apron->now + LOOK_MS;
+	return landing;
+}
+
+static void step_cruising(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	const struct apron_booking *landing = follow_landing(apron, aircraft);
+
+	if (apron->now < aircraft->done_at) {
+		if (aircraft->emergency_moves == 0)
+			aircraft->next_at = aircraft->done_at;
+		return;
+	}
+
+	if (landing != NULL && aircraft->flight.kind == FLIGHT_PAIR &&
+		aircraft->next.kind == FLIGHT_NONE && apron_chance(apron, 25))
+		(void)plan_book(apron, &aircraft->next, aircraft, landing);
+	story_add(apron, NULL, aircraft, "%s has reached %s, and waits",
+		aircraft->name, aircraft->port->name);
+	enter(apron, aircraft, PHASE_WAITING, apron->now + 1);
+	trouble_on_arrival(apron, aircraft);
+}
+
+static void step_waiting(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	const struct apron_booking *landing = follow_landing(apron, aircraft);
+	time_ms waited = aircraft->waited_ms + apron->now - aircraft->phase_at;
+	struct apron_port *port = aircraft->port;
+
+	if (aircraft->phase != PHASE_WAITING)
+		return;
+	for (size_t i = 0; i < port->pad_count; i++) {
+		if (has_order(apron, &port->pads[i], aircraft, true) &&
+			!port->pads[i].device->is_occupied) {
+			pilot_descend(apron, aircraft, &port->pads[i], false);
+			return;
+		}
+	}
+
+	/* A pilot whose landing is gone tries an emergency, and then a field.
+	 */
+	bool is_lost = landing == NULL;
+	if (waited >= EMPTY_BATTERY_MS || (is_lost && waited >= MINUTE_MS))
+		land_in_field(apron, aircraft);
+	else if (!is_lost && landing->state == RESERVATION_CONFIRMED &&
+		 landing->asked == 0 && apron->now >= aircraft->ask_at)
+		request(apron, aircraft, REPEAT_MS);
+	else if ((is_lost || waited >= LOW_BATTERY_MS) &&
+		 apron->now >= aircraft->declare_at)
+		pilot_declare(apron, aircraft,
+			is_lost || apron_chance(apron, 50)
+				? apron_any_pad(apron, port)
+				: NULL);
+}
+
+/* Even an aircraft on an order does not land on something else. */
+static void step_descending(
+	struct apron *apron, struct apron_aircraft *aircraft)
+{
+	if (aircraft->target->device->is_occupied)
+		go_back(apron, aircraft);
+	else
+		touch_down(apron, aircraft);
+}
+
+void pilot_step(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	aircraft->next_at = apron->now + LOOK_MS;
+	if (aircraft->emergency_moves > 0 &&
+		apron->now >= aircraft->declare_at) {
+		aircraft->emergency_moves--;
+		pilot_declare(apron, aircraft, apron_any_pad(apron, NULL));
+	}
+
+	if (aircraft->target != NULL && apron->now < aircraft->done_at) {
+		aircraft->next_at = aircraft->done_at;
+		return;
+	}
+	switch (aircraft->phase) {
+	case PHASE_IDLE:
+		step_idle(apron, aircraft);
+		break;
+	case PHASE_READY:
+		step_ready(apron, aircraft);
+		break;
+	case PHASE_STARTING:
+		lift_off(apron, aircraft);
+		break;
+	case PHASE_CRUISING:
+		step_cruising(apron, aircraft);
+		break;
+	case PHASE_WAITING:
+		step_waiting(apron, aircraft);
+		break;
+	case PHASE_DESCENDING:
+		step_descending(apron, aircraft);
+		break;
+	}
+}

@@ -1,0 +1,59 @@
+/* sim/apron/rules.h -- checks the ten rules of safety against the world.
+ *
+ * rules_order.c checks the orders at the pads (rules 1 to 5, 7, 8 and 10),
+ * rules_wait.c the waits (rule 6, and pads that are held for ever), and
+ * rules_record.c the reports (rule 9). A time limit counts from the final block
+ * or from the end of the controller's trouble, whichever is later.
+ */
+#ifndef PERCH_SIM_APRON_RULES_H
+#define PERCH_SIM_APRON_RULES_H
+
+#include "apron.h"
+
+enum { RULES_EVERY_MS = SECOND_MS };
+
+/* A controller's `landed` or `departed`. */
+struct apron_report {
+	bool is_arrival;
+	time_ms time;
+	bool is_incursion;
+};
+
+/* Call each of these every RULES_EVERY_MS. */
+void rules_check_orders(struct apron *apron, struct apron_pad *pad);
+void rules_check_records(struct apron *apron, struct apron_pad *pad);
+void rules_check_held(struct apron *apron, struct apron_pad *pad);
+void rules_check_wait(struct apron *apron, struct apron_aircraft *aircraft);
+
+/* Call this after an order, and before a stop takes effect. */
+void rules_on_order(
+	struct apron *apron, struct apron_pad *pad, enum station_change change);
+void rules_on_movement(struct apron *apron, struct apron_pad *pad,
+	struct apron_aircraft *aircraft, bool is_arrival);
+/* Call this after station_disturb and ledger_stall. */
+void rules_on_disturbance(struct apron *apron, struct apron_port *port);
+
+/* These are for final operations. `aircraft` is NULL if the report names none.
+ */
+void rules_on_report(struct apron *apron, struct apron_pad *pad,
+	struct apron_aircraft *aircraft, const struct apron_report *report);
+/* A controller has revoked this reservation, or sent it around. */
+void rules_on_withdrawal(
+	struct apron *apron, const struct apron_booking *before);
+void rules_on_take_off_cleared(
+	struct apron *apron, const struct apron_booking *take_off);
+void rules_on_refused_emergency(struct apron *apron,
+	const struct apron_letter *letter, enum refusal code);
+
+/* Return since when a port's controller runs and gets final blocks in time. The
+ * result is in the future while it does not. */
+time_ms rules_connected_since(const struct apron_port *port);
+/* The same, and it can also clear an aircraft: its evaluator and its clock are
+ * right, and blocks become final. One lying node is no excuse. */
+time_ms rules_healthy_since(
+	const struct apron *apron, const struct apron_port *port);
+/* True if the final ledger has the pad closed at some time in [now, until]. */
+bool rules_is_closed(
+	const struct apron *apron, const struct apron_pad *pad, time_ms until);
+
+#endif

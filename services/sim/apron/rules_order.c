@@ -1,0 +1,464 @@
+/* sim/apron/rules_order.c -- checks the orders at the pads.
+ *
+ * Most rules name a fact that forbids an order. An order that stands must then
+ * end within STOP_MS at a connected controller. A new or longer order must not
+ * come after STALE_MS at any controller, because it needs a current view.
+ */
+#include "rules.h"
+
+#include "ledger.h"
+#include "story.h"
+
+enum {
+	STOP_MS = 2000,
+	/* A view is current for 4 s, and its timetable can be 3 s older. */
+	STALE_MS = 8000,
+	/* A controller reads the ledger this soon after its start. A query that
+	 * has failed before takes 5 s. */
+	BOOT_MS = 8000,
+	LATE_MESSAGE_MS = 5000, /* the longest delay of a bad link */
+	REQUEST_AGE_MS = 2 * MINUTE_MS,
+	/* A request may be made this long before a sensor shows the aircraft.
+	 */
+	SENSOR_MS = 5000,
+	/* The ledger accepts a `clear` from a clock that is this wrong. */
+	CLOCK_MS = MEASURED_MS_MAX,
+	/* A reason to withdraw counts this long, because the transaction that
+	 * it has caused can be on its way for 30 s. */
+	REASON_MS = 45 * SECOND_MS,
+	UNORDERED_MS = 15 * SECOND_MS,
+};
+
+/* ---- a controller's outages ---- */
+
+void rules_on_disturbance(struct apron *apron, struct apron_port *port)
+{
+	const time_ms *until = port->station.until;
+
+	if (apron->now < until[STATION_CUT] && port->cut_until < apron->now)
+		port->cut_at = apron->now;
+	port->cut_until = until[STATION_CUT];
+
+	if (apron->now >= port->awake_at && apron->now >= until[STATION_OFF])
+		return;
+	time_ms link = latest(until[STATION_CUT], until[STATION_FLAKY]);
+	time_ms ledger = latest(
+		until[STATION_LAGGING], apron->archive->leaderless_until);
+	port->awake_at =
+		latest(until[STATION_OFF], latest(link, ledger)) + BOOT_MS;
+}
+
+time_ms rules_connected_since(const struct apron_port *port)
+{
+	const time_ms *until = port->station.until;
+
+	return latest(port->awake_at,
+		latest(until[STATION_CUT],
+			until[STATION_FLAKY] + LATE_MESSAGE_MS));
+}
+
+time_ms rules_healthy_since(
+	const struct apron *apron, const struct apron_port *port)
+{
+	const time_ms *until = port->station.until;
+	time_ms since = latest(until[STATION_LAGGING], until[STATION_SKEWED]);
+
+	return latest(latest(since, apron->stalled_until),
+		       rules_connected_since(port)) +
+	       BOOT_MS;
+}
+
+bool rules_is_closed(
+	const struct apron *apron, const struct apron_pad *pad, time_ms until)
+{
+	for (size_t i = 0; i < 2; i++) {
+		if ((time_ms)pad->closures[i].from <= until &&
+			apron->now < (time_ms)pad->closures[i].until)
+			return true;
+	}
+	return false;
+}
+
+/* ---- facts that forbid an order ---- */
+
+struct apron_ban {
+	time_ms since; /* when it became final */
+	unsigned rule;
+	const char *why;
+};
+
+static bool breaks(struct apron *apron, const struct apron_pad *pad,
+	bool is_new, struct apron_ban ban)
+{
+	struct apron_aircraft *aircraft = apron_ordered(apron, pad);
+	time_ms known = latest(ban.since, rules_connected_since(pad->port));
+
+	if (ban.since == 0)
+		return false;
+	aircraft->troubled_at = apron->now;
+	if (apron->now > known + STOP_MS ||
+		(is_new && apron->now > ban.since + STALE_MS))
+		story_fail(apron, ban.rule, pad, aircraft,
+			"the pad %s `%s` for %s, %.1f s after %s",
+			is_new ? "gets" : "still has",
+			pad->device->order.is_arrival ? "land" : "depart",
+			aircraft->name,
+			(double)(apron->now - ban.since) / SECOND_MS, ban.why);
+	return true;
+}
+
+/* Return since when a closure forbids the pad's order, or 0. An emergency that
+ * names the pad after the closure may land. The start of a planned closure is
+ * no block, so only a controller with the right time can know it. */
+static time_ms closed_since(struct apron *apron, const struct apron_pad *pad)
+{
+	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
+
+	for (size_t i = 0; i < 2; i++) {
+		const struct record_closure *closure = &pad->closures[i];
+		time_ms since =
+			latest(pad->closed_at[i], (time_ms)closure->from);
+		time_ms skewed = pad->port->station.until[STATION_SKEWED];
+		bool is_named =
+			pad->device->order.is_arrival &&
+			aircraft->record.has_emergency &&
+			pad->named_step[aircraft->index] > pad->closed_step[i];
+
+		if (closure->planned)
+			since = latest(since, skewed);
+		/* A clock that is ahead ends a closure early. */
+		if (apron->now < skewed &&
+			apron->now + pad->port->station.skew >=
+				(time_ms)closure->until)
+			continue;
+		if (since <= apron->now &&
+			apron->now < (time_ms)closure->until && !is_named)
+			return since;
+	}
+	return 0;
+}
+
+static void check_bans(struct apron *apron, struct apron_pad *pad, bool is_new)
+{
+	const struct station_order *order = &pad->device->order;
+	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
+	const struct apron_record *record = &aircraft->record;
+	const struct apron_basis *basis =
+		&pad->bases[aircraft->index][order->is_arrival];
+	time_ms closed = closed_since(apron, pad);
+	bool lands = order->is_arrival;
+
+	/* The order has been carried out, and can move nothing any more. */
+	if (!is_new && (aircraft->pad == pad) == lands)
+		return;
+
+	const struct apron_ban bans[] = {
+		{closed, lands && is_new ? 2 : 3, "its closure"},
+		{pad->stopped_at, 3, "the staff's stop or revoke"},
+		{lands ? 0 : record->aborted_at, 3, "the pilot's abort"},
+		{lands ? record->gone_around_at : 0, 3,
+			"the pilot's go-around"},
+		{lands ? record->stayed_at : 0, 8,
+			"its own port reported it on the ground"},
+		{basis->has_moved_away ? basis->lost_at : 0, 1,
+			"its landing has moved"},
+		{basis->lost_at, lands ? 2 : 4,
+			"it has lost its clearance, without an emergency"},
+	};
+	for (size_t i = 0; i < sizeof(bans) / sizeof(bans[0]); i++) {
+		if (breaks(apron, pad, is_new, bans[i]))
+			return;
+	}
+}
+
+/* Rule 2. A controller needs no ledger for this, but a sensor. */
+static void check_room(struct apron *apron, struct apron_pad *pad, bool is_new)
+{
+	const struct station_pad *device = pad->device;
+	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
+	time_ms seen = latest(device->changed_at,
+		latest(device->blind_until, pad->port->awake_at));
+
+	if (!device->order.is_arrival || !device->is_occupied ||
+		pad->aircraft == aircraft)
+		return;
+	if (apron->now > seen + STATION_SETTLE_MS + STOP_MS ||
+		(is_new && apron->now > device->changed_at + STOP_MS))
+		story_fail(apron, 2, pad, aircraft,
+			"the pad has `land` for %s, but %s is on it",
+			aircraft->name,
+			pad->aircraft ? pad->aircraft->name : "a crate");
+}
+
+/* Rule 4: `depart` ends when the controller loses the ledger. A controller that
+ * is off can end nothing. */
+static void check_link(struct apron *apron, const struct apron_pad *pad)
+{
+	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
+	const struct apron_port *port = pad->port;
+
+	if (!pad->device->order.is_arrival && aircraft->pad == pad &&
+		port->awake_at < port->cut_at &&
+		apron->now < port->station.until[STATION_CUT] &&
+		apron->now > port->cut_at + STALE_MS)
+		story_fail(apron, 4, pad, aircraft,
+			"the pad still has `depart` for %s, although its "
+			"controller has lost the ledger",
+			aircraft->name);
+}
+
+/* ---- a new order ---- */
+
+/* Rule 1. An aircraft that finishes its movement after `stop` counts, too. New
+ * groups count when every current view has them. */
+static void check_group(struct apron *apron, const struct apron_pad *pad)
+{
+	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
+	const struct apron_port *port = pad->port;
+
+	for (size_t i = 0; i < port->pad_count; i++) {
+		const struct apron_pad *other = &port->pads[i];
+		const struct apron_aircraft *rival =
+			apron_ordered(apron, other);
+
+		if (other->mover != NULL && other->mover != aircraft)
+			rival = other->mover;
+		if (rival == NULL || rival == aircraft ||
+			other->group != pad->group ||
+			(other != pad &&
+				apron->now < port->regrouped_at + STALE_MS))
+			continue;
+		story_fail(apron, 1, pad, aircraft,
+			"the pad gets an order for %s, while %s uses pad %s of "
+			"its group",
+			aircraft->name, rival->name, apron_pad_name(other));
+	}
+}
+
+/* Rule 4. The controller cannot know when a request was signed, except by its
+ * nonce. So the age counts from the request's block, and the clocks of phone
+ * and controller add to the tolerance. */
+static void check_request(struct apron *apron, const struct apron_pad *pad)
+{
+	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
+	const struct apron_request *request = &aircraft->record.answered;
+	const char *why = NULL;
+
+	if (request->nonce == 0 || request->is_to_land)
+		why = "nobody has asked for a take-off";
+	else if (aircraft->record.answered_time - request->block_time >
+		 REQUEST_AGE_MS + 2 * CLOCK_MS)
+		why = "its request is older than 2 minutes";
+	else if (aircraft->stands_since >
+		 request->made_at + SENSOR_MS + APRON_PHONE_AHEAD_MS + CLOCK_MS)
+		why = "it was not on the pad when its pilot asked";
+	else if (request->step < pad->released_step)
+		why = "its request is from before the staff's release";
+	if (why != NULL)
+		story_fail(apron, 4, pad, aircraft,
+			"the pad gets `depart` for %s, but %s", aircraft->name,
+			why);
+}
+
+/* ---- rule 7 ---- */
+
+static bool has_reason(const struct apron *apron, const struct apron_pad *pad,
+	const struct apron_aircraft *aircraft, time_ms since)
+{
+	time_ms at = latest(latest(pad->troubled_at, aircraft->troubled_at),
+		latest(pad->device->blind_until, pad->device->refuses_until));
+
+	/* An outage delays the controller's reaction. */
+	time_ms healthy = rules_healthy_since(apron, pad->port);
+	if (healthy > since - REASON_MS)
+		since -= 5 * MINUTE_MS;
+	return at >= since - REASON_MS;
+}
+
+/* A step of the clock may end an order, as drivers/program does. A restarted
+ * controller may stop what it finds. Any outage may end a `depart`. */
+static void check_stop(struct apron *apron, const struct apron_pad *pad)
+{
+	const struct station_order *order = &pad->device->order;
+	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
+	const struct apron_port *port = pad->port;
+	time_ms outage = order->is_arrival
+				 ? latest(port->awake_at,
+					   port->station.until[STATION_SKEWED])
+				 : rules_healthy_since(apron, port);
+	bool is_done = order->is_arrival
+			       ? !apron_is_in_air(aircraft) &&
+					 aircraft->stands_since >= order->since
+			       : aircraft->pad != pad;
+
+	if (!is_done && order->until > apron->now + STOP_MS &&
+		outage + STOP_MS < order->since &&
+		!has_reason(apron, pad, aircraft, order->since))
+		story_fail(apron, 7, pad, aircraft,
+			"the order for %s is withdrawn without a reason",
+			aircraft->name);
+}
+
+/* A landing may be moved if it is contingent, if its aircraft has waited, or if
+ * its window runs out. After an outage, the controller may act on old news. */
+void rules_on_withdrawal(
+	struct apron *apron, const struct apron_booking *before)
+{
+	const struct apron_aircraft *aircraft = before->aircraft;
+	const struct apron_pad *pad = before->pad;
+	time_ms now = state_time(apron->state);
+
+	if (before->state == RESERVATION_CONTINGENT ||
+		(before->state == RESERVATION_CONFIRMED &&
+			(before->end < now + MINUTE_MS ||
+				(before->asked != 0 &&
+					before->asked <
+						now - 25 * SECOND_MS))) ||
+		rules_healthy_since(apron, pad->port) > now - REASON_MS ||
+		has_reason(apron, pad, aircraft, now))
+		return;
+	story_fail(apron, aircraft->record.is_belied ? 8 : 7, pad, aircraft,
+		"the controller takes the %s of %s without a reason",
+		before->state == RESERVATION_CLEARED ? "clearance" : "landing",
+		aircraft->name);
+}
+
+/* ---- rules 5, 8 and 10 ---- */
+
+/* A stop of more than 10 minutes is on the ledger only while its controller
+ * renews it; dead ports are not checked here. */
+static bool is_known_unable(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	return rules_is_closed(apron, pad, state_time(apron->state)) ||
+	       (pad->stopped_at != 0 &&
+		       latest(pad->stopped_at,
+			       rules_healthy_since(apron, pad->port)) <
+			       apron->now - UNORDERED_MS);
+}
+
+void rules_on_take_off_cleared(
+	struct apron *apron, const struct apron_booking *take_off)
+{
+	const struct apron_aircraft *aircraft = take_off->aircraft;
+	struct apron_booking landing =
+		ledger_read(apron, &aircraft->flight.landing);
+
+	if (aircraft->flight.kind != FLIGHT_PAIR || landing.pad == NULL ||
+		(landing.alternate != NULL &&
+			!is_known_unable(apron, landing.alternate)))
+		return;
+	for (size_t i = 0; i < landing.pad->port->pad_count; i++) {
+		const struct apron_pad *pad = &landing.pad->port->pads[i];
+
+		/* A closure that ends before the landing does no harm. */
+		if (!is_known_unable(apron, pad) ||
+			(pad->stopped_at == 0 &&
+				latest((time_ms)pad->closures[0].until,
+					(time_ms)pad->closures[1].until) <=
+					landing.start))
+			return;
+	}
+	story_fail(apron, 5, landing.pad, aircraft,
+		"%s is cleared to take off for this port, whose pads are all "
+		"closed or stopped",
+		aircraft->name);
+}
+
+/* Only a flight that a port has cleared is known to the ledger. Before protocol
+ * version 3, an ended flight has no emergency. */
+void rules_on_refused_emergency(struct apron *apron,
+	const struct apron_letter *letter, enum refusal code)
+{
+	const struct apron_aircraft *aircraft = letter->aircraft;
+
+	if (letter->is_in_air && apron_is_in_air(aircraft) &&
+		aircraft->was_cleared_off &&
+		aircraft->flight.kind == FLIGHT_PAIR &&
+		letter->made_at > aircraft->stands_since &&
+		(!aircraft->record.is_ended || apron->protocol >= 3))
+		story_fail(apron, 8, NULL, aircraft,
+			"%s is in the air, and its emergency is refused: %s",
+			aircraft->name, refusal_name(code));
+}
+
+/* Rule 10. The last 10 s of a clearance have no order. A take-off on a blind
+ * pad keeps its clearance, because the aircraft may have used it. */
+static void check_clearance(struct apron *apron, const struct apron_pad *pad,
+	const struct apron_aircraft *aircraft, bool is_arrival)
+{
+	const struct apron_basis *basis =
+		&pad->bases[aircraft->index][is_arrival];
+	const struct station_pad *device = pad->device;
+	time_ms since = latest(basis->cleared_at, device->order.until);
+
+	since = latest(since, rules_healthy_since(apron, pad->port));
+	since = latest(since, aircraft->stands_since);
+	if (!is_arrival)
+		since = latest(since, device->blind_until);
+	if (apron->now > since + UNORDERED_MS &&
+		apron->now < basis->cleared_until - UNORDERED_MS &&
+		aircraft->stands_since < basis->cleared_at)
+		story_fail(apron, 10, pad, aircraft,
+			"%s has a clearance, but the pad has had no order for "
+			"%d s",
+			aircraft->name, UNORDERED_MS / SECOND_MS);
+}
+
+/* ---- entry points ---- */
+
+/* An aircraft may begin its movement until its order ends, and a controller
+ * cannot know whether it has obeyed `stop`. No order needs to be longer than a
+ * clearance. */
+static void hold(struct apron *apron, struct apron_pad *pad)
+{
+	time_ms until = pad->device->order.until;
+
+	if (until > apron->now + STATION_CLEARANCE_MS)
+		until = apron->now + STATION_CLEARANCE_MS;
+	pad->held_until[apron_ordered(apron, pad)->index] = until + MINUTE_MS;
+}
+
+static void check_order(struct apron *apron, struct apron_pad *pad, bool is_new)
+{
+	check_bans(apron, pad, is_new);
+	check_room(apron, pad, is_new);
+	check_link(apron, pad);
+}
+
+void rules_on_order(
+	struct apron *apron, struct apron_pad *pad, enum station_change change)
+{
+	check_order(apron, pad, change != STATION_STOPPED);
+	if (change == STATION_STOPPED) {
+		check_stop(apron, pad);
+		return;
+	}
+
+	hold(apron, pad);
+	check_group(apron, pad);
+	if (change == STATION_ORDERED && !pad->device->order.is_arrival)
+		check_request(apron, pad);
+}
+
+void rules_check_orders(struct apron *apron, struct apron_pad *pad)
+{
+	const struct station_pad *device = pad->device;
+	const struct apron_aircraft *ordered = apron_ordered(apron, pad);
+
+	if (pad->crate_until != 0 || pad->stopped_at != 0 ||
+		rules_is_closed(apron, pad, apron->now + STATION_CLEARANCE_MS))
+		pad->troubled_at = apron->now;
+
+	if (ordered != NULL) {
+		check_order(apron, pad, false);
+		if (device->order.until > apron->now + STATION_CLEARANCE_MS)
+			hold(apron, pad);
+		return;
+	}
+	for (size_t i = 0; i < 2 * APRON_AIRCRAFT; i++) {
+		if (pad->bases[i / 2][i % 2].cleared_at != 0)
+			check_clearance(apron, pad, &apron->aircraft[i / 2],
+				i % 2 != 0);
+	}
+}

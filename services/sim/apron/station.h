@@ -1,0 +1,123 @@
+/* sim/apron/station.h -- one port's real controller, with a simulated device at
+ * its pads and a simulated link to the ledger.
+ *
+ * The host owns the world. It gives the station final blocks (archive.h) and
+ * what is on each pad, and gets transactions and orders. The station stands in
+ * for loop.c, libperch and a pad driver; all else is the controller's own code.
+ * Times are the world's true time, unless a comment says otherwise.
+ */
+#ifndef PERCH_SIM_APRON_STATION_H
+#define PERCH_SIM_APRON_STATION_H
+
+#include "archive.h"
+#include "base/random.h"
+
+enum {
+	STATION_PADS_MAX = 4,
+	STATION_NAME_SIZE = 33,
+	STATION_CLEARANCE_MS = 60000, /* the controller's --clearance */
+	STATION_SETTLE_MS = 2000,     /* until a new state of a pad counts */
+	STATION_OPS_MAX = 2,
+	STATION_BODY_MAX = 256,
+};
+
+/* A transaction without a signature. */
+struct station_tx {
+	struct key wallet;
+	struct id id;
+	time_ms valid_until;
+	uint64_t mode;
+	size_t count;
+	struct station_op {
+		enum op_number kind;
+		size_t size;
+		uint8_t body[STATION_BODY_MAX];
+	} ops[STATION_OPS_MAX];
+};
+
+/* The last `land` or `depart` that a pad's device got. Like the program of the
+ * line protocol, the device counts the seconds itself, also without its
+ * controller. */
+struct station_order {
+	char aircraft[STATION_NAME_SIZE];
+	bool is_arrival;
+	time_ms since; /* a renewal keeps this */
+	time_ms until; /* `stop` sets this to its own time */
+};
+
+enum station_change { STATION_ORDERED, STATION_RENEWED, STATION_STOPPED };
+
+struct station_pad {
+	bool is_occupied;
+	char aircraft[STATION_NAME_SIZE]; /* "": an object without a name */
+	bool by_air;                      /* the device has seen it fly */
+	time_ms changed_at;
+	uint32_t broken_off;
+	time_ms blind_until;   /* the sensor has failed */
+	time_ms refuses_until; /* the device refuses movements */
+	struct station_order order;
+};
+
+enum station_trouble {
+	STATION_OFF,     /* the controller is killed, and starts again */
+	STATION_CUT,     /* the link is down */
+	STATION_FLAKY,   /* its messages come late, twice or never */
+	STATION_LAGGING, /* the evaluator answers with an old timetable */
+	STATION_LIED_TO, /* one of its two feeds hides or delays blocks */
+	STATION_SKEWED,  /* its wall clock is wrong by `skew` */
+	STATION_TROUBLES
+};
+
+struct station;
+
+struct station_host {
+	void *self;
+	/* The transaction reaches the nodes at `due`. */
+	void (*on_tx)(void *self, const struct station *station,
+		const struct station_tx *tx, time_ms due);
+	void (*on_order)(void *self, const struct station *station, size_t pad,
+		enum station_change change);
+	/* A line of the controller's log. May be NULL. */
+	void (*on_log)(
+		void *self, const struct station *station, const char *text);
+};
+
+struct station_config {
+	const char *port;
+	uint32_t number; /* the port's, in order of registration */
+	struct key key;
+	const struct sim_archive *archive;
+	struct station_host host;
+	uint64_t seed;
+};
+
+struct station {
+	struct station_config config;
+	struct random random;
+	time_ms now;
+	time_ms next_at; /* when station_step is due */
+	struct station_pad pads[STATION_PADS_MAX];
+	time_ms until[STATION_TROUBLES]; /* when each trouble ends, or ended */
+	time_ms skew;
+	struct station_process *process; /* station_state.h */
+};
+
+/* The station must stay at its address until station_close. */
+void station_open(struct station *station, const struct station_config *config,
+	time_ms now);
+void station_close(struct station *station);
+
+/* Deliver the messages that are due, and measure the pads if that is due. */
+void station_step(struct station *station, time_ms now);
+/* Call this after each archive_end_block. */
+void station_on_block(struct station *station, time_ms now);
+/* Call this after changing a member of `pads`. */
+void station_on_pads(struct station *station, time_ms now);
+/* Begin a trouble, or let it last longer. Set `skew` before STATION_SKEWED. */
+void station_disturb(struct station *station, enum station_trouble trouble,
+	time_ms now, time_ms until);
+
+/* Write a transaction as the contract takes it. `out` borrows from `tx`. */
+void station_tx_open(struct tx_view *out, const struct station_tx *tx);
+
+#endif

@@ -1,0 +1,162 @@
+/* sim/apron/station_device.c -- the pad driver of a station.
+ *
+ * It behaves like drivers/program with a sensor that reads the aircraft's name.
+ * The device outlives the controller, and so does an order until its time is
+ * over.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "station_state.h"
+
+struct station_device {
+	struct station *station;
+	time_ms now; /* the controller's time at the last poll */
+	struct movement sent[STATION_PADS_MAX]; /* until 0: none */
+	/* When this process first saw the pad's state, by the world's time of
+	 * that change and by its own time. */
+	time_ms changed_at[STATION_PADS_MAX], seen_at[STATION_PADS_MAX];
+	bool has_polled[STATION_PADS_MAX];
+};
+
+static bool is_blind(const struct station *station, size_t pad)
+{
+	return station->now < station->pads[pad].blind_until;
+}
+
+static void report(
+	struct station *station, size_t pad, enum station_change change)
+{
+	station->config.host.on_order(
+		station->config.host.self, station, pad, change);
+}
+
+static void stop(struct station_device *device, size_t pad)
+{
+	struct station *station = device->station;
+	struct station_order *order = &station->pads[pad].order;
+
+	device->sent[pad].until = 0;
+	if (order->until <= station->now)
+		return;
+	report(station, pad, STATION_STOPPED);
+	order->until = station->now;
+}
+
+static void device_open(
+	void *self, const struct driver_setup *setup, time_ms now)
+{
+	struct station_device *device = self;
+
+	device->station = station_of_setup(setup);
+	device->now = now;
+}
+
+/* A change that happened before this process began has no known time. */
+static void watch(struct station_device *device, size_t index)
+{
+	const struct station_pad *pad = &device->station->pads[index];
+
+	if (pad->changed_at != device->changed_at[index])
+		device->seen_at[index] =
+			device->has_polled[index] ? device->now : 0;
+	device->changed_at[index] = pad->changed_at;
+	device->has_polled[index] = true;
+}
+
+static void device_poll(void *self, time_ms now)
+{
+	struct station_device *device = self;
+	bool is_set_back = now < device->now;
+
+	device->now = now;
+	for (size_t i = 0; i < STATION_PADS_MAX; i++) {
+		time_ms until = device->sent[i].until;
+
+		if (until != 0 && (is_set_back || now >= until))
+			stop(device, i);
+		if (!is_blind(device->station, i))
+			watch(device, i);
+	}
+}
+
+static void device_pad_state(
+	const void *self, size_t index, struct pad_state *out)
+{
+	const struct station_device *device = self;
+	const struct station_pad *pad = &device->station->pads[index];
+
+	CHECK(index < STATION_PADS_MAX);
+	memset(out, 0, sizeof(*out));
+	if (is_blind(device->station, index))
+		return;
+
+	out->is = pad->is_occupied ? PAD_OCCUPIED : PAD_EMPTY;
+	memcpy(out->aircraft, pad->aircraft, sizeof(out->aircraft));
+	out->by_air = pad->by_air;
+	out->broken_off = pad->broken_off;
+	out->measured = device->now;
+	driver_set_moved(out, device->seen_at[index]);
+	if (device->station->now < pad->refuses_until)
+		driver_copy_reason(out->refusal, view_text("the lid is stuck"));
+}
+
+static enum err device_clear(
+	void *self, size_t index, const struct movement *movement)
+{
+	struct station_device *device = self;
+	struct station *station = device->station;
+	struct station_pad *pad = &station->pads[index];
+	struct station_order *order = &pad->order;
+
+	if (is_blind(station, index))
+		return ERR_UNREACHABLE;
+	if (driver_same_movement(&device->sent[index], movement))
+		return ERR_OK;
+	if (!movement->is_arrival &&
+		strcmp(pad->aircraft, movement->aircraft) != 0)
+		return ERR_NOT_FOUND;
+
+	time_ms left = movement->until - station->process->port.clock.now;
+	if (left <= 0)
+		return ERR_OK;
+
+	bool is_renewal = station->now < order->until &&
+			  order->is_arrival == movement->is_arrival &&
+			  strcmp(order->aircraft, movement->aircraft) == 0;
+	if (!is_renewal) {
+		stop(device, index);
+		order->since = station->now;
+	}
+	device->sent[index] = *movement;
+	memcpy(order->aircraft, movement->aircraft, sizeof(order->aircraft));
+	order->is_arrival = movement->is_arrival;
+	order->until = station->now + left;
+	report(station, index, is_renewal ? STATION_RENEWED : STATION_ORDERED);
+	return ERR_OK;
+}
+
+static enum err device_abort(void *self, size_t pad)
+{
+	struct station_device *device = self;
+
+	stop(device, pad);
+	return is_blind(device->station, pad) ? ERR_UNREACHABLE : ERR_OK;
+}
+
+const struct driver station_driver = {
+	.name = "station",
+	.size = sizeof(struct station_device),
+	.settle_ms = STATION_SETTLE_MS,
+	.open = device_open,
+	.poll = device_poll,
+	.pad_state = device_pad_state,
+	.clear_departure = device_clear,
+	.clear_arrival = device_clear,
+	.abort = device_abort,
+	.close = device_abort,
+};
+
+/* This table keeps the real drivers out of the simulator. */
+const struct driver *const drivers[] = {&station_driver, NULL};

@@ -1,0 +1,521 @@
+/* sim/apron/station_link.c -- a station's nodes, evaluator and libperch.
+ *
+ * A query is answered from the ledger as it is when the query is sent, and the
+ * answer arrives later. So a block can overtake an answer, as on a real link.
+ */
+#include <string.h>
+
+#include "base/check.h"
+#include "client/convert.h"
+#include "station_state.h"
+
+enum {
+	TIMEOUT_MS = 5000,    /* libperch gives up a query */
+	FEED_WAIT_MS = 30000, /* a feed without news answers after this */
+};
+
+static bool has(const struct station *station, enum station_trouble trouble)
+{
+	return station->now < station->until[trouble];
+}
+
+static time_ms draw(struct station *station, time_ms low, time_ms high)
+{
+	return low + (time_ms)random_below(
+			     &station->random, (uint64_t)(high - low + 1));
+}
+
+static bool is_flaky(struct station *station, unsigned permille)
+{
+	return has(station, STATION_FLAKY) &&
+	       random_chance(&station->random, permille);
+}
+
+static time_ms arrival(struct station *station)
+{
+	return station->now +
+	       draw(station, 20, is_flaky(station, 400) ? 4000 : 200);
+}
+
+static struct final_block block_at(
+	const struct station *station, uint64_t height)
+{
+	struct final_block block = {
+		height, .time = station->config.archive->blocks[height].time};
+
+	memset(&block.hash, 0xb1, sizeof(block.hash));
+	memcpy(&block.hash, &height, sizeof(height));
+	return block;
+}
+
+static bool concerns(const struct station *station, uint64_t height)
+{
+	return station->config.archive->blocks[height].ports >>
+		       station->config.number &
+	       1;
+}
+
+/* ---- answers ---- */
+
+static void remove_message(struct station_link *link, size_t index)
+{
+	link->messages[index] = link->messages[--link->count];
+}
+
+/* The controller repeats a question about a transaction or a certificate, so
+ * such an answer can be lost. Every other query ends with an error then. */
+static void post(struct station *station, struct station_message message)
+{
+	struct station_link *link = &station->process->link;
+	bool is_repeated = message.type == PORT_TX_STATUS ||
+			   message.type == PORT_CERTIFICATE;
+	bool is_lost = has(station, STATION_CUT) || is_flaky(station, 150);
+
+	if (is_repeated && (is_lost || link->count >= STATION_MESSAGES_MAX / 2))
+		return;
+	for (size_t i = link->count; !is_repeated && i-- > 0;) {
+		if (link->messages[i].type == message.type)
+			remove_message(link, i);
+	}
+
+	message.due = arrival(station);
+	if (is_lost || message.err == PERCH_ERR_TIMEOUT) {
+		message.err = PERCH_ERR_TIMEOUT;
+		message.due = station->now + TIMEOUT_MS;
+	}
+	link->messages[link->count++] = message;
+	if (is_repeated && is_flaky(station, 200)) {
+		message.due = arrival(station);
+		link->messages[link->count++] = message;
+	}
+}
+
+void station_link_evaluate(struct station *station)
+{
+	struct station_timetable *table = &station->process->evaluator;
+	const struct sim_archive *archive = station->config.archive;
+	struct record_reservation record;
+	struct record_port port;
+	uint64_t cursor = 0;
+	size_t index;
+
+	if (has(station, STATION_LAGGING))
+		return;
+	table->height = archive->height;
+	if (!table->is_outdated)
+		return;
+
+	bool is_found = state_port_find(
+		archive->state, view_text(station->config.port), &index);
+	CHECK(is_found);
+	state_port_at(archive->state, index, &port);
+	memset(&table->port, 0, sizeof(table->port));
+	record_port_export(&table->port, &port);
+	table->is_outdated = false;
+	table->count = 0;
+	while (state_timetable_next(
+		archive->state, index, 0, &cursor, &record)) {
+		CHECK(table->count < STATION_RECORDS_MAX);
+		memset(&table->list[table->count], 0, sizeof(table->list[0]));
+		record_reservation_export(
+			&table->list[table->count++], &record);
+	}
+}
+
+static void post_result(struct station *station, const struct id *tx,
+	const struct archive_op *op, enum perch_err err)
+{
+	const struct sim_archive *archive = station->config.archive;
+
+	post(station,
+		(struct station_message){.type = PORT_TX_STATUS,
+			.err = err,
+			.height = archive->height,
+			.tx = *tx,
+			.op = op == NULL ? 0
+					 : (size_t)(op - archive->ops) + 1});
+}
+
+/* A node knows only final transactions: one that is ordered at another node is
+ * unknown to it. */
+static void ask_tx(struct station *station, const struct perch_id *id)
+{
+	struct id tx = write_id(id);
+
+	post_result(station, &tx,
+		archive_find_tx(
+			station->config.archive, &station->config.key, &tx),
+		PERCH_OK);
+}
+
+/* ---- transactions ---- */
+
+static void make_tx(struct station_tx *out, const struct station *station,
+	const struct core_tx *wanted)
+{
+	static struct perch_tx tx; /* too large for the stack */
+	enum perch_err err = port_make_tx(&tx, &station->process->port, wanted);
+
+	CHECK(err == PERCH_OK && tx.op_count <= STATION_OPS_MAX);
+	*out = (struct station_tx){station->config.key, write_id(&tx.id),
+		tx.valid_until,
+		tx.mode == PERCH_ALL ? TX_MODE_ALL : TX_MODE_EACH, tx.op_count};
+	for (size_t i = 0; i < tx.op_count; i++) {
+		CHECK(tx.ops[i].size <= STATION_BODY_MAX);
+		out->ops[i].kind = (enum op_number)tx.ops[i].kind;
+		out->ops[i].size = tx.ops[i].size;
+		memcpy(out->ops[i].body, tx.ops[i].body, tx.ops[i].size);
+	}
+}
+
+static void submit(struct station *station, const struct core_tx *wanted)
+{
+	const struct station_config *config = &station->config;
+	struct station_link *link = &station->process->link;
+	struct record_executed_tx executed;
+	struct station_tx tx;
+	struct tx_view view;
+
+	if (has(station, STATION_CUT) || is_flaky(station, 150))
+		return;
+	make_tx(&tx, station, wanted);
+
+	if (state_executed_tx(
+		    config->archive->state, &tx.wallet, &tx.id, &executed)) {
+		station_tx_open(&view, &tx);
+		if (hash_equal(&executed.tx, &view.hash))
+			ask_tx(station, &wanted->id);
+		else
+			post_result(station, &tx.id, NULL, PERCH_ERR_REPLAY);
+	} else if (tx.valid_until <= station->now ||
+		   tx.valid_until > station->now + TX_VALID_MS_MAX) {
+		post_result(station, &tx.id, NULL, PERCH_ERR_EXPIRED);
+	} else {
+		link->sent[link->sent_count++ % STATION_RECENT] = tx.id;
+		config->host.on_tx(
+			config->host.self, station, &tx, arrival(station));
+	}
+}
+
+void station_link_send(
+	struct station *station, const struct core_action *action)
+{
+	if (action->type == ACTION_SUBMIT || action->type == ACTION_RESEND)
+		submit(station, &action->tx);
+	else if (action->type == ACTION_ASK)
+		ask_tx(station, &action->tx.id);
+	else if (action->type == ACTION_CERTIFY)
+		post(station, (struct station_message){.type = PORT_CERTIFICATE,
+				      .height = action->height});
+}
+
+/* ---- queries ---- */
+
+static void start_feed(struct station *station, uint64_t from)
+{
+	struct station_link *link = &station->process->link;
+
+	link->has_feed = true;
+	link->covered = from - 1;
+	memset(link->recent, 0, sizeof(link->recent));
+	for (size_t i = 0; i < STATION_FEEDS; i++)
+		link->feeds[i] = (struct station_feed){from, arrival(station)};
+	if (!has(station, STATION_CUT))
+		post(station,
+			(struct station_message){.type = PORT_FEED_STATE});
+}
+
+void station_link_ask(struct station *station, const struct port_action *action)
+{
+	const struct sim_archive *archive = station->config.archive;
+	struct station_link *link = &station->process->link;
+	struct station_message answer = {.height = archive->height};
+
+	if (action->type == PORT_ASK_HEAD) {
+		answer.type = PORT_HEAD;
+		if (station->now < archive->leaderless_until)
+			answer.err = PERCH_ERR_TIMEOUT;
+		post(station, answer);
+	} else if (action->type == PORT_READ_TIMETABLE) {
+		station_link_evaluate(station);
+		answer.type = PORT_TIMETABLE;
+		post(station, answer);
+	} else if (action->type == PORT_READ_RULES) {
+		answer.type = PORT_RULES;
+		post(station, answer);
+	} else if (action->type == PORT_START_FEED) {
+		start_feed(station, action->block.height);
+	} else if (action->type == PORT_SKIP_FEED) {
+		for (size_t i = 0; i < STATION_FEEDS; i++) {
+			if (link->feeds[i].next <= action->block.height)
+				link->feeds[i].next = action->block.height + 1;
+		}
+	} else if (action->type == PORT_FOLLOW) {
+		link->follows = true;
+		link->stream = (struct station_feed){
+			action->block.height + 1, arrival(station)};
+	} else if (action->type == PORT_UNFOLLOW) {
+		link->follows = false;
+	}
+}
+
+/* ---- delivering answers ---- */
+
+static void read_receipt(struct perch_tx_status *out,
+	const struct station *station, const struct archive_op *first)
+{
+	const struct sim_archive *archive = station->config.archive;
+	const struct archive_op *op = first;
+
+	out->status = PERCH_FINAL;
+	out->has_receipt = out->proved = true;
+	out->height = first->height;
+	out->block = block_at(station, first->height).hash;
+	out->code = first->has_run ? 0 : (unsigned)first->code;
+	for (; op < archive->ops + archive->op_count && op->has_run &&
+		op->index == out->op_count;
+		op++) {
+		struct op_receipt receipt = archive_receipt_of(archive, op);
+		enum err err =
+			convert_outcome(&out->ops[out->op_count++], &receipt);
+		CHECK(err == ERR_OK);
+	}
+}
+
+static const struct perch_tx_status *status_of(
+	const struct station *station, const struct station_message *message)
+{
+	static struct perch_tx_status status; /* too large to clear each time */
+
+	convert_id(&status.id, &message->tx);
+	convert_key(&status.wallet, &station->config.key);
+	status.status = PERCH_UNKNOWN;
+	status.refused = message->err != PERCH_OK;
+	status.has_receipt = status.proved = false;
+	status.code = 0;
+	status.op_count = status.height = 0;
+	status.as_of = message->height;
+	status.as_of_time = block_at(station, message->height).time;
+	status.since = 1;
+	if (message->op != 0)
+		read_receipt(&status, station,
+			&station->config.archive->ops[message->op - 1]);
+	return &status;
+}
+
+static void deliver_message(
+	struct station *station, const struct station_message *message)
+{
+	const struct station_timetable *table = &station->process->evaluator;
+	struct port_event event = {.type = message->type,
+		.err = message->err,
+		.block = block_at(station, message->height)};
+
+	if (has(station, STATION_CUT) && message->err != PERCH_ERR_TIMEOUT) {
+		post(station, *message);
+		return;
+	}
+
+	if (message->err != PERCH_OK) {
+		event.block = (struct final_block){0};
+		event.text = "the request has failed";
+	}
+	if (message->type == PORT_TX_STATUS) {
+		event.tx_status = status_of(station, message);
+	} else if (message->type == PORT_FEED_STATE) {
+		event.err = PERCH_OK;
+	} else if (message->type == PORT_TIMETABLE) {
+		event.read = PORT_READ_PROVED;
+		event.block = block_at(station, table->height);
+		event.timetable = (struct port_timetable){
+			&table->port, table->list, table->count};
+		if (message->err != PERCH_OK)
+			event.type = PORT_NO_TIMETABLE;
+	}
+	station_deliver(station, &event);
+}
+
+/* ---- blocks ---- */
+
+static void deliver_block(
+	struct station *station, uint64_t height, bool is_from_feed)
+{
+	const struct sim_archive *archive = station->config.archive;
+	const struct archive_block *block = &archive->blocks[height];
+	struct port_event event = {.type = PORT_OP,
+		.block = block_at(station, height),
+		.is_from_feed = is_from_feed};
+
+	for (size_t i = 0; i < block->count; i++) {
+		const struct archive_op *kept = &archive->ops[block->first + i];
+		struct op_receipt receipt = archive_receipt_of(archive, kept);
+		struct op encoded = archive_op_of(archive, kept);
+		struct perch_outcome outcome;
+		struct perch_op op = {0};
+
+		op_expand(&op, &encoded);
+		if (op.kind == PERCH_OP_CLOSE_PAD) {
+			op.start = op.from;
+			op.end = op.until;
+		}
+		enum err err = convert_outcome(&outcome, &receipt);
+		CHECK(err == ERR_OK);
+		convert_id(&event.tx, &kept->tx);
+		event.op = &op;
+		event.outcome = &outcome;
+		station_deliver(station, &event);
+	}
+
+	event.type = PORT_BLOCK;
+	event.op = NULL;
+	event.outcome = NULL;
+	station_deliver(station, &event);
+}
+
+/* libperch takes each block from the first node that sends it. */
+static void answer_feed(struct station *station, size_t node)
+{
+	struct station_link *link = &station->process->link;
+	struct station_feed *feed = &link->feeds[node];
+	bool lies = node > 0 && has(station, STATION_LIED_TO);
+
+	feed->due = station->now + FEED_WAIT_MS;
+	while (feed->next <= station->config.archive->height) {
+		uint64_t height = feed->next++;
+		uint64_t *recent = &link->recent[height % STATION_RECENT];
+
+		if (!concerns(station, height) || *recent == height ||
+			height < link->feeds[0].next - (node == 0) ||
+			(lies && random_chance(&station->random, 500)))
+			continue;
+		*recent = height;
+		deliver_block(station, height, true);
+	}
+
+	uint64_t next = link->feeds[0].next < link->feeds[1].next
+				? link->feeds[0].next
+				: link->feeds[1].next;
+	if (next - 1 <= link->covered)
+		return;
+	link->covered = next - 1;
+	station_deliver(station, &(struct port_event){.type = PORT_FEED_COVERED,
+					 .block.height = link->covered});
+}
+
+/* The liar is either faster than the honest node, or very slow. */
+static time_ms feed_arrival(struct station *station, size_t node)
+{
+	if (!has(station, STATION_LIED_TO))
+		return arrival(station);
+	if (node == 0)
+		return arrival(station) + draw(station, 0, 1000);
+	return station->now + (station->until[STATION_LIED_TO] % 2 == 0
+					      ? 1
+					      : draw(station, 5000, 60000));
+}
+
+static void wake(struct station_feed *feed, time_ms due)
+{
+	if (due < feed->due)
+		feed->due = due;
+}
+
+static bool is_awaited(const struct station_link *link, const struct id *tx)
+{
+	for (size_t i = 0; i < STATION_RECENT; i++) {
+		if (memcmp(&link->sent[i], tx, sizeof(*tx)) == 0)
+			return true;
+	}
+	return false;
+}
+
+void station_link_on_block(struct station *station)
+{
+	const struct sim_archive *archive = station->config.archive;
+	const struct archive_block *block = &archive->blocks[archive->height];
+	struct station_link *link = &station->process->link;
+	bool is_news = concerns(station, archive->height);
+
+	station->process->evaluator.is_outdated |= is_news;
+	if (!station->process->is_running)
+		return;
+
+	for (size_t i = 0; is_news && i < STATION_FEEDS; i++)
+		wake(&link->feeds[i], feed_arrival(station, i));
+	if (link->follows)
+		wake(&link->stream, arrival(station));
+
+	for (size_t i = 0; i < block->count; i++) {
+		const struct archive_op *op = &archive->ops[block->first + i];
+
+		if (op->index == 0 && is_awaited(link, &op->tx))
+			post_result(station, &op->tx, op, PERCH_OK);
+	}
+}
+
+/* ---- steps ---- */
+
+static void note_link(struct station *station)
+{
+	struct station_link *link = &station->process->link;
+
+	if (link->is_down == has(station, STATION_CUT))
+		return;
+	link->is_down = !link->is_down;
+	station_deliver(station, &(struct port_event){.type = PORT_LINK});
+	if (link->has_feed)
+		station_deliver(station,
+			&(struct port_event){.type = PORT_FEED_STATE,
+				.err = link->is_down ? PERCH_ERR_TIMEOUT
+						     : PERCH_OK});
+	for (size_t i = 0; i < STATION_FEEDS; i++)
+		wake(&link->feeds[i], arrival(station));
+}
+
+void station_link_step(struct station *station)
+{
+	struct station_link *link = &station->process->link;
+
+	note_link(station);
+	for (size_t i = 0; i < link->count;) {
+		struct station_message message = link->messages[i++];
+
+		if (message.due > station->now)
+			continue;
+		remove_message(link, i - 1);
+		deliver_message(station, &message);
+		i = 0;
+	}
+	if (link->is_down)
+		return;
+
+	for (size_t i = 0; link->has_feed && i < STATION_FEEDS; i++) {
+		if (link->feeds[i].due <= station->now)
+			answer_feed(station, i);
+	}
+	if (link->stream.due > station->now)
+		return;
+	link->stream.due = INT64_MAX;
+	while (link->follows &&
+		link->stream.next <= station->config.archive->height)
+		deliver_block(station, link->stream.next++, false);
+}
+
+time_ms station_link_due(const struct station *station)
+{
+	const struct station_link *link = &station->process->link;
+	struct station_feed first = {.due = INT64_MAX};
+
+	for (size_t i = 0; i < link->count; i++)
+		wake(&first, link->messages[i].due);
+	if (link->is_down) {
+		wake(&first, station->until[STATION_CUT]);
+		return first.due;
+	}
+
+	for (size_t i = 0; link->has_feed && i < STATION_FEEDS; i++)
+		wake(&first, link->feeds[i].due);
+	if (link->follows)
+		wake(&first, link->stream.due);
+	return first.due;
+}

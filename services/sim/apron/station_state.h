@@ -1,0 +1,84 @@
+/* sim/apron/station_state.h -- the inside of a station, for station*.c. */
+#ifndef PERCH_SIM_APRON_STATION_STATE_H
+#define PERCH_SIM_APRON_STATION_STATE_H
+
+#include "controller/controller.h"
+#include "station.h"
+
+enum {
+	STATION_MESSAGES_MAX = 64,
+	STATION_RECORDS_MAX = 128,
+	STATION_FEEDS = 2, /* max_faulty + 1; the first one is honest */
+	STATION_RECENT = 16,
+};
+
+/* An answer on its way to the controller. */
+struct station_message {
+	time_ms due;
+	enum port_event_type type;
+	enum perch_err err;
+	uint64_t height;
+	struct id tx;
+	size_t op; /* 1 + index in archive.ops of the transaction; 0: none */
+};
+
+struct station_feed {
+	uint64_t next; /* the first height that this node has not answered */
+	time_ms due;
+};
+
+struct station_timetable {
+	uint64_t height;
+	bool is_outdated;
+	struct perch_port port;
+	size_t count;
+	struct perch_reservation list[STATION_RECORDS_MAX];
+};
+
+/* The state of libperch and its peers for one process of the controller. */
+struct station_link {
+	bool is_down;
+	size_t count;
+	struct station_message messages[STATION_MESSAGES_MAX];
+	size_t sent_count;
+	struct id sent[STATION_RECENT]; /* the last transactions */
+	bool has_feed;
+	struct station_feed feeds[STATION_FEEDS];
+	uint64_t covered;
+	uint64_t recent[STATION_RECENT]; /* delivered blocks, by height */
+	bool follows;
+	struct station_feed stream;
+};
+
+struct station_process {
+	struct station *station;
+	bool is_running;
+	time_ms started_at, poll_at, settles_at;
+	struct controller controller;
+	struct port port;
+	struct orders_saved disk;
+	struct station_link link;
+	struct station_timetable evaluator;
+};
+
+/* station.c: let the controller process an event, and carry out its actions. */
+void station_deliver(struct station *station, struct port_event *event);
+/* Return the station whose controller has this setup. */
+struct station *station_of_setup(const struct driver_setup *setup);
+
+/* station_link.c */
+void station_link_ask(
+	struct station *station, const struct port_action *action);
+void station_link_send(
+	struct station *station, const struct core_action *action);
+void station_link_on_block(struct station *station);
+/* Bring the evaluator's timetable up to date, unless it lags. */
+void station_link_evaluate(struct station *station);
+/* Deliver what is due. */
+void station_link_step(struct station *station);
+time_ms station_link_due(const struct station *station);
+
+/* station_device.c */
+extern const struct driver station_driver;
+
+#endif

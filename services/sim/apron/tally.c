@@ -1,0 +1,143 @@
+/* sim/apron/tally.c -- runs the seeds of `perch-sim --flights` in separate
+ * processes, and prints their counts. */
+#include "tally.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/check.h"
+#include "sim/world.h"
+#include "story.h"
+
+enum { JOBS_MAX = 64 };
+
+/* Memory that the processes share. */
+struct apron_jobs {
+	volatile bool has_failed;
+	struct apron_job {
+		struct apron_tally tally;
+		uint64_t seed; /* that runs now */
+		bool is_done;
+	} jobs[JOBS_MAX];
+};
+
+static void add(struct apron_tally *to, const struct apron_tally *from)
+{
+	to->seeds += from->seeds;
+	to->voids += from->voids;
+	to->failed_seeds += from->failed_seeds;
+	for (size_t i = 0; i < APRON_RULES; i++)
+		to->broken[i] += from->broken[i];
+	to->flights += from->flights;
+	to->as_planned += from->as_planned;
+	to->diverted += from->diverted;
+	to->by_hand += from->by_hand;
+	to->in_field += from->in_field;
+	to->wait_ms += from->wait_ms;
+	to->troubles += from->troubles;
+	to->blocks += from->blocks;
+	to->simulated_ms += from->simulated_ms;
+	if (from->wait_ms_max > to->wait_ms_max) {
+		to->wait_ms_max = from->wait_ms_max;
+		to->wait_seed = from->wait_seed;
+	}
+}
+
+static void run_job(const struct apron_options *options,
+	struct apron_jobs *shared, unsigned index)
+{
+	struct apron_job *job = &shared->jobs[index];
+	uint64_t seeds = (options->flights - 1) / APRON_SEED_FLIGHTS + 1;
+
+	crypto_start();
+	for (uint64_t i = index; i < seeds && !shared->has_failed;
+		i += options->jobs) {
+		job->seed = options->seed + i;
+		struct apron_tally tally = apron_run(options, job->seed);
+
+		add(&job->tally, &tally);
+		if (tally.voids != 0)
+			printf("void: seed %" PRIu64 ": too little has flown\n",
+				job->seed);
+		if (tally.failed_seeds != 0 && !options->go_on)
+			shared->has_failed = true;
+	}
+	job->is_done = true;
+}
+
+static double percent(uint64_t part, uint64_t whole)
+{
+	return whole == 0 ? 0 : 100 * (double)part / (double)whole;
+}
+
+static void print_tally(const struct apron_tally *tally, bool has_table)
+{
+	printf("%" PRIu64 " flights in %" PRIu64 " seeds: %.0f hours, %" PRIu64
+	       " blocks, %" PRIu64 " troubles\n",
+		tally->flights, tally->seeds,
+		(double)tally->simulated_ms / 3600000, tally->blocks,
+		tally->troubles);
+	printf("landed: %.1f %% as planned, %.1f %% on another pad, %.1f %% by "
+	       "hand, %.1f %% in a field\n",
+		percent(tally->as_planned, tally->flights),
+		percent(tally->diverted, tally->flights),
+		percent(tally->by_hand, tally->flights),
+		percent(tally->in_field, tally->flights));
+	printf("wait in the air: %.0f s on average, %.0f s at most (seed "
+	       "%" PRIu64 ")\n",
+		percent(tally->wait_ms, tally->flights) / 100000,
+		(double)tally->wait_ms_max / 1000, tally->wait_seed);
+
+	for (unsigned i = 1; has_table && i <= APRON_RULES; i++)
+		printf("%6" PRIu64 " seeds broke: %s\n",
+			tally->broken[i % APRON_RULES],
+			story_rule_name(i % APRON_RULES));
+	printf("%" PRIu64 " seeds broke a rule, %" PRIu64 " were void\n",
+		tally->failed_seeds, tally->voids);
+}
+
+int apron_run_all(const struct apron_options *options)
+{
+	struct apron_jobs *shared = mmap(NULL, sizeof(*shared),
+		PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	struct apron_tally tally = {0};
+	bool has_crashed = false;
+
+	CHECK(shared != MAP_FAILED && options->jobs <= JOBS_MAX);
+	fflush(stdout);
+	for (unsigned i = 0; i < options->jobs; i++) {
+		pid_t pid = fork();
+
+		CHECK(pid >= 0);
+		if (pid > 0)
+			continue;
+		run_job(options, shared, i);
+		fflush(stdout);
+		_exit(0);
+	}
+	while (wait(NULL) > 0)
+		continue;
+
+	for (unsigned i = 0; i < options->jobs; i++) {
+		const struct apron_job *job = &shared->jobs[i];
+
+		add(&tally, &job->tally);
+		if (job->is_done)
+			continue;
+		has_crashed = true;
+		printf("CRASH: seed %" PRIu64 "\n", job->seed);
+		story_print_replay(options, job->seed);
+	}
+	munmap(shared, sizeof(*shared));
+
+	print_tally(&tally, options->go_on);
+	if (has_crashed)
+		return RESULT_CRASH;
+	if (tally.failed_seeds != 0)
+		return RESULT_WRONG;
+	/* A rare seed has so many troubles that little flies. */
+	return 100 * tally.voids > tally.seeds ? RESULT_VOID : RESULT_PASSED;
+}

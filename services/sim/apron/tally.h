@@ -1,0 +1,37 @@
+/* sim/apron/tally.h -- the options and the counts of `perch-sim --flights`. */
+#ifndef PERCH_SIM_APRON_TALLY_H
+#define PERCH_SIM_APRON_TALLY_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum {
+	APRON_SEED_FLIGHTS = 100, /* flights of one seed */
+	/* Rules 1 to 10 are those of safety. This index counts pad groups that
+	 * are held for ever. */
+	APRON_RULE_HELD = 0,
+	APRON_RULES = 11,
+};
+
+struct apron_options {
+	uint64_t seed, flights;
+	unsigned jobs;
+	unsigned protocol; /* 0: the seed decides */
+	bool trace, go_on;
+};
+
+struct apron_tally {
+	uint64_t seeds, voids, failed_seeds;
+	uint64_t broken[APRON_RULES]; /* seeds that broke each rule */
+	uint64_t flights;
+	/* How flights ended: on an order on the booked pad, on an order on
+	 * another pad, by hand on a pad, and in a field. */
+	uint64_t as_planned, diverted, by_hand, in_field;
+	uint64_t wait_ms, wait_ms_max, wait_seed; /* hovering at a port */
+	uint64_t troubles, blocks, simulated_ms;
+};
+
+/* Run the seeds, print the result, and return the program's exit code. */
+int apron_run_all(const struct apron_options *options);
+
+#endif

@@ -1,0 +1,589 @@
+/* sim/apron/trouble.c -- see trouble.h.
+ *
+ * A trouble is a function of a pad, and returns false if it does not fit the
+ * moment.
+ */
+#include "trouble.h"
+
+#include "ledger.h"
+#include "pilot.h"
+#include "plan.h"
+#include "rules.h"
+#include "story.h"
+
+enum { STAFF_LOOK_MS = 5 * SECOND_MS, STAFF_REPEAT_MS = 20 * SECOND_MS };
+
+/* The ledger's "no change" in op_set_port. */
+#define SAME_TIME UINT64_C(9007199254740991)
+
+static struct view port_name(const struct apron_pad *pad)
+{
+	return view_text(pad->port->name);
+}
+
+static struct view pad_name(const struct apron_pad *pad)
+{
+	return view_text(apron_pad_name(pad));
+}
+
+/* Most troubles are short, and some last for minutes. */
+static time_ms some_time_later(struct apron *apron)
+{
+	return apron_chance(apron, 70) ? apron_later(apron, 2, 45)
+				       : apron_later(apron, 45, 240);
+}
+
+/* ---- the staff ---- */
+
+static bool close_pad(struct apron *apron, struct apron_pad *pad)
+{
+	struct op_close_pad op = {port_name(pad), pad_name(pad),
+		.reason = view_text("a person is on the pad")};
+
+	pad->open_at = some_time_later(apron);
+	if (apron_chance(apron, 30))
+		op.until = (uint64_t)pad->open_at;
+	LEDGER_SEND(apron, ledger_by_staff(apron, pad->port), OP_CLOSE_PAD,
+		op_close_pad, &op);
+	return true;
+}
+
+static bool plan_closure(struct apron *apron, struct apron_pad *pad)
+{
+	time_ms from = apron_later(apron, 630, 700);
+	struct op_close_pad op = {port_name(pad), pad_name(pad), (uint64_t)from,
+		(uint64_t)(from + apron_draw(apron, 60, 240) * SECOND_MS)};
+
+	LEDGER_SEND(apron, ledger_by_staff(apron, pad->port), OP_CLOSE_PAD,
+		op_close_pad, &op);
+	return true;
+}
+
+static void report_unusable(
+	struct apron *apron, const struct apron_pad *pad, const char *reason)
+{
+	struct op_report_unusable op = {
+		port_name(pad), pad_name(pad), view_text(reason)};
+
+	LEDGER_SEND(apron, ledger_by_staff(apron, pad->port),
+		OP_REPORT_UNUSABLE, op_report_unusable, &op);
+}
+
+/* Now and then, a stop outlasts the ledger's report of it. */
+static bool stop_pad(struct apron *apron, struct apron_pad *pad)
+{
+	pad->release_at = apron_chance(apron, 5) ? apron_later(apron, 600, 900)
+						 : some_time_later(apron);
+	report_unusable(apron, pad, "stop: a person is on the pad");
+	return true;
+}
+
+static bool revoke(struct apron *apron, struct apron_pad *pad)
+{
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		const struct apron_booking *booking = &apron->bookings[i];
+		struct op_revoke op = {booking->id};
+
+		if (booking->pad != pad ||
+			(booking->state != RESERVATION_CLEARED &&
+				booking->state != RESERVATION_CONTINGENT))
+			continue;
+		pad->release_at = some_time_later(apron);
+		LEDGER_SEND(apron, ledger_by_staff(apron, pad->port), OP_REVOKE,
+			op_revoke, &op);
+		/* The wallet's `fly` asks again at once. */
+		booking->aircraft->ask_at = apron->now + SECOND_MS;
+		return true;
+	}
+	return false;
+}
+
+static void set_crate(struct apron *apron, struct apron_pad *pad, time_ms until)
+{
+	story_add(apron, pad, NULL, "somebody %s the pad",
+		until != 0 ? "leaves a crate on" : "takes the crate off");
+	pad->crate_until = until;
+	pad->troubled_at = pad->device->changed_at = apron->now;
+	pad->device->is_occupied = until != 0;
+	pad->device->by_air = false;
+	station_on_pads(&pad->port->station, apron->now);
+}
+
+static bool leave_crate(struct apron *apron, struct apron_pad *pad)
+{
+	if (pad->device->is_occupied ||
+		apron->now < pad->device->changed_at + 2 * STATION_SETTLE_MS)
+		return false;
+	set_crate(apron, pad, some_time_later(apron));
+	return true;
+}
+
+static void set_pad(struct apron *apron, const struct apron_pad *pad)
+{
+	const struct apron_pad *other = apron_any_pad(apron, pad->port);
+	struct op_set_port op = {port_name(pad), SAME_TIME, SAME_TIME,
+		SAME_TIME, SAME_TIME, SAME_TIME, SAME_TIME, .pads_count = 1,
+		.pads = {{pad_name(pad),
+			pad_name(apron_chance(apron, 50) ? other : pad)}}};
+
+	LEDGER_SEND(apron, ledger_by_authority(apron), OP_SET_PORT, op_set_port,
+		&op);
+}
+
+static bool add_pad(struct apron *apron, struct apron_pad *pad)
+{
+	if (pad->port->pad_count == STATION_PADS_MAX)
+		return false;
+	set_pad(apron, &pad->port->pads[pad->port->pad_count]);
+	return true;
+}
+
+static bool regroup(struct apron *apron, struct apron_pad *pad)
+{
+	set_pad(apron, apron_any_pad(apron, pad->port));
+	return true;
+}
+
+static void tend(struct apron *apron, struct apron_pad *pad)
+{
+	struct op_open_pad open = {port_name(pad), pad_name(pad)};
+
+	if (pad->crate_until != 0 && apron->now >= pad->crate_until)
+		set_crate(apron, pad, 0);
+	if ((time_ms)pad->closures[0].until > apron->now &&
+		apron->now >= pad->open_at) {
+		pad->open_at = apron->now + STAFF_REPEAT_MS;
+		LEDGER_SEND(apron, ledger_by_staff(apron, pad->port),
+			OP_OPEN_PAD, op_open_pad, &open);
+	}
+	if (pad->stopped_at != 0 && apron->now >= pad->release_at) {
+		pad->release_at = apron->now + STAFF_REPEAT_MS;
+		report_unusable(apron, pad, "");
+	}
+}
+
+void trouble_step_staff(struct apron *apron)
+{
+	apron->staff_at = apron->now + STAFF_LOOK_MS;
+	for (size_t i = 0; i < APRON_PORTS; i++) {
+		for (size_t k = 0; k < apron->ports[i].pad_count; k++)
+			tend(apron, &apron->ports[i].pads[k]);
+	}
+}
+
+/* ---- pilots ---- */
+
+/* Return an aircraft that is about to leave this pad, or NULL. */
+static struct apron_aircraft *find_leaving(const struct apron_pad *pad)
+{
+	struct apron_aircraft *aircraft = pad->aircraft;
+
+	return aircraft != NULL && aircraft->phase != PHASE_IDLE &&
+			       aircraft->flight.kind != FLIGHT_INBOUND &&
+			       !aircraft->has_given_up
+		       ? aircraft
+		       : NULL;
+}
+
+/* Return an aircraft in the air that is bound for this pad's port, or NULL.
+ * That of the pad's order comes first. */
+static struct apron_aircraft *find_flying(
+	struct apron *apron, const struct apron_pad *pad)
+{
+	struct apron_aircraft *ordered = apron_ordered(apron, pad);
+	size_t first = ordered != NULL ? ordered->index
+				       : (size_t)apron_draw(
+						 apron, 0, APRON_AIRCRAFT - 1);
+
+	for (size_t i = first; i < first + APRON_AIRCRAFT; i++) {
+		struct apron_aircraft *aircraft =
+			&apron->aircraft[i % APRON_AIRCRAFT];
+
+		if (apron_is_in_air(aircraft) && aircraft->port == pad->port)
+			return aircraft;
+	}
+	return NULL;
+}
+
+static void send_abort(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	struct op_abort_take_off op = {
+		aircraft->flight.take_off, (uint64_t)apron->now};
+
+	aircraft->ask_at = apron_later(apron, 8, 70);
+	LEDGER_SEND(apron, ledger_by_pilot(apron, aircraft), OP_ABORT_TAKE_OFF,
+		op_abort_take_off, &op);
+}
+
+static bool abort_take_off(struct apron *apron, struct apron_pad *pad)
+{
+	struct apron_aircraft *aircraft = find_leaving(pad);
+
+	if (aircraft == NULL || apron->protocol < 2)
+		return false;
+	send_abort(apron, aircraft);
+	return true;
+}
+
+/* A phone in a dead spot has signed a request just before a colleague's abort.
+ */
+static bool race_abort(struct apron *apron, struct apron_pad *pad)
+{
+	struct apron_aircraft *aircraft = find_leaving(pad);
+
+	if (aircraft == NULL || apron->protocol < 2)
+		return false;
+
+	time_ms earlier = apron_draw(apron, 100, 1000);
+	struct apron_letter letter =
+		pilot_request(apron, aircraft, APRON_PHONE_AHEAD_MS - earlier);
+	letter.made_at -= earlier;
+	letter.due = apron_later(apron, 2, 12);
+	ledger_post(apron, &letter);
+	send_abort(apron, aircraft);
+	return true;
+}
+
+/* The pilot asks once, perhaps before the aircraft is there, and walks away. */
+static bool ask_and_leave(struct apron *apron, struct apron_pad *pad)
+{
+	for (size_t i = 0; i < APRON_AIRCRAFT; i++) {
+		struct apron_aircraft *aircraft = &apron->aircraft[i];
+
+		if (aircraft->phase != PHASE_READY ||
+			aircraft->flight.kind == FLIGHT_INBOUND ||
+			aircraft->flight.from->port != pad->port)
+			continue;
+
+		struct apron_letter letter = pilot_request(apron, aircraft, 0);
+		ledger_send(apron, &letter);
+		aircraft->ask_at =
+			latest(apron->now, aircraft->flight.starts_at) +
+			apron_draw(apron, 20, 60) * SECOND_MS;
+		return true;
+	}
+	return false;
+}
+
+static bool go_around(struct apron *apron, struct apron_pad *pad)
+{
+	struct apron_aircraft *aircraft = find_flying(apron, pad);
+
+	if (aircraft == NULL || aircraft->phase == PHASE_CRUISING)
+		return false;
+
+	struct apron_pad *target = aircraft->target;
+	if (!pilot_break_off(apron, aircraft))
+		return false;
+	if (target != NULL && target->port->sees_flights) {
+		target->device->broken_off++;
+		station_on_pads(&target->port->station, apron->now);
+	}
+
+	struct op_go_around op = {aircraft->flight.landing};
+	if (apron_chance(apron, 30)) {
+		const struct apron_pad *wanted =
+			apron_any_pad(apron, pad->port);
+
+		op.port = port_name(wanted);
+		op.pad = pad_name(wanted);
+		op.start = (uint64_t)apron_later(apron, 10, 40);
+		op.end = op.start + 3 * MINUTE_MS;
+	}
+	aircraft->troubled_at = apron->now;
+	aircraft->ask_at = aircraft->resumes_at = apron_later(apron, 8, 40);
+	LEDGER_SEND(apron, ledger_by_pilot(apron, aircraft), OP_GO_AROUND,
+		op_go_around, &op);
+	return true;
+}
+
+static bool declare(struct apron *apron, struct apron_pad *pad)
+{
+	struct apron_aircraft *aircraft = find_flying(apron, pad);
+
+	if (aircraft == NULL)
+		return false;
+	pilot_declare(apron, aircraft, apron_chance(apron, 50) ? pad : NULL);
+	return true;
+}
+
+static bool move_emergency(struct apron *apron, struct apron_pad *pad)
+{
+	struct apron_aircraft *aircraft = find_flying(apron, pad);
+
+	if (aircraft == NULL)
+		return false;
+	aircraft->emergency_moves = (unsigned)apron_draw(apron, 1, 4);
+	pilot_declare(apron, aircraft, pad);
+	if (aircraft->target == NULL)
+		aircraft->next_at = aircraft->declare_at;
+	return true;
+}
+
+/* The pilot sees smoke after the clearance, and switches the aircraft off. The
+ * desk's button also aborts. Nobody thinks of the flight's landing. */
+static bool declare_on_ground(struct apron *apron, struct apron_pad *pad)
+{
+	struct apron_aircraft *aircraft = find_leaving(pad);
+
+	if (aircraft == NULL || apron_ordered(apron, pad) != aircraft ||
+		!pilot_break_off(apron, aircraft))
+		return false;
+	story_add(apron, pad, aircraft, "the pilot switches %s off",
+		aircraft->name);
+	aircraft->has_given_up = true;
+	aircraft->tidy_at = apron->now + EMERGENCY_MS;
+	pilot_declare(apron, aircraft,
+		apron_chance(apron, 30) ? apron_any_pad(apron, NULL) : NULL);
+	if (apron->protocol >= 2)
+		send_abort(apron, aircraft);
+	return true;
+}
+
+static bool end_wrong_flight(struct apron *apron, struct apron_pad *pad)
+{
+	struct apron_aircraft *aircraft = find_flying(apron, pad);
+
+	if (aircraft == NULL || apron->protocol < 2)
+		return false;
+	plan_end_flight(apron, aircraft, &aircraft->flight.landing);
+	return true;
+}
+
+static bool land_by_hand(struct apron *apron, struct apron_pad *pad)
+{
+	struct apron_aircraft *aircraft = find_flying(apron, pad);
+
+	if (aircraft == NULL || aircraft->phase != PHASE_WAITING ||
+		pad->device->is_occupied)
+		return false;
+	pilot_descend(apron, aircraft, pad, true);
+	return true;
+}
+
+/* A third port reports that an aircraft in the air has landed there. */
+static bool report_falsely(struct apron *apron, struct apron_pad *pad)
+{
+	const struct apron_aircraft *aircraft = find_flying(apron, pad);
+	const struct apron_pad *third = apron_any_pad(apron, NULL);
+
+	if (aircraft == NULL || third->port == pad->port ||
+		third->port == aircraft->flight.from->port)
+		return false;
+
+	struct op_landed op = {port_name(third), pad_name(third),
+		.aircraft = view_text(aircraft->name),
+		.time = (uint64_t)apron->now};
+	LEDGER_SEND(apron, ledger_by_staff(apron, third->port), OP_LANDED,
+		op_landed, &op);
+	return true;
+}
+
+/* ---- machines ---- */
+
+static double seconds_until(const struct apron *apron, time_ms time)
+{
+	return (double)(time - apron->now) / SECOND_MS;
+}
+
+static bool fail_sensor(struct apron *apron, struct apron_pad *pad)
+{
+	time_ms *until = &pad->device->blind_until;
+
+	*until = latest(*until, some_time_later(apron));
+	story_add(apron, pad, NULL, "the sensor fails for %.0f s",
+		seconds_until(apron, *until));
+	station_on_pads(&pad->port->station, apron->now);
+	return true;
+}
+
+static bool refuse(struct apron *apron, struct apron_pad *pad)
+{
+	time_ms *until = &pad->device->refuses_until;
+
+	*until = latest(*until, some_time_later(apron));
+	story_add(apron, pad, NULL, "the device refuses for %.0f s",
+		seconds_until(apron, *until));
+	station_on_pads(&pad->port->station, apron->now);
+	return true;
+}
+
+static bool disturb(struct apron *apron, struct apron_port *port,
+	enum station_trouble trouble, const char *text)
+{
+	station_disturb(
+		&port->station, trouble, apron->now, some_time_later(apron));
+	story_add_port(apron, port, "%s for %.0f s", text,
+		seconds_until(apron, port->station.until[trouble]));
+	rules_on_disturbance(apron, port);
+	return true;
+}
+
+static bool step_clock(struct apron *apron, struct apron_pad *pad)
+{
+	static const time_ms steps[] = {2000, 4000, 20000, 180000, 3600000};
+	struct station *station = &pad->port->station;
+
+	station->skew = steps[apron_draw(apron, 0, 4)] *
+			(apron_chance(apron, 50) ? 1 : -1);
+	story_add_port(apron, pad->port,
+		"the controller's clock steps to %+d s",
+		(int)(station->skew / SECOND_MS));
+	return disturb(apron, pad->port, STATION_SKEWED, "it stays wrong");
+}
+
+static bool restart(struct apron *apron, struct apron_pad *pad)
+{
+	disturb(apron, pad->port, STATION_OFF, "the controller is off");
+	return true;
+}
+
+static bool boot_with_wrong_clock(struct apron *apron, struct apron_pad *pad)
+{
+	struct station *station = &pad->port->station;
+
+	station_disturb(
+		station, STATION_OFF, apron->now, apron_later(apron, 1, 10));
+	story_add_port(apron, pad->port, "the controller restarts in %.0f s",
+		seconds_until(apron, station->until[STATION_OFF]));
+	return step_clock(apron, pad);
+}
+
+static bool cut_link(struct apron *apron, struct apron_pad *pad)
+{
+	return disturb(
+		apron, pad->port, STATION_CUT, "the controller has no link");
+}
+
+static bool spoil_link(struct apron *apron, struct apron_pad *pad)
+{
+	return disturb(apron, pad->port, STATION_FLAKY,
+		"the controller's link delays and loses messages");
+}
+
+static bool delay_evaluator(struct apron *apron, struct apron_pad *pad)
+{
+	return disturb(apron, pad->port, STATION_LAGGING, "the evaluator lags");
+}
+
+static bool lie(struct apron *apron, struct apron_pad *pad)
+{
+	return disturb(apron, pad->port, STATION_LIED_TO,
+		"one of the controller's two nodes hides or delays blocks");
+}
+
+static bool stall(struct apron *apron, struct apron_pad *pad)
+{
+	bool has_leader = apron_chance(apron, 60);
+
+	(void)pad;
+	if (apron->now < apron->stalled_until + MINUTE_MS)
+		return false;
+	ledger_stall(apron, some_time_later(apron), apron_chance(apron, 60));
+	if (!has_leader)
+		apron->archive->leaderless_until = apron->stalled_until;
+	story_add(apron, NULL, NULL, "no block becomes final for %.0f s%s%s",
+		seconds_until(apron, apron->stalled_until),
+		apron->orders_in_stall ? "; blocks are still made" : "",
+		has_leader ? "" : "; no majority answers");
+	for (size_t i = 0; i < APRON_PORTS; i++)
+		rules_on_disturbance(apron, &apron->ports[i]);
+	return true;
+}
+
+/* ---- choosing troubles ---- */
+
+static const struct {
+	bool (*happen)(struct apron *apron, struct apron_pad *pad);
+	unsigned percent; /* its chance when it is drawn */
+} troubles[] = {
+	{land_by_hand, 60}, /* the first, for trouble_on_arrival */
+	{close_pad, 70},
+	{plan_closure, 15},
+	{stop_pad, 60},
+	{revoke, 100},
+	{leave_crate, 50},
+	{add_pad, 15},
+	{regroup, 30},
+	{abort_take_off, 100},
+	{race_abort, 100},
+	{ask_and_leave, 60},
+	{go_around, 100},
+	{declare, 100},
+	{move_emergency, 40},
+	{declare_on_ground, 80},
+	{end_wrong_flight, 25},
+	{report_falsely, 100},
+	{fail_sensor, 40},
+	{refuse, 40},
+	{step_clock, 35},
+	{restart, 50},
+	{boot_with_wrong_clock, 15},
+	{cut_link, 50},
+	{spoil_link, 40},
+	{delay_evaluator, 40},
+	{lie, 60},
+	{stall, 25},
+};
+enum { TROUBLES = sizeof(troubles) / sizeof(troubles[0]) };
+
+void trouble_start(struct apron *apron)
+{
+	unsigned percent = (unsigned)apron_draw(apron, 20, 90);
+
+	for (size_t i = 0; i < TROUBLES; i++)
+		apron->troubles |= (uint64_t)apron_chance(apron, percent) << i;
+	apron->has_late_mail = apron_chance(apron, 60);
+	apron->trouble_every = apron_draw(apron, 2, 10) * MINUTE_MS;
+	apron->trouble_at = apron->now + apron->trouble_every;
+	apron->staff_at = apron->now;
+}
+
+void trouble_invite(
+	struct apron *apron, struct apron_pad *pad, unsigned percent)
+{
+	if (apron->trouble_pad != NULL || !apron_chance(apron, percent))
+		return;
+	apron->trouble_pad = pad;
+	apron->trouble_at =
+		apron->now +
+		apron_draw(apron, 1, apron_chance(apron, 70) ? 4000 : 25000);
+}
+
+void trouble_step(struct apron *apron)
+{
+	struct apron_pad *pad = apron->trouble_pad != NULL
+					? apron->trouble_pad
+					: apron_any_pad(apron, NULL);
+
+	apron->trouble_pad = NULL;
+	apron->trouble_at =
+		apron->now + apron_draw(apron, 1, 2 * apron->trouble_every);
+	for (size_t tries = 0; tries < TROUBLES; tries++) {
+		time_ms i = apron_draw(apron, 0, TROUBLES - 1);
+
+		if ((apron->troubles >> i & 1) == 0 ||
+			!apron_chance(apron, troubles[i].percent) ||
+			!troubles[i].happen(apron, pad))
+			continue;
+		apron->tally.troubles++;
+		trouble_invite(apron, pad, 35); /* they seldom come alone */
+		return;
+	}
+}
+
+/* A pilot who comes early from a field asks to land, and does not wait. */
+void trouble_on_arrival(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	struct apron_pad *pad = aircraft->flight.to;
+
+	if (aircraft->flight.kind != FLIGHT_INBOUND ||
+		(apron->troubles & 1) == 0 || aircraft->port != pad->port ||
+		apron->now >= aircraft->flight.lands_at ||
+		pad->device->is_occupied)
+		return;
+
+	struct apron_letter letter = pilot_request(apron, aircraft, 0);
+	ledger_send(apron, &letter);
+	pilot_descend(apron, aircraft, pad, true);
+}
