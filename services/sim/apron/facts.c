@@ -230,6 +230,11 @@ static void on_report(struct apron *apron, const struct apron_fact *fact)
 		op_find(fact->op->kind)->name,
 		detail.incursion ? ", an incursion" : "");
 	if (!is_own) {
+		/* After a diversion, the liar can be the destination itself. */
+		const struct apron_booking *landing =
+			ledger_find(apron, &aircraft->flight.landing);
+		if (landing != NULL && landing->pad->port == pad->port)
+			aircraft->record.is_ended = true;
 		aircraft->record.is_belied = true;
 		pad->troubled_at = apron->now;
 	} else if (fact->op->kind != OP_STAYED) {

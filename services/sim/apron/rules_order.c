@@ -308,12 +308,16 @@ void rules_on_withdrawal(
 	const struct apron_pad *pad = before->pad;
 	time_ms now = state_time(apron->state);
 
+	/* A repeated request has replaced the time of the first one. */
+	time_ms asked = aircraft->phase == PHASE_WAITING && before->asked != 0
+				? aircraft->phase_at
+				: before->asked;
+
 	if (before->state == RESERVATION_CONTINGENT ||
 		(before->state == RESERVATION_CONFIRMED &&
 			(before->end < now + MINUTE_MS ||
-				(before->asked != 0 &&
-					before->asked <
-						now - 25 * SECOND_MS))) ||
+				(asked != 0 &&
+					asked < now - 25 * SECOND_MS))) ||
 		rules_healthy_since(apron, pad->port) > now - REASON_MS ||
 		has_reason(apron, pad, aircraft, now))
 		return;
