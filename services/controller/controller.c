@@ -61,7 +61,7 @@ static struct pad_mark unvacated_mark(
 	return (struct pad_mark){"unvacated", controller->setup.pads[pad], ""};
 }
 
-void controller_measure(struct controller *controller, struct port *port,
+void controller_measure(struct controller *controller, struct port_logic *port,
 	struct clocks clocks, struct port_actions *out)
 {
 	struct port_event event = {.type = PORT_TIME, .clocks = clocks};
@@ -83,7 +83,7 @@ void controller_measure(struct controller *controller, struct port *port,
 	}
 }
 
-static void add_pads(struct controller *controller, struct port *port,
+static void add_pads(struct controller *controller, struct port_logic *port,
 	const struct perch_port *record)
 {
 	struct driver_setup *setup = &controller->setup;
@@ -105,8 +105,8 @@ static void add_pads(struct controller *controller, struct port *port,
 			port->clock.now);
 }
 
-void controller_carry_out(struct controller *controller, struct port *port,
-	const struct port_action *action)
+void controller_carry_out(struct controller *controller,
+	struct port_logic *port, const struct port_action *action)
 {
 	const struct driver *driver = controller->driver;
 

@@ -34,11 +34,11 @@ void controller_poll(struct controller *controller, time_ms now);
 
 /* Do that, and let the port take a step: PORT_PADS, or PORT_TIME until the
  * driver is open. */
-void controller_measure(struct controller *controller, struct port *port,
+void controller_measure(struct controller *controller, struct port_logic *port,
 	struct clocks clocks, struct port_actions *out);
 /* Do the part of a port's action that needs the driver. Call this with every
  * one. */
-void controller_carry_out(struct controller *controller, struct port *port,
-	const struct port_action *action);
+void controller_carry_out(struct controller *controller,
+	struct port_logic *port, const struct port_action *action);
 
 #endif

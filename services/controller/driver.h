@@ -22,9 +22,10 @@
 
 enum {
 	DRIVER_NAME_SIZE = PERCH_NAME_MAX + 1,
-	DRIVER_REASON_SIZE = 65,  /* the ledger keeps 64 bytes of a reason */
-	DRIVER_REFUSAL_MS = 3000, /* how long to report a refused order */
-	DRIVER_VACATED_MS = 4000, /* time to notice that an aircraft is off */
+	DRIVER_REASON_SIZE = 65,   /* the ledger keeps 64 bytes of a reason */
+	DRIVER_REFUSAL_MS = 3000,  /* how long to report a refused order */
+	DRIVER_AHEAD_MS = 3600000, /* how far its timetable reaches at least */
+	DRIVER_VACATED_MS = 4000,  /* time to notice that an aircraft is off */
 };
 
 #define DRIVER_SEVERAL "several aircraft" /* no id has a space */
@@ -151,8 +152,10 @@ struct driver {
 	 * ERR_NOT_FOUND: it is not listed; ERR_UNREACHABLE: it is silent. NULL:
 	 * the device needs no list of aircraft. */
 	enum err (*check_aircraft)(const void *self, const char *aircraft);
-	/* Receive the port's first 512 or more live reservations, in order of
-	 * start, as the ledger proves them. NULL: the device needs none. */
+	/* Receive the port's first live reservations, in order of start, as the
+	 * ledger proves them: those of the next DRIVER_AHEAD_MS, those whose
+	 * aircraft is in the air or on a pad, and 17 or more later ones. NULL:
+	 * the device needs none. */
 	void (*timetable)(
 		void *self, const struct perch_reservation *list, size_t count);
 	/* Receive the proved landing of the flight that is cleared to take off

@@ -38,7 +38,7 @@ static void read_timetable(struct loop *loop, const struct port_action *action)
 	loop->is_unsent[PORT_NO_TIMETABLE] = reader->request == 0;
 }
 
-static void follow(struct loop *loop, const struct final_block *block)
+static void follow(struct loop *loop, const struct port_block *block)
 {
 	static const struct perch_hash unknown;
 	bool has_hash = memcmp(&block->hash, &unknown, sizeof(unknown)) != 0;
@@ -384,7 +384,7 @@ static void on_event(struct loop *loop, const struct perch_event *event)
 
 static void watch_key(struct loop *loop)
 {
-	const struct port *port = &loop->port;
+	const struct port_logic *port = &loop->port;
 	struct key_watch *watch = &loop->key_watch;
 	enum key_fault fault = watch->verdict;
 

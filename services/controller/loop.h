@@ -14,7 +14,7 @@
 struct loop {
 	struct controller *controller;
 	struct perch *client;
-	struct port port;
+	struct port_logic port;
 	struct port_actions actions;
 
 	uint64_t head_request, rules_request; /* the open queries, or 0 */

@@ -336,6 +336,7 @@ static int run(struct controller *controller)
 	struct port_config port = {.core = config,
 		.interlock = &controller->orders.interlock,
 		.takes_vacated = controller->driver->vacated != NULL,
+		.takes_timetable = controller->driver->timetable != NULL,
 		.former_key = &loop.former_key};
 	loop.controller = controller;
 	loop.health_fd = open_health_file();

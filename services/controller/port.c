@@ -7,12 +7,13 @@
 
 enum { REST_MS_MAX = 2000 };
 
-void port_start(struct port *port, const struct port_config *config,
+void port_start(struct port_logic *port, const struct port_config *config,
 	struct clocks clocks)
 {
 	const struct interlock_record *record = &config->interlock->record;
 	struct view_config view = {config->max_faulty, config->evaluator_count,
-		config->core.journal->resume_height};
+		config->core.journal->resume_height,
+		config->takes_timetable ? DRIVER_AHEAD_MS : READING_AHEAD_MS};
 
 	port->config = *config;
 	port->pad_count = 0;
@@ -26,13 +27,13 @@ void port_start(struct port *port, const struct port_config *config,
 		port_clock_resume(&port->clock, record->orders[i].counted_at);
 }
 
-void port_end(struct port *port)
+void port_end(struct port_logic *port)
 {
 	view_end(&port->view);
 	core_end(&port->core);
 }
 
-time_ms port_time(struct port *port, struct clocks clocks)
+time_ms port_time(struct port_logic *port, struct clocks clocks)
 {
 	time_ms step = port_clock_read(&port->clock, clocks);
 
@@ -44,7 +45,7 @@ time_ms port_time(struct port *port, struct clocks clocks)
 	return port->clock.now;
 }
 
-time_ms port_rests_until(const struct port *port)
+time_ms port_rests_until(const struct port_logic *port)
 {
 	time_ms until = view_rests_until(&port->view, &port->core);
 	time_ms latest = port->clock.read.monotonic + REST_MS_MAX;
@@ -56,7 +57,7 @@ time_ms port_rests_until(const struct port *port)
 
 /* ---- a step ---- */
 
-static void log_clock(struct port *port, const struct step *step)
+static void log_clock(struct port_logic *port, const struct step *step)
 {
 	bool differs = port_clock_differs(&port->clock);
 
@@ -67,7 +68,7 @@ static void log_clock(struct port *port, const struct step *step)
 }
 
 /* Let the interlock have the pads and groups of the core's timetable. */
-static void update_pads(struct port *port)
+static void update_pads(struct port_logic *port)
 {
 	struct interlock *interlock = port->config.interlock;
 	const struct perch_port *record = &port->core.port;
@@ -87,21 +88,25 @@ static void update_pads(struct port *port)
 }
 
 /* Process an event that the view need not judge. */
-static void update(struct port *port, const struct step *step,
+static void update(struct port_logic *port, const struct step *step,
 	const struct port_event *event)
 {
+	struct core_event status;
+
 	if (event->type == PORT_PADS)
-		step_tell(step, (struct core_event){.type = CORE_PADS,
-					.states = event->states});
+		step_to_core(step, (struct core_event){.type = CORE_PADS,
+					   .states = event->states});
 	else if (event->type == PORT_CERTIFICATE)
-		step_tell(step, (struct core_event){.type = CORE_CERTIFIED,
-					.height = event->block.height,
-					.block = event->block.hash});
-	else if (event->type == PORT_TX_STATUS)
-		receipt_on_status(step, event, port->config.former_key);
+		step_to_core(step, (struct core_event){.type = CORE_CERTIFIED,
+					   .height = event->block.height,
+					   .block = event->block.hash});
+	else if (event->type == PORT_TX_STATUS &&
+		 receipt_to_event(
+			 step, &status, event, port->config.former_key))
+		step_to_core(step, status);
 }
 
-static void update_vacating(struct port *port, const struct step *step,
+static void update_vacating(struct port_logic *port, const struct step *step,
 	const struct port_event *event)
 {
 	if (event->type == PORT_OP)
@@ -116,7 +121,7 @@ static void update_vacating(struct port *port, const struct step *step,
 	}
 }
 
-void port_step(struct port *port, const struct port_event *event,
+void port_step(struct port_logic *port, const struct port_event *event,
 	struct port_actions *out)
 {
 	const struct step step = {&port->view, &port->core, &port->clock, out,
@@ -222,8 +227,8 @@ static enum perch_err add_op(struct perch_tx *tx, const struct core *core,
 	return PERCH_ERR_TYPE;
 }
 
-enum perch_err port_make_tx(
-	struct perch_tx *out, const struct port *port, const struct core_tx *tx)
+enum perch_err port_make_tx(struct perch_tx *out, const struct port_logic *port,
+	const struct core_tx *tx)
 {
 	/* The weather and the `clear` each count if the other is refused. */
 	perch_tx_start(out, tx->weather.measured != 0 ? PERCH_EACH : PERCH_ALL);

@@ -24,13 +24,14 @@ struct port_config {
 	struct core_config core;
 	/* The same as core.interlock, with the orders of an earlier process. */
 	struct interlock *interlock;
-	unsigned max_faulty; /* of the network */
+	unsigned max_faulty; /* as in the genesis */
 	size_t evaluator_count;
-	bool takes_vacated; /* the driver has the function `vacated` */
+	/* The driver has the function `vacated`, and `timetable`. */
+	bool takes_vacated, takes_timetable;
 	const struct former_key *former_key; /* may be NULL */
 };
 
-struct port {
+struct port_logic {
 	struct port_config config;
 	struct port_clock clock;
 	struct port_view view;
@@ -44,25 +45,25 @@ struct port {
 };
 
 /* The port must stay at its address until port_end. */
-void port_start(struct port *port, const struct port_config *config,
+void port_start(struct port_logic *port, const struct port_config *config,
 	struct clocks clocks);
-void port_end(struct port *port);
+void port_end(struct port_logic *port);
 
 /* Process an event. The actions replace the content of `out`. There must be a
  * step at least every 100 ms, except while the port rests; a later one only
  * delays what is due. */
-void port_step(struct port *port, const struct port_event *event,
+void port_step(struct port_logic *port, const struct port_event *event,
 	struct port_actions *out);
 /* Return the port's time, and tell the interlock how late it is at least. Call
  * this before the pads are measured. */
-time_ms port_time(struct port *port, struct clocks clocks);
+time_ms port_time(struct port_logic *port, struct clocks clocks);
 /* Return the port's time until which it needs no step without an event. 0: it
  * does not rest. */
-time_ms port_rests_until(const struct port *port);
+time_ms port_rests_until(const struct port_logic *port);
 
 /* Write the transaction of ACTION_SUBMIT or ACTION_RESEND. It depends only on
  * `tx`, so it can be sent again: the ledger executes the same bytes once. */
-enum perch_err port_make_tx(struct perch_tx *out, const struct port *port,
+enum perch_err port_make_tx(struct perch_tx *out, const struct port_logic *port,
 	const struct core_tx *tx);
 
 #endif

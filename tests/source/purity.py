@@ -6,7 +6,8 @@
 An object file of a pure layer may use only the external functions in ALLOWED,
 and has no variables that can be written. So the result of an engine, the
 contract or the ledger depends on its arguments alone: they cannot do I/O, wait,
-draw random numbers or keep state. Exit code 77 (skipped) in a build with a
+draw random numbers or keep state. The same holds for the controller's view and
+decision, which may also allocate memory. Exit code 77 (skipped) in a build with a
 sanitizer.
 """
 
@@ -44,6 +45,18 @@ ALLOWED["wire"] = ALLOWED["wire"] | {"msgpack_pack\\w*"}
 ALLOWED["consensus"] = ALLOWED["consensus"] | {"SHA256(_Init|_Update|_Final|_Transform)?"}
 # CHECK prints the failed condition before it aborts.
 OBJECT = {"check.c.o": {"(__)?fprintf(_chk)?", "stderr", "fflush"}}
+CONTROLLER = "CMakeFiles/perch_controller.dir/services/controller"
+CONTROLLER_PURE = "core/*.c", "view/*.c", "port.c"
+ALLOWED["controller"] = (
+    STRING
+    | COMPILER
+    | {
+        "malloc|calloc|realloc|free|llabs|ceil|floor|qsort",
+        "perch_tx_\\w+",  # these fill in a struct
+        "po_text|perch_pad_closure",
+        "driver_(has_departed|same_movement|copy_reason)",
+    }
+)
 CONSTANT = re.compile(r"\.(text|rodata|data\.rel\.ro|eh_frame|init|fini)")
 
 
@@ -67,6 +80,14 @@ def check(build):
             yield library, 1, "is not built; run run/build.sh release"
             return
         tables[layer] = list(symbols(library))
+    sources = repo.ROOT / "services/controller"
+    objects = [
+        Path(build, CONTROLLER, f"{source.relative_to(sources)}.o")
+        for pattern in CONTROLLER_PURE
+        for source in sources.glob(pattern)
+    ]
+    if Path(build, "libperch_controller.a").exists():  # a build can leave it out
+        tables["controller"] = [symbol for each in objects for symbol in symbols(each)]
     ours = {name for table in tables.values() for _, name, kind, _ in table if kind not in "Uw"}
     for layer, table in tables.items():
         for member, name, kind, section in table:

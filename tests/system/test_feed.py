@@ -187,23 +187,23 @@ def lands(world, alice, port, aircraft):
 @pytest.mark.separate
 def test_controller():
     """Even if all nodes hide the feed's blocks, the proofs show a request. If the evaluator
-    stops, too, all blocks show a revocation. Nodes of release 1.0 have no feed."""
+    stops, the feed shows a revocation. Nodes of release 1.0 have no feed."""
     with Cluster(nodes=3, controllers="sim", speed=1) as cluster, PortWorld(cluster) as world:
         alice, kansai = (signer.Signer(cluster, who) for who in ("alice", "kansai"))
         alice.reserve("kansai", "C", 300, 360, "JA00", ARRIVAL)  # a movement is near
 
-        with controller(world, "kansai", lie := lies.HidesFeed()) as names:
-            until(
-                lambda: names.count("head_query") > 3 and not follows_blocks(world),
-                30,
-                "the controller takes only its feed",
-            )
+        with controller(world, "kansai", lie := lies.HidesFeed()):
             landing = lands(world, alice, "kansai", "JA01")
             assert lie.told
+
+        with controller(world, "kansai", Conduct()):
+            world.cluster.wait_rows("kansai", count=2, event="order", order="land")
             os.kill(cluster.pid("evaluator"), signal.SIGSTOP)
             try:
                 assert kansai.do("op_revoke", reservation=landing)[0] == "granted"
                 world.wait_row("kansai", event="order", order="abort", pad="A")
+                world.wait_row("kansai", event="synced", synced=False)
+                assert not follows_blocks(world)
             finally:
                 os.kill(cluster.pid("evaluator"), signal.SIGCONT)
 
@@ -252,14 +252,12 @@ def test_controller_after_a_restore():
             assert alice.request(landing, 1) == "granted"
             world.wait_row("kansai", event="order", order="land", aircraft="JA01")
 
-        with controller(world, "naha", lie := LowersHead()) as names:
-            until(
-                lambda: names.count("head_query") > 3 and not follows_blocks(world),
-                30,
-                "the controller takes only its feed",
-            )
+        alice.reserve("naha", "A", 300, 360, "JA00", ARRIVAL)  # so the port is not idle
+        with controller(world, "naha", lie := LowersHead()):
             lie.is_on = True
-            until(lambda: follows_blocks(world), 45, "the controller takes all blocks")
+            world.wait_row("naha", event="warning", code="restored")
+            lie.is_on = False
+            lands(world, alice, "naha", "JA02")
 
 
 @pytest.mark.separate

@@ -9,7 +9,7 @@
 
 #include <perch/block.h>
 
-/* What an operation can name of a reservation in the timetable. */
+/* The names of a reservation in the timetable that an operation can have. */
 struct known_flight {
 	struct perch_id id, pair; /* `pair` is `id` if it has no other half */
 	char aircraft[PERCH_NAME_MAX + 1];

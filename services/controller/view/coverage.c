@@ -18,7 +18,7 @@ bool coverage_suffices(const struct coverage *self, uint64_t height)
 	       self->covered.height >= needed_for(self, height);
 }
 
-static void cover(const struct step *step, const struct final_block *block)
+static void cover(const struct step *step, const struct port_block *block)
 {
 	struct coverage *self = &step->view->coverage;
 
@@ -27,13 +27,13 @@ static void cover(const struct step *step, const struct final_block *block)
 	self->covered = *block;
 	if (block->height >= self->gap_height)
 		self->gap_height = 0;
-	step_tell(step, (struct core_event){
-				.type = CORE_COVERED, .height = block->height});
+	step_to_core(step, (struct core_event){.type = CORE_COVERED,
+				   .height = block->height});
 }
 
 /* The feed goes on from here, because nodes have none for old blocks. */
 static void cover_without_feed(
-	const struct step *step, const struct final_block *block)
+	const struct step *step, const struct port_block *block)
 {
 	cover(step, block);
 	if (step->view->coverage.feed != FEED_SERVED)
@@ -58,21 +58,20 @@ static void follow(const struct step *step)
 	step_add(step, PORT_FOLLOW)->block = self->covered;
 }
 
-/* Give up the blocks up to the timetable's. */
-static void skip_gap(const struct step *step)
+/* Give up the blocks up to this one. */
+static void skip_to(const struct step *step, const struct port_block *block)
 {
 	struct coverage *self = &step->view->coverage;
-	const struct final_block *proved = &step->view->reading.proved;
 
-	if (proved->height <= self->covered.height)
+	if (block->height <= self->covered.height)
 		return;
 
 	struct port_action *note = step_log(step, NOTE_SKIPPED);
-	note->block = *proved;
-	note->count = (size_t)(proved->height - self->covered.height);
+	note->block = *block;
+	note->count = (size_t)(block->height - self->covered.height);
 	self->gap_height = 0;
-	cover_without_feed(step, proved);
-	rules_read_again(step, proved->height);
+	cover_without_feed(step, block);
+	rules_read_again(step, block->height);
 	if (self->is_following)
 		follow(step);
 }
@@ -80,7 +79,7 @@ static void skip_gap(const struct step *step)
 void coverage_on_timetable(const struct step *step, bool has_same_pads)
 {
 	struct coverage *self = &step->view->coverage;
-	const struct final_block *proved = &step->view->reading.proved;
+	const struct port_block *proved = &step->view->reading.proved;
 
 	if (self->feed == FEED_OFF) {
 		self->feed = FEED_STARTING;
@@ -89,11 +88,11 @@ void coverage_on_timetable(const struct step *step, bool has_same_pads)
 			self->resume_height > proved->height)
 			cover(step, proved);
 		else
-			cover(step, &(struct final_block){
+			cover(step, &(struct port_block){
 					    .height = self->resume_height - 1});
 		start_feed(step);
 	} else if (self->is_following && self->stall == PERCH_ERR_NOT_FOUND) {
-		skip_gap(step); /* the nodes have deleted the next block */
+		skip_to(step, proved); /* the next block is deleted */
 	} else if (self->is_dozing) {
 		self->is_dozing = has_same_pads && core_may_rest(step->core);
 		if (self->is_dozing)
@@ -125,7 +124,7 @@ void coverage_on_head(const struct step *step, uint64_t height)
 	}
 	if (self->gap_height != 0 &&
 		step->now - self->gap_at >= COVERAGE_GAP_MS)
-		skip_gap(step);
+		skip_to(step, &step->view->reading.proved);
 }
 
 /* ---- blocks ---- */
@@ -142,7 +141,7 @@ static bool counts(const struct step *step, const struct port_event *event)
 }
 
 /* Note whether an operation may be of a flight beyond the timetable. */
-static void note_stranger(
+static void note_unlisted(
 	const struct step *step, const struct port_event *event)
 {
 	struct coverage *self = &step->view->coverage;
@@ -153,7 +152,7 @@ static void note_stranger(
 	self->names_port |= names_port || is_known;
 	if (is_known || !op_may_fly(event->op))
 		return;
-	self->has_stranger = true;
+	self->has_unlisted = true;
 	if (names_port)
 		reading_look_far(step, event->block.height);
 }
@@ -171,15 +170,15 @@ void coverage_on_op(const struct step *step, const struct port_event *event)
 	if (!event->is_alone)
 		view_on_certified(step, &event->block);
 
-	step_tell(step, (struct core_event){.type = CORE_OP,
-				.height = height,
-				.as_of = event->block.time,
-				.id = event->tx,
-				.op = event->op,
-				.outcome = event->outcome});
+	step_to_core(step, (struct core_event){.type = CORE_OP,
+				   .height = height,
+				   .as_of = event->block.time,
+				   .id = event->tx,
+				   .op = event->op,
+				   .outcome = event->outcome});
 	rules_on_op(step, event);
 	if (event->is_from_feed)
-		note_stranger(step, event);
+		note_unlisted(step, event);
 
 	if (height <= reading->proved.height ||
 		!op_concerns(&reading->known, !reading->is_outdated, event->op,
@@ -187,8 +186,8 @@ void coverage_on_op(const struct step *step, const struct port_event *event)
 		return;
 	reading_outdate(step);
 	if (op_may_move(event->op))
-		step_tell(step, (struct core_event){
-					.type = CORE_MOVED, .height = height});
+		step_to_core(step, (struct core_event){.type = CORE_MOVED,
+					   .height = height});
 }
 
 /* A block of the feed concerns this port, but has the operations of others,
@@ -205,14 +204,13 @@ static void on_feed_block(
 	if (event->is_alone)
 		return;
 
-	if (self->has_stranger && !self->names_port)
+	if (self->has_unlisted && !self->names_port)
 		reading_look_far(step, event->block.height);
 	if (!self->may_lie) /* each node sends its blocks in order */
 		cover(step, &event->block);
 }
 
-static void on_followed(
-	const struct step *step, const struct final_block *block)
+static void on_followed(const struct step *step, const struct port_block *block)
 {
 	struct coverage *self = &step->view->coverage;
 	bool may_rest = view_may_rest(step->view, step->core);
@@ -239,7 +237,7 @@ void coverage_on_block(const struct step *step, const struct port_event *event)
 		on_feed_block(step, event);
 	else
 		on_followed(step, &event->block);
-	self->names_port = self->has_stranger = false;
+	self->names_port = self->has_unlisted = false;
 }
 
 /* ---- the feed and the stream of all blocks ---- */
@@ -247,16 +245,22 @@ void coverage_on_block(const struct step *step, const struct port_event *event)
 void coverage_on_feed(const struct step *step, uint64_t height)
 {
 	if (step->view->coverage.feed != FEED_OFF)
-		cover(step, &(struct final_block){.height = height});
+		cover(step, &(struct port_block){.height = height});
 }
 
-void coverage_on_feed_state(const struct step *step, bool is_served)
+void coverage_on_feed_state(const struct step *step, enum perch_err err)
 {
 	struct coverage *self = &step->view->coverage;
+	uint64_t proved = step->view->reading.proved.height;
+	bool has_none = err == PERCH_ERR_NOT_FOUND || err == PERCH_ERR_TYPE;
 
 	view_stir(step);
-	if (self->feed != FEED_OFF)
-		self->feed = is_served ? FEED_SERVED : FEED_STALLED;
+	if (self->feed == FEED_OFF)
+		return;
+	self->feed = err == PERCH_OK ? FEED_SERVED : FEED_STALLED;
+	if (has_none && proved > COVERAGE_GAP_BLOCKS)
+		skip_to(step,
+			&(struct port_block){proved - COVERAGE_GAP_BLOCKS});
 }
 
 void coverage_on_stall(const struct step *step, const struct port_event *event)

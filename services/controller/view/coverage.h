@@ -16,6 +16,9 @@
 
 enum {
 	COVERAGE_GAP_MS = 6000,
+	/* If the nodes have no feed for a gap, only its newest blocks are read.
+	   They matter most, and that time would not suffice for more. */
+	COVERAGE_GAP_BLOCKS = 2048,
 	/* Without a feed, a port at rest dozes after so many blocks in a row:
 	 * it skips those that change none of its pads. */
 	COVERAGE_DOZE_BLOCKS = 32,
@@ -25,9 +28,10 @@ enum feed_state { FEED_OFF, FEED_STARTING, FEED_SERVED, FEED_STALLED };
 
 struct coverage {
 	bool may_lie;           /* the network has a max_faulty above 0 */
-	uint64_t resume_height; /* where to begin at the latest; 0: anywhere */
+	uint64_t resume_height; /* the feed begins here or earlier; 0: anywhere
+				 */
 	/* No operation is missing up to this block. Its hash may be 0. */
-	struct final_block covered;
+	struct port_block covered;
 	uint64_t needed; /* with less, the view is not current */
 
 	enum feed_state feed;
@@ -37,11 +41,11 @@ struct coverage {
 
 	time_ms head_at;     /* when the last head came */
 	time_ms gap_at;      /* when one first came that was not covered */
-	uint64_t gap_height; /* what that one needs; 0: there is no gap */
+	uint64_t gap_height; /* the height that it needs; 0: there is no gap */
 
 	/* The operations of the block that is being read. */
 	bool names_port; /* one names this port, or a flight of its timetable */
-	bool has_stranger; /* one is of a flight that the timetable lacks */
+	bool has_unlisted; /* one is of a flight that the timetable lacks */
 };
 
 /* True if no operation that is missing keeps a head from being reached. */
@@ -55,7 +59,7 @@ void coverage_on_op(const struct step *step, const struct port_event *event);
 void coverage_on_block(const struct step *step, const struct port_event *event);
 /* Process PORT_FEED_COVERED. */
 void coverage_on_feed(const struct step *step, uint64_t height);
-void coverage_on_feed_state(const struct step *step, bool is_served);
+void coverage_on_feed_state(const struct step *step, enum perch_err err);
 void coverage_on_stall(const struct step *step, const struct port_event *event);
 /* Begin or end following all blocks. */
 void coverage_ask(const struct step *step);

@@ -1,8 +1,8 @@
-/* controller/view/event.h -- what a port's controller learns (events), and what
- * it asks for (actions). port.h takes the first and returns the second.
+/* controller/view/event.h -- the events and the actions of a port's controller.
  *
- * Both are plain data. Whoever makes an event has checked its signatures and
- * proofs. Pointers are borrowed until the step's actions are carried out.
+ * port.h takes an event and returns actions. Both are plain data. Whoever makes
+ * an event has checked its signatures and proofs. Pointers are borrowed until
+ * the step's actions are carried out.
  */
 #ifndef PERCH_CONTROLLER_VIEW_EVENT_H
 #define PERCH_CONTROLLER_VIEW_EVENT_H
@@ -16,7 +16,7 @@ struct clocks {
 };
 
 /* A final block that a certificate or a majority of the nodes confirms. */
-struct final_block {
+struct port_block {
 	uint64_t height;
 	struct perch_hash hash;
 	time_ms time; /* the ledger's time; 0: not known */
@@ -59,7 +59,7 @@ enum port_event_type {
 struct port_event {
 	enum port_event_type type;
 	struct clocks clocks; /* every event has them */
-	struct final_block block;
+	struct port_block block;
 	enum perch_err err;
 	const char *text; /* explains `err` in the log; may be NULL */
 
@@ -72,7 +72,7 @@ struct port_event {
 	unsigned evaluator; /* index of the one that has answered */
 	bool lacks_block;   /* no node has the block of the evaluator's proof */
 
-	unsigned weather_fields; /* what the rules read, as in core_event */
+	unsigned weather_fields; /* as in core_event */
 	struct core_weather weather;
 
 	const struct perch_tx_status *tx_status;
@@ -98,7 +98,7 @@ enum port_action_type {
 	/* From block.height on, in place of an older feed. Blocks before `time`
 	 * are older than the feed. */
 	PORT_START_FEED,
-	PORT_SKIP_FEED, /* it may leave out all up to block.height */
+	PORT_SKIP_FEED, /* leave out all up to block.height */
 	PORT_FOLLOW,   /* deliver all blocks after `block`; its hash may be 0 */
 	PORT_UNFOLLOW, /* end that */
 	PORT_FORGET_HEIGHTS, /* no block that was final need exist any more */
@@ -135,7 +135,7 @@ enum port_note {
 struct port_action {
 	enum port_action_type type;
 	enum port_note note;
-	struct final_block block;
+	struct port_block block;
 	size_t count, pad;
 	time_ms time;
 	struct perch_id tx;

@@ -54,7 +54,7 @@ time_ms port_clock_read(struct port_clock *clock, struct clocks clocks)
 }
 
 void port_clock_on_block(
-	struct port_clock *clock, const struct final_block *block)
+	struct port_clock *clock, const struct port_block *block)
 {
 	time_ms offset = block->time - clock->read.monotonic;
 
@@ -69,7 +69,7 @@ void port_clock_on_block(
 
 void port_clock_forget(struct port_clock *clock)
 {
-	clock->newest = (struct final_block){0};
+	clock->newest = (struct port_block){0};
 }
 
 time_ms port_clock_proved(const struct port_clock *clock)

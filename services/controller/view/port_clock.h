@@ -20,10 +20,10 @@ struct port_clock {
 	struct clocks read; /* the last readings */
 	time_ms now;        /* the port's time then, ms UTC */
 	time_ms offset;
-	time_ms former_offset;     /* before the last step that was followed */
-	struct final_block newest; /* height 0: no block was seen */
-	time_ms ledger_offset;     /* the highest that a block has shown */
-	time_ms disk_offset;       /* see port_clock_resume */
+	time_ms former_offset;    /* before the last step that was followed */
+	struct port_block newest; /* height 0: no block was seen */
+	time_ms ledger_offset;    /* the highest that a block has shown */
+	time_ms disk_offset;      /* see port_clock_resume */
 };
 
 void port_clock_start(struct port_clock *clock, struct clocks clocks);
@@ -33,7 +33,7 @@ void port_clock_resume(struct port_clock *clock, time_ms seen);
 time_ms port_clock_read(struct port_clock *clock, struct clocks clocks);
 /* Take the time of a certified block that has just come. */
 void port_clock_on_block(
-	struct port_clock *clock, const struct final_block *block);
+	struct port_clock *clock, const struct port_block *block);
 /* Forget the blocks, because a restore has lost some. */
 void port_clock_forget(struct port_clock *clock);
 

@@ -100,14 +100,14 @@ void reading_on_dropped(const struct step *step, unsigned evaluator)
 
 /* ---- answers ---- */
 
-/* Count the reservations, ordered by start, that can be in the way of a
- * go-around, or whose aircraft may come early or has done so. */
-static size_t count_near(const struct port_timetable *timetable, time_ms now)
+/* Count the reservations up to the last one that starts by `until`, or whose
+ * aircraft may come early or has done so. */
+static size_t count_near(const struct port_timetable *timetable, time_ms until)
 {
 	const struct perch_reservation *list = timetable->list;
 	size_t count = timetable->count;
 
-	while (count > 0 && list[count - 1].start > now + READING_AHEAD_MS &&
+	while (count > 0 && list[count - 1].start > until &&
 		(list[count - 1].flags & (PERCH_AIRBORNE | PERCH_ON_PAD)) == 0)
 		count--;
 	return count;
@@ -136,7 +136,8 @@ static void pass_on(const struct step *step, const struct port_event *event)
 		port->pads_count == step->core->port.pads_count &&
 		memcmp(port->pads, step->core->port.pads,
 			port->pads_count * sizeof(port->pads[0])) == 0;
-	size_t near = count_near(timetable, step->clock->now);
+	time_ms now = step->clock->now;
+	size_t near = count_near(timetable, now + self->ahead_ms);
 
 	self->proved = event->block;
 	self->near_count = near;
@@ -151,15 +152,16 @@ static void pass_on(const struct step *step, const struct port_event *event)
 	if (port->pads_count > step->core->config.interlock->pad_count)
 		step_add(step, PORT_ADD_PADS)->timetable = *timetable;
 	step_add(step, PORT_PASS_TIMETABLE)->timetable = *timetable;
-	step_tell(step, (struct core_event){.type = CORE_LEDGER,
-				.height = event->block.height,
-				.block = event->block.hash,
-				.is_certified = true,
-				.port = port,
-				.reservations = timetable->list,
-				.count = near,
-				.expects_landing = rules_expect_landing(
-					timetable, step->clock->now)});
+	step_to_core(step,
+		(struct core_event){.type = CORE_LEDGER,
+			.height = event->block.height,
+			.block = event->block.hash,
+			.is_certified = true,
+			.port = port,
+			.reservations = timetable->list,
+			.count = count_near(timetable, now + READING_AHEAD_MS),
+			.expects_landing =
+				rules_expect_landing(timetable, now)});
 
 	rules_on_timetable(step, event->block.height);
 	coverage_on_timetable(step, has_same_pads);
@@ -269,7 +271,7 @@ static void begin(const struct step *step)
 	struct port_view *view = step->view;
 	struct reading *self = &view->reading;
 	struct port_action *action = step_add(step, PORT_READ_TIMETABLE);
-	time_ms ahead = step->clock->now + READING_AHEAD_MS;
+	time_ms ahead = step->clock->now + self->ahead_ms;
 
 	self->is_far =
 		!self->has_read_far || view->coverage.feed == FEED_STALLED;

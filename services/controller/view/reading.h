@@ -28,9 +28,10 @@ enum {
 enum evaluator_fault { FAULT_NONE, FAULT_OLD, FAULT_FALSE };
 
 struct reading {
-	struct final_block proved; /* of the core's timetable; height 0: none */
+	struct port_block proved; /* the core's timetable; height 0: none */
 	struct known_flights known;
-	size_t near_count;  /* how many of them the core has */
+	time_ms ahead_ms;   /* READING_AHEAD_MS, or more for a driver */
+	size_t near_count;  /* how many of them start by then, or have flown */
 	time_ms near_start; /* the start of the last of those */
 
 	bool has_other_pads; /* the last one was refused for that */
@@ -50,7 +51,7 @@ struct reading {
 	bool can_switch;            /* there is another evaluator */
 	unsigned evaluator;         /* index of the last one to answer */
 	enum evaluator_fault fault; /* as last logged */
-	enum perch_err failure;     /* of the last query that failed */
+	enum perch_err failure;     /* why a query has last failed */
 };
 
 /* Call this before a new head or a change makes the timetable old. */

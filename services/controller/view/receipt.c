@@ -78,14 +78,12 @@ static bool take_over(const struct step *step, struct core_event *event,
 	return false;
 }
 
-void receipt_on_status(const struct step *step, const struct port_event *from,
-	const struct former_key *former)
+bool receipt_to_event(const struct step *step, struct core_event *out,
+	const struct port_event *event, const struct former_key *former)
 {
-	struct core_event event = event_of(from);
-
-	if (event.tx_status == TX_STATUS_REFUSED && from->text != NULL)
-		step_log(step, NOTE_REFUSED)->text = from->text;
-	if (former == NULL ||
-		take_over(step, &event, &from->tx_status->wallet, former))
-		step_tell(step, event);
+	*out = event_of(event);
+	if (out->tx_status == TX_STATUS_REFUSED && event->text != NULL)
+		step_log(step, NOTE_REFUSED)->text = event->text;
+	return former == NULL ||
+	       take_over(step, out, &event->tx_status->wallet, former);
 }

@@ -7,8 +7,9 @@
 #include "controller/io/former_key.h"
 #include "step.h"
 
-/* Process PORT_TX_STATUS. `former` may be NULL. */
-void receipt_on_status(const struct step *step, const struct port_event *event,
-	const struct former_key *former);
+/* Write the core's event for PORT_TX_STATUS. False: it must not get one yet.
+ * `former` may be NULL. */
+bool receipt_to_event(const struct step *step, struct core_event *out,
+	const struct port_event *event, const struct former_key *former);
 
 #endif

@@ -24,26 +24,26 @@ bool restore_accepts_head(const struct step *step, uint64_t height)
 
 	self->head = height;
 	if (height >= self->asked) {
-		self->doubted_at = 0;
+		self->lacked_at = 0;
 		if (height > step->view->newest)
 			step->view->newest = height;
 		return true;
 	}
 
-	if (self->doubted_at == 0)
-		self->doubted_at = step->now;
-	if (step->now - self->doubted_at >= RESTORE_DOUBT_MS)
+	if (self->lacked_at == 0)
+		self->lacked_at = step->now;
+	if (step->now - self->lacked_at >= RESTORE_LACK_MS)
 		restore_begin_anew(step, height);
 	return false;
 }
 
-/* In one history, a block is later than those before it. The exception is a
+/* A block is later than those before it in its history. The exception is a
  * time that was ahead of all clocks, and that the authority has corrected. */
 bool restore_accepts_block(
-	const struct step *step, const struct final_block *block)
+	const struct step *step, const struct port_block *block)
 {
 	const struct restore *self = &step->view->restore;
-	const struct final_block *newest = &step->clock->newest;
+	const struct port_block *newest = &step->clock->newest;
 
 	if (block->height <= newest->height && block->time > newest->time &&
 		block->time <= step->clock->now + RESTORE_SKEW_MS) {
@@ -72,11 +72,12 @@ void restore_begin_anew(const struct step *step, uint64_t kept)
 	view->coverage = (struct coverage){
 		.may_lie = old.coverage.may_lie, .resume_height = kept};
 	view->reading = (struct reading){.known = old.reading.known,
+		.ahead_ms = old.reading.ahead_ms,
 		.can_switch = old.reading.can_switch,
 		.evaluator = old.reading.evaluator};
 	view->rules = (struct rules){.is_open = old.rules.is_open};
 
 	port_clock_forget(step->clock);
 	view_stir(step);
-	step_tell(step, (struct core_event){.type = CORE_RESTORED});
+	step_to_core(step, (struct core_event){.type = CORE_RESTORED});
 }

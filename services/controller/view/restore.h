@@ -14,7 +14,7 @@ enum {
 	/* A majority knows a final block within this time. */
 	RESTORE_SETTLE_MS = 1000,
 	/* If it lacks such a block for so long, the block is lost. */
-	RESTORE_DOUBT_MS = 3000,
+	RESTORE_LACK_MS = 3000,
 	RESTORE_SKEW_MS = 5000, /* how far a new block's time can be ahead */
 };
 
@@ -23,9 +23,9 @@ struct restore {
 	 * when the head was asked for. `coming` is `settled` from `next_at`. */
 	uint64_t settled, asked, coming;
 	time_ms next_at;
-	time_ms doubted_at; /* since when heads are too low; 0: they are not */
-	uint64_t head;      /* the last one */
-	time_ms lost_time;  /* no block that is known to be lost is later */
+	time_ms lacked_at; /* since when heads are too low; 0: they are not */
+	uint64_t head;     /* the last one */
+	time_ms lost_time; /* no block that is known to be lost is later */
 };
 
 /* Call this in each step, with the highest final block that is known. */
@@ -35,7 +35,7 @@ void restore_on_ask(struct restore *restore);
 bool restore_accepts_head(const struct step *step, uint64_t height);
 /* False if a certified block may be a lost one, or shows a restore. */
 bool restore_accepts_block(
-	const struct step *step, const struct final_block *block);
+	const struct step *step, const struct port_block *block);
 /* Warn, void all heights, and read the port again. `kept`: the height of a
  * block that the nodes have now; 0: none is known. */
 void restore_begin_anew(const struct step *step, uint64_t kept);

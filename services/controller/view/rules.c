@@ -43,9 +43,9 @@ void rules_on_op(const struct step *step, const struct port_event *event)
 	self->height = self->set_height = event->block.height;
 	self->is_routine = false;
 	/* Until the rules are read, they may need any weather. */
-	step_tell(step, (struct core_event){.type = CORE_RULES,
-				.height = event->block.height,
-				.needs_weather = true});
+	step_to_core(step, (struct core_event){.type = CORE_RULES,
+				   .height = event->block.height,
+				   .needs_weather = true});
 }
 
 void rules_on_answer(const struct step *step, const struct port_event *event)
@@ -61,10 +61,10 @@ void rules_on_answer(const struct step *step, const struct port_event *event)
 	if (self->is_routine &&
 		event->weather_fields == step->core->weather.fields)
 		return;
-	step_tell(step, (struct core_event){.type = CORE_RULES,
-				.needs_weather = event->weather_fields != 0,
-				.weather_fields = event->weather_fields,
-				.weather = event->weather});
+	step_to_core(step, (struct core_event){.type = CORE_RULES,
+				   .needs_weather = event->weather_fields != 0,
+				   .weather_fields = event->weather_fields,
+				   .weather = event->weather});
 }
 
 void rules_ask(const struct step *step)

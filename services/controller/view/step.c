@@ -22,7 +22,7 @@ struct port_action *step_log(const struct step *step, enum port_note note)
 	return action;
 }
 
-void step_tell(const struct step *step, struct core_event event)
+void step_to_core(const struct step *step, struct core_event event)
 {
 	event.now = step->clock->now;
 	core_update(step->core, &event, &step->out->core);

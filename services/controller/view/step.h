@@ -1,4 +1,4 @@
-/* controller/view/step.h -- what the parts of the view share during one step.
+/* controller/view/step.h -- one step, as the parts of the view share it.
  */
 #ifndef PERCH_CONTROLLER_VIEW_STEP_H
 #define PERCH_CONTROLLER_VIEW_STEP_H
@@ -22,6 +22,6 @@ struct port_action *step_add(
 /* The same, for a line of the log. */
 struct port_action *step_log(const struct step *step, enum port_note note);
 /* Pass an event to the core, at the port's time. */
-void step_tell(const struct step *step, struct core_event event);
+void step_to_core(const struct step *step, struct core_event event);
 
 #endif

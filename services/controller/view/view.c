@@ -12,6 +12,7 @@ void view_start(struct port_view *view, const char *port,
 	*view = (struct port_view){
 		.pace.stirred_at = now,
 		.reading = {.known.port = port,
+			.ahead_ms = config->ahead_ms,
 			.can_switch = config->evaluator_count > 1},
 		.coverage = {.may_lie = config->max_faulty > 0,
 			.resume_height = config->resume_height},
@@ -37,7 +38,7 @@ void view_stir(const struct step *step)
 	view->reading.next_at = step->now + READING_SOON_MS;
 }
 
-void view_on_certified(const struct step *step, const struct final_block *block)
+void view_on_certified(const struct step *step, const struct port_block *block)
 {
 	port_clock_on_block(step->clock, block);
 	if (block->height > step->view->newest)
@@ -113,7 +114,7 @@ static void confirm_heads(const struct step *step)
 
 	view->synced_at = view->heads.waiting[count - 1].asked_at;
 	drop_heads(&view->heads, count);
-	step_tell(
+	step_to_core(
 		step, (struct core_event){.type = CORE_SYNC,
 			      .as_of = view->synced_at + step->clock->offset});
 }
@@ -168,7 +169,7 @@ static void on_event(const struct step *step, const struct port_event *event)
 		coverage_on_feed(step, event->block.height);
 		break;
 	case PORT_FEED_STATE:
-		coverage_on_feed_state(step, event->err == PERCH_OK);
+		coverage_on_feed_state(step, event->err);
 		break;
 	case PORT_STALLED:
 		coverage_on_stall(step, event);
@@ -222,8 +223,7 @@ void view_ask(const struct step *step)
 
 	bool may_rest = view_may_rest(view, step->core);
 	if (!may_rest || view->coverage.feed != FEED_SERVED ||
-		view->restore.doubted_at != 0 ||
-		core_weather_is_due(step->core))
+		view->restore.lacked_at != 0 || core_weather_is_due(step->core))
 		view_stir(step);
 
 	coverage_ask(step);

@@ -58,6 +58,7 @@ struct view_config {
 	unsigned max_faulty;
 	size_t evaluator_count;
 	uint64_t resume_height; /* see journal.h */
+	time_ms ahead_ms;       /* how far the timetable is read at least */
 };
 
 /* `port`: the port's name, which must stay valid until view_end. */
@@ -78,8 +79,7 @@ time_ms view_rests_until(const struct port_view *view, const struct core *core);
 /* Note that something needs attention. An idle controller renews its view. */
 void view_stir(const struct step *step);
 /* Note a certified block. */
-void view_on_certified(
-	const struct step *step, const struct final_block *block);
+void view_on_certified(const struct step *step, const struct port_block *block);
 /* True if the view is current, and nothing is near or in trouble. */
 bool view_may_rest(const struct port_view *view, const struct core *core);
 /* True if a head waits for a timetable of its height. */

@@ -37,10 +37,10 @@ static time_ms arrival(struct station *station)
 	       draw(station, 20, is_flaky(station, 400) ? 4000 : 200);
 }
 
-static struct final_block block_at(
+static struct port_block block_at(
 	const struct station *station, uint64_t height)
 {
-	struct final_block block = {
+	struct port_block block = {
 		height, .time = station->config.archive->blocks[height].time};
 
 	memset(&block.hash, 0xb1, sizeof(block.hash));
@@ -317,7 +317,7 @@ static void deliver_message(
 	}
 
 	if (message->err != PERCH_OK) {
-		event.block = (struct final_block){0};
+		event.block = (struct port_block){0};
 		event.text = "the request has failed";
 	}
 	if (message->type == PORT_TX_STATUS) {

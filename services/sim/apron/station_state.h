@@ -55,7 +55,7 @@ struct station_process {
 	bool is_running;
 	time_ms started_at, poll_at, settles_at;
 	struct controller controller;
-	struct port port;
+	struct port_logic port;
 	struct orders_saved disk;
 	struct station_link link;
 	struct station_timetable evaluator;

@@ -1,0 +1,209 @@
+/* tests/unit/controller/port_fixture.h -- nodes and an evaluator for tests of
+ * the controller's view (services/controller/port.h). They answer each query in
+ * the next step, as the test has set them up. All pads are empty. */
+#ifndef PERCH_TESTS_UNIT_CONTROLLER_PORT_FIXTURE_H
+#define PERCH_TESTS_UNIT_CONTROLLER_PORT_FIXTURE_H
+
+#include "unit/unit.h"
+
+#include <string.h>
+
+#include "contract/refusal.h"
+#include "controller/core/query.h"
+#include "controller/port.h"
+
+enum { STEP_MS = 50, SECOND = 1000, MINUTE = 60000, HOUR = 60 * MINUTE };
+enum { HEIGHT = 10000, BOOKED_MAX = 600, KINDS_MAX = 32 };
+
+#define BEGIN INT64_C(1800000000000)
+#define UNUSED __attribute__((unused))
+
+static struct port port;
+static struct port_actions actions; /* of the last step */
+
+static struct world {
+	struct port_config config;
+	struct interlock interlock;
+	struct journal journal;
+	time_ms elapsed, wall_error;
+
+	struct final_block head;
+	struct perch_port record;
+	size_t count;
+	struct perch_reservation booked[BOOKED_MAX];
+	bool is_cut_off, is_evaluator_silent;
+	struct final_block
+		frozen; /* the evaluator's block; height 0: the head */
+
+	/* For each type of action and of note: how many came, and the last. */
+	size_t counts[KINDS_MAX], note_counts[KINDS_MAX];
+	struct port_action last[KINDS_MAX], last_note[KINDS_MAX];
+	bool is_open[KINDS_MAX];
+} world;
+
+static time_ms true_time(void)
+{
+	return BEGIN + world.elapsed;
+}
+
+static struct clocks clocks(void)
+{
+	return (struct clocks){
+		true_time() + world.wall_error, HOUR + world.elapsed};
+}
+
+static void tell(struct port_event event)
+{
+	event.clocks = clocks();
+	port_step(&port, &event, &actions);
+	for (size_t i = 0; i < actions.count; i++) {
+		const struct port_action *action = &actions.items[i];
+
+		world.counts[action->type]++;
+		world.last[action->type] = *action;
+		world.is_open[action->type] = true;
+		if (action->type == PORT_LOG) {
+			world.note_counts[action->note]++;
+			world.last_note[action->note] = *action;
+		}
+	}
+}
+
+/* True once for each query of this type. */
+static bool take(enum port_action_type type)
+{
+	bool was_open = world.is_open[type];
+
+	world.is_open[type] = false;
+	return was_open;
+}
+
+static void send_timetable(void)
+{
+	const struct port_action *query = &world.last[PORT_READ_TIMETABLE];
+	size_t count = query->count < world.count ? query->count : world.count;
+
+	while (count < world.count &&
+		world.booked[count - 1].start <= query->time)
+		count++;
+	tell((struct port_event){.type = PORT_TIMETABLE,
+		.read = PORT_READ_PROVED,
+		.block = world.frozen.height != 0 ? world.frozen : world.head,
+		.timetable = {&world.record, world.booked, count,
+			count < world.count}});
+}
+
+static void pass_time(time_ms how_long)
+{
+	struct pad_state states[PERCH_PADS_MAX] = {0};
+
+	for (time_ms end = world.elapsed + how_long; world.elapsed < end;) {
+		world.elapsed += STEP_MS;
+		for (size_t i = 0; i < port.pad_count; i++)
+			states[i] = (struct pad_state){.is = PAD_EMPTY,
+				.measured = port_time(&port, clocks())};
+		tell((struct port_event){PORT_PADS, .states = states});
+		if (world.is_cut_off)
+			continue;
+
+		if (take(PORT_ASK_HEAD))
+			tell((struct port_event){
+				PORT_HEAD, .block.height = world.head.height});
+		if (!world.is_evaluator_silent && take(PORT_READ_TIMETABLE))
+			send_timetable();
+		if (take(PORT_READ_RULES))
+			tell((struct port_event){
+				PORT_RULES, .block = world.head});
+	}
+}
+
+static struct final_block add_blocks(uint64_t count)
+{
+	world.head.height += count;
+	world.head.time = true_time();
+	return world.head;
+}
+
+/* Deliver a block with one operation. */
+UNUSED static void deliver(struct port_event event, struct perch_op op,
+	struct perch_outcome outcome)
+{
+	event.type = PORT_OP;
+	event.op = &op;
+	event.outcome = &outcome;
+	tell(event);
+	event.type = PORT_BLOCK;
+	tell(event);
+}
+
+/* Put an operation into a new block of the feed. */
+UNUSED static void publish(struct perch_op op, struct perch_outcome outcome)
+{
+	deliver((struct port_event){.block = add_blocks(1),
+			.is_from_feed = true},
+		op, outcome);
+}
+
+/* Append a landing on pad A. Its id begins with its index plus 1. */
+UNUSED static struct perch_reservation *book(time_ms after)
+{
+	struct perch_reservation *r = &world.booked[world.count++];
+
+	*r = (struct perch_reservation){
+		.id = {{(uint8_t)world.count, (uint8_t)(world.count >> 8)}},
+		.port = "haneda",
+		.pad = "A",
+		.aircraft = "JA01",
+		.movement = PERCH_ARRIVAL,
+		.state = PERCH_CONFIRMED,
+		.start = true_time() + after,
+		.end = true_time() + after + MINUTE};
+	return r;
+}
+
+static void set_feed(enum perch_err err)
+{
+	tell((struct port_event){PORT_FEED_STATE, .err = err});
+}
+
+/* Start the controller, and let it read its first timetable. */
+static void start(void)
+{
+	port_end(&port);
+	port_start(&port, &world.config, clocks());
+	pass_time(2 * STEP_MS);
+}
+
+UNUSED static void start_with_feed(void)
+{
+	start();
+	set_feed(PERCH_OK);
+	pass_time(SECOND);
+	assert_true(port.is_synced);
+}
+
+static void set_up(void)
+{
+	memset(&world, 0, sizeof(world));
+	world.config =
+		(struct port_config){.core = {.port = "haneda",
+					     .clearance_ms = MINUTE,
+					     .weather_ms = MINUTE,
+					     .interlock = &world.interlock,
+					     .journal = &world.journal},
+			.interlock = &world.interlock,
+			.max_faulty = 1,
+			.evaluator_count = 2};
+	world.record = (struct perch_port){
+		.name = "haneda", .pads_count = 1, .pads = {{.name = "A"}}};
+	add_blocks(HEIGHT);
+}
+
+static void tear_down(void)
+{
+	port_end(&port);
+}
+
+AROUND_EACH(set_up, tear_down);
+
+#endif

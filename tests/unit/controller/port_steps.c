@@ -1,0 +1,230 @@
+/* tests/unit/controller/port_steps.c -- a controller's clock, its list of pads,
+ * and its transactions. */
+/* test: short sanitized arm64 */
+#include "port_fixture.h"
+
+#include "controller/view/receipt.h"
+
+/* ---- the clock ---- */
+
+static time_ms port_error(void)
+{
+	return port_time(&port, clocks()) - true_time();
+}
+
+TEST(a_step_away_from_the_ledger_is_logged_once_and_not_followed)
+{
+	for (time_ms step = -3 * MINUTE; step <= 3 * MINUTE;
+		step += 6 * MINUTE) {
+		set_up();
+		start_with_feed();
+		world.wall_error = step;
+		pass_time(5 * SECOND);
+		assert_int_equal(port_error(), 0);
+		assert_int_equal(world.note_counts[NOTE_CLOCK], 1);
+		assert_int_equal(world.last_note[NOTE_CLOCK].time, step);
+		assert_int_equal(world.note_counts[NOTE_CUT_OFF], 0);
+	}
+}
+
+TEST(a_step_towards_the_ledger_is_followed_and_keeps_the_age_of_the_view)
+{
+	world.wall_error = 3 * MINUTE;
+	start_with_feed();
+	assert_int_equal(port_error(), 3 * MINUTE);
+
+	world.wall_error = 0;
+	world.is_cut_off = true;
+	pass_time(CORE_SYNCED_MS + STEP_MS);
+	assert_int_equal(port_error(), 0);
+	assert_false(core_is_synced(&port.core));
+}
+
+TEST(the_next_block_heals_a_step_that_an_old_one_has_let_in)
+{
+	world.head.time -= HOUR;
+	start_with_feed();
+	world.wall_error = -3 * MINUTE;
+	assert_int_equal(port_error(), -3 * MINUTE);
+
+	publish((struct perch_op){PERCH_OP_RESERVE}, (struct perch_outcome){0});
+	assert_int_equal(port_error(), 0);
+}
+
+TEST(without_a_block_each_step_is_followed)
+{
+	world.is_cut_off = true;
+	start();
+	world.wall_error = PORT_CLOCK_STEP_MS;
+	assert_int_equal(port_error(), 0);
+	world.wall_error = HOUR;
+	assert_int_equal(port_error(), HOUR);
+}
+
+TEST(the_interlock_counts_from_blocks_and_saved_orders_only)
+{
+	world.wall_error = HOUR;
+	world.head.time -= 10 * MINUTE;
+	world.interlock.record.count = 1;
+	world.interlock.record.orders[0].counted_at = BEGIN - MINUTE;
+	start_with_feed();
+	assert_int_equal(world.interlock.proved_time, true_time() - MINUTE);
+
+	publish((struct perch_op){PERCH_OP_RESERVE}, (struct perch_outcome){0});
+	pass_time(5 * SECOND);
+	assert_int_equal(world.interlock.proved_time, true_time());
+}
+
+/* ---- pads ---- */
+
+static void change_port(void)
+{
+	add_blocks(1);
+	pass_time(READING_MS + STEP_MS);
+}
+
+TEST(pads_are_added_and_regrouped_while_the_port_runs)
+{
+	start_with_feed();
+	world.record.pads[0] =
+		(struct perch_pad){.name = "A", .group = "north"};
+	world.record.pads[world.record.pads_count++] =
+		(struct perch_pad){.name = "B", .group = "north"};
+	change_port();
+
+	assert_int_equal(world.counts[PORT_ADD_PADS], 2);
+	assert_int_equal(world.interlock.pad_count, 2);
+	assert_string_equal(world.interlock.pads[0].group, "north");
+	assert_string_equal(world.interlock.pads[1].name, "B");
+	assert_int_equal(port.core.port.pads_count, 2);
+}
+
+TEST(no_pad_takes_over_the_device_of_another)
+{
+	start_with_feed();
+	world.record.pads[0].name[0] = 'Z';
+	change_port();
+	pass_time(CORE_SYNCED_MS);
+	assert_int_equal(world.note_counts[NOTE_OTHER_PADS], 1);
+	assert_string_equal(port.core.port.pads[0].name, "A");
+	assert_false(port.is_synced);
+}
+
+static void report_vacated(time_ms time)
+{
+	publish((struct perch_op){PERCH_OP_VACATED, .port = "haneda",
+			.pad = "A", .time = time},
+		(struct perch_outcome){0});
+}
+
+TEST(the_driver_gets_a_new_report_of_the_staff_after_its_timetable)
+{
+	world.config.takes_vacated = true;
+	start_with_feed();
+	report_vacated(BEGIN - 1);
+	pass_time(DRIVER_VACATED_MS);
+
+	time_ms reported = true_time();
+	world.is_evaluator_silent = true;
+	report_vacated(reported + HOUR);
+	pass_time(DRIVER_VACATED_MS + SECOND);
+	assert_int_equal(world.counts[PORT_PASS_VACATED], 0);
+
+	world.is_evaluator_silent = false;
+	pass_time(SECOND);
+	assert_int_equal(world.counts[PORT_PASS_VACATED], 1);
+	assert_int_equal(world.last[PORT_PASS_VACATED].time, reported);
+}
+
+/* ---- transactions ---- */
+
+static struct perch_tx_status status;
+static struct core_event told;
+
+static bool read_status(const char *failure, const struct former_key *former)
+{
+	const struct step step = {
+		&port.view, &port.core, &port.clock, &actions};
+	const struct port_event event = {
+		PORT_TX_STATUS, .text = failure, .tx_status = &status};
+
+	actions.count = 0;
+	return receipt_to_event(&step, &told, &event, former);
+}
+
+TEST(only_an_answer_shows_that_a_transaction_is_in_no_block)
+{
+	status = (struct perch_tx_status){.status = PERCH_UNKNOWN,
+		.as_of = HEIGHT,
+		.as_of_time = BEGIN,
+		.since = 1000};
+
+	assert_true(read_status(NULL, NULL));
+	assert_int_equal(told.tx_status, TX_STATUS_UNKNOWN);
+	assert_true(told.height == HEIGHT && told.as_of == BEGIN &&
+		    told.since == 1000);
+
+	assert_true(read_status("no node has answered", NULL));
+	assert_true(told.height == 0 && told.as_of == 0);
+}
+
+TEST(only_a_proved_receipt_names_its_block)
+{
+	status = (struct perch_tx_status){.status = PERCH_FINAL,
+		.has_receipt = true,
+		.op_count = 1,
+		.block = {{7}}};
+
+	for (int proved = 0; proved <= 1; proved++) {
+		status.proved = proved;
+		assert_true(read_status(NULL, NULL));
+		assert_int_equal(told.is_certified, proved);
+		assert_int_equal(told.block.bytes[0], proved ? 7 : 0);
+	}
+}
+
+TEST(a_former_key_gives_a_permit_only_with_a_clearance_at_this_port)
+{
+	const struct former_key former = {{{5}}, .until = INT64_MAX};
+
+	start();
+	status = (struct perch_tx_status){.id = {{9}},
+		.status = PERCH_FINAL,
+		.has_receipt = true,
+		.op_count = 1,
+		.ops = {{.code = REFUSAL_STATE}}};
+	assert_false(read_status(NULL, &former));
+	assert_int_equal(actions.items[0].type, PORT_ASK_FORMER_TX);
+	assert_int_equal(actions.items[0].tx.bytes[0], 9);
+
+	status.wallet = former.key;
+	status.ops[0] =
+		(struct perch_outcome){.has_clearance = true, .port = "naha"};
+	assert_true(read_status(NULL, &former));
+	assert_int_equal(told.tx_status, TX_STATUS_REFUSED);
+	assert_int_equal(told.code, REFUSAL_STATE);
+
+	memcpy(status.ops[0].port, "haneda", sizeof("haneda"));
+	assert_true(read_status(NULL, &former));
+	assert_int_equal(told.tx_status, TX_STATUS_GRANTED);
+	assert_int_equal(actions.count, 0);
+
+	status.wallet.bytes[0]++;
+	assert_true(read_status(NULL, &former));
+	assert_int_equal(actions.items[0].type, PORT_KEEP_KEY);
+}
+
+TEST(a_transaction_is_sent_again_with_its_id_and_its_expiry)
+{
+	static struct perch_tx tx;
+	const struct core_tx vacated = {.kind = CORE_TX_VACATED,
+		.id = {{9}},
+		.time = 1000,
+		.valid_until = 2000};
+
+	start();
+	assert_int_equal(port_make_tx(&tx, &port, &vacated), PERCH_OK);
+	assert_int_equal(tx.id.bytes[0], 9);
+	assert_int_equal(tx.valid_until, 2000);
+	assert_int_equal(tx.ops[0].kind, PERCH_OP_VACATED);
+}

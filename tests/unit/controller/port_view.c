@@ -1,0 +1,457 @@
+/* tests/unit/controller/port_view.c -- what a controller reads of the ledger,
+ * and when it counts as current. */
+/* test: short sanitized arm64 */
+#include "port_fixture.h"
+
+static const struct perch_outcome here = {.port = "haneda"};
+
+static bool is_current(void)
+{
+	return core_is_synced(&port.core);
+}
+
+/* Other ports fly: a block in each step. */
+static void pass_busy_time(time_ms how_long)
+{
+	for (time_ms time = 0; time < how_long; time += STEP_MS) {
+		add_blocks(1);
+		pass_time(STEP_MS);
+	}
+}
+
+static void follow_blocks(size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		tell((struct port_event){PORT_BLOCK, .block = add_blocks(1)});
+}
+
+static struct perch_op request(const struct perch_reservation *r)
+{
+	return (struct perch_op){
+		PERCH_OP_REQUEST_CLEARANCE, .reservation = r->id, .nonce = 7};
+}
+
+/* ---- with a feed ---- */
+
+TEST(a_view_is_as_old_as_the_question_for_its_head)
+{
+	book(MINUTE);
+	start_with_feed();
+	world.is_cut_off = true;
+	while (!world.is_open[PORT_ASK_HEAD])
+		pass_time(STEP_MS);
+	time_ms asked = true_time();
+
+	pass_time(5 * SECOND);
+	assert_int_equal(world.note_counts[NOTE_CUT_OFF], 1);
+	world.is_cut_off = false;
+	pass_time(STEP_MS);
+	assert_int_equal(port.core.synced_at, asked);
+	assert_false(port.is_synced);
+	pass_time(STEP_MS);
+	assert_true(port.is_synced);
+}
+
+TEST(an_old_evaluator_is_named_but_no_reason_to_read_all_blocks)
+{
+	book(MINUTE);
+	start_with_feed();
+	world.frozen = world.head;
+	pass_busy_time(6 * SECOND);
+	assert_false(is_current());
+	assert_int_equal(world.note_counts[NOTE_OLD_ANSWER], 1);
+
+	world.frozen.height = 0;
+	pass_busy_time(SECOND);
+	assert_true(is_current());
+	assert_int_equal(world.counts[PORT_FOLLOW], 0);
+}
+
+TEST(an_evaluator_that_is_steadily_behind_keeps_the_view_current)
+{
+	book(MINUTE);
+	start_with_feed();
+	for (int i = 0; i < 200; i++) {
+		world.frozen = (struct final_block){
+			world.head.height - 30, .time = BEGIN - SECOND};
+		pass_busy_time(STEP_MS);
+	}
+	assert_int_equal(world.note_counts[NOTE_CUT_OFF], 0);
+}
+
+TEST(an_idle_port_asks_rarely_and_wakes_for_its_feed)
+{
+	start_with_feed();
+	pass_busy_time(PACE_SETTLE_MS + 2 * SECOND);
+	size_t heads = world.counts[PORT_ASK_HEAD];
+	size_t reads = world.counts[PORT_READ_TIMETABLE];
+
+	pass_busy_time(2 * PACE_IDLE_MS + 10 * SECOND);
+	assert_int_equal(world.counts[PORT_ASK_HEAD], heads + 2);
+	assert_in_range(
+		world.counts[PORT_READ_TIMETABLE], reads + 2, reads + 4);
+	assert_false(is_current());
+	assert_true(port_rests_until(&port) > true_time());
+
+	publish((struct perch_op){PERCH_OP_RESERVE}, here);
+	assert_int_equal(port_rests_until(&port), 0);
+	pass_time(4 * STEP_MS);
+	assert_true(is_current());
+	assert_int_equal(world.note_counts[NOTE_CUT_OFF], 0);
+}
+
+TEST(a_block_of_the_feed_covers_those_before_it_only_if_no_node_lies)
+{
+	for (unsigned faulty = 0; faulty <= 1; faulty++) {
+		set_up();
+		world.config.max_faulty = faulty;
+		start_with_feed();
+		publish((struct perch_op){PERCH_OP_RESERVE}, here);
+		assert_int_equal(
+			port.view.coverage.covered.height, HEIGHT + 1 - faulty);
+		assert_int_equal(port.core.moved_height, 0);
+	}
+
+	tell((struct port_event){PORT_FEED_COVERED, .block = world.head});
+	assert_int_equal(port.view.coverage.covered.height, HEIGHT + 1);
+}
+
+static bool reports_move(struct perch_op op, struct perch_outcome outcome)
+{
+	publish(op, outcome);
+	return port.core.moved_height == world.head.height;
+}
+
+TEST(the_core_learns_of_each_operation_that_can_move_a_reservation)
+{
+	const struct perch_outcome refused = {.code = REFUSAL_STATE};
+	const struct perch_outcome naha = {.port = "naha"};
+	static const struct perch_op ops[] = {
+		{.kind = PERCH_OP_AMEND},
+		{.kind = PERCH_OP_GO_AROUND},
+		{.kind = PERCH_OP_DECLARE_EMERGENCY},
+		{.kind = PERCH_OP_CLOSE_PAD},
+		{.kind = PERCH_OP_STAYED},
+		{.kind = PERCH_OP_RESERVE, .tier = 1},
+	};
+
+	start_with_feed();
+	for (size_t i = 0; i < sizeof(ops) / sizeof(ops[0]); i++) {
+		assert_true(reports_move(ops[i], here));
+		assert_false(reports_move(ops[i], refused));
+	}
+	assert_true(reports_move(ops[1], naha));
+	assert_false(reports_move(ops[0], naha));
+	assert_false(reports_move((struct perch_op){PERCH_OP_RESERVE}, here));
+}
+
+/* ---- how much of the timetable is read ---- */
+
+static void book_a_month(void)
+{
+	for (time_ms i = 0; i < BOOKED_MAX; i++)
+		book(5 * MINUTE + i * HOUR);
+}
+
+static size_t count_read(void)
+{
+	return world.last[PORT_PASS_TIMETABLE].timetable.count;
+}
+
+TEST(a_booked_port_reads_its_near_reservations_and_some_more)
+{
+	book_a_month();
+	start_with_feed();
+	pass_time(READING_MS);
+	assert_int_equal(count_read(), 32);
+	assert_int_equal(port.core.count, 1);
+}
+
+TEST(a_driver_gets_a_whole_hour_but_the_core_does_not)
+{
+	for (time_ms i = 0; i < BOOKED_MAX; i++)
+		book(i * MINUTE + 30 * SECOND);
+	world.config.takes_timetable = true;
+	start_with_feed();
+	pass_time(READING_MS);
+	assert_in_range(count_read(), 60 + 17, 60 + 32);
+	assert_int_equal(port.core.count, 31);
+}
+
+TEST(a_restarted_controller_keeps_seeing_a_flight_long_before_its_slot)
+{
+	book_a_month();
+	world.booked[100].flags = PERCH_AIRBORNE;
+	start_with_feed();
+	pass_time(3 * READING_MS);
+	assert_non_null(core_find(&port.core, &world.booked[100].id));
+	assert_true(count_read() < 140);
+}
+
+TEST(a_take_off_that_the_timetable_does_not_explain_extends_it)
+{
+	const struct perch_op take_off = {
+		PERCH_OP_CLEAR, .reservation = {{9, 9}}};
+	const struct perch_outcome naha = {.port = "naha"};
+
+	book_a_month();
+	start_with_feed();
+	pass_time(READING_MS);
+
+	/* This block is in the feed for its booking. */
+	tell((struct port_event){PORT_OP, .block = add_blocks(1),
+		.is_from_feed = true, .op = &take_off, .outcome = &naha});
+	deliver((struct port_event){.block = world.head, .is_from_feed = true},
+		(struct perch_op){PERCH_OP_RESERVE}, here);
+	pass_time(4 * STEP_MS);
+	assert_int_equal(count_read(), 32);
+
+	world.booked[100].flags = PERCH_AIRBORNE;
+	publish(take_off, naha);
+	pass_time(4 * STEP_MS);
+	assert_non_null(core_find(&port.core, &world.booked[100].id));
+}
+
+/* ---- evaluators ---- */
+
+TEST(a_false_timetable_is_logged_once_and_changes_the_evaluator)
+{
+	start_with_feed();
+	for (size_t i = 1; i <= 2; i++) {
+		tell((struct port_event){PORT_TIMETABLE,
+			.read = PORT_READ_FALSE, .block = add_blocks(1)});
+		assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], i);
+	}
+	assert_int_equal(world.note_counts[NOTE_FALSE_ANSWER], 1);
+	assert_int_equal(port.core.read_height, HEIGHT);
+}
+
+TEST(pages_that_never_end_get_more_time_from_each_evaluator)
+{
+	world.is_evaluator_silent = true;
+	start();
+	for (size_t i = 0; i < 2; i++) {
+		tell((struct port_event){
+			PORT_TIMETABLE, .read = PORT_READ_PARTIAL});
+		pass_time((time_ms)(i + 1) * READING_PAGES_MS - STEP_MS);
+		assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], i);
+		pass_time(STEP_MS);
+		assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], i + 1);
+		assert_int_equal(world.counts[PORT_READ_TIMETABLE], i + 2);
+	}
+}
+
+TEST(a_new_rule_may_need_weather_until_it_is_read)
+{
+	start_with_feed();
+	pass_time(RULES_RETRY_MS);
+	publish((struct perch_op){PERCH_OP_SET_PORT_RULE, .port = "haneda"},
+		here);
+	assert_true(port.core.weather.is_needed);
+	pass_time(STEP_MS);
+	assert_false(port.core.weather.is_needed);
+}
+
+/* ---- gaps ---- */
+
+TEST(a_restart_is_current_only_after_the_operations_in_between)
+{
+	world.journal.resume_height = HEIGHT - 50;
+	start();
+	set_feed(PERCH_OK);
+	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT - 50);
+
+	tell((struct port_event){
+		PORT_FEED_COVERED, .block.height = HEIGHT - 1});
+	pass_time(2 * SECOND);
+	assert_false(is_current());
+	tell((struct port_event){PORT_FEED_COVERED, .block.height = HEIGHT});
+	assert_true(is_current());
+	assert_int_equal(world.note_counts[NOTE_SKIPPED], 0);
+}
+
+TEST(a_gap_without_a_feed_is_read_block_by_block)
+{
+	world.journal.resume_height = HEIGHT - 1;
+	start();
+	set_feed(PERCH_ERR_NOT_FOUND);
+	assert_int_equal(world.last[PORT_FOLLOW].block.height, HEIGHT - 2);
+
+	tell((struct port_event){PORT_BLOCK, .block.height = HEIGHT - 1});
+	set_feed(PERCH_OK);
+	assert_int_equal(world.last[PORT_SKIP_FEED].block.height, HEIGHT - 1);
+	assert_false(is_current() || world.counts[PORT_UNFOLLOW] > 0);
+	tell((struct port_event){PORT_BLOCK, .block = world.head});
+	assert_true(is_current() && world.counts[PORT_UNFOLLOW] == 1);
+	assert_int_equal(world.note_counts[NOTE_SKIPPED], 0);
+}
+
+TEST(of_a_long_gap_the_newest_blocks_are_tried_for_some_seconds)
+{
+	world.journal.resume_height = 1;
+	start();
+	set_feed(PERCH_ERR_NOT_FOUND);
+	assert_int_equal(world.last[PORT_FOLLOW].block.height,
+		HEIGHT - COVERAGE_GAP_BLOCKS);
+
+	pass_time(COVERAGE_GAP_MS);
+	assert_false(is_current());
+	pass_time(2 * SECOND);
+	assert_true(is_current());
+	assert_int_equal(
+		world.last_note[NOTE_SKIPPED].count, COVERAGE_GAP_BLOCKS);
+	assert_int_equal(world.last[PORT_FOLLOW].block.height, HEIGHT);
+}
+
+TEST(no_block_of_an_outage_is_skipped_while_the_feed_can_bring_it)
+{
+	book(MINUTE);
+	start_with_feed();
+	world.is_cut_off = true;
+	set_feed(PERCH_ERR_UNREACHABLE);
+	add_blocks(100000);
+	pass_time(MINUTE);
+
+	world.is_cut_off = false;
+	pass_time(2 * SECOND);
+	assert_int_equal(world.counts[PORT_START_FEED], 2);
+	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT + 1);
+	set_feed(PERCH_OK);
+	assert_false(is_current());
+	tell((struct port_event){PORT_FEED_COVERED, .block = world.head});
+	assert_true(is_current());
+	assert_int_equal(world.note_counts[NOTE_SKIPPED], 0);
+}
+
+/* ---- without a feed ---- */
+
+TEST(all_blocks_stand_in_for_a_timetable_until_one_concerns_the_port)
+{
+	struct perch_reservation *landing = book(5 * MINUTE);
+
+	start_with_feed();
+	set_feed(PERCH_ERR_TYPE);
+	world.is_evaluator_silent = true;
+	for (int i = 0; i < 10; i++) {
+		follow_blocks(10);
+		pass_time(SECOND);
+	}
+	assert_true(is_current());
+
+	deliver((struct port_event){.block = add_blocks(1)}, request(landing),
+		(struct perch_outcome){0});
+	pass_time(READING_OUTDATED_MS + CORE_SYNCED_MS + SECOND);
+	assert_false(is_current());
+}
+
+TEST(a_port_at_rest_skips_blocks_unless_they_have_changed_a_pad)
+{
+	start_with_feed();
+	set_feed(PERCH_ERR_TYPE);
+	follow_blocks(COVERAGE_DOZE_BLOCKS);
+	assert_int_equal(world.counts[PORT_UNFOLLOW], 1);
+	pass_busy_time(MINUTE);
+	pass_time(READING_MS + STEP_MS);
+	assert_true(is_current() && world.counts[PORT_FOLLOW] == 1);
+
+	uint64_t before = world.head.height;
+	add_blocks(3);
+	world.record.pads[0].incursions++;
+	pass_time(READING_MS + STEP_MS);
+	assert_int_equal(world.counts[PORT_FOLLOW], 2);
+	assert_int_equal(world.last[PORT_FOLLOW].block.height, before);
+}
+
+/* ---- restores ---- */
+
+static void restore_to(uint64_t height)
+{
+	world.head = (struct final_block){height, .time = BEGIN - HOUR};
+}
+
+TEST(a_head_that_stays_back_shows_a_restore)
+{
+	book(MINUTE);
+	start_with_feed();
+	pass_time(2 * RESTORE_SETTLE_MS);
+	struct final_block lost = world.frozen = world.head;
+	time_ms synced_at = port.core.synced_at;
+
+	restore_to(HEIGHT - 5);
+	pass_time(RESTORE_DOUBT_MS);
+	assert_int_equal(port.core.synced_at, synced_at);
+	pass_time(5 * SECOND);
+	assert_int_equal(
+		world.last_note[NOTE_RESTORED].block.height, lost.height);
+	assert_int_equal(world.counts[PORT_FORGET_HEIGHTS], 1);
+	assert_false(
+		is_current()); /* the evaluator still has the lost blocks */
+
+	world.frozen.height = 0;
+	pass_time(SECOND);
+	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT - 5);
+	tell((struct port_event){PORT_FEED_COVERED, .block = world.head});
+	pass_time(MINUTE);
+	assert_true(is_current());
+	assert_int_equal(port.core.read_height, HEIGHT - 5);
+	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
+}
+
+TEST(heads_that_lag_behind_the_feed_show_no_restore)
+{
+	book(MINUTE);
+	start_with_feed();
+	for (int i = 0; i < 200; i++) {
+		struct final_block next = {add_blocks(1).height + 10};
+
+		tell((struct port_event){
+			PORT_BLOCK, .block = next, .is_from_feed = true});
+		pass_time(STEP_MS);
+	}
+	assert_int_equal(world.note_counts[NOTE_RESTORED], 0);
+	assert_int_equal(world.note_counts[NOTE_CUT_OFF], 0);
+}
+
+TEST(a_later_block_in_place_of_a_final_one_shows_a_restore)
+{
+	start_with_feed();
+	add_blocks(0);
+	pass_time(READING_MS);
+	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
+
+	tell((struct port_event){PORT_STALLED, .err = PERCH_ERR_RESTORED});
+	assert_int_equal(world.note_counts[NOTE_RESTORED], 2);
+}
+
+TEST(a_restore_during_a_restart_is_noticed)
+{
+	world.journal.resume_height = HEIGHT + 5;
+	start();
+	pass_time(RESTORE_DOUBT_MS);
+	assert_int_equal(world.note_counts[NOTE_SYNCED], 0);
+	pass_time(SECOND);
+	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
+}
+
+TEST(an_old_block_from_one_node_can_stop_but_permits_nothing)
+{
+	struct perch_reservation *landing = book(5 * MINUTE);
+	struct port_event alone = {.is_from_feed = true, .is_alone = true};
+	const struct perch_op go_around = {PERCH_OP_GO_AROUND};
+
+	start_with_feed();
+	publish((struct perch_op){PERCH_OP_RESERVE}, here);
+	alone.block = world.head;
+	deliver(alone, request(landing), here);
+	assert_int_equal(port.core.reservations[0].ledger.nonce, 0);
+	deliver(alone, go_around, here);
+	assert_int_equal(port.core.moved_height, HEIGHT + 1);
+
+	alone.block.height += 1000;
+	deliver(alone, go_around, here);
+	assert_int_equal(port.core.moved_height, HEIGHT + 1);
+	assert_int_equal(port.view.newest, HEIGHT + 1);
+
+	publish(request(landing), here);
+	assert_int_equal(port.core.reservations[0].ledger.nonce, 7);
+}
