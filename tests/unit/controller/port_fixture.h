@@ -18,21 +18,21 @@ enum { HEIGHT = 10000, BOOKED_MAX = 600, KINDS_MAX = 32 };
 #define BEGIN INT64_C(1800000000000)
 #define UNUSED __attribute__((unused))
 
-static struct port port;
-static struct port_actions actions; /* of the last step */
+static struct port_logic port;
+static struct port_actions actions; /* the last step's */
 
-static struct world {
+static struct port_world {
 	struct port_config config;
 	struct interlock interlock;
 	struct journal journal;
 	time_ms elapsed, wall_error;
 
-	struct final_block head;
+	struct port_block head;
 	struct perch_port record;
 	size_t count;
 	struct perch_reservation booked[BOOKED_MAX];
 	bool is_cut_off, is_evaluator_silent;
-	struct final_block
+	struct port_block
 		frozen; /* the evaluator's block; height 0: the head */
 
 	/* For each type of action and of note: how many came, and the last. */
@@ -52,7 +52,7 @@ static struct clocks clocks(void)
 		true_time() + world.wall_error, HOUR + world.elapsed};
 }
 
-static void tell(struct port_event event)
+static void send_event(struct port_event event)
 {
 	event.clocks = clocks();
 	port_step(&port, &event, &actions);
@@ -86,7 +86,7 @@ static void send_timetable(void)
 	while (count < world.count &&
 		world.booked[count - 1].start <= query->time)
 		count++;
-	tell((struct port_event){.type = PORT_TIMETABLE,
+	send_event((struct port_event){.type = PORT_TIMETABLE,
 		.read = PORT_READ_PROVED,
 		.block = world.frozen.height != 0 ? world.frozen : world.head,
 		.timetable = {&world.record, world.booked, count,
@@ -102,22 +102,22 @@ static void pass_time(time_ms how_long)
 		for (size_t i = 0; i < port.pad_count; i++)
 			states[i] = (struct pad_state){.is = PAD_EMPTY,
 				.measured = port_time(&port, clocks())};
-		tell((struct port_event){PORT_PADS, .states = states});
+		send_event((struct port_event){PORT_PADS, .states = states});
 		if (world.is_cut_off)
 			continue;
 
 		if (take(PORT_ASK_HEAD))
-			tell((struct port_event){
+			send_event((struct port_event){
 				PORT_HEAD, .block.height = world.head.height});
 		if (!world.is_evaluator_silent && take(PORT_READ_TIMETABLE))
 			send_timetable();
 		if (take(PORT_READ_RULES))
-			tell((struct port_event){
+			send_event((struct port_event){
 				PORT_RULES, .block = world.head});
 	}
 }
 
-static struct final_block add_blocks(uint64_t count)
+static struct port_block add_blocks(uint64_t count)
 {
 	world.head.height += count;
 	world.head.time = true_time();
@@ -131,9 +131,9 @@ UNUSED static void deliver(struct port_event event, struct perch_op op,
 	event.type = PORT_OP;
 	event.op = &op;
 	event.outcome = &outcome;
-	tell(event);
+	send_event(event);
 	event.type = PORT_BLOCK;
-	tell(event);
+	send_event(event);
 }
 
 /* Put an operation into a new block of the feed. */
@@ -163,7 +163,7 @@ UNUSED static struct perch_reservation *book(time_ms after)
 
 static void set_feed(enum perch_err err)
 {
-	tell((struct port_event){PORT_FEED_STATE, .err = err});
+	send_event((struct port_event){PORT_FEED_STATE, .err = err});
 }
 
 /* Start the controller, and let it read its first timetable. */

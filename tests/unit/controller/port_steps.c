@@ -139,7 +139,7 @@ TEST(the_driver_gets_a_new_report_of_the_staff_after_its_timetable)
 /* ---- transactions ---- */
 
 static struct perch_tx_status status;
-static struct core_event told;
+static struct core_event converted;
 
 static bool read_status(const char *failure, const struct former_key *former)
 {
@@ -149,7 +149,7 @@ static bool read_status(const char *failure, const struct former_key *former)
 		PORT_TX_STATUS, .text = failure, .tx_status = &status};
 
 	actions.count = 0;
-	return receipt_to_event(&step, &told, &event, former);
+	return receipt_to_event(&step, &converted, &event, former);
 }
 
 TEST(only_an_answer_shows_that_a_transaction_is_in_no_block)
@@ -160,12 +160,12 @@ TEST(only_an_answer_shows_that_a_transaction_is_in_no_block)
 		.since = 1000};
 
 	assert_true(read_status(NULL, NULL));
-	assert_int_equal(told.tx_status, TX_STATUS_UNKNOWN);
-	assert_true(told.height == HEIGHT && told.as_of == BEGIN &&
-		    told.since == 1000);
+	assert_int_equal(converted.tx_status, TX_STATUS_UNKNOWN);
+	assert_true(converted.height == HEIGHT && converted.as_of == BEGIN &&
+		    converted.since == 1000);
 
 	assert_true(read_status("no node has answered", NULL));
-	assert_true(told.height == 0 && told.as_of == 0);
+	assert_true(converted.height == 0 && converted.as_of == 0);
 }
 
 TEST(only_a_proved_receipt_names_its_block)
@@ -178,8 +178,8 @@ TEST(only_a_proved_receipt_names_its_block)
 	for (int proved = 0; proved <= 1; proved++) {
 		status.proved = proved;
 		assert_true(read_status(NULL, NULL));
-		assert_int_equal(told.is_certified, proved);
-		assert_int_equal(told.block.bytes[0], proved ? 7 : 0);
+		assert_int_equal(converted.is_certified, proved);
+		assert_int_equal(converted.block.bytes[0], proved ? 7 : 0);
 	}
 }
 
@@ -201,12 +201,12 @@ TEST(a_former_key_gives_a_permit_only_with_a_clearance_at_this_port)
 	status.ops[0] =
 		(struct perch_outcome){.has_clearance = true, .port = "naha"};
 	assert_true(read_status(NULL, &former));
-	assert_int_equal(told.tx_status, TX_STATUS_REFUSED);
-	assert_int_equal(told.code, REFUSAL_STATE);
+	assert_int_equal(converted.tx_status, TX_STATUS_REFUSED);
+	assert_int_equal(converted.code, REFUSAL_STATE);
 
 	memcpy(status.ops[0].port, "haneda", sizeof("haneda"));
 	assert_true(read_status(NULL, &former));
-	assert_int_equal(told.tx_status, TX_STATUS_GRANTED);
+	assert_int_equal(converted.tx_status, TX_STATUS_GRANTED);
 	assert_int_equal(actions.count, 0);
 
 	status.wallet.bytes[0]++;

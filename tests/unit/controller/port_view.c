@@ -1,4 +1,4 @@
-/* tests/unit/controller/port_view.c -- what a controller reads of the ledger,
+/* tests/unit/controller/port_view.c -- how a controller reads the ledger,
  * and when it counts as current. */
 /* test: short sanitized arm64 */
 #include "port_fixture.h"
@@ -22,7 +22,8 @@ static void pass_busy_time(time_ms how_long)
 static void follow_blocks(size_t count)
 {
 	for (size_t i = 0; i < count; i++)
-		tell((struct port_event){PORT_BLOCK, .block = add_blocks(1)});
+		send_event((struct port_event){
+			PORT_BLOCK, .block = add_blocks(1)});
 }
 
 static struct perch_op request(const struct perch_reservation *r)
@@ -72,7 +73,7 @@ TEST(an_evaluator_that_is_steadily_behind_keeps_the_view_current)
 	book(MINUTE);
 	start_with_feed();
 	for (int i = 0; i < 200; i++) {
-		world.frozen = (struct final_block){
+		world.frozen = (struct port_block){
 			world.head.height - 30, .time = BEGIN - SECOND};
 		pass_busy_time(STEP_MS);
 	}
@@ -112,7 +113,7 @@ TEST(a_block_of_the_feed_covers_those_before_it_only_if_no_node_lies)
 		assert_int_equal(port.core.moved_height, 0);
 	}
 
-	tell((struct port_event){PORT_FEED_COVERED, .block = world.head});
+	send_event((struct port_event){PORT_FEED_COVERED, .block = world.head});
 	assert_int_equal(port.view.coverage.covered.height, HEIGHT + 1);
 }
 
@@ -199,7 +200,7 @@ TEST(a_take_off_that_the_timetable_does_not_explain_extends_it)
 	pass_time(READING_MS);
 
 	/* This block is in the feed for its booking. */
-	tell((struct port_event){PORT_OP, .block = add_blocks(1),
+	send_event((struct port_event){PORT_OP, .block = add_blocks(1),
 		.is_from_feed = true, .op = &take_off, .outcome = &naha});
 	deliver((struct port_event){.block = world.head, .is_from_feed = true},
 		(struct perch_op){PERCH_OP_RESERVE}, here);
@@ -218,7 +219,7 @@ TEST(a_false_timetable_is_logged_once_and_changes_the_evaluator)
 {
 	start_with_feed();
 	for (size_t i = 1; i <= 2; i++) {
-		tell((struct port_event){PORT_TIMETABLE,
+		send_event((struct port_event){PORT_TIMETABLE,
 			.read = PORT_READ_FALSE, .block = add_blocks(1)});
 		assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], i);
 	}
@@ -231,7 +232,7 @@ TEST(pages_that_never_end_get_more_time_from_each_evaluator)
 	world.is_evaluator_silent = true;
 	start();
 	for (size_t i = 0; i < 2; i++) {
-		tell((struct port_event){
+		send_event((struct port_event){
 			PORT_TIMETABLE, .read = PORT_READ_PARTIAL});
 		pass_time((time_ms)(i + 1) * READING_PAGES_MS - STEP_MS);
 		assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], i);
@@ -261,11 +262,12 @@ TEST(a_restart_is_current_only_after_the_operations_in_between)
 	set_feed(PERCH_OK);
 	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT - 50);
 
-	tell((struct port_event){
+	send_event((struct port_event){
 		PORT_FEED_COVERED, .block.height = HEIGHT - 1});
 	pass_time(2 * SECOND);
 	assert_false(is_current());
-	tell((struct port_event){PORT_FEED_COVERED, .block.height = HEIGHT});
+	send_event(
+		(struct port_event){PORT_FEED_COVERED, .block.height = HEIGHT});
 	assert_true(is_current());
 	assert_int_equal(world.note_counts[NOTE_SKIPPED], 0);
 }
@@ -277,11 +279,11 @@ TEST(a_gap_without_a_feed_is_read_block_by_block)
 	set_feed(PERCH_ERR_NOT_FOUND);
 	assert_int_equal(world.last[PORT_FOLLOW].block.height, HEIGHT - 2);
 
-	tell((struct port_event){PORT_BLOCK, .block.height = HEIGHT - 1});
+	send_event((struct port_event){PORT_BLOCK, .block.height = HEIGHT - 1});
 	set_feed(PERCH_OK);
 	assert_int_equal(world.last[PORT_SKIP_FEED].block.height, HEIGHT - 1);
 	assert_false(is_current() || world.counts[PORT_UNFOLLOW] > 0);
-	tell((struct port_event){PORT_BLOCK, .block = world.head});
+	send_event((struct port_event){PORT_BLOCK, .block = world.head});
 	assert_true(is_current() && world.counts[PORT_UNFOLLOW] == 1);
 	assert_int_equal(world.note_counts[NOTE_SKIPPED], 0);
 }
@@ -318,7 +320,7 @@ TEST(no_block_of_an_outage_is_skipped_while_the_feed_can_bring_it)
 	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT + 1);
 	set_feed(PERCH_OK);
 	assert_false(is_current());
-	tell((struct port_event){PORT_FEED_COVERED, .block = world.head});
+	send_event((struct port_event){PORT_FEED_COVERED, .block = world.head});
 	assert_true(is_current());
 	assert_int_equal(world.note_counts[NOTE_SKIPPED], 0);
 }
@@ -366,7 +368,7 @@ TEST(a_port_at_rest_skips_blocks_unless_they_have_changed_a_pad)
 
 static void restore_to(uint64_t height)
 {
-	world.head = (struct final_block){height, .time = BEGIN - HOUR};
+	world.head = (struct port_block){height, .time = BEGIN - HOUR};
 }
 
 TEST(a_head_that_stays_back_shows_a_restore)
@@ -374,11 +376,11 @@ TEST(a_head_that_stays_back_shows_a_restore)
 	book(MINUTE);
 	start_with_feed();
 	pass_time(2 * RESTORE_SETTLE_MS);
-	struct final_block lost = world.frozen = world.head;
+	struct port_block lost = world.frozen = world.head;
 	time_ms synced_at = port.core.synced_at;
 
 	restore_to(HEIGHT - 5);
-	pass_time(RESTORE_DOUBT_MS);
+	pass_time(RESTORE_LACK_MS);
 	assert_int_equal(port.core.synced_at, synced_at);
 	pass_time(5 * SECOND);
 	assert_int_equal(
@@ -390,7 +392,7 @@ TEST(a_head_that_stays_back_shows_a_restore)
 	world.frozen.height = 0;
 	pass_time(SECOND);
 	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT - 5);
-	tell((struct port_event){PORT_FEED_COVERED, .block = world.head});
+	send_event((struct port_event){PORT_FEED_COVERED, .block = world.head});
 	pass_time(MINUTE);
 	assert_true(is_current());
 	assert_int_equal(port.core.read_height, HEIGHT - 5);
@@ -402,9 +404,9 @@ TEST(heads_that_lag_behind_the_feed_show_no_restore)
 	book(MINUTE);
 	start_with_feed();
 	for (int i = 0; i < 200; i++) {
-		struct final_block next = {add_blocks(1).height + 10};
+		struct port_block next = {add_blocks(1).height + 10};
 
-		tell((struct port_event){
+		send_event((struct port_event){
 			PORT_BLOCK, .block = next, .is_from_feed = true});
 		pass_time(STEP_MS);
 	}
@@ -419,7 +421,8 @@ TEST(a_later_block_in_place_of_a_final_one_shows_a_restore)
 	pass_time(READING_MS);
 	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
 
-	tell((struct port_event){PORT_STALLED, .err = PERCH_ERR_RESTORED});
+	send_event(
+		(struct port_event){PORT_STALLED, .err = PERCH_ERR_RESTORED});
 	assert_int_equal(world.note_counts[NOTE_RESTORED], 2);
 }
 
@@ -427,7 +430,7 @@ TEST(a_restore_during_a_restart_is_noticed)
 {
 	world.journal.resume_height = HEIGHT + 5;
 	start();
-	pass_time(RESTORE_DOUBT_MS);
+	pass_time(RESTORE_LACK_MS);
 	assert_int_equal(world.note_counts[NOTE_SYNCED], 0);
 	pass_time(SECOND);
 	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
