@@ -68,6 +68,13 @@ bool driver_has_departed(const struct pad_state *state, const char *aircraft)
 	return state->is == PAD_EMPTY && state->by_air;
 }
 
+bool driver_is_in_the_way(
+	const struct pad_state *state, const struct movement *movement)
+{
+	return movement->is_arrival && state->is == PAD_OCCUPIED &&
+	       strcmp(state->aircraft, movement->aircraft) != 0;
+}
+
 bool driver_same_movement(const struct movement *a, const struct movement *b)
 {
 	return strcmp(a->aircraft, b->aircraft) == 0 &&

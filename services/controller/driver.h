@@ -6,7 +6,7 @@
  * never PAD_EMPTY, because the next aircraft is sent to an empty pad.
  * run/docs/internals/drivers.md explains how to write a driver. The build finds
  * every file drivers/NAME/driver.c by its name, and each driver must pass the
- * tests of tests/unit/controller/pads.c.
+ * tests of tests/unit/controller/pads.c and pads_stop.c.
  *
  * No function blocks: later polls return the device's answer. Times are
  * milliseconds UTC. The caller passes them, so that a driver needs no clock.
@@ -178,7 +178,10 @@ struct driver {
 	 * NULL: no preparation is needed. */
 	enum err (*prepare)(
 		void *self, size_t pad, const struct movement *movement);
-	/* Let the aircraft take off or land, from now on. */
+	/* Let the aircraft take off or land, from now on. ERR_BUSY: the pad
+	 * of a landing is occupied by anything else. The same movement with a
+	 * later `until` only lasts longer. One that was aborted may be ordered
+	 * again. */
 	enum err (*clear_departure)(
 		void *self, size_t pad, const struct movement *movement);
 	enum err (*clear_arrival)(
@@ -188,9 +191,11 @@ struct driver {
 	 * movement. It only lets the driver recognize the flight (`by_air`).
 	 * NULL: the device itself stores how aircraft came and left. */
 	void (*resume)(void *self, size_t pad, const struct movement *movement);
-	/* Withdraw the permission to move. A landing aircraft goes around.
-	 * Neither this nor any other call may stop motors: the aircraft can be
-	 * in the air, whatever the device has last reported. */
+	/* Withdraw the permission to move, also a resumed one, and end a
+	 * preparation. A landing aircraft goes around. A device that does not
+	 * answer gets this when it returns. Neither this nor any other call may
+	 * stop motors, or close a cover under a landing: the aircraft can be in
+	 * the air, whatever the device has last reported. */
 	enum err (*abort)(void *self, size_t pad);
 	/* Block the pad until it is prepared or cleared again. */
 	enum err (*close)(void *self, size_t pad);
@@ -224,6 +229,9 @@ void driver_settle(const struct driver *driver, struct settling *settling,
 void driver_set_moved(struct pad_state *state, time_ms at);
 /* True if the state shows that this aircraft, which stood there, took off. */
 bool driver_has_departed(const struct pad_state *state, const char *aircraft);
+/* True if the movement is a landing on a pad that holds anything else. */
+bool driver_is_in_the_way(
+	const struct pad_state *state, const struct movement *movement);
 bool driver_same_movement(const struct movement *a, const struct movement *b);
 /* Copy a device's text to a refusal: whole characters, and no hidden ones. */
 void driver_copy_reason(char out[DRIVER_REASON_SIZE], struct view text);

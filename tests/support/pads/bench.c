@@ -12,6 +12,7 @@
 /* A driver call must not wait. Up to SLOW_MAX calls may sleep or spin for
  * CALL_MS or more, because starting a program sleeps, too. */
 enum { CALL_MS = 200, SLOW_MAX = 3 };
+enum { DAY_MS = 24 * 3600 * 1000 };
 
 struct rig rig;
 static struct options options = {
@@ -103,6 +104,8 @@ enum err send_order(size_t pad,
 	enum err err;
 
 	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);
+	if (order != driver()->prepare)
+		rig.ordered_at = rig.now;
 	err = order == NULL ? ERR_OK : order(rig.device, pad, &movement);
 	timed(begin);
 	return err;
@@ -157,10 +160,13 @@ void add_pad(void)
 	driver_add_pads(driver(), rig.device, &setup, rig.now);
 }
 
-void begin(const struct rig_ops *ops)
+/* The clock is a day ahead, so a driver that reads the wall clock fails. */
+static void begin_rig(const struct rig_ops *ops, bool is_slow)
 {
-	rig = (struct rig){
-		.ops = ops, .now = clock_wall(), .pad_count = RIG_PADS};
+	rig = (struct rig){.ops = ops,
+		.now = clock_wall() + DAY_MS,
+		.is_slow = is_slow,
+		.pad_count = RIG_PADS};
 	for (size_t i = 0; ops->driver->settings[i].name != NULL; i++)
 		rig.settings[i] = ops->driver->settings[i];
 	setup = (struct driver_setup){.port = "haneda",
@@ -182,6 +188,16 @@ void begin(const struct rig_ops *ops)
 		assert_int_equal(read_pad(i).is, PAD_UNKNOWN);
 	wait_for(0, PAD_EMPTY);
 	wait_for(1, PAD_EMPTY);
+}
+
+void begin(const struct rig_ops *ops)
+{
+	begin_rig(ops, false);
+}
+
+void begin_slowly(const struct rig_ops *ops)
+{
+	begin_rig(ops, true);
 }
 
 void finish(void)

@@ -17,6 +17,7 @@ extern bool may_be_empty; /* false: reporting pad 0 as empty is an error */
 
 /* Start a rig and its driver, with empty pads; check and end both. */
 void begin(const struct rig_ops *ops);
+void begin_slowly(const struct rig_ops *ops); /* with rig.is_slow */
 void finish(void);
 /* Start or end the driver alone, as a restart does. */
 void open_driver(void);

@@ -81,6 +81,15 @@ static enum err order(void *self, size_t pad, const struct movement *movement)
 	return fclose(file) == 0 ? ERR_OK : ERR_UNREACHABLE;
 }
 
+static enum err clear(void *self, size_t pad, const struct movement *movement)
+{
+	const struct folder *folder = self;
+
+	if (driver_is_in_the_way(&folder->states[pad], movement))
+		return ERR_BUSY;
+	return order(self, pad, movement);
+}
+
 static enum err stop(void *self, size_t pad)
 {
 	return order(self, pad, &(struct movement){.aircraft = "-"});
@@ -95,7 +104,7 @@ const struct driver driver_file = {.name = "file",
 	.add_pads = folder_set_up,
 	.poll = folder_poll,
 	.pad_state = folder_state,
-	.clear_departure = order,
-	.clear_arrival = order,
+	.clear_departure = clear,
+	.clear_arrival = clear,
 	.abort = stop,
 	.close = stop};

@@ -14,6 +14,13 @@ enum { RIG_AIRCRAFT_MAX = 4, RIG_PADS = 2, STEP_MS = 100 };
 
 struct rig;
 
+/* The commands that the device at pad 0 has got. */
+struct rig_wire {
+	bool is_permitted; /* they permit the movement */
+	unsigned stops;    /* how many of them have withdrawn a permission */
+	unsigned starts;   /* how many would begin a movement anew */
+};
+
 struct rig_ops {
 	const struct driver *driver;
 	/* Change settings, and start the device with empty pads. */
@@ -38,6 +45,10 @@ struct rig_ops {
 	/* Stop all reports of the device, or resume them. NULL: send_reports
 	 * obeys rig->is_silent. */
 	void (*silence)(struct rig *rig, bool is_silent);
+	/* Break the link to the device in both directions, or mend it. NULL:
+	 * silence does that. */
+	void (*cut)(struct rig *rig, bool is_cut);
+	struct rig_wire (*wire)(struct rig *rig, bool is_arrival);
 	/* True if the device has only got commands that are known to leave all
 	 * motors running. Called when the driver has ended. */
 	bool (*spares_motors)(struct rig *rig);
@@ -49,8 +60,11 @@ struct rig {
 	time_ms now;
 	size_t pad_count; /* the first pads, which the driver can measure */
 	bool is_silent;
-	void *device; /* state of the driver */
-	void *own;    /* state of the rig */
+	bool is_slow;       /* no aircraft ends a movement by itself */
+	bool is_crashing;   /* the driver ends without a last command */
+	time_ms ordered_at; /* when the driver last got an order */
+	void *device;       /* state of the driver */
+	void *own;          /* state of the rig */
 	struct setting settings[16];
 };
 

@@ -147,6 +147,24 @@ static bool spares_motors(struct rig *rig)
 	return is_safe;
 }
 
+/* The station reads only the present order. */
+static struct rig_wire wire(struct rig *rig, bool is_arrival)
+{
+	char path[128], who[DRIVER_NAME_SIZE] = "-";
+	long long until = 0;
+
+	(void)is_arrival;
+	path_of(rig, 0, ".order", path);
+	FILE *file = fopen(path, "r");
+	if (file == NULL)
+		return (struct rig_wire){0};
+	CHECK(fscanf(file, "%32s %lld", who, &until) == 2);
+	fclose(file);
+
+	return (struct rig_wire){.is_permitted = rig->now < until,
+		.stops = strcmp(who, "-") == 0};
+}
+
 extern const struct driver driver_file;
 
 const struct rig_ops rig_file = {
@@ -159,5 +177,6 @@ const struct rig_ops rig_file = {
 	.fly_here = fly_here,
 	.land = land,
 	.intrude = intrude,
+	.wire = wire,
 	.spares_motors = spares_motors,
 };

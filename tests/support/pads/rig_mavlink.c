@@ -44,6 +44,7 @@ struct craft {
 	bool has_version_2;
 	uint64_t stamp; /* the time in its last signature */
 	time_ms text_at, lifted_at, reported_at;
+	time_ms warned_at; /* when it was last told not to land */
 	uint8_t landed;
 	bool is_far; /* far from the pads of this port */
 	int pad;
@@ -59,6 +60,7 @@ struct mav_rig {
 	struct hash key_bytes;
 	const struct hash *key; /* NULL: without signatures */
 	bool has_unsafe_command;
+	bool is_cut; /* no aircraft receives anything */
 };
 
 static int32_t latitude(const struct craft *craft)
@@ -176,10 +178,16 @@ static void send_frame(struct rig *rig, struct craft *craft, uint8_t component,
 }
 
 /* A pilot reads each refusal, but not again and again. */
-static void check_text(struct craft *craft, const char *text, time_ms now)
+static void check_text(
+	const struct rig *rig, struct craft *craft, const char *text)
 {
+	time_ms now = rig->now;
+
 	CHECK(strcmp(craft->autopilot.text, text) != 0 ||
-		now - craft->text_at >= TEXT_PAUSE_MS);
+		now - craft->text_at >= TEXT_PAUSE_MS ||
+		craft->text_at <= rig->ordered_at + STEP_MS);
+	if (strcmp(text, "perch: do not land at haneda") == 0)
+		craft->warned_at = now;
 	snprintf(craft->autopilot.text, sizeof(craft->autopilot.text), "%.50s",
 		text);
 	craft->text_at = now;
@@ -238,8 +246,9 @@ static bool read_frames(struct rig *rig, struct craft *craft, uint8_t system)
 		0) {
 		size_t at = 0;
 
-		while (mavlink_read(&frame, &at, view_of(bytes, (size_t)got),
-			       own->key) == ERR_OK) {
+		while (!own->is_cut &&
+			mavlink_read(&frame, &at, view_of(bytes, (size_t)got),
+				own->key) == ERR_OK) {
 			CHECK(frame.is_signed == (own->key != NULL));
 			craft->has_version_2 |= frame.version == 2;
 			if (craft->stamp < frame.stamp)
@@ -251,9 +260,8 @@ static bool read_frames(struct rig *rig, struct craft *craft, uint8_t system)
 					   mavlink_i32(frame.payload + 4) > 0;
 			count_answer(&craft->autopilot, &frame);
 			if (frame.message == MAVLINK_STATUSTEXT)
-				check_text(craft,
-					(const char *)frame.payload + 1,
-					rig->now);
+				check_text(rig, craft,
+					(const char *)frame.payload + 1);
 			if (frame.message == MAVLINK_COMMAND_LONG)
 				obey(rig, craft,
 					mavlink_u16(frame.payload + 28));
@@ -313,22 +321,46 @@ static void roll_in(struct rig *rig, size_t pad, const char *aircraft)
 	craft->landed = ON_GROUND;
 }
 
-static void depart(struct rig *rig, size_t pad, const char *aircraft)
+static bool may_arm(struct rig *rig, struct craft *craft)
 {
-	struct craft *craft = find_craft(rig, aircraft);
 	struct mav_rig *own = rig->own;
 	struct mavlink_frame frame = {.message = MAVLINK_COMMAND_LONG};
 
-	(void)pad;
 	mavlink_put_u16(frame.payload + 28, ARM_AUTH);
 	frame.payload[30] = AUTHORISER;
 	send_reports(rig);
 	send_frame(rig, craft, AUTOPILOT, &frame);
 	rig->ops->driver->poll(rig->device, rig->now);
-	if (read_frames(rig, craft, (uint8_t)(1 + (craft - own->crafts)))) {
+	return read_frames(rig, craft, (uint8_t)(1 + (craft - own->crafts)));
+}
+
+static void depart(struct rig *rig, size_t pad, const char *aircraft)
+{
+	struct craft *craft = find_craft(rig, aircraft);
+
+	(void)pad;
+	if (may_arm(rig, craft)) {
 		craft->landed = TAKEOFF;
 		craft->lifted_at = rig->now;
 	}
+}
+
+static void cut(struct rig *rig, bool is_cut)
+{
+	((struct mav_rig *)rig->own)->is_cut = is_cut;
+}
+
+/* MAVLink has no permission to land. The pilot takes it from the ledger, and
+ * keeps it until the port says not to land. */
+static struct rig_wire wire(struct rig *rig, bool is_arrival)
+{
+	struct craft *craft = find_craft(rig, "JA01");
+
+	return (struct rig_wire){
+		.is_permitted = is_arrival ? craft->warned_at < rig->ordered_at
+					   : may_arm(rig, craft),
+		.stops = craft->autopilot.go_arounds,
+	};
 }
 
 static void fly_here(struct rig *rig, const char *aircraft)
@@ -408,6 +440,8 @@ const struct rig_ops rig_mavlink = {
 	.land = land,
 	.intrude = roll_in, /* the driver sees no difference */
 	.break_off = break_off,
+	.cut = cut,
+	.wire = wire,
 	.spares_motors = spares_motors,
 };
 
@@ -422,5 +456,7 @@ const struct rig_ops rig_signed = {
 	.land = land,
 	.intrude = roll_in,
 	.break_off = break_off,
+	.cut = cut,
+	.wire = wire,
 	.spares_motors = spares_motors,
 };

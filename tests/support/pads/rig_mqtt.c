@@ -16,6 +16,7 @@
 struct mqtt_rig {
 	struct simulated_ports ports;
 	struct movement rolled_in[RIG_PADS];
+	struct perch_reservation landing; /* at a dock; aircraft "": none */
 };
 
 static struct simulated_ports *ports_of(const struct rig *rig)
@@ -24,6 +25,8 @@ static struct simulated_ports *ports_of(const struct rig *rig)
 }
 
 static bool has_unsafe_command;
+static const struct rig *watched;
+static struct rig_wire commanded; /* at pad A */
 
 /* A dock has many more services, such as drone_close, device_reboot and
  * drone_emergency_stop. These ones only change a task or its route. */
@@ -38,6 +41,54 @@ static bool is_safe_service(const char *method)
 			return true;
 	}
 	return false;
+}
+
+static bool is_among(const char *method, const char *list)
+{
+	return method != NULL && strstr(list, method) != NULL;
+}
+
+/* A dock moves its aircraft on commands. At an ISO 5491 port, the operator
+ * reads the claim, and the commands only prepare the port. */
+static void note_command(const char *topic, const cJSON *json)
+{
+	const char *method = message_text(json, "method");
+	bool starts = false, stops = false;
+
+	if (strcmp(topic, "thing/product/haneda-A/services") == 0) {
+		starts = is_among(method, "flighttask_execute return_home "
+					  "return_specific_home");
+		stops = !starts && strcmp(method, "flighttask_prepare") != 0;
+		commanded.is_permitted =
+			starts || (commanded.is_permitted && !stops);
+	} else if (strstr(topic, "/haneda-A/cmd") != NULL &&
+		   message_at(json, "utm_id") != NULL) {
+		starts = message_integer(json, "request_kind") < 2;
+		stops = message_integer(json, "request_kind") >= 4;
+	} else if (watched->ops == &rig_iso5491 &&
+		   strcmp(topic, "perch/device/haneda-A") == 0) {
+		bool has_order = message_at(json, "order") != NULL;
+
+		stops = commanded.is_permitted && !has_order;
+		commanded.is_permitted = has_order;
+	}
+
+	commanded.starts += starts;
+	commanded.stops += stops;
+}
+
+static struct rig_wire wire(struct rig *rig, bool is_arrival)
+{
+	(void)rig, (void)is_arrival;
+	return commanded;
+}
+
+static void cut(struct rig *rig, bool is_cut)
+{
+	static unsigned sessions = 1;
+
+	(void)rig;
+	memory_broker.session = is_cut ? 0 : ++sessions;
 }
 
 /* Check each message at the broker that commands a device. */
@@ -61,8 +112,10 @@ static bool watch(const char *topic, const char *text)
 		fprintf(stderr, "may stop motors: %s %s\n", topic, text);
 
 	has_unsafe_command |= !is_safe;
+	if (!watched->is_crashing)
+		note_command(topic, json);
 	cJSON_Delete(json);
-	return true;
+	return !watched->is_crashing;
 }
 
 static bool spares_motors(struct rig *rig)
@@ -77,6 +130,8 @@ static void begin(struct rig *rig, const struct driver_setup *setup)
 	bool are_docks = rig->ops == &rig_dji;
 	rig->own = calloc(1, sizeof(struct mqtt_rig));
 	has_unsafe_command = false;
+	watched = rig;
+	commanded = (struct rig_wire){0};
 	memory_broker.passes = watch;
 	rig_set(rig, "dialect", are_docks ? "dji" : "iso5491");
 	for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++)
@@ -103,7 +158,11 @@ static void send_reports(struct rig *rig)
 			strcmp(port->aircraft, own->rolled_in[i].aircraft) == 0)
 			(void)rig->ops->driver->prepare(
 				rig->device, i, &own->rolled_in[i]);
+		if (rig->is_slow)
+			port->task.since = port->ordered_since = rig->now;
 	}
+	if (own->landing.aircraft[0] != '\0')
+		rig->ops->driver->timetable(rig->device, &own->landing, 1);
 	ports_step(&own->ports, rig->now);
 }
 
@@ -135,8 +194,11 @@ static void fly_here(struct rig *rig, const char *aircraft)
 		return;
 	snprintf(landing.aircraft, sizeof(landing.aircraft), "%s", aircraft);
 	rig->ops->driver->timetable(rig->device, &landing, 1);
+	((struct mqtt_rig *)rig->own)->landing = landing;
 	dock->task = (struct dock_task){
-		.step = DOCK_FLIES, .is_landing = true, .since = rig->now};
+		.step = rig->is_slow ? DOCK_RETURNS : DOCK_FLIES,
+		.is_landing = true,
+		.since = rig->now};
 	mqtt_uuid(dock->task.flight, &landing.pair);
 	snprintf(dock->task.aircraft, PORTS_ID, "%s", aircraft);
 	snprintf(dock->paired, PORTS_ID, "%s", aircraft);
@@ -156,7 +218,8 @@ extern const struct driver driver_mqtt;
 		.driver = &driver_mqtt, .begin = begin, .end = end,            \
 		.send_reports = send_reports, .roll_in = roll_in,              \
 		.depart = move, .fly_here = fly_here, .land = move,            \
-		.intrude = intrude, .spares_motors = spares_motors,            \
+		.intrude = intrude, .cut = cut, .wire = wire,                  \
+		.spares_motors = spares_motors,                                \
 	}
 
 const struct rig_ops rig_dji = RIG_MQTT, rig_iso5491 = RIG_MQTT;

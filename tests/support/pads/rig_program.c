@@ -13,12 +13,15 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/check.h"
 #include "clock/clock.h"
 
 enum { DEADLINE_MS = 60000, ANSWER_MS = 20, FRESH_MS = 2000 };
+/* The driver asks after 1 s. An answer shows that earlier commands are read. */
+enum { ASKED_MS = 1300 };
 
 struct program_rig {
 	char command[256];
@@ -28,6 +31,7 @@ struct program_rig {
 	/* While the program hangs: the aircraft on each pad, and the FIFOs. */
 	char aircraft[RIG_PADS][DRIVER_NAME_SIZE];
 	int fifos[RIG_PADS];
+	char pid[128]; /* path of the file with the id of its process group */
 };
 
 static void begin(struct rig *rig, const struct driver_setup *setup)
@@ -39,11 +43,16 @@ static void begin(struct rig *rig, const struct driver_setup *setup)
 	snprintf(own->script, sizeof(own->script), "%s/run", rig->directory);
 	snprintf(own->commands, sizeof(own->commands), "%s/commands",
 		rig->directory);
+	snprintf(own->pid, sizeof(own->pid), "%s/pid", rig->directory);
 	FILE *file = fopen(own->script, "w");
 	CHECK(file != NULL &&
-		fputs("tee -a commands | '" PERCH_SOURCE
-		      "/services/controller/drivers/program/pads.py'\n",
-			file) >= 0);
+		fprintf(file,
+			"echo $$ >pid\n"
+			"while read -r line; do echo \"$line\" >>commands\n"
+			"case $line in %s) echo \"$line\";; esac; done |\n"
+			"'" PERCH_SOURCE
+			"/services/controller/drivers/program/pads.py'\n",
+			rig->is_slow ? "measure*" : "*") >= 0);
 	CHECK(fclose(file) == 0);
 
 	snprintf(own->command, sizeof(own->command), "env -C %s sh run",
@@ -61,6 +70,7 @@ static void end(struct rig *rig)
 	for (size_t i = 0; i < RIG_PADS; i++)
 		remove(own->sensors[i]);
 	remove(own->script);
+	remove(own->pid);
 	remove(own->commands);
 	free(own);
 }
@@ -91,7 +101,8 @@ static bool is_fresh(const struct rig *rig)
 
 		rig->ops->driver->pad_state(rig->device, i, &state);
 		if (state.is == PAD_UNKNOWN ||
-			rig->now - state.measured > FRESH_MS)
+			rig->now - state.measured >
+				(rig->is_slow ? ASKED_MS : FRESH_MS))
 			return false;
 	}
 	return true;
@@ -186,17 +197,62 @@ static void go_on(struct program_rig *own, size_t pad)
 	close(own->fifos[pad]);
 }
 
-/* After a long silence the driver has killed the program, and starts it again
- * later. So let time pass until it answers. */
-static void silence(struct rig *rig, bool is_silent)
+/* The driver starts a program again later. So let time pass until it answers.
+ */
+static void await_program(struct rig *rig)
 {
-	for (size_t i = 0; i < RIG_PADS; i++)
-		(is_silent ? hang : go_on)(rig->own, i);
-	while (!is_silent && !is_fresh(rig)) {
+	while (!is_fresh(rig)) {
 		poll(NULL, 0, ANSWER_MS);
 		rig->now += STEP_MS;
 		rig->ops->driver->poll(rig->device, rig->now);
 	}
+}
+
+static void silence(struct rig *rig, bool is_silent)
+{
+	for (size_t i = 0; i < RIG_PADS; i++)
+		(is_silent ? hang : go_on)(rig->own, i);
+	if (!is_silent)
+		await_program(rig);
+}
+
+/* The program crashes. Its device may keep a permission. */
+static void cut(struct rig *rig, bool is_cut)
+{
+	FILE *file = fopen(((struct program_rig *)rig->own)->pid, "r");
+	siginfo_t ended;
+	int pid;
+
+	CHECK(file != NULL && fscanf(file, "%d", &pid) == 1);
+	fclose(file);
+	if (is_cut)
+		CHECK(kill(-pid, SIGKILL) == 0 &&
+			waitid(P_PID, (id_t)pid, &ended, WEXITED | WNOWAIT) ==
+				0);
+	else
+		await_program(rig);
+}
+
+/* A second "land" only moves the end of the permission. */
+static struct rig_wire wire(struct rig *rig, bool is_arrival)
+{
+	const char *order = is_arrival ? "land A " : "depart A ";
+	FILE *file = fopen(((struct program_rig *)rig->own)->commands, "r");
+	struct rig_wire out = {0};
+	char line[128];
+
+	CHECK(file != NULL);
+	while (fgets(line, sizeof(line), file) != NULL) {
+		if (strncmp(line, order, strlen(order)) == 0) {
+			out.starts += !out.is_permitted;
+			out.is_permitted = true;
+		} else if (strcmp(line, "stop A\n") == 0) {
+			out.stops++;
+			out.is_permitted = false;
+		}
+	}
+	fclose(file);
+	return out;
 }
 
 extern const struct driver driver_program;
@@ -212,5 +268,7 @@ const struct rig_ops rig_program = {
 	.land = land,
 	.intrude = put,
 	.silence = silence,
+	.cut = cut,
+	.wire = wire,
 	.spares_motors = spares_motors,
 };

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "controller/drivers/sim/world.h"
 
 struct sim_rig {
 	char path[128];
@@ -22,6 +23,8 @@ static void begin(struct rig *rig, const struct driver_setup *setup)
 	rig->own = own;
 	snprintf(own->path, sizeof(own->path), "%s/world", rig->directory);
 	rig_set(rig, "sim-world", own->path);
+	if (rig->is_slow)
+		rig_set(rig, "sim-late", "JA");
 	own->elsewhere = *setup;
 	own->elsewhere.port = "elsewhere";
 	own->other = calloc(1, driver_find("sim")->size);
@@ -87,7 +90,7 @@ static void fly_here(struct rig *rig, const char *aircraft)
 {
 	struct sim_rig *own = rig->own;
 	const struct driver *driver = rig->ops->driver;
-	struct movement movement = {.until = rig->now + 60000};
+	struct movement movement = {.until = rig->now + 15000};
 
 	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);
 	CHECK(driver->prepare(own->other, 0, &movement) == ERR_OK);
@@ -123,6 +126,23 @@ static void silence(struct rig *rig, bool is_silent)
 			      rig->device, i, "lost", how_long) == ERR_OK);
 }
 
+/* The world's file is this device. */
+static struct rig_wire wire(struct rig *rig, bool is_arrival)
+{
+	static struct world world;
+	FILE *file = fopen(((struct sim_rig *)rig->own)->path, "r");
+
+	(void)is_arrival;
+	CHECK(file != NULL && fseek(file, 16, SEEK_SET) == 0 &&
+		fread(&world, sizeof(world), 1, file) == 1);
+	fclose(file);
+
+	const struct world_pad *pad =
+		&world.pads[world_pad(&world, "haneda", "A")];
+	return (struct rig_wire){.is_permitted = rig->now < pad->cleared_until,
+		.stops = pad->broken_off};
+}
+
 extern const struct driver driver_sim;
 
 const struct rig_ops rig_sim = {
@@ -137,4 +157,5 @@ const struct rig_ops rig_sim = {
 	.intrude = intrude,
 	.break_off = break_off,
 	.silence = silence,
+	.wire = wire,
 };

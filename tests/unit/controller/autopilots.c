@@ -329,10 +329,17 @@ TEST(a_warning_after_a_broken_link)
 	assert_int_equal(driver()->abort(rig.device, 0), ERR_UNREACHABLE);
 	assert_non_null(strstr(log_of(5 * SECOND), "no answer"));
 
+	unsigned go_arounds = rig_autopilot(&rig, A)->go_arounds;
 	set_silent(false);
-	advance(3 * SECOND);
+	advance(SECOND);
+	assert_string_equal(
+		rig_autopilot(&rig, A)->text, "perch: do not land at haneda");
+
+	/* The command waits until positions have shown it above the pad. */
+	advance(SOON_MS);
+	assert_int_equal(rig_autopilot(&rig, A)->go_arounds, go_arounds + 1);
 	assert_string_equal(rig_autopilot(&rig, A)->text,
-		"perch: not cleared to land here");
+		"perch: go-around refused, fly it by hand");
 	finish();
 }
 

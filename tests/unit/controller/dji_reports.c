@@ -342,6 +342,70 @@ TEST(a_restart_repeats_a_lost_command_to_hover)
 	assert_lands();
 }
 
+/* ---- aborted landings ---- */
+
+static void abort_landing(void)
+{
+	(void)driver->abort(sides[HANEDA].device, 0);
+	forget_sent();
+}
+
+/* The simulated dock refuses this, so the command is repeated. */
+TEST(an_abort_in_the_final_descent_only_asks_to_hover)
+{
+	begin_round_trip(3);
+	clear_landing(HANEDA);
+	wait_step(HANEDA, DOCK_LANDS);
+	advance(5000);
+	abort_landing();
+	advance(STEP_MS);
+	assert_int_equal(count_sent("/services", "return_home_cancel"), 1);
+
+	assert_lands();
+	assert_int_equal(count_sent("/services", ""),
+		count_sent("/services", "return_home_cancel"));
+}
+
+static void begin_hovering(void)
+{
+	begin_round_trip(3);
+	wait_step(HANEDA, DOCK_RETURNS);
+	WAIT_UNTIL(ports.list[HANEDA].task.is_held);
+	advance(3000);
+}
+
+TEST(a_lost_command_to_land_is_not_repeated_after_an_abort)
+{
+	begin_hovering();
+	lost = "/services";
+	clear_landing(HANEDA);
+	advance(1000);
+	lost = NULL;
+	abort_landing();
+
+	advance(MINUTE);
+	assert_int_equal(count_sent("/services", "\"return_home\""), 0);
+	assert_true(ports.list[HANEDA].task.is_held);
+}
+
+TEST(a_low_battery_is_not_called_to_a_stopped_pad)
+{
+	struct movement landing;
+
+	begin_hovering();
+	landing = movement_of(KANSAI, 3 * MINUTE);
+	assert_int_equal(
+		driver->prepare(sides[HANEDA].device, 0, &landing), ERR_OK);
+	abort_landing();
+	deliver(CRAFT, "state", "'data':{'mode_code_reason':1}");
+	advance(MINUTE);
+	assert_int_equal(count_sent("/services", ""), 0);
+
+	assert_int_equal(
+		driver->prepare(sides[HANEDA].device, 0, &landing), ERR_OK);
+	assert_lands();
+}
+
 /* ---- two docks ---- */
 
 /* The aircraft is on its way to kansai. */

@@ -3,6 +3,8 @@
 /* test: short sanitized arm64 needs=mqtt  links=perch_memory_broker */
 #include "mqtt_fixture.h"
 
+#include "controller/core/interlock.h"
+
 #include "config/duration.h"
 #include "mqtt/telemetry.h"
 
@@ -469,4 +471,46 @@ TEST(the_next_take_off_names_nothing_before_the_landing)
 	both[0].state = PERCH_CONTINGENT;
 	driver->timetable(sides[KANSAI].device, both, 2);
 	WAIT_UNTIL(pad_of(KANSAI).aircraft[0] != '\0');
+}
+
+/* ---- aborts ---- */
+
+#define CANCEL_LANDING "\"request_kind\":5"
+
+TEST(an_abort_cancels_only_an_unfinished_preparation)
+{
+	begin(false);
+	prepare(KANSAI);
+	WAIT_UNTIL(count_sent("kansai-A/cmd", "") > 0);
+	(void)driver->abort(sides[KANSAI].device, 0);
+	forget_sent();
+	advance(MINUTE);
+	assert_int_equal(count_sent("kansai-A/cmd", ""), 1);
+	assert_int_equal(count_sent("kansai-A/cmd", CANCEL_LANDING), 1);
+	assert_int_equal(count_sent("device/kansai-A", "next"), 0);
+
+	prepare(KANSAI);
+	WAIT_UNTIL(pad_of(KANSAI).ready.aircraft[0] != '\0');
+	(void)driver->abort(sides[KANSAI].device, 0);
+	forget_sent();
+	advance(MINUTE);
+	assert_int_equal(count_sent("kansai-A/cmd", ""), 0);
+}
+
+/* The landing has moved elsewhere, but its aircraft may come all the same. */
+TEST(no_cancellation_under_a_descending_aircraft)
+{
+	begin(false);
+	fault(KANSAI, PORT_OUTSIDE);
+	prepare(KANSAI);
+	WAIT_UNTIL(pad_of(KANSAI).ready.aircraft[0] != '\0');
+	struct movement landing = clear(KANSAI);
+	advance(5000);
+
+	assert_int_equal(driver->abort(sides[KANSAI].device, 0), ERR_OK);
+	driver->timetable(sides[KANSAI].device, NULL, 0);
+	advance(landing.until + INTERLOCK_SETTLE_MS - STEP_MS - now);
+	assert_int_equal(count_sent("kansai-A/cmd", CANCEL_LANDING), 0);
+	advance(STEP_MS);
+	assert_int_equal(count_sent("kansai-A/cmd", CANCEL_LANDING), 1);
 }

@@ -433,6 +433,21 @@ TEST(stops_before_the_next_order)
 	assert_commands("land A JA01 60\nmeasure A\nstop A\n");
 }
 
+TEST(an_abort_ends_a_preparation)
+{
+	struct movement next = {"JA01", true, now + 60999};
+
+	open_script("echo A empty; echo B empty; read a; read b\n"
+		    "exec cat >$1/commands\n");
+	wait_pad(1, PAD_EMPTY, 0);
+	for (int i = 0; i < 2; i++) {
+		assert_int_equal(driver->prepare(device, 0, &next), ERR_OK);
+		assert_int_equal(driver->abort(device, 0), ERR_OK);
+		assert_int_equal(driver->abort(device, 0), ERR_OK);
+	}
+	assert_commands("expect A JA01 60\nstop A\nexpect A JA01 60\nstop A\n");
+}
+
 /* An operator chooses the name of an aircraft. It must not become a command. */
 TEST(no_command_in_a_name)
 {
@@ -559,7 +574,7 @@ static void add_unknown_pad(const char *reaction)
 		"while read command pad rest; do case $command$pad in\n"
 		"measureC) %s;;\n"
 		"measure?) echo $pad empty;;\n"
-		"*) echo $command $pad >>$1/commands;;\n"
+		"land?) echo $command $pad >>$1/commands;;\n"
 		"esac; done\n",
 		reaction);
 	open_script(script);
@@ -609,5 +624,5 @@ TEST(a_new_pad_crashes_a_program_twice_and_not_during_an_order)
 	}
 	now += SECOND;
 	serve_for(60 * SECOND);
-	assert_commands("start\nland A\nstop A\nstart\nstart\n");
+	assert_commands("start\nland A\nstart\nstart\n");
 }

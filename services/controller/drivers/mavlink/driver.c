@@ -195,15 +195,29 @@ static enum err mav_clear(
 	void *self, size_t pad, const struct movement *movement)
 {
 	struct mav *mav = self;
+	struct fleet_pad *p = &mav->fleet.pads[pad];
+	const struct vehicle *vehicle =
+		fleet_find(&mav->fleet, movement->aircraft);
 	enum err err = check_reachable(mav, movement->aircraft);
+	struct pad_state state;
 
 	if (err != ERR_OK)
 		return err;
-	mav->fleet.pads[pad].closed = false;
-	mav->fleet.pads[pad].is_cleared = true;
-	mav->fleet.pads[pad].movement = *movement;
-	/* A go-around that is still being repeated must not undo this. */
-	mav_end_go_around(mav, fleet_find(&mav->fleet, movement->aircraft));
+	mav_pad_state(mav, pad, &state);
+	if (driver_is_in_the_way(&state, movement))
+		return ERR_BUSY;
+
+	/* The pilot must get the next abort, even if its text is the last one.
+	 */
+	if (!p->is_cleared)
+		mav_link(mav, vehicle)->text[0] = '\0';
+	p->closed = false;
+	p->is_cleared = true;
+	p->movement = *movement;
+
+	/* An abort that is still being repeated must not undo this. */
+	mav_link(mav, vehicle)->must_warn = false;
+	mav_end_go_around(mav, vehicle);
 	return ERR_OK;
 }
 
@@ -238,6 +252,8 @@ static enum err mav_abort(void *self, size_t pad)
 		return ERR_UNREACHABLE;
 
 	/* An aircraft that sends nothing may still receive this. */
+	if (!p->movement.is_arrival && fleet_is_silent(&mav->fleet, vehicle))
+		mav_link(mav, vehicle)->must_warn = true;
 	if (p->movement.is_arrival)
 		mav_go_around(mav, vehicle);
 	else if (vehicle->reported == ON_GROUND)

@@ -15,6 +15,7 @@ enum {
 	TEXT_MS = 10000,  /* shortest pause before the same text is repeated */
 	ANSWER_MS = 1000, /* pause before a go-around is sent again */
 	TRIES_MAX = 4,
+	MISSED_MS = 300000, /* the longest clearance that a pilot may trust */
 	OBEY_MS = 3000, /* time in which an accepted go-around ends a landing */
 };
 
@@ -164,19 +165,25 @@ static void request_reports(struct mav *mav, size_t index)
 			vehicle->aircraft);
 }
 
+static void forbid_landing(struct mav *mav, const struct vehicle *vehicle)
+{
+	char text[2 * MAVLINK_TEXT_MAX];
+
+	snprintf(text, sizeof(text), "perch: do not land at %s",
+		mav->setup.port);
+	mav_send_text(mav, vehicle, text);
+}
+
 /* Send the next copy of a go-around. After a restart, the aircraft's address is
  * unknown until its first message. */
 static void try_go_around(struct mav *mav, const struct vehicle *vehicle)
 {
 	struct vehicle_link *link = mav_link(mav, vehicle);
-	char text[2 * MAVLINK_TEXT_MAX];
 
 	link->try_at = mav->fleet.now + ANSWER_MS;
 	link->uncleared_at = mav->fleet.now;
 	if (link->at != 0) {
-		snprintf(text, sizeof(text), "perch: do not land at %s",
-			mav->setup.port);
-		mav_send_text(mav, vehicle, text);
+		forbid_landing(mav, vehicle);
 		send_command(mav, vehicle, CMD_GO_AROUND, 0, 0, link->tries);
 	}
 	link->tries++;
@@ -186,6 +193,7 @@ void mav_end_go_around(struct mav *mav, const struct vehicle *vehicle)
 {
 	mav_link(mav, vehicle)->tries = 0;
 	mav_link(mav, vehicle)->check_at = 0;
+	mav_link(mav, vehicle)->missed_at = 0;
 }
 
 /* The pilot may have no control, or no battery for another approach. */
@@ -248,10 +256,32 @@ static void repeat_go_around(struct mav *mav, const struct vehicle *vehicle)
 	if (link->tries == 0 || mav->fleet.now < link->try_at)
 		return;
 	if (link->tries == TRIES_MAX || vehicle->reported == ON_GROUND ||
-		fleet_must_land(vehicle))
+		fleet_must_land(vehicle)) {
 		fail_go_around(mav, vehicle, "no answer");
-	else
+		if (fleet_is_silent(&mav->fleet, vehicle))
+			link->missed_at = mav->fleet.now;
+	} else {
 		try_go_around(mav, vehicle);
+	}
+}
+
+/* An aircraft that was silent during a go-around may be landing at another port
+ * by now. So it gets the command only if positions show it above a pad here. */
+static void make_up_go_around(struct mav *mav, const struct vehicle *vehicle)
+{
+	struct vehicle_link *link = mav_link(mav, vehicle);
+
+	if (link->missed_at == 0 ||
+		mav->fleet.now - link->missed_at >= MISSED_MS ||
+		fleet_is_silent(&mav->fleet, vehicle))
+		return;
+
+	if (vehicle->reported == ON_GROUND)
+		link->missed_at = 0;
+	else if (fleet_lands_uncleared(&mav->fleet, vehicle))
+		mav_go_around(mav, vehicle);
+	else if (link->text_at <= link->missed_at && !fleet_must_land(vehicle))
+		forbid_landing(mav, vehicle);
 }
 
 /* Warn once of a landing that has no clearance. The aircraft gets no command,
@@ -286,6 +316,7 @@ void mav_send_due(struct mav *mav)
 	for (size_t i = 0; i < mav->fleet.vehicle_count; i++) {
 		request_reports(mav, i);
 		repeat_go_around(mav, &mav->fleet.vehicles[i]);
+		make_up_go_around(mav, &mav->fleet.vehicles[i]);
 		check_go_around(mav, &mav->fleet.vehicles[i]);
 		check_landing(mav, &mav->fleet.vehicles[i]);
 	}

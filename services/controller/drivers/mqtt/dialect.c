@@ -94,7 +94,7 @@ void mqtt_name_unclear(
 
 void mqtt_spend(struct mqtt *m, size_t pad)
 {
-	m->pads[pad].is_permitted = false;
+	m->pads[pad].is_permitted = m->pads[pad].must_stop = false;
 	m->pads[pad].is_spent = true;
 	m->pads[pad].next = (struct movement){0};
 	m->pads[pad].claim_at = 0;

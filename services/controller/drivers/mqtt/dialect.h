@@ -32,6 +32,10 @@ struct mqtt_pad {
 	struct movement order;  /* the last one that was cleared */
 	bool is_permitted;      /* `order` may begin now */
 	bool is_spent;          /* `order` is done or refused */
+	/* `order` was aborted, and a dialect may have to stop what has begun.
+	 */
+	bool must_stop;
+	bool is_barred; /* a landing was aborted, and nothing has followed */
 	bool has_destination;
 	struct perch_reservation destination;
 	struct perch_reservation origin;  /* a landing's take-off; id 0: none */

@@ -4,7 +4,8 @@
  * itself at the end of its route. If it has no clearance by then, the dock is
  * told to let it hover. That is said once for a flight: an aircraft that
  * returns again has a pilot's command, or a low battery. An aircraft that
- * reports a reason why it cannot wait is never held.
+ * reports a reason why it cannot wait is never held. An abort stops any other
+ * one again, also in its final descent.
  */
 #include "dji_landing.h"
 
@@ -500,15 +501,33 @@ static void warn_of_silence(struct mqtt *m, size_t pad)
 		dock->landing_aircraft, dock->serial, aircraft->serial);
 }
 
-static void steer(struct mqtt *m, size_t pad)
+/* True if an aircraft without a clearance must be told to hover. */
+static bool must_hold(const struct mqtt *m, size_t pad, enum dji_phase phase)
 {
-	struct dji_dock *dock = dji_dock(m, pad);
+	const struct dji_dock *dock = dji_dock(m, pad);
 	const struct mqtt_pad *p = &m->pads[pad];
-	enum dji_phase phase = dji_aircraft_phase(m, pad);
-	bool returns = phase == DJI_RETURNS, lands = phase == DJI_LANDS;
 	/* The order may be an earlier process's. */
 	bool was_cleared =
 		p->order.is_arrival && !p->is_spent && m->now < p->order.until;
+
+	if ((phase == DJI_RETURNS || phase == DJI_LANDS) && p->must_stop &&
+		p->order.is_arrival)
+		return true;
+	if (phase == DJI_LANDS)
+		return dock->steering == DJI_SENT_NOTHING && !was_cleared;
+	if (phase == DJI_RETURNS)
+		return dock->steering != DJI_SENT_HOLD;
+	/* The command to land may be on its way, and must not be repeated. */
+	return dock->steering == DJI_SENT_LAND &&
+	       (is_steering(dock) || (phase == DJI_SILENT && p->must_stop));
+}
+
+static void steer(struct mqtt *m, size_t pad)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	struct mqtt_pad *p = &m->pads[pad];
+	enum dji_phase phase = dji_aircraft_phase(m, pad);
+	bool returns = phase == DJI_RETURNS, lands = phase == DJI_LANDS;
 	bool is_cleared =
 		p->is_permitted && p->order.is_arrival &&
 		strcmp(p->order.aircraft, dock->landing_aircraft) == 0;
@@ -522,14 +541,16 @@ static void steer(struct mqtt *m, size_t pad)
 		end_steering(dock);
 		if (phase == DJI_ON_ROUTE)
 			dock->steering = DJI_SENT_NOTHING;
+	} else if (dock->urged_at != 0 && p->is_barred) {
+		end_steering(
+			dock); /* neither held, nor called to a stopped pad */
 	} else if (is_cleared || dock->urged_at != 0) {
 		if (may_hover(dock))
 			release(m, pad, phase);
 		else if (returns || lands)
 			dock->steering = DJI_SENT_LAND;
-	} else if ((returns && dock->steering != DJI_SENT_HOLD) ||
-		   (lands && dock->steering == DJI_SENT_NOTHING &&
-			   !was_cleared)) {
+	} else if (must_hold(m, pad, phase)) {
+		p->must_stop = false;
 		log_info("dji", "%s hovers at %s until it is cleared to land",
 			dock->landing_aircraft, dock->serial);
 		dock->steering = DJI_SENT_HOLD;

@@ -405,7 +405,8 @@ static bool may_be_renewed(const struct mqtt *m, size_t pad)
 	const struct perch_reservation *r =
 		mqtt_reservation(m, pad, &m->pads[pad].order);
 
-	return mqtt_is_recent(m, m->opened_at, DIALECT_ANSWER_MS) &&
+	return !m->pads[pad].must_stop &&
+	       mqtt_is_recent(m, m->opened_at, DIALECT_ANSWER_MS) &&
 	       (!m->has_timetable || (r != NULL && r->state == PERCH_CLEARED));
 }
 

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "controller/core/interlock.h"
 #include "dialect.h"
 #include "mqtt/telemetry.h"
 #include "po/po.h"
@@ -258,7 +259,13 @@ static enum err mqtt_abort(void *self, size_t pad)
 
 	if (p == NULL)
 		return ERR_UNREACHABLE;
+
 	withdraw(p);
+	p->must_stop =
+		!p->is_spent && m->now < p->order.until + INTERLOCK_SETTLE_MS;
+	p->is_barred |=
+		p->next.is_arrival || (p->must_stop && p->order.is_arrival);
+	p->next = (struct movement){0};
 	return claim_holds(m, (size_t)m->served[pad]) &&
 			       p->state.is != PAD_UNKNOWN
 		       ? ERR_OK
@@ -389,6 +396,7 @@ static enum err mqtt_prepare(
 		return ERR_UNREACHABLE;
 	if (!p->is_permitted)
 		p->next = *movement;
+	p->is_barred = false;
 	return ERR_OK;
 }
 
@@ -406,10 +414,12 @@ static enum err mqtt_clear(
 		(p->state.is != PAD_OCCUPIED ||
 			strcmp(p->state.aircraft, movement->aircraft) != 0))
 		return ERR_NOT_FOUND;
+	if (driver_is_in_the_way(&p->state, movement))
+		return ERR_BUSY;
 
 	p->order = p->next = *movement;
 	p->is_permitted = true;
-	p->is_spent = false;
+	p->is_spent = p->must_stop = p->is_barred = false;
 	p->claim_at = 0;
 	return ERR_OK;
 }

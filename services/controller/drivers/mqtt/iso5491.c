@@ -171,8 +171,24 @@ static bool is_live(const struct mqtt *m, const char *reservation)
 	return false;
 }
 
+/* True if an aircraft that was ordered to land may still come down. An abort
+ * does not show that it has turned away. */
+static bool may_descend(const struct mqtt *m, size_t pad)
+{
+	const struct mqtt_pad *p = &m->pads[pad];
+	const struct movement *prepared =
+		&port_of(m, pad)->preparation.movement;
+
+	return p->state.is != PAD_OCCUPIED && p->order.is_arrival &&
+	       !p->is_spent && prepared->is_arrival &&
+	       strcmp(prepared->aircraft, p->order.aircraft) == 0 &&
+	       m->now < p->order.until + INTERLOCK_SETTLE_MS;
+}
+
 /* Begin the preparation for the next movement, and cancel one that is not
- * wanted any more. Without a ledger (--try), a reservation's id is random. */
+ * wanted any more. A port that is ready stays so after an abort: that permits
+ * nothing, and a cancellation may close its cover. Without a ledger (--try), a
+ * reservation's id is random. */
 static void choose_preparation(struct mqtt *m, size_t pad)
 {
 	struct preparation *p = &port_of(m, pad)->preparation;
@@ -181,9 +197,10 @@ static void choose_preparation(struct mqtt *m, size_t pad)
 	bool is_wanted = mqtt_has_next(m, pad);
 	bool is_other = strcmp(p->movement.aircraft, next->aircraft) != 0 ||
 			p->movement.is_arrival != next->is_arrival;
+	bool is_aborted = next->aircraft[0] == '\0' && p->step != ISO_READY;
 
-	if (p->step != ISO_NONE &&
-		((is_wanted && is_other) ||
+	if (p->step != ISO_NONE && !may_descend(m, pad) &&
+		(is_aborted || (is_wanted && is_other) ||
 			(m->has_timetable &&
 				(!is_live(m, p->reservation) ||
 					mqtt_reservation(m, pad,

@@ -50,7 +50,15 @@ struct program_pad {
 	struct movement prepared; /* the last movement that was prepared */
 	struct movement order;    /* the last permission to move */
 	enum { ORDER_NONE, ORDER_NEW, ORDER_SENT } step;
-	bool is_unread; /* the order is possibly still in the pipe */
+	bool is_prepared; /* no order has followed the last preparation */
+	/* The device may have a permission, also from an earlier process of the
+	 * program or of the controller. */
+	bool may_obey;
+	bool must_stop; /* `stop` is due, before any other command */
+	/* The program has not reported the pad since it read the last `stop`.
+	 * If it ends now, the next one gets that again. */
+	bool is_stop_open;
+	bool is_unread; /* the order or `stop` is possibly still in the pipe */
 	/* The program must read the order and report the pad before this time,
 	 * or it is killed: it could obey an old order. 0: it has done so. */
 	time_ms react_by;
@@ -107,6 +115,7 @@ static void forget(struct program *p)
 		pad->state.measured = pad->ask_at = pad->react_by = 0;
 		pad->is_asked = false;
 		pad->step = ORDER_NONE;
+		pad->must_stop |= pad->is_stop_open;
 		memset(&pad->prepared, 0, sizeof(pad->prepared));
 	}
 	p->reported_at = p->read_at = p->now;
@@ -217,8 +226,10 @@ static void on_report(struct program *p, const struct pad_report *report)
 	pad->has_answered = true;
 	if (pad->is_unread)
 		check_input(p); /* the order may have been read just now */
-	if (!pad->is_unread)
+	if (!pad->is_unread) {
 		pad->react_by = 0;
+		pad->is_stop_open = false;
+	}
 	state->measured = 0;
 	if (report->is == PAD_UNKNOWN)
 		return;
@@ -356,13 +367,24 @@ static bool send_line(struct program *p, const char *command, size_t pad,
 	return write(p->child.input, line, (size_t)size) == size;
 }
 
-/* Withdraw the permission to move, if the program has one. */
-static void stop(struct program *p, size_t index)
+/* Send a `stop` that is due. Return false if it still is. */
+static bool send_stop(struct program *p, size_t index)
 {
 	struct program_pad *pad = &p->pads[index];
 
-	if (pad->step != ORDER_SENT || send_line(p, "stop", index, NULL))
-		pad->step = ORDER_NONE;
+	if (pad->must_stop && p->child.pid != 0 &&
+		send_line(p, "stop", index, NULL)) {
+		pad->must_stop = false;
+		pad->is_stop_open = pad->is_unread = true;
+	}
+	return !pad->must_stop;
+}
+
+static void withdraw(struct program_pad *pad)
+{
+	pad->must_stop |= pad->may_obey;
+	pad->may_obey = false;
+	pad->step = ORDER_NONE;
 }
 
 /* Send the permission to move, and withdraw it when its time is over. An order
@@ -373,12 +395,14 @@ static void send_order(struct program *p, size_t index)
 	struct program_pad *pad = &p->pads[index];
 	const struct movement *order = &pad->order;
 
-	if (pad->step != ORDER_NONE && order->until - p->now < 1000) {
-		stop(p, index);
-	} else if (pad->step == ORDER_NEW && !pad->is_asked &&
-		   send_line(p, order->is_arrival ? "land" : "depart", index,
-			   order)) {
+	if (order->until - p->now < 1000)
+		withdraw(pad);
+	if (send_stop(p, index) && pad->step == ORDER_NEW && !pad->is_asked &&
+		send_line(p, order->is_arrival ? "land" : "depart", index,
+			order)) {
 		pad->step = ORDER_SENT;
+		pad->may_obey = true;
+		pad->is_prepared = false;
 		pad->ask_at = p->now;
 		pad->is_unread = true;
 		if (pad->react_by == 0)
@@ -566,10 +590,12 @@ static enum err program_prepare(
 	enum err err = check_reachable(p, pad, movement->aircraft);
 	if (err != ERR_OK || driver_same_movement(prepared, movement))
 		return err;
-	if (!send_line(p, movement->is_arrival ? "expect" : "prepare", pad,
-		    movement))
+	if (!send_stop(p, pad) ||
+		!send_line(p, movement->is_arrival ? "expect" : "prepare", pad,
+			movement))
 		return ERR_UNREACHABLE;
 	*prepared = *movement;
+	p->pads[pad].is_prepared = true;
 	return ERR_OK;
 }
 
@@ -589,6 +615,8 @@ static enum err program_clear(
 		(pad->state.is != PAD_OCCUPIED ||
 			strcmp(pad->state.aircraft, movement->aircraft) != 0))
 		return ERR_NOT_FOUND;
+	if (driver_is_in_the_way(&pad->state, movement))
+		return ERR_BUSY;
 	pad->order = *movement;
 	pad->step = ORDER_NEW;
 	return ERR_OK;
@@ -600,19 +628,27 @@ static void program_resume(
 	struct program_pad *pad = &((struct program *)self)->pads[index];
 
 	pad->order = *movement;
+	pad->may_obey = true;
 	pad->flight_until = movement->until + INTERLOCK_SETTLE_MS;
 }
 
-/* End the permission now, because the next order can come before the next poll.
- * If the pipe is full, the next poll sends `stop`. */
-static enum err program_abort(void *self, size_t pad)
+/* If the pipe is full, or the program is down, a later poll sends `stop`. */
+static enum err program_abort(void *self, size_t index)
 {
 	struct program *p = self;
+	struct program_pad *pad = &p->pads[index];
 	struct pad_state state;
 
-	p->pads[pad].order.until = p->now;
-	stop(p, pad);
-	program_pad_state(p, pad, &state);
+	pad->order.until = p->now;
+	withdraw(pad);
+	if (pad->is_prepared) {
+		pad->must_stop = true;
+		pad->is_prepared = false;
+		pad->prepared = (struct movement){0};
+	}
+	(void)send_stop(p, index);
+
+	program_pad_state(p, index, &state);
 	return state.is == PAD_UNKNOWN ? ERR_UNREACHABLE : ERR_OK;
 }
 

@@ -38,6 +38,7 @@ struct sim {
 	size_t pad_count; /* the first pads of the setup, which the world has */
 	int pads[PERCH_PADS_MAX]; /* indices of the port's pads in world.pads */
 	struct pad_state states[PERCH_PADS_MAX];
+	bool must_abort[PERCH_PADS_MAX]; /* the device has missed an abort */
 	struct world_image image, old_image;
 };
 
@@ -276,6 +277,22 @@ static enum err begin_storm(struct sim *sim, size_t pad, time_ms until)
 		       : ERR_UNREACHABLE;
 }
 
+/* Return false if the pad's device in the locked world is silent. If not, give
+ * it the abort that it has missed. */
+static bool reach(struct sim *sim, size_t pad)
+{
+	struct pad_state state;
+
+	world_pad_state(&sim->image.world, sim->pads[pad], sim->now, &state);
+	if (state.is == PAD_UNKNOWN)
+		return false;
+
+	if (sim->must_abort[pad])
+		world_abort(&sim->image.world, sim->pads[pad], sim->now);
+	sim->must_abort[pad] = false;
+	return true;
+}
+
 static void sim_poll(void *self, time_ms now)
 {
 	struct sim *sim = self;
@@ -287,6 +304,8 @@ static void sim_poll(void *self, time_ms now)
 	sim->now = now;
 	if (good) {
 		find_pads(sim);
+		for (size_t i = 0; i < sim->pad_count; i++)
+			(void)reach(sim, i);
 		world_step(&sim->image.world, now);
 		for (size_t i = 0; i < sim->pad_count; i++) {
 			world_pad_state(&sim->image.world, sim->pads[i], now,
@@ -306,6 +325,8 @@ static time_ms sim_rest(const void *self, int *fd)
 	const struct sim *sim = self;
 	const struct world *world = &sim->image.world;
 	for (size_t i = 0; i < sim->pad_count; i++) {
+		if (sim->must_abort[i])
+			return 0;
 		for (uint32_t j = 0; j < world->drone_count; j++) {
 			const struct drone *drone = &world->drones[j];
 			if (drone->pad == sim->pads[i] && needs_a_pad(drone) &&
@@ -326,12 +347,9 @@ static void sim_pad_state(const void *self, size_t pad, struct pad_state *out)
  * device is silent: then it does not receive orders, either. */
 static bool lock_reachable(struct sim *sim, size_t pad)
 {
-	struct pad_state state;
-
 	if (pad >= sim->pad_count || !lock_world(sim))
 		return false;
-	world_pad_state(&sim->image.world, sim->pads[pad], sim->now, &state);
-	if (state.is != PAD_UNKNOWN)
+	if (reach(sim, pad))
 		return true;
 	flock(sim->fd, LOCK_UN);
 	return false;
@@ -355,6 +373,8 @@ static enum err sim_clear(
 {
 	struct sim *sim = self;
 
+	if (driver_is_in_the_way(&sim->states[pad], movement))
+		return ERR_BUSY;
 	if (!lock_reachable(sim, pad))
 		return ERR_UNREACHABLE;
 	/* An early arrival is cleared without time for a preparation. */
@@ -369,9 +389,9 @@ static enum err sim_abort(void *self, size_t pad)
 {
 	struct sim *sim = self;
 
+	sim->must_abort[pad] = true;
 	if (!lock_reachable(sim, pad))
 		return ERR_UNREACHABLE;
-	world_abort(&sim->image.world, sim->pads[pad], sim->now);
 	return unlock_world(sim) ? ERR_OK : ERR_UNREACHABLE;
 }
 
@@ -379,6 +399,7 @@ static enum err sim_close(void *self, size_t pad)
 {
 	struct sim *sim = self;
 
+	sim->must_abort[pad] = true;
 	if (!lock_reachable(sim, pad))
 		return ERR_UNREACHABLE;
 	world_close(&sim->image.world, sim->pads[pad], sim->now);
