@@ -4,6 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
+/* perch-controller answers no older request to take off. */
+enum { TAKE_OFF_REQUEST_MS = 120000 };
+
 bool request_status_refresh(struct wallet *wallet, struct perch_reservation *r)
 {
 	struct perch_event event;
@@ -104,6 +107,11 @@ static struct request_reason why_closed(
 
 static struct request_reason why_unanswered(const struct perch_reservation *r)
 {
+	if (r->movement == PERCH_DEPARTURE &&
+		perch_now() > r->asked + TAKE_OFF_REQUEST_MS)
+		return (struct request_reason){"open", "waiting",
+			N_("the request is older than 2 minutes, so the port "
+			   "does not answer it; request a clearance again")};
 	return (struct request_reason){"open", "waiting",
 		perch_now() < r->start
 			? N_("the window has not begun")

@@ -32,7 +32,11 @@ const struct command command_emergency = {
 	       "granted at once, without regard to quotas and other "
 	       "reservations: for 15 minutes, the aircraft has its reserved "
 	       "pad, or the one that --port and --pad name, even if that pad "
-	       "is taken. If 15 minutes are not enough, declare the emergency "
+	       "is taken. The port orders the landing when the pad is free. A "
+	       "closed pad opens only if --port and --pad name it, and a pad "
+	       "that its staff have stopped never does. If the port moves the "
+	       "landing to another pad, request a clearance there. If 15 "
+	       "minutes are not enough, declare the emergency "
 	       "again.",
 	.words = "ID",
 	.examples = "  perch-wallet emergency 5f0c... --port haneda --pad A "

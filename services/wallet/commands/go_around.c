@@ -96,9 +96,12 @@ const struct command command_go_around = {
 	       "reservation's alternate. That slot lasts 15 minutes at most, "
 	       "and ends within 30 minutes. If neither is free and permitted "
 	       "by the port's rules, the aircraft keeps its old slot, and the "
-	       "reservation becomes contingent: people must decide. No rule "
+	       "reservation becomes contingent, until the port's controller "
+	       "gives it a new window. No rule "
 	       "then refuses a slot at the same port that ends within 15 "
-	       "minutes. A go-around is never refused for its price: it costs "
+	       "minutes. In each case, the pad's order ends, and the aircraft "
+	       "may land only after a new `request-clearance`. A go-around is "
+	       "never refused for its price: it costs "
 	       "at most what you have signed with the booking, or give as "
 	       "--max-price. If that is less than the price, the ledger counts "
 	       "an emergency.",
@@ -107,6 +110,7 @@ const struct command command_go_around = {
 		    "--from +2m --for 5m \\\n"
 		    "      --config alice.conf",
 	.settings = own,
-	.granted = N_("the aircraft has a slot to land in"),
+	.granted = N_("the aircraft has a slot to land in; request a clearance "
+		      "again"),
 	.run = run_command,
 };

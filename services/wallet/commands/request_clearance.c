@@ -108,6 +108,11 @@ static int run_command(struct wallet *wallet)
 		is_short = false;
 		result = wallet_send(wallet, &tx, &request);
 	}
+	if (is_short)
+		wallet->granted = wallet_localize(wallet,
+			"clearance requested; wait for the port's answer\n"
+			"  A request to take off counts for 2 minutes, and "
+			"only if the aircraft stands on the pad now.");
 	if (is_short && result.exit_code == EXIT_REFUSED &&
 		strcmp(result.reason, "expired") == 0)
 		result.text = wallet_localize(wallet,
@@ -130,8 +135,11 @@ const struct command command_request_clearance = {
 	.summary = "ask for a clearance to take off or land",
 	.doc = "Ask the port's controller for a clearance to take off or land. "
 	       "ID is the id of the reservation. The request stays open after "
-	       "this command has ended, so the aircraft may start at any time "
-	       "in its window; `perch-wallet abort ID` stops that. "
+	       "this command has ended, so the aircraft may start; "
+	       "`perch-wallet abort ID` stops that. "
+	       "A request to take off counts for 2 minutes, and only if the "
+	       "aircraft stood on the pad when it was made. Otherwise ask "
+	       "again, also after the staff have released the pad. "
 	       "`perch-wallet status ID` shows the answer, or why there is "
 	       "none.",
 	.words = "ID",
