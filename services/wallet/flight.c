@@ -11,6 +11,11 @@
 
 enum {
 	HEAD_MS = 2000,
+	/* A port answers a request to take off for 2 minutes, and not at all if
+	 * it came before the aircraft or before the pad's release. */
+	RENEW_MS = 20000,
+	/* Nor does it answer a nonce up to this time after an abort. */
+	ABORT_MS = 5000,
 	/* A late aircraft must still be able to ask for its landing. */
 	DEVICE_SPARE_MS = 3600000,
 	/* A port needs up to 110 s after a clearance to report that the
@@ -209,9 +214,58 @@ static bool is_of_earlier_run(const struct flight *flight,
 		       flight->began;
 }
 
-static void on_transition(struct flight *flight, struct leg *leg,
+/* True if a person must decide whether the aircraft tries again. The history
+ * does not show whether the staff or their controller have revoked. */
+static bool is_stop(const struct flight *flight, const struct leg *leg,
+	const struct perch_transition *change)
+{
+	if (change->reservation.version <= leg->old_version &&
+		change->time < flight->began)
+		return false;
+	if (!leg->is_arrival)
+		return change->cause == PERCH_OP_REVOKE &&
+		       change->to == PERCH_CONFIRMED;
+	return change->cause == PERCH_OP_GO_AROUND &&
+	       change->time > leg->moves_until &&
+	       lookup_is_own_go_around(flight->wallet, change);
+}
+
+static void print_stop(const struct flight *flight, const struct leg *leg)
+{
+	const struct wallet *wallet = flight->wallet;
+	const struct perch_id *id = &leg->reservation.id;
+	const char *text = wallet_localize(wallet,
+		leg->is_arrival ? N_("Your company has broken off the landing, "
+				     "so `fly` does not ask again. When the "
+				     "aircraft is ready to land, run:")
+				: N_("The port has revoked the clearance, so "
+				     "`fly` does not ask again. Call the port. "
+				     "When it has released the pad, run:"));
+	char hex[2 * sizeof(*id) + 1];
+
+	perch_hex(hex, id, sizeof(*id));
+	if (!wallet->json) {
+		printf("%s\n  perch-wallet request-clearance %s\n", text, hex);
+		fflush(stdout);
+		return;
+	}
+
+	struct json json = wallet_json();
+	json_text(&json, "not_cleared", hex);
+	json_text(&json, "text", text);
+	json_text(&json, "code", leg->is_arrival ? "go_around" : "revoked");
+	wallet_json_print(&json);
+}
+
+void flight_apply(struct flight *flight, struct leg *leg,
 	const struct perch_transition *transition)
 {
+	/* A new request or an emergency is the person's decision. */
+	uint64_t nonce = transition->reservation.nonce;
+	if ((nonce > leg->reservation.nonce && nonce > leg->sent_nonce) ||
+		transition->cause == PERCH_OP_DECLARE_EMERGENCY)
+		leg->awaits_person = false;
+
 	leg->reservation = transition->reservation;
 	leg->changed = true;
 	if (transition->to != PERCH_CONFIRMED ||
@@ -232,7 +286,14 @@ static void on_transition(struct flight *flight, struct leg *leg,
 	if (transition->cause == PERCH_OP_ABORT_TAKE_OFF &&
 		!is_of_earlier_run(flight, leg, transition))
 		flight->is_aborted = true;
+	if (transition->cause == PERCH_OP_ABORT_TAKE_OFF)
+		leg->aborted_at = transition->time;
 	print_step(flight, leg, NULL);
+
+	if (is_stop(flight, leg, transition)) {
+		leg->awaits_person = true;
+		print_stop(flight, leg);
+	}
 }
 
 bool flight_read_history(struct flight *flight, struct leg *leg)
@@ -245,9 +306,16 @@ bool flight_read_history(struct flight *flight, struct leg *leg)
 	struct perch_transition closure = {0};
 
 	while ((transition = history_next(flight->wallet, &history)) != NULL) {
-		on_transition(flight, leg, transition);
-		if (transition->cause == PERCH_OP_CLOSE_PAD)
-			closure = *transition;
+		const struct perch_transition change = *transition;
+
+		flight_apply(flight, leg, &change);
+		if (change.cause == PERCH_OP_CLOSE_PAD)
+			closure = change;
+		/* The queries for its signer have replaced the page. */
+		if (change.cause == PERCH_OP_GO_AROUND)
+			history = (struct history_reader){
+				.reservation = history.reservation,
+				.cursor = history.cursor};
 	}
 	leg->cursor = history.cursor;
 	if (history.event.failure != NULL &&
@@ -283,22 +351,37 @@ static uint64_t next_nonce(const struct flight *flight, const struct leg *leg)
 	uint64_t least =
 		(uint64_t)(leg->is_arrival ? perch_now() : flight->began);
 
+	if (!leg->is_arrival && flight->began <= leg->aborted_at + ABORT_MS)
+		least = (uint64_t)(leg->aborted_at + ABORT_MS + 1);
 	return last < least ? least : last + 1;
+}
+
+static bool is_request_due(
+	const struct flight *flight, const struct leg *leg, int64_t now)
+{
+	if (leg->reservation.state != PERCH_CONFIRMED || leg->awaits_person ||
+		now >= leg->reservation.end || now < leg->ask_at)
+		return false;
+	if (leg->is_arrival)
+		return leg->nonce == 0;
+	return !flight->is_aborted && (leg->nonce == 0 || now >= leg->renew_at);
 }
 
 void flight_request(struct flight *flight, struct leg *leg)
 {
 	struct wallet *wallet = flight->wallet;
 	int64_t now = perch_now();
+	bool is_renewal = leg->nonce != 0;
 	struct perch_tx tx;
 	struct result result;
 	uint64_t request;
 
-	if (leg->reservation.state != PERCH_CONFIRMED || leg->nonce != 0 ||
-		now >= leg->reservation.end || now < leg->ask_at ||
-		(!leg->is_arrival && flight->is_aborted))
+	if (!is_request_due(flight, leg, now))
 		return;
-	leg->ask_at = leg->explain_at = now + FLIGHT_ASK_AGAIN_MS;
+	leg->renew_at = now + RENEW_MS;
+	if (!is_renewal)
+		leg->ask_at = leg->explain_at = now + FLIGHT_ASK_AGAIN_MS;
+
 	perch_tx_start(&tx, PERCH_ALL);
 	if (!leg->is_arrival)
 		tx.valid_until = now + PERCH_REQUEST_VALID_MS;
@@ -308,8 +391,13 @@ void flight_request(struct flight *flight, struct leg *leg)
 		return;
 	result = wallet_send(wallet, &tx, &request);
 	flight_note_result(flight, &result);
-	if (result.exit_code == EXIT_GRANTED) {
+	if (result.exit_code == EXIT_GRANTED)
 		leg->nonce = leg->granted_nonce = leg->sent_nonce;
+
+	/* A renewal is refused if the clearance has overtaken it. */
+	if (is_renewal)
+		return;
+	if (result.exit_code == EXIT_GRANTED) {
 		leg->uncleared = (struct uncleared){result.tx_status->height};
 		print_step(flight, leg, wallet_localize(wallet, "requested"));
 		return;

@@ -27,10 +27,15 @@ struct leg {
 	uint64_t nonce;         /* the open clearance request; 0: none */
 	uint64_t sent_nonce;    /* the last one that was signed; 0: none */
 	uint64_t granted_nonce; /* the last one that the ledger has taken */
-	int64_t ask_at, explain_at;
+	int64_t ask_at, renew_at, explain_at;
 	bool was_on_pad, changed;
 	bool is_emergency; /* contingent by its operator's declaration */
-	/* An abort up to this version, from before the flight began, was meant
+	/* The port has revoked the take-off, or the operator has broken off the
+	 * landing. The next request must come from a person. */
+	bool awaits_person;
+	int64_t aborted_at;  /* time of the last abort's block */
+	int64_t moves_until; /* the last go-around of `fly` itself expires */
+	/* A change up to this version, from before the flight began, was meant
 	 * for an earlier run. */
 	unsigned old_version;
 	uint64_t cleared_height;
@@ -66,6 +71,10 @@ bool flight_pause_for(struct flight *flight, int64_t how_long);
 /* With the nodes' final height, libperch can leave an evaluator that answers
  * but no longer follows the ledger. Return false if a signal came. */
 bool flight_refresh_head(struct flight *flight);
+/* Update a leg with one state change from its history, and print it. After a
+ * go-around, this sends queries. */
+void flight_apply(struct flight *flight, struct leg *leg,
+	const struct perch_transition *transition);
 /* Read this reservation's state changes since the last call. Return false if
  * the evaluator did not answer. */
 bool flight_read_history(struct flight *flight, struct leg *leg);
@@ -82,7 +91,9 @@ bool flight_device_lasts(struct flight *flight, int64_t landing_end);
 /* Take note of a transaction's result. Print once if the network no longer
  * accepts the wallet's key. The flight goes on: a colleague can land it. */
 void flight_note_result(struct flight *flight, const struct result *result);
-/* Request a clearance, unless a request is open or was just sent. */
+/* Request a clearance, unless a request is open or was just sent, or a person
+ * has said stop. Renew an open request to take off, before it is too old for
+ * the port. */
 void flight_request(struct flight *flight, struct leg *leg);
 /* If a request has no answer, print why. A movement closes a request without an
  * entry in the history, and the flight then needs a new one. */

@@ -7,11 +7,12 @@
 #include <string.h>
 
 #include "client/host.h"
+#include "company.h"
 #include "gaps.h"
 #include "wire/wire.h"
 #include "wallet/values.h"
 
-enum { BLOCKS_AHEAD = 10, CLOSURE_MS = 3000 };
+enum { BLOCKS_AHEAD = 10, BLOCK_MS = 3000 };
 
 int lookup_tx(struct wallet *wallet, const struct perch_key *owner,
 	const struct perch_id *id, struct perch_event *event, bool *found)
@@ -209,24 +210,73 @@ static bool find_closure(struct perch_op *out, const struct perch_block *block,
 	return count == 1;
 }
 
-void lookup_print_closure(
-	struct wallet *wallet, const struct perch_transition *transition)
+/* Return a block, which is valid until the next request, or NULL. The caller
+ * calls perch_unfollow in both cases. */
+static const struct perch_block *follow_block(
+	struct wallet *wallet, uint64_t height)
 {
-	int64_t until = perch_now() + CLOSURE_MS;
+	int64_t until = perch_now() + BLOCK_MS;
 	struct perch_event event = {0};
-	struct perch_op op;
-	if (transition->cause != PERCH_OP_CLOSE_PAD ||
-		perch_follow(wallet->client, transition->height, NULL) !=
-			PERCH_OK)
-		return;
+
+	if (perch_follow(wallet->client, height, NULL) != PERCH_OK)
+		return NULL;
 	while (event.type != PERCH_EVENT_BLOCK &&
 		event.type != PERCH_EVENT_WAKE && perch_now() < until)
 		perch_next(wallet->client, &event, until - perch_now());
-	if (event.type == PERCH_EVENT_BLOCK &&
-		event.block->height == transition->height &&
-		find_closure(&op, event.block, &transition->reservation))
+	return event.type == PERCH_EVENT_BLOCK && event.block->height == height
+		       ? event.block
+		       : NULL;
+}
+
+void lookup_print_closure(
+	struct wallet *wallet, const struct perch_transition *transition)
+{
+	struct perch_op op;
+
+	if (transition->cause != PERCH_OP_CLOSE_PAD)
+		return;
+
+	const struct perch_block *block =
+		follow_block(wallet, transition->height);
+	if (block != NULL && find_closure(&op, block, &transition->reservation))
 		print_closure(wallet, &op);
 	perch_unfollow(wallet->client);
+}
+
+/* Find the signer of a reservation's last go-around in a block. */
+static bool find_go_around(struct perch_key *signer,
+	const struct perch_block *block, const struct perch_id *id)
+{
+	struct perch_block_tx tx;
+	struct perch_outcome outcome;
+	struct perch_op op;
+	bool is_found = false;
+
+	for (size_t i = 0; perch_block_tx_at(block, i, &tx); i++) {
+		for (size_t j = 0;
+			perch_block_op_at(block, i, j, &op, &outcome); j++) {
+			if (op.kind != PERCH_OP_GO_AROUND ||
+				outcome.code != 0 ||
+				memcmp(&op.reservation, id, sizeof(*id)) != 0)
+				continue;
+			*signer = tx.wallet;
+			is_found = true;
+		}
+	}
+	return is_found;
+}
+
+bool lookup_is_own_go_around(
+	struct wallet *wallet, const struct perch_transition *transition)
+{
+	struct perch_key signer;
+
+	const struct perch_block *block =
+		follow_block(wallet, transition->height);
+	bool is_found = block != NULL && find_go_around(&signer, block,
+						 &transition->reservation.id);
+	perch_unfollow(wallet->client);
+	return is_found && company_has_signer(wallet, &signer);
 }
 
 bool lookup_has_rules(struct wallet *wallet, const char *port)

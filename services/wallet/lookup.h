@@ -58,6 +58,11 @@ int lookup_stay(struct wallet *wallet, const char *argument,
 void lookup_print_closure(
 	struct wallet *wallet, const struct perch_transition *transition);
 
+/* True if the wallet's company has signed the go-around that caused this state
+ * change. False if a port or the authority has, or no node sends the block. */
+bool lookup_is_own_go_around(
+	struct wallet *wallet, const struct perch_transition *transition);
+
 /* ---- uncleared.c: why a clearance does not come ---- */
 
 enum { UNCLEARED_TEXT_SIZE = 600 };

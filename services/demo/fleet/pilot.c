@@ -10,6 +10,8 @@
 enum {
 	GO_AROUND_IN_MS = 20000,
 	GO_AROUND_FOR_MS = 180000,
+	RENEW_MS =
+		30000, /* a port answers a request to take off for 2 minutes */
 };
 
 /* Send a transaction unless a dry run refuses it. True: it was granted. */
@@ -27,7 +29,7 @@ static bool request(struct demo_fleet *fleet, const struct perch_reservation *r)
 {
 	struct perch_tx tx;
 
-	if (r->state != PERCH_CONFIRMED || r->asked != 0)
+	if (r->state != PERCH_CONFIRMED)
 		return false;
 
 	perch_tx_start(&tx, PERCH_ALL);
@@ -46,8 +48,12 @@ static void take_off(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
 	struct perch_tx tx;
 
 	if (strcmp(here, r->port) == 0) {
-		/* A second request would undo somebody's abort. */
-		if (aircraft->requested_start != r->start && request(fleet, r))
+		/* Only an open request is renewed: another one would undo
+		 * somebody's abort or revoke. */
+		bool is_due = r->asked != 0
+				      ? perch_now() >= r->asked + RENEW_MS
+				      : aircraft->requested_start != r->start;
+		if (is_due && request(fleet, r))
 			aircraft->requested_start = r->start;
 		return;
 	}
@@ -100,6 +106,6 @@ void fleet_pilot(struct demo_fleet *fleet, struct fleet_aircraft *aircraft)
 	else if (perch_now() >= r.end ||
 		 (r.state == PERCH_CONTINGENT && !aircraft->next.emergency))
 		go_around(fleet, &r);
-	else
+	else if (r.asked == 0)
 		(void)request(fleet, &r);
 }

@@ -2,10 +2,11 @@
  * until the pad is empty again.
  *
  * `fly` reserves a take-off and a landing as a pair. It requests each clearance
- * when the reservation's window has begun, and again if the clearance was
- * revoked or has expired. It follows the flight in the history of both
- * reservations, which has only final state changes. After an abort it asks for
- * no other take-off, and a signal aborts a take-off that it has requested.
+ * when the reservation's window has begun, and again if the clearance has
+ * expired or the port has moved the landing. It follows the flight in the
+ * history of both reservations, which has only final state changes. It does not
+ * ask again after an abort, a revoked take-off or the operator's own go-around.
+ * A signal aborts a take-off that it has requested.
  */
 #include "wallet/flight.h"
 #include "wallet/print/clearance_file.h"
@@ -465,8 +466,8 @@ static int run_command(struct wallet *wallet)
 		code = fly(&flight);
 	} while (options_flag(&wallet->options, "again") &&
 		 !flight.interrupted && !flight.is_aborted &&
-		 !flight.lacks_device && !flight.is_locked_out &&
-		 !flight.quotes.was_refused &&
+		 !flight.legs[0].awaits_person && !flight.lacks_device &&
+		 !flight.is_locked_out && !flight.quotes.was_refused &&
 		 flight_pause_for(&flight, SOON_MS));
 	return wallet_close(wallet, code);
 }
@@ -477,7 +478,9 @@ const struct command command_fly = {
 	.summary = "reserve a flight, request its clearances and follow it",
 	.doc = "Carry out a whole flight: reserve a take-off and a landing, "
 	       "request each clearance, and follow the flight until the pad is "
-	       "empty again. Ctrl-C aborts a take-off that was requested. With "
+	       "empty again. Ctrl-C aborts a take-off that was requested. "
+	       "After a revoked take-off or your own go-around, `fly` waits "
+	       "for your `request-clearance`. With "
 	       "--mavlink, the flights are those of the autopilot's mission: "
 	       "each landing is requested as the aircraft comes near, and the "
 	       "ground station shows the answers. This never arms or disarms "

@@ -163,6 +163,7 @@ static int send_move(
 	tx->valid_until = perch_now() + timeout_ms;
 	if (tx->valid_until >= start)
 		tx->valid_until = start - 1;
+	trip->flight.legs[LEG_LANDING].moves_until = tx->valid_until;
 	int code = trip_send(trip, tx);
 	trip_count_forfeit(trip, landing_of(trip), code, forfeit);
 

@@ -156,6 +156,12 @@ static void show_wait(struct trip *trip, const struct leg *leg, const char *pad)
 			N_("EMERGENCY at %s: check the pad"), pad);
 	else if (!leg->is_arrival && trip->flight.is_aborted)
 		trip_status(trip, code, N_("NOT cleared: take-off aborted"));
+	else if (leg->awaits_person && leg->is_arrival)
+		trip_status(
+			trip, code, N_("NOT cleared: went around; ask again"));
+	else if (leg->awaits_person)
+		trip_status(
+			trip, code, N_("NOT cleared: revoked; call the port"));
 	else if (trip->stage.is_stale)
 		trip_status(trip, code,
 			N_("NOT cleared: no answer from the ledger"));
@@ -195,6 +201,7 @@ static bool is_routine_wait(struct trip *trip, enum leg_end end)
 		*since = perch_now();
 	return trip->stage.proofs[end].until == 0 && !trip->aircraft.is_held &&
 	       !trip->flight.legs[end].is_emergency &&
+	       !trip->flight.legs[end].awaits_person &&
 	       !trip->flight.is_aborted && perch_now() < *since + ROUTINE_MS;
 }
 
@@ -244,7 +251,8 @@ void trip_show_clearance(
 		trip_status(trip, "cleared", N_("CLEARED to land %s until %s"),
 			site->name, when);
 	else if (end == LEG_LANDING && !trip->stage.goal.is_near &&
-		 leg->sent_nonce == 0 && !leg->is_emergency)
+		 leg->sent_nonce == 0 && !leg->is_emergency &&
+		 !leg->awaits_person)
 		trip_status(trip, "en_route", N_("will ask to land near %s"),
 			site->name);
 	else if (is_routine_wait(trip, end))

@@ -339,7 +339,8 @@ static int lose_flight(struct trip *trip, unsigned state)
 	if (!trip_may_change(trip) || !trip_give_back(trip, 0, 0))
 		return TRIP_GOES_ON;
 
-	bool is_wanted = state != PERCH_CANCELLED && !trip->flight.is_aborted;
+	bool is_wanted = state != PERCH_CANCELLED && !trip->flight.is_aborted &&
+			 !trip->flight.legs[LEG_TAKE_OFF].awaits_person;
 	if (is_wanted && (is_armed || trip->stage.was_off)) {
 		trip_forget(trip);
 		return TRIP_GOES_ON;

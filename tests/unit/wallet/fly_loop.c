@@ -42,6 +42,9 @@ static struct fake_world {
 		size_t count;
 		time_ms first, last;
 	} sent[KINDS];
+	unsigned causes[2];    /* the next history entry of each leg */
+	bool is_own_go_around; /* or that of the port */
+	uint64_t nonce;        /* the last request to take off */
 	struct perch_tx_status receipt;
 	const char *result;
 	size_t short_clearances;
@@ -150,12 +153,28 @@ WRAP(bool, stops_reservation, struct wallet *self, const struct perch_id *id,
 WRAP(bool, flight_read_history, struct flight *flight, struct leg *leg)
 {
 	const struct perch_reservation *r = find(&leg->reservation.id);
+	unsigned *cause = &fake.causes[leg->is_arrival];
+
+	if (*cause != 0)
+		flight_apply(flight, leg,
+			&(struct perch_transition){.time = began + fake.now,
+				.to = r->state,
+				.cause = *cause,
+				.reservation = *r});
+	*cause = 0;
+	fake.nonce = flight->legs[LEG_TAKE_OFF].sent_nonce;
 
 	if (r->state == PERCH_CLEARED && leg->reservation.state != r->state)
 		leg->cleared_height = 1;
 	leg->was_on_pad |= r->state == PERCH_OCCUPIED;
 	leg->reservation = *r;
 	return true;
+}
+
+WRAP(bool, lookup_is_own_go_around, struct wallet *self,
+	const struct perch_transition *transition)
+{
+	return fake.is_own_go_around;
 }
 
 WRAP(bool, clearance_verify, struct wallet *self, struct perch_clearance *out,
@@ -623,10 +642,12 @@ static int fly_plain(time_ms end, void (*story)(void))
 	return run_until(end, story);
 }
 
+static int (*const modes[])(time_ms, void (*)(void)) = {fly_plain, fly_mission};
+
 TEST(an_own_key_asks_for_its_company_once)
 {
 	take_off->start = began + MINUTE / 2;
-	fly_mission(MINUTE, nothing);
+	fly_mission(45 * SECOND, nothing);
 	assert_int_equal(requests->count, 1);
 	assert_int_equal(fake.party_queries, 1);
 }
@@ -636,7 +657,7 @@ TEST(a_device_takes_off_only_if_it_lasts_an_hour_after_the_landings_window)
 	for (time_ms lack = 0; lack <= 1; lack++) {
 		set_up();
 		be_device(landing->end + HOUR - lack);
-		assert_int_equal(fly_plain(MINUTE, nothing),
+		assert_int_equal(fly_plain(10 * SECOND, nothing),
 			lack ? EXIT_REFUSED : INTERRUPTED);
 		assert_int_equal(requests->count, !lack);
 	}
@@ -660,7 +681,7 @@ TEST(a_mission_of_the_desk_waits_until_its_device_is_extended)
 {
 	fake.is_own = false;
 	be_device(landing->end + HOUR - 1);
-	fly_mission(MINUTE - SECOND, extend_device);
+	fly_mission(45 * SECOND, extend_device);
 	assert_int_equal(requests->count, 1);
 	assert_true(requests->first >= MINUTE / 2);
 }
@@ -677,9 +698,6 @@ static void replace_key_in_air(void)
 
 TEST(a_device_asks_to_land_after_a_new_key_of_its_company_without_a_query)
 {
-	int (*const modes[])(time_ms, void (*)(void)) = {
-		fly_plain, fly_mission};
-
 	for (size_t i = 0; i < 2; i++) {
 		set_up();
 		be_device(0);
@@ -705,4 +723,116 @@ TEST(the_pilot_learns_that_the_device_was_removed)
 	fly_mission(MINUTE + FLIGHT_ASK_AGAIN_MS, remove_device_in_air);
 	assert_non_null(strstr(fake.shown, "device removed"));
 	assert_int_equal(requests->last, MINUTE + FLIGHT_ASK_AGAIN_MS);
+}
+
+/* ---- asking again ---- */
+
+static void change(enum leg_end end, unsigned cause, unsigned state)
+{
+	fake.causes[end] = cause;
+	fake.ledger[end].state = state;
+	fake.ledger[end].version++;
+}
+
+TEST(a_request_to_take_off_is_renewed_within_its_window_and_counts_on)
+{
+	for (size_t i = 0; i < 2; i++) {
+		set_up();
+		fake.is_own = false;
+		take_off->start = began + MINUTE;
+		take_off->end = began + 2 * MINUTE;
+		modes[i](3 * MINUTE, nothing);
+		assert_int_equal(requests->first, MINUTE);
+		assert_int_equal(requests->last, MINUTE + 40 * SECOND);
+		/* A later abort has a higher nonce than each renewal. */
+		assert_int_equal(fake.nonce, began + 2);
+	}
+}
+
+static void abort_too_late(void)
+{
+	if (fake.now == LIFT_OFF) {
+		take_off->flags = PERCH_UNREPORTED;
+		take_off->until = began + LIFT_OFF;
+		change(LEG_TAKE_OFF, PERCH_OP_ABORT_TAKE_OFF, PERCH_CONFIRMED);
+	}
+}
+
+static void revoke_take_off(void)
+{
+	if (fake.now == LIFT_OFF)
+		change(LEG_TAKE_OFF, PERCH_OP_REVOKE, PERCH_CONFIRMED);
+	if (fake.now == 2 * LIFT_OFF)
+		change(LEG_TAKE_OFF, PERCH_OP_STAYED, PERCH_CONFIRMED);
+}
+
+TEST(no_request_follows_an_abort_or_a_revoked_take_off)
+{
+	for (size_t i = 0; i < 4; i++) {
+		set_up();
+		modes[i % 2](MINUTE - SECOND,
+			i < 2 ? abort_too_late : revoke_take_off);
+		assert_int_equal(requests->count, 1);
+	}
+}
+
+static void revoke_and_expire(void)
+{
+	if (fake.now == MINUTE / 2 && fake.shown[0] != '\0')
+		assert_non_null(strstr(fake.shown, "revoked; call the port"));
+	fake.aircraft.is_armed = true;
+	revoke_take_off();
+	if (fake.now == MINUTE)
+		take_off->state = landing->state = PERCH_EXPIRED;
+}
+
+TEST(a_revoked_take_off_is_not_booked_again)
+{
+	fly_mission(2 * MINUTE, revoke_and_expire);
+	assert_int_equal(fake.sent[PERCH_OP_RESERVE].count, 0);
+
+	set_up();
+	set_option("again", "1");
+	assert_int_equal(
+		fly_plain(2 * MINUTE, revoke_and_expire), EXIT_REFUSED);
+	assert_int_equal(fake.now, MINUTE);
+}
+
+/* The port answers the go-around with a new window. */
+static void go_around(void)
+{
+	leave();
+	fake.aircraft.is_near = fake.now >= MINUTE;
+	if (fake.now == 70 * SECOND)
+		change(LEG_LANDING, PERCH_OP_GO_AROUND, PERCH_CONTINGENT);
+	if (fake.now == 71 * SECOND) {
+		fake.is_own_go_around = false;
+		change(LEG_LANDING, PERCH_OP_GO_AROUND, PERCH_CONFIRMED);
+	}
+}
+
+TEST(a_landing_is_requested_again_only_after_the_ports_go_around)
+{
+	for (size_t i = 0; i < 4; i++) {
+		set_up();
+		fake.is_own_go_around = i < 2;
+		modes[i % 2](2 * MINUTE, go_around);
+		assert_int_equal(requests->last, i < 2 ? MINUTE : 71 * SECOND);
+	}
+}
+
+static void go_around_and_ask(void)
+{
+	go_around();
+	if (fake.now == 90 * SECOND) {
+		landing->nonce = (uint64_t)began + 80 * SECOND;
+		change(LEG_LANDING, PERCH_OP_GO_AROUND, PERCH_CONFIRMED);
+	}
+}
+
+TEST(after_the_pilots_new_request_a_moved_landing_is_requested_again)
+{
+	fake.is_own_go_around = true;
+	fly_plain(2 * MINUTE, go_around_and_ask);
+	assert_int_equal(requests->last, 90 * SECOND);
 }
