@@ -81,6 +81,12 @@ import("/desk/signals.js").then(({createAnnouncer}) => {
     done(found);
 });
 """
+# Let a reservation's request, or its last renewal, be 21 s older.
+AGE_REQUEST = """
+const all = JSON.parse(localStorage.requests), request = all[arguments[0]];
+(request.renewal ?? request).sent.wall -= 21000;
+localStorage.requests = JSON.stringify(all);
+"""
 GREEN, AMBER, RED, SETBACK = [660, 990], [1400] * 4, [440], [990, 740, 520]  # Hz
 
 
@@ -689,6 +695,53 @@ def an_unusable_pad_is_named(tab):
     tab.shows("unusable", "kansai, pad C cannot be used now: ice")
 
 
+def a_waiting_pilot_renews_the_request(tab):
+    """The take-off waits for a stopped pad. The test ages the browser's request."""
+
+    def report(reason):
+        code = tab.signers["naha"].do("op_report_unusable", port="naha", pad="A", reason=reason)[0]
+        assert code == "granted"
+
+    report("stop: a child")
+    slot = tab.signers["alice"].reserve("naha", "A", 2, 900, "JA15", 1).hex()
+    tab.go("pilot?reservation=" + slot)
+    tab.sees("#request .sentences", "JA15")
+    first = tab.ask(slot)["nonce"]
+    tab.shows("stopped", "staff have stopped naha, pad A: a child")
+    tab.press("[name=emergency]")
+    tab.sees("#trouble", "does not open for an emergency")
+    assert not tab.read("[name=insist]")
+    tab.press("dialog .back")
+
+    tab.run(AGE_REQUEST, slot)
+    row = tab.row(slot, nonce=first + 1)
+    tab.fault(row={"asked": row["asked"] - 121000})
+    tab.shows("too_old", "Ask again")
+    tab.has("#request .sign")
+    tab.run(AGE_REQUEST, slot)
+    report("")
+    tab.clear(row)  # refused if the page has renewed a request that is too old
+    tab.fault()
+    tab.shows("cleared", "JA15 at naha, pad A")
+
+
+def only_the_pilot_opens_a_closed_pad(tab):
+    closure = {"from": 0, "until": now_ms() + 3600000, "reason": "ice"}
+    assert (
+        tab.signers["haneda"].do("op_close_pad", port="haneda", pad="A", **closure)[0] == "granted"
+    )
+    tab.press("[name=emergency]")
+    tab.sees("#trouble", "haneda, pad A is closed")
+    tab.sees("dialog .sentences", "gets its reserved pad")
+    tab.press("[name=insist]")
+    tab.sees("dialog .sentences", "gets haneda, pad A")
+    tab.looks("emergency-closed")
+    tab.press("dialog .back")
+    assert (
+        tab.signers["haneda"].do("op_open_pad", port="haneda", pad="A", planned=0)[0] == "granted"
+    )
+
+
 def a_false_nonce_is_forgotten(tab):
     """The ledger refuses a nonce that is a day ahead."""
     slot = tab.signers["alice"].reserve("kansai", "C", 9000, 9600, "JA14", 2).hex()
@@ -801,9 +854,11 @@ def test_desk_flights():
         no_other_aircraft_is_started(tab)
         a_pilot_can_always_ask_to_land(tab)
         an_unusable_pad_is_named(tab)
+        a_waiting_pilot_renews_the_request(tab)
         a_false_nonce_is_forgotten(tab)
         slot = a_go_around_ends_the_clearance_at_once(tab)
         an_emergency_is_valid_after_a_sleep(cluster, tab, slot)
+        only_the_pilot_opens_a_closed_pad(tab)
         a_late_answer_stays_with_its_flight(tab, landing)
         assert not tab.read("main img"), "texts stay texts"
         tab.check_console()

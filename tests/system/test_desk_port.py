@@ -489,6 +489,37 @@ def test_a_closure_has_an_end(desk, is_accessible):
     assert not desk.read(row_of("A") + ".closed")
 
 
+def test_the_staff_stop_and_release_a_pad(cluster, web, desk, is_accessible):
+    def reason():
+        return get(web, "ports?prefix=kansai")["ports"][0]["pads"][1]["unusable"]
+
+    desk.press("[data-pad=B] [data-task=stop]")
+    desk.sees("[data-pad=B] .stopped", "keep clear")
+    assert reason() == "stop: keep clear"
+    desk.check_looks(is_accessible, "port-stopped")
+
+    # A release does not end a colleague's later stop, whose long reason is cut.
+    desk.press("[data-task=release]")
+    cluster.wallet("kansai", "stop-pad --port kansai --pad B --reason", 20 * "人")
+    desk.press(".outdated button")
+    assert reason() == "stop: " + 19 * "人"
+
+    # The stop outlasts the ledger's report.
+    desk.run("window.wall = Date.now; Date.now = () => wall() + 11 * 60000")
+    desk.press("[data-task=release]")
+    desk.sees("#port-pads [data-pad=B] .badge", "stopped")
+    desk.run("Date.now = wall")
+    sign(desk, "Release pad B of kansai")
+    desk.sees("#port-report", "Released")
+    until(lambda: not desk.read(".stopped"), 20, "the stop is gone")
+    assert not reason()
+
+    cluster.wallet("kansai", "stop-pad --port kansai --pad B")
+    desk.sees("[data-pad=B] .stopped", "keep clear")
+    cluster.wallet("kansai", "release-pad --port kansai --pad B")
+    until(lambda: not desk.read(".stopped"), 20, "the wallet releases the pad")
+
+
 def test_half_a_closure_is_not_closed(cluster, web, desk):
     reserve(cluster, "alice", "kansai", [NOW + DAY + i * 5 * MINUTE for i in range(260)])
     owner = Signer(cluster, "kansai")

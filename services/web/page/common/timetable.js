@@ -9,6 +9,8 @@ import {
   countdown,
   isParked,
   ruleText,
+  isStopped,
+  stopReason,
   say,
   settings,
   span,
@@ -90,6 +92,8 @@ const describe = (r, now) =>
  * @returns {string}
  */
 export function padState(pad, now) {
+  if (isStopped(pad))
+    return `${say(NC_("pad", "stopped"))}: ${stopReason(pad)}`;
   if (pad.blocked) return say("blocked");
   if (!pad.open || pad.closures.some((c) => c.from <= now && now < c.until))
     return say(NC_("pad", "closed"));

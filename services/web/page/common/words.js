@@ -3,7 +3,7 @@
 // The code has the English texts, and shared/po/ja.po has their translations.
 // The build makes a script ja.js for each page, which sets `perchJapanese`.
 import {fill, set} from "./dom.js";
-/** @import {Reservation} from "#openapi" */
+/** @import {Pad, Reservation} from "#openapi" */
 
 /** @param {string} name */
 const read = (name) => {
@@ -140,6 +140,21 @@ export function translatePage() {
  * @returns {boolean}
  */
 export const isParked = ({state, until}) => state === "occupied" && until > 0;
+
+export const STOP = "stop: "; // begins the reason of a stop by a port's staff
+
+/**
+ * True if the staff have stopped a pad. The stop outlasts the ledger's report.
+ * @param {Pad} pad
+ * @returns {boolean}
+ */
+export const isStopped = (pad) => Boolean(pad.unusable?.startsWith(STOP));
+
+/**
+ * @param {Pad} pad a stopped one
+ * @returns {string}
+ */
+export const stopReason = (pad) => pad.unusable.slice(STOP.length);
 
 const STATES = {
   held: N_("held"),

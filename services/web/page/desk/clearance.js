@@ -2,7 +2,8 @@
 //
 // "Cleared" needs all of these:
 // - This browser's latest request is granted in a verified block.
-// - The verifier accepts a clearance file for that request, from no earlier block.
+// - The verifier accepts a clearance file for that request or one of its renewals,
+//   from no earlier block.
 // - The request is not over: see endRequest().
 // - The clearance has not ended by any clock: this device's, the server's, or that
 //   of the request's block plus all time since the request was sent. The last one
@@ -11,11 +12,13 @@
 //   in which the clearance is neither used nor revoked. No certificate proves that.
 //   answers.js bounds the age of what the server says.
 import {loadPorts, wait} from "../common/api.js";
+import {isStopped, stopReason} from "../common/words.js";
 import {followAnswers, moment, since, steadySince} from "./answers.js";
 import {outcomesOf} from "./flight_list.js";
 import {DAY} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {owns} from "./party.js";
+import {RENEWAL_NOTE} from "./pending.js";
 import {causeOf} from "./signing.js";
 import {
   canTakeOff,
@@ -25,7 +28,7 @@ import {
   possibleStarts,
   signedTakeOffs,
 } from "./start.js";
-import {hex, unhex, VALID_MS} from "./wire.js";
+import {hex, operation, unhex, VALID_MS} from "./wire.js";
 /** @import {Port} from "#openapi" */
 /** @import {Clearance} from "../common/verifier.js" */
 /** @import {Heard, Moment} from "./answers.js" */
@@ -40,7 +43,7 @@ import {hex, unhex, VALID_MS} from "./wire.js";
  * @property {number} [left] ms until the clearance ends, or the slot begins
  * @property {string} [port] of a pad with a trouble
  * @property {string} [pad]
- * @property {string} [text] why that pad is unusable
+ * @property {string} [text] why that pad is unusable or stopped
  * @property {string} [code] why the request was refused
  * @property {string} [operation] the name of its refused operation
  * @property {OpOutcome} [refusal] the port's refused `clear`
@@ -53,6 +56,10 @@ const NO_START_MS = 2800; // the same for a state that excludes a start
 const FIRST_MS = 2000; // by then, a healthy network has confirmed the server
 const SILENT_MS = 8000; // a controller answers sooner
 const PADS_MS = 2000; // between two looks at the pads, while a request is open
+export const TAKE_OFF_VALID_MS = 10000; // then an unsent request to take off expires
+const REQUEST_MS = 120000; // a port answers no older request to take off
+const RENEW_MS = 20000;
+const ABORT_MS = 5000; // a port answers no nonce up to this time after an abort
 const NONCES_MAX = 1e12; // so far may a server advance a nonce
 // With these reasons, the page has no word against a clearance that it has verified.
 const DOUBTS = ["unheard", "unconfirmed", "cut_off", "clock", "checking"];
@@ -65,6 +72,7 @@ const MOVEMENTS = {departure: 1, arrival: 2};
  * The latest request for a reservation. All tabs share them.
  * @typedef {object} ClearanceRequest
  * @property {number} nonce
+ * @property {{nonce: number, sent: Moment}} [renewal] the last one; each has the next nonce
  * @property {string[]} [entries] the ids of the earlier ones, then its own
  * @property {Moment} sent
  * @property {EntryState} state that of its entry in the outbox
@@ -87,6 +95,16 @@ const MOVEMENTS = {departure: 1, arrival: 2};
 const requests = () => JSON.parse(recall("localStorage", "requests")) ?? {};
 /** @param {string} id */
 const requestOf = (id) => requests()[id];
+/** @param {ClearanceRequest} request */
+const lastNonce = ({nonce, renewal}) => renewal?.nonce ?? nonce;
+
+/**
+ * True if the ledger's last request is this one, or one of its renewals.
+ * @param {Row} row
+ * @param {ClearanceRequest} [request]
+ */
+const isOwnRequest = ({nonce}, request) =>
+  request?.nonce <= nonce && nonce <= lastNonce(request);
 
 /**
  * @param {string} id
@@ -176,9 +194,9 @@ const isLost = ({state, sent}) => state !== "granted" && since(sent) > VALID_MS;
  * @param {Row} row
  * @param {ClearanceRequest} request
  */
-const isPast = (row, {nonce}) =>
-  row.nonce > nonce ||
-  (row.nonce === nonce && row.state !== "cleared" && row.asked === 0);
+const isPast = (row, request) =>
+  row.nonce > lastNonce(request) ||
+  (isOwnRequest(row, request) && row.state !== "cleared" && row.asked === 0);
 
 /**
  * Note the requests that the outbox sends, also after a reload, and the ends
@@ -203,6 +221,7 @@ export function watchRequests(desk, list) {
         validUntil,
         height,
       });
+    if (entry.note === RENEWAL_NOTE) return;
 
     const isLatest = () =>
       requestOf(id)?.nonce === nonce &&
@@ -260,9 +279,43 @@ export function nextNonce(row, now = Date.now()) {
   const latest = requestOf(row.reservation);
   const own = Math.max(
     now,
-    isMisnumbered(latest) ? 0 : (latest?.nonce ?? 0) + 1,
+    !latest || isMisnumbered(latest) ? 0 : lastNonce(latest) + 1,
   );
   return row.nonce >= own && row.nonce < own + NONCES_MAX ? row.nonce + 1 : own;
+}
+
+/**
+ * Return the nonce of a new request. A port ignores one that could have been
+ * signed before the last abort, but this pilot has seen that abort.
+ * @param {Row} row
+ * @returns {number}
+ */
+export function requestNonce(row) {
+  const now = Date.now();
+  const abortedAt = row.change?.cause === "abort_take_off" && row.change.time;
+  return nextNonce(
+    row,
+    Math.max(now, Math.min(abortedAt || 0, now + CLOCK_MS) + ABORT_MS + 1),
+  );
+}
+
+/**
+ * Repeat an open request to take off. Its nonce counts on from the pilot's tap,
+ * so the ledger refuses it after an abort that this page has not seen yet.
+ * @param {Desk} desk
+ * @param {Row} row
+ * @param {number} now
+ */
+async function renewRequest(desk, {reservation: id, aircraft}, now) {
+  const request = requestOf(id),
+    nonce = lastNonce(request) + 1;
+  storeRequest(id, {...request, renewal: {nonce, sent: moment()}});
+  const entry = await desk.outbox.send(
+    desk.party.key,
+    [operation("request_clearance", {reservation: unhex(id), nonce, aircraft})],
+    {note: RENEWAL_NOTE, now, validMs: TAKE_OFF_VALID_MS},
+  );
+  if (entry) desk.pending.settle(entry, true);
 }
 
 // ---- proofs ----
@@ -295,7 +348,8 @@ async function prove(desk, row, request) {
     clearance.movement === MOVEMENTS[row.movement] &&
     clearance.aircraft === row.aircraft &&
     hex(clearance.reservation) === row.reservation &&
-    clearance.nonce === String(request.nonce) &&
+    clearance.nonce === String(row.nonce) &&
+    isOwnRequest(row, request) &&
     clearance.height >= request.height;
   return isOwn ? {file, clearance} : null;
 }
@@ -368,6 +422,8 @@ function padTrouble({port, pad: name}, ports, now) {
     .find((one) => one.name === port)
     ?.pads.find((one) => one.name === name);
   if (!pad) return null;
+  if (isStopped(pad))
+    return {reason: "stopped", port, pad: name, text: stopReason(pad)};
   const isClosed =
     !pad.open ||
     pad.closures.some(
@@ -450,12 +506,14 @@ function whyUnasked(row, request) {
  * Follow a reservation until stop(). changed(): the verdict may be another one. It
  * also changes with time alone. Return
  *   verdict(other)  other: the flight's other half, if it is live
+ *   renew()         keep an open request to take off young, while its pilot watches
+ *   troubleOf(landing) why its pad cannot be used, as a verdict, if that is known
  *   code(verdict)   the clearance, also while it is not confirmed, or undefined
  *   starts(legs)    possibleStarts() of the last answer, however old
  *   isFresh()       that answer is recent and confirmed, so it can exclude a start
  *   hasRestarted()  the server started so recently that it may have missed a clearance
  *   protocol()      the ledger's protocol version, or undefined
- *   mayAsk()        the reservation is confirmed, and has no open request of ours
+ *   mayAsk()        the reservation is confirmed, and has no request of ours that counts
  *   row()           the server's last word, however old, or undefined
  *   now()           the best guess of the ledger's time
  *   earlierNow()    the earlier one of this device's time and the server's
@@ -477,6 +535,8 @@ export function followClearance(desk, id, changed) {
   /** @type {Port[]} */
   let ports = [];
   let portsAt = -Infinity;
+  /** @type {Moment | null} */
+  let watched = null; // the last time that the page showed a request that counts
 
   /** @param {Heard} answer */
   function take(answer) {
@@ -540,7 +600,7 @@ export function followClearance(desk, id, changed) {
    * @returns {Verdict}
    */
   function judgeCleared(row, request) {
-    if (request?.nonce !== row.nonce) return {reason: "other_request"};
+    if (!isOwnRequest(row, request)) return {reason: "other_request"};
     if (request.isOver) return {reason: "over"};
     if (hasFailed(request)) return {reason: "other_request"};
     if (request.state !== "granted") return {reason: "checking"};
@@ -592,22 +652,71 @@ export function followClearance(desk, id, changed) {
     return reason === "cleared" || isKept ? request.proof : undefined;
   }
 
+  /** @param {string[]} names */
+  function refreshPorts(names) {
+    if (performance.now() - portsAt <= PADS_MS) return;
+    portsAt = performance.now();
+    loadPorts(names).then(
+      (loaded) => {
+        ports = loaded;
+      },
+      () => {
+        ports = [];
+      },
+    );
+  }
+
+  /** @param {Row} landing */
+  function troubleOf(landing) {
+    refreshPorts([heard?.flight.port ?? landing.port, landing.port]);
+    return padTrouble(landing, ports, now());
+  }
+
+  /**
+   * True if the port no longer answers an open request to take off, and the page
+   * does not renew it: a pilot who comes back must not find the aircraft starting.
+   * @param {Row} row
+   */
+  const isTooOld = (row) =>
+    row.movement === "departure" &&
+    row.asked > 0 &&
+    earliest() - row.asked > REQUEST_MS &&
+    !(earliest() < row.start && watched && since(watched) < REQUEST_MS);
+
+  // A request for a slot for any movement may be one to land, and its renewal
+  // could start the aircraft that has landed meanwhile.
+  function renew() {
+    const row = heard?.flight,
+      request = requestOf(id);
+    const isWaiting =
+      !document.hidden &&
+      !whyUnsure() &&
+      row.state === "confirmed" &&
+      row.movement === "departure" &&
+      row.asked > 0 &&
+      isOwnRequest(row, request) &&
+      request.state === "granted" &&
+      !request.isOver &&
+      !(
+        row.change?.cause === "revoke" && row.change.height >= request.height
+      ) &&
+      !isTooOld(row);
+    if (!isWaiting) return;
+
+    watched = moment();
+    if (
+      row.start - earliest() < 2 * RENEW_MS &&
+      since((request.renewal ?? request).sent) > RENEW_MS
+    )
+      renewRequest(desk, row, earlierNow()).catch(() => {}); // the next one follows
+  }
+
   /**
    * @param {Row} row
    * @param {Row} other
    */
   function judgeWaiting(row, other) {
-    if (performance.now() - portsAt > PADS_MS) {
-      portsAt = performance.now();
-      loadPorts([row.port, other?.port ?? row.port]).then(
-        (loaded) => {
-          ports = loaded;
-        },
-        () => {
-          ports = [];
-        },
-      );
-    }
+    refreshPorts([row.port, other?.port ?? row.port]);
     const refusal =
       row.uncleared_in > 0 &&
       refusalOf(`${row.uncleared_in} ${row.nonce}`, () =>
@@ -646,7 +755,8 @@ export function followClearance(desk, id, changed) {
       return {reason: canTakeOff(row) && !isUnsettled() ? "lapsed" : "sending"};
     if (row.asked === 0)
       return isUnsettled() ? {reason: "in_doubt"} : whyUnasked(row, request);
-    if (row.nonce !== request?.nonce) return {reason: "other_asked"};
+    if (isTooOld(row)) return {reason: "too_old"};
+    if (!isOwnRequest(row, request)) return {reason: "other_asked"};
     return request.isOver ? {reason: "still_open"} : judgeWaiting(row, other);
   }
 
@@ -658,7 +768,8 @@ export function followClearance(desk, id, changed) {
       owns(desk.party, row) &&
       (!request ||
         request.isOver ||
-        request.nonce < row.nonce ||
+        lastNonce(request) < row.nonce ||
+        isTooOld(row) ||
         hasFailed(request) ||
         isLost(request))
     );
@@ -678,9 +789,12 @@ export function followClearance(desk, id, changed) {
     heard && Math.abs(clockError()) > CLOCK_MS
       ? Math.round(heard.now + since(heard.came))
       : Date.now();
+  const earlierNow = () => Math.min(Date.now(), heard.now + since(heard.came));
 
   return {
     verdict,
+    renew,
+    troubleOf,
     code,
     mayAsk,
     starts,
@@ -689,7 +803,7 @@ export function followClearance(desk, id, changed) {
     row: () => heard?.flight,
     hasRestarted: () => Boolean(heard) && !hasAllStarts(heard),
     protocol: () => heard?.protocol,
-    earlierNow: () => Math.min(Date.now(), heard.now + since(heard.came)),
+    earlierNow,
     stop: () => listening.abort(),
   };
 }

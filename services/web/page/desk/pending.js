@@ -10,6 +10,7 @@ import {outcomeText, sentencesShape} from "./signing.js";
 /** @typedef {ReturnType<typeof createPending>} Pending */
 
 export const PART_NOTE = "part of "; // board/job.js shows these transactions
+export const RENEWAL_NOTE = "renewal"; // the pilot's verdict shows their effect
 /** @type {Record<string, string>} */
 const MOODS = {granted: "good", refused: "bad", lapsed: "bad", waiting: "warn"};
 
@@ -82,7 +83,8 @@ export function createPending(root, desk) {
 
   /** @param {Entry} entry */
   function take(entry) {
-    if (entry.note?.startsWith(PART_NOTE)) return;
+    if (entry.note?.startsWith(PART_NOTE) || entry.note === RENEWAL_NOTE)
+      return;
     if (shown.has(entry.id)) draw();
     else if (entry.at < openedAt || entry.state === "waiting") show(entry);
   }

@@ -15,7 +15,8 @@ import {
 import {callShape} from "./call.js";
 import {
   followClearance,
-  nextNonce,
+  requestNonce,
+  TAKE_OFF_VALID_MS,
   watchRequests,
   withdrawRequest,
 } from "./clearance.js";
@@ -65,7 +66,6 @@ const DRAW_MS = 100;
 const CHOICES_MAX = 20;
 const LATE_MS = 10000; // no movement should begin in a clearance's last seconds
 const UNSENT_MS = 2000; // then the pilot should not rely on the ledger
-const TAKE_OFF_VALID_MS = 10000; // then an unsent request to take off expires
 const EARLY_MS = HOUR; // the ledger moves a take-off forward by so much at most
 const EACH = 1; // the mode of a transaction whose operations are independent
 const SIGNERS = ["request", "leave", "around", "emergency", "stop", "end"];
@@ -117,7 +117,7 @@ const REASONS = {
   ask_again: N_("No request is open. Ask again."),
   other_asked: N_("Another device has asked. Ask here to get the answer here."),
   refused: N_("Your request was refused. {0}."),
-  revoked: N_("The clearance is revoked."),
+  revoked: N_("The clearance is revoked. Call the port before you ask again."),
   expired: N_("The clearance has expired."),
   aborted: N_("The take-off was aborted. You keep the slot."),
   stayed: N_(
@@ -152,6 +152,10 @@ const REASONS = {
   asked: N_("You have asked. The port checks its pad…"),
   early: N_("You have asked. The port answers when your slot begins: {0}."),
   not_left: N_("The take-off comes first."),
+  too_old: N_(
+    "The request is older than 2 minutes, so the port does not answer it. Ask again, or abort the take-off.",
+  ),
+  stopped: N_("The port's staff have stopped {0}, pad {1}: {2}"),
   unusable: N_("{0}, pad {1} cannot be used now: {2}"),
   blocked: N_("{0}, pad {1} is blocked until it is measured empty."),
   closed: N_("{0}, pad {1} is closed."),
@@ -310,6 +314,16 @@ const ACTIONS = {
   emergency: N_("Emergency"),
 };
 
+// The warnings of the emergency's dialog.
+const TROUBLES = {
+  stopped: N_(
+    "The port's staff have stopped {0}, pad {1}: {2}. A person may be on it. It does not open for an emergency, so the port offers another pad if it can.",
+  ),
+  closed: N_(
+    "{0}, pad {1} is closed. It stays closed unless you choose it here. Otherwise the port offers another pad if it can.",
+  ),
+};
+
 const CONFIRMATIONS = {
   stop: N_("Yes, stop and give up the flight"),
   end: N_("Yes, it is on the ground"),
@@ -339,6 +353,8 @@ export function createPilot(root, desk) {
   let asking = null; // the action that waits for its confirmation
   /** @type {Visit | null} */
   let visit = null; // that of the present address, or null
+  /** @type {{port: string, pad: string} | null} */
+  let insisted = null; // the closed pad that the pilot has chosen for an emergency
   let aircraft = "";
   let timer = 0;
   let signedAt = 0;
@@ -535,7 +551,7 @@ export function createPilot(root, desk) {
       ...(name === "leave" ? [operation("leave_early", {reservation})] : []),
       operation("request_clearance", {
         reservation,
-        nonce: nextNonce(row),
+        nonce: requestNonce(row),
         aircraft: named,
       }),
     ];
@@ -828,17 +844,64 @@ export function createPilot(root, desk) {
   /** @param {string} name */
   function confirm(name) {
     asking = name;
+    insisted = null;
     draw();
     const dialog = root.querySelector("dialog");
     if (!name) dialog.close();
     else if (!dialog.open) dialog.showModal();
   }
 
+  /**
+   * Warn of an emergency's pad that is stopped or closed. An emergency that names
+   * a closed pad opens it, so only the pilot's choice names it.
+   * @param {Situation} situation
+   */
+  function troubleShape({legs}) {
+    const landing = legs.findLast(isLive);
+    const {reason, port, pad, text} =
+      (landing && followed.troubleOf(landing)) || {};
+    if (
+      insisted &&
+      (insisted.port !== landing?.port || insisted.pad !== landing?.pad)
+    )
+      insisted = null;
+    return (
+      (reason === "stopped" || reason === "closed") &&
+      el(
+        "div",
+        {
+          key: "trouble",
+          id: "trouble",
+          class: "message bad stack",
+          role: "alert",
+        },
+        el("p", {}, sayWord(TROUBLES, reason, port, pad, text)),
+        reason === "closed" &&
+          el(
+            "label",
+            {},
+            el("input", {
+              type: "checkbox",
+              name: "insist",
+              checked: insisted !== null,
+              onchange({target}) {
+                insisted = target.checked ? {port, pad} : null;
+                draw();
+              },
+            }),
+            " ",
+            say("I must land on this closed pad"),
+          ),
+      )
+    );
+  }
+
   /** @param {Situation} situation */
   function dialogShape(situation) {
     const name = asking,
       {id, legs, protocol} = situation;
-    const ops = name && actionOps(name, situation);
+    const trouble = name === "emergency" && troubleShape(situation);
+    const ops = name && actionOps(name, situation, insisted);
     const own = visit,
       signer = own.signers[name];
     return el(
@@ -861,6 +924,7 @@ export function createPilot(root, desk) {
                 "emergency.",
             ),
           ),
+        trouble,
         signer.shape(ops, {
           danger: true,
           mode: EACH,
@@ -951,6 +1015,7 @@ export function createPilot(root, desk) {
     const other = legs.find(
       (leg) => leg.reservation !== followed.id && isLive(leg),
     );
+    followed.renew();
     const verdict = followed.verdict(other);
     // A request counts from the tap on, while it is still being signed and stored.
     const isAsking =

@@ -93,9 +93,10 @@ export const cancellable = ({legs, starts, mayStart}) =>
  * arrives.
  * @param {string} name
  * @param {Situation} situation
+ * @param {{port: string, pad: string} | null} [place] the pad that an emergency names
  * @returns {EncodedOp[]}
  */
-export function actionOps(name, situation) {
+export function actionOps(name, situation, place) {
   const {id, legs, protocol, now} = situation;
   const landing = legs.findLast(isLive),
     reservation = unhex(landing?.reservation ?? id);
@@ -115,7 +116,7 @@ export function actionOps(name, situation) {
         : cancellable(situation)
             .filter((one) => one.movement === "departure" && !landing?.airborne)
             .map(naming("cancel"));
-    return [operation("declare_emergency", {reservation}), ...stops];
+    return [operation("declare_emergency", {reservation, ...place}), ...stops];
   }
   if (name === "end") return [operation("end_flight", {reservation})];
 
@@ -233,7 +234,7 @@ const DONE = {
     "Go around. Your new slot is {0}, pad {1}: {2}. Ask to land again.",
   ),
   no_window: N_(
-    "Go around. No slot is free at {0}. Call the port, or declare an emergency.",
+    "Go around. No slot is free at {0}. Ask to land again when the port has given you one, or declare an emergency.",
   ),
 };
 

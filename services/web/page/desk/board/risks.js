@@ -1,6 +1,6 @@
 // The reasons for which a flight needs the dispatcher. They rest on the server's word.
 import {portName} from "../../common/names.js";
-import {N_, say, sayWord} from "../../common/words.js";
+import {isStopped, stopReason, N_, say, sayWord} from "../../common/words.js";
 import {isLive} from "../flight_list.js";
 import {DAY, HOUR, clockOf} from "../local.js";
 import {endsTooSoon, tooSoonText} from "../party.js";
@@ -105,6 +105,16 @@ function requestRisk(leg) {
 function padRisk(leg, ports) {
   const pad = ports.get(leg.port)?.pads.find(({name}) => name === leg.pad);
   if (!pad || isOnPad(leg)) return null;
+  if (isStopped(pad) && leg.start < Date.now() + HOUR)
+    return warn(
+      "pad",
+      say(
+        "The port's staff have stopped {0}, pad {1}: {2}",
+        portName(leg.port),
+        leg.pad,
+        stopReason(pad),
+      ),
+    );
   if (pad.unusable_until > Math.max(leg.start, Date.now()))
     return warn(
       "pad",

@@ -1,8 +1,17 @@
-// The pads of a port: their closures, and the forms that close one, open it, and
-// report it empty.
+// The pads of a port: the button that stops one, their closures, and the forms that
+// release a pad, close it, open it, and report it empty.
 import {loadPort} from "../../common/api.js";
 import {el} from "../../common/dom.js";
-import {NC_, N_, number, say, sayWord} from "../../common/words.js";
+import {
+  NC_,
+  N_,
+  STOP,
+  isStopped,
+  number,
+  say,
+  sayWord,
+  stopReason,
+} from "../../common/words.js";
 import {HOUR, MINUTE, clockOf, length} from "../local.js";
 import {
   createSigner,
@@ -37,7 +46,7 @@ import {FOR_EVER, periodText, whereText} from "./sentences.js";
 /**
  * The content of the form for a pad.
  * @typedef {object} Task
- * @property {string} kind "close", "open" or "vacate"
+ * @property {string} kind "close", "open", "release" or "vacate"
  * @property {string} pad
  * @property {string} when "now" or "planned"
  * @property {number} from
@@ -46,7 +55,7 @@ import {FOR_EVER, periodText, whereText} from "./sentences.js";
  *   the user types one
  * @property {string} reason
  * @property {number} edition a new one resets the field `until`
- * @property {string} [opened] closuresOf() the pad when the form opened, if the
+ * @property {string} [opened] limitsOf() the pad when the form opened, if the
  *   task ends or repeats one of them. A new closure undoes nothing
  * @property {boolean} [isOutdated] they have changed since then
  */
@@ -56,7 +65,9 @@ import {FOR_EVER, periodText, whereText} from "./sentences.js";
 /** @typedef {{mood: string, text: () => string}} TaskReport */
 
 const REASON_BYTES = 64;
-const VACATED_VALID_MS = 30000; // a late report could end the next aircraft's stay
+// A late report could end the next aircraft's stay, and a late release the next stop.
+const REPORT_VALID_MS = 30000;
+const STOP_REASON = STOP + "keep clear"; // as that of `perch-wallet stop-pad`
 const USUAL_HOURS = [1, 3, 24];
 const DEFAULT_HOURS = 3; // a closure without an end revokes all later days, too
 const QUARTER = 15 * MINUTE; // more than the notice that a planned closure needs
@@ -132,6 +143,8 @@ function readTask(port, task) {
     isPlanned = task.when === "planned";
   if (task.kind === "vacate")
     return {ops: [operation("vacated", {port, pad, time: Date.now()})]};
+  if (task.kind === "release")
+    return {ops: [operation("report_unusable", {port, pad, reason: ""})]};
   if (task.kind === "open") {
     const ops = [
       operation("open_pad", {port, pad, planned: Number(isPlanned)}),
@@ -158,23 +171,29 @@ function readTask(port, task) {
 }
 
 /**
- * Return a text that changes with the port's own closures of a pad.
+ * Return a text that changes with the port's own closures of a pad, and with its stop.
  * @param {Pad} pad
  */
-const closuresOf = ({open, closures}) =>
-  JSON.stringify([open, closures.filter((one) => !one.by_authority)]);
+const limitsOf = (pad) =>
+  JSON.stringify([
+    pad.open,
+    pad.closures.filter((one) => !one.by_authority),
+    isStopped(pad) && pad.unusable,
+  ]);
 
 const TASKS = {
   close: N_("Close {0}…"),
   open: N_("Open {0}…"),
   unplan: N_("Call off the closure of {0}…"),
   finish: N_("Finish closing {0}…"),
+  release: N_("Release {0}…"),
   vacate: N_("Report {0} empty…"),
 };
 
 const TASK_TITLES = {
   close: N_("Close pad {0}"),
   open: N_("End a closure of pad {0}"),
+  release: N_("Release pad {0}"),
   vacate: N_("Report pad {0} empty"),
 };
 
@@ -204,6 +223,8 @@ export function createPads(view, controllerState) {
   /** @type {TaskReport | null} */
   let report = null; // the outcome of the last task
   let isFinishing = false;
+  /** @type {Map<string, TaskReport>} */
+  const stops = new Map(); // the progress of this page's last stop, by pad
 
   const isBusy = () => isFinishing || signer.isBusy();
 
@@ -212,7 +233,7 @@ export function createPads(view, controllerState) {
    * @param {Pad} pad
    */
   function compare(pad) {
-    task.isOutdated ||= Boolean(task.opened) && task.opened !== closuresOf(pad);
+    task.isOutdated ||= Boolean(task.opened) && task.opened !== limitsOf(pad);
     return !task.isOutdated;
   }
 
@@ -275,6 +296,10 @@ export function createPads(view, controllerState) {
         mood: "good",
         text: () => say("Reported empty: {0}.", where()),
       });
+    if (name === "report_unusable") {
+      stops.delete(fields.pad);
+      return end({mood: "good", text: () => say("Released: {0}.", where())});
+    }
     if (name === "open_pad")
       return end({
         mood: "good",
@@ -326,6 +351,53 @@ export function createPads(view, controllerState) {
     );
   }
 
+  /**
+   * A stop has no form and no signer, because nothing may delay or disable it.
+   * @param {string} pad
+   */
+  async function stopPad(pad) {
+    /** @param {TaskReport | null} progress */
+    function show(progress) {
+      if (progress) stops.set(pad, progress);
+      else stops.delete(pad);
+      redraw();
+    }
+
+    if (task?.kind === "release" && task.pad === pad && !isBusy()) task = null;
+    report = null;
+    show({
+      mood: "warn",
+      text: () =>
+        say(
+          "The stop is not on the ledger yet. If this stays, stop the pad's device by hand.",
+        ),
+    });
+    try {
+      const entry = await desk.outbox.send(
+        desk.party.key,
+        [operation("report_unusable", {port, pad, reason: STOP_REASON})],
+        {isUrgent: true},
+      );
+      const isGranted = entry.state === "granted";
+      desk.pending.settle(entry, isGranted);
+      show(
+        isGranted
+          ? null
+          : {
+              mood: "bad",
+              text: () =>
+                say("The pad is not stopped. {0}", outcomeText(entry, desk)),
+            },
+      );
+      view.renew();
+    } catch (error) {
+      show({
+        mood: "bad",
+        text: () => say("Nothing was sent. {0}", errorText(error)),
+      });
+    }
+  }
+
   // ---- the list ----
 
   /**
@@ -352,7 +424,7 @@ export function createPads(view, controllerState) {
    */
   function closureShape(whole, closure, day) {
     const pad = whole.name,
-      opened = closuresOf(whole);
+      opened = limitsOf(whole);
     const {by_authority: isOthers, planned, from, until} = closure;
     const when = planned ? "planned" : "now";
     const isHalf = day.unfinished.some(
@@ -416,7 +488,7 @@ export function createPads(view, controllerState) {
       .some(
         ({state, ops: [{name, fields}]}) =>
           (state === "sending" || state === "waiting") &&
-          name.endsWith("_pad") &&
+          (name.endsWith("_pad") || name === "report_unusable") &&
           fields.port === port &&
           fields.pad === pad,
       );
@@ -429,6 +501,7 @@ export function createPads(view, controllerState) {
    */
   function padState(pad, closures, day) {
     if (isUnsettled(pad.name)) return ["warn", say("change not verified yet")];
+    if (isStopped(pad)) return ["bad", say(NC_("pad", "stopped"))];
     if (day.unfinished.some((one) => one.pad === pad.name))
       return ["bad", say("closure unfinished")];
     // An immediate closure has begun, also if this device's clock is slow.
@@ -460,6 +533,27 @@ export function createPads(view, controllerState) {
     return el("span", {class: "badge " + mood}, text);
   }
 
+  /** @param {Pad} pad */
+  const stoppedShape = (pad) =>
+    el(
+      "div",
+      {key: "stopped", class: "row closure stopped"},
+      el(
+        "p",
+        {role: "alert"},
+        el("b", {}, say("Stopped by the staff: “{0}”.", stopReason(pad))),
+        " ",
+        say(
+          "Watch the pad: a controller that is cut off, or of release 1.1 or older, does not obey.",
+        ),
+      ),
+      button("release", {
+        kind: "release",
+        pad: pad.name,
+        opened: limitsOf(pad),
+      }),
+    );
+
   /**
    * @param {Pad} pad
    * @param {PortDay} day
@@ -478,15 +572,37 @@ export function createPads(view, controllerState) {
           " ",
           badge(pad, day),
         ),
+        el(
+          "button",
+          {
+            type: "button",
+            key: "stop",
+            class: "stop",
+            "data-task": "stop",
+            onclick: () => stopPad(pad.name),
+          },
+          say("Stop {0}", pad.name),
+        ),
         !pad.open &&
           button("open", {
             kind: "open",
             pad: pad.name,
-            opened: closuresOf(pad),
+            opened: limitsOf(pad),
           }),
         button("close", {kind: "close", pad: pad.name}),
         button("vacate", {kind: "vacate", pad: pad.name}),
       ),
+      stops.has(pad.name) &&
+        el(
+          "p",
+          {
+            key: "stopping",
+            role: "alert",
+            class: "stopping message " + stops.get(pad.name).mood,
+          },
+          stops.get(pad.name).text(),
+        ),
+      isStopped(pad) && stoppedShape(pad),
       shownClosures(pad).map((closure) => closureShape(pad, closure, day)),
       task?.pad === pad.name &&
         (isBusy() || compare(pad)
@@ -653,7 +769,14 @@ export function createPads(view, controllerState) {
         task.kind === "vacate" &&
           signer.shape(ops, {
             label: say("I see that pad {0} is empty", task.pad),
-            validMs: VACATED_VALID_MS,
+            validMs: REPORT_VALID_MS,
+            onSettled,
+          }),
+        task.kind === "release" &&
+          signer.shape(ops, {
+            label: say("Sign and release pad {0}", task.pad),
+            validMs: REPORT_VALID_MS,
+            mayProceed,
             onSettled,
           }),
         problemShape(found),

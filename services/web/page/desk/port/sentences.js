@@ -172,6 +172,15 @@ addSentences({
         "done.",
     ),
   ],
+  report_unusable: (op) =>
+    op.reason
+      ? [say("Stop {0}.", whereText(op)), say("Reason: “{0}”.", op.reason)]
+      : [
+          say("Release {0}.", whereText(op)),
+          say(
+            "Look at the pad first. An aircraft that waits can land or start at once.",
+          ),
+        ],
   vacated: (op) => [
     say("The pad is empty: {0}", whereText(op)),
     say(
