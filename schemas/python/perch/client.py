@@ -203,7 +203,8 @@ class Client:
         valid: timedelta | None = None,
     ) -> None:
         """Ask the port for a clearance to take off or land. The request stays
-        open until the port answers: see request_status() and abort(). With `now`,
+        open until the port answers: see request_status() and abort(). A port answers
+        a request to take off only for 2 minutes, so ask again while you wait. With `now`,
         an aircraft that has landed on the pad leaves before its window. `aircraft`
         is for a reservation without one. It expires after 10 s, and is then sent
         again for a minute if the evaluator shows a landing. Give another `valid`
