@@ -72,6 +72,12 @@ static int run_command(struct wallet *wallet)
 		quotes_sign_in_air(&quotes, &tx);
 	struct result result = wallet_send(wallet, &tx, &request);
 
+	if (result.exit_code == EXIT_GRANTED && result.tx_status != NULL &&
+		result.tx_status->ops[0].state == PERCH_CONTINGENT)
+		wallet->granted = wallet_localize(wallet,
+			"contingent: do not land; when the port has given the "
+			"aircraft a new window, request a clearance again");
+
 	/* A go-around is never refused, so its receipt names no rule. */
 	if (port != NULL && result.exit_code == EXIT_GRANTED &&
 		result.tx_status != NULL &&

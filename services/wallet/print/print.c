@@ -308,7 +308,8 @@ static const char *caveat_text(
 		if (op->has_slot && op->state == PERCH_WAITLISTED)
 			return wallet_localize(wallet,
 				"on the waiting list; there is no pad yet");
-		if (op->has_slot && op->state == PERCH_CONTINGENT)
+		if (op->has_slot && op->state == PERCH_CONTINGENT &&
+			wallet->granted == NULL)
 			return wallet_localize(wallet,
 				"contingent: the aircraft has this pad, "
 				"although others may have reserved it, too");
