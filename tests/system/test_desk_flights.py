@@ -735,7 +735,7 @@ def only_the_pilot_opens_a_closed_pad(tab):
     tab.sees("dialog .sentences", "gets its reserved pad")
     tab.press("[name=insist]")
     tab.sees("dialog .sentences", "gets haneda, pad A")
-    tab.looks("emergency-closed")
+    tab.is_accessible(tab)
     tab.press("dialog .back")
     assert (
         tab.signers["haneda"].do("op_open_pad", port="haneda", pad="A", planned=0)[0] == "granted"

@@ -577,7 +577,6 @@ export function createPads(view, controllerState) {
           {
             type: "button",
             key: "stop",
-            class: "stop",
             "data-task": "stop",
             onclick: () => stopPad(pad.name),
           },
