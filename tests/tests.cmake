@@ -86,10 +86,13 @@ foreach(file ${files})
 	read_markers(markers ${file})
 	marked_test(${name} MARKERS ${markers} COMMAND ${name} ENVIRONMENT ${TSAN})
 
-	if("version_1" IN_LIST markers)
-		marked_test(${name}_version_1 MARKERS ${markers} no_sanitizer
-			COMMAND ${name} ENVIRONMENT PERCH_PROTOCOL=1)
-	endif()
+	foreach(version 1 2)
+		if("version_${version}" IN_LIST markers)
+			marked_test(${name}_version_${version}
+				MARKERS ${markers} no_sanitizer COMMAND ${name}
+				ENVIRONMENT PERCH_PROTOCOL=${version})
+		endif()
+	endforeach()
 
 	file(STRINGS ${file} parts REGEX "^TEST_APART[(]")
 	foreach(part ${parts})

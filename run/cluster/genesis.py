@@ -42,7 +42,7 @@ def curve_key(cluster: Cluster, name: str) -> str:
 
 
 def newest_protocol() -> int:
-    """Return the newest protocol version that the programs support. Release
+    """Return the newest frozen protocol version that the programs support. Release
     1.0 prints none."""
     _, output = capture([BIN / "perch-wallet", "--version"])
     found = re.search(r"^protocol version (\d+)$", output, re.M)

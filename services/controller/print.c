@@ -12,6 +12,7 @@
 #include "config/genesis.h"
 #include "contract/cause.h"
 #include "contract/policy/expression.h"
+#include "contract/rule_changes.h"
 #include "contract/state.h"
 #include "po/po.h"
 #include "service/json.h"
@@ -350,7 +351,7 @@ void print_if_old(const struct controller *controller,
 
 	if (!perch_evaluator_at(client, evaluator, &info) ||
 		info.link != PERCH_UP ||
-		!release_lacks(info.release, protocol_supported()))
+		!release_lacks(info.release, PROTOCOL_FROZEN))
 		return;
 
 	struct json json = begin("warning");
@@ -359,7 +360,7 @@ void print_if_old(const struct controller *controller,
 			"the evaluator %s has release %s, which refuses all "
 			"queries under protocol version %u; have it upgraded, "
 			"because no landing is cleared without an evaluator"),
-		info.node.request, info.release, protocol_supported());
+		info.node.request, info.release, PROTOCOL_FROZEN);
 	json_text(&json, "code", "old_evaluator");
 	json_text(&json, "text", message);
 	end(controller, &json, "%s", message);

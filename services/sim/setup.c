@@ -116,7 +116,7 @@ void setup_open(struct setup *setup)
 	setup->genesis = genesis;
 	genesis->network = hash_bytes(view_text("a simulated network"));
 	memcpy(genesis->name, "sim", 4);
-	genesis->protocol_version = protocol_supported();
+	genesis->protocol_version = setup->last_protocol = protocol_supported();
 	genesis->time = 1800000000000;
 	setup->start = genesis->time + 5000;
 	add_ports(genesis, setup->controllers);

@@ -24,7 +24,8 @@ struct setup {
 	struct keypair rogue;         /* operator that acts in bad faith */
 	struct keypair deputy, thief; /* further keys of the authority */
 	struct genesis *genesis;
-	time_ms start; /* wall clock when a run begins */
+	uint8_t last_protocol; /* the version to which the authority upgrades */
+	time_ms start;         /* wall clock when a run begins */
 };
 
 void setup_open(struct setup *setup);

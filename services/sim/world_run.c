@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/faults/lie_chosen.h"
+#include "contract/rule_changes.h"
 #include "sim/cluster/node_events.h"
 #include "sim/flights/sky.h"
 #include "world.h"
@@ -124,9 +125,12 @@ static void draw_settings(
 	world->node_count = voters + others;
 	setup_members(world->setup, voters, learners);
 
-	/* Three of five networks begin with protocol version 1. */
+	/* Three of five networks begin with protocol version 1, and half of all
+	 * end with the frozen version, which is the one in use. */
+	world->setup->last_protocol =
+		world->seed % 2 == 0 ? PROTOCOL_NEWEST : PROTOCOL_FROZEN;
 	world->setup->genesis->protocol_version =
-		world->seed % 5 < 3 ? 1 : protocol_supported();
+		world->seed % 5 < 3 ? 1 : world->setup->last_protocol;
 	world->setup->genesis->max_faulty = options->byzantine;
 	if (options->byzantine > 0)
 		lie_begin(world, voters);

@@ -5,6 +5,7 @@
 
 #include "company.h"
 #include "devices.h"
+#include "monitor/describe.h"
 #include "print/clearance_file.h"
 #include "request_status.h"
 #include "take_off.h"
@@ -443,7 +444,8 @@ bool leg_is_unknown(const struct leg *leg)
 
 bool leg_is_over(const struct leg *leg)
 {
-	return leg->reservation.state >= PERCH_RELEASED || leg_is_unknown(leg);
+	return leg->reservation.state >= PERCH_RELEASED ||
+	       leg_is_unknown(leg) || describe_is_ended(&leg->reservation);
 }
 
 bool flight_refresh_head(struct flight *flight)

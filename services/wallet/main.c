@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/rule_changes.h"
 #include "contract/state.h"
 #include "service/nearest.h"
 #include "service/output.h"
@@ -89,6 +90,17 @@ static int find_command_index(int argc, char **argv)
 	return at < argc ? at : argc;
 }
 
+/* Scripts take the second line for the version of a new network. */
+static void print_version(void)
+{
+	printf("perch %s\nprotocol version %d\n", PERCH_RELEASE,
+		PROTOCOL_FROZEN);
+	if (protocol_supported() > PROTOCOL_FROZEN)
+		printf("protocol version %u is supported, but may still "
+		       "change\n",
+			protocol_supported());
+}
+
 /* Handle a command line without a command: --help, --version, or a mistake.
  * Return the exit code. */
 static int without_command(int argc, char **argv)
@@ -99,8 +111,7 @@ static int without_command(int argc, char **argv)
 			return 0;
 		}
 		if (strcmp(argv[i], "--version") == 0) {
-			printf("perch %s\nprotocol version %u\n", PERCH_RELEASE,
-				protocol_supported());
+			print_version();
 			return 0;
 		}
 	}

@@ -6,9 +6,11 @@
  */
 #include "roster.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "ledger/vote.h"
+#include "contract/rule_changes.h"
 #include "po/po.h"
 
 #define TEXT(roster, text) po_text((roster)->is_japanese, text)
@@ -152,6 +154,13 @@ void roster_write_faults(FILE *file, const struct roster *roster)
 				   "and run `perch-wallet set-approvals` after "
 				   "the start.\n"),
 			file);
+	if (version != NULL && strtoul(version, NULL, 10) > PROTOCOL_FROZEN)
+		fprintf(file,
+			TEXT(roster, "Protocol version %s is not frozen: its "
+				     "rules may still change, and a later "
+				     "release may be unable to read this "
+				     "ledger. Use it only for tests.\n"),
+			version);
 }
 
 void roster_json_faults(struct json *json, const struct roster *roster)

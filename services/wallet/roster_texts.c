@@ -8,7 +8,7 @@
 #include "base/hex.h"
 #include "config/duration.h"
 #include "config/genesis.h"
-#include "contract/state.h"
+#include "contract/rule_changes.h"
 #include "po/po.h"
 
 static const char *key_text(
@@ -90,8 +90,7 @@ void roster_write_genesis(FILE *file, const struct roster *roster, time_ms now)
 	if (roster_option(network, "time") == NULL)
 		fprintf(file, "    time = %s\n", utc_format(time_text, now));
 	if (roster_option(network, "protocol-version") == NULL)
-		fprintf(file, "    protocol-version = %u\n",
-			protocol_supported());
+		fprintf(file, "    protocol-version = %u\n", PROTOCOL_FROZEN);
 	if (roster_option(network, "max-faulty") == NULL)
 		fprintf(file, "    max-faulty = %zu\n", trust.max_faulty);
 	if (roster_option(network, "approvals") == NULL && trust.approvals > 1)

@@ -9,12 +9,12 @@
  *                  root over the ports' locations ||
  *                  root over the ports' policies || height || time ||
  *                  replay_swept || count of parties || the single records)
- *   a party    = leaf(record_party || record_loose_ends)
+ *   a party    = leaf(record_party || record_loose_ends || record_moves)
  *   a fleet    = leaf(record_registered || record_described), or zero
  *
  * A party's record_account joins its fleet, and a port's record_profile its
  * location, as node(that, leaf(record)). Empty ones, as in protocol version 1,
- * are left out.
+ * are left out. So is an empty record_moves.
  *
  * The roots are those of state/tree.h, with ports and parties by number. A
  * party's `live` counts as 0, because it follows from the reservations. So a
@@ -97,19 +97,29 @@ void transitions_list_ports(
 
 static struct hash party_leaf(const struct state *state, uint32_t number)
 {
-	uint8_t bytes[RECORD_PARTY_BYTES_MAX + RECORD_LOOSE_ENDS_BYTES_MAX];
+	uint8_t bytes[RECORD_PARTY_BYTES_MAX + RECORD_LOOSE_ENDS_BYTES_MAX +
+		      RECORD_MOVES_BYTES_MAX];
 	struct record_party party;
 	struct record_loose_ends unpaired_legs;
+	struct record_moves moves;
 
 	record_of_party(state_party_at(state, number), &party);
 	party.live = 0;
 	record_of_loose_ends(state, number, &unpaired_legs);
+	record_of_moves(state, number, &moves);
 
 	size_t size = record_party_encode(bytes, sizeof(bytes), &party);
 	size_t more = record_loose_ends_encode(
 		bytes + size, sizeof(bytes) - size, &unpaired_legs);
 	CHECK(size > 0 && more > 0);
-	return merkle_leaf(view_of(bytes, size + more));
+	size += more;
+	if (moves.moves_count > 0) {
+		more = record_moves_encode(
+			bytes + size, sizeof(bytes) - size, &moves);
+		CHECK(more > 0);
+		size += more;
+	}
+	return merkle_leaf(view_of(bytes, size));
 }
 
 static struct hash parties_root(struct state *state)

@@ -8,8 +8,9 @@
  *	if (!rule_active(state, RULE_NAME))
  *		return what the earlier versions do;
  *
- * Code that only such a body uses has _v1 in its name. Without these statements
- * and names, the contract is that of the newest version.
+ * Code that only such a body uses has the last version that uses it in its
+ * name, like _v1. Without these statements and names, the contract is that of
+ * the newest version.
  *
  * A new operation needs no row, but `;@ since` in its schema.
  */
@@ -18,8 +19,10 @@
 
 #include "contract/state.h"
 
-/* Version 1 is that of release 1.0, and version 2 that of release 1.1. */
-enum { PROTOCOL_NEWEST = 2 };
+/* Version 1 is that of release 1.0, and version 2 that of release 1.1. A
+ * version above PROTOCOL_FROZEN may still change, so no program chooses or
+ * recommends it by itself. */
+enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 
 /* X(name, first version, the rule from that version on) */
 #define RULE_CHANGES(X)                                                        \
@@ -55,7 +58,13 @@ enum { PROTOCOL_NEWEST = 2 };
 		"no request or abort can use up a reservation's nonces")       \
 	X(WAITERS_AFTER_ALL, 2,                                                \
 		"waiting lists get only what is free after a whole "           \
-		"transaction of the mode `all`")
+		"transaction of the mode `all`")                               \
+	X(ENDED_LANDING, 3,                                                    \
+		"a landing remains without a window after `end_flight`, so "   \
+		"that its pilot can declare an emergency")                     \
+	X(FEW_MOVES, 3,                                                        \
+		"an operator moves a landing from a usable pad to another "    \
+		"pad group at most twice in 2 minutes")
 
 enum rule_change {
 #define X(name, version, text) RULE_##name,

@@ -248,6 +248,22 @@ static enum err load_account(struct state *state, struct view *rest)
 	return state_add_account(state, (uint32_t)head.number, &record);
 }
 
+static enum err load_moves(struct state *state, struct view *rest)
+{
+	struct snapshot_owner head;
+	struct record_moves record;
+
+	enum err err = LOAD(snapshot_owner, rest, &head);
+	if (err == ERR_OK)
+		err = LOAD(record_moves, rest, &record);
+	if (err != ERR_OK)
+		return err;
+	if (head.number >= state->parties.count)
+		return ERR_ENCODING;
+	state_set_moves(state, (uint32_t)head.number, &record);
+	return ERR_OK;
+}
+
 static enum err load_port_profile(struct state *state, struct view *rest)
 {
 	struct snapshot_owner head;
@@ -433,6 +449,8 @@ static enum err load_item(struct snapshot_loader *loader, struct view *rest)
 		return load_account(state, rest);
 	case ITEM_PORT_PROFILE:
 		return load_port_profile(state, rest);
+	case ITEM_MOVES:
+		return load_moves(state, rest);
 	}
 	return ERR_ENCODING;
 }

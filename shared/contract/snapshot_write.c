@@ -55,6 +55,7 @@ enum {
 	ACCOUNT_BYTES = OWNER_BYTES + RECORD_ACCOUNT_BYTES_MAX,
 	ACCOUNT_HEAD_BYTES =
 		ACCOUNT_BYTES - RECORD_ACCOUNT_KEYS_MAX * RECORD_KEY_BYTES_MAX,
+	MOVES_BYTES = OWNER_BYTES + RECORD_MOVES_BYTES_MAX,
 	RESERVATION_BYTES =
 		KIND_BYTES + SIZE_BYTES + RECORD_RESERVATION_BYTES_MAX,
 	EXECUTED_BYTES = KIND_BYTES + SIZE_BYTES + RECORD_EXECUTED_TX_BYTES_MAX,
@@ -62,10 +63,11 @@ enum {
 	UNIT_BYTES_MAX = SNAPSHOT_ITEM_BYTES_MAX,
 	BUFFER_BYTES_MAX = 64 << 20,
 };
-_Static_assert(NETWORK_BYTES <= UNIT_BYTES_MAX &&
-		       FLEET_BYTES + ACCOUNT_BYTES <= UNIT_BYTES_MAX &&
-		       POLICY_BYTES + PROFILE_BYTES <= UNIT_BYTES_MAX &&
-		       REPLAY_DROPS_MAX * EXECUTED_BYTES <= UNIT_BYTES_MAX,
+_Static_assert(
+	NETWORK_BYTES <= UNIT_BYTES_MAX &&
+		FLEET_BYTES + ACCOUNT_BYTES + MOVES_BYTES <= UNIT_BYTES_MAX &&
+		POLICY_BYTES + PROFILE_BYTES <= UNIT_BYTES_MAX &&
+		REPLAY_DROPS_MAX * EXECUTED_BYTES <= UNIT_BYTES_MAX,
 	"a loader gets each item in one piece");
 
 struct buffer {
@@ -217,6 +219,20 @@ static uint8_t *save_account(
 	return SAVE(record_account, at, &record);
 }
 
+static uint8_t *save_moves(
+	const struct state *state, uint32_t party, uint8_t *at)
+{
+	struct snapshot_owner head = {party};
+	struct record_moves record;
+
+	record_of_moves(state, party, &record);
+	if (record.moves_count == 0)
+		return at;
+	*at++ = ITEM_MOVES;
+	at = SAVE(snapshot_owner, at, &head);
+	return SAVE(record_moves, at, &record);
+}
+
 static uint8_t *save_port_profile(
 	const struct state *state, uint32_t port, uint8_t *at)
 {
@@ -310,6 +326,7 @@ static void save_unit(
 	case UNIT_FLEET:
 		at = save_fleet(state, index, at);
 		at = save_account(state, index, at);
+		at = save_moves(state, index, at);
 		break;
 	case UNIT_POLICY:
 		at = save_policy(state, index, at);
@@ -577,7 +594,8 @@ size_t state_save_bytes(const struct state *state)
 {
 	return SIZE_BYTES + SNAPSHOT_HEAD_BYTES_MAX + NETWORK_BYTES +
 	       (size_t)state->parties.count *
-		       (PARTY_BYTES + FLEET_HEAD_BYTES + ACCOUNT_HEAD_BYTES) +
+		       (PARTY_BYTES + FLEET_HEAD_BYTES + ACCOUNT_HEAD_BYTES +
+			       OWNER_BYTES) +
 	       (size_t)state->keys.count * RECORD_KEY_BYTES_MAX +
 	       registered_bytes(state) + unpaired_legs_bytes(state) +
 	       (size_t)state->port_count * (PORT_BYTES + PROFILE_BYTES) +

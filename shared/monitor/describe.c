@@ -220,6 +220,12 @@ bool describe_is_parked(const struct perch_reservation *reservation)
 	return reservation->state == PERCH_OCCUPIED && reservation->until != 0;
 }
 
+bool describe_is_ended(const struct perch_reservation *reservation)
+{
+	return reservation->movement == PERCH_ARRIVAL &&
+	       (reservation->flags & PERCH_PRESUMED) != 0;
+}
+
 void describe_reservation(struct json *json, const struct monitor *monitor,
 	const struct perch_reservation *reservation)
 {

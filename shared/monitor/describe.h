@@ -72,5 +72,7 @@ void describe_terms(
 
 /* True if the aircraft may rest on its pad beyond the window. */
 bool describe_is_parked(const struct perch_reservation *reservation);
+/* True if this landing remains after `end_flight`, only for an emergency. */
+bool describe_is_ended(const struct perch_reservation *reservation);
 
 #endif

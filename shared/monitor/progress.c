@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "contract/rule_changes.h"
 #include "ledger/block.h"
 
 /* ---- numbers that enough voters report ---- */
@@ -375,7 +376,7 @@ struct protocol_offer progress_protocol(
 		.planned_from = confirm_number(
 			model, network, "protocol_from", UINT64_MAX),
 	};
-	uint64_t common = UINT8_MAX;
+	uint64_t common = PROTOCOL_FROZEN;
 
 	for (size_t i = 0; i < model->node_count; i++) {
 		uint64_t own = number_of(model, i, "protocol_supported");

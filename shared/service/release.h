@@ -9,8 +9,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* True if a release, like "1.0.0", is too old for this protocol version. A
- * version that this program lacks counts as the newest version that it has. */
+/* True if a release, like "1.0.0", is too old for this protocol version. No
+ * release is known for a version above PROTOCOL_FROZEN, so that counts instead.
+ */
 bool release_lacks(const char *release, uint64_t version);
 
 #endif

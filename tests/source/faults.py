@@ -727,6 +727,41 @@ FAULTS = [
         "false",
         "unit_day no_end_while_it_may_start",
     ),
+    # A wrong end of a flight leaves the pilot without an emergency.
+    (
+        CONTRACT + "ops/end_flight.c",
+        "if (remains)",
+        "if (remains && false)",
+        "unit_pilot_emergency a_pilot_declares_after_a_wrong_end",
+    ),
+    # An aircraft that has never left can declare an emergency.
+    (
+        CONTRACT + "ops/stayed.c",
+        "landing_drop_ended(state, fact->index, &context->cause);",
+        "",
+        "unit_pilot_emergency an_aircraft_that_has_not_left_keeps_no_landing",
+    ),
+    # An emergency moves as often as its pilot likes.
+    (
+        CONTRACT + "ops/declare_emergency.c",
+        "landing_count_move(state, self, &to);",
+        "",
+        "unit_pilot_emergency an_emergency_moves_twice_in_two_minutes",
+    ),
+    # A go-around escapes the limit of moves.
+    (
+        CONTRACT + "ops/go_around.c",
+        "GO_AROUND_MOVES",
+        "UINT32_MAX",
+        "unit_pilot_emergency a_go_around_or_an_end_gives_no_further_move",
+    ),
+    # The limit of moves keeps an aircraft above an occupied pad.
+    (
+        CONTRACT + "booking/landing.c",
+        "pad->occupants == 0",
+        "true",
+        "unit_pilot_emergency an_aircraft_leaves_an_occupied_pad",
+    ),
     # An early window needs no quota.
     (
         CONTRACT + "booking/early.c",

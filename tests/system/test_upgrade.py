@@ -16,7 +16,7 @@ from lying_evaluator import LyingEvaluator
 
 RATE = 50 if LONG else 15
 RAFT, BFT = 0, 2  # numbers of engines
-LATER = 3  # PROTOCOL_LATER
+LATER = 4  # PROTOCOL_LATER
 
 
 def later_release(cluster):

@@ -228,12 +228,12 @@ static struct sim_tx *set_time(struct sim_world *world)
 		world, &world->setup->authority, OPERATORS, &draft.body, NULL);
 }
 
-/* Plan the newest protocol version for one of the next blocks. */
+/* Plan the last protocol version for one of the next blocks. */
 static struct sim_tx *upgrade(struct sim_world *world)
 {
 	struct tx_draft draft = {.body = {.mode = 0}};
 	struct op_upgrade op = {
-		.version = protocol_supported(),
+		.version = world->setup->last_protocol,
 		.height =
 			world->checker.final_tip + 3 + world_random(world, 12),
 	};
@@ -384,7 +384,8 @@ struct sim_tx *client_random_tx(struct sim_world *world)
 {
 	if (client_must_set_time(world))
 		return set_time(world);
-	if (world->checker.naive.protocol.version < protocol_supported() &&
+	if (world->checker.naive.protocol.version <
+			world->setup->last_protocol &&
 		world_chance(world, 15))
 		return upgrade(world);
 	struct sim_tx *of_sky =

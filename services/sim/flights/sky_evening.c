@@ -332,6 +332,15 @@ static void use_everything(struct sky *sky)
 	}
 }
 
+/* True if a landing remains after `end_flight`, which it may for 3 hours. */
+static bool waits_for_emergency(
+	const struct sky *sky, const struct record_reservation *record)
+{
+	return record->movement == MOVEMENT_ARRIVAL &&
+	       record->flags == RECORD_PRESUMED &&
+	       sky->now <= (time_ms)record->end + 3 * SKY_HOUR_MS;
+}
+
 /* A reservation that never ends takes its operator's quota for ever. */
 static void check_nothing_is_left(struct sky *sky)
 {
@@ -341,7 +350,8 @@ static void check_nothing_is_left(struct sky *sky)
 		for (size_t k = 0; k < SKY_AIRCRAFT; k++) {
 			const struct sky_aircraft *one = &sky->aircraft[k];
 			if (sky_is_of(at, one) &&
-				!id_equal(&at->id, &one->landing))
+				!id_equal(&at->id, &one->landing) &&
+				!waits_for_emergency(sky, at))
 				sky_fail(sky, "%s keeps %02x%02x%02x",
 					one->name, at->id.bytes[0],
 					at->id.bytes[1], at->id.bytes[2]);

@@ -247,8 +247,8 @@ void sky_upgrade(struct sky *sky)
 	}
 
 	/* The votes take a block each. */
-	struct op_upgrade op = {
-		protocol_supported(), state_height(sky->state) + VOTES_MAX + 1};
+	struct op_upgrade op = {sky->setup->last_protocol,
+		state_height(sky->state) + VOTES_MAX + 1};
 	SKY_OP(&letter.ops[0], OP_UPGRADE, op_upgrade, &op);
 	decide_now(sky, &letter);
 }

@@ -8,6 +8,7 @@
 #include "flight.h"
 #include "list.h"
 #include "terms.h"
+#include "units.h"
 #include "waiting.h"
 #include "window.h"
 
@@ -31,6 +32,29 @@ void naive_give_up(struct naive *naive, struct naive_entry *entry)
 		naive_release(naive, entry);
 	else
 		naive_end(naive, entry);
+}
+
+void naive_keep_ended(struct naive *naive, struct naive_entry *entry)
+{
+	const struct record_port *port = &naive->genesis->ports[entry->port];
+	time_ms buffers = (time_ms)(port->before + port->after);
+	struct naive_window to = {entry->port, entry->pad,
+		naive->now - (buffers < HOUR ? buffers : HOUR) - 1, 0};
+	struct naive_terms *terms = &entry->terms;
+
+	while (naive_start_is_taken(naive, &to))
+		to.start--;
+	to.end = to.start + 1;
+
+	naive_bill_end(naive, entry);
+	terms->parts[0] = terms->parts[1] = (struct naive_part){to.start, 0};
+	terms->carried = terms->asked = terms->overdue = 0;
+	terms->gone = terms->unbilled_until = 0;
+
+	entry->airborne = entry->delayed = entry->stranded = false;
+	entry->presumed = true;
+	entry->movement = 2;
+	naive_move(naive, entry, &to, RESERVATION_CONTINGENT);
 }
 
 void naive_end_flight(struct naive *naive, struct naive_entry *entry)

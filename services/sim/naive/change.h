@@ -11,6 +11,8 @@ void naive_end(struct naive *naive, struct naive_entry *entry);
 void naive_release(struct naive *naive, struct naive_entry *entry);
 /* End the landing place of an aircraft that is not coming. */
 void naive_give_up(struct naive *naive, struct naive_entry *entry);
+/* Bill a landing as cancelled, and keep it without a window. */
+void naive_keep_ended(struct naive *naive, struct naive_entry *entry);
 /* End a reservation, and the other one of its flight. */
 void naive_end_flight(struct naive *naive, struct naive_entry *entry);
 /* Part a landing from its take-off. Return its new place in the list. */

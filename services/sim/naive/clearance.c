@@ -634,6 +634,7 @@ static enum refusal apply_landed(
 		self->until = until;
 		bring_down(self);
 		self->on_pad = true;
+		self->presumed = false;
 		naive_note_claim(naive, self);
 	} else {
 		note_unmatched(naive, &fact);
@@ -695,6 +696,21 @@ static void stay(struct naive *naive, struct naive_entry *self)
 	}
 }
 
+/* An aircraft that has not left needs no landing for an emergency. */
+static void release_ended(
+	struct naive *naive, const struct naive_entry *take_off)
+{
+	for (size_t i = naive->count; i > 0; i--) {
+		struct naive_entry *at = &naive->list[i - 1];
+
+		if (naive_is_ended(at) && at->paired &&
+			id_equal(&at->pair, &take_off->id) &&
+			at->aircraft[0] != '\0' &&
+			strcmp(at->aircraft, take_off->aircraft) == 0)
+			naive_release(naive, at);
+	}
+}
+
 static enum refusal apply_stayed(
 	struct naive *naive, const struct naive_context *context)
 {
@@ -716,7 +732,10 @@ static enum refusal apply_stayed(
 	if (self->state == RESERVATION_CONFIRMED) {
 		stay(naive, self);
 	} else {
+		struct naive_entry take_off = *self;
+
 		naive_release(naive, self);
+		release_ended(naive, &take_off);
 		dispute(naive, &fact, true);
 	}
 	return REFUSAL_GRANTED;

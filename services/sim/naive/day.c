@@ -348,13 +348,24 @@ static enum refusal apply_end_flight(
 		self->paired ? naive_find(naive, &self->pair) : NULL;
 	if (up != NULL && up->unreported && up->until > naive->now)
 		return REFUSAL_STATE;
-	if (self->airborne ||
-		(self->state == RESERVATION_CLEARED && self->movement == 2))
+	if (naive_is_ended(self))
+		return REFUSAL_GRANTED;
+
+	bool is_cleared = self->state == RESERVATION_CLEARED;
+	bool flies = self->airborne || (is_cleared && self->movement == 2);
+	if (flies)
 		self = naive_fly_on(naive, self);
 	else if (self->state != RESERVATION_CONTINGENT || self->on_pad ||
 		 self->unreported || half != NULL)
 		return REFUSAL_STATE;
-	naive_give_up(naive, self);
+
+	if (naive->protocol.version < 3 || !flies || self->disputed) {
+		naive_give_up(naive, self);
+		return REFUSAL_GRANTED;
+	}
+	if (is_cleared)
+		naive_withdraw(naive, self);
+	naive_keep_ended(naive, self);
 	return REFUSAL_GRANTED;
 }
 

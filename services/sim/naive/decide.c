@@ -50,6 +50,8 @@ void naive_count_end(struct naive *naive, struct naive_entry *entry,
 	enum reservation_state end)
 {
 	entry->last = end;
+	if (naive_is_ended(entry))
+		return;
 	if (end == RESERVATION_RELEASED &&
 		naive_port_reads(naive, entry->port, FIELDS_COUNTS)) {
 		count_in(naive, entry, NAIVE_HOUR);

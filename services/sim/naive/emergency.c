@@ -104,6 +104,9 @@ static bool go_to_window(struct naive *naive,
 		to.end > naive->now + 2 * EMERGENCY || !is_free ||
 		!rules_let_go_around(naive, context, self, &to))
 		return false;
+	if (context->signer->role == ROLE_OPERATOR &&
+		!naive_try_move(naive, self, &to, 1))
+		return false;
 
 	bool only_lands = is_exempt(naive, self, &to);
 	struct naive_window rest = {self->port, self->pad, to.start, self->end};
@@ -175,20 +178,6 @@ const struct naive_op naive_op_go_around = {
 	.when_suspended = true,
 };
 
-static bool start_is_taken(
-	const struct naive *naive, const struct naive_window *to)
-{
-	for (size_t i = 0; i < naive->count; i++) {
-		const struct naive_entry *at = &naive->list[i];
-
-		if (at->state != RESERVATION_WAITLISTED &&
-			at->port == to->port && at->start == to->start &&
-			naive_same_group(naive, to->port, at->pad, to->pad))
-			return true;
-	}
-	return false;
-}
-
 /* True if the aircraft is in the air or on the pad, or was permitted to move in
  * the last minutes. */
 static bool can_move(const struct naive *naive, const struct naive_entry *entry)
@@ -196,6 +185,7 @@ static bool can_move(const struct naive *naive, const struct naive_entry *entry)
 	bool was_cleared = entry->state != RESERVATION_HELD && entry->until > 0;
 
 	return entry->airborne || naive_is_on_pad(entry) ||
+	       naive_is_ended(entry) ||
 	       (was_cleared && naive->now < entry->until + EMERGENCY);
 }
 
@@ -205,10 +195,11 @@ static void take_pad(struct naive *naive, struct naive_entry *self,
 {
 	struct naive_window to = {self->port, self->pad, 0, 0};
 
-	if (wanted != NULL && naive_has_room(naive, self, wanted))
+	if (wanted != NULL && naive_has_room(naive, self, wanted) &&
+		naive_try_move(naive, self, wanted, 2))
 		to = *wanted;
 	to.start = naive->now;
-	while (start_is_taken(naive, &to))
+	while (naive_start_is_taken(naive, &to))
 		to.start++;
 	to.end = to.start + EMERGENCY;
 
@@ -216,7 +207,7 @@ static void take_pad(struct naive *naive, struct naive_entry *self,
 		naive->pads[self->port][self->pad].departing_until =
 			(uint64_t)self->until;
 	self->airborne = true;
-	self->unreported = self->stranded = false;
+	self->unreported = self->stranded = self->presumed = false;
 	self->movement = 2;
 	naive_pay_move(naive, self, &to);
 	naive_move(naive, self, &to, RESERVATION_CONTINGENT);

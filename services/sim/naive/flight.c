@@ -98,16 +98,20 @@ static struct naive_notes *notes_of(struct naive *naive,
 	return &all[naive_party(naive, &entry->owner) - naive->parties];
 }
 
-static void note(struct naive_notes *notes, const char *aircraft, time_ms time)
+static void push(struct naive_notes *notes, const char *aircraft, time_ms time)
 {
-	if (aircraft[0] == '\0')
-		return;
 	if (notes->count == 32)
 		memmove(notes->list, notes->list + 1,
 			--notes->count * sizeof(notes->list[0]));
 	memcpy(notes->list[notes->count].aircraft, aircraft,
 		strlen(aircraft) + 1);
 	notes->list[notes->count++].time = time;
+}
+
+static void note(struct naive_notes *notes, const char *aircraft, time_ms time)
+{
+	if (aircraft[0] != '\0')
+		push(notes, aircraft, time);
 }
 
 /* Return the notes without those of this aircraft in [from, to]. */
@@ -357,4 +361,40 @@ void naive_withdraw(const struct naive *naive, struct naive_entry *entry)
 	naive_set(entry, RESERVATION_CONFIRMED);
 	if (entry->movement == 1)
 		entry->until = naive->now;
+}
+
+static bool has_good_pad(struct naive *naive, const struct naive_entry *entry)
+{
+	const struct record_party *controller = naive_party(
+		naive, &naive->genesis->ports[entry->port].controller);
+	struct naive_window now = {
+		entry->port, entry->pad, naive->now, naive->now + 1};
+
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (at->port == now.port && at->pad == now.pad &&
+			naive_is_on_pad(at))
+			return false;
+	}
+	return controller != NULL && controller->up &&
+	       !naive->pads[now.port][now.pad].blocked &&
+	       !naive_is_unusable(naive, entry) && naive_is_open(naive, &now);
+}
+
+bool naive_try_move(struct naive *naive, const struct naive_entry *entry,
+	const struct naive_window *to, size_t most)
+{
+	struct naive_notes *moved = notes_of(naive, naive->moved, entry);
+	struct naive_notes others = without(
+		moved, entry->aircraft, naive->now - 2 * MINUTE + 1, INT64_MAX);
+
+	if (naive->protocol.version < 3 || !has_good_pad(naive, entry) ||
+		(to->port == entry->port &&
+			naive_same_group(naive, to->port, to->pad, entry->pad)))
+		return true;
+	if (moved->count - others.count >= most)
+		return false;
+	push(moved, entry->aircraft, naive->now);
+	return true;
 }

@@ -54,5 +54,9 @@ void naive_link(struct naive_entry *a, struct naive_entry *b);
 void naive_withdraw(const struct naive *naive, struct naive_entry *entry);
 /* True if its aircraft has left without a landing in the last minute. */
 bool naive_has_just_left(struct naive *naive, const struct naive_entry *entry);
+/* Note that the operator moves a landing. False: its aircraft has left `most`
+ * good pads in the last two minutes, and this would be another one. */
+bool naive_try_move(struct naive *naive, const struct naive_entry *entry,
+	const struct naive_window *to, size_t most);
 
 #endif

@@ -82,6 +82,25 @@ bool naive_same_group(
 	return view_equal(pads[a].group, pads[b].group);
 }
 
+bool naive_start_is_taken(
+	const struct naive *naive, const struct naive_window *to)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (at->state != RESERVATION_WAITLISTED &&
+			at->port == to->port && at->start == to->start &&
+			naive_same_group(naive, to->port, at->pad, to->pad))
+			return true;
+	}
+	return false;
+}
+
+bool naive_is_ended(const struct naive_entry *entry)
+{
+	return entry->presumed && entry->movement == 2;
+}
+
 bool naive_is_on_pad(const struct naive_entry *entry)
 {
 	return entry->state == RESERVATION_OCCUPIED ||

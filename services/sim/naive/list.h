@@ -31,8 +31,13 @@ bool naive_group_takes(const struct naive *naive,
 	const struct naive_window *window, const struct key *party);
 bool naive_same_group(
 	const struct naive *naive, size_t port, size_t a, size_t b);
+/* True if a reservation of the window's pad group has the same start. */
+bool naive_start_is_taken(
+	const struct naive *naive, const struct naive_window *to);
 /* True if the aircraft is on the pad. */
 bool naive_is_on_pad(const struct naive_entry *entry);
+/* True if this landing remains after `end_flight`. */
+bool naive_is_ended(const struct naive_entry *entry);
 /* True if the signer is the port's controller. */
 bool naive_controls(const struct naive *naive,
 	const struct naive_context *context, size_t port);

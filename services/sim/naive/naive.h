@@ -90,14 +90,14 @@ struct naive {
 		port_profiles[NAIVE_PORTS];
 	uint64_t calendars[NAIVE_PARTIES];
 	/* Each party has aircraft that left without a landing, and landings
-	 * that were taken away. */
+	 * that were taken away, and landings that it has moved. */
 	struct naive_notes {
 		size_t count;
 		struct naive_note {
 			char aircraft[33];
 			time_ms time;
 		} list[32];
-	} left[NAIVE_PARTIES], lost[NAIVE_PARTIES];
+	} left[NAIVE_PARTIES], lost[NAIVE_PARTIES], moved[NAIVE_PARTIES];
 	size_t tx_count; /* transactions in this block; set by the test */
 	size_t freed_count;
 	struct naive_pads {

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "flight.h"
+#include "list.h"
 #include "ops.h"
 #include "units.h"
 
@@ -24,6 +25,8 @@ static time_ms usual_deadline(
 		return entry->start;
 	if (entry->state == RESERVATION_OVERSTAY)
 		return INT64_MAX;
+	if (naive_is_ended(entry))
+		return entry->end + 3 * HOUR;
 	if (entry->state == RESERVATION_CONTINGENT &&
 		(entry->airborne || entry->on_pad))
 		return INT64_MAX;

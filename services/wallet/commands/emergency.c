@@ -4,6 +4,9 @@
 #include "wallet/wallet.h"
 #include "wallet/values.h"
 
+#include <stdio.h>
+#include <string.h>
+
 static const struct setting own[] = {
 	{"port", "NAME", "port to land at (default: as reserved)"},
 	{"pad", "NAME", "pad to land on; needed with --port"},
@@ -23,6 +26,35 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	return EXIT_GRANTED;
 }
 
+/* An emergency is granted even if the aircraft gets another pad. */
+static void warn_of_other_pad(
+	const struct wallet *wallet, const struct perch_outcome *granted)
+{
+	const char *port = wallet_text(wallet, "port");
+	const char *pad = wallet_text(wallet, "pad");
+
+	if (port == NULL || (strcmp(granted->port, port) == 0 &&
+				    strcmp(granted->pad, pad) == 0))
+		return;
+	fprintf(stderr,
+		wallet_localize(wallet,
+			"The emergency is for %s/%s, NOT for %s/%s. The "
+			"aircraft is on its pad, or the other pad is full, or "
+			"the landing has moved twice in 2 minutes: then it can "
+			"move again within 2 minutes.\n"),
+		granted->port, granted->pad, port, pad);
+}
+
+static int submit(struct wallet *wallet, struct perch_tx *tx)
+{
+	uint64_t request;
+	struct result result = wallet_send(wallet, tx, &request);
+
+	if (result.exit_code == EXIT_GRANTED && result.tx_status != NULL)
+		warn_of_other_pad(wallet, &result.tx_status->ops[0]);
+	return wallet_finish(wallet, tx, request, &result);
+}
+
 const struct command command_emergency = {
 	.name = "emergency",
 	.group = GROUP_FLY,
@@ -37,11 +69,15 @@ const struct command command_emergency = {
 	       "that its staff have stopped never does. If the port moves the "
 	       "landing to another pad, request a clearance there. If 15 "
 	       "minutes are not enough, declare the emergency "
-	       "again.",
+	       "again. In protocol version 3, an emergency also works for "
+	       "about 3 hours after a wrong `end-flight`, and moves from a "
+	       "usable pad at most twice in 2 minutes. If the aircraft gets "
+	       "another pad than you name, a warning says so.",
 	.words = "ID",
 	.examples = "  perch-wallet emergency 5f0c... --port haneda --pad A "
 		    "--config alice.conf",
 	.settings = own,
 	.granted = N_("the emergency is on the ledger"),
 	.write_tx = write_tx,
+	.submit = submit,
 };

@@ -87,7 +87,9 @@ static int run_command(struct wallet *wallet)
 			wallet_localize(wallet,
 				"The window that you named is not "
 				"free, or a rule forbids it: see "
-				"`perch-wallet rules %s`.\n"),
+				"`perch-wallet rules %s`. Or the "
+				"landing has already moved in the "
+				"last 2 minutes.\n"),
 			port);
 
 	return wallet_finish(wallet, &tx, request, &result);

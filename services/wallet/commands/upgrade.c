@@ -7,6 +7,7 @@
  * evaluator's owner can block an upgrade.
  */
 #include "wallet/lookup.h"
+#include "contract/rule_changes.h"
 #include "wallet/policy.h"
 
 #include <stdio.h>
@@ -175,6 +176,15 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (wallet_text(wallet, "height") != NULL)
 		height = options_number(
 			&wallet->options, "height", 1, INT64_MAX >> 10);
+	if (version > PROTOCOL_FROZEN && version <= PROTOCOL_NEWEST)
+		fprintf(stderr,
+			wallet_localize(wallet,
+				"Protocol version %s is not frozen: its rules "
+				"may still change, and a later release may be "
+				"unable to read this ledger. Use it only for "
+				"tests.\n"),
+			wallet_text(wallet, "protocol-version"));
+
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVERY_NODE);
 	code = version == 0 ? EXIT_GRANTED : wait_until_ready(wallet, version);
 	if (code == EXIT_GRANTED && version != 0)
@@ -199,6 +209,7 @@ const struct command command_upgrade = {
 	       "change is refused while a node, or an evaluator in "
 	       "--evaluator, is down or too old. Other programs are not "
 	       "checked. "
+	       "Version 3 may still change, so use it only for tests. "
 	       "No program can go back to an older release afterwards. "
 	       "`perch-observer --status --json` shows the current version "
 	       "(protocol_version), and the one that each node supports "

@@ -621,6 +621,11 @@ void wallet_print_reservation(
 	if (describe_is_parked(r))
 		output_line("    %s",
 			wallet_localize(wallet, "the aircraft is parked"));
+	if (describe_is_ended(r))
+		output_line("    %s",
+			wallet_localize(wallet,
+				"the flight has ended; if the aircraft "
+				"still flies, declare an emergency"));
 	if (r->state == PERCH_CONFIRMED && r->asked != 0)
 		output_line("    %s", wallet_open_request_text(wallet, r));
 

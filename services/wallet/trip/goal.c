@@ -4,6 +4,8 @@
 #include <math.h>
 #include <string.h>
 
+#include "monitor/describe.h"
+
 enum {
 	/* A mode switch passes through other modes, which must move nothing. */
 	SETTLE_MS = 2000,
@@ -106,6 +108,7 @@ struct landing_needs goal_needs(const struct goal *goal,
 	bool is_settled = now >= goal->since + SETTLE_MS;
 	bool is_airborne = (landing->flags & PERCH_AIRBORNE) != 0;
 	if (landing->state == 0 || landing->state >= PERCH_RELEASED ||
+		describe_is_ended(landing) ||
 		(!is_airborne && !is_there && !landing->has_pair))
 		return (struct landing_needs){.booking = is_settled};
 	if (!is_airborne && landing->has_pair)

@@ -15,6 +15,8 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/booking/flight.h"
+#include "contract/booking/landing.h"
 #include "contract/state/port.h"
 #include "contract/state/undo.h"
 
@@ -57,6 +59,8 @@ time_ms reservation_own_deadline(
 	case RESERVATION_OCCUPIED: /* until: it is parked (stay.h) */
 		return later_of(self->end, self->until);
 	case RESERVATION_CONTINGENT:
+		if (landing_is_ended(self))
+			return self->end + ENDURANCE_MS;
 		return (self->flags & (FLAG_AIRBORNE | FLAG_ON_PAD)) == 0
 			       ? self->end
 			       : INT64_MAX;

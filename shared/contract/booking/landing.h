@@ -1,4 +1,4 @@
-/* contract/booking/landing.h -- landing places that people end.
+/* contract/booking/landing.h -- landing places that people end or move.
  *
  * For shared/contract only.
  */
@@ -32,5 +32,39 @@ bool contingent_blocks(
  */
 void contingent_end_window(
 	struct state *state, uint32_t index, const struct cause *cause);
+
+/* ---- after `end_flight` ---- */
+
+/* True if only the operator's word says that this landing's aircraft is on the
+ * ground. The landing is contingent, has no window, and is paid for. It remains
+ * for ENDURANCE_MS, so that a pilot can still declare an emergency. */
+static inline bool landing_is_ended(const struct reservation *self)
+{
+	return self->movement == MOVEMENT_ARRIVAL &&
+	       (self->flags & FLAG_PRESUMED) != 0;
+}
+/* Make a landing such a one, and bill it as cancelled. */
+void landing_set_ended(
+	struct state *state, uint32_t index, const struct cause *cause);
+/* Remove the ended landing of a take-off that did not happen, if it has one. */
+void landing_drop_ended(
+	struct state *state, uint32_t take_off, const struct cause *cause);
+
+/* ---- moves between pad groups ---- */
+
+/* A port keeps an approach free for almost MOVES_MS after it has withdrawn an
+ * order to land. So an aircraft blocks each pad group that it has left in that
+ * time. An emergency may be its second move, and a go-around only its first. */
+enum { MOVES_MS = 2 * 60 * 1000, EMERGENCY_MOVES = 2, GO_AROUND_MOVES = 1 };
+
+/* True if the operator may move a landing to this pad: the move does not count,
+ * or its aircraft has made fewer than `moves_max` in the last MOVES_MS. A move
+ * counts if it leads to another pad group, from a pad that is open, in service
+ * and empty. */
+bool landing_may_move(const struct state *state, const struct reservation *self,
+	const struct window *to, uint32_t moves_max);
+/* Call this before the operator moves a landing. */
+void landing_count_move(struct state *state, const struct reservation *self,
+	const struct window *to);
 
 #endif

@@ -9,6 +9,7 @@
 
 #include "base/check.h"
 #include "contract/booking/deadline.h"
+#include "contract/booking/landing.h"
 #include "contract/booking/quota.h"
 #include "contract/booking/transitions.h"
 #include "contract/policy/usage.h"
@@ -182,14 +183,16 @@ void reservation_end(struct state *state, uint32_t index,
 	struct reservation *self = reservation_at(state, index);
 	enum reservation_state from = self->state;
 
-	terms_end(state, index, to, cause);
+	if (!landing_is_ended(self))
+		terms_end(state, index, to, cause);
 	detach(state, index);
 	quota_count(state, self, false);
 	table_touch(&state->reservations, index);
 	self->state = (uint8_t)to;
 	self->version++;
 	transitions_add(state, self, from, cause);
-	usage_count(state, self);
+	if (!landing_is_ended(self))
+		usage_count(state, self);
 	discard(state, index);
 }
 

@@ -11,6 +11,10 @@
 #include "contract/state/timetable.h"
 #include "contract/state/undo.h"
 
+_Static_assert((int)RECORD_MOVES_MOVES_MAX == UNPAIRED_LEGS_MAX &&
+		       (int)RECORD_MOVE_BYTES_MAX == RECORD_LOOSE_END_BYTES_MAX,
+	"all lists have one form");
+
 static const struct unpaired_legs *list_of(
 	const struct state *state, uint32_t party, enum unpaired_leg_kind kind)
 {
@@ -66,7 +70,7 @@ static void remove_at(struct unpaired_legs *list, uint32_t at)
 void unpaired_leg_add(struct state *state, enum unpaired_leg_kind kind,
 	const struct reservation *of, time_ms time)
 {
-	if (of->aircraft == TABLE_NONE)
+	if (of->aircraft == TABLE_NONE && kind != UNPAIRED_MOVE)
 		return;
 
 	struct unpaired_legs *list = begin_change(state, of->party, kind);
@@ -95,6 +99,18 @@ bool unpaired_leg_exists(const struct state *state, enum unpaired_leg_kind kind,
 {
 	return unpaired_leg_exists_for(state, kind, of->party,
 		reservation_aircraft(state, of), from, to);
+}
+
+uint32_t unpaired_leg_count(const struct state *state,
+	enum unpaired_leg_kind kind, const struct reservation *of, time_ms from)
+{
+	const struct unpaired_legs *list = list_of(state, of->party, kind);
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < list->count; i++)
+		count += matches(&list->items[i],
+			reservation_aircraft(state, of), from, INT64_MAX);
+	return count;
 }
 
 void unpaired_leg_drop(struct state *state, enum unpaired_leg_kind kind,
@@ -132,14 +148,27 @@ void record_of_loose_ends(const struct state *state, uint32_t party,
 		list_of(state, party, UNPAIRED_LANDING), out->landings);
 }
 
+void record_of_moves(
+	const struct state *state, uint32_t party, struct record_moves *out)
+{
+	const struct unpaired_legs *list = list_of(state, party, UNPAIRED_MOVE);
+
+	out->moves_count = list->count;
+	for (uint32_t i = 0; i < list->count; i++)
+		out->moves[i] = (struct record_move){
+			name_view(&list->items[i].aircraft),
+			(uint64_t)list->items[i].time};
+}
+
 size_t unpaired_legs_bytes(const struct state *state)
 {
-	enum { HEADS = 1 + 2 * 3 }; /* those of the record and its lists */
+	enum { HEADS = 2 + 3 * 3 }; /* those of the records and their lists */
 	size_t count = 0;
 
 	for (uint32_t party = 0; party < state->parties.count; party++) {
 		count += list_of(state, party, UNPAIRED_DEPARTURE)->count +
-			 list_of(state, party, UNPAIRED_LANDING)->count;
+			 list_of(state, party, UNPAIRED_LANDING)->count +
+			 list_of(state, party, UNPAIRED_MOVE)->count;
 	}
 	return (size_t)state->parties.count * HEADS +
 	       count * RECORD_LOOSE_END_BYTES_MAX;
@@ -165,4 +194,16 @@ void state_set_unpaired_legs(struct state *state, uint32_t party,
 		record->departures, record->departures_count);
 	read_list(own_list(state, party, UNPAIRED_LANDING), record->landings,
 		record->landings_count);
+}
+
+void state_set_moves(
+	struct state *state, uint32_t party, const struct record_moves *record)
+{
+	struct unpaired_legs *list = own_list(state, party, UNPAIRED_MOVE);
+
+	list->count = (uint32_t)record->moves_count;
+	for (uint32_t i = 0; i < list->count; i++) {
+		name_set(&list->items[i].aircraft, record->moves[i].aircraft);
+		list->items[i].time = (time_ms)record->moves[i].time;
+	}
 }

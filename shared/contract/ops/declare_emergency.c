@@ -28,11 +28,8 @@ static time_ms free_start(
 {
 	const struct state *state = context->state;
 	time_ms start = context->now;
-	uint32_t place;
 
-	while ((place = group_place(state, group, start)) < group->count &&
-		reservation_at(state, group_at(state, group, place))->start ==
-			start)
+	while (group_has_start(state, group, start))
 		start++;
 	return start;
 }
@@ -47,11 +44,13 @@ static bool flies_without_landing(
 }
 
 /* True if the aircraft can be moving: it is in the air or on the pad, or it has
- * a clearance. That may have ended minutes ago, and the report may be late. */
+ * a clearance. That may have ended minutes ago, and the report may be late.
+ * Or its operator has ended its flight, perhaps by mistake. */
 static bool can_move(
 	const struct op_context *context, const struct reservation *self)
 {
-	if (flies_without_landing(context->state, self))
+	if (flies_without_landing(context->state, self) ||
+		landing_is_ended(self))
 		return true;
 	return reservation_on_pad(self) || (self->flags & FLAG_AIRBORNE) != 0 ||
 	       (self->state != RESERVATION_HELD &&
@@ -96,15 +95,19 @@ static void block_pad(struct op_context *context, uint32_t index)
 	reservation_end_edit(context->state, index, from, &context->cause);
 }
 
-/* Give the aircraft the wanted pad now. If its group or port is full, it gets
- * the pad that it has reserved. */
+/* Give the aircraft the wanted pad now. If its group or port is full, or it has
+ * moved too often, it gets the pad that it has reserved. */
 static void take_pad(
 	struct op_context *context, uint32_t index, const struct window *wanted)
 {
 	struct state *state = context->state;
 	struct reservation *self = reservation_at(state, index);
 	struct window own = window_of(self);
-	struct window to = room_at_pad(state, wanted, &own) ? *wanted : own;
+	bool may_move = room_at_pad(state, wanted, &own) &&
+			landing_may_move(state, self, wanted, EMERGENCY_MOVES);
+	struct window to = may_move ? *wanted : own;
+
+	landing_count_move(state, self, &to);
 
 	/* The aircraft may still use the clearance of this take-off. */
 	if ((self->flags & FLAG_UNREPORTED) != 0 && self->until > context->now)
@@ -118,6 +121,7 @@ static void take_pad(
 	self->movement = MOVEMENT_ARRIVAL;
 	deal_relocate(
 		state, index, &to, RESERVATION_CONTINGENT, &context->cause);
+	self->flags &= (uint8_t)~FLAG_PRESUMED; /* deal_relocate reads it */
 	reservation_set_window(
 		state, index, &to, RESERVATION_CONTINGENT, &context->cause);
 }

@@ -2,9 +2,11 @@
  *
  * No port sees a landing in a field, so the operator's word counts. It decides
  * only about the operator's own aircraft, and frees no pad on which one stands.
+ * The word may be wrong, so the landing remains for an emergency (landing.h).
  */
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"
+#include "contract/rule_changes.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
 
@@ -41,6 +43,15 @@ static bool may_start(
 	       state->time < take_off->until;
 }
 
+/* True if the aircraft may still fly: no port has reported it on the ground. */
+static bool may_be_wrong(
+	const struct state *state, const struct reservation *self)
+{
+	if (!rule_active(state, RULE_ENDED_LANDING))
+		return false;
+	return is_expected(self) && (self->flags & FLAG_DISPUTED) == 0;
+}
+
 enum refusal op_end_flight_apply(
 	struct op_context *context, const struct op_end_flight *op)
 {
@@ -61,9 +72,14 @@ enum refusal op_end_flight_apply(
 	else if (!is_left_over(self) || half != TABLE_NONE)
 		return REFUSAL_STATE;
 
+	bool remains = may_be_wrong(state, self);
 	if (self->state == RESERVATION_CLEARED)
 		flight_withdraw_clearance(state, index, &context->cause);
-	landing_end(state, index, RESERVATION_CANCELLED, &context->cause);
+	if (remains)
+		landing_set_ended(state, index, &context->cause);
+	else if (!landing_is_ended(self))
+		landing_end(
+			state, index, RESERVATION_CANCELLED, &context->cause);
 	context->reservation = op->reservation;
 	context->has_reservation = true;
 	return REFUSAL_GRANTED;

@@ -10,6 +10,7 @@
  */
 #include "contract/booking/divert.h"
 #include "contract/booking/flight.h"
+#include "contract/booking/landing.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/stay.h"
 #include "contract/booking/window.h"
@@ -99,7 +100,8 @@ static void keep_turnaround(
 }
 
 /* Move the reservation to the window that the operation names. False: it names
- * none, the window is not free, or a rule of the port refuses it. */
+ * none, the window is not free, a rule of the port refuses it, or the operator
+ * has moved the aircraft too often. */
 static bool take_window(struct op_context *context, uint32_t index,
 	const struct op_go_around *op)
 {
@@ -115,6 +117,11 @@ static bool take_window(struct op_context *context, uint32_t index,
 		to.end - to.start > EMERGENCY_MS ||
 		to.end - context->now > GO_AROUND_MS_MAX ||
 		!pad_is_free_for(state, index, &to, NULL))
+		return false;
+
+	const struct reservation *self = reservation_at(state, index);
+	bool is_own = self->party == context->party;
+	if (is_own && !landing_may_move(state, self, &to, GO_AROUND_MOVES))
 		return false;
 
 	/* A controller can waive its own rules, but not those of the authority.
@@ -134,6 +141,8 @@ static bool take_window(struct op_context *context, uint32_t index,
 
 	enum reservation_state next =
 		is_busy ? RESERVATION_CONTINGENT : RESERVATION_CONFIRMED;
+	if (is_own)
+		landing_count_move(state, self, &to);
 	keep_turnaround(state, index, &to);
 	deal_relocate(state, index, &to, next, &context->cause);
 

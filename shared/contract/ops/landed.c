@@ -46,7 +46,7 @@ static void land_uncleared(struct op_context *context, const struct fact *fact)
 	struct reservation *self = reservation_begin_edit(state, fact->index);
 	enum reservation_state from = self->state;
 	self->state = RESERVATION_CONTINGENT;
-	self->flags &= (uint8_t)~FLAGS_IN_AIR;
+	self->flags &= (uint8_t) ~(FLAGS_IN_AIR | FLAG_PRESUMED);
 	self->flags |= FLAG_ON_PAD;
 	if (!fact->was_cleared)
 		self->until = 0;

@@ -6,6 +6,7 @@
  */
 #include "contract/booking/divert.h"
 #include "contract/booking/fact.h"
+#include "contract/booking/landing.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/time.h"
 #include "contract/prices/fees.h"
@@ -85,6 +86,7 @@ static enum reservation_state stay(
 
 	/* The operator has said that the aircraft flies, so people decide. */
 	if (self->state == RESERVATION_CONTINGENT) {
+		landing_drop_ended(state, fact->index, &context->cause);
 		reservation_end(state, fact->index, RESERVATION_RELEASED,
 			&context->cause);
 		fact_dispute(context, fact, true);

@@ -5,6 +5,7 @@
  */
 #include "contract/prices/deal.h"
 
+#include "contract/booking/landing.h"
 #include "contract/policy/check.h"
 #include "contract/prices/fees.h"
 #include "contract/prices/rate.h"
@@ -201,7 +202,9 @@ static void change_end(const struct state *state, uint32_t index, time_ms end,
 static void leave(const struct state *state, uint32_t index,
 	const struct window *to, time_ms now, bool is_own, struct deal *out)
 {
-	out->leaves = reservation_at(state, index)->has_terms;
+	const struct reservation *self = reservation_at(state, index);
+
+	out->leaves = self->has_terms && !landing_is_ended(self);
 	out->left = terms_of(state, index);
 	out->reason = terms_leave(state, index, &out->left, to, now, is_own);
 	out->terms.window = out->left.window + out->leaves;

@@ -6,6 +6,7 @@
 
 #include "contract/prices/fees.h"
 #include "contract/prices/fees_v1.h"
+#include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
 
 enum due_reason terms_leave(const struct state *state, uint32_t index,
@@ -27,4 +28,20 @@ void terms_end(struct state *state, uint32_t index, enum reservation_state to,
 		return;
 	}
 	fees_end(state, index, to, cause);
+}
+
+void terms_end_window(struct state *state, uint32_t index, time_ms start,
+	const struct cause *cause)
+{
+	terms_end(state, index, RESERVATION_CANCELLED, cause);
+	if (!reservation_at(state, index)->has_terms)
+		return;
+
+	struct record_terms terms = terms_of(state, index);
+	terms.window++;
+	terms.booked = terms.until = (uint64_t)start;
+	terms.due = terms.limit = terms.carried = 0;
+	terms.extended = terms.added = terms.added_limit = 0;
+	terms.asked = terms.overdue = terms.gone = 0;
+	terms_store(state, index, &terms);
 }

@@ -15,5 +15,9 @@ enum due_reason terms_leave(const struct state *state, uint32_t index,
 /* Settle a reservation that is about to end in the state `to`. */
 void terms_end(struct state *state, uint32_t index, enum reservation_state to,
 	const struct cause *cause);
+/* Settle a window as cancelled, for a reservation that remains. Its terms keep
+ * their rates, and have booked no time after `start`. */
+void terms_end_window(struct state *state, uint32_t index, time_ms start,
+	const struct cause *cause);
 
 #endif

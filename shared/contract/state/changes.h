@@ -24,8 +24,8 @@ enum unit_kind {
 };
 
 /* Since protocol version 2, a fleet's unit and a policy's can have a second
- * item. */
-enum { ITEM_ACCOUNT = UNIT_KINDS, ITEM_PORT_PROFILE };
+ * item, and since version 3 a fleet's can have a third. */
+enum { ITEM_ACCOUNT = UNIT_KINDS, ITEM_PORT_PROFILE, ITEM_MOVES };
 
 /* This struct is outside the arena: a rollback leaves the notes. */
 struct changes {

@@ -39,7 +39,8 @@ enum {
 	FLAG_ON_PAD = RECORD_ON_PAD, /* CONTINGENT, aircraft is on the pad */
 	/* Another port reports that this aircraft has landed there. */
 	FLAG_DISPUTED = RECORD_DISPUTED,
-	/* This take-off is paired with its landing only while unreported. */
+	/* This take-off is paired with its landing only while unreported. Or
+	 * the operator has ended the flight of this landing (landing.h). */
 	FLAG_PRESUMED = RECORD_PRESUMED,
 	/* The weather has cost this flight a window: it lands in the next. */
 	FLAG_DELAYED = RECORD_DELAYED,

@@ -403,3 +403,13 @@ void group_free(struct state *state, const struct group *group)
 		free_node(state, index);
 	}
 }
+
+bool group_has_start(
+	const struct state *state, const struct group *group, time_ms start)
+{
+	uint32_t place = group_place(state, group, start);
+
+	return place < group->count &&
+	       reservation_at(state, group_at(state, group, place))->start ==
+		       start;
+}

@@ -17,6 +17,9 @@ size_t group_nodes_max(const struct state_limits *limits);
 /* Return the place of the first reservation that starts at or after `start`. */
 uint32_t group_place(
 	const struct state *state, const struct group *group, time_ms start);
+/* True if a reservation of the group has this start. */
+bool group_has_start(
+	const struct state *state, const struct group *group, time_ms start);
 /* Return the index of the reservation at a place, which is below the count. */
 uint32_t group_at(
 	const struct state *state, const struct group *group, uint32_t place);

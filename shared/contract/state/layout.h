@@ -85,6 +85,7 @@ enum unpaired_leg_kind {
 	UNPAIRED_DEPARTURE, /* the aircraft left at `time`, and had no landing
 			     */
 	UNPAIRED_LANDING, /* its landing that starts at `time` was taken away */
+	UNPAIRED_MOVE, /* its landing left a usable pad at `time` (landing.h) */
 	UNPAIRED_KINDS,
 };
 enum { UNPAIRED_LEGS_MAX = RECORD_LOOSE_ENDS_DEPARTURES_MAX };

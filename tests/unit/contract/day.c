@@ -1,6 +1,6 @@
 /* tests/unit/contract/day.c -- an aircraft's whole day: several legs, early
  * movements, aborts, and the ways out when a flight does not go as planned. */
-/* test: short version_1 */
+/* test: short version_1 version_2 */
 #include "unit/fixtures/policy_ops.h"
 
 AROUND_EACH(ledger_open, ledger_close);

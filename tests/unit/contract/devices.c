@@ -1,6 +1,6 @@
 /* tests/unit/contract/devices.c -- the rights of devices, and the shares of
  * their party. The folder ops has the refusals of the operations on devices. */
-/* test: short */
+/* test: short version_2 */
 #include "unit/fixtures/device_ops.h"
 
 #include "contract/invariants.h"

@@ -8,7 +8,7 @@
  * is reverted, the state root is computed again from all records, or the state
  * is replaced by its snapshot. PERCH_OPS: number of operations.
  */
-/* test: short sanitized optimised */
+/* test: short sanitized optimised version_2 */
 #include "naive_fixture.h"
 
 #include "base/random.h"
@@ -577,14 +577,14 @@ static void put_weight(struct test_run *t)
 		ERR_OK);
 }
 
-/* Let a node signal the newest protocol version, and the authority plan it.
+/* Let a node signal the protocol version under test, and the authority plan it.
  * That is refused until all voters have signalled it. */
 static void put_upgrade(struct test_run *t)
 {
 	const struct keypair *node = node_keys((int)draw(t, VOTERS));
-	struct op_signal_version signal = {draw(t, 10) ? PROTOCOL_NEWEST : 1};
+	struct op_signal_version signal = {draw(t, 10) ? test_protocol() : 1};
 	struct op_upgrade plan = {
-		PROTOCOL_NEWEST, t->naive.height + draw(t, 6)};
+		test_protocol(), t->naive.height + draw(t, 6)};
 
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, 0);
 	t->builder.tx.wallet = node->key;
@@ -765,7 +765,7 @@ static const struct keypair *some_key_of(struct test_run *t, enum who who)
 static void fill_block(struct test_run *t)
 {
 	if (t->ops >= t->upgrade_from &&
-		t->naive.protocol.version < PROTOCOL_NEWEST)
+		t->naive.protocol.version < test_protocol())
 		put_upgrade(t);
 	if (draw(t, 4) == 0)
 		put_policy(t);
@@ -861,7 +861,7 @@ static size_t ops_wanted(size_t usual)
 static struct test_run *with_new_ledger(struct test_run *old)
 {
 	struct test_run *t = test_run_new(
-		draw(old, UINT32_MAX), PROTOCOL_NEWEST, old->write_tx);
+		draw(old, UINT32_MAX), test_protocol(), old->write_tx);
 
 	t->ops = old->ops;
 	t->epochs = old->epochs;
@@ -883,7 +883,7 @@ TEST(domain)
 	/* Some operations are granted only in the epoch of a certain engine. */
 	while (t->ops < most || (lacks_a_case(t) && t->ops < 4 * most)) {
 		if (t->ops >= most && t->naive.height > 2000 &&
-			t->naive.protocol.version == PROTOCOL_NEWEST)
+			t->naive.protocol.version == test_protocol())
 			t = with_new_ledger(t);
 		one_block(t);
 	}
@@ -905,7 +905,7 @@ TEST(domain)
 			fail_msg("the naive contract must not leave out %s",
 				op->name);
 	}
-	assert_int_equal(t->naive.protocol.version, PROTOCOL_NEWEST);
+	assert_int_equal(t->naive.protocol.version, test_protocol());
 	assert_true(t->epochs > 0);
 	assert_true(t->disputed > 0);
 	for (size_t i = 0; i < sizeof(frequent) / sizeof(frequent[0]); i++)

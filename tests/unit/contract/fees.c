@@ -2,7 +2,7 @@
  *
  * West asks 5000 for each booking and 100 a minute, with a notice of a day.
  */
-/* test: short */
+/* test: short version_2 */
 #include "terms_fixture.h"
 
 #include "unit/fixtures/ledger_ops.h"
@@ -20,7 +20,7 @@ static void restart(uint8_t version)
 static void open_west(void)
 {
 	open_ledger();
-	restart(2);
+	restart(test_protocol());
 }
 
 AROUND_EACH(open_west, ledger_close);
@@ -104,6 +104,41 @@ TEST(no_way_out_of_the_air_is_cheaper)
 		assert_int_equal(bill(&made.id), 6000);
 		wait_until(f->now + HOUR);
 	}
+}
+
+/* The landing that remains for an emergency costs nothing more. */
+TEST(an_ended_flight_is_paid_once)
+{
+	struct booked made = book_landing(10);
+
+	fly_to(&made);
+	GRANT(end_flight(ALICE, &made.id));
+	assert_int_equal(bill(&made.id), 6000);
+
+	const struct due last = *last_line();
+	wait_until(f->now + 4 * HOUR);
+	assert_int_equal(state_of(&made.id), RESERVATION_NONE);
+	assert_int_equal(bill(&made.id), 6000);
+	assert_memory_equal(last_line(), &last, sizeof(last));
+}
+
+/* Otherwise an operator would land for the price of a cancellation. */
+TEST(an_emergency_after_an_ended_flight_costs_what_was_signed)
+{
+	struct op_reserve op = landing_op(10);
+
+	if (test_protocol() < 3)
+		skip();
+	op.price_max = op.hourly_max = 6000;
+	op.currency = view_text("JPY");
+	op.notice_max = DAY;
+	struct booked made = book_as(&op);
+
+	fly_to(&made);
+	GRANT(end_flight(ALICE, &made.id));
+	GRANT(emergency(ALICE, &made.id, NULL, NULL));
+	GRANT(end_flight(ALICE, &made.id));
+	assert_int_equal(bill(&made.id), 6000 + 15 * 100);
 }
 
 TEST(the_end_of_a_loan_is_a_cancellation)

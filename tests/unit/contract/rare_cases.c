@@ -4,7 +4,7 @@
  * These tests change the state only by transactions, so that tests/corpus can
  * record them.
  */
-/* test: short version_1 */
+/* test: short version_1 version_2 */
 #include "halves.h"
 
 AROUND_EACH(ledger_open, ledger_close);
@@ -551,6 +551,7 @@ TEST(the_bid_of_a_go_around_pays_for_no_later_operation)
 
 	/* Back at the booked port, the booked rate applies on any pad. */
 	GRANTED(set_price(TOWER, "east", "fee", "500"));
+	next_block(2 * MINUTE); /* the rate of moves is limited */
 	GRANTED(go_around(ALICE, &id, "east", "c", f->now, f->now + MINUTE));
 	be_cleared(TOWER, &id, MOVEMENT_ARRIVAL);
 	GRANTED(landed(TOWER, "east", "c", &id, "X1"));

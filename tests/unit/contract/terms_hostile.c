@@ -1,6 +1,6 @@
 /* tests/unit/contract/terms_hostile.c -- an operator tries to block a pad for
  * free, and a port to charge for more than was blocked. */
-/* test: short sanitized version_1 */
+/* test: short sanitized version_1 version_2 */
 #include "terms_fixture.h"
 
 #include "contract/state/layout.h"
@@ -41,6 +41,12 @@ static void go_unsigned(
 	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_go_around, &op);
 	assert_int_equal(submit_op(), 0);
 	assert_int_equal(state_of(id), RESERVATION_CONFIRMED);
+}
+
+/* Protocol version 3 permits one such go-around in this time. */
+static void wait_to_move(void)
+{
+	wait_until(f->now + 2 * MINUTE);
 }
 
 static uint64_t due_of(const struct id *id)
@@ -90,6 +96,7 @@ TEST(a_detour_washes_no_price_away)
 	go_unsigned(&made.id, "north", "a", 10);
 	reload();
 	assert_int_equal(set_price(WEST_TOWER, "west", "p", "99999"), 0);
+	wait_to_move();
 	go_unsigned(&made.id, "west", "b", 10);
 	assert_int_equal(due_of(&made.id), 1000);
 }
@@ -103,8 +110,10 @@ TEST(a_third_port_gets_what_the_booking_would_cost)
 	assert_int_equal(due_of(&made.id), 500);
 	assert_int_equal(emergencies(), 0);
 
+	wait_to_move();
 	go_unsigned(&made.id, "north", "a", 10);
 	assert_int_equal(set_price(TOWER, "east", "p", "99999"), 0);
+	wait_to_move();
 	go_unsigned(&made.id, "east", "a", 10);
 	assert_int_equal(due_of(&made.id), 1000);
 	assert_int_equal(emergencies(), 1);

@@ -6,7 +6,7 @@
  * lists the phrases. An event is about the take-off if it names that, and
  * otherwise about the landing.
  */
-/* test: short version_1 */
+/* test: short version_1 version_2 */
 #include "unit/fixtures/directory.h"
 #include "unit/fixtures/manual.h"
 #include "unit/fixtures/policy_ops.h"

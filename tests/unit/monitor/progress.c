@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "ledger/block.h"
+#include "contract/rule_changes.h"
 #include "monitor/progress.h"
 
 enum { A, B, C, D, NODES };
@@ -222,5 +223,14 @@ TEST(an_upgrade_needs_all_nodes)
 
 	set(A, "protocol_next", 2);
 	set(B, "protocol_next", 2);
+	assert_int_equal(progress_protocol(&model, &network).available, 0);
+}
+
+TEST(a_version_that_may_still_change_is_not_offered)
+{
+	for (size_t i = 0; i < NODES; i++) {
+		set(i, "protocol_version", PROTOCOL_FROZEN);
+		set(i, "protocol_supported", PROTOCOL_FROZEN + 1);
+	}
 	assert_int_equal(progress_protocol(&model, &network).available, 0);
 }
