@@ -450,6 +450,7 @@ def test_busy_port():
             for _ in range(20):
                 clear_landing(cluster, alice, landing)
                 haneda.do("op_revoke", reservation=landing)
+                haneda.do("op_report_unusable", port="haneda", pad="A", reason="")
         warnings = cluster.log_rows("haneda", event="warning", code="old_answer")
         assert not warnings
         alice.close()

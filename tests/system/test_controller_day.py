@@ -115,7 +115,7 @@ def test_carried_away():
         with switched_on(port, 2, flies=True):
             wait_state(cluster, landing, CLEARED)
             with switched_on(port):
-                cluster.wait_rows("haneda", event="final", op="revoke")
+                cluster.wait_rows("haneda", event="final", op="go_around")
                 cluster.wait_rows(
                     "haneda",
                     event="final",
