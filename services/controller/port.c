@@ -37,9 +37,8 @@ time_ms port_time(struct port_logic *port, struct clocks clocks)
 {
 	time_ms step = port_clock_read(&port->clock, clocks);
 
-	/* A step of the time makes the view neither older nor younger. */
-	if (port->core.synced_at != 0)
-		port->core.synced_at += step;
+	if (step != 0)
+		core_correct_clock(&port->core, step);
 	interlock_prove_time(
 		port->config.interlock, port_clock_proved(&port->clock));
 	return port->clock.now;

@@ -11,6 +11,7 @@
 #include "actions.h"
 #include "contract/refusal.h"
 #include "contract/contract.h"
+#include "ledger/block.h"
 #include "permit.h"
 #include "query.h"
 
@@ -84,10 +85,20 @@ static bool is_blocked(
 	       (last->code == REFUSAL_PAD_BUSY && core->now < last->retry_at);
 }
 
+/* Return when a request was made. Wallets use the time of the signature as the
+ * nonce, and the request may have reached its block much later. */
+static int64_t made_at(const struct perch_reservation *r)
+{
+	int64_t signed_at = (int64_t)r->nonce;
+
+	return signed_at < r->asked && signed_at > r->asked - TX_VALID_MS_MAX
+		       ? signed_at
+		       : r->asked;
+}
+
 /* True if the request must not start the aircraft, because nobody may expect
- * that any more. A request for any movement may have been one to land. A
- * request's nonce is the time on its signer's clock, which can be ahead: so a
- * request that was signed before an abort can pass that abort. */
+ * that any more. A request for any movement may have been one to land. A clock
+ * that is ahead lets a request pass the abort that was signed after it. */
 static bool is_old_request(
 	const struct core *core, const struct core_reservation *reservation)
 {
@@ -97,7 +108,8 @@ static bool is_old_request(
 	int64_t delay = r->movement == PERCH_ANY ? 0 : CORE_SKEW_MS;
 
 	if (core->now - r->asked > CORE_REQUEST_MS ||
-		r->asked + delay < p->stands_since || r->asked < p->released_at)
+		made_at(r) + delay < p->stands_since ||
+		made_at(r) <= p->released_at)
 		return true;
 	return note != NULL && r->asked <= note->aborted_at + OVERTAKEN_MS &&
 	       r->nonce <= (uint64_t)(note->aborted_at + CORE_SKEW_MS);

@@ -104,11 +104,14 @@ static void take_over_orders(struct core *core)
 
 		if (ordered == NULL)
 			continue;
-		if (!ordered->is_arrival && r->start < ordered->until)
+		/* The journal may have the movement already. */
+		bool is_open = core_journal(core, reservation->pad)->count == 0;
+		if (is_open && !ordered->is_arrival &&
+			r->start < ordered->until)
 			memcpy(pad->departed_aircraft, r->aircraft,
 				sizeof(pad->departed_aircraft));
 		/* After a go-around, the reservation has a later start. */
-		if (ordered->is_arrival &&
+		if (is_open && ordered->is_arrival &&
 			(r->start < ordered->until ||
 				(r->flags & PERCH_AIRBORNE) != 0))
 			memcpy(pad->landed_aircraft, r->aircraft,
@@ -159,9 +162,16 @@ static void store_record(struct core *core,
 		reservation->pending.tx.kind == CORE_TX_CLEAR)
 		reservation->unexplained_height = core->read_height;
 
+	if (old->state != PERCH_NONE && pad != reservation->pad) {
+		reservation->former_pad = reservation->pad;
+		reservation->pad_height = core->read_height;
+	}
+
 	reservation->ledger = *r;
 	reservation->pad = pad;
 	reservation->request_height = 0;
+	if (r->state != PERCH_CLEARED)
+		reservation->unordered_since = 0;
 	note_clearance(core, reservation);
 	if (core->read_height < reservation->withdrawn_height &&
 		r->state == PERCH_CLEARED)
@@ -181,6 +191,8 @@ static void store_pads(struct core *core, bool is_first)
 			memset(kept, 0, sizeof(*kept));
 			memcpy(kept->name, pad->name, sizeof(kept->name));
 		}
+		if (is_first)
+			core->pads[i].inherited = kept->count;
 		/* The nodes may have been restored since it was saved. */
 		if (is_first && kept->stop_height > core->read_height)
 			kept->stop_height = core->read_height + 1;
@@ -234,6 +246,8 @@ static void on_ledger(struct core *core, const struct core_event *event)
 	core_prune_notes(core);
 	if (is_first) {
 		core->started_at = core->now;
+		if (core->config.journal->stops_height > core->read_height)
+			core->config.journal->stops_height = core->read_height;
 		take_over_orders(core);
 	}
 }
@@ -245,8 +259,10 @@ static void on_restored(struct core *core)
 	core->moved_height = core->covered_height = 0;
 	core->synced_at = core->started_at = 0;
 	core->count = core->note_count = 0;
+	core->config.journal->stops_height = 0;
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		core->pads[i].closed_height = core->pads[i].outage.height = 0;
+		core->pads[i].fact_height = 0;
 		core_journal(core, i)->stop_height = 0;
 	}
 	core->is_unsaved = true;
@@ -257,50 +273,56 @@ static uint64_t higher_of(uint64_t a, uint64_t b)
 	return a > b ? a : b;
 }
 
-static void cap(int64_t *time, int64_t now)
+static void shift(int64_t *time, int64_t step)
 {
-	if (*time > now)
-		*time = now;
+	if (*time != 0)
+		*time += step;
 }
 
-/* The port's clock goes back only when the ledger has shown that it was ahead.
- * The times that it has given so far must not lie in the future. */
-static void set_time(struct core *core, int64_t now)
+static void correct_pad(struct core *core, size_t pad, int64_t step)
 {
-	bool is_set_back = now < core->now;
+	struct core_pad *p = &core->pads[pad];
+	struct journal_pad *kept = core_journal(core, pad);
+	int64_t *times[] = {&p->unknown_since, &p->refused_since,
+		&p->stands_since, &p->stopped_at, &p->ordered_at,
+		&p->idle_since, &p->pending.retry_at,
+		&p->outage.pending.retry_at, &p->outage.seen_at,
+		&p->outage.sent_at, &p->outage.ended_at};
 
-	core->now = now;
-	if (!is_set_back)
-		return;
-
-	if (core->synced_at > now)
-		core->synced_at = 1; /* long ago */
-	cap(&core->started_at, now);
-	cap(&core->weather_report.retry_at, now);
-	for (size_t i = 0; i < core->port.pads_count; i++) {
-		struct core_pad *p = &core->pads[i];
-
-		cap(&p->unknown_since, now);
-		cap(&p->refused_since, now);
-		cap(&p->stands_since, now);
-		cap(&p->ordered_at, now);
-		cap(&p->pending.retry_at, now);
-		cap(&p->outage.pending.retry_at, now);
-		cap(&p->outage.seen_at, now);
+	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
+		shift(times[i], step);
+	for (size_t i = p->inherited; i < kept->count; i++) {
+		kept->movements[i].time += step;
+		core->is_unsaved = true;
 	}
+}
+
+/* Nothing becomes older or younger by the step. */
+void core_correct_clock(struct core *core, int64_t step)
+{
+	shift(&core->synced_at, step);
+	shift(&core->started_at, step);
+	shift(&core->park_at, step);
+	shift(&core->probe.retry_at, step);
+	shift(&core->weather_report.retry_at, step);
+	for (size_t i = 0; i < core->port.pads_count; i++)
+		correct_pad(core, i, step);
+
 	for (size_t i = 0; i < core->count; i++) {
 		struct core_reservation *reservation = &core->reservations[i];
 
-		cap(&reservation->waiting_since, now);
-		cap(&reservation->prepared_at, now);
-		cap(&reservation->pending.retry_at, now);
+		shift(&reservation->unordered_since, step);
+		shift(&reservation->waiting_since, step);
+		shift(&reservation->alternate_tried_at, step);
+		shift(&reservation->prepared_at, step);
+		shift(&reservation->pending.retry_at, step);
 	}
 }
 
 void core_update(struct core *core, const struct core_event *event,
 	struct core_actions *out)
 {
-	set_time(core, event->now);
+	core->now = event->now;
 
 	switch (event->type) {
 	case CORE_TIME:
@@ -354,8 +376,10 @@ static void save_journal(struct core *core, struct core_actions *out)
 
 	if ((!core->is_unsaved && !is_new) || out->count == CORE_ACTIONS_MAX)
 		return;
-	if (core->synced_at != 0 || core->read_height == 0)
+	if (core->synced_at != 0 || core->read_height == 0) {
 		journal->resume_height = core_resume_height(core);
+		journal->stops_height = core->covered_height;
+	}
 	core->is_unsaved = false;
 	core_add_save(out);
 }
@@ -364,7 +388,7 @@ static void save_journal(struct core *core, struct core_actions *out)
  * steps in between can find further reasons to stop. */
 void core_decide(struct core *core, int64_t now, struct core_actions *out)
 {
-	set_time(core, now);
+	core->now = now;
 	if (!core->has_ledger)
 		return;
 

@@ -120,6 +120,9 @@ void core_decide(struct core *core, int64_t now, struct core_actions *out);
 void core_step(struct core *core, const struct core_event *event,
 	struct core_actions *out);
 
+/* The port's clock was wrong, and is set ahead by `step` ms, or back. */
+void core_correct_clock(struct core *core, int64_t step);
+
 /* True if no reservation is near and all pads are in order. Then the passing of
  * time causes no action. */
 bool core_may_rest(const struct core *core);

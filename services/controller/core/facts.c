@@ -47,6 +47,8 @@ void core_drop_movement(struct core *core, size_t pad)
 	if (kept->count == 0)
 		return;
 	kept->count--;
+	if (core->pads[pad].inherited > 0)
+		core->pads[pad].inherited--;
 	memmove(kept->movements, kept->movements + 1,
 		kept->count * sizeof(kept->movements[0]));
 	memset(&kept->movements[kept->count], 0, sizeof(kept->movements[0]));
@@ -71,9 +73,8 @@ static void note_take_off(
 	/* This aircraft took off before this process began. */
 	if (!p->was_measured && p->departed_aircraft[0] != '\0' &&
 		driver_has_departed(now, p->departed_aircraft)) {
-		if (!core_has_flown(core, pad))
-			add_movement(core, pad, false, p->departed_aircraft,
-				lift_off_time(now));
+		add_movement(core, pad, false, p->departed_aircraft,
+			lift_off_time(now));
 		p->was_measured = p->was_empty = true;
 	}
 
@@ -245,6 +246,12 @@ static void find_unseen_landing(struct core *core, size_t pad)
 		p->is_landing_recorded = true;
 		return;
 	}
+	/* An emergency was declared after the landing that has blocked the pad.
+	 */
+	if (p->ledger.blocked && planned != NULL &&
+		planned->ledger.state == PERCH_CONTINGENT &&
+		planned->ledger.start > p->stands_since)
+		return;
 	/* Staff have ended the stay. That is no new landing: core_guard
 	 * contradicts them. */
 	if (p->is_landing_recorded && !is_on_its_way(core, planned))
@@ -308,6 +315,22 @@ static struct core_reservation *find_departure(
 		       : find_planned(core, pad, aircraft, PERCH_DEPARTURE);
 }
 
+/* Free the pad on the ledger if that has another aircraft there than this one.
+ * The pad was empty in between, while no report could be sent. Return false if
+ * there is no such aircraft. */
+static bool replace_occupant(struct core *core, size_t pad,
+	const char *aircraft, int64_t time, struct core_actions *out)
+{
+	const struct core_reservation *occupant = core_occupant(core, pad);
+	struct core_tx tx = core_tx_of(CORE_TX_VACATED, pad, occupant);
+
+	if (occupant == NULL || core_could_be(occupant, aircraft))
+		return false;
+	tx.time = time;
+	submit_fact(core, &tx, occupant, out);
+	return true;
+}
+
 /* Go on with a report that an earlier process may have sent. */
 static void resume_report(struct pending_submit *pending, struct core_tx *tx,
 	const struct measured_movement *movement)
@@ -345,7 +368,9 @@ static void report_movement(
 		core_drop_movement(core, pad);
 		return;
 	}
-	if (!submit_fact(core, &tx, reservation, out))
+	if (replace_occupant(
+		    core, pad, movement->aircraft, movement->time, out) ||
+		!submit_fact(core, &tx, reservation, out))
 		return;
 
 	memcpy(movement->aircraft, tx.aircraft, sizeof(tx.aircraft));
@@ -370,6 +395,12 @@ static bool may_still_leave(
 {
 	const struct core_pad *p = &core->pads[departure->pad];
 	const struct pad_state *state = &p->state;
+	const struct core_note *note =
+		core_note_of(core, &departure->ledger.id);
+	bool has_lapsed = note != NULL && note->cleared_until != 0 &&
+			  note->cleared_until == departure->ledger.until;
+	int64_t until =
+		has_lapsed ? note->cleared_until : departure->cleared_until;
 
 	if (core_was_aborted(core, departure) && p->idle_since != 0 &&
 		state->measured >= p->idle_since + CORE_IDLE_MS &&
@@ -378,8 +409,7 @@ static bool may_still_leave(
 	return state->may_leave ||
 	       interlock_has_order(
 		       core->config.interlock, departure->pad, false) ||
-	       state->measured < departure->cleared_until - CORE_MARGIN_MS +
-					 INTERLOCK_SETTLE_MS;
+	       state->measured < until - CORE_MARGIN_MS + INTERLOCK_SETTLE_MS;
 }
 
 /* Report that an aircraft has not used its clearance. Only a person can say
@@ -493,6 +523,14 @@ static void find_overstay(
 	stay->overstay_reports += r->state != PERCH_OCCUPIED;
 }
 
+/* True if the timetable shows every report about the pad, also those of an
+ * earlier process. Only then does a difference prove an unreported movement. */
+static bool has_all_reports(const struct core *core, size_t pad)
+{
+	return core_is_synced(core) &&
+	       core->read_height >= core->pads[pad].fact_height;
+}
+
 /* Bring the ledger up to date about a pad that is measured empty. */
 static void find_leaving(
 	struct core *core, size_t pad, struct core_actions *out)
@@ -503,7 +541,7 @@ static void find_leaving(
 
 	p->stay = (struct reported_stay){0};
 	tx.time = p->state.measured;
-	if (p->state.by_air &&
+	if (p->state.by_air && has_all_reports(core, pad) &&
 		find_cleared_departure(core, pad, p->departed_aircraft) != NULL)
 		add_movement(core, pad, false, p->departed_aircraft,
 			lift_off_time(&p->state));
@@ -522,12 +560,14 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 
 	if (kept->count == 0 && is_fresh && p->state.is == PAD_EMPTY)
 		find_leaving(core, pad, out);
-	else if (kept->count == 0 && is_fresh)
+	else if (kept->count == 0 && is_fresh && has_all_reports(core, pad))
 		find_unseen_landing(core, pad);
 
 	if (kept->count > 0) {
 		report_movement(core, pad, out);
-	} else if (is_fresh && p->state.is == PAD_OCCUPIED) {
+	} else if (is_fresh && p->state.is == PAD_OCCUPIED &&
+		   !replace_occupant(core, pad, p->state.aircraft,
+			   p->stands_since, out)) {
 		find_stay(core, pad, out);
 		repeat_stay(core, pad, out);
 		find_parking(core, pad, out);

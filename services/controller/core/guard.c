@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "actions.h"
+#include "permit.h"
 #include "po/po.h"
 #include "query.h"
 #include "unusable.h"
@@ -214,6 +215,26 @@ bool core_is_safe(const struct core *core,
 	return fits_state(core, reservation, is_arrival);
 }
 
+/* Withdraw a clearance of this controller whose order cannot be given, if the
+ * movement has not taken place. Its pilot would rely on it. */
+static void guard_unordered(struct core *core, struct core_reservation *cleared,
+	struct core_actions *out)
+{
+	const struct core_pad *p = &core->pads[cleared->pad];
+	bool is_before = cleared->ledger.movement == PERCH_ARRIVAL
+				 ? p->state.is == PAD_EMPTY
+				 : core_is_still_there(core, cleared);
+
+	if (p->has_order || !is_before || !core_has_permit(cleared) ||
+		!cleared->permit.is_certified || !core_is_synced(core) ||
+		core->now >= cleared->permit.movement.until)
+		cleared->unordered_since = 0;
+	else if (cleared->unordered_since == 0)
+		cleared->unordered_since = core->now;
+	else if (core->now - cleared->unordered_since >= CORE_PRECAUTION_MS)
+		withdraw(core, cleared, out);
+}
+
 static void guard_known(struct core *core, struct core_reservation *cleared,
 	struct core_actions *out)
 {
@@ -226,6 +247,7 @@ static void guard_known(struct core *core, struct core_reservation *cleared,
 			cleared, cleared->pad, OBSTACLE_OBJECT, out);
 	if (!fits_state(core, cleared, is_arrival))
 		withdraw(core, cleared, out);
+	guard_unordered(core, cleared, out);
 }
 
 /* True if the object on the pad may be the aircraft of a take-off that is due.
@@ -292,8 +314,11 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 		cleared != NULL && cleared->ledger.movement == PERCH_ARRIVAL;
 	const char *trouble = NULL;
 
-	/* The pilot must not see a clearance that the pad does not get. */
-	if (cleared != NULL && core_is_stopped(core, pad))
+	/* The pilot must not see a clearance that the pad does not get. But a
+	 * landing that has just ended needs it for its report. */
+	if (cleared != NULL && core_is_stopped(core, pad) &&
+		(!is_arrival || (p->state.is == PAD_EMPTY &&
+					p->state.measured >= p->stopped_at)))
 		withdraw(core, cleared, out);
 	if (is_measured) {
 		p->is_shut = false;

@@ -42,6 +42,7 @@ struct journal {
 	/* The operations from this block on may still matter, so a restarted
 	 * controller reads them again. 0: the journal is new. */
 	uint64_t resume_height;
+	uint64_t stops_height; /* the stops are complete up to this block */
 	struct journal_pad pads[PERCH_PADS_MAX]; /* in the ledger's order */
 };
 

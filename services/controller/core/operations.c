@@ -221,6 +221,7 @@ static void on_go_around(struct core *core, const struct core_event *event)
 	withdraw_flight(core, &op->reservation, event->height);
 	if (note == NULL)
 		return;
+	note->was_moved |= is_own;
 	if (!is_own)
 		set_pilot_word(note, true, event->height);
 	if (!is_own || outcome->state != PERCH_CONTINGENT ||
@@ -230,6 +231,16 @@ static void on_go_around(struct core *core, const struct core_event *event)
 }
 
 /* ---- the port's operations ---- */
+
+static void on_clear(struct core *core, const struct core_event *event)
+{
+	struct core_note *note =
+		take_note(core, &event->op->reservation, event);
+
+	set_basis(core, note, BASIS_CLEARANCE, event);
+	if (note != NULL && event->outcome->until > note->cleared_until)
+		note->cleared_until = event->outcome->until;
+}
 
 /* Return the pad on which a `revoke` has ended a permission, or -1. The
  * timetable may show the reservation on another pad already. */
@@ -243,10 +254,18 @@ static int revoked_pad(struct core *core, const struct core_event *event)
 	if (reservation != NULL &&
 		reservation->ledger.end + OVERDUE_MS <= event->as_of)
 		return -1;
-	if (note != NULL && note->basis != BASIS_NONE &&
-		note->basis_height <= event->height)
+	bool has_note = note != NULL && note->basis_height != 0 &&
+			note->basis_height <= event->height;
+	if (has_note && note->basis != BASIS_NONE)
 		return note->pad;
-	return reservation == NULL ? -1 : (int)reservation->pad;
+	if (reservation == NULL)
+		return -1;
+
+	bool has_moved_since =
+		event->height <= reservation->pad_height &&
+		!(has_note && note->pad == (int)reservation->pad);
+	return (int)(has_moved_since ? reservation->former_pad
+				     : reservation->pad);
 }
 
 static void on_revoke(struct core *core, const struct core_event *event)
@@ -254,7 +273,8 @@ static void on_revoke(struct core *core, const struct core_event *event)
 	const struct perch_id *id = &event->op->reservation;
 	int pad = revoked_pad(core, event);
 
-	if (pad >= 0 && !core_tx_is_own(&event->id))
+	if (pad >= 0 && !core_tx_is_own(&event->id) &&
+		event->height > core->config.journal->stops_height)
 		core_stop_pad(core, (size_t)pad,
 			po_text(core->config.japanese, "clearance revoked"),
 			event->height);
@@ -326,8 +346,7 @@ void core_on_op(struct core *core, const struct core_event *event)
 		on_request(core, event);
 		return;
 	case PERCH_OP_CLEAR:
-		set_basis(core, take_note(core, id, event), BASIS_CLEARANCE,
-			event);
+		on_clear(core, event);
 		return;
 	case PERCH_OP_ABORT_TAKE_OFF:
 		on_abort(core, event);

@@ -108,10 +108,12 @@ static bool is_movement(const struct core_tx *tx)
 	return tx->kind == CORE_TX_DEPARTED || tx->kind == CORE_TX_LANDED;
 }
 
-static void on_fact(struct core *core, const struct core_tx *tx)
+static void on_fact(
+	struct core *core, const struct core_tx *tx, uint64_t height)
 {
 	struct core_pad *pad = &core->pads[tx->pad];
 
+	pad->fact_height = height;
 	if (is_movement(tx))
 		core_drop_movement(core, tx->pad);
 	if (tx->kind != CORE_TX_LANDED && !pad->state.is_vouched)
@@ -146,7 +148,7 @@ static void on_gone_around(
 	if (reservation->unasked_nonce != reservation->ledger.nonce)
 		reservation->unasked = 0;
 	reservation->unasked_nonce = reservation->ledger.nonce;
-	if (tx->slot.pad[0] != '\0')
+	if (tx->slot.pad[0] != '\0' && tx->time != 0)
 		reservation->unasked++;
 	reservation->ruled_since = 0;
 }
@@ -174,7 +176,7 @@ static void on_granted(struct core *core, const struct core_tx *tx,
 	case CORE_TX_DEPARTED:
 	case CORE_TX_LANDED:
 	case CORE_TX_VACATED:
-		on_fact(core, tx);
+		on_fact(core, tx, event->height);
 		return;
 	case CORE_TX_UNUSABLE:
 	case CORE_TX_USABLE:
@@ -213,6 +215,13 @@ static struct pending_submit *find_pending(
 			       core_same_id(&core->weather_report.tx.id, id)
 		       ? &core->weather_report
 		       : NULL;
+}
+
+/* True if no block can have the transaction yet, because it was signed while
+ * the port's clock was far ahead. */
+static bool is_premature(const struct core_tx *tx, int64_t now)
+{
+	return tx->valid_until > now + TX_VALID_MS_MAX + CORE_SKEW_MS;
 }
 
 /* Let the pad's oldest movement get a new report. */
@@ -258,6 +267,12 @@ static void on_unknown_movement(struct core *core,
 
 	if (event->height == 0 || !core_is_synced(core))
 		return;
+	if (is_premature(&pending->tx, core->now) &&
+		is_premature(&pending->tx, event->as_of)) {
+		pending->is_sent = false;
+		renew_report(core, pending->tx.pad);
+		return;
+	}
 	if (event->as_of <= limit) {
 		if (core->now >= limit + CORE_SYNCED_MS)
 			probe(core, out);
@@ -282,7 +297,8 @@ static void on_unknown(struct core *core, struct pending_submit *pending,
 	if (is_movement(&pending->tx)) {
 		on_unknown_movement(core, pending, event, out);
 	} else if (event->height != 0 && core_is_synced(core) &&
-		   core->now >= pending->tx.valid_until + CORE_SYNCED_MS) {
+		   (core->now >= pending->tx.valid_until + CORE_SYNCED_MS ||
+			   is_premature(&pending->tx, core->now))) {
 		pending->is_sent = false;
 		pending->lapses++;
 		pending->retry_at = core->now;
@@ -402,7 +418,8 @@ static void repeat(struct core *core, struct pending_submit *pending,
 	struct core_actions *out)
 {
 	struct core_action *action;
-	bool is_late = core->now + CORE_SYNCED_MS >= pending->tx.valid_until;
+	bool is_late = core->now + CORE_SYNCED_MS >= pending->tx.valid_until ||
+		       is_premature(&pending->tx, core->now);
 
 	if (!pending->is_sent || core->now < pending->retry_at)
 		return;

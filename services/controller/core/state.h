@@ -82,12 +82,14 @@ struct core_note {
 	int64_t time;                  /* of the newest block */
 	enum core_basis basis;
 	uint64_t basis_height;
-	int pad;              /* where the basis holds; -1: at another port */
-	int64_t start;        /* of the window for which it holds */
-	bool names_pad;       /* the pilot has named the emergency's pad */
-	bool has_gone_around; /* and the pilot has not asked since */
-	uint64_t word_height; /* the block with the pilot's last word */
-	int64_t aborted_at;   /* time of the last abort; 0: none */
+	int pad;               /* where the basis holds; -1: at another port */
+	int64_t start;         /* of the window for which it holds */
+	bool names_pad;        /* the pilot has named the emergency's pad */
+	bool was_moved;        /* this port has given it another window */
+	bool has_gone_around;  /* and the pilot has not asked since */
+	uint64_t word_height;  /* the block with the pilot's last word */
+	int64_t cleared_until; /* the latest end of its clearances; 0: none */
+	int64_t aborted_at;    /* time of the last abort; 0: none */
 	/* The last report of the port from which the flight takes off. */
 	bool has_departed, is_grounded;
 	char origin[DRIVER_NAME_SIZE]; /* that port, until the aircraft leaves
@@ -97,7 +99,9 @@ struct core_note {
 
 struct core_reservation {
 	struct perch_reservation ledger;
-	size_t pad; /* index into port.pads */
+	size_t pad;        /* index into port.pads */
+	size_t former_pad; /* until the timetable at `pad_height` */
+	uint64_t pad_height;
 	struct permit permit;
 	uint64_t withdrawn_height; /* no clearance outlasts this block */
 	/* The block of a request that the timetable lacks; 0: it has all. */
@@ -110,7 +114,9 @@ struct core_reservation {
 	int64_t prepared_at; /* when the pad was last prepared; 0: never */
 	/* Its window before an early request to land has moved the start. */
 	int64_t planned_start, planned_end;
+	int64_t unordered_since; /* cleared, without an order; 0: it is not */
 	int64_t waiting_since; /* in the air, without an order; 0: it is not */
+	int64_t wanted_at; /* its start before this port first moved it, or 0 */
 	int64_t alternate_tried_at;
 	/* The pad from which the port has moved the landing. The aircraft may
 	 * come there until its pilot sends a request after `kept_nonce`. */
@@ -121,7 +127,7 @@ struct core_reservation {
 	int64_t refused_at;
 	int64_t ruled_at;    /* when a rule refused pending.tx; 0: none did */
 	int64_t ruled_since; /* when a rule first refused its landing, or 0 */
-	unsigned unasked;    /* go-arounds since the request `unasked_nonce` */
+	unsigned unasked;    /* windows missed since request `unasked_nonce` */
 	uint64_t unasked_nonce;
 	enum core_obstacle reported_obstacle;
 	uint64_t obstacle_nonce;
@@ -165,8 +171,11 @@ struct core_pad {
 	uint64_t closed_height; /* the newest block with an immediate closure */
 	int64_t released_at;    /* when the staff last ended a stop */
 	bool is_stop_outdated;  /* the stop on the ledger was released */
-	bool was_empty;         /* in the last state that was known */
-	int64_t stands_since;   /* when the present aircraft was first seen */
+	int64_t stopped_at;     /* when the core learned of the last stop */
+	uint64_t fact_height;   /* the block with the last report about it */
+	size_t inherited; /* movements of an earlier process in the journal */
+	bool was_empty;   /* in the last state that was known */
+	int64_t stands_since; /* when the present aircraft was first seen */
 	struct reported_stay stay;
 	/* The aircraft that has left last. Before the first measurement: the
 	 * one that an earlier process has ordered to take off. */

@@ -27,6 +27,7 @@ void core_stop_pad(
 		core_is_stop_reason(reason) ? "" : PREFIX, reason);
 	driver_copy_reason(kept->stop, view_text(text));
 	kept->stop_height = height;
+	core->pads[pad].stopped_at = core->now;
 	core->pads[pad].is_stop_outdated = false;
 	core->is_unsaved = true;
 }

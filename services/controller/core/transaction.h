@@ -38,8 +38,10 @@ struct core_tx {
 	uint64_t nonce;
 	int64_t until;          /* end of the clearance */
 	struct pad_state state; /* the pad as measured; unusable: its refusal */
-	int64_t time;           /* when a reported event was measured */
-	struct perch_slot slot; /* a go-around: the new slot, or pad "" */
+	/* When a reported event was measured. A go-around: the end of the old
+	 * window, if that is over; otherwise 0. */
+	int64_t time;
+	struct perch_slot slot;      /* a go-around: the new slot, or pad "" */
 	struct core_weather weather; /* alone, or before a `clear` */
 };
 

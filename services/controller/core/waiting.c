@@ -211,11 +211,16 @@ static bool has_slot(
 	return r->end - core->now >= CORE_CLEARANCE_MIN;
 }
 
-/* True if the pilot has asked to land, or has declared an emergency. */
+/* True if the pilot has asked to land, or has declared an emergency. In a
+ * contingent window the pilot cannot ask again, so an earlier request counts.
+ */
 static bool has_asked(
 	const struct core *core, const struct core_reservation *reservation)
 {
-	return reservation->ledger.asked != 0 ||
+	const struct perch_reservation *r = &reservation->ledger;
+
+	return r->asked != 0 ||
+	       (r->state == PERCH_CONTINGENT && r->nonce != 0) ||
 	       core_is_emergency(core, reservation);
 }
 
@@ -266,8 +271,8 @@ static bool is_waiting(
 /* ---- where it goes ---- */
 
 /* True if the present slot promises no landing. A movement on the approach is
- * over in a minute or two, and so is the stay of an aircraft that is cleared to
- * leave. */
+ * usually over within two minutes, and so is the stay of an aircraft that is
+ * cleared to leave. */
 static bool is_hopeless(struct core *core, struct core_reservation *self)
 {
 	const struct core_reservation *cleared =
@@ -281,6 +286,8 @@ static bool is_hopeless(struct core *core, struct core_reservation *self)
 	if (core->now < self->ledger.start)
 		return false;
 	return is_taken || !is_in_service(core, self->pad) ||
+	       core->now - self->waiting_since > 2 * BUSY_MS ||
+	       core_is_kept(core, self->pad, self) ||
 	       core_is_barred(core, self->pad, self) ||
 	       core_check_aircraft(core, self->ledger.aircraft) ==
 		       ERR_NOT_FOUND ||
@@ -294,8 +301,9 @@ static bool choose_slot(struct core *core, struct core_reservation *self,
 {
 	const struct perch_reservation *r = &self->ledger;
 	int64_t soonest = soonest_start(core, self);
+	int64_t planned = self->wanted_at != 0 ? self->wanted_at : r->start;
 	int64_t from =
-		has_asked(core, self) ? soonest : later_of(soonest, r->start);
+		has_asked(core, self) ? soonest : later_of(soonest, planned);
 	bool is_lost = is_hopeless(core, self);
 	int64_t present =
 		is_lost ? NEVER : later_of(r->start, core->now + BUSY_MS);
@@ -311,9 +319,16 @@ static bool choose_slot(struct core *core, struct core_reservation *self,
 	if (out->start <= from)
 		return out->start < present - GAIN_MS;
 
+	/* A pilot who is early chooses to wait; one who was put off does not.
+	 */
+	const struct core_note *note = core_note_of(core, &r->id);
+	bool is_put_off = note != NULL && note->was_moved &&
+			  r->start > core->now + GAIN_MS &&
+			  has_asked(core, self);
+
 	/* If the alternate is not free, the ledger makes the flight contingent.
 	 * So the next turn is that of a later window here. */
-	if (is_lost && r->alternate_pad[0] != '\0' &&
+	if ((is_lost || is_put_off) && r->alternate_pad[0] != '\0' &&
 		core->now - self->alternate_tried_at > CORE_WAIT_MS) {
 		*out = (struct perch_slot){0};
 		return true;
@@ -334,6 +349,7 @@ static bool send_around(struct core *core, struct core_reservation *self,
 	bool has_window = slot->pad[0] != '\0';
 
 	tx.slot = *slot;
+	tx.time = self->ledger.end <= core->now ? self->ledger.end : 0;
 	/* In a later block, the ledger would take the alternate instead. */
 	if (has_window && slot->start < core->now + CORE_VALID_MS)
 		tx.valid_until = slot->start;
@@ -341,6 +357,8 @@ static bool send_around(struct core *core, struct core_reservation *self,
 		return false;
 
 	self->waiting_since = core->now;
+	if (self->wanted_at == 0)
+		self->wanted_at = self->ledger.start;
 	if (!has_window) {
 		self->alternate_tried_at = core->now;
 	} else if (strcmp(slot->pad, self->ledger.pad) != 0) {
@@ -366,7 +384,8 @@ static void end_false_emergency(struct core *core,
 		reservation->withdrawn_height <= core->read_height &&
 		core_is_synced(core) && core_is_on_ground(core, reservation) &&
 		!core_has_unreported_landing(core, r->aircraft) &&
-		!core_stands_on(core, reservation->pad, r->aircraft))
+		(!core_stands_on(core, reservation->pad, r->aircraft) ||
+			core->pads[reservation->pad].ledger.blocked))
 		core_submit(core, &reservation->pending, &tx, r->version, out);
 }
 

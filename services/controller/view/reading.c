@@ -136,7 +136,9 @@ static void pass_on(const struct step *step, const struct port_event *event)
 		port->pads_count == step->core->port.pads_count &&
 		memcmp(port->pads, step->core->port.pads,
 			port->pads_count * sizeof(port->pads[0])) == 0;
-	time_ms now = step->clock->now;
+	/* The port's clock may be behind, and not corrected yet. */
+	time_ms now = step->clock->now > event->block.time ? step->clock->now
+							   : event->block.time;
 	size_t near = count_near(timetable, now + self->ahead_ms);
 
 	self->proved = event->block;

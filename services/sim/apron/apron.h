@@ -76,6 +76,7 @@ struct apron_pad {
 	/* For the checks. */
 	time_ms troubled_at; /* the last time with a reason to say stop */
 	time_ms held_until[APRON_AIRCRAFT];  /* an old order may be obeyed */
+	time_ms kept_until[APRON_AIRCRAFT];  /* it was offered another pad */
 	time_ms unusable_at[APRON_AIRCRAFT]; /* last time it could not land */
 	time_ms free_at; /* the last time at which it was not wrongly held */
 	time_ms overruled_at;   /* people have last closed it */

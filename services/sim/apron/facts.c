@@ -17,6 +17,15 @@
 
 /* ---- pilots ---- */
 
+static void accept_offers(
+	struct apron *apron, const struct apron_aircraft *aircraft)
+{
+	for (size_t i = 0; i < APRON_PORTS * STATION_PADS_MAX; i++)
+		apron->ports[i / STATION_PADS_MAX]
+			.pads[i % STATION_PADS_MAX]
+			.kept_until[aircraft->index] = 0;
+}
+
 static void on_request(struct apron *apron, const struct apron_fact *fact)
 {
 	const struct apron_letter *letter = fact->letter;
@@ -30,6 +39,7 @@ static void on_request(struct apron *apron, const struct apron_fact *fact)
 	if (letter->made_at > record->abort_made_at)
 		record->aborted_at = 0;
 	record->gone_around_at = 0;
+	accept_offers(apron, letter->aircraft);
 
 	story_add(apron, fact->before.pad, letter->aircraft,
 		"ledger: %s asks to %s (signed %.1f s ago)",
@@ -92,6 +102,10 @@ static void on_go_around(struct apron *apron, const struct apron_fact *fact)
 		(double)(latest(after.start, apron->now) - apron->now) /
 			SECOND_MS,
 		after.state == RESERVATION_CONTINGENT ? " (contingent)" : "");
+	if (!is_by_pilot && after.pad != fact->before.pad &&
+		after.pad->port == fact->before.pad->port)
+		fact->before.pad->kept_until[aircraft->index] = earlier_of(
+			fact->before.end, apron->now + 5 * MINUTE_MS);
 	if (!is_by_pilot)
 		rules_on_withdrawal(apron, &fact->before);
 }
@@ -319,6 +333,8 @@ static void read_pad(struct apron *apron, struct apron_pad *pad,
 	if (pad->index == pad->port->pad_count) {
 		pad->port->pad_count++;
 		pad->troubled_at = pad->free_at = apron->now;
+		for (size_t i = 0; i < APRON_AIRCRAFT; i++)
+			pad->unusable_at[i] = apron->now;
 		story_add(
 			apron, pad, NULL, "ledger: the port has this new pad");
 	} else if (pad->group != group) {

@@ -286,10 +286,8 @@ static void check_stop(struct apron *apron, const struct apron_pad *pad)
 				 ? latest(port->awake_at,
 					   port->station.until[STATION_SKEWED])
 				 : rules_healthy_since(apron, port);
-	bool is_done = order->is_arrival
-			       ? !apron_is_in_air(aircraft) &&
-					 aircraft->stands_since >= order->since
-			       : aircraft->pad != pad;
+	bool is_done = order->is_arrival ? !apron_is_in_air(aircraft)
+					 : aircraft->pad != pad;
 
 	if (!is_done && order->until > apron->now + STOP_MS &&
 		outage + STOP_MS < order->since &&

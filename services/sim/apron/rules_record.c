@@ -38,7 +38,8 @@ void rules_on_movement(struct apron *apron, struct apron_pad *pad,
 	pad->movement_count++;
 	*last_movement(pad) = (struct apron_movement){aircraft, apron->now,
 		is_arrival, device->by_air,
-		.was_cleared = apron->now < basis->cleared_until,
+		.was_cleared = apron->now < basis->cleared_until &&
+			       pad->stopped_at == 0,
 		.was_on_time = pad->port->station.until[STATION_SKEWED] <
 			       apron->now - MEASURE_MS,
 		.is_checked = is_crowded};
@@ -125,7 +126,8 @@ static struct apron_movement *find_movement(struct apron_pad *pad,
 }
 
 /* The contract calls a cleared movement an incursion if people have closed the
- * pad or ended the flight before its report; no controller can prevent that. */
+ * pad or ended the flight before its report; no controller can prevent that. A
+ * movement after the staff's stop is not cleared, even if `revoke` is late. */
 void rules_on_report(struct apron *apron, struct apron_pad *pad,
 	struct apron_aircraft *aircraft, const struct apron_report *report)
 {

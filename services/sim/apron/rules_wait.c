@@ -66,6 +66,17 @@ static bool is_booked(const struct apron *apron, const struct apron_pad *pad,
 	return false;
 }
 
+/* An offer does not steer an aircraft, so it may still come to its old pad. */
+static bool is_kept(const struct apron *apron, const struct apron_pad *pad,
+	const struct apron_aircraft *aircraft)
+{
+	for (size_t k = 0; k < APRON_AIRCRAFT; k++) {
+		if (k != aircraft->index && apron->now < pad->kept_until[k])
+			return true;
+	}
+	return false;
+}
+
 static bool is_usable(const struct apron *apron, const struct apron_pad *pad,
 	const struct apron_booking *landing)
 {
@@ -73,7 +84,8 @@ static bool is_usable(const struct apron *apron, const struct apron_pad *pad,
 	time_ms now = apron->now;
 
 	if (pad->device->is_occupied || !is_in_order(apron, pad) ||
-		!is_group_quiet(apron, pad, aircraft))
+		!is_group_quiet(apron, pad, aircraft) ||
+		is_kept(apron, pad, aircraft))
 		return false;
 	if (pad == landing->pad && landing->start <= now &&
 		now + WAIT_MS < landing->end &&
@@ -88,6 +100,11 @@ static bool is_usable(const struct apron *apron, const struct apron_pad *pad,
 	if (pad->port == landing->pad->port)
 		return !is_booked(apron, pad, landing, now, now + WINDOW_MS);
 
+	/* A movement on the own approach ends sooner than a diversion. */
+	if (now < aircraft->served_at + 2 * MINUTE_MS &&
+		!is_group_quiet(apron, landing->pad, aircraft))
+		return false;
+
 	/* The ledger gives the alternate the same window, or a long one from
 	 * now on. A next leg can keep the aircraft from taking it. */
 	time_ms end = latest(landing->end, now + EMERGENCY_MS);
@@ -98,7 +115,9 @@ static bool is_usable(const struct apron *apron, const struct apron_pad *pad,
 }
 
 /* True if the aircraft has asked to land, or cannot ask. An aircraft that comes
- * before its booked window waits for that. */
+ * before its booked window waits for that. After a go-around, only its pilot
+ * can lift the stop: in a contingent window that the port had to assign, with
+ * an emergency. */
 static bool is_waiting(struct apron *apron, const struct apron_booking *landing)
 {
 	const struct apron_aircraft *aircraft = landing->aircraft;
@@ -110,6 +129,10 @@ static bool is_waiting(struct apron *apron, const struct apron_booking *landing)
 	}
 	if (aircraft->port != port || apron->now < aircraft->flight.lands_at ||
 		apron->now < rules_healthy_since(apron, port))
+		return false;
+	if (aircraft->record.gone_around_at != 0 &&
+		aircraft->record.is_assigned &&
+		aircraft->next.kind != FLIGHT_NONE)
 		return false;
 	return landing->state == RESERVATION_CONTINGENT
 		       ? (landing->flags & RECORD_AIRBORNE) != 0
@@ -205,7 +228,9 @@ static bool has_occupant(const struct apron *apron, const struct apron_pad *pad)
 	return false;
 }
 
-/* An emergency on the ground holds its pad elsewhere until `stayed`. */
+/* An emergency on the ground holds its pad elsewhere until `stayed`. A
+ * restarted controller that has no record of the clearance assumes the longest
+ * one. */
 static bool owes_stay(const struct apron *apron, const struct apron_pad *pad)
 {
 	for (size_t i = 0; i < apron->booking_count; i++) {
@@ -213,7 +238,12 @@ static bool owes_stay(const struct apron *apron, const struct apron_pad *pad)
 
 		if (booking->pad == pad && booking->aircraft == pad->aircraft &&
 			(booking->flags & RECORD_UNREPORTED) != 0 &&
-			apron->now > booking->until &&
+			apron->now >
+				booking->until +
+					(pad->port->awake_at > booking->until -
+									STATION_CLEARANCE_MS
+							? CLEARANCE_MS_MAX
+							: 0) &&
 			apron->now > pad->device->order.until)
 			return true;
 	}
@@ -224,6 +254,15 @@ void rules_check_held(struct apron *apron, struct apron_pad *pad)
 {
 	const struct station_order *order = &pad->device->order;
 	const char *why = NULL;
+
+	/* Only a sensor can show that an ordered movement is over. */
+	for (size_t k = 0;
+		apron->now <= pad->device->blind_until && k < APRON_AIRCRAFT;
+		k++) {
+		if (pad->held_until[k] >= apron->now - STATION_SETTLE_MS)
+			pad->held_until[k] = latest(pad->held_until[k],
+				pad->device->blind_until + STATION_SETTLE_MS);
+	}
 
 	if (pad->aircraft != NULL && owes_stay(apron, pad))
 		why = "has had no report that its aircraft has stayed";

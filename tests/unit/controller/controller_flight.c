@@ -639,6 +639,7 @@ TEST(a_pad_recovers_after_the_clock_was_set_back)
 	grant(&tx, NULL);
 
 	fixture.now -= 24 * 60 * MINUTE;
+	core_correct_clock(&fixture.core, -24 * 60 * MINUTE);
 	set_pad(PAD_A, NULL, false);
 	assert_true(comes_within(CORE_TX_USABLE, MINUTE));
 }

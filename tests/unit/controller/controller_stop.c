@@ -231,7 +231,7 @@ TEST(a_repeated_stop_does_not_undo_the_release_that_it_overtakes)
 TEST(a_device_cannot_stop_its_pad_for_good)
 {
 	begin();
-	strcpy(fixture.pads[PAD_A].refusal, "stop: lid");
+	memcpy(fixture.pads[PAD_A].refusal, "stop: lid", sizeof("stop: lid"));
 	pass_time(CORE_UNKNOWN_MS + 1000);
 	struct core_tx tx = submitted_tx(CORE_TX_UNUSABLE);
 
@@ -263,6 +263,8 @@ TEST(a_revoked_take_off_needs_a_release_and_then_a_request)
 	report_by_staff("");
 	send_ledger();
 	assert_int_equal(found_obstacle(), OBSTACLE_OLD_REQUEST);
+	pass_time(1000);
+	r->nonce = (uint64_t)fixture.now;
 	request_clear(r);
 }
 

@@ -143,7 +143,7 @@ TEST(the_journal_outlasts_the_process_and_its_damage_is_named)
 	struct journal_pad *pad = &bench->orders.journal.pads[1];
 	char path[PATH_SIZE];
 
-	strcpy(pad->stop, "stop: a crate");
+	memcpy(pad->stop, "stop: a crate", sizeof("stop: a crate"));
 	pad->count = 1;
 	pad->movements[0].time = BEGIN;
 	carry_out(bench, (struct core_action){ACTION_SAVE});
