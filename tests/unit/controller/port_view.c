@@ -187,6 +187,17 @@ TEST(a_restarted_controller_keeps_seeing_a_flight_long_before_its_slot)
 	pass_time(3 * READING_MS);
 	assert_non_null(core_find(&port.core, &world.booked[100].id));
 	assert_true(count_read() < 140);
+
+	/* A hundred new bookings come before it. */
+	const struct perch_reservation flight = world.booked[100];
+	for (size_t i = 100; i < 200; i++) {
+		world.booked[i] = world.booked[99];
+		world.booked[i].id.bytes[2] = (uint8_t)i;
+	}
+	world.booked[200] = flight;
+	publish((struct perch_op){PERCH_OP_RESERVE}, here);
+	pass_time(4 * STEP_MS);
+	assert_non_null(core_find(&port.core, &flight.id));
 }
 
 TEST(a_take_off_that_the_timetable_does_not_explain_extends_it)
