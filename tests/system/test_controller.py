@@ -346,7 +346,7 @@ def test_cut_off():
         cluster.wait_rows("naha", event="synced", synced=False)
         until(lambda: time.time() - health.stat().st_mtime > 4, 30, "an old health file")
         fault(cluster, "naha", "A", "intruder", "10m")
-        cluster.wait_rows("naha", event="submitted", op="landed")
+        cluster.wait_rows("naha", event="pad", pad="A", **{"is": "occupied"})
         for name in ("the_blue_sky", "white_noise"):
             cluster.script("restart", name)
         cluster.wait_rows("naha", event="synced", synced=True, count=3)

@@ -372,9 +372,14 @@ void core_update(struct core *core, const struct core_event *event,
 static void save_journal(struct core *core, struct core_actions *out)
 {
 	struct journal *journal = core->config.journal;
-	bool is_new = journal->resume_height == 0 && core->synced_at != 0;
+	bool is_due = journal->resume_height == 0;
 
-	if ((!core->is_unsaved && !is_new) || out->count == CORE_ACTIONS_MAX)
+	for (size_t i = 0; i < core->port.pads_count; i++)
+		is_due |=
+			journal->stops_height < journal->pads[i].stop_height &&
+			journal->pads[i].stop_height <= core->covered_height;
+	if ((!core->is_unsaved && !(is_due && core->synced_at != 0)) ||
+		out->count == CORE_ACTIONS_MAX)
 		return;
 	if (core->synced_at != 0 || core->read_height == 0) {
 		journal->resume_height = core_resume_height(core);

@@ -331,6 +331,14 @@ static bool replace_occupant(struct core *core, size_t pad,
 	return true;
 }
 
+/* True if the timetable shows every report about the pad, also those of an
+ * earlier process. Only then does a difference prove an unreported movement. */
+static bool has_all_reports(const struct core *core, size_t pad)
+{
+	return core_is_synced(core) &&
+	       core->read_height >= core->pads[pad].fact_height;
+}
+
 /* Go on with a report that an earlier process may have sent. */
 static void resume_report(struct pending_submit *pending, struct core_tx *tx,
 	const struct measured_movement *movement)
@@ -362,6 +370,9 @@ static void report_movement(
 		resume_report(&p->pending, &tx, movement);
 		return;
 	}
+	/* An old timetable may lack the reservation. */
+	if (reservation == NULL && !has_all_reports(core, pad))
+		return;
 	/* The staff have reported this landing. */
 	if (movement->is_arrival && occupant != NULL &&
 		core_could_be(occupant, movement->aircraft)) {
@@ -521,14 +532,6 @@ static void find_overstay(
 		return;
 	stay->overstay_at = tx.time;
 	stay->overstay_reports += r->state != PERCH_OCCUPIED;
-}
-
-/* True if the timetable shows every report about the pad, also those of an
- * earlier process. Only then does a difference prove an unreported movement. */
-static bool has_all_reports(const struct core *core, size_t pad)
-{
-	return core_is_synced(core) &&
-	       core->read_height >= core->pads[pad].fact_height;
 }
 
 /* Bring the ledger up to date about a pad that is measured empty. */
