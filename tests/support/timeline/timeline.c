@@ -61,7 +61,7 @@ int main(void)
 	static char line[2 * BYTES_MAX];
 
 	ledger_open();
-	f->genesis->protocol_version = PROTOCOL_NEWEST;
+	f->genesis->protocol_version = PROTOCOL_FROZEN;
 	add_party(f->genesis, AUTHORITY_2, "deputy", ROLE_AUTHORITY, 0, true);
 	ledger_restart(&state_limits_small);
 
