@@ -199,6 +199,10 @@ struct driver {
 	enum err (*abort)(void *self, size_t pad);
 	/* Block the pad until it is prepared or cleared again. */
 	enum err (*close)(void *self, size_t pad);
+	/* Learn that the pad is stopped or closed, or no longer. Meanwhile the
+	 * driver must not send an aircraft there by itself. NULL: it never
+	 * does. */
+	void (*bar)(void *self, size_t pad, bool is_barred);
 	/* Simulate a fault for how_long ms. ERR_NOT_FOUND: there is no such
 	 * fault. NULL: the driver is for real devices. */
 	enum err (*fault)(

@@ -294,6 +294,7 @@ static void on_block(struct loop *loop, const struct perch_event *from)
 	block_reader_start(&loop->block_reader, block);
 	while (block_reader_next(&loop->block_reader, &op, &outcome)) {
 		event.tx = block_reader_tx(&loop->block_reader);
+		event.signer = block_reader_signer(&loop->block_reader);
 		step(loop, event);
 	}
 	event.type = PORT_BLOCK;

@@ -342,7 +342,7 @@ static int run(struct controller *controller)
 	loop.health_fd = open_health_file();
 	loop.port_reader.port = loop.port.core.config.port;
 	loop.client = open_client(&port.evaluator_count);
-	loop.key_watch.self = perch_self(loop.client);
+	port.core.key = loop.key_watch.self = perch_self(loop.client);
 	port.max_faulty = perch_network_of(loop.client)->max_faulty;
 	port_start(&loop.port, &port, loop_clocks());
 

@@ -7,13 +7,28 @@
 
 enum { REST_MS_MAX = 2000 };
 
+static uint64_t seen_height(const struct journal *journal)
+{
+	uint64_t height =
+		journal->resume_height > 0 ? journal->resume_height - 1 : 0;
+
+	if (height < journal->stops_height)
+		height = journal->stops_height;
+	for (size_t i = 0; i < PERCH_PADS_MAX; i++) {
+		if (height < journal->pads[i].stop_height)
+			height = journal->pads[i].stop_height;
+	}
+	return height;
+}
+
 void port_start(struct port_logic *port, const struct port_config *config,
 	struct clocks clocks)
 {
 	const struct interlock_record *record = &config->interlock->record;
 	struct view_config view = {config->max_faulty, config->evaluator_count,
 		config->core.journal->resume_height,
-		config->takes_timetable ? DRIVER_AHEAD_MS : READING_AHEAD_MS};
+		config->takes_timetable ? DRIVER_AHEAD_MS : READING_AHEAD_MS,
+		seen_height(config->core.journal)};
 
 	port->config = *config;
 	port->pad_count = 0;

@@ -109,3 +109,11 @@ struct perch_id block_reader_tx(const struct block_reader *reader)
 	memcpy(&id, &reader->tx.body.id, sizeof(id));
 	return id;
 }
+
+struct perch_key block_reader_signer(const struct block_reader *reader)
+{
+	struct perch_key key;
+
+	convert_key(&key, &reader->tx.body.wallet);
+	return key;
+}

@@ -23,5 +23,7 @@ bool block_reader_next(struct block_reader *reader, struct perch_op *out,
 	struct perch_outcome *outcome);
 /* Return the id of the transaction of the operation that was read last. */
 struct perch_id block_reader_tx(const struct block_reader *reader);
+/* Return that transaction's signer. */
+struct perch_key block_reader_signer(const struct block_reader *reader);
 
 #endif

@@ -118,6 +118,9 @@ static void take_over_orders(struct core *core)
 				sizeof(pad->landed_aircraft));
 		if (may_move || core_find(core, &pad->ordered_id) == NULL)
 			pad->ordered_id = r->id;
+		if (may_move && r->state == PERCH_CONTINGENT &&
+			core->config.journal->resume_height == 0)
+			core_adopt_landing(core, reservation);
 	}
 }
 
@@ -193,9 +196,6 @@ static void store_pads(struct core *core, bool is_first)
 		}
 		if (is_first)
 			core->pads[i].inherited = kept->count;
-		/* The nodes may have been restored since it was saved. */
-		if (is_first && kept->stop_height > core->read_height)
-			kept->stop_height = core->read_height + 1;
 		core_read_stop(core, i);
 	}
 }
@@ -246,8 +246,6 @@ static void on_ledger(struct core *core, const struct core_event *event)
 	core_prune_notes(core);
 	if (is_first) {
 		core->started_at = core->now;
-		if (core->config.journal->stops_height > core->read_height)
-			core->config.journal->stops_height = core->read_height;
 		take_over_orders(core);
 	}
 }
@@ -260,12 +258,13 @@ static void on_restored(struct core *core)
 	core->synced_at = core->started_at = 0;
 	core->count = core->note_count = 0;
 	core->config.journal->stops_height = 0;
-	for (size_t i = 0; i < core->port.pads_count; i++) {
-		core->pads[i].closed_height = core->pads[i].outage.height = 0;
-		core->pads[i].fact_height = 0;
+	core->saved_at = 0;
+	for (size_t i = 0; i < PERCH_PADS_MAX; i++) {
+		struct core_pad *p = &core->pads[i];
+
+		p->closed_height = p->fact_height = p->outage.height = 0;
 		core_journal(core, i)->stop_height = 0;
 	}
-	core->is_unsaved = true;
 }
 
 static uint64_t higher_of(uint64_t a, uint64_t b)
@@ -302,6 +301,7 @@ void core_correct_clock(struct core *core, int64_t step)
 {
 	shift(&core->synced_at, step);
 	shift(&core->started_at, step);
+	shift(&core->saved_at, step);
 	shift(&core->park_at, step);
 	shift(&core->probe.retry_at, step);
 	shift(&core->weather_report.retry_at, step);
@@ -372,7 +372,10 @@ void core_update(struct core *core, const struct core_event *event,
 static void save_journal(struct core *core, struct core_actions *out)
 {
 	struct journal *journal = core->config.journal;
-	bool is_due = journal->resume_height == 0;
+	bool is_due =
+		core->saved_at == 0 ||
+		(core->now - core->saved_at >= CORE_SAVE_MS &&
+			core_resume_height(core) != journal->resume_height);
 
 	for (size_t i = 0; i < core->port.pads_count; i++)
 		is_due |=
@@ -381,7 +384,8 @@ static void save_journal(struct core *core, struct core_actions *out)
 	if ((!core->is_unsaved && !(is_due && core->synced_at != 0)) ||
 		out->count == CORE_ACTIONS_MAX)
 		return;
-	if (core->synced_at != 0 || core->read_height == 0) {
+	if (core->synced_at != 0) {
+		core->saved_at = core->now;
 		journal->resume_height = core_resume_height(core);
 		journal->stops_height = core->covered_height;
 	}
@@ -398,6 +402,9 @@ void core_decide(struct core *core, int64_t now, struct core_actions *out)
 		return;
 
 	core_stop_orders(core, out);
+	if (core->read_height == 0)
+		return; /* no timetable has come since a restore */
+
 	core_repeat_transactions(core, out);
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		core_facts(core, i, out);

@@ -33,10 +33,11 @@ enum core_action_type {
 	ACTION_ASK,     /* ask for the transaction's result */
 	ACTION_CERTIFY, /* get the certificate of the block at `height` */
 	ACTION_SAVE,    /* write the journal to disk */
-	ACTION_PREPARE, /* this and the next three: call the pad driver */
+	ACTION_PREPARE, /* this and the next four: call the pad driver */
 	ACTION_MOVE,
 	ACTION_ABORT,
 	ACTION_CLOSE,
+	ACTION_BAR, /* `code` 1: the pad is stopped or closed; 0: no longer */
 	ACTION_OBSTACLE,   /* report why this reservation is not cleared now */
 	ACTION_UNMEASURED, /* report that rules read weather that is missing */
 	ACTION_REFUSED,    /* report that the ledger refused the transaction */
@@ -93,6 +94,7 @@ struct core_event {
 	 * the time of the block at `height`. */
 	int64_t as_of;
 	const struct perch_op *op;      /* CORE_OP */
+	struct perch_key signer;        /* CORE_OP */
 	const struct pad_state *states; /* CORE_PADS: the state of each pad */
 	const struct perch_port *port;  /* CORE_LEDGER: the port's record */
 	const struct perch_reservation *reservations;

@@ -35,6 +35,19 @@ static bool is_being_withdrawn(const struct core_reservation *reservation)
 		       pending->tx.kind == CORE_TX_GO_AROUND);
 }
 
+/* True if the aircraft has come down on another pad since its clearance. */
+static bool has_landed_beside(
+	const struct core *core, const struct core_reservation *cleared)
+{
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		if (i != cleared->pad && core_has_permit(cleared) &&
+			core_stands_on(core, i, cleared->ledger.aircraft) &&
+			core->pads[i].stands_since > cleared->permit.since)
+			return true;
+	}
+	return false;
+}
+
 /* True if the ledger permits this reservation's movement on its pad now. */
 static bool is_permitted(const struct core *core,
 	const struct core_reservation *reservation, bool is_arrival)
@@ -43,14 +56,15 @@ static bool is_permitted(const struct core *core,
 		core_is_barred(core, reservation->pad, reservation))
 		return false;
 	if (core_is_cleared(core, reservation))
-		return is_arrival ==
-		       (reservation->ledger.movement == PERCH_ARRIVAL);
+		return is_arrival == (reservation->ledger.movement ==
+					     PERCH_ARRIVAL) &&
+		       !has_landed_beside(core, reservation);
 	return is_arrival && core_needs_no_clearance(core, reservation);
 }
 
 /* True if an ordered landing may be an emergency's, which the core cannot see
- * yet: it has just started, or the timetable lacks the emergency. A `stop`
- * would send an aircraft around that must come down. */
+ * yet: it is still reading old blocks after its start, or the timetable lacks
+ * the emergency. A `stop` would send an aircraft around that must come down. */
 static bool may_be_emergency(const struct core *core, size_t pad,
 	const struct core_reservation *reservation)
 {
@@ -60,13 +74,13 @@ static bool may_be_emergency(const struct core *core, size_t pad,
 	if (core_is_stopped(core, pad) ||
 		core->pads[pad].closed_height > core->read_height)
 		return false;
-	if (note == NULL || note->basis_height == 0)
-		return core->synced_at == 0 &&
-		       reservation->ledger.state == PERCH_CONTINGENT &&
-		       !core_is_barred(core, pad, NULL);
-	return note->basis == BASIS_EMERGENCY && note->pad == (int)pad &&
-	       note->basis_height > core->read_height &&
-	       (note->names_pad || !core_is_barred(core, pad, NULL));
+	if (note != NULL && note->basis == BASIS_EMERGENCY &&
+		note->basis_height > core->read_height)
+		return note->pad == (int)pad &&
+		       (note->names_pad || !core_is_barred(core, pad, NULL));
+	return core->synced_at == 0 &&
+	       reservation->ledger.state == PERCH_CONTINGENT &&
+	       !core_is_barred(core, pad, NULL);
 }
 
 /* ---- stopping ---- */
@@ -104,6 +118,10 @@ static bool may_go_on(struct core *core, size_t pad)
 		core_find(core, &p->ordered_id);
 	bool is_arrival = p->order.is_arrival;
 
+	/* After a restore, a landing goes on until there is a timetable. */
+	if (core->read_height == 0)
+		return is_arrival && !core_is_stopped(core, pad) &&
+		       p->state.is != PAD_OCCUPIED;
 	/* Rule 1: an order ends when its reservation moves. */
 	if (reservation == NULL || reservation->pad != pad ||
 		gives_way(core, pad))
@@ -120,26 +138,44 @@ static bool may_go_on(struct core *core, size_t pad)
 }
 
 /* A device gets an abort from io/orders.c when the interlock ends its order. */
-static void stop_pad(struct core *core, size_t pad, struct core_actions *out)
+static void stop_order(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
-	bool is_over = p->has_order && !may_go_on(core, pad);
-	bool must_undo = p->is_prepared && core_is_barred(core, pad, NULL) &&
-			 (is_over || !p->has_order);
 
-	if (!is_over && !must_undo)
+	if (!p->has_order || may_go_on(core, pad))
 		return;
-	if ((must_undo || interlock_has_order(core->config.interlock, pad,
-				  p->order.is_arrival)) &&
+	if (!interlock_has_order(
+		    core->config.interlock, pad, p->order.is_arrival) ||
+		core_add_action(out, ACTION_ABORT, pad) != NULL)
+		p->has_order = p->is_prepared = false;
+}
+
+/* A device may act without an order: a dock calls its aircraft home. So it
+ * learns of a stop or a closure, and gives up what it was prepared for. */
+static void bar_pad(struct core *core, size_t pad, struct core_actions *out)
+{
+	struct core_pad *p = &core->pads[pad];
+	bool is_barred = core_is_barred(core, pad, NULL);
+
+	if (is_barred == p->is_barred || (is_barred && p->has_order))
+		return;
+	if (is_barred && p->is_prepared &&
 		core_add_action(out, ACTION_ABORT, pad) == NULL)
 		return;
-	p->has_order = p->is_prepared = false;
+
+	struct core_action *action = core_add_action(out, ACTION_BAR, pad);
+	if (action == NULL)
+		return;
+	action->code = p->is_barred = is_barred;
+	p->is_prepared = false;
 }
 
 void core_stop_orders(struct core *core, struct core_actions *out)
 {
-	for (size_t i = 0; i < core->port.pads_count; i++)
-		stop_pad(core, i, out);
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		stop_order(core, i, out);
+		bar_pad(core, i, out);
+	}
 }
 
 /* ---- ordering ---- */

@@ -37,6 +37,8 @@ enum {
 	CORE_IGNORED_MS = 60000, /* delay after a `stayed` without effect */
 	CORE_UPGRADE_MS = 10 * 60000, /* delay after an unknown operation */
 	CORE_CLEARANCE_MIN = 15000,
+	CORE_SAVE_MS =
+		5 * 60000, /* between two saves of a newer height alone */
 	CORE_NEAR_MS = 10 * 60000, /* a later reservation needs no attention */
 	CORE_OVERSTAY_MS = 30000,  /* between two reports of an overstay */
 	CORE_OVERSTAY_REPORTS = 481, /* 4 hours are billed at most */
@@ -45,6 +47,7 @@ enum {
 
 struct core_config {
 	char port[DRIVER_NAME_SIZE];
+	struct perch_key key; /* with which the controller signs */
 	int64_t clearance_ms; /* how long a clearance lasts */
 	int64_t landing_ms;   /* the same for a landing, if not 0 */
 	int64_t weather_ms;   /* span of a weather report */
@@ -187,6 +190,7 @@ struct core_pad {
 	/* The ledger has had something on the pad, and the device has not
 	 * measured it empty since. The caller keeps this across a restart. */
 	bool is_unvacated;
+	bool is_barred;   /* as the driver was last told */
 	bool is_prepared; /* the device may expect a movement */
 	bool has_order; /* `order` is in force, for reservation `ordered_id` */
 	struct movement order;
@@ -198,7 +202,7 @@ struct core_pad {
 
 struct core {
 	struct core_config config;
-	int64_t now, started_at, synced_at;
+	int64_t now, started_at, synced_at, saved_at;
 	/* The caller has let the view expire (pace.h). That clears nothing, but
 	 * is not reported as an obstacle. */
 	bool is_excused;

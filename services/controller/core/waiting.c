@@ -17,8 +17,11 @@ enum {
 	 * bounds. */
 	LEAST_MS_MIN = 60000,
 	LEAST_MS_MAX = 2 * 60000,
-	BUSY_MS = 60000,     /* expected time until a busy approach is free */
-	GAIN_MS = 20000,     /* a move must promise a landing so much sooner */
+	BUSY_MS = 60000, /* expected time until a busy approach is free */
+	GAIN_MS = 20000, /* a move must promise a landing so much sooner */
+	/* A new window waives the port's rules, such as a curfew. So it begins
+	 * at most this long before the booked one. */
+	EARLY_MS = 2 * 60000,
 	KEEP_MS = 5 * 60000, /* a pad stays free for an aircraft that it lost */
 };
 
@@ -294,6 +297,20 @@ static bool is_hopeless(struct core *core, struct core_reservation *self)
 	       core_group_is_contingent(core, self);
 }
 
+/* Return the start of the window that the flight had before this port moved
+ * it. After a restart that is unknown, and a flight that asks is due. */
+static int64_t planned_start(
+	const struct core *core, const struct core_reservation *self)
+{
+	const struct core_note *note = core_note_of(core, &self->ledger.id);
+
+	if (self->wanted_at != 0)
+		return earlier_of(self->wanted_at, self->ledger.start);
+	return note != NULL && note->was_moved && has_asked(core, self)
+		       ? earlier_of(core->now, self->ledger.start)
+		       : self->ledger.start;
+}
+
 /* Find a better slot at this port, or else choose the alternate, for which
  * `out` has no pad. Return false if the flight shall keep its slot. */
 static bool choose_slot(struct core *core, struct core_reservation *self,
@@ -301,12 +318,17 @@ static bool choose_slot(struct core *core, struct core_reservation *self,
 {
 	const struct perch_reservation *r = &self->ledger;
 	int64_t soonest = soonest_start(core, self);
-	int64_t planned = self->wanted_at != 0 ? self->wanted_at : r->start;
-	int64_t from =
-		has_asked(core, self) ? soonest : later_of(soonest, planned);
+	int64_t planned = planned_start(core, self);
+	int64_t from = later_of(
+		soonest, has_asked(core, self) ? planned - EARLY_MS : planned);
 	bool is_lost = is_hopeless(core, self);
 	int64_t present =
 		is_lost ? NEVER : later_of(r->start, core->now + BUSY_MS);
+
+	/* A flight that is early waits for its window, if that is in order. */
+	if (!is_lost && core->now < planned &&
+		ready_at(core, self, self->pad) <= planned)
+		return false;
 
 	/* No pad takes an aircraft that the port's devices would not see. */
 	*out = (struct perch_slot){.start = NEVER};
@@ -315,14 +337,11 @@ static bool choose_slot(struct core *core, struct core_reservation *self,
 			: core_check_aircraft(core, r->aircraft) !=
 				  ERR_NOT_FOUND)
 		find_window(
-			core, self, from, is_lost || core->now < r->start, out);
+			core, self, from, is_lost || planned < r->start, out);
 	if (out->start <= from)
 		return out->start < present - GAIN_MS;
 
-	/* A pilot who is early chooses to wait; one who was put off does not.
-	 */
-	const struct core_note *note = core_note_of(core, &r->id);
-	bool is_put_off = note != NULL && note->was_moved &&
+	bool is_put_off = planned < r->start &&
 			  r->start > core->now + GAIN_MS &&
 			  has_asked(core, self);
 
@@ -357,8 +376,7 @@ static bool send_around(struct core *core, struct core_reservation *self,
 		return false;
 
 	self->waiting_since = core->now;
-	if (self->wanted_at == 0)
-		self->wanted_at = self->ledger.start;
+	self->wanted_at = planned_start(core, self);
 	if (!has_window) {
 		self->alternate_tried_at = core->now;
 	} else if (strcmp(slot->pad, self->ledger.pad) != 0) {

@@ -348,6 +348,9 @@ void orders_carry_out(struct orders *orders, const struct core_action *action,
 			orders, action->pad, &action->movement, now, why);
 	else if (type == ACTION_ABORT)
 		(void)orders_abort(orders, action->pad, now);
+	else if (type == ACTION_BAR && orders->driver->bar != NULL)
+		orders->driver->bar(
+			orders->device, action->pad, action->code != 0);
 	else if (type == ACTION_CLOSE)
 		(void)orders->driver->close(orders->device, action->pad);
 	else if (type == ACTION_DONE &&

@@ -83,7 +83,8 @@ void coverage_on_timetable(const struct step *step, bool has_same_pads)
 
 	if (self->feed == FEED_OFF) {
 		self->feed = FEED_STARTING;
-		self->needed = proved->height;
+		if (self->needed < proved->height)
+			self->needed = proved->height;
 		if (self->resume_height == 0 ||
 			self->resume_height > proved->height)
 			cover(step, proved);
@@ -104,6 +105,14 @@ void coverage_on_head(const struct step *step, uint64_t height)
 {
 	struct coverage *self = &step->view->coverage;
 	bool was_cut_off = step->now - self->head_at > CORE_SYNCED_MS;
+
+	/* The first timetable may be old. Only a new feed says at once how far
+	 * it has come. */
+	if (self->head_at == 0 && self->needed < height) {
+		self->needed = height;
+		if (self->feed != FEED_OFF && self->covered.height < height)
+			start_feed(step);
+	}
 
 	self->head_at = step->now;
 	if (self->feed == FEED_OFF || self->is_dozing)
@@ -174,6 +183,7 @@ void coverage_on_op(const struct step *step, const struct port_event *event)
 				   .height = height,
 				   .as_of = event->block.time,
 				   .id = event->tx,
+				   .signer = event->signer,
 				   .op = event->op,
 				   .outcome = event->outcome});
 	rules_on_op(step, event);

@@ -44,7 +44,7 @@ enum port_event_type {
 	PORT_CERTIFICATE,  /* block: it is proved to be final */
 
 	/* A block is a PORT_OP for each operation, and then a PORT_BLOCK. */
-	PORT_OP,    /* block, is_from_feed, is_alone, tx, op, outcome */
+	PORT_OP,    /* block, is_from_feed, is_alone, tx, signer, op, outcome */
 	PORT_BLOCK, /* block, is_from_feed, is_alone */
 	/* block.height: enough nodes have sent their feed up to this block, and
 	 * its blocks were delivered. It need not concern the port. */
@@ -82,6 +82,7 @@ struct port_event {
 	 * it may have been lost in a restore. If enough do, it comes again. */
 	bool is_alone;
 	struct perch_id tx;
+	struct perch_key signer;
 	const struct perch_op *op;
 	const struct perch_outcome *outcome;
 };

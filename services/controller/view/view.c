@@ -17,10 +17,8 @@ void view_start(struct port_view *view, const char *port,
 		.coverage = {.may_lie = config->max_faulty > 0,
 			.resume_height = config->resume_height},
 	};
-	/* The earlier process has seen the block before that. */
-	if (config->resume_height > 0)
-		view->restore.settled = view->restore.coming = view->newest =
-			config->resume_height - 1;
+	view->restore.settled = view->restore.coming = view->newest =
+		config->seen_height;
 }
 
 void view_end(struct port_view *view)

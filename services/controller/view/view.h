@@ -59,6 +59,7 @@ struct view_config {
 	size_t evaluator_count;
 	uint64_t resume_height; /* see journal.h */
 	time_ms ahead_ms;       /* how far the timetable is read at least */
+	uint64_t seen_height; /* the newest block that an earlier process saw */
 };
 
 /* `port`: the port's name, which must stay valid until view_end. */

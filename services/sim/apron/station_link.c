@@ -361,6 +361,7 @@ static void deliver_block(
 		enum err err = convert_outcome(&outcome, &receipt);
 		CHECK(err == ERR_OK);
 		convert_id(&event.tx, &kept->tx);
+		convert_key(&event.signer, &kept->wallet);
 		event.op = &op;
 		event.outcome = &outcome;
 		station_deliver(station, &event);

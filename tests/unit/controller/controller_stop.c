@@ -173,7 +173,90 @@ TEST(only_the_port_of_departure_ends_an_emergency_on_the_ground)
 	}
 }
 
+TEST(an_emergency_goes_on_while_a_new_process_reads_old_blocks)
+{
+	struct perch_reservation *r = begin_landing();
+	struct perch_reservation before = *r;
+
+	declare_emergency(r, false);
+	fixture.actions.count = 0;
+	start_core();
+	fixture.height = 0;
+	send_op((struct perch_op){PERCH_OP_CLEAR}, &before);
+	send_op((struct perch_op){PERCH_OP_DECLARE_EMERGENCY}, r);
+	send_sync();
+	assert_false(is_stopped());
+	assert_true(gets_order(2 * MINUTE));
+}
+
+TEST(an_emergency_goes_on_after_a_process_without_a_journal)
+{
+	declare_emergency(begin_reserved(PERCH_ARRIVAL), false);
+	memset(&fixture.saved, 0, sizeof(fixture.saved));
+	restart_core();
+	assert_false(is_stopped());
+	assert_true(gets_order(2000));
+}
+
+TEST(a_landing_goes_on_after_a_restore)
+{
+	begin_landing();
+	send_event((struct core_event){.type = CORE_RESTORED});
+	send_pads();
+	send_ledger();
+	send_sync();
+	assert_false(is_stopped());
+}
+
+TEST(only_the_port_can_assign_a_contingent_window)
+{
+	for (uint8_t is_forged = 0; is_forged <= 1; is_forged++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+		r->flags = PERCH_AIRBORNE;
+		r->state = PERCH_CONTINGENT;
+		memcpy(&fixture.op_tx.bytes[12], "ctrl", 4);
+		fixture.op_signer.bytes[0] = is_forged;
+		send_ledger();
+		send_op((struct perch_op){PERCH_OP_GO_AROUND,
+				.start = r->start},
+			r);
+		send_ledger();
+		assert_int_equal(gets_order(2000), !is_forged);
+	}
+}
+
+TEST(an_early_request_gets_no_window_long_before_the_booked_one)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->flags = PERCH_AIRBORNE;
+	r->start = fixture.now + 10 * MINUTE;
+	r->end = r->start + 5 * MINUTE;
+	request_clearance(r);
+	send_ledger();
+	pass_time(2 * MINUTE);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+
+	set_pad(PAD_A, "", false);
+	assert_int_equal(submitted_tx(CORE_TX_GO_AROUND).slot.start,
+		r->start - 2 * MINUTE);
+}
+
 /* ---- the staff's stop ---- */
+
+TEST(a_device_learns_of_a_stop_and_of_its_release)
+{
+	begin();
+	report_by_staff("stop: a person");
+	fixture.actions.count = 0;
+	restart_core();
+	assert_int_equal(find_action(ACTION_BAR, CORE_TX_NONE)->code, 1);
+
+	fixture.actions.count = 0;
+	report_by_staff("");
+	assert_int_equal(find_action(ACTION_BAR, CORE_TX_NONE)->code, 0);
+}
 
 TEST(a_stop_holds_against_an_emergency_until_it_is_released)
 {

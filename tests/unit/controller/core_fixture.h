@@ -31,6 +31,8 @@ static struct {
 	bool expects_landing; /* also one that is too far ahead for the core */
 	struct interlock interlock;
 	struct journal journal, saved;
+	struct perch_id op_tx; /* the transaction and signer of operations */
+	struct perch_key op_signer;
 	bool hides_blocks; /* no feed confirms that the operations are complete
 			    */
 } fixture;
@@ -99,6 +101,8 @@ UNUSED static void send_op_at(
 	send_event((struct core_event){.type = CORE_OP,
 		.height = height,
 		.as_of = fixture.now,
+		.id = fixture.op_tx,
+		.signer = fixture.op_signer,
 		.op = &op,
 		.outcome = &outcome});
 	send_covered(height);
@@ -148,7 +152,8 @@ UNUSED static void pass_time(int64_t how_long)
 	}
 }
 
-UNUSED static void restart_core(void)
+/* Start a new process, which has no current view yet. */
+UNUSED static void start_core(void)
 {
 	struct core_config config = {.port = "haneda",
 		.clearance_ms = MINUTE,
@@ -161,6 +166,11 @@ UNUSED static void restart_core(void)
 	core_start(&fixture.core, &config);
 	send_ledger();
 	send_pads();
+}
+
+UNUSED static void restart_core(void)
+{
+	start_core();
 	send_sync();
 }
 

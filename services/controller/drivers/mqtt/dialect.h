@@ -35,7 +35,8 @@ struct mqtt_pad {
 	/* `order` was aborted, and a dialect may have to stop what has begun.
 	 */
 	bool must_stop;
-	bool is_barred; /* a landing was aborted, and nothing has followed */
+	/* The pad was barred or a landing aborted, and nothing has followed. */
+	bool is_barred;
 	bool has_destination;
 	struct perch_reservation destination;
 	struct perch_reservation origin;  /* a landing's take-off; id 0: none */

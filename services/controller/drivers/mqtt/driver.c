@@ -272,6 +272,14 @@ static enum err mqtt_abort(void *self, size_t pad)
 		       : ERR_UNREACHABLE;
 }
 
+static void mqtt_bar(void *self, size_t pad, bool is_barred)
+{
+	struct mqtt_pad *p = find_pad(self, pad);
+
+	if (p != NULL)
+		p->is_barred = is_barred;
+}
+
 static void mqtt_poll(void *self, time_ms now)
 {
 	struct mqtt *m = self;
@@ -454,4 +462,5 @@ const struct driver driver_mqtt = {
 	.resume = mqtt_resume,
 	.abort = mqtt_abort,
 	.close = mqtt_abort,
+	.bar = mqtt_bar,
 };
