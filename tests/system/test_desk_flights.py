@@ -602,6 +602,7 @@ def no_other_clearance_will_do(tab, old, landing):
         tab.do("bob", "op_request_clearance", bobs, nonce=row["nonce"])
         bobs = tab.clear(tab.asked(bobs))
         tab.do("naha", "op_revoke", bobs["reservation"])
+        tab.do("bob", "op_cancel", bobs["reservation"])
 
         refuses(row, cleared_in=old["cleared_in"])
         refuses(row, cleared_in=old["cleared_in"], nonce=old["nonce"])
