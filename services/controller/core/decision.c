@@ -85,19 +85,29 @@ static bool may_be_emergency(const struct core *core, size_t pad,
 
 /* ---- stopping ---- */
 
+/* An emergency comes before another landing, and that before a take-off. */
+static int rank_of(const struct core *core, const struct core_pad *pad)
+{
+	const struct core_note *note = core_note_of(core, &pad->ordered_id);
+
+	return pad->order.is_arrival +
+	       (note != NULL && note->basis == BASIS_EMERGENCY);
+}
+
 /* True if the pad must give way to another one that has an order, because both
- * were put into one group. A take-off gives way to a landing. */
+ * were put into one group. */
 static bool gives_way(const struct core *core, size_t pad)
 {
-	const struct movement *own = &core->pads[pad].order;
+	const struct core_pad *own = &core->pads[pad];
 
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		const struct core_pad *other = &core->pads[i];
 
 		if (other->has_order &&
-			strcmp(other->order.aircraft, own->aircraft) != 0 &&
+			strcmp(other->order.aircraft, own->order.aircraft) !=
+				0 &&
 			core_same_group(core, pad, i) &&
-			(other->order.is_arrival || !own->is_arrival))
+			rank_of(core, other) >= rank_of(core, own))
 			return true;
 	}
 	return false;

@@ -33,9 +33,11 @@ static void add_movement(struct core *core, size_t pad, bool is_arrival,
 		p->order.is_arrival == is_arrival)
 		aircraft = p->order.aircraft;
 
+	bool has_waited = kept->count > 0 || p->pending.is_sent;
 	struct measured_movement *added = &kept->movements[kept->count++];
-	*added = (struct measured_movement){
-		.is_arrival = is_arrival, .time = time};
+	*added = (struct measured_movement){.is_arrival = is_arrival,
+		.has_waited = has_waited,
+		.time = time};
 	snprintf(added->aircraft, sizeof(added->aircraft), "%s", aircraft);
 	core->is_unsaved = true;
 }
@@ -55,14 +57,21 @@ void core_drop_movement(struct core *core, size_t pad)
 	core->is_unsaved = true;
 }
 
+/* A driver's time is in the future if the port's clock was corrected since. */
+static int64_t time_of(int64_t moved_at, const struct pad_state *state)
+{
+	return moved_at != 0 && moved_at < state->measured ? moved_at
+							   : state->measured;
+}
+
 static int64_t lift_off_time(const struct pad_state *state)
 {
-	return state->lifted_at != 0 ? state->lifted_at : state->measured;
+	return time_of(state->lifted_at, state);
 }
 
 static int64_t touchdown_time(const struct pad_state *state)
 {
-	return state->landed_at != 0 ? state->landed_at : state->measured;
+	return time_of(state->landed_at, state);
 }
 
 static void note_take_off(
@@ -315,20 +324,17 @@ static struct core_reservation *find_departure(
 		       : find_planned(core, pad, aircraft, PERCH_DEPARTURE);
 }
 
-/* Free the pad on the ledger if that has another aircraft there than this one.
- * The pad was empty in between, while no report could be sent. Return false if
- * there is no such aircraft. */
-static bool replace_occupant(struct core *core, size_t pad,
-	const char *aircraft, int64_t time, struct core_actions *out)
+/* Report that the pad was empty before this time, when no report could be sent.
+ * The ledger still has the aircraft that stood there earlier. */
+static void report_gone(struct core *core,
+	const struct core_reservation *occupant, int64_t time,
+	struct core_actions *out)
 {
-	const struct core_reservation *occupant = core_occupant(core, pad);
-	struct core_tx tx = core_tx_of(CORE_TX_VACATED, pad, occupant);
+	struct core_tx tx =
+		core_tx_of(CORE_TX_VACATED, occupant->pad, occupant);
 
-	if (occupant == NULL || core_could_be(occupant, aircraft))
-		return false;
 	tx.time = time;
 	submit_fact(core, &tx, occupant, out);
-	return true;
 }
 
 /* True if the timetable shows every report about the pad, also those of an
@@ -373,15 +379,17 @@ static void report_movement(
 	/* An old timetable may lack the reservation. */
 	if (reservation == NULL && !has_all_reports(core, pad))
 		return;
-	/* The staff have reported this landing. */
-	if (movement->is_arrival && occupant != NULL &&
-		core_could_be(occupant, movement->aircraft)) {
-		core_drop_movement(core, pad);
+	if (occupant != NULL &&
+		(!core_could_be(occupant, movement->aircraft) ||
+			(movement->is_arrival && movement->has_waited))) {
+		report_gone(core, occupant, movement->time, out);
 		return;
 	}
-	if (replace_occupant(
-		    core, pad, movement->aircraft, movement->time, out) ||
-		!submit_fact(core, &tx, reservation, out))
+	if (occupant != NULL && movement->is_arrival) {
+		core_drop_movement(core, pad); /* the staff have reported it */
+		return;
+	}
+	if (!submit_fact(core, &tx, reservation, out))
 		return;
 
 	memcpy(movement->aircraft, tx.aircraft, sizeof(tx.aircraft));
@@ -568,12 +576,16 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 
 	if (kept->count > 0) {
 		report_movement(core, pad, out);
-	} else if (is_fresh && p->state.is == PAD_OCCUPIED &&
-		   !replace_occupant(core, pad, p->state.aircraft,
-			   p->stands_since, out)) {
-		find_stay(core, pad, out);
-		repeat_stay(core, pad, out);
-		find_parking(core, pad, out);
-		find_overstay(core, pad, out);
+		return;
 	}
+	if (!is_fresh || p->state.is != PAD_OCCUPIED)
+		return;
+
+	const struct core_reservation *occupant = core_occupant(core, pad);
+	if (occupant != NULL && !core_could_be(occupant, p->state.aircraft))
+		report_gone(core, occupant, p->stands_since, out);
+	find_stay(core, pad, out);
+	repeat_stay(core, pad, out);
+	find_parking(core, pad, out);
+	find_overstay(core, pad, out);
 }

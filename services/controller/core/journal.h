@@ -20,7 +20,8 @@ enum {
 struct measured_movement {
 	char aircraft[DRIVER_NAME_SIZE]; /* "": the device has not named it */
 	bool is_arrival;
-	int64_t time; /* of the lift-off or touchdown, ms UTC */
+	bool has_waited; /* the report of an earlier event was not final */
+	int64_t time;    /* of the lift-off or touchdown, ms UTC */
 	/* The report, once it may have been sent. A restarted controller sends
 	 * the same bytes, which the ledger executes only once. */
 	int64_t valid_until; /* 0: there is no report yet */

@@ -249,7 +249,10 @@ static void on_go_around(struct core *core, const struct core_event *event)
 	withdraw_flight(core, &op->reservation, event->height);
 	if (note == NULL)
 		return;
-	note->was_moved |= is_own;
+	/* Another port may have sent the flight to its alternate here. */
+	note->was_moved |=
+		is_own || (core_tx_is_own(&event->id) && op->port[0] == '\0' &&
+				  outcome->state == PERCH_CONFIRMED);
 	if (!is_own)
 		set_pilot_word(note, true, event->height);
 	if (!is_own || outcome->state != PERCH_CONTINGENT ||

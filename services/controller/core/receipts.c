@@ -13,7 +13,7 @@
 #include "query.h"
 #include "unusable.h"
 
-enum { PROBE_MS = 10000 }; /* least time between two probes */
+enum { PROBE_MS = CORE_VALID_MS }; /* least time between two probes */
 
 /* ---- granted transactions ---- */
 

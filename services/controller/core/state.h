@@ -88,7 +88,7 @@ struct core_note {
 	int pad;               /* where the basis holds; -1: at another port */
 	int64_t start;         /* of the window for which it holds */
 	bool names_pad;        /* the pilot has named the emergency's pad */
-	bool was_moved;        /* this port has given it another window */
+	bool was_moved;        /* a port has given it another window */
 	bool has_gone_around;  /* and the pilot has not asked since */
 	uint64_t word_height;  /* the block with the pilot's last word */
 	int64_t cleared_until; /* the latest end of its clearances; 0: none */

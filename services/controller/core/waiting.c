@@ -17,6 +17,7 @@ enum {
 	 * bounds. */
 	LEAST_MS_MIN = 60000,
 	LEAST_MS_MAX = 2 * 60000,
+	WANTED_MS_MIN = 5 * 60000,
 	BUSY_MS = 60000, /* expected time until a busy approach is free */
 	GAIN_MS = 20000, /* a move must promise a landing so much sooner */
 	/* A new window waives the port's rules, such as a curfew. So it begins
@@ -135,7 +136,8 @@ static int64_t next_leg_at(const struct core *core,
 }
 
 /* Find the pad's first free window from `start` on, within the ledger's bounds.
- * It is as long as the old one if there is room. */
+ * If there is room, it is as long as the old one, and at least WANTED_MS_MIN.
+ */
 static bool find_on_pad(const struct core *core,
 	const struct core_reservation *self, size_t pad, int64_t start,
 	struct perch_slot *out)
@@ -143,6 +145,7 @@ static bool find_on_pad(const struct core *core,
 	int64_t old =
 		later_of(self->ledger.end - self->ledger.start, LEAST_MS_MIN);
 	int64_t least = earlier_of(old, LEAST_MS_MAX);
+	int64_t wanted = earlier_of(later_of(old, WANTED_MS_MIN), EMERGENCY_MS);
 	int64_t last = core->now + GO_AROUND_MS_MAX - CORE_MEASURED_MS;
 
 	while (start <= last - least) {
@@ -156,8 +159,8 @@ static bool find_on_pad(const struct core *core,
 		}
 		memcpy(out->pad, core->pads[pad].ledger.name, sizeof(out->pad));
 		out->start = start;
-		out->end = earlier_of(earlier_of(conflict, last),
-			start + earlier_of(old, EMERGENCY_MS));
+		out->end =
+			earlier_of(earlier_of(conflict, last), start + wanted);
 		out->end = earlier_of(
 			out->end, next_leg_at(core, self, start + least));
 		return true;
@@ -297,8 +300,8 @@ static bool is_hopeless(struct core *core, struct core_reservation *self)
 	       core_group_is_contingent(core, self);
 }
 
-/* Return the start of the window that the flight had before this port moved
- * it. After a restart that is unknown, and a flight that asks is due. */
+/* Return the start of the window that the flight had before a port moved it. If
+ * that is unknown, a flight that asks is due now. */
 static int64_t planned_start(
 	const struct core *core, const struct core_reservation *self)
 {

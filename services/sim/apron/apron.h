@@ -78,7 +78,8 @@ struct apron_pad {
 	time_ms held_until[APRON_AIRCRAFT];  /* an old order may be obeyed */
 	time_ms kept_until[APRON_AIRCRAFT];  /* it was offered another pad */
 	time_ms unusable_at[APRON_AIRCRAFT]; /* last time it could not land */
-	time_ms free_at; /* the last time at which it was not wrongly held */
+	time_ms free_at;  /* the last time at which it was not wrongly held */
+	time_ms known_at; /* a new pad: when its controller has read of it */
 	time_ms overruled_at;   /* people have last closed it */
 	time_ms changed_before; /* the change before the last one */
 	size_t movement_count, movements_checked;

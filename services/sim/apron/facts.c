@@ -333,12 +333,17 @@ static void read_pad(struct apron *apron, struct apron_pad *pad,
 	if (pad->index == pad->port->pad_count) {
 		pad->port->pad_count++;
 		pad->troubled_at = pad->free_at = apron->now;
+		pad->known_at = rules_healthy_since(apron, pad->port);
+		pad->known_at =
+			latest(pad->known_at, apron->now + STATION_SETTLE_MS);
 		for (size_t i = 0; i < APRON_AIRCRAFT; i++)
 			pad->unusable_at[i] = apron->now;
 		story_add(
 			apron, pad, NULL, "ledger: the port has this new pad");
 	} else if (pad->group != group) {
 		pad->port->regrouped_at = apron->now;
+		for (size_t i = 0; i < pad->port->pad_count; i++)
+			pad->port->pads[i].troubled_at = apron->now;
 		story_add(apron, pad, NULL,
 			"ledger: the pad is in group %c now", group);
 	}

@@ -59,6 +59,7 @@ static void check_measured(struct apron *apron, struct apron_pad *pad)
 		pad->port->station.until[STATION_SKEWED] < movement->at;
 	movement->was_measured =
 		movement->by_air && device->changed_at == movement->at &&
+		pad->known_at < movement->at - MEASURE_MS &&
 		latest(pad->port->awake_at, device->blind_until) <
 			movement->at - MEASURE_MS;
 

@@ -178,7 +178,8 @@ static void check_landing(struct apron *apron, struct apron_aircraft *aircraft)
 
 /* An aircraft on the ground that asks again and again gets its order, unless
  * the ledger refuses it for its destination. In protocol version 1, its own
- * incursion or abort keeps it on the pad. */
+ * incursion or abort keeps it on the pad. The ledger can have taken a slot for
+ * any movement for a landing. */
 static void check_take_off(struct apron *apron, struct apron_aircraft *aircraft)
 {
 	const struct apron_booking *take_off =
@@ -188,6 +189,7 @@ static void check_take_off(struct apron *apron, struct apron_aircraft *aircraft)
 
 	if (take_off == NULL || take_off->pad != pad ||
 		take_off->state != RESERVATION_CONFIRMED ||
+		take_off->movement == MOVEMENT_ARRIVAL ||
 		take_off->asked < now - 40 * SECOND_MS ||
 		now < take_off->start || now + 20 * SECOND_MS > take_off->end ||
 		now < aircraft->record.excused_at + WAIT_MS ||

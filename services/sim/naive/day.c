@@ -359,7 +359,7 @@ static enum refusal apply_end_flight(
 		 self->unreported || half != NULL)
 		return REFUSAL_STATE;
 
-	if (naive->protocol.version < 3 || !flies || self->disputed) {
+	if (naive->protocol.version < 3 || !flies) {
 		naive_give_up(naive, self);
 		return REFUSAL_GRANTED;
 	}

@@ -43,13 +43,14 @@ static bool may_start(
 	       state->time < take_off->until;
 }
 
-/* True if the aircraft may still fly: no port has reported it on the ground. */
+/* True if the aircraft may still fly. A dispute proves nothing: any port can
+ * raise one. */
 static bool may_be_wrong(
 	const struct state *state, const struct reservation *self)
 {
 	if (!rule_active(state, RULE_ENDED_LANDING))
 		return false;
-	return is_expected(self) && (self->flags & FLAG_DISPUTED) == 0;
+	return is_expected(self);
 }
 
 enum refusal op_end_flight_apply(
