@@ -22,6 +22,8 @@
 #   run/setup.sh site       MkDocs, Doxygen and TypeDoc, for run/site.sh
 #   run/setup.sh tidy       clang-tidy 14, for `run/check.sh tidy`
 #   run/setup.sh coverage   gcovr, for `run/test.sh coverage`
+#   run/setup.sh proof      CBMC 6, for `run/test.sh proof`. Unless it is there,
+#                           unpack that of Debian 13 into build/cbmc
 #   run/setup.sh container  Podman and its helpers, for `run/test.sh container`
 #   run/setup.sh package    the tools of run/package.sh
 #   run/setup.sh wasm       clang and the other tools of run/lab.sh and
@@ -354,6 +356,7 @@ docks | container | lint | coverage) needs=$word ;;
 browsers) needs="browser browsers map" ;;
 site) needs="site lint" ;;
 tidy) wants=tidy ;;
+proof) needs=core ;;
 peers) needs="etcd-server peers" ;;
 package) needs="core $parts package" extras=speed ;;
 wasm) needs="core wasm" wants=$parts extras=speed ;;
@@ -388,6 +391,7 @@ elif [ -n "$wanted" ]; then
 fi >&2
 
 [ "$word" != lint ] || exec tests/lint/install.sh
+[ "$word" != proof ] || exec tests/proof/install.sh
 [ "$word" != site ] || exec tests/lint/install.sh --without-ruff
 if [ "$word" = browsers ] && ! command -v geckodriver >/dev/null &&
 	[ ! -x build/geckodriver/bin/geckodriver ]; then

@@ -32,6 +32,8 @@
 #                          report the lines that no test executes, in
 #                          build/coverage/report. Options of ctest choose the
 #                          tests, like -R unit_block
+#   run/test.sh proof      prove the interlock with CBMC, and show that the proof
+#                          finds planted faults
 #   run/test.sh browsers   the desk's main path in Firefox and WebKit
 #   run/test.sh container  build the image with Podman, and run the demo and the
 #                          Compose network in it: up to 12 minutes
@@ -81,6 +83,11 @@ browsers)
 	run/setup.sh && run/setup.sh browsers && run/build.sh programs &&
 		run/verifier.sh >/dev/null && PATH=$PATH:$PWD/build/geckodriver/bin \
 		exec "$(run/python.sh)" -m pytest tests/browsers
+	exit 1
+	;;
+proof)
+	run/setup.sh proof && run/build.sh release perch_wire &&
+		exec "$(run/python.sh)" -B tests/proof/prove.py
 	exit 1
 	;;
 container)

@@ -144,6 +144,7 @@ void interlock_aborted(struct interlock *interlock, size_t pad, time_ms now)
 		struct interlock_order *order = &record->orders[i];
 
 		if (strcmp(order->pad, interlock->pads[pad].name) == 0 &&
+			order->gone_around != 0 && now >= order->gone_around &&
 			now - order->gone_around <= INTERLOCK_FRESH_MS)
 			order->is_called_off = true;
 	}

@@ -150,7 +150,7 @@ static bool spares_motors(struct rig *rig)
 /* The station reads only the present order. */
 static struct rig_wire wire(struct rig *rig, bool is_arrival)
 {
-	char path[128], who[DRIVER_NAME_SIZE] = "-";
+	char path[128], line[80], who[DRIVER_NAME_SIZE] = "-";
 	long long until = 0;
 
 	(void)is_arrival;
@@ -158,7 +158,8 @@ static struct rig_wire wire(struct rig *rig, bool is_arrival)
 	FILE *file = fopen(path, "r");
 	if (file == NULL)
 		return (struct rig_wire){0};
-	CHECK(fscanf(file, "%32s %lld", who, &until) == 2);
+	CHECK(fgets(line, sizeof(line), file) != NULL &&
+		sscanf(line, "%32s %lld", who, &until) == 2);
 	fclose(file);
 
 	return (struct rig_wire){.is_permitted = rig->now < until,

@@ -221,9 +221,11 @@ static void cut(struct rig *rig, bool is_cut)
 {
 	FILE *file = fopen(((struct program_rig *)rig->own)->pid, "r");
 	siginfo_t ended;
+	char line[32];
 	int pid;
 
-	CHECK(file != NULL && fscanf(file, "%d", &pid) == 1);
+	CHECK(file != NULL && fgets(line, sizeof(line), file) != NULL &&
+		sscanf(line, "%d", &pid) == 1 && pid > 1);
 	fclose(file);
 	if (is_cut)
 		CHECK(kill(-pid, SIGKILL) == 0 &&

@@ -43,7 +43,7 @@ struct vehicle_link {
 	char text[MAVLINK_TEXT_MAX + 1]; /* the last text to the pilot */
 	time_ms text_at;                 /* when it last applied */
 	time_ms uncleared_at; /* when a warning not to land last applied */
-	bool must_warn;       /* it may have missed the abort of a take-off */
+	bool must_warn;       /* the abort of a take-off may be missed */
 	time_ms missed_at; /* a go-around ended in its silence; 0: none has */
 	/* Each of these is logged once. */
 	bool was_request_refused, was_cut_short, is_ardupilot;
