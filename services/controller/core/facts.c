@@ -18,6 +18,9 @@
 
 /* ---- measurements ---- */
 
+static struct core_reservation *find_arrival(
+	struct core *core, size_t pad, const char *aircraft);
+
 /* If the pad's share of the journal is full, the movement is lost. The ledger
  * then gets only the pad's last state. */
 static void add_movement(struct core *core, size_t pad, bool is_arrival,
@@ -39,6 +42,13 @@ static void add_movement(struct core *core, size_t pad, bool is_arrival,
 		.has_waited = has_waited,
 		.time = time};
 	snprintf(added->aircraft, sizeof(added->aircraft), "%s", aircraft);
+
+	const struct core_reservation *landing =
+		is_arrival ? find_arrival(core, pad, aircraft) : NULL;
+	if (landing != NULL) {
+		added->has_reservation = true;
+		added->reservation = landing->ledger.id;
+	}
 	core->is_unsaved = true;
 }
 
@@ -356,6 +366,25 @@ static void resume_report(struct pending_submit *pending, struct core_tx *tx,
 	*pending = (struct pending_submit){.tx = *tx, .is_sent = true};
 }
 
+/* Return the reservation that a report names, or NULL. An aircraft that has
+ * left the pad since its landing may be on its next flight here, which an old
+ * report must not end. */
+static const struct core_reservation *find_reported(
+	struct core *core, size_t pad)
+{
+	const struct core_pad *p = &core->pads[pad];
+	const struct measured_movement *movement =
+		core_journal(core, pad)->movements;
+
+	if (!movement->is_arrival)
+		return find_departure(core, pad, movement->aircraft);
+	if (core_was_occupied(p) && p->stands_since <= movement->time)
+		return find_arrival(core, pad, movement->aircraft);
+	return movement->has_reservation
+		       ? core_find(core, &movement->reservation)
+		       : NULL;
+}
+
 /* Report the oldest movement of the pad's journal. */
 static void report_movement(
 	struct core *core, size_t pad, struct core_actions *out)
@@ -363,9 +392,7 @@ static void report_movement(
 	struct core_pad *p = &core->pads[pad];
 	struct measured_movement *movement = core_journal(core, pad)->movements;
 	const struct core_reservation *occupant = core_occupant(core, pad);
-	const struct core_reservation *reservation =
-		(movement->is_arrival ? find_arrival : find_departure)(
-			core, pad, movement->aircraft);
+	const struct core_reservation *reservation = find_reported(core, pad);
 	struct core_tx tx = core_tx_of(
 		movement->is_arrival ? CORE_TX_LANDED : CORE_TX_DEPARTED, pad,
 		reservation);

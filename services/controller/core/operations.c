@@ -30,6 +30,16 @@ static bool is_here(const struct core *core, const char *port)
 
 /* ---- notes ---- */
 
+static struct core_note *add_note(struct core *core, const struct perch_id *id)
+{
+	core->notes = realloc(
+		core->notes, (core->note_count + 1) * sizeof(*core->notes));
+	CHECK(core->notes != NULL);
+	core->notes[core->note_count] =
+		(struct core_note){.id = *id, .pad = -1};
+	return &core->notes[core->note_count++];
+}
+
 /* Return the note of a reservation, and make it if the reservation is at this
  * port. NULL: it is elsewhere. */
 static struct core_note *take_note(struct core *core, const struct perch_id *id,
@@ -43,11 +53,7 @@ static struct core_note *take_note(struct core *core, const struct perch_id *id,
 		if (core_find(core, id) == NULL &&
 			!(has_room && is_here(core, event->outcome->port)))
 			return NULL;
-		core->notes = realloc(
-			core->notes, (core->note_count + 1) * sizeof(*note));
-		CHECK(core->notes != NULL);
-		note = &core->notes[core->note_count++];
-		*note = (struct core_note){.id = *id, .pad = -1};
+		note = add_note(core, id);
 	}
 
 	if (event->as_of - note->time > NOTE_MS ||
@@ -76,8 +82,25 @@ void core_adopt_landing(
 	note->start = landing->ledger.start;
 }
 
+/* Give a landing the report about its take-off that came before the timetable
+ * had the flight. */
+static void take_early_report(
+	struct core *core, const struct perch_reservation *r)
+{
+	struct core_note *note = core_note_of(core, &r->id);
+	const struct core_note *early =
+		r->has_pair ? core_note_of(core, &r->pair) : NULL;
+
+	if (note != NULL && early != NULL && r->movement != PERCH_DEPARTURE &&
+		early->origin.height > note->origin.height)
+		note->origin = early->origin;
+}
+
 void core_prune_notes(struct core *core)
 {
+	for (size_t i = 0; i < core->count; i++)
+		take_early_report(core, &core->reservations[i].ledger);
+
 	for (size_t i = core->note_count; i-- > 0;) {
 		struct core_note *note = &core->notes[i];
 		const struct core_reservation *own = core_find(core, &note->id);
@@ -87,7 +110,7 @@ void core_prune_notes(struct core *core)
 		if (own == NULL)
 			*note = core->notes[--core->note_count];
 		else if ((own->ledger.flags & PERCH_DISPUTED) == 0)
-			note->is_grounded = false;
+			note->origin.is_grounded = false;
 	}
 }
 
@@ -249,10 +272,9 @@ static void on_go_around(struct core *core, const struct core_event *event)
 	withdraw_flight(core, &op->reservation, event->height);
 	if (note == NULL)
 		return;
-	/* Another port may have sent the flight to its alternate here. */
-	note->was_moved |=
-		is_own || (core_tx_is_own(&event->id) && op->port[0] == '\0' &&
-				  outcome->state == PERCH_CONFIRMED);
+	/* A flight that diverts to this port brings its old window along. */
+	note->was_moved |= is_own || (!is_here(core, op->port) &&
+					     outcome->state == PERCH_CONFIRMED);
 	if (!is_own)
 		set_pilot_word(note, true, event->height);
 	if (!is_own || outcome->state != PERCH_CONTINGENT ||
@@ -342,30 +364,60 @@ static void on_closure(struct core *core, const struct core_event *event)
 
 /* Any port can dispute a flight. But the ledger matches a report to the
  * take-off only if the take-off's own port has signed it. */
-static void on_take_off_report(
-	struct core *core, const struct core_event *event)
+static void set_origin(
+	struct core_origin *origin, const struct core_event *event)
 {
 	const struct perch_op *op = event->op;
 	bool is_matched = event->outcome->state != PERCH_NONE;
+
+	if (event->height < origin->height ||
+		!(is_matched || strcmp(origin->port, op->port) == 0))
+		return;
+	origin->height = event->height;
+	origin->has_departed = op->kind == PERCH_OP_DEPARTED;
+	origin->is_grounded = !origin->has_departed;
+	snprintf(origin->port, sizeof(origin->port), "%s",
+		origin->has_departed ? "" : op->port);
+}
+
+/* True if the timetable lacks an emergency at this port. */
+static bool has_unread_emergency(const struct core *core)
+{
+	for (size_t i = 0; i < core->note_count; i++) {
+		const struct core_note *note = &core->notes[i];
+
+		if (note->basis == BASIS_EMERGENCY && note->pad >= 0 &&
+			note->basis_height > core->read_height)
+			return true;
+	}
+	return false;
+}
+
+static void on_take_off_report(
+	struct core *core, const struct core_event *event)
+{
+	const struct perch_id *take_off = &event->op->reservation;
 
 	for (size_t i = 0; i < core->count; i++) {
 		const struct perch_reservation *r =
 			&core->reservations[i].ledger;
 
-		if (!r->has_pair || r->movement == PERCH_DEPARTURE ||
-			!core_same_id(&r->pair, &op->reservation))
-			continue;
-
-		struct core_note *note = take_note(core, &r->id, event);
-		if (event->height < note->origin_height ||
-			!(is_matched || strcmp(note->origin, op->port) == 0))
-			continue;
-		note->origin_height = event->height;
-		note->has_departed = op->kind == PERCH_OP_DEPARTED;
-		note->is_grounded = !note->has_departed;
-		snprintf(note->origin, sizeof(note->origin), "%s",
-			note->has_departed ? "" : op->port);
+		if (r->has_pair && r->movement != PERCH_DEPARTURE &&
+			core_same_id(&r->pair, take_off)) {
+			set_origin(
+				&take_note(core, &r->id, event)->origin, event);
+			return;
+		}
 	}
+
+	/* Only the next timetable can tell whether this is the emergency's. */
+	if (core_note_of(core, take_off) == NULL &&
+		event->outcome->state != PERCH_NONE &&
+		core->note_count < NOTES_MAX && has_unread_emergency(core))
+		add_note(core, take_off);
+	if (core_note_of(core, take_off) != NULL &&
+		!is_here(core, event->op->port))
+		set_origin(&take_note(core, take_off, event)->origin, event);
 }
 
 void core_on_op(struct core *core, const struct core_event *event)

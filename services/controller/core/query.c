@@ -344,9 +344,9 @@ bool core_is_on_ground(
 			return true;
 	}
 	return core_has_unreported_landing(core, r->aircraft) ||
-	       (note != NULL && note->is_grounded &&
+	       (note != NULL && note->origin.is_grounded &&
 		       ((r->flags & PERCH_DISPUTED) != 0 ||
-			       note->origin_height > core->read_height));
+			       note->origin.height > core->read_height));
 }
 
 /* Return the note whose basis holds for this contingent window, or NULL. */

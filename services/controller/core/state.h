@@ -78,6 +78,13 @@ enum core_basis {
 	BASIS_ASSIGNED,  /* this port has given it a contingent window */
 };
 
+/* The last report of the port from which a flight takes off. */
+struct core_origin {
+	bool has_departed, is_grounded;
+	char port[DRIVER_NAME_SIZE]; /* "" once the aircraft has left */
+	uint64_t height;
+};
+
 /* The operations about one reservation (operations.h). */
 struct core_note {
 	struct perch_id id;
@@ -88,16 +95,12 @@ struct core_note {
 	int pad;               /* where the basis holds; -1: at another port */
 	int64_t start;         /* of the window for which it holds */
 	bool names_pad;        /* the pilot has named the emergency's pad */
-	bool was_moved;        /* a port has given it another window */
+	bool was_moved;        /* by this port, or to it as the alternate */
 	bool has_gone_around;  /* and the pilot has not asked since */
 	uint64_t word_height;  /* the block with the pilot's last word */
 	int64_t cleared_until; /* the latest end of its clearances; 0: none */
 	int64_t aborted_at;    /* time of the last abort; 0: none */
-	/* The last report of the port from which the flight takes off. */
-	bool has_departed, is_grounded;
-	char origin[DRIVER_NAME_SIZE]; /* that port, until the aircraft leaves
-					*/
-	uint64_t origin_height;
+	struct core_origin origin;
 };
 
 struct core_reservation {

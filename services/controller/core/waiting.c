@@ -239,8 +239,8 @@ static bool gets_new_window(
 	const struct perch_reservation *r = &reservation->ledger;
 	const struct core_note *note = core_note_of(core, &r->id);
 	bool has_left = !r->has_pair || r->nonce != 0 ||
-			(note != NULL &&
-				(note->has_departed || note->word_height != 0));
+			(note != NULL && (note->origin.has_departed ||
+						 note->word_height != 0));
 
 	if (core->now >= r->end + EMERGENCY_MS ||
 		r->start + LEAST_MS_MAX >= core->now + GO_AROUND_MS_MAX)

@@ -339,6 +339,17 @@ static bool is_known_unable(
 			       apron->now - UNORDERED_MS);
 }
 
+static bool is_closed_at(const struct apron_pad *pad, time_ms time)
+{
+	for (size_t i = 0; i < sizeof(pad->closures) / sizeof(pad->closures[0]);
+		i++) {
+		if ((time_ms)pad->closures[i].from <= time &&
+			time < (time_ms)pad->closures[i].until)
+			return true;
+	}
+	return false;
+}
+
 void rules_on_take_off_cleared(
 	struct apron *apron, const struct apron_booking *take_off)
 {
@@ -356,9 +367,7 @@ void rules_on_take_off_cleared(
 		/* A closure that ends before the landing does no harm. */
 		if (!is_known_unable(apron, pad) ||
 			(pad->stopped_at == 0 &&
-				latest((time_ms)pad->closures[0].until,
-					(time_ms)pad->closures[1].until) <=
-					landing.start))
+				!is_closed_at(pad, landing.start)))
 			return;
 	}
 	story_fail(apron, 5, landing.pad, aircraft,
