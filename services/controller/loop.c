@@ -130,9 +130,7 @@ static enum perch_err send_to_nodes(
 	if (action->type == ACTION_ASK)
 		return perch_ask_tx(
 			loop->client, NULL, &action->tx.id, &request);
-	if (action->type == ACTION_CERTIFY)
-		return perch_ask_certificate(
-			loop->client, action->height, &request);
+
 	if (action->type != ACTION_SUBMIT && action->type != ACTION_RESEND)
 		return PERCH_OK;
 
@@ -259,25 +257,6 @@ static void on_rules(struct loop *loop, const struct perch_event *event)
 	step(loop, rules);
 }
 
-static void on_certificate(struct loop *loop, const struct perch_event *event)
-{
-	const struct perch_certificate *certificate = event->certificate;
-	const struct perch_network *network = perch_network_of(loop->client);
-	struct perch_certificate proved;
-
-	if (perch_certificate_check(network, certificate->bytes,
-		    certificate->size, &proved) != PERCH_OK) {
-		print_event(loop->controller, "certificate",
-			"a node sent an invalid certificate; switching to the "
-			"next node");
-		perch_prefer(loop->client,
-			((size_t)event->node + 1) % network->node_count);
-		return;
-	}
-	step(loop, (struct port_event){.type = PORT_CERTIFICATE,
-			   .block = {proved.height, proved.hash}});
-}
-
 static void on_block(struct loop *loop, const struct perch_event *from)
 {
 	const struct perch_block *block = from->block;
@@ -358,8 +337,7 @@ static void on_event(struct loop *loop, const struct perch_event *event)
 		on_timetable(loop, event);
 	else if (answers(event, loop->rules_request))
 		on_rules(loop, event);
-	else if (event->type == PERCH_EVENT_CERTIFICATE)
-		on_certificate(loop, event);
+
 	else if (event->type == PERCH_EVENT_BLOCK ||
 		 event->type == PERCH_EVENT_FEED_BLOCK)
 		on_block(loop, event);

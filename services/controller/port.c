@@ -110,10 +110,6 @@ static void update(struct port_logic *port, const struct step *step,
 	if (event->type == PORT_PADS)
 		step_to_core(step, (struct core_event){.type = CORE_PADS,
 					   .states = event->states});
-	else if (event->type == PORT_CERTIFICATE)
-		step_to_core(step, (struct core_event){.type = CORE_CERTIFIED,
-					   .height = event->block.height,
-					   .block = event->block.hash});
 	else if (event->type == PORT_TX_STATUS &&
 		 receipt_to_event(
 			 step, &status, event, port->config.former_key))

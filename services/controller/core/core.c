@@ -283,13 +283,14 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 	struct core_pad *p = &core->pads[pad];
 	struct journal_pad *kept = core_journal(core, pad);
 	int64_t *times[] = {&p->unknown_since, &p->refused_since,
-		&p->stands_since, &p->stopped_at, &p->ordered_at,
-		&p->idle_since, &p->pending.retry_at,
-		&p->outage.pending.retry_at, &p->outage.seen_at,
-		&p->outage.sent_at, &p->outage.ended_at};
+		&p->stands_since, &p->stopped_at, &p->idle_since,
+		&p->pending.retry_at, &p->outage.pending.retry_at,
+		&p->outage.seen_at, &p->outage.sent_at, &p->outage.ended_at};
 
 	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
 		shift(times[i], step);
+	/* A driver may end its order when the time goes back. */
+	p->ordered_at = 0;
 	for (size_t i = p->inherited; i < kept->count; i++) {
 		kept->movements[i].time += step;
 		core->is_unsaved = true;
@@ -355,9 +356,6 @@ void core_update(struct core *core, const struct core_event *event,
 		return;
 	case CORE_TX_STATUS:
 		core_on_tx_status(core, event, out);
-		return;
-	case CORE_CERTIFIED:
-		core_certified(core, event);
 		return;
 	case CORE_RULES:
 		core_rules_changed(core, event);

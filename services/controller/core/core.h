@@ -31,7 +31,6 @@ enum core_action_type {
 	ACTION_SUBMIT,  /* sign and send the transaction */
 	ACTION_RESEND,  /* send the same transaction again */
 	ACTION_ASK,     /* ask for the transaction's result */
-	ACTION_CERTIFY, /* get the certificate of the block at `height` */
 	ACTION_SAVE,    /* write the journal to disk */
 	ACTION_PREPARE, /* this and the next four: call the pad driver */
 	ACTION_MOVE,
@@ -53,7 +52,6 @@ struct core_action {
 	unsigned code; /* a refusal; ACTION_UNMEASURED: bits of the kinds */
 	/* ACTION_REFUSED: the receipt, borrowed from the event, or NULL */
 	const struct perch_outcome *outcome;
-	uint64_t height;
 };
 
 struct core_actions {
@@ -75,7 +73,6 @@ enum core_event_type {
 	CORE_RESTORED,  /* the nodes have lost blocks: all heights are void */
 	CORE_MOVED,     /* a final block may have changed a reservation's pad */
 	CORE_TX_STATUS, /* the result of a transaction */
-	CORE_CERTIFIED, /* a certificate proves that a block is final */
 	CORE_RULES,     /* the port's own rules were read, or have changed */
 };
 
@@ -87,9 +84,8 @@ struct core_event {
 	/* Height of the event's final block. TX_STATUS_UNKNOWN: height up to
 	 * which the transaction is in no block. 0: none. */
 	uint64_t height;
-	int64_t since; /* TX_STATUS_UNKNOWN: as in struct perch_tx_status */
-	struct perch_hash block; /* hash of the block at `height` */
-	bool is_certified;       /* a certificate has proved `block` already */
+	int64_t since;     /* TX_STATUS_UNKNOWN: as in struct perch_tx_status */
+	bool is_certified; /* CORE_TX_STATUS: a quorum has signed that block */
 	/* CORE_SYNC: when the nodes were asked. CORE_OP and TX_STATUS_UNKNOWN:
 	 * the time of the block at `height`. */
 	int64_t as_of;

@@ -223,7 +223,7 @@ static bool find_order(struct core *core, struct core_reservation *reservation,
 		return core_measured_obstacle(core, reservation) ==
 			       OBSTACLE_NONE &&
 		       is_permitted(core, reservation, order->is_arrival) &&
-		       core_require_proof(core, reservation, out);
+		       core_require_proof(reservation, out);
 	}
 
 	if (reservation->ledger.state != PERCH_CONTINGENT ||

@@ -225,8 +225,8 @@ static void guard_unordered(struct core *core, struct core_reservation *cleared,
 				 ? p->state.is == PAD_EMPTY
 				 : core_is_still_there(core, cleared);
 
-	if (p->has_order || !is_before || !core_has_permit(cleared) ||
-		!cleared->permit.is_certified || !core_is_synced(core) ||
+	if ((p->has_order && p->ordered_at != 0) || !is_before ||
+		!core_has_permit(cleared) || !core_is_synced(core) ||
 		core->now >= cleared->permit.movement.until)
 		cleared->unordered_since = 0;
 	else if (cleared->unordered_since == 0)

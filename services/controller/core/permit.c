@@ -2,7 +2,7 @@
  *
  * An aircraft may move on a clearance that this controller has signed itself.
  * Nothing moves before a certificate proves the block with the clearance. If
- * the receipt has come without one, the core asks for it.
+ * the receipt has come without one, guard.c withdraws the clearance.
  */
 #include "permit.h"
 
@@ -73,7 +73,6 @@ void core_permit_clear(struct core *core, struct core_reservation *reservation,
 	reservation->permit = (struct permit){
 		.nonce = clearance->nonce,
 		.height = event->height,
-		.block = event->block,
 		.is_certified = event->is_certified,
 		.since = core->now,
 		.pad = (size_t)pad,
@@ -84,35 +83,13 @@ void core_permit_clear(struct core *core, struct core_reservation *reservation,
 		sizeof(reservation->permit.movement.aircraft));
 }
 
-void core_certified(struct core *core, const struct core_event *event)
+bool core_require_proof(
+	struct core_reservation *reservation, struct core_actions *out)
 {
-	for (size_t i = 0; i < core->count; i++) {
-		struct permit *permit = &core->reservations[i].permit;
+	const struct permit *permit = &reservation->permit;
 
-		if (permit->height == event->height &&
-			memcmp(&permit->block, &event->block,
-				sizeof(permit->block)) == 0)
-			permit->is_certified = true;
-	}
-}
-
-bool core_require_proof(struct core *core, struct core_reservation *reservation,
-	struct core_actions *out)
-{
-	struct permit *permit = &reservation->permit;
-	struct core_action *action;
-
-	if (!core_has_permit(reservation) || permit->is_certified)
-		return core_has_permit(reservation);
-	if (core->now - permit->since >= CORE_ASK_MS)
+	if (core_has_permit(reservation) && !permit->is_certified)
 		core_report_obstacle(
 			reservation, permit->pad, OBSTACLE_UNPROVED, out);
-	if (permit->asked != 0 && core->now - permit->asked < CORE_RETRY_MS)
-		return false;
-	action = core_add_action(out, ACTION_CERTIFY, permit->pad);
-	if (action != NULL) {
-		action->height = permit->height;
-		permit->asked = core->now;
-	}
-	return false;
+	return core_has_permit(reservation) && permit->is_certified;
 }

@@ -10,10 +10,9 @@ void core_permit_clear(struct core *core, struct core_reservation *reservation,
 /* True if the reservation's clearance has a permit, proved or not. */
 bool core_has_permit(const struct core_reservation *reservation);
 /* True if a certificate proves the permit. If only the certificate is missing,
- * request it, and report an obstacle if it stays missing. */
-bool core_require_proof(struct core *core, struct core_reservation *reservation,
-	struct core_actions *out);
-void core_certified(struct core *core, const struct core_event *event);
+ * report an obstacle. */
+bool core_require_proof(
+	struct core_reservation *reservation, struct core_actions *out);
 /* Put a granted `clear` into the copy of the ledger, unless it is over. */
 void core_apply_clear(const struct core *core,
 	struct core_reservation *reservation, const struct core_event *event);

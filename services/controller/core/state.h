@@ -62,10 +62,9 @@ struct core_config {
 /* A clearance of this controller, and the block that has it. */
 struct permit {
 	uint64_t nonce;
-	uint64_t height; /* height of `block`; 0: no permit */
-	struct perch_hash block;
-	bool is_certified;
-	int64_t since, asked; /* times: permit stored, certificate requested */
+	uint64_t height;   /* the block with the clearance; 0: no permit */
+	bool is_certified; /* a quorum has signed that block */
+	int64_t since;     /* when the permit was stored */
 	size_t pad;
 	struct movement movement;
 };
@@ -198,7 +197,7 @@ struct core_pad {
 	bool has_order; /* `order` is in force, for reservation `ordered_id` */
 	struct movement order;
 	struct perch_id ordered_id;
-	int64_t ordered_at;
+	int64_t ordered_at; /* 0: the order must be repeated */
 	int64_t idle_since; /* first measurement with `is_idle`; 0: none */
 	struct pending_submit pending; /* last transaction about the pad */
 };

@@ -41,7 +41,6 @@ enum port_event_type {
 	PORT_NO_TIMETABLE, /* err, text, lacks_block: the query has failed */
 	PORT_RULES,        /* block.height, weather_fields, weather; or err */
 	PORT_TX_STATUS,    /* tx_status; err and text, if the request failed */
-	PORT_CERTIFICATE,  /* block: it is proved to be final */
 
 	/* A block is a PORT_OP for each operation, and then a PORT_BLOCK. */
 	PORT_OP,    /* block, is_from_feed, is_alone, tx, signer, op, outcome */

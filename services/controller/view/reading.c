@@ -157,8 +157,7 @@ static void pass_on(const struct step *step, const struct port_event *event)
 	step_to_core(step,
 		(struct core_event){.type = CORE_LEDGER,
 			.height = event->block.height,
-			.block = event->block.hash,
-			.is_certified = true,
+
 			.port = port,
 			.reservations = timetable->list,
 			.count = count_near(timetable, now + READING_AHEAD_MS),

@@ -21,11 +21,7 @@ static struct core_event event_of(const struct port_event *from)
 	while (last > 0 && status->ops[last].code == REFUSAL_ROLLED_BACK)
 		last--;
 
-	/* If the receipt was not verified, it may be the claim of a single
-	 * node. Leave the event's block hash empty then, so that no certificate
-	 * matches it. */
-	if (status->proved)
-		event.block = status->block;
+	/* Any other receipt may be the claim of a single node. */
 	event.is_certified = status->proved;
 
 	if (status->status == PERCH_FINAL && status->has_receipt) {

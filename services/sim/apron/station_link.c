@@ -62,13 +62,12 @@ static void remove_message(struct station_link *link, size_t index)
 	link->messages[index] = link->messages[--link->count];
 }
 
-/* The controller repeats a question about a transaction or a certificate, so
+/* The controller repeats a question about a transaction, so
  * such an answer can be lost. Every other query ends with an error then. */
 static void post(struct station *station, struct station_message message)
 {
 	struct station_link *link = &station->process->link;
-	bool is_repeated = message.type == PORT_TX_STATUS ||
-			   message.type == PORT_CERTIFICATE;
+	bool is_repeated = message.type == PORT_TX_STATUS;
 	bool is_lost = has(station, STATION_CUT) || is_flaky(station, 150);
 
 	if (is_repeated && (is_lost || link->count >= STATION_MESSAGES_MAX / 2))
@@ -204,9 +203,6 @@ void station_link_send(
 		submit(station, &action->tx);
 	else if (action->type == ACTION_ASK)
 		ask_tx(station, &action->tx.id);
-	else if (action->type == ACTION_CERTIFY)
-		post(station, (struct station_message){.type = PORT_CERTIFICATE,
-				      .height = action->height});
 }
 
 /* ---- queries ---- */

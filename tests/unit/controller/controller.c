@@ -296,32 +296,11 @@ TEST(nothing_moves_unproved)
 	send_ledger();
 	struct core_tx tx = request_clear(r);
 	grant(&tx, NULL);
-	/* A certificate of another block at this height does not count. */
-	send_event((struct core_event){.type = CORE_CERTIFIED,
-		.height = fixture.height,
-		.block = {.bytes = {1}}});
-	pass_time(CORE_ASK_MS + 1000);
-	assert_true(has_action(ACTION_CERTIFY, CORE_TX_NONE));
+	pass_time(1000);
 	assert_int_equal(found_obstacle(), OBSTACLE_UNPROVED);
+	pass_time(CORE_PRECAUTION_MS);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
-	fixture.no_certificates = false;
-	pass_time(CORE_RETRY_MS + 500);
-	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
-}
-
-TEST(a_verified_result_needs_no_second_certificate)
-{
-	struct core_tx tx = request_clear(begin_reserved(PERCH_ARRIVAL));
-	struct perch_outcome outcome = clear_outcome(&tx);
-
-	send_event((struct core_event){.type = CORE_TX_STATUS,
-		.height = ++fixture.height,
-		.is_certified = true,
-		.id = tx.id,
-		.tx_status = TX_STATUS_GRANTED,
-		.outcome = &outcome});
-	assert_false(has_action(ACTION_CERTIFY, CORE_TX_NONE));
-	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
 }
 
 TEST(an_excused_view_clears_nothing)

@@ -57,9 +57,6 @@ UNUSED static void act(const struct core_action *action)
 		interlock_aborted(&fixture.interlock, action->pad, fixture.now);
 	if (action->type == ACTION_SAVE)
 		fixture.saved = fixture.journal;
-	if (action->type == ACTION_CERTIFY && !fixture.no_certificates)
-		send_event((struct core_event){
-			.type = CORE_CERTIFIED, .height = action->height});
 }
 
 static void send_event(struct core_event event)
@@ -360,6 +357,7 @@ UNUSED static void grant_at(uint64_t height, const struct core_tx *tx,
 	fixture.actions.count = 0;
 	send_event((struct core_event){.type = CORE_TX_STATUS,
 		.height = height,
+		.is_certified = !fixture.no_certificates,
 		.id = tx->id,
 		.tx_status = TX_STATUS_GRANTED,
 		.outcome = outcome});

@@ -168,18 +168,15 @@ TEST(only_an_answer_shows_that_a_transaction_is_in_no_block)
 	assert_true(converted.height == 0 && converted.as_of == 0);
 }
 
-TEST(only_a_proved_receipt_names_its_block)
+TEST(only_a_proved_receipt_is_certified)
 {
-	status = (struct perch_tx_status){.status = PERCH_FINAL,
-		.has_receipt = true,
-		.op_count = 1,
-		.block = {{7}}};
+	status = (struct perch_tx_status){
+		.status = PERCH_FINAL, .has_receipt = true, .op_count = 1};
 
 	for (int proved = 0; proved <= 1; proved++) {
 		status.proved = proved;
 		assert_true(read_status(NULL, NULL));
 		assert_int_equal(converted.is_certified, proved);
-		assert_int_equal(converted.block.bytes[0], proved ? 7 : 0);
 	}
 }
 
