@@ -26,6 +26,7 @@ static struct setting settings[] = {
 	{"hours", "H",
 		"simulated hours of flights before the cluster (default: 4)",
 		"4"},
+	{"no-sky", NULL, "simulate no flights, also not beside the cluster"},
 	{"mode", "NAME",
 		"live: the faults end, and all transactions must be final soon "
 		"after; harsh: the faults never end; mixed (default): the seed "
@@ -130,6 +131,7 @@ int main(int argc, char **argv)
 		.nodes = number("nodes", 0, STUDY_NODES_MAX),
 		.seconds = number("seconds", 0, 100000),
 		.hours = number("hours", 0, 48),
+		.no_sky = options_flag(&given, "no-sky"),
 		.mode = read_mode(),
 		.jobs = number("jobs", 1, 64),
 		.faults = (1u << FAULT_KINDS) - 1,

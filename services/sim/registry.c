@@ -92,6 +92,32 @@ struct sim_tx *registry_sign(struct sim_world *world,
 	return tx;
 }
 
+static struct sim_tx *find_in(struct sim_tx *list, struct view bytes)
+{
+	while (list && !view_equal(list->view.bytes, bytes))
+		list = list->next;
+	return list;
+}
+
+struct sim_tx *registry_sign_with_id(
+	struct sim_world *world, const struct keypair *pair, struct tx *body)
+{
+	static uint8_t bytes[TX_BYTES_MAX];
+	struct clients *clients = &world->clients;
+
+	body->wallet = pair->key;
+	struct view signed_tx = view_of(bytes,
+		tx_sign(bytes, body, pair, &world->setup->genesis->network));
+	struct sim_tx *tx = find_in(clients->controller_txs, signed_tx);
+	if (tx)
+		return tx;
+
+	tx = add_tx(world, signed_tx, OPERATORS);
+	tx->next = clients->controller_txs;
+	clients->controller_txs = tx;
+	return tx;
+}
+
 void registry_sign_together(struct sim_world *world, struct sim_tx **out,
 	uint32_t owner, struct tx *const *bodies, size_t count)
 {
@@ -124,9 +150,7 @@ void registry_sign_together(struct sim_world *world, struct sim_tx **out,
 static struct sim_tx *tx_of_node(struct sim_world *world, struct view bytes)
 {
 	struct clients *clients = &world->clients;
-	struct sim_tx *tx = clients->node_txs;
-	while (tx && !view_equal(tx->view.bytes, bytes))
-		tx = tx->next;
+	struct sim_tx *tx = find_in(clients->node_txs, bytes);
 	if (tx)
 		return tx;
 	tx = keep_tx(world, bytes, OPERATORS);
@@ -144,14 +168,14 @@ struct sim_tx *registry_tx(struct sim_world *world, struct view bytes)
 	if (world_node_of(world, &view.body.wallet))
 		return tx_of_node(world, bytes);
 	memcpy(&index, view.body.id.bytes + 8, sizeof(index));
-	if (index >= world->clients.tx_count)
-		return NULL;
-	struct sim_tx *tx = world->clients.txs[index];
+	struct sim_tx *tx = index < world->clients.tx_count
+				    ? world->clients.txs[index]
+				    : NULL;
 	for (int i = 0; i < 2 && tx; i++, tx = tx->twin) {
 		if (view_equal(tx->view.bytes, bytes))
 			return tx;
 	}
-	return NULL;
+	return find_in(world->clients.controller_txs, bytes);
 }
 
 void registry_drop_promises(

@@ -21,6 +21,10 @@ void registry_drop_promises(
 struct sim_tx *registry_sign(struct sim_world *world,
 	const struct keypair *pair, uint32_t owner, struct tx *body,
 	struct sim_tx *same_id);
+/* The same with the id that the body has. A body that was signed before gives
+ * the same transaction. */
+struct sim_tx *registry_sign_with_id(
+	struct sim_world *world, const struct keypair *pair, struct tx *body);
 /* Sign and register 2 to SIGNED_BATCH_MAX transactions of an operator, with one
  * signature for all. */
 void registry_sign_together(struct sim_world *world, struct sim_tx **out,

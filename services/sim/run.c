@@ -225,6 +225,8 @@ void print_replay(const struct sim_options *options, uint64_t seed)
 		modes[options->mode]);
 	if (options->hours != HOURS_DEFAULT)
 		printf(" --hours %u", options->hours);
+	if (options->no_sky)
+		printf(" --no-sky");
 	if (options->nodes)
 		printf(" --nodes %u", options->nodes);
 	if (options->byzantine)

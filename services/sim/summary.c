@@ -186,8 +186,9 @@ int run_planted(const struct sim_options *options)
 				 : !bug_is_for((enum bug)bug, options->engine,
 					   options->byzantine))
 			continue;
-		if (!options->bug && options->seconds == 0 &&
-			!bug_is_of_flights((enum bug)bug))
+		if (!options->bug && (bug_is_of_flights((enum bug)bug)
+						     ? options->no_sky
+						     : options->seconds == 0))
 			continue;
 		missed += !find_bug(options, (enum bug)bug, &last);
 	}

@@ -8,27 +8,32 @@ function(sim_test name markers)
 endfunction()
 
 # At most one run in ten may be void, so each test has enough seeds for that.
-# run/test.sh long runs thousands of new ones.
+# run/test.sh long runs thousands of new ones. A seed has the same day with each
+# engine, so only sim_days and sim_planted_flights have days.
 foreach(engine ${engines})
 	string(REPLACE "engine_" "" engine ${engine})
 	set(markers short)
 	if(engine STREQUAL "bft") # one engine runs with the sanitizers, too
 		list(APPEND markers sanitized)
 	endif()
-	sim_test(${engine} "${markers}" --engine ${engine} --seed 101 --seeds 12)
+	sim_test(${engine} "${markers}" --engine ${engine} --hours 0
+		--seed 101 --seeds 12)
 	sim_test(byzantine_${engine} "ci;busy" --engine ${engine} --byzantine 1
-		--seed 101 --seeds 20)
+		--hours 0 --seed 101 --seeds 20)
 	# All nodes fail at once, again and again, at heights up to some hundreds.
 	sim_test(restart_${engine} ci --engine ${engine} --faults power
-		--seed 110 --seeds 2 --seconds 150)
+		--hours 0 --seed 110 --seeds 2 --seconds 150)
 endforeach()
 sim_test(study "all;busy;guards=services/sim,shared/consensus/pow"
 	--engine pow --nodes 100)
-sim_test(days "short;sanitized" --seconds 0 --seed 101 --seeds 20)
+sim_test(days "short;sanitized" --seconds 0 --seed 102 --seeds 20)
 # A search for a planted bug ends with the first seed that finds it.
-sim_test(planted_raft "ci;busy" --plant-all --seed 1060 --seeds 200)
-sim_test(planted_bft "ci;busy" --plant-all --engine bft --seed 583 --seeds 200)
-sim_test(planted_byzantine "ci;busy" --plant-all --byzantine 1 --seed 712 --seeds 200)
+sim_test(planted_flights "ci;busy" --plant-all --seconds 0 --seed 102 --seeds 200)
+sim_test(planted_raft "ci;busy" --plant-all --no-sky --seed 1120 --seeds 200)
+sim_test(planted_bft "ci;busy" --plant-all --no-sky --engine bft
+	--seed 583 --seeds 200)
+sim_test(planted_byzantine "ci;busy" --plant-all --no-sky --byzantine 1
+	--seed 712 --seeds 200)
 
 # The example engine of the handbook, in the simulator's objects with a table of
 # engines of its own.

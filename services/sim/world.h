@@ -35,6 +35,7 @@ struct sim_options {
 	unsigned nodes;   /* number of nodes; 0: drawn from the seed */
 	unsigned seconds; /* the cluster's time; 0: a run has none */
 	unsigned hours;   /* the day's time (sky.h); 0: a run has none */
+	bool no_sky;      /* a run has neither a day nor any aircraft */
 	enum sim_mode mode;
 	unsigned jobs;
 	unsigned faults; /* allowed kinds of faults, as bits */
@@ -94,7 +95,7 @@ struct sim_world {
 	size_t node_count;
 	struct sim_node nodes[SIM_NODES_MAX];
 	struct clients clients;
-	struct sky *sky; /* NULL in the laboratory */
+	struct sky *sky; /* NULL: the run has no aircraft */
 	struct fault_state fault;
 	struct lies lies;
 	bool byzantine_acts; /* the Byzantine node makes a step: failed checks

@@ -38,7 +38,6 @@ void world_close(struct sim_world *world)
 	net_free(&world->net);
 	client_free(&world->clients);
 	check_free(&world->checker);
-	sky_free(world->sky);
 	lie_clear(&world->lies);
 }
 
@@ -191,7 +190,8 @@ void world_reset(struct sim_world *world, const struct sim_options *options,
 
 static void begin_cluster(struct sim_world *world)
 {
-	sky_begin(world);
+	if (!world->options->no_sky)
+		sky_begin(world);
 	fault_begin(world);
 	etcd_begin(world);
 	begin_nodes(world);
@@ -404,12 +404,16 @@ static void run_cluster(struct sim_world *world)
 	begin_cluster(world);
 	while (world->result == RESULT_PASSED &&
 		world->now_us < world->end_us &&
-		queue_take(&world->plans, &plan))
+		queue_take(&world->plans, &plan)) {
 		world_step(world, &plan);
+		if (world->sky)
+			sky_step(world);
+	}
 
 	world->totals.upgrades = world->checker.naive.protocol.version >
 				 world->setup->genesis->protocol_version;
-	sky_follow(world);
+	if (world->sky)
+		sky_follow(world);
 	if (world->result == RESULT_PASSED)
 		check_end(world);
 }
@@ -419,7 +423,8 @@ enum sim_result world_run(struct sim_world *world,
 {
 	/* A planted bug has to be found in the part of a run that it is for. */
 	bool is_for_day = bug_is_of_flights(options->bug);
-	bool has_day = options->bug == BUG_NONE || is_for_day;
+	bool has_day =
+		!options->no_sky && (options->bug == BUG_NONE || is_for_day);
 	bool has_cluster = options->seconds > 0 && !is_for_day;
 
 	world_reset(world, options, seed);
@@ -428,6 +433,8 @@ enum sim_result world_run(struct sim_world *world,
 		sky_run_day(world);
 	if (has_cluster && world->result == RESULT_PASSED)
 		run_cluster(world);
+	sky_free(world->sky);
+	world->sky = NULL;
 
 	world->totals.runs = 1;
 	world->totals.virtual_us = (uint64_t)world->now_us;

@@ -266,18 +266,16 @@ void station_disturb(struct station *station, enum station_trouble trouble,
 
 void station_tx_open(struct tx_view *out, const struct station_tx *tx)
 {
-	struct view parts[2 + STATION_OPS_MAX] = {
-		view_of(&tx->id, sizeof(tx->id)),
-		view_of(&tx->valid_until, sizeof(tx->valid_until))};
+	static uint8_t bytes[TX_BYTES_MAX];
 
 	out->body.id = tx->id;
 	out->body.wallet = tx->wallet;
 	out->body.valid_until = (uint64_t)tx->valid_until;
 	out->body.mode = tx->mode;
 	out->body.ops_count = tx->count;
-	for (size_t i = 0; i < tx->count; i++) {
-		parts[2 + i] = view_of(tx->ops[i].body, tx->ops[i].size);
-		out->body.ops[i] = (struct op){tx->ops[i].kind, parts[2 + i]};
-	}
-	out->hash = hash_parts(parts, 2 + tx->count);
+	for (size_t i = 0; i < tx->count; i++)
+		out->body.ops[i] = (struct op){tx->ops[i].kind,
+			view_of(tx->ops[i].body, tx->ops[i].size)};
+	out->hash = hash_bytes(
+		view_of(bytes, tx_encode(bytes, sizeof(bytes), &out->body)));
 }

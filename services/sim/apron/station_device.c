@@ -95,6 +95,7 @@ static void device_pad_state(
 	out->is = pad->is_occupied ? PAD_OCCUPIED : PAD_EMPTY;
 	memcpy(out->aircraft, pad->aircraft, sizeof(out->aircraft));
 	out->by_air = pad->by_air;
+	out->is_home = pad->is_home && pad->is_occupied;
 	out->broken_off = pad->broken_off;
 	out->measured = device->now;
 	driver_set_moved(out, device->seen_at[index]);

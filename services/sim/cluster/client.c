@@ -19,7 +19,7 @@ void client_clear(struct clients *clients)
 	clients->last_number = 0;
 	clients->grant_count = 0;
 	clients->tx_count = 0;
-	clients->node_txs = NULL;
+	clients->node_txs = clients->controller_txs = NULL;
 	memset(clients->requests, 0, sizeof(clients->requests));
 }
 
@@ -124,6 +124,25 @@ static bool may_begin(const struct sim_world *world)
 {
 	return !world->healed || client_must_set_time(world) ||
 	       world->now_us < world->heal_us + 2000 * world->election_ms;
+}
+
+bool client_may_submit(const struct sim_world *world)
+{
+	for (uint32_t i = 0; i < world->clients.slots; i++) {
+		if (!world->clients.requests[i].busy)
+			return may_begin(world);
+	}
+	return false;
+}
+
+bool client_is_sending(const struct sim_world *world, const struct sim_tx *tx)
+{
+	for (uint32_t i = 0; i < world->clients.slots; i++) {
+		if (world->clients.requests[i].busy &&
+			world->clients.requests[i].tx == tx)
+			return true;
+	}
+	return false;
 }
 
 bool client_is_far_ahead(const struct sim_world *world, const struct sim_tx *tx)

@@ -29,7 +29,7 @@ struct sim_tx {
 	uint32_t owner; /* signing operator's index; OPERATORS: another key */
 	struct tx_view view;
 	struct sim_tx *twin; /* other transaction with the same id, or NULL */
-	struct sim_tx *next; /* next in the list node_txs, or NULL */
+	struct sim_tx *next; /* next in its list of `struct clients` */
 	/* Highest final height that any node had reported to a client when this
 	 * transaction was sent. */
 	uint64_t floor;
@@ -61,8 +61,9 @@ struct sim_grant {
 
 struct clients {
 	struct sim_tx *node_txs; /* newest transaction that a node signed */
-	uint64_t last_number;    /* number of the newest request */
-	uint32_t slots;          /* number of request slots in this run */
+	struct sim_tx *controller_txs; /* newest one with a controller's id */
+	uint64_t last_number;          /* number of the newest request */
+	uint32_t slots;                /* number of request slots in this run */
 	struct sim_request requests[CLIENT_REQUESTS];
 	size_t grant_count;
 	struct sim_grant grants[CLIENT_GRANTS];
@@ -88,6 +89,10 @@ void client_packet(struct sim_world *world, const struct packet *packet);
 bool client_is_far_ahead(
 	const struct sim_world *world, const struct sim_tx *tx);
 bool client_is_waiting(const struct sim_world *world);
+/* True if a request slot is free, and clients still begin requests. */
+bool client_may_submit(const struct sim_world *world);
+/* True if a client sends this transaction, or waits for its answer. */
+bool client_is_sending(const struct sim_world *world, const struct sim_tx *tx);
 
 /* Send a transaction to a random node, once. The answer comes to this slot. */
 void client_ask(struct sim_world *world, uint32_t slot, struct sim_tx *tx);

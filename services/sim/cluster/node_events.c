@@ -269,22 +269,32 @@ static void on_nonce(
 	CHECK(err == ERR_OK);
 }
 
-static void on_query(struct sim_world *world, struct sim_node *node,
-	const struct packet *packet)
+static void answer_query(struct sim_world *world, struct sim_node *node,
+	const struct packet *packet, uint64_t height)
 {
-	const struct sim_block *block =
-		disk_written(&node->disk, packet->number);
+	const struct sim_block *block = disk_written(&node->disk, height);
 	struct vote_statement statement;
 	struct replica_event event = {
 		.type = REPLICA_EVENT_QUERY,
 		.query.from = world->nodes[packet->from].self->key,
-		.query.height = packet->number,
+		.query.height = height,
 	};
 	if (block) {
 		statement = statement_of(&block->ref);
 		event.query.statement = &statement;
 	}
 	node_step(world, node, &event);
+}
+
+/* A peer may ask for any height, but real ones seldom ask for a block that is
+ * not committed. So a query also asks for the node's newest block. */
+static void on_query(struct sim_world *world, struct sim_node *node,
+	const struct packet *packet)
+{
+	answer_query(world, node, packet, packet->number);
+	if (!world->options->by_hand && node->up &&
+		node->disk.written.tip > packet->number)
+		answer_query(world, node, packet, node->disk.written.tip);
 }
 
 /* Print a vote of the engine `bft`, for readers of a trace. */

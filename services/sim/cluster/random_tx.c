@@ -7,7 +7,6 @@
 #include "gen/table.h"
 #include "sim/registry.h"
 #include "sim/naive/random_policy.h"
-#include "sim/flights/sky.h"
 #include "sim/world.h"
 
 enum { DRAFT_OPS_MAX = 4, DRAFT_BODY_MAX = 512 };
@@ -388,10 +387,6 @@ struct sim_tx *client_random_tx(struct sim_world *world)
 			world->setup->last_protocol &&
 		world_chance(world, 15))
 		return upgrade(world);
-	struct sim_tx *of_sky =
-		world_chance(world, 500) ? sky_next_tx(world) : NULL;
-	if (of_sky)
-		return of_sky;
 	if (world_chance(world, 50))
 		return report(world);
 	if (world_chance(world, 50)) {

@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "contract/invariants.h"
+#include "sim/cluster/client.h"
 #include "sim/registry.h"
 #include "sky_block.h"
 #include "sky_evening.h"
@@ -14,6 +15,7 @@
 #include "sky_port.h"
 #include "sky_price.h"
 #include "sky_rogue.h"
+#include "sky_station.h"
 #include "sim/world.h"
 
 enum {
@@ -39,6 +41,7 @@ static const struct state_limits day_limits = {
 void sky_free(struct sky *sky)
 {
 	if (sky) {
+		sky_close_stations(sky);
 		free(sky->arena.memory);
 		free(sky->arena.journal);
 	}
@@ -77,6 +80,7 @@ static struct sky *begin(struct sim_world *world, bool is_day)
 			.owner = &world->setup->pilots[i % PILOTS],
 			.port = sky_honest_port(sky),
 		};
+	sky_open_stations(sky);
 	return sky;
 }
 
@@ -85,7 +89,7 @@ static void let_all_act(struct sky *sky)
 	for (size_t i = 0; i < SKY_AIRCRAFT; i++)
 		sky_fly(sky, &sky->aircraft[i]);
 	for (size_t port = SIM_PORTS; port < ALL_PORTS; port++)
-		sky_control(sky, port);
+		sky_staff_act(sky, port);
 	sky_cheat(sky);
 	if (sky->is_day)
 		sky_govern(sky);
@@ -114,20 +118,34 @@ void sky_follow(struct sim_world *world)
 	}
 }
 
-struct sim_tx *sky_next_tx(struct sim_world *world)
+static void submit(struct sky *sky, const struct sky_letter *letter)
+{
+	struct sim_world *world = sky->world;
+	struct tx body = {
+		.valid_until = (uint64_t)(letter->due + SKY_VALID_MS)};
+
+	sky_fill_body(&body, letter);
+	struct sim_tx *tx =
+		letter->is_of_station
+			? registry_sign_with_id(world, letter->signer, &body)
+			: registry_sign(world, letter->signer, OPERATORS, &body,
+				  NULL);
+	if (!tx->final && !client_is_sending(world, tx))
+		client_submit(world, tx);
+}
+
+void sky_step(struct sim_world *world)
 {
 	struct sky *sky = world->sky;
 	struct sky_letter letter;
-	struct tx body = {.mode = TX_MODE_ALL};
 
+	if (sky->now == world_wall(world))
+		return;
 	sky_follow(world);
 	let_all_act(sky);
-	if (!sky_take(sky, &letter))
-		return NULL;
-
-	sky_fill_body(&body, &letter);
-	body.valid_until = (uint64_t)(letter.due + SKY_VALID_MS);
-	return registry_sign(world, letter.signer, OPERATORS, &body, NULL);
+	sky_step_stations(sky);
+	while (client_may_submit(world) && sky_take(sky, &letter))
+		submit(sky, &letter);
 }
 
 /* ---- a day ---- */
@@ -154,6 +172,7 @@ static void require_votes(struct sky *sky)
 	SKY_OP(&letter.ops[0], OP_SET_APPROVALS, op_set_approvals, &approvals);
 	code = sky_execute_letter(sky, &letter);
 	CHECK(code == REFUSAL_GRANTED);
+	sky_end_block(sky);
 }
 
 /* Check the contract's own invariants, and go on from a snapshot. */
@@ -187,44 +206,67 @@ static void change_prices(struct sky *sky)
 /* Make a block if a transaction or a deadline needs one. */
 static void make_block(struct sky *sky)
 {
+	if (sky->now < sky->archive.leaderless_until ||
+		sky->now == state_time(sky->state))
+		return;
+
 	struct sky_letter letter;
 	bool has_letter = sky_take(sky, &letter);
 	if (!has_letter && sky->now < state_block_due(sky->state))
 		return;
 
-	sky_begin_block(sky, sky->now);
-	change_prices(sky);
-	for (; has_letter; has_letter = sky_take(sky, &letter)) {
-		sky_sign_prices(sky, &letter);
-		sky_execute_letter(sky, &letter);
-		sky->world->totals.day_txs++;
-	}
 	/* Only the truth may find a planted bug. */
 	if (state_height(sky->state) % RESTART_EVERY == 0 &&
 		sky->world->options->bug == BUG_NONE)
 		restart(sky);
+
+	sky_begin_block(sky, sky->now);
+	change_prices(sky);
+	for (; has_letter; has_letter = sky_take(sky, &letter)) {
+		if (!letter.is_of_station)
+			sky_sign_prices(sky, &letter);
+		sky_execute_letter(sky, &letter);
+		sky->world->totals.day_txs++;
+	}
 	sky_end_block(sky);
+}
+
+/* Let the stations act until then. A `clear` cannot wait for the people's next
+ * step: its measurement would be too old. */
+static void run_stations(struct sky *sky, time_ms until)
+{
+	time_ms due;
+
+	while ((due = sky_stations_due(sky)) < until) {
+		if (due > sky->now)
+			sky->now = due;
+		if (sky_has_station_mail(sky))
+			make_block(sky);
+		sky_step_stations(sky);
+	}
+	sky->now = until;
 }
 
 static void run_for(struct sky *sky, time_ms length)
 {
 	time_ms end = sky->now + length;
-	time_ms outage_until = 0;
 
 	while (sky->now < end && sky->world->result == RESULT_PASSED) {
-		sky->now += 1 + (time_ms)sky_random(sky, STEP_MS_MAX);
+		run_stations(sky,
+			sky->now + 1 + (time_ms)sky_random(sky, STEP_MS_MAX));
 		if (sky_chance(sky, 1))
-			outage_until = sky_later(sky, 2, 70);
-		if (sky->now >= outage_until)
-			make_block(sky);
+			sky->archive.leaderless_until = sky_later(sky, 2, 70);
+		make_block(sky);
 		let_all_act(sky);
 	}
 }
 
-/* The day stops at any moment: aircraft in the air land in fields, and the
- * transactions that are on their way never arrive. */
+/* The day stops at any moment: aircraft in the air land in fields, the
+ * controllers are switched off, and the transactions that are on their way
+ * never arrive. */
 static void end_day(struct sky *sky)
 {
+	sky_close_stations(sky);
 	for (size_t i = 0; i < SKY_AIRCRAFT; i++)
 		sky->aircraft[i].phase = SKY_HANGAR;
 	sky_end_suspension(sky);

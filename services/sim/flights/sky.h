@@ -1,10 +1,11 @@
 /* sim/flights/sky.h -- the real world beside the ledger: where each aircraft
  * is.
  *
- * Honest operators fly between honest ports, whose reports come late, twice or
- * never. Other parties act at random and in bad faith. All of them read a copy
- * of the ledger, which executes the final blocks with the real contract. The
- * checks compare that copy with the truth, and never trust its flags.
+ * Honest operators fly between honest ports, which run the real controller
+ * (sky_station.h). Other parties act at random and in bad faith. All of them
+ * read a copy of the ledger, which executes the final blocks with the real
+ * contract. The checks compare that copy and the pads' orders with the truth,
+ * and never trust the ledger's flags.
  *
  * A flight takes longer than a cluster runs. So each run has two skies: one
  * whose transactions go through the cluster, and a day of some hours in which
@@ -18,15 +19,19 @@
 #include "contract/contract.h"
 #include "gen/policy.h"
 #include "gen/table.h"
+#include "sim/apron/station.h"
 #include "sim/setup.h"
 #include "sky_event.h"
 
 enum {
 	SKY_AIRCRAFT = 6,
 	SKY_PADS = 3, /* pads of an honest port */
+	SKY_STATIONS = ALL_PORTS - SIM_PORTS,
+	SKY_PERMITS_MAX = 8, /* permits of one pad */
+	SKY_EXCEPTIONS_MAX = 256,
 	SKY_LETTERS_MAX = 256,
 	SKY_RECORDS_MAX = 1024,
-	SKY_BODY_MAX = 256,
+	SKY_BODY_MAX = STATION_BODY_MAX,
 	SKY_VALID_MS = 60 * 1000, /* how long a transaction is valid */
 	SKY_MINUTE_MS = 60 * 1000,
 	SKY_HOUR_MS = 60 * SKY_MINUTE_MS,
@@ -39,7 +44,6 @@ enum {
 
 enum { SKY_PAD_EMPTY = 1, SKY_PAD_OCCUPIED = 2 }; /* op_clear.pad_state */
 
-struct sim_tx;
 struct sim_world;
 
 enum sky_phase {
@@ -65,9 +69,8 @@ struct sky_aircraft {
 	unsigned calls, grants; /* halves that were requested, and granted */
 	size_t first_call;      /* index in `plan` */
 	time_ms answer_by; /* when the open call expires; 0: none is open */
-	/* The last clearance, and when the aircraft uses it (0: it does not).
-	 */
-	time_ms cleared_until, moves_at;
+	/* The end of its pad's order, and when it moves (0: it does not). */
+	time_ms ordered_until, moves_at;
 	size_t to_port, to_pad;
 	time_ms arrives_at, fuel_until;
 	/* The leg after this one, if that is booked ahead to be flown. */
@@ -91,6 +94,37 @@ struct sky_letter {
 		size_t size;
 		uint8_t body[SKY_BODY_MAX];
 	} ops[3];
+	/* A controller chooses these itself. */
+	bool is_of_station;
+	struct id id;
+	time_ms valid_until;
+	uint64_t mode;
+};
+
+/* A final clearance or emergency, on which a pad may get an order. */
+struct sky_permit {
+	struct id reservation;
+	size_t port, pad;
+	char aircraft[STATION_NAME_SIZE];
+	bool is_arrival;
+	time_ms until;   /* INT64_MAX: it has no fixed end */
+	time_ms lost_at; /* INT64_MAX: it holds */
+};
+
+/* The checks of orders remember this of the final blocks. */
+struct sky_orders {
+	struct sky_permit permits[ALL_PORTS][SKY_PADS][SKY_PERMITS_MAX];
+	struct sky_closure {
+		uint64_t height;
+		time_ms since, until;
+	} closures[ALL_PORTS][SKY_PADS];
+	/* The last emergencies, and contingent windows that a port assigned. */
+	size_t exception_count;
+	struct sky_exception {
+		struct id reservation;
+		uint64_t height;
+		size_t port, pad; /* named by the pilot, or 0 */
+	} exceptions[SKY_EXCEPTIONS_MAX];
 };
 
 struct sky_tariff {
@@ -136,7 +170,8 @@ struct sky {
 	/* People wait for multiples of this time: a minute, or less in a
 	 * cluster. */
 	time_ms pace_ms;
-	uint64_t serial; /* counts nonces and unsigned transactions */
+	uint64_t serial; /* counts unsigned transactions */
+	uint64_t nonce;  /* the last one */
 	struct arena arena;
 	struct state *state;
 	/* The live reservations after the last block. */
@@ -146,9 +181,11 @@ struct sky {
 	struct sky_letter letters[SKY_LETTERS_MAX];
 	struct sky_aircraft aircraft[SKY_AIRCRAFT];
 	time_ms port_at[ALL_PORTS], rogue_at, authority_at; /* next actions */
-	/* A port cannot measure a pad whose aircraft was switched off, until
-	 * its staff look. */
-	time_ms staff_at[ALL_PORTS][SKY_PADS];
+	bool has_stations; /* false in the evening */
+	struct station stations[SKY_STATIONS];
+	time_ms awake_until[SKY_STATIONS]; /* see sky_station.c */
+	struct sim_archive archive;
+	struct sky_orders orders;
 	struct receipt receipt; /* the last transaction's outcome */
 	struct sky_prices prices;
 };
@@ -159,8 +196,9 @@ void sky_run_day(struct sim_world *world);
 void sky_begin(struct sim_world *world);
 /* Execute and check the blocks that have become final. */
 void sky_follow(struct sim_world *world);
-/* Let everybody act. Sign and return a transaction that is due, or NULL. */
-struct sim_tx *sky_next_tx(struct sim_world *world);
+/* Call this after each event of the cluster. Follow, let everybody act, and
+ * submit the transactions that are due. */
+void sky_step(struct sim_world *world);
 void sky_free(struct sky *sky);
 
 #endif

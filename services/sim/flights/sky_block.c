@@ -8,7 +8,9 @@
 #include "sky_check.h"
 #include "sky_flight.h"
 #include "sky_mail.h"
+#include "sky_order.h"
 #include "sky_price.h"
+#include "sky_station.h"
 #include "sim/world.h"
 
 static struct transitions *new_transitions(const struct sky *sky)
@@ -76,10 +78,13 @@ enum refusal sky_execute_tx(
 	contract_execute(sky->state, tx, (uint16_t)index, &member_free,
 		&receipt, scratch, transitions);
 
+	if (sky->has_stations)
+		archive_add_tx(&sky->archive, tx, &receipt);
 	trace_tx(sky, &tx->body, &receipt);
 	trace_transitions(sky, transitions);
 	sky_check_receipt(sky, &tx->body, &receipt);
 	sky_read_prices(sky, &tx->body, &receipt, transitions);
+	sky_read_grants(sky, &tx->body, &receipt);
 	sky_read_receipt(sky, &tx->body, &receipt);
 	if (sky->has_legs)
 		sky_read_transitions(sky, transitions);
@@ -91,7 +96,13 @@ enum refusal sky_execute_letter(
 	struct sky *sky, const struct sky_letter *letter)
 {
 	const struct tx_view *tx = sky_unsigned_tx(sky, letter);
+	struct record_executed_tx executed;
 
+	/* A builder leaves out what a controller has sent again. */
+	if (letter->is_of_station &&
+		state_executed_tx(
+			sky->state, &tx->body.wallet, &tx->body.id, &executed))
+		return REFUSAL_REPLAY;
 	return sky_execute_tx(sky, tx, sky->serial % BLOCK_TXS_MAX);
 }
 
@@ -119,6 +130,7 @@ void sky_end_block(struct sky *sky)
 	}
 	sky_check(sky);
 	sky_close_accounts(sky);
+	sky_publish_block(sky);
 }
 
 void sky_execute(struct sky *sky, struct sky_letter *letter)

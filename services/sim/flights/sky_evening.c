@@ -4,6 +4,9 @@
  * aircraft" (run/docs/explanation/concepts.md). Nobody
  * visits a dock. No transaction is lost and nobody interferes, so each step
  * must be granted. After a failure, the remaining steps do nothing.
+ *
+ * This is a script for the contract, which names each operation and its moment.
+ * So the controllers are off, and the script signs for the ports.
  */
 #include "sky_evening.h"
 
@@ -200,7 +203,7 @@ static void get_clearance(struct sky *sky, const struct sky_aircraft *self,
 	struct id id, struct port_pad at)
 {
 	const struct sky_aircraft *on_pad = sky_on_pad(sky, at.port, at.pad);
-	uint64_t nonce = ++sky->serial;
+	uint64_t nonce = sky_nonce(sky);
 
 	MUST(sky, self->owner, OP_REQUEST_CLEARANCE, op_request_clearance, id,
 		nonce);
@@ -481,7 +484,7 @@ static void replace_displaced(struct sky *sky, struct sky_aircraft *self)
 	leg.take_off = book_slot(sky, self,
 		slot(sky, self, dock, leg.start, MOVEMENT_DEPARTURE));
 	TRY(sky, self->owner, OP_REQUEST_CLEARANCE, op_request_clearance,
-		leg.take_off, ++sky->serial);
+		leg.take_off, sky_nonce(sky));
 	if (sky_code_of(&sky->receipt) != REFUSAL_LANDING_LOST) {
 		take_off(sky, self, &leg);
 		return;

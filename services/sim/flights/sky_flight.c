@@ -2,8 +2,8 @@
  * operators.
  *
  * An operator relies on what the ledger has granted: it does not look at its
- * landing again before the take-off. An aircraft moves while its clearance
- * lasts, or does not. It may miss that the clearance was withdrawn.
+ * landing again before the take-off. An aircraft moves while its pad has an
+ * order for it, or does not.
  *
  * In a day with legs, an aircraft also stays on its pad for the next leg, and
  * departs from its plan in the ways of sky_event.h.
@@ -15,6 +15,7 @@
 #include "sky.h"
 #include "sky_check.h"
 #include "sky_mail.h"
+#include "sky_pad.h"
 #include "sim/world.h"
 
 enum { TAKE_OFF, LANDING };
@@ -33,30 +34,30 @@ static bool is_here(const struct sky *sky, const struct sky_aircraft *self,
 	return self->is_on_pad && sky_is_at(sky, record, self->port, self->pad);
 }
 
-/* ---- movements, and the reports of the ports ---- */
+/* ---- movements ---- */
 
-/* `named`: the reservation in the port's report, or nothing. */
+/* Let the port notice a movement. `named`: the reservation that its staff would
+ * report, or nothing. */
+static void show_movement(
+	struct sky *sky, const struct sky_aircraft *self, struct view named)
+{
+	sky_sense(sky, self, true);
+	sky_disturb(sky, self->port, self->pad);
+	sky_staff_watch(sky, self, named);
+}
+
 static void leave(struct sky *sky, struct sky_aircraft *self, struct view named)
 {
-	struct op_departed op = {
-		.port = sky_port_name(sky, self->port),
-		.pad = sky_pad_name(sky, self->port, self->pad),
-		.reservation = named,
-		.aircraft = view_text(self->name),
-		.time = (uint64_t)sky->now,
-	};
-	SKY_SEND(sky, &sky->setup->controllers[self->port], OP_DEPARTED,
-		op_departed, &op);
-
 	if (self->has_landed)
 		sky_count(sky, self, SKY_NEXT_LEG);
 	self->phase = SKY_FLYING;
 	self->is_on_pad = self->has_landed = false;
-	self->cleared_until = self->moves_at = 0;
+	self->ordered_until = self->moves_at = 0;
 	self->arrives_at = sky_later(sky, 10, sky->is_day ? 200 : 30);
 	self->fuel_until = sky_later(sky, 300, 900);
 	sky->world->totals.take_offs[sky->is_day]++;
 	sky_note(sky, self, "takes off");
+	show_movement(sky, self, named);
 }
 
 static void take_off(struct sky *sky, struct sky_aircraft *self)
@@ -81,25 +82,16 @@ static void leave_uncleared(struct sky *sky, struct sky_aircraft *self)
 static void touch_down(
 	struct sky *sky, struct sky_aircraft *self, struct view named)
 {
-	struct op_landed op = {
-		.port = sky_port_name(sky, self->to_port),
-		.pad = sky_pad_name(sky, self->to_port, self->to_pad),
-		.reservation = named,
-		.aircraft = view_text(self->name),
-		.time = (uint64_t)sky->now,
-	};
-	SKY_SEND(sky, &sky->setup->controllers[self->to_port], OP_LANDED,
-		op_landed, &op);
-
 	self->phase = SKY_LANDED;
 	self->is_on_pad = self->has_landed = true;
 	self->stay = self->landing;
 	self->port = self->to_port;
 	self->pad = self->to_pad;
-	self->cleared_until = self->moves_at = 0;
+	self->ordered_until = self->moves_at = 0;
 	self->next_at = sky_later(sky, 5, 40);
 	sky->world->totals.landings[sky->is_day]++;
 	sky_note(sky, self, "lands");
+	show_movement(sky, self, named);
 }
 
 /* The aircraft does not land on another one. */
@@ -128,7 +120,7 @@ static void return_by_failsafe(struct sky *sky, struct sky_aircraft *self)
 static void put_away(struct sky *sky, struct sky_aircraft *self)
 {
 	self->phase = SKY_HANGAR;
-	self->cleared_until = self->moves_at = 0;
+	self->ordered_until = self->moves_at = 0;
 	memset(self->next_ids, 0, sizeof(self->next_ids));
 	if (!self->is_on_pad || sky_is_dock(sky, self->port, self->pad) ||
 		leg_chance(sky, 500))
@@ -136,9 +128,10 @@ static void put_away(struct sky *sky, struct sky_aircraft *self)
 
 	if (self->has_landed && leg_chance(sky, 500)) {
 		sky_count(sky, self, SKY_CARRIED_AWAY);
-		sky->staff_at[self->port][self->pad] = sky_later(sky, 10, 200);
+		sky_blind(sky, self->port, self->pad, sky_later(sky, 10, 200));
 	}
 	self->is_on_pad = self->has_landed = false;
+	sky_sense(sky, self, false);
 }
 
 static void land_in_field(struct sky *sky, struct sky_aircraft *self)
@@ -202,11 +195,25 @@ static struct op_reserve plan_take_off(
 	return op;
 }
 
+/* Protocol version 1 lets no operator end a flight that has not happened. Its
+ * landing lives on, and a controller moves it to ever new windows. Only a pair
+ * keeps the ledger from taking it for the landing of the next flight. */
+static bool has_old_flight(
+	const struct sky *sky, const struct sky_aircraft *self)
+{
+	for (size_t i = 0; i < sky->record_count; i++) {
+		if (sky_is_of(&sky->records[i], self) &&
+			(sky->records[i].flags & RECORD_AIRBORNE) != 0)
+			return true;
+	}
+	return false;
+}
+
 /* One flight in three returns to its port. */
 static void plan_flight(struct sky *sky, struct sky_aircraft *self)
 {
 	struct op_reserve *landing = &self->plan[LANDING];
-	bool is_pair = sky_chance(sky, 400);
+	bool is_pair = sky_chance(sky, 400) || has_old_flight(sky, self);
 
 	self->plan[TAKE_OFF] = plan_take_off(sky, self);
 	*landing = plan_half(sky, self, LANDING, sky_honest_port(sky),
@@ -360,7 +367,7 @@ static void act_in_booking(struct sky *sky, struct sky_aircraft *self)
 	self->phase = SKY_READY;
 	if (leg_chance(sky, 600))
 		book_turnaround(sky, self);
-	else if (sky->is_day && sky_chance(sky, 300))
+	else if (sky->is_day && sky_chance(sky, 700))
 		book_next_leg(sky, self);
 	if (self->plan[TAKE_OFF].pair == 0 && sky_chance(sky, 400)) {
 		struct op_join op = {self->take_off, self->landing};
@@ -376,8 +383,11 @@ static void request_clearance(struct sky *sky, const struct sky_aircraft *self,
 	const struct record_reservation *record)
 {
 	struct op_request_clearance op = {
-		.reservation = record->id, .nonce = ++sky->serial};
-	if (record->state == RESERVATION_CONFIRMED && record->asked == 0)
+		.reservation = record->id, .nonce = sky_nonce(sky)};
+
+	/* A controller does not answer an old request to take off. */
+	if (record->state == RESERVATION_CONFIRMED &&
+		(time_ms)record->asked + SKY_MINUTE_MS < sky->now)
 		SKY_SEND(sky, self->owner, OP_REQUEST_CLEARANCE,
 			op_request_clearance, &op);
 }
@@ -407,7 +417,7 @@ static void postpone_landing(struct sky *sky, const struct sky_aircraft *self)
 /* The aircraft may start although its pilot has said stop. */
 static void abort_take_off(struct sky *sky, struct sky_aircraft *self)
 {
-	struct op_abort_take_off op = {self->take_off, ++sky->serial};
+	struct op_abort_take_off op = {self->take_off, sky_nonce(sky)};
 
 	SKY_SEND(sky, self->owner, OP_ABORT_TAKE_OFF, op_abort_take_off, &op);
 	if (sky_chance(sky, 700))
@@ -418,7 +428,7 @@ static void leave_early(struct sky *sky, const struct sky_aircraft *self)
 {
 	struct sky_letter letter = {self->owner, .count = 2};
 	struct op_leave_early early = {self->take_off};
-	struct op_request_clearance request = {self->take_off, ++sky->serial};
+	struct op_request_clearance request = {self->take_off, sky_nonce(sky)};
 
 	SKY_OP(&letter.ops[0], OP_LEAVE_EARLY, op_leave_early, &early);
 	SKY_OP(&letter.ops[1], OP_REQUEST_CLEARANCE, op_request_clearance,
@@ -426,12 +436,23 @@ static void leave_early(struct sky *sky, const struct sky_aircraft *self)
 	sky_send(sky, &letter);
 }
 
+static void bring_to_pad(struct sky *sky, struct sky_aircraft *self,
+	const struct record_reservation *record)
+{
+	sky_locate(sky, record->port, record->pad, &self->port, &self->pad);
+	if (self->port < SIM_PORTS || sky_on_pad(sky, self->port, self->pad) ||
+		sky_is_dock(sky, self->port, self->pad))
+		return;
+	self->is_on_pad = true;
+	sky_sense(sky, self, false);
+}
+
 static void act_when_ready(struct sky *sky, struct sky_aircraft *self)
 {
 	struct record_reservation record;
 	if (self->is_on_pad && leg_chance(sky, 30))
 		abort_take_off(sky, self);
-	if (sky->now < self->cleared_until)
+	if (sky->now < self->ordered_until)
 		return;
 	if (!state_reservation(sky->state, &self->take_off, &record) ||
 		(time_ms)record.end + sky->pace_ms <= sky->now ||
@@ -456,11 +477,9 @@ static void act_when_ready(struct sky *sky, struct sky_aircraft *self)
 		return;
 	}
 
-	sky_locate(sky, record.port, record.pad, &self->port, &self->pad);
-	if (!sky_on_pad(sky, self->port, self->pad) &&
-		!sky_is_dock(sky, self->port, self->pad))
-		self->is_on_pad = true;
-	if (self->is_on_pad)
+	if (!self->is_on_pad)
+		bring_to_pad(sky, self, &record);
+	if (is_here(sky, self, &record))
 		request_clearance(sky, self, &record);
 }
 
@@ -484,7 +503,7 @@ static void go_around(struct sky *sky, const struct sky_aircraft *self)
 static void act_in_air(struct sky *sky, struct sky_aircraft *self)
 {
 	struct record_reservation record;
-	if (sky->now < self->cleared_until)
+	if (sky->now < self->ordered_until)
 		return;
 	if (!state_reservation(sky->state, &self->landing, &record)) {
 		/* Otherwise sky_check reports the missing landing. */
@@ -529,7 +548,7 @@ void sky_fly(struct sky *sky, struct sky_aircraft *self)
 {
 	struct record_reservation record;
 	if (self->moves_at != 0 && self->moves_at <= sky->now &&
-		sky->now < self->cleared_until)
+		sky->now < self->ordered_until)
 		(self->phase == SKY_READY ? take_off : land)(sky, self);
 	if (sky->now < self->next_at)
 		return;
@@ -555,6 +574,38 @@ void sky_fly(struct sky *sky, struct sky_aircraft *self)
 		if (!state_reservation(sky->state, &self->landing, &record))
 			put_away(sky, self);
 		return;
+	}
+}
+
+/* ---- orders ---- */
+
+/* An aircraft follows only an order for the flight that it has planned. */
+void sky_obey(struct sky *sky, const struct sky_permit *permit, time_ms until)
+{
+	for (size_t i = 0; i < SKY_AIRCRAFT; i++) {
+		struct sky_aircraft *self = &sky->aircraft[i];
+		bool lands = permit->is_arrival;
+
+		if (self->phase != (lands ? SKY_FLYING : SKY_READY) ||
+			self->is_on_pad == lands ||
+			!id_equal(&permit->reservation,
+				lands ? &self->landing : &self->take_off))
+			continue;
+		self->to_port = permit->port;
+		self->to_pad = permit->pad;
+		self->ordered_until = until;
+		self->moves_at =
+			sky_chance(sky, 800) ? sky_later(sky, 0, 9) : 0;
+	}
+}
+
+void sky_obey_stop(struct sky *sky, size_t port, size_t pad)
+{
+	for (size_t i = 0; i < SKY_AIRCRAFT; i++) {
+		struct sky_aircraft *self = &sky->aircraft[i];
+
+		if (self->to_port == port && self->to_pad == pad)
+			self->ordered_until = self->moves_at = 0;
 	}
 }
 
@@ -590,34 +641,36 @@ static void read_booking(struct sky_aircraft *self, struct view body,
 		outcome->reservation.data, ID_SIZE);
 }
 
-static void read_clearance(struct sky *sky, struct sky_aircraft *self,
+static void read_clearance(struct sky *sky, const struct sky_aircraft *self,
 	const struct op_receipt *outcome)
 {
 	struct detail_clearance clearance;
-	bool leaves = self->phase == SKY_READY && self->is_on_pad;
-	const struct id *id = leaves ? &self->take_off : &self->landing;
-	if ((!leaves && self->phase != SKY_FLYING) ||
-		!view_equal(outcome->reservation, view_of(id, ID_SIZE)) ||
-		detail_clearance_decode(&clearance, outcome->details) != ERR_OK)
-		return;
 
-	if (leaves && clearance.nonce <= self->aborted_nonce)
+	if (self->phase == SKY_READY && self->is_on_pad &&
+		view_equal(outcome->reservation,
+			view_of(&self->take_off, ID_SIZE)) &&
+		detail_clearance_decode(&clearance, outcome->details) ==
+			ERR_OK &&
+		clearance.nonce <= self->aborted_nonce)
 		sky_fail(sky, "%s is cleared after its pilot has aborted",
 			self->name);
-	sky_locate(sky, clearance.port, clearance.pad, &self->to_port,
-		&self->to_pad);
-	self->cleared_until = (time_ms)clearance.until;
-	self->moves_at = sky_chance(sky, 800) ? sky_later(sky, 0, 10) : 0;
 }
 
 static void read_abort(
 	struct sky *sky, struct sky_aircraft *self, struct view body)
 {
 	struct op_abort_take_off op;
+	struct record_reservation record;
 	if (op_abort_take_off_decode(&op, body) != ERR_OK ||
 		!id_equal(&op.reservation, &self->take_off))
 		return;
 
+	/* The controller reads the abort itself, and would hide this fault. */
+	if (state_reservation(sky->state, &op.reservation, &record) &&
+		record.state == RESERVATION_CONFIRMED && record.asked != 0 &&
+		record.nonce <= op.nonce)
+		sky_fail(sky, "the request of %s stays open after its abort",
+			self->name);
 	self->aborted_nonce = op.nonce;
 	sky_count(sky, self, SKY_ABORT);
 }

@@ -26,10 +26,17 @@ time_ms sky_later(struct sky *sky, time_ms low, time_ms high)
 	       (time_ms)sky_random(sky, (size_t)((high - low) * tenth + 1));
 }
 
+uint64_t sky_nonce(struct sky *sky)
+{
+	if (++sky->nonce < (uint64_t)sky->now)
+		sky->nonce = (uint64_t)sky->now;
+	return sky->nonce;
+}
+
 /* ---- transactions on their way ---- */
 
 /* A transaction for which there is no room is lost. */
-static void post(struct sky *sky, const struct sky_letter *letter, time_ms due)
+void sky_post(struct sky *sky, const struct sky_letter *letter, time_ms due)
 {
 	if (sky->letter_count == SKY_LETTERS_MAX)
 		return;
@@ -57,14 +64,14 @@ void sky_send(struct sky *sky, const struct sky_letter *letter)
 		CHECK(letter->ops[i].size > 0);
 
 	if (!is_report(letter->ops[0].kind)) {
-		post(sky, letter,
+		sky_post(sky, letter,
 			sky_chance(sky, 100) ? sky_later(sky, 0, 3) : sky->now);
 		return;
 	}
 	if (sky_chance(sky, 880))
-		post(sky, letter, report_due(sky));
+		sky_post(sky, letter, report_due(sky));
 	if (sky_chance(sky, 150))
-		post(sky, letter, report_due(sky));
+		sky_post(sky, letter, report_due(sky));
 }
 
 bool sky_take(struct sky *sky, struct sky_letter *out)
@@ -80,9 +87,20 @@ bool sky_take(struct sky *sky, struct sky_letter *out)
 
 		*out = *first;
 		*first = sky->letters[--sky->letter_count];
-		if (sky->now < out->due + SKY_VALID_MS)
+		if (sky->now < (out->is_of_station ? out->valid_until
+						   : out->due + SKY_VALID_MS))
 			return true;
 	}
+}
+
+bool sky_has_station_mail(const struct sky *sky)
+{
+	for (size_t i = 0; i < sky->letter_count; i++) {
+		if (sky->letters[i].is_of_station &&
+			sky->letters[i].due <= sky->now)
+			return true;
+	}
+	return false;
 }
 
 /* ---- ports, pads and reservations ---- */
@@ -209,6 +227,12 @@ enum refusal sky_code_of(const struct receipt *receipt)
 void sky_fill_body(struct tx *body, const struct sky_letter *letter)
 {
 	body->mode = TX_MODE_ALL;
+	if (letter->is_of_station) {
+		body->id = letter->id;
+		body->valid_until = (uint64_t)letter->valid_until;
+		body->mode = letter->mode;
+	}
+
 	body->ops_count = letter->count;
 	for (size_t i = 0; i < letter->count; i++)
 		body->ops[i] = (struct op){letter->ops[i].kind,
@@ -218,14 +242,22 @@ void sky_fill_body(struct tx *body, const struct sky_letter *letter)
 const struct tx_view *sky_unsigned_tx(
 	struct sky *sky, const struct sky_letter *letter)
 {
+	static uint8_t bytes[TX_BYTES_MAX];
 	static struct tx_view tx;
 
 	sky->serial++;
-	sky_fill_body(&tx.body, letter);
+	memset(&tx.body.id, 0, sizeof(tx.body.id));
+	memset(&tx.hash, 0, sizeof(tx.hash));
 	tx.body.wallet = letter->signer->key;
 	tx.body.valid_until = (uint64_t)(state_time(sky->state) + SKY_VALID_MS);
 	memcpy(tx.body.id.bytes, &sky->serial, sizeof(sky->serial));
 	memcpy(tx.hash.bytes, &sky->serial, sizeof(sky->serial));
+	sky_fill_body(&tx.body, letter);
+
+	/* A station knows its transaction by the true hash. */
+	if (letter->is_of_station)
+		tx.hash = hash_bytes(view_of(
+			bytes, tx_encode(bytes, sizeof(bytes), &tx.body)));
 	return &tx;
 }
 

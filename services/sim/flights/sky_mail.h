@@ -24,10 +24,16 @@ const struct tx_view *sky_unsigned_tx(
 	struct sky *sky, const struct sky_letter *letter);
 /* Execute such a transaction, undo it, and return its code. */
 enum refusal sky_try(struct sky *sky, const struct sky_letter *letter);
-/* Send a transaction. A report of a port may come late, twice or never. */
+/* Let a transaction reach the nodes at `due`. */
+void sky_post(struct sky *sky, const struct sky_letter *letter, time_ms due);
+/* Send a person's transaction. A report may come late, twice or never. */
 void sky_send(struct sky *sky, const struct sky_letter *letter);
 /* Take the oldest transaction that is due. False: there is none. */
 bool sky_take(struct sky *sky, struct sky_letter *out);
+/* True if a transaction of a controller is due. */
+bool sky_has_station_mail(const struct sky *sky);
+/* Return a new nonce. As in a wallet, it is the time. */
+uint64_t sky_nonce(struct sky *sky);
 size_t sky_random(struct sky *sky, size_t bound);
 bool sky_chance(struct sky *sky, unsigned permille);
 /* Return a random time from `low` to `high` tenths of the pace from now. */

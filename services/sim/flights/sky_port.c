@@ -1,8 +1,8 @@
-/* sim/flights/sky_port.c -- the honest ports and the authority.
+/* sim/flights/sky_port.c -- the staff of honest ports, and the authority.
  *
- * A port says only what it has measured. But it cannot see what is in the air,
- * so it clears the landing of any aircraft that asks. It also closes pads,
- * withdraws clearances and sends aircraft around, at any moment.
+ * The controller clears and reports (sky_station.h). The staff sign with the
+ * same key. They close and stop pads, withdraw clearances and send aircraft
+ * around, at any moment. Now and then they report by hand what they see.
  */
 #include "sky_port.h"
 
@@ -10,70 +10,34 @@
 #include "sky_block.h"
 #include "sky_check.h"
 #include "sky_mail.h"
+#include "sky_pad.h"
 #include "sim/world.h"
 
 enum { VOTES_MAX = 3 };
 
-static void clear(struct sky *sky, size_t port,
-	const struct record_reservation *record,
-	const struct sky_aircraft *on_pad)
+/* ---- reports by hand ---- */
+
+/* Walk to the pad of a reservation, and report an empty pad, or an aircraft
+ * that has not used its clearance and cannot any more. */
+static void look(struct sky *sky, const struct record_reservation *record)
 {
-	time_ms until = sky_later(sky, sky->is_day ? 5 : 20, 40);
-	bool leaves = record->movement == MOVEMENT_ANY
-			      ? on_pad != NULL
-			      : record->movement == MOVEMENT_DEPARTURE;
-	struct op_clear op = {
-		.reservation = record->id,
-		.nonce = record->nonce,
-		.movement = leaves ? MOVEMENT_DEPARTURE : MOVEMENT_ARRIVAL,
-		.until = until < (time_ms)record->end ? (uint64_t)until
-						      : record->end,
-		.pad_state = on_pad ? SKY_PAD_OCCUPIED : SKY_PAD_EMPTY,
-		.on_pad = view_text(on_pad ? on_pad->name : ""),
-		.measured = (uint64_t)sky->now,
-	};
-	if (leaves == (on_pad != NULL))
-		SKY_SEND(sky, &sky->setup->controllers[port], OP_CLEAR,
-			op_clear, &op);
+	size_t port, pad;
+	sky_locate(sky, record->port, record->pad, &port, &pad);
+	const struct keypair *key = &sky->setup->controllers[port];
+	const struct sky_aircraft *on_pad = sky_on_pad(sky, port, pad);
+	struct op_vacated vacated = {
+		record->port, record->pad, (uint64_t)sky->now};
+	struct op_stayed stayed = {record->port, record->pad,
+		view_of(&record->id, ID_SIZE), record->aircraft, vacated.time};
+
+	if (!on_pad)
+		SKY_SEND(sky, key, OP_VACATED, op_vacated, &vacated);
+	else if (!sky_is_stay(record) && sky_is_of(record, on_pad) &&
+		 sky_station(sky, port)->pads[pad].order.until <= sky->now)
+		SKY_SEND(sky, key, OP_STAYED, op_stayed, &stayed);
 }
 
-/* Report an aircraft that has not used its clearance, and cannot any more. */
-static void report_stay(struct sky *sky, size_t port,
-	const struct record_reservation *record,
-	const struct sky_aircraft *on_pad)
-{
-	struct op_stayed op = {
-		.port = record->port,
-		.pad = record->pad,
-		.reservation = view_of(&record->id, ID_SIZE),
-		.aircraft = record->aircraft,
-		.time = (uint64_t)sky->now,
-	};
-	if (on_pad && view_equal(view_text(on_pad->name), record->aircraft) &&
-		on_pad->cleared_until <= sky->now)
-		SKY_SEND(sky, &sky->setup->controllers[port], OP_STAYED,
-			op_stayed, &op);
-}
-
-static void report_empty(struct sky *sky, size_t port, size_t pad)
-{
-	struct op_vacated op = {sky_port_name(sky, port),
-		sky_pad_name(sky, port, pad), (uint64_t)sky->now};
-	if (!sky_on_pad(sky, port, pad) && sky->now >= sky->staff_at[port][pad])
-		SKY_SEND(sky, &sky->setup->controllers[port], OP_VACATED,
-			op_vacated, &op);
-}
-
-static void report_parked(struct sky *sky, size_t port,
-	const struct record_reservation *stay,
-	const struct sky_aircraft *on_pad)
-{
-	struct op_parked op = {stay->port, stay->pad, stay->aircraft};
-	if (sky_is_of(stay, on_pad) &&
-		(time_ms)stay->until < sky->now + SKY_DAY_MS)
-		SKY_SEND(sky, &sky->setup->controllers[port], OP_PARKED,
-			op_parked, &op);
-}
+/* ---- interventions ---- */
 
 /* Withdraw a clearance, or send the aircraft around. */
 static void interrupt(
@@ -101,8 +65,8 @@ static void close_pad(struct sky *sky, size_t port, struct view pad)
 		op_close_pad, &op);
 }
 
-/* A pad cannot be used for a moment, now and then. */
-static void report_trouble(
+/* Stop a pad now and then, and release a stopped one soon. */
+static void stop_or_release(
 	struct sky *sky, size_t port, const struct record_pad *pad)
 {
 	bool is_unusable = (time_ms)pad->unusable_until > sky->now;
@@ -116,34 +80,24 @@ static void report_trouble(
 static void attend(
 	struct sky *sky, size_t port, const struct record_reservation *record)
 {
-	size_t pad;
-	sky_locate(sky, record->port, record->pad, &port, &pad);
-	const struct sky_aircraft *on_pad = sky_on_pad(sky, port, pad);
-	bool is_lapsed =
-		record->state == RESERVATION_CONFIRMED && record->until != 0;
+	bool is_lapsed = record->state == RESERVATION_CONFIRMED &&
+			 record->until != 0 &&
+			 record->movement == MOVEMENT_DEPARTURE;
 	bool ends_soon = (time_ms)record->until < sky_later(sky, 2, 2);
 
-	if (is_lapsed && record->movement == MOVEMENT_DEPARTURE &&
-		sky_chance(sky, 500))
-		report_stay(sky, port, record, on_pad);
-	else if (record->state == RESERVATION_CONFIRMED && record->asked != 0 &&
-		 (time_ms)record->start <= sky->now &&
-		 sky->now < (time_ms)record->end)
-		clear(sky, port, record, on_pad);
-	else if (record->state == RESERVATION_CLEARED &&
-		 sky_chance(sky, ends_soon ? 300 : 40))
+	if (record->state == RESERVATION_CLEARED &&
+		sky_chance(sky, ends_soon ? 300 : 40))
 		interrupt(sky, port, record);
-	else if (sky_is_stay(record) && on_pad && sky_is_dock(sky, port, pad))
-		report_parked(sky, port, record, on_pad);
-	else if (sky_is_stay(record))
-		report_empty(sky, port, pad);
+	else if ((is_lapsed || sky_is_stay(record)) &&
+		 sky_chance(sky, is_lapsed ? 500 : 50))
+		look(sky, record);
 
 	/* A closure does most harm around a movement. */
 	if (sky_chance(sky, record->state == RESERVATION_CLEARED ? 20 : 2))
 		close_pad(sky, port, record->pad);
 }
 
-void sky_control(struct sky *sky, size_t port)
+void sky_staff_act(struct sky *sky, size_t port)
 {
 	struct record_port record;
 	if (sky->now < sky->port_at[port])
@@ -156,18 +110,14 @@ void sky_control(struct sky *sky, size_t port)
 	}
 
 	state_port_at(sky->state, port, &record);
-	for (size_t pad = 0; pad < SKY_PADS; pad++) {
-		if (record.pads[pad].blocked)
-			report_empty(sky, port, pad);
-		report_trouble(sky, port, &record.pads[pad]);
-	}
+	for (size_t pad = 0; pad < SKY_PADS; pad++)
+		stop_or_release(sky, port, &record.pads[pad]);
 }
 
 /* ---- the authority ---- */
 
 static void vote(struct sky *sky, struct sky_letter *letter)
 {
-	letter->count = 1;
 	letter->signer = &sky->setup->authority;
 	sky_send(sky, letter);
 	letter->signer = &sky->setup->deputy;
@@ -176,7 +126,7 @@ static void vote(struct sky *sky, struct sky_letter *letter)
 
 static void terminate(struct sky *sky, const struct id *id)
 {
-	struct sky_letter letter;
+	struct sky_letter letter = {.count = 1};
 	struct op_terminate op = {*id, view_text("by order")};
 	SKY_OP(&letter.ops[0], OP_TERMINATE, op_terminate, &op);
 	vote(sky, &letter);
@@ -186,7 +136,7 @@ static void terminate(struct sky *sky, const struct id *id)
 static void review(struct sky *sky, const struct keypair *pair, unsigned chance)
 {
 	struct record_party party;
-	struct sky_letter letter;
+	struct sky_letter letter = {.count = 1};
 	if (!state_party(sky->state, &pair->key, &party) ||
 		!sky_chance(sky, party.up ? chance : 100))
 		return;

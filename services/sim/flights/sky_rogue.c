@@ -116,7 +116,7 @@ static void pretend(struct sky *sky, const struct keypair *rogue,
 {
 	struct op_reserve to = any_slot(sky, sky_random(sky, ALL_PORTS));
 	struct op_request_clearance request = {
-		.reservation = record->id, .nonce = ++sky->serial};
+		.reservation = record->id, .nonce = sky_nonce(sky)};
 	struct op_declare_emergency emergency = {record->id, to.port, to.pad};
 	struct op_confirm confirm = {record->id, record->version};
 
