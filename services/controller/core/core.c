@@ -165,7 +165,9 @@ static void store_record(struct core *core,
 		reservation->pending.tx.kind == CORE_TX_CLEAR)
 		reservation->unexplained_height = core->read_height;
 
-	if (old->state != PERCH_NONE && pad != reservation->pad) {
+	if (old->state == PERCH_NONE) {
+		reservation->came_airborne = (r->flags & PERCH_AIRBORNE) != 0;
+	} else if (pad != reservation->pad) {
 		reservation->former_pad = reservation->pad;
 		reservation->pad_height = core->read_height;
 	}

@@ -253,8 +253,11 @@ static void give_order(struct core *core, struct core_reservation *reservation,
 		core->now >= order.until ||
 		!core_is_safe(core, reservation, order.is_arrival))
 		return;
-	/* A core that lags behind the ledger may have missed a stop. */
-	if (!core_is_synced(core) && !(is_repeated && order.is_arrival))
+	/* A core that lags behind the ledger may have missed a stop. So it only
+	 * repeats a landing that is under way. */
+	if (!core_is_synced(core) &&
+		!(is_repeated &&
+			interlock_has_order(core->config.interlock, pad, true)))
 		return;
 	if (interlock_find_blocking(
 		    core->config.interlock, pad, order.aircraft) != NULL) {

@@ -19,7 +19,7 @@
 /* ---- measurements ---- */
 
 static struct core_reservation *find_arrival(
-	struct core *core, size_t pad, const char *aircraft);
+	struct core *core, size_t pad, const char *aircraft, int64_t time);
 
 /* If the pad's share of the journal is full, the movement is lost. The ledger
  * then gets only the pad's last state. */
@@ -44,7 +44,7 @@ static void add_movement(struct core *core, size_t pad, bool is_arrival,
 	snprintf(added->aircraft, sizeof(added->aircraft), "%s", aircraft);
 
 	const struct core_reservation *landing =
-		is_arrival ? find_arrival(core, pad, aircraft) : NULL;
+		is_arrival ? find_arrival(core, pad, aircraft, time) : NULL;
 	if (landing != NULL) {
 		added->has_reservation = true;
 		added->reservation = landing->ledger.id;
@@ -296,16 +296,23 @@ static void find_unseen_landing(struct core *core, size_t pad)
 		is_covered ? touchdown_time(&p->state) : p->state.measured);
 }
 
-/* Return the reservation with which an aircraft has landed, or NULL. */
+/* Return the reservation with which an aircraft has landed at `time`, or NULL.
+ * A later window is the next flight's, unless its aircraft is in the air. */
 static struct core_reservation *find_arrival(
-	struct core *core, size_t pad, const char *aircraft)
+	struct core *core, size_t pad, const char *aircraft, int64_t time)
 {
-	struct core_reservation *cleared = core_find_cleared(core, pad);
+	struct core_reservation *found = core_find_cleared(core, pad);
 
-	return cleared != NULL && cleared->ledger.movement == PERCH_ARRIVAL &&
-			       core_could_be(cleared, aircraft)
-		       ? cleared
-		       : find_planned(core, pad, aircraft, PERCH_ARRIVAL);
+	if (found != NULL && found->ledger.movement == PERCH_ARRIVAL &&
+		core_could_be(found, aircraft))
+		return found;
+
+	found = find_planned(core, pad, aircraft, PERCH_ARRIVAL);
+	return found != NULL && (found->ledger.start <= time ||
+					(found->ledger.flags &
+						PERCH_AIRBORNE) != 0)
+		       ? found
+		       : NULL;
 }
 
 /* Return the take-off that the ledger has cleared for an aircraft, or NULL. */
@@ -379,7 +386,8 @@ static const struct core_reservation *find_reported(
 	if (!movement->is_arrival)
 		return find_departure(core, pad, movement->aircraft);
 	if (core_was_occupied(p) && p->stands_since <= movement->time)
-		return find_arrival(core, pad, movement->aircraft);
+		return find_arrival(
+			core, pad, movement->aircraft, movement->time);
 	return movement->has_reservation
 		       ? core_find(core, &movement->reservation)
 		       : NULL;

@@ -21,6 +21,9 @@ enum {
 	 * an emergency, gets one. The ledger bounds the number of both. */
 	NOTES_MAX = 1024,
 	NOTE_MS = 2 * EMERGENCY_MS, /* a restart needs no older note */
+	/* The `revoke` that has ended a reservation can come after the
+	   timetable. */
+	LINGER_MS = 30000,
 };
 
 static bool is_here(const struct core *core, const char *port)
@@ -107,10 +110,13 @@ void core_prune_notes(struct core *core)
 
 		if (note->height > core->read_height)
 			continue;
-		if (own == NULL)
-			*note = core->notes[--core->note_count];
-		else if ((own->ledger.flags & PERCH_DISPUTED) == 0)
+		if (own != NULL || note->listed_at == 0 ||
+			note->listed_at > core->now)
+			note->listed_at = core->now;
+		if (own != NULL && (own->ledger.flags & PERCH_DISPUTED) == 0)
 			note->origin.is_grounded = false;
+		if (core->now - note->listed_at > LINGER_MS)
+			*note = core->notes[--core->note_count];
 	}
 }
 
@@ -158,22 +164,27 @@ static void set_pilot_word(
 	note->word_height = height;
 }
 
-/* End the clearances of a flight at this port, without waiting for the
- * evaluator. An operation about a landing also ends its take-off. */
+/* End a clearance without waiting for the evaluator. */
+static void withdraw(struct core *core, struct core_reservation *reservation,
+	uint64_t height)
+{
+	if (height >= reservation->permit.height)
+		reservation->unexplained_height = 0;
+	core_withdraw(core, reservation, height);
+}
+
+/* A pilot's operation about a landing also ends its take-off. */
 static void withdraw_flight(
 	struct core *core, const struct perch_id *id, uint64_t height)
 {
 	for (size_t i = 0; i < core->count; i++) {
-		struct core_reservation *reservation = &core->reservations[i];
-		const struct perch_reservation *r = &reservation->ledger;
+		const struct perch_reservation *r =
+			&core->reservations[i].ledger;
 
-		if (!core_same_id(&r->id, id) &&
-			!(r->has_pair && r->movement == PERCH_DEPARTURE &&
+		if (core_same_id(&r->id, id) ||
+			(r->has_pair && r->movement == PERCH_DEPARTURE &&
 				core_same_id(&r->pair, id)))
-			continue;
-		if (height >= reservation->permit.height)
-			reservation->unexplained_height = 0;
-		core_withdraw(core, reservation, height);
+			withdraw(core, &core->reservations[i], height);
 	}
 }
 
@@ -272,9 +283,6 @@ static void on_go_around(struct core *core, const struct core_event *event)
 	withdraw_flight(core, &op->reservation, event->height);
 	if (note == NULL)
 		return;
-	/* A flight that diverts to this port brings its old window along. */
-	note->was_moved |= is_own || (!is_here(core, op->port) &&
-					     outcome->state == PERCH_CONFIRMED);
 	if (!is_own)
 		set_pilot_word(note, true, event->height);
 	if (!is_own || outcome->state != PERCH_CONTINGENT ||
@@ -324,7 +332,14 @@ static int revoked_pad(struct core *core, const struct core_event *event)
 static void on_revoke(struct core *core, const struct core_event *event)
 {
 	const struct perch_id *id = &event->op->reservation;
+	struct core_note *note = take_note(core, id, event);
 	int pad = revoked_pad(core, event);
+
+	/* By its second coming, the reservation may be on another pad. */
+	if (note != NULL && note->revoked_height == event->height)
+		return;
+	if (note != NULL && pad >= 0)
+		note->revoked_height = event->height;
 
 	if (pad >= 0 && !core_tx_is_own(&event->id) &&
 		event->height > core->config.journal->stops_height)
@@ -332,8 +347,8 @@ static void on_revoke(struct core *core, const struct core_event *event)
 			po_text(core->config.japanese, "clearance revoked"),
 			event->height);
 	if (core_find(core, id) != NULL)
-		withdraw_flight(core, id, event->height);
-	set_basis(core, core_note_of(core, id), BASIS_NONE, event);
+		withdraw(core, core_find(core, id), event->height);
+	set_basis(core, note, BASIS_NONE, event);
 }
 
 static void on_report(struct core *core, const struct core_event *event)
@@ -441,6 +456,7 @@ void core_on_op(struct core *core, const struct core_event *event)
 		on_go_around(core, event);
 		return;
 	case PERCH_OP_END_FLIGHT:
+	case PERCH_OP_TERMINATE:
 		withdraw_flight(core, id, event->height);
 		set_basis(core, core_note_of(core, id), BASIS_NONE, event);
 		return;

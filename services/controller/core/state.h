@@ -89,16 +89,17 @@ struct core_note {
 	struct perch_id id;
 	uint64_t first_height, height; /* the oldest and the newest block */
 	int64_t time;                  /* of the newest block */
+	int64_t listed_at; /* when a timetable last had the reservation */
 	enum core_basis basis;
 	uint64_t basis_height;
 	int pad;               /* where the basis holds; -1: at another port */
 	int64_t start;         /* of the window for which it holds */
 	bool names_pad;        /* the pilot has named the emergency's pad */
-	bool was_moved;        /* by this port, or to it as the alternate */
 	bool has_gone_around;  /* and the pilot has not asked since */
 	uint64_t word_height;  /* the block with the pilot's last word */
 	int64_t cleared_until; /* the latest end of its clearances; 0: none */
 	int64_t aborted_at;    /* time of the last abort; 0: none */
+	uint64_t revoked_height; /* the block with its last `revoke` */
 	struct core_origin origin;
 };
 
@@ -107,6 +108,10 @@ struct core_reservation {
 	size_t pad;        /* index into port.pads */
 	size_t former_pad; /* until the timetable at `pad_height` */
 	uint64_t pad_height;
+	/* Its aircraft was in the air when the port first saw it, as after a
+	 * diversion. So its window may be later than the one that was booked.
+	 */
+	bool came_airborne;
 	struct permit permit;
 	uint64_t withdrawn_height; /* no clearance outlasts this block */
 	/* The block of a request that the timetable lacks; 0: it has all. */

@@ -305,11 +305,9 @@ static bool is_hopeless(struct core *core, struct core_reservation *self)
 static int64_t planned_start(
 	const struct core *core, const struct core_reservation *self)
 {
-	const struct core_note *note = core_note_of(core, &self->ledger.id);
-
 	if (self->wanted_at != 0)
 		return earlier_of(self->wanted_at, self->ledger.start);
-	return note != NULL && note->was_moved && has_asked(core, self)
+	return self->came_airborne && has_asked(core, self)
 		       ? earlier_of(core->now, self->ledger.start)
 		       : self->ledger.start;
 }

@@ -123,7 +123,9 @@ void station_deliver(struct station *station, struct port_event *event)
 
 	bool is_news = event->type == PORT_BLOCK ||
 		       event->type == PORT_TX_STATUS ||
-		       event->type == PORT_LINK;
+		       event->type == PORT_LINK ||
+		       (event->type == PORT_TIMETABLE &&
+			       event->block.height < process->port.core.height);
 	if (is_news && process->poll_at > station->now + STEP_SOON_MS)
 		process->poll_at = station->now + STEP_SOON_MS;
 }
@@ -153,14 +155,13 @@ static void start(struct station *station)
 	struct controller *controller = &process->controller;
 	struct port_config config = {
 		.core = {.clearance_ms = STATION_CLEARANCE_MS,
-			.weather_ms = STATION_WEATHER_MS,
+			.weather_ms = 120000,
 			.interlock = &controller->orders.interlock,
 			.journal = &controller->orders.journal,
 			.device = &controller->device},
 		.interlock = &controller->orders.interlock,
 		.max_faulty = STATION_FEEDS - 1,
-		.evaluator_count = 2,
-		.takes_vacated = true,
+		.evaluator_count = 1,
 	};
 	char why[ORDERS_WHY];
 

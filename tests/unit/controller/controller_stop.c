@@ -230,9 +230,10 @@ TEST(an_early_request_gets_no_window_long_before_the_booked_one)
 {
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
 
-	r->flags = PERCH_AIRBORNE;
 	r->start = fixture.now + 10 * MINUTE;
 	r->end = r->start + 5 * MINUTE;
+	send_ledger();
+	r->flags = PERCH_AIRBORNE;
 	request_clearance(r);
 	send_ledger();
 	pass_time(2 * MINUTE);
