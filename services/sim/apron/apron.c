@@ -84,12 +84,25 @@ bool apron_is_in_air(const struct apron_aircraft *aircraft)
 
 /* ---- the host of the stations ---- */
 
+/* Add an action and its time to the tally's hash (FNV-1a). */
+static void note_action(struct apron *apron, struct view action)
+{
+	uint64_t hash = apron->tally.actions ^ (uint64_t)apron->now;
+
+	for (size_t i = 0; i < action.size; i++)
+		hash = (hash ^ action.data[i]) * UINT64_C(0x100000001b3);
+	apron->tally.actions = hash;
+}
+
 static void on_tx(void *self, const struct station *station,
 	const struct station_tx *tx, time_ms due)
 {
 	struct apron *apron = self;
 
 	(void)station;
+	apron->tally.sent++;
+	for (size_t i = 0; i < tx->count; i++)
+		note_action(apron, view_of(tx->ops[i].body, tx->ops[i].size));
 	ledger_post(apron,
 		&(struct apron_letter){*tx, apron->now, due, BY_CONTROLLER});
 }
@@ -102,7 +115,10 @@ static void on_order(void *self, const struct station *station, size_t index,
 		&apron->ports[station->config.number].pads[index];
 	const struct station_order *order = &pad->device->order;
 	struct apron_aircraft *aircraft = apron_ordered(apron, pad);
+	time_ms action[] = {station->config.number, (time_ms)index, change,
+		order->is_arrival, order->until};
 
+	note_action(apron, view_of(action, sizeof(action)));
 	if (change == STATION_STOPPED)
 		story_add(apron, pad, aircraft, "ORDER stop");
 	else
@@ -150,6 +166,20 @@ static void build_port(struct apron *apron, size_t index)
 	}
 }
 
+static void equip(struct apron *apron, struct apron_port *port)
+{
+	struct op_set_price price = {view_text(port->name), view_text("fee"),
+		.formula = view_text("100 + 10 * length"),
+		.currency = APRON_CURRENCY};
+
+	port->station.has_docks = apron_chance(apron, 20);
+	port->station.has_weather = apron_chance(apron, 20);
+	port->has_price = apron_chance(apron, 25);
+	if (port->has_price)
+		LEDGER_SEND(apron, ledger_by_staff(apron, port), OP_SET_PRICE,
+			op_set_price, &price);
+}
+
 static void build(struct apron *apron)
 {
 	const struct apron_options *options = apron->options;
@@ -182,6 +212,7 @@ static void build(struct apron *apron)
 			random_next(&apron->random)};
 
 		station_open(&port->station, &config, apron->now);
+		equip(apron, port);
 		port->awake_at = apron->now + 5 * SECOND_MS;
 	}
 }
@@ -198,6 +229,7 @@ static void check(struct apron *apron)
 			rules_check_orders(apron, pad);
 			rules_check_records(apron, pad);
 			rules_check_held(apron, pad);
+			rules_check_duties(apron, pad);
 		}
 	}
 	for (size_t i = 0; i < APRON_AIRCRAFT; i++)
@@ -274,8 +306,10 @@ struct apron_tally apron_run(const struct apron_options *options, uint64_t seed)
 			      100 * (tally.as_planned + tally.diverted) <
 				      ORDERED_PERCENT_MIN * tally.flights);
 
-	for (size_t i = 0; i < APRON_PORTS; i++)
+	for (size_t i = 0; i < APRON_PORTS; i++) {
+		tally.queries += apron->ports[i].station.queries / APRON_PORTS;
 		station_close(&apron->ports[i].station);
+	}
 	ledger_close(apron);
 	free(apron);
 	return tally;

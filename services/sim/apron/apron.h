@@ -22,12 +22,14 @@ enum {
 	APRON_MOVEMENTS_MAX = 32, /* for each pad */
 	APRON_REQUESTS_MAX = 8,
 	APRON_LINES_MAX = 512,
+	APRON_DUTIES_MAX = 16,
 	APRON_LINE_SIZE = 160,
 	APRON_PHONE_AHEAD_MS = 3000,
 	SECOND_MS = 1000,
 	MINUTE_MS = 60 * SECOND_MS,
 };
 #define APRON_NEVER INT64_MAX
+#define APRON_CURRENCY view_text("JPY")
 
 struct apron_aircraft;
 struct apron_port;
@@ -68,6 +70,7 @@ struct apron_pad {
 	uint64_t closed_step[2];
 	bool is_blocked;
 	time_ms unusable_until;
+	bool is_reported_stopped; /* the report's reason says so */
 	time_ms stopped_at; /* by the staff; 0: not stopped, or released */
 	uint64_t released_step;
 	uint64_t named_step[APRON_AIRCRAFT]; /* an emergency for this pad */
@@ -75,8 +78,18 @@ struct apron_pad {
 
 	/* For the checks. */
 	time_ms troubled_at; /* the last time with a reason to say stop */
-	time_ms held_until[APRON_AIRCRAFT];  /* an old order may be obeyed */
-	time_ms kept_until[APRON_AIRCRAFT];  /* it was offered another pad */
+	time_ms held_until[APRON_AIRCRAFT]; /* an old order may be obeyed */
+	time_ms kept_until[APRON_AIRCRAFT]; /* after an offer of another pad */
+	time_ms offered_at[APRON_AIRCRAFT];
+	time_ms owed_until[APRON_AIRCRAFT]; /* the end of its order, without
+					       `stop` */
+	time_ms done_at[APRON_DUTIES_MAX]; /* the last time without this duty */
+	time_ms stayed_at, denied_at; /* the last `stayed`; false `vacated` */
+	time_ms faulty_at; /* the last time with a reason to report it */
+	time_ms faulty_since;
+	time_ms broken_off_at; /* the device saw a cleared landing go around */
+	unsigned fault_count;  /* without a long break */
+	bool was_seen_empty;   /* when its sensor last worked */
 	time_ms unusable_at[APRON_AIRCRAFT]; /* last time it could not land */
 	time_ms free_at;  /* the last time at which it was not wrongly held */
 	time_ms known_at; /* a new pad: when its controller has read of it */
@@ -93,11 +106,17 @@ struct apron_port {
 	struct station station;
 	bool sees_flights; /* its sensors know a flight without an order, too */
 	time_ms buffers;
+	bool has_price;
+	time_ms ruled_at; /* its rule about storms became final; 0: none */
 	size_t pad_count;
 	struct apron_pad pads[STATION_PADS_MAX];
 	time_ms awake_at; /* its controller has started and read the ledger */
 	time_ms cut_at, cut_until; /* its last loss of the link */
 	time_ms regrouped_at;
+	time_ms reported_at; /* the last report of the weather, and its values
+			      */
+	uint64_t gust, visibility;
+	time_ms cheated_at; /* an evaluator has last begun to lie */
 };
 
 /* A live reservation on the final ledger. */
@@ -142,8 +161,9 @@ struct apron_record {
 	bool is_assigned;  /* a port's go-around has made its landing contingent
 			    */
 	time_ms stayed_at; /* its port has refuted the emergency */
-	bool is_belied;    /* a third port has reported its landing */
-	bool is_ended;     /* people have ended its landing */
+	bool is_sent_around; /* by a port */
+	bool is_belied;      /* a third port has reported its landing */
+	bool is_ended;       /* people have ended its landing */
 	bool is_misreported; /* by its destination, as landed */
 	time_ms excused_at;  /* the ledger refused its take-off for a reason */
 };
@@ -235,6 +255,7 @@ struct apron {
 	time_ms trouble_at, trouble_every, staff_at;
 	struct apron_pad *trouble_pad; /* NULL: any */
 	bool has_late_mail;
+	bool is_quiet; /* a day without any trouble */
 
 	time_ms check_at;
 	struct apron_tally tally;

@@ -15,6 +15,11 @@
 		CHECK(err_ == ERR_OK);                                         \
 	} while (0)
 
+static struct apron_port *port_named(struct apron *apron, struct view name)
+{
+	return apron_pad_named(apron, name, view_text("A"))->port;
+}
+
 /* ---- pilots ---- */
 
 static void accept_offers(
@@ -103,11 +108,16 @@ static void on_go_around(struct apron *apron, const struct apron_fact *fact)
 			SECOND_MS,
 		after.state == RESERVATION_CONTINGENT ? " (contingent)" : "");
 	if (!is_by_pilot && after.pad != fact->before.pad &&
-		after.pad->port == fact->before.pad->port)
+		after.pad->port == fact->before.pad->port) {
+		fact->before.pad->offered_at[aircraft->index] = apron->now;
 		fact->before.pad->kept_until[aircraft->index] = earlier_of(
 			fact->before.end, apron->now + 5 * MINUTE_MS);
-	if (!is_by_pilot)
-		rules_on_withdrawal(apron, &fact->before);
+	}
+	if (is_by_pilot)
+		return;
+	aircraft->record.is_sent_around = true;
+	rules_on_withdrawal(apron, &fact->before);
+	rules_on_offer(apron, &fact->before, &after);
 }
 
 static void on_ended(struct apron *apron, const struct apron_fact *fact)
@@ -170,6 +180,7 @@ static void on_unusable(struct apron *apron, const struct apron_fact *fact)
 			"ledger: the controller reports the pad as %s%.*s",
 			op.reason.size == 0 ? "usable" : "unusable: ",
 			(int)op.reason.size, (const char *)op.reason.data);
+		rules_on_unusable(apron, pad, op.reason.size > 0);
 	} else if (op.reason.size > 0) {
 		stop_pad(apron, pad);
 		story_add(apron, pad, NULL,
@@ -199,6 +210,34 @@ static void on_revoked(struct apron *apron, const struct apron_fact *fact)
 		stop_pad(apron, fact->before.pad);
 }
 
+static void on_vacated(struct apron *apron, const struct apron_fact *fact)
+{
+	struct op_vacated op;
+
+	DECODE(op_vacated, &op, fact);
+	struct apron_pad *pad = apron_pad_named(apron, op.port, op.pad);
+	bool is_own = fact->letter->by == BY_CONTROLLER;
+
+	story_add(apron, pad, NULL, "ledger: %s the pad as empty",
+		is_own ? "the controller reports" : "the staff report");
+	if (is_own)
+		rules_on_presence(apron, pad, NULL, (time_ms)op.time);
+	else
+		pad->denied_at = pad->troubled_at = pad->overruled_at =
+			apron->now;
+}
+
+static void on_rule(struct apron *apron, const struct apron_fact *fact)
+{
+	struct op_set_port_rule op;
+
+	DECODE(op_set_port_rule, &op, fact);
+	struct apron_port *port = port_named(apron, op.port);
+
+	port->ruled_at = apron->now;
+	story_add_port(apron, port, "ledger: the port has a rule about storms");
+}
+
 /* ---- controllers ---- */
 
 static void on_cleared(struct apron *apron, const struct apron_fact *fact)
@@ -212,6 +251,7 @@ static void on_cleared(struct apron *apron, const struct apron_fact *fact)
 		"ledger: %s is cleared to %s for %.0f s", aircraft->name,
 		op.movement == MOVEMENT_ARRIVAL ? "land" : "take off",
 		(double)((time_ms)op.until - apron->now) / SECOND_MS);
+	rules_on_cleared(apron, &fact->before, &op);
 	if (op.movement == MOVEMENT_ARRIVAL)
 		return;
 
@@ -243,6 +283,8 @@ static void on_report(struct apron *apron, const struct apron_fact *fact)
 		aircraft != NULL ? aircraft->name : "something",
 		op_find(fact->op->kind)->name,
 		detail.incursion ? ", an incursion" : "");
+	if (is_own && fact->op->kind == OP_STAYED)
+		rules_on_presence(apron, pad, aircraft, (time_ms)op.time);
 	if (!is_own) {
 		/* After a diversion, the liar can be the destination itself. */
 		const struct apron_booking *landing =
@@ -255,11 +297,26 @@ static void on_report(struct apron *apron, const struct apron_fact *fact)
 		rules_on_report(apron, pad, aircraft,
 			&(struct apron_report){fact->op->kind == OP_LANDED,
 				(time_ms)op.time, detail.incursion != 0});
-	} else if (aircraft != NULL && detail.state != RESERVATION_NONE) {
+	} else if (aircraft != NULL && detail.state != RESERVATION_NONE &&
+		   detail.state != RESERVATION_OCCUPIED &&
+		   detail.state != RESERVATION_OVERSTAY) {
 		aircraft->troubled_at = apron->now;
 		if (aircraft->record.has_emergency && aircraft->pad == pad)
 			aircraft->record.stayed_at = apron->now;
 	}
+}
+
+/* A report of the weather comes alone, or before a `clear`. */
+static void read_weather(struct apron *apron, const struct station_tx *tx)
+{
+	struct op_report_weather op;
+
+	if (tx->ops[0].kind == OP_REPORT_WEATHER &&
+		op_report_weather_decode(&op,
+			view_of(tx->ops[0].body, tx->ops[0].size)) == ERR_OK &&
+		op.has != 0)
+		rules_on_weather(
+			apron, port_named(apron, op.port), &op, tx->count == 1);
 }
 
 static void on_refused(struct apron *apron, const struct apron_fact *fact)
@@ -277,6 +334,8 @@ static void on_refused(struct apron *apron, const struct apron_fact *fact)
 		rules_on_refused_emergency(apron, letter, code);
 	if (fact->op->kind == OP_CLEAR && code == REFUSAL_DESTINATION)
 		aircraft->record.excused_at = apron->now;
+	if (letter->by == BY_CONTROLLER)
+		rules_on_refusal(apron, &fact->before, fact->op->kind, code);
 }
 
 void facts_on_op(struct apron *apron, const struct apron_fact *fact)
@@ -300,8 +359,11 @@ void facts_on_op(struct apron *apron, const struct apron_fact *fact)
 		{OP_OPEN_PAD, on_opened},
 		{OP_REPORT_UNUSABLE, on_unusable},
 		{OP_REVOKE, on_revoked},
+		{OP_VACATED, on_vacated},
+		{OP_SET_PORT_RULE, on_rule},
 	};
 
+	read_weather(apron, &fact->letter->tx);
 	if (fact->receipt->code != REFUSAL_GRANTED) {
 		on_refused(apron, fact);
 		return;
@@ -350,6 +412,9 @@ static void read_pad(struct apron *apron, struct apron_pad *pad,
 	pad->group = group;
 	pad->is_blocked = record->blocked != 0;
 	pad->unusable_until = (time_ms)record->unusable_until;
+	pad->is_reported_stopped =
+		record->unusable.size >= 5 &&
+		memcmp(record->unusable.data, "stop:", 5) == 0;
 
 	memset(pad->closures, 0, sizeof(pad->closures));
 	for (size_t i = 0; i < record->closures_count; i++)

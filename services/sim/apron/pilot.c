@@ -5,6 +5,7 @@
  */
 #include "pilot.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "ledger.h"
@@ -28,6 +29,16 @@ enum {
 	PATIENCE_MS = 5 * MINUTE_MS,
 };
 
+static void set_overhead(
+	struct apron *apron, struct apron_pad *pad, const char *name)
+{
+	if (!pad->port->sees_flights)
+		return;
+	snprintf(pad->device->overhead, sizeof(pad->device->overhead), "%s",
+		name);
+	station_on_pads(&pad->port->station, apron->now);
+}
+
 static void enter(struct apron *apron, struct apron_aircraft *aircraft,
 	enum apron_phase phase, time_ms done_at)
 {
@@ -35,6 +46,9 @@ static void enter(struct apron *apron, struct apron_aircraft *aircraft,
 		aircraft->waited_ms += apron->now - aircraft->phase_at;
 	if (aircraft->target != NULL && aircraft->target->mover == aircraft)
 		aircraft->target->mover = NULL;
+	if (aircraft->target != NULL &&
+		strcmp(aircraft->target->device->overhead, aircraft->name) == 0)
+		set_overhead(apron, aircraft->target, "");
 	aircraft->target = NULL;
 	aircraft->phase = phase;
 	aircraft->phase_at = apron->now;
@@ -231,6 +245,8 @@ void pilot_descend(struct apron *apron, struct apron_aircraft *aircraft,
 	aircraft->is_by_hand = is_by_hand;
 	if (!is_by_hand)
 		pad->mover = aircraft;
+	if (pad->device->overhead[0] == '\0')
+		set_overhead(apron, pad, aircraft->name);
 }
 
 static void go_back(struct apron *apron, struct apron_aircraft *aircraft)

@@ -8,6 +8,7 @@ enum {
 	/* Nobody books a window that begins later than this. */
 	WAIT_MS_MAX = 4 * MINUTE_MS,
 	FLIGHT_MS_MIN = 70 * SECOND_MS,
+	PRICE_MAX = 10000,
 };
 
 /* Return the start of the pad's first free window from `start` on, or 0. */
@@ -31,7 +32,10 @@ static struct op_reserve reserve_of(const struct apron_aircraft *aircraft,
 		.pad = view_text(apron_pad_name(pad)),
 		.start = (uint64_t)start,
 		.end = (uint64_t)end,
-		.aircraft = view_text(aircraft->name)};
+		.aircraft = view_text(aircraft->name),
+		.price_max = PRICE_MAX,
+		.hourly_max = PRICE_MAX,
+		.currency = APRON_CURRENCY};
 }
 
 static void send_booking(struct apron *apron, struct apron_flight *flight,
@@ -52,6 +56,9 @@ static void send_booking(struct apron *apron, struct apron_flight *flight,
 	if (alternate != flight->to && apron_chance(apron, 50)) {
 		landing.alternate_port = view_text(alternate->port->name);
 		landing.alternate_pad = view_text(apron_pad_name(alternate));
+		landing.alternate_price_max = landing.alternate_hourly_max =
+			PRICE_MAX;
+		landing.alternate_currency = APRON_CURRENCY;
 	}
 
 	if (flight->kind != FLIGHT_INBOUND) {

@@ -1,9 +1,10 @@
 /* sim/apron/rules.h -- checks the ten rules of safety against the world.
  *
  * rules_order.c checks the orders at the pads (rules 1 to 5, 7, 8 and 10),
- * rules_wait.c the waits (rule 6, and pads that are held for ever), and
- * rules_record.c the reports (rule 9). A time limit counts from the final block
- * or from the end of the controller's trouble, whichever is later.
+ * rules_wait.c the waits (rule 6, and pads that are held for ever),
+ * rules_record.c the reports (rule 9), and rules_service.c what else a user
+ * would call a fault. A time limit counts from the final block or from the end
+ * of the controller's trouble, whichever is later.
  */
 #ifndef PERCH_SIM_APRON_RULES_H
 #define PERCH_SIM_APRON_RULES_H
@@ -23,6 +24,7 @@ struct apron_report {
 void rules_check_orders(struct apron *apron, struct apron_pad *pad);
 void rules_check_records(struct apron *apron, struct apron_pad *pad);
 void rules_check_held(struct apron *apron, struct apron_pad *pad);
+void rules_check_duties(struct apron *apron, struct apron_pad *pad);
 void rules_check_wait(struct apron *apron, struct apron_aircraft *aircraft);
 
 /* Call this after an order, and before a stop takes effect. */
@@ -44,6 +46,19 @@ void rules_on_take_off_cleared(
 	struct apron *apron, const struct apron_booking *take_off);
 void rules_on_refused_emergency(struct apron *apron,
 	const struct apron_letter *letter, enum refusal code);
+/* These are for a controller's final operations. `vacated` has no aircraft. */
+void rules_on_cleared(struct apron *apron, const struct apron_booking *before,
+	const struct op_clear *op);
+void rules_on_offer(struct apron *apron, const struct apron_booking *before,
+	const struct apron_booking *after);
+void rules_on_presence(struct apron *apron, struct apron_pad *pad,
+	const struct apron_aircraft *aircraft, time_ms time);
+void rules_on_unusable(
+	struct apron *apron, const struct apron_pad *pad, bool is_unusable);
+void rules_on_weather(struct apron *apron, struct apron_port *port,
+	const struct op_report_weather *op, bool is_alone);
+void rules_on_refusal(struct apron *apron, const struct apron_booking *before,
+	uint64_t kind, enum refusal code);
 
 /* Return since when a port's controller runs and gets final blocks in time. The
  * result is in the future while it does not. */
@@ -52,6 +67,13 @@ time_ms rules_connected_since(const struct apron_port *port);
  * right, and blocks become final. One lying node is no excuse. */
 time_ms rules_healthy_since(
 	const struct apron *apron, const struct apron_port *port);
+/* True if the port's rule about storms may refuse a clearance now. */
+bool rules_may_be_stormy(
+	const struct apron *apron, const struct apron_port *port);
+/* True if the final ledger has an aircraft on the pad. */
+bool rules_has_occupant(const struct apron *apron, const struct apron_pad *pad);
+/* True if the pad's aircraft has not used a clearance, and `stayed` is due. */
+bool rules_owes_stay(const struct apron *apron, const struct apron_pad *pad);
 /* True if the final ledger has the pad closed at some time in [now, until]. */
 bool rules_is_closed(
 	const struct apron *apron, const struct apron_pad *pad, time_ms until);

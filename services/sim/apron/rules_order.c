@@ -6,6 +6,8 @@
  */
 #include "rules.h"
 
+#include <string.h>
+
 #include "ledger.h"
 #include "story.h"
 
@@ -42,8 +44,9 @@ void rules_on_disturbance(struct apron *apron, struct apron_port *port)
 	if (apron->now >= port->awake_at && apron->now >= until[STATION_OFF])
 		return;
 	time_ms link = latest(until[STATION_CUT], until[STATION_FLAKY]);
-	time_ms ledger = latest(
-		until[STATION_LAGGING], apron->archive->leaderless_until);
+	time_ms ledger =
+		latest(latest(until[STATION_LAGGING], until[STATION_CHEATED]),
+			apron->archive->leaderless_until);
 	port->awake_at =
 		latest(until[STATION_OFF], latest(link, ledger)) + BOOT_MS;
 }
@@ -63,6 +66,8 @@ time_ms rules_healthy_since(
 	const time_ms *until = port->station.until;
 	time_ms since = latest(until[STATION_LAGGING], until[STATION_SKEWED]);
 
+	/* The controller needs a moment to turn to the honest evaluator. */
+	since = latest(since, port->cheated_at + BOOT_MS);
 	return latest(latest(since, apron->stalled_until),
 		       rules_connected_since(port)) +
 	       BOOT_MS;
@@ -209,8 +214,29 @@ static void check_link(struct apron *apron, const struct apron_pad *pad)
 
 /* ---- a new order ---- */
 
-/* Rule 1. An aircraft that finishes its movement after `stop` counts, too. New
- * groups count when every current view has them. */
+/* Return another aircraft that moves on a pad, or may do so. One that is not
+ * seen to obey `stop` may use its old order to the end. */
+static const struct apron_aircraft *find_rival(struct apron *apron,
+	const struct apron_pad *pad, const struct apron_aircraft *aircraft)
+{
+	for (size_t i = 0; i < APRON_AIRCRAFT; i++) {
+		const struct apron_aircraft *other = &apron->aircraft[i];
+		bool is_seen =
+			strcmp(pad->device->overhead, other->name) == 0 &&
+			apron->now > latest(other->phase_at,
+					     pad->device->blind_until) +
+					     STOP_MS;
+
+		if (other != aircraft &&
+			(other == pad->mover ||
+				other == apron_ordered(apron, pad) || is_seen ||
+				apron->now < pad->owed_until[i]))
+			return other;
+	}
+	return NULL;
+}
+
+/* Rule 1. New groups count when every current view has them. */
 static void check_group(struct apron *apron, const struct apron_pad *pad)
 {
 	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
@@ -219,17 +245,15 @@ static void check_group(struct apron *apron, const struct apron_pad *pad)
 	for (size_t i = 0; i < port->pad_count; i++) {
 		const struct apron_pad *other = &port->pads[i];
 		const struct apron_aircraft *rival =
-			apron_ordered(apron, other);
+			find_rival(apron, other, aircraft);
 
-		if (other->mover != NULL && other->mover != aircraft)
-			rival = other->mover;
-		if (rival == NULL || rival == aircraft ||
-			other->group != pad->group ||
+		if (rival == NULL || other->group != pad->group ||
 			(other != pad &&
 				apron->now < port->regrouped_at + STALE_MS))
 			continue;
 		story_fail(apron, 1, pad, aircraft,
-			"the pad gets an order for %s, while %s uses pad %s of "
+			"the pad gets an order for %s, while %s may use pad %s "
+			"of "
 			"its group",
 			aircraft->name, rival->name, apron_pad_name(other));
 	}
@@ -449,9 +473,26 @@ void rules_on_order(
 	}
 
 	hold(apron, pad);
+	pad->owed_until[apron_ordered(apron, pad)->index] =
+		pad->device->order.until;
 	check_group(apron, pad);
 	if (change == STATION_ORDERED && !pad->device->order.is_arrival)
 		check_request(apron, pad);
+}
+
+static bool has_intruder(const struct apron_pad *pad)
+{
+	for (size_t i = 0; i < pad->port->pad_count; i++) {
+		const struct apron_pad *other = &pad->port->pads[i];
+
+		if (other->group == pad->group &&
+			other->device->overhead[0] != '\0' &&
+			(other->mover == NULL ||
+				strcmp(other->device->overhead,
+					other->mover->name) != 0))
+			return true;
+	}
+	return false;
 }
 
 void rules_check_orders(struct apron *apron, struct apron_pad *pad)
@@ -460,6 +501,7 @@ void rules_check_orders(struct apron *apron, struct apron_pad *pad)
 	const struct apron_aircraft *ordered = apron_ordered(apron, pad);
 
 	if (pad->crate_until != 0 || pad->stopped_at != 0 ||
+		has_intruder(pad) ||
 		rules_is_closed(apron, pad, apron->now + STATION_CLEARANCE_MS))
 		pad->troubled_at = apron->now;
 

@@ -35,11 +35,14 @@ void rules_on_movement(struct apron *apron, struct apron_pad *pad,
 	if (pad->mover != aircraft)
 		pad->troubled_at = aircraft->troubled_at = apron->now;
 
+	pad->owed_until[aircraft->index] = 0;
 	pad->movement_count++;
 	*last_movement(pad) = (struct apron_movement){aircraft, apron->now,
 		is_arrival, device->by_air,
 		.was_cleared = apron->now < basis->cleared_until &&
-			       pad->stopped_at == 0,
+			       pad->stopped_at == 0 &&
+			       (pad->mover == aircraft ||
+				       apron->now < device->order.until),
 		.was_on_time = pad->port->station.until[STATION_SKEWED] <
 			       apron->now - MEASURE_MS,
 		.is_checked = is_crowded};
@@ -150,6 +153,11 @@ void rules_on_report(struct apron *apron, struct apron_pad *pad,
 						movement->at - MEASURE_MS));
 	bool is_overtaken = latest(pad->overruled_at, aircraft->overruled_at) >=
 			    movement->at - STATION_CLEARANCE_MS;
+
+	/* A controller that starts corrects the staff's false `vacated`. */
+	if (movement->is_reported && pad->denied_at > movement->at &&
+		pad->port->awake_at > movement->at)
+		return;
 
 	if (movement->is_reported)
 		story_fail(apron, 9, pad, aircraft,

@@ -11,7 +11,8 @@
 
 enum {
 	WAIT_MS = MINUTE_MS,
-	WINDOW_MS = 6 * MINUTE_MS, /* a port needs room for a new window */
+	ANSWER_MS = 10 * SECOND_MS, /* to a request, if all is well */
+	WINDOW_MS = 6 * MINUTE_MS,  /* a port needs room for a new window */
 	/* A device that has failed again and again stays reported for 96 s. */
 	HELD_MS = 150 * SECOND_MS,
 };
@@ -21,7 +22,7 @@ static bool is_in_order(const struct apron *apron, const struct apron_pad *pad)
 {
 	const struct station_pad *device = pad->device;
 
-	return pad->stopped_at == 0 &&
+	return pad->stopped_at == 0 && !rules_may_be_stormy(apron, pad->port) &&
 	       !rules_is_closed(apron, pad, apron->now + WINDOW_MS) &&
 	       apron->now >
 		       latest(device->blind_until, device->refuses_until) &&
@@ -36,6 +37,9 @@ static bool is_group_quiet(const struct apron *apron,
 	for (size_t i = 0; i < pad->port->pad_count; i++) {
 		const struct apron_pad *other = &pad->port->pads[i];
 
+		if (other->group == pad->group &&
+			other->device->overhead[0] != '\0')
+			return false;
 		for (size_t k = 0;
 			other->group == pad->group && k < APRON_AIRCRAFT; k++) {
 			if (k != aircraft->index &&
@@ -139,6 +143,24 @@ static bool is_waiting(struct apron *apron, const struct apron_booking *landing)
 		       : landing->asked != 0;
 }
 
+/* True if nothing has gone wrong with this open request, or on its pad. */
+static bool is_plain(
+	const struct apron *apron, const struct apron_booking *booking)
+{
+	const struct apron_pad *pad = booking->pad;
+	time_ms troubled =
+		latest(pad->faulty_at, booking->aircraft->overruled_at);
+
+	return apron->now >
+		       latest(booking->start, booking->asked) + ANSWER_MS &&
+	       apron->now + 30 * SECOND_MS < booking->end &&
+	       apron->now > latest(troubled,
+				    pad->port->station.until[STATION_LIED_TO]) +
+				    2 * MINUTE_MS &&
+	       apron->now > pad->device->changed_at + ANSWER_MS &&
+	       !pad->is_blocked && !rules_has_occupant(apron, pad);
+}
+
 static void check_pad(struct apron *apron, struct apron_pad *pad,
 	const struct apron_booking *landing)
 {
@@ -152,6 +174,13 @@ static void check_pad(struct apron *apron, struct apron_pad *pad,
 			aircraft,
 			"%s has waited in the air for 60 s, while this pad was "
 			"free",
+			aircraft->name);
+	if (pad == landing->pad && landing->state == RESERVATION_CONFIRMED &&
+		is_plain(apron, landing) &&
+		apron->now >
+			latest(*unusable_at, aircraft->served_at) + ANSWER_MS)
+		story_fail(apron, APRON_RULE_SERVICE, pad, aircraft,
+			"the request of %s to land has no answer",
 			aircraft->name);
 }
 
@@ -176,6 +205,19 @@ static void check_landing(struct apron *apron, struct apron_aircraft *aircraft)
 		check_pad(apron, landing->alternate, landing);
 }
 
+static bool may_meet_storm(
+	const struct apron *apron, const struct apron_aircraft *aircraft)
+{
+	const struct apron_booking *landing =
+		ledger_find(apron, &aircraft->flight.landing);
+
+	return landing != NULL &&
+	       (rules_may_be_stormy(apron, landing->pad->port) ||
+		       (landing->alternate != NULL &&
+			       rules_may_be_stormy(
+				       apron, landing->alternate->port)));
+}
+
 /* An aircraft on the ground that asks again and again gets its order, unless
  * the ledger refuses it for its destination. In protocol version 1, its own
  * incursion or abort keeps it on the pad. The ledger can have taken a slot for
@@ -193,7 +235,8 @@ static void check_take_off(struct apron *apron, struct apron_aircraft *aircraft)
 		take_off->asked < now - 40 * SECOND_MS ||
 		now < take_off->start || now + 20 * SECOND_MS > take_off->end ||
 		now < aircraft->record.excused_at + WAIT_MS ||
-		now < pad->unusable_until || !is_in_order(apron, pad) ||
+		may_meet_storm(apron, aircraft) || now < pad->unusable_until ||
+		!is_in_order(apron, pad) ||
 		(pad->is_blocked && apron->protocol < 2) ||
 		now < pad->held_until[aircraft->index] ||
 		!is_group_quiet(apron, pad, aircraft) ||
@@ -203,6 +246,15 @@ static void check_take_off(struct apron *apron, struct apron_aircraft *aircraft)
 		story_fail(apron, APRON_RULE_HELD, pad, aircraft,
 			"%s has asked to take off for 80 s, and nothing was in "
 			"its way",
+			aircraft->name);
+	else if (now > aircraft->served_at + ANSWER_MS &&
+		 take_off->asked >
+			 latest(aircraft->stands_since,
+				 rules_healthy_since(apron, pad->port)) +
+				 (apron->has_late_mail ? MINUTE_MS : 0) &&
+		 is_plain(apron, take_off))
+		story_fail(apron, APRON_RULE_SERVICE, pad, aircraft,
+			"the request of %s to take off has no answer",
 			aircraft->name);
 }
 
@@ -216,7 +268,7 @@ void rules_check_wait(struct apron *apron, struct apron_aircraft *aircraft)
 		aircraft->served_at = apron->now;
 }
 
-static bool has_occupant(const struct apron *apron, const struct apron_pad *pad)
+bool rules_has_occupant(const struct apron *apron, const struct apron_pad *pad)
 {
 	for (size_t i = 0; i < apron->booking_count; i++) {
 		const struct apron_booking *booking = &apron->bookings[i];
@@ -233,7 +285,7 @@ static bool has_occupant(const struct apron *apron, const struct apron_pad *pad)
 /* An emergency on the ground holds its pad elsewhere until `stayed`. A
  * restarted controller that has no record of the clearance assumes the longest
  * one. */
-static bool owes_stay(const struct apron *apron, const struct apron_pad *pad)
+bool rules_owes_stay(const struct apron *apron, const struct apron_pad *pad)
 {
 	for (size_t i = 0; i < apron->booking_count; i++) {
 		const struct apron_booking *booking = &apron->bookings[i];
@@ -266,11 +318,11 @@ void rules_check_held(struct apron *apron, struct apron_pad *pad)
 				pad->device->blind_until + STATION_SETTLE_MS);
 	}
 
-	if (pad->aircraft != NULL && owes_stay(apron, pad))
+	if (pad->aircraft != NULL && rules_owes_stay(apron, pad))
 		why = "has had no report that its aircraft has stayed";
 	else if (pad->device->is_occupied)
 		why = NULL;
-	else if (pad->is_blocked || has_occupant(apron, pad))
+	else if (pad->is_blocked || rules_has_occupant(apron, pad))
 		why = "has been empty, but not free on the ledger";
 	else if (apron->now < pad->unusable_until)
 		why = "has been in order, but reported as unusable";

@@ -155,13 +155,14 @@ static void start(struct station *station)
 	struct controller *controller = &process->controller;
 	struct port_config config = {
 		.core = {.clearance_ms = STATION_CLEARANCE_MS,
-			.weather_ms = 120000,
+			.weather_ms = STATION_WEATHER_MS,
 			.interlock = &controller->orders.interlock,
 			.journal = &controller->orders.journal,
 			.device = &controller->device},
 		.interlock = &controller->orders.interlock,
 		.max_faulty = STATION_FEEDS - 1,
-		.evaluator_count = 1,
+		.evaluator_count = 2,
+		.takes_vacated = true,
 	};
 	char why[ORDERS_WHY];
 

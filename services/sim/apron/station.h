@@ -17,9 +17,14 @@ enum {
 	STATION_NAME_SIZE = 33,
 	STATION_CLEARANCE_MS = 60000, /* the controller's --clearance */
 	STATION_SETTLE_MS = 2000,     /* until a new state of a pad counts */
+	STATION_PREPARE_MS = 4000,    /* until a dock is ready */
+	STATION_WEATHER_MS = 120000,  /* the controller's --weather-span */
 	STATION_OPS_MAX = 2,
 	STATION_BODY_MAX = 256,
 };
+
+/* The condition of a port's rule that STATION_STORM fulfils. */
+#define STATION_STORM_RULE "gust > 12 or visibility < 500"
 
 /* A transaction without a signature. */
 struct station_tx {
@@ -57,6 +62,9 @@ struct station_pad {
 	time_ms blind_until;   /* the sensor has failed */
 	time_ms refuses_until; /* the device refuses movements */
 	struct station_order order;
+	time_ms vouched_at;               /* the staff's `vacated` has come */
+	struct station_order prepared;    /* the last `prepare`, at a dock */
+	char overhead[STATION_NAME_SIZE]; /* is seen to descend */
 };
 
 enum station_trouble {
@@ -66,6 +74,9 @@ enum station_trouble {
 	STATION_LAGGING, /* the evaluator answers with an old timetable */
 	STATION_LIED_TO, /* one of its two feeds hides or delays blocks */
 	STATION_SKEWED,  /* its wall clock is wrong by `skew` */
+	STATION_UNFED,   /* its nodes serve no feed */
+	STATION_CHEATED, /* the evaluator `cheat` sends no true timetable */
+	STATION_STORM,   /* gusts or fog, with lulls */
 	STATION_TROUBLES
 };
 
@@ -100,6 +111,13 @@ struct station {
 	struct station_pad pads[STATION_PADS_MAX];
 	time_ms until[STATION_TROUBLES]; /* when each trouble ends, or ended */
 	time_ms skew;
+	unsigned cheat;
+	bool has_docks;   /* a pad must be ready for each movement */
+	bool has_weather; /* the device measures it */
+	/* The first and the last measurement of the last storm. */
+	time_ms storm_began, storm_seen;
+	time_ms followed_at; /* the last block that came without a feed */
+	uint64_t queries;    /* sent so far */
 	struct station_process *process; /* station_state.h */
 };
 

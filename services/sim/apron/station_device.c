@@ -10,6 +10,8 @@
 #include "base/check.h"
 #include "station_state.h"
 
+enum { LULL_MS = 7000 };
+
 struct station_device {
 	struct station *station;
 	time_ms now; /* the controller's time at the last poll */
@@ -65,12 +67,55 @@ static void watch(struct station_device *device, size_t index)
 	device->has_polled[index] = true;
 }
 
+static bool is_stormy(const struct station *station)
+{
+	return station->now < station->until[STATION_STORM] &&
+	       station->now / LULL_MS % 2 == 0;
+}
+
+/* A storm is only just beyond STATION_STORM_RULE. */
+static void read_weather(
+	const struct station_device *device, struct pad_state *out)
+{
+	bool is_bad = is_stormy(device->station);
+	bool is_fog = device->station->until[STATION_STORM] % 2 == 0;
+
+	out->weather[WEATHER_GUST] = (struct weather_reading){
+		is_bad && !is_fog ? 12.2 : 11.5, device->now};
+	out->weather[WEATHER_VISIBILITY] = (struct weather_reading){
+		is_bad && is_fog ? 499.8 : 500.5, device->now};
+}
+
+static void note_storm(struct station *station)
+{
+	if (!is_stormy(station))
+		return;
+	if (station->now > station->storm_seen + STATION_WEATHER_MS)
+		station->storm_began = station->now;
+	station->storm_seen = station->now;
+}
+
+static void read_dock(const struct station *station,
+	const struct station_pad *pad, struct pad_state *out)
+{
+	const struct station_order *prepared = &pad->prepared;
+
+	out->must_be_ready = true;
+	if (station->now < prepared->since + STATION_PREPARE_MS ||
+		station->now >= prepared->until)
+		return;
+	memcpy(out->ready.aircraft, prepared->aircraft,
+		sizeof(prepared->aircraft));
+	out->ready.is_arrival = prepared->is_arrival;
+}
+
 static void device_poll(void *self, time_ms now)
 {
 	struct station_device *device = self;
 	bool is_set_back = now < device->now;
 
 	device->now = now;
+	note_storm(device->station);
 	for (size_t i = 0; i < STATION_PADS_MAX; i++) {
 		time_ms until = device->sent[i].until;
 
@@ -89,6 +134,8 @@ static void device_pad_state(
 
 	CHECK(index < STATION_PADS_MAX);
 	memset(out, 0, sizeof(*out));
+	if (device->station->has_weather)
+		read_weather(device, out);
 	if (is_blind(device->station, index))
 		return;
 
@@ -98,9 +145,36 @@ static void device_pad_state(
 	out->is_home = pad->is_home && pad->is_occupied;
 	out->broken_off = pad->broken_off;
 	out->measured = device->now;
+	memcpy(out->overhead, pad->overhead, sizeof(pad->overhead));
+	memcpy(out->settled_overhead, pad->overhead, sizeof(pad->overhead));
+	if (device->station->has_docks)
+		read_dock(device->station, pad, out);
 	driver_set_moved(out, device->seen_at[index]);
 	if (device->station->now < pad->refuses_until)
 		driver_copy_reason(out->refusal, view_text("the lid is stuck"));
+}
+
+static enum err device_prepare(
+	void *self, size_t index, const struct movement *movement)
+{
+	struct station *station = ((struct station_device *)self)->station;
+	struct station_order *prepared = &station->pads[index].prepared;
+
+	if (is_blind(station, index))
+		return ERR_UNREACHABLE;
+	if (!station->has_docks)
+		return ERR_OK;
+
+	if (station->now >= prepared->until ||
+		prepared->is_arrival != movement->is_arrival ||
+		strcmp(prepared->aircraft, movement->aircraft) != 0)
+		prepared->since = station->now;
+	memcpy(prepared->aircraft, movement->aircraft,
+		sizeof(prepared->aircraft));
+	prepared->is_arrival = movement->is_arrival;
+	prepared->until = station->now + movement->until -
+			  station->process->port.clock.now;
+	return ERR_OK;
 }
 
 static enum err device_clear(
@@ -143,7 +217,17 @@ static enum err device_abort(void *self, size_t pad)
 	struct station_device *device = self;
 
 	stop(device, pad);
+	device->station->pads[pad].prepared.until = 0;
 	return is_blind(device->station, pad) ? ERR_UNREACHABLE : ERR_OK;
+}
+
+/* The device has a sensor, so it only notes the report. */
+static void device_vacated(void *self, size_t pad, time_ms at)
+{
+	struct station *station = ((struct station_device *)self)->station;
+
+	(void)at;
+	station->pads[pad].vouched_at = station->now;
 }
 
 const struct driver station_driver = {
@@ -153,6 +237,8 @@ const struct driver station_driver = {
 	.open = device_open,
 	.poll = device_poll,
 	.pad_state = device_pad_state,
+	.vacated = device_vacated,
+	.prepare = device_prepare,
 	.clear_departure = device_clear,
 	.clear_arrival = device_clear,
 	.abort = device_abort,

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "client/convert.h"
+#include "contract/policy/policy.h"
 #include "station_state.h"
 
 enum {
@@ -207,11 +208,22 @@ void station_link_send(
 
 /* ---- queries ---- */
 
+/* A cheat sends a false timetable, or a first page and no more. */
+static enum port_read_result next_read(const struct station *station)
+{
+	if (!has(station, STATION_CHEATED) ||
+		station->process->link.evaluator != station->cheat)
+		return PORT_READ_PROVED;
+	return station->until[STATION_CHEATED] % 2 == 0 ? PORT_READ_FALSE
+							: PORT_READ_PARTIAL;
+}
+
 static void start_feed(struct station *station, uint64_t from)
 {
 	struct station_link *link = &station->process->link;
 
 	link->has_feed = true;
+	link->feed_began = station->now;
 	link->covered = from - 1;
 	memset(link->recent, 0, sizeof(link->recent));
 	for (size_t i = 0; i < STATION_FEEDS; i++)
@@ -227,6 +239,9 @@ void station_link_ask(struct station *station, const struct port_action *action)
 	struct station_link *link = &station->process->link;
 	struct station_message answer = {.height = archive->height};
 
+	station->queries += action->type == PORT_ASK_HEAD ||
+			    action->type == PORT_READ_TIMETABLE ||
+			    action->type == PORT_READ_RULES;
 	if (action->type == PORT_ASK_HEAD) {
 		answer.type = PORT_HEAD;
 		if (station->now < archive->leaderless_until)
@@ -235,7 +250,10 @@ void station_link_ask(struct station *station, const struct port_action *action)
 	} else if (action->type == PORT_READ_TIMETABLE) {
 		station_link_evaluate(station);
 		answer.type = PORT_TIMETABLE;
+		answer.read = next_read(station);
 		post(station, answer);
+	} else if (action->type == PORT_SWITCH_EVALUATOR) {
+		link->evaluator = !link->evaluator;
 	} else if (action->type == PORT_READ_RULES) {
 		answer.type = PORT_RULES;
 		post(station, answer);
@@ -299,6 +317,24 @@ static const struct perch_tx_status *status_of(
 	return &status;
 }
 
+static void read_rules(struct port_event *out, const struct station *station)
+{
+	static struct policy_record record; /* too large for the stack */
+	static struct perch_policy policy;
+
+	(void)state_policy_at(station->config.archive->state,
+		station->config.number, &record);
+	policy_record_export(&policy, &record);
+	rules_read_policy(out, &policy);
+}
+
+static enum perch_err feed_state(const struct station_link *link)
+{
+	if (link->is_down)
+		return PERCH_ERR_TIMEOUT;
+	return link->is_unfed ? PERCH_ERR_TYPE : PERCH_OK;
+}
+
 static void deliver_message(
 	struct station *station, const struct station_message *message)
 {
@@ -319,9 +355,12 @@ static void deliver_message(
 	if (message->type == PORT_TX_STATUS) {
 		event.tx_status = status_of(station, message);
 	} else if (message->type == PORT_FEED_STATE) {
-		event.err = PERCH_OK;
+		event.err = feed_state(&station->process->link);
+	} else if (message->type == PORT_RULES && station->has_weather) {
+		read_rules(&event, station);
 	} else if (message->type == PORT_TIMETABLE) {
-		event.read = PORT_READ_PROVED;
+		event.read = message->read;
+		event.evaluator = station->process->link.evaluator;
 		event.block = block_at(station, table->height);
 		event.timetable = (struct port_timetable){
 			&table->port, table->list, table->count};
@@ -333,14 +372,15 @@ static void deliver_message(
 
 /* ---- blocks ---- */
 
-static void deliver_block(
-	struct station *station, uint64_t height, bool is_from_feed)
+static void deliver_block(struct station *station, uint64_t height,
+	bool is_from_feed, bool is_alone)
 {
 	const struct sim_archive *archive = station->config.archive;
 	const struct archive_block *block = &archive->blocks[height];
 	struct port_event event = {.type = PORT_OP,
 		.block = block_at(station, height),
-		.is_from_feed = is_from_feed};
+		.is_from_feed = is_from_feed,
+		.is_alone = is_alone};
 
 	for (size_t i = 0; i < block->count; i++) {
 		const struct archive_op *kept = &archive->ops[block->first + i];
@@ -369,7 +409,8 @@ static void deliver_block(
 	station_deliver(station, &event);
 }
 
-/* libperch takes each block from the first node that sends it. */
+/* libperch takes each block from the first node that sends it. One that is
+ * older than the feed comes again from the second. */
 static void answer_feed(struct station *station, size_t node)
 {
 	struct station_link *link = &station->process->link;
@@ -385,8 +426,12 @@ static void answer_feed(struct station *station, size_t node)
 			height < link->feeds[0].next - (node == 0) ||
 			(lies && random_chance(&station->random, 500)))
 			continue;
-		*recent = height;
-		deliver_block(station, height, true);
+
+		bool is_alone = node > 0 && block_at(station, height).time <
+						    link->feed_began;
+		if (!is_alone)
+			*recent = height;
+		deliver_block(station, height, true, is_alone);
 	}
 
 	uint64_t next = link->feeds[0].next < link->feeds[1].next
@@ -456,17 +501,23 @@ static void note_link(struct station *station)
 {
 	struct station_link *link = &station->process->link;
 
-	if (link->is_down == has(station, STATION_CUT))
+	if (link->is_down == has(station, STATION_CUT) &&
+		link->is_unfed == has(station, STATION_UNFED))
 		return;
-	link->is_down = !link->is_down;
+	link->is_down = has(station, STATION_CUT);
+	link->is_unfed = has(station, STATION_UNFED);
 	station_deliver(station, &(struct port_event){.type = PORT_LINK});
 	if (link->has_feed)
-		station_deliver(station,
-			&(struct port_event){.type = PORT_FEED_STATE,
-				.err = link->is_down ? PERCH_ERR_TIMEOUT
-						     : PERCH_OK});
+		station_deliver(
+			station, &(struct port_event){.type = PORT_FEED_STATE,
+					 .err = feed_state(link)});
 	for (size_t i = 0; i < STATION_FEEDS; i++)
 		wake(&link->feeds[i], arrival(station));
+}
+
+static bool is_fed(const struct station_link *link)
+{
+	return link->has_feed && !link->is_unfed;
 }
 
 void station_link_step(struct station *station)
@@ -486,16 +537,18 @@ void station_link_step(struct station *station)
 	if (link->is_down)
 		return;
 
-	for (size_t i = 0; link->has_feed && i < STATION_FEEDS; i++) {
+	for (size_t i = 0; is_fed(link) && i < STATION_FEEDS; i++) {
 		if (link->feeds[i].due <= station->now)
 			answer_feed(station, i);
 	}
 	if (link->stream.due > station->now)
 		return;
 	link->stream.due = INT64_MAX;
+	if (link->follows)
+		station->followed_at = station->now;
 	while (link->follows &&
 		link->stream.next <= station->config.archive->height)
-		deliver_block(station, link->stream.next++, false);
+		deliver_block(station, link->stream.next++, false, false);
 }
 
 time_ms station_link_due(const struct station *station)
@@ -510,7 +563,7 @@ time_ms station_link_due(const struct station *station)
 		return first.due;
 	}
 
-	for (size_t i = 0; link->has_feed && i < STATION_FEEDS; i++)
+	for (size_t i = 0; is_fed(link) && i < STATION_FEEDS; i++)
 		wake(&first, link->feeds[i].due);
 	if (link->follows)
 		wake(&first, link->stream.due);

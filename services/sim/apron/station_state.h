@@ -18,6 +18,7 @@ struct station_message {
 	enum port_event_type type;
 	enum perch_err err;
 	uint64_t height;
+	enum port_read_result read;
 	struct id tx;
 	size_t op; /* 1 + index in archive.ops of the transaction; 0: none */
 };
@@ -38,11 +39,14 @@ struct station_timetable {
 /* The state of libperch and its peers for one process of the controller. */
 struct station_link {
 	bool is_down;
+	bool is_unfed;
+	unsigned evaluator; /* the one of two that it asks */
 	size_t count;
 	struct station_message messages[STATION_MESSAGES_MAX];
 	size_t sent_count;
 	struct id sent[STATION_RECENT]; /* the last transactions */
 	bool has_feed;
+	time_ms feed_began;
 	struct station_feed feeds[STATION_FEEDS];
 	uint64_t covered;
 	uint64_t recent[STATION_RECENT]; /* delivered blocks, by height */

@@ -21,6 +21,7 @@ const char *story_rule_name(unsigned rule)
 		"Rule 8, one party's mistake stays small",
 		"Rule 9, the record is true",
 		"Rule 10, green is true",
+		"A port serves promptly, and sends nothing needless",
 	};
 
 	return names[rule];

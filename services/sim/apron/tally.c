@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -12,7 +13,7 @@
 #include "sim/world.h"
 #include "story.h"
 
-enum { JOBS_MAX = 64 };
+enum { JOBS_MAX = 64, LIMITS_SEEDS_MIN = 30 };
 
 /* Memory that the processes share. */
 struct apron_jobs {
@@ -38,6 +39,10 @@ static void add(struct apron_tally *to, const struct apron_tally *from)
 	to->in_field += from->in_field;
 	to->wait_ms += from->wait_ms;
 	to->troubles += from->troubles;
+	to->sent += from->sent;
+	to->refused += from->refused;
+	to->queries += from->queries;
+	to->actions += from->actions;
 	to->blocks += from->blocks;
 	to->simulated_ms += from->simulated_ms;
 	if (from->wait_ms_max > to->wait_ms_max) {
@@ -90,6 +95,12 @@ static void print_tally(const struct apron_tally *tally, bool has_table)
 	       "%" PRIu64 ")\n",
 		percent(tally->wait_ms, tally->flights) / 100000,
 		(double)tally->wait_ms_max / 1000, tally->wait_seed);
+	printf("controllers: %.2f transactions a flight, %.1f %% refused, %.0f "
+	       "queries a minute\n",
+		percent(tally->sent, tally->flights) / 100,
+		percent(tally->refused, tally->sent),
+		percent(tally->queries, tally->simulated_ms) * 600);
+	printf("actions: %016" PRIx64 "\n", tally->actions);
 
 	for (unsigned i = 1; has_table && i <= APRON_RULES; i++)
 		printf("%6" PRIu64 " seeds broke: %s\n",
@@ -97,6 +108,40 @@ static void print_tally(const struct apron_tally *tally, bool has_table)
 			story_rule_name(i % APRON_RULES));
 	printf("%" PRIu64 " seeds broke a rule, %" PRIu64 " were void\n",
 		tally->failed_seeds, tally->voids);
+}
+
+/* Rules excuse a port in trouble, so they do not notice one that copes badly.
+ * Each limit is far beyond the spread of so many seeds. */
+static bool is_poor(const struct apron_tally *tally)
+{
+	const struct {
+		const char *text;
+		double value, max;
+	} limits[] = {
+		{"% of the flights have not landed as planned",
+			100 - percent(tally->as_planned, tally->flights), 22},
+		{"% of the flights have ended in a field",
+			percent(tally->in_field, tally->flights), 3},
+		{"s is the average wait in the air",
+			percent(tally->wait_ms, tally->flights) / 100000, 28},
+		{"transactions a flight",
+			percent(tally->sent, tally->flights) / 100, 7},
+		{"% of the transactions are refused",
+			percent(tally->refused, tally->sent), 16},
+		{"queries a minute",
+			percent(tally->queries, tally->simulated_ms) * 600,
+			100},
+	};
+
+	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
+		if (tally->seeds < LIMITS_SEEDS_MIN ||
+			limits[i].value <= limits[i].max)
+			continue;
+		printf("POOR: %.1f %s; the limit is %.0f\n", limits[i].value,
+			limits[i].text, limits[i].max);
+		return true;
+	}
+	return false;
 }
 
 int apron_run_all(const struct apron_options *options)
@@ -115,8 +160,7 @@ int apron_run_all(const struct apron_options *options)
 		if (pid > 0)
 			continue;
 		run_job(options, shared, i);
-		fflush(stdout);
-		_exit(0);
+		exit(0);
 	}
 	while (wait(NULL) > 0)
 		continue;
@@ -136,7 +180,7 @@ int apron_run_all(const struct apron_options *options)
 	print_tally(&tally, options->go_on);
 	if (has_crashed)
 		return RESULT_CRASH;
-	if (tally.failed_seeds != 0)
+	if (tally.failed_seeds != 0 || is_poor(&tally))
 		return RESULT_WRONG;
 	/* A rare seed has so many troubles that little flies. */
 	return 100 * tally.voids > tally.seeds ? RESULT_VOID : RESULT_PASSED;

@@ -10,7 +10,8 @@ enum {
 	/* Rules 1 to 10 are those of safety. This index counts pad groups that
 	 * are held for ever. */
 	APRON_RULE_HELD = 0,
-	APRON_RULES = 11,
+	APRON_RULE_SERVICE = 11, /* rules_service.c */
+	APRON_RULES = 12,
 };
 
 struct apron_options {
@@ -29,6 +30,9 @@ struct apron_tally {
 	uint64_t as_planned, diverted, by_hand, in_field;
 	uint64_t wait_ms, wait_ms_max, wait_seed; /* hovering at a port */
 	uint64_t troubles, blocks, simulated_ms;
+	uint64_t sent, refused, queries; /* sums over the controllers */
+	uint64_t actions; /* a hash of all orders and controllers' transactions
+			   */
 };
 
 /* Run the seeds, print the result, and return the program's exit code. */

@@ -13,6 +13,8 @@
 
 enum { STAFF_LOOK_MS = 5 * SECOND_MS, STAFF_REPEAT_MS = 20 * SECOND_MS };
 
+enum { QUIET_EVERY = 16 }; /* seeds */
+
 /* The ledger's "no change" in op_set_port. */
 #define SAME_TIME UINT64_C(9007199254740991)
 
@@ -116,6 +118,31 @@ static bool leave_crate(struct apron *apron, struct apron_pad *pad)
 		return false;
 	set_crate(apron, pad, some_time_later(apron));
 	return true;
+}
+
+/* The staff report the wrong pad as empty. */
+static bool deny_aircraft(struct apron *apron, struct apron_pad *pad)
+{
+	struct op_vacated op = {
+		port_name(pad), pad_name(pad), (uint64_t)apron->now};
+
+	if (pad->aircraft == NULL || pad->aircraft->phase != PHASE_IDLE)
+		return false;
+	pad->aircraft->stays_until = some_time_later(apron);
+	LEDGER_SEND(apron, ledger_by_staff(apron, pad->port), OP_VACATED,
+		op_vacated, &op);
+	return true;
+}
+
+static void set_rule(struct apron *apron, struct apron_pad *pad)
+{
+	struct op_set_port_rule op = {port_name(pad), view_text("storm"),
+		.when = view_text(STATION_STORM_RULE),
+		.text = view_text("The weather is too bad.")};
+
+	if (pad->port->ruled_at == 0)
+		LEDGER_SEND(apron, ledger_by_staff(apron, pad->port),
+			OP_SET_PORT_RULE, op_set_port_rule, &op);
 }
 
 static void set_pad(struct apron *apron, const struct apron_pad *pad)
@@ -260,6 +287,9 @@ static bool ask_and_leave(struct apron *apron, struct apron_pad *pad)
 		aircraft->ask_at =
 			latest(apron->now, aircraft->flight.starts_at) +
 			apron_draw(apron, 20, 60) * SECOND_MS;
+		if (aircraft->pad == NULL && apron_chance(apron, 50))
+			aircraft->next_at =
+				aircraft->ask_at; /* the crew is late */
 		return true;
 	}
 	return false;
@@ -277,6 +307,10 @@ static bool go_around(struct apron *apron, struct apron_pad *pad)
 		return false;
 	if (target != NULL && target->port->sees_flights) {
 		target->device->broken_off++;
+		target->owed_until[aircraft->index] = 0;
+		if (apron->now <
+			target->bases[aircraft->index][true].cleared_until)
+			target->broken_off_at = apron->now;
 		station_on_pads(&target->port->station, apron->now);
 	}
 
@@ -305,6 +339,23 @@ static bool declare(struct apron *apron, struct apron_pad *pad)
 		return false;
 	pilot_declare(apron, aircraft, apron_chance(apron, 50) ? pad : NULL);
 	return true;
+}
+
+/* An emergency wants a pad that has an order for another aircraft. */
+static bool crowd(struct apron *apron, struct apron_pad *pad)
+{
+	const struct apron_aircraft *ordered = apron_ordered(apron, pad);
+
+	for (size_t i = 0; ordered != NULL && i < APRON_AIRCRAFT; i++) {
+		struct apron_aircraft *aircraft = &apron->aircraft[i];
+
+		if (aircraft == ordered || !apron_is_in_air(aircraft))
+			continue;
+		pilot_declare(apron, aircraft, pad);
+		trouble_invite(apron, pad, 100);
+		return true;
+	}
+	return false;
 }
 
 static bool move_emergency(struct apron *apron, struct apron_pad *pad)
@@ -358,6 +409,16 @@ static bool land_by_hand(struct apron *apron, struct apron_pad *pad)
 		pad->device->is_occupied)
 		return false;
 	pilot_descend(apron, aircraft, pad, true);
+	return true;
+}
+
+static bool linger(struct apron *apron, struct apron_pad *pad)
+{
+	if (pad->aircraft == NULL || pad->aircraft->phase != PHASE_IDLE)
+		return false;
+	story_add(apron, pad, pad->aircraft, "the crew of %s takes a break",
+		pad->aircraft->name);
+	pad->aircraft->stays_until = apron_later(apron, 120, 400);
 	return true;
 }
 
@@ -472,6 +533,29 @@ static bool lie(struct apron *apron, struct apron_pad *pad)
 		"one of the controller's two nodes hides or delays blocks");
 }
 
+static bool stop_feeds(struct apron *apron, struct apron_pad *pad)
+{
+	return disturb(
+		apron, pad->port, STATION_UNFED, "the nodes serve no feed");
+}
+
+static bool cheat(struct apron *apron, struct apron_pad *pad)
+{
+	pad->port->station.cheat = apron_chance(apron, 50);
+	pad->port->cheated_at = apron->now;
+	return disturb(apron, pad->port, STATION_CHEATED,
+		"one of two evaluators lies");
+}
+
+/* A port makes its rule about storms when the first one comes. */
+static bool storm(struct apron *apron, struct apron_pad *pad)
+{
+	if (!pad->port->station.has_weather)
+		return false;
+	set_rule(apron, pad);
+	return disturb(apron, pad->port, STATION_STORM, "there is a storm");
+}
+
 static bool stall(struct apron *apron, struct apron_pad *pad)
 {
 	bool has_leader = apron_chance(apron, 60);
@@ -524,6 +608,12 @@ static const struct {
 	{delay_evaluator, 40},
 	{lie, 60},
 	{stall, 25},
+	{deny_aircraft, 100},
+	{crowd, 60},
+	{linger, 100},
+	{stop_feeds, 40},
+	{cheat, 40},
+	{storm, 100},
 };
 enum { TROUBLES = sizeof(troubles) / sizeof(troubles[0]) };
 
@@ -531,9 +621,10 @@ void trouble_start(struct apron *apron)
 {
 	unsigned percent = (unsigned)apron_draw(apron, 20, 90);
 
-	for (size_t i = 0; i < TROUBLES; i++)
+	apron->is_quiet = apron->seed % QUIET_EVERY == 0;
+	for (size_t i = 0; i < TROUBLES && !apron->is_quiet; i++)
 		apron->troubles |= (uint64_t)apron_chance(apron, percent) << i;
-	apron->has_late_mail = apron_chance(apron, 60);
+	apron->has_late_mail = !apron->is_quiet && apron_chance(apron, 60);
 	apron->trouble_every = apron_draw(apron, 2, 10) * MINUTE_MS;
 	apron->trouble_at = apron->now + apron->trouble_every;
 	apron->staff_at = apron->now;

@@ -1,0 +1,481 @@
+/* sim/apron/rules_service.c -- checks what the ten rules leave open, and a user
+ * would call a fault: a port that is slow, says what is not so, or sends what
+ * nobody needs.
+ *
+ * These checks are strict, so they hold only at a port without recent trouble.
+ */
+#include "rules.h"
+
+#include <string.h>
+
+#include "ledger.h"
+#include "story.h"
+
+enum {
+	/* A transaction can be on its way for 30 s. */
+	NEWS_MS = 45 * SECOND_MS,
+	FLICKER_MS = SECOND_MS, /* a device is in order for at least so long */
+	REFRESH_MS =
+		4 *
+		MINUTE_MS, /* a report of the same weather is due no sooner */
+	MEASURE_MS = STATION_SETTLE_MS + 2000,
+};
+
+/* True if the port's controller has had no trouble for so long. */
+static bool is_steady(const struct apron *apron, const struct apron_port *port,
+	time_ms for_ms)
+{
+	return apron->now >
+	       for_ms + latest(rules_healthy_since(apron, port),
+				port->station.until[STATION_LIED_TO]);
+}
+
+/* A controller that has just started takes any weather for a lull. */
+bool rules_may_be_stormy(
+	const struct apron *apron, const struct apron_port *port)
+{
+	time_ms since = latest(port->station.storm_seen,
+		latest(port->ruled_at, rules_healthy_since(apron, port)));
+
+	return port->ruled_at != 0 &&
+	       apron->now < since + STATION_WEATHER_MS + MINUTE_MS;
+}
+
+/* ---- duties: what a port must not leave undone for long ---- */
+
+static bool is_blind(const struct apron *apron, const struct apron_pad *pad)
+{
+	return apron->now < pad->device->blind_until;
+}
+
+static bool hides_stop(const struct apron *apron, const struct apron_pad *pad)
+{
+	return pad->stopped_at != 0 &&
+	       (apron->now >= pad->unusable_until || !pad->is_reported_stopped);
+}
+
+static bool hides_refusal(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	return apron->now < pad->device->refuses_until &&
+	       !is_blind(apron, pad) && apron->now >= pad->unusable_until;
+}
+
+/* A pad with an aircraft may be silent because that is switched off. */
+static bool hides_silence(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	if (!is_blind(apron, pad) || !pad->was_seen_empty ||
+		apron->now < pad->unusable_until ||
+		rules_has_occupant(apron, pad))
+		return false;
+
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		if (apron->bookings[i].pad == pad &&
+			apron->bookings[i].movement != MOVEMENT_ARRIVAL)
+			return false;
+	}
+	return true;
+}
+
+/* A device that has failed twice within ten minutes stays reported longer. */
+static bool stays_reported(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	return apron->now < pad->unusable_until &&
+	       pad->faulty_at < apron->now && pad->denied_at == 0 &&
+	       pad->fault_count == 1;
+}
+
+static bool hides_movement(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	const struct apron_movement *last =
+		&pad->movements[(pad->movement_count - 1) %
+				APRON_MOVEMENTS_MAX];
+
+	(void)apron;
+	return last->was_measured && !last->is_reported;
+}
+
+static bool stays_taken(const struct apron *apron, const struct apron_pad *pad)
+{
+	return !pad->device->is_occupied && !is_blind(apron, pad) &&
+	       (pad->is_blocked || rules_has_occupant(apron, pad));
+}
+
+static bool hides_stay(const struct apron *apron, const struct apron_pad *pad)
+{
+	return pad->aircraft != NULL && !is_blind(apron, pad) &&
+	       apron->now > pad->aircraft->record.answered_time +
+				    STATION_CLEARANCE_MS + MINUTE_MS &&
+	       rules_owes_stay(apron, pad);
+}
+
+/* The ledger bills an overstay only between reports. A next leg pays for its
+ * own time. */
+static bool hides_overstay(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	const struct apron_aircraft *aircraft = pad->aircraft;
+
+	if (aircraft == NULL || aircraft->phase != PHASE_IDLE ||
+		aircraft->next.kind != FLIGHT_NONE ||
+		aircraft->flight.to != pad || aircraft->is_in_emergency ||
+		!pad->port->has_price || apron->protocol < 2 ||
+		is_blind(apron, pad) ||
+		apron->now < pad->stayed_at + 30 * SECOND_MS)
+		return false;
+
+	const struct apron_booking *stay =
+		ledger_find(apron, &aircraft->flight.landing);
+	return stay != NULL && stay->state == RESERVATION_OVERSTAY;
+}
+
+/* Return a clearance on the pad that has 15 s left and is not used, or NULL. */
+static const struct apron_basis *find_unused(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	for (size_t i = 0; i < 2 * APRON_AIRCRAFT; i++) {
+		const struct apron_basis *basis = &pad->bases[i / 2][i % 2];
+
+		if (apron->now + 15 * SECOND_MS < basis->cleared_until &&
+			apron->aircraft[i / 2].stands_since <
+				basis->cleared_at - (i % 2 != 0 ? NEWS_MS : 0))
+			return basis;
+	}
+	return NULL;
+}
+
+static bool keeps_clearance(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	return (pad->stopped_at != 0 || pad->crate_until != 0) &&
+	       !is_blind(apron, pad) && find_unused(apron, pad) != NULL;
+}
+
+static bool gives_no_order(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	return apron->now >= pad->device->order.until &&
+	       apron->now >
+		       latest(pad->faulty_at, pad->troubled_at) + NEWS_MS &&
+	       find_unused(apron, pad) != NULL;
+}
+
+/* A dock's lid must not move beside a person. */
+static bool stays_prepared(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	return pad->stopped_at != 0 &&
+	       apron->now < pad->device->prepared.until &&
+	       pad->device->prepared.since > pad->port->awake_at;
+}
+
+/* A device without a sensor needs the staff's `vacated`, and no other one. */
+static bool misleads_device(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	time_ms known = pad->device->vouched_at;
+
+	if (known > pad->denied_at)
+		return known > latest(pad->denied_at,
+				       rules_healthy_since(apron, pad->port)) +
+				       2 * NEWS_MS;
+	return !apron->has_late_mail && known < pad->denied_at &&
+	       pad->denied_at > rules_healthy_since(apron, pad->port) + NEWS_MS;
+}
+
+static bool ignores_go_around(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	const struct station_order *order = &pad->device->order;
+
+	return order->since < pad->broken_off_at && apron->now < order->until &&
+	       pad->faulty_at < order->since &&
+	       rules_healthy_since(apron, pad->port) < order->since;
+}
+
+static bool reads_all_blocks(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	const struct station *station = &pad->port->station;
+
+	return station->followed_at > apron->now - MINUTE_MS &&
+	       station->followed_at >
+		       NEWS_MS + latest(station->until[STATION_UNFED],
+					 rules_healthy_since(apron, pad->port));
+}
+
+static const struct {
+	bool (*is_undone)(const struct apron *, const struct apron_pad *);
+	int seconds;
+	const char *text;
+} duties[] = {
+	{hides_stop, 8, "the ledger has not shown that the pad is stopped"},
+	{hides_refusal, 12, "the ledger has not shown that the device refuses"},
+	{hides_silence, 12,
+		"the ledger has not shown that the sensor is silent"},
+	{stays_reported, 10,
+		"the pad has been in order, but reported as unusable"},
+	{hides_movement, 4, "a measured movement has not been reported"},
+	{stays_taken, 8, "the pad has been empty, but not free on the ledger"},
+	{hides_stay, 10, "an unused clearance has had no `stayed`"},
+	{hides_overstay, 15, "the report of an overstay has been due"},
+	{keeps_clearance, 8,
+		"a pad that is stopped or blocked has kept its clearance"},
+	{gives_no_order, 3, "a clearance has had no order"},
+	{stays_prepared, 3, "a stopped dock has stayed prepared"},
+	{misleads_device, 10,
+		"the device has been wrong about the staff's report"},
+	{ignores_go_around, 3,
+		"the order has outlasted a go-around that the device saw"},
+	{reads_all_blocks, 1,
+		"the controller has read all blocks, although it has a feed"},
+};
+enum { DUTIES = sizeof(duties) / sizeof(duties[0]) };
+_Static_assert((int)DUTIES <= APRON_DUTIES_MAX, "a pad has a time for each");
+
+void rules_check_duties(struct apron *apron, struct apron_pad *pad)
+{
+	const struct station_pad *device = pad->device;
+	bool is_due = is_steady(apron, pad->port, NEWS_MS);
+
+	if (!is_blind(apron, pad))
+		pad->was_seen_empty =
+			!device->is_occupied &&
+			apron->now > device->changed_at + MEASURE_MS && is_due;
+	if (pad->stopped_at != 0 ||
+		apron->now <
+			latest(device->blind_until, device->refuses_until)) {
+		if (apron->now > pad->faulty_at + 15 * MINUTE_MS)
+			pad->fault_count = 0;
+		if (apron->now > pad->faulty_at + RULES_EVERY_MS || !is_due) {
+			pad->fault_count++;
+			pad->faulty_since = apron->now;
+		}
+		pad->faulty_at = apron->now;
+	}
+
+	for (size_t i = 0; i < DUTIES; i++) {
+		if (!is_due || pad->done_at[i] == 0 ||
+			!duties[i].is_undone(apron, pad))
+			pad->done_at[i] = apron->now;
+		else if (apron->now >
+			 pad->done_at[i] + duties[i].seconds * SECOND_MS)
+			story_fail(apron, APRON_RULE_SERVICE, pad,
+				pad->aircraft, "for %d s, %s",
+				duties[i].seconds, duties[i].text);
+	}
+}
+
+/* ---- a controller's transactions ---- */
+
+/* True if the port's controller has measured a storm within the span of its
+ * reports, and did so first before this time. */
+static bool knows_storm(
+	const struct apron *apron, const struct apron_port *port, time_ms time)
+{
+	const struct station *station = &port->station;
+	time_ms since = latest(station->storm_began, port->ruled_at);
+
+	return port->ruled_at != 0 && since < time &&
+	       rules_healthy_since(apron, port) < station->storm_began &&
+	       apron->now <
+		       station->storm_seen + STATION_WEATHER_MS - 5 * SECOND_MS;
+}
+
+/* An offer does not steer an aircraft. A restart forgets the offer. */
+static void check_kept(struct apron *apron, const struct apron_booking *cleared)
+{
+	const struct apron_pad *pad = cleared->pad;
+
+	for (size_t i = 0; i < APRON_AIRCRAFT; i++) {
+		const struct apron_aircraft *other = &apron->aircraft[i];
+		const struct apron_booking *landing =
+			ledger_find(apron, &other->flight.landing);
+
+		if (other != cleared->aircraft &&
+			apron->now + NEWS_MS < pad->kept_until[i] &&
+			rules_healthy_since(apron, pad->port) <
+				pad->offered_at[i] - NEWS_MS &&
+			other->flight.booked_at < pad->offered_at[i] &&
+			other->overruled_at < pad->offered_at[i] &&
+			apron_is_in_air(other) && landing != NULL &&
+			landing->pad->port == pad->port &&
+			landing->state == RESERVATION_CONFIRMED)
+			story_fail(apron, 1, pad, other,
+				"%s is cleared to land where %s may still "
+				"come, whose pilot has not accepted another "
+				"pad",
+				cleared->aircraft->name, other->name);
+	}
+}
+
+static void check_destination(
+	struct apron *apron, const struct apron_aircraft *aircraft)
+{
+	struct apron_booking landing =
+		ledger_read(apron, &aircraft->flight.landing);
+	time_ms known = apron->now - 20 * SECOND_MS;
+
+	if (aircraft->flight.kind == FLIGHT_PAIR && landing.pad != NULL &&
+		landing.alternate == NULL &&
+		aircraft->flight.booked_at +
+				(apron->has_late_mail ? MINUTE_MS : 0) <
+			known &&
+		knows_storm(apron, landing.pad->port, known))
+		story_fail(apron, 5, landing.pad, aircraft,
+			"%s is cleared to take off for this port, which has a "
+			"storm",
+			aircraft->name);
+}
+
+/* The end of an old order also ends a preparation, perhaps just now. */
+static bool is_unready(
+	const struct apron *apron, const struct apron_booking *cleared)
+{
+	const struct apron_pad *pad = cleared->pad;
+	const struct station_order *prepared = &pad->device->prepared;
+
+	for (size_t i = 0; i < APRON_AIRCRAFT; i++) {
+		if (apron->now < pad->held_until[i] + NEWS_MS)
+			return false;
+	}
+	return pad->port->station.has_docks &&
+	       pad->troubled_at < apron->now - MEASURE_MS &&
+	       (strcmp(prepared->aircraft, cleared->aircraft->name) != 0 ||
+		       apron->now < prepared->since + STATION_PREPARE_MS);
+}
+
+/* After a port's go-around, the ledger permits a landing in any weather. */
+void rules_on_cleared(struct apron *apron, const struct apron_booking *before,
+	const struct op_clear *op)
+{
+	const struct apron_pad *pad = before->pad;
+	bool lands = op->movement == MOVEMENT_ARRIVAL;
+	time_ms known = apron->now - MEASURE_MS;
+	const char *why = NULL;
+
+	if (lands)
+		check_kept(apron, before);
+	else
+		check_destination(apron, before->aircraft);
+	if (!is_steady(apron, pad->port, NEWS_MS))
+		return;
+
+	if (knows_storm(apron, pad->port, known) &&
+		!before->aircraft->record.is_sent_around)
+		why = "in a storm, or in one of its lulls";
+	else if (pad->stopped_at != 0 && pad->stopped_at < known)
+		why = "on a stopped pad";
+	else if (pad->device->changed_at < known &&
+		 (lands ? pad->device->is_occupied
+			: pad->aircraft != before->aircraft))
+		why = "against the pad's sensor";
+	else if (is_unready(apron, before))
+		why = "before the dock is ready";
+	else if ((time_ms)op->until >
+		 apron->now + (lands ? 2 : 1) * STATION_CLEARANCE_MS +
+			 MEASURE_MS)
+		why = "for too long";
+	if (why != NULL)
+		story_fail(apron, 10, pad, before->aircraft, "%s is cleared %s",
+			before->aircraft->name, why);
+}
+
+/* The ledger itself chooses an alternate, and a contingent window. */
+void rules_on_offer(struct apron *apron, const struct apron_booking *before,
+	const struct apron_booking *after)
+{
+	const struct apron_pad *pad = after->pad;
+
+	if (pad != before->pad && pad != before->alternate &&
+		after->state == RESERVATION_CONFIRMED &&
+		is_steady(apron, pad->port, NEWS_MS) && pad->stopped_at != 0 &&
+		pad->stopped_at < apron->now - MEASURE_MS)
+		story_fail(apron, 6, pad, after->aircraft,
+			"%s is sent to a stopped pad", after->aircraft->name);
+}
+
+/* A `vacated` may have the time at which the next aircraft has come. */
+void rules_on_presence(struct apron *apron, struct apron_pad *pad,
+	const struct apron_aircraft *aircraft, time_ms time)
+{
+	const struct station_pad *device = pad->device;
+	time_ms since = device->changed_at + MEASURE_MS;
+
+	if (aircraft != NULL)
+		pad->stayed_at = apron->now;
+	if (time < since || latest(device->blind_until,
+				    rules_healthy_since(apron, pad->port)) >
+				    device->changed_at - MEASURE_MS)
+		return;
+	if (aircraft != NULL ? pad->aircraft != aircraft : device->is_occupied)
+		story_fail(apron, 9, pad, aircraft,
+			"this report contradicts the pad's sensor");
+}
+
+void rules_on_unusable(
+	struct apron *apron, const struct apron_pad *pad, bool is_unusable)
+{
+	const struct station_pad *device = pad->device;
+	time_ms faulty = latest(pad->faulty_at,
+		latest(device->blind_until, device->refuses_until));
+	bool is_denied = pad->denied_at > pad->changed_before;
+
+	if (!is_steady(apron, pad->port, NEWS_MS))
+		return;
+	if (is_unusable && !is_denied && pad->stopped_at == 0 &&
+		apron->now > latest(faulty, pad->troubled_at) + 2 * MEASURE_MS)
+		story_fail(apron, APRON_RULE_SERVICE, pad, NULL,
+			"the pad is in order, but is reported as unusable");
+	if (!is_unusable && pad->stopped_at != 0 &&
+		apron->now > pad->stopped_at + MEASURE_MS)
+		story_fail(apron, 3, pad, NULL,
+			"the controller has taken the staff's stop off the "
+			"ledger");
+	if (!is_unusable && apron->now > pad->faulty_since + MEASURE_MS &&
+		pad->faulty_at > pad->faulty_since + MEASURE_MS &&
+		apron->now <
+			latest(device->blind_until, device->refuses_until) +
+				FLICKER_MS &&
+		pad->faulty_since <
+			latest(device->blind_until, device->refuses_until) -
+				MEASURE_MS)
+		story_fail(apron, 10, pad, NULL,
+			"the pad is reported as usable before its device has "
+			"recovered");
+}
+
+void rules_on_weather(struct apron *apron, struct apron_port *port,
+	const struct op_report_weather *op, bool is_alone)
+{
+	bool is_same =
+		op->gust == port->gust && op->visibility == port->visibility;
+
+	if (is_alone && is_same && apron->now > port->reported_at + SECOND_MS &&
+		apron->now < port->reported_at + REFRESH_MS &&
+		is_steady(apron, port, 2 * REFRESH_MS) &&
+		apron->now > port->ruled_at + REFRESH_MS)
+		story_fail(apron, APRON_RULE_SERVICE, port->pads, NULL,
+			"the controller repeats its report of the weather");
+	port->gust = op->gust;
+	port->visibility = op->visibility;
+	port->reported_at = apron->now;
+}
+
+/* Even on a quiet day, a pilot's new request can overtake the answer to the old
+ * one, and a destination can be taken. */
+void rules_on_refusal(struct apron *apron, const struct apron_booking *before,
+	uint64_t kind, enum refusal code)
+{
+	apron->tally.refused++;
+	if (apron->is_quiet && code != REFUSAL_DESTINATION &&
+		code != REFUSAL_NONCE)
+		story_fail(apron, APRON_RULE_SERVICE, before->pad,
+			before->aircraft,
+			"on a day without trouble, the ledger refuses a "
+			"controller's `%s`: %s",
+			op_find(kind)->name, refusal_name(code));
+}
