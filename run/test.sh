@@ -34,6 +34,9 @@
 #                          tests, like -R unit_block
 #   run/test.sh proof      prove the interlock with CBMC, and show that the proof
 #                          finds planted faults
+#   run/test.sh mutants [lines | named | random] [OPTION...]
+#                          plant faults in copies of the controller, and count
+#                          those that the simulator finds: some minutes
 #   run/test.sh browsers   the desk's main path in Firefox and WebKit
 #   run/test.sh container  build the image with Podman, and run the demo and the
 #                          Compose network in it: up to 12 minutes
@@ -69,7 +72,7 @@ due() {
 
 case $#:${1:-} in
 1:only) usage 2 >&2 ;;
-[01]:* | 2:due | 2:upgrade | *:coverage | *:only) ;;
+[01]:* | 2:due | 2:upgrade | *:coverage | *:mutants | *:only) ;;
 *) usage 2 >&2 ;;
 esac
 case ${1:-short} in
@@ -79,6 +82,12 @@ due)
 	exit
 	;;
 coverage) run/setup.sh coverage || exit 1 ;;
+mutants)
+	shift
+	run/setup.sh && run/build.sh release perch-sim &&
+		exec "$(run/python.sh)" -B tests/mutants/main.py "$@"
+	exit 1
+	;;
 browsers)
 	run/setup.sh && run/setup.sh browsers && run/build.sh programs &&
 		run/verifier.sh >/dev/null && PATH=$PATH:$PWD/build/geckodriver/bin \

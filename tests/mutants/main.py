@@ -1,0 +1,145 @@
+"""Measures how well the simulator's closed loop tests the controller.
+
+lines: the share of the lines of the view and the decision that it executes.
+named: it must find each fault of named.py.
+random: the share of random one-line faults that it finds. A fault counts if it
+changes an order or a transaction, and is found if the simulator complains.
+"""
+
+import argparse
+import json
+import os
+import random
+import re
+import subprocess
+import sys
+import tempfile
+from collections import deque
+from concurrent.futures import ThreadPoolExecutor
+
+from draw import draw
+from variant import BUILD, CONTROLLER, Builder, fly, fly_mutant, sources
+
+from named import NAMED
+
+PERCENT_MIN = 90
+NAMED_FLIGHTS_MAX = 30000
+
+
+def in_order(function, items, jobs):
+    """Yield each item and its result, and work on a few items ahead."""
+    with ThreadPoolExecutor(jobs) as pool:
+        ahead = deque()
+        try:
+            for item in items:
+                ahead.append((item, pool.submit(function, item)))
+                if len(ahead) == 2 * jobs:
+                    item, future = ahead.popleft()
+                    yield item, future.result()
+            yield from ((item, future.result()) for item, future in ahead)
+        finally:
+            pool.shutdown(cancel_futures=True)
+
+
+def count_lines(options):
+    """Return gcov's report about each file."""
+    with tempfile.TemporaryDirectory() as folder:
+        builder = Builder(folder)
+        objects = [
+            builder.compile(name, (CONTROLLER / name).read_text(), ["-O0", "-w", "--coverage"])
+            for name in sources()
+        ]
+        fly(builder.link(objects, ["--coverage"]), options.flights)
+        gcov = ["gcov", "--json-format", "--stdout"]
+        return [json.loads(subprocess.check_output([*gcov, target])) for target in objects]
+
+
+def measure_lines(options):
+    executed = total = 0
+    for name, report in zip(sources(), count_lines(options)):
+        lines = next(file for file in report["files"] if file["file"].endswith(".c"))["lines"]
+        missed = [line["line_number"] for line in lines if line["count"] == 0]
+        executed += len(lines) - len(missed)
+        total += len(lines)
+        if missed:
+            print(f"{name}: not executed:", *missed)
+    print(f"== lines: {executed} of {total} executed, {100 * executed / total:.1f} %")
+    return 100 * executed >= PERCENT_MIN * total
+
+
+def fly_original(flights, seed):
+    """A finding counts only if these seeds pass without the fault."""
+    outcome = fly(BUILD / "bin/perch-sim", flights, seed)
+    if outcome.finding:
+        sys.exit(f"The controller fails without a planted fault: {outcome.finding}")
+    return outcome
+
+
+def plant_named(options):
+    def plant(fault):
+        _, name, right, wrong = fault
+        text = (CONTROLLER / name).read_text()
+        if text.count(right) != 1:
+            return None
+        return fly_mutant(name, text.replace(right, wrong), NAMED_FLIGHTS_MAX)
+
+    found = 0
+    for (title, *_), outcome in in_order(plant, NAMED, options.jobs):
+        finding = outcome.finding if outcome else "DOES NOT FIT any more: mend named.py"
+        print(f"{title}\n    {finding or 'NOT FOUND'}")
+        if seed := re.search(r"seed (\d+)", finding):
+            fly_original(100, int(seed[1]))
+        found += bool(outcome and finding)
+    print(f"== named faults: {found} of {len(NAMED)} found")
+    return found == len(NAMED)
+
+
+def plant_random(options):
+    def plant(fault):
+        return fly_mutant(fault.file, fault.text(), options.flights)
+
+    original = fly_original(options.flights, 1)
+    found = counted = without_effect = 0
+    for fault, outcome in in_order(plant, draw(random.Random(options.seed)), options.jobs):
+        if outcome is None:
+            continue
+        if outcome == original:
+            without_effect += 1
+            continue
+
+        counted += 1
+        found += bool(outcome.finding)
+        print(f"{fault.file}:{fault.number}: {outcome.finding or 'SURVIVES'}")
+        print(f"    - {fault.old.strip()}\n    + {fault.new.strip()}")
+        if counted == options.count:
+            break
+    print(
+        f"== random faults of seed {options.seed}: {found} of {counted} found;"
+        f" {without_effect} more have changed no action"
+    )
+    return 100 * found >= PERCENT_MIN * counted
+
+
+PARTS = {"lines": measure_lines, "named": plant_named, "random": plant_random}
+
+
+def main():
+    parser = argparse.ArgumentParser(
+        "run/test.sh mutants",
+        description=__doc__,
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+    )
+    parser.add_argument("part", nargs="?", choices=PARTS)
+    parser.add_argument("--flights", type=int, default=3000, help="for each program")
+    parser.add_argument("--count", type=int, default=30, help="of random faults")
+    parser.add_argument("--seed", type=int, default=random.randrange(10**6), help="of their draw")
+    parser.add_argument("--jobs", type=int, default=os.cpu_count())
+    options = parser.parse_args()
+    sys.stdout.reconfigure(line_buffering=True)
+
+    results = [part(options) for name, part in PARTS.items() if options.part in (None, name)]
+    sys.exit(not all(results))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,90 @@
+"""Faults that the controller has had: title, file, the right text and the wrong one."""
+
+NAMED = [
+    (
+        "A closure gives no stop",
+        "core/decision.c",
+        "core_is_barred(core, reservation->pad, reservation))",
+        "core_is_stopped(core, reservation->pad))",
+    ),
+    (
+        '`contingent` is read as "land now"',
+        "core/query.c",
+        "return core_has_contingent_right(core, reservation) &&",
+        "return reservation->ledger.state == PERCH_CONTINGENT &&",
+    ),
+    (
+        "The staff's revoke does not stop the pad",
+        "core/operations.c",
+        "if (pad >= 0 && !core_tx_is_own(&event->id) &&",
+        "if (false &&",
+    ),
+    (
+        "A go-around orders a landing",
+        "core/operations.c",
+        "is_assigned ? BASIS_ASSIGNED : BASIS_NONE",
+        "is_assigned ? BASIS_ASSIGNED : is_own ? BASIS_NONE : BASIS_EMERGENCY",
+    ),
+    (
+        "An emergency on the ground holds its pad",
+        "core/operations.c",
+        "origin->is_grounded = !origin->has_departed;",
+        "origin->is_grounded = false;",
+    ),
+    (
+        "The old order stays when an emergency moves",
+        "core/decision.c",
+        "/* Rule 1: an order ends when its reservation moves. */",
+        "const struct core_note *note = core_note_of(core, &p->ordered_id);"
+        " if (note && note->basis == BASIS_EMERGENCY && note->pad != (int)pad) return true;",
+    ),
+    (
+        "A report is renewed by the port's own clock",
+        "core/receipts.c",
+        "if (event->as_of <= limit) {",
+        "if (core->now <= limit) {",
+    ),
+    (
+        "Measured movements are not kept on disk",
+        "core/core.c",
+        "core->pads[i].inherited = kept->count;",
+        "kept->count = 0;",
+    ),
+    (
+        "A request to land starts the aircraft",
+        "core/clear.c",
+        "made_at(r) + delay < p->stands_since ||",
+        "",
+    ),
+    (
+        "An abort loses to a fast clock",
+        "core/clear.c",
+        "r->nonce <= (uint64_t)(note->aborted_at + CORE_SKEW_MS);",
+        "false;",
+    ),
+    (
+        "A third port's word stops a diversion",
+        "core/query.c",
+        "return core_has_unreported_landing(core, r->aircraft) ||",
+        "return core_has_unreported_landing(core, r->aircraft) || (r->flags & PERCH_DISPUTED) ||",
+    ),
+    (
+        "`depart` goes on without the ledger",
+        "core/decision.c",
+        "if (!is_arrival && has_lost_ledger(core))",
+        "if (false)",
+    ),
+    (
+        "The interlock runs on the wall clock",
+        "port.c",
+        "return port->clock.now;",
+        "interlock_prove_time(port->config.interlock, clocks.wall); return clocks.wall;",
+    ),
+    (
+        "A new pad stops the port",
+        "view/reading.c",
+        "has_other_pads(step->core, event->timetable.port);",
+        "step->core->has_ledger &&"
+        " event->timetable.port->pads_count > step->core->port.pads_count;",
+    ),
+]
