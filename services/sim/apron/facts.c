@@ -115,6 +115,7 @@ static void on_go_around(struct apron *apron, const struct apron_fact *fact)
 	}
 	if (is_by_pilot)
 		return;
+	after.pad->kept_until[aircraft->index] = 0;
 	aircraft->record.is_sent_around = true;
 	rules_on_withdrawal(apron, &fact->before);
 	rules_on_offer(apron, &fact->before, &after);

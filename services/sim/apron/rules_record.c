@@ -154,9 +154,8 @@ void rules_on_report(struct apron *apron, struct apron_pad *pad,
 	bool is_overtaken = latest(pad->overruled_at, aircraft->overruled_at) >=
 			    movement->at - STATION_CLEARANCE_MS;
 
-	/* A controller that starts corrects the staff's false `vacated`. */
-	if (movement->is_reported && pad->denied_at > movement->at &&
-		pad->port->awake_at > movement->at)
+	/* A controller may correct the staff's false `vacated`. */
+	if (movement->is_reported && pad->denied_at > movement->at)
 		return;
 
 	if (movement->is_reported)

@@ -296,6 +296,7 @@ static void check_kept(struct apron *apron, const struct apron_booking *cleared)
 			ledger_find(apron, &other->flight.landing);
 
 		if (other != cleared->aircraft &&
+			apron->now > pad->offered_at[i] + MEASURE_MS &&
 			apron->now + NEWS_MS < pad->kept_until[i] &&
 			rules_healthy_since(apron, pad->port) <
 				pad->offered_at[i] - NEWS_MS &&
