@@ -60,7 +60,8 @@ static bool is_booked(const struct apron *apron, const struct apron_pad *pad,
 	for (size_t i = 0; i < apron->booking_count; i++) {
 		const struct apron_booking *other = &apron->bookings[i];
 		bool is_refuted = other->state == RESERVATION_CONTINGENT &&
-				  other->aircraft->record.stayed_at != 0;
+				  other->aircraft->record.stayed_at != 0 &&
+				  (other->flags & RECORD_ON_PAD) == 0;
 
 		if (other != self && other->pad->port == pad->port &&
 			other->pad->group == pad->group && !is_refuted &&
@@ -143,7 +144,8 @@ static bool is_waiting(struct apron *apron, const struct apron_booking *landing)
 		       : landing->asked != 0;
 }
 
-/* True if nothing has gone wrong with this open request, or on its pad. */
+/* True if nothing has gone wrong with this open request, on its pad, or at the
+ * port that must report the take-off. */
 static bool is_plain(
 	const struct apron *apron, const struct apron_booking *booking)
 {
@@ -153,6 +155,9 @@ static bool is_plain(
 
 	return apron->now >
 		       latest(booking->start, booking->asked) + ANSWER_MS &&
+	       apron->now > rules_healthy_since(apron,
+				    booking->aircraft->flight.from->port) +
+				    ANSWER_MS &&
 	       apron->now + 30 * SECOND_MS < booking->end &&
 	       apron->now > latest(troubled,
 				    pad->port->station.until[STATION_LIED_TO]) +
