@@ -493,6 +493,22 @@ static bool step_clock(struct apron *apron, struct apron_pad *pad)
 	return disturb(apron, pad->port, STATION_SKEWED, "it stays wrong");
 }
 
+/* The clock is ahead for a moment, just when the interlock must hold back an
+ * emergency. */
+static bool crowd_and_jump(struct apron *apron, struct apron_pad *pad)
+{
+	struct station *station = &pad->port->station;
+
+	if (apron->now < station->until[STATION_SKEWED] || !crowd(apron, pad))
+		return false;
+	station->skew = 3 * MINUTE_MS;
+	station_disturb(
+		station, STATION_SKEWED, apron->now, apron_later(apron, 1, 4));
+	story_add_port(apron, pad->port,
+		"the controller's clock is 180 s ahead for a moment");
+	return true;
+}
+
 static bool restart(struct apron *apron, struct apron_pad *pad)
 {
 	disturb(apron, pad->port, STATION_OFF, "the controller is off");
@@ -609,7 +625,8 @@ static const struct {
 	{lie, 60},
 	{stall, 25},
 	{deny_aircraft, 100},
-	{crowd, 60},
+	{crowd, 40},
+	{crowd_and_jump, 100},
 	{linger, 100},
 	{stop_feeds, 40},
 	{cheat, 40},
