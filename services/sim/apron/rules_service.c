@@ -107,6 +107,7 @@ static bool stays_taken(const struct apron *apron, const struct apron_pad *pad)
 static bool hides_stay(const struct apron *apron, const struct apron_pad *pad)
 {
 	return pad->aircraft != NULL && !is_blind(apron, pad) &&
+	       pad->port->awake_at < pad->aircraft->record.answered_time &&
 	       apron->now > pad->aircraft->record.answered_time +
 				    STATION_CLEARANCE_MS + MINUTE_MS &&
 	       rules_owes_stay(apron, pad);
