@@ -289,6 +289,15 @@ static void on_unknown_movement(struct core *core,
 		core_drop_movement(core, pending->tx.pad);
 }
 
+/* True if a block that is not final yet may have this `clear`. The receipt of a
+ * second one would then hide that of the first, which is the permit. */
+static bool may_be_granted(const struct core *core, const struct core_tx *tx,
+	const struct core_event *event)
+{
+	return tx->kind == CORE_TX_CLEAR && event->as_of <= tx->valid_until &&
+	       !is_premature(tx, core->now);
+}
+
 /* Any other transaction does no harm if it takes effect twice. So after its
  * limit, the core decides anew. */
 static void on_unknown(struct core *core, struct pending_submit *pending,
@@ -296,13 +305,20 @@ static void on_unknown(struct core *core, struct pending_submit *pending,
 {
 	if (is_movement(&pending->tx)) {
 		on_unknown_movement(core, pending, event, out);
-	} else if (event->height != 0 && core_is_synced(core) &&
-		   (core->now >= pending->tx.valid_until + CORE_SYNCED_MS ||
-			   is_premature(&pending->tx, core->now))) {
-		pending->is_sent = false;
-		pending->lapses++;
-		pending->retry_at = core->now;
+		return;
 	}
+	if (event->height == 0 || !core_is_synced(core) ||
+		(core->now < pending->tx.valid_until + CORE_SYNCED_MS &&
+			!is_premature(&pending->tx, core->now)))
+		return;
+
+	if (may_be_granted(core, &pending->tx, event)) {
+		probe(core, out);
+		return;
+	}
+	pending->is_sent = false;
+	pending->lapses++;
+	pending->retry_at = core->now;
 }
 
 /* If this port has reported a landing, but the ledger has the aircraft on its

@@ -201,6 +201,21 @@ TEST(a_landing_is_reported_again_only_after_a_later_block)
 	assert_true(landings_sent(tx.valid_until) > 0);
 }
 
+/* A second `clear` would be refused, and its receipt would hide the permit. */
+TEST(a_clear_is_sent_anew_only_after_a_later_block)
+{
+	struct core_tx tx = request_clear(begin_reserved(PERCH_ARRIVAL));
+
+	pass_time(CORE_VALID_MS + CORE_SYNCED_MS);
+	fixture.actions.count = 0;
+	answer_unknown(&tx, tx.valid_until, 1);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_PROBE));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+
+	answer_unknown(&tx, tx.valid_until + 1, 1);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
 TEST(the_timetable_decides_about_a_report_whose_blocks_are_deleted)
 {
 	for (int was_executed = 0; was_executed <= 1; was_executed++) {
