@@ -51,7 +51,8 @@ static bool is_group_quiet(const struct apron *apron,
 }
 
 /* True if another reservation has a right to the group in [start, end). An
- * emergency has none once its own port has reported it on the ground. */
+ * emergency has none once its own port has reported it on the ground elsewhere.
+ */
 static bool is_booked(const struct apron *apron, const struct apron_pad *pad,
 	const struct apron_booking *self, time_ms start, time_ms end)
 {
@@ -61,7 +62,7 @@ static bool is_booked(const struct apron *apron, const struct apron_pad *pad,
 		const struct apron_booking *other = &apron->bookings[i];
 		bool is_refuted = other->state == RESERVATION_CONTINGENT &&
 				  other->aircraft->record.stayed_at != 0 &&
-				  (other->flags & RECORD_ON_PAD) == 0;
+				  other->aircraft->pad != other->pad;
 
 		if (other != self && other->pad->port == pad->port &&
 			other->pad->group == pad->group && !is_refuted &&

@@ -183,7 +183,15 @@ static void tend(struct apron *apron, struct apron_pad *pad)
 		LEDGER_SEND(apron, ledger_by_staff(apron, pad->port),
 			OP_OPEN_PAD, op_open_pad, &open);
 	}
-	if (pad->stopped_at != 0 && apron->now >= pad->release_at) {
+
+	/* A controller's repetition of the stop can overtake the release. After
+	 * a restart, it takes that for a new stop. */
+	bool is_revived = pad->is_reported_stopped &&
+			  pad->port->awake_at > pad->release_at - 2 * MINUTE_MS;
+	if (is_revived)
+		pad->troubled_at = pad->faulty_at = apron->now;
+	if ((pad->stopped_at != 0 || is_revived) &&
+		apron->now >= pad->release_at) {
 		pad->release_at = apron->now + STAFF_REPEAT_MS;
 		report_unusable(apron, pad, "");
 	}
