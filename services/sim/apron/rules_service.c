@@ -350,6 +350,27 @@ static bool is_unready(
 		       apron->now < prepared->since + STATION_PREPARE_MS);
 }
 
+/* An aircraft that has asked early may still come as it was booked. A
+ * controller knows that time only if it has run since before the request. */
+static time_ms least_end(
+	const struct apron *apron, const struct apron_booking *cleared)
+{
+	const struct apron_aircraft *aircraft = cleared->aircraft;
+	const struct apron_flight *flight = &aircraft->flight;
+	time_ms from = apron->now;
+
+	if (aircraft->phase == PHASE_WAITING && cleared->pad == flight->to &&
+		!aircraft->record.is_sent_around &&
+		aircraft->overruled_at < flight->booked_at &&
+		cleared->pad->overruled_at < flight->booked_at &&
+		rules_healthy_since(apron, cleared->pad->port) <
+			flight->booked_at &&
+		flight->lands_at < from + NEWS_MS)
+		from = latest(from, flight->lands_at);
+	return earlier_of(from + STATION_CLEARANCE_MS, cleared->end) -
+	       MEASURE_MS;
+}
+
 /* After a port's go-around, the ledger permits a landing in any weather. */
 void rules_on_cleared(struct apron *apron, const struct apron_booking *before,
 	const struct op_clear *op)
@@ -381,6 +402,8 @@ void rules_on_cleared(struct apron *apron, const struct apron_booking *before,
 		 apron->now + (lands ? 2 : 1) * STATION_CLEARANCE_MS +
 			 MEASURE_MS)
 		why = "for too long";
+	else if ((time_ms)op->until < least_end(apron, before))
+		why = "for too short a time";
 	if (why != NULL)
 		story_fail(apron, 10, pad, before->aircraft, "%s is cleared %s",
 			before->aircraft->name, why);
