@@ -109,6 +109,7 @@ static void on_go_around(struct apron *apron, const struct apron_fact *fact)
 		after.state == RESERVATION_CONTINGENT ? " (contingent)" : "");
 	if (!is_by_pilot && after.pad != fact->before.pad &&
 		after.pad->port == fact->before.pad->port) {
+		accept_offers(apron, aircraft); /* only the last pad is kept */
 		fact->before.pad->offered_at[aircraft->index] = apron->now;
 		fact->before.pad->kept_until[aircraft->index] = earlier_of(
 			fact->before.end, apron->now + 5 * MINUTE_MS);
@@ -265,6 +266,13 @@ static void on_cleared(struct apron *apron, const struct apron_fact *fact)
 	rules_on_take_off_cleared(apron, &fact->before);
 }
 
+/* A `stayed` about any other reservation reports an overstay. */
+static bool is_take_off(const struct apron_aircraft *aircraft, struct view id)
+{
+	return view_equal(
+		id, view_of(&aircraft->flight.take_off, sizeof(struct id)));
+}
+
 /* The operations `landed`, `departed` and `stayed` have the same fields. */
 static void on_report(struct apron *apron, const struct apron_fact *fact)
 {
@@ -299,8 +307,7 @@ static void on_report(struct apron *apron, const struct apron_fact *fact)
 			&(struct apron_report){fact->op->kind == OP_LANDED,
 				(time_ms)op.time, detail.incursion != 0});
 	} else if (aircraft != NULL && detail.state != RESERVATION_NONE &&
-		   detail.state != RESERVATION_OCCUPIED &&
-		   detail.state != RESERVATION_OVERSTAY) {
+		   is_take_off(aircraft, op.reservation)) {
 		aircraft->troubled_at = apron->now;
 		if (aircraft->record.has_emergency && aircraft->pad == pad)
 			aircraft->record.stayed_at = apron->now;

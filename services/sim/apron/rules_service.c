@@ -491,13 +491,15 @@ void rules_on_weather(struct apron *apron, struct apron_port *port,
 }
 
 /* Even on a quiet day, a pilot's new request can overtake the answer to the old
- * one, and a destination can be taken. */
+ * one, and a destination can be taken. Only a refusal shows a controller that
+ * protocol version 1 keeps an aircraft on a blocked pad. */
 void rules_on_refusal(struct apron *apron, const struct apron_booking *before,
 	uint64_t kind, enum refusal code)
 {
 	apron->tally.refused++;
 	if (apron->is_quiet && code != REFUSAL_DESTINATION &&
-		code != REFUSAL_NONCE)
+		code != REFUSAL_NONCE &&
+		(code != REFUSAL_PAD_BUSY || apron->protocol >= 2))
 		story_fail(apron, APRON_RULE_SERVICE, before->pad,
 			before->aircraft,
 			"on a day without trouble, the ledger refuses a "
