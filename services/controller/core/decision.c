@@ -23,7 +23,7 @@ bool core_is_ordered(
 	       core_same_id(&p->ordered_id, &reservation->ledger.id);
 }
 
-/* ---- what the ledger permits ---- */
+/* ---- permissions of the ledger ---- */
 
 /* True if the controller is taking the reservation's permission back. */
 static bool is_being_withdrawn(const struct core_reservation *reservation)

@@ -21,7 +21,7 @@ struct measured_movement {
 	char aircraft[DRIVER_NAME_SIZE]; /* "": the device has not named it */
 	bool is_arrival;
 	bool has_waited; /* the report of an earlier event was not final */
-	int64_t time;    /* of the lift-off or touchdown, ms UTC */
+	int64_t time;    /* lift-off or touchdown, ms UTC */
 	/* The report, once it may have been sent. A restarted controller sends
 	 * the same bytes, which the ledger executes only once. */
 	int64_t valid_until; /* 0: there is no report yet */
@@ -44,7 +44,7 @@ struct journal {
 	 * controller reads them again. 0: the journal is new. */
 	uint64_t resume_height;
 	uint64_t stops_height; /* the stops are complete up to this block */
-	struct journal_pad pads[PERCH_PADS_MAX]; /* in the ledger's order */
+	struct journal_pad pads[PERCH_PADS_MAX]; /* ordered as on the ledger */
 };
 
 #endif

@@ -253,7 +253,7 @@ static bool is_expected(struct core *core, const struct core_tx *tx)
 		       core_occupant(core, tx->pad) != reservation);
 }
 
-/*~ A report of a movement must take effect once: a second `landed` would be an
+/* A report of a movement must take effect once: a second `landed` would be an
  * incursion. The nodes have not found it in the final blocks. But a block that
  * has it may become final minutes later, so the port's own clock proves
  * nothing. Only a final block whose time is past the report's limit does. */

@@ -1,5 +1,5 @@
-/* controller/core/state.h -- what the core knows of its port, and its limits of
- * time. Times are milliseconds UTC on the port's clock.
+/* controller/core/state.h -- the core's knowledge of its port, and its limits
+ * of time. Times are milliseconds UTC on the port's clock.
  */
 #ifndef PERCH_CONTROLLER_CORE_STATE_H
 #define PERCH_CONTROLLER_CORE_STATE_H
@@ -69,7 +69,7 @@ struct permit {
 	struct movement movement;
 };
 
-/* What permits a reservation's movement. */
+/* The permission for a reservation's movement. */
 enum core_basis {
 	BASIS_NONE,
 	BASIS_CLEARANCE,
@@ -88,17 +88,17 @@ struct core_origin {
 struct core_note {
 	struct perch_id id;
 	uint64_t first_height, height; /* the oldest and the newest block */
-	int64_t time;                  /* of the newest block */
+	int64_t time;                  /* the newest block's time */
 	int64_t listed_at; /* when a timetable last had the reservation */
 	enum core_basis basis;
 	uint64_t basis_height;
-	int pad;               /* where the basis holds; -1: at another port */
-	int64_t start;         /* of the window for which it holds */
-	bool names_pad;        /* the pilot has named the emergency's pad */
-	bool has_gone_around;  /* and the pilot has not asked since */
-	uint64_t word_height;  /* the block with the pilot's last word */
-	int64_t cleared_until; /* the latest end of its clearances; 0: none */
-	int64_t aborted_at;    /* time of the last abort; 0: none */
+	int pad;                 /* the basis' pad; -1: at another port */
+	int64_t start;           /* the start of the basis' window */
+	bool names_pad;          /* the pilot has named the emergency's pad */
+	bool has_gone_around;    /* and the pilot has not asked since */
+	uint64_t word_height;    /* the block with the pilot's last word */
+	int64_t cleared_until;   /* the latest end of its clearances; 0: none */
+	int64_t aborted_at;      /* time of the last abort; 0: none */
 	uint64_t revoked_height; /* the block with its last `revoke` */
 	struct core_origin origin;
 };
@@ -125,7 +125,7 @@ struct core_reservation {
 	/* Its window before an early request to land has moved the start. */
 	int64_t planned_start, planned_end;
 	int64_t unordered_since; /* cleared, without an order; 0: it is not */
-	int64_t waiting_since; /* in the air, without an order; 0: it is not */
+	int64_t waiting_since;   /* airborne without an order; 0: it is not */
 	int64_t wanted_at; /* its start before this port first moved it, or 0 */
 	int64_t alternate_tried_at;
 	/* The pad from which the port has moved the landing. The aircraft may
@@ -184,7 +184,7 @@ struct core_pad {
 	int64_t stopped_at;     /* when the core learned of the last stop */
 	uint64_t fact_height;   /* the block with the last report about it */
 	size_t inherited; /* movements of an earlier process in the journal */
-	bool was_empty;   /* in the last state that was known */
+	bool was_empty;   /* the last known state */
 	int64_t stands_since; /* when the present aircraft was first seen */
 	struct reported_stay stay;
 	/* The aircraft that has left last. Before the first measurement: the

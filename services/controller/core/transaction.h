@@ -49,7 +49,7 @@ struct core_tx {
 struct pending_submit {
 	struct core_tx tx;
 	unsigned attempt;
-	unsigned refusals; /* in a row, also across renewed requests */
+	unsigned refusals; /* consecutive ones, also of renewed requests */
 	unsigned lapses;   /* transactions in a row that have expired */
 	int64_t retry_at;  /* earliest time to resend or query the tx */
 	bool is_sent;

@@ -205,7 +205,7 @@ static void find_window(const struct core *core,
 	}
 }
 
-/* ---- who waits ---- */
+/* ---- aircraft that wait ---- */
 
 static bool has_slot(
 	const struct core *core, const struct core_reservation *reservation)
@@ -274,7 +274,7 @@ static bool is_waiting(
 	       gets_new_window(core, reservation);
 }
 
-/* ---- where it goes ---- */
+/* ---- choosing a slot ---- */
 
 /* True if the present slot promises no landing. A movement on the approach is
  * usually over within two minutes, and so is the stay of an aircraft that is
@@ -370,7 +370,7 @@ static bool send_around(struct core *core, struct core_reservation *self,
 
 	tx.slot = *slot;
 	tx.time = self->ledger.end <= core->now ? self->ledger.end : 0;
-	/* In a later block, the ledger would take the alternate instead. */
+	/* A later block would give the flight its alternate instead. */
 	if (has_window && slot->start < core->now + CORE_VALID_MS)
 		tx.valid_until = slot->start;
 	if (!core_submit(core, &self->pending, &tx, (uint64_t)core->now, out))

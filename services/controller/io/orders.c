@@ -21,7 +21,7 @@ enum { MAGIC_SIZE = 16 };
 struct file_kind {
 	const char *name, *draft;
 	char magic[MAGIC_SIZE + 1];
-	size_t size; /* of the content between magic and hash */
+	size_t size; /* bytes between magic and hash */
 	bool (*is_valid)(const void *content);
 	const char *meaning; /* completes "the controller cannot tell ..." */
 };

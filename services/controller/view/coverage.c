@@ -1,6 +1,7 @@
 /* controller/view/coverage.c -- see coverage.h. */
 #include "coverage.h"
 
+#include "freshness.h"
 #include "port_clock.h"
 #include "view.h"
 
@@ -177,7 +178,7 @@ void coverage_on_op(const struct step *step, const struct port_event *event)
 	if (!event->is_alone && !restore_accepts_block(step, &event->block))
 		return;
 	if (!event->is_alone)
-		view_on_certified(step, &event->block);
+		freshness_on_certified(step, &event->block);
 
 	step_to_core(step, (struct core_event){.type = CORE_OP,
 				   .height = height,
@@ -208,7 +209,7 @@ static void on_feed_block(
 {
 	struct coverage *self = &step->view->coverage;
 
-	view_stir(step);
+	freshness_stir(step);
 	if (event->block.height > step->view->reading.proved.height)
 		reading_outdate(step);
 	if (event->is_alone)
@@ -223,7 +224,7 @@ static void on_feed_block(
 static void on_followed(const struct step *step, const struct port_block *block)
 {
 	struct coverage *self = &step->view->coverage;
-	bool may_rest = view_may_rest(step->view, step->core);
+	bool may_rest = freshness_may_rest(step->view, step->core);
 
 	self->stall = PERCH_OK;
 	cover_without_feed(step, block);
@@ -241,7 +242,7 @@ void coverage_on_block(const struct step *step, const struct port_event *event)
 			!restore_accepts_block(step, &event->block)))
 		return;
 	if (!event->is_alone)
-		view_on_certified(step, &event->block);
+		freshness_on_certified(step, &event->block);
 
 	if (event->is_from_feed)
 		on_feed_block(step, event);
@@ -264,7 +265,7 @@ void coverage_on_feed_state(const struct step *step, enum perch_err err)
 	uint64_t proved = step->view->reading.proved.height;
 	bool has_none = err == PERCH_ERR_NOT_FOUND || err == PERCH_ERR_TYPE;
 
-	view_stir(step);
+	freshness_stir(step);
 	if (self->feed == FEED_OFF)
 		return;
 	self->feed = err == PERCH_OK ? FEED_SERVED : FEED_STALLED;

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "freshness.h"
 #include "port_clock.h"
 #include "view.h"
 
@@ -12,7 +13,7 @@ enum { EXTRA_MS_MAX = 60000 };
 
 static bool is_behind(const struct port_view *view)
 {
-	return view->reading.is_outdated || view_lacks_proof(view);
+	return view->reading.is_outdated || freshness_lacks_proof(view);
 }
 
 static bool is_late(const struct step *step)
@@ -132,10 +133,6 @@ static void pass_on(const struct step *step, const struct port_event *event)
 	struct reading *self = &step->view->reading;
 	const struct port_timetable *timetable = &event->timetable;
 	const struct perch_port *port = timetable->port;
-	bool has_same_pads =
-		port->pads_count == step->core->port.pads_count &&
-		memcmp(port->pads, step->core->port.pads,
-			port->pads_count * sizeof(port->pads[0])) == 0;
 	/* The port's clock may be behind, and not corrected yet. */
 	time_ms now = step->clock->now > event->block.time ? step->clock->now
 							   : event->block.time;
@@ -165,7 +162,6 @@ static void pass_on(const struct step *step, const struct port_event *event)
 				rules_expect_landing(timetable, now)});
 
 	rules_on_timetable(step, event->block.height);
-	coverage_on_timetable(step, has_same_pads);
 }
 
 /* Return false if the evaluator has a block that the nodes have lost. */
@@ -176,7 +172,7 @@ static bool on_proved(const struct step *step, const struct port_event *event)
 
 	if (!restore_accepts_block(step, &event->block))
 		return false;
-	view_on_certified(step, &event->block);
+	freshness_on_certified(step, &event->block);
 	lag_on_timetable(&self->lag, height);
 	if (height >= self->lag.last.height)
 		self->fault = FAULT_NONE;
@@ -189,14 +185,10 @@ static bool on_proved(const struct step *step, const struct port_event *event)
 		has_other_pads(step->core, event->timetable.port);
 	if (self->has_other_pads && !was_refused)
 		step_log(step, NOTE_OTHER_PADS);
-	if (self->has_other_pads || height < step->core->height)
-		reading_outdate(step);
-	else
-		pass_on(step, event);
 	return true;
 }
 
-void reading_on_answer(const struct step *step, const struct port_event *event)
+bool reading_on_answer(const struct step *step, const struct port_event *event)
 {
 	struct port_view *view = step->view;
 	struct reading *self = &view->reading;
@@ -205,7 +197,7 @@ void reading_on_answer(const struct step *step, const struct port_event *event)
 		note_evaluator(step, event->evaluator);
 	if (event->read == PORT_READ_PARTIAL) {
 		self->pages_at = step->now;
-		return;
+		return false;
 	}
 
 	bool is_too_slow = self->proved.height != 0 && !view->is_synced &&
@@ -217,14 +209,19 @@ void reading_on_answer(const struct step *step, const struct port_event *event)
 
 	bool is_good =
 		event->read == PORT_READ_PROVED && on_proved(step, event);
+	bool is_usable = is_good && !self->has_other_pads &&
+			 event->block.height >= step->core->height;
 	if (event->read == PORT_READ_FALSE)
 		log_fault(step, FAULT_FALSE);
-	if (!is_good)
+	if (is_usable)
+		pass_on(step, event);
+	else
 		reading_outdate(step);
 
 	/* A failover between two pages is not the new evaluator's fault. */
 	if ((!is_good || is_too_slow) && event->evaluator == self->evaluator)
 		switch_evaluator(step);
+	return is_usable;
 }
 
 void reading_on_failure(const struct step *step, const struct port_event *event)

@@ -66,7 +66,8 @@ bool reading_is_recent(const struct step *step);
 
 /* Log an evaluator that has stayed behind the nodes. */
 void reading_on_head(const struct step *step);
-void reading_on_answer(const struct step *step, const struct port_event *event);
+/* Return true if the core has got a new timetable. */
+bool reading_on_answer(const struct step *step, const struct port_event *event);
 void reading_on_failure(
 	const struct step *step, const struct port_event *event);
 /* Process the news that an evaluator was dropped for a false proof. */

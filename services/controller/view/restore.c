@@ -2,6 +2,7 @@
 #include "restore.h"
 
 #include "controller/core/operations.h"
+#include "freshness.h"
 #include "port_clock.h"
 #include "view.h"
 
@@ -82,6 +83,6 @@ void restore_begin_anew(const struct step *step, uint64_t kept)
 	view->rules = (struct rules){.is_open = old.rules.is_open};
 
 	port_clock_forget(step->clock);
-	view_stir(step);
+	freshness_stir(step);
 	step_to_core(step, (struct core_event){.type = CORE_RESTORED});
 }

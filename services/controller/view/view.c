@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "controller/core/query.h"
+#include "freshness.h"
 #include "port_clock.h"
 
 void view_start(struct port_view *view, const char *port,
@@ -24,38 +25,6 @@ void view_start(struct port_view *view, const char *port,
 void view_end(struct port_view *view)
 {
 	known_flights_end(&view->reading.known);
-}
-
-void view_stir(const struct step *step)
-{
-	struct port_view *view = step->view;
-
-	if (!pace_stir(&view->pace, step->now))
-		return;
-	view->heads.next_at = step->now;
-	view->reading.next_at = step->now + READING_SOON_MS;
-}
-
-void view_on_certified(const struct step *step, const struct port_block *block)
-{
-	port_clock_on_block(step->clock, block);
-	if (block->height > step->view->newest)
-		step->view->newest = block->height;
-}
-
-bool view_may_rest(const struct port_view *view, const struct core *core)
-{
-	return view->is_synced && !view->reading.is_outdated &&
-	       core_may_rest(core);
-}
-
-bool view_lacks_proof(const struct port_view *view)
-{
-	const struct heads *heads = &view->heads;
-
-	return heads->count > 0 && !view->coverage.is_following &&
-	       view->reading.proved.height <
-		       heads->waiting[heads->count - 1].height;
 }
 
 /* ---- heads ---- */
@@ -137,6 +106,21 @@ static void ask_head(const struct step *step, bool may_rest)
 
 /* ---- a step ---- */
 
+static void on_timetable(
+	const struct step *step, const struct port_event *event)
+{
+	const struct perch_port *port = event->timetable.port;
+	const struct perch_port *old = &step->core->port;
+	bool has_same_pads =
+		event->read == PORT_READ_PROVED &&
+		port->pads_count == old->pads_count &&
+		memcmp(port->pads, old->pads,
+			port->pads_count * sizeof(port->pads[0])) == 0;
+
+	if (reading_on_answer(step, event))
+		coverage_on_timetable(step, has_same_pads);
+}
+
 static void on_event(const struct step *step, const struct port_event *event)
 {
 	switch (event->type) {
@@ -148,7 +132,7 @@ static void on_event(const struct step *step, const struct port_event *event)
 		on_head(step, event);
 		break;
 	case PORT_TIMETABLE:
-		reading_on_answer(step, event);
+		on_timetable(step, event);
 		break;
 	case PORT_NO_TIMETABLE:
 		reading_on_failure(step, event);
@@ -172,7 +156,8 @@ static void on_event(const struct step *step, const struct port_event *event)
 		coverage_on_stall(step, event);
 		break;
 	case PORT_LINK:
-		view_stir(step); /* the majority or the evaluator may be gone */
+		freshness_stir(
+			step); /* the majority or the evaluator may be gone */
 		if (event->err != PERCH_OK)
 			reading_on_dropped(step, event->evaluator);
 		break;
@@ -218,10 +203,10 @@ void view_ask(const struct step *step)
 	note_receipts(step);
 	restore_settle(&view->restore, view->newest, step->now);
 
-	bool may_rest = view_may_rest(view, step->core);
+	bool may_rest = freshness_may_rest(view, step->core);
 	if (!may_rest || view->coverage.feed != FEED_SERVED ||
 		view->restore.lacked_at != 0 || core_weather_is_due(step->core))
-		view_stir(step);
+		freshness_stir(step);
 
 	coverage_ask(step);
 	ask_head(step, may_rest);
@@ -233,7 +218,7 @@ time_ms view_rests_until(const struct port_view *view, const struct core *core)
 {
 	time_ms until = INT64_MAX;
 
-	if (!view_may_rest(view, core))
+	if (!freshness_may_rest(view, core))
 		return 0;
 	if (!core->is_excused)
 		until = view->synced_at + CORE_SYNCED_MS + 1;

@@ -75,15 +75,4 @@ void view_ask(const struct step *step);
  * because the port does not rest. */
 time_ms view_rests_until(const struct port_view *view, const struct core *core);
 
-/* ---- for the parts of the view ---- */
-
-/* Note that something needs attention. An idle controller renews its view. */
-void view_stir(const struct step *step);
-/* Note a certified block. */
-void view_on_certified(const struct step *step, const struct port_block *block);
-/* True if the view is current, and nothing is near or in trouble. */
-bool view_may_rest(const struct port_view *view, const struct core *core);
-/* True if a head waits for a timetable of its height. */
-bool view_lacks_proof(const struct port_view *view);
-
 #endif

@@ -19,14 +19,6 @@ enum {
 	BOOT_MS = 1000000, /* the monotonic clock when a process starts */
 };
 
-struct station *station_of_setup(const struct driver_setup *setup)
-{
-	const char *at = (const char *)setup -
-			 offsetof(struct station_process, controller.setup);
-
-	return ((const struct station_process *)(const void *)at)->station;
-}
-
 static struct clocks clocks_of(const struct station *station)
 {
 	bool is_skewed = station->now < station->until[STATION_SKEWED];

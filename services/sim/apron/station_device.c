@@ -46,6 +46,15 @@ static void stop(struct station_device *device, size_t pad)
 	order->until = station->now;
 }
 
+/* Return the station whose controller has this setup. */
+static struct station *station_of_setup(const struct driver_setup *setup)
+{
+	const char *at = (const char *)setup -
+			 offsetof(struct station_process, controller.setup);
+
+	return ((const struct station_process *)(const void *)at)->station;
+}
+
 static void device_open(
 	void *self, const struct driver_setup *setup, time_ms now)
 {

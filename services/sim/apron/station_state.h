@@ -67,8 +67,6 @@ struct station_process {
 
 /* station.c: let the controller process an event, and carry out its actions. */
 void station_deliver(struct station *station, struct port_event *event);
-/* Return the station whose controller has this setup. */
-struct station *station_of_setup(const struct driver_setup *setup);
 
 /* station_link.c */
 void station_link_ask(
