@@ -23,6 +23,12 @@ bool core_is_ordered(
 	       core_same_id(&p->ordered_id, &reservation->ledger.id);
 }
 
+bool core_holds_too_many(const struct core *core, const struct core_reservation *reservation)
+{
+	return core_is_emergency(core, reservation) &&
+		interlock_count_landings(core->config.interlock, reservation->pad, reservation->ledger.aircraft) >= GROUPS_PER_AIRCRAFT_MAX;
+}
+
 /* ---- permissions of the ledger ---- */
 
 /* True if the controller is taking the reservation's permission back. */
@@ -233,9 +239,7 @@ static bool find_order(struct core *core, struct core_reservation *reservation,
 	return core_pad_is_fresh(core, reservation->pad) &&
 	       p->state.is == PAD_EMPTY && !core_is_unusable(p) &&
 	       !core_group_is_cleared(core, reservation) &&
-	       interlock_count_landings(core->config.interlock,
-		       reservation->pad,
-		       order->aircraft) < GROUPS_PER_AIRCRAFT_MAX;
+	       !core_holds_too_many(core, reservation);
 }
 
 static void give_order(struct core *core, struct core_reservation *reservation,

@@ -269,7 +269,7 @@ static void find_unseen_landing(struct core *core, size_t pad)
 	 */
 	if (p->ledger.blocked && planned != NULL &&
 		planned->ledger.state == PERCH_CONTINGENT &&
-		planned->ledger.start > p->stands_since)
+		(planned->ledger.start > p->stands_since || (planned->ledger.flags & PERCH_DISPUTED) != 0))
 		return;
 	/* Staff have ended the stay. That is no new landing: core_guard
 	 * contradicts them. */

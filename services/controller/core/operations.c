@@ -379,11 +379,11 @@ static void on_closure(struct core *core, const struct core_event *event)
 
 /* Any port can dispute a flight. But the ledger matches a report to the
  * take-off only if the take-off's own port has signed it. */
-static void set_origin(
+static void set_origin(const struct core *core,
 	struct core_origin *origin, const struct core_event *event)
 {
 	const struct perch_op *op = event->op;
-	bool is_matched = event->outcome->state != PERCH_NONE;
+	bool is_matched = event->outcome->state != PERCH_NONE || is_here(core, op->port);
 
 	if (event->height < origin->height ||
 		!(is_matched || strcmp(origin->port, op->port) == 0))
@@ -408,6 +408,15 @@ static bool has_unread_emergency(const struct core *core)
 	return false;
 }
 
+/* An emergency takes a landing out of its pair. Then only this port's own report
+ * still counts for it. */
+static bool is_landing_of(const struct core *core, const struct perch_reservation *r, const struct perch_op *report)
+{
+	if (r->has_pair)
+		return r->movement != PERCH_DEPARTURE && core_same_id(&r->pair, &report->reservation);
+	return is_here(core, report->port) && (r->flags & PERCH_AIRBORNE) != 0 && strcmp(r->aircraft, report->aircraft) == 0;
+}
+
 static void on_take_off_report(
 	struct core *core, const struct core_event *event)
 {
@@ -417,10 +426,8 @@ static void on_take_off_report(
 		const struct perch_reservation *r =
 			&core->reservations[i].ledger;
 
-		if (r->has_pair && r->movement != PERCH_DEPARTURE &&
-			core_same_id(&r->pair, take_off)) {
-			set_origin(
-				&take_note(core, &r->id, event)->origin, event);
+		if (is_landing_of(core, r, event->op)) {
+			set_origin(core, &take_note(core, &r->id, event)->origin, event);
 			return;
 		}
 	}
@@ -432,7 +439,7 @@ static void on_take_off_report(
 		add_note(core, take_off);
 	if (core_note_of(core, take_off) != NULL &&
 		!is_here(core, event->op->port))
-		set_origin(&take_note(core, take_off, event)->origin, event);
+		set_origin(core, &take_note(core, take_off, event)->origin, event);
 }
 
 void core_on_op(struct core *core, const struct core_event *event)

@@ -30,7 +30,7 @@ enum {
 	CORE_WAIT_CONTINGENT_MS = 10000, /* the same without a usable slot */
 	CORE_REQUEST_MS = 2 * 60000, /* age limit of a request to take off */
 	CORE_SKEW_MS = 5000,  /* error of a pilot's clock; delay of a sensor */
-	CORE_ABORT_MS = 2000, /* after an abort, a take-off may still show */
+	CORE_ABORT_MS = 6000, /* after an abort, a take-off may still show */
 	CORE_IDLE_MS = 10000, /* a device shows a start within this time */
 	CORE_MARGIN_MS = 10000,  /* time at the end of a clearance in which no
 				    movement may start */

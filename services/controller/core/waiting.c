@@ -294,7 +294,7 @@ static bool is_hopeless(struct core *core, struct core_reservation *self)
 	return is_taken || !is_in_service(core, self->pad) ||
 	       core->now - self->waiting_since > 2 * BUSY_MS ||
 	       core_is_kept(core, self->pad, self) ||
-	       core_is_barred(core, self->pad, self) ||
+	       core_is_barred(core, self->pad, self) || core_holds_too_many(core, self) ||
 	       core_check_aircraft(core, self->ledger.aircraft) ==
 		       ERR_NOT_FOUND ||
 	       core_group_is_contingent(core, self);
@@ -305,11 +305,9 @@ static bool is_hopeless(struct core *core, struct core_reservation *self)
 static int64_t planned_start(
 	const struct core *core, const struct core_reservation *self)
 {
-	if (self->wanted_at != 0)
-		return earlier_of(self->wanted_at, self->ledger.start);
-	return self->came_airborne && has_asked(core, self)
-		       ? earlier_of(core->now, self->ledger.start)
-		       : self->ledger.start;
+	int64_t start = self->wanted_at != 0 ? earlier_of(self->wanted_at, self->ledger.start) : self->ledger.start;
+
+	return self->came_airborne && has_asked(core, self) ? earlier_of(core->now, start) : start;
 }
 
 /* Find a better slot at this port, or else choose the alternate, for which

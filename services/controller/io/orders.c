@@ -314,7 +314,10 @@ void orders_measured(
 	enum interlock_end end =
 		interlock_measured(&orders->interlock, pad, state);
 
-	if (end != INTERLOCK_GOES_ON ||
+	/* An abort would also end the pad's next order. */
+	bool has_next = interlock_has_order(&orders->interlock, pad, true) || interlock_has_order(&orders->interlock, pad, false);
+
+	if (end == INTERLOCK_DONE || (end == INTERLOCK_EXPIRED && !has_next) ||
 		(orders->must_abort[pad] && state->is != PAD_UNKNOWN))
 		(void)orders_abort(orders, pad, state->measured);
 	if (end == INTERLOCK_GOES_ON)

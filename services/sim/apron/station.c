@@ -104,6 +104,16 @@ static void carry_out(struct station *station, const struct port_actions *out)
 	}
 }
 
+/* The real loop steps ten times a second. That matters only while a current view
+ * is about to lapse. */
+static bool is_ageing(const struct station_process *process)
+{
+	const struct port_logic *port = &process->port;
+	time_ms age = port->clock.now - port->core.synced_at;
+
+	return port->view.heads.count > 0 && age > CORE_SYNCED_MS / 2 && age <= CORE_SYNCED_MS;
+}
+
 void station_deliver(struct station *station, struct port_event *event)
 {
 	struct station_process *process = station->process;
@@ -115,9 +125,7 @@ void station_deliver(struct station *station, struct port_event *event)
 
 	bool is_news = event->type == PORT_BLOCK ||
 		       event->type == PORT_TX_STATUS ||
-		       event->type == PORT_LINK ||
-		       (event->type == PORT_TIMETABLE &&
-			       event->block.height < process->port.core.height);
+		       event->type == PORT_LINK || is_ageing(process);
 	if (is_news && process->poll_at > station->now + STEP_SOON_MS)
 		process->poll_at = station->now + STEP_SOON_MS;
 }
@@ -135,6 +143,8 @@ static void measure(struct station *station)
 		port_rests_until(&process->port) - process->port.clock.now;
 	if (wait < STEP_MS || station->now < station->process->settles_at)
 		wait = STEP_MS;
+	if (is_ageing(process))
+		wait = STEP_SOON_MS;
 	process->poll_at =
 		station->now + (wait < REST_MS_MAX ? wait : REST_MS_MAX);
 }
