@@ -302,6 +302,8 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 /* Nothing becomes older or younger by the step. */
 void core_correct_clock(struct core *core, int64_t step)
 {
+	core->stepped_from = core->now;
+	core->step = step;
 	shift(&core->synced_at, step);
 	shift(&core->started_at, step);
 	shift(&core->saved_at, step);

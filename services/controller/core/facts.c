@@ -67,21 +67,28 @@ void core_drop_movement(struct core *core, size_t pad)
 	core->is_unsaved = true;
 }
 
-/* A driver's time is in the future if the port's clock was corrected since. */
-static int64_t time_of(int64_t moved_at, const struct pad_state *state)
+/* The port's clock may have been corrected while the new state was settling. */
+static int64_t time_of(const struct core *core, int64_t moved_at,
+	const struct pad_state *state)
 {
+	int64_t before = core->stepped_from - moved_at;
+
+	if (before >= 0 && before <= CORE_UNKNOWN_MS && core->step > 0)
+		moved_at += core->step;
 	return moved_at != 0 && moved_at < state->measured ? moved_at
 							   : state->measured;
 }
 
-static int64_t lift_off_time(const struct pad_state *state)
+static int64_t lift_off_time(
+	const struct core *core, const struct pad_state *state)
 {
-	return time_of(state->lifted_at, state);
+	return time_of(core, state->lifted_at, state);
 }
 
-static int64_t touchdown_time(const struct pad_state *state)
+static int64_t touchdown_time(
+	const struct core *core, const struct pad_state *state)
 {
-	return time_of(state->landed_at, state);
+	return time_of(core, state->landed_at, state);
 }
 
 static void note_take_off(
@@ -93,14 +100,14 @@ static void note_take_off(
 	if (!p->was_measured && p->departed_aircraft[0] != '\0' &&
 		driver_has_departed(now, p->departed_aircraft)) {
 		add_movement(core, pad, false, p->departed_aircraft,
-			lift_off_time(now));
+			lift_off_time(core, now));
 		p->was_measured = p->was_empty = true;
 	}
 
 	if (core_was_occupied(p) &&
 		driver_has_departed(now, p->state.aircraft)) {
 		add_movement(core, pad, false, p->state.aircraft,
-			lift_off_time(now));
+			lift_off_time(core, now));
 		memcpy(p->departed_aircraft, p->state.aircraft,
 			sizeof(p->departed_aircraft));
 		p->state.aircraft[0] = '\0';
@@ -119,10 +126,10 @@ static void note_arrival(
 
 	if (p->was_measured && !p->was_empty && !is_other)
 		return;
-	p->stands_since = touchdown_time(now);
+	p->stands_since = touchdown_time(core, now);
 	if (p->was_measured && now->by_air)
-		add_movement(
-			core, pad, true, now->aircraft, touchdown_time(now));
+		add_movement(core, pad, true, now->aircraft,
+			touchdown_time(core, now));
 }
 
 static void note_idle(struct core_pad *pad, const struct pad_state *state)
@@ -269,7 +276,8 @@ static void find_unseen_landing(struct core *core, size_t pad)
 	 */
 	if (p->ledger.blocked && planned != NULL &&
 		planned->ledger.state == PERCH_CONTINGENT &&
-		(planned->ledger.start > p->stands_since || (planned->ledger.flags & PERCH_DISPUTED) != 0))
+		(planned->ledger.start > p->stands_since ||
+			(planned->ledger.flags & PERCH_DISPUTED) != 0))
 		return;
 	/* Staff have ended the stay. That is no new landing: core_guard
 	 * contradicts them. */
@@ -290,10 +298,11 @@ static void find_unseen_landing(struct core *core, size_t pad)
 	}
 
 	/* An old touchdown may be that of an earlier flight. */
-	bool is_covered = planned != NULL &&
-			  touchdown_time(&p->state) < planned->ledger.until;
+	bool is_covered = planned != NULL && touchdown_time(core, &p->state) <
+						     planned->ledger.until;
 	add_movement(core, pad, true, p->state.aircraft,
-		is_covered ? touchdown_time(&p->state) : p->state.measured);
+		is_covered ? touchdown_time(core, &p->state)
+			   : p->state.measured);
 }
 
 /* Return the reservation with which an aircraft has landed at `time`, or NULL.
@@ -590,7 +599,7 @@ static void find_leaving(
 	if (p->state.by_air && has_all_reports(core, pad) &&
 		find_cleared_departure(core, pad, p->departed_aircraft) != NULL)
 		add_movement(core, pad, false, p->departed_aircraft,
-			lift_off_time(&p->state));
+			lift_off_time(core, &p->state));
 	else if (occupant != NULL || p->ledger.blocked)
 		submit_fact(core, &tx, occupant, out);
 }

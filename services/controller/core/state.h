@@ -210,6 +210,7 @@ struct core_pad {
 struct core {
 	struct core_config config;
 	int64_t now, started_at, synced_at, saved_at;
+	int64_t step, stepped_from; /* the last correction of the clock */
 	/* The caller has let the view expire (pace.h). That clears nothing, but
 	 * is not reported as an obstacle. */
 	bool is_excused;

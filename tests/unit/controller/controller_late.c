@@ -259,3 +259,20 @@ TEST(a_go_around_keeps_the_order_of_the_aircraft_in_its_way)
 	send_op((struct perch_op){PERCH_OP_ABORT_TAKE_OFF}, r);
 	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
 }
+
+TEST(a_late_report_does_not_name_the_next_flight)
+{
+	struct perch_reservation *r = begin_cleared();
+
+	set_pad(PAD_A, "JA01", true);
+	set_pad(PAD_A, NULL, false);
+	/* The first report has expired, and the aircraft flies here again. */
+	fixture.saved.pads[PAD_A].movements[0].valid_until = 0;
+	r->id.bytes[1] = 1;
+	r->state = PERCH_CONFIRMED;
+	r->flags = PERCH_AIRBORNE;
+	fixture.actions.count = 0;
+	restart_core();
+	assert_string_equal(submitted_tx(CORE_TX_LANDED).aircraft, "JA01");
+	assert_false(submitted_tx(CORE_TX_LANDED).has_reservation);
+}

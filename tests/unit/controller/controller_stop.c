@@ -246,6 +246,21 @@ TEST(an_early_request_gets_no_window_long_before_the_booked_one)
 
 /* ---- the staff's stop ---- */
 
+TEST(a_diverted_flight_is_due_when_it_asks)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->flags = PERCH_AIRBORNE;
+	r->start = fixture.now + 10 * MINUTE;
+	r->end = r->start + 5 * MINUTE;
+	request_clearance(r);
+	send_ledger();
+	pass_time(CORE_WAIT_MS + 500);
+	assert_in_range(
+		submitted_tx(CORE_TX_GO_AROUND).slot.start - fixture.now, 0,
+		5000);
+}
+
 TEST(a_device_learns_of_a_stop_and_of_its_release)
 {
 	begin();
@@ -370,6 +385,48 @@ TEST(a_request_waits_until_a_withdrawal_is_explained)
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 }
 
+TEST(a_revoke_that_comes_twice_stops_one_pad)
+{
+	struct perch_reservation *r = begin_landing();
+	struct perch_op op = {PERCH_OP_REVOKE, .reservation = r->id};
+	uint64_t height = ++fixture.height;
+
+	fixture.hides_blocks = true;
+	send_op_at(height, op, (struct perch_outcome){0});
+	r->state = PERCH_CONFIRMED;
+	for (char pad = 'B'; pad <= 'C'; pad++) {
+		r->pad[0] = pad;
+		send_ledger();
+	}
+	send_op_at(height, op, (struct perch_outcome){0});
+	assert_string_not_equal(fixture.journal.pads[PAD_A].stop, "");
+	assert_string_equal(fixture.journal.pads[PAD_B].stop, "");
+}
+
+TEST(a_revoke_stops_the_pad_of_a_reservation_that_it_has_ended)
+{
+	struct perch_reservation *r = begin_landing();
+	struct perch_op op = {PERCH_OP_CLEAR};
+
+	op.reservation = r->id;
+	send_op_at(fixture.height, op,
+		(struct perch_outcome){
+			.has_clearance = true, .port = "haneda", .pad = "A"});
+
+	uint64_t height = ++fixture.height;
+	fixture.count = 0;
+	send_ledger();
+	op.kind = PERCH_OP_REVOKE;
+	send_op_at(height, op, (struct perch_outcome){0});
+	assert_string_not_equal(fixture.journal.pads[PAD_A].stop, "");
+}
+
+TEST(a_terminated_landing_ends_before_the_timetable_shows_it)
+{
+	send_op((struct perch_op){PERCH_OP_TERMINATE}, begin_landing());
+	assert_true(is_stopped());
+}
+
 /* ---- no start by surprise ---- */
 
 TEST(a_request_to_land_never_starts_the_aircraft)
@@ -385,6 +442,22 @@ TEST(a_request_to_land_never_starts_the_aircraft)
 	pass_time(20000);
 	assert_int_equal(found_obstacle(), OBSTACLE_OLD_REQUEST);
 	assert_int_equal(request_clear(r).movement, PERCH_DEPARTURE);
+}
+
+TEST(a_corrected_clock_does_not_date_a_landing_before_its_request)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ANY);
+
+	r->start += 3 * MINUTE;
+	r->nonce = (uint64_t)(r->asked = r->start - 10000);
+	send_ledger();
+	fixture.pads[PAD_A].landed_at = fixture.now;
+	core_correct_clock(&fixture.core, 3 * MINUTE);
+	fixture.now += 3 * MINUTE;
+	fixture.actions.count = 0;
+	set_pad(PAD_A, "JA01", false);
+	assert_int_equal(found_obstacle(), OBSTACLE_OLD_REQUEST);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 }
 
 TEST(a_request_to_take_off_counts_for_two_minutes)

@@ -183,6 +183,26 @@ TEST(an_order_is_on_disk_first)
 	finish(bench);
 }
 
+TEST(an_order_that_expires_does_not_abort_the_next_one)
+{
+	struct bench *bench = begin();
+	struct movement take_off = {
+		.aircraft = "JA01", .until = BEGIN + MINUTE};
+	time_ms end = take_off.until + INTERLOCK_SETTLE_MS;
+	struct pad_state empty = {.is = PAD_EMPTY, .measured = end - 1};
+
+	assert_int_equal(
+		orders_submit(&bench->orders, 0, &take_off, BEGIN, bench->why),
+		ERR_OK);
+	orders_measured(&bench->orders, 0, &empty);
+	assert_int_equal(land(bench, 0, "JA01", end - 1), ERR_OK);
+	empty.measured = end;
+	orders_measured(&bench->orders, 0, &empty);
+	assert_false(interlock_has_order(&bench->orders.interlock, 0, false));
+	assert_int_equal(bench->device.aborts, 0);
+	finish(bench);
+}
+
 TEST(it_outlives_the_process)
 {
 	struct bench *bench = begin();
