@@ -23,7 +23,8 @@
 #   run/test.sh tsan       tests of multi-threaded code, with the thread sanitizer
 #   run/test.sh long       more than an hour: longer attacks, every
 #                          possible run of the largest clusters in
-#                          unit_*_exhaustive, 20 million random operations, and
+#                          unit_*_exhaustive, 20 million random operations,
+#                          300,000 new flights of the real controller, and
 #                          2,000 new simulated clusters with a lying node for
 #                          each engine
 #   run/test.sh arm64      the unit tests of the controller and of libperch,
@@ -160,6 +161,7 @@ build_release() {
 
 # A run that fails prints the command that replays it.
 simulate() {
+	run/sim.sh --fresh --flights 300000 --go-on || bad="$bad sim_flights"
 	for engine in raft pow bft etcd; do
 		run/sim.sh --fresh --engine "$engine" --byzantine 1 --go-on \
 			--seeds 2000 || bad="$bad sim_$engine"

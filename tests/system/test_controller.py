@@ -1,9 +1,9 @@
 """tests/system/test_controller.py -- real controllers with simulated pads.
 
-The tests are a whole flight; a controller that is killed after a clearance; a
-device that is lost during a landing or a take-off; a landing that is broken
-off; clearances that no controller would sign; a cluster without a majority; a
-port whose timetable changes all the time; and a port with rules of its own.
+The tests are a whole flight; a controller that is killed after a clearance;
+clearances that no controller would sign; a cluster without a majority; a port
+whose timetable changes all the time; and a port with rules of its own. The
+simulator's closed loop covers the controller's decisions (services/sim/apron).
 """
 
 # test: ci seconds=300
@@ -38,15 +38,6 @@ def fly_to_kansai(cluster, alice, aircraft, pad="A"):
     request_now(cluster, alice, departure)
     cluster.wait_rows("haneda", event="final", op="departed", aircraft=aircraft)
     return arrival
-
-
-def land_order(cluster, alice, arrival, aircraft):
-    """Ask when the aircraft is due. An earlier request would be cleared while
-    it is still on its way."""
-    start = window_start(cluster, arrival)
-    until(lambda: signer.now_ms() >= start, 60, "the landing's window")
-    until(lambda: alice.request(arrival, signer.now_ms()) == "granted", 10, "a request")
-    cluster.wait_rows("kansai", 60, event="order", order="land", aircraft=aircraft)
 
 
 # ---- a whole flight ----
@@ -128,7 +119,7 @@ def test_whole_flight():
         cluster.wait_agreement()
 
 
-# ---- a controller that is killed, a device that is lost ----
+# ---- a controller that is killed ----
 
 
 def test_killed_between_clear_and_landed():
@@ -137,6 +128,7 @@ def test_killed_between_clear_and_landed():
         alice = signer.Signer(cluster, "alice")
         fault(cluster, "kansai", "A", "overstay", "10m")
         arrival = fly_to_kansai(cluster, alice, "JA01")
+        check_go_around_limits(cluster, arrival)
         # Kill the controller as soon as the ledger has the clearance. After its
         # restart, it must find out whether the aircraft was ordered to land.
         until(lambda: alice.request(arrival, signer.now_ms()) == "granted", 10, "a request")
@@ -166,88 +158,16 @@ def test_killed_between_clear_and_landed():
         ], cluster.log_rows("kansai")
 
 
+def check_go_around_limits(cluster, arrival):
+    for option, value, why in ("--for", "26m", "up to 15m"), ("--from", "+26m", "within 30m"):
+        code, _, err = cluster.try_wallet(
+            "alice", "go-around", arrival.hex(), *split("--port naha --pad A"), option, value
+        )
+        assert code == 2 and why in " ".join(err.split()), err
+
+
 def port_pad(cluster, port, pad):
     return cluster.log_rows(port, event="pad", pad=pad)[-1]
-
-
-def test_device_lost_in_the_middle_of_a_landing():
-    """A landing takes only a second. If the device was lost after
-    it, try again."""
-    until(lost_in_a_landing, 60, "a device that is lost in time")
-
-
-def lost_in_a_landing():
-    with start_cluster() as cluster:
-        wait_ready(cluster)
-        alice = signer.Signer(cluster, "alice")
-        fault(cluster, "kansai", "A", "overstay", "30m")
-        arrival = fly_to_kansai(cluster, alice, "JA02")
-        land_order(cluster, alice, arrival, "JA02")
-        fault(cluster, "kansai", "A", "lost", "10m")
-        # The state of the pad is unknown, so the controller reports it as
-        # unusable, and revokes the clearance. The aircraft keeps its place.
-        cluster.wait_rows("kansai", event="final", op="unusable")
-        if cluster.log_rows("kansai", event="pad", pad="A", **{"is": "occupied"}):
-            return False
-        until(
-            lambda: history(cluster, arrival) == [CONFIRMED, CLEARED, CONFIRMED],
-            30,
-            "a revoked clearance",
-        )
-        assert port_pad(cluster, "kansai", "A")["is"] == "unknown", cluster.log_rows("kansai")
-        free = cluster.wallet("alice", "inquire kansai --from now")
-        assert "A" not in free["free"], free
-        # No other aircraft can reserve the pad meanwhile.
-        word, _, _ = alice.do(
-            "op_reserve",
-            port="kansai",
-            pad="A",
-            start=signer.now_ms() + 1000,
-            end=signer.now_ms() + 30000,
-            aircraft="JA03",
-            movement=2,
-        )
-        assert word == "slot_taken"
-        # The device works again. The aircraft has landed without a valid
-        # clearance. The ledger records that, and the pad is blocked until it is
-        # empty.
-        fault(cluster, "kansai", "A", "lost", "0")
-        landed = cluster.wait_rows("kansai", event="final", op="landed")
-        assert landed[0]["aircraft"] == "JA02", landed
-        cluster.wait_rows("kansai", event="final", op="usable")
-        assert not cluster.log_rows("kansai", event="pad", pad="A", **{"is": "empty"})[1:], (
-            cluster.log_rows("kansai")
-        )
-        alice.close()
-        cluster.wait_agreement()
-    return True
-
-
-def test_device_lost_at_a_take_off():
-    """An aircraft takes off while the device is lost. The controller reports it
-    as soon as the device works again."""
-    with start_cluster() as cluster:
-        wait_ready(cluster)
-        alice = signer.Signer(cluster, "alice")
-        fault(cluster, "haneda", "A", "stuck", "10m")
-        departure = alice.reserve("haneda", "A", 1, 120, "JA07", 1)
-        arrival = alice.reserve("kansai", "A", 200, 260, "JA07", 2)
-        cluster.wait_rows("haneda", event="pad", **{"is": "occupied", "aircraft": "JA07"})
-        request_now(cluster, alice, departure)
-        cluster.wait_rows("haneda", event="order", order="depart")
-        fault(cluster, "haneda", "A", "lost", "10m")
-        fault(cluster, "haneda", "A", "stuck", "0")
-        cluster.wait_rows("haneda", event="final", op="unusable")
-        fault(cluster, "haneda", "A", "lost", "0")
-        cluster.wait_rows("haneda", event="final", op="departed", aircraft="JA07")
-        cluster.wait_rows("haneda", event="final", op="usable")
-        # The take-off has kept its clearance, and the flight its landing.
-        transitions = history(cluster, departure)
-        assert transitions == [CONFIRMED, CLEARED, "released"]
-        code, text, _ = cluster.try_wallet("alice", "cancel", arrival.hex())
-        assert code == 1 and "airborne" in text, text
-        alice.close()
-        cluster.wait_agreement()
 
 
 # ---- what no controller would sign ----
@@ -360,61 +280,6 @@ def test_cut_off():
         assert len(cluster.log_rows("naha", event="final", op="landed")) == 1, cluster.log_rows(
             "naha"
         )
-
-
-def stay_on_the_pad(cluster):
-    """Let an aircraft at naha not use its clearance. Its landing is booked in a
-    second call. Return that."""
-    cluster.set_conf("naha", "clearance = 15s")
-    cluster.script("restart", "naha")
-    fault(cluster, "naha", "A", "stuck", "10m")
-    bob = signer.Signer(cluster, "bob")
-    departure = bob.reserve("naha", "A", 1, 120, "JA08", 1)
-    landing = bob.reserve("haneda", "B", 600, 720, "JA08", 2)
-    request_now(cluster, bob, departure)
-    bob.close()
-
-    cluster.wait_rows("naha", event="order", order="depart")
-    code, text, _ = cluster.try_wallet("bob", "cancel", landing.hex())
-    assert code == 1 and "airborne" in text, text
-    return landing
-
-
-def test_goes_around():
-    """An aircraft breaks off its landing, gets another window,
-    and lands then. Meanwhile another one does not take off."""
-    with start_cluster() as cluster:
-        wait_ready(cluster)
-        unused = stay_on_the_pad(cluster)
-        alice = signer.Signer(cluster, "alice")
-        arrival = fly_to_kansai(cluster, alice, "JA06")
-        fault(cluster, "kansai", "A", "goaround", "10m")
-        land_order(cluster, alice, arrival, "JA06")
-        cluster.wait_rows("kansai", event="final", op="go_around")
-
-        def asked():
-            return alice.request(arrival, signer.now_ms()) == "granted"
-
-        until(asked, 20, "a request in the new window")
-        cluster.wait_rows("kansai", 60, event="final", op="landed")
-        wait_state(cluster, arrival, "released")
-        transitions = history(cluster, arrival)
-        assert transitions.count(CLEARED) == 2 and OCCUPIED in transitions, transitions
-
-        cluster.wait_rows("naha", 90, event="final", op="stayed", aircraft="JA08")
-        cluster.wallet("bob", "cancel", unused.hex())
-        for option, why in ("--for", "up to 15m"), ("--from", "within 30m"):
-            code, _, err = cluster.try_wallet(
-                "alice",
-                "go-around",
-                arrival.hex(),
-                *split("--port naha --pad A"),
-                option,
-                "26m" if option == "--for" else "+26m",
-            )
-            assert code == 2 and why in " ".join(err.split()), err
-        alice.close()
-        cluster.wait_agreement()
 
 
 def clear_landing(cluster, alice, landing):
