@@ -71,6 +71,9 @@ void controller_measure(struct controller *controller, struct port_logic *port,
 		event.type = PORT_PADS;
 		event.states = controller->states;
 	}
+	for (size_t i = 0; i < controller->setup.pad_count; i++)
+		port->core.pads[i].has_order_failed =
+			controller->orders.has_failed[i];
 	port_step(port, &event, out);
 
 	for (size_t i = 0; i < controller->setup.pad_count; i++) {

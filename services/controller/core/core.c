@@ -23,6 +23,7 @@ void core_start(struct core *core, const struct core_config *config)
 {
 	memset(core, 0, sizeof(*core));
 	core->config = *config;
+	core->stops_height = config->journal->stops_height;
 }
 
 void core_end(struct core *core)
@@ -166,7 +167,9 @@ static void store_record(struct core *core,
 		reservation->unexplained_height = core->read_height;
 
 	if (old->state == PERCH_NONE) {
-		reservation->came_airborne = (r->flags & PERCH_AIRBORNE) != 0;
+		reservation->came_airborne =
+			(r->flags & PERCH_AIRBORNE) != 0 &&
+			r->start < core->now + GO_AROUND_MS_MAX;
 	} else if (pad != reservation->pad) {
 		reservation->former_pad = reservation->pad;
 		reservation->pad_height = core->read_height;
@@ -259,7 +262,7 @@ static void on_restored(struct core *core)
 	core->moved_height = core->covered_height = 0;
 	core->synced_at = core->started_at = 0;
 	core->count = core->note_count = 0;
-	core->config.journal->stops_height = 0;
+	core->stops_height = core->config.journal->stops_height = 0;
 	core->saved_at = 0;
 	for (size_t i = 0; i < PERCH_PADS_MAX; i++) {
 		struct core_pad *p = &core->pads[i];
@@ -404,8 +407,11 @@ void core_decide(struct core *core, int64_t now, struct core_actions *out)
 		return;
 
 	core_stop_orders(core, out);
-	if (core->read_height == 0)
-		return; /* no timetable has come since a restore */
+	if (core->read_height ==
+		0) { /* no timetable has come since a restore */
+		save_journal(core, out);
+		return;
+	}
 
 	core_repeat_transactions(core, out);
 	for (size_t i = 0; i < core->port.pads_count; i++) {

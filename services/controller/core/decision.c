@@ -23,10 +23,13 @@ bool core_is_ordered(
 	       core_same_id(&p->ordered_id, &reservation->ledger.id);
 }
 
-bool core_holds_too_many(const struct core *core, const struct core_reservation *reservation)
+bool core_holds_too_many(
+	const struct core *core, const struct core_reservation *reservation)
 {
 	return core_is_emergency(core, reservation) &&
-		interlock_count_landings(core->config.interlock, reservation->pad, reservation->ledger.aircraft) >= GROUPS_PER_AIRCRAFT_MAX;
+	       interlock_count_landings(core->config.interlock,
+		       reservation->pad,
+		       reservation->ledger.aircraft) >= GROUPS_PER_AIRCRAFT_MAX;
 }
 
 /* ---- permissions of the ledger ---- */
@@ -127,6 +130,18 @@ static bool has_lost_ledger(const struct core *core)
 		       core->now - core->started_at > CORE_SYNCED_MS);
 }
 
+/* True if the pad was last measured empty, recently, and no other aircraft is
+ * in its approach. */
+static bool is_clear_to_land(const struct core *core, size_t pad)
+{
+	const struct core_pad *p = &core->pads[pad];
+
+	return p->was_empty &&
+	       core->now - p->state.measured < CORE_UNKNOWN_MS &&
+	       interlock_find_blocking(
+		       core->config.interlock, pad, p->order.aircraft) == NULL;
+}
+
 static bool may_go_on(struct core *core, size_t pad)
 {
 	const struct core_pad *p = &core->pads[pad];
@@ -134,10 +149,11 @@ static bool may_go_on(struct core *core, size_t pad)
 		core_find(core, &p->ordered_id);
 	bool is_arrival = p->order.is_arrival;
 
-	/* After a restore, a landing goes on until there is a timetable. */
+	/* A restore has voided the timetable. The landing may still finish. */
 	if (core->read_height == 0)
 		return is_arrival && !core_is_stopped(core, pad) &&
-		       p->state.is != PAD_OCCUPIED;
+		       core->now < p->order.until + CORE_MARGIN_MS &&
+		       is_clear_to_land(core, pad);
 	/* Rule 1: an order ends when its reservation moves. */
 	if (reservation == NULL || reservation->pad != pad ||
 		gives_way(core, pad))
@@ -161,9 +177,25 @@ static void stop_order(struct core *core, size_t pad, struct core_actions *out)
 	if (!p->has_order || may_go_on(core, pad))
 		return;
 	if (!interlock_has_order(
-		    core->config.interlock, pad, p->order.is_arrival) ||
-		core_add_action(out, ACTION_ABORT, pad) != NULL)
+		    core->config.interlock, pad, p->order.is_arrival))
+		p->has_order = false;
+	else if (core_add_action(out, ACTION_ABORT, pad) != NULL)
 		p->has_order = p->is_prepared = false;
+}
+
+/* True if the pad is stopped, or closed without an emergency that opens it. */
+static bool is_barred_to_all(const struct core *core, size_t pad)
+{
+	if (!core_is_barred(core, pad, NULL))
+		return false;
+	for (size_t i = 0; i < core->count; i++) {
+		const struct core_reservation *one = &core->reservations[i];
+
+		if (one->pad == pad && core_needs_no_clearance(core, one) &&
+			!core_is_barred(core, pad, one))
+			return false;
+	}
+	return true;
 }
 
 /* A device may act without an order: a dock calls its aircraft home. So it
@@ -171,7 +203,7 @@ static void stop_order(struct core *core, size_t pad, struct core_actions *out)
 static void bar_pad(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
-	bool is_barred = core_is_barred(core, pad, NULL);
+	bool is_barred = is_barred_to_all(core, pad);
 
 	if (is_barred == p->is_barred || (is_barred && p->has_order))
 		return;
@@ -218,6 +250,17 @@ static struct movement uncleared_landing(
 	return order;
 }
 
+/* The pilot of an inherited order may have gone around. So that order runs out,
+ * and the flight then gets a window. */
+static bool is_adopted(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct core_note *note =
+		core_note_of(core, &reservation->ledger.id);
+
+	return note != NULL && note->is_adopted;
+}
+
 /* Find the order that the ledger and the pad's last measurement justify. */
 static bool find_order(struct core *core, struct core_reservation *reservation,
 	struct movement *order, struct core_actions *out)
@@ -233,9 +276,13 @@ static bool find_order(struct core *core, struct core_reservation *reservation,
 	}
 
 	if (reservation->ledger.state != PERCH_CONTINGENT ||
-		!is_permitted(core, reservation, true))
+		!is_permitted(core, reservation, true) ||
+		(is_adopted(core, reservation) &&
+			!core_is_ordered(core, reservation)))
 		return false;
-	*order = uncleared_landing(core, reservation);
+	*order = is_adopted(core, reservation)
+			 ? p->order
+			 : uncleared_landing(core, reservation);
 	return core_pad_is_fresh(core, reservation->pad) &&
 	       p->state.is == PAD_EMPTY && !core_is_unusable(p) &&
 	       !core_group_is_cleared(core, reservation) &&

@@ -423,9 +423,16 @@ static void report_movement(
 	/* An old timetable may lack the reservation. */
 	if (reservation == NULL && !has_all_reports(core, pad))
 		return;
-	if (occupant != NULL &&
-		(!core_could_be(occupant, movement->aircraft) ||
-			(movement->is_arrival && movement->has_waited))) {
+
+	/* Behind another report, the occupant may be of an earlier landing. */
+	bool may_be_earlier = movement->is_arrival && movement->has_waited &&
+			      occupant != NULL &&
+			      !(movement->has_reservation &&
+				      core_same_id(&movement->reservation,
+					      &occupant->ledger.id));
+	if (may_be_earlier ||
+		(occupant != NULL &&
+			!core_could_be(occupant, movement->aircraft))) {
 		report_gone(core, occupant, movement->time, out);
 		return;
 	}

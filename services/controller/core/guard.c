@@ -215,8 +215,23 @@ bool core_is_safe(const struct core *core,
 	return fits_state(core, reservation, is_arrival);
 }
 
-/* Withdraw a clearance of this controller whose order cannot be given, if the
- * movement has not taken place. Its pilot would rely on it. */
+/* True if the clearance should have an order by now. A `clear` that was sent
+ * again for its permit is refused if the first one had another id. */
+static bool lacks_order(
+	const struct core *core, const struct core_reservation *cleared)
+{
+	const struct core_pad *p = &core->pads[cleared->pad];
+	const struct pending_submit *last = &cleared->pending;
+
+	if (core_has_permit(cleared))
+		return !p->has_order || p->ordered_at == 0 ||
+		       p->has_order_failed;
+	return !p->has_order && last->tx.kind == CORE_TX_CLEAR &&
+	       last->refusals > 0;
+}
+
+/* Withdraw a clearance whose order cannot be given, if the movement has not
+ * taken place. Its pilot would rely on it. */
 static void guard_unordered(struct core *core, struct core_reservation *cleared,
 	struct core_actions *out)
 {
@@ -225,9 +240,9 @@ static void guard_unordered(struct core *core, struct core_reservation *cleared,
 				 ? p->state.is == PAD_EMPTY
 				 : core_is_still_there(core, cleared);
 
-	if ((p->has_order && p->ordered_at != 0) || !is_before ||
-		!core_has_permit(cleared) || !core_is_synced(core) ||
-		core->now >= cleared->permit.movement.until)
+	if (!lacks_order(core, cleared) || !is_before ||
+		!core_is_synced(core) ||
+		core->now >= cleared->ledger.until - CORE_MARGIN_MS)
 		cleared->unordered_since = 0;
 	else if (cleared->unordered_since == 0)
 		cleared->unordered_since = core->now;

@@ -80,6 +80,7 @@ void core_adopt_landing(
 	struct core_note *note = take_note(core, &landing->ledger.id, &event);
 
 	note->basis = BASIS_ASSIGNED;
+	note->is_adopted = true;
 	note->basis_height = core->read_height;
 	note->pad = (int)landing->pad;
 	note->start = landing->ledger.start;
@@ -145,7 +146,7 @@ static bool set_basis(struct core *core, struct core_note *note,
 		return false;
 	note->basis = basis;
 	note->basis_height = event->height;
-	note->names_pad = false;
+	note->names_pad = note->is_adopted = false;
 	if (outcome->has_slot || outcome->has_clearance) {
 		note->start = outcome->start;
 		note->pad = is_here(core, outcome->port)
@@ -342,7 +343,7 @@ static void on_revoke(struct core *core, const struct core_event *event)
 		note->revoked_height = event->height;
 
 	if (pad >= 0 && !core_tx_is_own(&event->id) &&
-		event->height > core->config.journal->stops_height)
+		event->height > core->stops_height)
 		core_stop_pad(core, (size_t)pad,
 			po_text(core->config.japanese, "clearance revoked"),
 			event->height);
@@ -379,11 +380,12 @@ static void on_closure(struct core *core, const struct core_event *event)
 
 /* Any port can dispute a flight. But the ledger matches a report to the
  * take-off only if the take-off's own port has signed it. */
-static void set_origin(const struct core *core,
-	struct core_origin *origin, const struct core_event *event)
+static void set_origin(const struct core *core, struct core_origin *origin,
+	const struct core_event *event)
 {
 	const struct perch_op *op = event->op;
-	bool is_matched = event->outcome->state != PERCH_NONE || is_here(core, op->port);
+	bool is_matched =
+		event->outcome->state != PERCH_NONE || is_here(core, op->port);
 
 	if (event->height < origin->height ||
 		!(is_matched || strcmp(origin->port, op->port) == 0))
@@ -408,13 +410,17 @@ static bool has_unread_emergency(const struct core *core)
 	return false;
 }
 
-/* An emergency takes a landing out of its pair. Then only this port's own report
- * still counts for it. */
-static bool is_landing_of(const struct core *core, const struct perch_reservation *r, const struct perch_op *report)
+/* An emergency takes a landing out of its pair. Then only this port's own
+ * report still counts for it. */
+static bool is_landing_of(const struct core *core,
+	const struct perch_reservation *r, const struct perch_op *report)
 {
 	if (r->has_pair)
-		return r->movement != PERCH_DEPARTURE && core_same_id(&r->pair, &report->reservation);
-	return is_here(core, report->port) && (r->flags & PERCH_AIRBORNE) != 0 && strcmp(r->aircraft, report->aircraft) == 0;
+		return r->movement != PERCH_DEPARTURE &&
+		       core_same_id(&r->pair, &report->reservation);
+	return is_here(core, report->port) &&
+	       (r->flags & PERCH_AIRBORNE) != 0 &&
+	       strcmp(r->aircraft, report->aircraft) == 0;
 }
 
 static void on_take_off_report(
@@ -427,7 +433,8 @@ static void on_take_off_report(
 			&core->reservations[i].ledger;
 
 		if (is_landing_of(core, r, event->op)) {
-			set_origin(core, &take_note(core, &r->id, event)->origin, event);
+			set_origin(core,
+				&take_note(core, &r->id, event)->origin, event);
 			return;
 		}
 	}
@@ -439,7 +446,8 @@ static void on_take_off_report(
 		add_note(core, take_off);
 	if (core_note_of(core, take_off) != NULL &&
 		!is_here(core, event->op->port))
-		set_origin(core, &take_note(core, take_off, event)->origin, event);
+		set_origin(
+			core, &take_note(core, take_off, event)->origin, event);
 }
 
 void core_on_op(struct core *core, const struct core_event *event)

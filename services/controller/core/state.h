@@ -92,11 +92,12 @@ struct core_note {
 	int64_t listed_at; /* when a timetable last had the reservation */
 	enum core_basis basis;
 	uint64_t basis_height;
-	int pad;                 /* the basis' pad; -1: at another port */
-	int64_t start;           /* the start of the basis' window */
-	bool names_pad;          /* the pilot has named the emergency's pad */
-	bool has_gone_around;    /* and the pilot has not asked since */
-	uint64_t word_height;    /* the block with the pilot's last word */
+	int pad;              /* the basis' pad; -1: at another port */
+	int64_t start;        /* the start of the basis' window */
+	bool names_pad;       /* the pilot has named the emergency's pad */
+	bool is_adopted;      /* from an order of a process without a journal */
+	bool has_gone_around; /* and the pilot has not asked since */
+	uint64_t word_height; /* the block with the pilot's last word */
 	int64_t cleared_until;   /* the latest end of its clearances; 0: none */
 	int64_t aborted_at;      /* time of the last abort; 0: none */
 	uint64_t revoked_height; /* the block with its last `revoke` */
@@ -197,8 +198,9 @@ struct core_pad {
 	/* The ledger has had something on the pad, and the device has not
 	 * measured it empty since. The caller keeps this across a restart. */
 	bool is_unvacated;
-	bool is_barred;   /* as the driver was last told */
-	bool is_prepared; /* the device may expect a movement */
+	bool has_order_failed; /* set by the caller: see orders.h */
+	bool is_barred;        /* as the driver was last told */
+	bool is_prepared;      /* the device may expect a movement */
 	bool has_order; /* `order` is in force, for reservation `ordered_id` */
 	struct movement order;
 	struct perch_id ordered_id;
@@ -210,6 +212,8 @@ struct core_pad {
 struct core {
 	struct core_config config;
 	int64_t now, started_at, synced_at, saved_at;
+	uint64_t stops_height;      /* the journal had all stops up to it at the
+				       start */
 	int64_t step, stepped_from; /* the last correction of the clock */
 	/* The caller has let the view expire (pace.h). That clears nothing, but
 	 * is not reported as an obstacle. */

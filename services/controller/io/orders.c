@@ -272,6 +272,7 @@ enum err orders_submit(struct orders *orders, size_t pad,
 	bool is_new;
 
 	why[0] = '\0';
+	orders->has_failed[pad] = true;
 	if (!interlock_order(interlock, pad, movement, now, &is_new)) {
 		const char *other = interlock_find_blocking(
 			interlock, pad, movement->aircraft);
@@ -285,7 +286,7 @@ enum err orders_submit(struct orders *orders, size_t pad,
 	}
 	if ((is_new || orders->is_unsaved) && !save(orders))
 		return disk_error(orders, why);
-	orders->must_abort[pad] = false;
+	orders->must_abort[pad] = orders->has_failed[pad] = false;
 	return (movement->is_arrival ? orders->driver->clear_arrival
 				     : orders->driver->clear_departure)(
 		orders->device, pad, movement);
@@ -315,7 +316,8 @@ void orders_measured(
 		interlock_measured(&orders->interlock, pad, state);
 
 	/* An abort would also end the pad's next order. */
-	bool has_next = interlock_has_order(&orders->interlock, pad, true) || interlock_has_order(&orders->interlock, pad, false);
+	bool has_next = interlock_has_order(&orders->interlock, pad, true) ||
+			interlock_has_order(&orders->interlock, pad, false);
 
 	if (end == INTERLOCK_DONE || (end == INTERLOCK_EXPIRED && !has_next) ||
 		(orders->must_abort[pad] && state->is != PAD_UNKNOWN))

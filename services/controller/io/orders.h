@@ -29,6 +29,9 @@ struct orders {
 	bool is_unsaved; /* the last write failed: the file is outdated */
 	/* The abort of the pad's take-off has not reached its device. */
 	bool must_abort[PERCH_PADS_MAX];
+	/* The interlock or the disk has kept the pad's last order from the
+	 * driver. */
+	bool has_failed[PERCH_PADS_MAX];
 };
 
 /* Lock `folder`/PORT.pads, and continue with the orders that are open there. If

@@ -292,6 +292,15 @@ static bool has_reason(const struct apron *apron, const struct apron_pad *pad,
 	time_ms at = latest(latest(pad->troubled_at, aircraft->troubled_at),
 		latest(pad->device->blind_until, pad->device->refuses_until));
 
+	for (size_t i = 0; i < pad->port->pad_count; i++) {
+		const struct apron_pad *other = &pad->port->pads[i];
+		const char *overhead = other->device->overhead;
+
+		if (other->group == pad->group && overhead[0] != '\0' &&
+			strcmp(overhead, aircraft->name) != 0)
+			return true;
+	}
+
 	/* An outage delays the controller's reaction. */
 	time_ms healthy = rules_healthy_since(apron, pad->port);
 	if (healthy > since - REASON_MS)

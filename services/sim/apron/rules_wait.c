@@ -154,10 +154,12 @@ static bool is_plain(
 	time_ms troubled =
 		latest(pad->faulty_at, booking->aircraft->overruled_at);
 
+	const struct apron_pad *from = booking->aircraft->flight.from;
+
 	return apron->now >
 		       latest(booking->start, booking->asked) + ANSWER_MS &&
-	       apron->now > rules_healthy_since(apron,
-				    booking->aircraft->flight.from->port) +
+	       apron->now > latest(from->device->blind_until,
+				    rules_healthy_since(apron, from->port)) +
 				    ANSWER_MS &&
 	       apron->now + 30 * SECOND_MS < booking->end &&
 	       apron->now > latest(troubled,

@@ -261,6 +261,31 @@ TEST(a_diverted_flight_is_due_when_it_asks)
 		5000);
 }
 
+TEST(a_stop_ends_the_preparation_for_an_emergency_on_a_closed_pad)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	close_at_once(r);
+	send_ledger();
+	snprintf(fixture.pads[PAD_B].overhead, DRIVER_NAME_SIZE, "JA02");
+	pass_time(1000);
+	declare_emergency(r, true);
+	assert_false(gets_order(5000));
+
+	fixture.actions.count = 0;
+	report_by_staff("a person");
+	assert_int_equal(find_action(ACTION_BAR, CORE_TX_NONE)->code, 1);
+}
+
+TEST(a_clearance_is_withdrawn_if_its_order_cannot_be_saved)
+{
+	begin_landing();
+	fixture.core.pads[PAD_A].has_order_failed = true;
+	assert_true(gets_order(CORE_PRECAUTION_MS));
+	pass_time(500);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
+}
+
 TEST(a_device_learns_of_a_stop_and_of_its_release)
 {
 	begin();

@@ -229,6 +229,7 @@ TEST(what_is_not_saved_is_not_ordered)
 	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_DISK);
 	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_DISK);
 	assert_non_null(strstr(bench->why, "haneda.pads/orders"));
+	assert_true(bench->orders.has_failed[0]);
 	assert_int_equal(bench->device.orders, 0);
 	assert_int_equal(rmdir(path), 0);
 	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_OK);
