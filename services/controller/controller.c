@@ -51,7 +51,9 @@ void controller_poll(struct controller *controller, time_ms now)
 		controller->driver->pad_state(controller->device, i, state);
 		driver_settle(controller->driver, &controller->settling[i],
 			state, now);
-		orders_measured(&controller->orders, i, state);
+		/* An abort ends the preparation that the state still shows. */
+		if (orders_measured(&controller->orders, i, state))
+			state->ready.aircraft[0] = '\0';
 	}
 }
 

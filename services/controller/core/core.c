@@ -313,6 +313,7 @@ void core_correct_clock(struct core *core, int64_t step)
 	shift(&core->park_at, step);
 	shift(&core->probe.retry_at, step);
 	shift(&core->weather_report.retry_at, step);
+	core_weather_correct_clock(core, step);
 	for (size_t i = 0; i < core->port.pads_count; i++)
 		correct_pad(core, i, step);
 

@@ -294,7 +294,8 @@ static bool is_hopeless(struct core *core, struct core_reservation *self)
 	return is_taken || !is_in_service(core, self->pad) ||
 	       core->now - self->waiting_since > 2 * BUSY_MS ||
 	       core_is_kept(core, self->pad, self) ||
-	       core_is_barred(core, self->pad, self) || core_holds_too_many(core, self) ||
+	       core_is_barred(core, self->pad, self) ||
+	       core_holds_too_many(core, self) ||
 	       core_check_aircraft(core, self->ledger.aircraft) ==
 		       ERR_NOT_FOUND ||
 	       core_group_is_contingent(core, self);
@@ -305,9 +306,13 @@ static bool is_hopeless(struct core *core, struct core_reservation *self)
 static int64_t planned_start(
 	const struct core *core, const struct core_reservation *self)
 {
-	int64_t start = self->wanted_at != 0 ? earlier_of(self->wanted_at, self->ledger.start) : self->ledger.start;
+	int64_t start = self->wanted_at != 0 ? earlier_of(self->wanted_at,
+						       self->ledger.start)
+					     : self->ledger.start;
 
-	return self->came_airborne && has_asked(core, self) ? earlier_of(core->now, start) : start;
+	return self->came_airborne && has_asked(core, self)
+		       ? earlier_of(core->now, start)
+		       : start;
 }
 
 /* Find a better slot at this port, or else choose the alternate, for which
@@ -366,6 +371,12 @@ static bool send_around(struct core *core, struct core_reservation *self,
 	struct core_tx tx = core_tx_of(CORE_TX_GO_AROUND, self->pad, self);
 	bool has_window = slot->pad[0] != '\0';
 
+	/* An aircraft that has not accepted the last offer keeps its first pad.
+	 */
+	bool has_open_offer = core->now < self->kept_until &&
+			      self->kept_nonce == self->ledger.nonce &&
+			      self->kept_pad != self->pad;
+
 	tx.slot = *slot;
 	tx.time = self->ledger.end <= core->now ? self->ledger.end : 0;
 	/* A later block would give the flight its alternate instead. */
@@ -378,7 +389,8 @@ static bool send_around(struct core *core, struct core_reservation *self,
 	self->wanted_at = planned_start(core, self);
 	if (!has_window) {
 		self->alternate_tried_at = core->now;
-	} else if (strcmp(slot->pad, self->ledger.pad) != 0) {
+	} else if (strcmp(slot->pad, self->ledger.pad) != 0 &&
+		   !has_open_offer) {
 		self->kept_pad = self->pad;
 		self->kept_nonce = self->ledger.nonce;
 		self->kept_until =

@@ -85,11 +85,12 @@ static struct core_weather present_weather(
 
 /* Add a value that holds now. Return the worst one of the span, which can be
  * one part longer than the setting. */
-static unsigned add_value(struct core *core, size_t kind, unsigned value)
+static unsigned add_value(
+	struct core *core, size_t kind, unsigned value, int64_t now)
 {
 	struct weather_series *series = &core->weather.series[kind];
 	int64_t length = core->config.weather_ms / WEATHER_PARTS + 1;
-	int64_t start = core->now - core->now % length;
+	int64_t start = now - now % length;
 	size_t at = (size_t)(start / length % (WEATHER_PARTS + 1));
 
 	if (series->parts[at].start == start)
@@ -119,9 +120,23 @@ void core_weather_measured(struct core *core, const struct pad_state *states)
 			series->since = core->now;
 		series->known_at = core->now;
 		weather.values[kind] =
-			add_value(core, kind, weather.values[kind]);
+			add_value(core, kind, weather.values[kind], core->now);
 	}
 	core->weather.worst = weather;
+}
+
+void core_weather_correct_clock(struct core *core, int64_t step)
+{
+	for (size_t kind = 0; kind < WEATHER_KINDS; kind++) {
+		struct weather_series *series = &core->weather.series[kind];
+
+		if (!has_kind(&core->weather.worst, kind))
+			continue;
+		*series = (struct weather_series){
+			series->since + step, series->known_at + step};
+		add_value(core, kind, core->weather.worst.values[kind],
+			core->now + step);
+	}
 }
 
 /* Return the kinds that a rule may read, as bits. */
@@ -278,8 +293,8 @@ static void take_over_report(struct core *core, const struct core_weather *last)
 
 	for (size_t kind = 0; kind < WEATHER_KINDS; kind++) {
 		if (has_kind(last, kind))
-			core->weather.worst.values[kind] =
-				add_value(core, kind, last->values[kind]);
+			core->weather.worst.values[kind] = add_value(
+				core, kind, last->values[kind], core->now);
 	}
 }
 

@@ -61,6 +61,8 @@ struct pending_submit;
 
 /* Store the port's weather: the worst values that its pads have measured. */
 void core_weather_measured(struct core *core, const struct pad_state *states);
+/* Keep the span's worst values when the clock steps by so many ms. */
+void core_weather_correct_clock(struct core *core, int64_t step);
 /* Return the weather to report with a `clear`. */
 struct core_weather core_weather_to_report(const struct core *core);
 /* Note that a transaction with this weather was sent. */

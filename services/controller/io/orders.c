@@ -309,7 +309,7 @@ enum err orders_abort(struct orders *orders, size_t pad, time_ms now)
  * cannot be written, the old order only blocks the pads for longer after a
  * restart. Keep a flight in the file for now, because the journal does not have
  * it yet. */
-void orders_measured(
+bool orders_measured(
 	struct orders *orders, size_t pad, const struct pad_state *state)
 {
 	enum interlock_end end =
@@ -319,13 +319,16 @@ void orders_measured(
 	bool has_next = interlock_has_order(&orders->interlock, pad, true) ||
 			interlock_has_order(&orders->interlock, pad, false);
 
-	if (end == INTERLOCK_DONE || (end == INTERLOCK_EXPIRED && !has_next) ||
-		(orders->must_abort[pad] && state->is != PAD_UNKNOWN))
+	bool aborts = end == INTERLOCK_DONE ||
+		      (end == INTERLOCK_EXPIRED && !has_next) ||
+		      (orders->must_abort[pad] && state->is != PAD_UNKNOWN);
+
+	if (aborts)
 		(void)orders_abort(orders, pad, state->measured);
-	if (end == INTERLOCK_GOES_ON)
-		return;
-	if (end == INTERLOCK_EXPIRED || !state->by_air)
+	if (end == INTERLOCK_EXPIRED ||
+		(end == INTERLOCK_DONE && !state->by_air))
 		(void)save(orders);
+	return aborts;
 }
 
 enum err orders_remove(struct orders *orders, const char *pad, char *why)

@@ -51,8 +51,8 @@ void orders_carry_out(struct orders *orders, const struct core_action *action,
 	time_ms now, char *why);
 
 /* Process the measured state of a pad. Call this for each pad after each poll
- * of the driver. */
-void orders_measured(
+ * of the driver. Return true if the device has got an abort. */
+bool orders_measured(
 	struct orders *orders, size_t pad, const struct pad_state *state);
 /* Order a movement. ERR_BUSY: the interlock does not permit it; ERR_DISK: the
  * order cannot be written to disk. For other errors, which are the driver's,

@@ -31,6 +31,17 @@ static void accept_offers(
 			.kept_until[aircraft->index] = 0;
 }
 
+/* True if the aircraft may still come to a pad that it has lost. */
+static bool has_open_offer(const struct apron *apron,
+	const struct apron_aircraft *aircraft, const struct apron_port *port)
+{
+	for (size_t i = 0; i < port->pad_count; i++) {
+		if (apron->now < port->pads[i].kept_until[aircraft->index])
+			return true;
+	}
+	return false;
+}
+
 static void on_request(struct apron *apron, const struct apron_fact *fact)
 {
 	const struct apron_letter *letter = fact->letter;
@@ -109,8 +120,11 @@ static void on_go_around(struct apron *apron, const struct apron_fact *fact)
 		after.state == RESERVATION_CONTINGENT ? " (contingent)" : "");
 	if (!is_by_pilot && after.pad != fact->before.pad &&
 		after.pad->port == fact->before.pad->port) {
-		accept_offers(apron, aircraft); /* only the last pad is kept */
-		fact->before.pad->offered_at[aircraft->index] = apron->now;
+		/* The first pad must be kept; a later one may be. */
+		fact->before.pad->offered_at[aircraft->index] =
+			has_open_offer(apron, aircraft, after.pad->port)
+				? 0
+				: apron->now;
 		fact->before.pad->kept_until[aircraft->index] = earlier_of(
 			fact->before.end, apron->now + 5 * MINUTE_MS);
 	}

@@ -130,6 +130,13 @@ static bool hides_overstay(
 
 	const struct apron_booking *stay =
 		ledger_find(apron, &aircraft->flight.landing);
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		const struct apron_booking *other = &apron->bookings[i];
+
+		if (other != stay && other->aircraft == aircraft &&
+			other->pad == pad)
+			return false;
+	}
 	return stay != NULL && stay->state == RESERVATION_OVERSTAY;
 }
 
