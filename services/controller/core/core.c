@@ -324,6 +324,8 @@ void core_correct_clock(struct core *core, int64_t step)
 		shift(&reservation->waiting_since, step);
 		shift(&reservation->alternate_tried_at, step);
 		shift(&reservation->prepared_at, step);
+		shift(&reservation->overstay_at, step);
+		shift(&reservation->kept_until, step);
 		shift(&reservation->pending.retry_at, step);
 	}
 }

@@ -196,8 +196,7 @@ static bool submit_fact(struct core *core, struct core_tx *tx,
 
 	if (reservation != NULL) {
 		about |= reservation->ledger.version;
-		if (reservation->ledger.aircraft[0] != '\0' &&
-			tx->kind != CORE_TX_VACATED)
+		if (reservation->ledger.aircraft[0] != '\0')
 			memcpy(tx->aircraft, reservation->ledger.aircraft,
 				sizeof(tx->aircraft));
 	}

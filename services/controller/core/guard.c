@@ -167,6 +167,12 @@ static bool has_lost_approach(const struct core *core,
 	return false;
 }
 
+static bool is_known(const struct core *core, const struct core_pad *pad)
+{
+	return pad->state.is != PAD_UNKNOWN &&
+	       core->now - pad->state.measured < CORE_UNKNOWN_MS;
+}
+
 /* True if the pad has been unknown for too long for this movement, or for its
  * silence to pass unreported if `reservation` is NULL. */
 static bool is_long_unknown(const struct core *core, size_t pad,
@@ -209,7 +215,7 @@ bool core_is_safe(const struct core *core,
 
 	if (!is_arrival && reservation->refusal[0] != '\0')
 		return false;
-	if (p->unknown_since != 0 || p->state.is == PAD_UNKNOWN)
+	if (!is_known(core, p))
 		return !is_long_unknown(
 			core, reservation->pad, reservation, is_arrival);
 	return fits_state(core, reservation, is_arrival);
@@ -311,8 +317,7 @@ static bool contradicts_staff(struct core *core, size_t pad)
 void core_guard(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
-	bool is_measured = p->state.is != PAD_UNKNOWN &&
-			   core->now - p->state.measured < CORE_UNKNOWN_MS;
+	bool is_measured = is_known(core, p);
 
 	if (is_measured)
 		p->unknown_since = 0;

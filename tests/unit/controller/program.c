@@ -437,7 +437,7 @@ TEST(an_abort_ends_a_preparation)
 {
 	struct movement next = {"JA01", true, now + 60999};
 
-	open_script("echo A empty; echo B empty; read a; read b\n"
+	open_script("read a; read b; echo A empty; echo B empty\n"
 		    "exec cat >$1/commands\n");
 	wait_pad(1, PAD_EMPTY, 0);
 	for (int i = 0; i < 2; i++) {
