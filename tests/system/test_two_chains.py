@@ -47,7 +47,8 @@ def test_both_chains():
             for i in range(COUNT)
         }
         raft, pow_ = (on_chain(cluster, chain, made) for chain in ("main", "side"))
-        assert set(raft) == set(pow_), f"{raft} {pow_}"
+        # Each chain also has the nodes' own signals.
+        assert set(raft) & set(pow_) == made, f"{raft} {pow_}"
         for name in (node["name"] for node in cluster.json["nodes"]):
             assert [(each["chain"], each["engine"]) for each in cluster.chains(name)] == [
                 ("main", "raft"),

@@ -340,7 +340,8 @@ void rules_on_withdrawal(
 	time_ms now = state_time(apron->state);
 
 	/* A repeated request has replaced the time of the first one. */
-	time_ms asked = aircraft->phase == PHASE_WAITING && before->asked != 0
+	time_ms asked = aircraft->phase == PHASE_WAITING &&
+					aircraft->phase_at < before->asked
 				? aircraft->phase_at
 				: before->asked;
 
@@ -454,14 +455,14 @@ static void check_clearance(struct apron *apron, const struct apron_pad *pad,
 /* ---- entry points ---- */
 
 /* An aircraft may begin its movement until its order ends, and a controller
- * cannot know whether it has obeyed `stop`. No order needs to be longer than a
- * clearance. */
+ * cannot know whether it has obeyed `stop`. No order needs to be longer than
+ * two clearances, which an aircraft gets that is a little early. */
 static void hold(struct apron *apron, struct apron_pad *pad)
 {
 	time_ms until = pad->device->order.until;
 
-	if (until > apron->now + STATION_CLEARANCE_MS)
-		until = apron->now + STATION_CLEARANCE_MS;
+	if (until > apron->now + 2 * STATION_CLEARANCE_MS)
+		until = apron->now + 2 * STATION_CLEARANCE_MS;
 	pad->held_until[apron_ordered(apron, pad)->index] = until + MINUTE_MS;
 }
 

@@ -138,7 +138,8 @@ static bool is_waiting(struct apron *apron, const struct apron_booking *landing)
 		return false;
 	if (aircraft->record.gone_around_at != 0 &&
 		aircraft->record.is_assigned &&
-		aircraft->next.kind != FLIGHT_NONE)
+		(aircraft->next.kind != FLIGHT_NONE ||
+			landing->state == RESERVATION_CONTINGENT))
 		return false;
 	return landing->state == RESERVATION_CONTINGENT
 		       ? (landing->flags & RECORD_AIRBORNE) != 0

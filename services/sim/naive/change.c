@@ -52,6 +52,7 @@ void naive_keep_ended(struct naive *naive, struct naive_entry *entry)
 	terms->gone = terms->unbilled_until = 0;
 
 	entry->airborne = entry->delayed = entry->stranded = false;
+	entry->disputed = false;
 	entry->presumed = true;
 	entry->movement = 2;
 	naive_move(naive, entry, &to, RESERVATION_CONTINGENT);

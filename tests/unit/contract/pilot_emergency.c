@@ -92,13 +92,13 @@ TEST(an_aircraft_that_has_not_left_keeps_no_landing)
 	assert_emergency(&flight.arrival, REFUSAL_UNKNOWN_RESERVATION);
 }
 
-TEST(the_word_of_a_port_and_the_operator_ends_a_landing)
+TEST(a_dispute_does_not_keep_a_pilot_from_an_emergency)
 {
 	struct id id = take_off().arrival;
 
 	GRANT(landed(TOWER, "east", "a", NULL, "X1"));
 	GRANT(end_flight(ALICE, &id));
-	assert_emergency(&id, REFUSAL_UNKNOWN_RESERVATION);
+	assert_emergency(&id, REFUSAL_GRANTED);
 }
 
 /* ---- moves ---- */
