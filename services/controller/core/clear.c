@@ -85,13 +85,15 @@ static bool is_blocked(
 	       (last->code == REFUSAL_PAD_BUSY && core->now < last->retry_at);
 }
 
-/* Return when a request was made. Wallets use the time of the signature as the
- * nonce, and the request may have reached its block much later. */
+/* Return when a request was made. One to take off is valid for seconds, so its
+ * block tells. In a slot for any movement, it may be a late one to land, whose
+ * nonce is the time of its signature. */
 static int64_t made_at(const struct perch_reservation *r)
 {
 	int64_t signed_at = (int64_t)r->nonce;
 
-	return signed_at < r->asked && signed_at > r->asked - TX_VALID_MS_MAX
+	return r->movement == PERCH_ANY && signed_at < r->asked &&
+			       signed_at > r->asked - TX_VALID_MS_MAX
 		       ? signed_at
 		       : r->asked;
 }

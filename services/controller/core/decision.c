@@ -237,10 +237,11 @@ static struct movement uncleared_landing(
 	int64_t length = core_clearance_ms(core, true);
 	struct movement order = {
 		.is_arrival = true, .until = core->now + length};
+	int64_t left = p->order.until - core->now;
 
-	if (core_is_ordered(core, reservation) &&
-		(p->order.until - core->now > length / 2 ||
-			!core_is_synced(core)))
+	/* More than its length is left if the clock has been set back. */
+	if (core_is_ordered(core, reservation) && left <= length &&
+		(left > length / 2 || !core_is_synced(core)))
 		return p->order;
 
 	if (order.until > reservation->ledger.end)

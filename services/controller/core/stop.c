@@ -47,7 +47,7 @@ void core_release_pad(
 		core_is_stop_reason(own->tx.state.refusal) &&
 		(own->is_sent || p->outage.height >= event->height);
 	if (kept->stop[0] != '\0')
-		p->released_at = p->outage.ended_at = event->as_of;
+		p->released_at = event->as_of;
 	kept->stop[0] = '\0';
 	kept->stop_height = event->height;
 	core->is_unsaved = true;

@@ -119,7 +119,10 @@ void core_on_report(
 	struct outage *outage = &core->pads[tx->pad].outage;
 
 	outage->height = height;
-	if (tx->kind == CORE_TX_USABLE)
+	/* A stop is no trouble of the device. */
+	if (core_is_stop_reason(tx->state.refusal))
+		outage->relapses = 0;
+	else if (tx->kind == CORE_TX_USABLE)
 		outage->ended_at = core->now;
 	else if (outage->ended_at != 0) {
 		bool is_calm = core->now - outage->ended_at >= CALM_MS;

@@ -176,7 +176,7 @@ static bool on_proved(const struct step *step, const struct port_event *event)
 	lag_on_timetable(&self->lag, height);
 	if (height >= self->lag.last.height)
 		self->fault = FAULT_NONE;
-	if (self->pages_at != 0 &&
+	if (self->pages_at == 0 ||
 		step->now - self->pages_at < READING_PAGES_MS)
 		self->extra_ms = 0;
 

@@ -273,8 +273,9 @@ static void check_request(struct apron *apron, const struct apron_pad *pad)
 	else if (aircraft->record.answered_time - request->block_time >
 		 REQUEST_AGE_MS + 2 * CLOCK_MS)
 		why = "its request is older than 2 minutes";
-	else if (aircraft->stands_since >
-		 request->made_at + SENSOR_MS + APRON_PHONE_AHEAD_MS + CLOCK_MS)
+	else if (aircraft->stands_since > request->block_time + SENSOR_MS +
+						  APRON_PHONE_AHEAD_MS +
+						  CLOCK_MS)
 		why = "it was not on the pad when its pilot asked";
 	else if (request->step < pad->released_step)
 		why = "its request is from before the staff's release";
@@ -463,7 +464,13 @@ static void hold(struct apron *apron, struct apron_pad *pad)
 
 	if (until > apron->now + 2 * STATION_CLEARANCE_MS)
 		until = apron->now + 2 * STATION_CLEARANCE_MS;
-	pad->held_until[apron_ordered(apron, pad)->index] = until + MINUTE_MS;
+
+	/* The interlock keeps an order that a fast clock has dated. */
+	const struct station *station = &pad->port->station;
+	time_ms *held = &pad->held_until[apron_ordered(apron, pad)->index];
+	if (apron->now < station->until[STATION_SKEWED] && station->skew > 0)
+		until += earlier_of(station->skew, EMERGENCY_MS);
+	*held = latest(*held, until + MINUTE_MS);
 }
 
 static void check_order(struct apron *apron, struct apron_pad *pad, bool is_new)

@@ -485,6 +485,15 @@ TEST(a_corrected_clock_does_not_date_a_landing_before_its_request)
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 }
 
+/* `perch-wallet fly` counts its nonces from its own start. */
+TEST(a_request_to_take_off_may_have_an_old_nonce)
+{
+	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
+
+	r->nonce -= MINUTE;
+	request_clear(r);
+}
+
 TEST(a_request_to_take_off_counts_for_two_minutes)
 {
 	for (int is_old = 0; is_old <= 1; is_old++) {
