@@ -169,7 +169,8 @@ static void store_record(struct core *core,
 	if (old->state == PERCH_NONE) {
 		reservation->came_airborne =
 			(r->flags & PERCH_AIRBORNE) != 0 &&
-			r->start < core->now + GO_AROUND_MS_MAX;
+			(r->start < core->now + GO_AROUND_MS_MAX ||
+				core->synced_at == 0);
 	} else if (pad != reservation->pad) {
 		reservation->former_pad = reservation->pad;
 		reservation->pad_height = core->read_height;
