@@ -206,6 +206,12 @@ static bool knows_pad(
 static bool has_request(
 	const struct core *core, const struct core_reservation *reservation)
 {
+	const struct pending_submit *report =
+		&core->pads[reservation->pad].pending;
+
+	/* A `clear` that overtakes `vacated` is refused. */
+	if (report->is_sent && report->tx.kind == CORE_TX_VACATED)
+		return false;
 	return reservation->ledger.state == PERCH_CONFIRMED &&
 	       reservation->ledger.asked != 0 && knows_pad(core, reservation) &&
 	       core->now < reservation->ledger.end &&

@@ -127,6 +127,7 @@ struct apron_booking {
 	enum reservation_state state;
 	uint64_t flags, movement, nonce, version;
 	time_ms start, end, until, asked;
+	bool has_price;
 };
 
 struct apron_flight {

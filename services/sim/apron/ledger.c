@@ -182,7 +182,8 @@ static struct apron_booking booking_of(
 		(enum reservation_state)record->state, record->flags,
 		record->movement, record->nonce, record->version,
 		(time_ms)record->start, (time_ms)record->end,
-		(time_ms)record->until, (time_ms)record->asked};
+		(time_ms)record->until, (time_ms)record->asked,
+		record->terms_count > 0};
 }
 
 struct apron_booking ledger_read(struct apron *apron, const struct id *id)

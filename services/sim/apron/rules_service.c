@@ -137,7 +137,8 @@ static bool hides_overstay(
 			other->pad == pad)
 			return false;
 	}
-	return stay != NULL && stay->state == RESERVATION_OVERSTAY;
+	return stay != NULL && stay->has_price &&
+	       stay->state == RESERVATION_OVERSTAY;
 }
 
 /* Return a clearance on the pad that has 15 s left and is not used, or NULL. */

@@ -104,14 +104,15 @@ static void carry_out(struct station *station, const struct port_actions *out)
 	}
 }
 
-/* The real loop steps ten times a second. That matters only while a current view
- * is about to lapse. */
+/* The real loop steps ten times a second. That matters only while a current
+ * view is about to lapse. */
 static bool is_ageing(const struct station_process *process)
 {
 	const struct port_logic *port = &process->port;
 	time_ms age = port->clock.now - port->core.synced_at;
 
-	return port->view.heads.count > 0 && age > CORE_SYNCED_MS / 2 && age <= CORE_SYNCED_MS;
+	return port->view.heads.count > 0 && age > CORE_SYNCED_MS / 2 &&
+	       age <= CORE_SYNCED_MS;
 }
 
 void station_deliver(struct station *station, struct port_event *event)
