@@ -269,6 +269,11 @@ static bool find_order(struct core *core, struct core_reservation *reservation,
 	const struct core_pad *p = &core->pads[reservation->pad];
 
 	if (core_is_cleared(core, reservation)) {
+		/* A clock that is behind would give the device too much time.
+		 */
+		if (core->config.interlock->proved_time >
+			core->now + CORE_MARGIN_MS)
+			return false;
 		*order = reservation->permit.movement;
 		return core_measured_obstacle(core, reservation) ==
 			       OBSTACLE_NONE &&

@@ -15,6 +15,7 @@
 #include "permit.h"
 #include "query.h"
 #include "stop.h"
+#include "waiting.h"
 
 enum {
 	/* Beyond so many notes, only a reservation that the timetable has, or
@@ -284,6 +285,14 @@ static void on_go_around(struct core *core, const struct core_event *event)
 	withdraw_flight(core, &op->reservation, event->height);
 	if (note == NULL)
 		return;
+
+	/* The port's go-around may have crossed the pilot's, to another pad. */
+	struct core_reservation *landing = core_find(core, &op->reservation);
+	if (is_own && landing != NULL && note->has_gone_around &&
+		note->basis_height <= event->height && note->pad >= 0 &&
+		note->pad != core_pad_named(core, outcome->pad))
+		core_keep_pad(core, landing, (size_t)note->pad);
+
 	if (!is_own)
 		set_pilot_word(note, true, event->height);
 	if (!is_own || outcome->state != PERCH_CONTINGENT ||

@@ -365,17 +365,23 @@ static bool choose_slot(struct core *core, struct core_reservation *self,
 	       find_on_pad(core, self, self->pad, from, out);
 }
 
+void core_keep_pad(
+	const struct core *core, struct core_reservation *self, size_t pad)
+{
+	if (core->now < self->kept_until &&
+		self->kept_nonce == self->ledger.nonce &&
+		self->kept_pad != self->pad)
+		return;
+	self->kept_pad = pad;
+	self->kept_nonce = self->ledger.nonce;
+	self->kept_until = earlier_of(self->ledger.end, core->now + KEEP_MS);
+}
+
 static bool send_around(struct core *core, struct core_reservation *self,
 	const struct perch_slot *slot, struct core_actions *out)
 {
 	struct core_tx tx = core_tx_of(CORE_TX_GO_AROUND, self->pad, self);
 	bool has_window = slot->pad[0] != '\0';
-
-	/* An aircraft that has not accepted the last offer keeps its first pad.
-	 */
-	bool has_open_offer = core->now < self->kept_until &&
-			      self->kept_nonce == self->ledger.nonce &&
-			      self->kept_pad != self->pad;
 
 	tx.slot = *slot;
 	tx.time = self->ledger.end <= core->now ? self->ledger.end : 0;
@@ -387,15 +393,10 @@ static bool send_around(struct core *core, struct core_reservation *self,
 
 	self->waiting_since = core->now;
 	self->wanted_at = planned_start(core, self);
-	if (!has_window) {
+	if (!has_window)
 		self->alternate_tried_at = core->now;
-	} else if (strcmp(slot->pad, self->ledger.pad) != 0 &&
-		   !has_open_offer) {
-		self->kept_pad = self->pad;
-		self->kept_nonce = self->ledger.nonce;
-		self->kept_until =
-			earlier_of(self->ledger.end, core->now + KEEP_MS);
-	}
+	else if (strcmp(slot->pad, self->ledger.pad) != 0)
+		core_keep_pad(core, self, self->pad);
 	return true;
 }
 
