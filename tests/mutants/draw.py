@@ -1,4 +1,5 @@
-"""Draws one-line faults at random: a line, and then one of its mutations.
+"""tests/mutants/draw.py -- draws one-line faults at random: a line, and then one of
+its mutations.
 
 Only lines in the body of a function count. Comments, assertions and what only
 writes the log do not.

@@ -1,4 +1,5 @@
-"""Measures how well the simulator's closed loop tests the controller.
+"""tests/mutants/main.py -- measures how well the simulator's closed loop tests the
+controller.
 
 lines: the share of the lines of the view and the decision that it executes.
 named: it must find each fault of named.py.

@@ -1,4 +1,5 @@
-"""Faults that the controller has had: title, file, the right text and the wrong one."""
+"""tests/mutants/named.py -- faults that the controller has had: title, file, the right
+text and the wrong one."""
 
 NAMED = [
     (

@@ -1,4 +1,5 @@
-"""Builds perch-sim with other objects for the controller, and runs its closed loop.
+"""tests/mutants/variant.py -- builds perch-sim with other objects for the controller, and
+runs its closed loop.
 
 The commands are those of the release build. A new object comes first on the
 linker's line, so that the library's own is left out. The tree is never written.

@@ -229,6 +229,8 @@ struct apron_line {
 	char text[APRON_LINE_SIZE];
 };
 
+struct apron_fact;
+
 struct apron {
 	const struct apron_options *options;
 	uint64_t seed;
@@ -259,6 +261,10 @@ struct apron {
 	bool is_quiet; /* a day without any trouble */
 
 	time_ms check_at;
+	/* The ledger passes on what has become final (facts.h). */
+	void (*on_op)(struct apron *apron, const struct apron_fact *fact);
+	void (*on_block)(struct apron *apron, uint32_t ports);
+
 	struct apron_tally tally;
 	size_t line_count;
 	struct apron_line lines[APRON_LINES_MAX];
@@ -284,6 +290,9 @@ const char *apron_pad_name(const struct apron_pad *pad);
 struct apron_aircraft *apron_ordered(
 	struct apron *apron, const struct apron_pad *pad);
 bool apron_is_in_air(const struct apron_aircraft *aircraft);
+/* With this chance, let the next trouble come to this pad within seconds. */
+void apron_invite_trouble(
+	struct apron *apron, struct apron_pad *pad, unsigned percent);
 
 static inline time_ms latest(time_ms a, time_ms b)
 {

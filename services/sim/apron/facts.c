@@ -7,7 +7,6 @@
 #include "ledger.h"
 #include "rules.h"
 #include "story.h"
-#include "trouble.h"
 
 #define DECODE(rule, out, fact)                                                \
 	do {                                                                   \
@@ -62,7 +61,7 @@ static void on_request(struct apron *apron, const struct apron_fact *fact)
 		letter->aircraft->name,
 		letter->is_to_land ? "land" : "take off",
 		(double)(apron->now - letter->made_at) / SECOND_MS);
-	trouble_invite(apron, fact->before.pad, 3);
+	apron_invite_trouble(apron, fact->before.pad, 3);
 }
 
 static void on_abort(struct apron *apron, const struct apron_fact *fact)

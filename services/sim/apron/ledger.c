@@ -243,7 +243,7 @@ static void execute(struct apron *apron, const struct apron_letter *letter,
 
 	archive_add_tx(apron->archive, &tx, &receipt);
 	if (receipt.ops_count == tx.body.ops_count)
-		facts_on_op(apron,
+		apron->on_op(apron,
 			&(struct apron_fact){letter, op,
 				&receipt.ops[receipt.ops_count - 1], before});
 }
@@ -279,7 +279,7 @@ static void make_block(struct apron *apron, time_ms time)
 	uint32_t ports = apron->archive->blocks[apron->archive->height].ports;
 	if (ports != 0) {
 		read_bookings(apron);
-		facts_on_block(apron, ports);
+		apron->on_block(apron, ports);
 	}
 	for (size_t i = 0; i < APRON_PORTS; i++)
 		station_on_block(&apron->ports[i].station, apron->now);

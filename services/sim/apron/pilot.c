@@ -12,7 +12,6 @@
 #include "plan.h"
 #include "rules.h"
 #include "story.h"
-#include "trouble.h"
 
 enum {
 	LOOK_MS = 3 * SECOND_MS,
@@ -169,7 +168,7 @@ static void fly(struct apron *apron, struct apron_aircraft *aircraft)
 	enter(apron, aircraft, PHASE_CRUISING,
 		latest(planned, apron_later(apron, 20, 40)));
 	aircraft->next_at = apron->now + LOOK_MS;
-	trouble_invite(apron, flight->to, 6);
+	apron_invite_trouble(apron, flight->to, 6);
 }
 
 static void lift_off(struct apron *apron, struct apron_aircraft *aircraft)
@@ -376,6 +375,22 @@ static const struct apron_booking *follow_landing(
 	return landing;
 }
 
+/* A pilot who comes early from a field may ask, and land without waiting. */
+static void land_early(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	struct apron_pad *pad = aircraft->flight.to;
+
+	if (aircraft->flight.kind != FLIGHT_INBOUND ||
+		(apron->troubles & 1) == 0 || aircraft->port != pad->port ||
+		apron->now >= aircraft->flight.lands_at ||
+		pad->device->is_occupied)
+		return;
+
+	struct apron_letter letter = pilot_request(apron, aircraft, 0);
+	ledger_send(apron, &letter);
+	pilot_descend(apron, aircraft, pad, true);
+}
+
 static void step_cruising(struct apron *apron, struct apron_aircraft *aircraft)
 {
 	const struct apron_booking *landing = follow_landing(apron, aircraft);
@@ -392,7 +407,7 @@ static void step_cruising(struct apron *apron, struct apron_aircraft *aircraft)
 	story_add(apron, NULL, aircraft, "%s has reached %s, and waits",
 		aircraft->name, aircraft->port->name);
 	enter(apron, aircraft, PHASE_WAITING, apron->now + 1);
-	trouble_on_arrival(apron, aircraft);
+	land_early(apron, aircraft);
 }
 
 static void step_waiting(struct apron *apron, struct apron_aircraft *aircraft)

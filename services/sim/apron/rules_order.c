@@ -73,6 +73,17 @@ time_ms rules_healthy_since(
 	       BOOT_MS;
 }
 
+/* A controller that has just started takes any weather for a lull. */
+bool rules_may_be_stormy(
+	const struct apron *apron, const struct apron_port *port)
+{
+	time_ms since = latest(port->station.storm_seen,
+		latest(port->ruled_at, rules_healthy_since(apron, port)));
+
+	return port->ruled_at != 0 &&
+	       apron->now < since + STATION_WEATHER_MS + MINUTE_MS;
+}
+
 bool rules_is_closed(
 	const struct apron *apron, const struct apron_pad *pad, time_ms until)
 {

@@ -30,17 +30,6 @@ static bool is_steady(const struct apron *apron, const struct apron_port *port,
 				port->station.until[STATION_LIED_TO]);
 }
 
-/* A controller that has just started takes any weather for a lull. */
-bool rules_may_be_stormy(
-	const struct apron *apron, const struct apron_port *port)
-{
-	time_ms since = latest(port->station.storm_seen,
-		latest(port->ruled_at, rules_healthy_since(apron, port)));
-
-	return port->ruled_at != 0 &&
-	       apron->now < since + STATION_WEATHER_MS + MINUTE_MS;
-}
-
 /* ---- duties: what a port must not leave undone for long ---- */
 
 static bool is_blind(const struct apron *apron, const struct apron_pad *pad)

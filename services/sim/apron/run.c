@@ -1,4 +1,4 @@
-/* sim/apron/apron.c -- builds the world of a seed, and steps it. */
+/* sim/apron/run.c -- builds the world of a seed, and steps it. */
 #include "apron.h"
 
 #include <stdio.h>
@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "facts.h"
 #include "ledger.h"
 #include "pilot.h"
 #include "rules.h"
@@ -16,71 +17,6 @@
 enum { HOURS_MAX = 12, ORDERED_PERCENT_MIN = 50 };
 
 #define BEGIN_MS INT64_C(1800000000000)
-
-/* ---- helpers of all parties ---- */
-
-time_ms apron_draw(struct apron *apron, time_ms low, time_ms high)
-{
-	return low + (time_ms)random_below(
-			     &apron->random, (uint64_t)(high - low + 1));
-}
-
-time_ms apron_later(struct apron *apron, time_ms low, time_ms high)
-{
-	return apron->now +
-	       apron_draw(apron, low * SECOND_MS, high * SECOND_MS);
-}
-
-bool apron_chance(struct apron *apron, unsigned percent)
-{
-	return random_chance(&apron->random, 10 * percent);
-}
-
-struct apron_pad *apron_any_pad(struct apron *apron, struct apron_port *port)
-{
-	if (port == NULL)
-		port = &apron->ports[apron_draw(apron, 0, APRON_PORTS - 1)];
-	return &port->pads[apron_draw(apron, 0, (time_ms)port->pad_count - 1)];
-}
-
-/* The names of ports begin with a, b, c, and pads are A, B, C, D. */
-struct apron_pad *apron_pad_named(
-	struct apron *apron, struct view port, struct view pad)
-{
-	if (port.size == 0 || pad.size == 0)
-		return NULL;
-	return &apron->ports[port.data[0] - 'a'].pads[pad.data[0] - 'A'];
-}
-
-const char *apron_pad_name(const struct apron_pad *pad)
-{
-	static const char *const names[STATION_PADS_MAX] = {"A", "B", "C", "D"};
-
-	return names[pad->index];
-}
-
-struct apron_aircraft *apron_aircraft_named(
-	struct apron *apron, struct view name)
-{
-	return name.size == 0
-		       ? NULL
-		       : &apron->aircraft[name.data[name.size - 1] - '1'];
-}
-
-struct apron_aircraft *apron_ordered(
-	struct apron *apron, const struct apron_pad *pad)
-{
-	const struct station_order *order = &pad->device->order;
-
-	return apron->now < order->until
-		       ? apron_aircraft_named(apron, view_text(order->aircraft))
-		       : NULL;
-}
-
-bool apron_is_in_air(const struct apron_aircraft *aircraft)
-{
-	return aircraft->phase >= PHASE_CRUISING;
-}
 
 /* ---- the host of the stations ---- */
 
@@ -130,7 +66,7 @@ static void on_order(void *self, const struct station *station, size_t index,
 	rules_on_order(apron, pad, change);
 	pilot_on_order(apron, pad, change);
 	if (change == STATION_ORDERED)
-		trouble_invite(apron, pad, 12);
+		apron_invite_trouble(apron, pad, 12);
 }
 
 static void on_log(void *self, const struct station *station, const char *text)
@@ -183,6 +119,9 @@ static void equip(struct apron *apron, struct apron_port *port)
 static void build(struct apron *apron)
 {
 	const struct apron_options *options = apron->options;
+
+	apron->on_op = facts_on_op;
+	apron->on_block = facts_on_block;
 
 	random_seed(&apron->random, apron->seed);
 	apron->began_at = apron->now = apron->check_at = BEGIN_MS;

@@ -115,7 +115,7 @@ static bool is_ageing(const struct station_process *process)
 	       age <= CORE_SYNCED_MS;
 }
 
-void station_deliver(struct station *station, struct port_event *event)
+static void deliver(struct station *station, struct port_event *event)
 {
 	struct station_process *process = station->process;
 	struct port_actions actions;
@@ -177,7 +177,7 @@ static void start(struct station *station)
 	CHECK(err == ERR_OK);
 	orders_resume(&controller->orders, &process->disk);
 
-	memset(&process->link, 0, sizeof(process->link));
+	process->link = (struct station_link){.deliver = deliver};
 	process->is_running = true;
 	process->started_at = process->poll_at = station->now;
 	snprintf(config.core.port, sizeof(config.core.port), "%s",
@@ -268,20 +268,4 @@ void station_disturb(struct station *station, enum station_trouble trouble,
 	if (until > station->until[trouble])
 		station->until[trouble] = until;
 	station_on_pads(station, now);
-}
-
-void station_tx_open(struct tx_view *out, const struct station_tx *tx)
-{
-	static uint8_t bytes[TX_BYTES_MAX];
-
-	out->body.id = tx->id;
-	out->body.wallet = tx->wallet;
-	out->body.valid_until = (uint64_t)tx->valid_until;
-	out->body.mode = tx->mode;
-	out->body.ops_count = tx->count;
-	for (size_t i = 0; i < tx->count; i++)
-		out->body.ops[i] = (struct op){tx->ops[i].kind,
-			view_of(tx->ops[i].body, tx->ops[i].size)};
-	out->hash = hash_bytes(
-		view_of(bytes, tx_encode(bytes, sizeof(bytes), &out->body)));
 }

@@ -150,6 +150,22 @@ static void ask_tx(struct station *station, const struct perch_id *id)
 
 /* ---- transactions ---- */
 
+void station_tx_open(struct tx_view *out, const struct station_tx *tx)
+{
+	static uint8_t bytes[TX_BYTES_MAX];
+
+	out->body.id = tx->id;
+	out->body.wallet = tx->wallet;
+	out->body.valid_until = (uint64_t)tx->valid_until;
+	out->body.mode = tx->mode;
+	out->body.ops_count = tx->count;
+	for (size_t i = 0; i < tx->count; i++)
+		out->body.ops[i] = (struct op){tx->ops[i].kind,
+			view_of(tx->ops[i].body, tx->ops[i].size)};
+	out->hash = hash_bytes(
+		view_of(bytes, tx_encode(bytes, sizeof(bytes), &out->body)));
+}
+
 static void make_tx(struct station_tx *out, const struct station *station,
 	const struct core_tx *wanted)
 {
@@ -367,7 +383,7 @@ static void deliver_message(
 		if (message->err != PERCH_OK)
 			event.type = PORT_NO_TIMETABLE;
 	}
-	station_deliver(station, &event);
+	station->process->link.deliver(station, &event);
 }
 
 /* ---- blocks ---- */
@@ -400,13 +416,13 @@ static void deliver_block(struct station *station, uint64_t height,
 		convert_key(&event.signer, &kept->wallet);
 		event.op = &op;
 		event.outcome = &outcome;
-		station_deliver(station, &event);
+		station->process->link.deliver(station, &event);
 	}
 
 	event.type = PORT_BLOCK;
 	event.op = NULL;
 	event.outcome = NULL;
-	station_deliver(station, &event);
+	station->process->link.deliver(station, &event);
 }
 
 /* libperch takes each block from the first node that sends it. One that is
@@ -440,8 +456,9 @@ static void answer_feed(struct station *station, size_t node)
 	if (next - 1 <= link->covered)
 		return;
 	link->covered = next - 1;
-	station_deliver(station, &(struct port_event){.type = PORT_FEED_COVERED,
-					 .block.height = link->covered});
+	station->process->link.deliver(
+		station, &(struct port_event){.type = PORT_FEED_COVERED,
+				 .block.height = link->covered});
 }
 
 /* The liar is either faster than the honest node, or very slow. */
@@ -506,9 +523,10 @@ static void note_link(struct station *station)
 		return;
 	link->is_down = has(station, STATION_CUT);
 	link->is_unfed = has(station, STATION_UNFED);
-	station_deliver(station, &(struct port_event){.type = PORT_LINK});
+	station->process->link.deliver(
+		station, &(struct port_event){.type = PORT_LINK});
 	if (link->has_feed)
-		station_deliver(
+		station->process->link.deliver(
 			station, &(struct port_event){.type = PORT_FEED_STATE,
 					 .err = feed_state(link)});
 	for (size_t i = 0; i < STATION_FEEDS; i++)

@@ -38,6 +38,8 @@ struct station_timetable {
 
 /* The state of libperch and its peers for one process of the controller. */
 struct station_link {
+	/* Let the controller process an event, and carry out its actions. */
+	void (*deliver)(struct station *station, struct port_event *event);
 	bool is_down;
 	bool is_unfed;
 	unsigned evaluator; /* the one of two that it asks */
@@ -64,9 +66,6 @@ struct station_process {
 	struct station_link link;
 	struct station_timetable evaluator;
 };
-
-/* station.c: let the controller process an event, and carry out its actions. */
-void station_deliver(struct station *station, struct port_event *event);
 
 /* station_link.c */
 void station_link_ask(

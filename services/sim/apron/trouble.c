@@ -360,7 +360,7 @@ static bool crowd(struct apron *apron, struct apron_pad *pad)
 		if (aircraft == ordered || !apron_is_in_air(aircraft))
 			continue;
 		pilot_declare(apron, aircraft, pad);
-		trouble_invite(apron, pad, 100);
+		apron_invite_trouble(apron, pad, 100);
 		return true;
 	}
 	return false;
@@ -655,17 +655,6 @@ void trouble_start(struct apron *apron)
 	apron->staff_at = apron->now;
 }
 
-void trouble_invite(
-	struct apron *apron, struct apron_pad *pad, unsigned percent)
-{
-	if (apron->trouble_pad != NULL || !apron_chance(apron, percent))
-		return;
-	apron->trouble_pad = pad;
-	apron->trouble_at =
-		apron->now +
-		apron_draw(apron, 1, apron_chance(apron, 70) ? 4000 : 25000);
-}
-
 void trouble_step(struct apron *apron)
 {
 	struct apron_pad *pad = apron->trouble_pad != NULL
@@ -683,23 +672,10 @@ void trouble_step(struct apron *apron)
 			!troubles[i].happen(apron, pad))
 			continue;
 		apron->tally.troubles++;
-		trouble_invite(apron, pad, 35); /* they seldom come alone */
+		apron_invite_trouble(
+			apron, pad, 35); /* they seldom come alone */
 		return;
 	}
 }
 
 /* A pilot who comes early from a field asks to land, and does not wait. */
-void trouble_on_arrival(struct apron *apron, struct apron_aircraft *aircraft)
-{
-	struct apron_pad *pad = aircraft->flight.to;
-
-	if (aircraft->flight.kind != FLIGHT_INBOUND ||
-		(apron->troubles & 1) == 0 || aircraft->port != pad->port ||
-		apron->now >= aircraft->flight.lands_at ||
-		pad->device->is_occupied)
-		return;
-
-	struct apron_letter letter = pilot_request(apron, aircraft, 0);
-	ledger_send(apron, &letter);
-	pilot_descend(apron, aircraft, pad, true);
-}

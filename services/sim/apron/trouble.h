@@ -13,10 +13,5 @@ void trouble_start(struct apron *apron);
 void trouble_step(struct apron *apron);
 /* Let the staff open, release and tidy pads. This is due at `staff_at`. */
 void trouble_step_staff(struct apron *apron);
-/* With this chance, let the next trouble come to this pad within seconds. */
-void trouble_invite(
-	struct apron *apron, struct apron_pad *pad, unsigned percent);
-/* Call this when an aircraft has reached its port. */
-void trouble_on_arrival(struct apron *apron, struct apron_aircraft *aircraft);
 
 #endif
