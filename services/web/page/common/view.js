@@ -99,6 +99,7 @@ export function createView(onEvent) {
     changesAt = 0,
     portsAt = 0;
   let reloadAt = 0; // earliest load in place of changes that are too many
+  let lookedAt = 0;
   let starts = 0,
     isBusy = false;
 
@@ -161,6 +162,8 @@ export function createView(onEvent) {
   // Return the load that is due, or null.
   function next() {
     const now = Date.now();
+    if (shown && now < lookedAt) renewAt = 0; // the clock was set back
+    lookedAt = now;
     if (now >= renewAt) return loadView;
     if (shown?.ports.length > 0 && height < newest && now >= changesAt)
       return loadChanges;

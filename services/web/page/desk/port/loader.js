@@ -73,7 +73,8 @@ export function createLoader(redraw, pauseMs) {
     },
     renew() {
       isOld = true;
-      if (timer === null) plan(loadedAt + pauseMs - Date.now());
+      // The clock may have been set back since the last load.
+      if (timer === null) plan(pauseMs - Math.max(0, Date.now() - loadedAt));
     },
     stop() {
       question = null;
