@@ -271,12 +271,12 @@ static void find_unseen_landing(struct core *core, size_t pad)
 		p->is_landing_recorded = true;
 		return;
 	}
-	/* An emergency was declared after the landing that has blocked the pad.
+	/* The flight has come here after the landing that has blocked the pad.
 	 */
 	if (p->ledger.blocked && planned != NULL &&
-		planned->ledger.state == PERCH_CONTINGENT &&
-		(planned->ledger.start > p->stands_since ||
-			(planned->ledger.flags & PERCH_DISPUTED) != 0))
+		((planned->ledger.flags & PERCH_DISPUTED) != 0 ||
+			(planned->ledger.state == PERCH_CONTINGENT &&
+				planned->ledger.start > p->stands_since)))
 		return;
 	/* Staff have ended the stay. That is no new landing: core_guard
 	 * contradicts them. */

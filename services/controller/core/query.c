@@ -282,6 +282,16 @@ bool core_group_is_contingent(
 	return false;
 }
 
+/* True if the flight's slot is still one that the port has chosen. */
+static bool is_offer(const struct core *core, const struct perch_reservation *r)
+{
+	const struct core_note *note = core_note_of(core, &r->id);
+
+	return r->state == PERCH_CONFIRMED ||
+	       (r->state == PERCH_CONTINGENT && note != NULL &&
+		       note->basis == BASIS_ASSIGNED);
+}
+
 bool core_is_kept(const struct core *core, size_t pad,
 	const struct core_reservation *self)
 {
@@ -291,8 +301,7 @@ bool core_is_kept(const struct core *core, size_t pad,
 
 		if (other != self && core->now < other->kept_until &&
 			other->kept_pad == pad && other->pad != pad &&
-			other->kept_nonce == r->nonce &&
-			r->state == PERCH_CONFIRMED &&
+			other->kept_nonce == r->nonce && is_offer(core, r) &&
 			(r->flags & PERCH_AIRBORNE) != 0)
 			return true;
 	}
@@ -392,6 +401,14 @@ bool core_needs_no_clearance(
 	       !core_is_on_ground(core, reservation);
 }
 
+/* Return a time that has passed, even if the port's clock is ahead. */
+static int64_t surely_reached(const struct core *core)
+{
+	int64_t proved = core->config.interlock->proved_time;
+
+	return proved != 0 && proved < core->now ? proved : core->now;
+}
+
 bool core_is_barred(const struct core *core, size_t pad,
 	const struct core_reservation *reservation)
 {
@@ -411,7 +428,7 @@ bool core_is_barred(const struct core *core, size_t pad,
 		bool has_begun =
 			!closure->planned || closure->from <= core->now;
 
-		if (has_begun && core->now < closure->until &&
+		if (has_begun && surely_reached(core) < closure->until &&
 			named_at <= closure->from)
 			return true;
 	}

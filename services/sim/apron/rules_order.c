@@ -343,7 +343,8 @@ static void check_stop(struct apron *apron, const struct apron_pad *pad)
 }
 
 /* A landing may be moved if it is contingent, if its aircraft has waited, or if
- * its window runs out. After an outage, the controller may act on old news. */
+ * its window runs out. The aircraft may also stand on another pad. After an
+ * outage, the controller may act on old news. */
 void rules_on_withdrawal(
 	struct apron *apron, const struct apron_booking *before)
 {
@@ -358,6 +359,8 @@ void rules_on_withdrawal(
 				: before->asked;
 
 	if (before->state == RESERVATION_CONTINGENT ||
+		(before->movement == MOVEMENT_ARRIVAL &&
+			aircraft->pad != NULL && aircraft->pad != pad) ||
 		(before->state == RESERVATION_CONFIRMED &&
 			(before->end < now + MINUTE_MS ||
 				(asked != 0 &&

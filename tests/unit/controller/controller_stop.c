@@ -97,6 +97,18 @@ TEST(a_closed_pad_opens_only_for_a_later_emergency_that_names_it)
 	assert_false(gets_order(2000));
 }
 
+TEST(a_clock_that_is_ahead_does_not_end_a_closure)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	close_pad(PAD_A, fixture.now - 3 * MINUTE, fixture.now - MINUTE);
+	interlock_prove_time(&fixture.interlock, fixture.now - 2 * MINUTE);
+	declare_emergency(r, false);
+	assert_false(gets_order(2000));
+	interlock_prove_time(&fixture.interlock, fixture.now);
+	assert_true(gets_order(2000));
+}
+
 /* ---- emergencies and go-arounds ---- */
 
 TEST(an_emergency_does_not_interrupt_a_landing_on_its_pad)
