@@ -62,7 +62,9 @@ static void add_permit(struct sky *sky, const struct record_reservation *record)
 
 	sky_locate(sky, record->port, record->pad, &permit.port, &permit.pad);
 	CHECK(record->aircraft.size < sizeof(permit.aircraft));
-	memcpy(permit.aircraft, record->aircraft.data, record->aircraft.size);
+	if (record->aircraft.size > 0)
+		memcpy(permit.aircraft, record->aircraft.data,
+			record->aircraft.size);
 
 	struct sky_permit *kept = sky->orders.permits[permit.port][permit.pad];
 	struct sky_permit *place = kept;
