@@ -353,7 +353,8 @@ static void on_refused(struct apron *apron, const struct apron_fact *fact)
 		aircraft != NULL ? aircraft->name : "", refusal_name(code));
 	if (fact->op->kind == OP_DECLARE_EMERGENCY)
 		rules_on_refused_emergency(apron, letter, code);
-	if (fact->op->kind == OP_CLEAR && code == REFUSAL_DESTINATION)
+	if (aircraft != NULL && fact->op->kind == OP_CLEAR &&
+		code == REFUSAL_DESTINATION)
 		aircraft->record.excused_at = apron->now;
 	if (letter->by == BY_CONTROLLER)
 		rules_on_refusal(apron, &fact->before, fact->op->kind, code);

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/check.h"
 #include "ledger.h"
 #include "plan.h"
 #include "rules.h"
@@ -446,6 +447,7 @@ static void step_waiting(struct apron *apron, struct apron_aircraft *aircraft)
 static void step_descending(
 	struct apron *apron, struct apron_aircraft *aircraft)
 {
+	CHECK(aircraft->target != NULL);
 	if (aircraft->target->device->is_occupied)
 		go_back(apron, aircraft);
 	else
