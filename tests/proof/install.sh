@@ -3,7 +3,8 @@
 # `run/setup.sh proof` calls this.
 #
 # Debian 12 has no CBMC, and Ubuntu 24.04 has version 5. So apt only downloads,
-# with a state of its own, and the program runs with Debian 13's C library.
+# from the system's Debian mirror and with a state of its own. The program runs
+# with Debian 13's C library.
 set -eu
 cd "$(dirname "$0")/../.."
 
@@ -12,19 +13,20 @@ root=$PWD/build/cbmc
 case $(cbmc --version 2>/dev/null || :) in [6-9].*) exit 0 ;; esac
 
 keyring=/usr/share/keyrings/debian-archive-keyring.gpg
-[ -f $keyring ] || {
-	echo "run/setup.sh: install CBMC 6, or the package debian-archive-keyring" \
-		"so that it can be fetched from Debian 13" >&2
+# shellcheck disable=SC2016 # apt expands this
+mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | head -n 1)
+if [ ! -f $keyring ] || [ -z "$mirror" ]; then
+	echo "run/setup.sh: install CBMC 6. To fetch it from Debian 13 instead, apt needs" \
+		"a Debian mirror, \`apt-get update\` and the package debian-archive-keyring" >&2
 	exit 1
-}
+fi
 
 echo "setup: unpacking CBMC of Debian 13 into build/cbmc"
 state=$root/apt
 rm -rf "$root"
 mkdir -p "$state/lists/partial" "$state/archives/partial"
 : >"$state/status"
-echo "deb [signed-by=$keyring] http://deb.debian.org/debian trixie main" \
-	>"$state/sources.list"
+echo "deb [signed-by=$keyring] $mirror trixie main" >"$state/sources.list"
 # The hooks of this machine's apt would change this machine's files.
 cat >"$state/apt.conf" <<END
 #clear APT::Update;
@@ -40,7 +42,7 @@ cd "$state"
 log=$({ apt-get -qq -c apt.conf update && apt-get -qq -c apt.conf download \
 	cbmc minisat libc6 libgcc-s1 libstdc++6 zlib1g; } 2>&1 </dev/null) || {
 	echo "$log" >&2
-	echo "run/setup.sh: apt-get cannot download from deb.debian.org;" \
+	echo "run/setup.sh: apt-get cannot download from $mirror;" \
 		"install CBMC 6 in another way" >&2
 	exit 1
 }
