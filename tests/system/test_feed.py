@@ -82,6 +82,20 @@ def test_a_node_sends_what_concerns_the_subject():
         _, feed = link.ask("feed_query", from_=later, port="naha", wait=1)
         assert not feed["blocks"] and feed["next"] > later, "the time is over"
 
+        # Only the first report changes the landing at naha, and each is in its feed.
+        start = signer.now_ms() + 3000
+        now = {**wanted, "aircraft": "JA03", "start": start, "end": start + 120000}
+        _, landing = height_of(alice, "op_reserve", **now)
+        height_of(alice, "op_request_clearance", reservation=landing, nonce=1)
+        until(lambda: signer.now_ms() > start + 100, 5, "the window's start")
+        cleared = {"reservation": landing, "nonce": 1, "movement": ARRIVAL, "pad_state": 1}
+        height_of(naha, "op_clear", **cleared, until=start + 60000, measured=signer.now_ms())
+        height_of(alice, "op_declare_emergency", reservation=landing)
+        kansai = signer.Signer(cluster, "kansai")
+        stayed = {"port": "kansai", "pad": "A", "aircraft": "JA03", "time": signer.now_ms()}
+        reports = [height_of(kansai, "op_stayed", **stayed)[0] for _ in range(2)]
+        assert read_feed(link, reports[0], port="naha") == reports
+
 
 def test_a_node_names_the_blocks_that_it_has_not_indexed():
     with Cluster(nodes=1) as cluster:

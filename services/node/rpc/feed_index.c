@@ -114,6 +114,21 @@ static bool is_granted(struct view bytes, size_t op)
 	       receipt.ops[op].code == REFUSAL_GRANTED;
 }
 
+/* A `stayed` ends an emergency at the port of the landing that its receipt
+ * names. If that landing was disputed before, no record changes there. */
+static void note_stay(struct feed_index *index, const struct state *state,
+	struct view landing)
+{
+	struct record_reservation record;
+	struct id id;
+
+	if (landing.size != sizeof(id))
+		return;
+	memcpy(&id, landing.data, sizeof(id));
+	if (state_reservation(state, &id, &record))
+		note_port(index, state, record.port);
+}
+
 static void note_tx(struct feed_index *index, const struct state *state,
 	struct view bytes, struct view receipt)
 {
@@ -130,6 +145,9 @@ static void note_tx(struct feed_index *index, const struct state *state,
 
 		if (read_port(op, &port) && is_granted(receipt, i))
 			note_port(index, state, port);
+		else if (op->kind == OP_STAYED && is_granted(receipt, i))
+			note_stay(index, state,
+				receipt_of(receipt).ops[i].reservation);
 		else if (op->kind == OP_REPLACE_KEY && is_granted(receipt, i) &&
 			 op_replace_key_decode(&replace, op->body) == ERR_OK)
 			note_key(index, state, &replace.by, receipt);

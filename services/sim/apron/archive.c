@@ -68,6 +68,16 @@ static void note_named_port(struct sim_archive *archive, struct view name)
 		note_port(archive, number);
 }
 
+static void note_reservation(struct sim_archive *archive, struct view bytes)
+{
+	struct record_reservation record;
+	struct id id;
+
+	memcpy(&id, bytes.data, sizeof(id));
+	if (state_reservation(archive->state, &id, &record))
+		note_named_port(archive, record.port);
+}
+
 void archive_add_tx(struct sim_archive *archive, const struct tx_view *tx,
 	const struct receipt *receipt)
 {
@@ -93,6 +103,8 @@ void archive_add_tx(struct sim_archive *archive, const struct tx_view *tx,
 		if (op->kind == OP_VACATED && result.code == REFUSAL_GRANTED &&
 			op_vacated_decode(&vacated, op->body) == ERR_OK)
 			note_named_port(archive, vacated.port);
+		if (op->kind == OP_STAYED && result.reservation.size == ID_SIZE)
+			note_reservation(archive, result.reservation);
 	}
 }
 
