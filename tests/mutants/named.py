@@ -17,8 +17,8 @@ NAMED = [
     (
         "The staff's revoke does not stop the pad",
         "core/operations.c",
-        "if (pad >= 0 && !core_tx_is_own(&event->id) &&",
-        "if (false &&",
+        "core_on_staff_revoke(core, event);",
+        ";",
     ),
     (
         "A go-around orders a landing",
@@ -59,8 +59,8 @@ NAMED = [
     ),
     (
         "An abort loses to a fast clock",
-        "core/clear.c",
-        "r->nonce <= (uint64_t)(note->aborted_at + CORE_SKEW_MS);",
+        "core/query.c",
+        "take_off->nonce <= (uint64_t)(note->aborted_at + CORE_SKEW_MS);",
         "false;",
     ),
     (

@@ -12,14 +12,11 @@
 #include "contract/refusal.h"
 #include "contract/contract.h"
 #include "ledger/block.h"
+#include "offer.h"
 #include "permit.h"
 #include "query.h"
 
-enum {
-	PREPARE_RETRY_MS = 2 * CORE_RETRY_MS,
-	OVERTAKEN_MS =
-		60000, /* longest way of a request that an abort passes */
-};
+enum { PREPARE_RETRY_MS = 2 * CORE_RETRY_MS };
 
 /* Keep the planned window when an early request to land moves its start. */
 static void note_window(struct core_reservation *reservation)
@@ -99,22 +96,19 @@ static int64_t made_at(const struct perch_reservation *r)
 }
 
 /* True if the request must not start the aircraft, because nobody may expect
- * that any more. A request for any movement may have been one to land. A clock
- * that is ahead lets a request pass the abort that was signed after it. */
+ * that any more. A request for any movement may have been one to land. */
 static bool is_old_request(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	const struct perch_reservation *r = &reservation->ledger;
 	const struct core_pad *p = &core->pads[reservation->pad];
-	const struct core_note *note = core_note_of(core, &r->id);
 	int64_t delay = r->movement == PERCH_ANY ? 0 : CORE_SKEW_MS;
 
 	if (core->now - r->asked > CORE_REQUEST_MS ||
 		made_at(r) + delay < p->stands_since ||
 		made_at(r) <= p->released_at)
 		return true;
-	return note != NULL && r->asked <= note->aborted_at + OVERTAKEN_MS &&
-	       r->nonce <= (uint64_t)(note->aborted_at + CORE_SKEW_MS);
+	return core_is_overruled(core, r, r->asked);
 }
 
 /* Return why the reservation's window or pad forbids a clearance, or
@@ -209,6 +203,10 @@ static bool has_request(
 	const struct pending_submit *report =
 		&core->pads[reservation->pad].pending;
 
+	/* A go-around has ended the request, and the timetable lacks that. */
+	if (reservation->withdrawn_height > core->read_height &&
+		reservation->withdrawn_height > reservation->request_height)
+		return false;
 	/* A `clear` that overtakes `vacated` is refused. */
 	if (report->is_sent && report->tx.kind == CORE_TX_VACATED)
 		return false;

@@ -12,10 +12,12 @@
 #include "decision.h"
 #include "facts.h"
 #include "guard.h"
+#include "offer.h"
 #include "operations.h"
 #include "permit.h"
 #include "query.h"
 #include "receipts.h"
+#include "revoke.h"
 #include "stop.h"
 #include "waiting.h"
 
@@ -99,9 +101,10 @@ static void take_over_orders(struct core *core)
 		const struct perch_reservation *r = &reservation->ledger;
 		struct core_pad *pad = &core->pads[reservation->pad];
 		const struct movement *ordered = find_ordered(core, r);
-		bool may_move =
-			core_is_cleared(core, reservation) ||
-			(pad->order.is_arrival && r->state == PERCH_CONTINGENT);
+		bool may_move = core_is_cleared(core, reservation) ||
+				(pad->order.is_arrival &&
+					r->state == PERCH_CONTINGENT &&
+					(r->flags & PERCH_AIRBORNE) != 0);
 
 		if (ordered == NULL)
 			continue;
@@ -136,7 +139,7 @@ static void note_clearance(
 
 	if ((r->flags & PERCH_UNREPORTED) == 0) {
 		reservation->cleared_until = 0;
-		reservation->unidentified_reported = false;
+		reservation->unidentified_reported &= r->state == PERCH_CLEARED;
 		return;
 	}
 	if (r->state == PERCH_CLEARED && r->until > reservation->cleared_until)
@@ -153,6 +156,30 @@ static void note_clearance(
 		reservation->cleared_until = ended + CLEARANCE_MS_MAX;
 }
 
+/* Note whether a flight's new record may have a later window than it has
+ * booked. */
+static void note_diversion(const struct core *core,
+	struct core_reservation *reservation, const struct perch_reservation *r)
+{
+	const struct perch_reservation *old = &reservation->ledger;
+	int64_t proved = core->config.interlock->proved_time;
+	int64_t now = proved > core->now ? proved : core->now;
+
+	if (old->state == PERCH_NONE && (r->flags & PERCH_AIRBORNE) != 0) {
+		bool has_just_started = core->synced_at == 0;
+
+		reservation->was_diverted =
+			!has_just_started && r->start < now + GO_AROUND_MS_MAX;
+		reservation->came_airborne =
+			has_just_started || reservation->was_diverted;
+	}
+
+	/* A flight may have left, and come back, between two timetables. */
+	if ((old->flags & PERCH_AIRBORNE) != 0 && r->start > old->start &&
+		reservation->wanted_at == 0)
+		reservation->came_airborne = true;
+}
+
 /* Store a reservation's new record. A clearance that ends early, and not by the
  * controller's own wish, may have been revoked by the staff. */
 static void store_record(struct core *core,
@@ -167,14 +194,14 @@ static void store_record(struct core *core,
 		reservation->unexplained_height = core->read_height;
 
 	if (old->state == PERCH_NONE) {
-		reservation->came_airborne =
-			(r->flags & PERCH_AIRBORNE) != 0 &&
-			(r->start < core->now + GO_AROUND_MS_MAX ||
-				core->synced_at == 0);
+		reservation->former_pad = pad;
+		reservation->pad_height = core->read_height;
 	} else if (pad != reservation->pad) {
 		reservation->former_pad = reservation->pad;
 		reservation->pad_height = core->read_height;
 	}
+
+	note_diversion(core, reservation, r);
 
 	reservation->ledger = *r;
 	reservation->pad = pad;
@@ -202,6 +229,12 @@ static void store_pads(struct core *core, bool is_first)
 		}
 		if (is_first)
 			core->pads[i].inherited = kept->count;
+		/* An object without a name may be another one by now. */
+		if (is_first && kept->recorded_aircraft[0] == '\0' &&
+			kept->is_landing_recorded) {
+			kept->is_landing_recorded = false;
+			core->is_unsaved = true;
+		}
 		core_read_stop(core, i);
 	}
 }
@@ -253,12 +286,14 @@ static void on_ledger(struct core *core, const struct core_event *event)
 	if (is_first) {
 		core->started_at = core->now;
 		take_over_orders(core);
+		core_resume_offers(core);
 	}
 }
 
 /* The nodes have lost blocks. Stops and measured movements stay true. */
 static void on_restored(struct core *core)
 {
+	core_end_revokes(core);
 	core->height = core->read_height = 0;
 	core->moved_height = core->covered_height = 0;
 	core->synced_at = core->started_at = 0;
@@ -314,6 +349,9 @@ void core_correct_clock(struct core *core, int64_t step)
 	shift(&core->park_at, step);
 	shift(&core->probe.retry_at, step);
 	shift(&core->weather_report.retry_at, step);
+	if (core->weather.sent_at != 0 && step < 0)
+		core->weather.sent.measured += step;
+	shift(&core->weather.sent_at, step);
 	core_weather_correct_clock(core, step);
 	for (size_t i = 0; i < core->port.pads_count; i++)
 		correct_pad(core, i, step);
@@ -326,7 +364,9 @@ void core_correct_clock(struct core *core, int64_t step)
 		shift(&reservation->alternate_tried_at, step);
 		shift(&reservation->prepared_at, step);
 		shift(&reservation->overstay_at, step);
-		shift(&reservation->kept_until, step);
+		shift(&reservation->refused_at, step);
+		shift(&reservation->ruled_at, step);
+		shift(&reservation->permit.since, step);
 		shift(&reservation->pending.retry_at, step);
 	}
 }
@@ -347,6 +387,7 @@ void core_update(struct core *core, const struct core_event *event,
 	case CORE_SYNC:
 		if (event->as_of > core->synced_at)
 			core->synced_at = event->as_of;
+		core_settle_revokes(core);
 		return;
 	case CORE_LEDGER:
 		on_ledger(core, event);
@@ -357,6 +398,7 @@ void core_update(struct core *core, const struct core_event *event,
 	case CORE_COVERED:
 		core->covered_height =
 			higher_of(core->covered_height, event->height);
+		core_settle_revokes(core);
 		return;
 	case CORE_RESTORED:
 		on_restored(core);
@@ -418,6 +460,8 @@ void core_decide(struct core *core, int64_t now, struct core_actions *out)
 	}
 
 	core_repeat_transactions(core, out);
+	for (size_t i = 0; i < core->port.pads_count; i++)
+		core_close_offers(core, i);
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		core_facts(core, i, out);
 		core_guard(core, i, out);

@@ -64,6 +64,11 @@ static bool is_permitted(const struct core *core,
 	if (is_being_withdrawn(reservation) ||
 		core_is_barred(core, reservation->pad, reservation))
 		return false;
+	/* A timetable can show a request before the feed brings its abort. */
+	if (!is_arrival && core_has_permit(reservation) &&
+		core_is_overruled(
+			core, &reservation->ledger, reservation->permit.from))
+		return false;
 	if (core_is_cleared(core, reservation))
 		return is_arrival == (reservation->ledger.movement ==
 					     PERCH_ARRIVAL) &&
@@ -88,6 +93,7 @@ static bool may_be_emergency(const struct core *core, size_t pad,
 		return note->pad == (int)pad &&
 		       (note->names_pad || !core_is_barred(core, pad, NULL));
 	return core->synced_at == 0 &&
+	       (reservation->ledger.flags & PERCH_AIRBORNE) != 0 &&
 	       reservation->ledger.state == PERCH_CONTINGENT &&
 	       !core_is_barred(core, pad, NULL);
 }

@@ -52,12 +52,31 @@ static void add_movement(struct core *core, size_t pad, bool is_arrival,
 	core->is_unsaved = true;
 }
 
+/* Note that the ledger has had the stay of this aircraft. NULL: it has left. */
+static void set_recorded(struct core *core, size_t pad, const char *aircraft)
+{
+	struct journal_pad *kept = core_journal(core, pad);
+
+	if (kept->is_landing_recorded == (aircraft != NULL))
+		return;
+	kept->is_landing_recorded = aircraft != NULL;
+	if (aircraft != NULL)
+		memcpy(kept->recorded_aircraft, aircraft,
+			sizeof(kept->recorded_aircraft));
+	core->is_unsaved = true;
+}
+
 void core_drop_movement(struct core *core, size_t pad)
 {
 	struct journal_pad *kept = core_journal(core, pad);
 
 	if (kept->count == 0)
 		return;
+	/* The next measurement shows whether the aircraft is still there. */
+	if (kept->count == 1 && kept->movements[0].is_arrival &&
+		!core->pads[pad].was_empty)
+		set_recorded(core, pad, kept->movements[0].aircraft);
+
 	kept->count--;
 	if (core->pads[pad].inherited > 0)
 		core->pads[pad].inherited--;
@@ -73,10 +92,11 @@ static int64_t time_of(const struct core *core, int64_t moved_at,
 {
 	int64_t before = core->stepped_from - moved_at;
 
+	if (moved_at == 0)
+		return state->measured;
 	if (before >= 0 && before <= CORE_UNKNOWN_MS && core->step > 0)
 		moved_at += core->step;
-	return moved_at != 0 && moved_at < state->measured ? moved_at
-							   : state->measured;
+	return moved_at < state->measured ? moved_at : state->measured;
 }
 
 static int64_t lift_off_time(
@@ -115,7 +135,8 @@ static void note_take_off(
 	}
 }
 
-/* An aircraft that gets its name later is the same aircraft. */
+/* An object that gets its name later is the same object, unless the pad was
+ * unknown meanwhile. */
 static void note_arrival(
 	struct core *core, size_t pad, const struct pad_state *now)
 {
@@ -124,8 +145,13 @@ static void note_arrival(
 			now->aircraft[0] != '\0' &&
 			strcmp(p->state.aircraft, now->aircraft) != 0;
 
+	if (p->state.aircraft[0] == '\0' && now->aircraft[0] != '\0' &&
+		llabs(now->measured - p->state.measured) > CORE_UNKNOWN_MS)
+		p->stands_since = now->measured;
 	if (p->was_measured && !p->was_empty && !is_other)
 		return;
+	if (is_other)
+		p->is_unvacated = false; /* the first aircraft has gone */
 	p->stands_since = touchdown_time(core, now);
 	if (p->was_measured && now->by_air)
 		add_movement(core, pad, true, now->aircraft,
@@ -171,8 +197,9 @@ void core_on_measured(
 		note_arrival(core, pad, state);
 
 	if (state->is == PAD_EMPTY ||
-		strcmp(state->aircraft, p->state.aircraft) != 0)
-		p->is_landing_recorded = false;
+		strcmp(state->aircraft,
+			core_journal(core, pad)->recorded_aircraft) != 0)
+		set_recorded(core, pad, NULL);
 	if (state->is == PAD_OCCUPIED)
 		p->departed_aircraft[0] = '\0';
 	if (state->is == PAD_EMPTY ||
@@ -250,11 +277,16 @@ static bool is_on_its_way(
 /* True if the aircraft on the pad must have landed there, although its device
  * did not see that. The pad was empty when an earlier process of this
  * controller ordered the landing, or the ledger has the flight's take-off. */
-static bool has_landed_unseen(const struct core *core, const struct core_pad *p,
+static bool has_landed_unseen(struct core *core, const struct core_pad *p,
 	const struct core_reservation *planned)
 {
+	/* If that flight is over, people may have brought the aircraft for its
+	 * next one. */
+	bool is_live = core_find(core, &p->ordered_id) != NULL;
+
 	return planned != NULL &&
-	       (strcmp(planned->ledger.aircraft, p->landed_aircraft) == 0 ||
+	       ((is_live && strcmp(planned->ledger.aircraft,
+				    p->landed_aircraft) == 0) ||
 		       is_on_its_way(core, planned));
 }
 
@@ -268,7 +300,7 @@ static void find_unseen_landing(struct core *core, size_t pad)
 		find_planned(core, pad, p->state.aircraft, PERCH_ARRIVAL);
 
 	if (occupant != NULL && core_could_be(occupant, p->state.aircraft)) {
-		p->is_landing_recorded = true;
+		set_recorded(core, pad, p->state.aircraft);
 		return;
 	}
 	/* The flight has come here after the landing that has blocked the pad.
@@ -280,7 +312,9 @@ static void find_unseen_landing(struct core *core, size_t pad)
 		return;
 	/* Staff have ended the stay. That is no new landing: core_guard
 	 * contradicts them. */
-	if (p->is_landing_recorded && !is_on_its_way(core, planned))
+	if (core_journal(core, pad)->is_landing_recorded &&
+		(!is_on_its_way(core, planned) ||
+			(planned->ledger.flags & PERCH_DISPUTED) != 0))
 		return;
 
 	if (cleared != NULL && core_could_be(cleared, p->state.aircraft)) {
@@ -314,6 +348,20 @@ static struct core_reservation *find_arrival(
 	if (found != NULL && found->ledger.movement == PERCH_ARRIVAL &&
 		core_could_be(found, aircraft))
 		return found;
+
+	/* The clearance may have ended before the report. */
+	for (size_t i = 0; i < core->count; i++) {
+		const struct perch_reservation *r =
+			&core->reservations[i].ledger;
+
+		if (core->reservations[i].pad == pad &&
+			r->movement == PERCH_ARRIVAL &&
+			(r->state == PERCH_CONFIRMED ||
+				r->state == PERCH_CLEARED) &&
+			r->start <= time && time < r->until &&
+			strcmp(r->aircraft, aircraft) == 0)
+			return &core->reservations[i];
+	}
 
 	found = find_planned(core, pad, aircraft, PERCH_ARRIVAL);
 	return found != NULL && (found->ledger.start <= time ||
@@ -349,14 +397,13 @@ static struct core_reservation *find_departure(
 		       : find_planned(core, pad, aircraft, PERCH_DEPARTURE);
 }
 
-/* Report that the pad was empty before this time, when no report could be sent.
- * The ledger still has the aircraft that stood there earlier. */
-static void report_gone(struct core *core,
-	const struct core_reservation *occupant, int64_t time,
-	struct core_actions *out)
+/* Report that the pad was empty at this time, or just before the next aircraft
+ * came. The ledger still has the aircraft that stood there earlier. */
+static void report_empty(
+	struct core *core, size_t pad, int64_t time, struct core_actions *out)
 {
-	struct core_tx tx =
-		core_tx_of(CORE_TX_VACATED, occupant->pad, occupant);
+	const struct core_reservation *occupant = core_occupant(core, pad);
+	struct core_tx tx = core_tx_of(CORE_TX_VACATED, pad, occupant);
 
 	tx.time = time;
 	submit_fact(core, &tx, occupant, out);
@@ -432,7 +479,7 @@ static void report_movement(
 	if (may_be_earlier ||
 		(occupant != NULL &&
 			!core_could_be(occupant, movement->aircraft))) {
-		report_gone(core, occupant, movement->time, out);
+		report_empty(core, pad, movement->time, out);
 		return;
 	}
 	if (occupant != NULL && movement->is_arrival) {
@@ -452,6 +499,28 @@ static void report_movement(
 
 /* ---- aircraft that stay ---- */
 
+/* Return the latest end that a clearance of this take-off can have had. The
+ * reservation may have only a guess, if no timetable has shown the clearance.
+ */
+static int64_t last_cleared_until(
+	const struct core *core, const struct core_reservation *departure)
+{
+	const struct core_note *note =
+		core_note_of(core, &departure->ledger.id);
+	int64_t ended = departure->ledger.until;
+	int64_t permitted = departure->permit.movement.until + CORE_MARGIN_MS;
+
+	if (note == NULL || ended == 0)
+		return departure->cleared_until;
+
+	/* The note's clearance is the last one if it has run out, or if this
+	 * process has given it, and no later one. */
+	bool is_last = note->cleared_until == ended ||
+		       (note->cleared_until == permitted && permitted > ended &&
+			       !departure->pending.is_sent);
+	return is_last ? note->cleared_until : departure->cleared_until;
+}
+
 /* True if the aircraft can still take off. An abort may come too late, so the
  * interlock must have ended the order. That is not enough: the file of orders
  * can be lost, a clock that was ahead for a moment ends an order too early, and
@@ -464,12 +533,7 @@ static bool may_still_leave(
 {
 	const struct core_pad *p = &core->pads[departure->pad];
 	const struct pad_state *state = &p->state;
-	const struct core_note *note =
-		core_note_of(core, &departure->ledger.id);
-	bool has_lapsed = note != NULL && note->cleared_until != 0 &&
-			  note->cleared_until == departure->ledger.until;
-	int64_t until =
-		has_lapsed ? note->cleared_until : departure->cleared_until;
+	int64_t until = last_cleared_until(core, departure);
 
 	if (core_was_aborted(core, departure) && p->idle_since != 0 &&
 		state->measured >= p->idle_since + CORE_IDLE_MS &&
@@ -598,16 +662,14 @@ static void find_leaving(
 {
 	struct core_pad *p = &core->pads[pad];
 	const struct core_reservation *occupant = core_occupant(core, pad);
-	struct core_tx tx = core_tx_of(CORE_TX_VACATED, pad, occupant);
 
 	p->stay = (struct reported_stay){0};
-	tx.time = p->state.measured;
 	if (p->state.by_air && has_all_reports(core, pad) &&
 		find_cleared_departure(core, pad, p->departed_aircraft) != NULL)
 		add_movement(core, pad, false, p->departed_aircraft,
 			lift_off_time(core, &p->state));
 	else if (occupant != NULL || p->ledger.blocked)
-		submit_fact(core, &tx, occupant, out);
+		report_empty(core, pad, p->state.measured, out);
 }
 
 void core_facts(struct core *core, size_t pad, struct core_actions *out)
@@ -633,7 +695,7 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 
 	const struct core_reservation *occupant = core_occupant(core, pad);
 	if (occupant != NULL && !core_could_be(occupant, p->state.aircraft))
-		report_gone(core, occupant, p->stands_since, out);
+		report_empty(core, pad, p->stands_since, out);
 	find_stay(core, pad, out);
 	repeat_stay(core, pad, out);
 	find_parking(core, pad, out);

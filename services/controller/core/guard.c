@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "actions.h"
+#include "offer.h"
 #include "permit.h"
 #include "po/po.h"
 #include "query.h"
@@ -69,8 +70,10 @@ static void withdraw(struct core *core, struct core_reservation *cleared,
 			? core_has_unreported_landing(core, r->aircraft)
 			: core_has_flown(core, cleared->pad);
 
-	if (!has_moved)
-		core_submit(core, &cleared->pending, &tx, r->version, out);
+	if (!has_moved &&
+		core_submit(core, &cleared->pending, &tx, r->version, out) &&
+		is_unprotected)
+		core_open_offer(core, cleared);
 }
 
 /* Withdraw the clearance on a pad whose state nobody knows. Return why the pad
@@ -303,14 +306,23 @@ static bool contradicts_staff(struct core *core, size_t pad)
 	}
 	if (core_journal(core, pad)->count > 0 || p->pending.is_sent)
 		return false;
-	if (core_occupant(core, pad) != NULL || p->ledger.blocked) {
-		p->is_unvacated = true;
+
+	const struct core_reservation *occupant = core_occupant(core, pad);
+	if (occupant != NULL || p->ledger.blocked) {
+		/* The timetable may still show an aircraft that has gone. */
+		p->is_unvacated |=
+			core_is_synced(core) &&
+			(!p->was_empty ||
+				is_long_unknown(core, pad, NULL, false)) &&
+			(occupant == NULL ||
+				core_could_be(occupant, p->state.aircraft));
 		return false;
 	}
 
 	/* core_facts reports a new landing. */
 	return p->is_unvacated && p->state.is == PAD_OCCUPIED &&
-	       (!p->state.by_air || p->is_landing_recorded) &&
+	       (!p->state.by_air ||
+		       core_journal(core, pad)->is_landing_recorded) &&
 	       !is_about_to_leave(core, pad);
 }
 

@@ -14,6 +14,7 @@
 enum {
 	/* Each pad has a share, so a flickering sensor fills only its own. */
 	JOURNAL_PAD_MOVEMENTS_MAX = 8,
+	JOURNAL_PAD_OFFERS_MAX = 8,
 };
 
 /* A take-off or landing that was measured, and is not final on the ledger. */
@@ -30,6 +31,14 @@ struct measured_movement {
 	struct perch_id reservation;
 };
 
+/* The port has offered another slot to a landing on this pad (offer.h). */
+struct open_offer {
+	struct perch_id reservation;
+	uint64_t nonce;    /* the pilot's last request before the offer */
+	int64_t until;     /* the pad is kept until then, ms UTC; 0: unused */
+	int64_t wanted_at; /* as in struct core_reservation */
+};
+
 struct journal_pad {
 	char name[DRIVER_NAME_SIZE];
 	/* The reason of the staff's stop; "": the pad is not stopped. */
@@ -37,6 +46,11 @@ struct journal_pad {
 	uint64_t stop_height; /* the block of the last stop or release */
 	size_t count;
 	struct measured_movement movements[JOURNAL_PAD_MOVEMENTS_MAX];
+	struct open_offer offers[JOURNAL_PAD_OFFERS_MAX];
+
+	/* The ledger has had the stay of the aircraft that is on the pad. */
+	bool is_landing_recorded;
+	char recorded_aircraft[DRIVER_NAME_SIZE]; /* "": it has no name */
 };
 
 struct journal {

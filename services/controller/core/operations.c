@@ -11,11 +11,11 @@
 
 #include "base/check.h"
 #include "contract/contract.h"
-#include "po/po.h"
+#include "offer.h"
 #include "permit.h"
 #include "query.h"
+#include "revoke.h"
 #include "stop.h"
-#include "waiting.h"
 
 enum {
 	/* Beyond so many notes, only a reservation that the timetable has, or
@@ -110,6 +110,8 @@ void core_prune_notes(struct core *core)
 		struct core_note *note = &core->notes[i];
 		const struct core_reservation *own = core_find(core, &note->id);
 
+		if (own != NULL)
+			note->end = own->ledger.end;
 		if (note->height > core->read_height)
 			continue;
 		if (own != NULL || note->listed_at == 0 ||
@@ -143,16 +145,24 @@ static bool set_basis(struct core *core, struct core_note *note,
 {
 	const struct perch_outcome *outcome = event->outcome;
 
-	if (note == NULL || event->height < note->basis_height)
+	if (note == NULL)
 		return false;
+
+	bool has_place = outcome->has_slot || outcome->has_clearance;
+	int pad = is_here(core, outcome->port)
+			  ? core_pad_named(core, outcome->pad)
+			  : -1;
+	if (has_place)
+		core_add_place(note, (struct core_place){event->height, pad});
+	if (event->height < note->basis_height)
+		return false;
+
 	note->basis = basis;
 	note->basis_height = event->height;
 	note->names_pad = note->is_adopted = false;
-	if (outcome->has_slot || outcome->has_clearance) {
+	if (has_place) {
 		note->start = outcome->start;
-		note->pad = is_here(core, outcome->port)
-				    ? core_pad_named(core, outcome->pad)
-				    : -1;
+		note->pad = pad;
 	}
 	return true;
 }
@@ -286,15 +296,22 @@ static void on_go_around(struct core *core, const struct core_event *event)
 	if (note == NULL)
 		return;
 
-	/* The port's go-around may have crossed the pilot's, to another pad. */
+	/* The port's go-around may have crossed the pilot's move to another
+	 * pad. */
 	struct core_reservation *landing = core_find(core, &op->reservation);
-	if (is_own && landing != NULL && note->has_gone_around &&
+	if (is_own && landing != NULL && event->height > core->stops_height &&
+		(note->has_gone_around || note->basis == BASIS_EMERGENCY) &&
+		note->basis_height == note->word_height &&
 		note->basis_height <= event->height && note->pad >= 0 &&
 		note->pad != core_pad_named(core, outcome->pad))
-		core_keep_pad(core, landing, (size_t)note->pad);
+		core_keep_pad(core, landing, (size_t)note->pad, event->as_of);
 
-	if (!is_own)
+	/* Another port's controller may have diverted the flight to this one. A
+	 * pilot who imitates its id loses only the own right to stop. */
+	if (!core_tx_is_own(&event->id))
 		set_pilot_word(note, true, event->height);
+	else
+		note->origin.has_departed = true;
 	if (!is_own || outcome->state != PERCH_CONTINGENT ||
 		outcome->start != note->start)
 		set_basis(core, note, is_assigned ? BASIS_ASSIGNED : BASIS_NONE,
@@ -313,49 +330,13 @@ static void on_clear(struct core *core, const struct core_event *event)
 		note->cleared_until = event->outcome->until;
 }
 
-/* Return the pad on which a `revoke` has ended a permission, or -1. The
- * timetable may show the reservation on another pad already. */
-static int revoked_pad(struct core *core, const struct core_event *event)
-{
-	const struct perch_id *id = &event->op->reservation;
-	const struct core_note *note = core_note_of(core, id);
-	const struct core_reservation *reservation = core_find(core, id);
-
-	/* The landing of a missing aircraft was ended. */
-	if (reservation != NULL &&
-		reservation->ledger.end + OVERDUE_MS <= event->as_of)
-		return -1;
-	bool has_note = note != NULL && note->basis_height != 0 &&
-			note->basis_height <= event->height;
-	if (has_note && note->basis != BASIS_NONE)
-		return note->pad;
-	if (reservation == NULL)
-		return -1;
-
-	bool has_moved_since =
-		event->height <= reservation->pad_height &&
-		!(has_note && note->pad == (int)reservation->pad);
-	return (int)(has_moved_since ? reservation->former_pad
-				     : reservation->pad);
-}
-
 static void on_revoke(struct core *core, const struct core_event *event)
 {
 	const struct perch_id *id = &event->op->reservation;
 	struct core_note *note = take_note(core, id, event);
-	int pad = revoked_pad(core, event);
 
-	/* By its second coming, the reservation may be on another pad. */
-	if (note != NULL && note->revoked_height == event->height)
-		return;
-	if (note != NULL && pad >= 0)
-		note->revoked_height = event->height;
-
-	if (pad >= 0 && !core_tx_is_own(&event->id) &&
-		event->height > core->stops_height)
-		core_stop_pad(core, (size_t)pad,
-			po_text(core->config.japanese, "clearance revoked"),
-			event->height);
+	if (!core_tx_is_own(&event->id))
+		core_on_staff_revoke(core, event);
 	if (core_find(core, id) != NULL)
 		withdraw(core, core_find(core, id), event->height);
 	set_basis(core, note, BASIS_NONE, event);

@@ -282,32 +282,6 @@ bool core_group_is_contingent(
 	return false;
 }
 
-/* True if the flight's slot is still one that the port has chosen. */
-static bool is_offer(const struct core *core, const struct perch_reservation *r)
-{
-	const struct core_note *note = core_note_of(core, &r->id);
-
-	return r->state == PERCH_CONFIRMED ||
-	       (r->state == PERCH_CONTINGENT && note != NULL &&
-		       note->basis == BASIS_ASSIGNED);
-}
-
-bool core_is_kept(const struct core *core, size_t pad,
-	const struct core_reservation *self)
-{
-	for (size_t i = 0; i < core->count; i++) {
-		const struct core_reservation *other = &core->reservations[i];
-		const struct perch_reservation *r = &other->ledger;
-
-		if (other != self && core->now < other->kept_until &&
-			other->kept_pad == pad && other->pad != pad &&
-			other->kept_nonce == r->nonce && is_offer(core, r) &&
-			(r->flags & PERCH_AIRBORNE) != 0)
-			return true;
-	}
-	return false;
-}
-
 /* ---- flights ---- */
 
 struct core_note *core_note_of(
@@ -318,6 +292,16 @@ struct core_note *core_note_of(
 			return &core->notes[i];
 	}
 	return NULL;
+}
+
+bool core_is_overruled(const struct core *core,
+	const struct perch_reservation *take_off, int64_t time)
+{
+	const struct core_note *note = core_note_of(core, &take_off->id);
+
+	return note != NULL && note->aborted_at != 0 &&
+	       time <= note->aborted_at + CORE_OVERTAKEN_MS &&
+	       take_off->nonce <= (uint64_t)(note->aborted_at + CORE_SKEW_MS);
 }
 
 bool core_is_still_there(
@@ -401,8 +385,7 @@ bool core_needs_no_clearance(
 	       !core_is_on_ground(core, reservation);
 }
 
-/* Return a time that has passed, even if the port's clock is ahead. */
-static int64_t surely_reached(const struct core *core)
+int64_t core_surely_reached(const struct core *core)
 {
 	int64_t proved = core->config.interlock->proved_time;
 
@@ -418,7 +401,9 @@ bool core_is_barred(const struct core *core, size_t pad,
 	if (core_is_stopped(core, pad) || p->closed_height > core->read_height)
 		return true;
 	if (reservation != NULL && core_is_emergency(core, reservation) &&
-		note_of_window(core, reservation)->names_pad)
+		note_of_window(core, reservation)->names_pad &&
+		note_of_window(core, reservation)->basis_height >
+			p->closed_height)
 		named_at = reservation->ledger.start;
 
 	for (size_t i = 0; i < p->ledger.closures_count; i++) {
@@ -428,7 +413,7 @@ bool core_is_barred(const struct core *core, size_t pad,
 		bool has_begun =
 			!closure->planned || closure->from <= core->now;
 
-		if (has_begun && surely_reached(core) < closure->until &&
+		if (has_begun && core_surely_reached(core) < closure->until &&
 			named_at <= closure->from)
 			return true;
 	}

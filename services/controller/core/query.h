@@ -10,6 +10,9 @@ bool core_same_id(const struct perch_id *a, const struct perch_id *b);
 /* ---- the port and its pads ---- */
 /* True if the core has the newest ledger and may issue clearances. */
 bool core_is_synced(const struct core *core);
+/* Return a time that has passed, even if the port's clock is ahead. */
+int64_t core_surely_reached(const struct core *core);
+
 /* Return the index of a pad of this port, or -1. */
 int core_pad_named(const struct core *core, const char *name);
 /* True if both pads share one approach. */
@@ -78,15 +81,16 @@ enum core_obstacle core_measured_obstacle(
  * then refuses each clearance there. */
 bool core_group_is_contingent(
 	const struct core *core, const struct core_reservation *self);
-/* True if another aircraft may still come to this pad: the port has moved its
- * landing, and its pilot has not accepted that yet. */
-bool core_is_kept(const struct core *core, size_t pad,
-	const struct core_reservation *self);
-
 /* ---- flights ---- */
 /* Return the note of a reservation's operations, or NULL. */
 struct core_note *core_note_of(
 	const struct core *core, const struct perch_id *id);
+/* True if the take-off's last request, which was on the ledger by this time,
+ * may have been signed before an abort. A clock that is ahead lets it pass the
+ * abort. */
+bool core_is_overruled(const struct core *core,
+	const struct perch_reservation *take_off, int64_t time);
+
 /* True if the take-off's aircraft is measured on its pad, and has not flown. */
 bool core_is_still_there(
 	const struct core *core, const struct core_reservation *departure);

@@ -290,12 +290,19 @@ static void on_unknown_movement(struct core *core,
 }
 
 /* True if a block that is not final yet may have this `clear`. The receipt of a
- * second one would then hide that of the first, which is the permit. */
-static bool may_be_granted(const struct core *core, const struct core_tx *tx,
+ * second one would then hide that of the first, which is the permit. The same
+ * goes for the withdrawal of a clearance, whose order must not be given again.
+ */
+static bool may_be_granted(struct core *core, const struct core_tx *tx,
 	const struct core_event *event)
 {
-	return tx->kind == CORE_TX_CLEAR && event->as_of <= tx->valid_until &&
-	       !is_premature(tx, core->now);
+	const struct core_reservation *own = core_find(core, &tx->reservation);
+	bool withdraws =
+		(tx->kind == CORE_TX_REVOKE || tx->kind == CORE_TX_GO_AROUND) &&
+		own != NULL && core_is_cleared(core, own);
+
+	return (tx->kind == CORE_TX_CLEAR || withdraws) &&
+	       event->as_of <= tx->valid_until && !is_premature(tx, core->now);
 }
 
 /* Any other transaction does no harm if it takes effect twice. So after its
@@ -391,6 +398,8 @@ void core_on_tx_status(struct core *core, const struct core_event *event,
 	pending->lapses = event->is_expired ? pending->lapses + 1 : 0;
 	if (event->height > core->height)
 		core->height = event->height;
+	if (event->height != 0 && !pending->id_was_used)
+		core_weather_recorded(core, &pending->tx.weather);
 
 	action = core_add_action(out,
 		event->tx_status == TX_STATUS_GRANTED ? ACTION_DONE

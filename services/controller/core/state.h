@@ -29,9 +29,10 @@ enum {
 		30000, /* wait in the air until another slot is offered */
 	CORE_WAIT_CONTINGENT_MS = 10000, /* the same without a usable slot */
 	CORE_REQUEST_MS = 2 * 60000, /* age limit of a request to take off */
-	CORE_SKEW_MS = 5000,  /* error of a pilot's clock; delay of a sensor */
-	CORE_ABORT_MS = 6000, /* after an abort, a take-off may still show */
-	CORE_IDLE_MS = 10000, /* a device shows a start within this time */
+	CORE_SKEW_MS = 5000, /* error of a pilot's clock; delay of a sensor */
+	CORE_OVERTAKEN_MS = 60000, /* an abort can pass a request by so much */
+	CORE_ABORT_MS = 6000,    /* after an abort, a take-off may still show */
+	CORE_IDLE_MS = 10000,    /* a device shows a start within this time */
 	CORE_MARGIN_MS = 10000,  /* time at the end of a clearance in which no
 				    movement may start */
 	CORE_IGNORED_MS = 60000, /* delay after a `stayed` without effect */
@@ -43,6 +44,8 @@ enum {
 	CORE_OVERSTAY_MS = 30000,  /* between two reports of an overstay */
 	CORE_OVERSTAY_REPORTS = 481, /* 4 hours are billed at most */
 	CORE_UNASKED_MAX = 3, /* new windows for a flight without a request */
+	CORE_PLACES_MAX = 8,
+	CORE_REVOKES_MAX = 16,
 };
 
 struct core_config {
@@ -65,6 +68,7 @@ struct permit {
 	uint64_t height;   /* the block with the clearance; 0: no permit */
 	bool is_certified; /* a quorum has signed that block */
 	int64_t since;     /* when the permit was stored */
+	int64_t from;      /* the time of its block */
 	size_t pad;
 	struct movement movement;
 };
@@ -84,12 +88,28 @@ struct core_origin {
 	uint64_t height;
 };
 
+/* A reservation's pad, as the receipt of one operation shows it. */
+struct core_place {
+	uint64_t height; /* 0: unknown */
+	int pad;         /* -1: at another port */
+};
+
+/* The staff's `revoke`, while operations before it may be missing (revoke.h).
+ */
+struct core_revoke {
+	struct perch_id reservation;
+	uint64_t height;
+	struct core_place place; /* the last one before it, so far */
+	bool has_stopped;        /* the pad that follows from `place` */
+};
+
 /* The operations about one reservation (operations.h). */
 struct core_note {
 	struct perch_id id;
 	uint64_t first_height, height; /* the oldest and the newest block */
 	int64_t time;                  /* the newest block's time */
 	int64_t listed_at; /* when a timetable last had the reservation */
+	int64_t end;       /* its window's end then, or 0 */
 	enum core_basis basis;
 	uint64_t basis_height;
 	int pad;              /* the basis' pad; -1: at another port */
@@ -100,7 +120,8 @@ struct core_note {
 	uint64_t word_height; /* the block with the pilot's last word */
 	int64_t cleared_until;   /* the latest end of its clearances; 0: none */
 	int64_t aborted_at;      /* time of the last abort; 0: none */
-	uint64_t revoked_height; /* the block with its last `revoke` */
+	uint64_t revoked_height; /* the staff's last `revoke` of it */
+	struct core_place places[CORE_PLACES_MAX]; /* the newest, unordered */
 	struct core_origin origin;
 };
 
@@ -113,6 +134,7 @@ struct core_reservation {
 	 * diversion. So its window may be later than the one that was booked.
 	 */
 	bool came_airborne;
+	bool was_diverted; /* and a restart does not explain that */
 	struct permit permit;
 	uint64_t withdrawn_height; /* no clearance outlasts this block */
 	/* The block of a request that the timetable lacks; 0: it has all. */
@@ -129,11 +151,6 @@ struct core_reservation {
 	int64_t waiting_since;   /* airborne without an order; 0: it is not */
 	int64_t wanted_at; /* its start before this port first moved it, or 0 */
 	int64_t alternate_tried_at;
-	/* The pad from which the port has moved the landing. The aircraft may
-	 * come there until its pilot sends a request after `kept_nonce`. */
-	size_t kept_pad;
-	uint64_t kept_nonce;
-	int64_t kept_until;
 	char refusal[DRIVER_REASON_SIZE]; /* why the device has refused it */
 	int64_t refused_at;
 	int64_t ruled_at;    /* when a rule refused pending.tx; 0: none did */
@@ -181,9 +198,10 @@ struct core_pad {
 	struct outage outage;
 	uint64_t closed_height; /* the newest block with an immediate closure */
 	int64_t released_at;    /* when the staff last ended a stop */
-	bool is_stop_outdated;  /* the stop on the ledger was released */
-	int64_t stopped_at;     /* when the core learned of the last stop */
-	uint64_t fact_height;   /* the block with the last report about it */
+	int64_t release_at; /* their last release, also without a known stop */
+	bool is_stop_outdated; /* the stop on the ledger was released */
+	int64_t stopped_at;    /* when the core learned of the last stop */
+	uint64_t fact_height;  /* the block with the last report about it */
 	size_t inherited; /* movements of an earlier process in the journal */
 	bool was_empty;   /* the last known state */
 	int64_t stands_since; /* when the present aircraft was first seen */
@@ -194,7 +212,6 @@ struct core_pad {
 	/* The aircraft that an earlier process has ordered to land here, until
 	 * a measurement shows that it is not on the pad. */
 	char landed_aircraft[DRIVER_NAME_SIZE];
-	bool is_landing_recorded; /* the ledger has had this aircraft's stay */
 	/* The ledger has had something on the pad, and the device has not
 	 * measured it empty since. The caller keeps this across a restart. */
 	bool is_unvacated;
@@ -234,6 +251,8 @@ struct core {
 	struct core_reservation *reservations; /* owned */
 	size_t note_count;
 	struct core_note *notes; /* owned */
+	size_t revoke_count;
+	struct core_revoke revokes[CORE_REVOKES_MAX];
 };
 
 #endif

@@ -20,8 +20,11 @@ void core_stop_pad(
 	struct journal_pad *kept = core_journal(core, pad);
 	char text[2 * DRIVER_REASON_SIZE];
 
-	if (height < kept->stop_height)
+	if (height < kept->stop_height) {
+		/* Its release has come first. */
+		core->pads[pad].released_at = core->pads[pad].release_at;
 		return;
+	}
 
 	snprintf(text, sizeof(text), "%s%s",
 		core_is_stop_reason(reason) ? "" : PREFIX, reason);
@@ -48,6 +51,7 @@ void core_release_pad(
 		(own->is_sent || p->outage.height >= event->height);
 	if (kept->stop[0] != '\0')
 		p->released_at = event->as_of;
+	p->release_at = event->as_of;
 	kept->stop[0] = '\0';
 	kept->stop_height = event->height;
 	core->is_unsaved = true;

@@ -60,13 +60,15 @@ static bool is_outdated(
 		       p->ledger.unusable_until - core->now < UNUSABLE_MS / 2);
 }
 
-/* True if an aircraft in the air waits for a clearance to land on this pad. */
+/* True if an aircraft waits for a clearance to land on this pad. If it comes
+ * from a field, the ledger does not have it in the air. */
 static bool is_awaited(const struct core *core, size_t pad)
 {
 	for (size_t i = 0; i < core->count; i++) {
 		const struct core_reservation *r = &core->reservations[i];
 
-		if (r->pad == pad && (r->ledger.flags & PERCH_AIRBORNE) != 0 &&
+		if (r->pad == pad &&
+			core_movement_of(core, r) == PERCH_ARRIVAL &&
 			core_is_waiting(core, r))
 			return true;
 	}

@@ -6,6 +6,7 @@
 #include "actions.h"
 #include "contract/contract.h"
 #include "decision.h"
+#include "offer.h"
 #include "query.h"
 
 enum {
@@ -23,7 +24,6 @@ enum {
 	/* A new window waives the port's rules, such as a curfew. So it begins
 	 * at most this long before the booked one. */
 	EARLY_MS = 2 * 60000,
-	KEEP_MS = 5 * 60000, /* a pad stays free for an aircraft that it lost */
 };
 
 #define NEVER INT64_MAX
@@ -217,22 +217,25 @@ static bool has_slot(
 	return r->end - core->now >= CORE_CLEARANCE_MIN;
 }
 
-/* True if the pilot has asked to land, or has declared an emergency. In a
- * contingent window the pilot cannot ask again, so an earlier request counts.
- */
+/* True if the pilot has asked to land. In a contingent window the pilot cannot
+ * ask, so an earlier request or emergency counts. */
 static bool has_asked(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	const struct perch_reservation *r = &reservation->ledger;
+	const struct core_note *note = core_note_of(core, &r->id);
 
 	return r->asked != 0 ||
-	       (r->state == PERCH_CONTINGENT && r->nonce != 0) ||
-	       core_is_emergency(core, reservation);
+	       (r->state == PERCH_CONTINGENT &&
+		       (r->nonce != 0 ||
+			       (note != NULL && note->word_height != 0 &&
+				       !note->has_gone_around)));
 }
 
 /* A flight that does not ask gets a few windows, so that people can end it in
  * the end. A `go_around` also says that the aircraft flies, so it waits while
- * the port of departure may still report that the aircraft has stayed. */
+ * the port of departure may still report that the aircraft has stayed. After a
+ * diversion, that port's report may have gone elsewhere. */
 static bool gets_new_window(
 	const struct core *core, const struct core_reservation *reservation)
 {
@@ -246,7 +249,8 @@ static bool gets_new_window(
 		r->start + LEAST_MS_MAX >= core->now + GO_AROUND_MS_MAX)
 		return false;
 	if (!has_left &&
-		(core->now < r->end ? core->now < r->start - BUSY_MS
+		(core->now < r->end ? core->now < r->start - BUSY_MS &&
+					      !reservation->was_diverted
 				    : core->now < r->end + INTERLOCK_SETTLE_MS))
 		return false;
 	return reservation->unasked < CORE_UNASKED_MAX ||
@@ -365,18 +369,6 @@ static bool choose_slot(struct core *core, struct core_reservation *self,
 	       find_on_pad(core, self, self->pad, from, out);
 }
 
-void core_keep_pad(
-	const struct core *core, struct core_reservation *self, size_t pad)
-{
-	if (core->now < self->kept_until &&
-		self->kept_nonce == self->ledger.nonce &&
-		self->kept_pad != self->pad)
-		return;
-	self->kept_pad = pad;
-	self->kept_nonce = self->ledger.nonce;
-	self->kept_until = earlier_of(self->ledger.end, core->now + KEEP_MS);
-}
-
 static bool send_around(struct core *core, struct core_reservation *self,
 	const struct perch_slot *slot, struct core_actions *out)
 {
@@ -395,8 +387,7 @@ static bool send_around(struct core *core, struct core_reservation *self,
 	self->wanted_at = planned_start(core, self);
 	if (!has_window)
 		self->alternate_tried_at = core->now;
-	else if (strcmp(slot->pad, self->ledger.pad) != 0)
-		core_keep_pad(core, self, self->pad);
+	core_open_offer(core, self);
 	return true;
 }
 
@@ -406,8 +397,6 @@ static void end_false_emergency(struct core *core,
 	struct core_reservation *reservation, struct core_actions *out)
 {
 	const struct perch_reservation *r = &reservation->ledger;
-	struct core_tx tx =
-		core_tx_of(CORE_TX_REVOKE, reservation->pad, reservation);
 
 	if (r->state == PERCH_CONTINGENT && (r->flags & PERCH_AIRBORNE) != 0 &&
 		core->now + CORE_WAIT_CONTINGENT_MS < r->end &&
@@ -415,8 +404,12 @@ static void end_false_emergency(struct core *core,
 		core_is_synced(core) && core_is_on_ground(core, reservation) &&
 		!core_has_unreported_landing(core, r->aircraft) &&
 		(!core_stands_on(core, reservation->pad, r->aircraft) ||
-			core->pads[reservation->pad].ledger.blocked))
+			core->pads[reservation->pad].ledger.blocked)) {
+		struct core_tx tx = core_tx_of(
+			CORE_TX_REVOKE, reservation->pad, reservation);
+
 		core_submit(core, &reservation->pending, &tx, r->version, out);
+	}
 }
 
 void core_serve_waiting(struct core *core, struct core_reservation *reservation,

@@ -16,9 +16,4 @@ void core_serve_waiting(struct core *core, struct core_reservation *reservation,
 /* Move a cleared landing whose approach the device has seen broken off. */
 void core_serve_broken_off(
 	struct core *core, size_t pad, struct core_actions *out);
-/* Keep the pad free that a flight loses, because its aircraft may still come.
- * If the pilot has not accepted an earlier offer, the first pad stays kept. */
-void core_keep_pad(
-	const struct core *core, struct core_reservation *self, size_t pad);
-
 #endif

@@ -175,6 +175,14 @@ void core_weather_sent(struct core *core, const struct core_weather *weather)
 		return;
 	core->weather.sent = *weather;
 	core->weather.sent_at = core->now;
+	core->weather.is_unconfirmed = true;
+}
+
+void core_weather_recorded(
+	struct core *core, const struct core_weather *weather)
+{
+	if (weather->measured == core->weather.sent.measured)
+		core->weather.is_unconfirmed = false;
 }
 
 /* True if `a` lacks one of these kinds that `b` has, or has a worse value. */
@@ -203,6 +211,9 @@ static int64_t report_delay(const struct core *core)
 		return INT64_MAX;
 	if (is_worse(&watch->worst, &watch->sent, kinds))
 		return CORE_WORSE_MS;
+	/* The last report may have been lost in an outage. */
+	if (watch->is_unconfirmed && !watch->has_new_rules)
+		return CORE_VALID_MS;
 	if (core_weather_is_new(core))
 		return INT64_MAX;
 	if (watch->has_new_rules)

@@ -50,6 +50,7 @@ struct weather_watch {
 	struct core_weather worst; /* the values of the span that ends now */
 	struct core_weather sent;  /* the last report */
 	int64_t sent_at;           /* 0: an earlier process has sent it */
+	bool is_unconfirmed;       /* no receipt shows it on the ledger */
 };
 
 /* core.h includes this header. */
@@ -67,6 +68,10 @@ void core_weather_correct_clock(struct core *core, int64_t step);
 struct core_weather core_weather_to_report(const struct core *core);
 /* Note that a transaction with this weather was sent. */
 void core_weather_sent(struct core *core, const struct core_weather *weather);
+/* Note that a block has a report with this weather. */
+void core_weather_recorded(
+	struct core *core, const struct core_weather *weather);
+
 /* True if a value that a rule reads is measured for less than a report's span,
  * as after a restart. Then it may be a lull. */
 bool core_weather_is_new(const struct core *core);

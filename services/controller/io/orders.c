@@ -61,6 +61,7 @@ static bool is_valid_journal(const void *content)
 
 		if (pad->count > JOURNAL_PAD_MOVEMENTS_MAX ||
 			!is_text(pad->name, sizeof(pad->name)) ||
+			!is_text(pad->recorded_aircraft, DRIVER_NAME_SIZE) ||
 			!is_text(pad->stop, sizeof(pad->stop)))
 			return false;
 		for (size_t j = 0; j < pad->count; j++) {
@@ -76,7 +77,7 @@ static const struct file_kind orders_file = {"orders", "orders.new",
 	"perch-orders 2\n", sizeof(struct interlock_record), is_valid_record,
 	"which aircraft are cleared"};
 static const struct file_kind journal_file = {"journal", "journal.new",
-	"perch-journal1\n", sizeof(struct journal), is_valid_journal,
+	"perch-journal2\n", sizeof(struct journal), is_valid_journal,
 	"which pads are stopped and which movements are unreported"};
 
 /* ---- reading the files ---- */

@@ -231,3 +231,47 @@ TEST(only_a_measurement_confirms_the_staff)
 			is_vouched);
 	}
 }
+
+TEST(a_restart_does_not_repeat_a_landing_that_the_staff_have_denied)
+{
+	begin_stay(true);
+	fixture.count = 0;
+	restart_core();
+	pass_time(5000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+}
+
+TEST(the_next_aircraft_does_not_contradict_the_staff)
+{
+	begin_stay(true);
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	send_pads();
+	fixture.count = 0;
+	send_ledger();
+	set_pad(PAD_A, "JA02", false);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+}
+
+TEST(an_order_of_an_earlier_flight_proves_no_landing)
+{
+	struct perch_reservation *r = begin_cleared();
+
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	restart_core();
+	r->id.bytes[0]++;
+	r->state = PERCH_CONFIRMED;
+	r->movement = PERCH_ANY;
+	send_ledger();
+	set_pad(PAD_A, "JA01", false);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+}
+
+TEST(an_old_timetable_is_no_report_of_the_staff)
+{
+	begin_stay(false);
+	start_core();
+	fixture.count = 0;
+	send_ledger();
+	pass_time(5000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));
+}

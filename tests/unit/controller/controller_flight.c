@@ -62,6 +62,26 @@ TEST(stayed_waits_until_no_order_can_move_the_aircraft)
 	}
 }
 
+TEST(stayed_is_prompt_after_a_clearance_that_no_timetable_has_shown)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	struct core_tx tx = request_clear(r);
+	uint64_t height = ++fixture.height;
+	r->flags = PERCH_UNREPORTED;
+	r->asked = 0;
+	end_clearance(r);
+	grant_at(height, &tx, NULL);
+	send_op_at(height,
+		(struct perch_op){PERCH_OP_CLEAR, .reservation = r->id},
+		clear_outcome(&tx));
+
+	assert_true(comes_within(CORE_TX_STAYED, 2 * MINUTE));
+	assert_int_equal(submitted_tx(CORE_TX_STAYED).time,
+		tx.until - CORE_MARGIN_MS + INTERLOCK_SETTLE_MS);
+}
+
 TEST(stayed_needs_a_measurement_of_this_aircraft)
 {
 	static const struct pad_state others[] = {{PAD_UNKNOWN, "JA01"},

@@ -275,6 +275,19 @@ TEST(a_device_that_flickers_causes_few_blocks)
 	assert_in_range(count, 2, 70);
 }
 
+TEST(a_pad_recovers_soon_for_an_aircraft_from_a_field)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	refuse("rain");
+	assert_int_equal(count_reports(6000), 1);
+	fixture.core.pads[PAD_A].outage.relapses = 5;
+	request_clearance(r);
+	refuse("");
+	pass_time(CORE_RECOVER_MS);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_USABLE));
+}
+
 /* The controller is suspended, for example. */
 TEST(a_report_that_the_ledger_refuses_is_repeated_seldom)
 {

@@ -97,6 +97,19 @@ TEST(a_closed_pad_opens_only_for_a_later_emergency_that_names_it)
 	assert_false(gets_order(2000));
 }
 
+/* The starts in a pad group differ, so a window can begin after its block. */
+TEST(a_closure_holds_against_an_emergency_of_its_own_block)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	declare_emergency(r, true);
+	close_pad(PAD_A, r->start - 1, fixture.now + MINUTE);
+	send_op_at(fixture.height - 1, op_at_pad_a(PERCH_OP_CLOSE_PAD),
+		(struct perch_outcome){0});
+	send_ledger();
+	assert_true(is_stopped());
+}
+
 TEST(a_clock_that_is_ahead_does_not_end_a_closure)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
@@ -238,6 +251,24 @@ TEST(only_the_port_can_assign_a_contingent_window)
 	}
 }
 
+TEST(a_diversion_by_another_port_is_no_go_around_of_the_pilot)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->flags = PERCH_AIRBORNE;
+	memcpy(&fixture.op_tx.bytes[12], "ctrl", 4);
+	fixture.op_signer.bytes[0] = 1;
+	send_op((struct perch_op){PERCH_OP_GO_AROUND}, r);
+	send_ledger();
+
+	r->state = PERCH_CONTINGENT;
+	r->start = fixture.now;
+	fixture.op_signer.bytes[0] = 0;
+	send_op((struct perch_op){PERCH_OP_GO_AROUND, .start = r->start}, r);
+	send_ledger();
+	assert_true(gets_order(2000));
+}
+
 TEST(an_early_request_gets_no_window_long_before_the_booked_one)
 {
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
@@ -257,6 +288,34 @@ TEST(an_early_request_gets_no_window_long_before_the_booked_one)
 }
 
 /* ---- the staff's stop ---- */
+
+TEST(a_diverted_flight_that_cannot_ask_gets_a_window)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->flags = PERCH_AIRBORNE;
+	r->state = PERCH_CONTINGENT;
+	r->has_pair = true;
+	r->start = fixture.now + 10 * MINUTE;
+	r->end = r->start + 5 * MINUTE;
+	send_ledger();
+	pass_time(CORE_WAIT_CONTINGENT_MS + 500);
+	assert_int_equal(submitted_tx(CORE_TX_GO_AROUND).slot.start, r->start);
+}
+
+TEST(a_flight_that_comes_back_unseen_is_due_when_it_asks)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	r->start = fixture.now + 10 * MINUTE;
+	r->end = r->start + 5 * MINUTE;
+	r->asked = fixture.now;
+	send_ledger();
+	pass_time(CORE_WAIT_MS + 500);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+}
 
 TEST(a_diverted_flight_is_due_when_it_asks)
 {
@@ -296,6 +355,21 @@ TEST(a_clearance_is_withdrawn_if_its_order_cannot_be_saved)
 	assert_true(gets_order(CORE_PRECAUTION_MS));
 	pass_time(500);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
+}
+
+TEST(no_order_follows_a_withdrawal_that_a_block_may_have)
+{
+	begin_landing();
+	set_pad(PAD_A, "", false);
+	struct core_tx tx = submitted_tx(CORE_TX_REVOKE);
+	assert_false(gets_order(CORE_VALID_MS + CORE_SYNCED_MS));
+	set_pad(PAD_A, NULL, false);
+
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.id = tx.id,
+		.height = fixture.height,
+		.as_of = BEGIN});
+	assert_false(gets_order(5000));
 }
 
 TEST(a_device_learns_of_a_stop_and_of_its_release)
@@ -440,6 +514,89 @@ TEST(a_revoke_that_comes_twice_stops_one_pad)
 	assert_string_equal(fixture.journal.pads[PAD_B].stop, "");
 }
 
+/* Pass a `revoke`, and then the emergency on pad C that came before it. */
+static void revoke_out_of_order(
+	const struct perch_reservation *r, uint64_t height)
+{
+	fixture.hides_blocks = true;
+	send_op_at(height,
+		(struct perch_op){PERCH_OP_REVOKE, .reservation = r->id},
+		(struct perch_outcome){0});
+	send_op_at(height - 1, (struct perch_op){PERCH_OP_DECLARE_EMERGENCY},
+		(struct perch_outcome){.reservation = r->id,
+			.has_slot = true,
+			.port = "haneda",
+			.pad = "C"});
+	fixture.hides_blocks = false;
+	send_covered(height);
+}
+
+TEST(a_revoke_that_overtakes_a_move_stops_the_new_pad)
+{
+	const struct perch_reservation *r = begin_landing();
+
+	revoke_out_of_order(r, fixture.height + 2);
+	assert_true(core_is_stopped(&fixture.core, PAD_C));
+}
+
+TEST(a_new_process_does_not_guess_the_pad_of_a_revoke)
+{
+	const struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	fixture.height += 5;
+	start_core();
+	revoke_out_of_order(r, fixture.height - 2);
+	assert_true(core_is_stopped(&fixture.core, PAD_C));
+	assert_false(core_is_stopped(&fixture.core, PAD_A));
+}
+
+TEST(a_new_process_stops_a_revoked_emergency_at_once)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	declare_emergency(r, false);
+	start_core();
+	assert_false(is_stopped());
+	fixture.hides_blocks = true;
+	send_op((struct perch_op){PERCH_OP_REVOKE}, r);
+	assert_true(is_stopped());
+}
+
+TEST(the_end_of_a_missing_flight_stops_no_pad_if_it_is_read_late)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	declare_emergency(r, false);
+	fixture.now = r->end + 61 * MINUTE;
+	send_ledger();
+	fixture.count = 0;
+	send_ledger();
+	send_op((struct perch_op){PERCH_OP_REVOKE}, r);
+	assert_false(core_is_stopped(&fixture.core, PAD_A));
+}
+
+TEST(a_revoke_follows_a_go_around_that_the_timetable_lacks)
+{
+	struct perch_reservation *r = begin_landing();
+
+	r->pad[0] = 'C';
+	r->state = PERCH_CONTINGENT;
+	send_op((struct perch_op){PERCH_OP_GO_AROUND}, r);
+	send_op((struct perch_op){PERCH_OP_REVOKE}, r);
+	assert_true(core_is_stopped(&fixture.core, PAD_C));
+}
+
+TEST(a_revoke_follows_a_flight_that_a_closure_has_diverted)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	declare_emergency(r, false);
+	r->pad[0] = 'C';
+	send_ledger();
+	send_op((struct perch_op){PERCH_OP_REVOKE}, r);
+	assert_true(core_is_stopped(&fixture.core, PAD_C));
+}
+
 TEST(a_revoke_stops_the_pad_of_a_reservation_that_it_has_ended)
 {
 	struct perch_reservation *r = begin_landing();
@@ -481,6 +638,33 @@ TEST(a_request_to_land_never_starts_the_aircraft)
 	assert_int_equal(request_clear(r).movement, PERCH_DEPARTURE);
 }
 
+TEST(an_aircraft_does_not_inherit_the_time_of_a_crate)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ANY);
+
+	set_pad(PAD_A, "", false);
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	pass_time(1000);
+	request_clearance(r);
+	pass_time(10000);
+	set_pad(PAD_A, "JA01", false);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(a_stop_that_is_read_after_its_release_ends_older_requests)
+{
+	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
+	struct perch_op stop = op_at_pad_a(PERCH_OP_REPORT_UNUSABLE);
+	uint64_t height = ++fixture.height;
+
+	r->asked = fixture.now;
+	stop.reason[0] = 'x';
+	report_by_staff("");
+	send_op_at(height, stop, (struct perch_outcome){0});
+	send_ledger();
+	assert_int_equal(found_obstacle(), OBSTACLE_OLD_REQUEST);
+}
+
 TEST(a_corrected_clock_does_not_date_a_landing_before_its_request)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ANY);
@@ -494,6 +678,20 @@ TEST(a_corrected_clock_does_not_date_a_landing_before_its_request)
 	fixture.actions.count = 0;
 	set_pad(PAD_A, "JA01", false);
 	assert_int_equal(found_obstacle(), OBSTACLE_OLD_REQUEST);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(a_clock_that_is_set_during_the_start_revives_no_old_request)
+{
+	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
+	struct core_config config = fixture.core.config;
+
+	r->asked = fixture.now - MINUTE;
+	core_end(&fixture.core);
+	core_start(&fixture.core, &config);
+	core_correct_clock(&fixture.core, 60 * MINUTE);
+	send_ledger();
+	pass_time(1000);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 }
 
@@ -534,6 +732,19 @@ TEST(a_request_from_a_fast_clock_does_not_pass_an_abort)
 	request_clear(r);
 }
 
+TEST(an_abort_that_is_read_late_stops_the_start_of_such_a_request)
+{
+	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
+	uint64_t height = ++fixture.height;
+
+	r->nonce += 3000;
+	clear(r);
+	send_op_at(height, (struct perch_op){PERCH_OP_ABORT_TAKE_OFF},
+		(struct perch_outcome){.reservation = r->id});
+	assert_true(is_stopped());
+	assert_false(gets_order(5000));
+}
+
 TEST(a_take_off_ends_with_the_ledger_and_a_landing_goes_on)
 {
 	for (int is_take_off = 0; is_take_off <= 1; is_take_off++) {
@@ -549,7 +760,9 @@ TEST(a_take_off_ends_with_the_ledger_and_a_landing_goes_on)
 
 /* ---- an offer does not steer an aircraft ---- */
 
-TEST(a_pad_stays_free_until_its_pilot_accepts_another_one)
+/* Begin with a landing that the port moves from pad A, which has a crate, to
+ * pad C. The core has the receipt, and no new timetable. */
+static struct perch_reservation *begin_offer(void)
 {
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
 
@@ -559,20 +772,59 @@ TEST(a_pad_stays_free_until_its_pilot_accepts_another_one)
 	request_clearance(r);
 	send_ledger();
 	pass_time(CORE_WAIT_MS);
+
 	struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
 	memcpy(r->pad, tx.slot.pad, sizeof(r->pad));
 	r->asked = 0;
 	grant(&tx, NULL);
-
-	struct perch_reservation *other =
-		add_reservation(PAD_A, "JA02", PERCH_ARRIVAL);
 	set_pad(PAD_A, NULL, false);
-	send_ledger();
-	request_clearance(other);
-	assert_int_equal(found_obstacle(), OBSTACLE_MOVING);
+	return r;
+}
 
-	r->start = fixture.now + MINUTE;
-	send_ledger();
-	request_clearance(r);
-	assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_A);
+TEST(a_request_that_an_offer_has_ended_is_not_answered)
+{
+	begin_offer();
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(a_pad_stays_free_until_its_pilot_accepts_another_one)
+{
+	for (int variant = 0; variant < 4; variant++) {
+		struct perch_reservation *r = begin_offer();
+		struct perch_reservation *other =
+			add_reservation(PAD_A, "JA02", PERCH_ARRIVAL);
+
+		if (variant == 1)
+			restart_core();
+		if (variant == 2)
+			r->state = PERCH_CONTINGENT; /* the new slot is lost,
+							too */
+		if (variant == 3)
+			r->nonce++; /* a request has crossed the offer */
+		send_ledger();
+		request_clearance(other);
+		assert_int_equal(found_obstacle(), OBSTACLE_MOVING);
+
+		r->state = PERCH_CONFIRMED;
+		r->start = fixture.now + MINUTE;
+		send_ledger();
+		request_clearance(r);
+		send_ledger();
+		assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_A);
+	}
+}
+
+TEST(a_restart_keeps_the_time_for_which_a_moved_flight_was_booked)
+{
+	struct perch_reservation *r = begin_offer();
+
+	r->state = PERCH_CONTINGENT;
+	r->nonce = 0;
+	r->start = fixture.now + 10 * MINUTE;
+	r->end = r->start + 5 * MINUTE;
+	restart_core();
+	pass_time(CORE_WAIT_CONTINGENT_MS + 500);
+	assert_in_range(
+		submitted_tx(CORE_TX_GO_AROUND).slot.start - fixture.now, 0,
+		5000);
 }

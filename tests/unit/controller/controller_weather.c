@@ -247,6 +247,43 @@ TEST(a_restart_keeps_the_storm_of_the_last_report)
 
 /* ---- reports for take-offs elsewhere ---- */
 
+static void begin_calm(void)
+{
+	struct core_weather last;
+
+	begin();
+	fixture.expects_landing = true;
+	send_ledger();
+	send_wind_rule((struct core_weather){0});
+	assert_int_equal(blow(3, 3 * MINUTE, &last), 1);
+}
+
+TEST(a_report_that_was_lost_is_sent_again)
+{
+	struct core_weather last;
+
+	begin_calm();
+	measure(PAD_A, WEATHER_WIND, 15);
+	struct core_tx tx = submitted_tx(CORE_TX_WEATHER);
+	fixture.actions.count = 0;
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.id = tx.id,
+		.tx_status = TX_STATUS_REFUSED,
+		.is_expired = true});
+	assert_int_equal(blow(15, 2 * MINUTE, &last), 1);
+}
+
+TEST(a_storm_is_reported_after_the_clock_was_set_back)
+{
+	struct core_weather last = {0};
+
+	begin_calm();
+	core_correct_clock(&fixture.core, -60 * MINUTE);
+	fixture.now -= 60 * MINUTE;
+	assert_int_equal(blow(15, 1000, &last), 1);
+	assert_int_equal(last.values[WEATHER_WIND], 15);
+}
+
 TEST(the_report_stays_true_while_a_landing_is_booked)
 {
 	struct core_weather last = {0};
