@@ -43,11 +43,12 @@ static struct setting settings[] = {
 	{"flights", "N",
 		"simulate N flights with the real controllers, without a "
 		"cluster; of the other options, only --seed, --protocol, "
-		"--jobs, --go-on and --trace count"},
+		"--rough, --jobs, --go-on and --trace count"},
 	{"protocol", "V",
 		"with --flights: protocol version; 0 (default): the seed "
 		"decides",
 		"0"},
+	{"rough", NULL, "with --flights: three times as many troubles"},
 	{"plant", "NAME", "plant this bug; a run must find it"},
 	{"plant-all", NULL, "plant each bug in turn; the runs must find it"},
 	{"shrink", NULL, "after a failure, search for a shorter run with it"},
@@ -107,6 +108,7 @@ static int run_flights(void)
 		.flights = options_number(&given, "flights", 1, UINT32_MAX),
 		.jobs = number("jobs", 1, 64),
 		.protocol = number("protocol", 0, protocol_supported()),
+		.rough = options_flag(&given, "rough"),
 		.trace = options_flag(&given, "trace"),
 		.go_on = options_flag(&given, "go-on"),
 	};

@@ -39,11 +39,11 @@ struct apron_movement {
 	struct apron_aircraft *aircraft; /* NULL: the entry is unused */
 	time_ms at;
 	bool is_arrival;
-	bool by_air;                   /* the device saw it fly */
-	bool was_cleared;              /* by the final ledger at that time */
-	bool was_on_time;              /* the controller's clock was right */
-	bool is_checked, was_measured; /* some seconds later */
-	bool is_reported;
+	bool by_air;                    /* the device saw it fly */
+	bool was_cleared;               /* by the final ledger at that time */
+	bool was_on_time;               /* a block had shown the right time */
+	bool is_checked, was_measured;  /* some seconds later */
+	bool is_reported, is_premature; /* see struct apron_report */
 };
 
 /* Since when the final ledger gives an aircraft no right to move on a pad. */
@@ -85,10 +85,8 @@ struct apron_pad {
 					       `stop` */
 	time_ms done_at[APRON_DUTIES_MAX]; /* the last time without this duty */
 	time_ms stayed_at, denied_at; /* the last `stayed`; false `vacated` */
-	time_ms faulty_at; /* the last time with a reason to report it */
-	time_ms faulty_since;
+	time_ms faulty_at;     /* the last time with a reason to report it */
 	time_ms broken_off_at; /* the device saw a cleared landing go around */
-	unsigned fault_count;  /* without a long break */
 	bool was_seen_empty;   /* when its sensor last worked */
 	time_ms unusable_at[APRON_AIRCRAFT]; /* last time it could not land */
 	time_ms free_at;  /* the last time at which it was not wrongly held */
@@ -113,9 +111,7 @@ struct apron_port {
 	time_ms awake_at; /* its controller has started and read the ledger */
 	time_ms cut_at, cut_until; /* its last loss of the link */
 	time_ms regrouped_at;
-	time_ms reported_at; /* the last report of the weather, and its values
-			      */
-	uint64_t gust, visibility;
+	time_ms misled_at;  /* the staff's last `revoke` while a node lied */
 	time_ms cheated_at; /* an evaluator has last begun to lie */
 };
 
@@ -158,6 +154,7 @@ struct apron_record {
 	time_ms answered_time;         /* the block time of that clearance */
 	time_ms aborted_at, abort_made_at; /* final and not lifted; signed */
 	time_ms gone_around_at; /* the same for a pilot's go-around */
+	unsigned stopped_ports; /* bits of those that this go-around concerns */
 	bool has_emergency;
 	bool is_assigned;  /* a port's go-around has made its landing contingent
 			    */

@@ -105,8 +105,14 @@ static void on_go_around(struct apron *apron, const struct apron_fact *fact)
 	struct apron_booking after = ledger_read(apron, &fact->before.id);
 	bool is_by_pilot = fact->letter->by == BY_PILOT;
 
-	if (is_by_pilot && aircraft->record.gone_around_at == 0)
+	if (is_by_pilot && aircraft->record.gone_around_at == 0) {
 		aircraft->record.gone_around_at = apron->now;
+		aircraft->record.stopped_ports = 0;
+	}
+	if (is_by_pilot)
+		aircraft->record.stopped_ports |=
+			1u << fact->before.pad->port->index |
+			1u << after.pad->port->index;
 	aircraft->record.is_assigned =
 		!is_by_pilot && after.state == RESERVATION_CONTINGENT;
 
@@ -127,6 +133,8 @@ static void on_go_around(struct apron *apron, const struct apron_fact *fact)
 		fact->before.pad->kept_until[aircraft->index] = earlier_of(
 			fact->before.end, apron->now + 5 * MINUTE_MS);
 	}
+	if (after.pad->port != fact->before.pad->port)
+		accept_offers(apron, aircraft);
 	if (is_by_pilot)
 		return;
 	after.pad->kept_until[aircraft->index] = 0;
@@ -223,6 +231,10 @@ static void on_revoked(struct apron *apron, const struct apron_fact *fact)
 		rules_on_withdrawal(apron, &fact->before);
 	else
 		stop_pad(apron, fact->before.pad);
+	if (!is_own &&
+		apron->now <
+			fact->before.pad->port->station.until[STATION_LIED_TO])
+		fact->before.pad->port->misled_at = apron->now;
 }
 
 static void on_vacated(struct apron *apron, const struct apron_fact *fact)
@@ -286,6 +298,14 @@ static bool is_take_off(const struct apron_aircraft *aircraft, struct view id)
 		id, view_of(&aircraft->flight.take_off, sizeof(struct id)));
 }
 
+static bool is_airborne(
+	struct apron *apron, const struct apron_aircraft *aircraft)
+{
+	return aircraft != NULL &&
+	       (ledger_read(apron, &aircraft->flight.landing).flags &
+		       RECORD_AIRBORNE) != 0;
+}
+
 /* The operations `landed`, `departed` and `stayed` have the same fields. */
 static void on_report(struct apron *apron, const struct apron_fact *fact)
 {
@@ -309,35 +329,24 @@ static void on_report(struct apron *apron, const struct apron_fact *fact)
 		rules_on_presence(apron, pad, aircraft, (time_ms)op.time);
 	if (!is_own) {
 		/* After a diversion, the liar can be the destination itself. */
-		const struct apron_booking *landing =
-			ledger_find(apron, &aircraft->flight.landing);
-		if (landing != NULL && landing->pad->port == pad->port)
+		struct apron_booking landing =
+			ledger_read(apron, &aircraft->flight.landing);
+
+		if (landing.pad != NULL && landing.pad->port == pad->port)
 			aircraft->record.is_misreported = true;
 		aircraft->record.is_belied = true;
 		pad->troubled_at = apron->now;
 	} else if (fact->op->kind != OP_STAYED) {
 		rules_on_report(apron, pad, aircraft,
 			&(struct apron_report){fact->op->kind == OP_LANDED,
-				(time_ms)op.time, detail.incursion != 0});
+				(time_ms)op.time, detail.incursion != 0,
+				is_airborne(apron, aircraft)});
 	} else if (aircraft != NULL && detail.state != RESERVATION_NONE &&
 		   is_take_off(aircraft, op.reservation)) {
 		aircraft->troubled_at = apron->now;
 		if (aircraft->record.has_emergency && aircraft->pad == pad)
 			aircraft->record.stayed_at = apron->now;
 	}
-}
-
-/* A report of the weather comes alone, or before a `clear`. */
-static void read_weather(struct apron *apron, const struct station_tx *tx)
-{
-	struct op_report_weather op;
-
-	if (tx->ops[0].kind == OP_REPORT_WEATHER &&
-		op_report_weather_decode(&op,
-			view_of(tx->ops[0].body, tx->ops[0].size)) == ERR_OK &&
-		op.has != 0)
-		rules_on_weather(
-			apron, port_named(apron, op.port), &op, tx->count == 1);
 }
 
 static void on_refused(struct apron *apron, const struct apron_fact *fact)
@@ -385,7 +394,6 @@ void facts_on_op(struct apron *apron, const struct apron_fact *fact)
 		{OP_SET_PORT_RULE, on_rule},
 	};
 
-	read_weather(apron, &fact->letter->tx);
 	if (fact->receipt->code != REFUSAL_GRANTED) {
 		on_refused(apron, fact);
 		return;

@@ -183,7 +183,7 @@ static struct apron_booking booking_of(
 		record->movement, record->nonce, record->version,
 		(time_ms)record->start, (time_ms)record->end,
 		(time_ms)record->until, (time_ms)record->asked,
-		record->terms_count > 0};
+		record->terms_count > 0 && record->terms->rate_count > 0};
 }
 
 struct apron_booking ledger_read(struct apron *apron, const struct id *id)

@@ -18,6 +18,7 @@ struct apron_report {
 	bool is_arrival;
 	time_ms time;
 	bool is_incursion;
+	bool is_premature; /* the ledger still has the flight in the air */
 };
 
 /* Call each of these every RULES_EVERY_MS. */
@@ -55,8 +56,6 @@ void rules_on_presence(struct apron *apron, struct apron_pad *pad,
 	const struct apron_aircraft *aircraft, time_ms time);
 void rules_on_unusable(
 	struct apron *apron, const struct apron_pad *pad, bool is_unusable);
-void rules_on_weather(struct apron *apron, struct apron_port *port,
-	const struct op_report_weather *op, bool is_alone);
 void rules_on_refusal(struct apron *apron, const struct apron_booking *before,
 	uint64_t kind, enum refusal code);
 

@@ -33,9 +33,30 @@ enum {
 
 /* ---- a controller's outages ---- */
 
+/* An order stays on disk until the report of its movement is final. So after a
+ * restart, it blocks its group until it has expired. */
+static void hold_unreported(const struct apron *apron, struct apron_pad *pad)
+{
+	for (size_t i = 0; i < APRON_MOVEMENTS_MAX; i++) {
+		const struct apron_movement *one = &pad->movements[i];
+
+		if (!one->by_air ||
+			(one->is_reported && apron->now > one->at + STALE_MS))
+			continue;
+
+		time_ms *held = &pad->held_until[one->aircraft->index];
+		*held = latest(
+			*held, one->at + 2 * STATION_CLEARANCE_MS + MINUTE_MS);
+	}
+}
+
 void rules_on_disturbance(struct apron *apron, struct apron_port *port)
 {
 	const time_ms *until = port->station.until;
+
+	for (size_t i = 0;
+		apron->now < until[STATION_OFF] && i < port->pad_count; i++)
+		hold_unreported(apron, &port->pads[i]);
 
 	if (apron->now < until[STATION_CUT] && port->cut_until < apron->now)
 		port->cut_at = apron->now;
@@ -142,11 +163,6 @@ static time_ms closed_since(struct apron *apron, const struct apron_pad *pad)
 
 		if (closure->planned)
 			since = latest(since, skewed);
-		/* A clock that is ahead ends a closure early. */
-		if (apron->now < skewed &&
-			apron->now + pad->port->station.skew >=
-				(time_ms)closure->until)
-			continue;
 		if (since <= apron->now &&
 			apron->now < (time_ms)closure->until && !is_named)
 			return since;
@@ -172,8 +188,10 @@ static void check_bans(struct apron *apron, struct apron_pad *pad, bool is_new)
 		{closed, lands && is_new ? 2 : 3, "its closure"},
 		{pad->stopped_at, 3, "the staff's stop or revoke"},
 		{lands ? 0 : record->aborted_at, 3, "the pilot's abort"},
-		{lands ? record->gone_around_at : 0, 3,
-			"the pilot's go-around"},
+		{lands && (record->stopped_ports >> pad->port->index & 1) != 0
+				? record->gone_around_at
+				: 0,
+			3, "the pilot's go-around"},
 		{lands ? record->stayed_at : 0, 8,
 			"its own port reported it on the ground"},
 		{basis->has_moved_away ? basis->lost_at : 0, 1,
@@ -353,10 +371,13 @@ void rules_on_withdrawal(
 	time_ms now = state_time(apron->state);
 
 	/* A repeated request has replaced the time of the first one. */
-	time_ms asked = aircraft->phase == PHASE_WAITING &&
-					aircraft->phase_at < before->asked
-				? aircraft->phase_at
-				: before->asked;
+	time_ms asked = before->asked;
+
+	for (size_t i = 0; i < APRON_REQUESTS_MAX; i++) {
+		if (aircraft->record.requests[i].is_to_land)
+			asked = earlier_of(
+				asked, aircraft->record.requests[i].block_time);
+	}
 
 	if (before->state == RESERVATION_CONTINGENT ||
 		(before->movement == MOVEMENT_ARRIVAL &&

@@ -44,7 +44,8 @@ void rules_on_movement(struct apron *apron, struct apron_pad *pad,
 			       (pad->mover == aircraft ||
 				       apron->now < device->order.until),
 		.was_on_time = pad->port->station.until[STATION_SKEWED] <
-			       apron->now - MEASURE_MS,
+			       earlier_of(apron->now - MEASURE_MS,
+				       state_time(apron->state)),
 		.is_checked = is_crowded};
 }
 
@@ -117,10 +118,16 @@ static struct apron_movement *find_movement(struct apron_pad *pad,
 		if (movement->aircraft != aircraft || aircraft == NULL ||
 			movement->is_arrival != report->is_arrival)
 			continue;
-		/* A wrong clock can give any time. */
-		if (!movement->was_on_time && !movement->is_reported &&
-			movement->by_air && gap > TIME_MS)
-			gap = TIME_MS + 1;
+		/* A wrong clock can give any time, also at a later measurement.
+		 */
+		if ((!movement->was_on_time ||
+			    (movement->is_checked &&
+				    !movement->was_measured)) &&
+			!movement->is_reported && movement->by_air &&
+			gap > TIME_MS)
+			gap = TIME_MS + 1 +
+			      (movement != last_movement(pad) &&
+				      !movement->was_measured);
 		if (gap < best_gap) {
 			best = movement;
 			best_gap = gap;
@@ -145,7 +152,7 @@ void rules_on_report(struct apron *apron, struct apron_pad *pad,
 	}
 
 	/* A movement that is not checked yet has just been measured. */
-	bool is_timed = movement->was_on_time &&
+	bool is_timed = !movement->is_reported && movement->was_on_time &&
 			(movement->was_measured ||
 				(!movement->is_checked && movement->by_air &&
 					latest(pad->port->awake_at,
@@ -154,11 +161,9 @@ void rules_on_report(struct apron *apron, struct apron_pad *pad,
 	bool is_overtaken = latest(pad->overruled_at, aircraft->overruled_at) >=
 			    movement->at - STATION_CLEARANCE_MS;
 
-	/* A controller may correct the staff's false `vacated`. */
-	if (movement->is_reported && pad->denied_at > movement->at)
-		return;
-
-	if (movement->is_reported)
+	/* A report that has crossed the flight's take-off or diversion blocks
+	 * the pad, but only a second one can end the flight. */
+	if (movement->is_reported && !movement->is_premature)
 		story_fail(apron, 9, pad, aircraft,
 			"the ledger has the %s of %s twice", name,
 			aircraft->name);
@@ -173,5 +178,7 @@ void rules_on_report(struct apron *apron, struct apron_pad *pad,
 		story_fail(apron, 9, pad, aircraft,
 			"the cleared %s of %s is recorded as an incursion",
 			name, aircraft->name);
+	movement->is_premature = !movement->is_reported && report->is_arrival &&
+				 report->is_premature;
 	movement->is_reported = true;
 }

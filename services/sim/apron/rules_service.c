@@ -14,10 +14,6 @@
 enum {
 	/* A transaction can be on its way for 30 s. */
 	NEWS_MS = 45 * SECOND_MS,
-	FLICKER_MS = SECOND_MS, /* a device is in order for at least so long */
-	REFRESH_MS =
-		4 *
-		MINUTE_MS, /* a report of the same weather is due no sooner */
 	MEASURE_MS = STATION_SETTLE_MS + 2000,
 };
 
@@ -65,15 +61,6 @@ static bool hides_silence(
 			return false;
 	}
 	return true;
-}
-
-/* A device that has failed twice within ten minutes stays reported longer. */
-static bool stays_reported(
-	const struct apron *apron, const struct apron_pad *pad)
-{
-	return apron->now < pad->unusable_until &&
-	       pad->faulty_at < apron->now && pad->denied_at == 0 &&
-	       pad->fault_count == 1;
 }
 
 static bool hides_movement(
@@ -181,6 +168,7 @@ static bool misleads_device(
 				       rules_healthy_since(apron, pad->port)) +
 				       2 * NEWS_MS;
 	return !apron->has_late_mail && known < pad->denied_at &&
+	       apron->now > pad->denied_at + MEASURE_MS &&
 	       pad->denied_at > rules_healthy_since(apron, pad->port) + NEWS_MS;
 }
 
@@ -214,8 +202,6 @@ static const struct {
 	{hides_refusal, 12, "the ledger has not shown that the device refuses"},
 	{hides_silence, 12,
 		"the ledger has not shown that the sensor is silent"},
-	{stays_reported, 10,
-		"the pad has been in order, but reported as unusable"},
 	{hides_movement, 4, "a measured movement has not been reported"},
 	{stays_taken, 8, "the pad has been empty, but not free on the ledger"},
 	{hides_stay, 10, "an unused clearance has had no `stayed`"},
@@ -224,7 +210,7 @@ static const struct {
 		"a pad that is stopped or blocked has kept its clearance"},
 	{gives_no_order, 3, "a clearance has had no order"},
 	{stays_prepared, 3, "a stopped dock has stayed prepared"},
-	{misleads_device, 10,
+	{misleads_device, 6,
 		"the device has been wrong about the staff's report"},
 	{ignores_go_around, 3,
 		"the order has outlasted a go-around that the device saw"},
@@ -244,16 +230,8 @@ void rules_check_duties(struct apron *apron, struct apron_pad *pad)
 			!device->is_occupied &&
 			apron->now > device->changed_at + MEASURE_MS && is_due;
 	if (pad->stopped_at != 0 ||
-		apron->now <
-			latest(device->blind_until, device->refuses_until)) {
-		if (apron->now > pad->faulty_at + 15 * MINUTE_MS)
-			pad->fault_count = 0;
-		if (apron->now > pad->faulty_at + RULES_EVERY_MS || !is_due) {
-			pad->fault_count++;
-			pad->faulty_since = apron->now;
-		}
+		apron->now < latest(device->blind_until, device->refuses_until))
 		pad->faulty_at = apron->now;
-	}
 
 	for (size_t i = 0; i < DUTIES; i++) {
 		if (!is_due || pad->done_at[i] == 0 ||
@@ -283,7 +261,7 @@ static bool knows_storm(
 		       station->storm_seen + STATION_WEATHER_MS - 5 * SECOND_MS;
 }
 
-/* An offer does not steer an aircraft. A restart forgets the offer. */
+/* An offer does not steer an aircraft.  */
 static void check_kept(struct apron *apron, const struct apron_booking *cleared)
 {
 	const struct apron_pad *pad = cleared->pad;
@@ -296,8 +274,7 @@ static void check_kept(struct apron *apron, const struct apron_booking *cleared)
 		if (other != cleared->aircraft &&
 			apron->now > pad->offered_at[i] + MEASURE_MS &&
 			apron->now + NEWS_MS < pad->kept_until[i] &&
-			rules_healthy_since(apron, pad->port) <
-				pad->offered_at[i] - NEWS_MS &&
+
 			other->flight.booked_at < pad->offered_at[i] &&
 			other->overruled_at < pad->offered_at[i] &&
 			apron_is_in_air(other) && landing != NULL &&
@@ -444,7 +421,11 @@ void rules_on_unusable(
 	const struct station_pad *device = pad->device;
 	time_ms faulty = latest(pad->faulty_at,
 		latest(device->blind_until, device->refuses_until));
-	bool is_denied = pad->denied_at > pad->changed_before;
+	/* After an outage, its own late `vacated` can look like the staff's. */
+	bool is_denied = pad->denied_at > pad->changed_before ||
+			 (device->is_occupied &&
+				 device->changed_at <
+					 rules_healthy_since(apron, pad->port));
 
 	if (!is_steady(apron, pad->port, NEWS_MS))
 		return;
@@ -457,34 +438,6 @@ void rules_on_unusable(
 		story_fail(apron, 3, pad, NULL,
 			"the controller has taken the staff's stop off the "
 			"ledger");
-	if (!is_unusable && apron->now > pad->faulty_since + MEASURE_MS &&
-		pad->faulty_at > pad->faulty_since + MEASURE_MS &&
-		apron->now <
-			latest(device->blind_until, device->refuses_until) +
-				FLICKER_MS &&
-		pad->faulty_since <
-			latest(device->blind_until, device->refuses_until) -
-				MEASURE_MS)
-		story_fail(apron, 10, pad, NULL,
-			"the pad is reported as usable before its device has "
-			"recovered");
-}
-
-void rules_on_weather(struct apron *apron, struct apron_port *port,
-	const struct op_report_weather *op, bool is_alone)
-{
-	bool is_same =
-		op->gust == port->gust && op->visibility == port->visibility;
-
-	if (is_alone && is_same && apron->now > port->reported_at + SECOND_MS &&
-		apron->now < port->reported_at + REFRESH_MS &&
-		is_steady(apron, port, 2 * REFRESH_MS) &&
-		apron->now > port->ruled_at + REFRESH_MS)
-		story_fail(apron, APRON_RULE_SERVICE, port->pads, NULL,
-			"the controller repeats its report of the weather");
-	port->gust = op->gust;
-	port->visibility = op->visibility;
-	port->reported_at = apron->now;
 }
 
 /* Even on a quiet day, a pilot's new request can overtake the answer to the old
@@ -494,6 +447,13 @@ void rules_on_refusal(struct apron *apron, const struct apron_booking *before,
 	uint64_t kind, enum refusal code)
 {
 	apron->tally.refused++;
+	for (size_t i = 0; i < APRON_AIRCRAFT; i++) {
+		if (apron->aircraft[i].is_in_emergency &&
+			apron->now <
+				apron->aircraft[i].overruled_at + SECOND_MS)
+			return; /* the two may have crossed */
+	}
+
 	if (apron->is_quiet && code != REFUSAL_DESTINATION &&
 		code != REFUSAL_NONCE &&
 		(code != REFUSAL_PAD_BUSY || apron->protocol >= 2))

@@ -141,6 +141,12 @@ static bool is_waiting(struct apron *apron, const struct apron_booking *landing)
 		(aircraft->next.kind != FLIGHT_NONE ||
 			landing->state == RESERVATION_CONTINGENT))
 		return false;
+	/* The port of departure has a minute to report that it has stayed. */
+	if (landing->state == RESERVATION_CONTINGENT && landing->nonce == 0 &&
+		!aircraft->record.has_emergency &&
+		apron->now < landing->end + MINUTE_MS &&
+		ledger_find(apron, &aircraft->flight.take_off) != NULL)
+		return false;
 	return landing->state == RESERVATION_CONTINGENT
 		       ? (landing->flags & RECORD_AIRBORNE) != 0
 		       : landing->asked != 0;
@@ -152,8 +158,8 @@ static bool is_plain(
 	const struct apron *apron, const struct apron_booking *booking)
 {
 	const struct apron_pad *pad = booking->pad;
-	time_ms troubled =
-		latest(pad->faulty_at, booking->aircraft->overruled_at);
+	time_ms troubled = latest(latest(pad->faulty_at, pad->unusable_until),
+		booking->aircraft->overruled_at);
 
 	const struct apron_pad *from = booking->aircraft->flight.from;
 
@@ -238,14 +244,15 @@ static void check_take_off(struct apron *apron, struct apron_aircraft *aircraft)
 	const struct apron_pad *pad = aircraft->pad;
 	time_ms now = apron->now;
 
+	if (may_meet_storm(apron, aircraft))
+		aircraft->record.excused_at = now;
 	if (take_off == NULL || take_off->pad != pad ||
 		take_off->state != RESERVATION_CONFIRMED ||
 		take_off->movement == MOVEMENT_ARRIVAL ||
 		take_off->asked < now - 40 * SECOND_MS ||
 		now < take_off->start || now + 20 * SECOND_MS > take_off->end ||
 		now < aircraft->record.excused_at + WAIT_MS ||
-		may_meet_storm(apron, aircraft) || now < pad->unusable_until ||
-		!is_in_order(apron, pad) ||
+		now < pad->unusable_until || !is_in_order(apron, pad) ||
 		(pad->is_blocked && apron->protocol < 2) ||
 		now < pad->held_until[aircraft->index] ||
 		!is_group_quiet(apron, pad, aircraft) ||
@@ -336,6 +343,10 @@ void rules_check_held(struct apron *apron, struct apron_pad *pad)
 	else if (apron->now < pad->unusable_until)
 		why = "has been in order, but reported as unusable";
 
+	/* A clearance can begin and end between two checks. */
+	if (pad->aircraft != NULL)
+		pad->free_at = latest(
+			pad->free_at, pad->aircraft->record.answered_time);
 	if (why == NULL || !is_in_order(apron, pad))
 		pad->free_at = apron->now;
 	else if (apron->now >

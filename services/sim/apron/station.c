@@ -79,10 +79,14 @@ static void log_note(
 
 /* ---- steps ---- */
 
-static void carry_out(struct station *station, const struct port_actions *out)
+static void carry_out(struct station *station, const struct port_event *event,
+	const struct port_actions *out)
 {
 	struct station_process *process = station->process;
 	char why[ORDERS_WHY];
+
+	if (process->audit != NULL)
+		audit_step(process->audit, event, out);
 
 	for (size_t i = 0; i < out->count; i++) {
 		controller_carry_out(
@@ -122,7 +126,7 @@ static void deliver(struct station *station, struct port_event *event)
 
 	event->clocks = clocks_of(station);
 	port_step(&process->port, event, &actions);
-	carry_out(station, &actions);
+	carry_out(station, event, &actions);
 
 	bool is_news = event->type == PORT_BLOCK ||
 		       event->type == PORT_TX_STATUS ||
@@ -134,11 +138,14 @@ static void deliver(struct station *station, struct port_event *event)
 static void measure(struct station *station)
 {
 	struct station_process *process = station->process;
+	struct port_event event = {
+		process->controller.device != NULL ? PORT_PADS : PORT_TIME,
+		clocks_of(station), .states = process->controller.states};
 	struct port_actions actions;
 
-	controller_measure(&process->controller, &process->port,
-		clocks_of(station), &actions);
-	carry_out(station, &actions);
+	controller_measure(
+		&process->controller, &process->port, event.clocks, &actions);
+	carry_out(station, &event, &actions);
 
 	time_ms wait =
 		port_rests_until(&process->port) - process->port.clock.now;
@@ -183,6 +190,8 @@ static void start(struct station *station)
 	snprintf(config.core.port, sizeof(config.core.port), "%s",
 		station->config.port);
 	port_start(&process->port, &config, clocks_of(station));
+	if (station->config.host.on_breach != NULL)
+		process->audit = audit_new(station, &process->port);
 }
 
 /* Only what the process has saved is left. */
@@ -192,6 +201,7 @@ static void kill_process(struct station_process *process)
 		return;
 	process->is_running = false;
 	process->disk = process->controller.orders.saved;
+	free(process->audit);
 	port_end(&process->port);
 	controller_close(&process->controller);
 }

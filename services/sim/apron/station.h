@@ -26,6 +26,9 @@ enum {
 /* The condition of a port's rule that STATION_STORM fulfils. */
 #define STATION_STORM_RULE "gust > 12 or visibility < 500"
 
+/* The reason of a device that refuses. */
+#define STATION_REFUSAL "the lid is stuck"
+
 /* A transaction without a signature. */
 struct station_tx {
 	struct key wallet;
@@ -92,6 +95,10 @@ struct station_host {
 	/* A line of the controller's log. May be NULL. */
 	void (*on_log)(
 		void *self, const struct station *station, const char *text);
+	/* A step has broken a promise of the manual (audit/audit.h). The text
+	 * completes "the controller ...". NULL: no step is audited. */
+	void (*on_breach)(void *self, const struct station *station, size_t pad,
+		const char *text);
 };
 
 struct station_config {

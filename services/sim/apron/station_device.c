@@ -160,7 +160,7 @@ static void device_pad_state(
 		read_dock(device->station, pad, out);
 	driver_set_moved(out, device->seen_at[index]);
 	if (device->station->now < pad->refuses_until)
-		driver_copy_reason(out->refusal, view_text("the lid is stuck"));
+		driver_copy_reason(out->refusal, view_text(STATION_REFUSAL));
 }
 
 static enum err device_prepare(

@@ -3,6 +3,7 @@
 #define PERCH_SIM_APRON_STATION_STATE_H
 
 #include "controller/controller.h"
+#include "sim/audit/audit.h"
 #include "station.h"
 
 enum {
@@ -62,6 +63,7 @@ struct station_process {
 	time_ms started_at, poll_at, settles_at;
 	struct controller controller;
 	struct port_logic port;
+	struct audit *audit; /* owned; may be NULL */
 	struct orders_saved disk;
 	struct station_link link;
 	struct station_timetable evaluator;

@@ -22,6 +22,7 @@ const char *story_rule_name(unsigned rule)
 		"Rule 9, the record is true",
 		"Rule 10, green is true",
 		"A port serves promptly, and sends nothing needless",
+		"The controller does what its manual says",
 	};
 
 	return names[rule];
@@ -124,6 +125,8 @@ void story_print_replay(const struct apron_options *options, uint64_t seed)
 		seed);
 	if (options->protocol != 0)
 		printf(" --protocol %u", options->protocol);
+	if (options->rough)
+		printf(" --rough");
 	printf("%s --trace\n", options->go_on ? " --go-on" : "");
 }
 

@@ -180,7 +180,7 @@ int apron_run_all(const struct apron_options *options)
 	print_tally(&tally, options->go_on);
 	if (has_crashed)
 		return RESULT_CRASH;
-	if (tally.failed_seeds != 0 || is_poor(&tally))
+	if (tally.failed_seeds != 0 || (!options->rough && is_poor(&tally)))
 		return RESULT_WRONG;
 	/* A rare seed has so many troubles that little flies. */
 	return 100 * tally.voids > tally.seeds ? RESULT_VOID : RESULT_PASSED;

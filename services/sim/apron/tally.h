@@ -11,7 +11,8 @@ enum {
 	 * are held for ever. */
 	APRON_RULE_HELD = 0,
 	APRON_RULE_SERVICE = 11, /* rules_service.c */
-	APRON_RULES = 12,
+	APRON_RULE_MANUAL = 12,  /* audit/audit.h */
+	APRON_RULES = 13,
 };
 
 struct apron_options {
@@ -19,6 +20,7 @@ struct apron_options {
 	unsigned jobs;
 	unsigned protocol; /* 0: the seed decides */
 	bool trace, go_on;
+	bool rough; /* about three times as many troubles */
 };
 
 struct apron_tally {

@@ -14,6 +14,7 @@
 enum { STAFF_LOOK_MS = 5 * SECOND_MS, STAFF_REPEAT_MS = 20 * SECOND_MS };
 
 enum { QUIET_EVERY = 16 }; /* seeds */
+enum { ROUGH_FACTOR = 6 }; /* multiplies the unprovoked troubles */
 
 /* The ledger's "no change" in op_set_port. */
 #define SAME_TIME UINT64_C(9007199254740991)
@@ -185,9 +186,12 @@ static void tend(struct apron *apron, struct apron_pad *pad)
 	}
 
 	/* A controller's repetition of the stop can overtake the release. After
-	 * a restart, it takes that for a new stop. */
-	bool is_revived = pad->is_reported_stopped &&
-			  pad->port->awake_at > pad->release_at - 2 * MINUTE_MS;
+	 * a restart, it takes that for a new stop. And a lying node can make it
+	 * stop a second pad for a `revoke`. Only the staff release a pad. */
+	bool is_revived =
+		pad->is_reported_stopped &&
+		(pad->port->awake_at > pad->release_at - 2 * MINUTE_MS ||
+			apron->now < pad->port->misled_at + 2 * MINUTE_MS);
 	if (is_revived)
 		pad->troubled_at = pad->faulty_at = apron->now;
 	if ((pad->stopped_at != 0 || is_revived) &&
@@ -605,7 +609,7 @@ static const struct {
 	bool (*happen)(struct apron *apron, struct apron_pad *pad);
 	unsigned percent; /* its chance when it is drawn */
 } troubles[] = {
-	{land_by_hand, 60}, /* the first, for trouble_on_arrival */
+	{land_by_hand, 60}, /* the first, for land_early in pilot.c */
 	{close_pad, 70},
 	{plan_closure, 15},
 	{stop_pad, 60},
@@ -651,6 +655,8 @@ void trouble_start(struct apron *apron)
 		apron->troubles |= (uint64_t)apron_chance(apron, percent) << i;
 	apron->has_late_mail = !apron->is_quiet && apron_chance(apron, 60);
 	apron->trouble_every = apron_draw(apron, 2, 10) * MINUTE_MS;
+	if (apron->options->rough)
+		apron->trouble_every /= ROUGH_FACTOR;
 	apron->trouble_at = apron->now + apron->trouble_every;
 	apron->staff_at = apron->now;
 }
@@ -677,5 +683,3 @@ void trouble_step(struct apron *apron)
 		return;
 	}
 }
-
-/* A pilot who comes early from a field asks to land, and does not wait. */
