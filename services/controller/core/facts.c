@@ -518,7 +518,9 @@ static int64_t last_cleared_until(
 	bool is_last = note->cleared_until == ended ||
 		       (note->cleared_until == permitted && permitted > ended &&
 			       !departure->pending.is_sent);
-	return is_last ? note->cleared_until : departure->cleared_until;
+	return is_last || note->cleared_until > departure->cleared_until
+		       ? note->cleared_until
+		       : departure->cleared_until;
 }
 
 /* True if the aircraft can still take off. An abort may come too late, so the

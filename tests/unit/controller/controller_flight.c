@@ -82,6 +82,18 @@ TEST(stayed_is_prompt_after_a_clearance_that_no_timetable_has_shown)
 		tx.until - CORE_MARGIN_MS + INTERLOCK_SETTLE_MS);
 }
 
+TEST(stayed_waits_for_a_newer_clearance_that_only_the_feed_shows)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	end_clearance(r);
+	assert_false(comes_within(CORE_TX_STAYED, MINUTE));
+	send_op_at(++fixture.height,
+		(struct perch_op){PERCH_OP_CLEAR, .reservation = r->id},
+		(struct perch_outcome){.until = fixture.now + MINUTE});
+	assert_false(comes_within(CORE_TX_STAYED, MINUTE));
+}
+
 TEST(stayed_needs_a_measurement_of_this_aircraft)
 {
 	static const struct pad_state others[] = {{PAD_UNKNOWN, "JA01"},
