@@ -174,7 +174,8 @@ static enum err device_prepare(
 	if (!station->has_docks)
 		return ERR_OK;
 
-	if (station->now >= prepared->until ||
+	/* A dock needs a moment to undo a preparation that has run out. */
+	if (station->now >= prepared->until + STATION_SETTLE_MS ||
 		prepared->is_arrival != movement->is_arrival ||
 		strcmp(prepared->aircraft, movement->aircraft) != 0)
 		prepared->since = station->now;
