@@ -466,8 +466,12 @@ static void report_movement(
 		resume_report(&p->pending, &tx, movement);
 		return;
 	}
-	/* An old timetable may lack the reservation. */
+	/* An old timetable may lack the reservation, or the clearance of a
+	 * take-off after a stay. */
 	if (reservation == NULL && !has_all_reports(core, pad))
+		return;
+	if (reservation == occupant && !movement->is_arrival &&
+		!core_is_synced(core))
 		return;
 
 	/* Behind another report, the occupant may be of an earlier landing. */

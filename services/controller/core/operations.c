@@ -21,6 +21,7 @@ enum {
 	/* Beyond so many notes, only a reservation that the timetable has, or
 	 * an emergency, gets one. The ledger bounds the number of both. */
 	NOTES_MAX = 1024,
+	EARLY_NOTES_MAX = NOTES_MAX / 8,
 	NOTE_MS = 2 * EMERGENCY_MS, /* a restart needs no older note */
 	/* The `revoke` that has ended a reservation can come after the
 	   timetable. */
@@ -96,9 +97,16 @@ static void take_early_report(
 	const struct core_note *early =
 		r->has_pair ? core_note_of(core, &r->pair) : NULL;
 
-	if (note != NULL && early != NULL && r->movement != PERCH_DEPARTURE &&
-		early->origin.height > note->origin.height)
-		note->origin = early->origin;
+	if (early == NULL || r->movement == PERCH_DEPARTURE ||
+		early->origin.height <=
+			(note != NULL ? note->origin.height : 0))
+		return;
+
+	struct core_origin origin =
+		early->origin; /* add_note moves the notes */
+	if (note == NULL)
+		note = add_note(core, &r->id);
+	note->origin = origin;
 }
 
 void core_prune_notes(struct core *core)
@@ -117,7 +125,8 @@ void core_prune_notes(struct core *core)
 		if (own != NULL || note->listed_at == 0 ||
 			note->listed_at > core->now)
 			note->listed_at = core->now;
-		if (own != NULL && (own->ledger.flags & PERCH_DISPUTED) == 0)
+		if (own != NULL && (own->ledger.flags & PERCH_DISPUTED) == 0 &&
+			note->origin.height <= core->read_height)
 			note->origin.is_grounded = false;
 		if (core->now - note->listed_at > LINGER_MS)
 			*note = core->notes[--core->note_count];
@@ -429,10 +438,14 @@ static void on_take_off_report(
 		}
 	}
 
-	/* Only the next timetable can tell whether this is the emergency's. */
+	/* Only the next timetable can tell whether this flight lands here. The
+	 * flights of other ports must leave room for an emergency's. */
 	if (core_note_of(core, take_off) == NULL &&
 		event->outcome->state != PERCH_NONE &&
-		core->note_count < NOTES_MAX && has_unread_emergency(core))
+		event->height > core->read_height &&
+		core->note_count < (has_unread_emergency(core)
+						   ? NOTES_MAX
+						   : EARLY_NOTES_MAX))
 		add_note(core, take_off);
 	if (core_note_of(core, take_off) != NULL &&
 		!is_here(core, event->op->port))

@@ -275,3 +275,18 @@ TEST(an_old_timetable_is_no_report_of_the_staff)
 	pass_time(5000);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));
 }
+
+TEST(a_take_off_is_not_reported_by_a_timetable_that_lacks_its_clearance)
+{
+	begin_stay(true);
+	start_core();
+	set_pad(PAD_A, NULL, true);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
+
+	struct perch_reservation *r =
+		add_reservation(PAD_A, "JA01", PERCH_DEPARTURE);
+	r->flags = PERCH_UNREPORTED;
+	send_ledger();
+	assert_int_equal(submitted_tx(CORE_TX_DEPARTED).reservation.bytes[0],
+		r->id.bytes[0]);
+}

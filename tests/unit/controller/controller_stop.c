@@ -198,6 +198,43 @@ TEST(only_the_port_of_departure_ends_an_emergency_on_the_ground)
 	}
 }
 
+/* Pass a report of the landing's port of departure. */
+static void report_take_off(
+	uint64_t height, unsigned kind, struct perch_reservation *landing)
+{
+	landing->has_pair = true;
+	landing->pair.bytes[0] = 99;
+	send_op_at(height,
+		(struct perch_op){
+			kind, .port = "naha", .reservation = landing->pair},
+		(struct perch_outcome){.state = PERCH_RELEASED});
+}
+
+TEST(a_stay_counts_if_it_comes_before_the_timetables)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	report_take_off(fixture.height + 3, PERCH_OP_STAYED, r);
+	declare_emergency(r, false);
+	r->flags |= PERCH_DISPUTED;
+	send_ledger();
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
+	assert_false(gets_order(2000));
+}
+
+TEST(a_take_off_counts_if_it_comes_before_the_timetable)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	report_take_off(++fixture.height, PERCH_OP_DEPARTED, r);
+	r->flags = PERCH_AIRBORNE;
+	r->state = PERCH_CONTINGENT;
+	r->end = fixture.now;
+	send_ledger();
+	pass_time(CORE_WAIT_CONTINGENT_MS + 500);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+}
+
 TEST(an_emergency_goes_on_while_a_new_process_reads_old_blocks)
 {
 	struct perch_reservation *r = begin_landing();
