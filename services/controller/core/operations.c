@@ -194,17 +194,29 @@ static void withdraw(struct core *core, struct core_reservation *reservation,
 	core_withdraw(core, reservation, height);
 }
 
-/* A pilot's operation about a landing also ends its take-off. */
+/* A pilot's operation about a landing also ends its take-off. The `clear` of a
+ * single take-off pairs it with a landing, which the timetable may not show
+ * yet. */
 static void withdraw_flight(
 	struct core *core, const struct perch_id *id, uint64_t height)
 {
+	const struct core_reservation *landing = core_find(core, id);
+
 	for (size_t i = 0; i < core->count; i++) {
 		const struct perch_reservation *r =
 			&core->reservations[i].ledger;
+		bool is_half =
+			r->has_pair
+				? core_same_id(&r->pair, id)
+				: landing != NULL &&
+					  core->reservations[i].permit.height >
+						  core->read_height &&
+					  strcmp(r->aircraft,
+						  landing->ledger.aircraft) ==
+						  0;
 
 		if (core_same_id(&r->id, id) ||
-			(r->has_pair && r->movement == PERCH_DEPARTURE &&
-				core_same_id(&r->pair, id)))
+			(is_half && r->movement == PERCH_DEPARTURE))
 			withdraw(core, &core->reservations[i], height);
 	}
 }

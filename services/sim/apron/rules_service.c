@@ -278,6 +278,7 @@ static void check_kept(struct apron *apron, const struct apron_booking *cleared)
 			other->flight.booked_at < pad->offered_at[i] &&
 			other->overruled_at < pad->offered_at[i] &&
 			apron_is_in_air(other) && landing != NULL &&
+			landing->pad != pad &&
 			landing->pad->port == pad->port &&
 			landing->state == RESERVATION_CONFIRMED)
 			story_fail(apron, 1, pad, other,

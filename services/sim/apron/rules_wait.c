@@ -325,13 +325,13 @@ void rules_check_held(struct apron *apron, struct apron_pad *pad)
 	const struct station_order *order = &pad->device->order;
 	const char *why = NULL;
 
-	/* Only a sensor can show that an ordered movement is over. */
-	for (size_t k = 0;
-		apron->now <= pad->device->blind_until && k < APRON_AIRCRAFT;
-		k++) {
+	/* Only a sensor can show that an ordered movement is over, and only to
+	 * a controller that runs. */
+	time_ms unseen = latest(pad->device->blind_until, pad->port->awake_at);
+	for (size_t k = 0; apron->now <= unseen && k < APRON_AIRCRAFT; k++) {
 		if (pad->held_until[k] >= apron->now - STATION_SETTLE_MS)
-			pad->held_until[k] = latest(pad->held_until[k],
-				pad->device->blind_until + STATION_SETTLE_MS);
+			pad->held_until[k] = latest(
+				pad->held_until[k], unseen + STATION_SETTLE_MS);
 	}
 
 	if (pad->aircraft != NULL && rules_owes_stay(apron, pad))

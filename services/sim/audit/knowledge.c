@@ -134,12 +134,21 @@ static void withdraw(
 /* A pilot's operation about a landing also ends its take-off. */
 static void withdraw_flight(struct audit *audit, const struct perch_id *id)
 {
+	const struct audit_flight *named = audit_find(audit, id);
+
 	for (size_t i = 0; i < audit->count; i++) {
 		const struct perch_reservation *r = audit->listed[i]->r;
+		bool is_half =
+			r->has_pair
+				? same_id(&r->pair, id)
+				: named != NULL && named->r != NULL &&
+					  audit->listed[i]->permit_height >
+						  audit->view.table_height &&
+					  same_name(r->aircraft,
+						  named->r->aircraft);
 
 		if (same_id(&r->id, id) ||
-			(r->has_pair && r->movement == PERCH_DEPARTURE &&
-				same_id(&r->pair, id)))
+			(is_half && r->movement == PERCH_DEPARTURE))
 			withdraw(audit, audit->listed[i],
 				audit->event->block.height);
 	}

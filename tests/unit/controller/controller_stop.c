@@ -164,6 +164,19 @@ TEST(a_go_around_ends_the_order_even_of_an_emergency)
 	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "A");
 }
 
+TEST(an_emergency_stops_a_take_off_whose_pair_the_timetable_lacks)
+{
+	struct perch_reservation *r = begin_on_pad(PERCH_ANY);
+	const struct perch_reservation *landing =
+		add_reservation(PAD_C, "JA01", PERCH_ANY);
+
+	send_ledger();
+	struct core_tx tx = request_clear(r);
+	grant(&tx, NULL);
+	send_op((struct perch_op){PERCH_OP_DECLARE_EMERGENCY}, landing);
+	assert_true(is_stopped());
+}
+
 TEST(a_moved_emergency_leaves_its_old_pad)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
