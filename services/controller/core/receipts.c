@@ -356,6 +356,7 @@ static int64_t retry_delay(const struct core *core,
 	int64_t longer = (int64_t)pending->refusals * CORE_RETRY_MS;
 
 	if (code == REFUSAL_PAD_BUSY &&
+		pending->tx.movement == PERCH_DEPARTURE &&
 		core->pads[pending->tx.pad].ledger.blocked)
 		return (int64_t)CORE_RETRY_MS
 		       << (pending->refusals < 3 ? 2 * pending->refusals : 6);

@@ -79,6 +79,7 @@ static time_ms retry_delay(
 	if (last->code == REFUSAL_DESTINATION)
 		return earlier_of(last->refusals, 20) * SECONDS;
 	if (last->code == REFUSAL_PAD_BUSY &&
+		last->tx.movement == PERCH_DEPARTURE &&
 		audit->pads[last->tx.pad].ledger->blocked)
 		return SECONDS << 2 * earlier_of(last->refusals, 3);
 	return SECONDS;

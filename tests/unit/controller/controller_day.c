@@ -290,3 +290,19 @@ TEST(a_take_off_is_not_reported_by_a_timetable_that_lacks_its_clearance)
 	assert_int_equal(submitted_tx(CORE_TX_DEPARTED).reservation.bytes[0],
 		r->id.bytes[0]);
 }
+
+TEST(a_landing_is_cleared_as_soon_as_its_pad_is_unblocked)
+{
+	struct core_tx tx = request_clear(begin_reserved(PERCH_ARRIVAL));
+
+	fixture.port.pads[PAD_A].blocked = true;
+	send_ledger();
+	struct core_tx vacated = submitted_tx(CORE_TX_VACATED);
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.id = tx.id,
+		.tx_status = TX_STATUS_REFUSED,
+		.code = REFUSAL_PAD_BUSY});
+	grant(&vacated, &(struct perch_outcome){.has_fact = true});
+	pass_time(CORE_RETRY_MS);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
