@@ -216,10 +216,10 @@ static void silence(struct rig *rig, bool is_silent)
 		await_program(rig);
 }
 
-/* The program crashes. Its device may keep a permission. */
-static void cut(struct rig *rig, bool is_cut)
+/* The program must have answered: one that starts has not written its id. */
+static void kill_program(const struct program_rig *own)
 {
-	FILE *file = fopen(((struct program_rig *)rig->own)->pid, "r");
+	FILE *file = fopen(own->pid, "r");
 	siginfo_t ended;
 	char line[32];
 	int pid;
@@ -227,10 +227,15 @@ static void cut(struct rig *rig, bool is_cut)
 	CHECK(file != NULL && fgets(line, sizeof(line), file) != NULL &&
 		sscanf(line, "%d", &pid) == 1 && pid > 1);
 	fclose(file);
+	CHECK(kill(-pid, SIGKILL) == 0 &&
+		waitid(P_PID, (id_t)pid, &ended, WEXITED | WNOWAIT) == 0);
+}
+
+/* The program crashes. Its device may keep a permission. */
+static void cut(struct rig *rig, bool is_cut)
+{
 	if (is_cut)
-		CHECK(kill(-pid, SIGKILL) == 0 &&
-			waitid(P_PID, (id_t)pid, &ended, WEXITED | WNOWAIT) ==
-				0);
+		kill_program(rig->own);
 	else
 		await_program(rig);
 }
