@@ -1,36 +1,16 @@
 /* evaluator/heartbeats.c -- when each port's controller last reported that it
  * is ready.
  *
- * An idle controller signs no transaction, so the ledger cannot show that it
- * runs. Heartbeats are kept in memory only, one for each port. CURVE
- * authenticates their sender.
+ * Only perch-web of release 1.1 relies on this; later programs ask the nodes
+ * (node/rpc/leases.h). Heartbeats are kept in memory only, one for each port.
+ * CURVE authenticates their sender.
  */
 #include "evaluator.h"
 
 #include <string.h>
 
 #include "clock/clock.h"
-#include "contract/keys.h"
-
-/* True if the key may clear aircraft at this port. */
-static bool may_clear(
-	const struct state *state, size_t port_index, const struct key *key)
-{
-	struct record_port port;
-	struct record_key device;
-	uint32_t party;
-
-	state_port_at(state, port_index, &port);
-	if (key_equal(key, &port.controller))
-		return true;
-	if (!state_device(state, key, &party, &device))
-		return false;
-
-	struct key owner = state_party_key(state, party);
-	return key_equal(&owner, &port.controller) &&
-	       device.role == DEVICE_CONTROL &&
-	       key_record_is_valid(&device, clock_wall());
-}
+#include "contract/readiness/lease_book.h"
 
 enum err heartbeats_answer(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out)
@@ -46,7 +26,8 @@ enum err heartbeats_answer(struct evaluator *evaluator,
 	memcpy(name, asked->port.data, asked->port.size);
 
 	time_ms *last = key_map_find(&evaluator->heartbeats, name);
-	if (asked->ready && may_clear(state, port, &query->sender)) {
+	if (asked->ready && port_has_key(state, port, &query->sender,
+				    DEVICE_CONTROL, clock_wall())) {
 		last = key_map_at(&evaluator->heartbeats, name, sizeof(*last));
 		*last = now;
 	}

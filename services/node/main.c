@@ -320,11 +320,14 @@ static bool open_chain(struct node *node, const struct engine_ops *engine,
 	node_set_callbacks(chain, &config);
 	mkdir(directory, 0700);
 	enum err err = io_open(&chain->io, &config, why);
-	if (err != ERR_OK)
+	if (err != ERR_OK) {
 		log_error("node", "cannot start: %s", why);
-	else
-		node->chain_count++;
-	return err == ERR_OK;
+		return false;
+	}
+
+	leases_open(&chain->leases, directory);
+	node->chain_count++;
+	return true;
 }
 
 /* The engine and the directory of one chain of this node. */
@@ -650,6 +653,8 @@ int main(int argc, char **argv)
 	bus_close(&node.bus);
 	waiters_free(&node.waiters);
 	parties_free(&node.parties);
+	for (size_t i = 0; i < NODE_CHAINS_MAX; i++)
+		leases_close(&node.chains[i].leases);
 
 	if (node.restart)
 		restart_process(argv);

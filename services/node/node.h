@@ -6,6 +6,7 @@
 #include "gen/topic.h"
 #include "node/io/io_state.h"
 #include "node/rpc/feed_index.h"
+#include "node/rpc/leases.h"
 #include "service/parties.h"
 #include "service/server.h"
 #include "service/worker.h"
@@ -126,6 +127,7 @@ struct node_chain {
 	bool next_recheck;  /* a key has lost its validity since then */
 	time_ms next_pause; /* no answers before this time */
 	struct feeds feeds;
+	struct leases leases;
 };
 
 /* The answer to a submission, before it is sent. */

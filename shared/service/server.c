@@ -247,6 +247,17 @@ static enum err decode_for_evaluator(struct query *query)
 	return ERR_TYPE;
 }
 
+/* Nodes keep thousands of queries, so this long one stays out of the union. */
+static enum err decode_readiness(struct query *query)
+{
+	struct readiness_query asked;
+	enum err err = readiness_query_decode(&asked, query->body);
+
+	if (err == ERR_OK)
+		query->chain = asked.chain;
+	return err;
+}
+
 enum err query_decode(struct query *query)
 {
 	struct view body = query->body;
@@ -275,6 +286,10 @@ enum err query_decode(struct query *query)
 		return change_query_decode(&query->change, body);
 	case MESSAGE_EVIDENCE_QUERY:
 		return evidence_query_decode(&query->evidence, body);
+	case MESSAGE_HEARTBEAT:
+		return heartbeat_decode(&query->beat, body);
+	case MESSAGE_READINESS_QUERY:
+		return decode_readiness(query);
 	case MESSAGE_PEERS_QUERY:
 		return peers_query_decode(&query->peers, body);
 	case MESSAGE_STATUS_QUERY:
@@ -366,6 +381,11 @@ static void serve_message(struct server *server, const struct service *service,
 
 	enum err err =
 		envelope_open(&envelope, message->frames[1], server->network);
+	/* Nobody may repeat another one's heartbeat. */
+	if (err == ERR_OK && envelope.type == MESSAGE_HEARTBEAT &&
+		message->has_sender &&
+		!key_equal(&envelope.sender, &query.sender))
+		err = ERR_KEY;
 	if (err == ERR_OK) {
 		query.type = envelope.type;
 		query.body = envelope.body;

@@ -89,6 +89,7 @@ struct query {
 		struct aircraft_query aircraft;
 		struct party_query party;
 		struct heartbeat_query heartbeat;
+		struct heartbeat beat;
 		struct policy_query policy;
 		struct week_query week;
 		struct rule_trial_query rule_trial;

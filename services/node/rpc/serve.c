@@ -236,6 +236,24 @@ static enum err serve_state(struct node_chain *chain, const struct query *query)
 	return ERR_OK;
 }
 
+/* ---- the ports' controllers ---- */
+
+static enum err serve_heartbeat(
+	struct node_chain *chain, const struct query *query)
+{
+	leases_serve_heartbeat(&chain->leases, io_ledger(chain->io),
+		&chain->node->server, query);
+	return ERR_OK;
+}
+
+static enum err serve_readiness(
+	struct node_chain *chain, const struct query *query)
+{
+	leases_serve_readiness(&chain->leases, io_ledger(chain->io),
+		&chain->node->server, query);
+	return ERR_OK;
+}
+
 /* ---- the table of requests ---- */
 
 static const struct {
@@ -254,6 +272,8 @@ static const struct {
 	{MESSAGE_CERTIFICATE_QUERY, true, serve_certificate},
 	{MESSAGE_CERTIFIED_QUERY, true, serve_certificate},
 	{MESSAGE_CHANGE_QUERY, true, serve_change},
+	{MESSAGE_HEARTBEAT, true, serve_heartbeat},
+	{MESSAGE_READINESS_QUERY, true, serve_readiness},
 	{MESSAGE_EVIDENCE_QUERY, false, serve_evidence},
 	{MESSAGE_PEERS_QUERY, false, serve_peers},
 	{MESSAGE_STATUS_QUERY, false, serve_status},

@@ -102,6 +102,8 @@ enum perch_event_type {
 	 * honest one. Otherwise too few have done so for 2 s: see
 	 * event.failure. The client keeps trying. */
 	PERCH_EVENT_FEED_STATE,
+	PERCH_EVENT_LEASE,     /* one node's answer to a heartbeat */
+	PERCH_EVENT_READINESS, /* one node's word on the readiness of ports */
 };
 
 /* An event. Only the union's member for its type is valid: each member names
@@ -132,6 +134,8 @@ struct perch_event {
 		const struct perch_aircraft_owner *owner;     /* AIRCRAFT */
 		const struct perch_party_info *party;         /* PARTY */
 		const struct perch_last_heartbeat *heartbeat; /* HEARTBEAT */
+		const struct perch_lease *lease;              /* LEASE */
+		const struct perch_readiness *readiness;      /* READINESS */
 		const struct perch_policy_answer *policy;     /* POLICY */
 		const struct perch_week *week;                /* WEEK */
 		const struct perch_rule_trial *trial;         /* RULE_TRIAL */

@@ -1,0 +1,185 @@
+/* node/rpc/leases.c -- see leases.h. */
+#include "node/rpc/leases.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "clock/clock.h"
+#include "contract/readiness/lease_book.h"
+#include "service/log.h"
+
+enum { BEHIND_RETRY_MS = 10 };
+
+/* 64 bytes, so that no record spans two sectors. */
+struct lease_record {
+	uint8_t port[KEY_SIZE]; /* the name, padded with zeros */
+	struct id holder;
+	uint8_t has_heartbeats;
+	uint8_t unused[15];
+};
+
+struct port_lease {
+	struct lease_book book;
+	struct lease_record saved;
+	size_t number; /* 1 + its place in the file; 0: it has none yet */
+};
+
+void leases_open(struct leases *leases, const char *directory)
+{
+	struct lease_record record;
+	char path[PATH_MAX + 8];
+
+	snprintf(path, sizeof(path), "%s/leases", directory);
+	*leases = (struct leases){
+		.fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600)};
+	if (leases->fd < 0) {
+		log_warn("leases",
+			"cannot open %s (%s), so a restart loses which ports "
+			"send heartbeats; make it writable",
+			path, strerror(errno));
+		return;
+	}
+
+	while (read(leases->fd, &record, sizeof(record)) == sizeof(record)) {
+		struct port_lease *port =
+			key_map_at(&leases->ports, record.port, sizeof(*port));
+
+		port->saved = record;
+		port->number = ++leases->records;
+		if (record.has_heartbeats != 0)
+			port->book = lease_book_resume(
+				&record.holder, clock_uptime());
+	}
+}
+
+void leases_close(struct leases *leases)
+{
+	if (leases->fd > 0)
+		close(leases->fd);
+	key_map_free(&leases->ports);
+}
+
+static struct lease_record record_of(struct view port)
+{
+	struct lease_record record = {0};
+
+	memcpy(record.port, port.data, port.size);
+	return record;
+}
+
+static struct lease_book book_of(const struct leases *leases, struct view name)
+{
+	struct lease_record record = record_of(name);
+	const struct port_lease *port =
+		key_map_find(&leases->ports, record.port);
+
+	return port != NULL ? port->book : (struct lease_book){0};
+}
+
+/* After an error, the next heartbeat writes the record again. */
+static void store(
+	struct leases *leases, struct view name, const struct lease_book *book)
+{
+	struct lease_record record = record_of(name);
+	struct port_lease *port =
+		key_map_at(&leases->ports, record.port, sizeof(*port));
+
+	port->book = *book;
+	record.holder = book->holder;
+	record.has_heartbeats = book->state != READINESS_UNKNOWN;
+	if (leases->fd < 0 ||
+		memcmp(&record, &port->saved, sizeof(record)) == 0)
+		return;
+
+	if (port->number == 0)
+		port->number = ++leases->records;
+	off_t at = (off_t)((port->number - 1) * sizeof(record));
+	if (pwrite(leases->fd, &record, sizeof(record), at) == sizeof(record))
+		port->saved = record;
+}
+
+/* A manager may end the heartbeats, because the controller may be gone. */
+static bool is_entitled(const struct state *state, const struct query *query)
+{
+	const struct key *key = &query->sender;
+	time_ms now = clock_wall();
+	size_t port;
+
+	if (!state_port_find(state, query->beat.port, &port))
+		return false;
+	return port_has_key(state, port, key, DEVICE_CONTROL, now) ||
+	       (query->beat.state == READINESS_UNKNOWN &&
+		       port_has_key(state, port, key, DEVICE_MANAGE, now));
+}
+
+void leases_serve_heartbeat(struct leases *leases, const struct state *state,
+	struct server *server, const struct query *query)
+{
+	const struct heartbeat *beat = &query->beat;
+	struct lease_book book = book_of(leases, beat->port);
+	time_ms now = clock_uptime();
+	bool is_granted = false;
+
+	if (is_entitled(state, query)) {
+		is_granted = lease_book_record(&book, beat, now);
+		store(leases, beat->port, &book);
+	}
+
+	struct lease lease = lease_book_answer(&book, beat, is_granted, now);
+	lease.time = (uint64_t)clock_wall();
+	server_answer(server, &query->origin, MESSAGE_LEASE,
+		lease_encode(server->body, sizeof(server->body), &lease));
+}
+
+static enum err list_ports(
+	struct readiness *out, const struct state *state, struct view body)
+{
+	struct readiness_query asked;
+	struct id id;
+	enum err err = readiness_query_decode(&asked, body);
+
+	if (err != ERR_OK)
+		return err;
+	if (state_height(state) < asked.height)
+		return ERR_BUSY;
+
+	if (asked.reservation.size == 0) {
+		out->ports_count = asked.ports_count;
+		for (size_t i = 0; i < asked.ports_count; i++)
+			out->ports[i].port = asked.ports[i];
+		return ERR_OK;
+	}
+
+	if (asked.reservation.size != sizeof(id))
+		return ERR_LENGTH;
+	memcpy(&id, asked.reservation.data, sizeof(id));
+	return flight_landing_ports(state, &id, out) ? ERR_OK : ERR_NOT_FOUND;
+}
+
+void leases_serve_readiness(const struct leases *leases,
+	const struct state *state, struct server *server,
+	const struct query *query)
+{
+	struct readiness out;
+	enum err err = list_ports(&out, state, query->body);
+
+	if (err != ERR_OK) {
+		server_refuse_until(server, &query->origin, err,
+			err == ERR_BUSY ? BEHIND_RETRY_MS : 0);
+		return;
+	}
+
+	for (size_t i = 0; i < out.ports_count; i++) {
+		struct view name = out.ports[i].port;
+		struct lease_book book = book_of(leases, name);
+
+		out.ports[i] = lease_book_read(&book, clock_uptime());
+		out.ports[i].port = name;
+	}
+	server_answer(server, &query->origin, MESSAGE_READINESS,
+		readiness_encode(server->body, sizeof(server->body), &out));
+}

@@ -1,0 +1,32 @@
+/* node/rpc/leases.h -- answers heartbeats, and queries for readiness.
+ *
+ * The file `leases` names each port that sends heartbeats, and its last holder.
+ * So a restarted node neither grants a lease twice, nor takes a dead port for
+ * one with an older controller. The file is not synced, and is in no backup:
+ * the other nodes make up for its loss.
+ */
+#ifndef PERCH_NODE_RPC_LEASES_H
+#define PERCH_NODE_RPC_LEASES_H
+
+#include "bus/key_map.h"
+#include "contract/state.h"
+#include "service/server.h"
+
+struct leases {
+	struct key_map ports; /* by name; only ports of the ledger get in */
+	int fd;               /* -1: the file cannot be opened */
+	size_t records;       /* in the file */
+};
+
+/* Read the file in a chain's directory. An error is only logged. */
+void leases_open(struct leases *leases, const char *directory);
+void leases_close(struct leases *leases);
+/* Answer a `heartbeat`. One without a right to its port changes nothing. */
+void leases_serve_heartbeat(struct leases *leases, const struct state *state,
+	struct server *server, const struct query *query);
+/* Answer or refuse a `readiness_query`. */
+void leases_serve_readiness(const struct leases *leases,
+	const struct state *state, struct server *server,
+	const struct query *query);
+
+#endif
