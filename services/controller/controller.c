@@ -42,6 +42,24 @@ void controller_close(struct controller *controller)
 	controller->device = NULL;
 }
 
+static const struct pad_mark second_mark = {"second", "", ""};
+
+bool controller_was_second(struct controller *controller)
+{
+	controller->is_second =
+		marks_has(&controller->orders.directory, second_mark);
+	return controller->is_second;
+}
+
+void controller_leave(struct controller *controller, struct port_logic *port)
+{
+	controller_close(controller);
+	controller->setup.pad_count = 0;
+	memset(controller->settling, 0, sizeof(controller->settling));
+	orders_resume(&controller->orders, &controller->orders.saved);
+	port_restart(port);
+}
+
 void controller_poll(struct controller *controller, time_ms now)
 {
 	controller->driver->poll(controller->device, now);
@@ -77,6 +95,12 @@ void controller_measure(struct controller *controller, struct port_logic *port,
 		port->core.pads[i].has_order_failed =
 			controller->orders.has_failed[i];
 	port_step(port, &event, out);
+
+	if (controller->is_second != port->duty.tenure.is_second) {
+		controller->is_second = port->duty.tenure.is_second;
+		(void)marks_put(&controller->orders.directory, second_mark,
+			controller->is_second);
+	}
 
 	for (size_t i = 0; i < controller->setup.pad_count; i++) {
 		if (controller->is_marked[i] == port->core.pads[i].is_unvacated)
@@ -117,8 +141,10 @@ void controller_carry_out(struct controller *controller,
 
 	if (action->type == PORT_ADD_PADS)
 		add_pads(controller, port, action->timetable.port);
+	else if (action->type == PORT_TAKE_OVER)
+		orders_save(&controller->orders);
 	else if (action->type == PORT_PASS_TIMETABLE &&
-		 driver->timetable != NULL)
+		 controller->device != NULL && driver->timetable != NULL)
 		driver->timetable(controller->device, action->timetable.list,
 			action->timetable.count);
 	else if (action->type == PORT_PASS_VACATED)

@@ -21,6 +21,7 @@ struct controller {
 	struct settling settling[PERCH_PADS_MAX];
 	struct pad_state states[PERCH_PADS_MAX]; /* last measured states */
 	bool is_marked[PERCH_PADS_MAX]; /* core_pad.is_unvacated, on disk */
+	bool is_second;                 /* tenure.is_second, on disk */
 	struct orders orders;
 };
 
@@ -29,6 +30,11 @@ struct controller {
 void controller_open(struct controller *controller, time_ms now);
 /* Close the driver, if it is open. */
 void controller_close(struct controller *controller);
+/* Return tenure.is_second, as an earlier process has left it. */
+bool controller_was_second(struct controller *controller);
+/* Close the driver, and let the port wait for the lease again. The caller must
+ * drop the port's open queries, feed and stream. */
+void controller_leave(struct controller *controller, struct port_logic *port);
 /* Measure the pads into `states`, and end the orders that are over. */
 void controller_poll(struct controller *controller, time_ms now);
 

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "client/block_reader.h"
 #include "client/host.h"
@@ -62,6 +63,9 @@ static void carry_out(struct loop *loop, const struct port_action *action)
 	uint64_t request;
 
 	switch (action->type) {
+	case PORT_SEND_HEARTBEAT:
+		heartbeats_send(&loop->heartbeats, client, action->heartbeat);
+		break;
 	case PORT_ASK_HEAD:
 		loop->is_unsent[PORT_HEAD] =
 			perch_ask_head(client, true, &loop->head_request) !=
@@ -104,6 +108,10 @@ static void carry_out(struct loop *loop, const struct port_action *action)
 				&loop->key_watch.self, action->timetable.port,
 				loop->port.clock.now);
 		break;
+	case PORT_TAKE_OVER:
+		former_key_inherit(&loop->former_key, &loop->port.core);
+		print_service(loop->controller, true);
+		break;
 	case PORT_PASS_TIMETABLE:
 		key_watch_on_port(&loop->key_watch, action->timetable.port);
 		break;
@@ -127,6 +135,9 @@ static enum perch_err send_to_nodes(
 	struct perch_tx tx;
 	uint64_t request;
 
+	if (action->type == ACTION_ASK_DESTINATION)
+		heartbeats_ask_destination(&loop->heartbeats, loop->client,
+			action, loop->port.view.newest);
 	if (action->type == ACTION_ASK)
 		return perch_ask_tx(
 			loop->client, NULL, &action->tx.id, &request);
@@ -146,6 +157,7 @@ static void carry_out_all(struct loop *loop)
 	struct controller *controller = loop->controller;
 	char why[ORDERS_WHY];
 
+	loop->must_leave = actions->must_leave;
 	for (size_t i = 0; i < actions->count; i++)
 		carry_out(loop, &actions->items[i]);
 
@@ -196,6 +208,36 @@ static void fail_unsent(struct loop *loop)
 		loop->is_unsent[type] = false;
 		step(loop, (struct port_event){type, .err = PERCH_ERR_FULL});
 	}
+}
+
+static void pass_destinations(struct loop *loop)
+{
+	struct port_event event;
+
+	while (heartbeats_take_destination(
+		&loop->heartbeats, loop->client, &event))
+		step(loop, event);
+}
+
+/* The answers to the port's open queries then match no request. */
+static void leave(struct loop *loop)
+{
+	print_service(loop->controller, false);
+	controller_leave(loop->controller, &loop->port);
+	perch_feed_end(loop->client);
+	perch_unfollow(loop->client);
+
+	loop->must_leave = false;
+	loop->head_request = loop->rules_request = 0;
+	loop->port_reader.request = 0;
+	loop->port_reader.is_proved = false;
+	memset(loop->is_unsent, 0, sizeof(loop->is_unsent));
+	memset(loop->heartbeats.is_reading, 0,
+		sizeof(loop->heartbeats.is_reading));
+	other_halves_forget(&loop->other_halves);
+	if (loop->rest_fd != 0)
+		close(loop->rest_fd);
+	loop->rest_fd = 0;
 }
 
 /* ---- events of libperch ---- */
@@ -324,7 +366,13 @@ static bool answers(const struct perch_event *event, uint64_t request)
 static void on_event(struct loop *loop, const struct perch_event *event)
 {
 	struct port_event plain = {.err = event->err, .text = text_of(event)};
+	struct port_event answer;
 
+	if (heartbeats_on_event(
+		    &loop->heartbeats, loop->client, event, &answer)) {
+		step(loop, answer);
+		return;
+	}
 	if (other_halves_on_event(&loop->other_halves, loop->client, event,
 		    loop->controller) ||
 		key_watch_on_event(&loop->key_watch, loop->client, event,
@@ -384,14 +432,29 @@ static void watch_key(struct loop *loop)
 		print_key_end(loop->controller, watch->until);
 }
 
-/* Send a heartbeat, and renew the time of the health file. After an error, they
- * stay old, which is the right answer for a health check. */
+static void find_fault(struct loop *loop)
+{
+	time_ms now = loop->port.clock.read.monotonic;
+
+	if (now >= loop->disk_at) {
+		loop->disk_at = now + LEASE_HEARTBEAT_MS;
+		loop->has_disk_fault =
+			!orders_can_save(&loop->controller->orders);
+	}
+
+	loop->port.duty.fault = loop->has_disk_fault ? READINESS_DISK : 0;
+	if (loop->key_fault != KEY_IN_ORDER)
+		loop->port.duty.fault = READINESS_KEY;
+}
+
+/* Renew the time of the health file, and the evaluator's heartbeat, which pages
+ * of release 1.1 show. Both stay old while the port is not ready. */
 static void show_health(struct loop *loop)
 {
 	time_ms now = loop->port.clock.read.monotonic;
 	uint64_t request;
 
-	if (!loop->port.is_synced || loop->key_fault != KEY_IN_ORDER)
+	if (loop->port.duty.state != READINESS_READY)
 		return;
 
 	if (now >= loop->heartbeat_at) {
@@ -416,7 +479,7 @@ static time_ms rest_ms(struct loop *loop)
 	const struct controller *controller = loop->controller;
 	int fd = -1;
 
-	if (controller->driver->rest == NULL)
+	if (controller->driver->rest == NULL || controller->device == NULL)
 		return 0;
 	time_ms port_until = port_rests_until(&loop->port);
 	if (port_until == 0)
@@ -456,9 +519,15 @@ int loop_run(struct loop *loop)
 		if (clock_uptime() >= loop->poll_at)
 			measure(loop);
 		fail_unsent(loop);
-		other_halves_step(&loop->other_halves, loop->client,
-			&loop->port.core, loop->controller);
+		pass_destinations(loop);
+		if (loop->must_leave)
+			leave(loop);
+		if (loop->controller->device != NULL)
+			other_halves_step(&loop->other_halves, loop->client,
+				&loop->port.core, loop->controller);
+
 		watch_key(loop);
+		find_fault(loop);
 		show_health(loop);
 		wait_for_event(loop);
 	}

@@ -7,6 +7,7 @@
 #define PERCH_CONTROLLER_LOOP_H
 
 #include "client/block_reader.h"
+#include "controller/io/heartbeats.h"
 #include "controller/io/key_watch.h"
 #include "controller/io/other_half.h"
 #include "print.h"
@@ -23,6 +24,8 @@ struct loop {
 	struct block_reader block_reader;
 	uint64_t feed_covered; /* as last passed to the port */
 	struct other_halves other_halves;
+	struct heartbeats heartbeats;
+	bool must_leave; /* as in struct port_actions */
 
 	time_ms poll_at; /* when to measure next; monotonic, like those below */
 	int rest_fd; /* readable on a signal or news of the device; 0: none */
@@ -30,7 +33,9 @@ struct loop {
 
 	int health_fd;        /* the setting health-file; -1: none */
 	time_ms health_at;    /* when to renew its time next */
-	time_ms heartbeat_at; /* when to send the next heartbeat */
+	time_ms heartbeat_at; /* when the evaluator gets the next one */
+	time_ms disk_at;      /* when to check the disk next */
+	bool has_disk_fault;
 	struct key_watch key_watch;
 	bool is_unadmitted;       /* the nodes refuse the key */
 	enum key_fault key_fault; /* as last reported */

@@ -45,11 +45,14 @@ static const struct setting own[] = {
 	{"data", "DIR",
 		"directory for open orders, in PORT.pads (default: where the "
 		"key file is)"},
+	{"standby", NULL,
+		"take the port over when its other controller falls silent. "
+		"Set it on both, and only if both are wired to the port's "
+		"pads"},
 	{"health-file", "FILE",
 		"file for health checks: its modification time is updated "
-		"every few seconds while the controller follows the ledger and "
-		"its key may clear; use a file system in memory, like "
-		"/dev/shm"},
+		"every few seconds while this controller can land an aircraft; "
+		"use a file system in memory, like /dev/shm"},
 	{"free", "PAD",
 		"delete the open order of this pad, and exit. First stop the "
 		"controller, and check on site that nothing moves there"},
@@ -337,7 +340,10 @@ static int run(struct controller *controller)
 		.interlock = &controller->orders.interlock,
 		.takes_vacated = controller->driver->vacated != NULL,
 		.takes_timetable = controller->driver->timetable != NULL,
-		.former_key = &loop.former_key};
+		.former_key = &loop.former_key,
+		.id = heartbeats_identity(&controller->orders.directory),
+		.is_standby = options_flag(&options, "standby"),
+		.is_second = controller_was_second(controller)};
 	loop.controller = controller;
 	loop.health_fd = open_health_file();
 	loop.port_reader.port = loop.port.core.config.port;

@@ -33,6 +33,9 @@ void port_start(struct port_logic *port, const struct port_config *config,
 	port->config = *config;
 	port->pad_count = 0;
 	port->is_synced = port->clock_differs = false;
+	port->duty = (struct duty){
+		.tenure = {config->id, config->is_standby, config->is_second,
+			.other_at = INT64_MIN}};
 	core_start(&port->core, &config->core);
 	view_start(
 		&port->view, port->core.config.port, &view, clocks.monotonic);
@@ -46,6 +49,19 @@ void port_end(struct port_logic *port)
 {
 	view_end(&port->view);
 	core_end(&port->core);
+}
+
+void port_restart(struct port_logic *port)
+{
+	const struct port_config config = port->config;
+	const struct port_clock clock = port->clock;
+	const struct duty duty = {port->duty.tenure, .fault = port->duty.fault,
+		.company = port->duty.company};
+
+	port_end(port);
+	port_start(port, &config, clock.read);
+	port->clock = clock;
+	port->duty = duty;
 }
 
 time_ms port_time(struct port_logic *port, struct clocks clocks)
@@ -66,6 +82,8 @@ time_ms port_rests_until(const struct port_logic *port)
 
 	if (until == 0)
 		return 0;
+	if (latest > port->duty.tenure.due_at)
+		latest = port->duty.tenure.due_at;
 	return (until < latest ? until : latest) + port->clock.offset;
 }
 
@@ -110,6 +128,10 @@ static void update(struct port_logic *port, const struct step *step,
 	if (event->type == PORT_PADS)
 		step_to_core(step, (struct core_event){.type = CORE_PADS,
 					   .states = event->states});
+	else if (event->type == PORT_DESTINATION)
+		step_to_core(step, (struct core_event){.type = CORE_DESTINATION,
+					   .pad = event->pad,
+					   .verdict = event->verdict});
 	else if (event->type == PORT_TX_STATUS &&
 		 receipt_to_event(
 			 step, &status, event, port->config.former_key))
@@ -131,6 +153,15 @@ static void update_vacating(struct port_logic *port, const struct step *step,
 	}
 }
 
+static bool adds_pads(const struct port_actions *actions)
+{
+	for (size_t i = 0; i < actions->count; i++) {
+		if (actions->items[i].type == PORT_ADD_PADS)
+			return true;
+	}
+	return false;
+}
+
 void port_step(struct port_logic *port, const struct port_event *event,
 	struct port_actions *out)
 {
@@ -139,21 +170,30 @@ void port_step(struct port_logic *port, const struct port_event *event,
 	bool has_driver = port->pad_count > 0;
 
 	out->count = out->core.count = 0;
+	out->must_leave = false;
 	port_time(port, event->clocks);
 	log_clock(port, &step);
 
+	duty_update(&step, &port->duty, event);
 	update(port, &step, event);
 	view_update(&step, event);
-	if (event->type == PORT_TIMETABLE)
+
+	bool enters = !has_driver && adds_pads(out);
+	if (enters || (has_driver && event->type == PORT_TIMETABLE))
 		update_pads(port);
-	if (port->config.takes_vacated)
+	if (enters)
+		duty_enter(&step, &port->duty, port->config.interlock);
+	if (has_driver && port->config.takes_vacated)
 		update_vacating(port, &step, event);
 	if (event->type == PORT_OP)
 		return; /* a later one of its block may undo it */
 
 	if (has_driver)
 		core_decide(&port->core, port->clock.now, &out->core);
+	else if (!enters)
+		core_wait(&port->core, port->clock.now, &out->core);
 	view_ask(&step);
+	duty_finish(&step, &port->duty);
 	port->is_synced = port->view.is_synced;
 }
 

@@ -14,6 +14,7 @@
 #define PERCH_CONTROLLER_PORT_H
 
 #include "controller/core/core.h"
+#include "controller/duty/duty.h"
 #include "controller/io/former_key.h"
 #include "controller/view/event.h"
 #include "controller/view/port_clock.h"
@@ -29,6 +30,8 @@ struct port_config {
 	/* The driver has the function `vacated`, and `timetable`. */
 	bool takes_vacated, takes_timetable;
 	const struct former_key *former_key; /* may be NULL */
+	struct id id;                        /* as in the message `heartbeat` */
+	bool is_standby, is_second;          /* as in struct tenure */
 };
 
 struct port_logic {
@@ -36,7 +39,8 @@ struct port_logic {
 	struct port_clock clock;
 	struct port_view view;
 	struct core core;
-	size_t pad_count; /* 0: no timetable has come yet */
+	struct duty duty;
+	size_t pad_count; /* 0: it is not in service */
 	struct vacating vacating[PERCH_PADS_MAX];
 	/* The log has last said that the view is current, or that of an idle
 	 * port. */
@@ -48,6 +52,8 @@ struct port_logic {
 void port_start(struct port_logic *port, const struct port_config *config,
 	struct clocks clocks);
 void port_end(struct port_logic *port);
+/* Begin again as after a restart, but keep the time and the voters' answers. */
+void port_restart(struct port_logic *port);
 
 /* Process an event. The actions replace the content of `out`. There must be a
  * step at least every 100 ms, except while the port rests; a later one only

@@ -181,8 +181,17 @@ static void print_order(const struct controller *controller, const char *order,
 static void print_obstacle(
 	const struct controller *controller, const struct core_action *a)
 {
-	const char *why = core_obstacle_text(a->obstacle, controller->japanese);
+	bool has_cause = a->obstacle == OBSTACLE_DESTINATION;
 	struct json json = begin("warning");
+	char why[LINE_BYTES * 3 / 4];
+
+	snprintf(why, sizeof(why), "%s%s%s",
+		core_obstacle_text(a->obstacle, controller->japanese),
+		has_cause ? ": " : "",
+		has_cause ? print_localize(controller, readiness_text(a->code))
+			  : "");
+	if (has_cause)
+		json_text(&json, "cause", readiness_name(a->code));
 
 	put_id(&json, "reservation", &a->tx.reservation);
 	json_text(&json, "pad", pad_name(controller, a->pad));
@@ -477,6 +486,68 @@ static void print_upset(
 				"cleared; restart this controller"));
 }
 
+static void print_readiness(
+	const struct controller *controller, enum readiness_state state)
+{
+	const char *text = print_localize(controller, readiness_text(state));
+	struct json json = begin("readiness");
+
+	json_text(&json, "code", readiness_name(state));
+	json_text(&json, "text", text);
+	end(controller, &json, "%s %s: %s",
+		state == READINESS_READY ? "ready" : "not ready",
+		controller->setup.port, text);
+}
+
+static void print_role(const struct controller *controller, const char *code,
+	const char *english)
+{
+	const char *text = print_localize(controller, english);
+	struct json json = begin("role");
+
+	json_text(&json, "code", code);
+	json_text(&json, "text", text);
+	end(controller, &json, "role: %s", text);
+}
+
+void print_service(const struct controller *controller, bool takes_over)
+{
+	if (takes_over)
+		print_role(controller, "takes_over",
+			N_("this controller takes the port over, with the "
+			   "orders that may still be in force"));
+	else
+		print_role(controller, "leaves",
+			N_("this controller has lost the port's lease, and "
+			   "leaves the pads to the other controller"));
+}
+
+static const struct {
+	const char *code, *text;
+} companies[] = {
+	[DUTY_ALONE] = {"alone", N_("this is the port's only controller now")},
+	[DUTY_HAS_STANDBY] = {"has_standby",
+		N_("a standby is waiting to take over")},
+	[DUTY_HAS_SECOND] = {"has_second",
+		N_("a second controller runs for this port, and does nothing; "
+		   "find it, and stop it")},
+	[DUTY_STANDS_BY] = {"standby",
+		N_("another controller is in service; this one takes over when "
+		   "that one falls silent")},
+	[DUTY_WAITS] = {"waits",
+		N_("another controller has the port's lease, so this one does "
+		   "nothing; a lease ends after 15 s of silence")},
+	[DUTY_IS_SECOND] = {"second",
+		N_("this is a second controller for the port, so it does "
+		   "nothing, even if the first one fails. If it is wired to "
+		   "the port's pads, and shall take over, start it with "
+		   "--standby")},
+	[DUTY_OLD_NODES] = {"old_nodes",
+		N_("--standby needs nodes of release 1.2 or later, so this "
+		   "controller does nothing; upgrade the nodes, or run one "
+		   "controller without that setting")},
+};
+
 void print_note(const struct controller *controller, const struct perch *client,
 	const struct port_action *action)
 {
@@ -520,6 +591,14 @@ void print_note(const struct controller *controller, const struct perch *client,
 		break;
 	case NOTE_REFUSED:
 		print_event(controller, "refused_by_node", action->text);
+		break;
+	case NOTE_READINESS:
+		print_readiness(
+			controller, (enum readiness_state)action->count);
+		break;
+	case NOTE_COMPANY:
+		print_role(controller, companies[action->count].code,
+			companies[action->count].text);
 		break;
 	case NOTE_SILENT_AIRCRAFT:
 		print_silent(controller, action->pad);

@@ -29,6 +29,8 @@ void print_note(const struct controller *controller, const struct perch *client,
 	const struct port_action *action);
 /* Warn that the controller's device ends soon. */
 void print_key_end(const struct controller *controller, int64_t until);
+/* Report that this controller takes the port over, or leaves it. */
+void print_service(const struct controller *controller, bool takes_over);
 /* Warn if this evaluator's release lacks the newest protocol version. */
 void print_if_old(const struct controller *controller,
 	const struct perch *client, unsigned evaluator);

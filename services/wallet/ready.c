@@ -79,7 +79,7 @@ static bool find_reason(const struct wallet *wallet,
 	return true;
 }
 
-struct fleet_check {
+struct node_survey {
 	struct perch_peers peers; /* `up`: connected, and makes progress */
 	/* Each node's final height when it was first asked. The height stays,
 	 * so that a distant node can reach it on a busy ledger. */
@@ -90,7 +90,7 @@ struct fleet_check {
 
 /* True if a node reports that it lacks this final block, or has stopped. A node
  * that is hidden from this wallet is judged only by the others. */
-static bool is_stuck(struct wallet *wallet, struct fleet_check *survey,
+static bool is_stuck(struct wallet *wallet, struct node_survey *survey,
 	const struct perch_key *key, uint64_t height)
 {
 	for (size_t i = 0; i < wallet->network->node_count; i++) {
@@ -112,7 +112,7 @@ static bool is_stuck(struct wallet *wallet, struct fleet_check *survey,
 
 /* Copy a node's list of peers. Those that do not sign for that node, or stay
  * behind it, count as down. */
-static void measure_progress(struct wallet *wallet, struct fleet_check *survey,
+static void measure_progress(struct wallet *wallet, struct node_survey *survey,
 	const struct perch_event *answer)
 {
 	uint64_t *target = &survey->targets[answer->node], mute = 0;
@@ -142,7 +142,7 @@ static void measure_progress(struct wallet *wallet, struct fleet_check *survey,
 int ready_wait(struct wallet *wallet, const struct perch_peer *update,
 	const unsigned *weight, const struct perch_peers **peers)
 {
-	static struct fleet_check survey; /* the caller reads its peers */
+	static struct node_survey survey; /* the caller reads its peers */
 	int64_t until = perch_now() + wallet->timeout_ms;
 	char reason[REASON_SIZE];
 	struct perch_event event;

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "actions.h"
+#include "destination.h"
 #include "contract/refusal.h"
 #include "contract/contract.h"
 #include "ledger/block.h"
@@ -293,7 +294,9 @@ static void answer_requests(struct core *core, struct core_actions *out)
 		if (obstacle == OBSTACLE_NOT_THERE)
 			report_absence(core, best, out);
 		if (obstacle == OBSTACLE_NONE &&
-			!core_waits_for_weather(core, best))
+			!core_waits_for_weather(core, best) &&
+			(core_movement_of(core, best) == PERCH_ARRIVAL ||
+				core_may_start(core, best, out)))
 			try_clear(core, best, out);
 	}
 }

@@ -10,11 +10,13 @@
 #include "clear.h"
 #include "contract/contract.h"
 #include "decision.h"
+#include "destination.h"
 #include "facts.h"
 #include "guard.h"
 #include "offer.h"
 #include "operations.h"
 #include "permit.h"
+#include "predecessor.h"
 #include "query.h"
 #include "receipts.h"
 #include "revoke.h"
@@ -235,7 +237,9 @@ static void store_pads(struct core *core, bool is_first)
 			kept->is_landing_recorded = false;
 			core->is_unsaved = true;
 		}
-		core_read_stop(core, i);
+		/* Only the controller in service can tell an outdated stop. */
+		if (!core->is_waiting)
+			core_read_stop(core, i);
 	}
 }
 
@@ -283,11 +287,16 @@ static void on_ledger(struct core *core, const struct core_event *event)
 	free(old);
 
 	core_prune_notes(core);
-	if (is_first) {
-		core->started_at = core->now;
-		take_over_orders(core);
-		core_resume_offers(core);
-	}
+	if (!core->is_in_service)
+		predecessor_on_timetable(core);
+}
+
+void core_enter_service(struct core *core)
+{
+	core->is_in_service = true;
+	core->started_at = core->now;
+	take_over_orders(core);
+	core_resume_offers(core);
 }
 
 /* The nodes have lost blocks. Stops and measured movements stay true. */
@@ -304,6 +313,9 @@ static void on_restored(struct core *core)
 		struct core_pad *p = &core->pads[i];
 
 		p->closed_height = p->fact_height = p->outage.height = 0;
+		p->assumed_cleared.height = core->predecessor_height = 0;
+		for (size_t k = 0; k < CORE_RIGHTS_MAX; k++)
+			p->assumed_rights[k].height = 0;
 		core_journal(core, i)->stop_height = 0;
 	}
 }
@@ -326,7 +338,8 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 	int64_t *times[] = {&p->unknown_since, &p->refused_since,
 		&p->stands_since, &p->stopped_at, &p->idle_since,
 		&p->pending.retry_at, &p->outage.pending.retry_at,
-		&p->outage.seen_at, &p->outage.sent_at, &p->outage.ended_at};
+		&p->outage.seen_at, &p->outage.sent_at, &p->outage.ended_at,
+		&p->destination.answered_at};
 
 	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
 		shift(times[i], step);
@@ -393,6 +406,8 @@ void core_update(struct core *core, const struct core_event *event,
 		on_ledger(core, event);
 		return;
 	case CORE_OP:
+		if (!core->is_in_service)
+			predecessor_on_op(core, event);
 		core_on_op(core, event);
 		return;
 	case CORE_COVERED:
@@ -412,6 +427,9 @@ void core_update(struct core *core, const struct core_event *event,
 		return;
 	case CORE_RULES:
 		core_rules_changed(core, event);
+		return;
+	case CORE_DESTINATION:
+		core_on_destination(core, event, out);
 		return;
 	}
 }
@@ -442,6 +460,14 @@ static void save_journal(struct core *core, struct core_actions *out)
 	}
 	core->is_unsaved = false;
 	core_add_save(out);
+}
+
+void core_wait(struct core *core, int64_t now, struct core_actions *out)
+{
+	core->now = now;
+	for (size_t i = 0; i < core->port.pads_count; i++)
+		core_close_offers(core, i);
+	save_journal(core, out);
 }
 
 /* A stop comes before anything that takes time, such as a write to disk. The
@@ -485,6 +511,8 @@ void core_step(struct core *core, const struct core_event *event,
 {
 	out->count = 0;
 	core_update(core, event, out);
+	if (core->has_ledger && !core->is_in_service)
+		core_enter_service(core);
 	core_decide(core, event->now, out);
 }
 

@@ -28,10 +28,11 @@
 enum { CORE_ACTIONS_MAX = 64 };
 
 enum core_action_type {
-	ACTION_SUBMIT,  /* sign and send the transaction */
-	ACTION_RESEND,  /* send the same transaction again */
-	ACTION_ASK,     /* ask for the transaction's result */
-	ACTION_SAVE,    /* write the journal to disk */
+	ACTION_SUBMIT,          /* sign and send the transaction */
+	ACTION_RESEND,          /* send the same transaction again */
+	ACTION_ASK,             /* ask for the transaction's result */
+	ACTION_ASK_DESTINATION, /* about tx.reservation: CORE_DESTINATION */
+	ACTION_SAVE,            /* write the journal to disk */
 	ACTION_PREPARE, /* this and the next four: call the pad driver */
 	ACTION_MOVE,
 	ACTION_ABORT,
@@ -49,7 +50,9 @@ struct core_action {
 	struct core_tx tx;
 	struct movement movement;
 	enum core_obstacle obstacle;
-	unsigned code; /* a refusal; ACTION_UNMEASURED: bits of the kinds */
+	/* A refusal. ACTION_UNMEASURED: bits of the kinds.
+	 * OBSTACLE_DESTINATION: an enum readiness_state. */
+	unsigned code;
 	/* ACTION_REFUSED: the receipt, borrowed from the event, or NULL */
 	const struct perch_outcome *outcome;
 };
@@ -74,6 +77,7 @@ enum core_event_type {
 	CORE_MOVED,     /* a final block may have changed a reservation's pad */
 	CORE_TX_STATUS, /* the result of a transaction */
 	CORE_RULES,     /* the port's own rules were read, or have changed */
+	CORE_DESTINATION, /* the answer to ACTION_ASK_DESTINATION */
 };
 
 enum core_tx_status { TX_STATUS_UNKNOWN, TX_STATUS_REFUSED, TX_STATUS_GRANTED };
@@ -105,6 +109,8 @@ struct core_event {
 	bool needs_weather;      /* CORE_RULES: a rule may read the weather */
 	unsigned weather_fields; /* as in struct weather_watch; 0: not known */
 	struct core_weather weather; /* CORE_RULES: the last report */
+	size_t pad;                  /* this and the next: CORE_DESTINATION */
+	struct readiness_verdict verdict;
 };
 
 void core_start(struct core *core, const struct core_config *config);
@@ -114,7 +120,13 @@ void core_update(struct core *core, const struct core_event *event,
 	struct core_actions *out);
 /* Append the actions that are due now. Carry them out before the next call. */
 void core_decide(struct core *core, int64_t now, struct core_actions *out);
-/* Do both. The actions replace the previous content of `out`. */
+/* Call this once, with a timetable, before the first measurement. The core goes
+ * on with the interlock's open orders. */
+void core_enter_service(struct core *core);
+/* Call this in place of core_decide until then. It only keeps the journal. */
+void core_wait(struct core *core, int64_t now, struct core_actions *out);
+/* Update, enter service with the first timetable, and decide. The actions
+ * replace the previous content of `out`. */
 void core_step(struct core *core, const struct core_event *event,
 	struct core_actions *out);
 

@@ -283,6 +283,31 @@ bool interlock_order(struct interlock *interlock, size_t pad,
 	return true;
 }
 
+void interlock_assume(struct interlock *interlock, size_t pad,
+	const struct movement *movement)
+{
+	struct interlock_record *record = &interlock->record;
+	const char *name = interlock->pads[pad].name;
+	struct interlock_order *order = find(interlock, name, movement);
+
+	if (order != NULL) {
+		if (strcmp(order->movement.aircraft, movement->aircraft) != 0)
+			memcpy(order->movement.aircraft, DRIVER_SEVERAL,
+				sizeof(DRIVER_SEVERAL));
+		if (order->movement.until < movement->until)
+			order->movement.until = movement->until;
+		return;
+	}
+
+	/* Only orders for lost pads can fill the record, and block all pads. */
+	if (record->count == INTERLOCK_ORDERS_MAX)
+		return;
+	order = &record->orders[record->count++];
+	*order = (struct interlock_order){
+		.movement = *movement, .was_ready = true};
+	memcpy(order->pad, name, sizeof(order->pad));
+}
+
 bool interlock_remove_orders(struct interlock *interlock, const char *pad)
 {
 	struct interlock_record *record = &interlock->record;

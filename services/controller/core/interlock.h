@@ -97,6 +97,12 @@ size_t interlock_count_landings(
 bool interlock_order(struct interlock *interlock, size_t pad,
 	const struct movement *movement, time_ms now, bool *is_new);
 
+/* Record an order that another controller may have given, whatever is open.
+ * Each pad keeps one order to land, and one to depart: two aircraft become
+ * DRIVER_SEVERAL, which blocks every aircraft. */
+void interlock_assume(struct interlock *interlock, size_t pad,
+	const struct movement *movement);
+
 /* Remove the orders of a pad after a person has seen that nothing moves there.
  * Return false if there were none. */
 bool interlock_remove_orders(struct interlock *interlock, const char *pad);

@@ -60,6 +60,14 @@ static const struct {
 		   "order for a while")},
 	[OBSTACLE_UNREADY] = {"unready",
 		N_("the port is not ready for it yet")},
+	[OBSTACLE_DESTINATION] = {"destination",
+		N_("its destination cannot land it, and no alternate can")},
+	[OBSTACLE_UNANSWERED] = {"destination_unanswered",
+		N_("too few nodes answer whether its destination is ready; "
+		   "check the nodes and the network")},
+	[OBSTACLE_UNANNOUNCED] = {"destination_unknown",
+		N_("its destination does not report whether it is ready, so "
+		   "the take-off is cleared without that")},
 	[OBSTACLE_DISPUTED] = {"disputed",
 		N_("a port reports that it is on the ground there. It keeps "
 		   "its landing place here; if that is true, its operator ends "

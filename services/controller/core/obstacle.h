@@ -23,18 +23,21 @@ enum core_obstacle {
 	OBSTACLE_LATE,     /* too little of the reserved time is left */
 	OBSTACLE_GROUND,   /* the arriving aircraft has not taken off yet */
 	OBSTACLE_WEATHER,
-	OBSTACLE_NO_NAME,    /* the reservation names no aircraft */
-	OBSTACLE_UNLISTED,   /* the device would not see this aircraft */
-	OBSTACLE_SILENT,     /* the device gets no reports of this aircraft */
-	OBSTACLE_REFUSED,    /* the pad's device refuses */
-	OBSTACLE_RECOVERING, /* the pad is still reported as unusable */
-	OBSTACLE_UNREADY,    /* the device has not confirmed its preparation */
+	OBSTACLE_NO_NAME,     /* the reservation names no aircraft */
+	OBSTACLE_UNLISTED,    /* the device would not see this aircraft */
+	OBSTACLE_SILENT,      /* the device gets no reports of this aircraft */
+	OBSTACLE_REFUSED,     /* the pad's device refuses */
+	OBSTACLE_RECOVERING,  /* the pad is still reported as unusable */
+	OBSTACLE_UNREADY,     /* the device has not confirmed its preparation */
+	OBSTACLE_DESTINATION, /* it cannot land the aircraft */
+	OBSTACLE_UNANSWERED,  /* too few nodes say whether it can */
 	/* These two are no obstacles, but a contradiction between ports. */
 	OBSTACLE_DISPUTED,  /* a port reports that it is on the ground there */
 	OBSTACLE_ELSEWHERE, /* landed here, but flies to another port */
 	/* An object without a name is where a cleared take-off stood. */
 	OBSTACLE_UNIDENTIFIED,
-	OBSTACLE_OBJECT, /* the same, where a cleared landing is to end */
+	OBSTACLE_OBJECT,      /* the same, where a cleared landing is to end */
+	OBSTACLE_UNANNOUNCED, /* the destination sends no heartbeats */
 	OBSTACLES,
 };
 

@@ -13,6 +13,7 @@
 #include "contract/contract.h"
 #include "offer.h"
 #include "permit.h"
+#include "predecessor.h"
 #include "query.h"
 #include "revoke.h"
 #include "stop.h"
@@ -135,7 +136,10 @@ void core_prune_notes(struct core *core)
 
 uint64_t core_resume_height(const struct core *core)
 {
-	uint64_t height = core->covered_height + 1;
+	uint64_t height = predecessor_height(core);
+
+	if (height > core->covered_height)
+		height = core->covered_height + 1;
 
 	for (size_t i = 0; i < core->note_count; i++) {
 		const struct core_note *note = &core->notes[i];

@@ -12,7 +12,7 @@ bool core_same_id(const struct perch_id *a, const struct perch_id *b)
 
 bool core_is_synced(const struct core *core)
 {
-	return core->has_ledger && core->synced_at > 0 &&
+	return core->has_ledger && !core->lacks_lease && core->synced_at > 0 &&
 	       core->now - core->synced_at <= CORE_SYNCED_MS;
 }
 

@@ -1,52 +1,18 @@
-/* controller/core/state.h -- the core's knowledge of its port, and its limits
- * of time. Times are milliseconds UTC on the port's clock.
+/* controller/core/state.h -- the core's knowledge of its port. Times are
+ * milliseconds UTC on the port's clock.
  */
 #ifndef PERCH_CONTROLLER_CORE_STATE_H
 #define PERCH_CONTROLLER_CORE_STATE_H
 
 #include <perch/client.h>
 
+#include "client/voters.h"
 #include "interlock.h"
 #include "journal.h"
+#include "controller/core/limits.h"
 #include "obstacle.h"
 #include "transaction.h"
 #include "weather.h"
-
-enum {
-	CORE_MEASURED_MS = 4000, /* age limit of measurements; ledger's: 5000 */
-	CORE_UNKNOWN_MS = 5000,  /* time until trouble is reported */
-	CORE_PRECAUTION_MS = 10000, /* the same for pad_state.is_precaution */
-	CORE_TOUCHDOWN_MS = 20000,  /* and for pad_state.has_touched_down */
-	CORE_SYNCED_MS = 4000, /* how long the ledger counts as current after a
-				  majority confirmed it */
-	CORE_PREPARE_MS = 60000, /* lead time to prepare a pad for a slot */
-	CORE_RETRY_MS = 1000,    /* delay before an order, a query or a refused
-				    transaction is sent again */
-	CORE_ASK_MS = 3000,      /* delay before asking for a missing result */
-	CORE_VALID_MS = 30000,   /* how long a transaction is valid */
-	CORE_RECOVER_MS = 3000, /* least time in order before a pad is usable */
-	CORE_WAIT_MS =
-		30000, /* wait in the air until another slot is offered */
-	CORE_WAIT_CONTINGENT_MS = 10000, /* the same without a usable slot */
-	CORE_REQUEST_MS = 2 * 60000, /* age limit of a request to take off */
-	CORE_SKEW_MS = 5000, /* error of a pilot's clock; delay of a sensor */
-	CORE_OVERTAKEN_MS = 60000, /* an abort can pass a request by so much */
-	CORE_ABORT_MS = 6000,    /* after an abort, a take-off may still show */
-	CORE_IDLE_MS = 10000,    /* a device shows a start within this time */
-	CORE_MARGIN_MS = 10000,  /* time at the end of a clearance in which no
-				    movement may start */
-	CORE_IGNORED_MS = 60000, /* delay after a `stayed` without effect */
-	CORE_UPGRADE_MS = 10 * 60000, /* delay after an unknown operation */
-	CORE_CLEARANCE_MIN = 15000,
-	CORE_SAVE_MS =
-		5 * 60000, /* between two saves of a newer height alone */
-	CORE_NEAR_MS = 10 * 60000, /* a later reservation needs no attention */
-	CORE_OVERSTAY_MS = 30000,  /* between two reports of an overstay */
-	CORE_OVERSTAY_REPORTS = 481, /* 4 hours are billed at most */
-	CORE_UNASKED_MAX = 3, /* new windows for a flight without a request */
-	CORE_PLACES_MAX = 8,
-	CORE_REVOKES_MAX = 16,
-};
 
 struct core_config {
 	char port[DRIVER_NAME_SIZE];
@@ -187,6 +153,24 @@ struct reported_stay {
 	bool is_contradicted; /* its pilot has declared an emergency since */
 };
 
+/* The last query about the destination of a pad's take-off (destination.h). */
+struct core_destination {
+	struct perch_id take_off;
+	uint64_t nonce;
+	bool is_open;
+	int64_t answered_at;
+	struct readiness_verdict verdict;
+};
+
+/* An order that another controller may have given (predecessor.h). */
+struct assumed_order {
+	struct movement movement; /* until 0: there is none */
+	uint64_t height;          /* the block that permits it */
+	/* Only for a landing without a clearance. */
+	struct perch_id reservation;
+	int64_t since;
+};
+
 struct core_pad {
 	struct perch_pad ledger;
 	bool was_measured;
@@ -224,6 +208,8 @@ struct core_pad {
 	int64_t ordered_at; /* 0: the order must be repeated */
 	int64_t idle_since; /* first measurement with `is_idle`; 0: none */
 	struct pending_submit pending; /* last transaction about the pad */
+	struct core_destination destination;
+	struct assumed_order assumed_cleared, assumed_rights[CORE_RIGHTS_MAX];
 };
 
 struct core {
@@ -235,6 +221,13 @@ struct core {
 	/* The caller has let the view expire (pace.h). That clears nothing, but
 	 * is not reported as an obstacle. */
 	bool is_excused;
+	bool is_in_service;
+	/* Set by duty/duty.h: the controller may not enter service yet; it is
+	 * in service, but its lease has ended. */
+	bool is_waiting, lacks_lease;
+	/* The last `clear` that it has read while waiting; height 0: none. */
+	uint64_t predecessor_height;
+	struct perch_key predecessor_key;
 	uint64_t height;         /* the newest final height that was seen */
 	uint64_t read_height;    /* height at which the port was last read */
 	uint64_t moved_height;   /* the newest block of a CORE_MOVED */

@@ -31,6 +31,16 @@ void former_key_open(struct former_key *former,
 	former->is_saved = is_same && is_read;
 }
 
+void former_key_inherit(struct former_key *former, const struct core *core)
+{
+	if (core->predecessor_height == 0 ||
+		memcmp(&core->predecessor_key, &core->config.key,
+			sizeof(former->key)) == 0)
+		return;
+	former->key = core->predecessor_key;
+	former->until = core->now + CLEARANCE_MS_MAX;
+}
+
 void former_key_replace(struct former_key *former,
 	const struct directory *directory, const struct perch_key *self)
 {

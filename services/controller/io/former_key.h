@@ -10,6 +10,7 @@
 
 #include <perch/client.h>
 
+#include "controller/core/state.h"
 #include "store/directory.h"
 
 struct former_key {
@@ -23,6 +24,8 @@ struct former_key {
 void former_key_open(struct former_key *former,
 	const struct directory *directory, const struct perch_key *self,
 	const struct perch_port *port, int64_t now);
+/* Call this at PORT_TAKE_OVER: the other controller has signed the last one. */
+void former_key_inherit(struct former_key *former, const struct core *core);
 /* Call this when the present key has signed a clearance. */
 void former_key_replace(struct former_key *former,
 	const struct directory *directory, const struct perch_key *self);

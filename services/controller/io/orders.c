@@ -11,6 +11,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "base/format.h"
@@ -188,6 +189,8 @@ void orders_resume(struct orders *orders, const struct orders_saved *saved)
 {
 	interlock_start(&orders->interlock, &saved->record);
 	orders->journal = saved->journal;
+	memset(orders->must_abort, 0, sizeof(orders->must_abort));
+	memset(orders->has_failed, 0, sizeof(orders->has_failed));
 	if (saved != &orders->saved)
 		orders->saved = *saved;
 }
@@ -237,6 +240,26 @@ static bool save(struct orders *orders)
 	orders->saved.record = orders->interlock.record;
 	orders->is_unsaved =
 		!replace(orders, &orders_file, &orders->saved.record);
+	return !orders->is_unsaved;
+}
+
+void orders_save(struct orders *orders)
+{
+	(void)save(orders);
+}
+
+/* A real write decides, because the superuser has a reserve, and some file
+ * systems count nothing. */
+bool orders_can_save(struct orders *orders)
+{
+	int fd = orders->directory.fd;
+	struct statvfs disk;
+
+	if (orders->is_unsaved || faccessat(fd, ".", W_OK, 0) != 0 ||
+		fstatvfs(fd, &disk) != 0 || disk.f_bavail == 0 ||
+		(disk.f_files != 0 && disk.f_favail == 0))
+		orders->is_unsaved =
+			!replace(orders, &orders_file, &orders->saved.record);
 	return !orders->is_unsaved;
 }
 

@@ -142,6 +142,12 @@ void other_halves_step(struct other_halves *self, struct perch *client,
 	ask_history(self, client, 0);
 }
 
+void other_halves_forget(struct other_halves *self)
+{
+	memset(self->searches, 0, sizeof(self->searches));
+	self->request = self->reader.request = 0;
+}
+
 static void on_history(struct other_halves *self, struct perch *client,
 	const struct perch_history *history)
 {

@@ -52,6 +52,8 @@ struct other_halves {
 /* Begin a search if one is due. */
 void other_halves_step(struct other_halves *self, struct perch *client,
 	const struct core *core, const struct controller *controller);
+/* End all searches, because the driver is closed. */
+void other_halves_forget(struct other_halves *self);
 /* Return true if the event belongs to the search. */
 bool other_halves_on_event(struct other_halves *self, struct perch *client,
 	const struct perch_event *event, const struct controller *controller);

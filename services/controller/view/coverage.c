@@ -102,6 +102,11 @@ void coverage_on_timetable(const struct step *step, bool has_same_pads)
 	}
 }
 
+void coverage_renew(struct coverage *self)
+{
+	self->head_at = 0;
+}
+
 void coverage_on_head(const struct step *step, uint64_t height)
 {
 	struct coverage *self = &step->view->coverage;

@@ -54,6 +54,8 @@ bool coverage_suffices(const struct coverage *coverage, uint64_t height);
 /* Call this when the core has got a timetable. The first one starts the feed.
  * `has_same_pads`: all records of its pads are as in the one before. */
 void coverage_on_timetable(const struct step *step, bool has_same_pads);
+/* Let the next head count only with all operations up to it, like the first. */
+void coverage_renew(struct coverage *coverage);
 void coverage_on_head(const struct step *step, uint64_t height);
 void coverage_on_op(const struct step *step, const struct port_event *event);
 void coverage_on_block(const struct step *step, const struct port_event *event);

@@ -30,6 +30,16 @@ struct port_timetable {
 	bool has_more; /* the port has later ones */
 };
 
+/* One voter's answer to a heartbeat. */
+struct port_lease_answer {
+	struct perch_key node;
+	size_t weight;
+	struct voters_quorum quorum;
+	time_ms sent_at; /* the heartbeat's `sequence` */
+	bool is_old;     /* its release has no leases; `lease` is all zero */
+	struct perch_lease lease;
+};
+
 /* Each comment names the members of port_event that are used. */
 enum port_event_type {
 	PORT_TIME, /* only time has passed */
@@ -41,6 +51,8 @@ enum port_event_type {
 	PORT_NO_TIMETABLE, /* err, text, lacks_block: the query has failed */
 	PORT_RULES,        /* block.height, weather_fields, weather; or err */
 	PORT_TX_STATUS,    /* tx_status; err and text, if the request failed */
+	PORT_DESTINATION,  /* pad, verdict */
+	PORT_LEASE,        /* lease: one from each voter that answers */
 
 	/* A block is a PORT_OP for each operation, and then a PORT_BLOCK. */
 	PORT_OP,    /* block, is_from_feed, is_alone, tx, signer, op, outcome */
@@ -75,6 +87,9 @@ struct port_event {
 	struct core_weather weather;
 
 	const struct perch_tx_status *tx_status;
+	const struct port_lease_answer *lease;
+	size_t pad;
+	struct readiness_verdict verdict;
 
 	bool is_from_feed; /* false: from PORT_FOLLOW */
 	/* The block is older than the feed, and too few nodes have sent it. So
@@ -89,6 +104,7 @@ struct port_event {
 /* Each comment names the members of port_action that are used. */
 enum port_action_type {
 	/* For the nodes and the evaluator. */
+	PORT_SEND_HEARTBEAT, /* heartbeat: to every voter */
 	PORT_ASK_HEAD,
 	/* Read the first `count` reservations (0: all), and all that start by
 	 * `time`. This replaces an open query. */
@@ -107,6 +123,7 @@ enum port_action_type {
 
 	/* For controller_carry_out. */
 	PORT_ADD_PADS,       /* timetable.port has the first pads, or more */
+	PORT_TAKE_OVER,      /* the interlock has another controller's orders */
 	PORT_PASS_TIMETABLE, /* timetable: for the driver */
 	PORT_PASS_VACATED,   /* pad, time: the staff's report, for the driver */
 
@@ -129,6 +146,8 @@ enum port_note {
 	NOTE_RESTORED,     /* the nodes have lost the block at block.height */
 	NOTE_OTHER_PADS,   /* a pad has another name than before */
 	NOTE_CLOCK,        /* time: how far the wall clock is ahead */
+	NOTE_READINESS,    /* count: an enum readiness_state */
+	NOTE_COMPANY,      /* count: an enum duty_company */
 	NOTE_SILENT_AIRCRAFT /* pad: the staff must report it empty */
 };
 
@@ -141,15 +160,17 @@ struct port_action {
 	struct perch_id tx;
 	struct port_timetable timetable;
 	const char *text;
+	const struct heartbeat *heartbeat;
 };
 
-enum { PORT_ACTIONS_MAX = 24 + 2 * PERCH_PADS_MAX };
+enum { PORT_ACTIONS_MAX = 28 + 2 * PERCH_PADS_MAX };
 
 /* Carry out `items` in order, and then the core's actions in order. */
 struct port_actions {
 	size_t count;
 	struct port_action items[PORT_ACTIONS_MAX];
 	struct core_actions core;
+	bool must_leave; /* then call controller_leave */
 };
 
 #endif

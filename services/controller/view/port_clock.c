@@ -40,9 +40,35 @@ static time_ms choose_offset(const struct port_clock *clock, time_ms wall)
 	return has_stepped && is_closer(clock, wall, best) ? wall : best;
 }
 
+void port_clock_bound(struct port_clock *clock, time_ms low, time_ms high)
+{
+	clock->is_bounded = true;
+	clock->low = low;
+	clock->high = high;
+}
+
+static bool is_near_nodes(const struct port_clock *clock, time_ms offset)
+{
+	return !clock->is_bounded ||
+	       (offset >= clock->low - PORT_CLOCK_NEAR_MS &&
+		       offset <= clock->high + PORT_CLOCK_NEAR_MS);
+}
+
+static time_ms bounded_offset(const struct port_clock *clock, time_ms wall)
+{
+	const time_ms choices[] = {
+		choose_offset(clock, wall), clock->offset, wall};
+
+	for (size_t i = 0; i < sizeof(choices) / sizeof(choices[0]); i++) {
+		if (is_near_nodes(clock, choices[i]))
+			return choices[i];
+	}
+	return clock->offset < clock->low ? clock->low : clock->high;
+}
+
 time_ms port_clock_read(struct port_clock *clock, struct clocks clocks)
 {
-	time_ms offset = choose_offset(clock, clocks.wall - clocks.monotonic);
+	time_ms offset = bounded_offset(clock, clocks.wall - clocks.monotonic);
 	time_ms step = offset - clock->offset;
 
 	if (step != 0)

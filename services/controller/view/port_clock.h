@@ -7,6 +7,9 @@
  * A block shows only how late it is at least, and the newest one can be old. So
  * the choice is made anew at each reading, and the next block heals a wrong
  * one.
+ *
+ * Above all that, the port's time stays near the clocks of a quorum of the
+ * nodes. So a computer that boots with a wrong clock lands aircraft.
  */
 #ifndef PERCH_CONTROLLER_VIEW_PORT_CLOCK_H
 #define PERCH_CONTROLLER_VIEW_PORT_CLOCK_H
@@ -14,6 +17,7 @@
 #include "event.h"
 
 enum { PORT_CLOCK_STEP_MS = 1000 }; /* a smaller step is ignored */
+enum { PORT_CLOCK_NEAR_MS = 2000 }; /* to the nodes' clocks */
 
 /* Each offset is a time minus the monotonic clock. */
 struct port_clock {
@@ -24,6 +28,8 @@ struct port_clock {
 	struct port_block newest; /* height 0: no block was seen */
 	time_ms ledger_offset;    /* the highest that a block has shown */
 	time_ms disk_offset;      /* see port_clock_resume */
+	bool is_bounded;
+	time_ms low, high; /* see port_clock_bound */
 };
 
 void port_clock_start(struct port_clock *clock, struct clocks clocks);
@@ -34,6 +40,9 @@ time_ms port_clock_read(struct port_clock *clock, struct clocks clocks);
 /* Take the time of a certified block that has just come. */
 void port_clock_on_block(
 	struct port_clock *clock, const struct port_block *block);
+/* State that a quorum's clocks have an offset of `low` or more, and a quorum's
+ * clocks one of `high` or less. */
+void port_clock_bound(struct port_clock *clock, time_ms low, time_ms high);
 /* Forget the blocks, because a restore has lost some. */
 void port_clock_forget(struct port_clock *clock);
 

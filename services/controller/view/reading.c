@@ -148,7 +148,8 @@ static void pass_on(const struct step *step, const struct port_event *event)
 		event->block.height >= self->far_height)
 		self->has_read_far = true;
 
-	if (port->pads_count > step->core->config.interlock->pad_count)
+	if (!step->core->is_waiting &&
+		port->pads_count > step->core->config.interlock->pad_count)
 		step_add(step, PORT_ADD_PADS)->timetable = *timetable;
 	step_add(step, PORT_PASS_TIMETABLE)->timetable = *timetable;
 	step_to_core(step,

@@ -127,6 +127,8 @@ static void on_event(const struct step *step, const struct port_event *event)
 	case PORT_TIME:
 	case PORT_PADS:
 	case PORT_TX_STATUS:
+	case PORT_DESTINATION:
+	case PORT_LEASE:
 		break;
 	case PORT_HEAD:
 		on_head(step, event);

@@ -109,7 +109,12 @@ struct apron_port {
 	size_t pad_count;
 	struct apron_pad pads[STATION_PADS_MAX];
 	time_ms awake_at; /* its controller has started and read the ledger */
-	time_ms cut_at, cut_until; /* its last loss of the link */
+	time_ms cut_at, cut_until;   /* its last loss of the link */
+	time_ms down_at, down_until; /* its last time without a controller that
+					reaches the nodes */
+	time_ms struck_at; /* its computer in service has failed, and nothing
+			      else since */
+	time_ms left_at;   /* the beginning of the time before `awake_at` */
 	time_ms regrouped_at;
 	time_ms misled_at;  /* the staff's last `revoke` while a node lied */
 	time_ms cheated_at; /* an evaluator has last begun to lie */

@@ -27,6 +27,7 @@ static void store_block(struct sim_archive *archive)
 
 void archive_start(struct sim_archive *archive, struct state *state)
 {
+	memset(archive->leases, 0, sizeof(archive->leases));
 	archive->state = state;
 	archive->height = archive->op_count = archive->bytes_used = 0;
 	archive->leaderless_until = 0;

@@ -8,7 +8,10 @@
 #define PERCH_SIM_APRON_ARCHIVE_H
 
 #include "contract/contract.h"
+#include "contract/readiness/lease_book.h"
 #include "gen/table.h"
+
+enum { ARCHIVE_PORTS_MAX = 32, ARCHIVE_VOTERS = 4 };
 
 struct archive_op {
 	struct key wallet;
@@ -35,6 +38,7 @@ struct sim_archive {
 	uint64_t height;
 	/* Until then, no majority of the nodes confirms a head. */
 	time_ms leaderless_until;
+	struct lease_book leases[ARCHIVE_PORTS_MAX][ARCHIVE_VOTERS];
 	struct archive_block *blocks; /* by height */
 	struct archive_op *ops;
 	uint8_t *bytes;

@@ -22,6 +22,7 @@ struct apron_report {
 };
 
 /* Call each of these every RULES_EVERY_MS. */
+void rules_check_controllers(struct apron *apron, struct apron_port *port);
 void rules_check_orders(struct apron *apron, struct apron_pad *pad);
 void rules_check_records(struct apron *apron, struct apron_pad *pad);
 void rules_check_held(struct apron *apron, struct apron_pad *pad);
@@ -35,6 +36,9 @@ void rules_on_movement(struct apron *apron, struct apron_pad *pad,
 	struct apron_aircraft *aircraft, bool is_arrival);
 /* Call this after station_disturb and ledger_stall. */
 void rules_on_disturbance(struct apron *apron, struct apron_port *port);
+
+/* Call this after STATION_DEAD and STATION_PARTED, too. */
+void rules_on_strike(struct apron *apron, struct apron_port *port);
 
 /* These are for final operations. `aircraft` is NULL if the report names none.
  */

@@ -29,6 +29,11 @@ enum {
 	 * it has caused can be on its way for 30 s. */
 	REASON_MS = 45 * SECOND_MS,
 	UNORDERED_MS = 15 * SECOND_MS,
+	/* A standby is in service so soon. That leaves 8 s for a first order.
+	 */
+	TAKE_OVER_MS = 22 * SECOND_MS,
+	/* The nodes' lease, a late answer, and the age of a `clear`. */
+	KNOWN_DOWN_MS = LEASE_MS + LATE_MESSAGE_MS + 2 * CLOCK_MS,
 };
 
 /* ---- a controller's outages ---- */
@@ -50,9 +55,63 @@ static void hold_unreported(const struct apron *apron, struct apron_pad *pad)
 	}
 }
 
+/* A successor keeps each group for an order that it must assume. */
+static void hold_assumed(const struct apron *apron, struct apron_port *port)
+{
+	for (size_t i = 0; i < port->pad_count; i++) {
+		for (size_t k = 0; k < APRON_AIRCRAFT; k++) {
+			const struct apron_basis *bases =
+				port->pads[i].bases[k];
+			time_ms *held = &port->pads[i].held_until[k];
+			time_ms lost =
+				bases[0].lost_at == 0 || bases[1].lost_at == 0
+					? apron->now
+					: latest(bases[0].lost_at,
+						  bases[1].lost_at);
+
+			if (lost > port->left_at - 3 * MINUTE_MS)
+				*held = latest(*held,
+					apron->now + 2 * STATION_CLEARANCE_MS +
+						MINUTE_MS);
+		}
+	}
+}
+
+void rules_on_strike(struct apron *apron, struct apron_port *port)
+{
+	port->struck_at = port->left_at = apron->now;
+	port->awake_at = apron->now + TAKE_OVER_MS;
+}
+
+void rules_check_controllers(struct apron *apron, struct apron_port *port)
+{
+	unsigned count = station_count_serving(&port->station);
+
+	if (port->station.has_standby && apron->now <= port->awake_at)
+		hold_assumed(apron, port);
+	if (count > 1 || station_spare_serves(&port->station))
+		story_fail(apron, 10, port->pads, NULL,
+			"a second controller speaks for the port");
+	if (port->struck_at == 0 || apron->now < port->struck_at + TAKE_OVER_MS)
+		return;
+
+	port->struck_at = 0;
+	if (count == 0)
+		story_fail(apron, 6, port->pads, NULL,
+			"the standby has not taken over");
+}
+
 void rules_on_disturbance(struct apron *apron, struct apron_port *port)
 {
 	const time_ms *until = port->station.until;
+	time_ms link = latest(until[STATION_CUT], until[STATION_FLAKY]);
+	time_ms down = latest(until[STATION_OFF], until[STATION_CUT]);
+	bool has_standby = port->station.has_standby;
+
+	if (apron->now < down && port->down_until <= apron->now)
+		port->down_at = apron->now;
+	port->down_until = down;
+	port->struck_at = 0;
 
 	for (size_t i = 0;
 		apron->now < until[STATION_OFF] && i < port->pad_count; i++)
@@ -62,14 +121,22 @@ void rules_on_disturbance(struct apron *apron, struct apron_port *port)
 		port->cut_at = apron->now;
 	port->cut_until = until[STATION_CUT];
 
-	if (apron->now >= port->awake_at && apron->now >= until[STATION_OFF])
+	/* With a standby, a controller leaves the pads when its link fails. */
+	if (apron->now >= port->awake_at &&
+		apron->now >=
+			latest(until[STATION_OFF], has_standby ? link : 0))
 		return;
-	time_ms link = latest(until[STATION_CUT], until[STATION_FLAKY]);
+	if (apron->now >= port->awake_at)
+		port->left_at = apron->now;
+
 	time_ms ledger =
 		latest(latest(until[STATION_LAGGING], until[STATION_CHEATED]),
 			apron->archive->leaderless_until);
 	port->awake_at =
 		latest(until[STATION_OFF], latest(link, ledger)) + BOOT_MS;
+	if (has_standby)
+		port->awake_at =
+			latest(port->awake_at, apron->now) + TAKE_OVER_MS;
 }
 
 time_ms rules_connected_since(const struct apron_port *port)
@@ -398,7 +465,7 @@ void rules_on_withdrawal(
 /* ---- rules 5, 8 and 10 ---- */
 
 /* A stop of more than 10 minutes is on the ledger only while its controller
- * renews it; dead ports are not checked here. */
+ * renews it. */
 static bool is_known_unable(
 	const struct apron *apron, const struct apron_pad *pad)
 {
@@ -420,6 +487,16 @@ static bool is_closed_at(const struct apron_pad *pad, time_ms time)
 	return false;
 }
 
+static bool is_known_down(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	const struct apron_port *port = pad->port;
+	time_ms time = state_time(apron->state);
+
+	return port->down_at != 0 && port->down_at + KNOWN_DOWN_MS < time &&
+	       time < port->down_until;
+}
+
 void rules_on_take_off_cleared(
 	struct apron *apron, const struct apron_booking *take_off)
 {
@@ -427,9 +504,18 @@ void rules_on_take_off_cleared(
 	struct apron_booking landing =
 		ledger_read(apron, &aircraft->flight.landing);
 
-	if (aircraft->flight.kind != FLIGHT_PAIR || landing.pad == NULL ||
-		(landing.alternate != NULL &&
-			!is_known_unable(apron, landing.alternate)))
+	if (aircraft->flight.kind != FLIGHT_PAIR || landing.pad == NULL)
+		return;
+	if (is_known_down(apron, landing.pad) &&
+		(landing.alternate == NULL ||
+			is_known_down(apron, landing.alternate)))
+		story_fail(apron, 5, landing.pad, aircraft,
+			"%s is cleared to take off for this port, whose "
+			"controller is dead or cut off",
+			aircraft->name);
+
+	if (landing.alternate != NULL &&
+		!is_known_unable(apron, landing.alternate))
 		return;
 	for (size_t i = 0; i < landing.pad->port->pad_count; i++) {
 		const struct apron_pad *pad = &landing.pad->port->pads[i];

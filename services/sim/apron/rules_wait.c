@@ -233,6 +233,38 @@ static bool may_meet_storm(
 				       apron, landing->alternate->port)));
 }
 
+static bool may_be_unready(
+	const struct apron *apron, const struct apron_port *port)
+{
+	time_ms since = APRON_NEVER;
+
+	for (size_t i = 0; i < port->pad_count; i++) {
+		const struct apron_pad *pad = &port->pads[i];
+
+		since = earlier_of(
+			since, latest(pad->known_at,
+				       latest(pad->device->blind_until,
+					       pad->device->refuses_until)));
+	}
+	return apron->now < latest(since, rules_healthy_since(apron, port));
+}
+
+/* The ledger may take any later slot of the aircraft for its landing. */
+static bool may_lack_destination(
+	const struct apron *apron, const struct apron_aircraft *aircraft)
+{
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		const struct apron_booking *booking = &apron->bookings[i];
+
+		if (booking->aircraft == aircraft &&
+			may_be_unready(apron, booking->pad->port) &&
+			(aircraft->pad == NULL ||
+				booking->pad->port != aircraft->pad->port))
+			return true;
+	}
+	return false;
+}
+
 /* An aircraft on the ground that asks again and again gets its order, unless
  * the ledger refuses it for its destination. In protocol version 1, its own
  * incursion or abort keeps it on the pad. The ledger can have taken a slot for
@@ -244,7 +276,8 @@ static void check_take_off(struct apron *apron, struct apron_aircraft *aircraft)
 	const struct apron_pad *pad = aircraft->pad;
 	time_ms now = apron->now;
 
-	if (may_meet_storm(apron, aircraft))
+	if (may_meet_storm(apron, aircraft) ||
+		may_lack_destination(apron, aircraft))
 		aircraft->record.excused_at = now;
 	if (take_off == NULL || take_off->pad != pad ||
 		take_off->state != RESERVATION_CONFIRMED ||

@@ -123,6 +123,7 @@ static void equip(struct apron *apron, struct apron_port *port)
 
 	port->station.has_docks = apron_chance(apron, 20);
 	port->station.has_weather = apron_chance(apron, 20);
+	port->station.has_standby = apron_chance(apron, 15);
 	port->has_price = apron_chance(apron, 25);
 	if (port->has_price)
 		LEDGER_SEND(apron, ledger_by_staff(apron, port), OP_SET_PRICE,
@@ -175,6 +176,7 @@ static void check(struct apron *apron)
 {
 	apron->check_at = apron->now + RULES_EVERY_MS;
 	for (size_t i = 0; i < APRON_PORTS; i++) {
+		rules_check_controllers(apron, &apron->ports[i]);
 		for (size_t k = 0; k < apron->ports[i].pad_count; k++) {
 			struct apron_pad *pad = &apron->ports[i].pads[k];
 

@@ -16,15 +16,18 @@ enum {
 	STEP_SOON_MS = 150,
 	STEP_MS = 1000,
 	REST_MS_MAX = 3000,
-	BOOT_MS = 1000000, /* the monotonic clock when a process starts */
+	MEET_MS = 20000, /* a spare sees the other controller within this */
 };
+
+/* The monotonic clock must not look like the time of day. */
+#define YEAR_MS INT64_C(31536000000)
 
 static struct clocks clocks_of(const struct station *station)
 {
 	bool is_skewed = station->now < station->until[STATION_SKEWED];
 
 	return (struct clocks){station->now + (is_skewed ? station->skew : 0),
-		station->now - station->process->started_at + BOOT_MS};
+		station->now % YEAR_MS};
 }
 
 /* ---- the controller's log ---- */
@@ -38,8 +41,10 @@ __attribute__((format(printf, 2, 3))) static void write_log(
 
 	if (host->on_log == NULL)
 		return;
+	int used = snprintf(text, sizeof(text), "%s",
+		station->process == station->processes ? "" : "no. 2 ");
 	va_start(list, format);
-	vsnprintf(text, sizeof(text), format, list);
+	vsnprintf(text + used, sizeof(text) - (size_t)used, format, list);
 	va_end(list);
 	host->on_log(host->self, station, text);
 }
@@ -72,6 +77,9 @@ static void log_note(
 		write_log(station, "has a current view");
 	else if (action->note == NOTE_CUT_OFF)
 		write_log(station, "has no current view");
+	else if (action->note == NOTE_READINESS)
+		write_log(station, "reports `%s`",
+			readiness_name((enum readiness_state)action->count));
 	else if (action->note == NOTE_CLOCK)
 		write_log(station, "finds its clock %lld ms ahead",
 			(long long)action->time);
@@ -79,14 +87,30 @@ static void log_note(
 
 /* ---- steps ---- */
 
+/* The audit follows a process that serves from its first timetable on, with no
+ * other controller's orders. The checks of the world follow every process. */
+static void audit(struct station_process *process,
+	const struct port_event *event, const struct port_actions *out)
+{
+	const struct port_logic *port = &process->port;
+
+	if (port->duty.is_fenced ||
+		(port->core.has_ledger && !port->core.is_in_service)) {
+		free(process->audit);
+		process->audit = NULL;
+	}
+	if (process->audit != NULL)
+		audit_step(process->audit, event, out);
+}
+
 static void carry_out(struct station *station, const struct port_event *event,
 	const struct port_actions *out)
 {
 	struct station_process *process = station->process;
 	char why[ORDERS_WHY];
 
-	if (process->audit != NULL)
-		audit_step(process->audit, event, out);
+	audit(process, event, out);
+	process->must_leave = out->must_leave;
 
 	for (size_t i = 0; i < out->count; i++) {
 		controller_carry_out(
@@ -173,6 +197,10 @@ static void start(struct station *station)
 		.max_faulty = STATION_FEEDS - 1,
 		.evaluator_count = 2,
 		.takes_vacated = true,
+		.id = {{(uint8_t)(process == station->processes ? 40 : 200),
+			process->boots}},
+		.is_standby = station->has_standby,
+		.is_second = process->is_second,
 	};
 	char why[ORDERS_WHY];
 
@@ -186,7 +214,7 @@ static void start(struct station *station)
 
 	process->link = (struct station_link){.deliver = deliver};
 	process->is_running = true;
-	process->started_at = process->poll_at = station->now;
+	process->poll_at = station->now;
 	snprintf(config.core.port, sizeof(config.core.port), "%s",
 		station->config.port);
 	port_start(&process->port, &config, clocks_of(station));
@@ -201,21 +229,56 @@ static void kill_process(struct station_process *process)
 		return;
 	process->is_running = false;
 	process->disk = process->controller.orders.saved;
+	process->is_second = process->port.duty.tenure.is_second;
 	free(process->audit);
+	process->audit = NULL;
 	port_end(&process->port);
 	controller_close(&process->controller);
 }
 
+static void leave(struct station *station)
+{
+	struct station_process *process = station->process;
+
+	write_log(station, "leaves the pads");
+	controller_leave(&process->controller, &process->port);
+	process->link = (struct station_link){.deliver = deliver};
+	process->poll_at = station->now;
+}
+
+/* ---- the computers ---- */
+
+/* Return from when this computer runs its controller; INT64_MAX: it is off. */
+static time_ms runs_from(const struct station *station, size_t index)
+{
+	const time_ms *until = station->until;
+
+	if (index > 0 && !station->has_standby &&
+		station->now >= until[STATION_SPARE])
+		return INT64_MAX;
+	return station->processes[index].is_struck &&
+			       until[STATION_DEAD] > until[STATION_OFF]
+		       ? until[STATION_DEAD]
+		       : until[STATION_OFF];
+}
+
+/* The host calls this in the middle of a step, too. */
 static void schedule(struct station *station)
 {
-	const struct station_process *process = station->process;
+	struct station_process *stepping = station->process;
 
-	if (!process->is_running) {
-		station->next_at = station->until[STATION_OFF];
-		return;
+	station->next_at = INT64_MAX;
+	for (size_t i = 0; i < STATION_COMPUTERS; i++) {
+		const struct station_process *process = station->process =
+			&station->processes[i];
+		time_ms due = process->is_running
+				      ? earlier_of(station_link_due(station),
+						process->poll_at)
+				      : runs_from(station, i);
+
+		station->next_at = earlier_of(station->next_at, due);
 	}
-	time_ms due = station_link_due(station);
-	station->next_at = due < process->poll_at ? due : process->poll_at;
+	station->process = stepping;
 }
 
 void station_open(struct station *station, const struct station_config *config,
@@ -223,58 +286,127 @@ void station_open(struct station *station, const struct station_config *config,
 {
 	*station = (struct station){.config = *config, .now = now};
 	random_seed(&station->random, config->seed);
-	station->process = calloc(1, sizeof(*station->process));
-	CHECK(station->process != NULL);
-	station->process->station = station;
-	station->process->evaluator.is_outdated = true;
+	station->processes =
+		calloc(STATION_COMPUTERS, sizeof(*station->processes));
+	CHECK(station->processes != NULL && config->number < ARCHIVE_PORTS_MAX);
+	for (size_t i = 0; i < STATION_COMPUTERS; i++) {
+		station->processes[i].station = station;
+		station->processes[i].evaluator.is_outdated = true;
+	}
 	station->until[STATION_OFF] = station->next_at = now;
 }
 
 void station_close(struct station *station)
 {
-	kill_process(station->process);
-	free(station->process);
-	station->process = NULL;
+	for (size_t i = 0; i < STATION_COMPUTERS; i++)
+		kill_process(&station->processes[i]);
+	free(station->processes);
+	station->processes = station->process = NULL;
+}
+
+static void step_computer(struct station *station, size_t index)
+{
+	struct station_process *process = station->process =
+		&station->processes[index];
+
+	if (station->now < runs_from(station, index)) {
+		kill_process(process);
+		return;
+	}
+	if (!process->is_running)
+		start(station);
+
+	process->must_leave = false;
+	if (station->now >= process->poll_at)
+		measure(station);
+	station_link_step(station);
+	if (process->must_leave)
+		leave(station);
 }
 
 void station_step(struct station *station, time_ms now)
 {
-	struct station_process *process = station->process;
-
 	station->now = now;
-	if (now < station->until[STATION_OFF])
-		return;
-	if (!process->is_running)
-		start(station);
-
-	if (now >= process->poll_at)
-		measure(station);
-	station_link_step(station);
+	for (size_t i = 0; i < STATION_COMPUTERS; i++)
+		step_computer(station, i);
 	schedule(station);
 }
 
 void station_on_block(struct station *station, time_ms now)
 {
 	station->now = now;
-	station_link_on_block(station);
+	for (size_t i = 0; i < STATION_COMPUTERS; i++) {
+		station->process = &station->processes[i];
+		station_link_on_block(station);
+	}
 	schedule(station);
 }
 
 void station_on_pads(struct station *station, time_ms now)
 {
-	station->process->poll_at = now;
-	station->process->settles_at = now + STATION_SETTLE_MS;
+	for (size_t i = 0; i < STATION_COMPUTERS; i++) {
+		station->processes[i].poll_at = now;
+		station->processes[i].settles_at = now + STATION_SETTLE_MS;
+	}
 	schedule(station);
 }
 
+static bool is_serving(const struct station_process *process)
+{
+	const struct port_logic *port = &process->port;
+
+	return process->is_running && port->core.is_in_service &&
+	       port->is_synced && !port->core.lacks_lease;
+}
+
+unsigned station_count_serving(const struct station *station)
+{
+	return (unsigned)is_serving(&station->processes[0]) +
+	       (unsigned)is_serving(&station->processes[1]);
+}
+
+bool station_spare_serves(const struct station *station)
+{
+	return !station->has_standby &&
+	       station->processes[1].controller.device != NULL;
+}
+
+static void disturb_computer(
+	struct station *station, size_t index, enum station_trouble trouble)
+{
+	struct station_process *process = station->process =
+		&station->processes[index];
+
+	if (trouble == STATION_DEAD || trouble == STATION_PARTED)
+		process->is_struck = is_serving(process);
+	if (trouble == STATION_LAGGING)
+		station_link_evaluate(station);
+
+	bool dies = trouble == STATION_DEAD && process->is_struck;
+	if (dies)
+		process->boots++;
+	if (dies || trouble == STATION_OFF)
+		kill_process(process);
+}
+
+/* A spare that has never seen the first controller is the same as a
+ * replacement. So people switch it off at a trouble in its first moments. */
 void station_disturb(struct station *station, enum station_trouble trouble,
 	time_ms now, time_ms until)
 {
+	struct station_process *spare = &station->processes[1];
+
 	station->now = now;
-	if (trouble == STATION_LAGGING)
-		station_link_evaluate(station);
-	if (trouble == STATION_OFF)
-		kill_process(station->process);
+	if (trouble == STATION_SPARE) {
+		kill_process(spare);
+		spare->is_second = false;
+		spare->unpacked_at = now;
+	} else if (now < spare->unpacked_at + MEET_MS) {
+		station->until[STATION_SPARE] = now;
+	}
+
+	for (size_t i = 0; i < STATION_COMPUTERS; i++)
+		disturb_computer(station, i, trouble);
 	if (until > station->until[trouble])
 		station->until[trouble] = until;
 	station_on_pads(station, now);

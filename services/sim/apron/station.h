@@ -71,7 +71,7 @@ struct station_pad {
 };
 
 enum station_trouble {
-	STATION_OFF,     /* the controller is killed, and starts again */
+	STATION_OFF,     /* each controller is killed, and starts again */
 	STATION_CUT,     /* the link is down */
 	STATION_FLAKY,   /* its messages come late, twice or never */
 	STATION_LAGGING, /* the evaluator answers with an old timetable */
@@ -80,6 +80,10 @@ enum station_trouble {
 	STATION_UNFED,   /* its nodes serve no feed */
 	STATION_CHEATED, /* the evaluator `cheat` sends no true timetable */
 	STATION_STORM,   /* gusts or fog, with lulls */
+	STATION_SPARE,   /* a second controller runs in the workshop */
+	/* With a standby: the computer in service dies, or loses its link. */
+	STATION_DEAD,
+	STATION_PARTED,
 	STATION_TROUBLES
 };
 
@@ -105,7 +109,7 @@ struct station_config {
 	const char *port;
 	uint32_t number; /* the port's, in order of registration */
 	struct key key;
-	const struct sim_archive *archive;
+	struct sim_archive *archive;
 	struct station_host host;
 	uint64_t seed;
 };
@@ -119,13 +123,15 @@ struct station {
 	time_ms until[STATION_TROUBLES]; /* when each trouble ends, or ended */
 	time_ms skew;
 	unsigned cheat;
+	bool has_standby; /* two computers are wired to the pads */
 	bool has_docks;   /* a pad must be ready for each movement */
 	bool has_weather; /* the device measures it */
 	/* The first and the last measurement of the last storm. */
 	time_ms storm_began, storm_seen;
 	time_ms followed_at; /* the last block that came without a feed */
 	uint64_t queries;    /* sent so far */
-	struct station_process *process; /* station_state.h */
+	/* Two computers, and the one that takes a step (station_state.h). */
+	struct station_process *processes, *process;
 };
 
 /* The station must stay at its address until station_close. */
@@ -142,6 +148,11 @@ void station_on_pads(struct station *station, time_ms now);
 /* Begin a trouble, or let it last longer. Set `skew` before STATION_SKEWED. */
 void station_disturb(struct station *station, enum station_trouble trouble,
 	time_ms now, time_ms until);
+
+/* Count the controllers that are in service, with a current view. */
+unsigned station_count_serving(const struct station *station);
+/* True if the controller in the workshop has opened its driver. */
+bool station_spare_serves(const struct station *station);
 
 /* Write a transaction as the contract takes it. `out` borrows from `tx`. */
 void station_tx_open(struct tx_view *out, const struct station_tx *tx);

@@ -11,13 +11,27 @@
 #include "station_state.h"
 
 enum {
-	TIMEOUT_MS = 5000,    /* libperch gives up a query */
+	TIMEOUT_MS = 5000, /* libperch gives up a query */
+	LEASE_ANSWER_MS = 15,
 	FEED_WAIT_MS = 30000, /* a feed without news answers after this */
 };
 
+static time_ms cut_until(const struct station *station)
+{
+	time_ms parted = station->process->is_struck
+				 ? station->until[STATION_PARTED]
+				 : 0;
+
+	return parted > station->until[STATION_CUT]
+		       ? parted
+		       : station->until[STATION_CUT];
+}
+
 static bool has(const struct station *station, enum station_trouble trouble)
 {
-	return station->now < station->until[trouble];
+	return station->now < (trouble == STATION_CUT
+					      ? cut_until(station)
+					      : station->until[trouble]);
 }
 
 static time_ms draw(struct station *station, time_ms low, time_ms high)
@@ -63,22 +77,27 @@ static void remove_message(struct station_link *link, size_t index)
 	link->messages[index] = link->messages[--link->count];
 }
 
-/* The controller repeats a question about a transaction, so
+/* The controller repeats heartbeats and questions about a transaction, so
  * such an answer can be lost. Every other query ends with an error then. */
 static void post(struct station *station, struct station_message message)
 {
 	struct station_link *link = &station->process->link;
-	bool is_repeated = message.type == PORT_TX_STATUS;
+	bool is_repeated =
+		message.type == PORT_TX_STATUS || message.type == PORT_LEASE;
 	bool is_lost = has(station, STATION_CUT) || is_flaky(station, 150);
 
 	if (is_repeated && (is_lost || link->count >= STATION_MESSAGES_MAX / 2))
 		return;
 	for (size_t i = link->count; !is_repeated && i-- > 0;) {
-		if (link->messages[i].type == message.type)
+		if (link->messages[i].type == message.type &&
+			link->messages[i].pad == message.pad)
 			remove_message(link, i);
 	}
 
-	message.due = arrival(station);
+	/* A lease takes fewer round trips than a proof. */
+	message.due = message.type == PORT_LEASE && !has(station, STATION_FLAKY)
+			      ? station->now + LEASE_ANSWER_MS
+			      : arrival(station);
 	if (is_lost || message.err == PERCH_ERR_TIMEOUT) {
 		message.err = PERCH_ERR_TIMEOUT;
 		message.due = station->now + TIMEOUT_MS;
@@ -220,6 +239,11 @@ void station_link_send(
 		submit(station, &action->tx);
 	else if (action->type == ACTION_ASK)
 		ask_tx(station, &action->tx.id);
+	else if (action->type == ACTION_ASK_DESTINATION)
+		post(station, (struct station_message){.type = PORT_DESTINATION,
+				      .pad = action->pad,
+				      .verdict = station_voters_read(station,
+					      &action->tx.reservation)});
 }
 
 /* ---- queries ---- */
@@ -249,6 +273,18 @@ static void start_feed(struct station *station, uint64_t from)
 			(struct station_message){.type = PORT_FEED_STATE});
 }
 
+static void send_heartbeat(
+	struct station *station, const struct heartbeat *beat)
+{
+	for (size_t node = 0; node < ARCHIVE_VOTERS; node++) {
+		if (!has(station, STATION_CUT) && !is_flaky(station, 150))
+			post(station,
+				(struct station_message){.type = PORT_LEASE,
+					.lease = station_voter_answer(
+						station, node, beat)});
+	}
+}
+
 void station_link_ask(struct station *station, const struct port_action *action)
 {
 	const struct sim_archive *archive = station->config.archive;
@@ -268,6 +304,8 @@ void station_link_ask(struct station *station, const struct port_action *action)
 		answer.type = PORT_TIMETABLE;
 		answer.read = next_read(station);
 		post(station, answer);
+	} else if (action->type == PORT_SEND_HEARTBEAT) {
+		send_heartbeat(station, action->heartbeat);
 	} else if (action->type == PORT_SWITCH_EVALUATOR) {
 		link->evaluator = !link->evaluator;
 	} else if (action->type == PORT_READ_RULES) {
@@ -357,6 +395,9 @@ static void deliver_message(
 	const struct station_timetable *table = &station->process->evaluator;
 	struct port_event event = {.type = message->type,
 		.err = message->err,
+		.lease = &message->lease,
+		.pad = message->pad,
+		.verdict = message->verdict,
 		.block = block_at(station, message->height)};
 
 	if (has(station, STATION_CUT) && message->err != PERCH_ERR_TIMEOUT) {
@@ -366,6 +407,7 @@ static void deliver_message(
 
 	if (message->err != PERCH_OK) {
 		event.block = (struct port_block){0};
+		event.verdict = (struct readiness_verdict){0};
 		event.text = "the request has failed";
 	}
 	if (message->type == PORT_TX_STATUS) {
@@ -577,7 +619,7 @@ time_ms station_link_due(const struct station *station)
 	for (size_t i = 0; i < link->count; i++)
 		wake(&first, link->messages[i].due);
 	if (link->is_down) {
-		wake(&first, station->until[STATION_CUT]);
+		wake(&first, cut_until(station));
 		return first.due;
 	}
 

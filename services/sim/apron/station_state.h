@@ -7,7 +7,8 @@
 #include "station.h"
 
 enum {
-	STATION_MESSAGES_MAX = 64,
+	STATION_MESSAGES_MAX = 128,
+	STATION_COMPUTERS = 2,
 	STATION_RECORDS_MAX = 128,
 	STATION_FEEDS = 2, /* max_faulty + 1; the first one is honest */
 	STATION_RECENT = 16,
@@ -22,6 +23,9 @@ struct station_message {
 	enum port_read_result read;
 	struct id tx;
 	size_t op; /* 1 + index in archive.ops of the transaction; 0: none */
+	struct port_lease_answer lease;
+	size_t pad;
+	struct readiness_verdict verdict;
 };
 
 struct station_feed {
@@ -60,11 +64,16 @@ struct station_link {
 struct station_process {
 	struct station *station;
 	bool is_running;
-	time_ms started_at, poll_at, settles_at;
+	bool must_leave; /* as in struct port_actions */
+	bool is_struck;  /* by the last STATION_DEAD or STATION_PARTED */
+	uint8_t boots;
+	time_ms unpacked_at; /* the last STATION_SPARE has begun */
+	time_ms poll_at, settles_at;
 	struct controller controller;
 	struct port_logic port;
 	struct audit *audit; /* owned; may be NULL */
 	struct orders_saved disk;
+	bool is_second; /* on disk, too */
 	struct station_link link;
 	struct station_timetable evaluator;
 };
@@ -80,6 +89,12 @@ void station_link_evaluate(struct station *station);
 /* Deliver what is due. */
 void station_link_step(struct station *station);
 time_ms station_link_due(const struct station *station);
+
+/* station_voters.c */
+struct port_lease_answer station_voter_answer(
+	struct station *station, size_t node, const struct heartbeat *beat);
+struct readiness_verdict station_voters_read(
+	const struct station *station, const struct perch_id *take_off);
 
 /* station_device.c */
 extern const struct driver station_driver;

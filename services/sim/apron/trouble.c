@@ -538,6 +538,42 @@ static bool boot_with_wrong_clock(struct apron *apron, struct apron_pad *pad)
 	return step_clock(apron, pad);
 }
 
+/* True if both computers have been able to see each other for a while. */
+static bool is_settled(const struct apron *apron, const struct apron_port *port)
+{
+	const time_ms *until = port->station.until;
+
+	return apron->now >
+	       latest(rules_healthy_since(apron, port),
+		       latest(until[STATION_DEAD], until[STATION_PARTED])) +
+		       LEASE_MS;
+}
+
+static bool strike_computer(struct apron *apron, struct apron_pad *pad)
+{
+	if (!pad->port->station.has_standby || !is_settled(apron, pad->port))
+		return false;
+	if (apron_chance(apron, 60))
+		disturb(apron, pad->port, STATION_DEAD,
+			"the computer in service is dead");
+	else
+		disturb(apron, pad->port, STATION_PARTED,
+			"the computer in service has no link");
+	rules_on_strike(apron, pad->port);
+	return true;
+}
+
+static bool start_spare(struct apron *apron, struct apron_pad *pad)
+{
+	if (pad->port->station.has_standby || !is_settled(apron, pad->port))
+		return false;
+	station_disturb(&pad->port->station, STATION_SPARE, apron->now,
+		apron_later(apron, 30, 600));
+	story_add_port(apron, pad->port,
+		"a spare controller is switched on in the workshop");
+	return true;
+}
+
 static bool cut_link(struct apron *apron, struct apron_pad *pad)
 {
 	return disturb(
@@ -643,6 +679,11 @@ static const struct {
 	{stop_feeds, 40},
 	{cheat, 40},
 	{storm, 100},
+	{start_spare, 30},
+	/* Few ports have a standby, so this is drawn more often. */
+	{strike_computer, 100},
+	{strike_computer, 100},
+	{strike_computer, 100},
 };
 enum { TROUBLES = sizeof(troubles) / sizeof(troubles[0]) };
 

@@ -30,7 +30,8 @@ struct audit *audit_new(
 	return audit;
 }
 
-/* The port follows a step of the wall clock only towards the ledger's time. */
+/* The port follows a step of the wall clock only towards the ledger's time, and
+ * stays within 2 s of the nodes' clocks. */
 static void check_clock(struct audit *audit)
 {
 	time_ms before = audit->clock - audit->now;
@@ -45,13 +46,25 @@ static void check_clock(struct audit *audit)
 		audit->stepped_at = audit->now;
 	if (audit->weather.sent_at != 0 && after < before)
 		audit->weather.sent.measured += after - before;
-	audit_require(audit, NULL,
-		audit->view.block_height == 0
-			? after == wall
-			: llabs(after - ledger) <=
-				  earlier_of(llabs(before - ledger),
-					  llabs(wall - ledger)),
-		"follows the wrong clock");
+
+	/* The last bounds are true unless their answers were late. */
+	const time_ms *until = audit->station->until;
+	bool is_near = llabs(after) <= 2100;
+	if (audit->has_bounds &&
+		audit->bounded_at > until[STATION_FLAKY] + 20 * SECONDS)
+		audit_require(audit, NULL, is_near,
+			"keeps a time that the nodes contradict");
+	else if (!audit->has_bounds)
+		audit_require(audit, NULL,
+			audit->view.block_height == 0
+				? after == wall
+				: llabs(after - ledger) <=
+					  earlier_of(llabs(before - ledger),
+						  llabs(wall - ledger)),
+			"follows the wrong clock");
+	audit->has_bounds = audit->port->clock.is_bounded;
+	if (audit->event->type == PORT_LEASE)
+		audit->bounded_at = audit->now;
 }
 
 /* ---- "Restarts" ---- */
@@ -171,7 +184,8 @@ void audit_step(struct audit *audit, const struct port_event *event,
 	audit->actions = actions;
 	check_clock(audit);
 	/* audit_queries checks this claim. */
-	audit->is_synced = audit->core->synced_at != 0 &&
+	audit->is_synced = !audit->core->lacks_lease &&
+			   audit->core->synced_at != 0 &&
 			   audit->clock - audit->core->synced_at <= 4 * SECONDS;
 	if (!has_device)
 		audit->started_at = audit->now;

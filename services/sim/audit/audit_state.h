@@ -112,6 +112,11 @@ struct audit_pad {
 	struct movement order;
 	time_ms ordered_at;
 
+	/* The last query about a destination, and its answer. */
+	struct core_tx asked;
+	bool is_asking, may_start;
+	time_ms answered_at;
+
 	struct audit_tx report, outage;
 	bool has_reported; /* a movement, in this process */
 	bool had_stay;     /* the ledger has had the pad's present aircraft */
@@ -194,6 +199,8 @@ struct audit {
 	time_ms clock; /* the port's time */
 	time_ms started_at, stepped_at, saved_at, probed_at;
 	bool is_synced;
+	bool has_bounds; /* a quorum has sent its clocks */
+	time_ms bounded_at;
 	/* The event is a timetable or an operation that counts, or a result. */
 	bool has_new_table, op_counts;
 	const struct audit_tx *answered;

@@ -120,7 +120,7 @@ static struct ruling rule_on_proof(
 	return DEMAND("it lacks the proof of a clearance");
 }
 
-static struct ruling rule_on_clear(
+static struct ruling rule_on_request(
 	const struct audit *audit, const struct audit_flight *flight)
 {
 	const struct audit_pad *pad = flight->pad;
@@ -156,6 +156,56 @@ static struct ruling rule_on_clear(
 	return may_be_revoked(audit, flight)
 		       ? ALLOW
 		       : DEMAND("nothing is in the way of a request");
+}
+
+/* The nodes' word on a destination counts for a second. */
+static bool lacks_verdict(
+	const struct audit *audit, const struct audit_flight *flight)
+{
+	const struct audit_pad *pad = flight->pad;
+
+	return pad->is_asking || audit->now >= pad->answered_at + SECONDS ||
+	       pad->asked.nonce != flight->r->nonce ||
+	       !same_id(&pad->asked.reservation, &flight->id);
+}
+
+static bool asks_to_start(
+	const struct audit *audit, const struct audit_flight *flight)
+{
+	return !audit_is_cleared(audit, flight) && !audit_is_landing(flight);
+}
+
+static struct ruling rule_on_clear(
+	const struct audit *audit, const struct audit_flight *flight)
+{
+	if (asks_to_start(audit, flight) &&
+		(lacks_verdict(audit, flight) || !flight->pad->may_start))
+		return FORBID("its destination may be unable to land it");
+	return rule_on_request(audit, flight);
+}
+
+static void note_destination(struct audit *audit, struct audit_pad *pad)
+{
+	const struct port_event *event = audit->event;
+	const struct core_action *ask =
+		audit_action(audit, pad, ACTION_ASK_DESTINATION);
+
+	if (event->type == PORT_DESTINATION && event->pad == pad->index) {
+		pad->is_asking = false;
+		pad->answered_at = audit->now;
+		pad->may_start = event->verdict.is_known &&
+				 event->verdict.state <= READINESS_READY;
+	}
+	if (ask == NULL)
+		return;
+
+	audit_require(audit, pad,
+		!pad->is_asking &&
+			lacks_verdict(
+				audit, audit_find(audit, &ask->tx.reservation)),
+		"asks about a destination too often");
+	pad->is_asking = true;
+	pad->asked = ask->tx;
 }
 
 static void on_clear(struct audit *audit, struct audit_flight *flight,
@@ -275,6 +325,9 @@ static void check_prepare(struct audit *audit, struct audit_flight *flight)
 
 void audit_clearances(struct audit *audit)
 {
+	for (size_t i = 0; i < audit->pad_count; i++)
+		note_destination(audit, &audit->pads[i]);
+
 	for (size_t i = 0; i < audit->count; i++) {
 		struct audit_flight *flight = audit->listed[i];
 
@@ -302,6 +355,11 @@ void audit_clearances(struct audit *audit)
 		if (flight->r->asked == 0 && flight->r->state != PERCH_CLEARED)
 			continue;
 		check_absence(audit, flight);
+		if (asks_to_start(audit, flight) && !flight->last.is_open &&
+			lacks_verdict(audit, flight) && !flight->pad->is_asking)
+			audit_require(audit, flight->pad,
+				rule_on_request(audit, flight).is != DUE,
+				"does not ask about a destination");
 		audit_check_tx(audit, &flight->last, flight->pad, CORE_TX_CLEAR,
 			NULL, rule_on_clear(audit, flight));
 	}

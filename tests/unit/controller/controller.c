@@ -188,7 +188,10 @@ static void cause_obstacle(
 	case OBSTACLE_UNREADY:
 	case OBSTACLE_STOPPED: /* see controller_stop.c */
 	case OBSTACLE_OLD_REQUEST:
-	case OBSTACLE_WEATHER: /* see controller_weather.c */
+	case OBSTACLE_WEATHER:     /* see controller_weather.c */
+	case OBSTACLE_DESTINATION: /* see controller_destination.c */
+	case OBSTACLE_UNANSWERED:
+	case OBSTACLE_UNANNOUNCED:
 	case OBSTACLE_DISPUTED:
 	case OBSTACLE_ELSEWHERE:
 	case OBSTACLE_UNIDENTIFIED:

@@ -27,7 +27,8 @@ static struct {
 	size_t count;
 	struct perch_reservation reservations[RESERVATIONS_MAX];
 	struct core_actions actions; /* the core's actions; tests clear them */
-	bool no_certificates;        /* the nodes certify no block */
+	enum readiness_state destination; /* 0 stands for READINESS_READY */
+	bool no_certificates;             /* the nodes certify no block */
 	bool expects_landing; /* also one that is too far ahead for the core */
 	struct interlock interlock;
 	struct journal journal, saved;
@@ -66,9 +67,20 @@ static void send_event(struct core_event event)
 	event.now = fixture.now;
 	core_step(&fixture.core, &event, &out);
 	for (size_t i = 0; i < out.count; i++) {
+		if (out.items[i].type == ACTION_ASK_DESTINATION)
+			continue;
 		assert_true(fixture.actions.count < CORE_ACTIONS_MAX);
 		fixture.actions.items[fixture.actions.count++] = out.items[i];
 		act(&out.items[i]);
+	}
+
+	for (size_t i = 0; i < out.count; i++) {
+		if (out.items[i].type == ACTION_ASK_DESTINATION)
+			send_event((struct core_event){CORE_DESTINATION,
+				.pad = out.items[i].pad,
+				.verdict = {true, fixture.destination != 0
+							  ? fixture.destination
+							  : READINESS_READY}});
 	}
 }
 

@@ -8,12 +8,13 @@
 
 #include <string.h>
 
+#include "client/convert.h"
 #include "contract/refusal.h"
 #include "controller/core/query.h"
 #include "controller/port.h"
 
 enum { STEP_MS = 50, SECOND = 1000, MINUTE = 60000, HOUR = 60 * MINUTE };
-enum { HEIGHT = 10000, BOOKED_MAX = 600, KINDS_MAX = 32 };
+enum { HEIGHT = 10000, BOOKED_MAX = 600, KINDS_MAX = 32, VOTERS = 4 };
 
 #define BEGIN INT64_C(1800000000000)
 #define UNUSED __attribute__((unused))
@@ -31,6 +32,10 @@ static struct port_world {
 	struct perch_port record;
 	size_t count;
 	struct perch_reservation booked[BOOKED_MAX];
+	/* Without `has_leases`, the voters are of release 1.1. */
+	bool has_leases;
+	struct lease_book books[VOTERS];
+	unsigned silent_voters; /* one bit each */
 	bool is_cut_off, is_evaluator_silent;
 	struct port_block
 		frozen; /* the evaluator's block; height 0: the head */
@@ -93,6 +98,27 @@ static void send_timetable(void)
 			count < world.count}});
 }
 
+static void answer_heartbeat(struct heartbeat beat)
+{
+	for (uint8_t i = 0; i < VOTERS; i++) {
+		struct port_lease_answer answer = {{{i}}, 1, {2, 3},
+			(time_ms)beat.sequence, .is_old = !world.has_leases};
+
+		if ((world.silent_voters >> i & 1) != 0)
+			continue;
+		if (world.has_leases) {
+			bool is_granted = lease_book_record(
+				&world.books[i], &beat, true_time());
+			struct lease lease = lease_book_answer(&world.books[i],
+				&beat, is_granted, true_time());
+
+			lease.time = (uint64_t)true_time();
+			lease_export(&answer.lease, &lease);
+		}
+		send_event((struct port_event){PORT_LEASE, .lease = &answer});
+	}
+}
+
 static void pass_time(time_ms how_long)
 {
 	struct pad_state states[PERCH_PADS_MAX] = {0};
@@ -102,10 +128,15 @@ static void pass_time(time_ms how_long)
 		for (size_t i = 0; i < port.pad_count; i++)
 			states[i] = (struct pad_state){.is = PAD_EMPTY,
 				.measured = port_time(&port, clocks())};
-		send_event((struct port_event){PORT_PADS, .states = states});
+		send_event((struct port_event){
+			port.pad_count > 0 ? PORT_PADS : PORT_TIME,
+			.states = states});
 		if (world.is_cut_off)
 			continue;
 
+		if (take(PORT_SEND_HEARTBEAT))
+			answer_heartbeat(
+				*world.last[PORT_SEND_HEARTBEAT].heartbeat);
 		if (take(PORT_ASK_HEAD))
 			send_event((struct port_event){
 				PORT_HEAD, .block.height = world.head.height});
@@ -170,6 +201,7 @@ static void set_feed(enum perch_err err)
 static void start(void)
 {
 	port_end(&port);
+	world.interlock.pad_count = 0;
 	port_start(&port, &world.config, clocks());
 	pass_time(2 * STEP_MS);
 }

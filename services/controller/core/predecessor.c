@@ -1,0 +1,277 @@
+/* controller/core/predecessor.c -- see predecessor.h. */
+#include "predecessor.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "contract/contract.h"
+#include "facts.h"
+#include "offer.h"
+#include "query.h"
+
+/* A controller can act so long on a permission that has ended. */
+enum { STALE_MS = 2 * CORE_SYNCED_MS };
+
+static int pad_here(const struct core *core, const char *port, const char *pad)
+{
+	return strcmp(port, core->config.port) == 0 ? core_pad_named(core, pad)
+						    : -1;
+}
+
+static bool is_open(const struct core *core, const struct movement *order)
+{
+	return order->until != 0 &&
+	       core_surely_reached(core) < order->until + INTERLOCK_SETTLE_MS;
+}
+
+static void set_aircraft(struct assumed_order *order, const char *aircraft)
+{
+	snprintf(order->movement.aircraft, DRIVER_NAME_SIZE, "%s", aircraft);
+}
+
+/* ---- clearances ---- */
+
+/* A clearance shows that the orders for other aircraft on its pad are over.
+ */
+static void assume_cleared(struct core *core, size_t pad,
+	struct assumed_order order, const char *aircraft)
+{
+	struct assumed_order *last = &core->pads[pad].assumed_cleared;
+
+	if (order.height <= last->height)
+		return;
+	if (strcmp(last->movement.aircraft, aircraft) == 0 &&
+		last->movement.until > order.movement.until)
+		order.movement.until = last->movement.until;
+	set_aircraft(&order, aircraft);
+	*last = order;
+}
+
+static void on_clear(struct core *core, const struct core_event *event)
+{
+	const struct perch_outcome *outcome = event->outcome;
+	int pad = pad_here(core, outcome->port, outcome->pad);
+	struct assumed_order order = {.height = event->height,
+		.movement = {.is_arrival = outcome->movement == PERCH_ARRIVAL,
+			.until = outcome->until - CORE_MARGIN_MS}};
+
+	if (pad < 0)
+		return;
+	assume_cleared(core, (size_t)pad, order, outcome->aircraft);
+	if (event->height >= core->predecessor_height) {
+		core->predecessor_height = event->height;
+		core->predecessor_key = event->signer;
+	}
+}
+
+/* ---- landings without a clearance ---- */
+
+/* If two aircraft have had a right to the pad, either may have the order. */
+static void on_right(struct core *core, const struct perch_id *id,
+	const struct core_event *event)
+{
+	const struct perch_outcome *outcome = event->outcome;
+	int pad = pad_here(core, outcome->port, outcome->pad);
+
+	if (pad < 0)
+		return;
+
+	struct assumed_order *orders = core->pads[pad].assumed_rights;
+	struct assumed_order *place = orders;
+	for (size_t i = 0; i < CORE_RIGHTS_MAX; i++) {
+		if (core_same_id(&orders[i].reservation, id)) {
+			place = &orders[i];
+			break;
+		}
+		if (orders[i].movement.until < place->movement.until)
+			place = &orders[i];
+	}
+
+	bool is_same = core_same_id(&place->reservation, id);
+	if (is_same && event->height <= place->height)
+		return;
+	if (!is_same || !is_open(core, &place->movement))
+		*place = (struct assumed_order){.reservation = *id,
+			.since = event->as_of,
+			.movement = {DRIVER_SEVERAL, true}};
+	place->height = event->height;
+	if (place->movement.until < outcome->end)
+		place->movement.until = outcome->end;
+}
+
+/* Such an order is renewed while its right lasts. */
+static void update_right(
+	struct core *core, size_t pad, struct assumed_order *order)
+{
+	const struct core_reservation *landing =
+		core_find(core, &order->reservation);
+
+	if (landing != NULL)
+		set_aircraft(order, landing->ledger.aircraft);
+	if (order->height > core->read_height ||
+		(landing != NULL && landing->pad == pad &&
+			landing->ledger.state == PERCH_CONTINGENT))
+		return;
+	order->movement.until = earlier_of(order->movement.until,
+		core->now + STALE_MS + core_clearance_ms(core, true));
+}
+
+/* The timetable may show the move already. */
+static void on_offer(struct core *core, const struct core_event *event)
+{
+	const struct core_reservation *found =
+		core_find(core, &event->op->reservation);
+
+	if (event->outcome->state == PERCH_CONTINGENT)
+		on_right(core, &event->op->reservation, event);
+	if (found == NULL || event->height <= core->stops_height)
+		return;
+
+	struct core_reservation before = *found;
+	if (found->pad_height >= event->height)
+		before.pad = found->former_pad;
+	core_open_offer(core, &before);
+}
+
+/* ---- reports ---- */
+
+static void end_order(
+	struct assumed_order *order, const struct core_event *event)
+{
+	const struct perch_op *op = event->op;
+
+	if (order->height <= event->height &&
+		order->movement.is_arrival == (op->kind == PERCH_OP_LANDED) &&
+		(strcmp(order->movement.aircraft, op->aircraft) == 0 ||
+			(order->since != 0 && core_same_id(&order->reservation,
+						      &op->reservation))))
+		order->movement.until = 0;
+}
+
+static void on_report(struct core *core, const struct core_event *event)
+{
+	const struct perch_op *op = event->op;
+	bool is_arrival = op->kind == PERCH_OP_LANDED;
+	int pad = pad_here(core, op->port, op->pad);
+
+	if (pad < 0)
+		return;
+
+	struct core_pad *p = &core->pads[pad];
+	end_order(&p->assumed_cleared, event);
+	for (size_t i = 0; i < CORE_RIGHTS_MAX; i++)
+		end_order(&p->assumed_rights[i], event);
+
+	/* Both controllers may have measured this movement. */
+	struct journal_pad *kept = core_journal(core, (size_t)pad);
+	const struct measured_movement *own = kept->movements;
+	if (kept->count > 0 && own->is_arrival == is_arrival &&
+		op->time >= own->time - CORE_SKEW_MS &&
+		strcmp(own->aircraft, op->aircraft) == 0)
+		core_drop_movement(core, (size_t)pad);
+
+	if (event->height < p->fact_height)
+		return;
+	p->fact_height = event->height;
+	kept->is_landing_recorded = is_arrival;
+	memcpy(kept->recorded_aircraft, op->aircraft, DRIVER_NAME_SIZE);
+}
+
+void predecessor_on_op(struct core *core, const struct core_event *event)
+{
+	unsigned kind = event->op->kind;
+
+	if (kind == PERCH_OP_CLEAR)
+		on_clear(core, event);
+	else if (kind == PERCH_OP_DECLARE_EMERGENCY)
+		on_right(core, &event->outcome->reservation, event);
+	else if (kind == PERCH_OP_GO_AROUND && core_tx_is_own(&event->id))
+		on_offer(core, event);
+	else if (kind == PERCH_OP_LANDED || kind == PERCH_OP_DEPARTED)
+		on_report(core, event);
+}
+
+/* A new computer has not read the block with a clearance that is in force. */
+void predecessor_on_timetable(struct core *core)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		const struct perch_reservation *r =
+			&core->reservations[i].ledger;
+		struct assumed_order order = {.height = core->read_height,
+			.movement = {.is_arrival = r->movement == PERCH_ARRIVAL,
+				.until = r->until - CORE_MARGIN_MS}};
+		size_t pad = core->reservations[i].pad;
+
+		if (r->state == PERCH_CLEARED &&
+			core->pads[pad].fact_height <= core->read_height &&
+			core->pads[pad].assumed_cleared.movement.until <
+				order.movement.until)
+			assume_cleared(core, pad, order, r->aircraft);
+	}
+
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		for (size_t k = 0; k < CORE_RIGHTS_MAX; k++)
+			update_right(core, i, &core->pads[i].assumed_rights[k]);
+	}
+}
+
+static void lower(const struct core *core, uint64_t *height,
+	const struct assumed_order *order)
+{
+	if (is_open(core, &order->movement) && order->height < *height)
+		*height = order->height;
+}
+
+uint64_t predecessor_height(const struct core *core)
+{
+	uint64_t height = UINT64_MAX;
+
+	for (size_t i = 0; !core->is_in_service && i < core->port.pads_count;
+		i++) {
+		lower(core, &height, &core->pads[i].assumed_cleared);
+		for (size_t k = 0; k < CORE_RIGHTS_MAX; k++)
+			lower(core, &height, &core->pads[i].assumed_rights[k]);
+	}
+	return height;
+}
+
+/* ---- taking over ---- */
+
+/* Remove what is left of this controller's last service. */
+static void drop_own_past(struct core *core, struct interlock_record *record)
+{
+	for (size_t i = record->count; i-- > 0;) {
+		if (!is_open(core, &record->orders[i].movement))
+			record->orders[i] = record->orders[--record->count];
+	}
+	for (size_t i = 0; i < core->port.pads_count; i++)
+		core_journal(core, i)->count = core->pads[i].inherited = 0;
+}
+
+void predecessor_hand_over(struct core *core, struct interlock *interlock,
+	int64_t lease_end, bool was_replaced)
+{
+	int64_t last_until = lease_end + core_clearance_ms(core, true);
+
+	predecessor_on_timetable(core);
+	if (was_replaced)
+		drop_own_past(core, &interlock->record);
+	core->is_unsaved = true;
+
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		const struct core_pad *p = &core->pads[i];
+
+		if (is_open(core, &p->assumed_cleared.movement))
+			interlock_assume(
+				interlock, i, &p->assumed_cleared.movement);
+		for (size_t k = 0; k < CORE_RIGHTS_MAX; k++) {
+			struct movement order = p->assumed_rights[k].movement;
+
+			order.until = earlier_of(order.until, last_until);
+			if (is_open(core, &order) &&
+				p->assumed_rights[k].since <=
+					lease_end + CORE_SKEW_MS)
+				interlock_assume(interlock, i, &order);
+		}
+	}
+}

@@ -1,0 +1,197 @@
+/* controller/duty/duty.c -- see duty.h. */
+#include "duty.h"
+
+#include "controller/core/predecessor.h"
+#include "controller/view/port_clock.h"
+#include "controller/view/view.h"
+
+/* ---- entering service ---- */
+
+static bool inherits(const struct tenure *tenure, time_ms now)
+{
+	return tenure->is_second || tenure->other_at > now - DUTY_INHERIT_MS;
+}
+
+/* A successor first reads all blocks on which its predecessor can have acted.
+ */
+static void update_waiting(const struct step *step, struct duty *self)
+{
+	bool is_successor = inherits(&self->tenure, step->now);
+	bool was_waiting = step->core->is_waiting;
+
+	if (!self->tenure.is_held) {
+		self->held_since = 0;
+	} else if (self->held_since == 0) {
+		self->held_since = step->now;
+		if (is_successor)
+			coverage_renew(&step->view->coverage);
+	}
+
+	step->core->is_waiting =
+		self->held_since == 0 ||
+		(is_successor && step->view->synced_at < self->held_since);
+	/* The driver is opened with a timetable. */
+	if (was_waiting && !step->core->is_waiting && step->core->has_ledger)
+		reading_outdate(step);
+}
+
+void duty_enter(
+	const struct step *step, struct duty *self, struct interlock *interlock)
+{
+	struct tenure *tenure = &self->tenure;
+
+	if (inherits(tenure, step->now)) {
+		time_ms at = tenure->other_at == INT64_MIN
+				     ? step->now - LEASE_NEVER_MS
+				     : tenure->other_at;
+
+		predecessor_hand_over(step->core, interlock,
+			at + TENURE_MS + step->clock->offset,
+			tenure->is_second);
+		step_add(step, PORT_TAKE_OVER);
+	}
+	core_enter_service(step->core);
+	tenure->is_second = false;
+}
+
+/* ---- leaving it ---- */
+
+static void update_serving(const struct step *step, struct duty *self)
+{
+	const struct tenure *tenure = &self->tenure;
+
+	if (step->core->lacks_lease && tenure->is_held &&
+		tenure->other_at > self->held_at)
+		self->is_replaced = true;
+	self->is_replaced |= tenure->is_second;
+
+	step->core->lacks_lease = !tenure->is_held || self->is_replaced;
+	self->is_fenced = step->core->lacks_lease &&
+			  (tenure->is_standby || tenure->had_standby ||
+				  tenure->is_opposed || self->is_replaced);
+}
+
+void duty_update(const struct step *step, struct duty *self,
+	const struct port_event *event)
+{
+	tenure_update(step, &self->tenure, event);
+	if (step->core->is_in_service)
+		update_serving(step, self);
+	else
+		update_waiting(step, self);
+	if (self->tenure.is_held)
+		self->held_at = step->now;
+}
+
+static bool passes_fence(
+	const struct interlock *interlock, const struct core_action *action)
+{
+	enum core_action_type type = action->type;
+
+	if (type == ACTION_ABORT)
+		return interlock_has_order(interlock, action->pad, true) ||
+		       interlock_has_order(interlock, action->pad, false);
+	return type != ACTION_MOVE && type != ACTION_PREPARE &&
+	       type != ACTION_CLOSE && type != ACTION_SUBMIT &&
+	       type != ACTION_RESEND;
+}
+
+/* The core copes with these losses as with a silent device or link. */
+static void fence(const struct step *step)
+{
+	struct core_actions *actions = &step->out->core;
+	size_t kept = 0;
+
+	for (size_t i = 0; i < actions->count; i++) {
+		if (passes_fence(
+			    step->core->config.interlock, &actions->items[i]))
+			actions->items[kept++] = actions->items[i];
+	}
+	actions->count = kept;
+}
+
+static bool has_order_to_watch(const struct core *core)
+{
+	const struct interlock_record *record = &core->config.interlock->record;
+
+	for (size_t i = 0; i < record->count; i++) {
+		if (core->now <
+			record->orders[i].movement.until + DUTY_WATCH_MS)
+			return true;
+	}
+	return false;
+}
+
+/* ---- readiness ---- */
+
+/* A pad whose aircraft is switched off works, and so does a device that would
+ * take an emergency in spite of the weather. */
+static bool has_working_pad(const struct core *core)
+{
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		const struct core_pad *pad = &core->pads[i];
+		int64_t since = pad->unknown_since;
+
+		if (since == 0 && !pad->state.is_weather)
+			since = pad->refused_since;
+		if (pad->state.is_silent ||
+			(pad->was_measured &&
+				(since == 0 ||
+					core->now - since < DUTY_PADS_MS)))
+			return true;
+	}
+	return false;
+}
+
+static enum readiness_state find_state(
+	const struct step *step, const struct duty *self)
+{
+	const struct core *core = step->core;
+
+	if (self->fault != 0)
+		return self->fault;
+	if (!step->view->is_synced || core->lacks_lease)
+		return READINESS_LEDGER;
+	if (!core->is_in_service)
+		return READINESS_WAITING;
+	if (port_clock_proved(step->clock) > step->clock->now + CORE_SKEW_MS)
+		return READINESS_CLOCK;
+	return has_working_pad(core) ? READINESS_READY : READINESS_PADS;
+}
+
+/* Without answers, nothing new is known. */
+static enum duty_company find_company(const struct duty *self)
+{
+	const struct tenure *tenure = &self->tenure;
+
+	if (tenure->is_held && tenure->has_second)
+		return DUTY_HAS_SECOND;
+	if (tenure->is_held)
+		return tenure->has_standby ? DUTY_HAS_STANDBY : DUTY_ALONE;
+	if (tenure->has_old_nodes)
+		return DUTY_OLD_NODES;
+	if (tenure->is_second)
+		return tenure->is_standby ? DUTY_STANDS_BY : DUTY_IS_SECOND;
+	return tenure->is_opposed ? DUTY_WAITS : self->company;
+}
+
+void duty_finish(const struct step *step, struct duty *self)
+{
+	enum readiness_state state = find_state(step, self);
+	enum duty_company company = find_company(self);
+
+	if (company != self->company)
+		step_log(step, NOTE_COMPANY)->count = company;
+	/* Each start begins without the ledger. */
+	if (state != self->state && self->state != READINESS_UNKNOWN)
+		step_log(step, NOTE_READINESS)->count = state;
+	self->company = company;
+	self->state = state;
+	tenure_send(step, &self->tenure, state);
+
+	if (!self->is_fenced)
+		return;
+	fence(step);
+	step->out->must_leave =
+		self->is_replaced || !has_order_to_watch(step->core);
+}

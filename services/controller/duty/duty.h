@@ -1,0 +1,56 @@
+/* controller/duty/duty.h -- when a controller is in service, and whether it can
+ * land an aircraft.
+ *
+ * Until it has the port's lease, a controller only reads the ledger, and its
+ * pad driver is closed. If it loses the lease, it clears nothing. If another
+ * controller may then take over, it is also fenced: it can only stop its own
+ * orders. When those are over, it closes its driver, and waits again.
+ */
+#ifndef PERCH_CONTROLLER_DUTY_DUTY_H
+#define PERCH_CONTROLLER_DUTY_DUTY_H
+
+#include "tenure.h"
+
+enum {
+	/* A controller that had the lease longer ago has left no open order. */
+	DUTY_INHERIT_MS = 10 * 60000,
+	/* A fenced controller watches an order so long after its end. It must
+	 * be gone before its successor gives the pad to the next aircraft. */
+	DUTY_WATCH_MS = INTERLOCK_SETTLE_MS / 2,
+	DUTY_PADS_MS = 10000, /* all pads must fail so long to count */
+};
+
+/* The other controllers of the port, as the log last said. */
+enum duty_company {
+	DUTY_ALONE,
+	DUTY_HAS_STANDBY,
+	DUTY_HAS_SECOND,
+	DUTY_STANDS_BY,
+	DUTY_WAITS, /* for the lease of a controller that may be dead */
+	DUTY_IS_SECOND,
+	DUTY_OLD_NODES,
+};
+
+struct duty {
+	struct tenure tenure;
+	bool is_fenced;
+	bool is_replaced; /* another controller has had the lease meanwhile */
+	time_ms held_since, held_at; /* monotonic; 0: not now, and never */
+	/* Set by the caller: READINESS_KEY or READINESS_DISK; 0: neither. */
+	enum readiness_state fault;
+	enum readiness_state state;
+	enum duty_company company;
+};
+
+/* Process an event before the view does. This sets core.is_waiting and
+ * core.lacks_lease. */
+void duty_update(const struct step *step, struct duty *duty,
+	const struct port_event *event);
+/* Call this when the view has asked to open the driver. */
+void duty_enter(const struct step *step, struct duty *duty,
+	struct interlock *interlock);
+/* Call this last in a step. It removes the actions that a fenced controller
+ * must not take, and sends the heartbeat. */
+void duty_finish(const struct step *step, struct duty *duty);
+
+#endif

@@ -1,0 +1,253 @@
+/* controller/duty/tenure.c -- see tenure.h. */
+#include "tenure.h"
+
+#include <string.h>
+
+#include "controller/view/port_clock.h"
+
+/* A dead controller's last heartbeat may still have been on its way. */
+enum { DELAY_MS = 2000 };
+
+/* The recent answers. */
+struct tenure_tally {
+	size_t granted, renewed, free; /* weights */
+	unsigned opposed, serving, overdue, standby, second, old;
+	time_ms other_at;
+};
+
+static bool is_recent(const struct tenure_vote *vote, time_ms now)
+{
+	return now - vote->answer.sent_at < TENURE_MS;
+}
+
+static void store(struct tenure *self, const struct port_lease_answer *answer,
+	time_ms now)
+{
+	size_t i = 0;
+
+	while (i < self->count &&
+		memcmp(&self->votes[i].answer.node, &answer->node,
+			sizeof(answer->node)) != 0)
+		i++;
+	if (i == PERCH_NODES_MAX ||
+		(i < self->count &&
+			answer->sent_at < self->votes[i].answer.sent_at))
+		return;
+
+	self->count += i == self->count;
+	self->votes[i] = (struct tenure_vote){*answer, now};
+	self->quorum = answer->quorum;
+}
+
+static void drop_old_votes(struct tenure *self, time_ms now)
+{
+	for (size_t i = self->count; i-- > 0;) {
+		if (!is_recent(&self->votes[i], now))
+			self->votes[i] = self->votes[--self->count];
+	}
+}
+
+/* ---- the nodes' clocks ---- */
+
+/* The node has read its clock between question and answer. Return the lowest
+ * offset that this allows, or with `sign` -1, the negated highest one. */
+static time_ms offset_of(const struct tenure_vote *vote, int sign)
+{
+	return sign *
+	       (vote->answer.lease.time -
+		       (sign > 0 ? vote->received_at : vote->answer.sent_at));
+}
+
+/* Return the highest such value that a quorum reaches, or INT64_MIN. */
+static time_ms agreed_offset(const struct tenure *self, int sign)
+{
+	time_ms best = INT64_MIN;
+
+	for (size_t i = 0; i < self->count; i++) {
+		time_ms offset = offset_of(&self->votes[i], sign);
+		size_t weight = 0;
+
+		for (size_t k = 0; k < self->count; k++) {
+			const struct tenure_vote *vote = &self->votes[k];
+
+			if (!vote->answer.is_old &&
+				offset_of(vote, sign) >= offset)
+				weight += vote->answer.weight;
+		}
+		if (weight >= self->quorum.weight && offset > best)
+			best = offset;
+	}
+	return best;
+}
+
+static void bound_clock(const struct tenure *self, struct port_clock *clock)
+{
+	time_ms low = agreed_offset(self, 1);
+
+	if (low != INT64_MIN)
+		port_clock_bound(clock, low, -agreed_offset(self, -1));
+}
+
+/* ---- the lease ---- */
+
+/* An older node cannot choose between controllers. It must not stop a port, but
+ * it gives a standby nothing. */
+static bool is_grant(const struct tenure *self, const struct tenure_vote *vote)
+{
+	return self->claims_since != 0 &&
+	       vote->answer.sent_at >= self->claims_since &&
+	       (vote->answer.is_old
+			       ? !self->is_standby
+			       : vote->answer.lease.holder == HOLDER_SENDER);
+}
+
+static void count_other(struct tenure_tally *tally, const struct tenure *self,
+	const struct tenure_vote *vote, time_ms now)
+{
+	const struct perch_lease *lease = &vote->answer.lease;
+	time_ms latest = vote->received_at - lease->other_age;
+	time_ms earliest = vote->answer.sent_at - lease->other_age;
+
+	if (lease->other_age < LEASE_NEVER_MS && latest > tally->other_at)
+		tally->other_at = latest;
+	if (lease->holder < HOLDER_OTHER)
+		return;
+
+	tally->opposed++;
+	tally->serving += lease->holder == HOLDER_SERVING &&
+			  earliest > self->answered_since + DELAY_MS;
+	tally->overdue +=
+		lease->holder != HOLDER_SERVING || now - latest >= LEASE_MS;
+}
+
+static struct tenure_tally count_votes(const struct tenure *self, time_ms now)
+{
+	struct tenure_tally tally = {.other_at = INT64_MIN};
+
+	for (size_t i = 0; i < self->count; i++) {
+		const struct tenure_vote *vote = &self->votes[i];
+		const struct port_lease_answer *answer = &vote->answer;
+
+		tally.granted += is_grant(self, vote) ? answer->weight : 0;
+		tally.free += answer->lease.holder < HOLDER_OTHER
+				      ? answer->weight
+				      : 0;
+		tally.renewed +=
+			answer->sent_at == self->sent_at ? answer->weight : 0;
+		tally.standby += answer->lease.standby != 0;
+		tally.second += answer->lease.second != 0;
+		tally.old += answer->is_old;
+		if (!answer->is_old)
+			count_other(&tally, self, vote, now);
+	}
+	return tally;
+}
+
+/* Without any sign of another controller, a port need not reach more nodes than
+ * it needs to read the ledger. */
+static bool is_alone(const struct tenure *self,
+	const struct tenure_tally *tally, time_ms now)
+{
+	if (self->is_standby || self->had_standby || self->claims_since == 0 ||
+		self->answered_since == 0 || tally->opposed > 0)
+		return false;
+	return self->is_held || tally->free >= self->quorum.weight ||
+	       now - self->answered_since >= TENURE_ALONE_MS;
+}
+
+void tenure_update(const struct step *step, struct tenure *self,
+	const struct port_event *event)
+{
+	time_ms now = step->now;
+
+	if (event->type == PORT_LEASE)
+		store(self, event->lease, now);
+	if (event->type == PORT_LINK)
+		self->has_new_link = true;
+	drop_old_votes(self, now);
+	if (self->count == 0 || self->count < self->quorum.honest) {
+		self->answered_since = 0;
+		self->is_held = self->is_opposed = false;
+		return;
+	}
+
+	if (self->answered_since == 0)
+		self->answered_since = now;
+	if (event->type == PORT_LEASE)
+		bound_clock(self, step->clock);
+
+	struct tenure_tally tally = count_votes(self, now);
+	unsigned honest = self->quorum.honest;
+	self->has_standby = tally.standby >= honest;
+	self->has_second = tally.second >= honest;
+	self->had_standby |= self->has_standby;
+	self->other_at = tally.other_at;
+
+	self->is_held = tally.granted >= self->quorum.weight ||
+			is_alone(self, &tally, now);
+	self->is_opposed = !self->is_held && tally.opposed >= honest;
+	self->is_second |= self->is_opposed && tally.serving >= honest;
+	self->has_old_nodes =
+		self->is_standby && !self->is_held && tally.old >= honest;
+}
+
+/* ---- heartbeats ---- */
+
+/* A controller that cannot win a quorum gives its grants back, or two could
+ * block each other for ever. */
+static enum lease_claim choose_claim(const struct tenure *self,
+	const struct tenure_tally *tally, time_ms now)
+{
+	bool has_deferred = self->answered_since != 0 &&
+			    now - self->answered_since >= TENURE_DEFER_MS;
+
+	if (self->is_held)
+		return LEASE_SERVES;
+	if (self->is_second && !(self->is_standby && has_deferred))
+		return LEASE_DECLINES;
+	return tally->opposed == 0 || tally->free >= self->quorum.weight
+		       ? LEASE_ASKS
+		       : LEASE_DECLINES;
+}
+
+/* Return the time from the last heartbeat to this one. Rivals take different
+ * times, so that one of them is first. */
+static time_ms interval_of(const struct tenure *self,
+	const struct tenure_tally *tally, const struct heartbeat *beat)
+{
+	time_ms offset = self->is_held ? 0 : 2 * (time_ms)self->self.bytes[0];
+
+	if (beat->state != self->sent.state || beat->claim != self->sent.claim)
+		return TENURE_GAP_MS + offset;
+	if (self->has_new_link || tally->renewed == 0 ||
+		tally->renewed < self->quorum.weight ||
+		(!self->is_held && tally->overdue >= self->quorum.honest))
+		return TENURE_RETRY_MS + offset;
+	return LEASE_HEARTBEAT_MS;
+}
+
+void tenure_send(const struct step *step, struct tenure *self,
+	enum readiness_state state)
+{
+	struct tenure_tally tally = count_votes(self, step->now);
+	struct heartbeat beat = {.controller = self->self,
+		.sequence = (uint64_t)step->now,
+		.state = state,
+		.claim = choose_claim(self, &tally, step->now),
+		.standby = self->is_standby};
+
+	self->due_at = self->sent_at + interval_of(self, &tally, &beat);
+	if (self->sent_at != 0 && step->now < self->due_at)
+		return;
+
+	if (beat.claim == LEASE_DECLINES)
+		self->claims_since = 0;
+	else if (self->claims_since == 0)
+		self->claims_since = step->now;
+	beat.port = view_text(step->core->config.port);
+	self->sent = beat;
+	self->sent_at = step->now;
+	self->due_at = step->now + TENURE_RETRY_MS;
+	self->has_new_link = false;
+	step_add(step, PORT_SEND_HEARTBEAT)->heartbeat = &self->sent;
+}

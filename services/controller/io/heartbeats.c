@@ -1,0 +1,105 @@
+/* controller/io/heartbeats.c -- see heartbeats.h. */
+#include "heartbeats.h"
+
+#include <fcntl.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "clock/clock.h"
+#include "crypto/crypto.h"
+
+/* The folder's lock lets only one process of a running kernel have its inode.
+ * Without those facts, the id is random, and a restart waits for the lease. */
+struct id heartbeats_identity(const struct directory *directory)
+{
+	struct {
+		char boot[40];
+		uint64_t device, inode, random;
+	} facts = {0};
+	struct stat lock = {0};
+	int fd = open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC);
+
+	if (fd < 0 || read(fd, facts.boot, sizeof(facts.boot)) <= 0 ||
+		fstat(directory->lock, &lock) != 0)
+		facts.random = clock_random();
+	if (fd >= 0)
+		close(fd);
+	facts.device = lock.st_dev;
+	facts.inode = lock.st_ino;
+
+	struct hash hash = hash_bytes(view_of(&facts, sizeof(facts)));
+	struct id id;
+	memcpy(&id, &hash, sizeof(id));
+	return id;
+}
+
+void heartbeats_send(struct heartbeats *self, struct perch *client,
+	const struct heartbeat *beat)
+{
+	size_t i = self->count++ % HEARTBEAT_ROUNDS;
+
+	self->sent_at[i] = (time_ms)beat->sequence;
+	voters_send_heartbeat(&self->rounds[i], client, *beat);
+}
+
+void heartbeats_ask_destination(struct heartbeats *self, struct perch *client,
+	const struct core_action *action, uint64_t height)
+{
+	self->is_reading[action->pad] = true;
+	readiness_read_flight(&self->destinations[action->pad], client,
+		&action->tx.reservation, height);
+}
+
+/* Return false if the node has failed to answer, or is no voter any more. */
+static bool read_answer(struct port_lease_answer *out,
+	const struct perch *client, const struct perch_event *event)
+{
+	*out = (struct port_lease_answer){
+		.weight = voters_weight(client, event->node),
+		.quorum = voters_quorum(client),
+		.is_old = event->type != PERCH_EVENT_LEASE};
+	if (out->weight == 0 || (out->is_old && event->err != PERCH_ERR_TYPE))
+		return false;
+
+	out->node = perch_network_of(client)->nodes[event->node].key;
+	if (!out->is_old)
+		out->lease = *event->lease;
+	return true;
+}
+
+bool heartbeats_on_event(struct heartbeats *self, struct perch *client,
+	const struct perch_event *event, struct port_event *out)
+{
+	*out = (struct port_event){PORT_TIME, .lease = &self->answer};
+	for (size_t i = 0; i < HEARTBEAT_ROUNDS; i++) {
+		if (!voters_take(&self->rounds[i], event))
+			continue;
+		if (read_answer(&self->answer, client, event))
+			out->type = PORT_LEASE;
+		self->answer.sent_at = self->sent_at[i];
+		return true;
+	}
+
+	for (size_t i = 0; i < PERCH_PADS_MAX; i++) {
+		if (readiness_on_event(&self->destinations[i], client, event))
+			return true;
+	}
+	return false;
+}
+
+bool heartbeats_take_destination(struct heartbeats *self,
+	const struct perch *client, struct port_event *out)
+{
+	for (size_t i = 0; i < PERCH_PADS_MAX; i++) {
+		if (!self->is_reading[i] ||
+			self->destinations[i].round.open > 0)
+			continue;
+		self->is_reading[i] = false;
+		*out = (struct port_event){PORT_DESTINATION, .pad = i,
+			.verdict = readiness_verdict(&self->destinations[i],
+				client, READINESS_TAKE_OFF)};
+		return true;
+	}
+	return false;
+}
