@@ -58,7 +58,7 @@ struct readiness_reader {
 	struct voters_round round;
 	bool is_flight;
 	size_t count;
-	size_t weight; /* of the voters that have answered */
+	size_t weight; /* the voters that have answered, together */
 	struct readiness_votes votes[READINESS_PORTS_MAX];
 };
 

@@ -381,12 +381,8 @@ static void serve_message(struct server *server, const struct service *service,
 
 	enum err err =
 		envelope_open(&envelope, message->frames[1], server->network);
-	/* Nobody may repeat another one's heartbeat. */
-	if (err == ERR_OK && envelope.type == MESSAGE_HEARTBEAT &&
-		message->has_sender &&
-		!key_equal(&envelope.sender, &query.sender))
-		err = ERR_KEY;
 	if (err == ERR_OK) {
+		query.is_relayed = !key_equal(&envelope.sender, &query.sender);
 		query.type = envelope.type;
 		query.body = envelope.body;
 		if (query.type == MESSAGE_HELLO)

@@ -54,6 +54,7 @@ struct query {
 	struct key sender;  /* the client's key; all zero: the bus lacks it */
 	struct share share; /* all zero: not enrolled, or no longer */
 	uint64_t type;      /* enum message_type */
+	bool is_relayed;    /* the envelope names another sender */
 	/* Set by the service: microseconds that the request costs elsewhere. */
 	uint64_t cost_us;
 	struct view body;

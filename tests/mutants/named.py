@@ -88,4 +88,46 @@ NAMED = [
         "step->core->has_ledger &&"
         " event->timetable.port->pads_count > step->core->port.pads_count;",
     ),
+    (
+        "A take-off does not wait for a dead port",
+        "core/destination.c",
+        "!readiness_grounds(self->verdict.state)",
+        "true",
+    ),
+    (
+        "A port keeps the wrong clock of its start",
+        "view/port_clock.c",
+        "return !clock->is_bounded ||",
+        "return true ||",
+    ),
+    (
+        "A spare takes a silent port",
+        "duty/tenure.c",
+        "!(self->is_standby && has_deferred)",
+        "!has_deferred",
+    ),
+    (
+        "One voter's grant makes a second controller",
+        "duty/tenure.c",
+        "tally.granted >= self->quorum.weight",
+        "tally.granted > 0",
+    ),
+    (
+        "A standby does not take over",
+        "duty/tenure.c",
+        "!(self->is_standby && has_deferred)",
+        "true",
+    ),
+    (
+        "A standby ignores the orders in force",
+        "core/predecessor.c",
+        "return order->until != 0 &&",
+        "return false &&",
+    ),
+    (
+        "A controller without the lease keeps its pads",
+        "duty/duty.c",
+        "if (!self->is_fenced)",
+        "if (true)",
+    ),
 ]

@@ -21,7 +21,7 @@ FLIGHTS_PER_CPU_SECOND_MIN = 100  # a slower run hangs
 
 def sources():
     """Return the files of the view and the decision, relative to CONTROLLER."""
-    found = [*CONTROLLER.glob("core/*.c"), *CONTROLLER.glob("view/*.c")]
+    found = [path for part in ("core", "duty", "view") for path in CONTROLLER.glob(part + "/*.c")]
     return sorted(str(path.relative_to(CONTROLLER)) for path in found) + ["port.c"]
 
 

@@ -46,7 +46,7 @@ ALLOWED["consensus"] = ALLOWED["consensus"] | {"SHA256(_Init|_Update|_Final|_Tra
 # CHECK prints the failed condition before it aborts.
 OBJECT = {"check.c.o": {"(__)?fprintf(_chk)?", "stderr", "fflush"}}
 CONTROLLER = "CMakeFiles/perch_controller.dir/services/controller"
-CONTROLLER_PURE = "core/*.c", "view/*.c", "port.c"
+CONTROLLER_PURE = "core/*.c", "duty/*.c", "view/*.c", "port.c"
 ALLOWED["controller"] = (
     STRING
     | COMPILER

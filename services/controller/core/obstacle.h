@@ -29,7 +29,7 @@ enum core_obstacle {
 	OBSTACLE_REFUSED,     /* the pad's device refuses */
 	OBSTACLE_RECOVERING,  /* the pad is still reported as unusable */
 	OBSTACLE_UNREADY,     /* the device has not confirmed its preparation */
-	OBSTACLE_DESTINATION, /* it cannot land the aircraft */
+	OBSTACLE_DESTINATION, /* that port cannot land the aircraft */
 	OBSTACLE_UNANSWERED,  /* too few nodes say whether it can */
 	/* These two are no obstacles, but a contradiction between ports. */
 	OBSTACLE_DISPUTED,  /* a port reports that it is on the ground there */

@@ -110,16 +110,31 @@ static void fence(const struct step *step)
 	actions->count = kept;
 }
 
-static bool has_order_to_watch(const struct core *core)
+static bool has_landing(const struct core *core)
 {
-	const struct interlock_record *record = &core->config.interlock->record;
-
-	for (size_t i = 0; i < record->count; i++) {
-		if (core->now <
-			record->orders[i].movement.until + DUTY_WATCH_MS)
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		if (core->pads[i].has_order && core->pads[i].order.is_arrival &&
+			interlock_has_order(core->config.interlock, i, true))
 			return true;
 	}
 	return false;
+}
+
+/* The standby may have the same fault, so the two swap only now and then. */
+static void resign_if_unready(const struct step *step, struct duty *self)
+{
+	struct tenure *tenure = &self->tenure;
+
+	if (self->state == READINESS_READY || !tenure->is_held ||
+		!tenure->has_standby)
+		self->unready_since = 0;
+	else if (self->unready_since == 0)
+		self->unready_since = step->now;
+	else if (step->now - self->unready_since >= DUTY_UNREADY_MS &&
+		 !has_landing(step->core) &&
+		 (tenure->resigned_at == 0 ||
+			 step->now - tenure->resigned_at >= DUTY_SWAP_MS))
+		tenure_resign(tenure, step->now);
 }
 
 /* ---- readiness ---- */
@@ -156,7 +171,10 @@ static enum readiness_state find_state(
 		return READINESS_WAITING;
 	if (port_clock_proved(step->clock) > step->clock->now + CORE_SKEW_MS)
 		return READINESS_CLOCK;
-	return has_working_pad(core) ? READINESS_READY : READINESS_PADS;
+	if (has_working_pad(core))
+		return READINESS_READY;
+	return core->now - core->started_at < DUTY_PADS_MS ? READINESS_WAITING
+							   : READINESS_PADS;
 }
 
 /* Without answers, nothing new is known. */
@@ -187,11 +205,12 @@ void duty_finish(const struct step *step, struct duty *self)
 		step_log(step, NOTE_READINESS)->count = state;
 	self->company = company;
 	self->state = state;
+	resign_if_unready(step, self);
 	tenure_send(step, &self->tenure, state);
 
 	if (!self->is_fenced)
 		return;
 	fence(step);
 	step->out->must_leave =
-		self->is_replaced || !has_order_to_watch(step->core);
+		self->tenure.is_second || !has_landing(step->core);
 }

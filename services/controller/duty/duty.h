@@ -4,7 +4,8 @@
  * Until it has the port's lease, a controller only reads the ledger, and its
  * pad driver is closed. If it loses the lease, it clears nothing. If another
  * controller may then take over, it is also fenced: it can only stop its own
- * orders. When those are over, it closes its driver, and waits again.
+ * orders. Unless it has ordered a landing, it closes its driver, and waits
+ * again.
  */
 #ifndef PERCH_CONTROLLER_DUTY_DUTY_H
 #define PERCH_CONTROLLER_DUTY_DUTY_H
@@ -14,9 +15,10 @@
 enum {
 	/* A controller that had the lease longer ago has left no open order. */
 	DUTY_INHERIT_MS = 10 * 60000,
-	/* A fenced controller watches an order so long after its end. It must
-	 * be gone before its successor gives the pad to the next aircraft. */
-	DUTY_WATCH_MS = INTERLOCK_SETTLE_MS / 2,
+	/* A controller that is not ready for so long gives way to its standby,
+	 * but only once in DUTY_SWAP_MS. */
+	DUTY_UNREADY_MS = 15000,
+	DUTY_SWAP_MS = 10 * 60000,
 	DUTY_PADS_MS = 10000, /* all pads must fail so long to count */
 };
 
@@ -39,6 +41,7 @@ struct duty {
 	/* Set by the caller: READINESS_KEY or READINESS_DISK; 0: neither. */
 	enum readiness_state fault;
 	enum readiness_state state;
+	time_ms unready_since; /* beside a standby; 0: it is not */
 	enum duty_company company;
 };
 

@@ -10,7 +10,7 @@ enum { DELAY_MS = 2000 };
 
 /* The recent answers. */
 struct tenure_tally {
-	size_t granted, renewed, free; /* weights */
+	size_t all, granted, renewed, free; /* weights */
 	unsigned opposed, serving, overdue, standby, second, old;
 	time_ms other_at;
 };
@@ -116,8 +116,8 @@ static void count_other(struct tenure_tally *tally, const struct tenure *self,
 	tally->opposed++;
 	tally->serving += lease->holder == HOLDER_SERVING &&
 			  earliest > self->answered_since + DELAY_MS;
-	tally->overdue +=
-		lease->holder != HOLDER_SERVING || now - latest >= LEASE_MS;
+	tally->overdue += !self->is_second || lease->holder != HOLDER_SERVING ||
+			  now - latest >= LEASE_MS;
 }
 
 static struct tenure_tally count_votes(const struct tenure *self, time_ms now)
@@ -132,10 +132,16 @@ static struct tenure_tally count_votes(const struct tenure *self, time_ms now)
 		tally.free += answer->lease.holder < HOLDER_OTHER
 				      ? answer->weight
 				      : 0;
-		tally.renewed +=
-			answer->sent_at == self->sent_at ? answer->weight : 0;
-		tally.standby += answer->lease.standby != 0;
-		tally.second += answer->lease.second != 0;
+		tally.all += answer->weight;
+		if (now - vote->received_at <
+			LEASE_HEARTBEAT_MS + TENURE_RETRY_MS)
+			tally.renewed += answer->weight;
+		/* A node that grants nothing may mean this controller itself.
+		 */
+		if (answer->lease.holder == HOLDER_SENDER) {
+			tally.standby += answer->lease.standby != 0;
+			tally.second += answer->lease.second != 0;
+		}
 		tally.old += answer->is_old;
 		if (!answer->is_old)
 			count_other(&tally, self, vote, now);
@@ -193,16 +199,32 @@ void tenure_update(const struct step *step, struct tenure *self,
 
 /* ---- heartbeats ---- */
 
+void tenure_resign(struct tenure *self, time_ms now)
+{
+	self->resigned_at = now;
+	self->claims_since = 0;
+	self->is_held = false;
+}
+
+static bool has_resigned(const struct tenure *self, time_ms within, time_ms now)
+{
+	return self->resigned_at != 0 && now - self->resigned_at < within;
+}
+
 /* A controller that cannot win a quorum gives its grants back, or two could
  * block each other for ever. */
 static enum lease_claim choose_claim(const struct tenure *self,
-	const struct tenure_tally *tally, time_ms now)
+	const struct tenure_tally *tally, enum readiness_state state,
+	time_ms now)
 {
 	bool has_deferred = self->answered_since != 0 &&
 			    now - self->answered_since >= TENURE_DEFER_MS;
 
 	if (self->is_held)
 		return LEASE_SERVES;
+	if (has_resigned(self, LEASE_MS, now) ||
+		(self->is_second && state != READINESS_WAITING))
+		return LEASE_DECLINES;
 	if (self->is_second && !(self->is_standby && has_deferred))
 		return LEASE_DECLINES;
 	return tally->opposed == 0 || tally->free >= self->quorum.weight
@@ -219,8 +241,10 @@ static time_ms interval_of(const struct tenure *self,
 
 	if (beat->state != self->sent.state || beat->claim != self->sent.claim)
 		return TENURE_GAP_MS + offset;
-	if (self->has_new_link || tally->renewed == 0 ||
-		tally->renewed < self->quorum.weight ||
+	if (self->has_new_link || self->answered_since == 0 ||
+		beat->claim == LEASE_ASKS ||
+		(tally->renewed < self->quorum.weight &&
+			tally->renewed < tally->all) ||
 		(!self->is_held && tally->overdue >= self->quorum.honest))
 		return TENURE_RETRY_MS + offset;
 	return LEASE_HEARTBEAT_MS;
@@ -233,11 +257,12 @@ void tenure_send(const struct step *step, struct tenure *self,
 	struct heartbeat beat = {.controller = self->self,
 		.sequence = (uint64_t)step->now,
 		.state = state,
-		.claim = choose_claim(self, &tally, step->now),
+		.claim = choose_claim(self, &tally, state, step->now),
 		.standby = self->is_standby};
 
 	self->due_at = self->sent_at + interval_of(self, &tally, &beat);
-	if (self->sent_at != 0 && step->now < self->due_at)
+	if ((self->sent_at != 0 && step->now < self->due_at) ||
+		has_resigned(self, TENURE_CLOSE_MS, step->now))
 		return;
 
 	if (beat.claim == LEASE_DECLINES)

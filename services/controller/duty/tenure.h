@@ -20,6 +20,8 @@ enum {
 	/* After an outage of both, a standby leaves the other controller so
 	 * long to come back: that one has the orders and the journal. */
 	TENURE_DEFER_MS = 8000,
+	/* After resigning, it sends nothing while it closes its driver. */
+	TENURE_CLOSE_MS = 3000,
 };
 
 /* A voter's last answer. */
@@ -31,7 +33,7 @@ struct tenure_vote {
 struct tenure {
 	struct id self;
 	bool is_standby;
-	/* It has seen another controller in service since it last was itself.
+	/* This controller has seen another one in service since it last served.
 	 * The caller keeps this across a restart. */
 	bool is_second;
 
@@ -44,6 +46,8 @@ struct tenure {
 	bool has_new_link; /* a node may have restarted */
 	struct heartbeat sent;
 	time_ms claims_since; /* no earlier grant counts; 0: it has declined */
+
+	time_ms resigned_at;
 
 	/* The results. Each needs the word of an honest voter. */
 	bool is_held;
@@ -60,6 +64,8 @@ struct tenure {
  * time. */
 void tenure_update(const struct step *step, struct tenure *tenure,
 	const struct port_event *event);
+/* Give the lease up, and do not ask for it for LEASE_MS. */
+void tenure_resign(struct tenure *tenure, time_ms now);
 /* Send a heartbeat with this state, if one is due. */
 void tenure_send(const struct step *step, struct tenure *tenure,
 	enum readiness_state state);

@@ -45,6 +45,12 @@ void port_clock_bound(struct port_clock *clock, time_ms low, time_ms high)
 	clock->is_bounded = true;
 	clock->low = low;
 	clock->high = high;
+
+	/* A fast crystal would carry these offsets ever further ahead. */
+	if (clock->ledger_offset > high + PORT_CLOCK_NEAR_MS)
+		clock->ledger_offset = high;
+	if (clock->disk_offset > high + PORT_CLOCK_NEAR_MS)
+		clock->disk_offset = high;
 }
 
 static bool is_near_nodes(const struct port_clock *clock, time_ms offset)

@@ -102,14 +102,16 @@ static void store(
 		port->saved = record;
 }
 
-/* A manager may end the heartbeats, because the controller may be gone. */
+/* Nobody may repeat another one's heartbeat. A manager may end the heartbeats,
+ * because the controller may be gone. */
 static bool is_entitled(const struct state *state, const struct query *query)
 {
 	const struct key *key = &query->sender;
 	time_ms now = clock_wall();
 	size_t port;
 
-	if (!state_port_find(state, query->beat.port, &port))
+	if (query->is_relayed ||
+		!state_port_find(state, query->beat.port, &port))
 		return false;
 	return port_has_key(state, port, key, DEVICE_CONTROL, now) ||
 	       (query->beat.state == READINESS_UNKNOWN &&

@@ -15,7 +15,7 @@
 struct leases {
 	struct key_map ports; /* by name; only ports of the ledger get in */
 	int fd;               /* -1: the file cannot be opened */
-	size_t records;       /* in the file */
+	size_t records;       /* the file's length */
 };
 
 /* Read the file in a chain's directory. An error is only logged. */

@@ -83,10 +83,30 @@ void rules_on_strike(struct apron *apron, struct apron_port *port)
 	port->awake_at = apron->now + TAKE_OVER_MS;
 }
 
+/* True if the controller in service has a reason to give way to its standby. */
+static bool is_unready(const struct apron *apron, const struct apron_port *port)
+{
+	for (size_t i = 0; i < port->pad_count; i++) {
+		const struct station_pad *device = port->pads[i].device;
+
+		if (apron->now >=
+			latest(device->blind_until, device->refuses_until))
+			return false;
+	}
+	return true;
+}
+
 void rules_check_controllers(struct apron *apron, struct apron_port *port)
 {
 	unsigned count = station_count_serving(&port->station);
 
+	if (port->station.has_standby && is_unready(apron, port)) {
+		if (apron->now >= port->awake_at)
+			port->left_at = apron->now;
+		port->awake_at =
+			latest(port->awake_at, apron->now + TAKE_OVER_MS);
+		port->struck_at = 0;
+	}
 	if (port->station.has_standby && apron->now <= port->awake_at)
 		hold_assumed(apron, port);
 	if (count > 1 || station_spare_serves(&port->station))

@@ -63,8 +63,12 @@ static void check_clock(struct audit *audit)
 						  llabs(wall - ledger)),
 			"follows the wrong clock");
 	audit->has_bounds = audit->port->clock.is_bounded;
+	/* One of fewer answers may be the liar's. */
 	if (audit->event->type == PORT_LEASE)
-		audit->bounded_at = audit->now;
+		audit->bounded_at =
+			audit->port->duty.tenure.count == ARCHIVE_VOTERS
+				? audit->now
+				: 0;
 }
 
 /* ---- "Restarts" ---- */

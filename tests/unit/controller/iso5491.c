@@ -497,6 +497,25 @@ TEST(an_abort_cancels_only_an_unfinished_preparation)
 	assert_int_equal(count_sent("kansai-A/cmd", ""), 0);
 }
 
+/* A standby assumes an order that the dead controller may never have given. */
+TEST(a_resumed_emergency_prepares_the_port)
+{
+	begin(false);
+	struct perch_reservation emergency = flight[1];
+	struct movement landing = movement_of(KANSAI, MINUTE);
+
+	emergency.state = PERCH_CONTINGENT;
+	fault(KANSAI, PORT_OUTSIDE);
+	for (int takeovers = 1; takeovers <= 2; takeovers++) {
+		driver->resume(sides[KANSAI].device, 0, &landing);
+		driver->timetable(sides[KANSAI].device, &emergency, 1);
+		assert_int_equal(order(KANSAI, &landing), ERR_OK);
+		advance(10000);
+		assert_int_equal(count_sent("kansai-A/cmd", ""), takeovers);
+		assert_string_equal(pad_of(KANSAI).ready.aircraft, "JA01");
+	}
+}
+
 /* The landing has moved elsewhere, but its aircraft may come all the same. */
 TEST(no_cancellation_under_a_descending_aircraft)
 {

@@ -27,6 +27,7 @@ static struct port_world {
 	struct interlock interlock;
 	struct journal journal;
 	time_ms elapsed, wall_error;
+	time_ms drift; /* the monotonic clock's error */
 
 	struct port_block head;
 	struct perch_port record;
@@ -36,7 +37,7 @@ static struct port_world {
 	bool has_leases;
 	struct lease_book books[VOTERS];
 	unsigned silent_voters; /* one bit each */
-	bool is_cut_off, is_evaluator_silent;
+	bool is_cut_off, is_evaluator_silent, are_pads_silent;
 	struct port_block
 		frozen; /* the evaluator's block; height 0: the head */
 
@@ -53,8 +54,8 @@ static time_ms true_time(void)
 
 static struct clocks clocks(void)
 {
-	return (struct clocks){
-		true_time() + world.wall_error, HOUR + world.elapsed};
+	return (struct clocks){true_time() + world.wall_error,
+		HOUR + world.elapsed + world.drift};
 }
 
 static void send_event(struct port_event event)
@@ -126,7 +127,9 @@ static void pass_time(time_ms how_long)
 	for (time_ms end = world.elapsed + how_long; world.elapsed < end;) {
 		world.elapsed += STEP_MS;
 		for (size_t i = 0; i < port.pad_count; i++)
-			states[i] = (struct pad_state){.is = PAD_EMPTY,
+			states[i] = (struct pad_state){
+				.is = world.are_pads_silent ? PAD_UNKNOWN
+							    : PAD_EMPTY,
 				.measured = port_time(&port, clocks())};
 		send_event((struct port_event){
 			port.pad_count > 0 ? PORT_PADS : PORT_TIME,

@@ -39,6 +39,7 @@ struct preparation {
 	int64_t sequence;
 	time_ms since, sent_at;
 	unsigned session;
+	bool is_presumed; /* ready only by a resumed order */
 };
 
 struct iso_port {
@@ -267,7 +268,11 @@ static void iso_step(struct mqtt *m, size_t pad)
 		!mqtt_is_recent(m, p->since, DIALECT_ANSWER_MS))
 		refuse(m, pad, no_answer, "");
 
-	if (p->step != ISO_ASKED ||
+	/* An emergency needs no clearance, so nobody may have asked the port.
+	 */
+	bool is_unasked = p->is_presumed && m->pads[pad].is_permitted &&
+			  r != NULL && r->state == PERCH_CONTINGENT;
+	if ((p->step != ISO_ASKED && !is_unasked) ||
 		mqtt_is_recent(m, p->sent_at, DIALECT_REPEAT_MS))
 		return;
 	p->sent_at = m->now;
@@ -360,6 +365,7 @@ static void on_result(struct mqtt *m, size_t pad, const cJSON *json)
 	if (p->step == ISO_NONE || !read_answer(&answer, &reader, p))
 		return;
 
+	p->is_presumed = false;
 	bool is_second = answer.kind % 2 == 1;
 	if (reader.unclear != NULL) {
 		reject_answer(m, pad, reader.unclear);
@@ -534,11 +540,13 @@ static void iso_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 		out->ready = port->preparation.movement;
 }
 
-/* The port was ready, or the earlier process would have ordered nothing. */
+/* A clearance shows that the port was ready. */
 static void iso_resume(struct mqtt *m, size_t pad)
 {
-	port_of(m, pad)->preparation = (struct preparation){
-		.step = ISO_READY, .movement = m->pads[pad].order};
+	port_of(m, pad)->preparation = (struct preparation){.step = ISO_READY,
+		.movement = m->pads[pad].order,
+		.sequence = next_sequence(m),
+		.is_presumed = true};
 }
 
 static void iso_open(struct mqtt *m)

@@ -1,0 +1,72 @@
+/* tests/unit/controller/controller_destination.c -- a take-off waits for its
+ * destination, and no single voter decides about that. */
+/* test: short sanitized arm64 */
+#include "core_fixture.h"
+
+TEST(a_take_off_waits_until_its_destination_is_ready)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	fixture.destination = READINESS_DISK;
+	set_pad(PAD_A, "JA01", false);
+	request_clearance(r);
+	const struct core_action *warning =
+		find_action(ACTION_OBSTACLE, CORE_TX_NONE);
+	assert_non_null(warning);
+	assert_int_equal(warning->obstacle, OBSTACLE_DESTINATION);
+	assert_int_equal(warning->code, READINESS_DISK);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+
+	fixture.actions.count = 0;
+	pass_time(10000);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+	assert_false(has_action(ACTION_OBSTACLE, CORE_TX_NONE));
+
+	fixture.destination = READINESS_READY;
+	pass_time(1000);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(a_landing_needs_no_word_of_the_voters)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	fixture.destination = READINESS_SILENT;
+	request_clearance(r);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+/* Each digit is a voter's state. Return -1 if there is no verdict. */
+static int verdict_of(const char *answers, unsigned honest)
+{
+	struct readiness_votes votes = {0};
+	enum readiness_state state;
+
+	for (; *answers != '\0'; answers++)
+		readiness_vote(&votes, (uint64_t)(*answers - '0'));
+	return readiness_count(&votes, honest, &state) ? (int)state : -1;
+}
+
+TEST(one_voter_neither_grounds_a_port_nor_vouches_for_it)
+{
+	assert_int_equal(verdict_of("2111", 2), READINESS_READY);
+	assert_int_equal(verdict_of("2000", 2), READINESS_UNKNOWN);
+	assert_int_equal(verdict_of("1222", 2), READINESS_SILENT);
+	assert_int_equal(verdict_of("0662", 2), READINESS_DISK);
+	assert_int_equal(verdict_of("12", 2), -1);
+	assert_int_equal(verdict_of("02", 2), -1);
+
+	/* No node lies, but one is new, or is cut off from the port. */
+	assert_int_equal(verdict_of("02", 1), READINESS_SILENT);
+	assert_int_equal(verdict_of("21", 1), READINESS_READY);
+}
+
+TEST(only_a_ready_alternate_stands_in)
+{
+	assert_false(readiness_grounds(
+		readiness_of_flight(READINESS_SILENT, READINESS_READY)));
+	assert_true(readiness_grounds(
+		readiness_of_flight(READINESS_SILENT, READINESS_UNKNOWN)));
+	assert_false(readiness_grounds(
+		readiness_of_flight(READINESS_UNKNOWN, READINESS_SILENT)));
+}

@@ -1,0 +1,251 @@
+/* tests/unit/controller/port_duty.c -- the lease, readiness, and taking a port
+ * over. The voters keep the nodes' real records. */
+/* test: short sanitized arm64 */
+#include "port_fixture.h"
+
+enum { ALL = 15 }; /* voters, one bit each */
+
+/* Another controller sends a heartbeat to these voters. */
+static void send_other(struct heartbeat other, unsigned voters)
+{
+	other.controller.bytes[0] = 99;
+	other.state = other.claim == LEASE_SERVES ? READINESS_READY
+						  : READINESS_WAITING;
+	for (size_t i = 0; i < VOTERS; i++) {
+		if ((voters >> i & 1) != 0)
+			lease_book_record(&world.books[i], &other, true_time());
+	}
+}
+
+static void beside(struct heartbeat other, unsigned voters, time_ms how_long)
+{
+	for (time_ms i = 0; i < how_long; i += SECOND) {
+		send_other(other, voters);
+		pass_time(SECOND);
+	}
+}
+
+static const struct heartbeat serving = {.claim = LEASE_SERVES},
+			      waiting = {.standby = 1};
+
+static void start_first(void)
+{
+	world.has_leases = true;
+	start_with_feed();
+}
+
+static void start_beside(unsigned voters, bool is_standby)
+{
+	world.config.is_standby = is_standby;
+	send_other(serving, voters);
+	start_first();
+	beside(serving, voters, 10 * SECOND);
+}
+
+static uint64_t state_at_voter(void)
+{
+	return lease_book_read(&world.books[0], true_time()).state;
+}
+
+/* ---- readiness ---- */
+
+TEST(a_fault_reaches_the_voters_within_a_second)
+{
+	start_first();
+	assert_int_equal(state_at_voter(), READINESS_READY);
+
+	port.duty.fault = READINESS_DISK;
+	pass_time(SECOND);
+	assert_int_equal(state_at_voter(), READINESS_DISK);
+}
+
+TEST(a_port_without_an_evaluator_is_not_ready)
+{
+	book(MINUTE);
+	start_first();
+	world.is_evaluator_silent = true;
+	add_blocks(1);
+	pass_time(6 * SECOND);
+	assert_int_equal(state_at_voter(), READINESS_LEDGER);
+}
+
+TEST(a_port_without_a_working_pad_is_not_ready)
+{
+	start_first();
+	world.are_pads_silent = true;
+	pass_time(9 * SECOND);
+	assert_int_equal(state_at_voter(), READINESS_READY);
+	pass_time(2 * SECOND);
+	assert_int_equal(state_at_voter(), READINESS_PADS);
+}
+
+TEST(a_wrong_clock_gives_way_to_the_nodes_clocks)
+{
+	for (time_ms error = -HOUR; error <= HOUR; error += 2 * HOUR) {
+		set_up();
+		world.wall_error = error;
+		start_first();
+		assert_int_equal(port.clock.now, true_time());
+		assert_int_equal(world.note_counts[NOTE_CLOCK], 1);
+		assert_int_equal(state_at_voter(), READINESS_READY);
+	}
+}
+
+TEST(a_fast_crystal_does_not_stop_the_port)
+{
+	start_first();
+	for (int i = 0; i < 20; i++) {
+		world.drift += SECOND;
+		world.wall_error += SECOND;
+		pass_time(10 * SECOND);
+		assert_int_equal(state_at_voter(), READINESS_READY);
+	}
+}
+
+TEST(with_older_nodes_a_slow_clock_is_a_fault)
+{
+	world.wall_error = -HOUR;
+	start_with_feed();
+	assert_int_equal(port.duty.state, READINESS_CLOCK);
+}
+
+TEST(an_idle_port_sends_a_heartbeat_every_5_s)
+{
+	start_first();
+	world.counts[PORT_SEND_HEARTBEAT] = 0;
+	pass_time(MINUTE);
+	assert_int_equal(world.counts[PORT_SEND_HEARTBEAT], 12);
+}
+
+/* ---- the lease ---- */
+
+TEST(a_second_controller_does_nothing_even_if_the_first_dies)
+{
+	start_beside(ALL, false);
+	pass_time(MINUTE);
+	assert_int_equal(world.counts[PORT_ADD_PADS], 0);
+	assert_int_equal(port.duty.company, DUTY_IS_SECOND);
+	assert_int_equal(state_at_voter(), READINESS_SILENT);
+}
+
+TEST(a_replacement_waits_only_for_the_dead_controllers_lease)
+{
+	send_other(serving, ALL);
+	start_first();
+	pass_time(LEASE_MS - 2 * SECOND);
+	assert_false(port.core.is_in_service);
+	pass_time(5 * SECOND);
+	assert_int_equal(state_at_voter(), READINESS_READY);
+}
+
+TEST(one_voter_cannot_stop_a_port)
+{
+	start_beside(8, false);
+	assert_int_equal(state_at_voter(), READINESS_READY);
+}
+
+TEST(a_controller_without_a_quorum_gives_its_grants_back)
+{
+	start_beside(12, true);
+	beside(serving, ALL, SECOND);
+	assert_false(port.core.is_in_service);
+	assert_int_equal(world.books[0].holder.bytes[0], 99);
+}
+
+TEST(a_lone_controller_needs_no_quorum_within_reach)
+{
+	world.silent_voters = 12;
+	start_first();
+	pass_time(MINUTE);
+	assert_int_equal(state_at_voter(), READINESS_READY);
+}
+
+TEST(a_controller_leaves_before_its_standby_can_get_the_lease)
+{
+	start_first();
+	beside(waiting, ALL, 6 * SECOND);
+	assert_int_equal(port.duty.company, DUTY_HAS_STANDBY);
+
+	world.silent_voters = 3;
+	while (state_at_voter() == READINESS_READY && !actions.must_leave)
+		pass_time(STEP_MS);
+	pass_time(SECOND);
+	assert_true(actions.must_leave);
+	assert_int_equal(state_at_voter(), READINESS_READY);
+}
+
+TEST(a_controller_with_a_fault_gives_way_only_to_a_standby)
+{
+	start_first();
+	port.duty.fault = READINESS_DISK;
+	pass_time(MINUTE);
+	assert_false(actions.must_leave);
+
+	beside(waiting, ALL, 25 * SECOND);
+	assert_true(actions.must_leave);
+	send_other(serving, ALL);
+	assert_int_equal(state_at_voter(), READINESS_READY);
+}
+
+TEST(older_nodes_give_a_standby_nothing)
+{
+	world.config.is_standby = true;
+	start_with_feed();
+	pass_time(MINUTE);
+	assert_false(port.core.is_in_service);
+	assert_int_equal(port.duty.company, DUTY_OLD_NODES);
+}
+
+/* ---- taking over ---- */
+
+/* Return the aircraft that keeps another one off the pad afterwards. */
+static const char *take_over(void)
+{
+	pass_time(LEASE_MS + 2 * SECOND);
+	send_event((struct port_event){PORT_FEED_COVERED, .block = world.head});
+	pass_time(2 * SECOND);
+	assert_int_equal(world.counts[PORT_TAKE_OVER], 1);
+	return interlock_find_blocking(&world.interlock, 0, "JA02");
+}
+
+static void publish_clearance(void)
+{
+	publish((struct perch_op){PERCH_OP_CLEAR},
+		(struct perch_outcome){.has_clearance = true,
+			.port = "haneda",
+			.pad = "A",
+			.aircraft = "JA01",
+			.movement = PERCH_ARRIVAL,
+			.until = true_time() + MINUTE});
+}
+
+TEST(a_standby_keeps_the_pad_for_an_order_whose_flight_has_moved)
+{
+	start_beside(ALL, true);
+	publish_clearance();
+	assert_non_null(take_over());
+}
+
+TEST(a_reported_landing_ends_the_assumed_order)
+{
+	start_beside(ALL, true);
+	publish_clearance();
+	publish((struct perch_op){PERCH_OP_LANDED, .port = "haneda", .pad = "A",
+			.aircraft = "JA01"},
+		(struct perch_outcome){0});
+	assert_null(take_over());
+}
+
+TEST(a_standby_keeps_the_pad_for_an_emergency_that_has_moved)
+{
+	start_beside(ALL, true);
+	publish((struct perch_op){PERCH_OP_DECLARE_EMERGENCY},
+		(struct perch_outcome){.reservation = {{7}},
+			.has_slot = true,
+			.port = "haneda",
+			.pad = "A",
+			.end = true_time() + 15 * MINUTE});
+	assert_non_null(take_over());
+	assert_true(world.interlock.record.orders[0].movement.until <
+		    true_time() + MINUTE);
+}
