@@ -248,14 +248,19 @@ static void leave(struct station *station)
 
 /* ---- the computers ---- */
 
+static bool is_spare(const struct station *station, size_t index)
+{
+	return index > 0 && !station->has_standby;
+}
+
 /* Return from when this computer runs its controller; INT64_MAX: it is off. */
 static time_ms runs_from(const struct station *station, size_t index)
 {
 	const time_ms *until = station->until;
 
-	if (index > 0 && !station->has_standby &&
-		station->now >= until[STATION_SPARE])
-		return INT64_MAX;
+	if (is_spare(station, index))
+		return station->now < until[STATION_SPARE] ? station->now
+							   : INT64_MAX;
 	return station->processes[index].is_struck &&
 			       until[STATION_DEAD] > until[STATION_OFF]
 		       ? until[STATION_DEAD]

@@ -71,7 +71,7 @@ struct station_pad {
 };
 
 enum station_trouble {
-	STATION_OFF,     /* each controller is killed, and starts again */
+	STATION_OFF,     /* each controller is killed; a spare starts at once */
 	STATION_CUT,     /* the link is down */
 	STATION_FLAKY,   /* its messages come late, twice or never */
 	STATION_LAGGING, /* the evaluator answers with an old timetable */

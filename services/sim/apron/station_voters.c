@@ -1,6 +1,8 @@
 /* sim/apron/station_voters.c -- four voters with the real record of heartbeats.
  * During STATION_LIED_TO, the last one lies. */
-#include "client/convert.h"
+#include <string.h>
+
+#include "gen/export.h"
 #include "station_state.h"
 
 static const struct voters_quorum QUORUM = {
@@ -58,8 +60,10 @@ struct readiness_verdict station_voters_read(
 {
 	struct readiness_verdict out = {0};
 	struct readiness_votes votes = {0};
-	struct id id = write_id(take_off);
+	struct id id;
 	struct readiness flight;
+
+	memcpy(&id, take_off, sizeof(id));
 
 	if (!flight_landing_ports(station->config.archive->state, &id, &flight))
 		return out;
