@@ -93,6 +93,20 @@ static bool same_tx(const struct core_tx *a, const struct core_tx *b)
 	       core_same_id(&a->reservation, &b->reservation);
 }
 
+/* Each used id would bring only its old refusal, and cost a second. */
+static void change_kind(
+	struct pending_submit *pending, const struct core_tx *tx)
+{
+	if (pending->tx.kind == CORE_TX_CLEAR) {
+		pending->clear_nonce = pending->tx.nonce;
+		pending->clear_attempt = pending->attempt;
+	}
+
+	bool goes_on =
+		tx->kind == CORE_TX_CLEAR && tx->nonce == pending->clear_nonce;
+	pending->attempt = goes_on ? pending->clear_attempt : 0;
+}
+
 bool core_submit(struct core *core, struct pending_submit *pending,
 	const struct core_tx *tx, uint64_t about, struct core_actions *out)
 {
@@ -101,7 +115,7 @@ bool core_submit(struct core *core, struct pending_submit *pending,
 	if (pending->is_sent)
 		return false;
 	if (!same_tx(&pending->tx, tx))
-		pending->attempt = 0;
+		change_kind(pending, tx);
 	else if (core->now < pending->retry_at)
 		return false;
 	action = core_add_action(out, ACTION_SUBMIT, tx->pad);

@@ -48,6 +48,9 @@ struct core_tx {
 /* The latest transaction about a reservation or a pad, and its retries. */
 struct pending_submit {
 	struct core_tx tx;
+	/* The last `clear`, whose ids stay used while another kind is tried. */
+	uint64_t clear_nonce;
+	unsigned clear_attempt;
 	unsigned attempt;
 	unsigned refusals; /* consecutive ones, also of renewed requests */
 	unsigned lapses;   /* transactions in a row that have expired */

@@ -3,6 +3,8 @@
 /* test: short sanitized arm64 */
 #include "core_fixture.h"
 
+#include "controller/core/actions.h"
+
 TEST(a_take_off_waits_until_its_destination_is_ready)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
@@ -34,6 +36,23 @@ TEST(a_landing_needs_no_word_of_the_voters)
 	fixture.destination = READINESS_SILENT;
 	request_clearance(r);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+/* If the port of departure dies before its report, the ledger refuses both a
+ * `clear` and a `go_around` until the take-off's clearance is over. */
+TEST(a_refused_go_around_does_not_bring_back_used_ids)
+{
+	struct core_tx landing = {CORE_TX_CLEAR, .nonce = 7},
+		       offer = {CORE_TX_GO_AROUND, .nonce = 7};
+	struct pending_submit pending = {landing, .attempt = 20};
+
+	begin();
+	assert_true(core_submit(
+		&fixture.core, &pending, &offer, 0, &fixture.actions));
+	pending.is_sent = false;
+	assert_true(core_submit(
+		&fixture.core, &pending, &landing, 0, &fixture.actions));
+	assert_int_equal(pending.attempt, 20);
 }
 
 /* Each digit is a voter's state. Return -1 if there is no verdict. */
