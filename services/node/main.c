@@ -17,6 +17,7 @@
 #include "config/genesis.h"
 #include "config/keyfile.h"
 #include "node/doctor/doctor.h"
+#include "node/rpc/evaluators.h"
 #include "loop.h"
 #include "crypto/ed25519.h"
 #include "service/log.h"
@@ -68,6 +69,9 @@ static struct setting settings[] = {
 	{"discover", "SOURCE...",
 		"sources of the other nodes' addresses: command, saved, dns, "
 		"genesis, peers; may be repeated (default: all of them)"},
+	{"evaluator-key", "KEY...",
+		"public key of an evaluator that this node names to clients; "
+		"may be repeated, up to 8 times"},
 	{"election", "MS",
 		"shortest election timeout in ms, 10 to 60000 (default: 500)",
 		"500"},
@@ -512,6 +516,18 @@ static void read_finder_settings(struct finder *finder)
 	}
 }
 
+static void read_evaluator_keys(struct node *node)
+{
+	static struct named_evaluators evaluators;
+	const char *text = options_text(&options, "evaluator-key");
+	const char *why =
+		text == NULL ? NULL : evaluators_set_keys(&evaluators, text);
+
+	if (why != NULL)
+		options_refuse(&options, "evaluator-key", why);
+	node->evaluators = &evaluators;
+}
+
 static void close_chains(struct node *node)
 {
 	while (node->chain_count > 0)
@@ -636,6 +652,7 @@ int main(int argc, char **argv)
 	node.server.network = &genesis.network;
 	finder_init(&node.finder, &pair.key);
 	read_finder_settings(&node.finder);
+	read_evaluator_keys(&node);
 
 	node.started_at = clock_monotonic();
 	node.publisher.boot = clock_random();

@@ -145,6 +145,7 @@ struct node {
 	struct bus *bus;
 	struct server server; /* answers clients */
 	struct finder finder; /* finds addresses of the other nodes */
+	struct named_evaluators *evaluators;
 	size_t chain_count;
 	/* The node's role is the one that it has in chains[0]. */
 	struct node_chain chains[NODE_CHAINS_MAX];

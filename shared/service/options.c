@@ -163,10 +163,11 @@ static _Noreturn void refuse_file(
  * line, so a file that has them has a mistake. */
 static const char file_settings[] =
 	" "
-	"again aircraft api-key chain clearance "
+	"again aircraft announce api-key chain clearance "
 	"company control controller data desk dialect discover disk-limit dji "
 	"dns driver election emergency etcd etcd-ca etcd-cert "
-	"etcd-key etcd-password etcd-user evaluator for from genesis "
+	"etcd-key etcd-password etcd-user evaluator evaluator-key "
+	"for from genesis "
 	"health-file "
 	"heartbeat host iso5491-empty iso5491-occupied iso5491-operator "
 	"iso5491-utm json jwt-audience jwt-issuer jwt-keys keep-blocks "

@@ -290,6 +290,8 @@ enum err query_decode(struct query *query)
 		return heartbeat_decode(&query->beat, body);
 	case MESSAGE_READINESS_QUERY:
 		return decode_readiness(query);
+	case MESSAGE_EVALUATORS_QUERY:
+		return evaluators_query_decode(&query->evaluators, body);
 	case MESSAGE_PEERS_QUERY:
 		return peers_query_decode(&query->peers, body);
 	case MESSAGE_STATUS_QUERY:

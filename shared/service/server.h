@@ -75,6 +75,7 @@ struct query {
 		struct change_query change;
 		struct evidence_query evidence;
 		struct peers_query peers;
+		struct evaluators_query evaluators;
 		struct status_query status;
 		struct inquire_query inquire;
 		struct timetable_query timetable;

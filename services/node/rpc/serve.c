@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "clock/clock.h"
+#include "node/rpc/evaluators.h"
 
 enum { NEXT_PAUSE_MS = 50, SUBMISSION_US = 400, BATCHED_US = 10 };
 /* Least bytes of a transaction's body before its operations. */
@@ -275,6 +276,7 @@ static const struct {
 	{MESSAGE_HEARTBEAT, true, serve_heartbeat},
 	{MESSAGE_READINESS_QUERY, true, serve_readiness},
 	{MESSAGE_EVIDENCE_QUERY, false, serve_evidence},
+	{MESSAGE_EVALUATORS_QUERY, false, serve_evaluators},
 	{MESSAGE_PEERS_QUERY, false, serve_peers},
 	{MESSAGE_STATUS_QUERY, false, serve_status},
 };
