@@ -334,9 +334,11 @@ static void on_node(struct loop *loop, const struct perch_event *event)
 	loop->is_unadmitted |= admission_is_refused(loop->client);
 	if (is_evaluator)
 		print_if_old(loop->controller, loop->client, event->evaluator);
-	step(loop, (struct port_event){.type = PORT_LINK,
-			   .err = has_lied ? event->err : PERCH_OK,
-			   .evaluator = event->evaluator});
+	step(loop,
+		(struct port_event){.type = PORT_LINK,
+			.err = has_lied ? event->err : PERCH_OK,
+			.evaluator_count = perch_evaluator_count(loop->client),
+			.evaluator = event->evaluator});
 }
 
 static void on_members(struct loop *loop)

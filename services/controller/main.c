@@ -32,8 +32,10 @@ static const struct setting own[] = {
 	{"evaluator", "KEY@TCP",
 		"public key and address of the evaluator, like "
 		"b1c4...@tcp://127.0.0.1:7100; for failover, several with "
-		"commas"},
-	{"node", "NAME", "name of the node to contact first"},
+		"commas (default: those that the nodes name)"},
+	{"node", "NAME",
+		"name of the node to contact first (default: chosen by the "
+		"port's name)"},
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"clearance", "TIME",
 		"how long a clearance is valid, 15s to 290s (default: 60s, and "
@@ -256,14 +258,15 @@ static struct perch *open_client(size_t *evaluator_count)
 {
 	static struct perch_network network;
 	struct perch_node evaluators[PERCH_EVALUATORS_MAX];
-	struct perch_config config = {.evaluator = evaluators, .prove = true};
+	struct perch_config config = {
+		.spread_by = options_text(&options, "port"), .prove = true};
 	struct perch *client;
 	char why[PERCH_WHY_MAX] = "";
 	uint8_t seed[32];
 	enum perch_err err;
 
-	const char *fault = perch_evaluators_parse(
-		evaluators, &config.evaluator_count, require_text("evaluator"));
+	const char *fault = perch_evaluators_configure(
+		&config, evaluators, options_text(&options, "evaluator"));
 	if (fault != NULL)
 		options_refuse(&options, "evaluator", fault);
 	err = perch_genesis_read(require_text("genesis"), &network, why);

@@ -10,6 +10,7 @@
 #include "config/genesis.h"
 #include "config/keyfile.h"
 #include "evaluator.h"
+#include "inet/endpoint.h"
 #include "monitor/admission.h"
 #include "service/log.h"
 #include "service/options.h"
@@ -28,6 +29,10 @@ static struct setting settings[] = {
 	{"request", "ENDPOINT",
 		"address where clients send queries, like tcp://127.0.0.1:7100",
 		NULL, true},
+	{"announce", "ENDPOINT",
+		"address that clients get from the nodes, like "
+		"tcp://chart.example:7100; needed behind NAT, or if --request "
+		"has the host * (default: --request)"},
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"fill", "BACKUP",
 		"fill the gaps of the history from BACKUP, a directory that "
@@ -109,7 +114,26 @@ static bool update_keys(struct evaluator *evaluator)
 		evaluator->newest->state, clock_wall());
 }
 
-static bool listen(struct evaluator *evaluator, char *why)
+static void announce(struct evaluator *evaluator, const char *bound)
+{
+	const char *given = options_text(&options, "announce");
+	struct endpoint address;
+	const char *why = endpoint_parse(&address,
+		view_text(given != NULL ? given : bound), ENDPOINT_CONNECT);
+
+	if (why == NULL)
+		perch_announce(evaluator->client, &address);
+	else if (given != NULL)
+		options_refuse(&options, "announce", why);
+	else
+		log_warn("evaluator",
+			"the nodes cannot name this evaluator to clients, "
+			"because %s is no address to connect to. Add the "
+			"setting announce, like tcp://chart.example:7100",
+			bound);
+}
+
+static bool open_server(struct evaluator *evaluator, char *why)
 {
 	char bound[128];
 	const char *where = options_text(&options, "request");
@@ -126,6 +150,7 @@ static bool listen(struct evaluator *evaluator, char *why)
 	if (err == ERR_OK) {
 		perch_wake_on_socket(evaluator->client, server->socket);
 		log_info("evaluator", "answers on %s", bound);
+		announce(evaluator, bound);
 		return true;
 	}
 
@@ -312,7 +337,7 @@ int main(int argc, char **argv)
 		    why) == ERR_OK &&
 		execute_open(&evaluator, why) == ERR_OK &&
 		open_client(&evaluator, &network, why) &&
-		(backup != NULL || listen(&evaluator, why))) {
+		(backup != NULL || open_server(&evaluator, why))) {
 		verifier_start(&evaluator.verifier, evaluator.bus);
 		evaluator.started_at = clock_monotonic();
 		code = backup == NULL ? run(&evaluator, fd)

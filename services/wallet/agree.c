@@ -309,7 +309,7 @@ static const struct perch_proposals *ask_proposals(struct wallet *wallet)
 	struct perch_event event;
 	uint64_t request;
 
-	if (!wallet->has_evaluator)
+	if (!wallet_has_evaluator(wallet))
 		return NULL;
 	wallet_await_evaluator(wallet);
 	perch_set_timeout(wallet->client, ASK_MS);
@@ -361,7 +361,7 @@ struct result proposal_send(
 	status = *first.tx_status;
 	first.tx_status = &status;
 	struct comparison with = {.wallet = wallet, .height = status.height};
-	if (wallet->has_default_height && wallet->has_evaluator)
+	if (wallet->has_default_height && wallet_has_evaluator(wallet))
 		with.blocks = estimate_blocks(wallet, &with.height);
 	const struct perch_proposals *all = ask_proposals(wallet);
 	if (all == NULL) {

@@ -61,7 +61,7 @@ static bool ask_evaluator(const struct wallet *wallet, struct nearest *nearest,
 	struct perch_event event;
 	uint64_t request;
 
-	if (!wallet->has_evaluator ||
+	if (!wallet_has_evaluator(wallet) ||
 		perch_ask_names(wallet->client, query, &request) != PERCH_OK ||
 		perch_wait(wallet->client, request, &event) != PERCH_OK ||
 		event.type != PERCH_EVENT_NAMES)

@@ -92,6 +92,13 @@ void wallet_seed(
 
 /* ---- connecting to the network ---- */
 
+/* True after --evaluator "". */
+static bool wants_no_evaluator(const struct wallet *wallet)
+{
+	return wallet_text(wallet, "evaluator") == NULL &&
+	       options_was_given(&wallet->options, "evaluator");
+}
+
 static void check_needs(const struct wallet *wallet, unsigned needs)
 {
 	if (wallet_text(wallet, "genesis") == NULL)
@@ -99,8 +106,7 @@ static void check_needs(const struct wallet *wallet, unsigned needs)
 			"missing; give the network's genesis file, or "
 			"--config");
 
-	if ((needs & NEED_EVALUATOR) &&
-		wallet_text(wallet, "evaluator") == NULL)
+	if ((needs & NEED_EVALUATOR) && wants_no_evaluator(wallet))
 		wallet_refuse(wallet, "--evaluator",
 			"this command needs the evaluator; give its "
 			"KEY@tcp://host:port");
@@ -164,9 +170,8 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 	char why[PERCH_WHY_MAX];
 
 	wallet->has_key = wallet_text(wallet, "key") != NULL;
-	wallet->has_evaluator = wallet_text(wallet, "evaluator") != NULL;
-	wallet_read_genesis(wallet, &network,
-		needs | (wallet->is_dry_run ? NEED_EVALUATOR : 0u));
+	needs |= wallet->is_dry_run ? NEED_EVALUATOR : 0u;
+	wallet_read_genesis(wallet, &network, needs);
 	wallet_select_chain(wallet, &network);
 	if (!wallet->has_key && !network.observers_anyone)
 		wallet_refuse(wallet, "--key",
@@ -178,13 +183,11 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 		config.links_max = PERCH_NODES_MAX;
 	config.timeout_ms = wallet->timeout_ms;
 
-	if (wallet->has_evaluator) {
-		const char *fault = perch_evaluators_parse(evaluators,
-			&config.evaluator_count,
-			wallet_text(wallet, "evaluator"));
+	if (!wants_no_evaluator(wallet)) {
+		const char *fault = perch_evaluators_configure(
+			&config, evaluators, wallet_text(wallet, "evaluator"));
 		if (fault != NULL)
 			wallet_refuse(wallet, "--evaluator", fault);
-		config.evaluator = evaluators;
 	}
 
 	if (wallet->has_key) {
@@ -200,6 +203,17 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 	wallet->network = perch_network_of(wallet->client);
 	perch_wake_on(wallet->client, wallet->signals);
 	wallet_prefer(wallet);
+
+	/* If the nodes are silent, the command's first query reports that. */
+	if ((needs & NEED_EVALUATOR) && !wallet_has_evaluator(wallet) &&
+		perch_why_no_evaluator(wallet->client) != NULL)
+		wallet_refuse(wallet, "--evaluator",
+			perch_why_no_evaluator(wallet->client));
+}
+
+bool wallet_has_evaluator(const struct wallet *wallet)
+{
+	return perch_await_evaluators(wallet->client);
 }
 
 bool wallet_wait(

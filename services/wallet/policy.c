@@ -278,7 +278,7 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 
 	int code = EXIT_GRANTED;
 	/* A removal without dates must work while the evaluator is down. */
-	if (wallet->has_evaluator &&
+	if (wallet_has_evaluator(wallet) &&
 		(change->expression != NULL ||
 			wallet_text(wallet, "from") != NULL ||
 			wallet_text(wallet, "until") != NULL)) {

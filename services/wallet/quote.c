@@ -453,8 +453,9 @@ struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 			.text = refusal};
 	}
 
-	if (wallet->has_evaluator && !wallet->is_dry_run &&
-		!quotes->is_in_air && !sign_ahead(wallet, quotes, tx, &result))
+	if (!wallet->is_dry_run && !quotes->is_in_air &&
+		wallet_has_evaluator(wallet) &&
+		!sign_ahead(wallet, quotes, tx, &result))
 		return result;
 
 	/* Only a receipt shows whether the ledger has accepted a price. */

@@ -103,7 +103,7 @@ void refused_add_state(
 	/* A later operation sees a state that the earlier ones have changed. */
 	if (result->text != message || result->tx_status == NULL ||
 		result->status != PERCH_FINAL || wallet->is_dry_run ||
-		wallet->is_urgent || !wallet->has_evaluator ||
+		wallet->is_urgent || !wallet_has_evaluator(wallet) ||
 		(result->tx_status->ops[0].code != REFUSAL_STATE &&
 			result->tx_status->ops[0].code !=
 				REFUSAL_UNKNOWN_RESERVATION) ||

@@ -522,14 +522,20 @@ static bool clean_line(struct roster *roster, char *line, const char *end)
 
 /* If the nodes are on loopback, all folders are on one machine. Otherwise an
  * evaluator on loopback serves only its own folder. */
-static bool can_reach(const struct roster *roster,
-	const struct roster_entry *entry, const struct roster_entry *evaluator)
+bool roster_is_private(
+	const struct roster *roster, const struct roster_entry *evaluator)
 {
 	const struct roster_entry *node = roster->parties;
 
 	while (node->kind != ROSTER_NODE)
 		node++;
-	return is_loopback(node) || !is_loopback(evaluator) ||
+	return !is_loopback(node) && is_loopback(evaluator);
+}
+
+static bool can_reach(const struct roster *roster,
+	const struct roster_entry *entry, const struct roster_entry *evaluator)
+{
+	return !roster_is_private(roster, evaluator) ||
 	       strcmp(evaluator->machine, entry->machine) == 0;
 }
 

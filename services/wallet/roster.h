@@ -84,10 +84,13 @@ bool roster_read(
 /* Return the value of an option, or NULL. */
 const char *roster_option(const struct roster_entry *entry, const char *name);
 size_t roster_count(const struct roster *roster, enum roster_kind kind);
-/* Return the evaluator that a party asks first: the one on its machine, or else
+/* Return the evaluator that a party must reach: the one on its machine, or else
  * the first one. NULL: there is none, or the party asks none. */
 const struct roster_entry *roster_evaluator(
 	const struct roster *roster, const struct roster_entry *entry);
+/* True if only its own machine can reach an evaluator. No node names it. */
+bool roster_is_private(
+	const struct roster *roster, const struct roster_entry *evaluator);
 /* True if `other` is an evaluator that a party can fail over to. */
 bool roster_is_spare(const struct roster *roster,
 	const struct roster_entry *entry, const struct roster_entry *other);

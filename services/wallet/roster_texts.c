@@ -9,6 +9,7 @@
 #include "config/duration.h"
 #include "config/genesis.h"
 #include "contract/rule_changes.h"
+#include "gen/request.h"
 #include "po/po.h"
 
 static const char *key_text(
@@ -169,13 +170,14 @@ static void append_evaluator(
 		list[used] = '\0';
 }
 
+/* Only a party with a private evaluator needs the setting. */
 static void write_evaluator(FILE *file, const struct roster *roster,
 	const struct roster_entry *entry)
 {
 	const struct roster_entry *first = roster_evaluator(roster, entry);
 	char list[EVALUATORS_TEXT_SIZE] = "";
 
-	if (first == NULL)
+	if (first == NULL || !roster_is_private(roster, first))
 		return;
 
 	append_evaluator(list, first);
@@ -184,6 +186,23 @@ static void write_evaluator(FILE *file, const struct roster *roster,
 			append_evaluator(list, &roster->parties[i]);
 	}
 	fprintf(file, "evaluator = \"%s\"\n", list);
+}
+
+static void write_evaluator_keys(FILE *file, const struct roster *roster)
+{
+	char key[2 * KEY_SIZE + 1];
+	size_t count = 0;
+
+	for (size_t i = 0; i < roster->count; i++) {
+		const struct roster_entry *entry = &roster->parties[i];
+
+		if (entry->kind == ROSTER_EVALUATOR &&
+			!roster_is_private(roster, entry) &&
+			count++ < EVALUATORS_EVALUATORS_MAX)
+			fprintf(file,
+				"# The evaluator %s.\nevaluator-key = %s\n",
+				entry->name, key_text(key, entry));
+	}
 }
 
 static void write_driver(FILE *file, const char *driver)
@@ -224,12 +243,16 @@ void roster_write_settings(FILE *file, const struct roster *roster,
 
 	if (entry->kind == ROSTER_NODE) {
 		fprintf(file, "data = ./node\n");
+		write_evaluator_keys(file, roster);
 		if (engine != NULL && strcmp(engine, "etcd") == 0)
 			fprintf(file, "# The members of the etcd cluster.\n"
 				      "etcd = \"http://127.0.0.1:2379\"\n");
 	} else if (entry->kind == ROSTER_EVALUATOR) {
 		fprintf(file, "data = ./evaluator\nrequest = \"tcp://%s:%u\"\n",
 			bound_host(entry), entry->endpoint.port);
+		if (strcmp(bound_host(entry), "*") == 0)
+			fprintf(file, "announce = \"tcp://%s:%u\"\n",
+				entry->host, entry->endpoint.port);
 	} else if (entry->kind == ROSTER_PAGE) {
 		fprintf(file, "listen = \"%s:%u\"\n", entry->host,
 			entry->endpoint.port);

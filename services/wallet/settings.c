@@ -25,7 +25,7 @@ static const struct setting common[] = {
 	{"evaluator", "KEY@TCP",
 		"public key and address of the evaluator, like "
 		"b1c4...@tcp://127.0.0.1:7100; for failover, several with "
-		"commas"},
+		"commas (default: those that the nodes name)"},
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"wait", "STEP",
 		"how far to wait for the transaction: received (on a node's "

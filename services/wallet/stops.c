@@ -28,7 +28,7 @@ bool stops_can_ask(struct wallet *wallet)
 	static const struct perch_id none;
 	struct history_reader history = {.reservation = &none};
 
-	if (!wallet->has_evaluator)
+	if (!wallet_has_evaluator(wallet))
 		return false;
 	if (wallet->timeout_ms > PROBE_MS)
 		perch_set_timeout(wallet->client, PROBE_MS);

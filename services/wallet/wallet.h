@@ -37,7 +37,6 @@ struct wallet {
 	bool is_urgent;          /* wait for no block that proves an expiry */
 	const struct perch_network *network; /* owned and updated by `client` */
 	bool has_key;
-	bool has_evaluator;
 	bool has_own_key; /* the key is known to be no device (company.h) */
 	struct perch_party_info company; /* the last answer to company_ask */
 	struct perch *client;
@@ -139,6 +138,9 @@ bool wallet_wait(
 /* Wait until the evaluator has reached the nodes' final height, for at most a
  * tenth of --timeout or 1 s, whichever is longer. */
 void wallet_await_evaluator(struct wallet *wallet);
+/* True if the settings or the nodes name an evaluator. The first call may wait
+ * for the nodes. */
+bool wallet_has_evaluator(const struct wallet *wallet);
 /* The same, with the client's current timeout for each query. True only if the
  * answers show that the evaluator has that height. */
 bool wallet_check_evaluator(struct wallet *wallet);

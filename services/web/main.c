@@ -62,7 +62,7 @@ static struct setting settings[] = {
 		"admits only enrolled keys"},
 	{"evaluator", "KEY@ADDRESS",
 		"evaluator, like KEY@tcp://127.0.0.1:7100, or several with "
-		"commas; needed for statements and flight logs"},
+		"commas (default: those that the nodes name)"},
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"tiles", "URL",
 		"tile server for the map, like "
@@ -121,6 +121,7 @@ static void read_evaluator(void)
 	static struct perch_node evaluators[PERCH_EVALUATORS_MAX];
 	const char *text = options_text(&options, "evaluator");
 
+	web.monitor.learns_evaluators = text == NULL;
 	if (text == NULL)
 		return;
 	const char *fault = perch_evaluators_parse(

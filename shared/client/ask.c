@@ -21,7 +21,9 @@ static int target_node(size_t node)
 static enum err check_target(const struct perch *client, int target)
 {
 	if (target == EVALUATOR)
-		return client->failover.count > 0 ? ERR_OK : ERR_CONFIG;
+		return client->failover.count > 0 || client->directory.learns
+			       ? ERR_OK
+			       : ERR_CONFIG;
 	if (target == ANY_NODE)
 		return client->net.node_count > 0 ? ERR_OK : ERR_CONFIG;
 	return (size_t)target < client->net.node_count ? ERR_OK : ERR_NOT_FOUND;

@@ -112,6 +112,15 @@ void conn_open(struct perch *client, struct conn *conn)
 
 	if (conn->state == PERCH_CONNECTING || conn->state == PERCH_UP)
 		return;
+	if (conn->index >= (int)client->net.node_count &&
+		client->directory.learns && conn->node.request[0] == '\0') {
+		conn_fail(client, conn, ERR_UNREACHABLE,
+			N_("no address was announced to the nodes; start or "
+			   "upgrade the evaluator, and check its setting "
+			   "announce"));
+		return;
+	}
+
 	enum err err = bus_connect(client->bus, &conn->request_socket,
 		BUS_REQUEST_CLIENT, conn->node.request, &conn->key);
 	if (err != ERR_OK) {
@@ -495,7 +504,7 @@ int conns_next_evaluator(
 		find_open(client, round->failed | avoided_bits(client, now));
 	bool waits = false;
 
-	if (found >= 0 ||
+	if (found >= 0 || self->count == 0 ||
 		await_connection(client, self->current, CLIENT_PREFER_MS, now))
 		return found;
 	for (unsigned i = 0; i < self->count; i++)
@@ -741,6 +750,11 @@ bool conns_all_reject(const struct perch *client, const struct request *request)
 		return true;
 	if (request->pinned)
 		return has_rejected_client(&client->conns[request->pin]);
+	if (request->query.evaluator && first == end &&
+		client->directory.names_none)
+		return true;
+	if (request->query.evaluator && first == end)
+		first = 0; /* only the nodes can name an evaluator */
 	for (size_t i = first; i < end; i++) {
 		if (!has_rejected_client(&client->conns[i]))
 			return false;

@@ -3,6 +3,7 @@
 #define PERCH_CLIENT_CONN_H
 
 #include "bus/bus.h"
+#include "client/directory.h"
 #include "gen/common.h"
 #include <perch/client.h>
 
@@ -50,6 +51,7 @@ struct conn {
 	unsigned in_flight;
 	unsigned answers_left; /* messages that the node may still send */
 	struct conn_feed feed;
+	struct directory_list list;
 	/* messages that the node publishes */
 	struct bus_socket *publish_socket;
 	unsigned topics;      /* PERCH_TOPIC_* that the user wants */

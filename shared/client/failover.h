@@ -17,7 +17,7 @@
 
 struct request;
 
-/* Evaluators are numbered as in the configuration. */
+/* Evaluators are numbered as in the configuration, or by directory.c. */
 struct failover {
 	unsigned count, current;
 	bool reads_proofs;      /* the client has received a port's proof */

@@ -32,6 +32,22 @@ bool perch_was_batched(const struct perch *client);
  * them. Return NULL, or the cause and the fix, which po.h can translate. */
 const char *perch_evaluators_parse(struct perch_node out[PERCH_EVALUATORS_MAX],
 	size_t *count, const char *text);
+/* The same for the setting `evaluator`. NULL: learn them from the nodes. */
+const char *perch_evaluators_configure(struct perch_config *config,
+	struct perch_node room[PERCH_EVALUATORS_MAX], const char *text);
+unsigned perch_evaluator_count(const struct perch *client);
+/* Return an evaluator's address, or its key if it has announced none. */
+enum { PERCH_LABEL_SIZE = 65 };
+const char *perch_evaluator_label(
+	char out[PERCH_LABEL_SIZE], const struct perch_node *evaluator);
+/* True if the client has an evaluator. If no request is open, the first call
+ * waits for the nodes' lists, and drops events as perch_wait does. */
+bool perch_await_evaluators(struct perch *client);
+/* Return the cause and the fix if a quorum names no evaluator, or else NULL. */
+const char *perch_why_no_evaluator(const struct perch *client);
+/* For an evaluator, before perch_next: keep announcing this address. */
+struct endpoint;
+void perch_announce(struct perch *client, const struct endpoint *address);
 /* Ask one evaluator for its height, without failover. The answer is an empty
  * PERCH_EVENT_HISTORY. */
 enum perch_err perch_probe_evaluator(

@@ -93,6 +93,7 @@ struct perch {
 	bool prove;
 	bool follows_lazily; /* the stream subscribes to no node */
 	struct failover failover;
+	struct client_directory directory;
 	unsigned conns_max;
 	time_ms timeout_ms;         /* for a request, with all its attempts */
 	time_ms attempt_timeout_ms; /* for one node to answer it */

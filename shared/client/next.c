@@ -78,6 +78,12 @@ static bool reply_handle(struct perch *client, struct conn *conn, uint64_t id,
 		return feed_tick(client, event, now);
 	}
 
+	if (pending->purpose == REQUEST_DIRECTORY) {
+		request_end(client, pending);
+		directory_on_answer(conn, envelope, now);
+		return false;
+	}
+
 	/* A faulty node could answer each request just before its timeout. */
 	if (confirm_is_needed(client, pending) &&
 		pending->node == conn->index &&
@@ -299,6 +305,7 @@ static bool wait_for_more(struct perch *client, time_ms now, time_ms until)
 	at = earliest(at, feed_deadline(client, now));
 	at = earliest(at, watch_deadline(client));
 	at = earliest(at, members_deadline(client));
+	at = earliest(at, directory_deadline(client));
 	at = earliest(at, batcher_deadline(client));
 	for (size_t i = 0; i < client->conn_count; i++) {
 		struct conn *conn = &client->conns[i];
@@ -338,6 +345,7 @@ bool perch_next(
 	for (;;) {
 		conns_tick(client, now);
 		members_tick(client, now);
+		directory_tick(client, now);
 		watch_check_due(client, now);
 		batcher_tick(client, now);
 		if (due_event(client, event) ||
@@ -390,6 +398,23 @@ static bool is_unanswered(const struct perch *client, uint64_t request)
 			return true;
 	}
 	return false;
+}
+
+bool perch_await_evaluators(struct perch *client)
+{
+	enum { STEP_MS = 5 }; /* no event reports that the search is over */
+	struct client_directory *directory = &client->directory;
+	time_ms until = clock_monotonic() + client->timeout_ms;
+	struct perch_event event = {0};
+
+	client->watch_paused = true;
+	while (directory->learns && !directory->is_searched &&
+		client->in_flight == 0 && event.type != PERCH_EVENT_WAKE) {
+		perch_next(client, &event, STEP_MS);
+		directory->is_searched |= clock_monotonic() >= until;
+	}
+	client->watch_paused = false;
+	return client->failover.count > 0;
 }
 
 enum perch_err perch_wait(

@@ -7,6 +7,7 @@
 #include <sys/mman.h>
 
 #include "base/check.h"
+#include "base/hex.h"
 #include "client/host.h"
 #include "client/internal.h"
 #include "clock/clock.h"
@@ -135,8 +136,9 @@ static struct perch *client_new(const struct perch_config *config)
 					     : config->patience_ms;
 	client->requests_max =
 		or_default(config->requests_max, CLIENT_REQUESTS_DEFAULT);
-	client->table_size =
-		client->requests_max + CLIENT_REQUESTS_OWN + FEED_NODES_MAX;
+	client->table_size = client->requests_max + CLIENT_REQUESTS_OWN +
+			     FEED_NODES_MAX +
+			     PERCH_NODES_MAX; /* directory.c asks each node */
 	client->requests =
 		zeroed(client->table_size, sizeof(*client->requests));
 	client->check_at = INT64_MAX;
@@ -203,6 +205,7 @@ enum perch_err perch_open(
 		perch_close(&client);
 		return (enum perch_err)err;
 	}
+	directory_begin(client, config);
 	if (client->failover.count > 0)
 		conn_open(client, conn_of_evaluator(client, 0));
 	conns_tick(client, clock_monotonic());
@@ -264,6 +267,19 @@ static void describe(struct perch_node_info *out, const struct conn *conn)
 	out->in_flight = conn->in_flight;
 	snprintf(out->why, sizeof(out->why), "%s", conn_why(conn));
 	memcpy(out->release, conn->release, sizeof(out->release));
+}
+
+unsigned perch_evaluator_count(const struct perch *client)
+{
+	return client->failover.count;
+}
+
+const char *perch_evaluator_label(
+	char out[PERCH_LABEL_SIZE], const struct perch_node *evaluator)
+{
+	if (evaluator->request[0] != '\0')
+		return evaluator->request;
+	return hex_encode(out, view_of(&evaluator->key, KEY_SIZE));
 }
 
 bool perch_evaluator_at(
@@ -339,6 +355,16 @@ const char *perch_evaluators_parse(struct perch_node out[PERCH_EVALUATORS_MAX],
 		text += strspn(text, " ");
 	}
 	return N_("more than 8 evaluators are given; remove some");
+}
+
+const char *perch_evaluators_configure(struct perch_config *config,
+	struct perch_node room[PERCH_EVALUATORS_MAX], const char *text)
+{
+	config->learns_evaluators = text == NULL;
+	config->evaluator = text == NULL ? NULL : room;
+	return text == NULL ? NULL
+			    : perch_evaluators_parse(
+				      room, &config->evaluator_count, text);
 }
 
 int perch_node_named(const struct perch_network *network, const char *name)

@@ -154,3 +154,48 @@ void conns_renumber(struct perch *client)
 	client->check_at = map.now;
 	move_conns(client, &map);
 }
+
+static void restart_query(
+	struct perch *client, struct request *request, int gone, time_ms now)
+{
+	request_requeue(client, request, now);
+	if (!request->pinned) {
+		request->round = (struct failover_round){0};
+	} else if (request->pin == gone) {
+		request->pin = GONE;
+		request->sent = request->in_vain = 0;
+	} else if (request->pin > gone) {
+		request->pin--; /* the event keeps the index that was asked */
+	}
+}
+
+void conns_remove_evaluator(
+	struct perch *client, unsigned evaluator, time_ms now)
+{
+	struct failover *failover = &client->failover;
+	int gone = conn_of_evaluator(client, evaluator)->index;
+
+	for (unsigned i = 0; i < client->table_size; i++) {
+		struct request *request = &client->requests[i];
+
+		if (request->id != 0 &&
+			(request->query.evaluator ||
+				(request->checking &&
+					request->first.evaluator)))
+			restart_query(client, request, gone, now);
+	}
+
+	conn_close(client, &client->conns[gone]);
+	client->conn_count--;
+	for (int i = gone; i < (int)client->conn_count; i++) {
+		client->conns[i] = client->conns[i + 1];
+		client->conns[i].index = i;
+	}
+
+	failover->count--;
+	failover->current -= failover->current > evaluator;
+	if (failover->current >= failover->count)
+		failover->current = 0;
+	if (failover->count > 0)
+		conn_of_evaluator(client, failover->current)->event_due = true;
+}

@@ -20,7 +20,8 @@ enum request_purpose {
 	REQUEST_WATCH,   /* query whether a transaction's block was reverted */
 	REQUEST_MEMBERS, /* query for changes of the network's members */
 	REQUEST_LEADER,  /* query for the leader */
-	REQUEST_FEED,    /* query for the next blocks of the feed */
+	REQUEST_DIRECTORY, /* query for the evaluators */
+	REQUEST_FEED,      /* query for the next blocks of the feed */
 };
 
 /* A transaction that a request is about. The answer is checked against it. */

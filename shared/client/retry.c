@@ -40,7 +40,8 @@ static void request_fail_own(struct perch *client, struct request *request,
 		watch_on_failure(client, now);
 	else if (purpose == REQUEST_MEMBERS)
 		members_on_failure(client, node, err == ERR_NOT_FOUND, now);
-	else if (purpose != REQUEST_LEADER && purpose != REQUEST_FEED)
+	else if (purpose != REQUEST_LEADER && purpose != REQUEST_FEED &&
+		 purpose != REQUEST_DIRECTORY)
 		stream_on_failure(client, err, now);
 }
 
@@ -74,6 +75,8 @@ static bool request_time_out(struct perch *client, struct request *request,
 	if (request->pinned && request->pin < 0)
 		failure = (struct perch_failure){
 			"unreachable", "the node has left the network"};
+	else if (request->query.evaluator && client->failover.count == 0)
+		err = directory_explain(client, &failure);
 	else if (err == ERR_UNREACHABLE)
 		conns_explain_unreachable(client,
 			request->pinned            ? (size_t)request->pin

@@ -719,6 +719,7 @@ enum err stream_on_answer(struct perch *client, struct conn *conn,
 	case REQUEST_WATCH:
 	case REQUEST_MEMBERS:
 	case REQUEST_LEADER:
+	case REQUEST_DIRECTORY:
 	case REQUEST_FEED:
 		break;
 	case REQUEST_HEAD:

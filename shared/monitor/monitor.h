@@ -34,6 +34,7 @@ struct monitor {
 	bool only_follows;     /* connect to few nodes, without their reports */
 	unsigned requests_max; /* as in struct perch_config */
 	const struct perch_node *evaluator; /* the same */
+	bool learns_evaluators;             /* the same */
 	size_t evaluator_count;             /* the same */
 	struct model model;
 	bool subscribes;     /* has subscribed to the nodes' messages */

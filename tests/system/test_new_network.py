@@ -109,7 +109,7 @@ page view perch.example""".replace("\n", "\r\n"),
 
 
 def test_lists_of_evaluators():
-    """A party gets its own evaluator first, and none that it cannot reach."""
+    """The nodes name the evaluators that all can reach. Only a party with its own gets a list."""
     with folder() as base:
         code, _, err = make(
             base,
@@ -123,11 +123,14 @@ operator alice on=desk
 authority""",
         )
         assert code == 0, err
-        for path, own in ("haneda/controller", []), ("desk/alice", ["localhost"]):
-            text = (base / "islands" / (f"{path}.conf")).read_text()
-            assert re.findall(r"@tcp://(.*?):", text) == [*own, "chart.example", "spare.example"], (
-                text
-            )
+        text = {
+            path.parent.name + "/" + path.stem: path.read_text() for path in base.rglob("*.conf")
+        }
+        keys, hosts = zip(*re.findall(r"(\w{64})@tcp://(.*?):", text["desk/alice"]))
+        assert hosts == ("localhost", "chart.example", "spare.example"), text
+        assert tuple(re.findall("evaluator-key = (.*)", text["blue/node"])) == keys[1:], text
+        assert 'announce = "tcp://chart.example:7100"' in text["chart/evaluator"], text
+        assert "evaluator" not in text["haneda/controller"], text
 
 
 def test_protocol_version():

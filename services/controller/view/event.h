@@ -83,6 +83,8 @@ struct port_event {
 	unsigned evaluator; /* index of the one that has answered */
 	bool lacks_block;   /* no node has the block of the evaluator's proof */
 
+	unsigned evaluator_count; /* PORT_LINK has it; 0: as before */
+
 	unsigned weather_fields; /* as in core_event */
 	struct core_weather weather;
 

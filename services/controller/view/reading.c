@@ -92,6 +92,17 @@ void reading_on_head(const struct step *step)
 		log_fault(step, FAULT_OLD);
 }
 
+void reading_on_count(const struct step *step, unsigned count)
+{
+	struct reading *self = &step->view->reading;
+
+	if (count == 0)
+		return;
+	self->can_switch = count > 1;
+	if (self->evaluator >= count)
+		self->evaluator = 0;
+}
+
 void reading_on_dropped(const struct step *step, unsigned evaluator)
 {
 	note_evaluator(step, evaluator);

@@ -70,6 +70,8 @@ void reading_on_head(const struct step *step);
 bool reading_on_answer(const struct step *step, const struct port_event *event);
 void reading_on_failure(
 	const struct step *step, const struct port_event *event);
+/* Note how many evaluators the client has now. 0 changes nothing. */
+void reading_on_count(const struct step *step, unsigned count);
 /* Process the news that an evaluator was dropped for a false proof. */
 void reading_on_dropped(const struct step *step, unsigned evaluator);
 void reading_ask(const struct step *step);

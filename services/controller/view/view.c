@@ -158,6 +158,7 @@ static void on_event(const struct step *step, const struct port_event *event)
 		coverage_on_stall(step, event);
 		break;
 	case PORT_LINK:
+		reading_on_count(step, event->evaluator_count);
 		freshness_stir(
 			step); /* the majority or the evaluator may be gone */
 		if (event->err != PERCH_OK)

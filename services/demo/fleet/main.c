@@ -23,8 +23,9 @@ enum {
 static struct setting settings[] = {
 	{"genesis", "FILE", "genesis file of the network", NULL, true},
 	{"key", "FILE", "key file of the company", NULL, true},
-	{"evaluator", "KEY@TCP", "public key and address of the evaluator",
-		NULL, true},
+	{"evaluator", "KEY@TCP",
+		"public key and address of the evaluator (default: those that "
+		"the nodes name)"},
 	{"route", "ROUTE...",
 		"an aircraft and the pads that it visits in turn, like "
 		"PARCEL1,fukue/A,naru/B",
@@ -118,11 +119,10 @@ static void open_client(struct demo_fleet *fleet)
 	struct perch_node evaluators[PERCH_EVALUATORS_MAX];
 	char why[PERCH_WHY_MAX];
 	uint8_t seed[32];
-	struct perch_config config = {
-		.network = &network, .evaluator = evaluators, .seed = seed};
+	struct perch_config config = {.network = &network, .seed = seed};
 
-	const char *fault = perch_evaluators_parse(evaluators,
-		&config.evaluator_count, options_text(&options, "evaluator"));
+	const char *fault = perch_evaluators_configure(
+		&config, evaluators, options_text(&options, "evaluator"));
 	if (fault != NULL)
 		options_refuse(&options, "evaluator", fault);
 	if (perch_genesis_read(options_text(&options, "genesis"), &network,

@@ -125,9 +125,9 @@ static int find_block(struct wallet *wallet, const struct perch_id *id,
 		return EXIT_GRANTED;
 	missing.since = event.tx_status->since;
 	result = wallet_result_of(wallet, &missing);
-	if (!wallet->has_evaluator && missing.since != 1)
+	if (!wallet_has_evaluator(wallet) && missing.since != 1)
 		return wallet_print_result(wallet, &result);
-	if (!wallet->has_evaluator)
+	if (!wallet_has_evaluator(wallet))
 		wallet_refuse(wallet, "--evaluator",
 			"no transaction of this wallet has this id; to look "
 			"for a reservation, give the evaluator");

@@ -46,7 +46,7 @@ static bool is_landing(struct wallet *wallet, const struct perch_id *id)
 	const struct perch_transition *change;
 	struct perch_reservation last = {0};
 
-	if (!wallet->has_evaluator)
+	if (!wallet_has_evaluator(wallet))
 		return false;
 
 	int64_t until = perch_now() + LOOKUP_MS;

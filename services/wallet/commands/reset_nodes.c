@@ -143,7 +143,7 @@ static bool list_lost(struct wallet *wallet, uint64_t height)
 {
 	struct history_reader history = {0};
 
-	if (!wallet->has_evaluator ||
+	if (!wallet_has_evaluator(wallet) ||
 		!find_last(wallet, height, &history.cursor))
 		return false;
 	const struct perch_transition *transition =

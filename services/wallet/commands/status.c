@@ -62,7 +62,7 @@ static int run_command(struct wallet *wallet)
 	if (code != EXIT_GRANTED)
 		return wallet_close(wallet, code);
 	result = wallet_result_of(wallet, event.tx_status);
-	if (!found && wallet->has_evaluator) {
+	if (!found && wallet_has_evaluator(wallet)) {
 		code = lookup_reservation(wallet, &id, &reservation, &found);
 		if (code != EXIT_GRANTED)
 			return wallet_close(wallet, code);

@@ -113,6 +113,7 @@ static bool greet_evaluators(struct wallet *wallet)
 static void list_unready(
 	const struct wallet *wallet, char *out, size_t size, uint64_t version)
 {
+	char label[PERCH_LABEL_SIZE];
 	struct perch_node_info info;
 
 	for (unsigned i = 0; perch_evaluator_at(wallet->client, i, &info);
@@ -123,7 +124,7 @@ static void list_unready(
 			snprintf(out + used, size - used,
 				wallet_localize(wallet,
 					"the evaluator %s does not answer; "),
-				info.node.request);
+				perch_evaluator_label(label, &info.node));
 		else if (release_lacks(info.release, version))
 			snprintf(out + used, size - used,
 				wallet_localize(wallet, "the evaluator %s has "
@@ -140,6 +141,7 @@ static int check_evaluators(struct wallet *wallet, uint64_t version)
 	char reason[PERCH_EVALUATORS_MAX * PERCH_WHY_MAX] = "";
 	struct perch_event event;
 
+	bool has_evaluator = wallet_has_evaluator(wallet);
 	perch_set_timeout(wallet->client, STATUS_MS);
 	while (!greet_evaluators(wallet) && perch_now() < until)
 		perch_next(wallet->client, &event, RETRY_MS);
@@ -148,11 +150,11 @@ static int check_evaluators(struct wallet *wallet, uint64_t version)
 	int code = wallet_check_signal(wallet);
 	if (code != EXIT_GRANTED)
 		return code;
-	if (!wallet->has_evaluator)
+	if (!has_evaluator)
 		fprintf(stderr, "%s: %s\n", wallet->program,
 			wallet_localize(wallet,
-				"no evaluator is checked, because --evaluator "
-				"lists none"));
+				"no evaluator is checked, because neither "
+				"--evaluator nor the nodes name one"));
 
 	list_unready(wallet, reason, sizeof(reason), version);
 	size_t used = strlen(reason);
@@ -206,8 +208,8 @@ const struct command command_upgrade = {
 	.summary = "switch to a later protocol version",
 	.doc = "Switch the ledger to a later protocol version. First "
 	       "upgrade all nodes, evaluators, observers and controllers. The "
-	       "change is refused while a node, or an evaluator in "
-	       "--evaluator, is down or too old. Other programs are not "
+	       "change is refused while a node or an evaluator "
+	       "is down or too old. Other programs are not "
 	       "checked. "
 	       "Version 3 may still change, so use it only for tests. "
 	       "No program can go back to an older release afterwards. "

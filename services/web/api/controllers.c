@@ -26,7 +26,7 @@ static bool ask_next(struct http_request *request, unsigned first)
 {
 	struct web_request *self = web_request_of(request);
 	struct web *web = web_of(request);
-	size_t count = web->monitor.evaluator_count;
+	size_t count = perch_evaluator_count(web->monitor.client);
 
 	for (unsigned i = first; i < count; i++) {
 		self->evaluator = i;

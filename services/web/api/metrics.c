@@ -13,6 +13,7 @@
 
 #include "base/check.h"
 #include "client/convert.h"
+#include "client/host.h"
 #include "clock/clock.h"
 #include "http/metrics.h"
 #include "ledger/block.h"
@@ -500,11 +501,15 @@ static void put_evaluators(FILE *out, const struct web *web)
 		"gauge",
 		"1 if the evaluator answers and has the blocks that were final "
 		"some seconds ago, otherwise 0."};
+	struct perch_node_info info;
+	char label[PERCH_LABEL_SIZE];
 
 	put_family(out, &current);
-	for (size_t i = 0; i < web->monitor.evaluator_count; i++)
+	for (unsigned i = 0; perch_evaluator_at(web->monitor.client, i, &info);
+		i++)
 		put_sample(out, current.name, web->probes[i].is_current,
-			"evaluator", web->monitor.evaluator[i].request, NULL);
+			"evaluator", perch_evaluator_label(label, &info.node),
+			NULL);
 }
 
 /* Return the longest time for which an aircraft in the air has waited for a

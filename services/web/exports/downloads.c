@@ -126,9 +126,17 @@ static void refuse_failure(
 	bool is_silent = event->err == PERCH_ERR_TIMEOUT ||
 			 event->err == PERCH_ERR_UNREACHABLE;
 
+	if (event->err == PERCH_ERR_CONFIG) {
+		web_refuse(request, HTTP_NOT_IMPLEMENTED, "no_evaluator",
+			"statements and flight logs come from an evaluator, "
+			"but %s",
+			event->failure->text);
+		return;
+	}
 	web_refuse(request, HTTP_GATEWAY_TIMEOUT, event->failure->code, "%s",
 		is_silent ? "the evaluator does not answer; check that it "
-			    "runs, and that --evaluator has its key and address"
+			    "runs, and its address in its setting announce, or "
+			    "in this server's --evaluator"
 			  : event->failure->text);
 }
 
@@ -337,13 +345,6 @@ static void start(struct download *wanted)
 	struct web *web = web_of(request);
 	struct download **download = web->downloads;
 
-	if (web->monitor.evaluator == NULL) {
-		web_refuse(request, HTTP_NOT_IMPLEMENTED, "no_evaluator",
-			"statements and flight logs come from an evaluator, "
-			"and this server has none; start perch-web with "
-			"--evaluator KEY@tcp://host:port");
-		return;
-	}
 	if (!read_subject(wanted) ||
 		!web_number(request, "partial", 1, &wanted->allows_gaps) ||
 		!web_acquire(request, CONCURRENCY_DOWNLOAD))

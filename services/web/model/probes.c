@@ -10,7 +10,8 @@ void probes_work(struct web *web)
 {
 	time_ms now = clock_monotonic();
 
-	for (unsigned i = 0; i < web->monitor.evaluator_count; i++) {
+	for (unsigned i = 0; i < perch_evaluator_count(web->monitor.client);
+		i++) {
 		struct evaluator_probe *probe = &web->probes[i];
 
 		if (probe->request != 0 || now < probe->next_at)

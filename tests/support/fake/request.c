@@ -617,6 +617,17 @@ static void on_unknown(
 	fake_refuse(fake, to, "type", "unknown message type");
 }
 
+static void on_evaluators(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	uint8_t bytes[EVALUATORS_BYTES_MAX];
+
+	(void)request;
+	fake_answer(fake, to, MESSAGE_EVALUATORS,
+		view_of(bytes, evaluators_encode(bytes, sizeof(bytes),
+				       &fake->evaluators)));
+}
+
 /* Everything is free. */
 static void on_quote(
 	struct fake *fake, const struct bus_message *to, struct view request)
@@ -672,6 +683,7 @@ void fake_answer_request(struct fake *fake, const struct bus_message *to,
 		{MESSAGE_TX_QUERY, .answer = on_tx},
 		{MESSAGE_HEAD_QUERY, .answer = on_head},
 		{MESSAGE_BLOCKS_QUERY, .answer = on_blocks},
+		{MESSAGE_EVALUATORS_QUERY, .answer = on_evaluators},
 		{MESSAGE_PEERS_QUERY, .answer = on_peers},
 		{MESSAGE_CERTIFIED_QUERY, .answer = on_certified},
 		{MESSAGE_CHANGE_QUERY, .answer = on_change},

@@ -44,7 +44,7 @@ enum { PERCH_EVALUATORS_MAX = 8 }; /* limit of evaluator_count */
 /* The settings for perch_open. Fields that are 0 get their default. */
 struct perch_config {
 	const struct perch_network *network; /* needed; perch_open copies it */
-	const struct perch_node *evaluator;  /* NULL: no evaluator is used */
+	const struct perch_node *evaluator;  /* NULL: none, or learnt ones */
 	const uint8_t *seed;   /* 32 bytes; NULL: a temporary random key */
 	unsigned requests_max; /* limit of open requests, <= 32768; 0: 1024 */
 	unsigned links_max;    /* nodes to keep connected; 0 means 3 */
@@ -57,6 +57,8 @@ struct perch_config {
 	 * an evaluator is silent, refuses, sends a false proof, or lacks a
 	 * block that the client has known as final for about a second. */
 	size_t evaluator_count;
+	bool learns_evaluators; /* from the nodes, if `evaluator` is NULL */
+	const char *spread_by;  /* a name whose hash picks the first servers */
 };
 
 struct perch; /* a client */
@@ -108,7 +110,7 @@ enum { PERCH_EVALUATOR = -1 };
 /* Describe a node or the current evaluator. Return false if there is none. */
 bool perch_node_at(
 	const struct perch *client, int index, struct perch_node_info *out);
-/* Like perch_node_at, for the evaluator with this index in the config. */
+/* Like perch_node_at, for the evaluator with this index, from 0 on. */
 bool perch_evaluator_at(const struct perch *client, unsigned index,
 	struct perch_node_info *out);
 /* Send later queries to the next evaluator, for example because

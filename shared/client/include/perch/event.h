@@ -155,7 +155,7 @@ struct perch_event {
 	/* For a published message: number of messages of its topic that were
 	 * lost before. UINT64_MAX: unknown, because the node has restarted. */
 	uint64_t lost;
-	unsigned evaluator; /* if from an evaluator: its index in the config */
+	unsigned evaluator; /* sender's index for perch_evaluator_at */
 };
 
 #ifdef __cplusplus
