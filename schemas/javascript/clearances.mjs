@@ -120,7 +120,6 @@ async function whyOpen(network, record, deadline) {
  * @returns {Promise<boolean>}
  */
 export async function isLanding(evaluators, id, deadline) {
-  if (!evaluators) return false;
   try {
     const last = (await evaluators.history(id, deadline)).at(-1).reservation;
     if (last.movement !== ANY) return last.movement === ARRIVAL;

@@ -86,11 +86,10 @@ export class Client {
     this.#batcher = new Batcher(this.#identity);
     this.#links = new Links(this.#identity, genesis.chain);
     this.#network = new Network(genesis, this.#links);
-    if (evaluator !== undefined)
-      this.#evaluator = new Evaluators(
-        this.#network,
-        parseEvaluators(evaluator),
-      );
+    this.#evaluator = new Evaluators(
+      this.#network,
+      evaluator === undefined ? [] : parseEvaluators(evaluator),
+    );
   }
 
   get key() {
@@ -379,13 +378,13 @@ export class Client {
     );
     const window = windowOf(start, end);
     check("inquire_query", {port, ...window});
-    return this.#needEvaluator().inquire(port, window, this.#deadline());
+    return this.#evaluator.inquire(port, window, this.#deadline());
   }
 
   /** @param {Reservation | string} reservation */
   async reservation(reservation) {
     const id = idOf(reservation),
-      evaluators = this.#needEvaluator(),
+      evaluators = this.#evaluator,
       deadline = this.#deadline();
     const least = await this.#network.finalHeight(deadline);
     return evaluators.retry(
@@ -411,7 +410,7 @@ export class Client {
       key = this.#identity.key;
     }
     const changes = new Changes(
-      this.#needEvaluator(),
+      this.#evaluator,
       {port, company: key},
       this.#timeoutMs,
     );
@@ -424,11 +423,7 @@ export class Client {
 
   /** @param {Reservation | string} reservation */
   async requestStatus(reservation) {
-    return requestStatus(
-      this.#needEvaluator(),
-      idOf(reservation),
-      this.#deadline(),
-    );
+    return requestStatus(this.#evaluator, idOf(reservation), this.#deadline());
   }
 
   /** @param {{height?: number | "now", parent?: string}} [from] */
@@ -482,8 +477,8 @@ export class Client {
     const rule = `${name}_query`,
       fields = withIds(rule, given);
     check(rule, fields);
-    if (rules[rule].message >= EVALUATOR_FROM)
-      return this.#needEvaluator().ask(rule, fields, this.#deadline());
+    if (rules[rule].message >= EVALUATOR_FROM && name !== "evaluators")
+      return this.#evaluator.ask(rule, fields, this.#deadline());
     if (name === "tx" && this.#network.genesis.maxFaulty > 0)
       return this.#network.confirmedStatus(fields, this.#deadline());
     return this.#network.first(
@@ -574,15 +569,5 @@ export class Client {
       "this call needs a key; give Client the wallet's key file " +
         "(perch-wallet key new)",
     );
-  }
-
-  #needEvaluator() {
-    must(
-      this.#evaluator,
-      "this call needs an evaluator, and a genesis has no " +
-        'address of one; give Client { evaluator: "KEY@tcp://host:port" }, ' +
-        "as in the wallet's settings",
-    );
-    return this.#evaluator;
   }
 }

@@ -1,9 +1,10 @@
 // Ask an evaluator, and prove a port's reservations (schemas/protocol.md,
 // section 8).
 import {setTimeout as sleep} from "node:timers/promises";
+import {learnEvaluators} from "./directory.mjs";
 import {NoAnswer, Refused, Unproved, verify} from "./errors.mjs";
 import {decode, hex, same, sentence} from "./messages.mjs";
-import {PAUSE_MS, isFalse, outageReporter} from "./network.mjs";
+import {PAUSE_MS, SEARCH_MS, isFalse, outageReporter} from "./network.mjs";
 import {
   checkWindow,
   liveHash,
@@ -25,6 +26,7 @@ import {reservationOf} from "./values.mjs";
  *   records: Messages["record_reservation"][], live: Uint8Array}} Timetable
  */
 
+const RELEARN_MS = 1000; // between queries to the nodes while no evaluator answers
 const FIRST_COUNT = 56; // a proof covers a few more, and a page has 64
 const FIRST_COUNT_MAX = 65535;
 const EMPTY = new Uint8Array(32); // the hash of no reservations
@@ -89,15 +91,51 @@ function isFree(port, pad, reservations, {start, end}) {
 // Asks the evaluator that has answered last, and fails over to the others.
 export class Evaluators {
   #all;
-  #current = 0;
+  /** @type {Evaluator} */
+  #current;
+  #learntAt;
 
   /**
    * @param {Network} network
-   * @param {Server[]} servers
+   * @param {Server[]} servers Empty: learn them from the nodes.
    */
   constructor(network, servers) {
     this.network = network;
     this.#all = servers.map((server) => new Evaluator(network, server));
+    this.#learntAt = servers.length > 0 ? Infinity : -Infinity;
+  }
+
+  /**
+   * Return all evaluators, from the current one on. Learn them again if that was
+   * done more than `ageMs` ago.
+   * @param {number} ageMs
+   * @param {number} deadline
+   */
+  async #inOrder(ageMs, deadline) {
+    const report = outageReporter(deadline);
+    while (performance.now() - this.#learntAt > ageMs) {
+      try {
+        const known = this.#all.map((each) => each.server);
+        const servers = await learnEvaluators(this.network, known, deadline);
+        this.#all = servers.map(
+          (learnt) =>
+            this.#all.find(
+              ({server}) =>
+                same(server.key, learnt.key) &&
+                server.request === learnt.request,
+            ) ?? new Evaluator(this.network, learnt),
+        );
+        this.#learntAt = performance.now();
+      } catch (error) {
+        if (!(error instanceof NoAnswer) || this.network.isOver(deadline))
+          throw error;
+        report(error.message);
+        await sleep(RELEARN_MS);
+      }
+    }
+
+    const first = Math.max(0, this.#all.indexOf(this.#current));
+    return [...this.#all.slice(first), ...this.#all.slice(0, first)];
   }
 
   /**
@@ -110,28 +148,33 @@ export class Evaluators {
    * @returns {Promise<Answer>}
    */
   async retry(question, deadline) {
-    const left = new Set([...this.#all.slice(this.#current), ...this.#all]);
+    let left = await this.#inOrder(SEARCH_MS, deadline);
+    const dropped = new Set();
     const report = outageReporter(deadline);
     for (let failure, refusal; ;) {
       for (const evaluator of left) {
         try {
           const answer = await question(evaluator);
-          this.#current = this.#all.indexOf(evaluator);
+          this.#current = evaluator;
           return answer;
         } catch (error) {
           failure = failureOf(error);
-          if (!(failure instanceof NoAnswer)) left.delete(evaluator);
+          if (!(failure instanceof NoAnswer)) dropped.add(evaluator);
           if (error instanceof Refused && WRONG_QUERY.includes(error.code))
             refusal = error;
         }
       }
 
+      left = left.filter((each) => !dropped.has(each));
       const isRefused = refusal && deadline < Infinity; // a stream waits for all
-      if (isRefused || left.size === 0 || this.network.isOver(deadline))
+      if (isRefused || left.length === 0 || this.network.isOver(deadline))
         throw refusal ?? failure;
       report(failure.message);
-      this.network.links.allowSlowLinks([...left].map((each) => each.server));
+      this.network.links.allowSlowLinks(left.map((each) => each.server));
       await sleep(PAUSE_MS);
+      left = (await this.#inOrder(RELEARN_MS, deadline)).filter(
+        (each) => !dropped.has(each),
+      );
     }
   }
 

@@ -208,7 +208,7 @@ export class Client {
     options?: {
       /** The file of the key that signs: a company's own, or a device's. Without one, you can only read. */
       key?: string;
-      /** KEY@tcp://host:port, for inquire(), reservation() and changes(). A genesis has no such address. For failover, give an array, or several with commas. */
+      /** KEY@tcp://host:port, in place of the evaluators that the nodes name. For failover, give an array, or several with commas. */
       evaluator?: string | string[];
       /** The time limit of a call in milliseconds, 60,000 by default. The call then throws NoAnswer. A stream waits for ever, and emits a PerchWarning with the cause. */
       timeoutMs?: number;

@@ -36,7 +36,7 @@ import {openBlock, openReceiptProof} from "./proofs.mjs";
 
 export const PAUSE_MS = 100; // after all nodes were asked in vain
 const AVOID_MS = 30000; // a node that has failed is asked last for so long
-const SEARCH_MS = 60000; // between searches for changes of the members
+export const SEARCH_MS = 60000; // between searches for changes of the members
 export const WAIT_MS = 1000; // a node waits so long for the next block
 const WARN_MS = 5000; // a call without a time limit then says why it waits
 const REMIND_MS = 60000;

@@ -3,6 +3,7 @@
 
 from datetime import timedelta
 
+from .directory import NoEvaluator
 from .errors import NoAnswer, Refused, Unproved
 from .evaluator import Evaluators
 from .messages import OPERATIONS, STATES, Fields, decode, sentence
@@ -95,10 +96,8 @@ def why_open(network: Network, record: Fields, deadline: float) -> str:
     return code
 
 
-def is_landing(evaluators: Evaluators | None, reservation: bytes, deadline: float) -> bool:
+def is_landing(evaluators: Evaluators, reservation: bytes, deadline: float) -> bool:
     """True if an evaluator shows that this reservation is a landing."""
-    if evaluators is None:
-        return False
     try:
         last = evaluators.history(reservation, deadline)[-1]["reservation"]
         if last["movement"] != ANY:
@@ -107,7 +106,7 @@ def is_landing(evaluators: Evaluators | None, reservation: bytes, deadline: floa
         # The history has no entry when the flag airborne is set or removed.
         least = evaluators.network.final_height(deadline)
         live = evaluators.port(last["port"], least, deadline).records.get(reservation)
-    except (NoAnswer, Refused, Unproved):
+    except (NoAnswer, NoEvaluator, Refused, Unproved):
         return False
     return bool(live and live["flags"] & AIRBORNE)
 

@@ -51,7 +51,7 @@ class Client:
     - `genesis` is the path of the network's genesis file.
     - `key` is the path of the key file that signs: a company's own, or a device's.
       It must have no passphrase. Without a key, the client can only read.
-    - `evaluator` is `KEY@tcp://host:port`, for inquire(), reservation() and changes().
+    - `evaluator` is `KEY@tcp://host:port`, in place of those that the nodes name.
       For failover, give a list, or several with commas.
     - `timeout` limits each call, which then raises NoAnswer. A stream logs why it
       waits, and goes on.
@@ -82,8 +82,8 @@ class Client:
         self._links = Links(self._identity, read.chain)
         self._network = Network(read, self._links)
         self._streams: set[weakref.ref[Stream[Any]]] = set()
-        self._evaluator = (
-            None if evaluator is None else Evaluators(self._network, parse_evaluators(evaluator))
+        self._evaluator = Evaluators(
+            self._network, [] if evaluator is None else parse_evaluators(evaluator)
         )
 
     @property
@@ -333,20 +333,18 @@ class Client:
         ("not_found": there is no such port) comes from the evaluator without proof."""
         window = window_of(start, end)
         check("inquire_query", {"port": port, **window})
-        return self._need_evaluator().inquire(
-            port, window["start"], window["end"], self._deadline()
-        )
+        return self._evaluator.inquire(port, window["start"], window["end"], self._deadline())
 
     def request_status(self, reservation: Reservation | str) -> RequestStatus:
         """Return what became of the last request for a clearance. An open request
         and its refusal are proved; the rest comes from the evaluator without proof."""
-        return request_status(self._need_evaluator(), id_of(reservation), self._deadline())
+        return request_status(self._evaluator, id_of(reservation), self._deadline())
 
     def reservation(self, reservation: Reservation | str) -> Reservation:
         """Return a reservation after all that was final before this call. A live
         one is proved. For any other, it is proved that its ports do not have it.
         Its state, and Refused ("not_found"), then come from the evaluator without proof."""
-        wanted, evaluators, deadline = id_of(reservation), self._need_evaluator(), self._deadline()
+        wanted, evaluators, deadline = id_of(reservation), self._evaluator, self._deadline()
         least = self._network.final_height(deadline)
         return evaluators.retry(
             lambda each: read_reservation(each, wanted, least, evaluators.share(deadline)), deadline
@@ -364,7 +362,7 @@ class Client:
         "now" is fixed before this call returns. To resume, give the height of the
         last event: that block's events come again. Raises Unproved if every
         evaluator contradicts a proof."""
-        evaluators = self._need_evaluator()
+        evaluators = self._evaluator
         key = None if company is None else parse_key("company", company)
         if port is not None:
             check("proof_query", {"port": port})
@@ -404,8 +402,8 @@ class Client:
         rule = name + "_query"
         fields = with_ids(rule, fields)
         check(rule, fields)
-        if RULES[rule]["message"] >= EVALUATOR_FROM:
-            return self._need_evaluator().ask(rule, fields, self._deadline())
+        if RULES[rule]["message"] >= EVALUATOR_FROM and name != "evaluators":
+            return self._evaluator.ask(rule, fields, self._deadline())
         if name == "tx" and self._network.genesis.max_faulty > 0:
             return self._network.confirmed_status(fields, self._deadline())
         return self._network.first(
@@ -492,15 +490,6 @@ class Client:
             self._can_sign,
             "this call needs a key; give Client the wallet's key file (perch-wallet key new)",
         )
-
-    def _need_evaluator(self) -> Evaluators:
-        if self._evaluator is None:
-            raise ValueError(
-                "this call needs an evaluator, and a genesis has no "
-                'address of one; give Client evaluator="KEY@tcp://'
-                "host:port\", as in the wallet's settings"
-            )
-        return self._evaluator
 
 
 def now_ms() -> int:

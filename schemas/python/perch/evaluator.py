@@ -12,10 +12,11 @@ from dataclasses import replace
 from typing import Any, NamedTuple, TypeVar
 
 from .calls import pause
+from .directory import learn_evaluators
 from .errors import NoAnswer, Refused, Unproved, verify
 from .genesis import Server
 from .messages import Fields, Malformed, decode, sentence
-from .network import PAUSE_S, Network, Outage
+from .network import PAUSE_S, SEARCH_S, Network, Outage
 from .proofs import check_window, live_hash, open_header, shown_count, state_root
 from .values import Inquiry, reservation_of
 
@@ -25,6 +26,7 @@ WRONG_QUERY = {"not_found", "exists", "length", "time", "text", "encoding"}
 # An evaluator keeps one timetable for each connection, and these replace it.
 PAGED = ("first_query", "proof_query", "timetable_query", "window_query")
 LANES_MAX = 8  # connections to an evaluator
+RELEARN_S = 1  # between queries to the nodes while no evaluator answers
 LANE_WAIT_S = 0.02
 COUNT_MAX = 65535  # of first_query
 SPARE = 16  # a port may gain so many reservations between two queries
@@ -58,43 +60,72 @@ def is_free(port: Fields, pad: Fields, reservations: list[Fields], start: int, e
 
 
 class Evaluators:
-    """Asks the evaluator that has answered last, and fails over to the others."""
+    """Asks the evaluator that has answered last, and fails over to the others.
+    Without `servers`, it learns them from the nodes."""
 
     def __init__(self, network: Network, servers: list[Server]) -> None:
         self.network, self.links = network, network.links
         self.all = [Evaluator(network, server) for server in servers]
-        self.current = 0
+        self.current: Evaluator | None = None
+        self.learnt_at = math.inf if servers else -math.inf
+
+    def in_order(self, age_s: float, deadline: float) -> list["Evaluator"]:
+        """Return all evaluators, from the current one on. Learn them again if
+        that was done more than `age_s` ago."""
+        outage = Outage(deadline)
+        while time.monotonic() - self.learnt_at > age_s:
+            try:
+                servers = learn_evaluators(self.network, [e.server for e in self.all], deadline)
+            except NoAnswer as error:
+                if time.monotonic() > deadline:
+                    raise
+                outage.report(str(error))
+                pause(RELEARN_S)
+                continue
+            with self.network.lock():  # threads must share an evaluator's lanes
+                known = {each.server: each for each in self.all}
+                self.all = [known.get(each) or Evaluator(self.network, each) for each in servers]
+                self.learnt_at = time.monotonic()
+
+        every, current = self.all, self.current
+        first = every.index(current) if current in every else 0
+        return every[first:] + every[:first]
 
     def retry(self, question: Callable[["Evaluator"], T], deadline: float) -> T:
         """Return the first good answer. An evaluator that lies or refuses is
         not asked again in this call. A refusal of the query itself stands when
         each evaluator has had its turn. A stream waits for all their answers."""
-        left = self.all[self.current :] + self.all[: self.current]
+        left, dropped = self.in_order(SEARCH_S, deadline), set()
         refusal: Refused | None = None
         failure: Exception
         outage = Outage(deadline)
         while True:
-            for evaluator in list(left):
+            for evaluator in left:
                 try:
                     answer = question(evaluator)
-                    self.current = self.all.index(evaluator)
+                    self.current = evaluator
                     return answer
                 except (Unproved, Malformed) as error:
                     failure = Unproved(
                         f"the evaluator sent {error}; tell its owner, and use another one"
                     )
-                    left.remove(evaluator)
+                    dropped.add(evaluator)
                 except Refused as error:
                     failure = error
                     refusal = error if error.code in WRONG_QUERY else refusal
-                    left.remove(evaluator)
+                    dropped.add(evaluator)
                 except NoAnswer as error:
                     failure = NoAnswer(f"the evaluator: {error}")
 
-            if (refusal and deadline < math.inf) or not left or time.monotonic() > deadline:
+            if (
+                (refusal and deadline < math.inf)
+                or dropped.issuperset(left)
+                or time.monotonic() > deadline
+            ):
                 raise refusal or failure
             outage.report(str(failure))
             pause(PAUSE_S)
+            left = [each for each in self.in_order(RELEARN_S, deadline) if each not in dropped]
 
     def share(self, deadline: float) -> float:
         """Return the deadline for one evaluator, so that an endless timetable
