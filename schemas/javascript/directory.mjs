@@ -101,6 +101,7 @@ export async function learnEvaluators(network, known, deadline) {
     ({found, needsMore} = compare(network, lists, known));
   } while (needsMore && running.size > 0 && !network.isOver(deadline));
 
+  if (known.length > 0 && ![...found.values()].some(Boolean)) return known;
   must(
     found.size > 0 || needsMore,
     "this call needs an evaluator, and the nodes name none. They need a " +

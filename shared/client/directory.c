@@ -176,6 +176,22 @@ static bool add_next(struct perch *client)
 	return true;
 }
 
+/* Nodes that name no evaluator at all have lost the setting, or were rolled
+ * back to an old release. That must not close a working port. */
+static void remove_unlisted(struct perch *client, time_ms now)
+{
+	const struct directory_entry *entry;
+	bool has_listed = false;
+
+	for (size_t at = 0; (entry = next_entry(client, &at)) != NULL;)
+		has_listed |= check_key(client, &entry->key) == LISTED;
+	for (unsigned i = client->failover.count; has_listed && i-- > 0;) {
+		if (check_key(client, &conn_of_evaluator(client, i)->key) ==
+			UNLISTED)
+			conns_remove_evaluator(client, i, now);
+	}
+}
+
 /* A working connection stays: during a move, both machines may announce. */
 static void follow_move(struct perch *client, struct conn *conn)
 {
@@ -234,11 +250,7 @@ static void apply_lists(struct perch *client, time_ms now)
 {
 	struct client_directory *self = &client->directory;
 
-	for (unsigned i = client->failover.count; i-- > 0;) {
-		if (check_key(client, &conn_of_evaluator(client, i)->key) ==
-			UNLISTED)
-			conns_remove_evaluator(client, i, now);
-	}
+	remove_unlisted(client, now);
 	while (add_next(client))
 		continue;
 	for (unsigned i = 0; i < client->failover.count; i++)

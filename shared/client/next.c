@@ -402,16 +402,20 @@ static bool is_unanswered(const struct perch *client, uint64_t request)
 
 bool perch_await_evaluators(struct perch *client)
 {
+	enum { UNREACHED_MS = 1000 }; /* limit while no machine answers */
 	enum { STEP_MS = 5 }; /* no event reports that the search is over */
 	struct client_directory *directory = &client->directory;
-	time_ms until = clock_monotonic() + client->timeout_ms;
+	time_ms begun = clock_monotonic();
 	struct perch_event event = {0};
 
 	client->watch_paused = true;
 	while (directory->learns && !directory->is_searched &&
 		client->in_flight == 0 && event.type != PERCH_EVENT_WAKE) {
 		perch_next(client, &event, STEP_MS);
-		directory->is_searched |= clock_monotonic() >= until;
+		directory->is_searched |=
+			clock_monotonic() - begun >=
+			(perch_is_reached(client) ? client->timeout_ms
+						  : UNREACHED_MS);
 	}
 	client->watch_paused = false;
 	return client->failover.count > 0;

@@ -73,6 +73,8 @@ def learn_evaluators(network: Network, known: list[Server], deadline: float) -> 
     if servers := [Server("the evaluator", key, at) for key, at in found.items() if at]:
         own = network.links.identity.key
         return sorted(servers, key=lambda each: hashlib.sha256(own + each.key).digest())
+    if known:
+        return known
     if found:
         raise NoAnswer("no evaluator has announced its address; start or upgrade one")
     if needs_more:

@@ -90,16 +90,27 @@ TEST(an_open_query_follows_a_replacement)
 	for (size_t i = 0; i < FAKE_NODES; i++)
 		name(i, fake_pair(10).key, "", 0);
 	open_connected();
+	perch_set_timeout(net.client, 60000);
 	uint64_t request = ask();
 	await_lists();
 	assert_true(fake_network_until_link(
 		&net, PERCH_EVALUATOR, PERCH_DOWN, &info));
 	assert_non_null(strstr(info.why, "announce"));
 
+	/* Empty lists remove nothing. */
 	for (size_t i = 1; i < FAKE_NODES; i++) {
+		unsigned *count =
+			&net.nodes[i].request_counts[MESSAGE_EVALUATORS_QUERY];
+
 		net.nodes[i].evaluators.evaluators_count = 0;
-		name_real(i);
+		for (*count = 0; *count == 0;)
+			fake_network_step(&net);
 	}
+	await_lists();
+	assert_int_equal(perch_evaluator_count(net.client), 1);
+
+	name_real(1);
+	name_real(2);
 	assert_int_equal(answered(request)->type, PERCH_EVENT_HISTORY);
 	assert_int_equal(perch_evaluator_count(net.client), 1);
 	net_teardown();
