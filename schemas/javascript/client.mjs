@@ -26,6 +26,7 @@ import {
 } from "./messages.mjs";
 import {Network} from "./network.mjs";
 import {blockOf} from "./proofs.mjs";
+import {Heartbeats, readReadiness} from "./readiness.mjs";
 import {readReservation} from "./reservations.mjs";
 import sodium from "./sodium.cjs";
 import {encodeOperations, openSigned, settle, sign} from "./transactions.mjs";
@@ -61,6 +62,8 @@ export class Client {
   #evaluator;
   #canSign;
   #timeoutMs;
+  /** @type {Map<string, Heartbeats>} */
+  #heartbeats = new Map(); // by port
 
   /**
    * @param {string} path
@@ -365,6 +368,34 @@ export class Client {
     return keys.map(deviceOf);
   }
 
+  // ---- readiness ----
+
+  /** @param {Argument<"heartbeat", 0>} beat */
+  async heartbeat(beat) {
+    const {
+      port,
+      state = "ready",
+      standby = false,
+    } = optionsOf("the heartbeat", beat, "port", "state", "standby");
+    this.#needKey();
+    if (!this.#heartbeats.has(port))
+      this.#heartbeats.set(port, new Heartbeats(this.#network, port));
+    return this.#heartbeats.get(port).send(state, standby);
+  }
+
+  /** @param {string} port */
+  async portReadiness(port) {
+    return readReadiness(this.#network, this.#deadline(), {ports: [port]});
+  }
+
+  /** @param {Reservation | string} reservation */
+  async flightReadiness(reservation) {
+    return readReadiness(this.#network, this.#deadline(), {
+      reservation: idOf(reservation),
+      height: this.#network.height,
+    });
+  }
+
   // ---- calls that read ----
 
   /** @param {Argument<"inquire", 0>} options */
@@ -477,7 +508,7 @@ export class Client {
     const rule = `${name}_query`,
       fields = withIds(rule, given);
     check(rule, fields);
-    if (rules[rule].message >= EVALUATOR_FROM && name !== "evaluators")
+    if (rules[rule].message >= EVALUATOR_FROM && !["evaluators", "readiness"].includes(name))
       return this.#evaluator.ask(rule, fields, this.#deadline());
     if (name === "tx" && this.#network.genesis.maxFaulty > 0)
       return this.#network.confirmedStatus(fields, this.#deadline());

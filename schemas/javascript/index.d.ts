@@ -91,6 +91,30 @@ export interface RequestStatus {
   text: string;
 }
 
+/** The voters' answer to a heartbeat. */
+export interface Lease {
+  /** True if a quorum has granted the port's lease to this client. */
+  granted: boolean;
+  /** Clear aircraft only while performance.now() is below this. It includes earlier grants. */
+  until: number;
+  /** True if another controller has the lease. */
+  taken: boolean;
+  /** Milliseconds since another controller last got the lease, or one hour at most. Its orders may still be in force. */
+  otherAgeMs: number;
+}
+
+/** Whether a port can land an aircraft now. It never permits a movement. */
+export interface Readiness {
+  /** "ready", or "unknown" if the port sends no heartbeats. Otherwise the cause: "silent", "ledger", "clock", "key", "disk", "pads", "waiting" or "other". */
+  state: string;
+  /** True if a take-off must wait: the state is a cause, and no alternate is ready. */
+  mustWait: boolean;
+  /** True if a standby controller is waiting. */
+  standby: boolean;
+  /** True if a second controller runs that is no standby. */
+  second: boolean;
+}
+
 /** The option that limits how long a transaction stays valid. */
 export interface Validity {
   /** The transaction expires unless it is in a block within this many milliseconds: 60,000 by default, and 240,000 at most. */
@@ -265,6 +289,23 @@ export class Client {
 
   /** Give up the landing of an aircraft that is on the ground elsewhere. Never call this while the aircraft flies: it loses its landing slot. */
   endFlight(landing: Reservation | string): Promise<void>;
+
+  /**
+   * Report to all voters, as the port's controller, that the port is "ready" (the default), or why it is not (see Readiness), and ask for its lease.
+   * Call this every 5 s: 15 s after the last call, no aircraft starts towards the port. With `standby`, a client without the lease counts as the port's standby.
+   * Nodes grant nothing to a key that may not clear aircraft. Throws Refused ("type") if they are older than release 1.2.
+   */
+  heartbeat(beat: {
+    port: string;
+    state?: string;
+    standby?: boolean;
+  }): Promise<Lease>;
+
+  /** Return whether a port can land an aircraft now, as more than max-faulty voters report it. A name that is no port is "unknown". */
+  portReadiness(port: string): Promise<Readiness>;
+
+  /** Return the same for the destination of a take-off or landing. A take-off without a landing is "unknown". Throws Refused ("not_found") unless the reservation is live. */
+  flightReadiness(reservation: Reservation | string): Promise<Readiness>;
 
   /** Report, with the port's key, that you see this pad empty now. */
   vacated(place: {port: string; pad: string}): Promise<void>;

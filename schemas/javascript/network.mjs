@@ -180,7 +180,7 @@ export class Network {
         if (error instanceof Refused) refusals.set(hex(node.key), error);
         const isLast = left.length + running.size === 0;
         yield [answers, isLast];
-        if (isLast) this.#throwAgreed(refusals);
+        if (isLast) this.throwAgreed(refusals);
         if (this.isOver(deadline)) throw new NoAnswer(summary());
       }
 
@@ -230,7 +230,7 @@ export class Network {
   }
 
   /** @param {Map<string, Refused>} refusals */
-  #throwAgreed(refusals) {
+  throwAgreed(refusals) {
     for (const refusal of refusals.values())
       if (
         this.members.isQuorum(
@@ -250,7 +250,7 @@ export class Network {
    * @param {number} turn
    */
   inTurn(question, deadline, turn) {
-    const follow = () => this.#follow(deadline);
+    const follow = () => this.follow(deadline);
     return this.#survey(question, deadline, follow, 1, turn);
   }
 
@@ -315,7 +315,7 @@ export class Network {
       };
     };
     for await (const [answers] of this.#survey(ask, deadline, () =>
-      this.#follow(deadline),
+      this.follow(deadline),
     ))
       if (answers.at(-1)) return answers.at(-1);
   }
@@ -330,7 +330,7 @@ export class Network {
    * Apply all changes of the members, if a search is due.
    * @param {number} deadline
    */
-  async #follow(deadline) {
+  async follow(deadline) {
     if (!this.isSearchDue) return;
     for (let changed; (changed = await this.#nextChange(deadline));) {
       this.#adopt(loadChanges(changed));
@@ -488,7 +488,7 @@ export class Network {
     for await (const [answers, isOver] of this.#survey(
       ask,
       deadline,
-      () => this.#follow(deadline),
+      () => this.follow(deadline),
       this.witnesses,
     ))
       if (this.#areEnough(answers.length, isOver)) return this.height;

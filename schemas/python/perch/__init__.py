@@ -21,6 +21,7 @@ from .errors import (
     Unproved,
 )
 from .messages import STATES, aircraft_id
+from .readiness import Lease, Readiness
 from .values import (
     Abort,
     Block,
@@ -47,6 +48,7 @@ __all__ = [
     "Device",
     "Flight",
     "Inquiry",
+    "Lease",
     "NoAnswer",
     "NotSent",
     "Operation",
@@ -55,6 +57,7 @@ __all__ = [
     "PerchError",
     "Price",
     "Pruned",
+    "Readiness",
     "Refused",
     "RequestStatus",
     "Reservation",

@@ -144,6 +144,12 @@ class AsyncClient:
     """Client.parked() as a coroutine."""
     remove_device = awaitable(Client.remove_device, is_urgent=True)
     """Client.remove_device() as a coroutine."""
+    heartbeat = awaitable(Client.heartbeat, is_urgent=True)
+    """Client.heartbeat() as a coroutine."""
+    port_readiness = awaitable(Client.port_readiness, is_urgent=True)
+    """Client.port_readiness() as a coroutine."""
+    flight_readiness = awaitable(Client.flight_readiness, is_urgent=True)
+    """Client.flight_readiness() as a coroutine."""
     submit = awaitable(Client.submit, is_urgent=True)
     """Client.submit() as a coroutine."""
     resume = awaitable(Client.resume, is_urgent=True)

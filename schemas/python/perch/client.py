@@ -21,6 +21,7 @@ from .links import Links
 from .messages import RULES, STATES, Fields, check, must, with_ids
 from .network import Network
 from .proofs import block_of
+from .readiness import Heartbeats, Lease, Readiness, read_readiness
 from .transactions import Signed, encode_operations, settle, sign
 from .values import (
     MILLISECOND,
@@ -82,6 +83,7 @@ class Client:
         self._links = Links(self._identity, read.chain)
         self._network = Network(read, self._links)
         self._streams: set[weakref.ref[Stream[Any]]] = set()
+        self._heartbeats: dict[str, Heartbeats] = {}  # by port
         self._evaluator = Evaluators(
             self._network, [] if evaluator is None else parse_evaluators(evaluator)
         )
@@ -325,6 +327,29 @@ class Client:
         list comes from the evaluator, without proof."""
         return [device_of(each) for each in self.ask("party", key=self._identity.key)["keys"]]
 
+    # ---- readiness ----
+
+    def heartbeat(self, port: str, state: str = "ready", *, standby: bool = False) -> Lease:
+        """Report to all voters, as the port's controller, that the port is "ready", or why it
+        is not (see Readiness), and ask for its lease. Call this every 5 s: 15 s after the last
+        call, no aircraft starts towards the port. With `standby`, a client without the lease
+        counts as the port's standby. Nodes grant nothing to a key that may not clear aircraft.
+        Raises Refused ("type") if they are older than release 1.2."""
+        self._need_key()
+        sender = self._heartbeats.setdefault(port, Heartbeats(self._network, port))
+        return sender.send(state, standby)
+
+    def port_readiness(self, port: str) -> Readiness:
+        """Return whether a port can land an aircraft now, as more than max-faulty voters
+        report it. A name that is no port is "unknown"."""
+        return read_readiness(self._network, self._deadline(), ports=[port])
+
+    def flight_readiness(self, reservation: Reservation | str) -> Readiness:
+        """Return the same for the destination of a take-off or landing. A take-off without
+        a landing is "unknown". Raises Refused ("not_found") unless the reservation is live."""
+        wanted, height = id_of(reservation), self._network.height
+        return read_readiness(self._network, self._deadline(), reservation=wanted, height=height)
+
     # ---- calls that read ----
 
     def inquire(self, port: str, start: datetime, end: datetime | timedelta) -> Inquiry:
@@ -402,7 +427,7 @@ class Client:
         rule = name + "_query"
         fields = with_ids(rule, fields)
         check(rule, fields)
-        if RULES[rule]["message"] >= EVALUATOR_FROM and name != "evaluators":
+        if RULES[rule]["message"] >= EVALUATOR_FROM and name not in ("evaluators", "readiness"):
             return self._evaluator.ask(rule, fields, self._deadline())
         if name == "tx" and self._network.genesis.max_faulty > 0:
             return self._network.confirmed_status(fields, self._deadline())

@@ -212,6 +212,11 @@ class Links:
             for key in early.keys() & keys:
                 early.pop(key)[1].withdraw()
 
+    def answered(self) -> list[Server]:
+        """Return the servers of ahead() for which ask() would not wait."""
+        early = self.early.requests
+        return [key[0] for key, (io, request) in early.items() if request.result or io.has_ended]
+
     def ask(
         self,
         server: Server,
