@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "company.h"
+#include "destination.h"
 #include "devices.h"
 #include "monitor/describe.h"
 #include "print/clearance_file.h"
@@ -414,6 +415,12 @@ void flight_request(struct flight *flight, struct leg *leg)
 void flight_explain_wait(struct flight *flight, struct leg *leg)
 {
 	struct perch_reservation live = leg->reservation;
+
+	if (leg->nonce != 0 && !leg->is_arrival &&
+		!leg->has_checked_destination) {
+		leg->has_checked_destination = true;
+		destination_warn(flight->wallet, &live.id, live.height);
+	}
 	if (leg->nonce == 0 || perch_now() < leg->explain_at)
 		return;
 

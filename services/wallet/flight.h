@@ -29,6 +29,7 @@ struct leg {
 	uint64_t granted_nonce; /* the last one that the ledger has taken */
 	int64_t ask_at, renew_at, explain_at;
 	bool was_on_pad, changed;
+	bool has_checked_destination;
 	bool is_emergency; /* contingent by its operator's declaration */
 	/* The port has revoked the take-off, or the operator has broken off the
 	 * landing. The next request must come from a person. */

@@ -73,9 +73,9 @@ struct uncleared {
 	char text[UNCLEARED_TEXT_SIZE]; /* the reason that was found last */
 	struct perch_outcome outcome;   /* its code, and its rule if any */
 };
-/* Find why a pad of the flight cannot be used, or else the last refusal since
- * the request. Return false if there is no reason, the same as before, or no
- * answer. */
+/* Find why a pad of the flight cannot be used, or why its destination is not
+ * ready, or else the last refusal since the request. Return false if there is
+ * no reason, the same as before, or no answer. */
 bool uncleared_find(struct wallet *wallet, struct uncleared *search,
 	const struct perch_reservation *reservation);
 void uncleared_print_text(const struct wallet *wallet, const char *text,

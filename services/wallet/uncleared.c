@@ -1,5 +1,5 @@
 /* wallet/uncleared.c -- tells an operator why its clearance does not come: a
- * pad is unusable, or the ledger has refused it.
+ * pad is unusable, the destination is not ready, or the ledger has refused it.
  *
  * The refusal is the receipt of the controller's `clear`. It changes no state,
  * so the evaluator's history lacks it, and only the blocks have it.
@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "destination.h"
 #include "monitor/describe.h"
 #include "monitor/refusal_facts.h"
 #include "wire/wire.h"
@@ -159,7 +160,7 @@ static bool explain_pad(struct wallet *wallet,
 }
 
 /* Do the same for the pad on which a take-off's flight is to land. */
-static bool explain_destination(struct wallet *wallet,
+static bool explain_landing_pad(struct wallet *wallet,
 	const struct perch_reservation *r, char *out, size_t size)
 {
 	struct history_reader history = {.reservation = &r->pair};
@@ -214,7 +215,8 @@ bool uncleared_find(struct wallet *wallet, struct uncleared *search,
 
 	if (explain_pad(wallet, reservation, text, sizeof(text)))
 		outcome.code = REFUSAL_PAD_UNUSABLE;
-	else if (explain_destination(wallet, reservation, text, sizeof(text)))
+	else if (explain_landing_pad(wallet, reservation, text, sizeof(text)) ||
+		 destination_explain(wallet, reservation, text, sizeof(text)))
 		outcome.code = REFUSAL_DESTINATION;
 	else if (!explain_refusal(wallet, search, reservation, &outcome, text))
 		return false;

@@ -3,9 +3,11 @@
  *
  * The port's controller answers with a clearance, or not at all.
  */
+#include "wallet/destination.h"
 #include "wallet/lookup.h"
 #include "wallet/request_status.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -72,6 +74,17 @@ static bool is_landing(struct wallet *wallet, const struct perch_id *id)
 	return last.movement == PERCH_ARRIVAL || is_airborne;
 }
 
+/* The warning comes last, so that it does not delay the request. */
+static int finish_granted(struct wallet *wallet, const struct perch_id *id,
+	const struct result *result)
+{
+	int code = wallet_print_result(wallet, result);
+
+	fflush(stdout);
+	destination_warn(wallet, id, result->tx_status->height);
+	return wallet_close(wallet, code);
+}
+
 static int run_command(struct wallet *wallet)
 {
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
@@ -126,6 +139,8 @@ static int run_command(struct wallet *wallet)
 				"take-off, the aircraft may start: stay clear, "
 				"or use `perch-wallet abort`."),
 			.may_start = true};
+	if (result.exit_code == EXIT_GRANTED && result.status == PERCH_FINAL)
+		return finish_granted(wallet, &id, &result);
 	return wallet_finish(wallet, &tx, request, &result);
 }
 
