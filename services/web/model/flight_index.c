@@ -33,6 +33,14 @@ struct indexed_row {
 	struct flight_past past;
 	uint8_t *ended; /* its last record, encoded and owned; NULL: live */
 	size_t ended_size;
+	size_t wait; /* 1 + its place in the index's `waits`; 0: none */
+};
+
+/* The ledger closes a request in an emergency, and when its window moves or
+ * ends. So only the index has the beginning of the aircraft's wait. */
+struct landing_wait {
+	uint32_t row;
+	time_ms since;
 };
 
 struct row_entry {
@@ -56,6 +64,8 @@ struct flight_index {
 	struct table *rows;
 	struct row_owner *owners; /* by number of the party */
 	uint32_t owner_count, ended_share;
+	struct landing_wait *waits; /* owned */
+	size_t wait_count, wait_room;
 	struct arena arena;    /* memory of the table and the owners */
 	uint8_t journal[1024]; /* undo log of the arena, never read */
 };
@@ -199,6 +209,67 @@ static uint32_t add_row(
 	return at;
 }
 
+/* ---- aircraft that wait in the air ---- */
+
+static bool needs_clearance(const struct record_reservation *record)
+{
+	return (record->flags & (RECORD_AIRBORNE | RECORD_ON_PAD |
+					RECORD_PRESUMED)) == RECORD_AIRBORNE &&
+	       (record->state == RESERVATION_CONFIRMED ||
+		       record->state == RESERVATION_CONTINGENT);
+}
+
+static void end_wait(struct flight_index *index, struct indexed_row *row)
+{
+	if (row->wait == 0)
+		return;
+
+	struct landing_wait last = index->waits[--index->wait_count];
+	index->waits[row->wait - 1] = last;
+	row_at(index, last.row)->wait = row->wait;
+	row->wait = 0;
+}
+
+static void begin_wait(struct flight_index *index, uint32_t at, time_ms since)
+{
+	if (index->wait_count == index->wait_room) {
+		index->wait_room = 2 * index->wait_room + 8;
+		index->waits = realloc(
+			index->waits, index->wait_room * sizeof(*index->waits));
+		CHECK(index->waits != NULL);
+	}
+	index->waits[index->wait_count++] = (struct landing_wait){at, since};
+	row_at(index, at)->wait = index->wait_count;
+}
+
+/* Follow a change at `time`. `is_urgent`: the aircraft needs its pad now,
+ * whatever its window. A wait that has begun keeps its beginning. */
+static void update_wait(struct flight_index *index, uint32_t at,
+	const struct record_reservation *record, time_ms time, bool is_urgent)
+{
+	struct indexed_row *row = row_at(index, at);
+	time_ms start = (time_ms)record->start;
+	bool is_listed = row->wait != 0;
+
+	if (is_listed && needs_clearance(record) &&
+		index->waits[row->wait - 1].since <= time)
+		return;
+
+	end_wait(index, row);
+	if (needs_clearance(record) &&
+		(is_listed || is_urgent || record->asked != 0 ||
+			record->state == RESERVATION_CONTINGENT))
+		begin_wait(index, at, is_urgent || start < time ? time : start);
+}
+
+/* True after an emergency, or if a landing has lost its clearance. */
+static bool is_urgent_change(const struct transition *change)
+{
+	return change->cause == OP_DECLARE_EMERGENCY ||
+	       (change->from == RESERVATION_CLEARED &&
+		       change->cause != OP_DEPARTED);
+}
+
 /* ---- blocks ---- */
 
 static bool is_setback(const struct transition *change, bool is_own)
@@ -310,6 +381,7 @@ static void take_change(struct flight_index *index,
 		 (record->flags & RECORD_UNREPORTED) != 0)
 		past->may_start_until = (time_ms)record->until + ORDER_MS;
 
+	update_wait(index, at, record, block->time, is_urgent_change(change));
 	relist(index, at);
 	if (change->to >= RESERVATION_RELEASED)
 		end_row(index, at, record);
@@ -377,8 +449,11 @@ static void take_outcome(struct flight_index *index, uint64_t height,
 
 	uint32_t at = table_find(index->rows, &id);
 	struct flight_past *past = &row_at(index, at)->past;
-	if (op->kind == PERCH_OP_REQUEST_CLEARANCE)
+	if (op->kind == PERCH_OP_REQUEST_CLEARANCE) {
 		past->asked = height;
+		update_wait(
+			index, at, &record, state_time(index->state), false);
+	}
 	if (!is_clear && outcome->has_slot)
 		take_length(index->state, past, &record);
 	if (!is_clear && outcome->has_slot)
@@ -407,8 +482,15 @@ static void take_movement(struct flight_index *index, const char *aircraft)
 
 	while (state_aircraft_booking_next(
 		index->state, view_text(aircraft), &cursor, &record)) {
+		uint32_t at = table_find(index->rows, &record.id);
+
 		if (record.nonce != 0 && record.asked == 0)
-			relist(index, table_find(index->rows, &record.id));
+			relist(index, at);
+		/* A request from before the take-off begins no wait. */
+		if (record.state == RESERVATION_CONFIRMED && record.asked == 0)
+			end_wait(index, row_at(index, at));
+		update_wait(
+			index, at, &record, state_time(index->state), false);
 	}
 }
 
@@ -480,6 +562,14 @@ struct flight_index *flight_index_new(const struct state *state)
 		row_at(index, at)->past.own_length =
 			(time_ms)(record.end - record.start);
 		relist(index, at);
+
+		/* The state does not show when a closed request was made. */
+		if (needs_clearance(&record) && record.nonce != 0 &&
+			record.asked == 0)
+			begin_wait(index, at, (time_ms)record.start);
+		else
+			update_wait(index, at, &record, (time_ms)record.asked,
+				false);
 	}
 	return index;
 }
@@ -495,6 +585,7 @@ void flight_index_free(struct flight_index **index)
 			drop_oldest(self, &self->owners[i]);
 		free(self->owners[i].entries);
 	}
+	free(self->waits);
 	memory_free(self->arena.memory, self->arena.size);
 	free(self);
 	*index = NULL;
@@ -554,6 +645,23 @@ bool flight_index_ended_start(const struct flight_index *index,
 time_ms flight_index_starts_known_from(const struct flight_index *index)
 {
 	return index->starts_known_from;
+}
+
+bool flight_index_next_wait(const struct flight_index *index, size_t *cursor,
+	struct record_reservation *out, time_ms *since)
+{
+	while (*cursor < index->wait_count) {
+		const struct landing_wait *wait = &index->waits[(*cursor)++];
+
+		/* The flag airborne can end without a transition. */
+		if (state_reservation(
+			    index->state, &row_at(index, wait->row)->id, out) &&
+			needs_clearance(out)) {
+			*since = wait->since;
+			return true;
+		}
+	}
+	return false;
 }
 
 struct flight_cursor flight_index_begin(const struct flight_index *index)

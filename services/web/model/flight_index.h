@@ -76,6 +76,12 @@ bool flight_index_ended_start(const struct flight_index *index,
  * index, or 0. The state has no trace of it if its take-off has ended. */
 time_ms flight_index_starts_known_from(const struct flight_index *index);
 
+/* Write the next landing whose aircraft waits in the air for a clearance, in no
+ * order; false after the last one. `cursor` starts at 0. `since` is later than
+ * now for a request before its window. */
+bool flight_index_next_wait(const struct flight_index *index, size_t *cursor,
+	struct record_reservation *out, time_ms *since);
+
 /* A reader's place among the rows of one operator. */
 struct flight_cursor {
 	uint64_t index; /* a random number of the index */
