@@ -195,6 +195,7 @@ static void take_event(const struct perch_event *event)
 	downloads_take(&web, event);
 	controllers_take(&web, event);
 	probes_take(&web, event);
+	readings_take(&web.readings, web.monitor.client, event);
 	freshness_update(&web.freshness, &web.monitor);
 	metrics_take(&web, event);
 	log_event(event);
@@ -259,6 +260,8 @@ static void run(int signal_fd, int wake_fd)
 		downloads_work(&web);
 		probes_work(&web);
 		flight_stream_work(&web);
+		readings_work(
+			&web.readings, web.monitor.client, web.replay.state);
 		demo_work(&web);
 		if (events_flush(&web))
 			http_streams_wake(web.server);
@@ -324,6 +327,7 @@ int main(int argc, char **argv)
 	feed_clear(&web.brief.feed);
 	flight_index_free(&web.flights);
 	port_search_free(&web.search);
+	readings_free(&web.readings);
 	free(web.changes);
 	free(web.proposed);
 	return 0;

@@ -195,10 +195,10 @@ paths:
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/controllers/{port}:
     get:
-      summary: Whether a port's controller is alive
+      summary: Whether a port's controller is alive and ready
       description: >-
-        A controller sends a heartbeat to its evaluator every 5 s, while it follows the ledger with a key that may
-        clear aircraft. The server asks its own evaluators for it. Their answers have no proof.
+        A controller sends a heartbeat to every voter every 5 s, and the server counts their answers. For a controller
+        of release 1.1, it asks its own evaluators. No answer has a proof.
       parameters:
         - {name: port, in: path, required: true, schema: {type: string}, description: name of the port}
       responses:
@@ -208,12 +208,15 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [state]
+                required: [state, readiness, standby, second]
                 properties:
                   state:
                     type: string
                     enum: [alive, silent, unknown]
-                    description: "`alive`: an evaluator has a heartbeat of the last 15 s. `silent`: none has. `unknown`: the server has no evaluator, or one does not answer or has just started"
+                    description: "`alive`: the port is ready. `silent`: it is not, for any cause. If `readiness` is `unknown`, they say whether an evaluator has a heartbeat of the last 15 s. `unknown`: the evaluators cannot tell either"
+                  readiness: {$ref: "#/components/schemas/Readiness", description: whether the port can land an aircraft}
+                  standby: {type: boolean, description: a standby controller is waiting}
+                  second: {type: boolean, description: a second controller runs that is no standby}
         "401": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
@@ -261,7 +264,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [as_of, age, now, started, uptime, protocol, flight, take_offs, starts_known_from]
+                required: [as_of, age, now, started, uptime, protocol, flight, take_offs, destination, starts_known_from]
                 properties:
                   as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
                   age: {type: integer, nullable: true, description: "the answer includes all blocks that were final so many ms ago; null: not known"}
@@ -271,6 +274,15 @@ paths:
                   protocol: {type: integer, description: the protocol version in force}
                   flight: {$ref: "#/components/schemas/Flight", description: the reservation}
                   starts_known_from: {type: integer, description: "before this time, `take_offs` may lack a take-off that was cleared before the server started"}
+                  destination:
+                    type: object
+                    nullable: true
+                    description: "the port where this flight lands; null: there is none, or the reservation has ended"
+                    required: [port, readiness, must_wait]
+                    properties:
+                      port: {type: string, description: name of the port}
+                      readiness: {$ref: "#/components/schemas/Readiness", description: whether it can land an aircraft}
+                      must_wait: {type: boolean, description: "the take-off waits: neither this port nor an alternate is ready"}
                   take_offs:
                     type: array
                     description: up to 16 reservations for which a port may start this aircraft, because a request is open or a cleared take-off is not reported yet
@@ -1165,9 +1177,13 @@ components:
         name: {type: string, description: unique name of the port or operator}
         display_name: {type: string, nullable: true, description: "for people, in any script; it need not be unique, so show `name`, too"}
         telephone: {type: string, nullable: true, description: "telephone number; null: not set"}
+    Readiness:
+      type: string
+      enum: [ready, unknown, silent, ledger, clock, key, disk, pads, waiting, other]
+      description: "`unknown`: the port sends the nodes no heartbeats, or too few nodes answer. Each word after it is a cause for which the port is not ready"
     Port:
       type: object
-      required: [name, display_name, telephone, controller, lead, before, after, duration, hold, no_show, pads]
+      required: [name, display_name, telephone, controller, lead, before, after, duration, hold, no_show, readiness, pads]
       properties:
         name: {type: string, description: unique name of the port}
         display_name: {type: string, nullable: true, description: "name for people, in any script; null: not set"}
@@ -1181,6 +1197,7 @@ components:
         latitude: {type: number, description: "degrees north; absent: unknown"}
         longitude: {type: number, description: degrees east}
         no_show: {type: integer, description: "ms from its start that an unused slot is kept; 0: to its end"}
+        readiness: {$ref: "#/components/schemas/Readiness", description: whether the port can land an aircraft now; no part of the ledger}
         pads: {type: array, items: {$ref: "#/components/schemas/Pad"}, description: the pads of the port}
     Pad:
       type: object

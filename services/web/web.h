@@ -16,6 +16,7 @@
 #include "web/model/freshness.h"
 #include "web/model/majority.h"
 #include "web/model/port_search.h"
+#include "web/model/readings.h"
 #include "control.h"
 #include "rates.h"
 
@@ -71,6 +72,7 @@ struct web {
 	struct http_server *server; /* owned */
 	struct web_rates rates;
 	struct web_access access;
+	struct readings readings;
 	/* events.c */
 	struct event_feed blocks, live;
 	struct brief brief;

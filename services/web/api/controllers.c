@@ -1,7 +1,8 @@
-/* web/api/controllers.c -- whether a port's controller is alive.
+/* web/api/controllers.c -- whether a port's controller is alive and ready.
  *
- * A controller sends its heartbeats only to the evaluator that it uses. So a
- * request asks one evaluator after the other, until one has a fresh heartbeat.
+ * A controller of release 1.1 sends its heartbeats only to the evaluator that
+ * it uses. So if the nodes have none, a request asks one evaluator after the
+ * other, until one has a fresh heartbeat.
  * It skips those that have failed their probe: each would cost a timeout.
  */
 #include "controllers.h"
@@ -12,11 +13,26 @@
 
 enum { SILENT_MS = 3 * PERCH_HEARTBEAT_MS };
 
+static struct readiness_verdict verdict_of(const struct http_request *request)
+{
+	struct web *web = web_of(request);
+
+	return readings_watch(
+		&web->readings, web->replay.state, view_text(request->rest));
+}
+
+/* `state`: the evaluators' word, which counts if the nodes have none. */
 static void answer(struct http_request *request, const char *state)
 {
+	struct readiness_verdict verdict = verdict_of(request);
 	struct json *json = json_start();
 
+	if (verdict.state != READINESS_UNKNOWN)
+		state = verdict.state == READINESS_READY ? "alive" : "silent";
 	json_text(json, "state", state);
+	json_text(json, "readiness", readiness_name(verdict.state));
+	json_bool(json, "standby", verdict.has_standby);
+	json_bool(json, "second", verdict.has_second);
 	web_answer(request, json);
 }
 
@@ -45,10 +61,13 @@ static void serve_controller(struct http_request *request)
 {
 	size_t port;
 
-	if (put_as_of(request, json_start()) &&
-		find_port(request, request->rest, &port) &&
-		web_acquire(request, CONCURRENCY_QUESTION) &&
-		ask_next(request, 0))
+	if (!put_as_of(request, json_start()) ||
+		!find_port(request, request->rest, &port))
+		return;
+	if (verdict_of(request).state != READINESS_UNKNOWN)
+		answer(request, "unknown");
+	else if (web_acquire(request, CONCURRENCY_QUESTION) &&
+		 ask_next(request, 0))
 		http_wait(request);
 }
 

@@ -262,7 +262,7 @@ static void serve_day(struct http_request *request)
 	if (with_ended)
 		keep_ended(&page, web, request->rest);
 
-	put_port_at(json, "port", page.state, page.port);
+	put_port_at(json, "port", web, page.port);
 	put_unfinished(json, &page, now);
 	json_number(json, "from", page.day.from);
 	json_number(json, "until", page.day.until);

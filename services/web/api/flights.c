@@ -9,8 +9,10 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "client/convert.h"
 #include "clock/clock.h"
 #include "contract/keys.h"
+#include "contract/readiness/lease_book.h"
 #include "web/request.h"
 
 enum { ANSWER_ROWS_MAX = 500, TAKE_OFFS_MAX = 16 };
@@ -218,6 +220,36 @@ static void put_take_offs(struct json *json, const struct web *web,
 	json_end(json);
 }
 
+static void put_destination(
+	struct json *json, struct web *web, const struct perch_reservation *leg)
+{
+	const struct state *state = web->replay.state;
+	enum readiness_state states[2] = {0}; /* destination and alternate */
+	char name[PERCH_NAME_MAX + 1];
+	struct readiness landing;
+	struct id id;
+
+	memcpy(&id, &leg->id, sizeof(id));
+	if (!flight_landing_ports(state, &id, &landing) ||
+		landing.ports_count == 0) {
+		json_null(json, "destination");
+		return;
+	}
+	for (size_t i = 0; i < landing.ports_count && i < 2; i++) {
+		struct view port = landing.ports[i].port;
+
+		states[i] = readings_watch(&web->readings, state, port).state;
+	}
+	convert_text(name, sizeof(name), landing.ports[0].port);
+
+	json_object(json, "destination");
+	json_text(json, "port", name);
+	json_text(json, "readiness", readiness_name(states[0]));
+	json_bool(json, "must_wait",
+		readiness_grounds(readiness_of_flight(states[0], states[1])));
+	json_end(json);
+}
+
 bool flights_find(
 	struct http_request *request, struct id *id, struct flight_row *row)
 {
@@ -256,6 +288,7 @@ void flights_describe(
 		json, "protocol", state_protocol(web->replay.state).version);
 	put_row(json, "flight", web, row);
 	put_take_offs(json, web, &row->reservation);
+	put_destination(json, web, &row->reservation);
 	json_number(json, "starts_known_from",
 		flight_index_starts_known_from(web->flights));
 }

@@ -512,49 +512,111 @@ static void put_evaluators(FILE *out, const struct web *web)
 			NULL);
 }
 
-/* Return the longest time for which an aircraft in the air has waited for a
- * port's clearance, inside its window; 0 if none waits. */
-static time_ms landing_wait(const struct state *state, size_t port, time_ms now)
+/* ---- the ports ---- */
+
+/* A network can have 16,384 ports, so a port has samples only for exceptions.
+ */
+struct port_numbers {
+	char name[PERCH_NAME_MAX + 1];
+	struct readiness_verdict verdict;
+	time_ms wait_ms; /* the longest one of an aircraft in the air */
+};
+
+static void measure_ports(const struct web *web, struct port_numbers *ports)
 {
-	struct record_reservation r;
-	uint64_t cursor = state_timetable_seek(state, port, now);
-	time_ms oldest = now;
+	const struct state *state = web->replay.state;
+	time_ms now = clock_wall(), since;
+	struct record_reservation landing;
+	struct record_port port;
+	size_t cursor = 0, at;
 
-	while (state_timetable_next(state, port, now, &cursor, &r) &&
-		(time_ms)r.start < now) {
-		time_ms since =
-			(time_ms)(r.asked > r.start ? r.asked : r.start);
-
-		if (r.state == RESERVATION_CONFIRMED && r.asked != 0 &&
-			(r.flags & RECORD_AIRBORNE) != 0 &&
-			(time_ms)r.end > now && since < oldest)
-			oldest = since;
+	for (size_t i = 0; i < state_port_count(state); i++) {
+		state_port_at(state, i, &port);
+		convert_text(ports[i].name, sizeof(ports[i].name), port.name);
+		ports[i].verdict = readings_find(&web->readings, port.name);
 	}
-	return now - oldest;
+
+	while (flight_index_next_wait(
+		web->flights, &cursor, &landing, &since)) {
+		if (state_port_find(state, landing.port, &at) &&
+			ports[at].wait_ms < now - since)
+			ports[at].wait_ms = now - since;
+	}
 }
 
-static void put_landings(FILE *out, const struct state *state)
+static void put_readiness(
+	FILE *out, const struct port_numbers *ports, size_t count)
 {
+	static const struct family unready = {"perch_port_unready", "gauge",
+		"1 for each port that cannot land an aircraft. The label cause "
+		"is silent, ledger, clock, key, disk, pads, waiting or other."};
+	static const struct family all = {"perch_ports", "gauge",
+		"Number of ports, by readiness: ready, a cause of "
+		"perch_port_unready, or unknown if a port sends the nodes no "
+		"heartbeats or too few nodes answer."};
+	size_t counts[READINESS_STATES] = {0};
+
+	put_family(out, &unready);
+	for (size_t i = 0; i < count; i++) {
+		enum readiness_state state = ports[i].verdict.state;
+
+		counts[state]++;
+		if (readiness_grounds(state))
+			put_sample(out, unready.name, 1, "port", ports[i].name,
+				"cause", readiness_name(state), NULL);
+	}
+
+	put_family(out, &all);
+	for (enum readiness_state i = 0; i < READINESS_STATES; i++)
+		put_sample(out, all.name, (double)counts[i], "readiness",
+			readiness_name(i), NULL);
+}
+
+static void put_ports(FILE *out, const struct web *web)
+{
+	static const struct family standby = {"perch_port_standby", "gauge",
+		"1 for each port whose standby controller is waiting."};
+	static const struct family second = {"perch_port_second_controller",
+		"gauge",
+		"1 for each port with a second controller that is no standby."};
 	static const struct family waits = {"perch_landing_wait_seconds",
 		"gauge",
-		"Age in seconds of the oldest open request to land, for each "
-		"port at which an aircraft waits in the air."};
-	time_ms now = clock_wall();
-	struct record_port port;
-	char name[PERCH_NAME_MAX + 1];
+		"Longest wait in seconds, for each port at which an aircraft "
+		"waits in the air. A wait begins with a request to land, an "
+		"emergency or a lost slot, and lasts until the aircraft is "
+		"cleared or down."};
+	size_t count = state_port_count(web->replay.state);
+	struct port_numbers *ports = calloc(count + 1, sizeof(*ports));
+
+	CHECK(ports != NULL);
+	measure_ports(web, ports);
+	put_readiness(out, ports, count);
+
+	put_family(out, &standby);
+	for (size_t i = 0; i < count; i++) {
+		if (ports[i].verdict.has_standby)
+			put_sample(out, standby.name, 1, "port", ports[i].name,
+				NULL);
+	}
+
+	put_family(out, &second);
+	for (size_t i = 0; i < count; i++) {
+		if (ports[i].verdict.has_second)
+			put_sample(out, second.name, 1, "port", ports[i].name,
+				NULL);
+	}
 
 	put_family(out, &waits);
-	for (size_t i = 0; i < state_port_count(state); i++) {
-		time_ms wait = landing_wait(state, i, now);
-
-		if (wait == 0)
-			continue;
-		state_port_at(state, i, &port);
-		convert_text(name, sizeof(name), port.name);
-		put_sample(out, waits.name, (double)wait / 1000, "port", name,
-			NULL);
+	for (size_t i = 0; i < count; i++) {
+		if (ports[i].wait_ms > 0)
+			put_sample(out, waits.name,
+				(double)ports[i].wait_ms / 1000, "port",
+				ports[i].name, NULL);
 	}
+	free(ports);
 }
+
+/* ---- the answer ---- */
 
 static void put_forks(FILE *out, const struct model *model)
 {
@@ -600,7 +662,7 @@ static void put_metrics(FILE *out, void *context)
 	put_forks(out, &web->monitor.model);
 	put_limits(out, web->replay.state);
 	put_evaluators(out, web);
-	put_landings(out, web->replay.state);
+	put_ports(out, web);
 	put_codes(out, &transactions, chain, metrics->transactions);
 	put_codes(out, &operations, chain, metrics->operations);
 	put_final_times(out, metrics, chain);

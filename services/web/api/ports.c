@@ -232,7 +232,7 @@ static void put_pad(struct json *json, const struct perch_pad *pad)
 
 static void put_port(struct json *json, const char *name,
 	const struct perch_port *port, struct record_profile profile,
-	const struct perch_location *place)
+	const struct perch_location *place, enum readiness_state readiness)
 {
 	json_object(json, name);
 	json_text(json, "name", port->name);
@@ -245,6 +245,7 @@ static void put_port(struct json *json, const char *name,
 	json_number(json, "duration", port->duration);
 	json_number(json, "hold", port->hold);
 	json_number(json, "no_show", port->no_show);
+	json_text(json, "readiness", readiness_name(readiness));
 
 	if (place != NULL) {
 		json_degrees(json, "latitude", place->latitude);
@@ -369,9 +370,10 @@ static bool begin_search(struct http_request *request, const char *text)
 	return true;
 }
 
-void put_port_at(struct json *json, const char *name, const struct state *state,
-	size_t index)
+void put_port_at(
+	struct json *json, const char *name, struct web *web, size_t index)
 {
+	const struct state *state = web->replay.state;
 	struct record_port record;
 	struct perch_location place;
 	struct perch_port port;
@@ -379,7 +381,8 @@ void put_port_at(struct json *json, const char *name, const struct state *state,
 	state_port_at(state, index, &record);
 	record_port_export(&port, &record);
 	put_port(json, name, &port, state_port_profile(state, index),
-		locate(state, index, -180, &place) ? &place : NULL);
+		locate(state, index, -180, &place) ? &place : NULL,
+		readings_watch(&web->readings, state, record.name).state);
 }
 
 static void serve_ports(struct http_request *request)
@@ -418,7 +421,7 @@ static void serve_ports(struct http_request *request)
 
 	json_array(json, "ports");
 	for (size_t i = skip; i < found && i < skip + limit; i++)
-		put_port_at(json, NULL, state,
+		put_port_at(json, NULL, web_of(request),
 			matches != NULL ? matches[i].port : begin + i);
 	json_end(json);
 

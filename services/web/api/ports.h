@@ -26,7 +26,7 @@ size_t port_set_next(const struct port_set *set, size_t from);
 bool select_pad(struct http_request *request, const struct record_port *port,
 	size_t *index);
 /* Add a port as an object. */
-void put_port_at(struct json *json, const char *name, const struct state *state,
-	size_t index);
+void put_port_at(
+	struct json *json, const char *name, struct web *web, size_t index);
 
 #endif

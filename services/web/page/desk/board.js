@@ -11,7 +11,7 @@ import {openJobs} from "./board/job.js";
 import {bandsOf, barOf} from "./board/picture.js";
 import {isLanding} from "./board/plan.js";
 import {openReview} from "./board/review.js";
-import {isDropped, risksOf} from "./board/risks.js";
+import {isDropped, needsAttention, risksOf} from "./board/risks.js";
 import {
   againTask,
   confirmTask,
@@ -448,7 +448,7 @@ export function createBoard(root, desk) {
         name: aircraft || say("No aircraft"),
         head: aircraft ? headShape(aircraft) : undefined,
         bars: (own.get(aircraft) ?? []).map((one) =>
-          barOf(one, risks.get(one), mayBook()),
+          barOf(one, risks.get(one).filter(needsAttention), mayBook()),
         ),
         bands: bandsOf(own.get(aircraft) ?? [], planned.get(aircraft) ?? []),
       }));
@@ -464,7 +464,9 @@ export function createBoard(root, desk) {
       word === "request" ? 0 : mood === "bad" ? 1 : 2;
     const alerts = [...risks]
       .filter(([{legs}]) => legs.some(isLive))
-      .flatMap(([flight, own]) => own.map((risk) => ({flight, risk})))
+      .flatMap(([flight, own]) =>
+        own.filter(needsAttention).map((risk) => ({flight, risk})),
+      )
       .sort((a, b) => rank(a.risk) - rank(b.risk));
     return (
       alerts.length > 0 && [

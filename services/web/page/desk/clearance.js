@@ -19,6 +19,7 @@ import {DAY} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {owns} from "./party.js";
 import {RENEWAL_NOTE} from "./pending.js";
+import {isUnready} from "./readiness.js";
 import {causeOf} from "./signing.js";
 import {
   canTakeOff,
@@ -35,13 +36,15 @@ import {hex, operation, unhex, VALID_MS} from "./wire.js";
 /** @import {FlightList, OpOutcome, Row} from "./flight_list.js" */
 /** @import {Desk} from "./main.js" */
 /** @import {Entry, EntryState} from "./outbox.js" */
+/** @import {FlightAnswer} from "./start.js" */
 
 /**
  * @typedef {object} Verdict
  * @property {string} reason only "cleared" permits the movement
  * @property {Clearance} [clearance] the content of the proof of "cleared"
  * @property {number} [left] ms until the clearance ends, or the slot begins
- * @property {string} [port] of a pad with a trouble
+ * @property {string} [port] of a pad with a trouble, or one that is not ready
+ * @property {string} [readiness] why that port is not ready
  * @property {string} [pad]
  * @property {string} [text] why that pad is unusable or stopped
  * @property {string} [code] why the request was refused
@@ -441,10 +444,10 @@ function padTrouble({port, pad: name}, ports, now) {
 /**
  * Explain an open request. other: the flight's other half, if it is live.
  * @param {{row: Row, other?: Row, ports: Port[], refusal: OpOutcome, now:
- *   number, protocol: number}} options
+ *   number, protocol: number, destination: FlightAnswer["destination"]}} options
  * @returns {Verdict}
  */
-function whyWaiting({row, other, ports, refusal, now, protocol}) {
+function whyWaiting({row, other, ports, refusal, now, protocol, destination}) {
   const pads = row.movement === "departure" && other ? [row, other] : [row];
   const trouble = pads.map((leg) => padTrouble(leg, ports, now)).find(Boolean);
   if (row.stranded) return {reason: "stranded"};
@@ -457,6 +460,12 @@ function whyWaiting({row, other, ports, refusal, now, protocol}) {
   if (row.movement === "arrival" && other && !row.airborne)
     return {reason: "not_left"};
   if (trouble) return trouble;
+
+  const {readiness} = ports.find(({name}) => name === row.port) ?? {};
+  if (isUnready(readiness))
+    return {reason: "unready", port: row.port, readiness};
+  if (destination?.must_wait && destination.port !== row.port)
+    return {reason: "destination", ...destination};
   if (refusal) return {reason: "port_refused", refusal};
   return {
     reason:
@@ -513,6 +522,7 @@ function whyUnasked(row, request) {
  *   isFresh()       that answer is recent and confirmed, so it can exclude a start
  *   hasRestarted()  the server started so recently that it may have missed a clearance
  *   protocol()      the ledger's protocol version, or undefined
+ *   destination()   the port of the landing and its readiness, if the server answers
  *   mayAsk()        the reservation is confirmed, and has no request of ours that counts
  *   row()           the server's last word, however old, or undefined
  *   now()           the best guess of the ledger's time
@@ -729,6 +739,7 @@ export function followClearance(desk, id, changed) {
       refusal,
       now: earliest(),
       protocol: heard.protocol,
+      destination: heard.destination,
     });
   }
 
@@ -803,6 +814,7 @@ export function followClearance(desk, id, changed) {
     row: () => heard?.flight,
     hasRestarted: () => Boolean(heard) && !hasAllStarts(heard),
     protocol: () => heard?.protocol,
+    destination: () => (isHeard() ? heard.destination : null),
     earlierNow,
     stop: () => listening.abort(),
   };

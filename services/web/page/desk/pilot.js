@@ -35,6 +35,7 @@ import {
   takeOffsOf,
 } from "./pilot_actions.js";
 import {qrPath, qrShape} from "./qr.js";
+import {isUnready, readinessText} from "./readiness.js";
 import {routeOf, setbackText} from "./setbacks.js";
 import {createAnnouncer, enableSignals, isMuted} from "./signals.js";
 import {createSigner, errorText} from "./signing.js";
@@ -160,6 +161,8 @@ const REASONS = {
   blocked: N_("{0}, pad {1} is blocked until it is measured empty."),
   closed: N_("{0}, pad {1} is closed."),
   port_refused: N_("The ledger has refused the port's clearance. {0}"),
+  unready: N_("{0} Your request stays open; call the port."),
+  destination: N_("The take-off waits for its destination. {0}"),
   silent: N_(
     "The port does not answer. Its pad may not be ready, or its " +
       "controller is down. Your request stays open; call the port.",
@@ -198,6 +201,8 @@ function reasonText(desk, verdict, row) {
   const valuesOf = {
     not_free: () => [clockOf(row.port).moment(row.start)],
     early: () => [clockOf(row.port).moment(row.start)],
+    unready: () => [readinessText(port, verdict.readiness)],
+    destination: () => [readinessText(port, verdict.readiness)],
     refused: () => [desk.refusal(code, {name: verdict.operation})],
     port_refused: () => [
       refusal.details?.type === "port_rule"
@@ -471,6 +476,7 @@ export function createPilot(root, desk) {
         !isCleared && remark && el("p", {class: "remark"}, remark),
         (verdict.reason === "silent" || row?.state === "contingent") &&
           callShape([row?.port]),
+        verdict.readiness && callShape([verdict.port]),
         isCleared &&
           left < LATE_MS &&
           el("p", {}, say("Too late to begin the movement.")),
@@ -999,6 +1005,32 @@ export function createPilot(root, desk) {
       isMuted() && el("button", {key: "sound", id: "sound"}, say("Sound on")),
     );
 
+  /**
+   * Warn of the destination, unless the verdict does that. The warning comes after
+   * the buttons, so it cannot move one under a finger.
+   * @param {Verdict} verdict
+   * @param {Row} row
+   */
+  function destinationShape(verdict, row) {
+    const {port, readiness = "ready"} = followed.destination() ?? {};
+    const matters = isUnready(readiness)
+      ? !(verdict.readiness && verdict.port === port) && !isOnPad(row)
+      : readiness === "unknown" && row.state === "confirmed" && !row.airborne;
+    return (
+      matters &&
+      el(
+        "p",
+        {
+          key: "destination",
+          id: "destination",
+          class: classes("message", isUnready(readiness) ? "bad" : "warn"),
+          role: "status",
+        },
+        readinessText(port, readiness),
+      )
+    );
+  }
+
   function drawFlight() {
     const flight = list.flightOf(given);
     // A server that starts again does not list a take-off that has ended.
@@ -1076,6 +1108,7 @@ export function createPilot(root, desk) {
         ),
         code ? codeShape(code, isCleared) : stepsShape(row, verdict, situation),
       ),
+      destinationShape(verdict, row),
       callShape(portsOf(legs)),
       dialogShape(situation),
     );

@@ -4,6 +4,7 @@ import {isStopped, stopReason, N_, say, sayWord} from "../../common/words.js";
 import {isLive} from "../flight_list.js";
 import {DAY, HOUR, clockOf} from "../local.js";
 import {endsTooSoon, tooSoonText} from "../party.js";
+import {isUnready, readinessText} from "../readiness.js";
 import {hitLeg, portsToCall, setbackText} from "../setbacks.js";
 import {speedWarning} from "../speed.js";
 import {canTakeOff} from "../start.js";
@@ -139,6 +140,35 @@ function padRisk(leg, ports) {
   );
 }
 
+/**
+ * Check the ports of a flight that begins within an hour, or has begun.
+ * @param {Row[]} legs
+ * @param {Map<string, Port>} ports
+ * @returns {Risk | null}
+ */
+function readinessRisk(legs, ports) {
+  /** @param {Row} leg */
+  const of = ({port}) => ports.get(port)?.readiness;
+  const ahead = legs.filter((leg) => isLive(leg) && !isOnPad(leg));
+  const leg =
+    ahead.findLast((one) => isUnready(of(one))) ??
+    ahead.find((one) => one.movement === "arrival" && of(one) === "unknown");
+  if (!leg || legs[0].start > Date.now() + HOUR) return null;
+
+  const text = readinessText(leg.port, of(leg));
+  return isUnready(of(leg))
+    ? {...bad("unready", text), ports: [leg.port]}
+    : warn("readiness-unknown", text);
+}
+
+/**
+ * False for a risk that only the flight's card shows. An older controller would
+ * turn all flights to its port amber.
+ * @param {Risk} risk
+ * @returns {boolean}
+ */
+export const needsAttention = ({word}) => word !== "readiness-unknown";
+
 /** @param {Row} landing */
 const isLate = (landing) =>
   landing.airborne &&
@@ -268,6 +298,7 @@ export function risksOf(flight, {flights, ports, party}) {
       },
     ...legs.filter(isLive).flatMap((leg) => legRisks(leg, ports)),
     isAhead && first.aircraft && stopRisk(flights.slice(0, at), first, ports),
+    readinessRisk(legs, ports),
     tooFast && warn("speed", tooFast),
     first.state === "held" &&
       warn(

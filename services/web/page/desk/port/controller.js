@@ -1,15 +1,17 @@
-// Whether the port's controller is alive. An answer that is missing or old counts
+// Whether the port's controller is ready. An answer that is missing or old counts
 // as unknown.
 import {get} from "../../common/api.js";
 import {el} from "../../common/dom.js";
 import {N_, say} from "../../common/words.js";
+import {isUnready, readinessText} from "../readiness.js";
 import {createLoader} from "./loader.js";
+/** @import {Answer} from "../../common/answers.d.ts" */
 /** @import {Loader} from "./loader.js" */
 
 const PAUSE_MS = 2000;
 const FRESH_MS = 15000;
 
-/** @type {Record<string, {mood: string, title: string, advice?: string}>} */
+/** @type {Record<string, {mood: string, title?: string, advice?: string}>} */
 const STATES = {
   alive: {mood: "good", title: N_("The controller is running.")},
   silent: {
@@ -20,6 +22,7 @@ const STATES = {
         "is running, and read its log.",
     ),
   },
+  unready: {mood: "bad", advice: N_("Read the log of perch-controller.")},
   unknown: {
     mood: "warn",
     title: N_("The controller's state is unknown."),
@@ -36,7 +39,7 @@ const STATES = {
  * @param {() => void} redraw
  */
 export function createController(port, redraw) {
-  /** @type {Loader<{state: string, askedAt: number}>} */
+  /** @type {Loader<Answer<"controllers/port"> & {askedAt: number}>} */
   const loader = createLoader(redraw, PAUSE_MS);
 
   async function load() {
@@ -44,27 +47,45 @@ export function createController(port, redraw) {
     return {...(await get(`controllers/${encodeURIComponent(port)}`)), askedAt};
   }
 
+  function answer() {
+    const {data} = loader.get(port, load);
+    return data && Math.abs(Date.now() - data.askedAt) < FRESH_MS ? data : null;
+  }
+
   /** Return a key of STATES. */
   function state() {
-    const {data, isCurrent} = loader.get(port, load);
-    if (!isCurrent) return "asking";
-    const isFresh = data && Math.abs(Date.now() - data.askedAt) < FRESH_MS;
-    return isFresh && data.state in STATES ? data.state : "unknown";
+    if (!loader.get(port, load).isCurrent) return "asking";
+    const {state: word, readiness} = answer() ?? {};
+    if (isUnready(readiness) && readiness !== "silent") return "unready";
+    return word in STATES ? word : "unknown";
   }
 
   function shape() {
     const {mood, title, advice} = STATES[state()];
+    const {readiness, standby, second} = answer() ?? {};
+    const remarks = [
+      advice && say(advice),
+      isUnready(readiness) && say("Take-offs towards this port wait."),
+      state() === "alive" &&
+        readiness === "unknown" &&
+        say("The nodes do not report it as ready, so pilots get a warning."),
+      standby && say("A standby is waiting."),
+      second &&
+        say(
+          "A second controller is running, and clears nothing. Stop it, or make it the standby.",
+        ),
+    ];
     return el(
       "p",
       {
         key: "controller",
         id: "port-controller",
-        class: "message " + mood,
+        class: "message " + (second && mood === "good" ? "warn" : mood),
         role: "status",
         "data-controller": state(),
       },
-      el("strong", {}, say(title)),
-      advice && " " + say(advice),
+      el("strong", {}, title ? say(title) : readinessText(port, readiness)),
+      remarks.filter(Boolean).map((text) => " " + text),
     );
   }
 

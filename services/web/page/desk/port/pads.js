@@ -513,6 +513,7 @@ export function createPads(view, controllerState) {
     if (pad.blocked) return ["bad", say("blocked")];
     if (controllerState() === "silent") return ["bad", say("no controller")];
     if (pad.unusable_until > Date.now()) return ["warn", say("unusable")];
+    if (controllerState() === "unready") return ["bad", say("not ready")];
     return controllerState() === "alive"
       ? ["good", say("in service")]
       : ["warn", say("state unknown")];

@@ -1,0 +1,40 @@
+// The words for a port's readiness: whether it can land an aircraft now. It is the
+// server's word, and explains a wait; the port of departure asks the nodes itself.
+import {portName} from "../common/names.js";
+import {N_, say} from "../common/words.js";
+
+/** @type {Record<string, string>} */
+const CAUSES = {
+  silent: N_("its controller is silent"),
+  ledger: N_("its controller cannot read the current bookings"),
+  clock: N_("its controller's clock is wrong"),
+  key: N_("its controller's key may not clear aircraft"),
+  disk: N_("its controller cannot write to its disk"),
+  pads: N_("the devices of all its pads are silent or refuse"),
+  waiting: N_("its controller is not in service"),
+  other: N_("its controller reports a fault"),
+};
+
+/**
+ * @param {string} [readiness]
+ * @returns {boolean}
+ */
+export const isUnready = (readiness = "unknown") =>
+  readiness !== "ready" && readiness !== "unknown";
+
+/**
+ * @param {string} port
+ * @param {string} readiness any but "ready"
+ * @returns {string}
+ */
+export const readinessText = (port, readiness) =>
+  isUnready(readiness)
+    ? say(
+        "{0} is not ready: {1}.",
+        portName(port),
+        say(CAUSES[readiness] ?? CAUSES.other),
+      )
+    : say(
+        "It is not known whether {0} is ready. Call it if in doubt.",
+        portName(port),
+      );
