@@ -174,18 +174,46 @@ groups:
             says why it does not clear the aircraft.
           handbook: run/docs/operating/troubleshooting.md#an-aircraft-waits-for-its-landing-clearance
 
+      # The part after `or` is for controllers of release 1.1, which send the
+      # nodes no heartbeats.
       - alert: PerchControllerDown
         expr: >-
-          up{job="perch-controller"} unless on (instance, job)
+          max without (cause) (perch_port_unready)
+          or up{job="perch-controller"} unless on (instance, job)
           time() - node_textfile_mtime_seconds{file=~".*perch-controller.prom"} < 90
         for: 30s
         labels: {severity: page}
         annotations:
-          summary: "The controller on {{ $labels.instance }} cannot clear any aircraft"
+          summary: "The controller of {{ or $labels.port $labels.instance }} cannot clear any aircraft"
           description: >-
-            It is down, frozen, or cut off from the nodes or from all its
-            evaluators. Read its log, and start it again.
+            It is down, cut off, or reports a fault: perch_port_unready names
+            the cause. Call the port, and read the controller's log.
           handbook: run/docs/operating/troubleshooting.md#a-controller-is-down
+
+      - alert: PerchSecondController
+        expr: perch_port_second_controller == 1
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "Two controllers run for {{ $labels.port }}"
+          description: >-
+            Only one of them clears aircraft, and it may be the wrong one. Stop
+            the other one, or set it up as the port's standby.
+          handbook: run/docs/operating/troubleshooting.md#a-port-has-two-controllers
+
+      - alert: PerchStandbyGone
+        expr: >-
+          max_over_time(perch_port_standby[1d]) unless perch_port_standby
+          unless on (instance, job, port) perch_port_unready
+          and on (instance, job) perch_ports{readiness="ready"} > 0
+        for: 10m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.port }} has no standby controller any more"
+          description: >-
+            The standby is down, or has taken over from a controller that is.
+            Repair that computer. The alert ends after a day.
+          handbook: run/docs/operating/troubleshooting.md#a-standby-has-gone
 
       - alert: PerchPageDown
         expr: up{job="perch"} == 0

@@ -27,12 +27,17 @@ EXPORTER = 'up{job="perch-controller"}'
 HEALTH_FILE = (
     'node_textfile_mtime_seconds{job="perch-controller",file="/dev/shm/perch-controller.prom"}'
 )
+UNREADY = 'perch_port_unready{port="kansai",cause="%s"}'
+STANDBY = 'perch_port_standby{port="kansai"}'
+READY = 'perch_ports{readiness="ready"}'
 # Samples about the programs that a landing needs, and their alert
 PROGRAMS = [
     (
         {
             EVALUATOR % "a": 1,
             LANDING: 5,
+            READY: 1,
+            STANDBY: 1,
             EXPORTER: 1,
             HEALTH_FILE: 19 * 60,
             "up{}": 1,
@@ -44,6 +49,12 @@ PROGRAMS = [
     ({LANDING: 70}, "PerchLandingWaits"),
     ({EXPORTER: 1, HEALTH_FILE: 60}, "PerchControllerDown"),
     ({EXPORTER: 0}, "PerchControllerDown"),
+    # A text has a value for every 15 s.
+    ({UNREADY % "key": "1 stale " * 40, UNREADY % "disk": "stale 1 " * 40}, "PerchControllerDown"),
+    ({'perch_port_second_controller{port="kansai"}': 1}, "PerchSecondController"),
+    ({STANDBY: "1 stale", READY: 1}, "PerchStandbyGone"),
+    ({STANDBY: "1 stale", READY: 1, UNREADY % "silent": 1}, "PerchControllerDown"),
+    ({STANDBY: "1 stale", READY: 0}, None),  # no node answers
     ({"up{}": 0}, "PerchPageDown"),
     ({'up{job="perch-airway"}': 0}, "PerchAirwayDown"),
 ]
@@ -170,7 +181,7 @@ def moment(samples, used, rising):
                             )
                         ),
                     ),
-                    "values": f"{value:f}+{step}x80",
+                    "values": value.strip() if isinstance(value, str) else f"{value:f}+{step}x80",
                 }
             )
     return series
