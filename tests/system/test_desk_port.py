@@ -865,7 +865,8 @@ def test_a_dead_controller_is_not_in_service(cluster, web, desk, is_accessible):
     desk.become("haneda")
     desk.go("port")
     shows("alive", "in service")
-    assert get(web, "controllers/haneda") == {"state": "unknown"}, "this server has no evaluator"
+    until(lambda: get(web, "controllers/haneda")["state"] == "alive", 30, "without an evaluator")
+    assert get(web, "controllers/naha")["state"] == "unknown", "the nodes have no heartbeat"
     web.refuses(404, "GET", "/api/v1/controllers/none")
 
     desk.run("window.honest = fetch; window.fetch = () => Promise.reject(new TypeError())")
@@ -887,6 +888,14 @@ def test_a_dead_controller_is_not_in_service(cluster, web, desk, is_accessible):
     desk.sees("#port-requests", "alice, JU55")
 
     shows("silent", "no controller")
+
+    # The port goes back to a controller of release 1.1, which reports to its evaluator.
+    cluster.wallet("haneda", "end-heartbeats --port haneda")
+    until(
+        lambda: heartbeat(cluster, "haneda", "haneda") and desk.read("[data-controller=alive]"),
+        60,
+        "the older controller is running",
+    )
     cluster.script("kill", "evaluator")
     shows("unknown", "state unknown")
 

@@ -15,6 +15,7 @@ from browser import browser
 from cluster import Cluster, until
 from desk import Desk
 from desk_tab import Tab
+from heartbeats import beating
 from pyclient import now_ms
 from signer import Signer
 
@@ -232,6 +233,26 @@ def staff_report_a_parked_aircraft_gone(tab, port):
     tab.front().row(slot, state="released")
 
 
+def all_views_name_a_port_that_is_not_ready(tab, port):
+    first, _ = flight(tab, "JA06", "naha/B", "haneda/B")
+    cause = "haneda is not ready: its controller's clock is wrong."
+    tab.sees("#destination.warn", "It is not known whether haneda is ready")
+    shot(tab, "pilot-unknown")
+
+    with beating(tab.cluster, "haneda", "clock"):
+        tab.ask(first)
+        tab.shows("destination", cause)
+        shot(tab, "pilot-unready")
+        tab.go("flights")
+        tab.reload()
+        tab.sees("#alerts [data-risk=unready]", cause)
+        shot(tab, "board-unready")
+        port.front().sees("[data-controller=unready]", cause)
+        shot(port, "port-unready")
+    tab.front().do("alice", "op_cancel", first)
+    tab.cluster.wallet("haneda", "end-heartbeats --port haneda")
+
+
 def a_terminated_take_off_stays_amber(tab):
     """The pad may obey its order, whichever flight the page shows."""
     cluster, node = tab.cluster, tab.cluster.wait_leader()
@@ -270,5 +291,6 @@ def test_desk_start():
         an_aborted_clearance_is_amber_until_stayed(tab, first, landing)
         a_delivery_is_early_twice(tab, first, landing)
         staff_report_a_parked_aircraft_gone(tab, port)
+        all_views_name_a_port_that_is_not_ready(tab, port)
         a_terminated_take_off_stays_amber(tab)
         tab.check_console()
