@@ -34,6 +34,13 @@ void server_refuse_because(struct server *server, const struct origin *origin,
 	server_refuse(server, origin, err);
 }
 
+void server_refuse_until(struct server *server, const struct origin *origin,
+	enum err err, time_ms retry_ms)
+{
+	(void)retry_ms;
+	server_refuse(server, origin, err);
+}
+
 void server_dismiss(struct server *server, const struct origin *origin,
 	enum err err, const char *text)
 {
