@@ -234,7 +234,7 @@ def staff_report_a_parked_aircraft_gone(tab, port):
 
 
 def all_views_name_a_port_that_is_not_ready(tab, port):
-    first, _ = flight(tab, "JA06", "naha/B", "haneda/B")
+    first, _ = flight(tab, "JA06", "kansai/B", "haneda/B")
     cause = "haneda is not ready: its controller's clock is wrong."
     tab.sees("#destination.warn", "It is not known whether haneda is ready")
     shot(tab, "pilot-unknown")

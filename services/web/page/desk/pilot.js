@@ -264,12 +264,13 @@ function startText({id, legs, starts}, {reason}) {
 function qrRoom(root) {
   const above = root.querySelector(".controls");
   const calls = root.querySelector(":scope > .call")?.clientHeight ?? 0;
+  const warning = root.querySelector("#destination")?.clientHeight ?? 0;
   if (!above) return QR_PIXELS_MIN;
   const {clientWidth, clientHeight} = document.documentElement;
   const {width, bottom} = above.getBoundingClientRect();
   if (clientWidth >= PHONE_PIXELS) return width;
 
-  const height = clientHeight - bottom - scrollY - calls - GAPS_PIXELS;
+  const height = clientHeight - bottom - scrollY - calls - warning - GAPS_PIXELS;
   return Math.max(
     Math.min(width, height - BELOW_PIXELS),
     Math.min(width - BESIDE_PIXELS, height),
