@@ -79,6 +79,7 @@ enum station_trouble {
 	STATION_SKEWED,  /* its wall clock is wrong by `skew` */
 	STATION_UNFED,   /* its nodes serve no feed */
 	STATION_CHEATED, /* the evaluator `cheat` sends no true timetable */
+	STATION_MOVED,   /* libperch has not found the moved evaluators yet */
 	STATION_STORM,   /* gusts or fog, with lulls */
 	STATION_SPARE,   /* a second controller runs in the workshop */
 	/* With a standby: the computer in service dies, or loses its link. */

@@ -303,6 +303,8 @@ void station_link_ask(struct station *station, const struct port_action *action)
 		station_link_evaluate(station);
 		answer.type = PORT_TIMETABLE;
 		answer.read = next_read(station);
+		if (has(station, STATION_MOVED))
+			answer.err = PERCH_ERR_TIMEOUT;
 		post(station, answer);
 	} else if (action->type == PORT_SEND_HEARTBEAT) {
 		send_heartbeat(station, action->heartbeat);

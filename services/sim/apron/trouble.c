@@ -591,6 +591,18 @@ static bool delay_evaluator(struct apron *apron, struct apron_pad *pad)
 	return disturb(apron, pad->port, STATION_LAGGING, "the evaluator lags");
 }
 
+/* The checks excuse this like a lag, which lasts until the last query fails. */
+static bool move_evaluators(struct apron *apron, struct apron_pad *pad)
+{
+	struct station *station = &pad->port->station;
+
+	disturb(apron, pad->port, STATION_MOVED, "the evaluators are moving");
+	station_disturb(station, STATION_LAGGING, apron->now,
+		station->until[STATION_MOVED] + 5 * SECOND_MS);
+	rules_on_disturbance(apron, pad->port);
+	return true;
+}
+
 static bool lie(struct apron *apron, struct apron_pad *pad)
 {
 	return disturb(apron, pad->port, STATION_LIED_TO,
@@ -679,6 +691,7 @@ static const struct {
 	{stop_feeds, 40},
 	{cheat, 40},
 	{storm, 100},
+	{move_evaluators, 20},
 	{start_spare, 30},
 	/* Few ports have a standby, so this is drawn more often. */
 	{strike_computer, 100},
