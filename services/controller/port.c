@@ -57,9 +57,11 @@ void port_restart(struct port_logic *port)
 	const struct port_clock clock = port->clock;
 	const struct duty duty = {port->duty.tenure, .fault = port->duty.fault,
 		.company = port->duty.company};
+	bool can_switch = port->view.reading.can_switch;
 
 	port_end(port);
 	port_start(port, &config, clock.read);
+	port->view.reading.can_switch = can_switch;
 	port->clock = clock;
 	port->duty = duty;
 }
