@@ -234,6 +234,7 @@ def staff_report_a_parked_aircraft_gone(tab, port):
 
 
 def all_views_name_a_port_that_is_not_ready(tab, port):
+    tab.signers["alice"] = Signer(tab.cluster, "alice")  # the node has restarted
     first, _ = flight(tab, "JA06", "kansai/B", "haneda/B")
     cause = "haneda is not ready: its controller's clock is wrong."
     tab.sees("#destination.warn", "It is not known whether haneda is ready")
@@ -249,8 +250,7 @@ def all_views_name_a_port_that_is_not_ready(tab, port):
         shot(tab, "board-unready")
         port.front().sees("[data-controller=unready]", cause)
         shot(port, "port-unready")
-    tab.front().do("alice", "op_cancel", first)
-    tab.cluster.wallet("haneda", "end-heartbeats --port haneda")
+    tab.front()
 
 
 def a_terminated_take_off_stays_amber(tab):
@@ -291,6 +291,6 @@ def test_desk_start():
         an_aborted_clearance_is_amber_until_stayed(tab, first, landing)
         a_delivery_is_early_twice(tab, first, landing)
         staff_report_a_parked_aircraft_gone(tab, port)
-        all_views_name_a_port_that_is_not_ready(tab, port)
         a_terminated_take_off_stays_amber(tab)
+        all_views_name_a_port_that_is_not_ready(tab, port)
         tab.check_console()
