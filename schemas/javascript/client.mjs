@@ -508,7 +508,10 @@ export class Client {
     const rule = `${name}_query`,
       fields = withIds(rule, given);
     check(rule, fields);
-    if (rules[rule].message >= EVALUATOR_FROM && !["evaluators", "readiness"].includes(name))
+    if (
+      rules[rule].message >= EVALUATOR_FROM &&
+      !["evaluators", "readiness"].includes(name)
+    )
       return this.#evaluator.ask(rule, fields, this.#deadline());
     if (name === "tx" && this.#network.genesis.maxFaulty > 0)
       return this.#network.confirmedStatus(fields, this.#deadline());

@@ -270,7 +270,8 @@ function qrRoom(root) {
   const {width, bottom} = above.getBoundingClientRect();
   if (clientWidth >= PHONE_PIXELS) return width;
 
-  const height = clientHeight - bottom - scrollY - calls - warning - GAPS_PIXELS;
+  const height =
+    clientHeight - bottom - scrollY - calls - warning - GAPS_PIXELS;
   return Math.max(
     Math.min(width, height - BELOW_PIXELS),
     Math.min(width - BESIDE_PIXELS, height),
