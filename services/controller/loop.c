@@ -68,7 +68,7 @@ static void carry_out(struct loop *loop, const struct port_action *action)
 		break;
 	case PORT_ASK_HEAD:
 		loop->is_unsent[PORT_HEAD] =
-			perch_ask_head(client, true, &loop->head_request) !=
+			perch_ask_height(client, &loop->head_request) !=
 			PERCH_OK;
 		break;
 	case PORT_READ_TIMETABLE:

@@ -257,6 +257,15 @@ enum perch_err perch_ask_any_head(struct perch *client, uint64_t *request)
 	return err;
 }
 
+enum perch_err perch_ask_height(struct perch *client, uint64_t *request)
+{
+	enum perch_err err = perch_ask_head(client, true, request);
+
+	if (err == PERCH_OK)
+		request_find(client, *request)->takes_height = true;
+	return err;
+}
+
 enum perch_err perch_ask_blocks(struct perch *client, uint64_t from,
 	unsigned blocks_max, uint64_t *request)
 {

@@ -72,6 +72,9 @@ bool perch_has_honest(const struct perch *client, uint64_t nodes);
 /* Like perch_ask_head, but report the first answer without confirming it. This
  * is for a caller that compares the nodes' heads itself. */
 enum perch_err perch_ask_any_head(struct perch *client, uint64_t *request);
+/* Like perch_ask_head with `fresh`, but only `final_height` of the answer is
+ * confirmed. If the nodes' heads differ, this saves a round trip. */
+enum perch_err perch_ask_height(struct perch *client, uint64_t *request);
 
 /* Ask the evaluator for the names that are nearest to a typed one:
  * PERCH_EVENT_NAMES. */
