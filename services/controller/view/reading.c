@@ -214,7 +214,7 @@ bool reading_on_answer(const struct step *step, const struct port_event *event)
 
 	bool is_too_slow = self->proved.height != 0 && !view->is_synced &&
 			   step->now - self->lag.last.at > READING_OUTDATED_MS;
-	self->is_open = false;
+	self->is_open = self->has_restarted = false;
 	self->next_at =
 		step->now + (pace_is_idle(&view->pace, step->now) ? PACE_IDLE_MS
 								  : READING_MS);
@@ -274,6 +274,22 @@ static void limit_pages(const struct step *step)
 		self->extra_ms += READING_PAGES_MS + self->extra_ms;
 }
 
+/* The core takes no timetable from before its last receipt. On a slow link, the
+ * view would expire while it waits for such an answer and then for the next.
+ * Restart only once, so that a series of receipts cannot cancel every read. */
+static void restart_if_overtaken(const struct step *step)
+{
+	struct reading *self = &step->view->reading;
+
+	if (!self->is_open || self->has_restarted ||
+		step->core->height <= self->lag.last.height)
+		return;
+
+	self->has_restarted = true;
+	self->is_open = false;
+	self->next_at = step->now;
+}
+
 /* Landings of aircraft that never came stay in the timetable, so any number can
  * be near. Only the feed hints at a far flight, so without it read further. */
 static void begin(const struct step *step)
@@ -306,6 +322,7 @@ void reading_ask(const struct step *step)
 	if (is_wanted && self->next_at > step->now + READING_SOON_MS)
 		self->next_at = step->now + READING_SOON_MS;
 	limit_pages(step);
+	restart_if_overtaken(step);
 	if (!self->is_open && step->now >= self->next_at)
 		begin(step);
 }

@@ -44,6 +44,7 @@ struct reading {
 	uint64_t far_height;
 
 	bool is_open, is_far; /* a query is unanswered; it reads further */
+	bool has_restarted;   /* for a receipt, since the last answer */
 	time_ms next_at;
 	time_ms pages_at; /* when its proof came; 0: not yet */
 	time_ms extra_ms; /* more time for its pages, on a slow link */

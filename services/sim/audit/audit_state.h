@@ -165,7 +165,10 @@ struct audit_view {
 	uint64_t owed_height, hinted_height, moved_height, far_height;
 	uint64_t lacking_height; /* the timetable's at `complete_at` */
 	bool is_hinted, has_cause, has_failed, may_read_far, is_far_owed;
-	bool has_had_slow_pages;
+	bool has_had_slow_pages, has_restarted;
+	/* `receipt_height` and `newest` when the timetable was last asked for.
+	 */
+	uint64_t asked_receipt, asked_newest;
 	time_ms wanted_at, pages_at, complete_at;
 
 	struct audit_query rules;

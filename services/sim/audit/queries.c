@@ -141,6 +141,7 @@ static void on_table(struct audit *audit, const struct port_event *event)
 		return;
 	}
 	view->table.is_open = view->has_cause = false;
+	view->has_restarted &= event->type != PORT_TIMETABLE;
 	view->table.answered_at = audit->now;
 	view->table.is_idle = audit->now - view->stirred_at >= SETTLE_MS;
 	view->wanted_at = view->pages_at = 0;
@@ -419,6 +420,21 @@ static struct ruling rule_on_head(const struct audit *audit)
 					      : ALLOW;
 }
 
+/* True if the open query may be repeated, because a receipt has come since. */
+static bool is_overtaken(const struct audit_view *view)
+{
+	return view->table.is_open && !view->has_restarted &&
+	       view->receipt_height > view->asked_receipt;
+}
+
+static bool has_slow_pages(const struct audit *audit)
+{
+	const struct audit_view *view = &audit->view;
+
+	return view->table.is_open && view->pages_at != 0 &&
+	       audit->now >= view->pages_at + 3 * SECONDS;
+}
+
 static struct ruling rule_on_table(struct audit *audit)
 {
 	struct audit_view *view = &audit->view;
@@ -429,11 +445,15 @@ static struct ruling rule_on_table(struct audit *audit)
 		is_behind && view->synced_at < last_head(view)->asked_at;
 
 	view->has_cause |= is_behind || view->is_hinted || view->may_read_far;
-	if (view->table.is_open && view->pages_at != 0 &&
-		audit->now >= view->pages_at + 3 * SECONDS)
+	if (has_slow_pages(audit))
 		return view->has_had_slow_pages
 			       ? ALLOW
 			       : DEMAND("the evaluator does not finish");
+	if (is_overtaken(view))
+		return audit->is_synced &&
+				       view->receipt_height > view->asked_newest
+			       ? DEMAND("the answer will lack its receipt")
+			       : ALLOW;
 	if (view->table.is_open)
 		return FORBID("its last query has no answer");
 
@@ -485,15 +505,17 @@ static void check_evaluator(struct audit *audit, const struct port_action *read)
 	const struct port_event *event = audit->event;
 	struct audit_view *view = &audit->view;
 	bool is_answer = event->type == PORT_TIMETABLE;
+	bool has_switched = audit_asked(audit, PORT_SWITCH_EVALUATOR) != NULL;
+	bool restarts =
+		is_overtaken(view) && !(has_switched && has_slow_pages(audit));
 	struct ruling ruling = FORBID("its evaluator is in order");
 
 	if ((is_answer && event->read == PORT_READ_FALSE) ||
-		(read != NULL && view->table.is_open))
+		(read != NULL && view->table.is_open && !restarts))
 		ruling = DEMAND("its evaluator proves nothing");
 	else if (is_answer && audit->now > view->table.asked_at + 3 * SECONDS)
 		ruling = ALLOW;
-	audit_compare(audit, NULL, "failover",
-		audit_asked(audit, PORT_SWITCH_EVALUATOR) != NULL, ruling);
+	audit_compare(audit, NULL, "failover", has_switched, ruling);
 
 	view->has_had_slow_pages &= !audit->has_new_table;
 	if (read == NULL)
@@ -501,7 +523,10 @@ static void check_evaluator(struct audit *audit, const struct port_action *read)
 
 	bool must_be_far =
 		!view->has_feed || view->is_stalled || view->is_far_owed;
-	view->has_had_slow_pages |= view->table.is_open;
+	view->has_had_slow_pages |= view->table.is_open && !restarts;
+	view->has_restarted |= restarts;
+	view->asked_receipt = view->receipt_height;
+	view->asked_newest = view->newest;
 	view->pages_at = 0;
 	audit_require(audit, NULL,
 		read->time >= audit->clock + 31 * MINUTES &&

@@ -80,6 +80,28 @@ TEST(an_evaluator_that_is_steadily_behind_keeps_the_view_current)
 	assert_int_equal(world.note_counts[NOTE_CUT_OFF], 0);
 }
 
+TEST(a_read_that_a_receipt_overtakes_restarts_once)
+{
+	book(MINUTE);
+	start_with_feed();
+	for (int round = 0; round < 2; round++) {
+		world.is_evaluator_silent = true;
+		while (!world.is_open[PORT_READ_TIMETABLE])
+			pass_time(STEP_MS);
+		size_t reads = world.counts[PORT_READ_TIMETABLE];
+
+		for (int receipt = 0; receipt < 2; receipt++) {
+			port.core.height = add_blocks(1).height;
+			pass_time(STEP_MS);
+			assert_int_equal(
+				world.counts[PORT_READ_TIMETABLE], reads + 1);
+		}
+		world.is_evaluator_silent = false;
+		pass_time(STEP_MS);
+	}
+	assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], 0);
+}
+
 TEST(an_idle_port_asks_rarely_and_wakes_for_its_feed)
 {
 	start_with_feed();
