@@ -10,18 +10,19 @@ function(bench_program name libraries)
 	add_dependencies(bench perch-${name})
 endfunction()
 
-# Programs that measure the machine, or load a cluster.
-bench_program(limits perch_client limits.c)
-bench_program(subscribe perch_client subscribe.c)
+# Programs that load a cluster.
 bench_program(replay perch_client ../../run/compare/replay.c)
-if(HAS_OPENSSL)
-	bench_program(mining perch_client mining.c)
-endif()
 foreach(name fill load)
 	bench_program(${name} perch_client ${name}.c one_context.c)
 	target_link_options(perch-${name} PRIVATE
 		-Wl,--wrap=zmq_ctx_new,--wrap=zmq_ctx_term,--wrap=zmq_bind)
 endforeach()
+
+# A library that puts a controller behind a slow link.
+add_library(perch-via SHARED ${CMAKE_CURRENT_LIST_DIR}/via.c)
+set_target_properties(perch-via PROPERTIES LIBRARY_OUTPUT_DIRECTORY
+	${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+add_dependencies(bench perch-via)
 
 # A node's old blocks, for the benchmark of its start.
 bench_program(history perch_node history.c writer.c)

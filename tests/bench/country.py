@@ -93,7 +93,9 @@ def parse():
 def ledger(ports, reservations, prices, **settings):
     """Run a network that has so many ports and reservations."""
     results.progress(f"filling a ledger with {ports:,} ports and {reservations:,} reservations")
-    with network.running(ports=SMALL_PORTS, limits=network.LIMITS_MAX, **settings) as cluster:
+    with network.running(
+        nodes=3, ports=SMALL_PORTS, limits=network.LIMITS_MAX, **settings
+    ) as cluster:
         network.fill(cluster, "--reservations", reservations, *["--prices"] * prices, ports=ports)
         cluster.json["filled_height"] = network.final_height(cluster, network.leader(cluster))
         # Loads reserve amid the flights, not before all of them.
@@ -126,7 +128,7 @@ def size_gb(directory):
 
 
 def measure_memory(out, options):
-    with network.running(ports=SMALL_PORTS, limits=network.LIMITS_MAX) as cluster:
+    with network.running(nodes=3, ports=SMALL_PORTS, limits=network.LIMITS_MAX) as cluster:
         before = network.resident_mb(cluster)
         network.fill(cluster, ports=options.ports)
         after = network.resident_mb(cluster)

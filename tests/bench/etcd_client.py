@@ -8,7 +8,6 @@ gRPC itself, which is HTTP/2 with protobuf messages. It needs about 25 us of
 processor time for a request. All requests share one connection.
 """
 
-import select
 import socket
 import struct
 import time
@@ -130,27 +129,3 @@ def load(port, seconds, clients, prefix, pads):
             out.append(frame(kind, ACK, 0, body if kind == PING else b""))
     connection.close()
     return time.monotonic() - begin, answered, granted
-
-
-def load_at_rate(port, seconds, rate, prefix):
-    """Ask for `rate` free windows a second, without waiting for answers. Return
-    the time of each, in microseconds."""
-    count, sent, granted = int(seconds * rate), [], []
-    with connect(port) as connection:
-        begin = time.monotonic()
-        for kind, flags, stream, body in frames(connection):
-            if kind == DATA:
-                assert is_granted(body), "etcd has refused a free window"
-                granted.append(1e6 * (time.monotonic() - sent[stream // 2]))
-            elif kind in (SETTINGS, PING) and not flags & ACK:
-                connection.sendall(frame(kind, ACK, 0, body if kind == PING else b""))
-            if len(granted) == count:
-                break
-            while kind is None and len(sent) < count:
-                wait_s = max(0, begin + len(sent) / rate - time.monotonic())
-                if select.select([connection], [], [], wait_s)[0]:
-                    break
-                number = len(sent)
-                sent.append(time.monotonic())
-                connection.sendall(request(2 * number + 1, b"%s/%d" % (prefix, number)))
-    return granted

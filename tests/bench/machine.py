@@ -1,15 +1,12 @@
 """tests/bench/machine.py -- runs programs for the benchmarks, and measures
-processor time, memory and the limits of the machine.
+processor time and memory.
 """
 
-import concurrent.futures
 import contextlib
-import json
 import os
 import signal
 import subprocess
 import sys
-import tempfile
 import time
 
 from cluster import BIN, memory_kb
@@ -132,19 +129,3 @@ def machine_s():
     with open("/proc/stat") as file:
         ticks = [int(field) for field in file.readline().split()[1:]]
     return (sum(ticks[:8]) - ticks[3] - ticks[4]) / TICKS
-
-
-def limits(*only):
-    """Measure all limits of this machine, or only one."""
-    with tempfile.TemporaryDirectory(prefix="perch-bench-") as directory:
-        text = output(program("perch-limits"), directory, *only)
-    if not only:
-        text += output(program("perch-mining"))
-    return [json.loads(line) for line in text.splitlines()]
-
-
-def busy_limit(name):
-    """Measure a limit on all cores at once, as the nodes use them. Two cores of
-    a virtual machine can be one real core."""
-    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        return [found[0] for found in pool.map(limits, [name] * os.cpu_count())]

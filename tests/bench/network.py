@@ -1,7 +1,7 @@
 """tests/bench/network.py -- runs a network of `perch-wallet new-network` in a cluster
 of the tests, and measures it under load.
 
-    with network.running(nodes=3) as cluster:
+    with network.running() as cluster:
         result = network.load(cluster, 3, "--flight", 64)
 
 The names are those that perch-load and perch-fill expect. The ports are p0, p1 ...
@@ -44,9 +44,8 @@ def new_network(cluster, limits):
     facts, made = cluster.json, cluster.base / "made"
     ports = [f"p{i}" for i in range(facts["ports"])]
     wallets = [f"load{i}" for i in range(facts["wallets"])]
-    max_faulty = 1 if facts["engine"] == "bft" else 0
     parties = [
-        f"network bench engine={facts['engine']} max-faulty={max_faulty} observers=anyone",
+        "network bench observers=anyone",
         "authority authority",
         f"evaluator evaluator {address(cluster, 'evaluator')}",
         *(f"node {name} {address(cluster, name)}" for name in facts["nodes"]),
@@ -67,6 +66,7 @@ def new_network(cluster, limits):
     # perch-history needs a genesis that is older than its blocks.
     text = re.sub(" time = .*", " time = 2026-01-01T00:00:00Z", (made / "genesis.zpl").read_text())
     facts["genesis"].write_text(text + limits)
+    facts["engine"] = re.search(r" main = (\w+)", text)[1]
     facts["network"] = h(facts["genesis"].read_bytes()).hex()
     cluster.conf("observer").write_text(f'genesis = "{facts["genesis"]}"\n')
     shutil.rmtree(made)
@@ -126,8 +126,7 @@ def delay_clients(cluster, delay_ms):
 @contextlib.contextmanager
 def running(
     programs=BIN,
-    nodes=3,
-    engine="raft",
+    nodes=4,
     wallets=64,
     ports=20,
     limits="",
@@ -137,13 +136,13 @@ def running(
     log_mb=0,
     directory=None,
 ):
-    """Yield a cluster whose nodes are up. `settings` are lines for each node.
+    """Yield a cluster whose nodes are up. new-network chooses the engine: bft from
+    four nodes on, and else raft. `settings` are lines for each node.
     `peers_ms` and `clients_ms` delay the messages between nodes, and those of
     clients. With `log_mb`, a single node begins with so long a log."""
     with BareCluster(programs, directory) as cluster:
         cluster.json = {
             "genesis": cluster.dir / "keys/genesis.zpl",  # perch-fill takes one folder
-            "engine": engine,
             "nodes": [f"node{i}" for i in range(nodes)],
             "wallets": wallets,
             "ports": ports,
@@ -259,8 +258,7 @@ def fill(cluster, *options, ports=None):
 
 
 def load(cluster, seconds, *options, node=None, meanwhile=None):
-    """Run perch-load. Return its result, with the fields of Meter.costs and the
-    processor time of a transaction at the leader and at a follower. `per_second`
+    """Run perch-load. Return its result, with the fields of Meter.costs. `per_second`
     counts all answers, also refusals.
 
     Each load reserves other windows than those before it, and asks the leader unless
@@ -290,28 +288,10 @@ def load(cluster, seconds, *options, node=None, meanwhile=None):
     gap = 60 * facts["ports"] * len(PADS) + 10000
     facts["next_window"] += result["ops_granted"] + result["ops_refused"] + gap
     count = max(1, result["sent"] - result["lost"])
-    followers = [meter.used[name] for name in nodes if name != leading]
     del result["name"]
     return {
         **result,
         **meter.costs(count),
         "conflicts": "--conflicts" in options,
         "per_second": count / result["seconds"],
-        "leader_us": 1e6 * meter.used[leading] / count,
-        "follower_us": 1e6 * sum(followers) / count / max(1, len(followers)),
     }
-
-
-@contextlib.contextmanager
-def subscribers(cluster, count):
-    """Keep so many connections that receive all that the leader publishes."""
-    if count == 0:
-        yield
-        return
-    words = command(cluster, "perch-subscribe", "--node", leader(cluster), "--connections", count)
-    with subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
-        if process.stdout.readline() != b"connected\n":
-            sys.exit("run/bench.sh: perch-subscribe does not connect")
-        yield
-        if int(process.communicate()[0]) == 0:  # it ends with its standard input
-            sys.exit("run/bench.sh: a subscriber has received nothing")

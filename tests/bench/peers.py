@@ -8,7 +8,8 @@ Neither system signs or encrypts anything.
 
 All systems count alike. Throughput and processor time count every answer, also
 a refusal. The time of a request is the median of the granted ones. Connecting
-is not measured. Each client asks the leader or the primary.
+is not measured. Each client asks the leader, the primary or, with bft, the first
+node. The clients of Perch verify each answer.
 
 PostgreSQL has one synchronous standby and an exclusion constraint; pgbench is
 the client. etcd has three members, and takes a window's key only if it is free
@@ -29,7 +30,6 @@ import sys
 import time
 import urllib.request
 from pathlib import Path
-from urllib.parse import urlsplit
 
 import etcd_client
 import network
@@ -46,9 +46,8 @@ LIVE_MAX = 800000
 # each answer can be faster, so it uses several wallets in turn.
 PERCH_JOBS = {
     "1": ("--flight", 1, "--wallets", 8, "--prove"),
-    "64": ("--flight", 64, "--wallets", 64),
-    "companies": ("--flight", 64, "--wallets", 8),
-    "proving": ("--flight", 64, "--wallets", 8, "--prove"),
+    "64": ("--flight", 64, "--wallets", 64, "--prove"),
+    "companies": ("--flight", 64, "--wallets", 8, "--prove"),
 }
 
 TABLE = """
@@ -308,25 +307,17 @@ class DistantPostgreSQL(PostgreSQL):
 
 class Etcd(Peer):
     JOBS = {"1": 1, "64": 64}  # requests under way
-
-    def __init__(self, members=3, delay_ms=0):
-        """With `delay_ms`, each message between two members takes that long."""
-        super().__init__()
-        self.members, self.delay_ms = members, delay_ms
+    MEMBERS = 3
 
     def urls(self, group):
-        first = self.first_port + group * self.members
-        return [f"http://127.0.0.1:{port}" for port in range(first, first + self.members)]
+        first = self.first_port + group * self.MEMBERS
+        return [f"http://127.0.0.1:{port}" for port in range(first, first + self.MEMBERS)]
 
     def up(self):
         super().up()
-        self.clients, listens = self.urls(0), self.urls(1)
-        peers = self.urls(2) if self.delay_ms else listens
-        if self.delay_ms:
-            links = {urlsplit(a).netloc: urlsplit(b).netloc for a, b in zip(peers, listens)}
-            network.start_relay(self, "relay", self.delay_ms, links)
+        self.clients, peers = self.urls(0), self.urls(1)
         members = ",".join(f"m{i}={peer}" for i, peer in enumerate(peers))
-        for i, (client, listen, peer) in enumerate(zip(self.clients, listens, peers)):
+        for i, (client, peer) in enumerate(zip(self.clients, peers)):
             name = f"m{i}"
             self.spawn(
                 name,
@@ -340,7 +331,7 @@ class Etcd(Peer):
                 "--advertise-client-urls",
                 client,
                 "--listen-peer-urls",
-                listen,
+                peer,
                 "--initial-advertise-peer-urls",
                 peer,
                 "--initial-cluster",
@@ -364,11 +355,6 @@ class Etcd(Peer):
                 self.port = int(url.rsplit(":", 1)[1])
                 return True
         return False
-
-    def reserve_at_rate(self, seconds, rate):
-        until(self.find_leader, "a leader of etcd")
-        times = etcd_client.load_at_rate(self.port, seconds, rate, b"%d" % time.monotonic_ns())
-        return {"p50_ms": statistics.median(times) / 1000}
 
     def reserve(self, seconds, job):
         meter = Meter(

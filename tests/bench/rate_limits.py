@@ -86,7 +86,7 @@ def airway(side, _):
 
 
 def company(side, _):
-    """The flood goes to the leader, and the other company asks a follower."""
+    """The flood goes to one node, and the other company asks another node."""
     while True:
         with network.running(side.build, wallets=2) as cluster:
             result = company_round(cluster)

@@ -2,7 +2,13 @@
 """tests/bench/release.py -- compares this checkout with another release.
 
 Each side has its own nodes, programs and packages.
-Times are measured in alternating rounds, and bytes once. The parts are:
+These parts measure ports, and `--only ports` selects all three:
+
+  flights     the time from a request to the pad's order, and a port's bytes
+  far         the time in which a port behind 300 ms can clear nothing
+  pause       the controllers that read all blocks after the evaluator's pause
+
+The other parts measure times in alternating rounds, and bytes once:
 
   wallet      a command of perch-wallet, with 1,000 parties in the genesis
   archive     the bytes of a reservation in the evaluator's archive
@@ -11,33 +17,26 @@ Times are measured in alternating rounds, and bytes once. The parts are:
   inquire     the bytes of Python's inquire, at a port with 8,000 reservations
   link        a booking on an open connection over a slow link, and PostgreSQL's
   companies   the throughput of 8 companies with 64 requests under way
-  wallets     the same with 64 separate wallets, which verify no answer
   client      the time of one client's booking
   memory      the memory of an empty node
-  bft         the time of one client's booking, with `bft` between distant nodes
-  distant_3   the time until final with 3 distant nodes, also against etcd
-  distant_5   the same with 5 nodes
+  distant     the time of one client's booking, with distant nodes
   airway      the bookings of one company at perch-airway, beside a quiet one
   company     the same with libperch and 64 under way, at the nodes
-  port_bytes  the bytes of an active and an idle controller; both sides at once
-  order       a controller's time from a request to its order, over a slow link
 """
 
 import argparse
-import concurrent.futures
 import contextlib
 import functools
 import itertools
 import json
-import shutil
 import time
 from pathlib import Path
 
 import machine
-import metered
 import network
 import packages
 import peers
+import ports
 import rate_limits
 import report
 import results
@@ -45,12 +44,9 @@ from cluster import BIN, ROOT
 
 DELAY_MS = 100  # each way; so long that processor time hardly counts
 LINK_MS = 50  # each way, of a mobile link
-NODES_MS = 16  # each way, between distant nodes
 COMMANDS = 10  # of the wallet, in each round
 ARCHIVED = 100_000
 AT_ONE_PORT = 8000
-CITY_RATE = 47  # transactions a second
-MEASURED_S = 2  # by then, a new leader has measured its distance
 
 
 class Side:
@@ -161,46 +157,24 @@ def memory(side, _):
         yield result
 
 
-def bft(side, options):
-    with network.running(
-        side.build, peers_ms=NODES_MS, nodes=4, engine="bft", wallets=2
-    ) as cluster:
+def distant(side, options):
+    with network.running(side.build, peers_ms=ports.NODES_MS, wallets=2) as cluster:
         while True:
             yield network.load(cluster, options.seconds, "--flight", 1, "--wallets", 2, "--prove")
-
-
-def distant(nodes, side, options):
-    # libperch holds a request back while its wallet has another one under way.
-    job = "--rate", CITY_RATE, "--flight", 16, "--wallets", 16, "--prove"
-    with network.running(side.build, peers_ms=NODES_MS, nodes=nodes, wallets=16) as cluster:
-        network.load(cluster, MEASURED_S, *job)
-        while True:
-            load = network.load(cluster, options.seconds, *job)
-            yield {field: load[field] for field in ("p50_ms", "p99_ms", "lost", "leader_us")}
-
-
-def distant_etcd(members, options):
-    with peers.Etcd(members, NODES_MS) as etcd:
-        etcd.reserve_at_rate(1, CITY_RATE)
-        while True:
-            yield etcd.reserve_at_rate(options.seconds, CITY_RATE)
 
 
 PARTS = {
     part.__name__: part
     for part in (
-        *(wallet, archive, first, javascript, inquire, link, memory, bft),
-        *(rate_limits.airway, rate_limits.company, metered.port_bytes, metered.order),
+        *(wallet, archive, first, javascript, inquire, link, memory, distant),
+        *(rate_limits.airway, rate_limits.company),
     )
 }
 PARTS |= {
     part: functools.partial(reserve, job)
-    for part, job in (("companies", "proving"), ("wallets", "64"), ("client", "1"))
+    for part, job in (("companies", "companies"), ("client", "1"))
 }
-PARTS |= {f"distant_{count}": functools.partial(distant, count) for count in (3, 5)}
-# In these parts, etcd is a third side, if it is installed.
-ETCD_PARTS = {f"distant_{count}": functools.partial(distant_etcd, count) for count in (3, 5)}
-AT_ONCE = {"port_bytes"}  # they take minutes, and count only bytes
+PORT_PARTS = ["flights", "far", "pause"]
 
 
 def alternate(directory, part, sides, options):
@@ -210,11 +184,6 @@ def alternate(directory, part, sides, options):
             name: stack.enter_context(contextlib.closing(PARTS[part](side, options)))
             for name, side in sides.items()
         }
-        if part in ETCD_PARTS and shutil.which("etcd"):
-            runs["etcd"] = stack.enter_context(contextlib.closing(ETCD_PARTS[part](options)))
-        if part in AT_ONCE:
-            with concurrent.futures.ThreadPoolExecutor() as pool:
-                runs = dict(zip(runs, pool.map(list, runs.values())))
         for measured in itertools.islice(zip(*runs.values()), options.rounds):
             for name, result in zip(runs, measured):
                 out.add(name=f"{name}_{part}", **result)
@@ -239,9 +208,14 @@ def parse():
         "old", type=checkout, metavar="DIR", help="a built checkout of another release"
     )
     parser.add_argument(
-        "--only", choices=PARTS, action="append", help="measure only this part; may be repeated"
+        "--only",
+        choices=["ports", *PORT_PARTS, *PARTS],
+        metavar="PART",
+        action="append",
+        help="measure only this part; may be repeated",
     )
     results.add_options(parser, rounds=3)
+    ports.add_options(parser)
     return parser.parse_args()
 
 
@@ -253,8 +227,14 @@ def main():
             "new": Side(ROOT, BIN, stack),
             "old": Side(options.old, options.old / "build/release/bin", stack),
         }
-        for part in options.only or PARTS:
-            alternate(directory, part, sides, options)
+        builds = {name: side.build for name, side in sides.items()}
+        chosen = options.only or ["ports", *PARTS]
+        for part in PORT_PARTS:
+            if part in chosen or "ports" in chosen:
+                ports.measure(directory, part, builds, options)
+        for part in PARTS:
+            if part in chosen:
+                alternate(directory, part, sides, options)
         print(report.text(directory))
 
 

@@ -3,20 +3,17 @@
 
     tests/bench/report.py DIR             print the table again
 
-Most rows compare Perch with a limit of the machine, or with another system,
-that the same run has measured. VOID means that a request was lost, that more
-than 1 % of the operations were refused beside the planned conflicts, that a
-load began after its event, or that a new node fetched a half-filled state.
+VOID means that a request was lost, that more than 1 % of the operations were
+refused beside the planned conflicts, that a load began after its event or fell
+behind its rate, or that a new node fetched a half-filled state.
 """
 
 import math
-import os
 import re
 import statistics
 import sys
 from pathlib import Path
 
-import plot
 from results import ROOT, lines
 
 DISTURBED = 0.05  # share of the CPUs that other programs may use
@@ -29,7 +26,7 @@ class Results:
         self.rows = {}
         for path in Path(directory).glob("*.jsonl"):
             for row in lines(path):
-                self.rows.setdefault(row.get("limit") or row.get("name"), []).append(row)
+                self.rows.setdefault(row.get("name"), []).append(row)
         self.used = set()  # names of the results that one row of a table needs
 
     def all(self, name, field):
@@ -40,14 +37,6 @@ class Results:
 
     def get(self, name, field):
         return statistics.median(self.all(name, field))
-
-    def check_us(self):
-        """Return the processor time to verify a signature."""
-        return self.get("ed25519_verify", "cpu_us")
-
-    def verifier(self):
-        """Return the name of the library that verifies signatures."""
-        return self.rows["ed25519_verify"][0].get("verifier", "libsodium")
 
     def void(self):
         """True if a result in `used` is VOID."""
@@ -71,18 +60,31 @@ def number(value):
 # Each function below returns a value, and the measurements behind it.
 
 
-def processor_time(field):
+def port_row(text, part, field, unit, target=""):
+    """Return a whole row. It has the other release, if the run has measured one."""
+
     def value(results):
-        used, check = results.get("3_nodes_64", field), results.check_us()
-        return (used / check, f"{used:.0f} µs; one check {check:.0f} µs, with {results.verifier()}")
+        own, details = results.get("new_" + part, field), []
+        if count := results.rows["new_" + part][0].get("controllers"):
+            details.append(f"of {count}")
+        # The other release may overload the machine, which voids only its own figure.
+        for other in results.rows.get("old_" + part, []):
+            old = other[field]
+            details.append(f"release {other['release']}: {number(old)} {unit}".strip())
+            if other["lost"] or other["is_late"]:
+                details[-1] += ", on an overloaded machine"
+            elif own and old:
+                details.append(f"now {own / old:.2f} of that")
+        return own, "; ".join(details)
 
-    return value
+    return text, unit, target, value
 
 
-def one_client(results):
-    took = results.get("leader_1", "p50_ms")
-    sync = results.get("fdatasync_4k", "p50_us") / 1000
-    return took / sync, f"{took:.2f} ms; one fdatasync of 4 KiB {sync:.2f} ms"
+def crowd(results):
+    current, count, busiest = (
+        results.get("new_crowd", field) for field in ("current", "controllers", "busiest_percent")
+    )
+    return current, f"of {count}; the busiest server needs {busiest:.0f} % of a core"
 
 
 def ratio(one, other, field, unit, more=lambda results: ""):
@@ -112,13 +114,6 @@ def link_against_postgresql(results):
     return own / other, f"{number(own)} and {number(other)} ms"
 
 
-def against_etcd(part):
-    def old(results):
-        return f"; the other release needs {number(results.get('old_' + part, 'p50_ms'))} ms"
-
-    return ratio("new_" + part, "etcd_" + part, "p50_ms", "ms", old)
-
-
 def beside_flood(part):
     """Compare a company's time beside a flood with its quiet time."""
 
@@ -136,12 +131,6 @@ def beside_flood(part):
     return value
 
 
-def share_of_checks(results):
-    rate = results.get("5_nodes_256", "tx_per_second")
-    most = 1e6 / results.check_us() * os.cpu_count() / 5
-    return (100 * rate / most, f"{format(rate, ',.0f')} of {format(most, ',.0f')} transactions/s")
-
-
 def plain(name, field):
     return lambda results: (results.get(name, field), "")
 
@@ -153,12 +142,11 @@ def busiest(name):
     )
 
 
-def distant(name):
-    def value(results):
-        took = results.get(name, "p50_ms")
-        return took, f"{took / 2 / results.get(name, 'delay_ms'):.1f} round trips"
-
-    return value
+def booking(name):
+    return lambda results: (
+        results.get(name, "p50_ms"),
+        f"99 % within {number(results.get(name, 'p99_ms'))} ms",
+    )
 
 
 def size_of(name):
@@ -241,71 +229,80 @@ MS, RATE = ("p50_ms", "ms"), ("per_second", "requests/s")
 # Each row has its text, its unit, its target if there is one, and its function.
 # Each table is below the heading of this name in performance.md.
 TABLES = {
+    "Ports and flights": [
+        port_row(
+            "From a request to land to the pad's order, at a booked port behind 100 ms",
+            "flights",
+            "landing_ms",
+            "ms",
+            "<= 250",
+        ),
+        port_row("The same at an empty port", "flights", "empty_landing_ms", "ms", "<= 250"),
+        port_row("A take-off at a booked port", "flights", "take_off_ms", "ms", "<= 350"),
+        port_row("A take-off at an empty port", "flights", "empty_take_off_ms", "ms", "<= 350"),
+        port_row("A landing at a booked port behind 300 ms", "far", "landing_ms", "ms"),
+        port_row(
+            "Time in which such a port can clear nothing", "far", "cut_off_percent", "%", "<= 2"
+        ),
+        port_row(
+            "Data of a booked port with flights, behind 100 ms",
+            "flights",
+            "flying_mb",
+            "MB a day",
+            "<= 1000",
+        ),
+        port_row(
+            "While it waits for a reservation, behind 200 ms",
+            "flights",
+            "waiting_mb",
+            "MB a day",
+            "<= 1000",
+        ),
+        port_row("While it is idle, behind 100 ms", "flights", "idle_mb", "MB a day"),
+        port_row(
+            "Controllers that read all blocks after the evaluator has paused for 3 s",
+            "pause",
+            "reading_all",
+            "",
+            "<= 0",
+        ),
+        ("Controllers that were connected at once, and never lost the ledger", "", "", crowd),
+    ],
+    "A booking": [
+        ("Time until a booking is final and verified", "ms", "", booking("near")),
+        ("With 16 ms each way between the nodes", "ms", "", booking("distant")),
+        ("The same with 3 distant `raft` nodes", "ms", "", booking("distant_raft")),
+    ],
     "Against other systems": [
+        ("Throughput of 8 companies", "requests/s", "", plain("perch_companies", "per_second")),
         (
-            "Throughput of 8 companies, against PostgreSQL with a synchronous standby",
+            "Against PostgreSQL with a synchronous standby",
             "times",
             "",
             ratio("perch_companies", "postgresql_64", *RATE),
         ),
         (
-            "The same against etcd with 3 members",
-            "times",
-            ">= 2.3",
-            ratio("perch_companies", "etcd_64", *RATE),
-        ),
-        (
-            "The same against PostgreSQL with 8 inserts in a statement",
+            "Against PostgreSQL with 8 inserts in a statement",
             "times",
             "",
             ratio("perch_companies", "postgresql_batches", *RATE),
         ),
-        (
-            "8 companies that verify each block's certificate, against PostgreSQL",
-            "times",
-            "",
-            ratio("perch_proving", "postgresql_64", *RATE),
-        ),
-        (
-            "64 separate wallets, against PostgreSQL",
-            "times",
-            "",
-            ratio("perch_64", "postgresql_64", *RATE),
-        ),
-        ("64 separate wallets, against etcd", "times", "", ratio("perch_64", "etcd_64", *RATE)),
-        (
-            "Time of one client's reservation, against PostgreSQL (less is better)",
-            "times",
-            "",
-            ratio("perch_1", "postgresql_1", *MS),
-        ),
-        ("The same against etcd", "times", "", ratio("perch_1", "etcd_1", *MS)),
+        ("Against etcd with 3 members", "times", "", ratio("perch_companies", "etcd_64", *RATE)),
+        ("Against 3 `raft` nodes", "times", "", ratio("perch_companies", "raft_companies", *RATE)),
+        ("Throughput of 64 separate wallets", "requests/s", "", plain("perch_64", "per_second")),
+        ("Time of one client's reservation", "ms", "", plain("perch_1", "p50_ms")),
+        ("Against PostgreSQL (less is better)", "times", "", ratio("perch_1", "postgresql_1", *MS)),
+        ("Against etcd", "times", "", ratio("perch_1", "etcd_1", *MS)),
+        ("Against `raft`", "times", "", ratio("perch_1", "raft_1", *MS)),
         (
             "Processor time of a request on the busiest machine: Perch with 8 companies",
             "µs",
             "",
             busiest("perch_companies"),
         ),
-        ("Perch with 64 separate wallets", "µs", "", busiest("perch_64")),
         ("PostgreSQL", "µs", "", busiest("postgresql_64")),
-        ("PostgreSQL with 8 inserts in a statement", "µs", "", busiest("postgresql_batches")),
-        ("etcd", "µs", "", busiest("etcd_64")),
     ],
     "Against another release": [
-        against_release(
-            "Bytes of an active port, with 47 transactions a second elsewhere",
-            "port_bytes",
-            "active",
-            "MB a day",
-        ),
-        against_release("The same with 521", "port_bytes", "active_country", "MB a day"),
-        against_release("Bytes of an idle port", "port_bytes", "idle", "MB a day"),
-        against_release(
-            "Time from a final request to the pad's order, 100 ms round trip",
-            "order",
-            "round_trips",
-            "round trips",
-        ),
         against_release("Time of a wallet's command with 1,000 parties", "wallet", "ms", "ms"),
         against_release("The archive's bytes for a reservation", "archive", "bytes", "bytes"),
         against_release("Time of the first booking in Python", "first", "python", "round trips"),
@@ -335,22 +332,14 @@ TABLES = {
             "per_second",
             "requests/s",
         ),
-        against_release("The same with 64 separate wallets", "wallets", *RATE),
         against_release("Time of one client's reservation", "client", *MS),
         against_release("Memory of an empty node", "memory", "mb", "MB"),
         against_release(
             "Time of one client's booking with `bft`, and 16 ms each way between the nodes",
-            "bft",
+            "distant",
             "p50_ms",
             "ms",
         ),
-        (
-            "Time until final with 3 distant nodes at 47 transactions a second, against etcd",
-            "times",
-            "<= 1.05",
-            against_etcd("distant_3"),
-        ),
-        ("The same with 5 nodes and 5 members", "times", "<= 1.5", against_etcd("distant_5")),
         against_release(
             "Throughput of the port service beside a company that calls once a second",
             "airway",
@@ -424,64 +413,18 @@ TABLES = {
             ratio("country_proof", "small_proof", *MS, evaluator_time("_proof")),
         ),
     ],
-    "Distant nodes": [
-        (
-            "Time until final with 16 ms each way between the nodes: 3 nodes",
-            "ms",
-            "",
-            distant("distant_3"),
-        ),
-        ("5 nodes", "ms", "", distant("distant_5")),
-        ("4 nodes with `bft`", "ms", "", distant("distant_bft")),
-    ],
-    "Against the machine": [
-        (
-            "Processor time of a transaction at the leader (3 nodes, 64 wallets)",
-            "signature checks",
-            "",
-            processor_time("leader_us"),
-        ),
-        ("The same at a follower", "signature checks", "", processor_time("follower_us")),
-        ("Time until a reservation is final (3 nodes, one client)", "disk syncs", "", one_client),
-        (
-            "The same if the client asks a follower, against the leader",
-            "times",
-            "<= 1.1",
-            ratio("follower_1", "leader_1", *MS),
-        ),
-        (
-            "The same with 100 observers at the node, against none",
-            "times",
-            "<= 1.3",
-            ratio("observed_1", "leader_1", *MS),
-        ),
-        (
-            "Throughput, of what the signature checks alone allow (5 nodes, 256 wallets)",
-            "%",
-            "",
-            share_of_checks,
-        ),
-        (
-            "Reservations with 64 in each transaction (5 nodes, 64 wallets)",
-            "a second",
-            "",
-            plain("5_nodes_64_ops", "reservations_per_second"),
-        ),
-        (
-            "Time until final at 47 transactions a second (5 nodes), median",
-            "ms",
-            "<= 5",
-            plain("5_nodes_slow", "p50_ms"),
-        ),
-        ("The same, 99th percentile", "ms", "<= 50", plain("5_nodes_slow", "p99_ms")),
-        (
-            "Mining on one core, against OpenSSL's bare loop",
-            "times",
-            ">= 0.8",
-            ratio("sha256d_mining", "sha256d_openssl", "per_second", "hashes/s"),
-        ),
-    ],
 }
+
+# The figures of the README: the words after each one, in English and in Japanese.
+READMES = "README.md", "run/docs/README.ja.md"
+FIGURES = [
+    ((" ms after the request", " ミリ秒で着陸"), plain("new_flights", "landing_ms")),
+    ((" MB a day", " MB**"), plain("new_flights", "flying_mb")),
+    ((" ms**", " ミリ秒で確定"), plain("near", "p50_ms")),
+    ((" verified answers", " 件**"), plain("perch_companies", "per_second")),
+    ((" of PostgreSQL's", " 倍**"), ratio("perch_companies", "postgresql_64", *RATE)),
+    ((" controllers", " 台のコントローラ"), crowd),
+]
 
 
 def verdict(results, value, target):
@@ -561,13 +504,27 @@ def with_tables(page, directory):
     return page
 
 
+def with_figures(page, language, directory):
+    """Return READMES[language] with each figure that has a valid result."""
+    results = Results(directory)
+    for words, function in FIGURES:
+        figure = re.compile(rf"\d[\d,.]*(?={re.escape(words[language])})")
+        if len(figure.findall(page)) != 1:
+            sys.exit(
+                f'run/bench.sh: {READMES[language]} needs one figure before "{words[language]}"'
+            )
+        for _, value, _, word, _ in measured_rows(results, [("", "", "", function)]):
+            if word != "VOID":
+                page = figure.sub(value, page)
+    return page
+
+
 def write_docs(directory):
-    """Replace the tables, and the plot, for which there are results."""
+    """Replace the tables and the README's figures for which there are results."""
     path = ROOT / "run/docs/internals/performance.md"
-    page = with_tables(path.read_text(), directory)
-    path.write_text(page)
-    if Path(directory, "growth.jsonl").exists():
-        plot.write(directory, ROOT / ".github/growth.svg")
+    path.write_text(with_tables(path.read_text(), directory))
+    for language, name in enumerate(READMES):
+        (ROOT / name).write_text(with_figures((ROOT / name).read_text(), language, directory))
 
 
 if __name__ == "__main__":

@@ -76,9 +76,9 @@ class Writer:
 
     def add(self, **result):
         append(self.path, json.dumps({**self.common, **result}))
-        if name := result.get("name"):  # the machine's limits have none
-            self.rounds[name] += 1
-            progress(f"  {name}: round {self.rounds[name]} is done")
+        name = result["name"]
+        self.rounds[name] += 1
+        progress(f"  {name}: round {self.rounds[name]} is done")
 
 
 def tabulate(output, path):

@@ -2,7 +2,7 @@
 with tiny sizes. The figures do not count, because other tests run meanwhile.
 """
 
-# test: all busy seconds=100 guards=tests/bench,run/bench.sh
+# test: all busy seconds=220 guards=tests/bench,run/bench.sh
 # test: guards=tests/support/cluster.py,tests/support/networks.py,services/wallet/roster.c
 
 import json
@@ -11,6 +11,7 @@ import pwd
 import tempfile
 from shlex import split
 
+import field
 import peers
 import report
 from cluster import BIN, BUILD, ROOT, run, why_no_etcd
@@ -38,38 +39,62 @@ def measure(headings, *arguments):
 
 
 def verdicts_of(companies, **more):
-    """Judge a run in which etcd has answered 1,000 requests a second."""
+    """Judge a run in which the empty ledger has answered 1,000 requests a second."""
     load = {
-        "name": "perch_companies",
+        "name": "country_load",
+        "live": 9,
+        "ports": 9,
         "conflicts": True,
         "ops_granted": 2000,
         "ops_refused": 1000,
         **more,
     }
     rows = [
-        {"name": "etcd_64", "per_second": 1000},
+        {"name": "empty_load", "per_second": 1000},
         *({**load, "per_second": rate} for rate in companies),
     ]
     with tempfile.TemporaryDirectory() as directory:
-        with open(f"{directory}/compare.jsonl", "w") as file:
+        with open(f"{directory}/country-load.jsonl", "w") as file:
             file.writelines(json.dumps(row) + "\n" for row in rows)
         page = report.with_tables(
             (ROOT / "run/docs/internals/performance.md").read_text(), directory
         )
-        ((_, value, _, word, _),) = rows_of(directory, "Against other systems")
-    assert f"| {value} | ≥ 2.3" in page, page
+        ((_, value, _, word, _),) = rows_of(directory, "A country")
+    assert f"| {value} | ≥ 0.9" in page, page
     return word
 
 
 def test_a_target_is_met_by_the_unrounded_median():
     for word, wanted in (
-        (verdicts_of([2300]), "met"),
-        (verdicts_of([2299]), "MISSED"),
-        (verdicts_of([2000, 2200, 9000]), "MISSED"),
+        (verdicts_of([900]), "met"),
+        (verdicts_of([899]), "MISSED"),
+        (verdicts_of([700, 800, 9000]), "MISSED"),
         (verdicts_of([3000], lost=1), "VOID"),
         (verdicts_of([3000], ops_refused=1200), "VOID"),
     ):
         assert word == wanted, f"{word} in place of {wanted}"
+
+
+def test_a_valid_figure_reaches_both_readmes(tmp_path):
+    for lost, count in (0, 1), (1, 0):
+        row = {"name": "new_flights", "landing_ms": 98765, "lost": lost}
+        (tmp_path / "ports-flights.jsonl").write_text(json.dumps(row))
+        for language, name in enumerate(report.READMES):
+            page = report.with_figures((ROOT / name).read_text(), language, tmp_path)
+            assert page.count("**98,765 ") == count, name
+
+
+def test_only_the_measured_part_of_an_outage_counts():
+    times = 0, 90, 110, 150, 155, 180, 300
+    rows = [{"time": time, "synced": i % 2 == 0} for i, time in enumerate(times)]
+    assert field.cut_off_percent(rows, 100, 200) == 10 + 5 + 20
+
+
+def test_ports_are_measured():
+    """The part `far` flies in the same way, and would take as long again."""
+    parts = "--only flights --only pause --only crowd --flights 1 --controllers 2"
+    missing = measure(["Ports and flights"], *split(parts))
+    assert len(missing) == 2, f"not measured: {missing}"
 
 
 def has_account():
@@ -83,8 +108,8 @@ def has_account():
 def test_the_systems_are_compared():
     has_peers = peers.are_installed() and not why_no_etcd() and has_account()
     missing = measure(
-        ["Against other systems", "Distant nodes"],
-        *split("--only compare --only distance --no-real-time"),
+        ["Against other systems", "A booking"],
+        *split("--only compare --only booking --no-real-time"),
         *["--peers"] * has_peers,
     )
     assert all(not has_peers and ("PostgreSQL" in text or "etcd" in text) for text in missing), (

@@ -1,0 +1,170 @@
+"""tests/bench/field.py -- a default network with ports behind slow links, for ports.py.
+
+Only the controllers are behind a relay. Nodes, evaluator and operators are not.
+"""
+
+import collections
+import contextlib
+import re
+import time
+
+import zmq
+
+import machine
+import network
+import pyclient
+
+PORTS = 500  # a proof grows with their number
+LOAD_PORTS = 20  # the other companies book at the first ports
+CITY_RATE = 47  # transactions a second at a city's peak
+WALLETS = 16  # libperch holds a request back while its wallet has another one under way
+LATER = 600  # reservations of a booked port, one in each hour
+OPS = 60  # in one transaction
+BFT = 2  # the number of its chain
+HEADER_BYTES = 52  # of IPv4 and TCP, in each packet
+
+
+class Controller:
+    """The controller of a port. It ends with the cluster."""
+
+    def __init__(self, cluster, port):
+        self.cluster, self.port, self.pid = cluster, port, cluster.processes[port].pid
+
+    def rows(self, **fields):
+        return self.cluster.log_rows(self.port, **fields)
+
+    def wait(self, **fields):
+        def rows():
+            network.check_alive(self.cluster)
+            return self.rows(**fields)
+
+        return machine.until(rows, f"{self.port} prints {fields}", pause_s=0.2)[0]
+
+    def cut_off_percent(self, begin, end):
+        return cut_off_percent(self.rows(event="synced"), begin, end)
+
+
+def cut_off_percent(rows, begin, end):
+    """Return the share of this time, in Unix ms, in which a controller with these
+    events `synced` could clear nothing."""
+    ends = [row["time"] for row in rows[1:]] + [end]
+    current = sum(
+        max(0, min(until, end) - max(row["time"], begin))
+        for row, until in zip(rows, ends)
+        if row["synced"]
+    )
+    return 100 - 100 * current / (end - begin)
+
+
+class Traffic:
+    """Counts the bytes of each process, in both directions. Call sample() every second,
+    because the kernel drops the counts of a closed connection."""
+
+    def __init__(self):
+        self.counts = collections.defaultdict(dict)
+        self.sample()
+        self.begin = self.end
+        self.before = {pid: sum(counts.values()) for pid, counts in self.counts.items()}
+
+    def sample(self):
+        for line in machine.output("ss", "-tinpOH").splitlines():
+            if pid := re.search(r'"perch-controlle",pid=(\d+)', line):
+                fields = re.findall(r" (bytes_sent|bytes_received|segs_in|segs_out):(\d+)", line)
+                self.counts[int(pid[1])][tuple(line.split()[3:5])] = sum(
+                    int(count) * (HEADER_BYTES if "segs" in name else 1) for name, count in fields
+                )
+        self.end = time.monotonic()
+
+    def follow(self, seconds):
+        """Sample until so long after the beginning."""
+        while self.end < self.begin + seconds:
+            time.sleep(1)
+            self.sample()
+
+    def mb_a_day(self, controller):
+        count = sum(self.counts[controller.pid].values()) - self.before[controller.pid]
+        return count / 1e6 * 86400 / (self.end - self.begin)
+
+
+class Field:
+    def __init__(self, cluster):
+        self.cluster, self.evaluator = cluster, network.start_evaluator(cluster)
+        self.free_ports = (f"p{i}" for i in range(LOAD_PORTS, cluster.json["ports"]))
+        self.relays = {}  # the last byte of the address, for each round trip
+        cluster.json["ports"] = LOAD_PORTS
+
+    def submit(self, *ops):
+        """Send a transaction of the flying company. Return the reservation of each
+        operation, and when the transaction was final. Any thread may call this."""
+        cluster, node = self.cluster, self.cluster.json["nodes"][0]
+        identity = pyclient.Identity(
+            bytes.fromhex(cluster.json["network"]), cluster.seed(f"load{WALLETS}")
+        )
+        server = "tcp://" + network.address(cluster, node), bytes.fromhex(cluster.public_key(node))
+        with contextlib.closing(pyclient.Link(zmq.Context.instance(), identity, *server)) as link:
+            status = link.ask("submit", chain=BFT, wait=2, tx=identity.tx(ops)[2])[1]
+            final = pyclient.now_ms()
+        results = pyclient.unpack("receipt", status["receipt"])["ops"]
+        assert not any(result["code"] for result in results), f"{ops} is refused: {results}"
+        return [result["reservation"] for result in results], final
+
+    def port(self, is_booked=False, is_waiting=False):
+        """Return an unused port. A waiting one has a reservation in 9 minutes."""
+        port, now = next(self.free_ports), pyclient.now_ms()
+        minutes = [9] * is_waiting + [60 * (1 + i) for i in range(LATER * is_booked)]
+        ops = [reservation(port, "a", now + 60000 * minute) for minute in minutes]
+        for first in range(0, len(ops), OPS):
+            self.submit(*ops[first : first + OPS])
+        return port
+
+    def via(self, round_trip_ms):
+        """Return the words that put a command behind a link with this round trip."""
+        if round_trip_ms not in self.relays:
+            last = self.relays[round_trip_ms] = 2 + len(self.relays)
+            near = [
+                network.address(self.cluster, name, kind)
+                for name in (*self.cluster.json["nodes"], "evaluator")
+                for kind in ("request", "publish")
+            ]
+            links = {address.replace(".1:", f".{last}:"): address for address in near}
+            network.start_relay(self.cluster, f"via{last}", round_trip_ms // 2, links)
+        library = machine.program("libperch-via.so")
+        assert library.exists(), f"there is no {library.name}; run/build.sh bench builds it"
+        return "env", f"LD_PRELOAD={library}", f"PERCH_VIA={self.relays[round_trip_ms]}"
+
+    def controller(self, port, round_trip_ms=0, world=None):
+        """Start a controller. Aircraft fly between the ports of one simulated world."""
+        command = network.command(
+            self.cluster,
+            *("perch-controller", "--json", "--port", port, "--evaluator", self.evaluator),
+            *("--key", network.key_file(self.cluster, port), "--driver", "sim"),
+            *("--sim-world", self.cluster.dir / f"{world or port}.world"),
+        )
+        self.cluster.start(port, *(self.via(round_trip_ms) if round_trip_ms else ()), *command)
+        return Controller(self.cluster, port)
+
+    def beside_city(self, work):
+        """Return the fields of work(), while other companies book at a city's rate."""
+        fields = {}
+        options = "--rate", CITY_RATE, "--flight", 256, "--wallets", WALLETS, "--prove"
+        load = network.load(self.cluster, 3600, *options, meanwhile=lambda: fields.update(work()))
+        network.check_alive(self.cluster)
+        version = machine.output(self.cluster.programs / "perch-controller", "--version")
+        return {
+            **fields,
+            "release": re.search(r"\d+\.\d+\.\d+", version)[0],
+            "lost": load["lost"],
+            "lost_by": load["lost_by"],
+            "is_late": load["tx_per_second"] < 0.9 * CITY_RATE,
+        }
+
+
+def reservation(port, pad, start, **more):
+    return "op_reserve", {"port": port, "pad": pad, "start": start, "end": start + 180000, **more}
+
+
+@contextlib.contextmanager
+def running(programs, peers_ms=0, ports=PORTS):
+    ports += LOAD_PORTS
+    with network.running(programs, wallets=WALLETS + 1, ports=ports, peers_ms=peers_ms) as cluster:
+        yield Field(cluster)
