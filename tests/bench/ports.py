@@ -185,9 +185,9 @@ def add_options(parser):
     parser.add_argument(
         "--controllers",
         type=results.positive,
-        default=500,
+        default=200,
         metavar="N",
-        help="controllers of the part crowd, up to 980 (500); pause takes up to 80",
+        help="controllers of the part crowd, up to 980 (200); pause takes up to 80",
     )
 
 
