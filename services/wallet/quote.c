@@ -453,10 +453,16 @@ struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 			.text = refusal};
 	}
 
-	if (!wallet->is_dry_run && !quotes->is_in_air &&
-		wallet_has_evaluator(wallet) &&
-		!sign_ahead(wallet, quotes, tx, &result))
-		return result;
+	if (!wallet->is_dry_run && !quotes->is_in_air) {
+		bool has_evaluator = wallet_has_evaluator(wallet);
+
+		/* Ctrl-C may have ended the search for one. */
+		if (!has_evaluator &&
+			wallet_check_signal(wallet) != EXIT_GRANTED)
+			exit(wallet_close(wallet, EXIT_UNKNOWN));
+		if (has_evaluator && !sign_ahead(wallet, quotes, tx, &result))
+			return result;
+	}
 
 	/* Only a receipt shows whether the ledger has accepted a price. */
 	if (wallet->wait < PERCH_ORDERED && quotes->max_price > 0)

@@ -48,12 +48,11 @@ static bool is_landing(struct wallet *wallet, const struct perch_id *id)
 	const struct perch_transition *change;
 	struct perch_reservation last = {0};
 
-	if (!wallet_has_evaluator(wallet))
-		return false;
-
 	int64_t until = perch_now() + LOOKUP_MS;
 	perch_set_timeout(wallet->client, LOOKUP_MS);
-	while ((change = history_next(wallet, &history)) != NULL)
+	bool has_evaluator = wallet_has_evaluator(wallet);
+	while (has_evaluator &&
+		(change = history_next(wallet, &history)) != NULL)
 		last = change->reservation;
 
 	/* The history has no entry when the flag airborne is set or removed. */
