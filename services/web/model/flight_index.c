@@ -475,20 +475,23 @@ static void take_outcome(struct flight_index *index, uint64_t height,
 }
 
 /* A movement closes its aircraft's requests without a transition. */
-static void take_movement(struct flight_index *index, const char *aircraft)
+static void take_movement(struct flight_index *index, const struct perch_op *op)
 {
 	struct record_reservation record;
 	uint64_t cursor = 0;
 
 	while (state_aircraft_booking_next(
-		index->state, view_text(aircraft), &cursor, &record)) {
+		index->state, view_text(op->aircraft), &cursor, &record)) {
 		uint32_t at = table_find(index->rows, &record.id);
+		struct indexed_row *row = row_at(index, at);
 
 		if (record.nonce != 0 && record.asked == 0)
 			relist(index, at);
 		/* A request from before the take-off begins no wait. */
-		if (record.state == RESERVATION_CONFIRMED && record.asked == 0)
-			end_wait(index, row_at(index, at));
+		if (op->kind == PERCH_OP_DEPARTED && row->past.cleared == 0 &&
+			record.state == RESERVATION_CONFIRMED &&
+			record.asked == 0)
+			end_wait(index, row);
 		update_wait(
 			index, at, &record, state_time(index->state), false);
 	}
@@ -523,8 +526,9 @@ void flight_index_take(struct flight_index *index,
 	while (block_reader_next(&reader, &op, &outcome)) {
 		take_outcome(index, block->height, &op, &outcome);
 		if (outcome.code == 0 && (op.kind == PERCH_OP_DEPARTED ||
-						 op.kind == PERCH_OP_LANDED))
-			take_movement(index, op.aircraft);
+						 op.kind == PERCH_OP_LANDED ||
+						 op.kind == PERCH_OP_STAYED))
+			take_movement(index, &op);
 	}
 }
 

@@ -64,8 +64,12 @@ static void finish_if_ended(struct readings *readings,
 		struct readiness_verdict *verdict = key_map_at(
 			&readings->verdicts, (const uint8_t *)open->ports[i],
 			sizeof(*verdict));
+		struct readiness_verdict read =
+			readiness_verdict(&open->reader, client, i);
 
-		*verdict = readiness_verdict(&open->reader, client, i);
+		/* A missed reading must not end an alert. */
+		if (read.is_known || !readiness_grounds(verdict->state))
+			*verdict = read;
 	}
 	for (size_t i = 0; i < READINGS_BATCHES_MAX; i++) {
 		if (readings->batches[i].open == open)
