@@ -143,13 +143,29 @@ static void forget_name(struct mqtt *m, size_t pad)
 		seen->aircraft[0] = '\0';
 }
 
-/* Tell the port that the movement is done or cancelled. */
+/* True if an aircraft that was ordered to land may still come down. An abort
+ * does not show that it has turned away. */
+static bool may_descend(const struct mqtt *m, size_t pad)
+{
+	const struct mqtt_pad *p = &m->pads[pad];
+	const struct movement *prepared =
+		&port_of(m, pad)->preparation.movement;
+
+	return p->state.is != PAD_OCCUPIED && p->order.is_arrival &&
+	       !p->is_spent && prepared->is_arrival &&
+	       strcmp(prepared->aircraft, p->order.aircraft) == 0 &&
+	       m->now < p->order.until + INTERLOCK_SETTLE_MS;
+}
+
+/* Tell the port that the movement is done or cancelled. A cancellation may
+ * close the cover. */
 static void finish(struct mqtt *m, size_t pad, int kind)
 {
 	struct preparation *p = &port_of(m, pad)->preparation;
 	if (kind == KIND_CANCEL && !p->movement.is_arrival)
 		forget_name(m, pad);
-	if (p->reservation[0] != '\0' && !claim_has_rival(m, pad))
+	if (p->reservation[0] != '\0' && !claim_has_rival(m, pad) &&
+		(kind != KIND_CANCEL || !may_descend(m, pad)))
 		send_command(m, pad, kind, next_sequence(m));
 	*p = (struct preparation){0};
 }
@@ -170,20 +186,6 @@ static bool is_live(const struct mqtt *m, const char *reservation)
 			return true;
 	}
 	return false;
-}
-
-/* True if an aircraft that was ordered to land may still come down. An abort
- * does not show that it has turned away. */
-static bool may_descend(const struct mqtt *m, size_t pad)
-{
-	const struct mqtt_pad *p = &m->pads[pad];
-	const struct movement *prepared =
-		&port_of(m, pad)->preparation.movement;
-
-	return p->state.is != PAD_OCCUPIED && p->order.is_arrival &&
-	       !p->is_spent && prepared->is_arrival &&
-	       strcmp(prepared->aircraft, p->order.aircraft) == 0 &&
-	       m->now < p->order.until + INTERLOCK_SETTLE_MS;
 }
 
 /* Begin the preparation for the next movement, and cancel one that is not
@@ -372,7 +374,10 @@ static void on_result(struct mqtt *m, size_t pad, const cJSON *json)
 	} else if (strstr(answer.info, ISO_INFO_ACCEPTED) != NULL &&
 		   !is_second) {
 		/* "Already accepted". If we have missed the first answer, we
-		 * may have missed "ready", too. So begin anew. */
+		 * may have missed "ready", too. So begin anew, but not under an
+		 * aircraft. */
+		if (p->step == ISO_ASKED && may_descend(m, pad))
+			p->step = ISO_READY;
 		if (p->step != ISO_ASKED)
 			return;
 		send_command(m, pad, KIND_CANCEL, next_sequence(m));
