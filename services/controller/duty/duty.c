@@ -120,13 +120,14 @@ static bool has_landing(const struct core *core)
 	return false;
 }
 
-/* The standby may have the same fault, so the two swap only now and then. */
+/* The standby may have the same fault, so the two swap only now and then. A
+ * controller that is no standby itself could never come back. */
 static void resign_if_unready(const struct step *step, struct duty *self)
 {
 	struct tenure *tenure = &self->tenure;
 
 	if (self->state == READINESS_READY || !tenure->is_held ||
-		!tenure->has_standby)
+		!tenure->has_standby || !tenure->is_standby)
 		self->unready_since = 0;
 	else if (self->unready_since == 0)
 		self->unready_since = step->now;

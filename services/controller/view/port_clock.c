@@ -47,8 +47,9 @@ void port_clock_bound(struct port_clock *clock, time_ms low, time_ms high)
 	clock->high = high;
 
 	/* A fast crystal would carry these offsets ever further ahead. */
+	time_ms shown = clock->newest.time - clock->read.monotonic;
 	if (clock->ledger_offset > high + PORT_CLOCK_NEAR_MS)
-		clock->ledger_offset = high;
+		clock->ledger_offset = shown > high ? shown : high;
 	if (clock->disk_offset > high + PORT_CLOCK_NEAR_MS)
 		clock->disk_offset = high;
 }

@@ -67,7 +67,11 @@ bool lease_book_record(
 	if (has_lease)
 		book->claim = LEASE_DECLINES;
 	else if (beat->standby != 0)
-		book->standby_at = beat->state == READINESS_WAITING ? now : 0;
+		book->standby_at =
+			beat->state == READINESS_WAITING ||
+					beat->state == READINESS_READY
+				? now
+				: 0;
 	else
 		book->second_at = now;
 	return false;

@@ -176,6 +176,7 @@ TEST(a_controller_leaves_before_its_standby_can_get_the_lease)
 
 TEST(a_controller_with_a_fault_gives_way_only_to_a_standby)
 {
+	world.config.is_standby = true;
 	start_first();
 	port.duty.fault = READINESS_DISK;
 	pass_time(MINUTE);
@@ -185,6 +186,14 @@ TEST(a_controller_with_a_fault_gives_way_only_to_a_standby)
 	assert_true(actions.must_leave);
 	send_other(serving, ALL);
 	assert_int_equal(state_at_voter(), READINESS_READY);
+}
+
+TEST(a_controller_that_could_not_come_back_does_not_give_way)
+{
+	start_first();
+	port.duty.fault = READINESS_DISK;
+	beside(waiting, ALL, MINUTE);
+	assert_false(actions.must_leave);
 }
 
 TEST(older_nodes_give_a_standby_nothing)
