@@ -1110,8 +1110,8 @@ export function createPilot(root, desk) {
         ),
         code ? codeShape(code, isCleared) : stepsShape(row, verdict, situation),
       ),
-      destinationShape(verdict, row),
       callShape(portsOf(legs)),
+      destinationShape(verdict, row),
       dialogShape(situation),
     );
   }
