@@ -99,6 +99,19 @@ static void on_right(struct core *core, const struct perch_id *id,
 		place->movement.until = outcome->end;
 }
 
+/* A flight can stay contingent after it was ended, or while it is on the
+ * ground. */
+static bool has_right(const struct core *core,
+	const struct core_reservation *landing,
+	const struct assumed_order *order)
+{
+	const struct core_note *note = core_note_of(core, &order->reservation);
+
+	return landing->ledger.state == PERCH_CONTINGENT &&
+	       !core_is_on_ground(core, landing) &&
+	       (note == NULL || note->basis_height <= order->height);
+}
+
 /* Such an order is renewed while its right lasts. */
 static void update_right(
 	struct core *core, size_t pad, struct assumed_order *order)
@@ -108,12 +121,15 @@ static void update_right(
 
 	if (landing != NULL)
 		set_aircraft(order, landing->ledger.aircraft);
-	if (order->height > core->read_height ||
-		(landing != NULL && landing->pad == pad &&
-			landing->ledger.state == PERCH_CONTINGENT))
+	if (order->movement.until == 0 || order->height > core->read_height)
 		return;
-	order->movement.until = earlier_of(order->movement.until,
-		core->now + STALE_MS + core_clearance_ms(core, true));
+
+	if (landing != NULL && landing->pad == pad &&
+		has_right(core, landing, order))
+		order->movement.until = landing->ledger.end;
+	else
+		order->movement.until = earlier_of(order->movement.until,
+			core->now + STALE_MS + core_clearance_ms(core, true));
 }
 
 /* The timetable may show the move already. */
