@@ -127,6 +127,30 @@ def test_a_wait_lasts_until_the_aircraft_is_down(cluster, web):
     assert wait_after("alice", "end-flight", landing) == 0
 
 
+def test_a_ready_alternate_stands_in(cluster):
+    signer = Signer(cluster, "alice")
+    take_off = signer.reserve("haneda", "A", 900, 1000, "JA03", 1).hex()
+    times = {"start": now_ms() + 1500000, "end": now_ms() + 1600000}
+    places = {"port": "kansai", "pad": "C", "alternate_port": "haneda", "alternate_pad": "B"}
+    assert signer.do("op_reserve", aircraft="JA03", movement=2, **times, **places)[0] == "granted"
+
+    with (
+        client_of(cluster, "alice") as alice,
+        beating(cluster, "kansai", "disk"),
+        beating(cluster, "haneda", "disk") as send,
+    ):
+
+        def is_grounded():
+            return alice.flight_readiness(take_off).must_wait
+
+        until(is_grounded, 30, "neither port is ready")
+        assert send("ready").granted and not is_grounded()
+        cluster.wallet(
+            "haneda", "close-pad --port haneda --pad B --reason crate --from +20m --until +1h"
+        )
+        until(is_grounded, 5, "a closed pad is no alternate")
+
+
 def test_a_dead_port_is_silent_until_its_owner_ends_that(cluster):
     def end(who="naha", code=0):
         return cluster.wallet(who, "end-heartbeats --port naha", code=code)["code"]

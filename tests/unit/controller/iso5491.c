@@ -516,6 +516,18 @@ TEST(a_resumed_emergency_prepares_the_port)
 	}
 }
 
+TEST(a_refusal_cancels_nothing_under_an_emergency)
+{
+	begin(false);
+	fault(KANSAI, PORT_OUTSIDE);
+	fault(KANSAI, PORT_COVER);
+	clear(KANSAI);
+	WAIT_UNTIL(pad_of(KANSAI).refusal[0] != '\0');
+	advance(5000);
+	assert_true(count_sent("kansai-A/cmd", "") > 0);
+	assert_int_equal(count_sent("kansai-A/cmd", CANCEL_LANDING), 0);
+}
+
 /* The landing has moved elsewhere, but its aircraft may come all the same. */
 TEST(no_cancellation_under_a_descending_aircraft)
 {
