@@ -5,19 +5,12 @@ list(FILTER sources EXCLUDE REGEX "/(replay|libfuzzer)[.]c$")
 add_library(perch_fuzz STATIC EXCLUDE_FROM_ALL ${sources}
 	${CMAKE_SOURCE_DIR}/services/wallet/roster.c
 	${CMAKE_SOURCE_DIR}/services/wallet/roster_texts.c
-	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/download.c
-	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/hold.c
-	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/mission.c
-	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/outbox.c
-	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/parameters.c
-	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/reports.c
-	${CMAKE_SOURCE_DIR}/services/wallet/mavlink/tracker.c
 	${CMAKE_SOURCE_DIR}/services/lab/link.c)
 optimise(perch_fuzz)
 # Some of these files belong to the product.
 target_compile_options(perch_fuzz PRIVATE "$<$<CONFIG:Asan>:-fsanitize=undefined>")
 target_link_libraries(perch_fuzz PUBLIC perch_support perch_controller
-	perch_memory_broker perch_node perch_airway perch_web
+	perch_memory_broker perch_node perch_airway perch_web perch_pilot
 	Library::msgpack-c)
 target_compile_definitions(perch_fuzz PUBLIC
 	PERCH_SOURCE="${CMAKE_SOURCE_DIR}")

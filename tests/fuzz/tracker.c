@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "wallet/mavlink/tracker.h"
+#include "pilot/autopilot/tracker.h"
 
 static void check_tracker(const struct flight_tracker *tracker)
 {

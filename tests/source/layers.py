@@ -25,6 +25,7 @@ ORDER = repo.PURE + [
     "monitor",
     "sheet",
     "mavlink",
+    "pilot",
     "mqtt",
     "http",
 ]
@@ -62,7 +63,7 @@ OUTSIDE = {
         "shared/service",
         "shared/mqtt",
         "services/node",
-        "services/wallet/mavlink/autopilot.c",
+        "services/wallet/fly/autopilot.c",
     ),
 }
 # Headers of the C library that a pure layer may include.
@@ -148,7 +149,7 @@ def system(path, name):
         and not any(name.startswith(library) for library in OUTSIDE)
     ):
         return f"<{name}> in a pure layer; it opens the door to the world"
-    if layer and name.startswith("perch/") and layer not in ("client", "monitor", "sheet"):
+    if layer and name.startswith("perch/") and layer not in ("client", "monitor", "sheet", "pilot"):
         return f"<{name}> is above {layer}"
     return None
 

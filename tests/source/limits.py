@@ -103,8 +103,8 @@ PHRASES = {
     ],
     "services/airway/api/aircraft.c": ["have {CLAIMS_MAX} reservations of aircraft"],
     "services/wallet/roster.h": ["`new-network` | {ROSTER_BYTES_MAX / KiB} KiB"],
-    "services/wallet/mavlink/mission.h": ["| {MISSION_ITEMS_MAX} items"],
-    "services/wallet/mavlink/aircraft.h": ["items, {MISSION_LEGS_MAX} legs"],
+    "shared/pilot/autopilot/mission.h": ["| {MISSION_ITEMS_MAX} items"],
+    "shared/pilot/autopilot/aircraft.h": ["items, {MISSION_LEGS_MAX} legs"],
 }
 
 

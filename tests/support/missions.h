@@ -4,7 +4,7 @@
 #define PERCH_TESTS_SUPPORT_MISSIONS_H
 
 #include "mavlink/position.h"
-#include "wallet/mavlink/outbox.h"
+#include "pilot/autopilot/outbox.h"
 
 enum {
 	NAV_WAYPOINT = 16,

@@ -8,9 +8,9 @@
 #ifndef PERCH_WALLET_TRIP_TRIP_H
 #define PERCH_WALLET_TRIP_TRIP_H
 
-#include "goal.h"
+#include "pilot/goal.h"
 #include "wallet/flight.h"
-#include "wallet/mavlink/autopilot.h"
+#include "wallet/fly/autopilot.h"
 
 enum {
 	TRIP_GOES_ON = -1, /* no exit code yet */

@@ -12,7 +12,7 @@
 #include "clock/clock.h"
 #include "mavlink/signing.h"
 #include "support/reserved_port.h"
-#include "wallet/mavlink/autopilot.h"
+#include "wallet/fly/autopilot.h"
 
 enum { COPTER = 2, GROUND_STATION = 6, WAIT_MS = 20000 };
 

@@ -1,4 +1,4 @@
-/* wallet/mavlink/reports.c -- see reports.h. Offsets in payloads: common.xml.
+/* pilot/autopilot/reports.c -- see reports.h. Offsets in payloads: common.xml.
  */
 #include "reports.h"
 

@@ -1,4 +1,4 @@
-/* wallet/mavlink/tracker.h -- follows one aircraft along its mission, and
+/* pilot/autopilot/tracker.h -- follows one aircraft along its mission, and
  * decides where it must hold.
  *
  * This is autopilot.h without socket, clock and thread: frames go in, and `out`

@@ -1,4 +1,4 @@
-/* wallet/mavlink/outbox.h -- frames for the aircraft and its ground station,
+/* pilot/autopilot/outbox.h -- frames for the aircraft and its ground station,
  * and notes for the terminal, until autopilot.c delivers them.
  *
  * A full outbox drops new entries, as a radio link does.

@@ -1,4 +1,4 @@
-/* wallet/trip/goal.c -- decide where an aircraft will land. */
+/* pilot/goal.c -- decide where an aircraft will land. */
 #include "goal.h"
 
 #include <math.h>

@@ -1,4 +1,4 @@
-/* wallet/trip/route.h -- turn a mission's legs into flights between pads.
+/* pilot/route.h -- turn a mission's legs into flights between pads.
  *
  * No port sees a stop in a field, and the aircraft must keep its landing place
  * during one. So the legs around it are one flight. This module has no I/O.
@@ -8,7 +8,7 @@
 
 #include <perch/client.h>
 
-#include "wallet/mavlink/aircraft.h"
+#include "pilot/autopilot/aircraft.h"
 
 /* A pad. If `pad` is empty: a port with pads whose positions are unknown. */
 struct site {

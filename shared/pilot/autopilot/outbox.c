@@ -1,4 +1,4 @@
-/* wallet/mavlink/outbox.c -- see outbox.h.
+/* pilot/autopilot/outbox.c -- see outbox.h.
  */
 #include "outbox.h"
 

@@ -1,4 +1,4 @@
-/* wallet/mavlink/reports.h -- reads an autopilot's telemetry, and requests the
+/* pilot/autopilot/reports.h -- reads an autopilot's telemetry, and requests the
  * messages and parameters that are missing.
  */
 #ifndef PERCH_WALLET_MAVLINK_REPORTS_H

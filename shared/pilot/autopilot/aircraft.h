@@ -1,4 +1,4 @@
-/* wallet/mavlink/aircraft.h -- an aircraft and its mission, as its autopilot
+/* pilot/autopilot/aircraft.h -- an aircraft and its mission, as its autopilot
  * reports them.
  */
 #ifndef PERCH_WALLET_MAVLINK_AIRCRAFT_H

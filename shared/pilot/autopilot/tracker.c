@@ -1,4 +1,4 @@
-/* wallet/mavlink/tracker.c -- see tracker.h.
+/* pilot/autopilot/tracker.c -- see tracker.h.
  */
 #include "tracker.h"
 

@@ -1,4 +1,4 @@
-/* wallet/trip/goal.h -- decide where an aircraft will land, and what its
+/* pilot/goal.h -- decide where an aircraft will land, and what its
  * reservation needs for that.
  *
  * The ledger follows the aircraft, because nothing here steers it. This module

@@ -1,4 +1,4 @@
-/* wallet/mavlink/hold.h -- stops a mission, and resumes it.
+/* pilot/autopilot/hold.h -- stops a mission, and resumes it.
  *
  * A hold is a change of mode, like a ground station's "Pause": BRAKE in
  * ArduCopter, Hold in PX4. So the pilot sees it and ends it as usual, and it

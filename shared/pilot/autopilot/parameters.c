@@ -1,4 +1,4 @@
-/* wallet/mavlink/parameters.c -- see parameters.h. Values: ArduCopter's
+/* pilot/autopilot/parameters.c -- see parameters.h. Values: ArduCopter's
  * events.cpp and fence.cpp, and PX4's failsafe.cpp.
  */
 #include "parameters.h"

@@ -1,4 +1,4 @@
-/* tests/unit/wallet/tracker_flights.c -- replays holds of ArduCopter 4.7.0-dev
+/* tests/unit/pilot/tracker_flights.c -- replays holds of ArduCopter 4.7.0-dev
  * and PX4 (main, April 2026) in their simulators.
  *
  * A file of tests/flights has the frames of both directions, each after its
@@ -13,7 +13,7 @@
 #include <stdlib.h>
 
 #include "support/missions.h"
-#include "wallet/mavlink/tracker.h"
+#include "pilot/autopilot/tracker.h"
 
 static struct flight_tracker tracker;
 static const struct aircraft_status *const status = &tracker.reports.status;

@@ -1,4 +1,4 @@
-/* wallet/mavlink/mission.h -- finds the legs in a mission's items, and
+/* pilot/autopilot/mission.h -- finds the legs in a mission's items, and
  * estimates their times.
  *
  * The estimates assume straight lines, no wind, and the autopilots' default

@@ -1,4 +1,4 @@
-/* wallet/mavlink/autopilot.h -- the wallet's connection to an autopilot.
+/* wallet/fly/autopilot.h -- the wallet's connection to an autopilot.
  *
  * A call to the ledger can block for seconds, and a hold must not wait for it.
  * So a thread serves the connection, and holds at each landing for which it has
@@ -7,7 +7,7 @@
 #ifndef PERCH_WALLET_MAVLINK_AUTOPILOT_H
 #define PERCH_WALLET_MAVLINK_AUTOPILOT_H
 
-#include "aircraft.h"
+#include "pilot/autopilot/aircraft.h"
 #include "service/options.h"
 
 enum { AUTOPILOT_NOTE_SIZE = 512 };

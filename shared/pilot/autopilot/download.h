@@ -1,4 +1,4 @@
-/* wallet/mavlink/download.h -- keeps a copy of the autopilot's mission (MAVLink
+/* pilot/autopilot/download.h -- keeps a copy of the autopilot's mission (MAVLink
  * guide, "Mission Protocol").
  *
  * A router does not show us a ground station's upload. PX4 reports a checksum

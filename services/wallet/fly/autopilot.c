@@ -1,4 +1,4 @@
-/* wallet/mavlink/autopilot.c -- see autopilot.h.
+/* wallet/fly/autopilot.c -- see autopilot.h.
  *
  * The wallet sends no heartbeat. So it cannot hide the loss of the ground
  * station from a failsafe, and its own end starts none.
@@ -18,7 +18,7 @@
 #include "mavlink/udp.h"
 #include "po/po.h"
 #include "service/listener.h"
-#include "tracker.h"
+#include "pilot/autopilot/tracker.h"
 
 enum {
 	STEP_MS = 100,

@@ -1,4 +1,4 @@
-/* wallet/mavlink/download.c -- see download.h.
+/* pilot/autopilot/download.c -- see download.h.
  */
 #include "download.h"
 

@@ -1,4 +1,4 @@
-/* tests/unit/wallet/tracker.c -- when the wallet holds a mission, and when it
+/* tests/unit/pilot/tracker.c -- when the wallet holds a mission, and when it
  * must not.
  *
  * Each test sets the aircraft's reports by hand. tracker_flights.c shows what
@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "support/missions.h"
-#include "wallet/mavlink/tracker.h"
+#include "pilot/autopilot/tracker.h"
 
 enum { NOTHING = -1, AUTO = 3, LOITER = 5, RTL = 6, BRAKE = 17 };
 

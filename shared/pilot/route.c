@@ -1,4 +1,4 @@
-/* wallet/trip/route.c -- turn a mission's legs into flights between pads. */
+/* pilot/route.c -- turn a mission's legs into flights between pads. */
 #include "route.h"
 
 #include <math.h>

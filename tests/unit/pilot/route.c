@@ -1,11 +1,11 @@
-/* tests/unit/wallet/trip.c -- the decisions of `fly --mavlink`: pads, windows,
+/* tests/unit/pilot/route.c -- the decisions of `fly --mavlink`: pads, windows,
  * and what a landing needs. */
 /* test: short sanitized */
 #include "unit/unit.h"
 
 #include <string.h>
 
-#include "wallet/trip/goal.h"
+#include "pilot/goal.h"
 
 /* A position so many metres north of the first pad. */
 #define NORTH(metres)                                                          \

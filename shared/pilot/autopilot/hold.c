@@ -1,4 +1,4 @@
-/* wallet/mavlink/hold.c -- see hold.h.
+/* pilot/autopilot/hold.c -- see hold.h.
  */
 #include "hold.h"
 

@@ -1,4 +1,4 @@
-/* tests/unit/wallet/mission.c -- the legs that the wallet finds in a mission.
+/* tests/unit/pilot/mission.c -- the legs that the wallet finds in a mission.
  */
 /* test: short sanitized */
 #include "unit/unit.h"
@@ -6,7 +6,7 @@
 #include <math.h>
 
 #include "support/missions.h"
-#include "wallet/mavlink/mission.h"
+#include "pilot/autopilot/mission.h"
 
 static struct mission mission;
 static struct mission_plan plan;

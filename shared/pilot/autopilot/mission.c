@@ -1,4 +1,4 @@
-/* wallet/mavlink/mission.c -- see mission.h.
+/* pilot/autopilot/mission.c -- see mission.h.
  */
 #include "mission.h"
 

@@ -1,4 +1,4 @@
-/* wallet/mavlink/parameters.h -- reads the autopilot's parameters that decide
+/* pilot/autopilot/parameters.h -- reads the autopilot's parameters that decide
  * whether a hold is safe.
  *
  * A hold lasts if this program dies, so a battery failsafe must end it. It must
