@@ -7,7 +7,12 @@
 #include "mavlink/common.h"
 #include "mavlink/position.h"
 
-enum { MISSION_LEGS_MAX = 16 };
+enum {
+	MISSION_LEGS_MAX = 16,
+	MISSION_DELIVERIES_MAX = 32,
+	RALLY_POINTS_MAX = 16,
+	REFUSAL_TEXT_SIZE = 96,
+};
 
 /* A flight from a take-off to the next landing. Times are estimates. */
 struct mission_leg {
@@ -36,6 +41,12 @@ struct mission_plan {
 	unsigned generation;
 	size_t leg_count; /* 0 unless the status is MISSION_READY */
 	struct mission_leg legs[MISSION_LEGS_MAX];
+	/* The places at which a load is set down without a landing. */
+	size_t delivery_count;
+	struct mission_delivery {
+		struct position place;
+		uint16_t item;
+	} deliveries[MISSION_DELIVERIES_MAX];
 };
 
 enum flight_mode {
@@ -55,10 +66,20 @@ struct aircraft_status {
 	struct position position, home; /* not valid while unknown */
 	double height_m;                /* above home */
 	double speed_m_s;               /* over the ground */
+	double north_m_s, east_m_s, sink_m_s;
+	unsigned restarts; /* how often its time since boot has begun again */
+	/* A return can also end at these places. */
+	size_t rally_count;
+	struct position rally[RALLY_POINTS_MAX];
 	enum flight_mode mode;
 	bool is_failsafe, is_battery_low;
 	bool can_hold; /* its type, battery and parameters allow that */
 	bool is_held;  /* by us, in the air or on the pad */
+
+	/* Nothing is booked or requested on the ground while the preflight
+	 * check waits for answers, or has a refusal: ASCII, with the cure. */
+	bool is_checking;
+	char refusal[REFUSAL_TEXT_SIZE];
 
 	struct mission_plan mission;
 	uint16_t item; /* the current item */
