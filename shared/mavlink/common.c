@@ -8,34 +8,36 @@ enum { TYPE_ONBOARD = 18 };
 
 struct mavlink_frame mavlink_heartbeat(void)
 {
-	struct mavlink_frame frame = {.message = MAVLINK_HEARTBEAT};
-
-	frame.payload[4] = TYPE_ONBOARD;
-	frame.payload[5] = AUTOPILOT_INVALID;
-	frame.payload[7] = MAV_STATE_ACTIVE;
-	frame.payload[8] = 3; /* protocol version */
-	return frame;
+	return mavlink_pack_heartbeat((struct mavlink_heartbeat){
+		.type = TYPE_ONBOARD,
+		.autopilot = AUTOPILOT_INVALID,
+		.system_status = MAV_STATE_ACTIVE,
+		.mavlink_version = 3,
+	});
 }
 
 struct mavlink_frame mavlink_text(enum mav_severity severity, const char *text)
 {
-	struct mavlink_frame frame = {.message = MAVLINK_STATUSTEXT};
+	struct mavlink_statustext line = {.severity = (uint8_t)severity};
 
-	frame.payload[0] = (uint8_t)severity;
-	memcpy(frame.payload + 1, text, strnlen(text, MAVLINK_TEXT_MAX));
-	return frame;
+	memcpy(line.text, text, strnlen(text, sizeof(line.text)));
+	return mavlink_pack_statustext(line);
 }
 
 struct mavlink_frame mavlink_command(uint8_t system, enum mav_cmd command,
 	const float parameters[7], unsigned repeats)
 {
-	struct mavlink_frame frame = {.message = MAVLINK_COMMAND_LONG};
-
-	for (size_t i = 0; i < 7; i++)
-		mavlink_put_float(frame.payload + 4 * i, parameters[i]);
-	mavlink_put_u16(frame.payload + 28, (uint16_t)command);
-	frame.payload[30] = system;
-	frame.payload[31] = COMPONENT_AUTOPILOT;
-	frame.payload[32] = (uint8_t)repeats;
-	return frame;
+	return mavlink_pack_command_long((struct mavlink_command_long){
+		.param1 = parameters[0],
+		.param2 = parameters[1],
+		.param3 = parameters[2],
+		.param4 = parameters[3],
+		.param5 = parameters[4],
+		.param6 = parameters[5],
+		.param7 = parameters[6],
+		.command = (uint16_t)command,
+		.target_system = system,
+		.target_component = COMPONENT_AUTOPILOT,
+		.confirmation = (uint8_t)repeats,
+	});
 }

@@ -7,7 +7,7 @@
 #ifndef PERCH_MAVLINK_COMMON_H
 #define PERCH_MAVLINK_COMMON_H
 
-#include "mavlink/mavlink.h"
+#include "mavlink/messages.h"
 
 enum { COMPONENT_AUTOPILOT = 1, COMPONENT_ONBOARD = 191 };
 enum { AUTOPILOT_ARDUPILOT = 3, AUTOPILOT_INVALID = 8, AUTOPILOT_PX4 = 12 };

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "messages.h"
 
 enum {
 	MAGIC_1 = 0xFE,
@@ -19,30 +20,20 @@ enum {
 };
 static const time_ms stamp_begin = 1420070400000; /* 2015-01-01 */
 
+#define FIELD_BYTES(type, name) uint8_t name[sizeof(type)];
+#define ARRAY_BYTES(type, name, count) uint8_t name[sizeof(type) * (count)];
+#define ROW(NAME, name, size, extra)                                           \
+	{MAVLINK_##NAME, size,                                                 \
+		sizeof(struct {                                                \
+			MAVLINK_##NAME##_FIELDS(FIELD_BYTES, ARRAY_BYTES)}),   \
+		extra},
+
 /* Supported messages. size_min: payload size without the fields that version 2
  * added; size_max: with them; crc_extra: CRC_EXTRA, part of the checksum. */
 static const struct message {
 	uint32_t id;
 	uint8_t size_min, size_max, crc_extra;
-} messages[] = {
-	{MAVLINK_HEARTBEAT, 9, 9, 50},
-	{MAVLINK_PARAM_REQUEST_READ, 20, 20, 214},
-	{MAVLINK_PARAM_VALUE, 25, 25, 220},
-	{MAVLINK_GLOBAL_POSITION_INT, 28, 28, 104},
-	{MAVLINK_MISSION_SET_CURRENT, 4, 4, 28},
-	{MAVLINK_MISSION_CURRENT, 2, 18, 28},
-	{MAVLINK_MISSION_REQUEST_LIST, 2, 3, 132},
-	{MAVLINK_MISSION_COUNT, 4, 5, 221},
-	{MAVLINK_MISSION_ACK, 3, 4, 153},
-	{MAVLINK_MISSION_REQUEST_INT, 4, 5, 196},
-	{MAVLINK_MISSION_ITEM_INT, 37, 38, 38},
-	{MAVLINK_COMMAND_LONG, 33, 33, 152},
-	{MAVLINK_COMMAND_ACK, 3, 10, 143},
-	{MAVLINK_BATTERY_STATUS, 36, 54, 154},
-	{MAVLINK_HOME_POSITION, 52, 60, 104},
-	{MAVLINK_EXTENDED_SYS_STATE, 2, 2, 130},
-	{MAVLINK_STATUSTEXT, 51, 54, 83},
-};
+} messages[] = {MAVLINK_MESSAGES(ROW)};
 
 static const struct message *find(uint32_t id)
 {

@@ -152,7 +152,7 @@ static void on_frame(struct autopilot *self, const struct mavlink_frame *frame,
 	bool is_other = is_other_sender(self, from, now);
 
 	if (is_other && frame->message == MAVLINK_HEARTBEAT &&
-		frame->payload[4] == TYPE_GROUND_STATION)
+		mavlink_unpack_heartbeat(frame).type == TYPE_GROUND_STATION)
 		admit(self, &self->screen, frame, from, now);
 	if (!tracker_wants(&self->tracker, frame))
 		return;
