@@ -46,7 +46,9 @@ ALLOWED["consensus"] = ALLOWED["consensus"] | {"SHA256(_Init|_Update|_Final|_Tra
 # CHECK prints the failed condition before it aborts.
 OBJECT = {"check.c.o": {"(__)?fprintf(_chk)?", "stderr", "fflush"}}
 CONTROLLER = "CMakeFiles/perch_controller.dir/services/controller"
-CONTROLLER_PURE = "core/*.c", "duty/*.c", "view/*.c", "port.c"
+CONTROLLER_PURE = ["core/*.c", "duty/*.c", "view/*.c", "port.c"] + [
+    f"drivers/mavlink/{name}.c" for name in ("lookout", "arming", "contact", "fleet*", "unlisted")
+]
 ALLOWED["controller"] = (
     STRING
     | COMPILER
@@ -54,7 +56,8 @@ ALLOWED["controller"] = (
         "malloc|calloc|realloc|free|llabs|ceil|floor|qsort",
         "perch_tx_\\w+",  # these fill in a struct
         "po_text|perch_pad_closure",
-        "driver_(has_departed|same_movement|copy_reason)",
+        "driver_(has_departed|same_movement|copy_reason|pad|is_in_the_way)",
+        "mavlink_\\w+|position_(distance|is_valid)|__popcountdi2",
     }
 )
 CONSTANT = re.compile(r"\.(text|rodata|data\.rel\.ro|eh_frame|init|fini)")

@@ -7,7 +7,7 @@
 #include <perch/client.h>
 #include <stdio.h>
 
-#include "controller/drivers/mavlink/fleet.h"
+#include "controller/drivers/mavlink/memory.h"
 #include "unit/fixtures/directory.h"
 #include "store/directory.h"
 
@@ -68,7 +68,7 @@ static void step(void)
 			&fleet, craft->vehicle, at.latitude, at.longitude);
 	}
 	fleet_expect(&fleet);
-	fleet_save(&fleet, &setup);
+	memory_save_claims(&fleet, &setup);
 }
 
 static void settle(void)
@@ -89,10 +89,10 @@ static void start(int north)
 	fleet.pads[A].has_position = fleet.pads[B].has_position =
 		north != NO_FIX;
 
-	fleet_load(&fleet, &setup);
+	memory_load_claims(&fleet, &setup);
 	for (struct craft *craft = one; craft <= two; craft++) {
 		if (!craft->is_unlisted)
-			craft->vehicle = fleet_add(
+			craft->vehicle = memory_add(
 				&fleet, &setup, craft->serial, craft->home);
 	}
 	settle();
@@ -442,7 +442,7 @@ TEST(a_claim_outlasts_the_list)
 	fleet_remove(one->vehicle);
 	switch_off(one);
 	assert_ptr_not_equal(
-		fleet_add(&fleet, &setup, "JA03", GUEST), one->vehicle);
+		memory_add(&fleet, &setup, "JA03", GUEST), one->vehicle);
 
 	one->is_unlisted = true;
 	start(APART);
@@ -451,7 +451,7 @@ TEST(a_claim_outlasts_the_list)
 	vacate(B);
 	assert_pads("empty", "empty");
 	assert_ptr_equal(
-		fleet_add(&fleet, &setup, "JA03", GUEST), &fleet.vehicles[0]);
+		memory_add(&fleet, &setup, "JA03", GUEST), &fleet.vehicles[0]);
 }
 
 TEST(a_restart_without_positions_puts_no_aircraft_home)

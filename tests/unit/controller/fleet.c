@@ -7,7 +7,6 @@
 
 enum { SECOND = 1000, REPORT_MS = 200, PAD = 0, EAST = 1390000000 };
 
-static const struct driver_setup setup = {.pad_count = 1, .pads = {"A"}};
 static struct fleet fleet;
 static bool is_disarmed; /* the heartbeats of the first aircraft say so */
 
@@ -20,7 +19,7 @@ AROUND_EACH(set_up, NULL);
 
 static struct vehicle *add(uint8_t system, const char *aircraft, int home)
 {
-	struct vehicle *vehicle = fleet_add(&fleet, &setup, aircraft, home);
+	struct vehicle *vehicle = fleet_add(&fleet, aircraft, home);
 
 	vehicle->system = system;
 	return vehicle;

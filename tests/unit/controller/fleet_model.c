@@ -55,7 +55,7 @@ static void restart(void)
 		fleet.pads[i] = (struct fleet_pad){
 			.has_position = true, .position = position_of(i, 0)};
 	for (int i = 0; i < CRAFTS; i++)
-		fleet_add(&fleet, &setup, serials[i], -1)->claims =
+		fleet_add(&fleet, serials[i], -1)->claims =
 			old.vehicles[i].claims;
 }
 

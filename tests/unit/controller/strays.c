@@ -28,8 +28,6 @@ static const struct report cases[][2] = {
 };
 enum { CASES = sizeof(cases) / sizeof(cases[0]) };
 
-static const struct driver_setup setup = {
-	.pad_count = PADS, .pads = {"A", "B", "C"}};
 static struct fleet fleet;
 static time_ms period;    /* between two reports of JA02 */
 static struct report own; /* JA01 repeats this in each step */
@@ -85,8 +83,8 @@ static void start_fleet(void)
 	for (size_t i = 0; i < PADS; i++)
 		fleet.pads[i] = (struct fleet_pad){.has_position = true,
 			.position = position_at(places[i])};
-	fleet_add(&fleet, &setup, "JA01", -1);
-	fleet_add(&fleet, &setup, "JA02", -1);
+	fleet_add(&fleet, "JA01", -1);
+	fleet_add(&fleet, "JA02", -1);
 	own = (struct report){IN_AIR, FAR};
 }
 
@@ -310,7 +308,7 @@ TEST(that_wait_hides_no_known_danger)
 			begin_approach((struct report){IN_AIR, FAR});
 
 		start_fleet();
-		fleet_received(&fleet, fleet_add(&fleet, &setup, "JA03", -1));
+		fleet_received(&fleet, fleet_add(&fleet, "JA03", -1));
 		clear_in_fleet(r);
 		assert_true(is_aborted(dangers[i], CORE_UNKNOWN_MS + period));
 	}
@@ -321,7 +319,7 @@ TEST(that_wait_does_not_close_the_pad_of_a_parked_aircraft)
 	period = 500;
 	begin();
 	start_fleet();
-	fleet_received(&fleet, fleet_add(&fleet, &setup, "JA03", -1));
+	fleet_received(&fleet, fleet_add(&fleet, "JA03", -1));
 	is_aborted((struct report){ON_GROUND, AT_A}, CORE_UNKNOWN_MS + period);
 	assert_int_equal(fixture.pads[PAD_A].is, PAD_UNKNOWN);
 	assert_true(fixture.pads[PAD_A].is_precaution);

@@ -5,8 +5,7 @@
 #include <perch/client.h>
 #include <string.h>
 
-#include "base/hex.h"
-#include "controller/io/marks.h"
+#include "contact.h"
 
 enum {
 	/* PX4 keeps an authorisation until it expires, and then asks again. So
@@ -16,18 +15,18 @@ enum {
 	   PX4 waits for 1 s by default. */
 	YIELD_MS = 500,
 	TIMETABLE_MS = 30000, /* age limit of a timetable; usual: 2 s */
-	ID_TEXT_SIZE = 2 * sizeof(struct perch_id) + 1,
 };
 
 /* MAVLink's numbers of commands and reasons (common.xml). */
 enum { CMD_ARM_AUTH = 3001 };
 enum reason { GENERIC, NONE, INVALID_WAYPOINT, TIMEOUT, AIRSPACE_IN_USE };
 
-bool arming_is_request(const struct mav *mav, const struct mavlink_frame *frame)
+bool arming_is_request(
+	const struct lookout *lookout, const struct mavlink_frame *frame)
 {
 	return frame->message == MAVLINK_COMMAND_LONG &&
 	       mavlink_u16(frame->payload + 28) == CMD_ARM_AUTH &&
-	       frame->payload[30] == mav->system;
+	       frame->payload[30] == lookout->system;
 }
 
 /*~ An answer can have two numbers: for how many seconds the aircraft may arm,
@@ -39,7 +38,7 @@ bool arming_is_request(const struct mav *mav, const struct mavlink_frame *frame)
  * `result_param2`. An answer never needs both, so this function writes the same
  * number to both fields. Seconds are rounded down, because the authorisation
  * must not outlast the clearance on the ledger. */
-static void send_auth_result(struct mav *mav, const struct vehicle *to,
+static void send_auth_result(struct lookout *lookout, const struct vehicle *to,
 	enum mav_result result, uint32_t number)
 {
 	struct mavlink_frame frame = {.message = MAVLINK_COMMAND_ACK};
@@ -50,16 +49,16 @@ static void send_auth_result(struct mav *mav, const struct vehicle *to,
 	mavlink_put_i32(frame.payload + 4, (int32_t)number);
 	frame.payload[8] = to->system;
 	frame.payload[9] = COMPONENT_AUTOPILOT;
-	mav_send_frame(mav, to, &frame);
+	contact_send(lookout, to, &frame);
 }
 
 time_ms arming_cleared_until(
-	const struct mav *mav, const struct vehicle *vehicle)
+	const struct lookout *lookout, const struct vehicle *vehicle)
 {
 	if (vehicle->place != PLACE_PAD)
 		return 0;
 
-	const struct fleet_pad *pad = &mav->fleet.pads[vehicle->pad];
+	const struct fleet_pad *pad = &lookout->fleet.pads[vehicle->pad];
 	bool is_own = pad->is_cleared && !pad->movement.is_arrival &&
 		      strcmp(pad->movement.aircraft, vehicle->aircraft) == 0;
 	return is_own ? pad->movement.until : 0;
@@ -67,40 +66,42 @@ time_ms arming_cleared_until(
 
 /* A flight to this port has been cleared, perhaps by a port that knows better
  * where the aircraft stands. If no port accepts, silence refuses as well. */
-static void deny(struct mav *mav, const struct vehicle *vehicle,
+static void deny(struct lookout *lookout, const struct vehicle *vehicle,
 	enum mav_result result, enum reason reason, const char *text)
 {
-	if (mav->fleet.now >= mav_link(mav, vehicle)->flight.until)
-		send_auth_result(mav, vehicle, result, reason);
-	mav_send_text(mav, vehicle, text);
+	if (lookout->fleet.now >= contact_of(lookout, vehicle)->flight.until)
+		send_auth_result(lookout, vehicle, result, reason);
+	contact_warn(lookout, vehicle, text);
 }
 
-static void answer_on_pad(struct mav *mav, const struct vehicle *vehicle)
+static void answer_on_pad(
+	struct lookout *lookout, const struct vehicle *vehicle)
 {
-	const struct fleet_pad *pad = &mav->fleet.pads[vehicle->pad];
-	time_ms until = arming_cleared_until(mav, vehicle);
-	time_ms left = until - mav->fleet.now;
+	const struct fleet_pad *pad = &lookout->fleet.pads[vehicle->pad];
+	time_ms until = arming_cleared_until(lookout, vehicle);
+	time_ms left = until - lookout->fleet.now;
 
 	if (left > AUTHORISED_MS)
 		left = AUTHORISED_MS;
 
 	/* A pad that was unknown once is `closed` until its next order. */
 	if (pad->closed)
-		deny(mav, vehicle, DENIED, GENERIC,
+		deny(lookout, vehicle, DENIED, GENERIC,
 			"perch: not cleared to take off");
 	else if (vehicle->reported == UNDEFINED)
-		deny(mav, vehicle, DENIED, GENERIC,
+		deny(lookout, vehicle, DENIED, GENERIC,
 			"perch: unknown landed state");
 	else if (left >= 1000)
-		send_auth_result(mav, vehicle, ACCEPTED, (uint32_t)left / 1000);
+		send_auth_result(
+			lookout, vehicle, ACCEPTED, (uint32_t)left / 1000);
 	else if (until != 0)
-		deny(mav, vehicle, DENIED, TIMEOUT,
+		deny(lookout, vehicle, DENIED, TIMEOUT,
 			"perch: the clearance is over");
 	else if (pad->is_cleared)
-		deny(mav, vehicle, DENIED, AIRSPACE_IN_USE,
+		deny(lookout, vehicle, DENIED, AIRSPACE_IN_USE,
 			"perch: the pad is another's");
 	else
-		deny(mav, vehicle, TEMPORARILY_REJECTED, GENERIC,
+		deny(lookout, vehicle, TEMPORARILY_REJECTED, GENERIC,
 			"perch: not cleared to take off");
 }
 
@@ -109,14 +110,14 @@ static bool reports_flight(const struct vehicle *vehicle)
 	return vehicle->reported != UNDEFINED && vehicle->reported != ON_GROUND;
 }
 
-void arming_answer(struct mav *mav, const struct vehicle *vehicle)
+void arming_answer(struct lookout *lookout, const struct vehicle *vehicle)
 {
-	struct inbound_flight *flight = &mav_link(mav, vehicle)->flight;
+	struct inbound_flight *flight = &contact_of(lookout, vehicle)->flight;
 
 	if (vehicle->place == PLACE_PAD && !reports_flight(vehicle))
-		answer_on_pad(mav, vehicle);
+		answer_on_pad(lookout, vehicle);
 	else if (flight->answer_at == 0)
-		flight->answer_at = mav->fleet.now + YIELD_MS;
+		flight->answer_at = lookout->fleet.now + YIELD_MS;
 }
 
 /* A disputed flight has come down at another port, which decides from then on.
@@ -134,76 +135,50 @@ static const struct perch_reservation *find_landing(
 	return NULL;
 }
 
-/* This mark keeps `has_left` across a restart. It has the landing's id in place
- * of a pad, so it counts for no other flight. */
-static struct pad_mark mark_of(
-	char id[ID_TEXT_SIZE], struct mav *mav, const struct vehicle *vehicle)
+void arming_timetable(struct lookout *lookout,
+	const struct perch_reservation *list, size_t count)
 {
-	hex_encode(id, view_of(&mav_link(mav, vehicle)->flight.id,
-			       sizeof(struct perch_id)));
-	return (struct pad_mark){"left", id, vehicle->aircraft};
-}
-
-static void set_left(
-	struct mav *mav, const struct vehicle *vehicle, bool has_left)
-{
-	struct inbound_flight *flight = &mav_link(mav, vehicle)->flight;
-	char id[ID_TEXT_SIZE];
-
-	if (flight->has_left != has_left)
-		(void)marks_put(
-			mav->setup.data, mark_of(id, mav, vehicle), has_left);
-	flight->has_left = has_left;
-}
-
-void arming_timetable(
-	struct mav *mav, const struct perch_reservation *list, size_t count)
-{
-	for (size_t i = 0; i < mav->fleet.vehicle_count; i++) {
-		const struct vehicle *vehicle = &mav->fleet.vehicles[i];
-		struct inbound_flight *flight = &mav->links[i].flight;
+	for (size_t i = 0; i < lookout->fleet.vehicle_count; i++) {
+		const struct vehicle *vehicle = &lookout->fleet.vehicles[i];
+		struct inbound_flight *flight = &lookout->contacts[i].flight;
 		const struct perch_reservation *landing =
 			find_landing(vehicle, list, count);
-		char id[ID_TEXT_SIZE];
 
 		if (landing == NULL || memcmp(&flight->id, &landing->id,
-					       sizeof(flight->id)) != 0) {
-			set_left(mav, vehicle, false);
+					       sizeof(flight->id)) != 0)
 			*flight = (struct inbound_flight){0};
-		}
 		if (landing == NULL)
 			continue;
 
 		flight->id = landing->id;
-		if (flight->until == 0)
-			flight->has_left = marks_has(
-				mav->setup.data, mark_of(id, mav, vehicle));
-		flight->until = mav->fleet.now + TIMETABLE_MS;
+		flight->until = lookout->fleet.now + TIMETABLE_MS;
 	}
 }
 
 /* The ledger has an aircraft in the air from its clearance on, and also after
  * an abort. So a flight is under way only once the aircraft has flown. */
-static void follow_flight(struct mav *mav, const struct vehicle *vehicle)
+static void follow_flight(
+	struct lookout *lookout, const struct vehicle *vehicle)
 {
-	struct inbound_flight *flight = &mav_link(mav, vehicle)->flight;
-	bool is_expected = mav->fleet.now < flight->until &&
-			   !fleet_is_silent(&mav->fleet, vehicle);
+	struct inbound_flight *flight = &contact_of(lookout, vehicle)->flight;
+	bool is_expected = lookout->fleet.now < flight->until &&
+			   !fleet_is_silent(&lookout->fleet, vehicle);
 	bool is_flying = vehicle->place == PLACE_AIR && reports_flight(vehicle);
 
 	if (is_expected && is_flying)
-		set_left(mav, vehicle, true);
-	if (flight->answer_at == 0 || mav->fleet.now < flight->answer_at)
+		flight->has_left = true;
+	if (flight->answer_at == 0 || lookout->fleet.now < flight->answer_at)
 		return;
 
 	flight->answer_at = 0;
 	if (is_expected && flight->has_left &&
 		(is_flying || vehicle->place == PLACE_ELSEWHERE))
-		send_auth_result(mav, vehicle, ACCEPTED, AUTHORISED_MS / 1000);
+		send_auth_result(
+			lookout, vehicle, ACCEPTED, AUTHORISED_MS / 1000);
 }
 
-void arming_poll(struct mav *mav)
+void arming_poll(struct lookout *lookout)
 {
-	for (size_t i = 0; i < mav->fleet.vehicle_count; i++)
-		follow_flight(mav, &mav->fleet.vehicles[i]);
+	for (size_t i = 0; i < lookout->fleet.vehicle_count; i++)
+		follow_flight(lookout, &lookout->fleet.vehicles[i]);
 }

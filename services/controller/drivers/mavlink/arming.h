@@ -12,19 +12,19 @@
 #ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_ARMING_H
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_ARMING_H
 
-#include "mavlink_send.h"
+#include "lookout.h"
 
 /* True if this frame asks this port for an authorisation. */
 bool arming_is_request(
-	const struct mav *mav, const struct mavlink_frame *frame);
-void arming_answer(struct mav *mav, const struct vehicle *vehicle);
+	const struct lookout *lookout, const struct mavlink_frame *frame);
+void arming_answer(struct lookout *lookout, const struct vehicle *vehicle);
 /* Return the end of the clearance to take off from the aircraft's pad, or 0. */
 time_ms arming_cleared_until(
-	const struct mav *mav, const struct vehicle *vehicle);
+	const struct lookout *lookout, const struct vehicle *vehicle);
 /* Find the flights to this port among its reservations. */
-void arming_timetable(
-	struct mav *mav, const struct perch_reservation *list, size_t count);
+void arming_timetable(struct lookout *lookout,
+	const struct perch_reservation *list, size_t count);
 /* Note which of these flights have left, and send the answers that are due. */
-void arming_poll(struct mav *mav);
+void arming_poll(struct lookout *lookout);
 
 #endif

@@ -488,3 +488,20 @@ const struct vehicle *fleet_find(
 	}
 	return NULL;
 }
+
+void fleet_grow(struct fleet *fleet, size_t pad_count)
+{
+	size_t first = fleet->pad_count;
+
+	fleet->pad_count = pad_count;
+
+	/* An aircraft may be there already, and may be switched off. */
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		struct vehicle *vehicle = &fleet->vehicles[i];
+		unsigned close =
+			pads_within(fleet, vehicle->position, fleet->radius);
+
+		if (vehicle->position_at != 0)
+			vehicle->claims |= close >> first << first;
+	}
+}

@@ -32,6 +32,10 @@ enum {
 
 enum place { PLACE_UNKNOWN, PLACE_PAD, PLACE_AIR, PLACE_ELSEWHERE };
 
+/* Marks have a set of pads for each kind. An aircraft claims its own pad once,
+ * when it gets that pad, and MARK_HOME shows that it has done so. */
+enum claim_mark { MARK_CLAIM, MARK_VACATED, MARK_HOME, MARK_KINDS };
+
 struct vehicle {
 	uint8_t system;
 	char aircraft[DRIVER_NAME_SIZE];
@@ -74,7 +78,7 @@ struct vehicle {
 	unsigned standing;   /* the ledger has it there */
 	unsigned leaving;    /* a request to take off there is open and due */
 	time_ms close_since; /* when `close` last changed */
-	uint64_t marked;     /* the marks on disk (fleet_marks.c) */
+	uint64_t marked;     /* the marks on disk (memory.h) */
 };
 
 struct fleet_pad {
@@ -97,24 +101,22 @@ struct fleet {
 	struct vehicle vehicles[FLEET_VEHICLES_MAX];
 };
 
-/* Read the pads and the claims. A wrong setting ends the program. */
-void fleet_read_settings(struct fleet *fleet, const struct driver_setup *setup);
-/* Take the pads that were appended to the setup. */
-void fleet_add_pads(struct fleet *fleet, const struct driver_setup *setup);
+/* Take more pads into use. The caller has set their positions. */
+void fleet_grow(struct fleet *fleet, size_t pad_count);
 
 /* List an aircraft, with the claims that it has from before. It keeps its index
  * while it is listed or claims a pad. NULL: there is no room. */
-struct vehicle *fleet_add(struct fleet *fleet, const struct driver_setup *setup,
-	const char *aircraft, int home);
+struct vehicle *fleet_add(struct fleet *fleet, const char *aircraft, int home);
 /* Take an aircraft off the list. Its claims stay. */
 void fleet_remove(struct vehicle *vehicle);
 /* Let an unlisted aircraft claim a pad, if the table has room. */
-void fleet_claim(struct fleet *fleet, const struct driver_setup *setup,
-	const char *aircraft, size_t pad);
-/* Read all claims from the data folder, also those of unlisted aircraft. */
-void fleet_load(struct fleet *fleet, const struct driver_setup *setup);
-/* Write one change at most, so that a poll stays short. */
-void fleet_save(struct fleet *fleet, const struct driver_setup *setup);
+void fleet_claim(struct fleet *fleet, const char *aircraft, size_t pad);
+/* Return the marks that must outlast a restart. */
+uint64_t fleet_marks(const struct vehicle *vehicle);
+/* Take stored marks, before the aircraft's fleet_add. NULL: there is no room.
+ */
+struct vehicle *fleet_restore(
+	struct fleet *fleet, const char *aircraft, uint64_t marks);
 
 /* Let aircraft at an unknown place claim the pads that expect them. */
 void fleet_expect(struct fleet *fleet);

@@ -70,8 +70,7 @@ void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 		if (is_stay(fleet, &list[i], pad) &&
 			list[i].aircraft[0] != '\0' &&
 			fleet_find(fleet, list[i].aircraft) == NULL)
-			fleet_claim(
-				fleet, setup, list[i].aircraft, (size_t)pad);
+			fleet_claim(fleet, list[i].aircraft, (size_t)pad);
 	}
 	fleet_expect(fleet);
 }

@@ -91,7 +91,7 @@ static bool is_candidate(
 {
 	const struct listed_aircraft *listed = &mav->links[index].listed;
 
-	return mav->fleet.vehicles[index].is_listed &&
+	return mav->lookout.fleet.vehicles[index].is_listed &&
 	       listed->listen.port == in->port &&
 	       listed->system == in->frame.system;
 }
@@ -113,20 +113,20 @@ static struct vehicle *identify(struct mav *mav, struct reception *in)
 	struct vehicle *candidate = NULL;
 	size_t count = 0;
 
-	for (size_t i = 0; i < mav->fleet.vehicle_count; i++) {
+	for (size_t i = 0; i < mav->lookout.fleet.vehicle_count; i++) {
 		if (is_candidate(mav, i, in) &&
 			senders_has_address(
 				&mav->links[i].senders, &in->from.remote) &&
 			fits_key(in, &mav->links[i].listed))
-			return &mav->fleet.vehicles[i];
+			return &mav->lookout.fleet.vehicles[i];
 	}
 
-	for (size_t i = 0; i < mav->fleet.vehicle_count; i++) {
+	for (size_t i = 0; i < mav->lookout.fleet.vehicle_count; i++) {
 		if (!is_candidate(mav, i, in))
 			continue;
 		if (in->guesses++ >= GUESSES_MAX)
 			return NULL;
-		candidate = &mav->fleet.vehicles[i];
+		candidate = &mav->lookout.fleet.vehicles[i];
 		if (fits_key(in, &mav->links[i].listed))
 			return candidate;
 		count++;
@@ -142,11 +142,11 @@ static void advise_unknown(struct mav *mav, const struct reception *in)
 	time_ms *advised_at = &mav->advised_at[(uint8_t)socket_address_port(
 		&in->from.remote.any)];
 
-	if (!mav->unlisted.is_expected ||
-		llabs(mav->fleet.now - *advised_at) < ADVICE_MS)
+	if (!mav->lookout.unlisted.is_expected ||
+		llabs(mav->lookout.fleet.now - *advised_at) < ADVICE_MS)
 		return;
 
-	*advised_at = mav->fleet.now;
+	*advised_at = mav->lookout.fleet.now;
 	snprintf(text, sizeof(text), "perch: unknown aircraft or key at %s",
 		mav->setup.port);
 	mav_send_unsigned_text(&in->from, in->frame.system, text);
@@ -156,9 +156,9 @@ static void log_unknown(struct mav *mav, const struct reception *in)
 {
 	char address[ENDPOINT_SIZE];
 
-	if (llabs(mav->fleet.now - mav->unknown_at) < SENDERS_QUIET_MS)
+	if (llabs(mav->lookout.fleet.now - mav->unknown_at) < SENDERS_QUIET_MS)
 		return;
-	mav->unknown_at = mav->fleet.now;
+	mav->unknown_at = mav->lookout.fleet.now;
 	log_info("mavlink",
 		"messages of system %u from %s match no listed aircraft, so "
 		"they are ignored. To serve it, list it in the file of "
@@ -180,30 +180,27 @@ static struct vehicle *find_sender(struct mav *mav, struct reception *in)
 
 	struct vehicle_link *link = mav_link(mav, vehicle);
 	enum claim claim = senders_check(&link->senders, &in->frame,
-		&from->remote, mav->fleet.now, link->listed.has_key);
-	if (claim == CLAIM_VALID || claim == CLAIM_DISPUTED ||
-		claim == CLAIM_LATE)
-		fleet_received(&mav->fleet, vehicle);
+		&from->remote, mav->lookout.fleet.now, link->listed.has_key);
+	if (claim == CLAIM_DISPUTED || claim == CLAIM_LATE)
+		fleet_received(&mav->lookout.fleet, vehicle);
 	if (claim == CLAIM_VALID) {
 		link->route = *from;
-		link->at = mav->fleet.now;
 		return vehicle;
 	}
 	if (claim == CLAIM_DISPUTED)
 		vehicle->reported_at = 0; /* as if it had never reported */
 	if (needs_greeting(&in->frame, claim) &&
 		senders_may_greet(
-			&link->senders, &from->remote, mav->fleet.now))
+			&link->senders, &from->remote, mav->lookout.fleet.now))
 		mav_send_heartbeat(mav, vehicle, from);
 	if (claim == CLAIM_UNSIGNED)
 		advise_unknown(mav, in);
-	if (senders_is_new_fault(&link->senders, claim, mav->fleet.now))
+	if (senders_is_new_fault(&link->senders, claim, mav->lookout.fleet.now))
 		log_fault(vehicle, &link->senders, claim, &from->remote);
 	return NULL;
 }
 
-static void receive(
-	struct mav *mav, int fd, uint16_t port, mav_frame_handler *on_frame)
+static void receive(struct mav *mav, int fd, uint16_t port)
 {
 	struct reception in = {.port = port};
 	uint8_t bytes[DATAGRAM_MAX];
@@ -225,20 +222,23 @@ static void receive(
 				bytes + at - in.frame.size, in.frame.size);
 			struct vehicle *vehicle = find_sender(mav, &in);
 			if (vehicle != NULL)
-				on_frame(mav, vehicle, &in.frame);
+				lookout_receive(
+					&mav->lookout, vehicle, &in.frame);
+			mav_send_outbox(mav);
 		}
 	}
 }
 
-void mav_receive(struct mav *mav, mav_frame_handler *on_frame)
+void mav_receive(struct mav *mav)
 {
 	for (size_t i = 0; i < mav->listener.count; i++)
-		receive(mav, mav->listener.fds[i], 0, on_frame);
-	for (size_t i = 0; i < mav->fleet.vehicle_count; i++) {
+		receive(mav, mav->listener.fds[i], 0);
+	for (size_t i = 0; i < mav->lookout.fleet.vehicle_count; i++) {
 		const struct vehicle_link *link = &mav->links[i];
 
 		if (link->listed.listen.port != 0)
-			receive(mav, link->fd, link->listed.listen.port,
-				on_frame);
+			receive(mav, link->fd, link->listed.listen.port);
+		mav->lookout.contacts[i].is_dropped = senders_has_fault(
+			&link->senders, CLAIM_REPEATED, mav->lookout.fleet.now);
 	}
 }

@@ -9,11 +9,8 @@
 
 #include "mavlink_send.h"
 
-typedef void mav_frame_handler(struct mav *mav, struct vehicle *from,
-	const struct mavlink_frame *frame);
-
-/* Pass on each waiting frame that counts, and log why others do not. Each
+/* Give the lookout each frame that counts, and log why others do not. Each
  * socket has its own limit, so a flood at one costs the others no frame. */
-void mav_receive(struct mav *mav, mav_frame_handler *on_frame);
+void mav_receive(struct mav *mav);
 
 #endif

@@ -6,30 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "controller/io/marks.h"
 #include "po/po.h"
-#include "service/log.h"
 
 enum { SOON_MS = 3 * 3600000 }; /* longer than a flight to this port */
-
-static struct pad_mark mark_of(const struct driver_setup *setup, size_t pad)
-{
-	return (struct pad_mark){"checked", setup->pads[pad], ""};
-}
-
-void unlisted_load(struct unlisted *unlisted, const struct driver_setup *setup)
-{
-	for (size_t i = 0; i < setup->pad_count; i++)
-		unlisted->pads[i].vacated_at =
-			marks_number(setup->data, mark_of(setup, i));
-}
-
-void unlisted_vacated(struct unlisted *unlisted,
-	const struct driver_setup *setup, size_t pad, time_ms at)
-{
-	unlisted->pads[pad].vacated_at = at;
-	marks_put_number(setup->data, mark_of(setup, pad), at);
-}
 
 /* The staff's report counts once the landing's window is over. A stay that the
  * ledger has is a claim in fleet_timetable.c. */
@@ -46,8 +25,6 @@ void unlisted_timetable(struct unlisted *unlisted, const struct fleet *fleet,
 	const struct driver_setup *setup, const struct perch_reservation *list,
 	size_t count)
 {
-	uint64_t logged_height = unlisted->logged_height;
-
 	unlisted->is_expected = false;
 	for (size_t i = 0; i < setup->pad_count; i++)
 		unlisted->pads[i].aircraft[0] = '\0';
@@ -69,15 +46,6 @@ void unlisted_timetable(struct unlisted *unlisted, const struct fleet *fleet,
 		if (may_be_there(&unlisted->pads[pad], r, fleet->now))
 			memcpy(unlisted->pads[pad].aircraft, r->aircraft,
 				sizeof(r->aircraft));
-		if (r->height > logged_height)
-			log_warn("mavlink",
-				"%s has booked pad %s, but is not listed, so "
-				"it will get no clearance. Add it to the file "
-				"of mavlink-aircraft, or ask its operator to "
-				"cancel",
-				r->aircraft, r->pad);
-		if (r->height > unlisted->logged_height)
-			unlisted->logged_height = r->height;
 	}
 }
 

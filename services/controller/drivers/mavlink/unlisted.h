@@ -14,7 +14,6 @@
 
 /* All zero at first. */
 struct unlisted {
-	uint64_t logged_height; /* reservations up to this block are logged */
 	bool is_expected; /* an unlisted or silent aircraft has a slot soon */
 	struct unlisted_pad {
 		char aircraft[DRIVER_NAME_SIZE]; /* may be there; "": none */
@@ -22,11 +21,6 @@ struct unlisted {
 	} pads[PERCH_PADS_MAX];
 };
 
-/* Read the times of unlisted_vacated from the data folder. */
-void unlisted_load(struct unlisted *unlisted, const struct driver_setup *setup);
-/* Record that no unlisted aircraft stood on a pad at the time `at`. */
-void unlisted_vacated(struct unlisted *unlisted,
-	const struct driver_setup *setup, size_t pad, time_ms at);
 /* Process the port's live reservations. */
 void unlisted_timetable(struct unlisted *unlisted, const struct fleet *fleet,
 	const struct driver_setup *setup, const struct perch_reservation *list,

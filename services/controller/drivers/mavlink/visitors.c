@@ -12,6 +12,7 @@
 #include "base/windows.h"
 #include "controller/io/marks.h"
 #include "crypto/crypto.h"
+#include "memory.h"
 #include "service/log.h"
 
 enum { READ_MS = 500, SKEW_MS = 2000, GROUND_STATION_PORT = 14550 };
@@ -39,9 +40,9 @@ static struct pad_mark lead_mark(
  * change at most, so that a poll stays short. */
 static void save_leads(struct mav *mav)
 {
-	int64_t now = (int64_t)mavlink_stamp(mav->fleet.now);
+	int64_t now = (int64_t)mavlink_stamp(mav->lookout.fleet.now);
 
-	for (size_t i = 0; i < mav->fleet.vehicle_count; i++) {
+	for (size_t i = 0; i < mav->lookout.fleet.vehicle_count; i++) {
 		struct vehicle_link *link = &mav->links[i];
 		time_ms lead =
 			((int64_t)link->senders.signing.newest - now) / 100;
@@ -70,7 +71,8 @@ static void load_lead(const struct mav *mav, struct vehicle_link *link)
 	link->lead = marks_number(mav->setup.data, lead_mark(kind, link));
 	if (link->lead < 0 || link->lead > LEAD_MS_MAX + SKEW_MS)
 		link->lead = LEAD_MS_MAX;
-	signing->oldest = mavlink_stamp(mav->fleet.now + link->lead - SKEW_MS);
+	signing->oldest =
+		mavlink_stamp(mav->lookout.fleet.now + link->lead - SKEW_MS);
 	signing->newest = signing->oldest;
 }
 
@@ -94,8 +96,8 @@ static void close_link(struct vehicle_link *link)
 /* A removed aircraft is an unheard one to fleet.h, so its pad stays unknown. */
 static void remove_outdated(struct mav *mav)
 {
-	for (size_t i = 0; i < mav->fleet.vehicle_count; i++) {
-		struct vehicle *vehicle = &mav->fleet.vehicles[i];
+	for (size_t i = 0; i < mav->lookout.fleet.vehicle_count; i++) {
+		struct vehicle *vehicle = &mav->lookout.fleet.vehicles[i];
 		const struct listed_aircraft *listed =
 			aircraft_list_find(&mav->list, vehicle->aircraft);
 
@@ -104,7 +106,7 @@ static void remove_outdated(struct mav *mav)
 		if (listed != NULL &&
 			is_same_link(listed, &mav->links[i].listed)) {
 			/* Its home may have changed. */
-			(void)fleet_add(&mav->fleet, &mav->setup,
+			(void)memory_add(&mav->lookout.fleet, &mav->setup,
 				listed->serial, listed->home);
 			continue;
 		}
@@ -113,6 +115,7 @@ static void remove_outdated(struct mav *mav)
 			log_each(LOG_LEVEL_INFO, "mavlink",
 				"%s is no longer listed", vehicle->aircraft);
 		close_link(&mav->links[i]);
+		mav->lookout.contacts[i] = (struct lookout_contact){0};
 		fleet_remove(vehicle);
 	}
 }
@@ -152,8 +155,8 @@ static void add(
 	if (link.fd < 0)
 		return;
 
-	struct vehicle *vehicle = fleet_add(
-		&mav->fleet, &mav->setup, listed->serial, listed->home);
+	struct vehicle *vehicle = memory_add(
+		&mav->lookout.fleet, &mav->setup, listed->serial, listed->home);
 	if (vehicle == NULL) {
 		if (logs_faults)
 			log_warn("mavlink",
@@ -178,7 +181,8 @@ static void add(
 static void add_missing(struct mav *mav, bool logs_faults)
 {
 	for (size_t i = 0; i < mav->list.count; i++) {
-		if (fleet_find(&mav->fleet, mav->list.items[i].serial) == NULL)
+		if (fleet_find(&mav->lookout.fleet,
+			    mav->list.items[i].serial) == NULL)
 			add(mav, &mav->list.items[i], logs_faults);
 	}
 }
@@ -253,17 +257,41 @@ static bool read_file(struct mav *mav, const char *path, bool is_start)
 void visitors_poll(struct mav *mav)
 {
 	save_leads(mav);
-	if (llabs(mav->fleet.now - mav->file.read_at) < READ_MS)
+	if (llabs(mav->lookout.fleet.now - mav->file.read_at) < READ_MS)
 		return;
-	mav->file.read_at = mav->fleet.now;
+	mav->file.read_at = mav->lookout.fleet.now;
 
 	bool is_new =
 		mav->file.path != NULL && read_file(mav, mav->file.path, false);
 	if (is_new) {
 		remove_outdated(mav);
-		mav->unlisted.logged_height = 0;
+		mav->logged_height = 0;
 	}
 	add_missing(mav, is_new);
+}
+
+void visitors_log_unlisted(
+	struct mav *mav, const struct perch_reservation *list, size_t count)
+{
+	uint64_t logged_height = mav->logged_height;
+
+	for (size_t i = 0; i < count; i++) {
+		const struct perch_reservation *r = &list[i];
+
+		if (r->aircraft[0] == '\0' ||
+			driver_pad(&mav->setup, r->pad) < 0 ||
+			fleet_find(&mav->lookout.fleet, r->aircraft) != NULL)
+			continue;
+		if (r->height > logged_height)
+			log_warn("mavlink",
+				"%s has booked pad %s, but is not listed, so "
+				"it will get no clearance. Add it to the file "
+				"of mavlink-aircraft, or ask its operator to "
+				"cancel",
+				r->aircraft, r->pad);
+		if (r->height > mav->logged_height)
+			mav->logged_height = r->height;
+	}
 }
 
 /* Open the sockets of the setting mavlink-listen. */
@@ -314,6 +342,6 @@ void visitors_open(struct mav *mav)
 void visitors_close(struct mav *mav)
 {
 	listener_close(&mav->listener);
-	for (size_t i = 0; i < mav->fleet.vehicle_count; i++)
+	for (size_t i = 0; i < mav->lookout.fleet.vehicle_count; i++)
 		close_link(&mav->links[i]);
 }

@@ -14,6 +14,9 @@
  * program. */
 void visitors_open(struct mav *mav);
 void visitors_poll(struct mav *mav);
+/* Warn once of each reservation whose aircraft is not listed. */
+void visitors_log_unlisted(
+	struct mav *mav, const struct perch_reservation *list, size_t count);
 void visitors_close(struct mav *mav);
 
 #endif

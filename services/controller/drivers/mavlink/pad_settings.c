@@ -1,11 +1,10 @@
-/* controller/drivers/mavlink/fleet_settings.c -- read the pads of the
- * settings mavlink-pads and mavlink-radius.
+/* controller/drivers/mavlink/pad_settings.c -- see pad_settings.h.
  */
+#include "pad_settings.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-#include "fleet_common.h"
 
 #include "service/log.h"
 
@@ -75,30 +74,11 @@ static double read_radius(const struct options *options)
 	return radius;
 }
 
-void fleet_read_settings(struct fleet *fleet, const struct driver_setup *setup)
+void pad_settings_read(struct fleet *fleet, const struct driver_setup *setup)
 {
-	fleet->japanese = setup->japanese;
 	fleet->radius = read_radius(setup->options);
-	fleet_load(fleet, setup);
-	fleet_add_pads(fleet, setup);
-}
-
-void fleet_add_pads(struct fleet *fleet, const struct driver_setup *setup)
-{
-	size_t first = fleet->pad_count;
-
-	fleet->pad_count = setup->pad_count;
 	read_positions(fleet, setup);
-	for (size_t i = first; i < fleet->pad_count; i++)
+	for (size_t i = fleet->pad_count; i < setup->pad_count; i++)
 		check_distance(fleet, setup, i);
-
-	/* An aircraft may be there already, and may be switched off. */
-	for (size_t i = 0; i < fleet->vehicle_count; i++) {
-		struct vehicle *vehicle = &fleet->vehicles[i];
-		unsigned close =
-			pads_within(fleet, vehicle->position, fleet->radius);
-
-		if (vehicle->position_at != 0)
-			vehicle->claims |= close >> first << first;
-	}
+	fleet_grow(fleet, setup->pad_count);
 }

@@ -1,0 +1,250 @@
+/* controller/drivers/mavlink/lookout.c -- see lookout.h.
+ */
+#include "lookout.h"
+
+#include <string.h>
+
+#include "arming.h"
+#include "contact.h"
+
+void lookout_start(struct lookout *lookout, const struct driver_setup *setup,
+	uint8_t system, time_ms now)
+{
+	lookout->setup = setup;
+	lookout->system = system;
+	lookout->fleet.now = lookout->fleet.opened_at = now;
+	lookout->fleet.japanese = setup->japanese;
+}
+
+struct lookout_memory lookout_save(
+	const struct lookout *lookout, size_t vehicle)
+{
+	const struct inbound_flight *flight =
+		&lookout->contacts[vehicle].flight;
+
+	return (struct lookout_memory){
+		.marks = fleet_marks(&lookout->fleet.vehicles[vehicle]),
+		.left = flight->has_left ? flight->id : (struct perch_id){{0}},
+	};
+}
+
+/* The next timetable drops `has_left` unless it has this very landing. */
+void lookout_restore(struct lookout *lookout, const char *aircraft,
+	const struct lookout_memory *memory)
+{
+	const struct vehicle *vehicle =
+		fleet_restore(&lookout->fleet, aircraft, memory->marks);
+
+	if (vehicle != NULL)
+		contact_of(lookout, vehicle)->flight = (struct inbound_flight){
+			.id = memory->left, .has_left = true};
+}
+
+void lookout_set_time(struct lookout *lookout, time_ms now)
+{
+	lookout->fleet.now = now;
+}
+
+/* ---- receiving messages ---- */
+
+/* Version 2 leaves out zeros at the end, so a heartbeat that is cut short would
+ * read as "disarmed". A whole one has a status or a version after its mode. */
+static void on_heartbeat(struct lookout *lookout, struct vehicle *vehicle,
+	const uint8_t *payload)
+{
+	struct lookout_contact *contact = contact_of(lookout, vehicle);
+	bool is_armed = (payload[6] & MODE_ARMED) != 0;
+	bool has_armed = is_armed && vehicle->disarmed_at != 0;
+	bool is_whole = payload[7] != 0 || payload[8] != 0;
+
+	vehicle->disarmed_at = !is_armed && is_whole ? lookout->fleet.now : 0;
+	vehicle->is_in_failsafe = payload[7] == MAV_STATE_CRITICAL ||
+				  payload[7] == MAV_STATE_EMERGENCY ||
+				  payload[7] == MAV_STATE_FLIGHT_TERMINATION;
+	if (!is_armed && !is_whole && !contact->was_cut_short) {
+		contact->was_cut_short = true;
+		contact->notes |= LOOKOUT_CUT_SHORT;
+	}
+
+	if (payload[5] == AUTOPILOT_ARDUPILOT && !contact->is_ardupilot) {
+		contact->is_ardupilot = true;
+		contact->notes |= LOOKOUT_ARDUPILOT;
+	}
+
+	if (contact->must_warn && vehicle->reported != UNDEFINED) {
+		contact->must_warn = false;
+		if (vehicle->reported == ON_GROUND)
+			contact_warn(lookout, vehicle,
+				"perch: not cleared, do not take off");
+	}
+
+	if (has_armed && vehicle->place == PLACE_PAD &&
+		arming_cleared_until(lookout, vehicle) < lookout->fleet.now) {
+		contact_warn(lookout, vehicle,
+			"perch: not cleared, do not take off");
+		contact->notes |= LOOKOUT_ARMED_UNCLEARED;
+	}
+}
+
+static void on_position(struct lookout *lookout, struct vehicle *vehicle,
+	const uint8_t *payload)
+{
+	contact_of(lookout, vehicle)->position_at = lookout->fleet.now;
+	fleet_position(&lookout->fleet, vehicle, mavlink_i32(payload + 4),
+		mavlink_i32(payload + 8));
+	fleet_sink_rate(
+		&lookout->fleet, vehicle, (int16_t)mavlink_u16(payload + 24));
+}
+
+void lookout_receive(struct lookout *lookout, struct vehicle *vehicle,
+	const struct mavlink_frame *frame)
+{
+	fleet_received(&lookout->fleet, vehicle);
+	contact_of(lookout, vehicle)->at = lookout->fleet.now;
+
+	if (frame->message == MAVLINK_HEARTBEAT)
+		on_heartbeat(lookout, vehicle, frame->payload);
+	else if (frame->message == MAVLINK_COMMAND_ACK)
+		contact_read_answer(lookout, vehicle, frame);
+	else if (frame->message == MAVLINK_EXTENDED_SYS_STATE)
+		fleet_landed(&lookout->fleet, vehicle, frame->payload[1]);
+	else if (frame->message == MAVLINK_GLOBAL_POSITION_INT)
+		on_position(lookout, vehicle, frame->payload);
+	else if (arming_is_request(lookout, frame))
+		arming_answer(lookout, vehicle);
+}
+
+void lookout_poll(struct lookout *lookout)
+{
+	arming_poll(lookout);
+	for (size_t i = 0; i < lookout->fleet.vehicle_count; i++)
+		contact_poll(lookout, &lookout->fleet.vehicles[i]);
+	fleet_expect(&lookout->fleet);
+}
+
+/* ---- calls of the controller ---- */
+
+void lookout_pad_state(
+	const struct lookout *lookout, size_t pad, struct pad_state *out)
+{
+	fleet_pad_state(&lookout->fleet, pad, out);
+	unlisted_pad_state(
+		&lookout->unlisted.pads[pad], out, lookout->setup->japanese);
+}
+
+void lookout_vacated(struct lookout *lookout, size_t pad, time_ms at)
+{
+	fleet_vacated(&lookout->fleet, pad, at);
+	lookout->unlisted.pads[pad].vacated_at = at;
+}
+
+void lookout_timetable(struct lookout *lookout,
+	const struct perch_reservation *list, size_t count)
+{
+	fleet_timetable(&lookout->fleet, lookout->setup, list, count);
+	arming_timetable(lookout, list, count);
+	unlisted_timetable(&lookout->unlisted, &lookout->fleet, lookout->setup,
+		list, count);
+}
+
+/* Return ERR_OK if the aircraft is known and not silent. */
+enum err lookout_check_aircraft(
+	const struct lookout *lookout, const char *aircraft)
+{
+	const struct vehicle *vehicle = fleet_find(&lookout->fleet, aircraft);
+
+	if (vehicle == NULL)
+		return ERR_NOT_FOUND;
+	return fleet_is_silent(&lookout->fleet, vehicle) ? ERR_UNREACHABLE
+							 : ERR_OK;
+}
+
+enum err lookout_prepare(
+	struct lookout *lookout, size_t pad, const struct movement *movement)
+{
+	enum err err = lookout_check_aircraft(lookout, movement->aircraft);
+
+	if (err == ERR_OK)
+		lookout->fleet.pads[pad].closed = false;
+	return err;
+}
+
+enum err lookout_clear(
+	struct lookout *lookout, size_t pad, const struct movement *movement)
+{
+	struct fleet_pad *p = &lookout->fleet.pads[pad];
+	const struct vehicle *vehicle =
+		fleet_find(&lookout->fleet, movement->aircraft);
+	enum err err = lookout_check_aircraft(lookout, movement->aircraft);
+	struct pad_state state;
+
+	if (err != ERR_OK)
+		return err;
+	lookout_pad_state(lookout, pad, &state);
+	if (driver_is_in_the_way(&state, movement))
+		return ERR_BUSY;
+
+	/* The pilot must get the next abort, even if its text is the last one.
+	 */
+	if (!p->is_cleared)
+		contact_of(lookout, vehicle)->text[0] = '\0';
+	p->closed = false;
+	p->is_cleared = true;
+	p->movement = *movement;
+
+	/* An abort that is still being repeated must not undo this. */
+	contact_of(lookout, vehicle)->must_warn = false;
+	contact_of(lookout, vehicle)->missed_at = 0;
+	return ERR_OK;
+}
+
+void lookout_resume(
+	struct lookout *lookout, size_t pad, const struct movement *movement)
+{
+	struct fleet_pad *p = &lookout->fleet.pads[pad];
+
+	if (p->is_cleared)
+		return; /* the pad's other order is a landing */
+	p->is_cleared = movement->is_arrival;
+	p->resumed_until = movement->is_arrival ? 0 : movement->until;
+	p->movement = *movement;
+}
+
+/* MAVLink cannot withdraw an authorisation, so an armed aircraft is left to its
+ * pilot. It gets no order to disarm: it may lift off before that arrives. */
+enum err lookout_abort(struct lookout *lookout, size_t pad)
+{
+	struct fleet_pad *p = &lookout->fleet.pads[pad];
+	const struct vehicle *vehicle =
+		fleet_find(&lookout->fleet, p->movement.aircraft);
+
+	/* After a restart, the aircraft's address may not be known yet. */
+	if (!p->is_cleared && vehicle != NULL && !vehicle->has_flown &&
+		lookout->fleet.now < p->resumed_until)
+		contact_of(lookout, vehicle)->must_warn = true;
+	if (!p->is_cleared)
+		return ERR_OK;
+	p->is_cleared = false;
+	if (vehicle == NULL)
+		return ERR_UNREACHABLE;
+
+	/* An aircraft that sends nothing may still receive this. */
+	if (!p->movement.is_arrival &&
+		fleet_is_silent(&lookout->fleet, vehicle))
+		contact_of(lookout, vehicle)->must_warn = true;
+	if (p->movement.is_arrival)
+		contact_forbid_landing(lookout, vehicle);
+	else if (vehicle->reported == ON_GROUND)
+		contact_warn(lookout, vehicle,
+			"perch: not cleared, do not take off");
+	return fleet_is_silent(&lookout->fleet, vehicle) ? ERR_UNREACHABLE
+							 : ERR_OK;
+}
+
+enum err lookout_close(struct lookout *lookout, size_t pad)
+{
+	enum err err = lookout_abort(lookout, pad);
+
+	lookout->fleet.pads[pad].closed = true;
+	return err;
+}

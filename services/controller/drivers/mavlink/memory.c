@@ -1,0 +1,144 @@
+/* controller/drivers/mavlink/memory.c -- see memory.h.
+ */
+#include "memory.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/hex.h"
+#include "controller/io/marks.h"
+
+enum { RETRY_MS = 10000, ID_TEXT_SIZE = 2 * sizeof(struct perch_id) + 1 };
+
+/* ---- claims ---- */
+
+static const char *const kinds[MARK_KINDS] = {"claim", "vacated", "home"};
+
+static struct pad_mark mark_of(
+	const struct driver_setup *setup, const char *aircraft, size_t bit)
+{
+	return (struct pad_mark){kinds[bit / PERCH_PADS_MAX],
+		setup->pads[bit % PERCH_PADS_MAX], aircraft};
+}
+
+static void load(struct fleet *fleet, const struct driver_setup *setup,
+	const char *aircraft)
+{
+	uint64_t marks = 0;
+
+	for (size_t bit = 0; bit < (size_t)MARK_KINDS * PERCH_PADS_MAX; bit++) {
+		if (bit % PERCH_PADS_MAX < setup->pad_count &&
+			marks_has(setup->data, mark_of(setup, aircraft, bit)))
+			marks |= UINT64_C(1) << bit;
+	}
+	(void)fleet_restore(fleet, aircraft, marks);
+}
+
+struct vehicle *memory_add(struct fleet *fleet,
+	const struct driver_setup *setup, const char *aircraft, int home)
+{
+	load(fleet, setup, aircraft);
+	return fleet_add(fleet, aircraft, home);
+}
+
+struct loading {
+	struct fleet *fleet;
+	const struct driver_setup *setup;
+};
+
+static void on_claim(void *context, const char *aircraft)
+{
+	const struct loading *loading = context;
+
+	/* There is room: they all had an entry, and none is listed yet. */
+	load(loading->fleet, loading->setup, aircraft);
+}
+
+void memory_load_claims(struct fleet *fleet, const struct driver_setup *setup)
+{
+	marks_list(setup->data, kinds[MARK_CLAIM], on_claim,
+		&(struct loading){fleet, setup});
+}
+
+void memory_save_claims(struct fleet *fleet, const struct driver_setup *setup)
+{
+	if (llabs(fleet->now - fleet->failed_at) < RETRY_MS)
+		return;
+
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		struct vehicle *vehicle = &fleet->vehicles[i];
+		uint64_t changed = fleet_marks(vehicle) ^ vehicle->marked;
+		uint64_t added = changed & ~vehicle->marked;
+
+		if (changed == 0)
+			continue;
+
+		/* New claims go first, so a crash leaves rather too many. */
+		size_t bit =
+			(size_t)__builtin_ctzll(added != 0 ? added : changed);
+		if (marks_put(setup->data,
+			    mark_of(setup, vehicle->aircraft, bit), added != 0))
+			vehicle->marked ^= UINT64_C(1) << bit;
+		else
+			fleet->failed_at = fleet->now;
+		return;
+	}
+}
+
+/* ---- flights ---- */
+
+/* The mark has the landing's id in place of a pad, so it counts for no other
+ * flight. */
+static struct pad_mark left_mark(char id[ID_TEXT_SIZE],
+	const struct inbound_flight *flight, const char *aircraft)
+{
+	hex_encode(id, view_of(&flight->id, sizeof(flight->id)));
+	return (struct pad_mark){"left", id, aircraft};
+}
+
+void memory_sync_flights(struct mav *mav)
+{
+	const struct directory *data = mav->setup.data;
+
+	for (size_t i = 0; i < mav->lookout.fleet.vehicle_count; i++) {
+		const char *aircraft = mav->lookout.fleet.vehicles[i].aircraft;
+		struct inbound_flight *flight =
+			&mav->lookout.contacts[i].flight;
+		struct inbound_flight *stored = &mav->links[i].stored;
+		bool is_new = (flight->until == 0) != (stored->until == 0) ||
+			      memcmp(&flight->id, &stored->id,
+				      sizeof(flight->id)) != 0;
+		char id[ID_TEXT_SIZE];
+
+		if (is_new && stored->has_left)
+			(void)marks_put(
+				data, left_mark(id, stored, aircraft), false);
+		if (is_new)
+			flight->has_left = marks_has(
+				data, left_mark(id, flight, aircraft));
+		else if (flight->has_left && !stored->has_left)
+			(void)marks_put(
+				data, left_mark(id, flight, aircraft), true);
+		*stored = *flight;
+	}
+}
+
+/* ---- the staff's reports ---- */
+
+static struct pad_mark checked_mark(const struct mav *mav, size_t pad)
+{
+	return (struct pad_mark){"checked", mav->setup.pads[pad], ""};
+}
+
+void memory_load_vacated(struct mav *mav)
+{
+	for (size_t i = 0; i < mav->setup.pad_count; i++)
+		mav->lookout.unlisted.pads[i].vacated_at =
+			marks_number(mav->setup.data, checked_mark(mav, i));
+}
+
+void memory_save_vacated(const struct mav *mav, size_t pad)
+{
+	marks_put_number(mav->setup.data, checked_mark(mav, pad),
+		mav->lookout.unlisted.pads[pad].vacated_at);
+}
