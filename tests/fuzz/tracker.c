@@ -17,6 +17,8 @@ static void check_tracker(const struct flight_tracker *tracker)
 
 	CHECK((plan->leg_count > 0) == (plan->status == MISSION_READY));
 	CHECK(status->leg <= plan->leg_count && status->remaining_ms >= 0);
+	CHECK(status->rally_count <= RALLY_POINTS_MAX &&
+		plan->delivery_count <= MISSION_DELIVERIES_MAX);
 	for (size_t i = 0; i < plan->leg_count; i++)
 		CHECK(plan->legs[i].flight_ms > 0 &&
 			plan->legs[i].ground_ms >= 0);
@@ -25,7 +27,8 @@ static void check_tracker(const struct flight_tracker *tracker)
 		const struct mavlink_frame *frame = &tracker->out.frames[i];
 
 		if (frame->message == MAVLINK_COMMAND_LONG &&
-			mavlink_u16(frame->payload + 28) == CMD_SET_MODE)
+			mavlink_unpack_command_long(frame).command ==
+				CMD_SET_MODE)
 			CHECK(status->is_armed && status->is_connected);
 	}
 }

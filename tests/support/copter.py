@@ -22,6 +22,9 @@ PARAMETERS = {
     b"BATT_FS_LOW_ACT": 2,
     b"BATT_FS_CRT_ACT": 1,
     b"BATT_LOW_VOLT": 10.5,
+    b"FS_GCS_ENABLE": 1,
+    b"FS_OPTIONS": 8,
+    b"MIS_OPTIONS": 4,
 }  # the others are 0
 
 
@@ -45,6 +48,7 @@ class Copter:
         self.is_on, self.is_armed, self.is_failsafe = True, False, False
         self.items, self.texts, self.sequence = [], [], 0
         self.sends_mission, self.battery_percent = True, 90
+        self.booted_at = time.monotonic() - 60
         self.lock = threading.Lock()
         self.socket = socket.socket(type=socket.SOCK_DGRAM)
         self.closed = threading.Event()
@@ -59,6 +63,8 @@ class Copter:
 
     def set(self, **fields):
         with self.lock:
+            if fields.get("is_on") and not self.is_on:
+                self.booted_at = time.monotonic()
             vars(self).update(fields)
             self.report()
 
@@ -89,7 +95,8 @@ class Copter:
     def report(self):
         height = 0 if self.state == GROUND else 10000
         status = 5 if self.is_failsafe else 3 if self.state == GROUND else 4
-        self.send(POSITION, "4x4i8x", *self.place, height, height)
+        boot_ms = 1 + int(1000 * (time.monotonic() - self.booted_at))
+        self.send(POSITION, "I4i8x", boot_ms, *self.place, height, height)
         self.send(CURRENT, "HH", self.item, len(self.items[1:]))
         self.send(STATE, "xB", self.state)
         self.send(BATTERY, "35xb", self.battery_percent)
@@ -104,6 +111,8 @@ class Copter:
         elif message == REQUEST_PARAMETER:
             name = payload[4:20].rstrip(b"\0")
             self.send(PARAMETER, "f4x16sB", PARAMETERS.get(name, 0), name, 2)
+        elif message == REQUEST_LIST and payload[2] != 0:  # it has no rally points
+            self.send(COUNT, "H3B", 0, *sender, payload[2])
         elif message == REQUEST_LIST and self.sends_mission:
             self.send(COUNT, "H2B", len(self.items), *sender)
         elif message == REQUEST_ITEM and payload[0] < len(self.items):

@@ -8,23 +8,30 @@
 
 enum {
 	NAV_WAYPOINT = 16,
+	NAV_LOITER_UNLIM,
 	NAV_RTL = 20,
 	NAV_LAND,
 	NAV_TAKEOFF,
 	NAV_VTOL_TAKEOFF = 84,
 	NAV_VTOL_LAND,
-	NAV_DELAY = 93,
+	NAV_GUIDED_ENABLE = 92,
+	NAV_DELAY,
+	NAV_PAYLOAD_PLACE,
 	DO_JUMP = 177,
 	DO_SPEED,
 	DO_LAND_START = 189,
+	DO_GRIPPER = 211,
 	JUMP_TAG = 600,
 	DO_JUMP_TAG,
+	NAV_RALLY_POINT = 5100,
+	DO_WINCH = 42600,
+	NAV_SCRIPT_TIME = 42702,
 };
 
 struct planned {
 	uint16_t command;
 	int north_m; /* 0: no place */
-	float first, second;
+	float first, second, third;
 };
 
 static inline struct position north(int metres)
@@ -33,23 +40,18 @@ static inline struct position north(int metres)
 }
 
 /* Return MISSION_ITEM_INT for the wallet of system 1. */
-static inline struct mavlink_frame item_frame(
+static inline struct mavlink_mission_item_int item_report(
 	struct planned item, uint16_t number)
 {
-	struct mavlink_frame frame = {.message = MAVLINK_MISSION_ITEM_INT,
-		.payload = {[32] = 1, COMPONENT_WALLET, 3}};
+	enum { FRAME_ABOVE_HOME = 3 };
+	struct position place =
+		item.north_m != 0 ? north(item.north_m) : (struct position){0};
 
-	mavlink_put_float(frame.payload, item.first);
-	mavlink_put_float(frame.payload + 4, item.second);
-	if (item.north_m != 0) {
-		mavlink_put_i32(
-			frame.payload + 16, north(item.north_m).latitude);
-		mavlink_put_i32(frame.payload + 20, north(0).longitude);
-	}
-	mavlink_put_float(frame.payload + 24, 20);
-	mavlink_put_u16(frame.payload + 28, number);
-	mavlink_put_u16(frame.payload + 30, item.command);
-	return frame;
+	return (struct mavlink_mission_item_int){item.first, item.second,
+		item.third, .x = place.latitude, .y = place.longitude, .z = 20,
+		.seq = number, .command = item.command, .target_system = 1,
+		.target_component = COMPONENT_WALLET,
+		.frame = FRAME_ABOVE_HOME};
 }
 
 #endif

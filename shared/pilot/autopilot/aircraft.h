@@ -29,8 +29,8 @@ enum mission_status {
 	MISSION_READY,
 	MISSION_EMPTY,
 	MISSION_NO_LANDING, /* the mission ends in the air */
-	MISSION_TOO_LONG,   /* too many items or legs */
-	MISSION_LOOPS,      /* DO_JUMP repeats a landing, or never ends */
+	MISSION_TOO_LONG,   /* too many items, legs or deliveries */
+	MISSION_LOOPS,      /* DO_JUMP repeats a landing, or never takes off */
 };
 
 struct mission_plan {
@@ -68,7 +68,8 @@ struct aircraft_status {
 	double speed_m_s;               /* over the ground */
 	double north_m_s, east_m_s, sink_m_s;
 	unsigned restarts; /* how often its time since boot has begun again */
-	/* A return can also end at these places. */
+	/* A return can also end at these places: the rally points, and the
+	 * landings of the sequences behind the last leg. */
 	size_t rally_count;
 	struct position rally[RALLY_POINTS_MAX];
 	enum flight_mode mode;

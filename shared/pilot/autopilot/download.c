@@ -16,7 +16,7 @@ enum {
 	REFRESH_ITEM_MS = 1000, /* so that it takes 50 bytes/s of a radio */
 	FAILURES_NOTED = 3,
 };
-enum { TYPE_MISSION = 0 }; /* MAV_MISSION_TYPE: not fence or rally points */
+enum { TYPE_MISSION = 0, TYPE_RALLY = 2 };             /* MAV_MISSION_TYPE */
 enum { MISSION_ACCEPTED = 0, MISSION_CANCELLED = 15 }; /* MAV_MISSION_RESULT */
 
 static void enter(struct mission_download *download, enum download_stage stage,
@@ -27,15 +27,43 @@ static void enter(struct mission_download *download, enum download_stage stage,
 	download->due_at = due_at;
 }
 
+static void schedule(
+	struct mission_download *download, uint8_t list, time_ms due_at)
+{
+	download->list = list;
+	enter(download, DOWNLOAD_IDLE, due_at);
+}
+
 void download_refresh(struct mission_download *download, time_ms now)
 {
-	if (download->is_current && download->checksum == 0)
-		download->due_at = now;
+	if (download->is_current && download->checksum == 0 &&
+		(download->stage == DOWNLOAD_IDLE ||
+			download->list == TYPE_RALLY))
+		schedule(download, TYPE_MISSION, now);
+}
+
+static void end_rally(
+	struct mission_download *download, bool is_answered, time_ms now)
+{
+	time_ms due_at = now + REFRESH_MS +
+			 (time_ms)mission_item_count(&download->mission) *
+				 REFRESH_ITEM_MS;
+
+	if (download->checksum == 0)
+		schedule(download, TYPE_MISSION, due_at);
+	else
+		schedule(
+			download, TYPE_RALLY, is_answered ? INT64_MAX : due_at);
 }
 
 static void fail(struct mission_download *download,
 	struct autopilot_outbox *out, time_ms now)
 {
+	if (download->list == TYPE_RALLY) {
+		end_rally(download, false, now);
+		return;
+	}
+
 	enter(download, DOWNLOAD_IDLE, now + YIELD_MS);
 	if (++download->failures == FAILURES_NOTED)
 		outbox_note(out, N_("The autopilot does not send its mission. "
@@ -44,109 +72,172 @@ static void fail(struct mission_download *download,
 				    "autopilot requires signatures."));
 }
 
-static void finish(struct mission_download *download,
-	struct autopilot_outbox *out, const struct autopilot_reports *reports,
-	time_ms now)
+static void keep_mission(struct mission_download *download,
+	const struct autopilot_reports *reports, time_ms now)
 {
 	struct mission *draft = &download->draft;
-	bool is_ardupilot = reports->autopilot == AUTOPILOT_ARDUPILOT;
+	size_t size = download->next * sizeof(*draft->items);
 
-	outbox_frame(out,
-		(struct mavlink_frame){.message = MAVLINK_MISSION_ACK,
-			.payload = {reports->status.system, COMPONENT_AUTOPILOT,
-				download->next == draft->count
-					? MISSION_ACCEPTED
-					: MISSION_CANCELLED}});
-
-	if (is_ardupilot) /* its item 0 is home, and is not flown */
+	/* ArduPilot's item 0 is home, and is not flown. */
+	if (reports->autopilot == AUTOPILOT_ARDUPILOT)
 		draft->items[0] = (struct mission_item){0};
 	if (download->generation == 0 ||
 		draft->count != download->mission.count ||
-		memcmp(draft->items, download->mission.items,
-			download->next * sizeof(*draft->items)) != 0) {
-		download->mission = *draft;
+		memcmp(draft->items, download->mission.items, size) != 0) {
+		download->mission.count = draft->count;
+		memcpy(download->mission.items, draft->items, size);
 		download->generation++;
 	}
 
 	download->is_current = true;
 	download->failures = 0;
-	enter(download, DOWNLOAD_IDLE,
-		download->checksum != 0
-			? INT64_MAX
-			: now + REFRESH_MS + download->next * REFRESH_ITEM_MS);
+	schedule(download, TYPE_RALLY, now);
 }
 
-/* Record the number of items and their checksum. True if a frame shows that the
- * mission has changed. */
-static bool note_change(struct mission_download *download,
-	const struct autopilot_reports *reports,
-	const struct mavlink_frame *frame)
+static void keep_rally(struct mission_download *download, time_ms now)
 {
-	if (frame->message == MAVLINK_STATUSTEXT)
-		return strncmp((const char *)frame->payload + 1,
-			       "Flight plan received", MAVLINK_TEXT_MAX) == 0;
-	if (frame->message != MAVLINK_MISSION_CURRENT)
+	const struct rally_points *draft = &download->rally_draft;
+
+	if (memcmp(draft, &download->rally, sizeof(*draft)) != 0) {
+		download->rally = *draft;
+		download->rally_generation++;
+	}
+	end_rally(download, true, now);
+}
+
+/* Request the next item, or end the transfer. */
+static void advance(struct mission_download *download,
+	struct autopilot_outbox *out, const struct autopilot_reports *reports,
+	time_ms now)
+{
+	bool is_rally = download->list == TYPE_RALLY;
+	bool is_whole = download->next == download->draft.count;
+	bool is_full = is_rally ? download->next == RALLY_POINTS_MAX
+				: download->draft.count > MISSION_ITEMS_MAX;
+	struct mavlink_mission_ack ack = {reports->status.system,
+		COMPONENT_AUTOPILOT,
+		.type = is_whole ? MISSION_ACCEPTED : MISSION_CANCELLED,
+		.mission_type = download->list};
+
+	if (!is_whole && !is_full) {
+		enter(download, DOWNLOAD_ITEMS, now);
+		return;
+	}
+
+	outbox_frame(out, mavlink_pack_mission_ack(ack));
+	if (is_rally)
+		keep_rally(download, now);
+	else
+		keep_mission(download, reports, now);
+}
+
+static void mark_changed(struct mission_download *download, time_ms now)
+{
+	download->is_current = false;
+	schedule(download, TYPE_MISSION, now + YIELD_MS);
+}
+
+static void on_text(struct mission_download *download,
+	struct mavlink_statustext line, time_ms now)
+{
+	if (strncmp(line.text, "Flight plan received", sizeof(line.text)) == 0)
+		mark_changed(download, now);
+}
+
+static void on_current(struct mission_download *download,
+	struct mavlink_mission_current report, bool is_first, time_ms now)
+{
+	if (!is_first && (report.total != download->total ||
+				 report.mission_id != download->checksum))
+		mark_changed(download, now);
+	if (download->is_current &&
+		report.rally_points_id != download->rally_checksum)
+		schedule(download, TYPE_RALLY, now + YIELD_MS);
+
+	download->total = report.total;
+	download->checksum = report.mission_id;
+	download->rally_checksum = report.rally_points_id;
+}
+
+/* True if a message of the mission protocol belongs to our transfer. */
+#define IS_OURS(report, download, frame)                                       \
+	((report).target_system == (frame)->system &&                          \
+		(report).target_component == COMPONENT_WALLET &&               \
+		(report).mission_type == (download)->list)
+
+static bool take_count(
+	struct mission_download *download, const struct mavlink_frame *frame)
+{
+	struct mavlink_mission_count report =
+		mavlink_unpack_mission_count(frame);
+
+	if (download->stage != DOWNLOAD_COUNT ||
+		!IS_OURS(report, download, frame))
 		return false;
 
-	uint16_t total = mavlink_u16(frame->payload + 2);
-	int32_t checksum = mavlink_i32(frame->payload + 6);
-	bool differs =
-		total != download->total || checksum != download->checksum;
-
-	download->total = total;
-	download->checksum = checksum;
-	return differs && reports->at[REPORT_ITEM] != 0;
+	download->draft.count = report.count;
+	download->rally_draft = (struct rally_points){report.count};
+	download->next = 0;
+	return true;
 }
 
-static bool is_for_us(const struct mavlink_frame *frame, uint32_t message,
-	size_t target_at, size_t type_at)
+static bool take_item(struct mission_download *download,
+	const struct mavlink_frame *frame, enum airframe airframe)
 {
-	return frame->message == message &&
-	       frame->payload[target_at] == frame->system &&
-	       frame->payload[target_at + 1] == COMPONENT_WALLET &&
-	       frame->payload[type_at] == TYPE_MISSION;
+	struct mavlink_mission_item_int report =
+		mavlink_unpack_mission_item_int(frame);
+
+	if (download->stage != DOWNLOAD_ITEMS ||
+		!IS_OURS(report, download, frame) ||
+		report.seq != download->next)
+		return false;
+
+	if (download->list == TYPE_RALLY)
+		download->rally_draft.places[report.seq] =
+			(struct position){report.x, report.y};
+	else
+		download->draft.items[report.seq] =
+			mission_item_of(&report, airframe == ARDUPLANE);
+	download->next++;
+	return true;
+}
+
+static bool is_denial(const struct mission_download *download,
+	const struct mavlink_frame *frame)
+{
+	struct mavlink_mission_ack report = mavlink_unpack_mission_ack(frame);
+
+	return download->stage != DOWNLOAD_IDLE &&
+	       IS_OURS(report, download, frame);
 }
 
 void download_read(struct mission_download *download,
 	struct autopilot_outbox *out, const struct autopilot_reports *reports,
 	const struct mavlink_frame *frame, time_ms now)
 {
-	struct mission *draft = &download->draft;
+	uint32_t message = frame->message;
 
-	if (note_change(download, reports, frame)) {
-		download->is_current = false;
-		enter(download, DOWNLOAD_IDLE, now + YIELD_MS);
-	}
-	if (download->stage != DOWNLOAD_IDLE &&
-		is_for_us(frame, MAVLINK_MISSION_ACK, 0, 3))
+	if (message == MAVLINK_STATUSTEXT)
+		on_text(download, mavlink_unpack_statustext(frame), now);
+	if (message == MAVLINK_MISSION_CURRENT)
+		on_current(download, mavlink_unpack_mission_current(frame),
+			reports->at[REPORT_ITEM] == 0, now);
+	if (message == MAVLINK_MISSION_ACK && is_denial(download, frame))
 		fail(download, out, now);
-
-	if (download->stage == DOWNLOAD_COUNT &&
-		is_for_us(frame, MAVLINK_MISSION_COUNT, 2, 4)) {
-		draft->count = mavlink_u16(frame->payload);
-		download->next = 0;
-	} else if (download->stage == DOWNLOAD_ITEMS &&
-		   is_for_us(frame, MAVLINK_MISSION_ITEM_INT, 32, 37) &&
-		   mavlink_u16(frame->payload + 28) == download->next) {
-		draft->items[download->next++] =
-			mission_item_of(frame->payload);
-	} else {
-		return;
-	}
-
-	if (download->next == draft->count || draft->count > MISSION_ITEMS_MAX)
-		finish(download, out, reports, now);
-	else
-		enter(download, DOWNLOAD_ITEMS, now);
+	if ((message == MAVLINK_MISSION_COUNT && take_count(download, frame)) ||
+		(message == MAVLINK_MISSION_ITEM_INT &&
+			take_item(
+				download, frame, reports->parameters.airframe)))
+		advance(download, out, reports, now);
 }
 
 void download_step(struct mission_download *download,
 	struct autopilot_outbox *out, uint8_t system, time_ms now)
 {
-	struct mavlink_frame list = {.message = MAVLINK_MISSION_REQUEST_LIST,
-		.payload = {system, COMPONENT_AUTOPILOT}};
-	struct mavlink_frame item = {.message = MAVLINK_MISSION_REQUEST_INT,
-		.payload = {0, 0, system, COMPONENT_AUTOPILOT}};
+	struct mavlink_mission_request_list list = {
+		system, COMPONENT_AUTOPILOT, download->list};
+	struct mavlink_mission_request_int item = {
+		download->next, system, COMPONENT_AUTOPILOT, download->list};
 
 	if (now < download->due_at)
 		return;
@@ -157,7 +248,8 @@ void download_step(struct mission_download *download,
 
 	if (download->stage == DOWNLOAD_IDLE)
 		download->stage = DOWNLOAD_COUNT;
-	mavlink_put_u16(item.payload, download->next);
-	outbox_frame(out, download->stage == DOWNLOAD_COUNT ? list : item);
+	outbox_frame(out, download->stage == DOWNLOAD_COUNT
+				  ? mavlink_pack_mission_request_list(list)
+				  : mavlink_pack_mission_request_int(item));
 	download->due_at = now + RETRY_MS;
 }

@@ -1,9 +1,10 @@
-/* pilot/autopilot/download.h -- keeps a copy of the autopilot's mission (MAVLink
- * guide, "Mission Protocol").
+/* pilot/autopilot/download.h -- keeps a copy of the autopilot's mission
+ * (MAVLink guide, "Mission Protocol").
  *
  * A router does not show us a ground station's upload. PX4 reports a checksum
  * of its mission. ArduPilot sends only a text, which can be lost, so its
- * mission is also read again from time to time.
+ * mission is also read again from time to time. The rally points are read after
+ * each transfer of the mission.
  */
 #ifndef PERCH_WALLET_MAVLINK_DOWNLOAD_H
 #define PERCH_WALLET_MAVLINK_DOWNLOAD_H
@@ -13,20 +14,29 @@
 
 enum download_stage { DOWNLOAD_IDLE, DOWNLOAD_COUNT, DOWNLOAD_ITEMS };
 
+struct rally_points {
+	size_t count; /* can be more than were read */
+	struct position places[RALLY_POINTS_MAX];
+};
+
 /* All zero at first. */
 struct mission_download {
 	struct mission mission; /* the last whole copy */
 	unsigned generation;    /* number of different copies so far */
 	bool is_current;        /* nothing has hinted at a change since */
 	unsigned failures;      /* transfers that failed since */
+	struct rally_points rally;
+	unsigned rally_generation;
 
 	enum download_stage stage;
+	uint8_t list; /* MAV_MISSION_TYPE of this transfer */
 	struct mission draft;
+	struct rally_points rally_draft;
 	uint16_t next; /* the item that is requested */
 	unsigned tries;
 	time_ms due_at; /* when to send the next request */
-	uint16_t total; /* these two as in the last MISSION_CURRENT */
-	int32_t checksum;
+	uint16_t total; /* these three as in the last MISSION_CURRENT */
+	uint32_t checksum, rally_checksum;
 };
 
 /* Read a frame of the autopilot, before reports_read does. */

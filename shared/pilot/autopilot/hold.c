@@ -12,6 +12,11 @@ enum {
 	TRIES_QUIET = 3,
 	SPEED_TRIES = 5,
 	WARN_MS = 20000,
+	PAD_CLEAR_M = 30,
+	BRAKING_M_S2 = 2,
+	TURN_M_S2 = 7,  /* a bank of 35 degrees */
+	AIRBRAKE_S = 2, /* ArduPlane leaves its wing this much earlier */
+	PENDING_STEPS = 3,
 	BRAKING_S = 5,
 	RESTS = 3,   /* PX4 overshoots, stands for a moment, and comes back */
 	MOVED_M = 8, /* more than wind and GNSS move an aircraft that holds */
@@ -40,6 +45,51 @@ static void enter(struct mission_hold *hold, enum hold_stage stage)
 	hold->stage = stage;
 	hold->tries = hold->speed_tries = 0;
 	hold->accepted_at = 0;
+}
+
+/* ---- the shape of a hold ---- */
+
+bool hold_would_circle(const struct autopilot_reports *reports)
+{
+	return reports->parameters.airframe == ARDUPLANE &&
+	       reports->vtol_state != VTOL_ON_ROTORS &&
+	       reports->status.landed != LANDING;
+}
+
+/* LOITER circles around the place at which it begins. */
+double hold_room_m(const struct autopilot_reports *reports, double speed_m_s)
+{
+	if (!reports_has_wing(reports))
+		return PAD_CLEAR_M;
+	return PAD_CLEAR_M +
+	       fmax(fabsf(reports->parameters.values[WP_LOITER_RAD]),
+		       speed_m_s * speed_m_s / TURN_M_S2);
+}
+
+/* A VTOL has room to brake from each point of its circle. */
+double hold_distance_m(
+	const struct autopilot_reports *reports, double speed_m_s)
+{
+	double braking = reports->parameters.values[Q_TRANS_DECEL];
+
+	if (braking < 0.1)
+		braking = BRAKING_M_S2;
+	return hold_room_m(reports, speed_m_s) +
+	       speed_m_s * speed_m_s / (2 * braking) +
+	       (reports_has_wing(reports) ? AIRBRAKE_S * speed_m_s : 0);
+}
+
+/* Return the mode for a hold that begins now, or 0 if none is safe. From a
+ * hover, LOITER would fly off on the wing at any height, and so would GUIDED
+ * without Q_GUIDED_MODE. */
+static uint32_t mode_for_hold(const struct autopilot_reports *reports)
+{
+	if (reports->parameters.airframe != ARDUPLANE ||
+		hold_would_circle(reports))
+		return reports->modes->hold;
+	return parameters_get(&reports->parameters, Q_GUIDED_MODE) > 0
+		       ? ARDUPLANE_GUIDED
+		       : 0;
 }
 
 /* ---- texts and commands ---- */
@@ -82,6 +132,7 @@ static void set_mode(const struct hold_turn *t, uint32_t mode)
 	outbox_frame(t->out, mavlink_command(t->status->system, CMD_SET_MODE,
 				     parameters, 0));
 	t->hold->tries++;
+	t->hold->steps = 0;
 	t->hold->sent_at = t->now;
 }
 
@@ -90,12 +141,11 @@ static void set_mode(const struct hold_turn *t, uint32_t mode)
 static void skip_delay(const struct hold_turn *t)
 {
 	uint16_t item = (uint16_t)(t->hold->item + 1);
-	struct mavlink_frame frame = {.message = MAVLINK_MISSION_SET_CURRENT,
-		.payload = {0, 0, t->status->system, COMPONENT_AUTOPILOT}};
+	struct mavlink_mission_set_current order = {
+		item, t->status->system, COMPONENT_AUTOPILOT};
 
-	mavlink_put_u16(frame.payload, item);
 	if (t->reports->autopilot == AUTOPILOT_PX4)
-		outbox_frame(t->out, frame);
+		outbox_frame(t->out, mavlink_pack_mission_set_current(order));
 	else
 		outbox_command(t->out, t->status->system,
 			CMD_SET_MISSION_CURRENT, item, 0);
@@ -119,10 +169,10 @@ static void try_mode(const struct hold_turn *t, uint32_t mode)
 	hold->sent_mode = mode;
 }
 
-/* ArduCopter forgets the mission's speed when it leaves AUTO. */
+/* ArduPilot forgets the mission's speed when it leaves AUTO. */
 static void restore_speed(const struct hold_turn *t)
 {
-	enum { SPEED_OVER_GROUND = 1 };
+	enum { AIRSPEED, SPEED_OVER_GROUND };
 
 	if (t->hold->speed_tries == 0)
 		return;
@@ -130,7 +180,9 @@ static void restore_speed(const struct hold_turn *t)
 	if (t->reports->autopilot == AUTOPILOT_ARDUPILOT &&
 		t->status->mode == FLIGHT_MISSION && t->facts->speed_m_s > 0)
 		outbox_command(t->out, t->status->system, CMD_CHANGE_SPEED,
-			SPEED_OVER_GROUND, (float)t->facts->speed_m_s);
+			reports_has_wing(t->reports) ? AIRSPEED
+						     : SPEED_OVER_GROUND,
+			(float)t->facts->speed_m_s);
 }
 
 /* ---- conditions ---- */
@@ -158,15 +210,20 @@ static const char *obstacle(const struct hold_turn *t)
 		return has_no_place(t)
 			       ? occupied
 			       : N_("battery low: no hold, NOT cleared");
-	if (t->facts->is_too_late || !t->status->can_hold)
+	if (t->facts->is_too_late || !t->status->can_hold ||
+		mode_for_hold(t->reports) == 0)
 		return N_("NOT cleared and cannot hold: take over");
 	return NULL;
 }
 
+static bool would_restart(const struct hold_turn *t)
+{
+	return parameters_get(&t->reports->parameters, MIS_RESTART) > 0;
+}
+
 static bool should_resume(const struct hold_turn *t)
 {
-	if (t->status->is_failsafe || has_no_place(t) ||
-		parameters_restart_mission(&t->reports->parameters))
+	if (t->status->is_failsafe || has_no_place(t) || would_restart(t))
 		return false;
 	return must_land(t) ||
 	       (t->facts->is_cleared && !t->facts->is_too_early &&
@@ -180,16 +237,20 @@ static bool was_reverted(const struct hold_turn *t)
 	       t->now - t->hold->accepted_at >= SHOWN_MS;
 }
 
-/* True if our last command may still take effect, or has. */
+/* True if our last command may still take effect, or has. Time alone does not
+ * decide that, because it also passes in a radio gap. */
 static bool is_pending(const struct hold_turn *t)
 {
-	return t->hold->accepted_at != 0 ||
+	return t->hold->accepted_at != 0 || t->hold->steps <= PENDING_STEPS ||
 	       reports_is_fresh(t->hold->sent_at, t->now);
 }
 
 /* A pilot's "Go to" or "Change altitude" leaves PX4 in the mode Hold. */
 static bool was_moved(const struct hold_turn *t)
 {
+	if (reports_has_wing(t->reports) &&
+		t->hold->hold_mode != ARDUPLANE_GUIDED)
+		return false;
 	return hypot(position_distance(t->hold->place, t->status->position),
 		       t->hold->height_m - t->status->height_m) >
 	       t->hold->radius_m;
@@ -205,7 +266,7 @@ static bool was_replanned(const struct hold_turn *t)
 
 static double speed_of(const struct hold_turn *t)
 {
-	return hypot(t->status->speed_m_s, t->reports->sink_m_s);
+	return hypot(t->status->speed_m_s, t->status->sink_m_s);
 }
 
 /* Expect the aircraft to stay within this radius of its present place. */
@@ -235,12 +296,13 @@ static void on_none(const struct hold_turn *t)
 
 	enter(t->hold, HOLD_STOPPING);
 	t->hold->mission_mode = t->reports->mode;
+	t->hold->hold_mode = mode_for_hold(t->reports);
 	t->hold->item = t->status->item;
 	t->hold->leg = t->status->leg;
 	t->hold->generation = t->status->mission.generation;
 	t->hold->was_paused = false;
 	t->hold->rests = 0;
-	try_mode(t, t->reports->modes->hold);
+	try_mode(t, t->hold->hold_mode);
 }
 
 static void on_held(const struct hold_turn *t)
@@ -262,8 +324,7 @@ static void on_held(const struct hold_turn *t)
 			N_("failsafe during the hold: take over"));
 	} else if (has_no_place(t)) {
 		announce(t, SEVERITY_CRITICAL, occupied);
-	} else if (t->status->is_battery_low ||
-		   parameters_restart_mission(&t->reports->parameters)) {
+	} else if (t->status->is_battery_low || would_restart(t)) {
 		announce(t, SEVERITY_WARNING,
 			N_("cannot resume the mission: take over"));
 	} else if (!t->facts->is_cleared) {
@@ -288,7 +349,8 @@ static void on_stopping(const struct hold_turn *t)
 		   was_reverted(t)) {
 		yield(t);
 	} else if (t->facts->is_due && !t->facts->is_cleared &&
-		   obstacle(t) == NULL) {
+		   obstacle(t) == NULL &&
+		   mode_for_hold(t->reports) == t->hold->hold_mode) {
 		try_mode(t, t->hold->sent_mode);
 		if (t->hold->tries > TRIES_QUIET)
 			announce(t, SEVERITY_WARNING,
@@ -308,8 +370,8 @@ static void on_resuming(const struct hold_turn *t)
 			announce(t, SEVERITY_WARNING, obstacle(t));
 
 		t->hold->speed_tries = SPEED_TRIES;
-	} else if (t->reports->mode != t->reports->modes->hold ||
-		   was_reverted(t) || was_moved(t) || was_replanned(t)) {
+	} else if (t->reports->mode != t->hold->hold_mode || was_reverted(t) ||
+		   was_moved(t) || was_replanned(t)) {
 		yield(t);
 	} else if (should_resume(t)) {
 		try_mode(t, t->hold->mission_mode);
@@ -369,16 +431,16 @@ static void on_heartbeat(struct mission_hold *hold,
 {
 	uint32_t mode = reports->mode;
 
-	if (hold->stage == HOLD_HELD && mode != reports->modes->hold)
+	if (hold->stage == HOLD_HELD && mode != hold->hold_mode)
 		enter(hold, HOLD_YIELDING);
 	if (!is_changing(hold) || hold->accepted_at != 0)
 		return;
 
 	if (is_px4_failsafe(reports) ||
-		(mode != hold->mission_mode && mode != reports->modes->hold))
+		(mode != hold->mission_mode && mode != hold->hold_mode))
 		begin_restoring(hold, reports, now);
 	else if (hold->stage == HOLD_STOPPING && hold->tries == 1)
-		hold->was_paused = mode == reports->modes->hold;
+		hold->was_paused = mode == hold->hold_mode;
 }
 
 /* Both autopilots answer before a heartbeat shows the new mode. So the last one
@@ -399,21 +461,68 @@ void hold_read(struct mission_hold *hold,
 	const struct autopilot_reports *reports,
 	const struct mavlink_frame *frame, time_ms now)
 {
-	const uint8_t *payload = frame->payload;
-	bool is_answer = frame->message == MAVLINK_COMMAND_ACK &&
-			 payload[8] == frame->system &&
-			 payload[9] == COMPONENT_WALLET;
+	struct mavlink_command_ack ack =
+		frame->message == MAVLINK_COMMAND_ACK
+			? mavlink_unpack_command_ack(frame)
+			: (struct mavlink_command_ack){0};
+	bool is_answer = ack.target_system == frame->system &&
+			 ack.target_component == COMPONENT_WALLET;
 
-	if (is_answer && mavlink_u16(payload) == CMD_CHANGE_SPEED)
+	if (is_answer && ack.command == CMD_CHANGE_SPEED)
 		hold->speed_tries = 0;
 	if (hold->sent_mode == 0 || reports->modes == NULL)
 		return;
 
 	if (frame->message == MAVLINK_HEARTBEAT)
 		on_heartbeat(hold, reports, now);
-	else if (is_answer && mavlink_u16(payload) == CMD_SET_MODE &&
-		 payload[2] == ACCEPTED)
+	else if (is_answer && ack.command == CMD_SET_MODE &&
+		 ack.result == ACCEPTED)
 		on_accepted(hold, reports, now);
+}
+
+/* ---- radio gaps ---- */
+
+void hold_note_gap(struct mission_hold *hold, struct autopilot_outbox *out)
+{
+	static const char text[] =
+		N_("no link: cannot hold before the landing");
+
+	if (hold->has_noted_gap || hold->stage == HOLD_HELD)
+		return;
+	hold->has_noted_gap = true;
+	outbox_text(out, SEVERITY_WARNING, text);
+	outbox_note(out, text);
+}
+
+/* Only the pilot's own choice ends the holds of a leg. A gap can hide a
+ * failsafe, and also a whole stop. */
+static void take_back(const struct hold_turn *t)
+{
+	struct mission_hold *hold = t->hold;
+	bool is_after_gap =
+		hold->step_at != 0 && !reports_is_fresh(hold->step_at, t->now);
+	bool is_in_mission = t->reports->mode == t->reports->modes->mission;
+
+	if (!is_in_mission && t->reports->mode != hold->hold_mode)
+		hold->was_diverted |= is_after_gap;
+	if (t->status->is_failsafe &&
+		(!is_in_mission || hold->stage == HOLD_YIELDING))
+		hold->was_diverted |= !hold_is_ours(hold);
+
+	if (is_in_mission && !t->status->is_failsafe) {
+		if ((hold->stage == HOLD_YIELDING ||
+			    hold->stage == HOLD_YIELDED) &&
+			(hold->was_diverted ||
+				(is_after_gap &&
+					hold->step_leg != t->status->leg)))
+			enter(hold, HOLD_NONE);
+		hold->was_diverted = false;
+	}
+
+	hold->steps++;
+	hold->step_at = t->now;
+	hold->step_leg = t->status->leg;
+	hold->has_noted_gap = false;
 }
 
 void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
@@ -435,10 +544,12 @@ void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
 				N_("hold ended: continue by hand when "
 				   "cleared"));
 		*hold = (struct mission_hold){.is_on_ground = is_on_ground,
+			.step_at = now,
 			.speed_tries = hold->speed_tries};
 		return;
 	}
 
+	take_back(&turn);
 	switch (hold->stage) {
 	case HOLD_NONE:
 		on_none(&turn);

@@ -5,6 +5,10 @@
  * lasts if this program dies. PX4 lacks MAV_CMD_DO_PAUSE_CONTINUE, and
  * ArduCopter refuses that in an item RTL, in a descent and on the ground.
  *
+ * A VTOL with ArduPlane circles on its wing in LOITER, and hovers on its rotors
+ * in GUIDED. QLOITER is no hold: it follows the throttle stick, and sinks
+ * without one.
+ *
  * MAVLink cannot change a mode on a condition. So a command leaves only in
  * answer to a heartbeat, together with a request for another one. If that shows
  * that the pilot or a failsafe came first, their mode is restored, however late
@@ -40,13 +44,19 @@ struct mission_hold {
 	enum hold_stage stage;
 	bool is_on_ground;
 	uint32_t mission_mode; /* the mode before the hold */
-	uint16_t item;         /* these three at that time */
+	uint32_t hold_mode;
+	uint16_t item; /* these three at that time */
 	size_t leg;
 	unsigned generation;
 	bool was_paused; /* before the answer to our first command */
 	uint32_t sent_mode, their_mode;
 	bool was_failsafe; /* our command ends a failsafe of PX4 */
 	unsigned tries;
+	unsigned steps; /* since the last command */
+	time_ms step_at;
+	size_t step_leg;
+	bool was_diverted; /* by a failsafe, or during a radio gap */
+	bool has_noted_gap;
 	unsigned speed_tries;         /* left, to restore the speed */
 	time_ms sent_at, accepted_at; /* the last command; 0: never */
 	struct position place;        /* the aircraft should stay near this */
@@ -64,6 +74,15 @@ void hold_read(struct mission_hold *hold,
 void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
 	const struct autopilot_reports *reports, const struct hold_facts *facts,
 	time_ms now);
+/* Warn once in a radio gap that a hold is needed, and cannot be sent. */
+void hold_note_gap(struct mission_hold *hold, struct autopilot_outbox *out);
+/* Return the distance that a hold's place must keep from a pad. */
+double hold_room_m(const struct autopilot_reports *reports, double speed_m_s);
+/* Return the distance before a landing at which a hold must take effect. */
+double hold_distance_m(
+	const struct autopilot_reports *reports, double speed_m_s);
+/* True if a hold that begins now would be a circle. */
+bool hold_would_circle(const struct autopilot_reports *reports);
 /* True if the aircraft is in a hold that we would resume. */
 bool hold_is_ours(const struct mission_hold *hold);
 

@@ -3,12 +3,15 @@
 #include "mission.h"
 
 #include <math.h>
+#include <string.h>
 
 enum { ENDLESS_STEPS = 10 * MISSION_ITEMS_MAX };
 
 static const double climb_m_s = 2, descent_m_s = 1.5;
 static const double turn_s = 3;       /* lost by braking and accelerating */
 static const double touchdown_s = 12; /* lost in the slow end of a descent */
+/* A QuadPlane loses more there, and by its transitions (tests/flights). */
+static const double vtol_touchdown_s = 5, transitions_s = 12;
 
 /* ---- items ---- */
 
@@ -19,7 +22,7 @@ static const struct item_command {
 	bool has_value;
 } item_commands[] = {
 	{16, ITEM_WAYPOINT, true},     /* NAV_WAYPOINT */
-	{17, ITEM_WAYPOINT, false},    /* NAV_LOITER_UNLIM */
+	{17, ITEM_LOITER, false},      /* NAV_LOITER_UNLIM */
 	{18, ITEM_WAYPOINT, false},    /* NAV_LOITER_TURNS */
 	{19, ITEM_WAYPOINT, true},     /* NAV_LOITER_TIME */
 	{20, ITEM_RETURN, false},      /* NAV_RETURN_TO_LAUNCH */
@@ -27,38 +30,80 @@ static const struct item_command {
 	{22, ITEM_TAKE_OFF, false},    /* NAV_TAKEOFF */
 	{31, ITEM_WAYPOINT, false},    /* NAV_LOITER_TO_ALT */
 	{36, ITEM_WAYPOINT, false},    /* NAV_ARC_WAYPOINT */
+	{80, ITEM_OTHER, false},       /* NAV_ROI */
 	{82, ITEM_WAYPOINT, true},     /* NAV_SPLINE_WAYPOINT */
 	{84, ITEM_TAKE_OFF, false},    /* NAV_VTOL_TAKEOFF */
 	{85, ITEM_LAND, false},        /* NAV_VTOL_LAND */
 	{93, ITEM_DELAY, true},        /* NAV_DELAY */
-	{94, ITEM_WAYPOINT, false},    /* NAV_PAYLOAD_PLACE */
+	{94, ITEM_PLACE, false},       /* NAV_PAYLOAD_PLACE */
 	{177, ITEM_JUMP, true},        /* DO_JUMP */
 	{178, ITEM_SPEED, false},      /* DO_CHANGE_SPEED */
 	{188, ITEM_ALTERNATE, false},  /* DO_RETURN_PATH_START */
 	{189, ITEM_ALTERNATE, false},  /* DO_LAND_START */
+	{213, ITEM_UNKNOWN, false},    /* NAV_SET_YAW_SPEED */
 	{600, ITEM_TAG, true},         /* JUMP_TAG */
 	{601, ITEM_JUMP_TO_TAG, true}, /* DO_JUMP_TAG */
+	{42702, ITEM_UNKNOWN, false},  /* NAV_SCRIPT_TIME */
+	{42703, ITEM_UNKNOWN, false},  /* NAV_ATTITUDE_TIME */
 };
 
 /* NaN means "not set". */
-static float read_clamped(const uint8_t *at, float min, float max)
+static float clamp(float number, float min, float max)
 {
-	float number = mavlink_float(at);
-
 	return isnan(number) ? 0 : fminf(fmaxf(number, min), max);
 }
 
-struct mission_item mission_item_of(const uint8_t *payload)
+static bool lets_out(const struct mavlink_mission_item_int *winch)
 {
+	/* WINCH_ACTIONS */
+	enum { LENGTH = 1, RATE, LOCK, HOLD = 5, RETRACT, LOAD_LINE };
+	float action = winch->param2;
+
+	if (action == LENGTH)
+		return winch->param3 > 0;
+	if (action == RATE)
+		return winch->param4 > 0;
+	return action != LOCK && action != HOLD && action != RETRACT &&
+	       action != LOAD_LINE;
+}
+
+/* Return the kind of a command that is not in item_commands. */
+static enum item_kind other_kind(const struct mavlink_mission_item_int *report)
+{
+	enum { NAV_FIRST = 16, NAV_LAST = 95 };
+	enum { DO_GRIPPER = 211, DO_VTOL_TRANSITION = 3000, DO_WINCH = 42600 };
+	enum { GRIPPER_RELEASE = 0, TO_ROTORS = 3 };
+	uint16_t command = report->command;
+
+	if ((command == DO_GRIPPER && report->param2 == GRIPPER_RELEASE) ||
+		(command == DO_WINCH && lets_out(report)))
+		return ITEM_RELEASE;
+	if (command == DO_VTOL_TRANSITION && report->param1 == TO_ROTORS)
+		return ITEM_ROTORS;
+	return command >= NAV_FIRST && command < NAV_LAST ? ITEM_UNKNOWN
+							  : ITEM_OTHER;
+}
+
+/* True if an item takes the aircraft into the air, or keeps it there. */
+static bool is_flight(enum item_kind kind)
+{
+	return kind == ITEM_TAKE_OFF || kind == ITEM_WAYPOINT ||
+	       kind == ITEM_LOITER || kind == ITEM_PLACE;
+}
+
+struct mission_item mission_item_of(
+	const struct mavlink_mission_item_int *report, bool is_arduplane)
+{
+	enum { NAV_LAND = 21, NAV_TAKEOFF };
 	enum { FRAME_GLOBAL = 0, FRAME_GLOBAL_INT = 5 };
-	enum { SPEED_OF_CLIMB = 2, SPEED_DEFAULT = -2 };
-	float first = read_clamped(payload, 0, UINT16_MAX);
-	float second = read_clamped(payload + 4, SPEED_DEFAULT, INT16_MAX);
-	struct mission_item item = {0};
+	enum { SPEED_OVER_GROUND = 1, SPEED_OF_CLIMB, SPEED_DEFAULT = -2 };
+	float first = clamp(report->param1, 0, UINT16_MAX);
+	float second = clamp(report->param2, SPEED_DEFAULT, INT16_MAX);
+	struct mission_item item = {other_kind(report)};
 
 	for (size_t i = 0; i < sizeof(item_commands) / sizeof(*item_commands);
 		i++) {
-		if (item_commands[i].command == mavlink_u16(payload + 30)) {
+		if (item_commands[i].command == report->command) {
 			item.kind = item_commands[i].kind;
 			item.value = item_commands[i].has_value ? first : 0;
 		}
@@ -67,17 +112,19 @@ struct mission_item mission_item_of(const uint8_t *payload)
 	if (item.kind == ITEM_JUMP || item.kind == ITEM_JUMP_TO_TAG) {
 		item.repeats = (int16_t)fmaxf(second, -1);
 	} else if (item.kind == ITEM_SPEED) {
+		/* ArduPlane takes a speed over the ground as a minimum. */
 		if (first >= SPEED_OF_CLIMB ||
+			(is_arduplane && first == SPEED_OVER_GROUND) ||
 			(second < 0.1f && second > SPEED_DEFAULT))
 			return (struct mission_item){0};
 		item.value = fmaxf(second, 0);
-	} else if (item.kind == ITEM_TAKE_OFF || item.kind == ITEM_WAYPOINT ||
-		   item.kind == ITEM_LAND) {
-		item.place = (struct position){
-			mavlink_i32(payload + 16), mavlink_i32(payload + 20)};
-		item.height_m = read_clamped(payload + 24, -10000, 10000);
-		item.is_above_sea = payload[34] == FRAME_GLOBAL ||
-				    payload[34] == FRAME_GLOBAL_INT;
+	} else if (is_flight(item.kind) || item.kind == ITEM_LAND) {
+		item.place = (struct position){report->x, report->y};
+		item.height_m = clamp(report->z, -10000, 10000);
+		item.is_above_sea = report->frame == FRAME_GLOBAL ||
+				    report->frame == FRAME_GLOBAL_INT;
+		item.may_use_runway = report->command == NAV_LAND ||
+				      report->command == NAV_TAKEOFF;
 	}
 	return item;
 }
@@ -87,7 +134,7 @@ static bool is_landing(const struct mission_item *item)
 	return item->kind == ITEM_LAND || item->kind == ITEM_RETURN;
 }
 
-static size_t item_count(const struct mission *mission)
+size_t mission_item_count(const struct mission *mission)
 {
 	return mission->count <= MISSION_ITEMS_MAX ? mission->count : 0;
 }
@@ -112,6 +159,19 @@ static size_t next_forwards(const struct mission *mission, size_t index)
 	size_t target = item->repeats != 0 ? jump_target(mission, item) : 0;
 
 	return target > index ? target : index + 1;
+}
+
+/* True if an item is an endless jump that leads back to itself without a
+ * landing. */
+static bool ends_pattern(const struct mission *mission, size_t index)
+{
+	if (mission->items[index].repeats >= 0)
+		return false;
+
+	size_t i = jump_target(mission, &mission->items[index]);
+	while (i < index && !is_landing(&mission->items[i]))
+		i = next_forwards(mission, i);
+	return i == index;
 }
 
 /* ---- estimates ---- */
@@ -152,7 +212,15 @@ static void walk_item(
 			item->value > 0 ? item->value : walk->at.cruise_m_s;
 	} else if (item->kind == ITEM_TAKE_OFF) {
 		move(walk, walk->at.place, height_m);
-	} else if (item->kind == ITEM_WAYPOINT || item->kind == ITEM_DELAY) {
+	} else if (item->kind == ITEM_DELAY) {
+		/* ArduPlane waits only while it is disarmed, at a stop. */
+		if (!walk->at.is_arduplane || walk->at.height_m == 0)
+			walk->seconds += item->value;
+	} else if (item->kind == ITEM_PLACE) {
+		move(walk, item->place, height_m);
+		walk->seconds += fabs(height_m) / descent_m_s + touchdown_s +
+				 fabs(height_m) / climb_m_s;
+	} else if (is_flight(item->kind)) {
 		move(walk, item->place, height_m);
 		walk->seconds += item->value;
 	} else if (is_landing(item)) {
@@ -164,6 +232,10 @@ static void walk_item(
 				walk->at.home; /* also if it is unknown */
 		walk->seconds +=
 			fabs(walk->at.height_m) / descent_m_s + touchdown_s;
+		if (walk->at.is_arduplane)
+			walk->seconds +=
+				vtol_touchdown_s +
+				fmin(transitions_s, sqrt(walk->distance_m));
 		walk->at.height_m = 0;
 	}
 }
@@ -180,10 +252,11 @@ static enum mission_status walk_legs(const struct mission *mission,
 	struct mission_plan *out, const struct mission_start *start)
 {
 	struct mission_walk walk = {*start, start->cruise_m_s};
-	int16_t jumps[MISSION_ITEMS_MAX] = {0};
+	int16_t visits[MISSION_ITEMS_MAX];
 	struct mission_leg *leg = NULL; /* NULL: on the ground */
 	size_t after_landing = 0;
 
+	memset(visits, 0, mission->count * sizeof(*visits));
 	for (size_t i = 0, steps = 0; i < mission->count; steps++) {
 		const struct mission_item *item = &mission->items[i];
 
@@ -192,8 +265,7 @@ static enum mission_status walk_legs(const struct mission *mission,
 		if (leg == NULL && out->leg_count > 0 &&
 			item->kind == ITEM_ALTERNATE)
 			break;
-		if (leg == NULL && (item->kind == ITEM_TAKE_OFF ||
-					   item->kind == ITEM_WAYPOINT)) {
+		if (leg == NULL && is_flight(item->kind)) {
 			if (out->leg_count == MISSION_LEGS_MAX)
 				return MISSION_TOO_LONG;
 			leg = &out->legs[out->leg_count++];
@@ -203,6 +275,15 @@ static enum mission_status walk_legs(const struct mission *mission,
 		}
 
 		walk_item(&walk, item);
+		if (leg != NULL && visits[i] == 0 &&
+			(item->kind == ITEM_PLACE ||
+				item->kind == ITEM_RELEASE)) {
+			if (out->delivery_count == MISSION_DELIVERIES_MAX)
+				return MISSION_TOO_LONG;
+			out->deliveries[out->delivery_count++] =
+				(struct mission_delivery){
+					walk.at.place, (uint16_t)i};
+		}
 		if (leg != NULL && is_landing(item)) {
 			leg->to = walk.at.place;
 			leg->landing_item = (uint16_t)i;
@@ -213,7 +294,9 @@ static enum mission_status walk_legs(const struct mission *mission,
 		if (item->kind == ITEM_RETURN)
 			break;
 
-		if (item->repeats < 0 || jumps[i]++ < item->repeats)
+		if (visits[i]++ < item->repeats ||
+			(item->repeats < 0 &&
+				(leg == NULL || !ends_pattern(mission, i))))
 			i = jump_target(mission, item);
 		else
 			i++;
@@ -227,20 +310,20 @@ static enum mission_status walk_legs(const struct mission *mission,
 void mission_find_legs(const struct mission *mission, struct mission_plan *out,
 	const struct mission_start *start)
 {
-	out->leg_count = 0;
+	out->leg_count = out->delivery_count = 0;
 	out->status = mission->count > MISSION_ITEMS_MAX
 			      ? MISSION_TOO_LONG
 			      : walk_legs(mission, out, start);
 	if (out->status != MISSION_READY)
-		out->leg_count = 0;
+		out->leg_count = out->delivery_count = 0;
 }
 
 struct mission_rest mission_rest_from(const struct mission *mission,
 	size_t item, const struct mission_start *start)
 {
 	struct mission_walk walk = {*start, start->cruise_m_s};
-	size_t count = item_count(mission);
-	struct mission_rest rest;
+	size_t count = mission_item_count(mission);
+	struct mission_rest rest = {0};
 
 	for (size_t i = 0; i < item && i < count;
 		i = next_forwards(mission, i)) {
@@ -251,8 +334,13 @@ struct mission_rest mission_rest_from(const struct mission *mission,
 
 	for (size_t i = item; i < count; i = next_forwards(mission, i)) {
 		walk_item(&walk, &mission->items[i]);
-		if (is_landing(&mission->items[i]))
+		rest.has_wait |= mission->items[i].kind == ITEM_LOITER ||
+				 ends_pattern(mission, i);
+		if (is_landing(&mission->items[i])) {
+			rest.landing_item = i;
+			rest.to = walk.at.place;
 			break;
+		}
 	}
 	rest.distance_m = walk.distance_m;
 	rest.time_ms = take_time(&walk);
@@ -261,14 +349,14 @@ struct mission_rest mission_rest_from(const struct mission *mission,
 
 time_ms mission_last_delay(const struct mission *mission, size_t item)
 {
-	if (item >= item_count(mission) ||
+	if (item >= mission_item_count(mission) ||
 		mission->items[item].kind != ITEM_DELAY)
 		return 0;
 
 	for (size_t i = item + 1; i < mission->count; i++) {
 		enum item_kind kind = mission->items[i].kind;
 
-		if (kind == ITEM_TAKE_OFF || kind == ITEM_WAYPOINT)
+		if (is_flight(kind))
 			return (time_ms)(mission->items[item].value * 1000);
 		if (kind == ITEM_DELAY)
 			break;

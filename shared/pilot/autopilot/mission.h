@@ -15,6 +15,8 @@ enum item_kind {
 	ITEM_OTHER,
 	ITEM_TAKE_OFF,
 	ITEM_WAYPOINT, /* value: seconds to wait there */
+	ITEM_LOITER,   /* a waypoint that only the pilot ends */
+	ITEM_PLACE,    /* a waypoint at which the load is set down */
 	ITEM_LAND,
 	ITEM_RETURN,
 	ITEM_DELAY,       /* value: seconds; 0: until a time of day */
@@ -23,14 +25,18 @@ enum item_kind {
 	ITEM_JUMP_TO_TAG, /* value: the tag */
 	ITEM_TAG,
 	ITEM_ALTERNATE, /* a failsafe's way to a landing begins here */
+	ITEM_RELEASE,   /* a winch lets out, or a gripper opens */
+	ITEM_ROTORS,    /* a VTOL leaves its wing */
+	ITEM_UNKNOWN,   /* it moves the aircraft in another way */
 };
 
 struct mission_item {
 	enum item_kind kind;
 	struct position place; /* not valid: where the aircraft is */
 	float height_m, value;
-	int16_t repeats;       /* number of jumps; -1: for ever */
-	uint16_t is_above_sea; /* 0: above home. No padding: memcmp compares. */
+	int16_t repeats;     /* number of jumps; -1: for ever */
+	bool is_above_sea;   /* false: above home */
+	bool may_use_runway; /* No padding follows: memcmp compares. */
 };
 
 struct mission {
@@ -44,18 +50,25 @@ struct mission_start {
 	double height_m;   /* above home */
 	double home_m;     /* above the sea */
 	double cruise_m_s; /* the default speed; more than 0 */
+	bool is_arduplane;
 };
 
 /* The way to the next touchdown. */
 struct mission_rest {
 	double distance_m;
 	time_ms time_ms;
-	double speed_m_s; /* planned for the current item */
+	double speed_m_s;    /* planned for the current item */
+	size_t landing_item; /* 0: none */
+	struct position to;
+	bool has_wait; /* the pilot must first end a loop or a loiter */
 };
 
-/* Decode the payload of MISSION_ITEM_INT. */
-struct mission_item mission_item_of(const uint8_t *payload);
-/* Fill in a plan, except for its generation. */
+struct mission_item mission_item_of(
+	const struct mavlink_mission_item_int *report, bool is_arduplane);
+/* Return the number of items that were read. */
+size_t mission_item_count(const struct mission *mission);
+/* Fill in a plan, except for its generation. An endless loop in the air counts
+ * as one round, after which the pilot chooses the next item. */
 void mission_find_legs(const struct mission *mission, struct mission_plan *out,
 	const struct mission_start *start);
 /* Return the rest of a leg from the current item. No autopilot reports how

@@ -26,11 +26,12 @@ void outbox_command(struct autopilot_outbox *out, uint8_t system,
 void outbox_parameter(
 	struct autopilot_outbox *out, uint8_t system, const char *name)
 {
-	struct mavlink_frame frame = {.message = MAVLINK_PARAM_REQUEST_READ,
-		.payload = {0xFF, 0xFF, system, COMPONENT_AUTOPILOT}};
+	struct mavlink_param_request_read request = {.param_index = -1,
+		.target_system = system,
+		.target_component = COMPONENT_AUTOPILOT};
 
-	memcpy(frame.payload + 4, name, strlen(name));
-	outbox_frame(out, frame);
+	memcpy(request.param_id, name, strlen(name));
+	outbox_frame(out, mavlink_pack_param_request_read(request));
 }
 
 static size_t first_line_size(const char *text)

@@ -1,180 +1,181 @@
-/* pilot/autopilot/parameters.c -- see parameters.h. Values: ArduCopter's
- * events.cpp and fence.cpp, and PX4's failsafe.cpp.
+/* pilot/autopilot/parameters.c -- see parameters.h.
  */
 #include "parameters.h"
 
 #include <math.h>
 #include <string.h>
 
-#include "po/po.h"
-
-enum { OPTIONAL_ROUNDS = 10 };
-
-static const char no_answer[] =
-	N_("--hold has no effect, because the autopilot does not send its "
-	   "parameters. Check that the router forwards in both directions.");
-static const char restarts[] =
-	N_("--hold has no effect, because the mission would start again after "
-	   "a hold. Set the autopilot's MIS_RESTART to 0.");
-static const char hovers[] =
-	N_("--hold has no effect, because no battery failsafe would end a "
-	   "hold. Choose a return or a landing in COM_LOW_BAT_ACT (PX4), or in "
-	   "BATT_FS_LOW_ACT and BATT_FS_CRT_ACT of each battery (ArduCopter).");
-static const char no_threshold[] =
-	N_("--hold has no effect, because the battery failsafe has no "
-	   "threshold. Set BATT_LOW_VOLT or BATT_LOW_MAH for your battery.");
-static const char brakes[] =
-	N_("--hold has no effect, because the action Brake looks like a hold. "
-	   "Choose another in FS_THR_ENABLE, FS_GCS_ENABLE and FENCE_ACTION.");
-static const char continues[] = N_(
-	"--hold has no effect, because the autopilot would continue a mission "
-	"without its link, but not a hold. Clear bits 0 and 1 of FS_OPTIONS "
-	"(ArduCopter), or bit 0 of COM_RCL_EXCEPT and COM_DLL_EXCEPT (PX4).");
-static const char waits[] = N_(
-	"--hold has no effect, because it could cancel a failsafe that still "
-	"waits for its action. Set the autopilot's COM_FAIL_ACT_T to 0.");
-
-/* The actions 0 and 7 are "None" and "Brake or Land". */
-#define ACTION(name, id)                                                       \
-	{                                                                      \
-		AUTOPILOT_ARDUPILOT, name, "07", hovers, id                    \
-	}
-#define BATTERY(prefix, id)                                                    \
-	ACTION(prefix "_FS_LOW_ACT", id), ACTION(prefix "_FS_CRT_ACT", id)
-#define THRESHOLD(name)                                                        \
-	{                                                                      \
-		AUTOPILOT_ARDUPILOT, name, NULL, no_threshold,                 \
-			.is_optional = true                                    \
-	}
-
-static const struct parameter_rule {
-	uint8_t autopilot;
-	const char *name;
-	const char *refused; /* values of the lowest three bits; NULL: 0 */
-	const char *note;
-	uint8_t battery;  /* above 0: only if the aircraft has this one */
-	bool is_optional; /* no answer is no fault */
-} rules[] = {
-	{AUTOPILOT_ARDUPILOT, "MIS_RESTART", "1234567", restarts},
-	BATTERY("BATT", 0),
-	THRESHOLD("BATT_LOW_VOLT"),
-	THRESHOLD("BATT_LOW_MAH"),
-	THRESHOLD("BATT_CRT_VOLT"),
-	THRESHOLD("BATT_CRT_MAH"),
-	BATTERY("BATT2", 1),
-	BATTERY("BATT3", 2),
-	BATTERY("BATT4", 3),
-	BATTERY("BATT5", 4),
-	BATTERY("BATT6", 5),
-	BATTERY("BATT7", 6),
-	BATTERY("BATT8", 7),
-	BATTERY("BATT9", 8),
-	{AUTOPILOT_ARDUPILOT, "FS_THR_ENABLE", "7", brakes},
-	{AUTOPILOT_ARDUPILOT, "FS_GCS_ENABLE", "7", brakes},
-	{AUTOPILOT_ARDUPILOT, "FENCE_ACTION", "4", brakes, .is_optional = true},
-	{AUTOPILOT_ARDUPILOT, "FS_OPTIONS", "123567", continues},
-	{AUTOPILOT_PX4, "COM_LOW_BAT_ACT", "0", hovers},
-	/* During this delay, the heartbeat does not show the failsafe's mode.
-	 */
-	{AUTOPILOT_PX4, "COM_FAIL_ACT_T", "1234567", waits},
-	/* Bit 0 excepts the mission, and bit 1 the mode Hold. */
-	{AUTOPILOT_PX4, "COM_RCL_EXCEPT", "15", continues},
-	{AUTOPILOT_PX4, "COM_DLL_EXCEPT", "15", continues, .is_optional = true},
+enum {
+	FAST_ROUNDS = 10, /* after these, only each SLOW_ROUNDS has requests */
+	SLOW_ROUNDS = 3,
+	OPTIONAL_ROUNDS = 20,
 };
-enum { RULE_COUNT = sizeof(rules) / sizeof(*rules) };
-_Static_assert(RULE_COUNT <= 32, "each rule has a bit");
+_Static_assert(PARAMETER_COUNT < 64, "each parameter has a bit");
 
-static bool has_bit(uint32_t bits, size_t index)
+/* clang-format off */
+#define ROW(name, airframes, required) [name] = {#name, airframes, required}
+#define BATTERY(prefix) \
+	{prefix "_FS_LOW_ACT", ARDUPILOT, ARDUPILOT}, \
+	{prefix "_FS_CRT_ACT", ARDUPILOT, ARDUPILOT}
+/* clang-format on */
+
+static const struct parameter_row {
+	const char *name;
+	unsigned airframes; /* these are asked */
+	unsigned required;  /* these are not held without an answer */
+} rows[PARAMETER_COUNT] = {
+	BATTERY("BATT"),
+	BATTERY("BATT2"),
+	BATTERY("BATT3"),
+	BATTERY("BATT4"),
+	BATTERY("BATT5"),
+	BATTERY("BATT6"),
+	BATTERY("BATT7"),
+	BATTERY("BATT8"),
+	BATTERY("BATT9"),
+	ROW(BATT_LOW_VOLT, ARDUPILOT, 0),
+	ROW(BATT_LOW_MAH, ARDUPILOT, 0),
+	ROW(BATT_CRT_VOLT, ARDUPILOT, 0),
+	ROW(BATT_CRT_MAH, ARDUPILOT, 0),
+	ROW(MIS_RESTART, ARDUPILOT, ARDUPILOT),
+	ROW(MIS_OPTIONS, ARDUPILOT, ARDUPLANE),
+	ROW(FENCE_ACTION, ARDUPILOT, 0),
+	ROW(RALLY_LIMIT_KM, ARDUPILOT, 0),
+	ROW(RALLY_INCL_HOME, ARDUPILOT, 0),
+	ROW(FS_THR_ENABLE, ARDUCOPTER, ARDUCOPTER),
+	ROW(FS_GCS_ENABLE, ARDUCOPTER, ARDUCOPTER),
+	ROW(FS_OPTIONS, ARDUCOPTER, ARDUCOPTER),
+	ROW(THR_FAILSAFE, ARDUPLANE, ARDUPLANE),
+	ROW(FS_GCS_ENABL, ARDUPLANE, ARDUPLANE),
+	ROW(FS_LONG_ACTN, ARDUPLANE, ARDUPLANE),
+	ROW(WP_LOITER_RAD, ARDUPLANE, ARDUPLANE),
+	ROW(Q_OPTIONS, ARDUPLANE, ARDUPLANE),
+	ROW(Q_GUIDED_MODE, ARDUPLANE, ARDUPLANE),
+	ROW(Q_ENABLE, ARDUPLANE, 0),
+	ROW(Q_RTL_MODE, ARDUPLANE, 0),
+	ROW(Q_TRANS_DECEL, ARDUPLANE, 0),
+	ROW(COM_LOW_BAT_ACT, PX4_COPTER, PX4_COPTER),
+	ROW(COM_FAIL_ACT_T, PX4_COPTER, PX4_COPTER),
+	ROW(COM_RCL_EXCEPT, PX4_COPTER, PX4_COPTER),
+	ROW(COM_DLL_EXCEPT, PX4_COPTER, 0),
+	ROW(NAV_DLL_ACT, PX4_COPTER, 0),
+	ROW(WPNAV_SPEED, ARDUCOPTER, 0),
+	ROW(WP_SPD, ARDUCOPTER, 0),
+	ROW(AIRSPEED_CRUISE, ARDUPLANE, 0),
+	ROW(MPC_XY_CRUISE, PX4_COPTER, 0),
+	ROW(FW_AIRSPD_TRIM, PX4_PLANE, 0),
+};
+
+static bool has_bit(uint64_t bits, size_t index)
 {
 	return (bits >> index & 1) != 0;
 }
 
-static bool applies(const struct hold_parameters *parameters, size_t rule)
+static bool applies(const struct autopilot_parameters *parameters, size_t row,
+	bool with_optional)
 {
-	return rules[rule].autopilot == parameters->autopilot &&
-	       has_bit(parameters->batteries | 1u, rules[rule].battery);
+	unsigned airframes =
+		with_optional ? rows[row].airframes : rows[row].required;
+
+	return (airframes & parameters->airframe) != 0 &&
+	       (row >= BATT_LOW_VOLT ||
+		       has_bit(parameters->batteries | 1u, row / 2));
 }
 
-/* Return a bit for each broken rule. One of the thresholds is enough. */
-static uint32_t broken_rules(const struct hold_parameters *parameters)
-{
-	uint32_t thresholds = 0, wrong = parameters->wrong;
-
-	for (size_t i = 0; i < RULE_COUNT; i++) {
-		if (rules[i].note == no_threshold)
-			thresholds |= 1u << i;
-	}
-	return (wrong & thresholds) == thresholds ? wrong : wrong & ~thresholds;
-}
-
-/* PX4 sends an integer's bytes, and ArduPilot converts it to a float. Of a real
- * number of PX4, only "is it 0?" matters. */
-static int value_of(
-	const struct hold_parameters *parameters, const uint8_t *payload)
+/* PX4 sends an integer's bytes, and ArduPilot converts it to a float. */
+static float value_of(
+	enum airframe airframe, const struct mavlink_param_value *report)
 {
 	enum { TYPE_REAL32 = 9 };
+	int32_t whole;
 
-	if (parameters->autopilot != AUTOPILOT_PX4)
-		return (int)fminf(fmaxf(mavlink_float(payload), 0), 1e9f);
-	return payload[24] == TYPE_REAL32 ? mavlink_float(payload) > 0
-					  : payload[0];
+	if ((airframe & ARDUPILOT) != 0 || report->param_type == TYPE_REAL32)
+		return isfinite(report->param_value) ? report->param_value : 0;
+	memcpy(&whole, &report->param_value, sizeof(whole));
+	return (float)whole;
 }
 
-void parameters_read(struct hold_parameters *parameters, const uint8_t *payload)
+bool parameters_read(struct autopilot_parameters *parameters,
+	const struct mavlink_param_value *report)
 {
-	int value = value_of(parameters, payload);
-
-	for (size_t i = 0; i < RULE_COUNT; i++) {
-		if (strncmp((const char *)payload + 8, rules[i].name,
-			    PARAMETER_NAME_SIZE) != 0)
+	for (size_t i = 0; i < PARAMETER_COUNT; i++) {
+		if (!applies(parameters, i, true) ||
+			strncmp(report->param_id, rows[i].name,
+				sizeof(report->param_id)) != 0)
 			continue;
 
-		parameters->known |= 1u << i;
-		parameters->fresh |= 1u << i;
-		parameters->wrong &= ~(1u << i);
-		if (rules[i].refused == NULL ? value == 0
-					     : strchr(rules[i].refused,
-						       '0' + value % 8) != NULL)
-			parameters->wrong |= 1u << i;
+		float value = value_of(parameters->airframe, report);
+		bool is_new = !has_bit(parameters->known, i) ||
+			      value != parameters->values[i];
+
+		parameters->values[i] = value;
+		parameters->known |= UINT64_C(1) << i;
+		parameters->fresh |= UINT64_C(1) << i;
+		return is_new;
 	}
+	return false;
 }
 
-void parameters_request(struct hold_parameters *parameters,
+void parameters_request(struct autopilot_parameters *parameters,
 	struct autopilot_outbox *out, uint8_t system)
 {
-	for (size_t i = 0; i < RULE_COUNT; i++) {
-		bool is_absent = rules[i].is_optional &&
-				 !has_bit(parameters->known, i) &&
-				 parameters->rounds >= OPTIONAL_ROUNDS;
+	unsigned round = parameters->rounds++;
 
-		if (applies(parameters, i) && !is_absent &&
-			!has_bit(parameters->fresh & ~broken_rules(parameters),
-				i))
-			outbox_parameter(out, system, rules[i].name);
+	if (round % SLOW_ROUNDS == 0)
+		parameters->fresh &= ~parameters->watched;
+	else if (round >= FAST_ROUNDS)
+		return;
+
+	for (size_t i = 0; i < PARAMETER_COUNT; i++) {
+		if (!has_bit(parameters->fresh, i) &&
+			applies(parameters, i,
+				round < OPTIONAL_ROUNDS ||
+					has_bit(parameters->known, i)))
+			outbox_parameter(out, system, rows[i].name);
 	}
-	parameters->rounds++;
 }
 
-void parameters_refresh(struct hold_parameters *parameters)
+void parameters_refresh(struct autopilot_parameters *parameters)
 {
 	parameters->fresh = parameters->rounds = 0;
 }
 
-struct hold_fault parameters_fault(const struct hold_parameters *parameters)
+bool parameters_are_known(
+	const struct autopilot_parameters *parameters, bool with_optional)
 {
-	for (size_t i = 0; i < RULE_COUNT; i++) {
-		if (!applies(parameters, i))
-			continue;
-		if (has_bit(broken_rules(parameters), i))
-			return (struct hold_fault){
-				rules[i].name, rules[i].note, true};
-		if (!has_bit(parameters->known, i) && !rules[i].is_optional)
-			return (struct hold_fault){"the link", no_answer};
+	for (size_t i = 0; i < PARAMETER_COUNT; i++) {
+		if (applies(parameters, i, with_optional) &&
+			!has_bit(parameters->known, i))
+			return false;
 	}
-	return (struct hold_fault){0};
+	return true;
 }
 
-bool parameters_restart_mission(const struct hold_parameters *parameters)
+int parameters_get(
+	const struct autopilot_parameters *parameters, enum parameter which)
 {
-	return parameters_fault(parameters).note == restarts;
+	if (!has_bit(parameters->known, which))
+		return -1;
+	return (int)ceilf(fminf(fmaxf(parameters->values[which], 0), 1e9f));
+}
+
+double parameters_cruise_m_s(const struct autopilot_parameters *parameters)
+{
+	enum { COPTER_M_S = 5, PLANE_M_S = 20 };
+
+	for (size_t i = WPNAV_SPEED; i <= FW_AIRSPD_TRIM; i++) {
+		double speed =
+			parameters->values[i] * (i == WPNAV_SPEED ? 0.01 : 1);
+
+		if (speed >= 0.1 && speed <= 100)
+			return speed;
+	}
+	return (parameters->airframe & (ARDUPLANE | PX4_PLANE)) != 0
+		       ? PLANE_M_S
+		       : COPTER_M_S;
+}
+
+const char *parameters_name(enum parameter which)
+{
+	return rows[which].name;
 }

@@ -1,41 +1,86 @@
-/* pilot/autopilot/parameters.h -- reads the autopilot's parameters that decide
- * whether a hold is safe.
- *
- * A hold lasts if this program dies, so a battery failsafe must end it. It must
- * not look like a failsafe, and must not change what one does.
+/* pilot/autopilot/parameters.h -- keeps a copy of the autopilot's parameters
+ * that matter for estimates, holds and the preflight check.
  */
 #ifndef PERCH_WALLET_MAVLINK_PARAMETERS_H
 #define PERCH_WALLET_MAVLINK_PARAMETERS_H
 
 #include "outbox.h"
 
-enum { PARAMETER_NAME_SIZE = 16 };
+/* Each is a bit, so that a table can name several. */
+enum airframe {
+	AIRFRAME_OTHER = 0,
+	ARDUCOPTER = 1,
+	ARDUPLANE = 2, /* with or without rotors, like PX4_PLANE */
+	PX4_COPTER = 4,
+	PX4_PLANE = 8,
+	ARDUPILOT = ARDUCOPTER | ARDUPLANE,
+};
+
+enum { BATTERIES_MAX = 9 };
+
+/* These have the autopilots' own names. */
+enum parameter {
+	BATT_FS_ACT, /* BATT_FS_LOW_ACT, BATT_FS_CRT_ACT, BATT2_FS_LOW_ACT... */
+	BATT_LOW_VOLT = 2 * BATTERIES_MAX,
+	BATT_LOW_MAH,
+	BATT_CRT_VOLT,
+	BATT_CRT_MAH,
+	MIS_RESTART,
+	MIS_OPTIONS,
+	FENCE_ACTION,
+	RALLY_LIMIT_KM,
+	RALLY_INCL_HOME,
+	FS_THR_ENABLE,
+	FS_GCS_ENABLE,
+	FS_OPTIONS,
+	THR_FAILSAFE,
+	FS_GCS_ENABL,
+	FS_LONG_ACTN,
+	WP_LOITER_RAD,
+	Q_OPTIONS,
+	Q_GUIDED_MODE,
+	Q_ENABLE,
+	Q_RTL_MODE,
+	Q_TRANS_DECEL,
+	COM_LOW_BAT_ACT,
+	COM_FAIL_ACT_T,
+	COM_RCL_EXCEPT,
+	COM_DLL_EXCEPT,
+	NAV_DLL_ACT,
+	WPNAV_SPEED, /* the speeds begin here; this one is in cm/s */
+	WP_SPD,      /* its name since 4.7 */
+	AIRSPEED_CRUISE,
+	MPC_XY_CRUISE,
+	FW_AIRSPD_TRIM,
+	PARAMETER_COUNT
+};
 
 /* All zero at first. */
-struct hold_parameters {
-	uint8_t autopilot;            /* MAV_AUTOPILOT */
-	uint16_t batteries;           /* a bit for each id in BATTERY_STATUS */
-	uint32_t known, fresh, wrong; /* a bit for each rule */
-	unsigned rounds;              /* requests since the last refresh */
+struct autopilot_parameters {
+	enum airframe airframe;
+	uint16_t batteries;            /* a bit for each id in BATTERY_STATUS */
+	float values[PARAMETER_COUNT]; /* 0 while unknown */
+	uint64_t known, fresh;         /* a bit for each parameter */
+	uint64_t watched;              /* the pilot was asked to change these */
+	unsigned rounds;               /* of requests, since the last refresh */
 };
 
-/* Why an aircraft cannot be held. Both are constants, or NULL if it can. */
-struct hold_fault {
-	const char *name; /* the pilot should check this */
-	const char *note; /* cause and remedy, marked with N_ */
-	bool is_certain;  /* no report that is on its way will end it */
-};
-
-/* Read the payload of PARAM_VALUE. */
-void parameters_read(
-	struct hold_parameters *parameters, const uint8_t *payload);
-/* Request those that are missing or wrong. */
-void parameters_request(struct hold_parameters *parameters,
+/* True if the value is new. */
+bool parameters_read(struct autopilot_parameters *parameters,
+	const struct mavlink_param_value *report);
+/* Request those that are missing or watched. Call this once a second. */
+void parameters_request(struct autopilot_parameters *parameters,
 	struct autopilot_outbox *out, uint8_t system);
 /* Have all requested again. Their old values count until then. */
-void parameters_refresh(struct hold_parameters *parameters);
-struct hold_fault parameters_fault(const struct hold_parameters *parameters);
-/* True if a resumed mission would begin at its first item. */
-bool parameters_restart_mission(const struct hold_parameters *parameters);
+void parameters_refresh(struct autopilot_parameters *parameters);
+/* True if none is missing. Some releases lack the optional parameters. */
+bool parameters_are_known(
+	const struct autopilot_parameters *parameters, bool with_optional);
+/* Return a value as a whole number of 0 or more, or -1 while it is unknown. */
+int parameters_get(
+	const struct autopilot_parameters *parameters, enum parameter which);
+/* Return the default speed of a mission, or a usual one while it is unknown. */
+double parameters_cruise_m_s(const struct autopilot_parameters *parameters);
+const char *parameters_name(enum parameter which);
 
 #endif

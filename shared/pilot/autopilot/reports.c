@@ -1,20 +1,18 @@
-/* pilot/autopilot/reports.c -- see reports.h. Offsets in payloads: common.xml.
+/* pilot/autopilot/reports.c -- see reports.h.
  */
 #include "reports.h"
 
 #include <math.h>
 #include <string.h>
 
-#include "po/po.h"
-
-enum { REQUEST_MS = 3000, BATTERY_LOW_PERCENT = 20, LEVEL_HEARTBEATS = 30 };
+enum { RATE_S = 3, BATTERY_LOW_PERCENT = 20, LEVEL_HEARTBEATS = 30 };
 
 /* A rate is requested only if it is too low, because a ground station on the
  * same link may want a higher one. */
 static const struct report_rate {
 	uint32_t message;
 	float interval_us;
-	unsigned count_min; /* reports per REQUEST_MS */
+	unsigned count_min; /* reports in RATE_S */
 } rates[REPORT_KINDS] = {
 	[REPORT_POSITION] = {MAVLINK_GLOBAL_POSITION_INT, 250000, 5},
 	[REPORT_LANDED] = {MAVLINK_EXTENDED_SYS_STATE, 500000, 5},
@@ -25,12 +23,14 @@ static const struct report_rate {
 
 /* ArduCopter/mode.h: AUTO, BRAKE, LAND; RTL, SMART_RTL, AUTO_RTL. LOITER is no
  * hold: it descends if the throttle stick is down. */
-static const struct flight_modes arducopter = {3, 17, 9, {6, 21, 27}};
-/* ArduPlane/mode.h: AUTO, LOITER, QLAND; RTL, QRTL, AUTOLAND. */
-static const struct flight_modes arduplane = {10, 12, 20, {11, 21, 26}};
+static const struct flight_modes arducopter = {
+	3, 17, {9, 9}, {6, 21, ARDUCOPTER_AUTO_RTL}};
+/* ArduPlane/mode.h: AUTO, LOITER; QLAND, LOITER_ALT_QLAND; RTL, QRTL, AUTOLAND.
+ */
+static const struct flight_modes arduplane = {10, 12, {20, 25}, {11, 21, 26}};
 /* px4_custom_mode.h: AUTO with MISSION, LOITER, LAND; RTL. */
-static const struct flight_modes px4 = {0x04040000, 0x03040000, 0x06040000,
-	{0x05040000, 0x05040000, 0x05040000}};
+static const struct flight_modes px4 = {0x04040000, 0x03040000,
+	{0x06040000, 0x06040000}, {0x05040000, 0x05040000, 0x05040000}};
 
 bool reports_is_fresh(time_ms at, time_ms now)
 {
@@ -48,79 +48,164 @@ static enum flight_mode flight_mode_of(
 		if (mode == modes->returns[i])
 			return FLIGHT_RETURNING;
 	}
-	return mode == modes->land ? FLIGHT_LANDING : FLIGHT_PILOT;
+	return mode == modes->lands[0] || mode == modes->lands[1]
+		       ? FLIGHT_LANDING
+		       : FLIGHT_PILOT;
 }
 
-static void on_heartbeat(
-	struct autopilot_reports *reports, const uint8_t *payload, time_ms now)
+bool reports_has_wing(const struct autopilot_reports *reports)
 {
-	/* MAV_TYPE: helicopters, and multicopters with 3 to 12 rotors. */
+	return (reports->parameters.airframe & (ARDUPLANE | PX4_PLANE)) != 0;
+}
+
+static enum airframe airframe_of(struct mavlink_heartbeat beat)
+{
+	/* MAV_TYPE: helicopters and multicopters; planes and VTOLs. */
 	static const uint8_t copters[] = {2, 3, 4, 13, 14, 15, 29, 35, 43};
+	static const uint8_t planes[] = {1, 19, 20, 21, 22, 23, 24, 25};
+	bool is_px4 = beat.autopilot == AUTOPILOT_PX4;
+
+	if (!is_px4 && beat.autopilot != AUTOPILOT_ARDUPILOT)
+		return AIRFRAME_OTHER;
+	if (memchr(copters, beat.type, sizeof(copters)) != NULL)
+		return is_px4 ? PX4_COPTER : ARDUCOPTER;
+	if (memchr(planes, beat.type, sizeof(planes)) != NULL)
+		return is_px4 ? PX4_PLANE : ARDUPLANE;
+	return AIRFRAME_OTHER;
+}
+
+static void on_heartbeat(struct autopilot_reports *reports,
+	struct mavlink_heartbeat beat, time_ms now)
+{
 	struct aircraft_status *status = &reports->status;
-	bool is_armed = (payload[6] & MODE_ARMED) != 0;
+	bool is_armed = (beat.base_mode & MODE_ARMED) != 0;
+	enum airframe airframe = airframe_of(beat);
+
+	if (reports->heartbeat_at == 0 ||
+		airframe != reports->parameters.airframe) {
+		reports->parameters = (struct autopilot_parameters){airframe};
+		reports->autopilot = beat.autopilot;
+		reports->modes = airframe == ARDUCOPTER            ? &arducopter
+				 : airframe == ARDUPLANE           ? &arduplane
+				 : beat.autopilot == AUTOPILOT_PX4 ? &px4
+								   : NULL;
+		reports->revision++;
+	}
 
 	/* Parameters and battery may have changed since the last flight. */
 	if (is_armed != status->is_armed) {
 		parameters_refresh(&reports->parameters);
 		status->is_battery_low = false;
+		reports->revision++;
 	}
-	if (reports->level_heartbeats > 0)
-		reports->level_heartbeats--;
+	if (reports->level_heartbeats > 0 && --reports->level_heartbeats == 0)
+		reports->revision++;
 
 	reports->heartbeat_at = now;
-	reports->mode = (uint32_t)mavlink_i32(payload);
-	reports->is_copter =
-		memchr(copters, payload[4], sizeof(copters)) != NULL;
-	reports->autopilot = reports->parameters.autopilot = payload[5];
-	if (reports->autopilot == AUTOPILOT_ARDUPILOT)
-		reports->modes = reports->is_copter ? &arducopter : &arduplane;
-	else
-		reports->modes =
-			reports->autopilot == AUTOPILOT_PX4 ? &px4 : NULL;
-
+	reports->mode = beat.custom_mode;
 	status->is_armed = is_armed;
-	status->is_failsafe = payload[7] >= MAV_STATE_CRITICAL;
+	status->is_failsafe = beat.system_status >= MAV_STATE_CRITICAL;
 }
 
-static void on_position(
-	struct autopilot_reports *reports, const uint8_t *payload)
+/* Follow the autopilot's clock, and return true if it has begun again. A late
+ * frame has an odd time, too, so only a series of such frames counts. After a
+ * restart the clock shows less than the silence has lasted, or far less than
+ * before. The unsigned arithmetic covers its wrap after 49 days. */
+static bool note_boot_time(struct boot_clock *clock, uint32_t ms, time_ms now)
+{
+	enum { JITTER_MS = 2000, DRIFT_PART = 1000, SERIES_MS = 1000 };
+	time_ms gap = now - clock->at, slack = JITTER_MS + gap / DRIFT_PART;
+	int32_t lead = (int32_t)(ms - clock->ms - (uint32_t)gap);
+	bool is_odd = clock->ms != 0 && (lead > slack || lead < -slack);
+	bool has_restarted = is_odd && (ms <= gap || ms < clock->ms / 2);
+
+	if (is_odd && clock->odd_since == 0)
+		clock->odd_since = now;
+	if (is_odd && now - clock->odd_since < SERIES_MS)
+		return false;
+
+	*clock = (struct boot_clock){ms, now};
+	return has_restarted;
+}
+
+static void on_position(struct autopilot_reports *reports,
+	struct mavlink_global_position_int report, time_ms now)
 {
 	struct aircraft_status *status = &reports->status;
+	struct position position = {report.lat, report.lon};
 
-	status->position = (struct position){
-		mavlink_i32(payload + 4), mavlink_i32(payload + 8)};
-	status->height_m = mavlink_i32(payload + 16) / 1000.0;
-	status->speed_m_s = hypot((int16_t)mavlink_u16(payload + 20),
-				    (int16_t)mavlink_u16(payload + 22)) /
-			    100;
-	reports->home_m = mavlink_i32(payload + 12) / 1000.0 - status->height_m;
-	reports->sink_m_s = (int16_t)mavlink_u16(payload + 24) / 100.0;
+	if (note_boot_time(&reports->boot, report.time_boot_ms, now)) {
+		status->restarts++;
+		parameters_refresh(&reports->parameters);
+	}
+	if (position_is_valid(position) != position_is_valid(status->position))
+		reports->revision++;
+
+	status->position = position;
+	status->height_m = report.relative_alt / 1000.0;
+	status->north_m_s = report.vx / 100.0;
+	status->east_m_s = report.vy / 100.0;
+	status->sink_m_s = report.vz / 100.0;
+	status->speed_m_s = hypot(status->north_m_s, status->east_m_s);
+	reports->home_m = report.alt / 1000.0 - status->height_m;
 }
 
-static void on_landed(
-	struct autopilot_reports *reports, uint8_t landed, time_ms now)
+/* On the pad, ArduPlane reports LANDING once more when it ends the landing, and
+ * IN_AIR for minutes in QRTL. */
+static bool is_still_down(const struct autopilot_reports *reports)
 {
-	if (landed == LANDING && reports->status.landed != LANDING)
-		reports->descent_since = now;
-	reports->status.landed =
-		landed <= LANDING ? (enum landed)landed : UNDEFINED;
+	enum { RISEN_M = 2, MOVED_M = 10 };
+	const struct aircraft_status *status = &reports->status;
+
+	return reports->modes == &arduplane && status->landed == ON_GROUND &&
+	       reports->home_m + status->height_m <
+		       reports->ground_m + RISEN_M &&
+	       position_distance(reports->ground, status->position) < MOVED_M;
 }
 
-static void on_item(
-	struct autopilot_reports *reports, const uint8_t *payload, time_ms now)
+static void on_landed(struct autopilot_reports *reports,
+	struct mavlink_extended_sys_state report, time_ms now)
+{
+	struct aircraft_status *status = &reports->status;
+	time_ms before = reports->at[REPORT_LANDED];
+	enum landed landed = report.landed_state <= LANDING
+				     ? (enum landed)report.landed_state
+				     : UNDEFINED;
+
+	/* A VTOL reports no state while it boots. */
+	if (report.vtol_state != VTOL_NONE) {
+		reports->revision += reports->vtol_state == VTOL_NONE;
+		reports->vtol_state = report.vtol_state;
+	}
+	if ((landed == LANDING || landed == IN_AIR) && is_still_down(reports))
+		return;
+
+	if (landed == ON_GROUND) {
+		reports->ground = status->position;
+		reports->ground_m = reports->home_m + status->height_m;
+	}
+	if (landed == LANDING && status->landed != LANDING)
+		reports->descent_since =
+			before == 0 || reports_is_fresh(before, now) ? now
+								     : before;
+	status->landed = landed;
+}
+
+static void on_item(struct autopilot_reports *reports,
+	struct mavlink_mission_current report, time_ms now)
 {
 	enum { STATE_PAUSED = 4, IN_MISSION_MODE = 1 };
-	uint16_t item = mavlink_u16(payload);
 
-	if (reports->modes == &arducopter && payload[4] == STATE_PAUSED &&
-		payload[5] == IN_MISSION_MODE)
+	if (reports->modes == &arducopter &&
+		report.mission_state == STATE_PAUSED &&
+		report.mission_mode == IN_MISSION_MODE)
 		reports->pauses++;
 	else
 		reports->pauses = 0;
 
-	if (item == reports->status.item)
+	if (report.seq == reports->status.item)
 		return;
-	reports->status.item = item;
+	reports->status.item = report.seq;
 	reports->item_since = now;
 	reports->saw_item_begin =
 		reports_is_fresh(reports->at[REPORT_ITEM], now);
@@ -129,51 +214,43 @@ static void on_item(
 /* A battery stays low until disarming: its voltage recovers under less load,
  * and the next report may be about another battery. */
 static void on_battery(
-	struct autopilot_reports *reports, const uint8_t *payload)
+	struct autopilot_reports *reports, struct mavlink_battery_status report)
 {
 	enum { CHARGE_LOW = 2, CHARGE_FAILED = 5 };
 	struct aircraft_status *status = &reports->status;
+	uint16_t *batteries = &reports->parameters.batteries;
+	bool has_level = report.battery_remaining >= 0 &&
+			 report.battery_remaining <= 100;
 
-	if (payload[32] < 16)
-		reports->parameters.batteries |= (uint16_t)(1 << payload[32]);
-	if (payload[35] <= 100)
+	if (report.id < BATTERIES_MAX && (*batteries >> report.id & 1) == 0) {
+		*batteries |= (uint16_t)(1 << report.id);
+		reports->revision++;
+	}
+	if (has_level) {
+		reports->revision += reports->level_heartbeats == 0;
 		reports->level_heartbeats = LEVEL_HEARTBEATS;
+	}
 
 	if (!status->is_armed)
 		status->is_battery_low = false;
-	if (payload[35] <= BATTERY_LOW_PERCENT || /* 255: unknown */
-		(payload[40] >= CHARGE_LOW && payload[40] <= CHARGE_FAILED))
+	if ((has_level && report.battery_remaining <= BATTERY_LOW_PERCENT) ||
+		(report.charge_state >= CHARGE_LOW &&
+			report.charge_state <= CHARGE_FAILED))
 		status->is_battery_low = true;
 }
 
-/* ---- parameters ---- */
-
-static const struct speed_parameter {
-	const struct flight_modes *modes;
-	const char *name;
-	double unit_m_s;
-} speeds[] = {
-	{&arducopter, "WPNAV_SPEED", 0.01},
-	{&arducopter, "WP_SPD", 1}, /* its name since 4.7 */
-	{&arduplane, "AIRSPEED_CRUISE", 1},
-	{&px4, "MPC_XY_CRUISE", 1},
-	{0},
-};
-
 static void on_parameter(
-	struct autopilot_reports *reports, const uint8_t *payload)
+	struct autopilot_reports *reports, struct mavlink_param_value report)
 {
-	const char *name = (const char *)payload + 8;
-	double value = mavlink_float(payload);
+	if (parameters_read(&reports->parameters, &report))
+		reports->revision++;
+}
 
-	parameters_read(&reports->parameters, payload);
-	for (const struct speed_parameter *p = speeds; p->name != NULL; p++) {
-		double speed = value * p->unit_m_s;
-
-		if (strncmp(name, p->name, PARAMETER_NAME_SIZE) == 0 &&
-			speed >= 0.1 && speed <= 100)
-			reports->cruise_m_s = speed;
-	}
+static void on_home(
+	struct autopilot_reports *reports, struct mavlink_home_position report)
+{
+	reports->status.home =
+		(struct position){report.latitude, report.longitude};
 }
 
 /* ---- all reports ---- */
@@ -181,23 +258,22 @@ static void on_parameter(
 void reports_read(struct autopilot_reports *reports,
 	const struct mavlink_frame *frame, time_ms now)
 {
-	const uint8_t *payload = frame->payload;
-
 	if (frame->message == MAVLINK_HEARTBEAT)
-		on_heartbeat(reports, payload, now);
+		on_heartbeat(reports, mavlink_unpack_heartbeat(frame), now);
 	else if (frame->message == MAVLINK_GLOBAL_POSITION_INT)
-		on_position(reports, payload);
+		on_position(reports, mavlink_unpack_global_position_int(frame),
+			now);
 	else if (frame->message == MAVLINK_EXTENDED_SYS_STATE)
-		on_landed(reports, payload[1], now);
+		on_landed(
+			reports, mavlink_unpack_extended_sys_state(frame), now);
 	else if (frame->message == MAVLINK_MISSION_CURRENT)
-		on_item(reports, payload, now);
+		on_item(reports, mavlink_unpack_mission_current(frame), now);
 	else if (frame->message == MAVLINK_BATTERY_STATUS)
-		on_battery(reports, payload);
+		on_battery(reports, mavlink_unpack_battery_status(frame));
 	else if (frame->message == MAVLINK_PARAM_VALUE)
-		on_parameter(reports, payload);
+		on_parameter(reports, mavlink_unpack_param_value(frame));
 	else if (frame->message == MAVLINK_HOME_POSITION)
-		reports->status.home = (struct position){
-			mavlink_i32(payload), mavlink_i32(payload + 4)};
+		on_home(reports, mavlink_unpack_home_position(frame));
 
 	for (size_t i = 0; i < REPORT_KINDS; i++) {
 		if (rates[i].message == frame->message) {
@@ -207,7 +283,7 @@ void reports_read(struct autopilot_reports *reports,
 	}
 }
 
-static void request_missing(
+static void request_rates(
 	struct autopilot_reports *reports, struct autopilot_outbox *out)
 {
 	uint8_t system = reports->status.system;
@@ -220,28 +296,6 @@ static void request_missing(
 				(float)rates[i].message, rates[i].interval_us);
 		reports->counts[i] = 0;
 	}
-
-	for (const struct speed_parameter *p = speeds; p->name != NULL; p++) {
-		if (reports->cruise_m_s == 0 && p->modes == reports->modes)
-			outbox_parameter(out, system, p->name);
-	}
-	if (reports->is_copter)
-		parameters_request(&reports->parameters, out, system);
-}
-
-struct hold_fault reports_hold_fault(const struct autopilot_reports *reports)
-{
-	if (reports->modes == NULL || !reports->is_copter)
-		return (struct hold_fault){"the aircraft's type",
-			N_("--hold has no effect, because this is no copter "
-			   "with ArduPilot or PX4. The pilot must wait for "
-			   "each clearance.")};
-	if (reports->level_heartbeats == 0)
-		return (struct hold_fault){"the battery monitor",
-			N_("--hold has no effect, because the autopilot "
-			   "reports no battery level. Set up its battery "
-			   "monitor.")};
-	return parameters_fault(&reports->parameters);
 }
 
 void reports_step(struct autopilot_reports *reports,
@@ -254,7 +308,6 @@ void reports_step(struct autopilot_reports *reports,
 		has_link &&
 		reports_is_fresh(reports->at[REPORT_POSITION], now) &&
 		reports_is_fresh(reports->at[REPORT_LANDED], now);
-	status->can_hold = reports_hold_fault(reports).name == NULL;
 	status->mode = flight_mode_of(reports->modes, reports->mode);
 	/* MAV_CMD_DO_PAUSE_CONTINUE leaves ArduCopter in AUTO. A single such
 	 * report can also come at the start of that mode. */
@@ -263,7 +316,9 @@ void reports_step(struct autopilot_reports *reports,
 		status->mode = FLIGHT_PILOT;
 
 	if (has_link && now >= reports->request_at) {
-		request_missing(reports, out);
-		reports->request_at = now + REQUEST_MS;
+		if (reports->link_s++ % RATE_S == 0)
+			request_rates(reports, out);
+		parameters_request(&reports->parameters, out, status->system);
+		reports->request_at = now + 1000;
 	}
 }

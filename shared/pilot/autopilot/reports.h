@@ -20,7 +20,18 @@ enum report_kind {
 
 /* An autopilot's values of HEARTBEAT.custom_mode. */
 struct flight_modes {
-	uint32_t mission, hold, land, returns[3];
+	uint32_t mission, hold, lands[2], returns[3];
+};
+enum { ARDUCOPTER_AUTO_RTL = 27, ARDUPLANE_GUIDED = 15 };
+
+/* MAV_VTOL_STATE. ArduPlane confuses the two transitions, 1 and 2. */
+enum { VTOL_NONE = 0, VTOL_ON_ROTORS = 3, VTOL_ON_WING };
+
+/* The autopilot's time since its boot. */
+struct boot_clock {
+	uint32_t ms;
+	time_ms at;        /* when `ms` arrived */
+	time_ms odd_since; /* no report since then has fitted it */
 };
 
 /* All zero at first. A time of 0 means never. */
@@ -29,31 +40,35 @@ struct autopilot_reports {
 	uint8_t autopilot;                /* MAV_AUTOPILOT */
 	const struct flight_modes *modes; /* NULL: they are unknown */
 	uint32_t mode;
-	bool is_copter;
-	double home_m; /* above the sea */
-	double sink_m_s;
-	double cruise_m_s; /* its parameter; 0: unknown */
-	struct hold_parameters parameters;
+	uint8_t vtol_state;
+	double home_m;          /* above the sea */
+	struct position ground; /* the last place on the ground */
+	double ground_m;        /* its height above the sea */
+	struct boot_clock boot;
+	struct autopilot_parameters parameters;
+	unsigned
+		revision; /* grows when a fact of the preflight check changes */
+	unsigned link_s;  /* seconds with a link so far */
 	/* Heartbeats until the battery's level counts as unknown. A time would
 	 * also run out while the link is lost. */
 	unsigned level_heartbeats;
 	unsigned pauses;    /* reports in a row of a pause within AUTO */
 	time_ms item_since; /* first report of the current item */
 	bool saw_item_begin;
-	time_ms descent_since; /* first report of LANDING */
+	time_ms descent_since; /* the earliest time at which LANDING began */
 
 	time_ms heartbeat_at, at[REPORT_KINDS];
 	time_ms request_at;            /* when to request what is missing */
-	unsigned counts[REPORT_KINDS]; /* since the last such time */
+	unsigned counts[REPORT_KINDS]; /* since the last check of rates */
 };
 
 /* Read a frame of the autopilot. */
 void reports_read(struct autopilot_reports *reports,
 	const struct mavlink_frame *frame, time_ms now);
-/* Update is_connected and can_hold, and add the requests that are due. */
+/* Update is_connected and mode, and add the requests that are due. */
 void reports_step(struct autopilot_reports *reports,
 	struct autopilot_outbox *out, time_ms now);
-struct hold_fault reports_hold_fault(const struct autopilot_reports *reports);
+bool reports_has_wing(const struct autopilot_reports *reports);
 bool reports_is_fresh(time_ms at, time_ms now);
 
 #endif

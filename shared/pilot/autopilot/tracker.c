@@ -3,7 +3,6 @@
 #include "tracker.h"
 
 #include <math.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "po/po.h"
@@ -11,10 +10,8 @@
 enum {
 	LISTEN_MS = 1500, /* each autopilot sends a heartbeat in this time */
 	ANSWER_MS = 7000, /* for a request, with repeats */
-	CRUISE_M_S = 5,   /* if the autopilot's parameter is unknown */
-	PAD_CLEAR_M = 30, /* distance of a hold from the pads */
 	REACTION_S = 3,   /* wait for a heartbeat, one lost command, the link */
-	BRAKING_M_S2 = 2,
+	TRANSITION_MS = 15000, /* a VTOL loses this before its descent */
 	ASK_S = 10,            /* time to get a clearance before a hold */
 	LOW_M = 5,             /* a descent is not stopped below this height */
 	JITTER_MS = 100,       /* between the caller's clock and ours */
@@ -31,7 +28,7 @@ bool tracker_wants(
 	if (frame->system == tracker->reports.status.system)
 		return true;
 	return !tracker->has_begun && frame->message == MAVLINK_HEARTBEAT &&
-	       frame->payload[5] != AUTOPILOT_INVALID &&
+	       mavlink_unpack_heartbeat(frame).autopilot != AUTOPILOT_INVALID &&
 	       (tracker->system == 0 || tracker->system == frame->system);
 }
 
@@ -57,7 +54,7 @@ static bool has_lost_item(const struct flight_tracker *tracker,
 	const struct mavlink_frame *frame, time_ms now)
 {
 	return frame->message == MAVLINK_MISSION_CURRENT &&
-	       mavlink_u16(frame->payload) == 0 &&
+	       mavlink_unpack_mission_current(frame).seq == 0 &&
 	       tracker->reports.autopilot == AUTOPILOT_ARDUPILOT &&
 	       tracker->download.is_current && now < tracker->keep_item_until;
 }
@@ -89,8 +86,6 @@ void tracker_read(struct flight_tracker *tracker,
 	if (was_armed && !reports->status.is_armed)
 		memset(tracker->cleared_until, 0,
 			sizeof(tracker->cleared_until));
-	if (!was_armed && reports->status.is_armed)
-		tracker->noted_fault = NULL;
 	if (!had_link || (!was_armed && reports->status.is_armed))
 		download_refresh(&tracker->download, now);
 }
@@ -102,13 +97,13 @@ static enum item_kind current_kind(const struct flight_tracker *tracker)
 	const struct mission *mission = &tracker->download.mission;
 	size_t item = tracker->reports.status.item;
 
-	return item < mission->count && item < MISSION_ITEMS_MAX
-		       ? mission->items[item].kind
-		       : ITEM_OTHER;
+	return item < mission_item_count(mission) ? mission->items[item].kind
+						  : ITEM_OTHER;
 }
 
-static size_t current_leg(const struct aircraft_status *status)
+static size_t current_leg(const struct flight_tracker *tracker)
 {
+	const struct aircraft_status *status = &tracker->reports.status;
 	const struct mission_plan *plan = &status->mission;
 	bool is_down = status->landed == ON_GROUND;
 	size_t leg = 0;
@@ -119,6 +114,7 @@ static size_t current_leg(const struct aircraft_status *status)
 
 	/* The next item can be reported before the touchdown is. */
 	if (leg > 0 && status->landed == LANDING &&
+		current_kind(tracker) != ITEM_LAND &&
 		(leg == plan->leg_count ||
 			status->item <= plan->legs[leg].take_off_item))
 		return leg - 1;
@@ -135,45 +131,132 @@ static struct mission_start start_here(const struct autopilot_reports *reports)
 		.home = status->home,
 		.height_m = status->height_m,
 		.home_m = reports->home_m,
-		.cruise_m_s = reports->cruise_m_s > 0 ? reports->cruise_m_s
-						      : CRUISE_M_S,
+		.cruise_m_s = parameters_cruise_m_s(&reports->parameters),
+		.is_arduplane = reports->parameters.airframe == ARDUPLANE,
 	};
+}
+
+static bool is_same_start(
+	const struct mission_start *a, const struct mission_start *b)
+{
+	return memcmp(&a->place, &b->place, sizeof(a->place)) == 0 &&
+	       memcmp(&a->home, &b->home, sizeof(a->home)) == 0 &&
+	       a->height_m == b->height_m && fabs(a->home_m - b->home_m) < 1 &&
+	       a->cruise_m_s == b->cruise_m_s &&
+	       a->is_arduplane == b->is_arduplane;
+}
+
+static void add_rally(struct aircraft_status *status, struct position place)
+{
+	if (status->rally_count < RALLY_POINTS_MAX && position_is_valid(place))
+		status->rally[status->rally_count++] = place;
+}
+
+static void update_rally(struct flight_tracker *tracker)
+{
+	struct aircraft_status *status = &tracker->reports.status;
+	const struct mission_plan *plan = &status->mission;
+	const struct mission *mission = &tracker->download.mission;
+	const struct rally_points *rally = &tracker->download.rally;
+
+	tracker->rally_generation = tracker->download.rally_generation;
+	status->rally_count = 0;
+	for (size_t i = 0; i < rally->count && i < RALLY_POINTS_MAX; i++)
+		add_rally(status, rally->places[i]);
+	if (plan->leg_count == 0)
+		return;
+
+	for (size_t i = plan->legs[plan->leg_count - 1].landing_item;
+		i < mission->count; i++) {
+		if (mission->items[i].kind == ITEM_ALTERNATE)
+			add_rally(status, mission_rest_from(mission, i,
+						  &tracker->plan_start)
+						  .to);
+	}
 }
 
 static void update_plan(struct flight_tracker *tracker)
 {
-	struct aircraft_status *status = &tracker->reports.status;
+	struct mission_plan *plan = &tracker->reports.status.mission;
+	const struct mission_download *download = &tracker->download;
 	struct mission_start start = start_here(&tracker->reports);
-
-	if (status->mission.generation != tracker->download.generation)
-		memset(tracker->cleared_until, 0,
-			sizeof(tracker->cleared_until));
-	status->mission.generation = tracker->download.generation;
 
 	start.place = position_is_valid(tracker->origin) ? tracker->origin
 							 : start.home;
 	start.height_m = 0;
-	mission_find_legs(&tracker->download.mission, &status->mission, &start);
+	if (plan->generation != download->generation)
+		memset(tracker->cleared_until, 0,
+			sizeof(tracker->cleared_until));
+	else if (is_same_start(&start, &tracker->plan_start) &&
+		 tracker->rally_generation == download->rally_generation)
+		return;
+
+	plan->generation = download->generation;
+	tracker->plan_start = start;
+	mission_find_legs(&download->mission, plan, &start);
+	update_rally(tracker);
 }
 
-static void update_progress(struct flight_tracker *tracker, time_ms now)
+static void update_rest(struct flight_tracker *tracker)
+{
+	const struct mission_download *download = &tracker->download;
+	struct mission_start start = start_here(&tracker->reports);
+	uint16_t item = tracker->reports.status.item;
+
+	if (item == tracker->rest_item &&
+		download->generation == tracker->rest_generation &&
+		is_same_start(&start, &tracker->rest_start))
+		return;
+
+	tracker->rest_item = item;
+	tracker->rest_generation = download->generation;
+	tracker->rest_start = start;
+	tracker->rest = mission_rest_from(&download->mission, item, &start);
+}
+
+/* The autopilot's mode alone does not show whether it flies a leg. */
+static void update_mode(struct flight_tracker *tracker)
+{
+	const struct autopilot_reports *reports = &tracker->reports;
+	struct aircraft_status *status = &tracker->reports.status;
+	bool is_in_leg = status->leg < status->mission.leg_count &&
+			 status->mission.legs[status->leg].landing_item ==
+				 tracker->rest.landing_item;
+
+	/* PX4 flies an item RTL in the mode RTL. */
+	if (reports->autopilot == AUTOPILOT_PX4 && is_in_leg &&
+		status->mode == FLIGHT_RETURNING && !status->is_failsafe &&
+		current_kind(tracker) == ITEM_RETURN)
+		status->mode = FLIGHT_MISSION;
+
+	/* A landing sequence cannot be held, whoever has started it. */
+	if (reports->parameters.airframe == ARDUCOPTER && is_in_leg &&
+		reports->mode == ARDUCOPTER_AUTO_RTL) {
+		status->mode = FLIGHT_MISSION;
+		status->is_failsafe = true;
+	}
+
+	/* ArduPlane flies a landing sequence in AUTO. */
+	if (reports->parameters.airframe == ARDUPLANE && !is_in_leg &&
+		status->mode == FLIGHT_MISSION && status->is_failsafe &&
+		status->landed != ON_GROUND)
+		status->mode = FLIGHT_RETURNING;
+}
+
+static void update_progress(struct flight_tracker *tracker)
 {
 	struct aircraft_status *status = &tracker->reports.status;
-	const struct mission_download *download = &tracker->download;
-	bool has_news = tracker->has_heartbeat ||
-			tracker->reports.at[REPORT_POSITION] == now ||
-			tracker->reports.at[REPORT_HOME] == now;
+	size_t leg_before = status->leg;
 
 	/* Both autopilots set their home when they arm. */
 	if (!status->is_armed) {
 		status->home = status->position;
-		if (current_leg(status) == 0)
+		if (current_leg(tracker) == 0)
 			tracker->origin = status->position;
 	}
-	if (download->generation != status->mission.generation ||
-		(download->generation > 0 && has_news))
+	if (tracker->download.generation > 0)
 		update_plan(tracker);
-	status->leg = current_leg(status);
+	status->leg = current_leg(tracker);
 
 	if (status->landed == ON_GROUND) {
 		tracker->ground = status->position;
@@ -181,7 +264,13 @@ static void update_progress(struct flight_tracker *tracker, time_ms now)
 		if (status->leg == 0 && !status->is_armed)
 			status->mission.legs[0].from = tracker->origin =
 				status->position;
-	} else if (position_is_valid(status->position)) {
+	} else if (status->leg > leg_before &&
+		   status->leg < status->mission.leg_count) {
+		/* A radio gap has hidden the stop. */
+		tracker->ground = status->mission.legs[status->leg].from;
+		tracker->away_m = 0;
+	} else if (position_is_valid(status->position) &&
+		   tracker->has_heartbeat) {
 		struct position from = position_is_valid(tracker->ground)
 					       ? tracker->ground
 					       : status->home;
@@ -190,27 +279,25 @@ static void update_progress(struct flight_tracker *tracker, time_ms now)
 			position_distance(from, status->position));
 	}
 
-	/* PX4 flies an item RTL in the mode RTL. */
-	if (tracker->reports.autopilot == AUTOPILOT_PX4 &&
-		status->mode == FLIGHT_RETURNING && !status->is_failsafe &&
-		status->leg < status->mission.leg_count &&
-		current_kind(tracker) == ITEM_RETURN)
-		status->mode = FLIGHT_MISSION;
+	update_rest(tracker);
+	update_mode(tracker);
 }
 
 /* ---- the place of a hold ---- */
 
 /* A take-off can be stopped only in a delay before it. Later, the command would
  * arrive while the aircraft leaves the ground. The hold begins late, because an
- * autopilot may disarm itself in it. */
+ * autopilot may disarm itself in it. ArduPlane skips a delay. */
 static void check_take_off(
 	struct flight_tracker *tracker, struct hold_facts *facts, time_ms now)
 {
 	const struct autopilot_reports *reports = &tracker->reports;
 	struct aircraft_status *status = &tracker->reports.status;
 	const struct mission_leg *leg = &status->mission.legs[status->leg];
-	time_ms delay =
-		mission_last_delay(&tracker->download.mission, status->item);
+	time_ms delay = reports_has_wing(reports)
+				? 0
+				: mission_last_delay(&tracker->download.mission,
+					  status->item);
 	time_ms left = delay > 0 ? reports->item_since + delay - now : 0;
 
 	status->remaining_ms = leg->flight_ms;
@@ -233,14 +320,13 @@ static void check_landing(struct flight_tracker *tracker,
 	struct aircraft_status *status = &tracker->reports.status;
 	time_ms until = tracker->cleared_until[status->leg][LEG_LANDING];
 	double speed = fmax(status->speed_m_s, rest->speed_m_s);
-	double stop_m = PAD_CLEAR_M + speed * REACTION_S +
-			speed * speed / (2 * BRAKING_M_S2);
+	double stop_m = hold_distance_m(reports, speed) + speed * REACTION_S;
 	/* Between pads that are close together, it holds half way. */
 	bool has_left =
 		status->landed == IN_AIR &&
 		current_kind(tracker) != ITEM_TAKE_OFF &&
 		tracker->away_m >=
-			fmin(PAD_CLEAR_M,
+			fmin(hold_room_m(reports, speed),
 				rest->distance_m -
 					status->speed_m_s * 2 * REACTION_S);
 
@@ -253,11 +339,16 @@ static void check_landing(struct flight_tracker *tracker,
 	if (status->landed == LANDING) {
 		facts->is_cleared = until > reports->descent_since;
 	} else {
-		facts->is_cleared =
-			until >
-			now + (time_ms)(1000 * fmin(rest->distance_m, stop_m) /
-					speed);
-		facts->is_due = has_left && rest->distance_m <= stop_m;
+		time_ms way_ms =
+			(time_ms)(1000 * fmin(rest->distance_m, stop_m) /
+				  speed);
+
+		if (hold_would_circle(reports))
+			way_ms += TRANSITION_MS;
+		facts->is_cleared = until > now + way_ms;
+		/* A waiting pattern is a hold of its own. */
+		facts->is_due = has_left && !rest->has_wait &&
+				rest->distance_m <= stop_m;
 	}
 }
 
@@ -267,19 +358,23 @@ static struct hold_facts find_facts(struct flight_tracker *tracker, time_ms now)
 {
 	const struct autopilot_reports *reports = &tracker->reports;
 	struct aircraft_status *status = &tracker->reports.status;
-	struct mission_start start = start_here(reports);
-	struct mission_rest rest = mission_rest_from(
-		&tracker->download.mission, status->item, &start);
+	const struct mission_rest *rest = &tracker->rest;
 	bool is_descending = status->landed == LANDING;
-	bool may_touch = reports->sink_m_s < 0.2 &&
+	bool may_touch = status->sink_m_s < 0.2 &&
 			 !reports_is_fresh(reports->descent_since, now);
 	struct hold_facts facts = {
 		.is_due = is_descending,
 		.is_too_late = is_descending &&
 			       (status->height_m < LOW_M || may_touch),
-		.speed_m_s =
-			rest.speed_m_s != start.cruise_m_s ? rest.speed_m_s : 0,
+		.speed_m_s = rest->speed_m_s != tracker->rest_start.cruise_m_s
+				     ? rest->speed_m_s
+				     : 0,
 	};
+
+	/* Older releases of ArduPlane report a descent as IN_AIR. */
+	if (reports_has_wing(reports) && reports->vtol_state != VTOL_ON_WING &&
+		status->height_m < LOW_M)
+		facts.is_too_late = true;
 
 	status->is_near = false;
 	status->remaining_ms = 0;
@@ -289,7 +384,7 @@ static struct hold_facts find_facts(struct flight_tracker *tracker, time_ms now)
 	if (status->landed == ON_GROUND)
 		check_take_off(tracker, &facts, now);
 	else if (status->landed != UNDEFINED)
-		check_landing(tracker, &facts, &rest, now);
+		check_landing(tracker, &facts, rest, now);
 
 	/* A mission that we have not read yet may land elsewhere. */
 	if (!tracker->download.is_current)
@@ -297,24 +392,14 @@ static struct hold_facts find_facts(struct flight_tracker *tracker, time_ms now)
 	return facts;
 }
 
-static void note_no_hold(struct flight_tracker *tracker, time_ms now)
+/* True if a landing is near, and its clearance is missing or withdrawn. */
+static bool needs_hold(const struct flight_tracker *tracker)
 {
-	struct hold_fault fault = reports_hold_fault(&tracker->reports);
-	char text[MAVLINK_TEXT_MAX];
+	const struct aircraft_status *status = &tracker->reports.status;
 
-	if ((now < tracker->begin_at + ANSWER_MS && !fault.is_certain) ||
-		fault.name == tracker->noted_fault)
-		return;
-	tracker->noted_fault = fault.name;
-	if (fault.name == NULL) {
-		outbox_text(&tracker->out, SEVERITY_NOTICE, "can hold now");
-		outbox_note(&tracker->out, N_("can hold now"));
-		return;
-	}
-
-	snprintf(text, sizeof(text), "cannot hold: check %s", fault.name);
-	outbox_text(&tracker->out, SEVERITY_WARNING, text);
-	outbox_note(&tracker->out, fault.note);
+	return tracker->may_hold && status->is_near &&
+	       status->mode == FLIGHT_MISSION && !tracker->rest.has_wait &&
+	       tracker->cleared_until[status->leg][LEG_LANDING] == 0;
 }
 
 void tracker_step(struct flight_tracker *tracker, time_ms now)
@@ -330,18 +415,21 @@ void tracker_step(struct flight_tracker *tracker, time_ms now)
 	if (reports_is_fresh(reports->heartbeat_at, now))
 		download_step(
 			&tracker->download, &tracker->out, status->system, now);
-	update_progress(tracker, now);
+	update_progress(tracker);
+	preflight_step(&tracker->preflight, &tracker->out, reports,
+		&tracker->download, tracker->may_hold);
 
 	struct hold_facts facts = find_facts(tracker, now);
 	if (tracker->may_hold && tracker->has_heartbeat &&
 		reports->heartbeat_at == now && status->is_connected) {
-		note_no_hold(tracker, now);
 		hold_step(&tracker->hold, &tracker->out, reports, &facts, now);
 		if (hold_is_ours(&tracker->hold) && status->landed == ON_GROUND)
 			tracker->keep_item_until = now + ANSWER_MS;
 		else if (status->is_armed)
 			tracker->keep_item_until = 0;
 	}
+	if (!status->is_connected && needs_hold(tracker))
+		hold_note_gap(&tracker->hold, &tracker->out);
 	tracker->has_heartbeat = false;
 
 	status->is_held = hold_is_ours(&tracker->hold);
@@ -353,6 +441,7 @@ void tracker_clear(struct flight_tracker *tracker, unsigned generation,
 	size_t leg, enum leg_end end, time_ms until, time_ms now)
 {
 	const struct mission_plan *plan = &tracker->reports.status.mission;
+	bool was_needed = needs_hold(tracker);
 
 	if (generation != plan->generation || leg >= plan->leg_count)
 		return;
@@ -360,6 +449,12 @@ void tracker_clear(struct flight_tracker *tracker, unsigned generation,
 	 */
 	if (until != 0 || tracker->cleared_until[leg][end] > now + JITTER_MS)
 		tracker->cleared_until[leg][end] = until;
+
+	/* A hold waits for a heartbeat, and a sinking aircraft may lose its
+	 * radio before the next one. */
+	if (!was_needed && needs_hold(tracker))
+		outbox_command(&tracker->out, tracker->reports.status.system,
+			CMD_REQUEST_MESSAGE, MAVLINK_HEARTBEAT, 0);
 }
 
 void tracker_end(struct flight_tracker *tracker)

@@ -9,6 +9,7 @@
 
 #include "download.h"
 #include "hold.h"
+#include "preflight.h"
 
 /* All zero at first, except for the two settings. */
 struct flight_tracker {
@@ -17,14 +18,19 @@ struct flight_tracker {
 
 	time_ms begin_at; /* end of the time in which it only listens */
 	bool has_begun, has_noted_several;
-	const char *noted_fault; /* its name; since the last arming */
 	time_ms keep_item_until;
 	bool has_heartbeat; /* since the last step */
 	struct autopilot_reports reports;
 	struct mission_download download;
 	struct mission_hold hold;
+	struct preflight preflight;
+	/* The plan and the rest are computed again only if these change. */
+	struct mission_start plan_start, rest_start;
+	unsigned rally_generation, rest_generation;
+	uint16_t rest_item;
+	struct mission_rest rest;
 	struct position origin; /* start of the first leg */
-	struct position ground; /* the last place on the ground */
+	struct position ground; /* start of this leg */
 	double away_m;          /* greatest distance from there since */
 	time_ms cleared_until[MISSION_LEGS_MAX][2]; /* by enum leg_end */
 	bool is_pad_occupied; /* see autopilot_set_pad_occupied */

@@ -22,9 +22,10 @@ AROUND_EACH(set_up, NULL);
 
 static enum mission_status add(struct planned item)
 {
-	struct mavlink_frame frame = item_frame(item, 0);
+	struct mavlink_mission_item_int report = item_report(item, 0);
 
-	mission.items[mission.count++] = mission_item_of(frame.payload);
+	mission.items[mission.count++] =
+		mission_item_of(&report, start.is_arduplane);
 	mission_find_legs(&mission, &plan, &start);
 	return plan.status;
 }
@@ -84,12 +85,11 @@ TEST(speeds_and_loops_count)
 	assert_true(rest.speed_m_s == 2);
 }
 
-TEST(a_loop_must_end_and_must_not_land)
+TEST(a_loop_may_be_endless_but_must_not_land)
 {
 	ADD(NAV_TAKEOFF);
-	assert_int_equal(ADD(DO_JUMP, 0, 0, -1), MISSION_LOOPS);
-	mission.count--;
-	ADD(NAV_LAND);
+	assert_int_equal(ADD(DO_JUMP, 0, 0, -1), MISSION_NO_LANDING);
+	assert_int_equal(ADD(NAV_LAND), MISSION_READY);
 	assert_int_equal(ADD(DO_JUMP, 0, 0, 1), MISSION_LOOPS);
 	assert_int_equal(plan.leg_count, 0);
 }
@@ -101,4 +101,37 @@ TEST(legs_are_limited)
 		assert_int_equal(ADD(NAV_LAND), MISSION_READY);
 	}
 	assert_int_equal(ADD(NAV_TAKEOFF), MISSION_TOO_LONG);
+}
+
+TEST(a_load_that_leaves_in_the_air_is_a_delivery)
+{
+	ADD(DO_GRIPPER); /* on the ground */
+	ADD(NAV_TAKEOFF);
+	ADD(NAV_PAYLOAD_PLACE, 100);
+	ADD(NAV_WAYPOINT, 200);
+	ADD(DO_WINCH, 0, 1, 1, 15);
+	ADD(NAV_WAYPOINT, 300);
+	ADD(DO_WINCH, 0, 1, 1, -15);
+	ADD(DO_GRIPPER, 0, 1, 1); /* grab */
+	ADD(DO_GRIPPER);
+	ADD(DO_JUMP, 0, 2, 99);
+	ADD(NAV_LAND, 900);
+	assert_int_equal(plan.delivery_count, 3);
+	for (int i = 0; i < 3; i++)
+		assert_at(plan.deliveries[i].place, 100 * (i + 1));
+	assert_int_equal(plan.deliveries[2].item, 8);
+
+	for (int i = 3; i < MISSION_DELIVERIES_MAX; i++)
+		assert_int_equal(ADD(NAV_PAYLOAD_PLACE), MISSION_NO_LANDING);
+	assert_int_equal(ADD(NAV_PAYLOAD_PLACE), MISSION_TOO_LONG);
+}
+
+TEST(arduplane_skips_a_delay_in_the_air_and_a_ground_speed)
+{
+	start.is_arduplane = true;
+	ADD(NAV_VTOL_TAKEOFF);
+	ADD(NAV_DELAY, 0, 600);
+	ADD(DO_SPEED, 0, 1, 2);
+	ADD(NAV_VTOL_LAND, 1000);
+	assert_in_range(plan.legs[0].flight_ms, 150000, 170000);
 }

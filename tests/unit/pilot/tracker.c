@@ -7,153 +7,7 @@
 /* test: short sanitized */
 #include "unit/unit.h"
 
-#include <string.h>
-
-#include "support/missions.h"
-#include "pilot/autopilot/tracker.h"
-
-enum { NOTHING = -1, AUTO = 3, LOITER = 5, RTL = 6, BRAKE = 17 };
-
-static struct flight_tracker tracker;
-static const struct aircraft_status *const status = &tracker.reports.status;
-static time_ms now;
-static struct test_copter {
-	uint8_t mode, state, landed, item, percent, target;
-	int north_m, height_m;
-	uint16_t count;
-	bool is_disarmed, is_plane;
-	const char *parameter; /* this one has `value`; below 0: no answer */
-	float value;
-	int ordered_item;
-	bool is_paused;
-	unsigned speeds; /* commands that set the speed */
-	struct planned items[MISSION_ITEMS_MAX];
-	unsigned requests, lose_each;
-	int ordered; /* the mode in the last command */
-	char text[MAVLINK_TEXT_MAX + 1];
-} copter;
-
-static void feed(struct mavlink_frame frame)
-{
-	frame.system = frame.component = 1;
-	tracker_read(&tracker, &frame, now);
-}
-
-#define FEED(id, ...)                                                          \
-	feed((struct mavlink_frame){                                           \
-		.message = MAVLINK_##id, .payload = {__VA_ARGS__}})
-#define assert_shown(part) assert_non_null(strstr(copter.text, part))
-
-static void send_parameter(const char *name)
-{
-	struct mavlink_frame frame = {.message = MAVLINK_PARAM_VALUE};
-	float value = strncmp(name, "BATT_", 5) == 0 ? 2 : 0;
-
-	if (copter.parameter != NULL && strcmp(name, copter.parameter) == 0)
-		value = copter.value;
-	mavlink_put_float(frame.payload, value);
-	memcpy(frame.payload + 8, name, strlen(name));
-	if (value >= 0)
-		feed(frame);
-}
-
-static void set_parameter(const char *name, float value)
-{
-	copter.parameter = name;
-	copter.value = value;
-	send_parameter(name);
-}
-
-static void answer(const struct mavlink_frame *frame)
-{
-	uint16_t number = mavlink_u16(frame->payload);
-
-	if (frame->message == MAVLINK_STATUSTEXT)
-		memcpy(copter.text, frame->payload + 1, MAVLINK_TEXT_MAX);
-	if (frame->message == MAVLINK_COMMAND_LONG &&
-		mavlink_u16(frame->payload + 28) == CMD_SET_MODE)
-		copter.ordered = (int)mavlink_float(frame->payload + 4);
-	if (frame->message == MAVLINK_COMMAND_LONG &&
-		mavlink_u16(frame->payload + 28) == CMD_CHANGE_SPEED)
-		copter.speeds++;
-	if (frame->message == MAVLINK_COMMAND_LONG &&
-		mavlink_u16(frame->payload + 28) == CMD_SET_MISSION_CURRENT)
-		copter.ordered_item = (int)mavlink_float(frame->payload);
-	if (frame->message == MAVLINK_PARAM_REQUEST_READ)
-		send_parameter((const char *)frame->payload + 4);
-
-	if (copter.lose_each != 0 && ++copter.requests % copter.lose_each == 0)
-		return;
-	if (frame->message == MAVLINK_MISSION_REQUEST_LIST)
-		FEED(MISSION_COUNT, (uint8_t)copter.count,
-			(uint8_t)(copter.count >> 8), 1, copter.target);
-	if (frame->message == MAVLINK_MISSION_REQUEST_INT) {
-		feed(item_frame(copter.items[number], number));
-		feed(item_frame(
-			copter.items[number], number)); /* a late copy */
-	}
-}
-
-static int step(void)
-{
-	copter.ordered = NOTHING;
-	do {
-		for (size_t i = 0; i < tracker.out.frame_count; i++)
-			answer(&tracker.out.frames[i]);
-		tracker.out.frame_count = 0;
-		tracker_step(&tracker, now);
-	} while (tracker.out.frame_count > 0);
-	return copter.ordered;
-}
-
-static void beat(void)
-{
-	FEED(HEARTBEAT, copter.mode, [4] = copter.is_plane ? 1 : 2,
-		AUTOPILOT_ARDUPILOT, copter.is_disarmed ? 0 : MODE_ARMED,
-		copter.state);
-}
-
-/* Send all reports each second. Stop at an order, and return its mode. */
-static int run(int seconds)
-{
-	struct mavlink_frame frame = {.message = MAVLINK_GLOBAL_POSITION_INT,
-		.payload = {[24] = copter.landed == LANDING ? 100 : 0}};
-
-	mavlink_put_i32(frame.payload + 4, north(copter.north_m).latitude);
-	mavlink_put_i32(frame.payload + 8, north(0).longitude);
-	mavlink_put_i32(frame.payload + 16, copter.height_m * 1000);
-	do {
-		now += 1000;
-		beat();
-		feed(frame);
-		FEED(EXTENDED_SYS_STATE, 0, copter.landed);
-		FEED(MISSION_CURRENT, copter.item, 0, (uint8_t)copter.count, 0,
-			copter.is_paused ? 4 : 3, copter.mode == AUTO);
-		FEED(BATTERY_STATUS, [35] = copter.percent);
-	} while (step() == NOTHING && --seconds > 0);
-	return copter.ordered;
-}
-
-#define assert_no_order(seconds) assert_int_equal(run(seconds), NOTHING)
-
-static void accept_order(void)
-{
-	FEED(COMMAND_ACK, CMD_SET_MODE, [8] = 1, COMPONENT_WALLET);
-}
-
-static void obey(uint8_t mode)
-{
-	assert_int_equal(run(1), mode);
-	accept_order();
-	copter.mode = mode;
-	assert_no_order(1);
-}
-
-static void clear(size_t leg, enum leg_end end, int seconds)
-{
-	tracker_clear(&tracker, status->mission.generation, leg, end,
-		seconds == 0 ? 0 : now + seconds * 1000, now);
-}
+#include "support/tracked.h"
 
 /* The next report is the first that is close to the first landing. */
 static void set_up(void)
@@ -196,101 +50,14 @@ TEST(it_holds_only_with_the_option)
 	assert_no_order(5);
 }
 
-TEST(a_plane_is_never_held)
+TEST(an_aircraft_that_flies_despite_a_refusal_is_not_held)
 {
-	copter.is_plane = true;
+	set_parameter("BATT_FS_LOW_ACT", 0);
 	assert_no_order(8);
-	assert_string_equal(reports_hold_fault(&tracker.reports).name,
-		"the aircraft's type");
-}
-
-TEST(a_parameter_that_makes_a_hold_unsafe_is_named)
-{
-	static const struct {
-		const char *name;
-		float value;
-	} cases[] = {{"MIS_RESTART", 1}, {"BATT_FS_LOW_ACT", 0},
-		{"BATT_FS_LOW_ACT", 7}, {"BATT_FS_CRT_ACT", 0},
-		{"FS_THR_ENABLE", 7}, {"FS_GCS_ENABLE", 7}, {"FENCE_ACTION", 4},
-		{"FS_OPTIONS", 18}};
-
-	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
-		set_up();
-		set_parameter(cases[i].name, cases[i].value);
-		copter.north_m = 430;
-		assert_no_order(1);
-		assert_shown(cases[i].name);
-		copter.north_m = 455;
-		assert_no_order(8);
-		assert_shown("cannot hold: take over");
-		copter.parameter = NULL; /* the report of this change is lost */
-		assert_int_equal(run(5), BRAKE);
-	}
-}
-
-/* The pilot may take off within seconds of the wallet's start. */
-TEST(a_wrong_parameter_is_named_at_once)
-{
-	tracker = (struct flight_tracker){.may_hold = true};
-	copter.landed = ON_GROUND;
-	set_parameter("MIS_RESTART", 1);
-	assert_no_order(5);
-	assert_shown("MIS_RESTART");
-}
-
-TEST(a_battery_failsafe_needs_one_threshold)
-{
-	set_parameter("BATT_LOW_VOLT", 0);
-	set_parameter("BATT_CRT_VOLT", 0);
-	set_parameter("BATT_CRT_MAH", 0);
-	set_parameter("BATT_LOW_MAH", 800);
-	assert_null(reports_hold_fault(&tracker.reports).name);
-	set_parameter("BATT_LOW_MAH", 0);
-	assert_non_null(reports_hold_fault(&tracker.reports).name);
-}
-
-TEST(px4_sends_the_bytes_of_an_integer)
-{
-	struct hold_parameters px4 = {AUTOPILOT_PX4};
-
-	parameters_read(&px4, (uint8_t[25]){"\3\0\0\0....COM_LOW_BAT_ACT"});
-	parameters_read(
-		&px4, (uint8_t[25]){"\0\0\0\0....COM_FAIL_ACT_T\0\0\11"});
-	parameters_read(&px4, (uint8_t[25]){"\1\0\0\0....COM_RCL_EXCEPT"});
-	assert_string_equal(parameters_fault(&px4).name, "COM_RCL_EXCEPT");
-	parameters_read(&px4, (uint8_t[25]){"\3\0\0\0....COM_RCL_EXCEPT"});
-	assert_null(parameters_fault(&px4).name);
-}
-
-/* Its default is 5.0, whose first byte is 0. */
-TEST(a_failsafe_of_px4_must_act_at_once)
-{
-	struct hold_parameters px4 = {AUTOPILOT_PX4};
-	uint8_t delay[25] = {"........COM_FAIL_ACT_T\0\0\11"};
-
-	parameters_read(&px4, (uint8_t[25]){"\3\0\0\0....COM_LOW_BAT_ACT"});
-	parameters_read(&px4, (uint8_t[25]){"\0\0\0\0....COM_RCL_EXCEPT"});
-	for (int tenths = 80; tenths > 0; tenths--) {
-		mavlink_put_float(delay, (float)tenths / 10);
-		parameters_read(&px4, delay);
-		assert_string_equal(
-			parameters_fault(&px4).name, "COM_FAIL_ACT_T");
-	}
-
-	mavlink_put_float(delay, 0);
-	parameters_read(&px4, delay);
-	assert_null(parameters_fault(&px4).name);
-}
-
-TEST(each_battery_needs_a_known_failsafe)
-{
-	FEED(BATTERY_STATUS, [32] = 1, [35] = 90);
-	set_parameter("BATT2_FS_LOW_ACT", -1);
-	assert_no_order(9);
-	assert_shown("the link");
-	copter.value = 1;
-	assert_no_order(9);
-	assert_shown("BATT2_FS_CRT_ACT");
+	assert_non_null(strstr(copter.screen, "BATT_FS_LOW_ACT"));
+	assert_shown("cannot hold: take over");
+	set_parameter("BATT_FS_LOW_ACT", 2);
+	obey(BRAKE);
 }
 
 TEST(a_mission_that_would_restart_is_not_resumed)
@@ -637,7 +404,7 @@ TEST(a_new_mission_needs_a_new_clearance)
 	clear(0, LEG_LANDING, 60);
 	copter.north_m = 100;
 	copter.items[2].north_m = 490;
-	FEED(STATUSTEXT, "\6Flight plan received");
+	FEED(statustext, SEVERITY_INFO, "Flight plan received");
 	assert_no_order(4);
 	assert_int_equal(status->mission.generation, 2);
 	tracker_clear(&tracker, 1, 0, LEG_LANDING, INT64_MAX, now);
@@ -649,7 +416,7 @@ TEST(a_new_mission_close_to_the_pad_waits_for_the_pilot)
 {
 	clear(0, LEG_LANDING, 60);
 	copter.items[2].north_m = 490;
-	FEED(STATUSTEXT, "\6Flight plan received");
+	FEED(statustext, SEVERITY_INFO, "Flight plan received");
 	obey(BRAKE);
 	assert_never_resumed();
 }
@@ -668,8 +435,8 @@ TEST(a_silent_change_is_found_but_a_new_home_is_none)
 
 static enum flight_mode mode_of_px4_in_rtl(uint8_t item, uint8_t state)
 {
-	FEED(HEARTBEAT, 0, 0, 4, 5, 2, AUTOPILOT_PX4, MODE_ARMED, state);
-	FEED(MISSION_CURRENT, item, 0, (uint8_t)copter.count, 0, 3, 1);
+	FEED(heartbeat, 0x05040000, 2, AUTOPILOT_PX4, MODE_ARMED, state);
+	FEED(mission_current, item, copter.count, 3, 1);
 	step();
 	return status->mode;
 }
@@ -715,17 +482,14 @@ TEST(answers_to_the_ground_station_do_not_count)
 
 TEST(the_plan_follows_a_disarmed_aircraft_at_once)
 {
-	struct mavlink_frame frame = {.message = MAVLINK_GLOBAL_POSITION_INT};
-
 	copter.is_disarmed = true;
 	copter.landed = ON_GROUND;
 	copter.item = 0;
 	copter.items[5].command = NAV_RTL;
 	run(30);
 
-	mavlink_put_i32(frame.payload + 4, north(-5000).latitude);
-	mavlink_put_i32(frame.payload + 8, north(0).longitude);
-	feed(frame);
+	copter.north_m = -5000;
+	send_position(now);
 	step();
 	assert_int_equal(
 		status->mission.legs[1].to.latitude, north(-5000).latitude);
@@ -746,7 +510,8 @@ TEST(the_speed_is_set_again_until_the_autopilot_answers)
 	clear(0, LEG_LANDING, 60);
 	obey(AUTO);
 	run(1);
-	FEED(COMMAND_ACK, CMD_CHANGE_SPEED, [8] = 1, COMPONENT_WALLET);
+	FEED(command_ack, CMD_CHANGE_SPEED, .target_system = 1,
+		COMPONENT_WALLET);
 	run(5);
 	assert_int_equal(copter.speeds, 2);
 }

@@ -1,16 +1,17 @@
-/* tests/unit/pilot/tracker_flights.c -- replays holds of ArduCopter 4.7.0-dev
- * and PX4 (main, April 2026) in their simulators.
+/* tests/unit/pilot/tracker_flights.c -- replays all recordings of ArduPilot and
+ * PX4 in their simulators.
  *
- * A file of tests/flights has the frames of both directions, each after its
+ * A file of tests/flights has frames, each after its
  * time in µs (big-endian). A text of system 255 marks a clearance: leg, end,
- * seconds. The tracker must send the commands that the autopilot obeyed in that
- * flight.
+ * seconds. If it has both directions, the tracker must send the commands that
+ * the autopilot obeyed in that flight.
  */
 /* test: short sanitized */
 #include "unit/unit.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "support/missions.h"
 #include "pilot/autopilot/tracker.h"
@@ -26,9 +27,9 @@ static struct flown_commands {
 static void keep(struct flown_commands *list, const struct mavlink_frame *frame,
 	time_ms now)
 {
-	bool is_command =
-		frame->message == MAVLINK_COMMAND_LONG &&
-		mavlink_u16(frame->payload + 28) != CMD_SET_MESSAGE_INTERVAL;
+	bool is_command = frame->message == MAVLINK_COMMAND_LONG &&
+			  mavlink_unpack_command_long(frame).command !=
+				  CMD_SET_MESSAGE_INTERVAL;
 
 	if (!is_command && frame->message != MAVLINK_MISSION_SET_CURRENT)
 		return;
@@ -39,12 +40,14 @@ static void keep(struct flown_commands *list, const struct mavlink_frame *frame,
 
 static void play(const struct mavlink_frame *frame, time_ms now)
 {
-	const char *text = (const char *)frame->payload + 1;
+	if (frame->system == 255) {
+		struct mavlink_statustext mark =
+			mavlink_unpack_statustext(frame);
 
-	if (frame->system == 255)
-		tracker_clear(&tracker, 1, (size_t)(text[0] - '0'),
-			(enum leg_end)(text[2] - '0'),
-			now + 1000 * strtol(text + 4, NULL, 10), now);
+		tracker_clear(&tracker, 1, (size_t)(mark.text[0] - '0'),
+			(enum leg_end)(mark.text[2] - '0'),
+			now + 1000 * strtol(mark.text + 4, NULL, 10), now);
+	}
 	if (frame->component == COMPONENT_WALLET)
 		keep(&recorded, frame, now);
 
@@ -52,7 +55,8 @@ static void play(const struct mavlink_frame *frame, time_ms now)
 	/* Not all recordings have this parameter. */
 	if (frame->message == MAVLINK_PARAM_VALUE)
 		parameters_read(&tracker.reports.parameters,
-			(uint8_t[25]){"\0\0\0\0....COM_FAIL_ACT_T"});
+			&(struct mavlink_param_value){
+				.param_id = "COM_FAIL_ACT_T"});
 	tracker_step(&tracker, now);
 	for (size_t i = 0; i < tracker.out.frame_count; i++)
 		keep(&replayed, &tracker.out.frames[i], now);
@@ -64,7 +68,8 @@ static void play(const struct mavlink_frame *frame, time_ms now)
 			north(90).latitude);
 }
 
-static void replay(const char *path)
+static void read_all(const char *path,
+	void (*on_frame)(const struct mavlink_frame *, time_ms))
 {
 	static uint8_t bytes[1 << 17];
 	FILE *file = fopen(path, "r");
@@ -73,8 +78,6 @@ static void replay(const char *path)
 	struct view all = view_of(bytes, fread(bytes, 1, sizeof(bytes), file));
 	fclose(file);
 
-	tracker = (struct flight_tracker){.may_hold = true};
-	recorded.count = replayed.count = 0;
 	for (size_t at = 0; at < all.size;) {
 		struct mavlink_frame frame;
 		time_ms us = 0;
@@ -82,8 +85,15 @@ static void replay(const char *path)
 		for (int i = 0; i < 8; i++)
 			us = us << 8 | bytes[at++];
 		assert_int_equal(mavlink_read(&frame, &at, all, NULL), ERR_OK);
-		play(&frame, us / 1000);
+		on_frame(&frame, us / 1000);
 	}
+}
+
+static void replay(const char *path)
+{
+	tracker = (struct flight_tracker){.may_hold = true};
+	recorded.count = replayed.count = 0;
+	read_all(path, play);
 
 	assert_int_equal(status->mission.generation, 1);
 	assert_int_equal(
@@ -133,4 +143,106 @@ TEST(a_failsafe_is_first)
 	assert_int_equal(status->mode, FLIGHT_LANDING);
 	assert_string_equal(
 		tracker.hold.warning, "failsafe interrupted: take over");
+}
+
+/* ---- recordings with only the autopilot's reports ---- */
+
+static struct flight_story {
+	/* A letter for each change. G: on the ground. In the air, P, M, R or L:
+	 * the mode, in lower case with a failsafe. *: a restart. */
+	char letters[64], last;
+	unsigned restarts;
+	time_ms flight_ms, planned_ms, lifted_at; /* of the first flight */
+	double near_m; /* north, when it first asks to land */
+} story;
+
+static void narrate(const struct mavlink_frame *frame, time_ms now)
+{
+	tracker_read(&tracker, frame, now + 1);
+	tracker_step(&tracker, now + 1);
+	if (!status->is_connected)
+		return;
+
+	const char *modes = status->is_failsafe ? "pmrl" : "PMRL";
+	const char *letter =
+		status->landed == ON_GROUND ? "G" : modes + status->mode;
+	assert_true(strlen(story.letters) + 2 < sizeof(story.letters));
+	if (*letter != story.last)
+		story.letters[strlen(story.letters)] = *letter;
+	if (status->restarts != story.restarts)
+		story.letters[strlen(story.letters)] = '*';
+	story.last = *letter;
+	story.restarts = status->restarts;
+
+	if (strlen(story.letters) == 1) {
+		story.lifted_at = now;
+		story.planned_ms = status->remaining_ms;
+	} else if (*letter == 'G' && story.flight_ms == 0) {
+		story.flight_ms = now - story.lifted_at;
+	}
+	if (status->is_near && story.near_m == 0)
+		story.near_m = position_distance(north(0), status->position);
+}
+
+/* These files lack the mission, so the test supplies it, 40 m high. */
+static const char *tell(const char *path, const struct planned *items)
+{
+	struct mission *mission = &tracker.download.mission;
+
+	tracker = (struct flight_tracker){.download.generation = 1};
+	story = (struct flight_story){0};
+	for (mission->count = 1; items != NULL && items->command != 0;
+		items++) {
+		struct mavlink_mission_item_int item = item_report(*items, 0);
+
+		item.z = 40;
+		mission->items[mission->count++] =
+			mission_item_of(&item, false);
+	}
+	read_all(path, narrate);
+	return story.letters;
+}
+
+#define assert_story(name, items, letters)                                     \
+	assert_string_equal(tell(FLIGHT(name), items), letters)
+
+TEST(flights_failsafes_and_restarts_of_copters)
+{
+	assert_story("arducopter_flight", NULL, "GPLG");
+	assert_story("arducopter_stop", NULL, "GMGMG");
+	assert_story("arducopter_failsafes", NULL, "GMRGMrGMlG*");
+	assert_story("px4_flight", NULL, "GMG");
+	assert_story("px4_day", NULL, "GMPMG*MprG");
+}
+
+TEST(a_landing_sequence_flies_on_to_the_missions_pad)
+{
+	const struct planned items[] = {{NAV_TAKEOFF}, {NAV_WAYPOINT, 900},
+		{DO_LAND_START}, {NAV_WAYPOINT, 900}, {NAV_LAND}, {0}};
+
+	assert_story("arducopter_landing_sequence", items, "GMmG");
+	assert_in_range((int)story.near_m, 650, 800);
+}
+
+/* It leaves its wing at 1,079 m, and reports LANDING again on the pad. */
+TEST(a_vtol_asks_on_its_wing_and_lands_once)
+{
+	const struct planned items[] = {{NAV_VTOL_TAKEOFF}, {NAV_WAYPOINT, 650},
+		{NAV_VTOL_LAND, 1200}, {0}};
+
+	assert_story("arduplane_vtol_flights", items, "GMGMRG");
+	assert_in_range((int)story.near_m, 500, 650);
+	assert_in_range(
+		story.planned_ms, story.flight_ms, story.flight_ms * 5 / 4);
+}
+
+TEST(a_vtol_skips_the_delay_of_its_stop)
+{
+	const struct planned items[] = {{NAV_VTOL_TAKEOFF}, {NAV_WAYPOINT, 500},
+		{NAV_VTOL_LAND, 900}, {NAV_DELAY, 0, 30}, {NAV_VTOL_TAKEOFF},
+		{NAV_VTOL_LAND, 1}, {0}};
+
+	assert_story("arduplane_vtol_stop", items, "GMGM");
+	assert_int_equal(status->leg, 1);
+	assert_true(status->north_m_s < -20);
 }
