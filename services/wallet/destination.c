@@ -17,7 +17,7 @@ static bool read_flight(struct wallet *wallet, struct readiness_reader *reader,
 	readiness_read_flight(reader, wallet->client, id, height);
 	while (reader->round.open > 0 && event.type != PERCH_EVENT_WAKE &&
 		(left = until - perch_now()) > 0) {
-		if (perch_next(wallet->client, &event, left))
+		if (wallet_next(wallet, &event, left))
 			readiness_on_event(reader, wallet->client, &event);
 	}
 

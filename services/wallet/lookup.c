@@ -55,7 +55,7 @@ static bool read_page(struct wallet *wallet, struct history_reader *history)
 	uint64_t request;
 
 	history->next = 0;
-	for (;;) {
+	do {
 		*event = (struct perch_event){0};
 		if (perch_history(wallet->client, history->reservation,
 			    history->wallet, history->port, cursor->after,
@@ -63,34 +63,9 @@ static bool read_page(struct wallet *wallet, struct history_reader *history)
 			!wallet_wait(wallet, request, event) ||
 			event->type != PERCH_EVENT_HISTORY)
 			return false;
-		if (event->evaluator == cursor->evaluator || cursor->after == 0)
-			break;
-		cursor->after = 0;
-		cursor->repeated = cursor->count;
-	}
+	} while (!history_begin_page(cursor, event->evaluator));
 
-	cursor->evaluator = event->evaluator;
 	history->since = (int64_t)event->history->since;
-	return true;
-}
-
-/* Move the cursor to a change. Return false if it was read before. */
-static bool advance(
-	struct history_cursor *cursor, const struct perch_transition *to)
-{
-	cursor->after = to->sequence;
-	if (to->height < cursor->height)
-		return false;
-	if (to->height > cursor->height) {
-		cursor->height = to->height;
-		cursor->count = cursor->repeated = 0;
-	}
-
-	if (cursor->repeated > 0) {
-		cursor->repeated--;
-		return false;
-	}
-	cursor->count++;
 	return true;
 }
 
@@ -110,7 +85,7 @@ const struct perch_transition *history_next(
 			history->next == event->history->transitions_count)
 			return NULL;
 		transition = &event->history->transitions[history->next++];
-	} while (!advance(&history->cursor, transition));
+	} while (!history_advance(&history->cursor, transition));
 	return transition;
 }
 
@@ -222,7 +197,7 @@ static const struct perch_block *follow_block(
 		return NULL;
 	while (event.type != PERCH_EVENT_BLOCK &&
 		event.type != PERCH_EVENT_WAKE && perch_now() < until)
-		perch_next(wallet->client, &event, until - perch_now());
+		wallet_next(wallet, &event, until - perch_now());
 	return event.type == PERCH_EVENT_BLOCK && event.block->height == height
 		       ? event.block
 		       : NULL;
@@ -267,14 +242,12 @@ static bool find_go_around(struct perch_key *signer,
 }
 
 bool lookup_is_own_go_around(
-	struct wallet *wallet, const struct perch_transition *transition)
+	struct wallet *wallet, const struct perch_id *id, uint64_t height)
 {
 	struct perch_key signer;
 
-	const struct perch_block *block =
-		follow_block(wallet, transition->height);
-	bool is_found = block != NULL && find_go_around(&signer, block,
-						 &transition->reservation.id);
+	const struct perch_block *block = follow_block(wallet, height);
+	bool is_found = block != NULL && find_go_around(&signer, block, id);
 	perch_unfollow(wallet->client);
 	return is_found && company_has_signer(wallet, &signer);
 }

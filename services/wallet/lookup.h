@@ -2,6 +2,7 @@
 #ifndef PERCH_WALLET_LOOKUP_H
 #define PERCH_WALLET_LOOKUP_H
 
+#include "pilot/history.h"
 #include "wallet.h"
 
 /* Query a transaction of this owner (NULL: this wallet). `event`: the answer.
@@ -9,16 +10,6 @@
  * exit code after printing the error. */
 int lookup_tx(struct wallet *wallet, const struct perch_key *owner,
 	const struct perch_id *id, struct perch_event *event, bool *found);
-
-/* The last change that was read. Each evaluator has its own sequence numbers,
- * so after a failover the reader finds its place by the height. */
-struct history_cursor {
-	unsigned evaluator;
-	uint64_t after;  /* that evaluator's sequence number */
-	uint64_t height; /* the change's block; 0: nothing was read */
-	size_t count;    /* changes of that block that were read */
-	size_t repeated; /* those that this evaluator has yet to repeat */
-};
 
 /* Reads the state changes of a reservation, a wallet or a port from the
  * evaluator, oldest first. Set one of the first three members, or none for the
@@ -58,10 +49,10 @@ int lookup_stay(struct wallet *wallet, const char *argument,
 void lookup_print_closure(
 	struct wallet *wallet, const struct perch_transition *transition);
 
-/* True if the wallet's company has signed the go-around that caused this state
- * change. False if a port or the authority has, or no node sends the block. */
+/* True if the wallet's company has signed a reservation's last go-around in a
+ * block. False if a port or the authority has, or no node sends the block. */
 bool lookup_is_own_go_around(
-	struct wallet *wallet, const struct perch_transition *transition);
+	struct wallet *wallet, const struct perch_id *id, uint64_t height);
 
 /* ---- uncleared.c: why a clearance does not come ---- */
 

@@ -216,9 +216,24 @@ bool wallet_has_evaluator(const struct wallet *wallet)
 	return perch_await_evaluators(wallet->client);
 }
 
+bool wallet_next(
+	struct wallet *wallet, struct perch_event *event, int64_t timeout_ms)
+{
+	return wallet->next != NULL
+		       ? wallet->next(wallet->next_context, event, timeout_ms)
+		       : perch_next(wallet->client, event, timeout_ms);
+}
+
 bool wallet_wait(
 	struct wallet *wallet, uint64_t request, struct perch_event *event)
 {
+	while (wallet->next != NULL) {
+		if (wallet_next(wallet, event, -1) &&
+			(event->type == PERCH_EVENT_WAKE ||
+				event->request == request))
+			return event->type != PERCH_EVENT_WAKE;
+	}
+
 	enum perch_err err = perch_wait(wallet->client, request, event);
 
 	/* After a signal, the interrupted request is still under way. */
@@ -257,7 +272,7 @@ bool wallet_check_evaluator(struct wallet *wallet)
 			return false;
 		if (event.history->as_of.height >= height)
 			return true;
-		perch_next(wallet->client, &event, CATCH_UP_STEP_MS);
+		wallet_next(wallet, &event, CATCH_UP_STEP_MS);
 	}
 	return height == 0;
 }

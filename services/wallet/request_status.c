@@ -20,28 +20,11 @@ bool request_status_refresh(struct wallet *wallet, struct perch_reservation *r)
 		event.type != PERCH_EVENT_TIMETABLE)
 		return false;
 
-	for (size_t i = 0; i < event.timetable->reservations_count; i++) {
-		const struct perch_reservation *live =
-			&event.timetable->reservations[i];
-
-		if (memcmp(&live->id, &r->id, sizeof(r->id)) == 0) {
-			*r = *live;
-			return true;
-		}
-	}
-	return false;
-}
-
-bool request_learn_nonce(const struct result *result, uint64_t *nonce)
-{
-	const struct perch_tx_status *status = result->tx_status;
-
-	if (result->exit_code != EXIT_REFUSED || status == NULL ||
-		strcmp(result->reason, "nonce") != 0 || status->op_count != 1 ||
-		status->ops[0].details.size == 0)
-		return false;
-	*nonce = status->ops[0].nonce;
-	return true;
+	const struct perch_reservation *live =
+		history_find_live(event.timetable, &r->id);
+	if (live != NULL)
+		*r = *live;
+	return live != NULL;
 }
 
 struct request_reason {

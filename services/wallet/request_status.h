@@ -19,10 +19,6 @@ struct request_status {
  * port's timetable. Return false if the evaluator does not show it there. */
 bool request_status_refresh(struct wallet *wallet, struct perch_reservation *r);
 
-/* If the ledger has refused a request to land for its nonce, set `*nonce` to
- * the reservation's, and return true. Protocol version 1 does not name it. */
-bool request_learn_nonce(const struct result *result, uint64_t *nonce);
-
 /* Return the status of the last request. `r` is the last entry of the
  * reservation's history, and is refreshed. */
 struct request_status request_status_find(

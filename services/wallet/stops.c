@@ -16,13 +16,6 @@ enum {
 	AHEAD_DAYS = 31, /* the ledger's horizon */
 };
 
-bool stops_is_on_pad(const struct perch_reservation *landing)
-{
-	return landing->state == PERCH_OCCUPIED ||
-	       landing->state == PERCH_OVERSTAY ||
-	       (landing->flags & PERCH_ON_PAD) != 0;
-}
-
 bool stops_can_ask(struct wallet *wallet)
 {
 	static const struct perch_id none;
@@ -275,7 +268,7 @@ enum pad_use stops_pad_use(const struct perch_timetable *timetable,
 			(aircraft != NULL &&
 				strcmp(one->aircraft, aircraft) == 0))
 			continue;
-		if (stops_is_on_pad(one))
+		if (landing_is_on_pad(one))
 			return PAD_USE_PRESENT;
 		if (one->start < time)
 			use = one->movement == PERCH_ARRIVAL ? PAD_USE_LIKELY

@@ -7,6 +7,7 @@
 #ifndef PERCH_WALLET_STOPS_H
 #define PERCH_WALLET_STOPS_H
 
+#include "pilot/history.h"
 #include "wallet.h"
 
 /* The length of a stop whose next leg is not booked yet. */
@@ -54,7 +55,6 @@ enum pad_use stops_pad_use(const struct perch_timetable *timetable,
 bool stops_free_pad(struct wallet *wallet, char out[PERCH_NAME_MAX + 1],
 	const struct perch_reserve *wanted, int64_t from, int64_t until);
 
-bool stops_is_on_pad(const struct perch_reservation *landing);
 /* Return the first start of a take-off. An aircraft on its pad leaves after the
  * port's buffers, which begin when the window of its landing ends. That window
  * can end at `soonest`. */

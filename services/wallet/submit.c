@@ -22,7 +22,7 @@ enum {
 /* If --timeout is longer than a transaction's default validity (60 s), keep the
  * transaction valid for as long: a cut link may delay it, or its block may be
  * reverted. */
-static void extend_validity(const struct wallet *wallet, struct perch_tx *tx)
+void wallet_extend_validity(const struct wallet *wallet, struct perch_tx *tx)
 {
 	int64_t valid = wallet->tx_timeout_ms;
 
@@ -90,7 +90,7 @@ static bool query_again(struct wallet *wallet, const struct perch_tx *tx,
 			has_expired(tx, event->tx_status) ||
 			perch_now() < tx->valid_until || perch_now() >= until)
 			break;
-		perch_next(wallet->client, event, AGAIN_MS);
+		wallet_next(wallet, event, AGAIN_MS);
 	}
 	perch_set_timeout(wallet->client, wallet->timeout_ms);
 	return answered;
@@ -198,7 +198,7 @@ static int wait_until_final(struct wallet *wallet, struct perch_tx *tx,
 	if (perch_submit(wallet->client, tx, PERCH_FINAL, &request) != PERCH_OK)
 		return code;
 	for (;;) {
-		perch_next(wallet->client, &event, -1);
+		wallet_next(wallet, &event, -1);
 		if (event.type == PERCH_EVENT_WAKE)
 			return EXIT_UNKNOWN;
 		if (event.type == PERCH_EVENT_REVERTED)
@@ -255,7 +255,7 @@ struct result wallet_send(
 	if (wallet->is_dry_run)
 		return wallet_simulate(wallet, tx);
 
-	extend_validity(wallet, tx);
+	wallet_extend_validity(wallet, tx);
 	perch_set_timeout(wallet->client, wallet->tx_timeout_ms);
 	err = perch_submit(wallet->client, tx, wallet->wait, request);
 	perch_set_timeout(wallet->client, wallet->timeout_ms);

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "base/check.h"
+#include "pilot/nonce.h"
 #include "service/process.h"
 
 enum { EXIT_WAIT_MS = 5000 };
@@ -13,15 +13,8 @@ enum { EXIT_WAIT_MS = 5000 };
 void take_off_write_abort(
 	struct perch_tx *tx, const struct perch_id *id, uint64_t sent_nonce)
 {
-	uint64_t now = (uint64_t)perch_now();
-
 	perch_tx_start(tx, PERCH_ALL);
-	enum perch_err err = perch_tx_abort_take_off(
-		tx, id, sent_nonce > now ? sent_nonce : now);
-	/* flight_request has failed on the same nonce, and sent nothing. */
-	if (err != PERCH_OK)
-		err = perch_tx_abort_take_off(tx, id, now);
-	CHECK(err == PERCH_OK);
+	nonce_write_abort(tx, id, sent_nonce, perch_now());
 }
 
 static const char *warning_of(const struct result *result)

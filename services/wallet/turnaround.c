@@ -211,15 +211,27 @@ static bool fits_window(const struct wallet *wallet, const struct stop *stop,
 	return end - start <= WINDOW_MS_MAX;
 }
 
+void turnaround_print(const struct wallet *wallet,
+	const struct perch_reservation *landing, int64_t until)
+{
+	char when[64];
+
+	if (!wallet->json && redirect.on_warning == NULL)
+		fprintf(stderr,
+			wallet_localize(wallet, "  turnaround: this also books "
+						"%s %s until %s\n"),
+			landing->port, landing->pad,
+			wallet_format_time(when, until));
+}
+
 /* Lengthen a stop up to a take-off in [start, end). */
 static void hold(const struct wallet *wallet, struct perch_tx *tx,
 	const struct stop *stop, int64_t start, int64_t end)
 {
 	const struct perch_reservation *landing = &stop->other;
 	int64_t until = start - stop->buffers_ms;
-	bool is_at_home = stops_is_on_pad(landing) &&
+	bool is_at_home = landing_is_on_pad(landing) &&
 			  landing->until > end + WINDOW_MS_MAX;
-	char when[64];
 
 	if (until <= landing->end || is_at_home ||
 		!fits_window(wallet, stop, landing->start, until))
@@ -229,7 +241,7 @@ static void hold(const struct wallet *wallet, struct perch_tx *tx,
 		((landing->flags & PERCH_AIRBORNE) != 0 &&
 			until > perch_now() + AIRBORNE_MS)) {
 		warn_about(wallet,
-			stops_is_on_pad(landing)
+			landing_is_on_pad(landing)
 				? N_("the pad is not held, because the "
 				     "aircraft "
 				     "is on it without a regular window")
@@ -242,25 +254,11 @@ static void hold(const struct wallet *wallet, struct perch_tx *tx,
 		return;
 	}
 
-	if (!wallet->json && redirect.on_warning == NULL)
-		fprintf(stderr,
-			wallet_localize(wallet, "  turnaround: this also books "
-						"%s %s until %s\n"),
-			landing->port, landing->pad,
-			wallet_format_time(when, until));
+	turnaround_print(wallet, landing, until);
 	holds.before_op = tx->op_count;
 	holds.landing = *landing;
 	holds.until = end;
 	set_end(wallet, tx, landing, until);
-}
-
-void turnaround_fit(struct wallet *wallet, struct perch_tx *tx,
-	const struct stop *stop, int64_t start, int64_t end)
-{
-	make_room(wallet, tx, stop, start, end);
-	if (stop->other.state == PERCH_OCCUPIED && !is_carried(wallet) &&
-		!turnaround_is_version_1(wallet))
-		hold(wallet, tx, stop, start, end);
 }
 
 /* ---- booking ---- */
@@ -563,7 +561,7 @@ bool turnaround_explain(struct wallet *wallet, struct result *result)
 			     "the pad cannot be held for the turnaround; "
 			     "shorten the stop, move it to another pad with "
 			     "`amend`, or give --carried-away"));
-	if (is_before && !stops_is_on_pad(landing) &&
+	if (is_before && !landing_is_on_pad(landing) &&
 		status.ops[holds.before_op].code == REFUSAL_SLOT_TAKEN &&
 		stops_free_pad(wallet, pad,
 			&(struct perch_reserve){.port = landing->port},

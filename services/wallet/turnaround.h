@@ -37,10 +37,9 @@ void turnaround_find(struct wallet *wallet, struct planned_flight *flight);
 
 /* True if a node says that the ledger has protocol version 1. */
 bool turnaround_is_version_1(struct wallet *wallet);
-/* Add at most one operation, which lets the stay of an aircraft on its pad last
- * exactly up to a take-off in [start, end). */
-void turnaround_fit(struct wallet *wallet, struct perch_tx *tx,
-	const struct stop *stop, int64_t start, int64_t end);
+/* Print that a booking also extends this landing. */
+void turnaround_print(const struct wallet *wallet,
+	const struct perch_reservation *landing, int64_t until);
 
 /* The next three write a transaction. They return EXIT_GRANTED,
  * or the exit code after printing the error. */

@@ -82,7 +82,7 @@ static void read_blocks(struct wallet *wallet, struct perch_outcome *out,
 
 	while (search->height <= last && event.type != PERCH_EVENT_WAKE &&
 		perch_now() < until) {
-		perch_next(wallet->client, &event, until - perch_now());
+		wallet_next(wallet, &event, until - perch_now());
 		if (event.type != PERCH_EVENT_BLOCK)
 			continue;
 		search->height = event.block->height + 1;

@@ -33,7 +33,7 @@ struct wallet {
 	bool has_default_height; /* the wallet has chosen the height of a plan
 				  */
 	int64_t tx_timeout_ms;   /* --timeout */
-	int64_t timeout_ms;      /* for queries: the same, or less in a trip */
+	int64_t timeout_ms;      /* for queries: the same, or less in `fly` */
 	bool is_urgent;          /* wait for no block that proves an expiry */
 	const struct perch_network *network; /* owned and updated by `client` */
 	bool has_key;
@@ -41,6 +41,10 @@ struct wallet {
 	struct perch_party_info company; /* the last answer to company_ask */
 	struct perch *client;
 	int signals;
+	/* Unless NULL, this serves other requests during wallet_next. */
+	bool (*next)(
+		void *context, struct perch_event *event, int64_t timeout_ms);
+	void *next_context;
 	/* Sentence to print when the transaction is granted, in the user's
 	 * language; NULL: that of the command. */
 	const char *granted;
@@ -132,6 +136,9 @@ void wallet_select_chain(
 size_t wallet_node(const struct wallet *wallet, const char *name);
 /* Send each request to the node of --node first, if that is given. */
 void wallet_prefer(struct wallet *wallet);
+/* Like perch_next, but it can return early without an event. */
+bool wallet_next(
+	struct wallet *wallet, struct perch_event *event, int64_t timeout_ms);
 /* Wait for the answer to a request. Return false if a signal came first. */
 bool wallet_wait(
 	struct wallet *wallet, uint64_t request, struct perch_event *event);
@@ -188,6 +195,8 @@ bool wallet_needs_version_2(const struct result *result);
 /* A command may go on without an answer of the evaluator, but not after a
  * signal. Return EXIT_GRANTED, or the exit code after printing the error. */
 int wallet_check_signal(const struct wallet *wallet);
+/* Let a transaction be valid for as long as --timeout. */
+void wallet_extend_validity(const struct wallet *wallet, struct perch_tx *tx);
 /* Sign and send a transaction, and wait for the status wallet->wait; in a dry
  * run, simulate it. The result
  * is valid until the next request. `request`: number of this request. */

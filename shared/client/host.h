@@ -11,6 +11,11 @@
  * requests: a process has only one bus. */
 struct bus *perch_bus(const struct perch *client);
 
+/* Return the value of perch_set_timeout. */
+int64_t perch_timeout_of(const struct perch *client);
+/* Drop a request if it is open. A transaction can still take effect. */
+void perch_abandon(struct perch *client, uint64_t number);
+
 /* Let perch_next return PERCH_EVENT_WAKE when a message arrives on this socket.
  * NULL: no socket. */
 void perch_wake_on_socket(struct perch *client, struct bus_socket *socket);

@@ -436,3 +436,11 @@ enum perch_err perch_wait(
 	client->watch_paused = false;
 	return event->type == PERCH_EVENT_WAKE ? PERCH_ERR_TIMEOUT : PERCH_OK;
 }
+
+void perch_abandon(struct perch *client, uint64_t number)
+{
+	struct request *request = request_find(client, number);
+
+	if (request != NULL)
+		request_end(client, request);
+}

@@ -247,6 +247,11 @@ void perch_set_timeout(struct perch *client, int64_t timeout_ms)
 		client->timeout_ms = timeout_ms;
 }
 
+int64_t perch_timeout_of(const struct perch *client)
+{
+	return client->timeout_ms;
+}
+
 void perch_wake_on(struct perch *client, int fd)
 {
 	client->wake_fd = fd;

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "client/confirm.h"
+#include "client/host.h"
 #include "client/internal.h"
 #include "clock/clock.h"
 
@@ -40,13 +41,8 @@ bool voters_take(struct voters_round *round, const struct perch_event *event)
 
 void voters_cancel(struct voters_round *round, struct perch *client)
 {
-	while (round->open > 0) {
-		struct request *request =
-			request_find(client, round->requests[--round->open]);
-
-		if (request != NULL)
-			request_end(client, request);
-	}
+	while (round->open > 0)
+		perch_abandon(client, round->requests[--round->open]);
 }
 
 static void end_by(struct perch *client, struct request *request, time_ms at)

@@ -13,6 +13,10 @@ enum {
 	 * time for an ordinary clearance. */
 	CLEARANCE_TIMEOUT_MS = 12000,
 	UNREPORTED_MS = 20000, /* a port reports a take-off sooner */
+	/* A turn sweeps over other places in less time. */
+	COURSE_MS = 3000,
+	COURSE_DEGREES = 10,
+	MOVING_M_S = 2,
 	NEAR_M = 20,
 	NEAR_S = 6,
 	/* The slower of ArduCopter's and PX4's defaults. */
@@ -49,6 +53,77 @@ static const struct site *booked_site(
 	return NULL;
 }
 
+/* Return how far the aircraft is from heading for a place: up to 1 if it flies
+ * there, or has arrived and does not climb away. */
+static double miss_of(
+	const struct aircraft_status *aircraft, struct position to)
+{
+	const double degree = M_PI / 180, unit = 1e-7 * degree;
+	struct position at = aircraft->position;
+
+	if (!position_is_valid(to) || !position_is_valid(at))
+		return INFINITY;
+	if (aircraft->speed_m_s < MOVING_M_S)
+		return aircraft->sink_m_s < -0.3
+			       ? INFINITY
+			       : position_distance(at, to) / NEAR_M;
+
+	double north = unit * ((double)to.latitude - at.latitude);
+	double east = cos(unit * at.latitude) *
+		      remainder(unit * ((double)to.longitude - at.longitude),
+			      2 * M_PI);
+	double turn = atan2(east, north) -
+		      atan2(aircraft->east_m_s, aircraft->north_m_s);
+	return fabs(remainder(turn, 2 * M_PI)) / (COURSE_DEGREES * degree);
+}
+
+/* Return the end of a return that the aircraft heads for; not valid: none. */
+static struct position find_course(const struct aircraft_status *aircraft)
+{
+	const struct mission_plan *mission = &aircraft->mission;
+	struct position ends[RALLY_POINTS_MAX + 2] = {aircraft->home},
+						best = {0};
+	double least = 1;
+
+	if (mission->leg_count > 0)
+		ends[1] = mission->legs[mission->leg_count - 1].to;
+	memcpy(ends + 2, aircraft->rally, sizeof(aircraft->rally));
+
+	for (size_t i = 0; i < aircraft->rally_count + 2; i++) {
+		double miss = miss_of(aircraft, ends[i]);
+
+		if (miss < least) {
+			least = miss;
+			best = ends[i];
+		}
+	}
+	return best;
+}
+
+/* The mode does not say whether a return ends at home, at a rally point or at
+ * the mission's landing. So the goal stays until the aircraft is seen to head
+ * for another of these. */
+static const struct site *follow_return(struct goal *goal,
+	const struct sites *sites, const struct aircraft_status *aircraft,
+	time_ms now)
+{
+	struct position end = find_course(aircraft);
+
+	if (!position_is_valid(end) ||
+		(goal->site != NULL &&
+			miss_of(aircraft, goal->site->position) < 1)) {
+		goal->course_since = 0;
+		return goal->site;
+	}
+
+	const struct site *site = sites_pad(sites, end);
+	if (goal->course_since == 0 || goal->course != site) {
+		goal->course = site;
+		goal->course_since = now;
+	}
+	return now >= goal->course_since + COURSE_MS ? site : goal->site;
+}
+
 void goal_update(struct goal *goal, const struct sites *sites,
 	const struct aircraft_status *aircraft, const struct trip_route *route,
 	const struct perch_reservation *landing, time_ms now)
@@ -58,6 +133,11 @@ void goal_update(struct goal *goal, const struct sites *sites,
 	bool is_flying = aircraft->landed != ON_GROUND;
 	bool is_waiting = aircraft->is_held;
 
+	if (goal->since == 0)
+		goal->site = booked_site(sites, landing);
+	if (aircraft->mode != FLIGHT_RETURNING)
+		goal->course_since = 0;
+
 	if ((aircraft->mode == FLIGHT_MISSION || !is_flying) &&
 		route->count > 0) {
 		goal->site = hop->sites[LEG_LANDING];
@@ -66,10 +146,10 @@ void goal_update(struct goal *goal, const struct sites *sites,
 				aircraft->leg == hop->legs[LEG_LANDING];
 	} else if (aircraft->mode == FLIGHT_LANDING ||
 		   aircraft->landed == LANDING) {
-		/* A return can also end at a rally point. */
 		head_for(goal, sites_pad(sites, aircraft->position), aircraft);
 	} else if (aircraft->mode == FLIGHT_RETURNING) {
-		head_for(goal, sites_pad(sites, aircraft->home), aircraft);
+		head_for(goal, follow_return(goal, sites, aircraft, now),
+			aircraft);
 	} else {
 		head_for(goal, booked_site(sites, landing), aircraft);
 		/* The pilot has paused the mission, and waits for the

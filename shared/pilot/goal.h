@@ -22,6 +22,10 @@ struct goal {
 	/* Since then, the aircraft must land, is near and is not cleared; or 0.
 	 */
 	time_ms urgent_since;
+	/* A returning aircraft heads for this other pad or field since then, or
+	 * the time is 0. */
+	const struct site *course;
+	time_ms course_since;
 };
 
 /* Update the goal of a flight under way. `route`: the rest of its mission. */

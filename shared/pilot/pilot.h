@@ -74,7 +74,7 @@ enum pilot_action_kind {
 	/* Calls. Each gets one PILOT_ANSWER, at the latest after `timeout_ms`
 	 * if that is not 0. Arguments -> the member of pilot_answer. */
 	PILOT_READ_HEAD,      /* -> number: the nodes' final height */
-	PILOT_READ_VERSION,   /* -> number: the protocol version */
+	PILOT_READ_VERSION,   /* -> number: 1 in protocol version 1, or more */
 	PILOT_READ_PARTY,     /* -> party; NULL: the key is no device */
 	PILOT_READ_LOG,       /* from, until, next -> log of the aircraft */
 	PILOT_READ_HISTORY,   /* id, number: `after` -> history, evaluator */
@@ -93,7 +93,7 @@ enum pilot_action_kind {
 	PILOT_BOOK,    /* tx, booking -> the same, after agreeing to prices */
 
 	/* These get no answer. */
-	PILOT_PERMIT,        /* permits; in each step of PILOT_TICK */
+	PILOT_PERMIT,        /* permits; at least after each tick */
 	PILOT_SHOW_TEXT,     /* text */
 	PILOT_SHOW_STATE,    /* reservation, end, number: the open nonce */
 	PILOT_SHOW_REQUEST,  /* the same, when the ledger has a new request */
@@ -206,5 +206,9 @@ void pilot_close(struct pilot **pilot);
 /* Take an event, and replace `out` with what the host must do, in order. */
 void pilot_step(struct pilot *pilot, struct pilot_actions *out,
 	const struct pilot_event *event);
+
+/* True if a device that ends at `until` (0: never) may begin a flight whose
+ * last window ends at `landing_end`. */
+bool pilot_device_lasts(time_ms until, time_ms landing_end);
 
 #endif

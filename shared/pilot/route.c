@@ -87,6 +87,26 @@ static const struct site *visit(struct trip_route *route,
 	return match.fit == SITE_PAD ? match.site : NULL;
 }
 
+/* An aircraft that lowers a load reports no landing. So its port could neither
+ * record that use of the pad, nor see its end. */
+static void check_deliveries(struct trip_route *route,
+	const struct sites *sites, const struct mission_plan *mission,
+	unsigned first_item)
+{
+	for (size_t i = 0; i < mission->delivery_count; i++) {
+		const struct mission_delivery *delivery =
+			&mission->deliveries[i];
+		struct site_match match = sites_match(sites, delivery->place);
+
+		if (match.site != NULL && delivery->item >= first_item &&
+			route->fault.fit == SITE_PAD) {
+			route->fault = match;
+			route->fault.fit = SITE_DELIVERY;
+			route->fault_item = delivery->item;
+		}
+	}
+}
+
 void route_plan(struct trip_route *out, const struct sites *sites,
 	const struct aircraft_status *aircraft, size_t leg)
 {
@@ -118,6 +138,11 @@ void route_plan(struct trip_route *out, const struct sites *sites,
 		out->hops[out->count++] = hop;
 		hop = (struct hop){.sites = {to}, .legs = {i + 1}};
 	}
+
+	if (leg < mission->leg_count)
+		check_deliveries(out, sites, mission,
+			is_flying ? aircraft->item
+				  : mission->legs[leg].take_off_item);
 }
 
 /* Return the time from the start of a take-off's window to its landing's. */

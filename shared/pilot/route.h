@@ -31,6 +31,8 @@ enum site_fit {
 	SITE_AMBIGUOUS, /* another pad is about as near */
 	SITE_UNLISTED,  /* at a port with pads whose positions are unknown */
 	SITE_NO_POSITION,
+	SITE_DELIVERY, /* a load is set down at a pad, which no port would see
+			*/
 };
 
 struct site_match {

@@ -260,39 +260,6 @@ static int output_clearance(
 	return code;
 }
 
-int clearance_write(struct wallet *wallet, uint64_t height,
-	const struct perch_id *reservation, const char *path)
-{
-	uint8_t clearance[PERCH_CLEARANCE_BYTES_MAX];
-	struct clearance_block block = {
-		.found = true, .height = height, .reservation = *reservation};
-	enum perch_err err = PERCH_OK;
-	size_t size = 0;
-	int code = make_clearance(wallet, &block, clearance, &size, &err);
-
-	if (code != EXIT_GRANTED || err != PERCH_OK)
-		return EXIT_UNKNOWN;
-	return clearance_save(wallet, path, clearance, size) ? EXIT_GRANTED
-							     : EXIT_USAGE;
-}
-
-bool clearance_verify(struct wallet *wallet, struct perch_clearance *out,
-	uint64_t height, const struct perch_id *reservation,
-	const struct perch_expected *expected)
-{
-	uint8_t clearance[PERCH_CLEARANCE_BYTES_MAX];
-	struct clearance_block block = {
-		.found = true, .height = height, .reservation = *reservation};
-	enum perch_err err = PERCH_OK;
-	size_t size = 0;
-
-	return make_clearance(wallet, &block, clearance, &size, &err) ==
-		       EXIT_GRANTED &&
-	       err == PERCH_OK &&
-	       perch_clearance_check(wallet->network, clearance, size, expected,
-		       out) == PERCH_VERDICT_VALID;
-}
-
 static int run_command(struct wallet *wallet)
 {
 	uint8_t clearance[PERCH_CLEARANCE_BYTES_MAX];

@@ -1,23 +1,22 @@
 /* wallet/commands/fly.c -- `fly`: do all that an operator does for one flight,
  * until the pad is empty again.
  *
- * `fly` reserves a take-off and a landing as a pair. It requests each clearance
- * when the reservation's window has begun, and again if the clearance has
- * expired or the port has moved the landing. It follows the flight in the
- * history of both reservations, which has only final state changes. It does not
- * ask again after an abort, a revoked take-off or the operator's own go-around.
- * A signal aborts a take-off that it has requested.
+ * Without an autopilot, `fly` first reserves a take-off and a landing as a
+ * pair. All later decisions are those of pilot/pilot.h.
  */
-#include "wallet/flight.h"
+#include "wallet/company.h"
+#include "wallet/devices.h"
+#include "wallet/fly/fly.h"
 #include "wallet/print/clearance_file.h"
 #include "wallet/policy.h"
-#include "wallet/trip/trip.h"
 #include "wallet/turnaround.h"
 
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "clock/clock.h"
@@ -26,6 +25,7 @@
 
 enum {
 	PAIR_TRIES = 8,
+	QUERY_MS = 10000,  /* the default of --timeout */
 	TRY_AGAIN = -1,    /* try_pair returns this to be called again */
 	SOON_MS = 2000,    /* minimum time from now to the take-off's window */
 	FLIGHT_MS = 60000, /* ledger's minimum time from take-off to landing */
@@ -91,6 +91,16 @@ static const struct setting own[] = {
 
 /* ---- reserving the take-off and the landing ---- */
 
+struct flight {
+	struct wallet *wallet;
+	struct fly *fly;
+	const char *aircraft;
+	struct quotes quotes;
+	struct stop last; /* the landing before this flight */
+	char ports[2][PERCH_NAME_MAX + 1];
+	bool lacks_device; /* its role or end forbids the flight */
+};
+
 static int choose_ports(struct flight *flight)
 {
 	struct wallet *wallet = flight->wallet;
@@ -132,26 +142,29 @@ static int choose_ports(struct flight *flight)
 	return EXIT_GRANTED;
 }
 
-/* Print why the wallet's device must not begin the flight. */
-static int refuse_device(struct flight *flight)
+/* True if the wallet's key can serve a flight up to then. Otherwise print why
+ * not. Without an answer, the last one counts. */
+static bool check_device(struct flight *flight, int64_t end)
 {
-	struct wallet *wallet = flight->wallet;
+	(void)company_ask(flight->wallet);
+	const struct perch_party_key *device = company_device(flight->wallet);
 
+	if (device != NULL && !device_is_present(device))
+		fly_show(flight->fly,
+			&(struct pilot_action){PILOT_SHOW_LOCKOUT});
+	else if (device != NULL && !pilot_device_lasts(device->until, end))
+		fly_print_device_ends(flight->fly);
+	else
+		return true;
 	flight->lacks_device = true;
-	if (flight->is_locked_out)
-		return EXIT_REFUSED;
-	return wallet_print_error(wallet, EXIT_REFUSED, FLIGHT_DEVICE_ENDS,
-		wallet_localize(wallet,
-			"no take-off: this device ends less than an hour after "
-			"the landing's window; a manager extends it with "
-			"`perch-wallet add-device --until`"));
+	return false;
 }
 
-static bool store_half(struct leg *leg, const struct perch_outcome *outcome)
+static bool store_half(struct perch_id *id, const struct perch_outcome *outcome)
 {
 	if (outcome->code != 0 || !outcome->has_reservation)
 		return false;
-	leg->reservation.id = outcome->reservation;
+	*id = outcome->reservation;
 	return true;
 }
 
@@ -185,8 +198,8 @@ static int try_pair(
 	struct result result;
 	uint64_t request;
 
-	if (!flight_device_lasts(flight, arrive + length))
-		return refuse_device(flight);
+	if (!check_device(flight, arrive + length))
+		return EXIT_REFUSED;
 
 	for (size_t i = 0; i < 2; i++) {
 		halves[i].port = flight->ports[i];
@@ -212,8 +225,10 @@ static int try_pair(
 
 	const struct perch_outcome *ops = result.tx_status->ops;
 	if (result.tx_status->op_count == tx.op_count &&
-		store_half(&flight->legs[0], &ops[plan.first_op]) &&
-		store_half(&flight->legs[1], &ops[plan.first_op + 1])) {
+		store_half(&flight->fly->settings.flight[0],
+			&ops[plan.first_op]) &&
+		store_half(&flight->fly->settings.flight[1],
+			&ops[plan.first_op + 1])) {
 		for (size_t i = plan.first_op; i < tx.op_count && !wallet->json;
 			i++)
 			policy_print_price(wallet, &ops[i]);
@@ -267,130 +282,141 @@ static int reserve_pair(struct flight *flight)
 	return code;
 }
 
-/* ---- following the flight ---- */
+/* ---- the pilot's settings ---- */
 
-/* Request a clearance when the reservation's window has begun. Do not request a
- * landing before the aircraft has taken off. */
-static void request_clearance(struct flight *flight, struct leg *leg)
+static time_ms utc_offset(time_ms at)
 {
-	if (perch_now() >= leg->reservation.start &&
-		(!leg->is_arrival || flight_has_left(flight)))
-		flight_request(flight, leg);
+	time_t seconds = (time_t)(at / 1000);
+	struct tm local = {0};
+
+	localtime_r(&seconds, &local);
+	return (time_ms)local.tm_gmtoff * 1000;
 }
 
-/* Declare the emergency that --emergency chose for this flight: once, in the
- * air, when the landing's window has begun. Print nothing, because
- * flight_read_history() prints the new state. A refusal is final, because each
- * try puts off the request to land. */
-static void declare_emergency(struct flight *flight)
+static void prepare(struct fly *fly, struct wallet *wallet)
 {
-	struct wallet *wallet = flight->wallet;
-	const struct perch_reservation *landing = &flight->legs[1].reservation;
-	struct perch_tx tx;
-	uint64_t request;
+	const char *aircraft =
+		wallet_aircraft(wallet, wallet_text(wallet, "aircraft"));
+	struct pilot_settings *settings = &fly->settings;
 
-	if (!flight->has_emergency || !flight_has_left(flight) ||
-		landing->state != PERCH_CONFIRMED ||
-		perch_now() < landing->start ||
-		perch_now() < flight->legs[1].ask_at)
-		return;
-	perch_tx_start(&tx, PERCH_ALL);
-	if (perch_tx_declare_emergency(&tx, &landing->id, NULL, NULL) ==
-			PERCH_OK &&
-		wallet_send(wallet, &tx, &request).exit_code != EXIT_UNKNOWN)
-		flight->has_emergency = false;
-	flight->legs[1].ask_at = perch_now() + FLIGHT_ASK_AGAIN_MS;
-}
-
-/* True while nothing can start the aircraft, so that `fly` may end. */
-static bool is_unrequested(const struct flight *flight)
-{
-	const struct leg *departure = &flight->legs[0];
-
-	return departure->reservation.state == PERCH_CONFIRMED &&
-	       departure->sent_nonce == 0 && departure->reservation.nonce == 0;
-}
-
-static int follow(struct flight *flight)
-{
-	struct leg *departure = &flight->legs[0], *arrival = &flight->legs[1];
-
-	while (flight_pause_for(flight, FLIGHT_POLL_MS)) {
-		if (!flight_refresh_head(flight) ||
-			!flight_read_history(flight, departure) ||
-			!flight_read_history(flight, arrival)) {
-			/* A closed network shows a removed device nothing. */
-			if (flight->is_locked_out &&
-				perch_now() >= arrival->reservation.end)
-				return flight_print_end(flight, EXIT_UNKNOWN,
-					FLIGHT_LOCKED_OUT);
-			continue;
-		}
-		flight_write_clearance(flight, departure);
-		flight_write_clearance(flight, arrival);
-		if (leg_is_over(arrival))
-			break;
-		if (flight_has_stayed(flight))
-			return flight_print_end(
-				flight, EXIT_REFUSED, "aborted");
-		if (is_unrequested(flight) &&
-			!flight_device_lasts(flight, arrival->reservation.end))
-			return flight_print_end(flight, refuse_device(flight),
-				flight->is_locked_out ? FLIGHT_LOCKED_OUT
-						      : FLIGHT_DEVICE_ENDS);
-		declare_emergency(flight);
-		request_clearance(flight, departure);
-		request_clearance(flight, arrival);
-		flight_explain_wait(flight, departure);
-		flight_explain_wait(flight, arrival);
-	}
-	if (flight->interrupted)
-		return flight_end_by_signal(flight);
-	if (leg_is_unknown(arrival))
-		return flight_print_end(flight, EXIT_UNKNOWN, OLD_BLOCKS);
-	if (arrival->reservation.state == PERCH_RELEASED && arrival->was_on_pad)
-		return flight_print_end(flight, EXIT_GRANTED, "arrived");
-	return flight_print_end(flight, EXIT_REFUSED,
-		perch_state_name(leg_is_over(departure) &&
-						 departure->reservation.state !=
-							 PERCH_RELEASED
-					 ? departure->reservation.state
-					 : arrival->reservation.state));
-}
-
-static void name_aircraft(struct flight *flight)
-{
-	const char *aircraft = wallet_aircraft(
-		flight->wallet, wallet_text(flight->wallet, "aircraft"));
+	memset(fly, 0, sizeof(*fly));
+	fly->wallet = wallet;
+	*settings = (struct pilot_settings){
+		.key = perch_self(wallet->client),
+		.began = perch_now(),
+		.timeout_ms = wallet->timeout_ms,
+		.is_japanese = wallet->japanese,
+		.utc_offset = utc_offset,
+		.wants_proofs = wallet_text(wallet, "clearance-out") != NULL,
+	};
 
 	if (aircraft != NULL)
-		snprintf(flight->aircraft, sizeof(flight->aircraft), "%s",
+		snprintf(settings->aircraft, sizeof(settings->aircraft), "%s",
 			aircraft);
 	else
-		snprintf(flight->aircraft, sizeof(flight->aircraft),
+		snprintf(settings->aircraft, sizeof(settings->aircraft),
 			"JA%06" PRIX64, clock_random() % (UINT64_C(1) << 24));
 }
 
-static int fly(struct flight *flight)
+static void read_mission_settings(
+	const struct wallet *wallet, struct pilot_settings *settings)
 {
-	int code;
+	const struct options *options = &wallet->options;
+	const struct quotes limits = quotes_read(wallet);
+	const char *depart = wallet_text(wallet, "depart");
 
-	flight->began = perch_now();
-	flight->legs[1].is_arrival = true;
-	name_aircraft(flight);
-	find_last_landing(flight);
-	code = choose_ports(flight);
+	settings->has_autopilot = true;
+	settings->flies_again = options_flag(options, "again");
+	settings->is_carried_away = options_flag(options, "carried-away");
+	settings->tier = (unsigned)options_number(options, "tier", 0, 7);
+	settings->window_ms = wallet_duration(wallet, "for");
+
+	settings->has_departure = options_was_given(options, "depart");
+	if (depart != NULL && depart[0] == '+')
+		settings->depart_in_ms =
+			wallet_time(wallet, "depart") - perch_now();
+	else
+		settings->depart_at = wallet_time(wallet, "depart");
+
+	settings->has_max_price = limits.has_max_price;
+	settings->max_price = limits.max_price;
+	settings->max_hourly =
+		limits.has_max_hourly ? limits.max_hourly : limits.max_price;
+	memcpy(settings->currency, limits.currency, sizeof(settings->currency));
+}
+
+/* ---- flying ---- */
+
+/* A new evaluator refuses queries for the history for a while, and then nothing
+ * would show how the flight goes on. */
+static int check_history(struct wallet *wallet)
+{
+	static const struct perch_id none;
+	struct history_reader history = {.reservation = &none};
+
+	(void)history_next(wallet, &history);
+	return history_check(wallet, &history);
+}
+
+static int fly_missions(struct fly *fly, struct wallet *wallet)
+{
+	prepare(fly, wallet);
+	read_mission_settings(wallet, &fly->settings);
+	fly_load_bookings(fly);
+	int code = sites_load(wallet, &fly->settings.sites);
 	if (code == EXIT_GRANTED)
-		code = flight_check_history(flight->wallet);
-	if (code != EXIT_GRANTED)
-		return flight_print_end(flight, code, "not_reserved");
-	flight->has_emergency =
+		code = check_history(wallet);
+
+	if (code == EXIT_GRANTED) {
+		/* The crew must learn soon that the ledger is silent. */
+		wallet->is_urgent = true;
+		if (wallet->timeout_ms > QUERY_MS)
+			fly->settings.timeout_ms = wallet->timeout_ms =
+				QUERY_MS;
+		perch_set_timeout(wallet->client, wallet->timeout_ms);
+
+		fly->autopilot = autopilot_open(&wallet->options);
+		code = fly_run(fly);
+		autopilot_close(&fly->autopilot);
+	}
+	free(fly->settings.sites.all);
+	return code;
+}
+
+static int fly_once(struct fly *fly, struct wallet *wallet)
+{
+	struct flight flight = {
+		wallet, fly, fly->settings.aircraft, quotes_read(wallet)};
+
+	prepare(fly, wallet);
+	fly->settings.declares_emergency =
 		clock_random() % 100 <
-		options_number(&flight->wallet->options, "emergency", 0, 100);
-	code = reserve_pair(flight);
+		options_number(&wallet->options, "emergency", 0, 100);
+	find_last_landing(&flight);
+	int code = choose_ports(&flight);
 	if (code == EXIT_GRANTED)
-		return follow(flight);
-	return flight_print_end(flight, code, "not_reserved");
+		code = check_history(wallet);
+	if (code == EXIT_GRANTED)
+		code = reserve_pair(&flight);
+	if (code == EXIT_GRANTED)
+		return fly_run(fly);
+
+	fly->end.ending.may_repeat =
+		!flight.lacks_device && !flight.quotes.was_refused;
+	return fly_print_end(
+		fly, code, "not_reserved", (struct start_verdict){0});
+}
+
+/* Return false if a signal came. */
+static bool pause_between_flights(struct wallet *wallet)
+{
+	struct perch_event event = {0};
+	int64_t until = perch_now() + SOON_MS, left;
+
+	while (event.type != PERCH_EVENT_WAKE &&
+		(left = until - perch_now()) > 0)
+		perch_next(wallet->client, &event, left);
+	return event.type != PERCH_EVENT_WAKE;
 }
 
 static void on_hangup(int number)
@@ -445,7 +471,7 @@ static int run_command(struct wallet *wallet)
 {
 	const char *path = wallet_text(wallet, "clearance-out");
 	bool is_mission = has_autopilot(wallet);
-	struct flight flight;
+	static struct fly fly;
 	int code;
 
 	if (path != NULL)
@@ -458,17 +484,12 @@ static int run_command(struct wallet *wallet)
 	output_in_background(wallet->json);
 	wallet->wait = PERCH_FINAL; /* --wait has no effect here */
 	if (is_mission)
-		return wallet_close(wallet, trip_run(wallet));
+		return wallet_close(wallet, fly_missions(&fly, wallet));
 
-	do {
-		flight = (struct flight){
-			.wallet = wallet, .quotes = quotes_read(wallet)};
-		code = fly(&flight);
-	} while (options_flag(&wallet->options, "again") &&
-		 !flight.interrupted && !flight.is_aborted &&
-		 !flight.legs[0].awaits_person && !flight.lacks_device &&
-		 !flight.is_locked_out && !flight.quotes.was_refused &&
-		 flight_pause_for(&flight, SOON_MS));
+	do
+		code = fly_once(&fly, wallet);
+	while (options_flag(&wallet->options, "again") &&
+		fly.end.ending.may_repeat && pause_between_flights(wallet));
 	return wallet_close(wallet, code);
 }
 

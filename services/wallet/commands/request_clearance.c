@@ -5,6 +5,7 @@
  */
 #include "wallet/destination.h"
 #include "wallet/lookup.h"
+#include "pilot/nonce.h"
 #include "wallet/request_status.h"
 
 #include <stdio.h>
@@ -112,7 +113,7 @@ static int run_command(struct wallet *wallet)
 	uint64_t nonce;
 	struct perch_tx again;
 	perch_tx_start(&again, PERCH_ALL);
-	if (request_learn_nonce(&result, &nonce) &&
+	if (nonce_learn(result.tx_status, &nonce) &&
 		perch_tx_request_clearance(&again, &id, nonce + 1, aircraft) ==
 			PERCH_OK) {
 		tx = again;

@@ -19,17 +19,6 @@ int clearance_print(const struct wallet *wallet, enum perch_verdict verdict,
 	const struct perch_clearance *clearance, const char *path,
 	const char *picture);
 
-/* Write a clearance file for a reservation, from the block at this height,
- * which has the clearance. Return EXIT_UNKNOWN if the block has no certificate
- * yet, EXIT_USAGE if the file cannot be written. */
-int clearance_write(struct wallet *wallet, uint64_t height,
-	const struct perch_id *reservation, const char *path);
-
-/* Fetch the same proof, and check it. True if it is valid. */
-bool clearance_verify(struct wallet *wallet, struct perch_clearance *out,
-	uint64_t height, const struct perch_id *reservation,
-	const struct perch_expected *expected);
-
 /* Exit with an explanation if clearance_save could not write this file. */
 void clearance_check_path(const struct wallet *wallet, const char *path);
 

@@ -142,8 +142,11 @@ TEST(only_an_aircraft_that_must_land_has_an_emergency)
 {
 	take_off();
 	aircraft.mode = FLIGHT_RETURNING;
+	aircraft.speed_m_s = 10;
+	aircraft.north_m_s = -10;
 	assert_int_equal(needs_at(0), 0);
-	assert_int_equal(needs_at(2), MOVE);
+	assert_int_equal(needs_at(3), 0);
+	assert_int_equal(needs_at(5), MOVE);
 	assert_ptr_equal(goal.site, &all[0]);
 	aircraft.position = AT(10);
 	assert_int_equal(needs_at(10), MOVE);

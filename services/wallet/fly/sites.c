@@ -1,7 +1,7 @@
-/* wallet/trip/sites.c -- the positions of pads: the operator's list, checked
+/* wallet/fly/sites.c -- the positions of pads: the operator's list, checked
  * against the ledger, which has only one location for each port.
  */
-#include "trip.h"
+#include "fly.h"
 
 #include <math.h>
 #include <stdlib.h>

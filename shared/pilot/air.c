@@ -1,0 +1,364 @@
+/* pilot/air.c -- get an aircraft in the air a landing where it really goes.
+ *
+ * Its own later flights can be in the way of a new window. They are then given
+ * back in the same transaction, and booked again after the landing.
+ */
+#include "internal.h"
+
+#include <string.h>
+
+enum {
+	EXTENSION_MS = 90000,
+	AHEAD_MS = 180000,      /* from a new window's start to the touchdown */
+	BLIND_AHEAD_MS = 45000, /* from a request to an unheard touchdown */
+};
+
+static const struct perch_reservation *landing_of(const struct pilot *pilot)
+{
+	return &pilot->flight.legs[LEG_LANDING].reservation;
+}
+
+/* ---- a new window ---- */
+
+static void try_window(struct pilot *pilot);
+
+/* Only a refusal leads to the next try: a timeout does not show that a flight
+ * is in the way. */
+static void on_window(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	size_t cancels = pilot->change_tx.op_count - 1;
+
+	if (answer->outcome == PILOT_REFUSED) {
+		pilot->change.tries++;
+		try_window(pilot);
+	} else if (answer->outcome == PILOT_GRANTED && cancels > 0) {
+		pilot->booked_count = 1;
+		pilot_report(pilot, "given_back",
+			N_("unused flights given back: %zu"), cancels);
+	}
+}
+
+static void on_move(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	const struct pilot_change *change = &pilot->change;
+
+	pilot_note_block(pilot, answer);
+	budget_count_forfeit(
+		pilot, &change->old, answer->outcome, change->forfeit);
+	if (answer->outcome != PILOT_GRANTED) {
+		if (pilot->move_extra_ms < pilot->settings.timeout_ms)
+			pilot->move_extra_ms += PILOT_SOON_MS;
+		return;
+	}
+
+	pilot->move_extra_ms = 0;
+	on_window(pilot, answer);
+	pilot_report(
+		pilot, "moved", N_("landing moved to %s"), change->site->name);
+
+	/* A new pad gets time to clear. Earlier and earlier windows on the
+	 * booked one must not put off the emergency. */
+	if (change->old.state != PERCH_CONFIRMED ||
+		!site_is_booked(change->site, &change->old))
+		pilot->flight.goal.urgent_since = 0;
+}
+
+/* The move expires before its window begins, and before the next one is sent.
+ */
+static void submit_move(struct pilot *pilot)
+{
+	time_ms timeout_ms = pilot->settings.timeout_ms;
+	time_ms until = pilot->now + timeout_ms;
+
+	if (until >= pilot->change.start)
+		until = pilot->change.start - 1;
+	pilot->flight.legs[LEG_LANDING].moves_until = until;
+	pilot->change_tx.valid_until = until;
+	pilot_change(pilot, PILOT_SUBMIT, on_move)->timeout_ms = timeout_ms;
+}
+
+/* A go-around to a window that is not free, or has begun, is granted, too, and
+ * loses the old window. So the dry run must show the new one, and leave time
+ * for the transaction. */
+static void on_dry_move(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	struct pilot_change *change = &pilot->change;
+	size_t last = pilot->change_tx.op_count - 1;
+
+	if (answer->status == NULL || pilot_is_outdated(pilot) ||
+		landing_of(pilot)->version != change->old.version)
+		return;
+
+	pilot->latency_ms = 2 * (pilot->now - change->called_at);
+	if (change->called_at + pilot->latency_ms >= change->start) {
+		/* The first dry run has measured the link. */
+		if (!change->was_slow)
+			try_window(pilot);
+		change->was_slow = true;
+	} else if (answer->outcome == PILOT_GRANTED &&
+		   answer->status->ops[last].start == change->start) {
+		submit_move(pilot);
+	} else {
+		change->tries++;
+		try_window(pilot);
+	}
+}
+
+static enum perch_err write_move(struct pilot *pilot, time_ms end)
+{
+	const struct goal *goal = &pilot->flight.goal;
+	struct pilot_change *change = &pilot->change;
+
+	change->start = pilot->now + PILOT_SOON_MS + pilot->latency_ms +
+			pilot->move_extra_ms;
+	if (!goal->is_near && goal->remaining_ms > AHEAD_MS)
+		change->start += goal->remaining_ms - AHEAD_MS;
+
+	return perch_tx_go_around(&pilot->change_tx,
+		&(struct perch_go_around){
+			.reservation = &change->old.id,
+			.port = change->site->port,
+			.pad = change->site->pad,
+			.start = change->start,
+			.end = end,
+			.price_max = change->bid,
+			.hourly_max = pilot->settings.max_hourly,
+			.currency = change->currency,
+		});
+}
+
+static time_ms window_end(const struct pilot *pilot)
+{
+	return pilot->now + pilot->flight.goal.remaining_ms + GOAL_SPARE_MS +
+	       (pilot->change.tries % 2 == 0 ? EXTENSION_MS : 0);
+}
+
+/* Move or extend the landing. Try a roomy window and a tight one, first with
+ * the later flights and then without them. */
+static void try_window(struct pilot *pilot)
+{
+	const struct pilot_change *change = &pilot->change;
+	struct perch_tx *tx = pilot_empty(&pilot->change_tx);
+	time_ms end = window_end(pilot);
+
+	if (change->tries == (pilot->booked_count > 1 ? 4 : 2) ||
+		pilot_is_outdated(pilot))
+		return;
+
+	/* Far from the other pad, the crew may yet resume the mission. */
+	if (change->tries >= 2)
+		pilot_write_cancels(pilot, 1,
+			change->is_move && !pilot->flight.goal.is_near
+				? 0
+				: end + change->site->buffers_ms);
+
+	if (change->is_move && write_move(pilot, end) == PERCH_OK)
+		pilot_change(pilot, PILOT_DRY_RUN, on_dry_move);
+	if (!change->is_move &&
+		perch_tx_extend(tx, &change->old.id, end, 0, NULL) == PERCH_OK)
+		pilot_try(pilot, on_window);
+}
+
+/* An aircraft must land, so unknown amounts prevent no move: it then bids
+ * nothing, and the whole old window counts. */
+static void on_quote(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	struct pilot_change *change = &pilot->change;
+	const char *currency = pilot->settings.currency;
+
+	if (answer->outcome != PILOT_GRANTED) {
+		change->forfeit = budget_price_of(&change->old);
+	} else if (answer->quote != NULL) {
+		change->forfeit = answer->quote->forfeit;
+		/* The ledger would take a limit without a currency for 0. */
+		if (currency[0] == '\0')
+			currency = answer->quote->currency;
+	}
+	memcpy(change->currency, currency, sizeof(change->currency));
+	try_window(pilot);
+}
+
+static void on_pad(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	if (answer->outcome != PILOT_GRANTED ||
+		!traffic_is_pad_ready(
+			answer->timetable, pilot->change.site, pilot->now))
+		return;
+
+	pilot_empty(&pilot->change_tx);
+	if (pilot->settings.has_max_price &&
+		write_move(pilot, window_end(pilot)) == PERCH_OK)
+		pilot_change(pilot, PILOT_READ_QUOTE, on_quote);
+	else
+		on_quote(pilot,
+			&(struct pilot_answer){.outcome = PILOT_GRANTED});
+}
+
+static void change_landing(struct pilot *pilot, struct landing_needs needs)
+{
+	struct pilot_change *change = &pilot->change;
+
+	if (!(needs.booking || needs.move || needs.extension) ||
+		!pilot_may_change(pilot))
+		return;
+	if (needs.booking) {
+		pilot_book_landing(pilot);
+		return;
+	}
+
+	change->old = *landing_of(pilot);
+	change->is_move = needs.move;
+	change->bid = budget_left(pilot);
+	if (needs.move) {
+		change->on_answer = on_pad;
+		pilot_call_timetable(
+			pilot, &change->call, change->site->port, 1);
+	} else {
+		try_window(pilot);
+	}
+}
+
+/* ---- an emergency ---- */
+
+void pilot_declare(struct pilot *pilot, const struct site *site)
+{
+	struct pilot_flight *flight = &pilot->flight;
+	struct perch_tx *tx = &pilot->emergency_tx;
+
+	if (flight->emergency_call != 0 || pilot->now < flight->declare_at ||
+		perch_tx_declare_emergency(pilot_empty(tx),
+			&landing_of(pilot)->id,
+			site != NULL ? site->port : NULL,
+			site != NULL ? site->pad : NULL) != PERCH_OK)
+		return;
+
+	flight->declare_at = pilot->now + PILOT_AGAIN_MS;
+	flight->declared = *landing_of(pilot);
+	pilot_call(pilot, PILOT_SUBMIT, &flight->emergency_call)->tx = tx;
+}
+
+void pilot_on_emergency(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	struct pilot_flight *flight = &pilot->flight;
+	struct pilot_leg *leg = &flight->legs[LEG_LANDING];
+
+	if (!pilot_is_answer(&flight->emergency_call, answer))
+		return;
+	pilot_note_block(pilot, answer);
+	pilot_check_key(pilot, answer);
+
+	/* An emergency has no quote, and the old window can stay due. */
+	budget_count_forfeit(pilot, &flight->declared, answer->outcome,
+		budget_price_of(&flight->declared));
+	if (answer->outcome != PILOT_UNKNOWN)
+		pilot->settings.declares_emergency = false;
+	if (answer->outcome == PILOT_GRANTED) {
+		flight->has_declared = true;
+		leg->is_emergency |= leg->read_height < answer->status->height;
+	}
+}
+
+static bool may_declare(const struct pilot *pilot)
+{
+	const struct pilot_flight *flight = &pilot->flight;
+	const struct pilot_leg *leg = &flight->legs[LEG_LANDING];
+
+	/* The port answers an emergency for an occupied pad with another
+	 * window. A second emergency would give that up. */
+	if (pilot->aircraft.is_held && flight->traffic.is_occupied &&
+		flight->has_declared)
+		return false;
+	/* On the booked pad, it could end a clearance that was not seen. */
+	if (pilot_is_stale(pilot))
+		return !leg->is_emergency &&
+		       !site_is_booked(flight->goal.site, &leg->reservation);
+	return !leg->is_emergency || pilot_has_caught_up(pilot);
+}
+
+/* ---- each step ---- */
+
+static void request_landing(struct pilot *pilot)
+{
+	struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+
+	/* Only a new request lets the window begin when the pad has become
+	 * free. */
+	if (pilot->now < leg->reservation.start && !pilot->is_version_1 &&
+		pilot->now >= leg->ask_at + 2 * PILOT_AGAIN_MS)
+		leg->nonce = 0;
+	if (pilot->flight.emergency_call == 0 && !leg->is_emergency)
+		pilot_request(pilot, LEG_LANDING);
+}
+
+static void watch_goal(struct pilot *pilot)
+{
+	const struct goal *goal = &pilot->flight.goal;
+	bool is_waiting =
+		goal->is_near &&
+		pilot_cleared_until(pilot, LEG_LANDING, goal->site) == 0;
+
+	pilot_watch(pilot, is_waiting ? goal->site : NULL);
+}
+
+void pilot_serve_landing(struct pilot *pilot)
+{
+	struct pilot_flight *flight = &pilot->flight;
+	const struct pilot_leg *leg = &flight->legs[LEG_LANDING];
+	struct goal *goal = &flight->goal;
+
+	goal_update(goal, &pilot->settings.sites, &pilot->aircraft,
+		&pilot->route, &leg->reservation, pilot->now);
+	struct landing_needs needs = goal_needs(
+		goal, &leg->reservation, leg->is_emergency, pilot->now);
+	watch_goal(pilot);
+
+	bool has_fault =
+		(goal->site == NULL && pilot->aircraft.is_held) ||
+		(pilot->route.fault.fit == SITE_DELIVERY && !goal->is_near);
+	if (!has_fault || !pilot_show_fault(pilot))
+		pilot_show_clearance(pilot, LEG_LANDING, goal->site);
+
+	/* Only these two work without an evaluator. */
+	if (needs.emergency && may_declare(pilot))
+		pilot_declare(pilot, goal->site);
+	if (needs.request)
+		request_landing(pilot);
+	if (pilot_is_stale(pilot) || flight->emergency_call != 0 ||
+		!pilot_has_caught_up(pilot))
+		return;
+
+	pilot_find_later(pilot);
+	change_landing(pilot, needs);
+}
+
+/* The ports may still hear an aircraft that this link has lost. It flies on, so
+ * its landing is requested by the last estimate. A request for another pad
+ * would accept a port's offer that the aircraft does not follow. */
+void pilot_serve_unheard(struct pilot *pilot)
+{
+	struct pilot_flight *flight = &pilot->flight;
+	struct goal *goal = &flight->goal;
+
+	flight->was_in_air |=
+		flight->legs[LEG_TAKE_OFF].reservation.state == PERCH_RELEASED;
+	if (flight->was_in_air && !flight->is_followed) {
+		pilot_find(pilot);
+		return;
+	}
+	pilot_status(
+		pilot, "unheard", N_("waiting for the aircraft's telemetry"));
+	if (!flight->was_in_air || flight->is_down)
+		return;
+
+	if (goal->since == 0)
+		goal_update(goal, &pilot->settings.sites, &pilot->aircraft,
+			&pilot->route, landing_of(pilot), pilot->now);
+	goal->course_since = 0;
+	pilot->in_air_at = pilot->now;
+	if (site_is_booked(goal->site, landing_of(pilot)) &&
+		(goal->is_near ||
+			pilot->now + BLIND_AHEAD_MS >=
+				pilot->received_at + goal->remaining_ms))
+		request_landing(pilot);
+	watch_goal(pilot);
+}

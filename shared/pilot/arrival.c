@@ -1,0 +1,160 @@
+/* pilot/arrival.c -- after a touchdown: go on to the next flight, or give back
+ * what will not be flown and end the mission.
+ */
+#include "internal.h"
+
+enum { DOWN_MS = 8000 }; /* by then, a port has reported a landing */
+
+/* An autopilot can be set to continue its mission in a failsafe. */
+bool pilot_is_breaking_off(const struct pilot *pilot)
+{
+	const struct aircraft_status *aircraft = &pilot->aircraft;
+
+	return aircraft->mode == FLIGHT_RETURNING ||
+	       (aircraft->is_failsafe && (aircraft->mode != FLIGHT_MISSION ||
+						 !aircraft->is_armed));
+}
+
+static bool is_overdue(const struct pilot *pilot)
+{
+	return pilot->now >= pilot->in_air_at + PILOT_UNREPORTED_MS;
+}
+
+/* After a restart, the touchdown can come before the mission is read. Wait for
+ * the mission. If it goes on from here, begin as after a restart on this pad.
+ */
+static bool is_plan_missing(struct pilot *pilot)
+{
+	const struct aircraft_status *aircraft = &pilot->aircraft;
+
+	if (pilot->flight.planned.flight_ms != 0 || !aircraft->is_connected ||
+		is_overdue(pilot))
+		return false;
+	if (aircraft->mission.status == MISSION_UNREAD)
+		return true;
+	if (pilot->flight.was_breaking_off || pilot_is_breaking_off(pilot) ||
+		aircraft->leg == 0 ||
+		aircraft->leg >= aircraft->mission.leg_count ||
+		!pilot->flight.legs[LEG_LANDING].was_on_pad)
+		return false;
+
+	pilot_forget(pilot);
+	return true;
+}
+
+/* ---- giving back ---- */
+
+/* Return false while the other flights are worth another try. */
+static bool give_rest_back(struct pilot *pilot)
+{
+	struct pilot_flight *flight = &pilot->flight;
+
+	if ((flight->has_tried_cancels && is_overdue(pilot)) ||
+		(pilot->survey.is_complete && pilot_give_rest_back(pilot)))
+		return true;
+
+	if (flight->has_tried_cancels || !pilot->survey.is_complete)
+		pilot_status(pilot, "unreported",
+			N_("landed; unused flights are still booked"));
+	flight->has_tried_cancels = true;
+	return false;
+}
+
+static void on_ending(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	struct pilot_flight *flight = &pilot->flight;
+
+	flight->has_tried_ending = true;
+	flight->has_ended_landing = answer->outcome == PILOT_GRANTED;
+	if (answer->outcome == PILOT_REFUSED && pilot->change.tries++ == 0 &&
+		perch_tx_cancel(pilot_empty(&pilot->change_tx),
+			&flight->legs[LEG_LANDING].reservation.id) == PERCH_OK)
+		pilot_try(pilot, on_ending);
+}
+
+/* True if the ledger still expects this flight to land. */
+static bool is_expected(struct pilot *pilot)
+{
+	const struct pilot_flight *flight = &pilot->flight;
+	const struct pilot_leg *leg = &flight->legs[LEG_LANDING];
+
+	if (!leg->exists || leg_is_over(leg) || leg->was_on_pad ||
+		flight->has_ended_landing)
+		return false;
+
+	/* After a hop, the desk's flight is still ahead. */
+	return (leg->reservation.flags & PERCH_AIRBORNE) != 0 ||
+	       flight->legs[LEG_TAKE_OFF].reservation.start <= pilot->now ||
+	       pilot_has_left(pilot) ||
+	       pilot_is_own(pilot, &leg->reservation.id);
+}
+
+/* Wait for the port's report, or give back the landing of an aircraft that is
+ * down elsewhere. Return true when that is done. */
+static bool close_landing(struct pilot *pilot, const struct site *here)
+{
+	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+	bool awaits_report = !leg->was_on_pad && here != NULL &&
+			     site_is_booked(here, &leg->reservation);
+
+	if (!awaits_report && !is_expected(pilot))
+		return true;
+
+	if (awaits_report || pilot->flight.has_tried_ending) {
+		pilot_status(pilot, "unreported",
+			N_("landed, but not yet on the ledger"));
+		if (is_overdue(pilot) && !pilot->aircraft.is_armed) {
+			pilot_end(pilot, PILOT_UNKNOWN, "unreported");
+			return false;
+		}
+	}
+	if (!awaits_report &&
+		perch_tx_end_flight(pilot_empty(&pilot->change_tx),
+			&leg->reservation.id) == PERCH_OK)
+		pilot_try(pilot, on_ending);
+	return false;
+}
+
+void pilot_serve_arrival(struct pilot *pilot)
+{
+	const struct aircraft_status *aircraft = &pilot->aircraft;
+	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+	const struct hop *planned = &pilot->flight.planned;
+	const struct site *to = planned->sites[LEG_LANDING];
+	const struct site *here =
+		sites_pad(&pilot->settings.sites, aircraft->position);
+
+	if (is_plan_missing(pilot))
+		return;
+
+	bool is_planned = leg->was_on_pad
+				  ? site_is_booked(to, &leg->reservation)
+				  : here == to;
+	/* Without telemetry, the aircraft may have flown its other legs, too.
+	 */
+	bool goes_on =
+		is_planned && (here == NULL || here == to) &&
+		planned->legs[LEG_LANDING] + 1 < aircraft->mission.leg_count;
+
+	/* An armed aircraft can take off again, and then needs its landing. */
+	if (!leg->was_on_pad && (pilot->now < pilot->in_air_at + DOWN_MS ||
+					(aircraft->is_armed && !goes_on)))
+		return;
+	if (!pilot_may_change(pilot) || (!goes_on && !give_rest_back(pilot)) ||
+		!close_landing(pilot, here))
+		return;
+
+	if (here != NULL)
+		pilot_status(pilot, "landed", N_("landed on %s"), here->name);
+	else
+		pilot_status(
+			pilot, "landed", N_("landed; the flight has ended"));
+
+	if (!goes_on) {
+		pilot_show_stay(pilot, &leg->reservation);
+		pilot_end(pilot, is_planned ? PILOT_GRANTED : PILOT_REFUSED,
+			is_planned ? "arrived" : "landed_elsewhere");
+	} else if (pilot->survey.is_complete) {
+		pilot_advance(pilot);
+	}
+}

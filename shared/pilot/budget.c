@@ -1,0 +1,126 @@
+/* pilot/budget.c -- keep one mission within its price limit.
+ *
+ * A mission signs several times: it books, leaves early, moves a landing, books
+ * again and extends its last stay. The amounts are read from the ledger, so
+ * time that was given back for nothing no longer counts. A reservation shows
+ * only its present window, so air.c adds what stays due when it moves one.
+ */
+#include "internal.h"
+
+#include <string.h>
+
+#include "contract/contract.h"
+
+uint64_t budget_price_of(const struct perch_reservation *r)
+{
+	return r->terms_count > 0 ? r->terms->due + r->terms->added : 0;
+}
+
+void budget_reset(struct pilot *pilot)
+{
+	for (size_t i = 0; i < pilot->entry_count; i++)
+		pilot->entries[i].is_counted = false;
+	pilot->settled = pilot->unanswered.forfeit = 0;
+}
+
+void budget_count(struct pilot *pilot, const struct perch_id *id)
+{
+	struct pilot_entry *entry = pilot_entry(pilot, id);
+
+	if (entry == NULL || entry->is_counted)
+		return;
+
+	bool is_new = entry->is_own && !landing_is_on_pad(&entry->reservation);
+	entry->is_counted = true;
+	entry->before = is_new ? 0 : budget_price_of(&entry->reservation);
+}
+
+void budget_count_booked(struct pilot *pilot)
+{
+	for (size_t i = 0; i < 2 * pilot->booked_count; i++)
+		budget_count(pilot, &pilot->booked[i / 2].halves[i % 2].id);
+}
+
+void budget_settle(struct pilot *pilot, const struct perch_reservation *r)
+{
+	struct unanswered_move *move = &pilot->unanswered;
+
+	if (history_same_id(&move->landing, &r->id) &&
+		move->start != r->start) {
+		pilot->settled += move->forfeit;
+		move->forfeit = 0;
+	}
+}
+
+void budget_count_forfeit(struct pilot *pilot,
+	const struct perch_reservation *landing, enum pilot_outcome outcome,
+	uint64_t forfeit)
+{
+	budget_settle(pilot, landing);
+	if (outcome == PILOT_GRANTED) {
+		pilot->settled += forfeit;
+		pilot->unanswered.forfeit = 0;
+	} else if (outcome == PILOT_UNKNOWN) {
+		pilot->unanswered = (struct unanswered_move){
+			landing->id, landing->start, forfeit};
+	}
+}
+
+uint64_t budget_spent_on(const struct pilot_entry *entry)
+{
+	uint64_t price = budget_price_of(&entry->reservation);
+
+	return entry->is_counted && price > entry->before
+		       ? price - entry->before
+		       : 0;
+}
+
+uint64_t budget_spent(const struct pilot *pilot)
+{
+	uint64_t sum = pilot->settled;
+
+	for (size_t i = 0; i < pilot->entry_count; i++)
+		sum += budget_spent_on(&pilot->entries[i]);
+	return sum;
+}
+
+uint64_t budget_left(const struct pilot *pilot)
+{
+	uint64_t limit = pilot->settings.max_price, spent = budget_spent(pilot);
+
+	return pilot->survey.is_complete && limit > spent ? limit - spent : 0;
+}
+
+bool budget_permits(const struct pilot *pilot, uint64_t price)
+{
+	return price <= budget_left(pilot) ||
+	       (pilot->survey.is_complete && !pilot->settings.has_max_price);
+}
+
+/* prices.md: newly blocked time is an extension, at `hourly_max` at most. A
+ * take-off keeps its length, so it blocks more time only by its notice. */
+uint64_t budget_early_price(const struct pilot *pilot,
+	const struct booked_flight *flight, time_ms ahead)
+{
+	const char *currency = pilot->settings.currency;
+	uint64_t sum = 0;
+
+	for (enum leg_end end = LEG_TAKE_OFF; end <= LEG_LANDING; end++) {
+		const struct perch_reservation *r = &flight->halves[end];
+		const struct perch_rate *rate = r->terms->rate;
+		time_ms length = r->end - r->start, added = ahead;
+
+		if (r->terms_count == 0 || r->terms->rate_count == 0)
+			continue;
+		if (end == LEG_TAKE_OFF && added > length)
+			added = length;
+		if (added <= 0 || rate->hourly_max == 0 ||
+			(end == LEG_TAKE_OFF && rate->notice <= length))
+			continue;
+		if (currency[0] != '\0' &&
+			strcmp(currency, rate->currency) != 0)
+			return PERCH_PRICE_ANY;
+		sum += rate_for_time(rate->hourly_max, (uint64_t)added);
+	}
+	return sum;
+}

@@ -1,0 +1,56 @@
+/* pilot/history.c -- see history.h. */
+#include "history.h"
+
+#include <string.h>
+
+bool history_begin_page(struct history_cursor *cursor, unsigned evaluator)
+{
+	if (evaluator != cursor->evaluator && cursor->after != 0) {
+		cursor->after = 0;
+		cursor->repeated = cursor->count;
+		return false;
+	}
+	cursor->evaluator = evaluator;
+	return true;
+}
+
+bool history_advance(
+	struct history_cursor *cursor, const struct perch_transition *to)
+{
+	cursor->after = to->sequence;
+	if (to->height < cursor->height)
+		return false;
+	if (to->height > cursor->height) {
+		cursor->height = to->height;
+		cursor->count = cursor->repeated = 0;
+	}
+
+	if (cursor->repeated > 0) {
+		cursor->repeated--;
+		return false;
+	}
+	cursor->count++;
+	return true;
+}
+
+bool history_same_id(const struct perch_id *a, const struct perch_id *b)
+{
+	return memcmp(a, b, sizeof(*a)) == 0;
+}
+
+const struct perch_reservation *history_find_live(
+	const struct perch_timetable *timetable, const struct perch_id *id)
+{
+	for (size_t i = 0; i < timetable->reservations_count; i++) {
+		if (history_same_id(&timetable->reservations[i].id, id))
+			return &timetable->reservations[i];
+	}
+	return NULL;
+}
+
+bool landing_is_on_pad(const struct perch_reservation *landing)
+{
+	return landing->state == PERCH_OCCUPIED ||
+	       landing->state == PERCH_OVERSTAY ||
+	       (landing->flags & PERCH_ON_PAD) != 0;
+}

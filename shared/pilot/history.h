@@ -1,0 +1,33 @@
+/* pilot/history.h -- reads reservations from an evaluator's history, for the
+ * pilot and the wallet's other commands.
+ */
+#ifndef PERCH_PILOT_HISTORY_H
+#define PERCH_PILOT_HISTORY_H
+
+#include <perch/client.h>
+
+/* The last change that was read. Each evaluator has its own sequence numbers,
+ * so after a failover the reader finds its place by the height. */
+struct history_cursor {
+	unsigned evaluator;
+	uint64_t after;  /* that evaluator's sequence number */
+	uint64_t height; /* the change's block; 0: nothing was read */
+	size_t count;    /* changes of that block that were read */
+	size_t repeated; /* those that this evaluator has yet to repeat */
+};
+
+/* Begin a page. False: it is from another evaluator, so ask again. */
+bool history_begin_page(struct history_cursor *cursor, unsigned evaluator);
+/* Move the cursor to a change. Return false if it was read before. */
+bool history_advance(
+	struct history_cursor *cursor, const struct perch_transition *to);
+
+/* The history has no entry for a request, or when a landing becomes airborne.
+ * Return the reservation as its port's timetable has it, or NULL. */
+const struct perch_reservation *history_find_live(
+	const struct perch_timetable *timetable, const struct perch_id *id);
+bool history_same_id(const struct perch_id *a, const struct perch_id *b);
+
+bool landing_is_on_pad(const struct perch_reservation *landing);
+
+#endif

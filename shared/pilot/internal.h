@@ -1,0 +1,211 @@
+/* pilot/internal.h -- the parts of the pilot.
+ *
+ * Each step updates what the pilot knows, and then decides from that alone.
+ * Requests and emergencies leave at once. All other transactions are changes:
+ * one at a time, each directly after a survey of the aircraft's reservations.
+ * The next survey shows what is left to do. So a restart, a lost answer or a
+ * booking from the desk needs no code of its own.
+ */
+#ifndef PERCH_PILOT_INTERNAL_H
+#define PERCH_PILOT_INTERNAL_H
+
+#include "pilot_state.h"
+#include "po/po.h"
+
+enum {
+	PILOT_AGAIN_MS = 3000,    /* between two requests, or two changes */
+	PILOT_REFUSED_MS = 10000, /* pause after a refused booking */
+	PILOT_REPEAT_MS = 20000,  /* a radio link loses texts */
+	PILOT_GAP_MS = 3600000,   /* a longer gap separates two missions */
+	PILOT_SOON_MS = 2000, /* time for a transaction to get into a block */
+	PILOT_ASK_AHEAD_MS = 20000, /* from a request to the end of a stop */
+	PILOT_NOISE_MS =
+		3000, /* a shorter state of the aircraft means nothing */
+	/* A port needs up to 110 s to report that an aircraft has stayed. */
+	PILOT_UNREPORTED_MS = 120000,
+};
+
+/* ---- calls.c: actions, and changes ---- */
+
+struct pilot_action *pilot_act(
+	struct pilot *pilot, enum pilot_action_kind kind);
+/* Add a call, and store its ticket in `*call`. */
+struct pilot_action *pilot_call(
+	struct pilot *pilot, enum pilot_action_kind kind, uint64_t *call);
+void pilot_call_timetable(
+	struct pilot *pilot, uint64_t *call, const char *port, time_ms from);
+void pilot_call_history(struct pilot *pilot, uint64_t *call,
+	const struct perch_id *id, const struct history_cursor *cursor);
+/* True if this is the answer to `*call`, which then becomes 0. */
+bool pilot_is_answer(uint64_t *call, const struct pilot_answer *answer);
+/* Empty a transaction, and return it. */
+struct perch_tx *pilot_empty(struct perch_tx *tx);
+/* Record the block of a granted transaction, which later reads must show. */
+void pilot_note_block(struct pilot *pilot, const struct pilot_answer *answer);
+
+/* True if a change may begin, because a survey has just ended, with or without
+ * success. Otherwise start one if it is due. */
+bool pilot_may_change(struct pilot *pilot);
+/* Make the change's next call, with `change_tx`. */
+struct pilot_action *pilot_change(struct pilot *pilot,
+	enum pilot_action_kind kind, pilot_handler *on_answer);
+/* Submit `change_tx`, unless a dry run refuses it. `on_end` may be NULL. */
+void pilot_try(struct pilot *pilot, pilot_handler *on_end);
+/* True if the aircraft no longer does what the change was meant for. */
+bool pilot_is_outdated(const struct pilot *pilot);
+void pilot_on_change(struct pilot *pilot, const struct pilot_answer *answer);
+
+/* ---- company.c ---- */
+
+void pilot_on_party(struct pilot *pilot, const struct pilot_answer *answer);
+bool pilot_has_key(const struct pilot *pilot, const struct perch_key *key);
+/* Show once if an answer says that the network refuses the key. The flight goes
+ * on: a colleague can land it. */
+void pilot_check_key(struct pilot *pilot, const struct pilot_answer *answer);
+/* Decide whether the key can serve a flight whose last window ends then. This
+ * asks the evaluator, so call it only before a take-off. */
+enum pilot_outcome pilot_check_device(struct pilot *pilot, time_ms end);
+
+/* ---- leg.c: the followed flight ---- */
+
+void pilot_poll_legs(struct pilot *pilot);
+/* Take an answer if it is about a leg. True if it was, and has no news. */
+bool pilot_on_legs(struct pilot *pilot, const struct pilot_answer *answer);
+/* True if the evaluator is silent, or behind the nodes. */
+bool pilot_is_stale(const struct pilot *pilot);
+/* True if the legs show the pilot's last change, or will not soon. */
+bool pilot_has_caught_up(const struct pilot *pilot);
+/* Request a clearance, unless a request is open or was just sent, or a person
+ * has said stop. Renew an open request to take off. */
+void pilot_request(struct pilot *pilot, enum leg_end end);
+/* Return the end of the clearance for a movement on `site`, or 0. */
+time_ms pilot_cleared_until(
+	const struct pilot *pilot, enum leg_end end, const struct site *site);
+/* True if the aircraft has taken off, or must be taken to have: its take-off
+ * was cleared, and its port has reported nothing for too long. */
+bool pilot_has_left(const struct pilot *pilot);
+/* True if an abort has kept the aircraft on its pad. */
+bool pilot_has_stayed(const struct pilot *pilot);
+/* True if the reservation has ended in blocks that the evaluator lacks. */
+bool leg_is_unknown(const struct pilot_leg *leg);
+bool leg_is_over(const struct pilot_leg *leg);
+
+/* ---- survey.c: all reservations of the aircraft ---- */
+
+void pilot_start_survey(struct pilot *pilot);
+void pilot_drop_survey(struct pilot *pilot);
+void pilot_poll_survey(struct pilot *pilot);
+void pilot_on_survey(struct pilot *pilot, const struct pilot_answer *answer);
+/* NULL: no survey has found it. */
+struct pilot_entry *pilot_entry(struct pilot *pilot, const struct perch_id *id);
+bool pilot_is_own(struct pilot *pilot, const struct perch_id *id);
+
+/* ---- traffic.c: other aircraft ---- */
+
+/* Keep `flight.traffic` current for this pad, or for none. Without an answer,
+ * the last one stays. */
+void pilot_watch(struct pilot *pilot, const struct site *site);
+void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer);
+/* A pad can be free in the timetable, and yet have an aircraft on it. */
+bool traffic_is_pad_ready(const struct perch_timetable *timetable,
+	const struct site *site, time_ms now);
+
+/* ---- budget.c: amounts are in the units of max_price ---- */
+
+/* Return the price of a reservation's present window. */
+uint64_t budget_price_of(const struct perch_reservation *r);
+void budget_reset(struct pilot *pilot);
+/* Count a reservation towards the mission, from now on; or all of `booked`. */
+void budget_count(struct pilot *pilot, const struct perch_id *id);
+void budget_count_booked(struct pilot *pilot);
+/* Count the amount that stays due for a landing's window after a move. */
+void budget_count_forfeit(struct pilot *pilot,
+	const struct perch_reservation *landing, enum pilot_outcome outcome,
+	uint64_t forfeit);
+/* Count an unanswered move if this reservation shows it. */
+void budget_settle(struct pilot *pilot, const struct perch_reservation *r);
+uint64_t budget_spent_on(const struct pilot_entry *entry);
+uint64_t budget_spent(const struct pilot *pilot);
+/* Without a limit or a complete survey, nothing is left. */
+uint64_t budget_left(const struct pilot *pilot);
+bool budget_permits(const struct pilot *pilot, uint64_t price);
+/* Return the most that `leave_early` adds to a flight's price. That operation
+ * signs no limit, and the ledger has no quote for it. PERCH_PRICE_ANY: the
+ * price has another currency than the limit. */
+uint64_t budget_early_price(const struct pilot *pilot,
+	const struct booked_flight *flight, time_ms ahead);
+
+/* ---- flights.c: the mission's flights on the ledger ---- */
+
+/* Find the flights of the route, and follow the first. On the ground, book the
+ * missing ones. */
+void pilot_find(struct pilot *pilot);
+/* Find the later flights again, in the air. */
+void pilot_find_later(struct pilot *pilot);
+bool pilot_fits_mission(const struct pilot *pilot);
+/* Stop following the flight. */
+void pilot_forget(struct pilot *pilot);
+/* The same after a stop, from which the mission goes on. */
+void pilot_advance(struct pilot *pilot);
+/* Begin `change_tx` with a `cancel` for each live flight from booked[first] on.
+ * Those of the desk stay unless they begin before `needed_until`. If one after
+ * booked[0] does, all that follow it are cancelled, too. */
+void pilot_write_cancels(
+	struct pilot *pilot, size_t first, time_ms needed_until);
+/* Return true if none of these flights is left. Otherwise cancel them. */
+bool pilot_give_back(struct pilot *pilot, size_t first, time_ms needed_until);
+/* The same for all own flights but the followed one. */
+bool pilot_give_rest_back(struct pilot *pilot);
+
+/* ---- book.c ---- */
+
+/* Return when a mission that is booked now is meant to leave. */
+time_ms pilot_departure(const struct pilot *pilot);
+/* Book the hops after the last of `booked`. */
+void pilot_book_rest(struct pilot *pilot);
+/* Book a landing for an aircraft in the air that has none. */
+void pilot_book_landing(struct pilot *pilot);
+
+/* ---- the phases: take_off.c, air.c, arrival.c, pause.c, timed.c ---- */
+
+void pilot_serve_take_off(struct pilot *pilot);
+void pilot_serve_landing(struct pilot *pilot);
+void pilot_serve_unheard(struct pilot *pilot);
+/* Declare an emergency for a pad (NULL: the booked one), unless one was just
+ * sent. */
+void pilot_declare(struct pilot *pilot, const struct site *site);
+void pilot_on_emergency(struct pilot *pilot, const struct pilot_answer *answer);
+void pilot_serve_arrival(struct pilot *pilot);
+bool pilot_is_breaking_off(const struct pilot *pilot);
+/* End the mission, and pause or end the pilot. */
+struct pilot_ending *pilot_end(
+	struct pilot *pilot, enum pilot_outcome outcome, const char *word);
+void pilot_serve_pause(struct pilot *pilot);
+void pilot_serve_timed(struct pilot *pilot);
+
+/* ---- texts.c ---- */
+
+/* Show an event. `code` is a word for scripts; `format` is marked with N_. */
+__attribute__((format(printf, 3, 4))) void pilot_report(
+	struct pilot *pilot, const char *code, const char *format, ...);
+/* Show a state if it is new. The ground station also gets repetitions. */
+__attribute__((format(printf, 3, 4))) void pilot_status(
+	struct pilot *pilot, const char *code, const char *format, ...);
+/* Show whether a movement on this pad is cleared, or why not. */
+void pilot_show_clearance(
+	struct pilot *pilot, enum leg_end end, const struct site *site);
+void pilot_show_device(struct pilot *pilot);
+void pilot_show_mismatch(struct pilot *pilot, enum leg_end end,
+	const struct site *site, const struct perch_reservation *booked);
+/* Show why the mission cannot be flown. Return false if it can. */
+bool pilot_show_fault(struct pilot *pilot);
+/* Show the booked flights, and warn of stops that are too short. */
+void pilot_show_plan(struct pilot *pilot);
+void pilot_show_stay(struct pilot *pilot, const struct perch_reservation *stay);
+
+static inline bool pilot_is_on_ground(const struct pilot *pilot)
+{
+	return pilot->aircraft.landed == ON_GROUND;
+}
+
+#endif

@@ -1,0 +1,237 @@
+/* pilot/pilot.c -- take an event, and serve the phase that the aircraft is in.
+ */
+#include "internal.h"
+
+#include <stdlib.h>
+
+#include "base/check.h"
+
+/* A ledger that was restored from a backup may never have a block again. */
+enum { OWN_BLOCK_MS = 60000 };
+
+struct pilot *pilot_open(const struct pilot_settings *settings)
+{
+	struct pilot *pilot = calloc(1, sizeof(*pilot));
+
+	CHECK(pilot != NULL);
+	pilot->settings = *settings;
+	pilot->began = settings->began;
+	pilot->company.keys[pilot->company.key_count++] = settings->key;
+
+	for (size_t i = 0; i < 2 && !settings->has_autopilot; i++) {
+		pilot->flight.is_followed = pilot->flight.legs[i].exists = true;
+		pilot->flight.legs[i].reservation.id = settings->flight[i];
+	}
+	return pilot;
+}
+
+void pilot_close(struct pilot **pilot)
+{
+	free(*pilot);
+	*pilot = NULL;
+}
+
+/* ---- the aircraft ---- */
+
+/* TAKEOFF begins when the motors spin up, and a VTOL can report LANDING once
+ * more after its touchdown. */
+static bool is_flying(const struct pilot *pilot)
+{
+	enum landed landed = pilot->aircraft.landed;
+
+	return landed != TAKEOFF &&
+	       (landed != LANDING ||
+		       pilot->now >= pilot->on_ground_at + PILOT_NOISE_MS);
+}
+
+static void read_aircraft(struct pilot *pilot, const struct aircraft_status *is)
+{
+	struct pilot_flight *flight = &pilot->flight;
+	bool is_on_ground = is->landed == ON_GROUND;
+
+	/* A mission that has ended would start from its beginning. */
+	pilot->aircraft = *is;
+	route_plan(&pilot->route, &pilot->settings.sites, is,
+		is_on_ground && is->leg >= is->mission.leg_count ? 0 : is->leg);
+	if (!is->is_connected)
+		return;
+
+	pilot->received_at = pilot->now;
+	flight->is_down = flight->was_in_air && is_on_ground && !is->is_armed;
+	if (!flight->was_in_air)
+		flight->planned = pilot->route.hops[0];
+	if (is_on_ground) {
+		pilot->on_ground_at = pilot->now;
+		return;
+	}
+
+	pilot->in_air_at = pilot->now;
+	flight->was_in_air |= is_flying(pilot) || pilot_has_left(pilot);
+	/* PX4 ends a failsafe and its mode when it disarms. */
+	flight->was_breaking_off = pilot_is_breaking_off(pilot);
+	/* At the touchdown, the item can change before the state does. */
+	if (pilot->route.count > 0 &&
+		(is->landed != LANDING || flight->planned.flight_ms == 0))
+		flight->planned = pilot->route.hops[0];
+}
+
+/* Return until when a movement of the mission may go ahead, or 0. */
+static time_ms permitted_until(
+	const struct pilot *pilot, size_t leg, enum leg_end end)
+{
+	const struct mission_leg *one = &pilot->aircraft.mission.legs[leg];
+	const struct hop *hop = &pilot->route.hops[0];
+	struct position place = end == LEG_LANDING ? one->to : one->from;
+
+	if (sites_match(&pilot->settings.sites, place).fit == SITE_FIELD)
+		return INT64_MAX;
+	if (pilot->route.count == 0 || leg != hop->legs[end])
+		return 0;
+	if (end == LEG_TAKE_OFF &&
+		(pilot->flight.is_unwanted || !pilot_fits_mission(pilot) ||
+			pilot->aircraft.refusal[0] != '\0'))
+		return 0;
+	return pilot_cleared_until(pilot, end, hop->sites[end]);
+}
+
+static void permit(struct pilot *pilot)
+{
+	const struct mission_plan *mission = &pilot->aircraft.mission;
+	const struct pilot_traffic *traffic = &pilot->flight.traffic;
+	struct pilot_permits *permits =
+		&pilot_act(pilot, PILOT_PERMIT)->permits;
+
+	permits->generation = mission->generation;
+	permits->leg_count = mission->leg_count;
+	for (size_t leg = 0; leg < mission->leg_count; leg++) {
+		for (enum leg_end end = LEG_TAKE_OFF; end <= LEG_LANDING; end++)
+			permits->until[leg][end] =
+				permitted_until(pilot, leg, end);
+	}
+	permits->is_pad_occupied =
+		traffic->is_occupied &&
+		traffic->site == pilot->route.hops[0].sites[LEG_LANDING];
+}
+
+/* ---- the phase ---- */
+
+static bool is_field_stop(const struct pilot *pilot)
+{
+	const struct aircraft_status *aircraft = &pilot->aircraft;
+	const struct hop *hop = &pilot->flight.planned;
+
+	return aircraft->leg > hop->legs[LEG_TAKE_OFF] &&
+	       aircraft->leg <= hop->legs[LEG_LANDING] &&
+	       pilot->flight.goal.site == hop->sites[LEG_LANDING] &&
+	       sites_pad(&pilot->settings.sites, aircraft->position) == NULL;
+}
+
+static void serve_mission(struct pilot *pilot)
+{
+	const struct pilot_flight *flight = &pilot->flight;
+	bool is_changing = pilot->change.call != 0;
+
+	/* The battery may be pulled before the flight has ended on the ledger.
+	 */
+	if (!pilot->aircraft.is_connected &&
+		(!flight->is_down || is_field_stop(pilot))) {
+		pilot_serve_unheard(pilot);
+	} else if (!flight->was_in_air) {
+		if (pilot_is_on_ground(pilot) && !is_changing)
+			pilot_serve_take_off(pilot);
+	} else if (!flight->is_followed) {
+		pilot_find(pilot);
+	} else if (pilot_is_on_ground(pilot) && !is_field_stop(pilot)) {
+		if (!is_changing)
+			pilot_serve_arrival(pilot);
+	} else if (!flight->legs[LEG_LANDING].was_on_pad) {
+		pilot_serve_landing(pilot);
+	} else if (!is_changing && pilot->aircraft.landed != LANDING) {
+		pilot_forget(pilot); /* the aircraft has left again */
+	}
+}
+
+/* ---- events ---- */
+
+static void on_tick(struct pilot *pilot, const struct aircraft_status *aircraft)
+{
+	if (pilot->now >= pilot->own_at + OWN_BLOCK_MS)
+		pilot->own_height = 0;
+	pilot_poll_legs(pilot);
+	if (!pilot->settings.has_autopilot)
+		return;
+
+	if (!pilot->has_asked_version)
+		pilot_call(pilot, PILOT_READ_VERSION, &pilot->version_call);
+	pilot->has_asked_version = true;
+	pilot_poll_survey(pilot);
+	read_aircraft(pilot, aircraft);
+}
+
+/* Return false if there is nothing new to decide. */
+static bool on_answer(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	CHECK(answer->ticket != 0);
+	if (pilot_on_legs(pilot, answer))
+		return false;
+
+	if (pilot_is_answer(&pilot->version_call, answer) &&
+		answer->outcome == PILOT_GRANTED)
+		pilot->is_version_1 = answer->number <= 1;
+	if (pilot_is_answer(&pilot->company.call, answer))
+		pilot_on_party(pilot, answer);
+	pilot_on_emergency(pilot, answer);
+	pilot_on_traffic(pilot, answer);
+	pilot_on_survey(pilot, answer);
+	pilot_on_change(pilot, answer);
+	return true;
+}
+
+/* Nobody would ask for the landing of an aircraft that starts after the end. */
+static void on_signal(struct pilot *pilot)
+{
+	const struct pilot_leg *take_off = &pilot->flight.legs[LEG_TAKE_OFF];
+	uint64_t nonce = leg_is_over(take_off) ? 0 : take_off->sent_nonce;
+
+	pilot->has_ended = true;
+	if (pilot->pause.is_on) {
+		pilot_end(pilot, pilot->outcome, NULL);
+		return;
+	}
+
+	if (pilot_is_on_ground(pilot))
+		pilot_report(
+			pilot, "interrupted", N_("NOT cleared: wallet ended"));
+	pilot_end(pilot, PILOT_UNKNOWN, "interrupted")->abort_nonce = nonce;
+}
+
+void pilot_step(struct pilot *pilot, struct pilot_actions *out,
+	const struct pilot_event *event)
+{
+	out->count = 0;
+	if (pilot->has_ended)
+		return;
+	pilot->out = out;
+	pilot->now = event->now;
+
+	if (event->kind == PILOT_TICK)
+		on_tick(pilot, event->aircraft);
+	else if (event->kind == PILOT_SIGNAL)
+		on_signal(pilot);
+	else if (!on_answer(pilot, &event->answer))
+		return;
+	if (pilot->has_ended)
+		return;
+
+	if (!pilot->settings.has_autopilot) {
+		pilot_serve_timed(pilot);
+		return;
+	}
+	permit(pilot);
+	if (pilot->pause.is_on)
+		pilot_serve_pause(pilot);
+	else
+		serve_mission(pilot);
+	if (pilot->survey.stage == SURVEY_ENDED)
+		pilot->survey.stage = SURVEY_IDLE;
+}

@@ -1,0 +1,391 @@
+/* pilot/texts.c -- the texts for the crew.
+ *
+ * A ground station shows ASCII in short lines, and reads warnings aloud. So it
+ * gets English, with the verdict first.
+ */
+#include "internal.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "contract/refusal.h"
+
+enum {
+	/* The port reports a landing, and then clears the take-off. */
+	SHORTEST_STOP_MS = 15000,
+	ROUTINE_MS = 4000,
+	CLOCK_SIZE = 16,
+};
+
+static const char *clock_text(
+	const struct pilot *pilot, char out[CLOCK_SIZE], time_ms time)
+{
+	if (pilot->settings.utc_offset != NULL)
+		time += pilot->settings.utc_offset(time);
+
+	int seconds = (int)(time / 1000 % (24 * 3600));
+	snprintf(out, CLOCK_SIZE, "%02d:%02d:%02d", seconds / 3600,
+		seconds / 60 % 60, seconds % 60);
+	return out;
+}
+
+static enum mav_severity severity_of(const char *code)
+{
+	if (strcmp(code, "cleared") == 0)
+		return SEVERITY_NOTICE;
+	if (strcmp(code, "booked") == 0 || strcmp(code, "en_route") == 0 ||
+		strcmp(code, "landed") == 0 || strcmp(code, "idle") == 0 ||
+		strcmp(code, "asking") == 0)
+		return SEVERITY_INFO;
+	return SEVERITY_WARNING;
+}
+
+__attribute__((format(printf, 4, 0))) static void show(struct pilot *pilot,
+	bool is_status, const char *code, const char *format, va_list values)
+{
+	enum mav_severity severity = severity_of(code);
+	char text[PILOT_TEXT_SIZE];
+	va_list copy;
+
+	va_copy(copy, values);
+	vsnprintf(text, sizeof(text), format, copy);
+	va_end(copy);
+
+	bool is_new = !is_status || strcmp(text, pilot->status) != 0;
+	if (!is_new &&
+		(pilot->now < pilot->repeat_at || severity == SEVERITY_INFO))
+		return;
+
+	if (is_status) {
+		memcpy(pilot->status, text, sizeof(text));
+		pilot->repeat_at = pilot->now + PILOT_REPEAT_MS;
+	}
+
+	struct pilot_text *out = &pilot_act(pilot, PILOT_SHOW_TEXT)->text;
+	*out = (struct pilot_text){code, severity};
+	if (pilot->aircraft.is_connected)
+		memcpy(out->station, text, sizeof(text));
+	if (is_new)
+		vsnprintf(out->terminal, sizeof(out->terminal),
+			po_text(pilot->settings.is_japanese, format), values);
+}
+
+void pilot_report(
+	struct pilot *pilot, const char *code, const char *format, ...)
+{
+	va_list values;
+
+	va_start(values, format);
+	show(pilot, false, code, format, values);
+	va_end(values);
+}
+
+void pilot_status(
+	struct pilot *pilot, const char *code, const char *format, ...)
+{
+	va_list values;
+
+	va_start(values, format);
+	show(pilot, true, code, format, values);
+	va_end(values);
+}
+
+void pilot_show_mismatch(struct pilot *pilot, enum leg_end end,
+	const struct site *site, const struct perch_reservation *booked)
+{
+	const char *code = "wrong_pad";
+
+	if (booked->port[0] == '\0')
+		pilot_status(pilot, code, N_("NOT cleared: %s is not booked"),
+			site->name);
+	else if (end == LEG_TAKE_OFF)
+		pilot_status(pilot, code,
+			N_("NOT cleared: take-off is booked at %s/%s"),
+			booked->port, booked->pad);
+	else if (site != NULL && pilot->aircraft.is_held)
+		pilot_status(pilot, code,
+			N_("NOT cleared: fly to %s/%s, or wait"), booked->port,
+			booked->pad);
+	else if (site == NULL)
+		pilot_status(pilot, code,
+			N_("NOT cleared: lands off pad, booked %s/%s"),
+			booked->port, booked->pad);
+	else
+		pilot_status(pilot, code,
+			N_("NOT cleared: lands on %s, booked %s/%s"),
+			site->name, booked->port, booked->pad);
+}
+
+static void show_wait(struct pilot *pilot, enum leg_end end, const char *pad)
+{
+	const struct pilot_leg *leg = &pilot->flight.legs[end];
+	const struct pilot_traffic *traffic = &pilot->flight.traffic;
+	const struct perch_reservation *r = &leg->reservation;
+	unsigned refusal = leg->nonce != 0 ? leg->refusal : 0;
+	bool is_sending = leg->request_call != 0 &&
+			  (leg->is_renewal || pilot->now < leg->ask_at);
+	const char *code = "not_cleared";
+	char when[CLOCK_SIZE];
+
+	if (leg->is_emergency && traffic->is_occupied)
+		pilot_status(pilot, "emergency",
+			N_("EMERGENCY: %s occupied: divert"),
+			traffic->site->name);
+	else if (leg->is_emergency && pilot->aircraft.is_held)
+		pilot_status(pilot, "emergency",
+			N_("EMERGENCY at %s: land by hand"), pad);
+	else if (leg->is_emergency)
+		pilot_status(pilot, "emergency",
+			N_("EMERGENCY at %s: check the pad"), pad);
+	else if (end == LEG_TAKE_OFF && pilot->is_aborted)
+		pilot_status(pilot, code, N_("NOT cleared: take-off aborted"));
+	else if (leg->awaits_person && end == LEG_LANDING)
+		pilot_status(
+			pilot, code, N_("NOT cleared: went around; ask again"));
+	else if (leg->awaits_person)
+		pilot_status(
+			pilot, code, N_("NOT cleared: revoked; call the port"));
+	else if (pilot_is_stale(pilot))
+		pilot_status(pilot, code,
+			N_("NOT cleared: no answer from the ledger"));
+	else if (end == LEG_LANDING && traffic->leaving[0] != '\0')
+		pilot_status(pilot, code,
+			N_("NOT cleared: %s must leave first"),
+			traffic->leaving);
+	else if (r->state > PERCH_CLEARED || pilot->now >= r->end)
+		pilot_status(
+			pilot, code, N_("NOT cleared: no slot at %s"), pad);
+	else if (leg->ask_at != 0 && !is_sending &&
+		 leg->sent_nonce > leg->granted_nonce &&
+		 leg->sent_nonce > r->nonce)
+		pilot_status(pilot, code,
+			N_("NOT cleared: request not on the ledger"));
+	else if (pilot->now + PILOT_AGAIN_MS < r->start)
+		pilot_status(pilot, code, N_("NOT cleared: %s slot at %s"), pad,
+			clock_text(pilot, when, r->start));
+	else if (refusal == REFUSAL_PAD_BUSY)
+		pilot_status(pilot, code, N_("NOT cleared: %s is busy"), pad);
+	else if (refusal == REFUSAL_DESTINATION)
+		pilot_status(
+			pilot, code, N_("NOT cleared: destination not ready"));
+	else if (refusal != REFUSAL_GRANTED)
+		pilot_status(pilot, code, N_("NOT cleared: %s %s"), pad,
+			perch_refusal_name(refusal));
+	else if (leg->nonce != 0 && pilot->now >= leg->ask_at + PILOT_REPEAT_MS)
+		pilot_status(pilot, code,
+			N_("NOT cleared: no answer from %s: pad in use, or the "
+			   "port does not hear you"),
+			pad);
+	else
+		pilot_status(
+			pilot, code, N_("NOT cleared: waiting for %s"), pad);
+}
+
+/* Most first requests are cleared within seconds. A warning for each would
+ * teach the pilot to ignore warnings. */
+static bool is_routine_wait(struct pilot *pilot, enum leg_end end)
+{
+	time_ms *since = &pilot->flight.legs[end].waits_since;
+
+	if (*since == 0 || (end == LEG_TAKE_OFF && pilot->flight.is_resting))
+		*since = pilot->now;
+	return pilot->flight.legs[end].proof.until == 0 &&
+	       !pilot->aircraft.is_held &&
+	       !pilot->flight.legs[end].is_emergency &&
+	       !pilot->flight.legs[end].awaits_person && !pilot->is_aborted &&
+	       pilot->now < *since + ROUTINE_MS;
+}
+
+void pilot_show_device(struct pilot *pilot)
+{
+	if (pilot->company.is_locked_out)
+		pilot_status(pilot, PILOT_LOCKED_OUT,
+			N_("NOT cleared: device removed; call your desk"));
+	else
+		pilot_status(pilot, PILOT_DEVICE_ENDS,
+			N_("NOT cleared: device ends too soon; extend it"));
+}
+
+void pilot_show_clearance(
+	struct pilot *pilot, enum leg_end end, const struct site *site)
+{
+	const struct pilot_leg *leg = &pilot->flight.legs[end];
+	time_ms until = pilot_cleared_until(pilot, end, site);
+	char when[CLOCK_SIZE];
+
+	if (until != 0)
+		clock_text(pilot, when, until);
+	if (pilot->company.is_locked_out && site != NULL && until == 0)
+		pilot_show_device(pilot);
+	else if (!site_is_booked(site, &leg->reservation))
+		pilot_show_mismatch(pilot, end, site, &leg->reservation);
+	else if (site == NULL)
+		pilot_status(pilot, "en_route",
+			N_("no pad, so no clearance is needed"));
+	else if (until != 0 && end == LEG_TAKE_OFF)
+		pilot_status(pilot, "cleared",
+			N_("CLEARED take-off %s until %s"), site->name, when);
+	else if (until != 0 && pilot_is_stale(pilot))
+		pilot_status(pilot, "unconfirmed",
+			N_("ledger silent: check %s, then land"), site->name);
+	else if (until != 0)
+		pilot_status(pilot, "cleared",
+			N_("CLEARED to land %s until %s"), site->name, when);
+	else if (end == LEG_LANDING && !pilot->flight.goal.is_near &&
+		 leg->sent_nonce == 0 && !leg->is_emergency &&
+		 !leg->awaits_person)
+		pilot_status(pilot, "en_route", N_("will ask to land near %s"),
+			site->name);
+	else if (is_routine_wait(pilot, end))
+		pilot_status(pilot, "asking",
+			N_("wait for the clearance at %s"), site->name);
+	else
+		show_wait(pilot, end, site->name);
+}
+
+bool pilot_show_fault(struct pilot *pilot)
+{
+	enum mission_status status = pilot->aircraft.mission.status;
+	const struct site_match *fault = &pilot->route.fault;
+	unsigned item = pilot->route.fault_item;
+	const char *code = "bad_mission";
+
+	if (status == MISSION_EMPTY)
+		pilot_status(
+			pilot, "idle", N_("NOT cleared: upload a mission"));
+	else if (pilot->aircraft.refusal[0] != '\0')
+		pilot_status(pilot, "unprotected", N_("NOT cleared: %s"),
+			pilot->aircraft.refusal);
+	else if (status == MISSION_NO_LANDING)
+		pilot_status(pilot, code,
+			N_("NOT cleared: end the mission with a landing"));
+	else if (status == MISSION_LOOPS)
+		pilot_status(pilot, code,
+			N_("NOT cleared: remove the mission's loop"));
+	else if (pilot->route.count == 0)
+		pilot_status(
+			pilot, code, N_("NOT cleared: shorten the mission"));
+	else if (fault->fit == SITE_NO_POSITION)
+		pilot_status(pilot, code,
+			N_("NOT cleared: item %u has no position yet"), item);
+	else if (fault->fit == SITE_BESIDE)
+		pilot_status(pilot, code,
+			N_("NOT cleared: item %u is beside %s; move it onto "
+			   "the pad"),
+			item, fault->site->name);
+	else if (fault->fit == SITE_AMBIGUOUS)
+		pilot_status(pilot, code,
+			N_("NOT cleared: item %u is between two pads of %s; "
+			   "move it onto one"),
+			item, fault->site->port);
+	else if (fault->fit == SITE_DELIVERY)
+		pilot_status(pilot, code,
+			N_("NOT cleared: item %u delivers at %s; land there, "
+			   "to get a slot"),
+			item, fault->site->name);
+	else if (fault->fit == SITE_UNLISTED)
+		pilot_status(pilot, code,
+			N_("NOT cleared: item %u is at %s; list its pads in "
+			   "--mavlink-pads"),
+			item, fault->site->port);
+	else
+		return false;
+	return true;
+}
+
+void pilot_show_stay(struct pilot *pilot, const struct perch_reservation *stay)
+{
+	char when[CLOCK_SIZE];
+
+	if (stay->state == PERCH_OCCUPIED && stay->until == 0)
+		pilot_report(pilot, "booked", N_("%s/%s is booked until %s"),
+			stay->port, stay->pad,
+			clock_text(pilot, when, stay->end));
+}
+
+/* Return the most that it costs to leave each stop up to this one as soon as
+ * the mission does. */
+static uint64_t price_of_stops(const struct pilot *pilot, size_t last)
+{
+	time_ms at = pilot->booked[0].halves[LEG_TAKE_OFF].start;
+	uint64_t sum = 0;
+
+	if (at < pilot->now)
+		at = pilot->now;
+	for (size_t i = 1; i <= last; i++) {
+		const struct booked_flight *flight = &pilot->booked[i];
+		const struct hop *hop = &pilot->route.hops[i];
+
+		/* The request comes before the planned wait is over. */
+		at += hop[-1].flight_ms + hop->ground_ms;
+		sum += budget_early_price(pilot, flight,
+			flight->halves[LEG_TAKE_OFF].start - at +
+				PILOT_ASK_AHEAD_MS);
+	}
+	return sum;
+}
+
+static void check_stop(struct pilot *pilot, size_t index)
+{
+	const struct hop *hop = &pilot->route.hops[index];
+	const struct site *site = hop->sites[LEG_TAKE_OFF];
+	time_ms needed_ms = SHORTEST_STOP_MS + site->buffers_ms;
+	char when[CLOCK_SIZE];
+
+	clock_text(
+		pilot, when, pilot->booked[index].halves[LEG_TAKE_OFF].start);
+	if (pilot->is_version_1)
+		pilot_report(pilot, "short_stop",
+			N_("must stay on %s until %s"), site->name, when);
+	else if (!budget_permits(pilot, price_of_stops(pilot, index)))
+		pilot_report(pilot, "short_stop",
+			N_("--max-price too low: stay on %s until %s"),
+			site->name, when);
+	else if (hop->ground_ms < needed_ms)
+		pilot_report(pilot, "short_stop",
+			N_("stop on %s too short: wait %d s"), site->name,
+			(int)(needed_ms / 1000));
+}
+
+void pilot_show_plan(struct pilot *pilot)
+{
+	const struct mission_plan *mission = &pilot->aircraft.mission;
+	char start[CLOCK_SIZE], end[CLOCK_SIZE];
+
+	for (size_t i = 0; i < pilot->booked_count; i++) {
+		const struct hop *hop = &pilot->route.hops[i];
+
+		for (size_t half = 0; half < 2; half++) {
+			const struct perch_reservation *r =
+				&pilot->booked[i].halves[half];
+
+			if (r->state != 0)
+				pilot_report(pilot, "booked",
+					half == LEG_TAKE_OFF
+						? N_("take-off slot %s/%s "
+						     "%s-%s")
+						: N_("landing slot %s/%s "
+						     "%s-%s"),
+					r->port, r->pad,
+					clock_text(pilot, start, r->start),
+					clock_text(pilot, end, r->end));
+		}
+		for (size_t leg = hop->legs[0]; leg <= hop->legs[1]; leg++) {
+			if (sites_pad(&pilot->settings.sites,
+				    mission->legs[leg].to) == NULL)
+				pilot_report(pilot, "field",
+					N_("item %u lands in a field, on no "
+					   "known pad"),
+					mission->legs[leg].landing_item);
+		}
+		if (i > 0)
+			check_stop(pilot, i);
+	}
+
+	if (pilot->booked[0].halves[LEG_TAKE_OFF].start >
+		pilot_departure(pilot) + PILOT_GAP_MS)
+		pilot_report(pilot, "later",
+			N_("booked for later; for one more flight now, give "
+			   "--depart +3s"));
+}

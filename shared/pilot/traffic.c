@@ -1,0 +1,88 @@
+/* pilot/traffic.c -- find the other aircraft at a pad in its port's timetable.
+ */
+#include "internal.h"
+
+#include <string.h>
+
+/* NULL: the port lacks it. */
+static const struct perch_pad *pad_of(
+	const struct perch_timetable *timetable, const struct site *site)
+{
+	for (size_t i = 0; i < timetable->port.pads_count; i++) {
+		if (strcmp(timetable->port.pads[i].name, site->pad) == 0)
+			return &timetable->port.pads[i];
+	}
+	return NULL;
+}
+
+bool traffic_is_pad_ready(const struct perch_timetable *timetable,
+	const struct site *site, time_ms now)
+{
+	const struct perch_pad *pad = pad_of(timetable, site);
+
+	for (size_t i = 0; i < timetable->reservations_count; i++) {
+		if (site_is_booked(site, &timetable->reservations[i]) &&
+			landing_is_on_pad(&timetable->reservations[i]))
+			return false;
+	}
+	return pad != NULL && !pad->blocked &&
+	       perch_pad_unusable(pad, now) == NULL;
+}
+
+void pilot_watch(struct pilot *pilot, const struct site *site)
+{
+	struct pilot_traffic *traffic = &pilot->flight.traffic;
+
+	if (traffic->site != site)
+		*traffic = (struct pilot_traffic){.site = site};
+	if (site != NULL && traffic->call == 0 && !pilot_is_stale(pilot) &&
+		pilot->now >= traffic->read_at + PILOT_AGAIN_MS)
+		pilot_call_timetable(pilot, &traffic->call, site->port, 1);
+}
+
+/* An aircraft that people have put on a pad shows only by its take-off. */
+static void take_other(const struct pilot *pilot, struct pilot_traffic *traffic,
+	const struct perch_reservation *r)
+{
+	bool is_there =
+		landing_is_on_pad(r) ||
+		(r->movement == PERCH_DEPARTURE && r->start <= pilot->now);
+
+	traffic->is_occupied |= is_there || r->state == PERCH_CLEARED;
+	if (is_there)
+		memcpy(traffic->leaving, r->aircraft, sizeof(r->aircraft));
+	else if ((r->flags & PERCH_AIRBORNE) != 0 && r->nonce != 0 &&
+		 (r->flags & PERCH_PRESUMED) == 0 &&
+		 traffic->waiting[0] == '\0')
+		memcpy(traffic->waiting, r->aircraft, sizeof(r->aircraft));
+}
+
+void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	struct pilot_traffic *traffic = &pilot->flight.traffic;
+	const struct perch_timetable *timetable = answer->timetable;
+
+	if (!pilot_is_answer(&traffic->call, answer))
+		return;
+	traffic->read_at = pilot->now;
+	if (answer->outcome != PILOT_GRANTED)
+		return;
+
+	const struct perch_pad *pad = pad_of(timetable, traffic->site);
+	bool was_awaited = traffic->waiting[0] != '\0';
+	traffic->is_occupied = pad != NULL && pad->blocked;
+	traffic->leaving[0] = traffic->waiting[0] = '\0';
+	for (size_t i = 0; i < timetable->reservations_count; i++) {
+		const struct perch_reservation *r = &timetable->reservations[i];
+
+		if (site_is_booked(traffic->site, r) &&
+			strcmp(r->aircraft, pilot->settings.aircraft) != 0)
+			take_other(pilot, traffic, r);
+	}
+
+	if (!was_awaited && traffic->waiting[0] != '\0' &&
+		!pilot->flight.was_in_air)
+		pilot_report(pilot, "awaited",
+			N_("%s waits to land: you leave first"),
+			traffic->waiting);
+}
