@@ -33,7 +33,7 @@ static const struct item_command {
 	{80, ITEM_OTHER, false},       /* NAV_ROI */
 	{82, ITEM_WAYPOINT, true},     /* NAV_SPLINE_WAYPOINT */
 	{84, ITEM_TAKE_OFF, false},    /* NAV_VTOL_TAKEOFF */
-	{85, ITEM_LAND, false},        /* NAV_VTOL_LAND */
+	{85, ITEM_LAND, true},         /* NAV_VTOL_LAND */
 	{93, ITEM_DELAY, true},        /* NAV_DELAY */
 	{94, ITEM_PLACE, false},       /* NAV_PAYLOAD_PLACE */
 	{177, ITEM_JUMP, true},        /* DO_JUMP */

@@ -17,7 +17,7 @@ enum item_kind {
 	ITEM_WAYPOINT, /* value: seconds to wait there */
 	ITEM_LOITER,   /* a waypoint that only the pilot ends */
 	ITEM_PLACE,    /* a waypoint at which the load is set down */
-	ITEM_LAND,
+	ITEM_LAND,     /* value: NAV_VTOL_LAND_OPTIONS */
 	ITEM_RETURN,
 	ITEM_DELAY,       /* value: seconds; 0: until a time of day */
 	ITEM_SPEED,       /* value: m/s; 0: the default */

@@ -83,6 +83,10 @@ static const char no_home[] = N_("A failsafe flies to a rally point, even if "
 static const char many_rally[] =
 	N_("The wallet reads only 16 rally points. It sees a return to another "
 	   "one only at the descent.");
+static const char spiral[] =
+	N_("After a hold in its descent, a VTOL would fly its spiral approach "
+	   "again from a low height. Clear bit 4 of Q_OPTIONS, and param1 of "
+	   "VTOL_LAND.");
 static const char short_leg[] =
 	N_("A leg is so short that the VTOL would circle above a pad in a "
 	   "hold. Plan a longer route.");
@@ -321,7 +325,8 @@ static void check_aircraft(const struct preflight_turn *t)
 
 static void check_item(const struct preflight_turn *t, size_t index)
 {
-	enum { RUNWAY_TAKE_OFF = 2, RUNWAY_LANDING = 4 }; /* in Q_OPTIONS */
+	enum { RUNWAY_TAKE_OFF = 2, RUNWAY_LANDING = 4, SPIRAL = 16 };
+	enum { LAND_WITH_SPIRAL = 1 };
 	const struct mission_item *item = &t->download->mission.items[index];
 	int option = item->kind == ITEM_LAND ? RUNWAY_LANDING : RUNWAY_TAKE_OFF;
 	bool is_plane = t->airframe == ARDUPLANE;
@@ -334,6 +339,11 @@ static void check_item(const struct preflight_turn *t, size_t index)
 	if (item->may_use_runway && bits(t, Q_OPTIONS, option) > 0)
 		add_item(t, REFUSAL, index, "needs a runway, use the VTOL item",
 			runway);
+	if (item->kind == ITEM_LAND && value(t, Q_GUIDED_MODE) > 0 &&
+		(item->value == LAND_WITH_SPIRAL ||
+			bits(t, Q_OPTIONS, SPIRAL) > 0))
+		add_item(t, HOLD_REFUSAL, index, "use no spiral approach",
+			spiral);
 	if (item->kind == ITEM_ROTORS && value(t, Q_GUIDED_MODE) == 0) {
 		add_item(t, HOLD_REFUSAL, index, "set Q_GUIDED_MODE to 1",
 			on_rotors);

@@ -334,6 +334,9 @@ static void check_landing(struct flight_tracker *tracker,
 	status->remaining_ms = rest->time_ms;
 	status->is_near = rest->distance_m <= stop_m + speed * ASK_S ||
 			  hold_is_ours(&tracker->hold);
+	/* A VTOL has time to ask during its transition. */
+	if (reports_has_wing(reports) && status->landed == TAKEOFF)
+		status->is_near = false;
 
 	/* A clearance must last until the descent begins. */
 	if (status->landed == LANDING) {

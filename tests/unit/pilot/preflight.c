@@ -86,16 +86,17 @@ TEST(each_finding_is_named)
 {
 	park(ARDUPLANE);
 	set_parameter("MIS_OPTIONS", 4);
-	set_parameter("Q_OPTIONS", 4);
+	set_parameter("Q_OPTIONS", 4 + 16);
 	PLAN({NAV_SCRIPT_TIME}, {NAV_GUIDED_ENABLE}, {NAV_PAYLOAD_PLACE},
 		{NAV_LAND, 150}, {NAV_TAKEOFF}, {NAV_RTL});
-	run(9);
+	run(12);
 	assert_refused("MIS_OPTIONS");
 	assert_null(strstr(copter.screen, "item 1"));
 	assert_warned("item 2: not supported");
 	assert_warned("item 3: not supported");
 	assert_warned("item 4: not supported");
 	assert_warned("item 5: needs a runway");
+	assert_warned("item 5: use no spiral");
 	assert_warned("item 5: a hold would circle");
 	assert_warned("item 5: disarms");
 	assert_warned("item 7: replace RTL");

@@ -230,6 +230,17 @@ TEST(a_vtol_circles_at_a_distance_for_its_speed_and_radius)
 	assert_in_range(circle_m(25, 300), 590, 620);
 }
 
+TEST(a_vtol_does_not_ask_to_land_in_its_climb)
+{
+	park(ARDUPLANE);
+	PLAN({NAV_VTOL_LAND, 600});
+	fly_to(0);
+	assert_true(status->is_near);
+	copter.landed = TAKEOFF;
+	run(1);
+	assert_false(status->is_near);
+}
+
 TEST(a_vtol_leaves_its_circle_with_the_missions_airspeed)
 {
 	park(ARDUPLANE);
