@@ -66,7 +66,7 @@ STOPS = [
     ),
     (
         "services/controller/drivers/mavlink/arming.c",
-        "mavlink_put_i32(frame.payload + 4, (int32_t)number);",
+        ".result_param2 = (int32_t)number,",
         "",
         "unit_pads",
     ),

@@ -24,9 +24,13 @@ enum reason { GENERIC, NONE, INVALID_WAYPOINT, TIMEOUT, AIRSPACE_IN_USE };
 bool arming_is_request(
 	const struct lookout *lookout, const struct mavlink_frame *frame)
 {
-	return frame->message == MAVLINK_COMMAND_LONG &&
-	       mavlink_u16(frame->payload + 28) == CMD_ARM_AUTH &&
-	       frame->payload[30] == lookout->system;
+	if (frame->message != MAVLINK_COMMAND_LONG)
+		return false;
+
+	struct mavlink_command_long request =
+		mavlink_unpack_command_long(frame);
+	return request.command == CMD_ARM_AUTH &&
+	       request.target_system == lookout->system;
 }
 
 /*~ An answer can have two numbers: for how many seconds the aircraft may arm,
@@ -41,14 +45,16 @@ bool arming_is_request(
 static void send_auth_result(struct lookout *lookout, const struct vehicle *to,
 	enum mav_result result, uint32_t number)
 {
-	struct mavlink_frame frame = {.message = MAVLINK_COMMAND_ACK};
+	struct mavlink_frame frame =
+		mavlink_pack_command_ack((struct mavlink_command_ack){
+			.command = CMD_ARM_AUTH,
+			.result = (uint8_t)result,
+			.progress = (uint8_t)number,
+			.result_param2 = (int32_t)number,
+			.target_system = to->system,
+			.target_component = COMPONENT_AUTOPILOT,
+		});
 
-	mavlink_put_u16(frame.payload, CMD_ARM_AUTH);
-	frame.payload[2] = (uint8_t)result;
-	frame.payload[3] = (uint8_t)number;
-	mavlink_put_i32(frame.payload + 4, (int32_t)number);
-	frame.payload[8] = to->system;
-	frame.payload[9] = COMPONENT_AUTOPILOT;
 	contact_send(lookout, to, &frame);
 }
 

@@ -107,18 +107,17 @@ void contact_read_answer(struct lookout *lookout, const struct vehicle *from,
 	const struct mavlink_frame *frame)
 {
 	struct lookout_contact *contact = contact_of(lookout, from);
-	uint16_t command = mavlink_u16(frame->payload);
-	uint8_t result = frame->payload[2], target = frame->payload[8];
+	struct mavlink_command_ack ack = mavlink_unpack_command_ack(frame);
 
 	/* Version 1 and ArduPilot 4.1 name no target. */
-	if ((target != 0 && target != lookout->system) ||
-		command != CMD_SET_MESSAGE_INTERVAL)
+	if ((ack.target_system != 0 && ack.target_system != lookout->system) ||
+		ack.command != CMD_SET_MESSAGE_INTERVAL)
 		return;
-	if (result == ACCEPTED || result == IN_PROGRESS ||
+	if (ack.result == ACCEPTED || ack.result == IN_PROGRESS ||
 		contact->requests == 0 || contact->refusal != ACCEPTED)
 		return;
 
-	contact->refusal = result;
+	contact->refusal = ack.result;
 	contact->notes |= LOOKOUT_REPORTS_REFUSED;
 	contact_warn(lookout, from, "perch: request for reports refused");
 }

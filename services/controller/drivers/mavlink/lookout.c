@@ -50,23 +50,24 @@ void lookout_set_time(struct lookout *lookout, time_ms now)
 /* Version 2 leaves out zeros at the end, so a heartbeat that is cut short would
  * read as "disarmed". A whole one has a status or a version after its mode. */
 static void on_heartbeat(struct lookout *lookout, struct vehicle *vehicle,
-	const uint8_t *payload)
+	struct mavlink_heartbeat beat)
 {
 	struct lookout_contact *contact = contact_of(lookout, vehicle);
-	bool is_armed = (payload[6] & MODE_ARMED) != 0;
+	bool is_armed = (beat.base_mode & MODE_ARMED) != 0;
 	bool has_armed = is_armed && vehicle->disarmed_at != 0;
-	bool is_whole = payload[7] != 0 || payload[8] != 0;
+	bool is_whole = beat.system_status != 0 || beat.mavlink_version != 0;
 
 	vehicle->disarmed_at = !is_armed && is_whole ? lookout->fleet.now : 0;
-	vehicle->is_in_failsafe = payload[7] == MAV_STATE_CRITICAL ||
-				  payload[7] == MAV_STATE_EMERGENCY ||
-				  payload[7] == MAV_STATE_FLIGHT_TERMINATION;
+	vehicle->is_in_failsafe =
+		beat.system_status == MAV_STATE_CRITICAL ||
+		beat.system_status == MAV_STATE_EMERGENCY ||
+		beat.system_status == MAV_STATE_FLIGHT_TERMINATION;
 	if (!is_armed && !is_whole && !contact->was_cut_short) {
 		contact->was_cut_short = true;
 		contact->notes |= LOOKOUT_CUT_SHORT;
 	}
 
-	if (payload[5] == AUTOPILOT_ARDUPILOT && !contact->is_ardupilot) {
+	if (beat.autopilot == AUTOPILOT_ARDUPILOT && !contact->is_ardupilot) {
 		contact->is_ardupilot = true;
 		contact->notes |= LOOKOUT_ARDUPILOT;
 	}
@@ -87,13 +88,11 @@ static void on_heartbeat(struct lookout *lookout, struct vehicle *vehicle,
 }
 
 static void on_position(struct lookout *lookout, struct vehicle *vehicle,
-	const uint8_t *payload)
+	struct mavlink_global_position_int at)
 {
 	contact_of(lookout, vehicle)->position_at = lookout->fleet.now;
-	fleet_position(&lookout->fleet, vehicle, mavlink_i32(payload + 4),
-		mavlink_i32(payload + 8));
-	fleet_sink_rate(
-		&lookout->fleet, vehicle, (int16_t)mavlink_u16(payload + 24));
+	fleet_position(&lookout->fleet, vehicle, at.lat, at.lon);
+	fleet_sink_rate(&lookout->fleet, vehicle, at.vz);
 }
 
 void lookout_receive(struct lookout *lookout, struct vehicle *vehicle,
@@ -103,13 +102,15 @@ void lookout_receive(struct lookout *lookout, struct vehicle *vehicle,
 	contact_of(lookout, vehicle)->at = lookout->fleet.now;
 
 	if (frame->message == MAVLINK_HEARTBEAT)
-		on_heartbeat(lookout, vehicle, frame->payload);
+		on_heartbeat(lookout, vehicle, mavlink_unpack_heartbeat(frame));
 	else if (frame->message == MAVLINK_COMMAND_ACK)
 		contact_read_answer(lookout, vehicle, frame);
 	else if (frame->message == MAVLINK_EXTENDED_SYS_STATE)
-		fleet_landed(&lookout->fleet, vehicle, frame->payload[1]);
+		fleet_landed(&lookout->fleet, vehicle,
+			mavlink_unpack_extended_sys_state(frame).landed_state);
 	else if (frame->message == MAVLINK_GLOBAL_POSITION_INT)
-		on_position(lookout, vehicle, frame->payload);
+		on_position(lookout, vehicle,
+			mavlink_unpack_global_position_int(frame));
 	else if (arming_is_request(lookout, frame))
 		arming_answer(lookout, vehicle);
 }

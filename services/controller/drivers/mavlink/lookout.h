@@ -13,7 +13,7 @@
 #ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_LOOKOUT_H
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_LOOKOUT_H
 
-#include "mavlink/mavlink.h"
+#include "mavlink/messages.h"
 #include "unlisted.h"
 
 enum {
