@@ -54,8 +54,10 @@ static void log_fault(const struct vehicle *vehicle,
 		log_warn("mavlink",
 			"messages of %s from %s were signed more than a minute "
 			"ago, or before this controller had its key, so they "
-			"are ignored. This may be a replay attack. If not, "
-			"correct the clock of its autopilot or of this machine",
+			"are ignored. Let the sender receive this controller's "
+			"heartbeat, from which it takes the time, or read its "
+			"clock for each signature. If it does, a clock is "
+			"wrong, or this is a replay attack",
 			vehicle->aircraft, address_text(address, from));
 	else if (fault == CLAIM_REPEATED)
 		log_warn("mavlink",
