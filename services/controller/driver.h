@@ -192,10 +192,11 @@ struct driver {
 	 * NULL: the device itself stores how aircraft came and left. */
 	void (*resume)(void *self, size_t pad, const struct movement *movement);
 	/* Withdraw the permission to move, also a resumed one, and end a
-	 * preparation. A landing aircraft goes around. A device that does not
-	 * answer gets this when it returns. Neither this nor any other call may
-	 * stop motors, or close a cover under a landing: the aircraft can be in
-	 * the air, whatever the device has last reported. */
+	 * preparation. A landing aircraft or its pilot is told to go around. A
+	 * device that does not answer gets this when it returns. Neither this
+	 * nor any other call may stop motors, or close a cover under a landing:
+	 * the aircraft can be in the air, whatever the device has last
+	 * reported. */
 	enum err (*abort)(void *self, size_t pad);
 	/* Block the pad until it is prepared or cleared again. */
 	enum err (*close)(void *self, size_t pad);

@@ -253,26 +253,6 @@ def test_new_key():
         field.craft.wait_row(name="HEARTBEAT", signed=True)
 
 
-def test_refused_go_around():
-    """The pilot and the log get a warning, with either autopilot."""
-    for line, why in ("landing", "not flown"), ("ardupilot", "unsupported"):
-        with Airfield(2) as field:
-            pad, craft = field.pad, field.craft
-            wait_pad(pad, "empty", craft, "takeoff")
-            order(pad, "land A JA01 30s")
-            craft.send_line(line)
-            craft.ask("echo", name="echo")  # the aircraft has read the line
-
-            begin = len(craft.rows)
-            order(pad, "stop A")
-            craft.wait_row(
-                begin, name="STATUSTEXT", text="perch: go-around refused, fly it by hand"
-            )
-            until(
-                lambda: any(why in text for text in field.warnings()), 10, "a warning with " + why
-            )
-
-
 def impersonate(field):
     """Let an impostor, who has no key, say for some seconds that the parked
     aircraft is in the air. He goes on. Return him, and what the controller has

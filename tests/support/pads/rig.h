@@ -85,10 +85,10 @@ enum { RIG_NO_ANSWER = -1 };
 
 /* The part of an aircraft that a test may read and change. */
 struct rig_autopilot {
-	char text[64];       /* the last text to the pilot */
-	unsigned go_arounds; /* number of such commands so far */
-	/* Its MAV_RESULT for each command, or RIG_NO_ANSWER. */
-	int go_around_result, interval_result;
+	char text[64];     /* the last text to the pilot */
+	unsigned warnings; /* how often it was told not to land */
+	/* Its MAV_RESULT for a request for reports, or RIG_NO_ANSWER. */
+	int interval_result;
 	bool reports; /* the aircraft sends its position and its landed state */
 	unsigned consents, denials; /* answers to its requests to arm */
 	bool is_armed;

@@ -8,8 +8,7 @@
  * own and the same system id, and is up first.
  *
  * The rest follows ArduCopter 4.1. An aircraft speaks version 1 until it gets a
- * frame, reports TAKEOFF for 26 s after its lift-off, and answers a go-around
- * with "unsupported".
+ * frame, and reports TAKEOFF for 26 s after its lift-off.
  *
  * rig_signed does the same with signatures in all messages of version 2. As in
  * ArduCopter 4.5, their time follows no clock: it counts the frames, and jumps
@@ -32,8 +31,8 @@
 
 enum { AUTHORISER = 10, ANSWER_MS = 1000, TEXT_PAUSE_MS = 10000 };
 enum { CLIMB_MS = 26000 };
-enum { GO_AROUND = 191, SET_MESSAGE_INTERVAL = 511, ARM_AUTH = 3001 };
-enum { ACCEPTED = 0, UNSUPPORTED = 3 };
+enum { SET_MESSAGE_INTERVAL = 511, ARM_AUTH = 3001 };
+enum { ACCEPTED = 0 };
 enum { AUTOPILOT = 1, COMPANION = 191 };
 enum { ON_GROUND = 1, IN_AIR = 2, TAKEOFF = 3, LANDING = 4 };
 
@@ -95,8 +94,7 @@ static void begin(struct rig *rig, const struct driver_setup *setup)
 		own->crafts[i] = (struct craft){
 			.fd = socket(AF_INET, SOCK_DGRAM, 0),
 			.companion = socket(AF_INET, SOCK_DGRAM, 0),
-			.autopilot = {.reports = i == 0,
-				.go_around_result = UNSUPPORTED},
+			.autopilot = {.reports = i == 0},
 			.landed = ON_GROUND,
 			.is_far = true,
 		};
@@ -186,8 +184,10 @@ static void check_text(
 	CHECK(strcmp(craft->autopilot.text, text) != 0 ||
 		now - craft->text_at >= TEXT_PAUSE_MS ||
 		craft->text_at <= rig->ordered_at + STEP_MS);
-	if (strcmp(text, "perch: do not land at haneda") == 0)
+	if (strcmp(text, "perch: do not land at haneda") == 0) {
 		craft->warned_at = now;
+		craft->autopilot.warnings++;
+	}
 	snprintf(craft->autopilot.text, sizeof(craft->autopilot.text), "%.50s",
 		text);
 	craft->text_at = now;
@@ -206,9 +206,6 @@ static void obey(struct rig *rig, struct craft *craft, uint16_t command)
 		autopilot->reports |= result == ACCEPTED;
 		autopilot->omits_position = false;
 		autopilot->pause_ms = 0;
-	} else if (command == GO_AROUND) {
-		result = autopilot->go_around_result;
-		autopilot->go_arounds++;
 	} else {
 		own->has_unsafe_command = true;
 	}
@@ -359,7 +356,7 @@ static struct rig_wire wire(struct rig *rig, bool is_arrival)
 	return (struct rig_wire){
 		.is_permitted = is_arrival ? craft->warned_at < rig->ordered_at
 					   : may_arm(rig, craft),
-		.stops = craft->autopilot.go_arounds,
+		.stops = craft->autopilot.warnings,
 	};
 }
 

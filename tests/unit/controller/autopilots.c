@@ -230,77 +230,27 @@ static const char *log_of(time_ms how_long)
 	return text;
 }
 
-TEST(answers_to_a_go_around)
+/* The rig fails on any command that would steer. Status 5 is a failsafe. */
+TEST(an_aborted_landing_gets_only_a_text)
 {
-	static const struct {
-		int result;
-		unsigned copies;
-		const char *log, *text;
-	} cases[] = {
-		{0, 1, "go-around (accepted, but not flown)",
-			"refused"}, /* PX4 */
-		{3, 1, "go-around (result 3: unsupported)", "refused"},
-		{200, 1, "go-around (result 200: not understood)", "refused"},
-		{5, 4, "go-around (no answer)", "refused"}, /* IN_PROGRESS */
-		{RIG_NO_ANSWER, 4, "go-around (no answer)", "refused"},
-	};
-
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+	for (uint8_t status = 4; status <= 5; status++) {
 		begin(&rig_signed);
 		struct rig_autopilot *autopilot = rig_autopilot(&rig, A);
-		autopilot->go_around_result = cases[i].result;
-		fly_here(A);
-		assert_int_equal(clear_arrival(A), ERR_OK);
-		rig.ops->land(&rig, 0, A);
-
-		assert_int_equal(driver()->abort(rig.device, 0), ERR_OK);
-		assert_non_null(strstr(log_of(SOON_MS), cases[i].log));
-		assert_non_null(strstr(autopilot->text, cases[i].text));
-		assert_int_equal(autopilot->go_arounds, cases[i].copies);
-		finish();
-	}
-}
-
-/* CRITICAL begins before the abort, EMERGENCY after it. */
-TEST(no_go_around_in_a_failsafe)
-{
-	for (unsigned is_late = 0; is_late < 2; is_late++) {
-		begin(&rig_mavlink);
-		struct rig_autopilot *autopilot = rig_autopilot(&rig, A);
-		autopilot->go_around_result = RIG_NO_ANSWER;
-		autopilot->status = is_late ? 4 : 5;
+		autopilot->status = status;
 		fly_here(A);
 		assert_int_equal(clear_arrival(A), ERR_OK);
 		rig.ops->land(&rig, 0, A);
 		assert_int_equal(driver()->abort(rig.device, 0), ERR_OK);
-		autopilot->status = 6;
 
-		assert_null(strstr(log_of(SOON_MS), "break off"));
-		assert_non_null(strstr(autopilot->text, "failsafe"));
-		assert_int_equal(autopilot->go_arounds, is_late);
+		assert_non_null(strstr(log_of(SOON_MS),
+			status == 4 ? "break off" : "must land"));
+		assert_int_equal(autopilot->warnings, status == 4);
 		finish();
 	}
-}
-
-TEST(a_go_around_that_is_flown)
-{
-	begin(&rig_mavlink);
-	rig_autopilot(&rig, A)->go_around_result = 0;
-	fly_here(A);
-	assert_int_equal(clear_arrival(A), ERR_OK);
-	rig.ops->land(&rig, 0, A);
-	assert_int_equal(driver()->abort(rig.device, 0), ERR_OK);
-	advance(SECOND);
-
-	rig.ops->break_off(&rig, 0, A);
-	assert_string_equal(log_of(SOON_MS), "");
-	assert_string_equal(
-		rig_autopilot(&rig, A)->text, "perch: do not land at haneda");
-	finish();
 }
 
 /* The clearance is revoked before the new process has got any message. */
-TEST(a_go_around_after_a_restart)
+TEST(an_abort_after_a_restart)
 {
 	const struct movement landing = {
 		.aircraft = "JA01", .is_arrival = true};
@@ -312,11 +262,11 @@ TEST(a_go_around_after_a_restart)
 	driver()->resume(rig.device, 0, &landing);
 	(void)driver()->abort(rig.device, 0);
 	advance(SOON_MS);
-	assert_int_equal(rig_autopilot(&rig, A)->go_arounds, 1);
+	assert_int_equal(rig_autopilot(&rig, A)->warnings, 1);
 	finish();
 }
 
-/* The go-around and its texts are lost, and then the link returns. */
+/* The text of an abort is lost, and then the link returns. */
 TEST(a_warning_after_a_broken_link)
 {
 	begin(&rig_mavlink);
@@ -327,32 +277,12 @@ TEST(a_warning_after_a_broken_link)
 	set_silent(true);
 	advance(5 * SECOND);
 	assert_int_equal(driver()->abort(rig.device, 0), ERR_UNREACHABLE);
-	assert_non_null(strstr(log_of(5 * SECOND), "no answer"));
+	advance(SOON_MS);
 
-	unsigned go_arounds = rig_autopilot(&rig, A)->go_arounds;
+	unsigned warnings = rig_autopilot(&rig, A)->warnings;
 	set_silent(false);
-	advance(SECOND);
-	assert_string_equal(
-		rig_autopilot(&rig, A)->text, "perch: do not land at haneda");
-
-	/* The command waits until positions have shown it above the pad. */
 	advance(SOON_MS);
-	assert_int_equal(rig_autopilot(&rig, A)->go_arounds, go_arounds + 1);
-	assert_string_equal(rig_autopilot(&rig, A)->text,
-		"perch: go-around refused, fly it by hand");
-	finish();
-}
-
-TEST(a_new_clearance_ends_a_go_around)
-{
-	begin(&rig_mavlink);
-	rig_autopilot(&rig, A)->go_around_result = RIG_NO_ANSWER;
-	fly_here(A);
-	assert_int_equal(clear_arrival(A), ERR_OK);
-	assert_int_equal(driver()->abort(rig.device, 0), ERR_OK);
-	assert_int_equal(clear_arrival(A), ERR_OK);
-	advance(SOON_MS);
-	assert_int_equal(rig_autopilot(&rig, A)->go_arounds, 1);
+	assert_int_equal(rig_autopilot(&rig, A)->warnings, warnings + 1);
 	finish();
 }
 
@@ -458,7 +388,6 @@ TEST(landing_without_asking)
 		read_pad(0).refusal, "landing without a clearance: JA01");
 	assert_string_equal(read_pad(1).refusal, "");
 	assert_string_equal(log_of(LONG_MS), "");
-	assert_int_equal(autopilot->go_arounds, 0);
 
 	rig.ops->land(&rig, 0, A);
 	wait_for_aircraft(A);
