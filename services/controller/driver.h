@@ -97,6 +97,9 @@ struct pad_state {
 	/* The aircraft that is cleared to land here has reported its touchdown
 	 * here, but that may not count yet. */
 	bool has_touched_down;
+	/* The pad is unknown only because this aircraft has fallen silent. That
+	 * closes the pad to others, and takes nothing from the aircraft. */
+	char unheard[DRIVER_NAME_SIZE];
 	/* If the device confirms `prepare`, only the movement that it is ready
 	 * for gets a clearance. */
 	bool must_be_ready;

@@ -336,9 +336,10 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 	struct core_pad *p = &core->pads[pad];
 	struct journal_pad *kept = core_journal(core, pad);
 	int64_t *times[] = {&p->unknown_since, &p->refused_since,
-		&p->stands_since, &p->stopped_at, &p->idle_since,
-		&p->pending.retry_at, &p->outage.pending.retry_at,
-		&p->outage.seen_at, &p->outage.sent_at, &p->outage.ended_at,
+		&p->unheard_at, &p->stands_since, &p->stopped_at,
+		&p->idle_since, &p->pending.retry_at,
+		&p->outage.pending.retry_at, &p->outage.seen_at,
+		&p->outage.sent_at, &p->outage.ended_at,
 		&p->destination.answered_at};
 
 	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)

@@ -189,6 +189,10 @@ void core_on_measured(
 	if (!p->was_measured)
 		p->broken_off = state->broken_off;
 	note_take_off(core, pad, state);
+	if (state->unheard[0] != '\0') {
+		memcpy(p->unheard, state->unheard, sizeof(p->unheard));
+		p->unheard_at = core->now;
+	}
 	if (state->is == PAD_UNKNOWN) {
 		store_unknown(&p->state, state);
 		return;

@@ -176,6 +176,23 @@ static bool is_known(const struct core *core, const struct core_pad *pad)
 	       core->now - pad->state.measured < CORE_UNKNOWN_MS;
 }
 
+/* Return since when an unknown pad counts against its movement. The moving
+ * aircraft's own silence does not: radio links fail near the ground. */
+static int64_t doubted_since(const struct core *core, size_t pad,
+	const struct core_reservation *reservation, bool is_arrival)
+{
+	const struct core_pad *p = &core->pads[pad];
+	int64_t unheard_at = 0;
+
+	if (reservation == NULL && p->has_order)
+		unheard_at = core_unheard_at(core, pad, p->order.aircraft);
+	else if (reservation != NULL &&
+		 !has_lost_approach(core, reservation, is_arrival))
+		unheard_at = core_unheard_at(
+			core, pad, reservation->ledger.aircraft);
+	return unheard_at > p->unknown_since ? unheard_at : p->unknown_since;
+}
+
 /* True if the pad has been unknown for too long for this movement, or for its
  * silence to pass unreported if `reservation` is NULL. */
 static bool is_long_unknown(const struct core *core, size_t pad,
@@ -192,7 +209,9 @@ static bool is_long_unknown(const struct core *core, size_t pad,
 		 (reservation == NULL ||
 			 !has_lost_approach(core, reservation, is_arrival)))
 		limit = CORE_PRECAUTION_MS;
-	return p->unknown_since != 0 && core->now - p->unknown_since >= limit;
+	return p->unknown_since != 0 &&
+	       core->now - doubted_since(core, pad, reservation, is_arrival) >=
+		       limit;
 }
 
 /* True if the pad's known state fits the movement, before or after it. An

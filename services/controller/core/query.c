@@ -65,6 +65,16 @@ bool core_stands_on(const struct core *core, size_t pad, const char *aircraft)
 	       aircraft[0] != '\0' && strcmp(state->aircraft, aircraft) == 0;
 }
 
+int64_t core_unheard_at(
+	const struct core *core, size_t pad, const char *aircraft)
+{
+	const struct core_pad *p = &core->pads[pad];
+
+	return strcmp(p->unheard, aircraft) == 0 && !core_is_stopped(core, pad)
+		       ? p->unheard_at
+		       : 0;
+}
+
 int64_t core_clearance_ms(const struct core *core, bool is_arrival)
 {
 	return is_arrival && core->config.landing_ms != 0

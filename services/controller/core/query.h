@@ -26,6 +26,10 @@ bool core_is_unusable(const struct core_pad *pad);
 bool core_is_reported(const struct core_pad *pad);
 /* True if this aircraft is measured on the pad now. */
 bool core_stands_on(const struct core *core, size_t pad, const char *aircraft);
+/* Return when this aircraft's silence was last the only doubt about the pad. 0:
+ * never, or the staff have stopped the pad. */
+int64_t core_unheard_at(
+	const struct core *core, size_t pad, const char *aircraft);
 /* Return how long a clearance for a landing or a take-off lasts. */
 int64_t core_clearance_ms(const struct core *core, bool is_arrival);
 /* Call the driver's `check_aircraft`, if it has one. */

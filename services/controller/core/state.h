@@ -179,6 +179,9 @@ struct core_pad {
 	int64_t unknown_since; /* when the state became unknown; 0: known */
 	int64_t refused_since; /* 0: the device does not refuse */
 	bool is_shut;          /* the driver has blocked the unknown pad */
+	/* The last pad_state.unheard, and when the driver last named it. */
+	char unheard[DRIVER_NAME_SIZE];
+	int64_t unheard_at;
 	struct outage outage;
 	uint64_t closed_height; /* the newest block with an immediate closure */
 	int64_t released_at;    /* when the staff last ended a stop */

@@ -61,14 +61,17 @@ static bool is_outdated(
 }
 
 /* True if an aircraft waits for a clearance to land on this pad. If it comes
- * from a field, the ledger does not have it in the air. */
+ * from a field, the ledger does not have it in the air. A take-off counts
+ * after its own silence, which is no fault of the pad. */
 static bool is_awaited(const struct core *core, size_t pad)
 {
 	for (size_t i = 0; i < core->count; i++) {
 		const struct core_reservation *r = &core->reservations[i];
 
 		if (r->pad == pad &&
-			core_movement_of(core, r) == PERCH_ARRIVAL &&
+			(core_movement_of(core, r) == PERCH_ARRIVAL ||
+				core_unheard_at(
+					core, pad, r->ledger.aircraft) != 0) &&
 			core_is_waiting(core, r))
 			return true;
 	}

@@ -278,6 +278,21 @@ static bool is_waiting(
 	       gets_new_window(core, reservation);
 }
 
+/* True if the aircraft is silent, or its pad is just recovering from that. It
+ * may stand there, and a move would make its landing an incursion. But if a
+ * pilot asks in vain for long, the port's own radio may have failed. */
+static bool is_unheard(
+	const struct core *core, const struct core_reservation *self)
+{
+	const struct perch_reservation *r = &self->ledger;
+	bool asks_in_vain = r->until == 0 && has_asked(core, self) &&
+			    core->now - self->waiting_since > 2 * BUSY_MS;
+
+	return core->now < core_unheard_at(core, self->pad, r->aircraft) +
+				   CORE_PRECAUTION_MS &&
+	       !core_is_barred(core, self->pad, self) && !asks_in_vain;
+}
+
 /* ---- choosing a slot ---- */
 
 /* True if the present slot promises no landing. A movement on the approach is
@@ -436,6 +451,7 @@ void core_serve_waiting(struct core *core, struct core_reservation *reservation,
 			reservation->waiting_since, due + CORE_SYNCED_MS);
 	if (reservation->waiting_since <= due &&
 		!reservation->pending.is_sent &&
+		!is_unheard(core, reservation) &&
 		reservation->withdrawn_height <= core->read_height &&
 		choose_slot(core, reservation, &slot))
 		send_around(core, reservation, &slot, out);

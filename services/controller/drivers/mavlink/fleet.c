@@ -3,6 +3,7 @@
  */
 #include "fleet.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "fleet_common.h"
@@ -93,10 +94,32 @@ bool fleet_has_positions(const struct fleet *fleet)
 	return false;
 }
 
+/* True if a silence between two reports began before a clearance ended. */
+static bool is_cleared_gap(time_ms before, time_ms after, time_ms until)
+{
+	return before != 0 && after - before > FLEET_SILENT_MS &&
+	       before < until;
+}
+
+/* Return the time of a movement between two reports. If a silence has outlasted
+ * the clearance, nothing shows that the aircraft was late. */
+static time_ms moved_at(time_ms before, time_ms after, time_ms until)
+{
+	return is_cleared_gap(before, after, until) && after >= until
+		       ? until - 1
+		       : after;
+}
+
 /* Record that an aircraft stands on a pad, or elsewhere (-1). */
 static void set_place(struct fleet *fleet, struct vehicle *vehicle, int pad)
 {
-	bool by_air = vehicle->place == PLACE_AIR;
+	time_ms until = pad < 0 ? 0 : vehicle->landing_until[pad];
+	/* With a new battery, an aircraft is at an unknown place at first. */
+	bool by_air = vehicle->place == PLACE_AIR ||
+		      is_cleared_gap(vehicle->flying_at,
+			      vehicle->reported_since, until);
+	time_ms landed_at =
+		moved_at(vehicle->flying_at, vehicle->reported_since, until);
 
 	if (vehicle->place == PLACE_PAD && vehicle->pad == pad)
 		return;
@@ -104,13 +127,14 @@ static void set_place(struct fleet *fleet, struct vehicle *vehicle, int pad)
 		fleet->pads[vehicle->pad].by_air = false;
 	vehicle->place = pad < 0 ? PLACE_ELSEWHERE : PLACE_PAD;
 	vehicle->pad = pad;
+	vehicle->flying_at = 0;
 	if (by_air)
 		vehicle->has_stopped = true;
 	if (pad >= 0) {
 		fleet->pads[pad].by_air = by_air;
 		fleet->pads[pad].lifted_at = 0;
 		fleet->pads[pad].departed[0] = '\0';
-		vehicle->landed_at = by_air ? vehicle->reported_since : 0;
+		vehicle->landed_at = by_air ? landed_at : 0;
 	}
 }
 
@@ -174,7 +198,9 @@ static void in_air(
 		struct fleet_pad *pad = &fleet->pads[vehicle->pad];
 
 		pad->by_air = true;
-		pad->lifted_at = vehicle->air_since;
+		pad->lifted_at =
+			moved_at(vehicle->ground_at, vehicle->air_since,
+				vehicle->take_off_until[vehicle->pad]);
 		memcpy(pad->departed, vehicle->aircraft, sizeof(pad->departed));
 		pad->is_cleared = false; /* the clearance is used up */
 		vehicle->moving |= set_of(vehicle->pad);
@@ -413,12 +439,28 @@ static void renew_claims(const struct fleet *fleet, struct vehicle *vehicle)
 	}
 }
 
+/* An armed QuadPlane can report IN_AIR for minutes after its touchdown. */
+static bool is_still_down(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return vehicle->is_vtol &&
+	       (vehicle->reported == ON_GROUND ||
+		       vehicle->place == PLACE_PAD) &&
+	       is_tracked(fleet, vehicle) && vehicle->near >= 0 &&
+	       llabs(vehicle->altitude - vehicle->ground_altitude) <
+		       FLEET_LIFT_MM;
+}
+
 void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 {
 	enum landed landed = value > LANDING ? UNDEFINED : (enum landed)value;
 
 	/* Some autopilots go on reporting that they land. */
 	if (landed == LANDING && is_disarmed(fleet, vehicle))
+		landed = ON_GROUND;
+	if (landed == ON_GROUND)
+		vehicle->ground_altitude = vehicle->altitude;
+	else if (landed == IN_AIR && is_still_down(fleet, vehicle))
 		landed = ON_GROUND;
 	vehicle->reported_value = value;
 	note_descent(fleet, vehicle, landed);
@@ -427,6 +469,8 @@ void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 	claim_blindly(fleet, vehicle);
 	if (counts)
 		count_state(fleet, vehicle, landed);
+	if (vehicle->place == PLACE_AIR && is_airborne(landed))
+		vehicle->flying_at = fleet->now;
 	note_overhead(fleet, vehicle);
 
 	vehicle->claims |= set_of(standing_pad(vehicle));

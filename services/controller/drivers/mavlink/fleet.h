@@ -27,6 +27,7 @@ enum {
 	FLEET_POSITION_MS = 10000, /* age limit of positions */
 	FLEET_AWAY_MS = 30000, /* time to fly away, if no position shows that */
 	FLEET_DRIFT_M = 100, /* how far an aircraft without a position drifts */
+	FLEET_LIFT_MM = 2000, /* more than a barometer drifts in minutes */
 	FLEET_SINK_CM_S = 30, /* least sink rate of a descent by hand */
 };
 
@@ -41,7 +42,7 @@ struct vehicle {
 	char aircraft[DRIVER_NAME_SIZE];
 	int home; /* index of the aircraft's own pad; -1: it may use any */
 	bool is_listed; /* false: only its claims are left */
-	bool has_flown;
+	bool has_flown, is_vtol;
 	bool has_stopped;    /* the aircraft was seen to land on its way here */
 	bool is_in_failsafe; /* by its last heartbeat */
 	enum place place;
@@ -55,6 +56,8 @@ struct vehicle {
 	time_ms air_since;   /* the first of the present reports from the air */
 	time_ms reported_at; /* time of the last landed-state report; 0: none */
 	time_ms ground_at;   /* time of the last one from the ground */
+	time_ms flying_at;   /* and from its flight; 0: it has been placed since
+			      */
 	time_ms position_at; /* time of the last position; 0: none */
 	struct position position; /* the last valid one */
 	int near;                 /* index of the pad at this position, or -1 */
@@ -67,6 +70,10 @@ struct vehicle {
 	/* Since when each report has shown a movement above it; 0: none. */
 	time_ms moving_since[PERCH_PADS_MAX];
 	time_ms received_at; /* time of its last message of any kind; 0: none */
+	/* The end of its last clearance on each pad, by the ledger; 0: none. */
+	time_ms landing_until[PERCH_PADS_MAX], take_off_until[PERCH_PADS_MAX];
+	int64_t altitude,
+		ground_altitude; /* mm; the last one, and on the ground */
 	/* Sets of pads, with one bit for each. */
 	unsigned close; /* within the radius of `position` */
 	unsigned claims;

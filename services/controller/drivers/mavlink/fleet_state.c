@@ -240,6 +240,30 @@ static void add_awaited(const struct fleet *fleet, struct pad_state *out,
 	driver_copy_reason(out->refusal, view_text(text));
 }
 
+/* Return the aircraft whose silence is the only doubt about a pad, or NULL. One
+ * that was never heard has not fallen silent, unless an earlier process has
+ * cleared it. */
+static const struct vehicle *find_unheard(const struct fleet *fleet, int pad)
+{
+	const struct vehicle *found = NULL;
+
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		const struct vehicle *vehicle = &fleet->vehicles[i];
+
+		if (!has(vehicle->claims, pad) ||
+			(standing_pad(vehicle) != pad &&
+				find_reason(fleet, vehicle, pad) == NULL))
+			continue;
+		if (found != NULL || !vehicle->is_listed ||
+			!fleet_is_silent(fleet, vehicle) ||
+			(vehicle->received_at == 0 &&
+				vehicle->landing_until[pad] == 0))
+			return NULL;
+		found = vehicle;
+	}
+	return found;
+}
+
 void fleet_pad_state(
 	const struct fleet *fleet, size_t pad, struct pad_state *out)
 {
@@ -272,6 +296,10 @@ void fleet_pad_state(
 		out->has_touched_down |=
 			has_touched_down(fleet, vehicle, (int)pad);
 	}
+
+	const struct vehicle *unheard = find_unheard(fleet, (int)pad);
+	if (unheard != NULL)
+		memcpy(out->unheard, unheard->aircraft, sizeof(out->unheard));
 
 	/* A doubt must not hide another aircraft that stands there. */
 	if (out->aircraft[0] != '\0' && fleet->pads[pad].is_cleared &&

@@ -19,12 +19,28 @@ static bool is_stay(
 	       (r->flags & PERCH_ON_PAD) != 0;
 }
 
+static void note_clearance(
+	struct vehicle *vehicle, const struct perch_reservation *r, int pad)
+{
+	time_ms *ends = r->movement == PERCH_DEPARTURE ? vehicle->take_off_until
+						       : vehicle->landing_until;
+	bool is_open = r->state == PERCH_CONFIRMED ||
+		       r->state == PERCH_CLEARED ||
+		       r->state == PERCH_CONTINGENT;
+
+	if (pad >= 0 && is_open && (r->flags & PERCH_ON_PAD) == 0 &&
+		r->until > ends[pad])
+		ends[pad] = r->until;
+}
+
 static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
 	const struct perch_reservation *r, int index)
 {
 	unsigned pad = set_of(index);
 	bool is_asking = r->state == PERCH_CLEARED || r->asked != 0;
 	bool has_begun = r->start <= fleet->now;
+
+	note_clearance(vehicle, r, index);
 
 	/* With a request to take off, the pilot says that it stands there. */
 	if (r->movement == PERCH_DEPARTURE) {
@@ -52,6 +68,10 @@ void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 
 		vehicle->booked = vehicle->due = 0;
 		vehicle->standing = vehicle->leaving = 0;
+		memset(vehicle->landing_until, 0,
+			sizeof(vehicle->landing_until));
+		memset(vehicle->take_off_until, 0,
+			sizeof(vehicle->take_off_until));
 		for (size_t j = 0; j < count; j++) {
 			if (strcmp(list[j].aircraft, vehicle->aircraft) == 0)
 				note_reservation(fleet, vehicle, &list[j],

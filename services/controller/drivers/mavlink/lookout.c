@@ -91,8 +91,16 @@ static void on_position(struct lookout *lookout, struct vehicle *vehicle,
 	struct mavlink_global_position_int at)
 {
 	contact_of(lookout, vehicle)->position_at = lookout->fleet.now;
+	vehicle->altitude = at.alt;
 	fleet_position(&lookout->fleet, vehicle, at.lat, at.lon);
 	fleet_sink_rate(&lookout->fleet, vehicle, at.vz);
+}
+
+static void on_state(struct lookout *lookout, struct vehicle *vehicle,
+	struct mavlink_extended_sys_state state)
+{
+	vehicle->is_vtol = state.vtol_state != 0;
+	fleet_landed(&lookout->fleet, vehicle, state.landed_state);
 }
 
 void lookout_receive(struct lookout *lookout, struct vehicle *vehicle,
@@ -106,8 +114,8 @@ void lookout_receive(struct lookout *lookout, struct vehicle *vehicle,
 	else if (frame->message == MAVLINK_COMMAND_ACK)
 		contact_read_answer(lookout, vehicle, frame);
 	else if (frame->message == MAVLINK_EXTENDED_SYS_STATE)
-		fleet_landed(&lookout->fleet, vehicle,
-			mavlink_unpack_extended_sys_state(frame).landed_state);
+		on_state(lookout, vehicle,
+			mavlink_unpack_extended_sys_state(frame));
 	else if (frame->message == MAVLINK_GLOBAL_POSITION_INT)
 		on_position(lookout, vehicle,
 			mavlink_unpack_global_position_int(frame));
