@@ -20,6 +20,7 @@ enum {
 	LEAST_MS_MAX = 2 * 60000,
 	WANTED_MS_MIN = 5 * 60000,
 	BUSY_MS = 60000, /* expected time until a busy approach is free */
+	ROOM_MS = 60000, /* time for a pilot to move a take-off forward */
 	GAIN_MS = 20000, /* a move must promise a landing so much sooner */
 	/* A new window waives the port's rules, such as a curfew. So it begins
 	 * at most this long before the booked one. */
@@ -205,6 +206,65 @@ static void find_window(const struct core *core,
 	}
 }
 
+/* ---- the aircraft on the pad leaves first ---- */
+
+/* Return the next take-off of the aircraft on the pad, unless it is due
+ * already. */
+static const struct core_reservation *later_take_off(
+	const struct core *core, size_t pad)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		const struct core_reservation *other = &core->reservations[i];
+		const struct perch_reservation *r = &other->ledger;
+
+		if (other->pad == pad && r->movement == PERCH_DEPARTURE &&
+			core->now < r->end &&
+			(r->state == PERCH_CONFIRMED ||
+				r->state == PERCH_CLEARED) &&
+			core_stands_on(core, pad, r->aircraft))
+			return core->now < r->start ? other : NULL;
+	}
+	return NULL;
+}
+
+/* True if a take-off has the first window that was free from `start` on. So its
+ * pilot probably wants to leave sooner. */
+static bool is_queued(const struct core *core,
+	const struct core_reservation *take_off, int64_t start)
+{
+	const struct perch_reservation *r = &take_off->ledger;
+
+	while (start < r->start - ROOM_MS) {
+		int64_t after = NEVER;
+
+		if (next_conflict(core, take_off, take_off->pad, start,
+			    &after) >= start + r->end - r->start)
+			return false;
+		start = after;
+	}
+	return true;
+}
+
+/* If a landing's window keeps the aircraft on its pad from leaving, return when
+ * it could begin behind a take-off that is moved to now. Otherwise 0. */
+static int64_t room_needed_until(
+	const struct core *core, const struct core_reservation *self)
+{
+	const struct core_reservation *take_off =
+		later_take_off(core, self->pad);
+
+	if (take_off == NULL || take_off->ledger.start < self->ledger.start ||
+		self->ledger.end <= core->now ||
+		core_is_barred(core, self->pad, NULL) ||
+		!is_queued(core, take_off, self->ledger.end))
+		return 0;
+
+	int64_t until = core->now + LEAD_MS + core->port.lead +
+			take_off->ledger.end - take_off->ledger.start +
+			core->port.before + core->port.after;
+	return self->ledger.start < until ? until : 0;
+}
+
 /* ---- aircraft that wait ---- */
 
 static bool has_slot(
@@ -232,6 +292,19 @@ static bool has_asked(
 				       !note->has_gone_around)));
 }
 
+/* True if more than the clearance of its take-off says that a flight has begun.
+ */
+static bool has_left(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	const struct core_note *note = core_note_of(core, &r->id);
+
+	return !r->has_pair || r->nonce != 0 ||
+	       (note != NULL &&
+		       (note->origin.has_departed || note->word_height != 0));
+}
+
 /* A flight that does not ask gets a few windows, so that people can end it in
  * the end. A `go_around` also says that the aircraft flies, so it waits while
  * the port of departure may still report that the aircraft has stayed. After a
@@ -240,15 +313,11 @@ static bool gets_new_window(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	const struct perch_reservation *r = &reservation->ledger;
-	const struct core_note *note = core_note_of(core, &r->id);
-	bool has_left = !r->has_pair || r->nonce != 0 ||
-			(note != NULL && (note->origin.has_departed ||
-						 note->word_height != 0));
 
 	if (core->now >= r->end + EMERGENCY_MS ||
 		r->start + LEAST_MS_MAX >= core->now + GO_AROUND_MS_MAX)
 		return false;
-	if (!has_left &&
+	if (!has_left(core, reservation) &&
 		(core->now < r->end ? core->now < r->start - BUSY_MS &&
 					      !reservation->was_diverted
 				    : core->now < r->end + INTERLOCK_SETTLE_MS))
@@ -272,7 +341,9 @@ static bool is_waiting(
 		core_is_on_ground(core, reservation))
 		return false;
 	if (r->state == PERCH_CONFIRMED)
-		return r->asked != 0;
+		return r->asked != 0 ||
+		       (r->start <= core->now && has_left(core, reservation) &&
+			       room_needed_until(core, reservation) != 0);
 	return r->state == PERCH_CONTINGENT &&
 	       (!core_is_ordered(core, reservation) || core_is_unusable(p)) &&
 	       gets_new_window(core, reservation);
@@ -353,14 +424,18 @@ static bool choose_slot(struct core *core, struct core_reservation *self,
 		ready_at(core, self, self->pad) <= planned)
 		return false;
 
+	/* The room that was made for a take-off stays free. */
+	bool with_own =
+		is_lost ||
+		(planned < r->start && later_take_off(core, self->pad) == NULL);
+
 	/* No pad takes an aircraft that the port's devices would not see. */
 	*out = (struct perch_slot){.start = NEVER};
 	if (has_slot(core, self)
 			? core_check_aircraft(core, r->aircraft) == ERR_OK
 			: core_check_aircraft(core, r->aircraft) !=
 				  ERR_NOT_FOUND)
-		find_window(
-			core, self, from, is_lost || planned < r->start, out);
+		find_window(core, self, from, with_own, out);
 	if (out->start <= from)
 		return out->start < present - GAIN_MS;
 
@@ -382,6 +457,24 @@ static bool choose_slot(struct core *core, struct core_reservation *self,
 	return !has_slot(core, self) && is_in_service(core, self->pad) &&
 	       core->pads[self->pad].state.is == PAD_OCCUPIED &&
 	       find_on_pad(core, self, self->pad, from, out);
+}
+
+/* Like choose_slot, but make room for the aircraft on the pad, unless the
+ * flight can land elsewhere sooner. A flight that has not asked stays on its
+ * pad. */
+static bool choose_move(struct core *core, struct core_reservation *self,
+	struct perch_slot *out)
+{
+	const struct perch_reservation *r = &self->ledger;
+	int64_t until = room_needed_until(core, self);
+	bool is_chosen = (r->state != PERCH_CONFIRMED || r->asked != 0) &&
+			 choose_slot(core, self, out);
+
+	if (until == 0 || (is_chosen && strcmp(out->pad, r->pad) != 0 &&
+				  out->start < until))
+		return is_chosen;
+	return find_on_pad(core, self, self->pad, until + ROOM_MS, out) ||
+	       is_chosen;
 }
 
 static bool send_around(struct core *core, struct core_reservation *self,
@@ -440,8 +533,9 @@ void core_serve_waiting(struct core *core, struct core_reservation *reservation,
 	if (reservation->waiting_since == 0)
 		reservation->waiting_since = core->now;
 
-	bool is_urgent = reservation->ledger.state == PERCH_CONTINGENT &&
-			 is_hopeless(core, reservation);
+	bool is_urgent = room_needed_until(core, reservation) != 0 ||
+			 (reservation->ledger.state == PERCH_CONTINGENT &&
+				 is_hopeless(core, reservation));
 	int64_t due = core->now -
 		      (is_urgent ? CORE_WAIT_CONTINGENT_MS : CORE_WAIT_MS);
 
@@ -453,7 +547,7 @@ void core_serve_waiting(struct core *core, struct core_reservation *reservation,
 		!reservation->pending.is_sent &&
 		!is_unheard(core, reservation) &&
 		reservation->withdrawn_height <= core->read_height &&
-		choose_slot(core, reservation, &slot))
+		choose_move(core, reservation, &slot))
 		send_around(core, reservation, &slot, out);
 }
 

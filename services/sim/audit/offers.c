@@ -152,6 +152,70 @@ static time_ms soonest(
 	       (3 * SECONDS << earlier_of(flight->last.lapses, 3));
 }
 
+/* ---- the aircraft on the pad leaves first ---- */
+
+static const struct audit_flight *later_take_off(
+	const struct audit *audit, const struct audit_pad *pad)
+{
+	const struct audit_flight *first = NULL;
+
+	for (size_t i = 0; i < audit->count; i++) {
+		const struct perch_reservation *r = audit->listed[i]->r;
+
+		if (audit->listed[i]->pad == pad &&
+			r->movement == PERCH_DEPARTURE &&
+			audit->clock < r->end &&
+			(r->state == PERCH_CONFIRMED ||
+				r->state == PERCH_CLEARED) &&
+			audit_stands_on(audit, pad, r->aircraft) &&
+			(first == NULL || r->start < first->r->start))
+			first = audit->listed[i];
+	}
+	return first != NULL && audit->clock < first->r->start ? first : NULL;
+}
+
+/* True if the take-off could have been booked a minute sooner, from `from` on.
+ */
+static bool fits_sooner(const struct audit *audit,
+	const struct audit_flight *take_off, time_ms from)
+{
+	struct audit_span taken[AUDIT_FLIGHTS_MAX + 4];
+	size_t count = list_taken(audit, take_off, take_off->pad, taken);
+	time_ms length = take_off->r->end - take_off->r->start;
+
+	for (size_t i = 0; i <= count; i++) {
+		time_ms start = i < count ? taken[i].until : from;
+		bool fits =
+			from <= start && start < take_off->r->start - MINUTES;
+
+		for (size_t k = 0; fits && k < count; k++)
+			fits = taken[k].until <= start ||
+			       start + length <= taken[k].from;
+		if (fits)
+			return true;
+	}
+	return false;
+}
+
+/* Return until when the aircraft on the pad needs the flight's window, or 0. */
+static time_ms room_until(
+	const struct audit *audit, const struct audit_flight *flight)
+{
+	const struct perch_port *port = &audit->core->port;
+	const struct audit_flight *take_off =
+		later_take_off(audit, flight->pad);
+
+	if (take_off == NULL || take_off->r->start < flight->r->start ||
+		flight->r->end <= audit->clock ||
+		audit_is_barred(audit, flight->pad, NULL) ||
+		fits_sooner(audit, take_off, flight->r->end))
+		return 0;
+
+	time_ms until = audit->clock + 3 * SECONDS + port->lead + port->before +
+			port->after + take_off->r->end - take_off->r->start;
+	return flight->r->start < until ? until : 0;
+}
+
 /* ---- the flight's present slot ---- */
 
 static bool has_slot(
@@ -227,7 +291,9 @@ static struct ruling rule_on_slot(const struct audit *audit,
 		ready_at(audit, flight, flight->pad) <= due)
 		return FORBID("the flight is merely early");
 
-	*out = best_slot(audit, flight, from, !is_good || due < r->start);
+	*out = best_slot(audit, flight, from,
+		!is_good || (due < r->start && later_take_off(audit,
+						       flight->pad) == NULL));
 	if (out->window.from > from && (!is_good || is_put_off) &&
 		r->alternate_pad[0] != '\0' &&
 		audit->now > flight->alternate_at + 30 * SECONDS) {
@@ -243,6 +309,27 @@ static struct ruling rule_on_slot(const struct audit *audit,
 		       : FORBID("no slot is better");
 }
 
+static struct ruling rule_on_move(const struct audit *audit,
+	const struct audit_flight *flight, struct audit_slot *out)
+{
+	time_ms until = room_until(audit, flight);
+	struct ruling ruling =
+		flight->r->state == PERCH_CONFIRMED && flight->r->asked == 0
+			? FORBID("the pilot has not asked")
+			: rule_on_slot(audit, flight, out);
+	bool lands_elsewhere = ruling.is == DUE && out->pad != flight->pad &&
+			       (out->pad == NULL || out->window.from < until);
+
+	if (until == 0 || lands_elsewhere)
+		return ruling;
+
+	struct audit_slot behind = own_slot(audit, flight, until + MINUTES);
+	if (behind.pad == NULL)
+		return ruling;
+	*out = behind;
+	return DEMAND("the aircraft on the pad must leave first");
+}
+
 /* ---- waiting ---- */
 
 static struct ruling rule_on_waiting(
@@ -252,13 +339,14 @@ static struct ruling rule_on_waiting(
 	const struct audit_pad *pad = flight->pad;
 	const struct core_pad *own = &audit->core->pads[pad->index];
 	bool is_sure = !audit_may_have_stayed(audit, flight);
-	bool waits = r->state == PERCH_CONFIRMED && r->asked != 0;
+	bool has_left = !r->has_pair || r->nonce != 0 ||
+			flight->history.has_departed ||
+			flight->history.word_height != 0;
+	bool waits = r->state == PERCH_CONFIRMED &&
+		     (r->asked != 0 || (has_left && r->start <= audit->clock &&
+					       room_until(audit, flight) != 0));
 
 	if (r->state == PERCH_CONTINGENT) {
-		bool has_left = !r->has_pair || r->nonce != 0 ||
-				flight->history.has_departed ||
-				flight->history.word_height != 0;
-
 		/* audit_stops checks the controller's orders. */
 		waits = (!own->has_order ||
 				!same_id(&own->ordered_id, &r->id) ||
@@ -300,8 +388,10 @@ static struct ruling rule_on_offer(const struct audit *audit,
 
 	/* After an outage, the present slot gets its chance first. */
 	time_ms patience =
-		(flight->r->state == PERCH_CONTINGENT &&
-					!promises_landing(audit, flight)
+		(room_until(audit, flight) != 0 ||
+					(flight->r->state == PERCH_CONTINGENT &&
+						!promises_landing(
+							audit, flight))
 				? 10
 				: 30) *
 		SECONDS;
@@ -312,7 +402,7 @@ static struct ruling rule_on_offer(const struct audit *audit,
 		return FORBID("the aircraft has hardly waited");
 	if (flight->withdrawn_height > audit->view.table_height)
 		return FORBID("its timetable is old");
-	return rule_on_slot(audit, flight, out);
+	return rule_on_move(audit, flight, out);
 }
 
 static void check_offer(struct audit *audit, struct audit_flight *flight,
