@@ -9,9 +9,8 @@
 // "silent" and "speak". Each frame that comes is printed as one JSON line, with
 // `signed`: whether it has a valid signature.
 //
-// A go-around is accepted and not flown, as in a multicopter. After the line
-// "ardupilot", it is "unsupported". Version 1 with a passphrase is an ArduPilot
-// with a new key: it begins to sign when it gets a signed frame.
+// Version 1 with a passphrase is an ArduPilot with a new key: it begins to sign
+// when it gets a signed frame.
 const dgram = require("dgram");
 const readline = require("readline");
 const {PassThrough} = require("stream");
@@ -34,7 +33,6 @@ const second = new MavLinkProtocolV2(
   key ? MavLinkProtocolV2.IFLAG_SIGNED : 0,
 );
 let protocol = version === 1 ? new MavLinkProtocolV1(system, 1) : second;
-let goAround = common.MavResult.ACCEPTED;
 const registry = {...minimal.REGISTRY, ...common.REGISTRY};
 const socket = dgram.createSocket(address.includes(":") ? "udp6" : "udp4");
 const input = new PassThrough();
@@ -73,14 +71,6 @@ function arm() {
   send(command);
 }
 
-function answer(command) {
-  const ack = new common.CommandAck();
-  ack.command = command;
-  ack.result = goAround;
-  ack.targetSystem = authoriser;
-  send(ack);
-}
-
 input
   .pipe(new MavLinkPacketSplitter())
   .pipe(new MavLinkPacketParser())
@@ -91,11 +81,6 @@ input
       key && packet.signature && packet.signature.matches(key),
     );
     if (signed) protocol = second;
-    if (
-      type === common.CommandLong &&
-      data.command === common.MavCmd.DO_GO_AROUND
-    )
-      answer(data.command);
     console.log(
       JSON.stringify({
         name: type ? type.MSG_NAME : packet.header.msgid,
@@ -113,7 +98,6 @@ readline
   .on("line", (line) => {
     if (line === "arm") arm();
     else if (line === "echo") console.log('{"name": "echo"}');
-    else if (line === "ardupilot") goAround = common.MavResult.UNSUPPORTED;
     else if (line === "silent") silent = true;
     else if (line === "speak") silent = false;
     else landed = states[line];

@@ -473,6 +473,16 @@ static bool choose_move(struct core *core, struct core_reservation *self,
 	if (until == 0 || (is_chosen && strcmp(out->pad, r->pad) != 0 &&
 				  out->start < until))
 		return is_chosen;
+
+	/* If the ledger has the pad as empty, the next request would move the
+	 * window back to now, unless the take-off lies in between. */
+	if (core_occupant(core, self->pad) == NULL &&
+		!core->pads[self->pad].ledger.blocked &&
+		find_on_pad(core, self, self->pad,
+			later_of(until + ROOM_MS,
+				later_take_off(core, self->pad)->ledger.end),
+			out))
+		return true;
 	return find_on_pad(core, self, self->pad, until + ROOM_MS, out) ||
 	       is_chosen;
 }

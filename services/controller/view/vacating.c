@@ -27,13 +27,14 @@ void vacating_on_op(const struct step *step, struct vacating *pads,
 }
 
 /* The ledger does not keep a report, so one that this process has not read is
- * lost. Say what to do if a pad is free there, but unknown here. */
+ * lost. Say what to do if a pad is free there, but unknown here. Nobody is sent
+ * to a pad that has an order. */
 static void ask_staff(
 	const struct step *step, struct vacating *self, size_t pad)
 {
 	const struct core_pad *p = &step->core->pads[pad];
 	bool is_needed =
-		self->staff_at == 0 && p->unknown_since != 0 &&
+		self->staff_at == 0 && !p->has_order && p->unknown_since != 0 &&
 		step->clock->now - p->unknown_since >= CORE_UNKNOWN_MS &&
 		p->state.is_silent && core_occupant(step->core, pad) == NULL;
 

@@ -447,6 +447,27 @@ static void check_stop(struct apron *apron, const struct apron_pad *pad)
 			aircraft->name);
 }
 
+/* True if another aircraft stands on the landing's pad, or did just now, and
+ * has booked its take-off behind that landing. */
+static bool delays_take_off(
+	const struct apron *apron, const struct apron_booking *landing)
+{
+	const struct apron_pad *pad = landing->pad;
+	bool has_changed = apron->now < pad->device->changed_at + REASON_MS;
+
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		const struct apron_booking *other = &apron->bookings[i];
+
+		if (other->pad == pad &&
+			other->movement == MOVEMENT_DEPARTURE &&
+			other->aircraft != landing->aircraft &&
+			other->start >= landing->end &&
+			(other->aircraft == pad->aircraft || has_changed))
+			return true;
+	}
+	return false;
+}
+
 /* A landing may be moved if it is contingent, if its aircraft has waited, or if
  * its window runs out. The aircraft may also stand on another pad. After an
  * outage, the controller may act on old news. */
@@ -471,6 +492,7 @@ void rules_on_withdrawal(
 			aircraft->pad != NULL && aircraft->pad != pad) ||
 		(before->state == RESERVATION_CONFIRMED &&
 			(before->end < now + MINUTE_MS ||
+				delays_take_off(apron, before) ||
 				(asked != 0 &&
 					asked < now - 25 * SECOND_MS))) ||
 		rules_healthy_since(apron, pad->port) > now - REASON_MS ||

@@ -100,6 +100,8 @@ struct audit_pad {
 	struct pad_state state; /* unknown: the rest is the last known state */
 	bool was_measured, was_empty, has_broken_off;
 	time_ms stands_since, unknown_since, refused_since;
+	char unheard[DRIVER_NAME_SIZE]; /* the last pad_state.unheard */
+	time_ms unheard_at;
 	bool is_undated; /* the clock has stepped while its aircraft came */
 	struct audit_flight *occupant; /* on the ledger */
 
@@ -308,6 +310,9 @@ bool audit_group_is_contingent(
 /* Return why the measurements end this movement, or NULL. */
 const char *audit_danger(const struct audit *audit,
 	const struct audit_flight *flight, bool is_arrival);
+/* True if this aircraft's silence was the pad's only doubt within `span`. */
+bool audit_was_unheard(const struct audit *audit, const struct audit_pad *pad,
+	const char *aircraft, time_ms span);
 
 /* ---- transactions.c ---- */
 

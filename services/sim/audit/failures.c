@@ -20,7 +20,9 @@ static bool has_waiting(
 		const struct audit_flight *flight = audit->listed[i];
 
 		if (flight->pad == pad &&
-			(!to_land || audit_is_landing(flight)) &&
+			(!to_land || audit_is_landing(flight) ||
+				audit_was_unheard(audit, pad,
+					flight->r->aircraft, INT64_MAX)) &&
 			is_awaited(audit, flight))
 			return true;
 	}
@@ -165,6 +167,25 @@ static bool is_denied(const struct audit *audit, struct audit_pad *pad)
 	return true;
 }
 
+/* True if the pad is unknown only because the aircraft that may use it is
+ * silent. */
+static bool moves_unheard(
+	const struct audit *audit, const struct audit_pad *pad)
+{
+	const struct core_pad *own = &audit->core->pads[pad->index];
+
+	for (size_t i = 0; i < audit->count; i++) {
+		const struct audit_flight *flight = audit->listed[i];
+
+		if (flight->pad == pad && audit_is_cleared(audit, flight))
+			return audit_danger(audit, flight,
+				       flight->r->movement == PERCH_ARRIVAL) ==
+			       NULL;
+	}
+	return own->has_order &&
+	       audit_was_unheard(audit, pad, own->order.aircraft, 5 * SECONDS);
+}
+
 /* Return how the reason of the pad's report begins, or NULL if none is due. */
 static const char *find_trouble(
 	const struct audit *audit, struct audit_pad *pad)
@@ -175,7 +196,7 @@ static const char *find_trouble(
 		return pad->journal->stop;
 	if (pad->unknown_since != 0) {
 		if (audit->now < pad->unknown_since + 5 * SECONDS ||
-			may_sleep(audit, pad))
+			may_sleep(audit, pad) || moves_unheard(audit, pad))
 			return denial;
 		return pad->state.refusal[0] != '\0' ? STATION_REFUSAL
 						     : "state unknown";

@@ -459,6 +459,10 @@ static void on_receipt(struct audit *audit, const struct audit_tx *last)
 static void on_measured(struct audit *audit, struct audit_pad *pad,
 	const struct pad_state *state)
 {
+	if (state->unheard[0] != '\0') {
+		memcpy(pad->unheard, state->unheard, sizeof(pad->unheard));
+		pad->unheard_at = audit->now;
+	}
 	if (state->is == PAD_UNKNOWN) {
 		pad->state.is = PAD_UNKNOWN;
 		memcpy(pad->state.refusal, state->refusal,

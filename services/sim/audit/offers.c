@@ -323,7 +323,12 @@ static struct ruling rule_on_move(const struct audit *audit,
 	if (until == 0 || lands_elsewhere)
 		return ruling;
 
-	struct audit_slot behind = own_slot(audit, flight, until + MINUTES);
+	struct audit_slot behind = own_slot(audit, flight,
+		later_time(until + MINUTES,
+			later_take_off(audit, flight->pad)->r->end));
+	if (behind.pad == NULL || flight->pad->occupant != NULL ||
+		flight->pad->ledger->blocked)
+		behind = own_slot(audit, flight, until + MINUTES);
 	if (behind.pad == NULL)
 		return ruling;
 	*out = behind;
@@ -402,6 +407,13 @@ static struct ruling rule_on_offer(const struct audit *audit,
 		return FORBID("the aircraft has hardly waited");
 	if (flight->withdrawn_height > audit->view.table_height)
 		return FORBID("its timetable is old");
+
+	bool asks_in_vain = flight->r->until == 0 && has_asked(flight) &&
+			    audit->now > flight->waits_since + 2 * MINUTES;
+	if (audit_was_unheard(
+		    audit, flight->pad, flight->r->aircraft, 10 * SECONDS) &&
+		!audit_is_barred(audit, flight->pad, flight) && !asks_in_vain)
+		return FORBID("the aircraft is merely silent");
 	return rule_on_move(audit, flight, out);
 }
 

@@ -317,7 +317,17 @@ const char *audit_danger(const struct audit *audit,
 	bool is_occupied = state->is == PAD_OCCUPIED;
 	bool has_begun = is_occupied == is_arrival ||
 			 same_name(state->overhead, aircraft);
+	bool is_crossed = false;
 
+	for (size_t i = 0; i < audit->pad_count && !has_begun; i++) {
+		if (is_other(audit->pads[i].state.settled_overhead, aircraft) &&
+			audit_same_group(pad, &audit->pads[i]))
+			is_crossed = true;
+	}
+
+	if (pad->unknown_since != 0 && !is_crossed &&
+		audit_was_unheard(audit, pad, aircraft, 5 * SECONDS))
+		return NULL;
 	if (pad->unknown_since != 0)
 		return audit->now - pad->unknown_since >= 5 * SECONDS
 			       ? "the pad has been unknown for 5 s"
@@ -328,11 +338,12 @@ const char *audit_danger(const struct audit *audit,
 	if (!is_arrival && !is_occupied && !state->by_air &&
 		!audit_has_measured(pad, false, NULL))
 		return "the aircraft was carried away";
+	return is_crossed ? "another aircraft is in the approach" : NULL;
+}
 
-	for (size_t i = 0; i < audit->pad_count && !has_begun; i++) {
-		if (is_other(audit->pads[i].state.settled_overhead, aircraft) &&
-			audit_same_group(pad, &audit->pads[i]))
-			return "another aircraft is in the approach";
-	}
-	return NULL;
+bool audit_was_unheard(const struct audit *audit, const struct audit_pad *pad,
+	const char *aircraft, time_ms span)
+{
+	return pad->unheard_at != 0 && audit->now - pad->unheard_at < span &&
+	       same_name(pad->unheard, aircraft) && !pad->was_stopped;
 }

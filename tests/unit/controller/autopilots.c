@@ -723,3 +723,51 @@ TEST(recorded_failsafes)
 	assert_false(read_pad(0).by_air);
 	finish();
 }
+
+/* A battery failsafe at 77 s flies on to the mission's landing. */
+TEST(a_recorded_landing_sequence)
+{
+	begin_replay(FLIGHTS "arducopter_landing_sequence.tlog",
+		"A@35.5494:139.7798,B@35.5575:139.7798");
+	expect_pads(16, 120, "empty", "empty");
+	clear_on_b();
+	expect_pads(120, 163, "empty", "empty");
+	expect_pads(168, 190, "empty", A);
+	assert_int_equal(read_pad(1).broken_off, 0);
+	finish();
+}
+
+/* The QuadPlane reports LANDING once more at 133 s, after its touchdown. */
+TEST(recorded_flights_of_a_vtol)
+{
+	begin_replay(FLIGHTS "arduplane_vtol_flights.tlog",
+		"A@35.5494:139.7798,B@35.5602:139.7798");
+	expect_pads(12, 60, "empty", "empty");
+	clear_on_b();
+	expect_pads(60, 130, "empty", "empty");
+	expect_pads(137, 154, "empty", A);
+	assert_in_range(read_pad(1).landed_at - tlog.begin, 130000, 134500);
+
+	expect_pads(158, 200, "empty", "empty");
+	clear_on_b();
+	expect_pads(200, 266, "empty", "empty");
+	expect_pads(273, 276, "empty", A);
+	assert_int_equal(read_pad(1).broken_off, 0);
+	finish();
+}
+
+/* The QuadPlane skips its delay, and reports the ground for only 1.9 s. That
+ * counts as a broken-off approach. */
+TEST(a_recorded_stop_of_a_vtol)
+{
+	begin_replay(FLIGHTS "arduplane_vtol_stop.tlog",
+		"A@35.5494:139.7798,B@35.5575:139.7798");
+	expect_pads(20, 60, "empty", "empty");
+	clear_on_b();
+	expect_pads(60, 114, "empty", "empty");
+	expect_pads(116, 119, "empty", "");
+	expect_pads(123, 130, "empty", "empty");
+	assert_string_equal(read_pad(1).overhead, A);
+	assert_int_equal(read_pad(1).broken_off, 1);
+	finish();
+}

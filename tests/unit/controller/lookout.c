@@ -1,0 +1,289 @@
+/* tests/unit/controller/lookout.c -- the MAVLink driver's decisions together
+ * with the core: radio gaps, and two aircraft that need one pad. */
+/* test: short sanitized arm64 */
+#include "core_fixture.h"
+
+#include "controller/drivers/mavlink/lookout.h"
+
+enum { SECOND = 1000, STEP_MS = 500, EAST = 1390000000, NORTH = 350000000 };
+enum { FAR = 500 };
+
+static struct craft {
+	enum landed landed;
+	int north, height; /* metres from pad A */
+	bool is_silent;
+	unsigned loss; /* percent of its frames */
+} crafts[2], *const one = &crafts[0], *const two = &crafts[1];
+
+static const struct driver_setup setup = {"haneda", 1, {"A"}};
+static struct lookout lookout;
+static uint32_t dice;
+
+static void send_frame(size_t i, struct mavlink_frame frame)
+{
+	dice = dice * 1664525 + 1013904223;
+	if (!crafts[i].is_silent && (dice >> 16) % 100 >= crafts[i].loss)
+		lookout_receive(&lookout, &lookout.fleet.vehicles[i], &frame);
+}
+
+static void report(size_t i)
+{
+	struct mavlink_global_position_int position = {
+		.lat = NORTH + 90 * crafts[i].north,
+		.lon = EAST,
+		.alt = 1000 * crafts[i].height};
+	struct mavlink_extended_sys_state state = {
+		.vtol_state = 3, .landed_state = (uint8_t)crafts[i].landed};
+
+	send_frame(i, mavlink_pack_global_position_int(position));
+	send_frame(i, mavlink_pack_extended_sys_state(state));
+}
+
+/* Pass the orders to the lookout, and keep the actions that tests look for. */
+static void carry_out(size_t first)
+{
+	size_t kept = first;
+
+	for (size_t i = first; i < fixture.actions.count; i++) {
+		const struct core_action action = fixture.actions.items[i];
+
+		if (action.type == ACTION_MOVE)
+			(void)lookout_clear(&lookout, PAD_A, &action.movement);
+		if (action.type == ACTION_ABORT || action.type == ACTION_CLOSE)
+			(void)lookout_abort(&lookout, PAD_A);
+		if (action.type == ACTION_ABORT ||
+			action.type == ACTION_CLOSE ||
+			action.type == ACTION_SUBMIT)
+			fixture.actions.items[kept++] = action;
+	}
+	fixture.actions.count = kept;
+}
+
+static void run(time_ms span)
+{
+	for (time_ms i = 0; i < span; i += STEP_MS) {
+		size_t first = fixture.actions.count;
+
+		lookout_set_time(&lookout, fixture.now += STEP_MS);
+		lookout_timetable(
+			&lookout, fixture.reservations, fixture.count);
+		for (size_t k = 0; k < 2 && fixture.now % SECOND == 0; k++)
+			report(k);
+		lookout_poll(&lookout);
+		lookout_pad_state(&lookout, PAD_A, &fixture.pads[PAD_A]);
+
+		send_sync();
+		send_pads();
+		carry_out(first);
+		lookout.outbox_count = 0;
+	}
+}
+
+/* Begin with JA01's reservation, at a port where only pad A is open. */
+static struct perch_reservation *start(enum perch_movement movement)
+{
+	bool lands = movement == PERCH_ARRIVAL;
+	struct perch_reservation *r = begin_with(movement);
+
+	memset(&lookout, 0, sizeof(lookout));
+	lookout_start(&lookout, &setup, 10, fixture.now);
+	lookout.fleet.radius = 5;
+	lookout.fleet.pads[PAD_A].position = (struct position){NORTH, EAST};
+	lookout.fleet.pads[PAD_A].has_position = true;
+	fleet_grow(&lookout.fleet, 1);
+	fleet_add(&lookout.fleet, "JA01", -1);
+	fleet_add(&lookout.fleet, "JA02", -1);
+
+	*one = lands ? (struct craft){IN_AIR, FAR, 30}
+		     : (struct craft){ON_GROUND};
+	*two = (struct craft){ON_GROUND, FAR};
+	fixture.port.pads[PAD_B].open = fixture.port.pads[PAD_C].open = false;
+	send_ledger();
+	run(10 * SECOND);
+	r->flags = lands ? PERCH_AIRBORNE : 0;
+	send_ledger();
+	return r;
+}
+
+static void give_alternate(struct perch_reservation *r)
+{
+	snprintf(r->alternate_pad, sizeof(r->alternate_pad), "Z");
+	send_ledger();
+}
+
+static bool has_sent(enum core_tx_kind kind)
+{
+	return has_action(ACTION_SUBMIT, kind);
+}
+
+/* ---- silence ---- */
+
+static void descend_unheard(void)
+{
+	*one = (struct craft){LANDING, 0, 10};
+	run(5 * SECOND);
+	one->is_silent = true;
+	fixture.actions.count = 0;
+	run(30 * SECOND);
+	assert_int_equal(fixture.pads[PAD_A].is, PAD_UNKNOWN);
+	assert_int_equal(fixture.actions.count, 0);
+}
+
+TEST(a_gap_in_the_descent_takes_nothing)
+{
+	for (uint32_t seed = 0; seed < 50; seed++) {
+		clear(start(PERCH_ARRIVAL));
+		descend_unheard();
+		dice = seed;
+		*one = (struct craft){ON_GROUND, .loss = 30};
+		run(20 * SECOND);
+		assert_true(has_sent(CORE_TX_LANDED));
+		assert_false(has_sent(CORE_TX_REVOKE));
+	}
+}
+
+TEST(a_gap_does_not_stop_an_emergency)
+{
+	declare_emergency(start(PERCH_ARRIVAL), true);
+	descend_unheard();
+}
+
+TEST(a_gap_outlasts_the_window)
+{
+	for (time_ms boot = 0; boot <= 5 * SECOND; boot += 5 * SECOND) {
+		struct perch_reservation *r = start(PERCH_ARRIVAL);
+
+		clear(r);
+		descend_unheard();
+		run(5 * MINUTE);
+		r->state = PERCH_CONTINGENT;
+		give_alternate(r);
+		run(5 * MINUTE);
+		assert_true(has_sent(CORE_TX_UNUSABLE));
+
+		*one = (struct craft){UNDEFINED};
+		run(boot);
+		one->landed = ON_GROUND;
+		run(5 * SECOND);
+		assert_false(has_sent(CORE_TX_GO_AROUND));
+		assert_int_equal(
+			submitted_tx(CORE_TX_LANDED).time, r->until - 1);
+	}
+}
+
+TEST(a_landing_that_is_seen_to_be_late_keeps_its_time)
+{
+	struct perch_reservation *r = start(PERCH_ARRIVAL);
+
+	clear(r);
+	run(MINUTE);
+	*one = (struct craft){ON_GROUND, .is_silent = true};
+	run(10 * SECOND);
+	one->is_silent = false;
+	run(5 * SECOND);
+	assert_true(submitted_tx(CORE_TX_LANDED).time > r->until);
+}
+
+TEST(another_aircraft_ends_the_clearance_of_a_silent_one)
+{
+	clear(start(PERCH_ARRIVAL));
+	descend_unheard();
+	two->north = 0;
+	run(7 * SECOND);
+	assert_true(has_sent(CORE_TX_REVOKE));
+}
+
+TEST(a_stop_ends_the_clearance_of_a_silent_aircraft)
+{
+	clear(start(PERCH_ARRIVAL));
+	descend_unheard();
+	snprintf(
+		fixture.journal.pads[PAD_A].stop, DRIVER_REASON_SIZE, "stop: ");
+	run(SECOND);
+	assert_true(has_sent(CORE_TX_REVOKE));
+}
+
+TEST(a_gap_in_the_climb_takes_nothing)
+{
+	struct perch_reservation *r = start(PERCH_DEPARTURE);
+
+	clear(r);
+	one->is_silent = true;
+	run(55 * SECOND);
+	assert_int_equal(fixture.actions.count, 0);
+
+	run(20 * SECOND);
+	*one = (struct craft){TAKEOFF, 0, 10};
+	run(5 * SECOND);
+	assert_int_equal(submitted_tx(CORE_TX_DEPARTED).time, r->until - 1);
+}
+
+TEST(a_port_that_stays_deaf_offers_the_alternate)
+{
+	struct perch_reservation *r = start(PERCH_ARRIVAL);
+
+	give_alternate(r);
+	one->is_silent = true;
+	run(5 * SECOND);
+	request_clearance(r);
+	send_ledger();
+	run(2 * MINUTE);
+	assert_false(has_sent(CORE_TX_GO_AROUND));
+	run(SECOND);
+	assert_true(has_sent(CORE_TX_GO_AROUND));
+}
+
+TEST(a_vtol_leaves_its_pad_only_by_climbing)
+{
+	start(PERCH_DEPARTURE);
+	*one = (struct craft){IN_AIR, 0, 1};
+	run(2 * MINUTE);
+	assert_int_equal(fixture.pads[PAD_A].is, PAD_OCCUPIED);
+	one->height = 3;
+	run(4 * SECOND);
+	assert_true(has_sent(CORE_TX_DEPARTED));
+}
+
+/* ---- the aircraft on the pad leaves first ---- */
+
+enum variant {
+	PLAIN,
+	UNASKED,
+	EARLY,
+	BLOCKED,
+	LONG_WINDOW,
+	NO_HURRY,
+	VARIANTS
+};
+
+TEST(a_landing_makes_room_for_the_take_off)
+{
+	for (enum variant variant = PLAIN; variant < VARIANTS; variant++) {
+		struct perch_reservation *landing = start(PERCH_ARRIVAL);
+
+		two->north = 0;
+		run(5 * SECOND);
+		fixture.port.pads[PAD_A].blocked = variant == BLOCKED;
+		landing->start += variant == EARLY ? 2 * MINUTE : 0;
+		landing->end += (variant == LONG_WINDOW ? 25 : 3) * MINUTE;
+
+		struct perch_reservation *take_off =
+			add_reservation(PAD_A, "JA02", PERCH_DEPARTURE);
+		take_off->start =
+			landing->end + (variant == NO_HURRY ? 10 * MINUTE : 0);
+		take_off->end = take_off->start + 3 * MINUTE;
+		send_ledger();
+		if (variant != UNASKED)
+			request_clearance(landing);
+		send_ledger();
+
+		run(11 * SECOND);
+		assert_int_equal(
+			has_sent(CORE_TX_GO_AROUND), variant != NO_HURRY);
+		if (variant != NO_HURRY)
+			assert_true(
+				submitted_tx(CORE_TX_GO_AROUND).slot.start >
+				(variant < BLOCKED ? take_off->start
+						   : fixture.now + 4 * MINUTE));
+	}
+}
