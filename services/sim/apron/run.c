@@ -8,7 +8,7 @@
 #include "base/check.h"
 #include "facts.h"
 #include "ledger.h"
-#include "pilot.h"
+#include "flyer.h"
 #include "rules.h"
 #include "story.h"
 #include "trouble.h"
@@ -67,7 +67,7 @@ static void on_order(void *self, const struct station *station, size_t index,
 			change == STATION_RENEWED ? " from now" : "");
 
 	rules_on_order(apron, pad, change);
-	pilot_on_order(apron, pad, change);
+	flyer_on_order(apron, pad, change);
 	if (change == STATION_ORDERED)
 		apron_invite_trouble(apron, pad, 12);
 }
@@ -219,7 +219,7 @@ static void step(struct apron *apron)
 		trouble_step_staff(apron);
 	for (size_t i = 0; i < APRON_AIRCRAFT; i++) {
 		if (now >= apron->aircraft[i].next_at)
-			pilot_step(apron, &apron->aircraft[i]);
+			flyer_step(apron, &apron->aircraft[i]);
 	}
 	for (size_t i = 0; i < APRON_PORTS; i++) {
 		if (now >= apron->ports[i].station.next_at)

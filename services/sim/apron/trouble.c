@@ -6,7 +6,7 @@
 #include "trouble.h"
 
 #include "ledger.h"
-#include "pilot.h"
+#include "flyer.h"
 #include "plan.h"
 #include "rules.h"
 #include "story.h"
@@ -275,7 +275,7 @@ static bool race_abort(struct apron *apron, struct apron_pad *pad)
 
 	time_ms earlier = apron_draw(apron, 100, 1000);
 	struct apron_letter letter =
-		pilot_request(apron, aircraft, APRON_PHONE_AHEAD_MS - earlier);
+		flyer_request(apron, aircraft, APRON_PHONE_AHEAD_MS - earlier);
 	letter.made_at -= earlier;
 	letter.due = apron_later(apron, 2, 12);
 	ledger_post(apron, &letter);
@@ -294,7 +294,7 @@ static bool ask_and_leave(struct apron *apron, struct apron_pad *pad)
 			aircraft->flight.from->port != pad->port)
 			continue;
 
-		struct apron_letter letter = pilot_request(apron, aircraft, 0);
+		struct apron_letter letter = flyer_request(apron, aircraft, 0);
 		ledger_send(apron, &letter);
 		aircraft->ask_at =
 			latest(apron->now, aircraft->flight.starts_at) +
@@ -315,7 +315,7 @@ static bool go_around(struct apron *apron, struct apron_pad *pad)
 		return false;
 
 	struct apron_pad *target = aircraft->target;
-	if (!pilot_break_off(apron, aircraft))
+	if (!flyer_break_off(apron, aircraft))
 		return false;
 	if (target != NULL && target->port->sees_flights) {
 		target->device->broken_off++;
@@ -349,7 +349,7 @@ static bool declare(struct apron *apron, struct apron_pad *pad)
 
 	if (aircraft == NULL)
 		return false;
-	pilot_declare(apron, aircraft, apron_chance(apron, 50) ? pad : NULL);
+	flyer_declare(apron, aircraft, apron_chance(apron, 50) ? pad : NULL);
 	return true;
 }
 
@@ -363,7 +363,7 @@ static bool crowd(struct apron *apron, struct apron_pad *pad)
 
 		if (aircraft == ordered || !apron_is_in_air(aircraft))
 			continue;
-		pilot_declare(apron, aircraft, pad);
+		flyer_declare(apron, aircraft, pad);
 		apron_invite_trouble(apron, pad, 100);
 		return true;
 	}
@@ -377,7 +377,7 @@ static bool move_emergency(struct apron *apron, struct apron_pad *pad)
 	if (aircraft == NULL)
 		return false;
 	aircraft->emergency_moves = (unsigned)apron_draw(apron, 1, 4);
-	pilot_declare(apron, aircraft, pad);
+	flyer_declare(apron, aircraft, pad);
 	if (aircraft->target == NULL)
 		aircraft->next_at = aircraft->declare_at;
 	return true;
@@ -390,13 +390,13 @@ static bool declare_on_ground(struct apron *apron, struct apron_pad *pad)
 	struct apron_aircraft *aircraft = find_leaving(pad);
 
 	if (aircraft == NULL || apron_ordered(apron, pad) != aircraft ||
-		!pilot_break_off(apron, aircraft))
+		!flyer_break_off(apron, aircraft))
 		return false;
 	story_add(apron, pad, aircraft, "the pilot switches %s off",
 		aircraft->name);
 	aircraft->has_given_up = true;
 	aircraft->tidy_at = apron->now + EMERGENCY_MS;
-	pilot_declare(apron, aircraft,
+	flyer_declare(apron, aircraft,
 		apron_chance(apron, 30) ? apron_any_pad(apron, NULL) : NULL);
 	if (apron->protocol >= 2)
 		send_abort(apron, aircraft);
@@ -420,7 +420,7 @@ static bool land_by_hand(struct apron *apron, struct apron_pad *pad)
 	if (aircraft == NULL || aircraft->phase != PHASE_WAITING ||
 		pad->device->is_occupied)
 		return false;
-	pilot_descend(apron, aircraft, pad, true);
+	flyer_descend(apron, aircraft, pad, true);
 	return true;
 }
 
@@ -657,7 +657,7 @@ static const struct {
 	bool (*happen)(struct apron *apron, struct apron_pad *pad);
 	unsigned percent; /* its chance when it is drawn */
 } troubles[] = {
-	{land_by_hand, 60}, /* the first, for land_early in pilot.c */
+	{land_by_hand, 60}, /* the first, for land_early in flyer.c */
 	{close_pad, 70},
 	{plan_closure, 15},
 	{stop_pad, 60},

@@ -1,25 +1,25 @@
-/* sim/apron/pilot.h -- aircraft that obey their pads, and their pilots. */
-#ifndef PERCH_SIM_APRON_PILOT_H
-#define PERCH_SIM_APRON_PILOT_H
+/* sim/apron/flyer.h -- aircraft that obey their pads, and their pilots. */
+#ifndef PERCH_SIM_APRON_FLYER_H
+#define PERCH_SIM_APRON_FLYER_H
 
 #include "apron.h"
 
-void pilot_step(struct apron *apron, struct apron_aircraft *aircraft);
+void flyer_step(struct apron *apron, struct apron_aircraft *aircraft);
 /* Let the aircraft of a pad's order react to its change. */
-void pilot_on_order(
+void flyer_on_order(
 	struct apron *apron, struct apron_pad *pad, enum station_change change);
 
 /* The pilot's own ideas (trouble.c). */
 /* Return a request for the aircraft's next movement, signed by a phone whose
  * clock is `ahead` ms ahead. */
-struct apron_letter pilot_request(
+struct apron_letter flyer_request(
 	struct apron *apron, struct apron_aircraft *aircraft, time_ms ahead);
 /* `pad`: NULL, or the one that the pilot names. */
-void pilot_declare(struct apron *apron, struct apron_aircraft *aircraft,
+void flyer_declare(struct apron *apron, struct apron_aircraft *aircraft,
 	const struct apron_pad *pad);
 /* End a start or a descent, unless it is too late. True: there is none now. */
-bool pilot_break_off(struct apron *apron, struct apron_aircraft *aircraft);
-void pilot_descend(struct apron *apron, struct apron_aircraft *aircraft,
+bool flyer_break_off(struct apron *apron, struct apron_aircraft *aircraft);
+void flyer_descend(struct apron *apron, struct apron_aircraft *aircraft,
 	struct apron_pad *pad, bool is_by_hand);
 
 #endif

@@ -1,9 +1,9 @@
-/* sim/apron/pilot.c -- see pilot.h.
+/* sim/apron/flyer.c -- see flyer.h.
  *
  * An aircraft moves on its pad's order alone, whatever the ledger says. A pilot
  * reads the final ledger every few seconds, as the wallet does.
  */
-#include "pilot.h"
+#include "flyer.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -99,7 +99,7 @@ static void carry_on(struct apron *apron, struct apron_aircraft *aircraft,
 
 /* ---- the pilot's phone ---- */
 
-struct apron_letter pilot_request(
+struct apron_letter flyer_request(
 	struct apron *apron, struct apron_aircraft *aircraft, time_ms ahead)
 {
 	struct apron_letter letter = ledger_by_pilot(apron, aircraft);
@@ -116,13 +116,13 @@ struct apron_letter pilot_request(
 static void request(
 	struct apron *apron, struct apron_aircraft *aircraft, time_ms again_ms)
 {
-	struct apron_letter letter = pilot_request(apron, aircraft, 0);
+	struct apron_letter letter = flyer_request(apron, aircraft, 0);
 
 	aircraft->ask_at = apron->now + again_ms;
 	ledger_send(apron, &letter);
 }
 
-void pilot_declare(struct apron *apron, struct apron_aircraft *aircraft,
+void flyer_declare(struct apron *apron, struct apron_aircraft *aircraft,
 	const struct apron_pad *pad)
 {
 	struct op_declare_emergency op = {aircraft->flight.landing};
@@ -237,7 +237,7 @@ static bool has_order(struct apron *apron, const struct apron_pad *pad,
 	       apron->now >= aircraft->resumes_at;
 }
 
-void pilot_descend(struct apron *apron, struct apron_aircraft *aircraft,
+void flyer_descend(struct apron *apron, struct apron_aircraft *aircraft,
 	struct apron_pad *pad, bool is_by_hand)
 {
 	enter(apron, aircraft, PHASE_DESCENDING, apron_later(apron, 6, 20));
@@ -259,7 +259,7 @@ static void go_back(struct apron *apron, struct apron_aircraft *aircraft)
 		apron->now + LOOK_MS);
 }
 
-bool pilot_break_off(struct apron *apron, struct apron_aircraft *aircraft)
+bool flyer_break_off(struct apron *apron, struct apron_aircraft *aircraft)
 {
 	if (aircraft->target == NULL)
 		return true;
@@ -269,13 +269,13 @@ bool pilot_break_off(struct apron *apron, struct apron_aircraft *aircraft)
 	return true;
 }
 
-void pilot_on_order(
+void flyer_on_order(
 	struct apron *apron, struct apron_pad *pad, enum station_change change)
 {
 	struct apron_aircraft *aircraft = apron_ordered(apron, pad);
 
 	if (change == STATION_STOPPED && pad->mover != NULL)
-		(void)pilot_break_off(apron, pad->mover);
+		(void)flyer_break_off(apron, pad->mover);
 	if (change == STATION_ORDERED && aircraft != NULL &&
 		aircraft->target == NULL)
 		aircraft->next_at = apron->now + 1;
@@ -387,9 +387,9 @@ static void land_early(struct apron *apron, struct apron_aircraft *aircraft)
 		pad->device->is_occupied)
 		return;
 
-	struct apron_letter letter = pilot_request(apron, aircraft, 0);
+	struct apron_letter letter = flyer_request(apron, aircraft, 0);
 	ledger_send(apron, &letter);
-	pilot_descend(apron, aircraft, pad, true);
+	flyer_descend(apron, aircraft, pad, true);
 }
 
 static void step_cruising(struct apron *apron, struct apron_aircraft *aircraft)
@@ -422,7 +422,7 @@ static void step_waiting(struct apron *apron, struct apron_aircraft *aircraft)
 	for (size_t i = 0; i < port->pad_count; i++) {
 		if (has_order(apron, &port->pads[i], aircraft, true) &&
 			!port->pads[i].device->is_occupied) {
-			pilot_descend(apron, aircraft, &port->pads[i], false);
+			flyer_descend(apron, aircraft, &port->pads[i], false);
 			return;
 		}
 	}
@@ -437,7 +437,7 @@ static void step_waiting(struct apron *apron, struct apron_aircraft *aircraft)
 		request(apron, aircraft, REPEAT_MS);
 	else if ((is_lost || waited >= LOW_BATTERY_MS) &&
 		 apron->now >= aircraft->declare_at)
-		pilot_declare(apron, aircraft,
+		flyer_declare(apron, aircraft,
 			is_lost || apron_chance(apron, 50)
 				? apron_any_pad(apron, port)
 				: NULL);
@@ -454,13 +454,13 @@ static void step_descending(
 		touch_down(apron, aircraft);
 }
 
-void pilot_step(struct apron *apron, struct apron_aircraft *aircraft)
+void flyer_step(struct apron *apron, struct apron_aircraft *aircraft)
 {
 	aircraft->next_at = apron->now + LOOK_MS;
 	if (aircraft->emergency_moves > 0 &&
 		apron->now >= aircraft->declare_at) {
 		aircraft->emergency_moves--;
-		pilot_declare(apron, aircraft, apron_any_pad(apron, NULL));
+		flyer_declare(apron, aircraft, apron_any_pad(apron, NULL));
 	}
 
 	if (aircraft->target != NULL && apron->now < aircraft->done_at) {
