@@ -22,6 +22,8 @@
 #   --flights N      simulate N flights with the real controllers, without a cluster;
 #                    only --seed, --fresh, --protocol, --rough, --jobs, --go-on and
 #                    --trace count
+#   --missions N     like --flights, with the real pilots, models of autopilots, and
+#                    radios that fail
 #   --protocol V     with --flights: protocol version; 0: the seed decides (0)
 #   --rough          with --flights: three times as many troubles
 #   --plant NAME     plant this bug; a run must find it

@@ -1,7 +1,8 @@
 /* sim/main.c -- perch-sim: a whole cluster in one thread, decided by a seed. */
 #include <string.h>
 
-#include "apron/tally.h"
+#include "apron/run.h"
+#include "island/run.h"
 #include "lab/replay.h"
 #include "run.h"
 #include "service/options.h"
@@ -44,6 +45,9 @@ static struct setting settings[] = {
 		"simulate N flights with the real controllers, without a "
 		"cluster; of the other options, only --seed, --protocol, "
 		"--rough, --jobs, --go-on and --trace count"},
+	{"missions", "N",
+		"like --flights, with the real pilots, models of autopilots, "
+		"and radios that fail"},
 	{"protocol", "V",
 		"with --flights: protocol version; 0 (default): the seed "
 		"decides",
@@ -101,11 +105,14 @@ static int replay(const char *text)
 		options_flag(&given, "view"));
 }
 
-static int run_flights(void)
+static int run_flights(bool has_missions)
 {
 	struct apron_options options = {
 		.seed = options_number(&given, "seed", 0, UINT64_MAX),
-		.flights = options_number(&given, "flights", 1, UINT32_MAX),
+		.flights = options_number(&given,
+			has_missions ? "missions" : "flights", 1, UINT32_MAX),
+		.has_missions = has_missions,
+		.run = has_missions ? island_run : apron_run,
 		.jobs = number("jobs", 1, 64),
 		.protocol = number("protocol", 0, protocol_supported()),
 		.rough = options_flag(&given, "rough"),
@@ -124,7 +131,9 @@ int main(int argc, char **argv)
 	if (options_text(&given, "replay") != NULL)
 		return replay(options_text(&given, "replay"));
 	if (options_text(&given, "flights") != NULL)
-		return run_flights();
+		return run_flights(false);
+	if (options_text(&given, "missions") != NULL)
+		return run_flights(true);
 
 	struct sim_options options = {
 		.engine = engine_find(options_text(&given, "engine")),

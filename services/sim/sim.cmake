@@ -13,7 +13,8 @@ file(GLOB lab CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/lab/*.c)
 list(APPEND sim_sources ${lab})
 list(REMOVE_ITEM sim_sources ${naive} ${CMAKE_SOURCE_DIR}/services/lab/browser.c)
 add_executable(perch-sim ${sim_sources})
-target_link_libraries(perch-sim perch_node perch_controller perch_naive m)
+target_link_libraries(perch-sim perch_node perch_controller perch_pilot
+	perch_naive m)
 # bug.c and bug_bft.c replace these functions to plant bugs, signatures.c to
 # save time.
 target_link_options(perch-sim PRIVATE

@@ -247,7 +247,8 @@ struct apron {
 	struct arena arena;
 	struct state *state;
 	struct sim_archive *archive;
-	time_ms block_at;      /* when the next block is due */
+	const struct transitions *transitions; /* of the last block */
+	time_ms block_at;                      /* when the next block is due */
 	time_ms stalled_until; /* no block becomes final before this */
 	bool orders_in_stall;  /* but blocks are made meanwhile */
 	uint64_t serial, step;
@@ -271,10 +272,6 @@ struct apron {
 	size_t line_count;
 	struct apron_line lines[APRON_LINES_MAX];
 };
-
-/* Run one seed, and return its counts. */
-struct apron_tally apron_run(
-	const struct apron_options *options, uint64_t seed);
 
 /* Return a number from `low` to `high`. */
 time_ms apron_draw(struct apron *apron, time_ms low, time_ms high);

@@ -285,7 +285,8 @@ static void on_cleared(struct apron *apron, const struct apron_fact *fact)
 	record->answered = (struct apron_request){0};
 	record->answered_time = state_time(apron->state);
 	for (size_t i = 0; i < APRON_REQUESTS_MAX; i++) {
-		if (record->requests[i].nonce == op.nonce)
+		if (record->requests[i].nonce == op.nonce &&
+			record->requests[i].step > record->answered.step)
 			record->answered = record->requests[i];
 	}
 	rules_on_take_off_cleared(apron, &fact->before);

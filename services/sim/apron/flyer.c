@@ -57,7 +57,7 @@ static void enter(struct apron *apron, struct apron_aircraft *aircraft,
 
 /* ---- on and off a pad ---- */
 
-static void move(struct apron *apron, struct apron_aircraft *aircraft,
+void flyer_move(struct apron *apron, struct apron_aircraft *aircraft,
 	struct apron_pad *pad, bool is_arrival, bool by_air)
 {
 	struct station_pad *device = pad->device;
@@ -81,7 +81,7 @@ static void carry_off(struct apron *apron, struct apron_aircraft *aircraft)
 {
 	story_add(apron, aircraft->pad, aircraft, "%s is carried off the pad",
 		aircraft->name);
-	move(apron, aircraft, aircraft->pad, false, false);
+	flyer_move(apron, aircraft, aircraft->pad, false, false);
 }
 
 /* The crew keeps off a pad that has an order. */
@@ -94,7 +94,7 @@ static void carry_on(struct apron *apron, struct apron_aircraft *aircraft,
 		return;
 	story_add(apron, pad, aircraft, "%s is carried onto the pad",
 		aircraft->name);
-	move(apron, aircraft, pad, true, false);
+	flyer_move(apron, aircraft, pad, true, false);
 }
 
 /* ---- the pilot's phone ---- */
@@ -177,12 +177,12 @@ static void lift_off(struct apron *apron, struct apron_aircraft *aircraft)
 	story_add(apron, aircraft->pad, aircraft, "%s takes off for %s %s",
 		aircraft->name, aircraft->flight.to->port->name,
 		apron_pad_name(aircraft->flight.to));
-	move(apron, aircraft, aircraft->pad, false, true);
+	flyer_move(apron, aircraft, aircraft->pad, false, true);
 	aircraft->was_cleared_off = true;
 	fly(apron, aircraft);
 }
 
-static void count_landing(
+void flyer_count_landing(
 	struct apron *apron, struct apron_aircraft *aircraft, uint64_t *how)
 {
 	uint64_t waited = (uint64_t)aircraft->waited_ms;
@@ -198,7 +198,7 @@ static void land_in_field(struct apron *apron, struct apron_aircraft *aircraft)
 {
 	story_add(apron, NULL, aircraft, "%s lands in a field", aircraft->name);
 	forget_flight(apron, aircraft);
-	count_landing(apron, aircraft, &apron->tally.in_field);
+	flyer_count_landing(apron, aircraft, &apron->tally.in_field);
 	aircraft->tidy_at = apron_later(apron, 10, 60);
 }
 
@@ -210,7 +210,7 @@ static void touch_down(struct apron *apron, struct apron_aircraft *aircraft)
 
 	story_add(apron, pad, aircraft, "%s lands%s", aircraft->name,
 		aircraft->is_by_hand ? " by hand" : "");
-	move(apron, aircraft, pad, true,
+	flyer_move(apron, aircraft, pad, true,
 		!aircraft->is_by_hand || pad->port->sees_flights);
 	aircraft->stays_until = apron_later(apron, 8, 40);
 	/* After an early landing, people unload until the slot has begun. */
@@ -218,7 +218,7 @@ static void touch_down(struct apron *apron, struct apron_aircraft *aircraft)
 		aircraft->stays_until = latest(aircraft->stays_until,
 			aircraft->flight.lands_at + 20 * SECOND_MS);
 
-	count_landing(apron, aircraft,
+	flyer_count_landing(apron, aircraft,
 		aircraft->is_by_hand         ? &tally->by_hand
 		: pad == aircraft->flight.to ? &tally->as_planned
 					     : &tally->diverted);

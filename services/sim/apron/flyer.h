@@ -9,6 +9,13 @@ void flyer_step(struct apron *apron, struct apron_aircraft *aircraft);
 void flyer_on_order(
 	struct apron *apron, struct apron_pad *pad, enum station_change change);
 
+/* Put an aircraft on a pad, or take it off. */
+void flyer_move(struct apron *apron, struct apron_aircraft *aircraft,
+	struct apron_pad *pad, bool is_arrival, bool by_air);
+/* Add a landing to the count `how`, and its wait to the tally. */
+void flyer_count_landing(
+	struct apron *apron, struct apron_aircraft *aircraft, uint64_t *how);
+
 /* The pilot's own ideas (trouble.c). */
 /* Return a request for the aircraft's next movement, signed by a phone whose
  * clock is `ahead` ms ahead. */

@@ -154,7 +154,7 @@ void ledger_post(struct apron *apron, const struct apron_letter *letter)
 		apron->block_at = latest(letter->due, apron->stalled_until);
 }
 
-void ledger_send(struct apron *apron, const struct apron_letter *letter)
+bool ledger_send(struct apron *apron, const struct apron_letter *letter)
 {
 	struct apron_letter copy = *letter;
 	bool is_bad = apron->has_late_mail && apron_chance(apron, 12);
@@ -167,6 +167,7 @@ void ledger_send(struct apron *apron, const struct apron_letter *letter)
 		copy.due = apron_later(apron, 0, 70);
 		ledger_post(apron, &copy);
 	}
+	return !is_bad;
 }
 
 /* ---- reservations ---- */
@@ -265,6 +266,7 @@ static void make_block(struct apron *apron, time_ms time)
 	struct apron_letter *letter;
 
 	transitions.count = 0;
+	apron->transitions = &transitions;
 	arena_keep(&apron->arena, arena_now(&apron->arena));
 	contract_begin(apron->state, state_height(apron->state) + 1, time,
 		&transitions);
@@ -303,6 +305,22 @@ void ledger_step(struct apron *apron)
 {
 	while ((apron->block_at = next_block_time(apron)) <= apron->now)
 		make_block(apron, apron->block_at);
+}
+
+void ledger_dry_run(
+	struct apron *apron, struct receipt *out, const struct station_tx *tx)
+{
+	static uint8_t scratch[RECEIPT_SCRATCH];
+	arena_mark mark = arena_now(&apron->arena);
+	bool member_free = false;
+	struct tx_view view;
+
+	station_tx_open(&view, tx);
+	contract_begin(apron->state, state_height(apron->state) + 1,
+		latest(apron->now, state_time(apron->state) + 1), NULL);
+	(void)contract_execute(
+		apron->state, &view, 0, &member_free, out, scratch, NULL);
+	arena_rollback(&apron->arena, mark);
 }
 
 void ledger_stall(struct apron *apron, time_ms until, bool goes_on_ordering)

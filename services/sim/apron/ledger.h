@@ -30,10 +30,16 @@ struct apron_letter ledger_by_pilot(
 struct apron_letter ledger_by_staff(
 	struct apron *apron, const struct apron_port *port);
 struct apron_letter ledger_by_authority(struct apron *apron);
-/* Send a person's letter. It may come late, twice or never. */
-void ledger_send(struct apron *apron, const struct apron_letter *letter);
+/* Send a person's letter. It may come late, twice or never: the result is false
+ * then. */
+bool ledger_send(struct apron *apron, const struct apron_letter *letter);
 /* Let a letter arrive at its time `due`. */
 void ledger_post(struct apron *apron, const struct apron_letter *letter);
+
+/* Execute a transaction in a block that is then undone. The receipt is valid
+ * until the next call. */
+void ledger_dry_run(
+	struct apron *apron, struct receipt *out, const struct station_tx *tx);
 
 /* Let no block become final until then. */
 void ledger_stall(struct apron *apron, time_ms until, bool goes_on_ordering);

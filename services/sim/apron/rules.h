@@ -73,6 +73,14 @@ time_ms rules_healthy_since(
 /* True if the port's rule about storms may refuse a clearance now. */
 bool rules_may_be_stormy(
 	const struct apron *apron, const struct apron_port *port);
+/* True if no other aircraft has an order in the group, or may obey an old one.
+ */
+bool rules_is_group_quiet(const struct apron *apron,
+	const struct apron_pad *pad, const struct apron_aircraft *aircraft);
+/* True if another aircraft may still come to this pad, its old one: an offer
+ * does not steer. */
+bool rules_is_kept(const struct apron *apron, const struct apron_pad *pad,
+	const struct apron_aircraft *aircraft);
 /* True if the final ledger has an aircraft on the pad. */
 bool rules_has_occupant(const struct apron *apron, const struct apron_pad *pad);
 /* True if the pad's aircraft has not used a clearance, and `stayed` is due. */

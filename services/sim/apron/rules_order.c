@@ -625,7 +625,8 @@ static void hold(struct apron *apron, struct apron_pad *pad)
 {
 	time_ms until = pad->device->order.until;
 
-	if (until > apron->now + 2 * STATION_CLEARANCE_MS)
+	if (until > apron->now + 2 * STATION_CLEARANCE_MS &&
+		!apron->options->has_missions)
 		until = apron->now + 2 * STATION_CLEARANCE_MS;
 
 	/* The interlock keeps an order that a fast clock has dated. */

@@ -373,6 +373,8 @@ void rules_on_cleared(struct apron *apron, const struct apron_booking *before,
 		why = "against the pad's sensor";
 	else if (is_unready(apron, before))
 		why = "before the dock is ready";
+	else if (lands && apron->options->has_missions)
+		return; /* the driver `mavlink` has its own length */
 	else if ((time_ms)op->until >
 		 apron->now + (lands ? 2 : 1) * STATION_CLEARANCE_MS +
 			 MEASURE_MS)

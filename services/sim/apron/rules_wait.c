@@ -29,9 +29,7 @@ static bool is_in_order(const struct apron *apron, const struct apron_pad *pad)
 	       apron->now > rules_healthy_since(apron, pad->port);
 }
 
-/* True if no other aircraft has an order in the group, or may obey an old one.
- */
-static bool is_group_quiet(const struct apron *apron,
+bool rules_is_group_quiet(const struct apron *apron,
 	const struct apron_pad *pad, const struct apron_aircraft *aircraft)
 {
 	for (size_t i = 0; i < pad->port->pad_count; i++) {
@@ -72,8 +70,7 @@ static bool is_booked(const struct apron *apron, const struct apron_pad *pad,
 	return false;
 }
 
-/* An offer does not steer an aircraft, so it may still come to its old pad. */
-static bool is_kept(const struct apron *apron, const struct apron_pad *pad,
+bool rules_is_kept(const struct apron *apron, const struct apron_pad *pad,
 	const struct apron_aircraft *aircraft)
 {
 	for (size_t k = 0; k < APRON_AIRCRAFT; k++) {
@@ -90,8 +87,8 @@ static bool is_usable(const struct apron *apron, const struct apron_pad *pad,
 	time_ms now = apron->now;
 
 	if (pad->device->is_occupied || !is_in_order(apron, pad) ||
-		!is_group_quiet(apron, pad, aircraft) ||
-		is_kept(apron, pad, aircraft))
+		!rules_is_group_quiet(apron, pad, aircraft) ||
+		rules_is_kept(apron, pad, aircraft))
 		return false;
 	if (pad == landing->pad && landing->start <= now &&
 		now + WAIT_MS < landing->end &&
@@ -108,7 +105,7 @@ static bool is_usable(const struct apron *apron, const struct apron_pad *pad,
 
 	/* A movement on the own approach ends sooner than a diversion. */
 	if (now < aircraft->served_at + 2 * MINUTE_MS &&
-		!is_group_quiet(apron, landing->pad, aircraft))
+		!rules_is_group_quiet(apron, landing->pad, aircraft))
 		return false;
 
 	/* The ledger gives the alternate the same window, or a long one from
@@ -288,7 +285,7 @@ static void check_take_off(struct apron *apron, struct apron_aircraft *aircraft)
 		now < pad->unusable_until || !is_in_order(apron, pad) ||
 		(pad->is_blocked && apron->protocol < 2) ||
 		now < pad->held_until[aircraft->index] ||
-		!is_group_quiet(apron, pad, aircraft) ||
+		!rules_is_group_quiet(apron, pad, aircraft) ||
 		is_booked(apron, pad, take_off, now, now))
 		aircraft->served_at = now;
 	else if (now > aircraft->served_at + WAIT_MS + 20 * SECOND_MS)

@@ -1,5 +1,5 @@
 /* sim/apron/run.c -- builds the world of a seed, and steps it. */
-#include "apron.h"
+#include "run.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -67,7 +67,8 @@ static void on_order(void *self, const struct station *station, size_t index,
 			change == STATION_RENEWED ? " from now" : "");
 
 	rules_on_order(apron, pad, change);
-	flyer_on_order(apron, pad, change);
+	if (!apron->options->has_missions)
+		flyer_on_order(apron, pad, change);
 	if (change == STATION_ORDERED)
 		apron_invite_trouble(apron, pad, 12);
 }
@@ -101,7 +102,10 @@ static void build_port(struct apron *apron, size_t index)
 	port->index = index;
 	port->sees_flights = apron_chance(apron, 50);
 	port->buffers = apron_chance(apron, 30) ? 10 * SECOND_MS : 0;
-	port->pad_count = (size_t)apron_draw(apron, index == 0 ? 1 : 2, 3);
+	port->pad_count =
+		(size_t)(apron->options->has_missions
+				 ? apron_draw(apron, 1, 2)
+				 : apron_draw(apron, index == 0 ? 1 : 2, 3));
 	for (size_t i = 0; i < STATION_PADS_MAX; i++) {
 		struct apron_pad *pad = &port->pads[i];
 		bool is_shared = i == 1 && apron_chance(apron, 35);
@@ -130,7 +134,7 @@ static void equip(struct apron *apron, struct apron_port *port)
 			op_set_price, &price);
 }
 
-static void build(struct apron *apron)
+void apron_build(struct apron *apron, const struct driver *driver)
 {
 	const struct apron_options *options = apron->options;
 
@@ -161,11 +165,12 @@ static void build(struct apron *apron)
 		struct station_config config = {port->name, (uint32_t)i,
 			port->key, apron->archive,
 			{apron, on_tx, on_order, options->trace ? on_log : NULL,
-				on_breach},
-			random_next(&apron->random)};
+				driver == NULL ? on_breach : NULL},
+			random_next(&apron->random), driver};
 
 		station_open(&port->station, &config, apron->now);
-		equip(apron, port);
+		if (driver == NULL)
+			equip(apron, port);
 		port->awake_at = apron->now + 5 * SECOND_MS;
 	}
 }
@@ -190,42 +195,49 @@ static void check(struct apron *apron)
 		rules_check_wait(apron, &apron->aircraft[i]);
 }
 
-static time_ms earliest(time_ms a, time_ms b)
+time_ms apron_next_time(const struct apron *apron)
 {
-	return a < b ? a : b;
-}
-
-static time_ms next_time(const struct apron *apron)
-{
-	time_ms next = earliest(earliest(apron->block_at, apron->check_at),
-		earliest(apron->trouble_at, apron->staff_at));
+	time_ms next = earlier_of(apron->block_at,
+		earlier_of(apron->trouble_at, apron->staff_at));
 
 	for (size_t i = 0; i < APRON_PORTS; i++)
-		next = earliest(next, apron->ports[i].station.next_at);
-	for (size_t i = 0; i < APRON_AIRCRAFT; i++)
-		next = earliest(next, apron->aircraft[i].next_at);
-	return latest(next, apron->now);
+		next = earlier_of(next, apron->ports[i].station.next_at);
+	return next;
+}
+
+void apron_step_ledger(struct apron *apron)
+{
+	if (apron->now >= apron->block_at)
+		ledger_step(apron);
+	if (apron->now >= apron->trouble_at)
+		trouble_step(apron);
+	if (apron->now >= apron->staff_at)
+		trouble_step_staff(apron);
+}
+
+void apron_step_stations(struct apron *apron)
+{
+	for (size_t i = 0; i < APRON_PORTS; i++) {
+		if (apron->now >= apron->ports[i].station.next_at)
+			station_step(&apron->ports[i].station, apron->now);
+	}
 }
 
 static void step(struct apron *apron)
 {
-	time_ms now = apron->now = next_time(apron);
+	time_ms next = earlier_of(apron_next_time(apron), apron->check_at);
 
-	if (now >= apron->block_at)
-		ledger_step(apron);
-	if (now >= apron->trouble_at)
-		trouble_step(apron);
-	if (now >= apron->staff_at)
-		trouble_step_staff(apron);
+	for (size_t i = 0; i < APRON_AIRCRAFT; i++)
+		next = earlier_of(next, apron->aircraft[i].next_at);
+	apron->now = latest(next, apron->now);
+
+	apron_step_ledger(apron);
 	for (size_t i = 0; i < APRON_AIRCRAFT; i++) {
-		if (now >= apron->aircraft[i].next_at)
+		if (apron->now >= apron->aircraft[i].next_at)
 			flyer_step(apron, &apron->aircraft[i]);
 	}
-	for (size_t i = 0; i < APRON_PORTS; i++) {
-		if (now >= apron->ports[i].station.next_at)
-			station_step(&apron->ports[i].station, now);
-	}
-	if (now >= apron->check_at)
+	apron_step_stations(apron);
+	if (apron->now >= apron->check_at)
 		check(apron);
 }
 
@@ -235,24 +247,20 @@ static uint64_t count_landed(const struct apron_tally *tally)
 	       tally->in_field;
 }
 
-struct apron_tally apron_run(const struct apron_options *options, uint64_t seed)
+bool apron_goes_on(const struct apron *apron, uint64_t flown)
 {
-	struct apron *apron = calloc(1, sizeof(*apron));
+	return flown < APRON_SEED_FLIGHTS &&
+	       apron->now <
+		       apron->began_at + (time_ms)HOURS_MAX * 60 * MINUTE_MS &&
+	       (apron->tally.failed_seeds == 0 || apron->options->go_on);
+}
 
-	CHECK(apron != NULL);
-	apron->options = options;
-	apron->seed = seed;
-	build(apron);
-
-	time_ms end = apron->now + (time_ms)HOURS_MAX * 60 * MINUTE_MS;
-	while (count_landed(&apron->tally) < APRON_SEED_FLIGHTS &&
-		apron->now < end &&
-		(apron->tally.failed_seeds == 0 || options->go_on))
-		step(apron);
-
+struct apron_tally apron_finish(struct apron *apron)
+{
 	struct apron_tally tally = apron->tally;
+
 	tally.seeds = 1;
-	tally.wait_seed = seed;
+	tally.wait_seed = apron->seed;
 	tally.flights = count_landed(&tally);
 	tally.simulated_ms = (uint64_t)(apron->now - apron->began_at);
 	tally.voids = tally.failed_seeds == 0 &&
@@ -265,6 +273,21 @@ struct apron_tally apron_run(const struct apron_options *options, uint64_t seed)
 		station_close(&apron->ports[i].station);
 	}
 	ledger_close(apron);
+	return tally;
+}
+
+struct apron_tally apron_run(const struct apron_options *options, uint64_t seed)
+{
+	struct apron *apron = calloc(1, sizeof(*apron));
+
+	CHECK(apron != NULL);
+	apron->options = options;
+	apron->seed = seed;
+	apron_build(apron, NULL);
+	while (apron_goes_on(apron, count_landed(&apron->tally)))
+		step(apron);
+
+	struct apron_tally tally = apron_finish(apron);
 	free(apron);
 	return tally;
 }

@@ -205,7 +205,10 @@ static void start(struct station *station)
 	char why[ORDERS_WHY];
 
 	memset(controller, 0, sizeof(*controller));
-	controller->driver = &station_driver;
+	controller->driver = station->config.driver != NULL
+				     ? station->config.driver
+				     : &station_driver;
+	config.core.landing_ms = controller->driver->landing_ms;
 	controller->setup.port = station->config.port;
 	enum err err = orders_open(
 		&controller->orders, NULL, station->config.port, why);
@@ -374,6 +377,14 @@ bool station_spare_serves(const struct station *station)
 {
 	return !station->has_standby &&
 	       station->processes[1].controller.device != NULL;
+}
+
+bool station_is_unknown(const struct station *station, size_t pad)
+{
+	const struct controller *controller = &station->processes->controller;
+
+	return controller->device != NULL &&
+	       controller->states[pad].is == PAD_UNKNOWN;
 }
 
 static void disturb_computer(

@@ -19,7 +19,8 @@ enum {
 	STATION_SETTLE_MS = 2000,     /* until a new state of a pad counts */
 	STATION_PREPARE_MS = 4000,    /* until a dock is ready */
 	STATION_WEATHER_MS = 120000,  /* the controller's --weather-span */
-	STATION_OPS_MAX = 2,
+	STATION_OPS_MAX =
+		6, /* a stay and two flights, or their cancellations */
 	STATION_BODY_MAX = 256,
 };
 
@@ -88,6 +89,8 @@ enum station_trouble {
 	STATION_TROUBLES
 };
 
+struct driver;
+struct perch_tx;
 struct station;
 
 struct station_host {
@@ -113,6 +116,7 @@ struct station_config {
 	struct sim_archive *archive;
 	struct station_host host;
 	uint64_t seed;
+	const struct driver *driver; /* NULL: a device with a sensor */
 };
 
 struct station {
@@ -155,6 +159,11 @@ unsigned station_count_serving(const struct station *station);
 /* True if the controller in the workshop has opened its driver. */
 bool station_spare_serves(const struct station *station);
 
+/* True if the controller shows its staff that a pad's state is unknown. */
+bool station_is_unknown(const struct station *station, size_t pad);
+
+/* Copy the mode and the operations. */
+void station_tx_copy(struct station_tx *out, const struct perch_tx *tx);
 /* Write a transaction as the contract takes it. `out` borrows from `tx`. */
 void station_tx_open(struct tx_view *out, const struct station_tx *tx);
 

@@ -34,20 +34,46 @@ static void report(
 		station->config.host.self, station, pad, change);
 }
 
-static void stop(struct station_device *device, size_t pad)
+void station_end_order(struct station *station, size_t pad)
 {
-	struct station *station = device->station;
 	struct station_order *order = &station->pads[pad].order;
 
-	device->sent[pad].until = 0;
 	if (order->until <= station->now)
 		return;
 	report(station, pad, STATION_STOPPED);
 	order->until = station->now;
 }
 
-/* Return the station whose controller has this setup. */
-static struct station *station_of_setup(const struct driver_setup *setup)
+bool station_give_order(
+	struct station *station, size_t pad, const struct movement *movement)
+{
+	struct station_order *order = &station->pads[pad].order;
+	time_ms left = movement->until - station->process->port.clock.now;
+
+	if (left <= 0)
+		return false;
+
+	bool is_renewal = station->now < order->until &&
+			  order->is_arrival == movement->is_arrival &&
+			  strcmp(order->aircraft, movement->aircraft) == 0;
+	if (!is_renewal) {
+		station_end_order(station, pad);
+		order->since = station->now;
+	}
+	memcpy(order->aircraft, movement->aircraft, sizeof(order->aircraft));
+	order->is_arrival = movement->is_arrival;
+	order->until = station->now + left;
+	report(station, pad, is_renewal ? STATION_RENEWED : STATION_ORDERED);
+	return true;
+}
+
+static void stop(struct station_device *device, size_t pad)
+{
+	device->sent[pad].until = 0;
+	station_end_order(device->station, pad);
+}
+
+struct station *station_of_setup(const struct driver_setup *setup)
 {
 	const char *at = (const char *)setup -
 			 offsetof(struct station_process, controller.setup);
@@ -193,7 +219,6 @@ static enum err device_clear(
 	struct station_device *device = self;
 	struct station *station = device->station;
 	struct station_pad *pad = &station->pads[index];
-	struct station_order *order = &pad->order;
 
 	if (is_blind(station, index))
 		return ERR_UNREACHABLE;
@@ -203,22 +228,8 @@ static enum err device_clear(
 		strcmp(pad->aircraft, movement->aircraft) != 0)
 		return ERR_NOT_FOUND;
 
-	time_ms left = movement->until - station->process->port.clock.now;
-	if (left <= 0)
-		return ERR_OK;
-
-	bool is_renewal = station->now < order->until &&
-			  order->is_arrival == movement->is_arrival &&
-			  strcmp(order->aircraft, movement->aircraft) == 0;
-	if (!is_renewal) {
-		stop(device, index);
-		order->since = station->now;
-	}
-	device->sent[index] = *movement;
-	memcpy(order->aircraft, movement->aircraft, sizeof(order->aircraft));
-	order->is_arrival = movement->is_arrival;
-	order->until = station->now + left;
-	report(station, index, is_renewal ? STATION_RENEWED : STATION_ORDERED);
+	if (station_give_order(station, index, movement))
+		device->sent[index] = *movement;
 	return ERR_OK;
 }
 

@@ -185,22 +185,29 @@ void station_tx_open(struct tx_view *out, const struct station_tx *tx)
 		view_of(bytes, tx_encode(bytes, sizeof(bytes), &out->body)));
 }
 
+void station_tx_copy(struct station_tx *out, const struct perch_tx *tx)
+{
+	CHECK(tx->op_count <= STATION_OPS_MAX);
+	out->mode = tx->mode == PERCH_ALL ? TX_MODE_ALL : TX_MODE_EACH;
+	out->count = tx->op_count;
+	for (size_t i = 0; i < tx->op_count; i++) {
+		CHECK(tx->ops[i].size <= STATION_BODY_MAX);
+		out->ops[i].kind = (enum op_number)tx->ops[i].kind;
+		out->ops[i].size = tx->ops[i].size;
+		memcpy(out->ops[i].body, tx->ops[i].body, tx->ops[i].size);
+	}
+}
+
 static void make_tx(struct station_tx *out, const struct station *station,
 	const struct core_tx *wanted)
 {
 	static struct perch_tx tx; /* too large for the stack */
 	enum perch_err err = port_make_tx(&tx, &station->process->port, wanted);
 
-	CHECK(err == PERCH_OK && tx.op_count <= STATION_OPS_MAX);
-	*out = (struct station_tx){station->config.key, write_id(&tx.id),
-		tx.valid_until,
-		tx.mode == PERCH_ALL ? TX_MODE_ALL : TX_MODE_EACH, tx.op_count};
-	for (size_t i = 0; i < tx.op_count; i++) {
-		CHECK(tx.ops[i].size <= STATION_BODY_MAX);
-		out->ops[i].kind = (enum op_number)tx.ops[i].kind;
-		out->ops[i].size = tx.ops[i].size;
-		memcpy(out->ops[i].body, tx.ops[i].body, tx.ops[i].size);
-	}
+	CHECK(err == PERCH_OK);
+	*out = (struct station_tx){
+		station->config.key, write_id(&tx.id), tx.valid_until};
+	station_tx_copy(out, &tx);
 }
 
 static void submit(struct station *station, const struct core_tx *wanted)

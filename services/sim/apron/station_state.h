@@ -98,5 +98,11 @@ struct readiness_verdict station_voters_read(
 
 /* station_device.c */
 extern const struct driver station_driver;
+/* Return the station whose controller has this setup. */
+struct station *station_of_setup(const struct driver_setup *setup);
+/* Set a pad's order, and report it to the host. False: it has run out. */
+bool station_give_order(
+	struct station *station, size_t pad, const struct movement *movement);
+void station_end_order(struct station *station, size_t pad);
 
 #endif

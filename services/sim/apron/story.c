@@ -121,8 +121,9 @@ static void print_story(const struct apron *apron, const struct apron_pad *pad,
 
 void story_print_replay(const struct apron_options *options, uint64_t seed)
 {
-	printf("  run/sim.sh --flights %d --seed %" PRIu64, APRON_SEED_FLIGHTS,
-		seed);
+	printf("  run/sim.sh --%s %d --seed %" PRIu64,
+		options->has_missions ? "missions" : "flights",
+		APRON_SEED_FLIGHTS, seed);
 	if (options->protocol != 0)
 		printf(" --protocol %u", options->protocol);
 	if (options->rough)

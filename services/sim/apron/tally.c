@@ -37,6 +37,10 @@ static void add(struct apron_tally *to, const struct apron_tally *from)
 	to->diverted += from->diverted;
 	to->by_hand += from->by_hand;
 	to->in_field += from->in_field;
+	to->missions += from->missions;
+	to->given_up += from->given_up;
+	to->incursions += from->incursions;
+	to->near_misses += from->near_misses;
 	to->wait_ms += from->wait_ms;
 	to->troubles += from->troubles;
 	to->sent += from->sent;
@@ -61,7 +65,7 @@ static void run_job(const struct apron_options *options,
 	for (uint64_t i = index; i < seeds && !shared->has_failed;
 		i += options->jobs) {
 		job->seed = options->seed + i;
-		struct apron_tally tally = apron_run(options, job->seed);
+		struct apron_tally tally = options->run(options, job->seed);
 
 		add(&job->tally, &tally);
 		if (tally.voids != 0)
@@ -80,16 +84,23 @@ static double percent(uint64_t part, uint64_t whole)
 
 static void print_tally(const struct apron_tally *tally, bool has_table)
 {
+	if (tally->missions != 0)
+		printf("%" PRIu64 " missions: %" PRIu64 " incursions, %" PRIu64
+		       " near misses; %" PRIu64
+		       " more were given up on the ground\n",
+			tally->missions, tally->incursions, tally->near_misses,
+			tally->given_up);
 	printf("%" PRIu64 " flights in %" PRIu64 " seeds: %.0f hours, %" PRIu64
 	       " blocks, %" PRIu64 " troubles\n",
 		tally->flights, tally->seeds,
 		(double)tally->simulated_ms / 3600000, tally->blocks,
 		tally->troubles);
-	printf("landed: %.1f %% as planned, %.1f %% on another pad, %.1f %% by "
-	       "hand, %.1f %% in a field\n",
+	printf("landed: %.1f %% as planned, %.1f %% on another pad, %.1f %% "
+	       "%s, %.1f %% in a field\n",
 		percent(tally->as_planned, tally->flights),
 		percent(tally->diverted, tally->flights),
 		percent(tally->by_hand, tally->flights),
+		tally->missions != 0 ? "without a clearance" : "by hand",
 		percent(tally->in_field, tally->flights));
 	printf("wait in the air: %.0f s on average, %.0f s at most (seed "
 	       "%" PRIu64 ")\n",

@@ -1,4 +1,5 @@
-/* sim/apron/tally.h -- the options and the counts of `perch-sim --flights`. */
+/* sim/apron/tally.h -- the options and the counts of `perch-sim --flights` and
+ * `--missions`. */
 #ifndef PERCH_SIM_APRON_TALLY_H
 #define PERCH_SIM_APRON_TALLY_H
 
@@ -20,6 +21,9 @@ struct apron_options {
 	unsigned jobs;
 	unsigned protocol; /* 0: the seed decides */
 	bool trace, go_on;
+	bool has_missions; /* sim/island flies, and `flights` counts missions */
+	struct apron_tally (*run)(
+		const struct apron_options *options, uint64_t seed);
 	bool rough; /* about three times as many troubles */
 };
 
@@ -31,6 +35,9 @@ struct apron_tally {
 	 * another pad, by hand on a pad, and in a field. */
 	uint64_t as_planned, diverted, by_hand, in_field;
 	uint64_t wait_ms, wait_ms_max, wait_seed; /* hovering at a port */
+	/* With missions, `by_hand` counts the landings without a clearance. A
+	 * near miss is a descent onto another aircraft. */
+	uint64_t missions, given_up, incursions, near_misses;
 	uint64_t troubles, blocks, simulated_ms;
 	uint64_t sent, refused, queries; /* sums over the controllers */
 	uint64_t actions; /* a hash of all orders and controllers' transactions

@@ -656,12 +656,13 @@ static bool stall(struct apron *apron, struct apron_pad *pad)
 static const struct {
 	bool (*happen)(struct apron *apron, struct apron_pad *pad);
 	unsigned percent; /* its chance when it is drawn */
+	bool suits_missions;
 } troubles[] = {
 	{land_by_hand, 60}, /* the first, for land_early in flyer.c */
-	{close_pad, 70},
-	{plan_closure, 15},
-	{stop_pad, 60},
-	{revoke, 100},
+	{close_pad, 70, true},
+	{plan_closure, 15, true},
+	{stop_pad, 60, true},
+	{revoke, 100, true},
 	{leave_crate, 50},
 	{add_pad, 15},
 	{regroup, 30},
@@ -677,19 +678,19 @@ static const struct {
 	{fail_sensor, 40},
 	{refuse, 40},
 	{step_clock, 35},
-	{restart, 50},
+	{restart, 50, true},
 	{boot_with_wrong_clock, 15},
-	{cut_link, 50},
-	{spoil_link, 40},
-	{delay_evaluator, 40},
-	{lie, 60},
-	{stall, 25},
+	{cut_link, 50, true},
+	{spoil_link, 40, true},
+	{delay_evaluator, 40, true},
+	{lie, 60, true},
+	{stall, 25, true},
 	{deny_aircraft, 100},
 	{crowd, 40},
 	{crowd_and_jump, 100},
 	{linger, 100},
-	{stop_feeds, 40},
-	{cheat, 40},
+	{stop_feeds, 40, true},
+	{cheat, 40, true},
 	{storm, 100},
 	{move_evaluators, 20},
 	{start_spare, 30},
@@ -705,8 +706,11 @@ void trouble_start(struct apron *apron)
 	unsigned percent = (unsigned)apron_draw(apron, 20, 90);
 
 	apron->is_quiet = apron->seed % QUIET_EVERY == 0;
-	for (size_t i = 0; i < TROUBLES && !apron->is_quiet; i++)
-		apron->troubles |= (uint64_t)apron_chance(apron, percent) << i;
+	for (size_t i = 0; i < TROUBLES && !apron->is_quiet; i++) {
+		if (troubles[i].suits_missions || !apron->options->has_missions)
+			apron->troubles |=
+				(uint64_t)apron_chance(apron, percent) << i;
+	}
 	apron->has_late_mail = !apron->is_quiet && apron_chance(apron, 60);
 	apron->trouble_every = apron_draw(apron, 2, 10) * MINUTE_MS;
 	if (apron->options->rough)

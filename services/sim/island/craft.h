@@ -1,0 +1,102 @@
+/* sim/island/craft.h -- a model of ArduCopter and of ArduPlane's QuadPlane.
+ *
+ * It flies straight lines in steps of a second, without wind. Its modes, states
+ * and times are those of the recordings in tests/flights. craft.c flies, and
+ * craft_link.c speaks MAVLink.
+ */
+#ifndef PERCH_SIM_ISLAND_CRAFT_H
+#define PERCH_SIM_ISLAND_CRAFT_H
+
+#include "mavlink/common.h"
+#include "mavlink/position.h"
+
+enum {
+	CRAFT_ITEMS_MAX = 12,
+	CRAFT_REPORTS_MAX = 7,
+	CRAFT_ANSWERS_MAX = 2,
+	CRAFT_LINK_TIMEOUT_S = 30,
+	CRAFT_LOW_PERCENT = 20,
+	CRAFT_FAILSAFE_PERCENT = 12,
+};
+
+/* Metres from the place at which the recordings begin. */
+struct spot {
+	double north, east;
+};
+
+enum craft_mode {
+	CRAFT_MANUAL, /* after the boot */
+	CRAFT_AUTO,
+	CRAFT_HOLD,     /* BRAKE; a QuadPlane circles in LOITER */
+	CRAFT_RETURN,   /* RTL or QRTL, to home or to the rally point */
+	CRAFT_SEQUENCE, /* a copter's AUTO_RTL, from DO_LAND_START on */
+	CRAFT_LAND,
+	CRAFT_GUIDED, /* the crew flies to `target`, and lands there */
+	CRAFT_MODES
+};
+
+struct craft_item {
+	enum {
+		CRAFT_WAYPOINT,
+		CRAFT_TAKE_OFF,
+		CRAFT_LANDING,
+		CRAFT_DELAY,
+		CRAFT_LAND_START,
+	} kind;
+	struct spot place;
+	double height_m;
+	int seconds;
+};
+
+struct craft {
+	/* Settings. Item 0 is home, and is not flown. */
+	bool is_plane;
+	double cruise_m_s;
+	int endurance_s;
+	enum craft_mode battery_action;
+	bool has_rally;
+	struct spot rally;
+	size_t item_count;
+	struct craft_item items[CRAFT_ITEMS_MAX];
+
+	bool is_on, is_armed, is_failsafe, has_new_mission;
+	enum craft_mode mode;
+	bool hovers; /* a QuadPlane holds in GUIDED, on its rotors */
+	enum landed landed;
+	size_t item;
+	int uptime_s, flown_s;
+	int waited_s; /* in the present item or mode */
+	struct spot place, home, target;
+	struct spot heading; /* of length 1 */
+	double height_m, speed_m_s, sink_m_s;
+};
+
+double spot_distance(struct spot a, struct spot b);
+struct position spot_position(struct spot spot);
+
+/* Switch it on, with a full battery. */
+void craft_boot(struct craft *craft);
+/* Replace the mission, and make its first item the current one. */
+void craft_upload(
+	struct craft *craft, const struct craft_item *items, size_t count);
+void craft_arm(struct craft *craft);
+void craft_set_mode(struct craft *craft, enum craft_mode mode);
+void craft_set_item(struct craft *craft, size_t item);
+/* Begin a failsafe. A descent goes on, as with FS_OPTIONS 8. */
+void craft_fail(struct craft *craft, enum craft_mode action);
+/* Let a second pass. */
+void craft_step(struct craft *craft);
+/* Return where it lands next. A hold counts as a part of the mission. */
+struct spot craft_destination(const struct craft *craft);
+int craft_battery_percent(const struct craft *craft);
+
+/* Write the telemetry of a second, and return the number of frames. The first
+ * three are heartbeat, position and landed state. */
+size_t craft_report(
+	struct craft *craft, struct mavlink_frame out[CRAFT_REPORTS_MAX]);
+/* Obey a frame, and return the number of answers. */
+size_t craft_answer(struct craft *craft,
+	struct mavlink_frame out[CRAFT_ANSWERS_MAX],
+	const struct mavlink_frame *frame);
+
+#endif

@@ -1,0 +1,92 @@
+/* sim/island/island.c -- the map of the island. */
+#include "island.h"
+
+#include <string.h>
+
+#include "sim/apron/flyer.h"
+#include "sim/apron/story.h"
+
+enum { PAD_M = 3, PADS_APART_M = 40, FIELD_M = 120 };
+
+static const struct spot ports[APRON_PORTS] = {{0, 0}, {600, 0}, {300, 700}};
+
+struct spot island_pad_spot(const struct apron_pad *pad)
+{
+	struct spot spot = ports[pad->port->index];
+
+	spot.east += PADS_APART_M * (double)pad->index;
+	return spot;
+}
+
+struct spot island_field_near(
+	const struct island_aircraft *aircraft, struct spot spot)
+{
+	struct spot best = ports[0];
+
+	for (size_t i = 1; i < APRON_PORTS; i++) {
+		if (spot_distance(spot, ports[i]) < spot_distance(spot, best))
+			best = ports[i];
+	}
+	return (struct spot){best.north + 10 * (double)aircraft->twin->index,
+		best.east - FIELD_M};
+}
+
+struct apron_pad *island_pad_at(struct island *island, struct spot spot)
+{
+	for (size_t i = 0; i < APRON_PORTS; i++) {
+		struct apron_port *port = &island->apron.ports[i];
+
+		for (size_t k = 0; k < port->pad_count; k++) {
+			if (spot_distance(spot,
+				    island_pad_spot(&port->pads[k])) < PAD_M)
+				return &port->pads[k];
+		}
+	}
+	return NULL;
+}
+
+struct apron_pad *island_pad_in(struct island *island, const char *text)
+{
+	for (size_t i = 0; i < island->site_count; i++) {
+		const struct site *site = &island->sites[i];
+
+		if (strstr(text, site->name) != NULL)
+			return apron_pad_named(&island->apron,
+				view_text(site->port), view_text(site->pad));
+	}
+	return NULL;
+}
+
+const struct apron_booking *island_landing(
+	const struct island *island, const struct island_aircraft *aircraft)
+{
+	for (size_t i = 0; i < island->apron.booking_count; i++) {
+		const struct apron_booking *booking =
+			&island->apron.bookings[i];
+
+		if (booking->aircraft == aircraft->twin &&
+			(booking->flags & RECORD_AIRBORNE) != 0)
+			return booking;
+	}
+	return NULL;
+}
+
+void island_carry(
+	struct island *island, struct island_aircraft *aircraft, struct spot to)
+{
+	struct apron *apron = &island->apron;
+	struct apron_aircraft *twin = aircraft->twin;
+	struct apron_pad *pad = island_pad_at(island, to);
+
+	if (twin->pad != NULL) {
+		story_add(apron, twin->pad, twin, "%s is carried off the pad",
+			twin->name);
+		flyer_move(apron, twin, twin->pad, false, false);
+	}
+	if (pad != NULL) {
+		story_add(apron, pad, twin, "%s is carried onto the pad",
+			twin->name);
+		flyer_move(apron, twin, pad, true, false);
+	}
+	aircraft->craft.place = aircraft->craft.home = to;
+}

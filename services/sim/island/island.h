@@ -1,0 +1,143 @@
+/* sim/island/island.h -- the closed loop with missions: the real pilot, tracker
+ * and MAVLink lookout, joined by radios that fail.
+ *
+ * The ledger, the controllers, the staff and the checks of the ports are those
+ * of apron/. Each aircraft has a twin there, which mirrors its true state. The
+ * aircraft, radios and crews take a step each second.
+ */
+#ifndef PERCH_SIM_ISLAND_ISLAND_H
+#define PERCH_SIM_ISLAND_ISLAND_H
+
+#include "controller/drivers/mavlink/lookout.h"
+#include "craft.h"
+#include "evaluator.h"
+#include "pilot/autopilot/tracker.h"
+
+enum {
+	ISLAND_AIRCRAFT = 4, /* the other twins only book */
+	ISLAND_PORT_PADS = 2,
+	ISLAND_PADS = APRON_PORTS * ISLAND_PORT_PADS,
+	ISLAND_CALLS_MAX = 48,
+	ISLAND_LOSS_PERCENT = 30, /* of a bad radio's frames */
+	ISLAND_SHADOW_M = 10,     /* a radio can fail below this height */
+};
+
+/* One run of `perch-wallet fly --mavlink --hold --again`. */
+struct island_wallet {
+	struct pilot *pilot; /* NULL: it does not run */
+	struct flight_tracker tracker;
+	struct pilot_bookings bookings; /* on disk */
+	bool is_last_booking_void;
+	time_ms began_at, next_at;
+	size_t call_count;
+	struct island_call calls[ISLAND_CALLS_MAX];
+	time_ms mislaid_until; /* it waits for a late or lost transaction */
+};
+
+enum radio_end { RADIO_WALLET, RADIO_PORTS, RADIO_ENDS };
+
+struct island_radio {
+	time_ms gap_until, lossy_until;
+	time_ms shadow_ms; /* the next landing's gap outlasts it so long */
+	unsigned lost;     /* bits of the reports of this second */
+	bool is_deaf;      /* nothing is sent back in this second */
+	time_ms flawed_at; /* the last loss */
+	time_ms heard_at;  /* the last second without a loss */
+};
+
+struct island_crew {
+	enum crew_task {
+		CREW_RESTING,
+		CREW_PREPARING,
+		CREW_WAITING, /* for the word to arm */
+		CREW_FLYING,
+		CREW_UNLOADING,
+		CREW_LEAVING, /* the wallet is stopped */
+	} task;
+	time_ms since, until;
+	/* When it will act on a text, or start its wallet again. */
+	time_ms arms_at, takes_over_at, resumes_at, asks_at, restarts_at;
+	struct apron_pad *named_pad; /* by the text "fly to" */
+	bool has_steered;            /* in this flight */
+	time_ms wished_at; /* the last time with a sign that it wants to fly */
+	bool has_wish;
+	struct apron_pad *planned; /* the mission's next landing */
+};
+
+/* For the checks. */
+struct island_watch {
+	/* The ground station shows CLEARED for this pad. */
+	struct apron_pad *green_pad;
+	bool is_green_to_land;
+	/* The last time with a clearance, by pad and is_arrival. */
+	time_ms cleared_at[ISLAND_PADS][2];
+	time_ms cleared_until; /* the planned end of the last one to land */
+	/* Its destination when the wallet last heard it; NULL: a field. */
+	struct apron_pad *heard_goal;
+	time_ms aimed_at[ISLAND_PADS]; /* the last time with this heard_goal */
+	time_ms aimed_since; /* the wallet has heard of the true one */
+	time_ms linked_ms;   /* this wallet has had a good radio for so long */
+	time_ms warned_at;   /* the screen has said "take over" */
+	int chances;      /* seconds in which the wallet should have held it */
+	time_ms level_at; /* the last time before its descent */
+	const char *wait; /* its present wait without a reason, or NULL */
+	time_ms excused_at;  /* the last time with a reason to wait */
+	time_ms rivalled_at; /* the last time with a reason to take its pad */
+	time_ms landed_clear_at; /* its last touchdown with a clearance */
+};
+
+struct island_aircraft {
+	struct apron_aircraft *twin;
+	struct craft craft;
+	size_t report_count;
+	struct mavlink_frame reports[CRAFT_REPORTS_MAX];
+	struct island_radio radios[RADIO_ENDS];
+	struct island_crew crew;
+	struct island_watch watch;
+	struct apron_pad *goal; /* where it truly lands next; NULL: a field */
+	struct apron_pad *heard_on; /* by the ports, on or above this pad */
+	enum craft_mode noted_mode; /* in the story */
+	struct island_wallet wallet;
+};
+
+struct island {
+	struct apron apron; /* the first member, for island_of */
+	struct island_evaluator evaluator;
+	size_t aircraft_count, site_count;
+	struct island_aircraft aircraft[ISLAND_AIRCRAFT];
+	struct site sites[ISLAND_PADS];
+	struct lookout_memory disks[APRON_PORTS][ISLAND_AIRCRAFT];
+	/* The staff will report a pad as empty. */
+	time_ms inspect_at[ISLAND_PADS];
+	/* The port has first heard the aircraft that stands on a pad. */
+	time_ms noticed_at[ISLAND_PADS];
+	time_ms ticked_at, mishap_at, mishap_every;
+	uint32_t mishaps; /* bits of those that this seed has */
+};
+
+static inline struct island *island_of(struct apron *apron)
+{
+	return (struct island *)apron;
+}
+
+static inline size_t island_pad_number(const struct apron_pad *pad)
+{
+	return pad->port->index * ISLAND_PORT_PADS + pad->index;
+}
+
+struct spot island_pad_spot(const struct apron_pad *pad);
+/* Return the place beside the nearest port on which this crew works. */
+struct spot island_field_near(
+	const struct island_aircraft *aircraft, struct spot spot);
+/* Return the pad at a place, or NULL. */
+struct apron_pad *island_pad_at(struct island *island, struct spot spot);
+/* Return the pad that a text names as PORT/PAD, or NULL. */
+struct apron_pad *island_pad_in(struct island *island, const char *text);
+/* Return the landing that the final ledger has in the air, or NULL. */
+const struct apron_booking *island_landing(
+	const struct island *island, const struct island_aircraft *aircraft);
+/* Let the crew carry the aircraft to a place. */
+void island_carry(struct island *island, struct island_aircraft *aircraft,
+	struct spot to);
+
+#endif

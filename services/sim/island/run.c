@@ -1,0 +1,346 @@
+/* sim/island/run.c -- builds the island of a seed, and steps it. */
+#include "run.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "antenna.h"
+#include "base/check.h"
+#include "crew.h"
+#include "laptop.h"
+#include "mishap.h"
+#include "sim/apron/flyer.h"
+#include "sim/apron/ledger.h"
+#include "sim/apron/rules.h"
+#include "sim/apron/run.h"
+#include "sim/apron/story.h"
+#include "watch.h"
+
+enum { VEER_M = 2 };
+
+/* ---- the ledger ---- */
+
+/* Name the twin's flight, for the checks of a take-off's clearance. */
+static void note_flight(struct apron *apron, const struct apron_booking *first)
+{
+	struct apron_flight *flight = &first->aircraft->flight;
+	struct record_reservation record;
+
+	bool is_live = state_reservation(apron->state, &first->id, &record);
+	CHECK(is_live);
+	*flight = (struct apron_flight){
+		FLIGHT_SINGLES, first->id, .from = first->pad};
+	if (record.pair.size == sizeof(flight->landing)) {
+		flight->kind = FLIGHT_PAIR;
+		memcpy(&flight->landing, record.pair.data, record.pair.size);
+	}
+}
+
+static void on_op(struct apron *apron, const struct apron_fact *fact)
+{
+	struct island *island = island_of(apron);
+	struct apron_letter letter = *fact->letter;
+	struct apron_fact known = *fact;
+	bool is_granted = fact->receipt->code == REFUSAL_GRANTED;
+
+	letter.is_to_land = fact->before.movement == MOVEMENT_ARRIVAL;
+	known.letter = &letter;
+	if (is_granted && fact->op->kind == OP_CLEAR && !letter.is_to_land)
+		note_flight(apron, &fact->before);
+	facts_on_op(apron, &known);
+	if (is_granted)
+		watch_op(island, fact);
+	if (letter.by == BY_PILOT && letter.aircraft->index < ISLAND_AIRCRAFT)
+		laptop_on_tx(island, &island->aircraft[letter.aircraft->index],
+			&letter.tx.id);
+}
+
+static void on_block(struct apron *apron, uint32_t ports)
+{
+	facts_on_block(apron, ports);
+	evaluator_on_block(&island_of(apron)->evaluator, apron, ports);
+
+	for (size_t i = 0; i < apron->transitions->count; i++) {
+		const struct record_reservation *r =
+			&apron->transitions->items[i].record;
+		const struct apron_pad *pad =
+			apron_pad_named(apron, r->port, r->pad);
+
+		story_trace(apron, pad->port,
+			"%s of %.*s on %s is %s, from %+d to %+d s",
+			r->movement == MOVEMENT_ARRIVAL ? "landing" : "slot",
+			(int)r->aircraft.size, (const char *)r->aircraft.data,
+			apron_pad_name(pad),
+			perch_state_name((unsigned)r->state),
+			(int)(((time_ms)r->start - apron->now) / SECOND_MS),
+			(int)(((time_ms)r->end - apron->now) / SECOND_MS));
+	}
+}
+
+/* ---- the beginning ---- */
+
+static void add_site(struct island *island, const struct apron_pad *pad)
+{
+	struct site *site = &island->sites[island->site_count++];
+
+	*site = (struct site){.position = spot_position(island_pad_spot(pad)),
+		.is_listed = true,
+		.buffers_ms = pad->port->buffers};
+	snprintf(site->port, sizeof(site->port), "%s", pad->port->name);
+	snprintf(site->pad, sizeof(site->pad), "%s", apron_pad_name(pad));
+	snprintf(site->name, sizeof(site->name), "%s/%s", pad->port->name,
+		apron_pad_name(pad));
+}
+
+static void build(struct island *island)
+{
+	struct apron *apron = &island->apron;
+
+	apron_build(apron, &antenna_driver);
+	apron->on_op = on_op;
+	apron->on_block = on_block;
+	island->ticked_at = apron->now;
+	for (size_t i = 0; i < APRON_PORTS; i++) {
+		for (size_t k = 0; k < apron->ports[i].pad_count; k++)
+			add_site(island, &apron->ports[i].pads[k]);
+	}
+
+	island->aircraft_count = (size_t)apron_draw(apron, 2,
+		earlier_of(ISLAND_AIRCRAFT, (time_ms)island->site_count - 1));
+	for (size_t i = 0; i < island->aircraft_count; i++) {
+		struct island_aircraft *aircraft = &island->aircraft[i];
+		bool is_plane = apron_chance(apron, 40);
+
+		aircraft->twin = &apron->aircraft[i];
+		aircraft->craft = (struct craft){is_plane,
+			is_plane ? 25 : (double)apron_draw(apron, 10, 15),
+			(int)apron_draw(apron, 500, 900), CRAFT_RETURN,
+			.item_count = 1, .landed = ON_GROUND,
+			.place = island_field_near(aircraft, (struct spot){0})};
+		aircraft->crew.until = apron_later(apron, 10, 40);
+		laptop_kill(aircraft);
+	}
+	mishap_start(island);
+}
+
+/* ---- aircraft ---- */
+
+static void lift_off(struct island *island, struct island_aircraft *aircraft)
+{
+	struct apron *apron = &island->apron;
+	struct apron_aircraft *twin = aircraft->twin;
+	struct apron_pad *pad = twin->pad;
+
+	story_add(apron, pad, twin, "%s takes off", twin->name);
+	twin->was_cleared_off =
+		pad != NULL && watch_movement(island, aircraft, pad, false);
+	if (pad != NULL)
+		flyer_move(apron, twin, pad, false, true);
+	twin->phase = PHASE_CRUISING;
+	twin->waited_ms = twin->record.stayed_at = 0;
+	twin->record.has_emergency = twin->record.is_ended = false;
+	aircraft->crew.has_steered = false;
+	aircraft->crew.planned = aircraft->goal;
+}
+
+static void touch_down(struct island *island, struct island_aircraft *aircraft)
+{
+	struct apron *apron = &island->apron;
+	struct apron_tally *tally = &apron->tally;
+	struct apron_aircraft *twin = aircraft->twin;
+	struct apron_pad *pad = island_pad_at(island, aircraft->craft.place);
+	bool is_planned = pad == aircraft->crew.planned;
+	uint64_t *how = is_planned ? &tally->as_planned : &tally->in_field;
+
+	story_add(apron, pad, twin, "%s lands%s", twin->name,
+		pad != NULL ? "" : " in a field");
+	if (pad != NULL) {
+		if (!watch_movement(island, aircraft, pad, true))
+			how = &tally->by_hand;
+		else if (!is_planned)
+			how = &tally->diverted;
+		flyer_move(apron, twin, pad, true, true);
+	}
+	twin->phase = PHASE_IDLE;
+	flyer_count_landing(apron, twin, how);
+}
+
+static void note_mode(struct island *island, struct island_aircraft *aircraft)
+{
+	static const char *const texts[CRAFT_MODES] = {"", "flies its mission",
+		"holds", "returns", "flies its landing sequence",
+		"lands where it is", "is steered"};
+	const struct craft *craft = &aircraft->craft;
+
+	if (craft->mode != aircraft->noted_mode && craft->is_armed)
+		story_add(&island->apron, aircraft->goal, aircraft->twin,
+			"%s %s%s, %.0f m away and %.0f m high",
+			aircraft->twin->name, texts[craft->mode],
+			craft->is_failsafe ? " in a failsafe" : "",
+			spot_distance(craft->place, craft_destination(craft)),
+			craft->height_m);
+	aircraft->noted_mode = craft->mode;
+}
+
+/* In the last moment, somebody at the pad steers it off another aircraft. */
+static void fly(struct island *island, struct island_aircraft *aircraft)
+{
+	struct craft *craft = &aircraft->craft;
+	bool was_in_air = apron_is_in_air(aircraft->twin);
+	struct apron_pad *pad = aircraft->goal;
+
+	if (craft->landed == LANDING && craft->height_m < VEER_M &&
+		pad != NULL && pad->aircraft != NULL) {
+		(void)watch_movement(island, aircraft, pad, true);
+		island->apron.tally.near_misses++;
+		crew_steer(island, aircraft, NULL);
+	}
+
+	craft_step(craft);
+	aircraft->goal = island_pad_at(
+		island, craft->landed == ON_GROUND ? craft->place
+						   : craft_destination(craft));
+	note_mode(island, aircraft);
+	if (was_in_air && craft->landed == ON_GROUND)
+		touch_down(island, aircraft);
+	else if (!was_in_air && craft->landed != ON_GROUND)
+		lift_off(island, aircraft);
+	if (was_in_air && craft->mode == CRAFT_HOLD)
+		aircraft->twin->waited_ms += SECOND_MS;
+	aircraft->report_count = craft_report(craft, aircraft->reports);
+}
+
+/* ---- pads ---- */
+
+/* A port has no sensor. So its pad is blind while it does not hear an aircraft
+ * that is there, that it has last heard there, or that the ledger expects. */
+static void note_silence(
+	struct island *island, struct island_aircraft *aircraft)
+{
+	struct apron *apron = &island->apron;
+	const struct apron_booking *landing = island_landing(island, aircraft);
+	struct apron_pad *here = island_pad_at(island, aircraft->craft.place);
+	bool is_heard = apron->now > aircraft->radios[RADIO_PORTS].flawed_at +
+					     STATION_SETTLE_MS;
+
+	if (landing != NULL)
+		aircraft->twin->flight.landing = landing->id;
+	if (is_heard) {
+		aircraft->heard_on = here;
+		return;
+	}
+
+	struct apron_pad *pads[] = {
+		here, aircraft->heard_on, landing ? landing->pad : NULL};
+	for (size_t i = 0; i < sizeof(pads) / sizeof(pads[0]); i++) {
+		if (pads[i] != NULL)
+			pads[i]->device->blind_until = apron->now + SECOND_MS;
+	}
+}
+
+/* The staff report a pad that has been empty, but unknown to the controller. */
+static void inspect(struct island *island, struct apron_pad *pad)
+{
+	struct apron *apron = &island->apron;
+	size_t number = island_pad_number(pad);
+	time_ms *at = &island->inspect_at[number];
+	bool is_due = pad->aircraft == NULL &&
+		      station_is_unknown(&pad->port->station, pad->index);
+
+	if (pad->aircraft == NULL ||
+		(island->noticed_at[number] >= apron->now - SECOND_MS &&
+			island->aircraft[pad->aircraft->index].heard_on != pad))
+		island->noticed_at[number] = apron->now;
+	for (size_t i = 0; i < island->aircraft_count; i++)
+		is_due &= island->aircraft[i].goal != pad;
+
+	if (!is_due) {
+		*at = 0;
+		return;
+	}
+	pad->device->blind_until = apron->now + SECOND_MS;
+	if (*at == 0)
+		*at = apron_later(apron, 10, 30);
+	if (apron->now < *at)
+		return;
+
+	struct op_vacated op = {view_text(pad->port->name),
+		view_text(apron_pad_name(pad)), (uint64_t)apron->now};
+	*at = apron_later(apron, 30, 40);
+	LEDGER_SEND(apron, ledger_by_staff(apron, pad->port), OP_VACATED,
+		op_vacated, &op);
+}
+
+/* ---- steps ---- */
+
+static void tick(struct island *island)
+{
+	struct apron *apron = &island->apron;
+
+	island->ticked_at = apron->now;
+	mishap_step(island);
+	for (size_t i = 0; i < island->aircraft_count; i++) {
+		struct island_aircraft *aircraft = &island->aircraft[i];
+
+		crew_step(island, aircraft);
+		fly(island, aircraft);
+		mishap_step_radios(island, aircraft);
+		note_silence(island, aircraft);
+		watch_step(island, aircraft);
+		watch_wait(island, aircraft);
+		laptop_tick(island, aircraft);
+	}
+
+	for (size_t i = 0; i < APRON_PORTS; i++) {
+		struct apron_port *port = &apron->ports[i];
+
+		station_on_pads(&port->station, apron->now);
+		for (size_t k = 0; k < port->pad_count; k++) {
+			inspect(island, &port->pads[k]);
+			rules_check_orders(apron, &port->pads[k]);
+			rules_check_records(apron, &port->pads[k]);
+			rules_check_held(apron, &port->pads[k]);
+		}
+	}
+}
+
+static void step(struct island *island)
+{
+	struct apron *apron = &island->apron;
+	time_ms next = earlier_of(
+		apron_next_time(apron), island->ticked_at + SECOND_MS);
+
+	for (size_t i = 0; i < island->aircraft_count; i++)
+		next = earlier_of(next, island->aircraft[i].wallet.next_at);
+	apron->now = latest(next, apron->now);
+
+	apron_step_ledger(apron);
+	if (apron->now >= island->ticked_at + SECOND_MS)
+		tick(island);
+	for (size_t i = 0; i < island->aircraft_count; i++) {
+		if (apron->now >= island->aircraft[i].wallet.next_at)
+			laptop_answer(island, &island->aircraft[i]);
+	}
+	apron_step_stations(apron);
+}
+
+struct apron_tally island_run(
+	const struct apron_options *options, uint64_t seed)
+{
+	struct island *island = calloc(1, sizeof(*island));
+
+	CHECK(island != NULL);
+	island->apron.options = options;
+	island->apron.seed = seed;
+	build(island);
+	while (apron_goes_on(&island->apron, island->apron.tally.missions))
+		step(island);
+
+	struct apron_tally tally = apron_finish(&island->apron);
+	for (size_t i = 0; i < island->aircraft_count; i++)
+		laptop_kill(&island->aircraft[i]);
+	evaluator_free(&island->evaluator);
+	free(island);
+	return tally;
+}

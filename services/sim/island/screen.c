@@ -1,0 +1,72 @@
+/* sim/island/screen.c -- see screen.h. */
+#include "screen.h"
+
+#include <string.h>
+
+#include "sim/apron/story.h"
+#include "watch.h"
+
+static bool has(const char *text, const char *words)
+{
+	return strstr(text, words) != NULL;
+}
+
+/* People need some seconds, and a repeated text does not slow them down. */
+static void plan(struct island *island, time_ms *at, time_ms seconds_max)
+{
+	if (*at == 0)
+		*at = apron_later(&island->apron, 1, seconds_max);
+}
+
+static void read_verdict(struct island *island,
+	struct island_aircraft *aircraft, const char *text)
+{
+	struct island_crew *crew = &aircraft->crew;
+
+	if (has(text, "CLEARED")) {
+		bool is_to_land = has(text, "to land");
+
+		watch_green(island, aircraft, island_pad_in(island, text),
+			is_to_land);
+		if (!is_to_land)
+			plan(island, &crew->arms_at, 6);
+		if (aircraft->craft.mode == CRAFT_HOLD && crew->resumes_at == 0)
+			crew->resumes_at = apron_later(&island->apron, 10, 15);
+		crew->takes_over_at = 0;
+	} else if (has(text, "no clearance is needed")) {
+		aircraft->watch.green_pad = NULL;
+		plan(island, &crew->arms_at, 6);
+	} else if (has(text, "NOT cleared") || has(text, "not cleared") ||
+		   has(text, "EMERGENCY") || has(text, "wait") ||
+		   has(text, "will ask") || has(text, "landed") ||
+		   has(text, "ledger silent")) {
+		aircraft->watch.green_pad = NULL;
+		crew->arms_at = crew->resumes_at = 0;
+	}
+}
+
+void screen_show(struct island *island, struct island_aircraft *aircraft,
+	const struct mavlink_frame *frame)
+{
+	struct mavlink_statustext shown = mavlink_unpack_statustext(frame);
+	struct island_crew *crew = &aircraft->crew;
+	char text[MAVLINK_TEXT_MAX + 1] = "";
+
+	memcpy(text, shown.text, MAVLINK_TEXT_MAX);
+	story_add(&island->apron, NULL, aircraft->twin, "%s reads \"%s\"",
+		aircraft->twin->name, text);
+	read_verdict(island, aircraft, text);
+
+	if (has(text, "take over"))
+		aircraft->watch.warned_at = island->apron.now;
+	if (has(text, "take over") || has(text, "divert") ||
+		has(text, "land by hand") ||
+		(has(text, "fly to") && apron_chance(&island->apron, 30))) {
+		plan(island, &crew->takes_over_at, 6);
+		crew->named_pad = has(text, "divert")
+					  ? NULL
+					  : island_pad_in(island, text);
+	}
+	if (has(text, "ask again") || has(text, "call the port"))
+		plan(island, &crew->asks_at, 20);
+}

@@ -1,0 +1,29 @@
+/* sim/island/watch.h -- checks the rules of safety from the aircraft's side.
+ *
+ * apron/rules.h checks the ports' orders and reports. These checks compare what
+ * an aircraft truly does with the final ledger and with its crew's screen. They
+ * read no state of a pilot, a tracker or a controller. watch_wait.c has the
+ * waits.
+ */
+#ifndef PERCH_SIM_ISLAND_WATCH_H
+#define PERCH_SIM_ISLAND_WATCH_H
+
+#include "island.h"
+#include "sim/apron/facts.h"
+
+/* Call these each second. */
+void watch_step(struct island *island, struct island_aircraft *aircraft);
+void watch_wait(struct island *island, struct island_aircraft *aircraft);
+/* The screen shows CLEARED. */
+void watch_green(struct island *island, struct island_aircraft *aircraft,
+	struct apron_pad *pad, bool is_to_land);
+/* It lifts off from this pad, or comes down on it. Return true if it is
+ * cleared for that. */
+bool watch_movement(struct island *island, struct island_aircraft *aircraft,
+	struct apron_pad *pad, bool is_arrival);
+/* The ledger has granted an operation. */
+void watch_op(struct island *island, const struct apron_fact *fact);
+/* Return the end of the last trouble of the wallets' evaluator. */
+time_ms watch_informed_since(const struct island *island);
+
+#endif

@@ -1,0 +1,140 @@
+/* sim/island/watch_wait.c -- rule 6: nobody waits in the air beside a free pad,
+ * or for an aircraft that is ready to leave it. Also: nothing is stuck.
+ *
+ * A wait counts while no reason for it is left in the world.
+ */
+#include "watch.h"
+
+#include "sim/apron/rules.h"
+#include "sim/apron/story.h"
+
+enum {
+	AIR_MS = MINUTE_MS,
+	GROUND_MS = 2 * MINUTE_MS,
+	WINDOW_MS = 6 * MINUTE_MS, /* a new window needs so much room */
+};
+
+/* True if the aircraft's wallet, its radios and the ledger work. */
+static bool is_served(
+	const struct island *island, const struct island_aircraft *aircraft)
+{
+	time_ms radio = latest(aircraft->radios[RADIO_WALLET].flawed_at,
+		aircraft->radios[RADIO_PORTS].flawed_at);
+	time_ms ledger = latest(watch_informed_since(island),
+		latest(island->apron.stalled_until,
+			aircraft->wallet.mislaid_until));
+
+	return aircraft->wallet.pilot != NULL && aircraft->crew.asks_at == 0 &&
+	       island->apron.now > latest(radio, ledger);
+}
+
+static bool is_in_order(const struct apron *apron, const struct apron_pad *pad)
+{
+	return pad->stopped_at == 0 && !pad->is_reported_stopped &&
+	       !rules_is_closed(apron, pad, apron->now + 2 * WINDOW_MS) &&
+	       apron->now > pad->device->blind_until &&
+	       apron->now > rules_healthy_since(apron, pad->port);
+}
+
+/* True if only these two aircraft have to do with the pad's group. */
+static bool is_left_to(const struct apron *apron, const struct apron_pad *pad,
+	const struct apron_aircraft *one, const struct apron_aircraft *other)
+{
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		const struct apron_booking *booking = &apron->bookings[i];
+
+		if (booking->aircraft != one && booking->aircraft != other &&
+			booking->pad->port == pad->port &&
+			booking->pad->group == pad->group)
+			return false;
+	}
+	return is_in_order(apron, pad) &&
+	       (pad->aircraft == NULL || pad->aircraft == one) &&
+	       rules_is_group_quiet(apron, pad, one) &&
+	       !rules_is_kept(apron, pad, one);
+}
+
+/* True if the crew waits for a take-off, and its mission's pads are free. The
+ * aircraft `waiting` may have a slot on the first one. */
+static bool is_ready(struct island *island,
+	const struct island_aircraft *aircraft,
+	const struct apron_aircraft *waiting)
+{
+	const struct craft *craft = &aircraft->craft;
+	const struct apron_aircraft *twin = aircraft->twin;
+
+	if ((aircraft->crew.task != CREW_WAITING && !craft->is_armed) ||
+		!is_served(island, aircraft) ||
+		craft_battery_percent(craft) <= CRAFT_LOW_PERCENT)
+		return false;
+	for (size_t i = craft->item; i < craft->item_count; i++) {
+		const struct apron_pad *pad =
+			craft->items[i].kind == CRAFT_LANDING
+				? island_pad_at(island, craft->items[i].place)
+				: NULL;
+
+		if (pad != NULL && !is_left_to(&island->apron, pad, twin, NULL))
+			return false;
+	}
+	return twin->pad == NULL ||
+	       is_left_to(&island->apron, twin->pad, twin, waiting);
+}
+
+static const char *why_not_landed(
+	struct island *island, const struct island_aircraft *aircraft)
+{
+	const struct apron_pad *pad = aircraft->goal;
+	const struct apron_pad *from = aircraft->twin->flight.from;
+	const struct apron *apron = &island->apron;
+
+	if (aircraft->craft.mode != CRAFT_HOLD || pad == NULL ||
+		(from != NULL &&
+			apron->now < rules_healthy_since(apron, from->port)))
+		return NULL;
+	if (pad->aircraft == NULL)
+		return is_left_to(apron, pad, aircraft->twin, NULL)
+			       ? "has waited in the air beside its free pad"
+			       : NULL;
+
+	const struct island_aircraft *other =
+		&island->aircraft[pad->aircraft->index];
+	return is_ready(island, other, aircraft->twin) && !other->craft.is_armed
+		       ? "has waited in the air for an aircraft that is ready "
+			 "to leave"
+		       : NULL;
+}
+
+static const char *why_stuck(
+	struct island *island, const struct island_aircraft *aircraft)
+{
+	const struct apron_booking *landing = island_landing(island, aircraft);
+
+	if (aircraft->crew.task == CREW_UNLOADING && landing != NULL &&
+		is_in_order(&island->apron, landing->pad))
+		return "has been down, but in the air on the ledger";
+	return is_ready(island, aircraft, NULL)
+		       ? "has been ready to take off, with nothing in its way"
+		       : NULL;
+}
+
+/* Protocol version 1 lets no window begin early, and ends no flight. */
+void watch_wait(struct island *island, struct island_aircraft *aircraft)
+{
+	struct apron *apron = &island->apron;
+	struct island_watch *watch = &aircraft->watch;
+	bool is_in_air = apron_is_in_air(aircraft->twin);
+	time_ms limit = is_in_air ? AIR_MS : GROUND_MS;
+	const char *why = NULL;
+
+	if (is_served(island, aircraft) && apron->protocol >= 2)
+		why = is_in_air ? why_not_landed(island, aircraft)
+				: why_stuck(island, aircraft);
+	if (why == NULL || why != watch->wait)
+		watch->excused_at = apron->now;
+	else if (apron->now > watch->excused_at + limit)
+		story_fail(apron, is_in_air ? 6 : APRON_RULE_HELD,
+			is_in_air ? aircraft->goal : aircraft->twin->pad,
+			aircraft->twin, "for %d s, %s %s",
+			(int)(limit / SECOND_MS), aircraft->twin->name, why);
+	watch->wait = why;
+}

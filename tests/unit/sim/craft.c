@@ -1,0 +1,200 @@
+/* tests/unit/sim/craft.c -- the simulator's aircraft report the same modes and
+ * landed states as the recorded autopilots, for about as long. */
+/* test: short links=perch_mavlink sources=../services/sim/island/craft.c */
+/* test: sources=../services/sim/island/craft_link.c */
+#include "unit/unit.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "sim/island/craft.h"
+
+#define FLIGHT(name) PERCH_SOURCE "/tests/flights/" name ".tlog"
+#define TAKE_OFF(metres)                                                       \
+	{                                                                      \
+		CRAFT_TAKE_OFF, .height_m = (metres)                           \
+	}
+#define MISSION(craft, ...)                                                    \
+	do {                                                                   \
+		const struct craft_item items[] = {__VA_ARGS__};               \
+		craft_boot(craft);                                             \
+		craft_upload(craft, items, sizeof(items) / sizeof(*items));    \
+	} while (0)
+
+enum { STAGES_MAX = 32, BLIP_MS = 1500, STAMP_SIZE = 8 };
+
+/* The stages of a flight, from its arming to its disarming. */
+struct flight_stages {
+	size_t count;
+	struct flight_stage {
+		uint32_t mode;
+		bool is_armed, is_failsafe;
+		uint8_t landed;
+		time_ms since, length;
+	} all[STAGES_MAX], now;
+	struct position end;
+};
+
+static bool is_same(const struct flight_stage *a, const struct flight_stage *b)
+{
+	return a->mode == b->mode && a->is_armed == b->is_armed &&
+	       a->is_failsafe == b->is_failsafe && a->landed == b->landed;
+}
+
+/* Return false at the end of the flight. */
+static bool take(struct flight_stages *stages,
+	const struct mavlink_frame *frame, time_ms at)
+{
+	struct flight_stage was = stages->now, *is = &stages->now;
+
+	if (frame->message == MAVLINK_HEARTBEAT) {
+		struct mavlink_heartbeat beat = mavlink_unpack_heartbeat(frame);
+
+		is->mode = beat.custom_mode;
+		is->is_armed = (beat.base_mode & MODE_ARMED) != 0;
+		is->is_failsafe = beat.system_status == MAV_STATE_CRITICAL;
+	} else if (frame->message == MAVLINK_EXTENDED_SYS_STATE) {
+		is->landed =
+			mavlink_unpack_extended_sys_state(frame).landed_state;
+	} else if (frame->message == MAVLINK_GLOBAL_POSITION_INT) {
+		struct mavlink_global_position_int place =
+			mavlink_unpack_global_position_int(frame);
+
+		stages->end = (struct position){place.lat, place.lon};
+	}
+	if (is_same(&was, is))
+		return true;
+
+	was.length = at - was.since;
+	is->since = at;
+	if (was.is_armed && was.length > BLIP_MS)
+		stages->all[stages->count++] = was;
+	return is->is_armed || !was.is_armed;
+}
+
+static struct flight_stages replay(const char *path, time_ms from_s)
+{
+	static uint8_t bytes[1 << 18];
+	struct flight_stages stages = {0};
+	struct mavlink_frame frame;
+	FILE *file = fopen(path, "rb");
+	uint64_t first = 0;
+
+	assert_non_null(file);
+	struct view all = view_of(bytes, fread(bytes, 1, sizeof(bytes), file));
+	fclose(file);
+
+	for (size_t at = STAMP_SIZE;
+		at < all.size && mavlink_read(&frame, &at, all, NULL) == ERR_OK;
+		at += STAMP_SIZE) {
+		uint64_t stamp = 0;
+
+		for (size_t i = STAMP_SIZE; i > 0; i--)
+			stamp = stamp << 8 | bytes[at - frame.size - i];
+		first = first != 0 ? first : stamp;
+
+		time_ms ms = (time_ms)(stamp - first) / 1000;
+		if (frame.component == COMPONENT_AUTOPILOT &&
+			ms >= 1000 * from_s && !take(&stages, &frame, ms))
+			break;
+	}
+	return stages;
+}
+
+/* `mode` begins at the second `event_s`: for a copter as a failsafe. */
+static struct flight_stages fly(
+	struct craft *craft, time_ms event_s, enum craft_mode mode)
+{
+	struct flight_stages stages = {0};
+	struct mavlink_frame frames[CRAFT_REPORTS_MAX];
+
+	craft->endurance_s = 1000;
+	craft_set_mode(craft, CRAFT_AUTO);
+	craft_arm(craft);
+	for (time_ms second = 1; craft->is_armed && second < 900; second++) {
+		if (second == event_s)
+			(craft->is_plane ? craft_set_mode : craft_fail)(
+				craft, mode);
+		craft_step(craft);
+
+		size_t count = craft_report(craft, frames);
+		for (size_t i = 0; i < count; i++)
+			(void)take(&stages, &frames[i], 1000 * second);
+	}
+	return stages;
+}
+
+/* The routes are not recorded, so the time in the air may differ more. */
+static void compare(struct flight_stages model, struct flight_stages real)
+{
+	assert_true(real.count >= 4 && model.count >= real.count);
+	for (size_t i = 0; i < real.count; i++) {
+		time_ms length = real.all[i].length;
+		time_ms margin =
+			3000 + length / (real.all[i].landed == IN_AIR ? 3 : 6);
+
+		assert_true(is_same(&model.all[i], &real.all[i]));
+		assert_in_range(llabs(model.all[i].length - length), 0, margin);
+	}
+	if (real.now.is_armed)
+		return; /* the recording ends in the air */
+
+	assert_int_equal(model.count, real.count);
+	assert_int_equal(model.now.mode, real.now.mode);
+	assert_true(position_distance(model.end, real.end) < 10);
+}
+
+TEST(a_copter_waits_at_a_stop)
+{
+	struct craft craft = {.cruise_m_s = 3};
+
+	MISSION(&craft, TAKE_OFF(15), {CRAFT_LANDING, {0, 154}},
+		{CRAFT_DELAY, .seconds = 8}, TAKE_OFF(15),
+		{CRAFT_WAYPOINT, {-180, 77}, 15}, {CRAFT_LANDING});
+	compare(fly(&craft, 0, 0), replay(FLIGHT("arducopter_delivery"), 0));
+}
+
+TEST(a_failsafe_returns_or_lands_a_copter)
+{
+	for (int lands = 0; lands < 2; lands++) {
+		struct craft craft = {.cruise_m_s = 5.5};
+
+		MISSION(&craft, TAKE_OFF(15), {CRAFT_LANDING, {-134, 146}});
+		compare(fly(&craft, 31, lands ? CRAFT_LAND : CRAFT_RETURN),
+			replay(FLIGHT("arducopter_failsafes"),
+				lands ? 300 : 180));
+	}
+}
+
+TEST(a_landing_sequence_flies_on)
+{
+	struct craft craft = {.cruise_m_s = 9};
+
+	MISSION(&craft, TAKE_OFF(15), {CRAFT_WAYPOINT, {800}, 15},
+		{CRAFT_LAND_START}, {CRAFT_LANDING, {900}});
+	compare(fly(&craft, 69, CRAFT_SEQUENCE),
+		replay(FLIGHT("arducopter_landing_sequence"), 0));
+}
+
+TEST(a_quadplane_lands_and_returns_to_its_last_arming)
+{
+	struct craft craft = {.is_plane = true, .cruise_m_s = 25};
+
+	MISSION(&craft, TAKE_OFF(25), {CRAFT_WAYPOINT, {600}, 40},
+		{CRAFT_LANDING, {1200}});
+	compare(fly(&craft, 0, 0), replay(FLIGHT("arduplane_vtol_flights"), 0));
+	MISSION(&craft, TAKE_OFF(25), {CRAFT_WAYPOINT, {600}, 40},
+		{CRAFT_LANDING});
+	compare(fly(&craft, 38, CRAFT_RETURN),
+		replay(FLIGHT("arduplane_vtol_flights"), 150));
+}
+
+TEST(a_quadplane_skips_its_delay)
+{
+	struct craft craft = {.is_plane = true, .cruise_m_s = 25};
+
+	MISSION(&craft, TAKE_OFF(25), {CRAFT_WAYPOINT, {450}, 40},
+		{CRAFT_LANDING, {900}}, {CRAFT_DELAY, .seconds = 30},
+		TAKE_OFF(25), {CRAFT_LANDING});
+	compare(fly(&craft, 0, 0), replay(FLIGHT("arduplane_vtol_stop"), 0));
+}
