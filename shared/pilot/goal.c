@@ -131,14 +131,18 @@ void goal_update(struct goal *goal, const struct sites *sites,
 	const struct site *before = goal->site;
 	const struct hop *hop = &route->hops[0];
 	bool is_flying = aircraft->landed != ON_GROUND;
-	bool is_waiting = aircraft->is_held;
+	/* A paused mission does not follow a port's offer of another pad. */
+	bool is_paused =
+		aircraft->is_paused && aircraft->is_near &&
+		!site_is_booked(sites_pad(sites, aircraft->position), landing);
+	bool is_waiting = aircraft->is_held || is_paused;
 
 	if (goal->since == 0)
 		goal->site = booked_site(sites, landing);
 	if (aircraft->mode != FLIGHT_RETURNING)
 		goal->course_since = 0;
 
-	if ((aircraft->mode == FLIGHT_MISSION || !is_flying) &&
+	if ((aircraft->mode == FLIGHT_MISSION || is_paused || !is_flying) &&
 		route->count > 0) {
 		goal->site = hop->sites[LEG_LANDING];
 		goal->remaining_ms = hop->flight_ms;
@@ -211,6 +215,8 @@ struct landing_needs goal_needs(const struct goal *goal,
 		.move = may_move && (!is_there || is_too_early ||
 					    landing->state == PERCH_CONTINGENT),
 		.emergency = urgent_ms >= CLEARANCE_TIMEOUT_MS,
+		.advance = is_usable && !is_airborne && goal->is_near &&
+			   landing->start > now + CLEARANCE_TIMEOUT_MS,
 		.extension =
 			is_usable &&
 			landing->end < now + goal->remaining_ms + GOAL_SPARE_MS,

@@ -207,6 +207,25 @@ void pilot_show_device(struct pilot *pilot)
 			N_("NOT cleared: device ends too soon; extend it"));
 }
 
+/* A start from a field needs no clearance, but would end in a hold if the
+ * landing's slot is later. */
+static void show_field(struct pilot *pilot, enum leg_end end)
+{
+	const struct hop *hop = &pilot->route.hops[0];
+	time_ms start = pilot->flight.legs[LEG_LANDING].reservation.start;
+	char when[CLOCK_SIZE];
+
+	if (end == LEG_TAKE_OFF && hop->sites[LEG_LANDING] != NULL &&
+		pilot->now + hop->flight_ms < start)
+		pilot_status(pilot, "not_cleared",
+			N_("NOT cleared: %s slot at %s"),
+			hop->sites[LEG_LANDING]->name,
+			clock_text(pilot, when, start));
+	else
+		pilot_status(pilot, "en_route",
+			N_("no pad, so no clearance is needed"));
+}
+
 void pilot_show_clearance(
 	struct pilot *pilot, enum leg_end end, const struct site *site)
 {
@@ -221,8 +240,7 @@ void pilot_show_clearance(
 	else if (!site_is_booked(site, &leg->reservation))
 		pilot_show_mismatch(pilot, end, site, &leg->reservation);
 	else if (site == NULL)
-		pilot_status(pilot, "en_route",
-			N_("no pad, so no clearance is needed"));
+		show_field(pilot, end);
 	else if (until != 0 && end == LEG_TAKE_OFF)
 		pilot_status(pilot, "cleared",
 			N_("CLEARED take-off %s until %s"), site->name, when);

@@ -76,6 +76,9 @@ struct aircraft_status {
 	bool is_failsafe, is_battery_low;
 	bool can_hold; /* its type, battery and parameters allow that */
 	bool is_held;  /* by us, in the air or on the pad */
+	/* In ArduPilot's mode of a hold, also by the crew or an earlier run.
+	 * Nobody steers it there. */
+	bool is_paused;
 
 	/* Nothing is booked or requested on the ground while the preflight
 	 * check waits for answers, or has a refusal: ASCII, with the cure. */

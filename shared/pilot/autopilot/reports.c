@@ -309,6 +309,8 @@ void reports_step(struct autopilot_reports *reports,
 		reports_is_fresh(reports->at[REPORT_POSITION], now) &&
 		reports_is_fresh(reports->at[REPORT_LANDED], now);
 	status->mode = flight_mode_of(reports->modes, reports->mode);
+	status->is_paused = reports->autopilot == AUTOPILOT_ARDUPILOT &&
+			    reports->mode == reports->modes->hold;
 	/* MAV_CMD_DO_PAUSE_CONTINUE leaves ArduCopter in AUTO. A single such
 	 * report can also come at the start of that mode. */
 	if (status->mode == FLIGHT_MISSION && status->is_armed &&
