@@ -177,7 +177,7 @@ static void step_preparing(
 	upload(island, aircraft);
 	if (aircraft->wallet.pilot == NULL)
 		laptop_start(island, aircraft);
-	crew->arms_at = crew->asks_at = crew->restarts_at = 0;
+	crew->arms_at = crew->asks_at = crew->books_at = crew->restarts_at = 0;
 	begin(island, crew, CREW_WAITING, PATIENCE_S, PATIENCE_S + 30);
 }
 
@@ -203,11 +203,26 @@ static void step_waiting(
 	struct island_crew *crew = &aircraft->crew;
 
 	/* After a gap, the crew waits for a new text. */
-	if (aircraft->radios[RADIO_WALLET].is_deaf)
-		crew->arms_at = 0;
+	if (island->apron.now < aircraft->radios[RADIO_WALLET].gap_until) {
+		if (aircraft->twin->pad != NULL)
+			crew->arms_at = 0;
+		return;
+	}
+
+	/* Selecting the mission mode again asks for a new booking. */
+	if (is_due(island, &crew->books_at)) {
+		bool is_auto = aircraft->craft.mode == CRAFT_AUTO;
+
+		craft_set_mode(
+			&aircraft->craft, is_auto ? CRAFT_MANUAL : CRAFT_AUTO);
+		crew->books_at =
+			is_auto ? apron_later(&island->apron, 8, 10) : 0;
+	}
+
 	if (is_due(island, &crew->arms_at)) {
 		story_add(&island->apron, aircraft->twin->pad, aircraft->twin,
 			"%s is armed", aircraft->twin->name);
+		craft_set_mode(&aircraft->craft, CRAFT_AUTO);
 		craft_arm(&aircraft->craft);
 		crew->takes_over_at = crew->resumes_at = 0;
 		begin(island, crew, CREW_FLYING, PATIENCE_S, PATIENCE_S);
@@ -320,7 +335,9 @@ static void step_flying(struct island *island, struct island_aircraft *aircraft)
 
 	if (!craft->is_armed) {
 		apron->tally.missions++;
-		crew->has_wish = false;
+		/* Starting a wallet is a sign, unless that has seen the flight.
+		 */
+		crew->has_wish = aircraft->watch.linked_ms < 5 * SECOND_MS;
 		crew->restarts_at = 0;
 		begin(island, crew, CREW_UNLOADING, 8,
 			apron_chance(apron, 5) ? 240 : 25);

@@ -6,7 +6,7 @@
 #include "sim/apron/flyer.h"
 #include "sim/apron/story.h"
 
-enum { PAD_M = 3, PADS_APART_M = 40, FIELD_M = 120 };
+enum { PAD_M = 3, NEAR_M = 12, PADS_APART_M = 40, FIELD_M = 120 };
 
 static const struct spot ports[APRON_PORTS] = {{0, 0}, {600, 0}, {300, 700}};
 
@@ -31,18 +31,27 @@ struct spot island_field_near(
 		best.east - FIELD_M};
 }
 
-struct apron_pad *island_pad_at(struct island *island, struct spot spot)
+struct apron_pad *island_pad_near(struct island *island, struct spot spot)
 {
 	for (size_t i = 0; i < APRON_PORTS; i++) {
 		struct apron_port *port = &island->apron.ports[i];
 
 		for (size_t k = 0; k < port->pad_count; k++) {
 			if (spot_distance(spot,
-				    island_pad_spot(&port->pads[k])) < PAD_M)
+				    island_pad_spot(&port->pads[k])) < NEAR_M)
 				return &port->pads[k];
 		}
 	}
 	return NULL;
+}
+
+struct apron_pad *island_pad_at(struct island *island, struct spot spot)
+{
+	struct apron_pad *pad = island_pad_near(island, spot);
+
+	return pad != NULL && spot_distance(spot, island_pad_spot(pad)) < PAD_M
+		       ? pad
+		       : NULL;
 }
 
 struct apron_pad *island_pad_in(struct island *island, const char *text)

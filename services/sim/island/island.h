@@ -56,7 +56,8 @@ struct island_crew {
 	} task;
 	time_ms since, until;
 	/* When it will act on a text, or start its wallet again. */
-	time_ms arms_at, takes_over_at, resumes_at, asks_at, restarts_at;
+	time_ms arms_at, takes_over_at, resumes_at, asks_at, books_at,
+		restarts_at;
 	struct apron_pad *named_pad; /* by the text "fly to" */
 	bool has_steered;            /* in this flight */
 	time_ms wished_at; /* the last time with a sign that it wants to fly */
@@ -131,6 +132,8 @@ struct spot island_field_near(
 	const struct island_aircraft *aircraft, struct spot spot);
 /* Return the pad at a place, or NULL. */
 struct apron_pad *island_pad_at(struct island *island, struct spot spot);
+/* The same, as far as a port may take an aircraft to be on the pad. */
+struct apron_pad *island_pad_near(struct island *island, struct spot spot);
 /* Return the pad that a text names as PORT/PAD, or NULL. */
 struct apron_pad *island_pad_in(struct island *island, const char *text);
 /* Return the landing that the final ledger has in the air, or NULL. */

@@ -56,7 +56,8 @@ void laptop_kill(struct island_aircraft *aircraft)
 
 /* ---- the radio ---- */
 
-/* Send the tracker's frames. Return true if it has got an answer. */
+/* Send the tracker's frames. The ground station needs no radio for them. Return
+ * true if it has got an answer. */
 static bool flush(struct island *island, struct island_aircraft *aircraft)
 {
 	struct flight_tracker *tracker = &aircraft->wallet.tracker;
@@ -64,14 +65,14 @@ static bool flush(struct island *island, struct island_aircraft *aircraft)
 	struct mavlink_frame answers[OUTBOX_SIZE * CRAFT_ANSWERS_MAX];
 	size_t count = 0;
 
-	for (size_t i = 0; !is_deaf && i < tracker->out.frame_count; i++) {
+	for (size_t i = 0; i < tracker->out.frame_count; i++) {
 		struct mavlink_frame *frame = &tracker->out.frames[i];
 
 		frame->system = tracker->reports.status.system;
 		frame->component = COMPONENT_WALLET;
 		if (frame->message == MAVLINK_STATUSTEXT)
 			screen_show(island, aircraft, frame);
-		else
+		else if (!is_deaf)
 			count += craft_answer(
 				&aircraft->craft, answers + count, frame);
 	}

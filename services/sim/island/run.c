@@ -183,6 +183,31 @@ static void note_mode(struct island *island, struct island_aircraft *aircraft)
 	aircraft->noted_mode = craft->mode;
 }
 
+/* An aircraft that is above a pad without a clearance troubles the pad's group.
+ * No aircraft lands on the edge of a pad. */
+static void note_overhead(
+	struct island *island, struct island_aircraft *aircraft)
+{
+	struct craft *craft = &aircraft->craft;
+	struct apron_pad *pad = island_pad_near(island, craft->place);
+	time_ms now = island->apron.now;
+
+	if (pad == NULL || craft->landed == ON_GROUND)
+		return;
+	if (craft->mode == CRAFT_LAND && craft->speed_m_s == 0)
+		craft->place = island_pad_spot(pad);
+	if (craft->mode == CRAFT_AUTO &&
+		(craft->landed == TAKEOFF ||
+			now < pad->bases[aircraft->twin->index][true]
+					.cleared_until))
+		return;
+
+	for (size_t i = 0; i < pad->port->pad_count; i++) {
+		if (pad->port->pads[i].group == pad->group)
+			pad->port->pads[i].troubled_at = now;
+	}
+}
+
 /* In the last moment, somebody at the pad steers it off another aircraft. */
 static void fly(struct island *island, struct island_aircraft *aircraft)
 {
@@ -198,6 +223,7 @@ static void fly(struct island *island, struct island_aircraft *aircraft)
 	}
 
 	craft_step(craft);
+	note_overhead(island, aircraft);
 	aircraft->goal = island_pad_at(
 		island, craft->landed == ON_GROUND ? craft->place
 						   : craft_destination(craft));
@@ -220,7 +246,7 @@ static void note_silence(
 {
 	struct apron *apron = &island->apron;
 	const struct apron_booking *landing = island_landing(island, aircraft);
-	struct apron_pad *here = island_pad_at(island, aircraft->craft.place);
+	struct apron_pad *here = island_pad_near(island, aircraft->craft.place);
 	bool is_heard = apron->now > aircraft->radios[RADIO_PORTS].flawed_at +
 					     STATION_SETTLE_MS;
 

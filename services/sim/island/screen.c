@@ -67,6 +67,8 @@ void screen_show(struct island *island, struct island_aircraft *aircraft,
 					  ? NULL
 					  : island_pad_in(island, text);
 	}
+	if (has(text, "next mission"))
+		plan(island, &crew->books_at, 20);
 	if (has(text, "ask again") || has(text, "call the port"))
 		plan(island, &crew->asks_at, 20);
 }
