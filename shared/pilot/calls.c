@@ -101,7 +101,9 @@ bool pilot_is_outdated(const struct pilot *pilot)
 	return change->was_on_ground != pilot_is_on_ground(pilot) ||
 	       change->site != flight->goal.site ||
 	       change->had_declared != flight->has_declared ||
-	       (flight->emergency_call != 0 && !change->was_on_ground);
+	       (!change->was_on_ground &&
+		       (flight->emergency_call != 0 ||
+			       !pilot->aircraft.is_connected));
 }
 
 struct pilot_action *pilot_change(struct pilot *pilot,

@@ -121,7 +121,13 @@ static const struct site *follow_return(struct goal *goal,
 		goal->course = site;
 		goal->course_since = now;
 	}
-	return now >= goal->course_since + COURSE_MS ? site : goal->site;
+
+	/* The last report before a radio gap stays for some seconds. */
+	bool is_news = aircraft->speed_m_s < MOVING_M_S ||
+		       memcmp(&goal->seen_at, &aircraft->position,
+			       sizeof(goal->seen_at)) != 0;
+	return is_news && now >= goal->course_since + COURSE_MS ? site
+								: goal->site;
 }
 
 void goal_update(struct goal *goal, const struct sites *sites,
@@ -163,6 +169,8 @@ void goal_update(struct goal *goal, const struct sites *sites,
 			     aircraft->leg == hop->legs[LEG_LANDING];
 		goal->is_near |= is_waiting;
 	}
+
+	goal->seen_at = aircraft->position;
 
 	/* An aircraft that hovers in a failsafe may yet return to its home. */
 	bool must_land = aircraft->is_battery_low ||

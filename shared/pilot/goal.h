@@ -26,6 +26,7 @@ struct goal {
 	 * the time is 0. */
 	const struct site *course;
 	time_ms course_since;
+	struct position seen_at; /* its place at the last update */
 };
 
 /* Update the goal of a flight under way. `route`: the rest of its mission. */

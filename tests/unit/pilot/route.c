@@ -145,6 +145,7 @@ TEST(only_an_aircraft_that_must_land_has_an_emergency)
 	aircraft.speed_m_s = 10;
 	aircraft.north_m_s = -10;
 	assert_int_equal(needs_at(0), 0);
+	aircraft.position.latitude -= 2700;
 	assert_int_equal(needs_at(3), 0);
 	assert_int_equal(needs_at(5), MOVE);
 	assert_ptr_equal(goal.site, &all[0]);
