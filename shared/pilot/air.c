@@ -317,6 +317,20 @@ static void watch_goal(struct pilot *pilot)
 	pilot_watch(pilot, is_waiting ? goal->site : NULL);
 }
 
+/* Only the timetable shows that the ledger has the aircraft in the air. Its
+ * silence must neither cause a second landing, nor prevent an emergency. */
+static struct landing_needs find_needs(const struct pilot *pilot)
+{
+	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+	struct perch_reservation landing = leg->reservation;
+
+	if (landing.state == PERCH_CONFIRMED &&
+		(!leg->has_flags || pilot_is_stale(pilot)))
+		landing.flags |= PERCH_AIRBORNE;
+	return goal_needs(
+		&pilot->flight.goal, &landing, leg->is_emergency, pilot->now);
+}
+
 void pilot_serve_landing(struct pilot *pilot)
 {
 	struct pilot_flight *flight = &pilot->flight;
@@ -325,8 +339,7 @@ void pilot_serve_landing(struct pilot *pilot)
 
 	goal_update(goal, &pilot->settings.sites, &pilot->aircraft,
 		&pilot->route, &leg->reservation, pilot->now);
-	struct landing_needs needs = goal_needs(
-		goal, &leg->reservation, leg->is_emergency, pilot->now);
+	struct landing_needs needs = find_needs(pilot);
 	watch_goal(pilot);
 
 	bool has_fault =

@@ -202,6 +202,9 @@ static void on_timetable(struct pilot *pilot, enum leg_end end,
 				  answer->timetable, &leg->reservation.id)
 			: NULL;
 
+	leg->has_flags = answer->outcome == PILOT_GRANTED &&
+			 answer->timetable->as_of.height >=
+				 pilot->flight.legs[LEG_TAKE_OFF].cursor.height;
 	if (live != NULL && live->version == leg->reservation.version)
 		leg->reservation.flags |= live->flags & PERCH_AIRBORNE;
 	if (!needs_reason(pilot, leg))
@@ -316,6 +319,7 @@ static void apply(struct pilot *pilot, enum leg_end end,
 		leg->awaits_person = false;
 
 	leg->reservation = pilot->booked[0].halves[end] = *r;
+	pilot->flight.legs[LEG_LANDING].has_flags = false;
 	leg->was_on_pad |= landing_is_on_pad(r);
 	leg->is_emergency = change->to == PERCH_CONTINGENT &&
 			    (leg->is_emergency || is_declared);

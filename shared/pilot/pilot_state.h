@@ -39,6 +39,7 @@ struct pilot_leg {
 	uint64_t cleared_height; /* block of a clearance that lacks its proof */
 	struct perch_clearance proof;
 
+	bool has_flags; /* the timetable was read since the last change */
 	bool was_on_pad;
 	bool is_emergency; /* contingent by its operator's declaration */
 	/* The port has revoked the take-off, or the operator has broken off the
