@@ -254,6 +254,20 @@ void pilot_declare(struct pilot *pilot, const struct site *site)
 	pilot_call(pilot, PILOT_SUBMIT, &flight->emergency_call)->tx = tx;
 }
 
+void pilot_end_declaring(struct pilot *pilot, enum pilot_outcome outcome)
+{
+	struct pilot_flight *flight = &pilot->flight;
+
+	flight->emergency_call = 0;
+	flight->has_declared |= outcome == PILOT_GRANTED;
+	if (outcome != PILOT_UNKNOWN)
+		pilot->settings.declares_emergency = false;
+
+	/* An emergency has no quote, and the old window can stay due. */
+	budget_count_forfeit(pilot, &flight->declared, outcome,
+		budget_price_of(&flight->declared));
+}
+
 void pilot_on_emergency(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	struct pilot_flight *flight = &pilot->flight;
@@ -263,16 +277,15 @@ void pilot_on_emergency(struct pilot *pilot, const struct pilot_answer *answer)
 		return;
 	pilot_note_block(pilot, answer);
 	pilot_check_key(pilot, answer);
+	pilot_end_declaring(pilot, answer->outcome);
 
-	/* An emergency has no quote, and the old window can stay due. */
-	budget_count_forfeit(pilot, &flight->declared, answer->outcome,
-		budget_price_of(&flight->declared));
-	if (answer->outcome != PILOT_UNKNOWN)
-		pilot->settings.declares_emergency = false;
-	if (answer->outcome == PILOT_GRANTED) {
-		flight->has_declared = true;
+	/* A move or a request needs a pause between two tries. */
+	if (answer->outcome == PILOT_GRANTED)
 		leg->is_emergency |= leg->read_height < answer->status->height;
-	}
+	else if (answer->status != NULL)
+		flight->declare_at = pilot->now + PILOT_REFUSED_MS;
+	else if (flight->declare_at <= pilot->now)
+		flight->declare_at = pilot->now + 1;
 }
 
 static bool may_declare(const struct pilot *pilot)

@@ -174,6 +174,7 @@ void pilot_serve_unheard(struct pilot *pilot);
 /* Declare an emergency for a pad (NULL: the booked one), unless one was just
  * sent. */
 void pilot_declare(struct pilot *pilot, const struct site *site);
+void pilot_end_declaring(struct pilot *pilot, enum pilot_outcome outcome);
 void pilot_on_emergency(struct pilot *pilot, const struct pilot_answer *answer);
 void pilot_serve_arrival(struct pilot *pilot);
 bool pilot_is_breaking_off(const struct pilot *pilot);

@@ -309,7 +309,10 @@ static void apply(struct pilot *pilot, enum leg_end end,
 	const struct perch_reservation *r = &change->reservation;
 	bool is_declared = change->cause == PERCH_OP_DECLARE_EMERGENCY;
 
-	/* The clearance can overtake the answer to its request. */
+	/* The history can overtake the answer to a transaction. */
+	if (is_declared && pilot->flight.emergency_call != 0 &&
+		r->version > pilot->flight.declared.version)
+		pilot_end_declaring(pilot, PILOT_GRANTED);
 	if (leg->request_call != 0 && change->to == PERCH_CLEARED &&
 		r->nonce == leg->sent_nonce)
 		open_request(pilot, end, change->height);
