@@ -37,6 +37,8 @@ static void follow_first(struct pilot *pilot)
 	flight->restarts = pilot->aircraft.restarts;
 	flight->change_at = 0;
 	pilot->current_at = pilot->now;
+	pilot->head_height = pilot->survey.height;
+	pilot->head_count++;
 	pilot_poll_legs(pilot);
 }
 

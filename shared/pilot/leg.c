@@ -348,26 +348,30 @@ static void apply(struct pilot *pilot, enum leg_end end,
 
 static void ask_for_history(struct pilot *pilot, struct pilot_leg *leg)
 {
-	if (leg->history_call == 0 && leg->signer_call == 0)
-		pilot_call_history(pilot, &leg->history_call,
-			&leg->reservation.id, &leg->cursor);
+	if (leg->history_call != 0 || leg->signer_call != 0)
+		return;
+	leg->asked_height = pilot->head_height;
+	leg->asked_count = pilot->head_count;
+	pilot_call_history(
+		pilot, &leg->history_call, &leg->reservation.id, &leg->cursor);
 }
 
 /* An evaluator that has lost its nodes still answers, and would hide a
- * revocation. */
+ * revocation. A slow answer need not have blocks that came after its call. */
 static void compare_heights(struct pilot *pilot)
 {
+	uint64_t count = pilot->head_count;
+
 	for (size_t i = 0; i < 2; i++) {
 		const struct pilot_leg *leg = &pilot->flight.legs[i];
 
-		if (leg->exists &&
-			(!leg->is_compared ||
-				leg->read_height < pilot->head_height))
-			return;
+		if (leg->exists && leg->shown_count < count)
+			count = leg->shown_count;
 	}
-	if (pilot->awaits_head)
+	if (count > pilot->shown_count) {
+		pilot->shown_count = count;
 		pilot->current_at = pilot->now;
-	pilot->awaits_head = false;
+	}
 }
 
 /* Reading pauses at a go-around until its signer is known. */
@@ -394,7 +398,8 @@ static void on_history(struct pilot *pilot, enum leg_end end,
 		return;
 
 	leg->read_height = page->as_of.height;
-	leg->is_compared = true;
+	if (leg->read_height >= leg->asked_height)
+		leg->shown_count = leg->asked_count;
 	compare_heights(pilot);
 	/* Without an autopilot, nobody relies on the pilot for a revocation. */
 	if (!pilot->settings.has_autopilot)
@@ -406,9 +411,7 @@ static void on_head(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	if (answer->outcome == PILOT_GRANTED) {
 		pilot->head_height = answer->number;
-		pilot->awaits_head = true;
-		pilot->flight.legs[LEG_TAKE_OFF].is_compared = false;
-		pilot->flight.legs[LEG_LANDING].is_compared = false;
+		pilot->head_count++;
 		compare_heights(pilot);
 
 		/* More time must not make an old check count again. */

@@ -25,7 +25,9 @@ struct pilot_leg {
 	uint64_t read_height; /* the history is complete up to this block */
 	uint64_t history_call, signer_call, proof_call;
 	uint64_t request_call, timetable_call, reason_call;
-	bool is_compared; /* was read since the nodes' last height came */
+	/* The pilot's `head_height` and `head_count` at the last history call,
+	 * and the last count whose height the evaluator has shown. */
+	uint64_t asked_height, asked_count, shown_count;
 
 	uint64_t nonce;         /* the open clearance request; 0: none */
 	uint64_t sent_nonce;    /* the last one that was signed; 0: none */
@@ -202,8 +204,9 @@ struct pilot {
 	uint64_t head_height; /* the nodes' final height */
 	time_ms head_at;      /* the last call for it began or ended */
 	time_ms head_ms;      /* duration of that call */
-	bool awaits_head;     /* the evaluator has yet to show that height */
-	time_ms current_at;   /* it has last done so */
+	uint64_t head_count;  /* answers to those calls */
+	uint64_t shown_count; /* the lower one of the legs */
+	time_ms current_at;   /* that count has last grown */
 	uint64_t own_height;  /* block of the last change */
 	time_ms own_at;
 	uint64_t closure_height; /* block of the last closure that was shown */
