@@ -155,6 +155,16 @@ static bool adapt(struct pilot *pilot, const struct perch_tx_status *status)
 	return true;
 }
 
+static void expect_flights(
+	struct pilot *pilot, const struct perch_tx_status *status)
+{
+	for (size_t i = 0; i < status->op_count; i++) {
+		if (status->ops[i].has_reservation &&
+			pilot->change_tx.ops[i].kind == PERCH_OP_RESERVE)
+			pilot_expect(pilot, &status->ops[i].reservation);
+	}
+}
+
 static void try_booking(struct pilot *pilot);
 
 static void on_booking(struct pilot *pilot, const struct pilot_answer *answer)
@@ -162,6 +172,7 @@ static void on_booking(struct pilot *pilot, const struct pilot_answer *answer)
 	pilot_note_block(pilot, answer);
 	if (answer->outcome == PILOT_GRANTED) {
 		pilot->is_price_refused = false;
+		expect_flights(pilot, answer->status);
 	} else if (answer->status == NULL || answer->is_price_refused ||
 		   ++pilot->change.tries == BOOKING_TRIES ||
 		   !adapt(pilot, answer->status)) {

@@ -96,6 +96,8 @@ void pilot_start_survey(struct pilot *pilot);
 void pilot_drop_survey(struct pilot *pilot);
 void pilot_poll_survey(struct pilot *pilot);
 void pilot_on_survey(struct pilot *pilot, const struct pilot_answer *answer);
+/* Count a new booking. No survey is complete that lacks it. */
+void pilot_expect(struct pilot *pilot, const struct perch_id *id);
 /* NULL: no survey has found it. */
 struct pilot_entry *pilot_entry(struct pilot *pilot, const struct perch_id *id);
 bool pilot_is_own(struct pilot *pilot, const struct perch_id *id);

@@ -107,6 +107,7 @@ struct pilot_entry {
 	bool is_own;     /* a pilot has booked it, and not the desk */
 	bool is_next;    /* one of the first unused reservations */
 	bool is_listed;  /* the flight log shows it as live */
+	bool is_new;     /* was booked, and no flight log has shown it yet */
 	bool is_counted; /* towards the mission's price */
 	uint64_t before; /* its price before it was counted */
 };

@@ -63,7 +63,9 @@ static void prune(struct pilot *pilot)
 	for (size_t i = 0; i < pilot->entry_count; i++) {
 		const struct pilot_entry *entry = &pilot->entries[i];
 		unsigned state = entry->reservation.state;
-		bool is_live = state != 0 && state < PERCH_RELEASED;
+		bool is_live =
+			state != 0 ? state < PERCH_RELEASED
+				   : entry->is_new && pilot->own_height != 0;
 
 		if ((entry->is_listed || (entry->is_counted && is_live)) &&
 			count < PILOT_ENTRIES_MAX - PILOT_HALVES_MAX - 1)
@@ -86,9 +88,20 @@ static struct pilot_entry *list(struct pilot *pilot, const struct perch_id *id)
 		*entry = (struct pilot_entry){
 			.reservation.id = *id, .is_own = is_own};
 	}
-	if (entry != NULL)
+	if (entry != NULL) {
 		entry->is_listed = true;
+		entry->is_new = false;
+	}
 	return entry;
+}
+
+void pilot_expect(struct pilot *pilot, const struct perch_id *id)
+{
+	struct pilot_entry *entry = list(pilot, id);
+
+	if (entry != NULL)
+		entry->is_new = true;
+	budget_count(pilot, id);
 }
 
 /* ---- the end ---- */
@@ -163,6 +176,9 @@ static bool on_history(struct pilot *pilot, struct pilot_entry *entry,
 	}
 	if (page->more)
 		return ++pilot->survey.pages < PAGES_MAX;
+	if (entry->is_new && entry->reservation.state <= PERCH_CONFIRMED &&
+		pilot->survey.unused_count < PILOT_HALVES_MAX)
+		return false;
 
 	entry->needs =
 		entry->is_next && !pilot->flight.is_followed &&
