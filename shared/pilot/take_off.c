@@ -251,6 +251,8 @@ static void get_clearance(struct pilot *pilot)
 	pilot_show_clearance(pilot, LEG_TAKE_OFF, site);
 	if (pilot_has_stayed(pilot) && !pilot->aircraft.is_armed)
 		pilot_end(pilot, PILOT_REFUSED, "aborted");
+	else if (pilot->aircraft.is_checking)
+		return;
 	else if (pilot->now >= start)
 		pilot_request(pilot, LEG_TAKE_OFF);
 	else
