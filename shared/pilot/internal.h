@@ -197,6 +197,8 @@ __attribute__((format(printf, 3, 4))) void pilot_status(
 /* Show whether a movement on this pad is cleared, or why not. */
 void pilot_show_clearance(
 	struct pilot *pilot, enum leg_end end, const struct site *site);
+/* Replace a "CLEARED take-off" that is no longer true. */
+void pilot_withdraw_take_off(struct pilot *pilot);
 void pilot_show_device(struct pilot *pilot);
 void pilot_show_mismatch(struct pilot *pilot, enum leg_end end,
 	const struct site *site, const struct perch_reservation *booked);

@@ -139,6 +139,8 @@ static void serve_mission(struct pilot *pilot)
 	} else if (!flight->was_in_air) {
 		if (pilot_is_on_ground(pilot) && !is_changing)
 			pilot_serve_take_off(pilot);
+		else
+			pilot_withdraw_take_off(pilot);
 	} else if (!flight->is_followed) {
 		pilot_find(pilot);
 	} else if (pilot_is_on_ground(pilot) && !is_field_stop(pilot)) {

@@ -74,6 +74,7 @@ struct pilot_flight {
 	time_ms change_at; /* no change is tried before then */
 
 	/* Before the take-off. */
+	const struct site *cleared_site; /* as the screen says, or NULL */
 	bool is_unwanted; /* the mission has changed, and needs other flights */
 	bool is_resting;  /* a planned stop needs no clearance yet */
 	bool has_sent_abort, has_given_back;

@@ -58,6 +58,7 @@ __attribute__((format(printf, 4, 0))) static void show(struct pilot *pilot,
 		return;
 
 	if (is_status) {
+		pilot->flight.cleared_site = NULL;
 		memcpy(pilot->status, text, sizeof(text));
 		pilot->repeat_at = pilot->now + PILOT_REPEAT_MS;
 	}
@@ -260,6 +261,18 @@ void pilot_show_clearance(
 			N_("wait for the clearance at %s"), site->name);
 	else
 		show_wait(pilot, end, site->name);
+
+	if (until != 0 && end == LEG_TAKE_OFF)
+		pilot->flight.cleared_site = site;
+}
+
+void pilot_withdraw_take_off(struct pilot *pilot)
+{
+	const struct site *site = pilot->flight.cleared_site;
+
+	if (site != NULL && !pilot_has_left(pilot) &&
+		pilot_cleared_until(pilot, LEG_TAKE_OFF, site) == 0)
+		pilot_show_clearance(pilot, LEG_TAKE_OFF, site);
 }
 
 bool pilot_show_fault(struct pilot *pilot)
