@@ -245,10 +245,12 @@ static void on_proof(struct pilot *pilot, enum leg_end end,
 	struct pilot_leg *leg = &pilot->flight.legs[end];
 	const struct perch_clearance *proof = answer->clearance;
 
-	if (answer->outcome != PILOT_GRANTED)
-		return;
-	leg->cleared_height = 0;
-	if (!pilot->settings.has_autopilot ||
+	/* The end of a flight waits for the last try. */
+	if (answer->outcome == PILOT_GRANTED ||
+		leg_is_over(&pilot->flight.legs[LEG_LANDING]))
+		leg->cleared_height = 0;
+	if (answer->outcome != PILOT_GRANTED ||
+		!pilot->settings.has_autopilot ||
 		proof->nonce < leg->granted_nonce ||
 		proof->height <= pilot->used_height)
 		return;
