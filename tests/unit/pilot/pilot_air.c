@@ -1,0 +1,414 @@
+/* tests/unit/pilot/pilot_air.c -- the pilot moves a landing, or declares an
+ * emergency. */
+/* test: short sanitized */
+#include "pilot_fixture.h"
+
+AROUND_EACH(set_up, stop_pilot);
+
+enum { URGENT_MS = 12 * SECOND }; /* from a low battery to the emergency */
+
+#define MOVES SENT(GO_AROUND)
+#define EMERGENCIES SENT(DECLARE_EMERGENCY)
+
+/* ---- a return ---- */
+
+/* Return at 10 m/s along one of the axes. */
+static void head(int north, int east, time_ms duration)
+{
+	aircraft.mode = FLIGHT_RETURNING;
+	aircraft.north_m_s = 10 * north;
+	aircraft.east_m_s = 10 * east;
+	aircraft.speed_m_s = north != 0 || east != 0 ? 10 : 0;
+	for (time_ms end = now + duration; now < end; run_for(1)) {
+		aircraft.position.latitude += 225 * north;
+		aircraft.position.longitude += 276 * east;
+	}
+}
+
+static void leave_with_rally_point(size_t pad)
+{
+	aircraft.rally[aircraft.rally_count++] = pads[pad].position;
+	leave();
+}
+
+TEST(a_return_to_a_rally_point_at_the_destination_keeps_its_landing)
+{
+	leave_with_rally_point(KANSAI);
+	head(0, 0, 10 * SECOND);
+	head(1, 0, 52 * SECOND);
+	assert_int_equal(MOVES.count, 0);
+	assert_int_not_equal(landing->asked, 0);
+}
+
+TEST(a_landing_moves_once_a_return_heads_for_home_or_a_third_pad)
+{
+	for (int is_home = 0; is_home < 2; is_home++) {
+		set_up();
+		leave_with_rally_point(OSHIMA);
+		head(-is_home, !is_home, 4 * SECOND);
+		assert_int_equal(MOVES.count, 0);
+		head(-is_home, !is_home, 4 * SECOND);
+		assert_int_equal(MOVES.count, 1);
+		assert_string_equal(
+			landing->port, is_home ? "haneda" : "oshima");
+	}
+}
+
+TEST(a_turn_that_sweeps_past_other_pads_moves_nothing)
+{
+	leave_with_rally_point(OSHIMA);
+	head(0, 1, 2500);
+	head(-1, 0, 2500);
+	head(0, -1, 10 * SECOND);
+	assert_int_equal(MOVES.count, 0);
+}
+
+/* The last report counts as fresh for some seconds. */
+TEST(a_radio_gap_in_a_turn_is_no_course)
+{
+	leave_with_rally_point(OSHIMA);
+	head(0, 1, SECOND);
+	run_for(3 * SECOND);
+	aircraft.is_connected = false;
+	run_for(MINUTE);
+	assert_int_equal(MOVES.count, 0);
+	assert_int_not_equal(landing->asked, 0);
+}
+
+TEST(a_return_above_home_ends_there_only_if_it_does_not_climb)
+{
+	leave();
+	aircraft.position = aircraft.home;
+	aircraft.sink_m_s = -2;
+	head(0, 0, 20 * SECOND);
+	assert_int_equal(MOVES.count, 0);
+
+	aircraft.sink_m_s = 1;
+	run_for(8 * SECOND);
+	assert_string_equal(landing->port, "haneda");
+}
+
+/* ---- surprises ---- */
+
+TEST(the_crew_is_warned_once_of_a_clearance_that_ends_before_the_touchdown)
+{
+	for (time_ms lack = 0; lack < 2; lack++) {
+		set_up();
+		leave();
+		clear(landing, FLIGHT_MS - lack);
+		run_to(MINUTE);
+		assert_int_equal(times_shown("may end before"), lack);
+	}
+}
+
+TEST(an_aircraft_that_flies_on_after_its_reported_landing_books_another)
+{
+	leave();
+	run_to(MINUTE);
+	report_landing();
+	run_for(10 * SECOND);
+	assert_int_equal(SENT(RESERVE).count, 1);
+}
+
+TEST(a_take_off_that_no_port_reports_gets_a_landing_of_its_own)
+{
+	run_to(LIFT_OFF);
+	lift_off();
+	run_to(MINUTE);
+	assert_int_equal(landing->state, PERCH_CANCELLED);
+	assert_int_equal(SENT(RESERVE).count, 1);
+}
+
+/* Only the timetable shows that a landing's aircraft is in the air. */
+TEST(a_late_timetable_causes_no_second_landing)
+{
+	for (int restarts = 0; restarts < 2; restarts++) {
+		set_up();
+		CALLS(READ_TIMETABLE).back_ms = NEVER;
+		run_to(2 * LIFT_OFF);
+		leave();
+		if (restarts)
+			stop_pilot();
+		run_for(MINUTE);
+		assert_int_equal(SENT(RESERVE).count + SENT(CANCEL).count, 0);
+	}
+}
+
+/* ---- a move ---- */
+
+static void descend_at(size_t pad)
+{
+	aircraft.mode = FLIGHT_LANDING;
+	aircraft.position = pads[pad].position;
+}
+
+static const struct perch_reservation *const later = &ledger.all[2];
+
+/* The aircraft has two flights, and comes down on a pad of neither. */
+static void divert(void)
+{
+	set_up();
+	add_leg(KANSAI, HANEDA);
+	book(KANSAI, HANEDA, 10 * MINUTE);
+	leave();
+	descend_at(OSHIMA);
+}
+
+TEST(a_move_arrives_before_its_window_on_a_slow_link)
+{
+	for (time_ms delay = 0; delay <= 8000; delay += 500) {
+		divert();
+		CALLS(DRY_RUN).there_ms = MOVES.there_ms = delay;
+		run_to_call(&MOVES);
+		run_for(delay);
+		assert_string_equal(landing->port, "oshima");
+		assert_true(began + now <= landing->start);
+	}
+}
+
+TEST(the_allowance_for_a_slow_link_shrinks_again)
+{
+	divert();
+	CALLS(DRY_RUN).there_ms = 8 * SECOND;
+	run_to_call(&MOVES);
+	CALLS(DRY_RUN).there_ms = 0;
+	for (size_t pad = HANEDA; pad <= KANSAI; pad++) {
+		descend_at(pad);
+		run_to_call(&MOVES);
+	}
+	assert_int_equal(landing->start, began + MOVES.last + 2 * SECOND);
+}
+
+TEST(later_flights_are_given_back_only_if_both_windows_are_taken)
+{
+	for (size_t taken = 1; taken <= 2; taken++) {
+		divert();
+		host.taken = taken;
+		run_to_call(&MOVES);
+		assert_int_equal(later->state == PERCH_CANCELLED, taken == 2);
+	}
+}
+
+TEST(a_slow_dry_run_costs_no_later_flight)
+{
+	divert();
+	host.taken = 1;
+	CALLS(DRY_RUN).back_ms = PILOT_TICK_MS;
+	run_to_call(&CALLS(DRY_RUN));
+	CALLS(DRY_RUN).back_ms = 1500;
+	run_to_call(&MOVES);
+	assert_int_equal(later->state, PERCH_CONFIRMED);
+}
+
+TEST(a_late_move_expires_and_the_next_one_gets_more_time)
+{
+	divert();
+	MOVES.there_ms = 5 * SECOND;
+	run_for(30 * SECOND);
+	assert_int_equal(MOVES.count, 3);
+	assert_string_equal(landing->port, "oshima");
+	assert_int_equal(later->state, PERCH_CONFIRMED);
+}
+
+TEST(a_move_is_dropped_if_the_mission_resumes_or_the_radio_fails)
+{
+	for (int resumes = 0; resumes < 2; resumes++) {
+		divert();
+		CALLS(DRY_RUN).back_ms = 500;
+		run_to_call(&CALLS(DRY_RUN));
+		if (resumes)
+			aircraft.mode = FLIGHT_MISSION;
+		else
+			aircraft.is_connected = false;
+		run_for(10 * SECOND);
+		assert_int_equal(MOVES.count, 0);
+	}
+}
+
+TEST(a_move_is_not_repeated_while_the_history_lacks_it)
+{
+	divert();
+	CALLS(READ_HISTORY).back_ms = 4 * SECOND;
+	run_for(40 * SECOND);
+	assert_int_equal(MOVES.count, 1);
+}
+
+/* ---- its price ---- */
+
+static void assert_forfeited(uint64_t amount)
+{
+	aircraft.is_battery_low = ledger.is_blocked = false;
+	MOVES.there_ms = MOVES.back_ms = 0;
+	descend_at(HANEDA);
+	run_to_call(&MOVES);
+	assert_int_equal(host.bid, MAX_PRICE - 4 * PRICE - amount);
+}
+
+TEST(a_landing_moves_at_an_unknown_price_and_bids_nothing)
+{
+	divert();
+	CALLS(READ_LOG).refusal = CALLS(READ_QUOTE).refusal = "busy";
+	run_to_call(&MOVES);
+	assert_int_equal(host.bid, 0);
+
+	CALLS(READ_LOG).refusal = NULL;
+	assert_forfeited(PRICE);
+}
+
+/* Lose two transactions, and the answer to the third. */
+static void lose_three(struct fake_link *link)
+{
+	link->there_ms = NEVER;
+	run_to_call(link);
+	run_to_call(link);
+	assert_true(link->last >= link->first + TIMEOUT_MS);
+	*link = (struct fake_link){.back_ms = NEVER};
+	run_to_call(link);
+	run_for(35 * SECOND);
+}
+
+TEST(unanswered_moves_count_once_when_the_ledger_shows_one)
+{
+	divert();
+	lose_three(&MOVES);
+	assert_forfeited(PRICE / 2);
+}
+
+TEST(unanswered_emergencies_count_once_when_the_ledger_shows_one)
+{
+	divert();
+	aircraft.is_battery_low = ledger.is_blocked = true;
+	lose_three(&EMERGENCIES);
+	assert_forfeited(PRICE);
+}
+
+TEST(an_emergency_counts_if_it_is_read_before_its_timeout)
+{
+	divert();
+	aircraft.is_battery_low = ledger.is_blocked = true;
+	CALLS(READ_LOG).back_ms = 5 * SECOND;
+	EMERGENCIES.back_ms = NEVER;
+	run_for(MINUTE);
+	assert_forfeited(PRICE);
+}
+
+/* ---- an emergency ---- */
+
+static void assert_declares_in_time(void)
+{
+	time_ms due = now + URGENT_MS;
+
+	aircraft.is_battery_low = true;
+	run_for(30 * SECOND);
+	assert_int_equal(EMERGENCIES.count, 1);
+	assert_int_equal(EMERGENCIES.first, due);
+}
+
+TEST(no_unanswered_call_delays_an_emergency)
+{
+	struct fake_link *const links[] = {&CALLS(READ_HEAD), &CALLS(READ_LOG),
+		&CALLS(READ_HISTORY), &CALLS(READ_TIMETABLE),
+		&CALLS(READ_QUOTE), &CALLS(DRY_RUN), &MOVES};
+
+	for (size_t i = 0; i < sizeof(links) / sizeof(*links); i++) {
+		divert();
+		links[i]->there_ms = NEVER;
+		assert_declares_in_time();
+		assert_int_equal(landing->state, PERCH_CONTINGENT);
+		assert_string_equal(landing->port, "oshima");
+	}
+}
+
+TEST(a_move_on_the_booked_pad_does_not_put_off_the_emergency)
+{
+	leave();
+	descend_at(KANSAI);
+	assert_declares_in_time();
+	assert_int_equal(MOVES.count, 1);
+}
+
+TEST(refused_emergencies_leave_time_for_a_move_and_a_request)
+{
+	divert();
+	aircraft.is_battery_low = ledger.is_blocked = true;
+	EMERGENCIES =
+		(struct fake_link){.back_ms = 3 * SECOND, .refusal = "state"};
+	delay_evaluator(750);
+	run_to_call(&EMERGENCIES);
+
+	ledger.is_blocked = false;
+	run_for(20 * SECOND);
+	assert_string_equal(landing->port, "oshima");
+	assert_int_not_equal(landing->asked, 0);
+}
+
+TEST(the_ports_answer_to_an_emergency_is_requested_before_its_receipt_comes)
+{
+	divert();
+	aircraft.is_battery_low = ledger.is_blocked = true;
+	EMERGENCIES.back_ms = NEVER;
+	run_to_call(&EMERGENCIES);
+	offer(OSHIMA);
+	run_for(SECOND);
+	assert_int_not_equal(landing->asked, 0);
+}
+
+/* ---- another aircraft ---- */
+
+static void wait_behind(unsigned state)
+{
+	leave();
+	run_to(MINUTE);
+	aircraft.is_near = aircraft.is_held = true;
+	ledger.other = (struct perch_reservation){.port = "kansai",
+		.pad = "A",
+		.aircraft = "JA02",
+		.state = state,
+		.movement = PERCH_ARRIVAL};
+}
+
+TEST(the_crew_in_the_air_reads_which_aircraft_must_leave)
+{
+	wait_behind(PERCH_OCCUPIED);
+	run_for(SECOND);
+	assert_screen("NOT cleared: JA02 must leave first");
+}
+
+TEST(an_aircraft_that_waits_before_an_occupied_pad_keeps_the_ports_offer)
+{
+	wait_behind(PERCH_OCCUPIED);
+	assert_declares_in_time();
+	offer(OSHIMA);
+	run_for(30 * SECOND);
+	assert_int_equal(EMERGENCIES.count, 1);
+
+	aircraft.is_held = false; /* the mission goes on after all */
+	run_for(1);
+	assert_int_equal(EMERGENCIES.count, 2);
+}
+
+static bool sees_occupant(void)
+{
+	run_for(3 * SECOND);
+	return host.permits.is_pad_occupied;
+}
+
+TEST(a_pad_is_occupied_by_a_landing_a_clearance_or_a_take_off_that_is_due)
+{
+	struct perch_reservation *other = &ledger.other;
+
+	wait_behind(PERCH_CONFIRMED);
+	assert_false(sees_occupant());
+	other->state = PERCH_CLEARED;
+	assert_true(sees_occupant());
+	other->state = PERCH_OCCUPIED;
+	assert_true(sees_occupant());
+
+	other->state = PERCH_CONFIRMED;
+	other->movement = PERCH_DEPARTURE;
+	assert_true(sees_occupant());
+	other->pad[0] = 'B';
+	assert_false(sees_occupant());
+	ledger.is_blocked = true;
+	assert_true(sees_occupant());
+}

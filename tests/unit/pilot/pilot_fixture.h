@@ -1,0 +1,424 @@
+/* tests/unit/pilot/pilot_fixture.h -- a scripted host for pilot/pilot.h.
+ *
+ * A test changes `aircraft`, `ledger` and `host`, lets time pass, and reads
+ * what the pilot has sent and shown. All delays are rounded up to a tick.
+ */
+#ifndef PERCH_TESTS_UNIT_PILOT_PILOT_FIXTURE_H
+#define PERCH_TESTS_UNIT_PILOT_PILOT_FIXTURE_H
+
+#include "pilot_ledger.h"
+
+enum { HANEDA, KANSAI, OSHIMA, PAD_COUNT };
+enum { LIFT_OFF = 10 * SECOND, FLIGHT_MS = 100 * SECOND, MAX_PRICE = 1000 };
+enum { TIMEOUT_MS = 10 * SECOND, NEVER = HOUR, OPEN_MAX = 24, OP_KINDS = 256 };
+
+/* From the field, the pads are about 550 m to the south, north and east. */
+static const struct position field = {355544000, 1397798000};
+static struct site pads[PAD_COUNT] = {
+	{"haneda", "A", "haneda/A", {355494000, 1397798000}, true},
+	{"kansai", "A", "kansai/A", {355594000, 1397798000}, true},
+	{"oshima", "A", "oshima/A", {355544000, 1397858000}, true},
+};
+
+/* The way of one kind of call, and its uses. */
+struct fake_link {
+	time_ms there_ms, back_ms; /* NEVER: the call times out */
+	const char *refusal;
+	size_t count;
+	time_ms first, last;
+};
+
+static struct fake_host {
+	struct pilot *pilot;
+	struct fake_link calls[PILOT_DRY_RUN + 1];
+	struct fake_link sent[OP_KINDS]; /* by a transaction's last operation */
+	struct perch_party_info company;
+	bool is_own_go_around; /* or the port's */
+	bool is_busy;          /* each tick has a block */
+	uint64_t lag;          /* the evaluator is so many blocks behind */
+	bool hides_log;
+	size_t taken; /* so many dry runs of a move find their window taken */
+
+	uint64_t bid; /* the last move's */
+	struct pilot_booking booking;
+	struct pilot_permits permits;
+	struct pilot_ending ending;
+	time_ms ended_at;
+	char screen[PILOT_TEXT_SIZE]; /* the ground station's last text */
+	char terminal[64 * PILOT_TEXT_SIZE];
+} host;
+
+static struct fake_call {
+	enum { FAKE_FREE, FAKE_THERE, FAKE_BACK } state;
+	time_ms arrives, returns, expires;
+	const char *refusal;
+	struct pilot_action action;
+	struct pilot_answer answer;
+	struct perch_tx tx;
+	struct perch_tx_status status;
+	struct perch_history history;
+	struct perch_flight_log log;
+	struct perch_timetable timetable;
+	struct perch_clearance proof;
+} open_calls[OPEN_MAX];
+
+static struct pilot_settings settings;
+static struct aircraft_status aircraft;
+static struct perch_reservation *const take_off = &ledger.all[0];
+static struct perch_reservation *const landing = &ledger.all[1];
+
+#define CALLS(kind) host.calls[PILOT_##kind]
+#define SENT(op) host.sent[PERCH_OP_##op]
+#define REQUESTS SENT(REQUEST_CLEARANCE)
+
+/* ---- calls ---- */
+
+static inline void begin_call(const struct pilot_action *action)
+{
+	const struct perch_tx *tx = action->tx;
+	struct fake_call *call = open_calls;
+	struct fake_link *link =
+		action->kind >= PILOT_SUBMIT
+			? &host.sent[tx->ops[tx->op_count - 1].kind]
+			: &host.calls[action->kind];
+
+	if (link->count++ == 0)
+		link->first = now;
+	link->last = now;
+
+	while (call->state != FAKE_FREE)
+		assert_true(++call < open_calls + OPEN_MAX);
+	call->state = FAKE_THERE;
+	call->action = *action;
+	call->refusal = link->refusal;
+	call->arrives = now + link->there_ms;
+	call->returns = call->arrives + link->back_ms;
+	call->expires = now + (action->timeout_ms != 0 ? action->timeout_ms
+						       : 3 * TIMEOUT_MS);
+
+	if (tx != NULL)
+		call->tx = *tx;
+	if (tx != NULL && tx->valid_until == 0)
+		call->tx.valid_until = began + now + MINUTE;
+	if (action->kind == PILOT_BOOK) {
+		host.booking = action->booking;
+		begin_booking();
+	}
+}
+
+static inline void serve_tx(struct fake_call *call)
+{
+	const struct perch_tx *tx = &call->tx;
+	struct perch_outcome *last = &call->status.ops[tx->op_count - 1];
+
+	for (size_t i = 0; i < tx->op_count; i++)
+		call->status.ops[i] = (struct perch_outcome){
+			.has_reservation = true, .reservation = id_of(i)};
+	if (tx->ops[tx->op_count - 1].kind == PERCH_OP_GO_AROUND) {
+		DECODE(op_go_around, move, body_of(tx, tx->op_count - 1));
+		host.bid = move.price_max;
+		if (host.taken > 0)
+			host.taken--;
+		else if (began + now < (time_ms)move.start)
+			last->start = (time_ms)move.start;
+	}
+
+	if (began + now > tx->valid_until)
+		call->answer.reason = "expired";
+	else
+		call->answer.status = &call->status;
+	if (call->answer.reason == NULL && call->action.kind != PILOT_DRY_RUN)
+		execute(tx);
+	call->status.op_count = tx->op_count;
+	call->status.height = ledger.height;
+}
+
+static inline void serve_call(struct fake_call *call)
+{
+	static const struct perch_outcome quote = {.forfeit = PRICE / 2};
+	const struct pilot_action *action = &call->action;
+	struct pilot_answer *answer = &call->answer;
+
+	*answer =
+		(struct pilot_answer){action->ticket, .reason = call->refusal};
+	switch ((unsigned)action->kind) {
+	case PILOT_READ_HEAD:
+		answer->number = ledger.height + host.lag;
+		break;
+	case PILOT_READ_VERSION:
+		answer->number = 2;
+		break;
+	case PILOT_READ_PARTY:
+		answer->party = &host.company;
+		break;
+	case PILOT_READ_LOG:
+		read_log(&call->log, host.company.party);
+		if (host.hides_log)
+			call->log.flights_count = 0;
+		answer->log = &call->log;
+		break;
+	case PILOT_READ_HISTORY:
+		read_history(&call->history, action);
+		answer->history = &call->history;
+		break;
+	case PILOT_READ_TIMETABLE:
+		read_timetable(&call->timetable, action->port);
+		answer->timetable = &call->timetable;
+		break;
+	case PILOT_READ_QUOTE:
+		answer->quote = &quote;
+		break;
+	case PILOT_READ_PROOF:
+		read_proof(&call->proof, action->number);
+		answer->clearance = &call->proof;
+		break;
+	case PILOT_READ_SIGNER:
+		answer->number = host.is_own_go_around;
+		break;
+	case PILOT_READ_REASON:
+		break;
+	default:
+		serve_tx(call);
+	}
+	answer->outcome =
+		answer->reason == NULL ? PILOT_GRANTED : PILOT_REFUSED;
+	call->state = FAKE_BACK;
+}
+
+/* ---- time ---- */
+
+static inline void show(const struct pilot_text *text)
+{
+	size_t used = strlen(host.terminal),
+	       left = sizeof(host.terminal) - used;
+
+	if (text->station[0] != '\0')
+		memcpy(host.screen, text->station, sizeof(host.screen));
+	assert_true((size_t)snprintf(host.terminal + used, left, "%s\n",
+			    text->terminal) < left);
+}
+
+static inline void step(struct pilot_event event)
+{
+	static struct pilot_actions actions;
+
+	event.now = began + now;
+	pilot_step(host.pilot, &actions, &event);
+	for (size_t i = 0; i < actions.count; i++) {
+		const struct pilot_action *action = &actions.all[i];
+
+		if (action->ticket != 0) {
+			begin_call(action);
+		} else if (action->kind == PILOT_PERMIT) {
+			host.permits = action->permits;
+		} else if (action->kind == PILOT_SHOW_TEXT) {
+			show(&action->text);
+		} else if (action->kind == PILOT_END) {
+			host.ending = action->ending;
+			host.ended_at = now;
+		}
+	}
+}
+
+/* Return true if an answer was due. */
+static inline bool answer_calls(void)
+{
+	bool has_answered = false;
+
+	for (struct fake_call *call = open_calls; call < open_calls + OPEN_MAX;
+		call++) {
+		if (call->state == FAKE_THERE && now >= call->arrives)
+			serve_call(call);
+		if (call->state == FAKE_FREE ||
+			(now < call->returns && now < call->expires))
+			continue;
+
+		if (now < call->returns)
+			call->answer =
+				(struct pilot_answer){call->action.ticket,
+					.valid_until = call->tx.valid_until};
+		step((struct pilot_event){
+			PILOT_ANSWER, .answer = call->answer});
+		call->state = FAKE_FREE;
+		has_answered = true;
+	}
+	return has_answered;
+}
+
+/* Run all ticks before `end`. A pilot in a busy loop fails the test. */
+static inline void run_to(time_ms end)
+{
+	settings.flight[LEG_TAKE_OFF] = take_off->id;
+	settings.flight[LEG_LANDING] = landing->id;
+	if (host.pilot == NULL)
+		host.pilot = pilot_open(&settings);
+
+	for (; now < end; now += PILOT_TICK_MS) {
+		ledger.height += host.is_busy;
+		step((struct pilot_event){PILOT_TICK, .aircraft = &aircraft});
+		for (int rounds = 0; answer_calls(); rounds++)
+			assert_true(rounds < 40);
+	}
+}
+
+static inline void run_for(time_ms duration)
+{
+	run_to(now + duration);
+}
+
+/* Run up to the next call of a kind. */
+static inline void run_to_call(const struct fake_link *link)
+{
+	time_ms end = now + 2 * MINUTE;
+
+	for (size_t count = link->count; link->count == count; run_for(1))
+		assert_true(now < end);
+}
+
+static inline size_t times_shown(const char *text)
+{
+	size_t count = 0;
+
+	for (const char *at = host.terminal; (at = strstr(at, text)) != NULL;
+		at++)
+		count++;
+	return count;
+}
+
+#define assert_screen(text)                                                    \
+	assert_string_equal(                                                   \
+		strstr(host.screen, text) ? text : host.screen, text)
+
+static inline void delay_evaluator(time_ms delay)
+{
+	CALLS(READ_LOG).back_ms = CALLS(READ_HISTORY).back_ms = delay;
+	CALLS(READ_TIMETABLE).back_ms = CALLS(READ_PARTY).back_ms = delay;
+	CALLS(READ_QUOTE).back_ms = CALLS(DRY_RUN).back_ms = delay;
+}
+
+/* ---- the world ---- */
+
+static inline void stop_pilot(void)
+{
+	pilot_close(&host.pilot);
+	settings.began = began + now;
+	for (size_t i = 0; i < OPEN_MAX; i++)
+		open_calls[i].state = FAKE_FREE;
+}
+
+static inline void add_leg(size_t from, size_t to)
+{
+	aircraft.mission.legs[aircraft.mission.leg_count++] =
+		(struct mission_leg){pads[from].position, pads[to].position,
+			.flight_ms = FLIGHT_MS};
+}
+
+/* The aircraft stands at haneda, with a mission to kansai. */
+static inline void set_up_unbooked(void)
+{
+	now = 0;
+	stop_pilot();
+	host = (struct fake_host){.company.has_party = true};
+	ledger = (struct fake_ledger){.height = 1};
+	settings = (struct pilot_settings){"JA01", .began = began,
+		.timeout_ms = TIMEOUT_MS, .has_autopilot = true,
+		.sites = {pads, PAD_COUNT}, .bookings = &ledger.bookings,
+		.window_ms = MINUTE, .has_max_price = true,
+		.max_price = MAX_PRICE};
+	aircraft = (struct aircraft_status){.is_connected = true,
+		.landed = ON_GROUND,
+		.position = pads[HANEDA].position,
+		.home = pads[HANEDA].position,
+		.mode = FLIGHT_MISSION,
+		.remaining_ms = FLIGHT_MS,
+		.mission = {MISSION_READY, .generation = 1}};
+	add_leg(HANEDA, KANSAI);
+}
+
+/* Book a minute for the take-off, and the next nine for the landing. */
+static inline void book(size_t from, size_t to, time_ms start)
+{
+	static struct perch_tx tx;
+	time_ms middle = began + start + MINUTE;
+	const struct perch_reserve halves[2] = {
+		{.port = pads[from].port,
+			.pad = "A",
+			.start = middle - MINUTE,
+			.end = middle},
+		{.port = pads[to].port,
+			.pad = "A",
+			.start = middle,
+			.end = middle + 9 * MINUTE},
+	};
+
+	tx.op_count = 0;
+	assert_int_equal(perch_tx_pair(&tx, &halves[0], &halves[1]), PERCH_OK);
+	begin_booking();
+	execute(&tx);
+}
+
+static inline void set_up_at(time_ms start)
+{
+	set_up_unbooked();
+	book(HANEDA, KANSAI, start);
+}
+
+static inline void set_up(void)
+{
+	set_up_at(0);
+}
+
+static inline void give_to_desk(void)
+{
+	ledger.bookings.ids[0].bytes[1] = 1;
+}
+
+static inline void clear(struct perch_reservation *r, time_ms duration)
+{
+	r->until = began + now + duration;
+	change(r, PERCH_OP_CLEAR, PERCH_CLEARED);
+}
+
+static inline void lift_off(void)
+{
+	aircraft.is_armed = true;
+	aircraft.landed = IN_AIR;
+	aircraft.position = field;
+}
+
+/* The landing's history has no entry for this. */
+static inline void report_take_off(void)
+{
+	change(take_off, PERCH_OP_DEPARTED, PERCH_RELEASED);
+	landing->flags |= PERCH_AIRBORNE;
+}
+
+static inline void leave(void)
+{
+	run_to(LIFT_OFF);
+	lift_off();
+	report_take_off();
+	run_for(1);
+}
+
+static inline void touch_down(struct position at)
+{
+	aircraft.is_armed = aircraft.is_near = false;
+	aircraft.landed = ON_GROUND;
+	aircraft.position = at;
+}
+
+static inline void report_landing(void)
+{
+	landing->flags = 0;
+	change(landing, PERCH_OP_LANDED, PERCH_OCCUPIED);
+}
+
+/* The port moves the landing. */
+static inline void offer(size_t pad)
+{
+	memcpy(landing->port, pads[pad].port, sizeof(landing->port));
+	change(landing, PERCH_OP_GO_AROUND, PERCH_CONFIRMED);
+}
+
+#endif

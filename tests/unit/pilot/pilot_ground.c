@@ -1,0 +1,385 @@
+/* tests/unit/pilot/pilot_ground.c -- the pilot before a take-off, and after a
+ * landing. */
+/* test: short sanitized */
+#include "pilot_fixture.h"
+
+AROUND_EACH(set_up, stop_pilot);
+
+/* ---- booking ---- */
+
+TEST(a_mission_is_booked_once_cleared_twice_and_arrives)
+{
+	for (time_ms delay = 0; delay <= SECOND; delay += SECOND) {
+		set_up_unbooked();
+		delay_evaluator(delay);
+		run_to_call(&REQUESTS);
+		assert_int_equal(host.permits.until[0][LEG_TAKE_OFF], 0);
+		clear(take_off, MINUTE);
+		run_for(3 * SECOND);
+		assert_screen("CLEARED take-off haneda/A");
+		assert_int_equal(
+			host.permits.until[0][LEG_TAKE_OFF], take_off->until);
+
+		leave();
+		run_to(MINUTE);
+		aircraft.is_near = true;
+		run_to_call(&REQUESTS);
+		clear(landing, 2 * MINUTE);
+		run_for(3 * SECOND);
+		assert_screen("CLEARED to land kansai/A");
+		assert_int_equal(
+			host.permits.until[0][LEG_LANDING], landing->until);
+
+		touch_down(pads[KANSAI].position);
+		report_landing();
+		run_for(10 * SECOND);
+		assert_string_equal(host.ending.word, "arrived");
+		assert_int_equal(ledger.count, 2);
+	}
+}
+
+static void assert_books_nothing(const char *text)
+{
+	run_for(MINUTE);
+	assert_screen(text);
+	assert_int_equal(SENT(RESERVE).count, 0);
+}
+
+TEST(nothing_is_booked_until_the_preflight_check_has_passed)
+{
+	set_up_unbooked();
+	aircraft.is_checking = true;
+	assert_books_nothing("reading the mission");
+
+	aircraft.is_checking = false;
+	memcpy(aircraft.refusal, "set X", sizeof("set X"));
+	assert_books_nothing("NOT cleared: set X");
+
+	aircraft.refusal[0] = '\0';
+	run_to_call(&SENT(RESERVE));
+}
+
+TEST(a_booked_take_off_is_not_requested_during_a_new_check)
+{
+	set_up_at(MINUTE);
+	run_for(SECOND);
+	aircraft.is_checking = true;
+	run_to(MINUTE + 5 * SECOND);
+	assert_int_equal(REQUESTS.count, 0);
+
+	aircraft.is_checking = false;
+	run_to_call(&REQUESTS);
+}
+
+TEST(a_delivery_is_booked_only_if_it_is_on_no_pad)
+{
+	set_up_unbooked();
+	aircraft.mission.delivery_count = 1;
+	aircraft.mission.deliveries[0] =
+		(struct mission_delivery){pads[OSHIMA].position, 3};
+	assert_books_nothing("item 3 delivers at oshima/A");
+
+	aircraft.mission.deliveries[0].place = field;
+	run_to_call(&SENT(RESERVE));
+}
+
+static void lose_slot(void)
+{
+	run_to(LIFT_OFF);
+	change(take_off, 0, PERCH_PREEMPTED);
+	change(landing, 0, PERCH_PREEMPTED);
+}
+
+TEST(a_lost_slot_is_booked_again_only_for_an_armed_aircraft)
+{
+	for (size_t is_armed = 0; is_armed < 2; is_armed++) {
+		set_up();
+		aircraft.is_armed = is_armed;
+		lose_slot();
+		run_to(MINUTE);
+		assert_int_equal(
+			host.ending.outcome == PILOT_REFUSED, !is_armed);
+		assert_int_equal(SENT(RESERVE).count, is_armed);
+	}
+}
+
+TEST(nothing_is_booked_while_the_price_of_the_mission_is_unknown)
+{
+	aircraft.is_armed = true;
+	lose_slot();
+	CALLS(READ_LOG).back_ms = SECOND;
+	run_for(1);
+	CALLS(READ_HISTORY).refusal = "busy";
+	run_to(MINUTE);
+
+	CALLS(READ_HISTORY).refusal = NULL;
+	run_to_call(&SENT(RESERVE));
+	assert_in_range(SENT(RESERVE).first, MINUTE, MINUTE + 4 * SECOND);
+	assert_int_equal(host.booking.spent, 2 * PRICE);
+}
+
+TEST(no_booking_follows_an_unanswered_one_while_that_is_valid)
+{
+	set_up_unbooked();
+	SENT(RESERVE).there_ms = NEVER;
+	run_to(90 * SECOND);
+	assert_int_equal(SENT(RESERVE).count, 2);
+	assert_true(SENT(RESERVE).last >= SENT(RESERVE).first + MINUTE);
+}
+
+TEST(a_booking_whose_answer_is_lost_is_flown)
+{
+	set_up_unbooked();
+	SENT(RESERVE).back_ms = NEVER;
+	run_to_call(&REQUESTS);
+	assert_int_equal(SENT(RESERVE).count, 1);
+}
+
+TEST(a_booking_that_the_flight_log_lacks_is_not_made_again)
+{
+	set_up_unbooked();
+	host.hides_log = true;
+	run_to(3 * MINUTE);
+	assert_int_equal(SENT(RESERVE).count, 1);
+	assert_screen("no answer from the ledger");
+}
+
+TEST(a_booking_that_ends_before_it_is_read_counts_towards_the_limit)
+{
+	set_up_unbooked();
+	SENT(RESERVE).back_ms = 2 * LIFT_OFF;
+	lose_slot();
+	run_to_call(&SENT(RESERVE));
+	assert_int_equal(host.booking.spent, 2 * PRICE);
+}
+
+/* ---- a clearance that ends ---- */
+
+static void change_mission(void)
+{
+	aircraft.mission.legs[0].to = pads[OSHIMA].position;
+	aircraft.mission.generation++;
+}
+
+TEST(a_changed_mission_aborts_gives_back_and_books_anew)
+{
+	run_for(SECOND);
+	change_mission();
+	run_for(10 * SECOND);
+	assert_int_equal(SENT(ABORT_TAKE_OFF).count, 1);
+	assert_int_equal(landing->state, PERCH_CANCELLED);
+	assert_int_equal(ledger.count, 4);
+	assert_int_not_equal(ledger.all[2].asked, 0);
+}
+
+TEST(the_screen_and_the_permit_both_lose_a_clearance_to_take_off)
+{
+	for (int cause = 0; cause < 6; cause++) {
+		set_up();
+		run_for(SECOND);
+		clear(take_off, MINUTE);
+		run_for(SECOND);
+		assert_screen("CLEARED");
+
+		if (cause == 0)
+			change(take_off, PERCH_OP_REVOKE, PERCH_CONFIRMED);
+		else if (cause == 1)
+			delay_evaluator(NEVER);
+		else if (cause == 2)
+			CALLS(READ_HEAD).back_ms = NEVER;
+		else if (cause == 3)
+			aircraft.refusal[0] = 'X';
+		else if (cause == 4)
+			host.lag = 1;
+		else
+			change_mission();
+		run_for(7 * SECOND);
+		assert_screen("NOT cleared");
+		assert_int_equal(host.permits.until[0][LEG_TAKE_OFF], 0);
+	}
+}
+
+TEST(a_revocation_is_shown_while_the_motors_spin_up)
+{
+	run_for(SECOND);
+	clear(take_off, MINUTE);
+	run_for(SECOND);
+	aircraft.is_armed = true;
+	aircraft.landed = TAKEOFF;
+	change(take_off, PERCH_OP_REVOKE, PERCH_CONFIRMED);
+	run_for(1);
+	assert_screen("NOT cleared: revoked");
+}
+
+TEST(a_slow_evaluator_of_a_busy_ledger_is_not_silent)
+{
+	host.is_busy = true;
+	delay_evaluator(4 * SECOND);
+	run_to_call(&REQUESTS);
+	clear(take_off, MINUTE);
+	run_for(30 * SECOND);
+	assert_screen("CLEARED");
+	assert_int_equal(times_shown("no answer"), 0);
+}
+
+/* ---- leaving early ---- */
+
+/* Leaving now costs 660. */
+static void set_up_dear_flight(void)
+{
+	set_up_at(10 * MINUTE);
+	landing->terms->rate_count = 1;
+	landing->terms->rate->hourly_max = 3600;
+	change(landing, PERCH_OP_AMEND, PERCH_CONFIRMED);
+	SENT(AMEND).refusal = "price";
+}
+
+TEST(leaving_early_is_paid_only_from_the_rest_of_the_limit)
+{
+	for (size_t is_enough = 0; is_enough < 2; is_enough++) {
+		set_up_dear_flight();
+		settings.max_price = 2 * PRICE + 659 + is_enough;
+		aircraft.is_armed = true;
+		run_for(SECOND);
+		assert_int_equal(SENT(LEAVE_EARLY).count, is_enough);
+	}
+}
+
+TEST(without_an_evaluator_an_aircraft_leaves_early_only_for_nothing)
+{
+	for (size_t is_free = 0; is_free < 2; is_free++) {
+		if (is_free)
+			set_up_at(10 * MINUTE);
+		else
+			set_up_dear_flight();
+		run_for(SECOND);
+		delay_evaluator(NEVER);
+		aircraft.is_armed = true;
+		run_for(30 * SECOND);
+		assert_int_equal(SENT(LEAVE_EARLY).count, is_free);
+	}
+}
+
+TEST(the_crew_on_the_pad_reads_once_that_another_aircraft_waits_for_it)
+{
+	set_up_at(5 * MINUTE);
+	ledger.other = (struct perch_reservation){.port = "haneda",
+		.pad = "A",
+		.aircraft = "JA02",
+		.state = PERCH_CONFIRMED,
+		.flags = PERCH_AIRBORNE};
+	run_for(10 * SECOND);
+	assert_int_equal(times_shown("JA02"), 0);
+
+	ledger.other.nonce = 1;
+	run_for(10 * SECOND);
+	assert_int_equal(times_shown("JA02 waits to land: you leave first"), 1);
+}
+
+/* ---- after the landing ---- */
+
+TEST(a_landing_that_its_port_never_reports_is_kept_and_has_no_known_result)
+{
+	leave();
+	run_to(MINUTE);
+	touch_down(pads[KANSAI].position);
+	run_to(4 * MINUTE);
+	assert_int_equal(host.ending.outcome, PILOT_UNKNOWN);
+	assert_string_equal(host.ending.word, "unreported");
+	assert_in_range(
+		host.ended_at, 3 * MINUTE - SECOND, 3 * MINUTE + 4 * SECOND);
+	assert_int_equal(SENT(END_FLIGHT).count + SENT(CANCEL).count, 0);
+}
+
+/* No port sees this flight. */
+static void hop_into_field(void)
+{
+	run_to(LIFT_OFF);
+	lift_off();
+	run_for(SECOND);
+	touch_down(field);
+	run_to(MINUTE);
+	assert_int_equal(host.ending.outcome, PILOT_REFUSED);
+	assert_string_equal(host.ending.word, "landed_elsewhere");
+}
+
+TEST(a_landing_whose_flight_cannot_be_ended_is_cancelled)
+{
+	SENT(END_FLIGHT).refusal = "state";
+	hop_into_field();
+	assert_int_equal(SENT(END_FLIGHT).count, 1);
+	assert_int_equal(SENT(CANCEL).count, 1);
+}
+
+TEST(a_hop_gives_back_a_later_flight_only_if_it_is_not_the_desks)
+{
+	for (size_t is_own = 0; is_own < 2; is_own++) {
+		set_up_at(50 * SECOND);
+		if (!is_own)
+			give_to_desk();
+		hop_into_field();
+		assert_int_equal(SENT(END_FLIGHT).count, is_own);
+		assert_int_equal(SENT(CANCEL).count, 0);
+	}
+}
+
+static void arrive(size_t pad)
+{
+	leave();
+	run_to(MINUTE);
+	touch_down(pads[pad].position);
+	aircraft.leg = 1;
+	report_landing();
+	run_for(5 * SECOND);
+}
+
+TEST(a_mission_goes_on_after_a_stop_unless_its_next_flight_was_cancelled)
+{
+	for (size_t is_cancelled = 0; is_cancelled < 2; is_cancelled++) {
+		set_up();
+		add_leg(KANSAI, OSHIMA);
+		book(KANSAI, OSHIMA, 10 * MINUTE);
+		run_for(SECOND);
+		for (size_t i = 2; i < 4 && is_cancelled; i++)
+			change(&ledger.all[i], PERCH_OP_CANCEL,
+				PERCH_CANCELLED);
+
+		arrive(KANSAI);
+		assert_int_equal(ledger.all[2].asked == 0, is_cancelled);
+		assert_int_equal(host.ending.is_final, is_cancelled);
+		assert_int_equal(SENT(RESERVE).count, 0);
+	}
+}
+
+TEST(a_radio_gap_is_no_new_battery_but_a_restart_is)
+{
+	set_up_unbooked();
+	settings.flies_again = true;
+	aircraft.mission.legs[0].to = pads[HANEDA].position;
+	book(HANEDA, HANEDA, 0);
+	arrive(HANEDA);
+
+	for (unsigned restarts = 0; restarts < 2; restarts++) {
+		aircraft.is_connected = false;
+		run_for(MINUTE);
+		aircraft.is_connected = true;
+		aircraft.restarts = restarts;
+		run_for(10 * SECOND);
+		assert_int_equal(SENT(RESERVE).count, restarts);
+	}
+	assert_int_equal(host.booking.spent, 0);
+}
+
+TEST(an_unanswered_longer_stay_is_sent_again_only_until_the_ledger_has_it)
+{
+	settings.flies_again = true;
+	arrive(KANSAI);
+	SENT(EXTEND).there_ms = NEVER;
+	run_to(9 * MINUTE + SECOND);
+
+	SENT(EXTEND).there_ms = 0;
+	SENT(EXTEND).back_ms = NEVER;
+	run_to(26 * MINUTE);
+	assert_int_equal(SENT(EXTEND).count, 2);
+	assert_int_equal(landing->end, began + 26 * MINUTE);
+}

@@ -1,0 +1,231 @@
+/* tests/unit/pilot/pilot_ledger.h -- a ledger with one aircraft's reservations
+ * and almost no rules. A test plays the ports, and chooses the refusals.
+ */
+#ifndef PERCH_TESTS_UNIT_PILOT_PILOT_LEDGER_H
+#define PERCH_TESTS_UNIT_PILOT_PILOT_LEDGER_H
+
+#include "unit/unit.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "contract/contract.h"
+#include "pilot/history.h"
+#include "pilot/pilot.h"
+
+enum { SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE };
+enum { FAKE_MAX = 60, PRICE = 100 /* of each reservation */ };
+
+static const time_ms began = 1800000000000;
+static time_ms now; /* since `began` */
+
+static struct fake_ledger {
+	uint64_t height;
+	size_t count, change_count;
+	struct perch_reservation all[FAKE_MAX];
+	struct perch_transition changes[FAKE_MAX];
+	struct pilot_bookings bookings;
+	uint8_t booking_count;
+	struct perch_reservation other; /* another aircraft's, or all zero */
+	bool is_blocked;                /* each pad */
+} ledger;
+
+/* ---- changes ---- */
+
+/* Give a reservation a new state, in a block of its own. */
+static inline void change(
+	struct perch_reservation *r, unsigned cause, unsigned state)
+{
+	unsigned from = r->state;
+	size_t i = ledger.change_count++;
+
+	assert_true(i < FAKE_MAX);
+	r->state = state;
+	r->asked = 0;
+	r->version++;
+	ledger.changes[i] = (struct perch_transition){
+		i + 1, ++ledger.height, began + now, from, state, cause, *r};
+}
+
+static inline struct perch_reservation *find(const void *id)
+{
+	size_t i = 0;
+
+	while (memcmp(&ledger.all[i].id, id, sizeof(struct perch_id)) != 0)
+		assert_true(++i < ledger.count);
+	return &ledger.all[i];
+}
+
+static inline void begin_booking(void)
+{
+	assert_true(ledger.booking_count < PILOT_BOOKINGS_MAX);
+	ledger.booking_count++;
+	ledger.bookings.ids[ledger.booking_count - 1].bytes[0] =
+		ledger.booking_count;
+}
+
+/* The wallet's key is all zero. */
+static inline struct perch_id id_of(size_t op)
+{
+	struct id made = reservation_id_of(
+		&(struct key){0}, &(struct id){{ledger.booking_count}}, op);
+	struct perch_id id;
+
+	memcpy(&id, &made, sizeof(id));
+	return id;
+}
+
+static inline void set_window(struct perch_reservation *r, struct view port,
+	uint64_t start, uint64_t end)
+{
+	if (port.size > 0)
+		snprintf(r->port, sizeof(r->port), "%.*s", (int)port.size,
+			(const char *)port.data);
+	r->start = (time_ms)start;
+	r->end = (time_ms)end;
+}
+
+/* ---- operations ---- */
+
+#define DECODE(type, name, body)                                               \
+	struct type name;                                                      \
+	assert_int_equal(type##_decode(&name, body), ERR_OK)
+
+static inline void reserve(struct view body, size_t index)
+{
+	DECODE(op_reserve, op, body);
+	struct perch_reservation *r = &ledger.all[ledger.count++];
+
+	*r = (struct perch_reservation){id_of(index), .pad = "A",
+		.aircraft = "JA01", .movement = (unsigned)op.movement,
+		.has_pair = op.pair != 0, .terms_count = 1,
+		.terms = {{.due = PRICE}}};
+	if (r->has_pair)
+		r->pair = id_of(
+			r->movement == PERCH_ARRIVAL ? index - 1 : index + 1);
+	set_window(r, op.port, op.start, op.end);
+	change(r, PERCH_OP_RESERVE, PERCH_CONFIRMED);
+}
+
+static inline void execute_op(unsigned kind, struct view body)
+{
+	struct perch_reservation *r;
+
+	if (kind == PERCH_OP_REQUEST_CLEARANCE) {
+		DECODE(op_request_clearance, op, body);
+		find(&op.reservation)->nonce = op.nonce;
+		find(&op.reservation)->asked = began + now;
+	} else if (kind == PERCH_OP_ABORT_TAKE_OFF) {
+		DECODE(op_abort_take_off, op, body);
+		find(&op.reservation)->nonce = op.nonce;
+		change(find(&op.reservation), kind, PERCH_CONFIRMED);
+	} else if (kind == PERCH_OP_GO_AROUND) {
+		DECODE(op_go_around, op, body);
+		set_window(find(&op.reservation), op.port, op.start, op.end);
+		change(find(&op.reservation), kind, PERCH_CONFIRMED);
+	} else if (kind == PERCH_OP_DECLARE_EMERGENCY) {
+		DECODE(op_declare_emergency, op, body);
+		uint64_t start = (uint64_t)(began + now);
+		set_window(find(&op.reservation), op.port, start,
+			start + 15 * MINUTE);
+		change(find(&op.reservation), kind, PERCH_CONTINGENT);
+	} else if (kind == PERCH_OP_AMEND) {
+		DECODE(op_amend, op, body);
+		r = find(&op.reservation);
+		set_window(r, (struct view){0}, op.start, op.end);
+		change(r, kind, r->state);
+	} else if (kind == PERCH_OP_EXTEND) {
+		DECODE(op_extend, op, body);
+		r = find(&op.reservation);
+		r->end = (time_ms)op.end;
+		change(r, kind, r->state);
+	} else if (kind == PERCH_OP_LEAVE_EARLY) {
+		DECODE(op_leave_early, op, body);
+		find(&op.reservation)->start = began + now;
+		change(find(&op.reservation), kind, PERCH_CONFIRMED);
+	} else {
+		DECODE(op_cancel, op, body); /* or end_flight */
+		r = find(&op.reservation);
+		change(r, kind, PERCH_CANCELLED);
+		if (r->has_pair && find(&r->pair)->state < PERCH_RELEASED)
+			change(find(&r->pair), kind, PERCH_CANCELLED);
+	}
+}
+
+static inline struct view body_of(const struct perch_tx *tx, size_t op)
+{
+	return view_of(tx->ops[op].body, tx->ops[op].size);
+}
+
+static inline void execute(const struct perch_tx *tx)
+{
+	ledger.height++;
+	for (size_t i = 0; i < tx->op_count; i++) {
+		if (tx->ops[i].kind == PERCH_OP_RESERVE)
+			reserve(body_of(tx, i), i);
+		else
+			execute_op(tx->ops[i].kind, body_of(tx, i));
+	}
+}
+
+/* ---- queries ---- */
+
+static inline void read_history(
+	struct perch_history *out, const struct pilot_action *query)
+{
+	out->as_of.height = ledger.height;
+	out->transitions_count = 0;
+	for (size_t i = query->number; i < ledger.change_count; i++) {
+		if (history_same_id(
+			    &ledger.changes[i].reservation.id, &query->id))
+			out->transitions[out->transitions_count++] =
+				ledger.changes[i];
+	}
+}
+
+static inline void read_log(struct perch_flight_log *out, struct perch_key key)
+{
+	out->as_of.height = ledger.height;
+	out->flights_count = ledger.count;
+	for (size_t i = 0; i < ledger.count; i++)
+		out->flights[i] = (struct perch_logged_flight){
+			.reservation = ledger.all[i].id,
+			.operator_key = key,
+			.state = ledger.all[i].state,
+			.landed = landing_is_on_pad(&ledger.all[i]),
+		};
+}
+
+static inline void read_timetable(struct perch_timetable *out, const char *port)
+{
+	out->as_of.height = ledger.height;
+	out->port.pads_count = 1;
+	out->port.pads[0] =
+		(struct perch_pad){.name = "A", .blocked = ledger.is_blocked};
+
+	out->reservations_count = 0;
+	for (size_t i = 0; i <= ledger.count; i++) {
+		const struct perch_reservation *r =
+			i < ledger.count ? &ledger.all[i] : &ledger.other;
+
+		if (r->state < PERCH_RELEASED && strcmp(r->port, port) == 0)
+			out->reservations[out->reservations_count++] = *r;
+	}
+}
+
+static inline void read_proof(struct perch_clearance *out, uint64_t height)
+{
+	size_t i = 0;
+
+	while (ledger.changes[i].height != height)
+		assert_true(++i < ledger.change_count);
+
+	const struct perch_reservation *r = &ledger.changes[i].reservation;
+	*out = (struct perch_clearance){.pad = "A",
+		.until = r->until,
+		.nonce = r->nonce,
+		.height = height};
+	memcpy(out->port, r->port, sizeof(out->port));
+}
+
+#endif

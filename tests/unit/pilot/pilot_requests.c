@@ -1,0 +1,355 @@
+/* tests/unit/pilot/pilot_requests.c -- the pilot's requests, with and without
+ * an autopilot. */
+/* test: short sanitized */
+#include "pilot_fixture.h"
+
+#include <perch/device.h>
+
+AROUND_EACH(set_up, stop_pilot);
+
+static void come_near(void)
+{
+	run_to(MINUTE);
+	aircraft.is_near = true;
+	run_for(1);
+}
+
+/* ---- a lost link ---- */
+
+TEST(an_unheard_aircraft_gets_its_landing_requested_by_the_last_estimate)
+{
+	for (int was_seen_in_air = 0; was_seen_in_air < 2; was_seen_in_air++) {
+		set_up();
+		run_to(LIFT_OFF);
+		if (was_seen_in_air)
+			lift_off();
+		run_for(1);
+		aircraft.is_connected = false;
+		run_to(2 * LIFT_OFF);
+		report_take_off();
+
+		run_to(3 * MINUTE);
+		assert_int_equal(REQUESTS.count, 2);
+		assert_int_equal(
+			REQUESTS.last, LIFT_OFF + FLIGHT_MS - 45 * SECOND);
+	}
+}
+
+TEST(no_landing_is_requested_for_an_unheard_aircraft_on_its_pad)
+{
+	run_to(LIFT_OFF);
+	aircraft.is_connected = false;
+	run_to(3 * MINUTE);
+	assert_int_equal(REQUESTS.count, 1);
+}
+
+TEST(an_unheard_aircraft_accepts_no_offer_of_another_pad)
+{
+	leave();
+	come_near();
+	aircraft.is_connected = false;
+	offer(OSHIMA);
+	run_to(3 * MINUTE);
+	assert_int_equal(REQUESTS.last, MINUTE);
+}
+
+TEST(a_clearance_to_land_outlasts_the_radio_and_the_evaluator)
+{
+	leave();
+	come_near();
+	clear(landing, MINUTE);
+	run_for(SECOND);
+	delay_evaluator(NEVER);
+	run_for(10 * SECOND);
+	assert_screen("ledger silent");
+
+	aircraft.is_connected = false;
+	run_for(30 * SECOND);
+	assert_int_equal(host.permits.until[0][LEG_LANDING], landing->until);
+}
+
+TEST(a_silent_evaluator_delays_no_request_to_land)
+{
+	for (int i = 0; i < 4; i++) {
+		set_up();
+		settings.has_autopilot = i % 2;
+		leave();
+		run_to(i < 2 ? MINUTE / 2 : MINUTE - SECOND);
+		delay_evaluator(NEVER);
+		come_near();
+		assert_int_equal(REQUESTS.last, MINUTE);
+	}
+}
+
+TEST(an_unanswered_extension_delays_no_request_and_no_other_follows_it)
+{
+	leave();
+	run_to(50 * SECOND);
+	SENT(EXTEND).there_ms = NEVER;
+	aircraft.remaining_ms = 10 * MINUTE;
+	come_near();
+	assert_int_equal(SENT(EXTEND).count, 1);
+	assert_int_equal(REQUESTS.last, MINUTE);
+}
+
+/* ---- answers that overtake each other ---- */
+
+TEST(a_clearance_counts_before_the_answer_to_its_request)
+{
+	REQUESTS.back_ms = 5 * SECOND;
+	run_for(SECOND);
+	clear(take_off, MINUTE);
+	for (int i = 0; i < 30; i++) {
+		run_for(SECOND);
+		assert_screen("CLEARED");
+	}
+	assert_int_equal(REQUESTS.count, 1);
+}
+
+TEST(a_proof_that_comes_after_the_revocation_permits_nothing)
+{
+	CALLS(READ_PROOF).back_ms = 3 * SECOND;
+	run_for(SECOND);
+	clear(take_off, MINUTE);
+	run_for(SECOND);
+	change(take_off, PERCH_OP_REVOKE, PERCH_CONFIRMED);
+	run_for(5 * SECOND);
+	assert_int_equal(times_shown("CLEARED"), 0);
+	assert_int_equal(host.permits.until[0][LEG_TAKE_OFF], 0);
+}
+
+TEST(a_request_that_was_closed_before_its_answer_is_made_again)
+{
+	leave();
+	REQUESTS.back_ms = 5 * SECOND;
+	come_near();
+	offer(KANSAI);
+	run_for(6 * SECOND);
+	assert_int_not_equal(landing->asked, 0);
+}
+
+TEST(a_signal_aborts_a_request_that_has_no_answer_yet)
+{
+	REQUESTS.back_ms = NEVER;
+	run_for(SECOND);
+	step((struct pilot_event){PILOT_SIGNAL});
+	assert_int_equal(host.ending.abort_nonce, began);
+}
+
+TEST(a_flight_ends_although_its_proofs_never_come)
+{
+	settings.has_autopilot = false;
+	settings.wants_proofs = true;
+	CALLS(READ_PROOF).back_ms = NEVER;
+	run_for(SECOND);
+	clear(take_off, MINUTE);
+	leave();
+	come_near();
+	clear(landing, MINUTE);
+	report_landing();
+	change(landing, 0, PERCH_RELEASED);
+	run_for(TIMEOUT_MS + SECOND);
+	assert_int_equal(host.ending.outcome, PILOT_GRANTED);
+}
+
+/* ---- --emergency ---- */
+
+static void plan_emergency(void)
+{
+	set_up();
+	settings.has_autopilot = false;
+	settings.declares_emergency = true;
+}
+
+TEST(an_emergency_is_declared_once_in_the_air_and_in_the_landings_window)
+{
+	for (size_t has_left = 0; has_left < 2; has_left++) {
+		plan_emergency();
+		if (has_left)
+			leave();
+		run_to(2 * MINUTE);
+		assert_int_equal(SENT(DECLARE_EMERGENCY).count, has_left);
+	}
+	assert_int_equal(SENT(DECLARE_EMERGENCY).first, MINUTE);
+}
+
+TEST(an_unanswered_emergency_is_declared_again)
+{
+	plan_emergency();
+	SENT(DECLARE_EMERGENCY).there_ms = NEVER;
+	leave();
+	run_to(MINUTE + 3 * TIMEOUT_MS + SECOND);
+	assert_int_equal(SENT(DECLARE_EMERGENCY).count, 2);
+}
+
+TEST(a_refused_emergency_does_not_keep_the_landing_from_being_requested)
+{
+	plan_emergency();
+	SENT(DECLARE_EMERGENCY).refusal = "state";
+	leave();
+	run_to(2 * MINUTE);
+	assert_int_equal(REQUESTS.last, MINUTE);
+}
+
+/* ---- the wallet's key is a device ---- */
+
+static void be_device(time_ms until)
+{
+	host.company.party = (struct perch_key){{1}};
+	host.company.keys_count = 1;
+	host.company.keys[0] = (struct perch_party_key){
+		.role = PERCH_DEVICE_BOOK, .until = until};
+}
+
+TEST(an_own_key_asks_for_its_company_once)
+{
+	set_up_at(MINUTE / 2);
+	run_to(45 * SECOND);
+	assert_int_equal(REQUESTS.count, 1);
+	assert_int_equal(CALLS(READ_PARTY).count, 1);
+}
+
+TEST(a_device_takes_off_only_if_it_lasts_an_hour_after_the_landings_window)
+{
+	for (time_ms lack = 0; lack <= 1; lack++) {
+		set_up();
+		settings.has_autopilot = false;
+		be_device(landing->end + HOUR - lack);
+		run_to(10 * SECOND);
+		assert_int_equal(host.ending.outcome == PILOT_REFUSED, lack);
+		assert_int_equal(REQUESTS.count, !lack);
+	}
+	assert_string_equal(host.ending.word, "device_ends");
+}
+
+TEST(a_mission_of_the_desk_waits_until_its_device_is_extended)
+{
+	give_to_desk();
+	be_device(landing->end + HOUR - 1);
+	run_to(MINUTE / 2);
+	assert_screen("device ends too soon");
+	assert_int_equal(REQUESTS.count, 0);
+
+	be_device(0);
+	run_to(45 * SECOND);
+	assert_int_equal(REQUESTS.count, 1);
+}
+
+TEST(a_device_asks_to_land_after_a_new_key_of_its_company_without_a_query)
+{
+	for (int i = 0; i < 2; i++) {
+		set_up();
+		settings.has_autopilot = i;
+		be_device(0);
+		leave();
+		host.company.party = (struct perch_key){{2}};
+		come_near();
+		assert_int_equal(REQUESTS.last, MINUTE);
+		assert_true(CALLS(READ_PARTY).last < LIFT_OFF);
+	}
+}
+
+/* A single node may have lied, so the requests go on. */
+TEST(the_crew_learns_that_the_device_was_removed)
+{
+	be_device(0);
+	leave();
+	REQUESTS.refusal = "role";
+	come_near();
+	run_for(3 * SECOND);
+	assert_screen("device removed");
+	assert_int_equal(REQUESTS.last, MINUTE + 3 * SECOND);
+}
+
+/* ---- asking again ---- */
+
+TEST(a_request_to_take_off_is_renewed_within_its_window_and_counts_on)
+{
+	for (int i = 0; i < 2; i++) {
+		set_up_at(MINUTE);
+		settings.has_autopilot = i;
+		give_to_desk();
+		run_to(3 * MINUTE);
+		assert_int_equal(REQUESTS.first, MINUTE);
+		assert_int_equal(REQUESTS.last, MINUTE + 40 * SECOND);
+		/* A later abort has a higher nonce than each renewal. */
+		assert_int_equal(take_off->nonce, began + 2);
+	}
+}
+
+static void stop_take_off(unsigned cause)
+{
+	run_to(LIFT_OFF);
+	take_off->flags = PERCH_UNREPORTED;
+	take_off->until = began + now;
+	change(take_off, cause, PERCH_CONFIRMED);
+	run_to(MINUTE / 2);
+	take_off->flags = 0;
+	change(take_off, PERCH_OP_STAYED, PERCH_CONFIRMED);
+	run_to(MINUTE - SECOND);
+}
+
+TEST(no_request_follows_an_abort_or_a_revoked_take_off)
+{
+	for (int i = 0; i < 4; i++) {
+		set_up();
+		settings.has_autopilot = i % 2;
+		stop_take_off(
+			i < 2 ? PERCH_OP_ABORT_TAKE_OFF : PERCH_OP_REVOKE);
+		assert_int_equal(REQUESTS.count, 1);
+	}
+	assert_screen("revoked; call the port");
+}
+
+TEST(a_revoked_take_off_is_not_booked_again)
+{
+	for (int i = 0; i < 2; i++) {
+		set_up();
+		settings.has_autopilot = i;
+		aircraft.is_armed = true;
+		stop_take_off(PERCH_OP_REVOKE);
+		change(take_off, 0, PERCH_EXPIRED);
+		change(landing, 0, PERCH_EXPIRED);
+		run_to(2 * MINUTE);
+		assert_int_equal(SENT(RESERVE).count, 0);
+		assert_int_equal(host.ending.outcome == PILOT_REFUSED, !i);
+		assert_false(host.ending.may_repeat);
+	}
+}
+
+/* The port answers with a new window before the signer is known. */
+static void go_around(bool is_own)
+{
+	leave();
+	come_near();
+	run_to(70 * SECOND);
+	ledger.is_blocked = true;
+	CALLS(READ_SIGNER).back_ms = 2 * SECOND;
+	host.is_own_go_around = is_own;
+	change(landing, PERCH_OP_GO_AROUND, PERCH_CONTINGENT);
+	run_for(SECOND);
+
+	host.is_own_go_around = false;
+	offer(KANSAI);
+	run_to(90 * SECOND);
+}
+
+TEST(a_landing_is_requested_again_only_after_the_ports_go_around)
+{
+	for (int i = 0; i < 4; i++) {
+		set_up();
+		settings.has_autopilot = i % 2;
+		go_around(i < 2);
+		assert_int_equal(REQUESTS.count, i < 2 ? 2 : 3);
+	}
+}
+
+TEST(after_the_crews_new_request_a_moved_landing_is_requested_again)
+{
+	settings.has_autopilot = false;
+	go_around(true);
+	landing->nonce = (uint64_t)began + 80 * SECOND;
+	offer(KANSAI);
+	run_for(3 * SECOND);
+	assert_int_equal(REQUESTS.count, 3);
+}
