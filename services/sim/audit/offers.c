@@ -348,9 +348,12 @@ static struct ruling rule_on_waiting(
 			flight->history.has_departed ||
 			flight->history.word_height != 0;
 	bool waits = r->state == PERCH_CONFIRMED &&
-		     (r->asked != 0 || (has_left && r->start <= audit->clock &&
+		     (r->asked != 0 || (r->start <= audit->clock &&
 					       room_until(audit, flight) != 0));
 
+	/* The controller may have read a take-off before its timetable. */
+	if (r->state == PERCH_CONFIRMED && !has_left)
+		is_sure = false;
 	if (r->state == PERCH_CONTINGENT) {
 		/* audit_stops checks the controller's orders. */
 		waits = (!own->has_order ||
