@@ -16,6 +16,10 @@ static bool is_coordinate(int32_t value, int32_t degrees_max)
 
 bool position_is_valid(struct position position)
 {
+	/* Before its first fix, ArduPlane drifts around 0, 0, in the ocean. */
+	if (llabs(position.latitude) < DEGREE / 10 &&
+		llabs(position.longitude) < DEGREE / 10)
+		return false;
 	return is_coordinate(position.latitude, 90) &&
 	       is_coordinate(position.longitude, 180);
 }
