@@ -49,8 +49,16 @@ static void enter(struct mission_hold *hold, enum hold_stage stage)
 
 /* ---- the shape of a hold ---- */
 
+static bool can_hover(const struct autopilot_reports *reports)
+{
+	return parameters_get(&reports->parameters, Q_GUIDED_MODE) > 0;
+}
+
 bool hold_would_circle(const struct autopilot_reports *reports)
 {
+	/* A circle from here would cross the pad. */
+	if (reports->vtol_state == VTOL_BRAKING && can_hover(reports))
+		return false;
 	return reports->parameters.airframe == ARDUPLANE &&
 	       reports->vtol_state != VTOL_ON_ROTORS &&
 	       reports->status.landed != LANDING;
@@ -87,9 +95,7 @@ static uint32_t mode_for_hold(const struct autopilot_reports *reports)
 	if (reports->parameters.airframe != ARDUPLANE ||
 		hold_would_circle(reports))
 		return reports->modes->hold;
-	return parameters_get(&reports->parameters, Q_GUIDED_MODE) > 0
-		       ? ARDUPLANE_GUIDED
-		       : 0;
+	return can_hover(reports) ? ARDUPLANE_GUIDED : 0;
 }
 
 /* ---- texts and commands ---- */
@@ -343,7 +349,9 @@ static void on_stopping(const struct hold_turn *t)
 
 	if (t->reports->mode == t->hold->sent_mode && is_ours) {
 		enter(t->hold, HOLD_HELD);
-		anchor(t, 2 * MOVED_M + BRAKING_S * speed_of(t));
+		anchor(t, reports_has_wing(t->reports)
+				  ? hold_distance_m(t->reports, speed_of(t))
+				  : 2 * MOVED_M + BRAKING_S * speed_of(t));
 		on_held(t);
 	} else if (t->reports->mode != t->hold->mission_mode ||
 		   was_reverted(t)) {

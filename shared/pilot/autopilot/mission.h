@@ -27,7 +27,7 @@ enum item_kind {
 	ITEM_ALTERNATE, /* a failsafe's way to a landing begins here */
 	ITEM_RELEASE,   /* a winch lets out, or a gripper opens */
 	ITEM_ROTORS,    /* a VTOL leaves its wing */
-	ITEM_UNKNOWN,   /* it moves the aircraft in another way */
+	ITEM_UNKNOWN,   /* moves the aircraft in another way */
 };
 
 struct mission_item {

@@ -62,7 +62,7 @@ struct autopilot_parameters {
 	float values[PARAMETER_COUNT]; /* 0 while unknown */
 	uint64_t known, fresh;         /* a bit for each parameter */
 	uint64_t watched;              /* the pilot was asked to change these */
-	unsigned rounds;               /* of requests, since the last refresh */
+	unsigned rounds;               /* requests since the last refresh */
 };
 
 /* True if the value is new. */

@@ -13,7 +13,7 @@ enum {
 	OPTIONAL_S = 3, /* seconds with a link in which answers are awaited */
 	REQUIRED_S = 20,
 	STOP_MS_MIN = 5000,
-	CONTINUE_AFTER_LAND = 4, /* in MIS_OPTIONS */
+	CONTINUE_AFTER_LAND = 4, /* a bit of MIS_OPTIONS */
 };
 
 static const char no_answer[] =

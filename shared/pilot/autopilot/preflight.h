@@ -23,7 +23,7 @@ struct preflight_findings {
 /* All zero at first. */
 struct preflight {
 	struct preflight_findings findings;
-	unsigned revision; /* of the facts that were checked */
+	unsigned revision; /* identifies the facts that were checked */
 	bool was_armed;
 };
 

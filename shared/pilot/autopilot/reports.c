@@ -310,6 +310,7 @@ void reports_step(struct autopilot_reports *reports,
 		reports_is_fresh(reports->at[REPORT_LANDED], now);
 	status->mode = flight_mode_of(reports->modes, reports->mode);
 	status->is_paused = reports->autopilot == AUTOPILOT_ARDUPILOT &&
+			    reports->modes != NULL &&
 			    reports->mode == reports->modes->hold;
 	/* MAV_CMD_DO_PAUSE_CONTINUE leaves ArduCopter in AUTO. A single such
 	 * report can also come at the start of that mode. */

@@ -24,8 +24,9 @@ struct flight_modes {
 };
 enum { ARDUCOPTER_AUTO_RTL = 27, ARDUPLANE_GUIDED = 15 };
 
-/* MAV_VTOL_STATE. ArduPlane confuses the two transitions, 1 and 2. */
-enum { VTOL_NONE = 0, VTOL_ON_ROTORS = 3, VTOL_ON_WING };
+/* MAV_VTOL_STATE. As it begins to brake, ArduPlane can report 1, the opposite
+ * transition. */
+enum { VTOL_NONE = 0, VTOL_BRAKING = 2, VTOL_ON_ROTORS, VTOL_ON_WING };
 
 /* The autopilot's time since its boot. */
 struct boot_clock {

@@ -109,6 +109,12 @@ TEST(other_kinds_of_aircraft_are_refused)
 	copter.vtol_state = VTOL_NONE;
 	run(3);
 	assert_refused("runway");
+	park(ARDUCOPTER);
+	run(3);
+	FEED(heartbeat, .type = 10 /* a rover */,
+		.autopilot = AUTOPILOT_ARDUPILOT);
+	step();
+	assert_refused("aircraft type");
 	park(PX4_PLANE);
 	run(3);
 	assert_refused("omit --hold");

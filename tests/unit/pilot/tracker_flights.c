@@ -152,7 +152,7 @@ static struct flight_story {
 	 * the mode, in lower case with a failsafe. *: a restart. */
 	char letters[64], last;
 	unsigned restarts;
-	time_ms flight_ms, planned_ms, lifted_at; /* of the first flight */
+	time_ms flight_ms, planned_ms, lifted_at; /* the first flight */
 	double near_m; /* north, when it first asks to land */
 } story;
 
@@ -185,7 +185,7 @@ static void narrate(const struct mavlink_frame *frame, time_ms now)
 }
 
 /* These files lack the mission, so the test supplies it, 40 m high. */
-static const char *tell(const char *path, const struct planned *items)
+static const char *story_of(const char *path, const struct planned *items)
 {
 	struct mission *mission = &tracker.download.mission;
 
@@ -204,7 +204,7 @@ static const char *tell(const char *path, const struct planned *items)
 }
 
 #define assert_story(name, items, letters)                                     \
-	assert_string_equal(tell(FLIGHT(name), items), letters)
+	assert_string_equal(story_of(FLIGHT(name), items), letters)
 
 TEST(flights_failsafes_and_restarts_of_copters)
 {
@@ -224,7 +224,7 @@ TEST(a_landing_sequence_flies_on_to_the_missions_pad)
 	assert_in_range((int)story.near_m, 650, 800);
 }
 
-/* It leaves its wing at 1,079 m, and reports LANDING again on the pad. */
+/* The VTOL leaves its wing at 1,079 m, and reports LANDING again on the pad. */
 TEST(a_vtol_asks_on_its_wing_and_lands_once)
 {
 	const struct planned items[] = {{NAV_VTOL_TAKEOFF}, {NAV_WAYPOINT, 650},

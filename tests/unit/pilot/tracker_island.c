@@ -73,6 +73,14 @@ TEST(a_restart_counts_once_also_in_a_long_gap)
 	assert_int_equal(status->restarts, 2);
 }
 
+TEST(a_position_before_the_first_fix_is_not_valid)
+{
+	FEED(heartbeat, .autopilot = AUTOPILOT_ARDUPILOT);
+	FEED(global_position_int, 6000, -12, 7);
+	assert_int_equal(status->position.longitude, 7);
+	assert_false(position_is_valid(status->position));
+}
+
 /* ---- returns and patterns ---- */
 
 TEST(rally_points_are_read_but_not_awaited)
@@ -269,6 +277,17 @@ TEST(a_vtol_in_its_descent_hovers_or_is_left_to_the_pilot)
 	obey(PLANE_GUIDED);
 	clear(0, LEG_LANDING, 60);
 	obey(PLANE_AUTO);
+}
+
+TEST(a_vtol_that_brakes_on_its_rotors_hovers)
+{
+	park(ARDUPLANE);
+	fly_to(1830);
+	copter.vtol_state = VTOL_BRAKING;
+	obey(PLANE_GUIDED);
+	copter.north_m += 156;
+	assert_no_order(3);
+	assert_true(status->is_held);
 }
 
 TEST(a_vtol_is_on_its_pad_until_it_rises)
