@@ -3,6 +3,7 @@
 #include "fuzz/targets.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/base45.h"
@@ -167,8 +168,8 @@ static void fuzz_position(struct view bytes)
 	while (position_read(&position, &name, &at) == ERR_OK) {
 		CHECK(name.size > 0 && item[name.size] == '@');
 		CHECK(item < at && at <= text + strlen(text));
-		CHECK(position_is_valid(position) || position.latitude == 0 ||
-			position.longitude == 0);
+		CHECK(llabs(position.latitude) <= 900000000 &&
+			llabs(position.longitude) <= 1800000000);
 		CHECK(position_distance(last, position) < 20016000);
 		last = position;
 		item = at;
