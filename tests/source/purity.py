@@ -7,8 +7,8 @@ An object file of a pure layer may use only the external functions in ALLOWED,
 and has no variables that can be written. So the result of an engine, the
 contract or the ledger depends on its arguments alone: they cannot do I/O, wait,
 draw random numbers or keep state. The same holds for the controller's view and
-decision, which may also allocate memory. Exit code 77 (skipped) in a build with a
-sanitizer.
+decision, and for the pilot, which may also allocate memory.
+Exit code 77 (skipped) in a build with a sanitizer.
 """
 
 # test: ci
@@ -60,6 +60,16 @@ ALLOWED["controller"] = (
         "mavlink_\\w+|position_(distance|is_valid)|__popcountdi2",
     }
 )
+ALLOWED["pilot"] = (
+    STRING
+    | COMPILER
+    | {
+        "calloc|free|llabs|atan2|cos|sin|sincos|hypot|sqrt|remainder|fm(in|ax)f?",
+        "perch_tx_(?!start)\\w+",  # that one draws an id
+        "perch_(pad_unusable|refusal_name|state_name)|describe_is_ended",
+        "mavlink_((un)?pack_\\w+|command|text)|position_(distance|is_valid)",
+    }
+)
 CONSTANT = re.compile(r"\.(text|rodata|data\.rel\.ro|eh_frame|init|fini)")
 
 
@@ -77,7 +87,7 @@ def symbols(library):
 
 def check(build):
     tables = {}
-    for layer in repo.PURE:
+    for layer in [*repo.PURE, "pilot"]:
         library = Path(build, f"libperch_{layer}.a")
         if not library.exists():
             yield library, 1, "is not built; run run/build.sh release"
