@@ -254,20 +254,6 @@ void pilot_declare(struct pilot *pilot, const struct site *site)
 	pilot_call(pilot, PILOT_SUBMIT, &flight->emergency_call)->tx = tx;
 }
 
-void pilot_end_declaring(struct pilot *pilot, enum pilot_outcome outcome)
-{
-	struct pilot_flight *flight = &pilot->flight;
-
-	flight->emergency_call = 0;
-	flight->has_declared |= outcome == PILOT_GRANTED;
-	if (outcome != PILOT_UNKNOWN)
-		pilot->settings.declares_emergency = false;
-
-	/* An emergency has no quote, and the old window can stay due. */
-	budget_count_forfeit(pilot, &flight->declared, outcome,
-		budget_price_of(&flight->declared));
-}
-
 void pilot_on_emergency(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	struct pilot_flight *flight = &pilot->flight;

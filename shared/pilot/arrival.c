@@ -5,16 +5,6 @@
 
 enum { DOWN_MS = 8000 }; /* by then, a port has reported a landing */
 
-/* An autopilot can be set to continue its mission in a failsafe. */
-bool pilot_is_breaking_off(const struct pilot *pilot)
-{
-	const struct aircraft_status *aircraft = &pilot->aircraft;
-
-	return aircraft->mode == FLIGHT_RETURNING ||
-	       (aircraft->is_failsafe && (aircraft->mode != FLIGHT_MISSION ||
-						 !aircraft->is_armed));
-}
-
 static bool is_overdue(const struct pilot *pilot)
 {
 	return pilot->now >= pilot->in_air_at + PILOT_UNREPORTED_MS;

@@ -9,16 +9,6 @@
 
 enum { BOOKING_TRIES = 16 };
 
-time_ms pilot_departure(const struct pilot *pilot)
-{
-	const struct pilot_settings *settings = &pilot->settings;
-	time_ms depart = settings->depart_at != 0
-				 ? settings->depart_at
-				 : pilot->now + settings->depart_in_ms;
-
-	return depart > pilot->now ? depart : pilot->now;
-}
-
 static time_ms buffers_at(const struct pilot *pilot, const char *port)
 {
 	const struct sites *sites = &pilot->settings.sites;
@@ -228,7 +218,7 @@ static void book(struct pilot *pilot, const struct trip_route *route,
 	try_booking(pilot);
 }
 
-/* ---- what to book ---- */
+/* ---- the windows to book ---- */
 
 /* Return the first start of a take-off after this stay. Its window can end at
  * `soonest`, but only `leave_early` shortens it after an emergency. */

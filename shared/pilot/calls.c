@@ -1,7 +1,9 @@
-/* pilot/calls.c -- add actions, and make one change of the ledger at a time. */
+/* pilot/calls.c -- add actions: calls, and texts for the crew. */
 #include "internal.h"
 
+#include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "base/check.h"
 
@@ -70,85 +72,66 @@ void pilot_note_block(struct pilot *pilot, const struct pilot_answer *answer)
 	pilot->own_at = pilot->now;
 }
 
-/* ---- changes ---- */
+/* ---- texts ---- */
 
-bool pilot_may_change(struct pilot *pilot)
+static enum mav_severity severity_of(const char *code)
 {
-	if (pilot->change.call != 0)
-		return false;
-
-	if (pilot->survey.stage == SURVEY_ENDED) {
-		pilot->change = (struct pilot_change){
-			.was_on_ground = pilot_is_on_ground(pilot),
-			.had_declared = pilot->flight.has_declared,
-			.site = pilot->flight.goal.site,
-		};
-		return true;
-	}
-
-	if (pilot->survey.stage == SURVEY_IDLE &&
-		pilot->now >= pilot->flight.change_at &&
-		pilot_has_caught_up(pilot))
-		pilot_start_survey(pilot);
-	return false;
+	if (strcmp(code, "cleared") == 0)
+		return SEVERITY_NOTICE;
+	if (strcmp(code, "booked") == 0 || strcmp(code, "en_route") == 0 ||
+		strcmp(code, "landed") == 0 || strcmp(code, "idle") == 0 ||
+		strcmp(code, "asking") == 0)
+		return SEVERITY_INFO;
+	return SEVERITY_WARNING;
 }
 
-bool pilot_is_outdated(const struct pilot *pilot)
+__attribute__((format(printf, 4, 0))) static void show(struct pilot *pilot,
+	bool is_status, const char *code, const char *format, va_list values)
 {
-	const struct pilot_change *change = &pilot->change;
-	const struct pilot_flight *flight = &pilot->flight;
+	enum mav_severity severity = severity_of(code);
+	char text[PILOT_TEXT_SIZE];
+	va_list copy;
 
-	return change->was_on_ground != pilot_is_on_ground(pilot) ||
-	       change->site != flight->goal.site ||
-	       change->had_declared != flight->has_declared ||
-	       (!change->was_on_ground &&
-		       (flight->emergency_call != 0 ||
-			       !pilot->aircraft.is_connected));
-}
+	va_copy(copy, values);
+	vsnprintf(text, sizeof(text), format, copy);
+	va_end(copy);
 
-struct pilot_action *pilot_change(struct pilot *pilot,
-	enum pilot_action_kind kind, pilot_handler *on_answer)
-{
-	struct pilot_action *action =
-		pilot_call(pilot, kind, &pilot->change.call);
-
-	action->tx = &pilot->change_tx;
-	pilot->change.on_answer = on_answer;
-	pilot->change.called_at = pilot->now;
-	return action;
-}
-
-void pilot_on_change(struct pilot *pilot, const struct pilot_answer *answer)
-{
-	if (pilot_is_answer(&pilot->change.call, answer))
-		pilot->change.on_answer(pilot, answer);
-}
-
-static void on_result(struct pilot *pilot, const struct pilot_answer *answer)
-{
-	pilot_note_block(pilot, answer);
-	if (answer->outcome == PILOT_GRANTED) {
-		pilot->latency_ms = pilot->now - pilot->change.began;
-		if (pilot_is_on_ground(pilot))
-			pilot->flight.change_at = 0;
-	}
-	if (pilot->change.on_end != NULL)
-		pilot->change.on_end(pilot, answer);
-}
-
-static void on_dry_run(struct pilot *pilot, const struct pilot_answer *answer)
-{
-	if (pilot_is_outdated(pilot))
+	bool is_new = !is_status || strcmp(text, pilot->status) != 0;
+	if (!is_new &&
+		(pilot->now < pilot->repeat_at || severity == SEVERITY_INFO))
 		return;
-	if (answer->outcome == PILOT_REFUSED && answer->status != NULL)
-		on_result(pilot, answer);
-	else
-		pilot_change(pilot, PILOT_SUBMIT, on_result);
+
+	if (is_status) {
+		pilot->flight.cleared_site = NULL;
+		memcpy(pilot->status, text, sizeof(text));
+		pilot->repeat_at = pilot->now + PILOT_REPEAT_MS;
+	}
+
+	struct pilot_text *out = &pilot_act(pilot, PILOT_SHOW_TEXT)->text;
+	*out = (struct pilot_text){code, severity};
+	if (pilot->aircraft.is_connected)
+		memcpy(out->station, text, sizeof(text));
+	if (is_new)
+		vsnprintf(out->terminal, sizeof(out->terminal),
+			po_text(pilot->settings.is_japanese, format), values);
 }
 
-void pilot_try(struct pilot *pilot, pilot_handler *on_end)
+void pilot_report(
+	struct pilot *pilot, const char *code, const char *format, ...)
 {
-	pilot->change.on_end = on_end;
-	pilot->change.began = pilot->now;
-	pilot_change(pilot, PILOT_DRY_RUN, on_dry_run);
+	va_list values;
+
+	va_start(values, format);
+	show(pilot, false, code, format, values);
+	va_end(values);
+}
+
+void pilot_status(
+	struct pilot *pilot, const char *code, const char *format, ...)
+{
+	va_list values;
+
+	va_start(values, format);
+	show(pilot, true, code, format, values);
+	va_end(values);
 }

@@ -1,4 +1,4 @@
-/* pilot/flights.c -- find a mission's flights in a survey, and give back those
+/* pilot/flights.c -- go from one flight to the next, and give back those
  * that will not be flown.
  */
 #include "internal.h"
@@ -8,15 +8,9 @@
 #include "base/check.h"
 #include "monitor/describe.h"
 
-static const struct perch_reservation *first_half(
-	const struct booked_flight *flight)
-{
-	return &flight->halves[flight->halves[LEG_TAKE_OFF].state == 0];
-}
-
 /* ---- following ---- */
 
-static void follow_first(struct pilot *pilot)
+void pilot_follow_first(struct pilot *pilot)
 {
 	struct pilot_flight *flight = &pilot->flight;
 
@@ -70,8 +64,36 @@ void pilot_advance(struct pilot *pilot)
 		pilot->booked_count = count - 1;
 		memmove(pilot->booked, pilot->booked + 1,
 			pilot->booked_count * sizeof(*pilot->booked));
-		follow_first(pilot);
+		pilot_follow_first(pilot);
 	}
+}
+
+struct pilot_ending *pilot_end(
+	struct pilot *pilot, enum pilot_outcome outcome, const char *word)
+{
+	const struct pilot_leg *legs = pilot->flight.legs;
+	struct pilot_action *action = pilot_act(pilot, PILOT_END);
+	bool is_stopped = pilot->has_ended || pilot->is_aborted ||
+			  pilot->is_price_refused;
+
+	pilot->outcome = outcome;
+	pilot->has_ended = is_stopped || !pilot->settings.flies_again;
+	action->id = legs[LEG_TAKE_OFF].reservation.id;
+	action->ending = (struct pilot_ending){outcome, word, pilot->has_ended,
+		.may_repeat = !is_stopped && !pilot->company.is_locked_out &&
+			      !legs[LEG_TAKE_OFF].awaits_person};
+
+	pilot->pause = (struct pilot_pause){
+		.is_on = true,
+		.generation = pilot->aircraft.mission.generation,
+		.restarts = pilot->flight.was_in_air ? pilot->flight.restarts
+						     : pilot->aircraft.restarts,
+		.was_armed = pilot->aircraft.is_armed,
+		.busy_at = pilot->now,
+		.stay = legs[LEG_LANDING].reservation,
+	};
+	pilot_forget(pilot);
+	return &action->ending;
 }
 
 /* ---- giving back ---- */
@@ -141,190 +163,4 @@ bool pilot_give_rest_back(struct pilot *pilot)
 			CHECK(perch_tx_cancel(tx, &r->id) == PERCH_OK);
 	}
 	return send_cancels(pilot);
-}
-
-/* ---- finding ---- */
-
-/* True if a take-off is that of the mission's first flight. A crew that is
- * hours early must not pay for a second flight, unless it asks for one. */
-static bool is_awaited(struct pilot *pilot, const struct perch_reservation *r)
-{
-	const struct hop *hop = &pilot->route.hops[0];
-	const struct pilot_entry *landing = pilot_entry(pilot, &r->pair);
-
-	return pilot->booked_count == 0 && pilot->next_leg == 0 &&
-	       !pilot->flight.was_in_air && !pilot->settings.has_departure &&
-	       r->has_pair && site_is_booked(hop->sites[LEG_TAKE_OFF], r) &&
-	       (landing == NULL || site_is_booked(hop->sites[LEG_LANDING],
-					   &landing->reservation));
-}
-
-/* Put the survey's next flights into `booked`. */
-static void list_flights(struct pilot *pilot)
-{
-	struct booked_flight *open = NULL; /* the flight that lacks a landing */
-	time_ms last = pilot_departure(pilot);
-
-	pilot->booked_count = 0;
-	pilot->flight.generation = pilot->aircraft.mission.generation;
-	for (size_t i = 0; i < pilot->survey.unused_count; i++) {
-		const struct pilot_entry *entry = pilot->survey.unused[i];
-		const struct perch_reservation *r = &entry->reservation;
-		bool is_airborne = (r->flags & PERCH_AIRBORNE) != 0;
-		bool is_landing = is_airborne || r->movement == PERCH_ARRIVAL;
-
-		if (describe_is_ended(r) || r->state >= PERCH_RELEASED ||
-			(!is_airborne && (r->state > PERCH_CLEARED ||
-						 r->movement == PERCH_ANY)))
-			continue;
-
-		if (!is_landing || open == NULL) {
-			if (pilot->booked_count == MISSION_LEGS_MAX ||
-				(!is_airborne && !entry->is_own &&
-					!is_awaited(pilot, r) &&
-					r->start > last + PILOT_GAP_MS))
-				break;
-			open = &pilot->booked[pilot->booked_count++];
-			*open = (struct booked_flight){0};
-		}
-		open->halves[is_landing] = *r;
-		last = r->end;
-		if (is_landing)
-			open = NULL;
-	}
-}
-
-/* Return the number of booked flights that agree with the route. In the air,
- * the first one always counts: it has the landing. */
-static size_t count_matches(const struct pilot *pilot)
-{
-	size_t i = pilot->flight.was_in_air && pilot->booked_count > 0;
-
-	for (; i < pilot->booked_count && i < pilot->route.count; i++) {
-		const struct perch_reservation *halves =
-			pilot->booked[i].halves;
-		const struct hop *hop = &pilot->route.hops[i];
-
-		if (!site_is_booked(hop->sites[0], &halves[0]) ||
-			!site_is_booked(hop->sites[1], &halves[1]))
-			break;
-	}
-	return i;
-}
-
-bool pilot_fits_mission(const struct pilot *pilot)
-{
-	return pilot->route.fault.fit == SITE_PAD &&
-	       pilot->route.count == pilot->booked_count &&
-	       count_matches(pilot) == pilot->booked_count;
-}
-
-/* After a restart, the mission is read later than the ledger. */
-void pilot_find_later(struct pilot *pilot)
-{
-	const struct pilot_leg *landing = &pilot->flight.legs[LEG_LANDING];
-
-	if (pilot->flight.generation == pilot->aircraft.mission.generation ||
-		pilot->booked_count >= pilot->route.count || !landing->exists ||
-		leg_is_over(landing) || !pilot_may_change(pilot) ||
-		!pilot->survey.is_complete)
-		return;
-
-	list_flights(pilot);
-	pilot->booked_count = count_matches(pilot);
-	budget_count_booked(pilot);
-}
-
-/* Confirm the first flights at ports that ask for it. One half confirms both.
- * Return true if none needs that. */
-static bool confirm_flights(struct pilot *pilot, size_t count)
-{
-	struct perch_tx *tx = pilot_empty(&pilot->change_tx);
-
-	for (size_t i = 0; i < count; i++) {
-		const struct perch_reservation *halves =
-			pilot->booked[i].halves;
-		const struct perch_reservation *r =
-			&halves[halves[0].state != PERCH_HELD];
-
-		if (r->state == PERCH_HELD)
-			CHECK(perch_tx_confirm(tx, &r->id, r->version) ==
-				PERCH_OK);
-	}
-
-	if (tx->op_count > 0)
-		pilot_try(pilot, NULL);
-	return tx->op_count == 0;
-}
-
-static void adopt(struct pilot *pilot, size_t count)
-{
-	bool is_in_air = pilot->flight.was_in_air;
-
-	/* A later flight must not keep an aircraft from its landing. */
-	if (!confirm_flights(pilot, count) &&
-		(!is_in_air || first_half(pilot->booked)->state == PERCH_HELD))
-		return;
-	if (!is_in_air)
-		(void)pilot_give_back(pilot, count, 0);
-
-	pilot->booked_count = count;
-	budget_count_booked(pilot);
-	if (!is_in_air && pilot->next_leg == 0)
-		pilot_show_plan(pilot);
-	follow_first(pilot);
-}
-
-/* Show how booked[index] differs from the mission, and the way out. */
-static void show_obstacle(struct pilot *pilot, size_t index)
-{
-	const struct perch_reservation *halves = pilot->booked[index].halves;
-	const struct perch_reservation *first =
-		first_half(&pilot->booked[index]);
-	const struct hop *hop = &pilot->route.hops[index];
-	enum leg_end end = site_is_booked(hop->sites[0], &halves[0])
-				   ? LEG_LANDING
-				   : LEG_TAKE_OFF;
-	time_ms repeat_at = pilot->repeat_at;
-
-	/* With a wrong name, this would be the landing of another aircraft. So
-	 * only a run that has seen the flight ends it. */
-	if ((first->flags & PERCH_AIRBORNE) != 0)
-		pilot_status(pilot, "airborne",
-			N_("NOT cleared: the last flight has not ended"));
-	else
-		pilot_show_mismatch(pilot, end, hop->sites[end], &halves[end]);
-
-	if (pilot->repeat_at != repeat_at)
-		pilot_act(pilot, PILOT_SHOW_OBSTACLE)->reservation = *first;
-}
-
-void pilot_find(struct pilot *pilot)
-{
-	const struct hop *hop = &pilot->route.hops[0];
-
-	if (!pilot_may_change(pilot))
-		return;
-	if (!pilot->survey.is_complete) {
-		pilot_status(pilot, "not_cleared",
-			N_("NOT cleared: no answer from the ledger"));
-		return;
-	}
-
-	list_flights(pilot);
-	size_t count = count_matches(pilot);
-	if (pilot->flight.was_in_air || count == pilot->route.count) {
-		adopt(pilot, count);
-	} else if (count < pilot->booked_count) {
-		show_obstacle(pilot, count);
-		(void)pilot_give_back(pilot, count, 0);
-	} else if (hop->sites[0] == NULL && hop->sites[1] == NULL) {
-		pilot_status(pilot, "bad_mission",
-			N_("NOT cleared: the mission uses no pad of "
-			   "--mavlink-pads"));
-	} else if (pilot->now >= pilot->pending_until) {
-		/* Earlier, a second booking could find its pads taken by the
-		 * first, and move behind it. */
-		pilot_book_rest(pilot);
-	}
 }

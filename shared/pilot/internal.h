@@ -25,7 +25,7 @@ enum {
 	PILOT_UNREPORTED_MS = 120000,
 };
 
-/* ---- calls.c: actions, and changes ---- */
+/* ---- calls.c: actions ---- */
 
 struct pilot_action *pilot_act(
 	struct pilot *pilot, enum pilot_action_kind kind);
@@ -43,17 +43,21 @@ struct perch_tx *pilot_empty(struct perch_tx *tx);
 /* Record the block of a granted transaction, which later reads must show. */
 void pilot_note_block(struct pilot *pilot, const struct pilot_answer *answer);
 
-/* True if a change may begin, because a survey has just ended, with or without
- * success. Otherwise start one if it is due. */
-bool pilot_may_change(struct pilot *pilot);
-/* Make the change's next call, with `change_tx`. */
-struct pilot_action *pilot_change(struct pilot *pilot,
-	enum pilot_action_kind kind, pilot_handler *on_answer);
-/* Submit `change_tx`, unless a dry run refuses it. `on_end` may be NULL. */
-void pilot_try(struct pilot *pilot, pilot_handler *on_end);
-/* True if the aircraft no longer does what the change was meant for. */
-bool pilot_is_outdated(const struct pilot *pilot);
-void pilot_on_change(struct pilot *pilot, const struct pilot_answer *answer);
+/* Show an event. `code` is a word for scripts; `format` is marked with N_. */
+__attribute__((format(printf, 3, 4))) void pilot_report(
+	struct pilot *pilot, const char *code, const char *format, ...);
+/* Show a state if it is new. The ground station also gets repetitions. */
+__attribute__((format(printf, 3, 4))) void pilot_status(
+	struct pilot *pilot, const char *code, const char *format, ...);
+
+/* ---- facts.c ---- */
+
+/* NULL: no survey has found it. */
+struct pilot_entry *pilot_entry(struct pilot *pilot, const struct perch_id *id);
+bool pilot_is_own(struct pilot *pilot, const struct perch_id *id);
+/* Return when a mission that is booked now is meant to leave. */
+time_ms pilot_departure(const struct pilot *pilot);
+bool pilot_is_breaking_off(const struct pilot *pilot);
 
 /* ---- company.c ---- */
 
@@ -78,6 +82,8 @@ bool pilot_has_caught_up(const struct pilot *pilot);
 /* Request a clearance, unless a request is open or was just sent, or a person
  * has said stop. Renew an open request to take off. */
 void pilot_request(struct pilot *pilot, enum leg_end end);
+/* Record the outcome of the emergency that was sent. */
+void pilot_end_declaring(struct pilot *pilot, enum pilot_outcome outcome);
 /* Return the end of the clearance for a movement on `site`, or 0. */
 time_ms pilot_cleared_until(
 	const struct pilot *pilot, enum leg_end end, const struct site *site);
@@ -98,9 +104,20 @@ void pilot_poll_survey(struct pilot *pilot);
 void pilot_on_survey(struct pilot *pilot, const struct pilot_answer *answer);
 /* Count a new booking. No survey is complete that lacks it. */
 void pilot_expect(struct pilot *pilot, const struct perch_id *id);
-/* NULL: no survey has found it. */
-struct pilot_entry *pilot_entry(struct pilot *pilot, const struct perch_id *id);
-bool pilot_is_own(struct pilot *pilot, const struct perch_id *id);
+
+/* ---- change.c ---- */
+
+/* True if a change may begin, because a survey has just ended, with or without
+ * success. Otherwise start one if it is due. */
+bool pilot_may_change(struct pilot *pilot);
+/* Make the change's next call, with `change_tx`. */
+struct pilot_action *pilot_change(struct pilot *pilot,
+	enum pilot_action_kind kind, pilot_handler *on_answer);
+/* Submit `change_tx`, unless a dry run refuses it. `on_end` may be NULL. */
+void pilot_try(struct pilot *pilot, pilot_handler *on_end);
+/* True if the aircraft no longer does what the change was meant for. */
+bool pilot_is_outdated(const struct pilot *pilot);
+void pilot_on_change(struct pilot *pilot, const struct pilot_answer *answer);
 
 /* ---- traffic.c: other aircraft ---- */
 
@@ -139,12 +156,10 @@ uint64_t budget_early_price(const struct pilot *pilot,
 
 /* ---- flights.c: the mission's flights on the ledger ---- */
 
-/* Find the flights of the route, and follow the first. On the ground, book the
- * missing ones. */
-void pilot_find(struct pilot *pilot);
-/* Find the later flights again, in the air. */
-void pilot_find_later(struct pilot *pilot);
-bool pilot_fits_mission(const struct pilot *pilot);
+void pilot_follow_first(struct pilot *pilot);
+/* End the mission, and pause or end the pilot. */
+struct pilot_ending *pilot_end(
+	struct pilot *pilot, enum pilot_outcome outcome, const char *word);
 /* Stop following the flight. */
 void pilot_forget(struct pilot *pilot);
 /* The same after a stop, from which the mission goes on. */
@@ -161,12 +176,19 @@ bool pilot_give_rest_back(struct pilot *pilot);
 
 /* ---- book.c ---- */
 
-/* Return when a mission that is booked now is meant to leave. */
-time_ms pilot_departure(const struct pilot *pilot);
 /* Book the hops after the last of `booked`. */
 void pilot_book_rest(struct pilot *pilot);
 /* Book a landing for an aircraft in the air that has none. */
 void pilot_book_landing(struct pilot *pilot);
+
+/* ---- find.c ---- */
+
+/* Find the flights of the route, and follow the first. On the ground, book the
+ * missing ones. */
+void pilot_find(struct pilot *pilot);
+/* Find the later flights again, in the air. */
+void pilot_find_later(struct pilot *pilot);
+bool pilot_fits_mission(const struct pilot *pilot);
 
 /* ---- the phases: take_off.c, air.c, arrival.c, pause.c, timed.c ---- */
 
@@ -176,24 +198,13 @@ void pilot_serve_unheard(struct pilot *pilot);
 /* Declare an emergency for a pad (NULL: the booked one), unless one was just
  * sent. */
 void pilot_declare(struct pilot *pilot, const struct site *site);
-void pilot_end_declaring(struct pilot *pilot, enum pilot_outcome outcome);
 void pilot_on_emergency(struct pilot *pilot, const struct pilot_answer *answer);
 void pilot_serve_arrival(struct pilot *pilot);
-bool pilot_is_breaking_off(const struct pilot *pilot);
-/* End the mission, and pause or end the pilot. */
-struct pilot_ending *pilot_end(
-	struct pilot *pilot, enum pilot_outcome outcome, const char *word);
 void pilot_serve_pause(struct pilot *pilot);
 void pilot_serve_timed(struct pilot *pilot);
 
 /* ---- texts.c ---- */
 
-/* Show an event. `code` is a word for scripts; `format` is marked with N_. */
-__attribute__((format(printf, 3, 4))) void pilot_report(
-	struct pilot *pilot, const char *code, const char *format, ...);
-/* Show a state if it is new. The ground station also gets repetitions. */
-__attribute__((format(printf, 3, 4))) void pilot_status(
-	struct pilot *pilot, const char *code, const char *format, ...);
 /* Show whether a movement on this pad is cleared, or why not. */
 void pilot_show_clearance(
 	struct pilot *pilot, enum leg_end end, const struct site *site);
@@ -211,6 +222,12 @@ void pilot_show_stay(struct pilot *pilot, const struct perch_reservation *stay);
 static inline bool pilot_is_on_ground(const struct pilot *pilot)
 {
 	return pilot->aircraft.landed == ON_GROUND;
+}
+
+static inline const struct perch_reservation *first_half(
+	const struct booked_flight *flight)
+{
+	return &flight->halves[flight->halves[LEG_TAKE_OFF].state == 0];
 }
 
 #endif

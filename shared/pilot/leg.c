@@ -28,7 +28,7 @@ static struct pilot_action *about(const struct pilot *pilot, enum leg_end end,
 	return action;
 }
 
-/* ---- what the history shows ---- */
+/* ---- the state of the flight ---- */
 
 bool leg_is_unknown(const struct pilot_leg *leg)
 {
@@ -263,6 +263,20 @@ static void on_proof(struct pilot *pilot, enum leg_end end,
 }
 
 /* ---- the history ---- */
+
+void pilot_end_declaring(struct pilot *pilot, enum pilot_outcome outcome)
+{
+	struct pilot_flight *flight = &pilot->flight;
+
+	flight->emergency_call = 0;
+	flight->has_declared |= outcome == PILOT_GRANTED;
+	if (outcome != PILOT_UNKNOWN)
+		pilot->settings.declares_emergency = false;
+
+	/* An emergency has no quote, and the old window can stay due. */
+	budget_count_forfeit(pilot, &flight->declared, outcome,
+		budget_price_of(&flight->declared));
+}
 
 static void await_person(struct pilot *pilot, enum leg_end end)
 {

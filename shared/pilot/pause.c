@@ -1,5 +1,5 @@
-/* pilot/pause.c -- end a mission, keep the pad for a battery change, and wait
- * for the next mission.
+/* pilot/pause.c -- keep the pad for a battery change, and wait for the next
+ * mission.
  */
 #include "internal.h"
 
@@ -8,34 +8,6 @@ enum {
 	BATTERY_CHANGE_MS = 16 * 60000,
 	STAY_TRIES = 4, /* each asks for half as much */
 };
-
-struct pilot_ending *pilot_end(
-	struct pilot *pilot, enum pilot_outcome outcome, const char *word)
-{
-	const struct pilot_leg *legs = pilot->flight.legs;
-	struct pilot_action *action = pilot_act(pilot, PILOT_END);
-	bool is_stopped = pilot->has_ended || pilot->is_aborted ||
-			  pilot->is_price_refused;
-
-	pilot->outcome = outcome;
-	pilot->has_ended = is_stopped || !pilot->settings.flies_again;
-	action->id = legs[LEG_TAKE_OFF].reservation.id;
-	action->ending = (struct pilot_ending){outcome, word, pilot->has_ended,
-		.may_repeat = !is_stopped && !pilot->company.is_locked_out &&
-			      !legs[LEG_TAKE_OFF].awaits_person};
-
-	pilot->pause = (struct pilot_pause){
-		.is_on = true,
-		.generation = pilot->aircraft.mission.generation,
-		.restarts = pilot->flight.was_in_air ? pilot->flight.restarts
-						     : pilot->aircraft.restarts,
-		.was_armed = pilot->aircraft.is_armed,
-		.busy_at = pilot->now,
-		.stay = legs[LEG_LANDING].reservation,
-	};
-	pilot_forget(pilot);
-	return &action->ending;
-}
 
 /* ---- a longer stay ---- */
 

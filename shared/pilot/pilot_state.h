@@ -1,4 +1,4 @@
-/* pilot/pilot_state.h -- what the pilot knows.
+/* pilot/pilot_state.h -- the state of a pilot.
  *
  * A member whose name ends in `call` has the ticket of an open call, or 0.
  * Zeroing it drops the answer.
@@ -130,7 +130,7 @@ struct pilot_survey {
 	uint8_t next[32];
 	bool has_other_keys, has_read_party;
 	size_t unused_count;
-	struct pilot_entry *unused[PILOT_HALVES_MAX]; /* in order of time */
+	struct pilot_entry *unused[PILOT_HALVES_MAX]; /* ordered by time */
 	struct pilot_entry *stay; /* the landing that is on a pad, or NULL */
 };
 

@@ -8,8 +8,6 @@
 
 #include <string.h>
 
-#include "contract/contract.h"
-
 enum {
 	LOG_MS = 24 * PILOT_GAP_MS,
 	PAGES_MAX = 64,
@@ -19,41 +17,6 @@ enum {
 };
 
 /* ---- entries ---- */
-
-struct pilot_entry *pilot_entry(struct pilot *pilot, const struct perch_id *id)
-{
-	for (size_t i = 0; i < pilot->entry_count; i++) {
-		if (history_same_id(&pilot->entries[i].reservation.id, id))
-			return &pilot->entries[i];
-	}
-	return NULL;
-}
-
-bool pilot_is_own(struct pilot *pilot, const struct perch_id *id)
-{
-	static const struct perch_id none;
-	const struct pilot_entry *entry = pilot_entry(pilot, id);
-	const struct perch_id *ids = pilot->settings.bookings->ids;
-	struct key wallet;
-	struct id tx;
-
-	if (entry != NULL)
-		return entry->is_own;
-
-	memcpy(&wallet, &pilot->settings.key, sizeof(wallet));
-	for (size_t i = 0;
-		i < PILOT_BOOKINGS_MAX && !history_same_id(&ids[i], &none);
-		i++) {
-		memcpy(&tx, &ids[i], sizeof(tx));
-		for (size_t op = 0; op < PILOT_BOOKING_OPS_MAX; op++) {
-			struct id made = reservation_id_of(&wallet, &tx, op);
-
-			if (memcmp(&made, id, sizeof(made)) == 0)
-				return true;
-		}
-	}
-	return false;
-}
 
 /* Keep the entries that may be needed again, and room for a whole log. */
 static void prune(struct pilot *pilot)

@@ -5,7 +5,6 @@
  */
 #include "internal.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -28,68 +27,6 @@ static const char *clock_text(
 	snprintf(out, CLOCK_SIZE, "%02d:%02d:%02d", seconds / 3600,
 		seconds / 60 % 60, seconds % 60);
 	return out;
-}
-
-static enum mav_severity severity_of(const char *code)
-{
-	if (strcmp(code, "cleared") == 0)
-		return SEVERITY_NOTICE;
-	if (strcmp(code, "booked") == 0 || strcmp(code, "en_route") == 0 ||
-		strcmp(code, "landed") == 0 || strcmp(code, "idle") == 0 ||
-		strcmp(code, "asking") == 0)
-		return SEVERITY_INFO;
-	return SEVERITY_WARNING;
-}
-
-__attribute__((format(printf, 4, 0))) static void show(struct pilot *pilot,
-	bool is_status, const char *code, const char *format, va_list values)
-{
-	enum mav_severity severity = severity_of(code);
-	char text[PILOT_TEXT_SIZE];
-	va_list copy;
-
-	va_copy(copy, values);
-	vsnprintf(text, sizeof(text), format, copy);
-	va_end(copy);
-
-	bool is_new = !is_status || strcmp(text, pilot->status) != 0;
-	if (!is_new &&
-		(pilot->now < pilot->repeat_at || severity == SEVERITY_INFO))
-		return;
-
-	if (is_status) {
-		pilot->flight.cleared_site = NULL;
-		memcpy(pilot->status, text, sizeof(text));
-		pilot->repeat_at = pilot->now + PILOT_REPEAT_MS;
-	}
-
-	struct pilot_text *out = &pilot_act(pilot, PILOT_SHOW_TEXT)->text;
-	*out = (struct pilot_text){code, severity};
-	if (pilot->aircraft.is_connected)
-		memcpy(out->station, text, sizeof(text));
-	if (is_new)
-		vsnprintf(out->terminal, sizeof(out->terminal),
-			po_text(pilot->settings.is_japanese, format), values);
-}
-
-void pilot_report(
-	struct pilot *pilot, const char *code, const char *format, ...)
-{
-	va_list values;
-
-	va_start(values, format);
-	show(pilot, false, code, format, values);
-	va_end(values);
-}
-
-void pilot_status(
-	struct pilot *pilot, const char *code, const char *format, ...)
-{
-	va_list values;
-
-	va_start(values, format);
-	show(pilot, true, code, format, values);
-	va_end(values);
 }
 
 void pilot_show_mismatch(struct pilot *pilot, enum leg_end end,

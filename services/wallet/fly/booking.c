@@ -154,7 +154,7 @@ static void keep_prices(struct fly *fly, const struct perch_tx_status *status)
 	}
 }
 
-void fly_book(struct fly *fly, struct fly_call *call)
+struct result fly_book(struct fly *fly, struct fly_call *call)
 {
 	static struct perch_tx_status status;
 	const struct pilot_booking *booking = &call->action.booking;
@@ -179,12 +179,5 @@ void fly_book(struct fly *fly, struct fly_call *call)
 	if (result.exit_code == EXIT_GRANTED)
 		keep_prices(fly, &status);
 
-	/* The pilot has had no tick during a question. */
-	fly_tick(fly);
-	fly->result = result;
-	fly->is_booking_result = true;
-	struct pilot_answer answer = fly_result_answer(fly);
-	answer.is_price_refused = fly->quotes.was_refused;
-	fly_answer(fly, call, answer);
-	fly->is_booking_result = false;
+	return result;
 }

@@ -114,9 +114,8 @@ static bool prove(const struct fly *fly, struct perch_clearance *out,
 	       fly->autopilot != NULL;
 }
 
-struct pilot_answer fly_result_answer(const struct fly *fly)
+static struct pilot_answer answer_of(const struct result *result)
 {
-	const struct result *result = &fly->result;
 
 	return (struct pilot_answer){
 		.outcome = result->exit_code == EXIT_GRANTED   ? PILOT_GRANTED
@@ -128,12 +127,11 @@ struct pilot_answer fly_result_answer(const struct fly *fly)
 	};
 }
 
-bool fly_on_reply(
-	struct fly *fly, struct fly_call *call, const struct perch_event *event)
+bool fly_read_reply(struct fly *fly, struct pilot_answer *out,
+	struct fly_call *call, const struct perch_event *event)
 {
 	struct pilot_answer answer = {
 		.outcome = PILOT_GRANTED, .evaluator = event->evaluator};
-	struct perch_clearance proof;
 
 	if (event->failure != NULL) {
 		bool is_refused = event->type == PERCH_EVENT_TX_STATUS &&
@@ -158,18 +156,18 @@ bool fly_on_reply(
 		fly_begin_call(fly, call);
 		return false;
 	} else if (event->type == PERCH_EVENT_CERTIFICATE &&
-		   prove(fly, &proof, call, event->certificate)) {
-		answer.clearance = &proof;
+		   prove(fly, &call->proof, call, event->certificate)) {
+		answer.clearance = &call->proof;
 	} else if (event->type == PERCH_EVENT_TX_STATUS ||
 		   event->type == PERCH_EVENT_SIMULATE) {
-		fly->result = refused_result_of(
+		call->result = refused_result_of(
 			fly->wallet, call->tx, event->tx_status);
-		answer = fly_result_answer(fly);
+		answer = answer_of(&call->result);
 	} else {
 		answer.outcome = PILOT_UNKNOWN;
 	}
 
-	fly_answer(fly, call, answer);
+	*out = answer;
 	return true;
 }
 
@@ -186,7 +184,7 @@ static unsigned explain_wait(struct fly *fly, const struct pilot_action *action)
 	return search->outcome.code;
 }
 
-void fly_do_job(struct fly *fly, struct fly_call *call)
+struct pilot_answer fly_do_job(struct fly *fly, struct fly_call *call)
 {
 	const struct pilot_action *action = &call->action;
 	const struct perch_transition change = {.height = action->number,
@@ -214,15 +212,16 @@ void fly_do_job(struct fly *fly, struct fly_call *call)
 		answer.number = explain_wait(fly, action);
 		break;
 	case PILOT_BOOK:
-		fly_book(fly, call);
-		return;
+		call->result = fly_book(fly, call);
+		answer = answer_of(&call->result);
+		answer.is_price_refused = fly->quotes.was_refused;
+		break;
 	case PILOT_SHOW_CLOSURE:
 		lookup_print_closure(wallet, &change);
-		return;
+		break;
 	default:
 		destination_warn(
 			wallet, &action->id, action->reservation.height);
-		return;
 	}
-	fly_answer(fly, call, answer);
+	return answer;
 }

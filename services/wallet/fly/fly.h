@@ -24,6 +24,8 @@ struct fly_call {
 	struct perch_tx *tx; /* both are owned, or NULL */
 	uint8_t *block;
 	size_t block_size;
+	struct perch_clearance proof;
+	struct result result; /* if it has a transaction */
 };
 
 struct fly {
@@ -34,9 +36,8 @@ struct fly {
 	struct pilot_actions actions;
 	struct pilot_action end; /* the last PILOT_END */
 	time_ms tick_at;
-	struct fly_call *calls; /* oldest first */
-	struct result result;   /* behind the answer that is being delivered */
-	bool is_booking_result;
+	struct fly_call *calls;          /* oldest first */
+	const struct fly_call *answered; /* during its step */
 
 	/* Why each leg's request waits. */
 	uint64_t request_heights[2];
@@ -55,28 +56,24 @@ struct fly {
 
 /* Run a pilot with `settings` until it ends. Return the exit code. */
 int fly_run(struct fly *fly);
-/* Give the pilot a tick now, or an answer. */
-void fly_tick(struct fly *fly);
-void fly_answer(struct fly *fly, const struct fly_call *call,
-	struct pilot_answer answer);
 
 /* ---- calls.c ---- */
 
 /* Send a call's request, or mark it as a job. */
 void fly_begin_call(struct fly *fly, struct fly_call *call);
-/* Take the answer to its request. Return false if the call goes on. */
-bool fly_on_reply(struct fly *fly, struct fly_call *call,
-	const struct perch_event *event);
-void fly_do_job(struct fly *fly, struct fly_call *call);
-/* Return the answer for `fly->result`. */
-struct pilot_answer fly_result_answer(const struct fly *fly);
+/* Turn the reply to its request into the pilot's answer, which borrows from the
+ * event. Return false if the call goes on. */
+bool fly_read_reply(struct fly *fly, struct pilot_answer *out,
+	struct fly_call *call, const struct perch_event *event);
+struct pilot_answer fly_do_job(struct fly *fly, struct fly_call *call);
 
 /* ---- booking.c ---- */
 
 void fly_load_bookings(struct fly *fly);
 /* Forget the prices that were agreed for the last mission. */
 void fly_reset_limits(struct fly *fly);
-void fly_book(struct fly *fly, struct fly_call *call);
+/* The result is valid until the next booking. */
+struct result fly_book(struct fly *fly, struct fly_call *call);
 
 /* ---- sites.c ---- */
 

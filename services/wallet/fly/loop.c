@@ -120,11 +120,14 @@ static void step(struct fly *fly, struct pilot_event event)
 		carry_out(fly, &fly->actions.all[i]);
 }
 
-void fly_answer(struct fly *fly, const struct fly_call *call,
-	struct pilot_answer answer)
+static void finish_call(
+	struct fly *fly, struct fly_call *call, struct pilot_answer answer)
 {
 	answer.ticket = call->action.ticket;
-	step(fly, (struct pilot_event){PILOT_ANSWER, .answer = answer});
+	fly->answered = call;
+	if (answer.ticket != 0)
+		step(fly, (struct pilot_event){PILOT_ANSWER, .answer = answer});
+	remove_call(fly, call);
 }
 
 /* Answer the calls that could not be sent, but none that this adds. */
@@ -139,15 +142,13 @@ static void answer_failures(struct fly *fly)
 	for (; count > 0; count--) {
 		struct fly_call *next = call->next;
 
-		if (call->state == CALL_FAILED) {
-			fly_answer(fly, call, (struct pilot_answer){0});
-			remove_call(fly, call);
-		}
+		if (call->state == CALL_FAILED)
+			finish_call(fly, call, (struct pilot_answer){0});
 		call = next;
 	}
 }
 
-void fly_tick(struct fly *fly)
+static void tick(struct fly *fly)
 {
 	struct aircraft_status aircraft = {0};
 	char note[AUTOPILOT_NOTE_SIZE];
@@ -166,10 +167,11 @@ void fly_tick(struct fly *fly)
 static bool serve(void *context, struct perch_event *event, int64_t timeout_ms)
 {
 	struct fly *fly = context;
+	struct pilot_answer answer;
 	time_ms left = fly->tick_at - clock_monotonic();
 
 	if (left <= 0) {
-		fly_tick(fly);
+		tick(fly);
 		left = 0;
 	}
 	if (!perch_next(fly->wallet->client, event,
@@ -180,8 +182,8 @@ static bool serve(void *context, struct perch_event *event, int64_t timeout_ms)
 		call = call->next) {
 		if (call->state != CALL_SENT || call->request != event->request)
 			continue;
-		if (fly_on_reply(fly, call, event))
-			remove_call(fly, call);
+		if (fly_read_reply(fly, &answer, call, event))
+			finish_call(fly, call, answer);
 		*event = (struct perch_event){0};
 		return false;
 	}
@@ -218,8 +220,12 @@ int fly_run(struct fly *fly)
 			event.type == PERCH_EVENT_WAKE) {
 			step(fly, (struct pilot_event){PILOT_SIGNAL});
 		} else if (job != NULL) {
-			fly_do_job(fly, job);
-			remove_call(fly, job);
+			struct pilot_answer answer = fly_do_job(fly, job);
+
+			/* A question on the terminal has delayed the ticks. */
+			if (job->action.kind == PILOT_BOOK)
+				tick(fly);
+			finish_call(fly, job, answer);
 		}
 	}
 

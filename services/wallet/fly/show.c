@@ -172,11 +172,11 @@ void fly_print_device_ends(const struct fly *fly)
 
 static void print_refusal(const struct fly *fly)
 {
-	const struct result *result = &fly->result;
+	const struct result *result = &fly->answered->result;
 
 	if (result->text == NULL)
 		return;
-	if (fly->is_booking_result)
+	if (fly->answered->action.kind == PILOT_BOOK)
 		wallet_print_result(fly->wallet, result);
 	else if (!fly->wallet->json)
 		fprintf(stderr, "%s: %s: %s\n", fly->wallet->program,

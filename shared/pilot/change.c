@@ -1,0 +1,83 @@
+/* pilot/change.c -- make one change of the ledger at a time. */
+#include "internal.h"
+
+bool pilot_may_change(struct pilot *pilot)
+{
+	if (pilot->change.call != 0)
+		return false;
+
+	if (pilot->survey.stage == SURVEY_ENDED) {
+		pilot->change = (struct pilot_change){
+			.was_on_ground = pilot_is_on_ground(pilot),
+			.had_declared = pilot->flight.has_declared,
+			.site = pilot->flight.goal.site,
+		};
+		return true;
+	}
+
+	if (pilot->survey.stage == SURVEY_IDLE &&
+		pilot->now >= pilot->flight.change_at &&
+		pilot_has_caught_up(pilot))
+		pilot_start_survey(pilot);
+	return false;
+}
+
+bool pilot_is_outdated(const struct pilot *pilot)
+{
+	const struct pilot_change *change = &pilot->change;
+	const struct pilot_flight *flight = &pilot->flight;
+
+	return change->was_on_ground != pilot_is_on_ground(pilot) ||
+	       change->site != flight->goal.site ||
+	       change->had_declared != flight->has_declared ||
+	       (!change->was_on_ground &&
+		       (flight->emergency_call != 0 ||
+			       !pilot->aircraft.is_connected));
+}
+
+struct pilot_action *pilot_change(struct pilot *pilot,
+	enum pilot_action_kind kind, pilot_handler *on_answer)
+{
+	struct pilot_action *action =
+		pilot_call(pilot, kind, &pilot->change.call);
+
+	action->tx = &pilot->change_tx;
+	pilot->change.on_answer = on_answer;
+	pilot->change.called_at = pilot->now;
+	return action;
+}
+
+void pilot_on_change(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	if (pilot_is_answer(&pilot->change.call, answer))
+		pilot->change.on_answer(pilot, answer);
+}
+
+static void on_result(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	pilot_note_block(pilot, answer);
+	if (answer->outcome == PILOT_GRANTED) {
+		pilot->latency_ms = pilot->now - pilot->change.began;
+		if (pilot_is_on_ground(pilot))
+			pilot->flight.change_at = 0;
+	}
+	if (pilot->change.on_end != NULL)
+		pilot->change.on_end(pilot, answer);
+}
+
+static void on_dry_run(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	if (pilot_is_outdated(pilot))
+		return;
+	if (answer->outcome == PILOT_REFUSED && answer->status != NULL)
+		on_result(pilot, answer);
+	else
+		pilot_change(pilot, PILOT_SUBMIT, on_result);
+}
+
+void pilot_try(struct pilot *pilot, pilot_handler *on_end)
+{
+	pilot->change.on_end = on_end;
+	pilot->change.began = pilot->now;
+	pilot_change(pilot, PILOT_DRY_RUN, on_dry_run);
+}
