@@ -37,6 +37,7 @@ static struct fake_host {
 	bool is_busy;          /* each tick has a block */
 	uint64_t lag;          /* the evaluator is so many blocks behind */
 	bool hides_log;
+	time_ms free_at; /* not 0: the next booking must leave then */
 	size_t taken; /* so many dry runs of a move find their window taken */
 
 	uint64_t bid; /* the last move's */
@@ -121,6 +122,15 @@ static inline void serve_tx(struct fake_call *call)
 			host.taken--;
 		else if (began + now < (time_ms)move.start)
 			last->start = (time_ms)move.start;
+	}
+
+	if (host.free_at != 0) {
+		call->status.ops[0] = (struct perch_outcome){
+			.code = REFUSAL_SLOT_TAKEN,
+			.free_count = 1,
+			.free = {{.pad = "A", .start = began + host.free_at}}};
+		call->answer.reason = "slot_taken";
+		host.free_at = 0;
 	}
 
 	if (began + now > tx->valid_until)

@@ -83,6 +83,18 @@ TEST(a_delivery_is_booked_only_if_it_is_on_no_pad)
 	run_to_call(&SENT(RESERVE));
 }
 
+TEST(a_refused_booking_is_tried_again_only_for_an_armed_aircraft)
+{
+	for (size_t is_armed = 0; is_armed < 2; is_armed++) {
+		set_up_unbooked();
+		aircraft.is_armed = is_armed;
+		SENT(RESERVE).refusal = "closed";
+		run_for(15 * SECOND);
+		assert_screen("not booked, closed");
+		assert_int_equal(SENT(RESERVE).count, 1 + is_armed);
+	}
+}
+
 static void lose_slot(void)
 {
 	run_to(LIFT_OFF);
@@ -260,20 +272,32 @@ TEST(without_an_evaluator_an_aircraft_leaves_early_only_for_nothing)
 	}
 }
 
-TEST(the_crew_on_the_pad_reads_once_that_another_aircraft_waits_for_it)
+TEST(a_take_off_behind_a_waiting_aircraft_goes_first_and_its_crew_reads_why)
 {
-	set_up_at(5 * MINUTE);
+	set_up_unbooked();
+	host.free_at = 5 * MINUTE;
+	SENT(LEAVE_EARLY).refusal = "state";
+	SENT(AMEND).refusal = "price";
 	ledger.other = (struct perch_reservation){.port = "haneda",
 		.pad = "A",
 		.aircraft = "JA02",
 		.state = PERCH_CONFIRMED,
 		.flags = PERCH_AIRBORNE};
 	run_for(10 * SECOND);
+	assert_int_equal(take_off->start, began + 5 * MINUTE);
 	assert_int_equal(times_shown("JA02"), 0);
+	assert_false(host.booking.is_unattended);
 
+	/* A price is signed only when that aircraft has asked to land. */
 	ledger.other.nonce = 1;
 	run_for(10 * SECOND);
 	assert_int_equal(times_shown("JA02 waits to land: you leave first"), 1);
+	assert_true(host.booking.is_unattended);
+	assert_int_equal(host.booking.spent, 2 * PRICE);
+
+	SENT(AMEND).refusal = NULL;
+	run_for(15 * SECOND);
+	assert_int_not_equal(take_off->asked, 0);
 }
 
 /* ---- after the landing ---- */
@@ -368,6 +392,7 @@ TEST(a_radio_gap_is_no_new_battery_but_a_restart_is)
 		assert_int_equal(SENT(RESERVE).count, restarts);
 	}
 	assert_int_equal(host.booking.spent, 0);
+	assert_int_equal(landing->end, ledger.all[2].start);
 }
 
 TEST(an_unanswered_longer_stay_is_sent_again_only_until_the_ledger_has_it)
