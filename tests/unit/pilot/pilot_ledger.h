@@ -14,7 +14,7 @@
 #include "pilot/pilot.h"
 
 enum { SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE };
-enum { FAKE_MAX = 60, PRICE = 100 /* of each reservation */ };
+enum { FAKE_MAX = 60, PRICE = 100 /* per reservation */ };
 
 static const time_ms began = 1800000000000;
 static time_ms now; /* since `began` */
