@@ -83,12 +83,12 @@ static void load_vectors(void)
 static void load_corpus(void)
 {
 	FILE *file = fopen(PERCH_SOURCE "/tests/fuzz/corpus.txt", "r");
-	char line[4096], target[64], hex[4000];
-	uint8_t bytes[2000];
+	char line[8192], target[64], hex[8000];
+	uint8_t bytes[4000];
 
 	CHECK(file != NULL);
 	while (fgets(line, sizeof(line), file) != NULL) {
-		if (sscanf(line, "%63s %3999s", target, hex) != 2 ||
+		if (sscanf(line, "%63s %7999s", target, hex) != 2 ||
 			target[0] == '#')
 			continue;
 		CHECK(hex_decode(bytes, strlen(hex) / 2, hex) == ERR_OK);
