@@ -76,7 +76,7 @@ struct aircraft_status {
 	bool is_failsafe, is_battery_low;
 	bool can_hold; /* its type, battery and parameters allow that */
 	bool is_held;  /* by us, in the air or on the pad */
-	/* In ArduPilot's mode of a hold, also by the crew or an earlier run.
+	/* ArduPilot is in a hold's mode, also by the crew or an earlier run.
 	 * Nobody steers it there. */
 	bool is_paused;
 

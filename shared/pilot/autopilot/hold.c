@@ -16,6 +16,7 @@ enum {
 	BRAKING_M_S2 = 2,
 	TURN_M_S2 = 7,  /* a bank of 35 degrees */
 	AIRBRAKE_S = 2, /* ArduPlane leaves its wing this much earlier */
+	HOVER_M_S = 5,
 	PENDING_STEPS = 3,
 	BRAKING_S = 5,
 	RESTS = 3,   /* PX4 overshoots, stands for a moment, and comes back */
@@ -56,8 +57,13 @@ static bool can_hover(const struct autopilot_reports *reports)
 
 bool hold_would_circle(const struct autopilot_reports *reports)
 {
-	/* A circle from here would cross the pad. */
-	if (reports->vtol_state == VTOL_BRAKING && can_hover(reports))
+	/* A circle from the braking would cross the pad. A change of mode in a
+	 * hover shows a transition for a moment. */
+	bool is_stopping = reports->vtol_state == VTOL_BRAKING ||
+			   (reports->vtol_state != VTOL_ON_WING &&
+				   reports->status.speed_m_s < HOVER_M_S);
+
+	if (is_stopping && can_hover(reports))
 		return false;
 	return reports->parameters.airframe == ARDUPLANE &&
 	       reports->vtol_state != VTOL_ON_ROTORS &&

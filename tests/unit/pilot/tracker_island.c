@@ -61,7 +61,7 @@ TEST(gaps_late_frames_and_the_wrap_are_no_restart)
 TEST(a_restart_counts_once_also_in_a_long_gap)
 {
 	run(60);
-	copter.booted_at = now;
+	copter.booted_at = now - 1500; /* the last report was late */
 	run(3);
 	send_position(now + 57000); /* from before the restart */
 	run(20);
@@ -256,7 +256,7 @@ TEST(a_vtol_leaves_its_circle_with_the_missions_airspeed)
 	fly_to(1700);
 	copter.item = 3;
 	obey(PLANE_LOITER);
-	copter.north_m -= 200;
+	copter.north_m -= 400;
 	clear(0, LEG_LANDING, 25); /* too short for the transition */
 	assert_no_order(9);
 	clear(0, LEG_LANDING, 60);
@@ -277,6 +277,12 @@ TEST(a_vtol_in_its_descent_hovers_or_is_left_to_the_pilot)
 	obey(PLANE_GUIDED);
 	clear(0, LEG_LANDING, 60);
 	obey(PLANE_AUTO);
+
+	copter.landed = IN_AIR;
+	copter.vtol_state = 1; /* to the wing, for a moment */
+	copter.speed_m_s = 0;
+	clear(0, LEG_LANDING, 0);
+	obey(PLANE_GUIDED);
 }
 
 TEST(a_vtol_that_brakes_on_its_rotors_hovers)
