@@ -400,7 +400,7 @@ static bool needs_hold(const struct flight_tracker *tracker)
 {
 	const struct aircraft_status *status = &tracker->reports.status;
 
-	return tracker->may_hold && status->is_near &&
+	return tracker->may_hold && status->is_armed && status->is_near &&
 	       status->mode == FLIGHT_MISSION && !tracker->rest.has_wait &&
 	       tracker->cleared_until[status->leg][LEG_LANDING] == 0;
 }

@@ -200,6 +200,11 @@ TEST(a_descent_that_began_in_a_gap_keeps_its_clearance)
 	clear(0, LEG_LANDING, 0);
 	copter.landed = LANDING;
 	assert_no_order(9);
+
+	gap(20);
+	copter.is_disarmed = true;
+	beat(); /* before the report of the touchdown */
+	step();
 	assert_string_equal(copter.screen, "");
 }
 
