@@ -58,7 +58,11 @@ def check_diagram(root):
 def check(root):
     yield from check_guards(root)
     yield from check_diagram(root)
-    services = "".join(repo.read(root, path) for path in repo.files(root, ".c", under="services"))
+    services = "".join(
+        repo.read(root, path)
+        for folder in ("services", "shared/pilot")
+        for path in repo.files(root, ".c", under=folder)
+    )
     for name, rule in pages_operations.operations(root).items():
         for problem in pages_operations.problems(name, rule, root):
             yield f"{pages_operations.SOURCES}/{name}.txt", 1, problem
