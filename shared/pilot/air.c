@@ -194,26 +194,11 @@ static void on_pad(struct pilot *pilot, const struct pilot_answer *answer)
 			&(struct pilot_answer){.outcome = PILOT_GRANTED});
 }
 
-/* The end stays, for a next flight. This signs no price. */
-static void advance_window(struct pilot *pilot)
-{
-	const struct perch_reservation *r = &pilot->change.old;
-	time_ms start = pilot->now + PILOT_SOON_MS + pilot->latency_ms +
-			pilot->change.site->lead_ms;
-
-	if (start < r->start &&
-		perch_tx_amend(pilot_empty(&pilot->change_tx),
-			&(struct perch_amend){&r->id, r->version, r->pad, start,
-				r->end}) == PERCH_OK)
-		pilot_try(pilot, NULL);
-}
-
 static void change_landing(struct pilot *pilot, struct landing_needs needs)
 {
 	struct pilot_change *change = &pilot->change;
 
-	if (!(needs.booking || needs.move || needs.extension ||
-		    needs.advance) ||
+	if (!(needs.booking || needs.move || needs.extension) ||
 		!pilot_may_change(pilot))
 		return;
 	if (needs.booking) {
@@ -228,8 +213,6 @@ static void change_landing(struct pilot *pilot, struct landing_needs needs)
 		change->on_answer = on_pad;
 		pilot_call_timetable(
 			pilot, &change->call, change->site->port, 1);
-	} else if (needs.advance) {
-		advance_window(pilot);
 	} else {
 		try_window(pilot);
 	}
@@ -357,7 +340,8 @@ void pilot_serve_landing(struct pilot *pilot)
 		return;
 
 	pilot_find_later(pilot);
-	change_landing(pilot, needs);
+	if (!needs.request || !pilot_serve_inbound(pilot))
+		change_landing(pilot, needs);
 }
 
 /* The ports may still hear an aircraft that this link has lost. It flies on, so

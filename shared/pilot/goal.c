@@ -140,7 +140,9 @@ void goal_update(struct goal *goal, const struct sites *sites,
 	/* A paused mission does not follow a port's offer of another pad. */
 	bool is_paused =
 		aircraft->is_paused && aircraft->is_near &&
-		!site_is_booked(sites_pad(sites, aircraft->position), landing);
+		(landing->state == 0 ||
+			!site_is_booked(
+				sites_pad(sites, aircraft->position), landing));
 	bool is_waiting = aircraft->is_held || is_paused;
 
 	if (goal->since == 0)
@@ -223,8 +225,6 @@ struct landing_needs goal_needs(const struct goal *goal,
 		.move = may_move && (!is_there || is_too_early ||
 					    landing->state == PERCH_CONTINGENT),
 		.emergency = urgent_ms >= CLEARANCE_TIMEOUT_MS,
-		.advance = is_usable && !is_airborne && goal->is_near &&
-			   landing->start > now + CLEARANCE_TIMEOUT_MS,
 		.extension =
 			is_usable &&
 			landing->end < now + goal->remaining_ms + GOAL_SPARE_MS,

@@ -37,9 +37,6 @@ void goal_update(struct goal *goal, const struct sites *sites,
 /* Several can be true. If a move succeeds, the later ones are not needed. */
 struct landing_needs {
 	bool booking, move, emergency, extension, request;
-	/* No port has seen the take-off from a field, so a request does not let
-	 * the window begin early. */
-	bool advance;
 };
 
 /* `landing` is all zero if there is none. */

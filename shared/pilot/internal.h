@@ -199,6 +199,11 @@ void pilot_serve_unheard(struct pilot *pilot);
  * sent. */
 void pilot_declare(struct pilot *pilot, const struct site *site);
 void pilot_on_emergency(struct pilot *pilot, const struct pilot_answer *answer);
+/* These two return true if the landing of a flight from a field must move: to
+ * begin in `in_ms`; as its aircraft needs it near the pad. */
+bool pilot_advance_inbound(
+	struct pilot *pilot, const struct site *site, time_ms in_ms);
+bool pilot_serve_inbound(struct pilot *pilot);
 void pilot_serve_arrival(struct pilot *pilot);
 void pilot_serve_pause(struct pilot *pilot);
 void pilot_serve_timed(struct pilot *pilot);

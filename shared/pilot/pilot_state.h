@@ -62,12 +62,17 @@ struct pilot_traffic {
 	bool is_occupied;
 	char leaving[PERCH_NAME_MAX + 1]; /* stands there, or takes off next */
 	char waiting[PERCH_NAME_MAX + 1]; /* is in the air, and needs the pad */
+	/* A take-off right behind the own landing: its length, or 0; its end.
+	 */
+	time_ms queued_ms, queued_end;
 };
 
 /* The current flight. It is zeroed for the next one. */
 struct pilot_flight {
 	bool is_followed; /* `legs` are those of booked[0] */
 	struct pilot_leg legs[2];
+	time_ms room_until; /* the time before the landing is left to a take-off
+			     */
 	unsigned generation; /* the mission for which `booked` was read */
 	struct hop planned;  /* the mission's hop, as last seen in the air */
 	struct pilot_traffic traffic;

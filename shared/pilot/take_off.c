@@ -148,14 +148,19 @@ static void on_leave_early(
 		amend_to_now(pilot);
 }
 
+static bool is_wanted_now(const struct pilot *pilot)
+{
+	return pilot->is_delayed &&
+	       pilot->now + PILOT_AGAIN_MS >= pilot->wanted_at;
+}
+
 /* Move the take-off to now, if its mission or its crew is about to leave. */
 static void leave_early(struct pilot *pilot)
 {
 	const struct perch_reservation *r =
 		&pilot->flight.legs[LEG_TAKE_OFF].reservation;
 	bool is_armed = pilot->aircraft.is_armed;
-	bool is_wanted = pilot->is_delayed &&
-			 pilot->now + PILOT_AGAIN_MS >= pilot->wanted_at;
+	bool is_wanted = is_wanted_now(pilot);
 	bool is_stop = pilot->route.hops[0].legs[LEG_TAKE_OFF] > 0;
 
 	if (r->start < pilot->now + PILOT_AGAIN_MS || pilot->is_aborted)
@@ -179,6 +184,18 @@ static void leave_early(struct pilot *pilot)
 		pilot_try(pilot, on_leave_early);
 	else
 		amend_to_now(pilot);
+}
+
+/* The landing was put off because its pad was taken. */
+static void leave_field_early(struct pilot *pilot)
+{
+	const struct hop *hop = &pilot->route.hops[0];
+
+	if (is_wanted_now(pilot) && hop->sites[LEG_LANDING] != NULL &&
+		pilot_is_own(
+			pilot, &pilot->flight.legs[LEG_LANDING].reservation.id))
+		(void)pilot_advance_inbound(
+			pilot, hop->sites[LEG_LANDING], hop->flight_ms / 2);
 }
 
 /* ---- the clearance ---- */
@@ -253,6 +270,8 @@ static void get_clearance(struct pilot *pilot)
 		pilot_end(pilot, PILOT_REFUSED, "aborted");
 	else if (pilot->aircraft.is_checking)
 		return;
+	else if (site == NULL)
+		leave_field_early(pilot);
 	else if (pilot->now >= start)
 		pilot_request(pilot, LEG_TAKE_OFF);
 	else

@@ -164,6 +164,18 @@ static void show_field(struct pilot *pilot, enum leg_end end)
 			N_("no pad, so no clearance is needed"));
 }
 
+/* True if a mode that no hold stops brings the aircraft down on another one. */
+static bool nears_aircraft(const struct pilot *pilot, const struct site *site)
+{
+	const struct pilot_flight *flight = &pilot->flight;
+	enum flight_mode mode = pilot->aircraft.mode;
+
+	return site != NULL && site == flight->traffic.site &&
+	       flight->traffic.is_occupied &&
+	       !flight->legs[LEG_LANDING].is_emergency &&
+	       (mode == FLIGHT_RETURNING || mode == FLIGHT_LANDING);
+}
+
 void pilot_show_clearance(
 	struct pilot *pilot, enum leg_end end, const struct site *site)
 {
@@ -175,6 +187,10 @@ void pilot_show_clearance(
 		clock_text(pilot, when, until);
 	if (pilot->company.is_locked_out && site != NULL && until == 0)
 		pilot_show_device(pilot);
+	else if (end == LEG_LANDING && until == 0 &&
+		 nears_aircraft(pilot, site))
+		pilot_status(pilot, "not_cleared",
+			N_("NOT cleared: %s occupied: divert"), site->name);
 	else if (!site_is_booked(site, &leg->reservation))
 		pilot_show_mismatch(pilot, end, site, &leg->reservation);
 	else if (site == NULL)

@@ -48,6 +48,17 @@ static void take_other(const struct pilot *pilot, struct pilot_traffic *traffic,
 		landing_is_on_pad(r) ||
 		(r->movement == PERCH_DEPARTURE && r->start <= pilot->now);
 
+	time_ms behind =
+		r->start - pilot->flight.legs[LEG_LANDING].reservation.end;
+
+	if (r->movement == PERCH_DEPARTURE && behind >= 0 &&
+		traffic->queued_ms == 0 &&
+		(behind <= traffic->site->buffers_ms + PILOT_AGAIN_MS ||
+			strcmp(r->aircraft, traffic->leaving) == 0)) {
+		traffic->queued_ms = r->end - r->start;
+		traffic->queued_end = r->end;
+	}
+
 	traffic->is_occupied |= is_there || r->state == PERCH_CLEARED;
 	if (is_there)
 		memcpy(traffic->leaving, r->aircraft, sizeof(r->aircraft));
@@ -71,6 +82,7 @@ void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
 	const struct perch_pad *pad = pad_of(timetable, traffic->site);
 	bool was_awaited = traffic->waiting[0] != '\0';
 	traffic->is_occupied = pad != NULL && pad->blocked;
+	traffic->queued_ms = 0;
 	traffic->leaving[0] = traffic->waiting[0] = '\0';
 	for (size_t i = 0; i < timetable->reservations_count; i++) {
 		const struct perch_reservation *r = &timetable->reservations[i];
