@@ -161,12 +161,27 @@ static bool is_seen_elsewhere(
 	       !fleet_is_silent(fleet, vehicle);
 }
 
+/* True if the aircraft on the pad has just used its clearance, and another one
+ * is still in the air. That one must not hide the landing: `overhead` shows it.
+ */
+static bool comes_second(const struct fleet *fleet,
+	const struct pad_state *state, const struct vehicle *vehicle, int pad)
+{
+	const struct fleet_pad *p = &fleet->pads[pad];
+
+	return vehicle->place == PLACE_AIR && p->is_cleared &&
+	       p->movement.is_arrival &&
+	       strcmp(state->aircraft, p->movement.aircraft) == 0;
+}
+
 static void add_claim(const struct fleet *fleet, struct pad_state *out,
 	const struct vehicle *vehicle, int pad)
 {
 	const char *reason = find_reason(fleet, vehicle, pad);
 
-	if (out->aircraft[0] != '\0' && may_stand_beside(vehicle, pad))
+	if (out->aircraft[0] != '\0' &&
+		(may_stand_beside(vehicle, pad) ||
+			comes_second(fleet, out, vehicle, pad)))
 		return;
 	if (vehicle->reported_at < out->measured)
 		out->measured = vehicle->reported_at;
