@@ -657,7 +657,8 @@ void rules_on_order(
 	pad->owed_until[apron_ordered(apron, pad)->index] =
 		pad->device->order.until;
 	check_group(apron, pad);
-	if (change == STATION_ORDERED && !pad->device->order.is_arrival)
+	if (change == STATION_ORDERED && !pad->device->order.is_arrival &&
+		!apron_is_in_air(apron_ordered(apron, pad)))
 		check_request(apron, pad);
 }
 

@@ -208,6 +208,7 @@ static void start(struct station *station)
 	controller->driver = station->config.driver != NULL
 				     ? station->config.driver
 				     : &station_driver;
+	config.core.check_aircraft = controller->driver->check_aircraft;
 	config.core.landing_ms = controller->driver->landing_ms;
 	controller->setup.port = station->config.port;
 	enum err err = orders_open(

@@ -54,6 +54,22 @@ static bool is_left_to(const struct apron *apron, const struct apron_pad *pad,
 	       !rules_is_kept(apron, pad, one);
 }
 
+/* True if the ledger still has the aircraft on a pad that it has left. Another
+ * check holds that port to its report. */
+static bool has_old_stay(
+	const struct apron *apron, const struct apron_aircraft *twin)
+{
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		const struct apron_booking *booking = &apron->bookings[i];
+
+		if (booking->aircraft == twin && booking->pad != twin->pad &&
+			booking->state > RESERVATION_CLEARED &&
+			rules_has_occupant(apron, booking->pad))
+			return true;
+	}
+	return false;
+}
+
 /* True if the crew waits for a take-off, and its mission's pads are free. The
  * aircraft `waiting` may have a slot on the first one. */
 static bool is_ready(struct island *island,
@@ -65,6 +81,7 @@ static bool is_ready(struct island *island,
 
 	if ((aircraft->crew.task != CREW_WAITING && !craft->is_armed) ||
 		!is_served(island, aircraft) ||
+		has_old_stay(&island->apron, twin) ||
 		craft_battery_percent(craft) <= CRAFT_LOW_PERCENT)
 		return false;
 	for (size_t i = craft->item; i < craft->item_count; i++) {
@@ -109,8 +126,8 @@ static const char *why_stuck(
 {
 	const struct apron_booking *landing = island_landing(island, aircraft);
 
-	if (aircraft->crew.task == CREW_UNLOADING && landing != NULL &&
-		is_in_order(&island->apron, landing->pad))
+	if (aircraft->crew.task == CREW_UNLOADING && !aircraft->crew.has_wish &&
+		landing != NULL && is_in_order(&island->apron, landing->pad))
 		return "has been down, but in the air on the ledger";
 	return is_ready(island, aircraft, NULL)
 		       ? "has been ready to take off, with nothing in its way"

@@ -101,9 +101,16 @@ static struct flight_stages replay(const char *path, time_ms from_s)
 	return stages;
 }
 
-/* `mode` begins at the second `event_s`: for a copter as a failsafe. */
+/* A change of the mode, so many seconds after the arming. */
+struct flight_event {
+	time_ms second;
+	enum craft_mode mode;
+	bool is_failsafe;
+};
+#define EVENTS(...) ((const struct flight_event[]){__VA_ARGS__, {0}})
+
 static struct flight_stages fly(
-	struct craft *craft, time_ms event_s, enum craft_mode mode)
+	struct craft *craft, const struct flight_event *event)
 {
 	struct flight_stages stages = {0};
 	struct mavlink_frame frames[CRAFT_REPORTS_MAX];
@@ -112,9 +119,15 @@ static struct flight_stages fly(
 	craft_set_mode(craft, CRAFT_AUTO);
 	craft_arm(craft);
 	for (time_ms second = 1; craft->is_armed && second < 900; second++) {
-		if (second == event_s)
-			(craft->is_plane ? craft_set_mode : craft_fail)(
-				craft, mode);
+		if (second == event->second) {
+			(event->is_failsafe ? craft_fail : craft_set_mode)(
+				craft, event->mode);
+			event++;
+		}
+		/* The wallet skips the rest of the delay after its hold. */
+		if (craft->mode == CRAFT_HOLD &&
+			craft->items[craft->item].kind == CRAFT_DELAY)
+			craft_set_item(craft, craft->item + 1);
 		craft_step(craft);
 
 		size_t count = craft_report(craft, frames);
@@ -144,14 +157,17 @@ static void compare(struct flight_stages model, struct flight_stages real)
 	assert_true(position_distance(model.end, real.end) < 10);
 }
 
-TEST(a_copter_waits_at_a_stop)
+TEST(a_copter_is_held_in_the_air_and_at_a_stop)
 {
-	struct craft craft = {.cruise_m_s = 3};
+	struct craft craft = {.cruise_m_s = 3.7};
 
-	MISSION(&craft, TAKE_OFF(15), {CRAFT_LANDING, {0, 154}},
-		{CRAFT_DELAY, .seconds = 8}, TAKE_OFF(15),
-		{CRAFT_WAYPOINT, {-180, 77}, 15}, {CRAFT_LANDING});
-	compare(fly(&craft, 0, 0), replay(FLIGHT("arducopter_delivery"), 0));
+	MISSION(&craft, TAKE_OFF(12), {CRAFT_LANDING, {120}},
+		{CRAFT_DELAY, .seconds = 10}, TAKE_OFF(12),
+		{CRAFT_WAYPOINT, {80}, 15}, {CRAFT_LANDING});
+	compare(fly(&craft, EVENTS({30, CRAFT_HOLD}, {37, CRAFT_AUTO},
+				    {82, CRAFT_HOLD}, {89, CRAFT_AUTO},
+				    {120, CRAFT_HOLD}, {127, CRAFT_AUTO})),
+		replay(FLIGHT("arducopter_delivery"), 0));
 }
 
 TEST(a_failsafe_returns_or_lands_a_copter)
@@ -160,7 +176,9 @@ TEST(a_failsafe_returns_or_lands_a_copter)
 		struct craft craft = {.cruise_m_s = 5.5};
 
 		MISSION(&craft, TAKE_OFF(15), {CRAFT_LANDING, {-134, 146}});
-		compare(fly(&craft, 31, lands ? CRAFT_LAND : CRAFT_RETURN),
+		compare(fly(&craft,
+				EVENTS({31, lands ? CRAFT_LAND : CRAFT_RETURN,
+					true})),
 			replay(FLIGHT("arducopter_failsafes"),
 				lands ? 300 : 180));
 	}
@@ -172,7 +190,7 @@ TEST(a_landing_sequence_flies_on)
 
 	MISSION(&craft, TAKE_OFF(15), {CRAFT_WAYPOINT, {800}, 15},
 		{CRAFT_LAND_START}, {CRAFT_LANDING, {900}});
-	compare(fly(&craft, 69, CRAFT_SEQUENCE),
+	compare(fly(&craft, EVENTS({69, CRAFT_SEQUENCE, true})),
 		replay(FLIGHT("arducopter_landing_sequence"), 0));
 }
 
@@ -182,10 +200,11 @@ TEST(a_quadplane_lands_and_returns_to_its_last_arming)
 
 	MISSION(&craft, TAKE_OFF(25), {CRAFT_WAYPOINT, {600}, 40},
 		{CRAFT_LANDING, {1200}});
-	compare(fly(&craft, 0, 0), replay(FLIGHT("arduplane_vtol_flights"), 0));
+	compare(fly(&craft, EVENTS({0})),
+		replay(FLIGHT("arduplane_vtol_flights"), 0));
 	MISSION(&craft, TAKE_OFF(25), {CRAFT_WAYPOINT, {600}, 40},
 		{CRAFT_LANDING});
-	compare(fly(&craft, 38, CRAFT_RETURN),
+	compare(fly(&craft, EVENTS({38, CRAFT_RETURN})),
 		replay(FLIGHT("arduplane_vtol_flights"), 150));
 }
 
@@ -196,5 +215,6 @@ TEST(a_quadplane_skips_its_delay)
 	MISSION(&craft, TAKE_OFF(25), {CRAFT_WAYPOINT, {450}, 40},
 		{CRAFT_LANDING, {900}}, {CRAFT_DELAY, .seconds = 30},
 		TAKE_OFF(25), {CRAFT_LANDING});
-	compare(fly(&craft, 0, 0), replay(FLIGHT("arduplane_vtol_stop"), 0));
+	compare(fly(&craft, EVENTS({0})),
+		replay(FLIGHT("arduplane_vtol_stop"), 0));
 }
