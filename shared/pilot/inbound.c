@@ -44,13 +44,28 @@ bool pilot_advance_inbound(
 	return true;
 }
 
-static void on_room(struct pilot *pilot, const struct pilot_answer *answer)
+static void on_room(struct pilot *pilot, const struct pilot_answer *answer);
+
+static void go_behind(struct pilot *pilot)
 {
-	(void)answer;
-	pilot->flight.room_until = pilot->now + ROOM_MS;
+	const struct pilot_flight *flight = &pilot->flight;
+	time_ms start =
+		flight->traffic.queued_end + pilot->change.site->buffers_ms;
+
+	pilot->change.tries++;
+	amend(pilot, start,
+		start + flight->goal.remaining_ms + 2 * GOAL_SPARE_MS, on_room);
 }
 
-/* The port does not clear the landing, and a take-off is booked right behind
+/* After an emergency, the other aircraft's stay covers the whole window. */
+static void on_room(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	pilot->flight.room_until = pilot->now + ROOM_MS;
+	if (answer->outcome == PILOT_REFUSED && pilot->change.tries == 0)
+		go_behind(pilot);
+}
+
+/* The port does not clear the landing, and a take-off is booked behind
  * it. So that aircraft is probably on the pad, and must leave first. */
 static bool make_room(struct pilot *pilot, const struct site *site)
 {
@@ -72,13 +87,10 @@ static bool make_room(struct pilot *pilot, const struct site *site)
 	if (!pilot_may_change(pilot))
 		return true;
 
-	time_ms needed_ms = pilot->flight.goal.remaining_ms + GOAL_SPARE_MS;
 	if (start + GOAL_SPARE_MS < r->end)
 		amend(pilot, start, r->end, on_room);
 	else
-		amend(pilot, traffic->queued_end + site->buffers_ms,
-			traffic->queued_end + site->buffers_ms + needed_ms,
-			on_room);
+		go_behind(pilot);
 	return true;
 }
 

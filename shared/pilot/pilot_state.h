@@ -62,7 +62,7 @@ struct pilot_traffic {
 	bool is_occupied;
 	char leaving[PERCH_NAME_MAX + 1]; /* stands there, or takes off next */
 	char waiting[PERCH_NAME_MAX + 1]; /* is in the air, and needs the pad */
-	/* A take-off right behind the own landing: its length, or 0; its end.
+	/* The next take-off behind the own landing: its length, or 0; its end.
 	 */
 	time_ms queued_ms, queued_end;
 };

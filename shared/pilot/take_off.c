@@ -148,8 +148,11 @@ static void on_leave_early(
 		amend_to_now(pilot);
 }
 
+/* After a restart, nothing shows whether a taken pad has put the flight off. */
 static bool is_wanted_now(const struct pilot *pilot)
 {
+	if (pilot->wanted_at == 0)
+		return !pilot->settings.has_departure;
 	return pilot->is_delayed &&
 	       pilot->now + PILOT_AGAIN_MS >= pilot->wanted_at;
 }
@@ -296,6 +299,7 @@ void pilot_serve_take_off(struct pilot *pilot)
 
 	if (!flight->is_followed &&
 		(aircraft->mission.status == MISSION_UNREAD ||
+			aircraft->mission.is_replaced ||
 			aircraft->is_checking)) {
 		pilot_status(pilot, "idle", N_("reading the mission"));
 		return;

@@ -164,7 +164,8 @@ static void show_field(struct pilot *pilot, enum leg_end end)
 			N_("no pad, so no clearance is needed"));
 }
 
-/* True if a mode that no hold stops brings the aircraft down on another one. */
+/* True if a mode that no hold stops brings the aircraft down on another one.
+ * One that waits right above it keeps it from leaving. */
 static bool nears_aircraft(const struct pilot *pilot, const struct site *site)
 {
 	const struct pilot_flight *flight = &pilot->flight;
@@ -173,7 +174,9 @@ static bool nears_aircraft(const struct pilot *pilot, const struct site *site)
 	return site != NULL && site == flight->traffic.site &&
 	       flight->traffic.is_occupied &&
 	       !flight->legs[LEG_LANDING].is_emergency &&
-	       (mode == FLIGHT_RETURNING || mode == FLIGHT_LANDING);
+	       (mode == FLIGHT_RETURNING || mode == FLIGHT_LANDING ||
+		       sites_pad(&pilot->settings.sites,
+			       pilot->aircraft.position) == site);
 }
 
 void pilot_show_clearance(

@@ -52,9 +52,7 @@ static void take_other(const struct pilot *pilot, struct pilot_traffic *traffic,
 		r->start - pilot->flight.legs[LEG_LANDING].reservation.end;
 
 	if (r->movement == PERCH_DEPARTURE && behind >= 0 &&
-		traffic->queued_ms == 0 &&
-		(behind <= traffic->site->buffers_ms + PILOT_AGAIN_MS ||
-			strcmp(r->aircraft, traffic->leaving) == 0)) {
+		traffic->queued_ms == 0 && behind < PILOT_GAP_MS) {
 		traffic->queued_ms = r->end - r->start;
 		traffic->queued_end = r->end;
 	}

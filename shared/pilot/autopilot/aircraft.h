@@ -39,6 +39,8 @@ struct mission_plan {
 	 * the aircraft is disarmed, `from` and the estimates follow its place
 	 * without a new generation. */
 	unsigned generation;
+	bool is_replaced; /* the autopilot has other items, which are not read
+			     yet */
 	size_t leg_count; /* 0 unless the status is MISSION_READY */
 	struct mission_leg legs[MISSION_LEGS_MAX];
 	/* The places at which a load is set down without a landing. */

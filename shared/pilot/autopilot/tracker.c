@@ -419,6 +419,7 @@ void tracker_step(struct flight_tracker *tracker, time_ms now)
 		download_step(
 			&tracker->download, &tracker->out, status->system, now);
 	update_progress(tracker);
+	status->mission.is_replaced = !tracker->download.is_current;
 	preflight_step(&tracker->preflight, &tracker->out, reports,
 		&tracker->download, tracker->may_hold);
 
