@@ -110,9 +110,11 @@ static void take_over_orders(struct core *core)
 
 		if (ordered == NULL)
 			continue;
-		/* The journal may have the movement already. */
+		/* The journal may have the movement already. A stay outlasts
+		 * the report of its take-off. */
 		bool is_open = core_journal(core, reservation->pad)->count == 0;
 		if (is_open && !ordered->is_arrival &&
+			r->movement != PERCH_ARRIVAL &&
 			r->start < ordered->until)
 			memcpy(pad->departed_aircraft, r->aircraft,
 				sizeof(pad->departed_aircraft));

@@ -36,7 +36,11 @@ static void add_movement(struct core *core, size_t pad, bool is_arrival,
 		p->order.is_arrival == is_arrival)
 		aircraft = p->order.aircraft;
 
-	bool has_waited = kept->count > 0 || p->pending.is_sent;
+	/* An aircraft can come down again before its pad was reported empty. */
+	const struct core_reservation *occupant = core_occupant(core, pad);
+	bool is_back = is_arrival && occupant != NULL &&
+		       occupant->ledger.start < p->left_at;
+	bool has_waited = kept->count > 0 || p->pending.is_sent || is_back;
 	struct measured_movement *added = &kept->movements[kept->count++];
 	*added = (struct measured_movement){.is_arrival = is_arrival,
 		.has_waited = has_waited,
@@ -131,6 +135,7 @@ static void note_take_off(
 		memcpy(p->departed_aircraft, p->state.aircraft,
 			sizeof(p->departed_aircraft));
 		p->state.aircraft[0] = '\0';
+		p->left_at = lift_off_time(core, now);
 		p->was_empty = true;
 	}
 }
@@ -204,6 +209,7 @@ void core_on_measured(
 		strcmp(state->aircraft,
 			core_journal(core, pad)->recorded_aircraft) != 0)
 		set_recorded(core, pad, NULL);
+	p->left_at = 0;
 	if (state->is == PAD_OCCUPIED)
 		p->departed_aircraft[0] = '\0';
 	if (state->is == PAD_EMPTY ||

@@ -344,6 +344,16 @@ static void note_overhead(const struct fleet *fleet, struct vehicle *vehicle)
 	}
 }
 
+static bool descends_elsewhere(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return vehicle->is_descending &&
+	       is_tracked_at(fleet, vehicle, vehicle->descent_pad) &&
+	       is_settled(vehicle) &&
+	       !has(pads_within(fleet, vehicle->position, 2 * fleet->radius),
+		       vehicle->descent_pad);
+}
+
 /* After a silence, it may be another descent. */
 static void note_descent(
 	const struct fleet *fleet, struct vehicle *vehicle, enum landed landed)
@@ -353,7 +363,8 @@ static void note_descent(
 	if (cleared >= 0 && (landed == LANDING || landed == ON_GROUND)) {
 		vehicle->is_descending = true;
 		vehicle->descent_pad = cleared;
-	} else if (fleet_is_silent(fleet, vehicle)) {
+	} else if (fleet_is_silent(fleet, vehicle) ||
+		   descends_elsewhere(fleet, vehicle)) {
 		vehicle->is_descending = false;
 	}
 }
