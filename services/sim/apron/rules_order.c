@@ -654,11 +654,15 @@ void rules_on_order(
 	}
 
 	hold(apron, pad);
-	pad->owed_until[apron_ordered(apron, pad)->index] =
-		pad->device->order.until;
 	check_group(apron, pad);
-	if (change == STATION_ORDERED && !pad->device->order.is_arrival &&
-		!apron_is_in_air(apron_ordered(apron, pad)))
+
+	/* Telemetry shows a movement late, so an order can come after it. */
+	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
+	if (apron->options->has_missions &&
+		apron_is_in_air(aircraft) != pad->device->order.is_arrival)
+		return;
+	pad->owed_until[aircraft->index] = pad->device->order.until;
+	if (change == STATION_ORDERED && !pad->device->order.is_arrival)
 		check_request(apron, pad);
 }
 

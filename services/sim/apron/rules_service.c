@@ -457,8 +457,8 @@ void rules_on_refusal(struct apron *apron, const struct apron_booking *before,
 			return; /* the two may have crossed */
 	}
 
-	if (apron->is_quiet && code != REFUSAL_DESTINATION &&
-		code != REFUSAL_NONCE &&
+	if (apron->is_quiet && !apron->options->has_missions &&
+		code != REFUSAL_DESTINATION && code != REFUSAL_NONCE &&
 		(code != REFUSAL_PAD_BUSY || apron->protocol >= 2))
 		story_fail(apron, APRON_RULE_SERVICE, before->pad,
 			before->aircraft,

@@ -197,6 +197,7 @@ static void start(struct station *station)
 		.max_faulty = STATION_FEEDS - 1,
 		.evaluator_count = 2,
 		.takes_vacated = true,
+		.takes_timetable = station->config.driver != NULL,
 		.id = {{(uint8_t)(process == station->processes ? 40 : 200),
 			process->boots}},
 		.is_standby = station->has_standby,

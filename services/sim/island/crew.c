@@ -224,7 +224,7 @@ static void step_waiting(
 			"%s is armed", aircraft->twin->name);
 		craft_set_mode(&aircraft->craft, CRAFT_AUTO);
 		craft_arm(&aircraft->craft);
-		crew->takes_over_at = crew->resumes_at = 0;
+		crew->takes_over_at = crew->resumes_at = crew->books_at = 0;
 		begin(island, crew, CREW_FLYING, PATIENCE_S, PATIENCE_S);
 	} else if (island->apron.now >= crew->until) {
 		give_up(island, aircraft);
@@ -254,7 +254,14 @@ static void step_unloading(
 {
 	struct craft *craft = &aircraft->craft;
 
-	if (awaits_report(island, aircraft))
+	bool is_busy = aircraft->wallet.pilot != NULL &&
+		       aircraft->crew.books_at == 0 &&
+		       !aircraft->crew.has_wish &&
+		       island->apron.now <
+			       aircraft->crew.since + PATIENCE_S * SECOND_MS;
+
+	/* The crew waits until the wallet has ended the mission. */
+	if (is_busy || awaits_report(island, aircraft))
 		return;
 	if (aircraft->twin->pad == NULL || apron_chance(&island->apron, 35) ||
 		island_landing(island, aircraft) != NULL) {
@@ -337,7 +344,7 @@ static void step_flying(struct island *island, struct island_aircraft *aircraft)
 		apron->tally.missions++;
 		/* Starting a wallet is a sign, unless that has seen the flight.
 		 */
-		crew->has_wish = aircraft->watch.linked_ms < 5 * SECOND_MS;
+		crew->has_wish = aircraft->watch.linked_ms < 10 * SECOND_MS;
 		crew->restarts_at = 0;
 		begin(island, crew, CREW_UNLOADING, 8,
 			apron_chance(apron, 5) ? 240 : 25);

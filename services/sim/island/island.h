@@ -96,7 +96,8 @@ struct island_aircraft {
 	struct island_crew crew;
 	struct island_watch watch;
 	struct apron_pad *goal; /* where it truly lands next; NULL: a field */
-	struct apron_pad *heard_on; /* by the ports, on or above this pad */
+	unsigned claims; /* bits of the pads where the ports must suspect it */
+	time_ms near_at; /* its last time on or above a pad */
 	enum craft_mode noted_mode; /* in the story */
 	struct island_wallet wallet;
 };

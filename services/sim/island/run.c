@@ -252,16 +252,29 @@ static void note_silence(
 
 	if (landing != NULL)
 		aircraft->twin->flight.landing = landing->id;
-	if (is_heard) {
-		aircraft->heard_on = here;
-		return;
+	if (is_heard && apron->now > aircraft->near_at + 2 * STATION_SETTLE_MS)
+		aircraft->claims = 0;
+	if (here != NULL) {
+		aircraft->claims |= 1u << island_pad_number(here);
+		aircraft->near_at = apron->now;
 	}
+	if (is_heard)
+		return;
 
-	struct apron_pad *pads[] = {
-		here, aircraft->heard_on, landing ? landing->pad : NULL};
-	for (size_t i = 0; i < sizeof(pads) / sizeof(pads[0]); i++) {
-		if (pads[i] != NULL)
-			pads[i]->device->blind_until = apron->now + SECOND_MS;
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		const struct apron_booking *booking = &apron->bookings[i];
+
+		if (booking->aircraft == aircraft->twin &&
+			(booking == landing || booking->asked != 0 ||
+				booking->state >= RESERVATION_CLEARED))
+			aircraft->claims |= 1u
+					    << island_pad_number(booking->pad);
+	}
+	for (size_t i = 0; i < ISLAND_PADS; i++) {
+		if (aircraft->claims >> i & 1)
+			apron->ports[i / ISLAND_PORT_PADS]
+				.station.pads[i % ISLAND_PORT_PADS]
+				.blind_until = apron->now + SECOND_MS;
 	}
 }
 
@@ -276,16 +289,16 @@ static void inspect(struct island *island, struct apron_pad *pad)
 
 	if (pad->aircraft == NULL ||
 		(island->noticed_at[number] >= apron->now - SECOND_MS &&
-			island->aircraft[pad->aircraft->index].heard_on != pad))
+			apron->now < pad->device->blind_until))
 		island->noticed_at[number] = apron->now;
 	for (size_t i = 0; i < island->aircraft_count; i++)
-		is_due &= island->aircraft[i].goal != pad;
+		is_due &= island->aircraft[i].goal != pad ||
+			  island->aircraft[i].craft.mode == CRAFT_HOLD;
 
 	if (!is_due) {
 		*at = 0;
 		return;
 	}
-	pad->device->blind_until = apron->now + SECOND_MS;
 	if (*at == 0)
 		*at = apron_later(apron, 10, 30);
 	if (apron->now < *at)

@@ -67,6 +67,9 @@ void screen_show(struct island *island, struct island_aircraft *aircraft,
 					  ? NULL
 					  : island_pad_in(island, text);
 	}
+	if (has(text, "; disarm"))
+		crew->until = earlier_of(
+			crew->until, apron_later(&island->apron, 2, 10));
 	if (has(text, "next mission"))
 		plan(island, &crew->books_at, 20);
 	if (has(text, "ask again") || has(text, "call the port"))

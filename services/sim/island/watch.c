@@ -338,6 +338,27 @@ static void note_clearances(
 			watch->cleared_until = booking->until;
 		if (is_arrival && is_contested(island, aircraft, booking->pad))
 			watch->rivalled_at = apron->now;
+		if (is_arrival && aircraft->goal != booking->pad)
+			aircraft->twin->troubled_at = apron->now;
+	}
+}
+
+/* Nothing shows at which of two pads in a line a return ends. */
+static void note_course(struct island *island, struct island_aircraft *aircraft)
+{
+	const struct craft *craft = &aircraft->craft;
+
+	for (size_t i = 0; i < ISLAND_PADS; i++) {
+		struct spot to = island_pad_spot(
+			&island->apron.ports[i / ISLAND_PORT_PADS]
+				 .pads[i % ISLAND_PORT_PADS]);
+		double ahead_m =
+			(to.north - craft->place.north) * craft->heading.north +
+			(to.east - craft->place.east) * craft->heading.east;
+
+		if (ahead_m >
+			0.98 * spot_distance(craft->place, to)) /* 11 degrees */
+			aircraft->watch.aimed_at[i] = island->apron.now;
 	}
 }
 
@@ -359,6 +380,9 @@ void watch_step(struct island *island, struct island_aircraft *aircraft)
 		watch->aimed_since = now;
 	if (radio->heard_at == now)
 		watch->heard_goal = aircraft->goal;
+	if (aircraft->craft.mode == CRAFT_RETURN &&
+		aircraft->craft.speed_m_s > 0)
+		note_course(island, aircraft);
 	if (watch->heard_goal != NULL)
 		watch->aimed_at[island_pad_number(watch->heard_goal)] = now;
 

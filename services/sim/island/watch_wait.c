@@ -10,7 +10,7 @@
 
 enum {
 	AIR_MS = MINUTE_MS,
-	GROUND_MS = 2 * MINUTE_MS,
+	GROUND_MS = 3 * MINUTE_MS,
 	WINDOW_MS = 6 * MINUTE_MS, /* a new window needs so much room */
 };
 
