@@ -152,7 +152,7 @@ static void on_leave_early(
 static bool is_wanted_now(const struct pilot *pilot)
 {
 	if (pilot->wanted_at == 0)
-		return !pilot->settings.has_departure;
+		return !pilot->settings.has_departure && is_awaited(pilot);
 	return pilot->is_delayed &&
 	       pilot->now + PILOT_AGAIN_MS >= pilot->wanted_at;
 }

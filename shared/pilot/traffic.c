@@ -48,6 +48,7 @@ static void take_other(const struct pilot *pilot, struct pilot_traffic *traffic,
 		landing_is_on_pad(r) ||
 		(r->movement == PERCH_DEPARTURE && r->start <= pilot->now);
 
+	bool is_from_field = r->movement == PERCH_ARRIVAL && !r->has_pair;
 	time_ms behind =
 		r->start - pilot->flight.legs[LEG_LANDING].reservation.end;
 
@@ -60,8 +61,8 @@ static void take_other(const struct pilot *pilot, struct pilot_traffic *traffic,
 	traffic->is_occupied |= is_there || r->state == PERCH_CLEARED;
 	if (is_there)
 		memcpy(traffic->leaving, r->aircraft, sizeof(r->aircraft));
-	else if ((r->flags & PERCH_AIRBORNE) != 0 && r->nonce != 0 &&
-		 (r->flags & PERCH_PRESUMED) == 0 &&
+	else if (((r->flags & PERCH_AIRBORNE) != 0 || is_from_field) &&
+		 r->nonce != 0 && (r->flags & PERCH_PRESUMED) == 0 &&
 		 traffic->waiting[0] == '\0')
 		memcpy(traffic->waiting, r->aircraft, sizeof(r->aircraft));
 }

@@ -39,8 +39,6 @@ struct mission_plan {
 	 * the aircraft is disarmed, `from` and the estimates follow its place
 	 * without a new generation. */
 	unsigned generation;
-	bool is_replaced; /* the autopilot has other items, which are not read
-			     yet */
 	size_t leg_count; /* 0 unless the status is MISSION_READY */
 	struct mission_leg legs[MISSION_LEGS_MAX];
 	/* The places at which a load is set down without a landing. */
@@ -49,6 +47,7 @@ struct mission_plan {
 		struct position place;
 		uint16_t item;
 	} deliveries[MISSION_DELIVERIES_MAX];
+	bool is_replaced; /* by other items, which are not read yet */
 };
 
 enum flight_mode {
