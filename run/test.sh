@@ -162,6 +162,7 @@ build_release() {
 # A run that fails prints the command that replays it.
 simulate() {
 	run/sim.sh --fresh --flights 300000 --go-on || bad="$bad sim_flights"
+	run/sim.sh --fresh --missions 100000 --go-on || bad="$bad sim_missions"
 	for engine in raft pow bft etcd; do
 		run/sim.sh --fresh --engine "$engine" --byzantine 1 --go-on \
 			--seeds 2000 || bad="$bad sim_$engine"

@@ -30,6 +30,8 @@ sim_test(days "short;sanitized" --seconds 0 --seed 102 --seeds 20)
 # The closed loop. run/test.sh long flies 300,000 new flights.
 sim_test(flights short --flights 3000 --seed 1)
 sim_test(flights_sanitized "ci;sanitized" --flights 600 --seed 51)
+sim_test(missions short --missions 600 --seed 1)
+sim_test(missions_sanitized "ci;sanitized" --missions 100 --seed 7)
 # A search for a planted bug ends with the first seed that finds it.
 sim_test(planted_flights "ci;busy" --plant-all --seconds 0 --seed 102 --seeds 200)
 sim_test(planted_raft "ci;busy" --plant-all --no-sky --seed 1120 --seeds 200)

@@ -3,6 +3,7 @@ controller.
 
 lines: the share of the lines of the view and the decision that it executes.
 named: it must find each fault of named.py.
+missions: the same for the faults that only missions show.
 random: the share of random one-line faults that it finds. A fault counts if it
 changes an order or a transaction, and is found if the simulator complains.
 """
@@ -21,7 +22,7 @@ from concurrent.futures import ThreadPoolExecutor
 from draw import draw
 from variant import BUILD, CONTROLLER, Builder, fly, fly_mutant, sources
 
-from named import NAMED
+from named import NAMED, NAMED_IN_MISSIONS
 
 PERCENT_MIN = 90
 NAMED_FLIGHTS_MAX = 30000
@@ -68,31 +69,35 @@ def measure_lines(options):
     return 100 * executed >= PERCENT_MIN * total
 
 
-def fly_original(flights, seed):
+def fly_original(flights, seed, kind="--flights"):
     """A finding counts only if these seeds pass without the fault."""
-    outcome = fly(BUILD / "bin/perch-sim", flights, seed)
+    outcome = fly(BUILD / "bin/perch-sim", flights, seed, kind)
     if outcome.finding:
         sys.exit(f"The controller fails without a planted fault: {outcome.finding}")
     return outcome
 
 
-def plant_named(options):
+def plant_named(options, faults=NAMED, kind="--flights"):
     def plant(fault):
         _, name, right, wrong = fault
         text = (CONTROLLER / name).read_text()
         if text.count(right) != 1:
             return None
-        return fly_mutant(name, text.replace(right, wrong), NAMED_FLIGHTS_MAX)
+        return fly_mutant(name, text.replace(right, wrong), NAMED_FLIGHTS_MAX, kind)
 
     found = 0
-    for (title, *_), outcome in in_order(plant, NAMED, options.jobs):
+    for (title, *_), outcome in in_order(plant, faults, options.jobs):
         finding = outcome.finding if outcome else "DOES NOT FIT any more: mend named.py"
         print(f"{title}\n    {finding or 'NOT FOUND'}")
         if seed := re.search(r"seed (\d+)", finding):
-            fly_original(100, int(seed[1]))
+            fly_original(100, int(seed[1]), kind)
         found += bool(outcome and finding)
-    print(f"== named faults: {found} of {len(NAMED)} found")
-    return found == len(NAMED)
+    print(f"== named faults: {found} of {len(faults)} found")
+    return found == len(faults)
+
+
+def plant_in_missions(options):
+    return plant_named(options, NAMED_IN_MISSIONS, "--missions")
 
 
 def plant_random(options):
@@ -121,7 +126,12 @@ def plant_random(options):
     return 100 * found >= PERCENT_MIN * counted
 
 
-PARTS = {"lines": measure_lines, "named": plant_named, "random": plant_random}
+PARTS = {
+    "lines": measure_lines,
+    "named": plant_named,
+    "missions": plant_in_missions,
+    "random": plant_random,
+}
 
 
 def main():

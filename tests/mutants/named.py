@@ -1,5 +1,5 @@
-"""tests/mutants/named.py -- faults that the controller has had: title, file, the right
-text and the wrong one."""
+"""tests/mutants/named.py -- faults that the controller or the pilot has had: title, file,
+the right text and the wrong one."""
 
 NAMED = [
     (
@@ -129,5 +129,39 @@ NAMED = [
         "duty/duty.c",
         "if (!self->is_fenced)",
         "if (true)",
+    ),
+]
+
+PILOT = "../../shared/pilot/"
+NAMED_IN_MISSIONS = [
+    (
+        "Each return is taken to end at home",
+        PILOT + "goal.c",
+        "follow_return(goal, sites, aircraft, now)",
+        "sites_pad(sites, aircraft->home)",
+    ),
+    (
+        "A radio gap in the descent revokes the aircraft's own clearance",
+        "core/guard.c",
+        "return unheard_at > p->unknown_since ? unheard_at : p->unknown_since;",
+        "return p->unknown_since;",
+    ),
+    (
+        "A radio gap on the ground counts as a new battery",
+        PILOT + "pause.c",
+        "pilot_serve_unheard(pilot);",
+        "pilot_serve_unheard(pilot); pause->restarts = is->restarts - 1;",
+    ),
+    (
+        "The aircraft on the pad waits for the one that waits for the pad",
+        "core/waiting.c",
+        "return self->ledger.start < until ? until : 0;",
+        "return 0;",
+    ),
+    (
+        "A VTOL is booked, but not held",
+        PILOT + "autopilot/tracker.c",
+        "if (tracker->may_hold && tracker->has_heartbeat &&",
+        "if (tracker->may_hold && tracker->has_heartbeat && !reports_has_wing(reports) &&",
     ),
 ]

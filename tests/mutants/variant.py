@@ -16,7 +16,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 BUILD = ROOT / "build/release"
 CONTROLLER = ROOT / "services/controller"
-FLIGHTS_PER_CPU_SECOND_MIN = 100  # a slower run hangs
+PER_CPU_SECOND_MIN = {"--flights": 100, "--missions": 40}  # a slower run hangs
 
 
 def sources():
@@ -31,12 +31,12 @@ class Outcome:
     actions: str  # the hash of all orders and transactions
 
 
-def fly(program, flights, seed=1):
+def fly(program, flights, seed=1, kind="--flights"):
     """Run seeds until one breaks a rule."""
-    seconds = 5 + flights // FLIGHTS_PER_CPU_SECOND_MIN
+    seconds = 5 + flights // PER_CPU_SECOND_MIN[kind]
     limits = ["prlimit", f"--cpu={seconds}", "--core=0"]
     run = subprocess.run(
-        [*limits, program, "--flights", str(flights), "--seed", str(seed), "--jobs", "1"],
+        [*limits, program, kind, str(flights), "--seed", str(seed), "--jobs", "1"],
         capture_output=True,
         text=True,
         errors="replace",
@@ -62,10 +62,10 @@ class Builder:
 
     def compile(self, name, text, options):
         """Return the object of a file with this text; None: the compiler objects."""
-        original = CONTROLLER / name
+        original = (CONTROLLER / name).resolve()
         line = next(c for c in commands() if c.endswith(f" -c {original}"))
         words = shlex.split(line)
-        source = self.folder / name.replace("/", "_")
+        source = self.folder / name.lstrip("./").replace("/", "_")
         source.write_text(text)
         target = source.with_suffix(".o")
         command = words[: words.index("-MD")] + ["-iquote", original.parent, *options]
@@ -80,10 +80,10 @@ class Builder:
         return program
 
 
-def fly_mutant(name, text, flights):
+def fly_mutant(name, text, flights, kind="--flights"):
     """Run the program with one changed file. None: that is no valid C."""
     strict = ["-Werror=return-type", "-Werror=uninitialized"]
     with tempfile.TemporaryDirectory() as folder:
         builder = Builder(folder)
         target = builder.compile(name, text, ["-O1", "-g0", "-Wno-error", *strict])
-        return target and fly(builder.link([target], ["-s"]), flights)
+        return target and fly(builder.link([target], ["-s"]), flights, kind=kind)

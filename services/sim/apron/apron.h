@@ -91,7 +91,8 @@ struct apron_pad {
 	time_ms unusable_at[APRON_AIRCRAFT]; /* last time it could not land */
 	time_ms free_at;  /* the last time at which it was not wrongly held */
 	time_ms known_at; /* a new pad: when its controller has read of it */
-	time_ms overruled_at;   /* people have last closed it */
+	time_ms overruled_at; /* people have last closed it */
+	time_ms noticed_at; /* without a sensor: its aircraft was first heard */
 	time_ms changed_before; /* the change before the last one */
 	size_t movement_count, movements_checked;
 	struct apron_movement movements[APRON_MOVEMENTS_MAX];

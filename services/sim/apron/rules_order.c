@@ -304,7 +304,9 @@ static void check_room(struct apron *apron, struct apron_pad *pad, bool is_new)
 		pad->aircraft == aircraft)
 		return;
 	if (apron->now > seen + STATION_SETTLE_MS + STOP_MS ||
-		(is_new && apron->now > device->changed_at + STOP_MS))
+		(is_new && apron->now >
+				   latest(device->changed_at, pad->noticed_at) +
+					   STOP_MS))
 		story_fail(apron, 2, pad, aircraft,
 			"the pad has `land` for %s, but %s is on it",
 			aircraft->name,

@@ -111,8 +111,6 @@ struct island {
 	struct lookout_memory disks[APRON_PORTS][ISLAND_AIRCRAFT];
 	/* The staff will report a pad as empty. */
 	time_ms inspect_at[ISLAND_PADS];
-	/* The port has first heard the aircraft that stands on a pad. */
-	time_ms noticed_at[ISLAND_PADS];
 	time_ms ticked_at, mishap_at, mishap_every;
 	uint32_t mishaps; /* bits of those that this seed has */
 };

@@ -278,19 +278,27 @@ static void note_silence(
 	}
 }
 
+static void notice(const struct island *island, struct apron_pad *pad)
+{
+	time_ms now = island->apron.now;
+
+	if (pad->aircraft == NULL ||
+		(pad->noticed_at >= now - SECOND_MS &&
+			now <= latest(pad->port->awake_at,
+				       island->aircraft[pad->aircraft->index]
+					       .radios[RADIO_PORTS]
+					       .flawed_at)))
+		pad->noticed_at = now;
+}
+
 /* The staff report a pad that has been empty, but unknown to the controller. */
 static void inspect(struct island *island, struct apron_pad *pad)
 {
 	struct apron *apron = &island->apron;
-	size_t number = island_pad_number(pad);
-	time_ms *at = &island->inspect_at[number];
+	time_ms *at = &island->inspect_at[island_pad_number(pad)];
 	bool is_due = pad->aircraft == NULL &&
 		      station_is_unknown(&pad->port->station, pad->index);
 
-	if (pad->aircraft == NULL ||
-		(island->noticed_at[number] >= apron->now - SECOND_MS &&
-			apron->now < pad->device->blind_until))
-		island->noticed_at[number] = apron->now;
 	for (size_t i = 0; i < island->aircraft_count; i++)
 		is_due &= island->aircraft[i].goal != pad ||
 			  island->aircraft[i].craft.mode == CRAFT_HOLD;
@@ -336,6 +344,7 @@ static void tick(struct island *island)
 
 		station_on_pads(&port->station, apron->now);
 		for (size_t k = 0; k < port->pad_count; k++) {
+			notice(island, &port->pads[k]);
 			inspect(island, &port->pads[k]);
 			rules_check_orders(apron, &port->pads[k]);
 			rules_check_records(apron, &port->pads[k]);

@@ -177,7 +177,7 @@ bool watch_movement(struct island *island, struct island_aircraft *aircraft,
 
 	/* The port must have heard the other aircraft there. */
 	if (is_arrival && has_clearance && pad->aircraft != NULL &&
-		apron->now > latest(island->noticed_at[island_pad_number(pad)],
+		apron->now > latest(pad->noticed_at,
 				     rules_healthy_since(apron, pad->port)) +
 				     STALE_MS)
 		story_fail(apron, 2, pad, twin,

@@ -121,6 +121,13 @@ static const char *why_not_landed(
 		       : NULL;
 }
 
+/* A restarted wallet cannot know that a later slot was not wanted so. */
+static bool has_inherited_slot(const struct island_aircraft *aircraft)
+{
+	return aircraft->crew.task == CREW_WAITING &&
+	       aircraft->wallet.began_at > aircraft->crew.since;
+}
+
 static const char *why_stuck(
 	struct island *island, const struct island_aircraft *aircraft)
 {
@@ -129,7 +136,7 @@ static const char *why_stuck(
 	if (aircraft->crew.task == CREW_UNLOADING && !aircraft->crew.has_wish &&
 		landing != NULL && is_in_order(&island->apron, landing->pad))
 		return "has been down, but in the air on the ledger";
-	return is_ready(island, aircraft, NULL)
+	return is_ready(island, aircraft, NULL) && !has_inherited_slot(aircraft)
 		       ? "has been ready to take off, with nothing in its way"
 		       : NULL;
 }
