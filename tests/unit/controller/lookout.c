@@ -79,21 +79,26 @@ static void run(time_ms span)
 	}
 }
 
-/* Begin with JA01's reservation, at a port where only pad A is open. */
-static struct perch_reservation *start(enum perch_movement movement)
+static void start_lookout(struct lookout_memory memory)
 {
-	bool lands = movement == PERCH_ARRIVAL;
-	struct perch_reservation *r = begin_with(movement);
-
 	memset(&lookout, 0, sizeof(lookout));
 	lookout_start(&lookout, &setup, 10, fixture.now);
 	lookout.fleet.radius = 5;
 	lookout.fleet.pads[PAD_A].position = (struct position){NORTH, EAST};
 	lookout.fleet.pads[PAD_A].has_position = true;
 	fleet_grow(&lookout.fleet, 1);
+	lookout_restore(&lookout, "JA01", &memory);
 	fleet_add(&lookout.fleet, "JA01", -1);
 	fleet_add(&lookout.fleet, "JA02", -1);
+}
 
+/* Begin with JA01's reservation, at a port where only pad A is open. */
+static struct perch_reservation *start(enum perch_movement movement)
+{
+	bool lands = movement == PERCH_ARRIVAL;
+	struct perch_reservation *r = begin_with(movement);
+
+	start_lookout((struct lookout_memory){0});
 	*one = lands ? (struct craft){IN_AIR, FAR, 30}
 		     : (struct craft){ON_GROUND};
 	*two = (struct craft){ON_GROUND, FAR};
@@ -184,6 +189,61 @@ TEST(a_landing_that_is_seen_to_be_late_keeps_its_time)
 	assert_true(submitted_tx(CORE_TX_LANDED).time > r->until);
 }
 
+TEST(a_gap_excuses_only_a_possible_landing_also_after_a_restart)
+{
+	enum { IN_TIME, SEEN_LATE, TOO_FAR, SEEN_EMPTY, STILL_FLYING, CASES };
+
+	for (int i = 0; i < 2 * CASES; i++) {
+		struct perch_reservation *r = start(PERCH_ARRIVAL);
+		int is = i % CASES;
+
+		clear(r);
+		one->north = is == TOO_FAR ? 10 * FAR : FAR;
+		run(is == SEEN_LATE ? 70 * SECOND : 5 * SECOND);
+		one->is_silent = true;
+		run(MINUTE);
+		r->state = PERCH_CONFIRMED;
+		send_ledger();
+		if (is == SEEN_EMPTY)
+			lookout_vacated(&lookout, PAD_A, fixture.now);
+		if (i >= CASES) {
+			start_lookout(lookout_save(&lookout, 0));
+			restart_core();
+		}
+		run(20 * SECOND);
+
+		*one = (struct craft){is == STILL_FLYING ? LANDING : ON_GROUND};
+		run(SECOND);
+		one->landed = ON_GROUND;
+		run(5 * SECOND);
+		assert_int_equal(
+			has_sent(CORE_TX_LANDED) &&
+				submitted_tx(CORE_TX_LANDED).time < r->until,
+			is == IN_TIME);
+	}
+}
+
+TEST(a_gap_does_not_excuse_a_climb_long_after_the_clearance)
+{
+	struct perch_reservation *r = start(PERCH_DEPARTURE);
+
+	clear(r);
+	*one = (struct craft){TAKEOFF, 0, 10, .is_silent = true};
+	run(4 * MINUTE);
+	one->is_silent = false;
+	run(5 * SECOND);
+	assert_true(submitted_tx(CORE_TX_DEPARTED).time > r->until);
+}
+
+TEST(a_gap_does_not_hide_an_unlisted_aircraft)
+{
+	struct pad_state state = {.is = PAD_UNKNOWN, .unheard = "JA01"};
+
+	unlisted_pad_state(
+		&(struct unlisted_pad){.aircraft = "JA03"}, &state, false);
+	assert_string_equal(state.unheard, "");
+}
+
 TEST(another_aircraft_ends_the_clearance_of_a_silent_one)
 {
 	clear(start(PERCH_ARRIVAL));
@@ -231,6 +291,22 @@ TEST(a_port_that_stays_deaf_offers_the_alternate)
 	assert_false(has_sent(CORE_TX_GO_AROUND));
 	run(SECOND);
 	assert_true(has_sent(CORE_TX_GO_AROUND));
+}
+
+TEST(a_request_after_an_unused_clearance_and_its_window_gets_a_new_one)
+{
+	struct perch_reservation *r = start(PERCH_ARRIVAL);
+
+	clear(r);
+	r->end = r->until;
+	run(MINUTE + 5 * SECOND);
+	r->state = PERCH_CONFIRMED;
+	send_ledger();
+	request_clearance(r);
+	send_ledger();
+	run(35 * SECOND);
+	assert_true(submitted_tx(CORE_TX_GO_AROUND).slot.end >
+		    fixture.now + MINUTE);
 }
 
 TEST(a_vtol_leaves_its_pad_only_by_climbing)

@@ -110,10 +110,43 @@ static time_ms moved_at(time_ms before, time_ms after, time_ms until)
 		       : after;
 }
 
+/* An aircraft that still climbs has not left long ago. */
+static time_ms lift_off_time(const struct vehicle *vehicle)
+{
+	time_ms until = vehicle->take_off_until[vehicle->pad];
+	bool is_climbing = vehicle->reported == TAKEOFF &&
+			   has(vehicle->close, vehicle->pad);
+
+	if (is_climbing && vehicle->air_since >= until + FLEET_CLIMB_MS)
+		return vehicle->air_since;
+	return moved_at(vehicle->ground_at, vehicle->air_since, until);
+}
+
+/* Record a report from a flight, and how soon that can reach a pad. */
+static void note_flight(const struct fleet *fleet, struct vehicle *vehicle)
+{
+	double least = 0;
+
+	for (size_t i = 0; i < fleet->pad_count; i++) {
+		double metres = 0;
+
+		if (is_tracked_at(fleet, vehicle, (int)i))
+			metres = position_distance(
+				fleet->pads[i].position, vehicle->position);
+		if (i == 0 || metres < least)
+			least = metres;
+	}
+	vehicle->flying_at = fleet->now;
+	vehicle->away_until =
+		fleet->now + (time_ms)(1000 * least / FLEET_SPEED_M_S);
+}
+
 /* Record that an aircraft stands on a pad, or elsewhere (-1). */
 static void set_place(struct fleet *fleet, struct vehicle *vehicle, int pad)
 {
-	time_ms until = pad < 0 ? 0 : vehicle->landing_until[pad];
+	time_ms until = may_land_in_time(vehicle, pad)
+				? vehicle->landing_until[pad]
+				: 0;
 	/* With a new battery, an aircraft is at an unknown place at first. */
 	bool by_air = vehicle->place == PLACE_AIR ||
 		      is_cleared_gap(vehicle->flying_at,
@@ -198,9 +231,7 @@ static void in_air(
 		struct fleet_pad *pad = &fleet->pads[vehicle->pad];
 
 		pad->by_air = true;
-		pad->lifted_at =
-			moved_at(vehicle->ground_at, vehicle->air_since,
-				vehicle->take_off_until[vehicle->pad]);
+		pad->lifted_at = lift_off_time(vehicle);
 		memcpy(pad->departed, vehicle->aircraft, sizeof(pad->departed));
 		pad->is_cleared = false; /* the clearance is used up */
 		vehicle->moving |= set_of(vehicle->pad);
@@ -480,8 +511,9 @@ void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 	claim_blindly(fleet, vehicle);
 	if (counts)
 		count_state(fleet, vehicle, landed);
-	if (vehicle->place == PLACE_AIR && is_airborne(landed))
-		vehicle->flying_at = fleet->now;
+	if (is_airborne(landed) &&
+		(vehicle->place == PLACE_AIR || vehicle->flying_at != 0))
+		note_flight(fleet, vehicle);
 	note_overhead(fleet, vehicle);
 
 	vehicle->claims |= set_of(standing_pad(vehicle));

@@ -27,15 +27,24 @@ enum {
 	FLEET_POSITION_MS = 10000, /* age limit of positions */
 	FLEET_AWAY_MS = 30000, /* time to fly away, if no position shows that */
 	FLEET_DRIFT_M = 100, /* how far an aircraft without a position drifts */
-	FLEET_LIFT_MM = 2000, /* more than a barometer drifts in minutes */
-	FLEET_SINK_CM_S = 30, /* least sink rate of a descent by hand */
+	FLEET_LIFT_MM = 2000,    /* more than a barometer drifts in minutes */
+	FLEET_SINK_CM_S = 30,    /* least sink rate of a descent by hand */
+	FLEET_SPEED_M_S = 60,    /* no approach is faster */
+	FLEET_CLIMB_MS = 120000, /* no take-off lasts longer */
 };
 
 enum place { PLACE_UNKNOWN, PLACE_PAD, PLACE_AIR, PLACE_ELSEWHERE };
 
 /* Marks have a set of pads for each kind. An aircraft claims its own pad once,
- * when it gets that pad, and MARK_HOME shows that it has done so. */
-enum claim_mark { MARK_CLAIM, MARK_VACATED, MARK_HOME, MARK_KINDS };
+ * when it gets that pad, and MARK_HOME shows that it has done so. MARK_IN_TIME:
+ * when it was last heard, it could still land there within its clearance. */
+enum claim_mark {
+	MARK_CLAIM,
+	MARK_VACATED,
+	MARK_HOME,
+	MARK_IN_TIME,
+	MARK_KINDS
+};
 
 struct vehicle {
 	uint8_t system;
@@ -56,8 +65,8 @@ struct vehicle {
 	time_ms air_since;   /* the first of the present reports from the air */
 	time_ms reported_at; /* time of the last landed-state report; 0: none */
 	time_ms ground_at;   /* time of the last one from the ground */
-	time_ms flying_at;   /* and from its flight; 0: it has been placed since
-			      */
+	time_ms flying_at;   /* and from its flight; 0: that is over */
+	time_ms away_until;  /* that flight was on no pad here before then */
 	time_ms position_at; /* time of the last position; 0: none */
 	struct position position; /* the last valid one */
 	int near;                 /* index of the pad at this position, or -1 */

@@ -46,6 +46,14 @@ static inline int cleared_to_land(
 	return -1;
 }
 
+/* True if nothing shows that a flight misses its last clearance for this pad.
+ */
+static inline bool may_land_in_time(const struct vehicle *vehicle, int pad)
+{
+	return pad >= 0 && vehicle->flying_at != 0 &&
+	       vehicle->away_until < vehicle->landing_until[pad];
+}
+
 static inline int standing_pad(const struct vehicle *vehicle)
 {
 	return vehicle->place == PLACE_PAD ? vehicle->pad : -1;

@@ -4,7 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "fleet.h"
+#include "fleet_common.h"
+
+_Static_assert(MARK_KINDS <= 64 / PERCH_PADS_MAX, "marks have 64 bits");
 
 static uint64_t to_marks(enum claim_mark kind, unsigned pads)
 {
@@ -50,6 +52,8 @@ struct vehicle *fleet_restore(
 		return NULL;
 	vehicle->claims |= to_pads(MARK_CLAIM, marks & ~vehicle->marked);
 	vehicle->vacated |= to_pads(MARK_VACATED, marks & ~vehicle->marked);
+	if (to_pads(MARK_IN_TIME, marks & ~vehicle->marked) != 0)
+		vehicle->flying_at = 1; /* before this process began */
 	vehicle->marked |= marks;
 	return vehicle;
 }
@@ -85,6 +89,10 @@ uint64_t fleet_marks(const struct vehicle *vehicle)
 {
 	uint64_t marks = to_marks(MARK_CLAIM, vehicle->claims);
 
+	for (int pad = 0; pad < PERCH_PADS_MAX; pad++) {
+		if (may_land_in_time(vehicle, pad))
+			marks |= to_marks(MARK_IN_TIME, set_of(pad));
+	}
 	if (vehicle->is_listed)
 		marks |= to_marks(MARK_VACATED, vehicle->vacated) |
 			 to_marks(MARK_HOME,

@@ -123,6 +123,9 @@ void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at)
 		vehicle->claims &= ~(1u << pad);
 		vehicle->close &= ~(1u << pad);
 		vehicle->vacated |= 1u << pad;
+		if (may_land_in_time(vehicle, (int)pad) &&
+			vehicle->away_until < at)
+			vehicle->away_until = at;
 		if (standing_pad(vehicle) == (int)pad) {
 			vehicle->place = PLACE_UNKNOWN;
 			vehicle->has_flown = false;

@@ -12,7 +12,8 @@ enum { RETRY_MS = 10000, ID_TEXT_SIZE = 2 * sizeof(struct perch_id) + 1 };
 
 /* ---- claims ---- */
 
-static const char *const kinds[MARK_KINDS] = {"claim", "vacated", "home"};
+static const char *const kinds[MARK_KINDS] = {
+	"claim", "vacated", "home", "in-time"};
 
 static struct pad_mark mark_of(
 	const struct driver_setup *setup, const char *aircraft, size_t bit)

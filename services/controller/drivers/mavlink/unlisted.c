@@ -54,7 +54,10 @@ void unlisted_pad_state(
 {
 	char text[2 * DRIVER_REASON_SIZE];
 
-	if (state->is != PAD_EMPTY || pad->aircraft[0] == '\0')
+	if (pad->aircraft[0] == '\0')
+		return;
+	state->unheard[0] = '\0'; /* it is not the only doubt */
+	if (state->is != PAD_EMPTY)
 		return;
 
 	state->is = PAD_UNKNOWN;
