@@ -9,6 +9,7 @@
 
 enum {
 	EXTENSION_MS = 90000,
+	EXTENDING_MS = 6000,    /* a request waits so long for an extension */
 	AHEAD_MS = 180000,      /* from a new window's start to the touchdown */
 	BLIND_AHEAD_MS = 45000, /* from a request to an unheard touchdown */
 };
@@ -289,6 +290,25 @@ static void request_landing(struct pilot *pilot)
 		pilot_request(pilot, LEG_LANDING);
 }
 
+/* A clearance ends with its window, and a later touchdown is an incursion. That
+ * is still better than to stop a descent, or an aircraft that must land. */
+static void check_time_left(struct pilot *pilot)
+{
+	const struct aircraft_status *is = &pilot->aircraft;
+	struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+	bool can_wait = !is->is_battery_low && !is->is_failsafe &&
+			(is->is_held || is->landed != LANDING);
+	bool is_short = can_wait &&
+			leg->reservation.end <
+				pilot->now + pilot->flight.goal.remaining_ms;
+
+	leg->is_cut_short &= is_short;
+	if (!is_short || leg->reservation.state != PERCH_CONFIRMED)
+		leg->short_since = 0;
+	else if (leg->short_since == 0)
+		leg->short_since = pilot->now;
+}
+
 static void watch_goal(struct pilot *pilot)
 {
 	const struct goal *goal = &pilot->flight.goal;
@@ -322,6 +342,7 @@ void pilot_serve_landing(struct pilot *pilot)
 	goal_update(goal, &pilot->settings.sites, &pilot->aircraft,
 		&pilot->route, &leg->reservation, pilot->now);
 	struct landing_needs needs = find_needs(pilot);
+	check_time_left(pilot);
 	watch_goal(pilot);
 
 	bool has_fault =
@@ -333,7 +354,8 @@ void pilot_serve_landing(struct pilot *pilot)
 	/* Only these two work without an evaluator. */
 	if (needs.emergency && may_declare(pilot))
 		pilot_declare(pilot, goal->site);
-	if (needs.request)
+	/* A cleared landing cannot be extended. */
+	if (needs.request && pilot->now >= leg->short_since + EXTENDING_MS)
 		request_landing(pilot);
 	if (pilot_is_stale(pilot) || flight->emergency_call != 0 ||
 		!pilot_has_caught_up(pilot))

@@ -14,6 +14,10 @@ enum {
 	RENEW_MS = 20000,
 	/* Nor does it answer a nonce up to this time after an abort. */
 	ABORT_MS = 5000,
+	/* A port puts a landing off by at least so much for a take-off. A
+	   request could undo that before the other pilot has taken the room. */
+	PUT_OFF_MS = 60000,
+	YIELD_MS = 7000,
 };
 
 static struct pilot_action *about(const struct pilot *pilot, enum leg_end end,
@@ -118,10 +122,14 @@ static uint64_t next_nonce(const struct pilot *pilot, enum leg_end end)
 static bool is_request_due(const struct pilot *pilot, enum leg_end end)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[end];
+	/* The ledger keeps an ended window for minutes after an unused
+	 * clearance. Only a request then makes the port give a new one. */
+	bool is_over = pilot->now >= leg->reservation.end &&
+		       !(end == LEG_LANDING && pilot->aircraft.is_held);
 
 	if (leg->reservation.state != PERCH_CONFIRMED || leg->awaits_person ||
-		leg->request_call != 0 || leg->signer_call != 0 ||
-		pilot->now >= leg->reservation.end || pilot->now < leg->ask_at)
+		leg->request_call != 0 || leg->signer_call != 0 || is_over ||
+		pilot->now < leg->ask_at)
 		return false;
 	if (end == LEG_LANDING)
 		return leg->nonce == 0 &&
@@ -256,8 +264,14 @@ static void on_proof(struct pilot *pilot, enum leg_end end,
 		return;
 
 	leg->proof = *proof;
-	if (end == LEG_LANDING &&
-		proof->until < pilot->now + pilot->flight.goal.remaining_ms)
+
+	bool is_short =
+		end == LEG_LANDING &&
+		proof->until < pilot->now + pilot->flight.goal.remaining_ms;
+	/* A flight from a field would get no new window from the port. */
+	leg->is_cut_short = is_short && proof->until >= leg->reservation.end &&
+			    (leg->reservation.flags & PERCH_AIRBORNE) != 0;
+	if (is_short)
 		pilot_report(pilot, "short_clearance",
 			N_("clearance may end before touchdown"));
 }
@@ -336,6 +350,10 @@ static void apply(struct pilot *pilot, enum leg_end end,
 	if ((r->nonce > leg->reservation.nonce && r->nonce > leg->sent_nonce) ||
 		is_declared)
 		leg->awaits_person = false;
+	if (change->cause == PERCH_OP_GO_AROUND &&
+		change->time > leg->moves_until &&
+		r->start > pilot->now + PUT_OFF_MS)
+		leg->ask_at = pilot->now + YIELD_MS;
 
 	leg->reservation = pilot->booked[0].halves[end] = *r;
 	pilot->flight.legs[LEG_LANDING].has_flags = false;

@@ -91,6 +91,8 @@ static time_ms permitted_until(
 		(pilot->flight.is_unwanted || !pilot_fits_mission(pilot) ||
 			pilot->aircraft.refusal[0] != '\0'))
 		return 0;
+	if (pilot->flight.legs[end].is_cut_short)
+		return 0;
 	return pilot_cleared_until(pilot, end, hop->sites[end]);
 }
 

@@ -40,6 +40,9 @@ struct pilot_leg {
 
 	uint64_t cleared_height; /* block of a clearance that lacks its proof */
 	struct perch_clearance proof;
+	bool is_cut_short; /* `proof` ends with the window, before the touchdown
+			    */
+	time_ms short_since; /* the window ends before the touchdown; or 0 */
 
 	bool has_flags; /* the timetable was read since the last change */
 	bool was_on_pad;

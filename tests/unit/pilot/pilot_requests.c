@@ -92,6 +92,61 @@ TEST(an_unanswered_extension_delays_no_request_and_no_other_follows_it)
 	assert_int_equal(REQUESTS.last, MINUTE);
 }
 
+/* ---- a new window from the port ---- */
+
+static void get_window(time_ms in, time_ms length)
+{
+	leave();
+	come_near();
+	run_for(10 * SECOND);
+	landing->start = began + now + in;
+	landing->end = landing->start + length;
+	offer(KANSAI);
+}
+
+TEST(a_landing_that_was_put_off_leaves_time_to_move_a_take_off)
+{
+	get_window(4 * MINUTE, 5 * MINUTE);
+	run_for(7 * SECOND);
+	assert_int_equal(landing->asked, 0);
+	run_for(SECOND);
+	assert_int_not_equal(landing->asked, 0);
+}
+
+TEST(a_short_window_is_extended_before_the_request)
+{
+	SENT(EXTEND).there_ms = 2 * SECOND;
+	get_window(0, MINUTE);
+	run_to_call(&REQUESTS);
+	assert_true(landing->end > began + now + FLIGHT_MS);
+}
+
+TEST(a_held_aircraft_asks_again_after_its_window)
+{
+	SENT(EXTEND).refusal = "slot_taken";
+	get_window(-MINUTE, MINUTE);
+	run_for(10 * SECOND);
+	assert_int_equal(landing->asked, 0);
+	aircraft.is_held = true;
+	run_for(SECOND);
+	assert_int_not_equal(landing->asked, 0);
+}
+
+TEST(a_clearance_that_its_window_cuts_short_ends_no_hold)
+{
+	SENT(EXTEND).refusal = "slot_taken";
+	get_window(0, MINUTE);
+	run_to_call(&REQUESTS);
+	clear(landing, landing->end - began - now);
+	run_for(SECOND);
+	assert_int_equal(host.permits.until[0][LEG_LANDING], 0);
+
+	/* Once it has been enough, a slow approach does not take it back. */
+	aircraft.remaining_ms = 40 * SECOND;
+	run_for(30 * SECOND);
+	assert_int_equal(host.permits.until[0][LEG_LANDING], landing->until);
+}
+
 /* ---- answers that overtake each other ---- */
 
 TEST(a_clearance_counts_before_the_answer_to_its_request)
