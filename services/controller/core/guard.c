@@ -176,6 +176,14 @@ static bool is_known(const struct core *core, const struct core_pad *pad)
 	       core->now - pad->state.measured < CORE_UNKNOWN_MS;
 }
 
+/* True if a clearance has no order, as after a stop that was soon released. */
+static bool is_unordered(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	return !core->pads[reservation->pad].has_order &&
+	       core->now < reservation->ledger.until - CORE_MARGIN_MS;
+}
+
 /* Return since when an unknown pad counts against its movement. The moving
  * aircraft's own silence does not: radio links fail near the ground. */
 static int64_t doubted_since(const struct core *core, size_t pad,
@@ -186,7 +194,7 @@ static int64_t doubted_since(const struct core *core, size_t pad,
 
 	if (reservation == NULL && p->has_order)
 		unheard_at = core_unheard_at(core, pad, p->order.aircraft);
-	else if (reservation != NULL &&
+	else if (reservation != NULL && !is_unordered(core, reservation) &&
 		 !has_lost_approach(core, reservation, is_arrival))
 		unheard_at = core_unheard_at(
 			core, pad, reservation->ledger.aircraft);

@@ -325,7 +325,9 @@ const char *audit_danger(const struct audit *audit,
 			is_crossed = true;
 	}
 
-	if (pad->unknown_since != 0 && !is_crossed &&
+	bool is_unordered = !audit->core->pads[pad->index].has_order &&
+			    audit->now < flight->r->until - 10 * SECONDS;
+	if (pad->unknown_since != 0 && !is_crossed && !is_unordered &&
 		audit_was_unheard(audit, pad, aircraft, 5 * SECONDS))
 		return NULL;
 	if (pad->unknown_since != 0)

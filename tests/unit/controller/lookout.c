@@ -263,6 +263,20 @@ TEST(a_stop_ends_the_clearance_of_a_silent_aircraft)
 	assert_true(has_sent(CORE_TX_REVOKE));
 }
 
+TEST(a_short_stop_at_the_start_of_a_gap_ends_the_clearance)
+{
+	char *stop = fixture.journal.pads[PAD_A].stop;
+
+	clear(start(PERCH_ARRIVAL));
+	one->is_silent = true;
+	run(4 * SECOND);
+	snprintf(stop, DRIVER_REASON_SIZE, "stop: ");
+	run(SECOND);
+	stop[0] = '\0';
+	run(5 * SECOND);
+	assert_true(has_sent(CORE_TX_REVOKE));
+}
+
 TEST(a_gap_in_the_climb_takes_nothing)
 {
 	struct perch_reservation *r = start(PERCH_DEPARTURE);

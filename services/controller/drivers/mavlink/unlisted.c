@@ -56,7 +56,7 @@ void unlisted_pad_state(
 
 	if (pad->aircraft[0] == '\0')
 		return;
-	state->unheard[0] = '\0'; /* it is not the only doubt */
+	state->unheard[0] = '\0'; /* a silence is not the only doubt */
 	if (state->is != PAD_EMPTY)
 		return;
 
