@@ -36,6 +36,7 @@ static const struct item_command {
 	{85, ITEM_LAND, true},         /* NAV_VTOL_LAND */
 	{93, ITEM_DELAY, true},        /* NAV_DELAY */
 	{94, ITEM_PLACE, false},       /* NAV_PAYLOAD_PLACE */
+	{114, ITEM_NEAR, true},        /* CONDITION_DISTANCE */
 	{177, ITEM_JUMP, true},        /* DO_JUMP */
 	{178, ITEM_SPEED, false},      /* DO_CHANGE_SPEED */
 	{188, ITEM_ALTERNATE, false},  /* DO_RETURN_PATH_START */
@@ -110,7 +111,10 @@ struct mission_item mission_item_of(
 	}
 
 	if (item.kind == ITEM_JUMP || item.kind == ITEM_JUMP_TO_TAG) {
-		item.repeats = (int16_t)fmaxf(second, -1);
+		/* PX4 keeps the count without a sign. */
+		bool is_endless = second == -1 || second == INT16_MAX;
+
+		item.repeats = (int16_t)(is_endless ? -1 : fmaxf(second, 0));
 	} else if (item.kind == ITEM_SPEED) {
 		/* ArduPlane takes a speed over the ground as a minimum. */
 		if (first >= SPEED_OF_CLIMB ||
@@ -161,6 +165,19 @@ static size_t next_forwards(const struct mission *mission, size_t index)
 	return target > index ? target : index + 1;
 }
 
+/* Return the next item that moves the aircraft, or one that is all zero. */
+static struct mission_item next_move(
+	const struct mission *mission, size_t index)
+{
+	for (size_t i = index; i < mission->count;
+		i = next_forwards(mission, i)) {
+		if (is_flight(mission->items[i].kind) ||
+			is_landing(&mission->items[i]))
+			return mission->items[i];
+	}
+	return (struct mission_item){0};
+}
+
 /* True if an item is an endless jump that leads back to itself without a
  * landing. */
 static bool ends_pattern(const struct mission *mission, size_t index)
@@ -179,6 +196,7 @@ static bool ends_pattern(const struct mission *mission, size_t index)
 struct mission_walk {
 	struct mission_start at;
 	double speed_m_s, distance_m, seconds;
+	const struct mission_item *near; /* ITEM_NEAR since the last move */
 };
 
 static void move(struct mission_walk *walk, struct position to, double height_m)
@@ -192,6 +210,7 @@ static void move(struct mission_walk *walk, struct position to, double height_m)
 	}
 	walk->at.height_m = height_m;
 	walk->distance_m += distance_m;
+	walk->near = NULL;
 
 	double seconds = fmax(distance_m / walk->speed_m_s,
 		fmax(up_m / climb_m_s, -up_m / descent_m_s));
@@ -210,6 +229,8 @@ static void walk_item(
 	if (item->kind == ITEM_SPEED) {
 		walk->speed_m_s =
 			item->value > 0 ? item->value : walk->at.cruise_m_s;
+	} else if (item->kind == ITEM_NEAR) {
+		walk->near = item;
 	} else if (item->kind == ITEM_TAKE_OFF) {
 		move(walk, walk->at.place, height_m);
 	} else if (item->kind == ITEM_DELAY) {
@@ -248,6 +269,24 @@ static time_ms take_time(struct mission_walk *walk)
 	return time;
 }
 
+static struct position delivery_place(const struct mission *mission,
+	size_t index, const struct mission_walk *walk)
+{
+	struct mission_item next = next_move(mission, index);
+	struct position from = walk->at.place;
+	struct position to =
+		next.kind == ITEM_RETURN ? walk->at.home : next.place;
+
+	if (walk->near == NULL || !position_is_valid(to))
+		return from;
+
+	double part = fmin(
+		1, walk->near->value / fmax(1, position_distance(from, to)));
+	return (struct position){
+		(int32_t)(part * from.latitude + (1 - part) * to.latitude),
+		(int32_t)(part * from.longitude + (1 - part) * to.longitude)};
+}
+
 static enum mission_status walk_legs(const struct mission *mission,
 	struct mission_plan *out, const struct mission_start *start)
 {
@@ -263,7 +302,8 @@ static enum mission_status walk_legs(const struct mission *mission,
 		if (steps == ENDLESS_STEPS || i < after_landing)
 			return MISSION_LOOPS;
 		if (leg == NULL && out->leg_count > 0 &&
-			item->kind == ITEM_ALTERNATE)
+			item->kind == ITEM_ALTERNATE &&
+			next_move(mission, i).kind != ITEM_TAKE_OFF)
 			break;
 		if (leg == NULL && is_flight(item->kind)) {
 			if (out->leg_count == MISSION_LEGS_MAX)
@@ -282,7 +322,8 @@ static enum mission_status walk_legs(const struct mission *mission,
 				return MISSION_TOO_LONG;
 			out->deliveries[out->delivery_count++] =
 				(struct mission_delivery){
-					walk.at.place, (uint16_t)i};
+					delivery_place(mission, i, &walk),
+					(uint16_t)i};
 		}
 		if (leg != NULL && is_landing(item)) {
 			leg->to = walk.at.place;

@@ -26,6 +26,7 @@ enum item_kind {
 	ITEM_TAG,
 	ITEM_ALTERNATE, /* a failsafe's way to a landing begins here */
 	ITEM_RELEASE,   /* a winch lets out, or a gripper opens */
+	ITEM_NEAR,      /* value: the next items wait for this distance to go */
 	ITEM_ROTORS,    /* a VTOL leaves its wing */
 	ITEM_UNKNOWN,   /* moves the aircraft in another way */
 };

@@ -94,6 +94,26 @@ TEST(a_loop_may_be_endless_but_must_not_land)
 	assert_int_equal(plan.leg_count, 0);
 }
 
+TEST(px4_reports_an_endless_jump_without_a_sign)
+{
+	ADD(NAV_TAKEOFF);
+	ADD(DO_JUMP, 0, 0, UINT16_MAX);
+	assert_int_equal(ADD(NAV_LAND), MISSION_READY);
+	/* ArduPilot never takes this one. */
+	assert_int_equal(ADD(DO_JUMP, 0, 0, -2), MISSION_READY);
+}
+
+TEST(a_landing_sequence_that_takes_off_is_a_leg)
+{
+	ADD(NAV_TAKEOFF);
+	ADD(NAV_LAND, 700);
+	ADD(DO_LAND_START);
+	ADD(NAV_DELAY, 0, 30);
+	ADD(NAV_TAKEOFF);
+	ADD(NAV_LAND, 100);
+	assert_int_equal(plan.leg_count, 2);
+}
+
 TEST(legs_are_limited)
 {
 	for (int i = 0; i < MISSION_LEGS_MAX; i++) {
@@ -124,6 +144,22 @@ TEST(a_load_that_leaves_in_the_air_is_a_delivery)
 	for (int i = 3; i < MISSION_DELIVERIES_MAX; i++)
 		assert_int_equal(ADD(NAV_PAYLOAD_PLACE), MISSION_NO_LANDING);
 	assert_int_equal(ADD(NAV_PAYLOAD_PLACE), MISSION_TOO_LONG);
+}
+
+TEST(a_release_can_wait_for_the_next_waypoint)
+{
+	ADD(NAV_TAKEOFF);
+	ADD(CONDITION_DISTANCE, 0, 5);
+	ADD(DO_GRIPPER);
+	ADD(NAV_WAYPOINT, 500);
+	ADD(DO_GRIPPER);
+	ADD(CONDITION_DISTANCE, 0, 9000);
+	ADD(DO_GRIPPER);
+	ADD(NAV_LAND, 900);
+	assert_true(
+		position_distance(plan.deliveries[0].place, north(495)) < 1);
+	assert_at(plan.deliveries[1].place, 500);
+	assert_at(plan.deliveries[2].place, 500);
 }
 
 TEST(arduplane_skips_a_delay_in_the_air_and_a_ground_speed)
