@@ -59,11 +59,11 @@ bool hold_would_circle(const struct autopilot_reports *reports)
 {
 	/* A circle from the braking would cross the pad. A change of mode in a
 	 * hover shows a transition for a moment. */
-	bool is_stopping = reports->vtol_state == VTOL_BRAKING ||
-			   (reports->vtol_state != VTOL_ON_WING &&
-				   reports->status.speed_m_s < HOVER_M_S);
+	bool is_hovering = reports->vtol_state != VTOL_ON_WING &&
+			   reports->status.speed_m_s < HOVER_M_S;
 
-	if (is_stopping && can_hover(reports))
+	if (is_hovering ||
+		(reports->vtol_state == VTOL_BRAKING && can_hover(reports)))
 		return false;
 	return reports->parameters.airframe == ARDUPLANE &&
 	       reports->vtol_state != VTOL_ON_ROTORS &&
@@ -517,7 +517,8 @@ static void take_back(const struct hold_turn *t)
 		hold->step_at != 0 && !reports_is_fresh(hold->step_at, t->now);
 	bool is_in_mission = t->reports->mode == t->reports->modes->mission;
 
-	if (!is_in_mission && t->reports->mode != hold->hold_mode)
+	if (!is_in_mission && t->reports->mode != hold->hold_mode &&
+		t->reports->mode != hold->step_mode)
 		hold->was_diverted |= is_after_gap;
 	if (t->status->is_failsafe &&
 		(!is_in_mission || hold->stage == HOLD_YIELDING))
@@ -536,6 +537,7 @@ static void take_back(const struct hold_turn *t)
 	hold->steps++;
 	hold->step_at = t->now;
 	hold->step_leg = t->status->leg;
+	hold->step_mode = t->reports->mode;
 	hold->has_noted_gap = false;
 }
 

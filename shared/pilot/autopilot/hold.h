@@ -55,6 +55,7 @@ struct mission_hold {
 	unsigned steps; /* since the last command */
 	time_ms step_at;
 	size_t step_leg;
+	uint32_t step_mode;
 	bool was_diverted; /* by a failsafe, or during a radio gap */
 	bool has_noted_gap;
 	unsigned speed_tries;         /* left, to restore the speed */

@@ -246,7 +246,8 @@ static void check_arducopter(const struct preflight_turn *t)
 
 static void check_arduplane(const struct preflight_turn *t)
 {
-	enum { CONTINUE = 0, TO_AUTO = 4, ONLY_IN_AUTO = 3, ALWAYS_ROTORS = 2 };
+	enum { CONTINUE, RETURN, GLIDE, PARACHUTE, TO_AUTO };
+	enum { ONLY_IN_AUTO = 3, ALWAYS_ROTORS = 2 };
 	enum { FENCE_GUIDED = 6, FENCE_GUIDED_THROTTLE };
 	int action = value(t, FS_LONG_ACTN), station = value(t, FS_GCS_ENABL);
 	int fence = value(t, FENCE_ACTION);
@@ -254,8 +255,10 @@ static void check_arduplane(const struct preflight_turn *t)
 	if (bits(t, MIS_OPTIONS, CONTINUE_AFTER_LAND) > 0)
 		add_parameter(
 			t, REFUSAL, MIS_OPTIONS, "set it to 0", stays_armed);
+	/* A landing item ignores this failsafe, and a hold does not. */
 	if ((station > 0 || value(t, THR_FAILSAFE) == 1) &&
-		(action == CONTINUE || action == TO_AUTO))
+		(action == CONTINUE || action == GLIDE || action == PARACHUTE ||
+			action == TO_AUTO))
 		add_parameter(
 			t, NO_HOLD, FS_LONG_ACTN, "set it to 1", continues);
 	if (value(t, Q_GUIDED_MODE) > 0 &&

@@ -14,6 +14,7 @@ enum {
 	TRANSITION_MS = 15000, /* a VTOL loses this before its descent */
 	ASK_S = 10,            /* time to get a clearance before a hold */
 	LOW_M = 5,             /* a descent is not stopped below this height */
+	STILL_M_S = 2,
 	JITTER_MS = 100,       /* between the caller's clock and ours */
 	GROUND_LEAD_MS = 4000, /* hold this long before a take-off */
 };
@@ -329,6 +330,9 @@ static void check_landing(struct flight_tracker *tracker,
 			fmin(hold_room_m(reports, speed),
 				rest->distance_m -
 					status->speed_m_s * 2 * REACTION_S);
+	/* After a hold, ArduCopter would fly on at the height of that hold. */
+	bool is_placing = current_kind(tracker) == ITEM_PLACE &&
+			  status->speed_m_s < STILL_M_S;
 
 	facts->is_pad_occupied = tracker->is_pad_occupied;
 	status->remaining_ms = rest->time_ms;
@@ -350,7 +354,7 @@ static void check_landing(struct flight_tracker *tracker,
 			way_ms += TRANSITION_MS;
 		facts->is_cleared = until > now + way_ms;
 		/* A waiting pattern is a hold of its own. */
-		facts->is_due = has_left && !rest->has_wait &&
+		facts->is_due = has_left && !is_placing && !rest->has_wait &&
 				rest->distance_m <= stop_m;
 	}
 }

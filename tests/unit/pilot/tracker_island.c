@@ -131,6 +131,17 @@ TEST(a_waiting_pattern_asks_to_land_and_is_held_only_after_it)
 	}
 }
 
+TEST(a_copter_is_not_held_while_it_sets_a_load_down)
+{
+	PLAN({NAV_PAYLOAD_PLACE, 1960}, {NAV_LAND, 2000});
+	fly_to(1960);
+	copter.height_m = 1;
+	assert_no_order(9);
+	copter.height_m = 20;
+	copter.item = 3;
+	obey(BRAKE);
+}
+
 /* ---- radio gaps ---- */
 
 TEST(a_gap_after_a_command_leaves_the_hold_ours)
@@ -172,6 +183,18 @@ TEST(a_mission_is_held_again_after_a_failsafe)
 	copter.mode = AUTO; /* the pilot insists */
 	assert_no_order(2);
 	gap(20);
+	assert_no_order(9);
+}
+
+TEST(a_gap_does_not_take_the_control_from_the_pilot)
+{
+	fly_to(1960);
+	obey(BRAKE);
+	copter.mode = LOITER;
+	assert_no_order(2);
+	gap(4);
+	assert_no_order(2);
+	copter.mode = AUTO;
 	assert_no_order(9);
 }
 
@@ -288,6 +311,17 @@ TEST(a_vtol_in_its_descent_hovers_or_is_left_to_the_pilot)
 	copter.speed_m_s = 0;
 	clear(0, LEG_LANDING, 0);
 	obey(PLANE_GUIDED);
+}
+
+TEST(a_hovering_vtol_does_not_circle_for_lack_of_another_hold)
+{
+	park(ARDUPLANE);
+	set_parameter("Q_GUIDED_MODE", 0);
+	fly_to(2000);
+	copter.vtol_state = VTOL_BRAKING;
+	copter.speed_m_s = 0;
+	assert_no_order(3);
+	assert_shown("take over");
 }
 
 TEST(a_vtol_that_brakes_on_its_rotors_hovers)
