@@ -67,6 +67,8 @@ static void read_aircraft(struct pilot *pilot, const struct aircraft_status *is)
 
 	pilot->in_air_at = pilot->now;
 	flight->was_in_air |= is_flying(pilot) || pilot_has_left(pilot);
+	if (flight->was_in_air)
+		flight->restarts = is->restarts;
 	/* PX4 ends a failsafe and its mode when it disarms. */
 	flight->was_breaking_off = pilot_is_breaking_off(pilot);
 	/* At the touchdown, the item can change before the state does. */

@@ -395,6 +395,19 @@ TEST(a_radio_gap_is_no_new_battery_but_a_restart_is)
 	assert_int_equal(landing->end, ledger.all[2].start);
 }
 
+TEST(a_new_battery_on_the_way_books_no_further_mission)
+{
+	set_up_unbooked();
+	settings.flies_again = true;
+	aircraft.mission.legs[0].to = pads[HANEDA].position;
+	book(HANEDA, HANEDA, 0);
+	leave();
+	aircraft.restarts++; /* at a stop in a field */
+	arrive(HANEDA);
+	run_for(MINUTE);
+	assert_int_equal(SENT(RESERVE).count, 0);
+}
+
 TEST(an_unanswered_longer_stay_is_sent_again_only_until_the_ledger_has_it)
 {
 	settings.flies_again = true;
