@@ -159,10 +159,18 @@ static void try_booking(struct pilot *pilot);
 
 static void on_booking(struct pilot *pilot, const struct pilot_answer *answer)
 {
+	/* A booking in the air does not wait for an unanswered one to expire.
+	 * So that one may have taken the pad. */
+	bool may_be_booked = answer->outcome == PILOT_REFUSED &&
+			     pilot->flight.was_in_air &&
+			     pilot->pending_until != 0;
+
 	pilot_note_block(pilot, answer);
 	if (answer->outcome == PILOT_GRANTED) {
 		pilot->is_price_refused = false;
 		expect_flights(pilot, answer->status);
+	} else if (may_be_booked) {
+		pilot->pending_until = 0;
 	} else if (answer->status == NULL || answer->is_price_refused ||
 		   ++pilot->change.tries == BOOKING_TRIES ||
 		   !adapt(pilot, answer->status)) {
@@ -172,7 +180,7 @@ static void on_booking(struct pilot *pilot, const struct pilot_answer *answer)
 	}
 
 	/* The next survey finds the new flights. */
-	if (answer->outcome == PILOT_GRANTED ||
+	if (answer->outcome == PILOT_GRANTED || may_be_booked ||
 		(answer->outcome == PILOT_UNKNOWN &&
 			pilot->flight.was_in_air)) {
 		pilot->flight.is_followed = false;

@@ -40,8 +40,24 @@ void pilot_watch(struct pilot *pilot, const struct site *site)
 		pilot_call_timetable(pilot, &traffic->call, site->port, 1);
 }
 
+/* True if an aircraft must still land on the pad before this take-off. */
+static bool is_yet_to_come(const struct perch_timetable *timetable,
+	const struct perch_reservation *take_off)
+{
+	for (size_t i = 0; i < timetable->reservations_count; i++) {
+		const struct perch_reservation *r = &timetable->reservations[i];
+
+		if (r->movement == PERCH_ARRIVAL &&
+			r->start < take_off->start && !landing_is_on_pad(r) &&
+			strcmp(r->aircraft, take_off->aircraft) == 0)
+			return true;
+	}
+	return false;
+}
+
 /* An aircraft that people have put on a pad shows only by its take-off. */
 static void take_other(const struct pilot *pilot, struct pilot_traffic *traffic,
+	const struct perch_timetable *timetable,
 	const struct perch_reservation *r)
 {
 	bool is_there =
@@ -53,7 +69,8 @@ static void take_other(const struct pilot *pilot, struct pilot_traffic *traffic,
 		r->start - pilot->flight.legs[LEG_LANDING].reservation.end;
 
 	if (r->movement == PERCH_DEPARTURE && behind >= 0 &&
-		traffic->queued_ms == 0 && behind < PILOT_GAP_MS) {
+		traffic->queued_ms == 0 && behind < PILOT_GAP_MS &&
+		!is_yet_to_come(timetable, r)) {
 		traffic->queued_ms = r->end - r->start;
 		traffic->queued_end = r->end;
 	}
@@ -88,7 +105,7 @@ void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
 
 		if (site_is_booked(traffic->site, r) &&
 			strcmp(r->aircraft, pilot->settings.aircraft) != 0)
-			take_other(pilot, traffic, r);
+			take_other(pilot, traffic, timetable, r);
 	}
 
 	if (!was_awaited && traffic->waiting[0] != '\0' &&

@@ -119,6 +119,27 @@ TEST(a_take_off_that_no_port_reports_gets_a_landing_of_its_own)
 	assert_int_equal(SENT(RESERVE).count, 1);
 }
 
+TEST(a_landing_is_not_booked_behind_its_own_unanswered_booking)
+{
+	static struct perch_tx late;
+
+	set_up_unbooked();
+	lift_off();
+	SENT(RESERVE).there_ms = NEVER;
+	run_to_call(&SENT(RESERVE));
+	for (size_t i = 0; i < OPEN_MAX; i++) {
+		if (open_calls[i].action.kind == PILOT_BOOK)
+			late = open_calls[i].tx;
+	}
+
+	SENT(RESERVE).there_ms = SECOND;
+	run_to_call(&SENT(RESERVE));
+	execute(&late);
+	host.free_at = ledger.all[0].end - began;
+	run_for(20 * SECOND);
+	assert_int_equal(ledger.count, 1);
+}
+
 /* Only the timetable shows that a landing's aircraft is in the air. */
 TEST(a_late_timetable_causes_no_second_landing)
 {
@@ -385,6 +406,35 @@ TEST(an_aircraft_that_waits_before_an_occupied_pad_keeps_the_ports_offer)
 	aircraft.is_held = false; /* the mission goes on after all */
 	run_for(1);
 	assert_int_equal(EMERGENCIES.count, 2);
+}
+
+TEST(a_flight_from_a_field_makes_no_room_for_an_aircraft_yet_to_come)
+{
+	for (size_t is_coming = 0; is_coming < 2; is_coming++) {
+		set_up_unbooked();
+		aircraft.position = field;
+		run_for(SECOND);
+		lift_off();
+		run_to(ledger.all[0].start - began);
+
+		time_ms end = ledger.all[0].end;
+		ledger.other = (struct perch_reservation){.port = "kansai",
+			.pad = "A",
+			.aircraft = "JA02",
+			.state = PERCH_CONFIRMED,
+			.movement = PERCH_ARRIVAL,
+			.start = end,
+			.end = end + MINUTE};
+		ledger.all[1] = ledger.other;
+		ledger.count += is_coming;
+		ledger.other.movement = PERCH_DEPARTURE;
+		ledger.other.start += MINUTE;
+		ledger.other.end += MINUTE;
+
+		aircraft.is_near = true;
+		run_for(30 * SECOND);
+		assert_int_equal(SENT(AMEND).count, !is_coming);
+	}
 }
 
 static bool sees_occupant(void)
