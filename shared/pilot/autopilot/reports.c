@@ -151,13 +151,17 @@ static void on_position(struct autopilot_reports *reports,
 }
 
 /* On the pad, ArduPlane reports LANDING once more when it ends the landing, and
- * IN_AIR for minutes in QRTL. */
-static bool is_still_down(const struct autopilot_reports *reports)
+ * IN_AIR for minutes in QRTL. PX4 reports LANDING for seconds if its estimate
+ * of the height drifts. */
+static bool is_still_down(
+	const struct autopilot_reports *reports, enum landed landed)
 {
 	enum { RISEN_M = 2, MOVED_M = 10 };
 	const struct aircraft_status *status = &reports->status;
 
-	return reports->modes == &arduplane && status->landed == ON_GROUND &&
+	return (landed == LANDING ||
+		       (landed == IN_AIR && reports->modes == &arduplane)) &&
+	       status->landed == ON_GROUND &&
 	       reports->home_m + status->height_m <
 		       reports->ground_m + RISEN_M &&
 	       position_distance(reports->ground, status->position) < MOVED_M;
@@ -177,7 +181,7 @@ static void on_landed(struct autopilot_reports *reports,
 		reports->revision += reports->vtol_state == VTOL_NONE;
 		reports->vtol_state = report.vtol_state;
 	}
-	if ((landed == LANDING || landed == IN_AIR) && is_still_down(reports))
+	if (is_still_down(reports, landed))
 		return;
 
 	if (landed == ON_GROUND) {

@@ -334,6 +334,15 @@ TEST(a_vtol_leaves_its_pad_only_by_climbing)
 	assert_true(has_sent(CORE_TX_DEPARTED));
 }
 
+TEST(a_drifting_height_at_a_stop_is_no_take_off)
+{
+	start(PERCH_DEPARTURE);
+	*one = (struct craft){LANDING, 0, 1};
+	run(6 * SECOND);
+	assert_int_equal(fixture.pads[PAD_A].is, PAD_OCCUPIED);
+	assert_false(has_sent(CORE_TX_DEPARTED));
+}
+
 /* ---- the aircraft on the pad leaves first ---- */
 
 enum variant {

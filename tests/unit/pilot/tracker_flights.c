@@ -213,6 +213,8 @@ TEST(flights_failsafes_and_restarts_of_copters)
 	assert_story("arducopter_failsafes", NULL, "GMRGMrGMlG*");
 	assert_story("px4_flight", NULL, "GMG");
 	assert_story("px4_day", NULL, "GMPMG*MprG");
+	/* On the ground, this one reports LANDING again for 5 s. */
+	assert_story("px4_drift", NULL, "MG");
 }
 
 TEST(a_landing_sequence_flies_on_to_the_missions_pad)

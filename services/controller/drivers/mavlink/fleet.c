@@ -481,14 +481,20 @@ static void renew_claims(const struct fleet *fleet, struct vehicle *vehicle)
 	}
 }
 
-/* An armed QuadPlane can report IN_AIR for minutes after its touchdown. */
-static bool is_still_down(
-	const struct fleet *fleet, const struct vehicle *vehicle)
+/* An armed QuadPlane can report IN_AIR for minutes after its touchdown. PX4
+ * reports LANDING for seconds of a stop if its estimate of the height drifts.
+ */
+static bool is_still_down(const struct fleet *fleet,
+	const struct vehicle *vehicle, enum landed landed)
 {
-	return vehicle->is_vtol &&
-	       (vehicle->reported == ON_GROUND ||
-		       vehicle->place == PLACE_PAD) &&
-	       is_tracked(fleet, vehicle) && vehicle->near >= 0 &&
+	bool is_on_pad = vehicle->place == PLACE_PAD;
+	bool may_err =
+		landed == LANDING
+			? is_on_pad && vehicle->near == vehicle->pad
+			: landed == IN_AIR && vehicle->is_vtol &&
+				  (is_on_pad || vehicle->reported == ON_GROUND);
+
+	return may_err && is_tracked(fleet, vehicle) && vehicle->near >= 0 &&
 	       llabs(vehicle->altitude - vehicle->ground_altitude) <
 		       FLEET_LIFT_MM;
 }
@@ -502,7 +508,7 @@ void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 		landed = ON_GROUND;
 	if (landed == ON_GROUND)
 		vehicle->ground_altitude = vehicle->altitude;
-	else if (landed == IN_AIR && is_still_down(fleet, vehicle))
+	else if (is_still_down(fleet, vehicle, landed))
 		landed = ON_GROUND;
 	vehicle->reported_value = value;
 	note_descent(fleet, vehicle, landed);
