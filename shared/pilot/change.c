@@ -1,6 +1,11 @@
 /* pilot/change.c -- make one change of the ledger at a time. */
 #include "internal.h"
 
+#include <string.h>
+
+/* Another aircraft must not make a flight pay again and again. */
+enum { PAID_CHANGES_MAX = 4 };
+
 bool pilot_may_change(struct pilot *pilot)
 {
 	if (pilot->change.call != 0)
@@ -65,14 +70,43 @@ static void on_result(struct pilot *pilot, const struct pilot_answer *answer)
 		pilot->change.on_end(pilot, answer);
 }
 
+static void on_paid(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	if (answer->outcome != PILOT_REFUSED) {
+		pilot->flight.paid_changes++;
+		pilot->settled += answer->number;
+	}
+	if (answer->outcome != PILOT_GRANTED)
+		pilot->flight.change_at = pilot->now + PILOT_REFUSED_MS;
+	on_result(pilot, answer);
+}
+
+static bool should_pay(const struct pilot *pilot, const char *refusal)
+{
+	return pilot->change.may_pay && refusal != NULL &&
+	       strcmp(refusal, "price") == 0 && pilot->survey.is_complete &&
+	       pilot->flight.paid_changes < PAID_CHANGES_MAX;
+}
+
+static void on_unpaid(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	if (should_pay(pilot, answer->reason) && !pilot_is_outdated(pilot))
+		pilot_change(pilot, PILOT_BOOK, on_paid)->booking =
+			(struct pilot_booking){budget_spent(pilot),
+				.is_unattended = true,
+				.is_in_air = pilot->flight.was_in_air};
+	else
+		on_result(pilot, answer);
+}
+
 static void on_dry_run(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	if (pilot_is_outdated(pilot))
 		return;
 	if (answer->outcome == PILOT_REFUSED && answer->status != NULL)
-		on_result(pilot, answer);
+		on_unpaid(pilot, answer);
 	else
-		pilot_change(pilot, PILOT_SUBMIT, on_result);
+		pilot_change(pilot, PILOT_SUBMIT, on_unpaid);
 }
 
 void pilot_try(struct pilot *pilot, pilot_handler *on_end)

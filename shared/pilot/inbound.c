@@ -2,7 +2,7 @@
  *
  * No port has seen its take-off, so the ledger does not have it in the air. A
  * request does not let its window begin early, and no port can move it. So the
- * pilot amends it. That signs no price.
+ * pilot amends it. It pays for that only in the air.
  */
 #include "internal.h"
 
@@ -17,6 +17,7 @@ static void amend(
 	const struct perch_reservation *r =
 		&pilot->flight.legs[LEG_LANDING].reservation;
 
+	pilot->change.may_pay = pilot->flight.was_in_air;
 	if (perch_tx_amend(pilot_empty(&pilot->change_tx),
 		    &(struct perch_amend){&r->id, r->version, r->pad, start,
 			    end}) == PERCH_OK)

@@ -49,8 +49,15 @@ static void read_aircraft(struct pilot *pilot, const struct aircraft_status *is)
 	struct pilot_flight *flight = &pilot->flight;
 	bool is_on_ground = is->landed == ON_GROUND;
 
-	/* A mission that has ended would start from its beginning. */
 	pilot->aircraft = *is;
+	/* From an armed stop, it would leave all the same, without a clearance.
+	 */
+	if (is->is_armed && is->leg > 0 && is->leg < is->mission.leg_count) {
+		pilot->aircraft.is_checking = false;
+		pilot->aircraft.refusal[0] = '\0';
+	}
+
+	/* A mission that has ended would start from its beginning. */
 	route_plan(&pilot->route, &pilot->settings.sites, is,
 		is_on_ground && is->leg >= is->mission.leg_count ? 0 : is->leg);
 	if (!is->is_connected)

@@ -90,7 +90,9 @@ enum pilot_action_kind {
 	PILOT_READ_REASON,
 	PILOT_DRY_RUN, /* tx -> status */
 	PILOT_SUBMIT,  /* tx -> status, when it is final */
-	PILOT_BOOK,    /* tx, booking -> the same, after agreeing to prices */
+	/* tx, booking -> the same, after agreeing to prices; number: the amount
+	 * that stays due for the windows that it leaves */
+	PILOT_BOOK,
 
 	/* These get no answer. */
 	PILOT_PERMIT,        /* permits; at least after each tick */

@@ -80,6 +80,7 @@ struct pilot_flight {
 	struct hop planned;  /* the mission's hop, as last seen in the air */
 	struct pilot_traffic traffic;
 	time_ms change_at; /* no change is tried before then */
+	unsigned paid_changes;
 
 	/* Before the take-off. */
 	const struct site *cleared_site; /* as the screen says, or NULL */
@@ -150,6 +151,7 @@ struct pilot_change {
 	pilot_handler *on_answer, *on_end;
 	time_ms called_at, began;
 	unsigned tries;
+	bool may_pay; /* pilot_try agrees to a price, within the limits */
 	bool was_on_ground, had_declared; /* these three at its beginning */
 	const struct site *site;
 

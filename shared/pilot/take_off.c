@@ -3,8 +3,6 @@
  */
 #include "internal.h"
 
-#include <string.h>
-
 #include "monitor/listing.h"
 #include "nonce.h"
 
@@ -95,25 +93,6 @@ static bool is_awaited(const struct pilot *pilot)
 	return pilot->flight.traffic.waiting[0] != '\0';
 }
 
-static void on_paid_amend(
-	struct pilot *pilot, const struct pilot_answer *answer)
-{
-	pilot_note_block(pilot, answer);
-	if (answer->outcome != PILOT_GRANTED)
-		pilot->flight.change_at = pilot->now + PILOT_REFUSED_MS;
-}
-
-/* A price is signed only to free the pad for an aircraft in the air. */
-static void on_amend(struct pilot *pilot, const struct pilot_answer *answer)
-{
-	if (answer->outcome == PILOT_REFUSED && answer->reason != NULL &&
-		strcmp(answer->reason, "price") == 0 && is_awaited(pilot) &&
-		pilot->survey.is_complete)
-		pilot_change(pilot, PILOT_BOOK, on_paid_amend)->booking =
-			(struct pilot_booking){
-				budget_spent(pilot), .is_unattended = true};
-}
-
 /* `leave_early` needs an aircraft that has landed on its pad. This does the
  * same for one that was put there. */
 static void amend_to_now(struct pilot *pilot)
@@ -136,8 +115,11 @@ static void amend_to_now(struct pilot *pilot)
 		if (perch_tx_amend(tx, &amend) != PERCH_OK)
 			return;
 	}
+
+	/* A price is signed only to free the pad for an aircraft in the air. */
+	pilot->change.may_pay = is_awaited(pilot);
 	if (ahead > PILOT_AGAIN_MS)
-		pilot_try(pilot, on_amend);
+		pilot_try(pilot, NULL);
 }
 
 static void on_leave_early(

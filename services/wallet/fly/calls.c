@@ -215,6 +215,8 @@ struct pilot_answer fly_do_job(struct fly *fly, struct fly_call *call)
 		call->result = fly_book(fly, call);
 		answer = answer_of(&call->result);
 		answer.is_price_refused = fly->quotes.was_refused;
+		for (size_t i = 0; i < QUOTES_MAX; i++)
+			answer.number += fly->quotes.agreed[i].forfeit;
 		break;
 	case PILOT_SHOW_CLOSURE:
 		lookup_print_closure(wallet, &change);

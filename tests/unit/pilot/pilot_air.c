@@ -437,6 +437,22 @@ TEST(a_flight_from_a_field_makes_no_room_for_an_aircraft_yet_to_come)
 	}
 }
 
+TEST(an_early_flight_from_a_field_pays_for_its_window_only_in_the_air)
+{
+	set_up_unbooked();
+	aircraft.position = field;
+	host.free_at = 5 * MINUTE;
+	SENT(AMEND).refusal = "price";
+	run_for(10 * SECOND);
+	assert_false(host.booking.is_unattended);
+
+	lift_off();
+	aircraft.is_near = true;
+	run_for(10 * SECOND);
+	assert_true(host.booking.is_unattended && host.booking.is_in_air);
+	assert_int_equal(host.booking.spent, PRICE);
+}
+
 static bool sees_occupant(void)
 {
 	run_for(3 * SECOND);

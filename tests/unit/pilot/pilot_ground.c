@@ -375,6 +375,20 @@ TEST(a_mission_goes_on_after_a_stop_unless_its_next_flight_was_cancelled)
 	}
 }
 
+TEST(a_refusal_keeps_no_armed_aircraft_at_a_stop_from_its_clearance)
+{
+	add_leg(KANSAI, OSHIMA);
+	book(KANSAI, OSHIMA, 10 * MINUTE);
+	run_for(SECOND);
+	aircraft.refusal[0] = 'X';
+	arrive(KANSAI);
+	assert_int_equal(ledger.all[2].asked, 0);
+
+	aircraft.is_armed = true;
+	run_for(5 * SECOND);
+	assert_int_not_equal(ledger.all[2].asked, 0);
+}
+
 TEST(a_radio_gap_is_no_new_battery_but_a_restart_is)
 {
 	set_up_unbooked();
