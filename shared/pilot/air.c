@@ -219,6 +219,23 @@ static void change_landing(struct pilot *pilot, struct landing_needs needs)
 	}
 }
 
+/* A port has put the landing behind the mission's next take-off. That cannot be
+ * flown, and keeps the window from beginning early. Return true while it is
+ * booked. */
+static bool drop_overtaken(struct pilot *pilot)
+{
+	const struct perch_reservation *next =
+		&pilot->booked[1].halves[LEG_TAKE_OFF];
+	time_ms start = landing_of(pilot)->start;
+
+	if (pilot->booked_count < 2 || next->state != PERCH_CONFIRMED ||
+		next->start >= start || pilot->now >= start)
+		return false;
+	if (pilot_may_change(pilot))
+		(void)pilot_give_back(pilot, 1, start);
+	return true;
+}
+
 /* ---- an emergency ---- */
 
 void pilot_declare(struct pilot *pilot, const struct site *site)
@@ -362,7 +379,8 @@ void pilot_serve_landing(struct pilot *pilot)
 		return;
 
 	pilot_find_later(pilot);
-	if (!needs.request || !pilot_serve_inbound(pilot))
+	if (!needs.request ||
+		!(drop_overtaken(pilot) || pilot_serve_inbound(pilot)))
 		change_landing(pilot, needs);
 }
 

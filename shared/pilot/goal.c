@@ -174,6 +174,10 @@ void goal_update(struct goal *goal, const struct sites *sites,
 
 	goal->seen_at = aircraft->position;
 
+	goal->is_doubtful = aircraft->mode == FLIGHT_RETURNING &&
+			    goal->site != NULL && !goal->is_near &&
+			    miss_of(aircraft, goal->site->position) >= 1;
+
 	/* An aircraft that hovers in a failsafe may yet return to its home. */
 	bool must_land = aircraft->is_battery_low ||
 			 (aircraft->is_failsafe && !is_waiting);
@@ -203,7 +207,8 @@ struct landing_needs goal_needs(const struct goal *goal,
 	bool is_airborne = (landing->flags & PERCH_AIRBORNE) != 0;
 	if (landing->state == 0 || landing->state >= PERCH_RELEASED ||
 		describe_is_ended(landing) ||
-		(!is_airborne && !is_there && !landing->has_pair))
+		(!is_airborne && !landing->has_pair &&
+			(!is_there || now >= landing->end)))
 		return (struct landing_needs){.booking = is_settled};
 	if (!is_airborne && landing->has_pair)
 		return (struct landing_needs){

@@ -201,6 +201,9 @@ void pilot_show_clearance(
 	else if (until != 0 && end == LEG_TAKE_OFF)
 		pilot_status(pilot, "cleared",
 			N_("CLEARED take-off %s until %s"), site->name, when);
+	else if (until != 0 && pilot->flight.goal.is_doubtful)
+		pilot_status(pilot, "unconfirmed",
+			N_("returning: may land only on %s"), site->name);
 	else if (until != 0 && pilot_is_stale(pilot))
 		pilot_status(pilot, "unconfirmed",
 			N_("ledger silent: check %s, then land"), site->name);
