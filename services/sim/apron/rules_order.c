@@ -384,6 +384,9 @@ static void check_request(struct apron *apron, const struct apron_pad *pad)
 {
 	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
 	const struct apron_request *request = &aircraft->record.answered;
+	/* Telemetry does not show a hop of a few seconds. */
+	bool has_hopped = apron->options->has_missions &&
+			  pad->changed_before > aircraft->record.answered_time;
 	const char *why = NULL;
 
 	if (request->nonce == 0 || request->is_to_land)
@@ -391,9 +394,9 @@ static void check_request(struct apron *apron, const struct apron_pad *pad)
 	else if (aircraft->record.answered_time - request->block_time >
 		 REQUEST_AGE_MS + 2 * CLOCK_MS)
 		why = "its request is older than 2 minutes";
-	else if (aircraft->stands_since > request->block_time + SENSOR_MS +
-						  APRON_PHONE_AHEAD_MS +
-						  CLOCK_MS)
+	else if (!has_hopped && aircraft->stands_since >
+					request->block_time + SENSOR_MS +
+						APRON_PHONE_AHEAD_MS + CLOCK_MS)
 		why = "it was not on the pad when its pilot asked";
 	else if (request->step < pad->released_step)
 		why = "its request is from before the staff's release";
@@ -596,7 +599,8 @@ void rules_on_refused_emergency(struct apron *apron,
 }
 
 /* Rule 10. The last 10 s of a clearance have no order. A take-off on a blind
- * pad keeps its clearance, because the aircraft may have used it. */
+ * pad keeps its clearance, because the aircraft may have used it. So does the
+ * landing of an aircraft that is not heard. */
 static void check_clearance(struct apron *apron, const struct apron_pad *pad,
 	const struct apron_aircraft *aircraft, bool is_arrival)
 {
@@ -607,7 +611,7 @@ static void check_clearance(struct apron *apron, const struct apron_pad *pad,
 
 	since = latest(since, rules_healthy_since(apron, pad->port));
 	since = latest(since, aircraft->stands_since);
-	if (!is_arrival)
+	if (!is_arrival || apron->options->has_missions)
 		since = latest(since, device->blind_until);
 	if (apron->now > since + UNORDERED_MS &&
 		apron->now < basis->cleared_until - UNORDERED_MS &&

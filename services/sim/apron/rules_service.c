@@ -367,7 +367,7 @@ void rules_on_cleared(struct apron *apron, const struct apron_booking *before,
 		why = "in a storm, or in one of its lulls";
 	else if (pad->stopped_at != 0 && pad->stopped_at < known)
 		why = "on a stopped pad";
-	else if (pad->device->changed_at < known &&
+	else if (latest(pad->device->changed_at, pad->noticed_at) < known &&
 		 (lands ? pad->device->is_occupied
 			: pad->aircraft != before->aircraft))
 		why = "against the pad's sensor";

@@ -125,6 +125,12 @@ static inline size_t island_pad_number(const struct apron_pad *pad)
 	return pad->port->index * ISLAND_PORT_PADS + pad->index;
 }
 
+static inline struct apron_pad *island_pad(struct island *island, size_t number)
+{
+	return &island->apron.ports[number / ISLAND_PORT_PADS]
+			.pads[number % ISLAND_PORT_PADS];
+}
+
 struct spot island_pad_spot(const struct apron_pad *pad);
 /* Return the place beside the nearest port on which this crew works. */
 struct spot island_field_near(

@@ -162,6 +162,10 @@ static void touch_down(struct island *island, struct island_aircraft *aircraft)
 			how = &tally->diverted;
 		flyer_move(apron, twin, pad, true, true);
 	}
+
+	/* An aircraft that is down uses no other order to land. */
+	for (size_t i = 0; i < ISLAND_PADS; i++)
+		island_pad(island, i)->owed_until[twin->index] = 0;
 	twin->phase = PHASE_IDLE;
 	flyer_count_landing(apron, twin, how);
 }
@@ -272,9 +276,8 @@ static void note_silence(
 	}
 	for (size_t i = 0; i < ISLAND_PADS; i++) {
 		if (aircraft->claims >> i & 1)
-			apron->ports[i / ISLAND_PORT_PADS]
-				.station.pads[i % ISLAND_PORT_PADS]
-				.blind_until = apron->now + SECOND_MS;
+			island_pad(island, i)->device->blind_until =
+				apron->now + SECOND_MS;
 	}
 }
 

@@ -39,7 +39,7 @@ static void read_verdict(struct island *island,
 	} else if (has(text, "NOT cleared") || has(text, "not cleared") ||
 		   has(text, "EMERGENCY") || has(text, "wait") ||
 		   has(text, "will ask") || has(text, "landed") ||
-		   has(text, "ledger silent")) {
+		   has(text, "ledger silent") || has(text, "returning")) {
 		aircraft->watch.green_pad = NULL;
 		crew->arms_at = crew->resumes_at = 0;
 	}

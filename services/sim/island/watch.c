@@ -75,10 +75,12 @@ void watch_green(struct island *island, struct island_aircraft *aircraft,
 
 	/* Nobody can know where the crew steers. */
 	time_ms aimed_at = aircraft->watch.aimed_at[island_pad_number(pad)];
-	if (is_to_land && aircraft->craft.mode != CRAFT_GUIDED &&
+	if (is_to_land && !aircraft->crew.has_steered &&
 		apron->now > aimed_at + STALE_MS && aircraft->goal != pad &&
 		spot_distance(aircraft->craft.place, island_pad_spot(pad)) >
-			APPROACH_M)
+			APPROACH_M +
+				6 * aircraft->craft.speed_m_s *
+					(aircraft->craft.mode == CRAFT_RETURN))
 		story_fail(apron, 10, pad, aircraft->twin,
 			"the screen of %s shows CLEARED for this pad, but it "
 			"lands elsewhere",
@@ -349,9 +351,7 @@ static void note_course(struct island *island, struct island_aircraft *aircraft)
 	const struct craft *craft = &aircraft->craft;
 
 	for (size_t i = 0; i < ISLAND_PADS; i++) {
-		struct spot to = island_pad_spot(
-			&island->apron.ports[i / ISLAND_PORT_PADS]
-				 .pads[i % ISLAND_PORT_PADS]);
+		struct spot to = island_pad_spot(island_pad(island, i));
 		double ahead_m =
 			(to.north - craft->place.north) * craft->heading.north +
 			(to.east - craft->place.east) * craft->heading.east;
@@ -369,6 +369,8 @@ void watch_step(struct island *island, struct island_aircraft *aircraft)
 	time_ms now = island->apron.now;
 
 	note_clearances(island, aircraft);
+	if (aircraft->twin->pad != NULL && aircraft->twin->pad->stopped_at != 0)
+		watch->rivalled_at = now;
 	if (aircraft->craft.landed == IN_AIR)
 		watch->level_at = now;
 	if (aircraft->wallet.pilot == NULL)
