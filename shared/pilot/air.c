@@ -378,6 +378,11 @@ void pilot_serve_landing(struct pilot *pilot)
 		!pilot_has_caught_up(pilot))
 		return;
 
+	/* The port may have moved the landing for a take-off. */
+	if (pilot->now < leg->yields_until &&
+		pilot->aircraft.mode == FLIGHT_MISSION &&
+		goal->urgent_since == 0)
+		needs.move = false;
 	pilot_find_later(pilot);
 	if (!needs.request ||
 		!(drop_overtaken(pilot) || pilot_serve_inbound(pilot)))

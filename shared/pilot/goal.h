@@ -27,7 +27,7 @@ struct goal {
 	const struct site *course;
 	time_ms course_since;
 	struct position seen_at; /* its place at the last update */
-	bool is_doubtful;        /* it returns, and does not head for `site` */
+	bool is_doubtful;        /* a return does not head for `site` */
 };
 
 /* Update the goal of a flight under way. `route`: the rest of its mission. */

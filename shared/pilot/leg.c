@@ -351,9 +351,11 @@ static void apply(struct pilot *pilot, enum leg_end end,
 		is_declared)
 		leg->awaits_person = false;
 	if (change->cause == PERCH_OP_GO_AROUND &&
-		change->time > leg->moves_until &&
-		r->start > pilot->now + PUT_OFF_MS)
-		leg->ask_at = pilot->now + YIELD_MS;
+		change->time > leg->moves_until) {
+		leg->yields_until = pilot->now + YIELD_MS;
+		if (r->start > pilot->now + PUT_OFF_MS)
+			leg->ask_at = leg->yields_until;
+	}
 
 	leg->reservation = pilot->booked[0].halves[end] = *r;
 	pilot->flight.legs[LEG_LANDING].has_flags = false;

@@ -55,6 +55,7 @@ struct pilot_leg {
 	/* A change up to this version, from before `began`, was meant for an
 	 * earlier run. */
 	unsigned old_version;
+	time_ms yields_until; /* a port's move is not undone before then */
 };
 
 /* Other aircraft at the pad of the next movement. */
