@@ -39,7 +39,8 @@ static void add_movement(struct core *core, size_t pad, bool is_arrival,
 	/* An aircraft can come down again before its pad was reported empty. */
 	const struct core_reservation *occupant = core_occupant(core, pad);
 	bool is_back = is_arrival && occupant != NULL &&
-		       occupant->ledger.start < p->left_at;
+		       occupant->ledger.start < p->left_at &&
+		       strcmp(p->departed_aircraft, aircraft) == 0;
 	bool has_waited = kept->count > 0 || p->pending.is_sent || is_back;
 	struct measured_movement *added = &kept->movements[kept->count++];
 	*added = (struct measured_movement){.is_arrival = is_arrival,
@@ -209,7 +210,6 @@ void core_on_measured(
 		strcmp(state->aircraft,
 			core_journal(core, pad)->recorded_aircraft) != 0)
 		set_recorded(core, pad, NULL);
-	p->left_at = 0;
 	if (state->is == PAD_OCCUPIED)
 		p->departed_aircraft[0] = '\0';
 	if (state->is == PAD_EMPTY ||
@@ -678,10 +678,16 @@ static void find_leaving(
 {
 	struct core_pad *p = &core->pads[pad];
 	const struct core_reservation *occupant = core_occupant(core, pad);
+	const struct core_reservation *take_off =
+		p->state.by_air ? find_cleared_departure(
+					  core, pad, p->departed_aircraft)
+				: NULL;
 
+	/* A clearance that had ended before the aircraft came is another
+	 * flight's. */
 	p->stay = (struct reported_stay){0};
-	if (p->state.by_air && has_all_reports(core, pad) &&
-		find_cleared_departure(core, pad, p->departed_aircraft) != NULL)
+	if (take_off != NULL && has_all_reports(core, pad) &&
+		take_off->ledger.until >= p->stands_since)
 		add_movement(core, pad, false, p->departed_aircraft,
 			lift_off_time(core, &p->state));
 	else if (occupant != NULL || p->ledger.blocked)

@@ -192,8 +192,7 @@ struct core_pad {
 	size_t inherited; /* movements of an earlier process in the journal */
 	bool was_empty;   /* the last known state */
 	int64_t stands_since; /* when the present aircraft was first seen */
-	int64_t left_at; /* a lift-off after which the pad has been unknown; or
-			    0 */
+	int64_t left_at;      /* the last lift-off that was measured */
 	struct reported_stay stay;
 	/* The aircraft that has left last. Before the first measurement: the
 	 * one that an earlier process has ordered to take off. */
