@@ -248,7 +248,7 @@ struct apron {
 	struct arena arena;
 	struct state *state;
 	struct sim_archive *archive;
-	const struct transitions *transitions; /* of the last block */
+	const struct transitions *transitions; /* the last block's */
 	time_ms block_at;                      /* when the next block is due */
 	time_ms stalled_until; /* no block becomes final before this */
 	bool orders_in_stall;  /* but blocks are made meanwhile */

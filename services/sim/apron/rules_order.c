@@ -665,7 +665,8 @@ void rules_on_order(
 	/* Telemetry shows a movement late, so an order can come after it. */
 	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
 	if (apron->options->has_missions &&
-		apron_is_in_air(aircraft) != pad->device->order.is_arrival)
+		(pad->device->order.is_arrival ? !apron_is_in_air(aircraft)
+					       : aircraft->pad != pad))
 		return;
 	pad->owed_until[aircraft->index] = pad->device->order.until;
 	if (change == STATION_ORDERED && !pad->device->order.is_arrival)

@@ -65,9 +65,9 @@ struct craft {
 	enum landed landed;
 	size_t item;
 	int uptime_s, flown_s;
-	int waited_s; /* in the present item or mode */
+	int waited_s; /* time in the present item or mode */
 	struct spot place, home, target;
-	struct spot heading; /* of length 1 */
+	struct spot heading; /* a unit vector */
 	double height_m, speed_m_s, sink_m_s;
 };
 

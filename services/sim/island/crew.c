@@ -295,7 +295,7 @@ static void step_leaving(
 	}
 }
 
-/* ---- in flight ---- */
+/* ---- the flight ---- */
 
 void crew_steer(struct island *island, struct island_aircraft *aircraft,
 	const struct apron_pad *pad)

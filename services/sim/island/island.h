@@ -18,7 +18,7 @@ enum {
 	ISLAND_PORT_PADS = 2,
 	ISLAND_PADS = APRON_PORTS * ISLAND_PORT_PADS,
 	ISLAND_CALLS_MAX = 48,
-	ISLAND_LOSS_PERCENT = 30, /* of a bad radio's frames */
+	ISLAND_LOSS_PERCENT = 30, /* frames that a bad radio loses */
 	ISLAND_SHADOW_M = 10,     /* a radio can fail below this height */
 };
 
@@ -31,18 +31,18 @@ struct island_wallet {
 	time_ms began_at, next_at;
 	size_t call_count;
 	struct island_call calls[ISLAND_CALLS_MAX];
-	time_ms mislaid_until; /* it waits for a late or lost transaction */
+	time_ms mislaid_until; /* a transaction is late or lost */
 };
 
 enum radio_end { RADIO_WALLET, RADIO_PORTS, RADIO_ENDS };
 
 struct island_radio {
 	time_ms gap_until, lossy_until;
-	time_ms shadow_ms; /* the next landing's gap outlasts it so long */
-	unsigned lost;     /* bits of the reports of this second */
-	bool is_deaf;      /* nothing is sent back in this second */
-	time_ms flawed_at; /* the last loss */
-	time_ms heard_at;  /* the last second without a loss */
+	time_ms shadow_ms;   /* the next landing's gap outlasts it so long */
+	unsigned lost;       /* bits of the reports of this second */
+	bool is_deaf;        /* nothing is sent back in this second */
+	time_ms flawed_at;   /* the last loss */
+	time_ms received_at; /* the last second without a loss */
 };
 
 struct island_crew {
@@ -59,7 +59,7 @@ struct island_crew {
 	time_ms arms_at, takes_over_at, resumes_at, asks_at, books_at,
 		restarts_at;
 	struct apron_pad *named_pad; /* by the text "fly to" */
-	bool has_steered;            /* in this flight */
+	bool has_steered;            /* since the take-off */
 	time_ms wished_at; /* the last time with a sign that it wants to fly */
 	bool has_wish;
 	struct apron_pad *planned; /* the mission's next landing */
@@ -74,14 +74,16 @@ struct island_watch {
 	time_ms cleared_at[ISLAND_PADS][2];
 	time_ms cleared_until; /* the planned end of the last one to land */
 	/* Its destination when the wallet last heard it; NULL: a field. */
-	struct apron_pad *heard_goal;
-	time_ms aimed_at[ISLAND_PADS]; /* the last time with this heard_goal */
+	struct apron_pad *received_goal;
+	time_ms aimed_at[ISLAND_PADS]; /* the last time with this received_goal
+					*/
 	time_ms aimed_since; /* the wallet has heard of the true one */
 	time_ms linked_ms;   /* this wallet has had a good radio for so long */
 	time_ms warned_at;   /* the screen has said "take over" */
 	int chances;      /* seconds in which the wallet should have held it */
 	time_ms level_at; /* the last time before its descent */
 	const char *wait; /* its present wait without a reason, or NULL */
+	bool had_offer;
 	time_ms excused_at;  /* the last time with a reason to wait */
 	time_ms rivalled_at; /* the last time with a reason to take its pad */
 	time_ms landed_clear_at; /* its last touchdown with a clearance */
@@ -95,10 +97,10 @@ struct island_aircraft {
 	struct island_radio radios[RADIO_ENDS];
 	struct island_crew crew;
 	struct island_watch watch;
-	struct apron_pad *goal; /* where it truly lands next; NULL: a field */
+	struct apron_pad *goal; /* its true destination; NULL: a field */
 	unsigned claims; /* bits of the pads where the ports must suspect it */
 	time_ms near_at; /* its last time on or above a pad */
-	enum craft_mode noted_mode; /* in the story */
+	enum craft_mode noted_mode; /* the story's last one */
 	struct island_wallet wallet;
 };
 

@@ -12,7 +12,7 @@
 
 enum {
 	TIMEOUT_MS = 10 * SECOND_MS, /* the default of --timeout */
-	ROUND_TRIPS = 12,            /* of the radio, in a second */
+	ROUND_TRIPS = 12,            /* radio exchanges in a second */
 };
 
 void laptop_start(struct island *island, struct island_aircraft *aircraft)

@@ -108,11 +108,11 @@ void mishap_step_radios(struct island *island, struct island_aircraft *aircraft)
 		if (is_out || is_lossy)
 			radio->flawed_at = apron->now;
 		if (radio->lost == 0 && !radio->is_deaf)
-			radio->heard_at = apron->now;
+			radio->received_at = apron->now;
 	}
 
 	/* The ground station has the wallet's radio. */
-	if (apron->now == aircraft->radios[RADIO_WALLET].heard_at +
+	if (apron->now == aircraft->radios[RADIO_WALLET].received_at +
 				  CRAFT_LINK_TIMEOUT_S * SECOND_MS &&
 		craft->landed != ON_GROUND && !craft->is_failsafe)
 		craft_fail(craft, CRAFT_RETURN);

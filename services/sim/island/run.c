@@ -212,7 +212,7 @@ static void note_overhead(
 	}
 }
 
-/* In the last moment, somebody at the pad steers it off another aircraft. */
+/* Somebody at the pad steers it off another aircraft, in the last moment. */
 static void fly(struct island *island, struct island_aircraft *aircraft)
 {
 	struct craft *craft = &aircraft->craft;
@@ -251,18 +251,20 @@ static void note_silence(
 	struct apron *apron = &island->apron;
 	const struct apron_booking *landing = island_landing(island, aircraft);
 	struct apron_pad *here = island_pad_near(island, aircraft->craft.place);
-	bool is_heard = apron->now > aircraft->radios[RADIO_PORTS].flawed_at +
-					     STATION_SETTLE_MS;
+	bool is_received =
+		apron->now >
+		aircraft->radios[RADIO_PORTS].flawed_at + STATION_SETTLE_MS;
 
 	if (landing != NULL)
 		aircraft->twin->flight.landing = landing->id;
-	if (is_heard && apron->now > aircraft->near_at + 2 * STATION_SETTLE_MS)
+	if (is_received &&
+		apron->now > aircraft->near_at + 2 * STATION_SETTLE_MS)
 		aircraft->claims = 0;
 	if (here != NULL) {
 		aircraft->claims |= 1u << island_pad_number(here);
 		aircraft->near_at = apron->now;
 	}
-	if (is_heard)
+	if (is_received)
 		return;
 
 	for (size_t i = 0; i < apron->booking_count; i++) {

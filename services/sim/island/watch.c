@@ -97,7 +97,8 @@ static bool can_hold(
 
 	return aircraft->wallet.pilot != NULL &&
 	       aircraft->watch.linked_ms > BOOT_MS &&
-	       aircraft->radios[RADIO_WALLET].heard_at == island->apron.now &&
+	       aircraft->radios[RADIO_WALLET].received_at ==
+		       island->apron.now &&
 	       craft->mode == CRAFT_AUTO && craft->is_armed &&
 	       !aircraft->crew.has_steered &&
 	       craft_battery_percent(craft) > CRAFT_LOW_PERCENT;
@@ -378,15 +379,15 @@ void watch_step(struct island *island, struct island_aircraft *aircraft)
 	else if (radio->flawed_at != now)
 		watch->linked_ms += SECOND_MS;
 
-	if (watch->heard_goal != aircraft->goal)
+	if (watch->received_goal != aircraft->goal)
 		watch->aimed_since = now;
-	if (radio->heard_at == now)
-		watch->heard_goal = aircraft->goal;
+	if (radio->received_at == now)
+		watch->received_goal = aircraft->goal;
 	if (aircraft->craft.mode == CRAFT_RETURN &&
 		aircraft->craft.speed_m_s > 0)
 		note_course(island, aircraft);
-	if (watch->heard_goal != NULL)
-		watch->aimed_at[island_pad_number(watch->heard_goal)] = now;
+	if (watch->received_goal != NULL)
+		watch->aimed_at[island_pad_number(watch->received_goal)] = now;
 
 	if (watch->green_pad != NULL &&
 		watch->is_green_to_land == apron_is_in_air(aircraft->twin))

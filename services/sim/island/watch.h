@@ -17,8 +17,8 @@ void watch_wait(struct island *island, struct island_aircraft *aircraft);
 /* The screen shows CLEARED. */
 void watch_green(struct island *island, struct island_aircraft *aircraft,
 	struct apron_pad *pad, bool is_to_land);
-/* It lifts off from this pad, or comes down on it. Return true if it is
- * cleared for that. */
+/* The aircraft lifts off from this pad, or comes down on it. Return true if it
+ * is cleared for that. */
 bool watch_movement(struct island *island, struct island_aircraft *aircraft,
 	struct apron_pad *pad, bool is_arrival);
 /* The ledger has granted an operation. */

@@ -97,6 +97,19 @@ static bool is_ready(struct island *island,
 	       is_left_to(&island->apron, twin->pad, twin, waiting);
 }
 
+/* The ledger keeps such a take-off until the port reports that it has stayed.
+ */
+static bool has_unused_clearance(
+	const struct apron *apron, const struct apron_aircraft *twin)
+{
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		if (apron->bookings[i].aircraft == twin &&
+			(apron->bookings[i].flags & RECORD_UNREPORTED) != 0)
+			return true;
+	}
+	return false;
+}
+
 static const char *why_not_landed(
 	struct island *island, const struct island_aircraft *aircraft)
 {
@@ -115,7 +128,10 @@ static const char *why_not_landed(
 
 	const struct island_aircraft *other =
 		&island->aircraft[pad->aircraft->index];
-	return is_ready(island, other, aircraft->twin) && !other->craft.is_armed
+	return is_ready(island, other, aircraft->twin) &&
+			       !other->craft.is_armed &&
+			       other->crew.books_at == 0 &&
+			       !has_unused_clearance(apron, other->twin)
 		       ? "has waited in the air for an aircraft that is ready "
 			 "to leave"
 		       : NULL;
@@ -147,13 +163,18 @@ void watch_wait(struct island *island, struct island_aircraft *aircraft)
 	struct apron *apron = &island->apron;
 	struct island_watch *watch = &aircraft->watch;
 	bool is_in_air = apron_is_in_air(aircraft->twin);
-	time_ms limit = is_in_air ? AIR_MS : GROUND_MS;
+	const struct apron_booking *landing = island_landing(island, aircraft);
+	/* The ledger limits how often a pilot moves back from an offered pad.
+	 */
+	bool has_offer = landing != NULL && landing->pad != aircraft->goal;
+	time_ms limit = is_in_air && !has_offer ? AIR_MS : GROUND_MS;
 	const char *why = NULL;
 
 	if (is_served(island, aircraft) && apron->protocol >= 2)
 		why = is_in_air ? why_not_landed(island, aircraft)
 				: why_stuck(island, aircraft);
-	if (why == NULL || why != watch->wait)
+	if (why == NULL || why != watch->wait ||
+		(watch->had_offer && !has_offer))
 		watch->excused_at = apron->now;
 	else if (apron->now > watch->excused_at + limit)
 		story_fail(apron, is_in_air ? 6 : APRON_RULE_HELD,
@@ -161,4 +182,5 @@ void watch_wait(struct island *island, struct island_aircraft *aircraft)
 			aircraft->twin, "for %d s, %s %s",
 			(int)(limit / SECOND_MS), aircraft->twin->name, why);
 	watch->wait = why;
+	watch->had_offer = has_offer;
 }
