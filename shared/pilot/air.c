@@ -29,6 +29,8 @@ static void on_window(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	size_t cancels = pilot->change_tx.op_count - 1;
 
+	pilot->flight.has_dropped_later |=
+		cancels > 0 && answer->outcome == PILOT_UNKNOWN;
 	if (answer->outcome == PILOT_REFUSED) {
 		pilot->change.tries++;
 		try_window(pilot);
@@ -47,6 +49,8 @@ static void on_move(struct pilot *pilot, const struct pilot_answer *answer)
 	budget_count_forfeit(
 		pilot, &change->old, answer->outcome, change->forfeit);
 	if (answer->outcome != PILOT_GRANTED) {
+		if (answer->outcome == PILOT_UNKNOWN)
+			on_window(pilot, answer);
 		if (pilot->move_extra_ms < pilot->settings.timeout_ms)
 			pilot->move_extra_ms += PILOT_SOON_MS;
 		return;

@@ -51,7 +51,8 @@ void pilot_forget(struct pilot *pilot)
 
 void pilot_advance(struct pilot *pilot)
 {
-	size_t count = pilot->booked_count;
+	size_t count =
+		pilot->flight.has_dropped_later ? 1 : pilot->booked_count;
 
 	pilot->next_leg = pilot->flight.planned.legs[LEG_LANDING] + 1;
 	pilot->stop_generation = pilot->aircraft.mission.generation;
@@ -122,6 +123,8 @@ void pilot_write_cancels(
 static void on_cancels(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	pilot->flight.has_given_back |= answer->outcome != PILOT_REFUSED;
+	pilot->flight.has_dropped_later |=
+		pilot->flight.was_in_air && answer->outcome != PILOT_REFUSED;
 	if (answer->outcome != PILOT_GRANTED)
 		return;
 	pilot->flight.change_at = 0;

@@ -75,6 +75,8 @@ struct pilot_traffic {
 struct pilot_flight {
 	bool is_followed; /* `legs` are those of booked[0] */
 	struct pilot_leg legs[2];
+	bool has_dropped_later; /* the pilot itself may have cancelled the next
+				 */
 	time_ms room_until; /* the time before the landing is left to a take-off
 			     */
 	unsigned generation; /* the mission for which `booked` was read */
