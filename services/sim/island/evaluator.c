@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "client/convert.h"
 #include "sim/apron/ledger.h"
+#include "sim/apron/story.h"
 
 enum { PAGE = 64, REFUSAL_MS = 30 * SECOND_MS };
 
@@ -310,6 +311,10 @@ static void dry_run(struct pilot_answer *out, struct apron *apron,
 
 	ledger_dry_run(apron, &receipt, tx);
 	take_receipt(out, &receipt, apron->archive->height);
+	if (out->outcome == PILOT_REFUSED)
+		story_trace(apron, NULL, "a dry run of `%s` is refused: %s",
+			op_find(tx->ops[tx->count - 1].kind)->name,
+			out->reason);
 }
 
 struct pilot_answer evaluator_answer(struct island_evaluator *evaluator,

@@ -14,6 +14,13 @@ static time_ms some_seconds(struct apron *apron)
 	return apron_draw(apron, 2, apron_chance(apron, 75) ? 15 : 90);
 }
 
+/* Telemetry cannot tell a lower hop from a drifting barometer. */
+static bool has_left_ground(const struct craft *craft)
+{
+	return craft->landed != ON_GROUND &&
+	       (craft->landed != TAKEOFF || craft->height_m > 4);
+}
+
 /* ---- radios ---- */
 
 /* Return bits of enum radio_end. */
@@ -114,7 +121,7 @@ void mishap_step_radios(struct island *island, struct island_aircraft *aircraft)
 	/* The ground station has the wallet's radio. */
 	if (apron->now == aircraft->radios[RADIO_WALLET].received_at +
 				  CRAFT_LINK_TIMEOUT_S * SECOND_MS &&
-		craft->landed != ON_GROUND && !craft->is_failsafe)
+		has_left_ground(craft) && !craft->is_failsafe)
 		craft_fail(craft, CRAFT_RETURN);
 }
 
@@ -130,7 +137,7 @@ static enum craft_mode any_action(struct apron *apron)
 
 static bool is_under_way(const struct craft *craft)
 {
-	return craft->landed != ON_GROUND &&
+	return has_left_ground(craft) &&
 	       (craft->mode == CRAFT_AUTO || craft->mode == CRAFT_HOLD);
 }
 

@@ -68,13 +68,14 @@ static void on_block(struct apron *apron, uint32_t ports)
 			apron_pad_named(apron, r->port, r->pad);
 
 		story_trace(apron, pad->port,
-			"%s of %.*s on %s is %s, from %+d to %+d s",
+			"%s of %.*s on %s is %s, from %+d to %+d s, flags %u",
 			r->movement == MOVEMENT_ARRIVAL ? "landing" : "slot",
 			(int)r->aircraft.size, (const char *)r->aircraft.data,
 			apron_pad_name(pad),
 			perch_state_name((unsigned)r->state),
 			(int)(((time_ms)r->start - apron->now) / SECOND_MS),
-			(int)(((time_ms)r->end - apron->now) / SECOND_MS));
+			(int)(((time_ms)r->end - apron->now) / SECOND_MS),
+			(unsigned)r->flags);
 	}
 }
 

@@ -221,7 +221,10 @@ static void check_withdrawal(struct island *island,
 {
 	struct apron *apron = &island->apron;
 
+	/* By rule 10, a clearance that has got no order is withdrawn. */
 	if (before->state == RESERVATION_CLEARED &&
+		before->pad->device->order.until >
+			basis_of(aircraft, before->pad, true)->cleared_at &&
 		before->movement == MOVEMENT_ARRIVAL &&
 		!is_contested(island, aircraft, before->pad) &&
 		apron->now > aircraft->watch.rivalled_at + REASON_MS)

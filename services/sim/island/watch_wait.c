@@ -55,14 +55,17 @@ static bool is_left_to(const struct apron *apron, const struct apron_pad *pad,
 }
 
 /* True if the ledger still has the aircraft on a pad that it has left. Another
- * check holds that port to its report. */
+ * check holds that port to its report. After a landing before its slot, the
+ * ledger keeps it there until that slot. */
 static bool has_old_stay(
 	const struct apron *apron, const struct apron_aircraft *twin)
 {
 	for (size_t i = 0; i < apron->booking_count; i++) {
 		const struct apron_booking *booking = &apron->bookings[i];
 
-		if (booking->aircraft == twin && booking->pad != twin->pad &&
+		if (booking->aircraft == twin &&
+			(booking->pad != twin->pad ||
+				booking->start > apron->now) &&
 			booking->state > RESERVATION_CLEARED &&
 			rules_has_occupant(apron, booking->pad))
 			return true;
