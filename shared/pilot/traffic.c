@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#include "monitor/describe.h"
+
 /* NULL: the port lacks it. */
 static const struct perch_pad *pad_of(
 	const struct perch_timetable *timetable, const struct site *site)
@@ -49,6 +51,7 @@ static bool is_yet_to_come(const struct perch_timetable *timetable,
 
 		if (r->movement == PERCH_ARRIVAL &&
 			r->start < take_off->start && !landing_is_on_pad(r) &&
+			!describe_is_ended(r) &&
 			strcmp(r->aircraft, take_off->aircraft) == 0)
 			return true;
 	}
