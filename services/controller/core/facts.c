@@ -683,11 +683,12 @@ static void find_leaving(
 					  core, pad, p->departed_aircraft)
 				: NULL;
 
-	/* A clearance that had ended before the aircraft came is another
-	 * flight's. */
+	/* A clearance that had ended before the aircraft came, or before a
+	 * lift-off that is reported, is another flight's. */
 	p->stay = (struct reported_stay){0};
 	if (take_off != NULL && has_all_reports(core, pad) &&
-		take_off->ledger.until >= p->stands_since)
+		take_off->ledger.until >= p->stands_since &&
+		take_off->ledger.until >= p->left_at)
 		add_movement(core, pad, false, p->departed_aircraft,
 			lift_off_time(core, &p->state));
 	else if (occupant != NULL || p->ledger.blocked)
