@@ -430,6 +430,10 @@ void rules_on_unusable(
 				 device->changed_at <
 					 rules_healthy_since(apron, pad->port));
 
+	/* Without a sensor, nothing confirms the staff's report before the next
+	 * aircraft comes. */
+	is_denied |= apron->options->has_missions && device->is_occupied &&
+		     pad->denied_at != 0;
 	if (!is_steady(apron, pad->port, NEWS_MS))
 		return;
 	if (is_unusable && !is_denied && pad->stopped_at == 0 &&

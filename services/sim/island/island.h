@@ -84,8 +84,9 @@ struct island_watch {
 	time_ms level_at; /* the last time before its descent */
 	const char *wait; /* its present wait without a reason, or NULL */
 	bool had_offer;
-	time_ms excused_at;  /* the last time with a reason to wait */
-	time_ms rivalled_at; /* the last time with a reason to take its pad */
+	bool was_seen_flying; /* by its wallet, after the climb */
+	time_ms excused_at;   /* the last time with a reason to wait */
+	time_ms rivalled_at;  /* the last time with a reason to take its pad */
 	time_ms landed_clear_at; /* its last touchdown with a clearance */
 };
 
@@ -98,9 +99,8 @@ struct island_aircraft {
 	struct island_crew crew;
 	struct island_watch watch;
 	struct apron_pad *goal; /* its true destination; NULL: a field */
-	unsigned claims; /* bits of the pads where the ports must suspect it */
-	time_ms near_at; /* its last time on or above a pad */
-	enum craft_mode noted_mode; /* the story's last one */
+	time_ms claimed_at[ISLAND_PADS]; /* a port had to suspect it there */
+	enum craft_mode noted_mode;      /* the story's last one */
 	struct island_wallet wallet;
 };
 

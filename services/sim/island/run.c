@@ -258,29 +258,25 @@ static void note_silence(
 
 	if (landing != NULL)
 		aircraft->twin->flight.landing = landing->id;
-	if (is_received &&
-		apron->now > aircraft->near_at + 2 * STATION_SETTLE_MS)
-		aircraft->claims = 0;
-	if (here != NULL) {
-		aircraft->claims |= 1u << island_pad_number(here);
-		aircraft->near_at = apron->now;
-	}
-	if (is_received)
-		return;
-
+	if (here != NULL)
+		aircraft->claimed_at[island_pad_number(here)] = apron->now;
 	for (size_t i = 0; i < apron->booking_count; i++) {
 		const struct apron_booking *booking = &apron->bookings[i];
 
 		if (booking->aircraft == aircraft->twin &&
 			(booking == landing || booking->asked != 0 ||
 				booking->state >= RESERVATION_CLEARED))
-			aircraft->claims |= 1u
-					    << island_pad_number(booking->pad);
+			aircraft->claimed_at[island_pad_number(booking->pad)] =
+				apron->now;
 	}
-	for (size_t i = 0; i < ISLAND_PADS; i++) {
-		if (aircraft->claims >> i & 1)
-			island_pad(island, i)->device->blind_until =
-				apron->now + SECOND_MS;
+
+	for (size_t i = 0; i < ISLAND_PADS && !is_received; i++) {
+		if (apron->now >
+			aircraft->claimed_at[i] + 3 * STATION_SETTLE_MS)
+			continue;
+		aircraft->claimed_at[i] = apron->now;
+		island_pad(island, i)->device->blind_until =
+			apron->now + SECOND_MS;
 	}
 }
 

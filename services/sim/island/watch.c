@@ -382,6 +382,12 @@ void watch_step(struct island *island, struct island_aircraft *aircraft)
 	else if (radio->flawed_at != now)
 		watch->linked_ms += SECOND_MS;
 
+	if (aircraft->craft.landed == TAKEOFF || aircraft->wallet.pilot == NULL)
+		watch->was_seen_flying = false;
+	else if (aircraft->craft.landed != ON_GROUND &&
+		 radio->received_at == now)
+		watch->was_seen_flying = true;
+
 	if (watch->received_goal != aircraft->goal)
 		watch->aimed_since = now;
 	if (radio->received_at == now)

@@ -153,7 +153,8 @@ static const char *why_stuck(
 	const struct apron_booking *landing = island_landing(island, aircraft);
 
 	if (aircraft->crew.task == CREW_UNLOADING && !aircraft->crew.has_wish &&
-		landing != NULL && is_in_order(&island->apron, landing->pad))
+		aircraft->watch.was_seen_flying && landing != NULL &&
+		is_in_order(&island->apron, landing->pad))
 		return "has been down, but in the air on the ledger";
 	return is_ready(island, aircraft, NULL) && !has_inherited_slot(aircraft)
 		       ? "has been ready to take off, with nothing in its way"
