@@ -44,6 +44,18 @@ static bool is_flying(const struct pilot *pilot)
 		       pilot->now >= pilot->on_ground_at + PILOT_NOISE_MS);
 }
 
+/* A whole flight can fall into a radio gap. Its end is no new mission. */
+static bool has_flown_unseen(const struct pilot *pilot)
+{
+	enum { MOVED_M = 30 };
+	struct position from = pilot->flight.armed_on,
+			to = pilot->aircraft.position;
+
+	return pilot->now > pilot->received_at + PILOT_NOISE_MS &&
+	       position_is_valid(from) && position_is_valid(to) &&
+	       position_distance(from, to) > MOVED_M;
+}
+
 static void read_aircraft(struct pilot *pilot, const struct aircraft_status *is)
 {
 	struct pilot_flight *flight = &pilot->flight;
@@ -62,6 +74,12 @@ static void read_aircraft(struct pilot *pilot, const struct aircraft_status *is)
 		is_on_ground && is->leg >= is->mission.leg_count ? 0 : is->leg);
 	if (!is->is_connected)
 		return;
+
+	if (!flight->was_in_air && has_flown_unseen(pilot)) {
+		flight->was_in_air = true;
+		pilot->in_air_at = pilot->now;
+	}
+	flight->armed_on = is->is_armed ? is->position : (struct position){0};
 
 	pilot->received_at = pilot->now;
 	flight->is_down = flight->was_in_air && is_on_ground && !is->is_armed;

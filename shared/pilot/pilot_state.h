@@ -77,6 +77,7 @@ struct pilot_flight {
 	struct pilot_leg legs[2];
 	bool has_dropped_later; /* the pilot itself may have cancelled the next
 				 */
+	struct position armed_on; /* its last place, if it was armed there */
 	time_ms room_until; /* the time before the landing is left to a take-off
 			     */
 	unsigned generation; /* the mission for which `booked` was read */
