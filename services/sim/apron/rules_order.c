@@ -486,6 +486,11 @@ void rules_on_withdrawal(
 	/* A repeated request has replaced the time of the first one. */
 	time_ms asked = before->asked;
 
+	/* The late report of an unheard take-off closes the request. */
+	if (asked == 0 && apron->options->has_missions &&
+		aircraft->waited_ms > 0)
+		asked = now;
+
 	for (size_t i = 0; i < APRON_REQUESTS_MAX; i++) {
 		if (aircraft->record.requests[i].is_to_land)
 			asked = earlier_of(

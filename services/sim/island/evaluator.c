@@ -347,9 +347,9 @@ struct pilot_answer evaluator_answer(struct island_evaluator *evaluator,
 		out.number = is_signer(apron, aircraft, call);
 	} else if (kind == PILOT_READ_REASON) {
 		out.number = read_reason(apron, call);
-	} else if (kind == PILOT_DRY_RUN) {
+	} else if (call->tx != NULL && kind == PILOT_DRY_RUN) {
 		dry_run(&out, apron, call->tx);
-	} else if (kind == PILOT_SUBMIT || kind == PILOT_BOOK) {
+	} else if (call->tx != NULL) {
 		read_result(&out, apron->archive, call->tx);
 	}
 	return out;
