@@ -140,7 +140,11 @@ static void lift_off(struct island *island, struct island_aircraft *aircraft)
 		flyer_move(apron, twin, pad, false, true);
 	twin->phase = PHASE_CRUISING;
 	twin->waited_ms = twin->record.stayed_at = 0;
-	twin->record.has_emergency = twin->record.is_ended = false;
+	twin->record.is_ended = false;
+	/* An emergency outlasts a stop that the port has not heard. */
+	const struct apron_booking *landing = island_landing(island, aircraft);
+	twin->record.has_emergency &=
+		landing != NULL && landing->state == RESERVATION_CONTINGENT;
 	aircraft->crew.has_steered = false;
 	aircraft->crew.planned = aircraft->goal;
 }
