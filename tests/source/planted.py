@@ -297,7 +297,7 @@ def plant(root, check, path, text):
 def archives(folder, source):
     """Build a library for each pure layer. Only that of the
     ledger contains `source`."""
-    for layer in repo.PURE:
+    for layer in purity.LIBRARIES:
         text = source if layer == "ledger" else "extern int nothing;"
         name = Path(folder, f"libperch_{layer}.a")
         if name.exists():

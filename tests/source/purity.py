@@ -70,6 +70,7 @@ ALLOWED["pilot"] = (
         "mavlink_((un)?pack_\\w+|command|text)|position_(distance|is_valid)",
     }
 )
+LIBRARIES = [*repo.PURE, "pilot"]
 CONSTANT = re.compile(r"\.(text|rodata|data\.rel\.ro|eh_frame|init|fini)")
 
 
@@ -87,7 +88,7 @@ def symbols(library):
 
 def check(build):
     tables = {}
-    for layer in [*repo.PURE, "pilot"]:
+    for layer in LIBRARIES:
         library = Path(build, f"libperch_{layer}.a")
         if not library.exists():
             yield library, 1, "is not built; run run/build.sh release"

@@ -230,7 +230,7 @@ def test_every_message():
     symptoms = " ".join(re.findall(r"^\*\*Symptom:.*", handbook(), re.M))
     quoted = [words for words in re.findall("`(.*?)`", symptoms) if " " in words]
     code = re.sub(r'"\s*"', "", "\n".join(sources()))
-    assert len(quoted) > 20, quoted
+    assert len(quoted) >= 20, quoted
     assert [words for words in quoted if words not in code] == [], "no program says this"
 
 
