@@ -126,6 +126,7 @@ static void note_take_off(
 		driver_has_departed(now, p->departed_aircraft)) {
 		add_movement(core, pad, false, p->departed_aircraft,
 			lift_off_time(core, now));
+		p->left_at = lift_off_time(core, now);
 		p->was_measured = p->was_empty = true;
 	}
 

@@ -334,6 +334,21 @@ TEST(a_vtol_leaves_its_pad_only_by_climbing)
 	assert_true(has_sent(CORE_TX_DEPARTED));
 }
 
+TEST(a_hold_from_before_an_order_does_not_break_that_order_off)
+{
+	struct perch_reservation *landing = start(PERCH_ARRIVAL);
+	const struct movement order = {
+		.aircraft = "JA01", .is_arrival = true, .until = landing->end};
+
+	*one = (struct craft){LANDING, 0, 18};
+	run(5 * SECOND);
+	one->landed = IN_AIR;
+	run(SECOND + STEP_MS);
+	assert_int_equal(lookout_clear(&lookout, PAD_A, &order), ERR_OK);
+	run(3 * SECOND);
+	assert_int_equal(lookout.fleet.pads[PAD_A].broken_off, 0);
+}
+
 TEST(a_drifting_height_at_a_stop_is_no_take_off)
 {
 	start(PERCH_DEPARTURE);

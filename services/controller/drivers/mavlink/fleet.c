@@ -236,7 +236,8 @@ static void in_air(
 		pad->is_cleared = false; /* the clearance is used up */
 		vehicle->moving |= set_of(vehicle->pad);
 	} else if (vehicle->landed == LANDING && landed != LANDING &&
-		   cleared >= 0 && !vehicle->is_in_failsafe) {
+		   cleared >= 0 && !vehicle->is_in_failsafe &&
+		   vehicle->reported_since >= fleet->pads[cleared].cleared_at) {
 		fleet->pads[cleared].broken_off++;
 	} else if (vehicle->landed == UNDEFINED && !vehicle->has_flown) {
 		has_departed_before(fleet, vehicle);

@@ -100,6 +100,7 @@ struct vehicle {
 struct fleet_pad {
 	bool is_cleared, closed, by_air, has_position;
 	struct movement movement;
+	time_ms cleared_at; /* a renewal keeps this */
 	uint32_t broken_off;
 	time_ms lifted_at;
 	time_ms resumed_until; /* end of a take-off of an earlier process */

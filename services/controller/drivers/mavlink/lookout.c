@@ -195,8 +195,10 @@ enum err lookout_clear(
 
 	/* The pilot must get the next abort, even if its text is the last one.
 	 */
-	if (!p->is_cleared)
+	if (!p->is_cleared) {
 		contact_of(lookout, vehicle)->text[0] = '\0';
+		p->cleared_at = lookout->fleet.now;
+	}
 	p->closed = false;
 	p->is_cleared = true;
 	p->movement = *movement;
