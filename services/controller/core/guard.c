@@ -262,7 +262,13 @@ static bool lacks_order(
 	if (core_has_permit(cleared))
 		return !p->has_order || p->ordered_at == 0 ||
 		       p->has_order_failed;
-	return !p->has_order && last->tx.kind == CORE_TX_CLEAR &&
+
+	/* An order of an earlier process can be that of an earlier clearance.
+	 */
+	bool is_older = p->ordered_at == 0 &&
+			p->order.until + CORE_MARGIN_MS + CORE_UNKNOWN_MS <
+				cleared->ledger.until;
+	return (!p->has_order || is_older) && last->tx.kind == CORE_TX_CLEAR &&
 	       last->refusals > 0;
 }
 
