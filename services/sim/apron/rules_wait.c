@@ -336,6 +336,10 @@ bool rules_owes_stay(const struct apron *apron, const struct apron_pad *pad)
 	for (size_t i = 0; i < apron->booking_count; i++) {
 		const struct apron_booking *booking = &apron->bookings[i];
 
+		/* An aircraft that has landed here since has not stayed. */
+		if (pad->device->by_air &&
+			pad->device->changed_at > booking->until)
+			continue;
 		if (booking->pad == pad && booking->aircraft == pad->aircraft &&
 			(booking->flags & RECORD_UNREPORTED) != 0 &&
 			apron->now >
