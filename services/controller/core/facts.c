@@ -50,7 +50,7 @@ static void add_movement(struct core *core, size_t pad, bool is_arrival,
 
 	const struct core_reservation *landing =
 		is_arrival ? find_arrival(core, pad, aircraft, time) : NULL;
-	if (landing != NULL) {
+	if (landing != NULL && !(is_back && landing == occupant)) {
 		added->has_reservation = true;
 		added->reservation = landing->ledger.id;
 	}
