@@ -21,6 +21,7 @@ from signer import Signer
 SHIFT = DOUBLES / "libperch-shift.so"
 ROUTES = [("kansai", "haneda"), ("haneda", "kansai")] * 2 + [("kansai", "naha")]
 DELAY_MINUTES = 13
+RENEW_MS = 8000
 SKIP_MS = 3 * MINUTE  # the ledger takes 5 minutes without a block for an outage
 
 pytestmark = pytest.mark.skipif(
@@ -77,6 +78,22 @@ def book_and_delay(cluster, path):
     return rows + bobs
 
 
+def await_release(cluster, clock, pilot, row):
+    """Renew the request meanwhile, as the desk does. After a skip of the clock, the
+    first one can be older than the aircraft's arrival on its pad."""
+    renew_at = clock.now() + RENEW_MS
+
+    def is_released():
+        nonlocal renew_at
+        state = fetch(cluster, "flights/" + row["reservation"])["flight"]["state"]
+        if state == "confirmed" and clock.now() >= renew_at:
+            pilot.request(bytes.fromhex(row["reservation"]), clock.now())
+            renew_at = clock.now() + RENEW_MS
+        return state == "released"
+
+    until(is_released, 30, str(row))
+
+
 def fly(cluster, clock, rows):
     """Each pilot asks for a clearance when the slot begins."""
     pilots = {name: Signer(cluster, name) for name in ("alice", "bob")}
@@ -89,8 +106,7 @@ def fly(cluster, clock, rows):
             asked = pilots[row["operator"]].request(bytes.fromhex(row["reservation"]), clock.now())
             assert asked == "granted", row
         for row in due:
-            path = "flights/" + row["reservation"]
-            until(lambda at=path: fetch(cluster, at)["flight"]["state"] == "released", 30, str(row))
+            await_release(cluster, clock, pilots[row["operator"]], row)
     for pilot in pilots.values():
         pilot.close()
 
