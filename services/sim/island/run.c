@@ -231,11 +231,7 @@ static void fly(struct island *island, struct island_aircraft *aircraft)
 		crew_steer(island, aircraft, NULL);
 	}
 
-	/* As with the other drivers, a broken-off approach ends its order. */
-	bool was_landing = craft->landed == LANDING;
 	craft_step(craft);
-	if (was_landing && craft->landed == IN_AIR && pad != NULL)
-		pad->owed_until[aircraft->twin->index] = 0;
 	note_overhead(island, aircraft);
 	aircraft->goal = island_pad_at(
 		island, craft->landed == ON_GROUND ? craft->place
