@@ -62,9 +62,11 @@ static void on_move(struct pilot *pilot, const struct pilot_answer *answer)
 		pilot, "moved", N_("landing moved to %s"), change->site->name);
 
 	/* A new pad gets time to clear. Earlier and earlier windows on the
-	 * booked one must not put off the emergency. */
-	if (change->old.state != PERCH_CONFIRMED ||
-		!site_is_booked(change->site, &change->old))
+	 * booked one must not put off the emergency, nor must a move that
+	 * has arrived behind it. */
+	if (!pilot_is_outdated(pilot) &&
+		(change->old.state != PERCH_CONFIRMED ||
+			!site_is_booked(change->site, &change->old)))
 		pilot->flight.goal.urgent_since = 0;
 }
 
@@ -286,8 +288,8 @@ static bool may_declare(const struct pilot *pilot)
 
 	/* The port answers an emergency for an occupied pad with another
 	 * window. A second emergency would give that up. */
-	if (pilot->aircraft.is_held && flight->traffic.is_occupied &&
-		flight->has_declared)
+	if ((pilot->aircraft.is_held || pilot->aircraft.is_paused) &&
+		flight->traffic.is_occupied && flight->has_declared)
 		return false;
 	/* On the booked pad, it could end a clearance that was not seen. */
 	if (pilot_is_stale(pilot))

@@ -84,7 +84,8 @@ static bool is_expected(struct pilot *pilot)
 static bool close_landing(struct pilot *pilot, const struct site *here)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
-	bool awaits_report = !leg->was_on_pad && here != NULL &&
+	bool awaits_report = !leg->was_on_pad && !leg->is_left_over &&
+			     here != NULL &&
 			     site_is_booked(here, &leg->reservation);
 
 	if (!awaits_report && !is_expected(pilot))

@@ -130,6 +130,22 @@ static const struct site *follow_return(struct goal *goal,
 								: goal->site;
 }
 
+/* A paused mission does not follow a port's offer of another pad, unless the
+ * crew has flown there. */
+static bool is_mission_paused(const struct aircraft_status *aircraft,
+	const struct site *planned, const struct site *booked)
+{
+	if (!aircraft->is_paused || !aircraft->is_near)
+		return false;
+	if (booked == NULL)
+		return true;
+
+	double metres = position_distance(aircraft->position, booked->position);
+	return metres > NEAR_M ||
+	       (planned != NULL && position_distance(aircraft->position,
+					   planned->position) < metres);
+}
+
 void goal_update(struct goal *goal, const struct sites *sites,
 	const struct aircraft_status *aircraft, const struct trip_route *route,
 	const struct perch_reservation *landing, time_ms now)
@@ -137,12 +153,8 @@ void goal_update(struct goal *goal, const struct sites *sites,
 	const struct site *before = goal->site;
 	const struct hop *hop = &route->hops[0];
 	bool is_flying = aircraft->landed != ON_GROUND;
-	/* A paused mission does not follow a port's offer of another pad. */
-	bool is_paused =
-		aircraft->is_paused && aircraft->is_near &&
-		(landing->state == 0 ||
-			!site_is_booked(
-				sites_pad(sites, aircraft->position), landing));
+	bool is_paused = is_mission_paused(
+		aircraft, hop->sites[LEG_LANDING], booked_site(sites, landing));
 	bool is_waiting = aircraft->is_held || is_paused;
 
 	if (goal->since == 0)
@@ -173,6 +185,8 @@ void goal_update(struct goal *goal, const struct sites *sites,
 	}
 
 	goal->seen_at = aircraft->position;
+	goal->needs_steering = aircraft->mode == FLIGHT_PILOT &&
+			       hop->sites[LEG_LANDING] != goal->site;
 
 	goal->is_doubtful = aircraft->mode == FLIGHT_RETURNING &&
 			    goal->site != NULL && !goal->is_near &&

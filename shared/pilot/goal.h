@@ -28,6 +28,7 @@ struct goal {
 	time_ms course_since;
 	struct position seen_at; /* its place at the last update */
 	bool is_doubtful;        /* a return does not head for `site` */
+	bool needs_steering;     /* a resumed mission may not lead to `site` */
 };
 
 /* Update the goal of a flight under way. `route`: the rest of its mission. */

@@ -54,3 +54,12 @@ bool landing_is_on_pad(const struct perch_reservation *landing)
 	       landing->state == PERCH_OVERSTAY ||
 	       (landing->flags & PERCH_ON_PAD) != 0;
 }
+
+bool landing_is_left_over(const struct perch_transition *change)
+{
+	return change->cause == PERCH_OP_LANDED &&
+	       change->to == PERCH_CONTINGENT &&
+	       change->reservation.movement == PERCH_ARRIVAL &&
+	       (change->reservation.flags & (PERCH_ON_PAD | PERCH_AIRBORNE)) ==
+		       0;
+}

@@ -29,5 +29,8 @@ const struct perch_reservation *history_find_live(
 bool history_same_id(const struct perch_id *a, const struct perch_id *b);
 
 bool landing_is_on_pad(const struct perch_reservation *landing);
+/* True if the port has reported the touchdown without this landing: on another
+ * pad, or before the landing was moved there. No further report will come. */
+bool landing_is_left_over(const struct perch_transition *change);
 
 #endif

@@ -92,6 +92,8 @@ time_ms pilot_cleared_until(
 bool pilot_has_left(const struct pilot *pilot);
 /* True if an abort has kept the aircraft on its pad. */
 bool pilot_has_stayed(const struct pilot *pilot);
+/* True if the aircraft's status can be older than the leg's last change. */
+bool pilot_awaits_telemetry(const struct pilot *pilot, enum leg_end end);
 /* True if the reservation has ended in blocks that the evaluator lacks. */
 bool leg_is_unknown(const struct pilot_leg *leg);
 bool leg_is_over(const struct pilot_leg *leg);

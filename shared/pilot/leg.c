@@ -9,6 +9,7 @@
 enum {
 	HEAD_MS = 2000, /* between two checks of the evaluator's height */
 	BEHIND_MS = 6000,
+	TELEMETRY_MS = 5000, /* a silent link counts as lost sooner */
 	/* A port answers a request to take off for 2 minutes, and not at all if
 	 * it came before the aircraft or before the pad's release. */
 	RENEW_MS = 20000,
@@ -43,6 +44,11 @@ bool leg_is_over(const struct pilot_leg *leg)
 {
 	return leg->reservation.state >= PERCH_RELEASED ||
 	       leg_is_unknown(leg) || describe_is_ended(&leg->reservation);
+}
+
+bool pilot_awaits_telemetry(const struct pilot *pilot, enum leg_end end)
+{
+	return pilot->now < pilot->flight.legs[end].changed_at + TELEMETRY_MS;
 }
 
 bool pilot_has_left(const struct pilot *pilot)
@@ -359,7 +365,9 @@ static void apply(struct pilot *pilot, enum leg_end end,
 
 	leg->reservation = pilot->booked[0].halves[end] = *r;
 	pilot->flight.legs[LEG_LANDING].has_flags = false;
+	leg->changed_at = pilot->now;
 	leg->was_on_pad |= landing_is_on_pad(r);
+	leg->is_left_over = landing_is_left_over(change);
 	leg->is_emergency = change->to == PERCH_CONTINGENT &&
 			    (leg->is_emergency || is_declared);
 	if (change->to != PERCH_CONFIRMED || r->asked == 0)

@@ -177,7 +177,8 @@ static void serve_mission(struct pilot *pilot)
 			pilot_serve_arrival(pilot);
 	} else if (!flight->legs[LEG_LANDING].was_on_pad) {
 		pilot_serve_landing(pilot);
-	} else if (!is_changing && pilot->aircraft.landed != LANDING) {
+	} else if (!is_changing && pilot->aircraft.landed != LANDING &&
+		   !pilot_awaits_telemetry(pilot, LEG_LANDING)) {
 		pilot_forget(pilot); /* the aircraft has left again */
 	}
 }

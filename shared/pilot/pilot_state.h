@@ -44,8 +44,10 @@ struct pilot_leg {
 			    */
 	time_ms short_since; /* the window ends before the touchdown; or 0 */
 
-	bool has_flags; /* the timetable was read since the last change */
+	bool has_flags;     /* the timetable was read since the last change */
+	time_ms changed_at; /* that change was read then */
 	bool was_on_pad;
+	bool is_left_over; /* see landing_is_left_over */
 	bool is_emergency; /* contingent by its operator's declaration */
 	/* The port has revoked the take-off, or the operator has broken off the
 	 * landing. The next request must come from a person. */
@@ -90,7 +92,7 @@ struct pilot_flight {
 	const struct site *cleared_site; /* as the screen says, or NULL */
 	bool is_unwanted; /* the mission has changed, and needs other flights */
 	bool is_resting;  /* a planned stop needs no clearance yet */
-	bool has_sent_abort, has_given_back;
+	bool has_sent_abort, has_given_back, keeps_left_over;
 	unsigned lost_state;   /* how its slot has ended */
 	unsigned restarts;     /* the aircraft's, while it had its slot */
 	time_ms differs_since; /* from the mission; 0: it does not */
@@ -118,7 +120,8 @@ struct pilot_entry {
 	struct history_cursor cursor;
 	enum { ENTRY_READ, ENTRY_HISTORY, ENTRY_TIMETABLE } needs;
 	uint64_t call;
-	bool is_own;     /* a pilot has booked it, and not the desk */
+	bool is_own; /* a pilot has booked it, and not the desk */
+	bool is_left_over;
 	bool is_next;    /* one of the first unused reservations */
 	bool is_listed;  /* the flight log shows it as live */
 	bool is_new;     /* was booked, and no flight log has shown it yet */

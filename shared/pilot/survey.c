@@ -108,9 +108,12 @@ static void read_entries(struct pilot *pilot)
 }
 
 static void update(struct pilot *pilot, struct pilot_entry *entry,
-	const struct perch_reservation *r)
+	const struct perch_transition *change)
 {
+	const struct perch_reservation *r = &change->reservation;
+
 	entry->reservation = *r;
+	entry->is_left_over = landing_is_left_over(change);
 	budget_settle(pilot, r);
 	for (size_t i = 0; i < 2 * pilot->booked_count; i++) {
 		struct perch_reservation *half =
@@ -135,7 +138,7 @@ static bool on_history(struct pilot *pilot, struct pilot_entry *entry,
 
 	for (size_t i = 0; i < page->transitions_count; i++) {
 		if (history_advance(&entry->cursor, &page->transitions[i]))
-			update(pilot, entry, &page->transitions[i].reservation);
+			update(pilot, entry, &page->transitions[i]);
 	}
 	if (page->more)
 		return ++pilot->survey.pages < PAGES_MAX;

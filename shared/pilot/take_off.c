@@ -51,7 +51,8 @@ static void lose_flight(struct pilot *pilot, unsigned state)
 	bool is_armed = pilot->aircraft.is_armed;
 
 	/* The port can see the take-off before this link does. */
-	if (state == PERCH_RELEASED && is_armed)
+	if (state == PERCH_RELEASED &&
+		(is_armed || pilot_awaits_telemetry(pilot, LEG_TAKE_OFF)))
 		return;
 	if (flight->lost_state == 0)
 		flight->has_given_back = false;

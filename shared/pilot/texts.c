@@ -41,7 +41,8 @@ void pilot_show_mismatch(struct pilot *pilot, enum leg_end end,
 		pilot_status(pilot, code,
 			N_("NOT cleared: take-off is booked at %s/%s"),
 			booked->port, booked->pad);
-	else if (site != NULL && pilot->aircraft.is_held)
+	else if (site != NULL &&
+		 (pilot->aircraft.is_held || pilot->aircraft.is_paused))
 		pilot_status(pilot, code,
 			N_("NOT cleared: fly to %s/%s, or wait"), booked->port,
 			booked->pad);
@@ -179,6 +180,29 @@ static bool nears_aircraft(const struct pilot *pilot, const struct site *site)
 			       pilot->aircraft.position) == site);
 }
 
+static void show_cleared_landing(
+	struct pilot *pilot, const char *pad, const char *until)
+{
+	const struct pilot_flight *flight = &pilot->flight;
+
+	if (flight->goal.is_doubtful)
+		pilot_status(pilot, "unconfirmed",
+			N_("returning: may land only on %s"), pad);
+	else if (flight->legs[LEG_LANDING].is_cut_short &&
+		 pilot->aircraft.is_held)
+		pilot_status(pilot, "not_cleared",
+			N_("NOT cleared: %s slot too short; wait"), pad);
+	else if (pilot_is_stale(pilot))
+		pilot_status(pilot, "unconfirmed",
+			N_("ledger silent: check %s, then land"), pad);
+	else if (flight->goal.needs_steering)
+		pilot_status(pilot, "cleared",
+			N_("CLEARED to land %s by hand until %s"), pad, until);
+	else
+		pilot_status(pilot, "cleared",
+			N_("CLEARED to land %s until %s"), pad, until);
+}
+
 void pilot_show_clearance(
 	struct pilot *pilot, enum leg_end end, const struct site *site)
 {
@@ -201,15 +225,8 @@ void pilot_show_clearance(
 	else if (until != 0 && end == LEG_TAKE_OFF)
 		pilot_status(pilot, "cleared",
 			N_("CLEARED take-off %s until %s"), site->name, when);
-	else if (until != 0 && pilot->flight.goal.is_doubtful)
-		pilot_status(pilot, "unconfirmed",
-			N_("returning: may land only on %s"), site->name);
-	else if (until != 0 && pilot_is_stale(pilot))
-		pilot_status(pilot, "unconfirmed",
-			N_("ledger silent: check %s, then land"), site->name);
 	else if (until != 0)
-		pilot_status(pilot, "cleared",
-			N_("CLEARED to land %s until %s"), site->name, when);
+		show_cleared_landing(pilot, site->name, when);
 	else if (end == LEG_LANDING && !pilot->flight.goal.is_near &&
 		 leg->sent_nonce == 0 && !leg->is_emergency &&
 		 !leg->awaits_person)

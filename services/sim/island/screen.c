@@ -28,6 +28,8 @@ static void read_verdict(struct island *island,
 
 		watch_green(island, aircraft, island_pad_in(island, text),
 			is_to_land);
+		if (is_to_land && !has(text, "by hand"))
+			watch_course(island, aircraft);
 		if (!is_to_land)
 			plan(island, &crew->arms_at, 6);
 		if (aircraft->craft.mode == CRAFT_HOLD && crew->resumes_at == 0)
@@ -60,7 +62,7 @@ void screen_show(struct island *island, struct island_aircraft *aircraft,
 	if (has(text, "take over"))
 		aircraft->watch.warned_at = island->apron.now;
 	if (has(text, "take over") || has(text, "divert") ||
-		has(text, "land by hand") ||
+		has(text, "land by hand") || has(text, "by hand until") ||
 		(has(text, "fly to") && apron_chance(&island->apron, 30))) {
 		plan(island, &crew->takes_over_at, 6);
 		crew->named_pad = has(text, "divert")

@@ -66,21 +66,31 @@ static void check_green(
 void watch_green(struct island *island, struct island_aircraft *aircraft,
 	struct apron_pad *pad, bool is_to_land)
 {
-	struct apron *apron = &island->apron;
-
 	CHECK(pad != NULL);
 	aircraft->watch.green_pad = pad;
 	aircraft->watch.is_green_to_land = is_to_land;
 	check_green(island, aircraft, 0);
+}
+
+void watch_course(struct island *island, struct island_aircraft *aircraft)
+{
+	struct apron *apron = &island->apron;
+	const struct apron_pad *pad = aircraft->watch.green_pad;
+
+	/* A return can end on any pad that it passes. A held mission goes on to
+	 * its own. */
+	double near_m = aircraft->craft.mode == CRAFT_HOLD
+				? -1
+				: APPROACH_M + 6 * aircraft->craft.speed_m_s *
+						       (aircraft->craft.mode ==
+							       CRAFT_RETURN);
 
 	/* Nobody can know where the crew steers. */
 	time_ms aimed_at = aircraft->watch.aimed_at[island_pad_number(pad)];
-	if (is_to_land && !aircraft->crew.has_steered &&
-		apron->now > aimed_at + STALE_MS && aircraft->goal != pad &&
+	if (!aircraft->crew.has_steered && apron->now > aimed_at + STALE_MS &&
+		aircraft->goal != pad &&
 		spot_distance(aircraft->craft.place, island_pad_spot(pad)) >
-			APPROACH_M +
-				6 * aircraft->craft.speed_m_s *
-					(aircraft->craft.mode == CRAFT_RETURN))
+			near_m)
 		story_fail(apron, 10, pad, aircraft->twin,
 			"the screen of %s shows CLEARED for this pad, but it "
 			"lands elsewhere",

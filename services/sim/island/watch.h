@@ -17,6 +17,8 @@ void watch_wait(struct island *island, struct island_aircraft *aircraft);
 /* The screen shows CLEARED. */
 void watch_green(struct island *island, struct island_aircraft *aircraft,
 	struct apron_pad *pad, bool is_to_land);
+/* The screen says that the aircraft may land there as it flies. */
+void watch_course(struct island *island, struct island_aircraft *aircraft);
 /* The aircraft lifts off from this pad, or comes down on it. Return true if it
  * is cleared for that. */
 bool watch_movement(struct island *island, struct island_aircraft *aircraft,

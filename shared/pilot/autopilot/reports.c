@@ -302,6 +302,18 @@ static void request_rates(
 	}
 }
 
+/* A crew can also steer in PX4's Hold, and in the mode of a VTOL's hover. */
+static bool is_paused(const struct autopilot_reports *reports)
+{
+	bool is_still = reports->status.speed_m_s < 1 &&
+			fabs(reports->status.sink_m_s) < 0.3;
+
+	if (reports->modes != NULL && reports->mode == reports->modes->hold)
+		return reports->autopilot == AUTOPILOT_ARDUPILOT || is_still;
+	return reports->parameters.airframe == ARDUPLANE &&
+	       reports->mode == ARDUPLANE_GUIDED && is_still;
+}
+
 void reports_step(struct autopilot_reports *reports,
 	struct autopilot_outbox *out, time_ms now)
 {
@@ -313,9 +325,7 @@ void reports_step(struct autopilot_reports *reports,
 		reports_is_fresh(reports->at[REPORT_POSITION], now) &&
 		reports_is_fresh(reports->at[REPORT_LANDED], now);
 	status->mode = flight_mode_of(reports->modes, reports->mode);
-	status->is_paused = reports->autopilot == AUTOPILOT_ARDUPILOT &&
-			    reports->modes != NULL &&
-			    reports->mode == reports->modes->hold;
+	status->is_paused = is_paused(reports);
 	/* MAV_CMD_DO_PAUSE_CONTINUE leaves ArduCopter in AUTO. A single such
 	 * report can also come at the start of that mode. */
 	if (status->mode == FLIGHT_MISSION && status->is_armed &&

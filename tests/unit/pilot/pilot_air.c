@@ -110,6 +110,68 @@ TEST(an_aircraft_that_flies_on_after_its_reported_landing_books_another)
 	assert_int_equal(SENT(RESERVE).count, 1);
 }
 
+TEST(a_report_that_overtakes_the_telemetry_ends_no_flight_early)
+{
+	run_to(LIFT_OFF);
+	report_take_off();
+	run_for(3 * SECOND);
+	lift_off();
+	run_to(MINUTE);
+
+	report_landing();
+	run_for(3 * SECOND);
+	touch_down(pads[KANSAI].position);
+	run_for(20 * SECOND);
+	assert_int_equal(SENT(RESERVE).count + SENT(CANCEL).count, 0);
+	assert_string_equal(host.ending.word, "arrived");
+}
+
+TEST(a_landing_that_the_ports_report_has_left_over_is_ended)
+{
+	for (int restarts = 0; restarts < 2; restarts++) {
+		set_up();
+		leave();
+		touch_down(pads[KANSAI].position);
+		landing->flags = 0;
+		change(landing, PERCH_OP_LANDED, PERCH_CONTINGENT);
+		if (restarts)
+			stop_pilot();
+		run_for(20 * SECOND);
+		assert_int_equal(SENT(END_FLIGHT).count, 1);
+	}
+}
+
+TEST(a_hold_for_a_clearance_that_is_too_short_shows_no_green)
+{
+	leave();
+	run_to(MINUTE);
+	aircraft.is_near = aircraft.is_held = true;
+	run_for(SECOND);
+	landing->end = began + now + MINUTE;
+	clear(landing, MINUTE);
+	run_for(SECOND);
+	assert_screen("NOT cleared: kansai/A slot too short");
+}
+
+TEST(a_paused_mission_takes_an_offered_pad_only_there_and_by_hand)
+{
+	leave();
+	run_to(MINUTE);
+	ledger.is_blocked = true;
+	offer(OSHIMA);
+	run_for(SECOND);
+	aircraft.mode = FLIGHT_PILOT;
+	aircraft.is_near = aircraft.is_paused = true;
+	run_for(10 * SECOND);
+	assert_screen("NOT cleared: fly to oshima/A");
+
+	aircraft.position = pads[OSHIMA].position;
+	run_for(SECOND);
+	clear(landing, 3 * MINUTE);
+	run_for(SECOND);
+	assert_screen("CLEARED to land oshima/A by hand");
+}
+
 TEST(a_take_off_that_no_port_reports_gets_a_landing_of_its_own)
 {
 	run_to(LIFT_OFF);
@@ -346,6 +408,21 @@ TEST(a_move_on_the_booked_pad_does_not_put_off_the_emergency)
 	descend_at(KANSAI);
 	assert_declares_in_time();
 	assert_int_equal(MOVES.count, 1);
+}
+
+TEST(an_emergency_that_a_late_move_has_ended_is_declared_again)
+{
+	divert();
+	aircraft.is_battery_low = ledger.is_blocked = true;
+	MOVES.there_ms = 1500;
+	run_for(URGENT_MS - 2 * SECOND);
+	ledger.is_blocked = false;
+	run_to_call(&EMERGENCIES);
+	run_for(SECOND + 500);
+	assert_int_equal(landing->state, PERCH_CONFIRMED);
+
+	run_for(2 * SECOND);
+	assert_int_equal(landing->state, PERCH_CONTINGENT);
 }
 
 TEST(refused_emergencies_leave_time_for_a_move_and_a_request)

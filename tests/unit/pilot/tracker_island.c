@@ -313,6 +313,19 @@ TEST(a_vtol_in_its_descent_hovers_or_is_left_to_the_pilot)
 	obey(PLANE_GUIDED);
 }
 
+TEST(a_vtol_in_guided_is_paused_only_while_it_stands_still)
+{
+	park(ARDUPLANE);
+	fly_to(1000);
+	copter.mode = PLANE_GUIDED;
+	run(1);
+	assert_false(status->is_paused);
+
+	copter.speed_m_s = 0;
+	run(1);
+	assert_true(status->is_paused);
+}
+
 TEST(a_hovering_vtol_does_not_circle_for_lack_of_another_hold)
 {
 	park(ARDUPLANE);
