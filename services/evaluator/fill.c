@@ -69,17 +69,27 @@ static bool open_backup(struct opened_backup *backup)
 	return err == ERR_OK;
 }
 
-static uint64_t last_time(struct filling *self, struct block_log *log)
+/* Return false for a backup of another network. The passes would not name it if
+ * it has no block of a gap. */
+static bool read_last_block(struct filling *self, struct opened_backup *backup)
 {
 	struct block_ref block;
 	size_t size;
+	enum err err = block_log_read(
+		backup->log, block_log_tip(backup->log), self->bytes, &size);
 
-	if (block_log_read(log, block_log_tip(log), self->bytes, &size) !=
-			ERR_OK ||
-		block_open(&block, view_of(self->bytes, size),
-			&self->evaluator->genesis->network) != ERR_OK)
-		return 0;
-	return block.header.time;
+	if (err == ERR_OK)
+		err = block_open(&block, view_of(self->bytes, size),
+			&self->evaluator->genesis->network);
+	if (err == ERR_OK)
+		backup->time = block.header.time;
+
+	if (err == ERR_NETWORK)
+		log_error("fill",
+			"%s belongs to another network; name only backups of "
+			"this network",
+			backup->directory);
+	return err != ERR_NETWORK;
 }
 
 static int compare_ages(const void *a, const void *b)
@@ -97,9 +107,8 @@ static bool open_backups(struct filling *self, const char *const *directories)
 		struct opened_backup *backup = &self->backups[i];
 
 		backup->directory = directories[i];
-		if (!open_backup(backup))
+		if (!open_backup(backup) || !read_last_block(self, backup))
 			return false;
-		backup->time = last_time(self, backup->log);
 		log_info("fill", "%s has the blocks %llu to %llu",
 			backup->directory,
 			(unsigned long long)block_log_base(backup->log) + 1,

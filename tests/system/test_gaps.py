@@ -153,8 +153,7 @@ def check_downloads(cluster):
 
 def refuse_backups(cluster, short, whole):
     with Cluster(nodes=1) as other:
-        for hours in range(1, 9):
-            reserve(other, hours)
+        reserve(other, 1)  # this backup ends before the gap
         code, text = fill_from(cluster, backup(other, "foreign"))
     assert code == 1 and "another network" in text, text
 
