@@ -167,7 +167,7 @@ static struct result result_of(struct wallet *wallet, const struct perch_tx *tx,
 	}
 
 	/* After a reset, waiting does not help: keep the text with the fix. */
-	if (err == PERCH_ERR_RESET)
+	if (wallet_failure_cause(err, &failure) == PERCH_ERR_RESET)
 		result.text = wallet_failure_text(wallet, err, &failure);
 	return result;
 }

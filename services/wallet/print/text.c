@@ -9,6 +9,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "client/convert.h"
 #include "monitor/listing.h"
 
 const char *wallet_localize(const struct wallet *wallet, const char *text)
@@ -67,6 +68,15 @@ static const char *find_link_text(const struct wallet *wallet, const char *text)
 	return found;
 }
 
+enum perch_err wallet_failure_cause(
+	enum perch_err err, const struct perch_failure *failure)
+{
+	if (err != PERCH_ERR_TIMEOUT)
+		return err;
+	return (enum perch_err)err_from_name(
+		view_text(failure->code), ERR_TIMEOUT);
+}
+
 const char *wallet_failure_text(const struct wallet *wallet, enum perch_err err,
 	const struct perch_failure *failure)
 {
@@ -95,6 +105,7 @@ const char *wallet_failure_text(const struct wallet *wallet, enum perch_err err,
 		wallet_localize(wallet, cause) != cause)
 		return wallet_localize(wallet, cause);
 
+	err = wallet_failure_cause(err, failure);
 	const char *text = wallet_err_text(wallet, err);
 	return text != perch_err_text(err) ? text : failure->text;
 }

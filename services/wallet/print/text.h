@@ -21,6 +21,9 @@ const char *wallet_err_text(const struct wallet *wallet, enum perch_err err);
 /* Return the sentence for a failed request, in the user's language. */
 const char *wallet_failure_text(const struct wallet *wallet, enum perch_err err,
 	const struct perch_failure *failure);
+/* Return `err`, or why the request has timed out, such as PERCH_ERR_RESET. */
+enum perch_err wallet_failure_cause(
+	enum perch_err err, const struct perch_failure *failure);
 /* Format a time as "2026-01-31 17:30:00 JST (08:30:00Z)". Return `out`. */
 const char *wallet_format_time(char out[64], int64_t time);
 /* Format a slot as its pad, start and end. Return `out`. */

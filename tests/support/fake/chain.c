@@ -155,6 +155,15 @@ void fake_chain_change(struct fake_chain *chain, uint8_t seed, uint64_t role)
 	add_op(chain, seed, (struct op){OP_SET_NODE, view_of(body, size)});
 }
 
+void fake_chain_reset(struct fake_chain *chain, uint8_t seed)
+{
+	struct op_reset_nodes reset = {fake_pair(seed).key};
+	uint8_t body[OP_RESET_NODES_BYTES_MAX];
+	size_t size = op_reset_nodes_encode(body, sizeof(body), &reset);
+
+	add_op(chain, seed, (struct op){OP_RESET_NODES, view_of(body, size)});
+}
+
 void fake_chain_weigh(struct fake_chain *chain, uint8_t seed, uint64_t weight)
 {
 	struct op_set_weight change = {fake_pair(seed).key, weight};

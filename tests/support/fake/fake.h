@@ -80,6 +80,8 @@ void fake_chain_join(struct fake_chain *chain, uint8_t number);
 void fake_chain_change(struct fake_chain *chain, uint8_t seed, uint64_t role);
 /* Add a block that gives the vote of the node with this seed another weight. */
 void fake_chain_weigh(struct fake_chain *chain, uint8_t seed, uint64_t weight);
+/* Add a block that resets the network to the node with this seed. */
+void fake_chain_reset(struct fake_chain *chain, uint8_t seed);
 /* Remove the last block. */
 void fake_chain_undo(struct fake_chain *chain);
 
@@ -94,6 +96,7 @@ struct fake {
 	uint64_t lie_from;      /* forge all blocks from this height */
 	bool mute;              /* the node answers only `hello` requests */
 	bool refuses_all;       /* admits no connection */
+	bool signs_alone;       /* certifies blocks as after a reset */
 	bool lists_unknown_key; /* claims that `other_pair` is a member */
 	/* If not 0: the node shows the block at this height in place of any
 	 * certified block, and its first transaction in place of any other. */

@@ -310,6 +310,12 @@ static void answer_certified(
 
 	certified.round =
 		sign_statement(fake, block, certified.signatures).round;
+	for (size_t i = 0; i < 3 && fake->signs_alone; i++) {
+		if (key_equal(&certified.signatures[i].signer, &fake->pair.key))
+			certified.signatures[0] = certified.signatures[i];
+		certified.signatures_count = 1;
+	}
+
 	fake_answer(fake, to, MESSAGE_CERTIFIED,
 		view_of(body,
 			certified_encode(body, sizeof(body), &certified)));

@@ -487,6 +487,39 @@ TEST(in_a_block_that_is_not_final)
 	assert_null(strstr(fixture.out, "reserved"));
 }
 
+/* Waiting does not help, so the cure comes before the transaction's status. */
+TEST(a_timeout_after_a_reset_names_the_cure)
+{
+	struct fake *nodes = fixture.net.nodes;
+
+	fake_chain_reset(&fixture.net.chain, 1);
+	fixture.net.chain.not_final = 1;
+	nodes[0].last_change = 1;
+	nodes[0].signs_alone = true;
+
+	/* The other nodes would deny the reset, so they answer only later. */
+	nodes[1].refusal = nodes[2].refusal = "busy";
+	pid_t child = start(RESERVE " --timeout 5s --json --config %C");
+	time_ms until = clock_monotonic() + 20000;
+	while (nodes[0].request_counts[MESSAGE_CHANGE_QUERY] == 0) {
+		assert_true(clock_monotonic() < until);
+		fake_network_step(&fixture.net);
+	}
+	nodes[1].refusal = nodes[2].refusal = NULL;
+
+	assert_int_equal(finish(child), 3);
+	assert_has(fixture.out, "ordered");
+	assert_has(fixture.out, "GENESIS.members");
+}
+
+TEST(a_timeout_names_its_cause_in_japanese)
+{
+	for (int i = 0; i < FAKE_NODES; i++)
+		fixture.net.nodes[i].refusal = "disk_full";
+	assert_err(
+		RESERVE " --timeout 3s --lang ja --config %C", 3, "ディスク");
+}
+
 /* The printed command has every option that tells whom to ask. A shell can read
  * it, although the name of the config file has a space. */
 TEST(ask_again_with_the_same_options)
