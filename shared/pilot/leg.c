@@ -418,6 +418,18 @@ static void compare_heights(struct pilot *pilot)
 	}
 }
 
+/* The evaluator can execute a new booking between the queries for its halves.
+ * The take-off is shown first all the same. */
+static bool overtakes_take_off(
+	const struct pilot *pilot, const struct perch_history *landing)
+{
+	const struct pilot_leg *leg = &pilot->flight.legs[LEG_TAKE_OFF];
+
+	return leg->exists && leg->reservation.state == 0 &&
+	       landing->transitions_count > 0 &&
+	       leg->read_height < landing->transitions[0].height;
+}
+
 /* Reading pauses at a go-around until its signer is known. */
 static void on_history(struct pilot *pilot, enum leg_end end,
 	const struct pilot_answer *answer)
@@ -429,7 +441,8 @@ static void on_history(struct pilot *pilot, enum leg_end end,
 		pilot_check_key(pilot, answer);
 		return;
 	}
-	if (!history_begin_page(&leg->cursor, answer->evaluator))
+	if ((end == LEG_LANDING && overtakes_take_off(pilot, page)) ||
+		!history_begin_page(&leg->cursor, answer->evaluator))
 		return;
 
 	for (size_t i = 0; i < page->transitions_count; i++) {

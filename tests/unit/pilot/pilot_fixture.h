@@ -45,6 +45,7 @@ static struct fake_host {
 	struct pilot_permits permits;
 	struct pilot_ending ending;
 	time_ms ended_at;
+	size_t states_shown[2];       /* by enum leg_end */
 	char screen[PILOT_TEXT_SIZE]; /* the ground station's last text */
 	char terminal[64 * PILOT_TEXT_SIZE];
 } host;
@@ -223,6 +224,8 @@ static inline void step(struct pilot_event event)
 			host.permits = action->permits;
 		} else if (action->kind == PILOT_SHOW_TEXT) {
 			show(&action->text);
+		} else if (action->kind == PILOT_SHOW_STATE) {
+			host.states_shown[action->end]++;
 		} else if (action->kind == PILOT_END) {
 			host.ending = action->ending;
 			host.ended_at = now;

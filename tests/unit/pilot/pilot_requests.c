@@ -207,6 +207,26 @@ TEST(a_flight_ends_although_its_proofs_never_come)
 	assert_int_equal(host.ending.outcome, PILOT_GRANTED);
 }
 
+/* The evaluator executes the booking between the first two queries. */
+TEST(a_new_flight_shows_its_take_off_first)
+{
+	settings.has_autopilot = false;
+	CALLS(READ_HISTORY).back_ms = SECOND;
+	run_for(1);
+	for (size_t i = 0; i < OPEN_MAX; i++) {
+		if (history_same_id(&open_calls[i].action.id, &take_off->id)) {
+			open_calls[i].history.transitions_count = 0;
+			open_calls[i].history.as_of.height--;
+		}
+	}
+
+	run_for(SECOND);
+	assert_int_equal(host.states_shown[LEG_LANDING], 0);
+	run_for(2 * SECOND);
+	assert_int_equal(host.states_shown[LEG_TAKE_OFF], 1);
+	assert_int_equal(host.states_shown[LEG_LANDING], 1);
+}
+
 /* ---- --emergency ---- */
 
 static void plan_emergency(void)
