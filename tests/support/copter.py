@@ -81,27 +81,36 @@ class Copter:
             self.items, self.item = items[:-1], 0
             self.send(TEXT, "B50s", 6, b"Flight plan received")
 
-    def send(self, message, form, *values):
+    def frame(self, message, form, *values):
         payload = struct.pack("<" + form, *values)
         self.sequence = (self.sequence + 1) % 256
         body = (
             struct.pack("<B2xBBBHx", len(payload), self.sequence, self.system, 1, message[0])
             + payload
         )
-        frame = b"\xfd" + body + checksum(body + bytes([message[1]]))
+        return b"\xfd" + body + checksum(body + bytes([message[1]]))
+
+    def send(self, message, form, *values):
+        self.send_frames(self.frame(message, form, *values))
+
+    def send_frames(self, *frames):
         for port in self.udp_ports if self.is_on else ():
-            self.socket.sendto(frame, ("127.0.0.1", port))
+            self.socket.sendto(b"".join(frames), ("127.0.0.1", port))
 
     def report(self):
+        """Use one datagram. The copter jumps, so half a report can be a state that
+        no test means, such as on the ground at the place of its flight."""
         height = 0 if self.state == GROUND else 10000
         status = 5 if self.is_failsafe else 3 if self.state == GROUND else 4
         boot_ms = 1 + int(1000 * (time.monotonic() - self.booted_at))
-        self.send(POSITION, "I4i8x", boot_ms, *self.place, height, height)
-        self.send(CURRENT, "HH", self.item, len(self.items[1:]))
-        self.send(STATE, "xB", self.state)
-        self.send(BATTERY, "35xb", self.battery_percent)
-        self.send(HOME, "2i44x", *self.home)
-        self.send(HEARTBEAT, "I5B", self.mode, 2, 3, 81 + 128 * self.is_armed, status, 3)
+        self.send_frames(
+            self.frame(POSITION, "I4i8x", boot_ms, *self.place, height, height),
+            self.frame(CURRENT, "HH", self.item, len(self.items[1:])),
+            self.frame(STATE, "xB", self.state),
+            self.frame(BATTERY, "35xb", self.battery_percent),
+            self.frame(HOME, "2i44x", *self.home),
+            self.frame(HEARTBEAT, "I5B", self.mode, 2, 3, 81 + 128 * self.is_armed, status, 3),
+        )
 
     def answer(self, frame):
         message, sender = frame[7], frame[5:7]

@@ -121,6 +121,12 @@ class Pilot(Copter):
         )
         return keyboard
 
+    def crash(self):
+        """Kill the wallet, and wait until its UDP port is free."""
+        wallet = self.cluster.processes.pop(self.name)
+        wallet.kill()
+        wallet.wait()
+
     def reads(self, text, seconds=60):
         self.seen = until(
             lambda: [i + 1 for i, line in enumerate(self.texts) if i >= self.seen and text in line],
@@ -224,11 +230,11 @@ def test_a_failsafe_return_and_a_new_battery():
         one.take_off("haneda/A")
         one.set(mode=RTL, is_failsafe=True)
         one.land("haneda/A")
+        one.reads("waiting for the next mission")
+        one.set(mode=AUTO)  # as PX4 does when it disarms; 3 s later, it would book
         one.ends("landed_elsewhere")
         one.expect_states("released occupied cancelled cancelled")
 
-        one.reads("waiting for the next mission")
-        one.set(mode=AUTO)  # as PX4 does by itself when it disarms
         count = len(cluster.log_rows("JA1", code="unheard"))
         one.set(is_on=False)
         cluster.wait_rows("JA1", count=count + 1, code="unheard")
@@ -430,7 +436,7 @@ def test_a_booking_without_an_answer_is_given_back():
             os.write(keyboard, b"y\n")
             one.reads("not booked")
         one.reads("landing slot kansai/B")
-        cluster.processes.pop("JA1").kill()
+        one.crash()
 
         one.upload(PADS["kansai/A"])
         one.start().reads("landing slot kansai/A")
@@ -554,7 +560,7 @@ def test_a_mission_is_shortened_while_the_wallet_is_down():
     with two_ports() as cluster:
         one = Pilot(cluster, "haneda/A", "kansai/A", "haneda/A").start()
         one.take_off("haneda/A")
-        cluster.processes.pop("JA1").kill()
+        one.crash()
         one.upload(PADS["kansai/A"])
         one.leave()
         one.start().land("kansai/A")
@@ -646,7 +652,7 @@ def test_a_late_aircraft_books_the_desks_later_flights_again():
 def land_before_the_mission_is_read(cluster, one, pad, **afterwards):
     one.approach(pad)
     one.reads("CLEARED to land")
-    cluster.processes.pop("JA1").kill()
+    one.crash()
 
     one.set(sends_mission=False)
     count = len(cluster.log_rows("JA1", leg="arrival", step="cleared"))
