@@ -13,9 +13,7 @@ import packages
 from cluster import DOUBLES, ENGINES, LONG, needs_etcd
 from conformance import (
     ATTACHING,
-    INQUIRING,
     SUBMITTING,
-    PortWorld,
     all_conform,
     denied_booking,
     false_readiness,
@@ -24,6 +22,8 @@ from conformance import (
     proof_in_answer,
     run_case,
 )
+from conformance_inquiries import INQUIRING
+from conformance_world import PortWorld
 
 
 def package_conforms(installed, ending):

@@ -16,6 +16,7 @@ import zmq
 from browser import axe, browser
 from cluster import BIN, Cluster, until
 from desk import Desk
+from hours_form import hours_of_form, random_hours
 from pyclient import Link, identity_of, unpack
 from signer import CODES, Signer
 from web_client import RAW, Web, get
@@ -29,7 +30,6 @@ NOW = int(time.time()) * 1000
 OFFSET = (12 - NOW % DAY // HOUR) * HOUR
 TODAY = NOW - (NOW + OFFSET) % DAY
 BACK, FORWARD = TODAY + 2 * DAY + 2 * HOUR, TODAY + 4 * DAY + 2 * HOUR
-WEEKDAYS = ["Mo", "Tu", "We", "Th", "Fr", "Sa", "Su"]
 MARKUP = "<img src=x onerror=alert(1)>"
 HEBREW, NAHA_NUMBER = "נמל נאהה", "+81 98-000-0002"
 CALL = 'a[href="tel:0300000003"]'
@@ -309,43 +309,6 @@ def test_wallet_and_desk_share_hours(cluster, web, desk, is_accessible):
     desk.sees("[data-kind=hours]", "always open")
 
 
-def random_hours(chance):
-    def days():
-        return ",".join(
-            "-".join(chance.sample(WEEKDAYS, chance.randint(1, 2)))
-            for _ in range(chance.randint(1, 2))
-        )
-
-    def spans():
-        return (
-            "off"
-            if chance.random() < 0.15
-            else ",".join(
-                f"{chance.randrange(24):02d}:00-{chance.randrange(25):02d}:00"
-                for _ in range(chance.randint(1, 2))
-            )
-        )
-
-    text = chance.choice(["", days() + " ", days() + " "]) + spans()
-    for _ in range(chance.randrange(3)):
-        text += chance.choice(["; ", ", "]) + days() + " " + spans()
-    return text + chance.choice(["", "", "; PH off", "; PH " + spans()])
-
-
-def hours_of_form(form):
-    """Return the open hours of days 1 to 6, of which the last is a holiday."""
-    found = set()
-    for day in range(7):
-        name = WEEKDAYS[time.strptime(date_of(day), "%Y-%m-%d").tm_wday]
-        if day == 6 and form["holidays"] != "same":
-            name, found = "PH", {hour for hour in found if hour < 6 * 24}
-        for period in form["periods"]:
-            start, end = int(period["from"][:2]), int(period["until"][:2])
-            if name in period["days"]:
-                found |= {24 * day + hour for hour in range(start, end + 24 * (end <= start))}
-    return {hour for hour in found if 24 <= hour < 7 * 24}
-
-
 def test_sentences_mean_what_the_ledger_reads(cluster, web, desk, count=40):
     """The form and the sentences come from the page's reading of a text."""
 
@@ -409,7 +372,11 @@ def test_sentences_mean_what_the_ledger_reads(cluster, web, desk, count=40):
     assert len(read) > count / 3, "the page reads many of the texts"
     for text, form in read:
         for spelling in (text, form["text"]):
-            assert hours_of_ledger(spelling) == hours_of_form(form), (text, spelling, form)
+            assert hours_of_ledger(spelling) == hours_of_form(form, date_of(0)), (
+                text,
+                spelling,
+                form,
+            )
 
 
 def test_busy_pad_is_closed_wholly(cluster, web, desk, is_accessible):

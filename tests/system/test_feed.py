@@ -13,7 +13,8 @@ import pytest
 import lies
 import signer
 from cluster import DOUBLES, Cluster, until
-from conformance import Client, PortWorld, World, new_cluster
+from conformance import new_cluster
+from conformance_world import Client, PortWorld, World
 from gate import Conduct, refused
 from pyclient import expect_refused, h, pack, unpack
 

@@ -20,7 +20,7 @@ import lies
 import perch
 import pyclient
 from cluster import Cluster, until
-from conformance import World
+from conformance_world import World
 from gate import SILENCE, Conduct, opened, refused
 
 WAIT_S = 60

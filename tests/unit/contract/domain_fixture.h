@@ -1,0 +1,335 @@
+/* tests/unit/contract/domain_fixture.h -- the state of a run of domain.c, and
+ * its random operations. */
+#ifndef PERCH_TESTS_UNIT_CONTRACT_DOMAIN_FIXTURE_H
+#define PERCH_TESTS_UNIT_CONTRACT_DOMAIN_FIXTURE_H
+
+#include "naive_fixture.h"
+
+#include "base/random.h"
+#include "sim/naive/random_policy.h"
+#include "sim/naive/account.h"
+#include "sim/naive/bill.h"
+#include "sim/naive/flight.h"
+#include "sim/naive/list.h"
+#include "sim/naive/policy_check.h"
+
+enum { OPS = 90000, TXS = 8, RESERVATIONS_MAX = 40, VOTERS = 7 };
+
+static const char *const ports[] = {"west", "east", "north", "wide", "none"};
+static const char *const pads[] = {"a", "b", "c", "d"};
+static const char *const serials[] = {"", "X1", "X2", "X3"};
+
+struct test_run {
+	struct genesis *genesis;
+	struct chain_fixture fixture;
+	struct tx_builder builder;
+	struct naive naive, before;
+	struct recent_events watch, watch_before;
+	struct random random;
+	time_ms now;
+	uint64_t number;
+	/* Write a transaction, and return the party that signs it. */
+	enum who (*write_tx)(struct test_run *t);
+	bool breaks_flights; /* see the test broken_flights */
+	size_t upgrade_from; /* count of operations before an upgrade */
+	size_t ops, own_ops, reverted, epochs, disputed,
+		codes[REFUSAL_LAST + 1], kinds[OP_LAST + 1];
+};
+
+static uint64_t draw(struct test_run *t, uint64_t bound)
+{
+	return random_below(&t->random, bound);
+}
+
+/* ---- random operations ---- */
+
+static time_ms some_time(struct test_run *t, uint64_t minutes)
+{
+	time_ms at = t->now + (time_ms)draw(t, minutes) * MINUTE;
+
+	return draw(t, 2) ? at / MINUTE * MINUTE : at + (time_ms)draw(t, 3);
+}
+
+static struct naive_entry some_entry(struct test_run *t)
+{
+	struct naive_entry nothing = {.id = {{1, 2, 3}}};
+	struct naive_entry one = nothing;
+
+	if (t->naive.count == 0 || draw(t, 30) == 0)
+		return nothing;
+	/* Prefer a reservation whose window has begun, or begins soon. */
+	for (int i = 0; i < 12; i++) {
+		one = t->naive.list[draw(t, t->naive.count)];
+		if (one.start <= t->now + MINUTE)
+			break;
+	}
+	return one;
+}
+
+static struct op_reserve some_reserve(struct test_run *t)
+{
+	time_ms start = some_time(t, draw(t, 3) ? 20 : 90);
+	struct op_reserve op = {
+		.port = view_text(ports[draw(t, 40) ? draw(t, 4) : 4]),
+		.pad = view_text(pads[draw(t, 10) ? draw(t, 2) : draw(t, 4)]),
+		.start = (uint64_t)start,
+		.end = (uint64_t)(start + 1 + (time_ms)draw(t, 9) * MINUTE),
+		.aircraft = view_text(serials[draw(t, 4)]),
+		.movement = draw(t, 3),
+		.wait = draw(t, 3) == 0,
+		.tier = draw(t, 6) == 0 ? draw(t, 4) : 0,
+		.price_max = draw(t, 12) ? PRICE_ANY : draw(t, 3000),
+		.hourly_max = draw(t, 30) ? PRICE_ANY : draw(t, 3000),
+		.currency = view_text("JPY"),
+		.alternate_price_max = draw(t, 12) ? PRICE_ANY : draw(t, 3000),
+		.alternate_hourly_max = draw(t, 30) ? PRICE_ANY : draw(t, 3000),
+		.alternate_currency = view_text("JPY"),
+		.notice_max = draw(t, 2) * HOUR,
+	};
+
+	if (draw(t, 30) == 0)
+		op.end = op.start + draw(t, 7) * (uint64_t)HOUR / 2;
+	if (draw(t, 100) == 0)
+		op.end = op.start + 24 * (uint64_t)HOUR * draw(t, 2) +
+			 draw(t, 2);
+	if (draw(t, 100) == 0) {
+		op.start += 30 * 24 * (uint64_t)HOUR;
+		op.end += 30 * 24 * (uint64_t)HOUR;
+	}
+	if (draw(t, 3) == 0) {
+		op.alternate_port = view_text(ports[draw(t, 4)]);
+		op.alternate_pad = view_text(pads[draw(t, 2)]);
+	}
+	return op;
+}
+
+static void add_pair(struct test_run *t, struct tx_builder *builder)
+{
+	struct op_reserve departure = some_reserve(t),
+			  arrival = some_reserve(t);
+
+	departure.pair = arrival.pair = 1 + draw(t, 200);
+	departure.movement = draw(t, 20) ? MOVEMENT_DEPARTURE : 0;
+	arrival.movement = MOVEMENT_ARRIVAL;
+	if (draw(t, 15))
+		arrival.aircraft = departure.aircraft;
+	if (draw(t, 15))
+		arrival.tier = departure.tier;
+	if (draw(t, 6)) {
+		arrival.start = departure.start + 60000 + draw(t, 5) * 60000;
+		arrival.end = arrival.start + (1 + draw(t, 6)) * 60000;
+	}
+	ADD_OP(builder, op_reserve, &departure);
+	ADD_OP(builder, op_reserve, &arrival);
+}
+
+static uint64_t draw_for_op(void *t, uint64_t bound)
+{
+	return draw(t, bound);
+}
+
+/* Choose an operation about this reservation, in most cases the next step of
+ * its flight. Operations of the authority are rare, because each changes a lot.
+ * Movements without a clearance are rare, because they block the pad. */
+static uint64_t some_kind(struct test_run *t, const struct naive_entry *at)
+{
+	bool cleared = at->state == RESERVATION_CLEARED;
+	uint64_t kind = next_op(t->fixture.memory.state, &at->id);
+
+	if (cleared && draw(t, 4) == 0)
+		return draw(t, 2) ? OP_REVOKE : OP_GO_AROUND;
+	/* Stays are rare, and each run must see one parked. */
+	if (naive_is_on_pad(at) && t->kinds[OP_PARKED] == 0 &&
+		t->naive.protocol.version >= 2)
+		return OP_PARKED;
+	if (naive_is_on_pad(at) && draw(t, 3) == 0)
+		return draw(t, 2) ? OP_PARKED : OP_DEPARTED;
+	if (at->airborne && draw(t, 12) == 0)
+		return draw(t, 2) ? OP_END_FLIGHT : OP_ABORT_TAKE_OFF;
+	if (kind != OP_RESERVE && draw(t, 3))
+		return kind;
+	do {
+		kind = 1 + draw(t, OP_LAST);
+	} while (kind == OP_RESERVE || !naive_has(kind) ||
+		 (op_find(kind)->roles >> ROLE_AUTHORITY & 1 &&
+			 kind != OP_OPEN_PAD && kind != OP_SET_WEIGHT &&
+			 kind != OP_SET_ENGINE && kind != OP_SET_TIME &&
+			 kind != OP_REGISTER_AIRCRAFT &&
+			 kind != OP_DESCRIBE_AIRCRAFT && draw(t, 8)) ||
+		 ((kind == OP_DEPARTED || kind == OP_LANDED ||
+			  kind == OP_REMOVE_DEVICE) &&
+			 draw(t, 8)));
+	return kind;
+}
+
+/* Return a party that, in most cases, has the right to sign this operation. */
+static enum who some_signer(
+	struct test_run *t, uint64_t kind, const struct naive_entry *at)
+{
+	unsigned roles = op_find(kind)->roles;
+	bool west =
+		view_equal(t->genesis->ports[at->port].name, view_text("west"));
+
+	if (draw(t, 25) == 0)
+		return (enum who)draw(t, WHO_COUNT - 1);
+	if ((roles >> ROLE_OPERATOR & 1) != 0 && draw(t, 4))
+		return owner_of(at);
+	if ((roles >> ROLE_CONTROLLER & 1) != 0 && draw(t, 4))
+		return west ? WEST_TOWER : TOWER;
+	return (roles >> ROLE_AUTHORITY & 1) != 0 ? AUTHORITY : owner_of(at);
+}
+
+static struct op_source source_of(struct test_run *t)
+{
+	static const enum who parties[] = {
+		ALICE, BOB, CAROL, DOWN, UNKNOWN_KEY};
+	static struct key keys[sizeof(parties) / sizeof(parties[0])];
+	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
+		keys[i] = keys_of(parties[i])->key;
+	return (struct op_source){
+		.state = t->fixture.memory.state,
+		.now = t->now,
+		.keys = keys,
+		.key_count = sizeof(keys) / sizeof(keys[0]),
+		.draw = draw_for_op,
+		.context = t,
+	};
+}
+
+/* Add an operation about a reservation. Return the party that signs it. */
+static enum who add_op_on(
+	struct test_run *t, const struct naive_entry *at, uint64_t kind)
+{
+	uint8_t body[OP_BODY_BYTES_MAX];
+	struct op_source source = source_of(t);
+	size_t size = random_op(&source, kind, &at->id, body);
+
+	assert_true(size <= sizeof(t->builder.bodies[0]));
+	memcpy(t->builder.bodies[t->builder.tx.ops_count], body, size);
+	add_encoded_op(&t->builder, kind, size);
+	return some_signer(t, kind, at);
+}
+
+/* Return an operation that this run has never granted, or 0. */
+static uint64_t missing_kind(struct test_run *t)
+{
+	uint64_t first = draw(t, OP_LAST);
+
+	for (uint64_t i = 0; i < OP_LAST; i++) {
+		uint64_t kind = 1 + (first + i) % OP_LAST;
+
+		if (kind > OP_RESERVE && naive_has(kind) && t->kinds[kind] == 0)
+			return kind;
+	}
+	return 0;
+}
+
+/* Write a random transaction. Return the party that signs it. */
+static enum who write_random_tx(struct test_run *t)
+{
+	enum who who = (enum who)draw(t, 3);
+	struct op_reservation short_op = {view_text(ports[draw(t, 5)]),
+		draw(t, 4) ? PRICE_ANY : 0, PRICE_ANY};
+
+	start_tx(&t->builder, who, ++t->number, t->now + MINUTE, draw(t, 2));
+
+	/* Chance alone grants some operations only about twice in a run. */
+	uint64_t missing = t->ops > OPS / 2 ? missing_kind(t) : 0;
+	if (missing != 0 && t->naive.count > 0 && draw(t, 4) == 0)
+		return add_op_on(
+			t, &t->naive.list[draw(t, t->naive.count)], missing);
+
+	if (draw(t, 8) == 0) {
+		t->builder.tx.mode = TX_MODE_ALL;
+		add_pair(t, &t->builder);
+		return who;
+	}
+	/* Now and then, add an operation on a reservation even if there are
+	 * few: otherwise the authority could not act once all operators are
+	 * suspended. */
+	if ((draw(t, 3) != 0 && t->naive.count > 8) || draw(t, 50) == 0) {
+		struct naive_entry at = some_entry(t);
+		who = add_op_on(t, &at, some_kind(t, &at));
+		if (draw(t, 4))
+			return who;
+		at = some_entry(t);
+		add_op_on(t, &at, some_kind(t, &at));
+	}
+	for (uint64_t i = draw(t, 50) ? 1 + draw(t, 3) : 60; i > 0; i--) {
+		struct op_reserve op = some_reserve(t);
+
+		if (draw(t, 15) == 0)
+			ADD_OP(&t->builder, op_reservation, &short_op);
+		else
+			ADD_OP(&t->builder, op_reserve, &op);
+	}
+	return who;
+}
+
+/* ---- operations on reservations of their own transaction ---- */
+
+static struct id own_id(const struct tx *tx, size_t op_index)
+{
+	return reservation_id_of(&tx->wallet, &tx->id, op_index);
+}
+
+/* Move the last operation to this place. The id of a reservation depends on
+ * the place of its `reserve`, so correct the ids in all operations. */
+static void move_last_op(struct tx_builder *builder, size_t place)
+{
+	struct tx *tx = &builder->tx;
+	struct op last = tx->ops[tx->ops_count - 1];
+
+	for (size_t i = tx->ops_count - 1; i > place; i--) {
+		struct id before = own_id(tx, i - 1), after = own_id(tx, i);
+
+		tx->ops[i] = tx->ops[i - 1];
+		for (size_t k = 0; k < tx->ops_count; k++) {
+			void *at = memmem(builder->bodies[k],
+				sizeof(builder->bodies[k]), &before, ID_SIZE);
+
+			if (at != NULL)
+				memcpy(at, &after, ID_SIZE);
+		}
+	}
+	tx->ops[place] = last;
+}
+
+static uint64_t some_operator_kind(struct test_run *t)
+{
+	uint64_t kind;
+
+	do {
+		kind = 1 + draw(t, OP_LAST);
+	} while ((op_find(kind)->roles >> ROLE_OPERATOR & 1) == 0);
+	return kind;
+}
+
+/* Insert an operation about a reservation that this transaction makes, at any
+ * later place: also between the two halves of a flight, unless version 1 would
+ * then break an invariant. A dry run makes that reservation, so that the
+ * operation's fields fit it. */
+static void insert_own_op(struct test_run *t)
+{
+	static struct tx_result result;
+	struct state *state = t->fixture.memory.state;
+	size_t count = t->builder.tx.ops_count, target = draw(t, count);
+	struct naive_entry own = {.id = own_id(&t->builder.tx, target)};
+	struct record_reservation made;
+	arena_mark mark = arena_now(state_arena(state));
+	bool member_free = false;
+
+	contract_begin(state, state_height(state) + 1, t->now, NULL);
+	execute_tx(state, &t->builder, 0, &member_free, &result, NULL);
+	if (state_reservation(state, &own.id, &made)) {
+		add_op_on(t, &own, some_operator_kind(t));
+		move_last_op(&t->builder,
+			t->breaks_flights || t->naive.protocol.version > 1
+				? target + 1 + draw(t, count - target)
+				: count);
+		t->own_ops++;
+	}
+	arena_rollback(state_arena(state), mark);
+}
+
+#endif
