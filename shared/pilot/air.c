@@ -321,9 +321,8 @@ static void check_time_left(struct pilot *pilot)
 	struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
 	bool can_wait = !is->is_battery_low && !is->is_failsafe &&
 			(is->is_held || is->landed != LANDING);
-	bool is_short = can_wait &&
-			leg->reservation.end <
-				pilot->now + pilot->flight.goal.remaining_ms;
+	bool is_short =
+		can_wait && leg->reservation.end < pilot_touchdown_at(pilot);
 
 	leg->is_cut_short &= is_short;
 	if (!is_short || leg->reservation.state != PERCH_CONFIRMED)

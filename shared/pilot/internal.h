@@ -92,6 +92,7 @@ time_ms pilot_cleared_until(
 bool pilot_has_left(const struct pilot *pilot);
 /* True if an abort has kept the aircraft on its pad. */
 bool pilot_has_stayed(const struct pilot *pilot);
+time_ms pilot_touchdown_at(const struct pilot *pilot); /* if cleared now */
 /* True if the aircraft's status can be older than the leg's last change. */
 bool pilot_awaits_telemetry(const struct pilot *pilot, enum leg_end end);
 /* True if the reservation has ended in blocks that the evaluator lacks. */

@@ -9,6 +9,7 @@
 enum {
 	HEAD_MS = 2000, /* between two checks of the evaluator's height */
 	BEHIND_MS = 6000,
+	RESUME_MS = 10000,   /* to leave a hold, and to gain speed */
 	TELEMETRY_MS = 5000, /* a silent link counts as lost sooner */
 	/* A port answers a request to take off for 2 minutes, and not at all if
 	 * it came before the aircraft or before the pad's release. */
@@ -49,6 +50,12 @@ bool leg_is_over(const struct pilot_leg *leg)
 bool pilot_awaits_telemetry(const struct pilot *pilot, enum leg_end end)
 {
 	return pilot->now < pilot->flight.legs[end].changed_at + TELEMETRY_MS;
+}
+
+time_ms pilot_touchdown_at(const struct pilot *pilot)
+{
+	return pilot->now + pilot->flight.goal.remaining_ms +
+	       (pilot->aircraft.is_held ? RESUME_MS : 0);
 }
 
 bool pilot_has_left(const struct pilot *pilot)
@@ -272,11 +279,8 @@ static void on_proof(struct pilot *pilot, enum leg_end end,
 	leg->proof = *proof;
 
 	bool is_short =
-		end == LEG_LANDING &&
-		proof->until < pilot->now + pilot->flight.goal.remaining_ms;
-	/* A flight from a field would get no new window from the port. */
-	leg->is_cut_short = is_short && proof->until >= leg->reservation.end &&
-			    (leg->reservation.flags & PERCH_AIRBORNE) != 0;
+		end == LEG_LANDING && proof->until < pilot_touchdown_at(pilot);
+	leg->is_cut_short = is_short && proof->until >= leg->reservation.end;
 	if (is_short)
 		pilot_report(pilot, "short_clearance",
 			N_("clearance may end before touchdown"));

@@ -141,16 +141,23 @@ TEST(a_landing_that_the_ports_report_has_left_over_is_ended)
 	}
 }
 
-TEST(a_hold_for_a_clearance_that_is_too_short_shows_no_green)
+TEST(a_clearance_without_time_to_leave_the_hold_does_not_end_it)
 {
-	leave();
-	run_to(MINUTE);
-	aircraft.is_near = aircraft.is_held = true;
-	run_for(SECOND);
-	landing->end = began + now + MINUTE;
-	clear(landing, MINUTE);
-	run_for(SECOND);
-	assert_screen("NOT cleared: kansai/A slot too short");
+	for (int is_from_field = 0; is_from_field < 2; is_from_field++) {
+		set_up();
+		leave();
+		run_to(MINUTE);
+		aircraft.is_near = aircraft.is_held = true;
+		run_for(SECOND);
+
+		landing->flags = is_from_field ? 0 : PERCH_AIRBORNE;
+		landing->has_pair = false;
+		landing->end = began + now + FLIGHT_MS + 5 * SECOND;
+		clear(landing, FLIGHT_MS + 5 * SECOND);
+		run_for(SECOND);
+		assert_screen("NOT cleared: kansai/A slot too short");
+		assert_int_equal(host.permits.until[0][LEG_LANDING], 0);
+	}
 }
 
 TEST(a_paused_mission_takes_an_offered_pad_only_there_and_by_hand)
