@@ -98,7 +98,8 @@ struct island_aircraft {
 	struct island_radio radios[RADIO_ENDS];
 	struct island_crew crew;
 	struct island_watch watch;
-	struct apron_pad *goal; /* its true destination; NULL: a field */
+	struct apron_pad *goal;        /* its true destination; NULL: a field */
+	struct apron_pad *descent_pad; /* below its present descent, or NULL */
 	time_ms claimed_at[ISLAND_PADS]; /* a port had to suspect it there */
 	enum craft_mode noted_mode;      /* the story's last one */
 	struct island_wallet wallet;

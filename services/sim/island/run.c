@@ -217,6 +217,21 @@ static void note_overhead(
 	}
 }
 
+/* An aircraft that breaks off its descent to a pad gives up that pad's order,
+ * like one that goes around in apron/trouble.c. */
+static void note_descent(
+	struct island *island, struct island_aircraft *aircraft)
+{
+	const struct craft *craft = &aircraft->craft;
+	struct apron_pad *pad = aircraft->descent_pad;
+
+	if (pad != NULL && craft->landed == IN_AIR)
+		pad->owed_until[aircraft->twin->index] = 0;
+	aircraft->descent_pad = craft->landed == LANDING
+					? island_pad_near(island, craft->place)
+					: NULL;
+}
+
 /* Somebody at the pad steers it off another aircraft, in the last moment. */
 static void fly(struct island *island, struct island_aircraft *aircraft)
 {
@@ -232,6 +247,7 @@ static void fly(struct island *island, struct island_aircraft *aircraft)
 	}
 
 	craft_step(craft);
+	note_descent(island, aircraft);
 	note_overhead(island, aircraft);
 	aircraft->goal = island_pad_at(
 		island, craft->landed == ON_GROUND ? craft->place

@@ -349,6 +349,18 @@ TEST(a_hold_from_before_an_order_does_not_break_that_order_off)
 	assert_int_equal(lookout.fleet.pads[PAD_A].broken_off, 0);
 }
 
+TEST(only_a_descent_to_the_cleared_pad_can_be_broken_off)
+{
+	for (int north = 0; north <= 40; north += 40) {
+		clear(start(PERCH_ARRIVAL));
+		*one = (struct craft){LANDING, north, 18};
+		run(5 * SECOND);
+		one->landed = IN_AIR;
+		run(4 * SECOND);
+		assert_int_equal(has_sent(CORE_TX_GO_AROUND), north == 0);
+	}
+}
+
 TEST(a_drifting_height_at_a_stop_is_no_take_off)
 {
 	start(PERCH_DEPARTURE);

@@ -237,7 +237,7 @@ static void in_air(
 		vehicle->moving |= set_of(vehicle->pad);
 	} else if (vehicle->landed == LANDING && landed != LANDING &&
 		   cleared >= 0 && !vehicle->is_in_failsafe &&
-		   vehicle->reported_since >= fleet->pads[cleared].cleared_at) {
+		   fleet->pads[cleared].is_approached) {
 		fleet->pads[cleared].broken_off++;
 	} else if (vehicle->landed == UNDEFINED && !vehicle->has_flown) {
 		has_departed_before(fleet, vehicle);
@@ -401,6 +401,17 @@ static void note_descent(
 	}
 }
 
+/* A broken-off approach ends an order. The end of any other descent says
+ * nothing about that order. */
+static void note_approach(struct fleet *fleet, const struct vehicle *vehicle)
+{
+	int pad = cleared_to_land(fleet, vehicle);
+
+	if (pad >= 0 && vehicle->reported == LANDING)
+		fleet->pads[pad].is_approached =
+			!is_located(fleet, vehicle) || vehicle->near == pad;
+}
+
 /* Apply a state that has lasted long enough. */
 static void count_state(
 	struct fleet *fleet, struct vehicle *vehicle, enum landed landed)
@@ -515,6 +526,7 @@ void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 	note_descent(fleet, vehicle, landed);
 
 	bool counts = record_report(fleet, vehicle, landed);
+	note_approach(fleet, vehicle);
 	claim_blindly(fleet, vehicle);
 	if (counts)
 		count_state(fleet, vehicle, landed);

@@ -100,7 +100,8 @@ struct vehicle {
 struct fleet_pad {
 	bool is_cleared, closed, by_air, has_position;
 	struct movement movement;
-	time_ms cleared_at; /* a renewal keeps this */
+	/* The aircraft's last descent was here, and during this order. */
+	bool is_approached;
 	uint32_t broken_off;
 	time_ms lifted_at;
 	time_ms resumed_until; /* end of a take-off of an earlier process */

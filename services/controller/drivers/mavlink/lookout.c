@@ -197,7 +197,7 @@ enum err lookout_clear(
 	 */
 	if (!p->is_cleared) {
 		contact_of(lookout, vehicle)->text[0] = '\0';
-		p->cleared_at = lookout->fleet.now;
+		p->is_approached = false;
 	}
 	p->closed = false;
 	p->is_cleared = true;
