@@ -473,6 +473,20 @@ static bool delays_take_off(
 	return false;
 }
 
+/* The move of a landing can cross the end of the take-off that needs it. */
+static void note_queue(const struct apron *apron, struct apron_pad *pad)
+{
+	for (size_t i = 0; pad->aircraft != NULL && i < apron->booking_count;
+		i++) {
+		const struct apron_booking *landing = &apron->bookings[i];
+
+		if (landing->pad == pad &&
+			(landing->flags & RECORD_AIRBORNE) != 0 &&
+			delays_take_off(apron, landing))
+			pad->queued_at = apron->now;
+	}
+}
+
 /* A landing may be moved if it is contingent, if its aircraft has waited, or if
  * its window runs out. The aircraft may also stand on another pad. After an
  * outage, the controller may act on old news. */
@@ -503,6 +517,7 @@ void rules_on_withdrawal(
 		(before->state == RESERVATION_CONFIRMED &&
 			(before->end < now + MINUTE_MS ||
 				delays_take_off(apron, before) ||
+				apron->now < pad->queued_at + STALE_MS ||
 				(asked != 0 &&
 					asked < now - 25 * SECOND_MS))) ||
 		rules_healthy_since(apron, pad->port) > now - REASON_MS ||
@@ -714,4 +729,5 @@ void rules_check_orders(struct apron *apron, struct apron_pad *pad)
 			check_clearance(apron, pad, &apron->aircraft[i / 2],
 				i % 2 != 0);
 	}
+	note_queue(apron, pad);
 }

@@ -30,13 +30,6 @@ void rules_on_movement(struct apron *apron, struct apron_pad *pad,
 		&pad->bases[aircraft->index][is_arrival];
 	const struct station_pad *device = pad->device;
 	bool is_crowded = pad->changed_before > apron->now - MEASURE_MS;
-	const struct apron_movement *last = last_movement(pad);
-
-	/* A port without a sensor that has missed a take-off cannot tell the
-	 * return from a stay. */
-	is_crowded |= apron->options->has_missions && is_arrival &&
-		      last->aircraft == aircraft && last->by_air &&
-		      !last->was_measured && !last->is_reported;
 
 	/* Anything but an ordered flight can be in the way of an order. */
 	if (pad->mover != aircraft)

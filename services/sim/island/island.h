@@ -87,7 +87,12 @@ struct island_watch {
 	bool was_seen_flying; /* by its wallet, after the climb */
 	time_ms excused_at;   /* the last time with a reason to wait */
 	time_ms rivalled_at;  /* the last time with a reason to take its pad */
-	time_ms landed_clear_at; /* its last touchdown with a clearance */
+	/* Its last movement, by pad and is_arrival. */
+	struct island_movement {
+		time_ms at,
+			until; /* the planned end of its clearance; 0: none */
+		bool was_ordered;
+	} movements[ISLAND_PADS][2];
 };
 
 struct island_aircraft {

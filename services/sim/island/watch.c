@@ -175,13 +175,17 @@ bool watch_movement(struct island *island, struct island_aircraft *aircraft,
 	struct island_watch *watch = &aircraft->watch;
 	time_ms cleared_at =
 		watch->cleared_at[island_pad_number(pad)][is_arrival];
+	const struct apron_basis *basis = basis_of(aircraft, pad, is_arrival);
 	bool has_clearance = is_cleared(island, aircraft, pad, is_arrival);
 	/* From then on, the movement could not be stopped any more. */
 	time_ms bound_at = is_arrival ? watch->level_at - 30 * SECOND_MS
 				      : apron->now - 10 * SECOND_MS;
 
 	watch->green_pad = NULL;
-	watch->landed_clear_at = is_arrival && has_clearance ? apron->now : 0;
+	watch->movements[island_pad_number(pad)][is_arrival] =
+		(struct island_movement){apron->now,
+			has_clearance ? basis->cleared_until : 0,
+			pad->device->order.until > basis->cleared_at};
 	if (latest(cleared_at, watch_informed_since(island)) < bound_at &&
 		!has_clearance && was_protected(island, aircraft, bound_at))
 		story_fail(apron, is_arrival ? 2 : 4, pad, twin,
@@ -283,9 +287,9 @@ static void check_pilot(struct island *island, struct island_aircraft *aircraft,
 
 /* ---- rule 9 ---- */
 
-/* This also holds for a touchdown that the port has not heard. People can have
+/* This also holds for a movement that the port has not heard. People can have
  * closed the pad before the report. */
-static void check_landed(struct island *island, const struct apron_fact *fact)
+static void check_report(struct island *island, const struct apron_fact *fact)
 {
 	struct apron *apron = &island->apron;
 	struct detail_fact detail;
@@ -302,15 +306,26 @@ static void check_landed(struct island *island, const struct apron_fact *fact)
 		return;
 
 	const struct island_watch *watch = &island->aircraft[twin->index].watch;
+	bool lands = fact->op->kind == OP_LANDED;
+	size_t number = island_pad_number(pad);
+	const struct island_movement *moved = &watch->movements[number][lands];
+	time_ms disturbed_at = latest(lands ? watch->rivalled_at : 0,
+		latest(pad->overruled_at, twin->overruled_at));
+
 	apron->tally.incursions++;
-	if (twin->pad == pad && watch->landed_clear_at == twin->stands_since &&
-		latest(latest(watch->rivalled_at, pad->overruled_at),
-			twin->overruled_at) <
-			watch->landed_clear_at - NEWS_MS &&
-		apron->now < watch->cleared_until)
+	if (moved->until == 0 || disturbed_at >= moved->at - NEWS_MS ||
+		(lands &&
+			(twin->pad != pad || twin->stands_since != moved->at)))
+		return;
+
+	/* A port needs a few reports to notice a movement, and a silence. */
+	bool has_lasted =
+		watch->cleared_at[number][lands] > moved->at + 2 * NEWS_MS;
+	if ((lands && apron->now < moved->until) ||
+		(moved->was_ordered && has_lasted))
 		story_fail(apron, 9, pad, twin,
-			"the cleared landing of %s is recorded as an incursion",
-			twin->name);
+			"the cleared %s of %s is recorded as an incursion",
+			lands ? "landing" : "take-off", twin->name);
 }
 
 /* ---- entry points ---- */
@@ -326,8 +341,8 @@ void watch_op(struct island *island, const struct apron_fact *fact)
 	if (letter->by != BY_CONTROLLER)
 		return;
 
-	if (kind == OP_LANDED)
-		check_landed(island, fact);
+	if (kind == OP_LANDED || kind == OP_DEPARTED)
+		check_report(island, fact);
 	else if (kind == OP_REVOKE || kind == OP_GO_AROUND)
 		check_withdrawal(island,
 			&island->aircraft[fact->before.aircraft->index],
