@@ -338,7 +338,7 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 	struct core_pad *p = &core->pads[pad];
 	struct journal_pad *kept = core_journal(core, pad);
 	int64_t *times[] = {&p->unknown_since, &p->refused_since,
-		&p->unheard_at, &p->stands_since, &p->stopped_at,
+		&p->unheard_at, &p->stands_since, &p->left_at, &p->stopped_at,
 		&p->idle_since, &p->pending.retry_at,
 		&p->outage.pending.retry_at, &p->outage.seen_at,
 		&p->outage.sent_at, &p->outage.ended_at,

@@ -116,30 +116,111 @@ static int64_t touchdown_time(
 	return time_of(core, state->landed_at, state);
 }
 
+/* Note that the aircraft in `departed_aircraft` has flown off the pad. */
+static void set_left(struct core_pad *p, int64_t time)
+{
+	p->state.aircraft[0] = '\0';
+	p->left_at = time;
+	p->was_measured = p->was_empty = true;
+}
+
+/* Before the first measurement, only an order of an earlier process shows which
+ * aircraft was on the pad. */
 static void note_take_off(
 	struct core *core, size_t pad, const struct pad_state *now)
 {
 	struct core_pad *p = &core->pads[pad];
+	const char *aircraft =
+		p->was_measured ? p->state.aircraft : p->departed_aircraft;
+	bool was_there =
+		p->was_measured ? core_was_occupied(p) : aircraft[0] != '\0';
 
-	/* This aircraft took off before this process began. */
-	if (!p->was_measured && p->departed_aircraft[0] != '\0' &&
-		driver_has_departed(now, p->departed_aircraft)) {
-		add_movement(core, pad, false, p->departed_aircraft,
-			lift_off_time(core, now));
-		p->left_at = lift_off_time(core, now);
-		p->was_measured = p->was_empty = true;
-	}
+	if (!was_there || !driver_has_departed(now, aircraft))
+		return;
+	add_movement(core, pad, false, aircraft, lift_off_time(core, now));
+	memmove(p->departed_aircraft, aircraft, sizeof(p->departed_aircraft));
+	set_left(p, lift_off_time(core, now));
+}
 
-	if (core_was_occupied(p) &&
-		driver_has_departed(now, p->state.aircraft)) {
-		add_movement(core, pad, false, p->state.aircraft,
-			lift_off_time(core, now));
-		memcpy(p->departed_aircraft, p->state.aircraft,
-			sizeof(p->departed_aircraft));
-		p->state.aircraft[0] = '\0';
-		p->left_at = lift_off_time(core, now);
-		p->was_empty = true;
+/* A new process can find the pad's occupant in the air above it. Its touchdown
+ * is a new landing. Its take-off may be on the ledger already. */
+static void note_return(
+	struct core *core, size_t pad, const struct pad_state *now)
+{
+	struct core_pad *p = &core->pads[pad];
+
+	if (p->was_measured || p->departed_aircraft[0] != '\0' ||
+		now->is == PAD_OCCUPIED || now->settled_overhead[0] == '\0')
+		return;
+
+	const struct core_reservation *occupant = core_occupant(core, pad);
+	if (occupant == NULL ||
+		strcmp(occupant->ledger.aircraft, now->settled_overhead) != 0)
+		return;
+	memcpy(p->departed_aircraft, now->settled_overhead,
+		sizeof(p->departed_aircraft));
+	set_left(p, core->now);
+}
+
+/* True if the timetable shows every report about the pad, also those of an
+ * earlier process. Only then does a difference prove an unreported movement. */
+static bool has_all_reports(const struct core *core, size_t pad)
+{
+	return core_is_synced(core) &&
+	       core->read_height >= core->pads[pad].fact_height;
+}
+
+/* Return the aircraft's unreported take-off with the last clearance, or NULL.
+ */
+static struct core_reservation *find_last_unreported(
+	struct core *core, size_t pad, const char *aircraft)
+{
+	struct core_reservation *last = NULL;
+
+	for (size_t i = 0; i < core->count; i++) {
+		struct core_reservation *one = &core->reservations[i];
+
+		if (one->pad == pad &&
+			(one->ledger.flags & PERCH_UNREPORTED) != 0 &&
+			core_could_be(one, aircraft) &&
+			(last == NULL ||
+				one->ledger.until > last->ledger.until))
+			last = one;
 	}
+	return last;
+}
+
+/* True if the pad's last aircraft can have left with this take-off, and no
+ * report says so. A clearance that had ended before the aircraft came, or
+ * before a measured lift-off, is another flight's. */
+static bool lacks_report(
+	struct core *core, const struct core_reservation *take_off)
+{
+	if (take_off == NULL)
+		return false;
+
+	const struct core_pad *p = &core->pads[take_off->pad];
+	return core_journal(core, take_off->pad)->count == 0 &&
+	       !p->pending.is_sent && has_all_reports(core, take_off->pad) &&
+	       take_off->ledger.until >= p->stands_since &&
+	       take_off->ledger.until >= p->left_at;
+}
+
+/* An aircraft that comes by air has not stayed. If its take-off from this pad
+ * has no report, nothing shows that it has missed its clearance. */
+static void add_missed_take_off(
+	struct core *core, size_t pad, const struct pad_state *now)
+{
+	const struct core_reservation *take_off =
+		find_last_unreported(core, pad, now->aircraft);
+	int64_t time = touchdown_time(core, now);
+
+	if (now->aircraft[0] == '\0' || !lacks_report(core, take_off) ||
+		take_off->ledger.until == 0)
+		return;
+	if (take_off->ledger.until < time)
+		time = take_off->ledger.until;
+	add_movement(core, pad, false, now->aircraft, time - 1);
 }
 
 /* An object that gets its name later is the same object, unless the pad was
@@ -152,17 +233,22 @@ static void note_arrival(
 			now->aircraft[0] != '\0' &&
 			strcmp(p->state.aircraft, now->aircraft) != 0;
 
-	if (p->state.aircraft[0] == '\0' && now->aircraft[0] != '\0' &&
-		llabs(now->measured - p->state.measured) > CORE_UNKNOWN_MS)
-		p->stands_since = now->measured;
-	if (p->was_measured && !p->was_empty && !is_other)
+	if (p->was_measured && !p->was_empty && !is_other) {
+		if (p->state.aircraft[0] == '\0' && now->aircraft[0] != '\0' &&
+			llabs(now->measured - p->state.measured) >
+				CORE_UNKNOWN_MS)
+			p->stands_since = now->measured;
 		return;
+	}
+
 	if (is_other)
 		p->is_unvacated = false; /* the first aircraft has gone */
-	p->stands_since = touchdown_time(core, now);
-	if (p->was_measured && now->by_air)
+	if (p->was_measured && now->by_air) {
+		add_missed_take_off(core, pad, now);
 		add_movement(core, pad, true, now->aircraft,
 			touchdown_time(core, now));
+	}
+	p->stands_since = touchdown_time(core, now);
 }
 
 static void note_idle(struct core_pad *pad, const struct pad_state *state)
@@ -196,6 +282,7 @@ void core_on_measured(
 	if (!p->was_measured)
 		p->broken_off = state->broken_off;
 	note_take_off(core, pad, state);
+	note_return(core, pad, state);
 	if (state->unheard[0] != '\0') {
 		memcpy(p->unheard, state->unheard, sizeof(p->unheard));
 		p->unheard_at = core->now;
@@ -391,7 +478,7 @@ static struct core_reservation *find_cleared_departure(
 	return cleared != NULL && cleared->ledger.movement == PERCH_DEPARTURE &&
 			       core_could_be(cleared, aircraft)
 		       ? cleared
-		       : core_find_unreported(core, pad, aircraft);
+		       : find_last_unreported(core, pad, aircraft);
 }
 
 /* Return the reservation with which an aircraft has left, or NULL. */
@@ -418,14 +505,6 @@ static void report_empty(
 
 	tx.time = time;
 	submit_fact(core, &tx, occupant, out);
-}
-
-/* True if the timetable shows every report about the pad, also those of an
- * earlier process. Only then does a difference prove an unreported movement. */
-static bool has_all_reports(const struct core *core, size_t pad)
-{
-	return core_is_synced(core) &&
-	       core->read_height >= core->pads[pad].fact_height;
 }
 
 /* Go on with a report that an earlier process may have sent. */
@@ -684,12 +763,8 @@ static void find_leaving(
 					  core, pad, p->departed_aircraft)
 				: NULL;
 
-	/* A clearance that had ended before the aircraft came, or before a
-	 * lift-off that is reported, is another flight's. */
 	p->stay = (struct reported_stay){0};
-	if (take_off != NULL && has_all_reports(core, pad) &&
-		take_off->ledger.until >= p->stands_since &&
-		take_off->ledger.until >= p->left_at)
+	if (lacks_report(core, take_off))
 		add_movement(core, pad, false, p->departed_aircraft,
 			lift_off_time(core, &p->state));
 	else if (occupant != NULL || p->ledger.blocked)

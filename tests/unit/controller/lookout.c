@@ -92,6 +92,18 @@ static void start_lookout(struct lookout_memory memory)
 	fleet_add(&lookout.fleet, "JA02", -1);
 }
 
+static void restart(void)
+{
+	const struct interlock_record *record = &fixture.interlock.record;
+
+	start_lookout(lookout_save(&lookout, 0));
+	for (size_t i = 0; i < record->count; i++)
+		lookout_resume(&lookout, PAD_A, &record->orders[i].movement);
+	lookout_pad_state(&lookout, PAD_A, &fixture.pads[PAD_A]);
+	restart_core();
+	fixture.actions.count = 0;
+}
+
 /* Begin with JA01's reservation, at a port where only pad A is open. */
 static struct perch_reservation *start(enum perch_movement movement)
 {
@@ -206,10 +218,8 @@ TEST(a_gap_excuses_only_a_possible_landing_also_after_a_restart)
 		send_ledger();
 		if (is == SEEN_EMPTY)
 			lookout_vacated(&lookout, PAD_A, fixture.now);
-		if (i >= CASES) {
-			start_lookout(lookout_save(&lookout, 0));
-			restart_core();
-		}
+		if (i >= CASES)
+			restart();
 		run(20 * SECOND);
 
 		*one = (struct craft){is == STILL_FLYING ? LANDING : ON_GROUND};
@@ -368,6 +378,197 @@ TEST(a_drifting_height_at_a_stop_is_no_take_off)
 	run(6 * SECOND);
 	assert_int_equal(fixture.pads[PAD_A].is, PAD_OCCUPIED);
 	assert_false(has_sent(CORE_TX_DEPARTED));
+}
+
+/* ---- movements that the port has not heard ---- */
+
+/* Grant the report that is due, and return it. */
+static struct core_tx grant_report(enum core_tx_kind kind)
+{
+	struct core_tx tx = submitted_tx(kind);
+
+	grant(&tx, &(struct perch_outcome){.has_fact = true,
+			   .state = kind == CORE_TX_LANDED ? PERCH_OCCUPIED
+							   : PERCH_RELEASED});
+	return tx;
+}
+
+static void lapse(struct perch_reservation *take_off)
+{
+	take_off->state = PERCH_CONFIRMED;
+	take_off->flags = PERCH_UNREPORTED;
+}
+
+TEST(a_restart_keeps_the_clearance_of_an_unheard_take_off)
+{
+	enum { IN_GAP, NO_TIMETABLE, NO_ORDER, SEEN_LATE, CASES };
+
+	for (int is = 0; is < CASES; is++) {
+		struct perch_reservation *r = start(PERCH_DEPARTURE);
+
+		r->until = fixture.now + MINUTE;
+		if (is != NO_ORDER)
+			clear(r);
+		if (is == NO_TIMETABLE)
+			(void)lookout_clear(&lookout, PAD_A,
+				&fixture.core.pads[PAD_A].order);
+		else if (is != NO_ORDER)
+			run(is == SEEN_LATE ? 65 * SECOND : 5 * SECOND);
+
+		*one = (struct craft){IN_AIR, FAR, 30, .is_silent = true};
+		fixture.now += MINUTE;
+		lapse(r);
+		restart();
+		run(10 * SECOND);
+		one->is_silent = false;
+		run(5 * SECOND);
+		assert_int_equal(submitted_tx(CORE_TX_DEPARTED).time < r->until,
+			is != SEEN_LATE);
+	}
+}
+
+TEST(a_return_proves_a_take_off_that_was_missed)
+{
+	struct perch_reservation *r = start(PERCH_DEPARTURE);
+
+	clear(r);
+	*one = (struct craft){ON_GROUND, FAR, .is_silent = true};
+	run(2 * MINUTE);
+	lapse(r);
+	send_ledger();
+	one->is_silent = false;
+	run(10 * SECOND);
+	*one = (struct craft){LANDING, 0, 10};
+	run(5 * SECOND);
+	*one = (struct craft){ON_GROUND};
+	run(5 * SECOND);
+
+	assert_int_equal(grant_report(CORE_TX_DEPARTED).time, r->until - 1);
+	fixture.count = 0;
+	send_ledger();
+	assert_true(has_sent(CORE_TX_LANDED));
+}
+
+/* The pad is never measured empty, so the ledger keeps the old stay. */
+TEST(a_hop_ends_the_old_stay_and_is_a_new_landing)
+{
+	enum { WATCHED, CONTINGENT, RESTARTED, CASES };
+
+	for (int is = 0; is < CASES; is++) {
+		struct perch_reservation *take_off = start(PERCH_DEPARTURE);
+		struct perch_reservation *stay =
+			add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
+
+		stay->state =
+			is == CONTINGENT ? PERCH_CONTINGENT : PERCH_OCCUPIED;
+		stay->flags = PERCH_ON_PAD;
+		send_ledger();
+		clear(take_off);
+		*one = (struct craft){LANDING, 0, 10};
+		run(4 * SECOND);
+		grant_report(CORE_TX_DEPARTED);
+		fixture.reservations[0] = fixture.reservations[--fixture.count];
+		send_ledger();
+		if (is == RESTARTED)
+			restart();
+		run(5 * SECOND);
+		assert_false(has_sent(CORE_TX_VACATED));
+
+		*one = (struct craft){ON_GROUND};
+		run(5 * SECOND);
+		assert_false(has_sent(CORE_TX_DEPARTED));
+		grant_report(CORE_TX_VACATED);
+		fixture.count = 0;
+		send_ledger();
+		assert_true(has_sent(CORE_TX_LANDED));
+	}
+}
+
+TEST(an_aircraft_that_is_carried_from_a_field_has_not_landed_here)
+{
+	for (size_t booked = 0; booked < 2; booked++) {
+		start(PERCH_ARRIVAL);
+		fixture.count = booked;
+		send_ledger();
+		one->landed = LANDING;
+		run(5 * SECOND);
+		*one = (struct craft){ON_GROUND, .is_silent = true};
+		run(MINUTE);
+		one->is_silent = false;
+		run(5 * SECOND);
+		assert_int_equal(fixture.pads[PAD_A].is, PAD_OCCUPIED);
+		assert_int_equal(has_sent(CORE_TX_LANDED), booked);
+	}
+}
+
+/* ---- old clearances, and a second aircraft ---- */
+
+TEST(a_lift_off_is_reported_once_and_for_the_last_clearance)
+{
+	struct perch_reservation *old = start(PERCH_DEPARTURE);
+	struct perch_reservation *r =
+		add_reservation(PAD_A, "JA01", PERCH_DEPARTURE);
+
+	lapse(old);
+	old->until = fixture.now;
+	lapse(r);
+	r->until = fixture.now + MINUTE;
+	send_ledger();
+	*one = (struct craft){IN_AIR, FAR, 30};
+	run(5 * SECOND);
+
+	struct core_tx tx = grant_report(CORE_TX_DEPARTED);
+	assert_true(core_same_id(&tx.reservation, &r->id));
+	fixture.count = 1;
+	send_ledger();
+	run(5 * SECOND);
+	assert_false(has_sent(CORE_TX_DEPARTED));
+}
+
+TEST(the_last_lift_off_follows_a_step_of_the_clock)
+{
+	start(PERCH_DEPARTURE);
+	*one = (struct craft){IN_AIR, FAR, 30};
+	run(5 * SECOND);
+	core_correct_clock(&fixture.core, -60 * MINUTE);
+	assert_int_equal(fixture.core.pads[PAD_A].left_at,
+		fixture.journal.pads[PAD_A].movements[0].time);
+}
+
+TEST(a_clearance_with_only_an_older_order_is_withdrawn)
+{
+	for (int is_older = 0; is_older < 2; is_older++) {
+		struct perch_reservation *r = start(PERCH_ARRIVAL);
+
+		clear(r);
+		r->until += is_older * MINUTE;
+		restart();
+		for (int i = 0; i < 30 && !has_sent(CORE_TX_REVOKE); i++) {
+			if (has_sent(CORE_TX_CLEAR)) {
+				struct core_tx tx = submitted_tx(CORE_TX_CLEAR);
+
+				fixture.actions.count = 0;
+				send_event((struct core_event){CORE_TX_STATUS,
+					.id = tx.id,
+					.tx_status = TX_STATUS_REFUSED,
+					.code = REFUSAL_STATE});
+			}
+			run(SECOND);
+		}
+		assert_int_equal(has_sent(CORE_TX_REVOKE), is_older);
+	}
+}
+
+TEST(a_second_aircraft_in_the_air_does_not_hide_a_cleared_landing)
+{
+	clear(start(PERCH_ARRIVAL));
+	*one = (struct craft){LANDING, 0, 3};
+	*two = (struct craft){LANDING, 40, 20};
+	run(5 * SECOND);
+	*one = (struct craft){ON_GROUND};
+	two->north = 0;
+	run(4 * SECOND);
+	assert_true(has_sent(CORE_TX_LANDED));
 }
 
 /* ---- the aircraft on the pad leaves first ---- */

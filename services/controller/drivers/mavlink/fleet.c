@@ -111,11 +111,11 @@ static time_ms moved_at(time_ms before, time_ms after, time_ms until)
 }
 
 /* An aircraft that still climbs has not left long ago. */
-static time_ms lift_off_time(const struct vehicle *vehicle)
+static time_ms lift_off_time(const struct vehicle *vehicle, int pad)
 {
-	time_ms until = vehicle->take_off_until[vehicle->pad];
-	bool is_climbing = vehicle->reported == TAKEOFF &&
-			   has(vehicle->close, vehicle->pad);
+	time_ms until = vehicle->take_off_until[pad];
+	bool is_climbing =
+		vehicle->reported == TAKEOFF && has(vehicle->close, pad);
 
 	if (is_climbing && vehicle->air_since >= until + FLEET_CLIMB_MS)
 		return vehicle->air_since;
@@ -137,8 +137,19 @@ static void note_flight(const struct fleet *fleet, struct vehicle *vehicle)
 			least = metres;
 	}
 	vehicle->flying_at = fleet->now;
+	vehicle->lands_elsewhere =
+		vehicle->reported == LANDING && least > FLEET_DRIFT_M;
 	vehicle->away_until =
 		fleet->now + (time_ms)(1000 * least / FLEET_SPEED_M_S);
+}
+
+/* True if the aircraft fell silent in a descent elsewhere, and no flight of it
+ * leads to this pad. It has landed there, and people have brought it. */
+static bool was_carried(const struct vehicle *vehicle, int pad)
+{
+	return pad >= 0 && vehicle->lands_elsewhere &&
+	       !has(vehicle->booked, pad) &&
+	       vehicle->reported_since - vehicle->flying_at > FLEET_POSITION_MS;
 }
 
 /* Record that an aircraft stands on a pad, or elsewhere (-1). */
@@ -148,9 +159,10 @@ static void set_place(struct fleet *fleet, struct vehicle *vehicle, int pad)
 				? vehicle->landing_until[pad]
 				: 0;
 	/* With a new battery, an aircraft is at an unknown place at first. */
-	bool by_air = vehicle->place == PLACE_AIR ||
-		      is_cleared_gap(vehicle->flying_at,
-			      vehicle->reported_since, until);
+	bool by_air =
+		(vehicle->place == PLACE_AIR && !was_carried(vehicle, pad)) ||
+		is_cleared_gap(
+			vehicle->flying_at, vehicle->reported_since, until);
 	time_ms landed_at =
 		moved_at(vehicle->flying_at, vehicle->reported_since, until);
 
@@ -204,21 +216,33 @@ static void on_ground(struct fleet *fleet, struct vehicle *vehicle)
 		vehicle->place = PLACE_UNKNOWN;
 }
 
-/* The first report of an aircraft is from the air. If an earlier process of the
- * controller has cleared it to take off, it has done so. */
-static void has_departed_before(
-	struct fleet *fleet, const struct vehicle *vehicle)
+static void set_departed(
+	struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
-	for (size_t i = 0; i < fleet->pad_count; i++) {
-		struct fleet_pad *pad = &fleet->pads[i];
+	struct fleet_pad *p = &fleet->pads[pad];
 
-		if (!pad->movement.is_arrival &&
-			strcmp(pad->movement.aircraft, vehicle->aircraft) ==
-				0) {
-			pad->by_air = true;
-			memcpy(pad->departed, vehicle->aircraft,
-				sizeof(pad->departed));
-		}
+	p->by_air = true;
+	p->lifted_at = lift_off_time(vehicle, pad);
+	memcpy(p->departed, vehicle->aircraft, sizeof(p->departed));
+}
+
+/* The first report of an aircraft is from the air. If an earlier process of the
+ * controller has cleared it to take off, it has done so. A process that has not
+ * given the order has not heard it wait out the clearance either. */
+static void has_departed_before(struct fleet *fleet, struct vehicle *vehicle)
+{
+	for (int i = 0; i < (int)fleet->pad_count; i++) {
+		const struct movement *order = &fleet->pads[i].movement;
+		bool is_ordered =
+			!order->is_arrival &&
+			strcmp(order->aircraft, vehicle->aircraft) == 0;
+
+		if (!is_ordered &&
+			!has(vehicle->unreported & vehicle->claims, i))
+			continue;
+		if (!is_ordered && vehicle->ground_at == 0)
+			vehicle->ground_at = FLEET_LONG_AGO;
+		set_departed(fleet, vehicle, i);
 	}
 }
 
@@ -228,12 +252,8 @@ static void in_air(
 	int cleared = cleared_to_land(fleet, vehicle);
 
 	if (vehicle->place == PLACE_PAD) {
-		struct fleet_pad *pad = &fleet->pads[vehicle->pad];
-
-		pad->by_air = true;
-		pad->lifted_at = lift_off_time(vehicle);
-		memcpy(pad->departed, vehicle->aircraft, sizeof(pad->departed));
-		pad->is_cleared = false; /* the clearance is used up */
+		set_departed(fleet, vehicle, vehicle->pad);
+		fleet->pads[vehicle->pad].is_cleared = false; /* used up */
 		vehicle->moving |= set_of(vehicle->pad);
 	} else if (vehicle->landed == LANDING && landed != LANDING &&
 		   cleared >= 0 && !vehicle->is_in_failsafe &&

@@ -31,13 +31,14 @@ enum {
 	FLEET_SINK_CM_S = 30,    /* least sink rate of a descent by hand */
 	FLEET_SPEED_M_S = 60,    /* no approach is faster */
 	FLEET_CLIMB_MS = 120000, /* no take-off lasts longer */
+	FLEET_LONG_AGO = 1, /* the time of a report to an earlier process */
 };
 
 enum place { PLACE_UNKNOWN, PLACE_PAD, PLACE_AIR, PLACE_ELSEWHERE };
 
 /* Marks have a set of pads for each kind. An aircraft claims its own pad once,
  * when it gets that pad, and MARK_HOME shows that it has done so. MARK_IN_TIME:
- * when it was last heard, it could still land there within its clearance. */
+ * when it was last heard, it could still use its last clearance there. */
 enum claim_mark {
 	MARK_CLAIM,
 	MARK_VACATED,
@@ -54,6 +55,7 @@ struct vehicle {
 	bool has_flown, is_vtol;
 	bool has_stopped;    /* the aircraft was seen to land on its way here */
 	bool is_in_failsafe; /* by its last heartbeat */
+	bool lands_elsewhere; /* by its last report from the air */
 	enum place place;
 	int pad;              /* index of the pad, if place is PLACE_PAD */
 	time_ms landed_at;    /* its touchdown there; 0: it did not fly there */
@@ -93,6 +95,7 @@ struct vehicle {
 	unsigned presumed;   /* claimed because the aircraft was due there */
 	unsigned standing;   /* the ledger has it there */
 	unsigned leaving;    /* a request to take off there is open and due */
+	unsigned unreported; /* its cleared take-off there has no report */
 	time_ms close_since; /* when `close` last changed */
 	uint64_t marked;     /* the marks on disk (memory.h) */
 };
@@ -138,6 +141,10 @@ struct vehicle *fleet_restore(
 
 /* Let aircraft at an unknown place claim the pads that expect them. */
 void fleet_expect(struct fleet *fleet);
+/* Record the end of a clearance. Only the aircraft's last one on a pad counts,
+ * so that MARK_IN_TIME has one meaning. */
+void fleet_cleared(
+	struct vehicle *vehicle, int pad, bool is_arrival, time_ms until);
 /* Process the port's live reservations. */
 void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 	const struct perch_reservation *list, size_t count);

@@ -54,6 +54,14 @@ static inline bool may_land_in_time(const struct vehicle *vehicle, int pad)
 	       vehicle->away_until < vehicle->landing_until[pad];
 }
 
+/* True if the aircraft was last heard on the ground, before its clearance to
+ * leave this pad ended. */
+static inline bool may_leave_in_time(const struct vehicle *vehicle, int pad)
+{
+	return vehicle->ground_at != 0 && vehicle->place != PLACE_AIR &&
+	       vehicle->ground_at < vehicle->take_off_until[pad];
+}
+
 static inline int standing_pad(const struct vehicle *vehicle)
 {
 	return vehicle->place == PLACE_PAD ? vehicle->pad : -1;

@@ -53,7 +53,7 @@ struct vehicle *fleet_restore(
 	vehicle->claims |= to_pads(MARK_CLAIM, marks & ~vehicle->marked);
 	vehicle->vacated |= to_pads(MARK_VACATED, marks & ~vehicle->marked);
 	if (to_pads(MARK_IN_TIME, marks & ~vehicle->marked) != 0)
-		vehicle->flying_at = 1; /* before this process began */
+		vehicle->flying_at = vehicle->ground_at = FLEET_LONG_AGO;
 	vehicle->marked |= marks;
 	return vehicle;
 }
@@ -90,7 +90,8 @@ uint64_t fleet_marks(const struct vehicle *vehicle)
 	uint64_t marks = to_marks(MARK_CLAIM, vehicle->claims);
 
 	for (int pad = 0; pad < PERCH_PADS_MAX; pad++) {
-		if (may_land_in_time(vehicle, pad))
+		if (may_land_in_time(vehicle, pad) ||
+			may_leave_in_time(vehicle, pad))
 			marks |= to_marks(MARK_IN_TIME, set_of(pad));
 	}
 	if (vehicle->is_listed)

@@ -19,18 +19,26 @@ static bool is_stay(
 	       (r->flags & PERCH_ON_PAD) != 0;
 }
 
+void fleet_cleared(
+	struct vehicle *vehicle, int pad, bool is_arrival, time_ms until)
+{
+	if (until <= vehicle->landing_until[pad] ||
+		until <= vehicle->take_off_until[pad])
+		return;
+	vehicle->landing_until[pad] = is_arrival ? until : 0;
+	vehicle->take_off_until[pad] = is_arrival ? 0 : until;
+}
+
 static void note_clearance(
 	struct vehicle *vehicle, const struct perch_reservation *r, int pad)
 {
-	time_ms *ends = r->movement == PERCH_DEPARTURE ? vehicle->take_off_until
-						       : vehicle->landing_until;
 	bool is_open = r->state == PERCH_CONFIRMED ||
 		       r->state == PERCH_CLEARED ||
 		       r->state == PERCH_CONTINGENT;
 
-	if (pad >= 0 && is_open && (r->flags & PERCH_ON_PAD) == 0 &&
-		r->until > ends[pad])
-		ends[pad] = r->until;
+	if (pad >= 0 && is_open && (r->flags & PERCH_ON_PAD) == 0)
+		fleet_cleared(
+			vehicle, pad, r->movement != PERCH_DEPARTURE, r->until);
 }
 
 static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
@@ -41,6 +49,8 @@ static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
 	bool has_begun = r->start <= fleet->now;
 
 	note_clearance(vehicle, r, index);
+	if ((r->flags & PERCH_UNREPORTED) != 0)
+		vehicle->unreported |= pad;
 
 	/* With a request to take off, the pilot says that it stands there. */
 	if (r->movement == PERCH_DEPARTURE) {
@@ -67,7 +77,7 @@ void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 		struct vehicle *vehicle = &fleet->vehicles[i];
 
 		vehicle->booked = vehicle->due = 0;
-		vehicle->standing = vehicle->leaving = 0;
+		vehicle->standing = vehicle->leaving = vehicle->unreported = 0;
 		memset(vehicle->landing_until, 0,
 			sizeof(vehicle->landing_until));
 		memset(vehicle->take_off_until, 0,

@@ -181,9 +181,9 @@ enum err lookout_prepare(
 enum err lookout_clear(
 	struct lookout *lookout, size_t pad, const struct movement *movement)
 {
-	struct fleet_pad *p = &lookout->fleet.pads[pad];
-	const struct vehicle *vehicle =
-		fleet_find(&lookout->fleet, movement->aircraft);
+	struct fleet *fleet = &lookout->fleet;
+	struct fleet_pad *p = &fleet->pads[pad];
+	const struct vehicle *vehicle = fleet_find(fleet, movement->aircraft);
 	enum err err = lookout_check_aircraft(lookout, movement->aircraft);
 	struct pad_state state;
 
@@ -198,6 +198,10 @@ enum err lookout_clear(
 	if (!p->is_cleared) {
 		contact_of(lookout, vehicle)->text[0] = '\0';
 		p->is_approached = false;
+
+		/* This process may end before a timetable has the clearance. */
+		fleet_cleared(&fleet->vehicles[vehicle - fleet->vehicles],
+			(int)pad, movement->is_arrival, movement->until);
 	}
 	p->closed = false;
 	p->is_cleared = true;
