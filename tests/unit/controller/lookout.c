@@ -344,6 +344,16 @@ TEST(a_vtol_leaves_its_pad_only_by_climbing)
 	assert_true(has_sent(CORE_TX_DEPARTED));
 }
 
+TEST(a_vtol_that_stays_low_after_its_take_off_has_left)
+{
+	start(PERCH_DEPARTURE);
+	*one = (struct craft){TAKEOFF, 0, 1};
+	run(SECOND);
+	one->landed = IN_AIR;
+	run(3 * SECOND);
+	assert_true(has_sent(CORE_TX_DEPARTED));
+}
+
 TEST(a_hold_from_before_an_order_does_not_break_that_order_off)
 {
 	struct perch_reservation *landing = start(PERCH_ARRIVAL);

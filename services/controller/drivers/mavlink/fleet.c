@@ -283,6 +283,8 @@ static bool record_report(
 		vehicle->air_since = fleet->now;
 	if (is_airborne(landed))
 		vehicle->has_stopped = false;
+	if (landed == TAKEOFF || landed == ON_GROUND)
+		vehicle->has_taken_off = landed == TAKEOFF;
 	vehicle->reported = landed;
 	vehicle->reported_at = fleet->now;
 	if (landed == ON_GROUND)
@@ -524,6 +526,7 @@ static bool is_still_down(const struct fleet *fleet,
 		landed == LANDING
 			? is_on_pad && vehicle->near == vehicle->pad
 			: landed == IN_AIR && vehicle->is_vtol &&
+				  !vehicle->has_taken_off &&
 				  (is_on_pad || vehicle->reported == ON_GROUND);
 
 	return may_err && is_tracked(fleet, vehicle) && vehicle->near >= 0 &&
