@@ -88,6 +88,16 @@ TEST(a_return_above_home_ends_there_only_if_it_does_not_climb)
 	assert_string_equal(landing->port, "haneda");
 }
 
+TEST(a_return_reads_cleared_only_while_it_heads_for_its_pad)
+{
+	leave();
+	clear(landing, 3 * MINUTE);
+	head(0, -1, SECOND);
+	assert_screen("returning: may land only on kansai/A");
+	head(1, 0, SECOND);
+	assert_screen("CLEARED to land kansai/A until");
+}
+
 /* ---- surprises ---- */
 
 TEST(the_crew_is_warned_once_of_a_clearance_that_ends_before_the_touchdown)
@@ -323,6 +333,33 @@ TEST(a_move_is_not_repeated_while_the_history_lacks_it)
 	assert_int_equal(MOVES.count, 1);
 }
 
+TEST(a_ports_move_is_not_undone_at_once)
+{
+	leave();
+	run_to(MINUTE);
+	offer(OSHIMA);
+	run_to_call(&MOVES);
+	assert_int_equal(MOVES.first, MINUTE + 7 * SECOND);
+}
+
+TEST(a_next_flight_that_the_landing_is_put_behind_is_booked_again)
+{
+	add_leg(KANSAI, HANEDA);
+	book(KANSAI, HANEDA, 10 * MINUTE);
+	leave();
+	landing->start += 11 * MINUTE;
+	landing->end += 11 * MINUTE;
+	offer(KANSAI);
+	aircraft.is_near = true;
+	run_for(10 * SECOND);
+	assert_int_equal(later->state, PERCH_CANCELLED);
+
+	touch_down(pads[KANSAI].position);
+	aircraft.leg = 1;
+	report_landing();
+	run_to_call(&SENT(RESERVE));
+}
+
 /* ---- its price ---- */
 
 static void assert_forfeited(uint64_t amount)
@@ -479,6 +516,14 @@ TEST(the_crew_in_the_air_reads_which_aircraft_must_leave)
 	assert_screen("NOT cleared: JA02 must leave first");
 }
 
+TEST(a_return_onto_another_aircraft_is_told_to_divert)
+{
+	wait_behind(PERCH_OCCUPIED);
+	aircraft.is_held = false;
+	head(1, 0, 50 * SECOND);
+	assert_screen("NOT cleared: kansai/A occupied: divert");
+}
+
 TEST(an_aircraft_that_waits_before_an_occupied_pad_keeps_the_ports_offer)
 {
 	wait_behind(PERCH_OCCUPIED);
@@ -487,7 +532,12 @@ TEST(an_aircraft_that_waits_before_an_occupied_pad_keeps_the_ports_offer)
 	run_for(30 * SECOND);
 	assert_int_equal(EMERGENCIES.count, 1);
 
-	aircraft.is_held = false; /* the mission goes on after all */
+	aircraft.is_held = false;
+	aircraft.is_paused = true;
+	run_for(SECOND);
+	assert_int_equal(EMERGENCIES.count, 1);
+
+	aircraft.is_paused = false; /* the mission goes on after all */
 	run_for(1);
 	assert_int_equal(EMERGENCIES.count, 2);
 }

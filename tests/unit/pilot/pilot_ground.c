@@ -59,6 +59,13 @@ TEST(nothing_is_booked_until_the_preflight_check_has_passed)
 	run_to_call(&SENT(RESERVE));
 }
 
+TEST(a_mission_that_is_being_replaced_is_not_booked)
+{
+	set_up_unbooked();
+	aircraft.mission.is_replaced = true;
+	assert_books_nothing("reading the mission");
+}
+
 TEST(a_booked_take_off_is_not_requested_during_a_new_check)
 {
 	set_up_at(MINUTE);
@@ -298,6 +305,21 @@ TEST(a_take_off_behind_a_waiting_aircraft_goes_first_and_its_crew_reads_why)
 	SENT(AMEND).refusal = NULL;
 	run_for(15 * SECOND);
 	assert_int_not_equal(take_off->asked, 0);
+}
+
+TEST(after_a_restart_a_take_off_leaves_early_only_for_an_aircraft_that_waits)
+{
+	set_up_at(10 * MINUTE);
+	run_for(10 * SECOND);
+	assert_int_equal(SENT(LEAVE_EARLY).count, 0);
+
+	ledger.other = (struct perch_reservation){.port = "haneda",
+		.pad = "A",
+		.aircraft = "JA02",
+		.state = PERCH_CONFIRMED,
+		.movement = PERCH_ARRIVAL,
+		.nonce = 1};
+	run_to_call(&SENT(LEAVE_EARLY));
 }
 
 /* ---- after the landing ---- */
