@@ -64,7 +64,9 @@ static void on_move(struct pilot *pilot, const struct pilot_answer *answer)
 	/* A new pad gets time to clear. Earlier and earlier windows on the
 	 * booked one must not put off the emergency, nor must a move that
 	 * has arrived behind it. */
-	if (!pilot_is_outdated(pilot) &&
+	if (pilot->flight.emergency_call == 0 &&
+		change->had_declared == pilot->flight.has_declared &&
+		change->site == pilot->flight.goal.site &&
 		(change->old.state != PERCH_CONFIRMED ||
 			!site_is_booked(change->site, &change->old)))
 		pilot->flight.goal.urgent_since = 0;

@@ -32,6 +32,21 @@ static bool is_plan_missing(struct pilot *pilot)
 	return true;
 }
 
+/* Return the pad that the aircraft stands on, or NULL. Its position can drift
+ * off that pad, and is unknown after a new battery. */
+static const struct site *find_pad(struct pilot *pilot)
+{
+	struct site_match match =
+		sites_match(&pilot->settings.sites, pilot->aircraft.position);
+
+	if (match.fit == SITE_PAD)
+		pilot->flight.down_on = match.site;
+	else if (match.fit != SITE_NO_POSITION &&
+		 match.site != pilot->flight.down_on)
+		pilot->flight.down_on = NULL;
+	return pilot->flight.down_on;
+}
+
 /* ---- giving back ---- */
 
 /* Return false while the other flights are worth another try. */
@@ -112,10 +127,11 @@ void pilot_serve_arrival(struct pilot *pilot)
 	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
 	const struct hop *planned = &pilot->flight.planned;
 	const struct site *to = planned->sites[LEG_LANDING];
-	const struct site *here =
-		sites_pad(&pilot->settings.sites, aircraft->position);
+	const struct site *here = find_pad(pilot);
+	bool awaits_fix = !position_is_valid(aircraft->position) &&
+			  !leg->was_on_pad && !is_overdue(pilot);
 
-	if (is_plan_missing(pilot))
+	if (is_plan_missing(pilot) || awaits_fix)
 		return;
 
 	bool is_planned = leg->was_on_pad

@@ -131,13 +131,14 @@ static const struct site *follow_return(struct goal *goal,
 }
 
 /* A paused mission does not follow a port's offer of another pad, unless the
- * crew has flown there. */
+ * crew has flown there. A plane's circle only passes it. */
 static bool is_mission_paused(const struct aircraft_status *aircraft,
 	const struct site *planned, const struct site *booked)
 {
 	if (!aircraft->is_paused || !aircraft->is_near)
 		return false;
-	if (booked == NULL)
+	if (booked == NULL ||
+		(booked != planned && aircraft->speed_m_s > CRUISE_M_S))
 		return true;
 
 	double metres = position_distance(aircraft->position, booked->position);

@@ -370,6 +370,9 @@ static void apply(struct pilot *pilot, enum leg_end end,
 	leg->reservation = pilot->booked[0].halves[end] = *r;
 	pilot->flight.legs[LEG_LANDING].has_flags = false;
 	leg->changed_at = pilot->now;
+	leg->is_used = change->from == PERCH_CLEARED &&
+		       change->to == (end == LEG_LANDING ? PERCH_OCCUPIED
+							 : PERCH_RELEASED);
 	leg->was_on_pad |= landing_is_on_pad(r);
 	leg->is_left_over = landing_is_left_over(change);
 	leg->is_emergency = change->to == PERCH_CONTINGENT &&

@@ -91,6 +91,7 @@ static void read_aircraft(struct pilot *pilot, const struct aircraft_status *is)
 	}
 
 	pilot->in_air_at = pilot->now;
+	flight->down_on = NULL;
 	flight->was_in_air |= is_flying(pilot) || pilot_has_left(pilot);
 	if (flight->was_in_air)
 		flight->restarts = is->restarts;
@@ -100,6 +101,20 @@ static void read_aircraft(struct pilot *pilot, const struct aircraft_status *is)
 	if (pilot->route.count > 0 &&
 		(is->landed != LANDING || flight->planned.flight_ms == 0))
 		flight->planned = pilot->route.hops[0];
+}
+
+/* True if the port has reported a cleared movement that this link has yet to
+ * show. The end of that clearance is no reason for a hold. */
+static bool is_reported_ahead(const struct pilot *pilot, enum leg_end end)
+{
+	const struct pilot_leg *leg = &pilot->flight.legs[end];
+	const struct hop *hop = &pilot->route.hops[0];
+
+	return leg->is_used &&
+	       hop->legs[end] == pilot->flight.planned.legs[end] &&
+	       site_is_booked(hop->sites[end], &leg->reservation) &&
+	       (end == LEG_LANDING ? !pilot_is_on_ground(pilot)
+				   : pilot_awaits_telemetry(pilot, end));
 }
 
 /* Return until when a movement of the mission may go ahead, or 0. */
@@ -120,6 +135,8 @@ static time_ms permitted_until(
 		return 0;
 	if (pilot->flight.legs[end].is_cut_short)
 		return 0;
+	if (is_reported_ahead(pilot, end))
+		return pilot->flight.legs[end].proof.until;
 	return pilot_cleared_until(pilot, end, hop->sites[end]);
 }
 
@@ -176,7 +193,9 @@ static void serve_mission(struct pilot *pilot)
 		if (!is_changing)
 			pilot_serve_arrival(pilot);
 	} else if (!flight->legs[LEG_LANDING].was_on_pad) {
-		pilot_serve_landing(pilot);
+		if (!flight->legs[LEG_LANDING].is_left_over ||
+			!pilot_awaits_telemetry(pilot, LEG_LANDING))
+			pilot_serve_landing(pilot);
 	} else if (!is_changing && pilot->aircraft.landed != LANDING &&
 		   !pilot_awaits_telemetry(pilot, LEG_LANDING)) {
 		pilot_forget(pilot); /* the aircraft has left again */
@@ -184,6 +203,18 @@ static void serve_mission(struct pilot *pilot)
 }
 
 /* ---- events ---- */
+
+/* The process was frozen. Its timeouts have run, but the aircraft's status and
+ * the answers that wait are from before that time. */
+static void on_thaw(struct pilot *pilot)
+{
+	pilot->aircraft.is_connected = false;
+	for (size_t i = 0; i < 2; i++) {
+		struct pilot_leg *leg = &pilot->flight.legs[i];
+
+		leg->asked_count = leg->shown_count;
+	}
+}
 
 static void on_tick(struct pilot *pilot, const struct aircraft_status *aircraft)
 {
@@ -243,6 +274,8 @@ void pilot_step(struct pilot *pilot, struct pilot_actions *out,
 	out->count = 0;
 	if (pilot->has_ended)
 		return;
+	if (event->now > pilot->now + PILOT_NOISE_MS)
+		on_thaw(pilot);
 	pilot->out = out;
 	pilot->now = event->now;
 

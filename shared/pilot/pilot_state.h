@@ -46,6 +46,7 @@ struct pilot_leg {
 
 	bool has_flags;     /* the timetable was read since the last change */
 	time_ms changed_at; /* that change was read then */
+	bool is_used;       /* it was the report of a cleared movement */
 	bool was_on_pad;
 	bool is_left_over; /* see landing_is_left_over */
 	bool is_emergency; /* contingent by its operator's declaration */
@@ -99,8 +100,9 @@ struct pilot_flight {
 
 	/* After it. */
 	bool was_in_air;
-	bool was_breaking_off; /* its mission, when last seen in the air */
-	bool is_down;          /* last seen disarmed on the ground */
+	bool was_breaking_off;      /* its mission, when last seen in the air */
+	bool is_down;               /* last seen disarmed on the ground */
+	const struct site *down_on; /* the pad of its touchdown, or NULL */
 	struct goal goal;
 	bool has_declared;
 	uint64_t emergency_call;

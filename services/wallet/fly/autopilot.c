@@ -283,6 +283,9 @@ void autopilot_status(struct autopilot *self, struct aircraft_status *out)
 {
 	pthread_mutex_lock(&self->lock);
 	*out = self->tracker.reports.status;
+	/* After a freeze of the process, this thread can run first. */
+	out->is_connected &= reports_is_fresh(
+		self->tracker.reports.heartbeat_at, clock_uptime());
 	pthread_mutex_unlock(&self->lock);
 }
 

@@ -148,6 +148,8 @@ static void on_position(struct autopilot_reports *reports,
 	status->sink_m_s = report.vz / 100.0;
 	status->speed_m_s = hypot(status->north_m_s, status->east_m_s);
 	reports->home_m = report.alt / 1000.0 - status->height_m;
+	if (status->speed_m_s < 1 && fabs(status->sink_m_s) < 0.3)
+		reports->still_at = now;
 }
 
 /* On the pad, ArduPlane reports LANDING once more when it ends the landing, and
@@ -302,11 +304,12 @@ static void request_rates(
 	}
 }
 
-/* A crew can also steer in PX4's Hold, and in the mode of a VTOL's hover. */
+/* A crew can also steer in PX4's Hold, and in the mode of a VTOL's hover. A
+ * gust moves the aircraft for a shorter time. */
 static bool is_paused(const struct autopilot_reports *reports)
 {
-	bool is_still = reports->status.speed_m_s < 1 &&
-			fabs(reports->status.sink_m_s) < 0.3;
+	bool is_still = reports_is_fresh(
+		reports->still_at, reports->at[REPORT_POSITION]);
 
 	if (reports->modes != NULL && reports->mode == reports->modes->hold)
 		return reports->autopilot == AUTOPILOT_ARDUPILOT || is_still;

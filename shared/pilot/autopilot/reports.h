@@ -56,6 +56,7 @@ struct autopilot_reports {
 	unsigned pauses;    /* reports in a row of a pause within AUTO */
 	time_ms item_since; /* first report of the current item */
 	bool saw_item_begin;
+	time_ms still_at;      /* the last report without a movement */
 	time_ms descent_since; /* the earliest time at which LANDING began */
 
 	time_ms heartbeat_at, at[REPORT_KINDS];

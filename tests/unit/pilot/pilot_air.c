@@ -516,7 +516,7 @@ TEST(the_crew_in_the_air_reads_which_aircraft_must_leave)
 	assert_screen("NOT cleared: JA02 must leave first");
 }
 
-TEST(a_return_onto_another_aircraft_is_told_to_divert)
+TEST(a_return_onto_another_aircraft_gets_a_warning)
 {
 	wait_behind(PERCH_OCCUPIED);
 	aircraft.is_held = false;

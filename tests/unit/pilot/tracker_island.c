@@ -318,12 +318,18 @@ TEST(a_vtol_in_guided_is_paused_only_while_it_stands_still)
 	park(ARDUPLANE);
 	fly_to(1000);
 	copter.mode = PLANE_GUIDED;
-	run(1);
+	run(4);
 	assert_false(status->is_paused);
 
 	copter.speed_m_s = 0;
 	run(1);
 	assert_true(status->is_paused);
+
+	copter.speed_m_s = 2; /* a gust ends no pause */
+	run(2);
+	assert_true(status->is_paused);
+	run(3);
+	assert_false(status->is_paused);
 }
 
 TEST(a_hovering_vtol_does_not_circle_for_lack_of_another_hold)
