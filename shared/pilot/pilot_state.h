@@ -46,7 +46,7 @@ struct pilot_leg {
 
 	bool has_flags;     /* the timetable was read since the last change */
 	time_ms changed_at; /* that change was read then */
-	bool is_used;       /* it was the report of a cleared movement */
+	bool is_used;       /* that change reported a cleared movement */
 	bool was_on_pad;
 	bool is_left_over; /* see landing_is_left_over */
 	bool is_emergency; /* contingent by its operator's declaration */

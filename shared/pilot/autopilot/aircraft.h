@@ -77,7 +77,7 @@ struct aircraft_status {
 	bool is_failsafe, is_battery_low;
 	bool can_hold; /* its type, battery and parameters allow that */
 	bool is_held;  /* by us, in the air or on the pad */
-	/* It waits in a hold's mode, also by the crew or an earlier run. */
+	/* The aircraft waits in a hold's mode, whoever has chosen that. */
 	bool is_paused;
 
 	/* Nothing is booked or requested on the ground while the preflight

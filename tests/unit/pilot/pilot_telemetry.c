@@ -5,7 +5,7 @@
 
 AROUND_EACH(set_up, stop_pilot);
 
-enum { METRE = 90 }; /* of latitude */
+enum { METRE = 90 }; /* units of latitude */
 
 #define MOVES SENT(GO_AROUND)
 #define EMERGENCIES SENT(DECLARE_EMERGENCY)
