@@ -437,6 +437,22 @@ TEST(a_restart_keeps_the_clearance_of_an_unheard_take_off)
 	}
 }
 
+TEST(the_staffs_report_does_not_hide_an_unheard_take_off)
+{
+	struct perch_reservation *r = start(PERCH_DEPARTURE);
+
+	clear(r);
+	*one = (struct craft){IN_AIR, FAR, 30, .is_silent = true};
+	run(70 * SECOND);
+	lapse(r);
+	send_ledger();
+	lookout_vacated(&lookout, PAD_A, fixture.now);
+	run(5 * SECOND);
+	one->is_silent = false;
+	run(5 * SECOND);
+	assert_int_equal(submitted_tx(CORE_TX_DEPARTED).time, r->until - 1);
+}
+
 TEST(a_return_proves_a_take_off_that_was_missed)
 {
 	struct perch_reservation *r = start(PERCH_DEPARTURE);

@@ -226,19 +226,22 @@ static void set_departed(
 	memcpy(p->departed, vehicle->aircraft, sizeof(p->departed));
 }
 
-/* The first report of an aircraft is from the air. If an earlier process of the
- * controller has cleared it to take off, it has done so. A process that has not
- * given the order has not heard it wait out the clearance either. */
-static void has_departed_before(struct fleet *fleet, struct vehicle *vehicle)
+/* An aircraft is in the air whose place was unknown, after a restart or the
+ * staff's report. If it was cleared to take off, it has done so. An earlier
+ * process that has given no order has not heard it miss the clearance. */
+static void find_take_off(struct fleet *fleet, struct vehicle *vehicle)
 {
+	bool is_new = vehicle->landed == UNDEFINED && !vehicle->has_flown;
+	unsigned cleared =
+		vehicle->unreported & (vehicle->claims | vehicle->vacated);
+
 	for (int i = 0; i < (int)fleet->pad_count; i++) {
 		const struct movement *order = &fleet->pads[i].movement;
 		bool is_ordered =
-			!order->is_arrival &&
+			is_new && !order->is_arrival &&
 			strcmp(order->aircraft, vehicle->aircraft) == 0;
 
-		if (!is_ordered &&
-			!has(vehicle->unreported & vehicle->claims, i))
+		if (!is_ordered && !has(cleared, i))
 			continue;
 		if (!is_ordered && vehicle->ground_at == 0)
 			vehicle->ground_at = FLEET_LONG_AGO;
@@ -259,8 +262,8 @@ static void in_air(
 		   cleared >= 0 && !vehicle->is_in_failsafe &&
 		   fleet->pads[cleared].is_approached) {
 		fleet->pads[cleared].broken_off++;
-	} else if (vehicle->landed == UNDEFINED && !vehicle->has_flown) {
-		has_departed_before(fleet, vehicle);
+	} else if (vehicle->place == PLACE_UNKNOWN) {
+		find_take_off(fleet, vehicle);
 	}
 	vehicle->place = PLACE_AIR;
 	vehicle->has_flown = true;
