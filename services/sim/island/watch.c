@@ -313,7 +313,8 @@ static void check_report(struct island *island, const struct apron_fact *fact)
 		latest(pad->overruled_at, twin->overruled_at));
 
 	apron->tally.incursions++;
-	if (moved->until == 0 || disturbed_at >= moved->at - NEWS_MS ||
+	if (moved->until == 0 || pad->stopped_at != 0 ||
+		disturbed_at >= moved->at - NEWS_MS ||
 		(lands &&
 			(twin->pad != pad || twin->stands_since != moved->at)))
 		return;

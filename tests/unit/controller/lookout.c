@@ -446,6 +446,7 @@ TEST(the_staffs_report_does_not_hide_an_unheard_take_off)
 	run(70 * SECOND);
 	lapse(r);
 	send_ledger();
+	run(SECOND);
 	lookout_vacated(&lookout, PAD_A, fixture.now);
 	run(5 * SECOND);
 	one->is_silent = false;
