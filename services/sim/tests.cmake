@@ -30,6 +30,8 @@ sim_test(days "short;sanitized" --seconds 0 --seed 102 --seeds 20)
 # The closed loop. run/test.sh long flies 300,000 new flights.
 sim_test(flights short --flights 3000 --seed 1)
 sim_test(flights_sanitized "ci;sanitized" --flights 600 --seed 51)
+# A restarted standby reads emergencies again that have moved on long ago.
+sim_test(flights_old_emergency short --flights 100 --rough --seed 917)
 sim_test(missions short --missions 600 --seed 1)
 # After a restart of the controller: a return to the pad, and an older order.
 sim_test(missions_return short --missions 100 --seed 1798790313)
