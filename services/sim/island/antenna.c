@@ -128,12 +128,30 @@ static enum err antenna_prepare(
 		&((struct antenna *)self)->lookout, pad, movement);
 }
 
+/* The pilot has the permission from the ledger, so an aircraft that the port
+ * does not hear may come all the same. */
+static void hold_unheard(const struct antenna *antenna, size_t pad,
+	const struct movement *movement)
+{
+	struct apron *apron = &antenna->island->apron;
+	struct apron_port *port =
+		&apron->ports[antenna->station->config.number];
+	size_t aircraft =
+		apron_aircraft_named(apron, view_text(movement->aircraft))
+			->index;
+	time_ms *held = &port->pads[pad].held_until[aircraft];
+
+	*held = latest(*held, movement->until + MINUTE_MS);
+}
+
 static enum err antenna_clear(
 	void *self, size_t pad, const struct movement *movement)
 {
 	struct antenna *antenna = self;
 	enum err err = lookout_clear(&antenna->lookout, pad, movement);
 
+	if (err == ERR_UNREACHABLE)
+		hold_unheard(antenna, pad, movement);
 	if (err == ERR_OK &&
 		!driver_same_movement(&antenna->given[pad], movement) &&
 		station_give_order(antenna->station, pad, movement))
