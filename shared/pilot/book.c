@@ -276,7 +276,9 @@ void pilot_book_landing(struct pilot *pilot)
 			.flight_ms = goal->remaining_ms}}};
 
 	route_schedule(&route, 0, depart, pilot->settings.window_ms);
-	if (pilot_give_back(pilot, 0,
-		    route.hops[0].end[LEG_LANDING] + goal->site->buffers_ms))
+	if (!pilot_end_left_over(pilot) &&
+		pilot_give_back(pilot, 0,
+			route.hops[0].end[LEG_LANDING] +
+				goal->site->buffers_ms))
 		book(pilot, &route, 0, depart);
 }

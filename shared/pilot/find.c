@@ -158,31 +158,6 @@ static void show_obstacle(struct pilot *pilot, size_t index)
 		pilot_act(pilot, PILOT_SHOW_OBSTACLE)->reservation = *first;
 }
 
-static void on_left_over(struct pilot *pilot, const struct pilot_answer *answer)
-{
-	pilot->flight.keeps_left_over = answer->outcome == PILOT_REFUSED;
-}
-
-/* A port has reported the last touchdown outside its landing's window, which
- * keeps the aircraft from new flights. Return true while that is being ended.
- */
-static bool end_left_over(struct pilot *pilot)
-{
-	for (size_t i = 0;
-		i < pilot->entry_count && !pilot->flight.keeps_left_over; i++) {
-		const struct pilot_entry *entry = &pilot->entries[i];
-		const struct perch_reservation *r = &entry->reservation;
-
-		if (entry->is_listed && entry->is_own && entry->is_left_over &&
-			perch_tx_end_flight(pilot_empty(&pilot->change_tx),
-				&r->id) == PERCH_OK) {
-			pilot_try(pilot, on_left_over);
-			return true;
-		}
-	}
-	return false;
-}
-
 void pilot_find(struct pilot *pilot)
 {
 	const struct hop *hop = &pilot->route.hops[0];
@@ -207,7 +182,7 @@ void pilot_find(struct pilot *pilot)
 			N_("NOT cleared: the mission uses no pad of "
 			   "--mavlink-pads"));
 	} else if (pilot->now >= pilot->pending_until &&
-		   !end_left_over(pilot)) {
+		   !pilot_end_left_over(pilot)) {
 		/* Earlier, a second booking could find its pads taken by the
 		 * first, and move behind it. */
 		pilot_book_rest(pilot);

@@ -167,3 +167,29 @@ bool pilot_give_rest_back(struct pilot *pilot)
 	}
 	return send_cancels(pilot);
 }
+
+static void on_left_over(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	pilot->flight.keeps_left_over = answer->outcome == PILOT_REFUSED;
+	pilot->flight.change_at = 0;
+}
+
+/* A port has reported the last touchdown outside its landing's window, which
+ * keeps the aircraft from new flights. Return true while that is being ended.
+ */
+bool pilot_end_left_over(struct pilot *pilot)
+{
+	for (size_t i = 0;
+		i < pilot->entry_count && !pilot->flight.keeps_left_over; i++) {
+		const struct pilot_entry *entry = &pilot->entries[i];
+		const struct perch_reservation *r = &entry->reservation;
+
+		if (entry->is_listed && entry->is_own && entry->is_left_over &&
+			perch_tx_end_flight(pilot_empty(&pilot->change_tx),
+				&r->id) == PERCH_OK) {
+			pilot_try(pilot, on_left_over);
+			return true;
+		}
+	}
+	return false;
+}

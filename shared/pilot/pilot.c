@@ -192,10 +192,9 @@ static void serve_mission(struct pilot *pilot)
 	} else if (pilot_is_on_ground(pilot) && !is_field_stop(pilot)) {
 		if (!is_changing)
 			pilot_serve_arrival(pilot);
-	} else if (!flight->legs[LEG_LANDING].was_on_pad) {
-		if (!flight->legs[LEG_LANDING].is_left_over ||
-			!pilot_awaits_telemetry(pilot, LEG_LANDING))
-			pilot_serve_landing(pilot);
+	} else if (!flight->legs[LEG_LANDING].was_on_pad &&
+		   !flight->legs[LEG_LANDING].is_left_over) {
+		pilot_serve_landing(pilot);
 	} else if (!is_changing && pilot->aircraft.landed != LANDING &&
 		   !pilot_awaits_telemetry(pilot, LEG_LANDING)) {
 		pilot_forget(pilot); /* the aircraft has left again */

@@ -273,7 +273,11 @@ static void check_pilot(struct island *island, struct island_aircraft *aircraft,
 
 	if (kind == OP_GO_AROUND || kind == OP_DECLARE_EMERGENCY)
 		check_move(island, aircraft, fact);
-	if (kind == OP_END_FLIGHT && letter->is_in_air)
+	/* A reported touchdown can leave a window that is no flight's any more.
+	 */
+	bool is_left_over = fact->before.state == RESERVATION_CONTINGENT &&
+			    (fact->before.flags & RECORD_AIRBORNE) == 0;
+	if (kind == OP_END_FLIGHT && letter->is_in_air && !is_left_over)
 		story_fail(apron, 7, fact->before.pad, aircraft->twin,
 			"the wallet ends the flight of %s in the air",
 			aircraft->twin->name);

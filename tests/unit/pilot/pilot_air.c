@@ -151,6 +151,16 @@ TEST(a_landing_that_the_ports_report_has_left_over_is_ended)
 	}
 }
 
+TEST(an_aircraft_that_flies_on_from_a_left_over_landing_books_another)
+{
+	leave();
+	landing->flags = 0;
+	change(landing, PERCH_OP_LANDED, PERCH_CONTINGENT);
+	run_for(15 * SECOND);
+	assert_int_equal(SENT(END_FLIGHT).count, 1);
+	assert_int_equal(SENT(RESERVE).count, 1);
+}
+
 TEST(a_clearance_without_time_to_leave_the_hold_does_not_end_it)
 {
 	for (int is_from_field = 0; is_from_field < 2; is_from_field++) {

@@ -66,6 +66,8 @@ TEST(a_reported_touchdown_on_another_pad_books_only_if_the_aircraft_flies_on)
 	change(landing, PERCH_OP_LANDED, PERCH_CONTINGENT);
 	run_for(4 * SECOND);
 	assert_int_equal(SENT(RESERVE).count + SENT(CANCEL).count, 0);
+
+	aircraft.landed = IN_AIR;
 	run_to_call(&SENT(RESERVE));
 }
 
