@@ -429,11 +429,12 @@ static void find_unseen_landing(struct core *core, size_t pad)
 	}
 
 	/* An old touchdown may be that of an earlier flight. */
-	bool is_covered = planned != NULL && touchdown_time(core, &p->state) <
-						     planned->ledger.until;
+	int64_t time = touchdown_time(core, &p->state);
+	bool is_covered = planned != NULL && time < planned->ledger.until;
+	bool is_new = time > core->started_at && !p->ledger.blocked &&
+		      !core_journal(core, pad)->is_landing_recorded;
 	add_movement(core, pad, true, p->state.aircraft,
-		is_covered ? touchdown_time(core, &p->state)
-			   : p->state.measured);
+		is_covered || is_new ? time : p->state.measured);
 }
 
 /* Return the reservation with which an aircraft has landed at `time`, or NULL.

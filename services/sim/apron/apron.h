@@ -78,6 +78,7 @@ struct apron_pad {
 
 	/* For the checks. */
 	time_ms troubled_at; /* the last time with a reason to say stop */
+	time_ms released_at; /* the end of the last stop */
 	time_ms queued_at; /* a landing last delayed its aircraft's take-off */
 	time_ms held_until[APRON_AIRCRAFT]; /* an old order may be obeyed */
 	time_ms kept_until[APRON_AIRCRAFT]; /* after an offer of another pad */

@@ -209,8 +209,10 @@ static void on_unusable(struct apron *apron, const struct apron_fact *fact)
 		story_add(apron, pad, NULL,
 			"ledger: the staff have stopped the pad");
 	} else {
-		if (pad->stopped_at != 0)
+		if (pad->stopped_at != 0) {
 			pad->released_step = apron->step;
+			pad->released_at = apron->now;
+		}
 		pad->stopped_at = 0;
 		story_add(apron, pad, NULL,
 			"ledger: the staff have released the pad");

@@ -318,6 +318,7 @@ static void check_report(struct island *island, const struct apron_fact *fact)
 
 	apron->tally.incursions++;
 	if (moved->until == 0 || pad->stopped_at != 0 ||
+		pad->released_at >= moved->at ||
 		disturbed_at >= moved->at - NEWS_MS ||
 		(lands &&
 			(twin->pad != pad || twin->stands_since != moved->at)))
