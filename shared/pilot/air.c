@@ -390,6 +390,9 @@ void pilot_serve_landing(struct pilot *pilot)
 		pilot->aircraft.mode == FLIGHT_MISSION &&
 		goal->urgent_since == 0)
 		needs.move = false;
+	/* Otherwise the hold would last until this clearance has run out. */
+	needs.move |= leg->is_cut_short && pilot->aircraft.is_held &&
+		      pilot_cleared_until(pilot, LEG_LANDING, goal->site) != 0;
 	pilot_find_later(pilot);
 	if (!needs.request ||
 		!(drop_overtaken(pilot) || pilot_serve_inbound(pilot)))

@@ -172,11 +172,16 @@ TEST(a_clearance_without_time_to_leave_the_hold_does_not_end_it)
 
 		landing->flags = is_from_field ? 0 : PERCH_AIRBORNE;
 		landing->has_pair = false;
+		ledger.is_blocked = true;
 		landing->end = began + now + FLIGHT_MS + 5 * SECOND;
 		clear(landing, FLIGHT_MS + 5 * SECOND);
 		run_for(SECOND);
 		assert_screen("NOT cleared: kansai/A slot too short");
 		assert_int_equal(host.permits.until[0][LEG_LANDING], 0);
+
+		ledger.is_blocked = false;
+		run_for(5 * SECOND);
+		assert_int_equal(MOVES.count, 1);
 	}
 }
 
