@@ -58,6 +58,17 @@ static bool is_yet_to_come(const struct perch_timetable *timetable,
 	return false;
 }
 
+/* A contingent landing cannot be requested. A flight from a field is in the air
+ * only by its request. */
+static bool waits_to_land(const struct perch_reservation *r)
+{
+	if ((r->flags & PERCH_PRESUMED) != 0)
+		return false;
+	if ((r->flags & PERCH_AIRBORNE) != 0)
+		return r->nonce != 0 || r->state == PERCH_CONTINGENT;
+	return r->nonce != 0 && r->movement == PERCH_ARRIVAL && !r->has_pair;
+}
+
 /* An aircraft that people have put on a pad shows only by its take-off. */
 static void take_other(const struct pilot *pilot, struct pilot_traffic *traffic,
 	const struct perch_timetable *timetable,
@@ -67,7 +78,6 @@ static void take_other(const struct pilot *pilot, struct pilot_traffic *traffic,
 		landing_is_on_pad(r) ||
 		(r->movement == PERCH_DEPARTURE && r->start <= pilot->now);
 
-	bool is_from_field = r->movement == PERCH_ARRIVAL && !r->has_pair;
 	time_ms behind =
 		r->start - pilot->flight.legs[LEG_LANDING].reservation.end;
 
@@ -81,9 +91,7 @@ static void take_other(const struct pilot *pilot, struct pilot_traffic *traffic,
 	traffic->is_occupied |= is_there || r->state == PERCH_CLEARED;
 	if (is_there)
 		memcpy(traffic->leaving, r->aircraft, sizeof(r->aircraft));
-	else if (((r->flags & PERCH_AIRBORNE) != 0 || is_from_field) &&
-		 r->nonce != 0 && (r->flags & PERCH_PRESUMED) == 0 &&
-		 traffic->waiting[0] == '\0')
+	else if (waits_to_land(r) && traffic->waiting[0] == '\0')
 		memcpy(traffic->waiting, r->aircraft, sizeof(r->aircraft));
 }
 

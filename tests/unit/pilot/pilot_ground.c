@@ -307,6 +307,18 @@ TEST(a_take_off_behind_a_waiting_aircraft_goes_first_and_its_crew_reads_why)
 	assert_int_not_equal(take_off->asked, 0);
 }
 
+TEST(an_aircraft_with_a_contingent_landing_waits_without_a_request)
+{
+	set_up_at(10 * MINUTE);
+	ledger.other = (struct perch_reservation){.port = "haneda",
+		.pad = "A",
+		.aircraft = "JA02",
+		.state = PERCH_CONTINGENT,
+		.movement = PERCH_ARRIVAL,
+		.flags = PERCH_AIRBORNE};
+	run_to_call(&SENT(LEAVE_EARLY));
+}
+
 TEST(after_a_restart_a_take_off_leaves_early_only_for_an_aircraft_that_waits)
 {
 	set_up_at(10 * MINUTE);
