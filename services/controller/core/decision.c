@@ -57,6 +57,19 @@ static bool has_landed_beside(
 	return false;
 }
 
+/* True if a take-off was stopped, although the ledger still has its clearance.
+ * A timetable can show a request before the feed brings its abort. And nobody
+ * withdraws a clearance if the staff's stop begins and ends in an outage. */
+static bool was_called_off(
+	const struct core *core, const struct core_reservation *take_off)
+{
+	int64_t cleared_at = take_off->permit.from;
+
+	return core_has_permit(take_off) &&
+	       (core_is_overruled(core, &take_off->ledger, cleared_at) ||
+		       cleared_at < core->pads[take_off->pad].released_at);
+}
+
 /* True if the ledger permits this reservation's movement on its pad now. */
 static bool is_permitted(const struct core *core,
 	const struct core_reservation *reservation, bool is_arrival)
@@ -64,10 +77,7 @@ static bool is_permitted(const struct core *core,
 	if (is_being_withdrawn(reservation) ||
 		core_is_barred(core, reservation->pad, reservation))
 		return false;
-	/* A timetable can show a request before the feed brings its abort. */
-	if (!is_arrival && core_has_permit(reservation) &&
-		core_is_overruled(
-			core, &reservation->ledger, reservation->permit.from))
+	if (!is_arrival && was_called_off(core, reservation))
 		return false;
 	if (core_is_cleared(core, reservation))
 		return is_arrival == (reservation->ledger.movement ==
