@@ -64,6 +64,7 @@ void port_restart(struct port_logic *port)
 	port->view.reading.can_switch = can_switch;
 	port->clock = clock;
 	port->duty = duty;
+	port->duty.tenure.has_left = true;
 }
 
 time_ms port_time(struct port_logic *port, struct clocks clocks)

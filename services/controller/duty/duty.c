@@ -51,7 +51,7 @@ void duty_enter(
 		step_add(step, PORT_TAKE_OVER);
 	}
 	core_enter_service(step->core);
-	tenure->is_second = false;
+	tenure->is_second = tenure->has_left = false;
 }
 
 /* ---- leaving it ---- */

@@ -225,6 +225,10 @@ static enum lease_claim choose_claim(const struct tenure *self,
 	if (has_resigned(self, LEASE_MS, now) ||
 		(self->is_second && state != READINESS_WAITING))
 		return LEASE_DECLINES;
+	/* Heartbeats get through seconds before the view is current again. The
+	 * other controller could serve at once. */
+	if (self->has_left && self->is_standby && state == READINESS_LEDGER)
+		return LEASE_DECLINES;
 	if (self->is_second && !(self->is_standby && has_deferred))
 		return LEASE_DECLINES;
 	return tally->opposed == 0 || tally->free >= self->quorum.weight

@@ -36,6 +36,7 @@ struct tenure {
 	/* This controller has seen another one in service since it last served.
 	 * The caller keeps this across a restart. */
 	bool is_second;
+	bool has_left; /* this process has left the pads, and is not back */
 
 	size_t count;
 	struct tenure_vote votes[PERCH_NODES_MAX];
