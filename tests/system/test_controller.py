@@ -309,6 +309,11 @@ def test_busy_port():
     """The port's timetable is long, and changes faster than it can be read."""
     with start_cluster() as cluster:
         wait_ready(cluster, "haneda")
+        # The aircraft must not land before `revoke`. Only a new world takes `sim-late`.
+        for line in f'sim-world = "{cluster.dir}/late"', "sim-late = JA", "clearance = 2m":
+            cluster.set_conf("haneda", line)
+        cluster.script("restart", "haneda")
+        cluster.wait_rows("haneda", event="synced", synced=True, count=2)
         alice, haneda = (signer.Signer(cluster, who) for who in ("alice", "haneda"))
         landing = alice.reserve("haneda", "A", 2, 3600, "JA01", 2)
         with Changes(cluster, "haneda", "B", reservations=600, rate=200):
