@@ -32,6 +32,12 @@ sim_test(flights short --flights 3000 --seed 1)
 sim_test(flights_sanitized "ci;sanitized" --flights 600 --seed 51)
 # A restarted standby reads emergencies again that have moved on long ago.
 sim_test(flights_old_emergency short --flights 100 --rough --seed 917)
+# The staff stop and release a cleared take-off while no controller serves.
+sim_test(flights_unseen_stop short --flights 100 --rough --seed 1114)
+# A controller's link comes back just as its lease ends.
+sim_test(flights_lease_race short --flights 100 --rough --seed 1319)
+# A standby's first timetable is from after an offer.
+sim_test(flights_unseen_offer short --flights 100 --rough --seed 1418)
 sim_test(missions short --missions 600 --seed 1)
 # After a restart of the controller: a return to the pad, and an older order.
 sim_test(missions_return short --missions 100 --seed 1798790313)

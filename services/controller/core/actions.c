@@ -40,6 +40,31 @@ bool core_tx_is_own(const struct perch_id *id)
 	return memcmp(id->bytes + OWN_MARK_AT, OWN_MARK, sizeof(OWN_MARK)) == 0;
 }
 
+/* The ledger does not show which pad a `go_around` has taken away. So its id
+ * has a hash of that pad's name before the mark. */
+enum { PAD_MARK_SIZE = 3, PAD_MARK_AT = OWN_MARK_AT - PAD_MARK_SIZE };
+
+static void mark_pad(const struct core *core, struct perch_id *id, size_t pad)
+{
+	struct view parts[] = {view_text(core->config.port), view_of("", 1),
+		view_text(core->port.pads[pad].name)};
+	struct hash hash = hash_parts(parts, sizeof(parts) / sizeof(parts[0]));
+
+	memcpy(id->bytes + PAD_MARK_AT, &hash, PAD_MARK_SIZE);
+}
+
+int core_tx_lost_pad(const struct core *core, const struct perch_id *id)
+{
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		struct perch_id marked = *id;
+
+		mark_pad(core, &marked, i);
+		if (core_same_id(&marked, id))
+			return (int)i;
+	}
+	return -1;
+}
+
 /* These keep the ids that release 1.1 gives them, because an upgraded
  * controller may have to repeat one. */
 static bool is_unmarked(enum core_tx_kind kind)
@@ -71,6 +96,8 @@ static struct perch_id tx_id(const struct core *core, const struct core_tx *tx,
 	memcpy(&id, &hash, sizeof(id));
 	if (!is_unmarked(tx->kind))
 		memcpy(id.bytes + OWN_MARK_AT, OWN_MARK, sizeof(OWN_MARK));
+	if (tx->kind == CORE_TX_GO_AROUND)
+		mark_pad(core, &id, tx->pad);
 	return id;
 }
 

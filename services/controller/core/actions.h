@@ -22,6 +22,9 @@ struct core_tx core_tx_of(enum core_tx_kind kind, size_t pad,
  * unless `tx` has a limit. */
 bool core_submit(struct core *core, struct pending_submit *pending,
 	const struct core_tx *tx, uint64_t about, struct core_actions *out);
+/* Return the pad from which a controller of this port has moved a landing with
+ * the `go_around` of this id, or -1. */
+int core_tx_lost_pad(const struct core *core, const struct perch_id *id);
 
 /* Append an ACTION_OBSTACLE. Return false if the list is full. */
 bool core_add_obstacle(const struct core_reservation *reservation, size_t pad,

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "actions.h"
 #include "contract/contract.h"
 #include "facts.h"
 #include "offer.h"
@@ -11,7 +12,7 @@
 
 /* A controller can act so long on a permission that has ended. */
 enum { STALE_MS = 2 * CORE_SYNCED_MS };
-/* If a block takes longer to become final, no controller keeps its lease. */
+/* A block that this controller has missed is taken to be final so soon. */
 enum { FINAL_MS = 30000 };
 
 static int pad_here(const struct core *core, const char *port, const char *pad)
@@ -24,6 +25,15 @@ static bool is_open(const struct core *core, const struct movement *order)
 {
 	return order->until != 0 &&
 	       core_surely_reached(core) < order->until + INTERLOCK_SETTLE_MS;
+}
+
+/* Return by when an operation's block was final. Consensus can stall for any
+ * time, while controllers keep their leases and renew their orders. */
+static int64_t latest_final(
+	const struct core *core, const struct core_event *event)
+{
+	return FINAL_MS + (event->as_of > core->synced_at ? event->as_of
+							  : core->synced_at);
 }
 
 static void set_aircraft(struct assumed_order *order, const char *aircraft)
@@ -106,7 +116,7 @@ static void on_right(struct core *core, const struct perch_id *id,
 static void end_rights(struct core *core, const struct perch_id *id,
 	int kept_pad, const struct core_event *event)
 {
-	int64_t until = event->as_of + FINAL_MS + STALE_MS +
+	int64_t until = latest_final(core, event) + STALE_MS +
 			core_clearance_ms(core, true);
 
 	for (size_t i = 0; i < core->port.pads_count; i++) {
@@ -156,7 +166,8 @@ static void update_right(
 			core->now + STALE_MS + core_clearance_ms(core, true));
 }
 
-/* The timetable may show the move already. */
+/* The timetable may show the move already. If even the first one did, only the
+ * transaction tells the old pad. */
 static void on_offer(struct core *core, const struct core_event *event)
 {
 	const struct core_reservation *found =
@@ -168,9 +179,11 @@ static void on_offer(struct core *core, const struct core_event *event)
 		return;
 
 	struct core_reservation before = *found;
+	int lost = core_tx_lost_pad(core, &event->id);
 	if (found->pad_height >= event->height)
-		before.pad = found->former_pad;
-	core_open_offer(core, &before);
+		before.pad = lost >= 0 ? (size_t)lost : found->former_pad;
+	core_open_offer(core, &before,
+		earlier_of(core->now, latest_final(core, event)));
 }
 
 /* ---- reports ---- */

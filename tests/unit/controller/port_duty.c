@@ -1,6 +1,7 @@
 /* tests/unit/controller/port_duty.c -- the lease, readiness, and taking a port
  * over. The voters keep the nodes' real records. */
 /* test: short sanitized arm64 */
+#include "controller/core/predecessor.h"
 #include "port_fixture.h"
 
 enum { ALL = 15 }; /* voters, one bit each */
@@ -257,4 +258,22 @@ TEST(a_standby_keeps_the_pad_for_an_emergency_that_has_moved)
 	assert_non_null(take_over());
 	assert_true(world.interlock.record.orders[0].movement.until <
 		    true_time() + MINUTE);
+}
+
+TEST(an_assumed_order_lasts_while_consensus_delays_its_end)
+{
+	start_beside(ALL, true);
+	publish((struct perch_op){PERCH_OP_DECLARE_EMERGENCY},
+		(struct perch_outcome){.reservation = {{7}},
+			.has_slot = true,
+			.port = "haneda",
+			.pad = "A",
+			.end = true_time() + 15 * MINUTE});
+	predecessor_on_op(&port.core,
+		&(struct core_event){.height = world.head.height + 1,
+			.as_of = true_time() - 5 * MINUTE,
+			.op = &(struct perch_op){PERCH_OP_END_FLIGHT,
+				.reservation = {{7}}},
+			.outcome = &(struct perch_outcome){0}});
+	assert_non_null(take_over());
 }
