@@ -36,6 +36,8 @@ sim_test(flights_old_emergency short --flights 100 --rough --seed 917)
 sim_test(flights_unseen_stop short --flights 100 --rough --seed 1114)
 # A controller's link comes back just as its lease ends.
 sim_test(flights_lease_race short --flights 100 --rough --seed 1319)
+# After an outage of both, the controller with the journal comes back.
+sim_test(flights_both_cut_off short --flights 100 --rough --seed 961)
 # A standby's first timetable is from after an offer.
 sim_test(flights_unseen_offer short --flights 100 --rough --seed 1418)
 sim_test(missions short --missions 600 --seed 1)

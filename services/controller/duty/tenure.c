@@ -217,17 +217,19 @@ static enum lease_claim choose_claim(const struct tenure *self,
 	const struct tenure_tally *tally, enum readiness_state state,
 	time_ms now)
 {
-	bool has_deferred = self->answered_since != 0 &&
-			    now - self->answered_since >= TENURE_DEFER_MS;
+	time_ms answered_ms =
+		self->answered_since != 0 ? now - self->answered_since : 0;
+	bool has_deferred = answered_ms >= TENURE_DEFER_MS;
 
 	if (self->is_held)
 		return LEASE_SERVES;
 	if (has_resigned(self, LEASE_MS, now) ||
 		(self->is_second && state != READINESS_WAITING))
 		return LEASE_DECLINES;
-	/* Heartbeats get through seconds before the view is current again. The
-	 * other controller could serve at once. */
-	if (self->has_left && self->is_standby && state == READINESS_LEDGER)
+	/* Heartbeats get through seconds before the view is current again. A
+	 * standby that was not cut off can serve at once, so it asks first. */
+	if (self->has_left && self->is_standby && state == READINESS_LEDGER &&
+		answered_ms < TENURE_DEFER_MS / 2)
 		return LEASE_DECLINES;
 	if (self->is_second && !(self->is_standby && has_deferred))
 		return LEASE_DECLINES;
