@@ -111,28 +111,6 @@ static void on_right(struct core *core, const struct perch_id *id,
 		place->movement.until = outcome->end;
 }
 
-/* A restarted controller reads old blocks again. The timetable alone would let
- * a right in them end only now. `kept_pad`: the landing's pad, or -1. */
-static void end_rights(struct core *core, const struct perch_id *id,
-	int kept_pad, const struct core_event *event)
-{
-	int64_t until = latest_final(core, event) + STALE_MS +
-			core_clearance_ms(core, true);
-
-	for (size_t i = 0; i < core->port.pads_count; i++) {
-		for (size_t k = 0; k < CORE_RIGHTS_MAX && (int)i != kept_pad;
-			k++) {
-			struct assumed_order *order =
-				&core->pads[i].assumed_rights[k];
-
-			if (core_same_id(&order->reservation, id) &&
-				order->height < event->height)
-				order->movement.until = earlier_of(
-					order->movement.until, until);
-		}
-	}
-}
-
 /* A flight can stay contingent after it was ended, or while it is on the
  * ground. */
 static bool has_right(const struct core *core,
@@ -232,17 +210,7 @@ static void on_report(struct core *core, const struct core_event *event)
 
 void predecessor_on_op(struct core *core, const struct core_event *event)
 {
-	const struct perch_outcome *outcome = event->outcome;
 	unsigned kind = event->op->kind;
-
-	if (kind == PERCH_OP_DECLARE_EMERGENCY || kind == PERCH_OP_GO_AROUND)
-		end_rights(core, &outcome->reservation,
-			outcome->state == PERCH_CONTINGENT
-				? pad_here(core, outcome->port, outcome->pad)
-				: -1,
-			event);
-	if (kind == PERCH_OP_END_FLIGHT)
-		end_rights(core, &event->op->reservation, -1, event);
 
 	if (kind == PERCH_OP_CLEAR)
 		on_clear(core, event);
