@@ -198,6 +198,9 @@ static void serve_mission(struct pilot *pilot)
 	} else if (!is_changing && pilot->aircraft.landed != LANDING &&
 		   !pilot_awaits_telemetry(pilot, LEG_LANDING)) {
 		pilot_forget(pilot); /* the aircraft has left again */
+	} else if (!flight->goal.is_near && flight->goal.site != NULL) {
+		pilot_status(pilot, "en_route", N_("will ask to land near %s"),
+			flight->goal.site->name);
 	}
 }
 
