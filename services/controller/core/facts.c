@@ -140,6 +140,7 @@ static void note_take_off(
 	add_movement(core, pad, false, aircraft, lift_off_time(core, now));
 	memmove(p->departed_aircraft, aircraft, sizeof(p->departed_aircraft));
 	set_left(p, lift_off_time(core, now));
+	set_recorded(core, pad, NULL);
 }
 
 /* A new process can find the pad's occupant in the air above it. Its touchdown
@@ -328,6 +329,18 @@ static bool submit_fact(struct core *core, struct core_tx *tx,
 	return core_submit(core, &p->pending, tx, about, out);
 }
 
+/* Report that the pad was empty at this time, or just before the next aircraft
+ * came. The ledger still has the aircraft that stood there earlier. */
+static void report_empty(
+	struct core *core, size_t pad, int64_t time, struct core_actions *out)
+{
+	const struct core_reservation *occupant = core_occupant(core, pad);
+	struct core_tx tx = core_tx_of(CORE_TX_VACATED, pad, occupant);
+
+	tx.time = time;
+	submit_fact(core, &tx, occupant, out);
+}
+
 /* True if this landing belongs to a round trip that has not begun. */
 static bool is_later_leg(struct core *core, const struct perch_reservation *r)
 {
@@ -358,7 +371,12 @@ static struct core_reservation *find_planned(struct core *core, size_t pad,
 			continue;
 		if (is_arrival && (r->flags & PERCH_AIRBORNE) != 0)
 			return reservation;
-		if (first == NULL && !(is_arrival && is_later_leg(core, r)))
+		if (is_arrival && is_later_leg(core, r))
+			continue;
+		/* The ledger keeps a landing whose flight was ended. */
+		if (first == NULL ||
+			(is_arrival && r->start <= core->now &&
+				(first->ledger.flags & PERCH_PRESUMED) != 0))
 			first = reservation;
 	}
 	return first;
@@ -374,7 +392,8 @@ static bool is_on_its_way(
 
 /* True if the aircraft on the pad must have landed there, although its device
  * did not see that. The pad was empty when an earlier process of this
- * controller ordered the landing, or the ledger has the flight's take-off. */
+ * controller ordered the landing, or the ledger has the flight's take-off. A
+ * flight from a field has none, but may have been in the air on the ledger. */
 static bool has_landed_unseen(struct core *core, const struct core_pad *p,
 	const struct core_reservation *planned)
 {
@@ -382,14 +401,29 @@ static bool has_landed_unseen(struct core *core, const struct core_pad *p,
 	 * next one. */
 	bool is_live = core_find(core, &p->ordered_id) != NULL;
 
-	return planned != NULL &&
-	       ((is_live && strcmp(planned->ledger.aircraft,
-				    p->landed_aircraft) == 0) ||
-		       is_on_its_way(core, planned));
+	if (planned == NULL)
+		return false;
+	return (is_live && strcmp(planned->ledger.aircraft,
+				   p->landed_aircraft) == 0) ||
+	       is_on_its_way(core, planned) ||
+	       (core_may_fly(core, planned) &&
+		       planned->ledger.start <= p->stands_since);
+}
+
+/* True if the pad's occupant has flown since its landing. An earlier process
+ * has reported its take-off, but never saw the pad empty. */
+static bool is_back_unseen(
+	struct core *core, size_t pad, const struct core_reservation *planned)
+{
+	return planned != NULL && core_may_fly(core, planned) &&
+	       (planned->ledger.flags & PERCH_DISPUTED) == 0 &&
+	       !core_journal(core, pad)->is_landing_recorded &&
+	       has_landed_unseen(core, &core->pads[pad], planned);
 }
 
 /* Find a landing that the device has not seen happen, as before a restart. */
-static void find_unseen_landing(struct core *core, size_t pad)
+static void find_unseen_landing(
+	struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
 	struct core_reservation *cleared = core_find_cleared(core, pad);
@@ -398,7 +432,10 @@ static void find_unseen_landing(struct core *core, size_t pad)
 		find_planned(core, pad, p->state.aircraft, PERCH_ARRIVAL);
 
 	if (occupant != NULL && core_could_be(occupant, p->state.aircraft)) {
-		set_recorded(core, pad, p->state.aircraft);
+		if (is_back_unseen(core, pad, planned))
+			report_empty(core, pad, p->stands_since, out);
+		else
+			set_recorded(core, pad, p->state.aircraft);
 		return;
 	}
 	/* The flight has come here after the landing that has blocked the pad.
@@ -494,18 +531,6 @@ static struct core_reservation *find_departure(
 	return found != NULL && core_could_be(found, aircraft)
 		       ? found
 		       : find_planned(core, pad, aircraft, PERCH_DEPARTURE);
-}
-
-/* Report that the pad was empty at this time, or just before the next aircraft
- * came. The ledger still has the aircraft that stood there earlier. */
-static void report_empty(
-	struct core *core, size_t pad, int64_t time, struct core_actions *out)
-{
-	const struct core_reservation *occupant = core_occupant(core, pad);
-	struct core_tx tx = core_tx_of(CORE_TX_VACATED, pad, occupant);
-
-	tx.time = time;
-	submit_fact(core, &tx, occupant, out);
 }
 
 /* Go on with a report that an earlier process may have sent. */
@@ -784,7 +809,7 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 	if (kept->count == 0 && is_fresh && p->state.is == PAD_EMPTY)
 		find_leaving(core, pad, out);
 	else if (kept->count == 0 && is_fresh && has_all_reports(core, pad))
-		find_unseen_landing(core, pad);
+		find_unseen_landing(core, pad, out);
 
 	if (kept->count > 0) {
 		report_movement(core, pad, out);

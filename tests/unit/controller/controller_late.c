@@ -276,3 +276,57 @@ TEST(a_late_report_does_not_name_the_next_flight)
 	assert_string_equal(submitted_tx(CORE_TX_LANDED).aircraft, "JA01");
 	assert_false(submitted_tx(CORE_TX_LANDED).has_reservation);
 }
+
+TEST(a_report_does_not_name_an_ended_flight_before_the_present_one)
+{
+	struct perch_reservation *ended = begin_reserved(PERCH_ARRIVAL);
+	struct perch_reservation *r =
+		add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
+
+	ended->state = PERCH_CONTINGENT;
+	ended->flags = PERCH_PRESUMED;
+	ended->start = ended->end = fixture.now - 60 * MINUTE;
+	send_ledger();
+	set_pad(PAD_A, "JA01", true);
+	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
+	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+}
+
+/* ---- an emergency that ends while the controller is off ---- */
+
+static void restart_with_emergency(struct perch_reservation *r)
+{
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE;
+	fixture.pads[PAD_A] =
+		(struct pad_state){.is = PAD_OCCUPIED, .aircraft = "JA01"};
+	fixture.actions.count = 0;
+	restart_core();
+}
+
+TEST(a_flight_from_a_field_is_reported_after_a_restart)
+{
+	restart_with_emergency(begin_reserved(PERCH_ARRIVAL));
+	assert_true(submitted_tx(CORE_TX_LANDED).has_reservation);
+}
+
+TEST(a_stay_ends_after_a_restart_only_if_its_aircraft_was_seen_to_leave)
+{
+	for (int has_left = 0; has_left < 2; has_left++) {
+		begin_reserved(PERCH_ARRIVAL)->state = PERCH_OCCUPIED;
+		set_pad(PAD_A, "JA01", false);
+		send_ledger();
+		if (has_left) {
+			fixture.pads[PAD_A] = (struct pad_state){
+				.is = PAD_UNKNOWN, .departed = "JA01"};
+			send_pads();
+			struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+			grant(&tx, NULL);
+		}
+
+		restart_with_emergency(
+			add_reservation(PAD_A, "JA01", PERCH_ARRIVAL));
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_VACATED), has_left);
+	}
+}
