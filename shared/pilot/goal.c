@@ -123,11 +123,8 @@ static const struct site *follow_return(struct goal *goal,
 	}
 
 	/* The last report before a radio gap stays for some seconds. */
-	bool is_news = aircraft->speed_m_s < MOVING_M_S ||
-		       memcmp(&goal->seen_at, &aircraft->position,
-			       sizeof(goal->seen_at)) != 0;
-	return is_news && now >= goal->course_since + COURSE_MS ? site
-								: goal->site;
+	time_ms seen_at = now - aircraft->position_age_ms;
+	return seen_at >= goal->course_since + COURSE_MS ? site : goal->site;
 }
 
 /* A paused mission does not follow a port's offer of another pad, unless the
@@ -185,7 +182,6 @@ void goal_update(struct goal *goal, const struct sites *sites,
 		goal->is_near |= is_waiting;
 	}
 
-	goal->seen_at = aircraft->position;
 	goal->needs_steering = aircraft->mode == FLIGHT_PILOT &&
 			       hop->sites[LEG_LANDING] != goal->site;
 

@@ -26,9 +26,8 @@ struct goal {
 	 * the time is 0. */
 	const struct site *course;
 	time_ms course_since;
-	struct position seen_at; /* its place at the last update */
-	bool is_doubtful;        /* a return does not head for `site` */
-	bool needs_steering;     /* a resumed mission may not lead to `site` */
+	bool is_doubtful;    /* a return does not head for `site` */
+	bool needs_steering; /* a resumed mission may not lead to `site` */
 };
 
 /* Update the goal of a flight under way. `route`: the rest of its mission. */

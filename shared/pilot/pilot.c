@@ -44,16 +44,26 @@ static bool is_flying(const struct pilot *pilot)
 		       pilot->now >= pilot->on_ground_at + PILOT_NOISE_MS);
 }
 
-/* A whole flight can fall into a radio gap. Its end is no new mission. */
-static bool has_flown_unseen(const struct pilot *pilot)
+/* A whole flight can fall into a radio gap. Its end is no new mission. With a
+ * new battery, the first fix comes long after the gap. */
+static void note_unseen_flight(struct pilot *pilot)
 {
 	enum { MOVED_M = 30 };
-	struct position from = pilot->flight.armed_on,
-			to = pilot->aircraft.position;
+	struct pilot_flight *flight = &pilot->flight;
+	const struct aircraft_status *is = &pilot->aircraft;
 
-	return pilot->now > pilot->received_at + PILOT_NOISE_MS &&
-	       position_is_valid(from) && position_is_valid(to) &&
-	       position_distance(from, to) > MOVED_M;
+	flight->was_unheard |= pilot->now > pilot->received_at + PILOT_NOISE_MS;
+	if (flight->was_unheard && !position_is_valid(is->position))
+		return;
+
+	if (flight->was_unheard && !flight->was_in_air &&
+		position_is_valid(flight->armed_on) &&
+		position_distance(flight->armed_on, is->position) > MOVED_M) {
+		flight->was_in_air = true;
+		pilot->in_air_at = pilot->now;
+	}
+	flight->was_unheard = false;
+	flight->armed_on = is->is_armed ? is->position : (struct position){0};
 }
 
 static void read_aircraft(struct pilot *pilot, const struct aircraft_status *is)
@@ -75,12 +85,7 @@ static void read_aircraft(struct pilot *pilot, const struct aircraft_status *is)
 	if (!is->is_connected)
 		return;
 
-	if (!flight->was_in_air && has_flown_unseen(pilot)) {
-		flight->was_in_air = true;
-		pilot->in_air_at = pilot->now;
-	}
-	flight->armed_on = is->is_armed ? is->position : (struct position){0};
-
+	note_unseen_flight(pilot);
 	pilot->received_at = pilot->now;
 	flight->is_down = flight->was_in_air && is_on_ground && !is->is_armed;
 	if (!flight->was_in_air)
@@ -172,6 +177,20 @@ static bool is_field_stop(const struct pilot *pilot)
 	       sites_pad(&pilot->settings.sites, aircraft->position) == NULL;
 }
 
+/* True if the aircraft flies after the report of its landing. Late telemetry
+ * still shows the descent, and one by hand is not reported as LANDING. */
+static bool has_left_again(const struct pilot *pilot)
+{
+	const struct aircraft_status *is = &pilot->aircraft;
+	bool is_descending =
+		is->sink_m_s > 0 &&
+		site_is_booked(sites_pad(&pilot->settings.sites, is->position),
+			&pilot->flight.legs[LEG_LANDING].reservation);
+
+	return is->landed != LANDING && !is_descending &&
+	       !pilot_awaits_telemetry(pilot, LEG_LANDING);
+}
+
 static void serve_mission(struct pilot *pilot)
 {
 	const struct pilot_flight *flight = &pilot->flight;
@@ -195,9 +214,8 @@ static void serve_mission(struct pilot *pilot)
 	} else if (!flight->legs[LEG_LANDING].was_on_pad &&
 		   !flight->legs[LEG_LANDING].is_left_over) {
 		pilot_serve_landing(pilot);
-	} else if (!is_changing && pilot->aircraft.landed != LANDING &&
-		   !pilot_awaits_telemetry(pilot, LEG_LANDING)) {
-		pilot_forget(pilot); /* the aircraft has left again */
+	} else if (!is_changing && has_left_again(pilot)) {
+		pilot_forget(pilot);
 	} else if (!flight->goal.is_near && flight->goal.site != NULL) {
 		pilot_status(pilot, "en_route", N_("will ask to land near %s"),
 			flight->goal.site->name);

@@ -81,6 +81,7 @@ struct pilot_flight {
 	bool has_dropped_later; /* the pilot itself may have cancelled the next
 				 */
 	struct position armed_on; /* its last place, if it was armed there */
+	bool was_unheard;         /* a radio gap has followed that place */
 	time_ms room_until; /* the time before the landing is left to a take-off
 			     */
 	unsigned generation; /* the mission for which `booked` was read */

@@ -65,8 +65,9 @@ struct aircraft_status {
 	bool is_armed;
 	enum landed landed;
 	struct position position, home; /* not valid while unknown */
-	double height_m;                /* above home */
-	double speed_m_s;               /* over the ground */
+	time_ms position_age_ms; /* also that of the height and the speeds */
+	double height_m;         /* above home */
+	double speed_m_s;        /* over the ground */
 	double north_m_s, east_m_s, sink_m_s;
 	unsigned restarts; /* how often its time since boot has begun again */
 	/* A return can also end at these places: the rally points, and the

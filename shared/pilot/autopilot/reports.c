@@ -327,6 +327,7 @@ void reports_step(struct autopilot_reports *reports,
 		has_link &&
 		reports_is_fresh(reports->at[REPORT_POSITION], now) &&
 		reports_is_fresh(reports->at[REPORT_LANDED], now);
+	status->position_age_ms = now - reports->at[REPORT_POSITION];
 	status->mode = flight_mode_of(reports->modes, reports->mode);
 	status->is_paused = is_paused(reports);
 	/* MAV_CMD_DO_PAUSE_CONTINUE leaves ArduCopter in AUTO. A single such

@@ -64,13 +64,32 @@ TEST(a_turn_that_sweeps_past_other_pads_moves_nothing)
 }
 
 /* The last report counts as fresh for some seconds. */
+static void lose_radio(void)
+{
+	for (; aircraft.position_age_ms < 3 * SECOND; run_for(PILOT_TICK_MS))
+		aircraft.position_age_ms += PILOT_TICK_MS;
+	aircraft.is_connected = false;
+	run_for(MINUTE);
+}
+
+TEST(a_radio_gap_above_home_is_no_course)
+{
+	leave();
+	aircraft.position = aircraft.home;
+	head(0, 0, SECOND);
+	lose_radio();
+	aircraft.is_connected = true;
+	aircraft.position_age_ms = 0;
+	aircraft.sink_m_s = -2;
+	run_for(5 * SECOND);
+	assert_int_equal(MOVES.count, 0);
+}
+
 TEST(a_radio_gap_in_a_turn_is_no_course)
 {
 	leave_with_rally_point(OSHIMA);
 	head(0, 1, SECOND);
-	run_for(3 * SECOND);
-	aircraft.is_connected = false;
-	run_for(MINUTE);
+	lose_radio();
 	assert_int_equal(MOVES.count, 0);
 	assert_int_not_equal(landing->asked, 0);
 }

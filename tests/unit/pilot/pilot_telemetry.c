@@ -71,6 +71,21 @@ TEST(a_reported_touchdown_on_another_pad_books_only_if_the_aircraft_flies_on)
 	run_to_call(&SENT(RESERVE));
 }
 
+TEST(a_late_descent_by_hand_books_no_second_landing)
+{
+	descend_at(KANSAI);
+	aircraft.mode = FLIGHT_PILOT;
+	aircraft.landed = IN_AIR;
+	aircraft.sink_m_s = 0.5;
+	run_for(SECOND);
+	clear(landing, MINUTE);
+	report_landing();
+	run_for(15 * SECOND);
+	touch_down(aircraft.position);
+	run_for(5 * SECOND);
+	assert_string_equal(host.ending.word, "arrived");
+}
+
 /* ---- the position ---- */
 
 TEST(a_landing_awaits_its_report_through_a_drift_or_a_boot_without_a_fix)
@@ -125,14 +140,20 @@ TEST(a_move_that_is_granted_in_a_radio_gap_gets_its_time_to_clear)
 
 TEST(a_whole_flight_in_a_radio_gap_is_no_new_mission)
 {
-	aircraft.is_armed = true;
-	run_to(LIFT_OFF);
-	aircraft.is_connected = false;
-	run_for(30 * SECOND);
-	aircraft.is_connected = true;
-	touch_down(pads[KANSAI].position);
-	run_for(15 * SECOND);
-	assert_screen("landed, but not yet on the ledger");
+	for (int has_fix = 0; has_fix < 2; has_fix++) {
+		set_up();
+		aircraft.is_armed = true;
+		run_to(LIFT_OFF);
+		aircraft.is_connected = false;
+		run_for(30 * SECOND);
+		aircraft.is_connected = true;
+		touch_down(
+			has_fix ? pads[KANSAI].position : (struct position){0});
+		run_for(5 * SECOND);
+		aircraft.position = pads[KANSAI].position;
+		run_for(15 * SECOND);
+		assert_screen("landed, but not yet on the ledger");
+	}
 }
 
 /* ---- a frozen process ---- */
