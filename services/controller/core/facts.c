@@ -390,10 +390,23 @@ static bool is_on_its_way(
 	       core_may_fly(core, planned);
 }
 
+/* True if the ledger had the aircraft about to land here when it was first
+ * seen. Without a take-off or the pilot's word, that is only a guess. */
+static bool was_due(
+	const struct core *core, const struct core_reservation *planned)
+{
+	if (planned == NULL || !core_may_fly(core, planned))
+		return false;
+
+	const struct perch_reservation *r = &planned->ledger;
+	return (r->has_pair || r->nonce != 0 || r->state == PERCH_CONTINGENT) &&
+	       (r->flags & PERCH_DISPUTED) == 0 &&
+	       r->start <= core->pads[planned->pad].stands_since;
+}
+
 /* True if the aircraft on the pad must have landed there, although its device
  * did not see that. The pad was empty when an earlier process of this
- * controller ordered the landing, or the ledger has the flight's take-off. A
- * flight from a field has none, but may have been in the air on the ledger. */
+ * controller ordered the landing, or the ledger has the aircraft in the air. */
 static bool has_landed_unseen(struct core *core, const struct core_pad *p,
 	const struct core_reservation *planned)
 {
@@ -405,20 +418,7 @@ static bool has_landed_unseen(struct core *core, const struct core_pad *p,
 		return false;
 	return (is_live && strcmp(planned->ledger.aircraft,
 				   p->landed_aircraft) == 0) ||
-	       is_on_its_way(core, planned) ||
-	       (core_may_fly(core, planned) &&
-		       planned->ledger.start <= p->stands_since);
-}
-
-/* True if the pad's occupant has flown since its landing. An earlier process
- * has reported its take-off, but never saw the pad empty. */
-static bool is_back_unseen(
-	struct core *core, size_t pad, const struct core_reservation *planned)
-{
-	return planned != NULL && core_may_fly(core, planned) &&
-	       (planned->ledger.flags & PERCH_DISPUTED) == 0 &&
-	       !core_journal(core, pad)->is_landing_recorded &&
-	       has_landed_unseen(core, &core->pads[pad], planned);
+	       is_on_its_way(core, planned) || was_due(core, planned);
 }
 
 /* Find a landing that the device has not seen happen, as before a restart. */
@@ -432,7 +432,10 @@ static void find_unseen_landing(
 		find_planned(core, pad, p->state.aircraft, PERCH_ARRIVAL);
 
 	if (occupant != NULL && core_could_be(occupant, p->state.aircraft)) {
-		if (is_back_unseen(core, pad, planned))
+		/* An earlier process may have reported a take-off, but never
+		 * have seen the pad empty. The aircraft is then back. */
+		if (!core_journal(core, pad)->is_landing_recorded &&
+			was_due(core, planned))
 			report_empty(core, pad, p->stands_since, out);
 		else
 			set_recorded(core, pad, p->state.aircraft);

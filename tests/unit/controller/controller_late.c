@@ -330,3 +330,48 @@ TEST(a_stay_ends_after_a_restart_only_if_its_aircraft_was_seen_to_leave)
 			has_action(ACTION_SUBMIT, CORE_TX_VACATED), has_left);
 	}
 }
+
+/* ---- what looks like such a landing ---- */
+
+/* After a take-off to a field, the ledger takes the next slot for a landing. */
+TEST(an_aircraft_that_is_carried_to_a_guessed_landing_has_not_landed)
+{
+	begin_with(PERCH_ANY)->flags = PERCH_AIRBORNE;
+	send_ledger();
+	set_pad(PAD_A, "JA01", false);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+}
+
+TEST(an_aircraft_that_is_carried_here_from_another_port_has_not_landed)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE | PERCH_DISPUTED;
+	send_ledger();
+	set_pad(PAD_A, "JA01", false);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+}
+
+/* The predecessor has reported the take-off of a round trip. */
+TEST(a_measurement_from_before_the_take_off_ends_no_flight)
+{
+	begin_reserved(PERCH_ARRIVAL)->state = PERCH_OCCUPIED;
+	set_pad(PAD_A, "JA01", false);
+	start_core();
+	fixture.now += 500;
+
+	struct perch_reservation *r =
+		add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
+	r->flags = PERCH_AIRBORNE;
+	r->has_pair = true;
+	r->start = fixture.now + 2 * MINUTE;
+	fixture.actions.count = 0;
+	send_op_at(++fixture.height,
+		(struct perch_op){PERCH_OP_DEPARTED, .port = "haneda",
+			.pad = "A", .aircraft = "JA01", .time = fixture.now},
+		(struct perch_outcome){0});
+	send_ledger();
+	send_sync();
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_VACATED));
+}
