@@ -98,6 +98,11 @@ static void on_dry_move(struct pilot *pilot, const struct pilot_answer *answer)
 		landing_of(pilot)->version != change->old.version)
 		return;
 
+	/* The aircraft uses its short clearance after all. */
+	if (pilot_cleared_until(pilot, LEG_LANDING, change->site) != 0 &&
+		!pilot->flight.legs[LEG_LANDING].is_cut_short)
+		return;
+
 	pilot->latency_ms = 2 * (pilot->now - change->called_at);
 	if (change->called_at + pilot->latency_ms >= change->start) {
 		/* The first dry run has measured the link. */

@@ -176,7 +176,7 @@ static void on_left_over(struct pilot *pilot, const struct pilot_answer *answer)
 
 /* A port has reported the last touchdown outside its landing's window, which
  * keeps the aircraft from new flights. Return true while that is being ended.
- */
+ * The desk's window is ended only for an aircraft that needs a landing. */
 bool pilot_end_left_over(struct pilot *pilot)
 {
 	for (size_t i = 0;
@@ -184,7 +184,8 @@ bool pilot_end_left_over(struct pilot *pilot)
 		const struct pilot_entry *entry = &pilot->entries[i];
 		const struct perch_reservation *r = &entry->reservation;
 
-		if (entry->is_listed && entry->is_own && entry->is_left_over &&
+		if (entry->is_listed && entry->is_left_over &&
+			(entry->is_own || pilot->flight.was_in_air) &&
 			perch_tx_end_flight(pilot_empty(&pilot->change_tx),
 				&r->id) == PERCH_OK) {
 			pilot_try(pilot, on_left_over);

@@ -173,7 +173,12 @@ void goal_update(struct goal *goal, const struct sites *sites,
 		head_for(goal, follow_return(goal, sites, aircraft, now),
 			aircraft);
 	} else {
-		head_for(goal, booked_site(sites, landing), aircraft);
+		bool lacks_landing = landing->state == 0 && aircraft->is_near;
+
+		head_for(goal,
+			lacks_landing ? hop->sites[LEG_LANDING]
+				      : booked_site(sites, landing),
+			aircraft);
 		/* The pilot has paused the mission, and waits for the
 		 * clearance. */
 		is_waiting = aircraft->is_near &&

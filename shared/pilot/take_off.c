@@ -274,6 +274,12 @@ static bool was_rewound(const struct pilot *pilot)
 	       !leg_is_over(&pilot->flight.legs[LEG_TAKE_OFF]);
 }
 
+/* After a radio gap, only a fix shows whether an armed aircraft has stayed. */
+static bool may_have_flown(const struct pilot_flight *flight)
+{
+	return flight->was_unheard && position_is_valid(flight->armed_on);
+}
+
 void pilot_serve_take_off(struct pilot *pilot)
 {
 	const struct aircraft_status *aircraft = &pilot->aircraft;
@@ -304,7 +310,7 @@ void pilot_serve_take_off(struct pilot *pilot)
 	} else if (leg_is_over(first)) {
 		lose_flight(pilot, first->reservation.state);
 	} else if (pilot->now >= first->reservation.end &&
-		   first->read_height != 0 &&
+		   first->read_height != 0 && !may_have_flown(flight) &&
 		   pilot_is_own(pilot, &first->reservation.id)) {
 		/* The ledger keeps a window after an unused clearance. */
 		lose_flight(pilot, PERCH_EXPIRED);

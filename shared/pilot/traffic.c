@@ -65,7 +65,9 @@ static bool waits_to_land(const struct perch_reservation *r)
 	if ((r->flags & PERCH_PRESUMED) != 0)
 		return false;
 	if ((r->flags & PERCH_AIRBORNE) != 0)
-		return r->nonce != 0 || r->state == PERCH_CONTINGENT;
+		return r->nonce != 0 ||
+		       (r->state == PERCH_CONTINGENT &&
+			       (r->flags & PERCH_DISPUTED) == 0);
 	return r->nonce != 0 && r->movement == PERCH_ARRIVAL && !r->has_pair;
 }
 

@@ -646,3 +646,61 @@ TEST(a_pad_is_occupied_by_a_landing_a_clearance_or_a_take_off_that_is_due)
 	ledger.is_blocked = true;
 	assert_true(sees_occupant());
 }
+
+/* ---- windows that are too short, or left over ---- */
+
+TEST(a_move_takes_no_short_clearance_from_an_aircraft_that_must_land)
+{
+	leave();
+	run_to(MINUTE);
+	aircraft.is_near = aircraft.is_held = true;
+	run_for(SECOND);
+	landing->end = began + now + FLIGHT_MS + 5 * SECOND;
+	clear(landing, FLIGHT_MS + 5 * SECOND);
+	CALLS(DRY_RUN).back_ms = SECOND;
+	run_to_call(&CALLS(DRY_RUN));
+
+	aircraft.is_battery_low = true;
+	run_for(2 * PILOT_TICK_MS);
+	assert_int_not_equal(host.permits.until[0][LEG_LANDING], 0);
+	aircraft.is_held = false;
+	aircraft.landed = LANDING;
+	run_for(5 * SECOND);
+	assert_int_equal(MOVES.count, 0);
+}
+
+static void leave_window_over(void)
+{
+	leave();
+	landing->flags = 0;
+	change(landing, PERCH_OP_LANDED, PERCH_CONTINGENT);
+}
+
+TEST(the_desks_left_over_window_is_ended_for_a_landing)
+{
+	give_to_desk();
+	leave_window_over();
+	run_for(MINUTE);
+	assert_int_equal(landing->state, PERCH_CANCELLED);
+}
+
+TEST(an_expired_ending_of_a_left_over_window_is_repeated)
+{
+	SENT(END_FLIGHT).refusal = "expired";
+	SENT(RESERVE).refusal = "aircraft_busy";
+	leave_window_over();
+	run_to_call(&SENT(END_FLIGHT));
+	SENT(END_FLIGHT).refusal = NULL;
+	run_for(2 * MINUTE);
+	assert_int_equal(landing->state, PERCH_CANCELLED);
+}
+
+TEST(a_flight_by_hand_from_a_left_over_window_gets_a_landing)
+{
+	leave_window_over();
+	aircraft.mode = FLIGHT_PILOT;
+	aircraft.position = pads[KANSAI].position;
+	aircraft.is_near = aircraft.is_battery_low = true;
+	run_for(MINUTE);
+	assert_int_not_equal(SENT(RESERVE).count + EMERGENCIES.count, 0);
+}

@@ -469,3 +469,18 @@ TEST(an_unanswered_longer_stay_is_sent_again_only_until_the_ledger_has_it)
 	assert_int_equal(SENT(EXTEND).count, 2);
 	assert_int_equal(landing->end, began + 26 * MINUTE);
 }
+
+TEST(an_aircraft_that_has_landed_elsewhere_does_not_wait_to_land)
+{
+	set_up_at(20 * MINUTE);
+	ledger.other = (struct perch_reservation){.port = "haneda",
+		.pad = "A",
+		.aircraft = "JA02",
+		.movement = PERCH_ARRIVAL,
+		.state = PERCH_CONTINGENT,
+		.flags = PERCH_AIRBORNE | PERCH_DISPUTED,
+		.start = began - 6 * HOUR,
+		.end = began - 5 * HOUR};
+	run_for(30 * SECOND);
+	assert_int_equal(SENT(LEAVE_EARLY).count + SENT(AMEND).count, 0);
+}

@@ -156,6 +156,22 @@ TEST(a_whole_flight_in_a_radio_gap_is_no_new_mission)
 	}
 }
 
+TEST(an_unseen_flight_outlasts_a_fix_after_its_take_offs_window)
+{
+	aircraft.is_armed = true;
+	run_to(LIFT_OFF);
+	aircraft.is_connected = false;
+	run_for(30 * SECOND);
+	size_t requests = REQUESTS.count;
+	aircraft.is_connected = true;
+	touch_down((struct position){0});
+	run_for(MINUTE);
+	assert_int_equal(REQUESTS.count, requests);
+	aircraft.position = pads[KANSAI].position;
+	run_for(15 * SECOND);
+	assert_screen("landed, but not yet on the ledger");
+}
+
 /* ---- a frozen process ---- */
 
 TEST(an_answer_after_a_freeze_declares_nothing_by_the_old_telemetry)
