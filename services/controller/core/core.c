@@ -369,6 +369,7 @@ void core_correct_clock(struct core *core, int64_t step)
 		core->weather.sent.measured += step;
 	shift(&core->weather.sent_at, step);
 	core_weather_correct_clock(core, step);
+	predecessor_correct_clock(core, step);
 	for (size_t i = 0; i < core->port.pads_count; i++)
 		correct_pad(core, i, step);
 
@@ -409,8 +410,7 @@ void core_update(struct core *core, const struct core_event *event,
 		on_ledger(core, event);
 		return;
 	case CORE_OP:
-		if (!core->is_in_service)
-			predecessor_on_op(core, event);
+		predecessor_on_op(core, event);
 		core_on_op(core, event);
 		return;
 	case CORE_COVERED:

@@ -73,7 +73,7 @@ static void withdraw(struct core *core, struct core_reservation *cleared,
 	if (!has_moved &&
 		core_submit(core, &cleared->pending, &tx, r->version, out) &&
 		is_unprotected)
-		core_open_offer(core, cleared, core->now);
+		core_open_offer(core, cleared);
 }
 
 /* Withdraw the clearance on a pad whose state nobody knows. Return why the pad

@@ -15,6 +15,7 @@ enum {
 	/* Each pad has a share, so a flickering sensor fills only its own. */
 	JOURNAL_PAD_MOVEMENTS_MAX = 8,
 	JOURNAL_PAD_OFFERS_MAX = 8,
+	JOURNAL_BLOCKS_MAX = 32,
 };
 
 /* A take-off or landing that was measured, and is not final on the ledger. */
@@ -53,12 +54,21 @@ struct journal_pad {
 	char recorded_aircraft[DRIVER_NAME_SIZE]; /* "": it has no name */
 };
 
+/* A block that has ended a right to land without a clearance. Its own time does
+ * not show when it became final, because consensus can stall. */
+struct journal_block {
+	uint64_t height;
+	int64_t time; /* differs if a restored ledger uses the height again */
+	int64_t read_at; /* when it was first read, ms UTC */
+};
+
 struct journal {
 	/* The operations from this block on may still matter, so a restarted
 	 * controller reads them again. 0: the journal is new. */
 	uint64_t resume_height;
 	uint64_t stops_height; /* the stops are complete up to this block */
 	struct journal_pad pads[PERCH_PADS_MAX]; /* ordered as on the ledger */
+	struct journal_block blocks[JOURNAL_BLOCKS_MAX]; /* unordered */
 };
 
 #endif

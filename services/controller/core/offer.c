@@ -52,8 +52,7 @@ void core_keep_pad(struct core *core, const struct core_reservation *landing,
 }
 
 /* The ledger may choose the alternate, whichever slot the port has named. */
-void core_open_offer(struct core *core, const struct core_reservation *landing,
-	int64_t since)
+void core_open_offer(struct core *core, const struct core_reservation *landing)
 {
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		if (i != landing->pad && find_offer(core, i, landing) != NULL)
@@ -63,7 +62,7 @@ void core_open_offer(struct core *core, const struct core_reservation *landing,
 	struct open_offer *old = find_offer(core, landing->pad, landing);
 	if (old != NULL)
 		old->until = 0;
-	core_keep_pad(core, landing, landing->pad, since);
+	core_keep_pad(core, landing, landing->pad, core->now);
 }
 
 /* True if the pilot has chosen the landing's present slot. Each move ends an

@@ -13,8 +13,7 @@
 
 /* Call this with each `go_around` of the port. If the pilot has not accepted an
  * earlier offer, only the first pad stays kept. */
-void core_open_offer(struct core *core, const struct core_reservation *landing,
-	int64_t since);
+void core_open_offer(struct core *core, const struct core_reservation *landing);
 
 /* Keep a pad that the landing has lost at the time `since`, unless it is kept
  * already. */

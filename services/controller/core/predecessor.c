@@ -12,8 +12,6 @@
 
 /* A controller can act so long on a permission that has ended. */
 enum { STALE_MS = 2 * CORE_SYNCED_MS };
-/* A block that this controller has missed is taken to be final so soon. */
-enum { FINAL_MS = 30000 };
 
 static int pad_here(const struct core *core, const char *port, const char *pad)
 {
@@ -27,13 +25,30 @@ static bool is_open(const struct core *core, const struct movement *order)
 	       core_surely_reached(core) < order->until + INTERLOCK_SETTLE_MS;
 }
 
-/* Return by when an operation's block was final. Consensus can stall for any
- * time, while controllers keep their leases and renew their orders. */
-static int64_t latest_final(
-	const struct core *core, const struct core_event *event)
+/* Return when any process of this controller first read an operation's block.
+ * The block was final by then. The journal keeps the newest blocks. */
+static int64_t first_read_at(struct core *core, const struct core_event *event)
 {
-	return FINAL_MS + (event->as_of > core->synced_at ? event->as_of
-							  : core->synced_at);
+	struct journal_block *blocks = core->config.journal->blocks;
+	struct journal_block *oldest = blocks;
+
+	for (size_t i = 0; i < JOURNAL_BLOCKS_MAX; i++) {
+		if (blocks[i].height == event->height &&
+			blocks[i].time == event->as_of)
+			return blocks[i].read_at;
+		if (blocks[i].time < oldest->time)
+			oldest = &blocks[i];
+	}
+
+	/* A clock that is behind the block proves nothing to a later process.
+	 */
+	if (oldest->time < event->as_of &&
+		event->as_of <= core->now + CORE_SKEW_MS) {
+		*oldest = (struct journal_block){
+			event->height, event->as_of, core->now};
+		core->is_unsaved = true;
+	}
+	return core->now;
 }
 
 static void set_aircraft(struct assumed_order *order, const char *aircraft)
@@ -111,6 +126,56 @@ static void on_right(struct core *core, const struct perch_id *id,
 		place->movement.until = outcome->end;
 }
 
+/* The end of the order's right was final by the time `final_at`. */
+static void end_right(
+	const struct core *core, struct assumed_order *order, int64_t final_at)
+{
+	order->movement.until = earlier_of(order->movement.until,
+		final_at + STALE_MS + core_clearance_ms(core, true));
+}
+
+/* End a landing's rights on all pads but `kept_pad`. The timetable does that,
+ * too, but cannot tell a restarted controller how long ago they ended. */
+static void end_rights(struct core *core, const struct perch_id *id,
+	int kept_pad, const struct core_event *event)
+{
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		struct assumed_order *orders = core->pads[i].assumed_rights;
+
+		for (size_t k = 0; k < CORE_RIGHTS_MAX; k++) {
+			if ((int)i != kept_pad &&
+				is_open(core, &orders[k].movement) &&
+				core_same_id(&orders[k].reservation, id) &&
+				orders[k].height < event->height)
+				end_right(core, &orders[k],
+					first_read_at(core, event));
+		}
+	}
+}
+
+static void track_rights(struct core *core, const struct core_event *event)
+{
+	const struct perch_outcome *outcome = event->outcome;
+	const struct perch_id *id = &event->op->reservation;
+	unsigned kind = event->op->kind;
+	int pad = pad_here(core, outcome->port, outcome->pad);
+
+	if (kind == PERCH_OP_DECLARE_EMERGENCY) {
+		end_rights(core, &outcome->reservation, pad, event);
+		on_right(core, &outcome->reservation, event);
+	} else if (kind == PERCH_OP_GO_AROUND &&
+		   outcome->state == PERCH_CONTINGENT) {
+		end_rights(core, id, pad, event);
+		/* Rule 1 must hold also for a controller with an unknown key.
+		 */
+		if (core_tx_is_own(&event->id))
+			on_right(core, id, event);
+	} else if (kind == PERCH_OP_GO_AROUND || kind == PERCH_OP_REVOKE ||
+		   kind == PERCH_OP_END_FLIGHT || kind == PERCH_OP_TERMINATE) {
+		end_rights(core, id, -1, event);
+	}
+}
+
 /* A flight can stay contingent after it was ended, or while it is on the
  * ground. */
 static bool has_right(const struct core *core,
@@ -140,9 +205,10 @@ static void update_right(
 		has_right(core, landing, order))
 		order->movement.until = landing->ledger.end;
 	else
-		order->movement.until = earlier_of(order->movement.until,
-			core->now + STALE_MS + core_clearance_ms(core, true));
+		end_right(core, order, core->now);
 }
+
+/* ---- offers ---- */
 
 /* The timetable may show the move already. If even the first one did, only the
  * transaction tells the old pad. */
@@ -151,8 +217,6 @@ static void on_offer(struct core *core, const struct core_event *event)
 	const struct core_reservation *found =
 		core_find(core, &event->op->reservation);
 
-	if (event->outcome->state == PERCH_CONTINGENT)
-		on_right(core, &event->op->reservation, event);
 	if (found == NULL || event->height <= core->stops_height)
 		return;
 
@@ -160,8 +224,7 @@ static void on_offer(struct core *core, const struct core_event *event)
 	int lost = core_tx_lost_pad(core, &event->id);
 	if (found->pad_height >= event->height)
 		before.pad = lost >= 0 ? (size_t)lost : found->former_pad;
-	core_open_offer(core, &before,
-		earlier_of(core->now, latest_final(core, event)));
+	core_open_offer(core, &before);
 }
 
 /* ---- reports ---- */
@@ -212,10 +275,13 @@ void predecessor_on_op(struct core *core, const struct core_event *event)
 {
 	unsigned kind = event->op->kind;
 
+	/* A controller in service may be the standby after its next start. */
+	track_rights(core, event);
+	if (core->is_in_service)
+		return;
+
 	if (kind == PERCH_OP_CLEAR)
 		on_clear(core, event);
-	else if (kind == PERCH_OP_DECLARE_EMERGENCY)
-		on_right(core, &event->outcome->reservation, event);
 	else if (kind == PERCH_OP_GO_AROUND && core_tx_is_own(&event->id))
 		on_offer(core, event);
 	else if (kind == PERCH_OP_LANDED || kind == PERCH_OP_DEPARTED)
@@ -243,6 +309,24 @@ void predecessor_on_timetable(struct core *core)
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		for (size_t k = 0; k < CORE_RIGHTS_MAX; k++)
 			update_right(core, i, &core->pads[i].assumed_rights[k]);
+	}
+}
+
+void predecessor_correct_clock(struct core *core, int64_t step)
+{
+	/* A time that is too late only keeps a pad free for longer. */
+	if (step < 0 || !core->has_ledger)
+		return;
+
+	for (size_t i = 0; i < JOURNAL_BLOCKS_MAX; i++)
+		core->config.journal->blocks[i].read_at += step;
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		struct assumed_order *orders = core->pads[i].assumed_rights;
+
+		for (size_t k = 0; k < CORE_RIGHTS_MAX; k++) {
+			if (orders[k].movement.until != 0)
+				orders[k].movement.until += step;
+		}
 	}
 }
 

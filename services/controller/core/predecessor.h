@@ -11,11 +11,12 @@
 
 #include "core.h"
 
-/* Call these until core_enter_service: before core_on_op, and after a
- * timetable.
- */
+/* Call this before core_on_op. */
 void predecessor_on_op(struct core *core, const struct core_event *event);
+/* Call this after each timetable, until core_enter_service. */
 void predecessor_on_timetable(struct core *core);
+/* Put off the ends of rights that a slow clock has dated. */
+void predecessor_correct_clock(struct core *core, int64_t step);
 /* Return the oldest block with an assumed order that may still be open, or
  * UINT64_MAX. */
 uint64_t predecessor_height(const struct core *core);
