@@ -293,18 +293,6 @@ static void on_emergency(struct core *core, const struct core_event *event)
 	}
 }
 
-/* A pilot can give a transaction any id, so the signer counts, too. */
-static bool is_by_controller(
-	const struct core *core, const struct core_event *event)
-{
-	const struct perch_key *signer = &event->signer;
-
-	return core_tx_is_own(&event->id) &&
-	       (memcmp(signer, &core->config.key, sizeof(*signer)) == 0 ||
-		       memcmp(signer, &core->port.controller,
-			       sizeof(*signer)) == 0);
-}
-
 /* The port's own go-around leaves an emergency as it is if the ledger could not
  * move it. The ledger makes the port's window contingent if the aircraft's next
  * leg overlaps it, and then takes no request for a clearance. */
@@ -313,7 +301,7 @@ static void on_go_around(struct core *core, const struct core_event *event)
 	const struct perch_op *op = event->op;
 	const struct perch_outcome *outcome = event->outcome;
 	struct core_note *note = take_note(core, &op->reservation, event);
-	bool is_own = is_by_controller(core, event);
+	bool is_own = core_is_by_controller(core, event);
 	bool is_assigned = is_own && outcome->start == op->start &&
 			   outcome->state == PERCH_CONTINGENT;
 

@@ -210,6 +210,40 @@ static void update_right(
 
 /* ---- offers ---- */
 
+static bool same_key(const struct perch_key *a, const struct perch_key *b)
+{
+	return memcmp(a, b, sizeof(*a)) == 0;
+}
+
+static bool knows_other_key(const struct core *core)
+{
+	return core->predecessor_height != 0 &&
+	       !same_key(&core->predecessor_key, &core->config.key);
+}
+
+bool core_is_by_controller(
+	const struct core *core, const struct core_event *event)
+{
+	const struct perch_key *signer = &event->signer;
+
+	return core_tx_is_own(&event->id) &&
+	       (same_key(signer, &core->config.key) ||
+		       same_key(signer, &core->port.controller) ||
+		       (knows_other_key(core) &&
+			       same_key(signer, &core->predecessor_key)));
+}
+
+/* No proof lists a port's devices, so only a clearance shows the other
+ * controller's key. Until then, a missed offer is worse than a false one. */
+static bool may_be_offer(const struct core *core,
+	const struct core_reservation *landing, const struct core_event *event)
+{
+	return core_is_by_controller(core, event) ||
+	       (core_tx_is_own(&event->id) && !knows_other_key(core) &&
+		       !same_key(
+			       &event->signer, &landing->ledger.operator_key));
+}
+
 /* The timetable may show the move already. If even the first one did, only the
  * transaction tells the old pad. */
 static void on_offer(struct core *core, const struct core_event *event)
@@ -217,7 +251,8 @@ static void on_offer(struct core *core, const struct core_event *event)
 	const struct core_reservation *found =
 		core_find(core, &event->op->reservation);
 
-	if (found == NULL || event->height <= core->stops_height)
+	if (found == NULL || event->height <= core->stops_height ||
+		!may_be_offer(core, found, event))
 		return;
 
 	struct core_reservation before = *found;
@@ -282,7 +317,7 @@ void predecessor_on_op(struct core *core, const struct core_event *event)
 
 	if (kind == PERCH_OP_CLEAR)
 		on_clear(core, event);
-	else if (kind == PERCH_OP_GO_AROUND && core_tx_is_own(&event->id))
+	else if (kind == PERCH_OP_GO_AROUND)
 		on_offer(core, event);
 	else if (kind == PERCH_OP_LANDED || kind == PERCH_OP_DEPARTED)
 		on_report(core, event);

@@ -15,6 +15,10 @@
 void predecessor_on_op(struct core *core, const struct core_event *event);
 /* Call this after each timetable, until core_enter_service. */
 void predecessor_on_timetable(struct core *core);
+/* True if a controller of this port has surely sent this `go_around`. A pilot
+ * can give a transaction any id, so the signer counts, too. */
+bool core_is_by_controller(
+	const struct core *core, const struct core_event *event);
 /* Put off the ends of rights that a slow clock has dated. */
 void predecessor_correct_clock(struct core *core, int64_t step);
 /* Return the oldest block with an assumed order that may still be open, or
