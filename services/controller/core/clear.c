@@ -107,7 +107,7 @@ static bool is_old_request(
 
 	if (core->now - r->asked > CORE_REQUEST_MS ||
 		made_at(r) + delay < p->stands_since ||
-		made_at(r) <= p->released_at)
+		made_at(r) <= core_journal(core, reservation->pad)->released_at)
 		return true;
 	return core_is_overruled(core, r, r->asked);
 }

@@ -67,7 +67,8 @@ static bool was_called_off(
 
 	return core_has_permit(take_off) &&
 	       (core_is_overruled(core, &take_off->ledger, cleared_at) ||
-		       cleared_at < core->pads[take_off->pad].released_at);
+		       cleared_at <=
+			       core_journal(core, take_off->pad)->released_at);
 }
 
 /* True if the ledger permits this reservation's movement on its pad now. */

@@ -45,6 +45,9 @@ struct journal_pad {
 	/* The reason of the staff's stop; "": the pad is not stopped. */
 	char stop[DRIVER_REASON_SIZE];
 	uint64_t stop_height; /* the block of the last stop or release */
+	/* Block times: the staff's last end of a stop, and their last release,
+	 * also without a known stop. */
+	int64_t released_at, release_at;
 	size_t count;
 	struct measured_movement movements[JOURNAL_PAD_MOVEMENTS_MAX];
 	struct open_offer offers[JOURNAL_PAD_OFFERS_MAX];

@@ -463,6 +463,7 @@ void core_on_op(struct core *core, const struct core_event *event)
 
 	switch (event->op->kind) {
 	case PERCH_OP_REQUEST_CLEARANCE:
+		core_redate_releases(core, event);
 		on_request(core, event);
 		return;
 	case PERCH_OP_CLEAR:

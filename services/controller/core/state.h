@@ -184,11 +184,9 @@ struct core_pad {
 	int64_t unheard_at;
 	struct outage outage;
 	uint64_t closed_height; /* the newest block with an immediate closure */
-	int64_t released_at;    /* when the staff last ended a stop */
-	int64_t release_at; /* their last release, also without a known stop */
-	bool is_stop_outdated; /* the stop on the ledger was released */
-	int64_t stopped_at;    /* when the core learned of the last stop */
-	uint64_t fact_height;  /* the block with the last report about it */
+	bool is_stop_outdated;  /* the stop on the ledger was released */
+	int64_t stopped_at;     /* when the core learned of the last stop */
+	uint64_t fact_height;   /* the block with the last report about it */
 	size_t inherited; /* movements of an earlier process in the journal */
 	bool was_empty;   /* the last known state */
 	int64_t stands_since; /* when the present aircraft was first seen */

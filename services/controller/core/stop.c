@@ -22,7 +22,8 @@ void core_stop_pad(
 
 	if (height < kept->stop_height) {
 		/* Its release has come first. */
-		core->pads[pad].released_at = core->pads[pad].release_at;
+		core->is_unsaved |= kept->released_at != kept->release_at;
+		kept->released_at = kept->release_at;
 		return;
 	}
 
@@ -50,11 +51,25 @@ void core_release_pad(
 		core_is_stop_reason(own->tx.state.refusal) &&
 		(own->is_sent || p->outage.height >= event->height);
 	if (kept->stop[0] != '\0')
-		p->released_at = event->as_of;
-	p->release_at = event->as_of;
+		kept->released_at = event->as_of;
+	kept->release_at = event->as_of;
 	kept->stop[0] = '\0';
 	kept->stop_height = event->height;
 	core->is_unsaved = true;
+}
+
+void core_redate_releases(struct core *core, const struct core_event *event)
+{
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		struct journal_pad *kept = core_journal(core, i);
+
+		if (event->height > kept->stop_height &&
+			event->as_of < kept->released_at &&
+			core->now + CORE_REQUEST_MS < kept->released_at) {
+			kept->released_at = kept->release_at = event->as_of - 1;
+			core->is_unsaved = true;
+		}
+	}
 }
 
 void core_read_stop(struct core *core, size_t pad)

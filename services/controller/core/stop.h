@@ -20,6 +20,9 @@ void core_stop_pad(
 /* Process the CORE_OP with the staff's release. */
 void core_release_pad(
 	struct core *core, size_t pad, const struct core_event *event);
+/* Call this with each request. After the authority's `set_time`, a release can
+ * be dated far ahead, and would bar all take-offs until then. */
+void core_redate_releases(struct core *core, const struct core_event *event);
 /* Take over a stop from the timetable that was just read. */
 void core_read_stop(struct core *core, size_t pad);
 

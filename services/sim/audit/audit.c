@@ -26,6 +26,8 @@ struct audit *audit_new(
 		audit->pads[i] = (struct audit_pad){i,
 			&port->core.pads[i].ledger, &journal->pads[i],
 			journal->pads[i],
+			.released = journal->pads[i].released_at,
+			.last_release = journal->pads[i].release_at,
 			.was_stopped = journal->pads[i].stop[0] != '\0'};
 	return audit;
 }
