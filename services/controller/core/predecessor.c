@@ -233,13 +233,14 @@ bool core_is_by_controller(
 			       same_key(signer, &core->predecessor_key)));
 }
 
-/* No proof lists a port's devices, so only a clearance shows the other
- * controller's key. Until then, a missed offer is worse than a false one. */
+/* No proof lists a port's devices, and the other controller may have a new key.
+ * A missed offer endangers an aircraft. A false one keeps its sender's former
+ * pad free, for less time than an emergency would. */
 static bool may_be_offer(const struct core *core,
 	const struct core_reservation *landing, const struct core_event *event)
 {
 	return core_is_by_controller(core, event) ||
-	       (core_tx_is_own(&event->id) && !knows_other_key(core) &&
+	       (core_tx_is_own(&event->id) &&
 		       !same_key(
 			       &event->signer, &landing->ledger.operator_key));
 }

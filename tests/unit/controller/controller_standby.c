@@ -5,7 +5,11 @@
 #include "controller/core/predecessor.h"
 #include "core_fixture.h"
 
-enum { OTHER_CONTROLLER = 1, OPERATOR, PHONE }; /* first bytes of keys */
+enum {
+	OTHER_CONTROLLER = 1,
+	OPERATOR,
+	UNKNOWN_DEVICE
+}; /* first bytes of keys */
 
 /* ---- emergencies ---- */
 
@@ -131,10 +135,10 @@ static void read_move(struct perch_reservation *r, uint8_t signer)
 	send_ledger();
 }
 
-TEST(a_pilot_cannot_imitate_an_offer)
+TEST(an_offer_counts_with_an_unknown_key_but_not_with_the_operators)
 {
-	read_move(begin_airborne(true), PHONE);
-	assert_false(core_is_kept(&fixture.core, PAD_A, NULL));
+	read_move(begin_airborne(true), UNKNOWN_DEVICE);
+	assert_true(core_is_kept(&fixture.core, PAD_A, NULL));
 	read_move(begin_airborne(false), OPERATOR);
 	assert_false(core_is_kept(&fixture.core, PAD_A, NULL));
 }
