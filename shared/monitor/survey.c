@@ -1,7 +1,7 @@
 /* monitor/survey.c -- ask all nodes until their progress is clear.
  *
- * One round of answers is enough if all nodes have the same final block, and no
- * transaction waits.
+ * One round of answers is enough if all nodes have the same final block, no
+ * transaction waits, and no election is under way.
  */
 #include "monitor/monitor.h"
 
@@ -115,9 +115,14 @@ static bool is_unclear(const struct monitor *monitor, uint64_t first)
 			(node->is_mute || progress_fault(node) == NULL))
 			return true;
 	}
+
+	if (quorum.up < quorum.needed)
+		return false;
+	/* An election is no fault, even if a split vote repeats it. */
+	if (monitor_is_leaderless(monitor, 0))
+		return true;
 	return model->confirmed <= first && progress_is_due(model) &&
-	       !progress_is_stalled(model) && quorum.up >= quorum.needed &&
-	       !monitor_is_leaderless(monitor, 0);
+	       !progress_is_stalled(model);
 }
 
 static bool pause_for(struct monitor *monitor, time_ms how_long)

@@ -90,6 +90,20 @@ def test_leader_is_cut_off():
         )
 
 
+def test_status_gives_an_election_time():
+    with Cluster(nodes=3) as cluster:
+        for node in cluster.json["nodes"]:
+            cluster.set_conf(node["name"], "election = 60000")
+        cluster.script("restart", "all")
+
+        def seconds_to_verdict():
+            begun = time.monotonic()
+            _, out, _ = cluster.try_script("status")
+            return "but no node leads" in out and time.monotonic() - begun
+
+        assert until(seconds_to_verdict, 15, "a quorum without a leader") >= 6
+
+
 def test_three_neighbours():
     """No node is without a link, and `heal` brings all links back."""
     with Cluster(nodes=7, topology="mesh", chaos=True) as cluster:
