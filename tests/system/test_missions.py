@@ -150,18 +150,19 @@ class Pilot(Copter):
     def approach(self, pad):
         self.set(place=(PADS[pad][0] - 1500, PADS[pad][1]))
 
-    def touch_down(self, pad):
+    def touch_down(self, pad, **afterwards):
         until(lambda: self.mode != BRAKE, 30, "the mission is resumed")
         goes_on = self.mode == AUTO and self.item + 1 < len(self.items)
         # ArduCopter's order. Its failsafe lasts beyond the disarming.
         self.set(state=LANDING, place=PADS.get(pad, FIELD))
         self.set(state=GROUND)
-        self.set(is_armed=goes_on, item=self.item + 1 if goes_on else int(self.mode == AUTO))
+        item = self.item + 1 if goes_on else int(self.mode == AUTO)
+        self.set(is_armed=goes_on, item=item, **afterwards)
 
-    def land(self, pad):
+    def land(self, pad, **afterwards):
         self.approach(pad)
         self.reads("CLEARED to land " + pad, 90)
-        self.touch_down(pad)
+        self.touch_down(pad, **afterwards)
         self.reads("landed on " + pad)
 
     def ends(self, code):
@@ -229,9 +230,8 @@ def test_a_failsafe_return_and_a_new_battery():
         one = Pilot(cluster, "haneda/A", "kansai/A", "haneda/A").start("--again")
         one.take_off("haneda/A")
         one.set(mode=RTL, is_failsafe=True)
-        one.land("haneda/A")
+        one.land("haneda/A", mode=AUTO)  # as PX4 does when it disarms
         one.reads("waiting for the next mission")
-        one.set(mode=AUTO)  # as PX4 does when it disarms; 3 s later, it would book
         one.ends("landed_elsewhere")
         one.expect_states("released occupied cancelled cancelled")
 

@@ -443,6 +443,27 @@ TEST(a_radio_gap_is_no_new_battery_but_a_restart_is)
 	assert_int_equal(landing->end, ledger.all[2].start);
 }
 
+/* PX4 returns to its mission mode by itself when it disarms. */
+TEST(the_mission_mode_books_again_only_well_after_the_disarming)
+{
+	set_up_unbooked();
+	settings.flies_again = true;
+	aircraft.mission.legs[0].to = pads[HANEDA].position;
+	book(HANEDA, HANEDA, 0);
+	leave();
+	run_to(MINUTE);
+	touch_down(pads[HANEDA].position);
+	report_landing();
+
+	for (size_t is_late = 0; is_late < 2; is_late++) {
+		aircraft.mode = FLIGHT_RETURNING;
+		run_for(2 * SECOND);
+		aircraft.mode = FLIGHT_MISSION;
+		run_for(10 * SECOND);
+		assert_int_equal(SENT(RESERVE).count, is_late);
+	}
+}
+
 TEST(a_new_battery_on_the_way_books_no_further_mission)
 {
 	set_up_unbooked();
