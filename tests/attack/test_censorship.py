@@ -26,6 +26,7 @@ def lead(cluster, censor):
 def test_a_censored_wallet():
     with Cluster(nodes=3) as cluster:
         censor, *others = [node["name"] for node in cluster.json["nodes"]]
+        cluster.prevent_elections()
         cluster.script("stop", censor)
         os.environ["PERCH_VICTIM"] = cluster.public_key("alice")
         cluster.start(
@@ -35,7 +36,7 @@ def test_a_censored_wallet():
         seen = {name: len(cluster.log(name)) for name in others}
         row = cluster.wallet("bob", "reserve --port haneda")
         assert row["status"] == "final", row
-        assert cluster.leader() == censor, "another one leads already"
+        assert cluster.wait_leader() == censor, "another one leads already"
         row = cluster.wallet("alice", f"reserve --port haneda --node {others[0]}")
         assert row["status"] == "final", row
         assert cluster.leader() != censor, "it leads on"

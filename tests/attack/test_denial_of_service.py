@@ -44,9 +44,7 @@ def serve_beside(server, flood):
 def test_servers_under_attack():
     with Cluster(nodes=3) as cluster:
         # Only an attack may cause an election here, not a busy machine.
-        for node in cluster.json["nodes"]:
-            cluster.set_conf(node["name"], "election = 3000")
-        cluster.script("restart", "all")
+        cluster.prevent_elections()
         before = processes(f"{cluster.dir}/conf/")
         leader = hostile.Leader(cluster)
         servers = [leader, hostile.Evaluator(cluster)]

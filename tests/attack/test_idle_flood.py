@@ -50,7 +50,7 @@ def wallet_is_refused(cluster):
 def check_reports(cluster, web):
     """Each program names the cause."""
     until(lambda: CAUSE.search(cluster.try_script("status")[2]), 10, "--status")
-    _, out, _ = cluster.try_node(cluster.leader(), "doctor")
+    _, out, _ = cluster.try_node(cluster.wait_leader(), "doctor")
     assert CAUSE.search(out), out
 
     def health():
@@ -59,7 +59,7 @@ def check_reports(cluster, web):
 
     until(lambda: CAUSE.search(health()), 10, "/healthz")
     until(
-        lambda: re.search("entries are those of alice", cluster.log(cluster.leader())),
+        lambda: re.search("entries are those of alice", cluster.log(cluster.wait_leader())),
         10,
         "the log names the party",
     )

@@ -37,7 +37,7 @@ def send_false_terms(cluster, byzantine, leader, others):
             byzantine.send_raft(name, APPEND_REPLY, term + 1, flags=REJECT)
         if number % 10 == 0:
             is_final(cluster, 10 + 2 * number)
-    assert cluster.leader() == leader, f"{leader} does not lead any more"
+    assert cluster.wait_leader() == leader, f"{leader} does not lead any more"
 
 
 def send_false_blocks(cluster, byzantine, name, wrong):
@@ -67,9 +67,7 @@ def test_a_lying_member():
     with Cluster(nodes=5) as cluster:
         # Only the Byzantine node may cause an election here, not a busy
         # machine.
-        for node in cluster.json["nodes"]:
-            cluster.set_conf(node["name"], "election = 3000")
-        cluster.script("restart", "all")
+        cluster.prevent_elections()
         leader = cluster.wait_leader()
         name, *others = [n["name"] for n in cluster.json["nodes"] if n["name"] != leader]
         cluster.script("kill", name)

@@ -41,6 +41,7 @@ ALL = LONG or os.environ.get("PERCH_LEVEL") == "all"  # try further combinations
 SANITIZED = os.environ.get("PERCH_BUILD_TYPE") in ("Asan", "Tsan")
 POLL_S = 0.05
 TIMEOUT_FACTOR = 3  # factor for all timeouts, because the machine may be busy
+STALL_S = 5  # a busy machine may stall a process so long
 WALLET_S = 120  # default timeout of a wallet
 # The options of a small, quick Cluster with each engine
 ENGINES = {
@@ -130,6 +131,12 @@ def set_line(path, line):
     Path(f"{path}.new").replace(path)
 
 
+def extend_timeouts(directory):
+    """Give the wallets of a cluster enough time for a busy machine."""
+    for path in list(Path(directory, "wallets").iterdir()):
+        set_line(path, f"timeout = {WALLET_S}s")
+
+
 def npm(where, packages):
     """Install npm packages into a directory, or skip the test."""
     needs("npm", "install Debian's npm")
@@ -191,15 +198,17 @@ def wrap_programs(directory, first_lines):
         path.chmod(0o755)
 
 
+def process_state(pid):
+    """Return the letter that ps shows, such as T for a frozen process."""
+    return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0]
+
+
 def has_ended(pid):
     """True if a killed process has closed its files. It loses its arguments
     before that, and its main thread can end while another waits for the disk.
     """
     try:
-        return (
-            Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] in "ZX"
-            and len(os.listdir(f"/proc/{pid}/task")) <= 1
-        )
+        return process_state(pid) in "ZX" and len(os.listdir(f"/proc/{pid}/task")) <= 1
     except OSError:
         return True
 
@@ -314,10 +323,33 @@ class Cluster:
     def up(self):
         self.printed = self.script("up", *self.options)
         self.json = json.loads((self.dir / "cluster.json").read_text())
-        for name in os.listdir(self.dir / "wallets"):
-            set_line(self.dir / "wallets" / name, f"timeout = {WALLET_S}s")
+        extend_timeouts(self.dir)
+
+    def prevent_elections(self):
+        """Restart all, with an election timeout that a busy machine does not reach."""
+        for node in self.json["nodes"]:
+            self.set_conf(node["name"], "election = 3000")
+        self.script("restart", "all")
+
+    def is_running(self, name):
+        """True if a process has neither ended, nor is frozen."""
+        try:
+            pid = self.processes[name].pid if name in self.processes else self.pid(name)
+            return process_state(pid) in "RSD"
+        except (OSError, ValueError):
+            return False
 
     def status(self):
+        """Return the status. The observer calls a node down that is silent for 1 s.
+        A node whose process runs gets STALL_S here."""
+        end = time.monotonic() + STALL_S
+        while True:
+            status = self.survey()
+            silent = [node["name"] for node in status["nodes"] if not node["up"]]
+            if time.monotonic() > end or not any(map(self.is_running, silent)):
+                return status
+
+    def survey(self):
         """Return the status, also if no node answers (exit code 3), or if too
         few are up for a final block (exit code 1). An alarm is a failure."""
         code, out, err = run(
@@ -366,6 +398,11 @@ class Cluster:
             return name if name != but else None
 
         return until(another, seconds, "one leader")
+
+    def follower(self):
+        """Wait for a leader, and return the name of another node."""
+        leader = self.wait_leader()
+        return next(node["name"] for node in self.json["nodes"] if node["name"] != leader)
 
     def agree(self, names=None):
         """True if these nodes (None: all) are up, with the same final block,

@@ -148,7 +148,7 @@ def test_ledger_ahead():
         assert code == 1 and cause.search(out), out + err
         code, _, err = cluster.try_script("status")
         assert code == 1 and cause.search(err), err
-        code, out, _ = cluster.try_node(cluster.leader(), "doctor")
+        code, out, _ = cluster.try_node(cluster.wait_leader(), "doctor")
         assert code == 1 and cause.search(out), out
         until(lambda: web.reasons() == ["time"], 10, "/healthz")
         assert cause.search(web.get("/healthz")[1]), "its text"

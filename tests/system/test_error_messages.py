@@ -192,7 +192,7 @@ def test_files_and_ports():
         for hour in range(1, 7):
             cluster.wallet("alice", f"reserve --port naha --pad A --from +{hour}h")
         cluster.wait_agreement()
-        name = next(n["name"] for n in cluster.json["nodes"] if n["name"] != cluster.leader())
+        name = cluster.follower()
         node = [NODE, "--config", cluster.conf(name)]
         key = cluster.dir / "keys" / f"{name}.key"
         data = cluster.dir / "data" / name

@@ -100,11 +100,8 @@ def test_a_disk_rolled_back():
         cluster.script("restart", name)
         # Two nodes can make a block final without this one, which then never
         # signs it. So stop the third node.
-        third = next(
-            node["name"]
-            for node in cluster.json["nodes"]
-            if node["name"] not in (name, cluster.wait_leader())
-        )
+        kept = name, cluster.wait_leader()
+        third = next(node["name"] for node in cluster.json["nodes"] if node["name"] not in kept)
         cluster.script("stop", third)
         for hour in range(3, 9):
             cluster.wallet("alice", f"reserve --port naha --pad A --from +{hour}h --for 10m")

@@ -23,7 +23,17 @@ from pathlib import Path
 import pytest
 
 import packages
-from cluster import BIN, ROOT, SCRIPT, TIMEOUT_FACTOR, processes, reserve_ports, run, until
+from cluster import (
+    BIN,
+    ROOT,
+    SCRIPT,
+    TIMEOUT_FACTOR,
+    extend_timeouts,
+    processes,
+    reserve_ports,
+    run,
+    until,
+)
 
 FOLDER = "/tmp/perch"
 EXPORT = "export PATH=$PWD/build/release/bin:$PATH"
@@ -142,6 +152,7 @@ def follow(path, language, program_count, skipped=(), sequel=""):
                 ids.update(zip(re.findall(RESERVATION, shown), re.findall(RESERVATION, printed)))
                 continue
             execute(command + f" --port-base {first_port}", shown, language)
+            extend_timeouts(folder)
             for name, code in programs(text):
                 Path(name).write_text(code, encoding="utf-8")
         until(lambda: not processes(base), 10, "the last command stops all")

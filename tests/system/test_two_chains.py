@@ -107,7 +107,7 @@ def the_desk_keeps_to_the_first_chain(cluster):
 
 def comes_back(cluster, made):
     """Kill a node and restart it. Both of its chains must go on."""
-    name = next(n["name"] for n in cluster.json["nodes"] if n["name"] != cluster.leader())
+    name = cluster.follower()
     before = chains(cluster, name)
     cluster.script("kill", name)
     cluster.script("restart", name)
