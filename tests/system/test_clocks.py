@@ -13,7 +13,7 @@ import json
 import os
 import re
 import time
-from pathlib import Path
+from datetime import datetime
 from shlex import split
 
 import pytest
@@ -47,21 +47,17 @@ def restart(cluster, name, shift=None):
         cluster.script("restart", name)
 
 
-def clock_of(cluster, name):
-    """Return when a node was last started, by its own clock (from its log) and
-    by this test's clock. Both are seconds of the day."""
-    lines = re.findall(r"T(\d+):(\d+):([\d.]+)Z .* answers on", cluster.log(name))
-    hour, minute, second = lines[-1]
-    begun = Path(f"/proc/{cluster.pid(name)}").stat().st_ctime
-    return int(hour) * 3600 + int(minute) * 60 + float(second), begun % 86400
+def restart_shifted(cluster, name):
+    """Restart a node with its wrong clock, which its log must show."""
 
+    def starts():
+        return re.findall(r"(\S+Z) .* answers on", cluster.log(name))
 
-def shifted(cluster, name):
-    """Restart a node with its wrong clock. Return False if the start took too
-    long to see the shift in the log."""
+    count, begun = len(until(starts, 20, name + " has started")), time.time()
     restart(cluster, name)
-    clock, begun = clock_of(cluster, name)
-    return abs((clock - begun - SHIFTS[name] / 1000 + 43200) % 86400 - 43200) < 2
+    stamp = until(lambda: starts()[count:], 20, name + " starts")[0]
+    logged = datetime.strptime(stamp, "%Y-%m-%dT%H:%M:%S.%f%z").timestamp()
+    assert begun <= logged - SHIFTS[name] / 1000 <= time.time()
 
 
 def times(cluster):
@@ -76,7 +72,7 @@ def times(cluster):
 def test_five_seconds():
     with Cluster(nodes=3) as cluster:
         for name in SHIFTS:
-            until(lambda at=name: shifted(cluster, at), 60, f"{name} with its clock")
+            restart_shifted(cluster, name)
             cluster.wait_leader()
         led = set()
         for _ in range(3):

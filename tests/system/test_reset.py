@@ -109,10 +109,10 @@ def one_of_four(engine):
         stays, *lost = (n["name"] for n in cluster.json["nodes"])
         cluster.wallet("alice", "reserve", *slot(1))
         cluster.wait_agreement()
+        cluster.script("kill", *lost)  # one by one, each could recover
         for name in lost:
-            cluster.script("kill", name)
             shutil.rmtree(cluster.dir / "data" / name)
-            cluster.script("restart", name)  # the node waits for the others
+        cluster.script("restart", *lost)  # each node waits for the others
         until(lambda: reset(cluster, stays)[0] == 0, 30, "it says what is lost")
         code, text = reset(cluster, stays, "--yes", "--timeout", "60s")
         assert code == 0, text
