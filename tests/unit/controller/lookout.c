@@ -409,6 +409,39 @@ static void lapse(struct perch_reservation *take_off)
 	take_off->flags = PERCH_UNREPORTED;
 }
 
+static void restart_after_unheard_take_off(struct perch_reservation *r)
+{
+	clear(r);
+	run(5 * SECOND);
+	fixture.now += 2 * MINUTE;
+	lapse(r);
+	restart();
+}
+
+TEST(a_lift_off_elsewhere_does_not_date_an_unheard_take_off)
+{
+	struct perch_reservation *r = start(PERCH_DEPARTURE);
+
+	restart_after_unheard_take_off(r);
+	*one = (struct craft){ON_GROUND, FAR};
+	run(SECOND);
+	one->landed = TAKEOFF;
+	run(5 * SECOND);
+	assert_true(submitted_tx(CORE_TX_DEPARTED).time < r->until);
+}
+
+TEST(the_order_dates_an_unheard_take_off_if_the_timetable_is_older)
+{
+	struct perch_reservation *r = start(PERCH_DEPARTURE);
+
+	restart_after_unheard_take_off(r);
+	time_ms until = r->until;
+	r->until = 0;
+	*one = (struct craft){IN_AIR, FAR, 30};
+	run(5 * SECOND);
+	assert_true(submitted_tx(CORE_TX_DEPARTED).time < until);
+}
+
 TEST(a_restart_keeps_the_clearance_of_an_unheard_take_off)
 {
 	enum { IN_GAP, NO_TIMETABLE, NO_ORDER, SEEN_LATE, CASES };

@@ -110,10 +110,24 @@ static time_ms moved_at(time_ms before, time_ms after, time_ms until)
 		       : after;
 }
 
-/* An aircraft that still climbs has not left long ago. */
-static time_ms lift_off_time(const struct vehicle *vehicle, int pad)
+/* Return the end of its take-off's clearance, or 0. After a restart, the
+ * timetable can be older than the order. */
+static time_ms take_off_until(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
-	time_ms until = vehicle->take_off_until[pad];
+	const struct fleet_pad *p = &fleet->pads[pad];
+
+	if (vehicle->take_off_until[pad] == 0 && !vehicle->has_flown &&
+		strcmp(p->movement.aircraft, vehicle->aircraft) == 0)
+		return p->resumed_until;
+	return vehicle->take_off_until[pad];
+}
+
+/* An aircraft that still climbs has not left long ago. */
+static time_ms lift_off_time(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	time_ms until = take_off_until(fleet, vehicle, pad);
 	bool is_climbing =
 		vehicle->reported == TAKEOFF && has(vehicle->close, pad);
 
@@ -222,8 +236,19 @@ static void set_departed(
 	struct fleet_pad *p = &fleet->pads[pad];
 
 	p->by_air = true;
-	p->lifted_at = lift_off_time(vehicle, pad);
+	p->lifted_at = lift_off_time(fleet, vehicle, pad);
 	memcpy(p->departed, vehicle->aircraft, sizeof(p->departed));
+}
+
+/* True if its last report from the ground cannot have come from this pad. */
+static bool stood_elsewhere(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	double seconds = (double)(fleet->now - vehicle->ground_at) / 1000;
+
+	return is_tracked_at(fleet, vehicle, pad) &&
+	       position_distance(fleet->pads[pad].position, vehicle->position) >
+		       FLEET_SPEED_M_S * seconds;
 }
 
 /* An aircraft is in the air whose place was unknown, after a restart or the
@@ -243,7 +268,8 @@ static void find_take_off(struct fleet *fleet, struct vehicle *vehicle)
 
 		if (!is_ordered && !has(cleared, i))
 			continue;
-		if (!is_ordered && vehicle->ground_at == 0)
+		if ((!is_ordered && vehicle->ground_at == 0) ||
+			stood_elsewhere(fleet, vehicle, i))
 			vehicle->ground_at = FLEET_LONG_AGO;
 		set_departed(fleet, vehicle, i);
 	}
