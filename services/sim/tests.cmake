@@ -48,6 +48,8 @@ sim_test(missions_older_order short --missions 100 --seed 1798790825)
 sim_test(missions_old_stay short --missions 100 --seed 1798794055)
 # A touchdown is the first measurement of a controller that lacks the ledger.
 sim_test(missions_first_touchdown short --missions 100 --seed 76775549)
+# A restarted wallet finds its landing behind the take-off of an unseen stop.
+sim_test(missions_moved_behind short --missions 100 --seed 272149732)
 sim_test(missions_sanitized "ci;sanitized" --missions 100 --seed 7)
 # A search for a planted bug ends with the first seed that finds it.
 sim_test(planted_flights "ci;busy" --plant-all --seconds 0 --seed 102 --seeds 200)

@@ -147,25 +147,36 @@ static time_ms window_end(const struct pilot *pilot)
 	       (pilot->change.tries % 2 == 0 ? EXTENSION_MS : 0);
 }
 
+/* Far from the other pad, the crew may yet resume the mission. The desk's
+ * flights of other missions yield only to the tightest window of a waiting
+ * aircraft. */
+static void write_cancels(struct pilot *pilot)
+{
+	const struct pilot_change *change = &pilot->change;
+	bool is_near = pilot->flight.goal.is_near;
+	time_ms until = window_end(pilot) + change->site->buffers_ms;
+
+	pilot_write_cancels(pilot, 1, change->is_move && !is_near ? 0 : until);
+	if (change->is_move && is_near)
+		pilot_add_other_cancels(pilot, change->tries == 3 ? until : 0);
+}
+
 /* Move or extend the landing. Try a roomy window and a tight one, first with
  * the later flights and then without them. */
 static void try_window(struct pilot *pilot)
 {
-	const struct pilot_change *change = &pilot->change;
+	struct pilot_change *change = &pilot->change;
 	struct perch_tx *tx = pilot_empty(&pilot->change_tx);
-	time_ms end = window_end(pilot);
 
-	if (change->tries == (pilot->booked_count > 1 ? 4 : 2) ||
-		pilot_is_outdated(pilot))
+	for (; change->tries == 2 || change->tries == 3; change->tries++) {
+		write_cancels(pilot);
+		if (tx->op_count > 0)
+			break;
+	}
+	if (change->tries == 4 || pilot_is_outdated(pilot))
 		return;
 
-	/* Far from the other pad, the crew may yet resume the mission. */
-	if (change->tries >= 2)
-		pilot_write_cancels(pilot, 1,
-			change->is_move && !pilot->flight.goal.is_near
-				? 0
-				: end + change->site->buffers_ms);
-
+	time_ms end = window_end(pilot);
 	if (change->is_move && write_move(pilot, end) == PERCH_OK)
 		pilot_change(pilot, PILOT_DRY_RUN, on_dry_move);
 	if (!change->is_move &&

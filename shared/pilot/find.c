@@ -18,11 +18,37 @@ static bool is_awaited(struct pilot *pilot, const struct perch_reservation *r)
 					   &landing->reservation));
 }
 
+static bool has_begun(const struct perch_reservation *r)
+{
+	return r->nonce != 0 || r->state > PERCH_CONFIRMED ||
+	       (r->flags & PERCH_AIRBORNE) != 0;
+}
+
+/* A port can have moved the present landing behind the next flights. */
+static void put_airborne_first(struct pilot_survey *survey)
+{
+	struct pilot_entry **unused = survey->unused;
+
+	for (size_t i = 1; i < survey->unused_count; i++) {
+		struct pilot_entry *entry = unused[i];
+		size_t at = i;
+
+		if ((entry->reservation.flags & PERCH_AIRBORNE) == 0)
+			continue;
+		for (; at > 0 && !has_begun(&unused[at - 1]->reservation); at--)
+			unused[at] = unused[at - 1];
+		unused[at] = entry;
+	}
+}
+
 /* Put the survey's next flights into `booked`. */
 static void list_flights(struct pilot *pilot)
 {
 	struct booked_flight *open = NULL; /* the flight that lacks a landing */
 	time_ms last = pilot_departure(pilot);
+
+	if (pilot->flight.was_in_air)
+		put_airborne_first(&pilot->survey);
 
 	pilot->booked_count = 0;
 	pilot->flight.generation = pilot->aircraft.mission.generation;

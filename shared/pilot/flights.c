@@ -120,6 +120,44 @@ void pilot_write_cancels(
 	}
 }
 
+/* True if this is the first half of an unused flight that is not followed. A
+ * take-off's `cancel` also ends its landing. */
+static bool is_other_flight(
+	const struct pilot *pilot, const struct perch_reservation *r)
+{
+	const struct pilot_leg *legs = pilot->flight.legs;
+
+	return !history_same_id(&r->id, &legs[0].reservation.id) &&
+	       !history_same_id(&r->id, &legs[1].reservation.id) &&
+	       r->state <= PERCH_CONFIRMED &&
+	       !(r->has_pair && r->movement == PERCH_ARRIVAL);
+}
+
+static bool is_in_booked(const struct pilot *pilot, const struct perch_id *id)
+{
+	for (size_t i = 0; i < 2 * pilot->booked_count; i++) {
+		if (history_same_id(id, &pilot->booked[i / 2].halves[i % 2].id))
+			return true;
+	}
+	return false;
+}
+
+void pilot_add_other_cancels(struct pilot *pilot, time_ms needed_until)
+{
+	for (size_t i = 0;
+		pilot->survey.is_complete && i < pilot->survey.unused_count;
+		i++) {
+		const struct pilot_entry *entry = pilot->survey.unused[i];
+		const struct perch_reservation *r = &entry->reservation;
+
+		if (is_other_flight(pilot, r) && !is_in_booked(pilot, &r->id) &&
+			r->until == 0 && (r->flags & PERCH_AIRBORNE) == 0 &&
+			(entry->is_own || r->start < needed_until))
+			CHECK(perch_tx_cancel(&pilot->change_tx, &r->id) ==
+				PERCH_OK);
+	}
+}
+
 static void on_cancels(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	pilot->flight.has_given_back |= answer->outcome != PILOT_REFUSED;
@@ -149,20 +187,13 @@ bool pilot_give_back(struct pilot *pilot, size_t first, time_ms needed_until)
 /* `booked` lacks the flights of a mission that was changed in the air. */
 bool pilot_give_rest_back(struct pilot *pilot)
 {
-	const struct pilot_leg *legs = pilot->flight.legs;
 	struct perch_tx *tx = pilot_empty(&pilot->change_tx);
 
 	for (size_t i = 0; i < pilot->survey.unused_count; i++) {
 		const struct pilot_entry *entry = pilot->survey.unused[i];
 		const struct perch_reservation *r = &entry->reservation;
-		bool is_followed =
-			history_same_id(&r->id, &legs[0].reservation.id) ||
-			history_same_id(&r->id, &legs[1].reservation.id);
 
-		/* A take-off's `cancel` also ends its landing. */
-		if (entry->is_own && !is_followed &&
-			r->state <= PERCH_CONFIRMED &&
-			!(r->has_pair && r->movement == PERCH_ARRIVAL))
+		if (entry->is_own && is_other_flight(pilot, r))
 			CHECK(perch_tx_cancel(tx, &r->id) == PERCH_OK);
 	}
 	return send_cancels(pilot);

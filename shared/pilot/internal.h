@@ -172,6 +172,9 @@ void pilot_advance(struct pilot *pilot);
  * booked[0] does, all that follow it are cancelled, too. */
 void pilot_write_cancels(
 	struct pilot *pilot, size_t first, time_ms needed_until);
+/* Add the same for flights that do not fit the mission, as after an unseen
+ * stop. */
+void pilot_add_other_cancels(struct pilot *pilot, time_ms needed_until);
 /* Return true if none of these flights is left. Otherwise cancel them. */
 bool pilot_give_back(struct pilot *pilot, size_t first, time_ms needed_until);
 /* The same for all own flights but the followed one. */

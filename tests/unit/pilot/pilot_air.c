@@ -323,6 +323,19 @@ TEST(later_flights_are_given_back_only_if_both_windows_are_taken)
 	}
 }
 
+TEST(a_flight_that_the_mission_lacks_is_given_back_for_a_landing)
+{
+	for (size_t taken = 1; taken <= 2; taken++) {
+		set_up();
+		leave();
+		book(KANSAI, HANEDA, 10 * MINUTE);
+		descend_at(OSHIMA);
+		host.taken = taken;
+		run_to_call(&MOVES);
+		assert_int_equal(later->state == PERCH_CANCELLED, taken == 2);
+	}
+}
+
 TEST(a_slow_dry_run_costs_no_later_flight)
 {
 	divert();
