@@ -266,7 +266,10 @@ static void find_take_off(struct fleet *fleet, struct vehicle *vehicle)
 			is_new && !order->is_arrival &&
 			strcmp(order->aircraft, vehicle->aircraft) == 0;
 
-		if (!is_ordered && !has(cleared, i))
+		/* After a later clearance to land, the core reports the
+		 * take-off with that landing. */
+		if (!is_ordered &&
+			(!has(cleared, i) || vehicle->landing_until[i] != 0))
 			continue;
 		if ((!is_ordered && vehicle->ground_at == 0) ||
 			stood_elsewhere(fleet, vehicle, i))
