@@ -109,7 +109,9 @@ __attribute__((format(printf, 4, 0))) static void show(struct pilot *pilot,
 
 	struct pilot_text *out = &pilot_act(pilot, PILOT_SHOW_TEXT)->text;
 	*out = (struct pilot_text){code, severity};
-	if (pilot->aircraft.is_connected)
+	/* Many texts come only once, and a gap may be in one direction. */
+	if (pilot->aircraft.is_connected ||
+		(pilot->received_at != 0 && strcmp(code, "unheard") != 0))
 		memcpy(out->station, text, sizeof(text));
 	if (is_new)
 		vsnprintf(out->terminal, sizeof(out->terminal),

@@ -423,6 +423,18 @@ TEST(a_refusal_keeps_no_armed_aircraft_at_a_stop_from_its_clearance)
 	assert_int_not_equal(ledger.all[2].asked, 0);
 }
 
+TEST(the_last_text_is_sent_also_in_a_gap_of_the_telemetry)
+{
+	leave();
+	run_to(MINUTE);
+	touch_down(pads[KANSAI].position);
+	run_for(SECOND);
+	aircraft.is_connected = false;
+	report_landing();
+	run_for(5 * SECOND);
+	assert_screen("is booked until");
+}
+
 TEST(a_radio_gap_is_no_new_battery_but_a_restart_is)
 {
 	set_up_unbooked();
