@@ -349,7 +349,8 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 	/* A driver may end its order when the time goes back. */
 	p->ordered_at = 0;
 	for (size_t i = p->inherited; i < kept->count; i++) {
-		kept->movements[i].time += step;
+		if (!core_is_last_moment(core, kept->movements[i].time))
+			kept->movements[i].time += step;
 		core->is_unsaved = true;
 	}
 }

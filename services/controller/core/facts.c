@@ -99,7 +99,8 @@ static int64_t time_of(const struct core *core, int64_t moved_at,
 
 	if (moved_at == 0)
 		return state->measured;
-	if (before >= 0 && before <= CORE_UNKNOWN_MS && core->step > 0)
+	if (before >= 0 && before <= CORE_UNKNOWN_MS && core->step > 0 &&
+		!core_is_last_moment(core, moved_at))
 		moved_at += core->step;
 	return moved_at < state->measured ? moved_at : state->measured;
 }
@@ -390,18 +391,27 @@ static bool is_on_its_way(
 	       core_may_fly(core, planned);
 }
 
+/* A flight from a field is in the air only by its pilot's request to land. */
+static bool was_announced(const struct perch_reservation *r, int64_t time)
+{
+	return !r->has_pair && r->movement == PERCH_ARRIVAL && r->asked != 0 &&
+	       r->asked <= time;
+}
+
 /* True if the ledger had the aircraft about to land here when it was first
  * seen. Without a take-off or the pilot's word, that is only a guess. */
 static bool was_due(
 	const struct core *core, const struct core_reservation *planned)
 {
-	if (planned == NULL || !core_may_fly(core, planned))
+	if (planned == NULL || (planned->ledger.flags & PERCH_DISPUTED) != 0)
 		return false;
 
 	const struct perch_reservation *r = &planned->ledger;
-	return (r->has_pair || r->nonce != 0 || r->state == PERCH_CONTINGENT) &&
-	       (r->flags & PERCH_DISPUTED) == 0 &&
-	       r->start <= core->pads[planned->pad].stands_since;
+	int64_t seen_at = core->pads[planned->pad].stands_since;
+	if (was_announced(r, seen_at))
+		return true;
+	return core_may_fly(core, planned) && r->start <= seen_at &&
+	       (r->has_pair || r->nonce != 0 || r->state == PERCH_CONTINGENT);
 }
 
 /* True if the aircraft on the pad must have landed there, although its device
@@ -504,6 +514,7 @@ static struct core_reservation *find_arrival(
 
 	found = find_planned(core, pad, aircraft, PERCH_ARRIVAL);
 	return found != NULL && (found->ledger.start <= time ||
+					was_announced(&found->ledger, time) ||
 					(found->ledger.flags &
 						PERCH_AIRBORNE) != 0)
 		       ? found

@@ -162,6 +162,15 @@ bool core_is_cleared(
 	       core->now < reservation->ledger.until;
 }
 
+bool core_is_last_moment(const struct core *core, int64_t time)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		if (core->reservations[i].ledger.until == time + 1)
+			return true;
+	}
+	return false;
+}
+
 struct core_reservation *core_find_cleared(struct core *core, size_t pad)
 {
 	for (size_t i = 0; i < core->count; i++) {

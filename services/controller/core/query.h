@@ -53,6 +53,9 @@ bool core_is_cleared(
 	const struct core *core, const struct core_reservation *reservation);
 /* Return the reservation that is cleared on this pad now, or NULL. */
 struct core_reservation *core_find_cleared(struct core *core, size_t pad);
+/* True if a clearance ends just after this time. An unheard movement gets such
+ * a time from the ledger, so no correction of the port's clock applies. */
+bool core_is_last_moment(const struct core *core, int64_t time);
 /* True if the reservation is cleared, or its operator waits for that now. */
 bool core_is_waiting(
 	const struct core *core, const struct core_reservation *reservation);

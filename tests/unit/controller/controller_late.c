@@ -331,6 +331,18 @@ TEST(a_stay_ends_after_a_restart_only_if_its_aircraft_was_seen_to_leave)
 	}
 }
 
+TEST(a_return_that_has_asked_for_a_later_window_is_reported_with_it)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	r->start = fixture.now + 2 * MINUTE;
+	r->asked = fixture.now;
+	fixture.pads[PAD_A] =
+		(struct pad_state){.is = PAD_OCCUPIED, .aircraft = "JA01"};
+	restart_core();
+	assert_true(submitted_tx(CORE_TX_LANDED).has_reservation);
+}
+
 /* ---- what looks like such a landing ---- */
 
 /* After a take-off to a field, the ledger takes the next slot for a landing. */

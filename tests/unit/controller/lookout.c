@@ -430,6 +430,19 @@ TEST(a_lift_off_elsewhere_does_not_date_an_unheard_take_off)
 	assert_true(submitted_tx(CORE_TX_DEPARTED).time < r->until);
 }
 
+TEST(a_corrected_clock_keeps_an_unheard_take_off_in_its_clearance)
+{
+	struct perch_reservation *r = start(PERCH_DEPARTURE);
+
+	restart_after_unheard_take_off(r);
+	r->until = fixture.now - SECOND;
+	send_ledger();
+	core_correct_clock(&fixture.core, 50);
+	*one = (struct craft){IN_AIR, FAR, 30};
+	run(5 * SECOND);
+	assert_true(submitted_tx(CORE_TX_DEPARTED).time < r->until);
+}
+
 TEST(the_order_dates_an_unheard_take_off_if_the_timetable_is_older)
 {
 	struct perch_reservation *r = start(PERCH_DEPARTURE);
