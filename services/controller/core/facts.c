@@ -391,24 +391,34 @@ static bool is_on_its_way(
 	       core_may_fly(core, planned);
 }
 
-/* A flight from a field is in the air only by its pilot's request to land. */
-static bool was_announced(const struct perch_reservation *r, int64_t time)
+/* True if the pilot had asked to land by this time. A flight from a field is in
+ * the air only by that request, unless it has yet to leave this pad. */
+static bool was_announced(
+	struct core *core, const struct core_reservation *landing, int64_t time)
 {
-	return !r->has_pair && r->movement == PERCH_ARRIVAL && r->asked != 0 &&
-	       r->asked <= time;
+	const struct perch_reservation *r = &landing->ledger;
+
+	if (r->movement != PERCH_ARRIVAL || r->asked == 0 || r->asked > time)
+		return false;
+	if (r->has_pair)
+		return core_may_fly(core, landing);
+
+	const struct core_reservation *take_off =
+		find_planned(core, landing->pad, r->aircraft, PERCH_DEPARTURE);
+	return take_off == NULL || take_off->ledger.until != 0 ||
+	       take_off->ledger.start >= r->start;
 }
 
 /* True if the ledger had the aircraft about to land here when it was first
  * seen. Without a take-off or the pilot's word, that is only a guess. */
-static bool was_due(
-	const struct core *core, const struct core_reservation *planned)
+static bool was_due(struct core *core, const struct core_reservation *planned)
 {
 	if (planned == NULL || (planned->ledger.flags & PERCH_DISPUTED) != 0)
 		return false;
 
 	const struct perch_reservation *r = &planned->ledger;
 	int64_t seen_at = core->pads[planned->pad].stands_since;
-	if (was_announced(r, seen_at))
+	if (was_announced(core, planned, seen_at))
 		return true;
 	return core_may_fly(core, planned) && r->start <= seen_at &&
 	       (r->has_pair || r->nonce != 0 || r->state == PERCH_CONTINGENT);
@@ -514,7 +524,7 @@ static struct core_reservation *find_arrival(
 
 	found = find_planned(core, pad, aircraft, PERCH_ARRIVAL);
 	return found != NULL && (found->ledger.start <= time ||
-					was_announced(&found->ledger, time) ||
+					was_announced(core, found, time) ||
 					(found->ledger.flags &
 						PERCH_AIRBORNE) != 0)
 		       ? found

@@ -354,8 +354,13 @@ void predecessor_correct_clock(struct core *core, int64_t step)
 	if (step < 0 || !core->has_ledger)
 		return;
 
-	for (size_t i = 0; i < JOURNAL_BLOCKS_MAX; i++)
-		core->config.journal->blocks[i].read_at += step;
+	struct journal_block *blocks = core->config.journal->blocks;
+	for (size_t i = 0; i < JOURNAL_BLOCKS_MAX && blocks[i].height != 0;
+		i++) {
+		blocks[i].read_at += step;
+		core->is_unsaved = true;
+	}
+
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		struct assumed_order *orders = core->pads[i].assumed_rights;
 

@@ -134,6 +134,9 @@ static void check_journal(struct audit *audit)
 		submit != NULL || audit->answered != NULL ||
 		(was_synced && audit->now >= audit->saved_at + 5 * MINUTES))
 		ruling = ALLOW;
+	/* A step of the clock changes when the journal's blocks were read. */
+	if (audit->stepped_at == audit->now && journal->blocks[0].height != 0)
+		ruling = ALLOW;
 	if (was_synced && audit->saved_at == 0)
 		ruling = DEMAND("its saved heights are old");
 	for (size_t i = 0; i < audit->pad_count; i++) {

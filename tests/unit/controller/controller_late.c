@@ -343,7 +343,39 @@ TEST(a_return_that_has_asked_for_a_later_window_is_reported_with_it)
 	assert_true(submitted_tx(CORE_TX_LANDED).has_reservation);
 }
 
+TEST(a_round_trip_that_is_back_before_its_window_ends_the_old_stay)
+{
+	begin_reserved(PERCH_ARRIVAL)->state = PERCH_OCCUPIED;
+	struct perch_reservation *r =
+		add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
+
+	r->flags = PERCH_AIRBORNE;
+	r->has_pair = true;
+	r->start = fixture.now + 2 * MINUTE;
+	r->asked = fixture.now;
+	fixture.pads[PAD_A] =
+		(struct pad_state){.is = PAD_OCCUPIED, .aircraft = "JA01"};
+	fixture.actions.count = 0;
+	restart_core();
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_VACATED));
+}
+
 /* ---- what looks like such a landing ---- */
+
+TEST(a_request_to_land_before_the_take_off_is_no_landing)
+{
+	begin_reserved(PERCH_DEPARTURE);
+	struct perch_reservation *r =
+		add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
+
+	set_pad(PAD_A, "JA01", false);
+	fixture.now += 1000;
+	r->start = fixture.now + 10 * MINUTE;
+	r->end = r->start + 5 * MINUTE;
+	r->asked = fixture.now;
+	restart_core();
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+}
 
 /* After a take-off to a field, the ledger takes the next slot for a landing. */
 TEST(an_aircraft_that_is_carried_to_a_guessed_landing_has_not_landed)

@@ -90,11 +90,13 @@ TEST(a_slow_clock_does_not_shorten_an_assumed_order)
 		begin();
 		restart_waiting();
 		read_diverted_emergency();
+		fixture.core.is_unsaved = false;
 		core_correct_clock(&fixture.core, 5 * MINUTE);
 		fixture.now += 5 * MINUTE;
 		fixture.core.now = fixture.now;
 		if (restarts) {
-			fixture.saved = fixture.journal;
+			if (fixture.core.is_unsaved)
+				fixture.saved = fixture.journal;
 			restart_waiting();
 			read_diverted_emergency();
 		}
