@@ -96,13 +96,16 @@ static int64_t time_of(const struct core *core, int64_t moved_at,
 	const struct pad_state *state)
 {
 	int64_t before = core->stepped_from - moved_at;
+	/* A silent aircraft makes an unknown state as old as its last report.
+	 */
+	int64_t latest = state->is == PAD_UNKNOWN ? core->now : state->measured;
 
 	if (moved_at == 0)
-		return state->measured;
+		return latest;
 	if (before >= 0 && before <= CORE_UNKNOWN_MS && core->step > 0 &&
 		!core_is_last_moment(core, moved_at))
 		moved_at += core->step;
-	return moved_at < state->measured ? moved_at : state->measured;
+	return moved_at < latest ? moved_at : latest;
 }
 
 static int64_t lift_off_time(
@@ -266,12 +269,19 @@ static void note_idle(struct core_pad *pad, const struct pad_state *state)
 /* Keep the last aircraft's name: perhaps it is still on the pad. */
 static void store_unknown(struct pad_state *stored, const struct pad_state *now)
 {
+	/* The first reports after a silence settle without a reason. */
+	bool is_settling = stored->is == PAD_UNKNOWN && stored->is_silent &&
+			   now->refusal[0] == '\0';
+
 	stored->is = PAD_UNKNOWN;
-	stored->is_silent = now->is_silent;
 	stored->is_precaution = now->is_precaution;
 	stored->has_touched_down = now->has_touched_down;
 	memcpy(stored->settled_overhead, now->settled_overhead,
 		sizeof(now->settled_overhead));
+	if (is_settling)
+		return;
+
+	stored->is_silent = now->is_silent;
 	memcpy(stored->refusal, now->refusal, sizeof(now->refusal));
 }
 

@@ -419,3 +419,15 @@ TEST(a_measurement_from_before_the_take_off_ends_no_flight)
 	send_sync();
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_VACATED));
 }
+
+TEST(the_end_of_a_silence_is_not_reported_as_a_silent_device)
+{
+	begin();
+	fixture.pads[PAD_A] = (struct pad_state){
+		.is = PAD_UNKNOWN, .is_silent = true, .refusal = "not heard"};
+	send_pads();
+	fixture.pads[PAD_A] = (struct pad_state){.is = PAD_UNKNOWN};
+	pass_time(CORE_UNKNOWN_MS + 1000);
+	struct core_tx tx = submitted_tx(CORE_TX_UNUSABLE);
+	assert_string_equal(tx.state.refusal, "not heard");
+}

@@ -443,6 +443,30 @@ TEST(a_corrected_clock_keeps_an_unheard_take_off_in_its_clearance)
 	assert_true(submitted_tx(CORE_TX_DEPARTED).time < r->until);
 }
 
+TEST(another_aircrafts_silence_does_not_date_a_take_off)
+{
+	clear(start(PERCH_DEPARTURE));
+	crafts[1].is_silent = true;
+	run(20 * SECOND);
+
+	time_ms before = fixture.now;
+	*one = (struct craft){TAKEOFF, 0, 5};
+	run(SECOND);
+	fleet_claim(&lookout.fleet, "JA02", PAD_A);
+	run(4 * SECOND);
+	assert_true(submitted_tx(CORE_TX_DEPARTED).time >= before);
+}
+
+TEST(a_take_off_counts_also_if_a_failsafe_ends_it_in_the_first_metre)
+{
+	clear(start(PERCH_DEPARTURE));
+	*one = (struct craft){TAKEOFF, 0, 1};
+	run(SECOND);
+	one->landed = LANDING;
+	run(3 * SECOND);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
+}
+
 TEST(the_order_dates_an_unheard_take_off_if_the_timetable_is_older)
 {
 	struct perch_reservation *r = start(PERCH_DEPARTURE);

@@ -558,10 +558,10 @@ static bool is_still_down(const struct fleet *fleet,
 		landed == LANDING
 			? is_on_pad && vehicle->near == vehicle->pad
 			: landed == IN_AIR && vehicle->is_vtol &&
-				  !vehicle->has_taken_off &&
 				  (is_on_pad || vehicle->reported == ON_GROUND);
 
-	return may_err && is_tracked(fleet, vehicle) && vehicle->near >= 0 &&
+	return may_err && !vehicle->has_taken_off &&
+	       is_tracked(fleet, vehicle) && vehicle->near >= 0 &&
 	       llabs(vehicle->altitude - vehicle->ground_altitude) <
 		       FLEET_LIFT_MM;
 }
