@@ -74,17 +74,25 @@ static void set_recorded(struct core *core, size_t pad, const char *aircraft)
 void core_drop_movement(struct core *core, size_t pad)
 {
 	struct journal_pad *kept = core_journal(core, pad);
+	const struct measured_movement *dropped = kept->movements;
+	struct core_pad *p = &core->pads[pad];
 
 	if (kept->count == 0)
 		return;
 	/* The next measurement shows whether the aircraft is still there. */
-	if (kept->count == 1 && kept->movements[0].is_arrival &&
-		!core->pads[pad].was_empty)
-		set_recorded(core, pad, kept->movements[0].aircraft);
+	if (kept->count == 1 && dropped->is_arrival && !p->was_empty)
+		set_recorded(core, pad, dropped->aircraft);
+
+	/* An earlier process may have measured this take-off. */
+	if (!dropped->is_arrival && p->was_empty && p->left_at == 0) {
+		memcpy(p->departed_aircraft, dropped->aircraft,
+			sizeof(p->departed_aircraft));
+		p->left_at = dropped->time;
+	}
 
 	kept->count--;
-	if (core->pads[pad].inherited > 0)
-		core->pads[pad].inherited--;
+	if (p->inherited > 0)
+		p->inherited--;
 	memmove(kept->movements, kept->movements + 1,
 		kept->count * sizeof(kept->movements[0]));
 	memset(&kept->movements[kept->count], 0, sizeof(kept->movements[0]));

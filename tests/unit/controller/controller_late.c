@@ -360,7 +360,29 @@ TEST(a_round_trip_that_is_back_before_its_window_ends_the_old_stay)
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_VACATED));
 }
 
-/* ---- what looks like such a landing ---- */
+TEST(a_return_is_kept_whose_take_off_an_earlier_process_has_measured)
+{
+	begin_reserved(PERCH_ARRIVAL)->state = PERCH_OCCUPIED;
+	set_pad(PAD_A, "JA01", false);
+	send_ledger();
+	pass_time(2 * MINUTE);
+	add_reservation(PAD_A, "JA01", PERCH_DEPARTURE)->flags =
+		PERCH_UNREPORTED;
+	send_ledger();
+	set_pad(PAD_A, NULL, true);
+	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+
+	restart_core();
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	send_pads();
+	grant(&tx, NULL);
+	fixture.count = 1;
+	send_ledger();
+	set_pad(PAD_A, "JA01", true);
+	assert_int_equal(fixture.saved.pads[PAD_A].count, 1);
+}
+
+/* ---- aircraft that only seem to have landed ---- */
 
 TEST(a_request_to_land_before_the_take_off_is_no_landing)
 {
