@@ -467,6 +467,20 @@ TEST(a_take_off_counts_also_if_a_failsafe_ends_it_in_the_first_metre)
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
 }
 
+TEST(a_descent_elsewhere_is_no_landing_although_its_positions_end)
+{
+	clear(start(PERCH_ARRIVAL));
+	*one = (struct craft){LANDING, 60, 20};
+	run(3 * SECOND);
+	one->is_silent = true;
+	for (int i = 0; i < 20; i++) {
+		run(SECOND);
+		fleet_landed(&lookout.fleet, lookout.fleet.vehicles,
+			i < 15 ? LANDING : ON_GROUND);
+	}
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+}
+
 TEST(the_order_dates_an_unheard_take_off_if_the_timetable_is_older)
 {
 	struct perch_reservation *r = start(PERCH_DEPARTURE);

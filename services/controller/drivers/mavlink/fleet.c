@@ -153,6 +153,9 @@ static void note_flight(const struct fleet *fleet, struct vehicle *vehicle)
 	vehicle->flying_at = fleet->now;
 	vehicle->lands_elsewhere =
 		vehicle->reported == LANDING && least > FLEET_DRIFT_M;
+	if (is_tracked(fleet, vehicle) || vehicle->reported != LANDING)
+		vehicle->misses_pads = vehicle->reported == LANDING &&
+				       least > 2 * fleet->radius;
 	vehicle->away_until =
 		fleet->now + (time_ms)(1000 * least / FLEET_SPEED_M_S);
 }
@@ -210,7 +213,8 @@ static int resting_pad(const struct vehicle *vehicle)
 }
 
 /* Find out on which pad an aircraft on the ground is: by a position from the
- * ground, or else by the pad that it was cleared to when it began to land. */
+ * ground, or else by the pad that it was cleared to when it began to land,
+ * unless that descent was seen elsewhere. */
 static void on_ground(struct fleet *fleet, struct vehicle *vehicle)
 {
 	int pad = vehicle->has_flown ? landing_pad(fleet, vehicle)
@@ -224,7 +228,7 @@ static void on_ground(struct fleet *fleet, struct vehicle *vehicle)
 	}
 	if (vehicle->place == PLACE_PAD || vehicle->place == PLACE_ELSEWHERE)
 		return; /* the aircraft has not moved since */
-	if (pad >= 0)
+	if (pad >= 0 && !(vehicle->has_flown && vehicle->misses_pads))
 		set_place(fleet, vehicle, pad);
 	else
 		vehicle->place = PLACE_UNKNOWN;

@@ -57,6 +57,7 @@ struct vehicle {
 	bool has_stopped;    /* the aircraft was seen to land on its way here */
 	bool is_in_failsafe; /* by its last heartbeat */
 	bool lands_elsewhere; /* by its last report from the air */
+	bool misses_pads;     /* by the last position of its descent */
 	enum place place;
 	int pad;              /* index of the pad, if place is PLACE_PAD */
 	time_ms landed_at;    /* its touchdown there; 0: it did not fly there */
