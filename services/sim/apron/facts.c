@@ -468,6 +468,16 @@ static bool permits(const struct apron_booking *booking, bool is_arrival)
 	       (record->has_emergency || record->is_assigned);
 }
 
+/* By rule 8, another port's `landed` ends no right to a contingent window, even
+ * when the aircraft's next flight has replaced its record. */
+static bool keeps_right(
+	const struct apron_basis *basis, const struct apron_booking *booking)
+{
+	return basis->lost_at == 0 && basis->cleared_at == 0 &&
+	       booking->state == RESERVATION_CONTINGENT &&
+	       (booking->flags & RECORD_DISPUTED) != 0;
+}
+
 static void read_basis(struct apron *apron, struct apron_pad *pad,
 	const struct apron_aircraft *aircraft, bool is_arrival)
 {
@@ -480,7 +490,8 @@ static void read_basis(struct apron *apron, struct apron_pad *pad,
 
 		if (booking->aircraft != aircraft)
 			continue;
-		if (booking->pad == pad && permits(booking, is_arrival))
+		if (booking->pad == pad && (permits(booking, is_arrival) ||
+						   keeps_right(basis, booking)))
 			found = booking;
 		is_elsewhere |= booking->pad != pad &&
 				(booking->flags & RECORD_AIRBORNE) != 0;
