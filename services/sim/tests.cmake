@@ -52,6 +52,8 @@ sim_test(missions_first_touchdown short --missions 100 --seed 76775549)
 sim_test(missions_moved_behind short --missions 100 --seed 272149732)
 # Two restarts of a port: during a take-off, and before that aircraft returns.
 sim_test(missions_two_restarts short --missions 100 --seed 403403834)
+# An emergency that the timetable lacks ends on the next pad.
+sim_test(missions_next_pad short --missions 100 --seed 868993102)
 sim_test(missions_sanitized "ci;sanitized" --missions 100 --seed 7)
 # A search for a planted bug ends with the first seed that finds it.
 sim_test(planted_flights "ci;busy" --plant-all --seconds 0 --seed 102 --seeds 200)

@@ -44,14 +44,14 @@ static bool is_being_withdrawn(const struct core_reservation *reservation)
 		       pending->tx.kind == CORE_TX_GO_AROUND);
 }
 
-/* True if the aircraft has come down on another pad since its clearance. */
-static bool has_landed_beside(
-	const struct core *core, const struct core_reservation *cleared)
+/* True if the aircraft has come down on another pad after this time. */
+static bool has_landed_beside(const struct core *core,
+	const struct core_reservation *landing, int64_t after)
 {
 	for (size_t i = 0; i < core->port.pads_count; i++) {
-		if (i != cleared->pad && core_has_permit(cleared) &&
-			core_stands_on(core, i, cleared->ledger.aircraft) &&
-			core->pads[i].stands_since > cleared->permit.since)
+		if (i != landing->pad &&
+			core_stands_on(core, i, landing->ledger.aircraft) &&
+			core->pads[i].stands_since > after)
 			return true;
 	}
 	return false;
@@ -83,7 +83,9 @@ static bool is_permitted(const struct core *core,
 	if (core_is_cleared(core, reservation))
 		return is_arrival == (reservation->ledger.movement ==
 					     PERCH_ARRIVAL) &&
-		       !has_landed_beside(core, reservation);
+		       !(core_has_permit(reservation) &&
+			       has_landed_beside(core, reservation,
+				       reservation->permit.since));
 	return is_arrival && core_needs_no_clearance(core, reservation);
 }
 
@@ -97,7 +99,8 @@ static bool may_be_emergency(const struct core *core, size_t pad,
 		core_note_of(core, &reservation->ledger.id);
 
 	if (core_is_stopped(core, pad) ||
-		core->pads[pad].closed_height > core->read_height)
+		core->pads[pad].closed_height > core->read_height ||
+		has_landed_beside(core, reservation, 0))
 		return false;
 	if (note != NULL && note->basis == BASIS_EMERGENCY &&
 		note->basis_height > core->read_height)

@@ -110,6 +110,11 @@ static bool may_be_emergency(
 
 	if (pad->was_stopped || pad->closed_height > audit->view.table_height)
 		return false;
+	for (size_t i = 0; i < audit->pad_count; i++) {
+		if (i != pad->index && audit_stands_on(audit, &audit->pads[i],
+					       flight->r->aircraft))
+			return false;
+	}
 	if (history->right == RIGHT_EMERGENCY &&
 		history->right_height > audit->view.table_height)
 		return history->pad == (int)pad->index &&
