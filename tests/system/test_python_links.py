@@ -187,7 +187,8 @@ def test_the_first_booking_leaves_with_the_search_for_members(world, patient):
     ):
         booking = pool.submit(call.run, lambda: book(client, world.free_slot()))
         try:
-            until(lambda: len(records.all("change_query")) == 3, 20, "all nodes are asked at once")
+            # A slow node can add a query of the last test's client.
+            until(lambda: len(records.all("change_query")) >= 3, 20, "all nodes are asked at once")
             (submit,) = until(lambda: records.all("submit"), 20, "the submission")
             world.ask("submit", tx=submit["tx"], wait=2)
             assert not booking.done()
