@@ -64,7 +64,10 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 		"that its pilot can declare an emergency")                     \
 	X(FEW_MOVES, 3,                                                        \
 		"an operator moves a landing from a usable pad to another "    \
-		"pad group at most twice in 2 minutes")
+		"pad group at most twice in 2 minutes")                        \
+	X(DELAYS_WAIVED, 3,                                                    \
+		"a flight that others end pays nothing for its earlier "       \
+		"delays")
 
 enum rule_change {
 #define X(name, version, text) RULE_##name,

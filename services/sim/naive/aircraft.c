@@ -18,6 +18,7 @@ bool naive_misspells_aircraft(uint64_t kind, struct view body)
 	struct op_register_aircraft registration;
 	struct op_describe_aircraft description;
 	struct op_lend_aircraft loan;
+	struct op_reassign spare;
 	struct view id = view_text("");
 
 	if (kind == OP_RESERVE && op_reserve_decode(&reserve, body) == ERR_OK)
@@ -34,6 +35,8 @@ bool naive_misspells_aircraft(uint64_t kind, struct view body)
 	if (kind == OP_LEND_AIRCRAFT &&
 		op_lend_aircraft_decode(&loan, body) == ERR_OK)
 		id = loan.aircraft;
+	if (kind == OP_REASSIGN && op_reassign_decode(&spare, body) == ERR_OK)
+		id = spare.aircraft;
 	return !aircraft_id_is_canonical(id);
 }
 

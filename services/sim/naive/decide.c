@@ -241,6 +241,7 @@ static bool decides(const struct naive_clause *rule, enum naive_occasion when)
 	bool weather = (rule->expression.fields & FIELDS_WEATHER) != 0;
 	bool traffic = (rule->expression.fields & FIELDS_TRAFFIC) != 0;
 	bool lead = (rule->expression.fields & FIELD_BIT(LEAD)) != 0;
+	bool aircraft = (rule->expression.fields & FIELD_SET(CLASS, MASS)) != 0;
 
 	switch (when) {
 	case NAIVE_RESERVE:
@@ -253,6 +254,10 @@ static bool decides(const struct naive_clause *rule, enum naive_occasion when)
 		return !weather && !lead;
 	case NAIVE_OFFER:
 		return !weather && !lead && rule->by_authority;
+	case NAIVE_SPARE:
+		return aircraft && !weather;
+	case NAIVE_SPARE_ALTERNATE:
+		return aircraft && !weather && !lead && !traffic;
 	case NAIVE_CLEAR:
 		break;
 	}

@@ -62,6 +62,8 @@ enum naive_occasion {
 	NAIVE_OFFER, /* a go-around that the port's own controller signs */
 	NAIVE_CLEAR,
 	NAIVE_INQUIRE,
+	NAIVE_SPARE, /* `reassign` */
+	NAIVE_SPARE_ALTERNATE,
 };
 
 /* The details that the receipt of the present operation must have. */

@@ -146,6 +146,26 @@ enum refusal naive_agree(struct naive *naive, struct naive_entry *entry,
 	return REFUSAL_GRANTED;
 }
 
+enum refusal naive_price_spare(struct naive *naive, struct naive_entry entry,
+	const char old[33], const struct naive_rate *agreed)
+{
+	const struct naive_bid any = {PRICE_ANY, PRICE_ANY};
+	struct naive_rate spare, former;
+
+	if (agreed->agreed.applies)
+		entry.end = entry.start + agreed->minutes * MINUTE;
+	if (make_rate(naive, &entry, any, &spare) == REFUSAL_PORT_RULE)
+		return REFUSAL_PORT_RULE;
+	memcpy(entry.aircraft, old, sizeof(entry.aircraft));
+	make_rate(naive, &entry, any, &former);
+
+	bool is_covered =
+		strcmp(spare.agreed.currency, agreed->agreed.currency) == 0 &&
+		!costs_more(&spare, agreed);
+	return is_covered || !costs_more(&spare, &former) ? REFUSAL_GRANTED
+							  : REFUSAL_PRICE;
+}
+
 /* Time that was paid before a go-around is not paid again. */
 static void use_credit(
 	const struct naive *naive, struct naive_terms *terms, time_ms end)

@@ -14,6 +14,10 @@ enum refusal naive_agree(struct naive *naive, struct naive_entry *entry,
 /* Change the terms for `amend`, which moves the reservation next. */
 enum refusal naive_agree_again(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *to, const struct naive_bid bids[2]);
+/* Check the price of a reservation that had the aircraft `old`. Refusals:
+ * PORT_RULE, PRICE. */
+enum refusal naive_price_spare(struct naive *naive, struct naive_entry entry,
+	const char old[33], const struct naive_rate *agreed);
 /* Pay for the time up to `end`. False: the bid is too low, and nothing changed;
  * with `is_needed`, the bid or the signed hourly rate is paid then. */
 bool naive_pay_longer(struct naive *naive, struct naive_entry *entry,

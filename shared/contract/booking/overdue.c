@@ -347,6 +347,9 @@ static void before_op(struct catch_up *self, const struct op *op)
 		ON(JOIN, join,
 			(apply_named(self, &body.first),
 				apply_named(self, &body.second)));
+		ON(REASSIGN, reassign,
+			(apply_named(self, &body.reservation),
+				apply_aircraft(self, body.aircraft)));
 		ON(DEPARTED, departed,
 			before_fact(self, body.reservation, body.aircraft));
 		ON(LANDED, landed,

@@ -59,11 +59,6 @@ static uint64_t amount_max(uint64_t a, uint64_t b)
 	return a > b ? a : b;
 }
 
-static bool is_dearer(const struct record_rate *a, const struct record_rate *b)
-{
-	return a->price > b->price || a->hourly > b->hourly;
-}
-
 /* Return what an operator pays at most for time that its aircraft takes in the
  * air: its bid, or the hourly rate that it has signed with the booking. */
 static uint64_t limit_in_air(const struct record_rate *rate, uint64_t length,
@@ -118,7 +113,7 @@ bool deal_book(const struct state *state, const struct booking_request *request,
 		/* Another pad of the same port keeps the prices of the booking,
 		 * unless it is dearer. */
 		if (alternate->port == request->window.port &&
-			!is_dearer(terms->alternate, terms->rate))
+			!rate_is_dearer(terms->alternate, terms->rate))
 			terms->alternate_count = 0;
 	}
 
@@ -263,7 +258,7 @@ static bool is_delay(const struct state *state, uint32_t index,
 
 	present_rate(state, index, to, now, &here);
 	present_rate(state, index, &booked, now, &there);
-	return !is_dearer(&here, &there);
+	return !rate_is_dearer(&here, &there);
 }
 
 /* Return the most that a window by the same rate costs after a late move: what
@@ -438,7 +433,7 @@ static bool is_upgrade(const struct state *state, uint32_t index,
 	agreed.pad = pad;
 	present_rate(state, index, to, now, &here);
 	present_rate(state, index, &agreed, now, &there);
-	return is_dearer(&here, &there);
+	return rate_is_dearer(&here, &there);
 }
 
 /* Sign the rate of a place for which no price was agreed. The operator has

@@ -61,6 +61,16 @@ static inline bool due_is_free(enum due_reason reason)
 	return reason >= DUE_IN_TIME && !due_is_disputed(reason);
 }
 
+/* A delay is billed at once, but is free if others end its flight later. The
+ * state keeps no settled lines, so a later line says so. */
+enum due_waiver {
+	DUE_FINAL,
+	DUE_WAIVABLE, /* a delay has left this window */
+	/* The reservation's waivable lines with the same `agreed` and a lower
+	 * `window` become DUE_TAKEN_AWAY. */
+	DUE_WAIVING,
+};
+
 /* One line of a statement. A line replaces an earlier one with the same
  * `reservation`, `height`, `window` and `kind`. Only an open line is replaced,
  * and each open line is. Texts end with a NUL. */
@@ -70,6 +80,8 @@ struct due {
 	uint64_t window; /* number of windows that it had left before */
 	enum due_kind kind;
 	enum due_reason reason;
+	enum due_waiver waiver;
+	time_ms agreed; /* block time at which the rate was agreed */
 
 	time_ms start, end;  /* the whole window, as it was reserved */
 	time_ms from, until; /* the time that this line has blocked the pad */

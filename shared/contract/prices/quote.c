@@ -72,6 +72,36 @@ enum refusal deal_refuse_unknown(struct op_context *context,
 	return code;
 }
 
+enum refusal deal_check_aircraft(struct op_context *context,
+	const struct booking_request *request, const struct record_rate *agreed)
+{
+	const struct state *state = context->state;
+	struct booking_request priced = *request;
+	struct deal deal = {.leaves = false};
+	struct record_rate *rate = deal.terms.rate, old = {.price = 0};
+	size_t count;
+
+	/* Two rates compare only if they are for one length. */
+	if (agreed != NULL)
+		priced.window.end = priced.window.start +
+				    (time_ms)agreed->minutes * LOCAL_MINUTE_MS;
+	RETURN_IF_REFUSED(policy_check_prices(context, &priced));
+	(void)rate_make(
+		state, &priced, context->now, rate, &deal.terms.rate_count);
+	if (agreed != NULL && view_equal(rate->currency, agreed->currency) &&
+		!rate_is_dearer(rate, agreed))
+		return REFUSAL_GRANTED;
+
+	priced.aircraft = reservation_aircraft(
+		state, reservation_at(state, request->self));
+	(void)rate_make(state, &priced, context->now, &old, &count);
+	if (!rate_is_dearer(rate, &old))
+		return REFUSAL_GRANTED;
+
+	deal.price = rate->price;
+	return deal_refuse(context, &deal, &priced.window);
+}
+
 void deal_report(struct op_context *context, uint32_t index, uint64_t price)
 {
 	struct record_terms terms = terms_of(context->state, index);

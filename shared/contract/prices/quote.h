@@ -14,6 +14,12 @@ enum refusal deal_refuse(struct op_context *context, const struct deal *deal,
  * alternate has no value. */
 enum refusal deal_refuse_unknown(struct op_context *context,
 	const struct booking_request *request, const struct window *alternate);
+/* Check that the request's aircraft can take over its reservation: at the
+ * present prices, it costs no more than the old aircraft, or than the rate that
+ * was `agreed` for that place (NULL: free). Refusals: PORT_RULE, PRICE. */
+enum refusal deal_check_aircraft(struct op_context *context,
+	const struct booking_request *request,
+	const struct record_rate *agreed);
 /* Put the price of a deal into the context, for the receipt. */
 void deal_report(struct op_context *context, uint32_t index, uint64_t price);
 /* Carry out a deal, before the reservation gets this window and state. One that

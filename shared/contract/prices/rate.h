@@ -12,6 +12,12 @@ static inline uint64_t amount_min(uint64_t a, uint64_t b)
 	return a < b ? a : b;
 }
 
+static inline bool rate_is_dearer(
+	const struct record_rate *a, const struct record_rate *b)
+{
+	return a->price > b->price || a->hourly > b->hourly;
+}
+
 /* Return the number by which a rate names this port. A port's index would
  * differ on a node that started from a snapshot. */
 uint64_t rate_port(const struct state *state, uint32_t port);

@@ -56,7 +56,7 @@ void aircraft_release(struct state *state, uint32_t aircraft);
 /* Return the first live reservation of an aircraft, or TABLE_NONE.
  * aircraft_next leads to the next one. */
 uint32_t aircraft_first(const struct state *state, struct view aircraft);
-/* Name the aircraft of a reservation that had none. */
+/* Name the aircraft of a reservation that is not waitlisted; empty: none. */
 void reservation_set_aircraft(
 	struct state *state, uint32_t index, struct view aircraft);
 

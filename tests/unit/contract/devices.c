@@ -35,6 +35,7 @@ static const char *const rights[OP_LAST + 1] = {
 	[OP_AMEND] = "omb....",
 	[OP_CANCEL] = "omb....",
 	[OP_JOIN] = "omb....",
+	[OP_REASSIGN] = "omb....",
 	[OP_SPLIT] = "omb....",
 	[OP_REGISTER_AIRCRAFT] = "omb....",
 	[OP_DESCRIBE_AIRCRAFT] = "omb....",
