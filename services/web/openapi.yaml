@@ -519,6 +519,8 @@ paths:
                         to_pad: {type: string, description: "pad of arrival; empty: any"}
                         arrival: {type: integer, format: int64, description: "time of the landing, in ms since 1970"}
                         slot: {type: integer, nullable: true, description: "length of each slot in ms; null: each port's default"}
+                        alternate_port: {type: string, description: "port to divert to, if the row names one"}
+                        alternate_pad: {type: string, description: "pad at that port; empty: any"}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "413": {$ref: "#/components/responses/Error"}

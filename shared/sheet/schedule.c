@@ -24,6 +24,8 @@ static const struct sheet_column columns[] = {
 	[SCHEDULE_FROM_PAD] = {"from_pad"},
 	[SCHEDULE_TO_PAD] = {"to_pad"},
 	[SCHEDULE_SLOT] = {"slot"},
+	[SCHEDULE_ALTERNATE] = {"alternate"},
+	[SCHEDULE_ALTERNATE_PAD] = {"alternate_pad"},
 	{0},
 };
 
@@ -166,6 +168,23 @@ static void read_half(const struct schedule *self, struct sheet *sheet,
 		sheet_refuse(sheet, SCHEDULE_DEPARTURE + i, why);
 }
 
+static void read_alternate(const struct schedule *self, struct sheet *sheet,
+	struct schedule_half *out)
+{
+	const struct schedule_port *port =
+		read_port(self, sheet, SCHEDULE_ALTERNATE);
+
+	if (port != NULL) {
+		memcpy(out->port, port->record.name, sizeof(out->port));
+		read_pad(sheet, out, SCHEDULE_ALTERNATE_PAD, &port->record);
+	} else if (sheet->cells[SCHEDULE_ALTERNATE][0] == '\0' &&
+		   sheet->cells[SCHEDULE_ALTERNATE_PAD][0] != '\0') {
+		sheet_refuse(sheet, SCHEDULE_ALTERNATE_PAD,
+			N_("this pad has no port; name the port in the column "
+			   "alternate"));
+	}
+}
+
 /* ---- flights ---- */
 
 static void read_flight(const struct schedule *self, struct sheet *sheet,
@@ -177,6 +196,7 @@ static void read_flight(const struct schedule *self, struct sheet *sheet,
 	out->slot_ms = read_slot(sheet);
 	read_half(self, sheet, out, 0, date);
 	read_half(self, sheet, out, 1, date);
+	read_alternate(self, sheet, &out->alternate);
 
 	time_ms leaves = out->halves[0].start, lands = out->halves[1].start;
 	if (leaves != 0 && lands != 0 &&

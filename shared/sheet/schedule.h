@@ -25,6 +25,8 @@ enum schedule_column {
 	SCHEDULE_FROM_PAD,
 	SCHEDULE_TO_PAD,
 	SCHEDULE_SLOT,
+	SCHEDULE_ALTERNATE,
+	SCHEDULE_ALTERNATE_PAD,
 };
 
 struct schedule_port {
@@ -40,7 +42,8 @@ struct schedule_flight {
 		char port[PERCH_NAME_MAX + 1];
 		char pad[PERCH_NAME_MAX + 1]; /* "": any */
 		time_ms start, end;
-	} halves[2]; /* take-off and landing */
+	} halves[2];                    /* take-off and landing */
+	struct schedule_half alternate; /* without times; no port: none */
 };
 
 struct schedule {

@@ -57,6 +57,10 @@ static void put_flight(struct json *json, const struct schedule_flight *flight)
 		json_number(json, "slot", flight->slot_ms);
 	else
 		json_null(json, "slot");
+	if (flight->alternate.port[0] != '\0') {
+		json_text(json, "alternate_port", flight->alternate.port);
+		json_text(json, "alternate_pad", flight->alternate.pad);
+	}
 	json_end(json);
 }
 

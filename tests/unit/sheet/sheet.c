@@ -135,6 +135,20 @@ TEST(midnight_summer_time_and_ambiguity)
 		assert_string_equal(row_of(cases[i][0]), cases[i][1]);
 }
 
+#define ALTERNATE HEADINGS ",alternate,alternate_pad\nJA1,46391,u,9:05,u,12:30,"
+
+TEST(an_alternate_is_a_port_with_an_optional_pad)
+{
+	assert_string_equal(outcome_of(ALTERNATE "b,"), USUAL);
+	assert_string_equal(schedule.flights[0].alternate.port, "b");
+	assert_string_equal(outcome_of(ALTERNATE "u,A"), USUAL);
+	assert_string_equal(schedule.flights[0].alternate.pad, "A");
+
+	assert_string_equal(outcome_of(ALTERNATE "x,A"), "2:alternate");
+	assert_string_equal(outcome_of(ALTERNATE "u,B"), "2:alternate_pad");
+	assert_string_equal(outcome_of(ALTERNATE ",A"), "2:alternate_pad");
+}
+
 TEST(forms_of_files)
 {
 	static const char *const cases[][2] = {
