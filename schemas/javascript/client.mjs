@@ -1,6 +1,6 @@
 // The calls of a client. index.d.ts describes them.
 import {randomBytes} from "node:crypto";
-import {readFileSync} from "node:fs";
+import {existsSync, readFileSync} from "node:fs";
 import {Batcher} from "./batches.mjs";
 import {Changes} from "./changes.mjs";
 import {
@@ -30,8 +30,9 @@ import {Heartbeats, readReadiness} from "./readiness.mjs";
 import {readReservation} from "./reservations.mjs";
 import sodium from "./sodium.cjs";
 import {encodeOperations, openSigned, settle, sign} from "./transactions.mjs";
+import {HOLD, Turnaround, reserves} from "./turnaround.mjs";
 import {limitsOf, msOf, optionsOf, windowOf} from "./values.mjs";
-/** @import {Details, Messages} from "#messages" */
+/** @import {Messages} from "#messages" */
 /** @import {Fields} from "./codec.mjs" */
 /** @import {Reservation, Signing, Validity} from "./index.d.ts" */
 
@@ -159,7 +160,6 @@ export class Client {
     /**
      * @param {"departure" | "arrival"} name
      * @param {number} movement
-     * @returns {[string, Fields]}
      */
     const half = (name, movement) => {
       const {port, pad, start, priceMax} = optionsOf(
@@ -171,23 +171,32 @@ export class Client {
         "priceMax",
       );
       const end = new Date(msOf("start", start) + slotMs);
-      return [
-        "reserve",
-        {
-          port,
-          pad,
-          aircraft,
-          pair: 1,
-          movement,
-          ...windowOf(start, end),
-          ...limitsOf(priceMax),
-        },
-      ];
+      return {
+        port,
+        pad,
+        aircraft,
+        pair: 1,
+        movement,
+        ...windowOf(start, end),
+        ...limitsOf(priceMax),
+      };
     };
 
-    const halves = [half("departure", DEPARTURE), half("arrival", ARRIVAL)];
-    const hold = after === undefined ? [] : await this.#turnaround(flight);
-    const [first, second] = await this.submit([...halves, ...hold], {file});
+    const takeOff = half("departure", DEPARTURE);
+    const landing = half("arrival", ARRIVAL);
+    const operations =
+      after === undefined
+        ? reserves(takeOff, landing)
+        : await this.#withStops(flight, takeOff, landing);
+
+    // The halves keep the numbers 0 and 1, also after a shortened landing.
+    const shortens = operations[0][0] === "amend";
+    const made = await this.submit(operations, {file}).catch((error) => {
+      if (shortens && error instanceof Refused && error.operation !== null)
+        error.operation = [HOLD, 0, 1][error.operation];
+      throw error;
+    });
+    const [first, second] = made.slice(shortens ? 1 : 0);
     return {departure: first.reservation, arrival: second.reservation};
   }
 
@@ -522,49 +531,17 @@ export class Client {
   }
 
   /**
-   * Return the operation that extends a landing up to a take-off.
+   * Return the operations of a leg and of its turnarounds.
    * @param {Argument<"fly", 0>} flight
+   * @param {Fields} takeOff
+   * @param {Fields} landing
    */
-  async #turnaround({
-    after,
-    departure: {port, pad, start},
-    turnaroundPriceMax,
-  }) {
-    const reservation = parseHex("after", after?.id, 16);
-    must(
-      port === after.port && pad === after.pad,
-      "after: the aircraft lands " +
-        `on ${after.port}/${after.pad}, not on ${port}/${pad}; take off there, ` +
-        "or omit `after` if it is carried away",
-    );
-    const {price_max = 0, currency = ""} = limitsOf(turnaroundPriceMax);
-
-    /** @type {Messages["record_port"]} */
-    const record = (await this.ask("timetable", {port})).port;
-    const end = msOf("start", start) - record.before - record.after;
-    if (end <= msOf("after", after.end)) return [];
-    /** @type {[string, Fields][]} */
-    const hold = [["extend", {reservation, end, price_max, currency}]];
-
-    // The ledger refuses no price for an aircraft in the air: it charges the
-    // hourly rate of the booking.
-    const {
-      quote: [quote],
-    } = /** @type {{quote: Details["quote"][]}} */ (
-      await this.ask("quote", {
-        wallet: this.#identity.key,
-        op: encodeOperations(hold)[0],
-      })
-    );
-    if (quote && quote.price > (quote.currency === currency ? price_max : 0))
-      throw new Refused(
-        "price",
-        "the turnaround costs more than " +
-          "turnaroundPriceMax; raise that limit",
-        quote,
-        2,
-      );
-    return hold;
+  async #withStops({after, turnaroundPriceMax, file}, takeOff, landing) {
+    const identity = this.#identity;
+    const stops = new Turnaround(this, identity, after, turnaroundPriceMax);
+    if (!file || !existsSync(file)) return stops.plan(takeOff, landing);
+    const {tx} = openSigned(identity.network, readFileSync(file), file);
+    return stops.recall(takeOff, landing, tx);
   }
 
   /**

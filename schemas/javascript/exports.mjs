@@ -12,3 +12,4 @@ export {
   Unproved,
 } from "./errors.mjs";
 export {aircraftId, states} from "./messages.mjs";
+export {operationOf} from "./transactions.mjs";

@@ -249,7 +249,8 @@ export class Client {
 
   /** Reserve a take-off and a landing: both, or neither. Each lasts `slotMs`, 5 minutes by default.
    * `after` is the aircraft's last landing: the flight must start on its pad, which is then held until the take-off.
-   * That needs an evaluator. */
+   * The new landing is held until the aircraft's next take-off on its pad.
+   * `turnaroundPriceMax` limits both holds together. They need an evaluator. */
   fly(
     flight: Signing & {
       aircraft: string;
@@ -429,6 +430,12 @@ export class OtherHistory extends PerchError {}
 
 /** Convert an aircraft's id to the ledger's form, such as "ja-01xy" to "JA01XY". Throws a RangeError if the id has other characters than letters, digits and separators, or is too long. */
 export function aircraftId(text: string): string;
+
+/** Decode a step of a plan from perch-web's /api/v1/plan, for submit(). Throws if the step is damaged, or neither books nor changes a flight. */
+export function operationOf(step: {
+  name: string;
+  body: string;
+}): [string, Fields];
 
 /** The states of a reservation, by number. */
 export const states: readonly string[];

@@ -122,12 +122,13 @@ export class Identity {
   /**
    * @param {string} name
    * @param {Uint8Array} body
+   * @param {Uint8Array} [network]
    */
-  sign(name, body) {
+  sign(name, body, network = this.network) {
     const signature = Buffer.alloc(64);
     sodium.crypto_sign_detached(
       signature,
-      signedBytes(name, this.network, body),
+      signedBytes(name, network, body),
       this.#secret,
     );
     return signature;
@@ -136,15 +137,16 @@ export class Identity {
   /**
    * @param {string} name
    * @param {Uint8Array} body
+   * @param {Uint8Array} [network] another id, for a dry run
    */
-  envelope(name, body) {
+  envelope(name, body, network) {
     const {message, signed} = rules[name];
     return pack("envelope", {
       version: 1,
       type: message,
       sender: this.key,
       body,
-      signature: signed && this.sign(name, body),
+      signature: signed && this.sign(name, body, network),
     });
   }
 

@@ -57,7 +57,7 @@ const otherHistory = (height) =>
   );
 
 /** @param {string} text */
-const warn = (text) => process.emitWarning(text, "PerchWarning");
+export const warn = (text) => process.emitWarning(text, "PerchWarning");
 
 /**
  * Return a function that says, now and then, why a call without a deadline waits.

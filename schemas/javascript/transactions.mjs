@@ -48,7 +48,8 @@ import {explain} from "./refusals.mjs";
  * @property {{node: Server, answer: ReturnType<typeof submit>}} [ahead]
  */
 
-const VALID_MS = 60000; // a new transaction can get into a block for so long
+const PLANNED = /^(reserve|amend|extend|cancel|reassign|split|join)$/;
+export const VALID_MS = 60000; // a new transaction can get into a block for so long
 const VALID_MAX_MS = 300000; // no block has a transaction longer before its valid_until
 const UNKNOWN = 0,
   FINAL = 3; // of tx_status
@@ -332,4 +333,16 @@ export async function settle(network, signed, deadline) {
       throw new Refused(code, text, details, i, textJa);
     }
   return final.operations;
+}
+
+/**
+ * @param {{name: string, body: string}} step
+ * @returns {[string, Fields]}
+ */
+export function operationOf({name, body}) {
+  must(
+    PLANNED.test(name),
+    `a plan has no operation ${name}; do not sign this one`,
+  );
+  return [name, decode(`op_${name}`, Buffer.from(body, "hex"))];
 }

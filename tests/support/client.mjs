@@ -3,7 +3,7 @@
 // usage: node client.mjs CLUSTER_DIRECTORY
 import assert from "node:assert/strict";
 import {existsSync, readFileSync, writeFileSync} from "node:fs";
-import {Client, aircraftId} from "perch-client";
+import {Client, aircraftId, operationOf} from "perch-client";
 import {readGenesis} from "./node_modules/perch-client/genesis.mjs";
 import {decode} from "./node_modules/perch-client/messages.mjs";
 
@@ -135,8 +135,25 @@ const stop = {port: "kansai", start: at(180), end: at(181)};
 await assert.rejects(flyOn("B"), /lands on kansai\/A/);
 const next = await flyOn("A");
 assert(!(await client.inquire(stop)).free.includes("A"));
+
+// A leg between the two: in the held stop, again from its file, and without that hold.
+const between = {
+  aircraft: "JA78",
+  after: flight.arrival,
+  departure: {port: "kansai", pad: "A", start: at(167)},
+  arrival: {port: "kansai", pad: "A", start: at(173)},
+};
+const stored = {...between, file: `${directory}/between.tx`};
+const trip = await client.fly(stored);
+assert.deepEqual([trip.departure.start, trip.arrival.end], [at(167), at(190)]);
+assert.deepEqual(await client.fly(stored), trip);
+await client.cancel(trip.departure, {after: flight.arrival});
+const {arrival: held} = await client.fly(between);
+assert.deepEqual(held.end, at(190));
+await client.submit([operationOf({name: "cancel", body: `91c410${held.id}`})]);
+assert.throws(() => operationOf({name: "add_device", body: ""}), /do not sign/);
 await client.cancel(next.departure, {after: flight.arrival});
-assert((await client.inquire(stop)).free.includes("A"));
+assert.deepEqual((await client.inquire(window)).reservations, [flight.arrival]);
 
 // A request is open until it is aborted, and shows the refusal of the port's `clear`.
 const haneda = new Client(genesis, {key: `${directory}/keys/haneda.key`});

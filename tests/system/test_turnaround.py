@@ -6,6 +6,8 @@ last landing, and holds that pad for the time between."""
 from datetime import datetime, timedelta, timezone
 from shlex import split
 
+import pytest
+
 import perch
 from cluster import BIN, Cluster, until
 from legs import CAP, at, book, expect_stop, leg, set_kansai
@@ -118,6 +120,53 @@ def a_limit_holds_in_the_air(cluster):
         fly_on(error.quote)
 
 
+def a_package_adds_legs_between(cluster):
+    alice = perch.Client(
+        cluster.json["genesis"],
+        cluster.dir / "keys/alice.key",
+        evaluator="{key}@{request}".format(**cluster.json["evaluator"]),
+    )
+    limit = perch.Price(50, "JPY", hourly=600)
+
+    def fly_leg(text, after=None, yen=0, **more):
+        origin, start, goal, arrival = text.split()
+        halves = (
+            (port, "C", datetime.strptime(at(clock), "%Y-%m-%dT%H:%M:%S%z"))
+            for port, clock in ((origin, start), (goal, arrival))
+        )
+        more |= {"departure_price_max": limit, "arrival_price_max": limit, "after": after}
+        return alice.fly("JA8", *halves, turnaround_price_max=perch.Price(yen, "JPY"), **more)
+
+    first = fly_leg("kansai 00:10 kansai 00:20").arrival
+    fly_leg("kansai 03:00 kansai 03:10", first, 1540)
+    with pytest.raises(perch.Refused) as caught:
+        fly_leg("kansai 01:00 kansai 01:10", first, 1039)
+    assert (caught.value.operation, caught.value.quote.amount) == (2, 1040)
+
+    # The second call finds other windows, and must send the same transaction.
+    between = "kansai 01:00 kansai 01:10", first, 1040
+    made = fly_leg(*between, file=cluster.dir / "leg.tx")
+    assert fly_leg(*between, file=cluster.dir / "leg.tx") == made
+    last = "C 03:00-03:05", "C 03:10-03:15"
+    start = "C 00:10-00:15", "C 00:20-00:59", "C 01:00-01:05"
+    alice.inquire("kansai", first.start, first.end)  # awaits the evaluator
+    expect_stop(cluster, "JA8", *start, "C 01:10-02:59", *last)
+
+    # Outside a held stop, a second hold that is too dear or taken refuses no leg.
+    for yen, is_taken, end in (1379, False, "01:15"), (1380, False, "02:59"), (1380, True, "01:15"):
+        alice.cancel(made.departure, after=first)
+        if is_taken:
+            alice.reserve(
+                "kansai",
+                "C",
+                first.start + timedelta(hours=2),
+                timedelta(minutes=5),
+                price_max=limit,
+            )
+        made = fly_leg("kansai 01:00 kansai 01:10", first, yen)
+        assert f"{made.arrival.end:%H:%M}" == end, (yen, is_taken)
+
+
 def a_taken_stop_gets_another_pad(cluster):
     book(cluster, "JA3", "haneda 16:00 kansai/B 16:15")
     cluster.wallet("bob", f"reserve --port kansai --pad B --from {at('16:30')}")
@@ -214,6 +263,7 @@ def test_version_2():
         a_taken_stop_gets_another_pad(cluster)
         own_time_is_kept(cluster)
         a_limit_holds_in_the_air(cluster)
+        a_package_adds_legs_between(cluster)
         fly_takes_the_pads(cluster)
         the_aircraft_is_on_its_pad(cluster)
 

@@ -22,6 +22,7 @@ from .errors import (
 )
 from .messages import STATES, aircraft_id
 from .readiness import Lease, Readiness
+from .transactions import operation_of
 from .values import (
     Abort,
     Block,
@@ -67,4 +68,5 @@ __all__ = [
     "Transaction",
     "Unproved",
     "aircraft_id",
+    "operation_of",
 ]

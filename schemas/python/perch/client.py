@@ -23,6 +23,7 @@ from .network import Network
 from .proofs import block_of
 from .readiness import Heartbeats, Lease, Readiness, read_readiness
 from .transactions import Signed, encode_operations, settle, sign
+from .turnaround import HOLD, Turnaround
 from .values import (
     MILLISECOND,
     Abort,
@@ -156,30 +157,40 @@ class Client:
         """Reserve a take-off and a landing: both, or neither. Each is (port,
         pad, start), and lasts `slot`. `after` is the aircraft's last landing:
         the flight must start on its pad, which is then held until the take-off.
-        That needs an evaluator."""
-        hold = [] if after is None else self._turnaround(after, departure, turnaround_price_max)
-        first, second, *_ = self.submit(
-            *(
-                (
-                    "reserve",
-                    {
-                        "port": port,
-                        "pad": pad,
-                        **window_of(start, slot),
-                        "aircraft": aircraft,
-                        "pair": 1,
-                        "movement": movement,
-                        **limits_of(price_max),
-                    },
-                )
-                for (port, pad, start), movement, price_max in (
-                    (departure, DEPARTURE, departure_price_max),
-                    (arrival, ARRIVAL, arrival_price_max),
-                )
-            ),
-            *hold,
-            file=file,
+        The new landing is held until the aircraft's next take-off on its pad.
+        `turnaround_price_max` limits both holds together. They need an evaluator."""
+        take_off, landing = (
+            {
+                "port": port,
+                "pad": pad,
+                **window_of(start, slot),
+                "aircraft": aircraft,
+                "pair": 1,
+                "movement": movement,
+                **limits_of(price_max),
+            }
+            for (port, pad, start), movement, price_max in (
+                (departure, DEPARTURE, departure_price_max),
+                (arrival, ARRIVAL, arrival_price_max),
+            )
         )
+        operations = [("reserve", take_off), ("reserve", landing)]
+        if after is not None:
+            stops = Turnaround(self.ask, self._identity, after, turnaround_price_max)
+            if file and os.path.exists(file):
+                stored = Signed(self._identity.network, pathlib.Path(file).read_bytes(), file)
+                operations = stops.recall(take_off, landing, stored.tx)
+            else:
+                operations = stops.plan(take_off, landing)
+
+        # The halves keep the numbers 0 and 1, also after a shortened landing.
+        shortens = operations[0][0] == "amend"
+        try:
+            first, second, *_ = self.submit(*operations, file=file)[int(shortens) :]
+        except Refused as refused:
+            if shortens and refused.operation is not None:
+                refused.operation = (HOLD, 0, 1)[refused.operation]
+            raise
         assert first.reservation and second.reservation
         return Flight(first.reservation, second.reservation)
 
@@ -434,52 +445,6 @@ class Client:
         return self._network.first(
             lambda node: self._links.ask(node, rule, **fields), self._deadline()
         )
-
-    def _turnaround(
-        self, landing: Reservation, departure: tuple[str, str, datetime], price_max: Price | None
-    ) -> list[tuple[str, Fields]]:
-        """Return the operation that extends a landing up to a take-off."""
-        if not isinstance(landing, Reservation):
-            raise TypeError(f"after: {landing!r:.60}, not a perch.Reservation")
-        port, pad, start = departure
-        must(
-            (port, pad) == (landing.port, landing.pad),
-            "after: the aircraft "
-            f"lands on {landing.port}/{landing.pad}, not on {port}/{pad}; take "
-            "off there, or omit `after` if it is carried away",
-        )
-        limits = limits_of(price_max or Price(0, ""))
-
-        record = self.ask("timetable", port=port)["port"]
-        end = ms_of("start", start) - record["before"] - record["after"]
-        if end <= ms_of("after", landing.end):
-            return []
-        hold = [
-            (
-                "extend",
-                {
-                    "reservation": parse_hex("after", landing.id, 16),
-                    "end": end,
-                    "price_max": limits["price_max"],
-                    "currency": limits["currency"],
-                },
-            )
-        ]
-
-        # The ledger refuses no price for an aircraft in the air: it charges the
-        # hourly rate of the booking.
-        for quote in self.ask("quote", wallet=self._identity.key, op=encode_operations(hold)[0])[
-            "quote"
-        ]:
-            is_same = quote["currency"] == limits["currency"]
-            if quote["price"] > (limits["price_max"] if is_same else 0):
-                raise Refused(
-                    "price",
-                    "the turnaround costs more than turnaround_price_max; raise that limit",
-                    quote,
-                    2,
-                )
-        return hold
 
     def _give_back(self, landing: Reservation) -> None:
         """Restore the end of a landing, unless its aircraft needs the time."""

@@ -24,6 +24,7 @@ from .proofs import transaction_of
 from .refusals import explain
 from .values import Operation, Transaction
 
+PLANNED = "reserve", "amend", "extend", "cancel", "reassign", "split", "join"
 VALID_MS = 60000  # a new transaction can get into a block for so long
 VALID_MAX_MS = 300000  # no block has a transaction longer before its valid_until
 UNKNOWN, FINAL = 0, 3  # of tx_status
@@ -57,6 +58,17 @@ def encode_operations(operations: Sequence[tuple[str, Fields]]) -> list[Fields]:
         check(rule, fields)
         ops.append({"kind": RULES[rule]["op"], "body": pack(rule, **fields)})
     return ops
+
+
+def operation_of(step: Fields) -> tuple[str, Fields]:
+    """Decode a step of a plan from perch-web's /api/v1/plan, for Client.submit().
+    Raises ValueError if the step is damaged, or neither books nor changes a flight."""
+    name = step["name"]
+    must(name in PLANNED, f"a plan has no operation {name!r:.60}; do not sign this one")
+    try:
+        return name, decode("op_" + name, bytes.fromhex(step["body"]))
+    except Malformed as error:
+        raise ValueError(f"the step has no valid operation, but {error}") from None
 
 
 class Signed:
