@@ -63,3 +63,15 @@ bool landing_is_left_over(const struct perch_transition *change)
 	       (change->reservation.flags & (PERCH_ON_PAD | PERCH_AIRBORNE)) ==
 		       0;
 }
+
+bool history_view_for(
+	struct perch_transition *change, const char *aircraft, uint64_t since)
+{
+	struct perch_reservation *r = &change->reservation;
+
+	if (r->aircraft[0] == '\0' || strcmp(r->aircraft, aircraft) == 0)
+		return true;
+
+	change->to = r->state = PERCH_CANCELLED;
+	return change->cause == PERCH_OP_REASSIGN && r->version >= since;
+}

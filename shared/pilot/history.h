@@ -33,4 +33,10 @@ bool landing_is_on_pad(const struct perch_reservation *landing);
  * pad, or before the landing was moved there. No further report will come. */
 bool landing_is_left_over(const struct perch_transition *change);
 
+/* Rewrite a change as this aircraft sees it: a flight that goes to another
+ * aircraft is cancelled. False: skip the change, because it concerns only
+ * another aircraft, or is such a hand-over before the version `since`. */
+bool history_view_for(
+	struct perch_transition *change, const char *aircraft, uint64_t since);
+
 #endif

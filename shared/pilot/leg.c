@@ -168,7 +168,7 @@ void pilot_request(struct pilot *pilot, enum leg_end end)
 		tx->valid_until = pilot->now + PERCH_REQUEST_VALID_MS;
 	leg->sent_nonce = next_nonce(pilot, end);
 	if (perch_tx_request_clearance(tx, &leg->reservation.id,
-		    leg->sent_nonce, NULL) == PERCH_OK)
+		    leg->sent_nonce, pilot->settings.aircraft) == PERCH_OK)
 		pilot_call(pilot, PILOT_SUBMIT, &leg->request_call)->tx = tx;
 }
 
@@ -397,6 +397,20 @@ static void apply(struct pilot *pilot, enum leg_end end,
 	check_stop(pilot, end, change);
 }
 
+/* A spare aircraft skips what happened before it got the flight. Only its
+ * nonces must still be above those of an abort. */
+static void apply_if_own(struct pilot *pilot, enum leg_end end,
+	const struct perch_transition *change)
+{
+	struct pilot_leg *leg = &pilot->flight.legs[end];
+	struct perch_transition own = *change;
+
+	if (history_view_for(&own, pilot->settings.aircraft, leg->old_version))
+		apply(pilot, end, &own);
+	else if (change->cause == PERCH_OP_ABORT_TAKE_OFF)
+		leg->aborted_at = change->time;
+}
+
 static void ask_for_history(struct pilot *pilot, struct pilot_leg *leg)
 {
 	if (leg->history_call != 0 || leg->signer_call != 0)
@@ -456,7 +470,7 @@ static void on_history(struct pilot *pilot, enum leg_end end,
 		if (leg->signer_call != 0)
 			return;
 		if (history_advance(&leg->cursor, &page->transitions[i]))
-			apply(pilot, end, &page->transitions[i]);
+			apply_if_own(pilot, end, &page->transitions[i]);
 	}
 	if (page->more)
 		return;

@@ -137,8 +137,11 @@ static bool on_history(struct pilot *pilot, struct pilot_entry *entry,
 		return ++pilot->survey.pages < PAGES_MAX;
 
 	for (size_t i = 0; i < page->transitions_count; i++) {
-		if (history_advance(&entry->cursor, &page->transitions[i]))
-			update(pilot, entry, &page->transitions[i]);
+		struct perch_transition change = page->transitions[i];
+
+		if (history_advance(&entry->cursor, &change) &&
+			history_view_for(&change, pilot->settings.aircraft, 0))
+			update(pilot, entry, &change);
 	}
 	if (page->more)
 		return ++pilot->survey.pages < PAGES_MAX;

@@ -241,6 +241,41 @@ TEST(a_slow_evaluator_of_a_busy_ledger_is_not_silent)
 	assert_int_equal(times_shown("no answer"), 0);
 }
 
+/* ---- a spare aircraft ---- */
+
+static void give_flight_to(const char *name)
+{
+	for (struct perch_reservation *r = take_off; r <= landing; r++) {
+		snprintf(r->aircraft, sizeof(r->aircraft), "%s", name);
+		change(r, PERCH_OP_REASSIGN, PERCH_CONFIRMED);
+	}
+}
+
+TEST(a_flight_that_another_aircraft_has_got_is_left_alone)
+{
+	set_up_unbooked();
+	run_to_call(&REQUESTS);
+	run_for(SECOND);
+	give_flight_to("JA02");
+	run_for(MINUTE);
+	assert_int_equal(REQUESTS.count, 1);
+	assert_int_equal(SENT(CANCEL).count, 0);
+	assert_int_equal(ledger.count, 2);
+	assert_string_equal(host.ending.word, "cancelled");
+}
+
+TEST(a_spare_aircraft_ignores_the_abort_of_the_aircraft_before)
+{
+	give_flight_to("JA02");
+	take_off->nonce = (uint64_t)(began + now);
+	change(take_off, PERCH_OP_ABORT_TAKE_OFF, PERCH_CONFIRMED);
+	give_flight_to("JA01");
+	run_to_call(&REQUESTS);
+	clear(take_off, MINUTE);
+	run_for(3 * SECOND);
+	assert_screen("CLEARED take-off haneda/A");
+}
+
 /* ---- leaving early ---- */
 
 /* Leaving now costs 660. */

@@ -113,6 +113,7 @@ static inline void execute_op(unsigned kind, struct view body)
 
 	if (kind == PERCH_OP_REQUEST_CLEARANCE) {
 		DECODE(op_request_clearance, op, body);
+		assert_true(view_equal(op.aircraft, view_text("JA01")));
 		find(&op.reservation)->nonce = op.nonce;
 		find(&op.reservation)->asked = began + now;
 	} else if (kind == PERCH_OP_ABORT_TAKE_OFF) {
