@@ -7,6 +7,8 @@
  *   'W' operator month start name number  the list for an operator's statement
  *   'P' port month start name number      the list for a port's statement
  *   'D' reservation height transaction    the device that has agreed to a price
+ *   'd' name number                       `agreed` of a line that is waivable
+ *   'v' name agreed                       the window below which they are void
  *
  * An id can be used again after its reservation has ended. So the name of a
  * reservation is its id and the height that made it. The number has the line's
@@ -80,6 +82,72 @@ static void list(struct archive *archive, const uint8_t key[CHARGE_KEY_BYTES],
 		archive_put(archive, view_of(listed, sizeof(listed)),
 			view_text("1"));
 	}
+}
+
+/* ---- fees of delays ---- */
+
+/* Write the key of a note about the reservation of a line. */
+static struct view note_key(uint8_t out[CHARGE_KEY_BYTES], char kind,
+	const uint8_t line[CHARGE_KEY_BYTES], uint64_t number)
+{
+	memcpy(out, line, NAME_KEY_BYTES);
+	out[0] = (uint8_t)kind;
+	big_put64(out + NAME_KEY_BYTES, number);
+	return view_of(out, CHARGE_KEY_BYTES);
+}
+
+/* Return the number in a note, or 0: there is no such note. */
+static uint64_t read_note(const struct archive *archive, struct view key)
+{
+	struct view value = archive_get(archive, key);
+
+	return value.size == 8 ? big_get64(value.data) : 0;
+}
+
+static void raise_note(
+	struct archive *archive, struct view key, uint64_t number)
+{
+	uint8_t bytes[8];
+
+	big_put64(bytes, number);
+	if (number > read_note(archive, key))
+		archive_put(archive, key, view_of(bytes, sizeof(bytes)));
+}
+
+static void note_waiver(struct archive *archive,
+	const uint8_t line[CHARGE_KEY_BYTES], const struct due *due)
+{
+	uint64_t number = big_get64(line + NAME_KEY_BYTES);
+	uint64_t agreed = (uint64_t)due->agreed;
+	uint8_t key[CHARGE_KEY_BYTES];
+
+	if (due->waiver == DUE_WAIVABLE)
+		raise_note(archive, note_key(key, 'd', line, number), agreed);
+	if (due->waiver == DUE_WAIVING)
+		raise_note(
+			archive, note_key(key, 'v', line, agreed), due->window);
+}
+
+/* A waiver is applied when its lines are read, because a backup can bring their
+ * blocks after that of the waiver. */
+static void apply_waiver(const struct archive *archive,
+	const uint8_t line[CHARGE_KEY_BYTES], struct charge *charge)
+{
+	uint64_t number = big_get64(line + NAME_KEY_BYTES);
+	uint8_t key[CHARGE_KEY_BYTES];
+
+	if (charge->reason == DUE_OPEN || charge->state >= RESERVATION_RELEASED)
+		return;
+	uint64_t agreed = read_note(archive, note_key(key, 'd', line, number));
+	if (agreed == 0 ||
+		number >> 8 >=
+			read_note(archive, note_key(key, 'v', line, agreed)))
+		return;
+
+	if (due_is_disputed((enum due_reason)charge->reason))
+		charge->from = charge->until = charge->start;
+	charge->reason = DUE_TAKEN_AWAY;
+	charge->price = 0;
 }
 
 /* ---- reading blocks ---- */
@@ -193,6 +261,7 @@ static void add_line(struct archive *archive, const struct state *state,
 	archive_put(archive, name, view_of(bytes, 8 + size));
 	if (changed == 0)
 		list(archive, key, &charge, due->party);
+	note_waiver(archive, key, due);
 }
 
 static struct view signer_key(uint8_t out[SIGNER_KEY_BYTES],
@@ -233,12 +302,13 @@ void charges_add_lines(struct archive *archive, const struct state *state,
 {
 	for (size_t i = 0; i < transitions->due_count; i++) {
 		const struct due *due = &transitions->dues[i];
-		/* An earlier start has the prices that the booking has signed.
-		 */
-		bool is_early = due->cause == OP_LEAVE_EARLY ||
-				due->cause == OP_REQUEST_CLEARANCE;
-		bool has_tx =
-			due->cause != 0 && !is_early && due->reason == DUE_OPEN;
+		/* These lines have the prices that the booking has signed. */
+		bool is_as_booked = due->waiver == DUE_WAIVING ||
+				    due->cause == OP_REASSIGN ||
+				    due->cause == OP_LEAVE_EARLY ||
+				    due->cause == OP_REQUEST_CLEARANCE;
+		bool has_tx = due->cause != 0 && !is_as_booked &&
+			      due->reason == DUE_OPEN;
 		struct id id;
 		bool is_agreed = has_tx && note_agreement(archive, &id, state,
 						   due, txs[due->tx_index]);
@@ -269,6 +339,7 @@ static bool read_listed(const struct archive *archive,
 	memcpy(key + 1, place + 8, sizeof(key) - 1);
 	if (read_line(archive, view_of(key, sizeof(key)), out) == 0)
 		return false;
+	apply_waiver(archive, key, out);
 	if (out->reason != DUE_OPEN)
 		return out->reason != DUE_IN_TIME ||
 		       out->state >= RESERVATION_RELEASED;

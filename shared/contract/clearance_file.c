@@ -30,12 +30,13 @@ static void read_clearance(
 }
 
 /* Read a reservation from an operation and its receipt. The receipt's details
- * name no aircraft, but a `reserve` operation can name one. */
+ * name no aircraft, but `reserve` and `reassign` can name one. */
 static bool read_reservation(struct clearance_contents *out,
 	const struct detail_granted *detail, const struct op *op,
 	const struct key *wallet)
 {
 	struct op_reserve reserve;
+	struct op_reassign reassign;
 
 	if (detail->state != RESERVATION_HELD &&
 		detail->state != RESERVATION_CONFIRMED)
@@ -52,6 +53,9 @@ static bool read_reservation(struct clearance_contents *out,
 		out->aircraft = reserve.aircraft;
 		out->movement = reserve.movement;
 	}
+	if (op->kind == OP_REASSIGN &&
+		op_reassign_decode(&reassign, op->body) == ERR_OK)
+		out->aircraft = reassign.aircraft;
 	return true;
 }
 

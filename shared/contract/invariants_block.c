@@ -450,8 +450,9 @@ static bool may_be_way_down(const struct block_check *check, size_t index)
 	return transitions->lost > 0 || has_flight(check->state, record);
 }
 
-/* True if a reservation got its pad in this transition, and another operator
- * has registered the aircraft and has not lent it to this one. */
+/* True if a reservation got its pad or its aircraft in this transition, and
+ * another operator has registered the aircraft and has not lent it to this one.
+ */
 static bool takes_aircraft(const struct block_check *check, size_t index)
 {
 	const struct transition *transition = &check->transitions->items[index];
@@ -459,7 +460,8 @@ static bool takes_aircraft(const struct block_check *check, size_t index)
 	struct view serial = transition->record.aircraft;
 
 	return (transition->from == RESERVATION_NONE ||
-		       transition->from == RESERVATION_WAITLISTED) &&
+		       transition->from == RESERVATION_WAITLISTED ||
+		       transition->cause == OP_REASSIGN) &&
 	       transition->to < RESERVATION_WAITLISTED && !check->drops_keys &&
 	       aircraft_registrant(state, serial) != TABLE_NONE &&
 	       !state_aircraft_is_usable(

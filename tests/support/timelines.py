@@ -37,6 +37,7 @@ KEYS = {
     name: bytes(SigningKey(bytes(seed).ljust(32, b"\0")).verify_key) for name, seed in SEEDS.items()
 }
 FLAGS = {"airborne": 1, "disputed": 4}
+SINCE = {"reassign": 3}  # operations of a protocol version that is not frozen
 LABEL = r"\b[RTL]\d\b"
 UNCHANGED = dict.fromkeys(("lead", "before", "after", "duration", "hold", "no_show"), 2**53 - 1)
 
@@ -158,7 +159,8 @@ class Ledger:
 
 def run(timeline):
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
-    with subprocess.Popen([DOUBLES / "timeline"], text=True, **pipes) as process:
+    version = max(SINCE.get(word, 1) for word in timeline.split())
+    with subprocess.Popen([DOUBLES / "timeline", str(version)], text=True, **pipes) as process:
         ledger = Ledger(process)
         for line in re.sub(r"\n +and ", " and ", timeline).splitlines():
             print(line)  # a failure shows the lines up to its own

@@ -269,7 +269,8 @@ void sky_read_lines(struct sky *sky, const struct transitions *transitions)
 		/* A closure at one half of a flight makes the other free, too.
 		 */
 		if (line->cause == OP_CANCEL &&
-			transitions->dues[0].reason == DUE_TAKEN_AWAY &&
+			(transitions->dues[0].reason == DUE_TAKEN_AWAY ||
+				transitions->dues[0].waiver == DUE_WAIVING) &&
 			line->amount == 0)
 			account->is_changed = true;
 		if (line->kind != DUE_OVERSTAY && line->kind != DUE_EXTENSION)

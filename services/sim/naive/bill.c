@@ -294,16 +294,26 @@ bool naive_terms_differ(struct naive *naive, const struct naive_entry *entry,
 bool naive_dues_differ(
 	struct naive *naive, const struct transitions *transitions)
 {
-	uint64_t sum = 0, disputed = 0;
+	uint64_t sum = 0, disputed = 0, waivable = 0, waivers = 0;
 
 	for (size_t i = 0; i < transitions->due_count; i++) {
-		if (transitions->dues[i].reason != DUE_OPEN)
-			sum += transitions->dues[i].amount;
-		if (due_is_disputed(transitions->dues[i].reason))
-			disputed += transitions->dues[i].amount;
+		const struct due *line = &transitions->dues[i];
+
+		if (line->reason != DUE_OPEN)
+			sum += line->amount;
+		if (due_is_disputed(line->reason))
+			disputed += line->amount;
+		if (line->waiver == DUE_WAIVABLE)
+			waivable += line->amount;
+		waivers += line->waiver == DUE_WAIVING &&
+			   line->kind != DUE_EXTENSION;
 	}
 	return naive_differs(
 		       naive, "what a block has settled", naive->billed, sum) ||
 	       naive_differs(naive, "what a block has disputed",
-		       naive->contested, disputed);
+		       naive->contested, disputed) ||
+	       naive_differs(
+		       naive, "fees of delays", naive->waivable, waivable) ||
+	       naive_differs(
+		       naive, "waivers of delays", naive->waivers, waivers);
 }

@@ -82,6 +82,36 @@ static bool rests_on_report(
 	       amount_of(&entry) != amount;
 }
 
+static bool cannot_fly(struct naive *naive, const struct naive_entry *entry)
+{
+	if (is_shut(naive, entry) && !entry->terms.has_moved)
+		return true;
+	return !entry->airborne &&
+	       (is_shut(naive, naive_pair(naive, entry)) ||
+		       !naive_party(naive, &entry->owner)->up);
+}
+
+static void waive_delays(struct naive *naive, struct naive_entry *entry)
+{
+	bool has_flown =
+		entry->airborne || entry->state > RESERVATION_CONFIRMED;
+
+	if (naive->protocol.version < 3 || entry->terms.carried == 0 ||
+		(entry->terms.has_moved && has_flown))
+		return;
+	naive->waivers++;
+	entry->terms.carried = 0;
+}
+
+void naive_fees_leave_rate(struct naive *naive, struct naive_entry entry)
+{
+	bool is_given = key_equal(&naive->actor, &entry.owner) ||
+			(entry.airborne && entry.end <= naive->now);
+
+	if (!naive_is_ended(&entry) && (!is_given || cannot_fly(naive, &entry)))
+		waive_delays(naive, &entry);
+}
+
 static bool bill_unused(struct naive *naive, struct naive_entry *entry,
 	time_ms until, time_ms now, bool is_disputed)
 {
@@ -89,9 +119,7 @@ static bool bill_unused(struct naive *naive, struct naive_entry *entry,
 		entry->airborne ? NULL : naive_pair(naive, entry);
 	const struct record_pad *pad = &naive->pads[entry->port][entry->pad];
 
-	if ((is_shut(naive, entry) && !entry->terms.has_moved) ||
-		is_shut(naive, half) ||
-		(!entry->airborne && !naive_party(naive, &entry->owner)->up))
+	if (cannot_fly(naive, entry))
 		until = 0;
 	naive_cut(naive, entry, until);
 
@@ -286,20 +314,26 @@ void naive_fees_end(struct naive *naive, struct naive_entry *entry)
 
 	if (half != NULL && half->terms.was_priced && !half->airborne &&
 		!is_released) {
-		if (is_shut(naive, entry))
+		if (is_shut(naive, entry)) {
 			half->terms.parts[0].amount =
 				half->terms.parts[1].amount = 0;
+			waive_delays(naive, half);
+		}
 		if (half->movement == 2 && is_uncleared(entry, naive->now))
 			half->terms.overdue = entry->terms.overdue;
 	}
+
+	bool is_used = is_released &&
+		       (naive_is_on_pad(entry) || naive->kind == OP_DEPARTED);
+	if (is_taken(naive, entry) || (!is_used && cannot_fly(naive, entry)))
+		waive_delays(naive, entry);
 	if (entry->state == RESERVATION_WAITLISTED || is_taken(naive, entry))
 		return;
 
 	time_ms until = entry->last == RESERVATION_NO_SHOW
 				? INT64_MAX
 				: free_from(entry, at);
-	if (is_released &&
-		(naive_is_on_pad(entry) || naive->kind == OP_DEPARTED))
+	if (is_used)
 		bill_used(naive, entry);
 	else if (bill_unused(naive, entry, until, at, is_expired && !is_held) &&
 		 !is_released)

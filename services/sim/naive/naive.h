@@ -121,6 +121,9 @@ struct naive {
 	struct naive_bid bid;
 	uint64_t billed;    /* sum of what this block has settled */
 	uint64_t contested; /* the part of that which is disputed */
+	uint64_t waivable;  /* the part that delays have cost, from version 3 on
+			     */
+	uint64_t waivers;   /* reservations whose delays have become free */
 	struct naive_site sites[NAIVE_PORTS];
 	char why[200]; /* the first difference from the ledger */
 	size_t count, clause_count, ended_count;

@@ -320,6 +320,8 @@ uint8_t next_op(const struct state *state, const struct id *reservation)
 size_t random_op(const struct op_source *source, uint64_t kind,
 	const struct id *reservation, uint8_t out[OP_BODY_BYTES_MAX])
 {
+	/* For an empty name, choose_texts draws a busier aircraft. */
+	static const char *const spares[] = {"", "", "A1", "B1"};
 	const struct schema_rule *rule = schema_of_op((uint8_t)kind);
 	struct sample s = {
 		.source = source,
@@ -338,6 +340,8 @@ size_t random_op(const struct op_source *source, uint64_t kind,
 	state_port_at(source->state, port, &s.port);
 	if (kind == OP_JOIN)
 		choose_partner(&s);
+	if (kind == OP_REASSIGN)
+		s.about.aircraft = view_text(spares[draw(&s, 4)]);
 	choose_numbers(&s);
 	if (kind >= OP_ADD_DEVICE && kind <= OP_END_DEVICES)
 		choose_device(&s);

@@ -294,6 +294,8 @@ static enum refusal pay_delay(struct naive *naive, struct naive_entry *entry,
 		return REFUSAL_PRICE;
 	}
 
+	if (naive->protocol.version >= 3)
+		naive->waivable += total(&left);
 	naive_fees_delay(naive, &left, to);
 	entry->terms = moved.terms;
 	entry->terms.claimed = 0;
@@ -318,6 +320,7 @@ enum refusal naive_agree_again(struct naive *naive, struct naive_entry *entry,
 			bool shares = pays_shared_time(
 				naive, &entry->terms.rate, &moved.terms.rate);
 
+			naive_fees_leave_rate(naive, *entry);
 			naive_bill_window(naive, entry, shares ? to : NULL);
 			naive_fees_delay(naive, entry, to);
 			entry->terms = moved.terms;
@@ -464,6 +467,7 @@ void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 		terms->carried +=
 			is_paid ? left.terms.parts[1].until - left.start : 0;
 	} else {
+		naive_fees_leave_rate(naive, *entry);
 		terms->carried = 0;
 		terms->rate = agreed != NULL ? *agreed
 					     : (struct naive_rate){.least = 0};

@@ -118,7 +118,7 @@ void naive_op_done(
 		 op_grant_tier_decode(&grant, op->body) == ERR_OK)
 		owner = &grant.party;
 	else if (op->kind != OP_CANCEL && op->kind != OP_AMEND &&
-		 op->kind != OP_DESCRIBE_AIRCRAFT)
+		 op->kind != OP_REASSIGN && op->kind != OP_DESCRIBE_AIRCRAFT)
 		return;
 
 	for (size_t port = 0; port < naive->genesis->port_count; port++) {

@@ -130,7 +130,7 @@ void waiting_note_op(struct state *state, const struct op *op, uint32_t signer)
 		return;
 
 	if (op->kind == OP_CANCEL || op->kind == OP_AMEND ||
-		op->kind == OP_DESCRIBE_AIRCRAFT)
+		op->kind == OP_REASSIGN || op->kind == OP_DESCRIBE_AIRCRAFT)
 		note_party(state, signer);
 	if (op->kind == OP_SET_PARTY &&
 		op_set_party_decode(&set_party, op->body) == ERR_OK)

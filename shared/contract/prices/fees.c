@@ -1,7 +1,8 @@
 /* contract/prices/fees.c -- the four rules that decide what is due.
  *
  * 1. Booked time is paid, unless it was given back before the port's notice.
- * 2. A flight that a port, the authority or a higher tier ended is free.
+ * 2. A flight that a port, the authority or a higher tier ended is free. From
+ *    version 3 on, so are its earlier delays.
  * 3. Time that the port did not measure is no overstay.
  * 4. Any other doubt marks the line as disputed.
  *
@@ -103,6 +104,48 @@ static bool is_barred(const struct state *state, const struct reservation *self,
 	       (!state_party_at(state, self->party)->up ||
 		       (half != TABLE_NONE &&
 			       is_closed(state, reservation_at(state, half))));
+}
+
+/* True if earlier windows were paid at this rate, and rule 2 can free them. It
+ * cannot after a go-around or an emergency, with which an operator can choose
+ * a window that the port has to end. */
+static bool has_waivable_delays(const struct state *state,
+	const struct reservation *self, const struct record_terms *terms)
+{
+	if (!rule_active(state, RULE_DELAYS_WAIVED))
+		return false;
+	return terms->carried > 0 &&
+	       (terms->kind == DUE_BOOKED ||
+		       (!is_airborne(self) &&
+			       self->state <= RESERVATION_CONFIRMED));
+}
+
+static enum due_waiver waiver_of_end(const struct state *state,
+	const struct reservation *self, const struct record_terms *terms,
+	enum due_reason reason)
+{
+	if (!has_waivable_delays(state, self, terms))
+		return DUE_FINAL;
+
+	bool is_taken =
+		reason == DUE_TAKEN_AWAY ||
+		(reason == DUE_IN_TIME && is_barred(state, self, terms));
+	return is_taken ? DUE_WAIVING : DUE_FINAL;
+}
+
+enum due_waiver fees_waiver_of_move(const struct state *state, uint32_t index,
+	const struct record_terms *left, enum due_reason reason,
+	const struct record_terms *next, const struct cause *cause)
+{
+	if (!rule_active(state, RULE_DELAYS_WAIVED))
+		return DUE_FINAL;
+	if (cause->kind == OP_AMEND && next->carried > left->carried)
+		return DUE_WAIVABLE;
+
+	/* A window at the same rate relies on the delay's landing fee. */
+	if (next->carried > 0)
+		return DUE_FINAL;
+	return waiver_of_end(state, reservation_at(state, index), left, reason);
 }
 
 /* ---- rule 3: only measured time is an overstay ---- */
@@ -413,7 +456,7 @@ static enum due_reason settle(const struct state *state, uint32_t index,
 /* The other half of a flight on the ground ends next, and can then no longer
  * see this half's closure or request. */
 static void pass_to_half(struct state *state, const struct reservation *self,
-	const struct record_terms *own)
+	const struct record_terms *own, const struct cause *cause)
 {
 	uint32_t index = reservation_half(state, self);
 
@@ -424,6 +467,15 @@ static void pass_to_half(struct state *state, const struct reservation *self,
 		return;
 
 	struct record_terms terms = terms_of(state, index);
+	if (is_closed(state, self) &&
+		has_waivable_delays(state, half, &terms)) {
+		struct window window = window_of(half);
+
+		terms_list_as(state, index, &terms, &window,
+			(struct settlement){DUE_OPEN, DUE_WAIVING}, half->state,
+			cause);
+		terms.carried = 0;
+	}
 	if (is_closed(state, self))
 		terms.due = terms.added = 0;
 	if (awaits_take_off(half) &&
@@ -443,14 +495,16 @@ void fees_end(struct state *state, uint32_t index, enum reservation_state to,
 	struct window window = window_of(self);
 
 	if (to != RESERVATION_RELEASED)
-		pass_to_half(state, self, &terms);
+		pass_to_half(state, self, &terms, cause);
 	else if (cause->kind == OP_DEPARTED)
 		deduct_buffers(state, self);
 	if (!self->has_terms)
 		return;
 
 	enum due_reason reason = settle(state, index, &terms, to, cause);
-	terms_list(state, index, &terms, &window, reason, to, cause);
+	struct settlement settlement = {
+		reason, waiver_of_end(state, self, &terms, reason)};
+	terms_list_as(state, index, &terms, &window, settlement, to, cause);
 	terms_store(state, index, &terms);
 	if (terms.rate_count == 0 || due_is_free(reason))
 		return;

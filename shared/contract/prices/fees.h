@@ -23,6 +23,11 @@ void fees_note_presence(struct state *state, uint32_t stay, time_ms time);
  * what that window has paid for. */
 void fees_note_delay(struct state *state, uint32_t index,
 	const struct record_terms *left, const struct window *to);
+/* Return the waiver of a window that was settled as `left`, for this reason,
+ * and whose reservation goes on with the terms `next`. */
+enum due_waiver fees_waiver_of_move(const struct state *state, uint32_t index,
+	const struct record_terms *left, enum due_reason reason,
+	const struct record_terms *next, const struct cause *cause);
 /* Return the end of the time that is paid if the window is left at `now`. */
 time_ms fees_paid_until(const struct state *state, uint32_t index, time_ms now);
 

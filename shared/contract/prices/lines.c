@@ -39,6 +39,7 @@ static struct due first_line(const struct state *state, uint32_t index,
 		.height = self->height,
 		.window = terms->window,
 		.kind = (enum due_kind)terms->kind,
+		.agreed = (time_ms)terms->rate[0].agreed,
 		.start = window->start,
 		.end = window->end,
 		.from = window->start,
@@ -64,11 +65,23 @@ void terms_list(struct state *state, uint32_t index,
 	enum due_reason reason, enum reservation_state to,
 	const struct cause *cause)
 {
+	terms_list_as(state, index, terms, window,
+		(struct settlement){reason, DUE_FINAL}, to, cause);
+}
+
+void terms_list_as(struct state *state, uint32_t index,
+	const struct record_terms *terms, const struct window *window,
+	struct settlement settlement, enum reservation_state to,
+	const struct cause *cause)
+{
+	enum due_reason reason = settlement.reason;
+
 	if (terms->rate_count == 0)
 		return;
 
 	struct due line = first_line(state, index, terms, window, to, cause);
 	line.reason = reason;
+	line.waiver = settlement.waiver;
 	if (due_is_disputed(reason)) {
 		line.from = earlier_of((time_ms)terms->asked, state->time);
 		line.until = state->time;

@@ -7,12 +7,22 @@
 
 #include "contract/state/layout.h"
 
+struct settlement {
+	enum due_reason reason;
+	enum due_waiver waiver;
+};
+
 /* Add the lines of a window to the cause's transitions. `to`: the reservation's
  * state after the change. For a disputed line, terms->asked is the time of its
  * evidence. */
 void terms_list(struct state *state, uint32_t index,
 	const struct record_terms *terms, const struct window *window,
 	enum due_reason reason, enum reservation_state to,
+	const struct cause *cause);
+/* The same for lines that have a part in waiving the fees of delays. */
+void terms_list_as(struct state *state, uint32_t index,
+	const struct record_terms *terms, const struct window *window,
+	struct settlement settlement, enum reservation_state to,
 	const struct cause *cause);
 /* An overstay costs what `extend` would have, up to the signed rate. */
 void terms_list_overstay(struct state *state, uint32_t index,

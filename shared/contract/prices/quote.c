@@ -2,6 +2,7 @@
 #include "contract/prices/quote.h"
 
 #include "contract/policy/enforce.h"
+#include "contract/prices/fees.h"
 #include "contract/prices/rate.h"
 #include "contract/prices/settle.h"
 #include "contract/prices/terms.h"
@@ -126,9 +127,14 @@ void deal_close(struct state *state, uint32_t index, const struct deal *deal,
 
 	if (deal->is_too_dear && cause->kind != OP_DECLARE_EMERGENCY)
 		party_count_emergency(state, self->party);
-	if (deal->leaves)
-		terms_list(state, index, &deal->left, &left, deal->reason, to,
+	if (deal->leaves) {
+		struct settlement settlement = {deal->reason,
+			fees_waiver_of_move(state, index, &deal->left,
+				deal->reason, terms, cause)};
+
+		terms_list_as(state, index, &deal->left, &left, settlement, to,
 			cause);
+	}
 	terms_list(state, index, terms, window, DUE_OPEN, to, cause);
 	terms_store(state, index, terms);
 }

@@ -819,6 +819,8 @@ TEST(a_full_aircraft)
 	assert_int_equal(reserve(ALICE, "west", "b", at, at + 1000), 0);
 	struct id unnamed = granted_id();
 	assert_int_equal(join(ALICE, &named, &unnamed), REFUSAL_FULL);
+	assert_int_equal(reassign(ALICE, &unnamed, 1, "X1"),
+		test_protocol() < 3 ? REFUSAL_MALFORMED : REFUSAL_FULL);
 	struct op_request_clearance request = {
 		.reservation = unnamed, .nonce = 1, .aircraft = op.aircraft};
 	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &request);

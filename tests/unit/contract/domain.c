@@ -404,6 +404,69 @@ static enum who write_flight_tx(struct test_run *t)
 	return who;
 }
 
+/* Give a port a long notice, and a price that may depend on the aircraft. */
+static enum who write_tariff(struct test_run *t)
+{
+	struct op_set_price price = {.port = likely_reserve(t, ALICE, 0).port,
+		.name = view_text("fee"),
+		.formula = view_text(
+			draw(t, 3) ? "500 + 20 * length" : "mass + length"),
+		.currency = view_text("JPY")};
+	struct op_set_notice notice = {price.port, 6 * MINUTE};
+
+	ADD_OP(&t->builder, op_set_price, &price);
+	ADD_OP(&t->builder, op_set_notice, &notice);
+	return AUTHORITY;
+}
+
+static enum who write_mass(struct test_run *t)
+{
+	static const char *const names[] = {"X1", "X2", "A1", "B1", "A2", "B2"};
+	uint64_t at = draw(t, 6);
+	enum who who = at % 2 == 0 ? ALICE : BOB;
+	struct op_register_aircraft own = {
+		view_text(names[at]), view_of(&keys_of(who)->key, KEY_SIZE)};
+	struct op_describe_aircraft mass = {own.aircraft, 1, 1 + draw(t, 3)};
+
+	ADD_OP(&t->builder, op_register_aircraft, &own);
+	ADD_OP(&t->builder, op_describe_aircraft, &mass);
+	return who;
+}
+
+/* Write a transaction of a day with prices, delays, spare aircraft and short
+ * closures. Return the party that signs it. */
+static enum who write_bad_day_tx(struct test_run *t)
+{
+	uint64_t choice = draw(t, t->naive.height < 8 ? 2 : 30);
+
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, TX_MODE_ALL);
+	if (choice < 2)
+		return choice == 0 ? write_tariff(t) : write_mass(t);
+	if (choice >= 16 || t->naive.count == 0)
+		return write_flight_tx(t);
+
+	struct naive_entry at = t->naive.list[draw(t, t->naive.count)];
+	const struct record_port *port = &t->genesis->ports[at.port];
+	struct view pad = port->pads[at.pad].name;
+	if (choice < 7)
+		return add_op_on(t, &at, OP_REASSIGN);
+	if (choice < 9 && at.terms.carried > 0) {
+		struct op_close_pad closure = {port->name, pad, 0,
+			(uint64_t)at.start + 1, view_text("wind")};
+
+		ADD_OP(&t->builder, op_close_pad, &closure);
+		return AUTHORITY;
+	}
+
+	uint64_t by = (1 + draw(t, 4)) * 30000;
+	struct op_amend delay = {at.id, at.version, pad,
+		(uint64_t)at.start + by, (uint64_t)at.end + by, PRICE_ANY,
+		PRICE_ANY, .alternate_price_max = PRICE_ANY,
+		.alternate_hourly_max = PRICE_ANY};
+	ADD_OP(&t->builder, op_amend, &delay);
+	return owner_of(&at);
+}
+
 /* Let an operator or a port add a device, or change one. */
 static void put_device(struct test_run *t)
 {
@@ -508,11 +571,17 @@ static void one_block(struct test_run *t)
 		load_snapshot(t);
 }
 
+static bool was_never_granted(const struct test_run *t, uint64_t kind)
+{
+	return naive_has(kind) && op_find(kind)->since <= test_protocol() &&
+	       t->kinds[kind] == 0;
+}
+
 /* True if the run has not yet seen everything that it must see. */
 static bool lacks_a_case(const struct test_run *t)
 {
 	for (uint64_t kind = OP_RESERVE; kind <= OP_LAST; kind++) {
-		if (naive_has(kind) && t->kinds[kind] == 0)
+		if (was_never_granted(t, kind))
 			return true;
 	}
 	for (size_t i = 0; i < sizeof(frequent) / sizeof(frequent[0]); i++) {
@@ -572,7 +641,7 @@ TEST(domain)
 	for (uint64_t kind = OP_RESERVE; kind <= OP_LAST; kind++) {
 		const struct op_kind *op = op_find(kind);
 
-		if (naive_has(kind) && t->kinds[kind] == 0)
+		if (was_never_granted(t, kind))
 			fail_msg("%s was never granted", op->name);
 		if (!naive_has(kind) && (op->roles >> ROLE_OPERATOR & 1) != 0)
 			fail_msg("the naive contract must not leave out %s",
@@ -600,6 +669,30 @@ TEST(one_port)
 	assert_true(t->kinds[OP_EXTEND] > 0);
 	assert_true(t->codes[REFUSAL_PORT_RULE] > 0);
 	test_run_free(t);
+}
+
+TEST(bad_days)
+{
+	uint64_t seed = test_seed("bad_days");
+	size_t ops = 0, reassigned = 0, waived = 0;
+
+	if (test_protocol() < 3)
+		skip();
+	while (ops < ops_wanted(OPS / 8)) {
+		struct test_run *t =
+			test_run_new(seed++, test_protocol(), write_bad_day_tx);
+
+		while (t->ops < 700) {
+			one_block(t);
+			waived += t->naive.waivers;
+		}
+		ops += t->ops;
+		reassigned += t->kinds[OP_REASSIGN];
+		test_run_free(t);
+	}
+	printf("%zu operations, %zu reassigned, %zu waived\n", ops, reassigned,
+		waived);
+	assert_true(reassigned > 0 && waived > 0);
 }
 
 /* Run many short ledgers, each with the next seed. An old ledger has so many

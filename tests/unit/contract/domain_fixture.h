@@ -146,6 +146,8 @@ static uint64_t some_kind(struct test_run *t, const struct naive_entry *at)
 		return draw(t, 2) ? OP_PARKED : OP_DEPARTED;
 	if (at->airborne && draw(t, 12) == 0)
 		return draw(t, 2) ? OP_END_FLIGHT : OP_ABORT_TAKE_OFF;
+	if (t->naive.protocol.version >= 3 && draw(t, 16) == 0)
+		return OP_REASSIGN;
 	if (kind != OP_RESERVE && draw(t, 3))
 		return kind;
 	do {

@@ -4,7 +4,8 @@
  * An example is a block of text: events, an empty line, and the statement. The
  * page's first block has the events with which every example begins. `events`
  * lists the phrases. An event is about the take-off if it names that, and
- * otherwise about the landing.
+ * otherwise about the landing. An example that begins with "In version N:"
+ * holds only in that protocol version.
  */
 /* test: short version_1 version_2 */
 #include "unit/fixtures/directory.h"
@@ -18,6 +19,7 @@
 
 static struct archive *archive;
 static struct id take_off_id, landing_id;
+static const char *aircraft;
 
 struct pad_name {
 	char port[33], pad[33];
@@ -76,6 +78,7 @@ static void open_ports(void)
 	static const char *const names[] = {"haneda", "kansai", "naha"};
 	char why[WHY_MAX];
 
+	aircraft = "X1";
 	ledger_open();
 	f->genesis->port_count = 0;
 	for (size_t i = 0; i < 3; i++) {
@@ -150,7 +153,7 @@ static void books(void)
 		reserve_op(event.at.port, event.at.pad, event.start, event.end);
 	struct pad_name alternate;
 
-	op.aircraft = view_text("X1");
+	op.aircraft = view_text(aircraft);
 	op.movement = event.movement;
 	if (read_pad(strstr(event.text, "alternate"), &alternate)) {
 		op.alternate_port = view_text(alternate.port);
@@ -180,6 +183,12 @@ static void cancels(void)
 	GRANT(cancel(ALICE, event.id));
 }
 
+static void gives_to_spare(void)
+{
+	aircraft = "X2";
+	GRANT(reassign(ALICE, event.id, event.version, aircraft));
+}
+
 static void leaves_early(void)
 {
 	GRANT(leave_early(ALICE, event.id));
@@ -198,7 +207,7 @@ static void is_cleared(void)
 
 static void reports_landing(void)
 {
-	GRANT(landed(TOWER, event.at.port, event.at.pad, event.id, "X1"));
+	GRANT(landed(TOWER, event.at.port, event.at.pad, event.id, aircraft));
 }
 
 static void lands(void)
@@ -215,7 +224,7 @@ static void reports_empty(void)
 static void takes_off(void)
 {
 	is_cleared();
-	GRANT(departed(TOWER, event.at.port, event.at.pad, event.id, "X1"));
+	GRANT(departed(TOWER, event.at.port, event.at.pad, event.id, aircraft));
 	reports_empty();
 }
 
@@ -225,7 +234,7 @@ static void measures(void)
 		at += MINUTE / 2) {
 		wait_until(at);
 		GRANT(stayed_at(at, TOWER, event.at.port, event.at.pad,
-			event.id, "X1"));
+			event.id, aircraft));
 	}
 }
 
@@ -250,9 +259,11 @@ static void declares_emergency(void)
 
 static void displaces(void)
 {
-	GRANT(grant_tier(AUTHORITY, &keys_of(BOB)->key, 1));
+	enum who who = strcmp(event.actor, "alice") == 0 ? ALICE : BOB;
+
+	GRANT(grant_tier(AUTHORITY, &keys_of(who)->key, 1));
 	GRANT(reserve_tier(
-		BOB, event.at.port, event.at.pad, event.start, event.end, 1));
+		who, event.at.port, event.at.pad, event.start, event.end, 1));
 }
 
 static void closes(void)
@@ -268,6 +279,11 @@ static void reports_unusable(void)
 static void withdraws(void)
 {
 	GRANT(revoke_clearance(TOWER, event.id));
+}
+
+static void terminates(void)
+{
+	GRANT(terminate(AUTHORITY, event.id));
 }
 
 static void is_down(void)
@@ -287,6 +303,7 @@ static const struct {
 	{"alice extends the landing until ", extends},
 	{"alice cancels", cancels},
 	{"alice brings the take-off forward", leaves_early},
+	{"to a spare aircraft", gives_to_spare},
 	{"alice asks for", asks},
 	{"alice is cleared", is_cleared},
 	{"alice lands", lands},
@@ -301,6 +318,7 @@ static const struct {
 	{"reports the pad unusable", reports_unusable},
 	{"closes the pad", closes},
 	{"withdraws the clearance", withdraws},
+	{"the authority ends the flight", terminates},
 	{"the ledger is down until ", is_down},
 };
 
@@ -450,8 +468,14 @@ TEST(the_examples_of_the_manual_are_true)
 		   *example;
 	int count = 0, wrong = 0;
 
-	for (; (example = manual_between(&rest, "```text\n", "```")); count++)
-		wrong += !is_true(prices, example);
+	for (; (example = manual_between(&rest, "```text\n", "```")); count++) {
+		unsigned version = (unsigned)test_protocol();
+
+		if (sscanf(example, "In version %u:", &version) == 1)
+			example = strchr(example, '\n') + 1;
+		if (version == test_protocol())
+			wrong += !is_true(prices, example);
+	}
 	assert_int_equal(wrong, 0);
 	assert_true(count >= (is_old ? 6 : 40));
 }

@@ -175,6 +175,13 @@ static void lands_at_alternate(struct life *life)
 
 /* ---- endings that others choose ---- */
 
+/* Only the present agreement has delays. An earlier one was cancelled. */
+static void waive_delays(struct life *life)
+{
+	if (test_protocol() >= 3)
+		bill_of(life)->seconds = 0;
+}
+
 /* The window that was taken is free. The alternate is a booking like any other.
  */
 static void after_displacement(struct life *life)
@@ -193,12 +200,14 @@ static void is_closed(struct life *life)
 	const struct test_port *at = place_of(life);
 
 	DO(close_pad(at->tower, at->port, at->pad, 0, life->end, "a crane"));
+	waive_delays(life);
 	after_displacement(life);
 }
 
 static void is_cancelled_by_authority(struct life *life)
 {
 	DO(cancel(AUTHORITY, &life->id));
+	waive_delays(life);
 }
 
 static void is_not_cleared(struct life *life)
