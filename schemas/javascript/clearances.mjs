@@ -38,6 +38,7 @@ const TEXTS = {
   contingent: "the flight did not go as planned",
   ended: "the reservation has ended",
   moved: "the window or the pad has changed; ask again",
+  reassigned: "another aircraft has the flight; ask again",
   movement: "the aircraft has taken off or landed since; ask again",
 };
 
@@ -66,6 +67,7 @@ function whyClosed(history, nonce) {
   const {to, reservation} = history[at],
     cause = operations.get(history[at].cause);
   if (cause === "op_abort_take_off") return "aborted";
+  if (cause === "op_reassign") return "reassigned";
   if (to === CLEARED || to === CONTINGENT) return states[to];
   if (reservation.asked) return "ended";
   return cause === "op_amend" ||

@@ -85,7 +85,7 @@ export interface Change extends Slot {
 export interface RequestStatus {
   /** "none" if no clearance was requested, otherwise "open" or "closed". */
   state: "none" | "open" | "closed";
-  /** The reason for the state. Open: "waiting", or the ledger's refusal of the port's `clear`. Closed: "cleared", "aborted", "moved", "movement", "contingent" or "ended". Without a request: "none". */
+  /** The reason for the state. Open: "waiting", or the ledger's refusal of the port's `clear`. Closed: "cleared", "aborted", "reassigned", "moved", "movement", "contingent" or "ended". Without a request: "none". */
   code: string;
   /** An English sentence that explains `code`. */
   text: string;

@@ -149,6 +149,13 @@ static void add_step(struct logged_flight *line,
 		line->lender_name = step->lender_name;
 }
 
+/* The clearance and the lender were those of the aircraft before `reassign`. */
+static void drop_former_aircraft(struct logged_flight *line)
+{
+	line->cleared = line->cleared_until = line->withdrawn = 0;
+	line->clearance_tx = line->lender_name = view_of(NULL, 0);
+}
+
 /* True if an entry has a place in this list. A reservation keeps its operator.
  * A flight that was diverted stays in the list of its first port. */
 static bool is_listed(
@@ -166,13 +173,14 @@ static bool is_listed(
 }
 
 /* Make the line of the reservation at a place. False: the reservation has moved
- * to another place. */
+ * to another place, or has another aircraft. */
 static bool make_line(struct log_reader *reader,
 	const uint8_t place[FLIGHT_PLACE_BYTES], struct logged_flight *line,
 	struct line_bytes *bytes)
 {
 	uint64_t made = big_get64(place + 8 + ID_SIZE), after = 0;
-	uint64_t last = made; /* the height of its last entry */
+	uint64_t last = made;     /* the height of its last entry */
+	uint64_t assigned = made; /* the height at which it got its aircraft */
 	struct history_entry entries[ENTRIES_ROUND];
 	uint8_t prefix[ARCHIVE_PREFIX_MAX];
 	struct view name =
@@ -193,6 +201,11 @@ static bool make_line(struct log_reader *reader,
 			struct flight_step step =
 				flights_step(reader->archive, entry->sequence);
 
+			if (entry->cause == OP_REASSIGN) {
+				drop_former_aircraft(line);
+				assigned = entry->height;
+				belongs &= reader->kind != FLIGHTS_OF_AIRCRAFT;
+			}
 			add_events(line, entry);
 			add_window(line, bytes, entry);
 			add_step(line, entry, &step);
@@ -220,8 +233,8 @@ static bool make_line(struct log_reader *reader,
 	}
 
 	reader->requested_by =
-		flights_requester(reader->archive, &bytes->reservation, made,
-			is_live ? state_height(reader->state) : last);
+		flights_requester(reader->archive, &bytes->reservation,
+			assigned, is_live ? state_height(reader->state) : last);
 	return true;
 }
 

@@ -52,6 +52,10 @@ static struct request_reason closed_by(const struct perch_transition *change,
 		return (struct request_reason){"closed", "aborted",
 			N_("the request is closed: the operator has aborted "
 			   "the take-off")};
+	if (change->cause == PERCH_OP_REASSIGN)
+		return (struct request_reason){"closed", "reassigned",
+			N_("the request is closed: another aircraft has the "
+			   "flight; request a clearance again")};
 	if (change->to == PERCH_CLEARED)
 		return (struct request_reason){"closed", "cleared", NULL};
 	if (change->to == PERCH_CONTINGENT)

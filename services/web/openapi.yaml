@@ -1307,7 +1307,7 @@ components:
         - $ref: "#/components/schemas/Reservation"
         - type: object
           description: a reservation as it is now, or as it has ended. The server knows no change from before its own start
-          required: [nonce, alternate_port, alternate_pad, change, setback, booked_in, granted_in, own_length, cleared_in, uncleared_in, asked_in, may_start_until]
+          required: [nonce, alternate_port, alternate_pad, change, setback, booked_in, granted_in, reassigned_in, own_length, cleared_in, uncleared_in, asked_in, may_start_until]
           properties:
             nonce: {type: integer, description: nonce of the last request for a clearance}
             alternate_port: {type: string, nullable: true, description: "port to divert to; null: no alternate"}
@@ -1316,6 +1316,7 @@ components:
             setback: {$ref: "#/components/schemas/FlightChange", description: "the last change that took something away, and that the operator has not asked for"}
             booked_in: {type: integer, description: "height of the block that has made it; 0: not known"}
             granted_in: {type: integer, description: height of the last block with a receipt that gives it a window}
+            reassigned_in: {type: integer, description: "height of the last block that gave its flight to another aircraft; 0: none"}
             own_length: {type: integer, description: "ms of its window without a turnaround, which is time added to reach the aircraft's next take-off; 0: not known"}
             cleared_in: {type: integer, description: "height of the block with its last clearance, or 0"}
             uncleared_in: {type: integer, description: "height of the last block that refused its port's `clear`, or 0"}

@@ -36,6 +36,7 @@ TEXTS = {
     "contingent": "the flight did not go as planned",
     "ended": "the reservation has ended",
     "moved": "the window or the pad has changed; ask again",
+    "reassigned": "another aircraft has the flight; ask again",
     "movement": "the aircraft has taken off or landed since; ask again",
 }
 
@@ -51,6 +52,8 @@ def why_closed(history: list[Fields], nonce: int) -> str:
             continue
         if cause == "op_abort_take_off":
             return "aborted"
+        if cause == "op_reassign":
+            return "reassigned"
         if entry["to"] in (CLEARED, CONTINGENT):
             return str(STATES[entry["to"]])
         if record["asked"]:

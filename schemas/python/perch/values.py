@@ -125,8 +125,8 @@ class RequestStatus:
     """The value is "none" if no clearance was requested, otherwise "open" or "closed"."""
     code: str
     """The reason for the state. Open: "waiting", or the ledger's refusal of the port's `clear`.
-    Closed: "cleared", "aborted", "moved", "movement", "contingent" or "ended". Without a
-    request: "none"."""
+    Closed: "cleared", "aborted", "reassigned", "moved", "movement", "contingent" or "ended".
+    Without a request: "none"."""
     text: str
     """An English sentence that explains `code`."""
 

@@ -27,7 +27,8 @@
  * of a round trip stands for both halves. */
 #define SOURCE(live_from, live, ended_from, ended) \
 	"SELECT l.id, l.pad, l.start, l.stop, l.state, l.usage," \
-	" coalesce(l.aircraft, n.aircraft) AS aircraft," \
+	" coalesce(l.aircraft, iif(l.serial NOT IN ('', n.serial), NULL," \
+	" n.aircraft)) AS aircraft," \
 	" l.serial, l.company, l.grouped, n.route, n.created, n.changed" \
 	" FROM " live_from " AS l LEFT JOIN notes AS n ON n.id = l.id" \
 	" WHERE " live " AND is_hidden IS NOT 1" \

@@ -79,6 +79,7 @@ static void put_row(struct json *json, const char *name, const struct web *web,
 	put_change(json, "setback", &row->past.setback, row->past.reason);
 	json_number(json, "booked_in", (int64_t)row->past.booked);
 	json_number(json, "granted_in", (int64_t)row->past.granted);
+	json_number(json, "reassigned_in", (int64_t)row->past.reassigned);
 	json_number(json, "own_length", row->past.own_length);
 	json_number(json, "cleared_in", (int64_t)row->past.cleared);
 	json_number(json, "uncleared_in", (int64_t)row->past.uncleared);

@@ -370,6 +370,9 @@ static void take_change(struct flight_index *index,
 						     &tx->wallet, change)))
 		take_setback(past, change, tx);
 
+	if (change->cause == OP_REASSIGN)
+		past->reassigned = block->height;
+
 	/* An early arrival makes a window longer, but that is no turnaround. */
 	if (!past->is_held && past->own_length > 0 &&
 		change->cause != OP_AMEND && change->cause != OP_EXTEND)
@@ -440,6 +443,9 @@ static void take_outcome(struct flight_index *index, uint64_t height,
 	struct record_reservation record;
 	struct id id;
 
+	/* The window and its price were granted earlier. */
+	if (op->kind == PERCH_OP_REASSIGN)
+		return;
 	if (!is_clear && (outcome->code != 0 || !outcome->has_reservation))
 		return;
 	memcpy(&id, is_clear ? &op->reservation : &outcome->reservation,

@@ -38,6 +38,7 @@ struct flight_past {
 	uint64_t granted, cleared, uncleared;
 	uint64_t booked; /* the same for the block that has made it */
 	uint64_t asked;  /* the same for a granted request for a clearance */
+	uint64_t reassigned; /* the same for a change of its aircraft */
 	/* Until then, the pad may obey an order to take off, even if the
 	 * reservation has ended or has become a landing. 0: no take-off was
 	 * cleared, or the port has reported its outcome. */

@@ -111,15 +111,17 @@ function joinHalves(rows) {
  * Return a proof if a receipt in the block grants this very window.
  * @param {VerifiedBlock} block
  * @param {Row} row
+ * @param {string} [spare] the aircraft that has got the flight since then
  * @returns {Proof | null}
  */
-function findGrant({txs}, row) {
+function findGrant({txs}, row, spare) {
   const grant = txs
     .flatMap((tx) => outcomesOf(tx).map((op) => ({...op, signer: tx.wallet})))
     .findLast((op) => op.reservation === row.reservation && isGrant(op));
+  const aircraft = spare ?? grant?.fields.aircraft;
   if (
     !grant ||
-    (grant.fields.aircraft && grant.fields.aircraft !== row.aircraft) ||
+    (aircraft && aircraft !== row.aircraft) ||
     /** @type {const} */ (["port", "pad", "start", "end"]).some(
       (name) => grant.details[name] !== row[name],
     )
@@ -132,6 +134,20 @@ function findGrant({txs}, row) {
     price: PRICED.includes(grant.name) ? {price, currency} : null,
   };
 }
+
+/**
+ * Return the aircraft to which the block gives a flight with these halves.
+ * @param {VerifiedBlock} block
+ * @param {string[]} ids
+ * @returns {string | undefined}
+ */
+const findSpare = ({txs}, ids) =>
+  txs
+    .flatMap(outcomesOf)
+    .findLast(
+      (op) =>
+        op.name === "reassign" && isGrant(op) && ids.includes(op.reservation),
+    )?.fields.aircraft;
 
 /**
  * @param {VerifiedBlock} block
@@ -293,6 +309,7 @@ function openList(desk) {
       row.reservation,
       isCancelled,
       height,
+      row.reassigned_in,
       row.port,
       row.pad,
       row.start,
@@ -306,14 +323,19 @@ function openList(desk) {
     proofs.set(claim, undefined);
     desk.ledger
       .block(height)
-      .then((block) =>
-        isCancelled
-          ? findCancel(
-              block,
-              legs.map((leg) => leg.reservation),
-            )
-          : findGrant(block, row),
-      )
+      .then(async (block) => {
+        const ids = legs.map((leg) => leg.reservation);
+        if (isCancelled) return findCancel(block, ids);
+
+        const spare =
+          row.reassigned_in >= height
+            ? findSpare(await desk.ledger.block(row.reassigned_in), [
+                ...ids,
+                row.pair,
+              ])
+            : undefined;
+        return findGrant(block, row, spare);
+      })
       .catch(
         /** @returns {null} */ ({code}) => {
           if (code !== "not_found")

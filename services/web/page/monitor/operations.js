@@ -46,6 +46,7 @@ const OPERATIONS = {
   reservation: N_("reserves the next free slot:"),
   join: N_("links two reservations into a flight:"),
   split: N_("splits a flight:"),
+  reassign: N_("gives a flight to another aircraft:"),
   terminate: N_("terminates a reservation:"),
   register_port: N_("registers a port:"),
   set_port: N_("changes a port:"),
