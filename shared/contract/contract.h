@@ -137,6 +137,8 @@ struct id reservation_id_of(
 
 /* Return the price of `length` ms at an hourly price, by the minute. */
 uint64_t rate_for_time(uint64_t hourly, uint64_t length);
+/* Return the price of `length` ms from a rate's three amounts alone. */
+uint64_t rate_interpolate(const struct record_rate *rate, uint64_t length);
 
 /* Return the hash by which the ledger knows a transaction's operations while
  * they wait for more keys of the authority (record_approval). */

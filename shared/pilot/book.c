@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "contract/contract.h"
+#include "plan/stop.h"
 
 enum { BOOKING_TRIES = 16 };
 
@@ -27,23 +28,20 @@ static enum perch_err write_stay(struct pilot *pilot, struct perch_tx *tx)
 {
 	const struct perch_reservation *stay = &pilot->change.old;
 	time_ms until = pilot->change.depart - buffers_at(pilot, stay->port);
-	bool is_at_home = stay->until > until + WINDOW_MS_MAX;
+	bool holds = !pilot->is_version_1 && !pilot->settings.is_carried_away;
 
-	if (stay->state != PERCH_OCCUPIED || until <= pilot->now)
-		return PERCH_OK;
-	if (until < stay->end)
-		return perch_tx_amend(
-			tx, &(struct perch_amend){&stay->id, stay->version,
-				    stay->pad, stay->start, until});
-	if (until == stay->end || is_at_home || pilot->is_version_1 ||
-		pilot->settings.is_carried_away ||
-		until - stay->start > WINDOW_MS_MAX)
+	if (stay->state != PERCH_OCCUPIED || (until > stay->end && !holds))
 		return PERCH_OK;
 
-	struct pilot_action *shown = pilot_act(pilot, PILOT_SHOW_TURNAROUND);
-	shown->reservation = *stay;
-	shown->until = until;
-	return perch_tx_extend(tx, &stay->id, until, 0, NULL);
+	enum perch_err err = stop_write(tx, stay, until, pilot->now);
+	if (tx->op_count > 0 && until > stay->end) {
+		struct pilot_action *shown =
+			pilot_act(pilot, PILOT_SHOW_TURNAROUND);
+
+		shown->reservation = *stay;
+		shown->until = until;
+	}
+	return err;
 }
 
 static enum perch_err write_hop(

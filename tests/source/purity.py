@@ -7,7 +7,7 @@ An object file of a pure layer may use only the external functions in ALLOWED,
 and has no variables that can be written. So the result of an engine, the
 contract or the ledger depends on its arguments alone: they cannot do I/O, wait,
 draw random numbers or keep state. The same holds for the controller's view and
-decision, and for the pilot, which may also allocate memory.
+decision, and for the planner and the pilot, which may also allocate memory.
 Exit code 77 (skipped) in a build with a sanitizer.
 """
 
@@ -70,7 +70,12 @@ ALLOWED["pilot"] = (
         "mavlink_((un)?pack_\\w+|command|text)|position_(distance|is_valid)",
     }
 )
-LIBRARIES = [*repo.PURE, "pilot"]
+ALLOWED["plan"] = (
+    STRING
+    | COMPILER
+    | {"malloc|calloc|realloc|free|qsort", "perch_tx_(?!start)\\w+|convert_\\w+|\\w+_export|write_id"}
+)
+LIBRARIES = [*repo.PURE, "plan", "pilot"]
 CONSTANT = re.compile(r"\.(text|rodata|data\.rel\.ro|eh_frame|init|fini)")
 
 

@@ -172,6 +172,11 @@ static uint64_t price_of(struct policy_check *check,
 				   : amount_min(price, rate->price);
 }
 
+uint64_t rate_interpolate(const struct record_rate *rate, uint64_t length)
+{
+	return price_of(NULL, rate, length);
+}
+
 uint64_t rate_cost(const struct state *state, uint32_t index, uint32_t port,
 	const struct record_rate *rate, uint64_t before, uint64_t more)
 {

@@ -1,0 +1,378 @@
+/* plan/match.c -- find the wished flights that were booked before.
+ *
+ * The ledger has no row numbers, so a flight is known by its aircraft, ports
+ * and departure. The passes go from certain matches to likely ones, and each
+ * booked flight stands for one wish at most.
+ */
+#include "plan/internal.h"
+
+struct flight_key {
+	const char *aircraft;
+	const struct known_port *from, *to;
+	time_ms start;
+	struct half *take_off; /* a wish has it after its match */
+};
+
+struct flight_matcher {
+	struct plan_draft *draft;
+	struct flight_key *wished, *booked;
+	size_t wished_count, booked_count;
+};
+
+static bool has_route(const struct flight_key *a, const struct flight_key *b)
+{
+	return a->from == b->from && a->to == b->to;
+}
+
+static bool has_aircraft(const struct flight_key *a, const struct flight_key *b)
+{
+	return strcmp(a->aircraft, b->aircraft) == 0;
+}
+
+static time_ms distance(const struct flight_key *a, const struct flight_key *b)
+{
+	return latest_of(a->start - b->start, b->start - a->start);
+}
+
+static bool is_equal(const struct flight_key *a, const struct flight_key *b)
+{
+	return a->start == b->start && has_route(a, b) && has_aircraft(a, b);
+}
+
+static void set_match(struct flight_matcher *self, size_t flight,
+	struct half *take_off, enum plan_status status)
+{
+	self->wished[flight].take_off = take_off;
+	self->draft->plan->flights[flight].status = status;
+	take_off->is_marked = true;
+}
+
+static bool has_left(const struct half *take_off)
+{
+	return !half_is_live(take_off) && !half_is_dropped(take_off);
+}
+
+/* The flight has another time, pad, length or alternate than its row asks for.
+ */
+static const struct half *find_difference(struct plan_draft *draft,
+	const struct plan_wish *wish, const struct half *take_off)
+{
+	const struct half *landing = take_off->pair;
+
+	for (size_t i = 0; i < 2; i++) {
+		const struct half *half = i == 0 ? take_off : landing;
+		const struct plan_slot *slot = &wish->halves[i];
+		struct plan_slot booked = past_booked_slot(half);
+
+		if (slot->start != booked.start ||
+			(slot->pad[0] != '\0' && !wish->prefers_pads &&
+				strcmp(slot->pad, booked.pad) != 0) ||
+			(i == 0 && slot->length_ms != 0 &&
+				slot->length_ms != booked.length_ms))
+			return half;
+	}
+	return wish->alternate_port[0] != '\0' && need_record(draft, landing) &&
+			       half_lacks_alternate(landing, wish)
+		       ? landing
+		       : NULL;
+}
+
+/* A row differs from its flight. `is_certain`: it cannot be a further flight.
+ */
+static void set_changed(struct flight_matcher *self, size_t flight,
+	struct half *take_off, const struct half *shown, bool is_certain)
+{
+	struct plan_draft *draft = self->draft;
+	enum plan_changes choice = draft->request->changes;
+	bool is_known = need_record(draft, take_off);
+
+	if (need_record(draft, take_off->pair) && is_known &&
+		choice == PLAN_APPLY && half_is_planned(take_off)) {
+		set_match(self, flight, take_off, PLAN_CHANGED);
+		return;
+	}
+	set_match(self, flight, take_off, PLAN_DIFFERS);
+	draft_note_wish(draft,
+		choice == PLAN_ASK && !is_certain ? PLAN_OBSTACLE
+						  : PLAN_WARNING,
+		NOTE_DIFFERS, flight, shown);
+}
+
+/* ---- the passes: each looks at a wish and a flight that have no match yet
+ * ---- */
+
+static void match_present(struct flight_matcher *self, size_t flight,
+	const struct flight_key *booked)
+{
+	struct plan_draft *draft = self->draft;
+	struct half *take_off = booked->take_off;
+	const struct half *changed = NULL;
+
+	if (!is_equal(&self->wished[flight], booked) ||
+		half_is_dropped(take_off))
+		return;
+	if (draft->request->action == PLAN_IMPORT && !has_left(take_off))
+		changed = find_difference(
+			draft, &draft->plan->flights[flight].wish, take_off);
+	if (changed != NULL)
+		set_changed(self, flight, take_off, changed, true);
+	else
+		set_match(self, flight, take_off,
+			has_left(take_off) ? PLAN_FLOWN : PLAN_SAME);
+}
+
+static bool may_have_moved(
+	const struct flight_key *wish, const struct flight_key *booked)
+{
+	const struct half *take_off = booked->take_off;
+
+	return has_route(wish, booked) && take_off->row->record.version != 1 &&
+	       !half_is_dropped(take_off) &&
+	       (distance(wish, booked) <= LOCAL_DAY_MS ||
+		       (!has_left(take_off) && has_aircraft(wish, booked)));
+}
+
+static void match_former(struct flight_matcher *self, size_t flight,
+	const struct flight_key *booked)
+{
+	const struct flight_key *wish = &self->wished[flight];
+	const struct known_row *row = booked->take_off->row;
+
+	if (!may_have_moved(wish, booked))
+		return;
+	/* This draft will be thrown away, and one need for the flight is
+	 * enough. */
+	booked->take_off->is_marked =
+		!need_history(self->draft, booked->take_off);
+
+	for (size_t i = 0; i < row->change_count && draft_spend(self->draft, 1);
+		i++) {
+		if (row->changes[i].start != wish->start ||
+			strcmp(row->changes[i].aircraft, wish->aircraft) != 0)
+			continue;
+		set_match(self, flight, booked->take_off,
+			has_left(booked->take_off) ? PLAN_FLOWN : PLAN_MOVED);
+		draft_note_wish(self->draft, PLAN_WARNING, NOTE_WAS_MOVED,
+			flight, booked->take_off);
+		return;
+	}
+}
+
+/* Before protocol version 3, a reassigned flight is a cancelled one and a new
+ * one. */
+static const struct flight_key *find_successor(
+	struct flight_matcher *self, const struct flight_key *dropped)
+{
+	for (size_t i = 0;
+		i < self->booked_count && draft_spend(self->draft, 1); i++) {
+		const struct flight_key *other = &self->booked[i];
+
+		if (other->start == dropped->start &&
+			has_route(other, dropped) &&
+			!other->take_off->is_marked &&
+			!half_is_dropped(other->take_off) &&
+			strcmp(other->take_off->pair->row->record.pad,
+				dropped->take_off->pair->row->record.pad) == 0)
+			return other;
+	}
+	return NULL;
+}
+
+static void match_dropped(struct flight_matcher *self, size_t flight,
+	const struct flight_key *booked)
+{
+	struct plan_draft *draft = self->draft;
+
+	if (!is_equal(&self->wished[flight], booked))
+		return;
+
+	const struct flight_key *successor = find_successor(self, booked);
+	if (successor != NULL) {
+		set_match(self, flight, successor->take_off, PLAN_MOVED);
+		draft_note_wish(draft, PLAN_WARNING, NOTE_WAS_MOVED, flight,
+			successor->take_off);
+	} else if (booked->start <= draft->now &&
+		   draft->request->action != PLAN_REBOOK) {
+		set_match(self, flight, booked->take_off, PLAN_MISSED);
+	}
+}
+
+static bool is_retimed(const struct flight_key *a, const struct flight_key *b)
+{
+	return has_route(a, b) && distance(a, b) < LOCAL_DAY_MS &&
+	       has_aircraft(a, b) &&
+	       port_date(a->from, a->start) == port_date(a->from, b->start);
+}
+
+/* If a route has as many rows as flights on a day, they match in order.
+ * Otherwise the nearest ones do. */
+static void match_retimed(struct flight_matcher *self, size_t flight,
+	const struct flight_key *booked)
+{
+	const struct flight_key *wish = &self->wished[flight];
+	size_t counts[2] = {0}, earlier[2] = {0};
+	bool is_nearest = true;
+
+	if (!is_retimed(wish, booked) || !half_is_live(booked->take_off))
+		return;
+	for (size_t i = 0; i < self->wished_count + self->booked_count &&
+			   draft_spend(self->draft, 1);
+		i++) {
+		bool is_booked = i >= self->wished_count;
+		const struct flight_key *peer =
+			is_booked ? &self->booked[i - self->wished_count]
+				  : &self->wished[i];
+
+		if (!is_retimed(wish, peer) ||
+			(peer->take_off != NULL &&
+				(peer->take_off->is_marked ||
+					!half_is_live(peer->take_off))))
+			continue;
+		counts[is_booked]++;
+		earlier[is_booked] +=
+			peer->start < (is_booked ? booked : wish)->start;
+		is_nearest &= distance(peer, is_booked ? wish : booked) >=
+			      distance(wish, booked);
+	}
+
+	if (counts[0] == counts[1] ? earlier[0] == earlier[1] : is_nearest)
+		set_changed(self, flight, booked->take_off, booked->take_off,
+			false);
+}
+
+/* The row has another port, or another aircraft. */
+static void match_corrected(struct flight_matcher *self, size_t flight,
+	const struct flight_key *booked)
+{
+	const struct flight_key *wish = &self->wished[flight];
+	struct half *take_off = booked->take_off;
+
+	if (wish->start == booked->start && half_is_live(take_off) &&
+		has_route(wish, booked) != has_aircraft(wish, booked))
+		set_changed(self, flight, take_off,
+			wish->to != booked->to ? take_off->pair : take_off,
+			false);
+}
+
+/* Without its history, a changed flight nearby may be the wished one. */
+static void match_unknown(struct flight_matcher *self, size_t flight,
+	const struct flight_key *booked)
+{
+	const struct flight_key *wish = &self->wished[flight];
+
+	if (!may_have_moved(wish, booked) ||
+		booked->take_off->row->change_count > 0 ||
+		has_left(booked->take_off) || !has_aircraft(wish, booked) ||
+		distance(wish, booked) >= LOCAL_DAY_MS)
+		return;
+	set_match(self, flight, booked->take_off, PLAN_LEFT_OUT);
+	draft_note_wish(self->draft, PLAN_WARNING, NOTE_MAYBE_MOVED, flight,
+		booked->take_off);
+}
+
+static void match_lost(struct flight_matcher *self, size_t flight,
+	const struct flight_key *booked)
+{
+	if (!is_equal(&self->wished[flight], booked))
+		return;
+	set_match(self, flight, booked->take_off, PLAN_NEW);
+	draft_note_wish(
+		self->draft, PLAN_WARNING, NOTE_WAS_DROPPED, flight, NULL);
+}
+
+static void run_pass(
+	struct flight_matcher *self, void (*match)(struct flight_matcher *,
+					     size_t, const struct flight_key *))
+{
+	for (size_t i = 0; i < self->wished_count; i++) {
+		const struct flight_key *wish = &self->wished[i];
+
+		if (wish->take_off != NULL ||
+			!draft_spend(self->draft, self->booked_count / 2))
+			continue;
+		for (size_t k = 0;
+			k < self->booked_count && wish->take_off == NULL; k++) {
+			if (!self->booked[k].take_off->is_marked)
+				match(self, i, &self->booked[k]);
+		}
+	}
+}
+
+/* ---- all passes ---- */
+
+static void list_booked(struct flight_matcher *self, time_ms from)
+{
+	struct plan_draft *draft = self->draft;
+	struct halves list = {0};
+
+	for (size_t i = 0; i < draft->facts->row_count; i++) {
+		struct half *half = &draft->halves[i];
+
+		if (half->pair != NULL && half->movement == PERCH_DEPARTURE &&
+			half->old.start >= from)
+			halves_add(&list, half);
+	}
+	halves_sort(&list, halves_by_start);
+
+	for (size_t i = 0; i < list.count && draft_spend(draft, 50); i++) {
+		struct half *half = list.items[i];
+		const struct known_row *landing = half->pair->row;
+
+		*APPEND(self->booked, self->booked_count) = (struct flight_key){
+			half->aircraft, half->port,
+			landing->planned_port != NULL ? landing->planned_port
+						      : landing->port,
+			past_booked_slot(half).start, half};
+	}
+	free(list.items);
+}
+
+static void run_passes(struct flight_matcher *self)
+{
+	const struct plan_request *request = self->draft->request;
+
+	run_pass(self, match_present);
+	run_pass(self, match_former);
+	run_pass(self, match_dropped);
+	if (request->action == PLAN_REBOOK)
+		return;
+
+	if (request->action == PLAN_IMPORT && request->changes != PLAN_ADD) {
+		run_pass(self, match_retimed);
+		run_pass(self, match_corrected);
+	}
+	if (request->changes != PLAN_ADD)
+		run_pass(self, match_unknown);
+	run_pass(self, match_lost);
+}
+
+void match_flights(struct plan_draft *draft, struct half **booked)
+{
+	const struct plan *plan = draft->plan;
+	struct flight_matcher self = {draft};
+	time_ms from = draft->now;
+
+	for (size_t i = 0; i < plan->flight_count; i++) {
+		const struct plan_wish *wish = &plan->flights[i].wish;
+
+		*APPEND(self.wished, self.wished_count) = (struct flight_key){
+			wish->aircraft,
+			known_find_port(draft->facts, wish->halves[0].port),
+			known_find_port(draft->facts, wish->halves[1].port),
+			wish->halves[0].start};
+		from = earlier_of(from, wish->halves[0].start);
+	}
+
+	bool has_flights = need_flights(draft, PLAN_NEED_FLIGHTS, "", from);
+	if (need_flights(draft, PLAN_NEED_LOG, "", from) && has_flights) {
+		list_booked(&self, from - LOCAL_DAY_MS);
+		run_passes(&self);
+	}
+
+	for (size_t i = 0; i < self.wished_count; i++)
+		booked[i] = plan->flights[i].status == PLAN_NEW
+				    ? NULL
+				    : self.wished[i].take_off;
+	free(self.wished);
+	free(self.booked);
+}

@@ -1,0 +1,190 @@
+/* plan/note.c -- see note.h. */
+#include "plan/note.h"
+
+#include "plan/facts_state.h"
+#include "po/po.h"
+
+/* {0} is the note's other window, and {1} only its port and pad. {2} is the
+ * detail, and {3} names that window's operator and aircraft. */
+static const char *const texts[] = {
+	[NOTE_HELD] = N_("The turnaround will be held: {0}."),
+	[NOTE_RETURNED] = N_("You give back {0}."),
+	[NOTE_PARKED] = N_("The aircraft is parked at {1}."),
+	[NOTE_LONG] =
+		N_("{1}, is not held: the stop is longer than 24 hours. Carry "
+		   "the aircraft away, unless this is its home dock."),
+	[NOTE_IRREGULAR] = N_("{1}, is not held: the aircraft is on it without "
+			      "a regular slot. Leave soon, or call the port."),
+	[NOTE_AIRBORNE] =
+		N_("{1}, is not held until the take-off: the aircraft is in "
+		   "the air. Extend this landing when it has landed."),
+	[NOTE_CLOSED_NIGHT] = N_("{1}, is not held over night: the port does "
+				 "not allow it. Carry the aircraft away."),
+	[NOTE_UNHELD] = N_("The landing at {1}, holds no pad until the next "
+			   "take-off. Extend it, or carry the aircraft away."),
+	[NOTE_KEPT] = N_("This landing cannot be shortened now, so its "
+			 "turnaround stays booked and paid: {0}."),
+	[NOTE_NO_HISTORY] = N_(
+		"No evaluator has the history of this landing, so its "
+		"turnaround stays booked and paid: {0}. Shorten it yourself."),
+	[NOTE_SHORTENED] = N_("This landing's slot gets shorter: {0}."),
+	[NOTE_OTHER_PAD] = N_("It gets {1}, in place of {2}."),
+	[NOTE_LATER] = N_("This is later than you asked for. It is the "
+			  "earliest time with free pads."),
+	[NOTE_CLOCK_JUMP] = N_(
+		"The clocks skip its usual time on this day, so it is later."),
+	[NOTE_WAITING] =
+		N_("No slot holds {1}, while the aircraft waits. Another "
+		   "company can get it, from the waiting list even at once."),
+	[NOTE_CARRY_OFF] = N_(
+		"Carry the aircraft off the pad while it waits. {3} has {0}."),
+	[NOTE_ELSEWHERE] =
+		N_("The aircraft lands at {0}, before this flight. Take off "
+		   "there, book the leg between, or have it carried."),
+	[NOTE_NEXT_ELSEWHERE] =
+		N_("The aircraft must still get to its next take-off: {0}."),
+	[NOTE_LEG_LOST] = N_("The leg that brings the aircraft here is lost. "
+			     "The aircraft may still be at {1}."),
+	[NOTE_TWO_STEPS] = N_("Some flights or turnarounds change in two "
+			      "steps. Do not stop before the last step."),
+	[NOTE_BOOKED_ANEW] =
+		N_("Before protocol version 3, these flights are cancelled and "
+		   "booked again. They keep their slots, but cancellation fees "
+		   "and present prices apply."),
+	[NOTE_NO_DETAILS] = N_("The new flight does not get this flight's "
+			       "label or confidential details."),
+	[NOTE_WAS_DROPPED] = N_("This flight was cancelled or has lost its "
+				"slot, so it counts as new."),
+	[NOTE_WAS_MOVED] = N_("Left out: this flight was booked, and changed "
+			      "since. {3} has {0}."),
+	[NOTE_DIFFERS] = N_("The booked flight differs: {3} has {0}."),
+	[NOTE_MAYBE_MOVED] =
+		N_("Left out: this flight may have been moved to {0}. No "
+		   "evaluator has the history that would show it."),
+	[NOTE_NO_ROOM] =
+		N_("Left out: no pads are free between the aircraft's other "
+		   "legs. Delay its later legs, and book again."),
+	[NOTE_TAKEN] = N_("{3} has {0}."),
+	[NOTE_CLOSED] = N_("The pad is closed: {0}."),
+	[NOTE_RULE] = N_("The port's hours or rules forbid {0}. {2}"),
+	[NOTE_BUSY] = N_("The aircraft has another leg at that time: {0}."),
+	[NOTE_PAST] = N_("This time is past, or too soon for the port."),
+	[NOTE_HORIZON] = N_("The ledger books 30 days ahead at most."),
+	[NOTE_PAIR_TIME] = N_("A landing starts at least a minute, and at most "
+			      "a day, after its take-off."),
+	[NOTE_STATE] = N_(
+		"This flight is cleared or under way, so it stays as it is."),
+	[NOTE_UNKNOWN_PAD] = N_("There is no such port or pad: {2}."),
+	[NOTE_UNKNOWN_RESERVATION] =
+		N_("Your company has no reservation with this id."),
+	[NOTE_NO_ORDER] = N_("These flights need each other's slots. Change "
+			     "one of them first."),
+	[NOTE_NOTHING] = N_("This applies to no selected flight or day. A "
+			    "flight that is cleared or flown stays as it is."),
+	[NOTE_MALFORMED] =
+		N_("A time, length, tier or aircraft of this request is not "
+		   "valid. A slot lasts from a second to 24 hours."),
+};
+
+const char *plan_note_word(enum plan_note_kind kind)
+{
+	static const char *const words[] = {
+#define X(name, word) word,
+		PLAN_NOTES(X)
+#undef X
+	};
+
+	return words[kind];
+}
+
+/* Copy a text, with a value in place of each {N}. */
+static const char *fill_in(
+	char out[PLAN_TEXT_SIZE], const char *text, const char *const *values)
+{
+	size_t size = 0;
+
+	for (; *text != '\0' && size < PLAN_TEXT_SIZE - 1; text++) {
+		if (*text != '{') {
+			out[size++] = *text;
+			continue;
+		}
+		known_copy(out + size, PLAN_TEXT_SIZE - size,
+			values[text[1] - '0']);
+		size += strlen(out + size);
+		text += 2;
+	}
+
+	while (size > 0 && out[size - 1] == ' ')
+		size--;
+	out[size] = '\0';
+	return out;
+}
+
+static const char *place_text(char out[PLAN_TEXT_SIZE],
+	const struct plan_window *window, const struct plan_facts *facts,
+	bool is_japanese)
+{
+	const struct known_port *port = known_find_port(facts, window->port);
+	const char *values[4] = {
+		port != NULL ? port->title : window->port, window->pad, "", ""};
+
+	return fill_in(out,
+		window->pad[0] == '\0' ? "{0}"
+				       : po_text(is_japanese, "{0}, pad {1}"),
+		values);
+}
+
+static void append_time(char out[PLAN_TEXT_SIZE], const char *separator,
+	const struct local_date *date, bool has_date)
+{
+	size_t size = strlen(out);
+	char day[40] = "";
+
+	if (has_date)
+		snprintf(day, sizeof(day), "%04d-%02d-%02d ", (int)date->year,
+			(int)date->month, (int)date->day);
+	snprintf(out + size, PLAN_TEXT_SIZE - size, "%s%s%02d:%02d", separator,
+		day, (int)date->minute / 60, (int)date->minute % 60);
+}
+
+const char *plan_window_text(char out[PLAN_TEXT_SIZE],
+	const struct plan_window *window, const struct plan_facts *facts,
+	bool is_japanese)
+{
+	static const struct local_time utc;
+	const struct known_port *port = known_find_port(facts, window->port);
+	const struct local_time *clock = port != NULL ? &port->clock : &utc;
+	struct local_date start = local_date_at(clock, window->start),
+			  end = local_date_at(clock, window->end);
+	int64_t offset = local_offset_minutes(clock, window->start);
+
+	place_text(out, window, facts, is_japanese);
+	append_time(out, ", ", &start, true);
+	if (window->end > window->start)
+		append_time(out, end.day != start.day ? " - " : "-", &end,
+			end.day != start.day);
+	append_time(out, offset < 0 ? " -" : " +",
+		&(struct local_date){.minute = latest_of(offset, -offset)},
+		false);
+	return out;
+}
+
+const char *plan_note_text(char out[PLAN_TEXT_SIZE],
+	const struct plan_note *note, const struct plan_facts *facts,
+	bool is_japanese)
+{
+	char window[PLAN_TEXT_SIZE], place[PLAN_TEXT_SIZE],
+		owner[PLAN_TEXT_SIZE];
+	const char *aircraft = note->other.aircraft;
+
+	snprintf(owner, sizeof(owner), "%s%s%s", note->detail,
+		note->detail[0] != '\0' && aircraft[0] != '\0' ? " " : "",
+		aircraft);
+
+	const char *values[] = {
+		plan_window_text(window, &note->other, facts, is_japanese),
+		place_text(place, &note->other, facts, is_japanese),
+		note->detail,
+		owner[0] != '\0' ? owner : po_text(is_japanese, "Somebody")};
+	return fill_in(out, po_text(is_japanese, texts[note->kind]), values);
+}

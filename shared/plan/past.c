@@ -1,0 +1,130 @@
+/* plan/past.c -- answers that only the history and the flight log have. */
+#include "plan/internal.h"
+
+/* True if a take-off began just after this window of a landing. A booking can
+ * include the turnaround for a take-off that the next transaction books. */
+static bool was_reached(struct plan_draft *draft, const struct half *take_off,
+	const struct known_change *window)
+{
+	const struct known_row *row = take_off->row;
+	size_t count = row->change_count;
+
+	(void)need_history(draft, take_off);
+	(void)draft_spend(draft, count);
+	while (count > (window->cause == PERCH_OP_RESERVE) &&
+		row->changes[count - 1].height > window->height)
+		count--;
+	return count > 0 &&
+	       stop_end(&take_off->port->record,
+		       row->changes[count - 1].start) == window->end;
+}
+
+/* A long window can also have been held for a take-off that is cancelled now,
+ * or that comes after an inserted leg. */
+static bool was_turnaround(struct plan_draft *draft, const struct half *landing,
+	const struct known_change *window, time_ms assumed_ms)
+{
+	const char *aircraft = landing->row->record.aircraft;
+
+	if (landing->old_neighbour != NULL &&
+		was_reached(draft, landing->old_neighbour, window))
+		return true;
+	if (window->end - window->start <= assumed_ms || aircraft[0] == '\0' ||
+		!need_flights(
+			draft, PLAN_NEED_LOG, aircraft, landing->old.start) ||
+		!draft_spend(draft, draft->facts->row_count))
+		return false;
+
+	for (size_t i = 0; i < draft->facts->row_count; i++) {
+		const struct half *other = &draft->halves[i];
+
+		if (other->port == landing->port && half_is_take_off(other) &&
+			other->old.start > window->start - LOCAL_DAY_MS / 2 &&
+			other->old.start < window->end + LOCAL_DAY_MS &&
+			strcmp(other->row->record.aircraft, aircraft) == 0 &&
+			was_reached(draft, other, window))
+			return true;
+	}
+	return false;
+}
+
+static time_ms read_own_length(struct plan_draft *draft,
+	const struct half *landing, time_ms assumed_ms)
+{
+	const struct known_row *row = landing->row;
+	const struct half *next = landing->old_neighbour;
+	bool has_next = next == NULL || (need_history(draft, next) &&
+						next->row->change_count > 0);
+
+	if (!need_history(draft, landing) || row->change_count == 0 ||
+		!has_next)
+		return row->own_ms;
+
+	for (size_t i = row->change_count; i-- > 0;) {
+		const struct known_change *window = &row->changes[i];
+
+		if ((i == 0 || window->cause == PERCH_OP_AMEND ||
+			    window->cause == PERCH_OP_EXTEND) &&
+			!was_turnaround(draft, landing, window, assumed_ms))
+			return window->end - window->start;
+	}
+	return assumed_ms;
+}
+
+time_ms past_own_length(struct plan_draft *draft, const struct half *landing)
+{
+	const struct half *pair = landing->pair;
+	time_ms whole_ms = landing->old.end - landing->old.start,
+		own_ms = landing->row->own_ms;
+	time_ms assumed_ms =
+		pair == NULL
+			? whole_ms
+			: stop_assumed_length(pair->old.end - pair->old.start,
+				  landing->port->record.duration);
+
+	if (own_ms == 0 || own_ms > assumed_ms)
+		own_ms = read_own_length(draft, landing, assumed_ms);
+	return earlier_of(own_ms, whole_ms);
+}
+
+struct plan_slot past_booked_slot(const struct half *half)
+{
+	const struct known_row *row = half->row;
+	bool is_logged =
+		row->planned_port != NULL &&
+		(row->planned_port != row->port || !half_is_planned(half));
+	struct plan_slot slot = {
+		.start = is_logged ? row->planned_start : half->old.start,
+		.length_ms = half->old.end - half->old.start};
+
+	SET_TEXT(slot.port,
+		is_logged ? row->planned_port->record.name : row->record.port);
+	SET_TEXT(slot.pad, is_logged ? row->planned_pad : row->record.pad);
+	return slot;
+}
+
+const struct half *past_last_landing(
+	struct plan_draft *draft, const char *aircraft)
+{
+	const struct half *last = NULL;
+
+	if (aircraft[0] == '\0' || !draft_spend(draft, draft->facts->row_count))
+		return NULL;
+	for (size_t i = 0; i < draft->facts->row_count; i++) {
+		const struct half *half = &draft->halves[i];
+
+		if (half->row->record.state == PERCH_RELEASED &&
+			half->old.start > draft->now - LOCAL_DAY_MS &&
+			(last == NULL || half->old.start > last->old.start) &&
+			strcmp(half->aircraft, aircraft) == 0)
+			last = half;
+	}
+
+	/* A diversion can begin before the window of an early take-off. */
+	if (last != NULL && last->movement == PERCH_DEPARTURE)
+		last = last->pair;
+	return half_is_landing(last) &&
+			       last->row->record.state == PERCH_RELEASED
+		       ? last
+		       : NULL;
+}

@@ -1,0 +1,231 @@
+/* plan/price.c -- a plan's operations, with their prices, and its cost. */
+#include "plan/internal.h"
+
+/* ---- operations ---- */
+
+#define LIMITS(from)                                                           \
+	.price_max = (from)->price, .hourly_max = (from)->hourly,              \
+	.currency = (from)->currency, .notice_max = (from)->notice,            \
+	.alternate_price_max = (from)->alternate_price,                        \
+	.alternate_hourly_max = (from)->alternate_hourly,                      \
+	.alternate_currency = (from)->alternate_currency
+
+static enum perch_err write_reserve(struct perch_tx *tx,
+	const struct plan_wish *wish, const struct plan_window *window,
+	const struct plan_price *price)
+{
+	bool is_flight = wish->halves[1].port[0] != '\0';
+	bool is_take_off = is_flight && window->movement == PERCH_DEPARTURE;
+
+	tx->pairs += is_take_off;
+	return perch_tx_reserve(
+		tx, &(struct perch_reserve){window->port, window->pad,
+			    window->start, window->end, window->aircraft,
+			    .pair = is_flight ? tx->pairs : 0,
+			    .movement = window->movement, .tier = wish->tier,
+			    .alternate_port =
+				    is_take_off ? NULL : wish->alternate_port,
+			    .alternate_pad =
+				    is_take_off ? NULL : wish->alternate_pad,
+			    LIMITS(price)});
+}
+
+static enum perch_err write_change(struct perch_tx *tx,
+	const struct plan_step *step, const struct plan_price *price)
+{
+	const struct plan_window *to = &step->after;
+	const struct perch_id *id = &step->before.id;
+
+	switch (step->kind) {
+	case PERCH_OP_AMEND:
+		return perch_tx_amend(
+			tx, &(struct perch_amend){id, step->version, to->pad,
+				    to->start, to->end, LIMITS(price)});
+	case PERCH_OP_EXTEND:
+		return perch_tx_extend(
+			tx, id, to->end, price->price, price->currency);
+	case PERCH_OP_REASSIGN:
+		return perch_tx_reassign(tx, id, step->version, to->aircraft);
+	case PERCH_OP_SPLIT:
+		return perch_tx_split(tx, id);
+	case PERCH_OP_JOIN:
+		return perch_tx_join(tx, id, &step->other);
+	default:
+		CHECK(step->kind == PERCH_OP_CANCEL);
+		return perch_tx_cancel(tx, id);
+	}
+}
+
+enum perch_err plan_write(struct perch_tx *tx, const struct plan *plan,
+	size_t index, bool takes_any_price)
+{
+	static const struct plan_price any = {
+		PRICE_ANY, PRICE_ANY, HORIZON_MS, "", PRICE_ANY, PRICE_ANY};
+	enum perch_err err = PERCH_OK;
+
+	CHECK(index < plan->tx_count);
+	for (size_t i = 0; i < plan->txs[index].count && err == PERCH_OK; i++) {
+		const struct plan_step *step =
+			&plan->steps[plan->txs[index].first + i];
+		const struct plan_price *price =
+			takes_any_price ? &any : &step->price;
+
+		err = step->kind == PERCH_OP_RESERVE
+			      ? write_reserve(tx,
+					&plan->flights[step->flight].wish,
+					&step->after, price)
+			      : write_change(tx, step, price);
+	}
+	return err;
+}
+
+void plan_set_price(struct plan_step *step, const struct perch_outcome *quote,
+	const struct perch_outcome *granted)
+{
+	struct plan_price *price = &step->price;
+	bool moves = step->before.start != step->after.start ||
+		     strcmp(step->before.pad, step->after.pad) != 0;
+
+	*price = (struct plan_price){0};
+	if (step->kind != PERCH_OP_RESERVE && step->kind != PERCH_OP_AMEND &&
+		step->kind != PERCH_OP_EXTEND)
+		return;
+	if (quote != NULL) {
+		*price = (struct plan_price){quote->price, quote->hourly,
+			quote->notice,
+			.alternate_price = quote->alternate_price,
+			.alternate_hourly = quote->alternate_hourly,
+			.forfeit = moves ? quote->forfeit : 0};
+		SET_TEXT(price->currency, quote->currency);
+		SET_TEXT(price->alternate_currency, quote->alternate_currency);
+	}
+	if (granted != NULL && granted->has_price) {
+		price->price = granted->price;
+		SET_TEXT(price->currency, granted->currency);
+	}
+}
+
+/* ---- the cost ---- */
+
+bool cost_add(struct plan_cost *cost, const char *currency, int64_t more,
+	uint64_t fee)
+{
+	size_t at = 0;
+
+	if (more == 0 && fee == 0)
+		return true;
+	while (at < cost->count &&
+		strcmp(cost->sums[at].currency, currency) != 0)
+		at++;
+	if (at == PLAN_CURRENCIES_MAX)
+		return false;
+
+	cost->count += at == cost->count;
+	SET_TEXT(cost->sums[at].currency, currency);
+	cost->sums[at].more += more + (int64_t)fee;
+	cost->sums[at].fees += fee;
+	return true;
+}
+
+/* No query quotes a cancellation. The terms give its fee exactly if the price
+ * is linear: see "Formulas that are not linear" in reference/prices.md. */
+static uint64_t price_of_time(const struct perch_rate *rate, uint64_t length_ms)
+{
+	const struct record_rate record = {.price = rate->price,
+		.least = rate->least,
+		.hourly = rate->hourly,
+		.minutes = rate->minutes};
+
+	return rate_interpolate(&record, length_ms);
+}
+
+static uint64_t cancellation_fee(
+	const struct perch_reservation *record, time_ms now)
+{
+	const struct perch_terms *terms = record->terms;
+	time_ms until = earlier_of(now, record->end) + terms->rate->notice;
+	uint64_t whole = terms->due + terms->added;
+
+	if (until <= record->start || record->state == PERCH_WAITLISTED)
+		return 0;
+	if (until >= terms->until)
+		return whole;
+
+	uint64_t fee =
+		price_of_time(terms->rate,
+			terms->carried + (uint64_t)(until - record->start)) -
+		price_of_time(terms->rate, terms->carried);
+	return fee < whole ? fee : whole;
+}
+
+/* The price of a reservation after the steps so far. */
+struct running_price {
+	int64_t amount;
+	const char *currency;
+};
+
+static bool has_rate(const struct perch_reservation *record)
+{
+	return record->terms_count > 0 && record->terms->rate_count > 0;
+}
+
+static bool count_step(struct plan_cost *cost, struct running_price *prices,
+	const struct plan_step *step, const struct plan_facts *facts,
+	time_ms now)
+{
+	const struct plan_price *price = &step->price;
+	bool fits = cost_add(cost, price->currency, (int64_t)price->price, 0);
+
+	for (size_t i = 0; i < (step->kind == PERCH_OP_CANCEL ? 2u : 1u); i++) {
+		const struct known_row *row = known_find_row(
+			facts, i == 0 ? &step->before.id : &step->other);
+		if (row == NULL)
+			continue;
+
+		struct running_price *old = &prices[row - facts->rows];
+		if (step->kind == PERCH_OP_EXTEND) {
+			old->amount += (int64_t)price->price;
+		} else if (step->kind == PERCH_OP_AMEND) {
+			fits &= cost_add(cost, old->currency, -old->amount,
+				price->forfeit);
+			*old = (struct running_price){
+				(int64_t)price->price, price->currency};
+		} else if (step->kind == PERCH_OP_CANCEL &&
+			   has_rate(&row->record)) {
+			fits &= cost_add(cost, old->currency, -old->amount,
+				cancellation_fee(&row->record, now));
+		}
+	}
+	return fits;
+}
+
+enum err plan_cost(struct plan_cost *out, const struct plan *plan,
+	const struct plan_facts *facts, time_ms now)
+{
+	struct running_price *prices =
+		calloc(facts->row_count + 1, sizeof(*prices));
+	struct plan_cost cost = {0};
+	bool fits = true;
+
+	CHECK(prices != NULL);
+	for (size_t i = 0; i < facts->row_count; i++) {
+		const struct perch_reservation *record = &facts->rows[i].record;
+
+		prices[i] =
+			has_rate(record)
+				? (struct running_price){(int64_t)(record->terms
+									   ->due +
+								   record->terms
+									   ->added),
+					  record->terms->rate->currency}
+				: (struct running_price){0, ""};
+	}
+	for (size_t i = 0; i < plan->step_count && fits; i++)
+		fits = count_step(&cost, prices, &plan->steps[i], facts, now);
+	free(prices);
+
+	if (!fits)
+		return ERR_FULL;
+	*out = cost;
+	return ERR_OK;
+}

@@ -1,0 +1,184 @@
+/* plan/select.c -- find the flights that a request selects. */
+#include "plan/internal.h"
+
+bool select_is_explicit(const struct plan_request *request)
+{
+	return request->action == PLAN_AMEND ||
+	       (request->scope == PLAN_FLIGHT && !request->is_series);
+}
+
+static void pick(struct halves *list, struct half *first)
+{
+	if (!first->is_marked)
+		halves_add(list, first);
+	first->is_marked = true;
+}
+
+/* True for the first half of a flight that a wider selection can include. */
+static bool is_candidate(const struct plan_draft *draft, struct half *half)
+{
+	return half == half_first(half) && half->aircraft[0] != '\0' &&
+	       half->row->record.state != PERCH_WAITLISTED &&
+	       half_is_dropped(half) == (draft->request->action == PLAN_REBOOK);
+}
+
+static int by_aircraft(const void *a, const void *b)
+{
+	int order = strcmp((*(struct half *const *)a)->aircraft,
+		(*(struct half *const *)b)->aircraft);
+
+	return order != 0 ? order : halves_by_start(a, b);
+}
+
+/* A working day goes on after midnight, until the aircraft's next long stop. */
+static void add_rest_of_day(
+	struct plan_draft *draft, struct halves *list, const struct half *named)
+{
+	time_ms from = named->old.start, landed = from;
+	time_ms midnight = local_day(&named->port->clock, from).until;
+	struct halves later = {0};
+
+	for (size_t i = 0; i < draft->facts->row_count && draft_spend(draft, 2);
+		i++) {
+		struct half *half = &draft->halves[i];
+
+		if (half->old.start >= from &&
+			half->old.start <
+				latest_of(midnight, from + LOCAL_DAY_MS) &&
+			is_candidate(draft, half) &&
+			(draft->request->scope == PLAN_FLEET ||
+				strcmp(half->aircraft, named->aircraft) == 0))
+			halves_add(&later, half);
+	}
+	halves_sort(&later, by_aircraft);
+
+	for (size_t i = 0; i < later.count && draft_spend(draft, 30); i++) {
+		struct half *half = later.items[i];
+
+		if (i > 0 && strcmp(half->aircraft,
+				     later.items[i - 1]->aircraft) != 0)
+			landed = from;
+		if (half->old.start >= midnight &&
+			port_is_night(named->port, landed, half->old.start))
+			continue;
+		pick(list, half);
+		landed = (half->pair != NULL ? half->pair : half)->old.start;
+	}
+	free(later.items);
+}
+
+static bool has_same_route(const struct half *one, const struct half *other)
+{
+	if (one->port != other->port || one->movement != other->movement ||
+		strcmp(one->aircraft, other->aircraft) != 0)
+		return false;
+	if (one->pair == NULL || other->pair == NULL)
+		return one->pair == other->pair;
+	return strcmp(past_booked_slot(one->pair).port,
+		       past_booked_slot(other->pair).port) == 0;
+}
+
+/* Add the flights that repeat one with this start. False: there is none. */
+static bool add_copies(struct plan_draft *draft, struct halves *list,
+	const struct half *first, time_ms start)
+{
+	bool has_copy = false;
+
+	for (size_t i = 0; i < draft->facts->row_count && draft_spend(draft, 2);
+		i++) {
+		struct half *half = &draft->halves[i];
+
+		if (half->port == first->port && half->old.start > start &&
+			half != first &&
+			port_time_of_day(half->port, half->old.start) ==
+				port_time_of_day(half->port, start) &&
+			is_candidate(draft, half) &&
+			has_same_route(half, first)) {
+			pick(list, half);
+			has_copy = true;
+		}
+	}
+	return has_copy;
+}
+
+/* A delayed flight belongs to the series of its former time. */
+static void add_series(
+	struct plan_draft *draft, struct halves *list, const struct half *first)
+{
+	const struct known_row *row = first->row;
+
+	if (!need_record(draft, first) ||
+		add_copies(draft, list, first, first->old.start) ||
+		row->record.version == 1 || !need_history(draft, first))
+		return;
+	for (size_t i = row->change_count; i > 0; i--) {
+		if (add_copies(draft, list, first, row->changes[i - 1].start))
+			return;
+	}
+}
+
+/* Return the half with which a named flight begins, or NULL. */
+static struct half *find_named(
+	struct plan_draft *draft, const struct plan_selected *selected)
+{
+	const struct plan_request *request = draft->request;
+	struct half *half = need_half(draft, &selected->id);
+
+	if (half == NULL && selected->start == 0)
+		draft_note(draft, PLAN_OBSTACLE, NOTE_UNKNOWN_RESERVATION, NULL,
+			NULL)
+			->subject.id = selected->id;
+	if (half == NULL)
+		return NULL;
+
+	const char *aircraft =
+		request->scope == PLAN_FLEET ? "" : half->aircraft;
+	if (request->scope == PLAN_FLEET || aircraft[0] != '\0') {
+		time_ms from = half->old.start;
+
+		if (request->action == PLAN_REPEAT ||
+			request->action == PLAN_REBOOK || request->is_series)
+			(void)need_flights(
+				draft, PLAN_NEED_LOG, aircraft, from);
+		if (!need_flights(draft, PLAN_NEED_FLIGHTS, aircraft, from))
+			return NULL;
+	}
+	if (half->row->record.has_pair)
+		(void)need_half(draft, &half->row->record.pair);
+
+	if (selected->start != 0)
+		return half->old.start == selected->start ? half : NULL;
+	return request->action == PLAN_AMEND ? half : half_first(half);
+}
+
+struct halves select_flights(struct plan_draft *draft)
+{
+	const struct plan_request *request = draft->request;
+	bool is_wider = !select_is_explicit(request);
+	struct halves list = {0};
+
+	for (size_t i = 0; i < request->selected_count; i++) {
+		struct half *named = find_named(draft, &request->selected[i]);
+
+		if (named == NULL || !need_record(draft, named))
+			continue;
+		pick(&list, named);
+		if (is_wider && request->scope != PLAN_FLIGHT)
+			add_rest_of_day(draft, &list, named);
+	}
+
+	size_t count =
+		is_wider && request->is_series && request->action != PLAN_REPEAT
+			? list.count
+			: 0;
+	for (size_t i = 0; i < count; i++)
+		add_series(draft, &list, list.items[i]);
+
+	for (size_t i = 0; i < list.count; i++) {
+		list.items[i]->is_marked = false;
+		(void)need_record(draft, list.items[i]);
+		(void)need_record(draft, list.items[i]->pair);
+	}
+	halves_sort(&list, halves_by_start);
+	return list;
+}

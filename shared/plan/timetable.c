@@ -1,0 +1,232 @@
+/* plan/timetable.c -- which pads are free, with the draft's changes so far. */
+#include "plan/internal.h"
+
+/* An aircraft may stand on a pad without a slot for so long. */
+#define REST_MS (3 * LOCAL_HOUR_MS)
+/* The length of a stop whose next leg is not booked yet. */
+#define ASSUMED_STOP_MS LOCAL_HOUR_MS
+
+/* Remove a block's pads from a set. */
+static void take_block(struct pad_question *question, unsigned *pads,
+	const struct known_block *block)
+{
+	if (*pads == question->pads && (*pads & block->pads) != 0)
+		question->block = *block;
+	*pads &= ~block->pads;
+}
+
+/* On its own pad, a window that keeps its start needs only the time that it
+ * adds. */
+static bool meets(const struct pad_question *question,
+	const struct known_block *block, time_ms gap)
+{
+	const struct half *half = question->half;
+	bool stays =
+		half->row != NULL && question->pads == 1u << half->old.pad &&
+		question->start == half->old.start && !question->only_landings;
+	time_ms start = stays ? half->old.end : question->start;
+
+	return start < question->end && start - gap < block->end &&
+	       block->start < question->end + gap;
+}
+
+unsigned pads_open(struct plan_draft *draft, struct pad_question *question)
+{
+	const struct half *half = question->half;
+	const struct known_port *port = half->port;
+	time_ms gap = port_buffers(port);
+	unsigned pads = question->pads;
+
+	(void)need_timetable(
+		draft, port, question->start - gap, question->end + gap);
+	if (!draft_spend(draft, 10 + port->closed_count + port->refused_count))
+		return pads;
+	for (size_t i = 0; i < port->closed_count; i++) {
+		if (meets(question, &port->closed[i], 0))
+			take_block(question, &pads, &port->closed[i]);
+	}
+
+	for (size_t i = 0; i < port->refused_count; i++) {
+		const struct known_block *block = &port->refused[i];
+		bool is_booked = half->row != NULL &&
+				 block->pad == half->old.pad &&
+				 question->start == half->old.start &&
+				 question->end == half->old.end;
+
+		if (!is_booked && block->start <= question->start &&
+			question->start < block->next_start &&
+			question->end - question->start >=
+				block->end - block->start &&
+			strcmp(block->aircraft, half->aircraft) == 0)
+			take_block(question, &pads, block);
+	}
+	return pads;
+}
+
+/* ---- reservations ---- */
+
+/* A walk over the windows of a port in a period: the timetable's, and in place
+ * of open halves those that are placed. */
+struct window_walk {
+	const struct half *half; /* it and its partner are left out */
+	struct period time;
+	size_t taken, open;
+	struct known_block placed;
+};
+
+static struct window_walk walk_begin(struct plan_draft *draft,
+	const struct half *half, time_ms from, time_ms until)
+{
+	(void)need_timetable(draft, half->port, from, until);
+	return (struct window_walk){half, {from, until},
+		known_seek(half->port, from - half->port->longest_ms)};
+}
+
+static const struct known_block *walk_next(
+	struct plan_draft *draft, struct window_walk *walk)
+{
+	const struct known_port *port = walk->half->port;
+
+	while (walk->taken < port->taken_count &&
+		port->taken[walk->taken].start < walk->time.until &&
+		draft_spend(draft, 2)) {
+		const struct known_block *block = &port->taken[walk->taken++];
+		if (block->end <= walk->time.from)
+			continue;
+
+		const struct half *own = draft_find(draft, &block->id);
+		if (own == NULL || !own->is_open)
+			return block;
+	}
+
+	if (walk->open == 0 && !draft_spend(draft, draft->open.count / 2))
+		return NULL;
+	while (walk->open < draft->open.count) {
+		const struct half *own = draft->open.items[walk->open++];
+
+		if (own->port != port || own->kept.start >= walk->time.until ||
+			own->kept.end <= walk->time.from || !own->is_placed ||
+			own == walk->half || own == walk->half->partner)
+			continue;
+		walk->placed = (struct known_block){NOTE_TAKEN,
+			port->groups[own->kept.pad], own->kept.start,
+			own->kept.end, .pad = own->kept.pad,
+			.movement = own->movement, .tier = UINT8_MAX};
+		SET_TEXT(walk->placed.aircraft, own->aircraft);
+		(void)draft_spend(draft, 10);
+		return &walk->placed;
+	}
+	return NULL;
+}
+
+static bool is_of_aircraft(
+	const struct known_block *block, const struct half *half)
+{
+	return half->aircraft[0] != '\0' &&
+	       strcmp(block->aircraft, half->aircraft) == 0;
+}
+
+unsigned pads_free(struct plan_draft *draft, struct pad_question *question)
+{
+	const struct half *half = question->half;
+	time_ms gap = port_buffers(half->port);
+	unsigned pads = question->only_landings ? question->pads
+						: pads_open(draft, question);
+	struct window_walk walk = walk_begin(
+		draft, half, question->start - gap, question->end + gap);
+	const struct known_block *block;
+
+	while (pads != 0 && (block = walk_next(draft, &walk)) != NULL) {
+		if ((question->skips_aircraft && is_of_aircraft(block, half)) ||
+			(question->only_landings &&
+				block->movement == PERCH_DEPARTURE) ||
+			(question->displaces && block->tier < half->tier))
+			continue;
+		if (block == &walk.placed || meets(question, block, gap))
+			take_block(question, &pads, block);
+	}
+	return pads;
+}
+
+/* ---- the best pad ---- */
+
+/* Drawbacks of a free pad. Each outweighs all smaller ones together. */
+enum {
+	COST_LATER =
+		1, /* another aircraft needs the pad, and may meet this one */
+	COST_EARLIER = 2, /* another aircraft has landed, and may stay */
+	COST_NO_ROOM = 4, /* there is no time for a turnaround */
+	COST_PRESENT = 8, /* another aircraft is on the pad now */
+};
+
+/* The nearest window on one side of a stop. */
+struct nearest_window {
+	time_ms start; /* 0: there is none */
+	unsigned movement;
+};
+
+static void count_costs(struct plan_draft *draft, unsigned *costs,
+	const struct half *first, const struct half *last)
+{
+	struct nearest_window before[PERCH_PADS_MAX] = {0},
+			      after[PERCH_PADS_MAX] = {0};
+	struct window_walk walk = walk_begin(draft, first,
+		first->want.start - REST_MS, last->want.end + REST_MS);
+	const struct known_block *block;
+	bool stays = half_is_landing(last);
+
+	while ((block = walk_next(draft, &walk)) != NULL) {
+		bool is_before = block->start < first->want.start;
+		struct nearest_window *side =
+			is_before ? &before[block->pad] : &after[block->pad];
+
+		if (!is_of_aircraft(block, first) &&
+			(side->start == 0 ||
+				(block->start > side->start) == is_before))
+			*side = (struct nearest_window){
+				block->start, block->movement};
+	}
+
+	for (size_t i = 0; i < PERCH_PADS_MAX; i++) {
+		/* Before its first take-off, this aircraft stands there, too.
+		 */
+		if (before[i].movement == PERCH_ARRIVAL)
+			costs[i] |= COST_EARLIER;
+		else if (before[i].start != 0 && half_is_take_off(first))
+			costs[i] |= COST_LATER;
+		if (after[i].start != 0 &&
+			(stays || after[i].movement == PERCH_DEPARTURE))
+			costs[i] |= COST_LATER;
+		if (after[i].start != 0 && stays &&
+			after[i].start < last->want.end + ASSUMED_STOP_MS)
+			costs[i] |= COST_NO_ROOM;
+	}
+}
+
+int pads_best(struct plan_draft *draft, const struct half *first,
+	const struct half *last, unsigned pads)
+{
+	const struct known_port *port = first->port;
+	unsigned costs[PERCH_PADS_MAX] = {0};
+	int best = NO_PAD;
+
+	CHECK(pads != 0);
+	if ((pads & (pads - 1)) != 0)
+		count_costs(draft, costs, first, last);
+	for (size_t i = 0; i < port->present_count; i++) {
+		if (!is_of_aircraft(&port->present[i], first))
+			costs[port->present[i].pad] |= COST_PRESENT;
+	}
+
+	for (size_t i = 0; i < port->record.pads_count; i++) {
+		int pad = (int)((draft->request->first_pad %
+						port->record.pads_count +
+					i) %
+				port->record.pads_count);
+
+		if ((pads >> pad & 1) != 0 &&
+			(best == NO_PAD || costs[pad] < costs[best]))
+			best = pad;
+	}
+	return best;
+}
