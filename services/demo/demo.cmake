@@ -9,7 +9,7 @@ target_link_libraries(perch-traffic perch_client perch_service)
 
 add_executable(perch-fleet ${demo}/fleet/main.c ${demo}/fleet/ledger.c
 	${demo}/fleet/dispatch.c ${demo}/fleet/pilot.c)
-target_link_libraries(perch-fleet perch_client perch_service perch_mavlink)
+target_link_libraries(perch-fleet perch_plan perch_service perch_mavlink)
 add_dependencies(programs perch-relay perch-traffic perch-fleet)
 
 # The target `demo` has only the programs that the demo starts without options.

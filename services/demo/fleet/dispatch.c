@@ -3,10 +3,12 @@
 #include "fleet.h"
 
 #include <math.h>
+#include <perch/policy.h>
 #include <string.h>
 
 #include "base/check.h"
 #include "mavlink/position.h"
+#include "plan/stop.h"
 #include "service/log.h"
 
 #define CURRENCY "JPY"
@@ -26,7 +28,8 @@ enum { TAKE_OFF, LANDING, HOLD };
 struct fleet_leg {
 	const struct perch_port *ports[2];
 	struct perch_reserve halves[2];
-	const struct perch_logged_flight *held; /* landing to extend, or NULL */
+	bool holds; /* the landing `before` is extended up to the take-off */
+	struct perch_reservation before;
 };
 
 static time_ms later_of(time_ms a, time_ms b)
@@ -85,8 +88,7 @@ static bool plan(const struct demo_fleet *fleet,
 	const struct perch_port *origin = fleet_port(fleet, from);
 
 	*leg = (struct fleet_leg){
-		.ports = {origin, fleet_port(fleet, to->port)},
-		.held = is_booked ? before : NULL};
+		.ports = {origin, fleet_port(fleet, to->port)}};
 	if (origin == NULL || leg->ports[LANDING] == NULL)
 		return false;
 
@@ -123,16 +125,19 @@ static bool plan(const struct demo_fleet *fleet,
 
 static void write_leg(struct perch_tx *tx, const struct fleet_leg *leg)
 {
-	const struct perch_port *origin = leg->ports[TAKE_OFF];
+	static const struct perch_outcome limits = {
+		.has_quote = true, .price = PRICE_MAX, .currency = CURRENCY};
 	time_ms end =
-		leg->halves[TAKE_OFF].start - origin->before - origin->after;
+		stop_end(leg->ports[TAKE_OFF], leg->halves[TAKE_OFF].start);
 
 	perch_tx_start(tx, PERCH_ALL);
 	CHECK(perch_tx_pair(tx, &leg->halves[TAKE_OFF],
 		      &leg->halves[LANDING]) == PERCH_OK);
-	if (leg->held != NULL && leg->held->end < end)
-		CHECK(perch_tx_extend(tx, &leg->held->reservation, end,
-			      PRICE_MAX, CURRENCY) == PERCH_OK);
+	if (leg->holds && leg->before.end < end)
+		CHECK(stop_write(tx, &leg->before, end, perch_now()) ==
+			PERCH_OK);
+	if (tx->op_count > HOLD)
+		CHECK(perch_tx_agree(tx, HOLD, &limits) == PERCH_OK);
 }
 
 /* Book a leg, on other pads if its own are refused. Dry runs find them, so an
@@ -161,7 +166,7 @@ static const char *book(
 
 		/* Without its hold, the aircraft waits in the hangar. */
 		if (op != LANDING)
-			leg->held = NULL;
+			leg->holds = false;
 		if (op >= HOLD)
 			continue;
 		if (tried[op] == leg->ports[op]->pads_count)
@@ -181,6 +186,9 @@ bool fleet_dispatch(struct demo_fleet *fleet, struct fleet_aircraft *aircraft)
 	if (perch_now() < aircraft->retry_at || !plan(fleet, aircraft, &leg) ||
 		from->start > perch_now() + ahead_ms)
 		return false;
+
+	leg.holds = aircraft->last.has_reservation &&
+		    fleet_read_reservation(fleet, &aircraft->last, &leg.before);
 
 	bool ends_call = aircraft->is_on_call &&
 			 strcmp(to->port, aircraft->route[0].port) == 0;
