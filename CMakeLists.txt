@@ -275,14 +275,14 @@ if(HAS_WEB)
 	set(to ${GEN}/web/page)
 	page_texts(${to}/monitor/ja.js ${from}/index.html ${from}/monitor/main.js)
 	page_texts(${to}/desk/ja.js ${from}/desk/index.html ${from}/desk/main.js)
-	target_link_libraries(perch_web PUBLIC Library::utf8proc)
+	target_link_libraries(perch_web PUBLIC Library::utf8proc Library::cJSON)
 	target_sources(perch_web PRIVATE ${to}/monitor/ja.js ${to}/desk/ja.js)
 	page_files(${page} ${to}/monitor/ja.js ${to}/desk/ja.js
 		${CMAKE_SOURCE_DIR}/services/web/openapi.yaml
 		${CMAKE_SOURCE_DIR}/schemas/messages.json
 		${CMAKE_SOURCE_DIR}/schemas/javascript/codec.mjs)
 	http_routes(web)
-	target_link_libraries(perch_web PUBLIC perch_sheet m)
+	target_link_libraries(perch_web PUBLIC perch_plan perch_sheet m)
 endif()
 
 include(services/demo/demo.cmake)

@@ -55,7 +55,7 @@ airway      header:openssl/core_names.h libssl-dev             openssl-devel    
 airway      header:cjose/cjose.h        libcjose-dev           cjose-devel          -
 airway      header:sqlite3.h            libsqlite3-dev         sqlite-devel         sqlite
 mqtt        header:mosquitto.h          libmosquitto-dev       mosquitto-devel      mosquitto
-mqtt,etcd   header:cjson/cJSON.h        libcjson-dev           cjson-devel          cjson
+page,mqtt,etcd header:cjson/cJSON.h     libcjson-dev           cjson-devel          cjson
 etcd        header:curl/curl.h          libcurl4-openssl-dev   libcurl-devel        curl
 qr          header:qrencode.h           libqrencode-dev        qrencode-devel       qrencode
 qr          header:png.h                libpng-dev             libpng-devel         libpng
@@ -342,7 +342,7 @@ fi
 # A command fails without the groups that it needs, and goes on without those
 # that it wants. Extras come along with other packages, but are no reason to ask
 # for a password: few releases have them.
-parts="page airway mqtt mqtt,etcd etcd qr"
+parts="page airway mqtt page,mqtt,etcd etcd qr"
 needs="" wants="" extras=""
 case $word in
 "")

@@ -143,7 +143,7 @@ macro(part name title)
 	endif()
 endmacro()
 
-part(WEB "the page (perch-web)" libmicrohttpd utf8proc)
+part(WEB "the page (perch-web)" libmicrohttpd utf8proc cJSON)
 part(MQTT "the pad driver mqtt" libmosquitto cJSON)
 part(AIRWAY "the port service (perch-airway)" libmicrohttpd cjose SQLite
 	OpenSSL3 PERCH_MQTT)

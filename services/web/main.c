@@ -24,6 +24,7 @@
 #include "web/api/flight_stream.h"
 #include "web/api/flights.h"
 #include "web/api/metrics.h"
+#include "web/api/plan.h"
 #include "web/model/probes.h"
 #include "web/api/proofs.h"
 #include "server.h"
@@ -193,6 +194,7 @@ static void take_event(const struct perch_event *event)
 	flights_take(&web, event);
 	flight_stream_take(&web, event);
 	downloads_take(&web, event);
+	plans_take(&web, event);
 	controllers_take(&web, event);
 	probes_take(&web, event);
 	readings_take(&web.readings, web.monitor.client, event);
@@ -211,7 +213,8 @@ static time_ms next_timeout(void)
 		wait_ms = http_ms;
 	if (wait_ms > tick_ms)
 		wait_ms = tick_ms;
-	if ((archive_is_busy(&web) || downloads_are_busy(&web)) &&
+	if ((archive_is_busy(&web) || downloads_are_busy(&web) ||
+		    plans_are_busy(&web)) &&
 		wait_ms > ARCHIVE_MS)
 		wait_ms = ARCHIVE_MS;
 	if (web.controller != NULL && wait_ms > CONTROL_MS)
@@ -258,6 +261,7 @@ static void run(int signal_fd, int wake_fd)
 		access_work(&web);
 		archive_work(&web);
 		downloads_work(&web);
+		plans_work(&web);
 		probes_work(&web);
 		flight_stream_work(&web);
 		readings_work(

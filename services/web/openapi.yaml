@@ -448,8 +448,8 @@ paths:
       summary: Dry run of several transactions, each on the result of the previous one
       description: >-
         The body is up to 64 byte strings of msgpack in a row, 128 KiB at most. Each is
-        an encoded `tx` of mode 0, with up to 64 operations `reserve`, `amend`, `extend`
-        or `confirm`. The results end after the first refusal. If the series is too large, they end
+        an encoded `tx` of mode 0, with up to 64 operations `reserve`, `amend`, `extend`,
+        `confirm`, `cancel`, `reassign`, `split` or `join`. The results end after the first refusal. If the series is too large, they end
         early, or with a whole transaction that is refused with `full`.
       requestBody:
         required: true
@@ -465,6 +465,29 @@ paths:
                 properties:
                   as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
                   results: {type: array, items: {$ref: "#/components/schemas/DryRun"}, description: "the result of each transaction, in the order of the request"}
+        "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
+        "403": {$ref: "#/components/responses/Error"}
+        "413": {$ref: "#/components/responses/Error"}
+        "415": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
+  /api/v1/plan:
+    post:
+      summary: The transactions that book or change flights, with their turnarounds
+      description: >-
+        The planner of the wallet and the desk chooses pads and times, and a dry run finds the prices.
+        Nothing changes until you sign the transactions. The answer has no proof, and is no promise.
+        The body has up to 512 KiB; its type can also be `application/octet-stream`. An unknown field is an error.
+        A request that takes too much work gets 413 with the error `too_large`: split it.
+      parameters:
+        - {name: lang, in: query, schema: {type: string, enum: [en, ja]}, description: language of the notes}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/PlanRequest"}}}
+      responses:
+        "200":
+          description: the plan, also if it has obstacles
+          content: {application/json: {schema: {$ref: "#/components/schemas/Plan"}}}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "403": {$ref: "#/components/responses/Error"}
@@ -1343,6 +1366,161 @@ components:
               amount: {type: integer, description: "the fee, in `currency`"}
               currency: {type: string, description: "currency code, like JPY; empty: not named"}
 
+    PlanRequest:
+      type: object
+      description: a field that is missing or null is 0, false or empty
+      required: [wallet, action]
+      properties:
+        wallet: {$ref: "#/components/schemas/Hash", description: "the key that will sign: an operator's, or that of its device"}
+        action: {type: string, enum: [book, import, repeat, rebook, delay, amend, cancel, reassign], description: "`book` and `import` take `flights`; the others take `selected`"}
+        flights: {type: array, items: {$ref: "#/components/schemas/PlanWish"}, description: "the flights to book, 2,000 at most; `import` leaves out those that are booked already"}
+        changes: {type: string, enum: [ask, keep, apply, add], description: "`import`, if a row differs from its booked flight: keep that flight, change it, or add the row. The default `ask` keeps it, but a row that may be a further flight is an obstacle"}
+        searches: {type: boolean, description: "`book`: take the first free times from the wished ones on"}
+        step_ms: {type: integer, description: "between the times that a search tries; 0: a minute"}
+        selected:
+          type: array
+          description: "reservations of up to 2,000 booked flights"
+          items:
+            type: object
+            required: [reservation]
+            properties:
+              reservation: {$ref: "#/components/schemas/Id", description: "either half of a flight, or a single slot"}
+              start: {type: integer, format: int64, description: "to finish an interrupted delay: the reservation moves alone, and only if it still has this start"}
+        scope: {type: string, enum: [flight, day, fleet], description: "`day` also selects the rest of the aircraft's working day, and `fleet` that time of all aircraft; default: `flight`"}
+        is_series: {type: boolean, description: also select the same flights on later days}
+        by_ms: {type: integer, description: "`delay` and `amend`: so much later; negative: earlier"}
+        pads: {type: array, items: {type: string}, description: "`delay` of one flight: the new pads of take-off and landing; `amend`: the new pad. Empty: the same pad"}
+        length_ms: {type: integer, description: "`amend`: the new length; 0: the same"}
+        aircraft: {type: string, description: "`reassign`: the aircraft that takes over"}
+        weekdays: {type: integer, description: "`repeat`: a bit for each day; bit 0 is Monday"}
+        last_date: {type: integer, format: int64, description: "`repeat`: the last local date, as its midnight in UTC"}
+        skips_days: {type: boolean, description: "`repeat`: leave out an aircraft's day that has an obstacle"}
+        holds_nights: {type: boolean, description: also hold and pay the pad overnight}
+        changes_pads: {type: boolean, description: a booked stop may move to a free pad}
+        allows_jumps: {type: boolean, description: people carry the aircraft where its legs do not meet}
+        is_carried: {type: boolean, description: "people always carry the aircraft: allow any pad, and hold no stop"}
+        only_warns: {type: boolean, description: "hold no stop, and only warn of the stops' obstacles"}
+        is_one_by_one: {type: boolean, description: "a transaction for each flight, where possible"}
+        first_pad: {type: integer, description: "the first of equally good pads; with random numbers, programs that book at the same moment avoid each other"}
+    PlanWish:
+      type: object
+      required: [halves]
+      properties:
+        aircraft: {type: string, description: id of the aircraft}
+        halves:
+          type: array
+          description: "take-off and landing, or a single slot"
+          items:
+            type: object
+            required: [port, start]
+            properties:
+              port: {type: string, description: name of the port}
+              pad: {type: string, description: "name of the pad; empty: any"}
+              start: {type: integer, format: int64, description: "start of the slot, in ms since 1970"}
+              length_ms: {type: integer, description: "length without a turnaround; 0: the port's default"}
+        prefers_pads: {type: boolean, description: other pads will do if these are taken}
+        alternate_port: {type: string, description: port to divert to}
+        alternate_pad: {type: string, description: "pad to divert to; empty: the planner chooses"}
+        tier: {type: integer, description: "priority tier, 0 to 7"}
+        row: {type: integer, description: "its row in a file, for the notes"}
+    PlanWindow:
+      type: object
+      nullable: true
+      required: [reservation, aircraft, port, pad, start, end, movement]
+      properties:
+        reservation: {type: string, nullable: true, description: "id of the reservation; null: not booked yet"}
+        aircraft: {type: string, description: "id of the aircraft, or empty"}
+        port: {type: string, description: name of the port}
+        pad: {type: string, description: "name of the pad, or empty"}
+        start: {type: integer, format: int64, description: "in ms since 1970"}
+        end: {type: integer, format: int64, description: "in ms since 1970"}
+        movement: {type: string, enum: [any, departure, arrival], description: "whether the window is for a take-off, a landing or either"}
+    PlanFlight:
+      type: object
+      required: [status, wish, before, after]
+      properties:
+        status: {type: string, enum: [new, changed, same, flown, missed, moved, differs, left_out], description: "only `new` and `changed` have steps. `left_out`: a note says why. The others were booked before"}
+        wish: {$ref: "#/components/schemas/PlanWish", description: "books this flight, with its planned times"}
+        before: {type: array, items: {$ref: "#/components/schemas/PlanWindow"}, description: "take-off and landing as they are booked; null: no such window"}
+        after: {type: array, items: {$ref: "#/components/schemas/PlanWindow"}, description: the same after the plan}
+    PlanNote:
+      type: object
+      required: [word, level, text, flight, subject, other, detail, is_in_stop, landing, free_pad]
+      properties:
+        word: {type: string, description: "names the note, like `held` or `slot_taken`; later releases can add words"}
+        level: {type: string, enum: [remark, warning, skipped, obstacle], description: "`skipped`: an obstacle for which a day is left out"}
+        text: {type: string, description: "sentences in the language of `lang`; they do not name the subject"}
+        flight: {type: integer, nullable: true, description: "a position in `flights`, from 0"}
+        subject: {$ref: "#/components/schemas/PlanWindow", description: the half that the note is about}
+        other: {$ref: "#/components/schemas/PlanWindow", description: the window that the text names}
+        detail: {type: string, description: "an operator's name, a reason, or empty"}
+        is_in_stop: {type: boolean, description: the obstacle is in a turnaround}
+        landing: {type: string, nullable: true, description: "id of the landing before that turnaround, if it is booked"}
+        free_pad: {type: string, nullable: true, description: "with `changes_pads`, the stop would get this pad"}
+    PlanStep:
+      type: object
+      required: [name, kind, body, flight, is_neighbour, holds_stop, before, after, price]
+      properties:
+        name: {type: string, enum: [reserve, amend, extend, cancel, reassign, split, join], description: name of the operation}
+        kind: {type: integer, description: "`kind` of the `op`"}
+        body: {type: string, description: "`body` of the `op`, in hexadecimal digits; its limits are those of `price`"}
+        flight: {type: integer, nullable: true, description: "the position in `flights` of the flight that it serves"}
+        is_neighbour: {type: boolean, description: it changes a stop next to that flight}
+        holds_stop: {type: boolean, description: it books time for a turnaround}
+        before: {$ref: "#/components/schemas/PlanWindow", description: the window before the step}
+        after: {$ref: "#/components/schemas/PlanWindow", description: the window after the step}
+        price:
+          type: object
+          description: "all 0 if the step is free, or if no dry run has reached it"
+          required: [price, hourly, notice, currency, forfeit, alternate_price, alternate_hourly, alternate_currency]
+          properties:
+            price: {type: integer, description: price of the window}
+            hourly: {type: integer, description: price of an hour of overstay}
+            notice: {type: integer, description: "ms; a cancellation is free until so long before the start"}
+            currency: {type: string, description: "currency code, like JPY; empty: not named"}
+            forfeit: {type: integer, description: "of an `amend`: the part of the old price that stays due"}
+            alternate_price: {type: integer, description: price of the slot at the alternate}
+            alternate_hourly: {type: integer, description: price of an hour of overstay at the alternate}
+            alternate_currency: {type: string, description: currency of the alternate's two prices}
+    Plan:
+      type: object
+      required: [as_of, is_ready, flights, notes, has_night, has_jump, better_ms, cost, refusal, transactions]
+      properties:
+        as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
+        is_ready: {type: boolean, description: "the plan has no obstacle, and its dry run was granted. Sign only such a plan"}
+        flights: {type: array, items: {$ref: "#/components/schemas/PlanFlight"}, description: "the flights that the request names, selects or copies; those of its `flights` keep their positions"}
+        notes: {type: array, items: {$ref: "#/components/schemas/PlanNote"}, description: "remarks, warnings and obstacles"}
+        has_night: {type: boolean, description: "`holds_nights` matters for this request"}
+        has_jump: {type: boolean, description: "`allows_jumps` matters for this request"}
+        better_ms: {type: integer, description: "the next `by_ms` without an obstacle, or 0"}
+        cost:
+          type: array
+          description: "the change of the company's bills, if each window is paid to its end; empty unless the plan is ready"
+          items:
+            type: object
+            required: [currency, more, fees]
+            properties:
+              currency: {type: string, description: "currency code, like JPY; empty: not named"}
+              more: {type: integer, description: "negative: less"}
+              fees: {type: integer, description: the part of `more` that is paid for time given back}
+        refusal:
+          type: object
+          nullable: true
+          description: "the dry run's first refusal. A plan with obstacles is tried only if it is one transaction, and the ledger checks them all"
+          required: [transaction, step, word, receipt]
+          properties:
+            transaction: {type: integer, description: "a position in `transactions`, from 0"}
+            step: {type: integer, description: "a position in its `steps`"}
+            word: {type: string, description: "the refusal, like `quota`"}
+            receipt: {type: string, description: "the transaction's encoded `receipt`, in hexadecimal digits"}
+        transactions:
+          type: array
+          description: "sign each in mode 0, and send it after the previous one is granted. If the plan is not ready, the list ends with the transaction of its `refusal`, or is empty"
+          items:
+            type: object
+            required: [steps]
+            properties:
+              steps: {type: array, items: {$ref: "#/components/schemas/PlanStep"}, description: "its operations, in order"}
     FlightChange:
       type: object
       nullable: true

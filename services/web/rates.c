@@ -20,6 +20,7 @@ static const unsigned open_max[CONCURRENCY_KINDS] = {
 	[CONCURRENCY_POLL] = POLLS_MAX,
 	[CONCURRENCY_ARCHIVE] = ARCHIVE_READERS_MAX,
 	[CONCURRENCY_DOWNLOAD] = DOWNLOADS_MAX,
+	[CONCURRENCY_PLAN] = PLANS_MAX,
 };
 
 /* A /56 has twice the share of a /64, and a /48 four times. */

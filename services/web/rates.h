@@ -22,6 +22,7 @@ enum concurrency {
 	CONCURRENCY_POLL,     /* the answer to another request */
 	CONCURRENCY_ARCHIVE,  /* old blocks */
 	CONCURRENCY_DOWNLOAD, /* a long list from the evaluator */
+	CONCURRENCY_PLAN,     /* the facts of a plan, from the evaluator */
 	CONCURRENCY_KINDS,
 };
 
@@ -33,6 +34,7 @@ enum {
 	POLLS_MAX = 96,
 	ARCHIVE_READERS_MAX = 4,
 	DOWNLOADS_MAX = 4,
+	PLANS_MAX = 8,
 
 	WEB_BUCKETS_MAX = 16384,
 	WEB_SHARE = 8,         /* a client gets one part in so many */

@@ -161,6 +161,7 @@ void web_release(struct http_request *request)
 		web_rates_release(&web_of(request)->rates,
 			&request->ticket.client, own->acquired);
 	own->acquired = CONCURRENCY_NONE;
+	past_clear(&own->past);
 }
 
 struct http_request *web_waiting(const struct web *web, uint64_t ledger_request)

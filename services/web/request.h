@@ -4,6 +4,7 @@
 #ifndef PERCH_WEB_REQUEST_H
 #define PERCH_WEB_REQUEST_H
 
+#include "web/planning/past.h"
 #include "web.h"
 
 /* The latest time of a parameter: the year 2100 ends then. The calendar must
@@ -36,6 +37,7 @@ struct web_request {
 	/* controllers.c: the evaluator that is asked, and how many before it
 	 * have had no heartbeat for too long */
 	unsigned evaluator, silent_count;
+	struct plan_past past; /* plan.c; web_release clears it */
 };
 
 static inline struct web *web_of(const struct http_request *request)

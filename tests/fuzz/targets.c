@@ -323,6 +323,7 @@ const struct fuzz_target fuzz_targets[] = {
 	{"forwarded", fuzz_forwarded},
 	{"op_text", fuzz_op_text},
 	{"lab_link", fuzz_lab_link},
+	{"plan_body", fuzz_plan_body},
 	{"preview", fuzz_preview, .is_slow = true},
 	{"mqtt", fuzz_mqtt, .is_slow = true},
 	{NULL, NULL},

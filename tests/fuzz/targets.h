@@ -58,6 +58,8 @@ void fuzz_mqtt(struct view bytes);
 /* opening_hours.c: a text is refused at a place inside it, or its windows agree
  * with their minutes. */
 void fuzz_opening_hours(struct view bytes);
+/* plan_body.c: a request for a plan is refused, or has possible values. */
+void fuzz_plan_body(struct view bytes);
 /* preview.c: a dry run or a preview of perch-web leaves the state as it was. */
 void fuzz_preview(struct view bytes);
 /* roster.c: a list is refused at one of its lines, without its secrets, or

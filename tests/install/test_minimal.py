@@ -109,7 +109,8 @@ def cmake_names_what_is_missing():
     for option in ("PERCH_WEB", "PERCH_ALL"):
         said = configure(f"-D{option}=ON", code=1)
         assert (
-            "libmicrohttpd-dev), utf8proc (Debian: libutf8proc-dev); or use -DPERCH_WEB=OFF" in said
+            "libmicrohttpd-dev), utf8proc (Debian: libutf8proc-dev), "
+            "cJSON 1.7.13 or later (Debian: libcjson-dev); or use -DPERCH_WEB=OFF" in said
         ), said
         output("cmake", "-U", option, BUILD)
 
@@ -129,6 +130,8 @@ def cmake_follows_the_libraries():
             ("lib/libmicrohttpd.so", ""),
             ("include/utf8proc.h", ""),
             ("lib/libutf8proc.so", ""),
+            ("include/cjson/cJSON.h", "#define CJSON_VERSION_MAJOR 2\n"),
+            ("lib/libcjson.so", ""),
         ):
             (prefix / name).parent.mkdir(parents=True, exist_ok=True)
             (prefix / name).write_text(text)

@@ -44,7 +44,7 @@ OUTSIDE = {
     "curl/": ("services/node",),
     "cjose/": ("services/airway",),
     "sqlite3.h": ("services/airway",),
-    "cjson/": ("services/airway", "services/node", "shared/mqtt"),
+    "cjson/": ("services/airway", "services/node", "services/web", "shared/mqtt"),
     "mosquitto.h": ("shared/mqtt",),
     "openssl/": ("shared/crypto", "shared/consensus", "services/airway"),
     "leveldb/": ("shared/store",),

@@ -519,5 +519,7 @@ def test_a_series_changes_nothing():
         assert codes(first + second + third) == ["granted", "slot_taken"]
         assert codes(second + second) == ["granted", "replay"]
         cancel = msgpack.packb(alice.tx([("op_cancel", {"reservation": bytes(16)})])[1])
-        for body in b"", first[:-1], first * 65, first + cancel:
+        assert codes(first + cancel) == ["granted", "unknown_reservation"]
+        other = msgpack.packb(alice.tx([("op_set_notice", {"port": "naha"})])[1])
+        for body in b"", first[:-1], first * 65, first + other:
             assert ask(body)[0] == 400

@@ -5,7 +5,7 @@ The examples of a page run as one program. A comment `# prints: TEXT` gives the
 next line of its output.
 """
 
-# test: ci needs=airway
+# test: ci needs=airway,web
 
 import json
 import os
@@ -16,6 +16,7 @@ import sys
 import pytest
 
 from cluster import ROOT, Cluster, run, wrap_programs
+from web_client import Web
 
 # The package's `inquire` returns only when the evaluator has all final blocks.
 CATCH_UP = """import datetime, perch, sys
@@ -68,6 +69,14 @@ def test_the_python_examples(cluster):
     program = examples("integrating/clients.md", "Python", "python")
     evaluator = evaluator_of(cluster)
     program = re.sub('KEY@[^"]*', evaluator, program.replace("/tmp/perch", str(cluster.dir)))
+    assert output(cluster, sys.executable, "-Bc", program) == shown(program)
+
+
+def test_the_planning_examples(cluster):
+    program = examples("integrating/planning.md", "Book and change a day", "python")
+    program = program.replace("8080", str(Web(cluster).port)).replace(
+        "/tmp/perch", str(cluster.dir)
+    )
     assert output(cluster, sys.executable, "-Bc", program) == shown(program)
 
 

@@ -149,7 +149,9 @@ static bool only_books(const struct tx *tx)
 		uint64_t kind = tx->ops[i].kind;
 
 		if (kind != OP_RESERVE && kind != OP_AMEND &&
-			kind != OP_EXTEND && kind != OP_CONFIRM)
+			kind != OP_EXTEND && kind != OP_CONFIRM &&
+			kind != OP_CANCEL && kind != OP_REASSIGN &&
+			kind != OP_SPLIT && kind != OP_JOIN)
 			return false;
 	}
 	return tx->mode == TX_MODE_ALL;
@@ -180,7 +182,8 @@ static size_t read_series(
 		if (!only_books(&out[i].body)) {
 			web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 				"a series takes only mode 0, with reserve, "
-				"amend, extend and confirm; for others, use "
+				"amend, extend, confirm, cancel, reassign, "
+				"split and join; for others, use "
 				"/api/v1/simulate");
 			return 0;
 		}

@@ -18,6 +18,7 @@
 #include "contract/keys.h"
 #include "contract/limits.h"
 #include "gen/table.h"
+#include "plan/stop.h"
 #include "service/memory.h"
 
 enum { ROWS_MAX = LIMIT_RESERVATIONS_MAX + 2 * ENDED_ALL_MAX };
@@ -424,13 +425,9 @@ static void take_length(const struct state *state, struct flight_past *past,
 	} else if (past->own_length == 0 && record->pair.size > 0 &&
 		   state_reservation(state,
 			   (const struct id *)record->pair.data, &half)) {
-		/* The booking had a turnaround. Both halves had one
-		 * length. */
-		uint64_t length = half.end - half.start;
-
 		past->own_length =
-			(time_ms)(length > port.duration ? length
-							 : port.duration);
+			stop_assumed_length((time_ms)(half.end - half.start),
+				(time_ms)port.duration);
 	}
 }
 
@@ -628,6 +625,21 @@ bool flight_index_find(const struct flight_index *index, const struct id *id,
 	if (at != TABLE_NONE)
 		read_row(index, at, out);
 	return at != TABLE_NONE;
+}
+
+bool flight_index_next_ended(const struct flight_index *index,
+	const struct key *operator_key, struct ended_cursor *cursor,
+	struct flight_row *out)
+{
+	const struct row_owner *owner = find_owner(index, operator_key);
+
+	if (owner == NULL || cursor->count == owner->ended_count)
+		return false;
+	cursor->row = cursor->count++ == 0
+			      ? owner->ended_first
+			      : row_at(index, cursor->row)->next_ended;
+	read_row(index, cursor->row, out);
+	return true;
 }
 
 bool flight_index_ended_start(const struct flight_index *index,

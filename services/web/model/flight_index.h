@@ -68,6 +68,16 @@ void flight_index_take(struct flight_index *index,
 bool flight_index_find(const struct flight_index *index, const struct id *id,
 	struct flight_row *out);
 
+/* A reader's place among an operator's ended rows. It starts as zero. */
+struct ended_cursor {
+	uint32_t count, row;
+};
+
+/* Write the operator's next ended row; false after the last one. */
+bool flight_index_next_ended(const struct flight_index *index,
+	const struct key *operator_key, struct ended_cursor *cursor,
+	struct flight_row *out);
+
 /* Find an ended take-off whose pad may still obey its order, for the operator
  * and aircraft of `leg`, which is in the index. False: there is none. */
 bool flight_index_ended_start(const struct flight_index *index,
