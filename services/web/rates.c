@@ -163,6 +163,13 @@ void web_rates_charge_nodes(struct web_rates *rates,
 	charge_client(client, cost_us, now);
 }
 
+void web_rates_rest(struct web_rates *rates, uint64_t turn_us, uint64_t now)
+{
+	if (turn_us > HTTP_COST_US_MAX)
+		turn_us = HTTP_COST_US_MAX;
+	token_bucket_charge(&rates->long_turns, &pace, 2 * turn_us, now);
+}
+
 /* ---- concurrency limits ---- */
 
 /* A client may have as many requests open as the limit has left. So no client
@@ -208,6 +215,8 @@ static uint64_t ready_at(
 			  ticket->step == CONCURRENCY_SUBMIT ||
 			  ticket->step == CONCURRENCY_ARCHIVE;
 
+	if (ticket->step == CONCURRENCY_LONG_TURN)
+		return token_bucket_ready_at(&rates->long_turns, &pace);
 	if (ticket->step != CONCURRENCY_NONE &&
 		!is_below_limit(rates, client, ticket->step))
 		return UINT64_MAX;

@@ -17,12 +17,13 @@
  * limit that it is about to count against. */
 enum concurrency {
 	CONCURRENCY_NONE,
-	CONCURRENCY_QUESTION, /* a node's answer */
-	CONCURRENCY_SUBMIT,   /* the same, for a wallet's new transaction */
-	CONCURRENCY_POLL,     /* the answer to another request */
-	CONCURRENCY_ARCHIVE,  /* old blocks */
-	CONCURRENCY_DOWNLOAD, /* a long list from the evaluator */
-	CONCURRENCY_PLAN,     /* the facts of a plan, from the evaluator */
+	CONCURRENCY_QUESTION,  /* a node's answer */
+	CONCURRENCY_SUBMIT,    /* the same, for a wallet's new transaction */
+	CONCURRENCY_POLL,      /* the answer to another request */
+	CONCURRENCY_ARCHIVE,   /* old blocks */
+	CONCURRENCY_DOWNLOAD,  /* a long list from the evaluator */
+	CONCURRENCY_PLAN,      /* the facts of a plan, from the evaluator */
+	CONCURRENCY_LONG_TURN, /* the end of web_rates_rest; never acquired */
 	CONCURRENCY_KINDS,
 };
 
@@ -60,6 +61,7 @@ struct web_rates {
 	unsigned open[CONCURRENCY_KINDS];
 	struct token_bucket throttled; /* all throttled clients together */
 	struct token_bucket nodes;     /* all requests to the nodes */
+	struct token_bucket long_turns;
 };
 
 /* Its context is a struct web_rates. */
@@ -79,6 +81,9 @@ bool web_client_is_wallet(const struct http_client *client);
 /* Charge requests to the nodes, in the unit of WEB_QUESTION_US. */
 void web_rates_charge_nodes(struct web_rates *rates,
 	const struct http_client *client, uint64_t cost_us, uint64_t now);
+/* After a long turn, let nobody have another for twice its time. So many
+ * addresses together cannot stop the thread for longer than one such turn. */
+void web_rates_rest(struct web_rates *rates, uint64_t turn_us, uint64_t now);
 /* Count a request against a concurrency limit, and stop counting it. */
 void web_rates_acquire(struct web_rates *rates,
 	const struct http_client *client, enum concurrency kind);

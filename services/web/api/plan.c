@@ -4,6 +4,9 @@
  * needs the evaluator, the request drops its facts, waits, and begins again
  * with the answers. Each batch of queries and each new attempt is a turn in the
  * server's queue, for which the client pays.
+ *
+ * A plan that needs more than an ordinary turn begins again in a long turn.
+ * All clients together get a third of the thread for those.
  */
 #include "plan.h"
 
@@ -18,9 +21,10 @@
 #include "web/request.h"
 
 enum {
-	TURN_STEPS_MAX = 100000000 / WORK_STEP_NS, /* 100 ms */
-	ROUNDS_MAX = 256,                          /* plans in one turn */
-	QUERY_US = 500, /* the price of a query to the evaluator */
+	TURN_STEPS_MAX = 50000000 / WORK_STEP_NS, /* 50 ms */
+	LONG_TURN_STEPS_MAX = 8 * TURN_STEPS_MAX,
+	ROUNDS_MAX = 256, /* plans in one turn */
+	QUERY_US = 500,   /* the price of a query to the evaluator */
 };
 
 struct plan_attempt {
@@ -28,6 +32,7 @@ struct plan_attempt {
 	const struct plan_body *body;
 	struct fact_sources sources;
 	time_ms now;
+	bool is_long;
 	size_t work, rounds;
 
 	struct plan_facts *facts; /* owned */
@@ -39,7 +44,9 @@ struct plan_attempt {
 
 static size_t work_left(const struct plan_attempt *self)
 {
-	return self->work < TURN_STEPS_MAX ? TURN_STEPS_MAX - self->work : 0;
+	size_t max = self->is_long ? LONG_TURN_STEPS_MAX : TURN_STEPS_MAX;
+
+	return self->work < max ? max - self->work : 0;
 }
 
 /* ERR_NOT_FOUND: the plan needs the evaluator. ERR_FULL: a limit is reached. */
@@ -99,7 +106,7 @@ static bool avoid_refusal(struct plan_attempt *self)
 	const struct plan_trial *trial = self->trial;
 
 	return self->plan.obstacle_count == 0 && trial->refusal.code != 0 &&
-	       self->work < TURN_STEPS_MAX / 2 &&
+	       self->work < LONG_TURN_STEPS_MAX / 2 &&
 	       self->rounds < ROUNDS_MAX / 2 &&
 	       plan_avoid(self->facts, &self->plan.steps[trial->refused_step],
 		       &trial->refusal);
@@ -129,7 +136,7 @@ static enum err attempt(struct plan_attempt *self, struct json *json)
 	return fits ? err : ERR_FULL;
 }
 
-/* ---- waiting for the evaluator ---- */
+/* ---- waiting ---- */
 
 static bool has_place(struct http_request *request)
 {
@@ -151,6 +158,14 @@ static void ask_evaluator(struct http_request *request)
 	request->ticket.step = CONCURRENCY_NONE;
 	http_charge(request, count * QUERY_US);
 	http_wait(request);
+}
+
+static void await_long_turn(struct http_request *request)
+{
+	if (!has_place(request))
+		past_clear(&web_request_of(request)->past);
+	request->ticket.step = CONCURRENCY_LONG_TURN;
+	http_yield(request);
 }
 
 bool plans_are_busy(const struct web *web)
@@ -244,14 +259,22 @@ static void serve_plan(struct http_request *request)
 		.sources = {web->replay.state, web->flights, past, party.key,
 			is_japanese},
 		.now = replay_next_time(&web->replay, clock_wall()),
+		.is_long = request->ticket.step == CONCURRENCY_LONG_TURN,
 	};
 	memcpy(&past->company, &party.key, sizeof(party.key));
 
+	uint64_t began_us = clock_monotonic_us();
 	enum err err = attempt(&self, json);
+	uint64_t ended_us = clock_monotonic_us();
+	if (self.is_long)
+		web_rates_rest(&web->rates, ended_us - began_us, ended_us);
+
 	if (err == ERR_OK)
 		web_answer(request, json);
 	else if (err == ERR_NOT_FOUND)
 		ask_evaluator(request);
+	else if (err == ERR_FULL && !self.is_long)
+		await_long_turn(request);
 	else if (err == ERR_FULL)
 		web_refuse(request, HTTP_CONTENT_TOO_LARGE, "too_large",
 			"the plan takes more work than this server gives one "

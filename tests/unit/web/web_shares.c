@@ -60,6 +60,17 @@ static unsigned take_all(struct http_client client, enum concurrency kind)
 	return count;
 }
 
+TEST(all_addresses_rest_after_a_long_turn)
+{
+	struct http_client fresh = at("192.0.2.1");
+
+	assert_true(may(fresh, CONCURRENCY_LONG_TURN, NOW));
+	web_rates_rest(&rates, 400000, NOW);
+	assert_true(may(fresh, CONCURRENCY_NONE, NOW));
+	assert_false(may(fresh, CONCURRENCY_LONG_TURN, NOW + 790000));
+	assert_true(may(fresh, CONCURRENCY_LONG_TURN, NOW + 810000));
+}
+
 TEST(a_flood_gets_half_of_the_thread_and_delays_nobody_else)
 {
 	struct http_client flood = at("192.0.2.1");
