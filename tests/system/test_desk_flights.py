@@ -310,6 +310,9 @@ def setbacks_are_told(cluster, tab):
 def files_are_saved(tab, cancelled):
     """The statement has the fee that was shown."""
     tab.enter(".files select", DAY[:7])
+    tab.has("[data-lines=due]")
+    tab.click("[data-lines=due]")
+    tab.sees("#statement-lines", "Cancelled or moved too late to be free.")
     for button, text in (
         ("#flight-log", cancelled),
         ("#statement", "JA02,cancelled,due,400,JPY"),
@@ -323,9 +326,7 @@ def files_are_saved(tab, cancelled):
                 for row in csv.DictReader(content.splitlines())
                 if (row["payment"], row["currency"]) == ("due", "JPY")
             )
-            tab.has("#statement-sums p")
-            shown = tab.run("return document.querySelector('#statement-sums').textContent")
-            assert f" {due:,} JPY due" in shown and "JPY disputed" in shown, shown
+            assert f"{due:,}" in tab.read(".sums tfoot td:first-of-type")
 
 
 # ---- the pilot ----

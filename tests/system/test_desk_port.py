@@ -637,7 +637,7 @@ def test_statement_is_the_ports(cluster, web, desk):
     def is_updated():
         shown = desk.read(".sums tfoot td")
         if shown and f"{total:,}" not in shown:  # the evaluator can be a block behind
-            desk.press("#port-sums button")
+            desk.press("#statement-show")
         return f"{total:,}" in shown
 
     until(is_updated, 20, "the sums have the new slot")

@@ -70,9 +70,9 @@ def close_pad(desk):
 
 def read_sums(desk):
     desk.enter(".files select", DAY[:7])
-    desk.press("#port-sums button")
+    desk.press("#statement-show")
     desk.sees(".sums tfoot", "1,100")
-    photograph(desk, "sums", ":has(> #port-sums)")
+    photograph(desk, "sums", ".files")
 
 
 def shell(command):

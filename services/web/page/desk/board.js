@@ -27,13 +27,13 @@ import {
 import {tripTask} from "./board/trip.js";
 import {createCalendar} from "./calendar.js";
 import {callShape} from "./call.js";
-import {createReports} from "./files.js";
 import {createCard} from "./flight_card.js";
 import {flightList, isLive} from "./flight_list.js";
 import {MINUTE, clockOf, ownClock} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {may} from "./party.js";
 import {hitLeg, watchSetbacks} from "./setbacks.js";
+import {createStatement} from "./statement.js";
 import {errorText} from "./signing.js";
 import {createTimeline, daysShape} from "./timeline.js";
 import {isOnPad} from "./turnaround.js";
@@ -139,7 +139,7 @@ export function createBoard(root, desk) {
     jobs = openJobs(desk, draw);
   const timeline = createTimeline(root, {redraw: draw, onPick, onShift});
   const calendarShape = createCalendar(desk, draw),
-    reportsShape = createReports(desk, {operator: desk.party.key.hex}, draw);
+    statement = createStatement(desk, {operator: desk.party.key.hex}, draw);
   // Until the user chooses them, the board follows today and its next flight.
   /** @type {{date?: string, id?: string}} */
   const chosen = {};
@@ -659,8 +659,8 @@ export function createBoard(root, desk) {
       el(
         "section",
         {key: "files", class: "files stack"},
-        el("h2", {}, say("Files and calendar")),
-        reportsShape(),
+        el("h2", {}, say("Statement and calendar")),
+        statement.shape(),
         calendarShape(),
       ),
     );

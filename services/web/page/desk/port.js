@@ -4,7 +4,6 @@ import {get} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
 import {fullName, watchNames} from "../common/names.js";
 import {N_, say} from "../common/words.js";
-import {createReports} from "./files.js";
 import {MINUTE, loadClock} from "./local.js";
 import {createBoard} from "./port/board.js";
 import {createController} from "./port/controller.js";
@@ -13,7 +12,7 @@ import {requestsShape} from "./port/movements.js";
 import {createPads} from "./port/pads.js";
 import {choice, errorText, message} from "./port/parts.js";
 import {createPolicy} from "./port/policy.js";
-import {createSums} from "./port/sums.js";
+import {createStatement} from "./statement.js";
 /** @import {Reservation} from "#openapi" */
 /** @import {Answer, Query} from "../common/answers.d.ts" */
 /** @import {Desk, View} from "./main.js" */
@@ -66,9 +65,8 @@ export function createPort(root, desk) {
   const pads = createPads(view, controller.state),
     policy = createPolicy(view);
   const board = createBoard(root, view, pads);
-  const sums = createSums(port, redraw);
-  const reportsShape = createReports(desk, {port}, redraw, sums.shape);
-  const parts = [loader, controller, pads, policy, sums];
+  const statement = createStatement(desk, {port}, redraw);
+  const parts = [loader, controller, pads, policy, statement];
   /** @type {string | null} */
   let tab = null; // null: the view is hidden. A closure still goes on.
   /** @type {PortDay | null} */
@@ -99,8 +97,8 @@ export function createPort(root, desk) {
         el(
           "section",
           {class: "files stack"},
-          el("h3", {}, say("The month by operator")),
-          reportsShape(),
+          el("h3", {}, say("Statement")),
+          statement.shape(),
         ),
       ),
     ),
