@@ -174,8 +174,11 @@ static bool find_closure(struct perch_op *out, const struct perch_block *block,
 			if (op.kind != PERCH_OP_CLOSE_PAD ||
 				outcome.code != 0 || op.reason[0] == '\0')
 				continue;
+			/* The pads of a whole port count as one closure. */
+			if (count == 0 || strcmp(op.port, out->port) != 0 ||
+				strcmp(op.reason, out->reason) != 0)
+				count++;
 			*out = op;
-			count++;
 			if (strcmp(op.port, r->port) == 0 &&
 				strcmp(op.pad, r->pad) == 0)
 				return true;

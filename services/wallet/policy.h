@@ -117,8 +117,15 @@ bool proposal_copy(struct perch_tx *tx, const struct perch_proposal *proposal);
 
 /* ---- commands/close_pad.c ---- */
 
-/* As wallet_submit. If the transaction closes a pad, repeat it until the pad's
- * reservations are handled. */
+struct closure_pads {
+	size_t count;
+	const char *names[PERCH_PADS_MAX];
+};
+/* Read --pad, or ask for the pads that --all-pads means. Return EXIT_GRANTED,
+ * or the exit code after printing the error. */
+int closure_read_pads(struct wallet *wallet, struct closure_pads *out);
+/* As wallet_submit. If the transaction closes pads, repeat each closure until
+ * the pad's reservations are handled. */
 int closure_submit(struct wallet *wallet, struct perch_tx *tx);
 
 #endif

@@ -251,6 +251,10 @@ void wallet_json_as_of(struct json *json, const struct perch_as_of *as_of);
 /* Return the sentence for a reservation with an open request. */
 const char *wallet_open_request_text(
 	const struct wallet *wallet, const struct perch_reservation *r);
+/* Return the cause of a no-show for which the operator may not be to blame, or
+ * NULL. */
+const char *wallet_no_show_text(
+	const struct wallet *wallet, const struct perch_reservation *r);
 void wallet_print_reservation(
 	const struct wallet *wallet, const struct perch_reservation *r);
 /* Print a state change of a reservation: one JSON object, or two text lines. */

@@ -627,6 +627,7 @@ paths:
       description: >-
         The body is that of /api/v1/simulate, with one `close_pad`, `open_pad`, `set_hours`, `set_price` or `set_holidays`.
         Nothing changes. A `close_pad` of this pad is repeated, as its owner will do.
+        The body may also close up to 16 different pads, or open them, in the mode `all`. The reservations of all those pads are then listed.
         With `set_hours` or `set_holidays`, the port's reservations outside its hours are listed; they stay.
       requestBody:
         required: true
@@ -1317,6 +1318,7 @@ components:
         tier: {type: integer, description: "priority tier, 0 to 7; a higher tier can displace a lower tier"}
         until: {type: integer, description: "held: confirm it before; cleared: end of the clearance; else 0"}
         asked: {type: integer, description: "time of the open request for a clearance, or 0"}
+        unanswered: {type: integer, description: "only in an operator's flights, and in a day's ended movements. Not 0: this `no_show`, or its take-off, asked for a clearance at that time, and got none"}
         airborne: {type: boolean, description: "an arrival whose aircraft may be in the air: its take-off was cleared"}
         on_pad: {type: boolean, description: "a contingent one whose aircraft is on the pad"}
         disputed: {type: boolean, description: "airborne, but a port reports that the aircraft is on the ground there"}
@@ -1532,6 +1534,11 @@ components:
         to: {$ref: "#/components/schemas/State", description: state after the change}
         cause: {type: string, description: "an operation, or `time`"}
         moved: {type: boolean, description: it got another window or pad}
+        port: {type: string, description: "only in a `setback`: the reservation's port just after it"}
+        pad: {type: string, description: "only in a `setback`: the reservation's pad just after it"}
+        start: {type: integer, description: "only in a `setback`: start of the slot just after it, in ms since 1970"}
+        end: {type: integer, description: "only in a `setback`: end of the slot just after it, in ms since 1970"}
+        closed_port: {type: string, description: "only in a `setback` by a transaction that closed pads of a single port: that port"}
         reason: {type: string, description: "only in a `setback` by a closure that gave a reason. If one transaction has closures with different reasons, only a reservation that has stayed on its closed pad has it"}
     Week:
       type: object

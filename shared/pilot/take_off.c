@@ -64,6 +64,10 @@ static void lose_flight(struct pilot *pilot, unsigned state)
 	if (is_armed && (take_off->reservation.flags & PERCH_UNREPORTED) != 0)
 		pilot_status(pilot, "not_cleared",
 			N_("NOT cleared: slot ended; disarm"));
+	else if (flight->lost_state == PERCH_NO_SHOW &&
+		 take_off->reservation.asked != 0)
+		pilot_status(pilot, "not_cleared",
+			N_("NOT cleared: slot ended, port did not answer"));
 	else
 		pilot_status(pilot, "not_cleared",
 			N_("NOT cleared: slot ended, %s"), word);

@@ -149,6 +149,13 @@ def expect_ended(row, count):
 def test_busy_pads():
     """One agreement ends all reservations, by the command or by `approve`."""
     with network(nodes=1) as cluster:
+        fill(cluster, "B", 300)
+        row = agree(
+            cluster, "close-pad", *PAD[:2], "--all-pads", "--reason", "wind", "--until", "+9d"
+        )
+        assert [one["ended"] for one in row["receipts"]] == [0, 300], row
+        agree(cluster, "open-pad", *PAD[:2], "--all-pads")
+
         fill(cluster, "A", 600)
         expect_ended(agree(cluster, "close-pad", *PAD, "--reason", "crane", "--until", "+9d"), 600)
         fill(cluster, "B", 300)

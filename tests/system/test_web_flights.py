@@ -74,7 +74,7 @@ def pages_and_news(cluster, web, alice, bob):
         [("op_reserve", dict(port="haneda", pad="A", tier=1, start=old["start"], end=old["end"]))],
     )
     row = reader.sees(ids[1], state="preempted")
-    assert row["setback"] == row["change"], row
+    assert row["setback"].items() >= row["change"].items(), row
     cluster.wallet("authority", "cancel", ids[2].hex())
     assert reader.sees(ids[2], state="cancelled")["setback"], "not by alice"
 
@@ -131,7 +131,12 @@ def reasons_of_closures(cluster, web, alice, _):
     assert reader.sees(on_b, state="revoked")["setback"]["reason"] == "x" * 64
 
     close((slots[2], "paint"))
-    assert reader.sees(diverted, port="naha")["setback"]["reason"] == "paint"
+    setback = reader.sees(diverted, port="naha")["setback"]
+    assert [setback[name] for name in ("port", "closed_port", "reason")] == [
+        "naha",
+        "haneda",
+        "paint",
+    ]
     cluster.wallet("authority", "cancel", diverted.hex())
     assert "reason" not in reader.sees(diverted, state="cancelled")["setback"]
     haneda.close()

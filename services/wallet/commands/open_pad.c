@@ -1,29 +1,43 @@
 /* wallet/commands/open_pad.c -- `open-pad`: end a pad's closure, or cancel a
  * planned one.
  */
-#include "wallet/wallet.h"
+#include "wallet/policy.h"
 #include "wallet/values.h"
 
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
-	{"pad", "NAME", "name of the pad", NULL, true},
+	{"pad", "NAME", "name of the pad"},
+	{"all-pads", NULL,
+		"all pads of the port in one transaction, in place of --pad; "
+		"needs an evaluator"},
 	{"planned", NULL, "end the planned closure, not the immediate one"},
 	{0},
 };
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
-	if (perch_tx_open_pad(tx, wallet_text(wallet, "port"),
-		    wallet_text(wallet, "pad"),
-		    options_flag(&wallet->options, "planned")) != PERCH_OK)
-		wallet_refuse_values(wallet, "--port --pad");
+	struct closure_pads pads;
+	int code = closure_read_pads(wallet, &pads);
+	if (code != EXIT_GRANTED)
+		return code;
+
+	/* A pad that only another party has closed refuses the operation. */
+	if (pads.count > 1)
+		tx->mode = PERCH_EACH;
+	for (size_t i = 0; i < pads.count; i++) {
+		if (perch_tx_open_pad(tx, wallet_text(wallet, "port"),
+			    pads.names[i],
+			    options_flag(&wallet->options, "planned")) !=
+			PERCH_OK)
+			wallet_refuse_values(wallet, "--port --pad");
+	}
 	return EXIT_GRANTED;
 }
 
 const struct command command_open_pad = {
 	.name = "open-pad",
 	.group = GROUP_CONTROL,
-	.summary = "open a closed pad",
+	.summary = "open a closed pad, or a whole port",
 	.doc = "End your own closure of a pad, or your planned one. The port's "
 	       "controller or the authority must sign this. Neither can end a "
 	       "closure of the other, so the pad may stay closed.",
@@ -31,5 +45,6 @@ const struct command command_open_pad = {
 		    "authority.conf",
 	.settings = own,
 	.granted = N_("your closure is ended"),
+	.one_is_enough = true,
 	.write_tx = write_tx,
 };

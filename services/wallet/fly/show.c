@@ -28,6 +28,8 @@ static void print_step(const struct fly *fly, const struct pilot_action *action,
 	char when[160];
 
 	if (!wallet->json) {
+		if (step == NULL)
+			step = wallet_no_show_text(wallet, r);
 		printf("%s: %s %s  %s\n",
 			action->end == LEG_LANDING
 				? wallet_localize(wallet, "landing")

@@ -607,6 +607,18 @@ const char *wallet_open_request_text(
 				 "start, stay clear");
 }
 
+const char *wallet_no_show_text(
+	const struct wallet *wallet, const struct perch_reservation *r)
+{
+	if (r->state != PERCH_NO_SHOW)
+		return NULL;
+	if (r->movement == PERCH_ARRIVAL && r->has_pair)
+		return wallet_localize(wallet, "ended with its take-off");
+	return r->asked != 0 ? wallet_localize(wallet,
+				       "ended without an answer from the port")
+			     : NULL;
+}
+
 void wallet_print_reservation(
 	const struct wallet *wallet, const struct perch_reservation *r)
 {
@@ -628,6 +640,8 @@ void wallet_print_reservation(
 				"still flies, declare an emergency"));
 	if (r->state == PERCH_CONFIRMED && r->asked != 0)
 		output_line("    %s", wallet_open_request_text(wallet, r));
+	if (wallet_no_show_text(wallet, r) != NULL)
+		output_line("    %s", wallet_no_show_text(wallet, r));
 
 	if ((r->flags & PERCH_DISPUTED) != 0)
 		output_line(

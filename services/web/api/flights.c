@@ -44,8 +44,21 @@ void flights_take(struct web *web, const struct perch_event *event)
 
 /* ---- rows ---- */
 
+static void put_place(struct json *json, const struct setback_place *place)
+{
+	json_text(json, "port", place->port);
+	json_text(json, "pad", place->pad);
+	json_number(json, "start", place->start);
+	json_number(json, "end", place->end);
+	if (place->closed_port[0] != '\0')
+		json_text(json, "closed_port", place->closed_port);
+	if (place->reason[0] != '\0')
+		json_text(json, "reason", place->reason);
+}
+
+/* `place` is NULL unless the change is a setback. */
 static void put_change(struct json *json, const char *name,
-	const struct flight_change *change, const char *reason)
+	const struct flight_change *change, const struct setback_place *place)
 {
 	if (change->height == 0) {
 		json_null(json, name);
@@ -59,8 +72,8 @@ static void put_change(struct json *json, const char *name,
 	json_text(json, "cause",
 		change->cause == 0 ? "time" : op_find(change->cause)->name);
 	json_bool(json, "moved", change->has_moved);
-	if (reason[0] != '\0')
-		json_text(json, "reason", reason);
+	if (place != NULL)
+		put_place(json, place);
 	json_end(json);
 }
 
@@ -75,8 +88,10 @@ static void put_row(struct json *json, const char *name, const struct web *web,
 	describe_text(json, "alternate_port", reservation->alternate_port);
 	describe_text(json, "alternate_pad", reservation->alternate_pad);
 
-	put_change(json, "change", &row->past.last, "");
-	put_change(json, "setback", &row->past.setback, row->past.reason);
+	put_change(json, "change", &row->past.last, NULL);
+	put_change(json, "setback", &row->past.setback, row->past.place);
+	json_number(json, "unanswered",
+		flight_index_unanswered(web->flights, reservation));
 	json_number(json, "booked_in", (int64_t)row->past.booked);
 	json_number(json, "granted_in", (int64_t)row->past.granted);
 	json_number(json, "reassigned_in", (int64_t)row->past.reassigned);

@@ -5,6 +5,7 @@
  */
 #include "preview.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
@@ -21,7 +22,7 @@
 
 enum {
 	AFFECTED_MAX = 1000,
-	CLOSINGS_MAX = 5,         /* each handles up to 256 reservations */
+	CLOSINGS_MAX = 5,         /* per pad; each handles 256 reservations */
 	HOURS_WORK_MAX = 1 << 20, /* about 5 ms */
 };
 
@@ -34,9 +35,10 @@ struct affected {
 	struct affected_one {
 		struct id id;
 		uint64_t start;
+		size_t pad;
 		bool was_contingent;
 		enum preview_effect effect;
-	} items[AFFECTED_MAX + 1];
+	} items[AFFECTED_MAX];
 };
 
 struct preview {
@@ -46,116 +48,157 @@ struct preview {
 	struct tx_view tx;
 	size_t receipt_size;
 	uint8_t receipt[RECEIPT_SCRATCH];
+	struct record_closure closures[RECORD_PORT_PADS_MAX]; /* by pad */
 	struct affected affected;
 };
 
 /* ---- a closure ---- */
 
-/* True if the transaction closes the pad of the preview. */
-static bool closes_pad(const struct preview *self, struct op_close_pad *out)
+/* Return the period that an operation closes. The ledger merges an immediate
+ * closure with the owner's earlier one. */
+static struct record_closure period_of(const struct op_close_pad *op,
+	const struct record_pad *pad, time_ms now)
 {
-	const struct op *op = &self->tx.body.ops[0];
+	struct record_closure period = {
+		.from = op->from == 0 ? (uint64_t)now : op->from,
+		.until = op->until == 0 ? UINT64_MAX : op->until,
+	};
 
-	return op->kind == OP_CLOSE_PAD &&
-	       op_close_pad_decode(out, op->body) == ERR_OK &&
-	       view_equal(out->port, self->port.name) &&
-	       view_equal(out->pad, self->port.pads[self->slot.pad].name);
+	for (size_t i = 0; op->from == 0 && i < pad->closures_count; i++) {
+		const struct record_closure *old = &pad->closures[i];
+
+		if (!old->by_authority && !old->planned &&
+			old->until > period.until)
+			period.until = old->until;
+	}
+	return period;
 }
 
-/* List the pad's first reservations that end after `from`. */
-static void list_pad(struct preview *self, time_ms from)
+/* List the first reservations in a pad's closure. */
+static void list_pad(struct preview *self, size_t pad)
 {
+	const struct record_closure *closure = &self->closures[pad];
 	struct affected *affected = &self->affected;
 	struct record_reservation found;
 	uint64_t cursor = 0;
 
-	while (affected->count <= AFFECTED_MAX &&
-		state_group_next(self->replay->state, self->slot.port,
-			self->slot.pad, 0, &cursor, &found)) {
-		if ((time_ms)found.end > from &&
-			view_equal(found.pad,
-				self->port.pads[self->slot.pad].name))
+	while (affected->is_complete &&
+		state_group_next(self->replay->state, self->slot.port, pad, 0,
+			&cursor, &found) &&
+		found.start < closure->until) {
+		if (found.end <= closure->from ||
+			!view_equal(found.pad, self->port.pads[pad].name))
+			continue;
+		if (affected->count == AFFECTED_MAX)
+			affected->is_complete = false;
+		else
 			affected->items[affected->count++] =
 				(struct affected_one){found.id, found.start,
+					pad,
 					found.state == RESERVATION_CONTINGENT};
 	}
 }
 
-/* True if the receipt is that of a granted closure. */
-static bool read_closed(struct view bytes, struct detail_closed *out)
+/* List the reservations that an operation meets, if it closes a pad of this
+ * port. A single closure counts only for the pad of the preview. */
+static void list_closure(struct preview *self, const struct op *op)
+{
+	struct op_close_pad close;
+
+	if (op->kind != OP_CLOSE_PAD ||
+		op_close_pad_decode(&close, op->body) != ERR_OK ||
+		!view_equal(close.port, self->port.name))
+		return;
+
+	for (size_t pad = 0; pad < self->port.pads_count; pad++) {
+		if (!view_equal(close.pad, self->port.pads[pad].name) ||
+			(self->tx.body.ops_count == 1 && pad != self->slot.pad))
+			continue;
+		self->closures[pad] = period_of(&close, &self->port.pads[pad],
+			state_time(self->replay->state));
+		list_pad(self, pad);
+	}
+}
+
+/* True if this operation of a receipt is a granted closure. */
+static bool read_closed(
+	struct view bytes, size_t index, struct detail_closed *out)
 {
 	static struct receipt receipt;
 
 	return receipt_decode(&receipt, bytes) == ERR_OK &&
-	       receipt.ops_count == 1 &&
-	       receipt.ops[0].code == REFUSAL_GRANTED &&
-	       detail_closed_decode(out, receipt.ops[0].details) == ERR_OK;
+	       index < receipt.ops_count &&
+	       receipt.ops[index].code == REFUSAL_GRANTED &&
+	       detail_closed_decode(out, receipt.ops[index].details) == ERR_OK;
 }
 
-/* Close the pad again for as long as that helps, as its owner will. */
-static void close_again(struct preview *self, struct detail_closed closed)
+/* Repeat one closure alone for as long as that helps, as its owner will. The
+ * dry run is one block, whose limits bound the work for all pads together.
+ * False: the closure was refused. */
+static bool close_again(struct preview *self, size_t index)
 {
 	static uint8_t receipt[RECEIPT_SCRATCH];
+	struct tx_view again = self->tx;
+	struct detail_closed closed;
 
-	for (int i = 1; i < CLOSINGS_MAX && closed.left > 0 &&
-			closed.ended + closed.diverted > 0;
-		i++) {
-		self->tx.body.id.bytes[0]++;
-		size_t size = replay_try_execute(
-			self->replay, &self->tx, receipt, NULL);
-		if (!read_closed(view_of(receipt, size), &closed))
-			return;
+	if (!read_closed(
+		    view_of(self->receipt, self->receipt_size), index, &closed))
+		return false;
+
+	again.body.ops[0] = self->tx.body.ops[index];
+	again.body.ops_count = 1;
+	again.body.id.bytes[1] ^= (uint8_t)index;
+	for (int i = 1; i < CLOSINGS_MAX && closed.left > 0; i++) {
+		again.body.id.bytes[0]++;
+		size_t size =
+			replay_try_execute(self->replay, &again, receipt, NULL);
+		if (!read_closed(view_of(receipt, size), 0, &closed) ||
+			closed.ended + closed.diverted == 0)
+			break;
 	}
+	return true;
 }
 
-/* Return the owner's closure, which may have been merged with an earlier one.
- */
-static struct record_closure own_closure(
-	const struct preview *self, bool is_planned)
+static int compare_affected(const void *left, const void *right)
 {
-	struct record_port port;
-	size_t i = 0;
+	const struct affected_one *a = left, *b = right;
 
-	state_port_at(self->replay->state, self->slot.port, &port);
-	const struct record_pad *pad = &port.pads[self->slot.pad];
-	while (i < pad->closures_count &&
-		(pad->closures[i].by_authority ||
-			pad->closures[i].planned != is_planned))
-		i++;
-	CHECK(i < pad->closures_count);
-	return pad->closures[i];
+	if (a->start != b->start)
+		return a->start < b->start ? -1 : 1;
+	return (a->pad > b->pad) - (a->pad < b->pad);
 }
 
-/* Find what became of the listed reservations. Cut the list at the closure's
- * end, or where the dry run has stopped. */
-static void read_effects(struct preview *self, struct record_closure closure)
+/* Find what became of the listed reservations. Drop those that the dry run has
+ * not reached. */
+static void read_effects(struct preview *self)
 {
 	struct affected *affected = &self->affected;
-	struct view pad = self->port.pads[self->slot.pad].name;
-	size_t i = 0;
+	size_t kept = 0;
 
-	for (; i < affected->count && affected->items[i].start < closure.until;
-		i++) {
-		struct affected_one *one = &affected->items[i];
+	for (size_t i = 0; i < affected->count; i++) {
+		struct affected_one one = affected->items[i];
 		struct record_reservation now;
 
-		if (!state_reservation(self->replay->state, &one->id, &now))
-			one->effect = REVOKED;
-		else if (!view_equal(now.port, self->port.name) ||
-			 !view_equal(now.pad, pad))
-			one->effect = DIVERTED;
+		/* An alternate can be a pad that is closed next. */
+		if (!state_reservation(self->replay->state, &one.id, &now))
+			one.effect = REVOKED;
 		else if (now.state == RESERVATION_CONTINGENT &&
-			 !one->was_contingent)
-			one->effect = CONTINGENT;
+			 !one.was_contingent)
+			one.effect = CONTINGENT;
+		else if (!view_equal(now.port, self->port.name) ||
+			 !view_equal(now.pad, self->port.pads[one.pad].name))
+			one.effect = DIVERTED;
 
-		if (i == AFFECTED_MAX ||
-			(one->effect == STAYS &&
-				awaits_closure(&now, &closure))) {
+		if (one.effect == STAYS &&
+			awaits_closure(&now, &self->closures[one.pad]))
 			affected->is_complete = false;
-			break;
-		}
+		else
+			affected->items[kept++] = one;
 	}
-	affected->count = i;
+
+	affected->count = kept;
+	qsort(affected->items, kept, sizeof(*affected->items),
+		compare_affected);
 }
 
 /* ---- hours ---- */
@@ -201,27 +244,26 @@ static void put_spelled(struct json *json, const struct op *op)
 /* Execute the transaction, and find the reservations that it concerns. */
 static void execute(struct preview *self)
 {
-	time_ms now = state_time(self->replay->state);
-	uint64_t kind = self->tx.body.ops[0].kind;
-	struct op_close_pad op;
-	struct detail_closed closed;
-	bool closes = closes_pad(self, &op);
+	const struct tx *tx = &self->tx.body;
+	uint64_t kind = tx->ops[0].kind;
+	bool has_closed = false;
 
 	self->affected.count = 0;
 	self->affected.is_complete = true;
-	if (closes)
-		list_pad(self, op.from == 0 ? now : (time_ms)op.from);
+	for (size_t i = 0; i < tx->ops_count; i++)
+		list_closure(self, &tx->ops[i]);
 
 	self->receipt_size = replay_try_execute(
 		self->replay, &self->tx, self->receipt, NULL);
-	if (closes && read_closed(view_of(self->receipt, self->receipt_size),
-			      &closed)) {
-		close_again(self, closed);
-		read_effects(self, own_closure(self, op.from != 0));
+	for (size_t i = 0; self->affected.count > 0 && i < tx->ops_count; i++)
+		has_closed |= close_again(self, i);
+	if (has_closed) {
+		read_effects(self);
 		return;
 	}
 
 	self->affected.count = 0;
+	self->affected.is_complete = true;
 	if (kind == OP_SET_HOURS || kind == OP_SET_HOLIDAYS)
 		list_outside(self);
 }
@@ -250,10 +292,47 @@ static void put_affected(struct json *json, const struct monitor *monitor,
 	json_bool(json, "complete", affected->is_complete);
 }
 
+/* Return the pad that an operation closes or opens, or an empty name. */
+static struct view pad_of_op(const struct op *op)
+{
+	struct op_close_pad close;
+	struct op_open_pad open;
+
+	if (op->kind == OP_CLOSE_PAD &&
+		op_close_pad_decode(&close, op->body) == ERR_OK)
+		return close.pad;
+	if (op->kind == OP_OPEN_PAD &&
+		op_open_pad_decode(&open, op->body) == ERR_OK)
+		return open.pad;
+	return view_text("");
+}
+
+/* True if a transaction only closes, or only opens, different pads. */
+static bool is_for_pads(const struct tx *tx)
+{
+	struct view pads[RECORD_PORT_PADS_MAX];
+
+	if (tx->ops_count > RECORD_PORT_PADS_MAX || tx->mode != TX_MODE_ALL)
+		return false;
+
+	for (size_t i = 0; i < tx->ops_count; i++) {
+		pads[i] = pad_of_op(&tx->ops[i]);
+		if (pads[i].size == 0 || tx->ops[i].kind != tx->ops[0].kind)
+			return false;
+		for (size_t k = 0; k < i; k++) {
+			if (view_equal(pads[k], pads[i]))
+				return false;
+		}
+	}
+	return true;
+}
+
 bool preview_admits(const struct tx *tx)
 {
 	uint64_t kind = tx->ops[0].kind;
 
+	if (tx->ops_count > 1)
+		return is_for_pads(tx);
 	return tx->ops_count == 1 &&
 	       (kind == OP_CLOSE_PAD || kind == OP_OPEN_PAD ||
 		       kind == OP_SET_HOURS || kind == OP_SET_PRICE ||
@@ -325,7 +404,8 @@ static bool read_change(struct http_request *request, struct tx_view *out)
 
 	web_refuse(request, HTTP_BAD_REQUEST, "encoding",
 		"a preview takes one close_pad, open_pad, set_hours, set_price "
-		"or set_holidays; /api/v1/simulate takes others");
+		"or set_holidays, or closes or opens several pads; "
+		"/api/v1/simulate takes others");
 	return false;
 }
 

@@ -7,7 +7,6 @@
  */
 #include "flight_index.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -25,6 +24,9 @@ enum { ROWS_MAX = LIMIT_RESERVATIONS_MAX + 2 * ENDED_ALL_MAX };
 
 /* A device can begin to move so long after the end of its clearance. */
 enum { ORDER_MS = 60000 };
+
+/* A port has this long to answer a request, as in the rules for fees. */
+enum { PORT_ANSWER_MS = 2 * 60 * 1000 };
 
 struct indexed_row {
 	struct id id;
@@ -70,6 +72,10 @@ struct flight_index {
 	struct arena arena;    /* memory of the table and the owners */
 	uint8_t journal[1024]; /* undo log of the arena, never read */
 };
+
+_Static_assert(4 * sizeof(struct indexed_row) <=
+		       sizeof(((struct flight_index *)0)->journal),
+	"an arena saves a quarter of its journal at most");
 
 static struct indexed_row *row_at(const struct flight_index *index, uint32_t at)
 {
@@ -142,6 +148,7 @@ static void drop_oldest(struct flight_index *index, struct row_owner *owner)
 	owner->dropped = row->number;
 	unlist(owner, row);
 	free(row->ended);
+	free(row->past.place);
 	table_remove(index->rows, at);
 }
 
@@ -271,6 +278,37 @@ static bool is_urgent_change(const struct transition *change)
 		       change->cause != OP_DEPARTED);
 }
 
+/* ---- requests without an answer ---- */
+
+/* A pilot who gives up after the port's time to answer has still asked. */
+static void update_unanswered(struct flight_past *past,
+	const struct record_reservation *record, time_ms now)
+{
+	if (record->asked != 0 && past->unanswered == 0)
+		past->unanswered = (time_ms)record->asked;
+	if (record->asked == 0 &&
+		(now < past->unanswered + PORT_ANSWER_MS ||
+			now < (time_ms)record->start + PORT_ANSWER_MS))
+		past->unanswered = 0;
+}
+
+static void take_unanswered(const struct flight_index *index,
+	struct flight_past *past, const struct transition *change)
+{
+	const struct record_reservation *record = &change->record;
+
+	if (change->to == RESERVATION_CLEARED || past->last.has_moved)
+		past->unanswered = 0;
+	if (change->to != RESERVATION_NO_SHOW ||
+		record->movement != PERCH_ARRIVAL || record->pair.size == 0)
+		return;
+
+	uint32_t take_off = table_find(index->rows, record->pair.data);
+	past->unanswered = take_off == TABLE_NONE
+				   ? 0
+				   : row_at(index, take_off)->past.unanswered;
+}
+
 /* ---- blocks ---- */
 
 static bool is_setback(const struct transition *change, bool is_own)
@@ -324,20 +362,46 @@ static struct view closure_reason(
 	return reason;
 }
 
+/* Return the port of a transaction's closures. It is empty if they differ. */
+static struct view closure_port(const struct tx *tx)
+{
+	struct view port = view_text("");
+	struct op_close_pad op;
+
+	for (size_t i = 0; i < tx->ops_count; i++) {
+		if (tx->ops[i].kind != OP_CLOSE_PAD ||
+			op_close_pad_decode(&op, tx->ops[i].body) != ERR_OK)
+			continue;
+		if (port.size > 0 && !view_equal(op.port, port))
+			return view_text("");
+		port = op.port;
+	}
+	return port;
+}
+
 /* A transition names its transaction, but not the operation in it. */
 static void take_setback(struct flight_past *past,
 	const struct transition *change, const struct tx *tx)
 {
+	const struct record_reservation *record = &change->record;
+	struct setback_place *place = realloc(past->place, sizeof(*place));
+
+	CHECK(place != NULL);
+	past->place = place;
 	past->setback = past->last;
-	past->reason[0] = '\0';
+	*place = (struct setback_place){
+		.start = (time_ms)record->start, .end = (time_ms)record->end};
+	convert_text(place->port, sizeof(place->port), record->port);
+	convert_text(place->pad, sizeof(place->pad), record->pad);
 	if (tx == NULL || change->cause != OP_CLOSE_PAD)
 		return;
 
 	struct view reason = closure_reason(tx, NULL);
 	if (reason.size == 0 && !past->last.has_moved)
-		reason = closure_reason(tx, &change->record);
-	snprintf(past->reason, sizeof(past->reason), "%.*s", (int)reason.size,
-		(const char *)reason.data);
+		reason = closure_reason(tx, record);
+	convert_text(place->reason, sizeof(place->reason), reason);
+	convert_text(place->closed_port, sizeof(place->closed_port),
+		closure_port(tx));
 }
 
 /* `tx`: the transaction that has caused the change, or NULL. */
@@ -370,6 +434,7 @@ static void take_change(struct flight_index *index,
 	if (is_setback(change, tx != NULL && is_of_owner(index->state,
 						     &tx->wallet, change)))
 		take_setback(past, change, tx);
+	take_unanswered(index, past, change);
 
 	if (change->cause == OP_REASSIGN)
 		past->reassigned = block->height;
@@ -452,6 +517,7 @@ static void take_outcome(struct flight_index *index, uint64_t height,
 
 	uint32_t at = table_find(index->rows, &id);
 	struct flight_past *past = &row_at(index, at)->past;
+	update_unanswered(past, &record, state_time(index->state));
 	if (op->kind == PERCH_OP_REQUEST_CLEARANCE) {
 		past->asked = height;
 		update_wait(
@@ -488,6 +554,8 @@ static void take_movement(struct flight_index *index, const struct perch_op *op)
 		uint32_t at = table_find(index->rows, &record.id);
 		struct indexed_row *row = row_at(index, at);
 
+		update_unanswered(
+			&row->past, &record, state_time(index->state));
 		if (record.nonce != 0 && record.asked == 0)
 			relist(index, at);
 		/* A request from before the take-off begins no wait. */
@@ -566,6 +634,7 @@ struct flight_index *flight_index_new(const struct state *state)
 		uint32_t at = add_row(index, &record.id, party);
 
 		row_at(index, at)->past.granted = record.height;
+		row_at(index, at)->past.unanswered = (time_ms)record.asked;
 		row_at(index, at)->past.own_length =
 			(time_ms)(record.end - record.start);
 		relist(index, at);
@@ -581,17 +650,25 @@ struct flight_index *flight_index_new(const struct state *state)
 	return index;
 }
 
+static void free_owner(struct flight_index *index, struct row_owner *owner)
+{
+	while (owner->ended_count > 0)
+		drop_oldest(index, owner);
+	for (size_t i = 0; i < owner->count; i++) {
+		if (owner->entries[i].row != TABLE_NONE)
+			free(row_at(index, owner->entries[i].row)->past.place);
+	}
+	free(owner->entries);
+}
+
 void flight_index_free(struct flight_index **index)
 {
 	struct flight_index *self = *index;
 
 	if (self == NULL)
 		return;
-	for (uint32_t i = 0; i < self->owner_count; i++) {
-		while (self->owners[i].ended_count > 0)
-			drop_oldest(self, &self->owners[i]);
-		free(self->owners[i].entries);
-	}
+	for (uint32_t i = 0; i < self->owner_count; i++)
+		free_owner(self, &self->owners[i]);
 	free(self->waits);
 	memory_free(self->arena.memory, self->arena.size);
 	free(self);
@@ -640,6 +717,17 @@ bool flight_index_next_ended(const struct flight_index *index,
 			      : row_at(index, cursor->row)->next_ended;
 	read_row(index, cursor->row, out);
 	return true;
+}
+
+time_ms flight_index_unanswered(const struct flight_index *index,
+	const struct perch_reservation *reservation)
+{
+	if (reservation->state != PERCH_NO_SHOW)
+		return 0;
+
+	uint32_t at = table_find(index->rows, &reservation->id);
+	return at == TABLE_NONE ? reservation->asked
+				: row_at(index, at)->past.unanswered;
 }
 
 bool flight_index_ended_start(const struct flight_index *index,

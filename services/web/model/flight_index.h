@@ -27,12 +27,26 @@ struct flight_change {
 	bool has_moved;   /* to another window */
 };
 
+/* The circumstances of a setback. The reservation may have moved on since. */
+struct setback_place {
+	/* The slot that the setback has left the reservation with. */
+	char port[PERCH_NAME_MAX + 1], pad[PERCH_NAME_MAX + 1];
+	time_ms start, end;
+	/* The closure that has caused it. Empty: none, or not known. */
+	char closed_port[PERCH_NAME_MAX + 1], reason[64 + 1];
+};
+
 struct flight_past {
 	struct flight_change last;
 	/* The last change that took something away, and that the operator has
 	 * not asked for. */
 	struct flight_change setback;
-	char reason[64 + 1]; /* a closure gave it for the setback; or empty */
+	/* NULL without a setback. The index owns it; valid until the next
+	 * block. */
+	struct setback_place *place;
+	/* The time of the first request in this window that has got no
+	 * clearance, or 0. An ended landing has that of its take-off. */
+	time_ms unanswered;
 	/* Heights of the last blocks with a receipt that grants the reservation
 	 * a window, that clears it, and that refuses to clear it; or 0. */
 	uint64_t granted, cleared, uncleared;
@@ -77,6 +91,11 @@ struct ended_cursor {
 bool flight_index_next_ended(const struct flight_index *index,
 	const struct key *operator_key, struct ended_cursor *cursor,
 	struct flight_row *out);
+
+/* The ledger ends a reservation as a no-show even if it has waited for a dead
+ * controller. Return the time of that request; 0 for any other reservation. */
+time_ms flight_index_unanswered(const struct flight_index *index,
+	const struct perch_reservation *reservation);
 
 /* Find an ended take-off whose pad may still obey its order, for the operator
  * and aircraft of `leg`, which is in the index. False: there is none. */

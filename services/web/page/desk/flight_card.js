@@ -32,6 +32,7 @@ const MOODS = {
   preempted: "bad",
   revoked: "bad",
   no_show: "bad",
+  unanswered: "bad",
   expired: "bad",
 };
 
@@ -59,6 +60,7 @@ export function listedState(flight) {
   )
     return "under_way";
   if (live.length > 0) return "planned";
+  if (leg.unanswered) return "unanswered";
   return leg.state === "cancelled" ? "ended" : leg.state;
 }
 
@@ -184,6 +186,7 @@ const STATES = {
   ended: N_("ended, not verified"),
   expired: N_("expired"),
   no_show: N_("not used"),
+  unanswered: N_("got no clearance"),
   preempted: N_("displaced"),
   revoked: NC_("reservation", "revoked"),
 };

@@ -2,6 +2,7 @@
 // server's word, and explains a wait; the port of departure asks the nodes itself.
 import {portName} from "../common/names.js";
 import {N_, say} from "../common/words.js";
+/** @import {Reservation} from "#openapi" */
 
 /** @type {Record<string, string>} */
 const CAUSES = {
@@ -36,5 +37,18 @@ export const readinessText = (port, readiness) =>
       )
     : say(
         "It is not known whether {0} is ready. Call it if in doubt.",
+        portName(port),
+      );
+
+/**
+ * Explain a reservation that has ended while it waited for a clearance.
+ * @param {Reservation} reservation
+ * @returns {string}
+ */
+export const unansweredText = ({port, movement, pair}) =>
+  movement === "arrival" && pair
+    ? say("Ended, because the flight got no clearance to take off.")
+    : say(
+        "Ended without a clearance: {0} did not answer the request.",
         portName(port),
       );

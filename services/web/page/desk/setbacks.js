@@ -8,6 +8,7 @@ import {N_, say, sayWord} from "../common/words.js";
 import {isLive} from "./flight_list.js";
 import {clockOf, DAY, loadClock} from "./local.js";
 import {recall, remember} from "./memory.js";
+import {unansweredText} from "./readiness.js";
 import {signal} from "./signals.js";
 /** @import {FlightChange} from "#openapi" */
 /** @import {Flight, FlightList, Row} from "./flight_list.js" */
@@ -38,6 +39,18 @@ function setbackWord({from, to, cause, moved}) {
 }
 
 /**
+ * False if a leg has no setback, or has got another slot since then.
+ * @param {Row} leg
+ */
+const isHit = ({setback, state, port, pad, start, end}) =>
+  Boolean(setback) &&
+  setback.port === port &&
+  setback.pad === pad &&
+  setback.start <= end &&
+  start <= setback.end &&
+  (setback.to !== "contingent" || state === "contingent");
+
+/**
  * Return the leg with the flight's newest setback, or undefined. An ended leg
  * comes before one that was only changed by the same block.
  * @param {Flight} flight
@@ -45,7 +58,7 @@ function setbackWord({from, to, cause, moved}) {
  */
 export const hitLeg = ({legs}) =>
   legs
-    .filter(({setback}) => setback)
+    .filter(isHit)
     .sort(
       (a, b) =>
         b.setback.height - a.setback.height ||
@@ -71,29 +84,45 @@ const SETBACKS = {
   changed: N_("The port or the authority has changed it."),
 };
 
+/** @param {FlightChange} setback */
+const closureText = ({closed_port: port, reason}) =>
+  port
+    ? say(
+        "Reason for the closure at {0}: {1}",
+        portName(port),
+        isolated(reason),
+      )
+    : say("Reason for the closure: {0}", isolated(reason));
+
 /**
+ * Describe a setback by the slot that it has hit, wherever the leg is now.
  * @param {Row} row
  * @returns {string}
  */
-export const setbackText = ({setback, port, pad, start, end}) =>
-  sayWord(
+export function setbackText(row) {
+  if (row.unanswered) return unansweredText(row);
+
+  const {setback} = row,
+    {port, pad, start, end} = setback;
+  const text = sayWord(
     SETBACKS,
     setbackWord(setback),
     portName(port),
     pad,
     clockOf(port).span(start, end),
-  ) +
-  (setback.reason
-    ? " " + say("The port's reason: {0}", isolated(setback.reason))
-    : "");
+  );
+  return setback.reason ? `${text} ${closureText(setback)}` : text;
+}
 
 /**
  * Return the port that a setback's text says to call, if any.
  * @param {Row} row
  * @returns {string[]}
  */
-export const portsToCall = ({setback, port}) =>
-  ["contingent", "unblocked"].includes(setbackWord(setback)) ? [port] : [];
+export const portsToCall = ({setback}) =>
+  ["contingent", "unblocked"].includes(setbackWord(setback))
+    ? [setback.port]
+    : [];
 
 /**
  * @param {Desk} desk

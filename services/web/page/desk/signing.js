@@ -7,7 +7,7 @@ import {groupBy} from "../common/lists.js";
 import {N_, number, say, sayWord} from "../common/words.js";
 import {amount, clockOf, length} from "./local.js";
 import {openOperation, states} from "./wire.js";
-/** @import {DetailFields, OperationFields, Operations} from "#messages" */
+/** @import {OperationFields, Operations} from "#messages" */
 /** @import {State} from "#openapi" */
 /** @import {Failure} from "../common/api.js" */
 /** @import {Child} from "../common/dom.js" */
@@ -148,6 +148,24 @@ addSentences({
 });
 
 /**
+ * Return one operation for several that close or open pads, and differ only in the
+ * pad. Its `pad` lists the names, none of which has a comma.
+ * @param {Op[]} ops
+ * @returns {Op[]}
+ */
+export function joinPads(ops) {
+  if (!["close_pad", "open_pad"].includes(ops[0]?.name)) return ops;
+
+  const rests = ops.map(({name, fields}) =>
+    JSON.stringify([name, {...fields, pad: ""}]),
+  );
+  const pad = ops.map(({fields}) => fields.pad).join(", ");
+  return new Set(rests).size > 1
+    ? ops
+    : [{...ops[0], fields: {...ops[0].fields, pad}}];
+}
+
+/**
  * Describe decoded operations: a list of {name, fields}.
  * @param {Op[]} ops
  * @returns {Child}
@@ -156,7 +174,7 @@ export const sentencesShape = (ops) =>
   el(
     "div",
     {class: "sentences"},
-    ops.map(({name, fields}) => {
+    joinPads(ops).map(({name, fields}) => {
       const [title, ...rest] = describers
         .get(name)?.(fields, ops)
         .filter(Boolean) ?? [
@@ -266,12 +284,14 @@ export const hasState = ({details}, state) => states[details?.state] === state;
 const CLOSED_AT_ONCE = 256; // reservations that one `close_pad` handles
 
 /**
- * True if the details of a granted `close_pad` show that it has handled all.
- * @param {DetailFields} fields
+ * True if the receipt of a granted `close_pad` shows that it has handled all. Only a
+ * transaction's first operation is sure of its share of the block.
+ * @param {OpReceipt} receipt
+ * @param {number} index of the operation
  * @returns {boolean}
  */
-export const isWholeClosure = ({ended, diverted, left}) =>
-  left === 0 || ended + diverted + left <= CLOSED_AT_ONCE;
+export const isWholeClosure = ({details: {ended, diverted, left}}, index) =>
+  left === 0 || (index === 0 && ended + diverted + left <= CLOSED_AT_ONCE);
 
 const UNDECIDED = {
   sending: N_("Sent. The answer has not come yet."),
@@ -309,7 +329,7 @@ export function outcomeText({state, problem, ops, receipt, height}, desk) {
   if (state === "refused")
     return say("Refused: {0}", causeText(desk, ops, receipt));
   if (state !== "granted") return sayWord(UNDECIDED, state);
-  if (ops[0].name === "close_pad" && !isWholeClosure(receipt.ops[0].details))
+  if (ops[0].name === "close_pad" && !receipt.ops.every(isWholeClosure))
     return say(
       "Block {0} has only a part of this closure. The list of pads says " +
         "whether it is finished.",

@@ -100,7 +100,7 @@ enum perch_reservation_state {
 	PERCH_RELEASED,   /* ended after use */
 	PERCH_CANCELLED,  /* ended by a cancellation */
 	PERCH_EXPIRED,    /* ended before it was confirmed or got a slot */
-	PERCH_NO_SHOW,    /* ended because it was not used in time */
+	PERCH_NO_SHOW,    /* ended without a take-off or landing */
 	PERCH_PREEMPTED,  /* displaced by a higher priority */
 	PERCH_REVOKED,    /* ended by the port or the authority */
 };

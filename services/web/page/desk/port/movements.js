@@ -2,6 +2,7 @@
 import {classes, el} from "../../common/dom.js";
 import {NC_, N_, isParked, say, sayWord} from "../../common/words.js";
 import {clockOf} from "../local.js";
+import {unansweredText} from "../readiness.js";
 import {operatorText} from "./parts.js";
 /** @import {Reservation} from "#openapi" */
 /** @import {Child} from "../../common/dom.js" */
@@ -62,7 +63,9 @@ const STATES = {
 
 /** @param {Reservation} one */
 const stateText = (one) =>
-  sayWord(STATES, isParked(one) ? "parked" : one.state);
+  one.unanswered
+    ? say("got no clearance")
+    : sayWord(STATES, isParked(one) ? "parked" : one.state);
 
 /** @param {Reservation} one */
 const whoText = (one) =>
@@ -120,6 +123,7 @@ export const movementShape = (one) =>
     ),
     el("span", {class: classes("badge", MOODS[one.state])}, stateText(one)),
     requestText(one) && el("small", {class: "request"}, requestText(one)),
+    one.unanswered > 0 && el("small", {}, unansweredText(one)),
     airText(one) && el("small", {}, airText(one)),
   );
 

@@ -1,7 +1,9 @@
 // The pads of a port: the button that stops one, their closures, and the forms that
-// release a pad, close it, open it, and report it empty.
+// release a pad, close it, open it, and report it empty. Several pads close or open
+// in one transaction.
 import {loadPort} from "../../common/api.js";
 import {el} from "../../common/dom.js";
+import {groupBy} from "../../common/lists.js";
 import {
   NC_,
   N_,
@@ -15,11 +17,12 @@ import {
 import {HOUR, MINUTE, clockOf, length} from "../local.js";
 import {
   createSigner,
-  isWholeClosure,
+  joinPads,
   outcomeText,
   outdatedShape,
 } from "../signing.js";
 import {operation} from "../wire.js";
+import {closedText, finishClosure, sharedClosures} from "./closures.js";
 import {
   bind,
   byteCount,
@@ -36,7 +39,6 @@ import {
 } from "./parts.js";
 import {affectedShape, createPreview, refusalShape} from "./preview.js";
 import {FOR_EVER, periodText, whereText} from "./sentences.js";
-/** @import {Details} from "#messages" */
 /** @import {Pad} from "#openapi" */
 /** @import {Entry} from "../outbox.js" */
 /** @import {PortDay, PortView} from "../port.js" */
@@ -47,7 +49,7 @@ import {FOR_EVER, periodText, whereText} from "./sentences.js";
  * The content of the form for a pad.
  * @typedef {object} Task
  * @property {string} kind "close", "open", "release" or "vacate"
- * @property {string} pad
+ * @property {string[]} pads several only to close or open them
  * @property {string} when "now" or "planned"
  * @property {number} from
  * @property {number} until
@@ -55,12 +57,12 @@ import {FOR_EVER, periodText, whereText} from "./sentences.js";
  *   the user types one
  * @property {string} reason
  * @property {number} edition a new one resets the field `until`
- * @property {string} [opened] limitsOf() the pad when the form opened, if the
+ * @property {string} [opened] limitsOf() the pads when the form opened, if the
  *   task ends or repeats one of them. A new closure undoes nothing
  * @property {boolean} [isOutdated] they have changed since then
  */
 
-/** @typedef {Pick<Task, "kind" | "pad"> & Partial<Task>} NewTask */
+/** @typedef {Pick<Task, "kind" | "pads"> & Partial<Task>} NewTask */
 
 /** @typedef {{mood: string, text: () => string}} TaskReport */
 
@@ -77,35 +79,6 @@ const QUARTER = 15 * MINUTE; // more than the notice that a planned closure need
  * @param {number} unit
  */
 const roundUp = (time, unit) => Math.ceil(time / unit) * unit;
-
-/**
- * One transaction handles only some reservations of a busy pad. So the same
- * closure is signed again for as long as that helps, as `perch-wallet
- * close-pad` does. first: its granted entry. Return the sums of the verified
- * receipts.
- * @param {Entry} first
- * @param {() => Promise<Entry | null>} sendAgain
- * @param {(sum: Details["closed"]) => void} onProgress
- */
-async function finishClosure(first, sendAgain, onProgress) {
-  const sum = {ended: 0, diverted: 0, left: 0, isFinished: false};
-  for (
-    let entry = first;
-    entry?.state === "granted";
-    entry = await sendAgain()
-  ) {
-    const {ended, diverted, left} = entry.receipt.ops[0].details;
-    Object.assign(sum, {
-      ended: sum.ended + ended,
-      diverted: sum.diverted + diverted,
-      left,
-      isFinished: isWholeClosure({ended, diverted, left}),
-    });
-    if (sum.isFinished || ended + diverted === 0) break;
-    onProgress(sum);
-  }
-  return sum;
-}
 
 /**
  * @param {string} reason
@@ -138,7 +111,7 @@ function reasonProblem(reason, isPlanned) {
  * @returns {Reading & {tried?: EncodedOp[]}}
  */
 function readTask(port, task) {
-  const {pad} = task,
+  const [pad] = task.pads,
     reason = oneLine(task.reason),
     isPlanned = task.when === "planned";
   if (task.kind === "vacate")
@@ -146,17 +119,18 @@ function readTask(port, task) {
   if (task.kind === "release")
     return {ops: [operation("report_unusable", {port, pad, reason: ""})]};
   if (task.kind === "open") {
-    const ops = [
-      operation("open_pad", {port, pad, planned: Number(isPlanned)}),
-    ];
+    const ops = task.pads.map((name) =>
+      operation("open_pad", {port, pad: name, planned: Number(isPlanned)}),
+    );
     return {tried: ops, ops};
   }
 
   const period = {from: isPlanned ? task.from : 0, until: task.until};
   /** @param {string} why */
-  const close = (why) => [
-    operation("close_pad", {port, pad, ...period, reason: why}),
-  ];
+  const close = (why) =>
+    task.pads.map((name) =>
+      operation("close_pad", {port, pad: name, ...period, reason: why}),
+    );
   if (isPlanned && period.from === 0)
     return problem(
       "from",
@@ -171,15 +145,17 @@ function readTask(port, task) {
 }
 
 /**
- * Return a text that changes with the port's own closures of a pad, and with its stop.
- * @param {Pad} pad
+ * Return a text that changes with the port's own closures of pads, and with their stops.
+ * @param {...Pad} pads
  */
-const limitsOf = (pad) =>
-  JSON.stringify([
-    pad.open,
-    pad.closures.filter((one) => !one.by_authority),
-    isStopped(pad) && pad.unusable,
-  ]);
+const limitsOf = (...pads) =>
+  JSON.stringify(
+    pads.map((pad) => [
+      pad.open,
+      pad.closures.filter((one) => !one.by_authority),
+      isStopped(pad) && pad.unusable,
+    ]),
+  );
 
 const TASKS = {
   close: N_("Close {0}…"),
@@ -188,6 +164,18 @@ const TASKS = {
   finish: N_("Finish closing {0}…"),
   release: N_("Release {0}…"),
   vacate: N_("Report {0} empty…"),
+};
+
+const JOINT_TASKS = {
+  close: N_("Close the whole port…"),
+  open: N_("Open these {0} pads…"),
+  unplan: N_("Call off the closure of these {0} pads…"),
+  finish: N_("Finish closing these {0} pads…"),
+};
+
+const JOINT_TITLES = {
+  close: N_("Close {0} pads"),
+  open: N_("End a closure of {0} pads"),
 };
 
 const TASK_TITLES = {
@@ -228,19 +216,22 @@ export function createPads(view, controllerState) {
 
   const isBusy = () => isFinishing || signer.isBusy();
 
+  /** @param {Pad[]} all the port's pads */
+  const padsOfTask = (all) => all.filter(({name}) => task.pads.includes(name));
+
   /**
    * Return true if the task ends or repeats only what its author has seen.
-   * @param {Pad} pad
+   * @param {Pad[]} all the port's pads
    */
-  function compare(pad) {
-    task.isOutdated ||= Boolean(task.opened) && task.opened !== limitsOf(pad);
+  function compare(all) {
+    task.isOutdated ||=
+      Boolean(task.opened) && task.opened !== limitsOf(...padsOfTask(all));
     return !task.isOutdated;
   }
 
   // These operations have no version, and the list can be seconds old.
   const mayProceed = async () =>
-    !task.opened ||
-    compare((await loadPort(port)).pads.find(({name}) => name === task.pad));
+    !task.opened || compare((await loadPort(port)).pads);
 
   /** @param {NewTask} next */
   function begin(next) {
@@ -263,14 +254,13 @@ export function createPads(view, controllerState) {
 
   /** @param {TaskReport | null} outcome */
   function end(outcome) {
-    const {pad} = task;
+    const place =
+      task.pads.length > 1 ? "#port-whole" : `[data-pad="${task.pads[0]}"]`;
     task = null;
     report = outcome;
     preview.stop();
     view.renew();
-    view.focus(
-      outcome ? "#port-report" : `[data-pad="${pad}"] [data-task=close]`,
-    );
+    view.focus(outcome ? "#port-report" : `${place} [data-task^=close]`);
   }
 
   /** @param {EncodedOp[]} ops */
@@ -287,7 +277,7 @@ export function createPads(view, controllerState) {
    * @param {EncodedOp[]} [ops]
    */
   async function onSettled(entry, ops) {
-    const [{name, fields}] = entry.ops,
+    const [{name, fields}] = joinPads(entry.ops),
       where = () => whereText(fields);
     if (entry.state !== "granted")
       return end({mood: "bad", text: () => outcomeText(entry, desk)});
@@ -309,7 +299,7 @@ export function createPads(view, controllerState) {
     isFinishing = true;
     const sum = await finishClosure(
       entry,
-      () => sendAgain(ops),
+      (index) => sendAgain([ops[index]]),
       ({left}) => {
         report = {
           mood: "warn",
@@ -324,31 +314,10 @@ export function createPads(view, controllerState) {
       },
     );
     isFinishing = false;
-    const counts = () => [sum.ended, sum.diverted, sum.left].map(number);
-    return end(
-      sum.isFinished
-        ? {
-            mood: "good",
-            text: () =>
-              say(
-                "Closed: {0}, {1}. Reservations revoked, with the other halves of " +
-                  "their flights: {2}. Moved, or now an emergency: {3}. Staying: {4}.",
-                where(),
-                periodText(fields),
-                ...counts(),
-              ),
-          }
-        : {
-            mood: "bad",
-            text: () =>
-              say(
-                "The closure of {0} is not finished: {3} reservations are still in " +
-                  "it (revoked: {1}, moved: {2}). Use “Finish closing”.",
-                where(),
-                ...counts(),
-              ),
-          },
-    );
+    return end({
+      mood: sum.isFinished ? "good" : "bad",
+      text: () => closedText(fields, sum),
+    });
   }
 
   /**
@@ -363,7 +332,8 @@ export function createPads(view, controllerState) {
       redraw();
     }
 
-    if (task?.kind === "release" && task.pad === pad && !isBusy()) task = null;
+    if (task?.kind === "release" && task.pads[0] === pad && !isBusy())
+      task = null;
     report = null;
     show({
       mood: "warn",
@@ -410,33 +380,35 @@ export function createPads(view, controllerState) {
       {
         type: "button",
         key: name,
-        "data-task": name,
+        "data-task": next.pads.length > 1 ? name + "-all" : name,
         "aria-disabled": isBusy(),
         onclick: () => begin(next),
       },
-      sayWord(TASKS, name, next.pad),
+      next.pads.length > 1
+        ? sayWord(JOINT_TASKS, name, next.pads.length)
+        : sayWord(TASKS, name, next.pads[0]),
     );
 
   /**
-   * @param {Pad} whole
+   * @param {Pad[]} closed
    * @param {Pad["closures"][number]} closure
    * @param {PortDay} day
    */
-  function closureShape(whole, closure, day) {
-    const pad = whole.name,
-      opened = limitsOf(whole);
+  function closureShape(closed, closure, day) {
+    const pads = closed.map(({name}) => name),
+      opened = limitsOf(...closed);
     const {by_authority: isOthers, planned, from, until} = closure;
     const when = planned ? "planned" : "now";
     const isHalf = day.unfinished.some(
       (one) =>
-        one.pad === pad &&
+        pads.includes(one.pad) &&
         one.by_authority === isOthers &&
         one.planned === planned,
     );
 
     return el(
       "div",
-      {key: `${isOthers} ${when}`, class: "row closure"},
+      {key: `${isOthers} ${when} ${pads}`, class: "row closure"},
       el(
         "p",
         {},
@@ -445,7 +417,13 @@ export function createPads(view, controllerState) {
               "The authority's closure, which only it can end: {0}.",
               periodText({port, from, until}),
             )
-          : say("The port's closure: {0}.", periodText({port, from, until})),
+          : pads.length > 1
+            ? say(
+                "Pads {0} are closed {1}.",
+                pads.join(", "),
+                periodText({port, from, until}),
+              )
+            : say("The port's closure: {0}.", periodText({port, from, until})),
         isHalf &&
           el(
             "b",
@@ -461,7 +439,7 @@ export function createPads(view, controllerState) {
         isHalf &&
         button("finish", {
           kind: "close",
-          pad,
+          pads,
           opened,
           when,
           ...(planned && {from}),
@@ -470,7 +448,7 @@ export function createPads(view, controllerState) {
       !isOthers &&
         button(from > Date.now() && planned ? "unplan" : "open", {
           kind: "open",
-          pad,
+          pads,
           opened,
           when,
         }),
@@ -486,11 +464,14 @@ export function createPads(view, controllerState) {
     desk.outbox
       .entries(desk.party.key.hex)
       .some(
-        ({state, ops: [{name, fields}]}) =>
+        ({state, ops}) =>
           (state === "sending" || state === "waiting") &&
-          (name.endsWith("_pad") || name === "report_unusable") &&
-          fields.port === port &&
-          fields.pad === pad,
+          ops.some(
+            ({name, fields}) =>
+              (name.endsWith("_pad") || name === "report_unusable") &&
+              fields.port === port &&
+              fields.pad === pad,
+          ),
       );
 
   /**
@@ -550,7 +531,7 @@ export function createPads(view, controllerState) {
       ),
       button("release", {
         kind: "release",
-        pad: pad.name,
+        pads: [pad.name],
         opened: limitsOf(pad),
       }),
     );
@@ -586,11 +567,11 @@ export function createPads(view, controllerState) {
         !pad.open &&
           button("open", {
             kind: "open",
-            pad: pad.name,
+            pads: [pad.name],
             opened: limitsOf(pad),
           }),
-        button("close", {kind: "close", pad: pad.name}),
-        button("vacate", {kind: "vacate", pad: pad.name}),
+        button("close", {kind: "close", pads: [pad.name]}),
+        button("vacate", {kind: "vacate", pads: [pad.name]}),
       ),
       stops.has(pad.name) &&
         el(
@@ -603,13 +584,34 @@ export function createPads(view, controllerState) {
           stops.get(pad.name).text(),
         ),
       isStopped(pad) && stoppedShape(pad),
-      shownClosures(pad).map((closure) => closureShape(pad, closure, day)),
-      task?.pad === pad.name &&
-        (isBusy() || compare(pad)
-          ? taskShape(pad)
-          : outdatedShape(say("Start again"), () => end(null))),
+      shownClosures(pad).map((closure) => closureShape([pad], closure, day)),
+      task?.pads.join() === pad.name && formShape(day),
     );
   }
+
+  /**
+   * Describe the closures of several pads, and the button that closes all.
+   * @param {PortDay} day
+   */
+  const wholeShape = (day) =>
+    el(
+      "div",
+      {key: "whole", id: "port-whole", class: "stack"},
+      el(
+        "div",
+        {class: "bar"},
+        el("h3", {}, say("Pads")),
+        day.port.pads.length > 1 &&
+          button("close", {
+            kind: "close",
+            pads: day.port.pads.map(({name}) => name),
+          }),
+      ),
+      sharedClosures(day.port.pads, shownClosures).map(({pads, closure}) =>
+        closureShape(pads, closure, day),
+      ),
+      task?.pads.length > 1 && formShape(day),
+    );
 
   // ---- the form ----
 
@@ -683,7 +685,7 @@ export function createPads(view, controllerState) {
    * @param {EncodedOp[]} ops
    */
   function dryRunShape(tried, ops) {
-    const {data, error, isCurrent} = preview.get(tried, {pad: task.pad});
+    const {data, error, isCurrent} = preview.get(tried, {pad: task.pads[0]});
     const isClosure = task.kind === "close",
       isRefused = data && data.code !== "granted";
     return [
@@ -705,9 +707,11 @@ export function createPads(view, controllerState) {
           danger: isClosure,
           isStale: !isCurrent,
           mayProceed,
-          label: isClosure
-            ? say("Sign and close pad {0}", task.pad)
-            : say("Sign and end the closure", task.pad),
+          label: !isClosure
+            ? say("Sign and end the closure")
+            : task.pads.length > 1
+              ? say("Sign and close {0} pads", task.pads.length)
+              : say("Sign and close pad {0}", task.pads[0]),
           onSettled: (entry) => onSettled(entry, ops),
         }),
     ];
@@ -715,28 +719,37 @@ export function createPads(view, controllerState) {
 
   /**
    * The ledger merges two immediate closures, and keeps the later end.
-   * @param {Pad} pad
+   * @param {Pad[]} pads
    */
-  function longerShape({closures}) {
-    const present = closures.find((one) => !one.by_authority && !one.planned);
-    return (
-      task.when === "now" &&
-      task.until > Date.now() &&
-      present?.until > task.until &&
+  function longerShape(pads) {
+    if (task.when !== "now" || !(task.until > Date.now())) return null;
+
+    /** @param {Pad} pad */
+    const endOf = ({closures}) =>
+      closures.find((one) => !one.by_authority && !one.planned)?.until;
+    const longer = pads.filter((pad) => endOf(pad) > task.until);
+    return [...groupBy(longer, endOf)].map(([until, own]) =>
       el(
         "p",
         {class: "longer message warn", role: "alert"},
         say(
-          "The pad is already closed {0}. A new closure does not shorten " +
+          "Already closed: {0}, {1}. A new closure does not shorten " +
             "that. For an earlier end, open the pad when it is ready.",
-          periodText({port, ...present}),
+          whereText({port, pad: own.map(({name}) => name).join(", ")}),
+          periodText({port, until}),
         ),
-      )
+      ),
     );
   }
 
-  /** @param {Pad} pad */
-  function taskShape(pad) {
+  /** @param {PortDay} day */
+  const formShape = ({port: {pads}}) =>
+    isBusy() || compare(pads)
+      ? taskShape(padsOfTask(pads))
+      : outdatedShape(say("Start again"), () => end(null));
+
+  /** @param {Pad[]} pads */
+  function taskShape(pads) {
     const {tried, ops, problem: found} = readTask(port, task);
     return el(
       "div",
@@ -746,7 +759,13 @@ export function createPads(view, controllerState) {
         el(
           "div",
           {class: "bar"},
-          el("h4", {tabindex: -1}, sayWord(TASK_TITLES, task.kind, task.pad)),
+          el(
+            "h4",
+            {tabindex: -1},
+            task.pads.length > 1
+              ? sayWord(JOINT_TITLES, task.kind, task.pads.length)
+              : sayWord(TASK_TITLES, task.kind, task.pads[0]),
+          ),
           el(
             "button",
             {
@@ -763,18 +782,18 @@ export function createPads(view, controllerState) {
             "fieldset",
             {class: "stack", disabled: isBusy()},
             closeFields(found?.field),
-            longerShape(pad),
+            longerShape(pads),
           ),
         tried && !isFinishing && dryRunShape(tried, ops),
         task.kind === "vacate" &&
           signer.shape(ops, {
-            label: say("I see that pad {0} is empty", task.pad),
+            label: say("I see that pad {0} is empty", task.pads[0]),
             validMs: REPORT_VALID_MS,
             onSettled,
           }),
         task.kind === "release" &&
           signer.shape(ops, {
-            label: say("Sign and release pad {0}", task.pad),
+            label: say("Sign and release pad {0}", task.pads[0]),
             validMs: REPORT_VALID_MS,
             mayProceed,
             onSettled,
@@ -794,7 +813,7 @@ export function createPads(view, controllerState) {
       el(
         "section",
         {key: "pads", id: "port-pads", class: "stack"},
-        el("h3", {}, say("Pads")),
+        wholeShape(day),
         el(
           "p",
           {

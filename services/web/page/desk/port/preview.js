@@ -38,7 +38,7 @@ const UNFOLDED_MAX = 8; // a longer list is folded, below its sums
 // The ledger's sentences for these name options of the wallet.
 /** @type {Record<string, string>} */
 const OWN_WORDS = {
-  pad_closed: N_("the pad has a planned closure already; call that off first"),
+  pad_closed: N_("a pad has a planned closure already; call that off first"),
   other_closure: N_(
     "another closure keeps the pad closed; only its author can end it",
   ),
@@ -83,17 +83,21 @@ async function load(desk, port, ops, query) {
   );
   const receipt = openReceipt(unhex(answer.receipt));
   const code = causeOf(receipt) ?? "granted";
+  const at = Math.max(
+    0,
+    receipt.ops.findIndex((op) => op.code === code),
+  );
   return {
     ...answer,
     code,
-    op: openOperation(ops[0]),
-    details: receipt.ops[0]?.details,
+    op: openOperation(ops[at]),
+    details: receipt.ops[at]?.details,
     faults: code === "bad_rule" && (await loadRefusals()).bad_rule.faults,
   };
 }
 
 /**
- * Return a loader whose get(ops, query) has the preview of one operation, or
+ * Return a loader whose get(ops, query) has the preview of a transaction, or
  * the present week if ops is null.
  * @param {Desk} desk
  * @param {string} port
@@ -307,8 +311,7 @@ export const affectedShape = ({affected, complete}, none) =>
             "p",
             {},
             say(
-              "The port has too many reservations to check them all. Later " +
-                "reservations may be affected, too.",
+              "The port has too many reservations to check them all. More may be affected.",
             ),
           ),
         affected.length > UNFOLDED_MAX

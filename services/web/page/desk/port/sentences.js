@@ -46,7 +46,11 @@ export const dayName = (day) => sayWord(DAY_NAMES, day);
  * @returns {string}
  */
 export const whereText = ({port, pad}) =>
-  pad ? say("pad {1} of {0}", port, pad) : say("all pads of {0}", port);
+  !pad
+    ? say("all pads of {0}", port)
+    : pad.includes(",")
+      ? say("pads {1} of {0}", port, pad)
+      : say("pad {1} of {0}", port, pad);
 
 /**
  * Return the start of a setting, or 0 if it has begun.
@@ -168,8 +172,7 @@ addSentences({
     ...(op.reason ? [say("Reason: “{0}”.", op.reason)] : []),
     say(
       "Reservations in that time move to their alternates, or end for " +
-        "good. With more than 256, the desk signs this again until all are " +
-        "done.",
+        "good. If some are left, the desk signs this again until all are done.",
     ),
   ],
   report_unusable: (op) =>

@@ -1,0 +1,104 @@
+// Closures of one pad or of a whole port: the rounds in which the ledger handles
+// them, and the pads that were closed together. Nothing here has a DOM.
+import {groupBy} from "../../common/lists.js";
+import {number, say} from "../../common/words.js";
+import {isWholeClosure} from "../signing.js";
+import {periodText, whereText} from "./sentences.js";
+/** @import {OperationFields} from "#messages" */
+/** @import {Pad} from "#openapi" */
+/** @import {Entry} from "../outbox.js" */
+
+/** @typedef {{ended: number, diverted: number, left: number, isFinished: boolean}} ClosureSums */
+
+/**
+ * One transaction handles only some reservations of busy pads. So each pad's closure
+ * is signed again, alone, for as long as that helps, as `perch-wallet close-pad` does.
+ * Return the sums of the verified receipts.
+ * @param {Entry} first the granted closure of all pads
+ * @param {(index: number) => Promise<Entry | null>} sendAgain one of its operations
+ * @param {(sums: ClosureSums) => void} onProgress
+ * @returns {Promise<ClosureSums>}
+ */
+export async function finishClosure(first, sendAgain, onProgress) {
+  const sums = {ended: 0, diverted: 0, left: 0, isFinished: true};
+  for (const {details} of first.receipt.ops) {
+    sums.ended += details.ended;
+    sums.diverted += details.diverted;
+    sums.left += details.left;
+  }
+
+  for (const [index, receipt] of first.receipt.ops.entries()) {
+    let last = receipt.details,
+      isWhole = isWholeClosure(receipt, index);
+    while (!isWhole) {
+      onProgress(sums);
+      const entry = await sendAgain(index);
+      if (entry?.state !== "granted") return {...sums, isFinished: false};
+
+      const [again] = entry.receipt.ops;
+      sums.left += again.details.left - last.left;
+      last = again.details;
+      sums.ended += last.ended;
+      sums.diverted += last.diverted;
+      isWhole = isWholeClosure(again, 0);
+      if (last.ended + last.diverted === 0) break;
+    }
+    sums.isFinished &&= isWhole;
+  }
+  return sums;
+}
+
+/**
+ * @param {OperationFields} fields of joinPads()
+ * @param {ClosureSums} sums
+ * @returns {string}
+ */
+export function closedText(fields, {ended, diverted, left, isFinished}) {
+  const where = whereText(fields),
+    counts = [ended, diverted, left].map(number);
+  if (!isFinished)
+    return say(
+      "The closure of {0} is not finished: {3} reservations are still in " +
+        "it (revoked: {1}, moved: {2}). Use “Finish closing”.",
+      where,
+      ...counts,
+    );
+
+  const text = say(
+    "Closed: {0}, {1}. Reservations revoked, with the other halves of " +
+      "their flights: {2}. Moved, or now an emergency: {3}. Staying: {4}.",
+    where,
+    periodText(fields),
+    ...counts,
+  );
+  return diverted > 0 && fields.pad.includes(",")
+    ? text +
+        " " +
+        say("A reservation whose alternate was closed, too, can count twice.")
+    : text;
+}
+
+/**
+ * Return the port's own closures that several pads share. A pad that is closed for
+ * longer, perhaps for repairs, is not among those that were closed for the wind.
+ * @param {Pad[]} pads
+ * @param {(pad: Pad) => Pad["closures"]} closuresOf
+ * @returns {{pads: Pad[], closure: Pad["closures"][number]}[]}
+ */
+export function sharedClosures(pads, closuresOf) {
+  const own = pads
+    .filter(({open}) => open)
+    .flatMap((pad) => closuresOf(pad).map((closure) => ({pad, closure})))
+    .filter(({closure}) => !closure.by_authority);
+  // Each round gives an immediate closure a new start.
+  const groups = groupBy(
+    own,
+    ({closure: {planned, from, until}}) => `${planned && from} ${until}`,
+  );
+  return [...groups.values()]
+    .filter((group) => group.length > 1)
+    .map((group) => ({
+      pads: group.map(({pad}) => pad),
+      closure: group[0].closure,
+    }));
+}
