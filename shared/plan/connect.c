@@ -165,6 +165,20 @@ static bool is_closed_night(
 	       question.block.kind == NOTE_RULE;
 }
 
+/* True if an unheld stop is no news. A night that becomes a stop by day is
+ * news. */
+static bool was_gap(const struct ground_time *stop)
+{
+	const struct half *landing = stop->before, *take_off = stop->after;
+
+	return stop->is_old && !stop->was_held &&
+	       !half_changes_aircraft(landing) &&
+	       (!port_is_night(landing->port, landing->old.start,
+			take_off->old.start) ||
+		       port_is_night(landing->port, landing->want.start,
+			       take_off->want.start));
+}
+
 static void note_limit(struct plan_draft *draft, const struct ground_time *stop,
 	enum stop_limit limit)
 {
@@ -191,8 +205,7 @@ static void hold(struct plan_draft *draft, const struct ground_time *stop)
 					: half_limit(landing, end, draft->now);
 
 	if (!wants_hold(draft, stop)) {
-		if (end > landing->want.end &&
-			(!stop->is_old || stop->was_held))
+		if (end > landing->want.end && !was_gap(stop))
 			note_limit(draft, stop, limit);
 	} else if (limit != STOP_UNLIMITED) {
 		time_ms latest = draft->now - draft->now % LOCAL_MINUTE_MS +

@@ -66,6 +66,7 @@ void draft_close(struct plan_draft *draft)
 {
 	free(draft->halves);
 	free(draft->open.items);
+	free(draft->noted.items);
 }
 
 bool draft_spend(struct plan_draft *draft, size_t work)
@@ -209,6 +210,12 @@ struct plan_note *draft_note(struct plan_draft *draft, enum plan_level level,
 	plan->obstacle_count += level == PLAN_OBSTACLE;
 	draft->is_malformed |= kind >= NOTE_UNKNOWN_PAD;
 	(void)draft_spend(draft, 100);
+	halves_add(&draft->noted,
+		subject != NULL ? &draft->halves[subject - draft->halves]
+				: NULL);
+	halves_add(&draft->noted,
+		other != NULL ? &draft->halves[other - draft->halves] : NULL);
+
 	if (subject != NULL) {
 		note->flight = subject->flight;
 		note->subject = half_window(subject, subject->want);

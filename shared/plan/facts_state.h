@@ -38,7 +38,7 @@ struct known_port {
 	char title[PLAN_DETAIL_SIZE];
 	unsigned groups[PERCH_PADS_MAX]; /* the pads that share each approach */
 
-	struct known_block *taken;   /* in order of start */
+	struct known_block *taken;   /* sorted by start */
 	struct known_block *present; /* those whose aircraft is on the pad */
 	struct known_block *closed, *refused;
 	struct period *covered; /* the timetable is known; none touch */

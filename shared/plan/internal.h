@@ -31,7 +31,7 @@ struct half {
 	bool is_open;   /* the plan may change it: it is in draft.open */
 	bool is_edited; /* the request books, moves or reassigns it */
 	bool is_gone;   /* the plan cancels it */
-	bool is_marked; /* it is selected, or matched with a wish */
+	bool is_marked; /* selected, or matched with a wish */
 	bool has_fixed_pad, has_fixed_end;
 	int usual_pad; /* people expect the aircraft there */
 
@@ -72,6 +72,7 @@ struct plan_draft {
 	struct half *halves;
 	size_t half_count;
 	struct halves open;
+	struct halves noted; /* the subject and the other half of each note */
 	bool is_too_large;
 	bool is_malformed; /* a port, a pad or a value is wrong */
 	bool is_reordered; /* a flight gets another neighbour */
@@ -173,7 +174,8 @@ bool port_is_night(
 /* ---- timetable.c ---- */
 
 struct pad_question {
-	const struct half *half; /* it and its partner are not in the way */
+	const struct half
+		*half; /* this half and its partner are not in the way */
 	time_ms start, end;
 	unsigned pads;
 	bool skips_aircraft;      /* nor is another half of its aircraft */

@@ -64,6 +64,9 @@ static const char *const texts[] = {
 	[NOTE_NO_ROOM] =
 		N_("Left out: no pads are free between the aircraft's other "
 		   "legs. Delay its later legs, and book again."),
+	[NOTE_TOO_FAR] =
+		N_("A flight that is not confirmed, or whose two slots "
+		   "overlap, moves by less than a day at a time."),
 	[NOTE_TAKEN] = N_("{3} has {0}."),
 	[NOTE_CLOSED] = N_("The pad is closed: {0}."),
 	[NOTE_RULE] = N_("The port's hours or rules forbid {0}. {2}"),

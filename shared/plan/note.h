@@ -36,8 +36,8 @@ struct plan_window {
 	X(CLOCK_JUMP, "clock_jump")                                            \
 	X(WAITING, "waiting")               /* on a pad without a slot */      \
 	X(CARRY_OFF, "carry_off")           /* `other` needs that pad */       \
-	X(ELSEWHERE, "aircraft_elsewhere")  /* it lands at `other` */          \
-	X(NEXT_ELSEWHERE, "next_elsewhere") /* it must get to `other` */       \
+	X(ELSEWHERE, "aircraft_elsewhere")  /* lands at `other` */             \
+	X(NEXT_ELSEWHERE, "next_elsewhere") /* must get to `other` */          \
 	X(LEG_LOST, "leg_lost")                                                \
 	X(TWO_STEPS, "two_steps")                                              \
 	X(BOOKED_ANEW, "booked_anew")                                          \
@@ -47,6 +47,7 @@ struct plan_window {
 	X(DIFFERS, "differs")                                                  \
 	X(MAYBE_MOVED, "maybe_moved")                                          \
 	X(NO_ROOM, "no_room")                                                  \
+	X(TOO_FAR, "too_far")                                                  \
 	X(TAKEN, "slot_taken")                                                 \
 	X(CLOSED, "pad_closed")                                                \
 	X(RULE, "port_rule")                                                   \

@@ -177,27 +177,29 @@ static void bridge(struct tx_cutter *self, struct half *landing)
 	landing->goal = time;
 }
 
+static bool is_left_behind(const struct half *half)
+{
+	return is_pending(half) && !half->is_in_tx;
+}
+
 static void finish_tx(struct tx_cutter *self)
 {
 	size_t count = self->tx.count, kept = 0;
 
 	for (size_t i = 0; i < count; i++) {
-		struct half *half = self->tx.items[i], *other = half->partner;
-
-		self->has_gap |= half->pair != NULL && !half->pair->is_in_tx &&
-				 shift_left(half) != 0 &&
-				 shift_left(half->pair) != 0;
-
-		if (!is_pending(other) || other->is_in_tx || half->row == NULL)
-			continue;
-		self->has_gap |= !can_bridge(self->draft, half);
-	}
-	for (size_t i = 0; i < count; i++) {
 		struct half *half = self->tx.items[i];
 
-		if (can_bridge(self->draft, half) && !half->partner->is_in_tx)
+		self->has_gap |= shift_left(half) != 0 &&
+				 is_left_behind(half->pair) &&
+				 shift_left(half->pair) != 0;
+		if (half->row == NULL || half->is_gone ||
+			!is_left_behind(half->partner))
+			continue;
+		if (can_bridge(self->draft, half))
 			bridge(self,
 				half_is_landing(half) ? half : half->partner);
+		else
+			self->has_gap = true;
 	}
 
 	if (self->stuck == NULL)

@@ -55,6 +55,21 @@ static void check_request(struct plan_draft *draft)
 		draft_note(draft, PLAN_OBSTACLE, NOTE_MALFORMED, NULL, NULL);
 }
 
+static void check_flight(struct plan_draft *draft, const struct half *half)
+{
+	const struct half *take_off =
+				  half_is_take_off(half) ? half : half->pair,
+			  *landing = take_off->pair;
+
+	if (landing->want.start < take_off->want.start + PAIR_FLIGHT_MS_MIN ||
+		landing->want.start > take_off->want.end + PAIR_FLIGHT_MS_MAX)
+		draft_note(draft, PLAN_OBSTACLE, NOTE_PAIR_TIME, half, NULL);
+	else if (steps_split(half) &&
+		 (half->row->record.state == PERCH_HELD ||
+			 take_off->old.end > landing->old.start))
+		draft_note(draft, PLAN_OBSTACLE, NOTE_TOO_FAR, half, NULL);
+}
+
 static void check_times(struct plan_draft *draft)
 {
 	for (size_t i = 0; i < draft->open.count; i++) {
@@ -81,14 +96,7 @@ static void check_times(struct plan_draft *draft)
 				draft, PLAN_OBSTACLE, NOTE_HORIZON, half, NULL);
 		} else if (pair != NULL &&
 			   (half_is_landing(half) || !pair->is_edited)) {
-			const struct half *take_off =
-				half_is_take_off(half) ? half : pair;
-			time_ms lands = take_off->pair->want.start;
-
-			if (lands < take_off->want.start + PAIR_FLIGHT_MS_MIN ||
-				lands > take_off->want.end + PAIR_FLIGHT_MS_MAX)
-				draft_note(draft, PLAN_OBSTACLE, NOTE_PAIR_TIME,
-					half, NULL);
+			check_flight(draft, half);
 		}
 	}
 }
@@ -155,6 +163,19 @@ static void describe_flights(struct plan_draft *draft)
 	}
 }
 
+/* Earlier stages have written their notes before the pads were chosen. */
+static void update_notes(struct plan_draft *draft)
+{
+	for (size_t i = 0; i < draft->noted.count; i++) {
+		const struct half *half = draft->noted.items[i];
+		struct plan_note *note = &draft->plan->notes[i / 2];
+
+		if (half != NULL && half->is_placed)
+			*(i % 2 == 0 ? &note->subject : &note->other) =
+				half_window(half, half->want);
+	}
+}
+
 static bool is_refusable(const struct plan_draft *draft)
 {
 	const struct plan *plan = draft->plan;
@@ -192,7 +213,7 @@ static enum err run_stages(struct plan_draft draft)
 {
 	void (*const stages[])(struct plan_draft *) = {check_request,
 		edit_flights, search_times, check_times, connect_flights,
-		choose_pads, describe_flights, finish};
+		choose_pads, describe_flights, update_notes, finish};
 	size_t work = draft.plan->work;
 
 	plan_clear(draft.plan);

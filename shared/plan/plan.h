@@ -56,10 +56,10 @@ struct plan_step {
 	unsigned kind; /* PERCH_OP_NAME */
 	/* The position of the flight that it serves. */
 	size_t flight;
-	bool is_neighbour; /* it changes a stop next to that flight */
-	bool holds_stop;   /* it books time for a turnaround */
+	bool is_neighbour; /* changes a stop next to that flight */
+	bool holds_stop;   /* books time for a turnaround */
 	struct plan_window before, after;
-	unsigned version;      /* of the reservation, before the step */
+	unsigned version;      /* the reservation's, before the step */
 	struct perch_id other; /* the flight's other half */
 	struct plan_price price;
 };

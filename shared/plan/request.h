@@ -50,7 +50,7 @@ enum plan_changes {
 
 /* A flight to book. Without a second port, it is a single slot. */
 struct plan_wish {
-	char aircraft[PLAN_NAME_SIZE]; /* in the ledger's form, or empty */
+	char aircraft[PLAN_NAME_SIZE]; /* the ledger's form, or empty */
 	struct plan_slot {
 		char port[PLAN_NAME_SIZE];
 		char pad[PLAN_NAME_SIZE]; /* empty: any */
@@ -63,7 +63,7 @@ struct plan_wish {
 	char alternate_port[PLAN_NAME_SIZE];
 	char alternate_pad[PLAN_NAME_SIZE]; /* empty: the planner chooses */
 	unsigned tier;
-	size_t row; /* in a file, or 0 */
+	size_t row; /* a file's row, or 0 */
 };
 
 struct plan_selected {

@@ -68,7 +68,7 @@ unsigned pads_open(struct plan_draft *draft, struct pad_question *question)
 /* A walk over the windows of a port in a period: the timetable's, and in place
  * of open halves those that are placed. */
 struct window_walk {
-	const struct half *half; /* it and its partner are left out */
+	const struct half *half; /* is left out, with its partner */
 	struct period time;
 	size_t taken, open;
 	struct known_block placed;

@@ -432,7 +432,7 @@ static void interrupt(struct plan_request request, size_t done)
 
 TEST(each_transaction_leaves_whole_flights_and_held_stops)
 {
-	for (uint64_t seed = 0; seed < seed_count(15); seed++) {
+	for (uint64_t seed = 0; seed < seed_count(60) / 4; seed++) {
 		snprintf(test_place, sizeof(test_place), "seed %d", (int)seed);
 		open_day(seed);
 		book_shuttles(40 + (size_t)below(30));

@@ -331,12 +331,12 @@ TEST(each_scene_has_its_result)
 	assert_non_null(file);
 	for (int number = 1; fgets(line, sizeof(line), file) != NULL;
 		number++) {
-		char *end = line + strcspn(line, "#\n");
+		char *rest, *end = line + strcspn(line, "#\n");
 
 		*end = '\0';
 		memcpy(whole, line, sizeof(line));
 		for (size_t i = 0; i < WORDS_MAX; i++) {
-			char *word = strtok(i == 0 ? line : NULL, " ");
+			char *word = strtok_r(i == 0 ? line : NULL, " ", &rest);
 
 			words[i] = word != NULL ? word : end;
 		}
