@@ -135,7 +135,7 @@ int64_t lab_next_event_us(const struct lab *lab)
 static void run_event(struct lab *lab)
 {
 	struct sim_world *world = &lab->world;
-	struct plan plan;
+	struct sim_plan plan;
 
 	if (next_click_us(lab) < world->plans.items[0].at_us) {
 		world->now_us = next_click_us(lab);

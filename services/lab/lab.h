@@ -112,7 +112,7 @@ void lab_set_slowness(struct lab *lab, int32_t factor);
 
 void lab_begin_requests(struct lab *lab);
 /* Handle a PLAN_CLIENT: make the next request, or repeat one. */
-void lab_request(struct lab *lab, const struct plan *plan);
+void lab_request(struct lab *lab, const struct sim_plan *plan);
 /* Let two operators ask for the same free slot. */
 void lab_clash(struct lab *lab);
 /* True if the request is not final, and its wallet has given up. */

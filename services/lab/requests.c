@@ -165,7 +165,7 @@ void lab_clash(struct lab *lab)
 	reserve(lab, slot, request, 1);
 }
 
-void lab_request(struct lab *lab, const struct plan *plan)
+void lab_request(struct lab *lab, const struct sim_plan *plan)
 {
 	lab->world.now_us = plan->at_us;
 	if (plan->who == NEW_REQUEST) {

@@ -199,7 +199,7 @@ static const char *kind_of(const struct lab *lab, const struct packet *packet)
 }
 
 static void write_message(
-	struct json *json, const struct lab *lab, const struct plan *plan)
+	struct json *json, const struct lab *lab, const struct sim_plan *plan)
 {
 	const struct packet *packet =
 		plan->kind == PLAN_PACKET ? plan->what : NULL;

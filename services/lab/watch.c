@@ -199,7 +199,7 @@ static void watch_signature(struct lab *lab, const struct packet *packet)
 		seen->vote = block->block;
 }
 
-static void watch_message(struct lab *lab, const struct plan *plan)
+static void watch_message(struct lab *lab, const struct sim_plan *plan)
 {
 	const struct packet *packet =
 		plan->kind == PLAN_PACKET ? plan->what : NULL;
@@ -232,7 +232,7 @@ void lab_watch(struct lab *lab)
 		watch_node(lab, &world->nodes[i]);
 	for (size_t i = 0;
 		watch->sequence < plans->sequence && i < plans->count; i++) {
-		const struct plan *plan = &plans->items[i];
+		const struct sim_plan *plan = &plans->items[i];
 		if (plan->sequence >= watch->sequence && plan->sent_us != 0)
 			watch_message(lab, plan);
 	}

@@ -5,7 +5,7 @@
 
 #include "grow.h"
 
-static bool is_before(const struct plan *a, const struct plan *b)
+static bool is_before(const struct sim_plan *a, const struct sim_plan *b)
 {
 	if (a->at_us != b->at_us)
 		return a->at_us < b->at_us;
@@ -24,7 +24,7 @@ void queue_free(struct plan_queue *queue)
 	*queue = (struct plan_queue){0};
 }
 
-void queue_put(struct plan_queue *queue, struct plan plan)
+void queue_put(struct plan_queue *queue, struct sim_plan plan)
 {
 	queue->items = grow(queue->items, &queue->room, queue->count + 1,
 		sizeof(*queue->items));
@@ -37,13 +37,13 @@ void queue_put(struct plan_queue *queue, struct plan plan)
 	queue->items[i] = plan;
 }
 
-bool queue_take(struct plan_queue *queue, struct plan *out)
+bool queue_take(struct plan_queue *queue, struct sim_plan *out)
 {
 	if (queue->count == 0)
 		return false;
 
 	*out = queue->items[0];
-	struct plan last = queue->items[--queue->count];
+	struct sim_plan last = queue->items[--queue->count];
 	size_t i = 0;
 
 	for (;;) {

@@ -38,7 +38,7 @@ enum plan_kind {
 	PLAN_END,
 };
 
-struct plan {
+struct sim_plan {
 	int64_t at_us;
 	int64_t sent_us; /* when a message left; 0: the event is no message */
 	uint64_t sequence;
@@ -59,14 +59,14 @@ struct plan_queue {
 	size_t count;
 	size_t room;
 	uint64_t sequence;
-	struct plan *items;
+	struct sim_plan *items;
 };
 
 void queue_clear(struct plan_queue *queue);
 void queue_free(struct plan_queue *queue);
 /* Add a planned event. The queue sets its sequence number. */
-void queue_put(struct plan_queue *queue, struct plan plan);
+void queue_put(struct plan_queue *queue, struct sim_plan plan);
 /* Take the next planned event. Return false if there is none. */
-bool queue_take(struct plan_queue *queue, struct plan *out);
+bool queue_take(struct plan_queue *queue, struct sim_plan *out);
 
 #endif

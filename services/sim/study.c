@@ -141,7 +141,7 @@ static void send_to_neighbours(
 		if (*has & bit)
 			continue;
 		queue_put(&study->plans,
-			(struct plan){
+			(struct sim_plan){
 				.at_us = now + (int64_t)(3 * study->scale *
 							 study->delays[at]),
 				.kind = PLAN_PACKET,
@@ -189,7 +189,7 @@ static void mine_block(struct study *study, uint32_t node, int64_t now)
  * process. */
 static void run(struct study *study)
 {
-	struct plan plan;
+	struct sim_plan plan;
 	int64_t next = 0;
 
 	while (study->block_count + 1 < study->block_room) {

@@ -22,7 +22,7 @@ void world_fail(struct sim_world *world, enum sim_result result,
 void world_plan(struct sim_world *world, int64_t after_us, enum plan_kind kind,
 	uint32_t who, uint64_t incarnation)
 {
-	queue_put(&world->plans, (struct plan){
+	queue_put(&world->plans, (struct sim_plan){
 					 .at_us = world->now_us + after_us,
 					 .kind = kind,
 					 .who = who,

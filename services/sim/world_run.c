@@ -289,7 +289,7 @@ static void end_if_settled(struct sim_world *world)
 
 /* ---- the event loop ---- */
 
-static void on_packet(struct sim_world *world, const struct plan *plan)
+static void on_packet(struct sim_world *world, const struct sim_plan *plan)
 {
 	struct packet *packet = plan->what;
 	if (packet->to >= SIM_CLIENT) {
@@ -306,7 +306,7 @@ static void on_packet(struct sim_world *world, const struct plan *plan)
 
 /* Delay an event of a stopped node. Return false if the event can happen
  * now. */
-static bool postpone(struct sim_world *world, const struct plan *plan)
+static bool postpone(struct sim_world *world, const struct sim_plan *plan)
 {
 	bool node_plan_kind = plan->kind <= PLAN_FETCH;
 	if (!node_plan_kind || plan->who >= world->node_count)
@@ -314,13 +314,13 @@ static bool postpone(struct sim_world *world, const struct plan *plan)
 	const struct sim_node *node = &world->nodes[plan->who];
 	if (!node->up || node->stopped_us <= world->now_us)
 		return false;
-	struct plan later = *plan;
+	struct sim_plan later = *plan;
 	later.at_us = node->stopped_us;
 	queue_put(&world->plans, later);
 	return true;
 }
 
-static void run_plan(struct sim_world *world, const struct plan *plan)
+static void run_plan(struct sim_world *world, const struct sim_plan *plan)
 {
 	switch (plan->kind) {
 	case PLAN_PACKET:
@@ -371,7 +371,7 @@ static void run_plan(struct sim_world *world, const struct plan *plan)
 	}
 }
 
-void world_step(struct sim_world *world, const struct plan *plan)
+void world_step(struct sim_world *world, const struct sim_plan *plan)
 {
 	world->same_time =
 		plan->at_us == world->now_us ? world->same_time + 1 : 0;
@@ -400,7 +400,7 @@ static bool is_void(const struct sim_world *world, bool has_cluster)
 
 static void run_cluster(struct sim_world *world)
 {
-	struct plan plan;
+	struct sim_plan plan;
 	begin_cluster(world);
 	while (world->result == RESULT_PASSED &&
 		world->now_us < world->end_us &&

@@ -17,6 +17,6 @@ void world_reset(struct sim_world *world, const struct sim_options *options,
 void world_set_mining(
 	struct sim_world *world, time_ms interval_ms, uint32_t depth);
 /* Let an event happen that was taken from the queue. */
-void world_step(struct sim_world *world, const struct plan *plan);
+void world_step(struct sim_world *world, const struct sim_plan *plan);
 
 #endif

@@ -176,7 +176,7 @@ static void submit_group(struct sim_world *world)
 		client_submit(world, txs[i]);
 }
 
-void client_on_plan(struct sim_world *world, const struct plan *plan)
+void client_on_plan(struct sim_world *world, const struct sim_plan *plan)
 {
 	uint32_t slot = plan->who;
 	struct sim_request *request = &world->clients.requests[slot];

@@ -73,7 +73,7 @@ struct clients {
 };
 
 struct sim_node;
-struct plan;
+struct sim_plan;
 struct sim_world;
 
 void client_clear(struct clients *clients);
@@ -81,7 +81,7 @@ void client_clear(struct clients *clients);
 void client_begin(struct sim_world *world);
 void client_free(struct clients *clients);
 /* Retry the request of a slot or, if the slot is free, start a new one. */
-void client_on_plan(struct sim_world *world, const struct plan *plan);
+void client_on_plan(struct sim_world *world, const struct sim_plan *plan);
 void client_packet(struct sim_world *world, const struct packet *packet);
 
 /* True if the transaction was signed before a `set_time` took the ledger's time

@@ -41,7 +41,7 @@ void etcd_begin(struct sim_world *world)
 static void plan_call(struct sim_world *world, struct etcd_call *call,
 	int64_t after_us, enum plan_kind kind)
 {
-	queue_put(&world->plans, (struct plan){
+	queue_put(&world->plans, (struct sim_plan){
 					 .at_us = world->now_us + after_us,
 					 .kind = kind,
 					 .who = call->node,
@@ -57,7 +57,7 @@ static void send_call(
 {
 	const struct link *link = &world->etcd.links[call->node];
 	queue_put(&world->plans,
-		(struct plan){
+		(struct sim_plan){
 			.at_us = world->now_us + net_latency(world, link),
 			.sent_us = world->now_us,
 			.kind = kind,
@@ -314,7 +314,7 @@ static bool change_leader(struct sim_world *world, const struct etcd_call *call)
 	return true;
 }
 
-void etcd_on_plan(struct sim_world *world, const struct plan *plan)
+void etcd_on_plan(struct sim_world *world, const struct sim_plan *plan)
 {
 	struct sim_etcd *etcd = &world->etcd;
 	struct etcd_call *call = plan->what;
@@ -371,8 +371,8 @@ void etcd_on_plan(struct sim_world *world, const struct plan *plan)
 	plan_call(world, call, election_us(world) / 2, PLAN_ETCD);
 }
 
-struct replica_event etcd_answered(
-	struct sim_world *world, struct sim_node *node, const struct plan *plan)
+struct replica_event etcd_answered(struct sim_world *world,
+	struct sim_node *node, const struct sim_plan *plan)
 {
 	const struct etcd_call *call = plan->what;
 	world_note(world, node, NOTE_ETCD_ANSWER, call->answer.head,

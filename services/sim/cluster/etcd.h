@@ -14,7 +14,7 @@
 enum { ETCD_BLOCKS_MAX = 32768 };
 
 struct replica_effect;
-struct plan;
+struct sim_plan;
 struct sim_node;
 struct sim_world;
 struct etcd_call;
@@ -52,9 +52,9 @@ void etcd_ask(struct sim_world *world, struct sim_node *node,
 void etcd_on_advice(
 	struct sim_world *world, const struct replica_effect *effect);
 /* Handle a PLAN_ETCD: a request arrives, or has waited long enough. */
-void etcd_on_plan(struct sim_world *world, const struct plan *plan);
+void etcd_on_plan(struct sim_world *world, const struct sim_plan *plan);
 /* Handle a PLAN_ANSWER: an answer arrives. Return the event for its node. */
 struct replica_event etcd_answered(struct sim_world *world,
-	struct sim_node *node, const struct plan *plan);
+	struct sim_node *node, const struct sim_plan *plan);
 
 #endif

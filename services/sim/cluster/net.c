@@ -76,7 +76,7 @@ static void put(
 	struct sim_world *world, const struct link *link, struct packet *packet)
 {
 	queue_put(&world->plans,
-		(struct plan){
+		(struct sim_plan){
 			.at_us = world->now_us + net_latency(world, link),
 			.sent_us = world->now_us,
 			.kind = PLAN_PACKET,

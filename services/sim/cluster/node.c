@@ -79,7 +79,7 @@ void node_crash(struct sim_world *world, struct sim_node *node, bool kept_all)
 void node_plan(struct sim_world *world, const struct sim_node *node,
 	int64_t after_us, enum plan_kind kind, uint64_t value, const void *what)
 {
-	queue_put(&world->plans, (struct plan){
+	queue_put(&world->plans, (struct sim_plan){
 					 .at_us = world->now_us + after_us,
 					 .kind = kind,
 					 .who = node->number,

@@ -59,8 +59,8 @@ static void on_disk(struct sim_world *world, struct sim_node *node)
 		fault_on_vote(world, node);
 }
 
-static void on_verified(
-	struct sim_world *world, struct sim_node *node, const struct plan *plan)
+static void on_verified(struct sim_world *world, struct sim_node *node,
+	const struct sim_plan *plan)
 {
 	struct replica_event event = {
 		.type = REPLICA_EVENT_VERIFIED, .verified.task = plan->value};
@@ -194,8 +194,8 @@ static void on_slice(struct sim_world *world, struct sim_node *node)
 		&(struct replica_event){.type = REPLICA_EVENT_SNAPSHOT});
 }
 
-static void on_snapshot_saved(
-	struct sim_world *world, struct sim_node *node, const struct plan *plan)
+static void on_snapshot_saved(struct sim_world *world, struct sim_node *node,
+	const struct sim_plan *plan)
 {
 	const struct sim_snapshot *state = plan->what;
 	struct sim_disk *disk = &node->disk;
@@ -355,8 +355,8 @@ static void on_justified(
 	CHECK(err == ERR_OK);
 }
 
-static void on_etcd(
-	struct sim_world *world, struct sim_node *node, const struct plan *plan)
+static void on_etcd(struct sim_world *world, struct sim_node *node,
+	const struct sim_plan *plan)
 {
 	struct replica_event event = etcd_answered(world, node, plan);
 	enum err err = node_step(world, node, &event);
@@ -409,8 +409,8 @@ void node_packet(
 	}
 }
 
-void node_on_plan(
-	struct sim_world *world, struct sim_node *node, const struct plan *plan)
+void node_on_plan(struct sim_world *world, struct sim_node *node,
+	const struct sim_plan *plan)
 {
 	if (plan->incarnation != node->incarnation || !node->up)
 		return;

@@ -12,7 +12,7 @@ void node_packet(
 /* Carry out a planned event of this node, unless the node has crashed since it
  * was planned. */
 void node_on_plan(struct sim_world *world, struct sim_node *node,
-	const struct plan *plan);
+	const struct sim_plan *plan);
 /* Give the certificates on disk to the replica after a restart. */
 void node_load_certificates(struct sim_world *world, struct sim_node *node);
 

@@ -79,7 +79,7 @@ static void mend_later(struct sim_world *world, enum sim_fault kind,
 	const struct sim_node *node, int64_t most_us)
 {
 	queue_put(&world->plans,
-		(struct plan){
+		(struct sim_plan){
 			.at_us = world->now_us +
 				 world_between(world, most_us / 20, most_us),
 			.kind = PLAN_MEND,
@@ -515,7 +515,7 @@ static void mend_links(struct sim_world *world, enum sim_fault kind)
 	}
 }
 
-void fault_on_plan(struct sim_world *world, const struct plan *plan)
+void fault_on_plan(struct sim_world *world, const struct sim_plan *plan)
 {
 	struct sim_node *node = &world->nodes[plan->who];
 

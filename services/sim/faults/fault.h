@@ -42,7 +42,7 @@ enum sim_fault {
 
 struct sim_world;
 struct sim_node;
-struct plan;
+struct sim_plan;
 
 struct fault_state {
 	unsigned allowed;               /* allowed kinds of faults, as bits */
@@ -66,7 +66,7 @@ bool fault_parse(const char *text, unsigned *bits);
 void fault_begin(struct sim_world *world);
 /* Carry out a planned event: PLAN_START, PLAN_FAULT, PLAN_MEND, PLAN_WIPE or
  * PLAN_LOSE. */
-void fault_on_plan(struct sim_world *world, const struct plan *plan);
+void fault_on_plan(struct sim_world *world, const struct sim_plan *plan);
 /* End all faults. From now on, at least a majority of the voters is healthy. */
 void fault_heal(struct sim_world *world);
 /* Reset all links to their normal latency, without faults. */
