@@ -496,6 +496,37 @@ static void take_length(const struct state *state, struct flight_past *past,
 	}
 }
 
+/* A schedule can book a landing with its turnaround one transaction before the
+ * take-off. Only then does that turnaround show. */
+static void take_take_off(
+	struct flight_index *index, const struct record_reservation *take_off)
+{
+	struct record_reservation record, landing = {0};
+	uint64_t cursor = 0;
+
+	while (state_aircraft_booking_next(
+		index->state, take_off->aircraft, &cursor, &record)) {
+		if (record.start < take_off->start &&
+			record.start > landing.start)
+			landing = record;
+	}
+	if (landing.movement != PERCH_ARRIVAL)
+		return;
+
+	uint32_t at = table_find(index->rows, &landing.id);
+	struct flight_past *past = &row_at(index, at)->past, anew = {0};
+	if (past->is_held || past->granted != past->booked)
+		return;
+
+	take_length(index->state, &anew, &landing);
+	if (anew.is_held && anew.own_length > 0 &&
+		anew.own_length < past->own_length) {
+		past->own_length = anew.own_length;
+		past->is_held = true;
+		relist(index, at);
+	}
+}
+
 /* Note a receipt about a live reservation. Some operations change it and its
  * other half without a transition, such as a request for a clearance. */
 static void take_outcome(struct flight_index *index, uint64_t height,
@@ -523,6 +554,8 @@ static void take_outcome(struct flight_index *index, uint64_t height,
 		update_wait(
 			index, at, &record, state_time(index->state), false);
 	}
+	if (op->kind == PERCH_OP_RESERVE && record.movement == PERCH_DEPARTURE)
+		take_take_off(index, &record);
 	if (!is_clear && outcome->has_slot)
 		take_length(index->state, past, &record);
 	if (!is_clear && outcome->has_slot)
