@@ -13,6 +13,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "client/host.h"
 #include "clock/clock.h"
 #include "contract/work.h"
 #include "web/planning/answer.h"
@@ -25,6 +26,7 @@ enum {
 	LONG_TURN_STEPS_MAX = 8 * TURN_STEPS_MAX,
 	ROUNDS_MAX = 256, /* plans in one turn */
 	QUERY_US = 500,   /* the price of a query to the evaluator */
+	LEARN_MS = 10000,
 };
 
 struct plan_attempt {
@@ -137,6 +139,13 @@ static enum err attempt(struct plan_attempt *self, struct json *json)
 }
 
 /* ---- waiting ---- */
+
+/* Just after its start, the server may not have learnt the evaluators yet. */
+static bool lacks_evaluator(const struct web *web)
+{
+	return perch_evaluator_count(web->monitor.client) == 0 &&
+	       clock_monotonic() > web->started_monotonic + LEARN_MS;
+}
 
 static bool has_place(struct http_request *request)
 {
@@ -261,6 +270,7 @@ static void serve_plan(struct http_request *request)
 		.now = replay_next_time(&web->replay, clock_wall()),
 		.is_long = request->ticket.step == CONCURRENCY_LONG_TURN,
 	};
+	past->has_given_up |= lacks_evaluator(web);
 	memcpy(&past->company, &party.key, sizeof(party.key));
 
 	uint64_t began_us = clock_monotonic_us();
