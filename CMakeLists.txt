@@ -225,7 +225,7 @@ file(GLOB commands CONFIGURE_DEPENDS
 	${CMAKE_SOURCE_DIR}/services/wallet/commands/*.c)
 list(TRANSFORM commands REPLACE ".*/(.*).c" "command_\\1")
 plug_ins(perch_wallet commands command services/wallet/wallet.h ${commands})
-target_link_libraries(perch_wallet PUBLIC perch_pilot perch_sheet)
+target_link_libraries(perch_wallet PUBLIC perch_pilot perch_plan perch_sheet)
 if(HAS_QR)
 	target_link_libraries(perch_wallet PUBLIC Library::libqrencode
 		Library::libpng)

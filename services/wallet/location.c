@@ -6,7 +6,7 @@
 
 #include "policy.h"
 #include "sheet/coordinates.h"
-#include "stops.h"
+#include "lookup.h"
 
 /* No real clock is further from the sun: western China's is 3 hours ahead. */
 enum { SUN_LAG_MINUTES_MAX = 4 * 60, DAY_MINUTES = 24 * 60 };
@@ -80,7 +80,7 @@ void location_check_at(struct wallet *wallet, const char *port)
 	uint64_t request;
 	double at[2];
 
-	if (text != NULL && parse_at(at, text) && stops_can_ask(wallet) &&
+	if (text != NULL && parse_at(at, text) && lookup_can_ask(wallet) &&
 		perch_ask_policy(wallet->client, port, &request) == PERCH_OK &&
 		wallet_wait(wallet, request, &event) &&
 		event.type == PERCH_EVENT_POLICY &&
@@ -103,7 +103,7 @@ void location_check_offset(
 	struct perch_event event;
 	uint64_t request;
 
-	if (!stops_can_ask(wallet) ||
+	if (!lookup_can_ask(wallet) ||
 		perch_ports_after(wallet->client, port, 0, &request) !=
 			PERCH_OK ||
 		!wallet_wait(wallet, request, &event) ||

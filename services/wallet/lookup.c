@@ -8,11 +8,12 @@
 
 #include "client/host.h"
 #include "company.h"
+#include "contract/rule_changes.h"
 #include "gaps.h"
 #include "wire/wire.h"
 #include "wallet/values.h"
 
-enum { BLOCKS_AHEAD = 10, BLOCK_MS = 3000 };
+enum { BLOCKS_AHEAD = 10, BLOCK_MS = 3000, PROBE_MS = 3000, STATUS_MS = 2000 };
 
 int lookup_tx(struct wallet *wallet, const struct perch_key *owner,
 	const struct perch_id *id, struct perch_event *event, bool *found)
@@ -97,6 +98,24 @@ int history_check(
 	return history->event.failure == NULL
 		       ? EXIT_UNKNOWN
 		       : wallet_print_failure(wallet, &history->event);
+}
+
+bool lookup_can_ask(struct wallet *wallet)
+{
+	static const struct perch_id none;
+	struct history_reader history = {.reservation = &none};
+
+	if (!wallet_has_evaluator(wallet))
+		return false;
+	if (wallet->timeout_ms > PROBE_MS)
+		perch_set_timeout(wallet->client, PROBE_MS);
+	(void)history_next(wallet, &history);
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+
+	if (history.event.type != PERCH_EVENT_HISTORY)
+		return false;
+	wallet_await_evaluator(wallet);
+	return true;
 }
 
 int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
@@ -352,6 +371,24 @@ const struct perch_chain_status *lookup_status(
 			return &event.status->chains[i];
 	}
 	return NULL;
+}
+
+unsigned lookup_protocol(struct wallet *wallet)
+{
+	const struct perch_chain_status *chain = NULL;
+	size_t count = wallet->network->node_count;
+
+	perch_set_timeout(wallet->client, STATUS_MS);
+	for (size_t i = 0; chain == NULL && i < count; i++)
+		chain = lookup_status(wallet, (wallet->live_node + i) % count);
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+	if (chain == NULL)
+		return PROTOCOL_FROZEN;
+
+	return perch_status_number(chain, "protocol_version") <= 1
+		       ? 1
+		       : (unsigned)perch_status_number(
+				 chain, "protocol_version");
 }
 
 int lookup_head(struct wallet *wallet, bool fresh, struct perch_event *event)

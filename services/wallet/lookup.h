@@ -32,6 +32,10 @@ const struct perch_transition *history_next(
 int history_check(
 	const struct wallet *wallet, const struct history_reader *history);
 
+/* Return true if an evaluator answers within seconds, after waiting until it
+ * has the final blocks. */
+bool lookup_can_ask(struct wallet *wallet);
+
 /* Read the current state of a reservation from the evaluator. `found`: whether
  * a reservation has this id; if `found` is NULL, an unknown id is an error. It
  * is always one if the evaluator lacks blocks that may have it, or have its
@@ -98,6 +102,10 @@ int lookup_pad(struct wallet *wallet, const char *port, int64_t start,
  * or has no such chain. */
 const struct perch_chain_status *lookup_status(
 	struct wallet *wallet, size_t node);
+
+/* Return the ledger's protocol version; without an answer, that of a new
+ * network. */
+unsigned lookup_protocol(struct wallet *wallet);
 
 /* Ask for the head of the ledger; `fresh` as in perch_ask_head. Return
  * EXIT_GRANTED, or the exit code after printing the error. */

@@ -262,6 +262,7 @@ bool wallet_check_evaluator(struct wallet *wallet)
 		event.type != PERCH_EVENT_HEAD)
 		return false;
 
+	wallet->live_node = (size_t)event.node;
 	uint64_t height = event.head->final_height;
 	int64_t until = perch_now() + catch_up_ms(wallet);
 	while (height > 0 && perch_now() < until) {
@@ -275,6 +276,17 @@ bool wallet_check_evaluator(struct wallet *wallet)
 		wallet_next(wallet, &event, CATCH_UP_STEP_MS);
 	}
 	return height == 0;
+}
+
+bool wallet_catch_up(struct wallet *wallet)
+{
+	int64_t until = perch_now() + wallet->timeout_ms;
+
+	for (int tries = 1; !wallet_check_evaluator(wallet); tries++) {
+		if (tries == CATCH_UP_PART || perch_now() >= until)
+			return false;
+	}
+	return true;
 }
 
 /*~ A user who has just reserved a pad must see the reservation. But the

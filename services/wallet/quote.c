@@ -95,17 +95,10 @@ static bool has_other_currency(
 		       strcmp(quote->alternate_currency, unit) != 0);
 }
 
-const char *quotes_check_limits(const struct wallet *wallet,
-	const struct quotes *self, size_t index,
-	const struct perch_outcome *quote)
+const char *quotes_check_terms(const struct wallet *wallet,
+	const struct quotes *self, const struct perch_outcome *quote,
+	uint64_t sum)
 {
-	uint64_t sum = self->spent + cost_of(quote);
-
-	for (size_t i = 0; i < QUOTES_MAX; i++) {
-		if (i != index && self->agreed[i].has_quote)
-			sum += cost_of(&self->agreed[i]);
-	}
-
 	if (self->currency[0] != '\0' &&
 		has_other_currency(quote, self->currency))
 		return wallet_localize(wallet,
@@ -122,6 +115,21 @@ const char *quotes_check_limits(const struct wallet *wallet,
 			"an overstay would cost more than your limit; if you "
 			"agree to its rate, give that as --max-hourly");
 	return NULL;
+}
+
+/* Return why the limits forbid the quote of an operation, or NULL. */
+static const char *check_limits(const struct wallet *wallet,
+	const struct quotes *self, size_t index,
+	const struct perch_outcome *quote)
+{
+	uint64_t sum = self->spent + cost_of(quote);
+
+	for (size_t i = 0; i < QUOTES_MAX; i++) {
+		if (i != index && self->agreed[i].has_quote)
+			sum += cost_of(&self->agreed[i]);
+	}
+
+	return quotes_check_terms(wallet, self, quote, sum);
 }
 
 /* True if a quote is nowhere worse than one that the user has seen.
@@ -227,7 +235,7 @@ static const char *agree(const struct wallet *wallet, struct quotes *self,
 			"nothing has changed; give --max-price (--dry-run "
 			"shows the price), or --carried-away");
 
-	const char *why = quotes_check_limits(wallet, self, index, quote);
+	const char *why = check_limits(wallet, self, index, quote);
 	if (why != NULL)
 		return why;
 

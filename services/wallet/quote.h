@@ -53,10 +53,11 @@ bool quotes_would_ask(const struct wallet *wallet);
 /* True if the user answers yes. A signal counts as no, and a line that was
  * typed before the question does not count. */
 bool quotes_ask_user(const struct wallet *wallet, const struct quotes *self);
-/* Return why the limits forbid the quote of an operation, or NULL. */
-const char *quotes_check_limits(const struct wallet *wallet,
-	const struct quotes *self, size_t index,
-	const struct perch_outcome *quote);
+/* Return why the limits forbid a quote's currency or rates, or the command's
+ * total `sum`; or NULL. */
+const char *quotes_check_terms(const struct wallet *wallet,
+	const struct quotes *self, const struct perch_outcome *quote,
+	uint64_t sum);
 /* Like wallet_send, for a transaction whose operations name no price yet. */
 struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 	struct perch_tx *tx, uint64_t *request);
@@ -100,11 +101,18 @@ bool shown_find(const struct wallet *wallet, const struct perch_outcome *quote,
 /* Print a quote's price and terms. */
 void quote_print(const struct wallet *wallet, FILE *out,
 	const struct perch_outcome *quote);
+/* Print only its notice, its rate of overstay and its alternate. */
+void quote_print_rates(const struct wallet *wallet, FILE *out,
+	const struct perch_outcome *quote);
+/* False if a quote is free, and so not worth printing. */
+bool quote_has_amount(const struct perch_outcome *quote);
 /* Print until when time can be given back for nothing. */
 void quote_print_notice(const struct wallet *wallet, FILE *out, int64_t notice);
 /* Print the price that a reservation was agreed at, if it has one. */
 void quote_print_terms(
 	const struct wallet *wallet, const struct perch_reservation *r);
+/* Add the change of the company's bills. */
+void quote_json_cost(struct json *json, const struct plan_cost *cost);
 /* Add the quotes that a transaction has signed, if there are any. */
 void quote_json_signed(struct json *json, const struct result *result);
 

@@ -219,9 +219,15 @@ static int wait_until_final(struct wallet *wallet, struct perch_tx *tx,
 
 struct result wallet_simulate(struct wallet *wallet, struct perch_tx *tx)
 {
+	wallet_await_evaluator(wallet);
+	return wallet_simulate_now(wallet, tx);
+}
+
+struct result wallet_simulate_now(struct wallet *wallet, struct perch_tx *tx)
+{
 	struct perch_event event = {.err = PERCH_ERR_TIMEOUT};
 	uint64_t request;
-	wallet_await_evaluator(wallet);
+
 	enum perch_err err = perch_simulate(wallet->client, tx, &request);
 	if (err == PERCH_OK && wallet_wait(wallet, request, &event) &&
 		event.type == PERCH_EVENT_SIMULATE)

@@ -40,6 +40,7 @@ struct wallet {
 	bool has_own_key; /* the key is known to be no device (company.h) */
 	struct perch_party_info company; /* the last answer to company_ask */
 	struct perch *client;
+	size_t live_node; /* the node that answered wallet_check_evaluator */
 	int signals;
 	/* Unless NULL, this serves other requests during wallet_next. */
 	bool (*next)(
@@ -151,6 +152,8 @@ bool wallet_has_evaluator(const struct wallet *wallet);
 /* The same, with the client's current timeout for each query. True only if the
  * answers show that the evaluator has that height. */
 bool wallet_check_evaluator(struct wallet *wallet);
+/* Repeat that check for up to --timeout. */
+bool wallet_catch_up(struct wallet *wallet);
 /* Disconnect, and return `code`. Print a warning if the list of the network's
  * current nodes could not be saved. */
 int wallet_close(struct wallet *wallet, int code);
@@ -189,6 +192,7 @@ struct result {
 	bool is_flight;  /* its halves are at first_op; others are a turnaround
 			  */
 	struct start_verdict start;
+	const struct plan_cost *cost; /* the change of the bills, or NULL */
 };
 /* True if the ledger has refused an operation as unknown to its version. */
 bool wallet_needs_version_2(const struct result *result);
@@ -204,6 +208,8 @@ struct result wallet_send(
 	struct wallet *wallet, struct perch_tx *tx, uint64_t *request);
 /* Ask the evaluator for the result that a transaction would get now. */
 struct result wallet_simulate(struct wallet *wallet, struct perch_tx *tx);
+/* The same, without waiting until the evaluator has the final blocks. */
+struct result wallet_simulate_now(struct wallet *wallet, struct perch_tx *tx);
 /* Print the result of wallet_send, and disconnect. Return the exit code. */
 int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
 	struct result *result);

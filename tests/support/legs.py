@@ -1,6 +1,11 @@
 """tests/support/legs.py -- book and read an aircraft's day, in two days."""
 
+import os
+import pty
+import subprocess
 import time
+
+from cluster import BIN
 
 DAY = time.strftime("%Y-%m-%d", time.gmtime(time.time() + 2 * 86400))
 CAP = "--max-price", "5000"
@@ -48,3 +53,22 @@ def expect_stop(cluster, aircraft, *wanted):
         if row["aircraft"] == aircraft
     )
     assert found == wanted, (found, wanted)
+
+
+def answer(cluster, words, reply, meanwhile=None):
+    """Run alice's wallet on a terminal, and the command `meanwhile` during its question.
+    Return the exit code, and the text up to the question."""
+    ours, theirs = pty.openpty()
+    command = [BIN / "perch-wallet", *words, "--config", cluster.wallet_conf("alice")]
+    with subprocess.Popen(command, stdin=theirs, stderr=theirs) as wallet:
+        os.close(theirs)
+        shown = b""
+        while b"[y/N]" not in shown:
+            shown += os.read(ours, 1000)
+        try:
+            if meanwhile:
+                cluster.wallet(*meanwhile)
+        finally:
+            os.write(ours, reply)
+    os.close(ours)
+    return wallet.returncode, shown

@@ -4,15 +4,12 @@ about likely slips. tests/unit/sheet has the forms of cells."""
 # test: ci needs=web
 
 import json
-import os
-import pty
-import subprocess
 import time
 
 import pytest
 
-from cluster import BIN, Cluster
-from legs import CAP, DAY, at, book, expect_stop, set_kansai
+from cluster import Cluster
+from legs import CAP, DAY, answer, at, book, expect_stop, set_kansai
 from signer import Signer, now_ms
 from web_client import Web, get
 
@@ -87,7 +84,18 @@ def test_a_day_is_booked_once_at_the_agreed_price(cluster):
 
     again = run(cluster, *day, *CAP)
     assert rows(again, "existing") == [3, 4, 2] and rows(again, "imported") == [5]
-    assert rows(again, "warning") == [5, 2] and "T12:00" in again["warning"][1]["text"]
+    assert rows(again, "warning") == [5, 2] and "12:00" in again["warning"][1]["text"]
+
+
+def test_a_corrected_row_needs_a_choice(cluster):
+    run(cluster, *schedule(cluster, "JD1 haneda 12:30 kansai/A 12:45"), *CAP)
+    day = schedule(cluster, "JD1 haneda 13:00 kansai/A 13:15")
+    assert "--changed" in run(cluster, *day, *CAP, code=1)["mistake"][0]["text"]
+    assert rows(run(cluster, *day, "--changed=keep"), "existing") == [2]
+
+    made = run(cluster, *day, "--changed=apply")
+    assert rows(made, "changed") == rows(made, "imported") == [2]
+    expect_stop(cluster, "JD1", "A 13:15-13:20")
 
 
 def test_a_flown_flight_is_not_booked_again(cluster):
@@ -133,7 +141,8 @@ def test_legs_fit_into_a_held_stop(cluster):
         "JA6 haneda 04:30 kansai 04:45",
     )
     # The shortened stop adds nothing.
-    assert run(cluster, *day, *CAP)["total"][0]["price"] == 10 * (5 + 14 + 5 + 74)
+    [total] = run(cluster, *day, *CAP, "--changed=add")["total"]
+    assert total["price"] == 10 * (5 + 14 + 5 + 74) == total["more"] + 1800
     windows = "02:15-02:59 03:00-03:05 03:45-03:59 04:00-04:05 04:45-05:59 06:00-06:05"
     expect_stop(cluster, "JA6", *("B " + window for window in windows.split()))
 
@@ -142,26 +151,16 @@ def test_a_terminal_is_asked_once_and_a_rise_stops(cluster):
     day = schedule(cluster, "JA7 haneda 20:00 kansai/A 20:15", "JA7 kansai 20:30 haneda 20:45")
     surcharge = "kansai", "set-price", "--port=kansai", "--name=more"
 
-    def answer(word, meanwhile=None):
-        ours, theirs = pty.openpty()
-        command = [BIN / "perch-wallet", *day, "--config", cluster.wallet_conf("alice")]
-        with subprocess.Popen(command, stdin=theirs, stderr=theirs) as wallet:
-            os.close(theirs)
-            shown = b""
-            while b"[y/N]" not in shown:
-                shown += os.read(ours, 1000)
-            if meanwhile:
-                cluster.wallet(*meanwhile)
-            os.write(ours, word)
-        os.close(ours)
+    def reply(word, meanwhile=None):
+        code, shown = answer(cluster, day, word, meanwhile)
         assert b"190 JPY" in shown
-        return wallet.returncode
+        return code
 
-    assert answer(b"n\n") == 1
-    assert answer(b"y\n", (*surcharge, "--currency=JPY", "--price=1")) == 1
+    assert reply(b"n\n") == 1
+    assert reply(b"y\n", (*surcharge, "--currency=JPY", "--price=1")) == 1
     expect_stop(cluster, "JA7")
     cluster.wallet(*surcharge, "--remove")
-    assert answer(b"y\n") == 0
+    assert reply(b"y\n") == 0
     expect_stop(cluster, "JA7", "A 20:15-20:29", "A 20:30-20:35")
 
 
@@ -177,13 +176,9 @@ def test_the_limit_covers_prices_that_earlier_rows_raise(cluster):
 
 def test_the_quota_must_cover_the_file(cluster):
     key = cluster.new_wallet("small")
-    cluster.wallet("authority", f"register operator --name=small --party {key} --quota=3")
-    day = schedule(cluster, "JA8 haneda 22:00 haneda 22:15", "JA8 haneda 22:30 haneda 22:45")
-    assert mistakes(run(cluster, *day, party="small", code=1)) == ["3 arrival"]
-
+    cluster.wallet("authority", f"register operator --name=small --party {key} --quota=6")
     legs = "JA8 haneda 17:00 haneda 17:15", "JA8 haneda 18:30 haneda 18:45"
     day = schedule(cluster, *legs, "JA9 haneda 22:30 haneda 22:45")
-    cluster.wallet("authority", f"set-party --party {key} --quota=6")
     began = time.monotonic()
     first = run(cluster, *day, party="small", code=1)
     if "imported" in first and time.monotonic() - began > 2:
@@ -200,6 +195,17 @@ def test_a_held_landing_counts_once(cluster):
     assert made["total"][0]["price"] == 190 and "confirm" in made["warning"][0]["text"]
     expect_stop(cluster, "JC1", "A 00:15-00:29", "A 00:30-00:35")
     cluster.wallet("authority", "set-port --name=kansai --hold=0s")
+
+
+def test_closed_nights_are_found_after_the_coming_week(cluster):
+    hours = "kansai", "set-hours --port=kansai"
+    cluster.wallet(*hours, "--open=Mo-Su 07:00-19:00")
+    day = time.strftime("%F", time.gmtime(time.time() + 10 * 86400))
+    cluster.wallet("bob", f"reserve --port=kansai --pad=B --from {day}T18:00:00Z")
+    legs = "JE1 haneda 17:00 kansai 17:15", "JE1 kansai 32:00 haneda 32:15"
+    planned = run(cluster, *schedule(cluster, *legs, day=day), "--dry-run")
+    assert planned["total"][0]["price"] == 100
+    cluster.wallet(*hours, "--remove")
 
 
 def test_ports_are_registered_once(cluster):

@@ -277,7 +277,7 @@ def test_version_1_only_warns():
 
         for text, warning in (
             ("kansai 11:00 naha 11:15", "holds no pad"),
-            ("haneda/A 12:00 naha 12:15", "on another pad"),
+            ("haneda/A 12:00 naha 12:15", "lands at naha"),
             ("naha/A 10:07 haneda 10:30", "another leg"),
         ):
             code, _, err = cluster.try_wallet(*leg("JA1", text))

@@ -4,7 +4,7 @@
  * present values, and signs again those that the user has not named.
  */
 #include "wallet/devices.h"
-#include "wallet/turnaround.h"
+#include "wallet/lookup.h"
 
 #include <string.h>
 
@@ -92,7 +92,7 @@ static int submit(struct wallet *wallet, struct perch_tx *tx,
 	uint64_t request;
 
 	/* That version would refuse with the same word as for a wrong role. */
-	if (turnaround_is_version_1(wallet))
+	if (lookup_protocol(wallet) == 1)
 		return wallet_close(wallet,
 			wallet_print_error(wallet, EXIT_REFUSED, "malformed",
 				wallet_localize(wallet, DEVICES_IN_VERSION_1)));

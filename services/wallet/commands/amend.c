@@ -4,9 +4,8 @@
  * A setting that is not given keeps its old value. If the ledger refuses the
  * new slot, the reservation keeps the old one.
  */
+#include "wallet/ledger/single.h"
 #include "wallet/lookup.h"
-#include "wallet/quote.h"
-#include "wallet/turnaround.h"
 #include "wallet/values.h"
 
 #include <string.h>
@@ -17,13 +16,13 @@ static const struct setting own[] = {
 		"new start: +20m or 2026-01-31T08:30:00Z (default: the same "
 		"start)"},
 	{"for", "DURATION", "new length, like 5m (default: the same length)"},
-	SETTING_CARRIED_AWAY,
+	SETTINGS_STOPS,
 	SETTING_DRY_RUN,
 	SETTINGS_PRICE,
 	{0},
 };
 
-static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+static int run_command(struct wallet *wallet)
 {
 	struct perch_reservation old;
 	int code;
@@ -33,6 +32,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	const char *pad = wallet_text(wallet, "pad");
 
 	if (pad == NULL && start < 0 && duration < 0 &&
+		!options_flag(&wallet->options, "free-nights") &&
 		!options_flag(&wallet->options, "carried-away"))
 		wallet_refuse(wallet, "--from --for --pad",
 			"nothing to change; give at least one of these "
@@ -42,21 +42,33 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	 * simultaneous changes cannot overwrite each other. */
 	code = lookup_reservation(wallet, &id, &old, NULL);
 	if (code != EXIT_GRANTED)
-		return code;
+		return wallet_close(wallet, code);
 	if (pad == NULL)
 		pad = old.pad;
 	if (start < 0)
 		start = old.start;
-	if (duration < 0)
-		duration = old.end - old.start;
 
-	/* Check the settings before anything is planned with them. */
-	struct perch_amend to = {
-		&id, old.version, pad, start, start + duration};
-	if (perch_tx_amend(tx, &to) != PERCH_OK)
+	struct single single = {{wallet,
+		{PLAN_AMEND, .selected = &(struct plan_selected){id},
+			.selected_count = 1, .by_ms = start - old.start,
+			.length_ms = duration < 0 ? 0 : duration},
+		.limits = quotes_read(wallet)}};
+	planning_read_stops(&single.planning);
+	planning_read_name(wallet, single.planning.request.pads[0], "pad");
+
+	struct perch_amend bare = {&id, old.version, pad, start,
+		start + (duration < 0 ? old.end - old.start : duration)};
+	perch_tx_start(&single.tx, PERCH_ALL);
+	if (perch_tx_amend(&single.tx, &bare) != PERCH_OK)
 		wallet_refuse_values(wallet, "--from --for");
-	perch_tx_start(tx, PERCH_ALL);
-	return turnaround_amend(wallet, tx, &old, to);
+
+	/* The planner would take a length of 0 for the present length. */
+	single.version = old.version;
+	if (duration != 0)
+		code = single_change(&single);
+	if (code == EXIT_GRANTED)
+		single_send(&single);
+	return single_finish(&single, code);
 }
 
 const struct command command_amend = {
@@ -75,6 +87,5 @@ const struct command command_amend = {
 		    "alice.conf",
 	.settings = own,
 	.granted = N_("amended"),
-	.submit = turnaround_submit,
-	.write_tx = write_tx,
+	.run = run_command,
 };

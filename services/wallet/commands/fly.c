@@ -7,9 +7,9 @@
 #include "wallet/company.h"
 #include "wallet/devices.h"
 #include "wallet/fly/fly.h"
+#include "wallet/ledger/single.h"
 #include "wallet/print/clearance_file.h"
 #include "wallet/policy.h"
-#include "wallet/turnaround.h"
 
 #include <inttypes.h>
 #include <signal.h>
@@ -84,7 +84,7 @@ static const struct setting own[] = {
 	{"hold", NULL,
 		"with --mavlink: hold the mission short of each pad until the "
 		"landing is cleared"},
-	SETTING_CARRIED_AWAY,
+	SETTINGS_STOPS,
 	SETTINGS_PRICE,
 	{0},
 };
@@ -95,8 +95,10 @@ struct flight {
 	struct wallet *wallet;
 	struct fly *fly;
 	const char *aircraft;
-	struct quotes quotes;
-	struct stop last; /* the landing before this flight */
+	struct single booking;
+	struct plan_wish wish;
+	struct perch_reservation last; /* the landing before it, or zero */
+	int64_t buffers_ms;            /* the buffers of its port */
 	char ports[2][PERCH_NAME_MAX + 1];
 	bool lacks_device; /* its role or end forbids the flight */
 };
@@ -109,8 +111,8 @@ static int choose_ports(struct flight *flight)
 	struct perch_event event;
 	uint64_t request;
 
-	if (names[0] == NULL && flight->last.exists)
-		names[0] = flight->last.other.port;
+	if (names[0] == NULL && flight->last.port[0] != '\0')
+		names[0] = flight->last.port;
 	for (size_t i = 0; i < 2; i++) {
 		if (names[i] != NULL)
 			snprintf(flight->ports[i], sizeof(flight->ports[i]),
@@ -160,14 +162,6 @@ static bool check_device(struct flight *flight, int64_t end)
 	return false;
 }
 
-static bool store_half(struct perch_id *id, const struct perch_outcome *outcome)
-{
-	if (outcome->code != 0 || !outcome->has_reservation)
-		return false;
-	*id = outcome->reservation;
-	return true;
-}
-
 /* Both halves of a round trip may need the same pad. So its take-off leaves
  * half of the time before the landing to the port's buffers. */
 static int64_t take_off_end(
@@ -190,67 +184,91 @@ static int try_pair(
 {
 	struct wallet *wallet = flight->wallet;
 	int64_t length = wallet_duration(wallet, "for");
-	struct planned_flight plan = {0};
-	struct perch_reserve *halves = plan.halves;
-	unsigned tier =
-		(unsigned)options_number(&wallet->options, "tier", 0, 7);
-	struct perch_tx tx;
-	struct result result;
-	uint64_t request;
+	struct single *booking = &flight->booking;
+	const struct result *result = &booking->result;
+	struct plan_slot *halves = flight->wish.halves;
 
 	if (!check_device(flight, arrive + length))
 		return EXIT_REFUSED;
 
-	for (size_t i = 0; i < 2; i++) {
-		halves[i].port = flight->ports[i];
-		halves[i].pad = wallet_text(wallet, i == 0 ? "pad" : "to-pad");
-		halves[i].start = i == 0 ? depart : arrive;
-		halves[i].end = i == 0 ? take_off_end(flight, depart, arrive)
-				       : arrive + length;
-		halves[i].aircraft = flight->aircraft;
-		halves[i].tier = tier;
-	}
-	if (wallet_text(wallet, "aircraft") != NULL)
-		turnaround_find(wallet, &plan);
-	perch_tx_start(&tx, PERCH_ALL);
-	int code = turnaround_book(wallet, &tx, &plan);
+	halves[0].start = depart;
+	halves[0].length_ms = take_off_end(flight, depart, arrive) - depart;
+	halves[1].start = arrive;
+	halves[1].length_ms = length;
+	int code = single_book(booking, "--depart --flight --for");
 	if (code != EXIT_GRANTED)
 		return code;
 
-	result = turnaround_send(wallet, &flight->quotes, &tx, &request);
-	flight->lacks_device = strcmp(result.reason, "device_role") == 0;
-	if (turnaround_explain(wallet, &result) || result.tx_status == NULL ||
-		flight->lacks_device || flight->quotes.was_refused)
-		return wallet_print_result(wallet, &result);
+	single_send(booking);
+	flight->lacks_device = strcmp(result->reason, "device_role") == 0;
+	if (!is_last && !flight->lacks_device &&
+		(booking->may_retry || strcmp(result->reason, "past") == 0))
+		return TRY_AGAIN;
+	if (result->tx_status == NULL || result->exit_code != EXIT_GRANTED)
+		return wallet_print_result(wallet, result);
 
-	const struct perch_outcome *ops = result.tx_status->ops;
-	if (result.tx_status->op_count == tx.op_count &&
-		store_half(&flight->fly->settings.flight[0],
-			&ops[plan.first_op]) &&
-		store_half(&flight->fly->settings.flight[1],
-			&ops[plan.first_op + 1])) {
-		for (size_t i = plan.first_op; i < tx.op_count && !wallet->json;
-			i++)
-			policy_print_price(wallet, &ops[i]);
-		return EXIT_GRANTED;
-	}
-	return is_last || plan.is_full || plan.stops.is_busy
-		       ? wallet_print_result(wallet, &result)
-		       : TRY_AGAIN;
+	const struct perch_outcome *ops = result->tx_status->ops;
+	for (size_t i = 0; i < 2; i++)
+		flight->fly->settings.flight[i] =
+			ops[result->first_op + i].reservation;
+	for (size_t i = result->first_op;
+		i < booking->tx.op_count && !wallet->json; i++)
+		policy_print_price(wallet, &ops[i]);
+	return EXIT_GRANTED;
 }
 
 static void find_last_landing(struct flight *flight)
 {
 	struct wallet *wallet = flight->wallet;
-	int64_t start = wallet_time(wallet, "depart");
-	struct stops stops;
+	struct planning *planning = &flight->booking.planning;
+	struct perch_reservation last;
 
-	if (wallet_text(wallet, "aircraft") != NULL &&
-		!options_flag(&wallet->options, "carried-away") &&
-		stops_can_ask(wallet) &&
-		stops_find(
-			wallet, &stops, flight->aircraft, start, start, NULL))
-		flight->last = stops.before;
+	if (wallet_text(wallet, "aircraft") == NULL ||
+		options_flag(&wallet->options, "carried-away") ||
+		!lookup_can_ask(wallet))
+		return;
+	planning_open(planning);
+	if (!fetch_last_landing(&planning->fetch, &last, flight->aircraft,
+		    wallet_time(wallet, "depart")))
+		return;
+
+	const struct fetched_port *at = fetch_port(&planning->fetch, last.port);
+	flight->last = last;
+	if (at != NULL)
+		flight->buffers_ms =
+			at->port.record.before + at->port.record.after;
+}
+
+/* An aircraft on its pad leaves after the port's buffers, which begin when the
+ * window of its landing ends. That window can end at `soonest`. */
+static int64_t first_start(const struct flight *flight, int64_t soonest)
+{
+	int64_t start =
+		earlier_of(flight->last.end, soonest) + flight->buffers_ms;
+
+	return flight->last.state == PERCH_OCCUPIED && start > soonest
+		       ? start
+		       : soonest;
+}
+
+/* Write the request, without its times. */
+static void read_request(struct flight *flight)
+{
+	const struct wallet *wallet = flight->wallet;
+	struct plan_wish *wish = &flight->wish;
+
+	snprintf(
+		wish->aircraft, sizeof(wish->aircraft), "%s", flight->aircraft);
+	wish->tier = (unsigned)options_number(&wallet->options, "tier", 0, 7);
+	for (size_t i = 0; i < 2; i++) {
+		memcpy(wish->halves[i].port, flight->ports[i], PLAN_NAME_SIZE);
+		planning_read_name(
+			wallet, wish->halves[i].pad, i == 0 ? "pad" : "to-pad");
+	}
+
+	flight->booking.planning.request =
+		(struct plan_request){PLAN_BOOK, wish, 1};
+	planning_read_stops(&flight->booking.planning);
 }
 
 static int reserve_pair(struct flight *flight)
@@ -266,18 +284,21 @@ static int reserve_pair(struct flight *flight)
 	if (flight_ms < FLIGHT_MS)
 		wallet_refuse(wallet, "--flight",
 			"the flight time must be at least 60s");
+
+	read_request(flight);
 	wallet_await_evaluator(wallet);
 	for (int i = 1; code == TRY_AGAIN; i++) {
 		start = wallet_time(wallet, "depart");
 		int64_t begun = perch_now();
-		int64_t first =
-			stops_first_start(&flight->last, begun + soon_ms);
+		int64_t first = first_start(flight, begun + soon_ms);
 		if (start < first)
 			start = first;
 		code = try_pair(
 			flight, start, start + flight_ms, i == PAIR_TRIES);
 		/* Over a slow link, the ledger gets the next try later. */
 		soon_ms = SOON_MS + perch_now() - begun;
+		flight->booking.planning.request.first_pad =
+			(unsigned)(clock_random() % UINT16_MAX);
 	}
 	return code;
 }
@@ -324,6 +345,14 @@ static void read_mission_settings(
 	const struct options *options = &wallet->options;
 	const struct quotes limits = quotes_read(wallet);
 	const char *depart = wallet_text(wallet, "depart");
+
+	if (options_flag(options, "allow-gaps") ||
+		options_flag(options, "free-nights") ||
+		options_flag(options, "change-pads"))
+		wallet_refuse(wallet,
+			"--allow-gaps --free-nights --change-pads",
+			"a mission has its own stops; leave these options out "
+			"with --mavlink");
 
 	settings->has_autopilot = true;
 	settings->flies_again = options_flag(options, "again");
@@ -385,8 +414,8 @@ static int fly_missions(struct fly *fly, struct wallet *wallet)
 
 static int fly_once(struct fly *fly, struct wallet *wallet)
 {
-	struct flight flight = {
-		wallet, fly, fly->settings.aircraft, quotes_read(wallet)};
+	struct flight flight = {wallet, fly, fly->settings.aircraft,
+		{{wallet, .limits = quotes_read(wallet)}}};
 
 	prepare(fly, wallet);
 	fly->settings.declares_emergency =
@@ -398,11 +427,13 @@ static int fly_once(struct fly *fly, struct wallet *wallet)
 		code = check_history(wallet);
 	if (code == EXIT_GRANTED)
 		code = reserve_pair(&flight);
+	planning_close(&flight.booking.planning);
 	if (code == EXIT_GRANTED)
 		return fly_run(fly);
 
 	fly->end.ending.may_repeat =
-		!flight.lacks_device && !flight.quotes.was_refused;
+		!flight.lacks_device &&
+		!flight.booking.planning.limits.was_refused;
 	return fly_print_end(
 		fly, code, "not_reserved", (struct start_verdict){0});
 }

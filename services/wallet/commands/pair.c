@@ -1,8 +1,13 @@
 /* wallet/commands/pair.c -- `pair`: reserve a take-off and its landing, both or
  * neither.
  */
-#include "wallet/quote.h"
-#include "wallet/turnaround.h"
+#include "wallet/ledger/single.h"
+
+#include <string.h>
+
+#include "clock/clock.h"
+
+enum { TRIES = 8 };
 
 static const struct setting own[] = {
 	{"port", "NAME", "port of the take-off", NULL, true},
@@ -27,47 +32,86 @@ static const struct setting own[] = {
 		"serial number of the aircraft (ASTM F3411); without it, a "
 		"pair gets no clearance"},
 	{"alternate", "PLACE",
-		"PORT/PAD to land on if --to-pad is closed or taken by a "
+		"PORT or PORT/PAD to land on if --to-pad is closed or taken by "
+		"a "
 		"higher tier"},
 	{"tier", "N",
 		"priority tier from 0 (default) to 7, as granted by the "
 		"authority; a higher tier displaces a lower tier",
 		"0"},
-	SETTING_CARRIED_AWAY,
+	{"first-free", NULL,
+		"if these times are taken, book the first free times after "
+		"them"},
+	SETTINGS_STOPS,
 	SETTING_DRY_RUN,
 	SETTINGS_PRICE,
 	{0},
 };
 
-static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+static void read_alternate(const struct wallet *wallet, struct plan_wish *wish)
 {
-	struct perch_reserve departure = {0}, arrival = {0};
-	struct wallet_place alternate;
-	int64_t duration = wallet_duration(wallet, "for");
+	const char *text = wallet_text(wallet, "alternate");
 
-	departure.port = wallet_text(wallet, "port");
-	departure.pad = wallet_text(wallet, "pad");
-	departure.aircraft =
+	if (text == NULL || strchr(text, '/') == NULL) {
+		planning_read_name(wallet, wish->alternate_port, "alternate");
+		return;
+	}
+
+	struct wallet_place place = wallet_place(wallet, "alternate");
+	memcpy(wish->alternate_port, place.port, sizeof(place.port));
+	memcpy(wish->alternate_pad, place.pad, sizeof(place.pad));
+}
+
+static struct plan_wish read_wish(const struct wallet *wallet)
+{
+	const char *aircraft =
 		wallet_aircraft(wallet, wallet_text(wallet, "aircraft"));
-	departure.start = wallet_time(wallet, "from");
-	departure.end = departure.start + duration;
-	arrival.port = wallet_text(wallet, "to-port");
-	arrival.pad = wallet_text(wallet, "to-pad");
-	arrival.aircraft = departure.aircraft;
-	departure.tier = arrival.tier =
-		(unsigned)options_number(&wallet->options, "tier", 0, 7);
-	alternate = wallet_place(wallet, "alternate");
-	arrival.alternate_port = alternate.port;
-	arrival.alternate_pad = alternate.pad;
-	arrival.start = wallet_time(wallet, "arrive");
-	arrival.end = arrival.start + duration;
+	struct plan_wish wish = {.tier = (unsigned)options_number(
+					 &wallet->options, "tier", 0, 7)};
 
-	struct planned_flight flight = {.halves = {departure, arrival}};
-	bool has_pads = departure.pad != NULL && arrival.pad != NULL;
+	if (aircraft != NULL)
+		snprintf(wish.aircraft, sizeof(wish.aircraft), "%s", aircraft);
+	read_alternate(wallet, &wish);
+
+	for (size_t i = 0; i < 2; i++) {
+		struct plan_slot *half = &wish.halves[i];
+
+		planning_read_name(
+			wallet, half->port, i == 0 ? "port" : "to-port");
+		planning_read_name(
+			wallet, half->pad, i == 0 ? "pad" : "to-pad");
+		half->start = wallet_time(wallet, i == 0 ? "from" : "arrive");
+		half->length_ms = wallet_duration(wallet, "for");
+	}
+	return wish;
+}
+
+static int run_command(struct wallet *wallet)
+{
+	struct plan_wish wish = read_wish(wallet);
+	struct single single = {
+		{wallet, {PLAN_BOOK, &wish, 1}, .limits = quotes_read(wallet)}};
+	struct plan_request *request = &single.planning.request;
+	int code = EXIT_GRANTED;
+
+	planning_read_stops(&single.planning);
+	request->searches = options_flag(&wallet->options, "first-free");
+	bool has_choice = single_has_choice(request);
 	wallet_open(wallet,
-		NEED_NODES | NEED_KEY | (has_pads ? 0u : NEED_EVALUATOR));
-	turnaround_find(wallet, &flight);
-	return turnaround_book(wallet, tx, &flight);
+		NEED_NODES | NEED_KEY | (has_choice ? NEED_EVALUATOR : 0u));
+
+	/* Wallets that book at the same moment choose the same pad at first. */
+	for (int i = 0; i < TRIES; i++) {
+		code = single_book(&single, "--from --arrive --for");
+		if (code != EXIT_GRANTED)
+			break;
+		single_send(&single);
+		if (!has_choice || !single.may_retry ||
+			strcmp(single.result.reason, "slot_taken") != 0)
+			break;
+		request->first_pad = (unsigned)(clock_random() % UINT16_MAX);
+	}
+	return single_finish(&single, code);
 }
 
 const struct command command_pair = {
@@ -85,6 +129,5 @@ const struct command command_pair = {
 		    "      --aircraft JA01XY --config alice.conf",
 	.settings = own,
 	.granted = N_("both reserved"),
-	.submit = turnaround_submit,
-	.write_tx = write_tx,
+	.run = run_command,
 };

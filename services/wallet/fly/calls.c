@@ -12,7 +12,7 @@
 #include "wallet/destination.h"
 #include "wallet/print/clearance_file.h"
 #include "wallet/refused.h"
-#include "wallet/turnaround.h"
+#include "wallet/lookup.h"
 
 /* ---- requests ---- */
 
@@ -195,7 +195,7 @@ struct pilot_answer fly_do_job(struct fly *fly, struct fly_call *call)
 
 	switch ((unsigned)action->kind) {
 	case PILOT_READ_VERSION:
-		answer.number = turnaround_is_version_1(wallet) ? 1 : 2;
+		answer.number = lookup_protocol(wallet) == 1 ? 1 : 2;
 		break;
 	case PILOT_READ_PARTY:
 		if (!company_ask(wallet))

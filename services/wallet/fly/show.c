@@ -1,8 +1,6 @@
 /* wallet/fly/show.c -- print what the pilot reports, as sentences or JSON. */
 #include "fly.h"
 
-#include "wallet/turnaround.h"
-
 static const char *state_word(const struct wallet *wallet, unsigned state)
 {
 	static const char *const words[] = {NC_("state", "unknown"),
@@ -185,6 +183,19 @@ static void print_refusal(const struct fly *fly)
 			result->reason, result->text);
 }
 
+static void print_turnaround(const struct wallet *wallet,
+	const struct perch_reservation *landing, int64_t until)
+{
+	char when[64];
+
+	if (!wallet->json)
+		fprintf(stderr,
+			wallet_localize(wallet, "  turnaround: this also books "
+						"%s %s until %s\n"),
+			landing->port, landing->pad,
+			wallet_format_time(when, until));
+}
+
 void fly_show(const struct fly *fly, const struct pilot_action *action)
 {
 	const struct perch_reservation *r = &action->reservation;
@@ -219,7 +230,7 @@ void fly_show(const struct fly *fly, const struct pilot_action *action)
 			perch_hex(hex, &r->id, sizeof(r->id)));
 		break;
 	case PILOT_SHOW_TURNAROUND:
-		turnaround_print(wallet, r, action->until);
+		print_turnaround(wallet, r, action->until);
 		break;
 	default:
 		print_refusal(fly);

@@ -119,13 +119,9 @@ void import_require(struct import *self, bool is_answered)
 				"continue"))));
 }
 
-/* One check waits only for a tenth of --timeout. */
 void import_catch_up(struct import *self)
 {
-	int64_t until = perch_now() + self->wallet->timeout_ms;
-
-	for (int tries = 1; !wallet_check_evaluator(self->wallet); tries++)
-		import_require(self, tries < 10 && perch_now() < until);
+	import_require(self, wallet_catch_up(self->wallet));
 }
 
 bool import_await(struct import *self, enum perch_err err,
@@ -198,11 +194,19 @@ int import_close(struct import *self, int code)
 		json_number(&json, "existing", (int64_t)self->existing);
 		json_number(&json, "planned", (int64_t)self->planned);
 		json_number(&json, "imported", (int64_t)self->imported);
+		if (self->changed > 0)
+			json_number(&json, "changed", (int64_t)self->changed);
 		wallet_json_print(&json);
 	} else if (mistakes > 0) {
 		printf(wallet_localize(
 			       wallet, "Mistakes: %zu. Nothing was sent.\n"),
 			mistakes);
+	} else if (self->changed > 0) {
+		printf(wallet_localize(wallet,
+			       "New rows: %zu. Changed: %zu. On the "
+			       "ledger already: %zu. Imported: %zu.\n"),
+			self->planned - self->changed, self->changed,
+			self->existing, self->imported);
 	} else if (wallet->is_dry_run) {
 		printf(wallet_localize(wallet,
 			       "New rows: %zu. On the ledger already: "

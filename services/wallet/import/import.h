@@ -22,6 +22,7 @@ struct import {
 	/* Its context is this struct. Messages are about sheet.row. */
 	struct sheet sheet;
 	struct view bytes;
+	size_t changed; /* these of the planned rows change a booked flight */
 	size_t existing, planned, imported; /* numbers of rows */
 };
 

@@ -235,6 +235,8 @@ static int print_json(const struct wallet *wallet, const struct result *result)
 		json_null(&json, "height");
 	json_receipts(wallet, &json, result);
 	quote_json_signed(&json, result);
+	if (result->cost != NULL)
+		quote_json_cost(&json, result->cost);
 	wallet_json_start(&json, &result->start);
 	if (wallet->is_dry_run)
 		json_bool(&json, "dry_run", true);

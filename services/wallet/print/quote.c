@@ -5,6 +5,7 @@
 
 #include "config/duration.h"
 #include "monitor/describe.h"
+#include "plan/plan.h"
 #include "service/output.h"
 
 enum { MONEY_SIZE = 32 };
@@ -35,7 +36,7 @@ void quote_print_notice(const struct wallet *wallet, FILE *out, int64_t notice)
 void quote_print(const struct wallet *wallet, FILE *out,
 	const struct perch_outcome *quote)
 {
-	char amount[MONEY_SIZE], hourly[MONEY_SIZE], time[32];
+	char amount[MONEY_SIZE];
 
 	fprintf(out, wallet_localize(wallet, "  quote for %s %s: %s\n"),
 		quote->port, quote->pad,
@@ -46,6 +47,19 @@ void quote_print(const struct wallet *wallet, FILE *out,
 				"    and %" PRIu64 " for the old window, which "
 				"is given back too late\n"),
 			quote->forfeit);
+	quote_print_rates(wallet, out, quote);
+}
+
+bool quote_has_amount(const struct perch_outcome *quote)
+{
+	return quote->price > 0 || quote->hourly > 0 || quote->forfeit > 0 ||
+	       quote->alternate_price > 0 || quote->alternate_hourly > 0;
+}
+
+void quote_print_rates(const struct wallet *wallet, FILE *out,
+	const struct perch_outcome *quote)
+{
+	char amount[MONEY_SIZE], hourly[MONEY_SIZE], time[32];
 
 	quote_print_notice(wallet, out, quote->notice);
 	if (quote->hourly > 0)
@@ -75,6 +89,19 @@ void quote_print_terms(
 		output_line("    %s %s", wallet_localize(wallet, "price:"),
 			money(amount, terms->due + terms->added,
 				terms->rate[0].currency));
+}
+
+void quote_json_cost(struct json *json, const struct plan_cost *cost)
+{
+	json_array(json, "cost");
+	for (size_t i = 0; i < cost->count; i++) {
+		json_object(json, NULL);
+		json_number(json, "more", cost->sums[i].more);
+		json_number(json, "fees", (int64_t)cost->sums[i].fees);
+		json_text(json, "currency", cost->sums[i].currency);
+		json_end(json);
+	}
+	json_end(json);
 }
 
 void quote_json_signed(struct json *json, const struct result *result)

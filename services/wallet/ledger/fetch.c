@@ -1,0 +1,415 @@
+/* wallet/ledger/fetch.c -- see fetch.h. */
+#include "fetch.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "contract/contract.h"
+#include "wallet/company.h"
+#include "wallet/lookup.h"
+#include "wallet/policy.h"
+
+enum { PAGES_MAX = 4096 }; /* pages of one list */
+
+void fetch_open(struct fetcher *self, struct wallet *wallet, unsigned protocol)
+{
+	*self = (struct fetcher){wallet, plan_facts_new(protocol)};
+	self->has_failed = !company_ask(wallet);
+}
+
+void fetch_close(struct fetcher *self)
+{
+	while (self->ports != NULL) {
+		struct fetched_port *port = self->ports;
+
+		self->ports = port->next;
+		free(port);
+	}
+	if (self->facts != NULL)
+		plan_facts_free(&self->facts);
+}
+
+/* Wait for a query that has returned `err`. False: it has no answer, or the
+ * thing does not exist. */
+static bool await(struct fetcher *self, enum perch_err err,
+	const uint64_t *request, struct perch_event *event)
+{
+	bool has_ended =
+		err == PERCH_OK && wallet_wait(self->wallet, *request, event);
+
+	if (has_ended && event->failure == NULL)
+		return true;
+	self->has_failed |= !has_ended || event->err != PERCH_ERR_NOT_FOUND;
+	return false;
+}
+
+static bool is_own(
+	const struct fetcher *self, const struct perch_reservation *r)
+{
+	return company_has_key(self->wallet, &r->operator_key);
+}
+
+static void add_own(struct fetcher *self, const struct perch_reservation *r)
+{
+	const struct perch_terms *terms = r->terms;
+
+	plan_add_own(self->facts, r, 0);
+	for (struct fetched_port *at = self->ports;
+		at != NULL && r->terms_count > 0; at = at->next) {
+		if (strcmp(at->port.record.name, r->port) != 0)
+			continue;
+		if (terms->rate_count > 0 && terms->rate->hourly > at->hourly)
+			at->hourly = terms->rate->hourly;
+		if (terms->alternate_count > 0 &&
+			terms->alternate->hourly > at->alternate_hourly)
+			at->alternate_hourly = terms->alternate->hourly;
+	}
+}
+
+/* ---- ports ---- */
+
+/* The page is valid until the next request. NULL: there is none. */
+static const struct perch_timetable *ask_timetable(
+	struct fetcher *self, const char *port, time_ms from)
+{
+	struct perch_event event;
+	uint64_t request;
+
+	if (self->has_failed)
+		return NULL;
+
+	/* libperch rejects a name that no port can have. */
+	enum perch_err err =
+		perch_timetable(self->wallet->client, port, from, &request);
+	return err == PERCH_OK && await(self, err, &request, &event)
+		       ? event.timetable
+		       : NULL;
+}
+
+static bool depends_on_pad(const struct perch_clause *clauses, size_t count)
+{
+	for (size_t i = 0; i < count; i++) {
+		if (clauses[i].pad[0] != '\0' ||
+			strstr(clauses[i].expression, "pad") != NULL)
+			return true;
+	}
+	return false;
+}
+
+struct fetched_port *fetch_port(struct fetcher *self, const char *name)
+{
+	struct perch_event event;
+	uint64_t request;
+
+	for (struct fetched_port *at = self->ports; at != NULL; at = at->next) {
+		if (strcmp(at->port.record.name, name) == 0)
+			return at;
+	}
+
+	const struct perch_timetable *empty =
+		ask_timetable(self, name, perch_now() + HORIZON_MS);
+	if (empty == NULL)
+		return NULL;
+	struct fetched_port found = {{empty->port}, .next = self->ports};
+	if (!await(self, perch_ask_policy(self->wallet->client, name, &request),
+		    &request, &event))
+		return NULL;
+
+	const struct perch_policy *policy = &event.policy->policy;
+	found.port.clock = policy_local_time(policy);
+	found.lacks_clock = !policy->has_local_time;
+	found.lacks_week = policy->hours_count + policy->rules_count > 0;
+	found.has_pad_rules =
+		depends_on_pad(policy->hours, policy->hours_count) ||
+		depends_on_pad(policy->rules, policy->rules_count);
+	self->has_rules |= found.lacks_week;
+	plan_add_port(self->facts, &found.port.record, &found.port.clock, NULL);
+
+	self->ports = malloc(sizeof(found));
+	CHECK(self->ports != NULL);
+	*self->ports = found;
+	return self->ports;
+}
+
+/* Add the times between a pad's open periods. */
+static void add_closed(struct fetcher *self, const struct perch_week *week,
+	const char *port, const char *pad)
+{
+	const struct perch_pad_week *open = NULL;
+	time_ms from = week->days[0];
+
+	for (size_t i = 0; i < week->pads_count; i++) {
+		if (strcmp(week->pads[i].pad, pad) == 0 ||
+			(open == NULL && week->pads[i].pad[0] == '\0'))
+			open = &week->pads[i];
+	}
+
+	for (size_t i = 0; open != NULL && i <= open->times_count; i++) {
+		bool is_last = i == open->times_count;
+		time_ms until = is_last ? open->until : open->times[i].from;
+
+		if (from < until)
+			plan_add_closed(self->facts, port, pad,
+				(struct period){from, until}, "");
+		if (!is_last)
+			from = open->times[i].until;
+	}
+}
+
+/* Only a dry run finds the closed times after this week. */
+static void read_week(struct fetcher *self, const struct perch_port *port)
+{
+	struct perch_event event;
+	uint64_t request;
+	enum perch_err err =
+		perch_ask_week(self->wallet->client, port->name, &request);
+
+	if (!await(self, err, &request, &event))
+		return;
+	for (size_t i = 0; i < port->pads_count; i++)
+		add_closed(self, event.week, port->name, port->pads[i].name);
+}
+
+static void read_timetable(struct fetcher *self, const struct plan_need *need)
+{
+	struct fetched_port *port = fetch_port(self, need->name);
+	/* A reservation's exact start would continue an earlier list. */
+	time_ms from = need->period.from > 0 ? need->period.from - 1 : 0;
+
+	if (port != NULL && port->lacks_week) {
+		port->lacks_week = false;
+		read_week(self, &port->port.record);
+	}
+
+	for (size_t pages = 0; port != NULL && pages < PAGES_MAX; pages++) {
+		const struct perch_timetable *page =
+			ask_timetable(self, need->name, from);
+		if (page == NULL)
+			break;
+
+		for (size_t i = 0; i < page->reservations_count; i++) {
+			const struct perch_reservation *r =
+				&page->reservations[i];
+
+			plan_add_taken(self->facts, r, "");
+			if (is_own(self, r))
+				add_own(self, r);
+			from = r->start;
+		}
+		if (!page->more || from >= need->period.until)
+			return;
+	}
+	self->has_failed |= port != NULL;
+}
+
+/* ---- reservations ---- */
+
+bool fetch_reservation(struct fetcher *self, struct perch_reservation *out,
+	const struct perch_id *id)
+{
+	struct history_reader history = {.reservation = id};
+	const struct perch_transition *change;
+
+	if (self->has_failed)
+		return false;
+	while ((change = history_next(self->wallet, &history)) != NULL)
+		*out = change->reservation;
+	self->has_failed = history.event.type != PERCH_EVENT_HISTORY;
+	return !self->has_failed && history.cursor.after > 0 &&
+	       out->state != 0 && is_own(self, out);
+}
+
+static void read_reservation(struct fetcher *self, const struct perch_id *id)
+{
+	struct perch_reservation found;
+
+	if (fetch_reservation(self, &found, id) &&
+		fetch_port(self, found.port) != NULL)
+		add_own(self, &found);
+}
+
+static void read_history(struct fetcher *self, const struct perch_id *id)
+{
+	struct history_reader history = {.reservation = id};
+	const struct perch_transition *change;
+
+	while ((change = history_next(self->wallet, &history)) != NULL)
+		plan_add_change(self->facts, change);
+	self->has_failed |= history.event.type != PERCH_EVENT_HISTORY;
+}
+
+/* ---- the flight log ---- */
+
+/* The log's lines of live reservations. */
+struct live_lines {
+	struct perch_logged_flight *all;
+	size_t count;
+	bool has_flown; /* older lines cannot say where the aircraft is */
+};
+
+static void take_page(struct fetcher *self, struct live_lines *live,
+	const struct perch_flight_log *page, bool is_of_company)
+{
+	live->all = reallocarray(live->all,
+		live->count + page->flights_count + 1, sizeof(*live->all));
+	CHECK(live->all != NULL);
+	self->has_gaps |= page->gaps_count > 0;
+
+	for (size_t i = 0; i < page->flights_count; i++) {
+		const struct perch_logged_flight *line = &page->flights[i];
+
+		live->has_flown |= line->landed != 0 || line->departed != 0;
+		if (line->state >= PERCH_HELD && line->state < PERCH_WAITLISTED)
+			live->all[live->count++] = *line;
+		if (line->has_reservation &&
+			(is_of_company || company_has_key(self->wallet,
+						  &line->operator_key)))
+			plan_add_line(self->facts, line);
+	}
+}
+
+/* `aircraft` is empty for the company's log. */
+static void read_log(struct fetcher *self, struct live_lines *live,
+	const char *aircraft, struct period time)
+{
+	struct perch_key company = company_key(self->wallet);
+	bool is_of_company = aircraft[0] == '\0';
+	uint8_t cursor[32];
+	struct perch_bytes next = {cursor, 0};
+	struct perch_event event;
+	uint64_t request;
+
+	for (size_t pages = 0; pages < PAGES_MAX && !self->has_failed;
+		pages++) {
+		enum perch_err err = perch_ask_flight_log(self->wallet->client,
+			is_of_company ? &company : NULL,
+			is_of_company ? NULL : aircraft, NULL,
+			time.from > 0 ? time.from : 0, time.until, next,
+			&request);
+		if (!await(self, err, &request, &event))
+			return;
+
+		take_page(self, live, event.flight_log, is_of_company);
+		next.size = event.flight_log->next.size;
+		if (next.size == 0)
+			return;
+		memcpy(cursor, event.flight_log->next.data, next.size);
+	}
+	self->has_failed = true;
+}
+
+/* An aircraft can rest in its dock for months, so read its log back to its last
+ * movement. A whole fleet's docks are in the timetables of their ports. */
+static void find_live(struct fetcher *self, struct live_lines *live,
+	const char *aircraft, time_ms from)
+{
+	time_ms now = perch_now();
+	struct period time = {earlier_of(from, now - LOCAL_DAY_MS),
+		now + HORIZON_MS + LOCAL_DAY_MS};
+
+	read_log(self, live, aircraft, time);
+	for (int64_t days = 8;
+		days <= 512 && aircraft[0] != '\0' && !live->has_flown;
+		days *= 8) {
+		time = (struct period){
+			time.from - days * LOCAL_DAY_MS, time.from};
+		read_log(self, live, aircraft, time);
+	}
+}
+
+/* Add the reservations of a page that have a line from `first` on, and clear
+ * the state of those lines. A line may name a key that was replaced. */
+static void match_page(struct fetcher *self, struct live_lines *live,
+	size_t first, const struct perch_timetable *page)
+{
+	for (size_t i = 0; i < page->reservations_count; i++) {
+		const struct perch_reservation *r = &page->reservations[i];
+
+		for (size_t k = first; k < live->count; k++) {
+			if (memcmp(&live->all[k].reservation, &r->id,
+				    sizeof(r->id)) != 0)
+				continue;
+			live->all[k].state = 0;
+			if (is_own(self, r))
+				add_own(self, r);
+			break;
+		}
+	}
+}
+
+/* A line lacks the version, the flags and the prices. A page of its port's
+ * timetable has them, and usually those of many later lines. */
+static void read_flights(struct fetcher *self, const struct plan_need *need)
+{
+	struct live_lines live = {0};
+
+	find_live(self, &live, need->name, need->period.from);
+	for (size_t i = 0; i < live.count; i++) {
+		const struct perch_logged_flight *line = &live.all[i];
+		if (line->state == 0 || fetch_port(self, line->port) == NULL)
+			continue;
+
+		const struct perch_timetable *page =
+			ask_timetable(self, line->port, line->end - 1);
+		if (page != NULL)
+			match_page(self, &live, i, page);
+		if (line->state != 0)
+			read_reservation(self, &line->reservation);
+	}
+	free(live.all);
+}
+
+bool fetch_last_landing(struct fetcher *self, struct perch_reservation *out,
+	const char *aircraft, time_ms time)
+{
+	struct perch_logged_flight last = {0};
+	struct live_lines live = {0};
+	time_ms latest = 0;
+
+	find_live(self, &live, aircraft, time);
+	for (size_t i = 0; i < live.count; i++) {
+		const struct perch_logged_flight *line = &live.all[i];
+		/* An aircraft can land before its window. */
+		time_ms begin = line->landed != 0 ? line->landed : line->start;
+
+		if (begin < time && begin > latest &&
+			(line->state != PERCH_CONTINGENT ||
+				line->landed != 0)) {
+			latest = begin;
+			last = *line;
+		}
+	}
+	free(live.all);
+
+	return (last.movement == PERCH_ARRIVAL || last.landed != 0) &&
+	       fetch_reservation(self, out, &last.reservation);
+}
+
+void fetch_need(struct fetcher *self, const struct plan_need *need)
+{
+	struct live_lines unused = {0};
+
+	switch (need->kind) {
+	case PLAN_NEED_PORT:
+		(void)fetch_port(self, need->name);
+		break;
+	case PLAN_NEED_TIMETABLE:
+		read_timetable(self, need);
+		break;
+	case PLAN_NEED_FLIGHTS:
+		read_flights(self, need);
+		break;
+	case PLAN_NEED_LOG:
+		read_log(self, &unused, need->name, need->period);
+		free(unused.all);
+		break;
+	case PLAN_NEED_RESERVATION:
+		read_reservation(self, &need->id);
+		break;
+	case PLAN_NEED_HISTORY:
+		read_history(self, &need->id);
+		break;
+	}
+	plan_need_done(self->facts, need);
+}

@@ -1,0 +1,49 @@
+/* wallet/ledger/fetch.h -- fetch the planner's facts from an evaluator.
+ *
+ * An evaluator of release 1.1 answers all these queries. Only one query is open
+ * at a time, so a rate limit delays a large plan, and does not refuse it.
+ */
+#ifndef PERCH_WALLET_LEDGER_FETCH_H
+#define PERCH_WALLET_LEDGER_FETCH_H
+
+#include "plan/facts.h"
+#include "sheet/schedule.h"
+#include "wallet/wallet.h"
+
+struct fetched_port {
+	struct schedule_port port;
+	bool lacks_clock;
+	bool has_pad_rules; /* its hours or rules can differ between pads */
+	bool lacks_week;    /* its closed times are not fetched yet */
+	/* The highest rates of overstay that the company has agreed to here,
+	 * and at the alternates of its landings here. */
+	uint64_t hourly, alternate_hourly;
+	struct fetched_port *next;
+};
+
+struct fetcher {
+	struct wallet *wallet;
+	struct plan_facts *facts;
+	struct fetched_port *ports;
+	bool has_failed; /* a query has had no answer */
+	bool has_rules;  /* a port has hours or rules */
+	bool has_gaps;   /* the evaluator lacks old blocks */
+};
+
+void fetch_open(struct fetcher *self, struct wallet *wallet, unsigned protocol);
+void fetch_close(struct fetcher *self);
+
+/* Add the facts of a need, or set has_failed. */
+void fetch_need(struct fetcher *self, const struct plan_need *need);
+/* Return a port, which is fetched once. NULL: there is none, or has_failed. */
+struct fetched_port *fetch_port(struct fetcher *self, const char *name);
+/* Find the company's landing that is an aircraft's last movement before `time`.
+ */
+bool fetch_last_landing(struct fetcher *self, struct perch_reservation *out,
+	const char *aircraft, time_ms time);
+/* Read a reservation of the company, live or ended. False: there is none, or
+ * has_failed. */
+bool fetch_reservation(struct fetcher *self, struct perch_reservation *out,
+	const struct perch_id *id);
+
+#endif

@@ -1,0 +1,248 @@
+/* wallet/ledger/selection.c -- see selection.h. */
+#include "selection.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#include "wallet/values.h"
+
+static enum plan_scope read_scope(const struct wallet *wallet)
+{
+	const char *text = wallet_text(wallet, "select");
+
+	if (text == NULL || strcmp(text, "flight") == 0)
+		return PLAN_FLIGHT;
+	if (strcmp(text, "day") == 0)
+		return PLAN_DAY;
+	if (strcmp(text, "fleet") != 0)
+		wallet_refuse_value(
+			wallet, "select", N_("expected flight, day or fleet"));
+	return PLAN_FLEET;
+}
+
+/* ---- before the signature ---- */
+
+static int print_obstacle(struct planning *self)
+{
+	const struct plan_note *note = self->plan.notes;
+	char text[PLANNING_TEXT_SIZE];
+
+	planning_print(self, false);
+	while (note->level != PLAN_OBSTACLE)
+		note++;
+	return wallet_print_error(self->wallet, EXIT_REFUSED,
+		plan_note_word(note->kind),
+		planning_note_text(self, text, note));
+}
+
+static int print_refusal(struct planning *self, size_t tx, size_t step)
+{
+	const struct plan_step *refused = &self->plan.steps[step];
+	char text[PLAN_TEXT_SIZE];
+
+	planning_print(self, false);
+	struct result result = planning_simulate(self, tx);
+	if (result.exit_code != EXIT_REFUSED)
+		return planning_fail(self);
+
+	fprintf(stderr,
+		wallet_localize(self->wallet, "the dry run fails at %s\n"),
+		plan_window_text(text,
+			refused->after.port[0] != '\0' ? &refused->after
+						       : &refused->before,
+			self->fetch.facts, self->wallet->japanese));
+	return wallet_print_result(self->wallet, &result);
+}
+
+static int print_quota(
+	const struct wallet *wallet, const struct quota_need *need)
+{
+	char text[400];
+
+	snprintf(text, sizeof(text),
+		wallet_localize(wallet,
+			"your quota is %lld pad-hours, and these "
+			"flights need a quota of %lld; the authority "
+			"raises it with `set-party --quota`"),
+		need->quota, need->needed);
+	return wallet_print_error(wallet, EXIT_REFUSED, "quota", text);
+}
+
+/* Return EXIT_GRANTED if the plan may be signed, or else the exit code. */
+static int propose(struct planning *self)
+{
+	if (!planning_make(self) || !planning_try(self))
+		return planning_fail(self);
+	if (self->plan.obstacle_count > 0)
+		return print_obstacle(self);
+	for (size_t tx = 0; tx < self->plan.tx_count; tx++) {
+		size_t step = planning_refused_step(self, tx);
+
+		if (step != SIZE_MAX)
+			return print_refusal(self, tx, step);
+	}
+
+	struct quota_need need;
+	if (self->request.action == PLAN_REPEAT &&
+		!planning_fits_quota(self, &need))
+		return print_quota(self->wallet, &need);
+	if (!planning_quote(self))
+		return planning_fail(self);
+	planning_print(self, true);
+
+	const char *why = planning_agree(self);
+	return why == NULL ? EXIT_GRANTED
+			   : wallet_print_error(
+				     self->wallet, EXIT_REFUSED, "price", why);
+}
+
+/* ---- signing ---- */
+
+static void print_granted(
+	const struct planning *self, size_t tx, const struct result *result)
+{
+	const struct wallet *wallet = self->wallet;
+	bool is_held = false;
+	char hex[33];
+
+	if (wallet->json) {
+		wallet_print_result(wallet, result);
+		return;
+	}
+
+	printf(wallet_localize(wallet, "granted: transaction %zu of %zu  %s\n"),
+		tx + 1, self->plan.tx_count,
+		perch_hex(hex, &result->id, sizeof(result->id)));
+	for (size_t i = 0; i < result->tx_status->op_count; i++)
+		is_held |= result->tx_status->ops[i].state == PERCH_HELD;
+	if (is_held)
+		puts(wallet_localize(wallet,
+			"held; run `perch-wallet confirm` in time, or "
+			"the reservation expires"));
+	fflush(stdout);
+}
+
+/* Send the transactions in order, and count those that are granted. */
+static int sign(
+	struct planning *self, const struct unfinished *file, size_t *granted)
+{
+	struct wallet *wallet = self->wallet;
+
+	for (; *granted < self->plan.tx_count; ++*granted) {
+		int error = unfinished_save(file, self, *granted);
+		if (error != 0 && self->plan.tx_count > 1 &&
+			self->request.action != PLAN_CANCEL) {
+			fprintf(stderr, "%s: %s\n", file->path,
+				strerror(error));
+			return wallet_print_error(wallet, EXIT_REFUSED, "io",
+				wallet_localize(wallet,
+					"the wallet cannot record its "
+					"progress; put the key file, or a link "
+					"to it, into a folder that you can "
+					"write to"));
+		}
+
+		struct result result = planning_send(self, *granted);
+		if (result.exit_code == EXIT_GRANTED) {
+			print_granted(self, *granted, &result);
+			continue;
+		}
+
+		if (*granted == 0 && !file->was_found &&
+			(result.not_sent || result.exit_code == EXIT_REFUSED))
+			unlink(file->path);
+		return wallet_print_result(wallet, &result);
+	}
+
+	unlink(file->path);
+	return EXIT_GRANTED;
+}
+
+static void print_summary_json(const struct plan *plan, size_t granted)
+{
+	struct json json = wallet_json();
+
+	json_text(&json, "event", "summary");
+	json_number(&json, "transactions", (int64_t)plan->tx_count);
+	json_number(&json, "granted", (int64_t)granted);
+	json_array(&json, "unfinished");
+	for (size_t i = 0; i < plan->flight_count; i++) {
+		if (unfinished_has(plan, granted, i))
+			json_number(&json, NULL, (int64_t)i);
+	}
+	json_end(&json);
+	wallet_json_print(&json);
+}
+
+static void print_summary(struct planning *self, size_t granted)
+{
+	const struct wallet *wallet = self->wallet;
+	const struct plan *plan = &self->plan;
+	char text[PLANNING_TEXT_SIZE];
+
+	if (wallet->is_dry_run || plan->tx_count == 0)
+		puts(wallet_localize(wallet, "  nothing was sent"));
+	if (granted == 0 || granted == plan->tx_count)
+		return;
+
+	printf(wallet_localize(wallet,
+		       "Only %zu of %zu transactions were granted. The "
+		       "same command finishes these flights, and "
+		       "leaves the others as they are now:\n"),
+		granted, plan->tx_count);
+	for (size_t i = 0; i < plan->flight_count; i++) {
+		const struct plan_flight *flight = &plan->flights[i];
+
+		if (unfinished_has(plan, granted, i))
+			printf("  %s\n", planning_route_text(self, text,
+						 flight->status == PLAN_NEW
+							 ? flight->after
+							 : flight->before));
+	}
+}
+
+static int act(struct planning *self)
+{
+	static struct unfinished file;
+	size_t granted = 0;
+
+	if (!wallet_catch_up(self->wallet))
+		return planning_fail(self);
+	planning_open(self);
+	unfinished_load(&file, self);
+	int code =
+		self->request.selected_count > 0 ? propose(self) : EXIT_GRANTED;
+	if (code != EXIT_GRANTED)
+		return code;
+
+	if (!self->wallet->is_dry_run)
+		code = sign(self, &file, &granted);
+	if (self->wallet->json)
+		print_summary_json(&self->plan, granted);
+	else
+		print_summary(self, granted);
+	return code;
+}
+
+int selection_run(struct wallet *wallet, struct plan_request request)
+{
+	const struct options *options = &wallet->options;
+	struct plan_selected selected = {wallet_id(wallet, options->args[0])};
+
+	wallet_check_values(wallet);
+	request.selected = &selected;
+	request.selected_count = 1;
+	request.scope = read_scope(wallet);
+	request.is_series = options_flag(options, "later-days");
+	request.holds_nights = options_flag(options, "hold-nights");
+	request.changes_pads = !options_flag(options, "keep-pads");
+	request.allows_jumps = options_flag(options, "allow-gaps");
+	request.is_carried = options_flag(options, "carried-away");
+
+	struct planning planning = {
+		wallet, request, .limits = quotes_read(wallet)};
+	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
+	int code = act(&planning);
+	planning_close(&planning);
+	return wallet_close(wallet, code);
+}

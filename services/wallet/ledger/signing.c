@@ -1,0 +1,240 @@
+/* wallet/ledger/signing.c -- agree to a plan's cost once, and sign its
+ * transactions within that agreement. */
+#include "planning.h"
+
+#include <string.h>
+
+#include "base/check.h"
+
+/* ---- amounts ---- */
+
+/* planning_quote has checked the number of currencies. */
+static struct plan_cost cost_of(
+	const struct planning *self, struct plan_tx steps, time_ms now)
+{
+	struct plan part = self->plan;
+	struct plan_cost cost = {0};
+
+	if (steps.count == 0)
+		return cost;
+	part.steps += steps.first;
+	part.step_count = steps.count;
+	CHECK(plan_cost(&cost, &part, self->fetch.facts, now) == ERR_OK);
+	return cost;
+}
+
+static void subtract(struct plan_cost *cost, const struct plan_cost *other)
+{
+	for (size_t i = 0; i < cost->count; i++) {
+		for (size_t k = 0; k < other->count; k++) {
+			if (strcmp(cost->sums[i].currency,
+				    other->sums[k].currency) == 0)
+				cost->sums[i].more -= other->sums[k].more;
+		}
+	}
+}
+
+/* A saving in one currency pays for nothing in another. */
+static int64_t sum_of_rises(const struct plan_cost *cost)
+{
+	int64_t sum = 0;
+
+	for (size_t i = 0; i < cost->count; i++)
+		sum += cost->sums[i].more > 0 ? cost->sums[i].more : 0;
+	return sum;
+}
+
+struct plan_cost planning_charge(
+	const struct planning *self, struct plan_tx steps, time_ms now)
+{
+	struct plan_cost cost = cost_of(self, steps, now);
+
+	if (self->request.action != PLAN_IMPORT ||
+		self->request.changes == PLAN_APPLY)
+		return cost;
+
+	for (size_t i = steps.first; i < steps.first + steps.count; i++) {
+		if (self->plan.steps[i].kind != PERCH_OP_AMEND)
+			continue;
+
+		struct plan_cost own =
+			cost_of(self, (struct plan_tx){i, 1}, now);
+		if (sum_of_rises(&own) == 0)
+			subtract(&cost, &own);
+	}
+	return cost;
+}
+
+/* Return how much more the new landings would cost at their alternates. */
+static int64_t alternates_excess(
+	const struct planning *self, struct plan_tx steps)
+{
+	uint64_t sum = 0;
+
+	for (size_t i = steps.first; i < steps.first + steps.count; i++) {
+		const struct plan_step *step = &self->plan.steps[i];
+
+		if (step->kind == PERCH_OP_RESERVE &&
+			self->request.action != PLAN_REASSIGN &&
+			step->price.alternate_price > step->price.price)
+			sum += step->price.alternate_price - step->price.price;
+	}
+	return (int64_t)sum;
+}
+
+/* ---- limits ---- */
+
+/* An extension or an earlier end keeps the rates of its booking. */
+static bool signs_rates(const struct plan_step *step)
+{
+	return step->kind == PERCH_OP_RESERVE ||
+	       (step->kind == PERCH_OP_AMEND &&
+		       (step->before.start != step->after.start ||
+			       strcmp(step->before.pad, step->after.pad) != 0));
+}
+
+/* Return why the limits forbid a step's currency or its rates, or NULL. A small
+ * --max-price does not forbid a rate that the company already pays there. */
+static const char *check_terms(struct planning *self, size_t index)
+{
+	static struct quotes limits;
+	const struct plan_step *step = &self->plan.steps[index];
+	struct perch_outcome quote = self->tried[index].quote;
+
+	if (!quote.has_quote)
+		return NULL;
+	limits = self->limits;
+	limits.has_max_price |=
+		!self->wallet->is_dry_run && !quotes_would_ask(self->wallet);
+
+	const struct fetched_port *port =
+		limits.has_max_hourly
+			? NULL
+			: fetch_port(&self->fetch, step->after.port);
+	if (!signs_rates(step) ||
+		(port != NULL && quote.hourly <= port->hourly))
+		quote.hourly = 0;
+	if (!signs_rates(step) ||
+		(port != NULL &&
+			quote.alternate_hourly <= port->alternate_hourly))
+		quote.alternate_hourly = 0;
+
+	/* The rate of --max-price is for a slot, without its turnaround. */
+	if (port != NULL && step->holds_stop)
+		quote.end = earlier_of(
+			quote.end, quote.start + port->port.record.duration);
+	return quotes_check_terms(self->wallet, &limits, &quote, 0);
+}
+
+const char *planning_agree(struct planning *self)
+{
+	const struct wallet *wallet = self->wallet;
+	const struct quotes *limits = &self->limits;
+	struct plan_tx all = {0, self->plan.step_count};
+	struct plan_cost charge = planning_charge(self, all, self->now);
+	int64_t sum = sum_of_rises(&charge) + alternates_excess(self, all);
+	bool asks = !limits->has_max_price && quotes_would_ask(wallet);
+
+	if (sum > 0 && !limits->has_max_price && !asks && !wallet->is_dry_run)
+		return wallet_localize(wallet,
+			"these flights have a price, so nothing has changed; "
+			"if you agree, give it as --max-price");
+
+	const char *why = quotes_check_terms(
+		wallet, limits, &(struct perch_outcome){0}, (uint64_t)sum);
+	for (size_t i = 0; why == NULL && i < all.count; i++)
+		why = check_terms(self, i);
+	if (why != NULL)
+		return why;
+
+	/* The fee of a late cancellation grows by the minute. */
+	self->leeway =
+		limits->has_max_price ? (int64_t)limits->max_price - sum : 0;
+	if (charge.count == 1 && charge.sums[0].more < 0 &&
+		(!asks || self->request.action == PLAN_CANCEL))
+		self->leeway -= charge.sums[0].more;
+
+	bool is_free_import = self->request.action == PLAN_IMPORT &&
+			      charge.count == 0 && sum == 0;
+	if (!asks || all.count == 0 || is_free_import ||
+		quotes_ask_user(wallet, limits))
+		return NULL;
+	return wallet_localize(wallet,
+		"you have not agreed to the price, so nothing has changed");
+}
+
+/* ---- sending ---- */
+
+/* True if a step's new quote has terms that the user has not agreed to. */
+static bool is_worse(
+	struct planning *self, size_t index, const struct plan_price *old)
+{
+	const struct plan_price *next = &self->plan.steps[index].price;
+
+	if (strcmp(next->currency, old->currency) != 0 ||
+		strcmp(next->alternate_currency, old->alternate_currency) != 0)
+		return true;
+	if (self->limits.has_max_price)
+		return check_terms(self, index) != NULL;
+	return next->hourly > old->hourly || next->notice > old->notice ||
+	       next->alternate_price > old->alternate_price ||
+	       next->alternate_hourly > old->alternate_hourly;
+}
+
+static struct result unanswered(const struct wallet *wallet)
+{
+	return (struct result){.exit_code = EXIT_UNKNOWN,
+		.reason = "interrupted",
+		.text = wallet_localize(wallet,
+			"the command was interrupted, or the evaluator "
+			"gave no current answer"),
+		.not_sent = true};
+}
+
+static struct result too_dear(const struct wallet *wallet)
+{
+	return (struct result){.exit_code = EXIT_REFUSED,
+		.reason = "price",
+		.text = wallet_localize(wallet,
+			"the price or the notice has risen since the quote; if "
+			"you agree to the new terms, run the command again"),
+		.not_sent = true};
+}
+
+/* A price can depend on the traffic, which earlier transactions have raised. */
+struct result planning_send(struct planning *self, size_t tx)
+{
+	static struct perch_tx priced;
+	struct wallet *wallet = self->wallet;
+	struct plan_tx steps = self->plan.txs[tx];
+	struct plan_cost agreed = planning_charge(self, steps, self->now);
+	int64_t excess = alternates_excess(self, steps);
+	struct plan_price old[PERCH_OPS_MAX];
+	uint64_t request;
+
+	for (size_t i = 0; i < steps.count; i++)
+		old[i] = self->plan.steps[steps.first + i].price;
+	if (!wallet_catch_up(wallet))
+		return unanswered(wallet);
+	struct result result = planning_simulate(self, tx);
+	if (result.exit_code != EXIT_GRANTED)
+		return result;
+	if (!planning_quote_tx(self, tx))
+		return unanswered(wallet);
+
+	for (size_t i = 0; i < steps.count; i++) {
+		if (is_worse(self, steps.first + i, &old[i]))
+			return too_dear(wallet);
+	}
+	struct plan_cost rise = planning_charge(self, steps, perch_now());
+	subtract(&rise, &agreed);
+	self->leeway -=
+		sum_of_rises(&rise) + alternates_excess(self, steps) - excess;
+	if (self->leeway < 0)
+		return too_dear(wallet);
+
+	/* The evaluator has only final blocks. */
+	wallet->wait = PERCH_FINAL;
+	planning_write(self, &priced, tx, false);
+	return wallet_send(wallet, &priced, &request);
+}
