@@ -112,6 +112,8 @@ static void note_apart(struct plan_draft *draft, const struct ground_time *stop)
 
 /* ---- the end of the landing ---- */
 
+/* A delay past midnight keeps its stop, but a move to the next morning does
+ * not. */
 static bool keeps_hold(
 	const struct plan_draft *draft, const struct ground_time *stop)
 {
@@ -119,7 +121,8 @@ static bool keeps_hold(
 
 	return stop->is_old && stop->was_held &&
 	       (draft->request->holds_nights ||
-		       shift_of(landing) == shift_of(take_off) ||
+		       shift_of(take_off) - shift_of(landing) <
+			       PLAN_NIGHT_MS_MIN ||
 		       port_is_night(landing->port, landing->old.start,
 			       take_off->old.start) ||
 		       !port_is_night(landing->port, landing->want.start,

@@ -110,10 +110,20 @@ static void book_flight(struct plan_draft *draft, size_t flight)
 static void correct_flight(
 	struct plan_draft *draft, struct half *take_off, size_t flight)
 {
-	const struct plan_wish *wish = &draft->plan->flights[flight].wish;
+	struct plan_wish *wish = &draft->plan->flights[flight].wish;
+	const struct perch_reservation *landing = &take_off->pair->row->record;
 	time_ms length_ms = wish->halves[0].length_ms;
 	bool is_resized = length_ms != 0 &&
 			  length_ms != take_off->old.end - take_off->old.start;
+
+	/* The flight keeps what its row does not name, even if it is booked
+	 * anew. */
+	if (!half_lacks_alternate(take_off->pair, wish)) {
+		SET_TEXT(wish->alternate_port, landing->alternate_port);
+		SET_TEXT(wish->alternate_pad, landing->alternate_pad);
+	}
+	if (wish->tier == 0)
+		wish->tier = landing->tier;
 
 	if (strcmp(wish->halves[0].port, take_off->port->record.name) != 0 ||
 		strcmp(wish->halves[1].port,
@@ -160,7 +170,8 @@ static void book_wishes(struct plan_draft *draft)
 
 	struct half **booked = calloc(plan->flight_count + 1, sizeof(*booked));
 	CHECK(booked != NULL);
-	if (draft->request->action != PLAN_BOOK)
+	if (draft->request->action == PLAN_IMPORT ||
+		draft->request->action == PLAN_REPEAT)
 		match_flights(draft, booked);
 
 	for (size_t i = 0; i < plan->flight_count && !draft->is_too_large;
@@ -170,7 +181,7 @@ static void book_wishes(struct plan_draft *draft)
 		if (booked[i] != NULL)
 			show_booked(flight, booked[i]);
 		if (flight->status == PLAN_NEW &&
-			draft->skipped[draft->days[i]])
+			draft->copies[draft->copies[i].day].is_skipped)
 			flight->status = PLAN_LEFT_OUT;
 		if (flight->status == PLAN_NEW)
 			book_flight(draft, i);
@@ -210,9 +221,12 @@ static struct plan_wish copy_of(struct plan_draft *draft, struct half *take_off)
 
 		wish.halves[1].length_ms = own_ms != 0 ? own_ms : take_off_ms;
 	}
-	if (take_off->row->record.has_commitment)
+
+	/* A copy displaces nobody. */
+	if (take_off->row->record.has_commitment || wish.tier > 0)
 		draft_note(
 			draft, PLAN_WARNING, NOTE_NO_DETAILS, take_off, NULL);
+	wish.tier = 0;
 	return wish;
 }
 
@@ -252,7 +266,10 @@ static void add_day(struct plan_draft *draft, const struct halves *models,
 
 		while (strcmp(copies[leader].aircraft, wish.aircraft) != 0)
 			leader++;
-		draft->days[first + i] = first + leader;
+		draft->copies[first + i].day = first + leader;
+		draft->copies[first + i].delay_ms =
+			(old - past_first_start(draft, models->items[i])) %
+			LOCAL_DAY_MS;
 		if (port_time_of_day(port, wish.halves[0].start) != time)
 			draft_note_wish(draft, PLAN_WARNING, NOTE_CLOCK_JUMP,
 				first + i, NULL);
@@ -287,17 +304,24 @@ static void repeat_flights(
 /* A flight that was lost twice is booked once. */
 static void rebook_flights(struct plan_draft *draft, const struct halves *lost)
 {
+	struct plan *plan = draft->plan;
+
 	for (size_t i = 0; i < lost->count; i++) {
-		struct half *one = lost->items[i],
-			    *last = i > 0 ? lost->items[i - 1] : NULL;
+		struct half *last = past_successor(draft, lost->items[i]);
+		struct plan_wish wish = copy_of(draft, lost->items[i]);
 
-		if (last == NULL || last->old.start != one->old.start ||
-			one->aircraft[0] == '\0' ||
-			strcmp(last->aircraft, one->aircraft) != 0) {
-			struct plan_wish wish = copy_of(draft, one);
+		if (last == NULL)
+			last = lost->items[i];
+		if (last->is_marked || !add_flight(draft, &wish))
+			continue;
+		last->is_marked = true;
+		if (half_is_dropped(last))
+			continue;
 
-			(void)add_flight(draft, &wish);
-		}
+		plan->flights[plan->flight_count - 1].status = PLAN_MOVED;
+		show_booked(&plan->flights[plan->flight_count - 1], last);
+		draft_note_wish(draft, PLAN_WARNING, NOTE_REBOOKED,
+			plan->flight_count - 1, last);
 	}
 }
 
@@ -380,7 +404,7 @@ static struct half *find_subject(
 	const struct plan_request *request, struct half *first)
 {
 	bool is_named = select_is_explicit(request) && !resumes_delay(request);
-	struct half *pair = half_live_pair(first);
+	struct half *pair = first->pair;
 
 	if (request->action == PLAN_REPEAT || request->action == PLAN_REBOOK)
 		return first->pair != NULL && (request->action == PLAN_REPEAT ||
@@ -390,13 +414,16 @@ static struct half *find_subject(
 	if (request->action == PLAN_REASSIGN &&
 		strcmp(first->aircraft, request->aircraft) == 0)
 		return NULL;
-	if (half_is_planned(first) && (pair == NULL || half_is_planned(pair)))
+	if (half_can_change(first))
 		return first;
 	if (!is_named || request->action == PLAN_REASSIGN)
 		return NULL;
 	if (half_is_live(first) || first->row->record.state == PERCH_WAITLISTED)
 		return first;
-	return request->action == PLAN_AMEND ? NULL : pair;
+	return request->action != PLAN_AMEND && pair != NULL &&
+			       half_is_live(pair)
+		       ? pair
+		       : NULL;
 }
 
 static void edit_selection(struct plan_draft *draft)

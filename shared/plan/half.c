@@ -1,9 +1,7 @@
 /* plan/half.c -- questions about one half of a flight, or one port. */
 #include "plan/internal.h"
 
-/* A night is a stop of this length that includes midnight, or begins before
- * this time of day. */
-#define NIGHT_MS_MIN (4 * LOCAL_HOUR_MS)
+/* A night is a long stop that includes midnight, or begins before this time. */
 #define SMALL_HOURS_MS (3 * LOCAL_HOUR_MS)
 
 struct plan_window half_window(const struct half *half, struct pad_time time)
@@ -44,8 +42,10 @@ bool half_is_live(const struct half *half)
 
 struct half *half_live_pair(const struct half *half)
 {
-	return half->pair != NULL && half_is_live(half->pair) ? half->pair
-							      : NULL;
+	return half->pair != NULL && half_is_live(half) &&
+			       half_is_live(half->pair)
+		       ? half->pair
+		       : NULL;
 }
 
 bool half_is_planned(const struct half *half)
@@ -54,6 +54,12 @@ bool half_is_planned(const struct half *half)
 	       (half->row->record.state <= PERCH_CONFIRMED &&
 		       (half->row->record.flags &
 			       (PERCH_AIRBORNE | PERCH_UNREPORTED)) == 0);
+}
+
+bool half_can_change(const struct half *half)
+{
+	return half_is_planned(half) &&
+	       (half->pair == NULL || half_is_planned(half->pair));
 }
 
 bool half_is_dropped(const struct half *half)
@@ -185,7 +191,7 @@ time_ms port_date(const struct known_port *port, time_ms at)
 
 bool port_is_night(const struct known_port *port, time_ms lands, time_ms leaves)
 {
-	return leaves - lands >= NIGHT_MS_MIN &&
+	return leaves - lands >= PLAN_NIGHT_MS_MIN &&
 	       (port_date(port, lands) != port_date(port, leaves) ||
 		       port_time_of_day(port, lands) < SMALL_HOURS_MS);
 }

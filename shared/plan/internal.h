@@ -13,6 +13,11 @@
 
 enum { PLAN_SIGNING_MS = 20000 }; /* time to read and sign a plan */
 
+#define PLAN_NIGHT_MS_MIN (4 * LOCAL_HOUR_MS)
+#define PLAN_WAIT_MS                                                           \
+	(23 * LOCAL_HOUR_MS) /* a search can make a leg so late                \
+			      */
+
 struct pad_time {
 	int pad;
 	time_ms start, end;
@@ -61,6 +66,14 @@ struct halves {
 	size_t count;
 };
 
+/* A flight of PLAN_REPEAT. */
+struct flight_copy {
+	size_t day; /* the position of its aircraft's first flight of that day
+		     */
+	bool is_skipped;  /* for that first flight: the day is left out */
+	time_ms delay_ms; /* its model was moved by so much */
+};
+
 struct plan_draft {
 	struct plan *plan;
 	const struct plan_facts *facts;
@@ -77,11 +90,8 @@ struct plan_draft {
 	bool is_malformed; /* a port, a pad or a value is wrong */
 	bool is_reordered; /* a flight gets another neighbour */
 
-	/* PLAN_REPEAT: the aircraft's day to which each flight belongs, and
-	 * whether that day is left out. The day is its first flight's position.
-	 */
-	size_t *days;
-	const bool *skipped;
+	struct flight_copy
+		*copies; /* one for each flight; outlasts the draft */
 };
 
 /* ---- draft.c ---- */
@@ -135,10 +145,11 @@ int halves_by_start(const void *a, const void *b);
 struct plan_window half_window(const struct half *half, struct pad_time time);
 /* Return the take-off of a flight, or the half itself if there is none. */
 struct half *half_first(struct half *half);
-/* Return the other half if that is live, or NULL. */
+/* Return the other half if both are live, or NULL. */
 struct half *half_live_pair(const struct half *half);
 bool half_is_live(const struct half *half);    /* new, or has its window */
 bool half_is_planned(const struct half *half); /* and is not under way */
+bool half_can_change(const struct half *half); /* nor is its other half */
 bool half_is_dropped(const struct half *half); /* has ended unused */
 bool half_is_on_pad(const struct half *half);
 bool half_is_landing(
@@ -198,24 +209,20 @@ int pads_best(struct plan_draft *draft, const struct half *first,
 time_ms past_own_length(struct plan_draft *draft, const struct half *landing);
 /* Return a half as it was booked, before any go-around or diversion. */
 struct plan_slot past_booked_slot(const struct half *half);
+/* Return the start with which a half was first booked, as far as that is known.
+ */
+time_ms past_first_start(struct plan_draft *draft, const struct half *half);
+/* Return the block that has ended a half; 0: unknown. */
+uint64_t past_end_height(struct plan_draft *draft, const struct half *half);
+/* True for two booked flights of one aircraft between the same ports. */
+bool past_is_same_route(const struct half *first, const struct half *other);
+/* Return the take-off that was last booked in place of a dropped one, or NULL.
+ */
+struct half *past_successor(
+	struct plan_draft *draft, const struct half *dropped);
 /* Return the landing of an aircraft's last flown flight, or NULL. */
 const struct half *past_last_landing(
 	struct plan_draft *draft, const char *aircraft);
-
-/* ---- steps.c ---- */
-
-bool steps_are_left(const struct half *half, struct pad_time goal);
-/* True if a flight moves so far that it must be split meanwhile. */
-bool steps_split(const struct half *half);
-/* True if a half cannot take a window while another half is as it is now. */
-bool steps_wait_for(const struct half *half, struct pad_time time,
-	const struct half *other);
-/* Compare so that a window moves before the one that follows it into its time.
- */
-int steps_by_direction(const void *a, const void *b);
-/* Add the transaction that brings halves to their goals. Return a half for
- * which no order does that, or NULL. */
-struct half *steps_write(struct plan_draft *draft, struct halves *tx);
 
 /* ---- the stages ---- */
 

@@ -83,11 +83,13 @@ static void set_changed(struct flight_matcher *self, size_t flight,
 	struct half *take_off, const struct half *shown, bool is_certain)
 {
 	struct plan_draft *draft = self->draft;
-	enum plan_changes choice = draft->request->changes;
+	enum plan_changes choice = draft->request->action == PLAN_IMPORT
+					   ? draft->request->changes
+					   : PLAN_KEEP;
 	bool is_known = need_record(draft, take_off);
 
 	if (need_record(draft, take_off->pair) && is_known &&
-		choice == PLAN_APPLY && half_is_planned(take_off)) {
+		choice == PLAN_APPLY && half_can_change(take_off)) {
 		set_match(self, flight, take_off, PLAN_CHANGED);
 		return;
 	}
@@ -158,24 +160,93 @@ static void match_former(struct flight_matcher *self, size_t flight,
 	}
 }
 
-/* Before protocol version 3, a reassigned flight is a cancelled one and a new
- * one. */
+/* The copies of a flight were booked before that flight was delayed. */
+static void match_undelayed(struct flight_matcher *self, size_t flight,
+	const struct flight_key *booked)
+{
+	struct flight_key wish = self->wished[flight];
+
+	wish.start -= self->draft->copies[flight].delay_ms;
+	if (wish.start != self->wished[flight].start &&
+		is_equal(&wish, booked) && !half_is_dropped(booked->take_off))
+		set_changed(
+			self, flight, booked->take_off, booked->take_off, true);
+}
+
+/* A shuttle that is delayed by its own interval seems to have lost its first
+ * flight, and to have a new last one. Each flight has the time of the next. */
+static void match_shifted(struct flight_matcher *self, size_t flight,
+	const struct flight_key *booked)
+{
+	struct plan_draft *draft = self->draft;
+	struct flight_key former = *booked;
+	const struct flight_key *wish = &self->wished[flight];
+
+	if (!may_have_moved(wish, booked) || !has_aircraft(wish, booked) ||
+		distance(wish, booked) >= PLAN_WAIT_MS)
+		return;
+	for (size_t steps = 0; steps < self->booked_count &&
+			       draft_spend(draft, self->booked_count);
+		steps++) {
+		const struct half *moved = former.take_off;
+
+		former.start = past_first_start(draft, moved);
+		if (former.start == wish->start ||
+			former.start ==
+				wish->start - draft->copies[flight].delay_ms) {
+			set_match(self, flight, booked->take_off, PLAN_MOVED);
+			draft_note_wish(draft, PLAN_WARNING, NOTE_WAS_MOVED,
+				flight, moved);
+			return;
+		}
+		for (size_t i = 0; i < self->booked_count; i++) {
+			if (self->booked[i].take_off->is_marked &&
+				is_equal(&former, &self->booked[i]))
+				former.take_off = self->booked[i].take_off;
+		}
+		if (former.take_off == moved)
+			return;
+	}
+}
+
+/* Before protocol version 3, one block cancels a reassigned flight and books
+ * its successor. */
 static const struct flight_key *find_successor(
 	struct flight_matcher *self, const struct flight_key *dropped)
 {
-	for (size_t i = 0;
-		i < self->booked_count && draft_spend(self->draft, 1); i++) {
-		const struct flight_key *other = &self->booked[i];
+	struct plan_draft *draft = self->draft;
 
-		if (other->start == dropped->start &&
+	for (size_t i = 0; i < self->booked_count && draft_spend(draft, 1);
+		i++) {
+		const struct flight_key *other = &self->booked[i];
+		const struct half *take_off = other->take_off;
+
+		if (dropped->take_off->row->record.state == PERCH_CANCELLED &&
 			has_route(other, dropped) &&
-			!other->take_off->is_marked &&
-			!half_is_dropped(other->take_off) &&
-			strcmp(other->take_off->pair->row->record.pad,
-				dropped->take_off->pair->row->record.pad) == 0)
+			!has_aircraft(other, dropped) &&
+			distance(other, dropped) < PLAN_WAIT_MS &&
+			!take_off->is_marked && !half_is_dropped(take_off) &&
+			need_record(draft, take_off) &&
+			take_off->row->record.height ==
+				past_end_height(draft, dropped->take_off) &&
+			past_first_start(draft, take_off) == dropped->start)
 			return other;
 	}
 	return NULL;
+}
+
+static bool was_dropped(struct flight_matcher *self, size_t flight,
+	const struct flight_key *booked)
+{
+	const struct flight_key *wish = &self->wished[flight];
+
+	return has_route(wish, booked) &&
+	       distance(wish, booked) < PLAN_WAIT_MS &&
+	       has_aircraft(wish, booked) &&
+	       half_is_dropped(booked->take_off) &&
+	       (wish->start == booked->start ||
+		       wish->start ==
+			       past_first_start(self->draft, booked->take_off));
 }
 
 static void match_dropped(struct flight_matcher *self, size_t flight,
@@ -183,7 +254,7 @@ static void match_dropped(struct flight_matcher *self, size_t flight,
 {
 	struct plan_draft *draft = self->draft;
 
-	if (!is_equal(&self->wished[flight], booked))
+	if (!was_dropped(self, flight, booked))
 		return;
 
 	const struct flight_key *successor = find_successor(self, booked);
@@ -191,8 +262,7 @@ static void match_dropped(struct flight_matcher *self, size_t flight,
 		set_match(self, flight, successor->take_off, PLAN_MOVED);
 		draft_note_wish(draft, PLAN_WARNING, NOTE_WAS_MOVED, flight,
 			successor->take_off);
-	} else if (booked->start <= draft->now &&
-		   draft->request->action != PLAN_REBOOK) {
+	} else if (self->wished[flight].start <= draft->now) {
 		set_match(self, flight, booked->take_off, PLAN_MISSED);
 	}
 }
@@ -201,7 +271,8 @@ static bool is_retimed(const struct flight_key *a, const struct flight_key *b)
 {
 	return has_route(a, b) && distance(a, b) < LOCAL_DAY_MS &&
 	       has_aircraft(a, b) &&
-	       port_date(a->from, a->start) == port_date(a->from, b->start);
+	       !port_is_night(a->from, earlier_of(a->start, b->start),
+		       latest_of(a->start, b->start));
 }
 
 /* If a route has as many rows as flights on a day, they match in order.
@@ -273,7 +344,7 @@ static void match_unknown(struct flight_matcher *self, size_t flight,
 static void match_lost(struct flight_matcher *self, size_t flight,
 	const struct flight_key *booked)
 {
-	if (!is_equal(&self->wished[flight], booked))
+	if (!was_dropped(self, flight, booked))
 		return;
 	set_match(self, flight, booked->take_off, PLAN_NEW);
 	draft_note_wish(
@@ -309,7 +380,9 @@ static void list_booked(struct flight_matcher *self, time_ms from)
 		struct half *half = &draft->halves[i];
 
 		if (half->pair != NULL && half->movement == PERCH_DEPARTURE &&
-			half->old.start >= from)
+			half->old.start >= from &&
+			(half->aircraft[0] != '\0' ||
+				draft->request->action == PLAN_REPEAT))
 			halves_add(&list, half);
 	}
 	halves_sort(&list, halves_by_start);
@@ -331,11 +404,12 @@ static void run_passes(struct flight_matcher *self)
 {
 	const struct plan_request *request = self->draft->request;
 
+	if (request->action == PLAN_REPEAT)
+		run_pass(self, match_undelayed);
 	run_pass(self, match_present);
 	run_pass(self, match_former);
+	run_pass(self, match_shifted);
 	run_pass(self, match_dropped);
-	if (request->action == PLAN_REBOOK)
-		return;
 
 	if (request->action == PLAN_IMPORT && request->changes != PLAN_ADD) {
 		run_pass(self, match_retimed);

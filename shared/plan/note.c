@@ -51,8 +51,8 @@ static const char *const texts[] = {
 		N_("Before protocol version 3, these flights are cancelled and "
 		   "booked again. They keep their slots, but cancellation fees "
 		   "and present prices apply."),
-	[NOTE_NO_DETAILS] = N_("The new flight does not get this flight's "
-			       "label or confidential details."),
+	[NOTE_NO_DETAILS] = N_("A new flight gets no label or confidential "
+			       "details, and a copy no priority."),
 	[NOTE_WAS_DROPPED] = N_("This flight was cancelled or has lost its "
 				"slot, so it counts as new."),
 	[NOTE_WAS_MOVED] = N_("Left out: this flight was booked, and changed "
@@ -61,6 +61,12 @@ static const char *const texts[] = {
 	[NOTE_MAYBE_MOVED] =
 		N_("Left out: this flight may have been moved to {0}. No "
 		   "evaluator has the history that would show it."),
+	[NOTE_REBOOKED] = N_(
+		"Left out: this flight was booked again already. {3} has {0}."),
+	[NOTE_DISPLACES] =
+		N_("This displaces a flight of lower priority. {3} has {0}."),
+	[NOTE_UNCONFIRMED] = N_("This port only holds the new booking. Confirm "
+				"the flight again, or it expires."),
 	[NOTE_NO_ROOM] =
 		N_("Left out: no pads are free between the aircraft's other "
 		   "legs. Delay its later legs, and book again."),

@@ -46,6 +46,9 @@ struct plan_window {
 	X(WAS_MOVED, "was_moved")                                              \
 	X(DIFFERS, "differs")                                                  \
 	X(MAYBE_MOVED, "maybe_moved")                                          \
+	X(REBOOKED, "rebooked")                                                \
+	X(DISPLACES, "displaces")                                              \
+	X(UNCONFIRMED, "unconfirmed")                                          \
 	X(NO_ROOM, "no_room")                                                  \
 	X(TOO_FAR, "too_far")                                                  \
 	X(TAKEN, "slot_taken")                                                 \

@@ -5,7 +5,7 @@
  * a transaction ends between a held landing and its take-off, the landing ends
  * with that take-off, whichever of the two has moved: it bridges the stop.
  */
-#include "plan/internal.h"
+#include "plan/steps.h"
 
 /* If more halves depend on each other than a transaction holds, the next level
  * is tried. */
@@ -199,7 +199,9 @@ static void finish_tx(struct tx_cutter *self)
 			bridge(self,
 				half_is_landing(half) ? half : half->partner);
 		else
-			self->has_gap = true;
+			self->has_gap |= half->is_held ||
+					 half->partner->is_held ||
+					 half->at.pad != half->want.pad;
 	}
 
 	if (self->stuck == NULL)
@@ -278,8 +280,14 @@ void order_steps(struct plan_draft *draft)
 		book_anew(draft);
 	halves_sort(open, by_turn);
 	for (size_t i = 0; i < open->count; i++) {
-		if (open->items[i]->row != NULL && is_pending(open->items[i]))
-			halves_add(&self.booked, open->items[i]);
+		struct half *half = open->items[i];
+
+		if (half->row != NULL && is_pending(half))
+			halves_add(&self.booked, half);
+		if (half->row == NULL && half_first(half)->twin != NULL &&
+			half->port->record.hold > 0)
+			draft_note(draft, PLAN_WARNING, NOTE_UNCONFIRMED, half,
+				NULL);
 	}
 
 	for (size_t i = 0; i < open->count && self.stuck == NULL;) {

@@ -328,6 +328,15 @@ static void note_pad(struct plan_draft *draft, struct half *half)
 				 ->detail,
 			half->port->record.pads[usual].name);
 
+	question = (struct pad_question){
+		half, half->want.start, half->want.end, 1u << half->want.pad};
+	if (half->tier > 0 && pads_free(draft, &question) == 0 &&
+		question.block.kind == NOTE_TAKEN &&
+		question.block.tier < half->tier)
+		describe_block(draft_note(draft, PLAN_WARNING, NOTE_DISPLACES,
+				       half, NULL),
+			&question, half->want.pad);
+
 	if (half->waits_from != 0)
 		draft_note(draft, PLAN_WARNING, NOTE_WAITING, half, half);
 	if (find_visitor(draft, half, &question))

@@ -103,6 +103,101 @@ struct plan_slot past_booked_slot(const struct half *half)
 	return slot;
 }
 
+time_ms past_first_start(struct plan_draft *draft, const struct half *half)
+{
+	const struct known_row *row = half->row;
+
+	return need_record(draft, half) && row->record.version != 1 &&
+			       need_history(draft, half) &&
+			       row->change_count > 0
+		       ? row->changes[0].start
+		       : half->old.start;
+}
+
+uint64_t past_end_height(struct plan_draft *draft, const struct half *half)
+{
+	const struct known_row *row = half->row;
+
+	return need_history(draft, half) && row->change_count > 0
+		       ? row->changes[row->change_count - 1].height
+		       : 0;
+}
+
+bool past_is_same_route(const struct half *first, const struct half *other)
+{
+	if (first->port != other->port || first->movement != other->movement ||
+		strcmp(first->aircraft, other->aircraft) != 0)
+		return false;
+	if (first->pair == NULL || other->pair == NULL)
+		return first->pair == other->pair;
+	return strcmp(past_booked_slot(first->pair).port,
+		       past_booked_slot(other->pair).port) == 0;
+}
+
+/* True if a flight of the same route was booked after another was dropped. */
+static bool can_replace(struct plan_draft *draft, const struct half *later,
+	const struct half *dropped)
+{
+	time_ms by_ms = later->old.start - dropped->old.start;
+
+	if (!half_is_dropped(dropped) || by_ms < 0 || by_ms > PLAN_WAIT_MS ||
+		later->row->record.height <= dropped->row->record.height)
+		return false;
+
+	uint64_t ended = past_end_height(draft, dropped);
+	return ended != 0 ? later->row->record.height >= ended : by_ms == 0;
+}
+
+static int by_booking(const void *a, const void *b)
+{
+	uint64_t one = (*(struct half *const *)a)->row->record.height,
+		 other = (*(struct half *const *)b)->row->record.height;
+
+	return one == other ? halves_by_start(a, b) : one < other ? -1 : 1;
+}
+
+/* The ledger does not link the two. So each new flight stands for the nearest
+ * dropped flight before it that has no successor yet. */
+struct half *past_successor(
+	struct plan_draft *draft, const struct half *dropped)
+{
+	struct halves peers = {0};
+	struct half *last = NULL;
+
+	for (size_t i = 0; i < draft->facts->row_count && draft_spend(draft, 1);
+		i++) {
+		struct half *half = &draft->halves[i];
+
+		if (half->old.start >= dropped->old.start &&
+			half->old.start <= dropped->old.start + PLAN_WAIT_MS &&
+			past_is_same_route(half, dropped) &&
+			need_record(draft, half))
+			halves_add(&peers, half);
+	}
+	halves_sort(&peers, by_booking);
+
+	for (size_t i = 0; i < peers.count && draft_spend(draft, 3 * i); i++) {
+		struct half **nearest = NULL;
+
+		for (struct half **at = peers.items; at < peers.items + i;
+			at++) {
+			if (*at != NULL &&
+				can_replace(draft, peers.items[i], *at) &&
+				(nearest == NULL ||
+					(*at)->old.start >
+						(*nearest)->old.start))
+				nearest = at;
+		}
+		if (nearest == NULL)
+			continue;
+		if (*nearest == dropped)
+			dropped = last = peers.items[i];
+		*nearest = NULL;
+	}
+	free(peers.items);
+	return last;
+}
+
 const struct half *past_last_landing(
 	struct plan_draft *draft, const char *aircraft)
 {

@@ -1,7 +1,7 @@
 /* plan/plan.c -- run the planner's stages. */
 #include "plan/plan.h"
 
-#include "plan/internal.h"
+#include "plan/steps.h"
 
 /* A proposed delay is at most so much longer than the wished one. Its search
  * takes larger steps with many flights, and has a limit of its own. */
@@ -29,19 +29,40 @@ static bool is_length(time_ms length_ms)
 	       (length_ms >= WINDOW_MS_MIN && length_ms <= WINDOW_MS_MAX);
 }
 
+static bool is_valid_wish(const struct plan_wish *wish, enum plan_action action)
+{
+	for (size_t i = 0; i < 2; i++) {
+		const struct plan_slot *slot = &wish->halves[i];
+
+		if (slot->start < 0 || slot->start > TIME_MAX ||
+			!is_length(slot->length_ms))
+			return false;
+	}
+	return wish->tier <= TIER_HIGHEST &&
+	       (action == PLAN_BOOK ||
+		       (wish->aircraft[0] != '\0' &&
+			       wish->halves[1].port[0] != '\0'));
+}
+
 static bool is_valid(const struct plan_request *request)
 {
 	for (size_t i = 0;
-		request->action <= PLAN_IMPORT && i < 2 * request->flight_count;
+		request->action <= PLAN_IMPORT && i < request->flight_count;
 		i++) {
-		const struct plan_slot *slot =
-			&request->flights[i / 2].halves[i % 2];
-
-		if (slot->start < 0 || slot->start > TIME_MAX ||
-			!is_length(slot->length_ms) ||
-			request->flights[i / 2].tier > TIER_HIGHEST)
+		if (!is_valid_wish(&request->flights[i], request->action))
 			return false;
 	}
+	for (size_t i = 0;
+		request->action > PLAN_IMPORT && i < request->selected_count;
+		i++) {
+		bool resumes = request->selected[0].start != 0 &&
+			       request->action == PLAN_DELAY &&
+			       select_is_explicit(request);
+
+		if ((request->selected[i].start != 0) != resumes)
+			return false;
+	}
+
 	return request->by_ms > -12 * HORIZON_MS &&
 	       request->by_ms < 12 * HORIZON_MS &&
 	       is_length(request->length_ms) && is_length(request->step_ms) &&
@@ -113,6 +134,10 @@ static void choose_alternate(struct plan_draft *draft, struct plan_wish *wish,
 		.movement = PERCH_ARRIVAL,
 		.want = landing->want};
 
+	if (there.port == landing->port && !landing->has_fixed_pad &&
+		known_find_pad(landing->port, wish->alternate_pad) ==
+			landing->want.pad)
+		wish->alternate_pad[0] = '\0';
 	if (there.port == NULL ||
 		known_find_pad(there.port, wish->alternate_pad) != NO_PAD)
 		return;
@@ -232,7 +257,7 @@ static enum err run_stages(struct plan_draft draft)
 
 /* Plan again without each day that has an obstacle, and keep its first obstacle
  * as the reason. */
-static enum err skip_days(const struct plan_draft *draft, bool *skipped)
+static enum err skip_days(const struct plan_draft *draft)
 {
 	struct plan *plan = draft->plan;
 	struct plan_note *reasons = NULL;
@@ -245,11 +270,14 @@ static enum err skip_days(const struct plan_draft *draft, bool *skipped)
 			const struct plan_note *note = &plan->notes[i];
 
 			if (note->level != PLAN_OBSTACLE ||
-				note->flight == PLAN_NO_FLIGHT ||
-				skipped[draft->days[note->flight]])
+				note->flight == PLAN_NO_FLIGHT)
 				continue;
-			skipped[draft->days[note->flight]] = true;
-			*APPEND(reasons, count) = *note;
+
+			struct flight_copy *day =
+				&draft->copies[draft->copies[note->flight].day];
+			if (!day->is_skipped)
+				*APPEND(reasons, count) = *note;
+			day->is_skipped = true;
 		}
 	} while (count > before && (err = run_stages(*draft)) == ERR_OK);
 
@@ -297,10 +325,9 @@ static void find_better_delay(struct plan_draft draft)
 enum err plan_make(struct plan *out, const struct plan_facts *facts,
 	const struct plan_request *request, time_ms now, size_t work_max)
 {
-	size_t days[PLAN_FLIGHTS_MAX] = {0};
-	bool skipped[PLAN_FLIGHTS_MAX] = {0};
-	struct plan_draft draft = {out, facts, request, now, work_max,
-		.days = days, .skipped = skipped};
+	struct flight_copy copies[PLAN_FLIGHTS_MAX] = {0};
+	struct plan_draft draft = {
+		out, facts, request, now, work_max, .copies = copies};
 
 	plan_clear(out);
 	if (request->flight_count > PLAN_FLIGHTS_MAX ||
@@ -310,7 +337,7 @@ enum err plan_make(struct plan *out, const struct plan_facts *facts,
 	enum err err = run_stages(draft);
 	if (err == ERR_OK && request->action == PLAN_REPEAT &&
 		request->skips_days)
-		err = skip_days(&draft, skipped);
+		err = skip_days(&draft);
 	if (err == ERR_OK && request->action == PLAN_DELAY &&
 		out->obstacle_count > 0 && out->flight_count > 0 &&
 		request->selected[0].start == 0)

@@ -88,7 +88,7 @@ struct plan_request {
 	size_t selected_count;
 	enum plan_scope scope;
 	/* Also select each flight on later days: with the same aircraft, ports
-	 * and local time. */
+	 * and local time, now or when it was booked. */
 	bool is_series;
 
 	time_ms by_ms;                /* negative: earlier */

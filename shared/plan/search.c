@@ -6,8 +6,7 @@
  */
 #include "plan/internal.h"
 
-/* A leg can be so much later than wished; a single booking waits for longer. */
-#define WAIT_MS (23 * LOCAL_HOUR_MS)
+/* A single booking can wait for longer than PLAN_WAIT_MS. */
 #define SINGLE_WAIT_MS (7 * LOCAL_DAY_MS)
 
 struct trip_leg {
@@ -55,9 +54,8 @@ static bool is_stop(const struct plan_draft *draft, const struct half *landing,
 static unsigned find_free(struct plan_draft *draft, const struct half *half,
 	unsigned pads, time_ms start, time_ms end)
 {
-	return pads_free(
-		draft, &(struct pad_question){half, start, end, pads,
-			       .skips_aircraft = true, .displaces = true});
+	return pads_free(draft, &(struct pad_question){half, start, end, pads,
+					.skips_aircraft = true});
 }
 
 /* Return those of some pads that are free for a stop's turnaround. */
@@ -120,7 +118,7 @@ static enum leg_fit try_leg(struct trip_search *self, size_t i)
 	set_start(leg, first_start(self, i));
 	if (first->want.start >
 			latest_of(leg->wished, draft->now) +
-				(is_single ? SINGLE_WAIT_MS : WAIT_MS) ||
+				(is_single ? SINGLE_WAIT_MS : PLAN_WAIT_MS) ||
 		(after != NULL &&
 			last->want.end + (after->port == last->port
 							 ? port_buffers(
@@ -328,8 +326,25 @@ static void give_up(struct trip_search *self)
 	}
 }
 
-/* List the legs of the trip that begins with this open half. */
-static void read_trip(struct trip_search *self, size_t from)
+/* True if a new flight is the next leg after a new landing, on the same day. */
+static bool continues(const struct halves *day, const struct half *landing,
+	const struct half *half)
+{
+	for (size_t i = 0; i < day->count; i++) {
+		if (day->items[i]->want.start > landing->want.start &&
+			day->items[i]->want.start < half->want.start)
+			return false;
+	}
+	return half->aircraft[0] != '\0' && half->pair != NULL &&
+	       landing->pair != NULL && landing->port == half->port &&
+	       !port_is_night(
+		       half->port, landing->want.start, half->want.start);
+}
+
+/* List the legs of the trip that begins with this open half. A flight that was
+ * not lost divides the lost ones. */
+static void read_trip(
+	struct trip_search *self, const struct halves *day, size_t from)
 {
 	const struct halves *open = &self->draft->open;
 	const char *aircraft = open->items[from]->aircraft;
@@ -341,12 +356,8 @@ static void read_trip(struct trip_search *self, size_t from)
 		if (half != half_first(half) ||
 			strcmp(half->aircraft, aircraft) != 0)
 			continue;
-		if (landing != NULL &&
-			(aircraft[0] == '\0' || half->pair == NULL ||
-				landing->pair == NULL ||
-				landing->port != half->port ||
-				port_is_night(half->port, landing->want.start,
-					half->want.start)))
+		if (landing != NULL && (!draft_spend(self->draft, day->count) ||
+					       !continues(day, landing, half)))
 			return;
 
 		struct trip_leg *leg = APPEND(self->legs, self->count);
@@ -372,7 +383,10 @@ static void search_trip(struct plan_draft *draft, size_t from)
 		if (day.items[i]->row != NULL || day.items[i]->is_placed)
 			day.items[day.count++] = day.items[i];
 	}
-	read_trip(&self, from);
+	read_trip(&self,
+		draft->request->action == PLAN_REBOOK ? &day
+						      : &(struct halves){0},
+		from);
 	CHECK(self.count > 0);
 
 	/* If the aircraft never gets to the port, connect.c says where it is.

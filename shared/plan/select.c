@@ -14,12 +14,23 @@ static void pick(struct halves *list, struct half *first)
 	first->is_marked = true;
 }
 
-/* True for the first half of a flight that a wider selection can include. */
-static bool is_candidate(const struct plan_draft *draft, struct half *half)
+static bool is_cancelled(const struct half *half)
+{
+	return half->row->record.state == PERCH_CANCELLED &&
+	       (half->pair == NULL ||
+		       half->pair->row->record.state == PERCH_CANCELLED);
+}
+
+/* True for the first half of a flight that a wider selection can include. A
+ * lost flight brings no cancelled one back. */
+static bool is_candidate(const struct plan_draft *draft, struct half *half,
+	const struct half *named)
 {
 	return half == half_first(half) && half->aircraft[0] != '\0' &&
 	       half->row->record.state != PERCH_WAITLISTED &&
-	       half_is_dropped(half) == (draft->request->action == PLAN_REBOOK);
+	       half_is_dropped(half) ==
+		       (draft->request->action == PLAN_REBOOK) &&
+	       (!is_cancelled(half) || is_cancelled(named));
 }
 
 static int by_aircraft(const void *a, const void *b)
@@ -45,7 +56,7 @@ static void add_rest_of_day(
 		if (half->old.start >= from &&
 			half->old.start <
 				latest_of(midnight, from + LOCAL_DAY_MS) &&
-			is_candidate(draft, half) &&
+			is_candidate(draft, half, named) &&
 			(draft->request->scope == PLAN_FLEET ||
 				strcmp(half->aircraft, named->aircraft) == 0))
 			halves_add(&later, half);
@@ -58,8 +69,7 @@ static void add_rest_of_day(
 		if (i > 0 && strcmp(half->aircraft,
 				     later.items[i - 1]->aircraft) != 0)
 			landed = from;
-		if (half->old.start >= midnight &&
-			port_is_night(named->port, landed, half->old.start))
+		if (port_is_night(named->port, landed, half->old.start))
 			continue;
 		pick(list, half);
 		landed = (half->pair != NULL ? half->pair : half)->old.start;
@@ -67,54 +77,69 @@ static void add_rest_of_day(
 	free(later.items);
 }
 
-static bool has_same_route(const struct half *one, const struct half *other)
+/* Return the flight of one date that repeats another, or NULL. Either can have
+ * been delayed, so the times of their bookings count first. */
+static struct half *find_copy(struct plan_draft *draft,
+	const struct halves *date, const struct half *model)
 {
-	if (one->port != other->port || one->movement != other->movement ||
-		strcmp(one->aircraft, other->aircraft) != 0)
-		return false;
-	if (one->pair == NULL || other->pair == NULL)
-		return one->pair == other->pair;
-	return strcmp(past_booked_slot(one->pair).port,
-		       past_booked_slot(other->pair).port) == 0;
+	const struct known_port *port = model->port;
+	time_ms booked = port_time_of_day(port, past_first_start(draft, model));
+	time_ms present = port_time_of_day(port, model->old.start);
+	struct half *second_best = NULL;
+
+	/* Most copies have one of these times, which saves the other histories.
+	 */
+	for (size_t i = 0; i < 2 * date->count && draft_spend(draft, 20); i++) {
+		struct half *half = date->items[i % date->count];
+		time_ms time = port_time_of_day(port, half->old.start);
+
+		if ((time == booked || time == present) != (i < date->count))
+			continue;
+
+		time_ms first =
+			port_time_of_day(port, past_first_start(draft, half));
+		if (first == booked)
+			return half;
+		if (second_best == NULL &&
+			(first == present || time == present))
+			second_best = half;
+	}
+	return second_best;
 }
 
-/* Add the flights that repeat one with this start. False: there is none. */
-static bool add_copies(struct plan_draft *draft, struct halves *list,
-	const struct half *first, time_ms start)
+static void add_series(
+	struct plan_draft *draft, struct halves *list, const struct half *model)
 {
-	bool has_copy = false;
+	const struct known_port *port = model->port;
+	struct halves later = {0};
 
+	if (!need_record(draft, model))
+		return;
+
+	time_ms from = local_day(&port->clock, model->old.start).until;
 	for (size_t i = 0; i < draft->facts->row_count && draft_spend(draft, 2);
 		i++) {
 		struct half *half = &draft->halves[i];
 
-		if (half->port == first->port && half->old.start > start &&
-			half != first &&
-			port_time_of_day(half->port, half->old.start) ==
-				port_time_of_day(half->port, start) &&
-			is_candidate(draft, half) &&
-			has_same_route(half, first)) {
-			pick(list, half);
-			has_copy = true;
-		}
+		if (half->old.start >= from &&
+			past_is_same_route(half, model) &&
+			is_candidate(draft, half, model))
+			halves_add(&later, half);
 	}
-	return has_copy;
-}
+	halves_sort(&later, halves_by_start);
 
-/* A delayed flight belongs to the series of its former time. */
-static void add_series(
-	struct plan_draft *draft, struct halves *list, const struct half *first)
-{
-	const struct known_row *row = first->row;
+	for (size_t i = 0, end = 0; i < later.count; i = end) {
+		while (end < later.count &&
+			port_date(port, later.items[end]->old.start) ==
+				port_date(port, later.items[i]->old.start))
+			end++;
 
-	if (!need_record(draft, first) ||
-		add_copies(draft, list, first, first->old.start) ||
-		row->record.version == 1 || !need_history(draft, first))
-		return;
-	for (size_t i = row->change_count; i > 0; i--) {
-		if (add_copies(draft, list, first, row->changes[i - 1].start))
-			return;
+		struct half *copy = find_copy(draft,
+			&(struct halves){later.items + i, end - i}, model);
+		if (copy != NULL)
+			pick(list, copy);
 	}
+	free(later.items);
 }
 
 /* Return the half with which a named flight begins, or NULL. */

@@ -4,7 +4,7 @@
  * other half of the transaction is in its way any more. In a delay, the latest
  * window moves first, and makes room for the one before it.
  */
-#include "plan/internal.h"
+#include "plan/steps.h"
 
 bool steps_are_left(const struct half *half, struct pad_time goal)
 {
