@@ -4,6 +4,7 @@ import os
 import pty
 import subprocess
 import time
+from contextlib import suppress
 
 from cluster import BIN
 
@@ -56,19 +57,21 @@ def expect_stop(cluster, aircraft, *wanted):
 
 
 def answer(cluster, words, reply, meanwhile=None):
-    """Run alice's wallet on a terminal, and the command `meanwhile` during its question.
-    Return the exit code, and the text up to the question."""
+    """Run alice's wallet on a terminal, and the command `meanwhile` during its first question.
+    Return the exit code, and its standard error."""
     ours, theirs = pty.openpty()
     command = [BIN / "perch-wallet", *words, "--config", cluster.wallet_conf("alice")]
     with subprocess.Popen(command, stdin=theirs, stderr=theirs) as wallet:
         os.close(theirs)
-        shown = b""
-        while b"[y/N]" not in shown:
-            shown += os.read(ours, 1000)
-        try:
-            if meanwhile:
-                cluster.wallet(*meanwhile)
-        finally:
-            os.write(ours, reply)
-    os.close(ours)
+        shown, replies = b"", 0
+        # Reading fails when the wallet has ended.
+        with open(ours, "r+b", buffering=0) as terminal, suppress(OSError):
+            while text := terminal.read(1000):
+                shown += text
+                if shown.count(b"[y/N]") == replies:
+                    continue
+                if meanwhile and replies == 0:
+                    cluster.wallet(*meanwhile)
+                terminal.write(reply)
+                replies += 1
     return wallet.returncode, shown

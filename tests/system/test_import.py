@@ -153,7 +153,7 @@ def test_a_terminal_is_asked_once_and_a_rise_stops(cluster):
 
     def reply(word, meanwhile=None):
         code, shown = answer(cluster, day, word, meanwhile)
-        assert b"190 JPY" in shown
+        assert b"190 JPY" in shown and shown.count(b"[y/N]") == 1
         return code
 
     assert reply(b"n\n") == 1

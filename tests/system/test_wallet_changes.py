@@ -4,7 +4,6 @@ and signs no more than that. tests/unit/plan has the planner's decisions."""
 # test: ci
 
 import json
-from concurrent.futures import ThreadPoolExecutor
 from datetime import date, timedelta
 
 import pytest
@@ -97,7 +96,7 @@ def test_an_interrupted_delay_is_finished_and_not_doubled(cluster):
     delay = f"delay {first} --select fleet --later-days --by 1h"
     rival = "bob", f"reserve --port haneda --pad A --from {at('17:00')}"  # in the last step
     code, shown = answer(cluster, delay.split(), b"y\n", rival)
-    assert code == 1 and shown.startswith(b"no change in cost")
+    assert code == 1 and shown.startswith(b"no change in cost") and shown.count(b"[y/N]") == 1
     assert {start[:2] for start in starts()} == {"16", "17"}
 
     assert cluster.try_wallet("alice", delay.replace("1h", "2h"))[0] == 2
@@ -111,14 +110,14 @@ def test_an_interrupted_delay_is_finished_and_not_doubled(cluster):
 
 
 def test_pair_chooses_pads_times_and_the_alternate(cluster):
-    flight = "kansai 20:00 kansai 20:15"
-    with ThreadPoolExecutor() as pool:
-        list(pool.map(lambda aircraft: book(cluster, aircraft, flight), ("JA6", "JA7")))
+    pair = leg("JA6", "kansai 20:00 haneda 20:15")
+    pad = cluster.wallet(*pair, "--dry-run")["receipts"][0]["pad"]
+    rival = "bob", f"reserve --port kansai --pad {pad} --from {at('20:00')}"
+    assert answer(cluster, pair[1:], b"y\n", rival)[0] == 0
+    assert slots(cluster, "kansai", "JA6")[0]["pad"] != pad
 
-    pad = slots(cluster, "kansai", "JA6")[0]["pad"]
-    flight = flight.replace("kansai", f"kansai/{pad}", 1)
-    book(cluster, "JA8", flight, "--first-free")
-    assert clock_of(slots(cluster, "kansai", "JA8")[0]["start"]) > "20:00"
+    book(cluster, "JA8", f"kansai/{pad} 20:00 haneda 20:15", "--first-free")
+    expect_stop(cluster, "JA8", f"{pad} 20:06-20:11")
 
     made = cluster.wallet(*leg("JA9", "haneda 22:00 haneda 22:15"), "--alternate=kansai", *CAP)
     assert made["signed"][0]["alternate_price"] == 50, made
