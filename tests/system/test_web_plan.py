@@ -22,10 +22,6 @@ FIRST = (int(time.time()) // 86400 + 2) * DAY
 @pytest.fixture(scope="module")
 def cluster():
     with Cluster(nodes=1) as running:
-        # A new perch-web then begins with a recent state, and not with the genesis.
-        running.set_conf("the_leader_node", "keep-blocks = 1")
-        running.script("stop", "the_leader_node")
-        running.script("restart", "the_leader_node")
         set_kansai(running)
         yield running
 
@@ -124,6 +120,29 @@ def test_sizes(cluster, alice):
     assert web.ask("POST", PATH, json.dumps(search), JSON)[1]["error"] == "too_large"
 
 
+def start_late(cluster, alice, booked, *options):
+    """Return a perch-web that begins with a snapshot after a booking. The node deletes
+    blocks only meanwhile, and only those that the evaluator has."""
+
+    def keep_blocks(count):
+        cluster.set_conf("the_leader_node", f"keep-blocks = {count}")
+        cluster.script("stop", "the_leader_node")
+        cluster.script("restart", "the_leader_node")
+
+    def late_web():
+        cluster.stop("web")
+        done = cluster.wallet("naha", "set-notice --port naha --notice 0s")
+        alice.inquire("naha", booked.start, booked.end)  # awaits the evaluator
+        web = Web(cluster, *options)
+        return get(web, f"flights/{booked.id}", after=done)["flight"]["booked_in"] == 0 and web
+
+    alice.inquire("naha", booked.start, booked.end)
+    keep_blocks(2)
+    web = until(late_web, 60, "perch-web begins after the booking")
+    keep_blocks(0)
+    return web
+
+
 def test_facts_from_the_evaluator(cluster, alice):
     """perch-web starts after a turnaround was booked. Only the history has the landing's length."""
     web = Web(cluster)
@@ -158,15 +177,8 @@ def test_facts_from_the_evaluator(cluster, alice):
         del fields["transitions"][2:]
         fields["as_of"]["height"] = fields["transitions"][-1]["height"]
 
-    def late_web():
-        cluster.stop("web")
-        done = cluster.wallet("naha", "set-notice --port naha --notice 0s")
-        late = Web(cluster, *evaluator.option)
-        row = get(late, f"flights/{take_off.id}", after=done)["flight"]
-        return row["booked_in"] == 0 and late
-
     with LyingEvaluator(cluster) as evaluator:
-        web = until(late_web, 60, "perch-web begins after the bookings")
+        web = start_late(cluster, alice, take_off, *evaluator.option)
         assert until(kept_minutes, 60, "a plan with the history") == [5]
         once(lambda _: hold_again(20))
         assert until(kept_minutes, 60, "a plan after new blocks") == [20]
