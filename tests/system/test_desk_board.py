@@ -1,4 +1,7 @@
-"""tests/system/test_desk_board.py -- a dispatcher plans, delays and mends whole days."""
+"""tests/system/test_desk_board.py -- a dispatcher plans, delays and mends whole days.
+
+The scenes of tests/unit/plan test the planner's decisions.
+"""
 
 # test: ci busy seconds=120 needs=web guards=services/web/page/desk,services/web/page/common
 
@@ -45,15 +48,15 @@ window.fetch = async (address, options) => {
     throw new TypeError("lost");
 };
 """
-# The next `early` dry runs have half of each fee, as they had some minutes ago.
+# The next `early` plans and dry runs have half of each fee, as they had some minutes ago.
 EARLY = """
 const load = fetch;
 window.early = Infinity;
 window.fetch = async (address, options) => {
     const answer = await load(address, options);
-    if (!/simulate-series$/.test(address) || window.early-- <= 0)
+    if (!/simulate-series$|plan[?]/.test(address) || window.early-- <= 0)
         return answer;
-    const halve = (name, value) => (name === "amount" ? value >> 1 : value);
+    const halve = (name, value) => (/^(amount|fees)$/.test(name) && value > 0 ? value >> 1 : value);
     return new Response(JSON.stringify(await answer.json(), halve), answer);
 };
 """
@@ -73,13 +76,17 @@ def shifts(before, after):
     return [(new["start"] - old["start"]) // MINUTE for old, new in zip(before, after)]
 
 
+def price_of(rows):
+    return sum(row.get("terms", {}).get("price", 0) for row in rows)
+
+
 def set_price(cluster, price, port="kansai"):
     words = "--port", port, "--name", "base", "--currency", "JPY", "--price", price
     cluster.wallet(port, "set-price", *words)
 
 
-def bob_takes(cluster, port, pad, start, *more):
-    words = "--port", port, "--pad", pad, "--from", iso(start), "--for", "1m", *more
+def bob_takes(cluster, port, pad, start):
+    words = "--port", port, "--pad", pad, "--from", iso(start), "--for", "1m"
     return cluster.wallet("bob", "reserve", *words, "--max-price", "9000")["receipts"][0][
         "reservation"
     ]
@@ -121,20 +128,20 @@ def forty_flights_take_few_actions(board, is_accessible):
     routes = ("kansai haneda", "haneda kansai") * 2 + ("kansai naha",)
     for aircraft, route in zip(FLEET, routes):
         board.press(f"[data-aircraft={aircraft}]")
-        for port in route.split():
-            board.press(f"[data-stop={port}]")
-        board.press("[name=back]")
-        board.enter("[name=rounds]", "4")
+        board.enter("[name=ports]", ", ".join(route.split() + route.split()[:1]))
+        board.driver.find_element("name", "ports").send_keys(Keys.ENTER)
+        board.has("[name=rounds]")
+        if aircraft == FLEET[0]:
+            board.enter("[name=rounds]", "4")
     board.offers("New flights: 40.")
     board.check_looks(is_accessible, "board-plan")
     [limits] = board.read(".effect .limits")
     rows = board.sign("transactions: 2")
 
-    assert len(rows) == 80 and board.actions <= 50, board.actions
-    print("actions for a day:", board.actions)
+    assert len(rows) == 80 and board.actions <= 20, board.actions
     check_turnarounds(rows, MINUTE)
     assert (rows[0]["start"], rows[1]["start"]) == (NINE, NINE + 7 * MINUTE), "5.8 km at 60 km/h"
-    assert f"at most {sum(row.get('terms', {}).get('price', 0) for row in rows):,} JPY" in limits
+    assert f"at most {price_of(rows):,} JPY" in limits
     assert not board.read("#alerts")
     return rows
 
@@ -145,7 +152,9 @@ def a_drag_delays_the_fleet(board, rows):
     pixels = round(element.rect["width"] * 20 / 7)
     ActionChains(board.driver).drag_and_drop_by_offset(element, pixels, 0).perform()
     board.press("[name=fleet]")
-    moved = board.sign("Moved flights: 40.")
+    board.offers("Moved flights: 40.")
+    assert len(board.read(".item.marked")) == 40
+    moved = board.sign("Moved flights: 40.", "No change in price")
     assert shifts(rows, moved) == [20] * 80 and board.actions <= 4
     check_turnarounds(moved, MINUTE)
     return moved
@@ -179,7 +188,7 @@ def keys_delay_around_another_company(cluster, board, rows):
     ActionChains(board.driver).key_down(Keys.SHIFT).send_keys(Keys.RIGHT * 2).key_up(
         Keys.SHIFT
     ).perform()
-    board.offers("bob has naha, pad A", "are free with")
+    board.offers("bob has naha, pad A")
     assert not board.read("#side .sign")
 
     cluster.wallet("bob", "cancel", taken)
@@ -188,7 +197,7 @@ def keys_delay_around_another_company(cluster, board, rows):
     ActionChains(board.driver).key_down(Keys.SHIFT).send_keys(Keys.RIGHT * 12).key_up(
         Keys.SHIFT
     ).perform()
-    board.offers("Moved flights: 1.", "Changed turnarounds: 1.")
+    board.offers("Moved flights: 1.", "a pad or its time: 1.")
 
     # The ledger changes while the user reads. The landing then gets another pad.
     bob_takes(cluster, "kansai", rows[-1]["pad"], rows[-1]["start"] + 60 * MINUTE)
@@ -196,7 +205,7 @@ def keys_delay_around_another_company(cluster, board, rows):
     board.tab_to(SIGN)
     board.offers("Nothing was sent", "bob has kansai")
     board.tab_to("[name=plan]")
-    moved = board.sign(f"in place of {rows[-1]['pad']}")
+    moved = board.sign("Moved flights: 1.")
     assert shifts(rows, moved) == [0] * 78 + [60] * 2
     check_turnarounds(moved, MINUTE)
     return moved
@@ -205,17 +214,17 @@ def keys_delay_around_another_company(cluster, board, rows):
 def a_closure_is_mended(cluster, board, rows, is_accessible):
     """The stop of JA5 at naha is lost, and its next one only begins later."""
     landing = rows[-3]
-    times = "--from", iso(landing["start"]), "--until", iso(landing["start"] + 10 * MINUTE)
+    times = "--from", iso(landing["start"]), "--until", iso(landing["start"] + 2 * MINUTE)
     cluster.wallet("naha", "close-pad --port naha --pad A", *times, "--reason", "Crane")
     board.sees("#lost", "Crane")
     board.sees("#alerts [data-risk=elsewhere]", "The aircraft lands at kansai")
     board.has(bar(rows[-2]) + ".bad")
     board.run(DISMISS)
-    board.check_looks(is_accessible, "board-closure")
+    is_accessible(board)
 
     board.press("[name=again]")
     mended = board.sign("New flights: 1.")
-    assert mended[-3]["start"] == landing["start"] + 10 * MINUTE
+    assert mended[-3]["start"] == landing["start"] + 2 * MINUTE
     check_turnarounds(mended, MINUTE)
     until(lambda: not board.read("#lost, #alerts"), 20, "nothing needs attention")
 
@@ -239,6 +248,39 @@ def a_route_is_repeated(cluster, board, rows):
     added = [row for row in booked if row["start"] > NINE + 900 * MINUTE]
     assert [time.gmtime(row["start"] / 1000) for row in added[::2]] == days
     assert len(days) >= 20 - IS_LATE and board.actions <= 6
+    return added
+
+
+def a_series_is_moved_and_cancelled(board, series):
+    def select(action):
+        board.choose(series[0]["reservation"])
+        board.actions = 1
+        board.press(f".flight [name={action}]")
+        board.press("[name=series]")
+
+    def sign(*texts):
+        return [row for row in board.sign(*texts) if row["start"] >= series[0]["start"]]
+
+    select("move")
+    board.enter(".change [name=time]", "09:30")
+    moved = sign(f"Moved flights: {len(series) // 2}.")
+    assert set(shifts(series, moved)) == {30} and board.actions <= 5
+
+    select("cancel")
+    assert not sign(f"{price_of(moved):,} JPY less") and board.actions <= 5
+    board.press(".flight [name=again]")
+    assert [row["start"] for row in sign("New flights: 1.")] == [row["start"] for row in moved[:2]]
+
+
+def a_spare_takes_over_six_legs(board, rows, is_accessible):
+    board.choose(rows[20]["reservation"])
+    board.actions = 1
+    board.press("[name=reassign]")
+    board.enter("[name=spare]", "ja0")
+    board.offers("JA2 → JA0")
+    board.check_looks(is_accessible, "board-spare")
+    taken = board.sign("Flights with another aircraft: 6.")[:12]
+    assert shifts(rows[20:32], taken) == [0] * 12 and board.actions <= 5
 
 
 def a_return_starts_where_the_aircraft_is(cluster, board, rows):
@@ -250,6 +292,9 @@ def a_return_starts_where_the_aircraft_is(cluster, board, rows):
     board.sees("#alerts [data-risk=speed]", "5.8 km in 7 min needs 50 km/h")
     board.press(bar(rows[-2]))
     board.press("[name=return]")
+    board.enter("#side [name=travel]", "7")
+    board.offers("5.8 km in 7 min needs 50 km/h")
+    board.enter("#side [name=travel]", "")
     board.sign("New flights: 1.")
     board.press("[name=confirm-all]")
     *_, before, take_off, landing = board.sign("Flights to confirm: 1.")
@@ -258,7 +303,11 @@ def a_return_starts_where_the_aircraft_is(cluster, board, rows):
 
 
 def test_a_day_by_hand():
-    with axe() as is_accessible, Cluster(nodes=1, web=True) as cluster, browser() as driver:
+    with (
+        axe() as is_accessible,
+        Cluster(nodes=1, web=True, protocol=3) as cluster,
+        browser() as driver,
+    ):
         make_islands(cluster, "--before", "30s", "--after", "30s", "--duration", "3m")
         set_price(cluster, "100 + 10 * length")
         board = Board(driver, cluster)
@@ -267,7 +316,8 @@ def test_a_day_by_hand():
         rows = each_step_leaves_whole_flights(board, rows)
         rows = keys_delay_around_another_company(cluster, board, rows)
         a_closure_is_mended(cluster, board, rows, is_accessible)
-        a_route_is_repeated(cluster, board, rows)
+        a_series_is_moved_and_cancelled(board, a_route_is_repeated(cluster, board, rows))
+        a_spare_takes_over_six_legs(board, rows, is_accessible)
         a_return_starts_where_the_aircraft_is(cluster, board, rows)
         board.check_console()
 
@@ -286,7 +336,7 @@ def a_file_is_booked_once(board, path, flights):
     board.offers("New flights: 40.")
     interrupt(board, after=1, is_sent=False)
     board.sees("#job", "1 of 2")
-    assert len(board.rows()) == 64 and board.actions <= 4
+    assert len(board.rows()) == 64 and board.actions <= 3
     board.reload()
     until(lambda: not board.read("#job"), 30, "the job is done")
 
@@ -294,34 +344,54 @@ def a_file_is_booked_once(board, path, flights):
     assert sorted(row["start"] for row in rows[::2]) == [flight[2] for flight in flights]
     check_turnarounds(rows)
     board.upload(path)
-    board.offers("left out: 40 of 40")
+    board.offers("0 new, 0 changed, 40 the same")
     assert not board.read("#side .sign")
     return rows
 
 
+def a_corrected_file_is_applied(board, path, flights, rows):
+    *others, (*last, arrival) = flights
+    board.upload(schedule(path, [*others, (*last, arrival + MINUTE)]))
+    board.offers("0 new, 1 changed, 39 the same")
+    board.press("[name=apply]")
+    moved = board.sign("Moved flights: 1.")
+    assert shifts(rows, moved) == [0] * 79 + [1]
+    return moved
+
+
 def a_refused_step_is_planned_again(cluster, board, rows):
-    """The price rises between the two steps."""
+    """The price rises after the first step."""
     delay(board, rows[0], 20, "fleet")
     board.offers("Moved flights: 40.")
     interrupt(board, after=1, is_sent=False)
-    check_turnarounds(board.rows())
     set_price(cluster, "500")
     board.reload()
     board.sees("#job", "Refused")
     board.run(DISMISS)
     board.press("[name=rest]")
-    moved = board.sign("500 JPY")
+    moved = board.sign("JPY more")
     assert shifts(rows, moved) == [20] * 80
     check_turnarounds(moved)
     return moved
 
 
-def a_colleagues_change_is_seen(cluster, board, rows):
-    delay(board, rows[-2], 1)
-    board.offers("Moved flights: 1.")
-    cluster.wallet("alice", "amend", rows[-1]["reservation"], "--for", "1m", "--max-price", "500")
-    board.has("#side .outdated")
-    assert not board.read("#side .sign")
+def a_stopped_takeover_is_finished(cluster, board, rows):
+    """Protocol version 1 cancels and books again."""
+    board.choose(rows[-4]["reservation"])
+    board.press("[name=reassign]")
+    board.enter("[name=spare]", "JA6")
+    board.offers("New flights: 2.", "Cancelled flights: 2.")
+    interrupt(board, after=0, is_sent=False)
+    cluster.wallet("alice", "cancel", rows[-2]["reservation"])
+    board.reload()
+    board.sees("#job", "Refused")
+    board.rows()
+    board.run(DISMISS)
+    board.press("[name=rest]")
+    taken = board.sign("New flights: 1.", "Cancelled flights: 1.")[76:]
+    assert [(row["aircraft"], row["start"]) for row in taken] == [
+        ("JA6", row["start"]) for row in rows[76:78]
+    ]
 
 
 def test_a_day_from_a_file(tmp_path):
@@ -332,32 +402,13 @@ def test_a_day_from_a_file(tmp_path):
         make_islands(cluster, "--duration", "3m")
         board = Board(driver, cluster)
         rows = a_file_is_booked_once(board, path, flights)
+        rows = a_corrected_file_is_applied(board, path, flights, rows)
         rows = a_refused_step_is_planned_again(cluster, board, rows)
-        board.upload(path)
-        board.offers("Row 41, column departure: Left out")
-        assert not board.read("#side .sign")
-        a_colleagues_change_is_seen(cluster, board, rows)
+        a_stopped_takeover_is_finished(cluster, board, rows)
         board.check_console()
 
 
 # ---- a day that has begun ----
-
-
-def a_waiting_aircraft_keeps_its_pad(cluster, board, path):
-    """JA1 stands ready. JA2 and bob would land on its pad during the delay."""
-    start = (now_ms() // MINUTE + 30) * MINUTE
-    legs = [("JA1", "haneda", start, "naha"), ("JA2", "kansai", start, "haneda")]
-    board.upload(schedule(path, [(*leg, start + 10 * MINUTE) for leg in legs]))
-    rows = board.sign("New flights: 2.")
-    assert rows[0]["pad"] == rows[3]["pad"]
-    bob_takes(cluster, "haneda", rows[0]["pad"], start + 20 * MINUTE)
-    board.rows()
-    delay(board, rows[0], 30)
-    moved = board.sign(
-        "Carry the aircraft off the pad while it waits. bob has", "aircraft wait: JA1."
-    )
-    assert shifts(rows, moved) == [30, 30, 0, 0]
-    assert rows[0]["pad"] == moved[0]["pad"] != moved[3]["pad"]
 
 
 def clear(alice, port, slot, **fields):
@@ -422,23 +473,10 @@ def take_off_for_two_legs(cluster, board):
     return board.rows()[-3:]
 
 
-def a_turnaround_comes_before_the_waiting_list(cluster, board, rows):
-    waiting = bob_takes(cluster, "kansai", "B", rows[1]["start"], "--queue")
-    board.rows()
-    delay(board, rows[1], 10)
-    # 10 more minutes on the pad, the take-off, and the landing.
-    total = f"You pay at most {100 + 120 + 300} JPY."
-    moved = board.sign(total, "At the alternate, you pay at most 120 JPY")[-3:]
-    assert shifts(rows, moved) == [0, 10, 10]
-    check_turnarounds(moved)
-    assert waiting in [row["reservation"] for row in rows_of(cluster, "bob", "waitlisted")]
-    return moved
-
-
 def a_risen_fee_is_confirmed_again(board, rows):
     board.run(EARLY)
     delay(board, rows[1], 5)
-    board.offers("you also pay 150 JPY")
+    board.offers("350 JPY more", "a fee of 150 JPY", "At the alternate, you pay at most 120 JPY")
     board.run("window.early = 1")  # it rises after the click, before the step is signed
     board.press(SIGN)
     board.sees("#job", "The fee has risen")
@@ -446,30 +484,15 @@ def a_risen_fee_is_confirmed_again(board, rows):
 
     board.run("window.early = Infinity")
     board.press("[name=rest]")
-    board.offers("you also pay 150 JPY")
+    board.offers("a fee of 150 JPY")
     board.run("window.early = 0")  # it rises while the user reads
     board.press(SIGN)
     board.sees("#notices", "The fee has risen")
     assert shifts(rows, board.rows()[-3:]) == [0, 0, 0]
     board.run(DISMISS)
-    moved = board.sign("you also pay 300 JPY")[-3:]
+    moved = board.sign("a fee of 300 JPY")[-3:]
     assert shifts(rows, moved) == [0, 5, 5]
     return moved
-
-
-def a_landing_in_the_air_is_held_for_an_hour(board, rows):
-    """The delay is then taken back."""
-    began = now_ms()
-    delay(board, rows[1], 90)
-    moved = board.sign("Moved flights: 1.")[-3:]
-    assert shifts(rows, moved) == [0, 90, 90]
-    assert began + 58 * MINUTE < moved[0]["end"] < now_ms() + 60 * MINUTE
-
-    delay(board, rows[1], -90)
-    board.offers("the aircraft must land by " + iso(rows[0]["end"])[11:16])
-    assert [row["end"] for row in board.sign("Moved flights: 1.")[-3:]] == [
-        row["end"] for row in rows
-    ]
 
 
 def a_colleagues_delay_is_not_doubled(cluster, board, rows):
@@ -485,16 +508,13 @@ def a_colleagues_delay_is_not_doubled(cluster, board, rows):
     assert not board.read("#side .sign")
 
 
-def test_a_day_that_has_begun(tmp_path):
+def test_a_day_that_has_begun():
     with Cluster(nodes=1, web=True) as cluster, browser() as driver:
         make_islands(cluster)
         board = Board(driver, cluster)
-        a_waiting_aircraft_keeps_its_pad(cluster, board, tmp_path / "day.csv")
         a_parked_aircraft_starts_from_its_dock(cluster, board)
         rows = take_off_for_two_legs(cluster, board)
-        rows = a_turnaround_comes_before_the_waiting_list(cluster, board, rows)
         rows = a_risen_fee_is_confirmed_again(board, rows)
-        a_landing_in_the_air_is_held_for_an_hour(board, rows)
         a_colleagues_delay_is_not_doubled(cluster, board, rows)
         board.check_console()
 

@@ -18,6 +18,7 @@ import msgpack
 from browser import browser
 from cluster import Cluster, until
 from desk import Desk
+from pyclient import pack, unpack
 from relay import Relay
 
 DAY = time.strftime("%Y-%m-%d", time.gmtime(time.time() + 2 * 86400))
@@ -233,37 +234,40 @@ def a_refusal_needs_one_too(cluster, relay, desk):
     doubts(cluster, relay, desk, "not known yet", transactions=deny)
 
 
-def quoting(price):
-    """Return a hook that quotes a price, and finds any limit high enough."""
+def planning(price, **fields):
+    """Return a hook that gives a plan's priced slot this price, and these fields."""
 
     def hook(_, forward):
         answer = forward()
-        trial = json.loads(answer[1])
-        tx, _, ops = msgpack.unpackb(bytes.fromhex(trial["receipt"]))
-        granted = msgpack.packb([tx, 0, len(ops) * [[0, bytes(16), b""]]])
-        return changed(
-            answer,
-            receipt=granted.hex(),
-            quotes=[quote and {**quote, "price": price} for quote in trial["quotes"]],
-        )
+        txs = json.loads(answer[1])["transactions"]
+        for step in (step for tx in txs for step in tx["steps"] if step["price"]["price"]):
+            op = unpack("op_reserve", bytes.fromhex(step["body"]))
+            step["body"] = pack("op_reserve", **op | fields | {"price_max": price}).hex()
+        cost = [{"currency": "JPY", "more": price, "fees": 0}]
+        return changed(answer, transactions=txs, cost=cost)
 
     return hook
 
 
 def a_false_price_is_not_paid(cluster, relay, desk):
-    with hooked(relay, simulate=quoting(900)):
+    with hooked(relay, plan=planning(900)):
         wish(desk)
         desk.sees("#offer .sentences", "at most 900 JPY")
         desk.press("#offer .sign")
         desk.sees("#booked", f"{PRICE} JPY")
     assert "900" not in desk.read("#booked dl")[0], "the block's price counts"
 
-    with hooked(relay, simulate=quoting(1)):
+    with hooked(relay, plan=planning(1)):
         hour = wish(desk)
         desk.sees("#offer .sentences", "at most 1 JPY")
         desk.press("#offer .sign")
         desk.sees("#obstacle.bad", f"is {PRICE} JPY now")
-        desk.sees("#offer .sentences", f"at most {PRICE} JPY")
+
+    with hooked(relay, plan=planning(PRICE, tier=1)):
+        desk.enter("#book_length", "6")
+        desk.sees("#offer", "does more than you asked for")
+        assert not desk.read("#offer .sign")
+    desk.enter("#book_length", "5")
     claims_nothing(desk)
     assert booked(cluster, hour) == [], "nothing is booked"
 

@@ -105,7 +105,9 @@ def at(time_text, day=DAY):
 
 
 def set_price(cluster, price):
-    cluster.wallet("kansai", "set-price --port kansai --name base --currency JPY --price", price)
+    return cluster.wallet(
+        "kansai", "set-price --port kansai --name base --currency JPY --price", price
+    )
 
 
 # ---- My flights ----
@@ -122,20 +124,24 @@ def a_flight_is_moved(cluster, tab):
     tab.press("[name=move]")
     tab.sees(".change [name=pad0]", "B")
     tab.enter(".change [name=time]", "12:30")
-    tab.sees(".refusal", "In the way: bob")
+    tab.sees(".obstacles", "bob has haneda")
     tab.looks("move-refused")
-    tab.press(".change .free")
+    tab.press(".change [name=better]")
     tab.sees(".change .sentences", "13:00–13:20")
     tab.enter(".change [name=time]", "14:00")
     tab.sees(".change .sentences", "14:30–14:50")
     tab.sees(".change .sentences", "at most 200 JPY")
 
-    set_price(cluster, "20 * length")
-    tab.press(".change .reprice")
+    height = set_price(cluster, "20 * length")["height"]
+    until(lambda: tab.get("status")["height"] >= height, 20, "the server has the price")
+    tab.press(".change .sign")
+    tab.sees(".obstacles", "400 JPY now")
+    tab.press(".change [name=plan]")
+    tab.sees(".change .total", "200 JPY more")
     tab.sees(".change .sentences", "at most 400 JPY")
     tab.sees(".change .sentences", "1,200 JPY")
     tab.press(".change .sign")
-    tab.sees("#notices", "is moved")
+    tab.sees("#notices", ": done.")
     tab.sees(".flight[data-state=confirmed]", "14:30–14:50 (UTC+9)400 JPY")
     limits = tab.driver.execute_async_script(LIMITS)
     assert limits == [[400, 1200, 0, "JPY"], [0, 0, 0, ""]]
@@ -144,7 +150,7 @@ def a_flight_is_moved(cluster, tab):
     tab.press("[name=move]")
     tab.enter(".change [name=date]", LATER)
     tab.press(".change .sign")
-    until(lambda: not tab.read(".change"), 20, "the form closes")
+    until(lambda: not tab.read(".change, #job"), 20, "the form closes")
     row = tab.row(first, pair=landing, version=5)
     assert time.strftime("%FT%H", time.gmtime(row["start"] / 1000)) == LATER + "T05", row
     return first, landing
@@ -171,10 +177,8 @@ def a_colleagues_change_stays(tab, landing):
     tab.sees(".change .outdated", "could undo that change")
     assert not tab.read(".change .sign"), "the old form signs nothing"
     tab.press(".outdated button")
-    tab.has(".change [name=minutes1]")
-    assert tab.run(
-        "return [...document.querySelectorAll('.change input')].map((i) => i.value)"
-    ) == ["20", "9"]
+    tab.has(".change .sign[aria-disabled=false]")
+    assert "kansai" not in tab.read(".change .sentences")[0], "the landing stays as it is now"
     tab.press("[name=shorten]")
 
 
@@ -190,11 +194,11 @@ def only_a_block_says_reserved(tab, first, landing):
         tab.has(f".flight[data-state={state}]")
 
     tab.press("[name=cancel]")
-    tab.sees(".change .sentences", "Cancel reservation")
-    assert "No block proves" not in tab.read(".change .sentences")[0], "a doubt"
+    tab.sees(".change .sentences", "Cancelled flights: 1.")
+    assert "no block has proved" not in tab.read(".change .sentences")[0], "a doubt"
     tab.lists({first: {"state": "waitlisted", "pad": "B"}})
     tab.press(".outdated button")
-    tab.sees(".change .sentences", "No block proves the details of this reservation")
+    tab.sees(".change .sentences", "no block has proved: 1")
     tab.press("[name=cancel]")
     tab.lists({})
     tab.has(".flight[data-state=confirmed]")
@@ -232,16 +236,16 @@ def the_form_moves_nothing_by_itself(cluster, tab):
         "bob", "reserve --port naha --pad A --from", DAY + "T10:20:00+10:00", "--for", "20m"
     )
     tab.enter(".change [name=time]", "10:20")
-    tab.sees(".change .free", "09:40–09:45 (UTC+9)")
-    tab.press(".change .free")
-    tab.sees(".change .sentences", "09:40–09:45 (UTC+9)")
+    tab.sees(".change [name=better]", "09:40 (UTC+9)")
+    tab.press(".change [name=better]")
+    tab.sees(".change .sentences", "(UTC+9)naha A 09:40–09:45")
     tab.press(slot + " [name=move]")
 
 
 def the_fee_is_shown_and_paid(cluster, tab):
     """The page is reloaded between the click and the answer."""
     tab.press("[name=cancel]")
-    tab.sees(".change .fee", "is free")
+    tab.sees(".change .total", "180 JPY less")
     tab.press("[name=cancel]")
 
     cluster.wallet("kansai", "set-notice --port kansai --notice 7d")
@@ -249,16 +253,15 @@ def the_fee_is_shown_and_paid(cluster, tab):
     flight = f'[data-flight="{first}"]'
     tab.choose(first)
     tab.press(flight + " [name=cancel]")
-    tab.sees(".change .fee", "you still pay 400 JPY (kansai)")
+    tab.sees(".change .fee", "a fee of 400 JPY")
     tab.looks("cancel")
     tab.fault(lost="request")
     tab.press(".change .sign")
-    tab.has("#outbox [data-state=waiting]")
+    tab.sees("#job", "not known yet")
     tab.has(flight + "[data-state=confirmed]")
     tab.reload_without_fault()
-    tab.has("#outbox [data-state=granted]")
+    tab.sees("#notices", ": done.")
     tab.has(flight + "[data-state=cancelled]")
-    tab.press("#outbox button")
     return first
 
 

@@ -1,6 +1,7 @@
-"""tests/system/test_desk_legs.py -- the desk keeps an aircraft's legs together.
+"""tests/system/test_desk_legs.py -- the desk's buttons for an aircraft's stops.
 
-The ledger has protocol version 1, which would grant two flights at once.
+The ledger has protocol version 1, which would grant two flights at once. The scenes of
+tests/unit/plan test the planner's decisions.
 """
 
 # test: ci busy needs=web
@@ -59,12 +60,12 @@ def change(desk, index, action):
 def sign_change(desk, *texts):
     shows(desk, ".change", *texts)
     desk.press(".change .sign")
-    until(lambda: not desk.read(".change"), 20, "the change is granted")
+    until(lambda: not desk.read(".change, #job"), 20, "the change is granted")
 
 
 def no_offer_has_two_flights_at_once(cluster, desk):
     wish(desk, "JA1", "naha", "haneda", "10:07")
-    desk.has("#obstacle[data-code=aircraft_busy]")
+    shows(desk, "#obstacle", "has another leg at that time")
     assert not desk.read("#offer .sign"), desk.read("#offer")
 
     slots = desk.driver.execute_async_script(
@@ -81,68 +82,41 @@ def the_hold_follows_its_leg(cluster, desk):
     sign(desk, "Turnaround at kansai, pad B", "390", "440")
     expect_stop(cluster, "JA1", "B 10:15-10:59", "B 11:00-11:05")
 
-    for clock, end in ("11:30", "11:29"), ("10:40", "10:39"):
-        change(desk, 1, "move")
-        desk.enter(".change [name=time]", "10:07")
-        desk.has(".change .refusal")
-        desk.enter(".change [name=time]", clock)
-        sign_change(desk, end)
-        expect_stop(cluster, "JA1", "B 10:15-" + end, f"B {clock}-{clock[:-1]}5")
-
     change(desk, 0, "move")
     desk.enter(".change [name=time]", "10:05")
     shows(desk, ".change [name=pad1]", "A")
     desk.enter(".change [name=pad1]", "A")
-    desk.press(".change .move-stop")
-    sign_change(desk, "kansai, pad A")
-    expect_stop(cluster, "JA1", "A 10:20-10:39", "A 10:40-10:45")
+    sign_change(desk, "50 JPY less")
+    expect_stop(cluster, "JA1", "A 10:20-10:59", "A 11:00-11:05")
 
     change(desk, 1, "cancel")
-    sign_change(desk, "You give back kansai")
+    sign_change(desk, "390 JPY less")
     expect_stop(cluster, "JA1", "A 10:20-10:25")
 
 
 def a_taken_stop_gets_another_pad(cluster, desk):
     cluster.wallet("bob", f"reserve --port kansai --pad A --from {at('10:40')}")
-    for clock in "10:40", "11:00":
-        wish(desk, "JA1", "kansai", "naha", clock)
-        shows(desk, "#obstacle", "bob has", "cannot be held")
+    wish(desk, "JA1", "kansai", "naha", "11:00")
+    shows(desk, "#obstacle", "bob has", "cannot be held")
     desk.press("#offer .move-stop")
-    sign(desk, "kansai, pad B, will be held")
+    sign(desk, "Take off at kansai, pad B")
     expect_stop(cluster, "JA1", "B 10:20-10:59", "B 11:00-11:05")
 
 
-def another_place_needs_the_word(cluster, desk):
+def another_place_needs_the_word(desk):
     wish(desk, "JA1", "kansai", "haneda", "14:00")
-    shows(desk, "#obstacle", "The aircraft lands at naha", "14:00")
-    assert not desk.read("#offer .sign"), desk.read("#offer")
+    shows(desk, "#obstacle", "The aircraft lands at naha")
+    until(lambda: not desk.read("#offer .sign"), 20, "there is no offer")
     desk.press("#when [name=carried]")
-    desk.enter("#day-0 select", "B")
-    sign(desk, "14:00")
-
-    # The missing leg lands where the later one starts.
-    wish(desk, "JA1", "naha", "kansai", "12:00")
-    sign(desk, "before this flight: naha", "after this flight: kansai")
-    expect_stop(cluster, "JA1", "B 10:20-10:59", "B 11:00-11:05", "B 12:15-13:59", "B 14:00-14:05")
-
-
-def own_time_is_kept(cluster, desk):
-    _, landing = book(cluster, "JA2", "haneda/A 06:00 kansai/B 06:15")
-    cluster.wallet("alice", f"amend {landing} --for 20m")
-    wish(desk, "JA2", "kansai", "naha", "07:00")
-    sign(desk, "Turnaround at kansai, pad B")
-    desk.go("flights")
-    desk.has('[data-time="07:00"]')
-    change(desk, 1, "cancel")
-    sign_change(desk, "You give back kansai")
-    expect_stop(cluster, "JA2", "B 06:15-06:35")
+    desk.enter("#when [name=alternate]", "nah")
+    sign(desk, "14:00", "Alternate: naha, pad A")
+    desk.press("#booked [href^='#flights']")
+    desk.sees(".flight .alternate", "naha, pad A")
 
 
 def an_unused_hold_is_shown(cluster, desk):
+    _, landing = book(cluster, "JA2", "haneda/A 06:00 kansai/B 06:15")
     book(cluster, "JA2", "kansai/B 07:00 naha 07:15")
-    landing = cluster.wallet("alice", f"inquire kansai --from {at('06:15')}")["reservations"][0][
-        "reservation"
-    ]
     cluster.wallet("alice", f"amend {landing} --for 44m")
     desk.press('[data-time="06:00"]')
     shows(desk, ".flight", "06:59")
@@ -167,7 +141,6 @@ def test_desk_legs():
         no_offer_has_two_flights_at_once(cluster, desk)
         the_hold_follows_its_leg(cluster, desk)
         a_taken_stop_gets_another_pad(cluster, desk)
-        another_place_needs_the_word(cluster, desk)
-        own_time_is_kept(cluster, desk)
+        another_place_needs_the_word(desk)
         an_unused_hold_is_shown(cluster, desk)
         desk.check_console()

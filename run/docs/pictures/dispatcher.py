@@ -60,6 +60,7 @@ def delay(alice):
     alice.press("[aria-label=PARCEL3] .item.shifts ~ .item.shifts")
     press(alice, "[name=delay]", "Delay from here")
     alice.has("#side " + READY)
+    alice.sees("#side .total", "75 JPY more")
     save("dispatcher-delay.png", screenshot(alice.driver))
     press(alice, "#side .sign", "Sign and move")
     alice.sees("body", ": done.")

@@ -5,38 +5,44 @@ import {classes, el, fill} from "../common/dom.js";
 import {groupBy} from "../common/lists.js";
 import {watchNames} from "../common/names.js";
 import {NC_, number, say} from "../common/words.js";
+import {
+  CARD_TASKS,
+  confirmTask,
+  delayTask,
+  reassignTask,
+} from "./board/changes.js";
 import {addFleetSentences, openFleet} from "./board/fleet.js";
-import {button} from "./board/forms.js";
 import {openJobs} from "./board/job.js";
 import {bandsOf, barOf} from "./board/picture.js";
-import {isLanding} from "./board/plan.js";
+import {restTask} from "./board/rest.js";
 import {openReview} from "./board/review.js";
 import {isDropped, needsAttention, risksOf} from "./board/risks.js";
 import {
   againTask,
-  confirmTask,
-  delayTask,
   fleetOf,
-  heldRows,
   importTask,
   lostTrips,
   reasonsOf,
+  rebookTask,
   repeatTask,
-  restTask,
 } from "./board/tasks.js";
 import {tripTask} from "./board/trip.js";
 import {createCalendar} from "./calendar.js";
 import {callShape} from "./call.js";
-import {createCard} from "./flight_card.js";
+import {cardShape} from "./flight_card.js";
+import {actionsOf, addChangeSentences} from "./flight_change.js";
 import {flightList, isLive} from "./flight_list.js";
+import {isLanding, isOnPad, isPlanned} from "./legs.js";
 import {MINUTE, clockOf, ownClock} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {may} from "./party.js";
+import {knownOf} from "./plan/ask.js";
+import {selectionOf} from "./plan/check.js";
+import {button} from "./plan/forms.js";
 import {hitLeg, watchSetbacks} from "./setbacks.js";
 import {createStatement} from "./statement.js";
 import {errorText} from "./signing.js";
 import {createTimeline, daysShape} from "./timeline.js";
-import {isOnPad} from "./turnaround.js";
 /** @import {Port} from "#openapi" */
 /** @import {Period} from "../common/api.js" */
 /** @import {Child} from "../common/dom.js" */
@@ -49,11 +55,12 @@ import {isOnPad} from "./turnaround.js";
 /** @import {Desk, View} from "./main.js" */
 
 /**
- * A form that takes the place of the chosen flight.
+ * A form that takes the place of the chosen flight, or appears in its card.
  * @typedef {object} Panel
  * @property {() => string} title
  * @property {() => Child} shape
  * @property {() => boolean} isBusy
+ * @property {() => void} [resume]
  * @property {() => void} [close]
  * @property {() => Effect[][]} [effects]
  * @property {Task & {add?: (ms: number) => void, open?: (trip: Trip) => void}} [task]
@@ -135,7 +142,6 @@ const riskShape = ({word, mood, text, ports}) =>
 export function createBoard(root, desk) {
   const list = flightList(desk),
     known = followPorts(drawSoon),
-    card = createCard(root, desk, draw),
     jobs = openJobs(desk, draw);
   const timeline = createTimeline(root, {redraw: draw, onPick, onShift});
   const calendarShape = createCalendar(desk, draw),
@@ -153,9 +159,12 @@ export function createBoard(root, desk) {
 
   const hiddenName = "lost " + desk.party.key.hex; // the last loss that the user has closed
   const mayBook = () => may(desk.party, "book");
-  const isBusy = () => card.isBusy() || panel?.isBusy();
+  const isBusy = () => panel?.isBusy();
+  const openAction = () => panel?.task?.action;
   const drafts = () => panel?.effects?.() ?? [];
   const flights = () => list.flights ?? [];
+  const fleet = () =>
+    [...new Set([...desk.party.aircraft, ...fleetOf(list)])].sort();
 
   /** The board has the clock of its first flight's port. */
   function clock() {
@@ -188,13 +197,17 @@ export function createBoard(root, desk) {
 
   // ---- the user's choices ----
 
+  function closePanel() {
+    panel?.close?.();
+    panel = null;
+  }
+
   /**
    * @param {Panel | null} next
    * @param {string | null} [focus]
    */
   function setPanel(next, focus = "#side :is(h2, h3)") {
-    panel?.close?.();
-    card.close();
+    closePanel();
     panel = next;
     fill(root.querySelector("#side")); // no field keeps the text of another form
     draw();
@@ -226,11 +239,26 @@ export function createBoard(root, desk) {
     setPanel(review, focus);
   }
 
+  /**
+   * @param {Flight} flight
+   * @param {string} action
+   */
+  function toggle(flight, action) {
+    const focus = `.flight [name=${action}]`;
+    if (openAction() !== action)
+      openTask(
+        (ask) => ({...CARD_TASKS[action](desk, flight, ask), action}),
+        focus,
+      );
+    else if (!isBusy()) setPanel(null, focus);
+  }
+
   /** @param {number} ms */
   function showDay(ms) {
+    if (openAction() && !isBusy()) closePanel();
     Object.assign(chosen, {
       date: clock().date(ms),
-      id: card.isBusy() ? chosen.id : undefined,
+      id: openAction() && chosen.id,
     });
     draw();
   }
@@ -310,9 +338,10 @@ export function createBoard(root, desk) {
           "job",
           "bad",
           text,
-          button("rest", say("Plan the rest"), () =>
-            openTask((ask) => restTask(desk, job, ask)),
-          ),
+          job.request &&
+            button("rest", say("Plan the rest"), () =>
+              openTask((ask) => restTask(desk, job, ask)),
+            ),
           button("drop", say("Drop the rest"), jobs.forget),
         )
       : bannerShape(
@@ -336,7 +365,7 @@ export function createBoard(root, desk) {
     const hidden = Number(recall("localStorage", hiddenName));
     const lost = lostTrips(list).flat(),
       newest = Math.max(0, ...lost.map((one) => hitLeg(one).setback.height)),
-      held = heldRows(list);
+      held = flights().filter(({legs}) => legs[0].state === "held");
     return [
       list.problem &&
         desk.isOnline &&
@@ -388,8 +417,6 @@ export function createBoard(root, desk) {
       "div",
       {key: "tools", class: "choice"},
       button("register", say("Register aircraft"), () => {
-        const fleet = () =>
-          [...new Set([...desk.party.aircraft, ...fleetOf(list)])].sort();
         if (!isBusy())
           setPanel(
             openFleet(desk, {
@@ -429,6 +456,24 @@ export function createBoard(root, desk) {
       }),
   ];
 
+  /** Return the selected flights to which the open task can apply. */
+  function markedFlights() {
+    const request = panel?.task?.request,
+      changed = new Set(drafts().map(([{flight}]) => flight));
+    /** @param {Flight} flight */
+    const applies = (flight) =>
+      request.action === "rebook"
+        ? isDropped(flight)
+        : request.action === "repeat"
+          ? !isDropped(flight)
+          : changed.size > 0
+            ? changed.has(flight.id)
+            : flight.legs.every(isPlanned);
+    return new Set(
+      request ? selectionOf(request, knownOf(flights())).filter(applies) : [],
+    );
+  }
+
   /**
    * @param {Period} period
    * @param {Flight[]} shown
@@ -436,6 +481,7 @@ export function createBoard(root, desk) {
    */
   function tracksOf({from, until}, shown, risks) {
     const own = groupBy(shown, ({legs}) => legs[0].aircraft ?? "");
+    const marked = markedFlights();
     const planned = groupBy(
       drafts().filter(([{start}]) => from <= start && start < until),
       ([{aircraft}]) => aircraft ?? "",
@@ -447,9 +493,10 @@ export function createBoard(root, desk) {
       .map((aircraft) => ({
         name: aircraft || say("No aircraft"),
         head: aircraft ? headShape(aircraft) : undefined,
-        bars: (own.get(aircraft) ?? []).map((one) =>
-          barOf(one, risks.get(one).filter(needsAttention), mayBook()),
-        ),
+        bars: (own.get(aircraft) ?? []).map((one) => ({
+          ...barOf(one, risks.get(one).filter(needsAttention), mayBook()),
+          isMarked: marked.has(one),
+        })),
         bands: bandsOf(own.get(aircraft) ?? [], planned.get(aircraft) ?? []),
       }));
   }
@@ -502,9 +549,15 @@ export function createBoard(root, desk) {
   function tasksShape(flight) {
     const {legs} = flight,
       [{aircraft, port}] = legs;
-    if (!mayBook() || !aircraft) return null;
+    if (!mayBook()) return null;
     if (isDropped(flight))
-      return lostTrips(list).flat().includes(flight) && againShape();
+      return lostTrips(list).flat().includes(flight)
+        ? againShape()
+        : legs.length === 2 &&
+            button("again", say("Book again"), () =>
+              openTask((ask) => rebookTask(desk, flight, ask)),
+            );
+    if (!aircraft) return null;
     return el(
       "div",
       {key: "tasks", class: "choice tasks"},
@@ -519,12 +572,16 @@ export function createBoard(root, desk) {
         button("repeat", say("Repeat"), () =>
           openTask((ask) => repeatTask(desk, flight, ask)),
         ),
+      legs.every(isPlanned) &&
+        button("reassign", say("Give to another aircraft"), () =>
+          openTask((ask) => reassignTask(desk, flight, fleet(), ask)),
+        ),
     );
   }
 
   /** @param {Map<Flight, Risk[]>} risks */
   function sideShape(risks) {
-    if (panel)
+    if (panel && !openAction())
       return [
         el(
           "div",
@@ -537,11 +594,23 @@ export function createBoard(root, desk) {
         panel.shape(),
       ];
     if (selected)
-      return card.shape(
-        selected,
-        risks.get(selected).map(riskShape),
-        tasksShape(selected),
-      );
+      return cardShape(desk, selected, {
+        remarks: risks.get(selected).map(riskShape),
+        below: panel
+          ? el(
+              "div",
+              {
+                key: "change",
+                class: "change stack",
+                role: "group",
+                "aria-label": panel.title(),
+              },
+              panel.shape(),
+            )
+          : tasksShape(selected),
+        open: openAction(),
+        toggle: (action) => toggle(selected, action),
+      });
     return [
       el(
         "h3",
@@ -572,6 +641,13 @@ export function createBoard(root, desk) {
     const period = day(),
       shown = flightsIn(period);
     selected = list.flightOf(chosen.id) ?? nextOf(shown);
+    const actions =
+      selected && selected.id === chosen.id && mayBook()
+        ? actionsOf(selected)
+        : [];
+    if (openAction() && !actions.includes(openAction()) && !isBusy())
+      closePanel();
+
     // A flight that has begun, or may begin, matters whichever day is shown.
     const begun = flights().filter(({legs}) =>
       legs.some(
@@ -689,6 +765,7 @@ export function createBoard(root, desk) {
       {capture: true},
     );
   }
+  addChangeSentences(desk);
   addFleetSentences(desk);
   watchSetbacks(desk, list);
   list.watch(drawSoon);
@@ -699,21 +776,23 @@ export function createBoard(root, desk) {
     show({flight = ""}) {
       if (flight && flight !== linked && !isBusy()) {
         Object.assign(chosen, {id: flight, date: undefined});
-        panel?.close?.();
-        panel = null;
+        closePanel();
       }
       linked = flight;
       timer = setInterval(() => {
         if (!document.hidden) known.renew();
         draw();
       }, TICK_MS);
+      panel?.resume?.();
       draw();
     },
     hide() {
       clearInterval(timer);
       timer = 0;
       // A new language hides the view, and shows it again at once.
-      queueMicrotask(() => timer || card.close());
+      queueMicrotask(() => {
+        if (!timer && openAction() && !isBusy()) closePanel();
+      });
     },
   };
 }

@@ -8,14 +8,13 @@ import {createOffer} from "./book_offer.js";
 import {createPorts} from "./book_ports.js";
 import {MINUTE, clockOf, loadClock} from "./local.js";
 import {recall, remember} from "./memory.js";
+import {carriedShape, createAlternate, portNamed} from "./plan/forms.js";
 import {speedWarning, travelTime} from "./speed.js";
-import {carriedShape} from "./turnaround_view.js";
-/** @import {Port} from "#openapi" */
+/** @import {PlanNote, Port} from "#openapi" */
 /** @import {Attributes, Child} from "../common/dom.js" */
 /** @import {Day} from "./book_day.js" */
 /** @import {Wish} from "./book_plan.js" */
 /** @import {Desk, View} from "./main.js" */
-/** @import {Stop} from "./turnaround.js" */
 
 /**
  * `travel` is null until the user enters a time for this route.
@@ -47,7 +46,8 @@ function firstForm(desk) {
     start: null,
     length: null,
     isCarried: false,
-    movesStop: null,
+    movesStop: false,
+    alternate: "",
     travel: last.travel ?? null,
     aircraft: desk.isDemo
       ? newAircraft()
@@ -145,6 +145,11 @@ export function createBook(root, desk) {
   const route = () => names().map((name) => ports.get(name));
   const travel = () => form.travel ?? travelTime(aircraft, ...route());
   const places = createPorts(find("#places"), pick);
+  const alternateShape = createAlternate(
+    "alternates",
+    (alternate) => edit({alternate}),
+    draw,
+  );
   const offer = createOffer(desk, {
     loadWish,
     redraw: draw,
@@ -189,6 +194,7 @@ export function createBook(root, desk) {
       : {
           ...form,
           aircraft,
+          alternate: form.isFlight ? await portNamed(form.alternate) : "",
           travel: travel(),
           stops: route().map((port, i) => ({port, pad: form.pads[i]})),
         };
@@ -228,7 +234,7 @@ export function createBook(root, desk) {
 
   /** @param {Partial<BookingForm>} changes */
   function edit(changes) {
-    Object.assign(form, {movesStop: null}, changes);
+    Object.assign(form, {movesStop: false}, changes);
     offer.ask();
   }
 
@@ -251,12 +257,12 @@ export function createBook(root, desk) {
     });
   }
 
-  /**
-   * @param {Stop} stop
-   * @param {string} pad
-   */
-  function moveStop({side, row}, pad) {
-    edit({pads: replaced(form.pads, side, pad), movesStop: row.reservation});
+  /** @param {PlanNote} note */
+  function moveStop({subject, free_pad}) {
+    const pads = form.pads.map((pad, i) =>
+      pad && names()[i] === subject.port ? free_pad : pad,
+    );
+    edit({pads, movesStop: true});
   }
 
   function again() {
@@ -429,6 +435,7 @@ export function createBook(root, desk) {
         {id: "fleet"},
         desk.party.aircraft.map((value) => el("option", {value})),
       ),
+      form.isFlight && alternateShape(form.alternate),
     );
   }
 

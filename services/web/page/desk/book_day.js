@@ -10,7 +10,7 @@ import {DAY, HOUR, MINUTE, clockOf} from "./local.js";
 /** @import {Child} from "../common/dom.js" */
 /** @import {ForbiddenRule} from "../common/model.js" */
 /** @import {Clock} from "./local.js" */
-/** @import {Leg} from "./turnaround.js" */
+/** @import {Window} from "./plan/check.js" */
 
 /**
  * A port's day. Its reservations are complete until the time `known`.
@@ -342,7 +342,7 @@ const freeShape = (clock, day, pads, pick) =>
  * leg: the offered slot at this port, or undefined. around: the time whose hour
  * is drawn; null: the whole day. pick(pad, start): the user has chosen a time.
  * @param {Day} day
- * @param {{leg?: Leg, around: number | null, wallet: string, pick: (pad:
+ * @param {{leg?: Window, around: number | null, wallet: string, pick: (pad:
  *   string, start: number) => void}} options
  * @returns {Child}
  */

@@ -3,29 +3,36 @@
 //
 // An offer never gets dearer or moves to another pad while the user reads it. If
 // the ledger changes, the obstacle appears beside it, with a button for the next.
-import {el} from "../common/dom.js";
-import {say} from "../common/words.js";
-import {bookedShape, obstacleShape, totalText} from "./book_outcome.js";
-import {avoid, check, itineraryOf, obstacleOf, plan} from "./book_plan.js";
-import {amount, clockOf} from "./local.js";
-import {createSigner, errorText, outcomeText} from "./signing.js";
-import {notesShape, stopShape} from "./turnaround_view.js";
+import {classes, el} from "../common/dom.js";
+import {say, settings} from "../common/words.js";
+import {bookedShape, obstacleShape} from "./book_outcome.js";
+import {avoid, check, itineraryOf, plan} from "./book_plan.js";
+import {callShape} from "./call.js";
+import {clockOf} from "./local.js";
+import {refusalOf} from "./plan/ask.js";
+import {costShape, freePadShape, noteCallShape} from "./plan/words.js";
+import {
+  createSigner,
+  errorText,
+  limitSentences,
+  outcomeText,
+} from "./signing.js";
+import {openOperation} from "./wire.js";
+/** @import {PlanNote} from "#openapi" */
 /** @import {Failure} from "../common/api.js" */
-/** @import {Offer, Wish} from "./book_plan.js" */
+/** @import {Booking, Obstacle, Wish} from "./book_plan.js" */
 /** @import {Desk} from "./main.js" */
 /** @import {Entry} from "./outbox.js" */
-/** @import {Leg, Obstacle, Step, Stop} from "./turnaround.js" */
 
 /**
  * The state of the offer's card.
  * @typedef {object} Shown
- * @property {Offer | null} [offer]
+ * @property {Booking | null} [offer]
  * @property {Obstacle | null} [obstacle]
- * @property {Offer | null} [next] the offer that avoids an obstacle which has
+ * @property {Booking | null} [next] the offer that avoids an obstacle which has
  *   come later
  * @property {Entry} [booked]
- * @property {Leg[]} [legs] of the booking
- * @property {Step[]} [steps] of the booking
+ * @property {Booking} [signed] the offer that is booked
  * @property {Entry} [lapsed]
  * @property {Failure} [error]
  * @property {string} [itinerary]
@@ -33,22 +40,37 @@ import {notesShape, stopShape} from "./turnaround_view.js";
 
 const LATE_MS = 5000; // the soonest offer is renewed so long before it is too late
 
-/** @param {Offer} offer */
-const limitsOf = ({quotes}) =>
-  String(
-    quotes.map(({price, hourly, notice, currency}) => [
-      price,
-      hourly,
-      notice,
-      currency,
-    ]),
-  );
+/** @param {Booking} offer */
+const limitsOf = ({ops: [ops]}) =>
+  String(ops.map((op) => limitSentences(openOperation(op).fields)));
+
+/**
+ * The view itself says that an offer is later than wished, or too fast.
+ * @param {Booking} offer
+ */
+const notesShape = ({notes, risks}) => [
+  notes
+    .filter(({word}) => word !== "later")
+    .map((note) =>
+      el(
+        "p",
+        {class: note.level === "remark" ? "note" : "message warn"},
+        note.text,
+        noteCallShape(note),
+      ),
+    ),
+  risks
+    .filter(({word}) => word !== "speed")
+    .map(({mood, text, ports = []}) =>
+      el("p", {class: classes("message", mood)}, text, callShape(ports)),
+    ),
+];
 
 /**
  * loadWish(): a promise of the user's wish, or of null if it is not complete.
  * redraw(): the view draws itself again. onBooked(): the outcome is drawn.
- * again(): the user wants to book once more. moveStop(stop, pad): the user wants
- * another pad for a stop. Return
+ * again(): the user wants to book once more. moveStop(note): the user wants
+ * the free pad of that note. Return
  *   ask(): find an offer for the wish
  *   watch(): look whether the offer still holds
  *   resume(): replace an offer whose time has passed while nobody watched it
@@ -56,7 +78,7 @@ const limitsOf = ({quotes}) =>
  *   shape(), isBusy()
  * @param {Desk} desk
  * @param {{loadWish: () => Promise<Wish | null>, redraw: () => void, onBooked:
- *   () => void, again: () => void, moveStop: (stop: Stop, pad: string) =>
+ *   () => void, again: () => void, moveStop: (note: PlanNote) =>
  *   void}} options
  */
 export function createOffer(
@@ -70,12 +92,14 @@ export function createOffer(
   let shown = {};
   let turn = 0; // an answer for an earlier turn is dropped
   let isAsking = false,
-    isWatching = false;
+    isWatching = false,
+    language = settings.language;
 
   /** @param {() => Promise<Shown>} find */
   async function replace(find) {
     const own = ++turn;
     isAsking = true;
+    language = settings.language;
     redraw();
     const found = await find().catch((error) => ({error}));
     if (own !== turn) return;
@@ -94,7 +118,7 @@ export function createOffer(
         : {};
     });
 
-  /** @param {Offer} offer */
+  /** @param {Booking} offer */
   const isTooLate = ({legs}) =>
     wish.start === null &&
     legs.some(
@@ -102,8 +126,11 @@ export function createOffer(
     );
 
   function resume() {
-    if (!isAsking && !signer.isBusy() && shown.offer && isTooLate(shown.offer))
-      ask();
+    const isLate = !isAsking && shown.offer && isTooLate(shown.offer);
+    // The notes come from the server in one language.
+    const isForeign =
+      language !== settings.language && !shown.booked && !shown.lapsed;
+    if (!signer.isBusy() && (isLate || isForeign)) ask();
   }
 
   /**
@@ -114,14 +141,14 @@ export function createOffer(
     const {offer} = shown;
     const isLate = isTooLate(offer);
     const obstacle = isLate
-      ? {code: "past", leg: offer.legs[0]}
+      ? {code: "past"}
       : ((await check(desk, offer)) ??
         (offer.itinerary === itineraryOf(desk, wish)
           ? null
           : {code: "itinerary"}));
     if (!obstacle) return "next" in shown ? {offer} : shown;
 
-    const next = await avoid(desk, wish, offer, obstacle);
+    const next = await avoid(desk, wish, offer.legs[0].start, obstacle);
     if (
       obstacle.code === "itinerary" &&
       JSON.stringify(next?.ops) === JSON.stringify(offer.ops)
@@ -154,19 +181,19 @@ export function createOffer(
   }
 
   /**
-   * @param {Offer} offer
+   * @param {Booking} offer
    * @param {Entry} entry
    */
   function settle(offer, entry) {
     if (entry.state === "refused") {
       const obstacle = {
-        ...obstacleOf(offer, entry.receipt),
+        ...refusalOf(desk, offer.ops[0], entry.receipt),
         height: entry.height,
       };
       shown = {offer, obstacle};
       replace(async () => ({
         obstacle,
-        offer: await avoid(desk, wish, offer, obstacle).catch(
+        offer: await avoid(desk, wish, offer.legs[0].start, obstacle).catch(
           /** @returns {null} */ () => null,
         ),
       }));
@@ -177,7 +204,7 @@ export function createOffer(
     isAsking = false;
     shown =
       entry.state === "granted"
-        ? {booked: entry, legs: offer.legs, steps: offer.steps}
+        ? {booked: entry, signed: offer}
         : {lapsed: entry};
     redraw();
     if (shown.booked) onBooked();
@@ -215,28 +242,10 @@ export function createOffer(
         : obstacle.code === "price"
           ? say("Sign and book at this price")
           : say("Sign and book this next free time");
-    const forfeits = offer.quotes
-      .filter(({forfeit}) => forfeit > 0)
-      .map(({forfeit, currency}) => amount(forfeit, currency));
     return [
-      notesShape(offer.notes),
-      forfeits.length > 0 &&
-        el(
-          "p",
-          {class: "fee message warn"},
-          say(
-            "It is too late to give the old time back for free. According to the " +
-              "server, you also pay {0} for it.",
-            forfeits.join(" + "),
-          ),
-        ),
-      el(
-        "p",
-        {key: "total", class: "bar total"},
-        el("span", {}, say("Price")),
-        el("b", {}, totalText(offer.quotes, offer.steps)),
-      ),
-      signer.shape(offer.ops, {
+      costShape(offer.cost, true),
+      notesShape(offer),
+      signer.shape(offer.ops[0], {
         label,
         isStale: isAsking || obstacle?.code === "itinerary",
         onSettled: (entry) => settle(offer, entry),
@@ -256,7 +265,7 @@ export function createOffer(
     if (error) return el("p", {class: "message bad"}, errorText(error));
     if (obstacle)
       return obstacleShape(obstacle, desk, [
-        obstacle.stop && stopShape(obstacle, moveStop),
+        freePadShape(obstacle.notes ?? [], moveStop),
         next && nextShape(shown),
       ]);
     return (
@@ -278,7 +287,7 @@ export function createOffer(
 
   const shape = () =>
     shown.booked
-      ? bookedShape(shown.booked, shown.steps, desk, again)
+      ? bookedShape(shown.booked, shown.signed.seen, desk, again)
       : [
           el("div", {key: "status", role: "status"}, statusShape(shown)),
           shown.offer && offerShape(shown),
@@ -289,7 +298,7 @@ export function createOffer(
     watch,
     resume,
     shape,
-    legs: () => shown.offer?.legs ?? shown.legs ?? [],
+    legs: () => (shown.offer ?? shown.signed)?.legs ?? [],
     isBusy: signer.isBusy,
   };
 }

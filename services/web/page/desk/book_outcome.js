@@ -1,69 +1,37 @@
 // The words for what is in the way of a booking, and for a booking that is made.
 import {classes, el} from "../common/dom.js";
-import {operatorName, portName} from "../common/names.js";
-import {NC_, N_, number, ownerWords, say, sayWord} from "../common/words.js";
-import {amount, clockOf} from "./local.js";
+import {portName} from "../common/names.js";
+import {NC_, N_, number, say, sayWord} from "../common/words.js";
+import {outcomesOf} from "./flight_list.js";
+import {clockOf} from "./local.js";
+import {sumCosts} from "./plan/ask.js";
+import {costText, refusalTexts} from "./plan/words.js";
 import {hasState, outcomeText} from "./signing.js";
 /** @import {Child} from "../common/dom.js" */
-/** @import {Price} from "./dry_run.js" */
+/** @import {Obstacle} from "./book_plan.js" */
+/** @import {Flight} from "./flight_list.js" */
 /** @import {Desk} from "./main.js" */
 /** @import {Entry} from "./outbox.js" */
-/** @import {Obstacle, Step} from "./turnaround.js" */
 
 /**
  * @param {Obstacle} obstacle
  * @param {Desk} desk
  */
-export function detailTexts({leg, details}, desk) {
-  switch (details?.type) {
-    case "slot_taken":
-      if (details.conflicts.length === 0) return [desk.refusal("slot_taken")];
-      return details.conflicts.map(({operator_name: name, pad, start, end}) =>
-        say(
-          name === desk.party.name
-            ? N_("You have {1}, pad {2}, already: {3}")
-            : N_("{0} has {1}, pad {2}: {3}"),
-          operatorName(name) || say("Somebody"),
-          portName(leg.port),
-          pad,
-          clockOf(leg.port).span(start, end),
-        ),
-      );
-    case "port_rule":
-      return [
-        say(
-          "The rule of {0} says: {1}",
-          portName(details.port),
-          ownerWords(details) || details.rule,
-        ),
-      ];
-    case "quote":
-      return [
-        say(
-          "The price at {0} is {1} now.",
-          portName(details.port),
-          amount(details.price, details.currency),
-        ),
-      ];
-    case "quota":
-      return [
-        say(
-          "Your quota is {0} pad-hours, and {1} are in use. The network's " +
-            "authority can raise this quota.",
-          number(details.quota),
-          number(details.used),
-        ),
-      ];
-    default:
-      return leg
-        ? [
-            `${portName(leg.port)} ${leg.pad}: ${clockOf(leg.port).span(
-              leg.start,
-              leg.end,
-            )}`,
-          ]
-        : [];
-  }
+function obstacleTexts(obstacle, desk) {
+  if (obstacle.code === "itinerary")
+    return [say("The aircraft's other flights have changed.")];
+  if (!obstacle.notes) return refusalTexts(desk, obstacle);
+
+  const stop = obstacle.notes.find((note) => note.is_in_stop);
+  return [
+    ...new Set(obstacle.notes.map(({text}) => text)),
+    stop &&
+      say(
+        "The pad at {0} cannot be held for the turnaround. Shorten the stop, " +
+          "or say that the aircraft is carried away.",
+        portName(stop.subject.port),
+      ),
+  ].filter(Boolean);
 }
 
 /**
@@ -91,37 +59,30 @@ export const obstacleShape = (obstacle, desk, action) =>
           )
         : say("Not available as requested"),
     ),
-    detailTexts(obstacle, desk).map((text) => el("p", {}, text)),
-    !obstacle.details &&
-      obstacle.code !== "aircraft_elsewhere" &&
-      el(
-        "p",
-        {},
-        obstacle.code === "itinerary"
-          ? say("The aircraft's other flights have changed.")
-          : desk.refusal(obstacle.code, obstacle.step),
-      ),
+    obstacleTexts(obstacle, desk).map((text) => el("p", {}, text)),
     action,
   );
 
 /**
- * Return the sums of the steps' prices, one for each currency. A landing that
- * only gives time back was agreed before.
- * @param {Price[]} prices
- * @param {Step[]} steps
- * @returns {string}
+ * Return the price of a granted booking. The new price of an amended neighbour
+ * replaces its old price.
+ * @param {Entry} entry
+ * @param {Flight[]} seen
  */
-export function totalText(prices, steps) {
-  /** @type {Map<string, number>} */
-  const sums = new Map();
-  for (const {price, currency} of prices.filter(
-    (one, i) => one.price > 0 && !steps[i].isReturn,
-  ))
-    sums.set(currency, (sums.get(currency) ?? 0) + price);
-  return (
-    [...sums].map(([currency, sum]) => amount(sum, currency)).join(" + ") ||
-    say("free of charge")
-  );
+function totalText(entry, seen) {
+  const rows = seen.flatMap(({legs}) => legs);
+  const prices = outcomesOf(entry).flatMap(({name, reservation, details}) => {
+    const old =
+      name === "amend" &&
+      rows.find((row) => row.reservation === reservation)?.terms;
+    return old ? [details, {...old, price: -old.price}] : [details];
+  });
+  const costs = prices.map(({currency, price = 0}) => ({
+    currency,
+    more: price,
+    fees: 0,
+  }));
+  return costText(sumCosts(costs), true);
 }
 
 const LEGS = {
@@ -132,15 +93,15 @@ const LEGS = {
 };
 
 /**
- * entry: a granted one of outbox.js. Everything here is from its verified
- * block.
+ * entry: a granted one of outbox.js. The slots and their prices are from its
+ * verified block.
  * @param {Entry} entry
- * @param {Step[]} steps
+ * @param {Flight[]} seen the flights before the booking
  * @param {Desk} desk
  * @param {() => void} again
  * @returns {Child}
  */
-export function bookedShape(entry, steps, desk, again) {
+export function bookedShape(entry, seen, desk, again) {
   const {ops} = entry.receipt;
   const made = ops.filter((_, i) => entry.ops[i].name === "reserve");
   const isFirm = made.every((op) => hasState(op, "confirmed"));
@@ -170,13 +131,7 @@ export function bookedShape(entry, steps, desk, again) {
         ]),
       ),
       aircraft && fact(say("Aircraft"), aircraft),
-      fact(
-        say("Price"),
-        totalText(
-          ops.map(({details}) => details),
-          steps,
-        ),
-      ),
+      fact(say("Price"), totalText(entry, seen)),
     ),
     el("p", {class: "note"}, outcomeText(entry, desk)),
     el(

@@ -2,19 +2,12 @@
 // helps to choose, and is never shown as an outcome.
 import {post} from "../common/api.js";
 import {packEach} from "../javascript/codec.mjs";
-import {DAY} from "./local.js";
-import {openReceipt, operation, unhex, unsignedTx} from "./wire.js";
-/** @import {OperationFields} from "#messages" */
-/** @import {Quote} from "#openapi" */
+import {openReceipt, unhex, unsignedTx} from "./wire.js";
 /** @import {Answer} from "../common/answers.d.ts" */
 /** @import {Desk} from "./main.js" */
-/** @import {Step} from "./turnaround.js" */
 /** @import {EncodedOp, Receipt} from "./wire.js" */
 
-/**
- * A quote, or the highest prices to try.
- * @typedef {Partial<Omit<Quote, "port" | "pad">>} Price
- */
+/** @typedef {{price: number, currency: string}} Price */
 
 /**
  * @typedef {{receipt: Receipt} & Pick<Answer<"simulate", "post">, "quotes" |
@@ -25,15 +18,6 @@ const SERIES_TXS_MAX = 64;
 const SERIES_BYTES_MAX = 128 * 1024;
 const SERIES_MS = 30000; // a large series can wait for its client's turn
 const FEE_RISE = 1.05;
-const ANY = 1e12; // as a highest price: any. Only dry runs have it
-const NO_LIMITS = {
-  price: ANY,
-  hourly: ANY,
-  alternate_price: ANY,
-  alternate_hourly: ANY,
-  notice: 30 * DAY,
-  currency: "",
-};
 
 /**
  * Each operation has a quote or null, whatever its
@@ -94,57 +78,3 @@ export const hasRisen = (shown, fees) =>
     );
     return after > before * FEE_RISE;
   });
-
-/**
- * Return the price limits with which an operation of this name agrees to a
- * quote.
- * @param {string} name
- * @param {Price} quote
- * @returns {OperationFields}
- */
-export function limitsOf(name, quote) {
-  const price = {price_max: quote.price, currency: quote.currency};
-  const window = {...price, hourly_max: quote.hourly, notice_max: quote.notice};
-  return {
-    extend: price,
-    reserve: window,
-    amend: {
-      ...window,
-      alternate_price_max: quote.alternate_price ?? 0,
-      alternate_hourly_max: quote.alternate_hourly ?? 0,
-      alternate_currency: quote.alternate_currency ?? "",
-    },
-  }[name];
-}
-
-/**
- * @param {Step[]} steps
- * @param {(i: number) => Price} quoteAt
- */
-const encode = (steps, quoteAt) =>
-  steps.map(({name, fields, leg}, i) =>
-    operation(name, leg ? {...fields, ...limitsOf(name, quoteAt(i))} : fields),
-  );
-
-/**
- * Return operations that agree to any price. Never sign them.
- * @param {Step[]} steps
- * @returns {EncodedOp[]}
- */
-export const unlimitedOps = (steps) => encode(steps, () => NO_LIMITS);
-
-/**
- * Return operations with the prices of that dry run as their limits. A quote does
- * not know the operations before it, but a receipt does.
- * @param {Step[]} steps
- * @param {Result} result
- * @returns {EncodedOp[]}
- */
-export const agreedOps = (steps, {quotes, receipt}) =>
-  encode(steps, (i) => ({
-    hourly: 0,
-    notice: 0,
-    currency: "",
-    ...quotes[i],
-    price: receipt.ops[i].details?.price ?? 0,
-  }));

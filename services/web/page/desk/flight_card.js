@@ -1,16 +1,9 @@
-// One flight or single slot: its state, what a block proves of it, and the forms
+// One flight or single slot: its state, what a block proves of it, and the buttons
 // that change it.
 import {classes, el} from "../common/dom.js";
 import {portName} from "../common/names.js";
-import {NC_, N_, isParked, number, say, sayWord} from "../common/words.js";
-import {
-  actionName,
-  movementText,
-  actionsOf,
-  addChangeSentences,
-  openChange,
-  shortId,
-} from "./flight_change.js";
+import {NC_, N_, isParked, say, sayWord} from "../common/words.js";
+import {actionName, movementText, actionsOf, shortId} from "./flight_change.js";
 import {flightList, isLive, pilotAddress} from "./flight_list.js";
 import {fingerprint} from "./join.js";
 import {amount, clockOf} from "./local.js";
@@ -119,6 +112,19 @@ function legShape(leg, flight, list) {
   );
 }
 
+/** @param {Row} [leg] */
+const alternateShape = (leg) =>
+  leg &&
+  el(
+    "p",
+    {key: "alternate", class: "alternate"},
+    say(
+      "Alternate: {0}, pad {1}.",
+      portName(leg.alternate_port),
+      leg.alternate_pad,
+    ),
+  );
+
 const unverifiedShape = () =>
   el(
     "p",
@@ -162,13 +168,6 @@ function signerShape(party, flight, list) {
 
 // ---- the card ----
 
-const DONE = {
-  move: N_("{0} is moved. This browser has verified block {1}."),
-  shorten: N_("{0} is shortened. This browser has verified block {1}."),
-  cancel: N_("{0} is cancelled. This browser has verified block {1}."),
-  confirm: N_("{0} is confirmed. This browser has verified block {1}."),
-};
-
 const STATES = {
   planned: NC_("flight", "planned"),
   parked: N_("parked"),
@@ -198,140 +197,69 @@ const STATES = {
 export const flightStateText = (state) => sayWord(STATES, state);
 
 /**
- * Return {shape(flight, remarks, buttons), close(), isBusy()}.
- * @param {HTMLElement} root
+ * remarks: they follow the legs. below: more buttons, or the form of the action `open`.
  * @param {Desk} desk
- * @param {() => void} draw
+ * @param {Flight} flight
+ * @param {{remarks: Child, below: Child, open?: string, toggle: (action: string) =>
+ *   void}} options
+ * @returns {Child}
  */
-export function createCard(root, desk, draw) {
-  const list = flightList(desk);
-  /**
-   * @type {(ReturnType<typeof openChange> & {id: string, action: string}) |
-   *   null}
-   */
-  let change = null; // the open form
-
-  /**
-   * @param {string} id
-   * @param {string} [selector]
-   */
-  const focus = (id, selector = "h3") =>
-    root
-      .querySelector(`[data-flight="${CSS.escape(id)}"] ${selector}`)
-      ?.focus();
-
-  /** @param {Flight} flight */
-  const actionsFor = (flight) =>
-    may(desk.party, "book") ? actionsOf(flight) : [];
-
-  function closeChange() {
-    change?.close();
-    change = null;
-  }
-
-  /**
-   * @param {Flight} flight
-   * @param {string} action
-   */
-  function toggle(flight, action) {
-    const wasOpen = change?.id === flight.id && change.action === action;
-    if (change?.isBusy()) return;
-    closeChange();
-    if (!wasOpen) {
-      change = {
-        id: flight.id,
-        action,
-        ...openChange(desk, flight, action, {
-          redraw: draw,
-          again() {
-            closeChange();
-            toggle(list.flightOf(flight.id), action);
-            focus(flight.id, ".change");
-          },
-          onDone({height}) {
-            closeChange();
-            desk.notify(
-              sayWord(DONE, action, routeOf(flight.legs), number(height)),
-            );
-            draw();
-            focus(flight.id);
-          },
-        }),
-      };
-    }
-    draw();
-  }
-
-  /**
-   * @param {Flight} flight
-   * @param {Child} remarks
-   * @param {Child} buttons more of them
-   */
-  function shape(flight, remarks, buttons) {
-    const {id, legs} = flight,
-      state = stateOf(flight, list),
-      actions = actionsFor(flight);
-    const isOpen = change?.id === id && actions.includes(change.action);
-    if (!isOpen && !isBusy()) closeChange();
-    list.needClocks(legs);
-    return el(
+export function cardShape(desk, flight, {remarks, below, open, toggle}) {
+  const {id, legs} = flight,
+    list = flightList(desk),
+    state = stateOf(flight, list),
+    actions = may(desk.party, "book") ? actionsOf(flight) : [];
+  list.needClocks(legs);
+  return el(
+    "div",
+    {key: id, class: "flight stack", "data-flight": id, "data-state": state},
+    el(
       "div",
-      {key: id, class: "flight stack", "data-flight": id, "data-state": state},
+      {class: "bar"},
+      el(
+        "h3",
+        {tabindex: -1},
+        routeOf(legs),
+        " ",
+        el(
+          "small",
+          {},
+          [legs[0].aircraft, shortId(id)].filter(Boolean).join(" · "),
+        ),
+      ),
+      el(
+        "span",
+        {class: classes("badge", MOODS[state])},
+        sayWord(STATES, state),
+      ),
+    ),
+    el(
+      "ul",
+      {class: "legs"},
+      legs.map((leg) => legShape(leg, flight, list)),
+    ),
+    alternateShape(legs.findLast((leg) => leg.alternate_port)),
+    remarks,
+    state === "unverified" && unverifiedShape(),
+    signerShape(desk.party, flight, list),
+    legs.some(isLive) &&
       el(
         "div",
-        {class: "bar"},
-        el(
-          "h3",
-          {tabindex: -1},
-          routeOf(legs),
-          " ",
+        {key: "actions", class: "choice"},
+        el("a", {class: "button fly", href: pilotAddress(flight)}, say("Fly")),
+        actions.map((action) =>
           el(
-            "small",
-            {},
-            [legs[0].aircraft, shortId(id)].filter(Boolean).join(" · "),
+            "button",
+            {
+              key: action,
+              name: action,
+              "aria-expanded": open === action,
+              onclick: () => toggle(action),
+            },
+            actionName(action),
           ),
-        ),
-        el(
-          "span",
-          {class: classes("badge", MOODS[state])},
-          sayWord(STATES, state),
         ),
       ),
-      el(
-        "ul",
-        {class: "legs"},
-        legs.map((leg) => legShape(leg, flight, list)),
-      ),
-      remarks,
-      state === "unverified" && unverifiedShape(),
-      signerShape(desk.party, flight, list),
-      legs.some(isLive) &&
-        el(
-          "div",
-          {key: "actions", class: "choice"},
-          el(
-            "a",
-            {class: "button fly", href: pilotAddress(flight)},
-            say("Fly"),
-          ),
-          actions.map((action) =>
-            el(
-              "button",
-              {
-                key: action,
-                name: action,
-                "aria-expanded": isOpen && change.action === action,
-                onclick: () => toggle(flight, action),
-              },
-              actionName(action),
-            ),
-          ),
-        ),
-      isOpen ? change.shape(flight) : buttons,
-    );
-  }
-
-  addChangeSentences(desk);
-  const isBusy = () => Boolean(change?.isBusy());
-  return {shape, isBusy, close: () => isBusy() || closeChange()};
+    below,
+  );
 }

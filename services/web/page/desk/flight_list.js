@@ -185,8 +185,9 @@ function openList(desk) {
   let byAircraft = new Map();
   /** @type {string | null} */
   let cursor = null;
-  let isLoading = false,
-    isWanted = false;
+  /** @type {Promise<void> | null} */
+  let loading = null;
+  let isWanted = false;
   /**
    * @type {{flights: Flight[] | null, isComplete: boolean, problem: Failure |
    *   null}}
@@ -262,10 +263,13 @@ function openList(desk) {
     if (proofs.size > ROWS_MAX) proofs.clear();
   }
 
-  async function refresh() {
+  function refresh() {
     isWanted = true;
-    if (isLoading) return;
-    for (isLoading = true; isWanted;) {
+    return (loading ??= load());
+  }
+
+  async function load() {
+    while (isWanted) {
       isWanted = false;
       await loadPages().catch((error) => {
         list.problem = error;
@@ -274,7 +278,7 @@ function openList(desk) {
         report();
       });
     }
-    isLoading = false;
+    loading = null;
   }
 
   /** @param {Entry} entry */
@@ -378,6 +382,7 @@ function openList(desk) {
     proofOf,
     needClocks,
     loaded,
+    refresh,
     /** @param {() => void} watcher */
     watch: (watcher) => watchers.add(watcher),
     /** @param {string} id */
@@ -398,6 +403,7 @@ let opened = null;
  *   isComplete    false: the operator has more rows than a page keeps
  *   problem       the error of the last request, or null
  *   loaded()      a promise of `flights`, which fails until an answer has come
+ *   refresh()     a promise that the list has been loaded again
  *   watch(fn), rowOf(id), flightOf(id), ofAircraft(aircraft),
  *   proofOf(row, flight), needClocks(rows)
  * @param {Desk} desk

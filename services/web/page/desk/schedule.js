@@ -2,19 +2,7 @@
 // read a file alike. Its answer only proposes what to sign.
 import {post} from "../common/api.js";
 import {say, settings} from "../common/words.js";
-
-/**
- * @typedef {object} ScheduledFlight
- * @property {number} row as a spreadsheet counts
- * @property {string} aircraft in the ledger's form
- * @property {string} from
- * @property {string} fromPad "": any
- * @property {string} to
- * @property {string} toPad "": any
- * @property {number} departure start of the take-off's slot
- * @property {number} arrival start of the landing's slot
- * @property {number | null} slot in ms; null: each port's own
- */
+/** @import {PlanWish} from "#openapi" */
 
 /**
  * `column` is a heading, or "" for a whole row or the file.
@@ -28,7 +16,7 @@ const UPLOAD_MS = 30000;
  * Return the rows without a mistake in order of departure, and the mistakes in
  * order of row. Throw if the server does not answer.
  * @param {Uint8Array<ArrayBuffer>} bytes
- * @returns {Promise<{flights: ScheduledFlight[], mistakes: Mistake[]}>}
+ * @returns {Promise<{flights: PlanWish[], mistakes: Mistake[]}>}
  */
 export async function readSchedule(bytes) {
   if (bytes.length > KIB_MAX * 1024) {
@@ -49,10 +37,25 @@ export async function readSchedule(bytes) {
     });
 
   return {
-    flights: flights.map(({from_pad: fromPad, to_pad: toPad, ...rest}) => ({
-      ...rest,
-      fromPad,
-      toPad,
+    flights: flights.map((one) => ({
+      row: one.row,
+      aircraft: one.aircraft,
+      halves: [
+        {
+          port: one.from,
+          pad: one.from_pad,
+          start: one.departure,
+          length_ms: one.slot,
+        },
+        {
+          port: one.to,
+          pad: one.to_pad,
+          start: one.arrival,
+          length_ms: one.slot,
+        },
+      ],
+      alternate_port: one.alternate_port,
+      alternate_pad: one.alternate_pad,
     })),
     mistakes,
   };

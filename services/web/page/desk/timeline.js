@@ -21,6 +21,7 @@ import {HOUR, MINUTE, length} from "./local.js";
  * @property {string} [text] shown inside, if there is room
  * @property {string} [mood] "active", "done", "warn", "bad" or "dropped"; each has a sign
  * @property {boolean} [canShift]
+ * @property {boolean} [isMarked] it is part of a selection
  */
 
 /**
@@ -230,7 +231,12 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
   const buttonOf = ({tracks, selected}, bar) => ({
     key: bar.id,
     "data-bar": bar.id,
-    class: classes("item", bar.mood, bar.canShift && "shifts"),
+    class: classes(
+      "item",
+      bar.mood,
+      bar.canShift && "shifts",
+      bar.isMarked && "marked",
+    ),
     tabindex: bar.id === focused ? 0 : -1,
     "aria-current": bar.id === selected ? "true" : null,
     onclick() {

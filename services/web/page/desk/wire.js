@@ -39,6 +39,7 @@ const codec = createCodec(rules);
 // A block can take a transaction for 5 minutes at most. This leaves room for a
 // clock that is slow or fast.
 export const VALID_MS = 120000;
+export const OPS_MAX = 64; // of a transaction
 
 /**
  * @param {Uint8Array} bytes

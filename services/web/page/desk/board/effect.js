@@ -3,20 +3,22 @@
 import {el} from "../../common/dom.js";
 import {groupBy} from "../../common/lists.js";
 import {N_, number, say} from "../../common/words.js";
+import {isLive} from "../flight_list.js";
 import {amount, clockOf} from "../local.js";
+import {newFlightsOf} from "../plan/check.js";
 import {limitSentences} from "../signing.js";
 import {hex} from "../wire.js";
 /** @import {OperationFields} from "#messages" */
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Op} from "../../javascript/codec.mjs" */
-/** @import {FlightList, Row} from "../flight_list.js" */
+/** @import {Flight, FlightList, Row} from "../flight_list.js" */
 
 /**
- * A reservation after all operations. `replaces`: its price takes the place of the
- * old one; an extension only adds to that.
- * @typedef {OperationFields & {flight: string, old?: Row, replaces?: boolean}} Effect
+ * A reservation after all operations. `names`: of those that concern it.
+ * @typedef {OperationFields & {flight: string, old?: Row, names: string[]}} Effect
  */
 
+const STOPS = N_("Other changes of a pad or its time: {0}.");
 const LIMITS = /** @type {const} */ ([
   "price_max",
   "hourly_max",
@@ -26,42 +28,61 @@ const LIMITS = /** @type {const} */ ([
 ]);
 
 /**
+ * Add an operation to a reservation's effect. A job can stop after any step, so the
+ * highest limit of all steps counts.
+ * @param {Effect} before
+ * @param {Op} op
+ * @returns {Effect}
+ */
+function applied(before, {name, fields}) {
+  const effect = {...before, ...fields, names: [...before.names, name]};
+  for (const limit of LIMITS.filter((one) => one in fields))
+    effect[limit] = Math.max(before[limit] ?? 0, fields[limit]);
+  if (name === "extend")
+    effect.price_max = (before.price_max ?? 0) + fields.price_max;
+  effect.currency = before.currency || (fields.currency ?? before.currency);
+  return effect;
+}
+
+/**
  * Return the effects of each flight, in order of start.
- * @param {Op[]} ops
- * @param {FlightList} list
+ * @param {Op[][]} txs
+ * @param {Flight[]} flights they include those that the operations name
  * @returns {Effect[][]}
  */
-export function effectsOf(ops, list) {
-  /** @type {Map<string | number, Effect>} */
+export function effectsOf(txs, flights) {
+  const byId = new Map(
+    flights.flatMap((one) => one.legs.map((leg) => [leg.reservation, one])),
+  );
+  /** @type {Map<object, Effect>} */
   const effects = new Map();
-  ops.forEach(({name, fields}, i) => {
-    if (name === "reserve") {
-      effects.set(i, {...fields, flight: String(i - fields.movement)});
-      return;
-    }
-    const id = hex(fields.reservation),
-      flight = list.flightOf(id);
-    const old = flight.legs.find(({reservation}) => reservation === id);
-    const {aircraft, port, pad, start, end} = old;
-    const before = effects.get(id) ?? {
-      flight: flight.id,
-      old,
-      aircraft,
-      port,
-      pad,
-      start,
-      end,
-    };
-    // A job can stop after any step, so the highest limit of all steps counts.
-    const effect = {...before, ...fields};
-    for (const limit of LIMITS.filter((one) => one in fields))
-      effect[limit] = Math.max(before[limit] ?? 0, fields[limit]);
-    if (name === "extend")
-      effect.price_max = (before.price_max ?? 0) + fields.price_max;
-    effect.currency = before.currency || fields.currency;
-    effect.replaces ||= name === "amend";
-    effects.set(id, effect);
+  txs.flatMap(newFlightsOf).forEach((halves, i) => {
+    for (const half of halves)
+      effects.set(half, {...half, flight: String(i), names: ["reserve"]});
   });
+
+  for (const op of txs.flat().filter(({fields}) => fields.reservation)) {
+    const id = hex(op.fields.reservation),
+      {id: flight, legs} = byId.get(id);
+    const isAlone = ["amend", "extend"].includes(op.name);
+    for (const old of legs.filter((leg) =>
+      isAlone ? leg.reservation === id : isLive(leg),
+    )) {
+      const {aircraft, port, pad, start, end} = old;
+      const before = effects.get(old) ?? {
+        flight,
+        old,
+        names: [],
+        aircraft,
+        port,
+        pad,
+        start,
+        end,
+      };
+      effects.set(old, applied(before, op));
+    }
+  }
+
   const sorted = [...effects.values()].sort((a, b) => a.start - b.start);
   return [...groupBy(sorted, ({flight}) => flight).values()];
 }
@@ -71,7 +92,7 @@ export function effectsOf(ops, list) {
  * @param {{price?: number, currency?: string}[]} prices
  * @returns {string}
  */
-export const sumText = (prices) =>
+const sumText = (prices) =>
   [
     ...groupBy(
       prices.filter((one) => one?.price > 0),
@@ -91,7 +112,7 @@ const limitText = (effects) =>
   sumText(effects.map(({price_max: price, currency}) => ({price, currency})));
 
 /** @param {Effect} effect */
-function windowShape({port, pad, start, end, old}) {
+function windowShape({port, pad, start, end, old, names}) {
   const {time, date, day} = clockOf(port);
   const last =
     date(end) === date(start) ? time(end) : `${day(end)}, ${time(end)}`;
@@ -99,7 +120,7 @@ function windowShape({port, pad, start, end, old}) {
     "span",
     {},
     el("b", {}, `${port} ${pad} `),
-    el("span", {}, `${time(start)}–${last}`),
+    el(names.includes("cancel") ? "del" : "span", {}, `${time(start)}–${last}`),
     old &&
       (old.start !== start || old.end !== end || old.pad !== pad) &&
       el(
@@ -112,7 +133,9 @@ function windowShape({port, pad, start, end, old}) {
 
 /** @param {Effect[]} halves */
 function flightShape(halves) {
-  const [{aircraft, port, start}] = halves;
+  const [{aircraft, port, start, old, names}] = halves;
+  const alternate = halves.findLast((half) => half.alternate_port),
+    tier = Math.max(...halves.map((half) => half.tier ?? 0));
   const zones = new Set(
     halves.map((half) => clockOf(half.port).zone(half.start)),
   );
@@ -123,15 +146,50 @@ function flightShape(halves) {
       "small",
       {},
       [
-        aircraft,
+        old?.aircraft && old.aircraft !== aircraft
+          ? `${old.aircraft} → ${aircraft}`
+          : aircraft,
         `${clockOf(port).day(start)} (${[...zones].join(" → ")})`,
-        limitText(halves),
+        names.includes("cancel") && say("Cancel"),
+        !old && limitText(halves),
       ]
         .filter(Boolean)
         .join(" · "),
     ),
     halves.map(windowShape),
+    alternate &&
+      el(
+        "span",
+        {},
+        say(
+          "Alternate: {0}, pad {1}.",
+          alternate.alternate_port,
+          alternate.alternate_pad,
+        ),
+      ),
+    tier > 0 &&
+      el(
+        "span",
+        {},
+        say(
+          "Priority {0}: this booking displaces reservations of lower priority.",
+          tier,
+        ),
+      ),
   );
+}
+
+/** @param {Effect[]} halves */
+function countText(halves) {
+  const [{names}] = halves;
+  if (names.includes("reserve")) return N_("New flights: {0}.");
+  if (names.includes("cancel")) return N_("Cancelled flights: {0}.");
+  if (names.includes("confirm")) return N_("Flights to confirm: {0}.");
+  if (names.includes("reassign"))
+    return N_("Flights with another aircraft: {0}.");
+  return halves.some(({old, start}) => old.start !== start)
+    ? N_("Moved flights: {0}.")
+    : STOPS;
 }
 
 /**
@@ -141,16 +199,11 @@ function flightShape(halves) {
  */
 export function effectShape(flights, list) {
   const effects = flights.flat();
-  // Only `confirm` names no currency.
-  const isPriced = effects.some(({currency}) => currency !== undefined);
-  const counts = groupBy(flights, (halves) =>
-    !isPriced
-      ? N_("Flights to confirm: {0}.")
-      : !halves[0].old
-        ? N_("New flights: {0}.")
-        : halves.some(({old, start}) => old.start !== start)
-          ? N_("Moved flights: {0}.")
-          : N_("Changed turnarounds: {0}."),
+  const priced = effects.filter((one) =>
+    LIMITS.some((limit) => one[limit] > 0),
+  );
+  const counts = [...groupBy(flights, countText)].sort(
+    ([a], [b]) => Number(a === STOPS) - Number(b === STOPS),
   );
   const doubts = effects.filter(
     ({old}) => old && !list.proofOf(old, {legs: [old]}),
@@ -162,15 +215,21 @@ export function effectShape(flights, list) {
     el(
       "p",
       {},
-      [...counts].map(([text, own]) => say(text, number(own.length))).join(" "),
+      counts.map(([text, own]) => say(text, number(own.length))).join(" "),
     ),
-    isPriced &&
-      el("p", {class: "limits"}, limitSentences(...effects).join(" ")),
     el(
       "ul",
       {tabindex: 0, "aria-label": say("You sign this")},
       flights.map(flightShape),
     ),
+    priced.length > 0 &&
+      el(
+        "p",
+        {class: "limits"},
+        say("For the new and changed slots:"),
+        " ",
+        limitSentences(...priced).join(" "),
+      ),
     doubts.length > 0 &&
       el(
         "p",

@@ -1,6 +1,7 @@
 // The form that registers aircraft, and keeps their speeds.
 import {el} from "../../common/dom.js";
 import {say, settings} from "../../common/words.js";
+import {inputField} from "../plan/forms.js";
 import {
   addSentences,
   createSigner,
@@ -8,9 +9,7 @@ import {
   outcomeText,
 } from "../signing.js";
 import {USUAL_KMH, setSpeed, speedOf} from "../speed.js";
-import {hex, operation, unhex} from "../wire.js";
-import {inputField} from "./forms.js";
-import {OPS_MAX} from "./plan.js";
+import {OPS_MAX, hex, operation, unhex} from "../wire.js";
 /** @import {Desk} from "../main.js" */
 /** @import {Entry} from "../outbox.js" */
 

@@ -13,13 +13,15 @@ import {hex, openOperation, unhex} from "../wire.js";
 import {number, say} from "../../common/words.js";
 /** @import {Price} from "../dry_run.js" */
 /** @import {Desk} from "../main.js" */
+/** @import {Request} from "../plan/check.js" */
 /** @import {EncodedOp} from "../wire.js" */
-/** @import {Purpose} from "./plan.js" */
+/** @import {Purpose} from "./rest.js" */
 
 /**
  * @typedef {object} Job
  * @property {string} id
  * @property {string} title
+ * @property {Request} [request] none: the job only confirms flights
  * @property {number} at the time of the confirmation
  * @property {{ops: [number, string][], purpose: Purpose, fees: Price[]}[]} batches
  * @property {Price[]} fees as confirmed; a batch has those of its last dry run
@@ -177,13 +179,15 @@ export function openJobs(desk, redraw) {
     forget: () => store(null),
     /**
      * @param {string} title
+     * @param {Request | undefined} request
      * @param {{ops: EncodedOp[], purpose: Purpose, fees: Price[]}[]} batches
      * @param {Price[]} confirmed the fees that the user has seen
      */
-    start(title, batches, confirmed) {
+    start(title, request, batches, confirmed) {
       store({
         id: crypto.randomUUID(),
         title,
+        request,
         at: Date.now(),
         fees: confirmed,
         done: 0,

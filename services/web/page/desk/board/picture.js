@@ -3,8 +3,8 @@ import {pairs} from "../../common/lists.js";
 import {profileOf, shortName} from "../../common/names.js";
 import {flightStateText, listedState} from "../flight_card.js";
 import {isLive} from "../flight_list.js";
+import {isOnPad, isPlanned} from "../legs.js";
 import {HOUR} from "../local.js";
-import {isOnPad, isPlanned} from "../turnaround.js";
 import {isDropped} from "./risks.js";
 /** @import {Flight} from "../flight_list.js" */
 /** @import {Band, Bar} from "../timeline.js" */
@@ -92,10 +92,16 @@ export const bandsOf = (flights, drafts) => [
     },
   ),
   ...drafts
-    .filter(([{old, start}]) => old?.start !== start)
+    .filter(
+      ([{old, start, aircraft}]) =>
+        old?.start !== start || old.aircraft !== aircraft,
+    )
     .map(
       /** @returns {Band} */ (halves) => ({
-        kind: halves[0].old ? "draft shifted" : "draft",
+        kind:
+          halves[0].old?.aircraft === halves[0].aircraft
+            ? "draft shifted"
+            : "draft",
         ...spanOf(halves),
       }),
     ),

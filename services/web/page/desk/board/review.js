@@ -1,20 +1,15 @@
-// A task's form, the whole effect and price of its plan, and the one button that
-// confirms it. A dry run of all transactions finds the prices, and another one follows
-// the click. So nothing is sent unless the ledger would grant everything.
+// A task's form, the cost and whole effect of its plan, and the one button that
+// confirms it. A dry run of all transactions follows the click. So nothing is sent
+// unless the ledger would grant everything.
 import {wait} from "../../common/api.js";
 import {classes, el} from "../../common/dom.js";
-import {number, say} from "../../common/words.js";
-import {detailTexts} from "../book_outcome.js";
-import {obstacleOf} from "../book_plan.js";
-import {
-  agreedOps,
-  feesOf,
-  hasRisen,
-  simulateSeries,
-  unlimitedOps,
-} from "../dry_run.js";
+import {number, say, settings} from "../../common/words.js";
+import {callShape} from "../call.js";
+import {feesOf, hasRisen, simulateSeries} from "../dry_run.js";
 import {flightList, isLive} from "../flight_list.js";
 import {HOUR} from "../local.js";
+import {emptyOffer, refusalOf, sumCosts} from "../plan/ask.js";
+import {about, costShape, noteCallShape, refusalTexts} from "../plan/words.js";
 import {
   createSigner,
   errorText,
@@ -22,127 +17,198 @@ import {
   sentencesShape,
 } from "../signing.js";
 import {openOperation} from "../wire.js";
-import {effectShape, effectsOf, sumText} from "./effect.js";
-import {about, emptyPlan} from "./plan.js";
+import {effectShape, effectsOf} from "./effect.js";
+import {purposesOf} from "./rest.js";
+/** @import {PlanNote, PlanWindow} from "#openapi" */
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Price} from "../dry_run.js" */
 /** @import {Flight, Row} from "../flight_list.js" */
 /** @import {Desk} from "../main.js" */
-/** @import {EncodedOp} from "../wire.js" */
+/** @import {Offer, Refusal} from "../plan/ask.js" */
+/** @import {Request} from "../plan/check.js" */
 /** @import {Effect} from "./effect.js" */
 /** @import {Jobs} from "./job.js" */
-/** @import {Plan} from "./plan.js" */
 
 /**
  * @typedef {object} Task
  * @property {() => string} title
- * @property {() => string} label of the button
- * @property {(plan: Plan) => Child} fields
- * @property {() => Promise<Plan>} plan
+ * @property {Request} [request] the board marks its selection
+ * @property {(offer: Offer) => Child} fields
+ * @property {() => Promise<Offer>} plan
+ * @property {string} [action] the button of the flight's card below which it appears
  * @property {boolean} [isRest] it takes the place of a job that has stopped
  */
 
-/**
- * @typedef {Plan & {ops?: EncodedOp[][], effects?: Effect[][], fees?: Price[],
- *   seen?: Flight[]}} Offer
- */
+/** @typedef {Offer & {effects?: Effect[][]}} Shown */
 
 const TYPING_MS = 150;
 const LISTED_MAX = 3; // more texts get a box that scrolls
+const ROUTINE = ["held", "returned", "parked"]; // notes that only a single flight shows
 
-/**
- * Return the pad-hours that a plan adds to the operator's use of its quota.
- * @param {Plan["batches"]} batches
- */
-function addedHours(batches) {
-  /** @param {{start: number, end: number}} slot */
-  const hours = ({start, end}) => Math.ceil((end - start) / HOUR);
-  return batches
-    .flatMap(({steps}) => steps.filter(({leg}) => leg))
-    .map(
-      ({name, leg, fields: {start = leg.start, end = leg.end}}) =>
-        hours({start, end}) - (name === "reserve" ? 0 : hours(leg)),
-    );
+const tooManyText = () =>
+  say(
+    "These are too many flights for one confirmation. Take fewer days or aircraft at a time.",
+  );
+
+/** @param {Offer} offer */
+function labelOf({request}) {
+  switch (request?.action) {
+    case undefined:
+      return say("Sign and confirm");
+    case "cancel":
+      return say("Sign and cancel");
+    case "reassign":
+      return say("Sign and change the aircraft");
+    case "delay":
+    case "amend":
+      return request.length_ms ? say("Sign and shorten") : say("Sign and move");
+    default:
+      return request.changes === "apply"
+        ? say("Sign and apply")
+        : say("Sign and book");
+  }
 }
 
 /**
- * Try all transactions. Return their results, and the words for a refusal.
- * @param {Desk} desk
- * @param {Plan} plan
- * @param {EncodedOp[][]} ops
+ * Return the pad-hours of quota that a plan needs from its refused step on.
+ * @param {Offer} offer
  */
-async function tryOut(desk, {batches}, ops) {
+function neededQuota({transactions, refusal, refused}) {
+  /** @param {PlanWindow} window */
+  const hours = (window) =>
+    window ? Math.ceil((window.end - window.start) / HOUR) : 0;
+  let {used} = refused.details;
+  return Math.max(
+    ...transactions
+      .slice(refusal.transaction)
+      .flatMap(({steps}) => steps)
+      .slice(refusal.step)
+      .map(({before, after}) => (used += hours(after) - hours(before))),
+  );
+}
+
+/**
+ * @param {Desk} desk
+ * @param {Refusal} refusal
+ */
+const refusalText = (desk, refusal) =>
+  about(refusal.leg, refusalTexts(desk, refusal).join(" "));
+
+/**
+ * @param {Offer} offer
+ * @param {...PlanNote["level"]} levels
+ * @returns {Child[]}
+ */
+const noteTexts = ({notes, flights}, ...levels) =>
+  notes
+    .filter(
+      ({level, word}) =>
+        levels.includes(level) &&
+        (flights.length === 1 || !ROUTINE.includes(word)),
+    )
+    .map((note) => {
+      const row = flights[note.flight]?.wish.row;
+      const text = ROUTINE.includes(note.word)
+        ? note.text
+        : about(note.subject, note.text);
+      const placed = row ? say("Row {0}: {1}", row, text) : text;
+      return [
+        note.level === "skipped" ? say("Skipped: {0}", placed) : placed,
+        noteCallShape(note),
+      ];
+    });
+
+/**
+ * @param {Desk} desk
+ * @param {Offer} offer
+ * @returns {Child[]}
+ */
+function obstacleTexts(desk, offer) {
+  const {mistakes = [], refused} = offer;
+  const texts = [...mistakes, ...noteTexts(offer, "obstacle")];
+  // Only the ledger's refusal says why a reservation's state forbids a change.
+  if (!refused || (texts.length > 0 && refused.code !== "state")) return texts;
+  if (refused.details?.type !== "quota") return [refusalText(desk, refused)];
+  return [
+    say(
+      "This needs a quota of {0} pad-hours, and {1} has {2}. Each slot counts " +
+        "at least one. Book fewer flights, or ask the network's authority to " +
+        "raise the quota.",
+      number(neededQuota(offer)),
+      desk.party.name,
+      number(refused.details.quota),
+    ),
+  ];
+}
+
+/**
+ * Try all transactions. Return their results, or the words for a refusal.
+ * @param {Desk} desk
+ * @param {Offer} offer
+ */
+async function tryOut(desk, {ops}) {
   const results = await simulateSeries(desk, ops);
   const receipt = results.at(-1)?.receipt;
-  const obstacle = receipt && obstacleOf(batches[results.length - 1], receipt);
-  if (!obstacle && results.length === ops.length) return {results};
-  if (!obstacle || (receipt.code === "full" && results.length > 1))
-    return {
-      refusal: say(
-        "These are too many flights for one confirmation. Take fewer days or aircraft at a time.",
-      ),
-    };
-
-  const {code, leg, details} = obstacle;
-  if (details?.type === "quota") {
-    const at = batches
-      .flatMap(({steps}) => steps.filter((step) => step.leg))
-      .findIndex((step) => step.leg === leg);
-    let {used} = details;
-    const needed = Math.max(
-      ...addedHours(batches)
-        .slice(at)
-        .map((more) => (used += more)),
-    );
-    return {
-      refusal: say(
-        "This needs a quota of {0} pad-hours, and {1} has {2}. Each slot counts " +
-          "at least one. Book fewer flights, or ask the network's authority to " +
-          "raise the quota.",
-        number(needed),
-        desk.party.name,
-        number(details.quota),
-      ),
-    };
-  }
-  const text = details
-    ? detailTexts(obstacle, desk).join(" ")
-    : desk.refusal(code, obstacle.step);
-  return {refusal: leg ? about(leg, text) : text};
+  const refused = receipt && refusalOf(desk, ops[results.length - 1], receipt);
+  if (!refused && results.length === ops.length) return {results};
+  const isTooLarge =
+    !refused || (receipt.code === "full" && results.length > 1);
+  return {refusal: isTooLarge ? tooManyText() : refusalText(desk, refused)};
 }
 
 /**
- * @param {Desk} desk
  * @param {Task} task
- * @returns {Promise<Offer>}
+ * @returns {Promise<Shown>}
  */
-async function findOffer(desk, task) {
-  const list = flightList(desk),
-    seen = await list.loaded(),
-    plan = await task.plan();
-  if (plan.obstacles.length > 0 || plan.batches.length === 0) return plan;
-
-  const tried = plan.batches.map(({steps}) => unlimitedOps(steps));
-  const {results, refusal} = await tryOut(desk, plan, tried);
-  if (refusal) return {...plan, obstacles: [refusal]};
-  const ops = plan.batches.map(({steps}, i) => agreedOps(steps, results[i]));
-  const effects = effectsOf(ops.flat().map(openOperation), list);
-  return {...plan, ops, effects, seen, fees: feesOf(results)};
+async function findOffer(task) {
+  try {
+    const offer = await task.plan();
+    const txs = offer.ops.map((ops) => ops.map(openOperation));
+    return txs.flat().length > 0
+      ? {...offer, effects: effectsOf(txs, offer.seen)}
+      : {...offer, effects: null};
+  } catch (error) {
+    return emptyOffer(
+      error.code === "too_large" ? tooManyText() : errorText(error),
+    );
+  }
 }
+
+/**
+ * Return a cost with the fees of a later dry run.
+ * @param {Offer["cost"]} cost
+ * @param {Price[]} later
+ */
+const withFees = (cost, later) =>
+  sumCosts([
+    ...cost.map(({currency, more, fees}) => ({
+      currency,
+      more: more - fees,
+      fees: 0,
+    })),
+    ...later.map(({currency, price}) => ({currency, more: price, fees: price})),
+  ]);
 
 /**
  * True if a leg of the offer's aircraft was added, moved or lost since the offer.
- * @param {Offer} offer
+ * @param {Shown} offer
  * @param {Flight[]} flights
  */
 function isOutdated({effects, seen}, flights) {
-  const fleet = new Set(effects.map(([{aircraft}]) => aircraft));
+  const fleet = new Set(
+    effects.flatMap(([{aircraft, old}]) => [
+      aircraft,
+      old ? old.aircraft : aircraft,
+    ]),
+  );
   /** @param {Flight[]} all */
   const rowsOf = (all) =>
     all.flatMap(({legs}) => legs).filter(({aircraft}) => fleet.has(aircraft));
   /** @param {Row} row */
   const slotOf = (row) =>
-    isLive(row) ? [row.pad, row.start, row.end].join() : undefined;
+    isLive(row)
+      ? [row.aircraft, row.pad, row.start, row.end].join()
+      : undefined;
   const slots = new Map(
     rowsOf(seen).map((row) => [row.reservation, slotOf(row)]),
   );
@@ -155,7 +221,7 @@ function isOutdated({effects, seen}, flights) {
 /**
  * @param {string} name
  * @param {string} mood
- * @param {string[]} texts
+ * @param {Child[]} texts
  */
 const textsShape = (name, mood, texts) =>
   texts.length > 0 &&
@@ -191,23 +257,22 @@ export function openReview(
   const list = flightList(desk),
     signer = createSigner(desk, redraw),
     task = createTask(ask);
-  /** @type {Offer} */
-  let offer = emptyPlan();
+  /** @type {Shown} */
+  let offer = emptyOffer();
   let turn = 0,
     isAsking = true,
-    showsAll = false;
+    showsAll = false,
+    language = settings.language; // of the notes
 
   async function ask() {
     if (signer.isBusy()) return;
     const own = ++turn;
     isAsking = true;
+    language = settings.language;
     redraw();
     await wait(TYPING_MS);
     if (own !== turn) return;
-    const found = await findOffer(desk, task).catch((error) => ({
-      ...emptyPlan(),
-      obstacles: [errorText(error)],
-    }));
+    const found = await findOffer(task);
     if (own !== turn) return;
     [offer, isAsking] = [found, false];
     if (offer.effects) onOffer(offer.effects);
@@ -215,37 +280,31 @@ export function openReview(
   }
 
   async function send() {
-    const {batches, ops} = offer;
-    const {results, refusal} = await tryOut(desk, offer, ops);
+    const {request, ops, cost} = offer;
+    const {results, refusal} = await tryOut(desk, offer);
     if (refusal) {
-      offer = {
-        ...offer,
-        ops: null,
-        effects: null,
-        obstacles: [say("Nothing was sent. {0}", refusal)],
-      };
+      offer = emptyOffer(say("Nothing was sent. {0}", refusal));
       return;
     }
-    if (hasRisen(offer.fees, feesOf(results))) {
-      offer = {...offer, fees: feesOf(results)};
+
+    const confirmed = cost.map(({currency, fees}) => ({currency, price: fees}));
+    if (hasRisen(confirmed, feesOf(results))) {
+      offer = {...offer, cost: withFees(cost, feesOf(results))};
       throw new Error(say("The fee has risen. Read it, and confirm again."));
     }
+
     if (jobs.current() && !(task.isRest && jobs.current().problem)) return;
-    jobs.start(
-      task.title(),
-      batches.map(({purpose}, i) => ({
-        purpose,
-        ops: ops[i],
-        fees: feesOf([results[i]]),
-      })),
-      offer.fees,
-    );
+    const batches = purposesOf(offer).map((purpose, i) => ({
+      purpose,
+      ops: ops[i],
+      fees: feesOf([results[i]]),
+    }));
+    jobs.start(task.title(), request, batches, confirmed);
     onSigned();
   }
 
   function offerShape() {
-    const {ops, effects} = offer,
-      fees = sumText(offer.fees);
+    const {request, ops, effects} = offer;
     if (!signer.isBusy() && jobs.current() && !task.isRest)
       return el(
         "p",
@@ -255,32 +314,10 @@ export function openReview(
     if (!signer.isBusy() && !isAsking && isOutdated(offer, list.flights))
       return outdatedShape(say("Plan again"), ask);
 
-    const replaced = sumText(
-      effects.flat().map((one) => one.replaces && one.old.terms),
-    );
     return [
-      fees &&
-        el(
-          "p",
-          {key: "fee", class: "fee message warn"},
-          say(
-            "It is too late to give the old time back for free. According to the " +
-              "server, you also pay {0} for it.",
-            fees,
-          ),
-        ),
-      replaced &&
-        el(
-          "p",
-          {key: "replaced", class: "note"},
-          say(
-            "According to the server, the price below replaces the present price " +
-              "of {0}.",
-            replaced,
-          ),
-        ),
       signer.shape(ops.flat(), {
-        label: task.label(),
+        label: labelOf(offer),
+        danger: request?.action === "cancel",
         isStale: isAsking,
         words: effectShape(effects, list),
         send,
@@ -303,6 +340,40 @@ export function openReview(
     ];
   }
 
+  function remarksShape() {
+    const {request, effects, risks} = offer,
+      obstacles = obstacleTexts(desk, offer);
+    /** @param {string} wanted */
+    const riskTexts = (wanted) =>
+      risks
+        .filter(({mood}) => mood === wanted)
+        .map(({leg, text, ports = []}) => [about(leg, text), callShape(ports)]);
+    const isBooking =
+      ["book", "import", "repeat", "rebook"].includes(request?.action) &&
+      request.changes !== "apply";
+    return [
+      effects && request && costShape(offer.cost, isBooking),
+      textsShape("obstacles", "bad", obstacles),
+      obstacles.length > 0 &&
+        el(
+          "p",
+          {},
+          el("button", {name: "plan", onclick: ask}, say("Plan again")),
+        ),
+      textsShape("risks", "bad", riskTexts("bad")),
+      textsShape("warnings", "warn", [
+        ...noteTexts(offer, "skipped"),
+        ...riskTexts("warn"),
+        ...noteTexts(offer, "warning"),
+      ]),
+      obstacles.length === 0 &&
+        textsShape("notes", "", noteTexts(offer, "remark")),
+      isAsking &&
+        !effects &&
+        el("p", {class: "note"}, say("Asking for the price…")),
+    ];
+  }
+
   const shape = () => [
     el(
       "div",
@@ -317,19 +388,9 @@ export function openReview(
         role: "status",
         "aria-busy": isAsking,
       },
-      textsShape("obstacles", "bad", offer.obstacles),
-      offer.obstacles.length > 0 &&
-        el(
-          "p",
-          {},
-          el("button", {name: "plan", onclick: ask}, say("Plan again")),
-        ),
-      textsShape("warnings", "warn", offer.warnings),
-      isAsking &&
-        !offer.ops &&
-        el("p", {class: "note"}, say("Asking for the price…")),
+      remarksShape(),
     ),
-    offer.ops && offerShape(),
+    offer.effects && offerShape(),
   ];
 
   queueMicrotask(ask);
@@ -339,6 +400,7 @@ export function openReview(
     title: task.title,
     isBusy: signer.isBusy,
     effects: () => offer.effects ?? [],
+    resume: () => language === settings.language || ask(),
     close: () => turn++,
   };
 }

@@ -1,25 +1,31 @@
 // The reasons for which a flight needs the dispatcher. They rest on the server's word.
 import {portName} from "../../common/names.js";
-import {isStopped, stopReason, N_, say, sayWord} from "../../common/words.js";
+import {
+  isParked,
+  isStopped,
+  stopReason,
+  N_,
+  say,
+  sayWord,
+} from "../../common/words.js";
 import {isLive} from "../flight_list.js";
+import {
+  isLanding,
+  isNight,
+  isOnPad,
+  isPlanned,
+  isSamePad,
+  ownLength,
+} from "../legs.js";
 import {DAY, HOUR, clockOf} from "../local.js";
 import {endsTooSoon, tooSoonText} from "../party.js";
 import {isUnready, readinessText} from "../readiness.js";
 import {hitLeg, portsToCall, setbackText} from "../setbacks.js";
 import {speedWarning} from "../speed.js";
 import {canTakeOff} from "../start.js";
-import {
-  isHeld,
-  isOnPad,
-  isPlanned,
-  isSamePad,
-  ownLength,
-  whyUnheld,
-} from "../turnaround.js";
-import {noteText} from "../turnaround_view.js";
-import {isLanding, isNight} from "./plan.js";
 /** @import {Port} from "#openapi" */
 /** @import {Flight, Row} from "../flight_list.js" */
+/** @import {Leg} from "../legs.js" */
 /** @import {Party} from "../party.js" */
 
 /**
@@ -100,7 +106,7 @@ function requestRisk(leg) {
 }
 
 /**
- * @param {Row} leg
+ * @param {Leg} leg
  * @param {Map<string, Port>} ports
  */
 function padRisk(leg, ports) {
@@ -142,12 +148,12 @@ function padRisk(leg, ports) {
 
 /**
  * Check the ports of a flight that begins within an hour, or has begun.
- * @param {Row[]} legs
+ * @param {Leg[]} legs
  * @param {Map<string, Port>} ports
  * @returns {Risk | null}
  */
 function readinessRisk(legs, ports) {
-  /** @param {Row} leg */
+  /** @param {Leg} leg */
   const of = ({port}) => ports.get(port)?.readiness;
   const ahead = legs.filter((leg) => isLive(leg) && !isOnPad(leg));
   const leg =
@@ -238,14 +244,23 @@ function stopRisk(earlier, takeOff, ports) {
   }
 
   if (!isSamePad(landing, takeOff))
-    return bad("elsewhere", noteText("apart_0", landing));
+    return bad(
+      "elsewhere",
+      say(
+        "The aircraft lands at {0}, pad {1}, before this flight: {2}.",
+        portName(landing.port),
+        landing.pad,
+        clockOf(landing.port).span(landing.start, landing.end),
+      ),
+    );
   if (isLate(landing) || (isLive(landing) && landing.start >= takeOff.start))
     return warn("late", say("The aircraft's previous leg is late."));
+  const port = ports.get(landing.port);
   return (
     isLive(landing) &&
-    ports.has(landing.port) &&
-    !isHeld({ports}, landing, takeOff) &&
-    whyUnheld(landing, takeOff.start) !== "parked" &&
+    port &&
+    landing.end + port.before + port.after < takeOff.start &&
+    !isParked(landing) &&
     warn(
       "unheld",
       say(
@@ -267,6 +282,40 @@ const isHeldInVain = (landing, next) =>
   !(next?.movement === "departure" && isSamePad(landing, next));
 
 /**
+ * Check a flight's times against the aircraft's speed, and the end of this device.
+ * @param {Leg[]} legs
+ * @param {Map<string, Port>} ports
+ * @param {Party} party
+ */
+function timeRisks([first, last = first], ports, party) {
+  const tooFast = speedWarning(
+    first.aircraft,
+    ports.get(first.port),
+    ports.get(last.port),
+    last.start - first.start,
+  );
+  return [
+    tooFast && warn("speed", tooFast),
+    endsTooSoon(party, last.end) && warn("ends", tooSoonText(party)),
+  ];
+}
+
+/**
+ * Return the risks of a flight that is not signed yet. Those of its stops are among
+ * the planner's notes.
+ * @param {Leg[]} legs
+ * @param {Map<string, Port>} ports
+ * @param {Party} party
+ * @returns {Risk[]}
+ */
+export const risksAhead = (legs, ports, party) =>
+  [
+    readinessRisk(legs, ports),
+    ...legs.map((leg) => padRisk(leg, ports)),
+    ...timeRisks(legs, ports, party),
+  ].filter((risk) => risk && needsAttention(risk));
+
+/**
  * Return a flight's risks, the worst first.
  * @param {Flight} flight
  * @param {{flights: Flight[], ports: Map<string, Port>, party: Party}} around
@@ -281,14 +330,6 @@ export function risksOf(flight, {flights, ports, party}) {
     at = flights.indexOf(flight);
   const isAhead = isPlanned(first) && first.movement === "departure";
   const next = flights.find((one, i) => i > at && isLive(one.legs[0]))?.legs[0];
-  const tooFast =
-    isAhead &&
-    speedWarning(
-      first.aircraft,
-      ports.get(first.port),
-      ports.get(last.port),
-      last.start - first.start,
-    );
 
   return [
     hit &&
@@ -299,7 +340,7 @@ export function risksOf(flight, {flights, ports, party}) {
     ...legs.filter(isLive).flatMap((leg) => legRisks(leg, ports)),
     isAhead && first.aircraft && stopRisk(flights.slice(0, at), first, ports),
     readinessRisk(legs, ports),
-    tooFast && warn("speed", tooFast),
+    ...(isAhead ? timeRisks(legs, ports, party) : []),
     first.state === "held" &&
       warn(
         "held",
@@ -308,7 +349,6 @@ export function risksOf(flight, {flights, ports, party}) {
           clockOf(first.port).moment(first.until),
         ),
       ),
-    isAhead && endsTooSoon(party, last.end) && warn("ends", tooSoonText(party)),
     isHeldInVain(last, next) &&
       warn(
         "idle-hold",

@@ -1,20 +1,26 @@
 // The task "Next leg": each port that the user names adds a leg from where the
 // aircraft will be. Several aircraft can get their legs before one confirmation.
-import {get, loadPorts} from "../../common/api.js";
+import {loadPorts} from "../../common/api.js";
 import {el} from "../../common/dom.js";
 import {pairs} from "../../common/lists.js";
 import {fullName, learn, portName} from "../../common/names.js";
 import {say} from "../../common/words.js";
 import {MINUTE, clockOf, loadClock} from "../local.js";
+import {askPlanner, emptyOffer} from "../plan/ask.js";
+import {
+  boardRequest,
+  button,
+  createAlternate,
+  editorOf,
+  inputField,
+  portNamed,
+  searchPorts,
+  stopsShape,
+} from "../plan/forms.js";
 import {errorText} from "../signing.js";
 import {travelTime} from "../speed.js";
-import {button, createStops, inputField} from "./forms.js";
-import {planFlights} from "./place.js";
-import {about, emptyPlan} from "./plan.js";
-import {searchTrips} from "./search.js";
-/** @import {Port} from "#openapi" */
+/** @import {PlanWish, Port} from "#openapi" */
 /** @import {Desk} from "../main.js" */
-/** @import {NewFlight} from "./plan.js" */
 /** @import {Task} from "./review.js" */
 
 /**
@@ -27,9 +33,9 @@ import {searchTrips} from "./search.js";
  * @property {string} [rounds] the text of its field, like the next two; null: not valid
  * @property {string} [ground] minutes from a landing to the next take-off
  * @property {string} [travel] minutes of each leg; "": by its distance
+ * @property {string} [alternate] a port for each leg that lands elsewhere
  */
 
-const PORTS_SHOWN = 12;
 const ROUNDS_MAX = 50;
 const GROUND_MINUTES = "15";
 
@@ -45,7 +51,7 @@ const isValid = (trip) =>
 
 /**
  * @param {Trip} trip
- * @returns {Promise<NewFlight[]>}
+ * @returns {Promise<PlanWish[]>}
  */
 async function legsOf(trip) {
   const {aircraft, route, date, time, landed} = trip;
@@ -54,9 +60,12 @@ async function legsOf(trip) {
   );
   const clock = await loadClock(route[0]),
     ground = Number(trip.ground) * MINUTE;
+  const alternate = await portNamed(trip.alternate);
   let departure = time
     ? clock.at(date, time)
-    : Math.max(clock.at(date, "00:00"), Date.now(), landed + ground);
+    : Math.ceil(
+        Math.max(clock.at(date, "00:00"), Date.now(), landed + ground) / MINUTE,
+      ) * MINUTE;
 
   return Array.from({length: (isRound(trip) && Number(trip.rounds)) || 1})
     .flatMap(() => pairs(route))
@@ -64,9 +73,16 @@ async function legsOf(trip) {
       const travel =
         Number(trip.travel) * MINUTE ||
         travelTime(aircraft, ports.get(from), ports.get(to));
-      const leg = {aircraft, from, to, departure, arrival: departure + travel};
-      departure = leg.arrival + ground;
-      return leg;
+      const halves = [
+        {port: from, start: departure},
+        {port: to, start: departure + travel},
+      ];
+      departure += travel + ground;
+      return {
+        aircraft,
+        halves,
+        alternate_port: alternate === to ? "" : alternate,
+      };
     });
 }
 
@@ -86,16 +102,13 @@ function createPicker(add, redraw) {
       .normalize("NFKC")
       .split(/[,>\u3001]/)
       .map((word) => word.trim());
-  /** @param {string} search */
-  const find = async (search) =>
-    (await get("ports", {...(search && {search}), limit: PORTS_SHOWN})).ports;
   /** @param {Error} error */
   const fail = (error) => (problem = errorText(error));
 
   /** @param {string} text */
   async function look(text) {
     [sought, problem] = [text, ""];
-    const ports = await find(wordsOf(text).at(-1));
+    const ports = await searchPorts(wordsOf(text).at(-1));
     ports.forEach((port) => learn("port", port));
     if (sought === text) found = ports;
   }
@@ -108,11 +121,9 @@ function createPicker(add, redraw) {
     const words = wordsOf(field.value)
       .slice(0, picked ? -1 : undefined)
       .filter(Boolean);
-    const ports = await Promise.all(words.map(find));
+    const names = await Promise.all(words.map(portNamed));
     if (words.length > 0 && !field.value) return; // an earlier Enter has taken them
-    const missing = words.find((_, i) => ports[i].length === 0);
-    if (missing) throw new Error(say("No port has the name {0}.", missing));
-    add([...ports.map(([{name}]) => name), picked].filter(Boolean));
+    add([...names, picked].filter(Boolean));
     field.value = "";
     if (sought) await look("");
   }
@@ -172,7 +183,7 @@ function createPicker(add, redraw) {
  * @returns {Task & {open: (trip: Trip) => void}}
  */
 export function tripTask(desk, first, ask, redraw) {
-  const stops = createStops(desk, ask);
+  const request = {...boardRequest("book"), searches: true};
   /** @type {Trip} */
   let trip = {...first, ground: GROUND_MINUTES, rounds: "1", travel: ""};
   const trips = new Map([[trip.aircraft, trip]]);
@@ -185,10 +196,15 @@ export function tripTask(desk, first, ask, redraw) {
   /** @param {string[]} names */
   const add = (names) => edit({route: [...trip.route, ...names]});
   const pickerShape = createPicker(add, redraw);
+  const alternateShape = createAlternate(
+    "trip-alternates",
+    (alternate) => edit({alternate}),
+    redraw,
+  );
 
   async function plan() {
     const own = [...trips.values()].filter(({route}) => route.length > 1);
-    const obstacles = own
+    const mistakes = own
       .filter((one) => !isValid(one))
       .map(({aircraft}) =>
         say(
@@ -197,35 +213,16 @@ export function tripTask(desk, first, ask, redraw) {
           ROUNDS_MAX,
         ),
       );
-    if (obstacles.length > 0) return {...emptyPlan(), obstacles};
+    if (mistakes.length > 0 || own.length === 0) return emptyOffer(...mistakes);
 
-    const wanted = await Promise.all(own.map(legsOf));
-    const setting = await stops.settingFor(wanted.flat());
-    const found = searchTrips(wanted, setting);
-    // Without free times, the wished ones show what is in the way.
-    const made = planFlights(
-      found.flatMap((legs, i) => legs ?? wanted[i]),
-      setting,
+    const flights = (await Promise.all(own.map(legsOf))).flat();
+    const offer = await askPlanner(desk, {...request, flights});
+    // The soonest time cannot be later than wished.
+    const notes = offer.notes.filter(
+      ({word, subject}) =>
+        word !== "later" || trips.get(subject?.aircraft)?.time,
     );
-
-    found.forEach((legs, i) => {
-      const shift =
-        own[i].time || !legs ? 0 : legs[0].departure - wanted[i][0].departure;
-      const late = legs?.find(
-        (leg, j) => leg.departure > wanted[i][j].departure + shift,
-      );
-      if (late)
-        made.warnings.unshift(
-          about(
-            {...late, port: late.from, start: late.departure},
-            say(
-              "This is later than you asked for. It is the earliest time with free " +
-                "pads.",
-            ),
-          ),
-        );
-    });
-    return made;
+    return {...offer, notes};
   }
 
   /**
@@ -286,11 +283,11 @@ export function tripTask(desk, first, ask, redraw) {
       numberField("travel", say("Flight, min"), 1440),
       numberField("ground", say("Turnaround, min"), 1440),
       isRound(trip) && numberField("rounds", say("Rounds"), ROUNDS_MAX),
+      alternateShape(trip.alternate ?? ""),
     );
 
   return {
     title: () => say("Next legs of {0}", trip.aircraft),
-    label: () => say("Sign and book"),
     plan,
     open(next) {
       const {ground, rounds, date, time} = trip;
@@ -312,7 +309,7 @@ export function tripTask(desk, first, ask, redraw) {
       ),
       routeShape(),
       trip.route.length > 0 && timesShape(),
-      stops.shape(shown),
+      stopsShape(request, editorOf(request, ask), shown),
     ],
   };
 }

@@ -1,0 +1,485 @@
+// The tasks that change booked flights: delay, move, shorten, cancel, give to another
+// aircraft, and confirm. review.js explains a task.
+import {loadPorts} from "../../common/api.js";
+import {el} from "../../common/dom.js";
+import {groupBy} from "../../common/lists.js";
+import {portName} from "../../common/names.js";
+import {say, settings} from "../../common/words.js";
+import {flightList, isLive} from "../flight_list.js";
+import {isPlanned} from "../legs.js";
+import {HOUR, MINUTE, clockOf, length} from "../local.js";
+import {askPlanner, emptyOffer, sumCosts} from "../plan/ask.js";
+import {
+  boardRequest,
+  button,
+  carriedShape,
+  editorOf,
+  inputField,
+  scopeShape,
+  seriesShape,
+  stopsShape,
+} from "../plan/forms.js";
+import {about, freePadShape} from "../plan/words.js";
+import {routeOf} from "../setbacks.js";
+import {OPS_MAX, hex, openOperation, operation, unhex} from "../wire.js";
+/** @import {Port} from "#openapi" */
+/** @import {Flight, Row} from "../flight_list.js" */
+/** @import {Desk} from "../main.js" */
+/** @import {Offer} from "../plan/ask.js" */
+/** @import {Request} from "../plan/check.js" */
+/** @import {Edit} from "../plan/forms.js" */
+/** @import {Task} from "./review.js" */
+
+const DELAY_MS_MAX = 12 * HOUR;
+const SPARES_SHOWN = 12;
+
+/** @param {Flight} flight */
+const timeOf = ({legs: [{port, start}]}) => clockOf(port).time(start);
+
+/** @param {string} text */
+const hintShape = (text) => el("p", {key: "hint", class: "note"}, text);
+
+// ---- other times ----
+
+/**
+ * Return a function like askPlanner that moves no flight which has moved since this
+ * call. A colleague may have entered the same delay, also from another flight.
+ * @param {Desk} desk
+ * @returns {(request: Request) => Promise<Offer>}
+ */
+function createMover(desk) {
+  /** @param {Flight[]} flights */
+  const byId = (flights) =>
+    new Map(
+      flights.flatMap(({legs}) => legs).map((row) => [row.reservation, row]),
+    );
+  const opened = byId(flightList(desk).flights);
+
+  return async (request) => {
+    const offer = await askPlanner(desk, request),
+      present = byId(offer.seen);
+    const shifted = offer.ops
+      .flat()
+      .map(openOperation)
+      .filter(
+        ({name, fields}) =>
+          name === "amend" &&
+          fields.start !== present.get(hex(fields.reservation)).start,
+      )
+      .map(({fields}) => hex(fields.reservation));
+    const moved = [request.selected[0].reservation, ...shifted]
+      .map((id) => present.get(id))
+      .find(
+        (row) =>
+          row && row.start !== (opened.get(row.reservation) ?? row).start,
+      );
+    if (!moved) return offer;
+
+    const text = say(
+      "This flight was moved to {0} meanwhile. To delay it further, close this form, and begin again.",
+      clockOf(moved.port).time(moved.start),
+    );
+    return emptyOffer(about(opened.get(moved.reservation), text));
+  };
+}
+
+/**
+ * @param {Desk} desk
+ * @param {Flight} flight
+ * @param {number} ms
+ * @param {() => void} ask
+ * @returns {Task & {add: (ms: number) => void}}
+ */
+export function delayTask(desk, flight, ms, ask) {
+  const request = {...boardRequest("delay", flight, "day"), by_ms: ms},
+    edit = editorOf(request, ask),
+    move = createMover(desk);
+  const most = DELAY_MS_MAX / MINUTE;
+  /** @param {Offer} offer */
+  const meetsOwn = ({notes}) =>
+    notes.some(
+      ({word, other}) =>
+        word === "slot_taken" && flightList(desk).rowOf(other?.reservation),
+    );
+
+  return {
+    title: () => say("Delay from {0}", timeOf(flight)),
+    request,
+    plan: async () =>
+      request.by_ms && Math.abs(request.by_ms) <= DELAY_MS_MAX
+        ? move(request)
+        : emptyOffer(
+            say(
+              "Enter whole minutes, up to {0}. With a minus, the flights go earlier.",
+              most,
+            ),
+          ),
+    add: (more) => edit({by_ms: request.by_ms + more}),
+    fields: (offer) => [
+      scopeShape(request, edit),
+      seriesShape(request, edit),
+      inputField(
+        say("Minutes"),
+        {
+          name: "minutes",
+          type: "number",
+          min: -most,
+          max: most,
+          value: request.by_ms / MINUTE || "",
+        },
+        (minutes) => edit({by_ms: Number(minutes) * MINUTE}),
+      ),
+      stopsShape(request, edit, offer),
+      request.scope !== "fleet" &&
+        meetsOwn(offer) &&
+        hintShape(
+          say("If your own aircraft are in the way, delay the whole fleet."),
+        ),
+      Boolean(offer.better_ms) &&
+        button(
+          "better",
+          say(
+            "The pads are free with {0}: take that",
+            (offer.better_ms < 0 ? "−" : "+") +
+              length(Math.abs(offer.better_ms)),
+          ),
+          () => edit({by_ms: offer.better_ms}),
+        ),
+    ],
+  };
+}
+
+/**
+ * Return the fields for a reservation's new start, and a function that sets them.
+ * When summer time ends, a clock shows an hour twice. So the request has the shift
+ * itself, which is read from the fields only when the user changes them.
+ * @param {Row} row
+ * @param {Edit} edit
+ */
+function createStart({port, start}, edit) {
+  /** @param {number} ms */
+  const faceAt = (ms) => ({
+    date: clockOf(port).date(ms),
+    time: clockOf(port).time(ms),
+  });
+  /** @type {ReturnType<typeof faceAt> | null} */
+  let face = null;
+
+  /**
+   * @param {"date" | "time"} name
+   * @param {string} label
+   */
+  const field = (name, label) =>
+    inputField(
+      label,
+      {
+        name,
+        type: name,
+        step: start % MINUTE ? "any" : null,
+        value: (face ?? faceAt(start))[name],
+      },
+      (text) => {
+        const old = faceAt(start);
+        const {date, time} = (face = {...old, ...face, [name]: text ?? ""});
+        const isOld = date === old.date && time === old.time;
+        edit({by_ms: isOld ? 0 : clockOf(port).at(date, time) - start});
+      },
+    );
+
+  return {
+    shape: () => [
+      field("date", say("Day")),
+      field(
+        "time",
+        say("Start at {0} ({1})", portName(port), clockOf(port).zone(start)),
+      ),
+    ],
+    /** @param {number} by_ms */
+    shift(by_ms) {
+      face = faceAt(start + by_ms);
+      edit({by_ms});
+    },
+  };
+}
+
+/**
+ * @param {Row[]} legs
+ * @param {Port[]} ports without them, only the present pads can be chosen
+ * @param {Request} request
+ * @param {Edit} edit
+ */
+const padFields = (legs, ports, {pads}, edit) =>
+  legs.map((leg, i) =>
+    el(
+      "label",
+      {key: i, class: "field"},
+      el("span", {}, say("Pad at {0}", portName(leg.port))),
+      el(
+        "select",
+        {
+          name: "pad" + i,
+          "data-value": pads[i] || leg.pad,
+          onchange: ({target}) =>
+            edit({
+              pads: pads.map((old, j) => (i === j ? target.value : old)),
+              changes_pads: false,
+            }),
+        },
+        (
+          ports.find(({name}) => name === leg.port)?.pads ?? [{name: leg.pad}]
+        ).map(({name}) => el("option", {key: name}, name)),
+      ),
+    ),
+  );
+
+/** @type {(desk: Desk, flight: Flight, ask: () => void) => Task} */
+function moveTask(desk, flight, ask) {
+  const legs = flight.legs.filter(isLive),
+    [first] = legs;
+  /** @type {Request} */
+  const request = {
+    action: flight.legs.every(isPlanned) ? "delay" : "amend",
+    selected: [{reservation: first.reservation}],
+    by_ms: 0,
+    pads: legs.map(() => ""),
+  };
+  const edit = editorOf(request, ask),
+    start = createStart(first, edit),
+    move = createMover(desk);
+  /** @type {Port[]} */
+  let ports = [];
+
+  // Without a change, a plan can still hold a stop that is not held.
+  async function plan() {
+    if (ports.length === 0) ports = await loadPorts(legs.map(({port}) => port));
+    if (Number.isNaN(request.by_ms)) return emptyOffer();
+    const offer = await move(
+      request.is_series ? {...request, pads: []} : request,
+    );
+    const isAsked = request.by_ms || request.pads.some(Boolean);
+    return isAsked || offer.ops.length > 0
+      ? offer
+      : {...emptyOffer(), has_night: offer.has_night};
+  }
+
+  return {
+    title: () => say("Move {0}", routeOf(flight.legs)),
+    request,
+    plan,
+    fields: (offer) => [
+      el(
+        "div",
+        {class: "row"},
+        start.shape(),
+        !request.is_series && padFields(legs, ports, request, edit),
+      ),
+      first.aircraft &&
+        request.action === "delay" && [
+          seriesShape(request, edit),
+          carriedShape(Boolean(request.is_carried), (is_carried) =>
+            edit({is_carried}),
+          ),
+          stopsShape(request, edit, {...offer, has_jump: false}),
+        ],
+      !offer.request &&
+        hintShape(
+          say("Choose another time or pad. A landing moves with its take-off."),
+        ),
+      freePadShape(offer.notes, ({subject, free_pad}) =>
+        edit({
+          changes_pads: true,
+          pads: request.pads.map((pad, i) =>
+            legs[i].port === subject.port ? free_pad : pad,
+          ),
+        }),
+      ),
+      Boolean(offer.better_ms) &&
+        button(
+          "better",
+          say(
+            "Take the next free time: {0}",
+            clockOf(first.port).moment(first.start + offer.better_ms),
+          ),
+          () => start.shift(offer.better_ms),
+        ),
+    ],
+  };
+}
+
+/** @type {(desk: Desk, flight: Flight, ask: () => void) => Task} */
+function shortenTask(desk, flight, ask) {
+  const legs = () =>
+    (flightList(desk).flightOf(flight.id) ?? flight).legs.filter(isLive);
+  /** @type {Record<string, string>} */
+  const minutes = {}; // by reservation: the user's input
+  const edit = editorOf(minutes, ask);
+  /** @param {Row} leg */
+  const wanted = (leg) => Math.round(Number(minutes[leg.reservation]) * MINUTE);
+
+  // A request has one length. The two halves do not depend on each other.
+  async function plan() {
+    const offers = await Promise.all(
+      legs()
+        .filter((leg) => wanted(leg) > 0 && wanted(leg) < leg.end - leg.start)
+        .map((leg) =>
+          askPlanner(desk, {
+            action: "amend",
+            selected: [{reservation: leg.reservation}],
+            length_ms: wanted(leg),
+          }),
+        ),
+    );
+    if (offers.length === 0) return emptyOffer();
+    return (
+      offers.find(({ops}) => ops.length === 0) ?? {
+        ...offers.at(-1),
+        ops: [offers.flatMap(({ops}) => ops.flat())],
+        cost: sumCosts(offers.flatMap(({cost}) => cost)),
+      }
+    );
+  }
+
+  /**
+   * @param {Row} leg
+   * @param {number} i
+   */
+  const field = ({reservation, port, start, end}, i) =>
+    inputField(
+      say("Minutes at {0} (now {1})", portName(port), length(end - start)),
+      {
+        name: "minutes" + i,
+        type: "number",
+        min: 0,
+        step: "any",
+        value: minutes[reservation] ?? (end - start) / MINUTE,
+      },
+      (text) => edit({[reservation]: text ?? ""}),
+    );
+
+  return {
+    title: () => say("Shorten {0}", routeOf(flight.legs)),
+    plan,
+    fields: (offer) => [
+      el("div", {class: "row"}, legs().map(field)),
+      !offer.request && hintShape(say("Enter fewer minutes.")),
+    ],
+  };
+}
+
+// ---- cancel, reassign, confirm ----
+
+/** @type {(desk: Desk, flight: Flight, ask: () => void) => Task} */
+function cancelTask(desk, flight, ask) {
+  const {reservation, aircraft} = flight.legs.find(isLive);
+  /** @type {Request} */
+  const request = {
+    action: "cancel",
+    selected: [{reservation}],
+    scope: "flight",
+  };
+  const edit = editorOf(request, ask);
+  return {
+    title: () =>
+      request.scope === "flight"
+        ? say("Cancel {0}", routeOf(flight.legs))
+        : say("Cancel from {0}", timeOf(flight)),
+    request,
+    plan: () => askPlanner(desk, request),
+    fields: () =>
+      aircraft && [scopeShape(request, edit), seriesShape(request, edit)],
+  };
+}
+
+/**
+ * @param {Desk} desk
+ * @param {Flight} flight
+ * @param {string[]} fleet
+ * @param {() => void} ask
+ * @returns {Task}
+ */
+export function reassignTask(desk, flight, fleet, ask) {
+  const request = {...boardRequest("reassign", flight, "day"), aircraft: ""},
+    edit = editorOf(request, ask);
+  const [{aircraft: old}] = flight.legs;
+  /** @param {string} aircraft */
+  const workOf = (aircraft) =>
+    flightList(desk)
+      .ofAircraft(aircraft)
+      .filter(({legs}) => isLive(legs[0])).length;
+  const spares = fleet
+    .filter((one) => one !== old)
+    .sort((a, b) => workOf(a) - workOf(b))
+    .slice(0, SPARES_SHOWN);
+
+  async function plan() {
+    if (!request.aircraft) return emptyOffer();
+    const verifier = await desk.ledger.verifier();
+    const aircraft = verifier.aircraftId(request.aircraft, settings.language);
+    return askPlanner(desk, {...request, aircraft});
+  }
+
+  return {
+    title: () => say("Replace {0} from {1}", old, timeOf(flight)),
+    request,
+    plan,
+    fields: (offer) => [
+      scopeShape(request, edit),
+      seriesShape(request, edit),
+      inputField(
+        say("Which aircraft takes over?"),
+        {
+          name: "spare",
+          autocomplete: "off",
+          spellcheck: "false",
+          value: request.aircraft,
+        },
+        (text) => edit({aircraft: text.trim()}),
+      ),
+      el(
+        "div",
+        {class: "choice"},
+        spares.map((aircraft) =>
+          button("spare-" + aircraft, aircraft, () => edit({aircraft}), {
+            "aria-pressed": aircraft === request.aircraft,
+          }),
+        ),
+      ),
+      stopsShape(request, edit, offer),
+    ],
+  };
+}
+
+/**
+ * Confirm a held flight, or all of them. That changes no slot, so it needs no planner.
+ * @param {Desk} desk
+ * @param {Flight} [flight]
+ * @returns {Task}
+ */
+export const confirmTask = (desk, flight) => ({
+  title: () =>
+    flight ? say("Confirm {0}", routeOf(flight.legs)) : say("Confirm all"),
+  fields: () => null,
+  async plan() {
+    const seen = await flightList(desk).loaded();
+    const ops = seen
+      .filter(({id}) => !flight || id === flight.id)
+      .map(({legs}) => legs.find(({state}) => state === "held"))
+      .filter(Boolean)
+      .map(({reservation, version}) =>
+        operation("confirm", {reservation: unhex(reservation), version}),
+      );
+    const txs = groupBy(ops, (op) => Math.floor(ops.indexOf(op) / OPS_MAX));
+    return {...emptyOffer(), seen, ops: [...txs.values()]};
+  },
+});
+
+/**
+ * The tasks that appear in a flight's card, by the name of their button.
+ * @type {Record<string, (desk: Desk, flight: Flight, ask: () => void) => Task>}
+ */
+export const CARD_TASKS = {
+  move: moveTask,
+  shorten: shortenTask,
+  cancel: cancelTask,
+  confirm: confirmTask,
+};

@@ -1,0 +1,202 @@
+// Ask the server's planner for the transactions of a request, and check them.
+import {failure, loadPorts, post} from "../../common/api.js";
+import {groupBy} from "../../common/lists.js";
+import {N_, say, sayWord, settings} from "../../common/words.js";
+import {risksAhead} from "../board/risks.js";
+import {flightList, isLive} from "../flight_list.js";
+import {isNight} from "../legs.js";
+import {clockOf, loadClock} from "../local.js";
+import {causeOf} from "../signing.js";
+import {hex, openOperation, openReceipt, unhex} from "../wire.js";
+import {excessOf} from "./check.js";
+/** @import {Plan} from "#openapi" */
+/** @import {Op} from "../../javascript/codec.mjs" */
+/** @import {Risk} from "../board/risks.js" */
+/** @import {Flight} from "../flight_list.js" */
+/** @import {Leg} from "../legs.js" */
+/** @import {Desk} from "../main.js" */
+/** @import {EncodedOp, OpDetails, Receipt} from "../wire.js" */
+/** @import {Known, Request} from "./check.js" */
+
+/**
+ * The ledger's reason against a transaction.
+ * @typedef {object} Refusal
+ * @property {string} code
+ * @property {Op} [op]
+ * @property {Partial<Leg>} [leg] the window that the operation asks for
+ * @property {OpDetails | null} [details]
+ */
+
+/**
+ * A plan with its request. `ops` has the checked operations of each transaction, and
+ * is empty unless they may be signed. `seen`: the flights at the time of the check.
+ * @typedef {Partial<Plan> & {request?: Request, ops: EncodedOp[][], seen?: Flight[],
+ *   refused?: Refusal | null, risks: (Risk & {leg: Leg})[], mistakes?: string[]}} Offer
+ */
+
+const PLAN_MS = 30000; // a large plan can wait for its client's turn
+
+const EXCESSES = {
+  operation: N_("It has another kind of operation."),
+  flight: N_("It changes a flight that you have not selected."),
+  aircraft: N_("It gives a flight to another aircraft."),
+  time: N_("It moves a slot to another time."),
+  pad: N_("It moves a slot to another pad."),
+  booking: N_("It books another flight."),
+  loss: N_("It could lose, split or double a flight."),
+  length: N_("It changes the length of a slot."),
+  price: N_("Its price limits are higher than its price."),
+};
+
+/**
+ * @param {...string} mistakes of the form
+ * @returns {Offer}
+ */
+export const emptyOffer = (...mistakes) => ({
+  ops: [],
+  flights: [],
+  notes: [],
+  cost: [],
+  risks: [],
+  mistakes,
+});
+
+/**
+ * Return one sum for each currency.
+ * @param {Plan["cost"]} costs
+ * @returns {Plan["cost"]}
+ */
+export const sumCosts = (costs) =>
+  [...groupBy(costs, ({currency}) => currency)].map(([currency, own]) => ({
+    currency,
+    more: own.reduce((sum, {more}) => sum + more, 0),
+    fees: own.reduce((sum, {fees}) => sum + fees, 0),
+  }));
+
+/**
+ * @param {Flight[]} flights
+ * @returns {Known}
+ */
+export const knownOf = (flights) => ({flights, isLive, clockOf, isNight});
+
+/**
+ * Return the refusal in a transaction's receipt, or null.
+ * @param {Desk} desk
+ * @param {EncodedOp[]} ops
+ * @param {Receipt} receipt
+ * @returns {Refusal | null}
+ */
+export function refusalOf(desk, ops, receipt) {
+  const code = causeOf(receipt),
+    at = receipt.ops.findIndex((op) => op.code === code);
+  if (!code || !ops[at]) return code ? {code} : null;
+
+  const op = openOperation(ops[at]),
+    {reservation, version} = op.fields;
+  const row = reservation && flightList(desk).rowOf(hex(reservation));
+  const {aircraft, port, pad, start, end} = {...row, ...op.fields};
+  // A row can be outdated, but the ledger checks the version before the state.
+  const state = row && row.version === version ? row.state : undefined;
+  return {
+    code,
+    op,
+    leg: port && {aircraft, port, pad, start, end, state},
+    details: receipt.ops[at].details,
+  };
+}
+
+/**
+ * Return the risks that the board would show for the plan's flights, each text once.
+ * @param {Desk} desk
+ * @param {Plan} plan
+ */
+async function findRisks(desk, {flights}) {
+  const planned = flights
+    .filter(
+      ({status, after}) =>
+        ["new", "changed"].includes(status) && after.some(Boolean),
+    )
+    .map(({after}) => after.filter(Boolean));
+  const found = await loadPorts(planned.flat().map(({port}) => port));
+  const ports = new Map(found.map((port) => [port.name, port]));
+  return planned
+    .flatMap((legs) =>
+      risksAhead(legs, ports, desk.party).map((risk) => ({
+        ...risk,
+        leg: legs[0],
+      })),
+    )
+    .filter(
+      (risk, i, all) => all.findIndex(({text}) => text === risk.text) === i,
+    );
+}
+
+/**
+ * @param {Desk} desk
+ * @param {Request} request
+ * @returns {Promise<Offer>}
+ */
+async function loadOffer(desk, request) {
+  const seen = await flightList(desk).loaded();
+  const body = JSON.stringify({...request, wallet: desk.party.key.hex});
+  const plan = await post(
+    `plan?lang=${settings.language}`,
+    new TextEncoder().encode(body),
+    PLAN_MS,
+  );
+  const ops = plan.transactions.map(({steps}) =>
+    steps.map(({kind, body}) => ({kind, body: unhex(body)})),
+  );
+
+  // An unknown port has no clock, and a note says so.
+  const ports = plan.flights.flatMap(({wish}) =>
+    wish.halves.map(({port}) => port),
+  );
+  const [risks] = await Promise.all([
+    plan.is_ready ? findRisks(desk, plan) : [],
+    Promise.allSettled([...new Set(ports)].map(loadClock)),
+  ]);
+  const {refusal} = plan;
+  const refused =
+    refusal &&
+    refusalOf(
+      desk,
+      ops[refusal.transaction],
+      openReceipt(unhex(refusal.receipt)),
+    );
+  return {
+    ...plan,
+    mistakes: [],
+    request,
+    seen,
+    risks,
+    refused,
+    ops: plan.is_ready ? ops : [],
+  };
+}
+
+/**
+ * Return the offer for a request. Throw if its plan does more than that.
+ * @param {Desk} desk
+ * @param {Request} form it can change while the answer is on its way
+ * @returns {Promise<Offer>}
+ */
+export async function askPlanner(desk, form) {
+  const request = {...form};
+  for (let isLast = false; ; isLast = true) {
+    const offer = await loadOffer(desk, request);
+    const txs = offer.ops.map((ops) => ops.map(openOperation));
+    const excess =
+      txs.length > 0 && excessOf(request, txs, offer.cost, knownOf(offer.seen));
+    if (!excess) return offer;
+    if (isLast)
+      throw failure(
+        "excess",
+        say(
+          "The server's plan does more than you asked for, so the desk does not sign it. {0} If this happens again, tell the server's administrator.",
+          sayWord(EXCESSES, excess),
+        ),
+      );
+    await flightList(desk).refresh(); // an honest server can be a block ahead of the page
+  }
+}
