@@ -270,6 +270,28 @@ TEST(contents)
 	assert_int_equal(contents.block.header.height, 7);
 }
 
+TEST(a_reassigned_reservation_names_the_spare)
+{
+	static struct tx_builder builder;
+	struct op_reassign op = {reservation_of(1), 1, view_text("JA003P")};
+	struct detail_granted detail = {.port = view_text("east"),
+		.pad = view_text("b"),
+		.state = RESERVATION_CONFIRMED};
+	uint8_t details[DETAIL_GRANTED_BYTES_MAX];
+	size_t size = detail_granted_encode(details, sizeof(details), &detail);
+	struct op_receipt receipt = {
+		.reservation = view_of(&op.reservation, ID_SIZE),
+		.details = view_of(details, size),
+	};
+
+	start_tx(&builder, ALICE, 1, T0 + MINUTE, 0);
+	add_encoded_op(&builder, OP_REASSIGN,
+		op_reassign_encode(builder.bodies[0], 512, &op));
+	add(&builder, &receipt, 0);
+	close_block(2);
+	assert_true(view_equal(open_made(1).aircraft, op.aircraft));
+}
+
 /* A file with 16 signatures, from a block with 80 transactions, fits into one
  * QR code. */
 TEST(fits_one_qr_code)
