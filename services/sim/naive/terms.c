@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "aircraft.h"
 #include "bill.h"
 #include "decide.h"
 #include "fees.h"
@@ -146,6 +147,14 @@ enum refusal naive_agree(struct naive *naive, struct naive_entry *entry,
 	return REFUSAL_GRANTED;
 }
 
+static bool is_official(struct naive *naive, const char *aircraft)
+{
+	const struct naive_registration *own =
+		naive_registration(naive, aircraft);
+
+	return own != NULL && own->mass != 0 && own->by_authority;
+}
+
 enum refusal naive_price_spare(struct naive *naive, struct naive_entry entry,
 	const char old[33], const struct naive_rate *agreed)
 {
@@ -156,7 +165,12 @@ enum refusal naive_price_spare(struct naive *naive, struct naive_entry entry,
 		entry.end = entry.start + agreed->minutes * MINUTE;
 	if (make_rate(naive, &entry, any, &spare) == REFUSAL_PORT_RULE)
 		return REFUSAL_PORT_RULE;
+
+	bool is_self_described =
+		is_official(naive, entry.aircraft) && !is_official(naive, old);
 	memcpy(entry.aircraft, old, sizeof(entry.aircraft));
+	if (is_self_described)
+		entry.aircraft[0] = '\0';
 	make_rate(naive, &entry, any, &former);
 
 	bool is_covered =

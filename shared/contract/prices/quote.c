@@ -73,6 +73,30 @@ enum refusal deal_refuse_unknown(struct op_context *context,
 	return code;
 }
 
+static bool is_described_by_authority(
+	const struct state *state, struct view aircraft)
+{
+	struct record_description description;
+
+	return state_aircraft_description(state, aircraft, &description) &&
+	       description.by_authority;
+}
+
+/* Return the old aircraft, or none if the authority has described only the
+ * spare. An operator could book for a light aircraft, and then describe it as
+ * heavy. Without an aircraft, a price that reads class or mass has no value. */
+static struct view comparable_aircraft(
+	const struct state *state, const struct booking_request *request)
+{
+	struct view old = reservation_aircraft(
+		state, reservation_at(state, request->self));
+
+	if (is_described_by_authority(state, request->aircraft) &&
+		!is_described_by_authority(state, old))
+		return view_of(NULL, 0);
+	return old;
+}
+
 enum refusal deal_check_aircraft(struct op_context *context,
 	const struct booking_request *request, const struct record_rate *agreed)
 {
@@ -93,8 +117,7 @@ enum refusal deal_check_aircraft(struct op_context *context,
 		!rate_is_dearer(rate, agreed))
 		return REFUSAL_GRANTED;
 
-	priced.aircraft = reservation_aircraft(
-		state, reservation_at(state, request->self));
+	priced.aircraft = comparable_aircraft(state, request);
 	(void)rate_make(state, &priced, context->now, &old, &count);
 	if (!rate_is_dearer(rate, &old))
 		return REFUSAL_GRANTED;
