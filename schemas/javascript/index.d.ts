@@ -271,7 +271,7 @@ export class Client {
   /**
    * Ask the port for a clearance to take off or land. The request stays open until the port answers: see requestStatus() and abort().
    * A port answers a request to take off only for 2 minutes, so ask again while you wait.
-   * With `now`, an aircraft that has landed on the pad leaves before its window. `aircraft` is for a reservation without one.
+   * With `now`, an aircraft that has landed on the pad leaves before its window. `aircraft` is needed if the reservation has none, or was reassigned.
    * It expires after 10 s, and is then sent again for a minute if the evaluator shows a landing. Give `validMs` only for a landing.
    */
   requestClearance(

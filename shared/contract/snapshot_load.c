@@ -369,6 +369,7 @@ static enum err add_reservation(
 		.asked = (time_ms)record->asked,
 		.tier = (uint8_t)record->tier,
 		.flags = (uint8_t)record->flags,
+		.is_reassigned = (record->flags & RECORD_REASSIGNED) != 0,
 	};
 	struct window where;
 

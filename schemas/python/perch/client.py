@@ -219,7 +219,8 @@ class Client:
         open until the port answers: see request_status() and abort(). A port answers
         a request to take off only for 2 minutes, so ask again while you wait. With `now`,
         an aircraft that has landed on the pad leaves before its window. `aircraft`
-        is for a reservation without one. It expires after 10 s, and is then sent
+        is needed if the reservation has none, or was reassigned.
+        It expires after 10 s, and is then sent
         again for a minute if the evaluator shows a landing. Give another `valid`
         (see submit) only for a landing. A request to land is also repeated if
         another device has used a later nonce."""

@@ -34,8 +34,8 @@ static bool request(struct demo_fleet *fleet, const struct perch_reservation *r)
 
 	perch_tx_start(&tx, PERCH_ALL);
 	tx.valid_until = perch_now() + PERCH_REQUEST_VALID_MS;
-	return perch_tx_request_clearance(&tx, &r->id, r->nonce + 1, NULL) ==
-		       PERCH_OK &&
+	return perch_tx_request_clearance(
+		       &tx, &r->id, r->nonce + 1, r->aircraft) == PERCH_OK &&
 	       send_checked(fleet, &tx);
 }
 

@@ -88,13 +88,15 @@ static enum refusal apply_request_clearance(
 		return REFUSAL_NONCE;
 	}
 	if (self->aircraft[0] != '\0') {
-		if (op.aircraft.size > 0 && !has_aircraft(self, op.aircraft))
-			return REFUSAL_AIRCRAFT;
 		/* An aircraft that may be in the air has to land. */
-		if (!self->airborne &&
-			(self->until == 0 || self->movement != 2) &&
-			!naive_has_aircraft(
-				naive, self->aircraft, &self->owner))
+		bool is_down = !self->airborne &&
+			       (self->until == 0 || self->movement != 2);
+
+		if ((op.aircraft.size > 0 || (self->reassigned && is_down)) &&
+			!has_aircraft(self, op.aircraft))
+			return REFUSAL_AIRCRAFT;
+		if (is_down && !naive_has_aircraft(
+				       naive, self->aircraft, &self->owner))
 			return REFUSAL_AIRCRAFT_TAKEN;
 	} else {
 		struct naive_entry *half = naive_pair(naive, self);

@@ -33,7 +33,7 @@ struct naive_window {
 struct naive_entry {
 	struct id id, pair;
 	bool paired, airborne, on_pad, disputed;
-	bool presumed, delayed, stranded, unreported, spared;
+	bool presumed, delayed, stranded, unreported, spared, reassigned;
 	size_t port, pad;
 	time_ms start, end, until, asked;
 	struct key owner;

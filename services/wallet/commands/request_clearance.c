@@ -17,7 +17,7 @@ enum { LOOKUP_MS = 3000 }; /* a silent evaluator delays a request so long */
 static const struct setting own[] = {
 	{"aircraft", "SERIAL",
 		"serial number of the aircraft; needed if the reservation has "
-		"none, but refused for a pair"},
+		"none, or was reassigned"},
 	{"now", NULL,
 		"take off before the window: move the flight forward to now, "
 		"if the aircraft has landed on this pad"},

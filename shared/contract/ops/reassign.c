@@ -81,6 +81,7 @@ static enum refusal take_over(
 	terms_note_void(state, index);
 
 	struct reservation *self = reservation_begin_edit(state, index);
+	self->is_reassigned = true;
 	self->asked = 0;
 	if (self->state == RESERVATION_CONFIRMED)
 		self->until = 0;

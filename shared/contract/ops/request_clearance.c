@@ -47,6 +47,13 @@ static void name_aircraft(
 	mark_reservation(state, reservation_at(state, half));
 }
 
+/* After `reassign`, a request without a name may be for the old aircraft, and
+ * would start the spare while people put it on the pad. */
+static bool needs_name(const struct reservation *self)
+{
+	return self->is_reassigned && !flight_may_be_in_air(self);
+}
+
 /* Check the aircraft that the request names. It must be the reservation's own
  * or, if that has none, an aircraft that is not reserved elsewhere at that
  * time. It must belong to the operator, unless it may be in the air. */
@@ -57,7 +64,8 @@ static enum refusal check_aircraft(const struct state *state, uint32_t index,
 	struct view own = reservation_aircraft(state, self);
 
 	if (own.size > 0) {
-		if (aircraft.size > 0 && !view_equal(aircraft, own))
+		if ((aircraft.size > 0 || needs_name(self)) &&
+			!view_equal(aircraft, own))
 			return REFUSAL_AIRCRAFT;
 		if (!flight_may_be_in_air(self) &&
 			!aircraft_is_usable(state, own, self->party))

@@ -72,6 +72,8 @@ struct reservation {
 	bool paired : 1;
 	bool is_private : 1; /* state->commitments has one for it */
 	bool has_terms : 1;  /* state->terms has them */
+	/* RECORD_REASSIGNED. Unlike the bits of `flags`, it is never reset. */
+	bool is_reassigned : 1;
 
 	struct id pair; /* the flight's other reservation, if paired */
 	uint64_t height;

@@ -37,7 +37,8 @@ void record_of_reservation(const struct state *state,
 		.nonce = reservation->nonce,
 		.asked = (uint64_t)reservation->asked,
 		.tier = reservation->tier,
-		.flags = reservation->flags,
+		.flags = reservation->flags |
+			 (reservation->is_reassigned ? RECORD_REASSIGNED : 0u),
 		.commitment = reservation_commitment(state, reservation),
 	};
 	if (reservation->has_terms) {

@@ -37,9 +37,9 @@ TEST(all_conditions_must_hold)
 TEST(an_empty_fact_differs_from_an_unknown_fact)
 {
 	assert_true(has(REFUSAL_AIRCRAFT, "op=request_clearance\naircraft=\n",
-		"neither"));
+		"changed"));
 	assert_false(
-		has(REFUSAL_AIRCRAFT, "op=request_clearance\n", "neither"));
+		has(REFUSAL_AIRCRAFT, "op=request_clearance\n", "changed"));
 }
 
 TEST(a_value_is_copied_as_it_is_or_left_out)

@@ -196,7 +196,11 @@ static void leaves_early(void)
 
 static void asks(void)
 {
-	GRANT(request_clearance(ALICE, event.id, (uint64_t)f->now));
+	struct op_request_clearance op = {
+		*event.id, (uint64_t)f->now, view_text(aircraft)};
+
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
+	GRANT(submit_op());
 }
 
 static void is_cleared(void)

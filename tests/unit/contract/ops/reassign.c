@@ -119,6 +119,27 @@ TEST(reassign_refuses_a_dearer_aircraft)
 	}
 }
 
+TEST(reassign_does_not_evade_the_mass_that_the_authority_has_signed)
+{
+	make_fleet();
+	assert_int_equal(describe_aircraft(AUTHORITY, "X3", 1, 9000), 0);
+	assert_int_equal(set_price(TOWER, "east", "fee", "mass"), 0);
+	struct id id = book_for(ALICE, "X4", f->now + HOUR);
+
+	assert_int_equal(describe_aircraft(ALICE, "X4", 1, 9000), 0);
+	assert_int_equal(give(&id, "X3"), REFUSAL_PRICE);
+	assert_int_equal(set_price(TOWER, "east", "fee", "99999"), 0);
+	assert_int_equal(give(&id, "X3"), 0);
+}
+
+static uint64_t ask(const struct id *id, uint64_t nonce, const char *aircraft)
+{
+	struct op_request_clearance op = {*id, nonce, view_text(aircraft)};
+
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
+	return submit_op();
+}
+
 TEST(reassign_passes_on_no_request)
 {
 	make_fleet();
@@ -132,9 +153,27 @@ TEST(reassign_passes_on_no_request)
 	struct op_clear late = good_clear(id, MOVEMENT_DEPARTURE);
 	assert_int_not_equal(clear_with(TOWER, &late), 0);
 	assert_int_equal(request_clearance(ALICE, id, 1), REFUSAL_NONCE);
-	assert_int_equal(request_clearance(ALICE, id, 2), 0);
+	assert_int_equal(ask(id, 2, "X2"), 0);
 	assert_int_not_equal(clear_with(TOWER, &late), 0);
 	assert_int_equal(clear(TOWER, id, MOVEMENT_DEPARTURE), 0);
+}
+
+TEST(reassign_makes_requests_on_the_ground_name_the_spare)
+{
+	make_fleet();
+	struct flight_plan flight = plan_flight(HOUR);
+	const struct id *id = &flight.departure;
+
+	next_block(HOUR);
+	assert_int_equal(give(&flight.arrival, "X2"), 0);
+	reload();
+	assert_int_equal(ask(id, 1, "X1"), REFUSAL_AIRCRAFT);
+	assert_int_equal(ask(id, 1, ""), REFUSAL_AIRCRAFT);
+	assert_int_equal(ask(id, 1, "X2"), 0);
+	assert_int_equal(ask(id, 2, ""), REFUSAL_AIRCRAFT);
+
+	assert_int_equal(clear(TOWER, id, MOVEMENT_DEPARTURE), 0);
+	assert_int_equal(ask(&flight.arrival, 1, ""), 0);
 }
 
 TEST(reassign_waits_until_a_cleared_aircraft_has_stayed)
