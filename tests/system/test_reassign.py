@@ -2,10 +2,13 @@
 to its spare aircraft.
 """
 
-# test: ci
+# test: ci needs=web,airway
 
 import perch
+from airways import Caller, Service, element, new_id
+from browser import browser
 from cluster import Cluster, until
+from desk_tab import Tab
 from flight_logs import flight_log
 from signer import Signer
 
@@ -30,3 +33,34 @@ def test_the_request_ends_and_the_flight_log_follows():
         evaluator = "{key}@{request}".format(**cluster.json["evaluator"])
         with perch.Client(cluster.json["genesis"], evaluator=evaluator) as client:
             assert client.request_status(take_off.hex()).code == "reassigned"
+
+
+def test_the_airway_names_the_spare():
+    with Cluster(nodes=1, protocol=3) as cluster:
+        caller = Caller(Service(cluster), "alice")
+        made = caller.ok("POST", "/reserve", {"data": [element("haneda", 10, aircraftId=new_id())]})
+        slot = bytes.fromhex(made["dronePortReservationIds"][0].replace("-", ""))
+        alice = Signer(cluster, "alice")
+        assert alice.do("op_reassign", reservation=slot, version=1, aircraft="JA2")[0] == "granted"
+        alice.close()
+
+        def row():
+            return caller.ok("GET", "/reserve/list", dronePortId="haneda")["data"][0]
+
+        until(lambda: row().get("aircraftName") == "JA2", 20, "the spare aircraft's name")
+        assert not row().get("aircraftId")
+
+
+def test_the_pilot_confirms_the_spare_before_asking_again():
+    with Cluster(nodes=1, web=True, protocol=3) as cluster, browser() as driver:
+        tab = Tab(driver, cluster, None)
+        slot = tab.signers["alice"].reserve("haneda", "A", 600, 900, "JA1", 1).hex()
+        tab.go("pilot?reservation=" + slot)
+        tab.ask(slot)
+        tab.do("alice", "op_reassign", slot, version=1, aircraft="JA2")
+        tab.sees("#spare", "JA2 has taken over")
+        assert not tab.run("return document.querySelector('#request')")
+
+        tab.press("#spare button")
+        tab.ask(slot)
+        tab.check_console()

@@ -193,12 +193,13 @@ const isLost = ({state, sent}) => state !== "granted" && since(sent) > VALID_MS;
 
 /**
  * True if a row says that a request is neither open nor has a clearance in
- * force. A later request has ended it, too.
+ * force. A later request or a change of the aircraft has ended it, too.
  * @param {Row} row
  * @param {ClearanceRequest} request
  */
 const isPast = (row, request) =>
   row.nonce > lastNonce(request) ||
+  row.reassigned_in > request.height ||
   (isOwnRequest(row, request) && row.state !== "cleared" && row.asked === 0);
 
 /**

@@ -58,6 +58,7 @@ import {operation, unhex} from "./wire.js";
  * @property {Record<string, Signer>} signers
  * @property {number[]} aborts the times of the taps without an answer
  * @property {number} [askedAt] the time of the last request to take off
+ * @property {string} [aircraft] the aircraft that the pilot expects
  * @property {Entry | null} done the entry of its last action
  */
 
@@ -649,6 +650,35 @@ export function createPilot(root, desk) {
   }
 
   /**
+   * The old aircraft's pilot must not start a spare by asking again.
+   * @param {Row} row
+   */
+  function spareShape(row) {
+    if (!row?.aircraft || row.state !== "confirmed" || row.airborne)
+      return null;
+    if (!row.reassigned_in) visit.aircraft ??= row.aircraft;
+    if (visit.aircraft === row.aircraft) return null;
+
+    const onclick = () => {
+      visit.aircraft = row.aircraft;
+      draw();
+    };
+    return el(
+      "section",
+      {key: "spare", id: "spare", class: "stack"},
+      el(
+        "p",
+        {class: "message warn", role: "alert"},
+        say(
+          "Aircraft {0} has taken over this flight. This page no longer applies to the old aircraft.",
+          row.aircraft,
+        ),
+      ),
+      el("button", {onclick}, say("I fly {0}", row.aircraft)),
+    );
+  }
+
+  /**
    * Describe what the pilot can do next, while the aircraft is not cleared.
    * @param {Row} row
    * @param {Verdict} verdict
@@ -1108,7 +1138,9 @@ export function createPilot(root, desk) {
           ),
           doneShape(visit, situation),
         ),
-        code ? codeShape(code, isCleared) : stepsShape(row, verdict, situation),
+        code
+          ? codeShape(code, isCleared)
+          : (spareShape(row) ?? stepsShape(row, verdict, situation)),
       ),
       callShape(portsOf(legs)),
       destinationShape(verdict, row),
