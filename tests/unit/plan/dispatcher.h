@@ -383,8 +383,10 @@ static bool dispatcher_move(const struct perch_reservation *half)
 {
 	struct id id = write_id(&half->id);
 
-	if (request_clearance(ALICE, &id, half->nonce + 1) != 0 ||
-		clear(TOWER, &id, half->movement) != 0)
+	struct op_request_clearance ask = {
+		id, half->nonce + 1, view_text(half->aircraft)};
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &ask);
+	if (submit_op() != 0 || clear(TOWER, &id, half->movement) != 0)
 		return false;
 	assert_int_equal(
 		(half->movement == PERCH_DEPARTURE ? departed : landed)(

@@ -154,7 +154,10 @@ static const struct perch_reservation *some_booking(bool is_live)
 
 		if (one->start > f->now &&
 			(is_live ? one->state <= PERCH_CONFIRMED &&
-						one->flags == 0
+						(one->flags &
+							~(unsigned)
+								PERCH_REASSIGNED) ==
+							0
 				 : one->state >= PERCH_CANCELLED))
 			return one;
 	}
@@ -291,7 +294,9 @@ static void fly_until(time_ms until)
 			else if (one->state == PERCH_CONFIRMED &&
 				 one->start <= f->now &&
 				 (one->movement == PERCH_DEPARTURE ||
-					 one->flags != 0))
+					 (one->flags &
+						 ~(unsigned)PERCH_REASSIGNED) !=
+						 0))
 				movements += dispatcher_move(one);
 		}
 	}
