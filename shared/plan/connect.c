@@ -4,7 +4,7 @@
  * A stop is newly held only next to a flight that the request books or moves.
  * So a cancellation never buys time.
  */
-#include "plan/internal.h"
+#include "plan/timetable.h"
 
 /* The time between two flights of an aircraft. */
 struct ground_time {

@@ -216,6 +216,7 @@ bool plan_avoid(struct plan_facts *facts, const struct plan_step *step,
 		return false;
 
 	int pad = known_find_pad(port, window->pad);
+	CHECK(pad != NO_PAD);
 	struct known_block block = {is_taken ? NOTE_TAKEN
 				    : refusal->code == REFUSAL_PAD_CLOSED
 					    ? NOTE_CLOSED

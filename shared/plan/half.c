@@ -78,18 +78,6 @@ bool half_is_on_pad(const struct half *half)
 	       stop_is_on_pad(&half->row->record);
 }
 
-bool half_is_landing(const struct half *half)
-{
-	return half != NULL &&
-	       (half->movement == PERCH_ARRIVAL || half_is_on_pad(half));
-}
-
-bool half_is_take_off(const struct half *half)
-{
-	return half != NULL && half->movement == PERCH_DEPARTURE &&
-	       !half_is_on_pad(half);
-}
-
 bool half_changes_aircraft(const struct half *half)
 {
 	return half->row != NULL &&

@@ -152,9 +152,6 @@ bool half_is_planned(const struct half *half); /* and is not under way */
 bool half_can_change(const struct half *half); /* nor is its other half */
 bool half_is_dropped(const struct half *half); /* has ended unused */
 bool half_is_on_pad(const struct half *half);
-bool half_is_landing(
-	const struct half *half); /* leaves its aircraft on the pad */
-bool half_is_take_off(const struct half *half);
 bool half_changes_aircraft(const struct half *half);
 /* True if the ledger would let a half take another pad. */
 bool half_can_change_pad(const struct half *half, time_ms now);
@@ -173,6 +170,19 @@ enum stop_limit half_limit(
 time_ms half_first_end(
 	const struct half *half, time_ms take_off_ms, time_ms now);
 
+/* True if there is a half, and it leaves its aircraft on the pad. */
+static inline bool half_is_landing(const struct half *half)
+{
+	return half != NULL &&
+	       (half->movement == PERCH_ARRIVAL || half_is_on_pad(half));
+}
+
+static inline bool half_is_take_off(const struct half *half)
+{
+	return half != NULL && half->movement == PERCH_DEPARTURE &&
+	       !half_is_on_pad(half);
+}
+
 time_ms port_buffers(const struct known_port *port);
 /* Return the local date of a moment, as its midnight in UTC, and the local time
  * of day. */
@@ -181,27 +191,6 @@ time_ms port_time_of_day(const struct known_port *port, time_ms at);
 /* True if a working day ends between a landing and a take-off at this port. */
 bool port_is_night(
 	const struct known_port *port, time_ms lands, time_ms leaves);
-
-/* ---- timetable.c ---- */
-
-struct pad_question {
-	const struct half
-		*half; /* this half and its partner are not in the way */
-	time_ms start, end;
-	unsigned pads;
-	bool skips_aircraft;      /* nor is another half of its aircraft */
-	bool only_landings;       /* nor is a take-off, or a closed time */
-	bool displaces;           /* nor is a lower tier */
-	struct known_block block; /* out: the first thing in the way */
-};
-
-/* Return those of the pads that are open, or that are also free. */
-unsigned pads_open(struct plan_draft *draft, struct pad_question *question);
-unsigned pads_free(struct plan_draft *draft, struct pad_question *question);
-/* Return the one of some free pads on which the aircraft is least likely to
- * meet another, from the start of `first` to the end of `last`. */
-int pads_best(struct plan_draft *draft, const struct half *first,
-	const struct half *last, unsigned pads);
 
 /* ---- past.c ---- */
 

@@ -6,6 +6,7 @@
  * with that take-off, whichever of the two has moved: it bridges the stop.
  */
 #include "plan/steps.h"
+#include "plan/timetable.h"
 
 /* If more halves depend on each other than a transaction holds, the next level
  * is tried. */

@@ -5,7 +5,7 @@
  * those whose own pad is free. The rest goes in order of start, which needs the
  * fewest pads.
  */
-#include "plan/internal.h"
+#include "plan/timetable.h"
 
 static bool is_stay(const struct half *half)
 {
@@ -251,8 +251,10 @@ static void force(struct plan_draft *draft, struct half *stay, int pad)
 
 static void place_fixed(struct plan_draft *draft, struct half *stay)
 {
-	if (fixed_pad(draft, stay) != NO_PAD)
-		force(draft, stay, fixed_pad(draft, stay));
+	int pad = fixed_pad(draft, stay);
+
+	if (pad != NO_PAD)
+		force(draft, stay, pad);
 }
 
 static void place_wished(struct plan_draft *draft, struct half *stay)
@@ -320,9 +322,10 @@ static void note_pad(struct plan_draft *draft, struct half *half)
 		usual = before->want.pad;
 	/* One note is enough for a stay. */
 	if (usual != NO_PAD && usual != half->want.pad &&
-		(other == NULL || half->row != NULL) &&
-		(is_stay(half) || other->row == NULL ||
-			other->usual_pad != usual))
+		(other == NULL ||
+			(half->row != NULL &&
+				(is_stay(half) || other->row == NULL ||
+					other->usual_pad != usual))))
 		SET_TEXT(draft_note(draft, PLAN_WARNING, NOTE_OTHER_PAD, half,
 				 half)
 				 ->detail,

@@ -2,6 +2,7 @@
 #include "plan/plan.h"
 
 #include "plan/steps.h"
+#include "plan/timetable.h"
 
 /* A proposed delay is at most so much longer than the wished one. Its search
  * takes larger steps with many flights, and has a limit of its own. */
@@ -18,7 +19,7 @@ void plan_clear(struct plan *plan)
 	free(plan->notes);
 	free(plan->steps);
 	free(plan->txs);
-	*plan = (struct plan){0};
+	memset(plan, 0, sizeof(*plan));
 }
 
 /* ---- checks ---- */

@@ -161,7 +161,7 @@ static uint64_t cancellation_fee(
 /* The price of a reservation after the steps so far. */
 struct running_price {
 	int64_t amount;
-	const char *currency;
+	char currency[PLAN_CURRENCY_SIZE];
 };
 
 static bool has_rate(const struct perch_reservation *record)
@@ -188,8 +188,8 @@ static bool count_step(struct plan_cost *cost, struct running_price *prices,
 		} else if (step->kind == PERCH_OP_AMEND) {
 			fits &= cost_add(cost, old->currency, -old->amount,
 				price->forfeit);
-			*old = (struct running_price){
-				(int64_t)price->price, price->currency};
+			old->amount = (int64_t)price->price;
+			SET_TEXT(old->currency, price->currency);
 		} else if (step->kind == PERCH_OP_CANCEL &&
 			   has_rate(&row->record)) {
 			fits &= cost_add(cost, old->currency, -old->amount,
@@ -211,14 +211,11 @@ enum err plan_cost(struct plan_cost *out, const struct plan *plan,
 	for (size_t i = 0; i < facts->row_count; i++) {
 		const struct perch_reservation *record = &facts->rows[i].record;
 
-		prices[i] =
-			has_rate(record)
-				? (struct running_price){(int64_t)(record->terms
-									   ->due +
-								   record->terms
-									   ->added),
-					  record->terms->rate->currency}
-				: (struct running_price){0, ""};
+		if (!has_rate(record))
+			continue;
+		prices[i].amount =
+			(int64_t)(record->terms->due + record->terms->added);
+		SET_TEXT(prices[i].currency, record->terms->rate->currency);
 	}
 	for (size_t i = 0; i < plan->step_count && fits; i++)
 		fits = count_step(&cost, prices, &plan->steps[i], facts, now);

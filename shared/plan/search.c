@@ -4,7 +4,7 @@
  * pad stays free. So the search goes back, and tries a later time for the leg
  * before. Times only grow, so each is tried once for each leg.
  */
-#include "plan/internal.h"
+#include "plan/timetable.h"
 
 /* A single booking can wait for longer than PLAN_WAIT_MS. */
 #define SINGLE_WAIT_MS (7 * LOCAL_DAY_MS)

@@ -1,5 +1,5 @@
-/* plan/timetable.c -- which pads are free, with the draft's changes so far. */
-#include "plan/internal.h"
+/* plan/timetable.c -- see timetable.h. */
+#include "plan/timetable.h"
 
 /* An aircraft may stand on a pad without a slot for so long. */
 #define REST_MS (3 * LOCAL_HOUR_MS)
@@ -30,6 +30,27 @@ static bool meets(const struct pad_question *question,
 	       block->start < question->end + gap;
 }
 
+/* A search shortens a stop before a booked take-off minute by minute. So that
+ * it needs few dry runs, a refusal also stands for a stop that begins a quarter
+ * later. */
+static bool was_refused(
+	const struct pad_question *question, const struct known_block *block)
+{
+	const struct half *half = question->half;
+	time_ms later_ms = question->start - block->start;
+	bool is_booked = half->row != NULL && block->pad == half->old.pad &&
+			 question->start == half->old.start &&
+			 question->end == half->old.end;
+
+	if (is_booked || later_ms < 0 ||
+		strcmp(block->aircraft, half->aircraft) != 0)
+		return false;
+	if (question->end == block->end)
+		return later_ms <= (block->end - block->start) / 4;
+	return question->start < block->next_start &&
+	       question->end >= block->end + later_ms;
+}
+
 unsigned pads_open(struct plan_draft *draft, struct pad_question *question)
 {
 	const struct half *half = question->half;
@@ -47,18 +68,8 @@ unsigned pads_open(struct plan_draft *draft, struct pad_question *question)
 	}
 
 	for (size_t i = 0; i < port->refused_count; i++) {
-		const struct known_block *block = &port->refused[i];
-		bool is_booked = half->row != NULL &&
-				 block->pad == half->old.pad &&
-				 question->start == half->old.start &&
-				 question->end == half->old.end;
-
-		if (!is_booked && block->start <= question->start &&
-			question->start < block->next_start &&
-			question->end - question->start >=
-				block->end - block->start &&
-			strcmp(block->aircraft, half->aircraft) == 0)
-			take_block(question, &pads, block);
+		if (was_refused(question, &port->refused[i]))
+			take_block(question, &pads, &port->refused[i]);
 	}
 	return pads;
 }

@@ -150,7 +150,11 @@ def system(path, name):
         and not any(name.startswith(library) for library in OUTSIDE)
     ):
         return f"<{name}> in a pure layer; it opens the door to the world"
-    if layer and name.startswith("perch/") and layer not in ("client", "monitor", "sheet", "plan", "pilot"):
+    if (
+        layer
+        and name.startswith("perch/")
+        and layer not in ("client", "monitor", "sheet", "plan", "pilot")
+    ):
         return f"<{name}> is above {layer}"
     return None
 

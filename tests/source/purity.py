@@ -73,7 +73,10 @@ ALLOWED["pilot"] = (
 ALLOWED["plan"] = (
     STRING
     | COMPILER
-    | {"malloc|calloc|realloc|free|qsort", "perch_tx_(?!start)\\w+|convert_\\w+|\\w+_export|write_id"}
+    | {
+        "malloc|calloc|realloc|free|qsort",
+        "perch_tx_(?!start)\\w+|convert_\\w+|\\w+_export|write_id",
+    }
 )
 LIBRARIES = [*repo.PURE, "plan", "pilot"]
 CONSTANT = re.compile(r"\.(text|rodata|data\.rel\.ro|eh_frame|init|fini)")

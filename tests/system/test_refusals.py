@@ -46,7 +46,7 @@ CONSTANTS = {
     "too_many_devices": "DEVICES_MAX TX_VALID_MS_MAX",
     "telephone": "DIGITS_MIN DIGITS_MAX",
 }
-NO_LIMITS = re.compile(r"version 1|weight 1|\+81 [\d-]+")
+NO_LIMITS = re.compile(r"version \d|weight 1|\+81 [\d-]+")
 
 
 @pytest.fixture(scope="module")

@@ -22,7 +22,7 @@ enum {
 	BOOKINGS_MAX = 4096,
 	CHANGES_MAX = 16384,
 	BILL_LINES_MAX = 16384,
-	ROUNDS_MAX = 100
+	ROUNDS_MAX = 256
 };
 
 /* The evaluator's archive, for alice. */

@@ -329,6 +329,24 @@ static void open_day(uint64_t seed)
 	assert_int_equal(set_notice(TOWER, "haneda", below(3) * HOUR), 0);
 }
 
+static void vary_ports(void)
+{
+	struct op_set_port naha = unchanged_port("naha");
+
+	naha.lead = (uint64_t)(below(2) * 10 * MINUTE);
+	naha.hold = below(4) == 0 ? 9 * MINUTE + MINUTE / 2 : 0;
+	assert_int_equal(set_port(&naha), 0);
+	if (below(3) == 0)
+		assert_int_equal(set_hours(TOWER, "kansai", "hours",
+					 "Mo-Su 06:00-20:00"),
+			0);
+	if (below(3) == 0)
+		assert_int_equal(set_group("kansai", "C", "B"), 0);
+	if (below(4) == 0)
+		assert_int_equal(
+			set_rule(TOWER, "haneda", "short", "length > 180"), 0);
+}
+
 static uint64_t seed_count(uint64_t usual)
 {
 	const char *given = getenv("PERCH_SEEDS");
@@ -340,12 +358,7 @@ TEST(random_plans_are_granted_and_can_be_flown)
 {
 	for (uint64_t seed = 0; seed < seed_count(60); seed++) {
 		open_day(seed);
-		if (below(3) == 0)
-			assert_int_equal(set_hours(TOWER, "kansai", "hours",
-						 "Mo-Su 06:00-20:00"),
-				0);
-		if (below(3) == 0)
-			assert_int_equal(set_group("kansai", "C", "B"), 0);
+		vary_ports();
 
 		for (int i = 0; i < REQUESTS; i++) {
 			snprintf(test_place, sizeof(test_place),
