@@ -42,7 +42,7 @@ static const char *const texts[] = {
 		N_("The aircraft lands at {0}, before this flight. Take off "
 		   "there, book the leg between, or have it carried."),
 	[NOTE_NEXT_ELSEWHERE] =
-		N_("The aircraft must still get to its next take-off: {0}."),
+		N_("{3} must still get to its next take-off: {0}."),
 	[NOTE_LEG_LOST] = N_("The leg that brings the aircraft here is lost. "
 			     "The aircraft may still be at {1}."),
 	[NOTE_TWO_STEPS] = N_("Some flights or turnarounds change in two "
