@@ -67,6 +67,9 @@ OWN = {
     "IP_LEVELS",
     "PROXIES_MAX",
     "PERCH_EVALUATORS_MAX",
+    # The memory of one request, which no other request shares.
+    "AFFECTED_MAX",
+    "RECORD_PORT_PADS_MAX",
     # A node of a tree, which is split when it is full.
     "GROUP_NODE_ENTRIES",
     "TREE_WIDTH",
