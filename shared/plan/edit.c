@@ -266,6 +266,7 @@ static void add_day(struct plan_draft *draft, const struct halves *models,
 
 		while (strcmp(copies[leader].aircraft, wish.aircraft) != 0)
 			leader++;
+		draft->copies[first + i].model = models->items[i];
 		draft->copies[first + i].day = first + leader;
 		draft->copies[first + i].delay_ms =
 			(old - past_first_start(draft, models->items[i])) %

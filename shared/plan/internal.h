@@ -68,6 +68,7 @@ struct halves {
 
 /* A flight of PLAN_REPEAT. */
 struct flight_copy {
+	const struct half *model;
 	size_t day; /* the position of its aircraft's first flight of that day
 		     */
 	bool is_skipped;  /* for that first flight: the day is left out */
@@ -201,6 +202,9 @@ struct plan_slot past_booked_slot(const struct half *half);
 /* Return the start with which a half was first booked, as far as that is known.
  */
 time_ms past_first_start(struct plan_draft *draft, const struct half *half);
+/* The same for its start just before a block. */
+time_ms past_start_at(
+	struct plan_draft *draft, const struct half *half, uint64_t height);
 /* Return the block that has ended a half; 0: unknown. */
 uint64_t past_end_height(struct plan_draft *draft, const struct half *half);
 /* True for two booked flights of one aircraft between the same ports. */

@@ -164,9 +164,18 @@ static void match_former(struct flight_matcher *self, size_t flight,
 static void match_undelayed(struct flight_matcher *self, size_t flight,
 	const struct flight_key *booked)
 {
+	const struct half *model = self->draft->copies[flight].model;
 	struct flight_key wish = self->wished[flight];
 
-	wish.start -= self->draft->copies[flight].delay_ms;
+	if (!has_route(&wish, booked) || !has_aircraft(&wish, booked) ||
+		distance(&wish, booked) >= LOCAL_DAY_MS ||
+		model->row->record.version == 1 ||
+		!need_record(self->draft, booked->take_off))
+		return;
+
+	time_ms then = past_start_at(
+		self->draft, model, booked->take_off->row->record.height);
+	wish.start -= (model->old.start - then) % LOCAL_DAY_MS;
 	if (wish.start != self->wished[flight].start &&
 		is_equal(&wish, booked) && !half_is_dropped(booked->take_off))
 		set_changed(

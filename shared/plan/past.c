@@ -103,15 +103,24 @@ struct plan_slot past_booked_slot(const struct half *half)
 	return slot;
 }
 
-time_ms past_first_start(struct plan_draft *draft, const struct half *half)
+time_ms past_start_at(
+	struct plan_draft *draft, const struct half *half, uint64_t height)
 {
 	const struct known_row *row = half->row;
+	size_t at = 0;
 
-	return need_record(draft, half) && row->record.version != 1 &&
-			       need_history(draft, half) &&
-			       row->change_count > 0
-		       ? row->changes[0].start
-		       : half->old.start;
+	if (!need_record(draft, half) || row->record.version == 1 ||
+		!need_history(draft, half) || row->change_count == 0)
+		return half->old.start;
+	while (at + 1 < row->change_count &&
+		row->changes[at + 1].height < height && draft_spend(draft, 1))
+		at++;
+	return row->changes[at].start;
+}
+
+time_ms past_first_start(struct plan_draft *draft, const struct half *half)
+{
+	return past_start_at(draft, half, 0);
 }
 
 uint64_t past_end_height(struct plan_draft *draft, const struct half *half)

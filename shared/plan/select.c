@@ -78,7 +78,7 @@ static void add_rest_of_day(
 }
 
 /* Return the flight of one date that repeats another, or NULL. Either can have
- * been delayed, so the times of their bookings count first. */
+ * been delayed, so their times at the copy's booking count first. */
 static struct half *find_copy(struct plan_draft *draft,
 	const struct halves *date, const struct half *model)
 {
@@ -98,10 +98,13 @@ static struct half *find_copy(struct plan_draft *draft,
 
 		time_ms first =
 			port_time_of_day(port, past_first_start(draft, half));
-		if (first == booked)
+		time_ms then =
+			past_start_at(draft, model, half->row->record.height);
+		if (first == port_time_of_day(port, then))
 			return half;
 		if (second_best == NULL &&
-			(first == present || time == present))
+			(first == booked || first == present ||
+				time == present))
 			second_best = half;
 	}
 	return second_best;
