@@ -349,6 +349,15 @@ static bool resumes_delay(const struct plan_request *request)
 	return request->action == PLAN_DELAY && request->selected[0].start != 0;
 }
 
+/* After its take-off, a landing's pad can also be the first of the two. */
+static const char *asked_pad(
+	const struct plan_request *request, struct half *half)
+{
+	return request->pads[half != half_first(half) &&
+			     (half_is_live(half->pair) ||
+				     request->pads[1][0] != '\0')];
+}
+
 static void change_flight(
 	struct plan_draft *draft, struct half *first, size_t flight)
 {
@@ -356,7 +365,8 @@ static void change_flight(
 	struct half *both[] = {
 		first, resumes_delay(request) ? NULL : half_live_pair(first)};
 	bool has_pads =
-		request->selected_count == 1 && select_is_explicit(request);
+		request->selected_count <= (resumes_delay(request) ? 2u : 1u) &&
+		select_is_explicit(request);
 
 	for (size_t i = 0; i < 2 && both[i] != NULL && !both[i]->is_open; i++) {
 		if (request->action == PLAN_REASSIGN) {
@@ -366,7 +376,8 @@ static void change_flight(
 		}
 		shift_half(draft, both[i], flight, request->by_ms);
 		if (has_pads)
-			set_pad(draft, both[i], request->pads[i], true);
+			set_pad(draft, both[i], asked_pad(request, both[i]),
+				true);
 	}
 }
 

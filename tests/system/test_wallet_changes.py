@@ -109,6 +109,20 @@ def test_an_interrupted_delay_is_finished_and_not_doubled(cluster):
     assert not starts()
 
 
+def test_a_delay_that_never_reached_the_ledger_keeps_its_pads(cluster):
+    made = cluster.wallet(*leg("JA7", "kansai/A 06:00 kansai/A 06:15"), *CAP)["receipts"]
+    first = made[0]["reservation"]
+    delay = f"delay {first} --by 1m --pad B --to-pad C"
+    assert cluster.try_wallet("alice", delay, "--select=day")[0] == 2
+
+    left = cluster.dir / f"keys/alice.key.{first}.delay"
+    lines = "".join(f"{half['reservation']} {half['start']}\n" for half in made)
+    left.write_text("scope=0 later_days=0 by_ms=60000 aircraft=\n" + lines)
+    run(cluster, delay)
+    assert not left.exists()
+    expect_stop(cluster, "JA7", "B 06:01-06:06", "C 06:16-06:21")
+
+
 def test_pair_chooses_pads_times_and_the_alternate(cluster):
     pair = leg("JA6", "kansai 20:00 haneda 20:15")
     pad = cluster.wallet(*pair, "--dry-run")["receipts"][0]["pad"]

@@ -239,6 +239,12 @@ int selection_run(struct wallet *wallet, struct plan_request request)
 	request.allows_jumps = options_flag(options, "allow-gaps");
 	request.is_carried = options_flag(options, "carried-away");
 
+	if ((request.pads[0][0] != '\0' || request.pads[1][0] != '\0') &&
+		(request.scope != PLAN_FLIGHT || request.is_series))
+		wallet_refuse(wallet, "--pad --to-pad",
+			"only a single flight can get new pads; leave out "
+			"--select and --later-days");
+
 	struct planning planning = {
 		wallet, request, .limits = quotes_read(wallet)};
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
