@@ -123,6 +123,12 @@ def test_a_delay_that_never_reached_the_ledger_keeps_its_pads(cluster):
     expect_stop(cluster, "JA7", "B 06:01-06:06", "C 06:16-06:21")
 
 
+def test_the_ledger_refuses_the_same_pair_a_second_time(cluster):
+    pair = *leg("JA10", "haneda/A 04:00 kansai/A 04:15"), *CAP
+    cluster.wallet(*pair)
+    assert cluster.wallet(*pair, code=1)["code"] == "slot_taken"
+
+
 def test_pair_chooses_pads_times_and_the_alternate(cluster):
     pair = leg("JA6", "kansai 20:00 haneda 20:15")
     pad = cluster.wallet(*pair, "--dry-run")["receipts"][0]["pad"]

@@ -55,9 +55,22 @@ static void print_notes(const struct planning *planning)
 	}
 }
 
+/* True if the aircraft would take off before its last leg lands. */
+static bool is_in_flight(const struct planning *planning)
+{
+	const struct plan_note *note =
+		planning_obstacle(planning, NOTE_ELSEWHERE);
+
+	return note != NULL && note->subject.start < note->other.start &&
+	       planning_obstacle(planning, NOTE_BUSY) != NULL;
+}
+
 /* Return an obstacle that the bare operation would ignore, or NULL. */
 static const struct plan_note *find_veto(const struct planning *planning)
 {
+	if (is_in_flight(planning))
+		return NULL;
+
 	for (size_t i = 0; i < planning->plan.note_count; i++) {
 		const struct plan_note *note = &planning->plan.notes[i];
 
