@@ -108,6 +108,12 @@ def test_an_interrupted_delay_is_finished_and_not_doubled(cluster):
     assert run(cluster, f"cancel {first} --select fleet --later-days")[1]["unfinished"] == []
     assert not starts()
 
+    rebook = f"rebook {first} --select fleet --later-days"
+    rival = "bob", f"reserve --port haneda --pad B --from {later(17)}T17:00:00Z --for 30m"
+    assert answer(cluster, rebook.split(), b"y\n", rival)[0] == 1 and starts()
+    run(cluster, rebook)
+    assert len(slots(cluster, "haneda", "JA4", "JA5")) == 4 * 18
+
 
 def test_a_delay_that_never_reached_the_ledger_keeps_its_pads(cluster):
     made = cluster.wallet(*leg("JA7", "kansai/A 06:00 kansai/A 06:15"), *CAP)["receipts"]

@@ -45,8 +45,8 @@ int unfinished_save(const struct unfinished *self,
 	const struct plan *plan = &planning->plan;
 	char path[sizeof(self->path) + sizeof(".XXXXXX")];
 
-	/* A second `repeat` skips the copies that exist. */
-	if (request->action == PLAN_REPEAT)
+	/* A second `repeat` or `rebook` skips the copies that exist. */
+	if (request->action == PLAN_REPEAT || request->action == PLAN_REBOOK)
 		return 0;
 
 	snprintf(path, sizeof(path), "%s.XXXXXX", self->path);
@@ -77,8 +77,7 @@ static bool is_done(struct planning *planning, const struct plan_selected *line)
 	const struct plan_request *request = &planning->request;
 	struct perch_reservation now;
 
-	if (request->action == PLAN_REBOOK ||
-		!fetch_reservation(&planning->fetch, &now, &line->id))
+	if (!fetch_reservation(&planning->fetch, &now, &line->id))
 		return false;
 	return now.state >= PERCH_RELEASED ||
 	       (line->start != 0 && now.start != line->start) ||
