@@ -131,8 +131,9 @@ def test_a_delay_that_never_reached_the_ledger_keeps_its_pads(cluster):
 
 def test_the_ledger_refuses_the_same_pair_a_second_time(cluster):
     pair = *leg("JA10", "haneda/A 04:00 kansai/A 04:15"), *CAP
-    cluster.wallet(*pair)
+    made = cluster.wallet(*pair)
     assert cluster.wallet(*pair, code=1)["code"] == "slot_taken"
+    assert figure(cluster.wallet("alice", "cancel", made["id"])) == -50
 
 
 def test_pair_chooses_pads_times_and_the_alternate(cluster):

@@ -347,7 +347,12 @@ int single_finish(struct single *self, int code)
 	if (code != EXIT_GRANTED)
 		return wallet_close(wallet, code);
 
-	if (self->has_cost && self->result.exit_code == EXIT_GRANTED)
+	/* The ledger refuses the cancellation of the second half. */
+	const struct perch_tx_status *receipt = self->result.tx_status;
+	if (self->has_cost &&
+		(self->result.exit_code == EXIT_GRANTED ||
+			(receipt != NULL && receipt->op_count > 0 &&
+				receipt->ops[0].code == 0)))
 		self->result.cost = &self->planning.cost;
 	return wallet_finish(wallet, &self->tx, self->request, &self->result);
 }
