@@ -147,14 +147,33 @@ bool past_is_same_route(const struct half *first, const struct half *other)
 static bool can_replace(struct plan_draft *draft, const struct half *later,
 	const struct half *dropped)
 {
-	time_ms by_ms = later->old.start - dropped->old.start;
-
-	if (!half_is_dropped(dropped) || by_ms < 0 || by_ms > PLAN_WAIT_MS ||
+	if (!half_is_dropped(dropped) ||
 		later->row->record.height <= dropped->row->record.height)
+		return false;
+
+	time_ms by_ms = past_first_start(draft, later) - dropped->old.start;
+	if (by_ms < 0 || by_ms > PLAN_WAIT_MS)
 		return false;
 
 	uint64_t ended = past_end_height(draft, dropped);
 	return ended != 0 ? later->row->record.height >= ended : by_ms == 0;
+}
+
+/* True if a flight has the aircraft and the ports of another, or was booked so.
+ */
+static bool had_same_route(struct plan_draft *draft, const struct half *half,
+	const struct half *other)
+{
+	const struct known_row *row = half->row;
+	struct half as_booked = *half;
+
+	as_booked.aircraft = other->aircraft;
+	if (!past_is_same_route(&as_booked, other) || !need_record(draft, half))
+		return false;
+	return strcmp(half->aircraft, other->aircraft) == 0 ||
+	       ((row->record.flags & PERCH_REASSIGNED) != 0 &&
+		       need_history(draft, half) && row->change_count > 0 &&
+		       strcmp(row->changes[0].aircraft, other->aircraft) == 0);
 }
 
 static int by_booking(const void *a, const void *b)
@@ -172,15 +191,17 @@ struct half *past_successor(
 {
 	struct halves peers = {0};
 	struct half *last = NULL;
+	time_ms from = dropped->old.start - LOCAL_DAY_MS / 2;
 
+	if (!need_flights(draft, PLAN_NEED_FLIGHTS, "", from))
+		return NULL;
 	for (size_t i = 0; i < draft->facts->row_count && draft_spend(draft, 1);
 		i++) {
 		struct half *half = &draft->halves[i];
 
-		if (half->old.start >= dropped->old.start &&
+		if (half->old.start >= from &&
 			half->old.start <= dropped->old.start + PLAN_WAIT_MS &&
-			past_is_same_route(half, dropped) &&
-			need_record(draft, half))
+			had_same_route(draft, half, dropped))
 			halves_add(&peers, half);
 	}
 	halves_sort(&peers, by_booking);

@@ -110,21 +110,26 @@ static struct half *find_copy(struct plan_draft *draft,
 	return second_best;
 }
 
+/* Count to the nearest day, because a delay can cross midnight. */
+static int64_t days_after(const struct half *half, const struct half *model)
+{
+	return (half->old.start - model->old.start + LOCAL_DAY_MS / 2) /
+	       LOCAL_DAY_MS;
+}
+
 static void add_series(
 	struct plan_draft *draft, struct halves *list, const struct half *model)
 {
-	const struct known_port *port = model->port;
 	struct halves later = {0};
 
 	if (!need_record(draft, model))
 		return;
 
-	time_ms from = local_day(&port->clock, model->old.start).until;
 	for (size_t i = 0; i < draft->facts->row_count && draft_spend(draft, 2);
 		i++) {
 		struct half *half = &draft->halves[i];
 
-		if (half->old.start >= from &&
+		if (days_after(half, model) > 0 &&
 			past_is_same_route(half, model) &&
 			is_candidate(draft, half, model))
 			halves_add(&later, half);
@@ -133,8 +138,8 @@ static void add_series(
 
 	for (size_t i = 0, end = 0; i < later.count; i = end) {
 		while (end < later.count &&
-			port_date(port, later.items[end]->old.start) ==
-				port_date(port, later.items[i]->old.start))
+			days_after(later.items[end], model) ==
+				days_after(later.items[i], model))
 			end++;
 
 		struct half *copy = find_copy(draft,
