@@ -75,6 +75,15 @@ class Desk(Page):
         if self.read(f'#tabs [href="#{self.begins_at}"]'):
             self.go(self.begins_at)
 
+    def awaits(self, receipt):
+        """Wait until the server has a wallet's block. A form asks for its plan only once."""
+        script = "fetch('/api/v1/status').then((answer) => answer.json()).then(arguments[0])"
+        until(
+            lambda: self.driver.execute_async_script(script)["height"] >= receipt["height"],
+            20,
+            "the server has the block",
+        )
+
     def choose(self, reservation):
         """Show a flight's card beside the board."""
         self.go("flights?flight=" + reservation)

@@ -120,7 +120,9 @@ def a_flight_is_moved(cluster, tab):
     _, (first, landing) = book(cluster, at("10:00"), at("10:30"), "JA01")
     tab.sees(".flight[data-state=confirmed]", "10:30–10:50 (UTC+9)200 JPY")
 
-    cluster.wallet("bob", f"reserve --port haneda --pad A --from {at('12:00')} --for 1h")
+    tab.awaits(
+        cluster.wallet("bob", f"reserve --port haneda --pad A --from {at('12:00')} --for 1h")
+    )
     tab.press("[name=move]")
     tab.sees(".change [name=pad0]", "B")
     tab.enter(".change [name=time]", "12:30")
@@ -132,8 +134,7 @@ def a_flight_is_moved(cluster, tab):
     tab.sees(".change .sentences", "14:30–14:50")
     tab.sees(".change .sentences", "at most 200 JPY")
 
-    height = set_price(cluster, "20 * length")["height"]
-    until(lambda: tab.get("status")["height"] >= height, 20, "the server has the price")
+    tab.awaits(set_price(cluster, "20 * length"))
     tab.press(".change .sign")
     tab.sees(".obstacles", "400 JPY now")
     tab.press(".change [name=plan]")
@@ -232,9 +233,8 @@ def the_form_moves_nothing_by_itself(cluster, tab):
     tab.sees(".change .note", "Choose")
 
     # So is the next free one.
-    cluster.wallet(
-        "bob", "reserve --port naha --pad A --from", DAY + "T10:20:00+10:00", "--for", "20m"
-    )
+    start = DAY + "T10:20:00+10:00"
+    tab.awaits(cluster.wallet("bob", f"reserve --port naha --pad A --from {start} --for 20m"))
     tab.enter(".change [name=time]", "10:20")
     tab.sees(".change [name=better]", "09:40 (UTC+9)")
     tab.press(".change [name=better]")

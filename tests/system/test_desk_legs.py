@@ -95,7 +95,7 @@ def the_hold_follows_its_leg(cluster, desk):
 
 
 def a_taken_stop_gets_another_pad(cluster, desk):
-    cluster.wallet("bob", f"reserve --port kansai --pad A --from {at('10:40')}")
+    desk.awaits(cluster.wallet("bob", f"reserve --port kansai --pad A --from {at('10:40')}"))
     wish(desk, "JA1", "kansai", "naha", "11:00")
     shows(desk, "#obstacle", "bob has", "cannot be held")
     desk.press("#offer .move-stop")
