@@ -161,13 +161,15 @@ unsigned pads_free(struct plan_draft *draft, struct pad_question *question)
 
 /* ---- the best pad ---- */
 
-/* Drawbacks of a free pad. Each outweighs all smaller ones together. */
+/* Drawbacks of a free pad. Each outweighs all smaller ones together. The
+ * smallest is each minute by which another aircraft's take-off is closer than
+ * SPACING_MINUTES: that aircraft may be late. */
 enum {
-	COST_LATER =
-		1, /* another aircraft needs the pad, and may meet this one */
-	COST_EARLIER = 2, /* another aircraft has landed, and may stay */
-	COST_NO_ROOM = 4, /* there is no time for a turnaround */
-	COST_PRESENT = 8, /* another aircraft is on the pad now */
+	SPACING_MINUTES = 60,
+	COST_LATER = 64,    /* another aircraft comes, and may meet this one */
+	COST_EARLIER = 128, /* another aircraft has landed, and may stay */
+	COST_NO_ROOM = 256, /* there is no time for a turnaround */
+	COST_PRESENT = 512, /* another aircraft is on the pad now */
 };
 
 /* The nearest window on one side of a stop. */
@@ -199,6 +201,11 @@ static void count_costs(struct plan_draft *draft, unsigned *costs,
 	}
 
 	for (size_t i = 0; i < PERCH_PADS_MAX; i++) {
+		time_ms minutes =
+			(first->want.start - before[i].start) / LOCAL_MINUTE_MS;
+
+		if (minutes < SPACING_MINUTES)
+			costs[i] = (unsigned)(SPACING_MINUTES - minutes);
 		/* Before its first take-off, this aircraft stands there, too.
 		 */
 		if (before[i].movement == PERCH_ARRIVAL)

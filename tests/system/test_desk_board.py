@@ -364,6 +364,7 @@ def a_refused_step_is_planned_again(cluster, board, rows):
     delay(board, rows[0], 20, "fleet")
     board.offers("Moved flights: 40.")
     interrupt(board, after=1, is_sent=False)
+    check_turnarounds(board.rows())
     set_price(cluster, "500")
     board.reload()
     board.sees("#job", "Refused")
