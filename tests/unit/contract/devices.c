@@ -124,6 +124,8 @@ TEST(every_operation_with_every_role)
 		/* A new operation gets its row when its version is frozen. */
 		if (rights[kind] == NULL && kind > OP_RENEW_CALENDAR)
 			continue;
+		if (op_find(kind)->since > test_protocol())
+			continue;
 		for (int i = 0; i < SIGNERS; i++) {
 			uint64_t code = try_kind(i, kind);
 
