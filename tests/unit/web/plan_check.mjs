@@ -236,7 +236,54 @@ test("an import changes a flight only on request, and only to its row", () => {
   expect("booking", apply, [amend("c1", 111, 116), amend("c0", 96, 101)]);
   expect("booking", apply, moved, reserve("JA2", "haneda kansai", 95));
   expect("loss", apply, [op("cancel", "c0")]);
-  expect("flight", apply, [op("cancel", "b0")]);
+  for (const id of ["a0", "b0"])
+    expect("flight", apply, [
+      op("cancel", id),
+      ...reserve("JA2", "haneda kansai", 95),
+    ]);
+});
+
+test("a diverted flight keeps its series and its booked destination", () => {
+  const excess = (request, tx, flight, landing) => {
+    Object.assign(flight.legs[1], {version: 2, booked_in: 7, ...landing});
+    const flights = [...known.flights, flight];
+    return excessOf(request, [tx], [], {...known, flights});
+  };
+  for (const [landing, ...words] of [
+    [{}, "flight", "booking"],
+    [{setback: {moved: false}}, null, null],
+    [{booked_in: 0}, null, null],
+  ]) {
+    const series = select("cancel", "a0", {is_series: true});
+    const copy = booked("9", "JA1", "haneda naha", DAY, DAY + 20);
+    assert.equal(excess(series, [op("cancel", "90")], copy, landing), words[0]);
+
+    const lost = booked("9", "JA3", "haneda naha", 0, 20, "revoked");
+    const again = reserve("JA3", "haneda kansai", 0);
+    assert.equal(
+      excess(select("rebook", "90"), again, lost, landing),
+      words[1],
+    );
+  }
+});
+
+test("the order of a plan's flights does not matter", () => {
+  const [early, late] = [0, 60].map((start) => ["JA3", "haneda naha", start]);
+  const flights = [wish(...early), wish(...late)];
+  const request = {action: "book", searches: true, flights};
+  expect(null, request, reserve(...late), reserve(...early));
+  expect("booking", request, reserve(...early), reserve(...early));
+});
+
+test("a plan cannot drop an alternate", () => {
+  const flight = ["JA3", "haneda naha", 0],
+    alternate = {alternate_port: "kansai"};
+  const request = {
+    action: "book",
+    flights: [{...wish(...flight), ...alternate}],
+  };
+  expect(null, request, reserve(...flight, alternate));
+  expect("booking", request, reserve(...flight, {alternate_port: ""}));
 });
 
 test("the limits permit no more than the stated cost", () => {

@@ -23,9 +23,9 @@
 /** @typedef {Pick<OperationFields, "aircraft" | "port" | "pad" | "start" | "end">} Window */
 
 /**
- * `isVague`: it copies a flight that may have started early or diverted. Only the
- * server has the booked times and destination of such a flight.
- * @typedef {PlanWish & {isVague?: boolean}} Wish
+ * It can copy a flight that may have got other times (`isVague`), or another
+ * destination (`isDiverted`). Only the server has the booked ones.
+ * @typedef {PlanWish & {isVague?: boolean, isDiverted?: boolean}} Wish
  */
 
 /**
@@ -91,7 +91,55 @@ const lengthOf = ({start, end}) => end - start;
 const named = (steps, ...names) =>
   steps.filter(({name}) => names.includes(name));
 
+/**
+ * True if each item can have a fitting place of its own. An earlier item gives up its
+ * place if it finds another one (Kuhn's algorithm).
+ * @template Item, Place
+ * @param {Item[]} items
+ * @param {Place[]} places
+ * @param {(item: Item, place: Place) => boolean} fits
+ */
+function matchesAll(items, places, fits) {
+  /** @type {Item[]} */
+  const owners = [];
+  /** @type {(item: Item, tried: Set<number>) => boolean} */
+  const settle = (item, tried) => {
+    let at = places.findIndex((place, i) => !owners[i] && fits(item, place));
+    if (at < 0)
+      at = places.findIndex(
+        (place, i) =>
+          !tried.has(i) && fits(item, place) && settle(owners[i], tried.add(i)),
+      );
+    if (at >= 0) owners[at] = item;
+    return at >= 0;
+  };
+  return items.every((item) => settle(item, new Set()));
+}
+
 // ---- the request's bounds ----
+
+/**
+ * A row has only its last setback, and none from before its server's start.
+ * @param {Flight} flight
+ */
+function mayBeDiverted({legs}) {
+  const {state, version, airborne, setback, booked_in} = legs.at(-1);
+  return (
+    airborne ||
+    !UNUSED.includes(state) ||
+    (version > 1 && (Boolean(setback) || !booked_in))
+  );
+}
+
+/**
+ * True if two flights can have been booked for the same aircraft and ports.
+ * @param {Flight} a
+ * @param {Flight} b
+ */
+const isSameLine = (a, b) =>
+  a.legs[0].aircraft === b.legs[0].aircraft &&
+  a.legs[0].port === b.legs[0].port &&
+  (routeOf(a.legs) === routeOf(b.legs) || [a, b].some(mayBeDiverted));
 
 /**
  * Return the flights from a take-off until the end of each aircraft's working day.
@@ -122,15 +170,15 @@ function restOfDay(first, {flights, clockOf, isNight}) {
 function seriesAfter(flight, {flights, clockOf}) {
   const [first] = flight.legs,
     {date, time} = clockOf(first.port);
-  return flights.filter(
-    ({legs}) =>
-      legs[0].aircraft === first.aircraft &&
-      routeOf(legs) === routeOf(flight.legs) &&
-      date(legs[0].start) > date(first.start) &&
-      (time(legs[0].start) === time(first.start) ||
-        first.version > 1 ||
-        legs[0].version > 1),
-  );
+  return flights
+    .filter((one) => isSameLine(one, flight))
+    .filter(
+      ({legs}) =>
+        date(legs[0].start) > date(first.start) &&
+        (time(legs[0].start) === time(first.start) ||
+          first.version > 1 ||
+          legs[0].version > 1),
+    );
 }
 
 /**
@@ -164,14 +212,18 @@ export function selectionOf(
  * @param {number} [shift]
  * @returns {Wish}
  */
-const copyOf = ({legs}, shift = 0) => ({
-  aircraft: legs[0].aircraft,
-  halves: legs.map(({port, start}) => ({port, start: start + shift})),
-  alternate_port: legs.at(-1).alternate_port ?? legs[0].alternate_port,
-  isVague: legs.some(
-    ({state, setback}) => setback?.moved || !UNUSED.includes(state),
-  ),
-});
+function copyOf(flight, shift = 0) {
+  const {legs} = flight;
+  return {
+    aircraft: legs[0].aircraft,
+    halves: legs.map(({port, start}) => ({port, start: start + shift})),
+    alternate_port: legs.at(-1).alternate_port,
+    isVague: legs.some(
+      ({state, setback}) => setback?.moved || !UNUSED.includes(state),
+    ),
+    isDiverted: mayBeDiverted(flight),
+  };
+}
 
 /**
  * @param {Request} request
@@ -204,14 +256,19 @@ function repeatsOf({weekdays, last_date}, models, {clockOf}) {
 }
 
 /**
- * True if a flight can be the corrected form of a booked flight.
+ * True if a flight can be the corrected form of a booked flight. It keeps two of
+ * these: the aircraft, the port of departure, the time.
  * @param {Flight} booked
  * @param {string} aircraft
  * @param {Window[]} halves
  */
 const resembles = ({legs}, aircraft, halves) =>
   Math.abs(legs[0].start - halves[0].start) <= DAY &&
-  (legs[0].aircraft === aircraft || routeOf(legs) === routeOf(halves));
+  [
+    legs[0].aircraft === aircraft,
+    legs[0].port === halves[0].port,
+    legs[0].start === halves[0].start,
+  ].filter(Boolean).length >= 2;
 
 /**
  * Return the booked flights that a request may change, and those that it may book.
@@ -233,7 +290,12 @@ function boundsOf(request, known) {
   if (action === "reassign")
     return [
       selection,
-      selection.map((one) => ({...copyOf(one), aircraft, isVague: false})),
+      selection.map((one) => ({
+        ...copyOf(one),
+        aircraft,
+        isVague: false,
+        isDiverted: false,
+      })),
     ];
   if (request.changes !== "apply") return [selection, flights ?? []];
 
@@ -287,7 +349,8 @@ function fulfils({request, after}, wish, halves) {
   if (
     shift < -slack ||
     (shift > slack && !searches) ||
-    halves.length !== wish.halves.length
+    halves.length !== wish.halves.length ||
+    (wish.alternate_port && halves.at(-1).alternate_port === "")
   )
     return false;
 
@@ -295,7 +358,7 @@ function fulfils({request, after}, wish, halves) {
     const {port, pad, start, length_ms} = wish.halves[i];
     return (
       half.aircraft === (wish.aircraft ?? "") &&
-      (half.port === port || (i > 0 && wish.isVague)) &&
+      (half.port === port || (i > 0 && wish.isDiverted)) &&
       Math.abs(half.start - start - shift) <= slack &&
       (!pad || wish.prefers_pads || half.pad === pad) &&
       (!length_ms ||
@@ -315,20 +378,24 @@ function fulfils({request, after}, wish, halves) {
 
 /**
  * A new flight keeps the tier and the alternate of the flight that it replaces. Return
- * its halves without those.
+ * its halves without those. A diverted flight has used up its alternate.
  * @param {Step[]} tx
  * @param {OperationFields[]} halves
  */
 function withoutInherited(tx, halves) {
   const old = named(tx, "cancel")
     .filter(({flight}) => resembles(flight, halves[0].aircraft, halves))
-    .flatMap(({flight}) => flight.legs);
+    .map(({flight}) => flight);
+  const rows = old.flatMap(({legs}) => legs);
+  /** @param {string} port */
+  const isInherited = (port) =>
+    port
+      ? rows.some((row) => row.alternate_port === port)
+      : old.some(mayBeDiverted);
   return halves.map((half) => ({
     ...half,
-    ...(old.some(({tier}) => tier === half.tier) && {tier: 0}),
-    ...(old.some((row) => row.alternate_port === half.alternate_port) && {
-      alternate_port: "",
-    }),
+    ...(rows.some(({tier}) => tier === half.tier) && {tier: 0}),
+    ...(isInherited(half.alternate_port) && {alternate_port: null}),
   }));
 }
 
@@ -339,7 +406,7 @@ function withoutInherited(tx, halves) {
  */
 function keepsToSeries({request, steps}, known) {
   /** @param {Flight} flight */
-  const lineOf = ({legs}) => `${legs[0].aircraft} ${routeOf(legs)}`;
+  const dateOf = ({legs: [{port, start}]}) => known.clockOf(port).date(start);
   const models = selectionOf({...request, is_series: false}, known);
   const changed = steps
     .filter(({name, fields, row}) =>
@@ -349,17 +416,11 @@ function keepsToSeries({request, steps}, known) {
     )
     .map(({flight}) => flight);
 
-  /** @type {Map<string, number>} */
-  const counts = new Map();
-  return [...new Set(changed)].every((flight) => {
-    const [{port, start}] = flight.legs,
-      key = lineOf(flight) + known.clockOf(port).date(start);
-    counts.set(key, (counts.get(key) ?? 0) + 1);
-    return (
-      counts.get(key) <=
-      models.filter((one) => lineOf(one) === lineOf(flight)).length
-    );
-  });
+  /** @type {Map<string, Flight[]>} */
+  const days = new Map();
+  for (const one of new Set(changed))
+    days.set(dateOf(one), [...(days.get(dateOf(one)) ?? []), one]);
+  return [...days.values()].every((day) => matchesAll(day, models, isSameLine));
 }
 
 /**
@@ -368,10 +429,7 @@ function keepsToSeries({request, steps}, known) {
  * @param {Case} plan
  */
 function booksOnlyWishes(plan) {
-  const {request, txs, steps, after} = plan,
-    open = [...plan.wishes].sort(
-      (a, b) => Number(a.isVague) - Number(b.isVague),
-    );
+  const {request, txs, steps, wishes, after} = plan;
   const corrected = steps
     .filter(
       ({name, fields, row}) =>
@@ -380,17 +438,17 @@ function booksOnlyWishes(plan) {
           (name === "amend" && fields.start !== row.start)),
     )
     .map(({flight}) => flight);
-  return [
+  const booked = [
     ...txs.flatMap((tx) =>
       newFlightsOf(tx).map((halves) => withoutInherited(tx, halves)),
     ),
     ...[...new Set(corrected)].map(({legs}) =>
       legs.map((row) => ({...after.get(row), end: 0})),
     ),
-  ].every((halves) => {
-    const at = open.findIndex((wish) => fulfils(plan, wish, halves));
-    return at >= 0 && open.splice(at, 1);
-  });
+  ];
+  return matchesAll(booked, wishes, (halves, wish) =>
+    fulfils(plan, wish, halves),
+  );
 }
 
 /**
@@ -400,15 +458,17 @@ function booksOnlyWishes(plan) {
  * @param {Step[]} tx
  */
 function leavesWholeFlights({request: {action}}, tx) {
-  const added = newFlightsOf(tx);
-  const isReplaced = named(tx, "cancel").every(({flight}) => {
-    const at = added.findIndex(
-      (halves) =>
+  const added = newFlightsOf(tx),
+    cancelled = named(tx, "cancel");
+  const isReplaced =
+    action === "cancel" ||
+    matchesAll(
+      cancelled,
+      added,
+      ({flight}, halves) =>
         resembles(flight, halves[0].aircraft, halves) &&
         (action === "import" || halves[0].start === flight.legs[0].start),
     );
-    return action === "cancel" || (at >= 0 && added.splice(at, 1));
-  });
   const isJoined = named(tx, "split", "join").every(
     ({name, fields, flight}, i, all) =>
       name === "split"
@@ -416,7 +476,9 @@ function leavesWholeFlights({request: {action}}, tx) {
         : flight.legs.some((row) => row.reservation === idOf(fields.second)),
   );
   return (
-    isReplaced && isJoined && (action !== "reassign" || added.length === 0)
+    isReplaced &&
+    isJoined &&
+    (action !== "reassign" || added.length === cancelled.length)
   );
 }
 
