@@ -1,7 +1,8 @@
 """tests/system/test_scenes.py -- the HTTP route, the wallet and both packages give the
 same windows and bills in the scenes of tests/unit/plan/scenes.txt.
 
-Each client plays each scene with an operator, ports and aircraft of its own.
+Each client plays each scene with an operator, ports and aircraft of its own. The
+desk's check must accept each plan of the route.
 """
 
 # test: ci needs=web
@@ -19,7 +20,7 @@ from nacl.signing import SigningKey
 import packages
 import perch
 import scenes
-from cluster import Cluster, until
+from cluster import ROOT, Cluster, until
 from plans import ask_plan, catch_up, client_of, fetch, sign_plan
 from scenes import DAY, FIRST, MINUTE, date_of, minutes_ms, ms_of, text_of
 from web_client import Web
@@ -38,13 +39,16 @@ def network():
         command = installed.command("tests/support/javascript/legs.mjs")
         evaluator = "{key}@{request}".format(**cluster.json["evaluator"])
         command += cluster.json["genesis"], evaluator
-        node = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        stack.enter_context(node)
+        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
+        node, desk = (
+            stack.enter_context(subprocess.Popen(words, **pipes))
+            for words in (command, ["node", ROOT / "tests/support/javascript/excess.mjs"])
+        )
         clients = {
             name: stack.enter_context(client_of(cluster, name)) for name in ("authority", "bob")
         }
         web = Web(cluster, "--evaluator", evaluator)
-        yield SimpleNamespace(cluster=cluster, web=web, node=node, **clients)
+        yield SimpleNamespace(cluster=cluster, web=web, node=node, desk=desk, **clients)
 
 
 def register(network, suffix):
@@ -113,6 +117,9 @@ class Route:
     def send(self, request, _):
         self.plan = ask_plan(self.network.web, self.client, **request)
         if self.plan["is_ready"]:
+            case = {"request": request, "plan": self.plan, "rows": self.rows}
+            print(json.dumps(case), file=self.network.desk.stdin, flush=True)
+            assert self.network.desk.stdout.readline() == "null\n"
             self.sign(request)
         return self.plan["is_ready"]
 

@@ -77,7 +77,7 @@ export const outcomesOf = ({ops, receipt}) =>
  * @param {Map<string, Row>} rows
  * @returns {Flight[]}
  */
-function joinHalves(rows) {
+export function joinHalves(rows) {
   /** @type {Map<Row, Row>} */
   const halves = new Map();
   for (const row of rows.values()) {
