@@ -1319,6 +1319,7 @@ components:
         until: {type: integer, description: "held: confirm it before; cleared: end of the clearance; else 0"}
         asked: {type: integer, description: "time of the open request for a clearance, or 0"}
         unanswered: {type: integer, description: "only in an operator's flights, and in a day's ended movements. Not 0: this `no_show`, or its take-off, asked for a clearance at that time, and got none"}
+        withdrawn: {type: boolean, description: "only where `unanswered` is. The port or the authority withdrew the last clearance of this `no_show`, or of its take-off"}
         airborne: {type: boolean, description: "an arrival whose aircraft may be in the air: its take-off was cleared"}
         on_pad: {type: boolean, description: "a contingent one whose aircraft is on the pad"}
         disputed: {type: boolean, description: "airborne, but a port reports that the aircraft is on the ground there"}

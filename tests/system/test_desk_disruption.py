@@ -113,6 +113,23 @@ def close_port(desk, concerned):
     desk.sees(".sentences", f"Close pads {', '.join(PADS)} of kansai from now until")
 
 
+def withdraw_clearance(cluster):
+    """Return a landing: a take-off would wait 5 minutes for its port's report."""
+    alice, port = Signer(cluster, "alice"), Signer(cluster, "kansai")
+    landing = alice.reserve("kansai", "C", 1, 600, "JW1", 2)
+    assert alice.request(landing, 1) == "granted"
+
+    def clear():
+        times = {"measured": now_ms(), "until": now_ms() + 240_000}
+        return port.do("op_clear", reservation=landing, nonce=1, movement=2, pad_state=1, **times)
+
+    until(lambda: clear()[0] == "granted", 30, "the slot begins")
+    assert port.do("op_revoke", reservation=landing)[0] == "granted"
+    alice.close()
+    port.close()
+    return landing.hex()
+
+
 def test_a_dead_controller_is_not_the_operators_fault(cluster, desk):
     route = "pair --port haneda --to-port kansai --for 10m --arrive +20m"
     asked, missed = (
@@ -124,12 +141,17 @@ def test_a_dead_controller_is_not_the_operators_fault(cluster, desk):
     alice = Signer(cluster, "alice")
     assert alice.request(bytes.fromhex(asked), 1) == "granted"
     alice.close()
-    cluster.wallet("authority", "set-port --name haneda --no-show 1s")
+    withdrawn = withdraw_clearance(cluster)
+    for port in "haneda", "kansai":
+        cluster.wallet("authority", "set-port --no-show 1s --name", port)
 
     desk.become("alice")
     desk.choose(missed)
     desk.has(".flight[data-state=no_show]", 60)
     desk.sees(".flight", "not used in time")
+    desk.choose(withdrawn)
+    desk.has(".flight[data-state=withdrawn]", 60)
+    desk.sees(".flight", "its clearance was withdrawn")
     desk.choose(asked)
     desk.has(".flight[data-state=unanswered]", 60)
     desk.sees(".flight", "did not answer the request")

@@ -144,10 +144,14 @@ static void put_movements(
 		json_object(json, NULL);
 		describe_reservation(json, &web->monitor,
 			movement->ended != NULL ? movement->ended : &live);
-		if (movement->ended != NULL)
+		if (movement->ended != NULL) {
 			json_number(json, "unanswered",
 				flight_index_unanswered(
 					web->flights, movement->ended));
+			json_bool(json, "withdrawn",
+				flight_index_is_withdrawn(
+					web->flights, movement->ended));
+		}
 		json_end(json);
 	}
 	json_end(json);

@@ -92,6 +92,8 @@ static void put_row(struct json *json, const char *name, const struct web *web,
 	put_change(json, "setback", &row->past.setback, row->past.place);
 	json_number(json, "unanswered",
 		flight_index_unanswered(web->flights, reservation));
+	json_bool(json, "withdrawn",
+		flight_index_is_withdrawn(web->flights, reservation));
 	json_number(json, "booked_in", (int64_t)row->past.booked);
 	json_number(json, "granted_in", (int64_t)row->past.granted);
 	json_number(json, "reassigned_in", (int64_t)row->past.reassigned);

@@ -297,8 +297,12 @@ static void take_unanswered(const struct flight_index *index,
 {
 	const struct record_reservation *record = &change->record;
 
-	if (change->to == RESERVATION_CLEARED || past->last.has_moved)
+	if (change->to == RESERVATION_CLEARED || past->last.has_moved) {
 		past->unanswered = 0;
+		past->is_withdrawn = false;
+	} else if (change->from == RESERVATION_CLEARED) {
+		past->is_withdrawn = change->cause == OP_REVOKE;
+	}
 	if (change->to != RESERVATION_NO_SHOW ||
 		record->movement != PERCH_ARRIVAL || record->pair.size == 0)
 		return;
@@ -307,6 +311,8 @@ static void take_unanswered(const struct flight_index *index,
 	past->unanswered = take_off == TABLE_NONE
 				   ? 0
 				   : row_at(index, take_off)->past.unanswered;
+	past->is_withdrawn = take_off != TABLE_NONE &&
+			     row_at(index, take_off)->past.is_withdrawn;
 }
 
 /* ---- blocks ---- */
@@ -761,6 +767,15 @@ time_ms flight_index_unanswered(const struct flight_index *index,
 	uint32_t at = table_find(index->rows, &reservation->id);
 	return at == TABLE_NONE ? reservation->asked
 				: row_at(index, at)->past.unanswered;
+}
+
+bool flight_index_is_withdrawn(const struct flight_index *index,
+	const struct perch_reservation *reservation)
+{
+	uint32_t at = table_find(index->rows, &reservation->id);
+
+	return reservation->state == PERCH_NO_SHOW && at != TABLE_NONE &&
+	       row_at(index, at)->past.is_withdrawn;
 }
 
 bool flight_index_ended_start(const struct flight_index *index,

@@ -47,6 +47,9 @@ struct flight_past {
 	/* The time of the first request in this window that has got no
 	 * clearance, or 0. An ended landing has that of its take-off. */
 	time_ms unanswered;
+	/* Its last clearance in this window was withdrawn; for an ended
+	 * landing, that of its take-off. */
+	bool is_withdrawn;
 	/* Heights of the last blocks with a receipt that grants the reservation
 	 * a window, that clears it, and that refuses to clear it; or 0. */
 	uint64_t granted, cleared, uncleared;
@@ -95,6 +98,10 @@ bool flight_index_next_ended(const struct flight_index *index,
 /* The ledger ends a reservation as a no-show even if it has waited for a dead
  * controller. Return the time of that request; 0 for any other reservation. */
 time_ms flight_index_unanswered(const struct flight_index *index,
+	const struct perch_reservation *reservation);
+
+/* True for a no-show whose last clearance was withdrawn. */
+bool flight_index_is_withdrawn(const struct flight_index *index,
 	const struct perch_reservation *reservation);
 
 /* Find an ended take-off whose pad may still obey its order, for the operator

@@ -26,6 +26,7 @@ const MOODS = {
   revoked: "bad",
   no_show: "bad",
   unanswered: "bad",
+  withdrawn: "bad",
   expired: "bad",
 };
 
@@ -53,6 +54,7 @@ export function listedState(flight) {
   )
     return "under_way";
   if (live.length > 0) return "planned";
+  if (leg.withdrawn) return "withdrawn";
   if (leg.unanswered) return "unanswered";
   return leg.state === "cancelled" ? "ended" : leg.state;
 }
@@ -185,6 +187,7 @@ const STATES = {
   ended: N_("ended, not verified"),
   expired: N_("expired"),
   no_show: N_("not used"),
+  withdrawn: N_("clearance withdrawn"),
   unanswered: N_("got no clearance"),
   preempted: N_("displaced"),
   revoked: NC_("reservation", "revoked"),

@@ -100,6 +100,7 @@ const closureText = ({closed_port: port, reason}) =>
  * @returns {string}
  */
 export function setbackText(row) {
+  if (row.withdrawn) return say("Ended after its clearance was withdrawn.");
   if (row.unanswered) return unansweredText(row);
 
   const {setback} = row,

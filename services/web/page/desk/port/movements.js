@@ -63,9 +63,11 @@ const STATES = {
 
 /** @param {Reservation} one */
 const stateText = (one) =>
-  one.unanswered
-    ? say("got no clearance")
-    : sayWord(STATES, isParked(one) ? "parked" : one.state);
+  one.withdrawn
+    ? say("clearance withdrawn")
+    : one.unanswered
+      ? say("got no clearance")
+      : sayWord(STATES, isParked(one) ? "parked" : one.state);
 
 /** @param {Reservation} one */
 const whoText = (one) =>
