@@ -162,6 +162,14 @@ function restOfDay(first, {flights, clockOf, isNight}) {
 }
 
 /**
+ * Count to the nearest day, because a delay can cross midnight.
+ * @param {Flight} model
+ * @param {Flight} copy
+ */
+const daysBetween = (model, copy) =>
+  Math.round((copy.legs[0].start - model.legs[0].start) / DAY);
+
+/**
  * Return a flight's possible copies on later days. A delayed flight belongs to the
  * series of its first time, which only the server has.
  * @param {Flight} flight
@@ -169,15 +177,14 @@ function restOfDay(first, {flights, clockOf, isNight}) {
  */
 function seriesAfter(flight, {flights, clockOf}) {
   const [first] = flight.legs,
-    {date, time} = clockOf(first.port);
+    {time} = clockOf(first.port);
   return flights
-    .filter((one) => isSameLine(one, flight))
+    .filter((one) => daysBetween(flight, one) > 0 && isSameLine(one, flight))
     .filter(
       ({legs}) =>
-        date(legs[0].start) > date(first.start) &&
-        (time(legs[0].start) === time(first.start) ||
-          first.version > 1 ||
-          legs[0].version > 1),
+        time(legs[0].start) === time(first.start) ||
+        first.version > 1 ||
+        legs[0].version > 1,
     );
 }
 
@@ -400,13 +407,11 @@ function withoutInherited(tx, halves) {
 }
 
 /**
- * A series has on each date at most one copy of each selected flight.
+ * A series has on each day at most one copy of each selected flight.
  * @param {Case} plan
  * @param {Known} known
  */
 function keepsToSeries({request, steps}, known) {
-  /** @param {Flight} flight */
-  const dateOf = ({legs: [{port, start}]}) => known.clockOf(port).date(start);
   const models = selectionOf({...request, is_series: false}, known);
   const changed = steps
     .filter(({name, fields, row}) =>
@@ -416,11 +421,18 @@ function keepsToSeries({request, steps}, known) {
     )
     .map(({flight}) => flight);
 
-  /** @type {Map<string, Flight[]>} */
-  const days = new Map();
-  for (const one of new Set(changed))
-    days.set(dateOf(one), [...(days.get(dateOf(one)) ?? []), one]);
-  return [...days.values()].every((day) => matchesAll(day, models, isSameLine));
+  const places = models.flatMap((model) =>
+    Array.from(
+      new Set(changed.map((one) => daysBetween(model, one))),
+      (days) => ({model, days}),
+    ),
+  );
+  return matchesAll(
+    [...new Set(changed)],
+    places,
+    (one, {model, days}) =>
+      daysBetween(model, one) === days && isSameLine(one, model),
+  );
 }
 
 /**
