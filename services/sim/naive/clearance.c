@@ -91,8 +91,10 @@ static enum refusal apply_request_clearance(
 		/* An aircraft that may be in the air has to land. */
 		bool is_down = !self->airborne &&
 			       (self->until == 0 || self->movement != 2);
+		bool needs_name =
+			self->reassigned && is_down && self->movement != 2;
 
-		if ((op.aircraft.size > 0 || (self->reassigned && is_down)) &&
+		if ((op.aircraft.size > 0 || needs_name) &&
 			!has_aircraft(self, op.aircraft))
 			return REFUSAL_AIRCRAFT;
 		if (is_down && !naive_has_aircraft(

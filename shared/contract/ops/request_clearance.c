@@ -48,10 +48,12 @@ static void name_aircraft(
 }
 
 /* After `reassign`, a request without a name may be for the old aircraft, and
- * would start the spare while people put it on the pad. */
+ * would start the spare while people put it on the pad. A landing starts
+ * nothing, and its aircraft can be in the air without a reported take-off. */
 static bool needs_name(const struct reservation *self)
 {
-	return self->is_reassigned && !flight_may_be_in_air(self);
+	return self->is_reassigned && self->movement != MOVEMENT_ARRIVAL &&
+	       !flight_may_be_in_air(self);
 }
 
 /* Check the aircraft that the request names. It must be the reservation's own

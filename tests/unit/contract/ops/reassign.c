@@ -158,7 +158,7 @@ TEST(reassign_passes_on_no_request)
 	assert_int_equal(clear(TOWER, id, MOVEMENT_DEPARTURE), 0);
 }
 
-TEST(reassign_makes_requests_on_the_ground_name_the_spare)
+TEST(reassign_makes_requests_to_take_off_name_the_spare)
 {
 	make_fleet();
 	struct flight_plan flight = plan_flight(HOUR);
@@ -171,9 +171,11 @@ TEST(reassign_makes_requests_on_the_ground_name_the_spare)
 	assert_int_equal(ask(id, 1, ""), REFUSAL_AIRCRAFT);
 	assert_int_equal(ask(id, 1, "X2"), 0);
 	assert_int_equal(ask(id, 2, ""), REFUSAL_AIRCRAFT);
+	assert_int_equal(ask(&flight.arrival, 1, "X1"), REFUSAL_AIRCRAFT);
+	assert_int_equal(ask(&flight.arrival, 1, ""), 0);
 
 	assert_int_equal(clear(TOWER, id, MOVEMENT_DEPARTURE), 0);
-	assert_int_equal(ask(&flight.arrival, 1, ""), 0);
+	assert_int_equal(ask(&flight.arrival, 2, ""), 0);
 }
 
 TEST(reassign_waits_until_a_cleared_aircraft_has_stayed)
