@@ -110,6 +110,10 @@ test("a selection has a flight, its day, the fleet, or later days", () => {
   assert.equal(ids({scope: "day"}), "bde");
   assert.equal(ids({scope: "fleet"}), "bcde");
   assert.equal(ids({is_series: true}), "bf");
+
+  const flights = [known.flights[2], {legs: known.flights[3].legs.slice(1)}];
+  const fromLanding = select("delay", "d1", {scope: "fleet"});
+  assert.deepEqual(selectionOf(fromLanding, {...known, flights}), flights);
 });
 
 test("a booking has the wished flight and its turnaround", () => {
@@ -265,6 +269,41 @@ test("a diverted flight keeps its series and its booked destination", () => {
       words[1],
     );
   }
+});
+
+test("a flight gives way at a diverted flight's booked destination", () => {
+  const lost = booked("9", "JA3", "haneda naha", 90, 110, "revoked");
+  Object.assign(lost.legs[1], {version: 3, setback: {}});
+  const request = select("rebook", "90", {changes_pads: true});
+  const tx = [
+    amend("c1", 105, 110, {pad: "B"}),
+    ...reserve("JA3", "haneda kansai", 90),
+  ];
+  const flights = [...known.flights, lost];
+  assert.equal(excessOf(request, [tx], [], {...known, flights}), null);
+});
+
+test("a series is booked again, even if the server lists only a part", () => {
+  const request = select("rebook", "e0", {is_series: true});
+  const old = booked("9", "JA3", "haneda naha", -DAY, 20 - DAY, "released");
+  const excess = (aircraft, count) =>
+    excessOf(
+      request,
+      [
+        reserve("JA1", "haneda naha", 300),
+        reserve(aircraft, "haneda naha", DAY + 300),
+      ],
+      [],
+      {
+        ...known,
+        flights: [...Array(count).fill(old), ...known.flights],
+      },
+    );
+  assert.equal(excess("JA1", 1), "booking");
+  assert.equal(excess("JA1", 256), null);
+  assert.equal(excess("JA2", 256), "booking");
+  old.legs[0].booked_in = 0;
+  assert.equal(excess("JA1", 1), null);
 });
 
 test("the order of a plan's flights does not matter", () => {

@@ -47,6 +47,7 @@
 const MINUTE = 60000;
 const DAY = 1440 * MINUTE;
 const REPEATS_MAX = 400; // days from a flight to its last copy
+const ENDED_LISTED = 512; // ENDED_OWN_MAX of model/flight_index.h
 const UNUSED = [
   "held",
   "confirmed",
@@ -148,11 +149,14 @@ const isSameLine = (a, b) =>
  */
 function restOfDay(first, {flights, clockOf, isNight}) {
   const {date} = clockOf(first.port);
+  // The server can know a landing's take-off that it no longer lists.
+  const from = first.start - (first.movement === "arrival" ? DAY / 4 : 0);
   /** @type {Map<string, Row>} */
   const landings = new Map(); // by aircraft
   return flights.filter(({legs}) => {
     const [{aircraft, start}] = legs;
-    if (start < first.start || start > first.start + DAY) return false;
+    if (start < first.start) return start >= from;
+    if (start > first.start + DAY) return false;
     const isIn =
       date(start) === date(first.start) ||
       !isNight(landings.get(aircraft) ?? first, {...first, start});
@@ -209,9 +213,10 @@ export function selectionOf(
               scope === "fleet" || legs[0].aircraft === flight.legs[0].aircraft,
           ),
     );
-  return is_series
-    ? chosen.flatMap((one) => [one, ...seriesAfter(one, known)])
-    : chosen;
+  const later = is_series
+    ? chosen.flatMap((one) => seriesAfter(one, known))
+    : [];
+  return [...new Set([...chosen, ...later])];
 }
 
 /**
@@ -329,6 +334,36 @@ export function newFlightsOf(tx) {
   return [...flights.values()].map((halves) =>
     halves.sort((a, b) => a.movement - b.movement),
   );
+}
+
+/**
+ * A server lists only its newest ended flights, and none from before its start. But
+ * it plans with all. So add the ended flights that the new ones can stand for.
+ * @param {Known} known
+ * @param {Op[][]} txs
+ * @returns {Known}
+ */
+function withUnlisted(known, txs) {
+  const rows = known.flights.flatMap(({legs}) => legs);
+  if (
+    rows.every(({booked_in}) => booked_in !== 0) &&
+    rows.filter((row) => !known.isLive(row)).length < ENDED_LISTED
+  )
+    return known;
+
+  const ended = {state: "cancelled", version: 2};
+  const unlisted = txs.flatMap(newFlightsOf).map((halves) => ({
+    id: "",
+    legs: halves.map(
+      ({aircraft, port, start, alternate_port}) =>
+        /** @type {Row} */ ({aircraft, port, start, alternate_port, ...ended}),
+    ),
+  }));
+  const flights = [...known.flights, ...unlisted];
+  return {
+    ...known,
+    flights: flights.sort((a, b) => a.legs[0].start - b.legs[0].start),
+  };
 }
 
 /**
@@ -523,7 +558,10 @@ function hasAskedStart({request, changeable, after}, {fields, row, flight}) {
  * @param {Case} plan
  * @param {Step} step
  */
-function hasAskedPad({request, changeable, wishes}, {fields, row, flight}) {
+function hasAskedPad(
+  {request, changeable, wishes, steps},
+  {fields, row, flight},
+) {
   if (fields.pad === row.pad) return true;
   if (changeable.has(flight) && request.action !== "cancel") {
     const half = request.action === "amend" ? 0 : flight.legs.indexOf(row);
@@ -537,6 +575,7 @@ function hasAskedPad({request, changeable, wishes}, {fields, row, flight}) {
     [
       ...[...changeable].map(({legs}) => legs),
       ...wishes.map(({halves}) => halves),
+      named(steps, "reserve").map(({fields}) => fields),
     ].some((halves) => halves.some(({port}) => port === row.port))
   );
 }
@@ -680,7 +719,10 @@ export function excessOf(request, ops, cost, known) {
   const steps = txs.flat();
   if (steps.some(({name, row}) => name !== "reserve" && !row)) return "flight";
 
-  const [flights, wishes] = boundsOf(request, known),
+  const [flights, wishes] = boundsOf(
+      request,
+      request.action === "rebook" ? withUnlisted(known, txs) : known,
+    ),
     changeable = new Set(flights);
   const before = live.map(({row}) => row),
     after = windowsAfter(before, steps);
