@@ -156,7 +156,7 @@ export function importTask(desk, file, ask) {
           "p",
           {key: "rows", class: "route"},
           say(
-            "Rows: {0} new, {1} changed, {2} the same.",
+            "Rows: {0} new, {1} changed, {2} the same as when booked.",
             ...[countOf(offer, "new"), changed, bookedCount(offer)].map(
               (count) => number(count),
             ),

@@ -65,7 +65,7 @@ export function costShape(cost, isBooking) {
         "p",
         {key: "fee", class: "fee message warn"},
         say(
-          "You still pay a fee of {0} for time that you give back late. The figure above includes this estimate, which grows with time.",
+          "Of the old price, a fee of {0} stays due, because you give time back late. The figure above already counts this estimate, which grows with time.",
           due.join(" + "),
         ),
       ),
