@@ -111,6 +111,10 @@ bool known_is_done(
 bool cost_add(struct plan_cost *cost, const char *currency, int64_t more,
 	uint64_t fee);
 
+/* price.c: correct a quoted step by its outcome in a dry run. */
+void cost_take_receipt(
+	struct plan_step *step, const struct perch_outcome *granted);
+
 static inline time_ms latest_of(time_ms a, time_ms b)
 {
 	return a > b ? a : b;

@@ -185,12 +185,9 @@ static void read_receipt(
 
 		CHECK(convert_outcome(&outcome, &trial->receipt.ops[i]) ==
 			ERR_OK);
-		if (outcome.code == REFUSAL_GRANTED && outcome.has_price &&
-			step->kind != PERCH_OP_REASSIGN) {
-			step->price.price = outcome.price;
-			SET_TEXT(step->price.currency, outcome.currency);
-		} else if (outcome.code != REFUSAL_GRANTED &&
-			   outcome.code != REFUSAL_ROLLED_BACK) {
+		if (outcome.code == REFUSAL_GRANTED) {
+			cost_take_receipt(step, &outcome);
+		} else if (outcome.code != REFUSAL_ROLLED_BACK) {
 			trial->refusal = outcome;
 			trial->refused_step = first + i;
 		}

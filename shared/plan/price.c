@@ -79,6 +79,23 @@ enum perch_err plan_write(struct perch_tx *tx, const struct plan *plan,
 	return err;
 }
 
+/* A take-off's delay can pay for the time after its landing. If that landing
+ * then moves and does not use the time, its forfeit grows by what its price
+ * saves. */
+void cost_take_receipt(
+	struct plan_step *step, const struct perch_outcome *granted)
+{
+	struct plan_price *price = &step->price;
+
+	if (!granted->has_price || step->kind == PERCH_OP_REASSIGN)
+		return;
+	if (price->forfeit > 0 && granted->price < price->price &&
+		step->after.end <= step->before.end)
+		price->forfeit += price->price - granted->price;
+	price->price = granted->price;
+	SET_TEXT(price->currency, granted->currency);
+}
+
 void plan_set_price(struct plan_step *step, const struct perch_outcome *quote,
 	const struct perch_outcome *granted)
 {
@@ -99,10 +116,8 @@ void plan_set_price(struct plan_step *step, const struct perch_outcome *quote,
 		SET_TEXT(price->currency, quote->currency);
 		SET_TEXT(price->alternate_currency, quote->alternate_currency);
 	}
-	if (granted != NULL && granted->has_price) {
-		price->price = granted->price;
-		SET_TEXT(price->currency, granted->currency);
-	}
+	if (granted != NULL)
+		cost_take_receipt(step, granted);
 }
 
 /* ---- the cost ---- */
