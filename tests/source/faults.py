@@ -684,8 +684,8 @@ FAULTS = [
     # A client repeats a request to take off that an abort has overtaken.
     (
         CONTRACT + "ops/request_clearance.c",
-        "self->movement != MOVEMENT_ARRIVAL &&",
-        "false &&",
+        "if (self->movement != MOVEMENT_ARRIVAL &&",
+        "if (false &&",
         "unit_devices an_abort_defeats_requests_that_count_on_from_a_high_nonce",
     ),
     # A stolen device takes the last nonce of a landing.
