@@ -765,12 +765,12 @@ def test_a_pilot_without_a_connection_can_call(cluster, web, desk):
     desk.has('#profile:not(:has(.sign)) [value="Bob Air"]')
 
     desk.go("book")
-    desk.sees("[data-port=naha]", f"\u2068{HEBREW}\u2069 (naha)")
+    desk.sees("[data-port=naha]", f"\u2068{HEBREW}\u2069")
     desk.press("[data-port=Bergan-Naha]")
     desk.sees("#stop-0", "慈恵ヘリポート")
     desk.sees(".sentences", "at Bergan-Naha, pad A")
     desk.go("flights")
-    desk.sees("#view-flights", "\u2068慈恵ヘリポート\u2069 (Bergan-Naha), pad A")
+    desk.sees("#view-flights", "\u2068慈恵ヘリポート\u2069, pad A")
     desk.go("pilot?reservation=" + row["receipts"][0]["reservation"])
     desk.has(CALL)
 

@@ -233,3 +233,83 @@ def test_numbers_have_prefixes(driver):
         1.8e19: "18E",
     }
     gives(driver, "return values.map(metric);", [*texts.values()], [*texts])
+
+
+def test_details_stay_open(driver):
+    gives(
+        driver,
+        """
+        const {detailsShape} = await import("/common/details.js");
+        const draw = (tag) => fill(root, el(tag, {}, detailsShape("a"), detailsShape("b")));
+        draw("div");
+        root.querySelector("summary").click();
+        await new Promise((go) => root.addEventListener("toggle", () => setTimeout(go), true));
+        draw("section");
+        return [...root.querySelectorAll("details")].map((one) => one.open);
+        """,
+        [True, False],
+    )
+
+
+# In the order of drawing: unique name, display name, whether it stands alone, short name.
+NAMES = [
+    ("oki", "Oki Island", True, "Oki Island"),
+    ("copy", "0KI  lsland.", False, "copy"),
+    ("oki", "Oki Island", False, "oki"),
+    ("naru", "Naru", True, "Naru"),
+    ("word", "haneda", False, "word"),
+    ("bracket", "Deck （haneda）", False, "bracket"),
+    ("cyrillic", "H\u0430neda Deck", False, "cyrillic"),
+    ("fukue", "福江ポート", True, "福江ポート"),
+    ("kanji", "福江ポ一卜", False, "kanji"),
+    ("east", "Kansai Cargo Deck East", True, "Kansai Cargo Dec…"),
+    ("west", "Kansai Cargo Deck West", True, "west"),
+]
+
+
+def test_no_port_passes_for_another(driver):
+    gives(
+        driver,
+        r"""
+        const {fullName, shortName} = await import("/common/names.js");
+        return values.map(([name, display_name]) => [fullName, shortName].map(
+            (write) => write({name, display_name}).replace(/[\u2068\u2069]/g, "")));
+        """,
+        [[text if alone else f"{text} ({name})", short] for name, text, alone, short in NAMES],
+        NAMES,
+    )
+
+
+# At noon in Berlin, on the day on which summer time ends: the port's offset (None: Berlin's),
+# the function, its times in hours after 00:00 UTC, and the text.
+TIMES = [
+    (None, "span", [12, 13], "13:00–14:00"),
+    (None, "fullSpan", [12, 13], "Sun, Oct 31, 13:00–14:00 (UTC+1)"),
+    (None, "span", [22, 24], "Sun, Oct 31, 23:00 – Mon, Nov 1, 01:00"),
+    (None, "moment", [-12], "Sat, Oct 30, 14:00"),
+    (None, "moment", [0.5], "02:30 (UTC+2)"),
+    (None, "moment", [1.5], "02:30 (UTC+1)"),
+    (540, "moment", [12], "21:00 (UTC+9)"),
+    (540, "moment", [16], "Mon, Nov 1, 01:00 (UTC+9)"),
+    (540, "moment", [-5], "Sun, Oct 31, 04:00 (UTC+9)"),
+]
+
+
+def test_a_short_time_has_one_meaning(driver):
+    driver.execute_cdp_cmd("Emulation.setTimezoneOverride", {"timezoneId": "Europe/Berlin"})
+    gives(
+        driver,
+        """
+        const {clockFrom, HOUR} = await import("/desk/local.js");
+        const at = (hours) => Date.parse("2027-10-31") + hours * HOUR;
+        const berlin = {offset: 120, changes: [{at: at(1), offset: 60}]};
+        const {now} = Date;
+        Date.now = () => at(11);
+        const texts = values.map(([offset, name, hours]) =>
+            clockFrom(offset ? {offset, changes: []} : berlin)[name](...hours.map(at)));
+        Date.now = now;
+        return texts;
+        """,
+        [row[-1] for row in TIMES],
+        TIMES,
+    )

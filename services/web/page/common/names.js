@@ -3,9 +3,11 @@
 // Blocks and reservations have only unique names. This module asks the server for
 // the display names and telephone numbers of those that a page shows.
 //
-// A display name is the server's word, and may imitate another party. So a text
-// has the unique name, too. The words above a signing button and those of a
-// clearance have only the unique name, and never use this module.
+// A page shows a port by its display name alone. That name may imitate another
+// port, so the unique name follows it where the page sees such a risk. The page
+// does not see all ports, and the server may lie. Therefore the words above a
+// signing button and those of a clearance have the unique name, and never use this
+// module. Nobody signs an operator's name, so an operator always has both names.
 import {get, wait} from "./api.js";
 /** @import {Profile} from "#openapi" */
 
@@ -15,6 +17,7 @@ import {get, wait} from "./api.js";
 
 const ASKED_MAX = 64; // names of each kind in one request
 const KNOWN_MAX = 1024; // names of each kind: a page stays open for days
+const BEARERS_MAX = 16 * KNOWN_MAX; // far more texts than one drawing has
 const FRESH_MS = 60000;
 const PAUSE_MS = 1000; // time between two requests
 const SHORT_COLUMNS = 16;
@@ -43,24 +46,95 @@ export const columns = (text) =>
   text.replace(/[\p{M}\p{Cf}]/gu, "").replace(/[\u2e80-\ud7ff]/g, "..").length;
 
 /**
- * Return the display name, and after it the unique name.
- * @param {Named} named
+ * Return a text, or its beginning and an ellipsis. The class `cut` does the same
+ * for a box.
+ * @param {string} text
+ * @param {number} width in columns, without the ellipsis
  * @returns {string}
  */
-export const fullName = ({name, display_name: shown}) =>
+export function cut(text, width) {
+  const letters = [...text].slice(0, 4 * Math.max(width, 0));
+  while (letters.length > 0 && columns(letters.join("")) > width) letters.pop();
+  const start = letters.join("");
+  return start === text ? text : start.trimEnd() + "…";
+}
+
+// ---- names that look alike ----
+
+// In each group, the letters look like the first one: Latin, then katakana.
+const ALIKE = (
+  "li1 o0 \u30fc\u4e00 \u30ab\u529b \u30a8\u5de5 \u30ed\u53e3 " +
+  "\u30bf\u5915 \u30c8\u535c \u30cb\u4e8c \u30cf\u516b \u30d8\u3078"
+).split(" ");
+// The form of a unique name, alone or in brackets; or a letter of an alphabet that
+// can spell Latin words.
+const IMITATION =
+  /^[\w-]+$|\([\w-]+\)|[\u0250-\u02af\u0370-\u058f\u13a0-\u13ff\ua4d0-\ua4ff]/;
+/** @type {Map<string, string | null>} */
+const bearers = new Map(); // by skeleton: a port, or null for several
+
+/**
+ * Return the same text for names that a reader could confuse.
+ * @param {string} text
+ */
+const skeleton = (text) =>
+  text
+    .normalize("NFKD")
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}]/gu, "")
+    .replaceAll("rn", "m")
+    .replace(/./g, (c) => ALIKE.find((group) => group.includes(c))?.[0] ?? c);
+
+/**
+ * Record that a port bears a text. Return true if no other port has borne its like.
+ * @param {string} name
+ * @param {string} text
+ */
+function claim(name, text) {
+  const key = skeleton(text),
+    old = bearers.get(key);
+  const isAlone = old === undefined || old === name;
+  bearers.delete(key);
+  bearers.set(key, isAlone ? name : null);
+  if (bearers.size > BEARERS_MAX) bearers.delete(bearers.keys().next().value);
+  if (old && !isAlone) announce(); // the other port is drawn already
+  return isAlone;
+}
+
+/**
+ * Record a port's names. Return true if its display name can stand alone.
+ * @param {Named} port
+ */
+function claimNames({name, display_name: shown}) {
+  claim(name, name);
+  if (!shown || !claim(name, shown)) return false;
+  return (
+    skeleton(shown) === skeleton(name) ||
+    !IMITATION.test(shown.normalize("NFKC"))
+  );
+}
+
+/** @param {Named} named */
+const bothNames = ({name, display_name: shown}) =>
   shown && shown !== name ? `${isolated(shown)} (${name})` : name;
 
 /**
- * Return the beginning of the display name, or else the unique name.
- * @param {Named} named
+ * Return a port's one name, or both if it could pass for another port.
+ * @param {Named} port
  * @returns {string}
  */
-export function shortName({name, display_name: shown}) {
-  if (!shown) return name;
-  const letters = [...shown].slice(0, 4 * SHORT_COLUMNS);
-  while (columns(letters.join("")) > SHORT_COLUMNS) letters.pop();
-  const text = letters.join("");
-  return isolated(text === shown ? text : text.trimEnd() + "…");
+export const fullName = (port) =>
+  claimNames(port) ? isolated(port.display_name) : bothNames(port);
+
+/**
+ * Return the beginning of a port's display name, or the unique name if that
+ * beginning could pass for another port.
+ * @param {Named} port
+ * @returns {string}
+ */
+export function shortName(port) {
+  const text = claimNames(port) && cut(port.display_name, SHORT_COLUMNS);
+  return text && claim(port.name, text) ? isolated(text) : port.name;
 }
 
 // ---- the server's profiles ----
@@ -70,6 +144,9 @@ const known = {port: new Map(), operator: new Map()}; // the last used one last
 /** @type {Set<() => void>} */
 const listeners = new Set();
 let isLoading = false;
+
+const announce = () =>
+  listeners.forEach((listener) => queueMicrotask(listener));
 
 /**
  * Call a function whenever a profile has come or changed. A page without one asks
@@ -123,6 +200,7 @@ function take(kind, names, profiles) {
       telephone !== (entry.profile?.telephone ?? null);
     entry.profile = {name, display_name, telephone};
     entry.at = performance.now();
+    if (kind === "port") claimNames(entry.profile);
   }
   return hasChanged;
 }
@@ -143,8 +221,7 @@ async function load() {
       take("port", port, answer.ports),
       take("operator", operator, answer.operators),
     ];
-    if (changes?.includes(true))
-      listeners.forEach((listener) => queueMicrotask(listener));
+    if (changes?.includes(true)) announce();
   }
   isLoading = false;
 }
@@ -172,12 +249,11 @@ export function profileOf(kind, name) {
  */
 export function learn(kind, profile) {
   use(kind, profile.name);
-  if (take(kind, [profile.name], [profile]))
-    listeners.forEach((listener) => queueMicrotask(listener));
+  if (take(kind, [profile.name], [profile])) announce();
 }
 
 /**
- * Return both names of a port. An absent name stays as it is.
+ * Return fullName() for a unique name. An absent name stays as it is.
  * @param {string} name
  * @returns {string}
  */
@@ -185,12 +261,12 @@ export const portName = (name) =>
   name && fullName(profileOf("port", name) ?? {name});
 
 /**
- * The same for an operator.
+ * Return both names of an operator.
  * @param {string} name
  * @returns {string}
  */
 export const operatorName = (name) =>
-  name && fullName(profileOf("operator", name) ?? {name});
+  name && bothNames(profileOf("operator", name) ?? {name});
 
 /**
  * Return the address that dials a number.

@@ -92,8 +92,8 @@ const endText = (until) =>
   until === 0
     ? say("The device does not expire.")
     : until > Date.now()
-      ? say("The device expires on {0}.", ownClock().moment(until))
-      : say("The device expired on {0}.", ownClock().moment(until));
+      ? say("The device expires on {0}.", ownClock().fullMoment(until))
+      : say("The device expired on {0}.", ownClock().fullMoment(until));
 
 /**
  * @param {Party} party

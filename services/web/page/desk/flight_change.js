@@ -51,7 +51,7 @@ export const legText = ({movement, port, pad, start, end}) =>
     movementText(movement),
     port,
     pad,
-    clockOf(port).span(start, end),
+    clockOf(port).fullSpan(start, end),
   );
 
 /** @param {Desk} desk */
@@ -97,7 +97,7 @@ export function addChangeSentences(desk) {
         "Turnaround at {0}, pad {1}: {2}",
         port,
         pad,
-        clockOf(port).span(start, end),
+        clockOf(port).fullSpan(start, end),
       ),
       say("The landing {0} lasts until then.", shortId(id)),
       doubt(reservation),

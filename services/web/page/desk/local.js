@@ -2,6 +2,10 @@
 //
 // The offsets come from the ledger, as for the port's hours and prices. The
 // browser's zone is never used for them: a dispatcher may be far from the port.
+//
+// A time without a zone is the same on the port's clock and on the viewer's. A time
+// without a date is today on both. A text that is signed, or that is not drawn
+// again after midnight, takes the full form.
 import {get} from "../common/api.js";
 import {N_, dayAt, number, say} from "../common/words.js";
 /** @import {Policy} from "#openapi" */
@@ -12,6 +16,7 @@ export const MINUTE = 60 * 1000;
 export const HOUR = 60 * MINUTE;
 export const DAY = 24 * HOUR;
 const TIME_MAX = 25e13; // the ledger admits later times than a Date can write
+const SHIFT_MAX = 2 * HOUR; // by which summer time moves a clock
 const FRESH_MS = MINUTE;
 
 /**
@@ -64,18 +69,72 @@ export function clockFrom({offset: first, changes}) {
     return {from: at(date(ms), "00:00"), until: at(next, "00:00")};
   }
 
-  /** @param {number} ms */
-  const moment = (ms) => `${day(ms)}, ${time(ms)} (${zone(ms)})`;
-  /**
-   * @param {number} start
-   * @param {number} end
-   */
-  const span = (start, end) =>
-    date(start) === date(end) && offset(start) === offset(end)
-      ? `${day(start)}, ${time(start)}–${time(end)} (${zone(start)})`
-      : `${moment(start)} – ${moment(end)}`;
+  const clock = {offset, date, time, day, zone, at, dayOf};
+  return {...clock, ...textsOf(clock)};
+}
 
-  return {offset, date, time, day, zone, at, dayOf, moment, span};
+/**
+ * Return the functions that write a clock's moments and periods.
+ * @param {{offset: (ms: number) => number} & Record<"date" | "time" | "day" |
+ *   "zone", (ms: number) => string>} clock
+ */
+function textsOf({offset, date, time, day, zone}) {
+  /** @param {number} ms */
+  const isToday = (ms) =>
+    date(ms) === date(Date.now()) &&
+    new Date(ms).toDateString() === new Date(Date.now()).toDateString();
+
+  /**
+   * Return the zone if the viewer's clock differs, or near a change of the
+   * offset, which can repeat a time. Otherwise, return "".
+   * @param {number} ms
+   */
+  const neededZone = (ms) =>
+    [ms - SHIFT_MAX, ms, ms + SHIFT_MAX].every(
+      (near) => offset(near) === -new Date(ms).getTimezoneOffset(),
+    )
+      ? ""
+      : zone(ms);
+
+  /**
+   * @param {string} text
+   * @param {number} ms
+   */
+  const withZone = (text, ms) =>
+    neededZone(ms) ? `${text} (${zone(ms)})` : text;
+
+  /**
+   * @param {number[]} times one, or a start and an end
+   * @param {boolean} isFull
+   */
+  function write(times, isFull) {
+    const [start, end = start] = times;
+    const hasDate = isFull || !isToday(start) || date(start) !== date(end);
+    const hasZone =
+      isFull || offset(start) !== offset(end) || times.some(neededZone);
+    /** @param {number[]} part */
+    const partText = (part) =>
+      (hasDate ? `${day(part[0])}, ` : "") +
+      part.map(time).join("–") +
+      (hasZone ? ` (${zone(part[0])})` : "");
+
+    return date(start) === date(end) && offset(start) === offset(end)
+      ? partText(times)
+      : `${partText([start])} – ${partText([end])}`;
+  }
+
+  return {
+    neededZone,
+    withZone,
+    /** @type {(ms: number) => string} */
+    moment: (ms) => write([ms], false),
+    /** @type {(ms: number) => string} */
+    fullMoment: (ms) => write([ms], true),
+    /** @type {(start: number, end: number) => string} */
+    span: (start, end) => write([start, end], false),
+    /** @type {(start: number, end: number) => string} */
+    fullSpan: (start, end) => write([start, end], true),
+  };
 }
 
 /**

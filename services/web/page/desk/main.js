@@ -20,6 +20,7 @@ import {listKeys} from "./keys.js";
 import {createLasting} from "./lasting.js";
 import {openLedger} from "./ledger.js";
 import {clockText, CLOSED, followLink} from "./link.js";
+import {MINUTE} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {createNotices} from "./notices.js";
 import {openOutbox} from "./outbox.js";
@@ -58,7 +59,7 @@ import {errorText} from "./signing.js";
  * @property {boolean} isDemo
  * @property {boolean} isOnline
  * @property {Notify} notify
- * @property {(type: LinkEvent[0] | "party", take: () => void) => void} on
+ * @property {(type: LinkEvent[0] | "party" | "minute", take: () => void) => void} on
  * @property {(view: string, parameters?: Record<string, string>) => void} go
  * @property {(word: string, op?: {name: string, fields?: object} | null, details?:
  *   object | null) => string} refusal gives the cause and the fix of a refusal
@@ -434,6 +435,9 @@ find("language").onclick = () => {
   translate();
   if (current) route();
 };
+// After midnight, yesterday's times need their date.
+setInterval(() => events.dispatchEvent(new Event("minute")), MINUTE);
+desk.on("minute", drawFrame);
 addEventListener("hashchange", () => current && route());
 addView("keys", (root) => createKeyring(root, desk, {token, hasViews, choose}));
 translate();

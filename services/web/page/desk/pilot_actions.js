@@ -207,7 +207,7 @@ export function addPilotSentences(list) {
           "New slot: {0}, pad {1}, {2}.",
           port,
           pad,
-          clockOf(port).span(start, end),
+          clockOf(port).fullSpan(start, end),
         ),
       say("Without a free slot, you get your alternate, or the port decides."),
       price_max + hourly_max === 0 &&

@@ -128,7 +128,7 @@ addSentences({
       op.movement,
       op.port,
       op.pad,
-      clockOf(op.port).span(op.start, op.end),
+      clockOf(op.port).fullSpan(op.start, op.end),
     ),
     op.aircraft !== "" && say("Aircraft {0}.", op.aircraft),
     op.wait > 0 && say("If the pad is taken, you join the waiting list."),

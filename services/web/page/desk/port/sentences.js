@@ -69,7 +69,7 @@ export function periodText({port, from, until}) {
   /** @param {number} time */
   const moment = (time) =>
     Math.abs(time - Date.now()) < NEAR_MS
-      ? clock.moment(time)
+      ? clock.fullMoment(time)
       : `${clock.date(time)} ${clock.time(time)} (${clock.zone(time)})`;
   const start = from ? say("from {0}", moment(from)) : say("from now");
   return until && until < FOR_EVER

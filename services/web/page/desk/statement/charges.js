@@ -81,7 +81,7 @@ function offsetOf(time) {
 
 /** @param {string} time */
 const momentText = (time) =>
-  clockFrom({offset: offsetOf(time), changes: []}).moment(Date.parse(time));
+  clockFrom({offset: offsetOf(time), changes: []}).fullMoment(Date.parse(time));
 
 /**
  * @param {Charge} charge
@@ -91,7 +91,7 @@ export const slotText = ({start, end}) =>
   clockFrom({
     offset: offsetOf(start),
     changes: [{at: Date.parse(end), offset: offsetOf(end)}],
-  }).span(Date.parse(start), Date.parse(end));
+  }).fullSpan(Date.parse(start), Date.parse(end));
 
 const KINDS = {
   go_around: N_("New slot after a go-around or an emergency."),
