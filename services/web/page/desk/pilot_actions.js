@@ -4,6 +4,7 @@ import {nextNonce} from "./clearance.js";
 import {legText, shortId} from "./flight_change.js";
 import {isLive, outcomesOf} from "./flight_list.js";
 import {clockOf, MINUTE} from "./local.js";
+import "./places.js";
 import {addSentences, outcomeText} from "./signing.js";
 import {canTakeOff} from "./start.js";
 import {hex, operation, states, unhex} from "./wire.js";
@@ -191,28 +192,6 @@ export function addPilotSentences(list) {
             pad,
           ),
       place(reservation),
-    ],
-    go_around: ({
-      reservation,
-      port,
-      pad,
-      start,
-      end,
-      price_max,
-      hourly_max,
-    }) => [
-      say("Break off the landing"),
-      port !== "" &&
-        say(
-          "New slot: {0}, pad {1}, {2}.",
-          port,
-          pad,
-          clockOf(port).fullSpan(start, end),
-        ),
-      say("Without a free slot, you get your alternate, or the port decides."),
-      price_max + hourly_max === 0 &&
-        say("You pay no more than your booking permits."),
-      say("Reservation {0}. {1}", shortId(hex(reservation)), ""),
     ],
   });
 }

@@ -1,0 +1,120 @@
+// The decisions of places.js, without a DOM: the order of its rows, and the fields
+// that a choice signs.
+
+/**
+ * A row of /api/v1/places. Its status is "unknown" once the server no longer
+ * confirms it.
+ * @typedef {{kind: string, port: string, pad: string, status: string, now?: string, distance_m?:
+ *   number, readiness?: string, text?: string, is_best?: boolean, start?: number,
+ *   end?: number, price?: number, hourly?: number, currency?: string, wasClosed?:
+ *   boolean}} Place
+ */
+
+/**
+ * A page without a connection has only the id.
+ * @typedef {{reservation: string, port?: string, pad?: string}} Landing
+ */
+
+/**
+ * @typedef {object} Choice
+ * @property {Landing} landing
+ * @property {Place} [chosen] as it was at the tap
+ * @property {Place} [listed] the latest row of that pad, or else of the landing's
+ * @property {boolean} [isClosed] that pad is closed
+ * @property {boolean} [insists] the pilot must land there although it is closed
+ */
+
+const PLACES_MAX = 100;
+const LEAD_MS = 10000; // the ledger ignores a window whose start is past
+const AROUND = {after: 30000, length: 300000}; // a window without the list, in ms
+
+/**
+ * @param {{port?: string, pad?: string}} a
+ * @param {{port?: string, pad?: string}} [b]
+ * @returns {boolean}
+ */
+export const isSamePad = (a, b) => a.port === b?.port && a.pad === b?.pad;
+
+/**
+ * @param {Place} place
+ * @returns {Place}
+ */
+const unconfirmed = ({kind, port, pad, distance_m, status, wasClosed}) => ({
+  kind,
+  port,
+  pad,
+  distance_m,
+  status: "unknown",
+  wasClosed: wasClosed || status === "closed",
+});
+
+/**
+ * Return a row as an emergency needs it: with the pad's state at this moment.
+ * @param {Place} place
+ * @returns {Place}
+ */
+export const atPresent = (place) => ({
+  ...place,
+  status: place.now ?? "unknown",
+  is_best: place.is_best && place.now === "free",
+  start: undefined,
+});
+
+/**
+ * Return the rows after an answer. No row moves, because a finger may be on its way
+ * to it: a place that the answer lacks stays, and a new place comes last.
+ * @param {Place[]} shown
+ * @param {Place[]} answer
+ * @returns {Place[]}
+ */
+export const keepOrder = (shown, answer) =>
+  [
+    ...shown.map(
+      (old) => answer.find((one) => isSamePad(one, old)) ?? unconfirmed(old),
+    ),
+    ...answer.filter((one) => !shown.some((old) => isSamePad(one, old))),
+  ].slice(0, PLACES_MAX);
+
+/**
+ * Return the fields of a go-around, or null if the chosen place is not free. The
+ * price is the one that was tapped, so no later answer can raise it. Without a
+ * choice, the go-around asks for the present pad, and offers no money.
+ * @param {Choice} choice
+ * @param {number} now
+ */
+export function aroundFields({landing, chosen, listed, isClosed}, now) {
+  const {port, pad} = chosen ?? landing;
+  const status = listed?.status ?? "unknown";
+  const isElsewhere = chosen && !isSamePad(chosen, landing);
+  if (isElsewhere && status !== "free" && (status !== "unknown" || isClosed))
+    return null;
+  if (!port || (isClosed && status !== "free")) return {};
+
+  const soon = Math.ceil((now + AROUND.after) / AROUND.after) * AROUND.after;
+  const {start, end} =
+    status === "free" && listed.start >= now + LEAD_MS
+      ? listed
+      : {start: soon, end: soon + AROUND.length};
+  const {price = 0, hourly = 0, currency = ""} = chosen ?? {};
+  return {
+    port,
+    pad,
+    start,
+    end,
+    price_max: price,
+    hourly_max: hourly,
+    currency,
+  };
+}
+
+/**
+ * Return the fields of an emergency. Naming a closed pad opens it, and the present
+ * pad may have closed a moment ago. So both are named only if the pilot insists.
+ * @param {Choice} choice
+ * @returns {{port?: string, pad?: string}}
+ */
+export function emergencyFields({landing, chosen, isClosed, insists}) {
+  const {port, pad} = chosen ?? landing;
+  const isNamed = isClosed ? insists : !isSamePad({port, pad}, landing);
+  return isNamed ? {port, pad} : {};
+}

@@ -1,0 +1,474 @@
+// The places where an aircraft can land, and the button that sends it to one.
+//
+// Pilot, dispatcher and port owner share this list. It is the server's word, so it
+// only helps to choose: the button works without it, and the outcome comes from the
+// receipt. place_choice.js makes the decisions.
+import {ask, queryText} from "../common/api.js";
+import {classes, el} from "../common/dom.js";
+import {isolated, portName} from "../common/names.js";
+import {N_, number, say, sayWord, settings} from "../common/words.js";
+import {amount, clockOf, loadClock} from "./local.js";
+import {
+  aroundFields,
+  atPresent,
+  emergencyFields,
+  isSamePad,
+  keepOrder,
+} from "./place_choice.js";
+import {isUnready} from "./readiness.js";
+import {addSentences, createSigner, outcomeText} from "./signing.js";
+import {
+  hex,
+  openOperation,
+  operation,
+  states,
+  unhex,
+  VALID_MS,
+} from "./wire.js";
+/** @import {Child} from "../common/dom.js" */
+/** @import {Desk} from "./main.js" */
+/** @import {Entry} from "./outbox.js" */
+/** @import {Choice, Landing, Place} from "./place_choice.js" */
+/** @import {EncodedOp} from "./wire.js" */
+
+/**
+ * @typedef {object} PlacesOptions
+ * @property {boolean} [isEmergency] sign an emergency in place of a go-around
+ * @property {boolean} [mustChoose] while a place is free, the button waits for a
+ *   choice: for a list that opens by itself
+ * @property {Child} [warning] about the present pad, while no other is chosen
+ * @property {boolean} [isClosed] the present pad is closed, whatever the list says
+ * @property {EncodedOp[]} [more] further operations of the transaction
+ * @property {() => number} [now] the ledger's time
+ * @property {() => void} [onSign]
+ * @property {(entry: Entry) => void} [onSettled]
+ */
+
+/**
+ * One showing of the list.
+ * @typedef {object} Showing
+ * @property {string} subject
+ * @property {Place[]} places
+ * @property {number} dueAt the time of the next request
+ * @property {number} [askedAt] the time of the request for `places`
+ * @property {boolean} [hasFailed] the last request got no list
+ * @property {Place} [chosen] as it was at the tap
+ * @property {boolean} [insists]
+ */
+
+const DRAW_MS = 1000;
+const REFRESH_MS = 4000;
+const FRESH_MS = 15000; // an older list says nothing about a pad
+const EACH = 1; // the mode of a transaction whose operations are independent
+
+// ---- words ----
+
+const KINDS = {
+  same_pad: N_("Present pad"),
+  same_port: N_("Same port"),
+  alternate: N_("Alternate"),
+  back: N_("Port of departure"),
+  nearby: N_("Nearby"),
+};
+
+const STATUSES = {
+  taken: N_("Booked"),
+  occupied: N_("Occupied"),
+  closed: N_("Closed"),
+  unusable: N_("Unusable"),
+  refused: N_("Not permitted"),
+  unknown: N_("Not known"),
+};
+
+addSentences({
+  go_around: (op) => [
+    say("Break off the landing"),
+    op.port !== "" &&
+      say(
+        "New slot: {0}, pad {1}, {2}.",
+        op.port,
+        op.pad,
+        clockOf(op.port).fullSpan(op.start, op.end),
+      ),
+    say("Without a free slot, you get your alternate, or the port decides."),
+    op.price_max > 0
+      ? say("You pay at most {0} more.", amount(op.price_max, op.currency))
+      : say("It costs no more than the booking permits."),
+    op.hourly_max > 0 &&
+      say(
+        "If you stay longer, an hour costs at most {0}.",
+        amount(op.hourly_max, op.currency),
+      ),
+    say("Reservation {0}. {1}", hex(op.reservation).slice(0, 8), ""),
+  ],
+});
+
+/**
+ * Say where a settled go-around or emergency has put the landing. The ledger grants
+ * both also if it cannot give the place that they name.
+ * @param {Desk} desk
+ * @param {Entry} entry
+ * @returns {{isAsChosen: boolean, text: string}}
+ */
+export function placeOutcome(desk, entry) {
+  const [{name, fields}] = entry.ops;
+  const {code, details} = entry.receipt?.ops[0] ?? {};
+  if (entry.state === "lapsed")
+    return {
+      isAsChosen: false,
+      text: say(
+        "This did not arrive in time. The port may still expect the old landing. Try again, and call the port.",
+      ),
+    };
+  if (code !== "granted")
+    return {isAsChosen: false, text: outcomeText(entry, desk)};
+
+  const {port, pad, start, end, state} = details;
+  const isAsChosen = fields.port === "" || isSamePad(fields, details);
+  const hasSlot =
+    name !== "go_around" ||
+    states[state] !== "contingent" ||
+    (isAsChosen && start === fields.start);
+  if (!hasSlot)
+    return {
+      isAsChosen: false,
+      text: say("The flight got no new slot. Choose another place."),
+    };
+
+  const slot = say(
+    "New slot: {0}, pad {1}, {2}.",
+    portName(port),
+    pad,
+    clockOf(port).span(start, end),
+  );
+  return {
+    isAsChosen,
+    text: isAsChosen ? slot : say("That pad was not available. {0}", slot),
+  };
+}
+
+// ---- a row ----
+
+/** @param {Place} place */
+function priceText({price, currency}) {
+  if (price === undefined) return say("Price unknown");
+  return price > 0 ? "+" + amount(price, currency) : say("No extra cost");
+}
+
+/** @param {Place} place */
+function readyText({readiness}) {
+  if (readiness === "ready") return say("port ready");
+  return isUnready(readiness)
+    ? say("port NOT ready")
+    : say("readiness unknown");
+}
+
+/** @param {Place} place */
+function factsText(place) {
+  const {kind, distance_m: metres, status, port, start, text} = place;
+  return [
+    sayWord(KINDS, kind),
+    metres > 0 && say("{0} km", number(Math.max(metres / 1000, 0.1))),
+    start > 0 && say("from {0}", clockOf(port).time(start)),
+    (status === "free" || isUnready(place.readiness)) && readyText(place),
+    text && isolated(text),
+  ]
+    .filter(Boolean)
+    .join(" · ");
+}
+
+/**
+ * The list has the prices of a go-around, so an emergency's row shows none.
+ * @param {Place} place
+ * @param {{isChosen: boolean, isEmergency: boolean, onclick: () => void}} options
+ */
+function rowShape(place, {isChosen, isEmergency, onclick}) {
+  const {port, pad, status} = place;
+  const offer = isEmergency ? say("Available") : priceText(place);
+  return el(
+    "li",
+    {},
+    el(
+      "button",
+      {
+        type: "button",
+        class: classes("place", place.is_best && "best"),
+        "data-place": `${port}/${pad}`,
+        "data-status": status,
+        "aria-pressed": isChosen,
+        onclick,
+      },
+      el("b", {}, portName(port)),
+      el("b", {}, say("pad {0}", pad)),
+      el("span", {}, status === "free" ? offer : sayWord(STATUSES, status)),
+      el(
+        "small",
+        {},
+        place.is_best && [el("strong", {}, say("Suggested")), " · "],
+        factsText(place),
+      ),
+    ),
+  );
+}
+
+// ---- the list ----
+
+/**
+ * Return the rows of a showing. An old list keeps only its names.
+ * @param {Showing} showing
+ */
+const placesOf = ({places, askedAt}) =>
+  Math.abs(Date.now() - askedAt) < FRESH_MS ? places : keepOrder(places, []);
+
+/**
+ * Throw if a row cannot be drawn or signed. A false list must not break the button.
+ * @param {Place} place
+ * @param {string} id
+ */
+function checkPlace(place, id) {
+  const {
+    port,
+    pad,
+    start = 0,
+    end = 0,
+    price = 0,
+    hourly = 0,
+    currency = "",
+  } = place;
+  openOperation(
+    operation("go_around", {
+      reservation: unhex(id),
+      port,
+      pad,
+      start,
+      end,
+      price_max: price,
+      hourly_max: hourly,
+      currency,
+    }),
+  );
+  factsText(place);
+}
+
+/**
+ * @param {Desk} desk
+ * @param {Showing} showing
+ * @param {Landing} landing
+ * @param {boolean} isEmergency it needs the pad now, and no slot
+ */
+async function load(desk, showing, {reservation}, isEmergency) {
+  const askedAt = Date.now();
+  showing.dueAt = Infinity;
+  try {
+    const {places} = await ask(
+      "places?" +
+        queryText({
+          reservation,
+          wallet: desk.party.key.hex,
+          lang: settings.language,
+        }),
+    );
+    for (const place of places) checkPlace(place, reservation);
+    showing.places = keepOrder(
+      showing.places,
+      isEmergency ? places.map(atPresent) : places,
+    );
+    Object.assign(showing, {askedAt, hasFailed: false});
+    for (const {port} of showing.places) loadClock(port).catch(() => {});
+  } catch {
+    showing.hasFailed = true;
+  }
+  showing.dueAt = performance.now() + REFRESH_MS;
+}
+
+/**
+ * An emergency that names a closed pad opens it, so only this tick names one.
+ * @param {Showing} showing
+ * @param {{port?: string, pad?: string}} place
+ * @param {() => void} redraw
+ */
+const insistShape = (showing, {port, pad}, redraw) => [
+  el(
+    "p",
+    {},
+    say(
+      "{0}, pad {1} is closed. It stays closed unless you choose it here. Otherwise the port offers another pad if it can.",
+      portName(port),
+      pad,
+    ),
+  ),
+  el(
+    "label",
+    {key: `${showing.subject} ${port} ${pad} ${Boolean(showing.chosen)}`},
+    el("input", {
+      type: "checkbox",
+      name: "insist",
+      checked: Boolean(showing.insists),
+      onchange({target}) {
+        showing.insists = target.checked;
+        redraw();
+      },
+    }),
+    " ",
+    say("I must land on this closed pad"),
+  ),
+];
+
+/**
+ * @param {Choice} choice
+ * @param {PlacesOptions} options
+ */
+function labelOf({chosen, landing}, {isEmergency}) {
+  if (isEmergency) return say("Yes, declare an emergency");
+  return chosen && !isSamePad(chosen, landing)
+    ? say("Divert to {0}, pad {1}", chosen.port, chosen.pad)
+    : say("Yes, go around");
+}
+
+/**
+ * redraw(): the view draws itself again. Return
+ *   shape(landing, options)  the list and its button. It is refreshed only while
+ *                            the view goes on drawing it
+ *   reset()                  forget the list and the choice, when the view closes it
+ *   isBusy()                 a transaction is not settled yet
+ * @param {Desk} desk
+ * @param {() => void} redraw
+ */
+export function createPlaces(desk, redraw) {
+  // A go-around that gets no answer must not hold up an emergency.
+  const around = createSigner(desk, redraw),
+    emergency = createSigner(desk, redraw);
+  /** @type {Showing | null} */
+  let showing = null;
+  let timer = 0;
+
+  /**
+   * @param {Landing} landing
+   * @param {PlacesOptions} options
+   */
+  function refresh(landing, {isEmergency}) {
+    const {reservation, port, pad} = landing;
+    const subject = [reservation, port, pad, isEmergency].join();
+    if (showing?.subject !== subject) showing = {subject, places: [], dueAt: 0};
+    if (!document.hidden && performance.now() >= showing.dueAt)
+      load(desk, showing, landing, isEmergency).then(redraw);
+    clearTimeout(timer);
+    timer = setTimeout(redraw, DRAW_MS);
+  }
+
+  /**
+   * @param {Place[]} places
+   * @param {PlacesOptions} options
+   */
+  function listShape(places, {isEmergency}) {
+    const rows = places.map((place) => {
+      const isChosen = isSamePad(place, showing.chosen);
+      const onclick = () => {
+        Object.assign(showing, {
+          chosen: place,
+          insists: showing.insists && isChosen,
+        });
+        redraw();
+      };
+      return rowShape(place, {isChosen, isEmergency, onclick});
+    });
+    const note = showing.hasFailed
+      ? say("The list of places does not load. The button works without it.")
+      : rows.length === 0 && say("Looking for places to land…");
+    return el(
+      "ul",
+      {"aria-label": say("Places to land")},
+      rows,
+      note && el("li", {key: "note", class: "note"}, note),
+    );
+  }
+
+  /**
+   * @param {Choice} choice
+   * @param {PlacesOptions} options
+   */
+  function troubleShape({landing, chosen, listed, isClosed}, options) {
+    const target = chosen ?? landing;
+    const content =
+      (isSamePad(target, landing) && options.warning) ||
+      (options.isEmergency && isClosed
+        ? insistShape(showing, target, redraw)
+        : listed?.text && isolated(listed.text));
+    return (
+      content &&
+      el(
+        "div",
+        {key: "trouble", id: "trouble", class: "message warn", role: "alert"},
+        content,
+      )
+    );
+  }
+
+  /**
+   * @param {Choice} choice
+   * @param {PlacesOptions} options
+   */
+  function signShape(choice, options) {
+    const {isEmergency, more = [], now, onSign, onSettled} = options;
+    const reservation = unhex(choice.landing.reservation);
+    const time = Math.round((now ?? Date.now)());
+    const slot = isEmergency ? null : aroundFields(choice, time);
+    const fields = isEmergency ? emergencyFields(choice) : slot;
+    const op = operation(isEmergency ? "declare_emergency" : "go_around", {
+      reservation,
+      ...fields,
+    });
+    return (isEmergency ? emergency : around).shape([op, ...more], {
+      label: fields ? labelOf(choice, options) : say("Choose another place"),
+      isStale: !fields,
+      danger: true,
+      isUrgent: true,
+      mode: EACH,
+      // A late diversion would miss its slot, and fall to the alternate.
+      validMs:
+        choice.chosen && slot?.start && Math.min(slot.start - time, VALID_MS),
+      now,
+      onSign,
+      onSettled,
+    });
+  }
+
+  /**
+   * @param {Landing} landing
+   * @param {PlacesOptions} [options]
+   * @returns {Child}
+   */
+  function shape(landing, options = {}) {
+    refresh(landing, options);
+    const places = placesOf(showing);
+    const {chosen, insists, hasFailed, askedAt} = showing;
+    const target = chosen ?? landing;
+    const listed = places.find((place) => isSamePad(place, target));
+    const isClosed =
+      listed?.status === "closed" ||
+      listed?.wasClosed ||
+      (options.isClosed && isSamePad(target, landing));
+    const choice = {landing, chosen, listed, isClosed, insists};
+    const isWaiting =
+      options.mustChoose &&
+      !chosen &&
+      !hasFailed &&
+      (!askedAt || places.some(({status}) => status === "free"));
+
+    return el(
+      "div",
+      {key: "places", class: "places"},
+      listShape(places, options),
+      !isWaiting && [troubleShape(choice, options), signShape(choice, options)],
+    );
+  }
+
+  return {
+    shape,
+    reset() {
+      clearTimeout(timer);
+      showing = null;
+    },
+    isBusy: () => around.isBusy() || emergency.isBusy(),
+  };
+}
