@@ -25,6 +25,7 @@
 #include "web/api/flights.h"
 #include "web/api/metrics.h"
 #include "web/api/plan.h"
+#include "web/model/closures.h"
 #include "web/model/probes.h"
 #include "web/api/proofs.h"
 #include "server.h"
@@ -198,6 +199,8 @@ static void take_event(const struct perch_event *event)
 	controllers_take(&web, event);
 	probes_take(&web, event);
 	readings_take(&web.readings, web.monitor.client, event);
+	if (event->type == PERCH_EVENT_BLOCK)
+		closures_take(&web.closures, event->block);
 	freshness_update(&web.freshness, &web.monitor);
 	metrics_take(&web, event);
 	log_event(event);
@@ -332,6 +335,7 @@ int main(int argc, char **argv)
 	flight_index_free(&web.flights);
 	port_search_free(&web.search);
 	readings_free(&web.readings);
+	key_map_free(&web.closures);
 	free(web.changes);
 	free(web.proposed);
 	return 0;

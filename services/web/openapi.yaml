@@ -494,6 +494,33 @@ paths:
         "413": {$ref: "#/components/responses/Error"}
         "415": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
+  /api/v1/places:
+    get:
+      summary: The places where an aircraft in the air can land
+      description: >-
+        Each pad of the landing's port, and the best pad of its alternate, its port of departure and the five nearest ports.
+        For a free place, sign `go_around` with its slot and prices, valid until the slot's start. A dry run has granted that.
+        For `declare_emergency`, go by `now`. The answer has no proof, and is no promise, so read the receipt.
+      parameters:
+        - {name: reservation, in: query, required: true, schema: {type: string}, description: "id of either half of the flight, in hexadecimal"}
+        - {name: wallet, in: query, required: true, schema: {type: string}, description: "the key that will sign: one of the operator, or of the landing's port"}
+        - {name: lang, in: query, schema: {type: string, enum: [en, ja]}, description: language of the texts}
+      responses:
+        "200":
+          description: the list
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [as_of, reservation, places]
+                properties:
+                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
+                  reservation: {type: string, description: id of the landing}
+                  places: {type: array, items: {$ref: "#/components/schemas/Place"}, description: "the places, in order of `kind`, and then of distance"}
+        "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
   /api/v1/schedule:
     post:
       summary: The flights and the mistakes of a schedule in CSV
@@ -1485,6 +1512,25 @@ components:
             alternate_price: {type: integer, description: price of the slot at the alternate}
             alternate_hourly: {type: integer, description: price of an hour of overstay at the alternate}
             alternate_currency: {type: string, description: currency of the alternate's two prices}
+    Place:
+      type: object
+      required: [kind, port, pad, readiness, status, now, text, is_best]
+      properties:
+        kind: {type: string, enum: [same_pad, same_port, alternate, back, nearby], description: "how the place relates to the flight; `back` is the port of departure"}
+        port: {type: string, description: name of the port}
+        pad: {type: string, description: name of the pad}
+        distance_m: {type: integer, description: "distance from the landing's port, in metres; missing if either has no location"}
+        readiness: {$ref: "#/components/schemas/Readiness", description: whether the port can land an aircraft}
+        status: {type: string, enum: [free, refused, taken, occupied, unusable, closed], description: "`free`: the pad has a slot for a go-around. Otherwise, what is in the way"}
+        now: {type: string, enum: [free, taken, occupied, unusable, closed], description: "the pad in the next 2 minutes, without the port's rules. An emergency that names a closed pad opens it"}
+        until: {type: integer, description: "end of the present closure, in Unix ms, if it has one"}
+        text: {type: string, description: "why the place is not free, or a warning, or empty"}
+        is_best: {type: boolean, description: true for at most one place to suggest}
+        start: {type: integer, description: "if free: start of the slot, in Unix ms; at least 30 s ahead"}
+        end: {type: integer, description: "if free: end of the slot, in Unix ms"}
+        price: {type: integer, description: "if free: the operator's `price_max`, in `currency`; missing if it is unknown, or the port signs"}
+        hourly: {type: integer, description: "the same for `hourly_max`"}
+        currency: {type: string, description: currency of both prices; empty at a port without prices}
     Plan:
       type: object
       required: [as_of, is_ready, flights, notes, has_night, has_jump, better_ms, cost, refusal, transactions]

@@ -165,7 +165,9 @@ void plan_add_taken(struct plan_facts *facts,
 	struct known_block block = {NOTE_TAKEN, port->groups[pad],
 		reservation->start, reservation->end, .id = reservation->id,
 		.pad = pad, .movement = reservation->movement,
-		.tier = reservation->tier};
+		.tier = reservation->tier,
+		.is_parked =
+			stop_is_on_pad(reservation) && reservation->until != 0};
 	SET_TEXT(block.aircraft, reservation->aircraft);
 	SET_TEXT(block.detail, operator_name);
 	/* No tier displaces a movement that has begun. */
@@ -196,6 +198,21 @@ void plan_add_closed(struct plan_facts *facts, const char *port,
 		index == NO_PAD ? all_pads(self) : 1u << index, time.from,
 		time.until};
 	SET_TEXT(block->detail, why);
+}
+
+void plan_add_reason(struct plan_facts *facts, const char *port,
+	const char *pad, time_ms from, const char *reason)
+{
+	struct known_port *self = put_port(facts, port);
+	int index = known_find_pad(self, pad);
+
+	for (size_t i = 0; index != NO_PAD && i < self->closed_count; i++) {
+		struct known_block *block = &self->closed[i];
+
+		if (block->kind == NOTE_CLOSED && block->pads == 1u << index &&
+			block->start == from)
+			SET_TEXT(block->detail, reason);
+	}
 }
 
 bool plan_avoid(struct plan_facts *facts, const struct plan_step *step,

@@ -25,6 +25,7 @@ struct known_block {
 	char aircraft[PLAN_NAME_SIZE];
 	int pad;
 	unsigned movement, tier;
+	bool is_parked;
 
 	/* A refused window stands for each one of its aircraft that is at least
 	 * as long, and starts before this time, but not earlier. */

@@ -161,8 +161,39 @@ static bool count_fees(struct plan_trial *trial, const struct touched_ids *set)
 	return fits;
 }
 
-static void quote_step(struct plan_step *step, const struct state *state,
-	const struct tx *tx, size_t index)
+static struct tx_view dry_tx(const struct state *state,
+	const struct key *signer, const struct id *id)
+{
+	time_ms until = state_time(state) + LOCAL_MINUTE_MS;
+
+	return (struct tx_view){.body = {.id = *id,
+					.wallet = *signer,
+					.mode = TX_MODE_ALL,
+					.valid_until = (uint64_t)until},
+		.hash = hash_bytes(view_of(id, ID_SIZE))};
+}
+
+static void take_ops(struct tx *out, const struct perch_tx *tx)
+{
+	out->ops_count = tx->op_count;
+	for (size_t i = 0; i < tx->op_count; i++)
+		out->ops[i] = (struct op){tx->ops[i].kind,
+			view_of(tx->ops[i].body, tx->ops[i].size)};
+}
+
+static void execute(
+	struct plan_trial *trial, struct state *state, const struct tx_view *tx)
+{
+	bool member_free = false;
+
+	transitions_rollback(&trial->transitions, (struct transitions_mark){0});
+	if (!contract_execute(state, tx, 0, &member_free, &trial->receipt,
+		    trial->scratch, &trial->transitions))
+		trial->receipt = (struct receipt){.code = REFUSAL_REPLAY};
+}
+
+static struct perch_outcome quote_op(
+	const struct state *state, const struct tx *tx, size_t index)
 {
 	struct perch_outcome outcome = {0};
 	struct detail_quote quote;
@@ -170,7 +201,7 @@ static void quote_step(struct plan_step *step, const struct state *state,
 	if (state_quote(state, &tx->wallet, &tx->ops[index], state_time(state),
 		    &quote) == REFUSAL_GRANTED)
 		detail_quote_export(&outcome, &quote);
-	plan_set_price(step, &outcome, NULL);
+	return outcome;
 }
 
 static void read_receipt(
@@ -199,19 +230,17 @@ static enum err try_tx(struct plan_trial *trial, struct plan *plan,
 {
 	const struct plan_tx *range = &plan->txs[trial->refused_tx];
 	struct touched_ids touched = {0};
-	bool member_free = false;
 
 	trial->tx.op_count = trial->tx.pairs = 0;
 	if (plan_write(&trial->tx, plan, trial->refused_tx, true) != PERCH_OK)
 		return ERR_ENCODING;
 
-	tx->body.ops_count = range->count;
+	take_ops(&tx->body, &trial->tx);
 	for (size_t i = 0; i < range->count; i++) {
 		struct plan_step *step = &plan->steps[range->first + i];
+		struct perch_outcome quote = quote_op(state, &tx->body, i);
 
-		tx->body.ops[i] = (struct op){trial->tx.ops[i].kind,
-			view_of(trial->tx.ops[i].body, trial->tx.ops[i].size)};
-		quote_step(step, state, &tx->body, i);
+		plan_set_price(step, &quote, NULL);
 		touch(&touched, step->kind == PERCH_OP_RESERVE
 					? reservation_id_of(&tx->body.wallet,
 						  &tx->body.id, i)
@@ -220,10 +249,7 @@ static enum err try_tx(struct plan_trial *trial, struct plan *plan,
 	}
 
 	bool fits = count_prices(&trial->cost, state, &touched, -1);
-	transitions_rollback(&trial->transitions, (struct transitions_mark){0});
-	if (!contract_execute(state, tx, 0, &member_free, &trial->receipt,
-		    trial->scratch, &trial->transitions))
-		trial->receipt = (struct receipt){.code = REFUSAL_REPLAY};
+	execute(trial, state, tx);
 	read_receipt(trial, plan, range->first);
 
 	/* The quotes have evaluated the same prices before. */
@@ -238,12 +264,7 @@ enum err plan_try(struct plan_trial *out, struct plan *plan,
 	struct state *state, const struct key *signer, const struct id *id,
 	size_t work_max)
 {
-	struct tx_view tx = {
-		.body = {.id = *id,
-			.wallet = *signer,
-			.mode = TX_MODE_ALL,
-			.valid_until = (uint64_t)(state_time(state) +
-						  LOCAL_MINUTE_MS)}};
+	struct tx_view tx = dry_tx(state, signer, id);
 
 	out->work = 0;
 	out->cost = (struct plan_cost){0};
@@ -263,4 +284,101 @@ enum err plan_try(struct plan_trial *out, struct plan *plan,
 			return err;
 	}
 	return ERR_OK;
+}
+
+/* ---- places to land ---- */
+
+static void read_place_port(struct place_list *list, struct place_port *port,
+	struct plan_facts *facts, const struct state *state)
+{
+	struct plan_need need = {PLAN_NEED_TIMETABLE, .period = list->period};
+	struct policy_record record;
+	size_t index;
+
+	if (!state_port_find(state, view_text(port->name), &index))
+		return;
+	SET_TEXT(need.name, port->name);
+	read_port(facts, state, index);
+	/* An aircraft can be on its pad long after its window. */
+	(void)read_taken(
+		facts, state, index, (struct period){0, need.period.until});
+	(void)read_closed(
+		facts, state, index, &need, list->question.is_japanese);
+	if (!state_policy_at(state, index, &record))
+		return;
+
+	struct perch_policy *policy = calloc(1, sizeof(*policy));
+	CHECK(policy != NULL);
+	policy_record_export(policy, &record);
+	places_add_weather(list, port,
+		&known_find_port(facts, port->name)->record, policy);
+	free(policy);
+}
+
+static void read_next_legs(struct plan_facts *facts, const struct state *state,
+	const struct place_list *list)
+{
+	const struct perch_reservation *landing = &list->question.landing;
+	struct record_reservation record;
+	uint64_t cursor = 0;
+
+	while (state_aircraft_booking_next(
+		state, view_text(landing->aircraft), &cursor, &record)) {
+		struct perch_reservation own = {0};
+
+		if ((time_ms)record.start >= list->period.until ||
+			!key_equal(&record.operator_key,
+				(const struct key *)&landing->operator_key))
+			continue;
+		record_reservation_export(&own, &record);
+		plan_add_own(facts, &own, 0);
+	}
+}
+
+void places_read_state(struct place_list *list, struct plan_facts *facts,
+	const struct state *state, const struct place_question *question)
+{
+	struct perch_location *locations =
+		calloc(state_port_count(state) + 1, sizeof(*locations));
+	struct record_location record;
+	size_t count = 0;
+
+	CHECK(locations != NULL);
+	for (size_t i = 0; i < state_port_count(state); i++) {
+		if (state_location_at(state, i, &record))
+			record_location_export(&locations[count++], &record);
+	}
+	places_begin(list, question, locations, count);
+	free(locations);
+
+	for (size_t i = 0; i < list->port_count; i++)
+		read_place_port(list, &list->ports[i], facts, state);
+	read_next_legs(facts, state, list);
+}
+
+void places_try(struct plan_trial *trial, struct place_list *list,
+	struct state *state, const struct key *signer, const struct id *id)
+{
+	struct tx_view tx = dry_tx(state, signer, id);
+	struct landing_place *place;
+
+	trial->transitions.more_max = 0;
+	while ((place = places_next(list)) != NULL) {
+		trial->tx.op_count = trial->tx.pairs = 0;
+		CHECK(places_write(&trial->tx, list, place) == PERCH_OK);
+		take_ops(&tx.body, &trial->tx);
+
+		struct perch_outcome quote = quote_op(state, &tx.body, 0);
+		arena_mark mark = arena_now(state_arena(state));
+		execute(trial, state, &tx);
+		arena_rollback(state_arena(state), mark);
+
+		struct perch_outcome outcome = {(unsigned)trial->receipt.code};
+		if (trial->receipt.ops_count > 0)
+			CHECK(convert_outcome(&outcome, trial->receipt.ops) ==
+				ERR_OK);
+		if (places_take(list, place, &outcome) &&
+			!list->question.is_by_port)
+			places_set_price(place, &quote);
+	}
 }

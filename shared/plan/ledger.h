@@ -4,7 +4,7 @@
 #define PERCH_PLAN_LEDGER_H
 
 #include "contract/contract.h"
-#include "plan/plan.h"
+#include "plan/places.h"
 
 /* Add the facts of a PLAN_NEED_PORT or a PLAN_NEED_TIMETABLE. Return the work,
  * in steps of about 5 ns. */
@@ -33,5 +33,12 @@ struct plan_trial {
 MUST_CHECK enum err plan_try(struct plan_trial *out, struct plan *plan,
 	struct state *state, const struct key *signer, const struct id *id,
 	size_t work_max);
+
+/* Begin a list of places to land, and add all facts that a state has. */
+void places_read_state(struct place_list *list, struct plan_facts *facts,
+	const struct state *state, const struct place_question *question);
+/* Make all dry runs of such a list, like plan_try. */
+void places_try(struct plan_trial *trial, struct place_list *list,
+	struct state *state, const struct key *signer, const struct id *id);
 
 #endif

@@ -1,0 +1,223 @@
+/* plan/places.c -- choose the places of a list, try them, and describe them. */
+#include "plan/places.h"
+
+#include "plan/facts_state.h"
+#include "po/po.h"
+
+/* ---- the choice ---- */
+
+static bool is_alternate_pad(
+	const struct place_list *list, const struct landing_place *place)
+{
+	const struct perch_reservation *landing = &list->question.landing;
+
+	return strcmp(place->port->name, landing->alternate_port) == 0 &&
+	       strcmp(place->pad, landing->alternate_pad) == 0;
+}
+
+/* Without a free slot, a place is still good for an emergency. */
+static bool is_better(const struct place_list *list,
+	const struct landing_place *one, const struct landing_place *other)
+{
+	bool is_free = one->status == PLACE_FREE;
+
+	if (is_free != (other->status == PLACE_FREE))
+		return is_free;
+	if (is_free && one->drawback_ms != other->drawback_ms)
+		return one->drawback_ms < other->drawback_ms;
+	if (one->now != other->now)
+		return one->now < other->now;
+	return is_alternate_pad(list, one);
+}
+
+static void list_all(
+	struct place_list *list, struct place_port *port, enum place_kind kind)
+{
+	for (size_t i = 0; i < port->pad_count; i++) {
+		if (port->pads[i].kind == kind)
+			list->places[list->count++] = &port->pads[i];
+	}
+}
+
+static void list_best(struct place_list *list, struct place_port *port)
+{
+	struct landing_place *best = &port->pads[0];
+
+	for (size_t i = 1; i < port->pad_count; i++) {
+		if (is_better(list, &port->pads[i], best))
+			best = &port->pads[i];
+	}
+	if (port->pad_count > 0)
+		list->places[list->count++] = best;
+}
+
+static bool is_advisable(const struct landing_place *place)
+{
+	return place->status == PLACE_FREE &&
+	       !readiness_grounds(place->port->readiness) &&
+	       place->port->arrival < place->end;
+}
+
+struct landing_place *places_next(struct place_list *list)
+{
+	list->count = 0;
+	list_all(list, &list->ports[0], PLACE_SAME_PAD);
+	list_all(list, &list->ports[0], PLACE_SAME_PORT);
+	for (size_t i = 1; i < list->port_count; i++)
+		list_best(list, &list->ports[i]);
+
+	list->best = NULL;
+	for (size_t i = 0; i < list->count; i++) {
+		struct landing_place *place = list->places[i];
+
+		if (place->status == PLACE_FREE && !place->is_tried)
+			return place;
+		if (is_advisable(place) &&
+			(list->best == NULL ||
+				is_better(list, place, list->best)))
+			list->best = place;
+	}
+	return NULL;
+}
+
+/* ---- dry runs ---- */
+
+enum perch_err places_write(struct perch_tx *tx, const struct place_list *list,
+	const struct landing_place *place)
+{
+	return perch_tx_go_around(
+		tx, &(struct perch_go_around){&list->question.landing.id,
+			    place->port->name, place->pad, place->start,
+			    place->end, place->price.price, place->price.hourly,
+			    place->price.currency});
+}
+
+/* An emergency needs to know why a pad is closed, so that remark stays. */
+static void refuse(struct landing_place *place, const char *sentence)
+{
+	if (place->status != PLACE_FREE)
+		return;
+	place->status = PLACE_REFUSED;
+	if (place->now < PLACE_OCCUPIED)
+		place->remark = (struct place_remark){sentence};
+}
+
+/* The ledger refuses a go-around only for its signer or its flight. */
+static void refuse_all(struct place_list *list, unsigned code)
+{
+	const char *sentence =
+		code == REFUSAL_STATE
+			? N_("The aircraft is not known to be in the air.")
+			: N_("This key may not divert the flight.");
+
+	for (size_t i = 0; i < list->port_count; i++) {
+		for (size_t k = 0; k < list->ports[i].pad_count; k++)
+			refuse(&list->ports[i].pads[k], sentence);
+	}
+}
+
+bool places_take(struct place_list *list, struct landing_place *place,
+	const struct perch_outcome *outcome)
+{
+	place->is_tried = true;
+	if (outcome->code != REFUSAL_GRANTED)
+		refuse_all(list, outcome->code);
+	else if (outcome->state != PERCH_CONFIRMED ||
+		 outcome->start != place->start ||
+		 strcmp(outcome->port, place->port->name) != 0 ||
+		 strcmp(outcome->pad, place->pad) != 0)
+		refuse(place,
+			N_("A rule of the port forbids it, or the landing "
+			   "has moved in the last 2 minutes."));
+	return place->status == PLACE_FREE;
+}
+
+void places_set_price(
+	struct landing_place *place, const struct perch_outcome *quote)
+{
+	place->has_price = quote->has_quote && quote->price < PRICE_ANY;
+	if (!place->has_price)
+		return;
+	place->price.price = quote->price;
+	place->price.hourly = quote->hourly;
+	SET_TEXT(place->price.currency, quote->currency);
+}
+
+/* ---- texts ---- */
+
+const char *place_remark_text(char out[PLAN_TEXT_SIZE],
+	const struct place_list *list, const struct landing_place *place)
+{
+	const struct place_remark *remark = &place->remark;
+	bool is_japanese = list->question.is_japanese;
+	const char *sentence = remark->sentence != NULL
+				       ? po_text(is_japanese, remark->sentence)
+				       : "";
+
+	if (remark->detail[0] == '\0')
+		known_copy(out, PLAN_TEXT_SIZE, sentence);
+	else
+		snprintf(out, PLAN_TEXT_SIZE,
+			po_text(is_japanese, "%s Reason: %s"), sentence,
+			remark->detail);
+	return out;
+}
+
+static const char *const kind_names[] = {
+	[PLACE_SAME_PAD] = "same_pad",
+	[PLACE_SAME_PORT] = "same_port",
+	[PLACE_ALTERNATE] = "alternate",
+	[PLACE_BACK] = "back",
+	[PLACE_NEARBY] = "nearby",
+};
+
+static const char *const status_names[] = {
+	[PLACE_FREE] = "free",
+	[PLACE_REFUSED] = "refused",
+	[PLACE_TAKEN] = "taken",
+	[PLACE_OCCUPIED] = "occupied",
+	[PLACE_UNUSABLE] = "unusable",
+	[PLACE_CLOSED] = "closed",
+};
+
+static void put_place(struct json *json, const struct place_list *list,
+	const struct landing_place *place)
+{
+	char text[PLAN_TEXT_SIZE];
+
+	json_object(json, NULL);
+	json_text(json, "kind", kind_names[place->kind]);
+	json_text(json, "port", place->port->name);
+	json_text(json, "pad", place->pad);
+	if (place->port->distance_m >= 0)
+		json_number(json, "distance_m", place->port->distance_m);
+	json_text(json, "readiness", readiness_name(place->port->readiness));
+
+	json_text(json, "status", status_names[place->status]);
+	json_text(json, "now", status_names[place->now]);
+	if (place->closed_until != 0)
+		json_number(json, "until", place->closed_until);
+	json_text(json, "text", place_remark_text(text, list, place));
+	json_bool(json, "is_best", place == list->best);
+
+	if (place->status == PLACE_FREE) {
+		json_number(json, "start", place->start);
+		json_number(json, "end", place->end);
+	}
+	if (place->status == PLACE_FREE && place->has_price) {
+		json_number(json, "price", (int64_t)place->price.price);
+		json_number(json, "hourly", (int64_t)place->price.hourly);
+		json_text(json, "currency", place->price.currency);
+	}
+	json_end(json);
+}
+
+void places_put_json(struct json *json, const struct place_list *list)
+{
+	json_hex(json, "reservation",
+		view_of(&list->question.landing.id, ID_SIZE));
+	json_array(json, "places");
+	for (size_t i = 0; i < list->count; i++)
+		put_place(json, list, list->places[i]);
+	json_end(json);
+}

@@ -1,0 +1,141 @@
+/* plan/places.h -- the places where an aircraft in the air can land.
+ *
+ * Pilot, dispatcher, port owner and wallet all choose from this list. A program
+ * makes it in three steps:
+ *
+ *	places_begin	chooses the ports; fetch the facts of each
+ *	places_find	finds each pad's first free slot
+ *	places_next	while it has a go-around: make a dry run; places_take
+ *
+ * The ledger does not know where an aircraft is. The list assumes that it flies
+ * straight and on time.
+ */
+#ifndef PERCH_PLAN_PLACES_H
+#define PERCH_PLAN_PLACES_H
+
+#include "contract/readiness/readiness.h"
+#include "plan/plan.h"
+#include "service/json.h"
+
+enum {
+	PLACES_NEARBY_MAX = 5,
+	PLACES_PORTS_MAX = 3 + PLACES_NEARBY_MAX,
+	PLACES_MAX = PERCH_PADS_MAX + PLACES_PORTS_MAX - 1,
+	PLACES_LEAD_MS = 30000, /* time to choose and sign a slot */
+};
+
+/* The list has this order. */
+enum place_kind {
+	PLACE_SAME_PAD,
+	PLACE_SAME_PORT,
+	PLACE_ALTERNATE,
+	PLACE_BACK, /* the port of departure */
+	PLACE_NEARBY,
+};
+
+/* Each is worse than the one before it. */
+enum place_status {
+	PLACE_FREE,
+	PLACE_REFUSED, /* by a rule of the port or of the ledger */
+	PLACE_TAKEN,
+	PLACE_OCCUPIED,
+	PLACE_UNUSABLE,
+	PLACE_CLOSED,
+};
+
+/* A text for people. Both parts can be empty. */
+struct place_remark {
+	const char *sentence; /* for po_text, or NULL */
+	char detail[PLAN_DETAIL_SIZE];
+};
+
+struct landing_place {
+	const struct place_port *port;
+	char pad[PLAN_NAME_SIZE];
+	enum place_kind kind;
+	enum place_status status;   /* for a go-around */
+	enum place_status now;      /* for an emergency, which ignores rules */
+	time_ms closed_until;       /* 0: open now, or closed without an end */
+	struct place_remark remark; /* why it is not free, or a warning */
+
+	/* A free place has these. */
+	time_ms start, end;
+	bool is_tried, has_price;
+	struct plan_price price; /* an operator signs this limit */
+	time_ms drawback_ms;     /* the wait, and a time for each risk */
+};
+
+struct place_port {
+	char name[PLAN_NAME_SIZE];
+	enum place_kind kind;
+	int64_t distance_m; /* from the landing's port; negative: unknown */
+	time_ms arrival;    /* an estimate */
+	enum readiness_state readiness; /* the program sets this */
+	unsigned bad_weather; /* the pads at which it may forbid a landing */
+	char weather_rule[PLAN_DETAIL_SIZE];
+
+	struct landing_place pads[PERCH_PADS_MAX];
+	size_t pad_count;
+};
+
+struct place_question {
+	struct perch_reservation landing;
+	/* The flight's take-off. The port is empty if that is not known. */
+	char origin[PLAN_NAME_SIZE];
+	time_ms left;
+	bool is_by_port; /* the landing's port signs, and not its operator */
+	bool is_japanese;
+	time_ms now;
+};
+
+/* A list points into itself, so it cannot be copied. It is too large for the
+ * stack. */
+struct place_list {
+	struct place_question question;
+	struct place_port ports[PLACES_PORTS_MAX]; /* the landing's is first */
+	size_t port_count;
+	struct period period; /* for each port's PLAN_NEED_TIMETABLE */
+
+	/* The result: each pad of the landing's port, and the best pad of each
+	 * other port. It is final when places_next returns NULL. */
+	struct landing_place *places[PLACES_MAX];
+	size_t count;
+	const struct landing_place *best; /* NULL: none is good advice */
+};
+
+/* Set a question's flight from its halves, in any order. `other` can be NULL.
+ * False: the flight has ended. */
+bool places_set_flight(struct place_question *question,
+	const struct perch_reservation *half,
+	const struct perch_reservation *other);
+/* `locations`: those of all ports, in any order. */
+void places_begin(struct place_list *list,
+	const struct place_question *question,
+	const struct perch_location *locations, size_t location_count);
+/* Apply a port's rules about the weather to its last report. The ledger applies
+ * them only to a clearance, so a dry run does not find them. */
+void places_add_weather(const struct place_list *list, struct place_port *port,
+	const struct perch_port *record, const struct perch_policy *policy);
+/* The facts have each port with its timetable, and the aircraft's flights. A
+ * port that they lack is left out. */
+void places_find(struct place_list *list, const struct plan_facts *facts);
+
+/* Return the next place that needs a dry run, or NULL. */
+struct landing_place *places_next(struct place_list *list);
+/* Append the go-around to a free place, with its price as the limit. */
+enum perch_err places_write(struct perch_tx *tx, const struct place_list *list,
+	const struct landing_place *place);
+/* Take the outcome of that go-around. True: the place stays free. */
+bool places_take(struct place_list *list, struct landing_place *place,
+	const struct perch_outcome *outcome);
+/* Take its quote. Without one, the price is unknown. */
+void places_set_price(
+	struct landing_place *place, const struct perch_outcome *quote);
+
+/* Return a place's remark in the question's language. */
+const char *place_remark_text(char out[PLAN_TEXT_SIZE],
+	const struct place_list *list, const struct landing_place *place);
+/* Add the fields `reservation` and `places` to an object. */
+void places_put_json(struct json *json, const struct place_list *list);
+
+#endif

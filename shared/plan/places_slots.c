@@ -1,0 +1,361 @@
+/* plan/places_slots.c -- each pad's first slot for a go-around.
+ *
+ * The ledger also grants a slot on a pad that is unusable, or on which an
+ * aircraft is parked. No clearance would follow, so such a pad is not free.
+ */
+#include "plan/facts_state.h"
+#include "plan/places.h"
+#include "po/po.h"
+
+enum {
+	STEP_MS = 30000, /* a list that is renewed keeps its times */
+	USUAL_MS = 5 * 60000,
+	LEAST_MS = 2 * 60000,
+	CLOCK_MS = 10000, /* the ledger's clock may be behind by so much */
+
+	/* Each risk weighs as much as such a wait. */
+	RISK_ALTERNATE_MS = 3 * 60000,
+	RISK_OTHER_PORT_MS = 5 * 60000,
+	RISK_UNKNOWN_PORT_MS = 5 * 60000,
+	RISK_OBSTACLE_MS = 10 * 60000,
+	RISK_WEATHER_MS = 30 * 60000,
+};
+
+struct pad_search {
+	const struct place_question *question;
+	const struct plan_facts *facts;
+	const struct known_port *port;
+	int pad;
+};
+
+/* All zeros: nothing is in the way. */
+struct pad_obstacle {
+	enum place_status status;
+	const char *sentence, *detail;
+	time_ms until;
+};
+
+static bool overlaps(struct period time, time_ms start, time_ms end)
+{
+	return time.from < end && start < time.until;
+}
+
+/* A go-around gives up both halves of its flight. */
+static bool is_of_flight(
+	const struct pad_search *search, const struct perch_id *id)
+{
+	const struct perch_reservation *landing = &search->question->landing;
+
+	return memcmp(id, &landing->id, ID_SIZE) == 0 ||
+	       (landing->has_pair && memcmp(id, &landing->pair, ID_SIZE) == 0);
+}
+
+static bool is_other_aircraft(
+	const struct pad_search *search, const struct known_block *block)
+{
+	return block->pad == search->pad && !is_of_flight(search, &block->id) &&
+	       strcmp(block->aircraft, search->question->landing.aircraft) != 0;
+}
+
+/* ---- obstacles ---- */
+
+/* Return the closed time of a kind that ends last, or NULL. */
+static const struct known_block *find_closed(const struct pad_search *search,
+	enum plan_note_kind kind, struct period time)
+{
+	const struct known_block *last = NULL;
+
+	for (size_t i = 0; i < search->port->closed_count; i++) {
+		const struct known_block *block = &search->port->closed[i];
+
+		if (block->kind == kind &&
+			(block->pads >> search->pad & 1) != 0 &&
+			overlaps(time, block->start, block->end) &&
+			(last == NULL || block->end > last->end))
+			last = block;
+	}
+	return last;
+}
+
+/* An aircraft that is parked or late leaves only with its next take-off. */
+static time_ms leaves_at(
+	const struct pad_search *search, const struct known_block *stay)
+{
+	for (size_t i = 0; i < search->port->taken_count; i++) {
+		const struct known_block *next = &search->port->taken[i];
+
+		if (next->pad == search->pad &&
+			next->movement == PERCH_DEPARTURE &&
+			next->end > search->question->now &&
+			strcmp(next->aircraft, stay->aircraft) == 0)
+			return next->end;
+	}
+	return stay->is_parked || stay->end <= search->question->now
+		       ? INT64_MAX
+		       : stay->end;
+}
+
+static bool is_occupied(const struct pad_search *search, time_ms at)
+{
+	for (size_t i = 0; i < search->port->present_count; i++) {
+		const struct known_block *stay = &search->port->present[i];
+
+		if (is_other_aircraft(search, stay) &&
+			at < leaves_at(search, stay))
+			return true;
+	}
+	return search->port->record.pads[search->pad].blocked;
+}
+
+static bool is_taken(const struct pad_search *search, struct period time)
+{
+	const struct known_port *port = search->port;
+	time_ms gap = port->record.before + port->record.after;
+
+	for (size_t i = known_seek(port, time.from - gap - port->longest_ms);
+		i < port->taken_count &&
+		port->taken[i].start < time.until + gap;
+		i++) {
+		const struct known_block *block = &port->taken[i];
+
+		if ((block->pads >> search->pad & 1) != 0 &&
+			time.from < block->end + gap &&
+			!is_of_flight(search, &block->id))
+			return true;
+	}
+	return false;
+}
+
+/* Return the worst thing that is in the way of any aircraft. A controller
+ * renews its report of an unusable pad, so the report's end promises nothing.
+ */
+static struct pad_obstacle obstacle_on_pad(
+	const struct pad_search *search, struct period time)
+{
+	const struct perch_pad *pad = &search->port->record.pads[search->pad];
+	const struct known_block *closure =
+		find_closed(search, NOTE_CLOSED, time);
+
+	if (closure != NULL)
+		return (struct pad_obstacle){PLACE_CLOSED,
+			N_("The pad is closed."), closure->detail,
+			closure->end};
+	if (pad->unusable_until > search->question->now)
+		return (struct pad_obstacle){PLACE_UNUSABLE,
+			N_("The pad cannot be used."), pad->unusable};
+	if (is_occupied(search, time.from))
+		return (struct pad_obstacle){
+			PLACE_OCCUPIED, N_("An aircraft is on the pad.")};
+	if (is_taken(search, time))
+		return (struct pad_obstacle){
+			PLACE_TAKEN, N_("The pad is booked.")};
+	return (struct pad_obstacle){0};
+}
+
+static bool has_next_leg(const struct pad_search *search, struct period time)
+{
+	const char *aircraft = search->question->landing.aircraft;
+
+	for (size_t i = 0; i < search->facts->row_count; i++) {
+		const struct perch_reservation *own =
+			&search->facts->rows[i].record;
+
+		if (overlaps(time, own->start, own->end) &&
+			own->state < PERCH_WAITLISTED &&
+			strcmp(own->aircraft, aircraft) == 0 &&
+			!is_of_flight(search, &own->id))
+			return true;
+	}
+	return false;
+}
+
+/* contract/ops/go_around.c has these exceptions. */
+static bool waives_rules(const struct pad_search *search, struct period time)
+{
+	const struct place_question *question = search->question;
+
+	return strcmp(search->port->record.name, question->landing.port) == 0 &&
+	       (question->is_by_port ||
+		       (question->landing.state == PERCH_CONTINGENT &&
+			       time.until <= question->now + EMERGENCY_MS));
+}
+
+static struct pad_obstacle obstacle_to_slot(
+	const struct pad_search *search, struct period time)
+{
+	struct pad_obstacle obstacle = obstacle_on_pad(search, time);
+	if (obstacle.status != PLACE_FREE)
+		return obstacle;
+
+	const struct known_block *rule = find_closed(search, NOTE_RULE, time);
+	if (rule != NULL && !waives_rules(search, time))
+		return (struct pad_obstacle){PLACE_REFUSED,
+			N_("The port allows no landing at this time."),
+			rule->detail};
+	if (has_next_leg(search, time))
+		return (struct pad_obstacle){PLACE_REFUSED,
+			N_("The aircraft's next flight is in the way. Delay or "
+			   "cancel it.")};
+	return obstacle;
+}
+
+/* ---- the slot ---- */
+
+static void set_remark(
+	struct landing_place *place, const char *sentence, const char *detail)
+{
+	place->remark.sentence = sentence;
+	SET_TEXT(place->remark.detail, detail != NULL ? detail : "");
+}
+
+/* Return the times in which the slot must be. It ends within GO_AROUND_MS_MAX,
+ * even if the aircraft comes later. */
+static struct period search_range(const struct place_question *question,
+	const struct landing_place *place)
+{
+	const struct perch_reservation *landing = &question->landing;
+	time_ms first = question->now + PLACES_LEAD_MS;
+	time_ms last = question->now + GO_AROUND_MS_MAX - CLOCK_MS;
+
+	/* The aircraft has the first slot on its own pad already. */
+	if (place->kind == PLACE_SAME_PAD &&
+		landing->state == PERCH_CONFIRMED && landing->start > first)
+		first = landing->start + LEAST_MS;
+
+	first = latest_of(first, place->port->arrival) + STEP_MS - 1;
+	last -= last % STEP_MS;
+	return (struct period){
+		earlier_of(first - first % STEP_MS, last - USUAL_MS), last};
+}
+
+static void find_slot(
+	struct landing_place *place, const struct pad_search *search)
+{
+	struct period range = search_range(search->question, place);
+	struct period slot = {range.from, range.from + LEAST_MS};
+	struct pad_obstacle first = obstacle_to_slot(search, slot);
+	time_ms length_ms =
+		earlier_of(latest_of(search->port->record.duration, USUAL_MS),
+			EMERGENCY_MS);
+
+	while (slot.until <= range.until &&
+		obstacle_to_slot(search, slot).status != PLACE_FREE)
+		slot = (struct period){
+			slot.from + STEP_MS, slot.until + STEP_MS};
+	if (slot.until > range.until) {
+		place->status = first.status;
+		set_remark(place, first.sentence, first.detail);
+		return;
+	}
+
+	slot.until = earlier_of(slot.from + length_ms, range.until);
+	while (obstacle_to_slot(search, slot).status != PLACE_FREE)
+		slot.until =
+			latest_of(slot.until - STEP_MS, slot.from + LEAST_MS);
+	place->start = slot.from;
+	place->end = slot.until;
+}
+
+/* ---- risks ---- */
+
+/* Before its first flight, an aircraft stands on its pad without a slot. */
+static bool is_take_off_next(const struct pad_search *search, time_ms after)
+{
+	const struct known_port *port = search->port;
+
+	for (size_t i = known_seek(port, after); i < port->taken_count; i++) {
+		const struct known_block *next = &port->taken[i];
+
+		if (is_other_aircraft(search, next))
+			return next->movement == PERCH_DEPARTURE &&
+			       next->start < after + GO_AROUND_MS_MAX;
+	}
+	return false;
+}
+
+static void add_risk(struct landing_place *place, time_ms risk_ms,
+	const char *sentence, const char *detail)
+{
+	place->drawback_ms += risk_ms;
+	set_remark(place, sentence, detail);
+}
+
+/* The last of several warnings is the most important one, and stays. */
+static void weigh(struct landing_place *place, const struct pad_search *search)
+{
+	const struct place_port *port = place->port;
+	time_ms planned = latest_of(
+		search->question->landing.start, search->question->now);
+
+	place->drawback_ms = latest_of(place->start - planned, 0);
+	if (port->kind != PLACE_SAME_PORT)
+		place->drawback_ms += place->kind == PLACE_ALTERNATE
+					      ? RISK_ALTERNATE_MS
+					      : RISK_OTHER_PORT_MS;
+	if (port->readiness == READINESS_UNKNOWN)
+		place->drawback_ms += RISK_UNKNOWN_PORT_MS;
+	if (place->now >= PLACE_OCCUPIED)
+		place->drawback_ms += RISK_OBSTACLE_MS;
+
+	if (is_take_off_next(search, place->end))
+		add_risk(place, RISK_OBSTACLE_MS,
+			N_("Another aircraft takes off here soon, and may be "
+			   "on "
+			   "the pad."),
+			NULL);
+	if ((port->bad_weather >> search->pad & 1) != 0)
+		add_risk(place, RISK_WEATHER_MS,
+			N_("The weather may forbid a landing."),
+			port->weather_rule);
+	if (place->end <= port->arrival)
+		set_remark(place,
+			N_("The slot may end before the aircraft arrives."),
+			NULL);
+}
+
+/* ---- all pads ---- */
+
+static enum place_kind kind_of(const struct perch_reservation *landing,
+	const struct place_port *port, const char *pad)
+{
+	bool is_here = port->kind == PLACE_SAME_PORT;
+
+	return is_here && strcmp(pad, landing->pad) == 0 ? PLACE_SAME_PAD
+							 : port->kind;
+}
+
+static void add_pad(struct place_port *port, const struct pad_search *search)
+{
+	const char *name = search->port->record.pads[search->pad].name;
+	struct landing_place *place = &port->pads[port->pad_count++];
+	time_ms now = search->question->now;
+	struct pad_obstacle present =
+		obstacle_on_pad(search, (struct period){now, now + LEAST_MS});
+
+	*place = (struct landing_place){port,
+		.kind = kind_of(&search->question->landing, port, name),
+		.now = present.status,
+		.closed_until =
+			present.until < now + HORIZON_MS ? present.until : 0};
+	SET_TEXT(place->pad, name);
+
+	find_slot(place, search);
+	if (place->status == PLACE_FREE)
+		weigh(place, search);
+	if (place->now >= PLACE_OCCUPIED)
+		set_remark(place, present.sentence, present.detail);
+}
+
+void places_find(struct place_list *list, const struct plan_facts *facts)
+{
+	for (size_t i = 0; i < list->port_count; i++) {
+		struct place_port *port = &list->ports[i];
+		struct pad_search search = {&list->question, facts,
+			known_find_port(facts, port->name)};
+
+		for (; search.port != NULL &&
+			(size_t)search.pad < search.port->record.pads_count;
+			search.pad++)
+			add_pad(port, &search);
+	}
+}
