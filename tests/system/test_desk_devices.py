@@ -73,7 +73,7 @@ def a_pilot_joins_without_a_terminal(office, driver):
     office.sees("#device-task .sentences", "Let 愛子 1.0% sign for alice")
     sign(office)
     phone.has("#view-pilot:not([hidden])")
-    has_tabs(phone, "My flights", "Pilot")
+    has_tabs(phone, "My flights", "Pilot", "Statement")
 
     office.sees("[data-device]", "愛子 1.0%")
     office.enter("#invite [name=request]", link)
@@ -99,7 +99,7 @@ def a_request_for_another_company_is_explained(office):
     office.sees("#device-task .sentences", "Role: manage")
     shot(office, "admit")
     sign(office)
-    has_tabs(phone.front(), "My flights", "Book", "Pilot", "Devices")
+    has_tabs(phone.front(), "My flights", "Book", "Pilot", "Statement", "Devices")
     return phone, link.split("#join=")[1][:64]
 
 
@@ -116,14 +116,14 @@ def an_old_form_undoes_nothing(office, manager, key):
 
 
 def views_follow_the_role(office, phone, key):
-    has_tabs(phone, "My flights", "Book", "Pilot")
+    has_tabs(phone, "My flights", "Book", "Pilot", "Statement")
     phone.go("book")
     phone.run("window.isSamePage = true")
     edit(office, key)
     office.enter("#device-task [name=role]", "fly")
     sign(office)
     phone.has("#view-pilot:not([hidden])")
-    has_tabs(phone, "My flights", "Pilot")
+    has_tabs(phone, "My flights", "Pilot", "Statement")
     assert phone.run("return window.isSamePage"), "the page was loaded again"
 
 
@@ -262,12 +262,12 @@ def a_ports_owner_has_a_phone(cluster, office, phone):
     office.sees("#device-task .sentences", "It may clear aircraft")
     sign(office)
 
-    has_tabs(phone.front(), "My port")
+    has_tabs(phone.front(), "My port", "Statement")
     phone.go("port?tab=policy")
     phone.has("#port-settings")
     assert not phone.read("[data-draft]"), "a controller can set prices"
     cluster.wallet("naha", "add-device", link.split("#join=")[1][:64], "--role", "manage")
-    has_tabs(phone, "My port", "Devices")
+    has_tabs(phone, "My port", "Statement", "Devices")
     phone.has("[data-draft]")
 
 

@@ -183,9 +183,9 @@ def test_both_sides_read_the_evidence(cluster, web, desk, is_accessible):
     cluster.wallet("naha", "report-unusable --port naha --pad A --reason shower")
     get(web, "status", after=cluster.wallet("alice", "cancel", made["reservation"]))
 
-    for party, view in ("naha", "port"), ("alice", "flights"):
+    for party in "naha", "alice":
         desk.become(party)
-        desk.go(view)
+        desk.go("statement")
         desk.enter(".statement select", time.strftime("%Y-%m", time.gmtime(made["start"] // 1000)))
         desk.sees("[data-payment=disputed]", "a pad was unusable")
         desk.sees(".evidence", time.strftime("%H:%M", time.gmtime(made["start"] // 1000)))

@@ -312,6 +312,7 @@ def setbacks_are_told(cluster, tab):
 
 def files_are_saved(tab, cancelled):
     """The statement has the fee that was shown."""
+    tab.go("statement")
     tab.enter(".files select", DAY[:7])
     tab.has("[data-lines=due]")
     tab.click("[data-lines=due]")
@@ -330,6 +331,7 @@ def files_are_saved(tab, cancelled):
                 if (row["payment"], row["currency"]) == ("due", "JPY")
             )
             assert f"{due:,}" in tab.read(".sums tfoot td:first-of-type")
+    tab.go("flights")
 
 
 # ---- the pilot ----

@@ -614,7 +614,7 @@ def test_statement_is_the_ports(cluster, web, desk):
         "Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": str(folder)}
     )
     desk.become("haneda")
-    desk.go("port")
+    desk.go("statement")
     # The month of the day after tomorrow has slots with a price.
     month = date_of(2)[:7]
     path = folder / f"statement-haneda-{month}.csv"

@@ -308,12 +308,12 @@ def a_lost_token_is_renewed(desk):
 
 
 def address_on(desk):
+    desk.go("statement")
     desk.has("#calendar")
     return desk.run("return document.querySelector('#calendar').href")
 
 
 def a_manager_changes_the_address(desk):
-    desk.go("flights")
     old = address_on(desk)
     assert b"BEGIN:VEVENT" in ask_url(old)[1]
     desk.press("#renew-calendar")
@@ -321,6 +321,7 @@ def a_manager_changes_the_address(desk):
     desk.press("#renewal .sign")
     until(lambda: address_on(desk) != old, 30, "the desk has the new address")
     assert (ask_url(old)[0], ask_url(address_on(desk))[0]) == (403, 200)
+    desk.go("flights")
 
 
 def one_tab_does_not_lock_the_other_out(site, carol):
@@ -331,7 +332,6 @@ def one_tab_does_not_lock_the_other_out(site, carol):
     carol.has("#verdict[data-reason]")
     leg = carol.run("return location.hash").partition("reservation=")[2][:32]
     bob = Desk(carol.driver, cluster, "bob", new_tab=True)
-    bob.go("flights")
     assert cluster.public_key("bob") in address_on(bob)
     bob.driver.close()
 

@@ -69,6 +69,7 @@ def close_pad(desk):
 
 
 def read_sums(desk):
+    desk.go("statement")
     desk.enter(".files select", DAY[:7])
     desk.press("#statement-show")
     desk.sees(".sums tfoot", "1,100")

@@ -27,7 +27,6 @@ import {
   repeatTask,
 } from "./board/tasks.js";
 import {tripTask} from "./board/trip.js";
-import {createCalendar} from "./calendar.js";
 import {callShape} from "./call.js";
 import {cardShape} from "./flight_card.js";
 import {actionsOf, addChangeSentences} from "./flight_change.js";
@@ -40,7 +39,6 @@ import {knownOf} from "./plan/ask.js";
 import {selectionOf} from "./plan/check.js";
 import {button} from "./plan/forms.js";
 import {hitLeg, watchSetbacks} from "./setbacks.js";
-import {createStatement} from "./statement.js";
 import {errorText} from "./signing.js";
 import {createTimeline, daysShape} from "./timeline.js";
 /** @import {Port} from "#openapi" */
@@ -144,8 +142,6 @@ export function createBoard(root, desk) {
     known = followPorts(drawSoon),
     jobs = openJobs(desk, draw);
   const timeline = createTimeline(root, {redraw: draw, onPick, onShift});
-  const calendarShape = createCalendar(desk, draw),
-    statement = createStatement(desk, {operator: desk.party.key.hex}, draw);
   // Until the user chooses them, the board follows today and its next flight.
   /** @type {{date?: string, id?: string}} */
   const chosen = {};
@@ -731,13 +727,6 @@ export function createBoard(root, desk) {
         "section",
         {key: "side", id: "side", class: "stack", onkeydown: leaveSide},
         sideShape(risks),
-      ),
-      el(
-        "section",
-        {key: "files", class: "files stack"},
-        el("h2", {}, say("Statement and calendar")),
-        statement.shape(),
-        calendarShape(),
       ),
     );
     timeline.drawn();

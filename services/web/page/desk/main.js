@@ -37,6 +37,7 @@ import {createPilot} from "./pilot.js";
 import {createPort} from "./port.js";
 import {signIn} from "./session.js";
 import {errorText} from "./signing.js";
+import {createStatementView} from "./statement/view.js";
 /** @import {Failure} from "../common/api.js" */
 /** @import {Verifier} from "../common/verifier.js" */
 /** @import {Key} from "./keys.js" */
@@ -85,9 +86,14 @@ const VIEWS = {
     flights: createBoard,
     book: createBook,
     pilot: createPilot,
+    statement: createStatementView,
     devices: createDevices,
   },
-  controller: {port: createPort, devices: createDevices},
+  controller: {
+    port: createPort,
+    statement: createStatementView,
+    devices: createDevices,
+  },
 };
 
 /** @param {string} name */
@@ -170,6 +176,7 @@ const TABS = {
   flights: N_("My flights"),
   pilot: N_("Pilot"),
   port: N_("My port"),
+  statement: N_("Statement"),
   devices: N_("Devices"),
   keys: N_("Keys"),
 };

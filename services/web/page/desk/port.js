@@ -12,7 +12,6 @@ import {requestsShape} from "./port/movements.js";
 import {createPads} from "./port/pads.js";
 import {choice, errorText, message} from "./port/parts.js";
 import {createPolicy} from "./port/policy.js";
-import {createStatement} from "./statement.js";
 /** @import {Reservation} from "#openapi" */
 /** @import {Answer, Query} from "../common/answers.d.ts" */
 /** @import {Desk, View} from "./main.js" */
@@ -65,8 +64,7 @@ export function createPort(root, desk) {
   const pads = createPads(view, controller.state),
     policy = createPolicy(view);
   const board = createBoard(root, view, pads);
-  const statement = createStatement(desk, {port}, redraw);
-  const parts = [loader, controller, pads, policy, statement];
+  const parts = [loader, controller, pads, policy];
   /** @type {string | null} */
   let tab = null; // null: the view is hidden. A closure still goes on.
   /** @type {PortDay | null} */
@@ -85,23 +83,8 @@ export function createPort(root, desk) {
   /** @param {boolean} isCurrent */
   const dayShape = (isCurrent) => [
     board.shape(day, isCurrent),
-    el(
-      "div",
-      {key: "day", class: "columns"},
-      pads.shape(day),
-      // Requests come and go, so no button that signs may stand below them.
-      el(
-        "div",
-        {class: "stack"},
-        requestsShape(day.coming),
-        el(
-          "section",
-          {class: "files stack"},
-          el("h3", {}, say("Statement")),
-          statement.shape(),
-        ),
-      ),
-    ),
+    // Requests come and go, so no button that signs may stand below them.
+    requestsShape(day.coming),
   ];
 
   function shape() {

@@ -111,14 +111,11 @@ export function createStatement(desk, whose, redraw) {
   const downloads = createDownloads(desk.party.name, whose, redraw);
   let linesShape = createLines(side, redraw);
   let chosen = "";
-  // The server makes few statements at a time, and every pilot opens "My flights".
-  let isShown = "port" in whose;
 
   /** @param {string} month */
   function show(month) {
     if (month !== chosen) linesShape = createLines(side, redraw);
     chosen = month;
-    isShown = true;
     loader.stop();
     redraw();
   }
@@ -150,12 +147,12 @@ export function createStatement(desk, whose, redraw) {
         el(
           "button",
           {id: "statement-show", onclick: () => show(chosen)},
-          isShown ? say("Update the statement") : say("Show the statement"),
+          say("Update the statement"),
         ),
         downloads.buttons(month),
       ),
       downloads.failure(),
-      isShown && monthShape(month),
+      monthShape(month),
     );
   }
 

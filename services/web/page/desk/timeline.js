@@ -37,6 +37,8 @@ import {HOUR, MINUTE, length} from "./local.js";
  * @typedef {object} Track
  * @property {string} name unique
  * @property {Child} [head] in place of the name
+ * @property {Child} [foot] below the bars, as wide as the visible part
+ * @property {Attributes} [attributes] of the row
  * @property {Bar[]} bars in order of start
  * @property {Band[]} bands
  */
@@ -96,6 +98,19 @@ function pixelsFor(tracks, {from, until}) {
   const median = Math.max(2 * MINUTE, lengths[lengths.length >> 1] ?? HOUR);
   return (BAR_PIXELS * (until - from)) / median;
 }
+
+/** @param {Track} track */
+const rowOf = ({name, attributes}) => ({
+  key: name,
+  class: "strip",
+  role: "group",
+  "aria-label": name,
+  ...attributes,
+});
+
+/** @param {Track} track */
+const footShape = ({foot}) =>
+  foot && el("div", {key: "foot", class: "foot stack"}, foot);
 
 /** @param {Track[]} tracks */
 const inOrder = (tracks) =>
@@ -261,7 +276,8 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
    * @param {Period} range
    * @param {Track} track
    */
-  function trackShape(picture, range, {name, head, bars, bands}) {
+  function trackShape(picture, range, track) {
+    const {name, head, bars, bands} = track;
     const percent = percentOf(range.from, range.until);
     const dragged = bars.find(({id}) => id === drag?.id);
     /** @param {Bar | Band} item */
@@ -297,7 +313,7 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
 
     return el(
       "div",
-      {key: name, class: "strip", role: "group", "aria-label": name},
+      rowOf(track),
       el("div", {class: "head"}, head ?? el("b", {}, name)),
       el(
         "div",
@@ -309,6 +325,7 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
             el("i", {class: band.kind, style: styleOf(band)}, band.text),
           ),
       ),
+      footShape(track),
     );
   }
 
@@ -387,7 +404,14 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
         "div",
         {class: "heads"},
         tracks.map(
-          ({name, head}) => head && el("div", {key: name, class: "head"}, head),
+          (track) =>
+            track.head &&
+            el(
+              "div",
+              rowOf(track),
+              el("div", {class: "head"}, track.head),
+              footShape(track),
+            ),
         ),
       ),
       shapes,
@@ -431,8 +455,9 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
     const {left, right, top, bottom, width, height} =
       frame.getBoundingClientRect();
     if (!item) return;
-    if (item.left < left + width / 6 || item.right > right)
-      frame.scrollLeft += item.left - left - width / 3;
+    const head = frame.querySelector(".scale .head")?.clientWidth ?? 0;
+    if (item.left < left + head || item.right > right)
+      frame.scrollLeft += item.left - left - head - (width - head) / 4;
     if ((chosen || PHONE.matches) && (item.top < top || item.bottom > bottom))
       frame.scrollTop += item.top - top - height / 3;
   }

@@ -1,4 +1,5 @@
-// A port's day as a time line, with a row for each pad.
+// A port's day as a time line, with a row for each pad. The row also has the pad's
+// state, buttons and forms, which pads.js describes.
 import {el} from "../../common/dom.js";
 import {NC_, N_, say, sayWord} from "../../common/words.js";
 import {clockOf} from "../local.js";
@@ -49,6 +50,18 @@ export function createBoard(root, {port, redraw}, pads) {
   }
 
   /**
+   * Bars can lie beyond the edge of the screen. The filter hides no row, because
+   * each pad needs its button to stop.
+   * @param {Pad} pad
+   * @param {number} count
+   * @param {PortDay} day
+   */
+  const countText = (pad, count, day) =>
+    filter.pad && filter.pad !== pad.name
+      ? say("Movements are hidden")
+      : !day.next && pages.length === 0 && say("Movements: {0}", count);
+
+  /**
    * @param {Pad} pad
    * @param {PortDay} day
    * @returns {Track}
@@ -58,14 +71,18 @@ export function createBoard(root, {port, redraw}, pads) {
     const bars = day.movements.filter((one) => one.pad === pad.name).map(barOf);
     return {
       name,
+      attributes: {"data-pad": pad.name},
       head: [
-        el("b", {}, name),
-        pads.badge(pad, day),
-        // Bars can lie beyond the edge of the screen.
-        !day.next &&
-          pages.length === 0 &&
-          el("small", {}, say("Movements: {0}", bars.length)),
+        el(
+          "p",
+          {},
+          el("b", {}, name),
+          pads.badge(pad, day),
+          el("small", {}, countText(pad, bars.length, day)),
+        ),
+        pads.buttonsShape(pad),
       ],
+      foot: pads.footShape(pad, day),
       bars,
       bands: (pad.open ? pads.closures(pad) : [day]).map(({from, until}) => ({
         kind: "closed",
@@ -166,9 +183,7 @@ export function createBoard(root, {port, redraw}, pads) {
       clock.day(day.from),
       clock.zone(day.from),
     );
-    const tracks = day.port.pads
-      .filter(({name}) => !filter.pad || name === filter.pad)
-      .map((pad) => trackOf(pad, day));
+    const tracks = day.port.pads.map((pad) => trackOf(pad, day));
     const chosen = day.movements.find((one) => one.reservation === selected);
 
     return el(
@@ -180,11 +195,13 @@ export function createBoard(root, {port, redraw}, pads) {
         el("h3", {}, label),
         daysShape(clock, clock.dayOf(at ?? Date.now()), pickDay),
         timeline.zoomShape(),
+        pads.closeAllShape(day),
       ),
+      pads.wholeShape(day),
       pager(day, isCurrent),
       el(
         "div",
-        {key: "picture", "aria-busy": !isCurrent},
+        {key: "picture", id: "port-pads", "aria-busy": !isCurrent},
         timeline.shape({label, clock, day, tracks, selected}),
       ),
       el(

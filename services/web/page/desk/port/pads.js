@@ -255,7 +255,7 @@ export function createPads(view, controllerState) {
   /** @param {TaskReport | null} outcome */
   function end(outcome) {
     const place =
-      task.pads.length > 1 ? "#port-whole" : `[data-pad="${task.pads[0]}"]`;
+      task.pads.length > 1 ? "#port-board" : `[data-pad="${task.pads[0]}"]`;
     task = null;
     report = outcome;
     preview.stop();
@@ -368,7 +368,7 @@ export function createPads(view, controllerState) {
     }
   }
 
-  // ---- the list ----
+  // ---- the rows of the board ----
 
   /**
    * @param {string} name
@@ -536,82 +536,78 @@ export function createPads(view, controllerState) {
       }),
     );
 
+  /** @param {Pad} pad */
+  const buttonsShape = (pad) =>
+    el(
+      "div",
+      {class: "choice"},
+      el(
+        "button",
+        {
+          type: "button",
+          key: "stop",
+          "data-task": "stop",
+          onclick: () => stopPad(pad.name),
+        },
+        say("Stop {0}", pad.name),
+      ),
+      !pad.open &&
+        button("open", {kind: "open", pads: [pad.name], opened: limitsOf(pad)}),
+      button("close", {kind: "close", pads: [pad.name]}),
+      button("vacate", {kind: "vacate", pads: [pad.name]}),
+    );
+
   /**
+   * Describe a pad's stop, its closures, and its open form.
    * @param {Pad} pad
    * @param {PortDay} day
    */
-  function padShape(pad, day) {
-    return el(
-      "li",
-      {key: pad.name, "data-pad": pad.name, class: "stack"},
+  const footShape = (pad, day) => [
+    stops.has(pad.name) &&
       el(
-        "div",
-        {class: "bar"},
-        el(
-          "p",
-          {},
-          el("b", {}, say("Pad {0}", pad.name)),
-          " ",
-          badge(pad, day),
-        ),
-        el(
-          "button",
-          {
-            type: "button",
-            key: "stop",
-            "data-task": "stop",
-            onclick: () => stopPad(pad.name),
-          },
-          say("Stop {0}", pad.name),
-        ),
-        !pad.open &&
-          button("open", {
-            kind: "open",
-            pads: [pad.name],
-            opened: limitsOf(pad),
-          }),
-        button("close", {kind: "close", pads: [pad.name]}),
-        button("vacate", {kind: "vacate", pads: [pad.name]}),
+        "p",
+        {
+          key: "stopping",
+          role: "alert",
+          class: "stopping message " + stops.get(pad.name).mood,
+        },
+        stops.get(pad.name).text(),
       ),
-      stops.has(pad.name) &&
-        el(
-          "p",
-          {
-            key: "stopping",
-            role: "alert",
-            class: "stopping message " + stops.get(pad.name).mood,
-          },
-          stops.get(pad.name).text(),
-        ),
-      isStopped(pad) && stoppedShape(pad),
-      shownClosures(pad).map((closure) => closureShape([pad], closure, day)),
-      task?.pads.join() === pad.name && formShape(day),
-    );
-  }
+    isStopped(pad) && stoppedShape(pad),
+    shownClosures(pad).map((closure) => closureShape([pad], closure, day)),
+    task?.pads.join() === pad.name && formShape(day),
+  ];
+
+  /** @param {PortDay} day */
+  const closeAllShape = ({port: {pads}}) =>
+    pads.length > 1 &&
+    button("close", {kind: "close", pads: pads.map(({name}) => name)});
 
   /**
-   * Describe the closures of several pads, and the button that closes all.
+   * Describe the closures and the form of several pads, and the last task's outcome.
    * @param {PortDay} day
    */
-  const wholeShape = (day) =>
+  const wholeShape = (day) => [
     el(
       "div",
       {key: "whole", id: "port-whole", class: "stack"},
-      el(
-        "div",
-        {class: "bar"},
-        el("h3", {}, say("Pads")),
-        day.port.pads.length > 1 &&
-          button("close", {
-            kind: "close",
-            pads: day.port.pads.map(({name}) => name),
-          }),
-      ),
       sharedClosures(day.port.pads, shownClosures).map(({pads, closure}) =>
         closureShape(pads, closure, day),
       ),
       task?.pads.length > 1 && formShape(day),
-    );
+    ),
+    el(
+      "p",
+      {
+        key: "report",
+        id: "port-report",
+        role: "status",
+        tabindex: -1,
+        class: report ? "message " + report.mood : "unseen",
+      },
+      report?.text(),
+    ),
+  ];
 
   // ---- the form ----
 
@@ -808,27 +804,9 @@ export function createPads(view, controllerState) {
     stop: preview.stop,
     badge,
     closures: shownClosures,
-    /** @param {PortDay} day */
-    shape: (day) =>
-      el(
-        "section",
-        {key: "pads", id: "port-pads", class: "stack"},
-        wholeShape(day),
-        el(
-          "p",
-          {
-            id: "port-report",
-            role: "status",
-            tabindex: -1,
-            class: report ? "message " + report.mood : "unseen",
-          },
-          report?.text(),
-        ),
-        el(
-          "ul",
-          {class: "rows"},
-          day.port.pads.map((pad) => padShape(pad, day)),
-        ),
-      ),
+    buttonsShape,
+    footShape,
+    closeAllShape,
+    wholeShape,
   };
 }
