@@ -3,18 +3,13 @@
 
 #include <stdio.h>
 
-#include "client/voters.h"
-
 enum { READ_MS = 2000, WARNING_SIZE = 300 };
 
-/* Return false if the reading has not ended in time, or a signal came. */
-static bool read_flight(struct wallet *wallet, struct readiness_reader *reader,
-	const struct perch_id *id, uint64_t height)
+bool destination_await(struct wallet *wallet, struct readiness_reader *reader)
 {
 	int64_t until = perch_now() + READ_MS, left;
 	struct perch_event event = {0};
 
-	readiness_read_flight(reader, wallet->client, id, height);
 	while (reader->round.open > 0 && event.type != PERCH_EVENT_WAKE &&
 		(left = until - perch_now()) > 0) {
 		if (wallet_next(wallet, &event, left))
@@ -24,6 +19,13 @@ static bool read_flight(struct wallet *wallet, struct readiness_reader *reader,
 	bool has_ended = reader->round.open == 0;
 	voters_cancel(&reader->round, wallet->client);
 	return has_ended;
+}
+
+static bool read_flight(struct wallet *wallet, struct readiness_reader *reader,
+	const struct perch_id *id, uint64_t height)
+{
+	readiness_read_flight(reader, wallet->client, id, height);
+	return destination_await(wallet, reader);
 }
 
 static bool write_cause(const struct wallet *wallet,

@@ -4,7 +4,11 @@
 #ifndef PERCH_WALLET_DESTINATION_H
 #define PERCH_WALLET_DESTINATION_H
 
+#include "client/voters.h"
 #include "wallet.h"
+
+/* Wait for a reading. False: it has not ended in time, or a signal came. */
+bool destination_await(struct wallet *wallet, struct readiness_reader *reader);
 
 /* Write why a take-off waits for its destination. False: it does not, or the
  * nodes have not answered within 2 s. */

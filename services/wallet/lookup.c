@@ -207,10 +207,7 @@ static bool find_closure(struct perch_op *out, const struct perch_block *block,
 	return count == 1;
 }
 
-/* Return a block, which is valid until the next request, or NULL. The caller
- * calls perch_unfollow in both cases. */
-static const struct perch_block *follow_block(
-	struct wallet *wallet, uint64_t height)
+const struct perch_block *lookup_block(struct wallet *wallet, uint64_t height)
 {
 	int64_t until = perch_now() + BLOCK_MS;
 	struct perch_event event = {0};
@@ -234,7 +231,7 @@ void lookup_print_closure(
 		return;
 
 	const struct perch_block *block =
-		follow_block(wallet, transition->height);
+		lookup_block(wallet, transition->height);
 	if (block != NULL && find_closure(&op, block, &transition->reservation))
 		print_closure(wallet, &op);
 	perch_unfollow(wallet->client);
@@ -268,7 +265,7 @@ bool lookup_is_own_go_around(
 {
 	struct perch_key signer;
 
-	const struct perch_block *block = follow_block(wallet, height);
+	const struct perch_block *block = lookup_block(wallet, height);
 	bool is_found = block != NULL && find_go_around(&signer, block, id);
 	perch_unfollow(wallet->client);
 	return is_found && company_has_signer(wallet, &signer);

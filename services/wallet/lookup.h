@@ -48,6 +48,10 @@ int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
 int lookup_stay(struct wallet *wallet, const char *argument,
 	struct perch_reservation *out);
 
+/* Return a block, which is valid until the next request, or NULL. The caller
+ * calls perch_unfollow in both cases. */
+const struct perch_block *lookup_block(struct wallet *wallet, uint64_t height);
+
 /* If a pad's closure has caused this state change, print its reason. Print
  * nothing if no node has the block any more. */
 void lookup_print_closure(

@@ -61,10 +61,14 @@ static bool is_advisable(const struct landing_place *place)
 struct landing_place *places_next(struct place_list *list)
 {
 	list->count = 0;
-	list_all(list, &list->ports[0], PLACE_SAME_PAD);
-	list_all(list, &list->ports[0], PLACE_SAME_PORT);
-	for (size_t i = 1; i < list->port_count; i++)
-		list_best(list, &list->ports[i]);
+	for (size_t i = 0; i < list->port_count; i++) {
+		struct place_port *port = &list->ports[i];
+
+		list_all(list, port, PLACE_SAME_PAD);
+		list_all(list, port, PLACE_SAME_PORT);
+		if (port->kind != PLACE_SAME_PORT)
+			list_best(list, port);
+	}
 
 	list->best = NULL;
 	for (size_t i = 0; i < list->count; i++) {

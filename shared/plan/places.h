@@ -83,6 +83,8 @@ struct place_question {
 	/* The flight's take-off. The port is empty if that is not known. */
 	char origin[PLAN_NAME_SIZE];
 	time_ms left;
+	/* NULL, or the one pad to list, which can be at any port. */
+	const char *only_port, *only_pad;
 	bool is_by_port; /* the landing's port signs, and not its operator */
 	bool is_japanese;
 	time_ms now;
@@ -92,7 +94,7 @@ struct place_question {
  * stack. */
 struct place_list {
 	struct place_question question;
-	struct place_port ports[PLACES_PORTS_MAX]; /* the landing's is first */
+	struct place_port ports[PLACES_PORTS_MAX];
 	size_t port_count;
 	struct period period; /* for each port's PLAN_NEED_TIMETABLE */
 

@@ -89,9 +89,11 @@ static void add_port(struct place_list *list, const struct flight_track *track,
 	const char *name, enum place_kind kind, time_ms arrival)
 {
 	const struct perch_location *at = find_location(track, name);
+	const char *only = list->question.only_port;
 	time_ms now = list->question.now;
 
-	if (name[0] == '\0' || is_listed(list, name))
+	if (name[0] == '\0' || is_listed(list, name) ||
+		(only != NULL && strcmp(name, only) != 0))
 		return;
 
 	struct place_port *port = &list->ports[list->port_count++];
@@ -198,7 +200,10 @@ void places_begin(struct place_list *list,
 	add_port(list, &track, landing->alternate_port, PLACE_ALTERNATE,
 		landing->start);
 	add_port(list, &track, question->origin, PLACE_BACK, now + flown_ms);
-	if (track.has_aircraft)
+	if (question->only_port != NULL)
+		add_port(list, &track, question->only_port, PLACE_NEARBY,
+			landing->start);
+	else if (track.has_aircraft)
 		add_nearest(list, &track);
 }
 

@@ -327,6 +327,11 @@ static enum place_kind kind_of(const struct perch_reservation *landing,
 static void add_pad(struct place_port *port, const struct pad_search *search)
 {
 	const char *name = search->port->record.pads[search->pad].name;
+	const char *only = search->question->only_pad;
+
+	if (only != NULL && strcmp(name, only) != 0)
+		return;
+
 	struct landing_place *place = &port->pads[port->pad_count++];
 	time_ms now = search->question->now;
 	struct pad_obstacle present =

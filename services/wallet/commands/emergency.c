@@ -72,7 +72,8 @@ const struct command command_emergency = {
 	       "again. In protocol version 3, an emergency also works for "
 	       "about 3 hours after a wrong `end-flight`, and moves from a "
 	       "usable pad at most twice in 2 minutes. If the aircraft gets "
-	       "another pad than you name, a warning says so.",
+	       "another pad than you name, a warning says so. `places` lists "
+	       "the pads nearby.",
 	.words = "ID",
 	.examples = "  perch-wallet emergency 5f0c... --port haneda --pad A "
 		    "--config alice.conf",

@@ -7,17 +7,22 @@
 #include <string.h>
 
 #include "contract/contract.h"
+#include "wallet/ledger/diversion.h"
 #include "wallet/values.h"
 
+enum { DEFAULT_FROM_MS = 60000, DEFAULT_FOR_MS = 5 * 60000 };
+
 static const struct setting own[] = {
+	{"to", "PORT/PAD",
+		"take this pad's first free slot, as `places` lists it, in "
+		"place of --port, --pad, --from and --for; needs an evaluator"},
 	{"port", "NAME", "port to land at (default: the alternate)"},
 	{"pad", "NAME", "pad to land on; needed with --port"},
 	{"from", "TIME",
 		"start of the new window: +1m (default) or "
-		"2026-01-31T08:30:00Z",
-		"+1m"},
-	{"for", "DURATION", "length of the new window, up to 15m (default: 5m)",
-		"5m"},
+		"2026-01-31T08:30:00Z"},
+	{"for", "DURATION",
+		"length of the new window, up to 15m (default: 5m)"},
 	{"max-price", "AMOUNT",
 		"pay at most this much extra for the go-around, with its "
 		"currency: 500JPY (default: 0)"},
@@ -42,47 +47,69 @@ static void check_window(
 			"now; give an earlier --from or a shorter --for");
 }
 
-static int run_command(struct wallet *wallet)
+static void read_window(struct wallet *wallet, struct perch_go_around *op)
 {
-	const char *port = wallet_text(wallet, "port");
-	struct quotes quotes = quotes_read(wallet);
-	struct perch_tx tx;
-	uint64_t request;
-	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 	int64_t start = wallet_time(wallet, "from");
-	int64_t end = start + wallet_duration(wallet, "for");
+	int64_t length_ms = wallet_duration(wallet, "for");
 
-	if (port != NULL)
-		check_window(wallet, start, end);
-	perch_tx_start(&tx, PERCH_ALL);
-	if (perch_tx_go_around(&tx, &(struct perch_go_around){
-					    &id,
-					    port,
-					    wallet_text(wallet, "pad"),
-					    start,
-					    end,
-				    }) != PERCH_OK) {
-		wallet_check_values(wallet);
-		wallet_refuse(wallet, "--port --pad",
-			"give both a port and a pad, or neither");
+	op->port = wallet_text(wallet, "port");
+	op->pad = wallet_text(wallet, "pad");
+	if (wallet_text(wallet, "to") != NULL &&
+		(op->port != NULL || op->pad != NULL || start >= 0 ||
+			length_ms >= 0))
+		wallet_refuse(wallet, "--to",
+			"this chooses the slot; leave out --port, --pad, "
+			"--from and --for");
+
+	op->start = start >= 0 ? start : perch_now() + DEFAULT_FROM_MS;
+	op->end = op->start + (length_ms >= 0 ? length_ms : DEFAULT_FOR_MS);
+	if (op->port != NULL)
+		check_window(wallet, op->start, op->end);
+}
+
+/* Return EXIT_GRANTED, or the exit code after printing the error. */
+static int find_window(struct wallet *wallet, struct perch_go_around *op,
+	const struct wallet_place *to)
+{
+	static struct place_list list;
+	char why[PLAN_TEXT_SIZE], text[2 * PLAN_TEXT_SIZE];
+	int code = diversion_list(wallet, &list, op->reservation, to);
+
+	if (code != EXIT_GRANTED)
+		return code;
+
+	const struct landing_place *place =
+		list.count > 0 ? list.places[0] : NULL;
+	if (place == NULL || place->status != PLACE_FREE) {
+		snprintf(text, sizeof(text),
+			wallet_localize(wallet,
+				"nothing was sent, so the landing is "
+				"unchanged; see `perch-wallet places`. %s"),
+			place != NULL ? place_remark_text(why, &list, place)
+				      : wallet_localize(
+						wallet, "No such pad exists."));
+		return wallet_print_error(
+			wallet, EXIT_REFUSED, "no_place", text);
 	}
 
-	wallet_open(wallet, NEED_NODES | NEED_KEY);
-	if (port != NULL)
-		quotes_sign_in_air(&quotes, &tx);
-	struct result result = wallet_send(wallet, &tx, &request);
+	*op = (struct perch_go_around){&list.question.landing.id, to->port,
+		to->pad, place->start, place->end};
+	return EXIT_GRANTED;
+}
 
-	if (result.exit_code == EXIT_GRANTED && result.tx_status != NULL &&
-		result.tx_status->ops[0].state == PERCH_CONTINGENT)
+/* A go-around is never refused, so its receipt names no rule. */
+static void explain(struct wallet *wallet, const struct perch_go_around *op,
+	const struct perch_outcome *granted)
+{
+
+	if (granted->state == PERCH_CONTINGENT)
 		wallet->granted = wallet_localize(wallet,
 			"contingent: do not land; when the port has given the "
 			"aircraft a new window, request a clearance again");
 
-	/* A go-around is never refused, so its receipt names no rule. */
-	if (port != NULL && result.exit_code == EXIT_GRANTED &&
-		result.tx_status != NULL &&
-		(result.tx_status->ops[0].start != start ||
-			strcmp(result.tx_status->ops[0].port, port) != 0))
+	if (op->port != NULL && (granted->start != op->start ||
+					strcmp(granted->port, op->port) != 0 ||
+					strcmp(granted->pad, op->pad) != 0))
 		fprintf(stderr,
 			wallet_localize(wallet,
 				"The window that you named is not "
@@ -90,8 +117,42 @@ static int run_command(struct wallet *wallet)
 				"`perch-wallet rules %s`. Or the "
 				"landing has already moved in the "
 				"last 2 minutes.\n"),
-			port);
+			op->port);
+}
 
+static int run_command(struct wallet *wallet)
+{
+	struct quotes quotes = quotes_read(wallet);
+	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+	struct wallet_place to = wallet_place(wallet, "to");
+	bool is_from_list = to.port[0] != '\0';
+	struct perch_go_around op = {&id};
+	struct perch_tx tx;
+	uint64_t request;
+
+	read_window(wallet, &op);
+	if (is_from_list) {
+		wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
+
+		int code = find_window(wallet, &op, &to);
+		if (code != EXIT_GRANTED)
+			return wallet_close(wallet, code);
+	}
+
+	perch_tx_start(&tx, PERCH_ALL);
+	if (perch_tx_go_around(&tx, &op) != PERCH_OK) {
+		wallet_check_values(wallet);
+		wallet_refuse(wallet, "--port --pad",
+			"give both a port and a pad, or neither");
+	}
+	if (!is_from_list)
+		wallet_open(wallet, NEED_NODES | NEED_KEY);
+	if (op.port != NULL)
+		quotes_sign_in_air(&quotes, &tx);
+
+	struct result result = wallet_send(wallet, &tx, &request);
+	if (result.exit_code == EXIT_GRANTED && result.tx_status != NULL)
+		explain(wallet, &op, &result.tx_status->ops[0]);
 	return wallet_finish(wallet, &tx, request, &result);
 }
 
@@ -100,7 +161,7 @@ const struct command command_go_around = {
 	.group = GROUP_FLY,
 	.summary = "abort a landing, and get another slot",
 	.doc = "Abort a landing. ID is the id of the landing. The aircraft "
-	       "gets the slot that --port and --pad name, or else the "
+	       "gets the slot that --to, or --port and --pad name, or else the "
 	       "reservation's alternate. That slot lasts 15 minutes at most, "
 	       "and ends within 30 minutes. If neither is free and permitted "
 	       "by the port's rules, the aircraft keeps its old slot, and the "
@@ -112,9 +173,12 @@ const struct command command_go_around = {
 	       "never refused for its price: it costs "
 	       "at most what you have signed with the booking, or give as "
 	       "--max-price. If that is less than the price, the ledger counts "
-	       "an emergency.",
+	       "an emergency. With --to, nothing is sent if that pad has no "
+	       "free slot.",
 	.words = "ID",
-	.examples = "  perch-wallet go-around 5f0c... --port haneda --pad B "
+	.examples = "  perch-wallet go-around 5f0c... --to haneda/B --config "
+		    "alice.conf\n"
+		    "  perch-wallet go-around 5f0c... --port haneda --pad B "
 		    "--from +2m --for 5m \\\n"
 		    "      --config alice.conf",
 	.settings = own,

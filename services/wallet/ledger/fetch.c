@@ -30,9 +30,7 @@ void fetch_close(struct fetcher *self)
 		plan_facts_free(&self->facts);
 }
 
-/* Wait for a query that has returned `err`. False: it has no answer, or the
- * thing does not exist. */
-static bool await(struct fetcher *self, enum perch_err err,
+bool fetch_await(struct fetcher *self, enum perch_err err,
 	const uint64_t *request, struct perch_event *event)
 {
 	bool has_ended =
@@ -82,7 +80,7 @@ static const struct perch_timetable *ask_timetable(
 	/* libperch rejects a name that no port can have. */
 	enum perch_err err =
 		perch_timetable(self->wallet->client, port, from, &request);
-	return err == PERCH_OK && await(self, err, &request, &event)
+	return err == PERCH_OK && fetch_await(self, err, &request, &event)
 		       ? event.timetable
 		       : NULL;
 }
@@ -112,7 +110,8 @@ struct fetched_port *fetch_port(struct fetcher *self, const char *name)
 	if (empty == NULL)
 		return NULL;
 	struct fetched_port found = {{empty->port}, .next = self->ports};
-	if (!await(self, perch_ask_policy(self->wallet->client, name, &request),
+	if (!fetch_await(self,
+		    perch_ask_policy(self->wallet->client, name, &request),
 		    &request, &event))
 		return NULL;
 
@@ -165,7 +164,7 @@ static void read_week(struct fetcher *self, const struct perch_port *port)
 	enum perch_err err =
 		perch_ask_week(self->wallet->client, port->name, &request);
 
-	if (!await(self, err, &request, &event))
+	if (!fetch_await(self, err, &request, &event))
 		return;
 	for (size_t i = 0; i < port->pads_count; i++)
 		add_closed(self, event.week, port->name, port->pads[i].name);
@@ -287,7 +286,7 @@ static void read_log(struct fetcher *self, struct live_lines *live,
 			is_of_company ? NULL : aircraft, NULL,
 			time.from > 0 ? time.from : 0, time.until, next,
 			&request);
-		if (!await(self, err, &request, &event))
+		if (!fetch_await(self, err, &request, &event))
 			return;
 
 		take_page(self, live, event.flight_log, is_of_company);

@@ -33,6 +33,10 @@ struct fetcher {
 void fetch_open(struct fetcher *self, struct wallet *wallet, unsigned protocol);
 void fetch_close(struct fetcher *self);
 
+/* Wait for a query that has returned `err`. False: it has no answer, or the
+ * thing does not exist. */
+bool fetch_await(struct fetcher *self, enum perch_err err,
+	const uint64_t *request, struct perch_event *event);
 /* Add the facts of a need, or set has_failed. */
 void fetch_need(struct fetcher *self, const struct plan_need *need);
 /* Return a port, which is fetched once. NULL: there is none, or has_failed. */

@@ -1,0 +1,14 @@
+/* wallet/ledger/diversion.h -- the places where an aircraft can land, with the
+ * facts and dry runs of an evaluator. */
+#ifndef PERCH_WALLET_LEDGER_DIVERSION_H
+#define PERCH_WALLET_LEDGER_DIVERSION_H
+
+#include "plan/places.h"
+#include "wallet/wallet.h"
+
+/* Make the list for either half of a flight. `only`: NULL, or the one place to
+ * list. Return EXIT_GRANTED, or the exit code after printing the error. */
+int diversion_list(struct wallet *wallet, struct place_list *out,
+	const struct perch_id *id, const struct wallet_place *only);
+
+#endif

@@ -1,0 +1,87 @@
+"""tests/system/test_places.py -- perch-web and the wallet list the same places to land, and
+the wallet diverts to one of them. tests/unit/plan/plan_places.c has the decisions."""
+
+# test: ci needs=web
+
+from shlex import split
+
+import pytest
+
+from cluster import Cluster, run, until
+from legs import set_kansai
+from pyclient import now_ms
+from signer import Signer
+from web_client import Web, get
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with Cluster(nodes=1) as running:
+        set_kansai(running)
+        running.add_device("alice", "phone", "fly")
+        running.web = Web(running)
+        yield running
+
+
+@pytest.fixture(scope="module")
+def flight(cluster):
+    """Return the ids of a flight from haneda to kansai/A, which is in the air."""
+    words = "pair --aircraft JA1 --port haneda --pad A --from +5s --to-port kansai --to-pad A --arrive +12m"
+    ids = [one["reservation"] for one in cluster.wallet("alice", words)["receipts"]]
+    alice, tower = Signer(cluster, "alice"), Signer(cluster, "haneda")
+    take_off = {"reservation": bytes.fromhex(ids[0])}
+
+    def clear():
+        fields = {"nonce": 1, "movement": 1, "pad_state": 2, "on_pad": "JA1"}
+        times = {"until": now_ms() + 30_000, "measured": now_ms()}
+        return tower.do("op_clear", **take_off, **fields, **times)[0] == "granted"
+
+    alice.request(take_off["reservation"], 1)
+    until(clear, 30, "the clearance")
+    place = {"port": "haneda", "pad": "A", "aircraft": "JA1"}
+    assert tower.do("op_departed", **take_off, **place, time=now_ms())[0] == "granted"
+    alice.close()
+    tower.close()
+    return ids
+
+
+def list_for(cluster, signer, reservation, after):
+    """Both programs must agree, unless a slot's time has moved on between them."""
+    path = f"places?reservation={reservation}&wallet={cluster.public_key(signer)}"
+
+    def agreed():
+        places = get(cluster.web, path, after)["places"]
+        return places == cluster.wallet(signer, "places", reservation)["places"] and places
+
+    return {f"{one['port']}/{one['pad']}": one for one in until(agreed, 30, "equal lists")}
+
+
+def test_a_closed_pad(cluster, flight):
+    cluster.wallet("haneda", "set-rule --port haneda --name wind --when 'wind > 9' --text gale")
+    closed = cluster.wallet("kansai", "close-pad --port kansai --pad A --reason lid --until +1h")
+    places = list_for(cluster, "phone", flight[0], closed)
+    assert places["kansai/A"]["text"] == "The pad is closed. Reason: lid"
+    assert (places["kansai/B"]["is_best"], places["kansai/B"]["hourly"]) == (True, 600)
+    assert places["haneda/A"]["kind"] == "back" and places["haneda/A"]["distance_m"] > 400_000
+    assert "gale" in places["haneda/A"]["text"]
+
+    offer = list_for(cluster, "kansai", flight[1], closed)["kansai/B"]
+    assert offer["is_best"] and "price" not in offer
+
+    for pad in "AZ":
+        refusal = cluster.wallet("phone", "go-around", flight[1], "--to", f"kansai/{pad}", code=1)
+        assert refusal["error"] == "no_place"
+
+    words = [word for word in cluster.wallet_words("phone", "places", flight[0]) if word != "--json"]
+    text = run(*words)[1]
+    (moved,) = cluster.wallet("phone", *split(text.splitlines()[-1])[1:])["receipts"]
+    assert (moved["pad"], moved["state"]) == ("B", "confirmed")
+    assert all(moved[name] == places["kansai/B"][name] for name in ("start", "end", "price"))
+
+
+def test_wrong_requests(cluster):
+    none, key = "0" * 32, cluster.public_key("alice")
+    cluster.web.refuses(400, "GET", f"/api/v1/places?reservation={none}")
+    cluster.web.refuses(404, "GET", f"/api/v1/places?reservation={none}&wallet={key}")
+    cluster.wallet("alice", "places", none, code=1)
+    assert cluster.try_wallet("alice", "go-around --to kansai/B --for 2m", none)[0] == 2
