@@ -70,7 +70,7 @@ def test_a_closed_pad(cluster, flight):
 
     for pad in "AZ":
         refusal = cluster.wallet("phone", "go-around", flight[1], "--to", f"kansai/{pad}", code=1)
-        assert refusal["error"] == "no_place"
+        assert refusal["code"] == "no_place"
 
     words = [word for word in cluster.wallet_words("phone", "places", flight[0]) if word != "--json"]
     text = run(*words)[1]

@@ -42,11 +42,7 @@ static void print_place(const struct wallet *wallet,
 		output_line(wallet_localize(wallet, "    has a slot from %s"),
 			wallet_format_time(when, place->start));
 	if (place->price.price + place->price.hourly > 0)
-		output_line(wallet_localize(wallet, "    costs %" PRIu64
-						    " %s more, and %" PRIu64
-						    " for an hour of overstay"),
-			place->price.price, place->price.currency,
-			place->price.hourly);
+		output_line(wallet_localize(wallet, "    costs %llu %s more, and %llu for an hour of overstay"), (unsigned long long)place->price.price, place->price.currency, (unsigned long long)place->price.hourly);
 	if (place_remark_text(text, list, place)[0] != '\0')
 		output_line("    %s", text);
 	print_readiness(wallet, port->readiness);
