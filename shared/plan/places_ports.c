@@ -8,8 +8,8 @@
 #include "plan/facts_state.h"
 #include "plan/places.h"
 
-/* In m/s. A flight that seems slower than the least speed is not straight, so
- * it gets the usual speed of a multicopter. */
+/* Speeds in m/s. A flight that seems slower than the least speed is not
+ * straight, so it gets the usual speed of a multicopter. */
 enum { SPEED_LEAST = 5, SPEED_USUAL = 12 };
 
 struct flight_track {

@@ -74,7 +74,8 @@ ALLOWED["plan"] = (
     STRING
     | COMPILER
     | {
-        "malloc|calloc|realloc|free|qsort",
+        "malloc|calloc|realloc|free|qsort|fm(in|ax)|l?lround|remainder|position_distance",
+        "json_(object|array|end|text|hex|number|bool)",  # these fill in the caller's buffer
         "perch_tx_(?!start)\\w+|convert_\\w+|\\w+_export|write_id",
     }
 )

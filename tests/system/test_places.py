@@ -26,7 +26,8 @@ def cluster():
 @pytest.fixture(scope="module")
 def flight(cluster):
     """Return the ids of a flight from haneda to kansai/A, which is in the air."""
-    words = "pair --aircraft JA1 --port haneda --pad A --from +5s --to-port kansai --to-pad A --arrive +12m"
+    words = "pair --aircraft JA1 --port haneda --pad A --to-port kansai --to-pad A"
+    words += " --from +5s --arrive +12m"
     ids = [one["reservation"] for one in cluster.wallet("alice", words)["receipts"]]
     alice, tower = Signer(cluster, "alice"), Signer(cluster, "haneda")
     take_off = {"reservation": bytes.fromhex(ids[0])}
@@ -72,7 +73,9 @@ def test_a_closed_pad(cluster, flight):
         refusal = cluster.wallet("phone", "go-around", flight[1], "--to", f"kansai/{pad}", code=1)
         assert refusal["code"] == "no_place"
 
-    words = [word for word in cluster.wallet_words("phone", "places", flight[0]) if word != "--json"]
+    words = [
+        word for word in cluster.wallet_words("phone", "places", flight[0]) if word != "--json"
+    ]
     text = run(*words)[1]
     (moved,) = cluster.wallet("phone", *split(text.splitlines()[-1])[1:])["receipts"]
     assert (moved["pad"], moved["state"]) == ("B", "confirmed")

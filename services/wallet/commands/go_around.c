@@ -92,6 +92,8 @@ static int find_window(struct wallet *wallet, struct perch_go_around *op,
 			wallet, EXIT_REFUSED, "no_place", text);
 	}
 
+	if (!wallet->json)
+		diversion_print(wallet, &list, place);
 	*op = (struct perch_go_around){&list.question.landing.id, to->port,
 		to->pad, place->start, place->end};
 	return EXIT_GRANTED;

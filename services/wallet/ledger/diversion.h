@@ -11,4 +11,8 @@
 int diversion_list(struct wallet *wallet, struct place_list *out,
 	const struct perch_id *id, const struct wallet_place *only);
 
+/* print/place.c: print a place with its slot, price and warnings. */
+void diversion_print(const struct wallet *wallet, const struct place_list *list,
+	const struct landing_place *place);
+
 #endif

@@ -1,4 +1,4 @@
-/* web/api/places.c -- where an aircraft in the air can land (plan/places.h).
+/* web/api/places.c -- the places to which a flight can divert (plan/places.h).
  *
  * A pilot cannot wait, so the answer needs neither the nodes nor an evaluator.
  */

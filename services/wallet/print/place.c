@@ -1,0 +1,53 @@
+/* wallet/print/place.c -- print a place to land. */
+#include <stdio.h>
+
+#include "service/output.h"
+#include "wallet/ledger/diversion.h"
+
+static const char *const kinds[] = {
+	[PLACE_SAME_PAD] = N_("the landing's pad"),
+	[PLACE_SAME_PORT] = N_("same port"),
+	[PLACE_ALTERNATE] = N_("the alternate"),
+	[PLACE_BACK] = N_("port of departure"),
+	[PLACE_NEARBY] = N_("nearby port"),
+};
+
+static void print_readiness(
+	const struct wallet *wallet, enum readiness_state state)
+{
+	if (readiness_grounds(state))
+		output_line(wallet_localize(
+				    wallet, "    the port is NOT ready: %s"),
+			wallet_localize(wallet, readiness_text(state)));
+	else if (state == READINESS_UNKNOWN)
+		output_line("    %s",
+			wallet_localize(wallet,
+				"it is not known whether the port is ready"));
+}
+
+void diversion_print(const struct wallet *wallet, const struct place_list *list,
+	const struct landing_place *place)
+{
+	const struct place_port *port = place->port;
+	char distance[32] = "", when[64], text[PLAN_TEXT_SIZE];
+
+	if (port->distance_m > 0)
+		snprintf(distance, sizeof(distance), ", %.1f km",
+			(double)port->distance_m / 1000);
+	output_line("%s/%s (%s%s)", port->name, place->pad,
+		wallet_localize(wallet, kinds[place->kind]), distance);
+
+	if (place->status == PLACE_FREE)
+		output_line(wallet_localize(wallet, "    has a slot from %s"),
+			wallet_format_time(when, place->start));
+	if (place->price.price + place->price.hourly > 0)
+		output_line(
+			wallet_localize(wallet, "    costs %llu %s more, and "
+						"%llu for an hour of overstay"),
+			(unsigned long long)place->price.price,
+			place->price.currency,
+			(unsigned long long)place->price.hourly);
+	if (place_remark_text(text, list, place)[0] != '\0')
+		output_line("    %s", text);
+	print_readiness(wallet, port->readiness);
+}
