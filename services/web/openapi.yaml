@@ -840,6 +840,35 @@ paths:
         "401": {$ref: "#/components/responses/Error"}
         "410": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
+  /api/v1/events/topics:
+    get:
+      summary: Which of some parties, flights and ports have changed
+      description: |
+        Server-sent events, whose size does not depend on the rest of the network. Each topic
+        has a version. If it differs from the last one that you have seen, load the data again.
+
+        | topic | changes with |
+        |---|---|
+        | `party/KEY` | the party of this key: its record, devices, profile and aircraft; the protocol version |
+        | `flights/KEY` | each reservation of the operator of this key |
+        | `flight/ID` | each reservation with the operator and aircraft of this one |
+        | `port/NAME` | the port's settings, pads, closures, location, profile and readiness |
+        | `timetable/NAME` | the port's reservations, waiting lists, hours, rules and prices |
+
+        | event | data | |
+        |---|---|---|
+        | `heartbeat` | `Heartbeat` | At first, every 3 to 4 seconds, and when `working` changes. |
+        | `changed` | `Changed` | At first all topics, then those with another version; ten times a second at most. |
+
+        You may watch something that does not exist yet. A version can change without a visible cause.
+        It does not change with time alone, as when a closure begins or a device expires.
+      parameters:
+        - {name: watch, in: query, schema: {type: string}, description: "up to 128 topics, with commas between them"}
+      responses:
+        "200": {description: the events, content: {text/event-stream: {}}}
+        "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
   /api/v1/events/flights/{id}:
     get:
       summary: One reservation, about three times a second, for its pilot
@@ -849,12 +878,14 @@ paths:
         | event | data |
         |---|---|
         | `flight` | the answer of `/api/v1/flights/{id}` |
+        | `times` | Only with `brief`: `uptime`, `started`, `now`, `age`, `as_of` and `version`. All else is as in the last `flight`, which has the same `version`. |
         | `certified` | `height`, and as `certified` the hexadecimal answer of `/api/v1/certified/{height}`: a new block with a request or a clearance of this reservation. It may be left out. |
 
         An event can be delayed on its way, so its arrival says nothing about its age.
         Request `/api/v1/flights/{id}` every few seconds, too. An event whose `uptime` is
         700 more than that answer's was made at least 700 ms after you sent the request.
       parameters:
+        - {name: brief, in: query, schema: {type: integer, enum: [0, 1]}, description: "1: send `times` in place of an unchanged `flight`; default: 0"}
         - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}, description: id of the reservation}
       responses:
         "200": {description: the events, content: {text/event-stream: {}}}
@@ -1825,6 +1856,28 @@ components:
       properties:
         hash: {type: string, description: the first 10 digits}
         by: {type: string, nullable: true, description: "the node that proposed or mined it; null: not known yet"}
+    Heartbeat:
+      type: object
+      description: A sign of life in the stream of topics.
+      required: [network, now, working]
+      properties:
+        network: {type: string, description: the network id}
+        now: {type: integer, description: "the server's clock, in ms since 1970"}
+        working: {type: boolean, description: "the server's state is current, and enough voters are up for a final block"}
+    Changed:
+      type: object
+      description: Topics with a new version.
+      required: [topics]
+      properties:
+        topics:
+          type: array
+          description: the topics
+          items:
+            type: object
+            required: [topic, version]
+            properties:
+              topic: {type: string, description: as in the request}
+              version: {type: string, description: compare it only for equality}
     Skipped:
       type: object
       description: blocks that a brief stream leaves out

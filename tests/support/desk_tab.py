@@ -56,12 +56,20 @@ IDBDatabase.prototype.transaction = function (table, mode, options) {
 };
 const {addEventListener: listen} = EventSource.prototype;
 EventSource.prototype.addEventListener = function (type, take) {
+    if (type !== "flight" && type !== "times")
+        return listen.call(this, type, take);
+    if (type === "flight")
+        this.takeWhole = (answer) => take({data: JSON.stringify(answer)});
     listen.call(this, type, (event) => {
-        const honest = JSON.parse(event.data);
-        if (type === "flight" && fault.hold)
-            return held.push([Date.now(), () => take(event)]);
-        take(type !== "flight" ? event :
-            {data: JSON.stringify({...honest, flight: {...honest.flight, ...fault.row}})});
+        const honest = this.honest = {...this.honest, ...JSON.parse(event.data)};
+        const wasFaulty = this.isFaulty;
+        this.isFaulty = fault.hold || fault.row;
+        if (fault.hold)
+            held.push([Date.now(), () => take(event)]);
+        else if (fault.row || wasFaulty)
+            this.takeWhole({...honest, flight: {...honest.flight, ...fault.row}});
+        else
+            take(event);
     });
 };
 window.fetch = async (address, options) => {

@@ -139,7 +139,7 @@ def each_path_is_closed(site):
             for headers in {}, bearer(forged):
                 status, _ = ask_url(url, method.upper(), headers)
                 assert is_public != (status == 401), (method, pattern, status)
-            if not pattern.endswith("/events"):
+            if not pattern.endswith(("/events", "/events/topics")):
                 assert ask_url(url, method.upper(), bearer(token))[0] != 401, pattern
 
     for path in "/", "/desk/", "/desk/main.js", "/verifier.wasm", "/map.json", "/openapi.yaml":

@@ -2,20 +2,18 @@
  *
  * A page that polls has news that are up to two round trips old. This stream
  * repeats the answer of flights.c without a request, and adds the blocks that
- * the page would ask for next. A message is made when the connection can take
- * it, so a slow reader has no queue here. Each message counts against the
- * client's rate limits like the request that it replaces.
+ * the page would ask for next. With `brief`, it repeats only the times while
+ * the rest is unchanged.
  */
 #include "flight_stream.h"
 
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/check.h"
 #include "client/host.h"
 #include "clock/clock.h"
 #include "http/stream.h"
+#include "web/events/outlet.h"
 #include "web/request.h"
 #include "flights.h"
 
@@ -24,51 +22,19 @@ enum {
 	/* A larger block would delay the next confirmations on a slow link. The
 	 * page fetches it on another connection. */
 	CERTIFIED_BYTES_MAX = 8000,
+	VERSION_BYTES = 8,
 };
 
 struct flight_reader {
 	struct web *web;
 	struct flight_reader *next;
 	struct id id;
-	struct http_ticket ticket; /* names the client; it is never queued */
+	struct outlet outlet;
+	bool is_brief;
+	struct hash facts; /* hash of the last event `flight`, without times */
 	time_ms push_at;
 	uint64_t question, height; /* the open request for a block; 0: none */
-	char *text;                /* the present message, owned; or NULL */
-	size_t size, sent;
 };
-
-/* True if the client's rate limits allow a step of this kind now. */
-static bool is_admitted(struct flight_reader *reader, enum concurrency kind)
-{
-	uint64_t now = clock_monotonic_us();
-
-	reader->ticket.step = kind;
-	return web_http_rates.ready_at(
-		       &reader->web->rates, &reader->ticket, now) <= now;
-}
-
-/* Make a message of an object that json_start has begun, and charge the client
- * for the time since `begun_us`. */
-static void set_message(struct flight_reader *reader, const char *event,
-	struct json *json, uint64_t begun_us)
-{
-	json_end(json);
-	const char *data = json_line(json);
-	CHECK(data != NULL && reader->text == NULL);
-
-	size_t room =
-		sizeof("event: \ndata: \n\n") + strlen(event) + strlen(data);
-	reader->text = malloc(room);
-	CHECK(reader->text != NULL);
-	reader->size = (size_t)snprintf(
-		reader->text, room, "event: %s\ndata: %s\n\n", event, data);
-	reader->sent = 0;
-
-	uint64_t now = clock_monotonic_us(), cost_us = now - begun_us;
-	if (cost_us < HTTP_COST_US_MAX)
-		web_http_rates.charge(&reader->web->rates, &reader->ticket,
-			cost_us + web_http_rates.request_us, now);
-}
 
 /* ---- blocks ---- */
 
@@ -84,7 +50,8 @@ static void take_block(struct flight_reader *reader, uint64_t height)
 		return;
 	reader->push_at = 0;
 
-	if (reader->question != 0 || !is_admitted(reader, CONCURRENCY_QUESTION))
+	if (reader->question != 0 ||
+		!outlet_is_admitted(&reader->outlet, CONCURRENCY_QUESTION))
 		return;
 	if (perch_ask_certified(web->monitor.client, height,
 		    &reader->question) != PERCH_OK) {
@@ -92,17 +59,17 @@ static void take_block(struct flight_reader *reader, uint64_t height)
 		return;
 	}
 	reader->height = height;
-	web_rates_acquire(
-		&web->rates, &reader->ticket.client, CONCURRENCY_QUESTION);
-	web_rates_charge_nodes(&web->rates, &reader->ticket.client,
+	web_rates_acquire(&web->rates, &reader->outlet.ticket.client,
+		CONCURRENCY_QUESTION);
+	web_rates_charge_nodes(&web->rates, &reader->outlet.ticket.client,
 		WEB_QUESTION_US, clock_monotonic_us());
 }
 
 static void end_question(struct flight_reader *reader)
 {
 	if (reader->question != 0)
-		web_rates_release(&reader->web->rates, &reader->ticket.client,
-			CONCURRENCY_QUESTION);
+		web_rates_release(&reader->web->rates,
+			&reader->outlet.ticket.client, CONCURRENCY_QUESTION);
 	reader->question = 0;
 }
 
@@ -112,7 +79,7 @@ static void take_answer(
 	uint64_t begun_us = clock_monotonic_us();
 
 	end_question(reader);
-	if (event->failure != NULL || reader->text != NULL ||
+	if (event->failure != NULL || reader->outlet.text != NULL ||
 		event->certified->size > CERTIFIED_BYTES_MAX)
 		return;
 
@@ -120,7 +87,8 @@ static void take_answer(
 	json_number(json, "height", (int64_t)reader->height);
 	json_hex(json, "certified",
 		view_of(event->certified->data, event->certified->size));
-	set_message(reader, "certified", json, begun_us);
+	outlet_set(&reader->outlet, "certified", json);
+	outlet_charge(&reader->outlet, begun_us);
 }
 
 void flight_stream_take(struct web *web, const struct perch_event *event)
@@ -153,8 +121,19 @@ static bool push(struct flight_reader *reader)
 		return false;
 
 	struct json *json = json_start();
-	flights_describe(json, reader->web, &row);
-	set_message(reader, "flight", json, begun_us);
+	flights_describe_facts(json, reader->web, &row);
+	struct hash facts = hash_bytes(view_of(json->text, json->used));
+	bool is_same = reader->is_brief && hash_equal(&facts, &reader->facts);
+
+	if (is_same)
+		json = json_start();
+	if (reader->is_brief)
+		json_hex(json, "version", view_of(&facts, VERSION_BYTES));
+	flights_describe_times(json, reader->web);
+	outlet_set(&reader->outlet, is_same ? "times" : "flight", json);
+	outlet_charge(&reader->outlet, begun_us);
+
+	reader->facts = facts;
 	reader->push_at = clock_monotonic() + PERIOD_MS;
 	return true;
 }
@@ -162,24 +141,13 @@ static bool push(struct flight_reader *reader)
 static int64_t on_read(void *context, char *out, size_t size)
 {
 	struct flight_reader *reader = context;
+	bool is_due = reader->outlet.text == NULL &&
+		      clock_monotonic() >= reader->push_at &&
+		      outlet_is_admitted(&reader->outlet, CONCURRENCY_NONE);
 
-	if (reader->text == NULL) {
-		if (clock_monotonic() < reader->push_at ||
-			!is_admitted(reader, CONCURRENCY_NONE))
-			return 0;
-		if (!push(reader))
-			return -1;
-	}
-
-	size_t left = reader->size - reader->sent;
-	size_t part = left < size ? left : size;
-	memcpy(out, reader->text + reader->sent, part);
-	reader->sent += part;
-	if (part == left) {
-		free(reader->text);
-		reader->text = NULL;
-	}
-	return (int64_t)part;
+	if (is_due && !push(reader))
+		return -1;
+	return outlet_read(&reader->outlet, out, size);
 }
 
 static void on_free(void *context)
@@ -192,7 +160,7 @@ static void on_free(void *context)
 	*link = reader->next;
 
 	end_question(reader);
-	free(reader->text);
+	free(reader->outlet.text);
 	free(reader);
 }
 
@@ -201,8 +169,10 @@ static void serve_stream(struct http_request *request)
 	struct web *web = web_of(request);
 	struct flight_row row;
 	struct id id;
+	uint64_t brief = 0;
 
-	if (!flights_find(request, &id, &row))
+	if (!web_number(request, "brief", 1, &brief) ||
+		!flights_find(request, &id, &row))
 		return;
 	if (!http_stream_has_room(request)) {
 		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "full",
@@ -218,7 +188,8 @@ static void serve_stream(struct http_request *request)
 		.web = web,
 		.next = web->flight_readers,
 		.id = id,
-		.ticket = {.client = request->ticket.client},
+		.outlet = {&web->rates, {.client = request->ticket.client}},
+		.is_brief = brief == 1,
 	};
 	web->flight_readers = reader;
 

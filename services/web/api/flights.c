@@ -1,7 +1,7 @@
 /* web/api/flights.c -- one operator's reservations, live and recently ended.
  *
- * No request waits here. A page learns from its event stream that there is a
- * new block, and then asks for the rows after its cursor.
+ * No request waits here. A page learns from topics.c that there is a
+ * change, and then asks for the rows after its cursor.
  */
 #include "flights.h"
 
@@ -287,8 +287,7 @@ bool flights_find(
 	return true;
 }
 
-void flights_describe(
-	struct json *json, struct web *web, const struct flight_row *row)
+void flights_describe_times(struct json *json, struct web *web)
 {
 	/* Before the age, so that a pause here makes the state look older. */
 	json_number(json, "uptime", clock_monotonic() - web->started_monotonic);
@@ -302,6 +301,11 @@ void flights_describe(
 		json_number(json, "age", age);
 
 	describe_as_of(json, web);
+}
+
+void flights_describe_facts(
+	struct json *json, struct web *web, const struct flight_row *row)
+{
 	json_number(
 		json, "protocol", state_protocol(web->replay.state).version);
 	put_row(json, "flight", web, row);
@@ -320,7 +324,8 @@ static void serve_flight(struct http_request *request)
 		return;
 
 	struct json *json = json_start();
-	flights_describe(json, web_of(request), &row);
+	flights_describe_times(json, web_of(request));
+	flights_describe_facts(json, web_of(request), &row);
 	web_answer(request, json);
 }
 

@@ -21,8 +21,10 @@ bool flights_party(
  * error. */
 bool flights_find(
 	struct http_request *request, struct id *id, struct flight_row *row);
-/* Add a reservation for its pilot, with the age of that knowledge. */
-void flights_describe(
+/* Add the two parts of the answer for a pilot: the clocks with the age of the
+ * state, and the reservation with all that concerns it. */
+void flights_describe_times(struct json *json, struct web *web);
+void flights_describe_facts(
 	struct json *json, struct web *web, const struct flight_row *row);
 
 #endif

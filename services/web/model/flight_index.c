@@ -28,10 +28,14 @@ enum { ORDER_MS = 60000 };
 /* A port has this long to answer a request, as in the rules for fees. */
 enum { PORT_ANSWER_MS = 2 * 60 * 1000 };
 
+/* A hash of operator and aircraft puts each row into a bucket. */
+enum { BUCKET_BITS = 16 };
+
 struct indexed_row {
 	struct id id;
 	uint32_t owner;      /* number of the party */
 	uint32_t next_ended; /* the owner's row that has ended after this one */
+	uint32_t bucket;     /* 0: none yet */
 	uint64_t number;     /* its entry has this one; 0: none yet */
 	struct flight_past past;
 	uint8_t *ended; /* its last record, encoded and owned; NULL: live */
@@ -55,6 +59,7 @@ struct row_owner {
 	struct row_entry *entries; /* owned */
 	size_t count, room, gaps;
 	uint32_t ended_count, ended_first, ended_last;
+	uint64_t newest;  /* number of its last change */
 	uint64_t dropped; /* highest number of an ended row that was dropped */
 	time_ms may_start_until; /* the latest one of its ended rows */
 };
@@ -64,6 +69,7 @@ struct flight_index {
 	uint64_t name;   /* random */
 	uint64_t number; /* the newest change has this one */
 	time_ms starts_known_from;
+	uint64_t buckets[1 + (1 << BUCKET_BITS)]; /* each one's last change */
 	struct table *rows;
 	struct row_owner *owners; /* by number of the party */
 	uint32_t owner_count, ended_share;
@@ -119,6 +125,23 @@ static void unlist(struct row_owner *owner, const struct indexed_row *row)
 	owner->gaps = 0;
 }
 
+/* Note a row's change for its aircraft, and for the aircraft that it had. */
+static void update_buckets(struct flight_index *index, struct indexed_row *row)
+{
+	const uint64_t golden = UINT64_C(0x9e3779b97f4a7c15);
+	uint64_t hash = (index->name ^ row->owner) * golden;
+	struct record_reservation record;
+
+	index->buckets[row->bucket] = row->number;
+	if (!state_reservation(index->state, &row->id, &record))
+		return;
+
+	for (size_t i = 0; i < record.aircraft.size; i++)
+		hash = (hash ^ record.aircraft.data[i]) * golden;
+	row->bucket = 1 + (uint32_t)(hash >> (64 - BUCKET_BITS));
+	index->buckets[row->bucket] = row->number;
+}
+
 /* Move a row to the end of its operator's list. */
 static void relist(struct flight_index *index, uint32_t at)
 {
@@ -132,7 +155,8 @@ static void relist(struct flight_index *index, uint32_t at)
 			owner->entries, owner->room * sizeof(*owner->entries));
 		CHECK(owner->entries != NULL);
 	}
-	row->number = ++index->number;
+	owner->newest = row->number = ++index->number;
+	update_buckets(index, row);
 	owner->entries[owner->count++] = (struct row_entry){row->number, at};
 }
 
@@ -825,6 +849,24 @@ bool flight_index_next_wait(const struct flight_index *index, size_t *cursor,
 struct flight_cursor flight_index_begin(const struct flight_index *index)
 {
 	return (struct flight_cursor){index->name, index->number, 0};
+}
+
+uint64_t flight_index_version(
+	const struct flight_index *index, const struct key *operator_key)
+{
+	const struct row_owner *owner = find_owner(index, operator_key);
+
+	return owner == NULL ? 0 : index->name ^ owner->newest;
+}
+
+uint64_t flight_index_aircraft_version(
+	const struct flight_index *index, const struct id *id)
+{
+	uint32_t at = table_find(index->rows, id);
+
+	if (at == TABLE_NONE)
+		return 0;
+	return index->name ^ index->buckets[row_at(index, at)->bucket];
 }
 
 bool flight_index_continues(const struct flight_index *index,

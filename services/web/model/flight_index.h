@@ -119,6 +119,15 @@ time_ms flight_index_starts_known_from(const struct flight_index *index);
 bool flight_index_next_wait(const struct flight_index *index, size_t *cursor,
 	struct record_reservation *out, time_ms *since);
 
+/* Return a number that changes with each row of an operator; 0 for an unknown
+ * key. */
+uint64_t flight_index_version(
+	const struct flight_index *index, const struct key *operator_key);
+/* The same for the rows with the operator and aircraft of this reservation. It
+ * rarely changes with other rows, too. */
+uint64_t flight_index_aircraft_version(
+	const struct flight_index *index, const struct id *id);
+
 /* A reader's place among the rows of one operator. */
 struct flight_cursor {
 	uint64_t index; /* a random number of the index */

@@ -1,15 +1,17 @@
 // Data from the server for this tab: first the present state, then its events.
 import {API, get, reason, renewSession, wait} from "./api.js";
 import * as feed from "./feed.js";
+import * as topics from "./topics.js";
 import {createView} from "./view.js";
 /** @import {FeedMessage} from "./feed.js" */
 /** @import {ModelEvent, Start} from "./model.js" */
+/** @import {TopicMessage} from "./topics.js" */
 /** @import {LoadedPorts, LoadedReservations, Search} from "./view.js" */
 
 const OLD_BLOCKS = 100; // to begin with
 const OLD_BYTES = 200000; // they may be fewer if they are large
 const AGAIN_MS = 1000;
-const SILENT_MS = 15000; // feed.js sends something more often
+const SILENT_MS = 15000; // a worker sends something more often
 const OWN_SILENT_MS = 8000; // a tab's own stream has events all the time
 /** @type {LoadedPorts & LoadedReservations} */
 const EMPTY = {
@@ -20,51 +22,58 @@ const EMPTY = {
   reservations: [],
   as_of: {height: 0, hash: "", time: 0, stale: true},
 };
-// The name of the worker that all tabs share. Change it with its messages: an
+// The workers that all tabs share. Change a name with the worker's messages: an
 // old tab and its worker may be open while the server gets a new release.
-const WORKER = "perch-feed-3";
+const WORKERS = {
+  feed: {name: "perch-feed-3", join: feed.join},
+  topics: {name: "perch-topics-1", join: topics.join},
+};
 // The server's policy admits one maker of script addresses. This one takes its
-// name, and makes a single address.
-/** @type {{createScriptURL: (name: string) => string}} */
-const feedScript = {
-  createScriptURL: () => new URL("feed.js", import.meta.url).href,
+// name, and makes only the addresses of these workers.
+/** @type {{createScriptURL: (kind: string) => string}} */
+const workerScripts = {
+  createScriptURL: (kind) =>
+    new URL(kind === "topics" ? "topics.js" : "feed.js", import.meta.url).href,
 };
 const scripts =
-  window.trustedTypes?.createPolicy("worker", feedScript) ?? feedScript;
+  window.trustedTypes?.createPolicy("worker", workerScripts) ?? workerScripts;
 
 /**
- * Return a port that receives the messages of feed.js: from the worker, or else
- * from this tab. onFail: called if the server does not send the worker's files.
- * @param {() => void} onFail
+ * Return a port to a worker, or else to its code in this tab.
+ * @param {keyof typeof WORKERS} kind
+ * @param {() => void} onFail the server does not send the worker's files
  */
-function join(onFail) {
+function join(kind, onFail) {
   if (window.SharedWorker) {
-    const worker = new SharedWorker(scripts.createScriptURL(""), {
+    const worker = new SharedWorker(scripts.createScriptURL(kind), {
       type: "module",
-      name: WORKER,
+      name: WORKERS[kind].name,
     });
     worker.onerror = onFail;
     return worker.port;
   }
   const {port1, port2} = new MessageChannel();
-  feed.join(port2);
+  WORKERS[kind].join(port2);
   return port1;
 }
 
 /**
- * Receive the messages of feed.js as long as the page is open.
- * @param {(...message: FeedMessage) => void} onMessage
+ * Receive the messages of feed.js or topics.js as long as the page is open.
+ * @template {keyof typeof WORKERS} Kind
+ * @param {Kind} kind
+ * @param {(...message: {feed: FeedMessage, topics: TopicMessage}[Kind]) => void} onMessage
  * @param {(why: string, code?: string) => void} onLink gets "" if the worker
  *   does not start, or the reason and the code of a sign-in that has failed
- * @param {() => void} [onLeave] this stream has ended
+ * @param {(port: MessagePort | null) => void} onPort gets each new port to the
+ *   worker, and null at its end
  */
-export function listen(onMessage, onLink, onLeave = () => {}) {
+export function listen(kind, onMessage, onLink, onPort) {
   /** @type {MessagePort | null} */
   let port = null;
   let heardAt = 0;
 
   function leave() {
-    onLeave();
+    onPort(null);
     port?.postMessage("leave");
     port?.close();
     port = null;
@@ -73,18 +82,17 @@ export function listen(onMessage, onLink, onLeave = () => {}) {
   function enter() {
     leave();
     heardAt = Date.now();
-    const own = (port = join(() => {
+    const own = (port = join(kind, () => {
       if (own !== port) return;
       heardAt = 0; // try again soon
       onLink("");
     }));
     port.onmessage = (event) => {
       heardAt = Date.now();
-      /** @type {FeedMessage | ["closed"]} */
-      const message = event.data;
-      if (message[0] !== "closed") onMessage(...message);
+      if (event.data[0] !== "closed") onMessage(...event.data);
       else renewSession()?.catch((error) => onLink(reason(error), error.code));
     };
+    onPort(port);
   }
 
   addEventListener("pagehide", leave);
@@ -233,6 +241,6 @@ export function follow(onEvent, onLink) {
       );
   }
 
-  listen(take, onLink, () => loads++);
+  listen("feed", take, onLink, () => loads++);
   return view.look;
 }

@@ -6,9 +6,11 @@
 // 700 ms more was therefore made at least 700 ms after that request was sent. This
 // needs no clock that is set right, only two that run at about the same speed.
 //
+// While only the times of an answer change, the server pushes only these.
 // Without a stream, the requests alone bring the answers.
 import {get, wait} from "../common/api.js";
 import {listenAlone} from "../common/stream.js";
+import {flightList} from "./flight_list.js";
 import {unhex} from "./wire.js";
 /** @import {Failure} from "../common/api.js" */
 /** @import {Desk} from "./main.js" */
@@ -24,6 +26,11 @@ import {unhex} from "./wire.js";
 /**
  * The server has made this answer between the two moments.
  * @typedef {FlightAnswer & {made: Moment, came: Moment}} Heard
+ */
+
+/**
+ * `version` names all of the answer but its times.
+ * @typedef {FlightAnswer & {version: string}} Pushed
  */
 
 /**
@@ -99,6 +106,8 @@ async function followAwake(desk, id, {signal, take, fail}) {
   let trips = [];
   /** @type {FlightAnswer | null} */
   let newest = null;
+  /** @type {Pushed | null} */
+  let pushed = null;
   let pushedAt = -Infinity;
 
   /**
@@ -138,17 +147,23 @@ async function followAwake(desk, id, {signal, take, fail}) {
   }
 
   const takers = {
-    /** @param {FlightAnswer} answer */
+    /** @param {Pushed} answer */
     flight(answer) {
+      pushed = answer;
       const made = madeAfter(trips, answer);
       if (offer(answer, made) && since(made) < LATE_MS)
         pushedAt = performance.now();
+    },
+    /** @param {Pick<Pushed, "version" | "started" | "uptime" | "now" | "age" | "as_of">} times */
+    times({version, started, uptime, now, age, as_of}) {
+      if (pushed && version === pushed.version)
+        takers.flight({...pushed, started, uptime, now, age, as_of});
     },
     /** @param {{height: number, certified: string}} block */
     certified: ({height, certified}) =>
       desk.ledger.block(height, unhex(certified)).catch(() => {}),
   };
-  listenAlone(`events/flights/${id}`, takers, signal);
+  listenAlone(`events/flights/${id}?brief=1`, takers, signal);
 
   for (let askedAt = -Infinity; !signal.aborted; await wait(ASK_MS)) {
     const now = performance.now();
@@ -186,5 +201,6 @@ export function followAnswers(desk, id, follower) {
   for (const type of ["pagehide", "pageshow", "offline"])
     addEventListener(type, restart, {signal});
   signal.addEventListener("abort", () => awake.abort());
+  flightList(desk).focus(id, signal);
   begin();
 }

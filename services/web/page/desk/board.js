@@ -1,6 +1,5 @@
 // The view "My flights": a day with a row for each aircraft. Beside it is the chosen
 // flight, or a task that changes many flights (board/README.md).
-import {loadPorts} from "../common/api.js";
 import {classes, el, fill} from "../common/dom.js";
 import {groupBy} from "../common/lists.js";
 import {watchNames} from "../common/names.js";
@@ -38,10 +37,10 @@ import {may} from "./party.js";
 import {knownOf} from "./plan/ask.js";
 import {selectionOf} from "./plan/check.js";
 import {button} from "./plan/forms.js";
+import {followPorts} from "./port_list.js";
 import {hitLeg, watchSetbacks} from "./setbacks.js";
 import {errorText} from "./signing.js";
 import {createTimeline, daysShape} from "./timeline.js";
-/** @import {Port} from "#openapi" */
 /** @import {Period} from "../common/api.js" */
 /** @import {Child} from "../common/dom.js" */
 /** @import {Effect} from "./board/effect.js" */
@@ -64,50 +63,11 @@ import {createTimeline, daysShape} from "./timeline.js";
  * @property {Task & {add?: (ms: number) => void, open?: (trip: Trip) => void}} [task]
  */
 
-const TICK_MS = 10000; // the line for now moves, and the ports' pads are loaded again
-const RENEWED_MAX = 16; // ports in one tick
+const TICK_MS = 10000; // the line for now moves
 const ALERTS_MAX = 50;
 const DELAY_MS = 15 * MINUTE;
 const MORNING = "09:00"; // the first take-off that is proposed for another day
 const COLUMNS = "aircraft, date, from, departure, to, arrival";
-
-/**
- * Keep the ports of the flights that are shown.
- * @param {() => void} redraw
- */
-function followPorts(redraw) {
-  /** @type {Map<string, Port>} */
-  const ports = new Map();
-  /** @type {Map<string, number>} */
-  const asked = new Map(); // by name: the time of the last request
-  /** @type {string[]} */
-  let wanted = [];
-
-  /** @param {string[]} names */
-  async function load(names) {
-    names.forEach((name) => asked.set(name, Date.now()));
-    const found = await loadPorts(names).catch(
-      /** @returns {Port[]} */ () => [],
-    );
-    found.forEach((port) => ports.set(port.name, port));
-    if (found.length > 0) redraw();
-  }
-
-  return {
-    ports,
-    /** @param {{port: string}[]} legs */
-    need(legs) {
-      wanted = [...new Set(legs.map(({port}) => port))];
-      load(wanted.filter((name) => !asked.has(name)).slice(0, RENEWED_MAX));
-    },
-    renew: () =>
-      load(
-        wanted
-          .sort((a, b) => (asked.get(a) ?? 0) - (asked.get(b) ?? 0))
-          .slice(0, RENEWED_MAX),
-      ),
-  };
-}
 
 /**
  * @param {string} id
@@ -139,7 +99,7 @@ const riskShape = ({word, mood, text, ports}) =>
  */
 export function createBoard(root, desk) {
   const list = flightList(desk),
-    known = followPorts(drawSoon),
+    known = followPorts(desk, drawSoon),
     jobs = openJobs(desk, draw);
   const timeline = createTimeline(root, {redraw: draw, onPick, onShift});
   // Until the user chooses them, the board follows today and its next flight.
@@ -657,7 +617,7 @@ export function createBoard(root, desk) {
     ].filter(Boolean);
     const legs = watched.flatMap((one) => one.legs);
     list.needClocks(legs);
-    known.need(legs);
+    known.need(legs.map(({port}) => port));
     const risks = new Map(
       watched.map((one) => [
         one,
@@ -768,16 +728,14 @@ export function createBoard(root, desk) {
         closePanel();
       }
       linked = flight;
-      timer = setInterval(() => {
-        if (!document.hidden) known.renew();
-        draw();
-      }, TICK_MS);
+      timer = setInterval(draw, TICK_MS);
       panel?.resume?.();
       draw();
     },
     hide() {
       clearInterval(timer);
       timer = 0;
+      known.need([]);
       // A new language hides the view, and shows it again at once.
       queueMicrotask(() => {
         if (!timer && openAction() && !isBusy()) closePanel();

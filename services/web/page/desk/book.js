@@ -6,6 +6,7 @@ import {say, settings} from "../common/words.js";
 import {dayShape, legendShape, loadDay} from "./book_day.js";
 import {createOffer} from "./book_offer.js";
 import {createPorts} from "./book_ports.js";
+import {watchTopics} from "./link.js";
 import {MINUTE, clockOf, loadClock} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {carriedShape, createAlternate, portNamed} from "./plan/forms.js";
@@ -144,6 +145,7 @@ export function createBook(root, desk) {
   const names = () => form.names.slice(0, form.isFlight ? 2 : 1);
   const route = () => names().map((name) => ports.get(name));
   const travel = () => form.travel ?? travelTime(aircraft, ...route());
+  const watch = watchTopics();
   const places = createPorts(find("#places"), pick);
   const alternateShape = createAlternate(
     "alternates",
@@ -207,6 +209,9 @@ export function createBook(root, desk) {
 
   // Load the days that are missing, and now and then those that may have changed.
   async function loadDays() {
+    const shown = timer ? names().filter((name) => ports.has(name)) : [];
+    watch(shown.flatMap((name) => ["port/" + name, "timetable/" + name]));
+
     const isDue = hasChanged && Date.now() >= daysAt;
     if (isLoading || (!isDue && route().every((port, i) => !port || dayAt(i))))
       return;
@@ -585,6 +590,7 @@ export function createBook(root, desk) {
     hide() {
       clearInterval(timer);
       timer = null;
+      watch([]);
     },
   };
 }

@@ -11,7 +11,7 @@
 // - Less than 5 seconds ago, a majority of the nodes confirmed the server's state,
 //   in which the clearance is neither used nor revoked. No certificate proves that.
 //   answers.js bounds the age of what the server says.
-import {loadPorts, wait} from "../common/api.js";
+import {wait} from "../common/api.js";
 import {isStopped, stopReason} from "../common/words.js";
 import {followAnswers, moment, since, steadySince} from "./answers.js";
 import {outcomesOf} from "./flight_list.js";
@@ -19,6 +19,7 @@ import {DAY} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {owns} from "./party.js";
 import {RENEWAL_NOTE} from "./pending.js";
+import {followPorts} from "./port_list.js";
 import {isUnready} from "./readiness.js";
 import {causeOf} from "./signing.js";
 import {
@@ -58,7 +59,7 @@ const CLEARED_MS = 4800; // so old may the confirmation of a clearance be
 const NO_START_MS = 2800; // the same for a state that excludes a start
 const FIRST_MS = 2000; // by then, a healthy network has confirmed the server
 const SILENT_MS = 8000; // a controller answers sooner
-const PADS_MS = 2000; // between two looks at the pads, while a request is open
+const AGAIN_MS = 2000; // after a failure
 export const TAKE_OFF_VALID_MS = 10000; // then an unsent request to take off expires
 const REQUEST_MS = 120000; // a port answers no older request to take off
 const RENEW_MS = 20000;
@@ -259,7 +260,7 @@ export function watchRequests(desk, list) {
    * @returns {Promise<void>}
    */
   const note = (entry) =>
-    take(entry).catch(() => wait(PADS_MS).then(() => note(entry)));
+    take(entry).catch(() => wait(AGAIN_MS).then(() => note(entry)));
   desk.outbox.watch(note);
   desk.outbox.ready.then(() =>
     desk.outbox.entries(desk.party.key.hex).forEach(note),
@@ -400,7 +401,7 @@ function latest(changed) {
           /** @returns {null} */ () => {
             setTimeout(() => {
               own.key = null;
-            }, PADS_MS);
+            }, AGAIN_MS);
             return null;
           },
         )
@@ -545,7 +546,9 @@ export function followClearance(desk, id, changed) {
     hasOutbox = false;
   /** @type {Port[]} */
   let ports = [];
-  let portsAt = -Infinity;
+  const known = followPorts(desk, changed);
+  /** @type {Set<string>} */
+  const portNames = new Set(); // all that were needed
   /** @type {Moment | null} */
   let watched = null; // the last time that the page showed a request that counts
 
@@ -665,16 +668,9 @@ export function followClearance(desk, id, changed) {
 
   /** @param {string[]} names */
   function refreshPorts(names) {
-    if (performance.now() - portsAt <= PADS_MS) return;
-    portsAt = performance.now();
-    loadPorts(names).then(
-      (loaded) => {
-        ports = loaded;
-      },
-      () => {
-        ports = [];
-      },
-    );
+    names.forEach((name) => portNames.add(name));
+    known.need([...portNames]);
+    ports = [...known.ports.values()];
   }
 
   /** @param {Row} landing */
@@ -788,6 +784,7 @@ export function followClearance(desk, id, changed) {
   }
 
   const listening = new AbortController();
+  listening.signal.addEventListener("abort", () => known.need([]));
   followAnswers(desk, id, {
     signal: listening.signal,
     take,

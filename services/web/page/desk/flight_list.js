@@ -1,6 +1,7 @@
 // The flights of this tab's operator, kept up to date for all views.
 import {get} from "../common/api.js";
 import {groupBy} from "../common/lists.js";
+import {watchTopics} from "./link.js";
 import {loadClock} from "./local.js";
 import {hasKey} from "./party.js";
 import {states} from "./wire.js";
@@ -165,6 +166,32 @@ function findCancel({txs}, ids) {
     )
     ? {state: "cancelled"}
     : null;
+}
+
+/**
+ * Watch the operator's flights. Return a function that limits this to the
+ * aircraft of a reservation, until its signal is aborted.
+ * @param {Desk} desk
+ * @param {() => void} changed
+ * @returns {(id: string, signal: AbortSignal) => void}
+ */
+function watchFlights(desk, changed) {
+  const watch = watchTopics(changed);
+  /** @type {Map<AbortSignal, string>} */
+  const chosen = new Map();
+  const renew = () =>
+    watch(
+      chosen.size > 0
+        ? [...chosen.values()]
+        : ["flights/" + desk.party.key.hex],
+    );
+
+  renew();
+  return (id, signal) => {
+    chosen.set(signal, "flight/" + id);
+    signal.addEventListener("abort", () => chosen.delete(signal) && renew());
+    renew();
+  };
 }
 
 /** @param {Desk} desk */
@@ -372,7 +399,7 @@ function openList(desk) {
   const loaded = () =>
     answered.then(() => list.flights ?? Promise.reject(list.problem));
 
-  desk.on("change", refresh);
+  const focus = watchFlights(desk, refresh);
   desk.on("party", report);
   desk.outbox.watch(takeEntry);
   document.addEventListener("visibilitychange", refresh);
@@ -383,6 +410,7 @@ function openList(desk) {
     needClocks,
     loaded,
     refresh,
+    focus,
     /** @param {() => void} watcher */
     watch: (watcher) => watchers.add(watcher),
     /** @param {string} id */
@@ -404,6 +432,7 @@ let opened = null;
  *   problem       the error of the last request, or null
  *   loaded()      a promise of `flights`, which fails until an answer has come
  *   refresh()     a promise that the list has been loaded again
+ *   focus(id, signal)  meanwhile, other aircraft's flights may be a minute old
  *   watch(fn), rowOf(id), flightOf(id), ofAircraft(aircraft),
  *   proofOf(row, flight), needClocks(rows)
  * @param {Desk} desk

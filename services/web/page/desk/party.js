@@ -8,6 +8,7 @@
 // checks each transaction by itself.
 import {get, wait} from "../common/api.js";
 import {N_, say, sayWord} from "../common/words.js";
+import {watchTopics} from "./link.js";
 import {DAY, HOUR, ownClock} from "./local.js";
 import {recall, remember} from "./memory.js";
 /** @import {Answer} from "../common/answers.d.ts" */
@@ -190,7 +191,8 @@ export function followParty(desk, changed) {
     }
   }
 
-  desk.on("change", () => (isOld = true));
+  watchTopics(() => (isOld = true))(["party/" + party.key.hex]);
+  desk.on("link", () => (isOld = true)); // a closed network cuts a removed key off
   poll();
   return renew;
 }

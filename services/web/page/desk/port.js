@@ -4,6 +4,7 @@ import {get} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
 import {fullName, watchNames} from "../common/names.js";
 import {N_, say} from "../common/words.js";
+import {watchTopics} from "./link.js";
 import {MINUTE, loadClock} from "./local.js";
 import {createBoard} from "./port/board.js";
 import {createController} from "./port/controller.js";
@@ -138,6 +139,7 @@ export function createPort(root, desk) {
   }
 
   const renew = () => parts.forEach((part) => part.renew());
+  if (port) watchTopics()(["port/" + port, "timetable/" + port]);
   desk.on("change", renew);
   desk.on("link", redraw);
   watchNames(redraw);
