@@ -1506,11 +1506,12 @@ components:
         after: {type: array, items: {$ref: "#/components/schemas/PlanWindow"}, description: the same after the plan}
     PlanNote:
       type: object
-      required: [word, level, text, flight, subject, other, detail, is_in_stop, landing, free_pad]
+      required: [word, level, text, pattern, flight, subject, other, detail, is_in_stop, landing, free_pad]
       properties:
         word: {type: string, description: "names the note, like `held` or `slot_taken`; later releases can add words"}
         level: {type: string, enum: [remark, warning, skipped, obstacle], description: "`skipped`: an obstacle for which a day is left out"}
         text: {type: string, description: "sentences in the language of `lang`; they do not name the subject"}
+        pattern: {type: string, description: "`text` with `{0}` in place of `other`, `{1}` of its port and pad, and `{2}` of `detail`"}
         flight: {type: integer, nullable: true, description: "a position in `flights`, from 0"}
         subject: {$ref: "#/components/schemas/PlanWindow", description: the half that the note is about}
         other: {$ref: "#/components/schemas/PlanWindow", description: the window that the text names}

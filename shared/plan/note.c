@@ -78,7 +78,7 @@ static const char *const texts[] = {
 	[NOTE_RULE] = N_("The port's hours or rules forbid {0}. {2}"),
 	[NOTE_BUSY] = N_("The aircraft has another leg at that time: {0}."),
 	[NOTE_PAST] = N_("This time is past, or too soon for the port."),
-	[NOTE_HORIZON] = N_("The ledger books 30 days ahead at most."),
+	[NOTE_HORIZON] = N_("You can book 30 days ahead at most."),
 	[NOTE_PAIR_TIME] = N_("A landing starts at least a minute, and at most "
 			      "a day, after its take-off."),
 	[NOTE_STATE] = N_(
@@ -178,22 +178,37 @@ const char *plan_window_text(char out[PLAN_TEXT_SIZE],
 	return out;
 }
 
+static const char *owner_text(char out[PLAN_TEXT_SIZE],
+	const struct plan_note *note, bool is_japanese)
+{
+	const char *aircraft = note->other.aircraft;
+
+	snprintf(out, PLAN_TEXT_SIZE, "%s%s%s", note->detail,
+		note->detail[0] != '\0' && aircraft[0] != '\0' ? " " : "",
+		aircraft);
+	return out[0] != '\0' ? out : po_text(is_japanese, "Somebody");
+}
+
 const char *plan_note_text(char out[PLAN_TEXT_SIZE],
 	const struct plan_note *note, const struct plan_facts *facts,
 	bool is_japanese)
 {
 	char window[PLAN_TEXT_SIZE], place[PLAN_TEXT_SIZE],
 		owner[PLAN_TEXT_SIZE];
-	const char *aircraft = note->other.aircraft;
-
-	snprintf(owner, sizeof(owner), "%s%s%s", note->detail,
-		note->detail[0] != '\0' && aircraft[0] != '\0' ? " " : "",
-		aircraft);
-
 	const char *values[] = {
 		plan_window_text(window, &note->other, facts, is_japanese),
 		place_text(place, &note->other, facts, is_japanese),
-		note->detail,
-		owner[0] != '\0' ? owner : po_text(is_japanese, "Somebody")};
+		note->detail, owner_text(owner, note, is_japanese)};
+
+	return fill_in(out, po_text(is_japanese, texts[note->kind]), values);
+}
+
+const char *plan_note_pattern(char out[PLAN_TEXT_SIZE],
+	const struct plan_note *note, bool is_japanese)
+{
+	char owner[PLAN_TEXT_SIZE];
+	const char *values[] = {
+		"{0}", "{1}", "{2}", owner_text(owner, note, is_japanese)};
+
 	return fill_in(out, po_text(is_japanese, texts[note->kind]), values);
 }

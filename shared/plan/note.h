@@ -100,7 +100,11 @@ const char *plan_note_word(enum plan_note_kind kind);
 const char *plan_note_text(char out[PLAN_TEXT_SIZE],
 	const struct plan_note *note, const struct plan_facts *facts,
 	bool is_japanese);
-/* The same for a window: "kansai, pad B, 2027-01-04 10:15-10:59 +09:00". */
+/* The same for a client with its own form of names and times: {0} stays for
+ * the window `other`, {1} for its port and pad, and {2} for the detail. */
+const char *plan_note_pattern(char out[PLAN_TEXT_SIZE],
+	const struct plan_note *note, bool is_japanese);
+/* Write a window: "kansai, pad B, 2027-01-04 10:15-10:59 +09:00". */
 const char *plan_window_text(char out[PLAN_TEXT_SIZE],
 	const struct plan_window *window, const struct plan_facts *facts,
 	bool is_japanese);

@@ -25,7 +25,7 @@ STOPWATCH = """
 window.times = {};
 addEventListener("click", (event) => times.click = event.timeStamp, true);
 new MutationObserver(() => {
-    for (const [name, selector] of [["booked", "#booked h3.good"],
+    for (const [name, selector] of [["booked", "#booked h3.firm"],
         ["open", "#offer .sign:not([aria-disabled=true])"]]) {
         if (!(name in times) && document.querySelector(selector)) {
             times[name] = null;

@@ -123,6 +123,7 @@ def the_clock_has_summer_time(desk):
 def four_clicks_book_a_flight(cluster, desk):
     """From the demo's address. The last click is a double one."""
     desk.press("#desk")
+    desk.sees("#view-keys > :first-child", "Perch books pads")
     desk.press("[data-party=alice]")
     desk.press("#board .empty a")
     desk.sees("#offer .sentences", "You pay at most 500 JPY")
@@ -157,7 +158,7 @@ def a_rule_says_why(desk):
     desk.sees("#speed", "km in 2 min needs")
     wish(desk, "05:00")
     desk.enter("#day-1 select", "C")
-    desk.sees("#obstacle", HOSTILE)
+    desk.sees("#obstacle", "05:02–05:07 (UTC+9). " + HOSTILE)
     desk.sees("#day-1 .reasons", "Not 00:00–07:00: " + HOSTILE)
     desk.sees("#offer .sentences", "07:00–07:05")
     assert not desk.read("main img"), "the text stays text"
@@ -172,7 +173,7 @@ def the_next_free_time_is_one_click(cluster, desk):
     desk.sees("#obstacle", "bob has kansai, pad C")
     desk.sees("#offer .sentences", "10:02–10:07")  # it has not moved by itself
     desk.press("#offer .sign")
-    desk.sees("#obstacle", "Refused in block")
+    desk.sees("#obstacle", "Refused. Nothing is booked")
     desk.sees("#offer .sentences", "10:30–10:35")
     desk.press("#offer .sign")
     desk.sees("#booked", "10:28–10:33")
@@ -223,6 +224,8 @@ def keys_alone_book_a_slot(cluster, desk):
 
 def a_new_key_waits_for_the_authority(cluster, desk, is_accessible):
     desk.go("keys")
+    desk.has("#view-keys > .details")  # the view is complete, and stays in place
+    desk.press(".fold summary")
     desk.press("#make-key")
     desk.sees("#view-keys", "not registered")
     desk.check_looks(is_accessible, "keys")

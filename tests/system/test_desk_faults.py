@@ -152,7 +152,8 @@ def a_reload_books_once(cluster, relay, desk):
             desk.sees("#outbox li", hour + ":00–")
             assert not desk.read("[data-state=granted]"), "nothing is proved"
         reloaded.set()
-        desk.sees("#outbox [data-state=granted]", "Reserved in block")
+        desk.sees("#outbox [data-state=granted]", "Reserved.")
+        desk.sees("#outbox details", "has verified block")
         desk.reload()
         desk.press("#outbox [data-state=granted] button")
         is_booked_once(cluster, hour)

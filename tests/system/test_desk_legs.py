@@ -44,7 +44,7 @@ def wish(desk, aircraft, origin, goal, clock):
 def sign(desk, *texts):
     shows(desk, "#offer", *texts)
     desk.press("#offer .sign")
-    desk.has("#booked h3.good")
+    desk.has("#booked h3.firm")
 
 
 def change(desk, index, action):

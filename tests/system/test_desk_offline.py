@@ -169,11 +169,20 @@ def an_update_is_whole_and_waits(relay, desk, checker):
 
 
 def denied_storage_is_named(desk):
-    for answer, count in ("false", 1), ("true", 0):
+    """Only a key that the demo cannot hand out again is at stake."""
+    desk.run("navigator.storage.persist = async () => false")
+    desk.go("keys")
+    desk.has("[data-key]")
+    desk.press(".fold summary")
+    assert not desk.read("#lasting")
+    desk.press("#make-key")
+    desk.has("#lasting")
+
+    for answer, count in ("true", 0), ("false", 1):
         desk.go("flights")
         desk.run(f"navigator.storage.persist = async () => {answer}")
         desk.go("keys")
-        until(lambda n=count: len(desk.read("#lasting p")) == n, 20, f"{count} warnings")
+        until(lambda n=count: len(desk.read("#lasting")) == n, 20, f"{count} warnings")
 
 
 def another_genesis_replaces_the_stored_one(relay, desk):

@@ -285,6 +285,8 @@ def a_new_key_opens_both_pages(site, driver):
     first_tab = driver.current_window_handle
 
     desk = Desk(driver, site.cluster, new_tab=True)
+    desk.has("#view-keys > .details")  # the view is complete, and stays in place
+    desk.press(".fold summary")
     desk.enter("#join input", "alice")
     desk.press("#join button")
     desk.has(".join-request .qr")

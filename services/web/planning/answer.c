@@ -117,6 +117,7 @@ static void put_note(struct json *json, const struct plan_note *note,
 	json_text(json, "word", plan_note_word(note->kind));
 	json_text(json, "level", levels[note->level]);
 	json_text(json, "text", plan_note_text(text, note, facts, is_japanese));
+	json_text(json, "pattern", plan_note_pattern(text, note, is_japanese));
 	put_position(json, note->flight);
 	put_window(json, "subject", &note->subject);
 	put_window(json, "other", &note->other);

@@ -465,11 +465,7 @@ export function createBook(root, desk) {
           {},
           fullName(port),
           " ",
-          el(
-            "small",
-            {},
-            `${clock.day(startAt(i))} (${clock.zone(startAt(i))})`,
-          ),
+          el("small", {}, clock.withZone(clock.day(startAt(i)), startAt(i))),
         ),
         el(
           "select",
@@ -531,7 +527,7 @@ export function createBook(root, desk) {
     ),
     fieldsShape(),
     speedShape(),
-    advice && el("p", {class: "message bad", role: "alert"}, advice),
+    advice && el("p", {class: "message warn", role: "alert"}, advice),
     form.isFlight &&
       carriedShape(form.isCarried, (isCarried) => edit({isCarried})),
     route().map((port, i) => port && stopShape(port, i)),
@@ -563,6 +559,7 @@ export function createBook(root, desk) {
     {capture: true},
   );
   desk.on("link", draw);
+  desk.on("minute", () => timer && draw());
   watchNames(() => timer && draw());
   desk.on("change", () => {
     hasChanged = true;

@@ -10,7 +10,12 @@ import {avoid, check, itineraryOf, plan} from "./book_plan.js";
 import {callShape} from "./call.js";
 import {clockOf} from "./local.js";
 import {refusalOf} from "./plan/ask.js";
-import {costShape, freePadShape, noteCallShape} from "./plan/words.js";
+import {
+  costShape,
+  freePadShape,
+  noteCallShape,
+  noteText,
+} from "./plan/words.js";
 import {
   createSigner,
   errorText,
@@ -55,7 +60,7 @@ const notesShape = ({notes, risks}) => [
       el(
         "p",
         {class: note.level === "remark" ? "note" : "message warn"},
-        note.text,
+        noteText(note),
         noteCallShape(note),
       ),
     ),
@@ -258,7 +263,7 @@ export function createOffer(
     if (lapsed)
       return el(
         "div",
-        {class: "message bad stack"},
+        {class: "message warn stack"},
         el("p", {}, outcomeText(lapsed, desk)),
         el("button", {onclick: again}, say("Book another")),
       );

@@ -1,12 +1,12 @@
 // The words for what is in the way of a booking, and for a booking that is made.
 import {classes, el} from "../common/dom.js";
 import {portName} from "../common/names.js";
-import {NC_, N_, number, say, sayWord} from "../common/words.js";
+import {NC_, N_, say, sayWord} from "../common/words.js";
 import {outcomesOf} from "./flight_list.js";
 import {clockOf} from "./local.js";
 import {sumCosts} from "./plan/ask.js";
-import {costText, refusalTexts} from "./plan/words.js";
-import {hasState, outcomeText} from "./signing.js";
+import {costText, noteText, refusalTexts} from "./plan/words.js";
+import {hasState, outcomeText, proofShape} from "./signing.js";
 /** @import {Child} from "../common/dom.js" */
 /** @import {Obstacle} from "./book_plan.js" */
 /** @import {Flight} from "./flight_list.js" */
@@ -24,7 +24,7 @@ function obstacleTexts(obstacle, desk) {
 
   const stop = obstacle.notes.find((note) => note.is_in_stop);
   return [
-    ...new Set(obstacle.notes.map(({text}) => text)),
+    ...new Set(obstacle.notes.map(noteText)),
     stop &&
       say(
         "The pad at {0} cannot be held for the turnaround. Shorten the stop, " +
@@ -53,10 +53,7 @@ export const obstacleShape = (obstacle, desk, action) =>
       "strong",
       {},
       obstacle.height
-        ? say(
-            "Refused in block {0}. Nothing is booked.",
-            number(obstacle.height),
-          )
+        ? say("Refused. Nothing is booked.")
         : say("Not available as requested"),
     ),
     obstacleTexts(obstacle, desk).map((text) => el("p", {}, text)),
@@ -117,7 +114,7 @@ export function bookedShape(entry, seen, desk, again) {
     {key: "booked", id: "booked", class: "stack"},
     el(
       "h3",
-      {class: isFirm ? "good" : "warn", tabindex: -1},
+      {class: isFirm ? "firm" : "warn", tabindex: -1},
       isFirm ? say("Reserved") : say("Held: confirm it"),
     ),
     el(
@@ -125,7 +122,7 @@ export function bookedShape(entry, seen, desk, again) {
       {class: "facts"},
       ops.map(({details: {port, pad, start, end}}, i) =>
         fact(sayWord(LEGS, entry.ops[i].fields.movement ?? "stop"), [
-          el("b", {}, `${port} ${pad}`),
+          el("b", {}, say("{0}, pad {1}", portName(port), pad)),
           el("br"),
           clockOf(port).span(start, end),
         ]),
@@ -133,7 +130,7 @@ export function bookedShape(entry, seen, desk, again) {
       aircraft && fact(say("Aircraft"), aircraft),
       fact(say("Price"), totalText(entry, seen)),
     ),
-    el("p", {class: "note"}, outcomeText(entry, desk)),
+    !isFirm && el("p", {}, outcomeText(entry, desk)),
     el(
       "div",
       {class: "row"},
@@ -156,5 +153,6 @@ export function bookedShape(entry, seen, desk, again) {
       ),
       el("button", {id: "again", onclick: again}, say("Book another")),
     ),
+    proofShape(entry),
   );
 }

@@ -320,7 +320,7 @@ export function createDevices(root, desk) {
     if (problem)
       return el(
         "p",
-        {key: "problem", class: "message bad", role: "alert"},
+        {key: "problem", class: "message warn", role: "alert"},
         problem,
       );
 
@@ -406,7 +406,7 @@ export function createDevices(root, desk) {
           " ",
           el(
             "span",
-            {class: hasEnded ? "badge bad" : "badge"},
+            {class: hasEnded ? "badge warn" : "badge"},
             hasEnded ? say(NC_("device", "ended")) : sayWord(ROLES, role),
           ),
           " ",

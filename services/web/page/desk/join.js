@@ -208,7 +208,7 @@ export function createJoining(desk, redraw, withKey) {
         el(
           "p",
           {key: "ask"},
-          el("button", {class: "primary"}, say("Ask to join")),
+          el("button", {class: "primary way-in"}, say("Ask to join")),
         ),
       ),
     );

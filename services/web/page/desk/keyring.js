@@ -1,6 +1,8 @@
-// The view of the keys: make one, import one, forget one, and choose the one with
-// which this tab signs. In a demo, it also offers the keys of the demo's parties.
+// A stranger's first screen, and the view of the keys: make one, import one, forget
+// one, and choose the one with which this tab signs. One way in is open: to join a
+// company, or in a demo to borrow a key. The other ways are folded.
 import {control, failure, wait} from "../common/api.js";
+import {detailsShape, foldShape} from "../common/details.js";
 import {el, fill} from "../common/dom.js";
 import {operatorName, portName, watchNames} from "../common/names.js";
 import {NC_, N_, say, sayWord} from "../common/words.js";
@@ -12,6 +14,7 @@ import {
   listKeys,
   makeKey,
 } from "./keys.js";
+import {createLasting} from "./lasting.js";
 import {canSign, loadParty, retiredText} from "./party.js";
 import {errorText} from "./signing.js";
 /** @import {Answer} from "../common/answers.d.ts" */
@@ -63,10 +66,13 @@ const openRequestOf = ({key, key_state: state}) =>
   state === "unknown" ? requestOf(key) : null;
 
 /** @param {Party} party */
+const isNew = (party) => party.key_state === "unknown" && !openRequestOf(party);
+
+/** @param {Party} party */
 function titleOf(party) {
   if (canSign(party))
     return [party.name, party.device?.label].filter(Boolean).join(" · ");
-  return party.key_state === "unknown" && !openRequestOf(party)
+  return isNew(party)
     ? say("New key")
     : requestOf(party.key)?.label || fingerprint(party.key.hex);
 }
@@ -74,7 +80,7 @@ function titleOf(party) {
 /** @param {Party} party */
 function badgeShape(party) {
   if (retiredText(party))
-    return el("span", {class: "badge bad"}, sayWord(STATES, party.key_state));
+    return el("span", {class: "badge"}, sayWord(STATES, party.key_state));
   return el(
     "span",
     {class: canSign(party) ? "badge" : "badge warn"},
@@ -90,7 +96,7 @@ function badgeShape(party) {
  */
 function adviceShape(party) {
   if (retiredText(party))
-    return el("p", {class: "message bad"}, retiredText(party));
+    return el("p", {class: "message warn"}, retiredText(party));
   if (canSign(party))
     return el(
       "p",
@@ -98,25 +104,26 @@ function adviceShape(party) {
       say("The desk is for operators and ports. This key needs perch-wallet."),
     );
   return (
-    !openRequestOf(party) && [
-      el(
-        "p",
-        {},
-        say(
-          "Send the public key and your name to the network's authority. It " +
-            "registers you with the command below. Then this page goes on by " +
-            "itself.",
-        ),
+    isNew(party) &&
+    el(
+      "p",
+      {},
+      say(
+        "Send the public key and your company's name to the network's authority. " +
+          "This page continues when you are registered.",
       ),
-      el("code", {}, registration(party.key.hex)),
-    ]
+    )
   );
 }
 
-const DEMO_TITLES = {
-  operators: N_("Book and fly"),
-  ports: N_("Run a port"),
-};
+const welcomeShape = () =>
+  el(
+    "p",
+    {key: "welcome", id: "welcome"},
+    say(
+      "Perch books pads at drone ports, and clears your flights to take off and land.",
+    ),
+  );
 
 /**
  * token: of a demo, or null. hasViews(party): the desk has something for it.
@@ -142,8 +149,18 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
   /** @type {Set<string>} */
   const awaited = new Set(); // keys that could not sign, but may soon
   const joining = createJoining(desk, () => draw(), askToJoin);
+  const lasting = createLasting(() => draw());
   let isInvited = false,
     hasRequest = false; // the address has a request to join, for a manager
+
+  /**
+   * A demo hands out the keys of its own parties again.
+   * @param {Party} party
+   */
+  const isAtStake = ({name, device}) =>
+    !token ||
+    Boolean(device) ||
+    !Object.values(demoParties(network?.name)).flat().includes(name);
 
   async function load() {
     parties = await Promise.all((await listKeys(desk.ledger)).map(loadParty));
@@ -171,13 +188,17 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
     );
     isBusy = false;
     draw();
+    if (problem) root.scrollIntoView();
   }
 
   /** @param {() => Promise<Key>} getKey */
   const add = (getKey) =>
     act(async () => {
       const party = await loadParty(await getKey());
+      if (isAtStake(party)) lasting.ask();
       await (hasViews(party) ? choose(party) : load());
+      draw();
+      root.querySelector(`[data-key="${party.key.hex}"] button`)?.focus();
     });
 
   /**
@@ -190,6 +211,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
       await use(
         parties.find(openRequestOf)?.key ?? (await makeKey(desk.ledger)),
       );
+      lasting.ask();
       await load();
       draw();
       root.querySelector(".join-request h2")?.focus();
@@ -231,7 +253,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
       await forgetKey(party.key);
       if (party.key.hex === desk.party?.key.hex) choose(null);
       await load();
-      root.querySelector("#make-key").focus();
+      root.querySelector(".fold summary").focus();
     });
 
   /** @param {string} hex */
@@ -266,7 +288,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
           " ",
           badgeShape(party),
           " ",
-          isUsed && el("span", {class: "badge good"}, say("in this tab")),
+          isUsed && el("span", {class: "badge"}, say("in this tab")),
         ),
         el(
           "div",
@@ -280,7 +302,11 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
             ),
           el(
             "button",
-            {key: "copy", onclick: () => copy(hex)},
+            {
+              key: "copy",
+              class: isNew(party) ? "primary" : null,
+              onclick: () => copy(hex),
+            },
             say("Copy the public key"),
           ),
           el(
@@ -298,7 +324,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
       isDoomed &&
         el(
           "div",
-          {key: "warning", class: "message bad stack"},
+          {key: "warning", class: "message warn stack"},
           el(
             "p",
             {role: "alert"},
@@ -318,8 +344,16 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
             say("Forget it for ever"),
           ),
         ),
-      el("code", {title: say("Public key")}, hex),
       !hasViews(party) && adviceShape(party),
+      detailsShape(
+        "key " + hex,
+        el("p", {}, say("Public key")),
+        el("code", {}, hex),
+        isNew(party) && [
+          el("p", {}, say("The authority's command")),
+          el("code", {}, registration(hex)),
+        ],
+      ),
     );
   }
 
@@ -333,38 +367,44 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
     return kind === "operators" ? operatorName(name) : portName(name);
   }
 
-  const demoShape = () =>
-    el(
+  function demoShape() {
+    const {
+      operators: [first, ...operators],
+      ports,
+    } = demoParties(network?.name);
+    /** @param {string} name */
+    const borrowing = (name) => ({
+      "data-party": name,
+      onclick: () => borrow(name),
+    });
+    /**
+     * @param {string} title
+     * @param {string} kind
+     * @param {string[]} names
+     */
+    const people = (title, kind, names) =>
+      el(
+        "div",
+        {class: "people choice"},
+        el("p", {class: "note"}, title),
+        names.map((name) =>
+          el("button", borrowing(name), demoLabel(kind, name)),
+        ),
+      );
+
+    return el(
       "section",
       {key: "demo", class: "stack"},
-      el("h2", {}, say("Who do you want to be?")),
+      el("h2", {}, say("Try the demo")),
       el(
-        "p",
-        {},
-        say(
-          "This is a demo, so you can have its keys. Be alice in this tab and " +
-            "bob in another, and let both book one pad.",
-        ),
+        "button",
+        {...borrowing(first), class: "primary way-in"},
+        say("Book and fly as {0}", demoLabel("operators", first)),
       ),
-      Object.entries(demoParties(network?.name)).map(([kind, names]) => [
-        el("h3", {}, sayWord(DEMO_TITLES, kind)),
-        el(
-          "div",
-          {class: "people"},
-          names.map((name) =>
-            el(
-              "button",
-              {
-                "data-party": name,
-                class: kind === "operators" ? "primary" : null,
-                onclick: () => borrow(name),
-              },
-              demoLabel(kind, name),
-            ),
-          ),
-        ),
-      ]),
+      people(say("Or be another company"), "operators", operators),
+      people(say("Or run a port"), "ports", ports),
     );
+  }
 
   const resetShape = () =>
     el(
@@ -392,88 +432,120 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
       ),
     );
 
-  const draw = () =>
-    fill(
-      root,
-      problem &&
-        el("p", {class: "message bad", role: "alert"}, errorText(problem)),
-      desk.ledger.isReset() && resetShape(),
-      hasRequest &&
-        el(
-          "p",
-          {key: "request", id: "no-manager", class: "message warn"},
-          say(
-            "This link is a request to join a company. Only a key that manages " +
-              "the company can confirm it: switch to such a key, or paste the link " +
-              "on a device that has that key.",
-          ),
-        ),
-      parties
-        ?.filter(openRequestOf)
-        .map((one) => joining.requestShape(openRequestOf(one), one.protocol)),
-      isInvited && joining.formShape(),
-      token && (network || problem) && demoShape(),
-      el(
-        "section",
-        {key: "own", class: "stack"},
-        el("h2", {}, say("Your keys")),
-        el(
-          "p",
-          {},
-          say(
-            "A key signs your bookings. It stays in this browser, and the server " +
-              "never gets it.",
-          ),
-        ),
-        parties?.length > 0 &&
-          el("ul", {class: "rows"}, parties.map(partyShape)),
-        el(
-          "div",
-          {key: "new", class: "row"},
-          el(
-            "button",
-            {id: "make-key", onclick: () => add(() => makeKey(desk.ledger))},
-            say("Make a key"),
-          ),
-          el(
-            "button",
-            {onclick: () => root.querySelector("#key-file").click()},
-            say("Import a key file"),
-          ),
-          el("input", {
-            id: "key-file",
-            type: "file",
-            hidden: true,
-            onchange: ({target}) => read(target),
-          }),
-        ),
-        others > 0 &&
-          el(
-            "p",
-            {key: "others", class: "note"},
-            say(
-              "This browser has keys for another network ({0}). If you have used " +
-                "them here, the server has changed its network: ask its " +
-                "administrator.",
-              others,
-            ),
-          ),
-        network &&
-          el(
-            "p",
-            {key: "network", class: "note"},
-            say("Network {0}, with the id {1}", network.name, network.id),
-          ),
-      ),
-      !isInvited && joining.formShape(),
+  const keysShape = () =>
+    el(
+      "section",
+      {key: "own", class: "stack"},
+      el("h2", {}, say("Your keys")),
+      el("ul", {class: "rows"}, parties.map(partyShape)),
     );
 
-  function refresh() {
-    load()
-      .catch((error) => {
-        problem = error;
-      })
-      .then(draw);
+  const newKeyShape = () =>
+    el(
+      "section",
+      {key: "new", class: "stack"},
+      el("h2", {}, say("Use a company's or a port's own key")),
+      el(
+        "p",
+        {},
+        say("A key signs your bookings. It never leaves this browser."),
+      ),
+      el(
+        "div",
+        {class: "row"},
+        el(
+          "button",
+          {id: "make-key", onclick: () => add(() => makeKey(desk.ledger))},
+          say("Make a key"),
+        ),
+        el(
+          "button",
+          {onclick: () => root.querySelector("#key-file").click()},
+          say("Import a key file"),
+        ),
+        el("input", {
+          id: "key-file",
+          type: "file",
+          hidden: true,
+          onchange: ({target}) => read(target),
+        }),
+      ),
+    );
+
+  const warningsShape = () => [
+    problem &&
+      el("p", {class: "message bad", role: "alert"}, errorText(problem)),
+    desk.ledger.isReset() && resetShape(),
+    hasRequest &&
+      el(
+        "p",
+        {key: "request", id: "no-manager", class: "message warn"},
+        say(
+          "This link is a request to join a company. Only a key that manages " +
+            "the company can confirm it: switch to such a key, or paste the link " +
+            "on a device that has that key.",
+        ),
+      ),
+    parties?.some(isAtStake) && lasting.shape(),
+  ];
+
+  const networkShape = () => [
+    others > 0 &&
+      el(
+        "p",
+        {key: "others", class: "note"},
+        say(
+          "This browser has keys for another network ({0}). If you have used " +
+            "them here, the server has changed its network: ask its " +
+            "administrator.",
+          others,
+        ),
+      ),
+    network &&
+      detailsShape(
+        "network",
+        el(
+          "p",
+          {class: "note"},
+          say("Network {0}, with the id {1}", network.name, network.id),
+        ),
+      ),
+  ];
+
+  function draw() {
+    const hasKeys = parties?.length > 0,
+      asking = parties?.filter(openRequestOf) ?? [];
+    const isJoining =
+      isInvited ||
+      asking.length > 0 ||
+      (!token && parties?.every((party) => retiredText(party)));
+    fill(
+      root,
+      !desk.party && !parties?.some(isAtStake) && welcomeShape(),
+      warningsShape(),
+      asking.map((one) =>
+        joining.requestShape(openRequestOf(one), one.protocol),
+      ),
+      isInvited && joining.formShape(),
+      token && (network || problem) && demoShape(),
+      hasKeys && keysShape(),
+      isJoining && !isInvited && joining.formShape(),
+      foldShape(
+        "ways in",
+        {kind: "fold", label: say("Other ways in")},
+        newKeyShape(),
+        !isJoining && joining.formShape(),
+      ),
+      networkShape(),
+    );
+  }
+
+  async function refresh() {
+    await load().catch((error) => {
+      problem = error;
+    });
+    if (parties?.some(isAtStake)) lasting.ask();
+    draw();
   }
 
   // A closed network gives no stream to a key that is not enrolled.

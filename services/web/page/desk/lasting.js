@@ -1,35 +1,32 @@
 // Ask the browser never to evict the keys, and say if it has refused.
-import {el, fill} from "../common/dom.js";
+import {el} from "../common/dom.js";
 import {say} from "../common/words.js";
 
 /**
- * Return show(isShown), which asks again and draws the warning. A browser can
- * change its answer, for example when the desk gets on the home screen.
- * @param {HTMLElement} root
- * @returns {(isShown: boolean) => void}
+ * Return
+ *   ask()     only once there is a key: Firefox passes the question to the user.
+ *             The answer can change, as when the desk gets on the home screen
+ *   shape()   the warning, if the browser has refused
+ * @param {() => void} redraw
  */
-export function createLasting(root) {
+export function createLasting(redraw) {
   let isDenied = false;
 
-  const draw = () =>
-    fill(
-      root,
-      isDenied &&
-        el(
-          "p",
-          {class: "message warn"},
-          say(
-            "This browser has denied persistent storage. It may delete your keys " +
-              "when it needs space, or after a week without a visit. Add the desk " +
-              "to the home screen, and make your key there.",
-          ),
-        ),
+  async function ask() {
+    isDenied = !(await navigator.storage?.persist?.().catch(() => false));
+    redraw();
+  }
+
+  const shape = () =>
+    isDenied &&
+    el(
+      "p",
+      {key: "lasting", id: "lasting", class: "message warn"},
+      say(
+        "This browser may delete your key when it needs space, or after a week " +
+          "without a visit. Add Perch to the home screen, and make your key there.",
+      ),
     );
 
-  return async (isShown) => {
-    root.hidden = !isShown;
-    if (!isShown) return;
-    isDenied = !(await navigator.storage?.persist?.().catch(() => false));
-    draw();
-  };
+  return {ask, shape};
 }

@@ -31,11 +31,11 @@ export function clockText(error) {
   const by = length(Math.round(Math.abs(error) / 1000) * 1000);
   return error > 0
     ? say(
-        "This device's clock is wrong: it is {0} ahead of the server's. Set it to automatic.",
+        "This device's clock is wrong: it is {0} ahead. Set it to automatic.",
         by,
       )
     : say(
-        "This device's clock is wrong: it is {0} behind the server's. Set it to automatic.",
+        "This device's clock is wrong: it is {0} behind. Set it to automatic.",
         by,
       );
 }
@@ -159,14 +159,12 @@ export function followLink(emit) {
     const now =
       refusal ??
       (!isAnswered || !navigator.onLine
-        ? N_(
-            "The server does not answer. What you see may be old. The desk tries again.",
-          )
+        ? N_("What you see may be old. The desk tries again.")
         : isWorking
           ? null
           : N_(
-              "The server reaches too few nodes. What you see may be old, and " +
-                "nothing becomes final.",
+              "Too much of the network is out of reach. What you see may be old, " +
+                "and nothing can be booked or cleared.",
             ));
     if (now === problem) return;
     problem = now;

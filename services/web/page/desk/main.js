@@ -17,7 +17,6 @@ import {createBook} from "./book.js";
 import {createDevices} from "./devices.js";
 import {createKeyring} from "./keyring.js";
 import {listKeys} from "./keys.js";
-import {createLasting} from "./lasting.js";
 import {openLedger} from "./ledger.js";
 import {clockText, CLOSED, followLink} from "./link.js";
 import {MINUTE} from "./local.js";
@@ -112,7 +111,6 @@ let failure = null; // the error that keeps the desk from starting
 /** @type {Verifier | null} */
 let verifier = null;
 let drawUpdate = () => {};
-const showLasting = createLasting(find("lasting"));
 
 // Return the token of a demo, or null. It leaves the address, which people share.
 function takeToken() {
@@ -255,7 +253,7 @@ function drawFrame() {
       (party || problem !== CLOSED) && // the view of the keys says how to join
       el(
         "p",
-        {key: "problem", class: "message bad"},
+        {key: "problem", class: "message warn"},
         el("strong", {}, say("No connection.")),
         " ",
         say(problem),
@@ -300,7 +298,6 @@ function route() {
   }
   view.root.hidden = false;
   view.show(Object.fromEntries(new URLSearchParams(query)));
-  showLasting(current === "keys");
   if (desk.party)
     remember("localStorage", "flight", isFlight() ? location.hash : "");
   drawFrame();

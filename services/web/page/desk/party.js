@@ -87,7 +87,7 @@ export const tooSoonText = ({device}) =>
     "This device expires on {0}, less than an hour after the landing " +
       "slot. So it does not ask to take off. Ask a manager to extend the " +
       "device.",
-    ownClock().moment(device.until),
+    ownClock().fullMoment(device.until),
   );
 
 /**
@@ -101,7 +101,7 @@ export const endingText = (party) =>
   party.device.until < Date.now() + WARNING_MS &&
   say(
     "This device expires on {0}. A manager of {1} can extend it.",
-    ownClock().moment(party.device.until),
+    ownClock().fullMoment(party.device.until),
     party.name,
   );
 

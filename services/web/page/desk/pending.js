@@ -3,7 +3,7 @@
 import {classes, el, fill} from "../common/dom.js";
 import {say} from "../common/words.js";
 import {loadClock} from "./local.js";
-import {outcomeText, sentencesShape} from "./signing.js";
+import {outcomeText, proofShape, sentencesShape} from "./signing.js";
 /** @import {Desk} from "./main.js" */
 /** @import {Entry} from "./outbox.js" */
 
@@ -12,7 +12,12 @@ import {outcomeText, sentencesShape} from "./signing.js";
 export const PART_NOTE = "part of "; // board/job.js shows these transactions
 export const RENEWAL_NOTE = "renewal"; // the pilot's verdict shows their effect
 /** @type {Record<string, string>} */
-const MOODS = {granted: "good", refused: "bad", lapsed: "bad", waiting: "warn"};
+const MOODS = {
+  granted: "good",
+  refused: "bad",
+  lapsed: "warn",
+  waiting: "warn",
+};
 
 /** @param {Entry} entry */
 const isOpen = ({state}) => state === "sending" || state === "waiting";
@@ -63,6 +68,7 @@ export function createPending(root, desk) {
           ),
       ),
       sentencesShape(entry.ops),
+      !isOpen(entry) && proofShape(entry),
     );
 
   function draw() {

@@ -71,8 +71,7 @@ function faultOf({display_name: name, telephone}) {
     return {
       name: "display_name",
       text: say(
-        "The name has an invisible character, which the ledger refuses. " +
-          "Type it again, without emoji.",
+        "The name has an invisible character. Type it again, without emoji.",
       ),
     };
   if (byteCount(name) > NAME_BYTES_MAX)

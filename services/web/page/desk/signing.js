@@ -2,6 +2,7 @@
 //
 // The words are made from the decoded bytes of the operations, not from the form
 // that has produced them. An operation without words cannot be signed.
+import {detailsShape} from "../common/details.js";
 import {classes, el} from "../common/dom.js";
 import {groupBy} from "../common/lists.js";
 import {N_, number, say, sayWord} from "../common/words.js";
@@ -215,19 +216,16 @@ const ERRORS = {
       "the authority to replace your old one with it.",
   ),
   expired: N_(
-    "The nodes say that the transaction has expired. Check the clock of " +
-      "this device.",
+    "Your request has arrived too late. Check the clock of this device.",
   ),
-  unproved: N_(
-    "The server's answer has no valid proof, so the desk rejects it.",
-  ),
+  unproved: N_("The answer has no valid proof, so the desk rejects it."),
   no_verifier: N_(
-    "This server lacks the module that verifies blocks. Ask its " +
-      "administrator: run/verifier.sh builds the module.",
+    "The desk can verify nothing, because a module is missing. Tell your " +
+      "administrator: run/verifier.sh builds it.",
   ),
   reset: N_(
-    "The server says that the network was reset. The desk verifies " +
-      "nothing until you confirm that, in the view of your keys.",
+    "It is reported that the network was reset. The desk verifies nothing " +
+      "until you confirm that, in the view of your keys.",
   ),
   members_file: N_(
     "This is not the file GENESIS.members of this network, or it is " +
@@ -237,7 +235,7 @@ const ERRORS = {
     "This network is closed, and no key of this browser is enrolled. Ask " +
       "your company's manager, or the authority.",
   ),
-  not_final: N_("The transaction is not final yet."),
+  not_final: N_("The answer is not final yet."),
 };
 
 /**
@@ -296,8 +294,8 @@ export const isWholeClosure = ({details: {ended, diverted, left}}, index) =>
 const UNDECIDED = {
   sending: N_("Sent. The answer has not come yet."),
   lapsed: N_(
-    "The transaction has expired, and the server says that no block has " +
-      "it. That has no proof: check before you sign it again.",
+    "Your request has expired, and seems to have had no effect. That is " +
+      "unverified: check before you sign it again.",
   ),
 };
 
@@ -306,11 +304,11 @@ const UNDECIDED = {
  * @param {Desk} desk
  * @returns {string}
  */
-export function outcomeText({state, problem, ops, receipt, height}, desk) {
+export function outcomeText({state, problem, ops, receipt}, desk) {
   if (state === "waiting")
     return say(
-      "The outcome is not known yet. The desk sends the transaction again; " +
-        "it takes effect only once. {0}",
+      "The outcome is not known yet. The desk sends your request again; it " +
+        "takes effect only once. {0}",
       errorText(problem),
     );
   if (state === "refused" && receipt.ops.some(({code}) => code === "granted")) {
@@ -331,9 +329,7 @@ export function outcomeText({state, problem, ops, receipt, height}, desk) {
   if (state !== "granted") return sayWord(UNDECIDED, state);
   if (ops[0].name === "close_pad" && !receipt.ops.every(isWholeClosure))
     return say(
-      "Block {0} has only a part of this closure. The list of pads says " +
-        "whether it is finished.",
-      number(height),
+      "Only a part of this closure is confirmed. Check whether it has finished.",
     );
 
   const made = receipt.ops.filter((_, i) => ops[i].name === "reserve");
@@ -341,20 +337,24 @@ export function outcomeText({state, problem, ops, receipt, height}, desk) {
   const areAll = (wanted) =>
     made.length > 0 && made.every((op) => hasState(op, wanted));
   return areAll("confirmed")
-    ? say(
-        "Reserved in block {0}. This browser has verified it.",
-        number(height),
-      )
+    ? say("Reserved.")
     : areAll("held")
-      ? say(
-          "Held in block {0}. Confirm it in time, or it expires.",
-          number(height),
-        )
-      : say(
-          "Granted in block {0}. This browser has verified it.",
-          number(height),
-        );
+      ? say("Held. Confirm it in time, or it expires.")
+      : say("Granted.");
 }
+
+/**
+ * Describe the details of an outcome: its transaction, and the block that proves it.
+ * @param {Entry} entry
+ * @returns {Child}
+ */
+export const proofShape = ({id, state, height}) =>
+  detailsShape(
+    "transaction " + id,
+    (state === "granted" || state === "refused") &&
+      el("p", {}, say("This browser has verified block {0}.", number(height))),
+    el("p", {}, say("Transaction"), " ", id),
+  );
 
 // ---- the button ----
 
@@ -487,7 +487,7 @@ export function createSigner(desk, redraw) {
               sign(ops, options);
           },
         },
-        signed ? say("Waiting for the proof…") : options.label,
+        signed ? say("Waiting for the answer…") : options.label,
       ),
     );
   }

@@ -61,7 +61,7 @@ const summaryShape = ({at, totals, rows, hasUnknown}, side, clock) =>
       {class: "note"},
       say(
         "As of {0}. Open amounts are for reservations that have not ended.",
-        clock.moment(at - (at % MINUTE)),
+        clock.fullMoment(at - (at % MINUTE)),
       ),
     ),
     totals.some(({disputed}) => disputed > 0) &&

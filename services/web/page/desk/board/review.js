@@ -9,7 +9,13 @@ import {feesOf, hasRisen, simulateSeries} from "../dry_run.js";
 import {flightList, isLive} from "../flight_list.js";
 import {HOUR} from "../local.js";
 import {emptyOffer, refusalOf, sumCosts} from "../plan/ask.js";
-import {about, costShape, noteCallShape, refusalTexts} from "../plan/words.js";
+import {
+  about,
+  costShape,
+  noteCallShape,
+  noteText,
+  refusalTexts,
+} from "../plan/words.js";
 import {
   createSigner,
   errorText,
@@ -109,8 +115,8 @@ const noteTexts = ({notes, flights}, ...levels) =>
     .map((note) => {
       const row = flights[note.flight]?.wish.row;
       const text = ROUTINE.includes(note.word)
-        ? note.text
-        : about(note.subject, note.text);
+        ? noteText(note)
+        : about(note.subject, noteText(note));
       const placed = row ? say("Row {0}: {1}", row, text) : text;
       return [
         note.level === "skipped" ? say("Skipped: {0}", placed) : placed,

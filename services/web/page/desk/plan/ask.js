@@ -149,9 +149,12 @@ async function loadOffer(desk, request) {
   );
 
   // An unknown port has no clock, and a note says so.
-  const ports = plan.flights.flatMap(({wish}) =>
-    wish.halves.map(({port}) => port),
-  );
+  const ports = [
+    ...plan.flights.flatMap(({wish}) => wish.halves),
+    ...plan.notes.flatMap(({subject, other}) => [subject, other]),
+  ]
+    .filter(Boolean)
+    .map(({port}) => port);
   const [risks] = await Promise.all([
     plan.is_ready ? findRisks(desk, plan) : [],
     Promise.allSettled([...new Set(ports)].map(loadClock)),
@@ -193,7 +196,8 @@ export async function askPlanner(desk, form) {
       throw failure(
         "excess",
         say(
-          "The server's plan does more than you asked for, so the desk does not sign it. {0} If this happens again, tell the server's administrator.",
+          "This plan does more than you asked for, so the desk does not sign " +
+            "it. {0} If this happens again, tell your administrator.",
           sayWord(EXCESSES, excess),
         ),
       );

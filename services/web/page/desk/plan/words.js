@@ -24,6 +24,22 @@ export const about = (leg, text) =>
     : text;
 
 /**
+ * Return a note's sentences, with the page's own form of names and times.
+ * @param {PlanNote} note
+ * @returns {string}
+ */
+export function noteText({text, pattern, other, detail}) {
+  if (!pattern || !other) return text;
+
+  const {port, pad, start, end} = other,
+    clock = clockOf(port);
+  const place = pad ? say("{0}, pad {1}", portName(port), pad) : portName(port);
+  const when = end > start ? clock.span(start, end) : clock.moment(start);
+  const values = [`${place}, ${when}`, place, detail];
+  return pattern.replace(/\{([012])\}/g, (_, i) => values[i]).trimEnd();
+}
+
+/**
  * Return the one figure of a plan: the price of new flights, or else the change of
  * the company's bills.
  * @param {{more: number, currency: string}[]} cost

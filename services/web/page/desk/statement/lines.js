@@ -1,5 +1,6 @@
 // The lines of a statement. A month can have 100,000, so the page has only a few of
 // them, and a search runs once for each change of its words.
+import {detailsShape} from "../../common/details.js";
 import {classes, el} from "../../common/dom.js";
 import {groupBy} from "../../common/lists.js";
 import {NC_, N_, number, say, sayWord} from "../../common/words.js";
@@ -33,7 +34,9 @@ const factsShape = (facts, kind) =>
   );
 
 /** @param {Charge} charge */
-const detailsShape = ({
+const termsShape = ({
+  start,
+  kind,
   payment,
   seconds,
   signed,
@@ -41,10 +44,8 @@ const detailsShape = ({
   reservation,
   transaction,
 }) =>
-  el(
-    "details",
-    {},
-    el("summary", {}, say("Details")),
+  detailsShape(
+    `charge ${reservation} ${start} ${kind}`,
     factsShape(
       [
         payment === "due" && [
@@ -90,7 +91,7 @@ function lineShape(charge, side) {
         {class: "price"},
         el(
           "span",
-          {class: classes("badge", isDisputed && "bad")},
+          {class: classes("badge", isDisputed && "warn")},
           sayWord(PAYMENTS, payment),
         ),
         " ",
@@ -101,7 +102,7 @@ function lineShape(charge, side) {
     el("p", {class: "note"}, slotText(charge)),
     el("p", {}, chargeText(charge)),
     isDisputed && factsShape(evidenceOf(charge), "evidence"),
-    detailsShape(charge),
+    termsShape(charge),
   );
 }
 
