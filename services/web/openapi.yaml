@@ -96,7 +96,8 @@ paths:
           description: >-
             Only the ports whose unique or display name has each of the first 8 words, anywhere.
             Case, width, accents, punctuation and the kind of kana do not count. Whole names come
-            first, then beginnings of names, then those of words. 256 bytes at most.
+            first, then beginnings of names, then those of words. Names in another usual spelling
+            come last, such as Bodø for `bodo` or Kōchi for `kouchi`. 256 bytes at most.
         - {name: skip, in: query, schema: {type: integer}, description: "number of ports to skip, to continue a long list; default: 0"}
         - {name: limit, in: query, schema: {type: integer, maximum: 256}, description: "largest number of results; default: the maximum"}
       responses:

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "contract/limits.h"
+#include "spelling.h"
 #include "wire/wire.h"
 
 enum {
@@ -16,11 +17,15 @@ enum {
 	KATAKANA_TO_HIRAGANA = 0x60,
 };
 
+struct folded_names {
+	char *spaced; /* both names: " a b c d" */
+	char *joined; /* the same without spaces: "\nab\ncd\n" */
+};
+
 /* The texts follow the struct in its allocation. */
 struct search_entry {
 	const char *name, *display_name;
-	const char *spaced; /* both names, folded: " a b c d" */
-	const char *joined; /* the same without spaces: "\nab\ncd\n" */
+	struct folded_names exact, simplified;
 };
 
 /* ---- folding ---- */
@@ -32,7 +37,7 @@ static int32_t fold_character(int32_t code)
 	bool is_accent = code >= 0x300 && code <= 0x36f;
 	utf8proc_category_t category = utf8proc_category(code);
 
-	if (is_accent || code == '\'' || code == 0x2019)
+	if (is_accent || code == '\'' || code == '`' || code == 0x2019)
 		return 0;
 	if (code >= 0x30a1 && code <= 0x30f6)
 		return code - KATAKANA_TO_HIRAGANA;
@@ -47,7 +52,7 @@ static int32_t fold_character(int32_t code)
 
 /* Write a folded text with a space before each word. It has a valid encoding,
  * and SEARCH_BYTES_MAX bytes at most. Return the end of the output. */
-static char *fold(char *out, struct view text)
+static char *fold(char *out, struct view text, bool simplifies)
 {
 	static int32_t codes[CODES_MAX];
 	bool is_word_start = true;
@@ -57,11 +62,20 @@ static char *fold(char *out, struct view text)
 			UTF8PROC_IGNORE);
 
 	CHECK(count >= 0 && count <= CODES_MAX);
+
+	size_t kept = 0;
 	for (utf8proc_ssize_t i = 0; i < count; i++) {
-		int32_t code = fold_character(codes[i]);
+		codes[kept] = fold_character(codes[i]);
+		kept += codes[kept] != 0;
+	}
+	if (simplifies)
+		kept = spelling_simplify(codes, kept);
+
+	for (size_t i = 0; i < kept; i++) {
+		int32_t code = codes[i];
 
 		is_word_start |= code == ' ';
-		if (code == ' ' || code == 0)
+		if (code == ' ')
 			continue;
 		if (is_word_start)
 			*out++ = ' ';
@@ -88,7 +102,7 @@ static char *join(char *out, const char *from, const char *end)
 
 /* ---- the index ---- */
 
-static const char *append(char **at, struct view text)
+static char *append(char **at, struct view text)
 {
 	char *copy = *at;
 
@@ -99,23 +113,37 @@ static const char *append(char **at, struct view text)
 	return copy;
 }
 
+/* Write both texts, and return their size with the terminators. */
+static size_t fold_names(struct folded_names out, struct view name,
+	struct view display_name, bool simplifies)
+{
+	char *middle = fold(out.spaced, name, simplifies);
+	char *end = fold(middle, display_name, simplifies);
+
+	join(join(join(out.joined, out.spaced, middle), middle, end), end, end);
+	return strlen(out.spaced) + strlen(out.joined) + 2;
+}
+
 static struct search_entry *entry_of(struct view name, struct view display_name)
 {
-	char spaced[FOLDED_MAX], joined[FOLDED_MAX];
+	static char texts[4][FOLDED_MAX];
+	struct folded_names exact = {texts[0], texts[1]};
+	struct folded_names simplified = {texts[2], texts[3]};
 
 	CHECK(name.size + display_name.size <= SEARCH_BYTES_MAX);
-	char *middle = fold(spaced, name), *end = fold(middle, display_name);
-	join(join(join(joined, spaced, middle), middle, end), end, end);
+	size_t size = name.size + display_name.size + 2;
+	size += fold_names(exact, name, display_name, false);
+	size += fold_names(simplified, name, display_name, true);
 
-	struct search_entry *entry =
-		malloc(sizeof(*entry) + name.size + display_name.size +
-			strlen(spaced) + strlen(joined) + 4);
+	struct search_entry *entry = malloc(sizeof(*entry) + size);
 	CHECK(entry != NULL);
 	char *at = (char *)(entry + 1);
 	entry->name = append(&at, name);
 	entry->display_name = append(&at, display_name);
-	entry->spaced = append(&at, view_text(spaced));
-	entry->joined = append(&at, view_text(joined));
+	entry->exact.spaced = append(&at, view_text(exact.spaced));
+	entry->exact.joined = append(&at, view_text(exact.joined));
+	entry->simplified.spaced = append(&at, view_text(simplified.spaced));
+	entry->simplified.joined = append(&at, view_text(simplified.joined));
 	return entry;
 }
 
@@ -145,12 +173,18 @@ void port_search_put(struct port_search *self, size_t position,
 
 /* ---- a search ---- */
 
+static void free_query(struct search_query *query)
+{
+	free(query->joined);
+	while (query->word_count > 0)
+		free(query->words[--query->word_count]);
+}
+
 static void end_search(struct port_search *self)
 {
 	free(self->typed);
-	free(self->joined);
-	while (self->word_count > 0)
-		free(self->words[--self->word_count]);
+	free_query(&self->exact);
+	free_query(&self->simplified);
 }
 
 static char *copy_of(const char *text, size_t size)
@@ -161,27 +195,59 @@ static char *copy_of(const char *text, size_t size)
 	return copy;
 }
 
-bool port_search_begin(struct port_search *self, const char *text)
+static struct search_query query_of(const char *text, bool simplifies)
 {
 	char spaced[FOLDED_MAX], joined[FOLDED_MAX];
 
+	join(joined, spaced, fold(spaced, view_text(text), simplifies));
+	struct search_query query = {.joined = copy_of(joined, FOLDED_MAX)};
+
+	/* Each word keeps the space before it. */
+	for (const char *word = spaced;
+		*word != '\0' && query.word_count < SEARCH_WORDS_MAX;) {
+		size_t size = 1 + strcspn(word + 1, " ");
+
+		query.words[query.word_count++] = copy_of(word, size);
+		word += size;
+	}
+	return query;
+}
+
+bool port_search_begin(struct port_search *self, const char *text)
+{
 	if (strlen(text) > SEARCH_BYTES_MAX || !text_is_utf8(view_text(text)))
 		return false;
 
 	end_search(self);
-	join(joined, spaced, fold(spaced, view_text(text)));
 	self->typed = copy_of(text, SEARCH_BYTES_MAX);
-	self->joined = copy_of(joined, FOLDED_MAX);
-
-	/* Each word keeps the space before it. */
-	for (const char *word = spaced;
-		*word != '\0' && self->word_count < SEARCH_WORDS_MAX;) {
-		size_t size = 1 + strcspn(word + 1, " ");
-
-		self->words[self->word_count++] = copy_of(word, size);
-		word += size;
-	}
+	self->exact = query_of(text, false);
+	self->simplified = query_of(text, true);
 	return true;
+}
+
+static enum search_rank rank_of(
+	const struct folded_names *names, const struct search_query *query)
+{
+	enum search_rank rank = SEARCH_WORD_STARTS;
+
+	if (query->word_count == 0)
+		return SEARCH_ANYWHERE;
+
+	for (size_t i = 0; i < query->word_count; i++) {
+		if (strstr(names->joined, query->words[i] + 1) == NULL)
+			return SEARCH_NO_MATCH;
+		if (rank == SEARCH_WORD_STARTS &&
+			strstr(names->spaced, query->words[i]) == NULL)
+			rank = SEARCH_ANYWHERE;
+	}
+
+	for (const char *at = strstr(names->joined, query->joined); at != NULL;
+		at = strstr(at + 1, query->joined)) {
+		if (at[strlen(query->joined)] == '\n')
+			return SEARCH_WHOLE;
+		rank = SEARCH_PREFIX;
+	}
+	return rank;
 }
 
 enum search_rank port_search_rank(
@@ -189,28 +255,18 @@ enum search_rank port_search_rank(
 {
 	CHECK(position < self->count);
 	const struct search_entry *entry = self->entries[position];
-	enum search_rank rank = SEARCH_WORD_STARTS;
 
 	if (strcmp(entry->name, self->typed) == 0)
 		return SEARCH_UNIQUE_NAME;
-	if (self->word_count == 0)
-		return SEARCH_ANYWHERE;
 
-	for (size_t i = 0; i < self->word_count; i++) {
-		if (strstr(entry->joined, self->words[i] + 1) == NULL)
-			return SEARCH_NO_MATCH;
-		if (rank == SEARCH_WORD_STARTS &&
-			strstr(entry->spaced, self->words[i]) == NULL)
-			rank = SEARCH_ANYWHERE;
-	}
+	enum search_rank rank = rank_of(&entry->exact, &self->exact);
+	if (rank != SEARCH_NO_MATCH || self->simplified.word_count == 0)
+		return rank;
 
-	for (const char *at = strstr(entry->joined, self->joined); at != NULL;
-		at = strstr(at + 1, self->joined)) {
-		if (at[strlen(self->joined)] == '\n')
-			return SEARCH_WHOLE;
-		rank = SEARCH_PREFIX;
-	}
-	return rank;
+	rank = rank_of(&entry->simplified, &self->simplified);
+	if (rank == SEARCH_NO_MATCH)
+		return rank;
+	return rank == SEARCH_WHOLE ? SEARCH_OTHER_WHOLE : SEARCH_OTHER_PART;
 }
 
 void port_search_free(struct port_search *self)

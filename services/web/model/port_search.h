@@ -3,6 +3,7 @@
  * A search compares folded texts, which have no case, width or accents, and
  * hiragana for katakana. Folding is slow, so the index keeps each port's folded
  * names. Japanese has no spaces, so a word may be anywhere in a name.
+ * A port that does not match is tried again with the rules of spelling.h.
  */
 #ifndef PERCH_WEB_PORT_SEARCH_H
 #define PERCH_WEB_PORT_SEARCH_H
@@ -22,15 +23,22 @@ enum search_rank {
 	SEARCH_PREFIX,      /* a name begins with the text */
 	SEARCH_WORD_STARTS, /* each word begins a word of its names */
 	SEARCH_ANYWHERE,
+	SEARCH_OTHER_WHOLE, /* the text is a name in another spelling */
+	SEARCH_OTHER_PART,
 	SEARCH_NO_MATCH,
+};
+
+/* A folded text that is searched for. Its texts are owned. */
+struct search_query {
+	char *joined, *words[SEARCH_WORDS_MAX];
+	size_t word_count;
 };
 
 struct port_search {
 	struct search_entry **entries; /* owned; in order of name */
 	size_t count;
-	/* The present search. Its texts are owned. */
-	char *typed, *joined, *words[SEARCH_WORDS_MAX];
-	size_t word_count;
+	char *typed; /* owned; the present search */
+	struct search_query exact, simplified;
 };
 
 /* Tell the index which names the port at this position has. Call it for each

@@ -50,6 +50,13 @@ TEST(a_port_is_found_however_its_words_are_typed)
 		{"p", HANEDA_KANJI, HELIPORT_HALF_WIDTH, SEARCH_ANYWHERE},
 		{"p", HANEDA_KANJI, HELIPORT_HIRAGANA, SEARCH_ANYWHERE},
 		{"p", "\u30d1\u30f3", "\u30d0\u30f3", SEARCH_NO_MATCH},
+		{"p", "Bod\u00f8", "bod\u00f8", SEARCH_WHOLE},
+		{"p", "Bod\u00f8", "bodo", SEARCH_OTHER_WHOLE},
+		{"p", "Bod\u00f8 Nord", "nord bodoe", SEARCH_OTHER_PART},
+		{"p", "Blue East", "eeas", SEARCH_ANYWHERE},
+		{"p", "Yokohama", "yokoama", SEARCH_NO_MATCH},
+		{"p", "\u3042\u304b", "\u3042\u3051", SEARCH_NO_MATCH},
+		{"p", "Mercy", "\u30fc", SEARCH_NO_MATCH},
 	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
@@ -59,6 +66,44 @@ TEST(a_port_is_found_however_its_words_are_typed)
 				rank_at(0, rows[i].typed));
 		port_search_free(&search);
 	}
+}
+
+TEST(each_spelling_of_a_name_finds_the_others)
+{
+	static const char *const rows[][5] = {
+		{"Bod\u00f8", "Bodo", "Bodoe"},
+		{"\u0141\u00f3d\u017a", "Lodz"},
+		{"V\u00e6r\u00f8y", "Vaeroy", "Vaeroey"},
+		{"\u00de\u00f3rsh\u00f6fn", "Thorshofn"},
+		{"\u00c5lborg", "Aalborg"},
+		{"M\u00fcnchen", "Muenchen"},
+		{"K\u014dchi", "Kouchi", "Kohchi", "Koochi"},
+		{"Ky\u016bsh\u016b", "Kyuushuu"},
+		{"Shimbashi", "Shinbashi", "Shin-Bashi"},
+		{"Hawai\u02bbi", "Hawai'i", "Hawai`i"},
+		{"\u9752\u30f6\u5cf6", "\u9752\u30b1\u5cf6",
+			"\u9752\u304c\u5d8b", "\u9752\uff79\u5cf6"},
+		{"\u516d\u30f6\u6240", "\u516d\u30f5\u6240",
+			"\u516d\u30ab\u6240"},
+		{"\u4e2d\u30ce\u5cf6", "\u4e2d\u306e\u5cf6",
+			"\u4e2d\u4e4b\u5cf6"},
+		{"\u30ad\u30e3\u30ce\u30f3", "\u304d\u3084\u306e\u3093"},
+		{"\u30dd\u30fc\u30c8", "\u30dd-\u30c8"},
+		{"\u5bae\u5d0e", "\u5bae\ufa11"},
+		{"\u4ee3\u3005\u6728", "\u4ee3\u4ee3\u6728"},
+	};
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		for (const char *const *name = rows[i]; *name != NULL; name++) {
+			put(0, "p", *name);
+			for (size_t j = 0; rows[i][j] != NULL; j++) {
+				if (rank_at(0, rows[i][j]) > SEARCH_OTHER_WHOLE)
+					fail_msg("%s misses %s", rows[i][j],
+						*name);
+			}
+		}
+	}
+	port_search_free(&search);
 }
 
 TEST(the_index_follows_new_ports_and_new_names)
