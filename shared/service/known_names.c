@@ -2,10 +2,40 @@
 #include "service/known_names.h"
 
 #include <string.h>
+#include <strings.h>
 
 #include "base/hex.h"
 #include "contract/keys.h"
 #include "contract/policy/policy.h"
+
+static bool has_text(struct view name, const char *text)
+{
+	size_t size = strlen(text);
+
+	for (size_t i = 0; size > 0 && i + size <= name.size; i++) {
+		if (strncasecmp((const char *)name.data + i, text, size) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Offer only the ports whose display name has the typed text, if any has. */
+static void offer_by_display_name(
+	struct nearest *nearest, const struct state *state)
+{
+	struct nearest found = {.typed = nearest->typed};
+	struct record_port port;
+
+	for (size_t i = 0; i < state_port_count(state); i++) {
+		if (!has_text(state_port_profile(state, i).display_name,
+			    nearest->typed))
+			continue;
+		state_port_at(state, i, &port);
+		nearest_offer(&found, port.name);
+	}
+	if (found.count > 0)
+		*nearest = found;
+}
 
 static void offer_ports(struct nearest *nearest, const struct state *state)
 {
@@ -20,6 +50,8 @@ static void offer_ports(struct nearest *nearest, const struct state *state)
 		state_port_at(state, i, &port);
 		nearest_offer(nearest, port.name);
 	}
+	if (!nearest_is_close(nearest))
+		offer_by_display_name(nearest, state);
 }
 
 static bool find_port(const struct state *state,

@@ -70,7 +70,11 @@ def names(cluster):
         "authority", "set-rule --port naha --name curfew --when 'tier > 6' --text closed"
     )
     cluster.wallet("alice", "register-aircraft JU1234567890")
+    cluster.wallet("authority", "describe-port --port chubu --display-name 'Centrair 中部'")
     unknown_names(cluster)
+    for typed in "中部", "centrair":
+        text = says(cluster, "alice", 1, 'nearest names: "chubu"', "inquire", typed)
+        assert "naha" not in text
 
     made = cluster.wallet("alice", "reserve --port kansai --pad A --from +1h")["receipts"][0][
         "reservation"
