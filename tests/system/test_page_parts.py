@@ -76,6 +76,12 @@ def gives(driver, body, wanted, values=None):
     assert found == wanted, f"{values or body}: {json.dumps(found)}, not {json.dumps(wanted)}"
 
 
+def test_a_name_has_a_word_in_another_spelling(driver):
+    body = """const {hasWord} = await import("/common/search.js");
+        return values.filter((word) => !hasWord("Bodø Groß-Værøy 青ヶ島", word));"""
+    gives(driver, body, ["boda", "青島"], ["bodo", "boda", "grossvaeroy", "青ケ島", "青島"])
+
+
 def test_keys_keep_elements(driver):
     """A row stays the same element in any order, and keeps the focus while
     others come and go. Rows with the same key are all shown."""

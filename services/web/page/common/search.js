@@ -6,6 +6,28 @@ import {N_, number, say} from "./words.js";
 /** @import {ViewState} from "./model.js" */
 /** @import {Search} from "./view.js" */
 
+// This ignores case, width, accents, strokes, and the kind and size of kana.
+const collator = new Intl.Collator("en", {
+  sensitivity: "base",
+  ignorePunctuation: true,
+});
+
+/**
+ * Return true if a name has the word, for lists that the server cannot search.
+ * @param {string} name
+ * @param {string} word
+ * @returns {boolean}
+ */
+export function hasWord(name, word) {
+  for (let from = 0; from < name.length; from++) {
+    let order = -1;
+    for (let to = from + 1; to <= name.length && order < 0; to++)
+      order = collator.compare(name.slice(from, to), word);
+    if (order === 0) return true;
+  }
+  return false;
+}
+
 /**
  * look(search): show other ports, as in view.js. Return
  *   draw(state)

@@ -199,6 +199,21 @@ export async function portNamed(text) {
 }
 
 /**
+ * A browser hides each suggestion that lacks the typed text, letter by letter.
+ * @param {Port} port
+ * @param {string} typed
+ */
+function optionShape(port, typed) {
+  const name = fullName(port);
+  const hasText = !typed || name.toLowerCase().includes(typed.toLowerCase());
+  return el(
+    "option",
+    {value: port.name},
+    hasText ? name : `${typed} → ${name}`,
+  );
+}
+
+/**
  * Return a function that describes the field for a flight's alternate.
  * @param {string} id of its list of ports
  * @param {(text: string) => void} take
@@ -233,7 +248,7 @@ export function createAlternate(id, take, redraw) {
     el(
       "datalist",
       {id},
-      found.map((port) => el("option", {value: port.name}, fullName(port))),
+      found.map((port) => optionShape(port, value)),
     ),
   ];
 }

@@ -3,6 +3,7 @@
 import {detailsShape} from "../../common/details.js";
 import {classes, el} from "../../common/dom.js";
 import {groupBy} from "../../common/lists.js";
+import {hasWord} from "../../common/search.js";
 import {NC_, N_, number, say, sayWord} from "../../common/words.js";
 import {amount, length} from "../local.js";
 import {field} from "../port/parts.js";
@@ -117,17 +118,20 @@ const folded = (text) => text.normalize("NFKC").toLowerCase();
  */
 function find(charges, side, search) {
   const words = folded(search).split(/\s+/).filter(Boolean);
-  const names = new Map(
+  const wordsOfParty = new Map(
     [...new Set(charges.map((charge) => charge[side]))].map((name) => [
       name,
-      folded(partyName(side, name)),
+      words.filter(
+        (word) =>
+          folded(name).includes(word) || hasWord(partyName(side, name), word),
+      ),
     ]),
   );
 
   const all = charges.filter((charge) =>
     words.every(
       (word) =>
-        names.get(charge[side]).includes(word) ||
+        wordsOfParty.get(charge[side]).includes(word) ||
         charge.aircraft.toLowerCase().includes(word) ||
         charge.start.includes(word),
     ),
