@@ -37,7 +37,7 @@ PORTS_WITH_HOURS = ("kabashima", "kansai")
 
 def first_commands(cluster: Cluster) -> Iterator[tuple[str, ...]]:
     """Yield the wallet's commands that set up a new demo, each after its signer."""
-    has_names = cluster.islands and first_protocol(cluster) >= 2
+    has_names = first_protocol(cluster) >= 2
     for name, port in cluster.ports.items():
         at = ("--port", name)
         yield name, "set-local-time", *at, "--zone", "+09:00"
@@ -46,10 +46,11 @@ def first_commands(cluster: Cluster) -> Iterator[tuple[str, ...]]:
         if price := PRICES.get(name, ISLAND_PRICE if cluster.islands else ""):
             yield name, "set-price", *at, "--name", "base", "--currency", "JPY", "--price", price
         if has_names:
-            yield name, "describe-port", *at, "--display-name", port.display_name
+            as_utf8 = os.fsdecode(port.display_name.encode())  # in any locale
+            yield name, "describe-port", *at, "--display-name", as_utf8
 
     for company, (display_name, mass, _) in COMPANIES.items():
-        if has_names:
+        if has_names and cluster.islands:
             yield company, "describe-party", "--display-name", display_name
         for owner, aircraft, _, _ in AIRCRAFT:
             if cluster.islands and owner == company:

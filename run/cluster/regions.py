@@ -6,25 +6,26 @@ the places exist, but the ports and the companies do not.
 
 
 class Port:
-    """A drone port. Each letter of `pads` is the name of a pad."""
+    """A drone port. Each letter of `pads` is the name of a pad. The ledger has
+    one display name for a port, so that name has both scripts, like a station's sign."""
 
-    def __init__(self, latitude: str, longitude: str, pads: str, display_name: str = "") -> None:
+    def __init__(self, latitude: str, longitude: str, pads: str, display_name: str) -> None:
         self.latitude, self.longitude = latitude, longitude
         self.pads = tuple(pads)
         self.display_name = display_name
 
 
 AIRPORTS = {
-    "haneda": Port("35.5494", "139.7798", "AB"),
-    "kansai": Port("34.4347", "135.2440", "ABC"),
-    "naha": Port("26.1958", "127.6460", "A"),
+    "haneda": Port("35.5494", "139.7798", "AB", "Haneda 羽田"),
+    "kansai": Port("34.4347", "135.2440", "ABC", "Kansai 関西"),
+    "naha": Port("26.1958", "127.6460", "A", "Naha 那覇"),
 }
 ISLANDS = {
-    "fukue": Port("32.6960", "128.8420", "ABCDEFGH", "Fukue Depot"),
-    "hisaka": Port("32.7850", "128.8680", "ABCDEFGH", "Hisaka Village"),
-    "kabashima": Port("32.7600", "128.9920", "ABCDE", "Kabashima Clinic"),
-    "naru": Port("32.8400", "128.9400", "ABCDEF", "Naru Hospital"),
-    "okuura": Port("32.7380", "128.8150", "ABCDE", "Okuura Store"),
+    "fukue": Port("32.6960", "128.8420", "ABCDEFGH", "Fukue 福江"),
+    "hisaka": Port("32.7850", "128.8680", "ABCDEFGH", "Hisaka 久賀"),
+    "kabashima": Port("32.7600", "128.9920", "ABCDE", "Kabashima 椛島"),
+    "naru": Port("32.8400", "128.9400", "ABCDEF", "Naru 奈留"),
+    "okuura": Port("32.7380", "128.8150", "ABCDE", "Okuura 奥浦"),
 }
 
 # The islands' companies: each one's display name, the mass of its aircraft, and
