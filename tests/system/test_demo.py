@@ -171,6 +171,36 @@ def test_the_island_service():
         assert log()[ids[6]]["state"] == "confirmed"
 
 
+OUT_OF_VIEW = """
+const end = document.querySelector("footer").getBoundingClientRect().top;
+return ["#about", "#desk", "#chain", "#links", "#map"].filter((selector) => {
+    const {height, bottom, right} = document.querySelector(selector).getBoundingClientRect();
+    return height === 0 || bottom > end || right > innerWidth;
+});
+"""
+
+
+@pytest.mark.separate("all guards=services/web/page/index.html,services/web/page/common/page.css")
+def test_the_first_screen():
+    """A laptop shows the chain and the whole map. Both names of a port find it."""
+    from browser import Page, browser  # without Selenium, this skips the test
+
+    with Demo(terminal=False) as demo, browser() as driver:
+        size = {"width": 1440, "height": 900, "deviceScaleFactor": 1, "mobile": False}
+        driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", size)
+        page = Page(driver, demo.wait_for(r"(http://[^/]+/#\S+)\s", 120)[1])
+        page.sees("#map .label", "Fukue 福江")
+        for word in "reserved", "予約":
+            page.sees("#states", word)
+            assert driver.execute_script(OUT_OF_VIEW) == []
+            page.click("#language")
+
+        search = "return fetch('api/v1/ports?search=' + arguments[0]).then((r) => r.json())"
+        for typed in "Kabashima", "椛島":
+            ports = driver.execute_script(search, typed)["ports"]
+            assert [port["name"] for port in ports] == ["kabashima"]
+
+
 def test_stops_on_sigterm():
     """SIGTERM stops the cluster while it starts, and while it runs."""
     for pattern in ("start: ", "ready: in "):

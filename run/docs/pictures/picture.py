@@ -175,7 +175,7 @@ def photograph(address, base):
     try:
         driver.execute_cdp_cmd(
             "Emulation.setDeviceMetricsOverride",
-            {"width": 1280, "height": 1050, "deviceScaleFactor": 1, "mobile": False},
+            {"width": 1440, "height": 1170, "deviceScaleFactor": 1, "mobile": False},
         )
         driver.get(address)
         WebDriverWait(driver, 300).until(has_long_chain)

@@ -10,7 +10,7 @@ import {placeLabel} from "./geometry.js";
 import {groupBy} from "./lists.js";
 import {padState} from "./timetable.js";
 import {isLarge} from "./view.js";
-import {fullName, operatorName, shortName} from "./names.js";
+import {cut, fullName, operatorName, shortName} from "./names.js";
 import {countdown, metric, number, say} from "./words.js";
 /** @import {Named} from "./names.js" */
 /** @import {Pad, Port, Reservation} from "#openapi" */
@@ -51,6 +51,7 @@ const AGAIN_MS = 3000;
 const COAST_CREDIT =
   "© OpenStreetMap contributors https://www.openstreetmap.org/copyright";
 const FLIGHTS_MAX = 100; // aircraft that are drawn
+const AIRCRAFT_COLUMNS = 20; // of a name beside an aircraft
 const REST_MS = 200; // a map that has not moved for so long is looked at
 const RING = PAD; // radius of the ring, which begins at the top
 const RING_PATH = `M0,${-RING}A${RING},${RING} 0 0,1 0,${RING}A${RING},${
@@ -147,6 +148,7 @@ function aircraft(state, places, now) {
 function padShape(pad, place, use, now) {
   const left = use?.state === "cleared" ? use.until - now : 0;
   const look = padState(pad, now) ? "closed" : (use?.state ?? "unused");
+  const letters = pad.name.length > 2 ? pad.name[0] + "…" : pad.name;
 
   return el(
     "g",
@@ -162,7 +164,7 @@ function padShape(pad, place, use, now) {
         pathLength: 1,
         "stroke-dasharray": `${Math.min(1, left / CLEARANCE_MS)} 1`,
       }),
-    el("text", {class: "letter", y: 3}, pad.name.slice(0, 2)),
+    el("text", {class: "letter", y: 3}, letters),
   );
 }
 
@@ -289,7 +291,10 @@ function aircraftShape(flight, room) {
     y,
   } = flight;
   const degrees = (Math.atan2(y2 - y1, x2 - x1) * 180) / Math.PI;
-  const name = flight.aircraft ?? operatorName(flight.operator);
+  const name = cut(
+    flight.aircraft ?? operatorName(flight.operator) ?? "",
+    AIRCRAFT_COLUMNS,
+  );
   const size = {width: nameWidth(name), height: 12};
   const area = placeLabel([x, y], size, {...room, reach: 0});
   if (area) room.taken.push(area);

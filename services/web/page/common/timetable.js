@@ -35,8 +35,8 @@ import {
 const BEFORE_MS = 4 * 60 * 1000;
 const MINUTE = 60 * 1000;
 const NARROW = 420; // a narrower picture covers half an hour
-const NAMES = 90,
-  TICK = 45; // widths of the pads' names, and of a time
+const SLOTS = 0.7; // part of the width that the pads' names leave
+const TICK = 45; // width of a time
 
 const ROWS_VISIBLE = 16; // more than pictures.css has room for
 const ROWS_ALL = 64; // with more rows, those stay empty
@@ -109,7 +109,7 @@ export function padState(pad, now) {
 function axisShape({begin, now, end, percent}, width) {
   const minutes = (end - begin) / MINUTE;
   const step =
-    [10, 15, 20].find((wanted) => wanted * (width - NAMES) >= minutes * TICK) ??
+    [10, 15, 20].find((wanted) => wanted * width * SLOTS >= minutes * TICK) ??
     30;
   /** @param {number} time */
   const at = (time) => ({left: percent(time) + "%"});
@@ -211,7 +211,7 @@ function forbiddenShape(part, {begin, end, percent}, onChoose) {
     (from > begin ? clock(from) : "…") +
     "–" +
     (until < end ? clock(until) : "…");
-  const text = `${port} ${pad}, ${when}, ${say("forbidden by a rule")}. ${words}`;
+  const text = `${portName(port)} ${pad}, ${when}, ${say("forbidden by a rule")}. ${words}`;
 
   return el(
     "button",

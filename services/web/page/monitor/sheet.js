@@ -482,6 +482,7 @@ export function showPort(port) {
             say("Free to give back"),
             policy.prices.length && noticeText(policy),
           ],
+          [say("Unique name"), port],
           [say("Local time"), localTime(policy)],
           [say("Next holidays"), nextHolidays(policy)],
           [say("Weather"), policy.weather && weatherText(policy)],
