@@ -14,10 +14,17 @@ set(verifier_sources
 	ledger/block ledger/envelope ledger/signed_batch ledger/tx ledger/vote
 	po/po service/json wire/aircraft_id wire/text wire/wire)
 list(TRANSFORM verifier_sources REPLACE ".+" "${CMAKE_SOURCE_DIR}/shared/\\0.c")
+list(APPEND verifier_sources ${CMAKE_SOURCE_DIR}/services/wallet/print/qr_code.c
+	${CMAKE_CURRENT_LIST_DIR}/verifier.c)
+
+# The texts of all programs would be most of the module.
+set(po ${CMAKE_SOURCE_DIR}/shared/po)
+add_custom_command(OUTPUT ${GEN}/po_verifier.c
+	COMMAND ${Python3_EXECUTABLE} ${po}/catalog.py ${po}/ja.po
+		${GEN}/po_verifier.c ${verifier_sources}
+	DEPENDS ${po}/catalog.py ${po}/ja.po)
 wasm_module(${VERIFIER_WASM} LIBRARIES libsodium qrencode
-	SOURCES ${verifier_sources} ${GEN_C} ${GEN}/po_japanese.c
-		${CMAKE_SOURCE_DIR}/services/wallet/print/qr_code.c
-		${CMAKE_CURRENT_LIST_DIR}/verifier.c
+	SOURCES ${verifier_sources} ${GEN_C} ${GEN}/po_verifier.c
 	OPTIONS -Wl,--export=malloc,--export=free)
 
 wasm_module(${WASM}/reader.wasm LIBRARIES zbar
