@@ -60,7 +60,9 @@ class Traffic:
     """Counts the bytes of each process, in both directions. Call sample() every second,
     because the kernel drops the counts of a closed connection."""
 
-    def __init__(self):
+    def __init__(self, pattern='"perch-controlle"'):
+        """`pattern` matches a line of ss up to the program's name."""
+        self.pattern = pattern
         self.counts = collections.defaultdict(dict)
         self.sample()
         self.begin = self.end
@@ -68,7 +70,7 @@ class Traffic:
 
     def sample(self):
         for line in machine.output("ss", "-tinpOH").splitlines():
-            if pid := re.search(r'"perch-controlle",pid=(\d+)', line):
+            if pid := re.search(self.pattern + r",pid=(\d+)", line):
                 fields = re.findall(r" (bytes_sent|bytes_received|segs_in|segs_out):(\d+)", line)
                 self.counts[int(pid[1])][tuple(line.split()[3:5])] = sum(
                     int(count) * (HEADER_BYTES if "segs" in name else 1) for name, count in fields
@@ -81,9 +83,12 @@ class Traffic:
             time.sleep(1)
             self.sample()
 
-    def mb_a_day(self, controller):
-        count = sum(self.counts[controller.pid].values()) - self.before[controller.pid]
-        return count / 1e6 * 86400 / (self.end - self.begin)
+    def bytes_of(self, pid):
+        return sum(self.counts[pid].values()) - self.before.get(pid, 0)
+
+    def mb_a_day(self, process):
+        assert self.counts[process.pid], "the process has no connection"
+        return self.bytes_of(process.pid) / 1e6 * 86400 / (self.end - self.begin)
 
 
 class Field:
@@ -93,13 +98,11 @@ class Field:
         self.relays = {}  # the last byte of the address, for each round trip
         cluster.json["ports"] = LOAD_PORTS
 
-    def submit(self, *ops):
+    def submit(self, *ops, signer=f"load{WALLETS}"):
         """Send a transaction of the flying company. Return the reservation of each
         operation, and when the transaction was final. Any thread may call this."""
         cluster, node = self.cluster, self.cluster.json["nodes"][0]
-        identity = pyclient.Identity(
-            bytes.fromhex(cluster.json["network"]), cluster.seed(f"load{WALLETS}")
-        )
+        identity = pyclient.Identity(bytes.fromhex(cluster.json["network"]), cluster.seed(signer))
         server = "tcp://" + network.address(cluster, node), bytes.fromhex(cluster.public_key(node))
         with contextlib.closing(pyclient.Link(zmq.Context.instance(), identity, *server)) as link:
             status = link.ask("submit", chain=BFT, wait=2, tx=identity.tx(ops)[2])[1]

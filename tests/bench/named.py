@@ -46,6 +46,9 @@ BENCHMARKS = {
     "board": Benchmark(
         "", "time to open the dispatcher's board with 1,000 flights", ["open_board.py"]
     ),
+    "phone": Benchmark(
+        "[SECONDS [DIR...]]", "bytes of the pilot's view and the board", ["phone.py"]
+    ),
     "contract": Benchmark(
         "[LIVE [BLOCKS]]", "the contract's time for a block", ["perch-bench-contract"]
     ),
@@ -70,7 +73,7 @@ def builds(name):
     programs."""
     if name == "lab":
         return [["run/setup.sh", "browser"], ["run/lab.sh"]]
-    if name in ("board", "desk"):
+    if name in ("board", "desk", "phone"):
         return [["run/setup.sh", "browser"], ["run/verifier.sh"]]
     return []
 
