@@ -275,7 +275,8 @@ if(HAS_WEB)
 	set(to ${GEN}/web/page)
 	page_texts(${to}/monitor/ja.js ${from}/index.html ${from}/monitor/main.js)
 	page_texts(${to}/desk/ja.js ${from}/desk/index.html ${from}/desk/main.js)
-	target_link_libraries(perch_web PUBLIC Library::utf8proc Library::cJSON)
+	target_link_libraries(perch_web PUBLIC Library::utf8proc Library::cJSON
+		Library::zlib)
 	target_sources(perch_web PRIVATE ${to}/monitor/ja.js ${to}/desk/ja.js)
 	page_files(${page} ${to}/monitor/ja.js ${to}/desk/ja.js
 		${CMAKE_SOURCE_DIR}/services/web/openapi.yaml

@@ -50,6 +50,7 @@ core        header:msgpack.h            libmsgpack-dev         msgpack-devel    
 core        header:leveldb/c.h          libleveldb-dev         leveldb-devel        leveldb
 page        header:microhttpd.h         libmicrohttpd-dev      libmicrohttpd-devel  libmicrohttpd
 page        header:utf8proc.h           libutf8proc-dev        utf8proc-devel       libutf8proc
+page        header:zlib.h               zlib1g-dev             zlib-devel           zlib
 map         script:leaflet              libjs-leaflet          -                    -
 airway      header:openssl/core_names.h libssl-dev             openssl-devel        openssl
 airway      header:cjose/cjose.h        libcjose-dev           cjose-devel          -

@@ -81,6 +81,7 @@ library(LevelDB libleveldb-dev leveldb/c.h leveldb)
 
 library(libmicrohttpd libmicrohttpd-dev microhttpd.h microhttpd)
 library(utf8proc libutf8proc-dev utf8proc.h utf8proc)
+library(zlib zlib1g-dev zlib.h z)
 library(cjose libcjose-dev cjose/cjose.h cjose)
 library(SQLite libsqlite3-dev sqlite3.h sqlite3)
 library(OpenSSL3 libssl-dev openssl/core_names.h crypto)
@@ -143,7 +144,7 @@ macro(part name title)
 	endif()
 endmacro()
 
-part(WEB "the page (perch-web)" libmicrohttpd utf8proc cJSON)
+part(WEB "the page (perch-web)" libmicrohttpd utf8proc zlib cJSON)
 part(MQTT "the pad driver mqtt" libmosquitto cJSON)
 part(AIRWAY "the port service (perch-airway)" libmicrohttpd cjose SQLite
 	OpenSSL3 PERCH_MQTT)

@@ -189,8 +189,9 @@ void http_respond_owned(struct http_request *request, unsigned status,
 	*text = NULL;
 }
 
-void http_respond_constant(struct http_request *request, const char *type,
-	struct view bytes, const struct hash *hash)
+static void respond_tagged(struct http_request *request, const char *type,
+	struct view bytes, const struct hash *hash,
+	enum MHD_ResponseMemoryMode mode)
 {
 	char tag[2 * HASH_SIZE + 3] = "\"";
 	hex_encode(tag + 1, view_of(hash, sizeof(*hash)));
@@ -198,21 +199,29 @@ void http_respond_constant(struct http_request *request, const char *type,
 
 	const char *had = http_header(request, "If-None-Match");
 	bool is_same = had != NULL && strcmp(had, tag) == 0;
+	size_t copied =
+		mode == MHD_RESPMEM_MUST_COPY && !is_same ? bytes.size : 0;
+	if (!http_has_room(request, copied))
+		return;
+
 	http_set_response(request, is_same ? HTTP_NOT_MODIFIED : HTTP_OK,
-		MHD_create_response_from_buffer(is_same ? 0 : bytes.size,
-			(void *)bytes.data, MHD_RESPMEM_PERSISTENT),
-		0);
+		MHD_create_response_from_buffer(
+			is_same ? 0 : bytes.size, (void *)bytes.data, mode),
+		copied);
 
 	http_add_header(request, "Content-Type", type);
 	http_add_header(request, "Cache-Control", "no-cache");
 	http_add_header(request, "ETag", tag);
 }
 
-void http_respond_file(
-	struct http_request *request, const char *type, int fd, uint64_t size)
+void http_respond_constant(struct http_request *request, const char *type,
+	struct view bytes, const struct hash *hash)
 {
-	http_set_response(
-		request, HTTP_OK, MHD_create_response_from_fd64(size, fd), 0);
-	http_add_header(request, "Content-Type", type);
-	http_add_header(request, "Cache-Control", "no-cache");
+	respond_tagged(request, type, bytes, hash, MHD_RESPMEM_PERSISTENT);
+}
+
+void http_respond_version(struct http_request *request, const char *type,
+	struct view bytes, const struct hash *hash)
+{
+	respond_tagged(request, type, bytes, hash, MHD_RESPMEM_MUST_COPY);
 }

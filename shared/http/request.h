@@ -101,9 +101,9 @@ void http_respond_owned(struct http_request *request, unsigned status,
  * the client has the bytes with this hash. */
 void http_respond_constant(struct http_request *request, const char *type,
 	struct view bytes, const struct hash *hash);
-/* Respond with an open file, which is taken. */
-void http_respond_file(
-	struct http_request *request, const char *type, int fd, uint64_t size);
+/* The same for bytes that can change, which are copied. */
+void http_respond_version(struct http_request *request, const char *type,
+	struct view bytes, const struct hash *hash);
 /* True if there is memory for a response of this size, if need be after the
  * eviction of a client with more unread responses. Otherwise the request is
  * refused. Small responses always have room. */

@@ -67,7 +67,7 @@ dpkg-deb -f "$build"/package/perch_*.deb Recommends | grep -q libjs-leaflet ||
 	fail "it does not recommend libjs-leaflet"
 depends=$(dpkg-deb -f "$build"/package/perch_*.deb Depends)
 for library in libzmq5 libsodium23 libleveldb1d libmicrohttpd12 \
-	libutf8proc libcjson1; do
+	libutf8proc libcjson1 zlib1g; do
 	case $depends in
 	*"$library"*) ;;
 	*) fail "it does not depend on $library" ;;

@@ -109,7 +109,7 @@ def cmake_names_what_is_missing():
     for option in ("PERCH_WEB", "PERCH_ALL"):
         said = configure(f"-D{option}=ON", code=1)
         assert (
-            "libmicrohttpd-dev), utf8proc (Debian: libutf8proc-dev), "
+            "libmicrohttpd-dev), utf8proc (Debian: libutf8proc-dev), zlib (Debian: zlib1g-dev), "
             "cJSON 1.7.13 or later (Debian: libcjson-dev); or use -DPERCH_WEB=OFF" in said
         ), said
         output("cmake", "-U", option, BUILD)
@@ -130,6 +130,8 @@ def cmake_follows_the_libraries():
             ("lib/libmicrohttpd.so", ""),
             ("include/utf8proc.h", ""),
             ("lib/libutf8proc.so", ""),
+            ("include/zlib.h", ""),
+            ("lib/libz.so", ""),
             ("include/cjson/cJSON.h", "#define CJSON_VERSION_MAJOR 2\n"),
             ("lib/libcjson.so", ""),
         ):

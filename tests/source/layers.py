@@ -54,6 +54,7 @@ OUTSIDE = {
     "qrencode.h": ("services/wallet",),
     "png.h": ("services/wallet",),
     "utf8proc.h": ("services/web",),
+    "zlib.h": ("services/web",),
     "microhttpd.h": ("shared/http",),
     "time.h": ("shared/clock", "shared/config", "shared/service", "services"),
     "sys/time.h": ("shared/clock", "services/sim/run.c"),

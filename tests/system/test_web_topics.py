@@ -1,8 +1,12 @@
-"""tests/system/test_web_topics.py -- a page gets only the changes that it shows."""
+"""tests/system/test_web_topics.py -- a page gets only the changes that it shows, and
+compressed files.
+"""
 
 # test: ci needs=web
 
 import contextlib
+import gzip
+import http.client
 import json
 import time
 import urllib.request
@@ -12,7 +16,7 @@ import pytest
 from cluster import Cluster, until
 from pyclient import identity_of, now_ms, signed_bytes, unpack
 from signer import Signer
-from web_client import RAW, Web, check, get
+from web_client import RAW, Web, check
 
 HOUR = 3600000
 FLY = 3  # the role of a device
@@ -27,13 +31,17 @@ class Site:
         self.start = now_ms() + HOUR
         self.height = 0
 
+    def get(self, path):
+        return json.loads(fetch(self, "/api/v1/" + path, "")[2])
+
     def do(self, party, rule, **fields):
         """Return an operation's reservation, once perch-web has its block."""
         signer = self.signers[party]
         _, reply = signer.link.ask("submit", chain=0, wait=2, tx=signer.sign(rule, **fields))
         (op,) = unpack("receipt", reply["receipt"])["ops"]
         assert op["code"] == 0, (rule, op)
-        self.height = get(self.web, "status", after=reply)["height"]
+        self.height = reply["height"]
+        until(lambda: self.get("status")["height"] >= self.height, 20, "perch-web has the block")
         return op["reservation"]
 
     def slot(self, port, aircraft):
@@ -72,7 +80,7 @@ class Watcher:
                 yield {self.names[one["topic"]]: one["version"] for one in data["topics"]}
 
     def readiness(self):
-        return get(self.site.web, "ports?prefix=haneda")["ports"][0]["readiness"]
+        return self.site.get("ports?prefix=haneda")["ports"][0]["readiness"]
 
     @contextlib.contextmanager
     def changes(self, *names):
@@ -90,7 +98,7 @@ class Watcher:
 
 
 def upgrade(site):
-    height = get(site.web, "status")["height"] + 3
+    height = site.get("status")["height"] + 3
     return site.signers["authority"].do("op_upgrade", version=3, height=height)[0]
 
 
@@ -109,10 +117,10 @@ def bookings(site, changes):
         later = site.book("alice", "naha", "JA1")
     with changes("party"):
         until(lambda: upgrade(site) == "granted", 30, "the upgrade is planned")
-        while get(site.web, "flights/" + later.hex())["protocol"] == 2:
+        while site.get("flights/" + later.hex())["protocol"] == 2:
             site.book("bob", "naha", "JB1")
     with changes("flights", "flight"):
-        version = get(site.web, "flights/" + later.hex())["flight"]["version"]
+        version = site.get("flights/" + later.hex())["flight"]["version"]
         site.do("alice", "op_reassign", reservation=later, version=version, aircraft="JA3")
 
 
@@ -173,3 +181,26 @@ def test_an_unchanged_flight_repeats_only_its_times(site):
         elif data["as_of"]["height"] >= cancelled_in:
             break
     assert last["flight"]["state"] == "cancelled"
+
+
+def fetch(site, path, encodings, tag=""):
+    """Return the status, the headers and the body."""
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", site.web.port, 60)) as link:
+        link.request("GET", path, headers={"Accept-Encoding": encodings, "If-None-Match": tag})
+        answer = link.getresponse()
+        return answer.status, answer.headers, answer.read()
+
+
+def test_files_are_compressed(site):
+    optional = [
+        path for path in ("/verifier.wasm", "/leaflet.js") if fetch(site, path, "")[0] != 404
+    ]
+    for path in "/desk/", "/coast/world.json", "/service_worker.js", *optional:
+        _, plain, whole = fetch(site, path, "gzipped, gzip;q=0.0, br")
+        _, packed, body = fetch(site, path, "br;q=0, GZip ; q=0.5")
+        assert (plain["Content-Encoding"], packed["Content-Encoding"]) == (None, "gzip"), path
+        assert plain["Vary"] == packed["Vary"] == "Accept-Encoding", path
+        assert gzip.decompress(body) == whole, path
+        if path != "/service_worker.js":
+            assert fetch(site, path, "gzip", packed["ETag"])[0] == 304, path
+            assert fetch(site, path, "identity", packed["ETag"])[0] == 200, path

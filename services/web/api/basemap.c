@@ -11,8 +11,8 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "crypto/crypto.h"
 #include "service/log.h"
+#include "web/gzip.h"
 #include "web/request.h"
 
 #define DIGITS "0123456789"
@@ -23,17 +23,10 @@ enum { FILE_BYTES_MAX = 1 << 20 }; /* Leaflet's script has 150 kB */
 struct basemap_file {
 	char bytes[FILE_BYTES_MAX];
 	size_t size; /* 0: the file is missing */
-	struct hash hash;
 };
 
 static struct basemap_file script, styles, settings;
 static char origin[BASEMAP_TEXT_MAX + 1];
-
-static void set_size(struct basemap_file *file, size_t size)
-{
-	file->size = size;
-	file->hash = hash_bytes(view_of(file->bytes, size));
-}
 
 /* Return false after a warning. */
 static bool load(struct basemap_file *out, const char *folder, const char *name)
@@ -49,7 +42,7 @@ static bool load(struct basemap_file *out, const char *folder, const char *name)
 		size_t size = fread(out->bytes, 1, sizeof(out->bytes), file);
 
 		if (feof(file))
-			set_size(out, size);
+			out->size = size;
 		fclose(file);
 	}
 
@@ -137,7 +130,7 @@ void basemap_open(struct options *options)
 	const char *line = json_line(json);
 	CHECK(line != NULL);
 	snprintf(settings.bytes, sizeof(settings.bytes), "%s", line);
-	set_size(&settings, strlen(settings.bytes));
+	settings.size = strlen(settings.bytes);
 }
 
 struct view basemap_settings(void)
@@ -153,13 +146,15 @@ const char *basemap_origin(void)
 static void serve(struct http_request *request, const char *type,
 	const struct basemap_file *file)
 {
+	const struct served_file served = {request->route->path, type,
+		view_of(file->bytes, file->size), .is_constant = true};
+
 	if (file->size == 0)
 		web_refuse(request, HTTP_NOT_FOUND, "not_found",
 			"perch-web has not found Leaflet; install "
 			"libjs-leaflet, and restart perch-web");
 	else
-		http_respond_constant(request, type,
-			view_of(file->bytes, file->size), &file->hash);
+		gzip_respond_file(request, &served);
 }
 
 static void serve_script(struct http_request *request)

@@ -13,6 +13,7 @@
 #include "clock/clock.h"
 #include "contract/keys.h"
 #include "contract/readiness/lease_book.h"
+#include "web/gzip.h"
 #include "web/request.h"
 
 enum { ANSWER_ROWS_MAX = 500, TAKE_OFFS_MAX = 16 };
@@ -196,7 +197,11 @@ static void serve_flights(struct http_request *request)
 	json_hex(json, "next", view_of(&cursor, sizeof(cursor)));
 	json_bool(json, "more",
 		flight_index_next(web->flights, &key, &cursor, &row));
-	web_answer(request, json);
+	json_end(json);
+
+	const char *line = json_line(json);
+	CHECK(line != NULL);
+	gzip_respond(request, "application/json", view_text(line));
 }
 
 /* ---- one reservation, for its pilot ---- */

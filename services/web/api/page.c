@@ -21,6 +21,7 @@
 #include "base/check.h"
 #include "base/hex.h"
 #include "crypto/crypto.h"
+#include "web/gzip.h"
 #include "web/request.h"
 #include "basemap.h"
 
@@ -117,9 +118,9 @@ static void serve_page(struct http_request *request)
 		return;
 	}
 
-	struct view bytes = bytes_of(file);
-	struct hash hash = hash_bytes(bytes);
-	http_respond_constant(request, type_of(file->name), bytes, &hash);
+	const struct served_file served = {file->name, type_of(file->name),
+		bytes_of(file), .is_constant = true};
+	gzip_respond_file(request, &served);
 	http_add_header(request, "Content-Security-Policy", page_policy());
 	/* A site that has opened the desk must not change its view between the
 	 * reading and the click. */
@@ -134,37 +135,45 @@ static void serve_desk(struct http_request *request)
 	http_add_header(request, "Location", "desk/");
 }
 
-/* Open PREFIX/share/perch/NAME for the program PREFIX/bin/perch-web, and return
- * its descriptor, or -1. */
-static int open_shared(const char *name, uint64_t *size)
+/* Read PREFIX/share/perch/NAME for the program PREFIX/bin/perch-web. Return its
+ * bytes, which the caller frees, or NULL. It can change while the program runs.
+ */
+static char *read_shared(const char *name, size_t *size)
 {
 	char program[PATH_MAX + 1] = "", path[2 * PATH_MAX];
 	struct stat status;
 
 	if (readlink("/proc/self/exe", program, PATH_MAX) <= 0)
-		return -1;
+		return NULL;
 	*strrchr(program, '/') = '\0';
 	snprintf(path, sizeof(path), "%s/../share/perch/%s", program, name);
 
 	int file = open(path, O_RDONLY | O_CLOEXEC);
 	if (file < 0)
-		return -1;
+		return NULL;
 	if (fstat(file, &status) != 0 || !S_ISREG(status.st_mode)) {
 		close(file);
-		return -1;
+		return NULL;
 	}
 
-	*size = (uint64_t)status.st_size;
-	return file;
+	*size = (size_t)status.st_size;
+	char *bytes = malloc(*size + 1);
+	CHECK(bytes != NULL);
+	bool is_whole = read(file, bytes, *size) == status.st_size;
+	close(file);
+	if (is_whole)
+		return bytes;
+	free(bytes);
+	return NULL;
 }
 
 /* Serve a file of share/perch, or say which script builds it. */
 static void serve_shared(struct http_request *request, const char *name,
 	const char *script, const char *policy)
 {
-	uint64_t size = 0;
-	int file = open_shared(name, &size);
-	if (file < 0) {
+	size_t size = 0;
+	char *bytes = read_shared(name, &size);
+	if (bytes == NULL) {
 		web_refuse(request, HTTP_NOT_FOUND, "not_found",
 			"perch-web cannot read ../share/perch/%s beside its "
 			"program; %s builds this file, and no restart is "
@@ -173,7 +182,10 @@ static void serve_shared(struct http_request *request, const char *name,
 		return;
 	}
 
-	http_respond_file(request, type_of(name), file, size);
+	const struct served_file served = {name, type_of(name),
+		view_of(bytes, size), .is_constant = false};
+	gzip_respond_file(request, &served);
+	free(bytes);
 	http_add_header(request, "Content-Security-Policy", policy);
 }
 
@@ -241,23 +253,16 @@ static void list_page(FILE *script)
 	}
 }
 
-/* List a file of share/perch, unless it is missing. It is read each time,
- * because it can change while the program runs. */
+/* List a file of share/perch, unless it is missing. */
 static void list_shared(FILE *script, const char *path, const char *name)
 {
-	uint64_t size = 0;
-	int file = open_shared(name, &size);
-	if (file < 0)
+	size_t size = 0;
+	char *bytes = read_shared(name, &size);
+	if (bytes == NULL)
 		return;
 
-	char *bytes = malloc(size + 1);
-	CHECK(bytes != NULL);
-	ssize_t count = read(file, bytes, size);
-	/* After a failed read the hash is wrong, and no browser installs it. */
-	list_file(script, view_text(path),
-		view_of(bytes, count < 0 ? 0 : (size_t)count));
+	list_file(script, view_text(path), view_of(bytes, size));
 	free(bytes);
-	close(file);
 }
 
 static void serve_worker(struct http_request *request)
@@ -287,7 +292,7 @@ static void serve_worker(struct http_request *request)
 	fwrite(source.data, 1, source.size, script);
 	CHECK(fclose(script) == 0);
 
-	http_respond(request, HTTP_OK, type_of(WORKER), view_of(text, size));
+	gzip_respond(request, type_of(WORKER), view_of(text, size));
 	http_add_header(request, "Content-Security-Policy", page_policy());
 	free(text);
 }

@@ -20,7 +20,7 @@ enum { TOPICS_MAX = 128, TOPIC_TEXT_MAX = 80, HEARTBEAT_MS = 3000 };
 
 struct watched_topic {
 	char text[TOPIC_TEXT_MAX + 1];
-	const struct topic_kind *kind;
+	const struct watch_kind *kind;
 	union {
 		struct key key;
 		struct id id;
@@ -30,11 +30,11 @@ struct watched_topic {
 	uint64_t version; /* the one that was sent */
 };
 
-struct topic_kind {
+struct watch_kind {
 	const char *prefix;
 	size_t bytes; /* size of the key or id that follows; 0: a name follows
 		       */
-	/* It returns 0 for something that does not exist yet. */
+	/* Return 0 for something that does not exist yet. */
 	uint64_t (*version)(struct web *web, const struct watched_topic *topic);
 };
 
@@ -42,7 +42,7 @@ struct topic_reader {
 	struct web *web;
 	struct outlet outlet;
 	time_ms heartbeat_at;
-	bool was_working; /* in the last heartbeat */
+	bool was_working; /* the value in the last heartbeat */
 	bool is_due;      /* no comparison has followed that heartbeat yet */
 	size_t count;
 	struct watched_topic topics[];
@@ -97,7 +97,7 @@ static uint64_t timetable_version(
 	return state_timetable_version(state, port);
 }
 
-static const struct topic_kind kinds[] = {
+static const struct watch_kind kinds[] = {
 	{"party/", sizeof(struct key), party_version},
 	{"flights/", sizeof(struct key), flights_version},
 	{"flight/", sizeof(struct id), flight_version},
