@@ -175,15 +175,23 @@ def test_the_limit_covers_prices_that_earlier_rows_raise(cluster):
 
 
 def test_the_quota_must_cover_the_file(cluster):
+    def refuses(day, row, needed):
+        began = time.monotonic()
+        first = run(cluster, *day, party="small", code=1)
+        if "imported" in first and time.monotonic() - began > 2:
+            pytest.skip("the machine is too slow to download the state in 2 s")
+        assert mistakes(first) == [f"{row} "]
+        assert f"of {needed}; the authority" in first["mistake"][0]["text"]
+
     key = cluster.new_wallet("small")
-    cluster.wallet("authority", f"register operator --name=small --party {key} --quota=6")
+    cluster.wallet("authority", f"register operator --name=small --party {key} --quota=3")
+    day = schedule(cluster, "JA8 haneda 22:00 haneda 22:15", "JA8 haneda 22:30 haneda 22:45")
+    refuses(day, 3, 4)
+
+    cluster.wallet("authority", f"set-party --party {key} --quota=6")
     legs = "JA8 haneda 17:00 haneda 17:15", "JA8 haneda 18:30 haneda 18:45"
     day = schedule(cluster, *legs, "JA9 haneda 22:30 haneda 22:45")
-    began = time.monotonic()
-    first = run(cluster, *day, party="small", code=1)
-    if "imported" in first and time.monotonic() - began > 2:
-        pytest.skip("the machine is too slow to download the state in 2 s")
-    assert mistakes(first) == ["4 "] and "of 7; the authority" in first["mistake"][0]["text"]
+    refuses(day, 4, 7)
     cluster.wallet("authority", f"set-party --party {key} --quota=7")
     assert rows(run(cluster, *day, party="small"), "imported") == [2, 3, 4]
 
