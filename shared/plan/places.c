@@ -51,11 +51,42 @@ static void list_best(struct place_list *list, struct place_port *port)
 		list->places[list->count++] = best;
 }
 
-static bool is_advisable(const struct landing_place *place)
+static bool is_usable(const struct landing_place *place)
 {
 	return place->status == PLACE_FREE &&
-	       !readiness_grounds(place->port->readiness) &&
-	       place->port->arrival < place->end;
+	       !readiness_grounds(place->port->readiness);
+}
+
+/* True if a pad at the destination makes every go-around bad advice. That would
+ * end an emergency, or divert a flight that is too far away for a slot. */
+static bool is_worth_staying(
+	const struct place_list *list, const struct landing_place *place)
+{
+	const struct place_question *question = &list->question;
+
+	if (place->kind == PLACE_SAME_PAD && question->past.has_emergency &&
+		question->now < question->landing.end &&
+		place->now <= PLACE_TAKEN)
+		return true;
+	return place->kind <= PLACE_SAME_PORT && is_usable(place) &&
+	       list->arrival >=
+		       question->now + GO_AROUND_MS_MAX - PLACES_SLOT_MS_MIN;
+}
+
+static const struct landing_place *find_best(const struct place_list *list)
+{
+	const struct landing_place *best = NULL;
+
+	for (size_t i = 0; i < list->count; i++) {
+		const struct landing_place *place = list->places[i];
+
+		if (is_worth_staying(list, place))
+			return NULL;
+		if (is_usable(place) && place->port->arrival < place->end &&
+			(best == NULL || is_better(list, place, best)))
+			best = place;
+	}
+	return best;
 }
 
 struct landing_place *places_next(struct place_list *list)
@@ -70,17 +101,13 @@ struct landing_place *places_next(struct place_list *list)
 			list_best(list, port);
 	}
 
-	list->best = NULL;
 	for (size_t i = 0; i < list->count; i++) {
 		struct landing_place *place = list->places[i];
 
 		if (place->status == PLACE_FREE && !place->is_tried)
 			return place;
-		if (is_advisable(place) &&
-			(list->best == NULL ||
-				is_better(list, place, list->best)))
-			list->best = place;
 	}
+	list->best = find_best(list);
 	return NULL;
 }
 
@@ -111,7 +138,8 @@ static void refuse_all(struct place_list *list, unsigned code)
 {
 	const char *sentence =
 		code == REFUSAL_STATE
-			? N_("The aircraft is not known to be in the air.")
+			? N_("The aircraft is not known to be in the air. If "
+			     "it is, declare an emergency.")
 			: N_("This key may not divert the flight.");
 
 	for (size_t i = 0; i < list->port_count; i++) {
@@ -120,20 +148,41 @@ static void refuse_all(struct place_list *list, unsigned code)
 	}
 }
 
+/* The ledger can give the alternate its old window in place of the named one.
+ */
+static bool take_window(
+	struct landing_place *place, const struct perch_outcome *granted)
+{
+	time_ms start = latest_of(place->start, granted->start);
+	time_ms end = earlier_of(place->end, granted->end);
+
+	if (granted->state != PERCH_CONFIRMED ||
+		end < start + PLACES_SLOT_MS_MIN / 2 ||
+		strcmp(granted->port, place->port->name) != 0 ||
+		strcmp(granted->pad, place->pad) != 0)
+		return false;
+	place->start = start;
+	place->end = end;
+	return true;
+}
+
 bool places_take(struct place_list *list, struct landing_place *place,
 	const struct perch_outcome *outcome)
 {
-	place->is_tried = true;
 	if (outcome->code != REFUSAL_GRANTED)
 		refuse_all(list, outcome->code);
-	else if (outcome->state != PERCH_CONFIRMED ||
-		 outcome->start != place->start ||
-		 strcmp(outcome->port, place->port->name) != 0 ||
-		 strcmp(outcome->pad, place->pad) != 0)
+	else if (take_window(place, outcome))
+		place->is_tried = true;
+	else if (place->end > place->start + PLACES_SLOT_MS_MIN)
+		place->end = place->start + PLACES_SLOT_MS_MIN;
+	else if (list->question.is_by_port)
+		refuse(place, N_("A rule forbids it. In bad weather, a port "
+				 "can offer only the alternate."));
+	else
 		refuse(place,
 			N_("A rule of the port forbids it, or the landing "
 			   "has moved in the last 2 minutes."));
-	return place->status == PLACE_FREE;
+	return place->is_tried;
 }
 
 void places_set_price(

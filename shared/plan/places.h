@@ -21,6 +21,7 @@ enum {
 	PLACES_NEARBY_MAX = 5,
 	PLACES_PORTS_MAX = 3 + PLACES_NEARBY_MAX,
 	PLACES_MAX = PERCH_PADS_MAX + PLACES_PORTS_MAX - 1,
+	PLACES_SLOT_MS_MIN = 2 * 60000,
 	PLACES_LEAD_MS = 30000, /* time to choose and sign a slot */
 };
 
@@ -78,8 +79,15 @@ struct place_port {
 	size_t pad_count;
 };
 
+/* The facts that only a landing's history has. All zeros: it is unknown. */
+struct landing_past {
+	time_ms due; /* its start before any go-around or emergency */
+	bool has_emergency;
+};
+
 struct place_question {
 	struct perch_reservation landing;
+	struct landing_past past;
 	/* The flight's take-off. The port is empty if that is not known. */
 	char origin[PLAN_NAME_SIZE];
 	time_ms left;
@@ -96,6 +104,7 @@ struct place_list {
 	struct place_question question;
 	struct place_port ports[PLACES_PORTS_MAX];
 	size_t port_count;
+	time_ms arrival;      /* the estimate for the landing's port */
 	struct period period; /* for each port's PLAN_NEED_TIMETABLE */
 
 	/* The result: each pad of the landing's port, and the best pad of each
@@ -105,6 +114,8 @@ struct place_list {
 	const struct landing_place *best; /* NULL: none is good advice */
 };
 
+/* Take a landing's next change: its operation, and the start after it. */
+void places_follow(struct landing_past *past, unsigned cause, time_ms start);
 /* Set a question's flight from its halves, in any order. `other` can be NULL.
  * False: the flight has ended. */
 bool places_set_flight(struct place_question *question,
@@ -127,7 +138,8 @@ struct landing_place *places_next(struct place_list *list);
 /* Append the go-around to a free place, with its price as the limit. */
 enum perch_err places_write(struct perch_tx *tx, const struct place_list *list,
 	const struct landing_place *place);
-/* Take the outcome of that go-around. True: the place stays free. */
+/* Take the outcome of that go-around. True: it is granted. A slot that is not
+ * granted is tried once more, with the least length. */
 bool places_take(struct place_list *list, struct landing_place *place,
 	const struct perch_outcome *outcome);
 /* Take its quote. Without one, the price is unknown. */

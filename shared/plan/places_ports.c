@@ -10,7 +10,7 @@
 
 /* Speeds in m/s. A flight that seems slower than the least speed is not
  * straight, so it gets the usual speed of a multicopter. */
-enum { SPEED_LEAST = 5, SPEED_USUAL = 12 };
+enum { SPEED_LEAST = 5, SPEED_USUAL = 12, SPEED_MOST = 50 };
 
 struct flight_track {
 	const struct perch_location *locations;
@@ -48,6 +48,24 @@ static struct position between(const struct perch_location *from,
 		.longitude = remainder(from->longitude + part * east, 360)});
 }
 
+static time_ms due_of(const struct place_question *question)
+{
+	return question->past.due != 0 ? question->past.due
+				       : question->landing.start;
+}
+
+/* A slot that is too late hides a free pad, but the port renews one that is too
+ * early. So each doubt makes the estimate earlier. */
+static time_ms own_arrival(const struct place_question *question)
+{
+	const struct perch_reservation *landing = &question->landing;
+
+	if (landing->asked != 0 || strcmp(question->origin, landing->port) == 0)
+		return question->now;
+	return latest_of(
+		question->now, earlier_of(due_of(question), landing->start));
+}
+
 static void locate_aircraft(
 	struct flight_track *track, const struct place_question *question)
 {
@@ -55,7 +73,7 @@ static void locate_aircraft(
 					    track, question->origin),
 				    *to = find_location(
 					    track, question->landing.port);
-	double flight_ms = (double)(question->landing.start - question->left);
+	double flight_ms = (double)(due_of(question) - question->left);
 	double flown_ms = (double)(question->now - question->left);
 
 	track->speed = SPEED_USUAL;
@@ -70,7 +88,7 @@ static void locate_aircraft(
 	double speed = position_distance(position_of(from), track->goal) /
 		       (flight_ms / 1000);
 	if (speed >= SPEED_LEAST)
-		track->speed = speed;
+		track->speed = fmin(speed, SPEED_MOST);
 	track->aircraft =
 		between(from, to, fmax(0, fmin(flown_ms / flight_ms, 1)));
 }
@@ -108,6 +126,9 @@ static void add_port(struct place_list *list, const struct flight_track *track,
 	port->distance_m =
 		llround(position_distance(track->goal, position_of(at)));
 	port->arrival = now + llround(1000 * way_m / track->speed);
+	if (kind == PLACE_BACK)
+		port->arrival =
+			earlier_of(port->arrival, latest_of(arrival, now));
 }
 
 struct near_port {
@@ -159,9 +180,19 @@ static void add_nearest(
 
 	for (size_t i = 0; i < count; i++)
 		add_port(list, track, nearest[i].name, PLACE_NEARBY,
-			list->question.landing.start);
+			list->arrival);
 	qsort(&list->ports[first], list->port_count - first,
 		sizeof(*list->ports), by_distance);
+}
+
+void places_follow(struct landing_past *past, unsigned cause, time_ms start)
+{
+	if (cause == PERCH_OP_RESERVE || cause == PERCH_OP_AMEND ||
+		cause == PERCH_OP_LEAVE_EARLY)
+		past->due = start;
+	if (cause == PERCH_OP_DECLARE_EMERGENCY ||
+		cause == PERCH_OP_GO_AROUND || cause == PERCH_OP_REVOKE)
+		past->has_emergency = cause == PERCH_OP_DECLARE_EMERGENCY;
 }
 
 bool places_set_flight(struct place_question *question,
@@ -187,22 +218,23 @@ void places_begin(struct place_list *list,
 	const struct perch_reservation *landing = &question->landing;
 	struct flight_track track = {locations, location_count};
 	time_ms now = question->now;
-	time_ms flown_ms = earlier_of(now, landing->start) - question->left;
+	time_ms flown_ms = earlier_of(now, due_of(question)) - question->left;
 
 	memset(list, 0, sizeof(*list));
 	list->question = *question;
+	list->arrival = own_arrival(question);
 	/* The margins cover the ports' buffers. */
 	list->period = (struct period){
 		now - GO_AROUND_MS_MAX, now + 2 * GO_AROUND_MS_MAX};
 
 	locate_aircraft(&track, question);
-	add_port(list, &track, landing->port, PLACE_SAME_PORT, landing->start);
+	add_port(list, &track, landing->port, PLACE_SAME_PORT, list->arrival);
 	add_port(list, &track, landing->alternate_port, PLACE_ALTERNATE,
-		landing->start);
+		list->arrival);
 	add_port(list, &track, question->origin, PLACE_BACK, now + flown_ms);
 	if (question->only_port != NULL)
 		add_port(list, &track, question->only_port, PLACE_NEARBY,
-			landing->start);
+			list->arrival);
 	else if (track.has_aircraft)
 		add_nearest(list, &track);
 }

@@ -3,6 +3,7 @@
  * The ledger also grants a slot on a pad that is unusable, or on which an
  * aircraft is parked. No clearance would follow, so such a pad is not free.
  */
+#include "client/convert.h"
 #include "plan/facts_state.h"
 #include "plan/places.h"
 #include "po/po.h"
@@ -10,7 +11,7 @@
 enum {
 	STEP_MS = 30000, /* a list that is renewed keeps its times */
 	USUAL_MS = 5 * 60000,
-	LEAST_MS = 2 * 60000,
+	LEAST_MS = PLACES_SLOT_MS_MIN,
 	CLOCK_MS = 10000, /* the ledger's clock may be behind by so much */
 
 	/* Each risk weighs as much as such a wait. */
@@ -25,6 +26,7 @@ struct pad_search {
 	const struct place_question *question;
 	const struct plan_facts *facts;
 	const struct known_port *port;
+	time_ms arrival; /* as in place_list */
 	int pad;
 };
 
@@ -135,15 +137,23 @@ static struct pad_obstacle obstacle_on_pad(
 	const struct perch_pad *pad = &search->port->record.pads[search->pad];
 	const struct known_block *closure =
 		find_closed(search, NOTE_CLOSED, time);
+	bool is_unusable = pad->unusable_until > search->question->now;
+	bool has_aircraft = is_occupied(search, time.from);
 
+	if (closure != NULL && (is_unusable || has_aircraft))
+		return (struct pad_obstacle){PLACE_CLOSED,
+			N_("The pad is closed and blocked, even for an "
+			   "emergency."),
+			is_unusable ? pad->unusable : closure->detail,
+			closure->end};
 	if (closure != NULL)
 		return (struct pad_obstacle){PLACE_CLOSED,
 			N_("The pad is closed."), closure->detail,
 			closure->end};
-	if (pad->unusable_until > search->question->now)
+	if (is_unusable)
 		return (struct pad_obstacle){PLACE_UNUSABLE,
 			N_("The pad cannot be used."), pad->unusable};
-	if (is_occupied(search, time.from))
+	if (has_aircraft)
 		return (struct pad_obstacle){
 			PLACE_OCCUPIED, N_("An aircraft is on the pad.")};
 	if (is_taken(search, time))
@@ -205,7 +215,8 @@ static void set_remark(
 	struct landing_place *place, const char *sentence, const char *detail)
 {
 	place->remark.sentence = sentence;
-	SET_TEXT(place->remark.detail, detail != NULL ? detail : "");
+	convert_printable(place->remark.detail, sizeof(place->remark.detail),
+		view_text(detail != NULL ? detail : ""));
 }
 
 /* Return the times in which the slot must be. It ends within GO_AROUND_MS_MAX,
@@ -219,7 +230,9 @@ static struct period search_range(const struct place_question *question,
 
 	/* The aircraft has the first slot on its own pad already. */
 	if (place->kind == PLACE_SAME_PAD &&
-		landing->state == PERCH_CONFIRMED && landing->start > first)
+		landing->state == PERCH_CONFIRMED &&
+		place->port->arrival == landing->start &&
+		landing->start > first)
 		first = landing->start + LEAST_MS;
 
 	first = latest_of(first, place->port->arrival) + STEP_MS - 1;
@@ -242,9 +255,10 @@ static void find_slot(
 		obstacle_to_slot(search, slot).status != PLACE_FREE)
 		slot = (struct period){
 			slot.from + STEP_MS, slot.until + STEP_MS};
+	if (slot.until > range.until || first.status == PLACE_REFUSED)
+		set_remark(place, first.sentence, first.detail);
 	if (slot.until > range.until) {
 		place->status = first.status;
-		set_remark(place, first.sentence, first.detail);
 		return;
 	}
 
@@ -273,6 +287,18 @@ static bool is_take_off_next(const struct pad_search *search, time_ms after)
 	return false;
 }
 
+/* An aircraft can be late, and need not leave when its slot ends. */
+static bool is_landing_last(const struct pad_search *search, time_ms before)
+{
+	for (size_t i = known_seek(search->port, before); i-- > 0;) {
+		const struct known_block *last = &search->port->taken[i];
+
+		if (is_other_aircraft(search, last))
+			return last->movement != PERCH_DEPARTURE;
+	}
+	return false;
+}
+
 static void add_risk(struct landing_place *place, time_ms risk_ms,
 	const char *sentence, const char *detail)
 {
@@ -284,10 +310,8 @@ static void add_risk(struct landing_place *place, time_ms risk_ms,
 static void weigh(struct landing_place *place, const struct pad_search *search)
 {
 	const struct place_port *port = place->port;
-	time_ms planned = latest_of(
-		search->question->landing.start, search->question->now);
 
-	place->drawback_ms = latest_of(place->start - planned, 0);
+	place->drawback_ms = latest_of(place->start - search->arrival, 0);
 	if (port->kind != PLACE_SAME_PORT)
 		place->drawback_ms += place->kind == PLACE_ALTERNATE
 					      ? RISK_ALTERNATE_MS
@@ -302,6 +326,10 @@ static void weigh(struct landing_place *place, const struct pad_search *search)
 			N_("Another aircraft takes off here soon, and may be "
 			   "on "
 			   "the pad."),
+			NULL);
+	if (is_landing_last(search, place->start))
+		add_risk(place, RISK_OBSTACLE_MS,
+			N_("Another aircraft lands here first, and may stay."),
 			NULL);
 	if ((port->bad_weather >> search->pad & 1) != 0)
 		add_risk(place, RISK_WEATHER_MS,
@@ -356,7 +384,7 @@ void places_find(struct place_list *list, const struct plan_facts *facts)
 	for (size_t i = 0; i < list->port_count; i++) {
 		struct place_port *port = &list->ports[i];
 		struct pad_search search = {&list->question, facts,
-			known_find_port(facts, port->name)};
+			known_find_port(facts, port->name), list->arrival};
 
 		for (; search.port != NULL &&
 			(size_t)search.pad < search.port->record.pads_count;

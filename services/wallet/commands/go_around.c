@@ -94,6 +94,12 @@ static int find_window(struct wallet *wallet, struct perch_go_around *op,
 
 	if (!wallet->json)
 		diversion_print(wallet, &list, place);
+	if (place->price.price > 0 && wallet_text(wallet, "max-price") == NULL)
+		fputs(wallet_localize(wallet,
+			      "Without --max-price, the ledger may count this "
+			      "go-around as an emergency.\n"),
+			stderr);
+
 	*op = (struct perch_go_around){&list.question.landing.id, to->port,
 		to->pad, place->start, place->end};
 	return EXIT_GRANTED;
@@ -151,6 +157,10 @@ static int run_command(struct wallet *wallet)
 		wallet_open(wallet, NEED_NODES | NEED_KEY);
 	if (op.port != NULL)
 		quotes_sign_in_air(&quotes, &tx);
+	/* A later block would give the flight its alternate instead. */
+	if (is_from_list && op.start < perch_now() + WALLET_VALID_MS_MAX)
+		tx.valid_until =
+			earlier_of(op.start, perch_now() + PERCH_VALID_MS);
 
 	struct result result = wallet_send(wallet, &tx, &request);
 	if (result.exit_code == EXIT_GRANTED && result.tx_status != NULL)

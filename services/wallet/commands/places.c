@@ -12,10 +12,11 @@ static void print_advice(
 	char id[2 * ID_SIZE + 1], limits[96] = "";
 
 	if (best == NULL) {
-		output_line("%s", wallet_localize(wallet,
-					  "No place can be recommended. Call "
-					  "the port, or see "
-					  "`perch-wallet emergency --help`."));
+		output_line(
+			"%s", wallet_localize(wallet,
+				      "No go-around is recommended now. If the "
+				      "aircraft must land, call the port, or "
+				      "see `perch-wallet emergency --help`."));
 		return;
 	}
 

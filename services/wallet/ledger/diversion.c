@@ -37,6 +37,23 @@ static int read_flight(struct wallet *wallet, struct place_question *out,
 		wallet, wallet_localize(wallet, "this flight has ended"));
 }
 
+/* Return the block of the last closure that has changed the landing, or 0. */
+static uint64_t read_past(
+	struct wallet *wallet, struct place_question *question)
+{
+	struct history_reader history = {.reservation = &question->landing.id};
+	const struct perch_transition *change;
+	uint64_t height = 0;
+
+	while ((change = history_next(wallet, &history)) != NULL) {
+		places_follow(&question->past, change->cause,
+			change->reservation.start);
+		if (change->cause == PERCH_OP_CLOSE_PAD)
+			height = change->height;
+	}
+	return height;
+}
+
 static void choose_ports(struct fetcher *from, struct place_list *list,
 	const struct place_question *question)
 {
@@ -102,21 +119,11 @@ static void read_readiness(struct wallet *wallet, struct place_list *list)
 
 /* Only a closure's block has its reason, and only the history of a reservation
  * that it has changed leads to that block. */
-static void read_reasons(struct fetcher *from, const struct perch_id *landing)
+static void read_reasons(struct fetcher *from, uint64_t height)
 {
 	static struct block_reader reader; /* too large for the stack */
-	struct history_reader history = {.reservation = landing};
-	const struct perch_transition *change;
 	struct perch_outcome outcome;
 	struct perch_op op;
-	uint64_t height = 0;
-
-	while ((change = history_next(from->wallet, &history)) != NULL) {
-		if (change->cause == PERCH_OP_CLOSE_PAD)
-			height = change->height;
-	}
-	if (height == 0)
-		return;
 
 	const struct perch_block *block = lookup_block(from->wallet, height);
 	if (block != NULL)
@@ -130,7 +137,8 @@ static void read_reasons(struct fetcher *from, const struct perch_id *landing)
 	perch_unfollow(from->wallet->client);
 }
 
-static void read_facts(struct fetcher *from, struct place_list *list)
+static void read_facts(
+	struct fetcher *from, struct place_list *list, uint64_t closed_in)
 {
 	const struct perch_reservation *landing = &list->question.landing;
 	struct plan_need legs = {PLAN_NEED_LOG, .period = list->period};
@@ -142,7 +150,8 @@ static void read_facts(struct fetcher *from, struct place_list *list)
 	if (from->has_failed)
 		return;
 
-	read_reasons(from, &landing->id);
+	if (closed_in != 0 && list->question.only_port == NULL)
+		read_reasons(from, closed_in);
 	read_readiness(from->wallet, list);
 }
 
@@ -189,12 +198,13 @@ int diversion_list(struct wallet *wallet, struct place_list *out,
 		question.only_pad = only->pad;
 	}
 
+	uint64_t closed_in = read_past(wallet, &question);
 	fetch_open(&from, wallet, 0);
 	question.is_by_port =
 		!company_has_key(wallet, &question.landing.operator_key);
 	question.now = perch_now();
 	choose_ports(&from, out, &question);
-	read_facts(&from, out);
+	read_facts(&from, out, closed_in);
 
 	out->question.now = perch_now();
 	places_find(out, from.facts);

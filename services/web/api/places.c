@@ -4,6 +4,7 @@
  */
 #include <string.h>
 
+#include "base/check.h"
 #include "clock/clock.h"
 #include "plan/ledger.h"
 #include "web/model/closures.h"
@@ -36,8 +37,12 @@ static bool find_flight(struct http_request *request, const struct id *id,
 				&other);
 
 		if (places_set_flight(out, &named.reservation,
-			    has_other ? &other.reservation : NULL))
+			    has_other ? &other.reservation : NULL)) {
+			CHECK(flight_index_find(flights,
+				(const struct id *)&out->landing.id, &named));
+			out->past = named.past.landing;
 			return true;
+		}
 	}
 	web_refuse(request, HTTP_NOT_FOUND, "not_found",
 		"no live flight has this reservation; it may have ended");

@@ -465,6 +465,7 @@ static void take_change(struct flight_index *index,
 						     &tx->wallet, change)))
 		take_setback(past, change, tx);
 	take_unanswered(index, past, change);
+	places_follow(&past->landing, change->cause, (time_ms)record->start);
 
 	if (change->cause == OP_REASSIGN)
 		past->reassigned = block->height;

@@ -13,6 +13,7 @@
 #include <perch/types.h>
 
 #include "contract/contract.h"
+#include "plan/places.h"
 
 /* Each operator keeps its newest ended reservations: an equal part of
  * ENDED_ALL_MAX, but ENDED_OWN_MAX at most. */
@@ -64,6 +65,7 @@ struct flight_past {
 	 * aircraft's next take-off. 0: not known. */
 	time_ms own_length;
 	bool is_held; /* its last granted window has reached that take-off */
+	struct landing_past landing;
 };
 
 struct flight_row {

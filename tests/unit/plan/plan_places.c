@@ -86,6 +86,14 @@ static void make_list(enum who signer)
 	assert_true(places_set_flight(&question, find_booking(&take_off_id),
 		find_booking(&landing_id)));
 
+	for (size_t i = 0; i < archive.change_count; i++) {
+		const struct perch_transition *change = &archive.changes[i];
+
+		if (is_id(&change->reservation.id, &landing_id))
+			places_follow(&question.past, change->cause,
+				change->reservation.start);
+	}
+
 	places_read_state(&list, facts, state, &question);
 	for (size_t i = 0; i < list.port_count; i++)
 		list.ports[i].readiness =
@@ -180,11 +188,11 @@ TEST(a_slot_that_would_get_no_clearance_is_not_free)
 	open_flight(3, 0, true);
 	assert_int_equal(landed(TOWER, "kansai", "B", NULL, "JA9"), 0);
 	fly_until(3);
-	assert_int_equal(report_unusable(TOWER, "kansai", "C", "cover"), 0);
+	assert_int_equal(report_unusable(TOWER, "kansai", "C", "cover\n"), 0);
 	expect_list(ALICE,
 		"*kansai/A 12-17, kansai/B occupied, kansai/C unusable, "
 		"naha/A 13.5-18.5, haneda/A 6-11");
-	expect_remark(2, "cover");
+	expect_remark(2, "cover?");
 }
 
 TEST(a_silent_or_windy_port_is_not_the_best)
@@ -263,6 +271,71 @@ TEST(the_dry_run_finds_all_other_rules)
 		"haneda/A refused, naha/A refused");
 }
 
+TEST(an_aircraft_that_lands_first_may_stay)
+{
+	const struct perch_reservation *other[2];
+
+	open_flight(3, 0, false);
+	assert_true(book_wish((struct plan_wish){
+		"JA5", {slot_at("naha", "A", -5), slot_at("kansai", "B", 4)}}));
+	list_day(other, "JA5");
+	go_to(other[0]->start);
+	assert_true(dispatcher_move(other[0]));
+	fly_until(4);
+	make_list(ALICE);
+	assert_string_equal(list.best->pad, "C");
+	expect_remark(1, "may stay");
+
+	assert_true(dispatcher_move(other[1]));
+	go_to(LEAVES + 10 * MINUTE);
+	make_list(ALICE);
+	assert_int_equal(list.places[1]->status, PLACE_OCCUPIED);
+	assert_int_equal(close_pad(TOWER, "kansai", "B", 0, 0, "lid"), 0);
+	make_list(ALICE);
+	expect_remark(1, "even for an emergency");
+}
+
+TEST(no_go_around_is_suggested_in_an_emergency_or_far_out)
+{
+	open_flight(2, 0, false);
+	fly_until(1);
+	struct id id = write_id(&landing_id);
+	assert_int_equal(emergency(ALICE, &id, "kansai", "B"), 0);
+	expect_list(ALICE, "kansai/B 1.5-6.5, kansai/A 1.5-6.5, kansai/C "
+			   "1.5-6.5, haneda/A 2-7, naha/A 13.5-18.5");
+
+	open_flight(2, 0, false);
+	struct plan_selected landing = {landing_id};
+	assert_true(dispatcher_plan(&(struct plan_request){PLAN_AMEND,
+		.selected = &landing, .selected_count = 1, .by_ms = HOUR}));
+	dispatcher_sign(NULL);
+	fly_until(5);
+	make_list(ALICE);
+	assert_null(list.best);
+}
+
+TEST(a_postponed_slot_hides_no_earlier_one)
+{
+	open_flight(3, 0, false);
+	fly_until(11);
+	struct id id = write_id(&landing_id);
+	assert_int_equal(go_around(TOWER, &id, "kansai", "A",
+				 LEAVES + 30 * MINUTE, LEAVES + 35 * MINUTE),
+		0);
+	assert_int_equal(set_rule(TOWER, "naha", "short", "length > 3"), 0);
+	expect_list(ALICE, "*kansai/A 11.5-16.5, kansai/B 11.5-16.5, kansai/C "
+			   "11.5-16.5, haneda/A 21-26, naha/A 14.5-16.5");
+}
+
+TEST(a_port_in_bad_weather_can_offer_the_alternate)
+{
+	open_flight(3, 0, true);
+	fly_until(3);
+	assert_int_equal(set_rule(TOWER, "kansai", "wind", "wind > 10"), 0);
+	expect_list(TOWER, "kansai/A refused, kansai/B refused, kansai/C "
+			   "refused, *naha/A 13.5-15, haneda/A refused");
+}
+
 TEST(a_port_out_of_reach_is_not_the_best)
 {
 	open_flight(3, 0, false);
@@ -284,8 +357,8 @@ TEST(the_nearest_ports_are_near_the_aircraft_or_its_destination)
 		{"from", -17, 179.8}, {"behind", -17, 179.81},
 		{"e", -17, 179.99}, {"d", -17, -179.99}, {"to", -17, -179.8},
 		{"c", -17, -179.77}, {"a", -17, -179.79}, {"b", -17, -179.82}};
-	const struct place_question halfway = {
-		{.port = "to", .start = HOUR}, "from", .now = HOUR / 2};
+	const struct place_question halfway = {{.port = "to", .start = HOUR},
+		.origin = "from", .now = HOUR / 2};
 
 	places_begin(&list, &halfway, all, sizeof(all) / sizeof(*all));
 	assert_int_equal(list.port_count, 7);
