@@ -21,17 +21,17 @@ CLEARANCE_MS = 290000
 #   database           the page's connection to its IndexedDB
 #   sent               the last transaction
 #   reasons            all that the pilot's view has shown
-#   wasRed             the pilot's view has been red
+#   wasStill           the pilot's view has excluded a start
 #   greens             [time, whether the view is green] for each change of that
 #   tones, buzzes      the frequencies that have sounded; the vibrations' patterns
 FAULTS = """
 window.fault = JSON.parse(sessionStorage.fault ?? "{}");
 window.reasons = new Set();
-window.wasRed = false;
+window.wasStill = false;
 Object.assign(window, {greens: [], tones: [], buzzes: [], held: []});
 new MutationObserver(() => {
     reasons.add(document.querySelector("#verdict")?.dataset.reason);
-    wasRed ||= document.querySelector("#verdict.red") !== null;
+    wasStill ||= document.querySelector("#verdict.still") !== null;
     const isGreen = document.querySelector("#verdict.cleared") !== null;
     if (isGreen !== greens.at(-1)?.[1])
         greens.push([Date.now(), isGreen]);

@@ -241,7 +241,7 @@ def a_colleague_takes_over(phone, landing):
     phone.shows("cleared", "Cleared to land")
     phone.press("[name=emergency]")
     phone.press("dialog .sign")
-    phone.sees("#done", "The emergency is on the ledger")
+    phone.sees("#done", "The emergency is recorded")
 
 
 def an_ended_device_says_so(cluster, phone, key):

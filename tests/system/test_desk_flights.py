@@ -44,7 +44,8 @@ for (let y = 0; y < document.body.scrollHeight; y += 20) {
     for (const element of document.querySelectorAll(arguments[0])) {
         const {top, bottom, left, right} = element.getBoundingClientRect();
         if (top < over.bottom && over.top < bottom &&
-            left < over.right && over.left < right)
+            left < over.right && over.left < right && document.elementFromPoint(
+                Math.max(left, over.left) + 8, Math.max(top, over.top) + 1)?.closest("#notices"))
             found.add(element.classList.value);
     }
 }
@@ -56,7 +57,9 @@ scrollTo(0, 0);
 return [...document.querySelectorAll("#view-pilot :is(#verdict, .qr, b, button, a)")]
     .filter((element) => {
         const {bottom, right} = element.getBoundingClientRect();
-        return bottom > innerHeight || right > innerWidth;
+        const bar = document.querySelector("div.urgent");
+        return bottom > innerHeight - (bar.contains(element) ? 0 : bar.clientHeight) ||
+            right > innerWidth;
     }).map((element) => element.textContent || "code");
 """
 # Return the age that the page gives each answer, after a fast trip and a slow one.
@@ -87,7 +90,7 @@ const all = JSON.parse(localStorage.requests), request = all[arguments[0]];
 (request.renewal ?? request).sent.wall -= 21000;
 localStorage.requests = JSON.stringify(all);
 """
-GREEN, AMBER, RED, SETBACK = [660, 990], [1400] * 4, [440], [990, 740, 520]  # Hz
+GREEN, AMBER, CALM, SETBACK = [660, 990], [1400] * 4, [440], [990, 740, 520]  # Hz
 
 
 def book(cluster, start, arrive, aircraft, pad="A"):
@@ -361,7 +364,7 @@ def a_reload_keeps_the_request(tab, first):
     tab.choose(first)
     tab.press(".flight .fly")
     tab.shows("unasked", "Not cleared")
-    sounds(tab, RED)
+    sounds(tab, CALM)
     tab.looks("pilot-unasked")
     fits_a_phone(tab, "unasked")
     tab.fault(lost="answer", steady=-7200000)
@@ -655,7 +658,7 @@ def an_emergency_needs_no_right_clock(tab, first, landing):
     until(lambda: not tab.read("dialog[open]"), 10, "Enter twice signs nothing")
     tab.tab_to("[name=emergency]")
     tab.tab_to("dialog .sign")
-    tab.sees("#done", "The emergency is on the ledger. You have kansai, pad A")
+    tab.sees("#done", "The emergency is recorded. You have kansai, pad A")
     tab.row(landing, state="contingent")
     tab.fault()
     tab.shows("state", "Follow the port's orders")
@@ -787,7 +790,7 @@ def a_go_around_ends_the_clearance_at_once(tab):
     tab.sees("dialog", "Call the port now")
     tab.row(slot, state="cleared")
     tab.fault()
-    tab.sees("#done", "Go around.")
+    tab.sees("#done", "New slot: haneda, pad A")
     assert tab.row(slot, airborne=True)["change"]["cause"] == "go_around", slot
     return slot
 
@@ -800,7 +803,7 @@ def an_emergency_is_valid_after_a_sleep(cluster, tab, slot):
         tab.fault(steady=-600000, full=True)
         tab.press("[name=emergency]")
         tab.press("dialog .sign")
-    tab.sees("#done", "The emergency is on the ledger. You have haneda, pad A")
+    tab.sees("#done", "The emergency is recorded. You have haneda, pad A")
     tab.row(slot, state="contingent")
     tab.reload_without_fault()
 

@@ -89,7 +89,7 @@ def a_reload_asks_for_no_file(relay, desk):
 
 
 def both_open_without_a_network(relay, desk):
-    desk.sees("#verdict.red", "Not cleared", 60)
+    desk.sees("#verdict.still", "Not cleared", 60)
     site = relay.desk.split("desk/")[0]
     relay.lost = {"*"}
     desk.open(site + "check")
@@ -109,7 +109,7 @@ def both_open_without_a_network(relay, desk):
     desk.sees("#verdict.amber", "No answer from the server")
     desk.has(BUTTONS)
     relay.lost = set()
-    desk.sees("#verdict.red", "Not cleared", 60)
+    desk.sees("#verdict.still", "Not cleared", 60)
 
 
 def is_installable(desk):

@@ -20,7 +20,7 @@ from pyclient import now_ms
 from signer import Signer
 
 AMBER = "The aircraft may start. Stay clear"
-RED = "The port will not start the aircraft"
+STILL = "The port will not start the aircraft"
 VALID_UNTIL = """
 import("/desk/wire.js").then(({openTx}) => arguments[0](openTx(sent).validUntil));
 """
@@ -70,30 +70,30 @@ def shot(tab, name):
 
 
 @contextlib.contextmanager
-def never_red(tab):
+def never_still(tab):
     tab.sees("#verdict.amber", AMBER)
-    tab.run("wasRed = false")
+    tab.run("wasStill = false")
     yield
     tab.has("#verdict.amber")
-    assert not tab.run("return wasRed"), "the page was red"
+    assert not tab.run("return wasStill"), "the page has excluded a start"
 
 
 def version_1_cancels_or_declares(tab):
     for button in "emergency", "stop":
         first, _ = flight(tab, "JA01", "haneda/A", "naha/A", start=300)
-        tab.sees("#verdict.red", RED)
+        tab.sees("#verdict.still", STILL)
         tab.ask(first)
         tab.sees("#verdict.amber", AMBER)
         confirm(tab, button)
         tab.sees("#done", "The flight is cancelled")
         tab.row(first, state="cancelled")
-        tab.sees("#verdict.red", RED)
+        tab.sees("#verdict.still", STILL)
 
     # An emergency turns a single take-off into a landing, without its flag.
     slot = tab.signers["alice"].reserve("kansai", "A", 2, 600, "JA02", 1).hex()
     tab.go("pilot?reservation=" + slot)
     row = tab.ask(slot)
-    with never_red(tab):
+    with never_still(tab):
         tab.clear(row)
         confirm(tab, "stop")
         tab.row(slot, state="contingent", unreported=False)
@@ -116,7 +116,7 @@ def the_ledger_is_upgraded(tab):
 def a_colleagues_request_is_seen_and_stopped(tab, port, first):
     tab.do("alice", "op_request_clearance", first, nonce=1)
     tab.shows("other_asked", AMBER)
-    with never_red(tab):
+    with never_still(tab):
         tab.reload()
         tab.shows("other_asked")
     port.front().sees("#port-requests .request", "asked to take off")
@@ -126,8 +126,8 @@ def a_colleagues_request_is_seen_and_stopped(tab, port, first):
     shot(tab, "list-asked")
     tab.go("pilot?reservation=" + first)
     confirm(tab, "emergency")
-    tab.sees("#done", "The abort is on the ledger. No emergency")
-    tab.shows("aborted", RED)
+    tab.sees("#done", "The abort is recorded. No emergency")
+    tab.shows("aborted", STILL)
     shot(tab, "aborted")
     tab.row(first, state="confirmed", asked=0)
 
@@ -139,7 +139,7 @@ def an_abort_overtakes_a_lost_request(tab, first):
     tab.has("#request .sign[aria-disabled=true]")
     tab.fault(wall=4000, lost="request")
     tab.press("#request .sign")
-    with never_red(tab):
+    with never_still(tab):
         tab.has("#outbox [data-state=waiting]")
         assert tab.driver.execute_async_script(VALID_UNTIL) <= now_ms() + 10000, (
             "the request expires within 10 s"
@@ -149,8 +149,8 @@ def an_abort_overtakes_a_lost_request(tab, first):
     tab.sees("#done", "Call the port now")
     shot(tab, "unsent")
     tab.fault()
-    tab.sees("#done", "The abort is on the ledger")
-    tab.shows("aborted", RED)
+    tab.sees("#done", "The abort is recorded")
+    tab.shows("aborted", STILL)
     assert tab.signers["alice"].request(bytes.fromhex(first), nonce) == "nonce", (
         "the late request is refused"
     )
@@ -170,7 +170,7 @@ def an_abort_overtakes_a_lost_request(tab, first):
 
 def an_aborted_clearance_is_amber_until_stayed(tab, first, landing):
     row = tab.ask(first)
-    with never_red(tab):
+    with never_still(tab):
         tab.clear(row)
         tab.shows("cleared")
         tab.press("[name=abort]")
@@ -178,9 +178,9 @@ def an_aborted_clearance_is_amber_until_stayed(tab, first, landing):
         shot(tab, "withdrawn")
         tab.row(landing, airborne=True)
     report(tab, "op_stayed", first)
-    tab.shows("stayed", RED)
+    tab.shows("stayed", STILL)
     assert tab.run("dispatchEvent(new Event('offline'));return verdict.matches('.amber')"), (
-        "no connection, no red"
+        "no connection excludes no start"
     )
 
 
@@ -212,7 +212,10 @@ def a_delivery_is_early_twice(tab, first, landing):
     tab.row(back, state="confirmed")
     report(tab, "op_departed", back)
     tab.sees("#done", "too late: the aircraft has taken off")
-    confirm(tab, "end")
+    tab.press("[name=more]")
+    tab.press("[name=end]")
+    tab.has("dialog .sign[aria-disabled=true]")
+    confirm(tab, "on-ground")
     tab.sees("#done", "The flight has ended")
     tab.row(home, state="cancelled")
 
@@ -267,7 +270,7 @@ def a_terminated_take_off_stays_amber(tab):
         return glob.glob(f"{cluster.dir}/**/*.snapshot", recursive=True)
 
     # The new server starts from a state that has no trace of the take-off.
-    with never_red(tab):
+    with never_still(tab):
         cluster.script("stop", "web")
         cluster.set_conf(node, "keep-blocks = 20")
         cluster.script("restart", node)

@@ -91,7 +91,7 @@ def land(alice):
     alice.press("#request .sign")
     alice.sees("#verdict", "Cleared to land", MOVEMENT_S)
     yield screenshot(alice.driver)
-    alice.sees("#verdict", "The aircraft has landed", 70)
+    alice.sees("#verdict", "has landed", 70)
     yield screenshot(alice.driver)
 
 

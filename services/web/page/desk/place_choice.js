@@ -4,10 +4,8 @@
 /**
  * A row of /api/v1/places. Its status is "unknown" once the server no longer
  * confirms it.
- * @typedef {{kind: string, port: string, pad: string, status: string, now?: string, distance_m?:
- *   number, readiness?: string, text?: string, is_best?: boolean, start?: number,
- *   end?: number, price?: number, hourly?: number, currency?: string, wasClosed?:
- *   boolean}} Place
+ * @typedef {Partial<Omit<import("#openapi").Place, "status">> & {status: string,
+ *   wasClosed?: boolean}} Place
  */
 
 /**
@@ -62,7 +60,8 @@ export const atPresent = (place) => ({
 
 /**
  * Return the rows after an answer. No row moves, because a finger may be on its way
- * to it: a place that the answer lacks stays, and a new place comes last.
+ * to it: a place that the answer lacks stays, and new places come last. Among those,
+ * the suggestion is first, because a phone shows only a few rows.
  * @param {Place[]} shown
  * @param {Place[]} answer
  * @returns {Place[]}
@@ -72,7 +71,9 @@ export const keepOrder = (shown, answer) =>
     ...shown.map(
       (old) => answer.find((one) => isSamePad(one, old)) ?? unconfirmed(old),
     ),
-    ...answer.filter((one) => !shown.some((old) => isSamePad(one, old))),
+    ...answer
+      .filter((one) => !shown.some((old) => isSamePad(one, old)))
+      .sort((a, b) => Number(b.is_best) - Number(a.is_best)),
   ].slice(0, PLACES_MAX);
 
 /**

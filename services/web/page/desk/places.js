@@ -3,7 +3,7 @@
 // Pilot, dispatcher and port owner share this list. It is the server's word, so it
 // only helps to choose: the button works without it, and the outcome comes from the
 // receipt. place_choice.js makes the decisions.
-import {ask, queryText} from "../common/api.js";
+import {get} from "../common/api.js";
 import {classes, el} from "../common/dom.js";
 import {isolated, portName} from "../common/names.js";
 import {N_, number, say, sayWord, settings} from "../common/words.js";
@@ -53,7 +53,7 @@ import {
  * @property {number} [askedAt] the time of the request for `places`
  * @property {boolean} [hasFailed] the last request got no list
  * @property {Place} [chosen] as it was at the tap
- * @property {boolean} [insists]
+ * @property {{port: string, pad: string}} [insisted] the closed pad that was ticked
  */
 
 const DRAW_MS = 1000;
@@ -260,14 +260,11 @@ async function load(desk, showing, {reservation}, isEmergency) {
   const askedAt = Date.now();
   showing.dueAt = Infinity;
   try {
-    const {places} = await ask(
-      "places?" +
-        queryText({
-          reservation,
-          wallet: desk.party.key.hex,
-          lang: settings.language,
-        }),
-    );
+    const {places} = await get("places", {
+      reservation,
+      wallet: desk.party.key.hex,
+      lang: settings.language,
+    });
     for (const place of places) checkPlace(place, reservation);
     showing.places = keepOrder(
       showing.places,
@@ -299,13 +296,13 @@ const insistShape = (showing, {port, pad}, redraw) => [
   ),
   el(
     "label",
-    {key: `${showing.subject} ${port} ${pad} ${Boolean(showing.chosen)}`},
+    {key: `${port}/${pad}`},
     el("input", {
       type: "checkbox",
       name: "insist",
-      checked: Boolean(showing.insists),
+      checked: isSamePad({port, pad}, showing.insisted),
       onchange({target}) {
-        showing.insists = target.checked;
+        showing.insisted = target.checked ? {port, pad} : null;
         redraw();
       },
     }),
@@ -347,8 +344,8 @@ export function createPlaces(desk, redraw) {
    * @param {PlacesOptions} options
    */
   function refresh(landing, {isEmergency}) {
-    const {reservation, port, pad} = landing;
-    const subject = [reservation, port, pad, isEmergency].join();
+    // The choice stays if the port moves the landing meanwhile.
+    const subject = [landing.reservation, isEmergency].join();
     if (showing?.subject !== subject) showing = {subject, places: [], dueAt: 0};
     if (!document.hidden && performance.now() >= showing.dueAt)
       load(desk, showing, landing, isEmergency).then(redraw);
@@ -364,10 +361,7 @@ export function createPlaces(desk, redraw) {
     const rows = places.map((place) => {
       const isChosen = isSamePad(place, showing.chosen);
       const onclick = () => {
-        Object.assign(showing, {
-          chosen: place,
-          insists: showing.insists && isChosen,
-        });
+        showing.chosen = place;
         redraw();
       };
       return rowShape(place, {isChosen, isEmergency, onclick});
@@ -389,7 +383,15 @@ export function createPlaces(desk, redraw) {
    */
   function troubleShape({landing, chosen, listed, isClosed}, options) {
     const target = chosen ?? landing;
+    const isFull =
+      !options.isEmergency &&
+      !chosen &&
+      listed &&
+      placesOf(showing).every(({status}) => status !== "free") &&
+      listed.status !== "unknown";
     const content =
+      (isFull &&
+        say("No place is free. Call the port, or declare an emergency.")) ||
       (isSamePad(target, landing) && options.warning) ||
       (options.isEmergency && isClosed
         ? insistShape(showing, target, redraw)
@@ -441,13 +443,14 @@ export function createPlaces(desk, redraw) {
   function shape(landing, options = {}) {
     refresh(landing, options);
     const places = placesOf(showing);
-    const {chosen, insists, hasFailed, askedAt} = showing;
+    const {chosen, insisted, hasFailed, askedAt} = showing;
     const target = chosen ?? landing;
     const listed = places.find((place) => isSamePad(place, target));
     const isClosed =
       listed?.status === "closed" ||
       listed?.wasClosed ||
       (options.isClosed && isSamePad(target, landing));
+    const insists = isSamePad(target, insisted);
     const choice = {landing, chosen, listed, isClosed, insists};
     const isWaiting =
       options.mustChoose &&

@@ -11,7 +11,7 @@ const SIGNALS = {
     [990, 300],
   ],
   amber: Array(4).fill([1400, 90]),
-  red: [[440, 700]],
+  calm: [[440, 700]],
   setback: [
     [990, 350],
     [740, 350],
@@ -71,7 +71,7 @@ export function signal(name) {
 /**
  * Return a function that takes each drawn verdict, and signals a change of its
  * colour. The end of green and the begin of amber sound at once, so the last signal
- * never says more than the page. A green or red that only returns must first hold
+ * never says more than the page. Another colour that only returns must first hold
  * for a while, so a link that comes and goes makes no storm.
  * @param {(name: Signal) => void} [give]
  * @returns {(colour: Signal, subject: string, now: number) => void} subject: it

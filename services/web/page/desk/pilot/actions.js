@@ -1,33 +1,22 @@
 // The transactions of the pilot's view: their operations, words and outcomes.
-import {N_, say, sayWord} from "../common/words.js";
-import {nextNonce} from "./clearance.js";
-import {legText, shortId} from "./flight_change.js";
-import {isLive, outcomesOf} from "./flight_list.js";
-import {clockOf, MINUTE} from "./local.js";
-import "./places.js";
-import {addSentences, outcomeText} from "./signing.js";
-import {canTakeOff} from "./start.js";
-import {hex, operation, states, unhex} from "./wire.js";
-/** @import {FlightList, OpOutcome, Row} from "./flight_list.js" */
-/** @import {Desk} from "./main.js" */
-/** @import {Entry} from "./outbox.js" */
-/** @import {PossibleStart} from "./start.js" */
-/** @import {EncodedOp} from "./wire.js" */
-
-/**
- * Before the server's first answer, the lists can be empty.
- * @typedef {object} Situation
- * @property {string} id the followed reservation
- * @property {Row[]} legs the rows of its flight
- * @property {PossibleStart[]} starts
- * @property {boolean} mayStart the verdict is amber
- * @property {number} protocol the ledger's protocol version
- * @property {number} now the ledger's time
- */
+import {portName} from "../../common/names.js";
+import {N_, say, sayWord} from "../../common/words.js";
+import {nextNonce} from "../clearance.js";
+import {legText, shortId} from "../flight_change.js";
+import {isLive, outcomesOf} from "../flight_list.js";
+import {clockOf} from "../local.js";
+import {placeOutcome} from "../places.js";
+import {addSentences, outcomeText} from "../signing.js";
+import {canTakeOff} from "../start.js";
+import {hex, operation, unhex} from "../wire.js";
+/** @import {FlightList, OpOutcome, Row} from "../flight_list.js" */
+/** @import {Desk} from "../main.js" */
+/** @import {Entry} from "../outbox.js" */
+/** @import {EncodedOp} from "../wire.js" */
+/** @import {Situation} from "./phase.js" */
 
 /** @typedef {Partial<Row> & {reservation: string, nonce: number}} TakeOff */
 
-const AROUND = {after: MINUTE / 2, length: 5 * MINUTE}; // the window of a go-around
 const STOPS_MAX = 32; // in one transaction
 
 /** @param {TakeOff} row */
@@ -65,8 +54,11 @@ const naming =
   ({reservation}) =>
     operation(name, {reservation: unhex(reservation)});
 
-/** @param {Situation} situation */
-const abortOps = (situation) =>
+/**
+ * @param {Situation} situation
+ * @returns {EncodedOp[]}
+ */
+export const abortOps = (situation) =>
   takeOffsOf(situation).map((one) =>
     operation("abort_take_off", {
       reservation: unhex(one.reservation),
@@ -89,51 +81,40 @@ export const cancellable = ({legs, starts, mayStart}) =>
       );
 
 /**
- * Return the operations of an action. The ledger executes each by itself, so a
- * stop works whichever state the take-off has reached when the transaction
- * arrives.
- * @param {string} name
+ * The ledger executes each operation by itself, so a stop works whichever state the
+ * take-off has reached when the transaction arrives.
  * @param {Situation} situation
- * @param {{port: string, pad: string} | null} [place] the pad that an emergency names
  * @returns {EncodedOp[]}
  */
-export function actionOps(name, situation, place) {
-  const {id, legs, protocol, now} = situation;
-  const landing = legs.findLast(isLive),
-    reservation = unhex(landing?.reservation ?? id);
+export const stopOps = (situation) =>
+  cancellable(situation).flatMap((one) => [
+    naming("cancel")(one),
+    naming("declare_emergency")(one),
+  ]);
 
-  if (name === "abort") return abortOps(situation);
-  if (name === "stop") {
-    return cancellable(situation).flatMap((one) => [
-      naming("cancel")(one),
-      naming("declare_emergency")(one),
-    ]);
-  }
-  if (name === "emergency") {
-    // A slot for any movement may be where this aircraft wants to land.
-    const stops =
-      protocol > 1
-        ? abortOps(situation)
-        : cancellable(situation)
-            .filter((one) => one.movement === "departure" && !landing?.airborne)
-            .map(naming("cancel"));
-    return [operation("declare_emergency", {reservation, ...place}), ...stops];
-  }
-  if (name === "end") return [operation("end_flight", {reservation})];
-
-  const start = Math.ceil((now + AROUND.after) / AROUND.after) * AROUND.after;
-  return [
-    operation("go_around", {
-      reservation,
-      ...(landing && {
-        port: landing.port,
-        pad: landing.pad,
-        start,
-        end: start + AROUND.length,
-      }),
-    }),
-  ];
+/**
+ * Return the operations with which an emergency stops take-offs. A slot for any
+ * movement may be where this aircraft wants to land.
+ * @param {Situation} situation
+ * @returns {EncodedOp[]}
+ */
+export function emergencyStops(situation) {
+  if (situation.protocol > 1) return abortOps(situation);
+  if (situation.legs.findLast(isLive)?.airborne) return [];
+  return cancellable(situation)
+    .filter((one) => one.movement === "departure")
+    .map(naming("cancel"));
 }
+
+/**
+ * @param {Situation} situation
+ * @returns {EncodedOp[]}
+ */
+export const endOps = ({id, legs}) => [
+  operation("end_flight", {
+    reservation: unhex(legs.findLast(isLive)?.reservation ?? id),
+  }),
+];
 
 // ---- words ----
 
@@ -205,30 +186,33 @@ export const grantsOf = (entry) =>
   entry.receipt ? outcomesOf(entry).filter(({code}) => code === "granted") : [];
 
 const DONE = {
-  abort_take_off: N_("The abort is on the ledger."),
+  abort_take_off: N_("The abort is recorded."),
   cancel: N_("The flight is cancelled."),
   end_flight: N_("The flight has ended, and its landing slot is free."),
-  emergency: N_("The emergency is on the ledger. You have {0}, pad {1}: {2}."),
-  around: N_(
-    "Go around. Your new slot is {0}, pad {1}: {2}. Ask to land again.",
-  ),
-  no_window: N_(
-    "Go around. No slot is free at {0}. Ask to land again when the port has given you one, or declare an emergency.",
+  declare_emergency: N_(
+    "The emergency is recorded. You have {0}, pad {1}: {2}.",
   ),
 };
 
+/**
+ * True if an operation gives a landing its place.
+ * @param {{name: string}} op
+ * @returns {boolean}
+ */
+export const isPlacing = ({name}) =>
+  name === "go_around" || name === "declare_emergency";
+
 /** @param {OpOutcome} outcome */
 function grantText({name, details}) {
-  if (name !== "declare_emergency" && name !== "go_around")
-    return sayWord(DONE, name);
-  const {port, pad, start, end, state} = details;
-  const word =
-    name === "declare_emergency"
-      ? "emergency"
-      : states[state] === "contingent"
-        ? "no_window"
-        : "around";
-  return sayWord(DONE, word, port, pad, clockOf(port).span(start, end));
+  if (name !== "declare_emergency") return sayWord(DONE, name);
+  const {port, pad, start, end} = details;
+  return sayWord(
+    DONE,
+    name,
+    portName(port),
+    pad,
+    clockOf(port).span(start, end),
+  );
 }
 
 /**
@@ -240,6 +224,7 @@ function grantText({name, details}) {
 export function actionText(desk, entry) {
   const [{name}] = entry.ops,
     code = entry.receipt?.ops[0]?.code;
+  if (name === "go_around") return placeOutcome(desk, entry).text;
   const texts = new Set(grantsOf(entry).map(grantText));
 
   if (texts.size === 0) {

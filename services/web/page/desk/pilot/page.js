@@ -1,0 +1,193 @@
+// The layout of the pilot's view: one flight, or the choice of a flight.
+import {classes, el} from "../../common/dom.js";
+import {portName} from "../../common/names.js";
+import {say} from "../../common/words.js";
+import {isGivenUp} from "../airborne.js";
+import {movementText} from "../flight_change.js";
+import {isLive, pilotAddress} from "../flight_list.js";
+import {isOnPad} from "../legs.js";
+import {clockOf} from "../local.js";
+import {isUnready, readinessText} from "../readiness.js";
+import {routeOf} from "../setbacks.js";
+import {isMuted} from "../signals.js";
+import {codeShape} from "./code.js";
+import {headShape} from "./head.js";
+import {stepsShape} from "./steps.js";
+import {
+  callsShape,
+  confirm,
+  dialogShape,
+  doneShape,
+  urgentShape,
+} from "./urgent.js";
+/** @import {Child} from "../../common/dom.js" */
+/** @import {Flight, FlightList, Row} from "../flight_list.js" */
+/** @import {Scene} from "../pilot.js" */
+
+const CHOICES_MAX = 20;
+
+/**
+ * Return the half of a flight that the pilot needs next.
+ * @param {Flight} flight
+ * @returns {Row}
+ */
+export const nextLeg = ({legs}) =>
+  legs.find(
+    (leg) => isLive(leg) && (leg.state !== "contingent" || leg === legs.at(-1)),
+  ) ?? legs.at(-1);
+
+/**
+ * @param {Scene} scene
+ * @param {Row} leg
+ */
+const legShape = ({visit, draw, situation}, leg) =>
+  el(
+    "button",
+    {
+      key: leg.reservation,
+      name: leg.movement,
+      "aria-pressed": leg.reservation === situation.id,
+      onclick() {
+        visit.chosen = leg.reservation;
+        draw();
+      },
+    },
+    el(
+      "small",
+      {class: "cut"},
+      movementText(leg.movement),
+      " ",
+      !isGivenUp(leg) &&
+        [leg.start, leg.end]
+          .map((ms) => clockOf(leg.port).time(ms).slice(0, 5))
+          .join("–"),
+    ),
+    el("b", {}, el("span", {class: "cut"}, portName(leg.port)), "/", leg.pad),
+  );
+
+/** @param {Scene} scene */
+const topShape = (scene) =>
+  el(
+    "div",
+    {class: "top"},
+    el(
+      "div",
+      {class: "halves"},
+      scene.situation.legs.map((leg) => legShape(scene, leg)),
+    ),
+    el(
+      "button",
+      {
+        name: "more",
+        "aria-label": say("Other actions"),
+        title: say("Other actions"),
+        disabled: scene.phase.more.length === 0,
+        onclick: () => confirm(scene, "more"),
+      },
+      "⋯",
+    ),
+    // Any tap turns the sound on, so this button needs no action.
+    isMuted() && el("button", {key: "sound", id: "sound"}, say("Sound on")),
+  );
+
+/**
+ * Warn of the destination, unless the verdict does that. The warning comes after
+ * the buttons, so it cannot move one under a finger.
+ * @param {Scene} scene
+ */
+function destinationShape({followed, situation: {verdict, row}}) {
+  const {port, readiness = "ready"} = followed.destination() ?? {};
+  const matters = isUnready(readiness)
+    ? !(verdict.readiness && verdict.port === port) &&
+      !isOnPad(row) &&
+      !isGivenUp(row)
+    : readiness === "unknown" && row.state === "confirmed" && !row.airborne;
+  return (
+    matters &&
+    el(
+      "p",
+      {
+        key: "destination",
+        id: "destination",
+        class: classes("message", isUnready(readiness) ? "bad" : "warn"),
+        role: "status",
+      },
+      readinessText(port, readiness),
+    )
+  );
+}
+
+/**
+ * @param {Scene} scene
+ * @returns {Child}
+ */
+export function flightShape(scene) {
+  const code = scene.followed.code(scene.situation.verdict);
+  return [
+    el(
+      "div",
+      {key: "flight", class: "columns"},
+      el(
+        "div",
+        {class: "stack controls"},
+        topShape(scene),
+        headShape(scene),
+        urgentShape(scene),
+        doneShape(scene),
+      ),
+      code ? codeShape(scene, code) : stepsShape(scene),
+    ),
+    callsShape(scene),
+    destinationShape(scene),
+    dialogShape(scene),
+  ];
+}
+
+/** @param {Flight} flight */
+const hasEnded = ({legs}) => Boolean(isGivenUp(legs.at(-1)));
+
+/** @param {Flight} flight */
+function choiceShape(flight) {
+  const {movement, port, start, end, aircraft} = nextLeg(flight);
+  return el(
+    "li",
+    {key: flight.id},
+    el(
+      "a",
+      {class: "button", href: pilotAddress(flight)},
+      el("b", {}, routeOf(flight.legs), " ", aircraft),
+      el(
+        "span",
+        {},
+        hasEnded(flight)
+          ? say("Flight ended")
+          : [movementText(movement), " ", clockOf(port).span(start, end)],
+      ),
+    ),
+  );
+}
+
+/**
+ * A flight that was ended still takes an emergency, so it is listed last.
+ * @param {FlightList} list
+ * @returns {Child}
+ */
+export function choicesShape(list) {
+  const flights = (list.flights ?? [])
+    .filter(({legs}) => legs.some(isLive))
+    .slice(0, CHOICES_MAX)
+    .sort((a, b) => Number(hasEnded(a)) - Number(hasEnded(b)));
+  flights.forEach(({legs}) => list.needClocks(legs));
+  return el(
+    "section",
+    {key: "choices", class: "stack"},
+    el("h2", {}, say("Which flight do you fly?")),
+    flights.length === 0
+      ? el(
+          "p",
+          {class: "empty"},
+          list.flights ? say("You have no flight.") : say("Loading…"),
+        )
+      : el("ul", {class: "choices stack"}, flights.map(choiceShape)),
+  );
+}

@@ -1,0 +1,324 @@
+// Decide what the pilot's view shows: a pure function of the verdict and the rows.
+//
+// It adds no permission. Green is the verdict "cleared" of clearance.js, and only
+// start.js can exclude a start. head.js has the text for each word of the result.
+import {isGivenUp} from "../airborne.js";
+import {isLive} from "../flight_list.js";
+import {isOnPad} from "../legs.js";
+import {canTakeOff} from "../start.js";
+import {cancellable, takeOffsOf} from "./actions.js";
+/** @import {Verdict} from "../clearance.js" */
+/** @import {Row} from "../flight_list.js" */
+/** @import {PossibleStart} from "../start.js" */
+
+/**
+ * Before the server's first answer, there are no rows.
+ * @typedef {object} Situation
+ * @property {string} id the followed reservation
+ * @property {Row} [row] its row
+ * @property {Row[]} legs the rows of its flight
+ * @property {Verdict} verdict
+ * @property {PossibleStart[]} starts
+ * @property {boolean} mayStart a start is not excluded
+ * @property {number} protocol the ledger's protocol version
+ * @property {number} now the ledger's time
+ * @property {Verdict} [trouble] why the last live leg's pad cannot be used
+ * @property {boolean} [isMoved] the pilot has not yet accepted the landing's place
+ * @property {boolean} [hasNext] the aircraft has a later leg
+ */
+
+/**
+ * @typedef {object} Phase
+ * @property {keyof typeof COLOURS} phase
+ * @property {string} colour
+ * @property {string} head
+ * @property {string} where the aircraft is
+ * @property {boolean} isUnsure the rows may be old
+ * @property {string} step the next one
+ * @property {"may" | "may_on_ground" | "no" | null} start the line about a start
+ * @property {string[]} buttons the actions on the screen
+ * @property {string[]} more the actions in the menu
+ */
+
+const COLOURS = {
+  unknown: "amber",
+  unbooked: "grey",
+  ready: "grey",
+  slot: "grey",
+  waiting: "amber",
+  cleared: "green",
+  unreported: "amber",
+  flying: "blue",
+  holding: "blue",
+  withdrawn: "red",
+  no_pad: "red",
+  moved: "red",
+  emergency: "red",
+  irregular: "amber",
+  landed: "grey",
+  overstay: "red",
+  departed: "blue",
+  given_up: "grey",
+  finished: "grey",
+  cancelled: "grey",
+  terminated: "red",
+};
+
+// Groups of a verdict's reasons.
+const UNSURE = [
+  "unheard",
+  "unconfirmed",
+  "cut_off",
+  "clock",
+  "unknown",
+  "not_own",
+];
+const WITHDRAWN = ["revoked", "expired", "over", "unproved"];
+const MUST_ASK = ["too_old", "other_asked", "not_free"];
+
+const LATE_MS = 10000; // no movement should begin in a clearance's last seconds
+
+/**
+ * @param {Row} [row]
+ * @returns {boolean}
+ */
+export const isFlying = (row) =>
+  Boolean(row) &&
+  isLive(row) &&
+  !isOnPad(row) &&
+  (row.airborne || (row.state === "cleared" && !canTakeOff(row)));
+
+/**
+ * Return the leg that a go-around or an emergency names.
+ * @param {Pick<Situation, "legs">} situation
+ * @returns {Row | undefined}
+ */
+export const landingOf = ({legs}) => legs.findLast(isLive);
+
+/** @param {Row} row */
+const hasEnded = (row) => !isLive(row) || isGivenUp(row);
+
+/**
+ * A go-around without a slot ends an emergency, but leaves only its receipt.
+ * @param {Row} row
+ * @param {number} now
+ */
+const hasEmergency = ({change, granted_in: granted, end}, now) =>
+  change?.cause === "declare_emergency" &&
+  !(granted > change.height) &&
+  now < end;
+
+/** @param {Row} row */
+function endedPhase(row) {
+  if (isGivenUp(row) || row.change?.cause === "end_flight") return "given_up";
+  if (row.airborne && row.change?.cause === "terminate") return "terminated";
+  if (row.state !== "released") return "cancelled";
+  return canTakeOff(row) && row.change?.cause === "departed"
+    ? "departed"
+    : "finished";
+}
+
+/**
+ * True if a landing's pad is of no use to it. A closure that reaches into a slot
+ * takes that slot, and another aircraft can leave before the slot begins.
+ * @param {Row} landing
+ * @param {Situation} situation
+ */
+const isBarred = ({state, start}, {trouble, now}) =>
+  Boolean(trouble) &&
+  (state === "contingent" ||
+    now >= start ||
+    ["stopped", "unusable"].includes(trouble.reason));
+
+/**
+ * Return the phase of a flight whose landing is not as planned, or null.
+ * @param {Situation} situation
+ */
+function upsetPhase(situation) {
+  const {isMoved, now} = situation,
+    landing = landingOf(situation);
+  const isContingent = landing.state === "contingent";
+  if (isContingent && hasEmergency(landing, now))
+    return isMoved ? "moved" : "emergency";
+
+  // The port can give a contingent slot, and a restarted server has no cause.
+  const {change, end, granted_in: granted} = landing;
+  const mayHaveSlot =
+    now < end && (!change || (change.moved && !(granted > change.height)));
+  if (
+    isFlying(landing) &&
+    (isBarred(landing, situation) || (isContingent && !mayHaveSlot))
+  )
+    return "no_pad";
+  if (isMoved) return "moved";
+  return isContingent ? "irregular" : null;
+}
+
+/**
+ * @param {Situation} situation
+ * @returns {Phase["phase"]}
+ */
+function findPhase(situation) {
+  const {
+    row,
+    verdict: {reason},
+  } = situation;
+  if (reason === "cleared") return "cleared";
+  if (!row) return "unknown";
+  if (hasEnded(row)) return endedPhase(row);
+  if (isOnPad(row)) return row.state === "overstay" ? "overstay" : "landed";
+  if (row.state === "held" || row.state === "waitlisted") return "unbooked";
+  const upset = upsetPhase(situation);
+  if (upset) return upset;
+
+  const hasAsked =
+    row.asked > 0 || ["sending", "checking", "in_doubt"].includes(reason);
+  if (canTakeOff(row) && !row.airborne) {
+    if (hasAsked) return "waiting";
+    if (row.unreported) return "unreported";
+    return row.movement === "departure" ? "ready" : "slot";
+  }
+  if (WITHDRAWN.includes(reason)) return "withdrawn";
+  if (hasAsked || row.state === "cleared") return "holding";
+  return isFlying(row) ? "flying" : "slot";
+}
+
+/**
+ * @param {Phase["phase"]} phase
+ * @param {Situation} situation
+ */
+function findWhere(phase, situation) {
+  const {row, legs} = situation,
+    landing = landingOf(situation);
+  if (!row) return "unknown";
+  if (phase === "departed" || phase === "given_up") return phase;
+  if (phase === "terminated") return "maybe";
+  if (hasEnded(row)) return "no_slot";
+  if (isOnPad(row)) return "pad";
+
+  const live = legs.filter(isLive);
+  if (live.some((leg) => leg.unreported || leg.disputed)) return "maybe";
+  if (isFlying(landing))
+    return ["no_pad", "moved", "emergency"].includes(phase) ? "air" : "bound";
+  return live[0].movement === "departure" ? "ground" : "expected";
+}
+
+/**
+ * @param {Phase["phase"]} phase
+ * @param {Situation} situation
+ */
+function findStep(phase, {row, legs, verdict, now, trouble, hasNext}) {
+  switch (phase) {
+    case "cleared":
+      if (verdict.left < LATE_MS) return "late";
+      return canTakeOff(row) ? "take_off" : "land";
+    case "ready":
+      return now < row.start ? "early" : phase;
+    case "waiting":
+    case "holding":
+      return MUST_ASK.includes(verdict.reason) ? "ask_again" : phase;
+    case "unreported":
+      return legs.length > 1 ? phase : "look";
+    case "given_up":
+      return isLive(row) ? phase : "look";
+    case "emergency":
+      return trouble ? "other_pad" : phase;
+    case "landed":
+    case "finished":
+    case "departed":
+      return hasNext ? "next" : phase;
+    default:
+      return phase;
+  }
+}
+
+/**
+ * A pilot who is about to land must read "not cleared" first.
+ * @param {Situation} situation
+ * @returns {Phase["start"]}
+ */
+function findStart({row, verdict, starts, mayStart}) {
+  if (verdict.reason === "cleared") return null;
+  if (isFlying(row) && starts.every(({stage}) => stage !== "cleared"))
+    return mayStart ? "may_on_ground" : null;
+  return mayStart ? "may" : "no";
+}
+
+/**
+ * People on the ground come first, so a known start is amber in every phase. Mere
+ * doubt does not hide that a pilot in the air must act.
+ * @param {Pick<Phase, "phase" | "isUnsure">} found
+ * @param {Situation} situation
+ */
+function findColour({phase, isUnsure}, {row, starts, mayStart}) {
+  const colour = COLOURS[phase];
+  const isKept =
+    colour === "green" ||
+    (colour === "red" && isFlying(row) && starts.length === 0);
+  return !isKept && (mayStart || isUnsure) ? "amber" : colour;
+}
+
+/**
+ * The server may lie about the phase, so the menu has each urgent action that the
+ * screen lacks. The abort stays after its use, so a second tap hits nothing else.
+ * @param {Pick<Phase, "phase" | "where" | "isUnsure">} found
+ * @param {Situation} situation
+ */
+function findButtons({phase, where, isUnsure}, situation) {
+  const {row, legs, verdict, mayStart, protocol} = situation,
+    landing = landingOf(situation);
+  const stop = protocol > 1 ? "abort" : "stop";
+  const mayStop =
+    (protocol > 1 ? takeOffsOf : cancellable)(situation).length > 0;
+  const mayFly = Boolean(landing) && where !== "ground" && where !== "pad";
+  const mayEnd =
+    protocol > 1 &&
+    isFlying(landing) &&
+    legs.every((leg) => leg.state !== "cleared" || leg === landing);
+
+  const buttons = [
+    mayStop && (mayStart || verdict.reason !== "unasked") && stop,
+    (!row || (isFlying(row) && phase !== "no_pad" && phase !== "emergency")) &&
+      "around",
+    (mayFly || mayStart || isUnsure) && "emergency",
+  ].filter(Boolean);
+  const more = [mayStop && stop, "around", "emergency", mayEnd && "end"].filter(
+    (name) => name && !buttons.includes(name),
+  );
+  return {buttons, more};
+}
+
+/**
+ * @param {Phase["phase"]} phase
+ * @param {Situation} situation
+ */
+function findHead(phase, {row, verdict, now}) {
+  if (phase === "cleared")
+    return verdict.clearance.movement === 1 ? "take_off" : "land";
+  if (phase === "ready" && now < row.start) return "early";
+  return phase === "waiting" && row.movement === "any" ? "waiting_any" : phase;
+}
+
+/**
+ * @param {Situation} situation
+ * @returns {Phase}
+ */
+export function phaseOf(situation) {
+  const phase = findPhase(situation),
+    {reason} = situation.verdict;
+  const found = {
+    phase,
+    where: findWhere(phase, situation),
+    isUnsure: UNSURE.includes(reason),
+  };
+  const isVeiled = found.isUnsure && COLOURS[phase] !== "red";
+  const doubt = reason === "unheard" ? "unheard" : "unknown";
+  return {
+    ...found,
+    colour: findColour(found, situation),
+    head: isVeiled ? doubt : findHead(phase, situation),
+    step: isVeiled ? "unknown" : findStep(phase, situation),
+    start: findStart(situation),
+    ...findButtons(found, situation),
+  };
+}

@@ -1,0 +1,218 @@
+// The sentences that explain why an aircraft is not cleared, or may start.
+import {isolated, portName} from "../../common/names.js";
+import {N_, isParked, ownerWords, say, sayWord} from "../../common/words.js";
+import {legText} from "../flight_change.js";
+import {isLive} from "../flight_list.js";
+import {clockText} from "../link.js";
+import {clockOf} from "../local.js";
+import {readinessText} from "../readiness.js";
+import {setbackText} from "../setbacks.js";
+import {landingOf} from "./phase.js";
+/** @import {Verdict} from "../clearance.js" */
+/** @import {Row} from "../flight_list.js" */
+/** @import {Desk} from "../main.js" */
+/** @import {Scene} from "../pilot.js" */
+/** @import {PossibleStart} from "../start.js" */
+/** @import {Situation} from "./phase.js" */
+
+const REASONS = {
+  unheard: N_("No answer from the server in the last 5 seconds."),
+  unconfirmed: N_("Checking that this page is up to date…"),
+  cut_off: N_("The network does not confirm that this page is up to date."),
+  unknown: N_("This reservation was not found. It may have ended."),
+  not_own: N_("This reservation belongs to another operator."),
+  checking: N_("Verifying the port's answer…"),
+  unproved: N_(
+    "There is no valid proof of a clearance for your request. Do not move.",
+  ),
+  over: N_("This clearance is over. Do not use it."),
+  other_request: N_(
+    "The port's clearance does not answer this browser's latest " +
+      "request. Use the device that asked, or wait until it ends.",
+  ),
+  ask_again: N_("No request is open. Ask again."),
+  other_asked: N_("Another device has asked. Ask here to get the answer here."),
+  refused: N_("Your request was refused. {0}."),
+  revoked: N_("The clearance is revoked. Call the port before you ask again."),
+  expired: N_("The clearance has expired."),
+  aborted: N_("The take-off was aborted. You keep the slot."),
+  stayed: N_(
+    "The clearance is over, and the port has measured the aircraft on its pad.",
+  ),
+  lapsed: N_(
+    "Your request did not arrive in time, and has expired. Ask again.",
+  ),
+  moved: N_("The request ended because the slot was moved. Ask again."),
+  changed: N_(
+    "The reservation has changed, and its request has ended. Ask again.",
+  ),
+  voided: N_(
+    "The request ended because the aircraft was cleared to take off, " +
+      "took off or landed after it. Ask again.",
+  ),
+  no_early_landing: N_(
+    "You cannot leave now, because the landing slot cannot begin " +
+      "earlier. Wait for your slot, or move the flight.",
+  ),
+  in_doubt: N_("Your request may still arrive."),
+  still_open: N_("Your request is still open."),
+  stranded: N_(
+    "The landing after this take-off was taken away. The port clears the " +
+      "take-off once you book another landing.",
+  ),
+  not_free: N_(
+    "The pad was not available for an early landing. Ask again, or wait " +
+      "for your slot: {0}.",
+  ),
+  sending: N_("Your request is on its way…"),
+  asked: N_("You have asked. The port checks its pad…"),
+  early: N_("You have asked. The port answers when your slot begins: {0}."),
+  not_left: N_("The take-off comes first."),
+  too_old: N_(
+    "The request is older than 2 minutes, so the port does not answer it. Ask again, or abort the take-off.",
+  ),
+  stopped: N_("The port's staff have stopped {0}, pad {1}: {2}"),
+  unusable: N_("{0}, pad {1} cannot be used now: {2}"),
+  blocked: N_("{0}, pad {1} is blocked until it is measured empty."),
+  closed: N_("{0}, pad {1} is closed."),
+  port_refused: N_("The port's clearance was refused. {0}"),
+  unready: N_("{0} Your request stays open; call the port."),
+  destination: N_("The take-off waits for its destination. {0}"),
+  silent: N_(
+    "The port does not answer. Its pad may not be ready, or its " +
+      "controller is down. Your request stays open; call the port.",
+  ),
+};
+
+/**
+ * @param {Verdict} trouble
+ * @returns {string}
+ */
+export const troubleText = ({reason, port, pad, text}) =>
+  sayWord(REASONS, reason, portName(port), pad, text);
+
+/**
+ * Explain a row that is neither confirmed nor cleared, unless its phase says all.
+ * @param {Row} row
+ */
+function stateText(row) {
+  if (row.state === "held")
+    return say("The reservation is only held. Confirm it in My flights.");
+  if (row.state === "waitlisted")
+    return say("You are on the waiting list, and have no pad.");
+  if (isParked(row)) return say("It is parked.");
+  return !isLive(row) && row.setback?.to === row.state && setbackText(row);
+}
+
+/**
+ * @param {Desk} desk
+ * @param {Verdict} verdict
+ * @param {Row} row
+ */
+function reasonText(desk, verdict, row) {
+  const {reason, port, code, error, refusal} = verdict;
+  if (reason === "clock") return clockText(error);
+  if (reason === "unasked") return "";
+  if (reason === "state") return stateText(row);
+  if (verdict.pad) return troubleText(verdict);
+  if (reason === "refused" && code === "destination")
+    return say(REASONS.no_early_landing);
+  /** @type {Record<string, () => string[]>} */
+  const valuesOf = {
+    not_free: () => [clockOf(row.port).moment(row.start)],
+    early: () => [clockOf(row.port).moment(row.start)],
+    unready: () => [readinessText(port, verdict.readiness)],
+    destination: () => [readinessText(port, verdict.readiness)],
+    refused: () => [desk.refusal(code, {name: verdict.operation})],
+    port_refused: () => [
+      refusal.details?.type === "port_rule"
+        ? `${refusal.details.port}: ${ownerWords(refusal.details)}`
+        : desk.refusal(refusal.code, refusal),
+    ],
+  };
+  const values = valuesOf[reason]?.() ?? [];
+  return sayWord(REASONS, reason, ...values);
+}
+
+/**
+ * Explain why a landing has no pad.
+ * @param {Situation} situation
+ */
+function lossText({legs, trouble}) {
+  const {port, pad, setback, change} = landingOf({legs});
+  if (change?.cause === "close_pad" && !change.moved && setback?.reason)
+    return say(
+      "{0}, pad {1} is closed: {2}",
+      portName(port),
+      pad,
+      isolated(setback.reason),
+    );
+  return trouble
+    ? troubleText(trouble)
+    : say("It has lost its slot at {0}.", portName(port));
+}
+
+/** @param {Row} landing */
+function moveText({port, start, end, setback, change}) {
+  const slot = clockOf(port).span(start, end);
+  return setback?.reason && setback.height === change?.height
+    ? say(
+        "Its pad was closed: {0}. New slot: {1}.",
+        isolated(setback.reason),
+        slot,
+      )
+    : say("New slot: {0}.", slot);
+}
+
+/**
+ * @param {Scene} scene
+ * @returns {string}
+ */
+export function whyText({desk, situation, phase: {phase, isUnsure}}) {
+  const {verdict, row, trouble} = situation;
+  if (!isUnsure) {
+    if (phase === "no_pad") return lossText(situation);
+    if (phase === "moved") return moveText(landingOf(situation));
+    if (phase === "emergency" && trouble) return troubleText(trouble);
+  }
+  return reasonText(desk, verdict, row);
+}
+
+/**
+ * Explain a possible start, unless the verdict's reason does that.
+ * @param {Situation} situation
+ * @param {boolean} hasRestarted
+ * @returns {string}
+ */
+export function startText({id, legs, starts, verdict: {reason}}, hasRestarted) {
+  if (starts.length === 0 && hasRestarted)
+    return say(
+      "The server has restarted. For up to 6 minutes, it cannot exclude an " +
+        "earlier clearance. You can ask as usual.",
+    );
+
+  /** @param {PossibleStart["stage"]} stage */
+  const has = (stage) => starts.some((one) => one.stage === stage);
+  const other = starts.find(
+    (one) =>
+      one.reservation !== id &&
+      one.port &&
+      isLive(one) &&
+      (one.stage === "asked" ||
+        legs.every((leg) => leg.reservation !== one.reservation)),
+  );
+  if (other) return say("Another request can start it. {0}.", legText(other));
+  if (has("cleared"))
+    return (
+      reason !== "checking" &&
+      say(
+        "A take-off was cleared. The port has not yet reported that the " +
+          "aircraft has stayed.",
+      )
+    );
+  return (
+    has("signed") &&
+    !["sending", "in_doubt"].includes(reason) &&
+    say("A request from this browser may still arrive.")
+  );
+}

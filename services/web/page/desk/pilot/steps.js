@@ -1,0 +1,285 @@
+// The pilot's next step: ask for a clearance, accept a change, or open the next leg.
+import {el} from "../../common/dom.js";
+import {portName} from "../../common/names.js";
+import {N_, say, sayWord, settings} from "../../common/words.js";
+import {isGivenUp} from "../airborne.js";
+import {requestNonce, TAKE_OFF_VALID_MS} from "../clearance.js";
+import {isLive, pilotAddress} from "../flight_list.js";
+import {isOnPad, isSamePad} from "../legs.js";
+import {HOUR} from "../local.js";
+import {endsTooSoon, tooSoonText} from "../party.js";
+import {routeOf} from "../setbacks.js";
+import {canTakeOff} from "../start.js";
+import {operation, unhex} from "../wire.js";
+import {accept} from "./moves.js";
+import {landingOf} from "./phase.js";
+import {placesShape} from "./urgent.js";
+/** @import {Child} from "../../common/dom.js" */
+/** @import {Flight, FlightList, Row} from "../flight_list.js" */
+/** @import {Scene} from "../pilot.js" */
+
+const EARLY_MS = HOUR; // the ledger moves a take-off forward by so much at most
+const READ_MS = 1000; // an earlier tap was meant for what the page showed before
+
+const REQUESTS = {
+  any: N_("Ask for the clearance"),
+  departure: N_("Ask to take off"),
+  arrival: N_("Ask to land"),
+  early: N_("Ask to land early"),
+};
+
+/**
+ * @param {FlightList} list
+ * @param {Row} row
+ */
+const aircraftFlights = (list, {aircraft}) =>
+  aircraft ? list.ofAircraft(aircraft) : [];
+
+/**
+ * Return the aircraft's next flight or slot, once it has used this row.
+ * @param {FlightList} list
+ * @param {Row} [row]
+ * @returns {Flight | undefined}
+ */
+export function nextFlight(list, row) {
+  if (!row || !(isLive(row) ? isOnPad(row) : row.state === "released"))
+    return undefined;
+  return aircraftFlights(list, row).find(
+    ({legs: [first]}) =>
+      isLive(first) &&
+      !isGivenUp(first) &&
+      first.start > row.start &&
+      (canTakeOff(first) || !isLive(row)),
+  );
+}
+
+/**
+ * True if the aircraft holds the pad of a take-off that begins soon.
+ * @param {Scene} scene
+ */
+const mayLeaveEarly = ({list, situation: {row, protocol, now}}) =>
+  protocol > 1 &&
+  row?.state === "confirmed" &&
+  canTakeOff(row) &&
+  !row.airborne &&
+  now < row.start &&
+  row.start - now < EARLY_MS &&
+  aircraftFlights(list, row).some(({legs}) =>
+    legs.some((leg) => isLive(leg) && isOnPad(leg) && isSamePad(leg, row)),
+  );
+
+/**
+ * True if a row is a take-off, and this device could end before the landing. A
+ * slot for any movement may be where an aircraft in the air wants to land.
+ * @param {Scene} scene
+ */
+function outlastsDevice({desk, list, situation: {row}}) {
+  if (row.movement !== "departure" || row.airborne) return false;
+  const landing =
+    list.rowOf(row.pair) ??
+    aircraftFlights(list, row)
+      .map(({legs}) => legs[0])
+      .find(
+        (leg) =>
+          isLive(leg) && leg.start > row.start && leg.movement !== "departure",
+      );
+  return endsTooSoon(
+    desk.party,
+    list.flights ? (landing ?? row).end : Infinity,
+  );
+}
+
+/**
+ * A request to take off expires by the earlier of two clocks, so neither a
+ * fast device nor a server that lies can prolong it. With a wrong clock, the
+ * page could not show the clearance, so it starts no aircraft.
+ * @param {Scene} scene
+ * @param {string} name
+ * @param {string} named
+ * @param {string} label
+ */
+function signRequestShape(scene, name, named, label) {
+  const {visit, followed} = scene,
+    {row, verdict} = scene.situation;
+  const reservation = unhex(row.reservation),
+    isTakeOff = canTakeOff(row) && !row.airborne;
+  const ops = [
+    ...(name === "leave" ? [operation("leave_early", {reservation})] : []),
+    operation("request_clearance", {
+      reservation,
+      nonce: requestNonce(row),
+      aircraft: named,
+    }),
+  ];
+  return visit.signers[name].shape(ops, {
+    label,
+    onSign: () =>
+      Object.assign(visit, {
+        done: null,
+        askedAt: isTakeOff ? performance.now() : NaN,
+      }),
+    isStale:
+      !named ||
+      outlastsDevice(scene) ||
+      (isTakeOff && (verdict.reason === "clock" || visit.aborts.length > 0)),
+    note: canTakeOff(row) ? null : "landing",
+    isUrgent: !isTakeOff,
+    ...(isTakeOff && {now: followed.earlierNow, validMs: TAKE_OFF_VALID_MS}),
+  });
+}
+
+/**
+ * The request always names its aircraft, because a controller may start that.
+ * So the ledger refuses it if the server has shown another aircraft's
+ * reservation.
+ * @param {Scene} scene
+ */
+function requestShape(scene) {
+  const {desk, list, visit, verifier, draw} = scene,
+    {row, protocol, now} = scene.situation;
+  let named = "",
+    problem = null;
+  try {
+    named =
+      row.aircraft ||
+      (visit.typed && verifier?.aircraftId(visit.typed, settings.language)) ||
+      "";
+  } catch (error) {
+    problem = error.message;
+  }
+  const isEarly = protocol > 1 && row.airborne && now < row.start;
+  return el(
+    "section",
+    {key: "request", id: "request", class: "stack"},
+    !row.aircraft &&
+      el(
+        "label",
+        {class: "field"},
+        el("span", {}, say("Id of the aircraft")),
+        el("input", {
+          name: "aircraft",
+          autocapitalize: "characters",
+          autocomplete: "off",
+          value: visit.typed,
+          "aria-invalid": problem !== null,
+          oninput({target}) {
+            visit.typed = target.value;
+            draw();
+          },
+        }),
+      ),
+    problem && el("p", {class: "note"}, problem),
+    list.flights &&
+      outlastsDevice(scene) &&
+      el(
+        "p",
+        {key: "ends", class: "message bad ends"},
+        tooSoonText(desk.party),
+      ),
+    isEarly &&
+      el(
+        "p",
+        {class: "note"},
+        say(
+          "Your slot has not begun. If the pad is free, this request lets it " +
+            "begin now, and the port may charge the added time. Ask only when " +
+            "the aircraft is near.",
+        ),
+      ),
+    signRequestShape(
+      scene,
+      "request",
+      named,
+      sayWord(REQUESTS, isEarly ? "early" : row.movement),
+    ),
+  );
+}
+
+/**
+ * The old aircraft's pilot must not start a spare by asking again.
+ * @param {Scene} scene
+ */
+function spareShape({visit, draw, situation: {row}}) {
+  if (!row?.aircraft || row.state !== "confirmed" || row.airborne) return null;
+  if (!row.reassigned_in) visit.aircraft ??= row.aircraft;
+  if (visit.aircraft === row.aircraft) return null;
+
+  const onclick = () => {
+    visit.aircraft = row.aircraft;
+    draw();
+  };
+  return el(
+    "section",
+    {key: "spare", id: "spare", class: "stack"},
+    el(
+      "p",
+      {class: "message warn", role: "alert"},
+      say(
+        "Aircraft {0} has taken over this flight. This page no longer applies to the old aircraft.",
+        row.aircraft,
+      ),
+    ),
+    el("button", {onclick}, say("I fly {0}", row.aircraft)),
+  );
+}
+
+/**
+ * A moved landing has this one button, so the pilot cannot overlook the move.
+ * @param {Scene} scene
+ */
+function movedShape({visit, draw, situation}) {
+  const landing = landingOf(situation);
+  const isRead = Math.abs(performance.now() - visit.shown.at) > READ_MS;
+  return el(
+    "button",
+    {
+      key: "accept",
+      id: "accept",
+      class: "primary",
+      "aria-disabled": !isRead,
+      onclick() {
+        if (isRead) accept(landing, landing.change?.height);
+        draw();
+      },
+    },
+    say(
+      "Understood: I fly to {0}, pad {1}",
+      portName(landing.port),
+      landing.pad,
+    ),
+  );
+}
+
+/**
+ * Describe what the pilot can do next, while the aircraft is not cleared.
+ * @param {Scene} scene
+ * @returns {Child}
+ */
+export function stepsShape(scene) {
+  const {list, visit, followed} = scene,
+    {phase} = scene.phase,
+    {row, verdict} = scene.situation;
+  const change = spareShape(scene) || (phase === "moved" && movedShape(scene));
+  if (change) return change;
+
+  // "Leave now" is first, so it cannot slide under a finger that has just asked.
+  const next = nextFlight(list, row);
+  return el(
+    "div",
+    {key: "steps", class: "stack steps"},
+    phase === "no_pad" && !visit.asking && placesShape(scene, "around"),
+    mayLeaveEarly(scene) &&
+      el(
+        "section",
+        {key: "leave", id: "leave"},
+        signRequestShape(scene, "leave", row.aircraft, say("Leave now")),
+      ),
+    (followed.mayAsk() || verdict.reason === "not_free") && requestShape(scene),
+    next &&
+      el(
+        "a",
+        {id: "next-leg", class: "button primary", href: pilotAddress(next)},
+        say("Next leg: {0}", routeOf(next.legs)),
+      ),
+  );
+}

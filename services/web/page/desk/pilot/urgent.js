@@ -1,0 +1,381 @@
+// Abort, go-around, emergency and the end of a flight: their buttons, their dialog
+// and their outcome. None needs an answer of the server to be signed.
+import {classes, el} from "../../common/dom.js";
+import {portName} from "../../common/names.js";
+import {N_, say, sayWord} from "../../common/words.js";
+import {callShape} from "../call.js";
+import {withdrawRequest} from "../clearance.js";
+import {loadClock} from "../local.js";
+import {isSamePad} from "../place_choice.js";
+import {errorText} from "../signing.js";
+import {
+  abortOps,
+  actionText,
+  emergencyStops,
+  endOps,
+  grantsOf,
+  isPlacing,
+  stopOps,
+  takeOffsOf,
+} from "./actions.js";
+import {accept} from "./moves.js";
+import {isFlying, landingOf} from "./phase.js";
+/** @import {Child} from "../../common/dom.js" */
+/** @import {Entry} from "../outbox.js" */
+/** @import {Scene} from "../pilot.js" */
+
+const UNSENT_MS = 2000; // then the pilot should not rely on the ledger
+const EACH = 1; // the mode of a transaction whose operations are independent
+
+const ACTIONS = {
+  abort: N_("Abort the take-off"),
+  stop: N_("Stop the take-off…"),
+  end: N_("Landed elsewhere: end the flight…"),
+  around: N_("Go around"),
+  divert: N_("Divert…"),
+  more: N_("Other actions"),
+  emergency: N_("Emergency"),
+};
+
+const UNSENT = N_("No answer yet. The desk keeps trying. Call the port now.");
+
+/**
+ * @param {Scene} scene
+ * @returns {Child}
+ */
+export const callsShape = ({situation}) =>
+  callShape(situation.legs.map(({port}) => port));
+
+/**
+ * @param {Scene} scene
+ * @param {{reservation: string}[]} rows
+ */
+const withdraw = ({desk}, rows) =>
+  rows.forEach((one) => withdrawRequest(desk, one.reservation));
+
+// ---- the buttons ----
+
+/**
+ * An abort has no signer, because nothing may disable it. Another tap sends a
+ * new transaction if the last one is overdue.
+ * @param {Scene} scene
+ */
+async function abort(scene) {
+  const {desk, visit, followed, situation, draw} = scene,
+    at = performance.now();
+  if (at - visit.aborts.at(-1) < UNSENT_MS) return;
+  const sent = desk.outbox.send(desk.party.key, abortOps(situation), {
+    mode: EACH,
+    now: followed.now(),
+    isUrgent: true,
+  });
+  visit.aborts.push(at);
+  visit.done = null;
+  withdraw(scene, takeOffsOf(situation));
+  draw();
+
+  try {
+    visit.done = await sent;
+    desk.pending.settle(visit.done, visit.isShown);
+  } catch (error) {
+    desk.notify(say("Nothing was sent. {0}", errorText(error)), "bad");
+  }
+  visit.aborts = visit.aborts.filter((time) => time !== at);
+}
+
+/**
+ * Open the dialog of an action, or close it.
+ * @param {Scene} scene
+ * @param {string | null} name
+ */
+export function confirm({root, visit, draw}, name) {
+  Object.assign(visit, {asking: name, isOnGround: false});
+  visit.places.reset();
+  draw();
+  const dialog = root.querySelector("dialog");
+  if (!name) dialog?.close();
+  else if (!dialog.open) dialog.showModal();
+  else /** @type {HTMLElement} */ (dialog.querySelector(".back")).focus();
+}
+
+/**
+ * Away from the pad, a go-around is called a diversion.
+ * @param {Scene} scene
+ * @param {string} name
+ */
+const labelOf = ({phase: {phase}}, name) =>
+  sayWord(
+    ACTIONS,
+    name === "around" && ["flying", "moved", "withdrawn"].includes(phase)
+      ? "divert"
+      : name,
+  );
+
+/**
+ * @param {Scene} scene
+ * @param {string} name
+ */
+const buttonShape = (scene, name) =>
+  el(
+    "button",
+    {
+      key: name,
+      name,
+      class: classes(
+        name === "emergency" && "danger",
+        ["abort", "stop"].includes(name) && "abort",
+      ),
+      onclick() {
+        if (name === "abort") abort(scene);
+        confirm(scene, name === "abort" ? null : name);
+      },
+    },
+    labelOf(scene, name),
+  );
+
+/**
+ * @param {Scene} scene
+ * @returns {Child}
+ */
+export const urgentShape = (scene) =>
+  el(
+    "div",
+    {key: "urgent", class: "urgent"},
+    scene.phase.buttons.map((name) => buttonShape(scene, name)),
+  );
+
+// ---- the outcome ----
+
+/**
+ * Return whether the pilot must act, and the news of the last action.
+ * @param {Scene} scene
+ * @returns {[boolean, string]}
+ */
+function newsOf({desk, visit, situation}) {
+  const {done, aborts} = visit,
+    {row, legs, starts} = situation;
+  if (!done) {
+    const isLate =
+      performance.now() > aborts[0] + UNSENT_MS ||
+      (!visit.asking && isOverdue(visit));
+    return isLate
+      ? [true, say(UNSENT)]
+      : [false, aborts.length > 0 && say("The abort is on its way…")];
+  }
+
+  // The ledger grants an abort until the port has reported the take-off.
+  if (
+    done.ops[0].name === "abort_take_off" &&
+    starts.length === 0 &&
+    legs[0]?.state === "released" &&
+    isFlying(row)
+  )
+    return [
+      true,
+      say(
+        "The abort came too late: the aircraft has taken off. It keeps its landing.",
+      ),
+    ];
+
+  // An outcome must not name a pad that the landing has left since.
+  const grants = grantsOf(done);
+  const isOld =
+    grants.some(isPlacing) && legs.at(-1)?.change?.height > done.height;
+  return [grants.length === 0, !isOld && actionText(desk, done)];
+}
+
+/**
+ * @param {Scene} scene
+ * @returns {Child}
+ */
+export function doneShape(scene) {
+  const [isBad, text] = newsOf(scene);
+  return el(
+    "div",
+    {key: "done", id: "done", role: "alert"},
+    text &&
+      el(
+        "p",
+        {class: classes("message", isBad && "bad")},
+        text,
+        isBad && callsShape(scene),
+      ),
+  );
+}
+
+// ---- signing ----
+
+/**
+ * True if a confirmed action has waited too long for its outcome.
+ * @param {Scene["visit"]} visit
+ * @returns {boolean}
+ */
+export const isOverdue = ({places, signers, signedAt}) =>
+  [places, signers.stop, signers.end].some((one) => one.isBusy()) &&
+  performance.now() > signedAt + UNSENT_MS;
+
+/**
+ * Return the options that all confirmed actions share. A place counts as accepted
+ * only if it is the one that the pilot has asked for.
+ * @param {Scene} scene
+ * @param {string} name
+ */
+function signOptions(scene, name) {
+  const {visit, followed, situation} = scene,
+    {id, legs} = situation;
+  return {
+    now: followed.now,
+    onSign() {
+      withdraw(scene, [{reservation: id}, ...legs, ...takeOffsOf(situation)]);
+      Object.assign(visit, {done: null, signedAt: performance.now()});
+    },
+    /** @param {Entry} entry */
+    onSettled(entry) {
+      visit.done = entry;
+      for (const {reservation, fields, details} of grantsOf(entry).filter(
+        isPlacing,
+      )) {
+        const {port, pad} = details;
+        loadClock(port).catch(() => {});
+        const wanted = fields.port
+          ? fields
+          : !situation.isMoved && landingOf(situation);
+        if (isSamePad(details, wanted))
+          accept({reservation, port, pad}, entry.height);
+      }
+      if (visit.asking === name) confirm(scene, null);
+    },
+  };
+}
+
+/**
+ * @param {Scene} scene
+ * @param {string} name "around" or "emergency"
+ * @returns {Child}
+ */
+export function placesShape(scene, name) {
+  const {visit, situation} = scene,
+    isEmergency = name === "emergency";
+  const {reason, port, pad, text} = situation.trouble || {};
+  return visit.places.shape(
+    landingOf(situation) ?? {reservation: situation.id},
+    {
+      ...signOptions(scene, name),
+      isEmergency,
+      mustChoose: !visit.asking,
+      isClosed: reason === "closed",
+      more: isEmergency ? emergencyStops(situation) : [],
+      warning:
+        isEmergency &&
+        reason === "stopped" &&
+        say(
+          "The port's staff have stopped {0}, pad {1}: {2}. A person may be on it. It does not open for an emergency, so the port offers another pad if it can.",
+          portName(port),
+          pad,
+          text,
+        ),
+    },
+  );
+}
+
+// ---- the dialog ----
+
+/** @param {Scene} scene */
+const groundShape = ({visit, draw}) =>
+  el(
+    "label",
+    {class: "message warn"},
+    el("input", {
+      type: "checkbox",
+      name: "on-ground",
+      onchange({target}) {
+        visit.isOnGround = target.checked;
+        draw();
+      },
+    }),
+    " ",
+    say("I have made sure that the aircraft is on the ground."),
+  );
+
+/**
+ * @param {Scene} scene
+ * @param {string} name
+ */
+function contentShape(scene, name) {
+  const {visit, situation, phase} = scene;
+  if (name === "more") return phase.more.map((one) => buttonShape(scene, one));
+  if (name === "around" || name === "emergency")
+    return placesShape(scene, name);
+
+  const isEnd = name === "end";
+  return [
+    isEnd && groundShape(scene),
+    visit.signers[name].shape((isEnd ? endOps : stopOps)(situation), {
+      ...signOptions(scene, name),
+      label: isEnd
+        ? say("Yes, it is on the ground")
+        : say("Yes, stop and give up the flight"),
+      isStale: isEnd && !visit.isOnGround,
+      danger: true,
+      isUrgent: true,
+      mode: EACH,
+    }),
+  ];
+}
+
+/**
+ * @param {Scene} scene
+ * @returns {Child}
+ */
+export function dialogShape(scene) {
+  const {visit, situation} = scene,
+    name = visit.asking;
+  const cancels =
+    situation.protocol === 1 &&
+    (name === "stop" ||
+      (name === "emergency" && emergencyStops(situation).length > 0));
+  const close = () => confirm(scene, null);
+  return el(
+    "dialog",
+    {
+      key: "dialog",
+      class: "urgent",
+      "aria-label": labelOf(scene, name),
+      onclose: ({target}) => target.open || close(),
+    },
+    name && [
+      el("h2", {}, labelOf(scene, name).replace("…", "")),
+      cancels &&
+        el(
+          "p",
+          {key: "why", class: "message warn"},
+          say(
+            "This network (protocol version 1) cannot abort a take-off. Before " +
+              "the clearance, this cancels the flight. After it, this declares an " +
+              "emergency.",
+          ),
+        ),
+      name === "around" &&
+        landingOf(situation)?.change?.cause === "declare_emergency" &&
+        scene.phase.phase !== "no_pad" &&
+        el(
+          "p",
+          {key: "ends", class: "message warn"},
+          say("This ends your emergency. To keep it, press Emergency instead."),
+        ),
+      isOverdue(visit) &&
+        el(
+          "p",
+          {key: "late", class: "message bad", role: "alert"},
+          say(UNSENT),
+          callsShape(scene),
+        ),
+      contentShape(scene, name),
+      el(
+        "button",
+        {key: "back", class: "back", autofocus: true, onclick: close},
+        say("Back"),
+      ),
+    ],
+  );
+}

@@ -1,0 +1,283 @@
+"""tests/system/test_desk_pilot.py -- the pilot's view follows the flight, and diverts it.
+Skipped without Selenium.
+
+Tables test the pure decisions. One flight has a phone of role `fly`, and real controllers.
+"""
+
+# test: ci busy needs=web guards=services/web/page/desk/pilot
+
+import sys
+from shlex import split
+
+import pytest
+
+from browser import axe, browser
+from cluster import BIN, Cluster
+from desk_tab import Tab
+
+CALL = """
+const [module, name, cases, done] = arguments;
+import(`/desk/${module}.js`).then((all) => cases.map((values) => all[name](...values)))
+    .then(done, (error) => done(error.stack));
+"""
+# True if a finger reaches the element without scrolling.
+IN_REACH = """
+scrollTo(0, 0);
+const element = document.querySelector(arguments[0]);
+const {x, width, bottom} = element.getBoundingClientRect();
+return element.contains(document.elementFromPoint(x + width / 2, bottom - 3));
+"""
+# The aircraft obeys each order at once.
+PADS = """
+import sys
+pads = {"A": " ".join(sys.argv[1:])}
+for line in sys.stdin:
+    order, pad, *rest = line.split()
+    if order == "measure":
+        print(pad, pads.get(pad, "empty"), flush=True)
+    elif order in ("depart", "land"):
+        pads[pad] = "empty" if order == "depart" else "occupied " + rest[0]
+"""
+
+
+@pytest.fixture(scope="module")
+def phone():
+    with axe() as is_accessible, Cluster(nodes=1, web=True) as cluster, browser() as driver:
+        tab = Tab(driver, cluster, is_accessible, party=None)
+        tab.look(390, height=664)
+        yield tab
+
+
+def call(tab, module, name, cases):
+    found = tab.driver.execute_async_script(CALL, module, name, list(cases))
+    assert isinstance(found, list), found
+    return found
+
+
+# ---- the phases ----
+
+
+def changed(row, state, cause, moved=False, **more):
+    return {**row, "state": state, "change": {"cause": cause, "moved": moved, "height": 5}, **more}
+
+
+def case(reason, *legs, stage=None, left=60000, **more):
+    """Return a situation at the time 100. It follows its first leg."""
+    row = legs[0] if legs else None
+    clearance = {"movement": 1 if row and row["movement"] == "departure" else 2}
+    return {
+        "row": row,
+        "legs": legs,
+        "verdict": {"reason": reason, "left": left, "clearance": clearance},
+        "starts": [{**OFF, "stage": stage}] if stage else [],
+        "mayStart": bool(stage) or reason == "unheard",
+        "protocol": 3,
+        "now": 100,
+        **more,
+    }
+
+
+A, B = ({"port": "kansai", "pad": pad} for pad in "AB")
+SLOT = {**A, "state": "confirmed", "start": 0, "end": 900, "asked": 0, "asked_in": 0, "nonce": 0}
+OFF = {**SLOT, "reservation": "1", "movement": "departure"}
+LAND = {**SLOT, "reservation": "2", "movement": "arrival", "start": 500}
+ASKED, LEFT = {**OFF, "asked": 1}, {**OFF, "unreported": True}
+AIR = {**LAND, "airborne": True}
+FINAL = {**AIR, "state": "cleared"}
+LOST = changed(AIR, "contingent", "close_pad")
+MAYDAY = changed(AIR, "contingent", "declare_emergency", True)
+DOWN = changed(LAND, "occupied", "landed")
+STOPPED = {"reason": "stopped"}
+
+# Colour, head, where, step, start and buttons; then the situations that give them.
+PHASES = {
+    "grey unbooked ground unbooked no": [case("state", {**OFF, "state": "held"})],
+    "grey early ground early no": [case("unasked", OFF, LAND, now=-1)],
+    "grey ready ground ready no": [case("unasked", OFF, LAND), case("unasked", OFF)],
+    "grey ready ground ready no abort": [case("aborted", OFF, LAND)],
+    "grey slot expected slot no emergency": [
+        case("unasked", LAND),
+        case("unasked", {**OFF, "movement": "any"}),
+    ],
+    "amber waiting ground waiting may abort emergency": [case("asked", ASKED, stage="asked")],
+    "amber waiting ground waiting may stop emergency": [
+        case("asked", ASKED, stage="asked", protocol=1)
+    ],
+    "green take_off maybe take_off - abort emergency": [
+        case("cleared", {**LEFT, "state": "cleared"}, AIR, stage="cleared")
+    ],
+    "amber unreported maybe unreported may abort emergency": [
+        case("expired", LEFT, AIR, stage="cleared")
+    ],
+    "blue flying bound flying - around emergency": [
+        case("unasked", AIR),
+        case("unasked", AIR, trouble={"reason": "blocked"}),
+    ],
+    "blue holding bound holding - around emergency": [
+        case("asked", {**AIR, "asked": 1}),
+        case("checking", FINAL),
+    ],
+    "green land bound land - around emergency": [case("cleared", FINAL)],
+    "green land bound late - around emergency": [case("cleared", FINAL, left=9999)],
+    "red withdrawn bound withdrawn - around emergency": [
+        case("revoked", AIR),
+        case("unproved", FINAL),
+    ],
+    "red no_pad air no_pad - emergency": [
+        case("state", LOST),
+        case("unasked", AIR, trouble=STOPPED),
+        case("unasked", AIR, trouble={"reason": "unusable"}),
+        case("state", MAYDAY, now=900),
+        case("state", {**MAYDAY, "granted_in": 6}),
+    ],
+    "red no_pad air no_pad may_on_ground emergency": [case("unheard", LOST)],
+    "red moved air moved - around emergency": [
+        case("unasked", AIR, isMoved=True),
+        case("state", MAYDAY, isMoved=True),
+    ],
+    "red emergency air emergency - emergency": [case("state", MAYDAY)],
+    "red emergency air other_pad - emergency": [case("state", MAYDAY, trouble=STOPPED)],
+    "amber irregular bound irregular - around emergency": [case("state", {**LOST, "change": None})],
+    "grey landed pad landed no": [case("state", DOWN), case("state", {**MAYDAY, "on_pad": True})],
+    "grey landed pad next no": [case("state", DOWN, hasNext=True)],
+    "red overstay pad overstay no": [case("state", {**DOWN, "state": "overstay"})],
+    "blue departed departed departed no": [case("state", changed(OFF, "released", "departed"))],
+    "grey given_up given_up given_up no emergency": [
+        case("state", {**LAND, "state": "contingent", "presumed": True})
+    ],
+    "grey given_up given_up look no": [
+        case("state", changed(AIR, "cancelled", "end_flight"), protocol=2)
+    ],
+    "grey cancelled no_slot cancelled no": [case("state", changed(LAND, "revoked", "close_pad"))],
+    "red terminated maybe terminated no": [case("state", changed(AIR, "revoked", "terminate"))],
+    "amber unheard bound unknown may_on_ground around emergency": [case("unheard", FINAL)],
+    "amber unheard unknown unknown may abort around emergency": [case("unheard")],
+}
+
+
+def test_phases(phone):
+    for wanted, cases in PHASES.items():
+        for found in call(phone, "pilot/phase", "phaseOf", zip(cases)):
+            words = [found[name] or "-" for name in ("colour", "head", "where", "step", "start")]
+            assert " ".join(words + found["buttons"]) == wanted
+            assert {"around", "emergency"} <= {*found["buttons"], *found["more"]}
+
+
+def test_no_phase_hides_a_start(phone):
+    cases = [
+        one for cases in PHASES.values() for one in cases if one["verdict"]["reason"] != "cleared"
+    ]
+    for starts, colours in ([{**OFF, "stage": "asked"}], {"amber"}), ([], {"amber", "red"}):
+        unsafe = [[{**one, "mayStart": True, "starts": starts}] for one in cases]
+        for found in call(phone, "pilot/phase", "phaseOf", unsafe):
+            assert found["colour"] in colours, found
+            assert found["start"] in ("may", "may_on_ground"), found
+            assert "emergency" in found["buttons"], found
+
+
+def test_moves(phone):
+    around = changed(AIR, "confirmed", "go_around", True)
+    cases = [
+        (AIR, A, 0, False),
+        (AIR, B, 9, True),  # the server has restarted
+        (changed(AIR, "confirmed", "departed"), B, 0, True),
+        (changed(AIR, "confirmed", "request_clearance", True), A, 0, False),
+        (around, A, 4, True),
+        (around, A, 5, False),
+        (around, B, 6, False),  # the receipt is ahead of the row
+        ({**around, "asked_in": 6}, B, 4, True),  # a colleague has asked there
+    ]
+    values = ([row, {**pad, "height": height}] for row, pad, height, _ in cases)
+    assert call(phone, "pilot/moves", "differs", values) == [one[-1] for one in cases]
+
+
+# ---- the list of places ----
+
+
+def test_choices(phone):
+    def signs(name, **choice):
+        return call(phone, "place_choice", name + "Fields", [[{"landing": A, **choice}, 0]])[0]
+
+    window, blind = {"start": 40000, "end": 90000}, {"start": 30000, "end": 330000}
+    free = {**B, **window, "status": "free", "price": 5, "hourly": 7, "currency": "JPY"}
+    bid = {**B, "price_max": 5, "hourly_max": 7, "currency": "JPY"}
+    assert signs("around") == {**A, **blind, "price_max": 0, "hourly_max": 0, "currency": ""}
+    assert signs("around", isClosed=True) == {}
+    assert signs("around", chosen=free, listed={**free, "price": 99}) == {**bid, **window}
+    assert signs("around", chosen=free, listed={**free, "start": 9999}) == {**bid, **blind}
+    assert signs("around", chosen=free, listed={**B, "status": "taken"}) is None
+
+    assert signs("emergency", chosen=A) == {}
+    assert signs("emergency", chosen=B) == B
+    assert signs("emergency", chosen=B, isClosed=True) == {}
+    assert signs("emergency", isClosed=True, insists=True) == A
+
+    shown, answer = [{**free, **A}, free], [{**free, "pad": "C"}, free]
+    [rows] = call(phone, "place_choice", "keepOrder", [[shown, answer]])
+    assert [f"{row['pad']} {row['status']}" for row in rows] == ["A unknown", "B free", "C free"]
+
+
+# ---- a flight ----
+
+
+def control(cluster, port, on_a):
+    program = cluster.base / f"{port}.py"
+    program.write_text(PADS)
+    cluster.start(
+        port,
+        BIN / "perch-controller",
+        *split(f"--port {port} --driver program --json"),
+        *("--config", cluster.wallet_conf(port), "--data", cluster.base),
+        *("--program", f"{sys.executable} {program} {on_a}"),
+    )
+
+
+def join(phone):
+    phone.go("keys?company=alice")
+    phone.enter("#join [name=label]", "pilot")
+    phone.press("#join button")
+    phone.has(".join-request .link input")
+    link = phone.run("return document.querySelector('.join-request .link input').value")
+    phone.cluster.wallet("alice", "add-device --role fly --until never --label pilot", link)
+    phone.has("#view-pilot:not([hidden])")
+
+
+def tap(phone, selector):
+    phone.has(selector)
+    for one in selector, "[name=emergency]":
+        assert phone.run(IN_REACH, one), f"{one} needs scrolling"
+    phone.press(selector)
+
+
+def test_two_taps_divert(phone):
+    """All pads of the destination close, so its controller cannot be faster than the pilot."""
+    cluster, alice = phone.cluster, phone.signers["alice"]
+    control(cluster, "haneda", "occupied JA01")
+    control(cluster, "kansai", "empty")
+    join(phone)
+    first = alice.reserve("haneda", "A", 2, 600, "JA01", 1)
+    second = alice.reserve("kansai", "A", 900, 1200, "JA01", 2)
+    assert alice.do("op_join", first=first, second=second)[0] == "granted"
+    landing = second.hex()
+    phone.go("pilot?reservation=" + landing)
+    phone.sees("#request .sign", "Ask to take off")
+    phone.press("#request .sign")
+    phone.sees("[data-phase=flying]", "bound for kansai, pad A", 60)
+
+    cluster.wallet("alice", "go-around --port kansai --pad B", landing)
+    phone.sees(".red[data-phase=moved]", "Fly to kansai, pad B")
+    tap(phone, "#accept")
+    phone.has("[data-phase=flying]")
+
+    for pad in "ACB":
+        cluster.wallet("kansai", "close-pad --port kansai --until +1h --reason ice --pad", pad)
+    phone.sees(".red[data-phase=no_pad]", "pad B is closed: \u2068ice")
+    phone.sees('[data-place="kansai/B"][data-status=closed]', "ice")
+    phone.is_accessible(phone)
+    tap(phone, ".places .best")
+    tap(phone, ".places .sign")
+
+    phone.sees("[data-phase=flying]", "bound for haneda")
+    tap(phone, "#request .sign")
+    phone.sees("[data-phase=landed]", "JA01 has landed at haneda", 60)
+    phone.check_console()
