@@ -37,6 +37,8 @@ class Phone:
         command = network.command(self.cluster, "perch-web", "--listen", self.address)
         self.cluster.start("web", *command)
         self.pid = self.cluster.processes["web"].pid
+        for i in range(FLIGHTS):
+            self.book(f"JB{i}", "bcd"[i % 3], now_ms() + (20 + i) * MINUTE, 1)
         time.sleep(SETTLE_S)
 
         traffic = self.traffic()
@@ -95,8 +97,6 @@ class Phone:
 
 
 def measure_views(phone):
-    for i in range(FLIGHTS):
-        phone.book(f"JB{i}", "bcd"[i % 3], now_ms() + (20 + i) * MINUTE, 1)
     phone.desk.go("flights")
     phone.desk.has("[data-bar]")
     phone.measure("board", CITY)
