@@ -73,7 +73,8 @@ function takeHeartbeat(heartbeat) {
   });
 }
 
-function listen() {
+/** @param {() => void} onRefusal the stream has not begun */
+function listen(onRefusal) {
   stop();
   timer = setTimeout(restart, SILENT_MS);
   source = new EventSource(address());
@@ -81,14 +82,16 @@ function listen() {
     takeHeartbeat(JSON.parse(data)),
   );
   source.addEventListener("changed", ({data}) => takeChanged(JSON.parse(data)));
-  source.onerror = () => restart();
+  source.onerror = () => onRefusal();
+  source.onopen = () => (source.onerror = () => restart());
 }
 
 // An EventSource does not say why it was refused, so a request comes first.
 function start() {
-  const own = ++attempts;
+  stop();
+  const own = attempts;
   get("status").then(
-    () => own === attempts && listen(),
+    () => own === attempts && listen(restart),
     (error) => own === attempts && restart(error),
   );
 }
@@ -106,7 +109,8 @@ export function join(tab) {
     } else tabs.set(tab, data);
 
     if (tabs.size === 0) stop();
-    else if (source && source.url !== address()) listen();
+    else if (source && source.url !== address())
+      listen(start); // its cookie may have expired
     else send(["versions", versions]);
   };
   if (tabs.size === 1) start();
