@@ -90,11 +90,14 @@ def axe():
     with it."""
 
     def is_accessible(page):
-        page.driver.execute_script(
-            Path(where, "node_modules", "axe-core", "axe.min.js").read_text(encoding="utf-8")
-        )
+        if not page.driver.execute_script("return Boolean(window.axe)"):
+            page.driver.execute_script(
+                Path(where, "node_modules", "axe-core", "axe.min.js").read_text(encoding="utf-8")
+            )
+        # All rules run, but axe describes no element that has passed.
         found = page.driver.execute_async_script(
-            "const done = arguments[0]; axe.run().then((result) => done("
+            "const done = arguments[0];"
+            "axe.run({resultTypes: ['violations']}).then((result) => done("
             "result.violations.map((rule) => rule.id + ': ' + rule.help + ' '"
             " + rule.nodes[0].target)))"
         )

@@ -18,6 +18,7 @@ from board import (
     Board,
     check_turnarounds,
     date,
+    fetch,
     make_islands,
     ring,
     rows_of,
@@ -58,6 +59,15 @@ window.fetch = async (address, options) => {
         return answer;
     const halve = (name, value) => (/^(amount|fees)$/.test(name) && value > 0 ? value >> 1 : value);
     return new Response(JSON.stringify(await answer.json(), halve), answer);
+};
+"""
+# The port's next day waits for resume().
+HOLD_DAY = """
+const load = fetch;
+window.fetch = async (address, options) => {
+    if (/days/.test(address) && !window.resume)
+        await new Promise((resolve) => (window.resume = resolve));
+    return load(address, options);
 };
 """
 
@@ -182,13 +192,16 @@ def each_step_leaves_whole_flights(board, rows):
 
 
 def keys_delay_around_another_company(cluster, board, rows):
-    """JA5 flies to naha, which has one pad."""
+    """JA5 flies to naha, which has one pad. The fleet takes turns on all pads of kansai,
+    so JA5 needs a further pad to wait there."""
+    cluster.wallet("authority", "set-port --name kansai --pads A,B,C,D")
     taken = bob_takes(cluster, "naha", "A", rows[-2]["end"] + 3 * MINUTE)
+    board.rows()
     board.tab_to("[data-bar]", *[Keys.DOWN] * 4, Keys.END, Keys.LEFT)
     ActionChains(board.driver).key_down(Keys.SHIFT).send_keys(Keys.RIGHT * 2).key_up(
         Keys.SHIFT
     ).perform()
-    board.offers("bob has naha, pad A")
+    board.offers("bob has naha, pad A", "are free with")
     assert not board.read("#side .sign")
 
     cluster.wallet("bob", "cancel", taken)
@@ -205,7 +218,7 @@ def keys_delay_around_another_company(cluster, board, rows):
     board.tab_to(SIGN)
     board.offers("Nothing was sent", "bob has kansai")
     board.tab_to("[name=plan]")
-    moved = board.sign("Moved flights: 1.")
+    moved = board.sign("Moved flights: 1.", f"in place of {rows[-1]['pad']}")
     assert shifts(rows, moved) == [0] * 78 + [60] * 2
     check_turnarounds(moved, MINUTE)
     return moved
@@ -214,17 +227,17 @@ def keys_delay_around_another_company(cluster, board, rows):
 def a_closure_is_mended(cluster, board, rows, is_accessible):
     """The stop of JA5 at naha is lost, and its next one only begins later."""
     landing = rows[-3]
-    times = "--from", iso(landing["start"]), "--until", iso(landing["start"] + 2 * MINUTE)
+    times = "--from", iso(landing["start"]), "--until", iso(landing["start"] + 10 * MINUTE)
     cluster.wallet("naha", "close-pad --port naha --pad A", *times, "--reason", "Crane")
     board.sees("#lost", "Crane")
     board.sees("#alerts [data-risk=elsewhere]", "The aircraft lands at kansai")
     board.has(bar(rows[-2]) + ".bad")
-    board.run(DISMISS)
+    assert not board.read("#notices .bad"), "a notice repeats the board"
     is_accessible(board)
 
     board.press("[name=again]")
     mended = board.sign("New flights: 1.")
-    assert mended[-3]["start"] == landing["start"] + 2 * MINUTE
+    assert mended[-3]["start"] == landing["start"] + 10 * MINUTE
     check_turnarounds(mended, MINUTE)
     until(lambda: not board.read("#lost, #alerts"), 20, "nothing needs attention")
 
@@ -517,6 +530,80 @@ def test_a_day_that_has_begun():
         rows = take_off_for_two_legs(cluster, board)
         rows = a_risen_fee_is_confirmed_again(board, rows)
         a_colleagues_delay_is_not_doubled(cluster, board, rows)
+        board.check_console()
+
+
+# ---- an aircraft in the air ----
+
+
+def divert(board, place):
+    board.press(f'#urgent [data-place="{place}"][data-status=free]')
+    board.press("#urgent .sign")
+    board.sees("#urgent .outcome", "New slot: " + place.replace("/", ", pad "))
+    board.press("#urgent [name=close]")
+    board.has("#urgent:empty")
+
+
+def an_aircraft_without_a_pad_comes_first(cluster, board, landing):
+    board.choose(rows_of(cluster, state="released")[-1]["reservation"])
+    board.press(".flight [name=divert]")
+    board.has("#urgent [data-status=free]")
+    board.press("#urgent [name=close]")
+    board.enter("[name=day]", date(5))
+
+    cluster.wallet("kansai", "close-pad --port kansai --pad B --reason Crane")
+    board.sees("#view-flights > :first-child", "JA4 is in the air without a pad")
+    board.sees("#urgent", "Crane")
+    board.press("#urgent [name=places]")
+    divert(board, "kansai/A")
+    assert fetch(cluster, "flights/" + landing)["flight"]["pad"] == "A"
+    assert not board.read("#notices .bad")
+
+
+def a_port_offers_only_what_is_safe(cluster, board, landing):
+    """The pilot declares an emergency for the closed pad while the owner's list is old."""
+    cluster.wallet("kansai", "close-pad --port kansai --pad A --reason Ice")
+    board.become("kansai")
+    board.sees(".port > :first-child", "JA4 is in the air without a pad")
+    board.press("#urgent [name=places]")
+    board.press('#urgent [data-place^="haneda/"][data-status=free]')
+    board.run(HOLD_DAY)
+    board.press("#port-board [name=day-after]")
+    until(lambda: board.run("return Boolean(window.resume)"), 20, "the view stands still")
+    board.awaits(cluster.wallet("alice", f"emergency {landing} --port kansai --pad A"))
+    board.press("#urgent .sign")
+    board.sees("#notices", "Nothing was sent")
+
+    board.run("resume();" + DISMISS)
+    board.sees("#urgent [data-distress=emergency]", "first stop pad A")
+    assert not board.read("#urgent button")
+    cluster.wallet("kansai", "open-pad --port kansai --pad B")
+    board.press("[data-pad=A] [data-task=stop]")
+    board.press("#urgent [name=places]")
+    divert(board, "kansai/B")
+
+
+def an_ended_flight_is_not_in_the_air(cluster, board, landing):
+    board.awaits(cluster.wallet("alice", "end-flight", landing))
+    row = fetch(cluster, "flights/" + landing)["flight"]
+    board.enter("[name=day]", iso(row["start"])[:10])
+    board.has(bar(row) + ".done[title*='ended by its operator']")
+    assert not board.read("[data-landing]")
+
+    board.become("alice")
+    board.go("flights?flight=" + landing)
+    board.has(".flight[data-state=given_up] .fly")
+    assert not board.read("[data-landing], [name=divert], .flight [data-risk], #notices .bad")
+
+
+def test_a_flight_loses_its_pad():
+    with Cluster(nodes=1, web=True, protocol=3) as cluster, browser() as driver:
+        make_islands(cluster)
+        board = Board(driver, cluster)
+        landing = take_off_for_two_legs(cluster, board)[0]["reservation"]
+        an_aircraft_without_a_pad_comes_first(cluster, board, landing)
+        a_port_offers_only_what_is_safe(cluster, board, landing)
+        an_ended_flight_is_not_in_the_air(cluster, board, landing)
         board.check_console()
 
 

@@ -199,10 +199,10 @@ def only_a_block_says_reserved(tab, first, landing):
 
     tab.press("[name=cancel]")
     tab.sees(".change .sentences", "Cancelled flights: 1.")
-    assert "no block has proved" not in tab.read(".change .sentences")[0], "a doubt"
+    assert "slot is unverified" not in tab.read(".change .sentences")[0], "a doubt"
     tab.lists({first: {"state": "waitlisted", "pad": "B"}})
     tab.press(".outdated button")
-    tab.sees(".change .sentences", "no block has proved: 1")
+    tab.sees(".change .sentences", "slot is unverified: 1")
     tab.press("[name=cancel]")
     tab.lists({})
     tab.has(".flight[data-state=confirmed]")
@@ -296,7 +296,7 @@ def setbacks_are_told(cluster, tab):
     tab.sees("#notices .bad", "16:00 (UTC+9): Displaced")
     sounds(tab, SETBACK)
 
-    page = tab.driver.current_url.replace("#book", "#flights")
+    page = tab.driver.current_url
     tab.driver.get("about:blank")
     cluster.wallet(
         "haneda",
@@ -306,7 +306,9 @@ def setbacks_are_told(cluster, tab):
     tab.driver.get(page)
     tab.sees("#notices .bad", "18:00 (UTC+9): Revoked, because a pad was closed")
     assert len(tab.read("#notices .bad")) == 1, tab.read("#notices")
+    tab.go("flights")
     tab.sees("#lost", HOSTILE)
+    assert not tab.read("#notices .bad"), "a notice repeats the board"
     tab.choose(ids[0])
     tab.has(f'[data-flight="{ids[0]}"][data-state=preempted]')
     tab.looks("flights")

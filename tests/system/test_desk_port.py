@@ -87,7 +87,7 @@ def is_accessible():
 
 @pytest.fixture(scope="module")
 def cluster():
-    with Cluster(web=True) as running:
+    with Cluster(nodes=1, web=True) as running:
         yield running
 
 
@@ -456,14 +456,13 @@ def test_a_closure_has_an_end(desk, is_accessible):
     assert not desk.read(row_of("A") + ".closed")
 
 
-def test_the_staff_stop_and_release_a_pad(cluster, web, desk, is_accessible):
+def test_the_staff_stop_and_release_a_pad(cluster, web, desk):
     def reason():
         return get(web, "ports?prefix=kansai")["ports"][0]["pads"][1]["unusable"]
 
     desk.press("[data-pad=B] [data-task=stop]")
     desk.sees("[data-pad=B] .stopped", "keep clear")
     assert reason() == "stop: keep clear"
-    desk.check_looks(is_accessible, "port-stopped")
 
     # A release does not end a colleague's later stop, whose long reason is cut.
     desk.press("[data-task=release]")
@@ -851,6 +850,8 @@ def test_a_dead_controller_is_not_in_service(cluster, web, desk, is_accessible):
     assert alice.request(made["reservation"], 1) == "granted"
     alice.close()
     desk.press(row_of("B") + ".warn[title*='asked to land']")
+    desk.press("[data-pad=A] [data-task=stop]")
+    desk.has(".stopped")
     desk.check_looks(is_accessible, "port-request")
     desk.press("#port-board [name=day-before]")
     desk.sees("#port-movement", "No movements")

@@ -3,7 +3,15 @@
 import {classes, el, fill} from "../common/dom.js";
 import {groupBy} from "../common/lists.js";
 import {watchNames} from "../common/names.js";
-import {NC_, number, say} from "../common/words.js";
+import {NC_, N_, number, say} from "../common/words.js";
+import {isInAir} from "./airborne.js";
+import {
+  ALERTS_MAX,
+  alertsOf,
+  alertsShape,
+  flightButton,
+  riskShape,
+} from "./board/alerts.js";
 import {
   CARD_TASKS,
   confirmTask,
@@ -26,12 +34,11 @@ import {
   repeatTask,
 } from "./board/tasks.js";
 import {tripTask} from "./board/trip.js";
-import {callShape} from "./call.js";
 import {cardShape} from "./flight_card.js";
 import {actionsOf, addChangeSentences} from "./flight_change.js";
-import {flightList, isLive} from "./flight_list.js";
-import {isLanding, isOnPad, isPlanned} from "./legs.js";
-import {MINUTE, clockOf, ownClock} from "./local.js";
+import {flightList} from "./flight_list.js";
+import {isLanding, isOnPad, isPlanned, isUnfinished} from "./legs.js";
+import {HOUR, MINUTE, clockOf, ownClock} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {may} from "./party.js";
 import {knownOf} from "./plan/ask.js";
@@ -41,6 +48,7 @@ import {followPorts} from "./port_list.js";
 import {hitLeg, watchSetbacks} from "./setbacks.js";
 import {errorText} from "./signing.js";
 import {createTimeline, daysShape} from "./timeline.js";
+import {createUrgent} from "./urgent.js";
 /** @import {Period} from "../common/api.js" */
 /** @import {Child} from "../common/dom.js" */
 /** @import {Effect} from "./board/effect.js" */
@@ -64,7 +72,8 @@ import {createTimeline, daysShape} from "./timeline.js";
  */
 
 const TICK_MS = 10000; // the line for now moves
-const ALERTS_MAX = 50;
+const NAMED_MAX = 3; // lost flights that their banner names
+const URGENT = ["setback", "contingent", "late", "pad"]; // risks that urgent.js shows
 const DELAY_MS = 15 * MINUTE;
 const MORNING = "09:00"; // the first take-off that is proposed for another day
 const COLUMNS = "aircraft, date, from, departure, to, arrival";
@@ -83,15 +92,6 @@ const bannerShape = (id, mood, text, ...buttons) =>
     buttons,
   );
 
-/** @param {Risk} risk */
-const riskShape = ({word, mood, text, ports}) =>
-  el(
-    "p",
-    {class: classes("message", mood), "data-risk": word},
-    text,
-    ports && callShape(ports),
-  );
-
 /**
  * @param {HTMLElement} root
  * @param {Desk} desk
@@ -100,7 +100,9 @@ const riskShape = ({word, mood, text, ports}) =>
 export function createBoard(root, desk) {
   const list = flightList(desk),
     known = followPorts(desk, drawSoon),
-    jobs = openJobs(desk, draw);
+    jobs = openJobs(desk, draw, () => !root.hidden),
+    urgent = createUrgent(root, desk, draw),
+    setbacks = watchSetbacks(desk, list, draw);
   const timeline = createTimeline(root, {redraw: draw, onPick, onShift});
   // Until the user chooses them, the board follows today and its next flight.
   /** @type {{date?: string, id?: string}} */
@@ -137,8 +139,9 @@ export function createBoard(root, desk) {
 
   /** @param {Flight[]} among */
   const nextOf = (among) =>
-    among.find(({legs}) => isLive(legs.at(-1)) && !isOnPad(legs.at(-1))) ??
-    among.findLast(({legs}) => legs.some(isLive));
+    among.find(
+      ({legs}) => isUnfinished(legs.at(-1)) && !isOnPad(legs.at(-1)),
+    ) ?? among.findLast(({legs}) => legs.some(isUnfinished));
 
   /** Return the day that is shown. If today has no flight, it is the next one's. */
   function day() {
@@ -317,11 +320,21 @@ export function createBoard(root, desk) {
       openTask((ask) => againTask(desk, ask)),
     );
 
-  function bannersShape() {
-    const hidden = Number(recall("localStorage", hiddenName));
-    const lost = lostTrips(list).flat(),
-      newest = Math.max(0, ...lost.map((one) => hitLeg(one).setback.height)),
-      held = flights().filter(({legs}) => legs[0].state === "held");
+  /** @param {Flight[]} lost */
+  const newestOf = (lost) =>
+    Math.max(0, ...lost.map((one) => hitLeg(one).setback.height));
+
+  /** Return the lost flights, unless the user has closed their banner. */
+  function lostNews() {
+    const lost = lostTrips(list).flat();
+    return newestOf(lost) > Number(recall("localStorage", hiddenName))
+      ? lost
+      : [];
+  }
+
+  /** @param {Flight[]} lost */
+  function bannersShape(lost) {
+    const held = flights().filter(({legs}) => legs[0].state === "held");
     return [
       list.problem &&
         desk.isOnline &&
@@ -337,18 +350,21 @@ export function createBoard(root, desk) {
           ),
         ),
       jobs.current() && jobShape(jobs.current()),
-      newest > hidden &&
+      lost.length > 0 &&
         bannerShape(
           "lost",
-          "bad",
+          lost.some(({legs}) => legs[0].start < Date.now() + HOUR)
+            ? "bad"
+            : "warn",
           [
             el("strong", {}, say("Lost flights: {0}.", number(lost.length))),
             " ",
             reasonsOf(lost).join(" "),
           ],
+          lost.slice(0, NAMED_MAX).map((one) => flightButton(one, onPick)),
           mayBook() && againShape(),
           button("hide", say("Close"), () => {
-            remember("localStorage", hiddenName, String(newest));
+            remember("localStorage", hiddenName, String(newestOf(lost)));
             draw();
           }),
         ),
@@ -404,7 +420,7 @@ export function createBoard(root, desk) {
 
   /** @param {string} aircraft */
   const headShape = (aircraft) => [
-    el("b", {}, aircraft),
+    el("b", {class: "cut", title: aircraft}, aircraft),
     mayBook() &&
       button("add", "+ " + say("Next leg"), () => openTrip(aircraft), {
         "data-aircraft": aircraft,
@@ -451,54 +467,11 @@ export function createBoard(root, desk) {
         head: aircraft ? headShape(aircraft) : undefined,
         bars: (own.get(aircraft) ?? []).map((one) => ({
           ...barOf(one, risks.get(one).filter(needsAttention), mayBook()),
+          ...(one.legs.some(urgent.has) && {mood: "bad"}),
           isMarked: marked.has(one),
         })),
         bands: bandsOf(own.get(aircraft) ?? [], planned.get(aircraft) ?? []),
       }));
-  }
-
-  /**
-   * List the live flights that have a risk: requests first, then impossible flights.
-   * @param {Map<Flight, Risk[]>} risks
-   */
-  function alertsShape(risks) {
-    /** @param {Risk} risk */
-    const rank = ({word, mood}) =>
-      word === "request" ? 0 : mood === "bad" ? 1 : 2;
-    const alerts = [...risks]
-      .filter(([{legs}]) => legs.some(isLive))
-      .flatMap(([flight, own]) =>
-        own.filter(needsAttention).map((risk) => ({flight, risk})),
-      )
-      .sort((a, b) => rank(a.risk) - rank(b.risk));
-    return (
-      alerts.length > 0 && [
-        el("h3", {}, say("Needs attention: {0}", number(alerts.length))),
-        el(
-          "ul",
-          {id: "alerts", class: "long"},
-          alerts.slice(0, ALERTS_MAX).map(
-            ({
-              flight: {
-                id,
-                legs: [first],
-              },
-              risk,
-            }) =>
-              el(
-                "li",
-                {key: id + risk.word, class: risk.mood, "data-risk": risk.word},
-                button(
-                  "show",
-                  `${clockOf(first.port).time(first.start)} ${first.aircraft ?? ""}`,
-                  () => onPick(id),
-                ),
-                risk.text,
-              ),
-          ),
-        ),
-      ]
-    );
   }
 
   /** @param {Flight} flight */
@@ -551,7 +524,8 @@ export function createBoard(root, desk) {
       ];
     if (selected)
       return cardShape(desk, selected, {
-        remarks: risks.get(selected).map(riskShape),
+        remarks: risks.get(selected).map((risk) => riskShape(risk, selected)),
+        divert: urgent.open,
         below: panel
           ? el(
               "div",
@@ -590,6 +564,39 @@ export function createBoard(root, desk) {
     ];
   }
 
+  /**
+   * Follow the ports of the flights that matter, and return those flights' risks. A
+   * flight that has begun, or may begin, matters whichever day is shown.
+   * @param {Flight[]} shown
+   */
+  function watch(shown) {
+    const begun = flights().filter(({legs}) =>
+      legs.some(
+        (leg) =>
+          isUnfinished(leg) &&
+          (leg.asked > 0 || leg.start < Date.now() || isInAir(leg)),
+      ),
+    );
+    const watched = [
+      ...new Set([...begun, ...shown, selected, flights()[0]]),
+    ].filter(Boolean);
+    const legs = watched.flatMap((one) => one.legs);
+    list.needClocks(legs);
+    known.need(legs.map(({port}) => port));
+    urgent.update(legs, known.ports);
+
+    return new Map(
+      watched.map((one) => [
+        one,
+        risksOf(one, {
+          flights: list.ofAircraft(one.legs[0].aircraft),
+          ports: known.ports,
+          party: desk.party,
+        }),
+      ]),
+    );
+  }
+
   function draw() {
     clearTimeout(soon);
     soon = 0;
@@ -604,39 +611,34 @@ export function createBoard(root, desk) {
     if (openAction() && !actions.includes(openAction()) && !isBusy())
       closePanel();
 
-    // A flight that has begun, or may begin, matters whichever day is shown.
-    const begun = flights().filter(({legs}) =>
-      legs.some(
-        (leg) =>
-          isLive(leg) &&
-          (leg.asked > 0 || leg.start < Date.now() || leg.airborne),
-      ),
+    const risks = watch(shown),
+      lost = lostNews();
+    const alerts = alertsOf(risks).filter(
+      ({flight, risk}) =>
+        !flight.legs.some(urgent.has) || !URGENT.includes(risk.word),
     );
-    const watched = [
-      ...new Set([...shown, ...begun, selected, flights()[0]]),
-    ].filter(Boolean);
-    const legs = watched.flatMap((one) => one.legs);
-    list.needClocks(legs);
-    known.need(legs.map(({port}) => port));
-    const risks = new Map(
-      watched.map((one) => [
-        one,
-        risksOf(one, {
-          flights: list.ofAircraft(one.legs[0].aircraft),
-          ports: known.ports,
-          party: desk.party,
-        }),
-      ]),
-    );
+    const changed = alerts.filter(({risk}) => risk.word === "setback");
     const tracks = tracksOf(period, shown, risks),
       label = say(NC_("heading", "My flights"));
 
     fill(
       root,
+      urgent.shape(),
       el(
         "div",
         {key: "banners", id: "banners", class: "stack", role: "status"},
-        bannersShape(),
+        changed.length > 0 &&
+          el(
+            "div",
+            {key: "changed", class: "message warn stack"},
+            alertsShape(
+              "changed",
+              N_("Changed by others: {0}"),
+              changed,
+              onPick,
+            ),
+          ),
+        bannersShape(lost),
       ),
       el(
         "section",
@@ -649,7 +651,7 @@ export function createBoard(root, desk) {
             {},
             clock().day(period.from),
             " ",
-            el("small", {}, clock().zone(period.from)),
+            el("small", {}, clock().neededZone(period.from)),
           ),
           daysShape(clock(), period, showDay),
           timeline.zoomShape(),
@@ -681,7 +683,12 @@ export function createBoard(root, desk) {
                   "To delay the rest of a day, drag a flight, or press Shift and an arrow key.",
                 ),
               ),
-        alertsShape(risks),
+        alertsShape(
+          "alerts",
+          N_("Needs attention: {0}"),
+          alerts.filter(({risk}) => risk.word !== "setback"),
+          onPick,
+        ),
       ),
       el(
         "section",
@@ -690,6 +697,12 @@ export function createBoard(root, desk) {
       ),
     );
     timeline.drawn();
+    list.needClocks(lost.slice(0, NAMED_MAX).map(({legs}) => legs[0]));
+    setbacks.setShown([
+      ...lost,
+      ...changed.slice(0, ALERTS_MAX).map(({flight}) => flight),
+      ...[...risks.keys()].filter(({legs}) => legs.some(urgent.has)),
+    ]);
   }
 
   // Answers come in bursts, and one drawing serves them all.
@@ -716,7 +729,6 @@ export function createBoard(root, desk) {
   }
   addChangeSentences(desk);
   addFleetSentences(desk);
-  watchSetbacks(desk, list);
   list.watch(drawSoon);
   watchNames(drawSoon);
   desk.on("link", draw);
@@ -736,6 +748,7 @@ export function createBoard(root, desk) {
       clearInterval(timer);
       timer = 0;
       known.need([]);
+      setbacks.setShown([]);
       // A new language hides the view, and shows it again at once.
       queueMicrotask(() => {
         if (!timer && openAction() && !isBusy()) closePanel();

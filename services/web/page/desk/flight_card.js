@@ -1,11 +1,14 @@
 // One flight or single slot: its state, what a block proves of it, and the buttons
 // that change it.
+import {detailsShape, unverifiedText} from "../common/details.js";
 import {classes, el} from "../common/dom.js";
 import {portName} from "../common/names.js";
 import {NC_, N_, isParked, say, sayWord} from "../common/words.js";
-import {actionName, movementText, actionsOf, shortId} from "./flight_change.js";
+import {isGivenUp, isInAir} from "./airborne.js";
+import {actionName, movementText, actionsOf} from "./flight_change.js";
 import {flightList, isLive, pilotAddress} from "./flight_list.js";
 import {fingerprint} from "./join.js";
+import {isUnfinished} from "./legs.js";
 import {amount, clockOf} from "./local.js";
 import {may} from "./party.js";
 import {routeOf} from "./setbacks.js";
@@ -16,18 +19,12 @@ import {routeOf} from "./setbacks.js";
 
 /** @type {Record<string, string>} */
 const MOODS = {
-  confirmed: "good",
+  under_way: "active",
   held: "warn",
   waitlisted: "warn",
   unverified: "warn",
   overstay: "bad",
   contingent: "bad",
-  preempted: "bad",
-  revoked: "bad",
-  no_show: "bad",
-  unanswered: "bad",
-  withdrawn: "bad",
-  expired: "bad",
 };
 
 // ---- one flight ----
@@ -38,7 +35,9 @@ const MOODS = {
  * @returns {string}
  */
 export function listedState(flight) {
-  const live = flight.legs.filter(isLive),
+  if (flight.legs.some(isGivenUp)) return "given_up";
+
+  const live = flight.legs.filter(isUnfinished),
     leg = live.at(-1) ?? flight.legs.at(-1);
   if (
     live.length > 0 &&
@@ -69,7 +68,7 @@ function stateOf(flight, list) {
   const listed = listedState(flight);
   if (!["planned", "ended"].includes(listed)) return listed;
 
-  const live = flight.legs.filter(isLive),
+  const live = flight.legs.filter(isUnfinished),
     leg = live.at(-1) ?? flight.legs.at(-1);
   const proofs = (live.length > 0 ? live : [leg]).map((one) =>
     list.proofOf(one, flight),
@@ -86,11 +85,7 @@ function stateOf(flight, list) {
 function priceText(leg, proof) {
   const {price = 0, currency} = proof?.price ?? leg.terms ?? {};
   const text = price > 0 ? amount(price, currency) : say(NC_("price", "free"));
-  return proof?.price
-    ? text
-    : proof === undefined
-      ? ""
-      : say("{0} (not verified)", text);
+  return proof?.price ? text : proof === undefined ? "" : unverifiedText(text);
 }
 
 /**
@@ -102,14 +97,18 @@ function legShape(leg, flight, list) {
   const clock = clockOf(leg.port);
   return el(
     "li",
-    {key: leg.reservation, class: classes(!isLive(leg) && "over")},
+    {key: leg.reservation, class: classes(!isUnfinished(leg) && "over")},
     el("span", {class: "movement"}, movementText(leg.movement)),
     el("b", {}, say("{0}, pad {1}", portName(leg.port), leg.pad)),
-    el("span", {class: "when"}, clock.span(leg.start, leg.end)),
+    el(
+      "span",
+      {class: "when"},
+      !isGivenUp(leg) && clock.span(leg.start, leg.end),
+    ),
     el(
       "span",
       {class: "price"},
-      isLive(leg) && priceText(leg, list.proofOf(leg, flight)),
+      isUnfinished(leg) && priceText(leg, list.proofOf(leg, flight)),
     ),
   );
 }
@@ -127,26 +126,16 @@ const alternateShape = (leg) =>
     ),
   );
 
-const unverifiedShape = () =>
-  el(
-    "p",
-    {class: "note"},
-    say(
-      "The server lists this, but has no block that proves this time and " +
-        "pad. That is usual after a waiting list, a diversion, an early " +
-        "start or a new key, and for old blocks.",
-    ),
-  );
-
 /**
- * No block proves whose a key is. So name each other key that a proof rests on.
+ * Describe a flight's id, and what its state rests on. No block proves whose a key
+ * is, so each other key of a proof is named.
  * @param {Party} party
  * @param {Flight} flight
  * @param {FlightList} list
  */
-function signerShape(party, flight, list) {
+function sourceShape(party, flight, list) {
   const signers = flight.legs
-    .filter(isLive)
+    .filter(isUnfinished)
     .map((leg) => list.proofOf(leg, flight)?.signer)
     .filter((key) => key && key !== party.key.hex);
   const names = [...new Set(signers)].map((key) =>
@@ -154,18 +143,40 @@ function signerShape(party, flight, list) {
       ? say("the company's own key")
       : party.keys.find((one) => one.key === key).label || fingerprint(key),
   );
-  return (
+  return [
     names.length > 0 &&
-    el(
-      "p",
-      {key: "signer", class: "note signer"},
-      say(
-        "Signed by {0}. The server lists that key for {1}.",
-        names.join(", "),
-        party.name,
+      el(
+        "p",
+        {key: "signer", class: "note signer"},
+        say("Signed by {0}.", names.join(", ")),
       ),
-    )
-  );
+    detailsShape(
+      "flight " + flight.id,
+      flight.legs.map((leg) =>
+        el("p", {}, `${movementText(leg.movement)}: ${leg.reservation}`),
+      ),
+      stateOf(flight, list) === "unverified" &&
+        el(
+          "p",
+          {},
+          say(
+            "The server lists this, but has no block that proves this time and " +
+              "pad. That is usual after a waiting list, a diversion, an early " +
+              "start or a new key, and for old blocks.",
+          ),
+        ),
+      names.length > 0 &&
+        el(
+          "p",
+          {},
+          say(
+            "Signed by {0}. The server lists that key for {1}.",
+            names.join(", "),
+            party.name,
+          ),
+        ),
+    ),
+  ];
 }
 
 // ---- the card ----
@@ -185,6 +196,7 @@ const STATES = {
   released: NC_("reservation", "done"),
   cancelled: NC_("reservation", "cancelled"),
   ended: N_("ended, not verified"),
+  given_up: N_("ended by its operator"),
   expired: N_("expired"),
   no_show: N_("not used"),
   withdrawn: N_("clearance withdrawn"),
@@ -204,10 +216,14 @@ export const flightStateText = (state) => sayWord(STATES, state);
  * @param {Desk} desk
  * @param {Flight} flight
  * @param {{remarks: Child, below: Child, open?: string, toggle: (action: string) =>
- *   void}} options
+ *   void, divert: (landing: Row) => void}} options
  * @returns {Child}
  */
-export function cardShape(desk, flight, {remarks, below, open, toggle}) {
+export function cardShape(
+  desk,
+  flight,
+  {remarks, below, open, toggle, divert},
+) {
   const {id, legs} = flight,
     list = flightList(desk),
     state = stateOf(flight, list),
@@ -224,11 +240,7 @@ export function cardShape(desk, flight, {remarks, below, open, toggle}) {
         {tabindex: -1},
         routeOf(legs),
         " ",
-        el(
-          "small",
-          {},
-          [legs[0].aircraft, shortId(id)].filter(Boolean).join(" · "),
-        ),
+        el("small", {}, legs[0].aircraft),
       ),
       el(
         "span",
@@ -243,13 +255,21 @@ export function cardShape(desk, flight, {remarks, below, open, toggle}) {
     ),
     alternateShape(legs.findLast((leg) => leg.alternate_port)),
     remarks,
-    state === "unverified" && unverifiedShape(),
-    signerShape(desk.party, flight, list),
     legs.some(isLive) &&
       el(
         "div",
         {key: "actions", class: "choice"},
         el("a", {class: "button fly", href: pilotAddress(flight)}, say("Fly")),
+        legs.some(isInAir) &&
+          el(
+            "button",
+            {
+              key: "divert",
+              name: "divert",
+              onclick: () => divert(legs.findLast(isInAir)),
+            },
+            say("Divert…"),
+          ),
         actions.map((action) =>
           el(
             "button",
@@ -264,5 +284,6 @@ export function cardShape(desk, flight, {remarks, below, open, toggle}) {
         ),
       ),
     below,
+    sourceShape(desk.party, flight, list),
   );
 }

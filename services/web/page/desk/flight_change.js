@@ -68,10 +68,7 @@ export function addChangeSentences(desk) {
     const legs = legsOf(bytes);
     return (
       legs.some((leg) => isLive(leg) && !list.proofOf(leg, {legs})) &&
-      say(
-        "No block proves the details of this reservation. Compare its id " +
-          "before you sign.",
-      )
+      say("This reservation is unverified. Compare its id before you sign.")
     );
   }
 

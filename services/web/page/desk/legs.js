@@ -1,4 +1,6 @@
 // Predicates for an aircraft's legs, with which the board draws and warns.
+import {isGivenUp} from "./airborne.js";
+import {isLive} from "./flight_list.js";
 import {HOUR, clockOf} from "./local.js";
 /** @import {Row} from "./flight_list.js" */
 
@@ -17,6 +19,12 @@ const LATE_MS = 3 * HOUR; // a landing before 03:00 belongs to the day before
  */
 export const isOnPad = (leg) =>
   leg.on_pad || ["occupied", "overstay"].includes(leg.state);
+
+/**
+ * @param {Leg} leg
+ * @returns {boolean}
+ */
+export const isUnfinished = (leg) => isLive(leg) && !isGivenUp(leg);
 
 /** @param {Leg} leg */
 export const isPlanned = (leg) =>

@@ -6,7 +6,7 @@ import {callShape} from "./call.js";
 
 /**
  * @typedef {(text: string, mood?: "good" | "warn" | "bad", ports?: string[]) =>
- *   void} Notify
+ *   () => void} Notify
  */
 
 /** @typedef {{key: number, text: string, mood: string, ports: string[]}} Notice */
@@ -17,6 +17,7 @@ const NOTICES_MAX = 4;
 /**
  * Return notify(text, mood, ports). mood: "good" and "warn" go by themselves, and
  * "bad" stays until the user closes it. ports: those that the text says to call.
+ * notify() returns a function that closes its notice.
  * @param {HTMLElement} root
  * @returns {Notify}
  */
@@ -56,5 +57,6 @@ export function createNotices(root) {
       close(notices.find((other) => other.mood !== "bad") ?? notices[0]);
     if (mood !== "bad") setTimeout(() => close(notice), NOTICE_MS);
     draw();
+    return () => close(notice);
   };
 }

@@ -40,6 +40,8 @@ import {
  * @property {boolean} [isClosed] the present pad is closed, whatever the list says
  * @property {EncodedOp[]} [more] further operations of the transaction
  * @property {() => number} [now] the ledger's time
+ * @property {boolean} [isOffer] a port signs
+ * @property {() => Promise<boolean>} [mayProceed] as in signing.js
  * @property {() => void} [onSign]
  * @property {(entry: Entry) => void} [onSettled]
  */
@@ -315,8 +317,10 @@ const insistShape = (showing, {port, pad}, redraw) => [
  * @param {Choice} choice
  * @param {PlacesOptions} options
  */
-function labelOf({chosen, landing}, {isEmergency}) {
+function labelOf({chosen, landing}, {isEmergency, isOffer}) {
   if (isEmergency) return say("Yes, declare an emergency");
+  if (isOffer && chosen)
+    return say("Offer {0}, pad {1}", chosen.port, chosen.pad);
   return chosen && !isSamePad(chosen, landing)
     ? say("Divert to {0}, pad {1}", chosen.port, chosen.pad)
     : say("Yes, go around");
@@ -430,6 +434,7 @@ export function createPlaces(desk, redraw) {
       validMs:
         choice.chosen && slot?.start && Math.min(slot.start - time, VALID_MS),
       now,
+      mayProceed: options.mayProceed,
       onSign,
       onSettled,
     });

@@ -4,8 +4,9 @@ import {get} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
 import {fullName, watchNames} from "../common/names.js";
 import {N_, say} from "../common/words.js";
+import {isInAir} from "./airborne.js";
 import {watchTopics} from "./link.js";
-import {MINUTE, loadClock} from "./local.js";
+import {DAY, MINUTE, loadClock} from "./local.js";
 import {createBoard} from "./port/board.js";
 import {createController} from "./port/controller.js";
 import {createLoader} from "./port/loader.js";
@@ -13,13 +14,14 @@ import {requestsShape} from "./port/movements.js";
 import {createPads} from "./port/pads.js";
 import {choice, errorText, message} from "./port/parts.js";
 import {createPolicy} from "./port/policy.js";
+import {createUrgent} from "./urgent.js";
 /** @import {Reservation} from "#openapi" */
 /** @import {Answer, Query} from "../common/answers.d.ts" */
 /** @import {Desk, View} from "./main.js" */
 /** @import {Loader} from "./port/loader.js" */
 
 /**
- * `coming` has the next reservations from now on, whichever day is shown.
+ * `coming` has the overdue and the next reservations, whichever day is shown.
  * @typedef {Answer<"days/PORT"> & {coming: Reservation[]}} PortDay
  */
 
@@ -36,10 +38,32 @@ import {createPolicy} from "./port/policy.js";
 const PAUSE_MS = 1000;
 const TICK_MS = 3000;
 const COMING_MAX = 200;
+const CAUSES_MAX = 8;
 const TABS = [
   ["day", N_("Day and pads")],
   ["policy", N_("Hours and prices")],
 ];
+
+/**
+ * Add the last change to landings without a regular slot: only its cause shows an
+ * emergency.
+ * @param {Reservation[]} rows
+ */
+function withCauses(rows) {
+  const asked = rows
+    .filter((row) => isInAir(row) && row.state === "contingent")
+    .slice(-CAUSES_MAX);
+  return Promise.all(
+    rows.map((row) =>
+      asked.includes(row)
+        ? get(`flights/${row.reservation}`).then(
+            ({flight}) => flight,
+            () => row,
+          )
+        : row,
+    ),
+  );
+}
 
 /**
  * @param {HTMLElement} root
@@ -65,6 +89,7 @@ export function createPort(root, desk) {
   const pads = createPads(view, controller.state),
     policy = createPolicy(view);
   const board = createBoard(root, view, pads);
+  const urgent = createUrgent(root, desk, redraw);
   const parts = [loader, controller, pads, policy];
   /** @type {string | null} */
   let tab = null; // null: the view is hidden. A closure still goes on.
@@ -75,10 +100,10 @@ export function createPort(root, desk) {
   async function loadDay(query) {
     const [answer, {reservations}] = await Promise.all([
       get(`days/${encodeURIComponent(port)}`, query),
-      get("reservations", {port, limit: COMING_MAX}),
+      get("reservations", {port, from: Date.now() - DAY, limit: COMING_MAX}),
       loadClock(port),
     ]);
-    return {...answer, coming: reservations};
+    return {...answer, coming: await withCauses(reservations)};
   }
 
   /** @param {boolean} isCurrent */
@@ -94,10 +119,12 @@ export function createPort(root, desk) {
       loadDay(query),
     );
     day = data ?? day;
+    if (day) urgent.update(day.coming, new Map([[port, day.port]]));
 
     return el(
       "div",
       {class: "stack port"},
+      urgent.shape(),
       el(
         "div",
         {class: "bar"},

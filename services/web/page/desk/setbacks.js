@@ -1,10 +1,11 @@
 // Tell an operator that a flight was displaced, moved or otherwise lost: at once,
-// or when the desk is opened again.
+// or when the desk is opened again. A setback that the board shows gets no notice.
 //
 // The browser stores which setbacks a visible page has told, and which flights
 // were live. So it also notices a flight that the server no longer lists.
 import {isolated, portName} from "../common/names.js";
 import {N_, say, sayWord} from "../common/words.js";
+import {isGivenUp} from "./airborne.js";
 import {isLive} from "./flight_list.js";
 import {clockOf, DAY, loadClock} from "./local.js";
 import {recall, remember} from "./memory.js";
@@ -19,7 +20,10 @@ import {signal} from "./signals.js";
  *   number}} Brief
  */
 
+/** @typedef {{brief: Brief, leg?: Row}} News */
+
 const NOTICES_MAX = 2; // at one time; one more counts the others
+const OPEN_MAX = 16; // more notices than the page holds
 const LIVE_MAX = 500; // so many of the next flights are stored
 
 /**
@@ -58,7 +62,7 @@ const isHit = ({setback, state, port, pad, start, end}) =>
  */
 export const hitLeg = ({legs}) =>
   legs
-    .filter(isHit)
+    .filter((leg) => isHit(leg) && !isGivenUp(leg))
     .sort(
       (a, b) =>
         b.setback.height - a.setback.height ||
@@ -84,8 +88,11 @@ const SETBACKS = {
   changed: N_("The port or the authority has changed it."),
 };
 
-/** @param {FlightChange} setback */
-const closureText = ({closed_port: port, reason}) =>
+/**
+ * @param {FlightChange} setback
+ * @returns {string}
+ */
+export const closureText = ({closed_port: port, reason}) =>
   port
     ? say(
         "Reason for the closure at {0}: {1}",
@@ -97,9 +104,10 @@ const closureText = ({closed_port: port, reason}) =>
 /**
  * Describe a setback by the slot that it has hit, wherever the leg is now.
  * @param {Row} row
+ * @param {"span" | "fullSpan"} [form] of its times
  * @returns {string}
  */
-export function setbackText(row) {
+export function setbackText(row, form = "span") {
   if (row.withdrawn) return say("Ended after its clearance was withdrawn.");
   if (row.unanswered) return unansweredText(row);
 
@@ -110,7 +118,7 @@ export function setbackText(row) {
     setbackWord(setback),
     portName(port),
     pad,
-    clockOf(port).span(start, end),
+    clockOf(port)[form](start, end),
   );
   return setback.reason ? `${text} ${closureText(setback)}` : text;
 }
@@ -125,11 +133,24 @@ export const portsToCall = ({setback}) =>
     ? [setback.port]
     : [];
 
+/** @param {News} news */
+const newsText = ({brief: {route, port, start}, leg}) =>
+  [leg?.aircraft, route, clockOf(port).fullMoment(start)]
+    .filter(Boolean)
+    .join(", ") +
+  ": " +
+  (leg
+    ? setbackText(leg, "fullSpan")
+    : say(
+        "This flight is no longer listed, and the reason is unknown. See the flight log.",
+      ));
+
 /**
  * @param {Desk} desk
  * @param {FlightList} list
+ * @param {() => void} drawBoard calls setShown() if the board is visible
  */
-export function watchSetbacks(desk, list) {
+export function watchSetbacks(desk, list, drawBoard) {
   const name = "flights " + desk.party.key.hex;
   /** @type {{told: string[], live: Brief[]}} */
   const stored = JSON.parse(recall("localStorage", name)) ?? {
@@ -140,6 +161,10 @@ export function watchSetbacks(desk, list) {
   let {live} = stored;
   /** @type {Flight[] | null} */
   let checked = null;
+  /** @type {Set<string>} */
+  let shown = new Set(); // the ids of the flights whose setbacks the board shows
+  /** @type {{ids: string[], close: () => void}[]} */
+  let notices = [];
 
   /** @param {Flight} flight */
   const briefOf = ({id, legs}) => ({
@@ -150,39 +175,56 @@ export function watchSetbacks(desk, list) {
     end: legs.at(-1).end,
   });
 
-  /** @param {{brief: Brief, leg?: Row}[]} news */
-  async function tell(news) {
-    const first = news.slice(0, NOTICES_MAX);
+  /**
+   * @param {News[]} news
+   * @param {string} text
+   * @param {string[]} [ports]
+   */
+  function notify(news, text, ports) {
+    const ids = news.map(({brief}) => brief.id);
+    notices = [
+      ...notices.slice(-OPEN_MAX),
+      {ids, close: desk.notify(text, "bad", ports)},
+    ];
+  }
+
+  /** @param {News[]} all */
+  async function tell(all) {
+    if (all.length === 0) return;
+    drawBoard();
+    const news = all.filter(({brief}) => !shown.has(brief.id));
+    const first = news.slice(0, NOTICES_MAX),
+      rest = news.slice(NOTICES_MAX);
     await Promise.allSettled(
       first.flatMap(({brief, leg}) =>
         [brief, leg ?? brief].map(({port}) => loadClock(port)),
       ),
     );
-    if (news.length > 0) signal("setback");
-    for (const {
-      brief: {route, port, start},
-      leg,
-    } of first) {
-      desk.notify(
-        `${route}, ${clockOf(port).moment(start)}: ` +
-          (leg
-            ? setbackText(leg)
-            : say(
-                "The server no longer lists this flight, and does not say why. See " +
-                  "the flight log.",
-              )),
-        "bad",
-        leg && portsToCall(leg),
-      );
-    }
-    if (news.length > first.length)
-      desk.notify(
+
+    signal("setback");
+    for (const one of first)
+      notify([one], newsText(one), one.leg && portsToCall(one.leg));
+    if (rest.length > 0)
+      notify(
+        rest,
         say(
           "More flights are lost or changed ({0}). See My flights.",
-          news.length - first.length,
+          rest.length,
         ),
-        "bad",
       );
+  }
+
+  /**
+   * Close the notices that the board repeats.
+   * @param {Flight[]} flights
+   */
+  function setShown(flights) {
+    shown = new Set(flights.map(({id}) => id));
+    const repeated = notices.filter(({ids}) =>
+      ids.every((id) => shown.has(id)),
+    );
+    notices = notices.filter((one) => !repeated.includes(one));
+    repeated.forEach(({close}) => close());
   }
 
   /** @param {Flight[]} flights */
@@ -232,4 +274,5 @@ export function watchSetbacks(desk, list) {
     tell(findNews(checked));
     save();
   });
+  return {setShown};
 }

@@ -356,7 +356,7 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
       el(
         "div",
         {class: "scale", "aria-hidden": true},
-        el("div", {class: "head"}, clock.zone(range.from)),
+        el("div", {class: "head"}, clock.neededZone(range.from)),
         el(
           "div",
           {class: "items"},

@@ -191,7 +191,7 @@ function createStart({port, start}, edit) {
       field("date", say("Day")),
       field(
         "time",
-        say("Start at {0} ({1})", portName(port), clockOf(port).zone(start)),
+        clockOf(port).withZone(say("Start at {0}", portName(port)), start),
       ),
     ],
     /** @param {number} by_ms */

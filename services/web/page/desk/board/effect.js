@@ -235,7 +235,7 @@ export function effectShape(flights, list) {
         "p",
         {},
         say(
-          "Reservations whose present slot no block has proved: {0}.",
+          "Reservations whose present slot is unverified: {0}.",
           number(doubts.length),
         ),
       ),

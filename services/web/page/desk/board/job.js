@@ -10,7 +10,7 @@ import {recall, remember} from "../memory.js";
 import {PART_NOTE} from "../pending.js";
 import {causeOf, causeText, errorText, outcomeText} from "../signing.js";
 import {hex, openOperation, unhex} from "../wire.js";
-import {number, say} from "../../common/words.js";
+import {say} from "../../common/words.js";
 /** @import {Price} from "../dry_run.js" */
 /** @import {Desk} from "../main.js" */
 /** @import {Request} from "../plan/check.js" */
@@ -38,8 +38,9 @@ const AGAIN_MS = 2000; // after a dry run without an answer
  * A key has one job at a time, which all its tabs show.
  * @param {Desk} desk
  * @param {() => void} redraw
+ * @param {() => boolean} isShown the board, which has the job's banner
  */
-export function openJobs(desk, redraw) {
+export function openJobs(desk, redraw, isShown) {
   const {key} = desk.party,
     name = "job " + key.hex;
   /** @returns {Job | null} */
@@ -132,18 +133,12 @@ export function openJobs(desk, redraw) {
         job.done++;
         store(job.done < job.batches.length ? job : null);
         desk.outbox.dismiss(entry.id).catch(() => {});
-        if (!shown)
-          desk.notify(
-            say(
-              "{0}: done. This browser has verified block {1}.",
-              job.title,
-              number(entry.height),
-            ),
-          );
+        if (!shown) desk.notify(say("{0}: done.", job.title));
       }
     } catch (error) {
       store({...job, problem: errorText(error)});
-      desk.notify(say("{0}: stopped. See My flights.", job.title), "bad");
+      if (!isShown())
+        desk.notify(say("{0}: stopped. See My flights.", job.title), "bad");
     }
   }
 

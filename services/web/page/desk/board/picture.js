@@ -1,11 +1,11 @@
 // An aircraft's day as a row of the time line.
 import {pairs} from "../../common/lists.js";
 import {profileOf, shortName} from "../../common/names.js";
+import {isGivenUp} from "../airborne.js";
 import {flightStateText, listedState} from "../flight_card.js";
-import {isLive} from "../flight_list.js";
-import {isOnPad, isPlanned} from "../legs.js";
+import {isOnPad, isPlanned, isUnfinished} from "../legs.js";
 import {HOUR} from "../local.js";
-import {isDropped} from "./risks.js";
+import {isDropped, riskClass} from "./risks.js";
 /** @import {Flight} from "../flight_list.js" */
 /** @import {Band, Bar} from "../timeline.js" */
 /** @import {Effect} from "./effect.js" */
@@ -20,7 +20,7 @@ const nameOf = ({port}) => shortName(profileOf("port", port) ?? {name: port});
  */
 const spanOf = ([first, second]) => ({
   start: first.start,
-  end: second?.start ?? first.end,
+  end: Math.max(first.start, second?.start ?? first.end),
 });
 
 /**
@@ -30,15 +30,10 @@ const spanOf = ([first, second]) => ({
 function moodOf(flight, risks) {
   const last = flight.legs.at(-1);
   if (isDropped(flight)) return risks.length > 0 ? "dropped" : "dropped done";
-  if (!isLive(last)) return "done";
-  return (
-    risks[0]?.mood ??
-    (isOnPad(last)
-      ? "done"
-      : listedState(flight) === "under_way"
-        ? "active"
-        : "")
-  );
+  if (!isUnfinished(last)) return "done";
+  if (risks.length > 0) return riskClass(risks[0], flight);
+  if (isOnPad(last)) return "done";
+  return listedState(flight) === "under_way" ? "active" : "";
 }
 
 /**
@@ -85,6 +80,7 @@ export const bandsOf = (flights, drafts) => [
         start: spanOf(legs).end,
         end: next?.legs[0].start ?? end + 3 * HOUR,
       };
+      if (isGivenUp(legs.at(-1))) return [];
       return [
         {kind: "stay", start, end},
         {kind: "gap", ...rest, text},

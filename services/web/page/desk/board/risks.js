@@ -8,13 +8,13 @@ import {
   say,
   sayWord,
 } from "../../common/words.js";
-import {isLive} from "../flight_list.js";
 import {
   isLanding,
   isNight,
   isOnPad,
   isPlanned,
   isSamePad,
+  isUnfinished,
   ownLength,
 } from "../legs.js";
 import {DAY, HOUR, clockOf} from "../local.js";
@@ -57,7 +57,7 @@ const warn = (word, text) => ({word, mood: "warn", text});
  * @returns {boolean}
  */
 export const isDropped = ({legs}) =>
-  !legs.some((leg) => isLive(leg) || leg.state === "released");
+  !legs.some((leg) => isUnfinished(leg) || leg.state === "released");
 
 /**
  * Return the flights of one aircraft that were revoked, displaced or missed, and not booked
@@ -155,7 +155,7 @@ function padRisk(leg, ports) {
 function readinessRisk(legs, ports) {
   /** @param {Leg} leg */
   const of = ({port}) => ports.get(port)?.readiness;
-  const ahead = legs.filter((leg) => isLive(leg) && !isOnPad(leg));
+  const ahead = legs.filter((leg) => isUnfinished(leg) && !isOnPad(leg));
   const leg =
     ahead.findLast((one) => isUnready(of(one))) ??
     ahead.find((one) => one.movement === "arrival" && of(one) === "unknown");
@@ -175,11 +175,23 @@ function readinessRisk(legs, ports) {
  */
 export const needsAttention = ({word}) => word !== "readiness-unknown";
 
+/**
+ * Red means "act now", so an impossible flight is red only from an hour before its
+ * take-off until its end.
+ * @param {Risk} risk
+ * @param {Flight} flight
+ * @returns {string}
+ */
+export const riskClass = ({mood}, {legs}) =>
+  legs[0].start < Date.now() + HOUR && legs.some(isUnfinished)
+    ? mood
+    : mood + " can-wait";
+
 /** @param {Row} landing */
 const isLate = (landing) =>
   landing.airborne &&
   !isOnPad(landing) &&
-  isLive(landing) &&
+  isUnfinished(landing) &&
   Date.now() > landing.start + ownLength(landing);
 
 /**
@@ -253,11 +265,14 @@ function stopRisk(earlier, takeOff, ports) {
         clockOf(landing.port).span(landing.start, landing.end),
       ),
     );
-  if (isLate(landing) || (isLive(landing) && landing.start >= takeOff.start))
+  if (
+    isLate(landing) ||
+    (isUnfinished(landing) && landing.start >= takeOff.start)
+  )
     return warn("late", say("The aircraft's previous leg is late."));
   const port = ports.get(landing.port);
   return (
-    isLive(landing) &&
+    isUnfinished(landing) &&
     port &&
     landing.end + port.before + port.after < takeOff.start &&
     !isParked(landing) &&
@@ -329,7 +344,8 @@ export function risksOf(flight, {flights, ports, party}) {
     hit = hitLeg(flight),
     at = flights.indexOf(flight);
   const isAhead = isPlanned(first) && first.movement === "departure";
-  const next = flights.find((one, i) => i > at && isLive(one.legs[0]))?.legs[0];
+  const next = flights.find((one, i) => i > at && isUnfinished(one.legs[0]))
+    ?.legs[0];
 
   return [
     hit &&
@@ -337,7 +353,7 @@ export function risksOf(flight, {flights, ports, party}) {
         ...bad("setback", setbackText(hit)),
         ports: portsToCall(hit),
       },
-    ...legs.filter(isLive).flatMap((leg) => legRisks(leg, ports)),
+    ...legs.filter(isUnfinished).flatMap((leg) => legRisks(leg, ports)),
     isAhead && first.aircraft && stopRisk(flights.slice(0, at), first, ports),
     readinessRisk(legs, ports),
     ...(isAhead ? timeRisks(legs, ports, party) : []),

@@ -275,7 +275,10 @@ export function tripTask(desk, first, ask, redraw) {
       ),
       inputField(
         trip.time
-          ? `${say("Take-off")} (${clockOf(trip.route[0]).zone(Date.parse(trip.date))})`
+          ? clockOf(trip.route[0]).withZone(
+              say("Take-off"),
+              Date.parse(trip.date),
+            )
           : say("Take-off: the soonest"),
         {name: "time", type: "time", value: trip.time},
         (time) => edit({time: time ?? ""}),

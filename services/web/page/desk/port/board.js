@@ -178,10 +178,9 @@ export function createBoard(root, {port, redraw}, pads) {
    */
   function shape(day, isCurrent) {
     const clock = clockOf(port);
-    const label = say(
-      "Movements on {0} ({1})",
-      clock.day(day.from),
-      clock.zone(day.from),
+    const label = clock.withZone(
+      say("Movements on {0}", clock.day(day.from)),
+      day.from,
     );
     const tracks = day.port.pads.map((pad) => trackOf(pad, day));
     const chosen = day.movements.find((one) => one.reservation === selected);
@@ -223,8 +222,7 @@ export function createBoard(root, {port, redraw}, pads) {
           "p",
           {class: "note gap"},
           say(
-            "Reservations that ended before {0} may be missing: this server keeps " +
-              "only its last changes. The flight log lists them all.",
+            "Reservations that ended before {0} may be missing here. The flight log lists them all.",
             clock.moment(day.ended_since),
           ),
         ),

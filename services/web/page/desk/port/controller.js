@@ -27,8 +27,7 @@ const STATES = {
     mood: "warn",
     title: N_("The controller's state is unknown."),
     advice: N_(
-      "The server or an evaluator cannot report it now. If this lasts, check the " +
-        "controller yourself, and tell the server's administrator.",
+      "If this lasts, check the controller yourself, and tell the network's administrator.",
     ),
   },
   asking: {mood: "", title: N_("Checking the controller…")},
@@ -68,7 +67,7 @@ export function createController(port, redraw) {
       isUnready(readiness) && say("Take-offs towards this port wait."),
       state() === "alive" &&
         readiness === "unknown" &&
-        say("The nodes do not report it as ready, so pilots get a warning."),
+        say("It is not reported as ready, so pilots get a warning."),
       standby && say("A standby is waiting."),
       second &&
         say(

@@ -1,6 +1,7 @@
 // A take-off or landing at a port: as a bar of the board, and in words.
 import {classes, el} from "../../common/dom.js";
 import {NC_, N_, isParked, say, sayWord} from "../../common/words.js";
+import {isGivenUp} from "../airborne.js";
 import {clockOf} from "../local.js";
 import {unansweredText} from "../readiness.js";
 import {operatorText} from "./parts.js";
@@ -10,8 +11,8 @@ import {operatorText} from "./parts.js";
 
 /** @type {Record<string, string>} */
 const MOODS = {
-  cleared: "good",
-  occupied: "good",
+  cleared: "active",
+  occupied: "active",
   held: "warn",
   overstay: "bad",
   contingent: "bad",
@@ -54,7 +55,7 @@ const STATES = {
   occupied: N_("on the pad"),
   parked: N_("parked"),
   overstay: N_("overstays"),
-  contingent: N_("emergency"),
+  contingent: N_("no regular slot"),
   released: NC_("reservation", "done"),
   no_show: N_("no-show"),
   preempted: N_("displaced"),
@@ -62,12 +63,12 @@ const STATES = {
 };
 
 /** @param {Reservation} one */
-const stateText = (one) =>
-  one.withdrawn
-    ? say("clearance withdrawn")
-    : one.unanswered
-      ? say("got no clearance")
-      : sayWord(STATES, isParked(one) ? "parked" : one.state);
+function stateText(one) {
+  if (isGivenUp(one)) return say("ended by its operator");
+  if (one.withdrawn) return say("clearance withdrawn");
+  if (one.unanswered) return say("got no clearance");
+  return sayWord(STATES, isParked(one) ? "parked" : one.state);
+}
 
 /** @param {Reservation} one */
 const whoText = (one) =>
@@ -79,10 +80,11 @@ const airText = (one) =>
 
 /** @param {Reservation} one */
 function barMood(one) {
+  if (isGivenUp(one)) return "dropped done";
   if (ENDED.includes(one.state))
-    return one.state === "released" ? "done" : "dropped";
+    return one.state === "released" ? "done" : "dropped done";
   const mood = MOODS[one.state] ?? (requestText(one) ? "warn" : undefined);
-  return mood === "good" || (!mood && one.airborne) ? "active" : mood;
+  return !mood && one.airborne ? "active" : mood;
 }
 
 /**
@@ -123,7 +125,11 @@ export const movementShape = (one) =>
         clockOf(one.port).span(one.start, one.end),
       ].join(" · "),
     ),
-    el("span", {class: classes("badge", MOODS[one.state])}, stateText(one)),
+    el(
+      "span",
+      {class: classes("badge", !isGivenUp(one) && MOODS[one.state])},
+      stateText(one),
+    ),
     requestText(one) && el("small", {class: "request"}, requestText(one)),
     one.unanswered > 0 && el("small", {}, unansweredText(one)),
     airText(one) && el("small", {}, airText(one)),
@@ -138,11 +144,12 @@ export function requestsShape(next) {
   const waiting = next
     .filter(({asked}) => asked > 0)
     .sort((a, b) => a.asked - b.asked);
-  return el(
-    "section",
-    {key: "requests", id: "port-requests", class: "stack"},
-    el("h3", {}, say("Waiting for a clearance ({0})", waiting.length)),
+  return (
     waiting.length > 0 &&
+    el(
+      "section",
+      {key: "requests", id: "port-requests", class: "stack"},
+      el("h3", {}, say("Waiting for a clearance ({0})", waiting.length)),
       el(
         "ul",
         {class: "rows"},
@@ -150,5 +157,6 @@ export function requestsShape(next) {
           el("li", {key: one.reservation}, movementShape(one)),
         ),
       ),
+    )
   );
 }

@@ -339,7 +339,7 @@ export function createPads(view, controllerState) {
       mood: "warn",
       text: () =>
         say(
-          "The stop is not on the ledger yet. If this stays, stop the pad's device by hand.",
+          "The stop is not confirmed yet. If this stays, stop the pad's device by hand.",
         ),
     });
     try {
@@ -398,6 +398,7 @@ export function createPads(view, controllerState) {
     const pads = closed.map(({name}) => name),
       opened = limitsOf(...closed);
     const {by_authority: isOthers, planned, from, until} = closure;
+    const period = periodText({port, from, until}, "moment");
     const when = planned ? "planned" : "now";
     const isHalf = day.unfinished.some(
       (one) =>
@@ -413,17 +414,10 @@ export function createPads(view, controllerState) {
         "p",
         {},
         isOthers
-          ? say(
-              "The authority's closure, which only it can end: {0}.",
-              periodText({port, from, until}),
-            )
+          ? say("The authority's closure, which only it can end: {0}.", period)
           : pads.length > 1
-            ? say(
-                "Pads {0} are closed {1}.",
-                pads.join(", "),
-                periodText({port, from, until}),
-              )
-            : say("The port's closure: {0}.", periodText({port, from, until})),
+            ? say("Pads {0} are closed {1}.", pads.join(", "), period)
+            : say("The port's closure: {0}.", period),
         isHalf &&
           el(
             "b",
@@ -490,7 +484,7 @@ export function createPads(view, controllerState) {
       !pad.open ||
       closures.some(({planned, from}) => !planned || from <= Date.now())
     )
-      return ["bad", say(NC_("pad", "closed"))];
+      return ["", say(NC_("pad", "closed"))];
     if (pad.blocked) return ["bad", say("blocked")];
     if (controllerState() === "silent") return ["bad", say("no controller")];
     if (pad.unusable_until > Date.now()) return ["warn", say("unusable")];
@@ -732,7 +726,7 @@ export function createPads(view, controllerState) {
           "Already closed: {0}, {1}. A new closure does not shorten " +
             "that. For an earlier end, open the pad when it is ready.",
           whereText({port, pad: own.map(({name}) => name).join(", ")}),
-          periodText({port, until}),
+          periodText({port, until}, "moment"),
         ),
       ),
     );

@@ -177,7 +177,7 @@ export const refusalShape = (desk, preview, ...more) =>
           "p",
           {},
           say(
-            "The ledger would refuse this: {0}",
+            "This would be refused: {0}",
             Object.hasOwn(OWN_WORDS, preview.code)
               ? say(OWN_WORDS[preview.code])
               : desk.refusal(preview.code, preview.op),

@@ -62,14 +62,15 @@ export const laterStart = ({from}) => (from > Date.now() ? from : 0);
 /**
  * from 0: at once. until 0: no end.
  * @param {Partial<Period> & {port?: string}} period
+ * @param {"moment" | "fullMoment"} [form] of its times
  * @returns {string}
  */
-export function periodText({port, from, until}) {
+export function periodText({port, from, until}, form = "fullMoment") {
   const clock = clockOf(port);
   /** @param {number} time */
   const moment = (time) =>
     Math.abs(time - Date.now()) < NEAR_MS
-      ? clock.fullMoment(time)
+      ? clock[form](time)
       : `${clock.date(time)} ${clock.time(time)} (${clock.zone(time)})`;
   const start = from ? say("from {0}", moment(from)) : say("from now");
   return until && until < FOR_EVER
