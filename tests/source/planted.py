@@ -41,6 +41,7 @@ from common import linters, repo
 TOP = "/* base/planted.%s -- planted. */\n"
 C = "shared/base/planted.c"
 H = "shared/base/planted.h"
+VIEW = "services/web/page/desk/planted.js"
 PAGE = "run/conf/README.md"
 DIVE = ";@ op 99\n;@ by operator\n;@ devices manage\nop_dive = [\n  depth: uint .le 9,\n]\n"
 LONG = "int planted(int x)\n{\n" + "\tx++;\n" * 69 + "}\n"
@@ -119,6 +120,7 @@ PLANTED = [
     ),
     (words, C, c("/* TO" + "DO */\n"), "DO: finish it"),
     (words, "run/planted.sh", "# FIX" + "ME\n", "ME: finish it"),
+    (words, VIEW, 'detailsShape(a);\nsay("The server " +\n  "says so.");\n', "speak of flights"),
     (words, C, c("int x; /* of the last block */\n"), 'opens with "of"'),
     (words, C, c("/* ---- what follows ---- */\n"), 'opens with "what"'),
     (names, C, c("int bytes_told;\n"), "bytes_told: write reported"),
@@ -159,6 +161,7 @@ PLANTED = [
 QUIET = [  # correct files, which must have no finding
     (words, C, c('/* strcpy(a) */ "gets(a)" "time(x)";\n')),
     (words, C, c("\tbase->time(x); runtime(x); run_time(x);\n")),
+    (words, VIEW, 'detailsShape(\n  a,\n  say("In block {0}."),\n);\n'),
     (words, C, c('"/tmp/perch-XXXXXX";\n')),
     (words, C, c('"/* of a string */"; /* bytes of a block */\n')),
     (sizes, C, c(LONG.replace("\tx++;\n", "\n", 1))),

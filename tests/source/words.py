@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """tests/source/words.py -- finds forbidden calls, words that mark unfinished
-work, and comments that do not name their subject.
+work, comments that do not name their subject, and jargon in the desk's texts.
 """
 
 # test: ci
@@ -82,6 +82,11 @@ BAD_OPENING = re.compile(
 TEXTS = (".c", ".h", ".py", ".sh", ".cmake", ".cddl", ".js", ".md", ".txt", ".html", "run")
 CALL = r"(?<![\w.>])(%s)\s*\((?!\w+, SIG_IGN\))"
 ANY_CALL = re.compile(CALL % "|".join(names for names, _, _ in CALLS))
+DESK = "services/web/page/desk/"
+JARGON = re.compile(r"\b(ledger|blocks? \{\d|no block|says the server|server (says|lists))\b", re.I)
+MARKED = re.compile(r'\b(?:say|N_|NC_)\(((?:[\s+,]*"[^"\n]*")+)')
+# Prettier keeps a call on one line, or indents all its arguments.
+DETAILS = re.compile(r"^( *)(?! ).*\bdetailsShape\(.*(\n\1 .*)*", re.M)
 
 
 def matches(pattern, text):
@@ -105,6 +110,13 @@ def check_c(path, text):
             yield path, line, f"{name}: orders_submit() asks the interlock"
 
 
+def check_desk(path, text):
+    visible = DETAILS.sub(lambda match: "\n" * match[0].count("\n"), text)
+    for line, literals in matches(MARKED, visible):
+        if match := JARGON.search(re.sub(r'"\s*\+\s*"', "", literals)):
+            yield path, line, f'"{match[0]}": speak of flights and pads, or use detailsShape()'
+
+
 def check(root, only=None):
     for path in only or repo.files(root, *TEXTS):
         text = repo.read(root, path)
@@ -116,6 +128,8 @@ def check(root, only=None):
                 yield path, line, "pass a list to subprocess, not a shell"
         elif path.endswith((".c", ".h")):
             yield from check_c(path, text)
+        elif path.startswith(DESK) and path.endswith(".js"):
+            yield from check_desk(path, text)
 
 
 if __name__ == "__main__":
