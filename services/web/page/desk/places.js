@@ -182,11 +182,11 @@ function factsText(place) {
 /**
  * The list has the prices of a go-around, so an emergency's row shows none.
  * @param {Place} place
- * @param {{isChosen: boolean, isEmergency: boolean, onclick: () => void}} options
+ * @param {{isChosen: boolean, hasPrice: boolean, onclick: () => void}} options
  */
-function rowShape(place, {isChosen, isEmergency, onclick}) {
+function rowShape(place, {isChosen, hasPrice, onclick}) {
   const {port, pad, status} = place;
-  const offer = isEmergency ? say("Available") : priceText(place);
+  const offer = hasPrice ? priceText(place) : say("Available");
   return el(
     "li",
     {},
@@ -361,14 +361,18 @@ export function createPlaces(desk, redraw) {
    * @param {Place[]} places
    * @param {PlacesOptions} options
    */
-  function listShape(places, {isEmergency}) {
+  function listShape(places, {isEmergency, isOffer}) {
     const rows = places.map((place) => {
       const isChosen = isSamePad(place, showing.chosen);
       const onclick = () => {
         showing.chosen = place;
         redraw();
       };
-      return rowShape(place, {isChosen, isEmergency, onclick});
+      return rowShape(place, {
+        isChosen,
+        hasPrice: !isEmergency && !isOffer,
+        onclick,
+      });
     });
     const note = showing.hasFailed
       ? say("The list of places does not load. The button works without it.")
