@@ -12,7 +12,7 @@ from shlex import split
 import pytest
 
 from browser import axe, browser
-from cluster import BIN, Cluster
+from cluster import BIN, Cluster, until
 from desk_tab import Tab
 
 CALL = """
@@ -244,8 +244,8 @@ def join(phone):
 
 def tap(phone, selector):
     phone.has(selector)
-    for one in selector, "[name=emergency]":
-        assert phone.run(IN_REACH, one), f"{one} needs scrolling"
+    both = selector, "[name=emergency]"
+    until(lambda: all(phone.run(IN_REACH, one) for one in both), 10, f"{both} need no scrolling")
     phone.press(selector)
 
 
@@ -273,11 +273,13 @@ def test_two_taps_divert(phone):
         cluster.wallet("kansai", "close-pad --port kansai --until +1h --reason ice --pad", pad)
     phone.sees(".red[data-phase=no_pad]", "pad B is closed: \u2068ice")
     phone.sees('[data-place="kansai/B"][data-status=closed]', "ice")
+    phone.sees("#notices", "no regular slot")
     phone.is_accessible(phone)
     tap(phone, ".places .best")
     tap(phone, ".places .sign")
 
     phone.sees("[data-phase=flying]", "bound for haneda")
+    until(lambda: not phone.read("#notices .bad"), 20, "the notice of the lost slot closes")
     tap(phone, "#request .sign")
     phone.sees("[data-phase=landed]", "JA01 has landed at haneda", 60)
     phone.check_console()

@@ -20,7 +20,7 @@ import {signal} from "./signals.js";
  *   number}} Brief
  */
 
-/** @typedef {{brief: Brief, leg?: Row}} News */
+/** @typedef {{brief: Brief, leg?: Row, key?: string}} News */
 
 const NOTICES_MAX = 2; // at one time; one more counts the others
 const OPEN_MAX = 16; // more notices than the page holds
@@ -163,7 +163,7 @@ export function watchSetbacks(desk, list, drawBoard) {
   let checked = null;
   /** @type {Set<string>} */
   let shown = new Set(); // the ids of the flights whose setbacks the board shows
-  /** @type {{ids: string[], close: () => void}[]} */
+  /** @type {{news: News[], close: () => void}[]} */
   let notices = [];
 
   /** @param {Flight} flight */
@@ -181,10 +181,9 @@ export function watchSetbacks(desk, list, drawBoard) {
    * @param {string[]} [ports]
    */
   function notify(news, text, ports) {
-    const ids = news.map(({brief}) => brief.id);
     notices = [
       ...notices.slice(-OPEN_MAX),
-      {ids, close: desk.notify(text, "bad", ports)},
+      {news, close: desk.notify(text, "bad", ports)},
     ];
   }
 
@@ -220,11 +219,19 @@ export function watchSetbacks(desk, list, drawBoard) {
    */
   function setShown(flights) {
     shown = new Set(flights.map(({id}) => id));
-    const repeated = notices.filter(({ids}) =>
-      ids.every((id) => shown.has(id)),
+    closeOld();
+  }
+
+  // The notice of a lost slot would mislead a pilot who has another slot by now.
+  function closeOld() {
+    const old = notices.filter(({news}) =>
+      news.every(
+        ({brief, leg, key}) =>
+          shown.has(brief.id) || (leg?.airborne && !told.has(key)),
+      ),
     );
-    notices = notices.filter((one) => !repeated.includes(one));
-    repeated.forEach(({close}) => close());
+    notices = notices.filter((one) => !old.includes(one));
+    old.forEach(({close}) => close());
   }
 
   /** @param {Flight[]} flights */
@@ -271,7 +278,7 @@ export function watchSetbacks(desk, list, drawBoard) {
   list.watch(() => {
     if (list.flights === checked) return;
     checked = list.flights;
-    tell(findNews(checked));
+    tell(findNews(checked)).then(closeOld);
     save();
   });
   return {setShown};
