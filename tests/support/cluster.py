@@ -89,7 +89,7 @@ def has_ipv6():
         return False
 
 
-def until(condition, seconds, text):
+def until(condition, seconds, text, pause_max=float("inf")):
     """Wait until condition() is true, and return its value. The deadline is
     `seconds` on an idle machine, and TIMEOUT_FACTOR times as long here. Sleep much
     longer than the condition takes to check: many conditions start programs,
@@ -103,7 +103,7 @@ def until(condition, seconds, text):
         if time.monotonic() > end:
             raise AssertionError(f"not within {TIMEOUT_FACTOR * seconds:g} s: {text}")
         took = time.monotonic() - begun
-        time.sleep(max(POLL_S, min(10 * took, 0.5), 3 * took))
+        time.sleep(min(pause_max, max(POLL_S, min(10 * took, 0.5), 3 * took)))
 
 
 def run(*command, seconds=60, **more):

@@ -21,6 +21,8 @@ from selenium.webdriver import ActionChains, Keys
 if not (BUILD / "share/perch/verifier.wasm").exists():
     skip("there is no verifier; run/verifier.sh builds it")
 
+# A script waits while the page loads. That costs no CPU time, so it needs no long pause.
+PAUSE_MAX_S = 0.3
 # Width, dark, language. Each value of one meets each value of the others.
 LOOKS = [(390, False, "en"), (390, True, "ja"), (1920, True, "en"), (1920, False, "ja")]
 ENTER = """
@@ -59,7 +61,7 @@ class Desk(Page):
         return self.driver.execute_script(script, *arguments)
 
     def has(self, selector, seconds=20):
-        until(lambda: self.read(selector), seconds, "the page has " + selector)
+        until(lambda: self.read(selector), seconds, "the page has " + selector, PAUSE_MAX_S)
 
     def become(self, party):
         self.has(".view:not([hidden])")
@@ -71,6 +73,7 @@ class Desk(Page):
             lambda: self.read("#party") == [party] and self.read("#view-keys[hidden]"),
             20,
             "the tab is " + party,
+            PAUSE_MAX_S,
         )
         if self.read(f'#tabs [href="#{self.begins_at}"]'):
             self.go(self.begins_at)
