@@ -2,8 +2,8 @@
 // below. The list of transactions stands still while somebody points at it.
 import {classes, el, fill} from "../common/dom.js";
 import {markOf} from "./marks.js";
-import {kindText, signerText} from "./operations.js";
-import {operatorName, portName} from "../common/names.js";
+import {actorName, kindText, signerText} from "./operations.js";
+import {portName} from "../common/names.js";
 import {clock, money, number, ruleText, say, span} from "../common/words.js";
 /** @import {Child} from "../common/dom.js" */
 /** @import {NetworkState, News, Traffic} from "../common/model.js" */
@@ -112,7 +112,7 @@ export function drawNews(
 /** @param {Traffic} d */
 const rowText = (d) =>
   [
-    signerText(operatorName(d.operator) ?? say("unknown"), d.device),
+    signerText(actorName(d.operator, d.port) ?? say("unknown"), d.device),
     kindText(d),
     portName(d.port),
     d.pad,

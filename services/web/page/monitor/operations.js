@@ -1,4 +1,5 @@
 // What each operation does, in the words of the log.
+import {operatorName, portName} from "../common/names.js";
 import {N_, sayWord} from "../common/words.js";
 
 const OPERATIONS = {
@@ -84,6 +85,17 @@ const WITHOUT_PORT = {
   report_weather: N_("reports the weather"),
   describe_port: N_("sets a port's display name and telephone"),
 };
+
+/**
+ * Return the name of a party that acts at a port. A controller often has its
+ * port's unique name, and then takes its display name, too.
+ * @param {string | null | undefined} party
+ * @param {string | undefined} port
+ */
+export function actorName(party, port) {
+  const name = operatorName(party);
+  return name === port ? portName(port) : name;
+}
 
 /**
  * Return who has signed a transaction: a party, and perhaps its device.

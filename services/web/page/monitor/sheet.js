@@ -5,7 +5,7 @@ import {el, fill} from "../common/dom.js";
 import {percentOf} from "../common/geometry.js";
 import {pairs} from "../common/lists.js";
 import {ancestors} from "../common/model.js";
-import {kindText, signerText} from "./operations.js";
+import {actorName, kindText, signerText} from "./operations.js";
 import {dial, operatorName, portName, profileOf} from "../common/names.js";
 import {
   NC_,
@@ -190,7 +190,7 @@ export function showOperation(op, refusals) {
         {},
         say(
           "{0} asked for {1} {2}, {3}",
-          operatorName(op.operator) ?? say("unknown"),
+          actorName(op.operator, op.port) ?? say("unknown"),
           portName(op.port),
           op.pad,
           span(op.start, op.end),
@@ -508,7 +508,7 @@ export function showBlock(state, block, refusals) {
   const rows = (details?.transactions ?? []).flatMap((tx) =>
     tx.ops.map((op) =>
       [
-        signerText(operatorName(tx.operator), tx.device),
+        signerText(actorName(tx.operator, op.port), tx.device),
         kindText(op),
         portName(op.port),
         op.pad,
