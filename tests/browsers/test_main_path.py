@@ -1,7 +1,8 @@
 """tests/browsers/test_main_path.py -- the desk's main path in Firefox and WebKit.
 
-A new pilot joins, and flies. A dispatcher books. The desk then opens without its
-server. `run/test.sh browsers` installs both browsers, and runs this.
+A new pilot joins, flies, and diverts. A dispatcher books, and looks at the network's
+page. The desk then opens without its server.
+`run/test.sh browsers` installs both browsers, and runs this.
 """
 
 import contextlib
@@ -10,6 +11,7 @@ import subprocess
 
 import pytest
 
+from browser import address
 from cluster import Cluster, until
 from desk import Desk
 from desk_tab import Tab
@@ -77,6 +79,22 @@ def a_pilot_joins(office, driver):
     return phone
 
 
+def photograph(tab, name):
+    if shots := os.environ.get("PERCH_SHOTS"):
+        tab.driver.save_screenshot(f"{shots}/{tab.driver.name}-{name}.png")
+
+
+def two_taps_divert(phone, landing):
+    phone.has("[data-phase=flying]")
+    phone.cluster.wallet("kansai", "close-pad --port kansai --pad A --until +1h --reason ice")
+    phone.sees(".red[data-phase=no_pad]", "pad A is closed")
+    phone.press(".places .best")
+    photograph(phone, "places")
+    phone.press(".places .sign")
+    phone.sees("[data-phase=flying]", "bound for kansai, pad B")
+    phone.row(landing, port="kansai", pad="B", state="confirmed")
+
+
 def the_pilot_flies(phone):
     alice = phone.signers["alice"]
     first = alice.reserve("haneda", "A", 2, 600, "JA01", 1)
@@ -92,10 +110,11 @@ def the_pilot_flies(phone):
         row = phone.clear(phone.ask(half))
         phone.shows("cleared", verdict)
         phone.has("#view-pilot .qr")
-        if shots := os.environ.get("PERCH_SHOTS"):
-            phone.driver.save_screenshot(f"{shots}/{phone.driver.name}-{report}.png")
+        photograph(phone, report)
         place = {name: row[name] for name in ("port", "pad", "aircraft")}
         phone.do(row["port"], report, half, time=now_ms(), **place)
+        if report == "op_departed":
+            two_taps_divert(phone, second.hex())
     phone.shows("state", "has landed")
 
 
@@ -106,15 +125,22 @@ def a_dispatcher_books(office):
     office.sees("#booked", "Reserved")
 
 
+def the_network_is_shown(office):
+    office.driver.get(address(office.cluster))
+    office.sees("#map .label", "haneda")
+    office.has("#chain .block.final")
+    photograph(office, "network")
+
+
 def the_desk_opens_without_its_server(phone):
     is_stored = "navigator.serviceWorker.ready.then(() => arguments[0](true))"
     assert phone.driver.execute_async_script(is_stored)
     phone.cluster.script("stop", "web")
 
     # Firefox's driver reloads by force, which bypasses the service worker.
-    address = phone.driver.current_url
+    present = phone.driver.current_url
     phone.driver.get("about:blank")
-    phone.driver.get(address)
+    phone.driver.get(present)
     until(lambda: phone.read("#party") != [""], 20, "the desk knows its company")
     phone.has("#verdict.amber")
 
@@ -126,4 +152,5 @@ def test_main_path(browser):
         phone = a_pilot_joins(office, second)
         the_pilot_flies(phone)
         a_dispatcher_books(office)
+        the_network_is_shown(office)
         the_desk_opens_without_its_server(phone)
