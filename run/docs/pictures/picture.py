@@ -169,13 +169,14 @@ def photograph(address, base):
 
     options = webdriver.ChromeOptions()
     options.binary_location = "/usr/bin/chromium"
+    options.add_argument("--force-prefers-reduced-motion")  # no block is caught as it slides
     for argument in ("--headless=new", "--no-sandbox", "--hide-scrollbars"):
         options.add_argument(argument)
     driver = webdriver.Chrome(options=options, service=Service("/usr/bin/chromedriver"))
     try:
         driver.execute_cdp_cmd(
             "Emulation.setDeviceMetricsOverride",
-            {"width": 1440, "height": 1170, "deviceScaleFactor": 1, "mobile": False},
+            {"width": 1440, "height": 1140, "deviceScaleFactor": 1, "mobile": False},
         )
         driver.get(address)
         WebDriverWait(driver, 300).until(has_long_chain)
