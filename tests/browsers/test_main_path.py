@@ -8,6 +8,7 @@ page. The desk then opens without its server.
 import contextlib
 import os
 import subprocess
+import time
 
 import pytest
 
@@ -81,6 +82,7 @@ def a_pilot_joins(office, driver):
 
 def photograph(tab, name):
     if shots := os.environ.get("PERCH_SHOTS"):
+        time.sleep(2)  # WebKit returns the last frame that it has painted
         tab.driver.save_screenshot(f"{shots}/{tab.driver.name}-{name}.png")
 
 
