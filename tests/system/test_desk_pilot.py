@@ -135,6 +135,7 @@ PHASES = {
         case("unasked", AIR, isMoved=True),
         case("state", MAYDAY, isMoved=True),
     ],
+    "red moved ground replan no": [case("unasked", OFF, LAND, isMoved=True)],
     "red emergency air emergency - emergency": [case("state", MAYDAY)],
     "red emergency air other_pad - emergency": [case("state", MAYDAY, trouble=STOPPED)],
     "amber irregular bound irregular - around emergency": [case("state", {**LOST, "change": None})],

@@ -55,6 +55,7 @@ export const atPresent = (place) => ({
   ...place,
   status: place.now ?? "unknown",
   is_best: place.is_best && place.now === "free",
+  text: place.now === "free" && place.status !== "free" ? "" : place.text,
   start: undefined,
 });
 

@@ -172,7 +172,9 @@ export function addPilotSentences(list) {
             port,
             pad,
           ),
-      place(reservation),
+      port === ""
+        ? place(reservation)
+        : say("Reservation {0}. {1}", shortId(hex(reservation)), ""),
     ],
   });
 }

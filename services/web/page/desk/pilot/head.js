@@ -74,6 +74,7 @@ const STEPS = {
   holding: N_("Keep away from the pad, and wait for green."),
   withdrawn: N_("Keep away from the pad until the page is green again."),
   no_pad: N_("Choose a place to land."),
+  replan: N_("Plan to land at {0}, pad {1}."),
   moved: N_("Fly to {0}, pad {1}."),
   emergency: N_(
     "Fly to {0}, pad {1}, and check that it is empty. Follow the port's orders.",
@@ -141,12 +142,14 @@ function stepText({situation, phase: {step}}) {
  * Describe the foot of the head: no clearance, and whether the aircraft may start.
  * @param {Scene} scene
  */
-function remarkShape({situation, followed, phase: {phase, start}}) {
+function remarkShape({situation, followed, phase: {phase, step, start}}) {
   const isWarning = start === "may" || start === "may_on_ground";
   const denial =
     start === "may" || start === "no"
       ? say("Not cleared.")
-      : say("Not cleared to land.");
+      : step === "emergency"
+        ? say("An emergency gets no clearance. Do not wait for green.")
+        : say("Not cleared to land.");
   return el(
     "p",
     {key: "remark", class: classes("remark", isWarning && "caution")},

@@ -219,6 +219,8 @@ function findStep(phase, {row, legs, verdict, now, trouble, hasNext}) {
       return MUST_ASK.includes(verdict.reason) ? "ask_again" : phase;
     case "unreported":
       return legs.length > 1 ? phase : "look";
+    case "moved":
+      return isFlying(row) ? phase : "replan";
     case "given_up":
       return isLive(row) ? phase : "look";
     case "emergency":

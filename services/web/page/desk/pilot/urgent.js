@@ -373,7 +373,13 @@ export function dialogShape(scene) {
       contentShape(scene, name),
       el(
         "button",
-        {key: "back", class: "back", autofocus: true, onclick: close},
+        {
+          key: "back",
+          class: "back",
+          autofocus: true,
+          // This button appears under the second half of a double tap on Emergency.
+          onclick: ({detail}) => detail > 1 || close(),
+        },
         say("Back"),
       ),
     ],
