@@ -274,13 +274,12 @@ def test_two_taps_divert(phone):
         cluster.wallet("kansai", "close-pad --port kansai --until +1h --reason ice --pad", pad)
     phone.sees(".red[data-phase=no_pad]", "pad B is closed: \u2068ice")
     phone.sees('[data-place="kansai/B"][data-status=closed]', "ice")
-    phone.sees("#notices", "no regular slot")
     phone.is_accessible(phone)
+    assert not phone.read("#notices .bad"), "a notice repeats the head"
     tap(phone, ".places .best")
     tap(phone, ".places .sign")
 
     phone.sees("[data-phase=flying]", "bound for haneda")
-    until(lambda: not phone.read("#notices .bad"), 20, "the notice of the lost slot closes")
     tap(phone, "#request .sign")
     phone.sees("[data-phase=landed]", "JA01 has landed at haneda", 60)
     phone.check_console()

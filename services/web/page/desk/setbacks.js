@@ -133,6 +133,16 @@ export const portsToCall = ({setback}) =>
     ? [setback.port]
     : [];
 
+/**
+ * True if the pilot's view follows this landing, and so has the news as its head.
+ * @param {News} news
+ * @param {FlightList} list
+ */
+const isFlown = ({leg}, list) =>
+  leg?.airborne &&
+  list.flightOf(leg.reservation).legs.find(isLive) === leg &&
+  location.hash === "#pilot?reservation=" + leg.reservation;
+
 /** @param {News} news */
 const newsText = ({brief: {route, port, start}, leg}) =>
   [leg?.aircraft, route, clockOf(port).fullMoment(start)]
@@ -191,7 +201,9 @@ export function watchSetbacks(desk, list, drawBoard) {
   async function tell(all) {
     if (all.length === 0) return;
     drawBoard();
-    const news = all.filter(({brief}) => !shown.has(brief.id));
+    const news = all.filter(
+      (one) => !shown.has(one.brief.id) && !isFlown(one, list),
+    );
     const first = news.slice(0, NOTICES_MAX),
       rest = news.slice(NOTICES_MAX);
     await Promise.allSettled(
