@@ -15,7 +15,7 @@ import {API, get, queryText, reason} from "./api.js";
 
 const TOPICS_MAX = 128; // the server's limit
 const AGAIN_MS = 1000;
-const SILENT_MS = 9000; // two heartbeats are missing
+const SILENT_MS = 4500; // a heartbeat is late
 
 /** @type {Map<MessagePort, string[]>} */
 const tabs = new Map(); // their topics
@@ -25,7 +25,7 @@ const versions = new Map();
 let source = null;
 /** @type {number | undefined} */
 let timer;
-let attempts = 0;
+let turn = 0; // an answer from an earlier turn is ignored
 
 /** @param {TopicMessage | ["closed"]} message see feed.js for "closed" */
 const send = (message) => tabs.forEach((_, tab) => tab.postMessage(message));
@@ -38,7 +38,7 @@ const address = () =>
   ).href;
 
 function stop() {
-  attempts++;
+  turn++;
   clearTimeout(timer);
   source?.close();
   source = null;
@@ -58,17 +58,21 @@ function takeChanged(changed) {
   send(["versions", versions]);
 }
 
-/** @param {Heartbeat} heartbeat */
-function takeHeartbeat(heartbeat) {
+/**
+ * @param {Heartbeat} heartbeat
+ * @param {number} covered number of topics that the stream reports; the others
+ *   may have changed
+ */
+function takeHeartbeat(heartbeat, covered) {
+  turn++;
   clearTimeout(timer);
-  timer = setTimeout(restart, SILENT_MS);
+  timer = setTimeout(poll, SILENT_MS);
   send(["heartbeat", heartbeat]);
 
-  // A topic for which the stream has no room may have changed.
   const version = String(heartbeat.now);
   takeChanged({
     topics: topics()
-      .slice(TOPICS_MAX)
+      .slice(covered)
       .map((topic) => ({topic, version})),
   });
 }
@@ -76,23 +80,37 @@ function takeHeartbeat(heartbeat) {
 /** @param {() => void} onRefusal the stream has not begun */
 function listen(onRefusal) {
   stop();
-  timer = setTimeout(restart, SILENT_MS);
+  timer = setTimeout(poll, SILENT_MS);
   source = new EventSource(address());
   source.addEventListener("heartbeat", ({data}) =>
-    takeHeartbeat(JSON.parse(data)),
+    takeHeartbeat(JSON.parse(data), TOPICS_MAX),
   );
   source.addEventListener("changed", ({data}) => takeChanged(JSON.parse(data)));
   source.onerror = () => onRefusal();
   source.onopen = () => (source.onerror = () => restart());
 }
 
+// A proxy can hold a stream back while requests work. Then these replace it.
+async function poll() {
+  const own = turn;
+  try {
+    const {network, now, stale, final} = await get("status");
+    if (own !== turn) return;
+    const working = !stale && final.voters_up >= final.signatures_needed;
+    listen(start);
+    takeHeartbeat({network: network.id, now, working}, 0);
+  } catch (error) {
+    if (own === turn) restart(error);
+  }
+}
+
 // An EventSource does not say why it was refused, so a request comes first.
 function start() {
   stop();
-  const own = attempts;
+  const own = turn;
   get("status").then(
-    () => own === attempts && listen(restart),
-    (error) => own === attempts && restart(error),
+    () => own === turn && listen(restart),
+    (error) => own === turn && restart(error),
   );
 }
 

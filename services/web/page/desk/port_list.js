@@ -10,8 +10,16 @@ const AGAIN_MS = 2000; // after a failure, and without the stream
 const LOADS_MAX = 4; // a browser has six connections
 
 /**
- * Return `ports` by name, which lacks a port whose last load has failed, and
- * need(names). Call that at each drawing, and with no names at the end.
+ * @param {Port | undefined} port
+ * @returns {Port | undefined}
+ */
+const doubted = (port) =>
+  port?.readiness === "ready" ? {...port, readiness: "unknown"} : port;
+
+/**
+ * Return `ports` by name, and need(names). Call that at each drawing, and with no
+ * names at the end. After a failed load, a port keeps its pads and so their
+ * warnings, but it is no longer "ready".
  * @param {Desk} desk
  * @param {() => void} changed
  */
@@ -22,6 +30,8 @@ export function followPorts(desk, changed) {
   const asked = new Map(); // the time of the last request; none: it is outdated
   /** @type {Set<string>} */
   const loading = new Set();
+  /** @type {Set<string>} */
+  const failed = new Set();
   /** @type {string[]} */
   let wanted = [];
   const watch = watchTopics((topics) => {
@@ -37,7 +47,7 @@ export function followPorts(desk, changed) {
     const age = performance.now() - asked.get(name);
     if (loading.has(name)) return false;
     if (!asked.has(name)) return true;
-    if (!ports.has(name) || !desk.isOnline) return age > AGAIN_MS;
+    if (failed.has(name) || !desk.isOnline) return age > AGAIN_MS;
     return index >= WATCHED_MAX && age > POLL_MS;
   }
 
@@ -45,11 +55,15 @@ export function followPorts(desk, changed) {
   async function load(name) {
     asked.set(name, performance.now());
     loading.add(name);
-    const port = await loadPort(name).catch(/** @returns {null} */ () => null);
+    failed.delete(name);
+    const port = await loadPort(name).catch(() => {
+      failed.add(name);
+      setTimeout(loadDue, 2 * AGAIN_MS); // a view may seldom draw
+      return doubted(ports.get(name));
+    });
     loading.delete(name);
 
-    const isSame =
-      JSON.stringify(port ?? undefined) === JSON.stringify(ports.get(name));
+    const isSame = JSON.stringify(port) === JSON.stringify(ports.get(name));
     if (port) ports.set(name, port);
     else ports.delete(name);
     loadDue();
