@@ -57,6 +57,17 @@ static bool is_usable(const struct landing_place *place)
 	       !readiness_grounds(place->port->readiness);
 }
 
+/* A server that has started since the booking may have missed the declaration.
+ * Then only the window shows it. */
+static bool may_be_emergency(const struct place_question *question)
+{
+	const struct perch_reservation *landing = &question->landing;
+
+	return question->past.has_emergency ||
+	       (question->past.due == 0 && landing->state == PERCH_CONTINGENT &&
+		       landing->end - landing->start == EMERGENCY_MS);
+}
+
 /* True if a pad at the destination makes every go-around bad advice. That would
  * end an emergency, or divert a flight that is too far away for a slot. */
 static bool is_worth_staying(
@@ -64,7 +75,7 @@ static bool is_worth_staying(
 {
 	const struct place_question *question = &list->question;
 
-	if (place->kind == PLACE_SAME_PAD && question->past.has_emergency &&
+	if (place->kind == PLACE_SAME_PAD && may_be_emergency(question) &&
 		question->now < question->landing.end &&
 		place->now <= PLACE_TAKEN)
 		return true;

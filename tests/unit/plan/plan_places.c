@@ -303,6 +303,9 @@ TEST(no_go_around_is_suggested_in_an_emergency_or_far_out)
 	assert_int_equal(emergency(ALICE, &id, "kansai", "B"), 0);
 	expect_list(ALICE, "kansai/B 1.5-6.5, kansai/A 1.5-6.5, kansai/C "
 			   "1.5-6.5, haneda/A 2-7, naha/A 13.5-18.5");
+	list.question.past = (struct landing_past){0}; /* after a restart */
+	assert_null(places_next(&list));
+	assert_null(list.best);
 
 	open_flight(2, 0, false);
 	struct plan_selected landing = {landing_id};
