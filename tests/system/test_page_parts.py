@@ -78,8 +78,8 @@ def gives(driver, body, wanted, values=None):
 
 def test_a_name_has_a_word_in_another_spelling(driver):
     body = """const {hasWord} = await import("/common/search.js");
-        return values.filter((word) => !hasWord("Bodø Groß-Værøy 青ヶ島", word));"""
-    gives(driver, body, ["boda", "青島"], ["bodo", "boda", "grossvaeroy", "青ケ島", "青島"])
+        return values.filter((word) => !hasWord("Bodø Groß-Værøy 青ヶ島 𠮷野", word));"""
+    gives(driver, body, ["boda", "青島"], ["bodo", "boda", "grossvaeroy", "青ケ島", "青島", "𠮷"])
 
 
 def test_keys_keep_elements(driver):

@@ -19,6 +19,9 @@ const collator = new Intl.Collator("en", {
  * @returns {boolean}
  */
 export function hasWord(name, word) {
+  // The loop misses a letter of two code units, and a Thai vowel that sorts later.
+  if (name.toLowerCase().includes(word)) return true;
+
   for (let from = 0; from < name.length; from++) {
     let order = -1;
     for (let to = from + 1; to <= name.length && order < 0; to++)
