@@ -168,10 +168,11 @@ function readyText({readiness}) {
 /** @param {Place} place */
 function factsText(place) {
   const {kind, distance_m: metres, status, port, start, text} = place;
+  const clock = clockOf(port);
   return [
     sayWord(KINDS, kind),
     metres > 0 && say("{0} km", number(Math.max(metres / 1000, 0.1))),
-    start > 0 && say("from {0}", clockOf(port).time(start)),
+    start > 0 && say("from {0}", clock.withZone(clock.time(start), start)),
     (status === "free" || isUnready(place.readiness)) && readyText(place),
     text && isolated(text),
   ]

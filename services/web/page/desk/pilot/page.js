@@ -37,6 +37,17 @@ export const nextLeg = ({legs}) =>
   ) ?? legs.at(-1);
 
 /**
+ * A tab has room for the end or for the zone.
+ * @param {{port: string, start: number, end: number}} leg
+ */
+function slotText({port, start, end}) {
+  const clock = clockOf(port);
+  const [from, until] = [start, end].map((ms) => clock.time(ms).slice(0, 5));
+  const zone = clock.neededZone(start);
+  return zone ? `${from} ${zone}` : `${from}–${until}`;
+}
+
+/**
  * @param {Scene} scene
  * @param {Row} leg
  */
@@ -57,10 +68,7 @@ const legShape = ({visit, draw, situation}, leg) =>
       {class: "cut"},
       movementText(leg.movement),
       " ",
-      !isGivenUp(leg) &&
-        [leg.start, leg.end]
-          .map((ms) => clockOf(leg.port).time(ms).slice(0, 5))
-          .join("–"),
+      !isGivenUp(leg) && slotText(leg),
     ),
     el("b", {}, el("span", {class: "cut"}, portName(leg.port)), "/", leg.pad),
   );
