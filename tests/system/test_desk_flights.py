@@ -583,6 +583,8 @@ def flicker_makes_no_storm(tab):
         [31, "green"],
         [32, "red"],
     ]
+    verdicts = [["setback", subject] for subject in "aab"]
+    assert tab.driver.execute_async_script(SIGNALS, verdicts) == [[0, "setback"], [2, "setback"]]
 
 
 def a_revoked_clearance_never_returns(tab, cleared):
@@ -812,9 +814,15 @@ def an_emergency_is_valid_after_a_sleep(cluster, tab, slot):
 
 def a_late_answer_stays_with_its_flight(tab, landing):
     """The pilot turns to another flight while an emergency is on its way."""
+    tab.has("[data-phase=emergency]")
     tab.fault(lost="request")
+    for button in "[name=more]", "dialog [name=around]", "dialog .sign", "dialog .back":
+        tab.press(button)
+    tab.sees("#outbox", "Break off the landing")
     for button in "[name=emergency]", "dialog .sign", "dialog .back":
         tab.press(button)
+    tab.sees("#outbox", "Declare an emergency")
+    assert "Break off" not in tab.read("#outbox")[0], "a late go-around would end the emergency"
     tab.go("pilot?reservation=" + landing)
     tab.sees(".halves", "kansai")
     tab.press("[name=emergency]")

@@ -140,6 +140,13 @@ PHASES = {
     "red emergency air other_pad - emergency": [case("state", MAYDAY, trouble=STOPPED)],
     "amber irregular bound irregular - around emergency": [case("state", {**LOST, "change": None})],
     "grey landed pad landed no": [case("state", DOWN), case("state", {**MAYDAY, "on_pad": True})],
+    "red emergency air closed_pad - emergency": [
+        case("state", MAYDAY, trouble={"reason": "closed"})
+    ],
+    "red no_pad maybe if_flying no abort emergency": [case("aborted", LEFT, LOST)],
+    "blue holding bound ask_again - around emergency": [case("still_open", {**AIR, "asked": 1})],
+    "grey ready other_pad ready no": [case("unasked", OFF, LAND, elsewhere=DOWN)],
+    "grey ready other_flight ready no": [case("unasked", OFF, LAND, elsewhere=AIR)],
     "grey landed pad next no": [case("state", DOWN, hasNext=True)],
     "red overstay pad overstay no": [case("state", {**DOWN, "state": "overstay"})],
     "blue departed departed departed no": [case("state", changed(OFF, "released", "departed"))],
@@ -174,6 +181,7 @@ def test_no_phase_hides_a_start(phone):
             assert found["colour"] in colours, found
             assert found["start"] in ("may", "may_on_ground"), found
             assert "emergency" in found["buttons"], found
+            assert found["step"] not in ("landed", "overstay"), found
 
 
 def test_moves(phone):
@@ -190,6 +198,10 @@ def test_moves(phone):
     ]
     values = ([row, {**pad, "height": height}] for row, pad, height, _ in cases)
     assert call(phone, "pilot/moves", "differs", values) == [one[-1] for one in cases]
+
+    # A go-around names B. In the last case, the port has moved the landing there unseen.
+    taps = [[{"fields": B, "details": B}, *one] for one in ((A, True), (B, False), (B, True))]
+    assert call(phone, "pilot/moves", "isMeant", taps) == [True, True, False]
 
 
 # ---- the list of places ----
@@ -216,6 +228,14 @@ def test_choices(phone):
     shown, answer = [{**free, **A}, free], [{**free, "pad": "C"}, free]
     [rows] = call(phone, "place_choice", "keepOrder", [[shown, answer]])
     assert [f"{row['pad']} {row['status']}" for row in rows] == ["A unknown", "B free", "C free"]
+
+    [[dropped]] = call(phone, "place_choice", "keepOrder", [[[free], []]])
+    old, taken = call(phone, "place_choice", "outdated", [[free], [{**B, "status": "taken"}]])
+    assert signs("around", chosen=free, listed=old) == {**bid, **window}
+    assert signs("around", chosen=free, listed=taken) is None
+    assert signs("around", chosen=free, listed=dropped) is None
+    assert signs("emergency", chosen=free, listed=dropped) == {}
+    assert signs("emergency", chosen=free, listed=dropped, insists=True) == B
 
 
 # ---- a flight ----

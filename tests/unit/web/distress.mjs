@@ -10,7 +10,7 @@ const source = readFileSync(
   new URL("../../../services/web/page/desk/airborne.js", import.meta.url),
   "base64",
 );
-const {distressOf, isGivenUp, mayOffer} = await import(
+const {distressOf, isGivenUp, isOvertaken, mayOffer} = await import(
   "data:text/javascript;base64," + source
 );
 
@@ -68,6 +68,16 @@ for (const [name, [row, pad, ...expected]] of Object.entries(CASES))
     const facts = [{...LANDING, ...row}, pad && {...PAD, ...pad}, at(0)];
     assert.deepEqual([distressOf(...facts), mayOffer(...facts)], expected);
   });
+
+test("a move, a clearance or an emergency voids a choice", () => {
+  const voids = (row) => isOvertaken(LANDING, {...LANDING, ...row});
+  assert(
+    [{pad: "B"}, {state: "cleared"}, EMERGENCY, {state: "contingent"}].every(
+      voids,
+    ),
+  );
+  assert(![{}, after("close_pad")].some(voids));
+});
 
 test("only a landing is given up", () => {
   assert(isGivenUp({...LANDING, ...ENDED}));

@@ -30,6 +30,27 @@ export const isInAir = (row) =>
   (row.airborne || (row.state === "cleared" && row.movement === "arrival"));
 
 /**
+ * True if a new slot may end an emergency. A restarted server has no cause.
+ * @param {Arrival} [row]
+ * @returns {boolean}
+ */
+export const mayHaveEmergency = (row) =>
+  row?.state === "contingent" &&
+  (!row.change || row.change.cause === "declare_emergency");
+
+/**
+ * True if a landing has got another pad, a clearance or an emergency.
+ * @param {Arrival} old
+ * @param {Arrival} row
+ * @returns {boolean}
+ */
+export const isOvertaken = (old, row) =>
+  old.port !== row.port ||
+  old.pad !== row.pad ||
+  (old.state !== "cleared" && row.state === "cleared") ||
+  (!mayHaveEmergency(old) && mayHaveEmergency(row));
+
+/**
  * An immediate closure has begun, also if this device's clock is slow.
  * @param {Pad} pad
  * @param {number} start

@@ -13,7 +13,7 @@ import {failedShape} from "./pilot/head.js";
 import {checkMove} from "./pilot/moves.js";
 import {choicesShape, flightShape, nextLeg} from "./pilot/page.js";
 import {isFlying, landingOf, phaseOf} from "./pilot/phase.js";
-import {nextFlight} from "./pilot/steps.js";
+import {findElsewhere, nextFlight} from "./pilot/steps.js";
 import {isOverdue} from "./pilot/urgent.js";
 import {createPlaces} from "./places.js";
 import {createAnnouncer, enableSignals} from "./signals.js";
@@ -122,6 +122,7 @@ function situationOf({list, visit, followed}, flight) {
       (visit.asking || isFlying(landing)) &&
       followed.troubleOf(landing),
     isMoved: checkMove(landing) && !isDiverting,
+    elsewhere: findElsewhere(list, legs.find(isLive)),
     hasNext: Boolean(nextFlight(list, row)),
   };
 }
@@ -208,7 +209,7 @@ export function createPilot(root, desk) {
     list.needClocks([...legs, ...starts.filter(({port}) => port)]);
     announce(
       SIGNALS[phase.colour],
-      [id, row?.nonce, row?.state].join(),
+      [id, row?.nonce, phase.colour === "red" ? subject : row?.state].join(),
       performance.now(),
     );
     fill(

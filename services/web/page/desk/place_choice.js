@@ -3,9 +3,9 @@
 
 /**
  * A row of /api/v1/places. Its status is "unknown" once the server no longer
- * confirms it.
+ * confirms it. isRefused: the last answer did not have it as free.
  * @typedef {Partial<Omit<import("#openapi").Place, "status">> & {status: string,
- *   wasClosed?: boolean}} Place
+ *   wasClosed?: boolean, isRefused?: boolean}} Place
  */
 
 /**
@@ -44,6 +44,17 @@ const unconfirmed = ({kind, port, pad, distance_m, status, wasClosed}) => ({
   distance_m,
   status: "unknown",
   wasClosed: wasClosed || status === "closed",
+  isRefused: true,
+});
+
+/**
+ * Return a row of a list that is too old.
+ * @param {Place} place
+ * @returns {Place}
+ */
+export const outdated = (place) => ({
+  ...unconfirmed(place),
+  isRefused: place.status !== "free",
 });
 
 /**
@@ -88,14 +99,16 @@ export function aroundFields({landing, chosen, listed, isClosed}, now) {
   const {port, pad} = chosen ?? landing;
   const status = listed?.status ?? "unknown";
   const isElsewhere = chosen && !isSamePad(chosen, landing);
-  if (isElsewhere && status !== "free" && (status !== "unknown" || isClosed))
-    return null;
+  const isRefused =
+    status === "unknown" ? listed?.isRefused : status !== "free";
+  if (isElsewhere && isRefused) return null;
   if (!port || (isClosed && status !== "free")) return {};
 
   const soon = Math.ceil((now + AROUND.after) / AROUND.after) * AROUND.after;
+  const known = status === "unknown" ? chosen : listed;
   const {start, end} =
-    status === "free" && listed.start >= now + LEAD_MS
-      ? listed
+    known?.start >= now + LEAD_MS
+      ? known
       : {start: soon, end: soon + AROUND.length};
   const {price = 0, hourly = 0, currency = ""} = chosen ?? {};
   return {
@@ -110,13 +123,26 @@ export function aroundFields({landing, chosen, listed, isClosed}, now) {
 }
 
 /**
+ * True if the pad is closed, or is another one whose state is not known. For example,
+ * the list has one pad of a nearby port, and drops it when it closes.
+ * @param {Choice} choice
+ * @returns {boolean}
+ */
+export const mayBeClosed = ({landing, chosen, listed, isClosed}) =>
+  isClosed ||
+  (!isSamePad(chosen ?? landing, landing) && listed?.status === "unknown");
+
+/**
  * Return the fields of an emergency. Naming a closed pad opens it, and the present
  * pad may have closed a moment ago. So both are named only if the pilot insists.
  * @param {Choice} choice
  * @returns {{port?: string, pad?: string}}
  */
-export function emergencyFields({landing, chosen, isClosed, insists}) {
+export function emergencyFields(choice) {
+  const {landing, chosen, insists} = choice;
   const {port, pad} = chosen ?? landing;
-  const isNamed = isClosed ? insists : !isSamePad({port, pad}, landing);
+  const isNamed = mayBeClosed(choice)
+    ? insists
+    : !isSamePad({port, pad}, landing);
   return isNamed ? {port, pad} : {};
 }

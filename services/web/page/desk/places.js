@@ -14,6 +14,8 @@ import {
   emergencyFields,
   isSamePad,
   keepOrder,
+  mayBeClosed,
+  outdated,
 } from "./place_choice.js";
 import {isUnready} from "./readiness.js";
 import {addSentences, createSigner, outcomeText} from "./signing.js";
@@ -221,7 +223,7 @@ function rowShape(place, {isChosen, hasPrice, onclick}) {
  * @param {Showing} showing
  */
 const placesOf = ({places, askedAt}) =>
-  Math.abs(Date.now() - askedAt) < FRESH_MS ? places : keepOrder(places, []);
+  Math.abs(Date.now() - askedAt) < FRESH_MS ? places : places.map(outdated);
 
 /**
  * Throw if a row cannot be drawn or signed. A false list must not break the button.
@@ -285,14 +287,21 @@ async function load(desk, showing, {reservation}, isEmergency) {
  * An emergency that names a closed pad opens it, so only this tick names one.
  * @param {Showing} showing
  * @param {{port?: string, pad?: string}} place
+ * @param {boolean} isClosed false: that is not known
  * @param {() => void} redraw
  */
-const insistShape = (showing, {port, pad}, redraw) => [
+const insistShape = (showing, {port, pad}, isClosed, redraw) => [
   el(
     "p",
     {},
     say(
-      "{0}, pad {1} is closed. It stays closed unless you choose it here. Otherwise the port offers another pad if it can.",
+      isClosed
+        ? N_(
+            "{0}, pad {1} is closed. It stays closed unless you choose it here. Otherwise the port offers another pad if it can.",
+          )
+        : N_(
+            "{0}, pad {1} may be closed by now. You get it only if you choose it here.",
+          ),
       portName(port),
       pad,
     ),
@@ -310,7 +319,9 @@ const insistShape = (showing, {port, pad}, redraw) => [
       },
     }),
     " ",
-    say("I must land on this closed pad"),
+    isClosed
+      ? say("I must land on this closed pad")
+      : say("I must land there, even if it is closed"),
   ),
 ];
 
@@ -318,11 +329,16 @@ const insistShape = (showing, {port, pad}, redraw) => [
  * @param {Choice} choice
  * @param {PlacesOptions} options
  */
-function labelOf({chosen, landing}, {isEmergency, isOffer}) {
-  if (isEmergency) return say("Yes, declare an emergency");
+function labelOf(choice, {isEmergency, isOffer}) {
+  const {chosen, landing} = choice;
+  const isElsewhere = chosen && !isSamePad(chosen, landing);
+  if (isEmergency)
+    return isElsewhere && !emergencyFields(choice).port
+      ? say("Declare it for the present pad")
+      : say("Yes, declare an emergency");
   if (isOffer && chosen)
     return say("Offer {0}, pad {1}", chosen.port, chosen.pad);
-  return chosen && !isSamePad(chosen, landing)
+  return isElsewhere
     ? say("Divert to {0}, pad {1}", chosen.port, chosen.pad)
     : say("Yes, go around");
 }
@@ -390,7 +406,8 @@ export function createPlaces(desk, redraw) {
    * @param {Choice} choice
    * @param {PlacesOptions} options
    */
-  function troubleShape({landing, chosen, listed, isClosed}, options) {
+  function troubleShape(choice, options) {
+    const {landing, chosen, listed, isClosed} = choice;
     const target = chosen ?? landing;
     const isFull =
       !options.isEmergency &&
@@ -402,8 +419,8 @@ export function createPlaces(desk, redraw) {
       (isFull &&
         say("No place is free. Call the port, or declare an emergency.")) ||
       (isSamePad(target, landing) && options.warning) ||
-      (options.isEmergency && isClosed
-        ? insistShape(showing, target, redraw)
+      (options.isEmergency && mayBeClosed(choice)
+        ? insistShape(showing, target, isClosed, redraw)
         : listed?.text && isolated(listed.text));
     return (
       content &&
@@ -435,10 +452,13 @@ export function createPlaces(desk, redraw) {
       danger: true,
       isUrgent: true,
       mode: EACH,
-      // A late diversion would miss its slot, and fall to the alternate.
-      validMs:
-        choice.chosen && slot?.start && Math.min(slot.start - time, VALID_MS),
       now,
+      // A late diversion would miss its slot, and fall to the alternate.
+      ...(choice.chosen &&
+        slot?.start && {
+          now: () => time,
+          validMs: Math.min(slot.start - time, VALID_MS),
+        }),
       mayProceed: options.mayProceed,
       onSign,
       onSettled,

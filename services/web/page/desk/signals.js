@@ -72,7 +72,7 @@ export function signal(name) {
  * Return a function that takes each drawn verdict, and signals a change of its
  * colour. The end of green and the begin of amber sound at once, so the last signal
  * never says more than the page. Another colour that only returns must first hold
- * for a while, so a link that comes and goes makes no storm.
+ * for a while, so a link that comes and goes makes no storm. Each new setback sounds.
  * @param {(name: Signal) => void} [give]
  * @returns {(colour: Signal, subject: string, now: number) => void} subject: it
  *   changes with each new clearance or other reason for the colour
@@ -93,7 +93,8 @@ export function createAnnouncer(give = signal) {
       sounded !== "amber" ||
       subjects.get(colour) !== subject ||
       now - shownAt >= STEADY_MS;
-    if (colour === sounded || !isDue) return;
+    const isAnother = colour === "setback" && subjects.get(colour) !== subject;
+    if ((colour === sounded && !isAnother) || !isDue) return;
     sounded = colour;
     subjects.set(colour, subject);
     give(colour);

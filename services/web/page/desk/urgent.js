@@ -5,7 +5,14 @@ import {unverifiedShape} from "../common/details.js";
 import {classes, el} from "../common/dom.js";
 import {operatorName, portName} from "../common/names.js";
 import {N_, isStopped, say, sayWord} from "../common/words.js";
-import {distressOf, isInAir, mayOffer, padTrouble} from "./airborne.js";
+import {
+  distressOf,
+  isInAir,
+  isOvertaken,
+  mayHaveEmergency,
+  mayOffer,
+  padTrouble,
+} from "./airborne.js";
 import {callShape} from "./call.js";
 import {isSamePad} from "./legs.js";
 import {createPlaces, placeOutcome} from "./places.js";
@@ -108,7 +115,7 @@ function headShape(card, isPort) {
  * @param {Card} card
  * @param {boolean} isPort
  */
-const cautionShape = ({row, distress}, isPort) =>
+const cautionShape = ({row}, isPort) =>
   el(
     "p",
     {key: "caution", class: "caution"},
@@ -120,13 +127,13 @@ const cautionShape = ({row, distress}, isPort) =>
       : say(
           "Agree on a place with the pilot first. A diversion does not steer the aircraft, and frees its old pad.",
         ),
-    distress === "emergency" && [
+    mayHaveEmergency(row) && [
       " ",
       el(
         "b",
         {},
         say(
-          "A new slot ends the emergency and its priority. Ask the pilot first.",
+          "A new slot ends any emergency and its priority. Ask the pilot first.",
         ),
       ),
     ],
@@ -184,6 +191,9 @@ export function createUrgent(root, desk, redraw) {
           padOf(row, ports.get(row.port)) ??
           (old && isSamePad(old.row, row) ? old.pad : undefined),
         distress = distressOf(row, pad, Date.now());
+      // A choice must not undo what the pilot or the port has done since.
+      if (old && !old.places.isBusy() && isOvertaken(old.row, row))
+        old.places.reset();
       if (distress || old)
         Object.assign(cardOf(row), {row, pad, distress, isFlying: true});
     }

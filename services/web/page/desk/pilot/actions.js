@@ -5,6 +5,7 @@ import {nextNonce} from "../clearance.js";
 import {legText, shortId} from "../flight_change.js";
 import {isLive, outcomesOf} from "../flight_list.js";
 import {clockOf} from "../local.js";
+import {isSamePad} from "../place_choice.js";
 import {placeOutcome} from "../places.js";
 import {addSentences, outcomeText} from "../signing.js";
 import {canTakeOff} from "../start.js";
@@ -205,16 +206,19 @@ export const isPlacing = ({name}) =>
   name === "go_around" || name === "declare_emergency";
 
 /** @param {OpOutcome} outcome */
-function grantText({name, details}) {
+function grantText({name, fields, details}) {
   if (name !== "declare_emergency") return sayWord(DONE, name);
   const {port, pad, start, end} = details;
-  return sayWord(
+  const text = sayWord(
     DONE,
     name,
     portName(port),
     pad,
     clockOf(port).span(start, end),
   );
+  return fields.port === "" || isSamePad(fields, details)
+    ? text
+    : say("That pad was not available. {0}", text);
 }
 
 /**

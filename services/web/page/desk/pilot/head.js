@@ -51,6 +51,10 @@ const WHERE = {
   air: N_("{0} is in the air."),
   bound: N_("{0} is in the air, bound for {1}, pad {2}."),
   pad: N_("{0} has landed at {1}, pad {2}."),
+  other_pad: N_("{0} is not on this take-off's pad, but at {1}, pad {2}."),
+  other_flight: N_(
+    "{0} is on another flight, to {1}. Open that one to land, or for an emergency.",
+  ),
   departed: N_("{0} has left {1}, pad {2}."),
   given_up: N_("{0} is reported on the ground, outside a port."),
   no_slot: N_("{0} no longer has this slot at {1}."),
@@ -72,7 +76,7 @@ const STEPS = {
   look: N_("If it flies, call the port."),
   flying: N_("Ask to land when it is near."),
   holding: N_("Keep away from the pad, and wait for green."),
-  withdrawn: N_("Keep away from the pad until the page is green again."),
+  withdrawn: N_("Keep away from the pad. You need a new clearance."),
   no_pad: N_("Choose a place to land."),
   replan: N_("Plan to land at {0}, pad {1}."),
   moved: N_("Fly to {0}, pad {1}."),
@@ -80,6 +84,11 @@ const STEPS = {
     "Fly to {0}, pad {1}, and check that it is empty. Follow the port's orders.",
   ),
   other_pad: N_("Call the port, or press Emergency to choose another pad."),
+  closed_pad: N_(
+    "If you have chosen this closed pad, follow the port's orders. Otherwise, press Emergency to choose a pad.",
+  ),
+  if_flying: N_("Do not take off. Choose a place only if it flies."),
+  stay_clear: N_("Do not go near the aircraft."),
   irregular: N_("Call {0}. Follow the port's orders."),
   landed: N_("Switch it off before you work on it."),
   overstay: N_("Take it off the pad, or call the port."),
@@ -113,9 +122,17 @@ function clearanceText({aircraft, port, pad, until}) {
 }
 
 /** @param {Scene} scene */
-function whereShape({situation: {row, legs}, phase: {where, isUnsure}}) {
+function whereShape({
+  situation: {row, legs, elsewhere},
+  phase: {phase, where, isUnsure},
+}) {
   /** @type {Record<string, Row>} */
-  const others = {ground: legs.find(isLive), bound: landingOf({legs})};
+  const others = {
+    ground: legs.find(isLive),
+    bound: landingOf({legs}),
+    other_pad: elsewhere,
+    other_flight: elsewhere,
+  };
   const {aircraft, port, pad} = others[where] ?? row ?? {};
   const text = sayWord(
     WHERE,
@@ -126,7 +143,12 @@ function whereShape({situation: {row, legs}, phase: {where, isUnsure}}) {
   );
   return isUnsure && row
     ? say("Last known: {0}", text)
-    : [text, ["air", "bound"].includes(where) && unverifiedShape()];
+    : [
+        text,
+        ["air", "bound"].includes(where) &&
+          phase !== "moved" &&
+          unverifiedShape(),
+      ];
 }
 
 /** @param {Scene} scene */
@@ -202,7 +224,7 @@ export function headShape(scene) {
         {},
         isCleared ? clearanceText(verdict.clearance) : whereShape(scene),
       ),
-      why && el("p", {key: "why"}, why),
+      why && el("p", {key: "why"}, why, phase === "moved" && unverifiedShape()),
       el("p", {key: "step", class: "step"}, stepText(scene)),
       !isCleared && remarkShape(scene),
       callShape([mustCall && row.port, verdict.readiness && verdict.port]),

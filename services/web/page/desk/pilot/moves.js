@@ -49,6 +49,18 @@ export function differs(landing, accepted) {
 }
 
 /**
+ * True if a granted place is the one that the pilot has meant. A move can come while
+ * a dialog covers the head, and a plain go-around then names the new pad.
+ * @param {{fields: {port?: string, pad?: string}, details: {port?: string, pad?: string}}} grant
+ * @param {Row | undefined} landing at the tap
+ * @param {boolean} isMoved at the tap
+ * @returns {boolean}
+ */
+export const isMeant = ({fields, details}, landing, isMoved) =>
+  isSamePad(details, fields.port ? fields : landing) &&
+  !(isMoved && isSamePad(details, landing));
+
+/**
  * True if the pilot must be told of a landing's place. The first call accepts its pad.
  * @param {Row} [landing]
  * @returns {boolean}

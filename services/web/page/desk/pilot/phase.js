@@ -24,6 +24,7 @@ import {cancellable, takeOffsOf} from "./actions.js";
  * @property {number} now the ledger's time
  * @property {Verdict} [trouble] why the last live leg's pad cannot be used
  * @property {boolean} [isMoved] the pilot has not yet accepted the landing's place
+ * @property {Row} [elsewhere] another flight has the aircraft in the air, or on another pad
  * @property {boolean} [hasNext] the aircraft has a later leg
  */
 
@@ -74,7 +75,10 @@ const UNSURE = [
   "not_own",
 ];
 const WITHDRAWN = ["revoked", "expired", "over", "unproved"];
-const MUST_ASK = ["too_old", "other_asked", "not_free"];
+const MUST_ASK = ["too_old", "other_asked", "not_free", "still_open"];
+
+// These steps let a person go to the aircraft.
+const APPROACHES = ["landed", "overstay", "finished"];
 
 const LATE_MS = 10000; // no movement should begin in a clearance's last seconds
 
@@ -188,7 +192,7 @@ function findPhase(situation) {
  * @param {Situation} situation
  */
 function findWhere(phase, situation) {
-  const {row, legs} = situation,
+  const {row, legs, elsewhere} = situation,
     landing = landingOf(situation);
   if (!row) return "unknown";
   if (phase === "departed" || phase === "given_up") return phase;
@@ -200,7 +204,9 @@ function findWhere(phase, situation) {
   if (live.some((leg) => leg.unreported || leg.disputed)) return "maybe";
   if (isFlying(landing))
     return ["no_pad", "moved", "emergency"].includes(phase) ? "air" : "bound";
-  return live[0].movement === "departure" ? "ground" : "expected";
+  if (live[0].movement !== "departure") return "expected";
+  if (!elsewhere) return "ground";
+  return isOnPad(elsewhere) ? "other_pad" : "other_flight";
 }
 
 /**
@@ -224,7 +230,10 @@ function findStep(phase, {row, legs, verdict, now, trouble, hasNext}) {
     case "given_up":
       return isLive(row) ? phase : "look";
     case "emergency":
+      if (trouble?.reason === "closed") return "closed_pad";
       return trouble ? "other_pad" : phase;
+    case "no_pad":
+      return isFlying(row) ? phase : "if_flying";
     case "landed":
     case "finished":
     case "departed":
@@ -272,7 +281,9 @@ function findButtons({phase, where, isUnsure}, situation) {
   const stop = protocol > 1 ? "abort" : "stop";
   const mayStop =
     (protocol > 1 ? takeOffsOf : cancellable)(situation).length > 0;
-  const mayFly = Boolean(landing) && where !== "ground" && where !== "pad";
+  const mayFly =
+    Boolean(landing) &&
+    !["ground", "pad", "other_pad", "other_flight"].includes(where);
   const mayEnd =
     protocol > 1 &&
     isFlying(landing) &&
@@ -315,11 +326,12 @@ export function phaseOf(situation) {
   };
   const isVeiled = found.isUnsure && COLOURS[phase] !== "red";
   const doubt = reason === "unheard" ? "unheard" : "unknown";
+  const step = isVeiled ? "unknown" : findStep(phase, situation);
   return {
     ...found,
     colour: findColour(found, situation),
     head: isVeiled ? doubt : findHead(phase, situation),
-    step: isVeiled ? "unknown" : findStep(phase, situation),
+    step: situation.mayStart && APPROACHES.includes(step) ? "stay_clear" : step,
     start: findStart(situation),
     ...findButtons(found, situation),
   };

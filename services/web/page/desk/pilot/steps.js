@@ -12,7 +12,7 @@ import {routeOf} from "../setbacks.js";
 import {canTakeOff} from "../start.js";
 import {operation, unhex} from "../wire.js";
 import {accept} from "./moves.js";
-import {landingOf} from "./phase.js";
+import {isFlying, landingOf} from "./phase.js";
 import {placesShape} from "./urgent.js";
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Flight, FlightList, Row} from "../flight_list.js" */
@@ -52,6 +52,21 @@ export function nextFlight(list, row) {
       (canTakeOff(first) || !isLive(row)),
   );
 }
+
+/**
+ * Return the row that has the aircraft in the air, or on another pad than this row's.
+ * @param {FlightList} list
+ * @param {Row} [row]
+ * @returns {Row | undefined}
+ */
+export const findElsewhere = (list, row) =>
+  row &&
+  aircraftFlights(list, row)
+    .filter(({legs}) =>
+      legs.every((leg) => leg.reservation !== row.reservation),
+    )
+    .flatMap(({legs}) => legs.filter(isLive))
+    .find((leg) => isFlying(leg) || (isOnPad(leg) && !isSamePad(leg, row)));
 
 /**
  * True if the aircraft holds the pad of a take-off that begins soon.

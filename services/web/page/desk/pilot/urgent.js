@@ -3,11 +3,13 @@
 import {classes, el} from "../../common/dom.js";
 import {portName} from "../../common/names.js";
 import {N_, say, sayWord} from "../../common/words.js";
+import {mayHaveEmergency} from "../airborne.js";
 import {callShape} from "../call.js";
 import {withdrawRequest} from "../clearance.js";
 import {loadClock} from "../local.js";
-import {isSamePad} from "../place_choice.js";
+import {placeOutcome} from "../places.js";
 import {errorText} from "../signing.js";
+import {hex} from "../wire.js";
 import {
   abortOps,
   actionText,
@@ -18,7 +20,7 @@ import {
   stopOps,
   takeOffsOf,
 } from "./actions.js";
-import {accept} from "./moves.js";
+import {accept, isMeant} from "./moves.js";
 import {isFlying, landingOf} from "./phase.js";
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Entry} from "../outbox.js" */
@@ -52,6 +54,22 @@ export const callsShape = ({situation}) =>
  */
 const withdraw = ({desk}, rows) =>
   rows.forEach((one) => withdrawRequest(desk, one.reservation));
+
+/**
+ * Stop sending the flight's go-arounds: one that arrives after an emergency ends it.
+ * @param {Scene} scene
+ */
+function withdrawGoArounds({desk, situation}) {
+  const landing = landingOf(situation)?.reservation ?? situation.id;
+  for (const {
+    id,
+    receipt,
+    ops: [{name, fields}],
+  } of desk.outbox.entries(desk.party.key.hex)) {
+    if (!receipt && name === "go_around" && hex(fields.reservation) === landing)
+      desk.outbox.dismiss(id).catch(() => {});
+  }
+}
 
 // ---- the buttons ----
 
@@ -181,7 +199,11 @@ function newsOf({desk, visit, situation}) {
   const grants = grantsOf(done);
   const isOld =
     grants.some(isPlacing) && legs.at(-1)?.change?.height > done.height;
-  return [grants.length === 0, !isOld && actionText(desk, done)];
+  const isMissed =
+    grants.some(isPlacing) &&
+    isPlacing(done.ops[0]) &&
+    !placeOutcome(desk, done).isAsChosen;
+  return [grants.length === 0 || isMissed, !isOld && actionText(desk, done)];
 }
 
 /**
@@ -226,21 +248,20 @@ function signOptions(scene, name) {
   return {
     now: followed.now,
     onSign() {
+      if (name === "emergency") withdrawGoArounds(scene);
       withdraw(scene, [{reservation: id}, ...legs, ...takeOffsOf(situation)]);
       Object.assign(visit, {done: null, signedAt: performance.now()});
     },
     /** @param {Entry} entry */
     onSettled(entry) {
+      if (entry.problem?.code === "dismissed") return;
       visit.done = entry;
       for (const {reservation, fields, details} of grantsOf(entry).filter(
         isPlacing,
       )) {
         const {port, pad} = details;
         loadClock(port).catch(() => {});
-        const wanted = fields.port
-          ? fields
-          : !situation.isMoved && landingOf(situation);
-        if (isSamePad(details, wanted))
+        if (isMeant({fields, details}, landingOf(situation), situation.isMoved))
           accept({reservation, port, pad}, entry.height);
       }
       if (visit.asking === name) confirm(scene, null);
@@ -356,12 +377,11 @@ export function dialogShape(scene) {
           ),
         ),
       name === "around" &&
-        landingOf(situation)?.change?.cause === "declare_emergency" &&
-        scene.phase.phase !== "no_pad" &&
+        mayHaveEmergency(landingOf(situation)) &&
         el(
           "p",
           {key: "ends", class: "message warn"},
-          say("This ends your emergency. To keep it, press Emergency instead."),
+          say("This ends any emergency. To keep it, press Emergency instead."),
         ),
       isOverdue(visit) &&
         el(
