@@ -245,6 +245,23 @@ static bool may_be_offer(const struct core *core,
 			       &event->signer, &landing->ledger.operator_key));
 }
 
+/* The staff can offer another pad, too. Their devices cannot be told from a
+ * pilot's, but the desk offers only in place of a barred pad. To keep that one
+ * takes nothing from others until it opens again. */
+static bool may_be_staff_offer(const struct core *core,
+	const struct core_reservation *before, const struct core_event *event)
+{
+	const struct perch_key *signer = &event->signer;
+
+	if (core_tx_is_own(&event->id) ||
+		same_key(signer, &before->ledger.operator_key) ||
+		core_pad_named(core, event->outcome->pad) == (int)before->pad)
+		return false;
+	return same_key(signer, &core->config.key) ||
+	       same_key(signer, &core->port.controller) ||
+	       core_is_barred(core, before->pad, NULL);
+}
+
 /* The timetable may show the move already. If even the first one did, only the
  * transaction tells the old pad. */
 static void on_offer(struct core *core, const struct core_event *event)
@@ -252,15 +269,16 @@ static void on_offer(struct core *core, const struct core_event *event)
 	const struct core_reservation *found =
 		core_find(core, &event->op->reservation);
 
-	if (found == NULL || event->height <= core->stops_height ||
-		!may_be_offer(core, found, event))
+	if (found == NULL || event->height <= core->stops_height)
 		return;
 
 	struct core_reservation before = *found;
 	int lost = core_tx_lost_pad(core, &event->id);
 	if (found->pad_height >= event->height)
 		before.pad = lost >= 0 ? (size_t)lost : found->former_pad;
-	core_open_offer(core, &before);
+	if (may_be_staff_offer(core, &before, event) ||
+		(!core->is_in_service && may_be_offer(core, found, event)))
+		core_open_offer(core, &before);
 }
 
 /* ---- reports ---- */
@@ -313,13 +331,13 @@ void predecessor_on_op(struct core *core, const struct core_event *event)
 
 	/* A controller in service may be the standby after its next start. */
 	track_rights(core, event);
+	if (kind == PERCH_OP_GO_AROUND)
+		on_offer(core, event);
 	if (core->is_in_service)
 		return;
 
 	if (kind == PERCH_OP_CLEAR)
 		on_clear(core, event);
-	else if (kind == PERCH_OP_GO_AROUND)
-		on_offer(core, event);
 	else if (kind == PERCH_OP_LANDED || kind == PERCH_OP_DEPARTED)
 		on_report(core, event);
 }

@@ -121,10 +121,9 @@ static struct perch_reservation *begin_airborne(bool knows_predecessor)
 	return r;
 }
 
-/* Move the landing to pad C, with an id such as a controller's. */
-static void read_move(struct perch_reservation *r, uint8_t signer)
+/* Move the landing to pad C. */
+static void read_go_around(struct perch_reservation *r, uint8_t signer)
 {
-	memcpy(&fixture.op_tx.bytes[12], "ctrl", 4);
 	fixture.op_signer.bytes[0] = signer;
 	read_op(++fixture.height, PERCH_OP_GO_AROUND,
 		(struct perch_outcome){.reservation = r->id,
@@ -135,6 +134,33 @@ static void read_move(struct perch_reservation *r, uint8_t signer)
 			.state = r->state});
 	r->pad[0] = 'C';
 	send_ledger();
+}
+
+/* The same with an id such as a controller's. */
+static void read_move(struct perch_reservation *r, uint8_t signer)
+{
+	memcpy(&fixture.op_tx.bytes[12], "ctrl", 4);
+	read_go_around(r, signer);
+}
+
+static bool keeps_pad_after(uint8_t signer, bool is_closed)
+{
+	struct perch_reservation *r = begin_airborne(false);
+
+	fixture.core.is_in_service = true;
+	fixture.core.port.controller.bytes[0] = OTHER_CONTROLLER;
+	fixture.core.pads[PAD_A].closed_height =
+		is_closed ? ++fixture.height : 0;
+	read_go_around(r, signer);
+	return core_is_kept(&fixture.core, PAD_A, NULL);
+}
+
+TEST(an_offer_of_the_staff_keeps_the_old_pad)
+{
+	assert_true(keeps_pad_after(OTHER_CONTROLLER, false));
+	assert_true(keeps_pad_after(UNKNOWN_DEVICE, true));
+	assert_false(keeps_pad_after(UNKNOWN_DEVICE, false));
+	assert_false(keeps_pad_after(OPERATOR, true));
 }
 
 TEST(an_offer_counts_with_an_unknown_key_but_not_with_the_operators)

@@ -97,7 +97,7 @@ export function distressOf(row, pad, now) {
 
 /**
  * True if the port's staff may move a landing. An offer does not steer the aircraft,
- * and the controller keeps the old pad free only after its own offers. So that pad
+ * and the controller keeps the old pad free for 5 minutes at most. So that pad
  * must be out of service. An emergency can have opened a closed pad, and only a stop
  * overrules the pilot.
  * @param {Arrival} row
