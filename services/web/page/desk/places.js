@@ -96,7 +96,10 @@ addSentences({
       ),
     say("Without a free slot, you get your alternate, or the port decides."),
     op.price_max > 0
-      ? say("You pay at most {0} more.", amount(op.price_max, op.currency))
+      ? say(
+          "It costs {0} more, or at most what the booking permits.",
+          amount(op.price_max, op.currency),
+        )
       : say("It costs no more than the booking permits."),
     op.hourly_max > 0 &&
       say(
@@ -297,10 +300,10 @@ const insistShape = (showing, {port, pad}, isClosed, redraw) => [
     say(
       isClosed
         ? N_(
-            "{0}, pad {1} is closed. It stays closed unless you choose it here. Otherwise the port offers another pad if it can.",
+            "{0}, pad {1} is closed. It stays closed unless you tick the box. Otherwise the port offers another pad if it can.",
           )
         : N_(
-            "{0}, pad {1} may be closed by now. You get it only if you choose it here.",
+            "{0}, pad {1} may be closed by now. You get it only if you tick the box.",
           ),
       portName(port),
       pad,
@@ -333,8 +336,8 @@ function labelOf(choice, {isEmergency, isOffer}) {
   const {chosen, landing} = choice;
   const isElsewhere = chosen && !isSamePad(chosen, landing);
   if (isEmergency)
-    return isElsewhere && !emergencyFields(choice).port
-      ? say("Declare it for the present pad")
+    return isElsewhere && landing.port && !emergencyFields(choice).port
+      ? say("Declare it for {0}, pad {1}", landing.port, landing.pad)
       : say("Yes, declare an emergency");
   if (isOffer && chosen)
     return say("Offer {0}, pad {1}", chosen.port, chosen.pad);

@@ -62,7 +62,7 @@ const WHERE = {
 
 // {0} is the landing's port, and {1} its pad. In `early`, {0} is a time.
 const STEPS = {
-  unknown: N_("Begin no take-off or landing. In the air, call the port."),
+  unknown: N_("Do not begin a take-off or landing. In the air, call the port."),
   unbooked: N_("Open My flights."),
   early: N_("Your slot begins at {0}. Ask to take off shortly before."),
   ready: N_("Ask to take off when nobody is near it."),
@@ -72,8 +72,8 @@ const STEPS = {
   take_off: N_("Take off now. Time left:"),
   land: N_("Land now. Time left:"),
   late: N_("Too late to begin the movement."),
-  unreported: N_("If it flies, choose the landing above."),
-  look: N_("If it flies, call the port."),
+  unreported: N_("On the ground: wait. In the air: tap Landing above."),
+  look: N_("If it is in the air, call the port."),
   flying: N_("Ask to land when it is near."),
   holding: N_("Keep away from the pad, and wait for green."),
   withdrawn: N_("Keep away from the pad. You need a new clearance."),
@@ -81,20 +81,20 @@ const STEPS = {
   replan: N_("Plan to land at {0}, pad {1}."),
   moved: N_("Fly to {0}, pad {1}."),
   emergency: N_(
-    "Fly to {0}, pad {1}, and check that it is empty. Follow the port's orders.",
+    "Fly to {0}, pad {1}. Land when it is empty and ready, unless the port stops you.",
   ),
   other_pad: N_("Call the port, or press Emergency to choose another pad."),
   closed_pad: N_(
     "If you have chosen this closed pad, follow the port's orders. Otherwise, press Emergency to choose a pad.",
   ),
-  if_flying: N_("Do not take off. Choose a place only if it flies."),
+  if_flying: N_("Do not take off. Choose a place only if it is in the air."),
   stay_clear: N_("Do not go near the aircraft."),
   irregular: N_("Call {0}. Follow the port's orders."),
   landed: N_("Switch it off before you work on it."),
   overstay: N_("Take it off the pad, or call the port."),
   next: N_("Go on with the next leg."),
   departed: N_("It has no landing booked. To land at a port, book one."),
-  given_up: N_("If it still flies, press Emergency."),
+  given_up: N_("If it is still in the air, press Emergency."),
   finished: N_("Nothing is left to do."),
   cancelled: N_("Do not fly. This flight must be booked again."),
   terminated: N_("Call the port now."),
@@ -170,7 +170,7 @@ function remarkShape({situation, followed, phase: {phase, step, start}}) {
     start === "may" || start === "no"
       ? say("Not cleared.")
       : step === "emergency"
-        ? say("An emergency gets no clearance. Do not wait for green.")
+        ? say("An emergency needs no clearance. Do not wait for green.")
         : say("Not cleared to land.");
   return el(
     "p",

@@ -258,7 +258,7 @@ function movedShape({visit, draw, situation}) {
       },
     },
     say(
-      "Understood: I fly to {0}, pad {1}",
+      "Understood: flying to {0}, pad {1}",
       portName(landing.port),
       landing.pad,
     ),
