@@ -261,7 +261,9 @@ def a_false_price_is_not_paid(cluster, relay, desk):
     with hooked(relay, plan=planning(1)):
         hour = wish(desk)
         desk.sees("#offer .sentences", "at most 1 JPY")
+        desk.has("#next")  # the dry run's warning moves the button
         desk.press("#offer .sign")
+        desk.has("#obstacle.bad #next")  # the refusal outlasts the next dry run
         desk.sees("#obstacle.bad", f"is {PRICE} JPY now")
 
     with hooked(relay, plan=planning(PRICE, tier=1)):

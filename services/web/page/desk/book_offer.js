@@ -159,9 +159,13 @@ export function createOffer(
       JSON.stringify(next?.ops) === JSON.stringify(offer.ops)
     )
       return {offer: next};
-    return isLate && next && limitsOf(next) === limitsOf(offer)
-      ? {offer: next}
-      : {offer, obstacle, next};
+    if (isLate && next && limitsOf(next) === limitsOf(offer))
+      return {offer: next};
+
+    // A proved refusal stays in view while dry runs only repeat it.
+    const proved = {...obstacle, height: shown.obstacle?.height};
+    const isSame = JSON.stringify(proved) === JSON.stringify(shown.obstacle);
+    return {offer, obstacle: isSame ? proved : obstacle, next};
   }
 
   async function watch() {
