@@ -1,7 +1,7 @@
 // The links that call a port. A pilot needs them most when the connection is lost,
 // so the browser keeps the number of each port whose link was drawn.
 import {el} from "../common/dom.js";
-import {dial, profileOf} from "../common/names.js";
+import {dial, profileOf, shortName} from "../common/names.js";
 import {say} from "../common/words.js";
 import {recall, remember} from "./memory.js";
 /** @import {Child} from "../common/dom.js" */
@@ -36,7 +36,7 @@ export function callShape(ports) {
       el(
         "a",
         {key: port, class: "button", href: dial(number)},
-        say("Call {0}:", port),
+        say("Call {0}:", shortName(profileOf("port", port) ?? {name: port})),
         " ",
         el("span", {}, number),
       ),
