@@ -8,14 +8,14 @@
 #include "client/convert.h"
 
 /* Port and authority can each have a planned and an immediate closure. */
-enum { KEPT_MAX = 4 };
+enum { PAD_REASONS_MAX = 4 };
 
 /* A pad's last closures, newest first. */
 struct pad_reasons {
 	struct closure_reason {
 		time_ms from;
 		char text[sizeof(((struct perch_op *)0)->reason)];
-	} kept[KEPT_MAX];
+	} kept[PAD_REASONS_MAX];
 };
 
 static struct hash key_of(const char *port, const char *pad)
@@ -41,7 +41,7 @@ void closures_take(struct key_map *reasons, const struct perch_block *block)
 		struct pad_reasons *pad =
 			key_map_at(reasons, key.bytes, sizeof(*pad));
 		memmove(&pad->kept[1], &pad->kept[0],
-			(KEPT_MAX - 1) * sizeof(*pad->kept));
+			(PAD_REASONS_MAX - 1) * sizeof(*pad->kept));
 		pad->kept[0].from = op.from != 0 ? op.from : block->time;
 		memcpy(pad->kept[0].text, op.reason, sizeof(op.reason));
 	}
@@ -64,7 +64,7 @@ void closures_explain(struct plan_facts *facts, const struct key_map *reasons,
 		struct hash key = key_of(port, name);
 		const struct pad_reasons *pad =
 			key_map_find(reasons, key.bytes);
-		for (size_t k = KEPT_MAX; pad != NULL && k-- > 0;)
+		for (size_t k = PAD_REASONS_MAX; pad != NULL && k-- > 0;)
 			plan_add_reason(facts, port, name, pad->kept[k].from,
 				pad->kept[k].text);
 	}
