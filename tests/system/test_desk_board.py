@@ -554,9 +554,14 @@ def an_aircraft_without_a_pad_comes_first(cluster, board, landing):
     cluster.wallet("kansai", "close-pad --port kansai --pad B --reason Crane")
     board.sees("#view-flights > :first-child", "JA4 is in the air without a pad")
     board.sees("#urgent", "Crane")
+    board.run("window.wall = Date.now; Date.now = () => wall() + 600000")
+    board.has("#clock")
     board.press("#urgent [name=places]")
     divert(board, "kansai/A")
-    assert fetch(cluster, "flights/" + landing)["flight"]["pad"] == "A"
+    row = fetch(cluster, "flights/" + landing)["flight"]
+    assert row["pad"] == "A"
+    assert row["start"] < board.run("return Date.now()"), "a fast clock has chosen the window"
+    board.run("Date.now = wall")
     assert not board.read("#notices .bad")
 
 

@@ -58,6 +58,7 @@ import {createStatementView} from "./statement/view.js";
  * @property {Pending | null} pending
  * @property {boolean} isDemo
  * @property {boolean} isOnline
+ * @property {() => number} now this device's time, or the server's if they differ
  * @property {Notify} notify
  * @property {(type: LinkEvent[0] | "party" | "minute", take: () => void) => void} on
  * @property {(view: string, parameters?: Record<string, string>) => void} go
@@ -135,6 +136,7 @@ const desk = {
   pending: null,
   isDemo: Boolean(token),
   isOnline: true,
+  now: () => Date.now() - clockError,
   notify: createNotices(find("notices")),
   on: (type, take) => events.addEventListener(type, () => take()),
   go(name, parameters = {}) {

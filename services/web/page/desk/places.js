@@ -72,7 +72,7 @@ const KINDS = {
   same_port: N_("Same port"),
   alternate: N_("Alternate"),
   back: N_("Port of departure"),
-  nearby: N_("Nearby"),
+  nearby: N_("Other port"),
 };
 
 const STATUSES = {
@@ -440,9 +440,9 @@ export function createPlaces(desk, redraw) {
    * @param {PlacesOptions} options
    */
   function signShape(choice, options) {
-    const {isEmergency, more = [], now, onSign, onSettled} = options;
+    const {isEmergency, more = [], now = desk.now, onSign, onSettled} = options;
     const reservation = unhex(choice.landing.reservation);
-    const time = Math.round((now ?? Date.now)());
+    const time = Math.round(now());
     const slot = isEmergency ? null : aroundFields(choice, time);
     const fields = isEmergency ? emergencyFields(choice) : slot;
     const op = operation(isEmergency ? "declare_emergency" : "go_around", {

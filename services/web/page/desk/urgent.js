@@ -29,6 +29,7 @@ import {closureText} from "./setbacks.js";
  * @property {Arrival} row
  * @property {ReturnType<typeof createPlaces>} places
  * @property {LandingPad} [pad]
+ * @property {string | null} [trouble] see padTrouble()
  * @property {string | null} [distress]
  * @property {boolean} [isFlying] the view still lists it as in the air
  * @property {boolean} [isOpen] the list is shown
@@ -63,23 +64,20 @@ function padOf(row, port) {
 /**
  * Throw unless an offer is still safe. The view can be seconds old.
  * @param {Arrival} row
+ * @param {number} now
  */
-async function checkOffer(row) {
+async function checkOffer(row, now) {
   const [{flight}, port] = await Promise.all([
     get(`flights/${row.reservation}`),
     loadPort(row.port),
   ]);
-  if (
-    !isSamePad(flight, row) ||
-    !mayOffer(flight, padOf(flight, port), Date.now())
-  )
+  if (!isSamePad(flight, row) || !mayOffer(flight, padOf(flight, port), now))
     throw new Error(say("The flight or its pad has changed."));
   return true;
 }
 
 /** @param {Card} card */
-function factsText({row, pad}) {
-  const trouble = padTrouble(row, pad, Date.now());
+function factsText({row, trouble}) {
   return [
     sayWord(PADS, trouble ?? "expected", portName(row.port), row.pad),
     row.setback?.reason &&
@@ -175,7 +173,7 @@ export function createUrgent(root, desk, redraw) {
 
   /** @param {Card} card */
   const mayMove = ({row, pad, isFlying}) =>
-    isFlying && (!isPort || mayOffer(row, pad, Date.now()));
+    isFlying && (!isPort || mayOffer(row, pad, desk.now()));
 
   /**
    * @param {Arrival[]} rows
@@ -190,12 +188,19 @@ export function createUrgent(root, desk, redraw) {
       const pad =
           padOf(row, ports.get(row.port)) ??
           (old && isSamePad(old.row, row) ? old.pad : undefined),
-        distress = distressOf(row, pad, Date.now());
+        trouble = padTrouble(row, pad, desk.now()),
+        distress = distressOf(row, pad, desk.now());
       // A choice must not undo what the pilot or the port has done since.
       if (old && !old.places.isBusy() && isOvertaken(old.row, row))
         old.places.reset();
       if (distress || old)
-        Object.assign(cardOf(row), {row, pad, distress, isFlying: true});
+        Object.assign(cardOf(row), {
+          row,
+          pad,
+          trouble,
+          distress,
+          isFlying: true,
+        });
     }
 
     for (const [id, card] of cards) {
@@ -225,8 +230,11 @@ export function createUrgent(root, desk, redraw) {
   const placesShape = (card) =>
     card.places.shape(card.row, {
       mustChoose: true,
-      isClosed: padTrouble(card.row, card.pad, Date.now()) === "closed",
-      ...(isPort && {isOffer: true, mayProceed: () => checkOffer(card.row)}),
+      isClosed: card.trouble === "closed",
+      ...(isPort && {
+        isOffer: true,
+        mayProceed: () => checkOffer(card.row, desk.now()),
+      }),
       onSettled: (entry) =>
         show(card, {
           outcome: () => placeOutcome(desk, entry),
