@@ -3,7 +3,7 @@
 import {get} from "../common/api.js";
 import {listen} from "../common/stream.js";
 import {N_, say} from "../common/words.js";
-import {length} from "./local.js";
+import {length, MINUTE} from "./local.js";
 import {CLOCK_MS} from "./start.js";
 /** @import {Heartbeat} from "#openapi" */
 
@@ -28,7 +28,10 @@ export const CLOSED = N_(
  * @returns {string}
  */
 export function clockText(error) {
-  const by = length(Math.round(Math.abs(error) / 1000) * 1000);
+  // The measurement is short by the delay of a request, which can be seconds.
+  const ms = Math.abs(error);
+  const unit = ms > MINUTE - CLOCK_MS ? MINUTE : 1000;
+  const by = length(Math.round(ms / unit) * unit);
   return error > 0
     ? say(
         "This device's clock is wrong: it is {0} ahead. Set it to automatic.",
