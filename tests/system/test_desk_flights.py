@@ -277,7 +277,7 @@ def sounds(tab, tones):
 def a_wrong_clock_is_named(tab):
     tab.go("book")
     for minutes, text in (10, "10 min ahead"), (-10, "10 min behind"):
-        tab.fault(wall=minutes * 60000)
+        tab.fault(wall=minutes * 59900)  # a slow request hides a second like this
         tab.sees("#clock", text)
     tab.fault()
     until(lambda: not tab.read("#clock"), 20, "the clock is right again")
@@ -293,7 +293,7 @@ def setbacks_are_told(cluster, tab):
     tab.choose(ids[1])
     tab.go("book")
     cluster.wallet("bob", f"reserve --port haneda --pad A --from {at('16:00')} --tier 3")
-    tab.sees("#notices .bad", "16:00 (UTC+9): Displaced")
+    tab.sees("#notices .bad.can-wait", "16:00 (UTC+9): Displaced")
     sounds(tab, SETBACK)
 
     page = tab.driver.current_url
@@ -430,7 +430,7 @@ def renew(tab, row):
     tab.do(row["port"], "op_revoke", row["reservation"])
     tab.shows("revoked", "Stay clear")
     assert not tab.read(".qr, #copy, #save"), "the code is gone"
-    tab.sees("#notices .bad", "is revoked. Do not use it")
+    tab.sees("#notices .bad:not(.can-wait)", "is revoked. Do not use it")
     row = renewed(tab, row)
     tab.has(".qr")
     notices_cover_nothing(tab)

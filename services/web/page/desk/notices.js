@@ -5,8 +5,8 @@ import {say} from "../common/words.js";
 import {callShape} from "./call.js";
 
 /**
- * @typedef {(text: string, mood?: "good" | "warn" | "bad", ports?: string[]) =>
- *   () => void} Notify
+ * @typedef {(text: string, mood?: "good" | "warn" | "bad" | "bad can-wait",
+ *   ports?: string[]) => () => void} Notify
  */
 
 /** @typedef {{key: number, text: string, mood: string, ports: string[]}} Notice */
@@ -14,10 +14,13 @@ import {callShape} from "./call.js";
 const NOTICE_MS = 8000;
 const NOTICES_MAX = 4;
 
+/** @param {Notice} notice */
+const isBrief = ({mood}) => !mood.startsWith("bad");
+
 /**
  * Return notify(text, mood, ports). mood: "good" and "warn" go by themselves, and
- * "bad" stays until the user closes it. ports: those that the text says to call.
- * notify() returns a function that closes its notice.
+ * "bad" stays until the user closes it; with "can-wait" it is amber. ports: those
+ * that the text says to call. notify() returns a function that closes its notice.
  * @param {HTMLElement} root
  * @returns {Notify}
  */
@@ -54,8 +57,8 @@ export function createNotices(root) {
     const notice = {key: count++, text, mood, ports};
     notices = [...notices.filter((other) => other.text !== text), notice];
     if (notices.length > NOTICES_MAX)
-      close(notices.find((other) => other.mood !== "bad") ?? notices[0]);
-    if (mood !== "bad") setTimeout(() => close(notice), NOTICE_MS);
+      close(notices.find(isBrief) ?? notices[0]);
+    if (isBrief(notice)) setTimeout(() => close(notice), NOTICE_MS);
     draw();
     return () => close(notice);
   };

@@ -7,7 +7,7 @@ import {isolated, portName} from "../common/names.js";
 import {N_, say, sayWord} from "../common/words.js";
 import {isGivenUp} from "./airborne.js";
 import {isLive} from "./flight_list.js";
-import {clockOf, DAY, loadClock} from "./local.js";
+import {clockOf, DAY, HOUR, loadClock} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {unansweredText} from "./readiness.js";
 import {signal} from "./signals.js";
@@ -143,6 +143,14 @@ const isFlown = ({leg}, list) =>
   list.flightOf(leg.reservation).legs.find(isLive) === leg &&
   location.hash === "#pilot?reservation=" + leg.reservation;
 
+/**
+ * Red means "act now": from an hour before the take-off until the flight's end.
+ * @param {News} news
+ * @param {number} now
+ */
+const isUrgent = ({brief: {start, end}, leg}, now) =>
+  leg?.airborne || (start < now + HOUR && (now < end || (leg && isLive(leg))));
+
 /** @param {News} news */
 const newsText = ({brief: {route, port, start}, leg}) =>
   [leg?.aircraft, route, clockOf(port).fullMoment(start)]
@@ -191,9 +199,10 @@ export function watchSetbacks(desk, list, drawBoard) {
    * @param {string[]} [ports]
    */
   function notify(news, text, ports) {
+    const isRed = news.some((one) => isUrgent(one, desk.now()));
     notices = [
       ...notices.slice(-OPEN_MAX),
-      {news, close: desk.notify(text, "bad", ports)},
+      {news, close: desk.notify(text, isRed ? "bad" : "bad can-wait", ports)},
     ];
   }
 

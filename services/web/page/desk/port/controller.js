@@ -13,7 +13,7 @@ const FRESH_MS = 15000;
 
 /** @type {Record<string, {mood: string, title?: string, advice?: string}>} */
 const STATES = {
-  alive: {mood: "good", title: N_("The controller is running.")},
+  alive: {mood: "active", title: N_("The controller is running.")},
   silent: {
     mood: "bad",
     title: N_("The controller is silent."),
@@ -79,7 +79,7 @@ export function createController(port, redraw) {
       {
         key: "controller",
         id: "port-controller",
-        class: "message " + (second && mood === "good" ? "warn" : mood),
+        class: "message " + (second && mood === "active" ? "warn" : mood),
         role: "status",
         "data-controller": state(),
       },

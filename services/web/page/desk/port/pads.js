@@ -490,7 +490,7 @@ export function createPads(view, controllerState) {
     if (pad.unusable_until > Date.now()) return ["warn", say("unusable")];
     if (controllerState() === "unready") return ["bad", say("not ready")];
     return controllerState() === "alive"
-      ? ["good", say("in service")]
+      ? ["active", say("in service")]
       : ["warn", say("state unknown")];
   }
 
