@@ -665,7 +665,7 @@ def an_emergency_needs_no_right_clock(tab, first, landing):
     tab.sees("#done", "The emergency is recorded. You have kansai, pad A")
     tab.row(landing, state="contingent")
     tab.fault()
-    tab.shows("state", "Follow the port's orders")
+    tab.shows("state", "Land when it is empty and ready")
 
 
 def no_other_aircraft_is_started(tab):
