@@ -76,6 +76,10 @@ manual() {
 }
 
 manuals() {
+	help2man --no-info --section=8 --version-string="$version" \
+		--name="give a service of Perch its files" \
+		run/package/perch-setup >"$debian/perch-setup.8"
+	echo debian/perch-setup.8 >>"$debian/perch.manpages"
 	manual perch-node "node of a Perch network"
 	manual perch-evaluator "evaluator of a Perch network"
 	manual perch-controller "controller of a drone port"

@@ -19,6 +19,7 @@
 #include "node/doctor/doctor.h"
 #include "node/rpc/evaluators.h"
 #include "loop.h"
+#include "package_user.h"
 #include "crypto/ed25519.h"
 #include "service/log.h"
 #include "service/options.h"
@@ -585,6 +586,8 @@ static void restart_process(char **argv)
 static int run_arguments(struct genesis *genesis)
 {
 	const char *word = options.args[0];
+	const char *path = options_text(&options, "genesis");
+	bool is_doctor = strcmp(word, "doctor") == 0;
 	bool is_backup = strcmp(word, "backup") == 0;
 	char why[GENESIS_WHY];
 
@@ -596,11 +599,16 @@ static int run_arguments(struct genesis *genesis)
 		return EXIT_USAGE;
 	}
 
+	/* Root's backup stays root's: only root may reach its directory. */
+	if (is_doctor)
+		package_user_become(path);
+	else if (!is_backup)
+		package_user_write_to(path, options_text(&options, "data"));
+
 	crypto_start();
-	enum err err =
-		genesis_load(genesis, options_text(&options, "genesis"), why);
+	enum err err = genesis_load(genesis, path, why);
 	/* The doctor reports a bad genesis as one of its findings. */
-	if (strcmp(word, "doctor") == 0)
+	if (is_doctor)
 		return run_doctor(genesis);
 	if (err != ERR_OK) {
 		fprintf(stderr, "perch-node: %s\n", why);

@@ -1,0 +1,17 @@
+/* node/package_user.h -- lets root run a command for a node of the Debian
+ * package, which runs as the user perch-node.
+ *
+ * Both functions end the program if they cannot change the user. They do
+ * nothing unless root runs it, and `genesis` is in that user's home folder.
+ */
+#ifndef PERCH_NODE_PACKAGE_USER_H
+#define PERCH_NODE_PACKAGE_USER_H
+
+/* Continue as the node's user, and so see what the node sees. */
+void package_user_become(const char *genesis);
+/* Prepare for a command that writes into `data`. At the node's next start,
+ * its unit gives it all files in its home folder. Elsewhere it could not use
+ * root's files, so continue as its user there. */
+void package_user_write_to(const char *genesis, const char *data);
+
+#endif
