@@ -25,6 +25,7 @@
 #   run/setup.sh proof      CBMC 6, for `run/test.sh proof`. Unless it is there,
 #                           unpack that of Debian 13 into build/cbmc
 #   run/setup.sh container  Podman and its helpers, for `run/test.sh container`
+#   run/setup.sh systemd    systemd-nspawn and mmdebstrap, for `run/test.sh systemd`
 #   run/setup.sh package    the tools of run/package.sh
 #   run/setup.sh wasm       clang and the other tools of run/lab.sh and
 #                           run/verifier.sh
@@ -116,6 +117,8 @@ container   program:iptables            iptables               iptables-nft     
 container   program:newuidmap           uidmap                 shadow-utils         shadow
 container   program:slirp4netns         slirp4netns            slirp4netns          slirp4netns
 container   program:mmdebstrap          mmdebstrap             -                    -
+systemd     program:systemd-nspawn      systemd-container      -                    -
+systemd     program:mmdebstrap          mmdebstrap             -                    -
 wasm        program:clang               clang                  clang                clang
 wasm        debian:lld                  lld                    -                    -
 wasm        debian:wasi-libc            wasi-libc              -                    -
@@ -353,7 +356,7 @@ case $word in
 programs) needs=core wants="$parts map" extras=speed ;;
 etcd) needs=etcd-server ;;
 browser) needs="browser map" ;;
-docks | container | lint | coverage) needs=$word ;;
+docks | container | systemd | lint | coverage) needs=$word ;;
 browsers) needs="browser browsers map" ;;
 site) needs="site lint" ;;
 tidy) wants=tidy ;;

@@ -41,11 +41,15 @@
 #   run/test.sh browsers   the desk's main path in Firefox and WebKit
 #   run/test.sh container  build the image with Podman, and run the demo and the
 #                          Compose network in it: up to 12 minutes
+#   run/test.sh systemd [DEB]
+#                          as root: install the Debian package in containers, and
+#                          follow the operating guides while aircraft fly
 #   run/test.sh upgrade OLD_BIN
 #                          upgrade a network of release 1.0.0, whose programs
 #                          are in OLD_BIN, while aircraft fly: about 15 minutes
 set -u
 [ "$#:${1:-}" != 2:upgrade ] || old=$(cd "$2" && pwd) || exit 2
+[ "$#:${1:-}" != 2:systemd ] || deb=$(realpath -e "$2") || exit 2
 cd "$(dirname "$0")/.." || exit 1
 
 usage() {
@@ -73,7 +77,7 @@ due() {
 
 case $#:${1:-} in
 1:only) usage 2 >&2 ;;
-[01]:* | 2:due | 2:upgrade | *:coverage | *:mutants | *:only) ;;
+[01]:* | 2:due | 2:systemd | 2:upgrade | *:coverage | *:mutants | *:only) ;;
 *) usage 2 >&2 ;;
 esac
 case ${1:-short} in
@@ -104,6 +108,17 @@ container)
 	run/setup.sh container && PYTHONPATH=tests/support \
 		exec "$(run/python.sh)" -B tests/install/test_container.py
 	exit 1
+	;;
+systemd)
+	[ "$(id -u)" = 0 ] || {
+		echo "run/test.sh: the containers need root: sudo run/test.sh systemd" >&2
+		exit 2
+	}
+	run/setup.sh && run/setup.sh systemd || exit 1
+	[ $# = 2 ] || { run/package.sh && deb=$(realpath build/release/package/perch_*.deb); } || exit 1
+	# All processes, mounts and links of the test end with its namespaces.
+	PERCH_DEB=$deb exec unshare --mount --pid --mount-proc --kill-child \
+		"$(run/python.sh)" -B -m pytest --capture=no tests/systemd
 	;;
 upgrade)
 	[ $# = 2 ] || usage 2 >&2

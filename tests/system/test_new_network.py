@@ -18,7 +18,8 @@ import urllib.request
 from pathlib import Path
 from shlex import split
 
-from cluster import BIN, ROOT, reserve_ports, run, until
+from cluster import BIN, reserve_ports, run, until
+from handbook import install_below
 from web_session import bearer, sign_in
 
 WALLET = BIN / "perch-wallet"
@@ -424,24 +425,14 @@ def test_interrupted():
 
 
 def install(source, service, root):
-    """Run the handbook's commands for systemd, with `root` in place of /.
-    Return the settings file, and the service's standard input."""
-    blocks = re.findall(
-        r"^```\n(s=.*?)^```", (ROOT / "run/docs/operating/install.md").read_text(), re.M | re.S
-    )
-    script = blocks[service == "controller"]
-    for old, new in (
-        (r"\As=\w+", "s=" + service),
-        (".*systemctl.*", ""),
-        (r"sudo( -u \S+)?| -o \S+", ""),
-        ("/(etc|var)/", f"{root}/\\1/"),
-    ):
-        script = re.sub(old, new, script)
-
-    for path in "etc/perch", "var/lib/perch-" + service:
-        (root / path).mkdir(parents=True, exist_ok=True)
+    """Run the package's perch-setup, with `root` in place of /. Return the
+    settings file, and the service's standard input."""
+    install_below(root)
+    script = f"perch-setup {service}"
+    if service == "node":
+        script += f" && perch-node init --config {root}/etc/perch/node.conf"
     code, _, err = run(
-        "bash", "-ec", script, cwd=source, env={"PATH": f"{BIN}:{os.environ['PATH']}"}
+        "bash", "-c", script, cwd=source, env={"PATH": f"{root}/bin:{BIN}:{os.environ['PATH']}"}
     )
     assert code == 0, script + err
     shutil.rmtree(source)
