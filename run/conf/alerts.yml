@@ -139,6 +139,20 @@ groups:
             backed up. Check the disk, and replace the file of the block.
           handbook: run/docs/operating/recover.md#an-old-block-is-damaged
 
+      - alert: PerchBackupOld
+        expr: >-
+          perch_node_backup_age_seconds > 36 * 3600
+          or perch_node_uptime_seconds > 36 * 3600
+          unless perch_node_backup_age_seconds
+          unless ignoring (release) perch_node_info{release=~"1[.][01][.].*"}
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.node }} has made no backup for 36 hours"
+          description: >-
+            A restore loses everything after the last backup. On that machine,
+            read journalctl -u perch-backup, and enable perch-backup.timer.
+          handbook: run/docs/operating/troubleshooting.md#a-backup-is-old
+
       - alert: PerchUnwatched
         expr: >-
           absent(perch_voters)

@@ -16,6 +16,7 @@
 #include "config/duration.h"
 #include "config/keyfile.h"
 #include "node/doctor/doctor_state.h"
+#include "node/io/last_backup.h"
 #include "ledger/block.h"
 #include "store/backup.h"
 
@@ -254,6 +255,12 @@ static int copy_chain(struct survey *survey, size_t index, const char *to)
 		return EXIT_OLD;
 	if (clock_wall() - blocks.time > IDLE_MS)
 		printf("the nodes have no newer final block\n");
+
+	int error = last_backup_record(from);
+	if (error != 0)
+		warn("the backup is complete, but the node will not report it: "
+		     "cannot write into %s: %s. Let this command write there",
+			from, strerror(error));
 	return EXIT_SUCCESS;
 }
 

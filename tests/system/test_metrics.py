@@ -9,8 +9,10 @@ fails here.
 # test: ci needs=web,airway
 
 import json
+import os
 import re
 import shutil
+import time
 import urllib.error
 import urllib.request
 
@@ -58,6 +60,16 @@ PROGRAMS = [
     ({"up{}": 0}, "PerchPageDown"),
     ({'up{job="perch-airway"}': 0}, "PerchAirwayDown"),
 ]
+DAY = 86400
+UPTIME = 'perch_node_uptime_seconds{node="x"}'
+BACKUP = 'perch_node_backup_age_seconds{node="x"}'
+RELEASE = 'perch_node_info{node="x",release="%s"}'
+BACKUPS = [
+    ({UPTIME: 9 * DAY, BACKUP: DAY}, None),
+    ({UPTIME: 60, BACKUP: 2 * DAY}, "PerchBackupOld"),
+    ({UPTIME: 2 * DAY, RELEASE % "1.2.0": 1}, "PerchBackupOld"),
+    ({UPTIME: 2 * DAY, RELEASE % "1.1.0": 1}, None),  # it reports no backup
+]
 
 
 def metrics_while_nodes_fail():
@@ -79,6 +91,7 @@ def metrics_while_nodes_fail():
         )
         moments = [web.samples()]
         check_numbers(moments[0], leader, shutil.disk_usage(cluster.dir).total)
+        check_backup_age(cluster, web, leader)
         texts = [web.get("/metrics")[1]]
         check_reference(texts[0])
         for query in queries():  # the dashboard names metrics of perch-web
@@ -113,6 +126,18 @@ def metrics_while_nodes_fail():
         until(web.is_well, 30, "perch-web is healthy again")
         until(late.is_well, 30, "the new one is healthy, too")
     return moments, texts
+
+
+def check_backup_age(cluster, web, name):
+    key = f'perch_node_backup_age_seconds{{node="{name}"}}'
+    record = cluster.dir / "data" / name / "backed-up"
+    assert cluster.try_node(name, "backup", cluster.base / "old", "--key", "missing")[0] == 3
+    assert key not in web.samples() and not record.exists(), "a doubtful backup counts"
+
+    until(lambda: cluster.try_node(name, "backup", cluster.base / "new")[0] == 0, 30, "a backup")
+    until(lambda: web.samples().get(key, DAY) < DAY, 20, "the backup is fresh")
+    os.utime(record, (0, time.time() - DAY))
+    until(lambda: DAY <= web.samples().get(key, 0) < 2 * DAY, 20, "the backup is a day old")
 
 
 def check_reference(text):
@@ -201,7 +226,7 @@ def fire_alerts(healthy, one_lost, two_lost):
         ({**healthy, **waits}, False, None),  # one node may lie
         ({}, False, "PerchUnwatched"),
     ]
-    cases += [({**healthy, **more}, True, alert) for more, alert in PROGRAMS]
+    cases += [({**healthy, **more}, True, alert) for more, alert in PROGRAMS + BACKUPS]
     for state in "behind", "mute", "recovers":
         key = f'perch_node_state{node[:-1]},state="{state}"}}'
         cases.append(({**healthy, key: 1}, True, "PerchNodeStuck"))

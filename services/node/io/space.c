@@ -9,6 +9,7 @@
 #include "base/hex.h"
 #include "gen/table.h"
 
+#include "last_backup.h"
 #include "service/log.h"
 
 enum {
@@ -362,5 +363,7 @@ void io_space_work(struct io *io, time_ms now)
 
 	io->space.is_low = low;
 	io->space.free = space.free;
+	io->space.backup_age =
+		last_backup_age(io->config.directory, clock_wall());
 	check_tight(io, used, now);
 }

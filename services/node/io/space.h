@@ -23,9 +23,10 @@ struct space_use {
 };
 
 struct space {
-	time_ms check_at; /* next check of the free disk space */
-	uint64_t free;    /* bytes, at the last check */
-	bool is_low;      /* this node refuses new transactions */
+	time_ms check_at;   /* next check of the free disk space */
+	uint64_t free;      /* bytes, at the last check */
+	time_ms backup_age; /* at the last check; 0: there is no backup */
+	bool is_low;        /* this node refuses new transactions */
 	/* Delete the oldest blocks when the log has more bytes. 0: never, or as
 	 * config.keep_blocks says. */
 	uint64_t log_max;

@@ -375,6 +375,8 @@ static void put_chain(struct node_chain *chain, struct chain_status *status)
 		chain->io->reports.replay_cache_percent);
 	put_number(status, "disk_free", chain->io->space.free);
 	put_number(status, "disk_full", chain->io->space.is_low);
+	put_number(
+		status, "backup_age_ms", (uint64_t)chain->io->space.backup_age);
 	put_number(status, "log_bytes", block_log_bytes(chain->io->log));
 	put_number(status, "log_bytes_max", chain->io->space.log_max);
 	put_number(

@@ -175,7 +175,7 @@ static void put_final_times(
 
 /* ---- the nodes' reports ---- */
 
-enum { VALUES_MAX = 12 };
+enum { VALUES_MAX = 13 };
 
 /* The numbers of a node, or of one of its chains. */
 struct measured {
@@ -239,6 +239,7 @@ enum {
 	NODE_LOG_UNVERIFIED,
 	NODE_LOG_MISSING,
 	NODE_LOG_DAMAGED,
+	NODE_BACKUP_AGE,
 	NODE_FAMILIES
 };
 _Static_assert((int)NODE_FAMILIES <= VALUES_MAX, "struct measured has room");
@@ -276,6 +277,9 @@ static const struct family node_families[NODE_FAMILIES] = {
 	[NODE_LOG_DAMAGED] = {"perch_node_damaged_height", "gauge",
 		"Height of a block that is damaged on the node's disk; 0: "
 		"none."},
+	[NODE_BACKUP_AGE] = {"perch_node_backup_age_seconds", "gauge",
+		"Seconds since the last complete backup of the node's data "
+		"directory. A node without a backup has no sample."},
 };
 
 static struct measured measure_node(
@@ -309,6 +313,7 @@ static struct measured measure_node(
 		(double)observed_chain_number(chain, "log_missing");
 	out.values[NODE_LOG_DAMAGED] =
 		(double)observed_chain_number(chain, "log_damaged");
+	out.values[NODE_BACKUP_AGE] = number_of(chain, "backup_age_ms", 1000);
 	return out;
 }
 
