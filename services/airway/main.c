@@ -419,7 +419,7 @@ int main(int argc, char **argv)
 	limits_set();
 	crypto_start();
 
-	int signal_fd = signals_open();
+	int signal_fd = signals_open_service();
 	read_settings();
 	if (genesis_load(&genesis, options_text(&options, "genesis"), why) !=
 			ERR_OK ||

@@ -389,7 +389,7 @@ int main(int argc, char **argv)
 
 	fault = options_text(&options, "fault");
 	pad = options_text(&options, "free");
-	controller.signals = signals_open();
+	controller.signals = signals_open_service();
 	if (fault != NULL) {
 		read_pads(&controller.setup);
 		return make_fault(&controller, fault);

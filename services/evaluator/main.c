@@ -317,7 +317,7 @@ int main(int argc, char **argv)
 		options_refuse(&options, "fill",
 			"missing; arguments are accepted only as backup "
 			"directories after --fill");
-	int fd = backup == NULL ? signals_open() : -1;
+	int fd = backup == NULL ? signals_open_service() : -1;
 
 	evaluator.self = &pair;
 	evaluator.genesis = &genesis;

@@ -645,7 +645,7 @@ int main(int argc, char **argv)
 	mallopt(M_TRIM_THRESHOLD, 4 << 20);
 
 	crypto_start();
-	int fd = signals_open();
+	int fd = signals_open_service();
 	if (genesis_load(&genesis, options_text(&options, "genesis"), why) !=
 			ERR_OK ||
 		keyfile_load(options_text(&options, "key"),

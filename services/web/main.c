@@ -285,7 +285,7 @@ int main(int argc, char **argv)
 	options_start_log(&options);
 	limits_set();
 	crypto_start();
-	int signal_fd = signals_open();
+	int signal_fd = signals_open_service();
 
 	web.blocks.bytes_max = EVENTS_BYTES_MAX;
 	web.brief.feed.bytes_max = FEED_BRIEF_BYTES_MAX;

@@ -39,17 +39,34 @@ void limits_set(void)
 			"into a core file; set ulimit -c 0");
 }
 
-int signals_open(void)
+static int open_signals(bool with_hangup)
 {
 	sigset_t set;
 	sigemptyset(&set);
 	sigaddset(&set, SIGINT);
 	sigaddset(&set, SIGTERM);
+	if (with_hangup)
+		sigaddset(&set, SIGHUP);
 	CHECK(sigprocmask(SIG_BLOCK, &set, NULL) == 0);
 	CHECK(signal(SIGPIPE, SIG_IGN) != SIG_ERR);
 	int fd = signalfd(-1, &set, SFD_NONBLOCK | SFD_CLOEXEC);
 	CHECK(fd >= 0);
 	return fd;
+}
+
+int signals_open(void)
+{
+	return open_signals(false);
+}
+
+int signals_open_service(void)
+{
+	struct sigaction action;
+
+	if (!isatty(STDERR_FILENO))
+		CHECK(signal(SIGHUP, SIG_IGN) != SIG_ERR);
+	CHECK(sigaction(SIGHUP, NULL, &action) == 0);
+	return open_signals(action.sa_handler != SIG_IGN);
 }
 
 int signals_join(int signal_fd, int other_fd)

@@ -14,6 +14,11 @@ void limits_set(void);
  * readable when one has arrived. SIGPIPE is ignored. Call this before any
  * thread starts. */
 int signals_open(void);
+/* The same for a service. It ignores SIGHUP, and so do its children: logrotate
+ * sends that signal, and systemd would restart nothing. But if the log goes to
+ * a terminal, SIGHUP means that it was closed. Then it acts as SIGTERM, except
+ * under nohup. */
+int signals_open_service(void);
 /* Return a new descriptor that is readable while one of these two is. */
 int signals_join(int signal_fd, int other_fd);
 /* Return the signal that has arrived, or 0. */

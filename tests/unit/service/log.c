@@ -4,6 +4,7 @@
 /* test: short sanitized threads */
 #include "unit/unit.h"
 
+#include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
 #include <stdio.h>
@@ -242,6 +243,35 @@ TEST(a_reader_that_hangs)
 	}
 	assert_true(lost > 0);
 	assert_int_equal(expected + lost, HUNG_LINES);
+}
+
+/* Return the signal that a service gets for SIGHUP, if it logs to this file. */
+static int take_hangup(const char *log, void (*inherited)(int))
+{
+	int saved = dup(STDERR_FILENO), file = open(log, O_RDWR | O_NOCTTY);
+	sigset_t mask;
+
+	assert_true(file >= 0);
+	sigprocmask(SIG_BLOCK, NULL, &mask);
+	signal(SIGHUP, inherited);
+	dup2(file, STDERR_FILENO);
+	int fd = signals_open_service();
+	dup2(saved, STDERR_FILENO);
+
+	assert_int_equal(raise(SIGHUP), 0);
+	int taken = signals_take(fd);
+	sigprocmask(SIG_SETMASK, &mask, NULL);
+	close(fd);
+	close(file);
+	close(saved);
+	return taken;
+}
+
+TEST(hangup)
+{
+	assert_int_equal(take_hangup("/dev/null", SIG_DFL), 0);
+	assert_int_equal(take_hangup("/dev/ptmx", SIG_IGN), 0);
+	assert_int_equal(take_hangup("/dev/ptmx", SIG_DFL), SIGHUP);
 }
 
 TEST(signals)
