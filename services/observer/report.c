@@ -177,29 +177,35 @@ static bool report_weights(const struct monitor *monitor)
 
 /* Print a line like "Final needs 4 of 5 signatures; 2 voters are missing:
  * nothing becomes final." If votes have weights, it counts votes. Voters that
- * run without progress are missing, too: the table shows why. */
+ * run without progress are missing, too: the table shows why. Without a
+ * quorum, all running voters are alone, which is not their fault. */
 static void report_quorum(const struct monitor *monitor, struct quorum quorum)
 {
 	bool is_leaderless = monitor_is_leaderless(monitor, 0);
 	bool is_stalled = progress_is_stalled(&monitor->model);
 	const struct observed_node *fetching =
 		progress_find_fetching(&monitor->model, SIZE_MAX);
-	size_t down = quorum.voters - quorum.up;
+	size_t alone = quorum.up < quorum.needed ? quorum.alone : 0;
+	size_t down = quorum.voters - quorum.up - alone;
 	bool has_weights = report_weights(monitor);
 
 	printf("\nFinal needs %zu of %zu %s; ", quorum.needed, quorum.voters,
 		has_weights ? "votes" : "signatures");
 	/* Scripts wait for "all voters are up" before they stop the next node.
 	 */
-	if (down == 0 && fetching != NULL)
+	if (down == 0 && alone == 0 && fetching != NULL)
 		printf("%s still fetches old blocks", fetching->name);
 	else if (down == 0)
-		printf(is_stalled ? "all voters answer" : "all voters are up");
+		printf(is_stalled || alone > 0 ? "all voters answer"
+					       : "all voters are up");
 	else
 		printf("%zu %s%s missing", down, has_weights ? "vote" : "voter",
 			down == 1 ? " is" : "s are");
 
-	if (quorum.up >= quorum.needed && is_leaderless)
+	if (alone > 0 && quorum.up + alone >= quorum.needed)
+		printf(", %s links between voters are cut",
+			down == 0 ? "but" : "and");
+	else if (quorum.up >= quorum.needed && is_leaderless)
 		printf(", but no node leads");
 	else if (quorum.up >= quorum.needed && is_stalled)
 		printf(", but transactions wait");

@@ -12,6 +12,7 @@
 #include "base/check.h"
 #include "client/host.h"
 #include "client/internal.h"
+#include "client/subscription.h"
 #include "clock/clock.h"
 #include "inet/endpoint.h"
 #include "ledger/envelope.h"
@@ -130,11 +131,24 @@ void conn_open(struct perch *client, struct conn *conn)
 		return;
 	}
 	conn->state = PERCH_CONNECTING;
-	conn->has_moved = false;
+	if (conn->has_moved) {
+		bus_drop(client->bus, &conn->publish_socket);
+		conn->has_moved = topics_update(client, conn) != ERR_OK;
+	}
 	conn->hello_at = 0;
 	conn->answers_left = SURPLUS_ANSWERS_MAX;
 	conn->since = clock_monotonic();
 	conn->hello_id = request_new_id(client, UINT16_MAX);
+}
+
+void conn_follow_move(struct perch *client, struct conn *conn)
+{
+	if (!conn->has_moved || conn->state == PERCH_IDLE || conn_is_open(conn))
+		return;
+	bus_drop(client->bus, &conn->request_socket);
+	conn->state = PERCH_DOWN;
+	conn->backoff = CLIENT_BACKOFF_MIN_MS;
+	conn_open(client, conn);
 }
 
 /* Send hello, the first message. Its answer has the same id, hello_id. */

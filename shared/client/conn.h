@@ -81,6 +81,8 @@ bool conns_are_quorum(const struct perch *client, uint64_t nodes);
 /* Reconnect to a node whose answer was rejected with ERR_RESET. The file
  * GENESIS.members has changed, so the answer may be valid now. */
 void conn_retry_reset(struct conn *conn, time_ms now);
+/* Give up the attempts at a node's old address. A working connection stays. */
+void conn_follow_move(struct perch *client, struct conn *conn);
 /* Connect to nodes, send hello, and handle time-outs and retries. */
 void conns_tick(struct perch *client, time_ms now);
 /* Handle a node's answer to hello. */

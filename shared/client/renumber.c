@@ -129,8 +129,10 @@ static void move_conns(struct perch *client, const struct index_map *map)
 		*conn = old[i];
 		conn->index = map->to[i];
 		conn->has_moved |=
-			strcmp(node.request, conn->node.request) != 0;
+			strcmp(node.request, conn->node.request) != 0 ||
+			strcmp(node.publish, conn->node.publish) != 0;
 		conn->node = node; /* the node's addresses may be new */
+		conn_follow_move(client, conn);
 	}
 	free(old);
 }

@@ -482,10 +482,15 @@ struct quorum monitor_quorum(const struct monitor *monitor)
 		const struct observed_node *node =
 			model_node(&monitor->model, &network->signers[i]);
 		quorum.voters += network->weights[i];
-		if (node != NULL &&
-			(node->liveness == LIVENESS_UP || node->is_hidden) &&
-			progress_fault(node) == NULL)
+		if (node == NULL ||
+			(node->liveness != LIVENESS_UP && !node->is_hidden))
+			continue;
+
+		const char *fault = progress_fault(node);
+		if (fault == NULL)
 			quorum.up += network->weights[i];
+		else if (strcmp(fault, "alone") == 0)
+			quorum.alone += network->weights[i];
 	}
 	return quorum;
 }

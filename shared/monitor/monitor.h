@@ -94,6 +94,7 @@ struct quorum {
 	size_t voters;
 	size_t needed; /* signatures that a final block needs */
 	size_t up;     /* voters that can sign now */
+	size_t alone;  /* voters that run, but reach too few others */
 };
 struct quorum monitor_quorum(const struct monitor *monitor);
 /* Return the highest final height that a running node reports. Ignore it if too

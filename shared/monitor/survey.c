@@ -54,7 +54,7 @@ static bool ask_nodes(
 		perch_next(monitor->client, &event, -1);
 		if (event.type == PERCH_EVENT_WAKE)
 			return false;
-		if (event.request == 0)
+		if (event.request == 0 && event.type != PERCH_EVENT_MEMBERS)
 			continue;
 		monitor_event(monitor, &event);
 	}
@@ -100,6 +100,30 @@ static bool ask_all_nodes(struct monitor *monitor)
 	return true;
 }
 
+/* If the members have changed meanwhile, ask the silent nodes again: they may
+ * have new addresses. */
+static bool ask_present_nodes(struct monitor *monitor)
+{
+	const struct perch_network *network = perch_network_of(monitor->client);
+	uint64_t changed = network->changed;
+
+	if (!ask_all_nodes(monitor))
+		return false;
+	if (!monitor->answered)
+		return true;
+	if (!await_members(monitor))
+		return false;
+
+	for (size_t i = 0; i < monitor->model.node_count; i++) {
+		struct observed_node *node = &monitor->model.nodes[i];
+
+		if (network->changed != changed &&
+			node->liveness == LIVENESS_DOWN)
+			node->liveness = LIVENESS_UNKNOWN;
+	}
+	return ask_all_nodes(monitor);
+}
+
 /* True if a node or the network has neither made progress since the height
  * `first`, nor had enough time for it. */
 static bool is_unclear(const struct monitor *monitor, uint64_t first)
@@ -142,9 +166,7 @@ static bool pause_for(struct monitor *monitor, time_ms how_long)
 bool monitor_survey(struct monitor *monitor)
 {
 	perch_set_timeout(monitor->client, ANSWER_MS);
-	if (!ask_all_nodes(monitor) ||
-		(monitor->answered &&
-			!(await_members(monitor) && ask_all_nodes(monitor))))
+	if (!ask_present_nodes(monitor))
 		return false;
 
 	time_ms begun = clock_monotonic(), pause = PAUSE_MS_MIN;

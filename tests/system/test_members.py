@@ -8,7 +8,10 @@ needed. The members change one at a time.
 # test: ci seconds=90
 
 import os
+import re
+import shutil
 from functools import partial
+from pathlib import Path
 
 import zmq
 
@@ -102,6 +105,35 @@ def test_endpoints_stay():
             for node in cluster.json["nodes"]
         }
         context.destroy(0)
+
+
+def test_status_after_a_move():
+    """The observer has only the genesis, with the node's old addresses."""
+    with Cluster(nodes=3) as cluster:
+        _, other, moved = (node["name"] for node in cluster.json["nodes"])
+        genesis = shutil.copy(cluster.json["genesis"], cluster.base)
+        cluster.wait_agreement()
+        base = cluster.free_ports(3)
+        request, publish, peer = (f"tcp://127.0.0.1:{base + i}" for i in range(3))
+        cluster.wallet(
+            "authority",
+            f"set-node --name {moved} --node-key {cluster.public_key(moved)} --role voter",
+            *("--request", request, "--publish", publish, "--peer", peer),
+        )
+        cluster.script("stop", moved)
+        cluster.start(
+            *("moved", BIN / "perch-node", "--config", cluster.conf(moved)),
+            *("--request", request, "--publish", publish, "--listen", peer),
+        )
+
+        def first_status():
+            Path(genesis + ".members").unlink(missing_ok=True)
+            return run(BIN / "perch-observer", "--status", "--genesis", genesis)[1]
+
+        until(lambda: re.search(f"{moved} +(follower|leader)", first_status()), 30, "it is up")
+        cluster.stop("moved")
+        cluster.script("kill", other)
+        until(lambda: "2 voters are missing: nothing" in first_status(), 30, "the third is alone")
 
 
 def test_a_byzantine_node_names_no_address():
