@@ -13,6 +13,7 @@
 #include "base/windows.h"
 #include "client/host.h"
 #include "config/secret.h"
+#include "inet/endpoint.h"
 #include "monitor/node_names.h"
 #include "service/process.h"
 
@@ -132,6 +133,20 @@ size_t wallet_node(const struct wallet *wallet, const char *name)
 {
 	return node_names_find(
 		&wallet->options, wallet->network, name, wallet->japanese);
+}
+
+void wallet_endpoint(const struct wallet *wallet, const char *name, char *out)
+{
+	const char *text = wallet_text(wallet, name);
+	struct endpoint endpoint;
+
+	if (text == NULL)
+		return;
+	const char *why =
+		endpoint_parse(&endpoint, view_text(text), ENDPOINT_CONNECT);
+	if (why != NULL)
+		wallet_refuse_option(wallet, name, why);
+	endpoint_print(out, &endpoint);
 }
 
 void wallet_prefer(struct wallet *wallet)

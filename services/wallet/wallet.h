@@ -135,6 +135,8 @@ void wallet_select_chain(
 	const struct wallet *wallet, struct perch_network *network);
 /* Return the index of the node that has this name. Exit if there is none. */
 size_t wallet_node(const struct wallet *wallet, const char *name);
+/* Copy the node's address in an option to `out`, if the option is given. */
+void wallet_endpoint(const struct wallet *wallet, const char *name, char *out);
 /* Send each request to the node of --node first, if that is given. */
 void wallet_prefer(struct wallet *wallet);
 /* Like perch_next, but it can return early without an event. */

@@ -86,6 +86,8 @@ struct perch {
 	/* proved changes of voters since the genesis */
 	struct member_changes member_changes;
 	struct member_search member_search;
+	bool has_survivor; /* members_trust_survivor has set `survivor` */
+	struct perch_node survivor;
 	struct key reset_node;  /* key of the one node that reset_nodes keeps */
 	bool members_event_due; /* report PERCH_EVENT_MEMBERS next */
 	struct hash certified;  /* last block whose signatures were verified */

@@ -28,6 +28,8 @@ struct member_search {
 	 * time to look for this change in GENESIS.members. 0: no node claims
 	 * this. */
 	time_ms reset_at;
+	/* Too few nodes have confirmed the change of the last search. */
+	bool is_unconfirmed;
 };
 
 /* ---- members.c: the present members ---- */
@@ -86,5 +88,18 @@ void members_on_block(
 	struct perch *client, uint64_t height, const struct block *block);
 void members_tick(struct perch *client, time_ms now);
 time_ms members_deadline(const struct perch *client);
+
+/* ---- members_refresh.c: for the authority, after a lost quorum ---- */
+
+/* Accept certified changes from this node alone, and keep it among the nodes,
+ * at this address. It could omit a change, so GENESIS.members gets them only
+ * together with the reset that leaves the whole ledger to this node. */
+void members_trust_survivor(
+	struct perch *client, const struct perch_node *survivor);
+size_t members_survivor_index(const struct perch *client);
+/* Begin a search at that node. With `accepts_reset`, accept a reset to it that
+ * has happened already. */
+void members_ask_survivor(struct perch *client, bool accepts_reset);
+bool members_is_searching(const struct perch *client);
 
 #endif

@@ -3,7 +3,7 @@
  * A quorum of the voters before a change has signed it, so no node can invent a
  * change. But a lying node could hide a change and send the next one. So the
  * client asks enough nodes to include an honest one, and applies the earliest
- * change that they send.
+ * change that they send. The exception is members_trust_survivor.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -11,9 +11,11 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "client/convert.h"
 #include "client/host.h"
 #include "client/internal.h"
 #include "client/renumber.h"
+#include "clock/clock.h"
 
 enum { SEARCH_MS = 60000, SEARCH_SOON_MS = 200, RESET_MS = 2000 };
 
@@ -71,6 +73,16 @@ static void search_clear(struct perch *client)
 	};
 }
 
+static void search_cancel(struct perch *client)
+{
+	struct request *request =
+		request_find(client, client->member_search.request_id);
+
+	if (request != NULL)
+		request_end(client, request);
+	search_clear(client);
+}
+
 enum err members_refresh(
 	struct perch *client, const struct conn *conn, time_ms now)
 {
@@ -111,10 +123,13 @@ static void search_end(struct perch *client, time_ms now)
 {
 	struct member_search *search = &client->member_search;
 	bool soon = search->seen_height > client->net.changed;
+	bool is_unconfirmed = search->shown > 0;
+	time_ms pause = is_unconfirmed ? RESET_MS : SEARCH_MS;
 
 	client->net.settled = !soon && is_enough(client, search->unchanged);
 	search_clear(client);
-	search->next_at = now + (soon ? SEARCH_SOON_MS : SEARCH_MS);
+	search->is_unconfirmed = is_unconfirmed;
+	search->next_at = now + (soon ? SEARCH_SOON_MS : pause);
 	client->check_at = now;
 	for (unsigned i = 0; i < client->table_size; i++) {
 		struct request *request = &client->requests[i];
@@ -134,16 +149,81 @@ static bool has_unasked_node(const struct perch *client)
 	return false;
 }
 
+/* ---- the survivor of a lost quorum ---- */
+
+static bool is_survivor(const struct perch *client, const struct key *key)
+{
+	return client->has_survivor &&
+	       memcmp(&client->survivor.key, key, sizeof(*key)) == 0;
+}
+
+/* The survivor may have joined or moved in a change that is still to come. A
+ * place among the nodes gives it no vote. */
+static void keep_survivor(struct perch *client)
+{
+	struct perch_network *net = &client->net;
+	struct key key = write_key(&client->survivor.key);
+	int index = node_index_of(client, &key);
+
+	if (index < 0) {
+		net->node_count += net->node_count < PERCH_NODES_MAX;
+		index = (int)net->node_count - 1;
+	}
+	net->nodes[index] = client->survivor;
+}
+
+static void on_new_members(struct perch *client)
+{
+	if (client->has_survivor)
+		keep_survivor(client);
+	client->members_event_due = true;
+	members_signers(&client->net, &client->signers);
+	conns_renumber(client);
+}
+
+void members_trust_survivor(
+	struct perch *client, const struct perch_node *survivor)
+{
+	client->has_survivor = true;
+	client->survivor = *survivor;
+	on_new_members(client);
+}
+
+size_t members_survivor_index(const struct perch *client)
+{
+	struct key key = write_key(&client->survivor.key);
+
+	CHECK(client->has_survivor);
+	return (size_t)node_index_of(client, &key);
+}
+
+void members_ask_survivor(struct perch *client, bool accepts_reset)
+{
+	time_ms now = clock_monotonic();
+
+	if (accepts_reset) {
+		client->reset_node = write_key(&client->survivor.key);
+		client->member_search.reset_at = 0;
+	}
+	search_cancel(client);
+	if (ask(client, (int)members_survivor_index(client), now) != ERR_OK)
+		search_end(client, now);
+}
+
+bool members_is_searching(const struct perch *client)
+{
+	return client->member_search.request_id != 0;
+}
+
 /* ---- handling the answers ---- */
 
-/* Store a change in GENESIS.members. The whole file is rewritten: it is small
- * and rarely changes. */
-static void store_change(struct perch *client, struct view certified)
+/* Store the changes in GENESIS.members. The whole file is rewritten: it is
+ * small and rarely changes. */
+static void store_changes(struct perch *client)
 {
 	struct perch_network *net = &client->net;
 	char path[MEMBERS_PATH_MAX];
 
-	member_changes_add(&client->member_changes, certified);
 	net->unkept[0] = '\0';
 	if (net->genesis[0] == '\0' ||
 		member_changes_path(path, net->genesis, client->chain) !=
@@ -172,11 +252,11 @@ static void apply_earliest(struct perch *client)
 	if (!members_load(
 		    &client->net, client->chain, &client->member_changes)) {
 		members_apply(&client->net, &change);
-		store_change(client, certified);
+		member_changes_add(&client->member_changes, certified);
+		if (!client->has_survivor || change.node.role == NODE_ALONE)
+			store_changes(client);
 	}
-	client->members_event_due = true;
-	members_signers(&client->net, &client->signers);
-	conns_renumber(client);
+	on_new_members(client);
 }
 
 /* Return false if this node has answered before. It gets the query again while
@@ -193,7 +273,7 @@ enum err members_on_answer(struct perch *client, const struct conn *conn,
 	struct view body, time_ms now)
 {
 	struct member_search *search = &client->member_search;
-	struct key key;
+	struct key key = conn->key; /* a change can renumber `conn` */
 	struct node_change change;
 	enum err err =
 		members_check(&client->net, client->chain, body, &change);
@@ -220,14 +300,16 @@ enum err members_on_answer(struct perch *client, const struct conn *conn,
 	}
 
 	/* For a reset, one answer is enough: no other node is left. */
-	if (err != ERR_OK || (change.node.role != NODE_ALONE &&
-				     !is_enough(client, search->shown))) {
+	if (err != ERR_OK ||
+		(change.node.role != NODE_ALONE && !is_survivor(client, &key) &&
+			!is_enough(client, search->shown))) {
 		if (!has_unasked_node(client) || ask(client, -1, now) != ERR_OK)
 			search_end(client, now);
-		return err;
+		/* Keep the link: the user may still confirm this reset. */
+		return err == ERR_RESET && is_survivor(client, &key) ? ERR_OK
+								     : err;
 	}
 
-	key = conn->key; /* `conn` may belong to another node afterwards */
 	apply_earliest(client);
 	search_clear(client);
 	/* Ask for the next change. The node may have another index now. */
@@ -278,22 +360,15 @@ static const struct conn *first_connected(const struct perch *client)
 /* Read GENESIS.members again: the user may have copied the authority's file. */
 static void read_members_file(struct perch *client, time_ms now)
 {
-	client->member_search.reset_at = now + RESET_MS;
 	if (!members_load(&client->net, client->chain, &client->member_changes))
 		return;
 
 	/* A running search is about the members before: begin a new one. */
-	struct request *request =
-		request_find(client, client->member_search.request_id);
-	if (request != NULL)
-		request_end(client, request);
-	search_clear(client);
+	search_cancel(client);
 
 	client->member_search.reset_at = 0;
 	client->member_search.next_at = now;
-	client->members_event_due = true;
-	members_signers(&client->net, &client->signers);
-	conns_renumber(client);
+	on_new_members(client);
 	for (size_t i = 0; i < client->net.node_count; i++)
 		conn_retry_reset(&client->conns[i], now);
 }
@@ -303,10 +378,17 @@ void members_tick(struct perch *client, time_ms now)
 	struct member_search *search = &client->member_search;
 	const struct conn *conn;
 
-	if (search->reset_at != 0 && now >= search->reset_at)
+	if (search->reset_at != 0 && now >= search->reset_at) {
+		search->reset_at = now + RESET_MS;
 		read_members_file(client, now);
+	}
 	if (search->request_id != 0 || now < search->next_at)
 		return;
+	/* A reset may follow the change that too few nodes have confirmed. */
+	if (search->is_unconfirmed) {
+		search->is_unconfirmed = false;
+		read_members_file(client, now);
+	}
 	conn = first_connected(client);
 	if (conn != NULL && members_refresh(client, conn, now) != ERR_OK)
 		search->next_at = now + SEARCH_SOON_MS;

@@ -1,10 +1,23 @@
 """tests/support/resets.py -- steps of a reset of the members."""
 
-from cluster import BIN, run
+import shutil
+
+from cluster import BIN, run, set_line
 
 
 def slot(hours):
     return ("--port", "naha", "--pad", "A", "--from", f"+{hours}h", "--for", "10m")
+
+
+def use_own_genesis(cluster, name):
+    """Let a wallet use its own copy of the genesis, as on another machine.
+    Return the path of the copy."""
+    there = cluster.base / name
+    there.mkdir()
+    genesis = there / "genesis.zpl"
+    shutil.copy(cluster.json["genesis"], genesis)
+    set_line(cluster.wallet_conf(name), f'genesis = "{genesis}"')
+    return genesis
 
 
 def reset(cluster, name, *more):

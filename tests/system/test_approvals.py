@@ -2,7 +2,7 @@
 agree. Each key runs the same command, at its own time.
 """
 
-# test: ci seconds=120
+# test: ci seconds=150
 
 import contextlib
 import shutil
@@ -12,9 +12,10 @@ from pathlib import Path
 from shlex import split
 
 import perch
-from cluster import Cluster, until, wait_finals
+from cluster import BIN, Cluster, until, wait_finals
+from joiner import Joiner
 from networks import change_genesis
-from resets import add, reset, slot
+from resets import add, reset, slot, use_own_genesis
 
 PAD = "--port", "haneda", "--pad", "A"
 
@@ -183,23 +184,44 @@ def test_version_one():
 
 
 def test_lost_quorum():
-    """With bft, no block stores the first approval of a reset."""
+    """With bft, no block stores the first approval of a reset. The keys have been in the safe
+    since the genesis, and the survivor has joined later."""
     with network(nodes=4, max_faulty=1, engine="bft") as cluster:
-        stays, *lost = (node["name"] for node in cluster.json["nodes"])
+        lost = [node["name"] for node in cluster.json["nodes"]]
+        stays = Joiner(cluster, "fifth")
+        stays.close()
+        node = "--node-key", stays.key, "--request", stays.endpoints["request"]
+        others = "--publish", stays.endpoints["publish"], "--peer", stays.endpoints["listen"]
+        for role in "learner", "voter":
+            agree(cluster, "set-node --name fifth --role", role, *node, *others)
         cluster.wallet("alice", "reserve", *slot(1))
         cluster.wait_agreement()
         cluster.script("kill", *lost)
         cluster.wallet("bob", "reserve", *slot(2), "--timeout", "2s", code=3)
 
-        code, text = reset(cluster, stays, "--yes", "--timeout", "3s")
+        first, second = (
+            Path(f"{use_own_genesis(cluster, key)}.members.2") for key in ("authority", "second")
+        )
+        code, text = reset(cluster, "fifth")
+        assert code == 2 and "--node-key and --request" in text, text
+        code, text = reset(cluster, "fifth", *node, "--yes", "--timeout", "3s")
         assert code == 3 and "within four minutes" in text, text
+        assert not first.exists(), "one node's changes are stored only with the reset"
         code, out, err = cluster.try_wallet(
-            "second", "reset-nodes --name", stays, "--yes", "--timeout", "60s"
+            "second", "reset-nodes --name fifth", *node, "--yes", "--timeout", "60s"
         )
         assert code == 0, out + err
 
+        # The first key has missed the outcome, and repeats its command.
+        code, text = reset(cluster, "fifth", *node, "--yes")
+        assert code == 0 and "goes on alone" in text, text
+        assert first.read_bytes() == second.read_bytes()
+        second.rename(cluster.json["genesis"] + ".members.2")
+        shutil.copy(first, second)
+
         # The evaluator and a new node get past the block with the approval.
-        cluster.script("restart", stays)
+        stays.stop()
+        cluster.start("fifth", BIN / "perch-node", "--config", stays.conf)
         agree(cluster, "set-approvals", "--keys", "1")
         until(
             lambda: cluster.try_json("alice", "proposals")[1].get("needed") == 1,

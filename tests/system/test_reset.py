@@ -10,19 +10,8 @@ import shutil
 
 import pytest
 
-from cluster import Cluster, set_line, until
-from resets import add, reset, slot
-
-
-def use_own_genesis(cluster, name):
-    """Let a wallet use its own copy of the genesis, as on another machine.
-    Return the path of the copy."""
-    there = cluster.base / name
-    there.mkdir()
-    genesis = there / "genesis.zpl"
-    shutil.copy(cluster.json["genesis"], genesis)
-    set_line(cluster.wallet_conf(name), f'genesis = "{genesis}"')
-    return genesis
+from cluster import Cluster, until
+from resets import add, reset, slot, use_own_genesis
 
 
 def test_one_stays():

@@ -15,14 +15,54 @@
 #include "client/members.h"
 
 enum { SIGNING_MS = 4 * 60 * 1000 }; /* nodes accept a validity of 5 minutes */
-enum { STATUS_MS = 2000, SEQUENCE_BITS = 53 };
+enum { STATUS_MS = 2000, POLL_MS = 10, SEQUENCE_BITS = 53 };
 
 static const struct setting own[] = {
 	{"name", "NODE", "name of the voter that stays", NULL, true},
+	{"request", "TCP",
+		"its address for clients, if it has moved or joined since this "
+		"wallet's last use"},
+	{"node-key", "KEY", "its public key, if it has joined since then"},
 	{"yes", NULL,
 		"make the change (default: only show what would be lost)"},
 	{0},
 };
+
+/* Return the node of --name. This machine's GENESIS.members may be old. */
+static struct perch_node read_survivor(struct wallet *wallet)
+{
+	const char *name = wallet_text(wallet, "name");
+	int index = perch_node_named(wallet->network, name);
+	bool has_key = wallet_text(wallet, "node-key") != NULL;
+	struct perch_node node = {0};
+
+	if (index >= 0)
+		node = wallet->network->nodes[index];
+	else if (!has_key || wallet_text(wallet, "request") == NULL)
+		wallet_refuse(wallet, name,
+			"this machine's files have no node of this name; if "
+			"the node is newer, give its --node-key and --request");
+
+	snprintf(node.name, sizeof(node.name), "%s", name);
+	if (has_key)
+		node.key = wallet_key(wallet, "node-key");
+	wallet_endpoint(wallet, "request", node.request);
+	return node;
+}
+
+/* Fetch the changes of the members that this machine has missed. Return true if
+ * there were any. */
+static bool fetch_members(struct wallet *wallet, bool accepts_reset)
+{
+	uint64_t before = wallet->network->changed;
+	struct perch_event event = {0};
+
+	members_ask_survivor(wallet->client, accepts_reset);
+	while (members_is_searching(wallet->client) &&
+		event.type != PERCH_EVENT_WAKE)
+		wallet_next(wallet, &event, POLL_MS);
+	return wallet->network->changed > before;
+}
 
 /* True if the node answers, and is neither recovering nor stopped. `status`:
  * the node's answer, or NULL. */
@@ -37,11 +77,11 @@ static bool can_vote(const struct perch_chain_status *status)
 static const char *unfit_text(
 	const struct perch_chain_status *status, bool is_voter)
 {
+	if (status == NULL)
+		return N_("this node does not answer; start it, give its new "
+			  "address as --request, or name another voter");
 	if (!is_voter)
 		return N_("this node is not a voter; give a voter as --name");
-	if (status == NULL)
-		return N_("this node does not answer; start it, or name "
-			  "another voter");
 	if (perch_status_number(status, "contradiction") != 0)
 		return N_("this node has stopped, because two blocks "
 			  "contradict each other; read its log first");
@@ -52,22 +92,26 @@ static const char *unfit_text(
 /* Check that this node can go on as the only voter: it can vote, no other voter
  * has a later block, and too few voters are up to go on without a reset. Return
  * 0, or the exit code after printing the reason. */
-static int check_reset(
-	struct wallet *wallet, size_t survivor, struct perch_chain_status *out)
+static int check_reset(struct wallet *wallet, struct perch_chain_status *out)
 {
 	const struct perch_network *network = wallet->network;
-	const struct perch_chain_status *status;
-	size_t votes = 0, best = survivor;
 	char reason[PERCH_WHY_MAX];
 	struct signers signers;
-	struct key key = write_key(&network->nodes[survivor].key);
 
-	members_signers(network, &signers);
 	int64_t begun = perch_now();
-	status = lookup_status(wallet, survivor);
+	const struct perch_chain_status *status =
+		lookup_status(wallet, members_survivor_index(wallet->client));
 	/* Over a slow link, the other nodes need as much time as this one. */
 	perch_set_timeout(wallet->client, STATUS_MS + perch_now() - begun);
+	if (status != NULL) {
+		fetch_members(wallet, false);
+		status = lookup_status(
+			wallet, members_survivor_index(wallet->client));
+	}
 
+	size_t survivor = members_survivor_index(wallet->client);
+	struct key key = write_key(&network->nodes[survivor].key);
+	members_signers(network, &signers);
 	if (!can_vote(status) || !signers_have(&signers, &key))
 		return wallet_print_error(wallet, EXIT_REFUSED, "not_ready",
 			wallet_localize(
@@ -75,6 +119,7 @@ static int check_reset(
 						signers_have(&signers, &key))));
 
 	*out = *status;
+	size_t votes = 0, best = survivor;
 	uint64_t highest = status->height;
 	for (size_t i = 0; i < network->node_count; i++) {
 		status = lookup_status(wallet, i);
@@ -191,16 +236,39 @@ static void print_plan(struct wallet *wallet, const char *name,
 			"ports and the operators."));
 }
 
+static int print_done(const struct wallet *wallet)
+{
+	struct result result = {
+		.status = PERCH_FINAL,
+		.exit_code = EXIT_GRANTED,
+		.reason = perch_refusal_name(0),
+		.text = wallet_localize(wallet, wallet->command->granted),
+	};
+
+	if (wallet->json)
+		return wallet_print_result(wallet, &result);
+	puts(result.text);
+	return EXIT_GRANTED;
+}
+
 static int run_command(struct wallet *wallet)
 {
 	struct perch_tx tx;
 	struct perch_chain_status status = {0};
-	size_t survivor;
 	int code;
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVERY_NODE);
-	survivor = wallet_node(wallet, wallet_text(wallet, "name"));
-	code = check_reset(wallet, survivor, &status);
+	struct perch_node survivor = read_survivor(wallet);
+	members_trust_survivor(wallet->client, &survivor);
+	code = check_reset(wallet, &status);
+	if (code == 0 && options_flag(&wallet->options, "yes") &&
+		fetch_members(wallet, true)) {
+		/* An earlier try has reset the nodes. If voters were added
+		 * since, they may be lost again. */
+		if (wallet->network->signer_count == 1)
+			return wallet_close(wallet, print_done(wallet));
+		code = check_reset(wallet, &status);
+	}
 	if (code != 0)
 		return wallet_close(wallet, code);
 	print_plan(wallet, wallet_text(wallet, "name"), &status);
@@ -211,10 +279,10 @@ static int run_command(struct wallet *wallet)
 				"repeat the command with --yes."));
 		return wallet_close(wallet, EXIT_GRANTED);
 	}
-	perch_prefer(wallet->client, survivor);
+
+	perch_prefer(wallet->client, members_survivor_index(wallet->client));
 	perch_tx_start(&tx, PERCH_ALL);
-	if (perch_tx_reset_nodes(&tx, &wallet->network->nodes[survivor].key) !=
-		PERCH_OK)
+	if (perch_tx_reset_nodes(&tx, &survivor.key) != PERCH_OK)
 		return wallet_close(wallet, EXIT_USAGE);
 
 	/* No block can store an approval now. It waits in the node's mempool

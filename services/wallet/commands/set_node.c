@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "inet/endpoint.h"
 #include "wallet/values.h"
 
 static const struct setting own[] = {
@@ -36,21 +35,6 @@ static enum perch_node_role read_role(const struct wallet *wallet)
 			return (enum perch_node_role)i;
 	}
 	wallet_refuse(wallet, "--role", "expected voter, learner or none");
-}
-
-static void read_endpoint(
-	const struct wallet *wallet, const char *name, char *out)
-{
-	const char *text = wallet_text(wallet, name);
-	struct endpoint endpoint;
-
-	if (text == NULL)
-		return;
-	const char *why =
-		endpoint_parse(&endpoint, view_text(text), ENDPOINT_CONNECT);
-	if (why != NULL)
-		wallet_refuse_option(wallet, name, why);
-	endpoint_print(out, &endpoint);
 }
 
 static void keep_endpoints(
@@ -136,9 +120,9 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (strlen(wallet_text(wallet, "name")) <= PERCH_NAME_MAX)
 		snprintf(update.name, sizeof(update.name), "%s",
 			wallet_text(wallet, "name"));
-	read_endpoint(wallet, "request", update.request);
-	read_endpoint(wallet, "publish", update.publish);
-	read_endpoint(wallet, "peer", update.peer);
+	wallet_endpoint(wallet, "request", update.request);
+	wallet_endpoint(wallet, "publish", update.publish);
+	wallet_endpoint(wallet, "peer", update.peer);
 	write_change(wallet, tx, &update); /* this call only checks the name */
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVERY_NODE);
 	check_endpoints(wallet, &update);

@@ -308,6 +308,31 @@ TEST(a_client_that_is_behind_keeps_the_file)
 	assert_int_equal(network->changed, 2);
 }
 
+/* Only one node is left, so the client cannot confirm the first change, and
+ * would never get to a reset after it. */
+TEST(the_file_confirms_a_change)
+{
+	char path[PATH_SIZE], aside[PATH_SIZE];
+
+	let_two_join();
+	until_settled();
+	perch_close(&net.client);
+	path_of(path, top, "genesis.zpl.members");
+	assert_int_equal(rename(path, path_of(aside, top, "aside")), 0);
+
+	net.network.max_faulty = 1;
+	net.nodes[1].hello = net.nodes[2].hello = FAKE_HELLO_NONE;
+	fake_network_open(&net);
+	while (!net.client->member_search.is_unconfirmed)
+		fake_network_step(&net);
+	assert_int_equal(perch_network_of(net.client)->changed, 0);
+
+	assert_int_equal(rename(aside, path), 0);
+	net.client->member_search.next_at = 0;
+	await(PERCH_EVENT_MEMBERS);
+	assert_int_equal(perch_network_of(net.client)->changed, 2);
+}
+
 TEST(outlives_the_client)
 {
 	char path[PATH_SIZE];
