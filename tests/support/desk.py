@@ -34,6 +34,24 @@ for (const type of ["input", "change"])
 """
 
 
+# Return the first usable element of a selector. An answer of the server can move or disable it
+# before the mouse arrives. Such a click must do nothing, and leaves `aim` set.
+AIM = """
+const selector = `:is(${arguments[0]}):not(:disabled, [aria-disabled=true])`;
+window.checkAim ??= (event) => {
+    if (!window.aim || !event.isTrusted) return;
+    if (event.target.closest(aim)) return (aim = null);
+    event.preventDefault();
+    event.stopImmediatePropagation();
+};
+addEventListener("click", checkAim, true);
+const found = [...document.querySelectorAll(selector)].find((element) =>
+    element.checkVisibility({visibilityProperty: true}));
+window.aim = found && selector;
+return found;
+"""
+
+
 def desk_address(cluster):
     """Return the address of the desk, with the token of the demo."""
     return address(cluster).replace("/#", "/desk/#demo=")
@@ -106,12 +124,9 @@ class Desk(Page):
 
         def click():
             with contextlib.suppress(WebDriverException):
-                for element in self.driver.find_elements(
-                    "css selector", f":is({selector}):not(:disabled, [aria-disabled=true])"
-                ):
-                    if element.is_displayed():
-                        element.click()
-                        return True
+                if element := self.run(AIM, selector):
+                    element.click()
+                    return self.run("return !window.aim")
             return False
 
         until(click, seconds, "a click on " + selector)
