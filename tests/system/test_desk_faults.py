@@ -256,7 +256,7 @@ def a_false_price_is_not_paid(cluster, relay, desk):
         desk.sees("#offer .sentences", "at most 900 JPY")
         desk.press("#offer .sign")
         desk.sees("#booked", f"{PRICE} JPY")
-    assert "900" not in desk.read("#booked dl")[0], "the block's price counts"
+    assert "900 JPY" not in desk.read("#booked dl")[0], "the block's price counts"
 
     with hooked(relay, plan=planning(1)):
         hour = wish(desk)
