@@ -299,7 +299,7 @@ const struct fuzz_target fuzz_targets[] = {
 	{"execute", fuzz_execute},
 	{"snapshot", fuzz_snapshot},
 	{"snapshot_steps", fuzz_snapshot_steps},
-	{"twins", fuzz_twins},
+	{"twins", fuzz_twins, .is_slow = true},
 	{"airway_request", fuzz_airway_request},
 	{"airway_token", fuzz_airway_token},
 	{"clearance", fuzz_clearance},
