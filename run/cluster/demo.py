@@ -12,7 +12,7 @@ from pathlib import Path
 import processes
 import signals
 from console import Failure, complain, say
-from genesis import first_protocol
+from genesis import first_protocol, newest_protocol
 from layout import FLEETS, Cluster, load, locked, read
 from lookup import observer
 from options import Options
@@ -100,6 +100,8 @@ def add_defaults(options: Options) -> None:
     existing = load(Path(options.dir), options)
     engine = existing.engine if existing else options.engine or "raft"
     options.chaos = True
+    if not existing:
+        options.protocol = options.protocol or newest_protocol(is_frozen=False)
     if no_page := lack("perch-web", "PERCH_WEB"):
         say(f"no page: {no_page}")
     else:
