@@ -45,8 +45,9 @@
 #                          as root: install the Debian package in containers, and
 #                          follow the operating guides while aircraft fly
 #   run/test.sh upgrade OLD_BIN
-#                          upgrade a network of release 1.0.0, whose programs
-#                          are in OLD_BIN, while aircraft fly: about 15 minutes
+#                          upgrade a network of release 1.0.0 or 1.1.0, whose
+#                          programs are in OLD_BIN, while aircraft fly: about
+#                          15 minutes
 set -u
 [ "$#:${1:-}" != 2:upgrade ] || old=$(cd "$2" && pwd) || exit 2
 [ "$#:${1:-}" != 2:systemd ] || deb=$(realpath -e "$2") || exit 2

@@ -1,5 +1,6 @@
 """tests/upgrade/test_from_release.py -- upgrades a running network of the real
-programs of release 1.0.0, as run/docs/operating/upgrade.md says.
+programs of release 1.0.0 or 1.1.0 to the next protocol version, as
+run/docs/operating/upgrade.md says.
 
     run/test.sh upgrade OLD_BIN
 
@@ -25,6 +26,9 @@ from cluster import BIN, WALLET_S, Cluster, finals, print_gap, run, set_line, un
 from lines import Lines
 
 OLD, NEW = Path(os.environ["PERCH_OLD_BIN"]), BIN
+OLD_RELEASE, NEW_RELEASE = (run(at / "perch-node", "--version")[1].split()[1] for at in (OLD, NEW))
+IS_FROM_1_0 = OLD_RELEASE == "1.0.0"
+VERSION = 2 if IS_FROM_1_0 else 3  # the first protocol version that the old release lacks
 NODES = {"raft": ("blue", "white", "sky"), "bft": ("blue", "white", "sky", "red")}
 EVALUATORS = "chart", "atlas"
 FORGOTTEN = "late"  # an evaluator that is upgraded only after the protocol version
@@ -68,8 +72,9 @@ class Network(Cluster):
         return ",".join(f"{self.public_key(name)}@tcp://{self.address(name)}" for name in names)
 
     def write_files(self):
+        approvals = "" if IS_FROM_1_0 else "approvals=1"
         parties = [
-            f"network cluster engine={self.engine} max-faulty={len(self.nodes) - 3}",
+            f"network cluster engine={self.engine} max-faulty={len(self.nodes) - 3} {approvals}",
             *(f"node {name} {self.address(name)}" for name in self.nodes),
             *(f"evaluator {name} {self.address(name)}" for name in (*EVALUATORS, FORGOTTEN)),
             *(f"port {name} pads={','.join('ABCDEFGHIJKLMNOP')} driver=sim" for name in PORTS),
@@ -87,6 +92,8 @@ class Network(Cluster):
         for name in PORTS:
             self.set_conf(name, "sim-world = ../world")
             self.set_conf(name, f"sim-speed = {SPEED}")
+        if not IS_FROM_1_0:
+            self.set_conf("page", "public = yes")
 
     def up(self):
         self.write_files()
@@ -101,8 +108,15 @@ class Network(Cluster):
             self.wait_rows(port, event="synced", synced=True)
         self.wallet("authority", "set-approvals", "--keys", 2)
 
+    def remove_setting(self, name, setting):
+        path = self.conf(name)
+        path.write_text(re.sub(f"^{setting} = .*\n", "", path.read_text(), flags=re.M))
+
     def launch(self, name, release):
         options = ["--json"] * (name in PORTS)
+        if name in self.nodes and release == NEW:
+            keys = map(self.public_key, (*EVALUATORS, FORGOTTEN))
+            options += [f"--evaluator-key={key}" for key in keys]
         program = release / f"perch-{self.kinds[name]}"
         self.start(name, program, "--config", self.conf(name), *options)
 
@@ -113,6 +127,10 @@ class Network(Cluster):
 
     def install(self, name, release):
         self.stop_cleanly(name)
+        if name in PORTS and release == OLD:
+            for journal in (self.dir / name).rglob("journal"):
+                journal.unlink()
+            self.wallet(name, "end-heartbeats", "--port", name)
         self.launch(name, release)
 
     def observe(self, *words):
@@ -226,7 +244,7 @@ def upgrade_nodes(network, service):
     for name, release in with_rollback(network.nodes):
         until(lambda: network.observe("--may-stop", name, "--keep-disk")[0] == 0, 60, "may stop")
         with service.step(title(name, release)):
-            early = "upgrade", "--protocol-version", 2, "--timeout", "1s"
+            early = "upgrade", "--protocol-version", VERSION, "--timeout", "1s"
             assert network.wallet("authority", *early, code=1)["code"] == "not_ready"
             network.install(name, release)
 
@@ -248,8 +266,9 @@ def upgrade_controllers(network, service):
     for release, order in (NEW, "depart"), (OLD, "land"), (NEW, "land"):
         with service.step(f"{title('haneda', release)} after its order to {order}"):
             await_order("haneda", order)
-            evaluators = EVALUATORS if release == NEW else EVALUATORS[:1]
-            network.set_conf("haneda", f'evaluator = "{network.evaluator(*evaluators)}"')
+            network.remove_setting("haneda", "evaluator")
+            if release == OLD:
+                network.set_conf("haneda", f'evaluator = "{network.evaluator("chart")}"')
             network.install("haneda", release)
 
     with service.step("upgrade kansai while an aircraft waits for it"):
@@ -266,27 +285,43 @@ def upgrade_page(network, service):
         until(lambda: network.http_status("/api/v1/ports") == 200, 30, "the page is public")
 
 
+def reassign_a_flight(network):
+    route = "--port naha --from +20m --to-port kansai --arrive +28m --for 2m"
+    row = network.wallet("alice", f"pair {route} --aircraft BROKEN --max-price 5000")
+    take_off = row["receipts"][0]["reservation"]
+    network.wallet_rows("alice", "reassign", take_off, "--aircraft", "SPARE")
+    network.wallet_rows("alice", "cancel", take_off)
+
+
+def was_flown(row):
+    return row["aircraft"].startswith("JA")
+
+
 def raise_version(network, service):
     def versions():
         return {network.chains(name)[0]["numbers"]["protocol_version"] for name in network.nodes}
 
     until(lambda: {each.release for each in service.airborne()} == {OLD, NEW}, 60, "both fly")
-    assert versions() == {1} and "--protocol-version 2" in network.observe("--status")[1]
+    assert versions() == {VERSION - 1}
+    is_recommended = "--protocol-version" in network.observe("--status")[1]
+    assert is_recommended == IS_FROM_1_0, "only a frozen version is recommended"
     with service.step("raise the protocol version"):
-        command = "upgrade", "--protocol-version", 2, "--evaluator"
+        command = "upgrade", "--protocol-version", VERSION, "--evaluator"
         row = network.wallet("second", *command, network.evaluator(*EVALUATORS, FORGOTTEN), code=1)
-        assert f"{network.address(FORGOTTEN)} has the old release 1.0.0" in row["text"], row
+        assert f"{network.address(FORGOTTEN)} has the old release {OLD_RELEASE}" in row["text"], row
 
         height = network.chains("blue")[0]["height"] + 15 * RATE
         command += network.evaluator(*EVALUATORS), "--height", height
         assert network.wallet("second", *command, code=1)["code"] == "approvals"
         network.wallet("authority", *command)
-        until(lambda: versions() == {2}, 60, "version 2 is in force")
+        until(lambda: versions() == {VERSION}, 60, "the version is in force")
         assert {each.release for each in service.airborne()} == {OLD, NEW}
 
     # The old controller and the old wallets must get past operations that they lack.
     network.wallet("naha", "describe-port", "--port", "naha", "--display-name", "Naha")
     network.wallet("bob", "describe-party", "--display-name", "Bob")
+    if VERSION >= 3:
+        reassign_a_flight(network)
 
     with service.step("upgrade the forgotten evaluator"):
         until(lambda: "All queries are refused" in network.log(FORGOTTEN), 30, "it has stopped")
@@ -303,7 +338,7 @@ def check_flights(network, flights):
         assert flight.stop() == 0 and flight.rows[-1][1]["code"] == "arrived", flight.rows
 
     # The note names each incursion, go-around, diversion and withdrawn clearance.
-    log = [row for row in network.export("chart", "history") if row["aircraft"]]
+    log = [row for row in network.export("chart", "history") if was_flown(row)]
     assert [row for row in log if row["note"] or not row["cleared"]] == []
     assert sorted(row["aircraft"] for row in log if row["landed"]) == [f.aircraft for f in flights]
     wait = max(f.time_of("arrival", "cleared") - f.time_of("arrival", "requested") for f in flights)
@@ -326,7 +361,7 @@ def check_statements(network, settled):
     now = network.statement("chart")
     old_columns = [{name: row[name] for name in settled[0]} for row in now]
     assert [row for row in settled if row not in old_columns] == []
-    assert {(row["payment"], row["reason"]) for row in now if row["aircraft"]} == {("due", "used")}
+    assert {(row["payment"], row["reason"]) for row in now if was_flown(row)} == {("due", "used")}
     assert network.statement(FORGOTTEN) == now
 
     network.stop_cleanly("atlas")
@@ -337,7 +372,7 @@ def check_statements(network, settled):
 
 
 def check_late_rollback(network):
-    """The old node refuses a ledger of version 2, and damages nothing."""
+    """The old node refuses a ledger of the new version, and damages nothing."""
     network.install("blue", OLD)
     until(lambda: network.processes["blue"].poll() == 1, 30, "the old node stops")
     network.launch("blue", NEW)
@@ -347,8 +382,7 @@ def check_late_rollback(network):
 
 @pytest.mark.parametrize("engine", NODES)
 def test_upgrade(engine):
-    old, new = (run(each / "perch-node", "--version")[1].split()[1] for each in (OLD, NEW))
-    assert old == "1.0.0" != new, (old, new)
+    assert NEW_RELEASE != OLD_RELEASE and OLD_RELEASE in ("1.0.0", "1.1.0")
     with Network(engine) as network, Service(network) as service:
         until(lambda: service.flights and service.flights[0].process.poll() == 0, 90, "a flight")
         settled = [row for row in network.statement("chart") if row["reason"] not in ("", "open")]
