@@ -127,11 +127,15 @@ class Network(Cluster):
 
     def install(self, name, release):
         self.stop_cleanly(name)
-        if name in PORTS and release == OLD:
-            for journal in (self.dir / name).rglob("journal"):
-                journal.unlink()
-            self.wallet(name, "end-heartbeats", "--port", name)
         self.launch(name, release)
+
+    def roll_back_controller(self, port):
+        self.stop_cleanly(port)
+        self.set_conf(port, f'evaluator = "{self.evaluator("chart")}"')
+        for journal in (self.dir / port).rglob("journal"):
+            journal.unlink()
+        self.launch(port, OLD)
+        until(lambda: self.try_wallet(port, "end-heartbeats --port", port)[0] == 0, 30, "no lease")
 
     def observe(self, *words):
         return run(NEW / "perch-observer", *words, "--config", self.conf("observer"))
@@ -266,10 +270,11 @@ def upgrade_controllers(network, service):
     for release, order in (NEW, "depart"), (OLD, "land"), (NEW, "land"):
         with service.step(f"{title('haneda', release)} after its order to {order}"):
             await_order("haneda", order)
-            network.remove_setting("haneda", "evaluator")
             if release == OLD:
-                network.set_conf("haneda", f'evaluator = "{network.evaluator("chart")}"')
-            network.install("haneda", release)
+                network.roll_back_controller("haneda")
+            else:
+                network.remove_setting("haneda", "evaluator")
+                network.install("haneda", NEW)
 
     with service.step("upgrade kansai while an aircraft waits for it"):
         network.stop_cleanly("kansai")
