@@ -1,5 +1,5 @@
-// The entry for require() and bundlers. They cannot wait for WebAssembly, so
-// they need the native libsodium.
+// The entry for require(). It cannot wait for WebAssembly, so it needs the
+// native libsodium.
 export {Client} from "./client.mjs";
 export {
   NoAnswer,

@@ -347,7 +347,7 @@ def example_runs(cluster, installed, example):
 
 
 def commonjs_runs(cluster, installed):
-    """A program uses the client right after require(), also as a bundle."""
+    """A program uses the client right after require(), also as a bundle of either format."""
     in_project = partial(succeed, cwd=installed.folder)
     Path(installed.folder, "plain.cjs").write_text("""
         const client = new (require("perch-client").Client)(process.argv[2]);
@@ -361,6 +361,17 @@ def commonjs_runs(cluster, installed):
     for source in "imports.mjs", "plain.cjs":
         in_project("node_modules/.bin/esbuild", source, "--outfile=bundle.cjs", *options.split())
     assert in_project("node", "bundle.cjs", cluster.json["genesis"]) == "1\n"
+
+    Path(installed.folder, "awaits.mjs").write_text("""
+        import {Client} from "perch-client";
+        const client = new Client(process.argv[2]);
+        console.log(String((await client.blocks().next()).value.height));
+        client.close();
+    """)
+    options += " --format=esm --outfile=bundle.mjs"
+    in_project("node_modules/.bin/esbuild", "awaits.mjs", *options.split())
+    assert in_project("node", "bundle.mjs", cluster.json["genesis"]) == "1\n"
+
     if "true" in in_project("node", "--print", "process.features.require_module"):
         assert in_project("node", "plain.cjs", cluster.json["genesis"]) == "1\n"
 
