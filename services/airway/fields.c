@@ -11,6 +11,7 @@
 #include "base/check.h"
 #include "base/hex.h"
 #include "config/duration.h"
+#include "text/number.h"
 #include "wire/wire.h"
 
 #define DIGITS "0123456789"
@@ -48,8 +49,9 @@ bool time_read(time_ms *out, const char *text)
 	if (snprintf(copy, sizeof(copy), "%s", text) >= (int)sizeof(copy))
 		return false;
 	/* An unescaped plus in a query arrives as a space. */
-	if (strchr(copy, ' ') != NULL)
-		*strchr(copy, ' ') = '+';
+	char *space = strrchr(copy + strcspn(copy, "Tt:"), ' ');
+	if (space != NULL && isdigit((uint8_t)space[1]))
+		*space = '+';
 	bool is_late = strspn(copy, DIGITS) == 4 && strcmp(copy, "2100") > 0;
 	if (is_late)
 		memcpy(copy, "2096", 4);
@@ -98,7 +100,10 @@ bool language_is_japanese(const char *header, bool otherwise)
 	for (; *header != '\0'; header += strcspn(header, ",")) {
 		header += strspn(header, ", \t");
 		const char *mark = memchr(header, '=', strcspn(header, ","));
-		double weight = mark == NULL ? 1 : strtod(mark + 1, NULL);
+		const char *number = mark == NULL ? "1" : mark + 1;
+		double weight = 0;
+
+		(void)number_scan(&number, &weight);
 		bool is_japanese = strncasecmp(header, "ja", 2) == 0;
 		if ((is_japanese || strncasecmp(header, "en", 2) == 0) &&
 			!isalpha((uint8_t)header[2]) && weight > best) {
@@ -169,11 +174,10 @@ static cJSON *read_text(const struct field *field, const char *text)
 static cJSON *read_number(const struct field *field, const cJSON *value)
 {
 	const char *text = cJSON_GetStringValue(value);
-	char *end = NULL;
-	double number =
-		text == NULL ? cJSON_GetNumberValue(value) : strtod(text, &end);
-	if (!(number >= field->min && number <= field->max) ||
-		(text != NULL && (end == text || *end != '\0')) ||
+	double number = cJSON_GetNumberValue(value);
+
+	if ((text != NULL && !number_parse(&number, text)) ||
+		!(number >= field->min && number <= field->max) ||
 		(field->type == FIELD_INTEGER && number != (int)number))
 		return NULL;
 	return cJSON_CreateNumber(number);

@@ -18,6 +18,7 @@
 #include "service/options.h"
 #include "service/output.h"
 #include "service/process.h"
+#include "text/number.h"
 
 #define NOTICE_MS_MAX (INT64_C(30) * 86400000) /* any that a port can set */
 
@@ -214,8 +215,9 @@ int main(int argc, char **argv)
 	static struct traffic traffic;
 	options_read(&options, argc, argv);
 	limits_set();
-	double rate = strtod(options_text(&options, "rate"), NULL);
-	if (!(rate > 0 && rate <= 100000))
+	double rate;
+	if (!number_parse(&rate, options_text(&options, "rate")) || rate <= 0 ||
+		rate > 100000)
 		options_refuse(&options, "rate", "expected a number above 0");
 	random_seed(&traffic.random,
 		options_number(&options, "seed", 0, UINT64_MAX));

@@ -11,6 +11,7 @@
 #include <time.h>
 
 #include "config/duration.h"
+#include "text/written_time.h"
 #include "wire/wire.h"
 #include "wallet/values.h"
 
@@ -91,13 +92,12 @@ struct local_time policy_local_time(const struct perch_policy *policy)
 static int64_t day_begins(const struct perch_policy *policy, const char *day)
 {
 	struct local_time local = policy_local_time(policy);
-	char text[32];
-	time_ms noon;
+	time_ms date;
 
-	snprintf(text, sizeof(text), "%sT12:00:00Z", day);
-	if (utc_parse(text, &noon) != ERR_OK)
+	if (!written_date_parse(&date, day))
 		return -1;
 
+	time_ms noon = date + LOCAL_DAY_MS / 2;
 	noon -= ((int)offset_at(policy, noon) - PERCH_OFFSET_UTC) *
 		LOCAL_MINUTE_MS;
 	return local_day(&local, noon).from;
@@ -109,17 +109,20 @@ static int64_t read_time(const struct wallet *wallet,
 	const struct perch_policy *policy, const char *option)
 {
 	const char *name = option + 2, *text = wallet_text(wallet, name);
+	struct written_time typed;
+	time_ms date;
 
 	if (text == NULL)
 		return 0;
 
-	if (strchr(text, 'T') != NULL &&
-		strpbrk(strchr(text, 'T'), "Z+-") == NULL)
+	if (written_time_parse(&typed, text) && !typed.has_offset)
 		wallet_refuse(wallet, option,
 			"this could be your time or the port's; add the "
 			"offset, as in 2027-01-31T06:00+09:00");
 
-	if (strlen(text) != strlen("2027-01-01") || text[4] != '-')
+	bool looks_like_day =
+		strlen(text) == strlen("2027-01-01") && text[4] == '-';
+	if (!looks_like_day && !written_date_parse(&date, text))
 		return wallet_time(wallet, name);
 	if (policy == NULL)
 		wallet_refuse(wallet, option,

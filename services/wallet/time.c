@@ -10,6 +10,7 @@
 #include <time.h>
 
 #include "config/duration.h"
+#include "text/written_time.h"
 #include "zone.h"
 
 enum { DAY = 24 * 60 * 60, FORMATTED_MAX = 32 };
@@ -36,7 +37,7 @@ static void check_day(
 	struct tm typed = {0}, day, last, next;
 	time_t moment;
 
-	if (strptime(text, "%Y-%m-%dT", &typed) == NULL)
+	if (strptime(text, "%Y-%m-%d", &typed) == NULL)
 		return;
 	day = typed;
 	moment = timegm(&day);
@@ -109,33 +110,42 @@ static time_t find_moment(
 	return early_fits ? early : late;
 }
 
-/* Parse a local time like 2026-01-31T08:30, with or without seconds. */
+/* Parse a local time like 2026-01-31T08:30. */
 static bool read_local(const struct wallet *wallet, const char *name,
 	const char *text, time_ms *out)
 {
-	struct tm typed = {0};
-	const char *end = strptime(text, "%Y-%m-%dT%H:%M", &typed);
-	time_t shown;
+	struct written_time typed;
 
-	if (end != NULL && *end == ':')
-		end = strptime(end, ":%S", &typed);
-	/* strptime accepts leap seconds, which UTC in milliseconds lacks. */
-	if (end == NULL || *end != '\0' || typed.tm_sec > 59)
+	if (!written_time_parse(&typed, text) || typed.has_offset ||
+		typed.date == 0 || typed.of_day >= LOCAL_DAY_MS)
 		return false;
-	shown = timegm(&typed);
-	if (shown < DAY)
-		return false;
+
+	time_ms shown = typed.date + typed.of_day;
 	zone_require_local(wallet);
-	*out = (time_ms)find_moment(wallet, name, shown) * 1000;
+	*out = (time_ms)find_moment(wallet, name, (time_t)(shown / 1000)) *
+		       1000 +
+	       shown % 1000;
 	return true;
 }
 
-/* Parse a time like 2026-01-31T17:30+09:00, in which a port's rules are stated.
- */
-static bool read_with_offset(const char *text, time_ms *out)
+/* Parse the wallet's own "2026-01-31 17:30:00 JST (08:30:00Z)". An abbreviation
+ * can stand for several zones, so only those of the local zone count. */
+static bool read_printed(const char *text, time_ms *out)
 {
-	return strpbrk(text, "Zz") == NULL &&
-	       rfc3339_parse(text, out) == ERR_OK;
+	const char *at = text;
+	struct written_time typed;
+	char printed[64];
+
+	if (!written_time_scan(&at, &typed) || typed.date == 0)
+		return false;
+
+	time_t shown = (time_t)((typed.date + typed.of_day) / 1000);
+	for (time_t near = shown - DAY; near <= shown + DAY; near += DAY) {
+		*out = (time_ms)(shown - offset_at(near)) * 1000;
+		if (strcmp(wallet_format_time(printed, *out), text) == 0)
+			return true;
+	}
+	return false;
 }
 
 int64_t wallet_time(const struct wallet *wallet, const char *name)
@@ -153,12 +163,12 @@ int64_t wallet_time(const struct wallet *wallet, const char *name)
 	if (text[0] == '-' && duration_parse(text + 1, &out) == ERR_OK)
 		return perch_now() - out;
 	check_day(wallet, name, text);
-	if (utc_parse(text, &out) == ERR_OK || read_with_offset(text, &out) ||
+	if (rfc3339_parse(text, &out) == ERR_OK || read_printed(text, &out) ||
 		read_local(wallet, name, text, &out))
 		return out;
 
 	struct tm typed = {0};
-	if (strptime(text, "%Y-%m-%dT", &typed) != NULL &&
+	if (strptime(text, "%Y-%m-%d", &typed) != NULL &&
 		typed.tm_year + 1900 >= 2100)
 		wallet_refuse_value(wallet, name,
 			N_("the time must be before the year 2100"));

@@ -10,8 +10,8 @@
 #include <time.h>
 
 #include "base/check.h"
-#include "config/duration.h"
 #include "service/nearest.h"
+#include "text/written_time.h"
 
 /* The parts of TZ, from POSIX.1-2024, section 8.3. */
 #define ZONE_WORD "([A-Za-z]{3,}|<[-+A-Za-z0-9]{3,}>)"
@@ -123,13 +123,10 @@ static bool is_on_earth(int64_t minutes)
 /* Read an offset like +09:00. */
 static bool read_fixed(struct zone *out, const char *text)
 {
-	char moment[48];
-	time_ms at;
-	snprintf(moment, sizeof(moment), "1970-01-02T00:00:00%s", text);
-	if ((text[0] != '+' && text[0] != '-') ||
-		rfc3339_parse(moment, &at) != ERR_OK)
+	int64_t minutes;
+
+	if (!written_offset_scan(&text, &minutes) || *text != '\0')
 		return false;
-	int64_t minutes = DAY / 60 - at / 60000;
 	*out = (struct zone){.offset = (unsigned)(PERCH_OFFSET_UTC + minutes)};
 	return is_on_earth(minutes);
 }
@@ -172,6 +169,29 @@ bool zone_read(struct zone *out, const char *name)
 	read_changes(out);
 	zone_leave(own_zone);
 	return is_on_earth((int64_t)out->offset - PERCH_OFFSET_UTC);
+}
+
+time_ms zone_first_difference(
+	const struct zone *zone, const struct local_time *clock, time_ms now)
+{
+	struct local_time law = {
+		.is_set = true, .offset = zone->offset, .count = zone->count};
+	time_ms next_year = now + 366 * LOCAL_DAY_MS, known_until = INT64_MAX;
+
+	for (size_t i = 0; i < zone->count; i++)
+		law.changes[i] = (struct offset_change){
+			(uint64_t)zone->changes[i].at, zone->changes[i].offset};
+	if (clock->count == OFFSET_CHANGES_MAX)
+		known_until = (time_ms)clock->changes[clock->count - 1].at;
+
+	for (time_ms at = now; at < known_until || at < next_year;) {
+		if (local_offset_minutes(&law, at) !=
+			local_offset_minutes(clock, at))
+			return at;
+		at = earlier_of(local_next_change(&law, at),
+			local_next_change(clock, at));
+	}
+	return INT64_MAX;
 }
 
 struct clock_search {

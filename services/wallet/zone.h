@@ -27,6 +27,11 @@ struct zone {
 
 /* Read a zone like Asia/Tokyo, or an offset like +09:00. */
 bool zone_read(struct zone *out, const char *name);
+/* Return the first moment from `now` on at which a port's clock differs from a
+ * zone, or INT64_MAX. A full list of changes ends earlier the older it is; that
+ * counts only in its last year. */
+time_ms zone_first_difference(
+	const struct zone *zone, const struct local_time *clock, time_ms now);
 /* True if a zone of the database has each change of this clock after `from`. */
 bool zone_has_clock(const struct local_time *local, time_ms from);
 

@@ -9,6 +9,8 @@
 
 #include "base/check.h"
 #include "crypto/crypto.h"
+#include "text/number.h"
+#include "text/scan.h"
 
 enum {
 	GZIP_WINDOW_BITS = 16 + MAX_WBITS, /* 16 selects the format gzip */
@@ -37,7 +39,9 @@ static bool accepts_gzip(const struct http_request *request)
 			strncasecmp(at, "gzip", 4) != 0)
 			continue;
 		at += strcspn(at, ",=");
-		return *at != '=' || strtod(at + 1, NULL) > 0;
+		double weight;
+		return !scan_text(&at, "=") ||
+		       (number_scan(&at, &weight) && weight > 0);
 	}
 	return false;
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "text/number.h"
 
 /* ---- answers ---- */
 
@@ -100,9 +101,9 @@ bool web_number(struct http_request *request, const char *name, uint64_t max,
 bool web_parse_number(struct http_request *request, const char *name,
 	const char *text, uint64_t max, uint64_t *out)
 {
-	char *end;
-	uint64_t value = strtoull(text, &end, 10);
-	if (text[0] < '0' || text[0] > '9' || *end != '\0' || value > max) {
+	uint64_t value;
+
+	if (!number_parse_whole(&value, text) || value > max) {
 		web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 			"%s: expected a whole number from 0 to %llu", name,
 			(unsigned long long)max);

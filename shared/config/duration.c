@@ -7,43 +7,76 @@
 #include <string.h>
 #include <time.h>
 
+#include "text/number.h"
+#include "text/written_time.h"
+
 enum { DIGITS_MAX = 12 };
 #define TIME_MAX_MS INT64_C(4102444800000) /* year 2100, the schemas' limit */
+#define DAY_MS INT64_C(86400000)
+#define DURATION_MAX_MS (366 * DAY_MS)
 
-enum err duration_parse(const char *text, time_ms *out)
+/* Take a unit, and return its length, or 0. Capitals are refused: 1M may be a
+ * month. */
+static time_ms scan_unit(const char **at)
 {
 	static const struct {
-		const char *unit;
+		const char *name;
 		time_ms ms;
 	} units[] = {
 		{"ms", 1},
 		{"s", 1000},
 		{"m", 60 * 1000},
 		{"h", 60 * 60 * 1000},
-		{"d", 24 * 60 * 60 * 1000},
+		{"d", DAY_MS},
 	};
-	static const time_ms most = (time_ms)366 * 24 * 60 * 60 * 1000;
+
+	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
+		size_t size = strlen(units[i].name);
+
+		if (strncmp(*at, units[i].name, size) == 0) {
+			*at += size;
+			return units[i].ms;
+		}
+	}
+	return 0;
+}
+
+enum err duration_parse(const char *text, time_ms *out)
+{
+	time_ms last_unit = INT64_MAX;
+	double total = 0, count;
+
+	do {
+		if (strspn(text, "0123456789.") == 0 ||
+			!number_scan(&text, &count))
+			return ERR_ENCODING;
+		time_ms unit = scan_unit(&text);
+		if (unit >= last_unit || (unit == 0 && count != 0))
+			return ERR_ENCODING;
+		total += count * (double)unit;
+		last_unit = unit;
+	} while (*text != '\0');
+
+	/* Nothing is rounded to 0, which often means "no limit". */
+	if (total > (double)DURATION_MAX_MS || (total > 0 && total < 0.5))
+		return ERR_ENCODING;
+	*out = (time_ms)(total + 0.5);
+	return ERR_OK;
+}
+
+enum err duration_parse_plain(const char *text, time_ms *out)
+{
 	size_t digits = strspn(text, "0123456789");
+	const char *at = text + digits;
 
 	if (digits == 0 || digits > DIGITS_MAX)
 		return ERR_ENCODING;
 
-	time_ms value = strtoll(text, NULL, 10);
-	const char *unit = text + digits;
-	if (value == 0 && *unit == '\0') {
-		*out = 0;
-		return ERR_OK;
-	}
-
-	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
-		if (strcmp(unit, units[i].unit) != 0)
-			continue;
-		if (value > most / units[i].ms)
-			return ERR_ENCODING;
-		*out = value * units[i].ms;
-		return ERR_OK;
-	}
-	return ERR_ENCODING;
+	time_ms count = strtoll(text, NULL, 10), unit = scan_unit(&at);
+	if (*at != '\0' || count > (unit == 0 ? 0 : DURATION_MAX_MS / unit))
+		return ERR_ENCODING;
+	*out = count * unit;
+	return ERR_OK;
 }
 
 enum err utc_parse(const char *text, time_ms *out)
@@ -74,45 +107,18 @@ enum err utc_parse(const char *text, time_ms *out)
 	return ERR_OK;
 }
 
-/* Convert "Z" or "+09:00" to the milliseconds by which it is ahead of UTC. */
-static bool read_offset(const char *text, time_ms *out)
-{
-	char utc[32];
-	if (strcmp(text, "Z") == 0 || strcmp(text, "z") == 0)
-		text = "+00:00";
-	if (strlen(text) != 6 || (text[0] != '+' && text[0] != '-'))
-		return false;
-	snprintf(utc, sizeof(utc), "1970-01-01T%s:00Z", text + 1);
-	if (utc_parse(utc, out) != ERR_OK)
-		return false;
-	*out = text[0] == '+' ? *out : -*out;
-	return true;
-}
-
 enum err rfc3339_parse(const char *text, time_ms *out)
 {
-	enum { DAY = 10, MINUTES = 16, SECONDS = 19 }; /* lengths up to these */
-	char utc[] = "0000-00-00T00:00:00.000Z";
-	size_t size = strlen(text), at;
-	time_ms local, offset;
+	struct written_time time;
 
-	if (size <= MINUTES || (text[DAY] != 'T' && text[DAY] != 't'))
+	if (!written_time_parse(&time, text) || !time.has_date ||
+		!time.has_offset || time.may_be_period || time.of_day >= DAY_MS)
 		return ERR_ENCODING;
 
-	at = text[MINUTES] == ':' && size > SECONDS ? SECONDS : MINUTES;
-	memcpy(utc, text, at);
-	utc[DAY] = 'T';
-	if (at == SECONDS && text[at] == '.') {
-		size_t digits = strspn(text + at + 1, "0123456789");
-		memcpy(utc + at + 1, text + at + 1, digits < 3 ? digits : 3);
-		at += digits == 0 ? 0 : digits + 1;
-	}
-
-	if (utc_parse(utc, &local) != ERR_OK ||
-		!read_offset(text + at, &offset) || local < offset ||
-		local - offset > TIME_MAX_MS)
+	time_ms at = time.date + time.of_day - time.offset_minutes * 60000;
+	if (at < 0 || at > TIME_MAX_MS)
 		return ERR_ENCODING;
-	*out = local - offset;
+	*out = at;
 	return ERR_OK;
 }
 

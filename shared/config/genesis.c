@@ -131,7 +131,7 @@ static bool read_duration(
 	struct genesis_reader *reader, const char *text, uint64_t *out)
 {
 	time_ms value;
-	if (duration_parse(text, &value) != ERR_OK)
+	if (duration_parse_plain(text, &value) != ERR_OK)
 		return refuse(reader,
 			"expected a duration like 250ms, 5s, 10m or 2h");
 	*out = (uint64_t)value;

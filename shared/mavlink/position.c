@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "text/number.h"
+
 enum { DEGREE = 10000000, EARTH_RADIUS_M = 6371009 };
 
 static bool is_coordinate(int32_t value, int32_t degrees_max)
@@ -47,9 +49,9 @@ static bool read_degrees(
 	if (**at != sign)
 		return false;
 
-	char *end;
-	double degrees = strtod(*at + 1, &end);
-	if (end == *at + 1 || !(fabs(degrees) <= degrees_max))
+	const char *end = *at + 1;
+	double degrees;
+	if (!number_scan(&end, &degrees) || fabs(degrees) > degrees_max)
 		return false;
 
 	*out = (int32_t)lround(degrees * DEGREE);

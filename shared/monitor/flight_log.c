@@ -14,6 +14,7 @@
 #include "config/duration.h"
 #include "contract/policy/local_time.h"
 #include "monitor/csv.h"
+#include "text/written_time.h"
 
 /* The bound of `time` in common.cddl. */
 #define TIME_MAX INT64_C(4102444800000)
@@ -174,23 +175,14 @@ static void write_gap(FILE *out, const struct perch_gap *gap)
 
 /* ---- the log ---- */
 
-static bool read_date(const char *text, int64_t *out)
-{
-	char midnight[32];
-
-	snprintf(midnight, sizeof(midnight), "%.10sT00:00:00Z", text);
-	return strlen(text) == strlen("2027-01-31") &&
-	       utc_parse(midnight, out) == ERR_OK;
-}
-
 enum flight_log_fault flight_log_set_days(
 	struct flight_log_reader *reader, const char *from, const char *to)
 {
 	int64_t first = -LOCAL_DAY_MS, last = TIME_MAX;
 
-	if (from != NULL && !read_date(from, &first))
+	if (from != NULL && !written_date_parse(&first, from))
 		return FLIGHT_LOG_BAD_FROM;
-	if (to != NULL && !read_date(to, &last))
+	if (to != NULL && !written_date_parse(&last, to))
 		return FLIGHT_LOG_BAD_TO;
 	if (last < first)
 		return FLIGHT_LOG_NO_DAY;

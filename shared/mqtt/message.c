@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "text/number.h"
+
 /* True if only blanks follow. Some devices also send their text's final 0. */
 static bool is_at_end(struct view bytes, const char *at)
 {
@@ -157,13 +159,9 @@ static double number_of(const cJSON *field)
 		return cJSON_IsNumber(field) ? field->valuedouble : NAN;
 
 	struct view text = trim(field->valuestring);
-	const char *start = (const char *)text.data;
-	char *end;
-	double number = strtod(start, &end);
-	return end == start + text.size &&
-			       strspn(start, "+-.0123456789eE") == text.size
-		       ? number
-		       : NAN;
+	const char *at = (const char *)text.data, *end = at + text.size;
+	double number;
+	return number_scan(&at, &number) && at == end ? number : NAN;
 }
 
 static bool is_whole(double number)

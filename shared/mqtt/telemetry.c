@@ -90,16 +90,13 @@ static const char *text_or_none(struct message_reader *reader,
 	return strcmp(value, "null") == 0 ? "" : value;
 }
 
-/* Java may write the zone's name after the offset, like "[Asia/Tokyo]". */
 static time_ms read_time(struct message_reader *reader)
 {
-	char digits[MESSAGE_DIGITS_SIZE], bare[64];
+	char digits[MESSAGE_DIGITS_SIZE];
 	const char *written = text(reader, digits, "observationTime");
 	time_ms time;
 
-	snprintf(bare, sizeof(bare), "%.*s", (int)strcspn(written, "["),
-		written);
-	if (rfc3339_parse(bare, &time) == ERR_OK && time > 0)
+	if (rfc3339_parse(written, &time) == ERR_OK && time > 0)
 		return time;
 	message_reject(reader, "observationTime");
 	return 0;

@@ -17,6 +17,7 @@
 #include "service/nearest.h"
 #include "service/path.h"
 #include "service/translate.h"
+#include "text/number.h"
 
 enum { SETTINGS_MAX = 48, KEY_FIRST = 1000, KEY_CONFIG = 999 };
 enum { FILE_SIZE_MAX = 64 << 10 };
@@ -472,9 +473,11 @@ bool options_was_given(const struct options *options, const char *name)
 bool options_flag(const struct options *options, const char *name)
 {
 	const char *text = options_text(options, name);
-	if (text == NULL || strcmp(text, "0") == 0 || strcmp(text, "no") == 0)
+	if (text == NULL || strcmp(text, "0") == 0 ||
+		strcasecmp(text, "no") == 0 || strcasecmp(text, "false") == 0)
 		return false;
-	if (strcmp(text, "1") != 0 && strcmp(text, "yes") != 0)
+	if (strcmp(text, "1") != 0 && strcasecmp(text, "yes") != 0 &&
+		strcasecmp(text, "true") != 0)
 		options_refuse(options, name, "expected 1 or 0, or yes or no");
 	return true;
 }
@@ -483,12 +486,11 @@ uint64_t options_number(const struct options *options, const char *name,
 	uint64_t min, uint64_t max)
 {
 	const char *text = options_text(options, name);
-	char *end, why[128];
+	char why[128];
+	uint64_t value;
+
 	CHECK(text != NULL);
-	errno = 0;
-	unsigned long long value = strtoull(text, &end, 10);
-	if (errno == 0 && *text >= '0' && *text <= '9' && *end == '\0' &&
-		value >= min && value <= max)
+	if (number_parse_whole(&value, text) && value >= min && value <= max)
 		return value;
 	snprintf(why, sizeof(why),
 		po_text(uses_japanese(),

@@ -3,7 +3,8 @@
 
 #include <string.h>
 
-#include "sheet/scan.h"
+#include "text/number.h"
+#include "text/scan.h"
 
 enum { SPELLINGS_MAX = 5 };
 
@@ -69,6 +70,22 @@ static bool scan_angle(const char **text, double *out, const char *marks)
 	return true;
 }
 
+/* Take degrees in any form of a float, like 1e-05, if the coordinate ends with
+ * them. */
+static bool scan_float(const char **text, double *out, const char *marks)
+{
+	const char *at = *text;
+
+	if (strspn(at, "0123456789.") == 0 || !number_scan(&at, out))
+		return false;
+	scan_spaces(&at);
+	if (*at != '\0' && (*at != ',' || strchr(marks, ',') != NULL))
+		return false;
+
+	*text = at;
+	return true;
+}
+
 /* Take DDMM or DDMMSS. A longitude has three digits of degrees. */
 static bool scan_packed(const char **at, double *out, const char *marks,
 	enum coordinate_axis axis)
@@ -98,11 +115,14 @@ static bool scan_coordinate(const char **at, double *out, const char *marks,
 	int hemisphere = scan_hemisphere(at, axis);
 
 	scan_spaces(at);
-	bool has_minus = scan_text(at, "-") || scan_text(at, "\u2212");
+	bool has_minus = scan_minus(at);
 	bool has_sign = has_minus || scan_text(at, "+");
 	bool is_packed = strspn(*at, "0123456789") > 3;
+	/* The E of N35E139 is no exponent. */
+	bool is_float =
+		!is_packed && hemisphere == 0 && scan_float(at, out, marks);
 	if (is_packed ? !scan_packed(at, out, marks, axis)
-		      : !scan_angle(at, out, marks))
+		      : !is_float && !scan_angle(at, out, marks))
 		return false;
 
 	/* A long number without a hemisphere may be metres of a plane grid. */

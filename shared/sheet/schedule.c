@@ -8,8 +8,8 @@
 
 #include "contract/contract.h"
 #include "po/po.h"
-#include "sheet/scan.h"
 #include "sheet/times.h"
+#include "text/scan.h"
 
 /* 23:50 to 00:10 crosses midnight, but 12:50 to 1:10 is a slip. */
 #define OVERNIGHT_MS_MAX (6 * LOCAL_HOUR_MS)
@@ -126,13 +126,15 @@ static void read_pad(struct sheet *sheet, struct schedule_half *half,
 }
 
 /* True if an arrival's time of day means the day after the row's date. */
-static bool is_overnight(const struct sheet_time *time, time_ms date,
+static bool is_overnight(const struct written_time *time, time_ms date,
 	time_ms departure, const struct local_time *clock)
 {
-	time_ms shown = departure + local_offset_minutes(clock, departure) *
-					    LOCAL_MINUTE_MS;
+	int64_t offset = time->has_offset
+				 ? time->offset_minutes
+				 : local_offset_minutes(clock, departure);
+	time_ms shown = departure + offset * LOCAL_MINUTE_MS;
 
-	return time->date == 0 &&
+	return !time->has_date &&
 	       date + LOCAL_DAY_MS + time->of_day <= shown + OVERNIGHT_MS_MAX;
 }
 
@@ -144,7 +146,7 @@ static void read_half(const struct schedule *self, struct sheet *sheet,
 		read_port(self, sheet, SCHEDULE_FROM + i);
 	const char *text = sheet->cells[SCHEDULE_DEPARTURE + i];
 	struct schedule_half *half = &flight->halves[i];
-	struct sheet_time time;
+	struct written_time time;
 
 	if (port != NULL) {
 		memcpy(half->port, port->record.name, sizeof(half->port));

@@ -1,4 +1,5 @@
-/* tests/fuzz/sheet.c -- the fuzz target for schedules and coordinates.
+/* tests/fuzz/sheet.c -- the fuzz target for schedules, coordinates, and the
+ * readers of numbers and times.
  *
  * Random bytes are rarely a table. So the input is also tried as changes of
  * valid texts.
@@ -7,9 +8,11 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "config/duration.h"
 #include "fuzz/targets.h"
 #include "sheet/coordinates.h"
 #include "sheet/schedule.h"
+#include "text/number.h"
 #include "wire/wire.h"
 
 static const struct schedule_port *on_port(void *context, const char *name)
@@ -56,12 +59,32 @@ static void try_schedule(struct view bytes, bool is_japanese)
 /* Each two bytes choose a position and its new character. */
 static void change(char *text, struct view bytes)
 {
-	static const char likely[] = "0123456789:.,-+/ \"'\nNEWT";
+	static const char likely[] = "0123456789:.,-+/ \"'\nNEWTZe";
 	size_t size = strlen(text);
 
 	for (size_t i = 0; i + 1 < bytes.size && i <= bytes.size % 16; i += 2)
 		text[bytes.data[i] % size] =
 			likely[bytes.data[i + 1] % strlen(likely)];
+}
+
+static void try_values(struct view bytes)
+{
+	char texts[][48] = {"1.25e+02", "1d2.5h30m1e2ms",
+		"20270328T013000.5+0900[Asia/Tokyo]",
+		"2027/3/28 1:30 PM (UTC-3:30)"};
+	double number;
+	uint64_t whole;
+	time_ms ms;
+
+	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+		change(texts[i], bytes);
+		CHECK(!number_parse(&number, texts[i]) || isfinite(number));
+		if (number_parse_whole(&whole, texts[i]))
+			CHECK(number_parse(&number, texts[i]) &&
+				number == (double)whole);
+		CHECK(duration_parse(texts[i], &ms) != ERR_OK || ms >= 0);
+		CHECK(rfc3339_parse(texts[i], &ms) != ERR_OK || ms >= 0);
+	}
 }
 
 void fuzz_sheet(struct view bytes)
@@ -72,6 +95,7 @@ void fuzz_sheet(struct view bytes)
 	char places[3][64] = {"353312.5N 13946E", "51°28'39\", -0°27.5'"};
 	double at[2];
 
+	try_values(bytes);
 	try_schedule(bytes, false);
 	change(strchr(table, '\n'), bytes);
 	try_schedule(view_text(table), bytes.size % 2);

@@ -16,6 +16,7 @@ from common import repo
 
 ORDER = repo.PURE + [
     "clock",
+    "text",
     "inet",
     "store",
     "config",
@@ -56,7 +57,7 @@ OUTSIDE = {
     "utf8proc.h": ("services/web",),
     "zlib.h": ("services/web",),
     "microhttpd.h": ("shared/http",),
-    "time.h": ("shared/clock", "shared/config", "shared/service", "services"),
+    "time.h": ("shared/clock", "shared/text", "shared/config", "shared/service", "services"),
     "sys/time.h": ("shared/clock", "services/sim/run.c"),
     "sys/random.h": ("shared/clock",),
     "pthread.h": (

@@ -23,6 +23,11 @@ CALLS = [
         "says nothing about bad input; use strtoull with its end checked",
     ),
     (
+        "strtod|strtof|strtold",
+        (*repo.TESTS, "shared/text"),
+        "also reads nan, inf and 0x10; use text/number.h",
+    ),
+    (
         "strtok|asctime|ctime|gmtime|localtime|setjmp|longjmp|alloca",
         (),
         "hidden state or an unbounded stack; use the _r form or a buffer",

@@ -242,6 +242,17 @@ def test_ports_are_registered_once(cluster):
     assert rows(load(good), "imported") == [2, 3]
     again = load(good.replace("32,9", "32,8"))
     assert rows(again, "existing") == [2, 3] and rows(again, "warning") == [3]
+
+    cells = dict(pads="A/n B C", location="35,139", zone="+0800", display_name="Pier")
+    cells.update(telephone="110", lead="1m30s", before="1s", after="0")
+    cells.update(duration="1.5m", hold="1m", no_show="1m")
+    changed = f"name;controller;{';'.join(cells)}\npier;{pier};{';'.join(cells.values())}\n"
+    said = dict(each["text"].split(": ", 1) for each in load(changed, "--dry-run")["warning"])
+    assert said.keys() == cells.keys()
+    assert '"A/n B/n C"' in said["pads"] and '"30s"' in said["after"]
+    assert "set-local-time --port=pier --zone=+0800" in said["zone"]
+    # Regina has the winter time of Chicago all year.
+    assert rows(load(good.replace("Chicago", "Regina")), "warning") == [3]
     assert "第１桟橋" in str(cluster.wallet("alice", "inquire pier"))
 
     _, out, err = cluster.try_wallet("authority", "set-port --name=dallas --at=3254N09702E")
@@ -260,6 +271,14 @@ def test_likely_slips_bring_a_warning(cluster):
     assert not warning("set-port", "--name=naha", "--at=26.2,127.6")
     assert "write 17:00" in warning("set-hours", "--port=naha", "--open=Mo-Fr 9:00-5:00")
     assert not warning("set-hours", "--port=naha", "--open=Mo 18:00-07:00; Fr 06:00-00:30")
+
+
+def test_the_start_of_a_rule_needs_an_offset_in_each_form(cluster):
+    for start in "2099-01-31T06:00", "2099-01-31 06:00", "2099/1/31 0600":
+        code, _, err = cluster.try_wallet(
+            "naha", "set-hours", "--port=naha", "--open=24/7", "--from=" + start
+        )
+        assert code == 2 and "your time or the port's" in err
 
 
 def test_the_server_reads_a_schedule(cluster):

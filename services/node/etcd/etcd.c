@@ -17,6 +17,7 @@
 #include "http.h"
 #include "json.h"
 #include "service/log.h"
+#include "text/number.h"
 
 enum {
 	WAIT_MS = 500, /* longest time until a request is answered */
@@ -352,7 +353,10 @@ static struct etcd_result *dispatch(
 static double metric(const char *text, const char *name)
 {
 	const char *at = text == NULL ? NULL : strstr(text, name);
-	return at == NULL ? 0 : strtod(at + strlen(name), NULL);
+	const char *number = at == NULL ? "" : at + strlen(name);
+	double value;
+
+	return number_scan(&number, &value) ? value : 0;
 }
 
 /* Warn before etcd is full. Only the leader does. */

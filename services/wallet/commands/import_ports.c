@@ -2,7 +2,7 @@
  * file.
  *
  * One transaction has a port with its controller, location, clock and names. So
- * a port that exists is complete, and a second run can skip it.
+ * a port that exists is complete, and a second run only compares it.
  */
 #include "wallet/import/import.h"
 
@@ -21,6 +21,7 @@
 #include "wire/wire.h"
 
 enum { ROWS_MAX = 10000, FILE_BYTES_MAX = 4 << 20 };
+enum { PADS_TEXT_SIZE = PERCH_PADS_MAX * 2 * (PERCH_NAME_MAX + 1) };
 enum {
 	NAME,
 	CONTROLLER,
@@ -267,24 +268,154 @@ static void write_port(struct perch_tx *tx, const struct port_row *row)
 			      profile->telephone) == PERCH_OK);
 }
 
-static bool differs(const struct port_row *row, const struct perch_ports *found)
+/* Warn that a cell differs from the ledger. An empty cell states nothing. */
+static void warn_of_cell(const struct import *import, size_t column,
+	const char *registered, const char *command)
 {
-	const struct perch_location *at = location_of_first(found);
-	const struct perch_port *port = &found->ports[0];
-	size_t same = 0;
+	char text[PADS_TEXT_SIZE + 300];
+
+	if (import->sheet.cells[column][0] == '\0')
+		return;
+	snprintf(text, sizeof(text),
+		wallet_localize(import->wallet,
+			"%s: the registered port has \"%s\", and stays; "
+			"correct "
+			"the cell, or change the port with `%s`"),
+		columns[column].heading, registered, command);
+	import_warn(import, text);
+}
+
+static const char *group_of(const struct perch_pad *pad)
+{
+	return pad->group[0] != '\0' ? pad->group : pad->name;
+}
+
+static bool has_pad(const struct perch_port *port, const struct perch_pad *pad)
+{
+	for (size_t i = 0; i < port->pads_count; i++) {
+		if (strcmp(port->pads[i].name, pad->name) == 0)
+			return strcmp(group_of(&port->pads[i]),
+				       group_of(pad)) == 0;
+	}
+	return false;
+}
+
+static void compare_pads(const struct import *import,
+	const struct perch_port *listed, const struct perch_port *port)
+{
+	bool is_same = listed->pads_count == port->pads_count;
+	char list[PADS_TEXT_SIZE] = "";
+	size_t used = 0;
 
 	for (size_t i = 0; i < port->pads_count; i++) {
-		for (size_t k = 0; k < row->port.pads_count; k++)
-			same += strcmp(port->pads[i].name,
-					row->port.pads[k].name) == 0;
+		const struct perch_pad *pad = &port->pads[i];
+		bool has_group = strcmp(group_of(pad), pad->name) != 0;
+
+		is_same &= has_pad(listed, pad);
+		used += (size_t)snprintf(list + used, sizeof(list) - used,
+			"%s%s%s%s", i > 0 ? " " : "", pad->name,
+			has_group ? "/" : "", has_group ? pad->group : "");
 	}
-	return same != row->port.pads_count ||
-	       (row->has_location &&
-		       (at == NULL ||
-			       fabs(at->latitude - row->location[0]) +
-					       fabs(at->longitude -
-						       row->location[1]) >
-				       1e-6));
+
+	if (!is_same)
+		warn_of_cell(import, PADS, list, "set-port");
+}
+
+static void compare_times(const struct import *import,
+	const struct perch_port *listed, const struct perch_port *port)
+{
+	const int64_t times[][2] = {
+		[LEAD] = {listed->lead, port->lead},
+		[BEFORE] = {listed->before, port->before},
+		[AFTER] = {listed->after, port->after},
+		[DURATION] = {listed->duration, port->duration},
+		[HOLD] = {listed->hold, port->hold},
+		[NO_SHOW] = {listed->no_show, port->no_show},
+	};
+	char text[32];
+
+	for (size_t i = LEAD; i <= NO_SHOW; i++) {
+		if (times[i][0] != times[i][1])
+			warn_of_cell(import, i,
+				duration_format(text, times[i][1]), "set-port");
+	}
+}
+
+/* `at` is NULL if the port has no location. */
+static void compare_location(const struct import *import,
+	const struct port_row *row, const struct perch_location *at)
+{
+	char parts[2][32] = {"", ""}, whole[64] = "";
+	bool differs[2] = {true, true};
+
+	if (at != NULL) {
+		differs[0] = fabs(at->latitude - row->location[0]) > 1e-6;
+		differs[1] = fabs(at->longitude - row->location[1]) > 1e-6;
+		snprintf(parts[0], sizeof(parts[0]), "%.6f", at->latitude);
+		snprintf(parts[1], sizeof(parts[1]), "%.6f", at->longitude);
+		snprintf(whole, sizeof(whole), "%s,%s", parts[0], parts[1]);
+	}
+
+	for (size_t i = 0; i < 2; i++) {
+		if (differs[i])
+			warn_of_cell(import, LATITUDE + i, parts[i],
+				"set-port --at");
+	}
+	if (differs[0] || differs[1])
+		warn_of_cell(import, LOCATION, whole, "set-port --at");
+}
+
+static void compare_zone(struct import *import, const struct port_row *row)
+{
+	struct perch_event event;
+	uint64_t request;
+	char from[64], text[SHEET_CELL_SIZE + 600];
+
+	if (!row->has_zone || !import_await(import,
+				      perch_ask_policy(import->wallet->client,
+					      row->port.name, &request),
+				      &request, &event))
+		return;
+
+	const struct perch_policy *policy = &event.policy->policy;
+	struct local_time clock = policy_local_time(policy);
+	time_ms at = zone_first_difference(&row->zone, &clock, perch_now());
+	if (at == INT64_MAX)
+		return;
+
+	snprintf(text, sizeof(text),
+		wallet_localize(import->wallet,
+			"zone: the registered clock differs from this zone at "
+			"%s, and stays. If the cell and this machine's tzdata "
+			"are up to date, run `set-local-time --port=%s "
+			"--zone=%s`, and ask the operators to check their "
+			"flights: bookings keep their time in UTC"),
+		policy_format_time(from, policy, at), row->port.name,
+		import->sheet.cells[ZONE]);
+	import_warn(import, text);
+}
+
+static void compare_profile(struct import *import, const struct port_row *row)
+{
+	static const struct perch_profile none;
+	const struct perch_profile *listed = &row->profile;
+
+	if (listed->display_name[0] == '\0' && listed->telephone[0] == '\0')
+		return;
+	const struct perch_profiles *profiles =
+		profiles_ask(import->wallet, row->port.name, 0);
+	import_require(import, profiles != NULL);
+	const struct perch_profile *found =
+		profiles_find(profiles, row->port.name);
+	if (found == NULL)
+		found = &none;
+
+	if (strcmp(listed->display_name, found->display_name) != 0)
+		warn_of_cell(import, DISPLAY_NAME, found->display_name,
+			"describe-port");
+	if (strcmp(listed->telephone, found->telephone) != 0)
+		warn_of_cell(
+			import, TELEPHONE, found->telephone, "describe-port");
 }
 
 /* Return true, after printing it, if a port has the row's name. */
@@ -312,12 +443,13 @@ static bool report_existing(struct import *import, const struct port_row *row)
 	import->existing++;
 	import_print(import, "existing",
 		wallet_localize(wallet, "already registered"));
-	if (differs(row, event.ports))
-		import_warn(
-			import, wallet_localize(wallet,
-					"the registered port has other pads or "
-					"another location, and stays; change "
-					"it with `set-port`"));
+
+	compare_pads(import, &row->port, &event.ports->ports[0]);
+	compare_times(import, &row->port, &event.ports->ports[0]);
+	compare_location(import, row, location_of_first(event.ports));
+	/* These send queries, which end the life of `event`. */
+	compare_zone(import, row);
+	compare_profile(import, row);
 	return true;
 }
 
@@ -456,7 +588,8 @@ const struct command command_import_ports = {
 	       "headings are name, controller (a public key) and pads, and "
 	       "optionally latitude, longitude, zone, display_name and "
 	       "telephone. If a row has a mistake, nothing is registered. A "
-	       "second run skips the ports that exist. The authority must sign "
+	       "second run skips the ports that exist, and warns of each cell "
+	       "that differs. The authority must sign "
 	       "this. run/docs/reference/files.md has more columns, and the "
 	       "forms of "
 	       "coordinates.",

@@ -7,6 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "text/number.h"
+#include "text/scan.h"
+
 static const struct setting own[] = {
 	{"party", "KEY",
 		"for the authority: public key of the aircraft's operator "
@@ -25,7 +28,6 @@ static const struct setting own[] = {
 static unsigned read_mass(const struct wallet *wallet, bool ends)
 {
 	const char *text = wallet_text(wallet, "mass");
-	char *unit;
 
 	if ((text == NULL) != (wallet_text(wallet, "class") == NULL) ||
 		(text != NULL && ends))
@@ -34,7 +36,10 @@ static unsigned read_mass(const struct wallet *wallet, bool ends)
 	if (text == NULL)
 		return 0;
 
-	double grams = strtod(text, &unit);
+	const char *unit = text;
+	double grams = 0;
+	if (number_scan(&unit, &grams))
+		scan_spaces(&unit);
 	grams *= strcmp(unit, "kg") == 0 ? 1000 : strcmp(unit, "g") == 0;
 	if (!(grams >= 1 && grams <= (double)field_kinds[FIELD_MASS].max))
 		wallet_refuse(wallet, "--mass",

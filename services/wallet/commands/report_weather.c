@@ -6,6 +6,8 @@
 
 #include <stdlib.h>
 
+#include "text/number.h"
+
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"wind", "M/S", "mean wind speed in metres per second"},
@@ -23,14 +25,13 @@ static unsigned read_measure(
 {
 	const struct field_kind *kind = &field_kinds[field];
 	const char *text = wallet_text(wallet, kind->name);
-	char *end;
+	double value;
 
 	if (text == NULL)
 		return 0;
 
-	double value = strtod(text, &end);
-	if (end == text || *end != '\0' ||
-		!(value >= 0 && value <= (double)kind->max))
+	if (!number_parse(&value, text) || value < 0 ||
+		value > (double)kind->max)
 		wallet_refuse_value(wallet, kind->name,
 			N_("give a number without a unit, like 4.5; --help has "
 			   "the unit"));

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "contract/policy/holidays.h"
+#include "text/written_time.h"
 #include "wallet/values.h"
 
 static const struct setting own[] = {
@@ -20,32 +21,24 @@ static const struct setting own[] = {
 	{0},
 };
 
-/* True if a word has this form, in which 0 stands for any digit. */
-static bool has_form(const char *word, size_t size, const char *form)
-{
-	if (size != strlen(form))
-		return false;
-
-	for (size_t i = 0; i < size; i++) {
-		if (form[i] == '0' ? word[i] < '0' || word[i] > '9'
-				   : word[i] != form[i])
-			return false;
-	}
-	return true;
-}
-
 /* Return the date of a word, like 20270101, or 0. `before`: the date before. */
 static unsigned date_of(const char *word, size_t size, unsigned before)
 {
-	unsigned year = before / 10000, month = 0, day = 0;
+	static const struct local_time utc = {.is_set = false};
+	char text[32];
+	time_ms midnight;
 
-	if (has_form(word, size, "0000-00-00"))
-		sscanf(word, "%4u-%2u-%2u", &year, &month, &day);
-	else if (has_form(word, size, "00-00"))
-		sscanf(word, "%2u-%2u", &month, &day);
+	if (size == strlen("01-31"))
+		snprintf(text, sizeof(text), "%u-%.5s", before / 10000, word);
+	else
+		snprintf(text, sizeof(text), "%.*s", (int)size, word);
+	if (!written_date_parse(&midnight, text))
+		return 0;
 
-	unsigned date = year * 10000 + month * 100 + day;
-	return year <= 2100 && holiday_date_exists(date) ? date : 0;
+	struct local_date day = local_date_at(&utc, midnight);
+	unsigned date =
+		(unsigned)(day.year * 10000 + day.month * 100 + day.day);
+	return holiday_date_exists(date) ? date : 0;
 }
 
 /* Read the dates of an option, and return how many. Exit if one is wrong. */

@@ -5,15 +5,16 @@
 
 #include <stdlib.h>
 
+#include "text/number.h"
+
 enum { WEIGHT_MAX = 1000000 };
 
 static unsigned read_weight(const struct wallet *wallet)
 {
 	const char *text = wallet->options.args[1];
-	char *end;
-	unsigned long weight = strtoul(text, &end, 10);
+	uint64_t weight;
 
-	if (*text < '0' || *text > '9' || *end != '\0' || weight > WEIGHT_MAX)
+	if (!number_parse_whole(&weight, text) || weight > WEIGHT_MAX)
 		wallet_refuse(wallet, "WEIGHT",
 			"expected a number from 0 to 1000000");
 	return (unsigned)weight;

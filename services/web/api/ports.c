@@ -15,6 +15,7 @@
 #include "service/nearest.h"
 #include "web/request.h"
 #include "profiles.h"
+#include "text/number.h"
 
 enum {
 	/* An answer has so many at most. A port has up to 20 kB of JSON. */
@@ -123,9 +124,9 @@ static bool read_box(struct http_request *request, struct box *out)
 	if (text == NULL)
 		return true;
 
-	for (char *end; count < 4; count++, text = end + 1) {
-		edges[count] = strtod(text, &end);
-		if (end == text || *end != (count < 3 ? ',' : '\0') ||
+	for (; count < 4; count++, text++) {
+		if (!number_scan(&text, &edges[count]) ||
+			*text != (count < 3 ? ',' : '\0') ||
 			!(fabs(edges[count]) <= (count % 2 == 0 ? 180 : 90)))
 			break;
 	}

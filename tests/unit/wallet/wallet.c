@@ -389,6 +389,30 @@ TEST(local_times)
 	}
 }
 
+TEST(a_printed_time_is_read_back)
+{
+	static const char *const printed[][2] = {
+		{"UTC", "2027-10-31 00:30:00Z"},
+		{"CET-1CEST,M3.5.0,M10.5.0/3",
+			"2027-10-31 02:30:00 CEST (00:30:00Z)"},
+		{"CET-1CEST,M3.5.0,M10.5.0/3",
+			"2027-10-31 02:30:00 CET (01:30:00Z)"},
+		{"<+13>-13", "2027-10-31 02:30:00 +13 (13:30:00Z)"},
+	};
+
+	take_slot(&fixture.net.chain);
+	for (size_t i = 0; i < sizeof(printed) / sizeof(printed[0]); i++) {
+		setenv("TZ", printed[i][0], 1);
+		char args[128] =
+			"reserve --port haneda --pad a --config %C --from ";
+		char *end = strchr(args, '\0');
+
+		for (const char *at = printed[i][1]; *at != '\0'; at++)
+			*end++ = *at == ' ' ? '~' : *at;
+		assert_out(args, 1, printed[i][1]);
+	}
+}
+
 TEST(a_node_refuses)
 {
 	for (int i = 0; i < FAKE_NODES; i++)

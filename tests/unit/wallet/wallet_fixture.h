@@ -66,6 +66,9 @@ static pid_t start(const char *args)
 	while ((word = strsep(&rest, " ")) != NULL) {
 		if (word[0] == '\0')
 			continue;
+		/* A tilde is a space within a word. */
+		while (strchr(word, '~') != NULL)
+			*strchr(word, '~') = ' ';
 		assert_true(count + 1 < ARGS_MAX);
 		argv[count++] = strcmp(word, "%C") == 0   ? fixture.config
 				: strcmp(word, "%G") == 0 ? fixture.genesis

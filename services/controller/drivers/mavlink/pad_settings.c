@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "service/log.h"
+#include "text/number.h"
 
 /* Read the positions of the pads, such as "A@35.5494:139.7798". The port may
  * get a pad later. */
@@ -64,10 +65,10 @@ static void check_distance(
 
 static double read_radius(const struct options *options)
 {
-	char *rest;
-	double radius = strtod(options_text(options, "mavlink-radius"), &rest);
+	double radius;
 
-	if (!(radius > 0 && radius <= 1000) || *rest != '\0')
+	if (!number_parse(&radius, options_text(options, "mavlink-radius")) ||
+		radius <= 0 || radius > 1000)
 		options_refuse(options, "mavlink-radius",
 			"expected a distance in metres, above 0 and up to "
 			"1000");

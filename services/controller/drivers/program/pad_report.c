@@ -2,10 +2,10 @@
  */
 #include "pad_report.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "contract/policy/expression.h"
+#include "text/number.h"
 #include "wire/wire.h"
 #include "wire/aircraft_id.h"
 
@@ -88,18 +88,23 @@ static size_t find_weather(struct view word)
 	return kind;
 }
 
-/* Read a number like 4 or 4.5, or the word "unknown" as -1. */
+/* Read a number like 4.5 or 9e-05, or the word "unknown" as -1. */
 static bool read_measure(double *out, struct view word)
 {
-	char text[DRIVER_NAME_SIZE] = "", *end;
+	char text[DRIVER_NAME_SIZE] = "";
 	*out = -1;
 	if (view_equal(word, view_text("unknown")))
 		return true;
 	if (!pad_report_is_word(word))
 		return false;
 	memcpy(text, word.data, word.size);
-	*out = strtod(text, &end);
-	return *end == '\0' && text[strspn(text, "0123456789.")] == '\0';
+	if (!number_parse(out, text))
+		return false;
+
+	/* Rounding can leave a moving average just below 0, like -1e-17. */
+	if (*out < 0 && *out > -1e-9)
+		*out = 0;
+	return *out >= 0;
 }
 
 static const char *read_weather(

@@ -1,5 +1,5 @@
-/* sheet/scan.c -- see scan.h. */
-#include "sheet/scan.h"
+/* text/scan.c -- see scan.h. */
+#include "text/scan.h"
 
 #include <string.h>
 #include <strings.h>
@@ -17,6 +17,11 @@ bool scan_text(const char **at, const char *text)
 void scan_spaces(const char **at)
 {
 	*at += strspn(*at, " ");
+}
+
+bool scan_minus(const char **at)
+{
+	return scan_text(at, "-") || scan_text(at, "\u2212");
 }
 
 bool scan_digits(const char **at, int64_t *out, size_t least, size_t most)

@@ -1,0 +1,56 @@
+/* text/number.c -- see number.h. */
+#include "text/number.h"
+
+#include <errno.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define DIGITS "0123456789"
+
+/* strtod follows the locale, but no program of Perch sets one. */
+bool number_scan(const char **at, double *out)
+{
+	char *end;
+	double number = strtod(*at, &end);
+
+	if (end == *at || end > *at + strspn(*at, DIGITS " +-.eE") ||
+		!isfinite(number))
+		return false;
+
+	*out = number;
+	*at = end;
+	return true;
+}
+
+bool number_parse(double *out, const char *text)
+{
+	double number;
+
+	if (!number_scan(&text, &number) || *text != '\0')
+		return false;
+	*out = number;
+	return true;
+}
+
+bool number_parse_whole(uint64_t *out, const char *text)
+{
+	char *rest;
+	double number;
+
+	errno = 0;
+	uint64_t whole = strtoull(text, &rest, 10);
+	if (strspn(text, DIGITS) == 0 || errno != 0 ||
+		strcmp(rest, ".000") == 0)
+		return false;
+
+	/* From 2^53 on, a float has lost its last digits. */
+	if (*rest != '\0') {
+		if (!number_parse(&number, text) || number >= 0x1p53 ||
+			number != (double)(uint64_t)number)
+			return false;
+		whole = (uint64_t)number;
+	}
+	*out = whole;
+	return true;
+}
