@@ -10,7 +10,6 @@ import json
 import logging
 import os
 import re
-import shutil
 import sys
 import tempfile
 from pathlib import Path
@@ -24,6 +23,12 @@ import libraries
 import sources
 from page import ROOT, anchor, read
 
+GUIDES = sources.TABS["Tutorials"] + sources.TABS["How-to guides"]
+GENERATED = "libperch.md", "python.md", "javascript.md", "messages.md"  # without the usual note
+SECTION = re.compile(
+    r'(?s)<h([1-6])[^>]*? id="([^"]*)"[^>]*>(.*?)</h\1>(.*?)(?=<h[1-6] |</article>)'
+)
+
 
 def add_libraries(work, source):
     reference = source / "reference"
@@ -34,7 +39,6 @@ def add_libraries(work, source):
     ):
         with open(reference / f"{name}.md", "a", encoding="utf-8") as page:
             page.write(f"\n{text}\n")
-    shutil.copy(libraries.NODE_MODULES / "iframe-worker/shim/index.js", source / "iframe-worker.js")
 
 
 def run_mkdocs(source, site, navigation):
@@ -51,12 +55,33 @@ def run_mkdocs(source, site, navigation):
     build(config)
 
 
+def kind_of(page):
+    """Return the key of a page's weight in theme/search.js."""
+    if page.name in GENERATED or "<!-- Generated from " in page.read_text(encoding="utf-8"):
+        return "generated"
+    return "guide" if page.parent.name in GUIDES else "background"
+
+
+def plain(markup):
+    text = re.sub(r"<[^>]*>|&para;|¶", "", markup)
+    return " ".join(html.unescape(text).split())
+
+
+def sections_of(site, page):
+    """Yield a page's entries for the search. Those of MkDocs differ between its releases."""
+    place = re.sub(r"README\.md$", "index.md", sources.place_of(page))[:-3] + ".html"
+    sections = SECTION.findall((site / place).read_text(encoding="utf-8"))
+    kind = kind_of(page)
+    for number, (_, name, title, text) in enumerate(sections):
+        location = f"{place}#{name}" if number > 0 else place
+        yield {"location": location, "title": plain(title), "text": plain(text), "kind": kind}
+
+
 def write_search_index(site, listed):
-    """Keep only the pages of the navigation, and write the index as a script."""
-    pages = {re.sub(r"README\.md$", "index.md", sources.place_of(p))[:-3] + ".html" for p in listed}
+    """Index the pages of the navigation, and write the index as a script."""
     file = site / "search/search_index.json"
     index = json.loads(file.read_text(encoding="utf-8"))
-    index["docs"] = [item for item in index["docs"] if item["location"].split("#")[0] in pages]
+    index["docs"] = [section for page in sorted(listed) for section in sections_of(site, page)]
 
     text = json.dumps(index)
     file.write_text(text)

@@ -5,7 +5,7 @@ const require = createRequire(new URL("../../build/lint/", import.meta.url));
 const js = require("@eslint/js");
 const globals = require("globals");
 
-const BROWSER = ["services/**", "run/cmake/wasm/**"];
+const BROWSER = ["services/**", "run/cmake/wasm/**", "run/site/**"];
 
 export default [
   js.configs.recommended,
