@@ -34,6 +34,7 @@ import sizes
 import texts
 import tidy
 import tour
+import translated_pages
 import translations
 import tsc
 import words
@@ -103,6 +104,7 @@ PLANTED = [
     (sizes, C, c("int x;\n" * 1500), "1501 lines, 1500 at most"),
     (sizes, H, c("int x;\n" * 250), "251 lines, 250 at most"),
     (sizes, C, c(LONG), "planted is 71 lines"),
+    (words, C, c("double x = strtod(y, 0);\n"), "text/number.h"),
     (words, C, c("int x = strcpy(a, b);\n"), "strcpy(): no bound"),
     (words, C, c("\tsprintf(a, b);\n"), "sprintf()"),
     (words, C, c("\tgets(a);\n"), "gets()"),
@@ -234,6 +236,13 @@ if translations.IS_INSTALLED:
             (translations.PO, PO + '\nmsgid "x"\nmsgid_plural "y"\n', "plurals"),
         )
     ]
+TUTORIAL = "run/docs/tutorials/dispatcher.md"
+STEPS = repo.read(repo.ROOT, TUTORIAL)
+PLANTED += [
+    (translated_pages, TUTORIAL, STEPS + "- A new step.\n", "other paragraphs"),
+    (translated_pages, TUTORIAL, STEPS.replace("JPY", "999 JPY"), "has 999 here"),
+    (translated_pages, translations.PO, PO.replace('"署名して予約"', '"予約"'), "no label"),
+]
 BOOK = "services/web/page/desk/book.js"
 SCRIPT = "services/web/page/desk/planted.js"
 if linters.has_packages():

@@ -58,6 +58,15 @@ def test_the_search_finds_each_kind_of_reference(tmp_path):
 
         answer = f"{tmp_path}/flying/trouble.html"
         until(lambda: answer in search(page, "it landed in a field")[:8], 60, "a high rank")
+
+        for words, address in (
+            ("divert", "flying/board.html"),
+            ("予約", "tutorials/dispatcher.ja.html"),
+            ("slot_taken", "reference/refusals.html"),
+            ("着陸の許可", "tutorials/dispatcher.ja.html"),
+            ("declared emergency", "flying/fly.html"),
+        ):
+            until(lambda: search(page, words)[:1] == [f"{tmp_path}/{address}"], 60, words)
         assert [line for line in driver.get_log("browser") if line["level"] == "SEVERE"] == []
 
 

@@ -21,6 +21,7 @@ for script in run/docs/pictures/*.py; do
 	[ ! -x "$script" ] || draw "$script"
 done
 draw run/docs/pictures/picture.py page
+draw run/docs/pictures/dispatcher.py ja
 
 [ -z "$failed" ] || {
 	echo "run/docs/pictures/all.sh: these failed, so run them again:$failed" >&2

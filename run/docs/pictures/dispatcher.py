@@ -1,6 +1,8 @@
 #!/usr/bin/python3
 """run/docs/pictures/dispatcher.py -- follows run/docs/tutorials/dispatcher.md in the
 demo, and writes dispatcher-*.png. The flight takes six minutes.
+
+    dispatcher.py [ja]    ja: in Japanese, as dispatcher-*.ja.png
 """
 
 import sys
@@ -9,19 +11,38 @@ import time
 from studio import ROOT, demo, resize, save, screenshot, side_by_side
 
 sys.path.insert(0, str(ROOT / "tests/support"))
+sys.path.insert(0, str(ROOT / "shared/po"))
+import catalog  # noqa: E402
 from browser import browser  # noqa: E402
+from cluster import until  # noqa: E402
 from desk import Desk  # noqa: E402
 
 SCREEN, PHONE = (1240, 850), (390, 720)
 JAPAN_S = 9 * 3600
 MOVEMENT_S = 300
 READY = ".sign:not([aria-disabled=true])"
+IS_JAPANESE = sys.argv[1:] == ["ja"]
+PNG = ".ja.png" if IS_JAPANESE else ".png"
+JAPANESE = {
+    entry.msgid: entry.msgstr
+    for entry in catalog.read(ROOT / "shared/po/ja.po")
+    if entry.page_files
+}
+
+
+def say(text, value=""):
+    return (JAPANESE[text] if IS_JAPANESE else text).replace("{0}", value)
 
 
 def press(desk, selector, label):
     """Press a button that must have the label which the tutorial quotes."""
-    desk.sees(selector, label, MOVEMENT_S)
+    desk.sees(selector, say(label), MOVEMENT_S)
     desk.press(selector)
+
+
+def await_heading(desk, text):
+    """Compare the whole heading: in Japanese, that of the wait begins alike."""
+    until(lambda: say(text) in desk.read("#verdict *"), MOVEMENT_S, text)
 
 
 def set_take_off(desk, seconds_ahead, clock="%H:%M"):
@@ -42,17 +63,17 @@ def ask_for_tomorrow(desk):
 def book(alice):
     ask_for_tomorrow(alice)
     alice.sees("#offer .total", "545")
-    save("dispatcher-book.png", screenshot(alice.driver))
+    save("dispatcher-book" + PNG, screenshot(alice.driver))
     press(alice, "#offer .sign", "Sign and book")
-    alice.sees("#booked", "Reserved")
+    alice.sees("#booked", say("Reserved"))
 
 
 def meet_a_refusal(bob):
     ask_for_tomorrow(bob)
     bob.has("#obstacle[data-code=slot_taken]")
-    save("dispatcher-refusal.png", screenshot(bob.driver))
+    save("dispatcher-refusal" + PNG, screenshot(bob.driver))
     press(bob, "#offer .sign", "Sign and book this next free time")
-    bob.sees("#booked", "Reserved")
+    bob.sees("#booked", say("Reserved"))
 
 
 def delay(alice):
@@ -60,10 +81,10 @@ def delay(alice):
     alice.press("[aria-label=PARCEL3] .item.shifts ~ .item.shifts")
     press(alice, "[name=delay]", "Delay from here")
     alice.has("#side " + READY)
-    alice.sees("#side .total", "75 JPY more")
-    save("dispatcher-delay.png", screenshot(alice.driver))
+    alice.sees("#side .total", say("{0} more", "75 JPY"))
+    save("dispatcher-delay" + PNG, screenshot(alice.driver))
     press(alice, "#side .sign", "Sign and move")
-    alice.sees("body", ": done.")
+    alice.sees("body", say("{0}: done."))
 
 
 def take_off(alice):
@@ -74,38 +95,40 @@ def take_off(alice):
     press(alice, "#offer .sign", "Sign and book")
     press(alice, "#booked .primary", "Get the clearance")
     resize(alice.driver, *PHONE)
-    alice.sees("#verdict", "The port will not start")
+    alice.sees("#verdict", say("The port will not start the aircraft."))
     yield screenshot(alice.driver)
 
     press(alice, "#request .sign", "Ask to take off")
-    alice.sees("#verdict", "You have asked")
+    alice.sees("#verdict", "要求しました" if IS_JAPANESE else "You have asked")
     yield screenshot(alice.driver)
-    alice.sees("#verdict", "Cleared to take off", MOVEMENT_S)
+    await_heading(alice, "Cleared to take off")
     yield screenshot(alice.driver)
 
 
 def land(alice):
     """Yield the phone's screens."""
-    alice.sees("#request " + READY, "Ask to land early", MOVEMENT_S)
+    alice.sees("#request " + READY, say("Ask to land early"), MOVEMENT_S)
     yield screenshot(alice.driver)
     alice.press("#request .sign")
-    alice.sees("#verdict", "Cleared to land", MOVEMENT_S)
+    await_heading(alice, "Cleared to land")
     yield screenshot(alice.driver)
-    alice.sees("#verdict", "has landed", 70)
+    alice.sees("#verdict", "着陸しました" if IS_JAPANESE else "has landed", 70)
     yield screenshot(alice.driver)
 
 
 def main():
     with demo("--faults", "goaround=0") as address, browser() as driver:
         alice = Desk(driver, None, "alice", at=address)
+        if IS_JAPANESE:
+            alice.press("#language")
         book(alice)
         meet_a_refusal(Desk(driver, None, "bob", new_tab=True, at=address))
         driver.close()
         delay(alice.front())
 
         departure, arrival = list(take_off(alice)), list(land(alice))
-        save("dispatcher-take-off.png", side_by_side(driver, departure))
-        save("dispatcher-landing.png", side_by_side(driver, arrival))
+        save("dispatcher-take-off" + PNG, side_by_side(driver, departure))
+        save("dispatcher-landing" + PNG, side_by_side(driver, arrival))
 
 
 if __name__ == "__main__":
