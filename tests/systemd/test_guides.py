@@ -2,6 +2,7 @@
 and its real units. See README.md."""
 
 import csv
+import json
 import os
 import re
 import time
@@ -9,6 +10,7 @@ from pathlib import Path
 
 from containers import Containers
 
+import airways
 from cluster import until
 from handbook import handbook, steps
 
@@ -49,23 +51,24 @@ class Network(Containers):
         self.do(machine, f"echo '{text}' | sudo install -Dm644 /dev/stdin {path}")
         self.do(machine, "sudo systemctl daemon-reload")
 
-    def pilot(self, words):
-        return "".join(self.shell("desk", f"perch-wallet {words} --config pilot.conf")[1:])
+    def wallet(self, words, operator="pilot"):
+        return "".join(self.shell("desk", f"perch-wallet {words} --config {operator}.conf")[1:])
 
-    def move(self, reservation, states):
+    def move(self, operator, reservation, states):
         """Request a clearance, and wait until the port has reported the movement."""
-        self.do("desk", f"perch-wallet request-clearance {reservation} --config pilot.conf")
-        until(lambda: re.search(states, self.pilot(f"status {reservation}")), 60, states)
+        self.do("desk", f"perch-wallet request-clearance {reservation} --config {operator}.conf")
+        until(lambda: re.search(states, self.wallet(f"status {reservation}")), 60, states)
 
-    def take_off(self, number):
+    def take_off(self, operator, number):
         """Return the landing's id once the aircraft is in the air."""
-        booked = self.pilot(
+        booked = self.wallet(
             f"pair --port haneda --pad T{number} --from +8s --for 55s --aircraft JA{number}"
-            f" --to-port haneda --to-pad T{number} --arrive +68s --carried-away"
+            f" --to-port haneda --to-pad T{number} --arrive +68s --carried-away",
+            operator,
         )
         ids = re.findall(r"reservation (\w{32})", booked)
         assert len(ids) == 2, booked
-        self.move(ids[0], "released")
+        self.move(operator, ids[0], "released")
         return ids[1]
 
     def services(self):
@@ -92,9 +95,20 @@ def check_running(network):
     return {name: unit["MainPID"] for name, unit in services.items()}
 
 
+def start_airway(network):
+    """No operating guide starts this service. It runs with the package's settings."""
+    keys = json.dumps({"keys": [airways.jwk(airways.KEY)]})
+    network.follow(f"""
+    desk$ echo '{keys}' >jwks.json
+    desk$ sudo cp genesis.zpl* jwks.json /var/lib/perch-airway
+    desk$ sudo cp pilot.key /var/lib/perch-airway/operator.key
+    desk$ sudo systemctl enable --now perch-airway""")
+
+
 def check_hangup(network):
+    start_airway(network)
     before = check_running(network)
-    assert len({unit for _, unit in before}) == 4, before
+    assert len({unit for _, unit in before}) == 5, before
     for machine, unit in before:
         network.do(machine, f"sudo systemctl kill --signal=HUP {unit}")
     network.do("desk", "perch-wallet reserve --port haneda --from +9h --config pilot.conf")
@@ -159,21 +173,23 @@ def check_shared_disk(network):
 
 
 def check_flight_log(network):
-    rows = list(csv.DictReader(network.pilot("history --csv").lstrip("\ufeff").splitlines()))
+    log = network.wallet("history --csv --port haneda")
+    rows = list(csv.DictReader(log.lstrip("\ufeff").splitlines()))
     landed = [row["aircraft"] for row in rows if row["landed"] and row["cleared"]]
     assert sorted(landed) == sorted(f"JA{number}" for number in range(len(IN_FLIGHT))), rows
     assert [row for row in rows if "incursion" in row["note"]] == []
 
 
 def follow_in_flight(network, title, section):
-    landing = network.take_off(IN_FLIGHT.index(title))
+    operator = "carol" if title == "A company leaves" else "pilot"
+    landing = network.take_off(operator, IN_FLIGHT.index(title))
     network.follow(section)
 
     # This landing needs the evaluator that has moved.
     if title == "An evaluator":
         network.do("chart", "sudo systemctl stop perch-evaluator")
     begun = time.monotonic()
-    network.move(landing, "occupied|released")
+    network.move(operator, landing, "occupied|released")
     print(f"== the aircraft has landed {time.monotonic() - begun:.0f} s after its request")
     network.do("chart", "sudo systemctl start perch-evaluator")
     check_running(network)
