@@ -110,6 +110,7 @@ static bool open_client(struct evaluator *evaluator,
 /* Return true if work is left. */
 static bool update_keys(struct evaluator *evaluator)
 {
+	evaluator->parties.is_open = evaluator->genesis->observers_anyone;
 	return parties_update(&evaluator->parties, evaluator->bus,
 		evaluator->newest->state, clock_wall());
 }

@@ -156,7 +156,6 @@ static bool may_connect(
 {
 	struct node *node = context;
 	struct record_node member;
-	struct record_party party;
 	if (node->chain_count == 0)
 		return false;
 	const struct state *state = io_ledger(node->chains[0].io);
@@ -166,8 +165,9 @@ static bool may_connect(
 			       links_find(node->chains[0].io->links, key) !=
 				       NULL);
 	return node->genesis->observers_anyone ||
-	       (key != NULL && (state_party(state, key, &party) ||
-				       state_node(state, key, &member)));
+	       (key != NULL &&
+		       parties_refusal(&node->parties, state, key, clock_wall())
+				       .text == NULL);
 }
 
 static const struct record_node *find_self(const struct node *node)
@@ -553,6 +553,7 @@ static int serve(struct node *node, int fd)
 			(const char *)self->name.data);
 	node->name = name;
 
+	node->parties.is_open = node->genesis->observers_anyone;
 	bus_set_admission(node->bus, may_connect, node);
 	int code = 1;
 	if (open_chains(node, peer) &&

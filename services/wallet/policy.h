@@ -101,6 +101,19 @@ const char *policy_refusal_text(
 /* Return the hash that the command's word HASH gives, or exit. */
 struct perch_hash proposal_named(const struct wallet *wallet);
 
+/* ---- commands/set_approvals.c ---- */
+
+/* A setting of the commands that give or take a seat in the authority. */
+#define SETTING_APPROVALS                                                      \
+	{                                                                      \
+		"approvals", "N",                                              \
+			"for a key of the authority: also set how many keys "  \
+			"must sign from now on, 1 to 8"                        \
+	}
+/* Add `set_approvals` with the number of this option, if it is given. */
+void approvals_write(
+	struct wallet *wallet, struct perch_tx *tx, const char *option);
+
 /* ---- agree.c ---- */
 
 /* As wallet_send, for a command with times or a height. If more keys must sign,

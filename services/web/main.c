@@ -336,6 +336,7 @@ int main(int argc, char **argv)
 	port_search_free(&web.search);
 	readings_free(&web.readings);
 	key_map_free(&web.closures);
+	suspensions_free(&web.access.suspensions);
 	free(web.changes);
 	free(web.proposed);
 	return 0;

@@ -143,8 +143,7 @@ void bus_set_admission(struct bus *bus,
 	bus->policy.context = context;
 }
 
-/* Take from a key's open connections what only a valid key gets. */
-static void revoke_key(struct bus *bus, const struct key *key)
+void bus_revoke_key(struct bus *bus, const struct key *key)
 {
 	for (size_t i = 0; i < bus->socket_count; i++) {
 		const struct bus_socket *socket = bus->sockets[i];
@@ -160,7 +159,7 @@ void bus_put_key(struct bus *bus, const struct bus_key *key)
 {
 	key_table_put(&bus->keys, key);
 	if (!key->is_valid)
-		revoke_key(bus, &key->share.key);
+		bus_revoke_key(bus, &key->share.key);
 }
 
 void bus_remove_key(struct bus *bus, const struct bus_key *key)
@@ -170,7 +169,7 @@ void bus_remove_key(struct bus *bus, const struct bus_key *key)
 	if (found == NULL || !key_equal(&found->share.party, &key->share.party))
 		return;
 	key_table_remove(&bus->keys, key->curve);
-	revoke_key(bus, &key->share.key);
+	bus_revoke_key(bus, &key->share.key);
 }
 
 enum err bus_add_key(struct bus *bus, const struct key *key)

@@ -64,6 +64,8 @@ struct bus_key {
  * and all of them together have had BUS_PARTIES_MAX parties at most. */
 enum { BUS_PARTIES_MAX = 65536 };
 void bus_put_key(struct bus *bus, const struct bus_key *key);
+/* Take from a key's open connections what only a valid key gets. */
+void bus_revoke_key(struct bus *bus, const struct key *key);
 /* Make a key invalid and forget it, unless another party has it by now. */
 void bus_remove_key(struct bus *bus, const struct bus_key *key);
 /* Add a valid key that is a party by itself. ERR_KEY: not a curve point. */

@@ -224,7 +224,7 @@ static bool changes_nodes(const struct chain *chain, const struct tx_view *tx)
 		if (op->kind == OP_SET_NODE || op->kind == OP_RESET_NODES ||
 			op->kind == OP_SET_WEIGHT)
 			return state_party(chain->state, wallet, &party) &&
-			       party.role == ROLE_AUTHORITY;
+			       party.role == ROLE_AUTHORITY && party.up;
 		/* A lying node can send any number of false proofs. They do not
 		 * keep the other transactions waiting. */
 		if (op->kind == OP_SLASH &&
@@ -360,7 +360,7 @@ static bool next_reset(const struct chain *chain, const struct mempool *pool,
 	while (mempool_walk_next(pool, walk, item)) {
 		if (item->has_reset &&
 			state_party(chain->state, &item->wallet, &party) &&
-			party.role == ROLE_AUTHORITY)
+			party.role == ROLE_AUTHORITY && party.up)
 			return true;
 	}
 	return false;

@@ -67,7 +67,8 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 		"pad group at most twice in 2 minutes")                        \
 	X(DELAYS_WAIVED, 3,                                                    \
 		"a flight that others end pays nothing for its earlier "       \
-		"delays")
+		"delays")                                                      \
+	X(SEATS, 3, "the authority can enrol and suspend keys of its own")
 
 enum rule_change {
 #define X(name, version, text) RULE_##name,

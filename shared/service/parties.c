@@ -48,6 +48,13 @@ static bool is_node(const struct state *state, const struct key *key)
 	return state_node(state, key, &node);
 }
 
+static bool is_locked_out(struct parties *parties, const struct state *state,
+	const struct key *key, time_ms now)
+{
+	return !parties->is_open &&
+	       suspensions_lock_out(&parties->suspensions, state, key, now);
+}
+
 /* ---- one party ---- */
 
 static void want(struct wanted_keys *wanted, uint32_t party,
@@ -90,11 +97,16 @@ static void list_wanted(struct parties *parties, struct wanted_keys *wanted,
 		return; /* its block was reverted */
 
 	struct key own = state_party_key(parties->state, party);
-	want(wanted, party, &own, true);
+	bool may_read = !is_locked_out(parties, parties->state, &own, now);
+	if (state_party_is_suspended(parties->state, party) &&
+		now + SUSPENSION_SEARCH_MS < group->due_at)
+		group->due_at = now + SUSPENSION_SEARCH_MS;
+
+	want(wanted, party, &own, may_read);
 	state_account(parties->state, party, &account);
 	for (size_t i = 0; i < account.keys_count; i++) {
 		const struct record_key *record = &account.keys[i];
-		bool is_valid = key_record_is_valid(record, now);
+		bool is_valid = may_read && key_record_is_valid(record, now);
 		time_ms until = (time_ms)record->until;
 
 		want(wanted, party, &record->key, is_valid);
@@ -244,6 +256,7 @@ void parties_free(struct parties *parties)
 	memory_free(parties->all, ALL_BYTES);
 	key_map_free(&parties->replaced);
 	key_map_free(&parties->leavers);
+	suspensions_free(&parties->suspensions);
 	*parties = (struct parties){0};
 }
 
@@ -274,7 +287,7 @@ static struct key_refusal refusal_of(const struct parties *parties,
 	return (struct key_refusal){text, since, height == NULL ? 0 : *height};
 }
 
-struct key_refusal parties_refusal(const struct parties *parties,
+struct key_refusal parties_refusal(struct parties *parties,
 	const struct state *state, const struct key *key, time_ms now)
 {
 	struct record_key record;
@@ -283,7 +296,12 @@ struct key_refusal parties_refusal(const struct parties *parties,
 	if (is_node(state, key))
 		return (struct key_refusal){0};
 	if (state_key(state, key, &party, &record)) {
-		if (key_record_is_valid(&record, time_of(state, now)))
+		now = time_of(state, now);
+		bool is_valid = key_record_is_valid(&record, now);
+		if (is_valid && is_locked_out(parties, state, key, now))
+			return (struct key_refusal){
+				SUSPENSION_TEXT, .is_suspended = true};
+		if (is_valid)
 			return (struct key_refusal){0};
 		const char *text = record.role == DEVICE_REMOVED    ? REMOVED
 				   : record.role == DEVICE_REPLACED ? REPLACED

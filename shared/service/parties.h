@@ -7,6 +7,7 @@
 #include "bus/bus.h"
 #include "bus/key_map.h"
 #include "contract/keys.h"
+#include "service/suspensions.h"
 
 /* The bus' copy of the ledger's keys. Zero it before the first call. */
 struct parties {
@@ -14,7 +15,7 @@ struct parties {
 	struct party_keys *all;    /* by the party's number */
 	struct key_group {
 		uint32_t version; /* state_keys_version of the copy */
-		time_ms due_at;   /* compare it then: a device ends */
+		time_ms due_at;   /* compare it then: a key may end */
 	} groups[KEY_GROUPS];
 	uint32_t group; /* the one that is compared now, or was last */
 	uint32_t next;  /* its next party */
@@ -24,6 +25,9 @@ struct parties {
 	struct key_map replaced;
 	struct key_map leavers; /* see parties_note_leaver */
 	uint64_t revoked;       /* keys that have lost their validity so far */
+	struct suspensions suspensions;
+	bool is_open; /* set by the caller: anybody may read, even if suspended
+		       */
 };
 
 /* Pass the changes of the keys in the ledger's state to the bus. `now` is the
@@ -40,12 +44,13 @@ void parties_note_leaver(
 	struct parties *parties, const struct key *key, uint64_t height);
 
 struct key_refusal {
-	const char *text; /* cause and fix; NULL: the key is valid */
-	time_ms since;    /* the ledger's time of the key's end; 0: unknown */
-	uint64_t left_at; /* the height of parties_note_leaver, or 0 */
+	const char *text;  /* cause and fix; NULL: the key is valid */
+	time_ms since;     /* the ledger's time of the key's end; 0: unknown */
+	uint64_t left_at;  /* the height of parties_note_leaver, or 0 */
+	bool is_suspended; /* the key is valid, but its party is locked out */
 };
 /* Say why a key is no party's or node's valid key, at the wall clock `now`. */
-struct key_refusal parties_refusal(const struct parties *parties,
+struct key_refusal parties_refusal(struct parties *parties,
 	const struct state *state, const struct key *key, time_ms now);
 
 #endif

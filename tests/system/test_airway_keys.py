@@ -237,11 +237,14 @@ def test_one_key_is_suspended_and_replaced(cluster, service):
 
     cluster.wallet("authority", f"set-party --party {old} --set suspended --quota 1000")
     status, answer = post("alice")
-    assert status == 409 and "suspended" in answer["errorDetail"], answer
+    assert status == 403 and "suspended" in answer["errorDetail"], answer
+    for path in "/reserve/list", "/info/list":
+        assert "suspended" in Caller(service, "alice").refused(403, "GET", path)
     bob_books()
     logs(cluster, service, "connecting with that of " + airways.COMPANIES["bob"])
 
     cluster.wallet("authority", f"replace-key --party {old} --by", cluster.new_wallet("alice2"))
+    cluster.wallet("authority", "set-party --set active --party", cluster.public_key("alice2"))
     until(
         lambda: cluster.try_wallet("alice2", "history")[0] == 0,
         20,

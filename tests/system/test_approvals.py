@@ -183,6 +183,21 @@ def test_version_one():
         assert cluster.status()["protocol"]["planned"] == 2, cluster.status()
 
 
+def test_seats():
+    with network(nodes=1, protocol=3) as cluster:
+        key = cluster.new_wallet("fourth")
+        agree(cluster, "register authority --name fourth --approvals 4 --party", key)
+
+        take = "set-party --set suspended --party", cluster.public_key("third")
+        for more, outcome in ((), "too_few_keys"), (("--approvals", 2), "granted"):
+            for name in "authority", "second", "third":
+                propose(cluster, name, *take, *more)
+            assert cluster.try_json("fourth", *take, *more)[1]["code"] == outcome
+
+        assert cluster.wallet("third", "set-approvals --keys 3", code=1)["code"] == "suspended"
+        agree(cluster, "set-approvals --keys 3")
+
+
 def test_lost_quorum():
     """With bft, no block stores the first approval of a reset. The keys have been in the safe
     since the genesis, and the survivor has joined later."""

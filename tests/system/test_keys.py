@@ -221,6 +221,42 @@ def test_a_key_ends_on_its_open_connections(closed, context):
     )
 
 
+def test_a_company_leaves(closed, context):
+    erin = closed.new_wallet("erin")
+    closed.wallet("authority", "register operator --name erin --party", erin)
+    own = reader(closed, context, "erin")
+    closed.add_device("erin", "tablet", "book")
+    tablet = reader(closed, context, "tablet")
+    closed.wallet(
+        "erin",
+        "pair --port haneda --pad A --from +9h"
+        " --to-port kansai --to-pad A --arrive +10h --aircraft E1",
+    )
+
+    own.park()
+    tablet.park()
+    closed.wallet("authority", "set-party --set suspended --party", erin)
+    own.is_refused("is suspended")
+    tablet.is_refused("is suspended")
+    for language, text in ("en", "is suspended"), ("ja", "利用停止中"):
+        assert text in "".join(closed.try_wallet("erin", "renew-calendar --lang", language)[1:])
+
+    assert len(closed.wallet("authority", "cancel-all --party", erin)["receipts"]) == 3
+    assert closed.wallet("authority", "cancel-all --party", erin, code=1)["code"] == "not_found"
+
+
+def test_a_suspended_port_takes_no_booking(closed):
+    change = "authority", "set-party --party", closed.public_key("kansai"), "--set"
+    reserve = "alice", "reserve --port kansai --pad A --from +20h --tier"
+    closed.wallet("authority", "grant-tier --tier 7 --party", closed.public_key("alice"))
+
+    closed.wallet(*change, "suspended")
+    for tier in 0, 7:
+        assert "has suspended this port" in closed.wallet(*reserve, tier, code=1)["text"]
+    closed.wallet(*change, "active")
+    closed.wallet(*reserve, 0)
+
+
 def test_a_node_refuses_no_transaction_that_a_block_may_have(closed, context):
     node = closed.json["nodes"][0]
     others = [closed.pid(other["name"]) for other in closed.json["nodes"][1:]]

@@ -222,6 +222,22 @@ def a_removal_cuts_at_once(site, phone):
     others.close()
 
 
+def a_suspension_cuts_at_once(site):
+    key = site.cluster.new_wallet("former")
+    site.cluster.wallet("authority", "register observer --name former --party", key)
+    token = site.token("former")
+    stream = site.send("events", token).getresponse()
+
+    site.cluster.wallet("authority", "set-party --set suspended --party", key)
+    assert "set_party" not in read_until_cut(stream)
+    conf = site.cluster.wallet_conf("former")
+    for wanted, (status, answer) in (
+        (401, site.get("status", token)),
+        (403, sign_in(site.url, conf)),
+    ):
+        assert status == wanted and "is suspended" in str(answer), answer
+
+
 def an_end_needs_no_block(site):
     key = site.add_device("guest", BOOK)
     token = site.token("guest")
@@ -366,6 +382,7 @@ def test_web_closed():
         the_handbook_signs_in(site)
         only_a_members_proof_for_this_server_counts(site)
         a_removal_cuts_at_once(site, a_device_acts_for_its_company(site))
+        a_suspension_cuts_at_once(site)
         an_end_needs_no_block(site)
         a_calendar_has_a_secret_address(site)
 

@@ -9,6 +9,7 @@
 #include "clock/clock.h"
 #include "contract/keys.h"
 #include "service/log.h"
+#include "service/suspensions.h"
 #include "airway/api/bookings.h"
 #include "airway/request.h"
 #include "airway/api/fleet.h"
@@ -84,6 +85,32 @@ static bool check_key(struct airway_request *request)
 	return first == request->company;
 }
 
+static void refuse_suspended(struct airway_request *request)
+{
+	airway_refuse(
+		request, HTTP_FORBIDDEN, "%s", TEXT(request, SUSPENSION_TEXT));
+}
+
+/* False: the request is refused, or waits. This service carries no clearance,
+ * so unlike a node, it makes no exception for a company with an aircraft in the
+ * air. */
+static bool check_suspension(struct airway_request *request)
+{
+	const struct airway *airway = request->airway;
+	const struct state *state = ledger_state(airway);
+	uint32_t party;
+
+	if (airway->replay.genesis->observers_anyone || request->has_sent ||
+		request->company == &airway->open_data ||
+		!state_key(state, &request->company->pair.key, &party, NULL) ||
+		!state_party_is_suspended(state, party))
+		return true;
+
+	if (ledger_is_fresh(request))
+		refuse_suspended(request);
+	return false;
+}
+
 static void run_handler(struct airway_request *request)
 {
 	if (!airway_route_of(request)->ignores_alarms &&
@@ -111,6 +138,8 @@ static void run_handler(struct airway_request *request)
 	}
 
 	if (request->needs_key && !check_key(request))
+		return;
+	if (!check_suspension(request))
 		return;
 
 	cJSON_Delete(request->values);
@@ -281,7 +310,12 @@ static void on_answer(
 	} else if (event->err == PERCH_ERR_ROLE && request->needs_key &&
 		   event->type == PERCH_EVENT_TX_STATUS &&
 		   event->tx_status->refused) {
-		refuse_key(request);
+		/* A key that is locked out does not get the block that says
+		 * why. */
+		if (strstr(event->failure->text, SUSPENSION_TEXT) != NULL)
+			refuse_suspended(request);
+		else
+			refuse_key(request);
 	} else if (event->err != PERCH_OK) {
 		ledger_give_up(request, event->err,
 			event->failure != NULL ? event->failure->text

@@ -41,6 +41,9 @@ static void drop(struct links *links, size_t index)
 	static const enum address_source learnt[] = {
 		ADDRESS_SAVED, ADDRESS_GENESIS, ADDRESS_PEERS};
 	bus_drop(links->bus, &peer->socket);
+	/* A former member's subscriptions must pass the admission again. */
+	if (peer->leaves_at != 0)
+		bus_revoke_key(links->bus, &peer->key);
 	for (size_t i = 0; i < sizeof(learnt) / sizeof(learnt[0]); i++)
 		address_book_remove_key(
 			&links->finder->address_book, learnt[i], &peer->key);

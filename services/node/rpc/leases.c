@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "clock/clock.h"
+#include "contract/suspension.h"
 #include "contract/readiness/lease_book.h"
 #include "service/log.h"
 
@@ -181,6 +182,8 @@ void leases_serve_readiness(const struct leases *leases,
 
 		out.ports[i] = lease_book_read(&book, clock_uptime());
 		out.ports[i].port = name;
+		if (state_port_is_suspended(state, name))
+			out.ports[i].state = READINESS_KEY;
 	}
 	server_answer(server, &query->origin, MESSAGE_READINESS,
 		readiness_encode(server->body, sizeof(server->body), &out));

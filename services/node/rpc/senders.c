@@ -33,20 +33,23 @@ static bool asks_for_outcome(const struct query *query, uint64_t height)
 }
 
 /* True if a client submits its own transaction again, and a block has it, or
- * may have it: only this node's clock says that the key has ended at `end`. */
-static bool may_have_effect(
-	struct node_chain *chain, const struct query *query, time_ms end)
+ * may have it: only this node's clock says that the key has ended. A block can
+ * still take a suspended party's transaction from the mempool. */
+static bool may_have_effect(struct node_chain *chain, const struct query *query,
+	const struct key_refusal *refusal)
 {
 	struct replica_tx_status tx_status;
 	struct tx_view tx;
 
-	if (query->type != MESSAGE_SUBMIT || end == 0 ||
+	if (query->type != MESSAGE_SUBMIT ||
+		(refusal->since == 0 && !refusal->is_suspended) ||
 		tx_open(&tx, query->submit.tx) != ERR_OK)
 		return false;
-	return state_time(io_ledger(chain->io)) < end ||
+	return state_time(io_ledger(chain->io)) < refusal->since ||
 	       (find_tx_status(
 			chain, &query->sender, &tx.body.id, &tx_status) &&
-		       tx_status.status >= TX_ORDERED);
+		       (refusal->is_suspended ||
+			       tx_status.status >= TX_ORDERED));
 }
 
 bool refuse_sender(struct node *node, const struct query *query)
@@ -67,7 +70,7 @@ bool refuse_sender(struct node *node, const struct query *query)
 	 * to send the transaction again, over a connection with another key.
 	 * And a wallet would report that its transaction has no effect. */
 	bool is_open = is_relayed(query) ||
-		       may_have_effect(&node->chains[0], query, refusal.since);
+		       may_have_effect(&node->chains[0], query, &refusal);
 	server_dismiss(&node->server, &query->origin,
 		is_open ? ERR_BEHIND : ERR_ROLE, refusal.text);
 	return true;

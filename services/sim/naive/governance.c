@@ -7,6 +7,21 @@
 #include "ledger/vote.h"
 #include "list.h"
 
+/* The naive contract has no threshold: one key of the authority is enough. */
+static bool has_other_seat(
+	struct naive *naive, const struct record_party *party)
+{
+	for (size_t i = 0; i < naive->genesis->party_count; i++) {
+		const struct record_party *other =
+			naive_party(naive, &naive->genesis->parties[i].key);
+
+		if (other != party && other->role == ROLE_AUTHORITY &&
+			other->up)
+			return true;
+	}
+	return false;
+}
+
 static enum refusal apply_set_party(
 	struct naive *naive, const struct naive_context *context)
 {
@@ -17,8 +32,12 @@ static enum refusal apply_set_party(
 	struct record_party *party = naive_party(naive, &op.party);
 	if (party == NULL)
 		return REFUSAL_UNKNOWN_PARTY;
-	if (party->role == ROLE_AUTHORITY && op.up == 0)
-		return REFUSAL_ROLE;
+	if (party->role == ROLE_AUTHORITY && op.up == 0) {
+		if (naive->protocol.version < 3)
+			return REFUSAL_ROLE;
+		if (!has_other_seat(naive, party))
+			return REFUSAL_TOO_FEW_KEYS;
+	}
 	party->quota = op.quota <= 1000000 ? op.quota : party->quota;
 	party->up = op.up <= 1 ? op.up : party->up;
 	return REFUSAL_GRANTED;

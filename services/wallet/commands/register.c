@@ -5,6 +5,7 @@
  * refused: the controller may be on the ledger already.
  */
 #include "wallet/location.h"
+#include "wallet/policy.h"
 #include "wallet/profile.h"
 #include "wallet/values.h"
 #include "wallet/refused.h"
@@ -54,6 +55,7 @@ static const struct setting own[] = {
 		"port: how long a slot is kept from its start if no aircraft "
 		"comes; 0s (default): to its end",
 		"0s"},
+	SETTING_APPROVALS,
 	{0},
 };
 
@@ -110,8 +112,10 @@ static enum perch_role role_of(const struct wallet *wallet, const char *word)
 		return PERCH_ROLE_CONTROLLER;
 	if (strcmp(word, "observer") == 0)
 		return PERCH_ROLE_OBSERVER;
+	if (strcmp(word, "authority") == 0)
+		return PERCH_ROLE_AUTHORITY;
 	wallet_refuse(wallet, word,
-		"expected operator, controller, observer or port");
+		"expected operator, controller, observer, authority or port");
 }
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
@@ -150,6 +154,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (err != PERCH_OK)
 		wallet_refuse_values(wallet, "--pads --lead --before --after "
 					     "--duration --hold --no-show");
+	approvals_write(wallet, tx, "approvals");
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	return is_port ? register_controller(wallet, &key, name) : EXIT_GRANTED;
@@ -160,7 +165,10 @@ const struct command command_register = {
 	.group = GROUP_AUTHORITY,
 	.summary = "register a party or a port",
 	.doc = "Register an operator, a controller, an observer or a port. "
-	       "WHAT is operator, controller, observer or port. With a port, "
+	       "From protocol version 3 on, a key can also get a seat in the "
+	       "authority. "
+	       "WHAT is operator, controller, observer, authority or port. "
+	       "With a port, "
 	       "its controller is registered, too. Each port needs a key of "
 	       "its own. The authority must sign this.",
 	.words = "WHAT",

@@ -1,19 +1,28 @@
 /* wallet/commands/set_approvals.c -- `set-approvals`: set how many keys of the
  * authority must sign a change like set-node.
  */
-#include "wallet/wallet.h"
+#include "base/check.h"
+#include "wallet/policy.h"
 
 static const struct setting own[] = {
 	{"keys", "N", "number of keys that must sign, 1 to 8", NULL, true},
 	{0},
 };
 
+void approvals_write(
+	struct wallet *wallet, struct perch_tx *tx, const char *option)
+{
+	if (options_text(&wallet->options, option) == NULL)
+		return;
+
+	unsigned needed =
+		(unsigned)options_number(&wallet->options, option, 1, 8);
+	CHECK(perch_tx_set_approvals(tx, needed) == PERCH_OK);
+}
+
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
-	if (perch_tx_set_approvals(tx,
-		    (unsigned)options_number(&wallet->options, "keys", 1, 8)) !=
-		PERCH_OK)
-		return EXIT_USAGE;
+	approvals_write(wallet, tx, "keys");
 	return EXIT_GRANTED;
 }
 

@@ -1,7 +1,8 @@
 /* wallet/commands/set_party.c -- `set-party`: set an operator's quota, and
  * whether the ledger accepts a party's transactions.
  */
-#include "wallet/wallet.h"
+#include "wallet/ledger/suspension.h"
+#include "wallet/policy.h"
 
 #include <string.h>
 
@@ -13,6 +14,9 @@ static const struct setting own[] = {
 	{"set", "WORD",
 		"suspended, or active to readmit the party (default: as "
 		"before)"},
+	{"force", NULL,
+		"suspend a port even if an aircraft is on its way there"},
+	SETTING_APPROVALS,
 	{0},
 };
 
@@ -38,9 +42,23 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (set != NULL)
 		up = strcmp(set, "active") == 0;
 
-	return perch_tx_set_party(tx, &party, quota, up) == PERCH_OK
-		       ? EXIT_GRANTED
-		       : EXIT_USAGE;
+	/* The authority must have enough keys after each operation. */
+	if (up == 0)
+		approvals_write(wallet, tx, "approvals");
+	if (perch_tx_set_party(tx, &party, quota, up) != PERCH_OK)
+		return EXIT_USAGE;
+	if (up != 0)
+		approvals_write(wallet, tx, "approvals");
+	if (up == UP_KEPT)
+		return EXIT_GRANTED;
+
+	enum suspension_change change = SUSPENSION_END;
+	if (up == 0)
+		change = options_flag(&wallet->options, "force")
+				 ? SUSPENSION_FORCE
+				 : SUSPENSION_BEGIN;
+	wallet_open(wallet, NEED_NODES | NEED_KEY);
+	return suspension_write_ports(wallet, tx, &party, change);
 }
 
 const struct command command_set_party = {
@@ -48,8 +66,12 @@ const struct command command_set_party = {
 	.group = GROUP_AUTHORITY,
 	.summary = "set a party's quota, or suspend it",
 	.doc = "Set the quota of a party, and suspend or readmit it. While it "
-	       "is suspended, it can only report movements and go around. The "
-	       "authority must sign this.",
+	       "is suspended, it can only report movements and go around. In a "
+	       "closed network, it reads nothing once its aircraft are down. A "
+	       "suspended port gets a rule that refuses all bookings, which "
+	       "needs an evaluator. From protocol version 3 on, a key of the "
+	       "authority can be suspended, and loses its seat. The authority "
+	       "must sign this.",
 	.examples = "  perch-wallet set-party --party b1c4... --set suspended "
 		    "\\\n      --config authority.conf",
 	.settings = own,

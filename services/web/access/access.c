@@ -33,14 +33,21 @@ void access_open(struct web *web, bool is_public)
 		hex_encode(digits, view_of(&name, 4)));
 }
 
-bool access_admits(const struct web *web, const struct key *key)
+bool access_locks_out(struct web *web, const struct key *key)
+{
+	return web->access.is_closed &&
+	       suspensions_lock_out(&web->access.suspensions, web->replay.state,
+		       key, clock_wall());
+}
+
+bool access_admits(struct web *web, const struct key *key)
 {
 	const struct state *state = web->replay.state;
 	struct record_key record;
 	uint32_t party;
 
 	/* The time of an idle ledger is old. */
-	return state_may_send(state, key) &&
+	return state_may_send(state, key) && !access_locks_out(web, key) &&
 	       (!state_key(state, key, &party, &record) ||
 		       key_record_is_valid(&record, clock_wall()));
 }
@@ -107,7 +114,7 @@ static bool read_token(const struct http_request *request, struct key *out)
 
 bool access_may_read(struct http_request *request)
 {
-	const struct web *web = web_of(request);
+	struct web *web = web_of(request);
 	struct web_request *own = web_request_of(request);
 
 	if (!web->access.is_closed)
@@ -135,6 +142,9 @@ bool access_check(struct http_request *request)
 			"this network is closed, and the request has no token "
 			"that is valid now; load the page again, or sign in as "
 			"`perch-wallet sign-in --help` shows");
+	else if (has_state(web_of(request)) &&
+		 access_locks_out(web_of(request), &key))
+		access_refuse(request, SUSPENSION_TEXT);
 	else if (access_check_state(request))
 		access_refuse(request,
 			"the key of this token is no longer enrolled; sign in "

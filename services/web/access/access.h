@@ -8,6 +8,7 @@
 #define PERCH_WEB_ACCESS_H
 
 #include "http/request.h"
+#include "service/suspensions.h"
 #include "tokens.h"
 
 struct web;
@@ -18,6 +19,7 @@ struct web_access {
 	char cookie[16];         /* its name */
 	uint64_t checked_height; /* the state's, at the last access_work */
 	time_ms check_at;
+	struct suspensions suspensions;
 };
 
 /* is_public: let anybody read, whatever the genesis says. */
@@ -26,8 +28,10 @@ void access_open(struct web *web, bool is_public);
  * this after new blocks and before their data is sent, and as time passes. */
 void access_work(struct web *web);
 
-/* True if a key is enrolled now. */
-bool access_admits(const struct web *web, const struct key *key);
+/* True if a key may not read because its party is suspended. */
+bool access_locks_out(struct web *web, const struct key *key);
+/* True if a key is enrolled now, and not locked out. */
+bool access_admits(struct web *web, const struct key *key);
 /* Return the present secret of the calendar of the party with this number. */
 struct mac access_calendar_secret(const struct web *web, uint32_t party);
 

@@ -538,7 +538,10 @@ static void measure_ports(const struct web *web, struct port_numbers *ports)
 	for (size_t i = 0; i < state_port_count(state); i++) {
 		state_port_at(state, i, &port);
 		convert_text(ports[i].name, sizeof(ports[i].name), port.name);
-		ports[i].verdict = readings_find(&web->readings, port.name);
+		/* A port that has left must not raise an alert for ever. */
+		if (!state_port_is_suspended(state, port.name))
+			ports[i].verdict =
+				readings_find(&web->readings, port.name);
 	}
 
 	while (flight_index_next_wait(
@@ -558,7 +561,7 @@ static void put_readiness(
 	static const struct family all = {"perch_ports", "gauge",
 		"Number of ports, by readiness: ready, a cause of "
 		"perch_port_unready, or unknown if a port sends the nodes no "
-		"heartbeats or too few nodes answer."};
+		"heartbeats, is suspended, or too few nodes answer."};
 	size_t counts[READINESS_STATES] = {0};
 
 	put_family(out, &unready);

@@ -63,12 +63,17 @@ static void set_cookie(struct http_request *request, const char *token)
 
 static void serve_session(struct http_request *request)
 {
-	const struct web *web = web_of(request);
+	struct web *web = web_of(request);
 	char token[TOKEN_SIZE];
 	struct key key;
 
 	if (!check_proof(request, &key) || !access_check_state(request))
 		return;
+	if (access_locks_out(web, &key)) {
+		web_refuse(
+			request, HTTP_FORBIDDEN, "role", "%s", SUSPENSION_TEXT);
+		return;
+	}
 	if (!access_admits(web, &key)) {
 		web_refuse(request, HTTP_FORBIDDEN, "role",
 			"this key is not enrolled; ask your company to add it "

@@ -30,7 +30,7 @@ uint32_t authority_key_count(const struct state *state)
 	uint32_t count = 0;
 
 	for (uint32_t i = 0; i < state->parties.count; i++)
-		count += state_party_at(state, i)->role == ROLE_AUTHORITY;
+		count += party_has_seat(state_party_at(state, i));
 	return count;
 }
 
@@ -102,7 +102,7 @@ static void drop_former(const struct state *state, struct approval *approval)
 			table_find(&state->parties, &approval->keys[i]);
 
 		if (party != TABLE_NONE &&
-			state_party_at(state, party)->role == ROLE_AUTHORITY)
+			party_has_seat(state_party_at(state, party)))
 			approval->keys[kept++] = approval->keys[i];
 	}
 	approval->count = kept;

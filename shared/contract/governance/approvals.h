@@ -19,7 +19,7 @@ bool approval_withdraw(
 	struct state *state, const struct hash *ops, const struct key *signer);
 /* True if the ledger has this signer's approval of these operations. */
 bool approval_is_stored(const struct state *state, const struct tx *tx);
-/* Return how many keys the authority has. */
+/* Return how many keys the authority has, without suspended keys. */
 uint32_t authority_key_count(const struct state *state);
 
 void record_of_approvals(

@@ -1,7 +1,7 @@
 /* contract/ops/register_party.c -- `register_party`: add a party to the ledger.
  *
- * The party is an operator, a controller or an observer. Its role never
- * changes.
+ * The party is an operator, a controller, an observer, or a further key of the
+ * authority. Its role never changes.
  */
 #include "contract/booking/window.h"
 #include "contract/rule_changes.h"
@@ -12,10 +12,14 @@
 #include "contract/state/room.h"
 #include "gen/operations.h"
 
-static bool is_role(uint64_t role)
+static bool is_role(const struct state *state, uint64_t role)
 {
-	return role == ROLE_OPERATOR || role == ROLE_CONTROLLER ||
-	       role == ROLE_OBSERVER;
+	if (role == ROLE_OPERATOR || role == ROLE_CONTROLLER ||
+		role == ROLE_OBSERVER)
+		return true;
+	if (!rule_active(state, RULE_SEATS))
+		return false;
+	return role == ROLE_AUTHORITY;
 }
 
 static bool name_is_taken(const struct state *state, struct view name)
@@ -42,7 +46,7 @@ enum refusal op_register_party_apply(
 {
 	struct state *state = context->state;
 
-	if (!is_role(op->role) || !is_name(op->name) ||
+	if (!is_role(state, op->role) || !is_name(op->name) ||
 		!key_is_valid(&op->party))
 		return REFUSAL_MALFORMED;
 	RETURN_IF_REFUSED(key_check_unused(state, &op->party));

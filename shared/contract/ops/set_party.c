@@ -1,16 +1,31 @@
 /* contract/ops/set_party.c -- `set_party`: set a party's quota and status.
  *
  * A party is active or suspended. A suspended party may send only reported
- * facts (such as `landed`) and go-arounds. The authority is never suspended,
- * because nobody could change that again. A quota below the number of live
- * reservations prevents new ones, but ends no existing one.
+ * facts (such as `landed`) and go-arounds. A suspended key of the authority
+ * has lost its seat: it signs nothing, and its pending approvals lapse. A quota
+ * below the number of live reservations prevents new ones, but ends no existing
+ * one.
  */
+#include "contract/governance/approvals.h"
+#include "contract/rule_changes.h"
 #include "contract/state/former.h"
 #include "contract/state/mark.h"
 #include "contract/state/party.h"
 #include "gen/operations.h"
 
 enum { QUOTA_UNCHANGED = 1000001, UP_UNCHANGED = 2 };
+
+/* With fewer keys than must agree, nobody could change anything again. */
+static enum refusal check_seat_can_end(const struct state *state)
+{
+	if (!rule_active(state, RULE_SEATS))
+		return REFUSAL_ROLE;
+
+	work_add(state, WORK_VISIT * (size_t)state->parties.count);
+	return authority_key_count(state) > state->approvals_needed
+		       ? REFUSAL_GRANTED
+		       : REFUSAL_TOO_FEW_KEYS;
+}
 
 enum refusal op_set_party_apply(
 	struct op_context *context, const struct op_set_party *op)
@@ -21,8 +36,8 @@ enum refusal op_set_party_apply(
 	if (index == TABLE_NONE)
 		return REFUSAL_UNKNOWN_PARTY;
 	struct party *party = state_party_at(state, index);
-	if (party->role == ROLE_AUTHORITY && op->up == 0)
-		return REFUSAL_ROLE;
+	if (party_has_seat(party) && op->up == 0)
+		RETURN_IF_REFUSED(check_seat_can_end(state));
 
 	uint32_t quota = op->quota == QUOTA_UNCHANGED ? party->quota
 						      : (uint32_t)op->quota;
@@ -30,6 +45,8 @@ enum refusal op_set_party_apply(
 	if (quota != party->quota || up != party->up)
 		FORMER(context, op_set_party, op->party, party->quota,
 			party->up);
+	if (up != party->up) /* servers admit its keys by this */
+		mark_key_group(state, index);
 
 	table_touch(&state->parties, index);
 	party->quota = quota;

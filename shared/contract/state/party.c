@@ -21,6 +21,11 @@ enum refusal party_find_operator(
 	return REFUSAL_GRANTED;
 }
 
+bool party_has_seat(const struct party *party)
+{
+	return party->role == ROLE_AUTHORITY && party->up;
+}
+
 bool is_by_authority(const struct op_context *context)
 {
 	return state_party_at(context->state, context->party)->role ==

@@ -25,4 +25,7 @@ enum refusal party_find_operator(
 	const struct state *state, struct view key, uint32_t *party);
 bool is_by_authority(const struct op_context *context);
 
+/* True if the party is a key of the authority, and is not suspended. */
+bool party_has_seat(const struct party *party);
+
 #endif

@@ -164,6 +164,18 @@ TEST(one_key_delays_no_reset)
 	end();
 }
 
+TEST(a_key_without_a_seat_counts_for_no_reset)
+{
+	genesis = genesis_new();
+	add_party(genesis, AUTHORITY_2, "former", ROLE_AUTHORITY, 0, false);
+	chain_fixture_open(&fixture, genesis, &state_limits_small);
+	put_reset(AUTHORITY_2, 1);
+	assert_true(chain_reset_lacks_keys(fixture.chain, fixture.pool));
+	assert_false(chain_has_reset_nodes(
+		fixture.chain, fixture.pool, &node_keys(1)->key, T0 + 1));
+	end();
+}
+
 TEST(an_expired_reset_leaves_the_pool)
 {
 	begin_with_two_keys();

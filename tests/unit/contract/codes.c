@@ -389,7 +389,7 @@ TEST(who_is_first)
 		reserve(CAROL, "east", "c", at, at + 1000), REFUSAL_QUOTA);
 	assert_int_equal(reserve_soon(CAROL, "east"), REFUSAL_QUOTA);
 	assert_int_equal(set_party(AUTHORITY, &keys_of(AUTHORITY)->key, 0, 0),
-		REFUSAL_ROLE);
+		test_protocol() < 3 ? REFUSAL_ROLE : REFUSAL_TOO_FEW_KEYS);
 }
 
 /* The operation `reservation` names only a port. It is refused if the port is
@@ -849,6 +849,8 @@ static bool is_in_force(uint64_t kind, int code)
 {
 	if (kind == OP_JOIN && code == REFUSAL_PAD_CLOSED)
 		return test_protocol() >= 2;
+	if (kind == OP_SET_PARTY && code == REFUSAL_TOO_FEW_KEYS)
+		return test_protocol() >= 3;
 	if (code == REFUSAL_DEVICE_ROLE)
 		return false; /* unit_devices tries each operation and role */
 	return op_find(kind)->since <= test_protocol() &&

@@ -407,7 +407,8 @@ TEST(parties)
 		register_party(AUTHORITY, unknown, "someone", ROLE_OBSERVER),
 		REFUSAL_EXISTS);
 	assert_int_equal(
-		register_party(AUTHORITY, &other.key, "x", ROLE_AUTHORITY),
+		register_party(AUTHORITY, &other.key, "x",
+			test_protocol() < 3 ? ROLE_AUTHORITY : ROLE_NODE),
 		REFUSAL_MALFORMED);
 	assert_int_equal(
 		register_party(AUTHORITY, &other.key, "x y", ROLE_OPERATOR),
@@ -415,7 +416,7 @@ TEST(parties)
 	assert_int_equal(
 		set_party(AUTHORITY, &other.key, 1, 1), REFUSAL_UNKNOWN_PARTY);
 	assert_int_equal(set_party(AUTHORITY, &keys_of(AUTHORITY)->key, 1, 0),
-		REFUSAL_ROLE);
+		test_protocol() < 3 ? REFUSAL_ROLE : REFUSAL_TOO_FEW_KEYS);
 	assert_int_equal(set_party(AUTHORITY, unknown, 1, 1), 0);
 	assert_int_equal(
 		reserve(UNKNOWN_KEY, "east", "c", f->now, f->now + HOUR),

@@ -4,6 +4,7 @@
 #include "bus/internal.h"
 #include "contract/state/fill.h"
 #include "unit/fixtures/device_ops.h"
+#include "unit/fixtures/flight_ops.h"
 #include "service/parties.h"
 
 enum { COUNT = 300 }; /* more new keys than one call takes */
@@ -44,7 +45,8 @@ static void enrol(int number)
 {
 	struct record_party party = {.key = numbered_key(number),
 		.name = view_text("new"),
-		.role = ROLE_OPERATOR};
+		.role = ROLE_OPERATOR,
+		.up = 1};
 
 	assert_int_equal(state_add_party(f->memory.state, &party), ERR_OK);
 }
@@ -227,4 +229,58 @@ TEST(a_node_keeps_its_key_when_that_of_its_party_is_replaced)
 		assert_null(parties_refusal(&parties, state, &node.key, f->now)
 				    .text);
 	}
+}
+
+static void set_up(enum who who, bool up)
+{
+	assert_int_equal(set_party(AUTHORITY, &keys_of(who)->key, 9, up), 0);
+	add_all_keys();
+}
+
+TEST(a_suspension_locks_out_each_key)
+{
+	assert_int_equal(add_device(ALICE, 1, DEVICE_FLY), 0);
+	assert_int_equal(reserve_soon(ALICE, "east"), 0);
+	add_all_keys();
+
+	set_up(ALICE, false);
+	assert_refused(&keys_of(ALICE)->key, "suspended");
+	assert_refused(&phone(1)->key, "suspended");
+
+	set_up(ALICE, true);
+	assert_true(is_valid(&keys_of(ALICE)->key) && is_valid(&phone(1)->key));
+
+	parties.is_open = true;
+	set_up(ALICE, false);
+	assert_true(is_valid(&keys_of(ALICE)->key));
+}
+
+TEST(pilot_and_port_read_until_the_landing)
+{
+	const struct key *pilot = &keys_of(ALICE)->key;
+	const struct key *port = &keys_of(WEST_TOWER)->key;
+	struct flight_plan flight = take_off();
+
+	assert_int_equal(reserve_soon(BOB, "east"), 0);
+	set_up(ALICE, false);
+	set_up(BOB, false);
+	set_up(TOWER, false);
+	set_up(WEST_TOWER, false);
+	assert_refused(&keys_of(BOB)->key, "suspended");
+	assert_refused(&keys_of(TOWER)->key, "suspended");
+
+	next_block(10 * MINUTE);
+	add_all_keys();
+	assert_true(is_valid(pilot) && is_valid(port));
+
+	assert_int_equal(
+		landed(WEST_TOWER, "west", "b", &flight.arrival, "X1"), 0);
+	f->now += SUSPENSION_SEARCH_MS;
+	add_all_keys();
+	assert_true(is_valid(pilot) && is_valid(port));
+
+	f->now += SUSPENSION_GRACE_MS;
+	add_all_keys();
+	assert_refused(pilot, "suspended");
+	assert_refused(port, "suspended");
 }

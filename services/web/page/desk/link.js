@@ -19,7 +19,8 @@ const CHANGE_MS = 500; // time between two reports of a change
 // unseen. So all topics count as changed this often.
 const RENEW_MS = 60000;
 export const CLOSED = N_(
-  "This network is closed, and no key of this browser is enrolled. Ask " +
+  "This network is closed, and no key of this browser is enrolled, " +
+    "or its company is suspended. Ask " +
     "your company's manager, or the authority.",
 );
 

@@ -232,7 +232,8 @@ const ERRORS = {
       "damaged. Ask the authority for it.",
   ),
   sign_in: N_(
-    "This network is closed, and no key of this browser is enrolled. Ask " +
+    "This network is closed, and no key of this browser is enrolled, " +
+      "or its company is suspended. Ask " +
       "your company's manager, or the authority.",
   ),
   not_final: N_("The answer is not final yet."),

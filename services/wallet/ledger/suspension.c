@@ -1,0 +1,160 @@
+/* wallet/ledger/suspension.c -- see suspension.h. */
+#include "suspension.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "contract/limits.h"
+#include "contract/suspension.h"
+#include "fetch.h"
+#include "wallet/policy.h"
+
+static const char RULE_NAME[] = "suspended";
+static const char RULE_TEXT[] = N_("The authority has suspended this port");
+/* The ledger takes no rule that is plainly always true. No booking begins 30
+ * days ahead, and `tier` lets timetables show the port as closed. */
+static const char RULE_CONDITION[] = "tier < 7 or lead < 43200";
+
+/* Only the genesis can give a controller several ports. */
+struct controlled_ports {
+	size_t count;
+	char names[PERCH_OPS_MAX - 2][PERCH_NAME_MAX + 1];
+};
+
+static void find_ports(struct fetcher *fetcher, struct controlled_ports *out,
+	const struct perch_key *party)
+{
+	const size_t count_max = sizeof(out->names) / sizeof(out->names[0]);
+	struct perch_event event;
+	uint64_t request;
+
+	for (unsigned skip = 0; skip < LIMIT_PORTS_MAX;) {
+		enum perch_err err = perch_ports_after(
+			fetcher->wallet->client, NULL, skip, &request);
+		if (!fetch_await(fetcher, err, &request, &event))
+			return;
+
+		for (size_t i = 0; i < event.ports->ports_count; i++, skip++) {
+			const struct perch_port *port = &event.ports->ports[i];
+
+			if (memcmp(&port->controller, party, sizeof(*party)) ==
+					0 &&
+				out->count < count_max)
+				memcpy(out->names[out->count++], port->name,
+					sizeof(out->names[0]));
+		}
+		if (!event.ports->more || event.ports->ports_count == 0)
+			return;
+	}
+}
+
+/* Return a reservation whose aircraft may be in the air, or NULL. It is valid
+ * until the next request. */
+static const struct perch_reservation *find_flight(
+	struct fetcher *fetcher, const char *port)
+{
+	struct perch_event event;
+	uint64_t request;
+
+	for (int64_t from = 0, before = -1; from > before;) {
+		enum perch_err err = perch_timetable(
+			fetcher->wallet->client, port, from, &request);
+		if (!fetch_await(fetcher, err, &request, &event))
+			break;
+
+		before = from;
+		for (size_t i = 0; i < event.timetable->reservations_count;
+			i++) {
+			const struct perch_reservation *one =
+				&event.timetable->reservations[i];
+
+			if (reservation_may_be_flying(one->state, one->flags))
+				return one;
+			from = one->start;
+		}
+		if (!event.timetable->more)
+			break;
+	}
+	return NULL;
+}
+
+static int refuse_flight(
+	const struct wallet *wallet, const struct perch_reservation *flight)
+{
+	char text[600];
+
+	snprintf(text, sizeof(text),
+		wallet_localize(wallet,
+			"aircraft %s may be in the air, and needs %s, which "
+			"could not clear it any more; repeat the command after "
+			"its landing, or call its pilot and add --force"),
+		flight->aircraft, flight->port);
+	return wallet_print_error(wallet, EXIT_REFUSED, "airborne", text);
+}
+
+static bool has_rule(struct fetcher *fetcher, const char *port)
+{
+	struct perch_event event;
+	uint64_t request;
+	enum perch_err err =
+		perch_ask_policy(fetcher->wallet->client, port, &request);
+
+	if (!fetch_await(fetcher, err, &request, &event))
+		return false;
+
+	const struct perch_policy *policy = &event.policy->policy;
+	for (size_t i = 0; i < policy->rules_count; i++) {
+		if (strcmp(policy->rules[i].name, RULE_NAME) == 0)
+			return true;
+	}
+	return false;
+}
+
+static int write_port(struct fetcher *fetcher, struct perch_tx *tx,
+	const char *port, enum suspension_change change)
+{
+	struct perch_set_port_rule rule = {.port = port, .name = RULE_NAME};
+	const struct perch_reservation *flight =
+		change == SUSPENSION_BEGIN ? find_flight(fetcher, port) : NULL;
+
+	if (flight != NULL)
+		return refuse_flight(fetcher->wallet, flight);
+	if (change == SUSPENSION_END && !has_rule(fetcher, port))
+		return EXIT_GRANTED;
+
+	if (change != SUSPENSION_END) {
+		rule.when = RULE_CONDITION;
+		rule.text = RULE_TEXT;
+		rule.text_ja = po_text(true, RULE_TEXT);
+	}
+	/* A port that has no room for the rule is suspended all the same. */
+	if (change == SUSPENSION_FORCE)
+		tx->mode = PERCH_EACH;
+	fetcher->has_failed |= perch_tx_set_port_rule(tx, &rule) != PERCH_OK;
+	return EXIT_GRANTED;
+}
+
+int suspension_write_ports(struct wallet *wallet, struct perch_tx *tx,
+	const struct perch_key *party, enum suspension_change change)
+{
+	struct fetcher fetcher = {
+		wallet, .has_failed = !lookup_can_ask(wallet)};
+	struct controlled_ports ports = {0};
+
+	if (!fetcher.has_failed)
+		find_ports(&fetcher, &ports, party);
+	for (size_t i = 0; i < ports.count; i++) {
+		int code = write_port(&fetcher, tx, ports.names[i], change);
+		if (code != EXIT_GRANTED)
+			return code;
+	}
+
+	if (fetcher.has_failed)
+		fprintf(stderr, "%s: %s\n", wallet->program,
+			wallet_localize(wallet,
+				"warning: no evaluator answers. If this party "
+				"is a port, call the pilots who fly there, and "
+				"repeat the command with an evaluator, to stop "
+				"or resume its bookings"));
+	return wallet_check_signal(wallet);
+}

@@ -1,0 +1,20 @@
+/* contract/suspension.h -- the queries of the state by which servers treat a
+ * suspended party. No rule of the ledger uses them.
+ */
+#ifndef PERCH_CONTRACT_SUSPENSION_H
+#define PERCH_CONTRACT_SUSPENSION_H
+
+#include "contract/state.h"
+
+/* `party` is a number below state_party_count. */
+bool state_party_is_suspended(const struct state *state, uint32_t party);
+/* True if this port exists, and its controller is suspended. */
+bool state_port_is_suspended(const struct state *state, struct view name);
+
+/* True if the aircraft of a live reservation may be in the air. */
+bool reservation_may_be_flying(uint64_t state, uint64_t flags);
+/* True if such a reservation is this party's, or at a port of this party. For
+ * an operator that has reservations, this reads those of the whole ledger. */
+bool state_party_has_flight(const struct state *state, uint32_t party);
+
+#endif
