@@ -286,6 +286,8 @@ static void on_ledger(struct core *core, const struct core_event *event)
 		}
 		store_record(core, reservation, r, (size_t)pad);
 	}
+	for (size_t i = 0; i < old_count; i++)
+		core_note_lost_slot(core, &old[i]);
 	free(old);
 
 	core_prune_notes(core);

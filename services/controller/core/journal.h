@@ -32,12 +32,15 @@ struct measured_movement {
 	struct perch_id reservation;
 };
 
-/* The port has offered another slot to a landing on this pad (offer.h). */
+/* A landing on this pad was given another slot (offer.h). */
 struct open_offer {
 	struct perch_id reservation;
-	uint64_t nonce;    /* the pilot's last request before the offer */
-	int64_t until;     /* the pad is kept until then, ms UTC; 0: unused */
-	int64_t wanted_at; /* as in struct core_reservation */
+	uint64_t nonce;      /* the pilot's last request before the offer */
+	int64_t from, until; /* the pad is kept then, ms UTC; until 0: unused */
+	int64_t start;       /* the old window's start */
+	int64_t wanted_at;   /* as in struct core_reservation */
+	char aircraft[DRIVER_NAME_SIZE];
+	uint8_t has_left; /* not 0: the new slot is at another port */
 };
 
 struct journal_pad {

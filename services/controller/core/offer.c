@@ -1,6 +1,8 @@
 /* controller/core/offer.c -- see offer.h. */
 #include "offer.h"
 
+#include <string.h>
+
 #include "contract/contract.h"
 #include "query.h"
 
@@ -46,8 +48,12 @@ void core_keep_pad(struct core *core, const struct core_reservation *landing,
 
 	if (find_offer(core, pad, landing) != NULL)
 		return;
-	*find_room(core, pad, &r->id) = (struct open_offer){r->id, r->nonce,
-		earlier_of(r->end, since + KEEP_MS), landing->wanted_at};
+
+	struct open_offer *offer = find_room(core, pad, &r->id);
+	*offer = (struct open_offer){r->id, r->nonce,
+		.until = earlier_of(r->end, since + KEEP_MS), .start = r->start,
+		.wanted_at = landing->wanted_at};
+	memcpy(offer->aircraft, r->aircraft, sizeof(offer->aircraft));
 	core->is_unsaved = true;
 }
 
@@ -63,6 +69,31 @@ void core_open_offer(struct core *core, const struct core_reservation *landing)
 	if (old != NULL)
 		old->until = 0;
 	core_keep_pad(core, landing, landing->pad, core->now);
+}
+
+void core_keep_window(struct core *core, const struct core_reservation *landing)
+{
+	core_open_offer(core, landing);
+
+	struct open_offer *offer = find_offer(core, landing->pad, landing);
+	if (offer != NULL) {
+		offer->from = offer->start;
+		core->is_unsaved = true;
+	}
+}
+
+void core_keep_after_leaving(
+	struct core *core, const struct core_reservation *landing)
+{
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		struct open_offer *offer = find_offer(core, i, landing);
+
+		if (offer != NULL) {
+			offer->has_left = true;
+			offer->from = offer->start;
+			core->is_unsaved = true;
+		}
+	}
 }
 
 /* True if the pilot has chosen the landing's present slot. Each move ends an
@@ -99,8 +130,12 @@ void core_close_offers(struct core *core, size_t pad)
 
 		const struct core_reservation *landing =
 			core_find(core, &offers[i].reservation);
-		if (landing == NULL ||
-			is_accepted(core, pad, &offers[i], landing)) {
+		/* Only the operations show why a landing has gone. */
+		bool has_ended = !offers[i].has_left &&
+				 core->covered_height >= core->read_height;
+		if (landing == NULL
+				? has_ended
+				: is_accepted(core, pad, &offers[i], landing)) {
 			offers[i].until = 0;
 			core->is_unsaved = true;
 		}
@@ -123,15 +158,32 @@ void core_resume_offers(struct core *core)
 	}
 }
 
-bool core_is_kept(const struct core *core, size_t pad,
-	const struct core_reservation *self)
+static bool may_still_come(const struct core *core, size_t pad,
+	const struct open_offer *offer, const struct core_reservation *self)
 {
 	for (size_t i = 0; i < core->count; i++) {
 		const struct core_reservation *other = &core->reservations[i];
 
-		if (other != self && other->pad != pad &&
-			(other->ledger.flags & PERCH_AIRBORNE) != 0 &&
-			find_offer(core, pad, other) != NULL)
+		if (core_same_id(&other->ledger.id, &offer->reservation))
+			return other != self && other->pad != pad &&
+			       (other->ledger.flags & PERCH_AIRBORNE) != 0;
+	}
+
+	/* The aircraft can come back on its next flight. */
+	return offer->has_left &&
+	       (self == NULL || strncmp(offer->aircraft, self->ledger.aircraft,
+					sizeof(offer->aircraft)) != 0);
+}
+
+bool core_is_kept(const struct core *core, size_t pad,
+	const struct core_reservation *self)
+{
+	const struct open_offer *offers = core_journal(core, pad)->offers;
+
+	for (size_t i = 0; i < JOURNAL_PAD_OFFERS_MAX; i++) {
+		if (offers[i].from <= core->now &&
+			core_surely_reached(core) < offers[i].until &&
+			may_still_come(core, pad, &offers[i], self))
 			return true;
 	}
 	return false;

@@ -89,6 +89,26 @@ void core_adopt_landing(
 	note->start = landing->ledger.start;
 }
 
+void core_note_lost_slot(struct core *core, const struct core_reservation *old)
+{
+	const struct perch_reservation *r = &old->ledger;
+
+	if ((r->flags & PERCH_AIRBORNE) == 0 &&
+		(r->state != PERCH_CLEARED || r->movement != PERCH_ARRIVAL))
+		return;
+
+	const struct core_reservation *listed = core_find(core, &r->id);
+	if (listed != NULL && listed->pad == old->pad)
+		return;
+
+	struct core_note *note = core_note_of(core, &r->id);
+	if (note == NULL)
+		note = add_note(core, &r->id);
+	note->lost = (struct core_lost_slot){core->read_height, old->pad,
+		r->start, r->end, .was_diverted = old->was_diverted};
+	memcpy(note->lost.aircraft, r->aircraft, DRIVER_NAME_SIZE);
+}
+
 /* Give a landing the report about its take-off that came before the timetable
  * had the flight. */
 static void take_early_report(

@@ -245,40 +245,60 @@ static bool may_be_offer(const struct core *core,
 			       &event->signer, &landing->ledger.operator_key));
 }
 
-/* The staff can offer another pad, too. Their devices cannot be told from a
- * pilot's, but the desk offers only in place of a barred pad. To keep that one
- * takes nothing from others until it opens again. */
-static bool may_be_staff_offer(const struct core *core,
-	const struct core_reservation *before, const struct core_event *event)
+/* Get a landing as it was before its `go_around`, which the timetable may show
+ * already. If even the first timetable did, only a controller's transaction
+ * names the old pad. Return false if that pad is unknown. */
+static bool find_before(struct core *core, struct core_reservation *out,
+	const struct core_event *event)
 {
-	const struct perch_key *signer = &event->signer;
+	const struct perch_id *id = &event->op->reservation;
+	const struct core_reservation *found = core_find(core, id);
+	const struct core_note *note = core_note_of(core, id);
 
-	if (core_tx_is_own(&event->id) ||
-		same_key(signer, &before->ledger.operator_key) ||
-		core_pad_named(core, event->outcome->pad) == (int)before->pad)
-		return false;
-	return same_key(signer, &core->config.key) ||
-	       same_key(signer, &core->port.controller) ||
-	       core_is_barred(core, before->pad, NULL);
+	*out = found != NULL ? *found
+			     : (struct core_reservation){.ledger.id = *id};
+	if (found != NULL && found->pad_height < event->height)
+		return true;
+
+	bool is_noted = note != NULL && note->lost.height >= event->height;
+	if (is_noted) {
+		out->pad = note->lost.pad;
+		out->ledger.start = note->lost.start;
+		out->ledger.end = note->lost.end;
+		memcpy(out->ledger.aircraft, note->lost.aircraft,
+			DRIVER_NAME_SIZE);
+		out->was_diverted = note->lost.was_diverted;
+	}
+
+	int named = core_tx_lost_pad(core, &event->id);
+	if (found == NULL || named < 0 || core->is_in_service ||
+		!may_be_offer(core, found, event))
+		return is_noted;
+	out->pad = (size_t)named;
+	return true;
 }
 
-/* The timetable may show the move already. If even the first one did, only the
- * transaction tells the old pad. */
+/* A dispatcher's key cannot be told from the pilot's, so each move counts as an
+ * offer. The controller in service has opened its own offers already. */
 static void on_offer(struct core *core, const struct core_event *event)
 {
-	const struct core_reservation *found =
-		core_find(core, &event->op->reservation);
+	int pad = pad_here(core, event->outcome->port, event->outcome->pad);
+	struct core_reservation before;
 
-	if (found == NULL || event->height <= core->stops_height)
+	if (event->height <= core->stops_height)
 		return;
 
-	struct core_reservation before = *found;
-	int lost = core_tx_lost_pad(core, &event->id);
-	if (found->pad_height >= event->height)
-		before.pad = lost >= 0 ? (size_t)lost : found->former_pad;
-	if (may_be_staff_offer(core, &before, event) ||
-		(!core->is_in_service && may_be_offer(core, found, event)))
-		core_open_offer(core, &before);
+	if (find_before(core, &before, event)) {
+		if (!core->is_in_service && may_be_offer(core, &before, event))
+			core_open_offer(core, &before);
+		else if (!core_is_by_controller(core, event) &&
+			 pad != (int)before.pad)
+			core_keep_window(core, &before);
+	}
+
+	/* A flight that moves from port to port must not keep a pad at each. */
+	if (pad < 0 && !before.was_diverted)
+		core_keep_after_leaving(core, &before);
 }
 
 /* ---- reports ---- */

@@ -82,7 +82,9 @@ struct apron_pad {
 	time_ms queued_at; /* a landing last delayed its aircraft's take-off */
 	time_ms held_until[APRON_AIRCRAFT]; /* an old order may be obeyed */
 	time_ms kept_until[APRON_AIRCRAFT]; /* after an offer of another pad */
-	time_ms offered_at[APRON_AIRCRAFT];
+	time_ms offered_at[APRON_AIRCRAFT], kept_from[APRON_AIRCRAFT];
+	struct id kept_for[APRON_AIRCRAFT]; /* the landing */
+	const struct apron_port *offered_port[APRON_AIRCRAFT];
 	time_ms owed_until[APRON_AIRCRAFT]; /* the end of its order, without
 					       `stop` */
 	time_ms done_at[APRON_DUTIES_MAX]; /* the last time without this duty */

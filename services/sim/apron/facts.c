@@ -21,13 +21,21 @@ static struct apron_port *port_named(struct apron *apron, struct view name)
 
 /* ---- pilots ---- */
 
-static void accept_offers(
-	struct apron *apron, const struct apron_aircraft *aircraft)
+/* Only the port that gets the request can read it. Other ports may go on
+ * keeping their pads, but need not. */
+static void accept_offers(struct apron *apron,
+	const struct apron_aircraft *aircraft,
+	const struct apron_booking *asked)
 {
-	for (size_t i = 0; i < APRON_PORTS * STATION_PADS_MAX; i++)
-		apron->ports[i / STATION_PADS_MAX]
-			.pads[i % STATION_PADS_MAX]
-			.kept_until[aircraft->index] = 0;
+	for (size_t i = 0; i < APRON_PORTS * STATION_PADS_MAX; i++) {
+		struct apron_pad *pad = &apron->ports[i / STATION_PADS_MAX]
+						 .pads[i % STATION_PADS_MAX];
+
+		pad->offered_at[aircraft->index] = 0;
+		if (pad->port == asked->pad->port &&
+			id_equal(&pad->kept_for[aircraft->index], &asked->id))
+			pad->kept_until[aircraft->index] = 0;
+	}
 }
 
 /* True if the aircraft may still come to a pad that it has lost. */
@@ -54,7 +62,7 @@ static void on_request(struct apron *apron, const struct apron_fact *fact)
 	if (letter->made_at > record->abort_made_at)
 		record->aborted_at = 0;
 	record->gone_around_at = 0;
-	accept_offers(apron, letter->aircraft);
+	accept_offers(apron, letter->aircraft, &fact->before);
 
 	story_add(apron, fact->before.pad, letter->aircraft,
 		"ledger: %s asks to %s (signed %.1f s ago)",
@@ -99,6 +107,33 @@ static void on_emergency(struct apron *apron, const struct apron_fact *fact)
 			      : "without naming a pad");
 }
 
+/* The first pad must be kept; a later one may be. So may a pad at a port that
+ * the flight has only passed through, and one whose controller has not seen the
+ * old slot. */
+static void keep_old_pad(struct apron *apron, const struct apron_fact *fact,
+	const struct apron_booking *after)
+{
+	const struct apron_booking *before = &fact->before;
+	struct apron_aircraft *aircraft = before->aircraft;
+	struct apron_pad *pad = before->pad;
+	bool is_by_pilot = fact->letter->by == BY_PILOT;
+	bool leaves = after->pad->port != pad->port;
+	bool is_excused =
+		has_open_offer(apron, aircraft, pad->port) ||
+		((is_by_pilot || leaves) &&
+			(aircraft->record.has_emergency ||
+				apron->now <
+					rules_healthy_since(apron, pad->port)));
+
+	pad->offered_at[aircraft->index] = is_excused ? 0 : apron->now;
+	pad->kept_for[aircraft->index] = before->id;
+	pad->offered_port[aircraft->index] = after->pad->port;
+	pad->kept_from[aircraft->index] =
+		is_by_pilot || leaves ? before->start : 0;
+	pad->kept_until[aircraft->index] =
+		earlier_of(before->end, apron->now + 5 * MINUTE_MS);
+}
+
 static void on_go_around(struct apron *apron, const struct apron_fact *fact)
 {
 	struct apron_aircraft *aircraft = fact->before.aircraft;
@@ -123,18 +158,8 @@ static void on_go_around(struct apron *apron, const struct apron_fact *fact)
 		(double)(latest(after.start, apron->now) - apron->now) /
 			SECOND_MS,
 		after.state == RESERVATION_CONTINGENT ? " (contingent)" : "");
-	if (!is_by_pilot && after.pad != fact->before.pad &&
-		after.pad->port == fact->before.pad->port) {
-		/* The first pad must be kept; a later one may be. */
-		fact->before.pad->offered_at[aircraft->index] =
-			has_open_offer(apron, aircraft, after.pad->port)
-				? 0
-				: apron->now;
-		fact->before.pad->kept_until[aircraft->index] = earlier_of(
-			fact->before.end, apron->now + 5 * MINUTE_MS);
-	}
-	if (after.pad->port != fact->before.pad->port)
-		accept_offers(apron, aircraft);
+	if (after.pad != fact->before.pad)
+		keep_old_pad(apron, fact, &after);
 	if (is_by_pilot)
 		return;
 	after.pad->kept_until[aircraft->index] = 0;

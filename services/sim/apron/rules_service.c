@@ -276,10 +276,13 @@ static void check_kept(struct apron *apron, const struct apron_booking *cleared)
 			apron->now + NEWS_MS < pad->kept_until[i] &&
 
 			other->flight.booked_at < pad->offered_at[i] &&
-			other->overruled_at < pad->offered_at[i] &&
+			apron->now > pad->kept_from[i] + NEWS_MS &&
+			other->overruled_at <= pad->offered_at[i] &&
 			apron_is_in_air(other) && landing != NULL &&
 			landing->pad != pad &&
-			landing->pad->port == pad->port &&
+			landing->pad->port == pad->offered_port[i] &&
+			(landing->pad->port == pad->port ||
+				other->flight.to->port == pad->port) &&
 			landing->state == RESERVATION_CONFIRMED)
 			story_fail(apron, 1, pad, other,
 				"%s is cleared to land where %s may still "

@@ -158,17 +158,22 @@ bool audit_is_kept(const struct audit *audit, const struct audit_pad *pad,
 {
 	for (size_t i = 0; i < JOURNAL_PAD_OFFERS_MAX; i++) {
 		const struct open_offer *offer = &pad->journal->offers[i];
+		bool may_come = offer->has_left && !same_name(offer->aircraft,
+							   flight->r->aircraft);
 
-		for (size_t k = 0;
-			k < audit->count && proved_time(audit) < offer->until;
-			k++) {
+		if (audit->clock < offer->from ||
+			proved_time(audit) >= offer->until)
+			continue;
+		for (size_t k = 0; k < audit->count; k++) {
 			const struct audit_flight *other = audit->listed[k];
 
-			if (other != flight && other->pad != pad &&
-				same_id(&other->id, &offer->reservation) &&
-				(other->r->flags & PERCH_AIRBORNE) != 0)
-				return true;
+			if (same_id(&other->id, &offer->reservation))
+				may_come =
+					other != flight && other->pad != pad &&
+					(other->r->flags & PERCH_AIRBORNE) != 0;
 		}
+		if (may_come)
+			return true;
 	}
 	return false;
 }

@@ -143,32 +143,128 @@ static void read_move(struct perch_reservation *r, uint8_t signer)
 	read_go_around(r, signer);
 }
 
-static bool keeps_pad_after(uint8_t signer, bool is_closed)
+static bool is_pad_kept(void)
+{
+	return core_is_kept(&fixture.core, PAD_A, NULL);
+}
+
+static struct perch_reservation *begin_serving(void)
 {
 	struct perch_reservation *r = begin_airborne(false);
 
 	fixture.core.is_in_service = true;
-	fixture.core.port.controller.bytes[0] = OTHER_CONTROLLER;
-	fixture.core.pads[PAD_A].closed_height =
-		is_closed ? ++fixture.height : 0;
-	read_go_around(r, signer);
-	return core_is_kept(&fixture.core, PAD_A, NULL);
+	return r;
 }
 
-TEST(an_offer_of_the_staff_keeps_the_old_pad)
+TEST(anybodys_diversion_keeps_the_old_pad_until_the_pilot_asks)
 {
-	assert_true(keeps_pad_after(OTHER_CONTROLLER, false));
-	assert_true(keeps_pad_after(UNKNOWN_DEVICE, true));
-	assert_false(keeps_pad_after(UNKNOWN_DEVICE, false));
-	assert_false(keeps_pad_after(OPERATOR, true));
+	for (uint8_t key = OTHER_CONTROLLER; key <= UNKNOWN_DEVICE; key++) {
+		struct perch_reservation *r = begin_serving();
+
+		read_go_around(r, key);
+		pass_time(MINUTE);
+		assert_true(is_pad_kept());
+
+		r->nonce++;
+		r->asked = fixture.now;
+		send_ledger();
+		assert_false(is_pad_kept());
+	}
 }
 
-TEST(an_offer_counts_with_an_unknown_key_but_not_with_the_operators)
+TEST(a_diversion_keeps_the_old_pad_only_within_the_old_window)
 {
-	read_move(begin_airborne(true), UNKNOWN_DEVICE);
-	assert_true(core_is_kept(&fixture.core, PAD_A, NULL));
-	read_move(begin_airborne(false), OPERATOR);
-	assert_false(core_is_kept(&fixture.core, PAD_A, NULL));
+	struct perch_reservation *r = begin_serving();
+
+	r->start = BEGIN + 2 * MINUTE;
+	r->end = BEGIN + 3 * MINUTE;
+	send_ledger();
+	read_go_around(r, OPERATOR);
+	assert_false(is_pad_kept());
+	pass_time(2 * MINUTE);
+	assert_true(is_pad_kept());
+	pass_time(MINUTE);
+	assert_false(is_pad_kept());
+}
+
+static void leave_port(
+	struct perch_reservation *r, unsigned kind, bool is_timetable_first)
+{
+	uint64_t height = ++fixture.height;
+
+	snprintf(r->port, sizeof(r->port), "naha");
+	if (is_timetable_first)
+		send_ledger();
+	fixture.op_signer.bytes[0] = OPERATOR;
+	send_op_at(height, (struct perch_op){kind, .reservation = r->id},
+		(struct perch_outcome){.reservation = r->id,
+			.has_slot = true,
+			.port = "naha",
+			.pad = "A",
+			.state = PERCH_CONFIRMED});
+	send_ledger();
+	send_covered(fixture.height);
+}
+
+TEST(a_diversion_to_another_port_keeps_the_first_pad_for_five_minutes)
+{
+	for (int i = 0; i < 4; i++) {
+		struct perch_reservation *r = begin_serving();
+
+		if (i >= 2)
+			read_go_around(r, OPERATOR);
+		leave_port(r, PERCH_OP_GO_AROUND, i % 2 != 0);
+		restart_core();
+		pass_time(4 * MINUTE);
+		assert_true(is_pad_kept());
+		assert_false(core_is_kept(&fixture.core, PAD_C, NULL));
+		pass_time(MINUTE);
+		assert_false(is_pad_kept());
+	}
+}
+
+TEST(a_pad_is_not_kept_against_the_next_flight_of_its_aircraft)
+{
+	leave_port(begin_serving(), PERCH_OP_GO_AROUND, true);
+	add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
+	add_reservation(PAD_A, "JA02", PERCH_ARRIVAL);
+	send_ledger();
+
+	const struct core_reservation *listed = fixture.core.reservations;
+	assert_false(core_is_kept(&fixture.core, PAD_A, &listed[0]));
+	assert_true(core_is_kept(&fixture.core, PAD_A, &listed[1]));
+}
+
+TEST(an_emergency_at_another_port_ends_an_offer)
+{
+	struct perch_reservation *r = begin_serving();
+
+	read_go_around(r, OPERATOR);
+	leave_port(r, PERCH_OP_DECLARE_EMERGENCY, false);
+	assert_false(is_pad_kept());
+}
+
+TEST(a_flight_keeps_no_pad_at_a_port_that_it_is_diverted_through)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	leave_port(r, PERCH_OP_GO_AROUND, false);
+	assert_false(is_pad_kept());
+}
+
+TEST(an_early_offer_counts_with_an_unknown_key_but_not_with_the_operators)
+{
+	for (uint8_t key = OPERATOR; key <= UNKNOWN_DEVICE; key++) {
+		struct perch_reservation *r = begin_airborne(true);
+
+		r->start = BEGIN + 2 * MINUTE;
+		send_ledger();
+		fixture.core.is_in_service = false;
+		read_move(r, key);
+		assert_int_equal(is_pad_kept(), key == UNKNOWN_DEVICE);
+	}
 }
 
 TEST(an_offer_counts_from_when_the_standby_reads_it)

@@ -123,7 +123,7 @@ const cautionShape = ({row}, isPort) =>
           row.pad,
         )
       : say(
-          "Agree on a place with the pilot first. A diversion does not steer the aircraft, and frees its old pad.",
+          "Agree on a place with the pilot first. A diversion does not steer the aircraft, and its old pad stays free for 5 minutes at most.",
         ),
     mayHaveEmergency(row) && [
       " ",
