@@ -307,7 +307,7 @@ static bool may_declare(const struct pilot *pilot)
 	/* The port answers an emergency for an occupied pad with another
 	 * window. A second emergency would give that up. */
 	if ((pilot->aircraft.is_held || pilot->aircraft.is_paused) &&
-		flight->traffic.is_occupied && flight->has_declared)
+		traffic_bars_landing(&flight->traffic) && flight->has_declared)
 		return false;
 	/* On the booked pad, it could end a clearance that was not seen. */
 	if (pilot_is_stale(pilot))

@@ -124,6 +124,8 @@ void pilot_on_change(struct pilot *pilot, const struct pilot_answer *answer);
 
 /* ---- traffic.c: other aircraft ---- */
 
+/* True if not even an emergency may land on the pad. */
+bool traffic_bars_landing(const struct pilot_traffic *traffic);
 /* Keep `flight.traffic` current for this pad, or for none. Without an answer,
  * the last one stays. */
 void pilot_watch(struct pilot *pilot, const struct site *site);

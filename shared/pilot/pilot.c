@@ -160,7 +160,7 @@ static void permit(struct pilot *pilot)
 				permitted_until(pilot, leg, end);
 	}
 	permits->is_pad_occupied =
-		traffic->is_occupied &&
+		traffic_bars_landing(traffic) &&
 		traffic->site == pilot->route.hops[0].sites[LEG_LANDING];
 }
 

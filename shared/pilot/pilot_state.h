@@ -67,6 +67,7 @@ struct pilot_traffic {
 	uint64_t call;
 	time_ms read_at;
 	bool is_occupied;
+	bool is_stopped; /* by the staff: a person may be on it */
 	char leaving[PERCH_NAME_MAX + 1]; /* stands there, or takes off next */
 	char waiting[PERCH_NAME_MAX + 1]; /* is in the air, and needs the pad */
 	/* The next take-off behind the own landing: its length, or 0; its end.

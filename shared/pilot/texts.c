@@ -67,7 +67,7 @@ static void show_wait(struct pilot *pilot, enum leg_end end, const char *pad)
 	const char *code = "not_cleared";
 	char when[CLOCK_SIZE];
 
-	if (leg->is_emergency && traffic->is_occupied)
+	if (leg->is_emergency && traffic_bars_landing(traffic))
 		pilot_status(pilot, "emergency",
 			N_("EMERGENCY: %s occupied: divert"),
 			traffic->site->name);

@@ -205,8 +205,8 @@ static bool must_land(const struct hold_turn *t)
 	       (t->status->is_battery_low || t->reports->level_heartbeats == 0);
 }
 
-/* The mission would land on another aircraft. Only the pilot or the failsafe
- * can choose a better place. */
+/* The mission would land on another aircraft or a person. Only the pilot or
+ * the failsafe can choose a better place. */
 static bool has_no_place(const struct hold_turn *t)
 {
 	return must_land(t) && t->facts->is_pad_occupied &&
@@ -218,13 +218,13 @@ static const char *obstacle(const struct hold_turn *t)
 {
 	if (t->status->is_failsafe)
 		return N_("failsafe: no hold, no resume");
-	if (must_land(t) && t->status->is_battery_low)
-		return has_no_place(t)
-			       ? occupied
-			       : N_("battery low: no hold, NOT cleared");
+	if (must_land(t) && t->status->is_battery_low && !has_no_place(t))
+		return N_("battery low: no hold, NOT cleared");
 	if (t->facts->is_too_late || !t->status->can_hold ||
 		mode_for_hold(t->reports) == 0)
-		return N_("NOT cleared and cannot hold: take over");
+		return has_no_place(t) && t->status->is_battery_low
+			       ? occupied
+			       : N_("NOT cleared and cannot hold: take over");
 	return NULL;
 }
 
@@ -380,6 +380,8 @@ static void on_resuming(const struct hold_turn *t)
 		enter(t->hold, HOLD_NONE);
 		if (t->facts->is_cleared || !must_land(t))
 			announce(t, SEVERITY_NOTICE, N_("mission resumed"));
+		else if (has_no_place(t))
+			announce(t, SEVERITY_CRITICAL, occupied);
 		else
 			announce(t, SEVERITY_WARNING, obstacle(t));
 

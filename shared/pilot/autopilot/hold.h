@@ -34,7 +34,7 @@ struct hold_facts {
 	bool is_due;      /* the aircraft must stop now unless it is cleared */
 	bool is_too_late; /* a stop would not be safe */
 	bool is_cleared;
-	bool is_pad_occupied; /* by another aircraft */
+	bool is_pad_occupied; /* by another aircraft, or it is stopped */
 	bool is_too_early;    /* the planned wait on the pad is not over */
 	double speed_m_s;     /* set by the mission; 0: the default */
 };

@@ -682,6 +682,23 @@ TEST(a_move_takes_no_short_clearance_from_an_aircraft_that_must_land)
 	assert_int_equal(MOVES.count, 0);
 }
 
+TEST(a_stopped_pad_counts_as_occupied_but_a_failed_pad_does_not)
+{
+	leave();
+	aircraft.is_near = aircraft.is_held = true;
+	ledger.unusable = "the sensor is silent";
+	run_for(10 * SECOND);
+	assert_false(host.permits.is_pad_occupied);
+
+	ledger.unusable = "stop: a child";
+	run_for(10 * SECOND);
+	assert_true(host.permits.is_pad_occupied);
+
+	ledger.unusable = NULL;
+	run_for(10 * SECOND);
+	assert_false(host.permits.is_pad_occupied);
+}
+
 static void leave_window_over(void)
 {
 	leave();

@@ -28,6 +28,7 @@ static struct fake_ledger {
 	uint8_t booking_count;
 	struct perch_reservation other; /* another aircraft's, or all zero */
 	bool is_blocked;                /* each pad */
+	const char *unusable;           /* the reason for each pad, or NULL */
 } ledger;
 
 /* ---- changes ---- */
@@ -203,6 +204,12 @@ static inline void read_timetable(struct perch_timetable *out, const char *port)
 	out->port.pads_count = 1;
 	out->port.pads[0] =
 		(struct perch_pad){.name = "A", .blocked = ledger.is_blocked};
+	if (ledger.unusable != NULL) {
+		snprintf(out->port.pads[0].unusable,
+			sizeof(out->port.pads[0].unusable), "%s",
+			ledger.unusable);
+		out->port.pads[0].unusable_until = INT64_MAX;
+	}
 
 	out->reservations_count = 0;
 	for (size_t i = 0; i <= ledger.count; i++) {

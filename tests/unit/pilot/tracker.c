@@ -300,12 +300,15 @@ TEST(a_clearance_outweighs_an_occupied_pad)
 	obey(AUTO);
 }
 
-TEST(a_low_battery_is_not_stopped_before_an_occupied_pad)
+TEST(a_low_battery_is_held_before_an_occupied_pad)
 {
 	tracker.is_pad_occupied = true;
 	copter.percent = 20;
+	obey(BRAKE);
 	assert_no_order(30);
 	assert_shown("pad occupied: take over");
+	tracker.is_pad_occupied = false;
+	obey(AUTO);
 }
 
 TEST(a_descent_outlasts_its_clearance)
