@@ -209,6 +209,22 @@ static struct plan_wish wish_like(struct half *half)
 	return wish;
 }
 
+/* A diverted landing has used its alternate up. */
+static void restore_alternate(struct plan_draft *draft, struct plan_wish *wish,
+	const struct half *landing)
+{
+	const struct known_row *row = landing->row;
+	const struct plan_slot *booked = &wish->halves[1];
+	bool is_diverted = strcmp(booked->port, row->record.port) != 0 ||
+			   strcmp(booked->pad, row->record.pad) != 0;
+
+	if (is_diverted && wish->alternate_port[0] == '\0' &&
+		need_history(draft, landing)) {
+		SET_TEXT(wish->alternate_port, row->alternate_port);
+		SET_TEXT(wish->alternate_pad, row->alternate_pad);
+	}
+}
+
 /* A copy gets its own turnaround. Where the history is missing, its landing is
  * as long as its take-off. */
 static struct plan_wish copy_of(struct plan_draft *draft, struct half *take_off)
@@ -216,6 +232,7 @@ static struct plan_wish copy_of(struct plan_draft *draft, struct half *take_off)
 	struct plan_wish wish = wish_like(take_off);
 	time_ms take_off_ms = wish.halves[0].length_ms;
 
+	restore_alternate(draft, &wish, take_off->pair);
 	if (wish.halves[1].length_ms > take_off_ms) {
 		time_ms own_ms = past_own_length(draft, take_off->pair);
 

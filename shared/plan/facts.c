@@ -367,6 +367,10 @@ void plan_add_change(
 	*added = (struct known_change){
 		change->height, change->cause, then->start, then->end};
 	SET_TEXT(added->aircraft, then->aircraft);
+	if (row->change_count == 1) {
+		SET_TEXT(row->alternate_port, then->alternate_port);
+		SET_TEXT(row->alternate_pad, then->alternate_pad);
+	}
 }
 
 /* ---- needs ---- */

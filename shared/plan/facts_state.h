@@ -70,6 +70,8 @@ struct known_row {
 	bool is_history_done;
 	struct known_change *changes;
 	size_t change_count;
+	/* As booked, by the history. A diversion removes it from the record. */
+	char alternate_port[PLAN_NAME_SIZE], alternate_pad[PLAN_NAME_SIZE];
 };
 
 struct plan_facts {

@@ -264,10 +264,11 @@ test("a diverted flight keeps its series and its booked destination", () => {
 
     const lost = booked("9", "JA3", "haneda naha", 0, 20, "revoked");
     const again = reserve("JA3", "haneda kansai", 0);
-    assert.equal(
-      excess(select("rebook", "90"), again, lost, landing),
-      words[1],
-    );
+    const withAlternate = reserve("JA3", "haneda naha", 0, {
+      alternate_port: "kansai",
+    });
+    for (const tx of [again, withAlternate])
+      assert.equal(excess(select("rebook", "90"), tx, lost, landing), words[1]);
   }
 });
 

@@ -24,7 +24,7 @@
 
 /**
  * It can copy a flight that may have got other times (`isVague`), or another
- * destination (`isDiverted`). Only the server has the booked ones.
+ * destination and alternate (`isDiverted`). Only the server has the booked ones.
  * @typedef {PlanWish & {isVague?: boolean, isDiverted?: boolean}} Wish
  */
 
@@ -409,6 +409,7 @@ function fulfils({request, after}, wish, halves) {
         (i > 0 && half.end <= nextStart(after.values(), half))) &&
       (!half.tier || half.tier <= wish.tier) &&
       (!half.alternate_port ||
+        (i > 0 && wish.isDiverted && !wish.alternate_port) ||
         (half.alternate_port === wish.alternate_port &&
           half.alternate_pad === (wish.alternate_pad || half.alternate_pad))) &&
       !half.wait &&
