@@ -97,12 +97,13 @@ static void take_other(const struct pilot *pilot, struct pilot_traffic *traffic,
 		memcpy(traffic->waiting, r->aircraft, sizeof(r->aircraft));
 }
 
-static bool is_stopped(const struct perch_pad *pad, time_ms now)
+/* The report lapses while the controller is down, but only the staff's release
+ * ends a stop. */
+static bool is_stopped(const struct perch_pad *pad)
 {
 	static const char prefix[] = "stop: ";
-	const char *reason = perch_pad_unusable(pad, now);
 
-	return reason != NULL && strncmp(reason, prefix, strlen(prefix)) == 0;
+	return strncmp(pad->unusable, prefix, strlen(prefix)) == 0;
 }
 
 bool traffic_bars_landing(const struct pilot_traffic *traffic)
@@ -124,7 +125,7 @@ void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
 	const struct perch_pad *pad = pad_of(timetable, traffic->site);
 	bool was_awaited = traffic->waiting[0] != '\0';
 	traffic->is_occupied = pad != NULL && pad->blocked;
-	traffic->is_stopped = pad != NULL && is_stopped(pad, pilot->now);
+	traffic->is_stopped = pad != NULL && is_stopped(pad);
 	traffic->queued_ms = 0;
 	traffic->leaving[0] = traffic->waiting[0] = '\0';
 	for (size_t i = 0; i < timetable->reservations_count; i++) {

@@ -694,6 +694,10 @@ TEST(a_stopped_pad_counts_as_occupied_but_a_failed_pad_does_not)
 	run_for(10 * SECOND);
 	assert_true(host.permits.is_pad_occupied);
 
+	ledger.has_lapsed = true;
+	run_for(10 * SECOND);
+	assert_true(host.permits.is_pad_occupied);
+
 	ledger.unusable = NULL;
 	run_for(10 * SECOND);
 	assert_false(host.permits.is_pad_occupied);

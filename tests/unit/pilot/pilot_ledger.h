@@ -29,6 +29,7 @@ static struct fake_ledger {
 	struct perch_reservation other; /* another aircraft's, or all zero */
 	bool is_blocked;                /* each pad */
 	const char *unusable;           /* the reason for each pad, or NULL */
+	bool has_lapsed;                /* that report */
 } ledger;
 
 /* ---- changes ---- */
@@ -208,7 +209,8 @@ static inline void read_timetable(struct perch_timetable *out, const char *port)
 		snprintf(out->port.pads[0].unusable,
 			sizeof(out->port.pads[0].unusable), "%s",
 			ledger.unusable);
-		out->port.pads[0].unusable_until = INT64_MAX;
+		out->port.pads[0].unusable_until =
+			ledger.has_lapsed ? 1 : INT64_MAX;
 	}
 
 	out->reservations_count = 0;
