@@ -13,8 +13,10 @@
 #include "client/host.h"
 #include "clock/clock.h"
 #include "config/duration.h"
+#include "controller/io/crashes.h"
 #include "loop.h"
 #include "monitor/node_names.h"
+#include "print.h"
 #include "service/log.h"
 #include "service/output.h"
 #include "service/process.h"
@@ -353,10 +355,18 @@ static int run(struct controller *controller)
 	loop.client = open_client(&port.evaluator_count);
 	port.core.key = loop.key_watch.self = perch_self(loop.client);
 	port.max_faulty = perch_network_of(loop.client)->max_faulty;
+
+	if (port.is_standby && !port.is_second)
+		port.pause_ms = crashes_count_start(
+			&controller->orders.directory, clock_wall());
+	if (port.pause_ms > 0)
+		print_crash_loop(controller);
 	port_start(&loop.port, &port, loop_clocks());
 
 	systemd_ready();
 	int code = loop_run(&loop);
+	if (port.is_standby)
+		crashes_forget(&controller->orders.directory);
 	port_end(&loop.port);
 	perch_close(&loop.client);
 	return code;

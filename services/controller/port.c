@@ -35,6 +35,7 @@ void port_start(struct port_logic *port, const struct port_config *config,
 	port->is_synced = port->clock_differs = false;
 	port->duty = (struct duty){
 		.tenure = {config->id, config->is_standby, config->is_second,
+			.paused_until = clocks.monotonic + config->pause_ms,
 			.other_at = INT64_MIN}};
 	core_start(&port->core, &config->core);
 	view_start(

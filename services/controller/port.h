@@ -32,6 +32,7 @@ struct port_config {
 	const struct former_key *former_key; /* may be NULL */
 	struct id id;                        /* as in the message `heartbeat` */
 	bool is_standby, is_second;          /* as in struct tenure */
+	time_ms pause_ms;                    /* before the first heartbeat */
 };
 
 struct port_logic {

@@ -522,6 +522,14 @@ void print_service(const struct controller *controller, bool takes_over)
 			   "leaves the pads to the other controller"));
 }
 
+void print_crash_loop(const struct controller *controller)
+{
+	print_role(controller, "crash_loop",
+		N_("this controller keeps crashing, so it waits up to 20 s for "
+		   "its standby to take over; find the cause earlier in this "
+		   "log"));
+}
+
 static const struct {
 	const char *code, *text;
 } companies[] = {

@@ -268,6 +268,7 @@ void tenure_send(const struct step *step, struct tenure *self,
 
 	self->due_at = self->sent_at + interval_of(self, &tally, &beat);
 	if ((self->sent_at != 0 && step->now < self->due_at) ||
+		step->now < self->paused_until ||
 		has_resigned(self, TENURE_CLOSE_MS, step->now))
 		return;
 

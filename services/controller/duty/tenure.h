@@ -49,6 +49,7 @@ struct tenure {
 	time_ms claims_since; /* no earlier grant counts; 0: it has declined */
 
 	time_ms resigned_at;
+	time_ms paused_until; /* no heartbeat is sent before (io/crashes.h) */
 
 	/* The results. Each needs the word of an honest voter. */
 	bool is_held;

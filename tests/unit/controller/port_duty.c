@@ -2,7 +2,9 @@
  * over. The voters keep the nodes' real records. */
 /* test: short sanitized arm64 */
 #include "controller/core/predecessor.h"
+#include "controller/io/crashes.h"
 #include "port_fixture.h"
+#include "scratch_data.h"
 
 enum { ALL = 15 }; /* voters, one bit each */
 
@@ -204,6 +206,50 @@ TEST(older_nodes_give_a_standby_nothing)
 	pass_time(MINUTE);
 	assert_false(port.core.is_in_service);
 	assert_int_equal(port.duty.company, DUTY_OLD_NODES);
+}
+
+/* ---- crash loops ---- */
+
+/* Restart the controller for 5 minutes. Return how long its lease was free. */
+static time_ms restart_every(time_ms period, bool crashes)
+{
+	struct scratch_data data;
+	time_ms free_ms = 0;
+
+	scratch_data_open(&data);
+	world.has_leases = world.config.is_standby = true;
+	while (world.elapsed < 5 * MINUTE) {
+		world.config.pause_ms =
+			crashes_count_start(&data.directory, true_time());
+		start();
+		set_feed(PERCH_OK);
+		for (time_ms i = 0; i < period; i += STEP_MS) {
+			pass_time(STEP_MS);
+			if (state_at_voter() == READINESS_SILENT)
+				free_ms += STEP_MS;
+		}
+		if (!crashes)
+			crashes_forget(&data.directory);
+	}
+	scratch_data_remove(&data);
+	assert_int_equal(state_at_voter(), READINESS_READY);
+	return free_ms;
+}
+
+TEST(a_crash_loop_frees_the_lease_once)
+{
+	assert_in_range(restart_every(8 * SECOND, true), LEASE_HEARTBEAT_MS,
+		2 * LEASE_HEARTBEAT_MS);
+}
+
+TEST(orderly_restarts_keep_the_lease)
+{
+	assert_int_equal(restart_every(20 * SECOND, false), 0);
+}
+
+TEST(rare_crashes_keep_the_lease)
+{
+	assert_int_equal(restart_every(CRASHES_APART_MS, true), 0);
 }
 
 /* ---- taking over ---- */
