@@ -72,8 +72,9 @@ void marks_list(const struct directory *directory, const char *kind,
 	free(entries);
 }
 
-/* A number replaces the old one in place, with one write to one sector. */
-static bool put(int directory, const char *name, bool is_set, int64_t number)
+/* The content replaces the old one in place, with one write to one sector. */
+static bool put(
+	int directory, const char *name, bool is_set, struct view content)
 {
 	if (!is_set)
 		return unlinkat(directory, name, 0) == 0 || errno == ENOENT;
@@ -82,21 +83,20 @@ static bool put(int directory, const char *name, bool is_set, int64_t number)
 	if (fd < 0)
 		return false;
 
-	char text[NUMBER_SIZE + 1];
-	snprintf(text, sizeof(text), "%20" PRId64 "\n", number);
 	bool is_written =
-		number == 0 ||
-		(write(fd, text, NUMBER_SIZE) == NUMBER_SIZE && fsync(fd) == 0);
+		content.size == 0 || (write(fd, content.data, content.size) ==
+						     (ssize_t)content.size &&
+					     fsync(fd) == 0);
 	return close(fd) == 0 && is_written;
 }
 
 static bool put_durably(const struct directory *directory, struct pad_mark mark,
-	bool is_set, int64_t number)
+	bool is_set, struct view content)
 {
 	char name[FILE_NAME_SIZE];
 
 	if (directory == NULL || directory->fd < 0 ||
-		(put(directory->fd, name_of(name, mark), is_set, number) &&
+		(put(directory->fd, name_of(name, mark), is_set, content) &&
 			fsync(directory->fd) == 0))
 		return true;
 
@@ -112,27 +112,58 @@ static bool put_durably(const struct directory *directory, struct pad_mark mark,
 bool marks_put(
 	const struct directory *directory, struct pad_mark mark, bool is_set)
 {
-	return put_durably(directory, mark, is_set, 0);
+	return put_durably(directory, mark, is_set, view_text(""));
 }
 
 void marks_put_number(
 	const struct directory *directory, struct pad_mark mark, int64_t number)
 {
-	(void)put_durably(directory, mark, number != 0, number);
+	char text[NUMBER_SIZE + 1];
+
+	snprintf(text, sizeof(text), "%20" PRId64 "\n", number);
+	(void)put_durably(directory, mark, number != 0, view_text(text));
+}
+
+static bool read_whole(const struct directory *directory, struct pad_mark mark,
+	char *out, size_t size)
+{
+	char name[FILE_NAME_SIZE];
+
+	if (directory == NULL || directory->fd < 0)
+		return false;
+	int fd = openat(
+		directory->fd, name_of(name, mark), O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return false;
+
+	bool is_whole = read(fd, out, size) == (ssize_t)size;
+	close(fd);
+	return is_whole;
 }
 
 int64_t marks_number(const struct directory *directory, struct pad_mark mark)
 {
-	char name[FILE_NAME_SIZE], text[NUMBER_SIZE + 1] = "";
+	char text[NUMBER_SIZE + 1] = "";
 
-	if (directory == NULL || directory->fd < 0)
-		return 0;
-	int fd = openat(
-		directory->fd, name_of(name, mark), O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
-		return 0;
+	return read_whole(directory, mark, text, NUMBER_SIZE)
+		       ? strtoll(text, NULL, 10)
+		       : 0;
+}
 
-	bool is_whole = read(fd, text, NUMBER_SIZE) == NUMBER_SIZE;
-	close(fd);
-	return is_whole ? strtoll(text, NULL, 10) : 0;
+void marks_put_text(const struct directory *directory, struct pad_mark mark,
+	const char *text)
+{
+	char padded[MARK_TEXT_SIZE] = "";
+
+	snprintf(padded, sizeof(padded), "%s", text);
+	(void)put_durably(
+		directory, mark, true, view_of(padded, sizeof(padded)));
+}
+
+void marks_text(const struct directory *directory, struct pad_mark mark,
+	char out[MARK_TEXT_SIZE])
+{
+	if (!read_whole(directory, mark, out, MARK_TEXT_SIZE))
+		out[0] = '\0';
+	out[MARK_TEXT_SIZE - 1] = '\0';
 }

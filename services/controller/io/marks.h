@@ -12,6 +12,8 @@
 
 #include "store/directory.h"
 
+enum { MARK_TEXT_SIZE = 512 }; /* one sector, with the NUL */
+
 struct pad_mark {
 	const char *kind, *pad, *aircraft;
 };
@@ -30,5 +32,11 @@ int64_t marks_number(const struct directory *directory, struct pad_mark mark);
 /* Store a number durably; 0 removes the mark. If that fails, log the cause. */
 void marks_put_number(const struct directory *directory, struct pad_mark mark,
 	int64_t number);
+
+/* The same for a text. One that is missing or unreadable is "". */
+void marks_text(const struct directory *directory, struct pad_mark mark,
+	char out[MARK_TEXT_SIZE]);
+void marks_put_text(const struct directory *directory, struct pad_mark mark,
+	const char *text);
 
 #endif

@@ -100,7 +100,13 @@ void broker_close(struct broker **broker)
 	*link = (*broker)->next;
 	free(*broker);
 	*broker = NULL;
-	while (clients == NULL && retained != NULL)
+	if (clients == NULL)
+		memory_broker_forget();
+}
+
+void memory_broker_forget(void)
+{
+	while (retained != NULL)
 		drop(&retained);
 }
 

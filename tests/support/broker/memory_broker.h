@@ -19,6 +19,8 @@ extern struct memory_broker memory_broker;
 
 /* Return the number of clients that have subscribed to this topic. */
 size_t memory_broker_count(const char *topic);
+/* Drop all retained messages. */
+void memory_broker_forget(void);
 /* Deliver a message to all subscribers. */
 void memory_broker_deliver(
 	const char *topic, const char *text, bool is_retained);

@@ -3,6 +3,7 @@
  * faults of brokers. */
 /* test: short sanitized arm64 needs=mqtt  links=perch_memory_broker */
 #include "mqtt_fixture.h"
+#include "scratch_data.h"
 
 #include "controller/drivers/mqtt/dji_dock.h"
 
@@ -573,4 +574,50 @@ TEST(restarts_during_a_flight)
 	start(KANSAI);
 	advance(5000);
 	land();
+}
+
+/* Restart kansai's controller while an aircraft hovers there. The broker then
+ * has only `retained` as the landing, or nothing. Return true if a clearance
+ * calls the aircraft in. */
+static bool is_called_in(const char *retained)
+{
+	static struct scratch_data data;
+
+	scratch_data_open(&data);
+	sides[KANSAI].data = &data.directory;
+	begin(true);
+	take_off();
+	WAIT_UNTIL(ports.list[KANSAI].task.is_held);
+	advance(1000);
+
+	kill_side(KANSAI);
+	memory_broker_forget();
+	if (retained != NULL)
+		broker_publish(ports.broker, "perch/device/kansai-A/landing",
+			retained, DELIVER_RETAINED);
+	start(KANSAI);
+	advance(5000);
+	assert_true(ports.list[KANSAI].task.is_held);
+
+	clear(KANSAI);
+	advance(SOON_MS);
+	scratch_data_remove(&data);
+	return pad_of(KANSAI).is == PAD_OCCUPIED;
+}
+
+TEST(a_landing_outlasts_the_brokers_memory)
+{
+	assert_true(is_called_in(NULL));
+}
+
+TEST(the_brokers_older_landing_does_not_count)
+{
+	assert_true(is_called_in("{\"time\":1800000000000}"));
+}
+
+/* A standby has called the aircraft in, and then its pilot has taken over. */
+TEST(the_brokers_newer_landing_counts)
+{
+	assert_false(is_called_in("{\"time\":1800000060000,\"is_held\":false,"
+				  "\"flight_id\":\"" TAKE_OFF "\"}"));
 }

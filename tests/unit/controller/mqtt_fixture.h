@@ -20,7 +20,8 @@ struct port_side {
 	struct setting settings[10];
 	struct options options;
 	struct driver_setup setup;
-	void *device; /* NULL: this controller does not run */
+	const struct directory *data; /* NULL: it has no disk */
+	void *device;                 /* NULL: this controller does not run */
 };
 
 static const struct driver *driver;
@@ -87,6 +88,7 @@ static void start(size_t index)
 	side->setup = (struct driver_setup){.port = flight[is_kansai].port,
 		.pad_count = 1,
 		.pads = {"A"},
+		.data = side->data,
 		.options = &side->options};
 	side->device = calloc(1, driver->size);
 	driver->open(side->device, &side->setup, now);

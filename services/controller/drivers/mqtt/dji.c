@@ -358,6 +358,10 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 
 static void dji_step(struct mqtt *m, size_t pad)
 {
+	/* A retained landing would have come before the claim's echo. */
+	if (!dji_dock(m, pad)->is_resumed && m->pads[pad].echo_at != 0)
+		dji_landing_resume(m, pad, NULL);
+
 	dji_aircraft_follow(m, pad);
 	dji_task_step(m, pad);
 	if (dji_dock(m, pad)->step == DJI_IDLE)

@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "controller/io/marks.h"
 #include "dji_aircraft.h"
 #include "dji_call.h"
 #include "dji_read.h"
@@ -560,8 +561,29 @@ static void steer(struct mqtt *m, size_t pad)
 
 /* ---- restarts ---- */
 
+static struct pad_mark landing_mark(const struct dji_dock *dock)
+{
+	return (struct pad_mark){"dji-landing", dock->serial, ""};
+}
+
+/* A standby reads the broker's copy. The disk's copy outlasts a power cut,
+ * after which a broker has an old copy, or none. */
+static void store_landing(
+	struct mqtt *m, const struct dji_dock *dock, const cJSON *landing)
+{
+	cJSON *dated = cJSON_Duplicate(landing, true);
+	char text[MARK_TEXT_SIZE];
+
+	cJSON_AddNumberToObject(dated, "time", (double)m->now);
+	if (!cJSON_PrintPreallocated(dated, text, sizeof(text), false))
+		text[0] = '\0';
+	mqtt_publish(
+		m, dated, DELIVER_RETAINED, DJI_KEPT, dock->serial, "landing");
+	marks_put_text(m->setup.data, landing_mark(dock), text);
+}
+
 /* A dock reports no progress while its aircraft hovers, and the aircraft's mode
- * does not say who has stopped it. So the broker keeps the landing. */
+ * does not say who has stopped it. So the landing is stored. */
 static void keep_landing(struct mqtt *m, size_t pad)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
@@ -582,14 +604,13 @@ static void keep_landing(struct mqtt *m, size_t pad)
 	if (dock->landing[0] != '\0' &&
 		(dock->kept_session != m->session ||
 			!cJSON_Compare(json, dock->kept_landing, true)))
-		mqtt_publish(m, cJSON_Duplicate(json, true), DELIVER_RETAINED,
-			DJI_KEPT, dock->serial, "landing");
+		store_landing(m, dock, json);
 	cJSON_Delete(dock->kept_landing);
 	dock->kept_landing = json;
 	dock->kept_session = m->session;
 }
 
-void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept)
+static void resume(struct mqtt *m, size_t pad, const cJSON *kept)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
 	const char *flight = message_text(kept, "flight_id");
@@ -615,6 +636,22 @@ void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept)
 		dock->progress = (struct dji_progress){.status = "paused"};
 		memcpy(dock->progress.flight, dock->landing, DIALECT_ID_SIZE);
 	}
+}
+
+void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	char text[MARK_TEXT_SIZE];
+
+	marks_text(m->setup.data, landing_mark(dock), text);
+	cJSON *saved = message_parse(view_text(text));
+	time_ms saved_at = message_integer(saved, "time");
+	bool is_newer = saved_at > message_integer(kept, "time") &&
+			mqtt_is_recent(m, saved_at, DJI_FLIGHT_MS_MAX);
+
+	resume(m, pad, is_newer ? saved : kept);
+	dock->is_resumed = true;
+	cJSON_Delete(saved);
 }
 
 /* ---- each poll ---- */

@@ -8,7 +8,8 @@ void dji_landing_step(struct mqtt *m, size_t pad);
 /* Process a command that another controller has sent to its dock. */
 void dji_landing_copy(
 	struct mqtt *m, struct dji_dock *from, const cJSON *command);
-/* Continue the landing that an earlier process has kept at the broker. */
+/* Continue the landing that an earlier process has stored: the broker's copy
+ * `kept`, which may be NULL, or a newer one on the disk. */
 void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept);
 /* Return the progress of `other` for the pad's dock to read, or NULL. */
 const struct dji_progress *dji_landing_progress(
