@@ -139,8 +139,9 @@ static enum perch_err send_to_nodes(
 		heartbeats_ask_destination(&loop->heartbeats, loop->client,
 			action, loop->port.view.newest);
 	if (action->type == ACTION_ASK)
-		return perch_ask_tx(
-			loop->client, NULL, &action->tx.id, &request);
+		return perch_ask_tx(loop->client,
+			core_report_signer(&loop->port.core, &action->tx.id),
+			&action->tx.id, &request);
 
 	if (action->type != ACTION_SUBMIT && action->type != ACTION_RESEND)
 		return PERCH_OK;

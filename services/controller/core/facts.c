@@ -575,8 +575,10 @@ static struct core_reservation *find_departure(
 		       : find_planned(core, pad, aircraft, PERCH_DEPARTURE);
 }
 
-/* Go on with a report that an earlier process may have sent. */
-static void resume_report(struct pending_submit *pending, struct core_tx *tx,
+/* Go on with a report that an earlier process may have sent. With another key,
+ * the ledger would execute it again, so only ask for its result then. */
+static void resume_report(const struct core *core,
+	struct pending_submit *pending, struct core_tx *tx,
 	const struct measured_movement *movement)
 {
 	tx->id = movement->tx;
@@ -584,6 +586,8 @@ static void resume_report(struct pending_submit *pending, struct core_tx *tx,
 	tx->has_reservation = movement->has_reservation;
 	tx->reservation = movement->reservation;
 	*pending = (struct pending_submit){.tx = *tx, .is_sent = true};
+	pending->id_was_used = memcmp(&movement->signer, &core->config.key,
+				       sizeof(movement->signer)) != 0;
 }
 
 /* Return the reservation that a report names, or NULL. An aircraft that has
@@ -621,7 +625,7 @@ static void report_movement(
 	tx.time = movement->time;
 	memcpy(tx.aircraft, movement->aircraft, sizeof(tx.aircraft));
 	if (movement->valid_until != 0) {
-		resume_report(&p->pending, &tx, movement);
+		resume_report(core, &p->pending, &tx, movement);
 		return;
 	}
 	/* An old timetable may lack the reservation, or the clearance of a
@@ -653,6 +657,7 @@ static void report_movement(
 
 	memcpy(movement->aircraft, tx.aircraft, sizeof(tx.aircraft));
 	movement->tx = p->pending.tx.id;
+	movement->signer = core->config.key;
 	movement->valid_until = p->pending.tx.valid_until;
 	movement->has_reservation = tx.has_reservation;
 	movement->reservation = tx.reservation;

@@ -28,6 +28,7 @@ struct measured_movement {
 	 * the same bytes, which the ledger executes only once. */
 	int64_t valid_until; /* 0: there is no report yet */
 	struct perch_id tx;
+	struct perch_key signer;
 	bool has_reservation;
 	struct perch_id reservation;
 };

@@ -438,3 +438,17 @@ bool core_is_barred(const struct core *core, size_t pad,
 	}
 	return !p->ledger.open && named_at == 0;
 }
+
+const struct perch_key *core_report_signer(
+	const struct core *core, const struct perch_id *tx)
+{
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		const struct journal_pad *pad = &core->config.journal->pads[i];
+		const struct measured_movement *oldest = pad->movements;
+
+		if (pad->count > 0 && oldest->valid_until != 0 &&
+			core_same_id(&oldest->tx, tx))
+			return &oldest->signer;
+	}
+	return NULL;
+}

@@ -124,5 +124,9 @@ bool core_needs_no_clearance(
  * is NULL. A closure yields only to a later emergency that names the pad. */
 bool core_is_barred(const struct core *core, size_t pad,
 	const struct core_reservation *reservation);
+/* Return the key that has signed this report of the journal, or NULL if the
+ * transaction is no such report. */
+const struct perch_key *core_report_signer(
+	const struct core *core, const struct perch_id *tx);
 
 #endif

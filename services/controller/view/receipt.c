@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "contract/refusal.h"
+#include "controller/core/query.h"
 #include "port_clock.h"
 
 static struct core_event event_of(const struct port_event *from)
@@ -81,5 +82,6 @@ bool receipt_to_event(const struct step *step, struct core_event *out,
 	if (out->tx_status == TX_STATUS_REFUSED && event->text != NULL)
 		step_log(step, NOTE_REFUSED)->text = event->text;
 	return former == NULL ||
+	       core_report_signer(step->core, &out->id) != NULL ||
 	       take_over(step, out, &event->tx_status->wallet, former);
 }

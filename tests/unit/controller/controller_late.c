@@ -453,3 +453,82 @@ TEST(the_end_of_a_silence_is_not_reported_as_a_silent_device)
 	struct core_tx tx = submitted_tx(CORE_TX_UNUSABLE);
 	assert_string_equal(tx.state.refusal, "not heard");
 }
+
+/* Report a landing, and restart with a new key before the receipt comes. */
+static struct core_tx rotate_key_during_report(void)
+{
+	begin_cleared();
+	fixture.core.config.key.bytes[0] = 1;
+	set_pad(PAD_A, "JA01", true);
+	struct core_tx landed = submitted_tx(CORE_TX_LANDED);
+
+	fixture.key.bytes[0] = 2;
+	fixture.actions.count = 0;
+	restart_core();
+	assert_false(has_action(ACTION_RESEND, CORE_TX_LANDED));
+	assert_true(has_action(ACTION_ASK, CORE_TX_LANDED));
+	assert_int_equal(
+		core_report_signer(&fixture.core, &landed.id)->bytes[0], 1);
+	return landed;
+}
+
+TEST(a_new_key_does_not_repeat_a_report)
+{
+	struct core_tx landed = rotate_key_during_report();
+
+	grant(&landed, &(struct perch_outcome){
+			       .has_fact = true, .state = PERCH_OCCUPIED});
+	assert_int_equal(fixture.saved.pads[PAD_A].count, 0);
+}
+
+TEST(a_new_key_replaces_a_report_that_has_expired)
+{
+	struct core_tx landed = rotate_key_during_report();
+
+	pass_time(CORE_VALID_MS + CORE_SYNCED_MS);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+	send_event((struct core_event){CORE_TX_STATUS, .id = landed.id,
+		.tx_status = TX_STATUS_UNKNOWN, .height = fixture.height,
+		.as_of = fixture.now, .since = 1});
+	pass_time(CORE_ASK_MS);
+
+	struct core_tx again = submitted_tx(CORE_TX_LANDED);
+	assert_int_equal(again.time, landed.time);
+	assert_int_equal(
+		core_report_signer(&fixture.core, &again.id)->bytes[0], 2);
+}
+
+/* ---- operations that are never read ---- */
+
+TEST(an_emergency_in_skipped_blocks_gets_a_window)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE;
+	restart_core();
+	send_covered(fixture.height);
+	pass_time(11000);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "A");
+}
+
+/* The report may be the controller's own repetition, or a new stop. */
+TEST(a_stop_on_the_ledger_counts_after_a_release_and_a_restart)
+{
+	struct perch_op op = {PERCH_OP_REPORT_UNUSABLE, .port = "haneda",
+		.pad = "A", .reason = "a shower"};
+
+	begin();
+	send_op_at(++fixture.height, op, (struct perch_outcome){0});
+	send_ledger();
+	struct core_tx repetition = submitted_tx(CORE_TX_UNUSABLE);
+	op.reason[0] = '\0';
+	send_op_at(++fixture.height, op, (struct perch_outcome){0});
+	grant(&repetition, NULL);
+
+	restart_core();
+	assert_true(core_is_stopped(&fixture.core, PAD_A));
+	send_op_at(++fixture.height, op, (struct perch_outcome){0});
+	assert_false(core_is_stopped(&fixture.core, PAD_A));
+}

@@ -32,6 +32,7 @@ static struct {
 	bool expects_landing; /* also one that is too far ahead for the core */
 	struct interlock interlock;
 	struct journal journal, saved;
+	struct perch_key key;  /* the next process signs with it */
 	struct perch_id op_tx; /* the transaction and signer of operations */
 	struct perch_key op_signer;
 	bool hides_blocks; /* no feed confirms that the operations are complete
@@ -167,6 +168,7 @@ UNUSED static void start_core(void)
 	struct core_config config = {.port = "haneda",
 		.clearance_ms = MINUTE,
 		.weather_ms = 2 * MINUTE,
+		.key = fixture.key,
 		.interlock = &fixture.interlock,
 		.journal = &fixture.journal};
 

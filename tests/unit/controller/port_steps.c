@@ -211,6 +211,23 @@ TEST(a_former_key_gives_a_permit_only_with_a_clearance_at_this_port)
 	assert_int_equal(actions.items[0].type, PORT_KEEP_KEY);
 }
 
+TEST(the_receipt_of_a_former_keys_report_counts)
+{
+	const struct former_key former = {{{5}}, .until = INT64_MAX};
+
+	start_with_feed();
+	world.journal.pads[0].count = 1;
+	world.journal.pads[0].movements[0] = (struct measured_movement){
+		.valid_until = BEGIN, .tx = {{9}}, .signer = former.key};
+	status = (struct perch_tx_status){.id = {{9}},
+		.wallet = former.key,
+		.status = PERCH_FINAL,
+		.has_receipt = true,
+		.op_count = 1};
+	assert_true(read_status(NULL, &former));
+	assert_int_equal(converted.tx_status, TX_STATUS_GRANTED);
+}
+
 TEST(a_transaction_is_sent_again_with_its_id_and_its_expiry)
 {
 	static struct perch_tx tx;
