@@ -62,6 +62,9 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 	X(ENDED_LANDING, 3,                                                    \
 		"a landing remains without a window after `end_flight`, so "   \
 		"that its pilot can declare an emergency")                     \
+	X(ASKED_TO_LAND, 3,                                                    \
+		"a single landing can have an emergency once its window has "  \
+		"begun and its pilot has asked to land")                       \
 	X(FEW_MOVES, 3,                                                        \
 		"an operator moves a landing from a usable pad to another "    \
 		"pad group at most twice in 2 minutes")                        \

@@ -179,12 +179,15 @@ const struct naive_op naive_op_go_around = {
 };
 
 /* True if the aircraft is in the air or on the pad, or was permitted to move in
- * the last minutes. */
+ * the last minutes, or comes from a field and has asked to land. */
 static bool can_move(const struct naive *naive, const struct naive_entry *entry)
 {
 	bool was_cleared = entry->state != RESERVATION_HELD && entry->until > 0;
+	bool is_inbound = naive->protocol.version >= 3 && !entry->paired &&
+			  entry->movement == 2 && entry->nonce > 0 &&
+			  naive->now >= entry->start;
 
-	return entry->airborne || naive_is_on_pad(entry) ||
+	return is_inbound || entry->airborne || naive_is_on_pad(entry) ||
 	       naive_is_ended(entry) ||
 	       (was_cleared && naive->now < entry->until + EMERGENCY);
 }

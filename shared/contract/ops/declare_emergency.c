@@ -43,6 +43,18 @@ static bool flies_without_landing(
 	return flight_lacks_landing(state, self);
 }
 
+/* True if an aircraft from outside the network is due, and has asked to land.
+ * No take-off shows that it flies, and the port may withhold or revoke its
+ * clearance. */
+static bool has_asked_to_land(
+	const struct state *state, const struct reservation *self)
+{
+	if (!rule_active(state, RULE_ASKED_TO_LAND))
+		return false;
+	return !self->paired && self->movement == MOVEMENT_ARRIVAL &&
+	       self->nonce != 0 && self->start <= state->time;
+}
+
 /* True if the aircraft can be moving: it is in the air or on the pad, or it has
  * a clearance. That may have ended minutes ago, and the report may be late.
  * Or its operator has ended its flight, perhaps by mistake. */
@@ -50,6 +62,7 @@ static bool can_move(
 	const struct op_context *context, const struct reservation *self)
 {
 	if (flies_without_landing(context->state, self) ||
+		has_asked_to_land(context->state, self) ||
 		landing_is_ended(self))
 		return true;
 	return reservation_on_pad(self) || (self->flags & FLAG_AIRBORNE) != 0 ||

@@ -1,6 +1,6 @@
 /* tests/unit/contract/pilot_emergency.c -- the rules of protocol version 3: an
- * emergency after a wrong `end_flight`, and how often a landing can move. Each
- * test also shows what version 2 does.
+ * emergency without a known take-off or after a wrong `end_flight`, and how
+ * often a landing can move. Each test also shows what version 2 does.
  */
 /* test: short version_2 */
 #include "unit/fixtures/device_ops.h"
@@ -20,6 +20,82 @@ static struct record_reservation record_of(const struct id *id)
 
 	assert_true(state_reservation(f->memory.state, id, &record));
 	return record;
+}
+
+/* ---- from a field ---- */
+
+static struct id reserve_single(time_ms start, uint64_t movement)
+{
+	add_reserve(new_tx(BOB, TX_MODE_ALL), "east", "c", start, start + HOUR,
+		"X7", 0, movement);
+	GRANT(submit_op());
+	return granted_id();
+}
+
+static bool is_grounded(const struct id *id)
+{
+	uint64_t code = emergency(BOB, id, "west", "b");
+
+	assert_true(code == REFUSAL_GROUNDED || code == REFUSAL_GRANTED);
+	return code == REFUSAL_GROUNDED;
+}
+
+TEST(a_revoked_clearance_leaves_the_emergency)
+{
+	struct id id = reserve_single(f->now, MOVEMENT_ANY);
+
+	GRANT(request_clearance(BOB, &id, 1));
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+	GRANT(revoke_clearance(TOWER, &id));
+	assert_int_equal(is_grounded(&id), !is_version_3());
+}
+
+TEST(an_unanswered_request_counts_in_its_window)
+{
+	struct id id = reserve_single(f->now + MINUTE, MOVEMENT_ARRIVAL);
+
+	GRANT(request_clearance(BOB, &id, 1));
+	assert_true(is_grounded(&id));
+	next_block(MINUTE);
+	assert_int_equal(is_grounded(&id), !is_version_3());
+}
+
+TEST(a_window_alone_is_no_flight)
+{
+	struct id id = reserve_single(f->now, MOVEMENT_ARRIVAL);
+
+	assert_true(is_grounded(&id));
+}
+
+TEST(a_request_to_take_off_is_no_flight)
+{
+	struct id id = reserve_single(f->now, MOVEMENT_DEPARTURE);
+
+	GRANT(request_clearance(BOB, &id, 1));
+	assert_true(is_grounded(&id));
+}
+
+/* ---- a window that overlaps the next leg ---- */
+
+/* The pilot's page advises these steps. */
+TEST(a_request_needs_the_next_leg_cancelled)
+{
+	struct id id = reserve_single(f->now, MOVEMENT_ARRIVAL);
+	time_ms start = f->now + HOUR, end = start + 5 * MINUTE;
+	struct id next = reserve_single(start, MOVEMENT_DEPARTURE);
+
+	next_block(50 * MINUTE);
+	GRANT(request_clearance(BOB, &id, 1));
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+	GRANT(go_around(BOB, &id, "east", "a", start, end));
+	GRANT(go_around(TOWER, &id, "east", "a", start, end));
+	assert_int_equal(record_of(&id).start, start);
+	assert_int_equal(request_clearance(BOB, &id, 2), REFUSAL_STATE);
+
+	GRANT(cancel(BOB, &next));
+	assert_int_equal(request_clearance(BOB, &id, 2), REFUSAL_STATE);
+	GRANT(go_around(BOB, &id, "east", "a", start, end));
+	GRANT(request_clearance(BOB, &id, 2));
 }
 
 /* ---- after `end_flight` ---- */
