@@ -27,6 +27,16 @@ const element = document.querySelector(arguments[0]);
 const {x, width, bottom} = element.getBoundingClientRect();
 return element.contains(document.elementFromPoint(x + width / 2, bottom - 3));
 """
+# The next transaction stays on its way until deliver() is called.
+DELAY_NEXT = """
+const send = window.fetch;
+window.fetch = (address, options) => {
+  if (!String(address).endsWith("/transactions")) return send(address, options);
+  window.fetch = send;
+  window.deliver = () => send(address, {...options, signal: null});
+  return new Promise(() => {});
+};
+"""
 # The aircraft obeys each order at once.
 PADS = """
 import sys
@@ -138,6 +148,9 @@ PHASES = {
     "red moved ground replan no": [case("unasked", OFF, LAND, isMoved=True)],
     "red emergency air emergency - emergency": [case("state", MAYDAY)],
     "red emergency air other_pad - emergency": [case("state", MAYDAY, trouble=STOPPED)],
+    "amber irregular bound overlap - around emergency": [
+        case("state", changed(AIR, "contingent", "go_around", True))
+    ],
     "amber irregular bound irregular - around emergency": [case("state", {**LOST, "change": None})],
     "grey landed pad landed no": [case("state", DOWN), case("state", {**MAYDAY, "on_pad": True})],
     "red emergency air closed_pad - emergency": [
@@ -270,6 +283,27 @@ def tap(phone, selector):
     phone.press(selector)
 
 
+def an_emergency_outlasts_an_earlier_go_around(phone):
+    """The aircraft comes from a field, to a port without a controller."""
+    landing = phone.signers["alice"].reserve("naha", "A", 2, 600, "JA02", 2)
+    phone.signers["alice"].request(landing, 1)
+    phone.clear(phone.asked(landing.hex()))
+    phone.go("pilot?reservation=" + landing.hex())
+    phone.sees("#verdict", "JA02")
+
+    phone.run(DELAY_NEXT)
+    for button in "[name=around]", "dialog .sign", "dialog .back":
+        phone.press(button)
+    until(lambda: phone.run("return 'deliver' in window"), 10, "the go-around is sent")
+    for button in "[name=emergency]", "dialog .sign":
+        phone.press(button)
+    phone.has("[data-phase=emergency]")
+
+    phone.run("deliver()")
+    phone.sees("#outbox [data-state=granted]", "Declare an emergency")
+    phone.has("[data-phase=emergency]")
+
+
 def test_two_taps_divert(phone):
     """All pads of the destination close, so its controller cannot be faster than the pilot."""
     cluster, alice = phone.cluster, phone.signers["alice"]
@@ -302,4 +336,5 @@ def test_two_taps_divert(phone):
     phone.sees("[data-phase=flying]", "bound for haneda")
     tap(phone, "#request .sign")
     phone.sees("[data-phase=landed]", "JA01 has landed at haneda", 60)
+    an_emergency_outlasts_an_earlier_go_around(phone)
     phone.check_console()

@@ -4,7 +4,7 @@
 // reload, the same bytes are sent again, and take effect once (protocol.md,
 // section 6). The server's answer only names a block: the outcome is read from
 // that block, after its certificate is verified.
-import {failure, post, wait} from "../common/api.js";
+import {failure, get, post, wait} from "../common/api.js";
 import {put, readAll, remove} from "./store.js";
 import {hex, openTx, signTx, unpack, unsignedTx} from "./wire.js";
 /** @import {Answer} from "../common/answers.d.ts" */
@@ -79,14 +79,13 @@ const isMissing = ({status, as_of_time: time, since = 0}, {validUntil}) =>
   since < validUntil - WINDOW_MS;
 
 /**
- * Send a transaction once. Return its outcome, or throw why there is none.
+ * Return the outcome that an answer points to, or throw why there is none.
  * @param {Ledger} ledger
  * @param {Entry} entry
- * @param {number} timeout
+ * @param {Answer<"transactions", "post">} answer
  * @returns {Promise<Partial<Delivery>>}
  */
-async function submit(ledger, entry, timeout) {
-  const answer = await post("transactions", entry.signed, timeout);
+async function prove(ledger, entry, answer) {
   if (isMissing(answer, entry))
     throw Object.assign(failure("expired", ""), {isRefusal: true});
   if (answer.status !== "final") throw failure("not_final", "");
@@ -150,10 +149,9 @@ export function openOutbox(ledger) {
       const isOver = Date.now() + entry.skew >= entry.validUntil;
       if (entry.isUrgent && !isOver) tries = Math.min(tries, 1);
       try {
-        return settle(
-          entry,
-          await submit(ledger, entry, step(TIMEOUTS_MS, tries)),
-        );
+        const timeout = step(TIMEOUTS_MS, tries);
+        const answer = await post("transactions", entry.signed, timeout);
+        return settle(entry, await prove(ledger, entry, answer));
       } catch ({code, message, isRefusal}) {
         const problem = {
           code: typeof code === "string" ? code : "unproved",
@@ -282,6 +280,18 @@ export function openOutbox(ledger) {
     watch(watcher) {
       watchers.add(watcher);
       return () => watchers.delete(watcher);
+    },
+    /**
+     * Return an entry's outcome without sending it, or throw why there is none.
+     * @param {Entry} entry
+     */
+    async lookUp(entry) {
+      const answer = await get(
+        `transactions/${entry.wallet}/${entry.id}`,
+        undefined,
+        TIMEOUTS_MS[0],
+      );
+      return prove(ledger, entry, answer);
     },
     /**
      * Drop an entry. An open one can still take effect until its time is over.

@@ -90,6 +90,9 @@ const STEPS = {
   if_flying: N_("Do not take off. Choose a place only if it is in the air."),
   stay_clear: N_("Do not go near the aircraft."),
   irregular: N_("Call {0}. Follow the port's orders."),
+  overlap: N_(
+    "This slot overlaps your next leg. If the port does not call you in, have that leg cancelled and go around, or press Emergency.",
+  ),
   landed: N_("Switch it off before you work on it."),
   overstay: N_("Take it off the pad, or call the port."),
   next: N_("Go on with the next leg."),

@@ -232,6 +232,11 @@ function findStep(phase, {row, legs, verdict, now, trouble, hasNext}) {
     case "emergency":
       if (trouble?.reason === "closed") return "closed_pad";
       return trouble ? "other_pad" : phase;
+    case "irregular":
+      // Only an overlap makes the new slot of a go-around contingent.
+      return isFlying(row) && row.change?.cause === "go_around"
+        ? "overlap"
+        : phase;
     case "no_pad":
       return isFlying(row) ? phase : "if_flying";
     case "landed":

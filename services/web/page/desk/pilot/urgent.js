@@ -9,7 +9,6 @@ import {withdrawRequest} from "../clearance.js";
 import {loadClock} from "../local.js";
 import {placeOutcome} from "../places.js";
 import {errorText} from "../signing.js";
-import {hex} from "../wire.js";
 import {
   abortOps,
   actionText,
@@ -20,6 +19,7 @@ import {
   stopOps,
   takeOffsOf,
 } from "./actions.js";
+import {withdrawGoArounds} from "./late_go_around.js";
 import {accept, isMeant} from "./moves.js";
 import {isFlying, landingOf} from "./phase.js";
 /** @import {Child} from "../../common/dom.js" */
@@ -54,22 +54,6 @@ export const callsShape = ({situation}) =>
  */
 const withdraw = ({desk}, rows) =>
   rows.forEach((one) => withdrawRequest(desk, one.reservation));
-
-/**
- * Stop sending the flight's go-arounds: one that arrives after an emergency ends it.
- * @param {Scene} scene
- */
-function withdrawGoArounds({desk, situation}) {
-  const landing = landingOf(situation)?.reservation ?? situation.id;
-  for (const {
-    id,
-    receipt,
-    ops: [{name, fields}],
-  } of desk.outbox.entries(desk.party.key.hex)) {
-    if (!receipt && name === "go_around" && hex(fields.reservation) === landing)
-      desk.outbox.dismiss(id).catch(() => {});
-  }
-}
 
 // ---- the buttons ----
 
@@ -248,7 +232,8 @@ function signOptions(scene, name) {
   return {
     now: followed.now,
     onSign() {
-      if (name === "emergency") withdrawGoArounds(scene);
+      if (name === "emergency")
+        withdrawGoArounds(scene.desk, landingOf(situation)?.reservation ?? id);
       withdraw(scene, [{reservation: id}, ...legs, ...takeOffsOf(situation)]);
       Object.assign(visit, {done: null, signedAt: performance.now()});
     },
