@@ -41,7 +41,7 @@ def press(desk, selector, label):
 
 
 def await_heading(desk, text):
-    """Compare the whole heading: in Japanese, that of the wait begins alike."""
+    """Compare the whole heading: in Japanese, other sentences contain it."""
     until(lambda: say(text) in desk.read("#verdict *"), MOVEMENT_S, text)
 
 
