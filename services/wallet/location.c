@@ -11,6 +11,15 @@
 /* No real clock is further from the sun: western China's is 3 hours ahead. */
 enum { SUN_LAG_MINUTES_MAX = 4 * 60, DAY_MINUTES = 24 * 60 };
 
+/* Scripts may pad the degrees, as in 0035.5,0139.7. */
+static bool parse_at(double out[2], const char *text)
+{
+	char rest;
+
+	return coordinates_parse(out, text) ||
+	       sscanf(text, "%lf ,%lf%c", &out[0], &out[1], &rest) == 2;
+}
+
 bool location_add(const struct wallet *wallet, struct perch_tx *tx)
 {
 	const char *text = wallet_text(wallet, "at");
@@ -18,7 +27,7 @@ bool location_add(const struct wallet *wallet, struct perch_tx *tx)
 
 	if (text == NULL)
 		return false;
-	if (!coordinates_parse(at, text) ||
+	if (!parse_at(at, text) ||
 		perch_tx_set_location(tx, wallet_text(wallet, "name"), at[0],
 			at[1]) != PERCH_OK)
 		wallet_refuse(wallet, "--at",
@@ -71,8 +80,7 @@ void location_check_at(struct wallet *wallet, const char *port)
 	uint64_t request;
 	double at[2];
 
-	if (text != NULL && coordinates_parse(at, text) &&
-		lookup_can_ask(wallet) &&
+	if (text != NULL && parse_at(at, text) && lookup_can_ask(wallet) &&
 		perch_ask_policy(wallet->client, port, &request) == PERCH_OK &&
 		wallet_wait(wallet, request, &event) &&
 		event.type == PERCH_EVENT_POLICY &&

@@ -115,7 +115,10 @@ static int64_t read_time(const struct wallet *wallet,
 	if (text == NULL)
 		return 0;
 
-	if (written_time_parse(&typed, text) && !typed.has_offset)
+	if (written_time_parse(&typed, text)
+			? !typed.has_offset
+			: strchr(text, 'T') != NULL &&
+				  strpbrk(strchr(text, 'T'), "Z+-") == NULL)
 		wallet_refuse(wallet, option,
 			"this could be your time or the port's; add the "
 			"offset, as in 2027-01-31T06:00+09:00");

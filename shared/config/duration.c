@@ -48,6 +48,7 @@ enum err duration_parse(const char *text, time_ms *out)
 
 	do {
 		if (strspn(text, "0123456789.") == 0 ||
+			number_is_hexadecimal(text) ||
 			!number_scan(&text, &count))
 			return ERR_ENCODING;
 		time_ms unit = scan_unit(&text);
@@ -112,7 +113,8 @@ enum err rfc3339_parse(const char *text, time_ms *out)
 	struct written_time time;
 
 	if (!written_time_parse(&time, text) || !time.has_date ||
-		!time.has_offset || time.may_be_period || time.of_day >= DAY_MS)
+		!time.has_offset || time.may_be_period ||
+		time.is_offset_derived || time.of_day >= DAY_MS)
 		return ERR_ENCODING;
 
 	time_ms at = time.date + time.of_day - time.offset_minutes * 60000;

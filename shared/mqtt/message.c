@@ -161,6 +161,9 @@ static double number_of(const cJSON *field)
 	struct view text = trim(field->valuestring);
 	const char *at = (const char *)text.data, *end = at + text.size;
 	double number;
+
+	if (number_is_hexadecimal(at))
+		return NAN;
 	return number_scan(&at, &number) && at == end ? number : NAN;
 }
 

@@ -86,10 +86,14 @@ static const char *resolve_offset(time_ms *out, const struct written_time *time,
 	time_ms shown, const struct local_time *clock)
 {
 	time_ms at = shown - time->offset_minutes * LOCAL_MINUTE_MS;
+	if (time->is_offset_derived &&
+		local_offset_minutes(clock, at) != time->offset_minutes)
+		at += LOCAL_DAY_MS; /* west of UTC */
 	time_ms at_port =
 		at + local_offset_minutes(clock, at) * LOCAL_MINUTE_MS;
 
-	if (time->may_be_period && at_port != shown)
+	if ((time->may_be_period || time->is_offset_derived) &&
+		at_port != shown)
 		return N_("the port's clock has another offset then; give the "
 			  "port's own time");
 	/* The row's date could be that of either clock. */

@@ -14,13 +14,17 @@ bool number_scan(const char **at, double *out)
 	char *end;
 	double number = strtod(*at, &end);
 
-	if (end == *at || end > *at + strspn(*at, DIGITS " +-.eE") ||
-		!isfinite(number))
+	if (end == *at || !isfinite(number))
 		return false;
 
 	*out = number;
 	*at = end;
 	return true;
+}
+
+bool number_is_hexadecimal(const char *text)
+{
+	return strpbrk(text, "xX") != NULL;
 }
 
 bool number_parse(double *out, const char *text)
@@ -41,7 +45,7 @@ bool number_parse_whole(uint64_t *out, const char *text)
 	errno = 0;
 	uint64_t whole = strtoull(text, &rest, 10);
 	if (strspn(text, DIGITS) == 0 || errno != 0 ||
-		strcmp(rest, ".000") == 0)
+		number_is_hexadecimal(text) || strcmp(rest, ".000") == 0)
 		return false;
 
 	/* From 2^53 on, a float has lost its last digits. */

@@ -201,6 +201,27 @@ static int64_t scan_half_of_day(const char **text, int64_t hour)
 	return hour % 12 + (is_pm ? 12 : 0);
 }
 
+/* Take the wallet's " JST (08:30:00Z)". An abbreviation can stand for several
+ * zones, so the offset is the difference of the two times. */
+static bool scan_time_in_utc(const char **text, struct written_time *time)
+{
+	enum { DAY = 24 * 60 };
+	const char *at = *text;
+	struct clock_digits utc = {0};
+
+	if (!time->has_date || !scan_text(&at, " "))
+		return false;
+	at += strcspn(at, " ");
+	if (!scan_text(&at, " (") || !scan_clock(&at, &utc, false) ||
+		!scan_text(&at, "Z)") || utc.hour >= 24 || utc.minute >= 60)
+		return false;
+
+	int64_t ahead = time->of_day / 60000 - utc.hour * 60 - utc.minute;
+	time->offset_minutes = (ahead + DAY) % DAY;
+	*text = at;
+	return true;
+}
+
 bool written_time_scan(const char **text, struct written_time *out)
 {
 	const char *at = *text;
@@ -222,7 +243,9 @@ bool written_time_scan(const char **text, struct written_time *out)
 	/* The wallet's own "2027-01-04 09:00 -05:00" is no period. */
 	const char *next = time.has_date ? at : at + strspn(at, " ");
 	time.may_be_period = !is_iso && !clock.has_seconds && scan_minus(&next);
-	time.has_offset = scan_zone(&at, &time.offset_minutes);
+	time.is_offset_derived = scan_time_in_utc(&at, &time);
+	time.has_offset =
+		time.is_offset_derived || scan_zone(&at, &time.offset_minutes);
 
 	*out = time;
 	*text = at;

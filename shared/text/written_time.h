@@ -14,6 +14,10 @@ struct written_time {
 	bool has_date, has_offset;
 	/* The offset may be the end of a period instead, as in 09:00-09:30. */
 	bool may_be_period;
+	/* The offset is the difference of the times in "17:30:00 JST
+	 * (08:30:00Z)", modulo 24 hours. A person may have edited only one of
+	 * them, so compare it with a known clock. */
+	bool is_offset_derived;
 	time_ms date;
 	time_ms of_day;         /* below 48 hours: timetables write 24:10 */
 	int64_t offset_minutes; /* east of UTC */

@@ -152,7 +152,7 @@ TEST(reads_the_weather)
 	static const struct driver_setup odd = {
 		.pad_count = 1, .pads = {"weather"}};
 	static const char *const bad[] = {"weather wind", "weather wind -1",
-		"weather wind nan", "weather visibility 1e999",
+		"weather visibility 0xFFFF", "weather visibility 1e999",
 		"weather wind 4,5", "weather wind 1.2.3",
 		"weather wind 1 wind 2", "weather wind 1 snow 2",
 		"weather wind 1 gust 1 rain 1 visibility 1 wind"};
@@ -170,6 +170,11 @@ TEST(reads_the_weather)
 		&report, &odd, view_text("weather rain 9e-05 wind -1e-17")));
 	assert_true(report.weather[WEATHER_RAIN] == 9e-5);
 	assert_true(report.weather[WEATHER_WIND] == 0);
+
+	assert_null(pad_report_read(
+		&report, &odd, view_text("weather rain NaN gust -nan wind 3")));
+	assert_true(report.weather[WEATHER_RAIN] == -1);
+	assert_true(report.weather[WEATHER_WIND] == 3);
 
 	open_script("echo weather visibility 5000 wind 2 gust 7\n"
 		    "echo weather wind 4.5 gust unknown\n"

@@ -10,9 +10,10 @@ TEST(decimal_numbers)
 		const char *text;
 		double value;
 	} good[] = {{"4", 4}, {"-4.5", -4.5}, {"+.5", 0.5}, {"5.", 5},
-		{"9e-05", 9e-5}, {"1.0E+3", 1000}, {"1e-999", 0}, {"010", 10}};
+		{"9e-05", 9e-5}, {"1.0E+3", 1000}, {"1e-999", 0}, {"010", 10},
+		{"0x1.8p1", 3}, {"\t4", 4}};
 	static const char *const bad[] = {"", " ", ".", "-", "nan", "-inf",
-		"Infinity", "1e999", "0x10", "4,5", "1.2.3", "1e", "1 2", "4m"};
+		"Infinity", "1e999", "4,5", "1.2.3", "1e", "1 2", "4m"};
 	double got;
 
 	for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {

@@ -3,6 +3,7 @@
 #include "pad_report.h"
 
 #include <string.h>
+#include <strings.h>
 
 #include "contract/policy/expression.h"
 #include "text/number.h"
@@ -88,7 +89,8 @@ static size_t find_weather(struct view word)
 	return kind;
 }
 
-/* Read a number like 4.5 or 9e-05, or the word "unknown" as -1. */
+/* Read a number like 4.5 or 9e-05, or "unknown" and "nan" as -1. One failed
+ * sensor must not stop the landings that need only the others. */
 static bool read_measure(double *out, struct view word)
 {
 	char text[DRIVER_NAME_SIZE] = "";
@@ -98,7 +100,9 @@ static bool read_measure(double *out, struct view word)
 	if (!pad_report_is_word(word))
 		return false;
 	memcpy(text, word.data, word.size);
-	if (!number_parse(out, text))
+	if (strcasecmp(text + (text[0] == '-'), "nan") == 0)
+		return true;
+	if (number_is_hexadecimal(text) || !number_parse(out, text))
 		return false;
 
 	/* Rounding can leave a moving average just below 0, like -1e-17. */
