@@ -226,6 +226,7 @@ if translations.IS_INSTALLED:
             (translations.PO, PO + '\nmsgid "x"\nmsgstr "y"\n', "obsolete"),
             (translations.PO, PO.replace(GRANTED, "#, fuzzy\n" + GRANTED), "fuzzy"),
             (translations.PO, PO.replace('"承認されました"', '""'), "not translated"),
+            (translations.PO, PO.replace('"地上で待機"', '"離陸許可待ち"'), "begins like"),
             (translations.PO, PO.replace(NAMES, 'msgstr "%d"'), "other % dir"),
             (translations.PO, PO.replace('"承認されました"', '"%s"'), "other % dir"),
             (translations.PO, PO + ENTRY % ("%.9s", "%s"), "other % dir"),

@@ -29,6 +29,8 @@ import catalog  # noqa: E402
 
 PO = "shared/po/ja.po"
 PROTOCOL_WORDS = "shared/mqtt/iso5491_words.h"
+PILOT_HEADINGS = "services/web/page/desk/pilot/head.js"
+CLEARED = "Cleared to take off", "Cleared to land"
 JAPANESE = re.compile("[\u3000-\u9fff\uff00-\uffef]")
 # The macros and functions that take a text, and the number of that argument.
 KEYWORDS = [
@@ -151,6 +153,15 @@ def check_entries(entries, marked):
         yield PO, 1, f'missing: "{text}"; {UPDATE}'
 
 
+def check_pilot_headings(entries):
+    """At a glance, a pilot reads only the beginning of a heading."""
+    own = [entry for entry in entries if PILOT_HEADINGS in entry.page_files and entry.msgstr]
+    cleared = tuple(entry.msgstr for entry in own if entry.msgid in CLEARED)
+    for entry in own:
+        if entry.msgid not in CLEARED and entry.msgstr.startswith(cleared):
+            yield PO, entry.line, "it begins like the heading of a clearance; reword it"
+
+
 def check(root):
     yield from check_code(root)
 
@@ -170,6 +181,7 @@ def check(root):
     try:
         entries = catalog.read(Path(root, PO))
         yield from check_entries(entries, marked)
+        yield from check_pilot_headings(entries)
         catalog.translated(entries)
     except catalog.Refused as refused:
         yield PO, *refused.args
