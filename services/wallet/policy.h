@@ -133,6 +133,9 @@ bool proposal_copy(struct perch_tx *tx, const struct perch_proposal *proposal);
 struct closure_pads {
 	size_t count;
 	const char *names[PERCH_PADS_MAX];
+	/* The signer has closed the pad for longer than another one, so for a
+	 * cause of its own, such as repairs. */
+	bool is_apart[PERCH_PADS_MAX];
 };
 /* Read --pad, or ask for the pads that --all-pads means. Return EXIT_GRANTED,
  * or the exit code after printing the error. */

@@ -214,15 +214,23 @@ static void restore_alternate(struct plan_draft *draft, struct plan_wish *wish,
 	const struct half *landing)
 {
 	const struct known_row *row = landing->row;
-	const struct plan_slot *booked = &wish->halves[1];
+	struct plan_slot *booked = &wish->halves[1];
 	bool is_diverted = strcmp(booked->port, row->record.port) != 0 ||
 			   strcmp(booked->pad, row->record.pad) != 0;
 
-	if (is_diverted && wish->alternate_port[0] == '\0' &&
-		need_history(draft, landing)) {
-		SET_TEXT(wish->alternate_port, row->alternate_port);
-		SET_TEXT(wish->alternate_pad, row->alternate_pad);
-	}
+	if (wish->alternate_port[0] != '\0' || row->record.version == 1 ||
+		!need_history(draft, landing))
+		return;
+	if (is_diverted && row->change_count == 0)
+		draft_note(
+			draft, PLAN_WARNING, NOTE_NO_ALTERNATE, landing, NULL);
+
+	SET_TEXT(wish->alternate_port, row->alternate_port);
+	SET_TEXT(wish->alternate_pad, row->alternate_pad);
+	/* After a move within its port, the landing is on its own alternate. */
+	if (strcmp(booked->port, row->alternate_port) == 0 &&
+		strcmp(booked->pad, row->alternate_pad) == 0)
+		SET_TEXT(booked->pad, row->booked_pad);
 }
 
 /* A copy gets its own turnaround. Where the history is missing, its landing is

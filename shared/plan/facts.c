@@ -370,6 +370,7 @@ void plan_add_change(
 	if (row->change_count == 1) {
 		SET_TEXT(row->alternate_port, then->alternate_port);
 		SET_TEXT(row->alternate_pad, then->alternate_pad);
+		SET_TEXT(row->booked_pad, then->pad);
 	}
 }
 

@@ -72,6 +72,7 @@ struct known_row {
 	size_t change_count;
 	/* As booked, by the history. A diversion removes it from the record. */
 	char alternate_port[PLAN_NAME_SIZE], alternate_pad[PLAN_NAME_SIZE];
+	char booked_pad[PLAN_NAME_SIZE];
 };
 
 struct plan_facts {

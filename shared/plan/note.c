@@ -53,6 +53,8 @@ static const char *const texts[] = {
 		   "and present prices apply."),
 	[NOTE_NO_DETAILS] = N_("A new flight gets no label or confidential "
 			       "details, and a copy no priority."),
+	[NOTE_NO_ALTERNATE] = N_("This flight was diverted, and its history is "
+				 "missing. So its copy has no alternate."),
 	[NOTE_WAS_DROPPED] = N_("This flight was cancelled or has lost its "
 				"slot, so it counts as new."),
 	[NOTE_WAS_MOVED] = N_("Left out: this flight was booked, and changed "

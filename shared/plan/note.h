@@ -42,6 +42,7 @@ struct plan_window {
 	X(TWO_STEPS, "two_steps")                                              \
 	X(BOOKED_ANEW, "booked_anew")                                          \
 	X(NO_DETAILS, "no_details")                                            \
+	X(NO_ALTERNATE, "no_alternate")                                        \
 	X(WAS_DROPPED, "was_dropped")                                          \
 	X(WAS_MOVED, "was_moved")                                              \
 	X(DIFFERS, "differs")                                                  \

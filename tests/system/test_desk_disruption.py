@@ -4,6 +4,8 @@ does not answer, wind on all pads, and the statement afterwards.
 
 # test: ci busy seconds=40 needs=web guards=services/web/page/desk,services/web/page/common
 
+import os
+import subprocess
 import time
 
 import pytest
@@ -106,11 +108,11 @@ def wait_closed(web, names):
     until(lambda: closed() == names, 20, f"the closed pads are '{names}'")
 
 
-def close_port(desk, concerned):
+def close_port(desk, concerned, pads=PADS):
     desk.press("[data-task=close-all]")
     desk.enter("[name=reason]", "wind")
     desk.sees(".affected", f"Reservations concerned: {concerned}")
-    desk.sees(".sentences", f"Close pads {', '.join(PADS)} of kansai from now until")
+    desk.sees(".sentences", f"Close pads {', '.join(pads)} of kansai from now until")
 
 
 def withdraw_clearance(cluster):
@@ -207,11 +209,12 @@ def test_both_sides_read_the_evidence(cluster, web, desk, is_accessible):
 
 def test_a_port_closes_with_one_signature(cluster, web, desk):
     cluster.wallet("kansai", "close-pad --port kansai --pad P --reason repairs")
+    cluster.wallet("kansai", "close-pad --port kansai --pad O --reason repairs --until +30m")
     fill(cluster, [1] * 15)
     desk.become("kansai")
     desk.run(COUNT)
 
-    close_port(desk, 15)
+    close_port(desk, 15, PADS.replace("O", ""))
     desk.press("button.sign")
     desk.sees("#port-report", "flights: 15.")
     assert desk.run("return [actions, sent.size]") == [3, 1]
@@ -221,7 +224,32 @@ def test_a_port_closes_with_one_signature(cluster, web, desk):
     desk.press("button.sign")
     desk.sees("#port-report", "is ended")
     assert desk.run("return [actions, sent.size]") == [3 + 2, 1 + 1]
-    wait_closed(web, "P")
+    wait_closed(web, "OP")
+
+    for end in "+4h", "+5h":
+        cluster.wallet("kansai", "close-pad --port kansai --all-pads --reason wind --until", end)
+    wait_closed(web, PADS)
+    for _ in range(2):
+        get(web, "status", after=cluster.wallet("kansai", "open-pad --port kansai --all-pads"))
+        wait_closed(web, "OP")
+
+    for pad in "OP":
+        cluster.wallet("kansai", "open-pad --port kansai --pad", pad)
+    wait_closed(web, "")
+
+
+def test_a_closure_without_an_end_can_be_interrupted(cluster):
+    cluster.wallet("alice", "reserve --port kansai --pad A --from +70h --for 5m")
+    words = "close-pad --port kansai --pad A --reason ice".split()
+    command = BIN / "perch-wallet", *words, "--config", cluster.wallet_conf("kansai")
+    ours, theirs = os.openpty()
+    with open(ours) as terminal, subprocess.Popen(command, stderr=theirs) as wallet:
+        os.close(theirs)
+        assert "Reservations that end: at least 1." in terminal.readline()
+        wallet.terminate()
+
+    assert cluster.wallet("kansai", *words)["receipts"][0]["ended"] == 1
+    cluster.wallet("kansai", "open-pad --port kansai --pad A")
 
 
 def test_a_busy_port_closes_in_rounds(cluster, web, desk, is_accessible):

@@ -4,13 +4,22 @@
  * During a closure the ledger grants no new reservation and no clearance for
  * the pad.
  */
+#include "wallet/company.h"
+#include "wallet/lookup.h"
 #include "wallet/policy.h"
 #include "wallet/values.h"
 
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { AT_ONCE = 256 }; /* reservations that one operation can handle */
+enum { PAUSE_S = 10 };  /* before a closure without an end revokes anything */
+
+/* The ledger merges a pad's immediate closures. So a pad that is closed already
+ * gets a later end than the others, and does not open together with them. */
+enum { APART_MS = 60000 };
 
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
@@ -33,6 +42,36 @@ static const struct setting own[] = {
 static int64_t or_zero(int64_t time)
 {
 	return time < 0 ? 0 : time;
+}
+
+/* Return the end of one side's immediate closure of a pad, or 0. */
+static int64_t closed_until(const struct perch_pad *pad, bool by_authority)
+{
+	for (size_t i = 0; i < pad->closures_count; i++) {
+		const struct perch_closure *one = &pad->closures[i];
+
+		if (!one->planned && one->by_authority == by_authority &&
+			one->until > perch_now())
+			return one->until;
+	}
+	return 0;
+}
+
+static void list_pads(struct closure_pads *out, const struct perch_port *port,
+	bool by_authority)
+{
+	int64_t earliest = INT64_MAX;
+
+	for (size_t i = 0; i < port->pads_count; i++)
+		earliest = earlier_of(
+			earliest, closed_until(&port->pads[i], by_authority));
+
+	out->count = port->pads_count;
+	for (size_t i = 0; i < port->pads_count; i++) {
+		out->names[i] = port->pads[i].name;
+		out->is_apart[i] =
+			closed_until(&port->pads[i], by_authority) > earliest;
+	}
 }
 
 int closure_read_pads(struct wallet *wallet, struct closure_pads *out)
@@ -60,10 +99,44 @@ int closure_read_pads(struct wallet *wallet, struct closure_pads *out)
 		return code;
 
 	port = event.timetable->port;
-	out->count = port.pads_count;
-	for (size_t i = 0; i < port.pads_count; i++)
-		out->names[i] = port.pads[i].name;
+	bool by_authority = company_ask(wallet) &&
+			    !company_has_key(wallet, &port.controller);
+	list_pads(out, &port, by_authority);
 	return EXIT_GRANTED;
+}
+
+/* Give a person who has forgotten --until the time to interrupt. A question
+ * would leave the pad open if nobody answers, as in a script on a terminal. */
+static int warn_of_no_end(struct wallet *wallet, const struct perch_tx *tx)
+{
+	static struct perch_tx tried;
+	unsigned ended = 0;
+
+	if (wallet->json || wallet->is_dry_run || !isatty(STDERR_FILENO))
+		return EXIT_GRANTED;
+	if (wallet->client == NULL)
+		wallet_open(wallet, NEED_NODES | NEED_KEY);
+
+	tried = *tx;
+	const struct perch_tx_status *status =
+		lookup_can_ask(wallet)
+			? wallet_simulate_now(wallet, &tried).tx_status
+			: NULL;
+	for (size_t i = 0; status != NULL && i < status->op_count; i++)
+		ended += status->ops[i].ended;
+
+	if (ended > 0) {
+		fprintf(stderr,
+			wallet_localize(wallet,
+				"Without --until, this closure also revokes "
+				"all later days, for good. Reservations that "
+				"end: at least %u.\nIt is sent in %d s. To "
+				"give it an end, press Ctrl-C now.\n"),
+			ended, PAUSE_S);
+		poll(&(struct pollfd){wallet->signals, POLLIN}, 1,
+			PAUSE_S * 1000);
+	}
+	return wallet_check_signal(wallet);
 }
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
@@ -76,8 +149,11 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	int64_t from = or_zero(wallet_time(wallet, "from"));
 	int64_t until = or_zero(wallet_time(wallet, "until"));
 	for (size_t i = 0; i < pads.count; i++) {
+		bool ends_later = pads.is_apart[i] && from == 0 && until != 0;
+
 		if (perch_tx_close_pad(tx, wallet_text(wallet, "port"),
-			    pads.names[i], from, until,
+			    pads.names[i], from,
+			    ends_later ? until + APART_MS : until,
 			    wallet_text(wallet, "reason")) != PERCH_OK)
 			wallet_refuse_values(wallet, "--reason --from --until");
 	}
@@ -85,7 +161,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (pads.count > 1)
 		wallet->granted =
 			wallet_localize(wallet, "all pads are closed");
-	return EXIT_GRANTED;
+	return until == 0 ? warn_of_no_end(wallet, tx) : EXIT_GRANTED;
 }
 
 /* Explain a repetition that has failed. Protocol version 1 needs the approvals

@@ -4,18 +4,22 @@
 #include "wallet/policy.h"
 #include "wallet/values.h"
 
+#include <stdio.h>
+
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"pad", "NAME", "name of the pad"},
 	{"all-pads", NULL,
 		"all pads of the port in one transaction, in place of --pad; "
-		"needs an evaluator"},
+		"a pad that you have closed for longer than another stays "
+		"closed; needs an evaluator"},
 	{"planned", NULL, "end the planned closure, not the immediate one"},
 	{0},
 };
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
+	bool is_planned = options_flag(&wallet->options, "planned");
 	struct closure_pads pads;
 	int code = closure_read_pads(wallet, &pads);
 	if (code != EXIT_GRANTED)
@@ -25,10 +29,18 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (pads.count > 1)
 		tx->mode = PERCH_EACH;
 	for (size_t i = 0; i < pads.count; i++) {
+		if (pads.is_apart[i] && !is_planned) {
+			fprintf(stderr,
+				wallet_localize(wallet,
+					"pad %s has a closure of its own, and "
+					"stays closed; open it with --pad\n"),
+				pads.names[i]);
+			wallet->granted = wallet_localize(wallet,
+				"your closure of the other pads is ended");
+			continue;
+		}
 		if (perch_tx_open_pad(tx, wallet_text(wallet, "port"),
-			    pads.names[i],
-			    options_flag(&wallet->options, "planned")) !=
-			PERCH_OK)
+			    pads.names[i], is_planned) != PERCH_OK)
 			wallet_refuse_values(wallet, "--port --pad");
 	}
 	return EXIT_GRANTED;

@@ -150,20 +150,26 @@ addSentences({
 
 /**
  * Return one operation for several that close or open pads, and differ only in the
- * pad. Its `pad` lists the names, none of which has a comma.
+ * pad. Its `pad` lists the names, none of which has a comma. The earliest end is first.
  * @param {Op[]} ops
  * @returns {Op[]}
  */
 export function joinPads(ops) {
-  if (!["close_pad", "open_pad"].includes(ops[0]?.name)) return ops;
+  if (
+    !["close_pad", "open_pad"].includes(ops[0]?.name) ||
+    ops.some(({name}) => name !== ops[0].name)
+  )
+    return ops;
 
-  const rests = ops.map(({name, fields}) =>
-    JSON.stringify([name, {...fields, pad: ""}]),
+  const groups = groupBy(ops, ({fields}) =>
+    JSON.stringify({...fields, pad: ""}),
   );
-  const pad = ops.map(({fields}) => fields.pad).join(", ");
-  return new Set(rests).size > 1
-    ? ops
-    : [{...ops[0], fields: {...ops[0].fields, pad}}];
+  return [...groups.values()]
+    .sort((a, b) => a[0].fields.until - b[0].fields.until)
+    .map((group) => {
+      const pad = group.map(({fields}) => fields.pad).join(", ");
+      return {...group[0], fields: {...group[0].fields, pad}};
+    });
 }
 
 /**

@@ -168,6 +168,27 @@ function readinessRisk(legs, ports) {
 }
 
 /**
+ * The ledger sees a port's outage only by a request that gets no answer.
+ * @param {Risk | null} risk of readinessRisk()
+ * @param {Leg} first
+ */
+function withNoShowAdvice(risk, first) {
+  if (
+    risk?.word !== "unready" ||
+    first.state !== "confirmed" ||
+    first.movement !== "departure" ||
+    first.asked > 0
+  )
+    return risk;
+
+  const advice = say(
+    "Without a request for a clearance, the flight is billed as a no-show. If " +
+      "the aircraft is ready to start, let the pilot ask when the slot begins.",
+  );
+  return {...risk, text: `${risk.text} ${advice}`};
+}
+
+/**
  * False for a risk that only the flight's card shows. An older controller would
  * turn all flights to its port amber.
  * @param {Risk} risk
@@ -355,7 +376,7 @@ export function risksOf(flight, {flights, ports, party}) {
       },
     ...legs.filter(isUnfinished).flatMap((leg) => legRisks(leg, ports)),
     isAhead && first.aircraft && stopRisk(flights.slice(0, at), first, ports),
-    readinessRisk(legs, ports),
+    withNoShowAdvice(readinessRisk(legs, ports), first),
     ...(isAhead ? timeRisks(legs, ports, party) : []),
     first.state === "held" &&
       warn(

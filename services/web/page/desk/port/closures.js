@@ -2,6 +2,7 @@
 // them, and the pads that were closed together. Nothing here has a DOM.
 import {groupBy} from "../../common/lists.js";
 import {number, say} from "../../common/words.js";
+import {MINUTE} from "../local.js";
 import {isWholeClosure} from "../signing.js";
 import {periodText, whereText} from "./sentences.js";
 /** @import {OperationFields} from "#messages" */
@@ -101,4 +102,29 @@ export function sharedClosures(pads, closuresOf) {
       pads: group.map(({pad}) => pad),
       closure: group[0].closure,
     }));
+}
+
+/**
+ * Return the end of the port's own immediate closure of a pad, or 0.
+ * @param {Pad} pad
+ * @returns {number}
+ */
+export const closedUntil = ({closures}) =>
+  closures.find(
+    (one) => !one.by_authority && !one.planned && one.until > Date.now(),
+  )?.until ?? 0;
+
+/**
+ * Return a pad's end in an immediate closure of several pads. The ledger merges a
+ * pad's closures. So a pad that is closed already, perhaps for repairs, gets a later
+ * end, and does not open with the others. `perch-wallet close-pad` does the same.
+ * @param {Pad} pad
+ * @param {Pad[]} pads
+ * @param {number} until 0: no end
+ * @returns {number}
+ */
+export function endAmong(pad, pads, until) {
+  const own = closedUntil(pad);
+  const isApart = pads.some((other) => closedUntil(other) < own);
+  return isApart && own <= until + MINUTE ? until + MINUTE : until;
 }

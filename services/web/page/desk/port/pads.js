@@ -22,7 +22,13 @@ import {
   outdatedShape,
 } from "../signing.js";
 import {operation} from "../wire.js";
-import {closedText, finishClosure, sharedClosures} from "./closures.js";
+import {
+  closedText,
+  closedUntil,
+  endAmong,
+  finishClosure,
+  sharedClosures,
+} from "./closures.js";
 import {
   bind,
   byteCount,
@@ -108,9 +114,10 @@ function reasonProblem(reason, isPlanned) {
  * The reason changes no effect, so the preview need not wait for it.
  * @param {string} port
  * @param {Task} task
+ * @param {Pad[]} pads those of the task
  * @returns {Reading & {tried?: EncodedOp[]}}
  */
-function readTask(port, task) {
+function readTask(port, task, pads) {
   const [pad] = task.pads,
     reason = oneLine(task.reason),
     isPlanned = task.when === "planned";
@@ -128,8 +135,14 @@ function readTask(port, task) {
   const period = {from: isPlanned ? task.from : 0, until: task.until};
   /** @param {string} why */
   const close = (why) =>
-    task.pads.map((name) =>
-      operation("close_pad", {port, pad: name, ...period, reason: why}),
+    pads.map((one) =>
+      operation("close_pad", {
+        port,
+        pad: one.name,
+        from: period.from,
+        until: isPlanned ? task.until : endAmong(one, pads, task.until),
+        reason: why,
+      }),
     );
   if (isPlanned && period.from === 0)
     return problem(
@@ -714,11 +727,8 @@ export function createPads(view, controllerState) {
   function longerShape(pads) {
     if (task.when !== "now" || !(task.until > Date.now())) return null;
 
-    /** @param {Pad} pad */
-    const endOf = ({closures}) =>
-      closures.find((one) => !one.by_authority && !one.planned)?.until;
-    const longer = pads.filter((pad) => endOf(pad) > task.until);
-    return [...groupBy(longer, endOf)].map(([until, own]) =>
+    const longer = pads.filter((pad) => closedUntil(pad) > task.until);
+    return [...groupBy(longer, closedUntil)].map(([until, own]) =>
       el(
         "p",
         {class: "longer message warn", role: "alert"},
@@ -740,7 +750,7 @@ export function createPads(view, controllerState) {
 
   /** @param {Pad[]} pads */
   function taskShape(pads) {
-    const {tried, ops, problem: found} = readTask(port, task);
+    const {tried, ops, problem: found} = readTask(port, task, pads);
     return el(
       "div",
       {id: "port-task", key: "task " + task.kind},
