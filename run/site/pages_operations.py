@@ -115,6 +115,8 @@ def summary(name, rule, example):
         roles = ", ".join(f"`{role}`" for role in rule.devices)
         facts["[Device roles](../../explanation/ownership.md#devices)"] = roles
         facts["While suspended"] = "may be signed" if rule.suspended else "refused"
+        if name in ("clear", "declare_emergency", "revoke"):
+            facts["While suspended"] = "refused before protocol version 3"
     facts["Protocol version"] = f"{rule.since} and later"
     if commands := dict.fromkeys(re.findall(r"(?m)^perch-wallet ([\w-]+)", example)):
         facts["Wallet commands in the example"] = ", ".join(

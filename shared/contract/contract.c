@@ -350,12 +350,20 @@ static bool is_from_node(const struct state *state, const struct tx *tx)
 
 /* True if a suspended party may send this operation. One of a later protocol
  * version is unknown, as it is to a release that lacks it. */
-static bool is_for_suspended(const struct state *state, uint64_t kind)
+static bool is_for_suspended(
+	const struct state *state, uint8_t role, uint64_t kind)
 {
 	const struct op_kind *found = op_find(kind);
 
-	return found != NULL && found->when_suspended &&
-	       found->since <= state->protocol.version;
+	if (found == NULL || found->since > state->protocol.version)
+		return false;
+	if (!rule_active(state, RULE_SUSPENDED_LANDING))
+		return found->when_suspended;
+
+	/* A port that can clear a landing must be able to stop it. */
+	return found->when_suspended || kind == OP_DECLARE_EMERGENCY ||
+	       kind == OP_CLEAR ||
+	       (kind == OP_REVOKE && role == ROLE_CONTROLLER);
 }
 
 /* Check that the signer is allowed to act now. Refusals: ROLE, SUSPENDED. */
@@ -364,10 +372,12 @@ static enum refusal check_party(
 {
 	if (party == TABLE_NONE)
 		return is_from_node(state, tx) ? REFUSAL_GRANTED : REFUSAL_ROLE;
-	if (state_party_at(state, party)->up)
+
+	const struct party *signer = state_party_at(state, party);
+	if (signer->up)
 		return REFUSAL_GRANTED;
 	for (size_t i = 0; i < tx->ops_count; i++) {
-		if (!is_for_suspended(state, tx->ops[i].kind))
+		if (!is_for_suspended(state, signer->role, tx->ops[i].kind))
 			return REFUSAL_SUSPENDED;
 	}
 	return REFUSAL_GRANTED;

@@ -71,6 +71,9 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 	X(DELAYS_WAIVED, 3,                                                    \
 		"a flight that others end pays nothing for its earlier "       \
 		"delays")                                                      \
+	X(SUSPENDED_LANDING, 3,                                                \
+		"a suspended operator can declare an emergency, and a "        \
+		"suspended port can clear a landing and revoke")               \
 	X(SEATS, 3, "the authority can enrol and suspend keys of its own")
 
 enum rule_change {

@@ -1,8 +1,13 @@
 /* contract/suspension.c -- see suspension.h. */
 #include "contract/suspension.h"
 
+#include "contract/booking/flight.h"
+#include "contract/state/group.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
+
+/* No aircraft in the air can wait for a later window. */
+enum { AHEAD_MS = 24 * 3600 * 1000 };
 
 bool state_party_is_suspended(const struct state *state, uint32_t party)
 {
@@ -24,30 +29,24 @@ bool reservation_may_be_flying(uint64_t state, uint64_t flags)
 	       (flags & (RECORD_AIRBORNE | RECORD_UNREPORTED)) != 0;
 }
 
-static bool operator_has_flight(const struct state *state, uint32_t party)
+/* `party`: an operator, or TABLE_NONE for any. This loads no reservation of
+ * another operator. */
+static bool group_has_flight(
+	const struct state *state, const struct group *group, uint32_t party)
 {
-	for (uint32_t i = table_next(&state->reservations, 0); i != TABLE_NONE;
-		i = table_next(&state->reservations, i + 1)) {
-		const struct reservation *one = reservation_at(state, i);
+	struct group_reader reader = {.group = group};
+	const struct group_entry *entry;
 
-		if (one->party == party &&
-			reservation_may_be_flying(one->state, one->flags))
-			return true;
-	}
-	return false;
-}
+	for (; (entry = group_peek(state, &reader)) != NULL &&
+		entry->start <= state->time + AHEAD_MS;
+		group_skip(&reader)) {
+		if (party != TABLE_NONE && entry->party != party)
+			continue;
 
-static bool port_has_flight(const struct state *state, const struct port *port)
-{
-	struct record_reservation record;
-	uint64_t cursor = 0;
-	size_t position;
-	bool is_found =
-		state_port_find(state, name_view(&port->name), &position);
-
-	CHECK(is_found);
-	while (state_timetable_next(state, position, 0, &cursor, &record)) {
-		if (reservation_may_be_flying(record.state, record.flags))
+		const struct reservation *one =
+			reservation_at(state, entry->index);
+		if (reservation_may_be_flying(one->state, one->flags) ||
+			flight_lacks_landing(state, one))
 			return true;
 	}
 	return false;
@@ -56,14 +55,21 @@ static bool port_has_flight(const struct state *state, const struct port *port)
 bool state_party_has_flight(const struct state *state, uint32_t party)
 {
 	const struct party *self = state_party_at(state, party);
+	bool is_port = self->role == ROLE_CONTROLLER;
 
-	if (self->role != ROLE_CONTROLLER)
-		return self->live > 0 && operator_has_flight(state, party);
+	if (!is_port && self->live == 0)
+		return false;
 
 	for (uint32_t i = 0; i < state->port_count; i++) {
-		if (key_equal(&state->ports[i].controller, &self->key) &&
-			port_has_flight(state, &state->ports[i]))
-			return true;
+		const struct port *port = &state->ports[i];
+
+		if (is_port && !key_equal(&port->controller, &self->key))
+			continue;
+		for (size_t k = 0; k < port->group_count; k++) {
+			if (group_has_flight(state, &port->groups[k],
+				    is_port ? TABLE_NONE : party))
+				return true;
+		}
 	}
 	return false;
 }

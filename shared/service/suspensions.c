@@ -11,12 +11,25 @@ const char SUSPENSION_TEXT[] =
 struct flight_search {
 	time_ms made_at;
 	time_ms found_at; /* the last search that has found a flight */
+	time_ms since;    /* all searches have, since then; or 0 */
 };
 
 /* A clock that was set back prolongs nothing. */
 static bool is_within(time_ms now, time_ms from, time_ms length)
 {
 	return from <= now && now < from + length;
+}
+
+static void note_result(
+	struct flight_search *search, bool is_found, time_ms now)
+{
+	if (is_found) {
+		search->found_at = now;
+		if (search->since == 0)
+			search->since = now;
+	} else if (!is_within(now, search->found_at, SUSPENSION_GRACE_MS)) {
+		search->since = 0;
+	}
 }
 
 bool suspensions_lock_out(struct suspensions *suspensions,
@@ -42,10 +55,10 @@ bool suspensions_lock_out(struct suspensions *suspensions,
 		key_map_at(searches, id.bytes, sizeof(*search));
 	if (!is_within(now, search->made_at, SUSPENSION_SEARCH_MS)) {
 		search->made_at = now;
-		if (state_party_has_flight(state, party))
-			search->found_at = now;
+		note_result(search, state_party_has_flight(state, party), now);
 	}
-	return !is_within(now, search->found_at, SUSPENSION_GRACE_MS);
+	return !is_within(now, search->found_at, SUSPENSION_GRACE_MS) ||
+	       now >= search->since + SUSPENSION_FLIGHT_MS;
 }
 
 void suspensions_free(struct suspensions *suspensions)

@@ -14,6 +14,8 @@ enum {
 	/* The search for a party's flights is slow, so it is this rare. */
 	SUSPENSION_SEARCH_MS = 2000,
 	SUSPENSION_GRACE_MS = 10000, /* after a search has found a flight */
+	/* Go-arounds can keep a flight on the ledger for ever. */
+	SUSPENSION_FLIGHT_MS = 6 * 3600 * 1000,
 };
 
 /* The last search for each suspended party. All zeros: there was none. */

@@ -14,7 +14,7 @@ from networks import change_genesis
 
 @pytest.fixture(scope="module")
 def closed():
-    with Cluster(nodes=3, controllers="sim") as cluster:
+    with Cluster(nodes=3, controllers="sim", protocol=2) as cluster:
         change_genesis(cluster, "observers = anyone", "observers = enrolled")
         for name in "evaluator", "haneda", "kansai":
             cluster.script("restart", name)
@@ -31,7 +31,8 @@ def test_its_aircraft_lands(closed):
     closed.wait_rows("haneda", 90, event="order", order="depart")
 
     assert suspend(closed, kansai) == "airborne"
-    assert suspend(closed, alice) == "granted"
+    code, _, warning = closed.try_wallet("authority", "set-party --set suspended --party", alice)
+    assert code == 0 and "on its way to kansai" in warning, warning
     assert closed.wallet("authority", "cancel-all --party", alice, code=1)["code"] == "not_found"
 
     assert closed.processes["fly"].wait(180) == 0, closed.log("fly")
@@ -39,6 +40,29 @@ def test_its_aircraft_lands(closed):
     assert closed.log_rows("kansai", event="order", order="land")
     assert suspend(closed, kansai) == "granted"
     until(lambda: "is suspended" in str(closed.try_wallet("alice", "history")), 60, "alice is out")
+
+
+def test_a_suspended_port_lands_an_aircraft_in_version_3():
+    with Cluster(nodes=1, controllers="sim", protocol=3) as cluster:
+        change_genesis(cluster, "observers = anyone", "observers = enrolled")
+        for name in "evaluator", "haneda", "kansai":
+            cluster.script("restart", name)
+        seat = cluster.new_wallet("second")
+        cluster.wallet("authority", "register authority --name second --approvals 2 --party", seat)
+        command = "set-party --set suspended --party", cluster.public_key("kansai")
+        assert cluster.wallet("authority", *command, code=1)["code"] == "approvals"
+
+        fly = cluster.wallet_words("alice", "fly --from haneda --to kansai --flight 60s")
+        cluster.start("fly", *fly)
+        cluster.wait_rows("haneda", 90, event="order", order="depart")
+        (proposal,) = cluster.wallet("second", "proposals")["proposals"]
+        assert cluster.wallet("second", "approve", proposal["hash"], code=1)["code"] == "airborne"
+        assert cluster.wallet("authority", *command, "--force", code=1)["code"] == "approvals"
+        cluster.wallet("second", *command, "--force")
+
+        assert cluster.processes["fly"].wait(180) == 0, cluster.log("fly")
+        del cluster.processes["fly"]
+        assert cluster.log_rows("kansai", event="order", order="land")
 
 
 def test_its_node_reads_until_it_is_removed(closed):

@@ -298,7 +298,7 @@ static enum refusal apply_clear(
 		return REFUSAL_STATE;
 	if (self->asked == 0 || self->nonce != op.nonce)
 		return REFUSAL_NONCE;
-	if (!naive_party(naive, &self->owner)->up &&
+	if (!(naive_party(naive, &self->owner)->up && context->signer->up) &&
 		!(self->airborne && op.movement == 2))
 		return REFUSAL_SUSPENDED;
 	if (now < self->start || until <= now || until > self->end ||

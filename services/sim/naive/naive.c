@@ -169,8 +169,13 @@ static enum refusal check_signer(
 		return REFUSAL_ROLE;
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		uint64_t kind = tx->ops[i].kind;
+		bool is_for_landing =
+			naive->protocol.version >= 3 &&
+			(kind == OP_DECLARE_EMERGENCY || kind == OP_CLEAR ||
+				(kind == OP_REVOKE && context->signer->role ==
+							      ROLE_CONTROLLER));
 
-		if (!context->signer->up &&
+		if (!context->signer->up && !is_for_landing &&
 			!(is_in_force(naive, kind) &&
 				kinds[kind]->when_suspended))
 			return REFUSAL_SUSPENDED;

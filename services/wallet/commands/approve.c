@@ -4,6 +4,7 @@
  * The same command does not always give the same operations: `--until +3h`
  * depends on the present time. So this copies them, and verifies their hash.
  */
+#include "wallet/ledger/suspension.h"
 #include "wallet/policy.h"
 
 #include <string.h>
@@ -39,12 +40,20 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 
 		if (memcmp(&at->hash, &hash, sizeof(hash)) == 0 &&
 			proposal_copy(tx, at))
-			return EXIT_GRANTED;
+			return suspension_check_proposal(wallet, tx);
 	}
 	return wallet_print_not_found(wallet,
 		"no pending proposal has this hash, or you must "
 		"approve it by repeating the proposer's command; see "
 		"`perch-wallet proposals`");
+}
+
+static int submit(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_key party;
+
+	return suspension_find(&party, tx) ? suspension_submit(wallet, tx)
+					   : closure_submit(wallet, tx);
 }
 
 const struct command command_approve = {
@@ -62,5 +71,5 @@ const struct command command_approve = {
 	.examples = "  perch-wallet approve 7d1e... --config authority.conf",
 	.granted = N_("enough keys have agreed; the change is made"),
 	.write_tx = write_tx,
-	.submit = closure_submit,
+	.submit = submit,
 };

@@ -66,7 +66,8 @@ const struct command command_set_party = {
 	.group = GROUP_AUTHORITY,
 	.summary = "set a party's quota, or suspend it",
 	.doc = "Set the quota of a party, and suspend or readmit it. While it "
-	       "is suspended, it can only report movements and go around. In a "
+	       "is suspended, it can only report movements and land aircraft. "
+	       "In a "
 	       "closed network, it reads nothing once its aircraft are down. A "
 	       "suspended port gets a rule that refuses all bookings, which "
 	       "needs an evaluator. From protocol version 3 on, a key of the "
@@ -77,4 +78,5 @@ const struct command command_set_party = {
 	.settings = own,
 	.granted = N_("the party is set"),
 	.write_tx = write_tx,
+	.submit = suspension_submit,
 };

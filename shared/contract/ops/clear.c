@@ -60,10 +60,12 @@ static enum refusal check_request(const struct op_context *context,
 	if (self->asked == 0 || self->nonce != op->nonce)
 		return REFUSAL_NONCE;
 
-	/* A suspended operator still has to bring its aircraft down. */
+	/* No suspension keeps an aircraft in the air. */
 	bool must_land = (self->flags & FLAG_AIRBORNE) != 0 &&
 			 op->movement == MOVEMENT_ARRIVAL;
-	if (!must_land && !state_party_at(context->state, self->party)->up)
+	if (!must_land &&
+		!(signer->up &&
+			state_party_at(context->state, self->party)->up))
 		return REFUSAL_SUSPENDED;
 	return REFUSAL_GRANTED;
 }

@@ -1,10 +1,10 @@
 /* contract/ops/set_party.c -- `set_party`: set a party's quota and status.
  *
  * A party is active or suspended. A suspended party may send only reported
- * facts (such as `landed`) and go-arounds. A suspended key of the authority
- * has lost its seat: it signs nothing, and its pending approvals lapse. A quota
- * below the number of live reservations prevents new ones, but ends no existing
- * one.
+ * facts (such as `landed`) and what brings an aircraft down. A suspended key of
+ * the authority has lost its seat: it signs nothing, and its pending approvals
+ * lapse. A quota below the number of live reservations prevents new ones, but
+ * ends no existing one.
  */
 #include "contract/governance/approvals.h"
 #include "contract/rule_changes.h"

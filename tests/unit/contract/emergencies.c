@@ -204,7 +204,7 @@ TEST(the_port_ends_it)
 	}
 }
 
-TEST(a_suspended_operator_has_none)
+TEST(a_suspended_operator_has_one_from_version_3)
 {
 	struct flight_plan flight = take_off();
 	struct op_declare_emergency op = {.reservation = flight.arrival,
@@ -216,7 +216,49 @@ TEST(a_suspended_operator_has_none)
 	op.reservation = flight.arrival;
 	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 9, 0), 0);
 	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_declare_emergency, &op);
-	assert_int_equal(submit(), REFUSAL_SUSPENDED);
+	if (test_protocol() < 3) {
+		assert_int_equal(submit(), REFUSAL_SUSPENDED);
+		return;
+	}
+	assert_int_equal(submit_op(), 0);
+
+	/* The authority can still stop an abuse. */
+	assert_int_equal(terminate(AUTHORITY, &flight.arrival), 0);
+	assert_int_equal(emergency(ALICE, &flight.arrival, NULL, NULL),
+		REFUSAL_UNKNOWN_RESERVATION);
+}
+
+TEST(a_suspended_port_clears_no_take_off)
+{
+	struct flight_plan flight = plan_flight(HOUR);
+
+	assert_int_equal(request_clearance(ALICE, &flight.departure, 1), 0);
+	next_block(HOUR);
+	assert_int_equal(set_party(AUTHORITY, &keys_of(TOWER)->key, 0, 0), 0);
+
+	struct op_clear op = good_clear(&flight.departure, MOVEMENT_DEPARTURE);
+	ADD_OP(new_tx(TOWER, TX_MODE_ALL), op_clear, &op);
+	assert_int_equal(test_protocol() < 3 ? submit() : submit_op(),
+		REFUSAL_SUSPENDED);
+}
+
+TEST(a_suspended_port_clears_a_landing_from_version_3)
+{
+	struct flight_plan flight = take_off();
+
+	assert_int_equal(
+		set_party(AUTHORITY, &keys_of(WEST_TOWER)->key, 0, 0), 0);
+	next_block(10 * MINUTE);
+	assert_int_equal(request_clearance(ALICE, &flight.arrival, 9), 0);
+
+	struct op_clear op = good_clear(&flight.arrival, MOVEMENT_ARRIVAL);
+	ADD_OP(new_tx(WEST_TOWER, TX_MODE_ALL), op_clear, &op);
+	if (test_protocol() < 3) {
+		assert_int_equal(submit(), REFUSAL_SUSPENDED);
+		return;
+	}
+	assert_int_equal(submit_op(), 0);
+	assert_int_equal(revoke_clearance(WEST_TOWER, &flight.arrival), 0);
 }
 
 /* If no more reservations fit into the wanted group, the aircraft has its own

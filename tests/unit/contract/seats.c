@@ -88,3 +88,14 @@ TEST(enough_keys_stay)
 	assert_int_equal(set_approvals(AUTHORITY, 3), REFUSAL_APPROVALS);
 	assert_int_equal(set_approvals(AUTHORITY_2, 3), REFUSAL_TOO_FEW_KEYS);
 }
+
+/* A suspended port may sign `revoke`, and so may the authority. */
+TEST(a_former_seat_revokes_nothing)
+{
+	struct op_revoke op = {0};
+
+	begin_with_three_keys();
+	assert_int_equal(set_seat(THIRD, false), 0);
+	ADD_OP(new_tx(THIRD, TX_MODE_ALL), op_revoke, &op);
+	assert_int_equal(submit(), REFUSAL_SUSPENDED);
+}

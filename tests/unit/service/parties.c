@@ -284,3 +284,20 @@ TEST(pilot_and_port_read_until_the_landing)
 	assert_refused(pilot, "suspended");
 	assert_refused(port, "suspended");
 }
+
+TEST(go_arounds_do_not_keep_a_reader_for_ever)
+{
+	const struct key *pilot = &keys_of(ALICE)->key;
+	struct flight_plan flight = take_off();
+
+	set_up(ALICE, false);
+	for (int i = 0; i < SUSPENSION_FLIGHT_MS / HOUR; i++) {
+		assert_true(is_valid(pilot));
+		next_block(HOUR);
+		assert_int_equal(go_around(ALICE, &flight.arrival, "west", "b",
+					 f->now + MINUTE, f->now + 9 * MINUTE),
+			0);
+		add_all_keys();
+	}
+	assert_refused(pilot, "suspended");
+}
