@@ -3,28 +3,53 @@
 
 #include <errno.h>
 #include <grp.h>
+#include <libgen.h>
+#include <limits.h>
 #include <pwd.h>
+#include <spawn.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #define USER "perch-node"
 
-/* True if this path exists, and is in the user's home folder. */
+/* True if this path leads through the user's home folder. The user controls
+ * all names there, so it does not matter where they lead. */
 static bool is_at_home(const char *path)
 {
 	const struct passwd *user = getpwnam(USER);
 	char *home = user == NULL ? NULL : realpath(user->pw_dir, NULL);
-	char *real = realpath(path, NULL);
-	bool is_inside = home != NULL && real != NULL &&
-			 strncmp(real, home, strlen(home)) == 0 &&
-			 real[strlen(home)] == '/';
+	char copy[PATH_MAX], real[PATH_MAX];
+	char *folder = copy;
+	bool is_inside = false, is_last = home == NULL;
 
+	snprintf(copy, sizeof(copy), "%s", path);
+	while (!is_inside && !is_last) {
+		folder = dirname(folder);
+		is_last = strcmp(folder, ".") == 0 ||
+			  folder[strspn(folder, "/")] == '\0';
+		is_inside = realpath(folder, real) != NULL &&
+			    strcmp(real, home) == 0;
+	}
 	free(home);
-	free(real);
 	return is_inside;
+}
+
+/* Do what the node's unit does before a start. If that fails, the command
+ * names the file that it cannot use. */
+static void give_files(void)
+{
+	char *arguments[] = {
+		"/usr/libexec/perch/give-files", USER, "/var/lib/" USER, NULL};
+	char *environment[] = {"PATH=/usr/bin:/bin", NULL};
+	pid_t child;
+
+	if (posix_spawn(&child, arguments[0], NULL, NULL, arguments,
+		    environment) == 0)
+		waitpid(child, NULL, 0);
 }
 
 void package_user_become(const char *genesis)
@@ -45,12 +70,12 @@ void package_user_become(const char *genesis)
 
 void package_user_write_to(const char *genesis, const char *data)
 {
-	if (geteuid() != 0 || is_at_home(data))
+	if (geteuid() != 0 || !is_at_home(genesis))
 		return;
 
+	give_files();
 	package_user_become(genesis);
-	if (geteuid() != 0 && access(data, R_OK | W_OK) != 0 &&
-		errno == EACCES) {
+	if (access(data, R_OK | W_OK) != 0 && errno == EACCES) {
 		fprintf(stderr,
 			"perch-node: the node's user cannot use %s, so nothing "
 			"was changed. First run: chown -R " USER ": %s\n",

@@ -9,9 +9,9 @@
 
 /* Continue as the node's user, and so see what the node sees. */
 void package_user_become(const char *genesis);
-/* Prepare for a command that writes into `data`. At the node's next start,
- * its unit gives it all files in its home folder. Elsewhere it could not use
- * root's files, so continue as its user there. */
+/* Prepare for a command that writes into `data`. Give the node's user the files
+ * in its home folder, and continue as that user: root would follow any link
+ * that a compromised node has left there. */
 void package_user_write_to(const char *genesis, const char *data);
 
 #endif

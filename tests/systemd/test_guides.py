@@ -160,6 +160,13 @@ def check_files_of_root(network):
     sky$ sudo perch-node restore --data /opt/copy --config /etc/perch/node.conf
     sky$ ! sudo find /opt/copy ! -user perch-node | grep .""")
 
+    # Root's commands follow no link of a compromised node.
+    network.follow("""
+    sky$ sudo mkdir -p /var/lib/perch-node/trap/log
+    sky$ sudo ln -s /etc/trapped /var/lib/perch-node/trap/log/lock
+    sky$ ! sudo perch-node init --data /var/lib/perch-node/trap --config /etc/perch/node.conf
+    sky$ test ! -e /etc/trapped""")
+
 
 def check_shared_disk(network):
     network.follow("""

@@ -2,6 +2,7 @@
 #include "last_backup.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -22,11 +23,17 @@ int last_backup_record(const char *directory)
 	if (error != 0 || geteuid() != 0)
 		return error;
 
-	/* Root leaves no file of its own with a running node. */
-	if (stat(directory, &owner) != 0 ||
-		lchown(path, owner.st_uid, owner.st_gid) != 0)
+	/* Root leaves no file of its own with a running node. That node could
+	 * turn the directory into a link between two calls, so open it once. */
+	int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (fd < 0)
 		return errno;
-	return 0;
+	if (fstat(fd, &owner) != 0 ||
+		fchownat(fd, FILE_NAME, owner.st_uid, owner.st_gid,
+			AT_SYMLINK_NOFOLLOW) != 0)
+		error = errno;
+	close(fd);
+	return error;
 }
 
 time_ms last_backup_age(const char *directory, time_ms wall)
