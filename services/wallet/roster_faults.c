@@ -154,6 +154,14 @@ void roster_write_faults(FILE *file, const struct roster *roster)
 				   "and run `perch-wallet set-approvals` after "
 				   "the start.\n"),
 			file);
+	roster_warn_of_version(file, roster);
+}
+
+void roster_warn_of_version(FILE *file, const struct roster *roster)
+{
+	const char *version =
+		roster_option(&roster->network, "protocol-version");
+
 	if (version != NULL && strtoul(version, NULL, 10) > PROTOCOL_FROZEN)
 		fprintf(file,
 			TEXT(roster, "Protocol version %s is not frozen: its "

@@ -144,6 +144,10 @@ def test_protocol_version():
             genesis = (base / "islands/genesis.zpl").read_text()
             assert f"protocol-version = {version}\n" in genesis, genesis
 
+    with folder() as base:
+        _, out, err = make(base, LIST.replace("islands", "islands protocol-version=3"), "--json")
+        assert "is not frozen" in err and "is not frozen" not in out, out + err
+
 
 def test_safe_defaults():
     """No single node or key is trusted if the list has enough of them."""

@@ -375,6 +375,7 @@ static void print_json(const struct new_network *job)
 	}
 	json_end(&json);
 	wallet_json_print(&json);
+	roster_warn_of_version(stderr, &job->roster);
 }
 
 /* ---- the command ---- */
