@@ -7,6 +7,7 @@ The network goes on with the ledger of this node.
 # test: ci
 
 import shutil
+from pathlib import Path
 
 import pytest
 
@@ -88,6 +89,33 @@ def test_one_stays():
         assert code == 3, row
         cluster.script("restart", stays)
         cluster.wallet("alice", "reserve", *slot(8))
+
+
+@pytest.mark.long
+def test_survivor_has_missed_a_change():
+    with Cluster(nodes=3) as cluster:
+        stays, *lost = (n["name"] for n in cluster.json["nodes"])
+        members = Path(f"{use_own_genesis(cluster, 'authority')}.members")
+        cluster.wait_agreement()
+        cluster.script("stop", stays)
+        for hour in 1, 2, 3:
+            cluster.wallet("alice", "reserve", *slot(hour))
+        add(cluster, lost[0], "voter")
+        until(
+            lambda: cluster.try_wallet("authority", "proposals") and members.exists(),
+            30,
+            "the wallet has the change",
+        )
+        cluster.script("kill", "all")
+        # The node shares its folder with programs that have stored the change.
+        Path(cluster.json["genesis"] + ".members").unlink(missing_ok=True)
+        cluster.script("restart", stays)
+
+        code, text = reset(cluster, stays, "--yes", "--timeout", "20s")
+        assert code == 1 and "has missed a change" in text, text
+        members.unlink()
+        code, text = reset(cluster, stays, "--yes", "--timeout", "60s")
+        assert code == 0 and members.exists(), text
 
 
 def one_of_four(engine):

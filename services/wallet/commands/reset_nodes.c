@@ -140,6 +140,13 @@ static int check_reset(struct wallet *wallet, struct perch_chain_status *out)
 				"enough voters are up, so nothing is lost; "
 				"replace the others with set-node"));
 
+	/* This wallet would never accept a reset below a change that it has. */
+	if (best == survivor && highest < network->changed)
+		return wallet_print_error(wallet, EXIT_REFUSED, "not_ready",
+			wallet_localize(wallet,
+				"this node has missed a change of the members; "
+				"to give that change up, stop all other nodes, "
+				"and move GENESIS.members aside"));
 	if (best == survivor)
 		return 0;
 	snprintf(reason, sizeof(reason),
