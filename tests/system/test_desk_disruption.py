@@ -4,8 +4,6 @@ does not answer, wind on all pads, and the statement afterwards.
 
 # test: ci busy seconds=40 needs=web guards=services/web/page/desk,services/web/page/common
 
-import os
-import subprocess
 import time
 
 import pytest
@@ -236,20 +234,6 @@ def test_a_port_closes_with_one_signature(cluster, web, desk):
     for pad in "OP":
         cluster.wallet("kansai", "open-pad --port kansai --pad", pad)
     wait_closed(web, "")
-
-
-def test_a_closure_without_an_end_can_be_interrupted(cluster):
-    cluster.wallet("alice", "reserve --port kansai --pad A --from +70h --for 5m")
-    words = "close-pad --port kansai --pad A --reason ice".split()
-    command = BIN / "perch-wallet", *words, "--config", cluster.wallet_conf("kansai")
-    ours, theirs = os.openpty()
-    with open(ours) as terminal, subprocess.Popen(command, stderr=theirs) as wallet:
-        os.close(theirs)
-        assert "Reservations that end: at least 1." in terminal.readline()
-        wallet.terminate()
-
-    assert cluster.wallet("kansai", *words)["receipts"][0]["ended"] == 1
-    cluster.wallet("kansai", "open-pad --port kansai --pad A")
 
 
 def test_a_busy_port_closes_in_rounds(cluster, web, desk, is_accessible):

@@ -5,17 +5,13 @@
  * the pad.
  */
 #include "wallet/company.h"
-#include "wallet/lookup.h"
 #include "wallet/policy.h"
 #include "wallet/values.h"
 
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 enum { AT_ONCE = 256 }; /* reservations that one operation can handle */
-enum { PAUSE_S = 10 };  /* before a closure without an end revokes anything */
 
 /* The ledger merges a pad's immediate closures. So a pad that is closed already
  * gets a later end than the others, and does not open together with them. */
@@ -105,40 +101,6 @@ int closure_read_pads(struct wallet *wallet, struct closure_pads *out)
 	return EXIT_GRANTED;
 }
 
-/* Give a person who has forgotten --until the time to interrupt. A question
- * would leave the pad open if nobody answers, as in a script on a terminal. */
-static int warn_of_no_end(struct wallet *wallet, const struct perch_tx *tx)
-{
-	static struct perch_tx tried;
-	unsigned ended = 0;
-
-	if (wallet->json || wallet->is_dry_run || !isatty(STDERR_FILENO))
-		return EXIT_GRANTED;
-	if (wallet->client == NULL)
-		wallet_open(wallet, NEED_NODES | NEED_KEY);
-
-	tried = *tx;
-	const struct perch_tx_status *status =
-		lookup_can_ask(wallet)
-			? wallet_simulate_now(wallet, &tried).tx_status
-			: NULL;
-	for (size_t i = 0; status != NULL && i < status->op_count; i++)
-		ended += status->ops[i].ended;
-
-	if (ended > 0) {
-		fprintf(stderr,
-			wallet_localize(wallet,
-				"Without --until, this closure also revokes "
-				"all later days, for good. Reservations that "
-				"end: at least %u.\nIt is sent in %d s. To "
-				"give it an end, press Ctrl-C now.\n"),
-			ended, PAUSE_S);
-		poll(&(struct pollfd){wallet->signals, POLLIN}, 1,
-			PAUSE_S * 1000);
-	}
-	return wallet_check_signal(wallet);
-}
-
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	struct closure_pads pads;
@@ -161,7 +123,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (pads.count > 1)
 		wallet->granted =
 			wallet_localize(wallet, "all pads are closed");
-	return until == 0 ? warn_of_no_end(wallet, tx) : EXIT_GRANTED;
+	return EXIT_GRANTED;
 }
 
 /* Explain a repetition that has failed. Protocol version 1 needs the approvals
