@@ -65,6 +65,9 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 	X(ASKED_TO_LAND, 3,                                                    \
 		"a single landing can have an emergency once its window has "  \
 		"begun and its pilot has asked to land")                       \
+	X(GO_AROUND_SHOWN, 3,                                                  \
+		"an operator's go-around is a transition, even if a "          \
+		"contingent landing stays as it is")                           \
 	X(FEW_MOVES, 3,                                                        \
 		"an operator moves a landing from a usable pad to another "    \
 		"pad group at most twice in 2 minutes")                        \

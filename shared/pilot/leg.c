@@ -376,6 +376,7 @@ static void apply(struct pilot *pilot, enum leg_end end,
 	leg->was_on_pad |= landing_is_on_pad(r);
 	leg->is_left_over = landing_is_left_over(change);
 	leg->is_emergency = change->to == PERCH_CONTINGENT &&
+			    change->cause != PERCH_OP_GO_AROUND &&
 			    (leg->is_emergency || is_declared);
 	if (change->to != PERCH_CONFIRMED || r->asked == 0)
 		leg->nonce = 0;

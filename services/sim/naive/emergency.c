@@ -168,6 +168,8 @@ static enum refusal apply_go_around(
 			 go_to_alternate(naive, self, false);
 	if (!has_moved && self->state != RESERVATION_CONTINGENT)
 		naive_set(self, RESERVATION_CONTINGENT);
+	else if (!has_moved && !by_port && naive->protocol.version >= 3)
+		self->version++;
 	return REFUSAL_GRANTED;
 }
 

@@ -191,6 +191,20 @@ static bool is_delayed(const struct op_context *context, uint32_t index)
 	       !weather_permits(state, index, &window);
 }
 
+/* The go-around has ended any emergency, and the pilot learns that only from a
+ * transition. A controller's vain search for a slot ends none. */
+static void stay_contingent(struct op_context *context, uint32_t index)
+{
+	struct state *state = context->state;
+
+	if (!rule_active(state, RULE_GO_AROUND_SHOWN))
+		return;
+
+	if (reservation_at(state, index)->party == context->party)
+		reservation_lapse(
+			state, index, RESERVATION_CONTINGENT, &context->cause);
+}
+
 enum refusal op_go_around_apply(
 	struct op_context *context, const struct op_go_around *op)
 {
@@ -226,6 +240,8 @@ enum refusal op_go_around_apply(
 	if (!has_moved && self->state != RESERVATION_CONTINGENT)
 		reservation_set_state(
 			state, index, RESERVATION_CONTINGENT, &context->cause);
+	else if (!has_moved)
+		stay_contingent(context, index);
 
 	mark_reservation(state, self);
 	window_write_grant(context, index);

@@ -308,3 +308,19 @@ TEST(a_snapshot_has_the_moves)
 	f->memory = copy;
 	assert_int_equal(moves(&id, "north", "a"), !is_version_3());
 }
+
+/* ---- a go-around that finds no slot ---- */
+
+TEST(the_history_shows_that_the_operator_has_ended_an_emergency)
+{
+	struct id id = take_off().arrival;
+
+	GRANT(emergency(ALICE, &id, "east", "a"));
+	uint64_t version = record_of(&id).version;
+	GRANT(go_around(TOWER, &id, NULL, NULL, 0, 0));
+	assert_int_equal(record_of(&id).version, version);
+
+	GRANT(go_around(ALICE, &id, NULL, NULL, 0, 0));
+	assert_int_equal(record_of(&id).state, RESERVATION_CONTINGENT);
+	assert_int_equal(record_of(&id).version, version + is_version_3());
+}

@@ -516,6 +516,20 @@ TEST(an_emergency_that_a_late_move_has_ended_is_declared_again)
 	assert_int_equal(landing->state, PERCH_CONTINGENT);
 }
 
+TEST(a_go_around_ends_an_emergency_even_if_the_landing_stays_contingent)
+{
+	for (int is_own = 0; is_own < 2; is_own++) {
+		divert();
+		ledger.is_blocked = true;
+		assert_declares_in_time();
+
+		host.is_own_go_around = is_own;
+		change(landing, PERCH_OP_GO_AROUND, PERCH_CONTINGENT);
+		run_for(30 * SECOND);
+		assert_int_equal(EMERGENCIES.count, 2);
+	}
+}
+
 TEST(refused_emergencies_leave_time_for_a_move_and_a_request)
 {
 	divert();
