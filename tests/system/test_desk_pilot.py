@@ -37,6 +37,7 @@ window.fetch = (address, options) => {
   return new Promise(() => {});
 };
 """
+SENT_ID = "return import('/desk/wire.js').then(({openTx}) => openTx(sent).id)"
 # The aircraft obeys each order at once.
 PADS = """
 import sys
@@ -302,6 +303,19 @@ def an_emergency_outlasts_an_earlier_go_around(phone):
     phone.run("deliver()")
     phone.sees("#outbox [data-state=granted]", "Declare an emergency")
     phone.has("[data-phase=emergency]")
+    assert phone.run(SENT_ID).endswith(b"open".hex()), "the repetition could open a closed pad"
+    return landing.hex()
+
+
+def only_a_pilot_who_insists_opens_a_pad(phone, landing):
+    """Pad A of kansai is closed. An order would land the aircraft there at once."""
+    phone.cluster.wallet("kansai", "open-pad --port kansai --pad B")
+    phone.cluster.wallet("alice", "emergency --port kansai --pad A --if-open", landing)
+    phone.sees("[data-phase=moved]", "Fly to kansai, pad B", 60)
+
+    for button in "[name=emergency]", '[data-place="kansai/A"]', "[name=insist]", "dialog .sign":
+        phone.press(button)
+    phone.sees("#view-pilot", "JA02 has landed at kansai", 30)
 
 
 def test_two_taps_divert(phone):
@@ -336,5 +350,6 @@ def test_two_taps_divert(phone):
     phone.sees("[data-phase=flying]", "bound for haneda")
     tap(phone, "#request .sign")
     phone.sees("[data-phase=landed]", "JA01 has landed at haneda", 60)
-    an_emergency_outlasts_an_earlier_go_around(phone)
+    landing = an_emergency_outlasts_an_earlier_go_around(phone)
+    only_a_pilot_who_insists_opens_a_pad(phone, landing)
     phone.check_console()

@@ -59,7 +59,7 @@ struct core_note {
 	uint64_t basis_height;
 	int pad;              /* the basis' pad; -1: at another port */
 	int64_t start;        /* the start of the basis' window */
-	bool names_pad;       /* the pilot has named the emergency's pad */
+	bool names_pad;       /* the pilot insists on the emergency's pad */
 	bool is_adopted;      /* from an order of a process without a journal */
 	bool has_gone_around; /* and the pilot has not asked since */
 	uint64_t word_height; /* the block with the pilot's last word */

@@ -11,6 +11,7 @@
 
 #include "base/check.h"
 #include "contract/contract.h"
+#include "ledger/if_open.h"
 #include "offer.h"
 #include "permit.h"
 #include "predecessor.h"
@@ -297,7 +298,8 @@ static void on_emergency(struct core *core, const struct core_event *event)
 	set_pilot_word(note, false, event->height);
 	if (set_basis(core, note, BASIS_EMERGENCY, event)) {
 		note->names_pad = strcmp(op->port, outcome->port) == 0 &&
-				  strcmp(op->pad, outcome->pad) == 0;
+				  strcmp(op->pad, outcome->pad) == 0 &&
+				  !if_open_is_marked(event->id.bytes);
 		core->is_unsaved = true;
 	}
 

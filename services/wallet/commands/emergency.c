@@ -7,9 +7,14 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "ledger/if_open.h"
+
 static const struct setting own[] = {
 	{"port", "NAME", "port to land at (default: as reserved)"},
 	{"pad", "NAME", "pad to land on; needed with --port"},
+	{"if-open", NULL,
+		"if that pad is closed, do not open it; the port then offers "
+		"another"},
 	{0},
 };
 
@@ -23,6 +28,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		wallet_refuse(wallet, "--port --pad",
 			"give both a port and a pad, or neither");
 	}
+	if (options_flag(&wallet->options, "if-open"))
+		if_open_mark(tx->id.bytes);
 	return EXIT_GRANTED;
 }
 
@@ -65,7 +72,8 @@ const struct command command_emergency = {
 	       "reservations: for 15 minutes, the aircraft has its reserved "
 	       "pad, or the one that --port and --pad name, even if that pad "
 	       "is taken. The port orders the landing when the pad is free. A "
-	       "closed pad opens only if --port and --pad name it, and a pad "
+	       "closed pad opens only if --port and --pad name it "
+	       "without --if-open, and a pad "
 	       "that its staff have stopped never does. If the port moves the "
 	       "landing to another pad, request a clearance there. If 15 "
 	       "minutes are not enough, declare the emergency "

@@ -97,6 +97,25 @@ TEST(a_closed_pad_opens_only_for_a_later_emergency_that_names_it)
 	assert_false(gets_order(2000));
 }
 
+TEST(a_closed_pad_does_not_open_for_a_pilot_who_wants_an_open_one)
+{
+	const struct perch_id if_open = {{[12] = 'o', 'p', 'e', 'n'}};
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	fixture.op_tx = if_open;
+	declare_emergency(r, true);
+	assert_true(gets_order(2000));
+
+	close_at_once(r);
+	pass_time(1000);
+	declare_emergency(r, true);
+	assert_false(gets_order(2000));
+
+	fixture.op_tx = (struct perch_id){0};
+	declare_emergency(r, true);
+	assert_true(gets_order(2000));
+}
+
 /* The starts in a pad group differ, so a window can begin after its block. */
 TEST(a_closure_holds_against_an_emergency_of_its_own_block)
 {

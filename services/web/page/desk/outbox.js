@@ -6,7 +6,7 @@
 // that block, after its certificate is verified.
 import {failure, get, post, wait} from "../common/api.js";
 import {put, readAll, remove} from "./store.js";
-import {hex, openTx, signTx, unpack, unsignedTx} from "./wire.js";
+import {hex, isIfOpen, openTx, signTx, unpack, unsignedTx} from "./wire.js";
 /** @import {Answer} from "../common/answers.d.ts" */
 /** @import {Failure} from "../common/api.js" */
 /** @import {Key} from "./keys.js" */
@@ -50,6 +50,7 @@ import {hex, openTx, signTx, unpack, unsignedTx} from "./wire.js";
  * @property {number} [validMs] the transaction expires so long after `now`
  * @property {boolean} [isUrgent] send it even if the disk is slow or full, and
  *   retry without back-off
+ * @property {boolean} [ifOpen] an emergency opens no closed pad
  */
 
 /** @typedef {ReturnType<typeof openOutbox>} Outbox */
@@ -176,11 +177,13 @@ export function openOutbox(ledger) {
    * a second click books nothing.
    * @param {string} wallet
    * @param {EncodedOp[]} ops
+   * @param {boolean} ifOpen
    * @param {() => Promise<Entry>} action
    */
-  function once(wallet, ops, action) {
+  function once(wallet, ops, ifOpen, action) {
     const name = [
       wallet,
+      ifOpen,
       ...ops.flatMap((op) => [op.kind, hex(op.body)]),
     ].join();
     if (!running.has(name))
@@ -205,6 +208,7 @@ export function openOutbox(ledger) {
         once(
           row.wallet,
           unpack("tx", unpack("envelope", row.signed).body).ops,
+          isIfOpen(row),
           () => deliver(row),
         );
     }
@@ -232,16 +236,16 @@ export function openOutbox(ledger) {
   async function send(
     key,
     ops,
-    {mode = 0, note = null, now = Date.now(), validMs, isUrgent} = {},
+    {mode = 0, note = null, now = Date.now(), validMs, isUrgent, ifOpen} = {},
   ) {
     const skew = now - Date.now();
     await ready;
-    return once(key.hex, ops, async () => {
+    return once(key.hex, ops, Boolean(ifOpen), async () => {
       if (key.network !== (await ledger.id()))
         throw failure("network", "the key belongs to another network");
       const signed = await signTx(
         key,
-        unsignedTx(key.hex, ops, mode, now, validMs),
+        unsignedTx(key.hex, ops, mode, now, validMs, ifOpen),
       );
       /** @type {Entry} */
       const entry = {

@@ -287,7 +287,7 @@ async function load(desk, showing, {reservation}, isEmergency) {
 }
 
 /**
- * An emergency that names a closed pad opens it, so only this tick names one.
+ * Only this tick lets an emergency open a closed pad.
  * @param {Showing} showing
  * @param {{port?: string, pad?: string}} place
  * @param {boolean} isClosed false: that is not known
@@ -454,6 +454,7 @@ export function createPlaces(desk, redraw) {
       isStale: !fields,
       danger: true,
       isUrgent: true,
+      ifOpen: isEmergency && !choice.insists,
       mode: EACH,
       now,
       // A late diversion would miss its slot, and fall to the alternate.

@@ -30,6 +30,7 @@ import {openOperation, states} from "./wire.js";
  * @property {() => number} [now]
  * @property {number} [validMs]
  * @property {boolean} [isUrgent] it is tried also while the connection seems lost
+ * @property {boolean} [ifOpen] an emergency opens no closed pad
  * @property {() => Promise<boolean>} [mayProceed] is asked after the click; false
  *   signs nothing
  * @property {Child} [words] shorter ones for many operations, made from their bytes
@@ -422,10 +423,9 @@ export function createSigner(desk, redraw) {
    * @param {EncodedOp[]} ops
    * @param {SignOptions} options
    */
-  async function sign(
-    ops,
-    {mode, note, now, validMs, isUrgent, mayProceed, send, onSign, onSettled},
-  ) {
+  async function sign(ops, options) {
+    const {mode, note, now, validMs, isUrgent, ifOpen} = options,
+      {mayProceed, send, onSign, onSettled} = options;
     const address = location.hash;
     let entry = null;
     signed = ops;
@@ -439,6 +439,7 @@ export function createSigner(desk, redraw) {
           note,
           validMs,
           isUrgent,
+          ifOpen,
           now: now?.(),
         });
     } catch (error) {

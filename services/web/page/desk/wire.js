@@ -153,6 +153,23 @@ export function openReceipt(bytes) {
   };
 }
 
+// An emergency whose id ends with "open" opens no closed pad (ledger/if_open.h).
+const IF_OPEN = "6f70656e";
+
+/**
+ * @param {{id: string}} tx
+ * @returns {boolean}
+ */
+export const isIfOpen = ({id}) => id.endsWith(IF_OPEN);
+
+/** @param {boolean} ifOpen */
+function newTxId(ifOpen) {
+  const id = crypto.getRandomValues(new Uint8Array(16)),
+    mark = unhex(IF_OPEN);
+  if (ifOpen) id.set(mark, id.length - mark.length);
+  return id;
+}
+
 /**
  * Encode a `tx` with a new id. mode: 0 all operations or none, 1 each by
  * itself.
@@ -161,6 +178,7 @@ export function openReceipt(bytes) {
  * @param {number} [mode]
  * @param {number} [now]
  * @param {number} [validMs]
+ * @param {boolean} [ifOpen]
  * @returns {Uint8Array<ArrayBuffer>}
  */
 export const unsignedTx = (
@@ -169,9 +187,10 @@ export const unsignedTx = (
   mode = 0,
   now = Date.now(),
   validMs = VALID_MS,
+  ifOpen = false,
 ) =>
   pack("tx", {
-    id: crypto.getRandomValues(new Uint8Array(16)),
+    id: newTxId(ifOpen),
     wallet: unhex(wallet),
     valid_until: Math.round(now) + validMs,
     mode,

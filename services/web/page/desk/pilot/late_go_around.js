@@ -4,7 +4,7 @@
 // the order of signing. It repeats the emergency with the same fields and the same
 // expiry. So the port sees nothing that a slow link could not have brought it.
 import {wait} from "../../common/api.js";
-import {hex, operation} from "../wire.js";
+import {hex, isIfOpen, operation} from "../wire.js";
 /** @import {Desk} from "../main.js" */
 /** @import {Entry} from "../outbox.js" */
 
@@ -46,7 +46,7 @@ async function repeat(desk, emergency) {
   if (validMs <= 0) return;
 
   const op = operation("declare_emergency", emergency.ops[0].fields);
-  const options = {now, validMs, isUrgent: true};
+  const options = {now, validMs, isUrgent: true, ifOpen: isIfOpen(emergency)};
   const entry = await desk.outbox.send(desk.party.key, [op], options);
   desk.pending.settle(entry, false);
 }
