@@ -105,7 +105,7 @@ export interface Lease {
 
 /** Whether a port can land an aircraft now. It never permits a movement. */
 export interface Readiness {
-  /** "ready", or "unknown" if the port sends no heartbeats. Otherwise the cause: "silent", "ledger", "clock", "key", "disk", "pads", "waiting" or "other". */
+  /** "ready", or "unknown" if the port sends no heartbeats. Otherwise the cause: "silent", "ledger", "clock", "key", "disk", "pads", "waiting" or "other". For a flight also "unlisted": the port has not listed the aircraft. */
   state: string;
   /** True if a take-off must wait: the state is a cause, and no alternate is ready. */
   mustWait: boolean;

@@ -12,7 +12,9 @@ import {PAUSE_MS, isFalse} from "./network.mjs";
 /** @import {Network, Question} from "./network.mjs" */
 
 const STATES =
-  "unknown ready silent ledger clock key disk pads waiting other".split(" ");
+  "unknown ready silent ledger clock key disk pads waiting unlisted other".split(
+    " ",
+  );
 const [UNKNOWN, READY, SILENT] = [0, 1, 2];
 const [DECLINES, ASKS, SERVES] = [0, 1, 2]; // claims
 const SENDER = 1; // a holder; higher ones are other controllers

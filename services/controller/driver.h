@@ -110,6 +110,7 @@ struct pad_state {
 	struct weather_reading weather[WEATHER_KINDS];
 };
 
+struct aircraft_tags;
 struct directory;
 
 struct driver_setup {
@@ -155,6 +156,8 @@ struct driver {
 	 * ERR_NOT_FOUND: it is not listed; ERR_UNREACHABLE: it is silent. NULL:
 	 * the device needs no list of aircraft. */
 	enum err (*check_aircraft)(const void *self, const char *aircraft);
+	/* Add the listed aircraft, so that no other one starts towards here. */
+	void (*list_aircraft)(const void *self, struct aircraft_tags *out);
 	/* Receive the port's first live reservations, in order of start, as the
 	 * ledger proves them: those of the next DRIVER_AHEAD_MS, those whose
 	 * aircraft is in the air or on a pad, and 17 or more later ones. NULL:

@@ -64,7 +64,8 @@ static void carry_out(struct loop *loop, const struct port_action *action)
 
 	switch (action->type) {
 	case PORT_SEND_HEARTBEAT:
-		heartbeats_send(&loop->heartbeats, client, action->heartbeat);
+		heartbeats_send(&loop->heartbeats, client, loop->controller,
+			*action->heartbeat);
 		break;
 	case PORT_ASK_HEAD:
 		loop->is_unsent[PORT_HEAD] =

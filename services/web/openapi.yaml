@@ -1264,7 +1264,7 @@ components:
         telephone: {type: string, nullable: true, description: "telephone number; null: not set"}
     Readiness:
       type: string
-      enum: [ready, unknown, silent, ledger, clock, key, disk, pads, waiting, other]
+      enum: [ready, unknown, silent, ledger, clock, key, disk, pads, waiting, unlisted, other]
       description: "`unknown`: the port sends the nodes no heartbeats, or too few nodes answer. Each word after it is a cause for which the port is not ready"
     Port:
       type: object

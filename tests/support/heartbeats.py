@@ -1,6 +1,7 @@
 """tests/support/heartbeats.py -- a port's controller that only sends heartbeats."""
 
 import contextlib
+import hashlib
 import threading
 
 import perch
@@ -11,9 +12,9 @@ def client_of(cluster, name):
 
 
 @contextlib.contextmanager
-def beating(cluster, port, state="ready", standby=False):
+def beating(cluster, port, state="ready", standby=False, only=None):
     """Yield a function that changes the state, and returns the lease. At the end, give
-    the lease up, so that the port is silent at once."""
+    the lease up, so that the port is silent at once. `only` is its one listed aircraft."""
     stop, lock = threading.Event(), threading.Lock()
 
     def send(new=None):
@@ -28,6 +29,10 @@ def beating(cluster, port, state="ready", standby=False):
 
     with client_of(cluster, port) as client:
         send()
+        if only:
+            tag = hashlib.blake2b(only.encode(), digest_size=32).digest()[:4]
+            client._heartbeats[port].fields["aircraft"] = tag
+            send()
         thread = threading.Thread(target=repeat)
         thread.start()
         try:

@@ -1,5 +1,5 @@
 """tests/system/test_controller_day.py -- a real controller when plans change: an
-aborted take-off, and an aircraft that is switched off and carried away.
+aborted take-off, an unlisted aircraft, and one that is switched off and carried away.
 """
 
 # test: ci
@@ -12,6 +12,7 @@ import threading
 import signer
 from cluster import reserve_ports, until
 from controllers import CLEARED, fault, request_now, start_cluster, wait_ready, wait_state
+from heartbeats import client_of
 
 
 def test_aborted():
@@ -31,6 +32,35 @@ def test_aborted():
 
         request_now(cluster, alice, departure)
         cluster.wait_rows("haneda", event="final", op="departed")
+
+
+def test_unlisted():
+    """A take-off waits until its destination lists the aircraft."""
+    port, reserved = reserve_ports()
+    with reserved, start_cluster(1) as cluster:
+        listed = cluster.dir / "aircraft.zpl"
+        listed.write_text("#\n")
+        cluster.set_conf("kansai", "driver = mavlink")
+        cluster.set_conf("kansai", f'mavlink-listen = "127.0.0.1:{port}"')
+        cluster.set_conf("kansai", f'mavlink-aircraft = "{listed}"')
+        cluster.script("restart", "kansai")
+
+        with contextlib.closing(signer.Signer(cluster, "alice")) as alice:
+            take_off = alice.reserve("haneda", "A", 1, 300, "JA01", 1)
+            landing = alice.reserve("kansai", "A", 600, 900, "JA01", 2)
+            assert alice.do("op_join", first=take_off, second=landing)[0] == "granted"
+            with client_of(cluster, "alice") as client:
+                until(
+                    lambda: client.flight_readiness(take_off.hex()).state == "unlisted",
+                    30,
+                    "the nodes have the list",
+                )
+            request_now(cluster, alice, take_off)
+        cluster.wait_rows("haneda", event="warning", code="destination", cause="unlisted")
+        assert not cluster.log_rows("haneda", event="order", order="depart")
+
+        listed.write_text('JA01\n    key = "a long random passphrase"\n')
+        cluster.wait_rows("haneda", event="order", order="depart")
 
 
 def mavlink_frame(system, message, extra, payload):

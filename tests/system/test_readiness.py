@@ -91,6 +91,13 @@ def test_all_show_the_same(cluster, web):
             }
         assert "destination" not in says(cluster, "request-clearance", take_off)
 
+    with beating(cluster, "kansai", only="JA09"):
+        assert "must first list this aircraft" in says(cluster, "request-clearance", take_off)
+        held["readiness"] = "unlisted"
+        until(lambda: get(web, f"flights/{take_off}")["destination"] == held, 20, "the cause")
+    with beating(cluster, "kansai", only="JA01"):
+        until(lambda: not get(web, f"flights/{take_off}")["destination"]["must_wait"], 20, "listed")
+
 
 def test_a_wait_lasts_until_the_aircraft_is_down(cluster, web):
     take_off, landing = book(cluster, "JA02", "haneda/B", "kansai/B", 290)

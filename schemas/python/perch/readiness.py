@@ -20,7 +20,7 @@ from .errors import NoAnswer, Refused, Unproved
 from .messages import Fields, Malformed, check, must
 from .network import PAUSE_S, Network, explain
 
-STATES = "unknown ready silent ledger clock key disk pads waiting other".split()
+STATES = "unknown ready silent ledger clock key disk pads waiting unlisted other".split()
 UNKNOWN, READY, SILENT = range(3)
 DECLINES, ASKS, SERVES = range(3)  # claims
 SENDER = 1  # a holder; higher ones are other controllers
@@ -50,7 +50,8 @@ class Readiness:
 
     state: str
     """The value is "ready", or "unknown" if the port sends no heartbeats. Otherwise it is
-    the cause: "silent", "ledger", "clock", "key", "disk", "pads", "waiting" or "other"."""
+    the cause: "silent", "ledger", "clock", "key", "disk", "pads", "waiting" or "other".
+    For a flight, it can also be "unlisted": the port has not listed the aircraft."""
     must_wait: bool
     """True if a take-off must wait: the state is a cause, and no alternate is ready."""
     standby: bool

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "clock/clock.h"
+#include "contract/readiness/lease_book.h"
 #include "crypto/crypto.h"
 
 /* The folder's lock lets only one process of a running kernel have its inode.
@@ -35,12 +36,18 @@ struct id heartbeats_identity(const struct directory *directory)
 }
 
 void heartbeats_send(struct heartbeats *self, struct perch *client,
-	const struct heartbeat *beat)
+	const struct controller *controller, struct heartbeat beat)
 {
 	size_t i = self->count++ % HEARTBEAT_ROUNDS;
+	const struct driver *driver = controller->driver;
+	struct aircraft_tags tags = {0};
 
-	self->sent_at[i] = (time_ms)beat->sequence;
-	voters_send_heartbeat(&self->rounds[i], client, *beat);
+	if (controller->device != NULL && driver->list_aircraft != NULL)
+		driver->list_aircraft(controller->device, &tags);
+	beat.aircraft = view_of(tags.bytes, tags.size);
+
+	self->sent_at[i] = (time_ms)beat.sequence;
+	voters_send_heartbeat(&self->rounds[i], client, beat);
 }
 
 void heartbeats_ask_destination(struct heartbeats *self, struct perch *client,

@@ -4,6 +4,7 @@
 #ifndef PERCH_CONTROLLER_IO_HEARTBEATS_H
 #define PERCH_CONTROLLER_IO_HEARTBEATS_H
 
+#include "controller/controller.h"
 #include "controller/view/event.h"
 #include "store/directory.h"
 
@@ -25,8 +26,9 @@ struct heartbeats {
  * the whole disk, has another one. */
 struct id heartbeats_identity(const struct directory *directory);
 
+/* Send the heartbeat, with the driver's list of aircraft. */
 void heartbeats_send(struct heartbeats *self, struct perch *client,
-	const struct heartbeat *beat);
+	const struct controller *controller, struct heartbeat beat);
 /* Carry out ACTION_ASK_DESTINATION. `height`: a block that has the request. */
 void heartbeats_ask_destination(struct heartbeats *self, struct perch *client,
 	const struct core_action *action, uint64_t height);

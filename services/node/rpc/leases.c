@@ -138,8 +138,8 @@ void leases_serve_heartbeat(struct leases *leases, const struct state *state,
 		lease_encode(server->body, sizeof(server->body), &lease));
 }
 
-static enum err list_ports(
-	struct readiness *out, const struct state *state, struct view body)
+static enum err list_ports(struct readiness *out, struct view *aircraft,
+	const struct state *state, struct view body)
 {
 	struct readiness_query asked;
 	struct id id;
@@ -160,7 +160,10 @@ static enum err list_ports(
 	if (asked.reservation.size != sizeof(id))
 		return ERR_LENGTH;
 	memcpy(&id, asked.reservation.data, sizeof(id));
-	return flight_landing_ports(state, &id, out) ? ERR_OK : ERR_NOT_FOUND;
+	if (!flight_landing_ports(state, &id, out))
+		return ERR_NOT_FOUND;
+	*aircraft = flight_aircraft(state, &id);
+	return ERR_OK;
 }
 
 void leases_serve_readiness(const struct leases *leases,
@@ -168,7 +171,8 @@ void leases_serve_readiness(const struct leases *leases,
 	const struct query *query)
 {
 	struct readiness out;
-	enum err err = list_ports(&out, state, query->body);
+	struct view aircraft = {0};
+	enum err err = list_ports(&out, &aircraft, state, query->body);
 
 	if (err != ERR_OK) {
 		server_refuse_until(server, &query->origin, err,
@@ -180,7 +184,7 @@ void leases_serve_readiness(const struct leases *leases,
 		struct view name = out.ports[i].port;
 		struct lease_book book = book_of(leases, name);
 
-		out.ports[i] = lease_book_read(&book, clock_uptime());
+		out.ports[i] = lease_book_read(&book, aircraft, clock_uptime());
 		out.ports[i].port = name;
 		if (state_port_is_suspended(state, name))
 			out.ports[i].state = READINESS_KEY;

@@ -42,7 +42,7 @@ struct port_lease_answer station_voter_answer(
 }
 
 static uint64_t state_of(const struct station *station, size_t node,
-	const struct readiness *flight, size_t index)
+	const struct readiness *flight, struct view aircraft, size_t index)
 {
 	const struct sim_archive *archive = station->config.archive;
 	uint32_t port;
@@ -51,7 +51,8 @@ static uint64_t state_of(const struct station *station, size_t node,
 		!state_port_number(
 			archive->state, flight->ports[index].port, &port))
 		return READINESS_UNKNOWN;
-	return lease_book_read(&archive->leases[port][node], station->now)
+	return lease_book_read(
+		&archive->leases[port][node], aircraft, station->now)
 		.state;
 }
 
@@ -68,10 +69,12 @@ struct readiness_verdict station_voters_read(
 	if (!flight_landing_ports(station->config.archive->state, &id, &flight))
 		return out;
 
+	struct view aircraft =
+		flight_aircraft(station->config.archive->state, &id);
 	for (size_t node = 0; node < ARCHIVE_VOTERS; node++) {
-		uint64_t state =
-			readiness_of_flight(state_of(station, node, &flight, 0),
-				state_of(station, node, &flight, 1));
+		uint64_t state = readiness_of_flight(
+			state_of(station, node, &flight, aircraft, 0),
+			state_of(station, node, &flight, aircraft, 1));
 
 		if (lies(station, node))
 			state = readiness_grounds(state) ? READINESS_READY

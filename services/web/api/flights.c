@@ -258,10 +258,16 @@ static void put_destination(
 		json_null(json, "destination");
 		return;
 	}
+
+	const struct flight_reading *flight = NULL;
+	if (leg->asked != 0 && leg->movement != PERCH_ARRIVAL)
+		flight = readings_watch_flight(&web->readings, &leg->id);
 	for (size_t i = 0; i < landing.ports_count && i < 2; i++) {
 		struct view port = landing.ports[i].port;
 
 		states[i] = readings_watch(&web->readings, state, port).state;
+		if (flight != NULL && flight->is_unlisted[i])
+			states[i] = READINESS_UNLISTED;
 	}
 	convert_text(name, sizeof(name), landing.ports[0].port);
 

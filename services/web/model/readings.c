@@ -14,6 +14,7 @@ enum {
 	 * and in 3.6 s if all are watched. */
 	BATCH_MS = 250,
 	WATCHED_BATCH_MS = 20,
+	FLIGHT_GAP_MS = 250, /* between two queries about flights */
 };
 
 static bool is_due(const struct reading_batch *batch, size_t count, time_ms now)
@@ -77,6 +78,51 @@ static void finish_if_ended(struct readings *readings,
 	}
 }
 
+/* The watched flights take turns. */
+static void read_flight(
+	struct readings *readings, struct perch *client, time_ms now)
+{
+	const struct flight_reading *last = readings->last_flight;
+	struct flight_reading *next = NULL;
+
+	if (readings->flight_reader.round.open > 0 ||
+		(last != NULL && now - last->read_at < FLIGHT_GAP_MS))
+		return;
+
+	for (size_t i = 0; i < READINGS_FLIGHTS_MAX; i++) {
+		struct flight_reading *flight = &readings->flights[i];
+
+		if (now < flight->watched_until &&
+			(next == NULL || flight->read_at < next->read_at))
+			next = flight;
+	}
+	if (next == NULL || now - next->read_at < WATCHED_PERIOD_MS)
+		return;
+
+	next->read_at = now;
+	readings->last_flight = next;
+	readiness_read_flight(
+		&readings->flight_reader, client, &next->take_off, 0);
+}
+
+static void take_flight(struct readings *readings, struct perch *client,
+	const struct perch_event *event)
+{
+	struct readiness_reader *reader = &readings->flight_reader;
+
+	if (!readiness_on_event(reader, client, event) ||
+		reader->round.open > 0)
+		return;
+
+	for (size_t i = 0; i < 2; i++) {
+		struct readiness_verdict read = readiness_verdict(
+			reader, client, READINESS_DESTINATION + i);
+
+		readings->last_flight->is_unlisted[i] =
+			read.state == READINESS_UNLISTED;
+	}
+}
+
 void readings_work(struct readings *readings, struct perch *client,
 	const struct state *state)
 {
@@ -98,6 +144,7 @@ void readings_work(struct readings *readings, struct perch *client,
 		finish_if_ended(readings, client, open);
 		open = find_unused(readings);
 	}
+	read_flight(readings, client, now);
 }
 
 void readings_take(struct readings *readings, struct perch *client,
@@ -109,6 +156,7 @@ void readings_take(struct readings *readings, struct perch *client,
 		if (readiness_on_event(&open->reader, client, event))
 			finish_if_ended(readings, client, open);
 	}
+	take_flight(readings, client, event);
 }
 
 void readings_free(struct readings *readings)
@@ -138,4 +186,29 @@ struct readiness_verdict readings_watch(
 		readings->batches[index / READINESS_PORTS_MAX].watched_until =
 			clock_monotonic() + WATCH_MS;
 	return readings_find(readings, port);
+}
+
+const struct flight_reading *readings_watch_flight(
+	struct readings *readings, const struct perch_id *take_off)
+{
+	struct flight_reading *unused = NULL;
+	time_ms now = clock_monotonic();
+
+	for (size_t i = 0; i < READINGS_FLIGHTS_MAX; i++) {
+		struct flight_reading *flight = &readings->flights[i];
+
+		if (now >= flight->watched_until) {
+			if (flight != readings->last_flight)
+				unused = flight;
+		} else if (memcmp(&flight->take_off, take_off,
+				   sizeof(*take_off)) == 0) {
+			flight->watched_until = now + WATCH_MS;
+			return flight;
+		}
+	}
+
+	if (unused != NULL)
+		*unused = (struct flight_reading){
+			*take_off, .watched_until = now + WATCH_MS};
+	return unused;
 }

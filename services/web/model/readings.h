@@ -14,6 +14,7 @@
 enum {
 	READINGS_BATCHES_MAX = LIMIT_PORTS_MAX / READINESS_PORTS_MAX + 1,
 	READINGS_OPEN_MAX = 4,
+	READINGS_FLIGHTS_MAX = 128,
 };
 
 /* A query that is under way. A new port changes the batches meanwhile. */
@@ -27,12 +28,24 @@ struct reading_batch {
 	const struct open_reading *open; /* NULL: no query is under way */
 };
 
+/* Only a query about a flight shows whether its ports list the aircraft. */
+struct flight_reading {
+	struct perch_id take_off;
+	time_ms read_at, watched_until; /* monotonic */
+	bool is_unlisted[2]; /* at the destination, and at the alternate */
+};
+
 /* All zeros: every port's readiness is unknown. */
 struct readings {
 	struct key_map verdicts; /* by the port's name */
 	struct reading_batch batches[READINGS_BATCHES_MAX];
 	struct open_reading open[READINGS_OPEN_MAX];
 	size_t turn; /* the batch that was last checked for being due */
+
+	struct flight_reading flights[READINGS_FLIGHTS_MAX];
+	struct flight_reading
+		*last_flight; /* that of `flight_reader`, or NULL */
+	struct readiness_reader flight_reader;
 };
 
 /* Send the queries that are due. */
@@ -49,5 +62,8 @@ struct readiness_verdict readings_find(
 /* The same for a person who waits for a change. */
 struct readiness_verdict readings_watch(
 	struct readings *readings, const struct state *state, struct view port);
+/* Return the last reading of a take-off that waits, or NULL without room. */
+const struct flight_reading *readings_watch_flight(
+	struct readings *readings, const struct perch_id *take_off);
 
 #endif

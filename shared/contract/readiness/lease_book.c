@@ -3,6 +3,32 @@
 
 #include <string.h>
 
+#include "base/check.h"
+#include "crypto/crypto.h"
+
+void aircraft_tags_add(struct aircraft_tags *tags, struct view aircraft)
+{
+	struct hash hash = hash_bytes(aircraft);
+
+	CHECK(tags->size + AIRCRAFT_TAG_SIZE <= sizeof(tags->bytes));
+	memcpy(tags->bytes + tags->size, &hash, AIRCRAFT_TAG_SIZE);
+	tags->size += AIRCRAFT_TAG_SIZE;
+}
+
+static bool is_unlisted(const struct aircraft_tags *tags, struct view aircraft)
+{
+	if (tags->size == 0 || aircraft.size == 0)
+		return false;
+
+	struct hash hash = hash_bytes(aircraft);
+	for (size_t i = 0; i < tags->size / AIRCRAFT_TAG_SIZE; i++) {
+		if (memcmp(tags->bytes + i * AIRCRAFT_TAG_SIZE, &hash,
+			    AIRCRAFT_TAG_SIZE) == 0)
+			return false;
+	}
+	return true;
+}
+
 static bool is_recent(time_ms at, time_ms now)
 {
 	return at != 0 && now - at < LEASE_MS;
@@ -40,6 +66,12 @@ static void grant(
 	book->state = beat->state;
 	book->claim = beat->claim;
 	book->granted_at = now;
+
+	CHECK(beat->aircraft.size <= sizeof(book->aircraft.bytes));
+	book->aircraft.size = beat->aircraft.size;
+	if (beat->aircraft.size > 0)
+		memcpy(book->aircraft.bytes, beat->aircraft.data,
+			beat->aircraft.size);
 }
 
 bool lease_book_record(
@@ -98,13 +130,17 @@ struct lease lease_book_answer(const struct lease_book *book,
 }
 
 struct port_readiness lease_book_read(
-	const struct lease_book *book, time_ms now)
+	const struct lease_book *book, struct view aircraft, time_ms now)
 {
-	bool is_silent =
-		book->state != READINESS_UNKNOWN && !is_held(book, now);
+	uint64_t state = book->state;
+
+	if (state != READINESS_UNKNOWN && !is_held(book, now))
+		state = READINESS_SILENT;
+	if (state == READINESS_READY && is_unlisted(&book->aircraft, aircraft))
+		state = READINESS_UNLISTED;
 
 	return (struct port_readiness){
-		.state = is_silent ? READINESS_SILENT : book->state,
+		.state = state,
 		.standby = is_recent(book->standby_at, now),
 		.second = is_recent(book->second_at, now),
 	};

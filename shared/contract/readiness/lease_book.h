@@ -25,11 +25,25 @@ enum lease_holder {
 	HOLDER_SERVING
 };
 
+enum { AIRCRAFT_TAG_SIZE = 4, AIRCRAFT_TAGS_MAX = 64 };
+
+/* The value of heartbeat.aircraft. It names the aircraft that a port accepts,
+ * because anybody could fill a list of refused ones with bookings. An id whose
+ * tag collides only loses this protection. All zeros: any aircraft. */
+struct aircraft_tags {
+	size_t size;
+	uint8_t bytes[AIRCRAFT_TAGS_MAX * AIRCRAFT_TAG_SIZE];
+};
+
+/* Add an aircraft's id. There must be room. */
+void aircraft_tags_add(struct aircraft_tags *tags, struct view aircraft);
+
 /* All zeros: the port has sent no heartbeat. */
 struct lease_book {
 	/* From the last heartbeat of the last controller with the lease. */
 	struct id holder;
 	uint64_t sequence, state, claim;
+	struct aircraft_tags aircraft;
 	time_ms granted_at;
 	time_ms former_at; /* the last grant to a controller before it */
 	time_ms standby_at, second_at; /* the last heartbeats of others */
@@ -44,9 +58,10 @@ bool lease_book_record(
 /* Return the answer to a heartbeat, without `time`. */
 struct lease lease_book_answer(const struct lease_book *book,
 	const struct heartbeat *beat, bool is_granted, time_ms now);
-/* Return the port's readiness, without its name. */
+/* Return the port's readiness, without its name. `aircraft` is that of a
+ * flight, or empty. */
 struct port_readiness lease_book_read(
-	const struct lease_book *book, time_ms now);
+	const struct lease_book *book, struct view aircraft, time_ms now);
 
 /* ---- ledger.c: the ledger's part ---- */
 
@@ -59,5 +74,8 @@ bool port_has_key(const struct state *state, size_t port, const struct key *key,
  * reservation is not live. */
 bool flight_landing_ports(const struct state *state,
 	const struct id *reservation, struct readiness *out);
+/* Return the aircraft of a live reservation. It borrows from the state. */
+struct view flight_aircraft(
+	const struct state *state, const struct id *reservation);
 
 #endif

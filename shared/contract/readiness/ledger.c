@@ -61,3 +61,13 @@ bool flight_landing_ports(const struct state *state,
 		out->ports[out->ports_count++].port = record.alternate_port;
 	return true;
 }
+
+struct view flight_aircraft(
+	const struct state *state, const struct id *reservation)
+{
+	uint32_t index = reservation_find(state, reservation);
+	struct record_reservation record;
+
+	record_of_reservation(state, reservation_at(state, index), &record);
+	return record.aircraft;
+}

@@ -19,8 +19,9 @@ enum readiness_state {
 	READINESS_KEY,
 	READINESS_DISK,
 	READINESS_PADS,
-	READINESS_WAITING, /* the controller is not in service */
-	READINESS_OTHER,   /* also any higher number */
+	READINESS_WAITING,  /* the controller is not in service */
+	READINESS_UNLISTED, /* ready, but not for this flight's aircraft */
+	READINESS_OTHER,    /* also any higher number */
 	READINESS_STATES,
 };
 

@@ -1,6 +1,7 @@
 /* tests/unit/controller/controller_destination.c -- a take-off waits for its
  * destination, and no single voter decides about that. */
 /* test: short sanitized arm64 */
+#include "contract/readiness/lease_book.h"
 #include "core_fixture.h"
 
 #include "controller/core/actions.h"
@@ -78,6 +79,34 @@ TEST(one_voter_neither_grounds_a_port_nor_vouches_for_it)
 	/* No node lies, but one is new, or is cut off from the port. */
 	assert_int_equal(verdict_of("02", 1), READINESS_SILENT);
 	assert_int_equal(verdict_of("21", 1), READINESS_READY);
+}
+
+static uint64_t state_for(const struct lease_book *book, const char *aircraft)
+{
+	return lease_book_read(book, view_text(aircraft), 1).state;
+}
+
+TEST(a_list_grounds_only_the_aircraft_that_it_lacks)
+{
+	struct heartbeat beat = {.state = READINESS_READY, .claim = LEASE_ASKS};
+	struct heartbeat standby = {
+		.controller = {{1}}, .state = READINESS_WAITING, .standby = 1};
+	struct aircraft_tags tags = {0};
+	struct lease_book book = {0};
+
+	for (size_t i = 1; i < AIRCRAFT_TAGS_MAX; i++)
+		aircraft_tags_add(&tags, view_text("JA01"));
+	aircraft_tags_add(&tags, view_text("JA02"));
+	beat.aircraft = view_of(tags.bytes, tags.size);
+	lease_book_record(&book, &beat, 1);
+	lease_book_record(&book, &standby, 1);
+	assert_int_equal(state_for(&book, "JA02"), READINESS_READY);
+	assert_int_equal(state_for(&book, "JA03"), READINESS_UNLISTED);
+	assert_int_equal(state_for(&book, ""), READINESS_READY);
+
+	beat.aircraft.size = 0;
+	lease_book_record(&book, &beat, 1);
+	assert_int_equal(state_for(&book, "JA03"), READINESS_READY);
 }
 
 TEST(only_a_ready_alternate_stands_in)

@@ -47,7 +47,8 @@ static void start_beside(unsigned voters, bool is_standby)
 
 static uint64_t state_at_voter(void)
 {
-	return lease_book_read(&world.books[0], true_time()).state;
+	return lease_book_read(&world.books[0], view_text(""), true_time())
+		.state;
 }
 
 /* ---- readiness ---- */

@@ -97,6 +97,13 @@ static enum err mav_check_aircraft(const void *self, const char *aircraft)
 	return lookout_check_aircraft(&mav->lookout, aircraft);
 }
 
+static void mav_list_aircraft(const void *self, struct aircraft_tags *out)
+{
+	const struct mav *mav = self;
+
+	lookout_list_aircraft(&mav->lookout, out);
+}
+
 static enum err mav_prepare(
 	void *self, size_t pad, const struct movement *movement)
 {
@@ -180,6 +187,7 @@ const struct driver driver_mavlink = {
 	.poll = mav_poll,
 	.pad_state = mav_pad_state,
 	.check_aircraft = mav_check_aircraft,
+	.list_aircraft = mav_list_aircraft,
 	.timetable = mav_timetable,
 	.vacated = mav_vacated,
 	.prepare = mav_prepare,

@@ -6,6 +6,7 @@
 
 #include "arming.h"
 #include "contact.h"
+#include "contract/readiness/lease_book.h"
 
 void lookout_start(struct lookout *lookout, const struct driver_setup *setup,
 	uint8_t system, time_ms now)
@@ -166,6 +167,25 @@ enum err lookout_check_aircraft(
 		return ERR_NOT_FOUND;
 	return fleet_is_silent(&lookout->fleet, vehicle) ? ERR_UNREACHABLE
 							 : ERR_OK;
+}
+
+_Static_assert((int)FLEET_VEHICLES_MAX <= AIRCRAFT_TAGS_MAX,
+	"a heartbeat has the whole list");
+
+void lookout_list_aircraft(
+	const struct lookout *lookout, struct aircraft_tags *out)
+{
+	const struct fleet *fleet = &lookout->fleet;
+
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		if (fleet->vehicles[i].is_listed)
+			aircraft_tags_add(
+				out, view_text(fleet->vehicles[i].aircraft));
+	}
+
+	/* Without any tag, the port would accept all aircraft. */
+	if (out->size == 0)
+		aircraft_tags_add(out, view_text(""));
 }
 
 enum err lookout_prepare(

@@ -100,6 +100,8 @@ void lookout_pad_state(
 	const struct lookout *lookout, size_t pad, struct pad_state *out);
 enum err lookout_check_aircraft(
 	const struct lookout *lookout, const char *aircraft);
+void lookout_list_aircraft(
+	const struct lookout *lookout, struct aircraft_tags *out);
 void lookout_timetable(struct lookout *lookout,
 	const struct perch_reservation *list, size_t count);
 void lookout_vacated(struct lookout *lookout, size_t pad, time_ms at);
