@@ -55,7 +55,8 @@ else
 	export QEMU_LD_PREFIX="$PERCH_SYSROOT"
 fi
 export PERCH_BUILD PERCH_SYSROOT
-version=$($emulator "$PERCH_BUILD/bin/perch-node" --version | cut -d' ' -f2)
+# dpkg sorts 1.2.0~rc.1 before 1.2.0.
+version=$($emulator "$PERCH_BUILD/bin/perch-node" --version | cut -d' ' -f2 | tr - '~')
 [ -n "$version" ] ||
 	fail "$PERCH_BUILD has no programs that run here; leave out BUILD to build them"
 left_out=$(sed -n 's/^PERCH_LEFT_OUT:INTERNAL=//p' "$PERCH_BUILD/CMakeCache.txt" |

@@ -6,7 +6,8 @@ set(CMAKE_REQUIRED_QUIET ON)
 
 set(CMAKE_C_STANDARD 11)
 set(CMAKE_C_EXTENSIONS ON)
-add_compile_definitions(_GNU_SOURCE PERCH_RELEASE="${PROJECT_VERSION}")
+add_compile_definitions(_GNU_SOURCE
+	PERCH_RELEASE="${PROJECT_VERSION}${PERCH_CANDIDATE}")
 
 # Set OUT if this condition of the preprocessor holds with the present flags.
 function(holds out condition)

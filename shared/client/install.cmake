@@ -21,6 +21,8 @@ set_target_properties(perch PROPERTIES LINK_DEPENDS
 set(pc_folder ${CMAKE_INSTALL_FULL_LIBDIR}/pkgconfig)
 file(RELATIVE_PATH pc_prefix ${pc_folder} ${CMAKE_INSTALL_PREFIX})
 file(RELATIVE_PATH pc_include ${pc_folder} ${CMAKE_INSTALL_FULL_INCLUDEDIR})
+# pkg-config sorts 1.2.0~rc.1 before 1.2.0.
+string(REPLACE "-" "~" pc_version "${PROJECT_VERSION}${PERCH_CANDIDATE}")
 configure_file(${CMAKE_CURRENT_LIST_DIR}/perch.pc.in
 	${CMAKE_BINARY_DIR}/perch.pc @ONLY)
 

@@ -7,11 +7,12 @@
 
 bool release_lacks(const char *release, uint64_t version)
 {
-	static const char *const first[] = {"", [1] = "1.0", [2] = "1.1"};
-	_Static_assert(sizeof(first) / sizeof(first[0]) == PROTOCOL_FROZEN + 1,
-		"name the first release of each frozen protocol version");
+	static const char *const first[] = {
+		"", [1] = "1.0", [2] = "1.1", [3] = "1.2"};
+	_Static_assert(sizeof(first) / sizeof(first[0]) == PROTOCOL_NEWEST + 1,
+		"name the first release of each protocol version");
 
-	if (version > PROTOCOL_FROZEN)
-		version = PROTOCOL_FROZEN;
+	if (version > PROTOCOL_NEWEST)
+		version = PROTOCOL_NEWEST;
 	return strverscmp(release, first[version]) < 0;
 }

@@ -10,7 +10,7 @@
 #include <stdint.h>
 
 /* True if a release, like "1.0.0", is too old for this protocol version. No
- * release is known for a version above PROTOCOL_FROZEN, so that counts instead.
+ * release is known for a version above PROTOCOL_NEWEST, so that counts instead.
  */
 bool release_lacks(const char *release, uint64_t version);
 

@@ -155,7 +155,7 @@ class Field:
         version = machine.output(self.cluster.programs / "perch-controller", "--version")
         return {
             **fields,
-            "release": re.search(r"\d+\.\d+\.\d+", version)[0],
+            "release": re.search(r"\d+\.\d+\.\S+", version)[0],
             "lost": load["lost"],
             "lost_by": load["lost_by"],
             "is_late": load["tx_per_second"] < 0.9 * CITY_RATE,

@@ -48,9 +48,9 @@ def check(root):
         for ending, begin in FIRST.items():
             if path.endswith(ending):
                 yield from first(root, path, begin)
-    built = re.search(r"^project\(.* VERSION (\S+)", repo.read(root, "CMakeLists.txt"), re.M).group(
-        1
-    )
+    cmake = repo.read(root, "CMakeLists.txt")
+    built = re.search(r"^project\(.* VERSION (\S+)", cmake, re.M)[1]
+    built += "".join(re.findall(r'^set\(PERCH_CANDIDATE "(.*)"', cmake, re.M))
     yield from changelog(root, built)
     yield from packages(root, built)
     yield from scripts(root)

@@ -354,8 +354,9 @@ def goes_on(then):
 
 
 def archives():
-    """Return the archive of each minor release in the changelog, from 1.0 on."""
-    releases = re.findall(r"^## ([1-9]\d*\.\d+)\.0", (ROOT / "run/CHANGELOG.md").read_text(), re.M)
+    """Return the archive of each minor release in the changelog, from 1.0 on.
+    A candidate has none, because its formats may still change."""
+    releases = re.findall(r"^## ([1-9]\d*\.\d+)\.0$", (ROOT / "run/CHANGELOG.md").read_text(), re.M)
     found = sorted(RELEASES.glob("*.tar.xz"))
     assert {path.name for path in found} == {name + ".tar.xz" for name in releases}
     return found

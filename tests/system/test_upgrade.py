@@ -126,6 +126,7 @@ def test_checks_the_evaluators():
         Cluster(nodes=1, protocol=1) as cluster,
         evaluator_of(cluster, "1.0.12") as old_one,
         evaluator_of(cluster, "1.10.0") as later_one,
+        evaluator_of(cluster, "1.1.0") as previous,
     ):
         old, later = old_one.option[1], later_one.option[1]
         present = "{key}@{request}".format(**cluster.json["evaluator"])
@@ -140,6 +141,8 @@ def test_checks_the_evaluators():
         assert old.split("@")[1] + " has the old release 1.0.12" in row["text"], row
         row = plan(2, [dead, old], "--timeout", "3s", code=1)
         assert ":1 does not answer" in row["text"] and row["text"].count("tcp://") == 2, row
+        row = plan(3, [present, later, previous.option[1]], code=1)
+        assert "old release 1.1.0" in row["text"] and row["text"].count("tcp://") == 1, row
         assert cluster.status()["protocol"]["planned"] == 0
 
         plan(2, [present, later])
