@@ -97,7 +97,8 @@ def heights(cluster, web):
         last = new_block(cluster, web)
         is_proved(cluster, web, last, keys_of(cluster))
     is_proved(cluster, web, 1, keys_of(cluster))
-    for wrong in "x", "-1", "+1", "1.0", "0x1", "%201", 2**53, 2**64 + 1:
+    assert verified(cluster, get(web, "certified/1.0")[1], keys_of(cluster)) == 1
+    for wrong in "x", "-1", "+1", "1.5", "0x1", "%201", 2**53, 2**64 + 1:
         web.refuses(400, "GET", f"/api/v1/certified/{wrong}")
     assert get(web, "certified/")[0] == 400, "no height"
     for missing in 0, last + 1000, 2**53 - 1:
