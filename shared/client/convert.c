@@ -145,6 +145,8 @@ static enum err read_refusal(
 		READ(detail_bad_rule);
 	else if (code == REFUSAL_PORT_SETTING)
 		READ(detail_former);
+	else if (code == REFUSAL_VERSION)
+		READ(detail_granted);
 	else if (code == REFUSAL_NONCE)
 		return read_nonce(out, details);
 	else
@@ -166,6 +168,8 @@ enum err convert_outcome(struct perch_outcome *out, const struct op_receipt *in)
 	err = in->code == REFUSAL_GRANTED
 		      ? read_details(out, in->details)
 		      : read_refusal(out, in->code, in->details);
+	/* A refused go-around shows a window, but has not got it. */
+	out->has_slot &= in->code == REFUSAL_GRANTED;
 	out->has_slot |= out->has_price;
 	if (out->has_clearance) {
 		out->has_slot = true;

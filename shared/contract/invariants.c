@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "contract/rule_changes.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
 #include "contract/state/policy_layout.h"
@@ -318,6 +319,15 @@ static bool times_overlap(
 	       b->start < a->end && !(a->paired && id_equal(&a->pair, &b->id));
 }
 
+/* True if a port's go-around may have moved this landing over the next leg. */
+static bool may_overlap_leg(
+	const struct state *state, const struct reservation *self)
+{
+	if (!rule_active(state, RULE_LANDING_FIRST))
+		return false;
+	return self->movement == MOVEMENT_ARRIVAL && self->version > 1;
+}
+
 /* Only the reservations of one operator must not overlap. Others may have some
  * for an aircraft that was registered while it was in the air with them. */
 static bool overlaps_any(const struct state *state,
@@ -328,7 +338,9 @@ static bool overlaps_any(const struct state *state,
 		const struct reservation *other = reservation_at(state, at);
 
 		if (other != self && self->party == other->party &&
-			times_overlap(self, other))
+			times_overlap(self, other) &&
+			!may_overlap_leg(state, self) &&
+			!may_overlap_leg(state, other))
 			return true;
 	}
 	return false;

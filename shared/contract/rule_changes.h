@@ -68,6 +68,12 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 	X(GO_AROUND_SHOWN, 3,                                                  \
 		"an operator's go-around is a transition, even if a "          \
 		"contingent landing stays as it is")                           \
+	X(UNSEEN_EMERGENCY, 3,                                                 \
+		"a go-around is refused if its sender has not seen the "       \
+		"landing's emergency")                                         \
+	X(LANDING_FIRST, 3,                                                    \
+		"a port's go-around gives a confirmed window, even if that "   \
+		"overlaps the aircraft's next leg")                            \
 	X(FEW_MOVES, 3,                                                        \
 		"an operator moves a landing from a usable pad to another "    \
 		"pad group at most twice in 2 minutes")                        \

@@ -7,16 +7,28 @@
 
 #include <string.h>
 
+#include "ledger/if_open.h"
+#include "ledger/seen_version.h"
+
 enum {
 	EXTENSION_MS = 90000,
 	EXTENDING_MS = 6000,    /* a request waits so long for an extension */
 	AHEAD_MS = 180000,      /* from a new window's start to the touchdown */
 	BLIND_AHEAD_MS = 45000, /* from a request to an unheard touchdown */
+	REACTION_MS = 8000, /* for the crew to turn away from a closed pad */
 };
 
 static const struct perch_reservation *landing_of(const struct pilot *pilot)
 {
 	return &pilot->flight.legs[LEG_LANDING].reservation;
+}
+
+void pilot_mark_id(uint8_t tx_id[static 16], const struct pilot_action *action)
+{
+	if (action->seen_version != 0)
+		seen_version_mark(tx_id, action->seen_version);
+	if (action->is_if_open)
+		if_open_mark(tx_id);
 }
 
 /* ---- a new window ---- */
@@ -83,7 +95,10 @@ static void submit_move(struct pilot *pilot)
 		until = pilot->change.start - 1;
 	pilot->flight.legs[LEG_LANDING].moves_until = until;
 	pilot->change_tx.valid_until = until;
-	pilot_change(pilot, PILOT_SUBMIT, on_move)->timeout_ms = timeout_ms;
+
+	struct pilot_action *call = pilot_change(pilot, PILOT_SUBMIT, on_move);
+	call->timeout_ms = timeout_ms;
+	call->seen_version = pilot->change.old.version;
 }
 
 /* A go-around to a window that is not free, or has begun, is granted, too, and
@@ -262,6 +277,27 @@ static bool drop_overtaken(struct pilot *pilot)
 
 /* ---- an emergency ---- */
 
+/* True if the crew was warned of the pad's closure, and has not turned away. */
+static bool insists(const struct pilot *pilot)
+{
+	const struct pilot_traffic *traffic = &pilot->flight.traffic;
+
+	return traffic->closed_from != 0 &&
+	       pilot->now >= traffic->warned_at + REACTION_MS;
+}
+
+/* True if an earlier closure bars the own emergency, and the aircraft must
+ * still land there. The port may have no other pad to offer. */
+static bool must_declare_again(const struct pilot *pilot)
+{
+	const struct pilot_flight *flight = &pilot->flight;
+
+	return flight->was_if_open && flight->legs[LEG_LANDING].is_emergency &&
+	       flight->goal.urgent_since != 0 && insists(pilot) &&
+	       site_is_booked(flight->goal.site, landing_of(pilot)) &&
+	       flight->traffic.closed_from <= landing_of(pilot)->start;
+}
+
 void pilot_declare(struct pilot *pilot, const struct site *site)
 {
 	struct pilot_flight *flight = &pilot->flight;
@@ -276,7 +312,12 @@ void pilot_declare(struct pilot *pilot, const struct site *site)
 
 	flight->declare_at = pilot->now + PILOT_AGAIN_MS;
 	flight->declared = *landing_of(pilot);
-	pilot_call(pilot, PILOT_SUBMIT, &flight->emergency_call)->tx = tx;
+	flight->is_insisting = insists(pilot);
+
+	struct pilot_action *call =
+		pilot_call(pilot, PILOT_SUBMIT, &flight->emergency_call);
+	call->tx = tx;
+	call->is_if_open = !flight->is_insisting;
 }
 
 void pilot_on_emergency(struct pilot *pilot, const struct pilot_answer *answer)
@@ -392,7 +433,8 @@ void pilot_serve_landing(struct pilot *pilot)
 		pilot_show_clearance(pilot, LEG_LANDING, goal->site);
 
 	/* Only these two work without an evaluator. */
-	if (needs.emergency && may_declare(pilot))
+	if ((needs.emergency || must_declare_again(pilot)) &&
+		may_declare(pilot))
 		pilot_declare(pilot, goal->site);
 	/* A cleared landing cannot be extended. */
 	if (needs.request && pilot->now >= leg->short_since + EXTENDING_MS)

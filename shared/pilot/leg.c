@@ -294,6 +294,8 @@ void pilot_end_declaring(struct pilot *pilot, enum pilot_outcome outcome)
 
 	flight->emergency_call = 0;
 	flight->has_declared |= outcome == PILOT_GRANTED;
+	if (outcome == PILOT_GRANTED || !flight->is_insisting)
+		flight->was_if_open = !flight->is_insisting;
 	if (outcome != PILOT_UNKNOWN)
 		pilot->settings.declares_emergency = false;
 

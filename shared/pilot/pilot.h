@@ -155,8 +155,10 @@ struct pilot_action {
 	time_ms from, until;
 	char port[PERCH_NAME_MAX + 1];
 	struct perch_bytes next;
-	/* The host copies it, and gives the copy a new id. */
+	/* The host copies it, and gives it a new id with pilot_mark_id. */
 	const struct perch_tx *tx;
+	unsigned seen_version; /* a go-around: that of its landing; or 0 */
+	bool is_if_open;       /* an emergency: it opens no closed pad */
 	union {
 		struct perch_reservation reservation;
 		struct pilot_permits permits;
@@ -208,6 +210,9 @@ void pilot_close(struct pilot **pilot);
 /* Take an event, and replace `out` with what the host must do, in order. */
 void pilot_step(struct pilot *pilot, struct pilot_actions *out,
 	const struct pilot_event *event);
+
+/* Put an action's marks into the new id of its transaction. */
+void pilot_mark_id(uint8_t tx_id[static 16], const struct pilot_action *action);
 
 /* True if a device that ends at `until` (0: never) may begin a flight whose
  * last window ends at `landing_end`. */

@@ -68,6 +68,9 @@ struct pilot_traffic {
 	time_ms read_at;
 	bool is_occupied;
 	bool is_stopped; /* by the staff: a person may be on it */
+	/* The start of the pad's closure, or 0; and when the crew was warned.
+	 */
+	time_ms closed_from, warned_at;
 	char leaving[PERCH_NAME_MAX + 1]; /* stands there, or takes off next */
 	char waiting[PERCH_NAME_MAX + 1]; /* is in the air, and needs the pad */
 	/* The next take-off behind the own landing: its length, or 0; its end.
@@ -107,6 +110,8 @@ struct pilot_flight {
 	const struct site *down_on; /* the pad of its touchdown, or NULL */
 	struct goal goal;
 	bool has_declared;
+	bool is_insisting; /* the last emergency sent may open a closed pad */
+	bool was_if_open;  /* the one in force may not */
 	uint64_t emergency_call;
 	time_ms declare_at;
 	struct perch_reservation declared; /* the landing at that time */

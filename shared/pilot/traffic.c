@@ -106,6 +106,29 @@ static bool is_stopped(const struct perch_pad *pad)
 	return strncmp(pad->unusable, prefix, strlen(prefix)) == 0;
 }
 
+/* Warn the crew of each closure that an emergency could open. */
+static void take_closures(struct pilot *pilot, const struct perch_pad *pad)
+{
+	struct pilot_traffic *traffic = &pilot->flight.traffic;
+	time_ms from = 0;
+
+	for (size_t i = 0; pad != NULL && i < pad->closures_count; i++) {
+		const struct perch_closure *one = &pad->closures[i];
+
+		if ((!one->planned || one->from <= pilot->now) &&
+			pilot->now < one->until && one->from > from)
+			from = one->from;
+	}
+
+	if (from > traffic->closed_from) {
+		traffic->warned_at = pilot->now;
+		pilot_report(pilot, "pad_closed",
+			N_("%s is CLOSED: land elsewhere"),
+			traffic->site->name);
+	}
+	traffic->closed_from = from;
+}
+
 bool traffic_bars_landing(const struct pilot_traffic *traffic)
 {
 	return traffic->is_occupied || traffic->is_stopped;
@@ -126,6 +149,8 @@ void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
 	bool was_awaited = traffic->waiting[0] != '\0';
 	traffic->is_occupied = pad != NULL && pad->blocked;
 	traffic->is_stopped = pad != NULL && is_stopped(pad);
+	if (pilot->flight.was_in_air)
+		take_closures(pilot, pad);
 	traffic->queued_ms = 0;
 	traffic->leaving[0] = traffic->waiting[0] = '\0';
 	for (size_t i = 0; i < timetable->reservations_count; i++) {

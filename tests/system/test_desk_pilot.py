@@ -6,6 +6,8 @@ Tables test the pure decisions. One flight has a phone of role `fly`, and real c
 
 # test: ci busy needs=web guards=services/web/page/desk/pilot
 
+import os
+import subprocess
 import sys
 from shlex import split
 
@@ -53,7 +55,11 @@ for line in sys.stdin:
 
 @pytest.fixture(scope="module")
 def phone():
-    with axe() as is_accessible, Cluster(nodes=1, web=True) as cluster, browser() as driver:
+    with (
+        axe() as is_accessible,
+        Cluster(nodes=1, web=True, protocol=2) as cluster,
+        browser() as driver,
+    ):
         tab = Tab(driver, cluster, is_accessible, party=None)
         tab.look(390, height=664)
         yield tab
@@ -284,14 +290,7 @@ def tap(phone, selector):
     phone.press(selector)
 
 
-def an_emergency_outlasts_an_earlier_go_around(phone):
-    """The aircraft comes from a field, to a port without a controller."""
-    landing = phone.signers["alice"].reserve("naha", "A", 2, 600, "JA02", 2)
-    phone.signers["alice"].request(landing, 1)
-    phone.clear(phone.asked(landing.hex()))
-    phone.go("pilot?reservation=" + landing.hex())
-    phone.sees("#verdict", "JA02")
-
+def overtake_a_go_around(phone):
     phone.run(DELAY_NEXT)
     for button in "[name=around]", "dialog .sign", "dialog .back":
         phone.press(button)
@@ -300,6 +299,16 @@ def an_emergency_outlasts_an_earlier_go_around(phone):
         phone.press(button)
     phone.has("[data-phase=emergency]")
 
+
+def an_emergency_outlasts_an_earlier_go_around(phone):
+    """The aircraft comes from a field, to a port without a controller."""
+    landing = phone.signers["alice"].reserve("naha", "A", 2, 600, "JA02", 2)
+    phone.signers["alice"].request(landing, 1)
+    phone.clear(phone.asked(landing.hex()))
+    phone.go("pilot?reservation=" + landing.hex())
+    phone.sees("#verdict", "JA02")
+
+    overtake_a_go_around(phone)
     phone.run("deliver()")
     phone.sees("#outbox [data-state=granted]", "Declare an emergency")
     phone.has("[data-phase=emergency]")
@@ -307,10 +316,37 @@ def an_emergency_outlasts_an_earlier_go_around(phone):
     return landing.hex()
 
 
+def version_3_refuses_an_earlier_go_around(phone, landing):
+    cluster, around = phone.cluster, "go-around --port naha --pad A"
+
+    def upgrade():
+        words = f"upgrade --protocol-version 3 --height {phone.get('status')['height'] + 2}"
+        return cluster.try_wallet("authority", words)[0] == 0
+
+    until(upgrade, 30, "the upgrade is planned")
+
+    # The wallet has begun when it opens this pipe, and then waits for its genesis.
+    pipe = cluster.base / "genesis.pipe"
+    os.mkfifo(pipe)
+    words = cluster.wallet_words("alice", around, landing, "--genesis", pipe)
+    with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as late:
+        with pipe.open("w") as genesis:
+            cluster.wallet("alice", "emergency", landing)
+            genesis.write((cluster.dir / "genesis.zpl").read_text())
+        assert "has just got an emergency" in late.stdout.read()
+    assert cluster.wallet("alice", around, landing)["receipts"][0]["state"] == "confirmed"
+
+    phone.reload()  # its first go-around never gets an answer
+    phone.sees("#verdict", "JA02")
+    overtake_a_go_around(phone)
+    answer = phone.run("return deliver().then((answer) => answer.json())")
+    assert answer["ops"][0]["code"] == "version", answer
+
+
 def only_a_pilot_who_insists_opens_a_pad(phone, landing):
     """Pad A of kansai is closed. An order would land the aircraft there at once."""
     phone.cluster.wallet("kansai", "open-pad --port kansai --pad B")
-    phone.cluster.wallet("alice", "emergency --port kansai --pad A --if-open", landing)
+    phone.cluster.wallet("alice", "emergency --port kansai --pad A", landing)
     phone.sees("[data-phase=moved]", "Fly to kansai, pad B", 60)
 
     for button in "[name=emergency]", '[data-place="kansai/A"]', "[name=insist]", "dialog .sign":
@@ -351,5 +387,6 @@ def test_two_taps_divert(phone):
     tap(phone, "#request .sign")
     phone.sees("[data-phase=landed]", "JA01 has landed at haneda", 60)
     landing = an_emergency_outlasts_an_earlier_go_around(phone)
+    version_3_refuses_an_earlier_go_around(phone, landing)
     only_a_pilot_who_insists_opens_a_pad(phone, landing)
     phone.check_console()

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "ledger/block.h"
+#include "ledger/seen_version.h"
 #include "query.h"
 
 struct core_action *core_add_action(
@@ -96,8 +97,10 @@ static struct perch_id tx_id(const struct core *core, const struct core_tx *tx,
 	memcpy(&id, &hash, sizeof(id));
 	if (!is_unmarked(tx->kind))
 		memcpy(id.bytes + OWN_MARK_AT, OWN_MARK, sizeof(OWN_MARK));
-	if (tx->kind == CORE_TX_GO_AROUND)
+	if (tx->kind == CORE_TX_GO_AROUND) {
 		mark_pad(core, &id, tx->pad);
+		seen_version_mark(id.bytes, tx->version);
+	}
 	return id;
 }
 
@@ -111,6 +114,7 @@ struct core_tx core_tx_of(enum core_tx_kind kind, size_t pad,
 	tx.has_reservation = true;
 	tx.reservation = reservation->ledger.id;
 	tx.nonce = reservation->ledger.nonce;
+	tx.version = reservation->ledger.version;
 	return tx;
 }
 

@@ -316,8 +316,9 @@ static void on_emergency(struct core *core, const struct core_event *event)
 }
 
 /* The port's own go-around leaves an emergency as it is if the ledger could not
- * move it. The ledger makes the port's window contingent if the aircraft's next
- * leg overlaps it, and then takes no request for a clearance. */
+ * move it. Before protocol version 3, the port's window is contingent if the
+ * aircraft's next leg overlaps it, and then takes no request for a clearance.
+ */
 static void on_go_around(struct core *core, const struct core_event *event)
 {
 	const struct perch_op *op = event->op;

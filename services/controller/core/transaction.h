@@ -36,6 +36,7 @@ struct core_tx {
 	char aircraft[DRIVER_NAME_SIZE];
 	enum perch_movement movement;
 	uint64_t nonce;
+	unsigned version;       /* the reservation's, in the timetable */
 	int64_t until;          /* end of the clearance */
 	struct pad_state state; /* the pad as measured; unusable: its refusal */
 	/* When a reported event was measured. A go-around: the end of the old

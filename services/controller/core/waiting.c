@@ -493,6 +493,13 @@ static bool send_around(struct core *core, struct core_reservation *self,
 	struct core_tx tx = core_tx_of(CORE_TX_GO_AROUND, self->pad, self);
 	bool has_window = slot->pad[0] != '\0';
 
+	/* The timetable can show an emergency before its operation has come.
+	 * The second try ignores that, because the operation may never come. */
+	if (core->covered_height < core->read_height &&
+		!core_is_emergency(core, self) &&
+		self->pending.code != REFUSAL_VERSION)
+		tx.version = 0;
+
 	tx.slot = *slot;
 	tx.time = self->ledger.end <= core->now ? self->ledger.end : 0;
 	/* A later block would give the flight its alternate instead. */

@@ -163,7 +163,8 @@ struct apron_record {
 	struct apron_request answered; /* by the last clearance to take off */
 	time_ms answered_time;         /* the block time of that clearance */
 	time_ms aborted_at, abort_made_at; /* final and not lifted; signed */
-	time_ms gone_around_at; /* the same for a pilot's go-around */
+	time_ms gone_around_at; /* the same for a person's go-around */
+	time_ms declared_at, declared_start; /* its last emergency and window */
 	unsigned stopped_ports; /* bits of those that this go-around concerns */
 	bool has_emergency;
 	bool is_assigned;  /* a port's go-around has made its landing contingent

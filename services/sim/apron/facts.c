@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "ledger.h"
+#include "ledger/if_open.h"
 #include "rules.h"
 #include "story.h"
 
@@ -96,9 +97,11 @@ static void on_emergency(struct apron *apron, const struct apron_fact *fact)
 	enum err err = detail_granted_decode(&slot, fact->receipt->details);
 	CHECK(err == ERR_OK);
 	struct apron_pad *named = apron_pad_named(apron, op.port, op.pad);
-	if (named != NULL)
+	if (named != NULL && !if_open_is_marked(fact->letter->tx.id.bytes))
 		named->named_step[aircraft->index] = apron->step;
 	aircraft->record.has_emergency = true;
+	aircraft->record.declared_at = apron->now;
+	aircraft->record.declared_start = (time_ms)slot.start;
 	aircraft->record.gone_around_at = aircraft->record.stayed_at = 0;
 
 	story_add(apron, apron_pad_named(apron, slot.port, slot.pad), aircraft,
@@ -116,11 +119,11 @@ static void keep_old_pad(struct apron *apron, const struct apron_fact *fact,
 	const struct apron_booking *before = &fact->before;
 	struct apron_aircraft *aircraft = before->aircraft;
 	struct apron_pad *pad = before->pad;
-	bool is_by_pilot = fact->letter->by == BY_PILOT;
+	bool is_by_person = fact->letter->by != BY_CONTROLLER;
 	bool leaves = after->pad->port != pad->port;
 	bool is_excused =
 		has_open_offer(apron, aircraft, pad->port) ||
-		((is_by_pilot || leaves) &&
+		((is_by_person || leaves) &&
 			(aircraft->record.has_emergency ||
 				apron->now <
 					rules_healthy_since(apron, pad->port)));
@@ -129,41 +132,59 @@ static void keep_old_pad(struct apron *apron, const struct apron_fact *fact,
 	pad->kept_for[aircraft->index] = before->id;
 	pad->offered_port[aircraft->index] = after->pad->port;
 	pad->kept_from[aircraft->index] =
-		is_by_pilot || leaves ? before->start : 0;
+		is_by_person || leaves ? before->start : 0;
 	pad->kept_until[aircraft->index] =
 		earlier_of(before->end, apron->now + 5 * MINUTE_MS);
+}
+
+/* Rule 8. Earlier protocol versions cannot refuse such a go-around. */
+static void check_crossing(struct apron *apron, const struct apron_fact *fact)
+{
+	const struct apron_booking *before = &fact->before;
+	const struct apron_record *record = &before->aircraft->record;
+
+	if (apron->protocol >= 3 && before->start == record->declared_start &&
+		before->end == before->start + EMERGENCY_MS &&
+		fact->letter->made_at < record->declared_at)
+		story_fail(apron, 8, before->pad, before->aircraft,
+			"a go-around has ended a later emergency of %s",
+			before->aircraft->name);
 }
 
 static void on_go_around(struct apron *apron, const struct apron_fact *fact)
 {
 	struct apron_aircraft *aircraft = fact->before.aircraft;
 	struct apron_booking after = ledger_read(apron, &fact->before.id);
-	bool is_by_pilot = fact->letter->by == BY_PILOT;
+	bool is_by_person = fact->letter->by != BY_CONTROLLER;
 
-	if (is_by_pilot && aircraft->record.gone_around_at == 0) {
+	if (is_by_person && aircraft->record.gone_around_at == 0) {
 		aircraft->record.gone_around_at = apron->now;
 		aircraft->record.stopped_ports = 0;
 	}
-	if (is_by_pilot)
+	if (is_by_person)
 		aircraft->record.stopped_ports |=
 			1u << fact->before.pad->port->index |
 			1u << after.pad->port->index;
-	aircraft->record.is_assigned =
-		!is_by_pilot && after.state == RESERVATION_CONTINGENT;
+	aircraft->record.is_assigned = fact->letter->by != BY_PILOT &&
+				       after.state == RESERVATION_CONTINGENT;
 
 	story_add(apron, fact->before.pad, aircraft,
 		"ledger: %s sends %s around, to %s %s in %.0f s%s",
-		is_by_pilot ? "its pilot" : "the controller", aircraft->name,
-		after.pad->port->name, apron_pad_name(after.pad),
+		fact->letter->by == BY_PILOT ? "its pilot"
+		: is_by_person               ? "the port's staff"
+					     : "the controller",
+		aircraft->name, after.pad->port->name,
+		apron_pad_name(after.pad),
 		(double)(latest(after.start, apron->now) - apron->now) /
 			SECOND_MS,
 		after.state == RESERVATION_CONTINGENT ? " (contingent)" : "");
+	check_crossing(apron, fact);
+	aircraft->record.is_sent_around |= fact->letter->by != BY_PILOT;
 	if (after.pad != fact->before.pad)
 		keep_old_pad(apron, fact, &after);
-	if (is_by_pilot)
+	if (is_by_person)
 		return;
 	after.pad->kept_until[aircraft->index] = 0;
-	aircraft->record.is_sent_around = true;
 	rules_on_withdrawal(apron, &fact->before);
 	rules_on_offer(apron, &fact->before, &after);
 }

@@ -10,6 +10,7 @@
 
 #include "base/check.h"
 #include "ledger.h"
+#include "ledger/if_open.h"
 #include "plan.h"
 #include "rules.h"
 #include "story.h"
@@ -135,8 +136,12 @@ void flyer_declare(struct apron *apron, struct apron_aircraft *aircraft,
 	aircraft->declare_at = aircraft->emergency_moves > 0
 				       ? apron_later(apron, 1, 6)
 				       : apron->now + MINUTE_MS;
-	LEDGER_SEND(apron, ledger_by_pilot(apron, aircraft),
-		OP_DECLARE_EMERGENCY, op_declare_emergency, &op);
+
+	struct apron_letter letter = ledger_by_pilot(apron, aircraft);
+	if (apron_has_desks(apron) && apron_chance(apron, 60))
+		if_open_mark(letter.tx.id.bytes);
+	LEDGER_SEND(
+		apron, letter, OP_DECLARE_EMERGENCY, op_declare_emergency, &op);
 }
 
 /* ---- the two ends of a flight ---- */

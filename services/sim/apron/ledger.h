@@ -24,6 +24,13 @@
 void ledger_open(struct apron *apron);
 void ledger_close(struct apron *apron);
 
+/* True if people use the desk in this run: the staff send go-arounds, and a
+ * pilot need not insist on a closed pad. */
+static inline bool apron_has_desks(const struct apron *apron)
+{
+	return apron->seed % 3 == 0;
+}
+
 /* Return a letter without operations. */
 struct apron_letter ledger_by_pilot(
 	struct apron *apron, struct apron_aircraft *aircraft);

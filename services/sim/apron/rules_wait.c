@@ -119,8 +119,8 @@ static bool is_usable(const struct apron *apron, const struct apron_pad *pad,
 
 /* True if the aircraft has asked to land, or cannot ask. An aircraft that comes
  * before its booked window waits for that. After a go-around, only its pilot
- * can lift the stop: in a contingent window that the port had to assign, with
- * an emergency. */
+ * can lift the stop: in a contingent window that the port had to assign
+ * before protocol version 3, with an emergency. */
 static bool is_waiting(struct apron *apron, const struct apron_booking *landing)
 {
 	const struct apron_aircraft *aircraft = landing->aircraft;
@@ -133,7 +133,7 @@ static bool is_waiting(struct apron *apron, const struct apron_booking *landing)
 	if (aircraft->port != port || apron->now < aircraft->flight.lands_at ||
 		apron->now < rules_healthy_since(apron, port))
 		return false;
-	if (aircraft->record.gone_around_at != 0 &&
+	if (apron->protocol < 3 && aircraft->record.gone_around_at != 0 &&
 		aircraft->record.is_assigned &&
 		(aircraft->next.kind != FLIGHT_NONE ||
 			landing->state == RESERVATION_CONTINGENT))

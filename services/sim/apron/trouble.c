@@ -7,6 +7,7 @@
 
 #include "ledger.h"
 #include "flyer.h"
+#include "ledger/seen_version.h"
 #include "plan.h"
 #include "rules.h"
 #include "story.h"
@@ -307,12 +308,56 @@ static bool ask_and_leave(struct apron *apron, struct apron_pad *pad)
 	return false;
 }
 
+/* With this chance, the go-around names a window at the port. */
+static struct op_go_around draw_go_around(struct apron *apron,
+	const struct apron_aircraft *aircraft, struct apron_port *port,
+	unsigned percent)
+{
+	struct op_go_around op = {aircraft->flight.landing};
+
+	if (apron_chance(apron, percent)) {
+		const struct apron_pad *wanted = apron_any_pad(apron, port);
+
+		op.port = port_name(wanted);
+		op.pad = pad_name(wanted);
+		op.start = (uint64_t)apron_later(apron, 10, 40);
+		op.end = op.start + 3 * MINUTE_MS;
+	}
+	return op;
+}
+
+static void send_go_around(struct apron *apron, struct apron_letter letter,
+	const struct op_go_around *op)
+{
+	struct record_reservation seen;
+
+	if (state_reservation(apron->state, &op->reservation, &seen))
+		seen_version_mark(letter.tx.id.bytes, seen.version);
+	LEDGER_SEND(apron, letter, OP_GO_AROUND, op_go_around, op);
+}
+
+/* The staff offer another slot, and the pilot's emergency may cross that. */
+static void send_away(struct apron *apron, struct apron_port *port,
+	struct apron_aircraft *aircraft)
+{
+	struct op_go_around op = draw_go_around(apron, aircraft, port, 70);
+
+	aircraft->troubled_at = apron->now;
+	send_go_around(apron, ledger_by_staff(apron, port), &op);
+	if (apron_chance(apron, 30))
+		flyer_declare(apron, aircraft, NULL);
+}
+
 static bool go_around(struct apron *apron, struct apron_pad *pad)
 {
 	struct apron_aircraft *aircraft = find_flying(apron, pad);
 
 	if (aircraft == NULL || aircraft->phase == PHASE_CRUISING)
 		return false;
+	if (apron_has_desks(apron) && apron_chance(apron, 60)) {
+		send_away(apron, pad->port, aircraft);
+		return true;
+	}
 
 	struct apron_pad *target = aircraft->target;
 	if (!flyer_break_off(apron, aircraft))
@@ -326,20 +371,10 @@ static bool go_around(struct apron *apron, struct apron_pad *pad)
 		station_on_pads(&target->port->station, apron->now);
 	}
 
-	struct op_go_around op = {aircraft->flight.landing};
-	if (apron_chance(apron, 30)) {
-		const struct apron_pad *wanted =
-			apron_any_pad(apron, pad->port);
-
-		op.port = port_name(wanted);
-		op.pad = pad_name(wanted);
-		op.start = (uint64_t)apron_later(apron, 10, 40);
-		op.end = op.start + 3 * MINUTE_MS;
-	}
+	struct op_go_around op = draw_go_around(apron, aircraft, pad->port, 30);
 	aircraft->troubled_at = apron->now;
 	aircraft->ask_at = aircraft->resumes_at = apron_later(apron, 8, 40);
-	LEDGER_SEND(apron, ledger_by_pilot(apron, aircraft), OP_GO_AROUND,
-		op_go_around, &op);
+	send_go_around(apron, ledger_by_pilot(apron, aircraft), &op);
 	return true;
 }
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "ledger/if_open.h"
 
 /* ---- timetables ---- */
 
@@ -163,6 +164,7 @@ static void note_right(struct audit *audit, struct audit_history *history)
 		audit_pad_named(audit, outcome->port, outcome->pad);
 	bool is_by_port = op->kind == PERCH_OP_GO_AROUND &&
 			  outcome->state == PERCH_CONTINGENT &&
+			  core_tx_is_own(&event->tx) &&
 			  memcmp(&event->signer, &audit->station->config.key,
 				  sizeof(event->signer)) == 0;
 
@@ -175,7 +177,8 @@ static void note_right(struct audit *audit, struct audit_history *history)
 		: is_by_port && outcome->start == op->start ? RIGHT_ASSIGNED
 							    : RIGHT_NONE;
 	history->names_pad = history->right == RIGHT_EMERGENCY && pad != NULL &&
-			     pad == audit_pad_named(audit, op->port, op->pad);
+			     pad == audit_pad_named(audit, op->port, op->pad) &&
+			     !if_open_is_marked(event->tx.bytes);
 	if (outcome->has_slot || outcome->has_clearance) {
 		history->pad = pad != NULL ? (int)pad->index : -1;
 		history->start = outcome->start;

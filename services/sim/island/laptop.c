@@ -145,6 +145,7 @@ static void call(struct island *island, struct island_aircraft *aircraft,
 		return;
 
 	struct apron_letter letter = letter_of(apron, aircraft, action->tx);
+	pilot_mark_id(letter.tx.id.bytes, action);
 	call->tx = malloc(sizeof(*call->tx));
 	CHECK(call->tx != NULL);
 	*call->tx = letter.tx;

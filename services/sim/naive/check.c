@@ -142,6 +142,12 @@ bool naive_details_equal(struct naive *naive, const struct record_party *signer,
 		return !naive_fault_differs(naive, receipt->details);
 	if (receipt->code == REFUSAL_NONCE)
 		return is_as_numbered(naive, receipt->details);
+	if (receipt->code == REFUSAL_VERSION) {
+		if (detail_granted_decode(&granted, receipt->details) != ERR_OK)
+			granted.version = 0;
+		return !naive_differs(naive, "the version shown",
+			naive->verdict.version, granted.version);
+	}
 
 	if (naive->verdict.is_abort &&
 		naive_differs(naive, "a possible start",

@@ -117,11 +117,24 @@ static bool go_to_window(struct naive *naive,
 		to = rest;
 
 	naive_pay_move(naive, self, &to);
-	if (only_lands)
+	bool comes_first = is_busy && naive->protocol.version >= 3;
+	if (only_lands || comes_first)
 		self->movement = 2;
 	naive_move(naive, self, &to,
-		is_busy ? RESERVATION_CONTINGENT : RESERVATION_CONFIRMED);
+		is_busy && !comes_first ? RESERVATION_CONTINGENT
+					: RESERVATION_CONFIRMED);
 	return true;
+}
+
+static bool is_overtaken(const struct naive *naive,
+	const struct naive_entry *self, const uint8_t *tx_id)
+{
+	return naive->protocol.version >= 3 &&
+	       self->state == RESERVATION_CONTINGENT &&
+	       self->end == self->start + EMERGENCY &&
+	       self->start - 1000 < naive->now && naive->now < self->end &&
+	       memcmp(tx_id + 4, "saw", 3) == 0 &&
+	       tx_id[7] * 256u + tx_id[8] < self->version;
 }
 
 static enum refusal apply_go_around(
@@ -149,6 +162,10 @@ static enum refusal apply_go_around(
 	struct naive_entry *half = naive_pair(naive, self);
 	if (by_port && half != NULL && half->state == RESERVATION_CLEARED)
 		return REFUSAL_STATE;
+	if (is_overtaken(naive, self, context->tx->id.bytes)) {
+		naive->verdict.version = self->version;
+		return REFUSAL_VERSION;
+	}
 
 	bool delayed = by_port && !is_calm(naive, self);
 	self = naive_fly_on(naive, self);

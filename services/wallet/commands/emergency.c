@@ -12,9 +12,8 @@
 static const struct setting own[] = {
 	{"port", "NAME", "port to land at (default: as reserved)"},
 	{"pad", "NAME", "pad to land on; needed with --port"},
-	{"if-open", NULL,
-		"if that pad is closed, do not open it; the port then offers "
-		"another"},
+	{"insist", NULL,
+		"land on that pad even if it is closed; people may be on it"},
 	{0},
 };
 
@@ -28,7 +27,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		wallet_refuse(wallet, "--port --pad",
 			"give both a port and a pad, or neither");
 	}
-	if (options_flag(&wallet->options, "if-open"))
+	if (!options_flag(&wallet->options, "insist"))
 		if_open_mark(tx->id.bytes);
 	return EXIT_GRANTED;
 }
@@ -52,13 +51,29 @@ static void warn_of_other_pad(
 		granted->port, granted->pad, port, pad);
 }
 
+/* The wallet may have no evaluator, so it does not query the pad's state. */
+static void explain_closed_pad(const struct wallet *wallet)
+{
+	bool names_pad = wallet_text(wallet, "port") != NULL;
+
+	if (names_pad != options_flag(&wallet->options, "insist"))
+		fputs(wallet_localize(wallet,
+			      "If this pad is closed, it stays closed, and the "
+			      "port offers another. To land there all the "
+			      "same, "
+			      "repeat with --port, --pad and --insist.\n"),
+			stderr);
+}
+
 static int submit(struct wallet *wallet, struct perch_tx *tx)
 {
 	uint64_t request;
 	struct result result = wallet_send(wallet, tx, &request);
 
-	if (result.exit_code == EXIT_GRANTED && result.tx_status != NULL)
+	if (result.exit_code == EXIT_GRANTED && result.tx_status != NULL) {
 		warn_of_other_pad(wallet, &result.tx_status->ops[0]);
+		explain_closed_pad(wallet);
+	}
 	return wallet_finish(wallet, tx, request, &result);
 }
 
@@ -73,7 +88,7 @@ const struct command command_emergency = {
 	       "pad, or the one that --port and --pad name, even if that pad "
 	       "is taken. The port orders the landing when the pad is free. A "
 	       "closed pad opens only if --port and --pad name it "
-	       "without --if-open, and a pad "
+	       "with --insist, and a pad "
 	       "that its staff have stopped never does. If the port moves the "
 	       "landing to another pad, request a clearance there. If 15 "
 	       "minutes are not enough, declare the emergency "

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "contract/contract.h"
+#include "ledger/seen_version.h"
 #include "wallet/ledger/diversion.h"
 #include "wallet/values.h"
 
@@ -105,7 +106,7 @@ static int find_window(struct wallet *wallet, struct perch_go_around *op,
 	return EXIT_GRANTED;
 }
 
-/* A go-around is never refused, so its receipt names no rule. */
+/* No rule refuses a go-around, so its receipt names none. */
 static void explain(struct wallet *wallet, const struct perch_go_around *op,
 	const struct perch_outcome *granted)
 {
@@ -128,8 +129,41 @@ static void explain(struct wallet *wallet, const struct perch_go_around *op,
 			op->port);
 }
 
+/* True if the refusal shows an emergency from before this command. The ledger's
+ * time corrects a clock that is behind. */
+static bool meets_older_emergency(const struct result *result, int64_t began)
+{
+	const struct perch_tx_status *status = result->tx_status;
+
+	if (result->exit_code != EXIT_REFUSED || status == NULL ||
+		status->ops[0].code != REFUSAL_VERSION)
+		return false;
+
+	int64_t behind_ms = status->as_of_time - perch_now();
+	return status->ops[0].start <= began + (behind_ms > 0 ? behind_ms : 0);
+}
+
+/* The command ends only an emergency that was declared before it began. A query
+ * would delay each go-around, so the first try claims to have seen nothing. */
+static struct result send_go_around(struct wallet *wallet, struct perch_tx *tx,
+	uint64_t *request, int64_t began)
+{
+	/* Only a receipt permits the second try. */
+	if (wallet->wait > PERCH_RECEIVED)
+		seen_version_mark(tx->id.bytes, 0);
+
+	struct result result = wallet_send(wallet, tx, request);
+	if (!meets_older_emergency(&result, began))
+		return result;
+
+	tx->id = perch_id_random();
+	seen_version_mark(tx->id.bytes, result.tx_status->ops[0].version);
+	return wallet_send(wallet, tx, request);
+}
+
 static int run_command(struct wallet *wallet)
 {
+	int64_t began = perch_now();
 	struct quotes quotes = quotes_read(wallet);
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 	struct wallet_place to = wallet_place(wallet, "to");
@@ -162,7 +196,7 @@ static int run_command(struct wallet *wallet)
 		tx.valid_until =
 			earlier_of(op.start, perch_now() + PERCH_VALID_MS);
 
-	struct result result = wallet_send(wallet, &tx, &request);
+	struct result result = send_go_around(wallet, &tx, &request, began);
 	if (result.exit_code == EXIT_GRANTED && result.tx_status != NULL)
 		explain(wallet, &op, &result.tx_status->ops[0]);
 	return wallet_finish(wallet, &tx, request, &result);
@@ -186,7 +220,9 @@ const struct command command_go_around = {
 	       "at most what you have signed with the booking, or give as "
 	       "--max-price. If that is less than the price, the ledger counts "
 	       "an emergency. With --to, nothing is sent if that pad has no "
-	       "free slot.",
+	       "free slot. A go-around ends an emergency. In protocol version "
+	       "3, it is refused if the emergency was declared after this "
+	       "command began.",
 	.words = "ID",
 	.examples = "  perch-wallet go-around 5f0c... --to haneda/B --config "
 		    "alice.conf\n"

@@ -22,6 +22,7 @@ static void add_call(struct fly *fly, const struct pilot_action *action)
 		CHECK(call->tx != NULL);
 		*call->tx = *action->tx;
 		call->tx->id = perch_id_random();
+		pilot_mark_id(call->tx->id.bytes, action);
 	}
 
 	while (*end != NULL)

@@ -25,6 +25,7 @@
 #include "contract/state/port.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
+#include "ledger/seen_version.h"
 
 /* True if the aircraft is in the air: its take-off was cleared, or it is
  * cleared to land here. */
@@ -57,6 +58,20 @@ static enum refusal may_go_around(
 	if (!is_in_air(self))
 		return REFUSAL_STATE;
 	return REFUSAL_GRANTED;
+}
+
+/* True if the sender has an older view of a landing in an emergency. The state
+ * shows an emergency only by its window, which may begin a moment ahead. A lost
+ * slot of that length looks the same, but has no order that must stop. */
+static bool misses_emergency(
+	const struct op_context *context, const struct reservation *self)
+{
+	if (!rule_active(context->state, RULE_UNSEEN_EMERGENCY))
+		return false;
+	return contingent_blocks(context->state, self) &&
+	       self->end - self->start == EMERGENCY_MS &&
+	       self->start < context->now + WINDOW_MS_MIN &&
+	       seen_version_is_below(context->tx->body.id.bytes, self->version);
 }
 
 /* True if the rules about the weather would let the aircraft land there now. */
@@ -99,6 +114,14 @@ static void keep_turnaround(
 		*to = rest;
 }
 
+/* Return the state of a landing that overlaps its aircraft's next leg. */
+static enum reservation_state overlapping_state(const struct state *state)
+{
+	if (!rule_active(state, RULE_LANDING_FIRST))
+		return RESERVATION_CONTINGENT;
+	return RESERVATION_CONFIRMED;
+}
+
 /* Move the reservation to the window that the operation names. False: it names
  * none, the window is not free, a rule of the port refuses it, or the operator
  * has moved the aircraft too often. */
@@ -134,21 +157,22 @@ static bool take_window(struct op_context *context, uint32_t index,
 		return false;
 
 	/* The aircraft's next plan must not keep it in the air. The port can
-	 * give it a contingent window, which may overlap that plan. */
+	 * give it a window that overlaps that plan. */
 	bool is_busy = !can_divert_to(state, index, &to, NULL);
 	if (is_busy && !is_by_port)
 		return false;
 
 	enum reservation_state next =
-		is_busy ? RESERVATION_CONTINGENT : RESERVATION_CONFIRMED;
+		is_busy ? overlapping_state(state) : RESERVATION_CONFIRMED;
 	if (is_own)
 		landing_count_move(state, self, &to);
 	keep_turnaround(state, index, &to);
 	deal_relocate(state, index, &to, next, &context->cause);
 
-	/* A take-off in an exempt window would escape hours and daylight. */
+	/* A take-off in an exempt window would escape hours and daylight. Only
+	 * a landing may overlap another leg. */
 	table_touch(&state->reservations, index);
-	if (is_exempt)
+	if (is_exempt || (is_busy && next == RESERVATION_CONFIRMED))
 		reservation_at(state, index)->movement = MOVEMENT_ARRIVAL;
 	reservation_set_window(state, index, &to, next, &context->cause);
 	return true;
@@ -215,6 +239,10 @@ enum refusal op_go_around_apply(
 		return REFUSAL_UNKNOWN_RESERVATION;
 	struct reservation *self = reservation_at(state, index);
 	RETURN_IF_REFUSED(may_go_around(context, self));
+	if (misses_emergency(context, self)) {
+		window_write_grant(context, index); /* for a repetition */
+		return REFUSAL_VERSION;
+	}
 
 	bool delayed = is_delayed(context, index);
 	flight_leave_departure(state, index, &context->cause);

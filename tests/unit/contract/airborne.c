@@ -599,7 +599,9 @@ TEST(the_next_take_off_keeps_no_aircraft_in_the_air)
 	assert_int_equal(
 		go_around(WEST_TOWER, id, "west", "b", at, at + MINUTE), 0);
 	assert_int_equal(record_at(id).start, at);
-	assert_int_equal(record_at(id).state, RESERVATION_CONTINGENT);
+	assert_int_equal(record_at(id).state, test_protocol() >= 3
+						      ? RESERVATION_CONFIRMED
+						      : RESERVATION_CONTINGENT);
 	assert_sound();
 }
 

@@ -851,6 +851,8 @@ static bool is_in_force(uint64_t kind, int code)
 		return test_protocol() >= 2;
 	if (kind == OP_SET_PARTY && code == REFUSAL_TOO_FEW_KEYS)
 		return test_protocol() >= 3;
+	if (kind == OP_GO_AROUND && code == REFUSAL_VERSION)
+		return test_protocol() >= 3;
 	if (code == REFUSAL_DEVICE_ROLE)
 		return false; /* unit_devices tries each operation and role */
 	return op_find(kind)->since <= test_protocol() &&

@@ -6,6 +6,7 @@
 #include "naive_fixture.h"
 
 #include "base/random.h"
+#include "ledger/seen_version.h"
 #include "sim/naive/random_policy.h"
 #include "sim/naive/account.h"
 #include "sim/naive/bill.h"
@@ -209,6 +210,9 @@ static enum who add_op_on(
 	assert_true(size <= sizeof(t->builder.bodies[0]));
 	memcpy(t->builder.bodies[t->builder.tx.ops_count], body, size);
 	add_encoded_op(&t->builder, kind, size);
+	if (kind == OP_GO_AROUND && t->builder.tx.ops_count == 1)
+		seen_version_mark(
+			t->builder.tx.id.bytes, at->version - t->number % 2);
 	return some_signer(t, kind, at);
 }
 

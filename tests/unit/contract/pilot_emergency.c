@@ -77,8 +77,7 @@ TEST(a_request_to_take_off_is_no_flight)
 
 /* ---- a window that overlaps the next leg ---- */
 
-/* The pilot's page advises these steps. */
-TEST(a_request_needs_the_next_leg_cancelled)
+TEST(a_landing_comes_before_the_next_leg)
 {
 	struct id id = reserve_single(f->now, MOVEMENT_ARRIVAL);
 	time_ms start = f->now + HOUR, end = start + 5 * MINUTE;
@@ -90,8 +89,18 @@ TEST(a_request_needs_the_next_leg_cancelled)
 	GRANT(go_around(BOB, &id, "east", "a", start, end));
 	GRANT(go_around(TOWER, &id, "east", "a", start, end));
 	assert_int_equal(record_of(&id).start, start);
-	assert_int_equal(request_clearance(BOB, &id, 2), REFUSAL_STATE);
+	if (is_version_3()) {
+		next_block(10 * MINUTE);
+		GRANT(request_clearance(BOB, &id, 2));
+		GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+		GRANT(landed(TOWER, "east", "a", &id, "X7"));
+		assert_int_equal(record_of(&id).state, RESERVATION_OCCUPIED);
+		assert_int_equal(record_of(&next).state, RESERVATION_CONFIRMED);
+		return;
+	}
 
+	/* The pilot's page advises these steps. */
+	assert_int_equal(request_clearance(BOB, &id, 2), REFUSAL_STATE);
 	GRANT(cancel(BOB, &next));
 	assert_int_equal(request_clearance(BOB, &id, 2), REFUSAL_STATE);
 	GRANT(go_around(BOB, &id, "east", "a", start, end));

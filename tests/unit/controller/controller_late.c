@@ -3,6 +3,8 @@
 /* test: short sanitized arm64 */
 #include "core_fixture.h"
 
+#include "ledger/seen_version.h"
+
 static const struct perch_outcome occupied = {
 	.has_fact = true, .state = PERCH_OCCUPIED};
 
@@ -531,4 +533,44 @@ TEST(a_stop_on_the_ledger_counts_after_a_release_and_a_restart)
 	assert_true(core_is_stopped(&fixture.core, PAD_A));
 	send_op_at(++fixture.height, op, (struct perch_outcome){0});
 	assert_false(core_is_stopped(&fixture.core, PAD_A));
+}
+
+/* ---- an offer that crosses an emergency ---- */
+
+static struct core_tx await_offer(void)
+{
+	fixture.actions.count = 0;
+	pass_time(CORE_WAIT_CONTINGENT_MS + 1000);
+	return submitted_tx(CORE_TX_GO_AROUND);
+}
+
+TEST(an_offer_names_the_version_that_it_has_seen)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	close_pad(PAD_A, fixture.now, fixture.now + 60 * MINUTE);
+	declare_emergency(r, false);
+	struct core_tx tx = await_offer();
+	assert_false(seen_version_is_below(tx.id.bytes, r->version));
+	assert_true(seen_version_is_below(tx.id.bytes, r->version + 1));
+}
+
+TEST(only_the_second_offer_ends_an_emergency_whose_block_is_missing)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	fixture.hides_blocks = true;
+	r->state = PERCH_CONTINGENT;
+	r->flags |= PERCH_AIRBORNE;
+	r->version++;
+	send_ledger();
+	struct core_tx tx = await_offer();
+	assert_true(seen_version_is_below(tx.id.bytes, r->version));
+
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.id = tx.id,
+		.tx_status = TX_STATUS_REFUSED,
+		.code = REFUSAL_VERSION});
+	tx = await_offer();
+	assert_false(seen_version_is_below(tx.id.bytes, r->version));
 }

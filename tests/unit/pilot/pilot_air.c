@@ -3,6 +3,9 @@
 /* test: short sanitized */
 #include "pilot_fixture.h"
 
+#include "ledger/if_open.h"
+#include "ledger/seen_version.h"
+
 AROUND_EACH(set_up, stop_pilot);
 
 enum { URGENT_MS = 12 * SECOND }; /* from a low battery to the emergency */
@@ -499,6 +502,50 @@ TEST(a_move_on_the_booked_pad_does_not_put_off_the_emergency)
 	descend_at(KANSAI);
 	assert_declares_in_time();
 	assert_int_equal(MOVES.count, 1);
+}
+
+TEST(a_move_names_the_version_that_it_has_seen)
+{
+	divert();
+	unsigned seen = landing->version;
+	run_to_call(&MOVES);
+	assert_false(seen_version_is_below(MOVES.marks.bytes, seen));
+	assert_true(seen_version_is_below(MOVES.marks.bytes, seen + 1));
+}
+
+TEST(an_emergency_insists_on_a_closure_that_the_crew_has_read)
+{
+	divert();
+	ledger.is_blocked = true;
+	ledger.closed_from = began;
+	assert_declares_in_time();
+	assert_int_equal(times_shown("oshima/A is CLOSED"), 1);
+	assert_false(if_open_is_marked(EMERGENCIES.marks.bytes));
+}
+
+TEST(a_new_closure_holds_until_the_crew_could_turn_away)
+{
+	divert();
+	aircraft.is_battery_low = ledger.is_blocked = true;
+	run_for(URGENT_MS - SECOND);
+	ledger.closed_from = began + now;
+	run_for(7 * SECOND);
+	assert_int_equal(EMERGENCIES.count, 1);
+	assert_true(if_open_is_marked(EMERGENCIES.marks.bytes));
+
+	run_for(MINUTE);
+	assert_int_equal(EMERGENCIES.count, 2);
+	assert_false(if_open_is_marked(EMERGENCIES.marks.bytes));
+}
+
+TEST(a_closure_after_the_emergency_causes_no_second_one)
+{
+	divert();
+	ledger.is_blocked = true;
+	assert_declares_in_time();
+	ledger.closed_from = began + now;
+	run_for(MINUTE);
+	assert_int_equal(EMERGENCIES.count, 1);
 }
 
 TEST(an_emergency_that_a_late_move_has_ended_is_declared_again)

@@ -26,6 +26,7 @@ struct fake_link {
 	const char *refusal;
 	size_t count;
 	time_ms first, last;
+	struct perch_id marks; /* the last id, without its random bytes */
 };
 
 static struct fake_host {
@@ -87,6 +88,8 @@ static inline void begin_call(const struct pilot_action *action)
 	if (link->count++ == 0)
 		link->first = now;
 	link->last = now;
+	link->marks = (struct perch_id){0};
+	pilot_mark_id(link->marks.bytes, action);
 
 	while (call->state != FAKE_FREE)
 		assert_true(++call < open_calls + OPEN_MAX);

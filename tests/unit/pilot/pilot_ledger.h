@@ -30,6 +30,7 @@ static struct fake_ledger {
 	bool is_blocked;                /* each pad */
 	const char *unusable;           /* the reason for each pad, or NULL */
 	bool has_lapsed;                /* that report */
+	time_ms closed_from;            /* each pad; 0: it is open */
 } ledger;
 
 /* ---- changes ---- */
@@ -205,6 +206,9 @@ static inline void read_timetable(struct perch_timetable *out, const char *port)
 	out->port.pads_count = 1;
 	out->port.pads[0] =
 		(struct perch_pad){.name = "A", .blocked = ledger.is_blocked};
+	out->port.pads[0].closures_count = ledger.closed_from != 0;
+	out->port.pads[0].closures[0] = (struct perch_closure){
+		.from = ledger.closed_from, .until = INT64_MAX};
 	if (ledger.unusable != NULL) {
 		snprintf(out->port.pads[0].unusable,
 			sizeof(out->port.pads[0].unusable), "%s",

@@ -51,6 +51,7 @@ import {hex, isIfOpen, openTx, signTx, unpack, unsignedTx} from "./wire.js";
  * @property {boolean} [isUrgent] send it even if the disk is slow or full, and
  *   retry without back-off
  * @property {boolean} [ifOpen] an emergency opens no closed pad
+ * @property {number} [seen] a go-around ends no emergency after this version
  */
 
 /** @typedef {ReturnType<typeof openOutbox>} Outbox */
@@ -236,16 +237,16 @@ export function openOutbox(ledger) {
   async function send(
     key,
     ops,
-    {mode = 0, note = null, now = Date.now(), validMs, isUrgent, ifOpen} = {},
+    {mode = 0, note = null, now = Date.now(), validMs, isUrgent, ...marks} = {},
   ) {
     const skew = now - Date.now();
     await ready;
-    return once(key.hex, ops, Boolean(ifOpen), async () => {
+    return once(key.hex, ops, Boolean(marks.ifOpen), async () => {
       if (key.network !== (await ledger.id()))
         throw failure("network", "the key belongs to another network");
       const signed = await signTx(
         key,
-        unsignedTx(key.hex, ops, mode, now, validMs, ifOpen),
+        unsignedTx(key.hex, ops, mode, now, validMs, marks),
       );
       /** @type {Entry} */
       const entry = {

@@ -10,7 +10,7 @@
 
 /**
  * A page without a connection has only the id.
- * @typedef {{reservation: string, port?: string, pad?: string}} Landing
+ * @typedef {{reservation: string, port?: string, pad?: string, version?: number}} Landing
  */
 
 /**

@@ -362,6 +362,17 @@ export function createPlaces(desk, redraw) {
   /** @type {Showing | null} */
   let showing = null;
   let timer = 0;
+  /** @type {Map<string, number>} */
+  const versions = new Map(); // from receipts, which can be ahead of a landing's row
+
+  /**
+   * The user knows an own emergency that is on its way, but not its version.
+   * @param {Landing} landing
+   */
+  function seenVersion({reservation, version}) {
+    if (!version || emergency.isBusy()) return undefined;
+    return Math.max(version, versions.get(reservation) ?? 0);
+  }
 
   /**
    * @param {Landing} landing
@@ -455,6 +466,7 @@ export function createPlaces(desk, redraw) {
       danger: true,
       isUrgent: true,
       ifOpen: isEmergency && !choice.insists,
+      seen: isEmergency ? undefined : seenVersion(choice.landing),
       mode: EACH,
       now,
       // A late diversion would miss its slot, and fall to the alternate.
@@ -465,7 +477,11 @@ export function createPlaces(desk, redraw) {
         }),
       mayProceed: options.mayProceed,
       onSign,
-      onSettled,
+      onSettled(entry) {
+        const version = entry.receipt?.ops[0]?.details?.version;
+        if (version) versions.set(choice.landing.reservation, version);
+        onSettled?.(entry);
+      },
     });
   }
 

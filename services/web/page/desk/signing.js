@@ -31,6 +31,7 @@ import {openOperation, states} from "./wire.js";
  * @property {number} [validMs]
  * @property {boolean} [isUrgent] it is tried also while the connection seems lost
  * @property {boolean} [ifOpen] an emergency opens no closed pad
+ * @property {number} [seen] a go-around ends no emergency after this version
  * @property {() => Promise<boolean>} [mayProceed] is asked after the click; false
  *   signs nothing
  * @property {Child} [words] shorter ones for many operations, made from their bytes
@@ -424,7 +425,7 @@ export function createSigner(desk, redraw) {
    * @param {SignOptions} options
    */
   async function sign(ops, options) {
-    const {mode, note, now, validMs, isUrgent, ifOpen} = options,
+    const {mode, note, now, validMs, isUrgent, ifOpen, seen} = options,
       {mayProceed, send, onSign, onSettled} = options;
     const address = location.hash;
     let entry = null;
@@ -440,6 +441,7 @@ export function createSigner(desk, redraw) {
           validMs,
           isUrgent,
           ifOpen,
+          seen,
           now: now?.(),
         });
     } catch (error) {

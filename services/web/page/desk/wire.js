@@ -162,11 +162,18 @@ const IF_OPEN = "6f70656e";
  */
 export const isIfOpen = ({id}) => id.endsWith(IF_OPEN);
 
-/** @param {boolean} ifOpen */
-function newTxId(ifOpen) {
+// "saw" and a version: a go-around ends no newer emergency (ledger/seen_version.h).
+const SEEN = "736177",
+  SEEN_AT = 4;
+
+/** @typedef {{ifOpen?: boolean, seen?: number}} Marks */
+
+/** @param {Marks} marks */
+function newTxId({ifOpen, seen = Infinity}) {
   const id = crypto.getRandomValues(new Uint8Array(16)),
     mark = unhex(IF_OPEN);
   if (ifOpen) id.set(mark, id.length - mark.length);
+  if (seen <= 0xffff) id.set([...unhex(SEEN), seen >> 8, seen & 0xff], SEEN_AT);
   return id;
 }
 
@@ -178,7 +185,7 @@ function newTxId(ifOpen) {
  * @param {number} [mode]
  * @param {number} [now]
  * @param {number} [validMs]
- * @param {boolean} [ifOpen]
+ * @param {Marks} [marks]
  * @returns {Uint8Array<ArrayBuffer>}
  */
 export const unsignedTx = (
@@ -187,10 +194,10 @@ export const unsignedTx = (
   mode = 0,
   now = Date.now(),
   validMs = VALID_MS,
-  ifOpen = false,
+  marks = {},
 ) =>
   pack("tx", {
-    id: newTxId(ifOpen),
+    id: newTxId(marks),
     wallet: unhex(wallet),
     valid_until: Math.round(now) + validMs,
     mode,

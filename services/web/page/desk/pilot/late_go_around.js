@@ -1,8 +1,9 @@
 // Keep a pilot's earlier go-around from ending the emergency that has overtaken it.
 //
-// The ledger cannot tell such a go-around from a wanted stop, but this device knows
-// the order of signing. It repeats the emergency with the same fields and the same
-// expiry. So the port sees nothing that a slow link could not have brought it.
+// Before protocol version 3, the ledger cannot tell such a go-around from a wanted
+// stop, but this device knows the order of signing. It repeats the emergency with the
+// same fields and the same expiry.
+// So the port sees nothing that a slow link could not have brought it.
 import {wait} from "../../common/api.js";
 import {hex, isIfOpen, operation} from "../wire.js";
 /** @import {Desk} from "../main.js" */
