@@ -286,8 +286,6 @@ static void on_ledger(struct core *core, const struct core_event *event)
 		}
 		store_record(core, reservation, r, (size_t)pad);
 	}
-	for (size_t i = 0; i < old_count; i++)
-		core_note_lost_slot(core, &old[i]);
 	free(old);
 
 	core_prune_notes(core);
@@ -414,6 +412,7 @@ void core_update(struct core *core, const struct core_event *event,
 		return;
 	case CORE_OP:
 		predecessor_on_op(core, event);
+		core_track_op(core, event);
 		core_on_op(core, event);
 		return;
 	case CORE_COVERED:
@@ -471,8 +470,7 @@ static void save_journal(struct core *core, struct core_actions *out)
 void core_wait(struct core *core, int64_t now, struct core_actions *out)
 {
 	core->now = now;
-	for (size_t i = 0; i < core->port.pads_count; i++)
-		core_close_offers(core, i);
+	core_track_landings(core);
 	save_journal(core, out);
 }
 
@@ -492,8 +490,7 @@ void core_decide(struct core *core, int64_t now, struct core_actions *out)
 	}
 
 	core_repeat_transactions(core, out);
-	for (size_t i = 0; i < core->port.pads_count; i++)
-		core_close_offers(core, i);
+	core_track_landings(core);
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		core_facts(core, i, out);
 		core_guard(core, i, out);

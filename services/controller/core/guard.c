@@ -10,7 +10,6 @@
 #include <string.h>
 
 #include "actions.h"
-#include "offer.h"
 #include "permit.h"
 #include "po/po.h"
 #include "query.h"
@@ -70,10 +69,8 @@ static void withdraw(struct core *core, struct core_reservation *cleared,
 			? core_has_unreported_landing(core, r->aircraft)
 			: core_has_flown(core, cleared->pad);
 
-	if (!has_moved &&
-		core_submit(core, &cleared->pending, &tx, r->version, out) &&
-		is_unprotected)
-		core_open_offer(core, cleared);
+	if (!has_moved)
+		core_submit(core, &cleared->pending, &tx, r->version, out);
 }
 
 /* Withdraw the clearance on a pad whose state nobody knows. Return why the pad

@@ -14,7 +14,7 @@
 enum {
 	/* Each pad has a share, so a flickering sensor fills only its own. */
 	JOURNAL_PAD_MOVEMENTS_MAX = 8,
-	JOURNAL_PAD_OFFERS_MAX = 8,
+	JOURNAL_PAD_EXPECTED_MAX = 8,
 	JOURNAL_BLOCKS_MAX = 32,
 };
 
@@ -33,15 +33,16 @@ struct measured_movement {
 	struct perch_id reservation;
 };
 
-/* A landing on this pad was given another slot (offer.h). */
-struct open_offer {
-	struct perch_id reservation;
-	uint64_t nonce;      /* the pilot's last request before the offer */
-	int64_t from, until; /* the pad is kept then, ms UTC; until 0: unused */
-	int64_t start;       /* the old window's start */
-	int64_t wanted_at;   /* as in struct core_reservation */
+/* The window in which an aircraft in the air is expected on a pad (offer.h). */
+struct expected_slot {
+	struct perch_id reservation, take_off;
+	int64_t start, end; /* ms UTC; end 0: the entry is unused */
+	int64_t moved_at;   /* since when the timetable differs; 0: it agrees */
+	uint64_t ended_height; /* this block may have ended the landing, or 0 */
 	char aircraft[DRIVER_NAME_SIZE];
-	uint8_t has_left; /* not 0: the new slot is at another port */
+	/* As in struct core_reservation. */
+	uint8_t was_diverted;
+	int64_t wanted_at;
 };
 
 struct journal_pad {
@@ -54,7 +55,7 @@ struct journal_pad {
 	int64_t released_at, release_at;
 	size_t count;
 	struct measured_movement movements[JOURNAL_PAD_MOVEMENTS_MAX];
-	struct open_offer offers[JOURNAL_PAD_OFFERS_MAX];
+	struct expected_slot expected[JOURNAL_PAD_EXPECTED_MAX];
 
 	/* The ledger has had the stay of the aircraft that is on the pad. */
 	bool is_landing_recorded;

@@ -38,16 +38,6 @@ struct core_revoke {
 	bool has_stopped;        /* the pad that follows from `place` */
 };
 
-/* A landing's slot before a timetable showed it on another pad, or lacked it.
- */
-struct core_lost_slot {
-	uint64_t height; /* that timetable's; 0: none did */
-	size_t pad;
-	int64_t start, end;
-	char aircraft[DRIVER_NAME_SIZE];
-	bool was_diverted;
-};
-
 /* The operations about one reservation (operations.h). */
 struct core_note {
 	struct perch_id id;
@@ -68,7 +58,6 @@ struct core_note {
 	uint64_t revoked_height; /* the staff's last `revoke` of it */
 	struct core_place places[CORE_PLACES_MAX]; /* the newest, unordered */
 	struct core_origin origin;
-	struct core_lost_slot lost;
 };
 
 #endif

@@ -12,7 +12,6 @@
 #include "base/check.h"
 #include "contract/contract.h"
 #include "ledger/if_open.h"
-#include "offer.h"
 #include "permit.h"
 #include "predecessor.h"
 #include "query.h"
@@ -88,26 +87,6 @@ void core_adopt_landing(
 	note->basis_height = core->read_height;
 	note->pad = (int)landing->pad;
 	note->start = landing->ledger.start;
-}
-
-void core_note_lost_slot(struct core *core, const struct core_reservation *old)
-{
-	const struct perch_reservation *r = &old->ledger;
-
-	if ((r->flags & PERCH_AIRBORNE) == 0 &&
-		(r->state != PERCH_CLEARED || r->movement != PERCH_ARRIVAL))
-		return;
-
-	const struct core_reservation *listed = core_find(core, &r->id);
-	if (listed != NULL && listed->pad == old->pad)
-		return;
-
-	struct core_note *note = core_note_of(core, &r->id);
-	if (note == NULL)
-		note = add_note(core, &r->id);
-	note->lost = (struct core_lost_slot){core->read_height, old->pad,
-		r->start, r->end, .was_diverted = old->was_diverted};
-	memcpy(note->lost.aircraft, r->aircraft, DRIVER_NAME_SIZE);
 }
 
 /* Give a landing the report about its take-off that came before the timetable
@@ -331,16 +310,6 @@ static void on_go_around(struct core *core, const struct core_event *event)
 	withdraw_flight(core, &op->reservation, event->height);
 	if (note == NULL)
 		return;
-
-	/* The port's go-around may have crossed the pilot's move to another
-	 * pad. */
-	struct core_reservation *landing = core_find(core, &op->reservation);
-	if (is_own && landing != NULL && event->height > core->stops_height &&
-		(note->has_gone_around || note->basis == BASIS_EMERGENCY) &&
-		note->basis_height == note->word_height &&
-		note->basis_height <= event->height && note->pad >= 0 &&
-		note->pad != core_pad_named(core, outcome->pad))
-		core_keep_pad(core, landing, (size_t)note->pad, event->as_of);
 
 	/* Another port's controller may have diverted the flight to this one. A
 	 * pilot who imitates its id loses only the own right to stop. */

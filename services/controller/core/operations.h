@@ -17,9 +17,6 @@ void core_on_op(struct core *core, const struct core_event *event);
  * has left no journal: the operations before the start are then not read. */
 void core_adopt_landing(
 	struct core *core, const struct core_reservation *landing);
-/* Call this with each reservation of the previous timetable. The `go_around`
- * that has moved a landing can come later, and does not name the old slot. */
-void core_note_lost_slot(struct core *core, const struct core_reservation *old);
 /* Drop what the timetable that was just read has made obsolete. */
 void core_prune_notes(struct core *core);
 /* Return the first block whose operations a restarted controller needs. */

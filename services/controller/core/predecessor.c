@@ -7,17 +7,10 @@
 #include "actions.h"
 #include "contract/contract.h"
 #include "facts.h"
-#include "offer.h"
 #include "query.h"
 
 /* A controller can act so long on a permission that has ended. */
 enum { STALE_MS = 2 * CORE_SYNCED_MS };
-
-static int pad_here(const struct core *core, const char *port, const char *pad)
-{
-	return strcmp(port, core->config.port) == 0 ? core_pad_named(core, pad)
-						    : -1;
-}
 
 static bool is_open(const struct core *core, const struct movement *order)
 {
@@ -77,7 +70,7 @@ static void assume_cleared(struct core *core, size_t pad,
 static void on_clear(struct core *core, const struct core_event *event)
 {
 	const struct perch_outcome *outcome = event->outcome;
-	int pad = pad_here(core, outcome->port, outcome->pad);
+	int pad = core_pad_at(core, outcome->port, outcome->pad);
 	struct assumed_order order = {.height = event->height,
 		.movement = {.is_arrival = outcome->movement == PERCH_ARRIVAL,
 			.until = outcome->until - CORE_MARGIN_MS}};
@@ -98,7 +91,7 @@ static void on_right(struct core *core, const struct perch_id *id,
 	const struct core_event *event)
 {
 	const struct perch_outcome *outcome = event->outcome;
-	int pad = pad_here(core, outcome->port, outcome->pad);
+	int pad = core_pad_at(core, outcome->port, outcome->pad);
 
 	if (pad < 0)
 		return;
@@ -158,7 +151,7 @@ static void track_rights(struct core *core, const struct core_event *event)
 	const struct perch_outcome *outcome = event->outcome;
 	const struct perch_id *id = &event->op->reservation;
 	unsigned kind = event->op->kind;
-	int pad = pad_here(core, outcome->port, outcome->pad);
+	int pad = core_pad_at(core, outcome->port, outcome->pad);
 
 	if (kind == PERCH_OP_DECLARE_EMERGENCY) {
 		end_rights(core, &outcome->reservation, pad, event);
@@ -208,7 +201,7 @@ static void update_right(
 		end_right(core, order, core->now);
 }
 
-/* ---- offers ---- */
+/* ---- keys ---- */
 
 static bool same_key(const struct perch_key *a, const struct perch_key *b)
 {
@@ -233,74 +226,6 @@ bool core_is_by_controller(
 			       same_key(signer, &core->predecessor_key)));
 }
 
-/* No proof lists a port's devices, and the other controller may have a new key.
- * A missed offer endangers an aircraft. A false one keeps its sender's former
- * pad free, for less time than an emergency would. */
-static bool may_be_offer(const struct core *core,
-	const struct core_reservation *landing, const struct core_event *event)
-{
-	return core_is_by_controller(core, event) ||
-	       (core_tx_is_own(&event->id) &&
-		       !same_key(
-			       &event->signer, &landing->ledger.operator_key));
-}
-
-/* Get a landing as it was before its `go_around`, which the timetable may show
- * already. If even the first timetable did, only a controller's transaction
- * names the old pad. Return false if that pad is unknown. */
-static bool find_before(struct core *core, struct core_reservation *out,
-	const struct core_event *event)
-{
-	const struct perch_id *id = &event->op->reservation;
-	const struct core_reservation *found = core_find(core, id);
-	const struct core_note *note = core_note_of(core, id);
-
-	*out = found != NULL ? *found
-			     : (struct core_reservation){.ledger.id = *id};
-	if (found != NULL && found->pad_height < event->height)
-		return true;
-
-	bool is_noted = note != NULL && note->lost.height >= event->height;
-	if (is_noted) {
-		out->pad = note->lost.pad;
-		out->ledger.start = note->lost.start;
-		out->ledger.end = note->lost.end;
-		memcpy(out->ledger.aircraft, note->lost.aircraft,
-			DRIVER_NAME_SIZE);
-		out->was_diverted = note->lost.was_diverted;
-	}
-
-	int named = core_tx_lost_pad(core, &event->id);
-	if (found == NULL || named < 0 || core->is_in_service ||
-		!may_be_offer(core, found, event))
-		return is_noted;
-	out->pad = (size_t)named;
-	return true;
-}
-
-/* A dispatcher's key cannot be told from the pilot's, so each move counts as an
- * offer. The controller in service has opened its own offers already. */
-static void on_offer(struct core *core, const struct core_event *event)
-{
-	int pad = pad_here(core, event->outcome->port, event->outcome->pad);
-	struct core_reservation before;
-
-	if (event->height <= core->stops_height)
-		return;
-
-	if (find_before(core, &before, event)) {
-		if (!core->is_in_service && may_be_offer(core, &before, event))
-			core_open_offer(core, &before);
-		else if (!core_is_by_controller(core, event) &&
-			 pad != (int)before.pad)
-			core_keep_window(core, &before);
-	}
-
-	/* A flight that moves from port to port must not keep a pad at each. */
-	if (pad < 0 && !before.was_diverted)
-		core_keep_after_leaving(core, &before);
-}
-
 /* ---- reports ---- */
 
 static void end_order(
@@ -320,7 +245,7 @@ static void on_report(struct core *core, const struct core_event *event)
 {
 	const struct perch_op *op = event->op;
 	bool is_arrival = op->kind == PERCH_OP_LANDED;
-	int pad = pad_here(core, op->port, op->pad);
+	int pad = core_pad_at(core, op->port, op->pad);
 
 	if (pad < 0)
 		return;
@@ -351,8 +276,6 @@ void predecessor_on_op(struct core *core, const struct core_event *event)
 
 	/* A controller in service may be the standby after its next start. */
 	track_rights(core, event);
-	if (kind == PERCH_OP_GO_AROUND)
-		on_offer(core, event);
 	if (core->is_in_service)
 		return;
 

@@ -25,6 +25,12 @@ int core_pad_named(const struct core *core, const char *name)
 	return -1;
 }
 
+int core_pad_at(const struct core *core, const char *port, const char *pad)
+{
+	return strcmp(port, core->config.port) == 0 ? core_pad_named(core, pad)
+						    : -1;
+}
+
 bool core_same_group(const struct core *core, size_t a, size_t b)
 {
 	return strcmp(core->port.pads[a].group, core->port.pads[b].group) == 0;

@@ -15,6 +15,8 @@ int64_t core_surely_reached(const struct core *core);
 
 /* Return the index of a pad of this port, or -1. */
 int core_pad_named(const struct core *core, const char *name);
+/* The same for a pad that may be at another port. */
+int core_pad_at(const struct core *core, const char *port, const char *pad);
 /* True if both pads share one approach. */
 bool core_same_group(const struct core *core, size_t a, size_t b);
 bool core_pad_is_fresh(const struct core *core, size_t pad);

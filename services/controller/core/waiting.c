@@ -512,7 +512,7 @@ static bool send_around(struct core *core, struct core_reservation *self,
 	self->wanted_at = planned_start(core, self);
 	if (!has_window)
 		self->alternate_tried_at = core->now;
-	core_open_offer(core, self);
+	core_track_landings(core); /* saves `wanted_at` */
 	return true;
 }
 

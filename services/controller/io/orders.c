@@ -78,7 +78,7 @@ static const struct file_kind orders_file = {"orders", "orders.new",
 	"perch-orders 2\n", sizeof(struct interlock_record), is_valid_record,
 	"which aircraft are cleared"};
 static const struct file_kind journal_file = {"journal", "journal.new",
-	"perch-journal4\n", sizeof(struct journal), is_valid_journal,
+	"perch-journal5\n", sizeof(struct journal), is_valid_journal,
 	"which pads are stopped and which movements are unreported"};
 
 /* ---- reading the files ---- */

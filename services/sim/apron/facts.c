@@ -110,31 +110,36 @@ static void on_emergency(struct apron *apron, const struct apron_fact *fact)
 			      : "without naming a pad");
 }
 
-/* The first pad must be kept; a later one may be. So may a pad at a port that
- * the flight has only passed through, and one whose controller has not seen the
- * old slot. */
+/* The first slot must be kept; a later one may be. So may a slot at a port that
+ * the flight has only passed through, and one that its controller has not seen.
+ */
 static void keep_old_pad(struct apron *apron, const struct apron_fact *fact,
-	const struct apron_booking *after)
+	const struct apron_booking *before)
 {
-	const struct apron_booking *before = &fact->before;
+	struct apron_booking after = ledger_read(apron, &before->id);
 	struct apron_aircraft *aircraft = before->aircraft;
 	struct apron_pad *pad = before->pad;
-	bool is_by_person = fact->letter->by != BY_CONTROLLER;
-	bool leaves = after->pad->port != pad->port;
-	bool is_excused =
-		has_open_offer(apron, aircraft, pad->port) ||
-		((is_by_person || leaves) &&
-			(aircraft->record.has_emergency ||
-				apron->now <
-					rules_healthy_since(apron, pad->port)));
+	time_ms due = latest(before->start, apron->now);
 
-	pad->offered_at[aircraft->index] = is_excused ? 0 : apron->now;
-	pad->kept_for[aircraft->index] = before->id;
-	pad->offered_port[aircraft->index] = after->pad->port;
-	pad->kept_from[aircraft->index] =
-		is_by_person || leaves ? before->start : 0;
-	pad->kept_until[aircraft->index] =
-		earlier_of(before->end, apron->now + 5 * MINUTE_MS);
+	if ((after.flags & RECORD_AIRBORNE) == 0 ||
+		(after.pad == pad && after.start <= due &&
+			before->start < after.end))
+		return;
+
+	time_ms healthy = rules_healthy_since(apron, pad->port);
+	bool is_own = fact->letter->by == BY_CONTROLLER &&
+		      after.pad->port == pad->port;
+	bool is_excused = has_open_offer(apron, aircraft, pad->port) ||
+			  (!is_own && (aircraft->record.has_emergency ||
+					      apron->now < healthy));
+	size_t i = aircraft->index;
+
+	pad->offered_at[i] = is_excused ? 0 : apron->now;
+	pad->kept_for[i] = before->id;
+	pad->offered_port[i] = after.pad->port;
+	pad->kept_from[i] = before->start;
+	pad->kept_until[i] = latest(pad->kept_until[i],
+		earlier_of(before->end, latest(due, healthy) + 5 * MINUTE_MS));
 }
 
 /* Rule 8. Earlier protocol versions cannot refuse such a go-around. */
@@ -180,11 +185,9 @@ static void on_go_around(struct apron *apron, const struct apron_fact *fact)
 		after.state == RESERVATION_CONTINGENT ? " (contingent)" : "");
 	check_crossing(apron, fact);
 	aircraft->record.is_sent_around |= fact->letter->by != BY_PILOT;
-	if (after.pad != fact->before.pad)
-		keep_old_pad(apron, fact, &after);
+	keep_old_pad(apron, fact, &fact->before);
 	if (is_by_person)
 		return;
-	after.pad->kept_until[aircraft->index] = 0;
 	rules_on_withdrawal(apron, &fact->before);
 	rules_on_offer(apron, &fact->before, &after);
 }
@@ -208,6 +211,11 @@ static void on_closed(struct apron *apron, const struct apron_fact *fact)
 	DECODE(op_close_pad, &op, fact);
 	struct apron_pad *pad = apron_pad_named(apron, op.port, op.pad);
 	bool is_planned = op.from != 0;
+
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		if (apron->bookings[i].pad == pad)
+			keep_old_pad(apron, fact, &apron->bookings[i]);
+	}
 
 	pad->closed_at[is_planned] = apron->now;
 	pad->closed_step[is_planned] = apron->step;

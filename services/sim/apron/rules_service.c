@@ -274,12 +274,14 @@ static void check_kept(struct apron *apron, const struct apron_booking *cleared)
 		if (other != cleared->aircraft &&
 			apron->now > pad->offered_at[i] + MEASURE_MS &&
 			apron->now + NEWS_MS < pad->kept_until[i] &&
-
+			apron->now + NEWS_MS <
+				latest(pad->kept_from[i], pad->offered_at[i]) +
+					5 * MINUTE_MS &&
 			other->flight.booked_at < pad->offered_at[i] &&
 			apron->now > pad->kept_from[i] + NEWS_MS &&
 			other->overruled_at <= pad->offered_at[i] &&
 			apron_is_in_air(other) && landing != NULL &&
-			landing->pad != pad &&
+			(landing->pad != pad || apron->now < landing->start) &&
 			landing->pad->port == pad->offered_port[i] &&
 			(landing->pad->port == pad->port ||
 				other->flight.to->port == pad->port) &&

@@ -32,13 +32,12 @@ static time_ms saved_plan(const struct audit *audit, const struct perch_id *id)
 	time_ms planned = 0;
 
 	for (size_t i = 0; i < audit->pad_count; i++) {
-		for (size_t k = 0; k < JOURNAL_PAD_OFFERS_MAX; k++) {
-			const struct open_offer *offer =
-				&audit->pads[i].saved.offers[k];
+		for (size_t k = 0; k < JOURNAL_PAD_EXPECTED_MAX; k++) {
+			const struct expected_slot *slot =
+				&audit->pads[i].saved.expected[k];
 
-			if (offer->until != 0 &&
-				same_id(&offer->reservation, id))
-				planned = offer->wanted_at;
+			if (slot->end != 0 && same_id(&slot->reservation, id))
+				planned = slot->wanted_at;
 		}
 	}
 	return planned;

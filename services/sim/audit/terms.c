@@ -156,23 +156,19 @@ bool audit_is_barred(const struct audit *audit, const struct audit_pad *pad,
 bool audit_is_kept(const struct audit *audit, const struct audit_pad *pad,
 	const struct audit_flight *flight)
 {
-	for (size_t i = 0; i < JOURNAL_PAD_OFFERS_MAX; i++) {
-		const struct open_offer *offer = &pad->journal->offers[i];
-		bool may_come = offer->has_left && !same_name(offer->aircraft,
-							   flight->r->aircraft);
+	const struct core_config *config = &audit->core->config;
+	time_ms lands_by = earlier_of(flight->r->end,
+		audit->clock +
+			later_time(config->clearance_ms, config->landing_ms));
 
-		if (audit->clock < offer->from ||
-			proved_time(audit) >= offer->until)
-			continue;
-		for (size_t k = 0; k < audit->count; k++) {
-			const struct audit_flight *other = audit->listed[k];
+	for (size_t i = 0; i < JOURNAL_PAD_EXPECTED_MAX; i++) {
+		const struct expected_slot *slot = &pad->journal->expected[i];
+		time_ms until = earlier_of(slot->end,
+			later_time(slot->start, slot->moved_at) + 5 * MINUTES);
 
-			if (same_id(&other->id, &offer->reservation))
-				may_come =
-					other != flight && other->pad != pad &&
-					(other->r->flags & PERCH_AIRBORNE) != 0;
-		}
-		if (may_come)
+		if (slot->moved_at != 0 && proved_time(audit) < until &&
+			slot->start <= later_time(audit->clock, lands_by - 1) &&
+			!same_name(slot->aircraft, flight->r->aircraft))
 			return true;
 	}
 	return false;

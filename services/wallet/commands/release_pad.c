@@ -38,7 +38,9 @@ const struct command command_release_pad = {
 	       "first: an aircraft that waits can land or start at once. This "
 	       "ends neither a closure nor a fault of the pad's device. The "
 	       "port's key or any of its devices can sign this. The release "
-	       "expires unless it is in a block within 30 s.",
+	       "expires unless it is in a block within 30 s. If the pad has "
+	       "had no stop for a minute, this frees a slot that is kept for a "
+	       "diverted aircraft.",
 	.examples = "  perch-wallet release-pad --port haneda --pad A --config "
 		    "haneda.conf",
 	.settings = own,

@@ -1,6 +1,7 @@
 /* tests/unit/controller/controller_standby.c -- the orders, offers and stops
  * that a controller takes over from another one, or from its last process. */
 /* test: short sanitized arm64 */
+#include "controller/core/actions.h"
 #include "controller/core/offer.h"
 #include "controller/core/predecessor.h"
 #include "core_fixture.h"
@@ -174,8 +175,9 @@ TEST(anybodys_diversion_keeps_the_old_pad_until_the_pilot_asks)
 
 TEST(a_diversion_keeps_the_old_pad_only_within_the_old_window)
 {
-	struct perch_reservation *r = begin_serving();
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
 
+	r->flags = PERCH_AIRBORNE;
 	r->start = BEGIN + 2 * MINUTE;
 	r->end = BEGIN + 3 * MINUTE;
 	send_ledger();
@@ -254,15 +256,115 @@ TEST(a_flight_keeps_no_pad_at_a_port_that_it_is_diverted_through)
 	assert_false(is_pad_kept());
 }
 
-TEST(an_early_offer_counts_with_an_unknown_key_but_not_with_the_operators)
+TEST(any_move_keeps_the_old_slot_also_if_the_controller_is_down)
+{
+	for (int i = 0; i < 6; i++) {
+		struct perch_reservation *r = begin_serving();
+
+		/* As after a closure, no operation names the landing. */
+		if (i / 2 == 0)
+			r->pad[0] = 'C';
+		else if (i / 2 == 1)
+			snprintf(r->port, sizeof(r->port), "naha");
+		else
+			r->start = BEGIN + 10 * MINUTE;
+		struct perch_reservation *other =
+			add_reservation(PAD_A, "JA02", PERCH_ARRIVAL);
+		other->end = BEGIN + 10 * MINUTE;
+		if (i % 2 != 0)
+			restart_core();
+		send_ledger();
+		request_clearance(other);
+		assert_int_equal(found_obstacle(), OBSTACLE_MOVING);
+
+		fixture.now += 5 * MINUTE;
+		pass_time(500);
+		assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_A);
+	}
+}
+
+TEST(a_slot_is_kept_however_early_it_was_lost_but_delays_no_earlier_one)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+	struct core_reservation other = {.ledger.aircraft = "JA02"};
+
+	r->flags = PERCH_AIRBORNE;
+	r->start = BEGIN + 10 * MINUTE;
+	r->end = BEGIN + 20 * MINUTE;
+	send_ledger();
+	read_go_around(r, OPERATOR);
+	fixture.now = r->start - MINUTE;
+	pass_time(500);
+
+	other.ledger.end = r->start;
+	assert_false(core_is_kept(&fixture.core, PAD_A, &other));
+	other.ledger.end = r->end;
+	assert_true(core_is_kept(&fixture.core, PAD_A, &other));
+}
+
+TEST(a_flight_that_has_ended_keeps_no_pad)
+{
+	for (int is_timetable_first = 0; is_timetable_first <= 1;
+		is_timetable_first++) {
+		leave_port(begin_serving(), PERCH_OP_END_FLIGHT,
+			is_timetable_first);
+		assert_false(is_pad_kept());
+	}
+}
+
+TEST(a_kept_pad_is_freed_by_its_own_ports_report_but_not_by_a_third_ports)
+{
+	struct perch_op landed = {PERCH_OP_LANDED, .port = "kansai", .pad = "C",
+		.aircraft = "JA01"};
+
+	leave_port(begin_serving(), PERCH_OP_GO_AROUND, true);
+	send_op_at(++fixture.height, landed, (struct perch_outcome){0});
+	assert_true(is_pad_kept());
+
+	snprintf(landed.port, sizeof(landed.port), "haneda");
+	send_op_at(++fixture.height, landed, (struct perch_outcome){0});
+	assert_false(is_pad_kept());
+}
+
+TEST(the_staff_free_a_kept_pad_but_not_by_ending_a_stop)
+{
+	const struct perch_op stop = {PERCH_OP_REPORT_UNUSABLE,
+		.port = "haneda", .pad = "A", .reason = "a dog"};
+	const struct perch_op release = {
+		PERCH_OP_REPORT_UNUSABLE, .port = "haneda", .pad = "A"};
+	struct perch_reservation *r = begin_serving();
+
+	send_op(stop, r);
+	read_go_around(r, OPERATOR);
+	for (int i = 0; i < 2; i++) {
+		pass_time(1000);
+		send_op(release, r);
+		assert_true(is_pad_kept());
+	}
+
+	fixture.now += MINUTE;
+	send_op(release, r);
+	assert_false(is_pad_kept());
+}
+
+TEST(an_unseen_offer_counts_with_an_unknown_key_but_not_with_the_operators)
 {
 	for (uint8_t key = OPERATOR; key <= UNKNOWN_DEVICE; key++) {
-		struct perch_reservation *r = begin_airborne(true);
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+		struct core_tx offer = {CORE_TX_GO_AROUND, .pad = PAD_A};
+		struct pending_submit pending = {0};
 
-		r->start = BEGIN + 2 * MINUTE;
-		send_ledger();
-		fixture.core.is_in_service = false;
-		read_move(r, key);
+		core_submit(
+			&fixture.core, &pending, &offer, 0, &fixture.actions);
+		fixture.op_tx = pending.tx.id;
+		fixture.op_signer.bytes[0] = key;
+		r->operator_key.bytes[0] = OPERATOR;
+		r->flags = PERCH_AIRBORNE;
+		r->pad[0] = 'C';
+		restart_waiting();
+		read_op(fixture.height, PERCH_OP_GO_AROUND,
+			(struct perch_outcome){.reservation = r->id});
+		pass_time(500);
 		assert_int_equal(is_pad_kept(), key == UNKNOWN_DEVICE);
 	}
 }
@@ -274,6 +376,7 @@ TEST(an_offer_counts_from_when_the_standby_reads_it)
 
 		fixture.now += 6 * MINUTE;
 		read_move(r, OTHER_CONTROLLER);
+		send_sync();
 		assert_true(core_is_kept(&fixture.core, PAD_A, NULL));
 	}
 }
