@@ -92,7 +92,7 @@ def test_all_show_the_same(cluster, web):
         assert "destination" not in says(cluster, "request-clearance", take_off)
 
     with beating(cluster, "kansai", only="JA09"):
-        assert "must first list this aircraft" in says(cluster, "request-clearance", take_off)
+        assert "set it up for this aircraft" in says(cluster, "request-clearance", take_off)
         held["readiness"] = "unlisted"
         until(lambda: get(web, f"flights/{take_off}")["destination"] == held, 20, "the cause")
     with beating(cluster, "kansai", only="JA01"):

@@ -68,6 +68,10 @@ struct core_reservation {
 	int64_t alternate_tried_at;
 	char refusal[DRIVER_REASON_SIZE]; /* why the device has refused it */
 	int64_t refused_at;
+	/* Clearances to land that a device has refused; the last one's request.
+	 */
+	unsigned rejections;
+	uint64_t rejected_nonce;
 	int64_t ruled_at;    /* when a rule refused pending.tx; 0: none did */
 	int64_t ruled_since; /* when a rule first refused its landing, or 0 */
 	unsigned unasked;    /* windows missed since request `unasked_nonce` */

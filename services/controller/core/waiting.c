@@ -25,6 +25,7 @@ enum {
 	/* A new window waives the port's rules, such as a curfew. So it begins
 	 * at most this long before the booked one. */
 	EARLY_MS = 2 * 60000,
+	REJECTIONS_MAX = 2, /* one refusal may be a passing fault */
 };
 
 #define NEVER INT64_MAX
@@ -327,6 +328,30 @@ static bool gets_new_window(
 	       core_is_emergency(core, reservation);
 }
 
+static void count_rejection(
+	const struct core *core, struct core_reservation *self)
+{
+	const struct perch_reservation *r = &self->ledger;
+
+	if (core_is_cleared(core, self) && r->movement == PERCH_ARRIVAL &&
+		core_is_unusable(&core->pads[self->pad]) &&
+		self->rejected_nonce != r->nonce) {
+		self->rejected_nonce = r->nonce;
+		self->rejections++;
+	}
+}
+
+/* True if the port's devices seem to refuse this very aircraft, which has an
+ * alternate. Their pads look free again after each refusal. */
+static bool is_rejected(const struct core_reservation *self)
+{
+	const struct perch_reservation *r = &self->ledger;
+
+	return self->rejections >= REJECTIONS_MAX &&
+	       self->rejected_nonce == r->nonce && r->state == PERCH_CLEARED &&
+	       r->alternate_pad[0] != '\0';
+}
+
 /* True if an aircraft in the air needs a pad now, and has no order. */
 static bool is_waiting(
 	const struct core *core, const struct core_reservation *reservation)
@@ -335,7 +360,8 @@ static bool is_waiting(
 	const struct core_pad *p = &core->pads[reservation->pad];
 
 	if (core_is_cleared(core, reservation))
-		return r->movement == PERCH_ARRIVAL && core_is_unusable(p) &&
+		return r->movement == PERCH_ARRIVAL &&
+		       (core_is_unusable(p) || is_rejected(reservation)) &&
 		       !core_is_on_ground(core, reservation);
 	if (!core_may_fly(core, reservation) ||
 		core_is_on_ground(core, reservation))
@@ -405,6 +431,22 @@ static int64_t planned_start(
 		       : start;
 }
 
+/* No pad takes an aircraft that the port's devices would not see, or whose task
+ * its dock lacks. That may pass, so a flight without a slot still gets one. */
+static bool may_land_here(
+	const struct core *core, const struct core_reservation *self)
+{
+	const struct pad_state *state = &core->pads[self->pad].state;
+	const char *aircraft = self->ledger.aircraft;
+	enum err err = core_check_aircraft(core, aircraft);
+
+	if (!has_slot(core, self))
+		return err != ERR_NOT_FOUND;
+	return err == ERR_OK &&
+	       (!state->is_bound ||
+		       strcmp(state->ready.aircraft, aircraft) == 0);
+}
+
 /* Find a better slot at this port, or else choose the alternate, for which
  * `out` has no pad. Return false if the flight shall keep its slot. */
 static bool choose_slot(struct core *core, struct core_reservation *self,
@@ -419,6 +461,11 @@ static bool choose_slot(struct core *core, struct core_reservation *self,
 	int64_t present =
 		is_lost ? NEVER : later_of(r->start, core->now + BUSY_MS);
 
+	if (is_rejected(self)) {
+		*out = (struct perch_slot){0};
+		return true;
+	}
+
 	/* A flight that is early waits for its window, if that is in order. */
 	if (!is_lost && core->now < planned &&
 		ready_at(core, self, self->pad) <= planned)
@@ -429,12 +476,8 @@ static bool choose_slot(struct core *core, struct core_reservation *self,
 		is_lost ||
 		(planned < r->start && later_take_off(core, self->pad) == NULL);
 
-	/* No pad takes an aircraft that the port's devices would not see. */
 	*out = (struct perch_slot){.start = NEVER};
-	if (has_slot(core, self)
-			? core_check_aircraft(core, r->aircraft) == ERR_OK
-			: core_check_aircraft(core, r->aircraft) !=
-				  ERR_NOT_FOUND)
+	if (may_land_here(core, self))
 		find_window(core, self, from, with_own, out);
 	if (out->start <= from)
 		return out->start < present - GAIN_MS;
@@ -543,6 +586,7 @@ void core_serve_waiting(struct core *core, struct core_reservation *reservation,
 	struct perch_slot slot;
 
 	end_false_emergency(core, reservation, out);
+	count_rejection(core, reservation);
 	if (!is_waiting(core, reservation)) {
 		reservation->waiting_since = 0;
 		return;

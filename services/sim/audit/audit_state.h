@@ -81,6 +81,7 @@ struct audit_flight {
 	time_ms listed_start;
 	time_ms planned; /* its start before the port has moved it, or 0 */
 	time_ms waits_since, alternate_at;
+	uint64_t refused_nonces[2]; /* the last refused clearances to land */
 	bool has_missed; /* the last offer replaces a window that is over */
 	unsigned missed_windows;
 	uint64_t missed_nonce;

@@ -259,6 +259,14 @@ static bool promises_landing(
 		       !audit_group_is_contingent(audit, flight));
 }
 
+static bool is_refused_again(const struct audit_flight *flight)
+{
+	return flight->refused_nonces[1] != 0 &&
+	       flight->refused_nonces[0] == flight->r->nonce &&
+	       flight->r->state == PERCH_CLEARED &&
+	       flight->r->alternate_pad[0] != '\0';
+}
+
 /* A flight that was diverted here is due as soon as it asks. */
 static time_ms due_at(
 	const struct audit *audit, const struct audit_flight *flight)
@@ -287,6 +295,10 @@ static struct ruling rule_on_slot(const struct audit *audit,
 	bool is_put_off =
 		asks && r->start > later_time(due, audit->clock + 20 * SECONDS);
 
+	if (is_refused_again(flight)) {
+		out->pad = NULL;
+		return DEMAND("the port's devices refuse the aircraft");
+	}
 	if (is_good && audit->clock < due &&
 		ready_at(audit, flight, flight->pad) <= due)
 		return FORBID("the flight is merely early");
@@ -372,7 +384,8 @@ static struct ruling rule_on_waiting(
 		is_sure &= audit_action(audit, pad, ACTION_ABORT) == NULL;
 	}
 	if (audit_is_cleared(audit, flight))
-		waits = r->movement == PERCH_ARRIVAL && pad->refused_since != 0;
+		waits = r->movement == PERCH_ARRIVAL &&
+			(pad->refused_since != 0 || is_refused_again(flight));
 	else
 		waits = waits && audit_may_fly(audit, flight);
 
@@ -508,6 +521,14 @@ void audit_offers(struct audit *audit, struct audit_flight *flight)
 		audit_check_tx(audit, &flight->last, flight->pad,
 			CORE_TX_REVOKE, revoke,
 			rule_on_false_emergency(audit, flight));
+
+	if (audit_is_cleared(audit, flight) &&
+		flight->r->movement == PERCH_ARRIVAL &&
+		flight->pad->refused_since != 0 &&
+		flight->refused_nonces[0] != flight->r->nonce) {
+		flight->refused_nonces[1] = flight->refused_nonces[0];
+		flight->refused_nonces[0] = flight->r->nonce;
+	}
 
 	struct ruling ruling = rule_on_offer(audit, flight, &slot);
 	check_offer(audit, flight, ruling, &slot);

@@ -5,6 +5,7 @@
 #include "mqtt_fixture.h"
 #include "scratch_data.h"
 
+#include "contract/readiness/lease_book.h"
 #include "controller/drivers/mqtt/dji_dock.h"
 
 AROUND_EACH(nothing, finish);
@@ -28,6 +29,29 @@ TEST(from_dock_to_dock)
 		count_sent("/events_reply", ""), count_sent("/events", ""));
 	assert_int_equal(ports.list[HANEDA].pairing_at, 0);
 	assert_int_equal(ports.list[KANSAI].pairing_at, 0);
+}
+
+static bool accepts(size_t side, const char *aircraft)
+{
+	struct lease_book book = {
+		.state = READINESS_READY, .claim = LEASE_ASKS, .granted_at = 1};
+
+	driver->list_aircraft(sides[side].device, &book.aircraft);
+	return lease_book_read(&book, view_text(aircraft), 1).state ==
+	       READINESS_READY;
+}
+
+TEST(only_an_aircraft_in_a_known_dock_may_start_towards_a_dock)
+{
+	begin(true);
+	for (size_t side = HANEDA; side <= KANSAI; side++) {
+		assert_true(accepts(side, "JA01"));
+		assert_false(accepts(side, "JA02"));
+	}
+
+	take_off();
+	land();
+	assert_true(accepts(HANEDA, "JA01"));
 }
 
 TEST(a_guest_is_not_at_home)

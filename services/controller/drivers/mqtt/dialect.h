@@ -88,6 +88,8 @@ struct dialect {
 	/* Write what the device last measured, however old it is. */
 	void (*measure)(
 		const struct mqtt *m, size_t pad, struct pad_state *out);
+	/* As in driver.h. NULL: the device takes any aircraft. */
+	void (*list_aircraft)(const struct mqtt *m, struct aircraft_tags *out);
 	/* Send the commands that are due. */
 	void (*step)(struct mqtt *m, size_t pad);
 	/* An earlier process has ordered pads[pad].order. */

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "contract/readiness/lease_book.h"
 #include "dji_aircraft.h"
 #include "dji_call.h"
 #include "dji_landing.h"
@@ -218,8 +219,11 @@ static void on_dock(struct mqtt *m, struct dji_dock *dock, const char *topic,
 	if (strcmp(kind, "services") == 0)
 		dji_landing_copy(m, dock, json);
 
-	if (pad >= m->setup.pad_count)
+	if (pad >= m->setup.pad_count) {
+		if (strcmp(kind, "osd") == 0)
+			dji_read_other_osd(m, dock, json);
 		return;
+	}
 	if (strcmp(kind, "osd") == 0)
 		dji_read_osd(m, pad, json);
 	else if (strcmp(kind, "requests") == 0)
@@ -356,6 +360,22 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 			out->refusal, view_text(mqtt_localize(m, fault)));
 }
 
+/* A dock takes only an aircraft that starts in a known dock. A dock without an
+ * aircraft adds the tag of "", because an empty list would accept all. */
+static void dji_list_aircraft(const struct mqtt *m, struct aircraft_tags *out)
+{
+	const struct dji *dji = m->own;
+
+	/* An incomplete list would ground aircraft that can land. */
+	if (dji->count > AIRCRAFT_TAGS_MAX)
+		return;
+	for (size_t i = 0; i < dji->count; i++) {
+		struct aircraft_id id = dji_name(m, dji->docks[i].aircraft);
+
+		aircraft_tags_add(out, view_text(id.text));
+	}
+}
+
 static void dji_step(struct mqtt *m, size_t pad)
 {
 	/* A retained landing would have come before the claim's echo. */
@@ -418,6 +438,7 @@ const struct dialect dialect_dji = {
 	.receive = dji_receive,
 	.reads_garbage = true,
 	.measure = dji_measure,
+	.list_aircraft = dji_list_aircraft,
 	.step = dji_step,
 	.resume = dji_resume,
 };

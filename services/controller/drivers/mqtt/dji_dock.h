@@ -107,12 +107,12 @@ struct dji_dock {
 	time_ms unclear_at;
 	cJSON *prepare; /* its flighttask_prepare, until that is copied */
 	time_ms prepare_at;
-	time_ms ignored_at; /* a false task of it was last logged */
+	time_ms ignored_at;             /* a false task of it was last logged */
+	char aircraft[DIALECT_ID_SIZE]; /* serial number of the paired one */
+	time_ms aircraft_at;
 	struct dji_progress progress;
 	struct dji_reading fields[DJI_FIELDS];
 	struct weather_reading wind;
-	char aircraft[DIALECT_ID_SIZE]; /* serial number of the paired one */
-	time_ms aircraft_at;
 	struct dji_aircraft followed;
 	time_ms urged_at; /* the aircraft cannot wait in this task; 0: it can */
 	bool by_air;

@@ -276,6 +276,12 @@ static void read_paired(const struct mqtt *m, struct dji_dock *dock,
 	dock->aircraft_at = stamp;
 }
 
+void dji_read_other_osd(
+	const struct mqtt *m, struct dji_dock *dock, const cJSON *json)
+{
+	read_paired(m, dock, &(struct message_reader){.object = json}, m->now);
+}
+
 void dji_read_osd(struct mqtt *m, size_t pad, const cJSON *json)
 {
 	struct dji_dock *dock = dji_dock(m, pad);

@@ -18,6 +18,9 @@ int64_t dji_read_code(
 bool dji_read_properties(const struct mqtt *m, struct dji_dock *dock,
 	const cJSON *from, bool is_old);
 void dji_read_osd(struct mqtt *m, size_t pad, const cJSON *json);
+/* Read only the paired aircraft from the `osd` of another port's dock. */
+void dji_read_other_osd(
+	const struct mqtt *m, struct dji_dock *dock, const cJSON *json);
 void dji_read_progress(
 	const struct mqtt *m, struct dji_dock *dock, const cJSON *json);
 /* Return the result in the reply to a command. */

@@ -443,6 +443,14 @@ static void mqtt_resume(void *self, size_t pad, const struct movement *movement)
 	m->dialect->resume(m, (size_t)m->served[pad]);
 }
 
+static void mqtt_list_aircraft(const void *self, struct aircraft_tags *out)
+{
+	const struct mqtt *m = self;
+
+	if (m->dialect->list_aircraft != NULL)
+		m->dialect->list_aircraft(m, out);
+}
+
 const struct driver driver_mqtt = {
 	.name = "mqtt",
 	.size = sizeof(struct mqtt),
@@ -453,6 +461,7 @@ const struct driver driver_mqtt = {
 	.poll = mqtt_poll,
 	.rest = mqtt_rest,
 	.pad_state = mqtt_pad_state,
+	.list_aircraft = mqtt_list_aircraft,
 	.timetable = mqtt_timetable,
 	.destination = mqtt_destination,
 	.origin = mqtt_origin,

@@ -13,7 +13,7 @@ const CAUSES = {
   disk: N_("its controller cannot write to its disk"),
   pads: N_("the devices of all its pads are silent or refuse"),
   waiting: N_("its controller is not in service"),
-  unlisted: N_("its staff must first list this aircraft"),
+  unlisted: N_("its staff must first set it up for this aircraft"),
   other: N_("its controller reports a fault"),
 };
 
