@@ -319,6 +319,7 @@ static void on_restored(struct core *core)
 		for (size_t k = 0; k < CORE_RIGHTS_MAX; k++)
 			p->assumed_rights[k].height = 0;
 		core_journal(core, i)->stop_height = 0;
+		core_set_repetition(core, i, 0);
 	}
 }
 
@@ -419,6 +420,9 @@ void core_update(struct core *core, const struct core_event *event,
 		core->covered_height =
 			higher_of(core->covered_height, event->height);
 		core_settle_revokes(core);
+		return;
+	case CORE_SKIPPED:
+		core_forget_repetitions(core);
 		return;
 	case CORE_RESTORED:
 		on_restored(core);

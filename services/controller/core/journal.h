@@ -53,6 +53,9 @@ struct journal_pad {
 	/* Block times: the staff's last end of a stop, and their last release,
 	 * also without a known stop. */
 	int64_t released_at, release_at;
+	/* The controller's last repetition of the stop is valid until then, and
+	 * may overtake a release. 0: every stop on the ledger counts. */
+	int64_t repeated_until;
 	size_t count;
 	struct measured_movement movements[JOURNAL_PAD_MOVEMENTS_MAX];
 	struct expected_slot expected[JOURNAL_PAD_EXPECTED_MAX];

@@ -137,7 +137,6 @@ struct core_pad {
 	int64_t unheard_at;
 	struct outage outage;
 	uint64_t closed_height; /* the newest block with an immediate closure */
-	bool is_stop_outdated;  /* the stop on the ledger was released */
 	int64_t stopped_at;     /* when the core learned of the last stop */
 	uint64_t fact_height;   /* the block with the last report about it */
 	size_t inherited; /* movements of an earlier process in the journal */

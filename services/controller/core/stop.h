@@ -5,6 +5,11 @@
  * controller's own reports replace it. So the stop is in the journal, and the
  * controller keeps a report with the reason "stop: ..." on the ledger. Either
  * is enough to continue the stop: a new disk does not end it.
+ *
+ * The controller's repetition of a stop can overtake the release, and must not
+ * stop the pad again. So after a release, a report in the timetable is ignored
+ * if the repetition can have written it. A true stop of that time still comes
+ * as an operation, unless blocks are skipped; then every report counts.
  */
 #ifndef PERCH_CONTROLLER_CORE_STOP_H
 #define PERCH_CONTROLLER_CORE_STOP_H
@@ -25,5 +30,9 @@ void core_release_pad(
 void core_redate_releases(struct core *core, const struct core_event *event);
 /* Take over a stop from the timetable that was just read. */
 void core_read_stop(struct core *core, size_t pad);
+/* Change journal_pad.repeated_until. */
+void core_set_repetition(struct core *core, size_t pad, int64_t valid_until);
+/* Process CORE_SKIPPED: the staff may have stopped a released pad again. */
+void core_forget_repetitions(struct core *core);
 
 #endif

@@ -44,6 +44,8 @@ static bool submit(struct core *core, size_t pad, const char *reason,
 	if (!core_submit(core, &outage->pending, &tx, (uint64_t)core->now, out))
 		return false;
 	outage->sent_at = core->now;
+	if (core_is_stop_reason(reason))
+		core_set_repetition(core, pad, outage->pending.tx.valid_until);
 	return true;
 }
 

@@ -254,6 +254,7 @@ void audit_require(const struct audit *audit, const struct audit_pad *pad,
 void audit_compare(const struct audit *audit, const struct audit_pad *pad,
 	const char *action, bool is_taken, struct ruling ruling);
 
+bool audit_has_skipped(const struct audit *audit); /* blocks, in this step */
 /* Return such an action of this step, or NULL. */
 const struct port_action *audit_asked(
 	const struct audit *audit, enum port_action_type type);

@@ -540,7 +540,7 @@ static void check_stop(struct audit *audit, struct audit_pad *pad)
 		return;
 
 	bool is_revoked = pad->journal->stop_height <= audit->revoke_height;
-	bool is_listed = audit->has_new_table &&
+	bool is_listed = (audit->has_new_table || audit_has_skipped(audit)) &&
 			 strncmp(pad->ledger->unusable, "stop: ", 6) == 0;
 	audit_require(audit, pad, is_stopped && (is_revoked || is_listed),
 		"stops or releases a pad without its staff");

@@ -17,6 +17,11 @@ static const struct port_action *find_note(
 	return NULL;
 }
 
+bool audit_has_skipped(const struct audit *audit)
+{
+	return find_note(audit, NOTE_SKIPPED) != NULL;
+}
+
 static const struct audit_head *last_head(const struct audit_view *view)
 {
 	return &view->heads[(view->head_count - 1) % AUDIT_HEADS_MAX];
@@ -255,7 +260,7 @@ static bool is_covered(const struct audit_view *view, uint64_t head)
 static void check_coverage(struct audit *audit)
 {
 	struct audit_view *view = &audit->view;
-	bool is_skipped = find_note(audit, NOTE_SKIPPED) != NULL;
+	bool is_skipped = audit_has_skipped(audit);
 
 	if (is_skipped) {
 		audit_require(audit, NULL,
@@ -294,7 +299,7 @@ static void check_following(struct audit *audit)
 		audit_require(audit, NULL,
 			follow->block.height == view->covered_height &&
 				(!view->is_following ||
-					find_note(audit, NOTE_SKIPPED) != NULL),
+					audit_has_skipped(audit)),
 			"asks for blocks again");
 		view->is_following = true;
 	}

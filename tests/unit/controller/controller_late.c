@@ -515,24 +515,95 @@ TEST(an_emergency_in_skipped_blocks_gets_a_window)
 	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "A");
 }
 
-/* The report may be the controller's own repetition, or a new stop. */
-TEST(a_stop_on_the_ledger_counts_after_a_release_and_a_restart)
+/* ---- a repetition of a stop that overtakes the release ---- */
+
+static void report_at(uint64_t height, const char *reason)
 {
-	struct perch_op op = {PERCH_OP_REPORT_UNUSABLE, .port = "haneda",
-		.pad = "A", .reason = "a shower"};
+	struct perch_op op = {
+		PERCH_OP_REPORT_UNUSABLE, .port = "haneda", .pad = "A"};
 
+	memcpy(op.reason, reason, strlen(reason) + 1);
+	send_op_at(height, op, (struct perch_outcome){0});
+}
+
+/* Write a stop into the timetable, without its operation or receipt. */
+static void list_stop(void)
+{
+	struct perch_pad *pad = &fixture.port.pads[PAD_A];
+
+	memcpy(pad->unusable, "stop: a shower", sizeof("stop: a shower"));
+	pad->unusable_until = fixture.now + 10 * MINUTE;
+	fixture.height++;
+}
+
+static struct core_tx repeat_stop(void)
+{
 	begin();
-	send_op_at(++fixture.height, op, (struct perch_outcome){0});
+	report_at(++fixture.height, "a shower");
 	send_ledger();
-	struct core_tx repetition = submitted_tx(CORE_TX_UNUSABLE);
-	op.reason[0] = '\0';
-	send_op_at(++fixture.height, op, (struct perch_outcome){0});
-	grant(&repetition, NULL);
+	return submitted_tx(CORE_TX_UNUSABLE);
+}
 
+static void restart_after_overtaken_release(void)
+{
+	repeat_stop();
+	report_at(++fixture.height, "");
+	list_stop();
+	restart_core();
+	assert_false(core_is_stopped(&fixture.core, PAD_A));
+}
+
+TEST(a_restart_does_not_bring_back_a_released_stop)
+{
+	restart_after_overtaken_release();
+	pass_time(CORE_RECOVER_MS);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_USABLE));
+}
+
+TEST(an_overtaken_release_counts_if_it_is_read_after_the_restart)
+{
+	repeat_stop();
+	uint64_t height = ++fixture.height;
+
+	list_stop();
+	restart_core();
+	report_at(height, "");
+	send_ledger();
+	assert_false(core_is_stopped(&fixture.core, PAD_A));
+}
+
+TEST(a_true_stop_counts_although_it_looks_like_the_repetition)
+{
+	restart_after_overtaken_release();
+	report_at(fixture.height, "stop: a shower");
+	assert_true(core_is_stopped(&fixture.core, PAD_A));
+}
+
+TEST(every_listed_stop_counts_after_skipped_blocks)
+{
+	restart_after_overtaken_release();
+	send_event((struct core_event){CORE_SKIPPED});
+	assert_true(core_is_stopped(&fixture.core, PAD_A));
+}
+
+TEST(a_listed_stop_counts_if_it_is_later_than_the_repetition)
+{
+	restart_after_overtaken_release();
+	fixture.now += CORE_VALID_MS + 1;
+	list_stop();
 	restart_core();
 	assert_true(core_is_stopped(&fixture.core, PAD_A));
-	send_op_at(++fixture.height, op, (struct perch_outcome){0});
-	assert_false(core_is_stopped(&fixture.core, PAD_A));
+}
+
+TEST(a_listed_stop_counts_if_the_repetition_came_before_the_release)
+{
+	struct core_tx repetition = repeat_stop();
+
+	grant(&repetition, NULL);
+	report_at(++fixture.height, "");
+	list_stop();
+	restart_core();
+	assert_true(core_is_stopped(&fixture.core, PAD_A));
 }
 
 /* ---- an offer that crosses an emergency ---- */

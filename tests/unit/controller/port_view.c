@@ -338,6 +338,17 @@ TEST(of_a_long_gap_the_newest_blocks_are_tried_for_some_seconds)
 	assert_int_equal(world.last[PORT_FOLLOW].block.height, HEIGHT);
 }
 
+TEST(after_a_skipped_gap_no_stop_counts_as_a_repetition)
+{
+	world.journal.resume_height = 1;
+	start();
+	struct journal_pad *kept = port.core.config.journal->pads;
+
+	kept->repeated_until = true_time();
+	set_feed(PERCH_ERR_NOT_FOUND);
+	assert_int_equal(kept->repeated_until, 0);
+}
+
 TEST(no_block_of_an_outage_is_skipped_while_the_feed_can_bring_it)
 {
 	book(MINUTE);
