@@ -321,7 +321,7 @@ static const struct perch_proposals *ask_proposals(struct wallet *wallet)
 	return is_answered ? event.proposals : NULL;
 }
 
-static bool withdraw(struct wallet *wallet, const struct perch_tx *own)
+bool proposal_withdraw(struct wallet *wallet, const struct perch_tx *own)
 {
 	static struct perch_tx tx;
 	struct perch_hash hash = hash_of(own);
@@ -375,7 +375,8 @@ struct result proposal_send(
 
 	if (find_older(with, &other, all, tx)) {
 		if (is_proposed)
-			(void)withdraw(wallet, tx); /* else it expires */
+			(void)proposal_withdraw(
+				wallet, tx); /* else it expires */
 		print_op(wallet_localize(wallet,
 				 "The same command was proposed "
 				 "before. This signs that proposal:"),
@@ -396,7 +397,7 @@ struct result proposal_send(
 
 	/* The withdrawal fails if the other keys have agreed meanwhile. */
 	if (postpone(&other, tx, with.blocks, all->needed) &&
-		withdraw(wallet, tx)) {
+		proposal_withdraw(wallet, tx)) {
 		*tx = other;
 		first = wallet_send(wallet, tx, request);
 	}

@@ -123,6 +123,8 @@ struct result proposal_send(
 	struct wallet *wallet, struct perch_tx *tx, uint64_t *request);
 /* The same in place of wallet_submit. */
 int proposal_submit(struct wallet *wallet, struct perch_tx *tx);
+/* Withdraw this key's approval of a transaction. False: that has failed. */
+bool proposal_withdraw(struct wallet *wallet, const struct perch_tx *own);
 /* Write the transaction that agrees to a proposal. Return false if it needs a
  * command of its own, or if its operations do not have its hash: the evaluator
  * lacks some, or lies. */
@@ -133,9 +135,10 @@ bool proposal_copy(struct perch_tx *tx, const struct perch_proposal *proposal);
 struct closure_pads {
 	size_t count;
 	const char *names[PERCH_PADS_MAX];
-	/* The signer has closed the pad for longer than another one, so for a
-	 * cause of its own, such as repairs. */
-	bool is_apart[PERCH_PADS_MAX];
+	/* The end of the signer's immediate closure, if that is not the whole
+	 * port's, but has a cause of its own, such as repairs; else 0. */
+	int64_t own_until[PERCH_PADS_MAX];
+	bool was_never_open[PERCH_PADS_MAX]; /* closed by the genesis */
 };
 /* Read --pad, or ask for the pads that --all-pads means. Return EXIT_GRANTED,
  * or the exit code after printing the error. */

@@ -16,6 +16,7 @@ from cluster import BIN, Cluster, until, wait_finals
 from joiner import Joiner
 from networks import change_genesis
 from resets import add, reset, slot, use_own_genesis
+from terminal import Terminal
 
 PAD = "--port", "haneda", "--pad", "A"
 
@@ -71,6 +72,9 @@ def test_relative_times():
         )
         keys = "--party", cluster.public_key("bob"), "--by", cluster.new_wallet("bob2")
         agree(cluster, "replace-key", *keys, "--end-devices-since", "-2h")
+        for key, code in ("authority", 1), ("second", 0):
+            with Terminal(cluster, key, "close-pad --port naha --pad A --reason ice") as terminal:
+                assert terminal.wait() == code
         assert not waiting(cluster)
 
         # No key signs what it has not typed.

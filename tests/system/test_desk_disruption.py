@@ -26,6 +26,22 @@ window.fetch = (url, options) => {
   if (url.pathname.endsWith("/transactions")) sent.add(String(options.body));
   return load(url, options);
 }"""
+# A is closed before the port, and B two minutes after it. Then the port is closed again.
+WITHOUT_END = """return import("/desk/port/closures.js").then(({endAmong, sharedClosures}) => {
+  const pads = [..."ABCD"].map((name) => ({name, open: true, closures: []}));
+  const close = (some, from, until) =>
+    some.map((pad) => [pad, endAmong(pad, some, until)]).forEach(([pad, end]) => {
+      pad.closures = [{from, until: Math.max(end || 4102444800000, pad.closures[0]?.until ?? 0)}];
+    });
+  const together = () =>
+    sharedClosures(pads, (pad) => pad.closures).flatMap((one) => one.pads.map((pad) => pad.name));
+  close([pads[0]], 1, 0);
+  close(pads, 2, 0);
+  close([pads[1]], 120000, Date.now() + 600000);
+  const first = together().join("");
+  close(pads, 240000, Date.now() + 600000);
+  return [first, together().join("")];
+})"""
 # A disputed line of a port west of Greenwich comes after 20,000 others.
 LONG_MONTH = """const load = fetch;
 window.fetch = async (url, options) => {
@@ -212,7 +228,7 @@ def test_a_port_closes_with_one_signature(cluster, web, desk):
     desk.become("kansai")
     desk.run(COUNT)
 
-    close_port(desk, 15, PADS.replace("O", ""))
+    close_port(desk, 15, PADS.replace("OP", ""))
     desk.press("button.sign")
     desk.sees("#port-report", "flights: 15.")
     assert desk.run("return [actions, sent.size]") == [3, 1]
@@ -234,6 +250,10 @@ def test_a_port_closes_with_one_signature(cluster, web, desk):
     for pad in "OP":
         cluster.wallet("kansai", "open-pad --port kansai --pad", pad)
     wait_closed(web, "")
+
+
+def test_a_pad_that_is_closed_again_does_not_open_with_the_port(desk):
+    assert desk.run(WITHOUT_END) == ["CD", "CD"]
 
 
 def test_a_busy_port_closes_in_rounds(cluster, web, desk, is_accessible):

@@ -14,6 +14,7 @@
 #include "base/check.h"
 #include "client/convert.h"
 #include "clock/clock.h"
+#include "ledger/port_closure.h"
 #include "airway/ledger/bans.h"
 #include "airway/ledger/ledger.h"
 #include "airway/ledger/names.h"
@@ -344,7 +345,8 @@ static void put_pad(
 	if (column == PADS_FROM) {
 		sqlite3_result_int64(out, next_closure(pad).from);
 	} else if (column == PADS_UNTIL) {
-		sqlite3_result_int64(out, next_closure(pad).until);
+		sqlite3_result_int64(
+			out, port_closure_unmark(next_closure(pad).until));
 	} else if (column == PADS_BAN) {
 		sqlite3_result_int(
 			out, (int)ban_of(cursor->state, cursor->index,

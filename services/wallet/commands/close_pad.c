@@ -3,19 +3,35 @@
  *
  * During a closure the ledger grants no new reservation and no clearance for
  * the pad.
+ *
+ * A closure without an end revokes all later days, so on a terminal the command
+ * asks first. The question must not delay the closure: the pad is closed for an
+ * hour before it. Without an answer, the command does as it was told.
  */
+#include "ledger/port_closure.h"
+#include "service/process.h"
 #include "wallet/company.h"
+#include "wallet/lookup.h"
 #include "wallet/policy.h"
 #include "wallet/values.h"
 
+#include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <termios.h>
+#include <unistd.h>
 
 enum { AT_ONCE = 256 }; /* reservations that one operation can handle */
 
-/* The ledger merges a pad's immediate closures. So a pad that is closed already
- * gets a later end than the others, and does not open together with them. */
-enum { APART_MS = 60000 };
+enum {
+	FIRST_MS = 60 * 60000, /* length of the closure before the question */
+	ANSWER_S = 30,
+	/* A plan that begins sooner could miss its 10 minutes of notice. */
+	ASKED_AHEAD_MS = 15 * 60000,
+};
+
+#define NO_END INT64_C(4102444800000) /* as the ledger stores it: 2100 */
 
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
@@ -40,33 +56,43 @@ static int64_t or_zero(int64_t time)
 	return time < 0 ? 0 : time;
 }
 
-/* Return the end of one side's immediate closure of a pad, or 0. */
-static int64_t closed_until(const struct perch_pad *pad, bool by_authority)
+/* Return one side's immediate closure of a pad, or all zeros. */
+static struct perch_closure closure_of(
+	const struct perch_pad *pad, bool by_authority)
 {
 	for (size_t i = 0; i < pad->closures_count; i++) {
 		const struct perch_closure *one = &pad->closures[i];
 
 		if (!one->planned && one->by_authority == by_authority &&
 			one->until > perch_now())
-			return one->until;
+			return *one;
 	}
-	return 0;
+	return (struct perch_closure){0};
 }
 
 static void list_pads(struct closure_pads *out, const struct perch_port *port,
 	bool by_authority)
 {
-	int64_t earliest = INT64_MAX;
+	int64_t port_from = NO_END;
 
-	for (size_t i = 0; i < port->pads_count; i++)
-		earliest = earlier_of(
-			earliest, closed_until(&port->pads[i], by_authority));
+	for (size_t i = 0; i < port->pads_count; i++) {
+		struct perch_closure one =
+			closure_of(&port->pads[i], by_authority);
+
+		if (port_closure_is_marked(one.until))
+			port_from = earlier_of(port_from, one.from);
+	}
 
 	out->count = port->pads_count;
 	for (size_t i = 0; i < port->pads_count; i++) {
+		struct perch_closure one =
+			closure_of(&port->pads[i], by_authority);
+		bool is_ports = port_closure_is_marked(one.until) &&
+				one.from <= port_from + PORT_CLOSURE_ROUNDS_MS;
+
 		out->names[i] = port->pads[i].name;
-		out->is_apart[i] =
-			closed_until(&port->pads[i], by_authority) > earliest;
+		out->own_until[i] = is_ports ? 0 : one.until;
+		out->was_never_open[i] = !port->pads[i].open;
 	}
 }
 
@@ -101,30 +127,56 @@ int closure_read_pads(struct wallet *wallet, struct closure_pads *out)
 	return EXIT_GRANTED;
 }
 
-static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+/* Return a pad's end in an immediate closure. */
+static int64_t end_of(
+	const struct wallet *wallet, int64_t own_until, int64_t until)
 {
-	struct closure_pads pads;
-	int code = closure_read_pads(wallet, &pads);
-	if (code != EXIT_GRANTED)
-		return code;
+	if (!options_flag(&wallet->options, "all-pads"))
+		return port_closure_unmark(until);
 
-	int64_t from = or_zero(wallet_time(wallet, "from"));
-	int64_t until = or_zero(wallet_time(wallet, "until"));
-	for (size_t i = 0; i < pads.count; i++) {
-		bool ends_later = pads.is_apart[i] && from == 0 && until != 0;
+	int64_t marked = port_closure_mark(until != 0 ? until : NO_END);
+	if (own_until == 0)
+		return marked;
+	/* Only a later end takes the mark off a closure. */
+	return port_closure_unmark(
+		port_closure_is_marked(own_until) && own_until > marked
+			? own_until
+			: marked);
+}
+
+static void write_closure(struct wallet *wallet, struct perch_tx *tx,
+	const struct closure_pads *pads, int64_t from, int64_t until)
+{
+	perch_tx_start(tx, PERCH_ALL);
+	for (size_t i = 0; i < pads->count; i++) {
+		int64_t end =
+			from != 0 ? until
+				  : end_of(wallet, pads->own_until[i], until);
 
 		if (perch_tx_close_pad(tx, wallet_text(wallet, "port"),
-			    pads.names[i], from,
-			    ends_later ? until + APART_MS : until,
+			    pads->names[i], from, end,
 			    wallet_text(wallet, "reason")) != PERCH_OK)
 			wallet_refuse_values(wallet, "--reason --from --until");
 	}
+}
 
-	if (pads.count > 1)
+static struct closure_pads chosen; /* by write_tx, for submit */
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	int code = closure_read_pads(wallet, &chosen);
+	if (code != EXIT_GRANTED)
+		return code;
+
+	write_closure(wallet, tx, &chosen, or_zero(wallet_time(wallet, "from")),
+		or_zero(wallet_time(wallet, "until")));
+	if (chosen.count > 1)
 		wallet->granted =
 			wallet_localize(wallet, "all pads are closed");
 	return EXIT_GRANTED;
 }
+
+/* ---- sending ---- */
 
 /* Explain a repetition that has failed. Protocol version 1 needs the approvals
  * again for each. */
@@ -171,15 +223,15 @@ static bool needs_repeat(const struct perch_outcome *outcome, size_t index)
 /* One transaction handles only some reservations of busy pads. So each closure
  * is sent again for as long as that helps: alone, which needs no new approvals.
  * The result has the sums. */
-int closure_submit(struct wallet *wallet, struct perch_tx *tx)
+static struct result send_closure(
+	struct wallet *wallet, struct perch_tx *tx, uint64_t *request)
 {
 	static struct perch_tx_status whole, shown;
 	static struct perch_tx first;
-	uint64_t request;
 
-	struct result result = proposal_send(wallet, tx, &request);
+	struct result result = proposal_send(wallet, tx, request);
 	if (!has_closed(&result) || wallet->is_dry_run)
-		return wallet_finish(wallet, tx, request, &result);
+		return result;
 	whole = *result.tx_status;
 	first = *tx;
 
@@ -189,11 +241,10 @@ int closure_submit(struct wallet *wallet, struct perch_tx *tx)
 		for (bool repeats = needs_repeat(sum, i); repeats;) {
 			perch_tx_start(tx, first.mode);
 			tx->ops[tx->op_count++] = first.ops[i];
-			result = proposal_send(wallet, tx, &request);
+			result = proposal_send(wallet, tx, request);
 			if (!has_closed(&result)) {
 				explain_rest(wallet, &result, &whole);
-				return wallet_finish(
-					wallet, tx, request, &result);
+				return result;
 			}
 
 			const struct perch_outcome *last =
@@ -209,7 +260,153 @@ int closure_submit(struct wallet *wallet, struct perch_tx *tx)
 	shown.op_count = whole.op_count;
 	memcpy(shown.ops, whole.ops, sizeof(shown.ops));
 	result.tx_status = &shown;
+	return result;
+}
+
+int closure_submit(struct wallet *wallet, struct perch_tx *tx)
+{
+	uint64_t request;
+	struct result result = send_closure(wallet, tx, &request);
+
 	return wallet_finish(wallet, tx, request, &result);
+}
+
+/* ---- the question before a closure without an end ---- */
+
+/* A process in the background would be stopped when it reads. */
+static bool can_ask(const struct wallet *wallet)
+{
+	return !wallet->json && !wallet->is_dry_run && isatty(STDERR_FILENO) &&
+	       tcgetpgrp(STDIN_FILENO) == getpgrp();
+}
+
+/* Print what the closure would revoke or move. False: nothing. */
+static bool preview(struct wallet *wallet, const struct perch_tx *tx)
+{
+	static struct perch_tx tried;
+	unsigned ended = 0, moved = 0;
+
+	tried = *tx;
+	struct result result = lookup_can_ask(wallet)
+				       ? wallet_simulate_now(wallet, &tried)
+				       : (struct result){0};
+	if (!has_closed(&result)) {
+		fputs(wallet_localize(wallet,
+			      "Without --until, the closure also "
+			      "revokes the reservations of all later "
+			      "days. They could not be counted.\n"),
+			stderr);
+		return true;
+	}
+
+	for (size_t i = 0; i < result.tx_status->op_count; i++) {
+		ended += result.tx_status->ops[i].ended;
+		moved += result.tx_status->ops[i].diverted;
+	}
+	if (ended + moved == 0)
+		return false;
+	fprintf(stderr,
+		wallet_localize(wallet,
+			"Without --until, the closure also hits all "
+			"later days. Reservations revoked for good: at "
+			"least %u. Moved: at least %u.\n"),
+		ended, moved);
+	return true;
+}
+
+/* True if the user answers anything but yes, or presses Ctrl-C. Silence, a lost
+ * terminal and SIGTERM are no answers, and must leave no pad to open by itself.
+ */
+static bool is_declined(struct wallet *wallet, const struct perch_tx *tx)
+{
+	struct pollfd inputs[] = {
+		{STDIN_FILENO, POLLIN}, {wallet->signals, POLLIN}};
+	char line[64] = "";
+
+	if (preview(wallet, tx)) {
+		tcflush(STDIN_FILENO, TCIFLUSH);
+		fprintf(stderr,
+			wallet_localize(wallet,
+				"Close without an end? No answer "
+				"within %d s means yes. [Y/n] "),
+			ANSWER_S);
+		poll(inputs, 2, ANSWER_S * 1000);
+		if (inputs[0].revents == 0 ||
+			read(STDIN_FILENO, line, sizeof(line) - 1) <= 0)
+			fputc('\n', stderr);
+	}
+	return signals_take(wallet->signals) == SIGINT ||
+	       (line[0] != '\0' && strchr("yY\n", line[0]) == NULL);
+}
+
+static void warn_of_end(const struct wallet *wallet)
+{
+	fputs(wallet_localize(wallet,
+		      "warning: expect the closure to end by itself within an "
+		      "hour; to extend it, repeat the command with --until\n"),
+		stderr);
+}
+
+static int close_and_ask(struct wallet *wallet, struct perch_tx *endless)
+{
+	static struct perch_tx first;
+	uint64_t request;
+
+	write_closure(wallet, &first, &chosen, 0, perch_now() + FIRST_MS);
+	struct result result = send_closure(wallet, &first, &request);
+	bool is_closed = has_closed(&result);
+	bool may_be_closed =
+		result.exit_code != EXIT_REFUSED && !result.not_sent;
+
+	if (is_closed) {
+		const char *granted = wallet->granted;
+
+		wallet->granted =
+			wallet_localize(wallet, "closed for the next hour");
+		wallet_print_result(wallet, &result);
+		fflush(stdout);
+		wallet->granted = granted;
+	} else if (strcmp(result.reason, "approvals") == 0) {
+		/* The other keys will sign the closure that was typed. */
+		(void)proposal_withdraw(wallet, &first);
+	}
+
+	int code;
+	bool is_endless = false;
+	if (is_closed && is_declined(wallet, endless)) {
+		code = wallet_close(wallet, EXIT_GRANTED);
+	} else if (!is_closed &&
+		   (result.not_sent ||
+			   signals_take(wallet->signals) == SIGINT)) {
+		code = wallet_finish(wallet, &first, request, &result);
+	} else {
+		code = closure_submit(wallet, endless);
+		is_endless = code == EXIT_GRANTED;
+	}
+
+	if (may_be_closed && !is_endless)
+		warn_of_end(wallet);
+	return code;
+}
+
+static int submit(struct wallet *wallet, struct perch_tx *tx)
+{
+	int64_t from = or_zero(wallet_time(wallet, "from"));
+
+	if (wallet_text(wallet, "until") != NULL || !can_ask(wallet))
+		return closure_submit(wallet, tx);
+
+	signal(SIGHUP, SIG_IGN);
+	signal(SIGPIPE, SIG_IGN);
+	signal(SIGTSTP, SIG_IGN);
+	if (from == 0)
+		return close_and_ask(wallet, tx);
+	if (from < perch_now() + ASKED_AHEAD_MS || !is_declined(wallet, tx))
+		return closure_submit(wallet, tx);
+
+	int code = wallet_print_error(wallet, EXIT_REFUSED, "interrupted",
+		wallet_localize(wallet, "interrupted; nothing was sent"));
+	return wallet_close(wallet, code);
 }
 
 const struct command command_close_pad = {
@@ -223,7 +420,9 @@ const struct command command_close_pad = {
 	       "the authority must sign this. Each of them can have one "
 	       "immediate and one planned closure of a pad. These closures are "
 	       "independent. To change a planned closure, use open-pad "
-	       "--planned first.",
+	       "--planned first. Without --until, on a terminal, the pad is "
+	       "closed for an hour at once, and the command asks before it "
+	       "revokes later reservations. No answer within 30 s means yes.",
 	.examples = "  perch-wallet close-pad --port haneda --pad A --reason "
 		    "ice \\\n"
 		    "      --config authority.conf\n"
@@ -236,5 +435,5 @@ const struct command command_close_pad = {
 	.settings = own,
 	.granted = NC_("granted", "the pad is closed"),
 	.write_tx = write_tx,
-	.submit = closure_submit,
+	.submit = submit,
 };

@@ -11,7 +11,7 @@ static const struct setting own[] = {
 	{"pad", "NAME", "name of the pad"},
 	{"all-pads", NULL,
 		"all pads of the port in one transaction, in place of --pad; "
-		"a pad that you have closed for longer than another stays "
+		"a pad that you have closed by itself stays "
 		"closed; needs an evaluator"},
 	{"planned", NULL, "end the planned closure, not the immediate one"},
 	{0},
@@ -29,7 +29,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (pads.count > 1)
 		tx->mode = PERCH_EACH;
 	for (size_t i = 0; i < pads.count; i++) {
-		if (pads.is_apart[i] && !is_planned) {
+		if ((pads.own_until[i] != 0 || pads.was_never_open[i]) &&
+			!is_planned) {
 			fprintf(stderr,
 				wallet_localize(wallet,
 					"pad %s has a closure of its own, and "
@@ -43,6 +44,11 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			    pads.names[i], is_planned) != PERCH_OK)
 			wallet_refuse_values(wallet, "--port --pad");
 	}
+
+	if (tx->op_count == 0)
+		return wallet_print_not_found(wallet,
+			"nothing was opened, because each pad has a "
+			"closure of its own");
 	return EXIT_GRANTED;
 }
 

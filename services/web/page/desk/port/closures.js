@@ -4,7 +4,13 @@ import {groupBy} from "../../common/lists.js";
 import {number, say} from "../../common/words.js";
 import {MINUTE} from "../local.js";
 import {isWholeClosure} from "../signing.js";
-import {periodText, whereText} from "./sentences.js";
+import {
+  FOR_EVER,
+  MARK_MS,
+  periodText,
+  unmarked,
+  whereText,
+} from "./sentences.js";
 /** @import {OperationFields} from "#messages" */
 /** @import {Pad} from "#openapi" */
 /** @import {Entry} from "../outbox.js" */
@@ -80,8 +86,38 @@ export function closedText(fields, {ended, diverted, left, isFinished}) {
 }
 
 /**
- * Return the port's own closures that several pads share. A pad that is closed for
- * longer, perhaps for repairs, is not among those that were closed for the wind.
+ * Return the port's immediate closure of a pad.
+ * @param {Pad} pad
+ */
+const closureOf = ({closures}) =>
+  closures.find(
+    (one) => !one.by_authority && !one.planned && one.until > Date.now(),
+  );
+
+/**
+ * Return the end of that closure, or 0.
+ * @param {Pad} pad
+ * @returns {number}
+ */
+export const closedUntil = (pad) => unmarked(closureOf(pad)?.until ?? 0);
+
+/** @param {Pad} pad */
+const isMarked = (pad) => closureOf(pad)?.until < closedUntil(pad);
+
+/**
+ * True if a pad was closed with the whole port, and not for a cause of its own, such
+ * as repairs. shared/ledger/port_closure.h has the rule.
+ * @param {Pad} pad
+ * @param {Pad[]} pads
+ */
+const isClosedWithPort = (pad, pads) =>
+  isMarked(pad) &&
+  pads
+    .filter(isMarked)
+    .every((other) => closureOf(pad).from <= closureOf(other).from + MINUTE);
+
+/**
+ * Return the closures of the whole port, and the plans that several pads share.
  * @param {Pad[]} pads
  * @param {(pad: Pad) => Pad["closures"]} closuresOf
  * @returns {{pads: Pad[], closure: Pad["closures"][number]}[]}
@@ -90,7 +126,8 @@ export function sharedClosures(pads, closuresOf) {
   const own = pads
     .filter(({open}) => open)
     .flatMap((pad) => closuresOf(pad).map((closure) => ({pad, closure})))
-    .filter(({closure}) => !closure.by_authority);
+    .filter(({closure}) => !closure.by_authority)
+    .filter(({pad, closure}) => closure.planned || isClosedWithPort(pad, pads));
   // Each round gives an immediate closure a new start.
   const groups = groupBy(
     own,
@@ -105,26 +142,18 @@ export function sharedClosures(pads, closuresOf) {
 }
 
 /**
- * Return the end of the port's own immediate closure of a pad, or 0.
- * @param {Pad} pad
- * @returns {number}
- */
-export const closedUntil = ({closures}) =>
-  closures.find(
-    (one) => !one.by_authority && !one.planned && one.until > Date.now(),
-  )?.until ?? 0;
-
-/**
- * Return a pad's end in an immediate closure of several pads. The ledger merges a
- * pad's closures. So a pad that is closed already, perhaps for repairs, gets a later
- * end, and does not open with the others. `perch-wallet close-pad` does the same.
+ * Return a pad's end in an immediate closure. Several pads get the mark of the whole
+ * port, except those with a closure of their own, as in `perch-wallet close-pad`.
  * @param {Pad} pad
  * @param {Pad[]} pads
  * @param {number} until 0: no end
  * @returns {number}
  */
 export function endAmong(pad, pads, until) {
-  const own = closedUntil(pad);
-  const isApart = pads.some((other) => closedUntil(other) < own);
-  return isApart && own <= until + MINUTE ? until + MINUTE : until;
+  if (pads.length === 1) return unmarked(until);
+
+  const end = Math.ceil((until || FOR_EVER) / 1000) * 1000;
+  if (!closureOf(pad) || isClosedWithPort(pad, pads)) return end - MARK_MS;
+  // Only a later end takes the mark off a closure.
+  return isMarked(pad) ? Math.max(end, closedUntil(pad)) : end;
 }

@@ -1,0 +1,126 @@
+"""tests/system/test_closures.py -- the wallet's closures and stops: which pads open with
+the port, the question before a closure without an end, and a `revoke` that no controller reads.
+"""
+
+# test: ci guards=services/wallet/commands
+
+import signal
+import time
+
+import pytest
+
+import perch
+from cluster import BIN, Cluster, run, until
+from heartbeats import beating
+from signer import Signer, now_ms
+from terminal import Terminal
+
+ICE = "close-pad --port naha --pad A --reason ice"
+NO_END = 4102444800000
+QUESTION = "[Y/n]"
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with Cluster(nodes=1) as running:
+        yield running
+
+
+def pads_of(cluster, port):
+    evaluator = "{key}@{request}".format(**cluster.json["evaluator"])
+    key = cluster.dir / "keys/alice.key"
+    with perch.Client(cluster.json["genesis"], key, evaluator=evaluator) as alice:
+        deadline = time.monotonic() + 30
+        height = alice._network.final_height(deadline)
+        pads = alice._evaluator.port(port, height, deadline).port["pads"]
+    return {pad["name"]: pad for pad in pads}
+
+
+def closed(cluster, port):
+    return "".join(name for name, pad in pads_of(cluster, port).items() if pad["closures"])
+
+
+def is_endless(cluster):
+    return [one["until"] for one in pads_of(cluster, "naha")["A"]["closures"]] == [NO_END]
+
+
+@pytest.mark.parametrize(
+    "closures, left",
+    [
+        (["--pad A", "--all-pads"], "A"),
+        (["--pad A --until +1h", "--all-pads", "--all-pads"], "A"),
+        (["--all-pads", "--pad B"], "B"),
+        (["--all-pads --until +1h", "--all-pads"], ""),
+        (["--pad A --until +1h", "--pad B --until +2h", "--all-pads --until +3h"], "AB"),
+        (["--pad A", "--pad B", "--all-pads --until +3h"], "AB"),
+    ],
+)
+def test_only_the_ports_closure_ends_with_the_port(cluster, closures, left):
+    try:
+        for words in closures:
+            cluster.wallet("haneda", "close-pad --port haneda --reason ice " + words)
+        cluster.wallet("haneda", "open-pad --port haneda --all-pads", code=int(left == "AB"))
+        assert closed(cluster, "haneda") == left
+    finally:
+        for pad in "AB":
+            cluster.wallet("haneda", "open-pad --port haneda --pad", pad)
+
+
+def test_the_question_comes_after_the_pad_is_closed(cluster):
+    cluster.wallet("alice", "reserve --port naha --pad A --from +70h --for 5m")
+    with Terminal(cluster, "naha", ICE + " --from +1h") as terminal:
+        terminal.read_until(QUESTION)
+        terminal.type("n\n")
+        assert terminal.wait() == 1 and closed(cluster, "naha") == ""
+
+    for answer in "n\n", "\x03":
+        with Terminal(cluster, "naha", ICE) as terminal:
+            assert "revoked for good: at least 1." in terminal.read_until(QUESTION)
+            assert closed(cluster, "naha") == "A"
+            terminal.type(answer)
+            terminal.read_until("end by itself")
+            assert terminal.wait() == 0 and not is_endless(cluster)
+
+    assert cluster.wallet("naha", ICE)["receipts"][0]["ended"] == 1
+    cluster.wallet("naha", "open-pad --port naha --pad A")
+
+
+@pytest.mark.parametrize("ending", ["yes", "hang-up", "SIGTERM"])
+def test_only_a_no_gives_the_closure_an_end(cluster, ending):
+    cluster.wallet("alice", "reserve --port naha --pad A --from +70h --for 5m")
+    with Terminal(cluster, "naha", ICE) as terminal:
+        terminal.read_until(QUESTION)
+        if ending == "yes":
+            terminal.type("y\n")
+        elif ending == "hang-up":
+            terminal.hang_up()
+        else:
+            terminal.process.send_signal(signal.SIGTERM)
+        terminal.wait()
+
+    assert is_endless(cluster)
+    cluster.wallet("naha", "open-pad --port naha --pad A")
+
+
+def test_a_revoke_leaves_its_stop_for_a_dead_controller(cluster):
+    alice, port = Signer(cluster, "alice"), Signer(cluster, "kansai")
+    landing = alice.reserve("kansai", "C", 2, 600, "JW1", 2)
+
+    def clear(nonce):
+        times = {"measured": now_ms(), "until": now_ms() + 240_000}
+        fields = {"reservation": landing, "nonce": nonce, "movement": 2, "pad_state": 1}
+        return port.do("op_clear", **fields, **times)[0] == "granted"
+
+    def revoke(who, nonce):
+        assert alice.request(landing, nonce) == "granted"
+        until(lambda: clear(nonce), 30, "the landing is cleared")
+        config = cluster.wallet_conf(who)
+        code, out, err = run(BIN / "perch-wallet", "revoke", landing.hex(), "--config", config)
+        assert code == 0, out + err
+        return err
+
+    assert revoke("kansai", 1) == "", "the port has no controller"
+    with beating(cluster, "kansai"):
+        assert "stop is not confirmed" in revoke("authority", 2)
+        assert "The stop of kansai/C" in revoke("kansai", 3)
+    assert pads_of(cluster, "kansai")["C"]["unusable"] == "stop: clearance revoked"
