@@ -58,6 +58,8 @@ def test_the_search_finds_each_kind_of_reference(tmp_path):
 
         answer = f"{tmp_path}/flying/trouble.html"
         until(lambda: answer in search(page, "it landed in a field")[:8], 60, "a high rank")
+        guide = f"{tmp_path}/flying/book.html"
+        until(lambda: guide in search(page, "キャンセル")[:5], 60, "an English guide")
 
         for words, address in (
             ("divert", "flying/board.html"),

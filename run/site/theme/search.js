@@ -24,6 +24,15 @@
     ["timezone", "time zone"],
     ["waitlist", "waiting list"],
     ["遅延", "遅らせ"],
+    // Most guides exist only in English.
+    ["キャンセル", "cancel"],
+    ["取消", "cancel"],
+    ["欠航", "cancel"],
+    ["ダイバート", "divert"],
+    ["バックアップ", "backup"],
+    ["緊急", "emergency"],
+    ["料金", "price"],
+    ["閉鎖", "closure"],
   ]);
   const JAPANESE = /[\u3040-\u9fff]/;
   // Japanese has no spaces, but its nouns are runs of kanji or of katakana.
