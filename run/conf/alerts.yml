@@ -142,7 +142,9 @@ groups:
       - alert: PerchBackupOld
         expr: >-
           perch_node_backup_age_seconds > 36 * 3600
-          or perch_node_uptime_seconds > 36 * 3600
+          or (perch_node_uptime_seconds > 36 * 3600
+          or perch_node_uptime_seconds
+          and last_over_time(perch_node_uptime_seconds[1d] offset 36h))
           unless perch_node_backup_age_seconds
           unless ignoring (release) perch_node_info{release=~"1[.][01][.].*"}
         labels: {severity: page}

@@ -276,6 +276,24 @@ def fire_alerts(healthy, one_lost, two_lost):
     )
 
 
+def check_daily_restarts():
+    """A node without a backup raises the alert, although its uptime stays low."""
+    test = {
+        "interval": "1h",
+        "input_series": [{"series": UPTIME, "values": "0+3600x23 0+3600x23"}],
+        "promql_expr_test": [
+            {
+                "expr": 'count(ALERTS{alertname="PerchBackupOld"})',
+                "eval_time": at,
+                "exp_samples": samples,
+            }
+            for at, samples in (("35h", []), ("37h", [{"labels": "{}", "value": 1}]))
+        ],
+    }
+    rules = {"rule_files": [str(CONF / "alerts.yml")], "evaluation_interval": "1h", "tests": [test]}
+    promtool("test", "rules", "/dev/stdin", text=json.dumps(rules))
+
+
 def queries():
     """Yield the queries of the dashboard."""
     dashboard = json.loads((CONF / "grafana.json").read_text())
@@ -408,4 +426,5 @@ def test_prometheus():
     for text in texts:
         promtool("check", "metrics", text=text)
     check_dashboard()
+    check_daily_restarts()
     fire_alerts(*moments)
