@@ -19,6 +19,7 @@
 #include "node/io/last_backup.h"
 #include "ledger/block.h"
 #include "store/backup.h"
+#include "store/file_user.h"
 
 enum {
 	EXIT_OLD = 3,
@@ -245,6 +246,7 @@ static int copy_chain(struct survey *survey, size_t index, const char *to)
 	if (err == ERR_OK && has_newest && blocks.tip < newest.height &&
 		blocks.aside == 0)
 		err = backup_make(&blocks, from, to, clock_wall(), why);
+	file_user_service(); /* backup_make has ended that */
 	if (err != ERR_OK) {
 		fprintf(stderr, "perch-node: %s\n", why);
 		return EXIT_FAILURE;
@@ -271,7 +273,9 @@ int backups_make(
 	int worst = EXIT_SUCCESS;
 
 	survey_open(&survey, config);
+	file_user_own();
 	mkdir(to, 0700);
+	file_user_service();
 	for (size_t i = 0; i < config->count; i++) {
 		char path[4096];
 

@@ -603,7 +603,9 @@ static int run_arguments(struct genesis *genesis)
 	/* Root's backup stays root's: only root may reach its directory. */
 	if (is_doctor)
 		package_user_become(path);
-	else if (!is_backup)
+	else if (is_backup)
+		package_user_read_as(path);
+	else
 		package_user_write_to(path, options_text(&options, "data"));
 
 	crypto_start();

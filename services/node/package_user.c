@@ -14,6 +14,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "store/file_user.h"
+
 #define USER "perch-node"
 
 /* True if this path leads through the user's home folder. The user controls
@@ -52,6 +54,15 @@ static void give_files(void)
 		waitpid(child, NULL, 0);
 }
 
+static _Noreturn void fail_to_change(void)
+{
+	fprintf(stderr,
+		"perch-node: cannot change to the user " USER
+		": %s. Run the command as that user\n",
+		strerror(errno));
+	exit(EXIT_FAILURE);
+}
+
 void package_user_become(const char *genesis)
 {
 	if (geteuid() != 0 || !is_at_home(genesis))
@@ -59,13 +70,22 @@ void package_user_become(const char *genesis)
 
 	const struct passwd *user = getpwnam(USER);
 	if (user == NULL || initgroups(USER, user->pw_gid) != 0 ||
-		setgid(user->pw_gid) != 0 || setuid(user->pw_uid) != 0) {
-		fprintf(stderr,
-			"perch-node: cannot change to the user " USER
-			": %s. Run the command as that user\n",
-			strerror(errno));
-		exit(EXIT_FAILURE);
-	}
+		setgid(user->pw_gid) != 0 || setuid(user->pw_uid) != 0)
+		fail_to_change();
+}
+
+void package_user_read_as(const char *genesis)
+{
+	if (geteuid() != 0 || !is_at_home(genesis))
+		return;
+
+	give_files();
+	const struct passwd *user = getpwnam(USER);
+	if (user == NULL || initgroups(USER, user->pw_gid) != 0 ||
+		setresgid(getgid(), getegid(), user->pw_gid) != 0 ||
+		setresuid(getuid(), geteuid(), user->pw_uid) != 0)
+		fail_to_change();
+	file_user_service();
 }
 
 void package_user_write_to(const char *genesis, const char *data)

@@ -28,6 +28,7 @@
 #include "store/backup_snapshots.h"
 #include "store/block_log.h"
 #include "store/directory.h"
+#include "store/file_user.h"
 #include "store/index.h"
 #include "store/log_format.h"
 #include "store/segment.h"
@@ -694,13 +695,16 @@ enum err backup_make(struct backup_blocks *out, const char *directory,
 		.last = {.log = {-1, -1}, .index = {-1, -1}},
 	};
 	struct directory whole = {-1, -1};
+
+	file_user_service();
 	enum err err = log_format_check(directory, why);
+	if (err == ERR_OK)
+		err = open_parts(&backup.from, directory, why);
+	file_user_own();
 
 	snprintf(backup.draft, sizeof(backup.draft), "%s/backup.draft", to);
 	if (err == ERR_OK)
 		err = log_format_check(to, why);
-	if (err == ERR_OK)
-		err = open_parts(&backup.from, directory, why);
 	if (err == ERR_OK)
 		err = directory_lock(&whole, to, ".", why);
 	if (err == ERR_OK)

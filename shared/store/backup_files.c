@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "store/file_user.h"
 
 enum { PART = 1 << 20 };
 
@@ -72,7 +73,11 @@ static int copy_parts(int from, int to)
 
 int files_copy(const struct folders *folders, const char *name)
 {
+	if (folders->from != folders->last) /* the node's, not a backup's */
+		file_user_service();
 	int in = openat(folders->from, name, O_RDONLY | O_CLOEXEC);
+	file_user_own();
+
 	int out = -1;
 	int error = in < 0 ? errno : 0;
 

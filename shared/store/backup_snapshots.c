@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "store/backup_files.h"
+#include "store/file_user.h"
 #include "store/snapshot_file.h"
 
 static int open_folder(const char *directory, bool makes)
@@ -32,7 +33,9 @@ static int take_newest(struct folders *folders, const char *from,
 	char name[DISK_NAME_MAX], why[200];
 	struct disk disk;
 
+	file_user_service();
 	enum err err = disk_open_to_read(&disk, from, SNAPSHOT_DIRECTORY, why);
+	file_user_own();
 	if (err != ERR_OK)
 		return err == ERR_NOT_FOUND ? 0 : EIO;
 	height = snapshot_file_newest(&disk, height);
@@ -40,7 +43,9 @@ static int take_newest(struct folders *folders, const char *from,
 	if (height == 0)
 		return 0;
 
+	file_user_service();
 	folders->from = open_folder(from, false);
+	file_user_own();
 	if (folders->from < 0)
 		return errno;
 	folders->last = last == NULL ? -1 : open_folder(last, false);

@@ -165,7 +165,11 @@ def check_files_of_root(network):
     sky$ sudo mkdir -p /var/lib/perch-node/trap/log
     sky$ sudo ln -s /etc/trapped /var/lib/perch-node/trap/log/lock
     sky$ ! sudo perch-node init --data /var/lib/perch-node/trap --config /etc/perch/node.conf
-    sky$ test ! -e /etc/trapped""")
+    sky$ test ! -e /etc/trapped
+    sky$ sudo ln -s /etc/shadow /var/lib/perch-node/node/index/trap.log
+    sky$ ! sudo perch-node backup /opt/trapped --config /etc/perch/node.conf 2>&1
+    Permission denied
+    sky$ sudo rm /var/lib/perch-node/node/index/trap.log""")
 
 
 def check_shared_disk(network):
