@@ -253,7 +253,9 @@ static void apply_earliest(struct perch *client)
 		    &client->net, client->chain, &client->member_changes)) {
 		members_apply(&client->net, &change);
 		member_changes_add(&client->member_changes, certified);
-		if (!client->has_survivor || change.node.role == NODE_ALONE)
+		if (!client->has_survivor ||
+			(change.node.role == NODE_ALONE &&
+				is_survivor(client, &change.node.node)))
 			store_changes(client);
 	}
 	on_new_members(client);
@@ -269,6 +271,15 @@ static bool note_answer(struct member_search *search, int node)
 	return is_first;
 }
 
+/* A reset to another node is a part of the survivor's history. It is stored
+ * only once the user has confirmed a later reset to the survivor itself. */
+static bool may_accept_reset(const struct perch *client,
+	const struct key *sender, const struct key *stays)
+{
+	return key_equal(stays, &client->reset_node) ||
+	       (is_survivor(client, sender) && !is_survivor(client, stays));
+}
+
 enum err members_on_answer(struct perch *client, const struct conn *conn,
 	struct view body, time_ms now)
 {
@@ -281,7 +292,7 @@ enum err members_on_answer(struct perch *client, const struct conn *conn,
 	search->request_id = 0;
 	bool is_first = note_answer(search, conn->index);
 	if (err == ERR_OK && change.node.role == NODE_ALONE &&
-		!key_equal(&change.node.node, &client->reset_node)) {
+		!may_accept_reset(client, &key, &change.node.node)) {
 		search->reset_at = now;
 		err = ERR_RESET;
 	}

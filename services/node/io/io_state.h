@@ -74,6 +74,10 @@ struct state_fetch {
 /* The members after all changes that this node can prove. */
 struct proved_members {
 	struct members current;
+	/* The same, with the changes in GENESIS.members that this node has not
+	 * reached. A reset can give those up, so they are not stored or sent.
+	 */
+	struct members ahead;
 	/* Result so far of the search for missing proofs (members.c). */
 	struct members rebuilt;
 	size_t peer_index; /* index of the peer to ask for proofs */
@@ -173,6 +177,8 @@ void io_finalise(struct io *io, const struct replica_effect *effect);
 /* ---- members.c ---- */
 
 void io_members_start(struct io *io);
+/* Return the newest proved members, which may be ahead of the ledger. */
+const struct members *io_newest_members(const struct io *io);
 void io_members_work(struct io *io, time_ms now);
 /* Store the proof of a new member change. */
 void io_keep_change(struct io *io, uint64_t height, struct view certified);

@@ -25,9 +25,20 @@ bool io_has_all_proofs(const struct io *io)
 	return members_match(&io->proved.current, io_ledger(io));
 }
 
+const struct members *io_newest_members(const struct io *io)
+{
+	const struct proved_members *proved = &io->proved;
+
+	return proved->ahead.height > proved->current.height &&
+			       proved->ahead.reset.height >=
+				       proved->current.reset.height
+		       ? &proved->ahead
+		       : &proved->current;
+}
+
 void io_signers(const struct io *io, struct signers *out)
 {
-	const struct members *members = &io->proved.current;
+	const struct members *members = io_newest_members(io);
 	if (members->height > chain_tip(replica_chain(io->replica)).height)
 		*out = members->signers;
 	else
@@ -56,7 +67,7 @@ static void keep(struct io *io, uint64_t height, struct view certified)
  * has removed or changed them. */
 static void add_peers(struct io *io, const struct member_changes *changes)
 {
-	const struct members *members = &io->proved.current;
+	const struct members *members = io_newest_members(io);
 	struct view certified;
 	struct node_change change;
 	size_t cursor = 0;
@@ -75,7 +86,8 @@ static void add_peers(struct io *io, const struct member_changes *changes)
 static void apply_from_file(struct io *io)
 {
 	const struct io_config *config = &io->config;
-	struct members *members = &io->proved.current;
+	struct members *members = &io->proved.ahead;
+	uint64_t tip = chain_tip(replica_chain(io->replica)).height;
 	char path[MEMBERS_PATH_MAX];
 	struct member_changes changes;
 	struct view certified;
@@ -85,15 +97,19 @@ static void apply_from_file(struct io *io)
 		    config->engine->chain) != ERR_OK)
 		return;
 
+	*members = io->proved.current;
 	member_changes_read(&changes, path);
 	while (member_changes_next(&changes, &cursor, &certified)) {
 		if (members_apply_change(members, certified,
 			    config->engine->chain,
-			    &config->genesis->network) == ERR_OK)
-			keep(io, members->height, certified);
+			    &config->genesis->network) != ERR_OK ||
+			members->height > tip)
+			continue;
+		keep(io, members->height, certified);
+		io->proved.current = *members;
 	}
 
-	if (members->height > chain_tip(replica_chain(io->replica)).height)
+	if (members->height > tip)
 		add_peers(io, &changes);
 	member_changes_free(&changes);
 }
@@ -160,6 +176,10 @@ void io_members_work(struct io *io, time_ms now)
 		return;
 
 	proved->step_at = now + SEARCH_STEP_MS;
+	/* A node that has fetched a state has skipped the changes' blocks. */
+	if (io_newest_members(io) == &proved->ahead &&
+		proved->ahead.height <= replica_final(io->replica))
+		apply_from_file(io);
 	if (io->links->joining || io_has_all_proofs(io)) {
 		proved->missing_at = 0;
 		return;

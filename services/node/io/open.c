@@ -616,7 +616,7 @@ static void load_certificates(struct io *io)
 
 static bool predates_reset(struct io *io)
 {
-	const struct vote_statement *reset = &io->proved.current.reset;
+	const struct vote_statement *reset = &io_newest_members(io)->reset;
 	uint8_t bytes[BLOCK_BYTES_MAX];
 	struct block_ref block;
 	bool is_logged = reset->height > 0 && io_open_block(io, reset->height,

@@ -248,7 +248,7 @@ bool io_is_connected(const struct io *io)
 
 bool io_was_removed(const struct io *io)
 {
-	const struct members *members = &io->proved.current;
+	const struct members *members = io_newest_members(io);
 	const struct state *state = io_ledger(io);
 	struct record_node self;
 

@@ -272,7 +272,9 @@ static int run_command(struct wallet *wallet)
 		fetch_members(wallet, true)) {
 		/* An earlier try has reset the nodes. If voters were added
 		 * since, they may be lost again. */
-		if (wallet->network->signer_count == 1)
+		if (wallet->network->signer_count == 1 &&
+			memcmp(&wallet->network->signers[0], &survivor.key,
+				sizeof(survivor.key)) == 0)
 			return wallet_close(wallet, print_done(wallet));
 		code = check_reset(wallet, &status);
 	}
