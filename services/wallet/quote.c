@@ -203,6 +203,24 @@ static bool exceeds_shown(const struct wallet *wallet,
 	       !is_covered(quote, &seen, self->has_max_price);
 }
 
+/* Warn once if nobody has limited, confirmed or seen a price. */
+static void warn_of_no_limit(const struct wallet *wallet,
+	const struct quotes *self, const struct perch_outcome *quote)
+{
+	static bool has_warned;
+	struct shown seen;
+
+	if (has_warned || self->has_max_price || wallet->is_dry_run ||
+		must_ask(wallet, self) || shown_find(wallet, quote, &seen))
+		return;
+	has_warned = true;
+	fprintf(stderr, "%s: %s\n", wallet->program,
+		wallet_localize(wallet,
+			"warning: signing the port's price without a limit; "
+			"give --max-price, or set max-price in the settings "
+			"file"));
+}
+
 /* Agree to the quote of an operation, or return why not. */
 static const char *agree(const struct wallet *wallet, struct quotes *self,
 	size_t index, const struct perch_outcome *quote)
@@ -245,6 +263,7 @@ static const char *agree(const struct wallet *wallet, struct quotes *self,
 		!quotes_ask_user(wallet, self))
 		return wallet_localize(wallet, "you have not agreed to the "
 					       "price, so nothing has changed");
+	warn_of_no_limit(wallet, self, quote);
 	*agreed = *quote;
 	return NULL;
 }

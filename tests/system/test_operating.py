@@ -47,9 +47,6 @@ def test_setup_keeps_what_the_service_has():
     blue$ cd /var/lib/perch-node && ! perch-setup node && test -e node.key
     blue$ test ! -e node.key && echo second >node.key && ! perch-setup node 2>&1 && rm node.key
     node.key differs
-    blue$ echo second >genesis.zpl.members && touch -d yesterday genesis.zpl.members
-    blue$ perch-setup node
-    which is newer
     blue$ echo second >genesis.zpl && ! perch-setup node 2>&1
     genesis.zpl differs
     blue$ ! grep -r second /var/lib/perch-node""")

@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 
 from cluster import Cluster, until
+from handbook import Folders
 from resets import add, reset, slot, use_own_genesis
 
 
@@ -91,6 +92,17 @@ def test_one_stays():
         cluster.wallet("alice", "reserve", *slot(8))
 
 
+def check_setup(genesis, older, newer):
+    with Folders() as machines:
+        machines.follow(f"""
+    blue$ cp {genesis} genesis.zpl && cp {older} genesis.zpl.members && perch-setup node
+    blue$ cp {newer} genesis.zpl.members && touch -d yesterday genesis.zpl.members
+    blue$ perch-setup node
+    blue$ cp {older} genesis.zpl.members && perch-setup node
+    which is newer
+    blue$ cmp {newer} /var/lib/perch-node/genesis.zpl.members""")
+
+
 @pytest.mark.long
 def test_survivor_has_missed_a_change():
     with Cluster(nodes=3) as cluster:
@@ -107,8 +119,8 @@ def test_survivor_has_missed_a_change():
             "the wallet has the change",
         )
         cluster.script("kill", "all")
-        # The node shares its folder with programs that have stored the change.
-        Path(cluster.json["genesis"] + ".members").unlink(missing_ok=True)
+        # The node has the change's proof, but not its block.
+        shutil.copy(members, cluster.json["genesis"] + ".members")
         cluster.script("restart", stays)
 
         code, text = reset(cluster, stays, "--yes", "--timeout", "20s")
@@ -116,6 +128,40 @@ def test_survivor_has_missed_a_change():
         members.unlink()
         code, text = reset(cluster, stays, "--yes", "--timeout", "60s")
         assert code == 0 and members.exists(), text
+
+        # perch-setup takes the reset for the later change, although its block is lower.
+        shared = Path(cluster.json["genesis"] + ".members")
+        check_setup(cluster.json["genesis"], shared, members)
+        cluster.script("restart", stays)
+        shutil.copy(members, shared)
+        cluster.wallet("alice", "reserve", *slot(4))
+
+
+@pytest.mark.long
+def test_key_has_missed_a_reset_to_another_node():
+    with Cluster(nodes=3) as cluster:
+        first, second, third = (n["name"] for n in cluster.json["nodes"])
+        cluster.wallet("alice", "reserve", *slot(1))
+        cluster.wait_agreement()
+        cluster.script("kill", second, third)
+        code, text = reset(cluster, first, "--yes", "--timeout", "60s")
+        assert code == 0, text
+
+        shutil.rmtree(cluster.dir / "data" / second)
+        cluster.script("restart", second)
+        for role in "learner", "voter":
+            add(cluster, second, role)
+        cluster.wallet("alice", "reserve", *slot(2))
+        cluster.wait_agreement(names=[first, second])
+        cluster.script("kill", first)
+
+        members = Path(f"{use_own_genesis(cluster, 'authority')}.members")
+        code, text = reset(cluster, second)
+        assert code == 0 and not members.exists(), text
+        code, text = reset(cluster, second, "--yes", "--timeout", "30s")
+        assert code == 0, text
+        shutil.copy(members, cluster.json["genesis"] + ".members")
+        cluster.wallet("alice", "reserve", *slot(3))
 
 
 def one_of_four(engine):
