@@ -26,6 +26,8 @@ An operation has these annotations, too:
     ;@ by operator authority   the roles that may sign it
     ;@ by suspended            a party that the authority has suspended may
                                sign it, too
+    ;@ suspended operator 3    for the manual: a suspended party of this role may
+                               sign it from this protocol version on
     ;@ devices manage book     the roles of the devices that may sign it for an
                                operator or a controller
     ;@ since 2                 first protocol version that has it
@@ -125,6 +127,7 @@ class Rule:
         self.public = self.flag = None
         self.roles, self.devices, self.refusals = [], [], []  # of an operation
         self.suspended, self.since = False, 1
+        self.suspended_later = ""
 
     @property
     def reports_aircraft(self):
@@ -138,9 +141,10 @@ class Rule:
     @property
     def rights(self):
         """Return who may sign this operation, and how it may be refused."""
+        later = f" ({self.suspended_later})" if self.suspended_later else ""
         return "Signed by: {}{}.{}{}{}".format(
             ", ".join(self.roles),
-            " (also if it is suspended)" if self.suspended else "",
+            " (also if it is suspended)" if self.suspended else later,
             f" Devices: {', '.join(self.devices)}." if self.devices else "",
             f" Since protocol version {self.since}; before, it is `malformed`."
             if self.since > 1
@@ -375,6 +379,11 @@ class Parser:
             elif word == "by" and set(rest) <= {*ROLES, "suspended"}:
                 rule.roles += [role for role in rest if role in ROLES]
                 rule.suspended |= "suspended" in rest
+                continue
+            elif word == "suspended" and len(rest) == 2 and rest[0] in rule.roles:
+                rule.suspended_later = "also a suspended {}, since protocol version {}".format(
+                    *rest
+                )
                 continue
             elif word == "devices" and set(rest) <= set(DEVICE_ROLES):
                 rule.devices += rest

@@ -115,7 +115,7 @@ def summary(name, rule, example):
         roles = ", ".join(f"`{role}`" for role in rule.devices)
         facts["[Device roles](../../explanation/ownership.md#devices)"] = roles
         facts["While suspended"] = "may be signed" if rule.suspended else "refused"
-        if name in ("clear", "declare_emergency", "revoke"):
+        if rule.suspended_later:
             facts["While suspended"] = "refused before protocol version 3"
     facts["Protocol version"] = f"{rule.since} and later"
     if commands := dict.fromkeys(re.findall(r"(?m)^perch-wallet ([\w-]+)", example)):

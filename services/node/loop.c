@@ -37,6 +37,9 @@ static bool work(struct node *node)
 {
 	bool more = serve_requests(node);
 	for (size_t i = 0; i < node->chain_count; i++)
+		leases_report_outages(
+			&node->chains[i].leases, node->chains[i].io);
+	for (size_t i = 0; i < node->chain_count; i++)
 		more = io_work(node->chains[i].io) || more;
 	for (size_t i = 0; i < node->chain_count; i++)
 		ask_majority(&node->chains[i]);

@@ -37,7 +37,7 @@ KEYS = {
     name: bytes(SigningKey(bytes(seed).ljust(32, b"\0")).verify_key) for name, seed in SEEDS.items()
 }
 FLAGS = {"airborne": 1, "disputed": 4}
-SINCE = {"reassign": 3}  # operations of a protocol version that is not frozen
+SINCE = {"reassign": 3, "report_outage": 3}  # operations of a protocol version that is not frozen
 LABEL = r"\b[RTL]\d\b"
 UNCHANGED = dict.fromkeys(("lead", "before", "after", "duration", "hold", "no_show"), 2**53 - 1)
 

@@ -7,12 +7,14 @@ import datetime
 import json
 import os
 import pty
+import shutil
 import subprocess
 from shlex import split
 
 import pytest
 
-from cluster import BIN, Cluster, run, until
+from cluster import BIN, Cluster, run, set_line, until
+from heartbeats import beating
 from lying_evaluator import LyingEvaluator
 from pyclient import Link, expect_refused, now_ms, pack, unpack
 from signer import Signer
@@ -205,6 +207,22 @@ def test_a_shown_price_is_kept(cluster):
     cluster.wallet("alice", "reserve", *slot(11))
 
 
+def test_a_limit_in_the_settings_file(cluster):
+    shutil.copy(cluster.wallet_conf("bob"), cluster.wallet_conf("nightly"))
+    set_price(cluster, "haneda", 299)
+
+    def book(hours, *more, code=0):
+        words = "reserve", "--port=haneda", f"--from=+{hours}h", "--json"
+        return text(cluster, "nightly", *words, *more, code=code)
+
+    assert book(300).count("without a limit") == 1
+    for line in "max-price = 298JPY", "max-hourly = 1000":
+        set_line(cluster.wallet_conf("nightly"), line)
+    assert "above --max-price" in book(301, code=1)
+    assert "without a limit" not in book(301, "--max-price=299")
+    text(cluster, "nightly", "rules", "haneda")  # a command without this setting
+
+
 def test_received_is_no_certain_refusal(cluster):
     """A fast node has a receipt anyway, so the question is checked, too."""
     with LyingEvaluator(cluster) as lying:
@@ -385,6 +403,24 @@ def test_a_disputed_line_has_its_own_sum(cluster):
         if row["evidence"]
     ]
     assert cells == [("disputed", "10", line["evidence"])]
+
+
+@pytest.mark.long
+def test_a_no_show_at_a_dead_port_is_disputed():
+    with Cluster(nodes=3, protocol=3) as cluster, beating(cluster, "naha"):
+
+        def no_show(port):
+            (made,) = cluster.wallet("alice", f"reserve --port {port} --from +3s --for 1s")[
+                "receipts"
+            ]
+            until(lambda: lines_of(cluster, made)[0][1] != "open", 30, "the window ends")
+            return lines_of(cluster, made)[0][1]
+
+        with beating(cluster, "haneda"):
+            for port in "haneda", "naha":
+                set_price(cluster, port, 100)
+        until(lambda: no_show("haneda") == "interrupted", 60, "the voters report the outage")
+        assert no_show("naha") == "no_show"
 
 
 def test_a_limit_without_a_share_gets_a_warning(cluster):

@@ -12,6 +12,7 @@
 #include "base/check.h"
 #include "base/hex.h"
 #include "clock/clock.h"
+#include "contract/readiness/outage.h"
 #include "gen/table.h"
 #include "monitor/replay_cache.h"
 #include "service/limit_use.h"
@@ -190,6 +191,22 @@ void io_protocol_work(struct io *io, time_ms now)
 	warn(io, now);
 	if (must_announce(io) && io_is_member(io) && !io->recovers)
 		announce(io, now);
+}
+
+bool io_report_outage(struct io *io, size_t port, bool is_down)
+{
+	const struct state *state = io_ledger(io);
+	uint8_t bytes[OP_REPORT_OUTAGE_BYTES_MAX];
+	struct record_port record;
+
+	if (io->recovers ||
+		!outage_is_news(state, port, &io->config.self->key, is_down))
+		return false;
+
+	state_port_at(state, port, &record);
+	struct op_report_outage op = {record.name, is_down};
+	size_t size = op_report_outage_encode(bytes, sizeof(bytes), &op);
+	return submit(io, OP_REPORT_OUTAGE, view_of(bytes, size));
 }
 
 /* ---- voters that are far apart ---- */

@@ -47,6 +47,9 @@ struct reports {
  * support. If a change of the engine is planned, report which engines this node
  * can run. */
 void io_protocol_work(struct io *io, time_ms now);
+/* Report whether a port is down, if the ledger needs that. `port`: its position
+ * in order of name. True if a transaction was sent. */
+bool io_report_outage(struct io *io, size_t port, bool is_down);
 /* With the engine `raft`, warn if the voters are so far apart that no leader
  * can stay. */
 void io_distance_work(struct io *io, time_ms now);

@@ -11,9 +11,19 @@
 #include "clock/clock.h"
 #include "contract/suspension.h"
 #include "contract/readiness/lease_book.h"
+#include "contract/readiness/outage.h"
+#include "contract/contract.h"
+#include "gen/table.h"
+#include "node/io/io.h"
+#include "node/io/report.h"
 #include "service/log.h"
 
-enum { BEHIND_RETRY_MS = 10 };
+enum {
+	BEHIND_RETRY_MS = 10,
+	OUTAGES_CHECK_MS = 2000,
+	OUTAGES_AT_ONCE = 8,     /* reports in one check */
+	OUTAGE_AGAIN_MS = 60000, /* a report has expired by then */
+};
 
 /* 64 bytes, so that no record spans two sectors. */
 struct lease_record {
@@ -26,7 +36,9 @@ struct lease_record {
 struct port_lease {
 	struct lease_book book;
 	struct lease_record saved;
-	size_t number; /* 1 + its place in the file; 0: it has none yet */
+	struct outage_view outage;
+	time_ms report_at; /* earliest time of the next report of `outage` */
+	size_t number;     /* 1 + its place in the file; 0: it has none yet */
 };
 
 void leases_open(struct leases *leases, const char *directory)
@@ -191,4 +203,46 @@ void leases_serve_readiness(const struct leases *leases,
 	}
 	server_answer(server, &query->origin, MESSAGE_READINESS,
 		readiness_encode(server->body, sizeof(server->body), &out));
+}
+
+/* Return true if a report was sent. */
+static bool watch_port(
+	struct leases *leases, struct io *io, size_t rank, time_ms now)
+{
+	const struct state *state = io_ledger(io);
+	struct record_port found;
+
+	state_port_at(state, rank, &found);
+	struct lease_record record = record_of(found.name);
+	struct port_lease *port =
+		key_map_at(&leases->ports, record.port, sizeof(*port));
+	uint64_t readiness =
+		state_port_is_suspended(state, found.name)
+			? READINESS_KEY
+			: lease_book_read(&port->book, view_text(""), now)
+				  .state;
+
+	if (!outage_view_update(&port->outage, readiness, now) ||
+		now < port->report_at ||
+		!io_report_outage(io, rank, port->outage.is_down))
+		return false;
+	port->report_at = now + OUTAGE_AGAIN_MS;
+	return true;
+}
+
+void leases_report_outages(struct leases *leases, struct io *io)
+{
+	time_ms now = clock_uptime();
+	size_t sent = 0;
+
+	if (now < leases->outages_at)
+		return;
+	leases->outages_at = now + OUTAGES_CHECK_MS;
+
+	const struct state *state = io_ledger(io);
+	if (state_protocol(state).version < op_find(OP_REPORT_OUTAGE)->since)
+		return;
+	for (size_t i = 0;
+		i < state_port_count(state) && sent < OUTAGES_AT_ONCE; i++)
+		sent += watch_port(leases, io, i, now);
 }

@@ -12,7 +12,10 @@
 #include "contract/state.h"
 #include "service/server.h"
 
+struct io;
+
 struct leases {
+	time_ms outages_at;   /* next check for outages */
 	struct key_map ports; /* by name; only ports of the ledger get in */
 	int fd;               /* -1: the file cannot be opened */
 	size_t records;       /* the file's length */
@@ -28,5 +31,7 @@ void leases_serve_heartbeat(struct leases *leases, const struct state *state,
 void leases_serve_readiness(const struct leases *leases,
 	const struct state *state, struct server *server,
 	const struct query *query);
+/* Report on the ledger which ports are down (contract/readiness/outage.h). */
+void leases_report_outages(struct leases *leases, struct io *io);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "contract/governance/node_change.h"
 #include "flight.h"
 #include "gen/table.h"
 #include "list.h"
@@ -112,6 +113,17 @@ void naive_fees_leave_rate(struct naive *naive, struct naive_entry entry)
 		waive_delays(naive, &entry);
 }
 
+static bool is_down(const struct naive *naive, size_t port)
+{
+	int lead = 0;
+
+	for (size_t i = 0; i < naive->genesis->node_count; i++) {
+		if (naive->genesis->nodes[i].role == NODE_VOTER)
+			lead += naive->sites[port].down_for >> i & 1 ? 1 : -1;
+	}
+	return lead > 0;
+}
+
 static bool bill_unused(struct naive *naive, struct naive_entry *entry,
 	time_ms until, time_ms now, bool is_disputed)
 {
@@ -127,6 +139,8 @@ static bool bill_unused(struct naive *naive, struct naive_entry *entry,
 	is_disputed |= entry->movement == 2 && is_uncleared(half, now);
 	is_disputed |= naive_is_unusable(naive, entry) &&
 		       (time_ms)pad->unusable_until > entry->start;
+	is_disputed |=
+		is_down(naive, entry->port) && entry->start <= now + HOUR;
 	is_disputed |= rests_on_report(naive, *entry, entry->terms.claimed);
 	add(naive, amount_of(entry), is_disputed);
 	return until > entry->start;

@@ -329,6 +329,37 @@ const struct naive_op naive_op_signal_version = {
 	.roles = BY_NODE,
 };
 
+static enum refusal apply_report_outage(
+	struct naive *naive, const struct naive_context *context)
+{
+	const struct genesis *genesis = naive->genesis;
+	struct op_report_outage op;
+	struct naive_site *site = NULL;
+
+	if (op_report_outage_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	for (size_t i = 0; i < genesis->port_count; i++) {
+		if (view_equal(genesis->ports[i].name, op.port))
+			site = &naive->sites[i];
+	}
+	if (site == NULL)
+		return REFUSAL_UNKNOWN_PAD;
+
+	for (size_t i = 0; i < genesis->node_count && site->has_policy; i++) {
+		if (!key_equal(&genesis->nodes[i].key, &context->signer->key))
+			continue;
+		site->down_for &= ~(UINT64_C(1) << i);
+		site->down_for |= op.down << i;
+	}
+	return REFUSAL_GRANTED;
+}
+
+const struct naive_op naive_op_report_outage = {
+	.apply = apply_report_outage,
+	.roles = BY_NODE,
+	.since = 3,
+};
+
 static enum refusal apply_upgrade(
 	struct naive *naive, const struct naive_context *context)
 {

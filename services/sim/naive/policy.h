@@ -33,6 +33,7 @@ struct naive_site {
 	struct offset_change changes[16];
 	struct weather weather;
 	uint64_t notice;
+	uint64_t down_for; /* bit i: voter i of the genesis reports an outage */
 	bool own_time, own_location; /* the controller has set them last */
 	size_t holiday_count;
 	struct naive_holiday {

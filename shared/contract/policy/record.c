@@ -104,6 +104,7 @@ void record_of_usage(const struct state *state, const struct usage *usage,
 	out->hour = (uint64_t)usage->hour.from;
 	out->day = (uint64_t)usage->day.from;
 	out->week = (uint64_t)usage->week;
+	out->outage = usage->outage;
 	out->in_hour_count = out->in_day_count = PADS_MAX;
 	for (size_t i = 0; i < PADS_MAX; i++) {
 		out->in_hour[i] = usage->hour.counts[i];
@@ -195,6 +196,7 @@ static bool add_usage(const struct state *state, struct usage *usage,
 	usage->hour.from = (time_ms)record->hour;
 	usage->day.from = (time_ms)record->day;
 	usage->week = (time_ms)record->week;
+	usage->outage = (uint32_t)record->outage;
 	for (size_t i = 0; i < PADS_MAX; i++) {
 		usage->hour.counts[i] = (uint32_t)record->in_hour[i];
 		usage->day.counts[i] = (uint32_t)record->in_day[i];

@@ -13,6 +13,7 @@
 
 #include "contract/prices/lines.h"
 #include "contract/prices/terms.h"
+#include "contract/readiness/outage.h"
 #include "contract/rule_changes.h"
 #include "contract/state/itinerary.h"
 #include "contract/state/pad.h"
@@ -23,6 +24,8 @@
 
 /* The time between two measurements counts as measured up to this length. */
 enum { MEASURED_GAP_MS = 60 * 1000 };
+/* A port's outage concerns the windows that begin within this time. */
+enum { OUTAGE_AHEAD_MS = 60 * 60 * 1000 };
 
 static time_ms later_of(time_ms a, time_ms b)
 {
@@ -364,6 +367,12 @@ static struct dispute dispute_of_unused(const struct state *state,
 	if (is_closed(state, self) ||
 		(pad_is_unusable(pad, state->time) &&
 			pad->unusable_until > self->start))
+		return (struct dispute){DUE_INTERRUPTED, self->start};
+
+	/* The other half's port does not count: an operator could join any
+	 * window to one at a dead port. */
+	if (self->start <= now + OUTAGE_AHEAD_MS &&
+		outage_is_confirmed(state, self->port))
 		return (struct dispute){DUE_INTERRUPTED, self->start};
 	return dispute_of_report(state, index, terms, (time_ms)terms->claimed);
 }

@@ -1,6 +1,6 @@
 /* contract/readiness/readiness.h -- whether a port can land an aircraft now.
  *
- * Readiness is no part of the ledger. A port's controller states it in a
+ * Only outage.h puts it on the ledger. A port's controller states it in a
  * heartbeat to every voter (lease_book.h), and a reader counts the voters'
  * answers here. schemas/protocol.md, "Readiness and the lease", has the rules.
  */

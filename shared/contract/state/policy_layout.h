@@ -62,6 +62,7 @@ struct usage {
 	uint32_t user_count;
 	time_ms week; /* start of the week */
 	struct pad_tally hour, day;
+	uint32_t outage; /* the voters that report one (readiness/outage.h) */
 };
 
 /* Every policy writes to the bytes from usage.user_count to its first clauses.

@@ -85,6 +85,7 @@ static const char *const rights[OP_LAST + 1] = {
 	[OP_WITHDRAW] = ".......",
 	[OP_UPGRADE] = ".......",
 	[OP_SIGNAL_VERSION] = ".......",
+	[OP_REPORT_OUTAGE] = ".......",
 	[OP_SIGNAL_ENGINES] = ".......",
 	[OP_SLASH] = ".......",
 };

@@ -498,6 +498,21 @@ static const struct keypair *some_key_of(struct test_run *t, enum who who)
 		       : keys_of(who);
 }
 
+static void put_outage(struct test_run *t)
+{
+	const struct keypair *node = node_keys((int)draw(t, VOTERS));
+	struct op_report_outage op = {
+		t->genesis->ports[draw(t, t->genesis->port_count)].name,
+		draw(t, 2)};
+
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, 0);
+	t->builder.tx.wallet = node->key;
+	ADD_OP(&t->builder, op_report_outage, &op);
+	assert_int_equal(
+		pool_put_signed(&t->fixture, &t->builder, node, t->genesis),
+		ERR_OK);
+}
+
 static void fill_block(struct test_run *t)
 {
 	if (t->ops >= t->upgrade_from &&
@@ -513,6 +528,8 @@ static void fill_block(struct test_run *t)
 		put_report(t);
 	if (draw(t, 10) == 0)
 		put_device(t);
+	if (t->naive.protocol.version >= 3 && draw(t, 10) == 0)
+		put_outage(t);
 	for (uint64_t i = draw(t, TXS); i > 0; i--) {
 		enum who who = t->write_tx(t);
 		const struct keypair *signer = some_key_of(t, who);

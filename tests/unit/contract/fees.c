@@ -595,3 +595,51 @@ TEST(a_delayed_take_off_pays_for_no_stay_that_ends_before_it)
 	wait_until(stay.start + HOUR);
 	assert_int_equal(bill(&stay.id), 6000 + 600);
 }
+
+/* ---- a port that is down ---- */
+
+static void report_by(int voters, const char *port)
+{
+	if (test_protocol() < 3)
+		skip();
+	for (int i = 0; i < 3; i++)
+		GRANT(report_outage(i, port, i < voters));
+}
+
+TEST(a_no_show_is_disputed_while_most_voters_report_an_outage)
+{
+	for (int voters = 3; voters >= 0; voters--) {
+		struct booked made = book_landing(10);
+
+		report_by(voters, "west");
+		wait_until(made.start + HOUR);
+		assert_int_equal(disputed(&made.id), voters >= 2 ? 6000 : 0);
+		assert_int_equal(last_line()->reason,
+			voters >= 2 ? DUE_INTERRUPTED : DUE_NO_SHOW);
+	}
+}
+
+TEST(an_outage_excuses_only_the_next_hour)
+{
+	struct booked near = book_take_off(f->now + 50 * MINUTE, 10);
+	struct booked far = book_take_off(f->now + 70 * MINUTE, 10);
+
+	report_by(3, "west");
+	GRANT(cancel(ALICE, &near.id));
+	GRANT(cancel(ALICE, &far.id));
+	assert_int_equal(disputed(&near.id), 6000);
+	assert_int_equal(disputed(&far.id), 0);
+}
+
+TEST(a_dead_port_takes_no_fee_from_a_working_one)
+{
+	struct booked made = book_landing(10);
+
+	GRANT(set_notice(TOWER, "east", DAY));
+	report_by(3, "east");
+	wait_until(made.start - 10 * MINUTE);
+	ask_to_leave(&made, 1000);
+	wait_until(made.start + HOUR);
+	assert_int_equal(bill(&made.id), 6000);
+	assert_int_equal(disputed(&made.id), 0);
+}

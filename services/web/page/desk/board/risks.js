@@ -182,7 +182,7 @@ function withNoShowAdvice(risk, first) {
     return risk;
 
   const advice = say(
-    "Without a request for a clearance, the flight is billed as a no-show. If " +
+    "Without a request for a clearance, the flight may be billed as a no-show. If " +
       "the aircraft is ready to start, let the pilot ask when the slot begins.",
   );
   return {...risk, text: `${risk.text} ${advice}`};
