@@ -91,10 +91,12 @@ def restore(directory, name, text):
 
 
 def check_planted(directory):
+    # The ledger also has the nodes' own transactions, which the report does not count.
+    sent = "|".join(figures.sent_times(next(iter(figures.read(directory).values()))))
     for name, pattern, by in (
         ("report.html", r'data-key="granted">\d', 'data-key="granted">9'),
         ("report.html", r"<polyline", "<polygon"),
-        ("events.csv", r",entry,([0-9a-f]+),,,granted", r",entry,\1,,,slot_taken"),
+        ("events.csv", f",entry,({sent}),,,granted", r",entry,\1,,,slot_taken"),
         ("events.csv", r"\n[^\n]*,alice,told,\w+,final,final[^\n]*", ""),
     ):
         before = plant_error(directory, name, pattern, by)
