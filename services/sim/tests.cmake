@@ -28,7 +28,7 @@ sim_test(study "all;busy;guards=services/sim,shared/consensus/pow"
 	--engine pow --nodes 100)
 sim_test(days "short;sanitized" --seconds 0 --seed 102 --seeds 20)
 # The closed loop. run/test.sh long flies 300,000 new flights.
-sim_test(flights short --flights 3000 --seed 1)
+sim_test(flights ci --flights 3000 --seed 1)
 sim_test(flights_sanitized "ci;sanitized" --flights 600 --seed 51)
 # A restarted standby reads emergencies again that have moved on long ago.
 sim_test(flights_old_emergency short --flights 100 --rough --seed 917)

@@ -6,7 +6,7 @@ again. A node that was down for a while must catch up: with blocks, or with a
 snapshot if the other nodes have compacted their logs.
 """
 
-# test: short seconds=50
+# test: ci seconds=50
 
 from cluster import SANITIZED, Cluster, finals, until, wait_finals
 from member import Member

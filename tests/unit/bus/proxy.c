@@ -4,7 +4,7 @@
  *
  * Alice's key is enrolled, Bob's is not.
  */
-/* test: short sanitized threads seconds=30 */
+/* test: ci sanitized threads seconds=30 */
 #include "hostile.h"
 
 #include "bus/proxy_state.h"

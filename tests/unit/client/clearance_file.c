@@ -1,6 +1,6 @@
 /* tests/unit/client/clearance_file.c -- the file that proves a clearance: its
  * content is that of the block, and a change of any byte is detected. */
-/* test: short sanitized arm64 */
+/* test: ci sanitized arm64 */
 #include "unit/fixtures/tx_builder.h"
 
 #include <ctype.h>

@@ -4,7 +4,7 @@
  * tests/system/test_conformance.py has the lies that concern clients of all
  * languages. These tests cover the calls that only libperch has.
  */
-/* test: short sanitized arm64 */
+/* test: ci sanitized arm64 */
 #include "unit/fixtures/client_fixture.h"
 
 #include "client/host.h"

@@ -1,7 +1,7 @@
 /* tests/unit/client/client_stream.c -- the stream of final blocks is in order,
  * complete and verified, even if messages are lost or forged, or nodes fail.
  */
-/* test: short sanitized threads arm64 seconds=40 */
+/* test: ci sanitized threads arm64 seconds=40 */
 #include "unit/fixtures/client_fixture.h"
 
 #include <poll.h>

@@ -4,7 +4,7 @@
  * The transaction takes effect once, and the client reports no better status
  * than was proved.
  */
-/* test: short sanitized arm64 seconds=30 */
+/* test: ci sanitized arm64 seconds=30 */
 #include "unit/fixtures/client_fixture.h"
 
 #include <zmq.h>

@@ -1,7 +1,7 @@
 /* tests/unit/contract/busy_port.c -- a port can be booked for all 30 days.
  * Usual operations cost no more there, and the largest ones fit into a block.
  */
-/* test: short */
+/* test: ci */
 #include "contract/invariants.h"
 #include "contract/state/undo.h"
 #include "terms_fixture.h"

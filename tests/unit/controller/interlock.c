@@ -4,7 +4,7 @@
  * two pads with their devices, and a controller that orders anything and may be
  * killed at any moment.
  */
-/* test: short arm64 optimised */
+/* test: ci arm64 optimised */
 #include "unit/unit.h"
 
 #include <stdio.h>

@@ -8,7 +8,7 @@
  * device never counts as an empty pad. After each test, the rig confirms that
  * no command could have stopped a motor.
  */
-/* test: short sanitized arm64 optimised needs=mqtt */
+/* test: ci sanitized arm64 optimised needs=mqtt */
 /* test: seconds=40 sources=support/pads */
 /* test: links=perch_memory_broker */
 #include "unit/unit.h"

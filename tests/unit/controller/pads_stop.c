@@ -4,7 +4,7 @@
  * The tests read the commands that reach the device (rig_ops.wire). No aircraft
  * ends its movement here, so a permission lasts until the driver withdraws it.
  */
-/* test: short sanitized arm64 optimised needs=mqtt */
+/* test: ci sanitized arm64 optimised needs=mqtt */
 /* test: seconds=10 sources=support/pads */
 /* test: links=perch_memory_broker */
 #include "unit/unit.h"

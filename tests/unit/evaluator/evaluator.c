@@ -3,7 +3,7 @@
  *
  * The block is otherwise valid. Only the wallet's signature is wrong.
  */
-/* test: short sanitized */
+/* test: ci sanitized */
 #undef _FORTIFY_SOURCE /* glibc would define pread, which this file replaces   \
 			*/
 #include "unit/fixtures/chain_fixture.h"

@@ -1,7 +1,7 @@
 /* tests/unit/evaluator/lists.c -- a client reads lists from an evaluator that
  * are longer than one answer: the ports of a large network, and the timetable
  * of a port to which many aircraft are on their way. */
-/* test: short optimised */
+/* test: ci optimised */
 #include "unit/fixtures/contract_fixture.h"
 #include "unit/fixtures/directory.h"
 #include "evaluator_fixture.h"

@@ -1,7 +1,7 @@
 /* tests/unit/evaluator/present.c -- a new evaluator starts from a state that a
  * node sends, but only if a quorum has signed the state's block. One lying node
  * cannot prevent that, and cannot make the evaluator skip old blocks. */
-/* test: short */
+/* test: ci */
 #include "unit/fixtures/chain_fixture.h"
 #include "unit/fixtures/directory.h"
 #include "unit/fixtures/certificate_builder.h"

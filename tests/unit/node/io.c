@@ -1,6 +1,6 @@
 /* tests/unit/node/io.c -- the I/O loop of one chain: its log, its index, and
  * what it reports. */
-/* test: short sanitized threads */
+/* test: ci sanitized threads */
 #include "io_fixture.h"
 
 #include "replica/cache.h"

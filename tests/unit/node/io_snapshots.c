@@ -1,6 +1,6 @@
 /* tests/unit/node/io_snapshots.c -- which snapshots a node keeps, offers, and
  * starts from. */
-/* test: short sanitized */
+/* test: ci sanitized */
 #include "io_fixture.h"
 
 #include "contract/snapshot.h"

@@ -4,7 +4,7 @@
  * LevelDB has a thread that does not survive a fork. So where a test forks,
  * only the children open the index.
  */
-/* test: short sanitized threads */
+/* test: ci sanitized threads */
 #include "unit/unit.h"
 
 #include <dirent.h>

@@ -1,6 +1,6 @@
 /* tests/unit/store/store_rot.c -- files that change on the disk by themselves.
  * The log never returns a wrong block, and reports all that is lost. */
-/* test: short sanitized */
+/* test: ci sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 /* tests/unit/store/store_start.c -- a long log: how much it reads to open, to
  * find a block and to repair its end, and its verification beside the writer.
  */
-/* test: short sanitized */
+/* test: ci sanitized */
 #include "unit/unit.h"
 
 #include <string.h>

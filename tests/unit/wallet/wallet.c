@@ -1,6 +1,6 @@
 /* tests/unit/wallet/wallet.c -- perch-wallet as scripts and people use it: exit
  * codes, JSON, both languages. Fake nodes grant, refuse, or do not answer. */
-/* test: short seconds=60 */
+/* test: ci seconds=60 */
 #include "unit/unit.h"
 #include "wallet_fixture.h"
 

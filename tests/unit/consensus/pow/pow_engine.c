@@ -1,6 +1,6 @@
 /* tests/unit/consensus/pow/pow_engine.c -- why a header is refused, which chain
  * wins, and that misbehaving peers are reported and do limited harm. */
-/* test: short sanitized */
+/* test: ci sanitized */
 #include "pow_world.h"
 
 #include "consensus/pow/peer.h"

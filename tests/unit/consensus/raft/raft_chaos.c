@@ -6,7 +6,7 @@
  * and old blocks are dropped. The calm phase tests liveness: soon there is a
  * leader, and all logs are equal. The seed alone determines a run.
  */
-/* test: short */
+/* test: ci */
 #include "unit/unit.h"
 
 #include <stdio.h>
