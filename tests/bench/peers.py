@@ -75,7 +75,8 @@ def are_installed():
 
 
 def check_share(granted, answered):
-    if not 0.6 < granted / max(1, answered) < 0.7:
+    # A slow machine may answer so few requests that one of them changes the share.
+    if not answered or not 0.6 * answered - 1 < granted < 0.7 * answered + 1:
         sys.exit(f"run/bench.sh: {granted} of {answered} requests were granted, not two thirds")
 
 
