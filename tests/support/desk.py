@@ -40,11 +40,11 @@ AIM = """
 const selector = `:is(${arguments[0]}):not(:disabled, [aria-disabled=true])`;
 window.checkAim ??= (event) => {
     if (!window.aim || !event.isTrusted) return;
-    if (event.target.closest(aim)) return (aim = null);
+    if (event.target.closest(window.aim)) return (window.aim = null);
     event.preventDefault();
     event.stopImmediatePropagation();
 };
-addEventListener("click", checkAim, true);
+window.addEventListener("click", window.checkAim, true);
 const found = [...document.querySelectorAll(selector)].find((element) =>
     element.checkVisibility({visibilityProperty: true}));
 window.aim = found && selector;
