@@ -40,6 +40,8 @@ sim_test(flights_lease_race short --flights 100 --rough --seed 1319)
 sim_test(flights_both_cut_off short --flights 100 --rough --seed 961)
 # A standby's first timetable is from after an offer.
 sim_test(flights_unseen_offer short --flights 100 --rough --seed 1418)
+# A cut-off controller's order ends after its standby has ordered a landing.
+sim_test(flights_late_stop short --flights 100 --rough --seed 90085)
 sim_test(missions short --missions 600 --seed 1)
 # After a restart of the controller: a return to the pad, and an older order.
 sim_test(missions_return short --missions 100 --seed 1798790313)

@@ -66,7 +66,8 @@ struct station_pad {
 	time_ms blind_until;   /* the sensor has failed */
 	time_ms refuses_until; /* the device refuses movements */
 	struct station_order order;
-	time_ms vouched_at;               /* the staff's `vacated` has come */
+	time_ms master_since; /* when the order's sender has connected */
+	time_ms vouched_at;   /* the staff's `vacated` has come */
 	struct station_order prepared;    /* the last `prepare`, at a dock */
 	char overhead[STATION_NAME_SIZE]; /* is seen to descend */
 };

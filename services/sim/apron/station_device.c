@@ -14,6 +14,7 @@ enum { LULL_MS = 7000 };
 
 struct station_device {
 	struct station *station;
+	time_ms connected_at;
 	time_ms now; /* the controller's time at the last poll */
 	struct movement sent[STATION_PADS_MAX]; /* until 0: none */
 	/* When this process first saw the pad's state, by the world's time of
@@ -67,10 +68,14 @@ bool station_give_order(
 	return true;
 }
 
+/* A standby needs a device that ignores the computer before it, which still
+ * ends its own landing with `stop`. That computer's orders do count here, so
+ * that the checks see them. */
 static void stop(struct station_device *device, size_t pad)
 {
 	device->sent[pad].until = 0;
-	station_end_order(device->station, pad);
+	if (device->connected_at >= device->station->pads[pad].master_since)
+		station_end_order(device->station, pad);
 }
 
 struct station *station_of_setup(const struct driver_setup *setup)
@@ -87,6 +92,7 @@ static void device_open(
 	struct station_device *device = self;
 
 	device->station = station_of_setup(setup);
+	device->connected_at = device->station->now;
 	device->now = now;
 }
 
@@ -228,8 +234,10 @@ static enum err device_clear(
 		strcmp(pad->aircraft, movement->aircraft) != 0)
 		return ERR_NOT_FOUND;
 
-	if (station_give_order(station, index, movement))
+	if (station_give_order(station, index, movement)) {
 		device->sent[index] = *movement;
+		pad->master_since = device->connected_at;
+	}
 	return ERR_OK;
 }
 
