@@ -130,6 +130,12 @@ NAMED = [
         "if (!self->is_fenced)",
         "if (true)",
     ),
+    (
+        "A landing is cleared where a diverted aircraft may still come",
+        "core/offer.c",
+        "set_time(core, &slot->moved_at, core->now);",
+        ";",
+    ),
 ]
 
 PILOT = "../../shared/pilot/"

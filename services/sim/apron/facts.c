@@ -137,7 +137,9 @@ static void keep_old_pad(struct apron *apron, const struct apron_fact *fact,
 	pad->offered_at[i] = is_excused ? 0 : apron->now;
 	pad->kept_for[i] = before->id;
 	pad->offered_port[i] = after.pad->port;
-	pad->kept_from[i] = before->start;
+	if (apron->now >= pad->kept_until[i] ||
+		before->start < pad->kept_from[i])
+		pad->kept_from[i] = before->start;
 	pad->kept_until[i] = latest(pad->kept_until[i],
 		earlier_of(before->end, latest(due, healthy) + 5 * MINUTE_MS));
 }

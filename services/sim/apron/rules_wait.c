@@ -74,7 +74,8 @@ bool rules_is_kept(const struct apron *apron, const struct apron_pad *pad,
 	const struct apron_aircraft *aircraft)
 {
 	for (size_t k = 0; k < APRON_AIRCRAFT; k++) {
-		if (k != aircraft->index && apron->now < pad->kept_until[k])
+		if (k != aircraft->index && apron->now < pad->kept_until[k] &&
+			pad->kept_from[k] < apron->now + STATION_CLEARANCE_MS)
 			return true;
 	}
 	return false;
