@@ -241,14 +241,26 @@ static bool shows_on_ground(const struct core *core,
 				       : &slot->reservation));
 }
 
-static void on_report(struct core *core, const struct core_event *event)
+/* An operation that ends a flight can name either of its halves. */
+static bool may_end(const struct core *core, const struct expected_slot *slot,
+	const struct core_event *event)
+{
+	const struct perch_op *op = event->op;
+
+	if (op->kind == PERCH_OP_LANDED || op->kind == PERCH_OP_STAYED)
+		return shows_on_ground(core, slot, event);
+	return core_same_id(&op->reservation, &slot->reservation) ||
+	       core_same_id(&op->reservation, &slot->take_off);
+}
+
+static void on_end(struct core *core, const struct core_event *event)
 {
 	for (size_t pad = 0; pad < core->port.pads_count; pad++) {
 		struct expected_slot *slots = core_journal(core, pad)->expected;
 
 		for (size_t i = 0; i < JOURNAL_PAD_EXPECTED_MAX; i++) {
 			if (slots[i].end != 0 &&
-				shows_on_ground(core, &slots[i], event))
+				may_end(core, &slots[i], event))
 				note_end(core, &slots[i], event->height);
 		}
 	}
@@ -331,12 +343,9 @@ void core_track_op(struct core *core, const struct core_event *event)
 	case PERCH_OP_CANCEL:
 	case PERCH_OP_END_FLIGHT:
 	case PERCH_OP_TERMINATE:
-		note_end(
-			core, find_slot(core, &op->reservation), event->height);
-		return;
 	case PERCH_OP_LANDED:
 	case PERCH_OP_STAYED:
-		on_report(core, event);
+		on_end(core, event);
 		return;
 	case PERCH_OP_REPORT_UNUSABLE:
 		if (op->reason[0] == '\0' && !core_tx_is_own(&event->id))

@@ -394,7 +394,7 @@ static bool is_unheard(
 
 /* True if the present slot promises no landing. A movement on the approach is
  * usually over within two minutes, and so is the stay of an aircraft that is
- * cleared to leave. */
+ * cleared to leave. A kept pad opens for an emergency. */
 static bool is_hopeless(struct core *core, struct core_reservation *self)
 {
 	const struct core_reservation *cleared =
@@ -409,7 +409,8 @@ static bool is_hopeless(struct core *core, struct core_reservation *self)
 		return false;
 	return is_taken || !is_in_service(core, self->pad) ||
 	       core->now - self->waiting_since > 2 * BUSY_MS ||
-	       core_is_kept(core, self->pad, self) ||
+	       (core_is_kept(core, self->pad, self) &&
+		       !core_is_emergency(core, self)) ||
 	       core_is_barred(core, self->pad, self) ||
 	       core_holds_too_many(core, self) ||
 	       core_check_aircraft(core, self->ledger.aircraft) ==

@@ -253,7 +253,8 @@ static bool promises_landing(
 	return audit->clock < flight->r->start ||
 	       (is_free && is_in_service(audit, pad) &&
 		       audit->now <= flight->waits_since + 2 * MINUTES &&
-		       !audit_is_kept(audit, pad, flight) &&
+		       (!audit_is_kept(audit, pad, flight) ||
+			       audit_is_emergency(audit, flight)) &&
 		       !audit_is_barred(audit, pad, flight) &&
 		       !audit_holds_two_groups(audit, flight) &&
 		       !audit_group_is_contingent(audit, flight));

@@ -312,6 +312,47 @@ TEST(a_flight_that_has_ended_keeps_no_pad)
 	}
 }
 
+TEST(a_flight_that_is_ended_by_its_take_off_keeps_no_pad)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->has_pair = true;
+	r->pair.bytes[0] = 99;
+	send_ledger();
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+
+	send_op_at(++fixture.height,
+		(struct perch_op){PERCH_OP_TERMINATE, .reservation = r->pair},
+		(struct perch_outcome){0});
+	fixture.count = 0;
+	send_ledger();
+	assert_false(is_pad_kept());
+}
+
+TEST(an_emergency_waits_for_the_approach_to_a_kept_pad_and_lands_there)
+{
+	struct perch_reservation *first = begin_serving();
+
+	clear(first);
+	first->state = PERCH_CONFIRMED;
+	read_go_around(first, OPERATOR);
+	assert_true(is_pad_kept());
+
+	struct perch_reservation *urgent =
+		add_reservation(PAD_A, "JA02", PERCH_ARRIVAL);
+	snprintf(urgent->alternate_pad, sizeof(urgent->alternate_pad), "A");
+	declare_emergency(urgent, true);
+
+	int64_t deadline = fixture.now + 2 * MINUTE;
+	do {
+		assert_true(fixture.now < deadline);
+		fixture.actions.count = 0;
+		pass_time(500);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+	} while (!has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
 TEST(a_kept_pad_is_freed_by_its_own_ports_report_but_not_by_a_third_ports)
 {
 	struct perch_op landed = {PERCH_OP_LANDED, .port = "kansai", .pad = "C",
