@@ -80,6 +80,28 @@ static void add_peers(struct io *io, const struct member_changes *changes)
 	}
 }
 
+/* True if this node's ledger has reached a valid change. It has not if it has
+ * another block there: a reset may give the change up. A reset itself counts
+ * even then, because it must keep this node from voting. */
+static bool has_reached(struct io *io, struct view certified)
+{
+	uint8_t bytes[BLOCK_BYTES_MAX];
+	struct node_change change;
+	struct block_ref block;
+
+	CHECK(node_change_open(&change, certified,
+		      &io->config.genesis->network) == ERR_OK);
+	uint64_t height = change.statement.height;
+	if (height > chain_tip(replica_chain(io->replica)).height)
+		return false;
+	if (change.node.role == NODE_ALONE ||
+		io_open_block(io, height, bytes, &block) != ERR_OK)
+		return true;
+
+	struct vote_statement own = statement_of(&block);
+	return statement_same_block(&own, &change.statement);
+}
+
 /* Apply the member changes in the file GENESIS.members. It may have some that
  * this node has not received: clients on this machine add changes, and the file
  * may come from another machine. */
@@ -92,6 +114,7 @@ static void apply_from_file(struct io *io)
 	struct member_changes changes;
 	struct view certified;
 	size_t cursor = 0;
+	bool is_ahead = false;
 
 	if (member_changes_path(path, config->genesis_file,
 		    config->engine->chain) != ERR_OK)
@@ -102,8 +125,10 @@ static void apply_from_file(struct io *io)
 	while (member_changes_next(&changes, &cursor, &certified)) {
 		if (members_apply_change(members, certified,
 			    config->engine->chain,
-			    &config->genesis->network) != ERR_OK ||
-			members->height > tip)
+			    &config->genesis->network) != ERR_OK)
+			continue;
+		is_ahead = is_ahead || !has_reached(io, certified);
+		if (is_ahead)
 			continue;
 		keep(io, members->height, certified);
 		io->proved.current = *members;

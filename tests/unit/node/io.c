@@ -3,6 +3,7 @@
 /* test: ci sanitized threads */
 #include "io_fixture.h"
 
+#include "config/member_changes.h"
 #include "replica/cache.h"
 #include "unit/fixtures/certificate_builder.h"
 #include "unit/fixtures/snapshot_fixture.h"
@@ -476,14 +477,11 @@ TEST(a_contradiction_halts_for_good)
 	assert_int_equal(bench.io->contradiction, 1);
 }
 
-/* Make a block that is not in this ledger and that leaves its signer as the
- * only node. */
-static size_t forge_reset(uint8_t *out, struct chain_fixture *fixture)
+/* Certify a block that is not in this ledger. It has the transaction that the
+ * test has written. */
+static size_t forge_change(uint8_t *out, struct chain_fixture *fixture)
 {
-	struct op_reset_nodes op = {.node = node_keys(0)->key};
 	struct certified proof = {.signatures_count = 1};
-	start_tx(&bench.builder, AUTHORITY, 1, T0 + MINUTE, TX_MODE_ALL);
-	ADD_OP(&bench.builder, op_reset_nodes, &op);
 	assert_int_equal(
 		pool_put(fixture, &bench.builder, AUTHORITY, bench.genesis),
 		ERR_OK);
@@ -501,6 +499,7 @@ static size_t forge_reset(uint8_t *out, struct chain_fixture *fixture)
  * could invent one. The node refuses it. */
 TEST(an_invented_reset_is_refused)
 {
+	struct op_reset_nodes op = {.node = node_keys(0)->key};
 	struct peer byzantine = {.name = "byzantine"};
 	struct chain_fixture fixture;
 	uint8_t *bytes = malloc(CERTIFIED_BYTES_MAX);
@@ -508,7 +507,9 @@ TEST(an_invented_reset_is_refused)
 	make_ledger();
 	start_io();
 	chain_fixture_open(&fixture, bench.genesis, &state_limits_small);
-	size_t size = forge_reset(bytes, &fixture);
+	start_tx(&bench.builder, AUTHORITY, 1, T0 + MINUTE, TX_MODE_ALL);
+	ADD_OP(&bench.builder, op_reset_nodes, &op);
+	size_t size = forge_change(bytes, &fixture);
 	assert_true(size > 0);
 	struct proved_members *proved = &bench.io->proved;
 	proved->missing_at = 1; /* a proof of a change of members is missing */
@@ -519,6 +520,44 @@ TEST(an_invented_reset_is_refused)
 	assert_int_equal(proved->current.reset.height, 0);
 	chain_fixture_close(&fixture);
 	free(bytes);
+}
+
+/* Give the node a file GENESIS.members, in which block 1 adds a learner. */
+static void give_lost_change(void)
+{
+	static char genesis[PATH_SIZE];
+	static uint8_t bytes[CERTIFIED_BYTES_MAX];
+	struct member_changes changes = {0};
+	struct chain_fixture fixture;
+	char path[PATH_SIZE];
+
+	chain_fixture_open(&fixture, bench.genesis, &state_limits_small);
+	start_tx(&bench.builder, AUTHORITY, 1, T0 + MINUTE, TX_MODE_ALL);
+	add_set_node(&bench.builder, 5, "lost", NODE_LEARNER);
+	member_changes_add(
+		&changes, view_of(bytes, forge_change(bytes, &fixture)));
+	chain_fixture_close(&fixture);
+
+	path_of(genesis, top, "genesis.zpl");
+	path_of(path, top, "genesis.zpl.members");
+	assert_int_equal(member_changes_write(&changes, path), ERR_OK);
+	member_changes_free(&changes);
+	bench.io->config.genesis_file = genesis;
+}
+
+/* After a reset, a survivor's own block takes the height of a change that it
+ * has missed. With that change's proof, it would never answer clients again. */
+TEST(the_proof_of_a_lost_change_is_not_kept)
+{
+	assert_int_equal(open_io(), ERR_OK);
+	give_lost_change();
+	io_start(bench.io);
+	assert_int_equal(io_newest_members(bench.io)->height, 1);
+	assert_true(io_has_all_proofs(bench.io));
+
+	until_final(1);
+	io_members_work(bench.io, bench.io->proved.step_at);
+	assert_true(io_has_all_proofs(bench.io));
 }
 
 /* Sign this block in round 3. Write the message `certified` with the block. */
