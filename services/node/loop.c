@@ -37,7 +37,7 @@ static bool work(struct node *node)
 {
 	bool more = serve_requests(node);
 	for (size_t i = 0; i < node->chain_count; i++)
-		leases_report_outages(
+		more |= leases_report_outages(
 			&node->chains[i].leases, node->chains[i].io);
 	for (size_t i = 0; i < node->chain_count; i++)
 		more = io_work(node->chains[i].io) || more;

@@ -199,14 +199,15 @@ bool io_report_outage(struct io *io, size_t port, bool is_down)
 	uint8_t bytes[OP_REPORT_OUTAGE_BYTES_MAX];
 	struct record_port record;
 
-	if (io->recovers ||
+	if (io->recovers || replica_is_halted(io->replica) ||
 		!outage_is_news(state, port, &io->config.self->key, is_down))
 		return false;
 
 	state_port_at(state, port, &record);
 	struct op_report_outage op = {record.name, is_down};
 	size_t size = op_report_outage_encode(bytes, sizeof(bytes), &op);
-	return submit(io, OP_REPORT_OUTAGE, view_of(bytes, size));
+	submit(io, OP_REPORT_OUTAGE, view_of(bytes, size));
+	return true;
 }
 
 /* ---- voters that are far apart ---- */

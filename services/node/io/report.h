@@ -48,7 +48,8 @@ struct reports {
  * can run. */
 void io_protocol_work(struct io *io, time_ms now);
 /* Report whether a port is down, if the ledger needs that. `port`: its position
- * in order of name. True if a transaction was sent. */
+ * in order of name. True if a report was signed, even if a full queue has lost
+ * it. */
 bool io_report_outage(struct io *io, size_t port, bool is_down);
 /* With the engine `raft`, warn if the voters are so far apart that no leader
  * can stay. */

@@ -22,6 +22,7 @@ enum {
 	BEHIND_RETRY_MS = 10,
 	OUTAGES_CHECK_MS = 2000,
 	OUTAGES_AT_ONCE = 8,     /* reports in one check */
+	PORTS_AT_ONCE = 128,     /* a clearance waits for no more of a check */
 	OUTAGE_AGAIN_MS = 60000, /* a report has expired by then */
 };
 
@@ -205,8 +206,7 @@ void leases_serve_readiness(const struct leases *leases,
 		readiness_encode(server->body, sizeof(server->body), &out));
 }
 
-/* Return true if a report was sent. */
-static bool watch_port(
+static void watch_port(
 	struct leases *leases, struct io *io, size_t rank, time_ms now)
 {
 	const struct state *state = io_ledger(io);
@@ -223,26 +223,31 @@ static bool watch_port(
 				  .state;
 
 	if (!outage_view_update(&port->outage, readiness, now) ||
-		now < port->report_at ||
+		leases->reports_left == 0 || now < port->report_at ||
 		!io_report_outage(io, rank, port->outage.is_down))
-		return false;
+		return;
 	port->report_at = now + OUTAGE_AGAIN_MS;
-	return true;
+	leases->reports_left--;
 }
 
-void leases_report_outages(struct leases *leases, struct io *io)
+bool leases_report_outages(struct leases *leases, struct io *io)
 {
-	time_ms now = clock_uptime();
-	size_t sent = 0;
-
-	if (now < leases->outages_at)
-		return;
-	leases->outages_at = now + OUTAGES_CHECK_MS;
-
 	const struct state *state = io_ledger(io);
-	if (state_protocol(state).version < op_find(OP_REPORT_OUTAGE)->since)
-		return;
-	for (size_t i = 0;
-		i < state_port_count(state) && sent < OUTAGES_AT_ONCE; i++)
-		sent += watch_port(leases, io, i, now);
+	time_ms now = clock_uptime();
+
+	if (now < leases->outages_at ||
+		state_protocol(state).version <
+			op_find(OP_REPORT_OUTAGE)->since)
+		return false;
+	if (leases->next_port == 0)
+		leases->reports_left = OUTAGES_AT_ONCE;
+
+	while (leases->next_port < state_port_count(state)) {
+		watch_port(leases, io, leases->next_port++, now);
+		if (leases->next_port % PORTS_AT_ONCE == 0)
+			return true;
+	}
+	leases->next_port = 0;
+	leases->outages_at = now + OUTAGES_CHECK_MS;
+	return false;
 }

@@ -16,6 +16,8 @@ struct io;
 
 struct leases {
 	time_ms outages_at;   /* next check for outages */
+	size_t next_port;     /* position of that check, in order of name */
+	size_t reports_left;  /* reports that it may still send */
 	struct key_map ports; /* by name; only ports of the ledger get in */
 	int fd;               /* -1: the file cannot be opened */
 	size_t records;       /* the file's length */
@@ -31,7 +33,8 @@ void leases_serve_heartbeat(struct leases *leases, const struct state *state,
 void leases_serve_readiness(const struct leases *leases,
 	const struct state *state, struct server *server,
 	const struct query *query);
-/* Report on the ledger which ports are down (contract/readiness/outage.h). */
-void leases_report_outages(struct leases *leases, struct io *io);
+/* Report on the ledger which ports are down (contract/readiness/outage.h).
+ * Return true if work is left. */
+bool leases_report_outages(struct leases *leases, struct io *io);
 
 #endif
