@@ -103,7 +103,7 @@ def check_setup(genesis, older, newer):
     blue$ cmp {newer} /var/lib/perch-node/genesis.zpl.members""")
 
 
-@pytest.mark.long
+@pytest.mark.separate("all guards=services/node/io/members.c,run/package,services/wallet/commands")
 def test_survivor_has_missed_a_change():
     with Cluster(nodes=3) as cluster:
         stays, *lost = (n["name"] for n in cluster.json["nodes"])
@@ -137,7 +137,7 @@ def test_survivor_has_missed_a_change():
         cluster.wallet("alice", "reserve", *slot(4))
 
 
-@pytest.mark.long
+@pytest.mark.separate("all guards=shared/client/members_refresh.c,services/wallet/commands")
 def test_key_has_missed_a_reset_to_another_node():
     with Cluster(nodes=3) as cluster:
         first, second, third = (n["name"] for n in cluster.json["nodes"])
