@@ -21,42 +21,76 @@ enum {
 
 /* ---- limits ---- */
 
-/* Read a setting like 500 or 500JPY. False: it is not given. An empty text is
- * malformed: a script's unset variable must not lift the limit. */
-static bool read_amount(const struct wallet *wallet, const char *option,
-	uint64_t *amount, struct quotes *quotes)
+/* Read a text like 500 or 500JPY. False: it is malformed. So is an empty text:
+ * a script's unset variable must not lift the limit. */
+static bool parse_amount(const char *text, uint64_t *out, struct quotes *quotes)
 {
-	const char *text = options_text(&wallet->options, option + 2);
 	char *unit;
+	uint64_t amount = strtoull(text, &unit, 10);
 
-	if (text == NULL)
-		return false;
-	*amount = strtoull(text, &unit, 10);
 	unit += *unit == ' ';
-
-	if (strspn(text, "0123456789") == 0 || *amount >= PERCH_PRICE_ANY ||
+	if (strspn(text, "0123456789") == 0 || amount >= PERCH_PRICE_ANY ||
 		strlen(unit) >= sizeof(quotes->currency) ||
 		strpbrk(unit, "., ") != NULL ||
 		(unit[0] != '\0' && quotes->currency[0] != '\0' &&
 			strcmp(unit, quotes->currency) != 0))
+		return false;
+
+	if (unit[0] != '\0')
+		memcpy(quotes->currency, unit, strlen(unit) + 1);
+	*out = amount;
+	return true;
+}
+
+/* Read a limit. False: it is not given, or is ignored. */
+static bool read_amount(const struct wallet *wallet, const char *option,
+	uint64_t *amount, struct quotes *quotes)
+{
+	const char *text = options_text(&wallet->options, option + 2);
+
+	if (text == NULL)
+		return false;
+	if (parse_amount(text, amount, quotes))
+		return true;
+
+	if (!quotes->is_in_air ||
+		options_was_given(&wallet->options, option + 2))
 		wallet_refuse(wallet, option,
 			"give a whole number of up to 12 digits, like 500 or "
 			"500JPY; --max-price and --max-hourly must have the "
 			"same currency");
-	if (unit[0] != '\0')
-		memcpy(quotes->currency, unit, strlen(unit) + 1);
-	return true;
+	fprintf(stderr,
+		wallet_localize(wallet,
+			"%s: warning: ignoring %s of the settings file; it is "
+			"malformed, or has another currency\n"),
+		wallet->program, option + 2);
+	return false;
 }
 
-struct quotes quotes_read(const struct wallet *wallet)
+static struct quotes read_limits(const struct wallet *wallet, bool is_in_air)
 {
-	struct quotes self = {0};
+	struct quotes self = {.is_in_air = is_in_air};
+
+	/* The command line's currency goes before that of the file. */
+	if (!options_was_given(&wallet->options, "max-price") &&
+		options_was_given(&wallet->options, "max-hourly"))
+		read_amount(wallet, "--max-hourly", &self.max_hourly, &self);
 
 	self.has_max_price =
 		read_amount(wallet, "--max-price", &self.max_price, &self);
 	self.has_max_hourly =
 		read_amount(wallet, "--max-hourly", &self.max_hourly, &self);
 	return self;
+}
+
+struct quotes quotes_read(const struct wallet *wallet)
+{
+	return read_limits(wallet, false);
+}
+
+struct quotes quotes_read_in_air(const struct wallet *wallet)
+{
+	return read_limits(wallet, true);
 }
 
 static uint64_t larger(uint64_t a, uint64_t b)

@@ -48,6 +48,8 @@ struct quotes {
 
 /* Read the limits. Exit if one is malformed. */
 struct quotes quotes_read(const struct wallet *wallet);
+/* The same, but only warn of a wrong limit in the settings file. */
+struct quotes quotes_read_in_air(const struct wallet *wallet);
 /* True if a price without a limit would wait for an answer on the terminal. */
 bool quotes_would_ask(const struct wallet *wallet);
 /* True if the user answers yes. A signal counts as no, and a line that was

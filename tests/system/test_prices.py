@@ -405,7 +405,7 @@ def test_a_disputed_line_has_its_own_sum(cluster):
     assert cells == [("disputed", "10", line["evidence"])]
 
 
-@pytest.mark.long
+@pytest.mark.separate("all guards=shared/contract/readiness,services/node/rpc/leases.c")
 def test_a_no_show_at_a_dead_port_is_disputed():
     with Cluster(nodes=3, protocol=3) as cluster, beating(cluster, "naha"):
 
@@ -458,6 +458,14 @@ def test_a_quote_needs_no_evaluator(cluster):
         "alice", "go-around", cluster.in_air, *split("--port naha --pad A --max-price 800JPY")
     )
     assert row["receipts"][0]["price"] == 800, row
+
+
+def test_a_limit_in_the_file_stops_no_go_around(cluster):
+    shutil.copy(cluster.wallet_conf("alice"), cluster.wallet_conf("pilot"))
+    for line, *more in ("max-hourly = 9USD", "--max-price=800JPY"), ("max-price = 5,000",):
+        set_line(cluster.wallet_conf("pilot"), line)
+        assert "ignoring" in text(cluster, "pilot", "go-around", cluster.in_air, *more)
+    assert "whole number" in text(cluster, "pilot", "reserve", *slot(12), code=2)
 
 
 def test_the_traffic_agrees(cluster):

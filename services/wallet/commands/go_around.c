@@ -164,7 +164,7 @@ static struct result send_go_around(struct wallet *wallet, struct perch_tx *tx,
 static int run_command(struct wallet *wallet)
 {
 	int64_t began = perch_now();
-	struct quotes quotes = quotes_read(wallet);
+	struct quotes quotes = quotes_read_in_air(wallet);
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 	struct wallet_place to = wallet_place(wallet, "to");
 	bool is_from_list = to.port[0] != '\0';
