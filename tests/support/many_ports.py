@@ -9,7 +9,7 @@ PORTS, OF_GENESIS, AT_ONCE = 1504, 3, 16
 CONTROLLER = 2
 
 
-def register(cluster, count=PORTS):
+def register(cluster, count=PORTS, prefix="town"):
     authority = Signer(cluster, "authority")
     pads = [{"name": name, "group": name} for name in "AB"]
 
@@ -28,12 +28,12 @@ def register(cluster, count=PORTS):
                 for op in (
                     (
                         "op_register_party",
-                        {"party": keeper, "name": f"town{i}", "role": CONTROLLER},
+                        {"party": keeper, "name": f"{prefix}{i}", "role": CONTROLLER},
                     ),
                     (
                         "op_register_port",
                         {
-                            "name": f"town{i}",
+                            "name": f"{prefix}{i}",
                             "controller": keeper,
                             "duration": 3600000,
                             "pads": pads,
@@ -42,7 +42,7 @@ def register(cluster, count=PORTS):
                     (
                         "op_set_location",
                         {
-                            "port": f"town{i}",
+                            "port": f"{prefix}{i}",
                             "latitude": 1250000000 + 1000 * i,
                             "longitude": 3150000000,
                         },

@@ -16,6 +16,7 @@ import pytest
 from cluster import BIN, Cluster, run, set_line, until
 from heartbeats import beating
 from lying_evaluator import LyingEvaluator
+from many_ports import register
 from pyclient import Link, expect_refused, now_ms, pack, unpack
 from signer import Signer
 
@@ -416,6 +417,7 @@ def test_a_no_show_at_a_dead_port_is_disputed():
             until(lambda: lines_of(cluster, made)[0][1] != "open", 30, "the window ends")
             return lines_of(cluster, made)[0][1]
 
+        register(cluster, 512, "city")  # a node checks its ports in slices, by name
         with beating(cluster, "haneda"):
             for port in "haneda", "naha":
                 set_price(cluster, port, 100)
