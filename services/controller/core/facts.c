@@ -318,6 +318,10 @@ void core_on_measured(
 		strcmp(state->aircraft,
 			core_journal(core, pad)->recorded_aircraft) != 0)
 		set_recorded(core, pad, NULL);
+	if (!p->was_measured && state->is == PAD_OCCUPIED &&
+		state->aircraft[0] != '\0' &&
+		strcmp(state->aircraft, p->replaced_aircraft) == 0)
+		set_recorded(core, pad, state->aircraft);
 	if (state->is == PAD_OCCUPIED)
 		p->departed_aircraft[0] = '\0';
 	if (state->is == PAD_EMPTY ||

@@ -78,6 +78,7 @@ static void on_clear(struct core *core, const struct core_event *event)
 	if (pad < 0)
 		return;
 	assume_cleared(core, (size_t)pad, order, outcome->aircraft);
+	core->pads[pad].replaced_aircraft[0] = '\0';
 	if (event->height >= core->predecessor_height) {
 		core->predecessor_height = event->height;
 		core->predecessor_key = event->signer;
@@ -266,6 +267,14 @@ static void on_report(struct core *core, const struct core_event *event)
 	if (event->height < p->fact_height)
 		return;
 	p->fact_height = event->height;
+
+	if (!event->outcome->incursion ||
+		strcmp(p->replaced_aircraft, op->aircraft) == 0)
+		p->replaced_aircraft[0] = '\0';
+	else if (kept->is_landing_recorded &&
+		 strcmp(kept->recorded_aircraft, op->aircraft) != 0)
+		memcpy(p->replaced_aircraft, kept->recorded_aircraft,
+			DRIVER_NAME_SIZE);
 	kept->is_landing_recorded = is_arrival;
 	memcpy(kept->recorded_aircraft, op->aircraft, DRIVER_NAME_SIZE);
 }

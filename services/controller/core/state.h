@@ -150,6 +150,9 @@ struct core_pad {
 	/* The aircraft that an earlier process has ordered to land here, until
 	 * a measurement shows that it is not on the pad. */
 	char landed_aircraft[DRIVER_NAME_SIZE];
+	/* Before the first measurement: the journal's recorded aircraft, if
+	 * another one's incursion has replaced it. That report may be false. */
+	char replaced_aircraft[DRIVER_NAME_SIZE];
 	/* The ledger has had something on the pad, and the device has not
 	 * measured it empty since. The caller keeps this across a restart. */
 	bool is_unvacated;

@@ -432,6 +432,45 @@ TEST(a_window_that_the_other_device_has_assigned_stays_valid)
 		&fixture.core, core_find(&fixture.core, &r->id)));
 }
 
+/* ---- reports ---- */
+
+static void read_report(unsigned kind, const char *aircraft, bool is_incursion)
+{
+	struct core_actions out = {0};
+	struct perch_op op = {kind, .port = "haneda", .pad = "A"};
+	struct core_event event = {CORE_OP, .now = fixture.now,
+		.height = ++fixture.height, .as_of = fixture.now, .op = &op,
+		.outcome = &(struct perch_outcome){.incursion = is_incursion}};
+
+	snprintf(op.aircraft, sizeof(op.aircraft), "%s", aircraft);
+	core_update(&fixture.core, &event, &out);
+}
+
+/* JA01 has landed, a report about JA02 follows, and the staff free the pad.
+ * True if the next controller, which finds `found` there, reports it. */
+static bool reports_landing_after(
+	const char *found, unsigned kind, bool is_incursion)
+{
+	begin();
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	restart_waiting();
+	read_report(PERCH_OP_LANDED, "JA01", false);
+	read_report(kind, "JA02", is_incursion);
+
+	send_ledger();
+	set_pad(PAD_A, found, true);
+	pass_time(1000);
+	return has_action(ACTION_SUBMIT, CORE_TX_LANDED);
+}
+
+TEST(a_false_report_of_another_aircraft_does_not_repeat_a_landing)
+{
+	assert_true(reports_landing_after("JA01", PERCH_OP_LANDED, false));
+	assert_false(reports_landing_after("JA01", PERCH_OP_LANDED, true));
+	assert_false(reports_landing_after("JA01", PERCH_OP_DEPARTED, true));
+	assert_false(reports_landing_after("JA02", PERCH_OP_LANDED, true));
+}
+
 /* ---- released stops ---- */
 
 static void stop_and_release(void)
