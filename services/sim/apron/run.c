@@ -269,8 +269,11 @@ struct apron_tally apron_finish(struct apron *apron)
 				      ORDERED_PERCENT_MIN * tally.flights);
 
 	for (size_t i = 0; i < APRON_PORTS; i++) {
-		tally.queries += apron->ports[i].station.queries / APRON_PORTS;
-		station_close(&apron->ports[i].station);
+		struct station *station = &apron->ports[i].station;
+		unsigned controllers = station->has_standby ? 2 : 1;
+
+		tally.queries += station->queries / controllers / APRON_PORTS;
+		station_close(station);
 	}
 	ledger_close(apron);
 	return tally;

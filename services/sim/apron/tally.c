@@ -37,6 +37,7 @@ static void add(struct apron_tally *to, const struct apron_tally *from)
 	to->diverted += from->diverted;
 	to->by_hand += from->by_hand;
 	to->in_field += from->in_field;
+	to->forced_down += from->forced_down;
 	to->missions += from->missions;
 	to->given_up += from->given_up;
 	to->incursions += from->incursions;
@@ -82,6 +83,11 @@ static double percent(uint64_t part, uint64_t whole)
 	return whole == 0 ? 0 : 100 * (double)part / (double)whole;
 }
 
+static double percent_sent_to_field(const struct apron_tally *tally)
+{
+	return percent(tally->in_field - tally->forced_down, tally->flights);
+}
+
 static void print_tally(const struct apron_tally *tally, bool has_table)
 {
 	if (tally->missions != 0)
@@ -102,6 +108,11 @@ static void print_tally(const struct apron_tally *tally, bool has_table)
 		percent(tally->by_hand, tally->flights),
 		tally->missions != 0 ? "without a clearance" : "by hand",
 		percent(tally->in_field, tally->flights));
+	if (tally->missions != 0)
+		printf("in a field: %.1f %% after an injected failsafe or "
+		       "recall, %.1f %% otherwise\n",
+			percent(tally->forced_down, tally->flights),
+			percent_sent_to_field(tally));
 	printf("wait in the air: %.0f s on average, %.0f s at most (seed "
 	       "%" PRIu64 ")\n",
 		percent(tally->wait_ms, tally->flights) / 100000,
@@ -132,7 +143,7 @@ static bool is_poor(const struct apron_tally *tally)
 		{"% of the flights have not landed as planned",
 			100 - percent(tally->as_planned, tally->flights), 22},
 		{"% of the flights have ended in a field",
-			percent(tally->in_field, tally->flights), 3},
+			percent_sent_to_field(tally), 3},
 		{"s is the average wait in the air",
 			percent(tally->wait_ms, tally->flights) / 100000, 28},
 		{"transactions a flight",

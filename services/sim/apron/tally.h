@@ -38,8 +38,11 @@ struct apron_tally {
 	/* With missions, `by_hand` counts the landings without a clearance. A
 	 * near miss is a descent onto another aircraft. */
 	uint64_t missions, given_up, incursions, near_misses;
+	/* The part of `in_field` after an injected failsafe or recall. */
+	uint64_t forced_down;
 	uint64_t troubles, blocks, simulated_ms;
-	uint64_t sent, refused, queries; /* sums over the controllers */
+	uint64_t sent, refused; /* sums over the controllers */
+	uint64_t queries;       /* the average per controller */
 	uint64_t actions; /* a hash of all orders and controllers' transactions
 			   */
 };

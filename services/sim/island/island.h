@@ -106,7 +106,10 @@ struct island_aircraft {
 	struct apron_pad *goal;        /* its true destination; NULL: a field */
 	struct apron_pad *descent_pad; /* below its present descent, or NULL */
 	time_ms claimed_at[ISLAND_PADS]; /* a port had to suspect it there */
-	enum craft_mode noted_mode;      /* the story's last one */
+	/* A mishap has begun a failsafe or a return in this flight. A low
+	 * battery does not count, because a long hold can be its cause. */
+	bool is_forced;
+	enum craft_mode noted_mode; /* the story's last one */
 	struct island_wallet wallet;
 };
 

@@ -121,8 +121,10 @@ void mishap_step_radios(struct island *island, struct island_aircraft *aircraft)
 	/* The ground station has the wallet's radio. */
 	if (apron->now == aircraft->radios[RADIO_WALLET].received_at +
 				  CRAFT_LINK_TIMEOUT_S * SECOND_MS &&
-		has_left_ground(craft) && !craft->is_failsafe)
+		has_left_ground(craft) && !craft->is_failsafe) {
 		craft_fail(craft, CRAFT_RETURN);
+		aircraft->is_forced = true;
+	}
 }
 
 /* ---- aircraft ---- */
@@ -146,6 +148,7 @@ static bool fail(struct island *island, struct island_aircraft *aircraft)
 	if (!is_under_way(&aircraft->craft))
 		return false;
 	craft_fail(&aircraft->craft, any_action(&island->apron));
+	aircraft->is_forced = true;
 	return true;
 }
 
@@ -155,6 +158,7 @@ static bool call_back(struct island *island, struct island_aircraft *aircraft)
 	if (!is_under_way(&aircraft->craft) || aircraft->craft.landed != IN_AIR)
 		return false;
 	craft_set_mode(&aircraft->craft, CRAFT_RETURN);
+	aircraft->is_forced = true;
 	return true;
 }
 

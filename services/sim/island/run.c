@@ -145,7 +145,7 @@ static void lift_off(struct island *island, struct island_aircraft *aircraft)
 	const struct apron_booking *landing = island_landing(island, aircraft);
 	twin->record.has_emergency &=
 		landing != NULL && landing->state == RESERVATION_CONTINGENT;
-	aircraft->crew.has_steered = false;
+	aircraft->crew.has_steered = aircraft->is_forced = false;
 	aircraft->crew.planned = aircraft->goal;
 }
 
@@ -166,6 +166,8 @@ static void touch_down(struct island *island, struct island_aircraft *aircraft)
 		else if (!is_planned)
 			how = &tally->diverted;
 		flyer_move(apron, twin, pad, true, true);
+	} else if (!is_planned && aircraft->is_forced) {
+		tally->forced_down++;
 	}
 
 	/* An aircraft that is down uses no other order to land. */
