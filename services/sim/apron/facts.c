@@ -110,6 +110,22 @@ static void on_emergency(struct apron *apron, const struct apron_fact *fact)
 			      : "without naming a pad");
 }
 
+/* The port may keep the pad in a window that an aircraft in the air has lost.
+ */
+static void allow_keeping(struct apron *apron, const struct apron_booking *lost)
+{
+	struct apron_pad *pad = lost->pad;
+	size_t i = lost->aircraft->index;
+	time_ms due = latest(lost->start, apron->now);
+	time_ms healthy = rules_healthy_since(apron, pad->port);
+
+	pad->kept_for[i] = lost->id;
+	if (apron->now >= pad->kept_until[i] || lost->start < pad->kept_from[i])
+		pad->kept_from[i] = lost->start;
+	pad->kept_until[i] = latest(pad->kept_until[i],
+		earlier_of(lost->end, latest(due, healthy) + 5 * MINUTE_MS));
+}
+
 /* The first slot must be kept; a later one may be. So may a slot at a port that
  * the flight has only passed through, and one that its controller has not seen.
  */
@@ -135,13 +151,8 @@ static void keep_old_pad(struct apron *apron, const struct apron_fact *fact,
 	size_t i = aircraft->index;
 
 	pad->offered_at[i] = is_excused ? 0 : apron->now;
-	pad->kept_for[i] = before->id;
 	pad->offered_port[i] = after.pad->port;
-	if (apron->now >= pad->kept_until[i] ||
-		before->start < pad->kept_from[i])
-		pad->kept_from[i] = before->start;
-	pad->kept_until[i] = latest(pad->kept_until[i],
-		earlier_of(before->end, latest(due, healthy) + 5 * MINUTE_MS));
+	allow_keeping(apron, before);
 }
 
 /* Rule 8. Earlier protocol versions cannot refuse such a go-around. */
@@ -293,6 +304,13 @@ static void on_revoked(struct apron *apron, const struct apron_fact *fact)
 		apron->now <
 			fact->before.pad->port->station.until[STATION_LIED_TO])
 		fact->before.pad->port->misled_at = apron->now;
+
+	/* The end of an emergency's window does not steer its aircraft. */
+	if (fact->before.state == RESERVATION_CONTINGENT &&
+		(fact->before.flags & RECORD_AIRBORNE) != 0) {
+		fact->before.pad->offered_at[fact->before.aircraft->index] = 0;
+		allow_keeping(apron, &fact->before);
+	}
 }
 
 static void on_vacated(struct apron *apron, const struct apron_fact *fact)
