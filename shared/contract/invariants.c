@@ -325,7 +325,13 @@ static bool may_overlap_leg(
 {
 	if (!rule_active(state, RULE_LANDING_FIRST))
 		return false;
-	return self->movement == MOVEMENT_ARRIVAL && self->version > 1;
+
+	/* Such a window is near, unless `set_time` has taken the time back. */
+	bool is_distant_plan = self->state <= RESERVATION_CONFIRMED &&
+			       (self->flags & FLAG_AIRBORNE) == 0 &&
+			       self->start >= state->time + GO_AROUND_MS_MAX;
+	return self->movement == MOVEMENT_ARRIVAL && self->version > 1 &&
+	       !is_distant_plan;
 }
 
 /* Only the reservations of one operator must not overlap. Others may have some

@@ -125,6 +125,21 @@ TEST(closure)
 	assert_int_equal(violated_state_rule(), 9);
 }
 
+TEST(no_go_around_explains_an_overlap_that_is_an_hour_ahead)
+{
+	struct flight_plan flight = plan_flight(HOUR);
+
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "c",
+		flight.leaves + 30 * MINUTE, flight.leaves + HOUR, "X1", 0,
+		MOVEMENT_ARRIVAL);
+	assert_int_equal(submit_op(), 0);
+
+	struct id id = granted_id();
+	reservation_of(&id)->start = flight.leaves;
+	reservation_of(&id)->version++;
+	assert_int_equal(violated_state_rule(), 14);
+}
+
 TEST(aircraft_and_quota)
 {
 	struct flight_plan flight = plan_flight(HOUR);
