@@ -49,7 +49,6 @@ enum {
 	RECORD_STRANDED = 32,
 	RECORD_UNREPORTED = 64,
 	RECORD_SPARED = 128,
-	RECORD_REASSIGNED = 256,
 };
 
 /* How long a report lasts that a pad is unusable. */

@@ -394,7 +394,8 @@ def begins_with(new, old):
 
 
 def test_messages():
-    """Each message, operation, state and refusal keeps its number and fields."""
+    """Each message, operation, state and refusal keeps its number and fields. A
+    field keeps its limits, because an earlier release refuses a message beyond them."""
     new = json.loads(MESSAGES.read_text())
     for archive in archives():
         with tarfile.open(archive) as tar:
@@ -406,3 +407,6 @@ def test_messages():
             assert begins_with(now.get("fields"), rule["fields"]) and all(
                 now.get(mark) == rule.get(mark) for mark in ("message", "op", "signed")
             ), f"{name} is no longer that of {archive.name}"
+            assert begins_with(now.get("limits", {}), rule.get("limits", {})), (
+                f"{name} has other limits than in {archive.name}"
+            )

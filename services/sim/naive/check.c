@@ -190,9 +190,7 @@ static bool entry_differs(struct naive *naive, const struct naive_entry *at,
 	uint64_t flags = (at->airborne ? 1u : 0u) | (at->on_pad ? 2u : 0u) |
 			 (at->disputed ? 4u : 0u) | (at->presumed ? 8u : 0u) |
 			 (at->delayed ? 16u : 0u) | (at->stranded ? 32u : 0u) |
-			 (at->unreported ? 64u : 0u) |
-			 (at->spared ? 128u : 0u) |
-			 (at->reassigned ? 256u : 0u);
+			 (at->unreported ? 64u : 0u) | (at->spared ? 128u : 0u);
 	struct view pair = view_of(&at->pair, at->paired ? ID_SIZE : 0);
 
 	return naive_differs(naive, "state", at->state, record->state) ||
@@ -212,6 +210,8 @@ static bool entry_differs(struct naive *naive, const struct naive_entry *at,
 	       naive_differs(
 		       naive, "movement", at->movement, record->movement) ||
 	       naive_differs(naive, "height", at->height, record->height) ||
+	       naive_differs(naive, "reassigned", at->reassigned,
+		       record->place >> 23) ||
 	       naive_differs(naive, "tier", at->tier, record->tier) ||
 	       naive_differs(naive, "flags", flags, record->flags) ||
 	       naive_differs(

@@ -54,6 +54,9 @@ enum {
 	FLAGS_IN_AIR = FLAG_AIRBORNE | FLAG_DISPUTED | FLAG_DELAYED,
 };
 
+/* A bit of record_reservation.place: release 1.1 decodes no ninth flag. */
+enum { RECORD_PLACE_REASSIGNED = 1 << 23 };
+
 /* All fields that searches read are in the first 64 bytes, one cache line.
  * Loading a reservation from memory costs more time than all work that is done
  * with it. */
@@ -72,7 +75,7 @@ struct reservation {
 	bool paired : 1;
 	bool is_private : 1; /* state->commitments has one for it */
 	bool has_terms : 1;  /* state->terms has them */
-	/* RECORD_REASSIGNED. Unlike the bits of `flags`, it is never reset. */
+	/* RECORD_PLACE_REASSIGNED. It is never reset. */
 	bool is_reassigned : 1;
 
 	struct id pair; /* the flight's other reservation, if paired */

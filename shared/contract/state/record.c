@@ -37,10 +37,11 @@ void record_of_reservation(const struct state *state,
 		.nonce = reservation->nonce,
 		.asked = (uint64_t)reservation->asked,
 		.tier = reservation->tier,
-		.flags = reservation->flags |
-			 (reservation->is_reassigned ? RECORD_REASSIGNED : 0u),
+		.flags = reservation->flags,
 		.commitment = reservation_commitment(state, reservation),
 	};
+	if (reservation->is_reassigned)
+		out->place |= RECORD_PLACE_REASSIGNED;
 	if (reservation->has_terms) {
 		out->terms_count = 1;
 		stored_terms_get(state, reservation_index(state, reservation),

@@ -154,10 +154,7 @@ static const struct perch_reservation *some_booking(bool is_live)
 
 		if (one->start > f->now &&
 			(is_live ? one->state <= PERCH_CONFIRMED &&
-						(one->flags &
-							~(unsigned)
-								PERCH_REASSIGNED) ==
-							0
+						one->flags == 0
 				 : one->state >= PERCH_CANCELLED))
 			return one;
 	}
@@ -294,9 +291,7 @@ static void fly_until(time_ms until)
 			else if (one->state == PERCH_CONFIRMED &&
 				 one->start <= f->now &&
 				 (one->movement == PERCH_DEPARTURE ||
-					 (one->flags &
-						 ~(unsigned)PERCH_REASSIGNED) !=
-						 0))
+					 one->flags != 0))
 				movements += dispatcher_move(one);
 		}
 	}

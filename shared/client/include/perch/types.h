@@ -118,8 +118,10 @@ enum {
 	PERCH_STRANDED = 32, /* a take-off whose landing was taken away */
 	PERCH_UNREPORTED = 64, /* cleared: `departed` or `stayed` is due */
 	PERCH_SPARED = 128, /* a pad was unusable: kept to the window's end */
-	PERCH_REASSIGNED = 256, /* a request must name the aircraft */
 };
+
+/* A bit of perch_reservation.place: a request must name the new aircraft. */
+enum { PERCH_PLACE_REASSIGNED = 1 << 23 };
 
 struct perch_pad;
 
