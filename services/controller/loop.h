@@ -18,8 +18,9 @@ struct loop {
 	struct port_logic port;
 	struct port_actions actions;
 
-	uint64_t head_request, rules_request; /* the open queries, or 0 */
-	struct port_reader port_reader;       /* the timetable and its proof */
+	/* The open queries, or 0. */
+	uint64_t head_request, rules_request, history_request;
+	struct port_reader port_reader; /* the timetable and its proof */
 	bool is_unsent[PORT_RULES + 1]; /* this event must answer a query */
 	struct block_reader block_reader;
 	uint64_t feed_covered; /* as last passed to the port */

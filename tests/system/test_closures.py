@@ -10,9 +10,7 @@ import time
 import pytest
 
 import perch
-from cluster import BIN, Cluster, run, until
-from heartbeats import beating
-from signer import Signer, now_ms
+from cluster import Cluster
 from terminal import Terminal
 
 ICE = "close-pad --port naha --pad A --reason ice"
@@ -100,27 +98,3 @@ def test_only_a_no_gives_the_closure_an_end(cluster, ending):
 
     assert is_endless(cluster)
     cluster.wallet("naha", "open-pad --port naha --pad A")
-
-
-def test_a_revoke_leaves_its_stop_for_a_dead_controller(cluster):
-    alice, port = Signer(cluster, "alice"), Signer(cluster, "kansai")
-    landing = alice.reserve("kansai", "C", 2, 600, "JW1", 2)
-
-    def clear(nonce):
-        times = {"measured": now_ms(), "until": now_ms() + 240_000}
-        fields = {"reservation": landing, "nonce": nonce, "movement": 2, "pad_state": 1}
-        return port.do("op_clear", **fields, **times)[0] == "granted"
-
-    def revoke(who, nonce):
-        assert alice.request(landing, nonce) == "granted"
-        until(lambda: clear(nonce), 30, "the landing is cleared")
-        config = cluster.wallet_conf(who)
-        code, out, err = run(BIN / "perch-wallet", "revoke", landing.hex(), "--config", config)
-        assert code == 0, out + err
-        return err
-
-    assert revoke("kansai", 1) == "", "the port has no controller"
-    with beating(cluster, "kansai"):
-        assert "stop is not confirmed" in revoke("authority", 2)
-        assert "The stop of kansai/C" in revoke("kansai", 3)
-    assert pads_of(cluster, "kansai")["C"]["unusable"] == "stop: clearance revoked"

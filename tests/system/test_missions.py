@@ -215,6 +215,7 @@ def test_a_delivery_with_a_rival_and_a_restart():
         assert landing["until"] - landing["start"] > 150000, "too short for a descent"
         cluster.wallet("haneda", "revoke", one.steps("arrival", "cleared")[-1]["reservation"])
         one.reads("NOT cleared")
+        cluster.wait_rows("haneda", event="final", op="unusable")
         cluster.wallet("haneda", "release-pad --port=haneda --pad=A")
         one.land("haneda/A")
         one.ends("arrived")

@@ -424,6 +424,9 @@ void core_update(struct core *core, const struct core_event *event,
 	case CORE_SKIPPED:
 		core_forget_repetitions(core);
 		return;
+	case CORE_MISSED_REVOKE:
+		core_on_missed_revoke(core, event);
+		return;
 	case CORE_RESTORED:
 		on_restored(core);
 		return;
@@ -450,6 +453,7 @@ void core_update(struct core *core, const struct core_event *event,
 static void save_journal(struct core *core, struct core_actions *out)
 {
 	struct journal *journal = core->config.journal;
+	bool has_read_all = core->synced_at != 0 && !core->may_lack_stops;
 	bool is_due =
 		core->saved_at == 0 ||
 		(core->now - core->saved_at >= CORE_SAVE_MS &&
@@ -459,10 +463,10 @@ static void save_journal(struct core *core, struct core_actions *out)
 		is_due |=
 			journal->stops_height < journal->pads[i].stop_height &&
 			journal->pads[i].stop_height <= core->covered_height;
-	if ((!core->is_unsaved && !(is_due && core->synced_at != 0)) ||
+	if ((!core->is_unsaved && !(is_due && has_read_all)) ||
 		out->count == CORE_ACTIONS_MAX)
 		return;
-	if (core->synced_at != 0) {
+	if (has_read_all) {
 		core->saved_at = core->now;
 		journal->resume_height = core_resume_height(core);
 		journal->stops_height = core->covered_height;

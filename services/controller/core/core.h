@@ -73,7 +73,9 @@ enum core_event_type {
 	/* No operation that concerns this port is missing up to `height`, or
 	 * the missing ones can no longer be read. */
 	CORE_COVERED,
-	CORE_SKIPPED,   /* some operations will never come */
+	CORE_SKIPPED, /* some operations will never come */
+	/* A skipped block has a `revoke` on `pad`: `height`, at `as_of`. */
+	CORE_MISSED_REVOKE,
 	CORE_RESTORED,  /* the nodes have lost blocks: all heights are void */
 	CORE_MOVED,     /* a final block may have changed a reservation's pad */
 	CORE_TX_STATUS, /* the result of a transaction */

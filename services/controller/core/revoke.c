@@ -125,3 +125,17 @@ void core_on_staff_revoke(struct core *core, const struct core_event *event)
 		core->revokes[core->revoke_count++] = revoke;
 	core_settle_revokes(core);
 }
+
+void core_on_missed_revoke(struct core *core, const struct core_event *event)
+{
+	const struct perch_pad *pad = &core->pads[event->pad].ledger;
+	/* An earlier end of a report may be a controller's, which has crossed
+	 * the `revoke`. */
+	bool is_released = pad->unusable[0] == '\0' &&
+			   pad->unusable_until > event->as_of + CORE_VALID_MS;
+
+	if (!is_released)
+		core_stop_pad(core, event->pad,
+			po_text(core->config.japanese, "clearance revoked"),
+			event->height);
+}

@@ -16,6 +16,9 @@ void core_add_place(struct core_note *note, struct core_place place);
 /* Process the CORE_OP of a `revoke` that no controller has sent. */
 void core_on_staff_revoke(struct core *core, const struct core_event *event);
 
+/* Stop the pad, unless the timetable shows a later release. */
+void core_on_missed_revoke(struct core *core, const struct core_event *event);
+
 /* Call this when more blocks are covered, and when the view becomes current. */
 void core_settle_revokes(struct core *core);
 

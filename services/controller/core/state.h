@@ -178,6 +178,7 @@ struct core {
 	/* The caller has let the view expire (pace.h). That clears nothing, but
 	 * is not reported as an obstacle. */
 	bool is_excused;
+	bool may_lack_stops; /* the caller searches skipped blocks for them */
 	bool is_in_service;
 	/* Set by duty/duty.h: the controller may not enter service yet; it is
 	 * in service, but its lease has ended. */

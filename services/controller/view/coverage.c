@@ -72,6 +72,7 @@ static void skip_to(const struct step *step, const struct port_block *block)
 	note->count = (size_t)(block->height - self->covered.height);
 	self->gap_height = 0;
 	step_to_core(step, (struct core_event){.type = CORE_SKIPPED});
+	missed_search(step, self->covered.height, block->height);
 	cover_without_feed(step, block);
 	rules_read_again(step, block->height);
 	if (self->is_following)

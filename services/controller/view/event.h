@@ -49,6 +49,7 @@ enum port_event_type {
 	PORT_HEAD,         /* block.height; err: no majority confirms one */
 	PORT_TIMETABLE,    /* read, evaluator; if proved: block, timetable */
 	PORT_NO_TIMETABLE, /* err, text, lacks_block: the query has failed */
+	PORT_HISTORY,      /* history, evaluator; or err */
 	PORT_RULES,        /* block.height, weather_fields, weather; or err */
 	PORT_TX_STATUS,    /* tx_status; err and text, if the request failed */
 	PORT_DESTINATION,  /* pad, verdict */
@@ -88,6 +89,7 @@ struct port_event {
 	unsigned weather_fields; /* as in core_event */
 	struct core_weather weather;
 
+	const struct perch_history *history;
 	const struct perch_tx_status *tx_status;
 	const struct port_lease_answer *lease;
 	size_t pad;
@@ -112,6 +114,7 @@ enum port_action_type {
 	 * `time`. This replaces an open query. */
 	PORT_READ_TIMETABLE,
 	PORT_READ_RULES,
+	PORT_READ_HISTORY, /* a page of the port's, after `sequence` */
 	PORT_SWITCH_EVALUATOR,
 	/* From block.height on, in place of an older feed. Blocks before `time`
 	 * are older than the feed. */
@@ -163,9 +166,10 @@ struct port_action {
 	struct port_timetable timetable;
 	const char *text;
 	const struct heartbeat *heartbeat;
+	uint64_t sequence;
 };
 
-enum { PORT_ACTIONS_MAX = 28 + 2 * PERCH_PADS_MAX };
+enum { PORT_ACTIONS_MAX = 29 + 2 * PERCH_PADS_MAX };
 
 /* Carry out `items` in order, and then the core's actions in order. */
 struct port_actions {

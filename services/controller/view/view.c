@@ -51,6 +51,7 @@ static void on_head(const struct step *step, const struct port_event *event)
 		drop_heads(heads, 1);
 	heads->waiting[heads->count++] =
 		(struct head_claim){height, heads->asked_at};
+	missed_on_head(step);
 	coverage_on_head(step, height);
 	reading_on_head(step);
 }
@@ -60,7 +61,7 @@ static bool has_reached(const struct step *step, uint64_t height)
 {
 	const struct port_view *view = step->view;
 
-	if (!view->rules.has_tried ||
+	if (!view->rules.has_tried || missed_is_awaited(&view->missed) ||
 		!coverage_suffices(&view->coverage, height))
 		return false;
 	return view->reading.proved.height >= height ||
@@ -139,6 +140,9 @@ static void on_event(const struct step *step, const struct port_event *event)
 	case PORT_NO_TIMETABLE:
 		reading_on_failure(step, event);
 		break;
+	case PORT_HISTORY:
+		missed_on_answer(step, event);
+		break;
 	case PORT_RULES:
 		rules_on_answer(step, event);
 		break;
@@ -213,6 +217,7 @@ void view_ask(const struct step *step)
 
 	coverage_ask(step);
 	ask_head(step, may_rest);
+	missed_ask(step);
 	rules_ask(step);
 	reading_ask(step);
 }

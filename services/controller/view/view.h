@@ -13,6 +13,7 @@
 #define PERCH_CONTROLLER_VIEW_VIEW_H
 
 #include "coverage.h"
+#include "missed.h"
 #include "pace.h"
 #include "reading.h"
 #include "restore.h"
@@ -50,6 +51,7 @@ struct port_view {
 	struct pace pace;
 	struct reading reading;
 	struct coverage coverage;
+	struct missed missed;
 	struct rules rules;
 	struct restore restore;
 };

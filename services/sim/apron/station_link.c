@@ -320,6 +320,9 @@ void station_link_ask(struct station *station, const struct port_action *action)
 	} else if (action->type == PORT_READ_RULES) {
 		answer.type = PORT_RULES;
 		post(station, answer);
+	} else if (action->type == PORT_READ_HISTORY) {
+		answer.type = PORT_HISTORY;
+		post(station, answer);
 	} else if (action->type == PORT_START_FEED) {
 		start_feed(station, action->block.height);
 	} else if (action->type == PORT_SKIP_FEED) {
@@ -425,6 +428,11 @@ static void deliver_message(
 		event.err = feed_state(&station->process->link);
 	} else if (message->type == PORT_RULES && station->has_weather) {
 		read_rules(&event, station);
+	} else if (message->type == PORT_HISTORY) {
+		static struct perch_history empty; /* the archive keeps none */
+
+		empty.as_of.height = message->height;
+		event.history = &empty;
 	} else if (message->type == PORT_TIMETABLE) {
 		event.read = message->read;
 		event.evaluator = station->process->link.evaluator;

@@ -344,7 +344,8 @@ static void check_freshness(struct audit *audit)
 		bool is_read = view->is_following &&
 			       view->covered_height >= head->height;
 
-		if (!is_covered(view, head->height))
+		if (!is_covered(view, head->height) ||
+			missed_is_awaited(&audit->port->view.missed))
 			continue;
 		if (is_proved || (is_read && !view->is_hinted))
 			least = later_time(least, head->asked_at);

@@ -33,6 +33,9 @@ static struct port_world {
 	struct perch_port record;
 	size_t count;
 	struct perch_reservation booked[BOOKED_MAX];
+	/* The history has an entry for each block; this one is given. */
+	struct perch_transition change;
+	bool lacks_history;
 	/* Without `has_leases`, the voters are of release 1.1. */
 	bool has_leases;
 	struct lease_book books[VOTERS];
@@ -120,6 +123,26 @@ static void answer_heartbeat(struct heartbeat beat)
 	}
 }
 
+static void send_history(uint64_t after)
+{
+	enum { SPACING = 100, PAGE = 64 }; /* other ports have numbers, too */
+	static struct perch_history page;
+	uint64_t height = after / SPACING + 1;
+	size_t count = 0;
+
+	for (; height <= world.head.height && count < PAGE; height++) {
+		page.transitions[count] =
+			height == world.change.height
+				? world.change
+				: (struct perch_transition){.height = height};
+		page.transitions[count++].sequence = height * SPACING;
+	}
+	page.transitions_count = count;
+	page.more = height <= world.head.height;
+	page.as_of.height = world.head.height;
+	send_event((struct port_event){PORT_HISTORY, .history = &page});
+}
+
 static void pass_time(time_ms how_long)
 {
 	struct pad_state states[PERCH_PADS_MAX] = {0};
@@ -145,6 +168,8 @@ static void pass_time(time_ms how_long)
 				PORT_HEAD, .block.height = world.head.height});
 		if (!world.is_evaluator_silent && take(PORT_READ_TIMETABLE))
 			send_timetable();
+		while (!world.lacks_history && take(PORT_READ_HISTORY))
+			send_history(world.last[PORT_READ_HISTORY].sequence);
 		if (take(PORT_READ_RULES))
 			send_event((struct port_event){
 				PORT_RULES, .block = world.head});

@@ -349,6 +349,65 @@ TEST(after_a_skipped_gap_no_stop_counts_as_a_repetition)
 	assert_int_equal(kept->repeated_until, 0);
 }
 
+enum { GAP = 200 };
+
+static void skip_revoke(uint64_t height, unsigned to)
+{
+	world.change = (struct perch_transition){.height = height,
+		.time = BEGIN - HOUR,
+		.to = to,
+		.cause = PERCH_OP_REVOKE,
+		.reservation = {.port = "haneda", .pad = "A"}};
+	world.journal.resume_height = HEIGHT - GAP + 1;
+	start();
+	while (!is_current() && world.elapsed < MINUTE)
+		pass_time(STEP_MS);
+	assert_int_equal(world.note_counts[NOTE_SKIPPED], 1);
+}
+
+static bool is_stopped(void)
+{
+	return core_is_stopped(&port.core, 0);
+}
+
+TEST(a_revoke_in_any_skipped_block_stops_its_pad)
+{
+	for (uint64_t back = 0; back < GAP + 3; back++) {
+		set_up();
+		skip_revoke(HEIGHT - back, PERCH_CONFIRMED);
+		assert_int_equal(is_stopped(), back < GAP);
+		assert_false(core_is_stopped(&port.core, 1));
+		assert_in_range(world.counts[PORT_READ_HISTORY], 1, 20);
+	}
+}
+
+TEST(a_skipped_revoke_of_an_overdue_landing_stops_nothing)
+{
+	skip_revoke(HEIGHT, PERCH_REVOKED);
+	assert_false(is_stopped());
+}
+
+TEST(a_skipped_revoke_stops_no_pad_that_was_released_since)
+{
+	world.record.pads[0].unusable_until = BEGIN - MINUTE;
+	skip_revoke(HEIGHT, PERCH_CONFIRMED);
+	assert_false(is_stopped());
+}
+
+TEST(aircraft_wait_only_seconds_for_the_history)
+{
+	world.lacks_history = true;
+	skip_revoke(HEIGHT, PERCH_CONTINGENT);
+	assert_in_range(world.elapsed, 10 * SECOND, 14 * SECOND);
+	pass_time(SECOND);
+	assert_int_equal(world.journal.resume_height, HEIGHT - GAP + 1);
+
+	world.lacks_history = false;
+	pass_time(SECOND);
+	assert_true(is_stopped());
+	assert_int_equal(world.journal.stops_height, HEIGHT);
+}
+
 TEST(no_block_of_an_outage_is_skipped_while_the_feed_can_bring_it)
 {
 	book(MINUTE);
