@@ -8,8 +8,6 @@
 
 #include <stdio.h>
 
-#include "ledger/port_closure.h"
-
 enum { SERIAL_MAX = 10, FOR_EVER_MS = 24 * 60 * 60 * 1000 };
 
 static enum style reservation_text(const struct perch_reservation *r,
@@ -110,8 +108,7 @@ enum style pad_text(const struct model *model, size_t row, int64_t now,
 		snprintf(out, PAD_TEXT_COLUMNS, "closed");
 	else
 		snprintf(out, PAD_TEXT_COLUMNS, "closed -%s",
-			clock_text(room, port_closure_unmark(closure->until),
-				true));
+			clock_text(room, closure->until, true));
 	return BAD;
 }
 

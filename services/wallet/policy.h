@@ -139,6 +139,8 @@ struct closure_pads {
 	 * port's, but has a cause of its own, such as repairs; else 0. */
 	int64_t own_until[PERCH_PADS_MAX];
 	bool was_never_open[PERCH_PADS_MAX]; /* closed by the genesis */
+	int64_t port_until; /* the end of the whole port's closure, or 0 */
+	bool by_authority;
 };
 /* Read --pad, or ask for the pads that --all-pads means. Return EXIT_GRANTED,
  * or the exit code after printing the error. */

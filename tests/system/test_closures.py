@@ -1,5 +1,5 @@
-"""tests/system/test_closures.py -- the wallet's closures and stops: which pads open with
-the port, the question before a closure without an end, and a `revoke` that no controller reads.
+"""tests/system/test_closures.py -- the wallet's closures: which pads open with
+the port, and the question before a closure without an end.
 """
 
 # test: ci guards=services/wallet/commands
@@ -14,6 +14,8 @@ from cluster import Cluster
 from terminal import Terminal
 
 ICE = "close-pad --port naha --pad A --reason ice"
+PADS = "ABC"
+EVENING = "2099-12-31T18:00:00Z"
 NO_END = 4102444800000
 QUESTION = "[Y/n]"
 
@@ -38,6 +40,10 @@ def closed(cluster, port):
     return "".join(name for name, pad in pads_of(cluster, port).items() if pad["closures"])
 
 
+def each_pad(words):
+    return [f"--pad {pad} {words}" for pad in PADS]
+
+
 def is_endless(cluster):
     return [one["until"] for one in pads_of(cluster, "naha")["A"]["closures"]] == [NO_END]
 
@@ -48,20 +54,31 @@ def is_endless(cluster):
         (["--pad A", "--all-pads"], "A"),
         (["--pad A --until +1h", "--all-pads", "--all-pads"], "A"),
         (["--all-pads", "--pad B"], "B"),
+        (["--all-pads --until +3h", "--pad B --until +1h"], "B"),
+        (["--all-pads --until +3h", "--pad B --until +1h", "--all-pads --until +2h"], "B"),
         (["--all-pads --until +1h", "--all-pads"], ""),
-        (["--pad A --until +1h", "--pad B --until +2h", "--all-pads --until +3h"], "AB"),
-        (["--pad A", "--pad B", "--all-pads --until +3h"], "AB"),
+        ([f"--pad A --until {EVENING}", "--all-pads --until +1h"], "A"),
+        ([*each_pad("--until +1h"), "--all-pads --until +3h"], PADS),
+        ([*each_pad(f"--until {EVENING}"), "--all-pads --until +3h"], PADS),
+        ([*each_pad(""), "--all-pads --until +3h"], PADS),
+        (["--all-pads --until +3h", *each_pad("--until +1h")], PADS),
     ],
 )
 def test_only_the_ports_closure_ends_with_the_port(cluster, closures, left):
     try:
         for words in closures:
-            cluster.wallet("haneda", "close-pad --port haneda --reason ice " + words)
-        cluster.wallet("haneda", "open-pad --port haneda --all-pads", code=int(left == "AB"))
-        assert closed(cluster, "haneda") == left
+            cluster.wallet("kansai", "close-pad --port kansai --reason ice " + words)
+        cluster.wallet("kansai", "open-pad --port kansai --all-pads", code=int(left == PADS))
+        assert closed(cluster, "kansai") == left
     finally:
-        for pad in "AB":
-            cluster.wallet("haneda", "open-pad --port haneda --pad", pad)
+        for pad in PADS:
+            cluster.wallet("kansai", "open-pad --port kansai --pad", pad)
+
+
+def test_a_port_is_closed_until_exactly_the_given_time(cluster):
+    cluster.wallet("haneda", "close-pad --port haneda --all-pads --reason wind --until", EVENING)
+    for pad in pads_of(cluster, "haneda").values():
+        assert pad["closures"][0]["until"] == NO_END - 6 * 3_600_000
 
 
 def test_the_question_comes_after_the_pad_is_closed(cluster):

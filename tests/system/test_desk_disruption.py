@@ -26,7 +26,7 @@ window.fetch = (url, options) => {
   if (url.pathname.endsWith("/transactions")) sent.add(String(options.body));
   return load(url, options);
 }"""
-# A is closed before the port, and B two minutes after it. Then the port is closed again.
+# A is closed before the port, and B just after it. Then the port is closed again.
 WITHOUT_END = """return import("/desk/port/closures.js").then(({endAmong, sharedClosures}) => {
   const pads = [..."ABCD"].map((name) => ({name, open: true, closures: []}));
   const close = (some, from, until) =>
@@ -37,7 +37,7 @@ WITHOUT_END = """return import("/desk/port/closures.js").then(({endAmong, shared
     sharedClosures(pads, (pad) => pad.closures).flatMap((one) => one.pads.map((pad) => pad.name));
   close([pads[0]], 1, 0);
   close(pads, 2, 0);
-  close([pads[1]], 120000, Date.now() + 600000);
+  close([pads[1]], 3, Date.now() + 600000);
   const first = together().join("");
   close(pads, 240000, Date.now() + 600000);
   return [first, together().join("")];
@@ -272,3 +272,5 @@ def test_a_busy_port_closes_in_rounds(cluster, web, desk, is_accessible):
     done = cluster.wallet("kansai", "close-pad --port kansai --all-pads --reason wind --until +3h")
     assert [one["ended"] for one in done["receipts"]] == counts + [0] * 11
     wait_closed(web, PADS)
+    cluster.wallet("kansai", "open-pad --port kansai --all-pads")
+    wait_closed(web, "")

@@ -332,7 +332,13 @@ static struct perch_closure next_closure(const struct record_pad *record)
 		perch_pad_closure(&pad, clock_wall(), FOR_EVER);
 	if (!pad.open)
 		return (struct perch_closure){.until = FOR_EVER};
-	return closure == NULL ? (struct perch_closure){0} : *closure;
+	if (closure == NULL)
+		return (struct perch_closure){0};
+
+	struct perch_closure shown = *closure;
+	if (shown.until >= PORT_CLOSURE_NO_END)
+		shown.until = FOR_EVER;
+	return shown;
 }
 
 static void put_pad(
@@ -345,8 +351,7 @@ static void put_pad(
 	if (column == PADS_FROM) {
 		sqlite3_result_int64(out, next_closure(pad).from);
 	} else if (column == PADS_UNTIL) {
-		sqlite3_result_int64(
-			out, port_closure_unmark(next_closure(pad).until));
+		sqlite3_result_int64(out, next_closure(pad).until);
 	} else if (column == PADS_BAN) {
 		sqlite3_result_int(
 			out, (int)ban_of(cursor->state, cursor->index,

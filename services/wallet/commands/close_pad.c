@@ -18,6 +18,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <termios.h>
 #include <unistd.h>
@@ -30,6 +31,10 @@ enum {
 	/* A plan that begins sooner could miss its 10 minutes of notice. */
 	ASKED_AHEAD_MS = 15 * 60000,
 };
+
+/* The authority may need new approvals to give the pads one start again after
+ * their rounds. So its starts can differ by this much. */
+enum { ROUNDS_MS = 60000 };
 
 #define NO_END INT64_C(4102444800000) /* as the ledger stores it: 2100 */
 
@@ -56,6 +61,11 @@ static int64_t or_zero(int64_t time)
 	return time < 0 ? 0 : time;
 }
 
+static int64_t later_of(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
 /* Return one side's immediate closure of a pad, or all zeros. */
 static struct perch_closure closure_of(
 	const struct perch_pad *pad, bool by_authority)
@@ -70,29 +80,43 @@ static struct perch_closure closure_of(
 	return (struct perch_closure){0};
 }
 
+/* See ledger/port_closure.h. */
+static bool is_closed_with_port(
+	const struct perch_port *port, struct perch_closure one)
+{
+	int64_t slack = one.by_authority ? ROUNDS_MS : 0;
+	size_t together = 0;
+
+	if (one.until % 1000 != 0 || one.until == NO_END)
+		return false;
+	for (size_t i = 0; i < port->pads_count; i++) {
+		struct perch_closure other =
+			closure_of(&port->pads[i], one.by_authority);
+
+		if (llabs(other.from - one.from) > slack)
+			continue;
+		if (other.until < one.until)
+			return false;
+		together++;
+	}
+	return together > 1 || port->pads_count == 1;
+}
+
 static void list_pads(struct closure_pads *out, const struct perch_port *port,
 	bool by_authority)
 {
-	int64_t port_from = NO_END;
-
-	for (size_t i = 0; i < port->pads_count; i++) {
-		struct perch_closure one =
-			closure_of(&port->pads[i], by_authority);
-
-		if (port_closure_is_marked(one.until))
-			port_from = earlier_of(port_from, one.from);
-	}
-
 	out->count = port->pads_count;
+	out->by_authority = by_authority;
 	for (size_t i = 0; i < port->pads_count; i++) {
 		struct perch_closure one =
 			closure_of(&port->pads[i], by_authority);
-		bool is_ports = port_closure_is_marked(one.until) &&
-				one.from <= port_from + PORT_CLOSURE_ROUNDS_MS;
 
 		out->names[i] = port->pads[i].name;
-		out->own_until[i] = is_ports ? 0 : one.until;
 		out->was_never_open[i] = !port->pads[i].open;
+		if (is_closed_with_port(port, one))
+			out->port_until = later_of(out->port_until, one.until);
+		else
+			out->own_until[i] = one.until;
 	}
 }
 
@@ -127,31 +151,34 @@ int closure_read_pads(struct wallet *wallet, struct closure_pads *out)
 	return EXIT_GRANTED;
 }
 
-/* Return a pad's end in an immediate closure. */
+/* Return a pad's end in an immediate closure of the whole port. */
 static int64_t end_of(
-	const struct wallet *wallet, int64_t own_until, int64_t until)
+	const struct closure_pads *pads, size_t pad, int64_t until)
 {
-	if (!options_flag(&wallet->options, "all-pads"))
-		return port_closure_unmark(until);
+	int64_t end = until == 0 || until > PORT_CLOSURE_NO_END
+			      ? PORT_CLOSURE_NO_END
+			      : (until + 999) / 1000 * 1000;
+	int64_t earliest = NO_END;
 
-	int64_t marked = port_closure_mark(until != 0 ? until : NO_END);
-	if (own_until == 0)
-		return marked;
-	/* Only a later end takes the mark off a closure. */
-	return port_closure_unmark(
-		port_closure_is_marked(own_until) && own_until > marked
-			? own_until
-			: marked);
+	if (pads->own_until[pad] == 0)
+		return end;
+
+	/* Outlast the pads that will open with the port. If there are none, the
+	 * earliest end must not look like the port's. */
+	for (size_t i = 0; i < pads->count; i++)
+		earliest = earlier_of(earliest, pads->own_until[i]);
+	end = later_of(end, later_of(pads->port_until, earliest));
+	return end % 1000 == 0 && end < NO_END ? end + 1 : end;
 }
 
 static void write_closure(struct wallet *wallet, struct perch_tx *tx,
 	const struct closure_pads *pads, int64_t from, int64_t until)
 {
+	bool is_whole = from == 0 && options_flag(&wallet->options, "all-pads");
+
 	perch_tx_start(tx, PERCH_ALL);
 	for (size_t i = 0; i < pads->count; i++) {
-		int64_t end =
-			from != 0 ? until
-				  : end_of(wallet, pads->own_until[i], until);
+		int64_t end = is_whole ? end_of(pads, i, until) : until;
 
 		if (perch_tx_close_pad(tx, wallet_text(wallet, "port"),
 			    pads->names[i], from, end,
@@ -220,6 +247,22 @@ static bool needs_repeat(const struct perch_outcome *outcome, size_t index)
 		       (handled > 0 && handled + outcome->left > AT_ONCE));
 }
 
+/* Give the pads one start again after their rounds, so that they open together.
+ * If that fails, they must be opened one by one. */
+static void rejoin(struct wallet *wallet, const struct perch_tx *first)
+{
+	static struct perch_tx tx;
+	uint64_t request;
+
+	if (chosen.count < 2 || chosen.by_authority ||
+		wallet_time(wallet, "from") > 0)
+		return;
+	perch_tx_start(&tx, first->mode);
+	for (size_t i = 0; i < first->op_count; i++)
+		tx.ops[tx.op_count++] = first->ops[i];
+	(void)wallet_send(wallet, &tx, &request);
+}
+
 /* One transaction handles only some reservations of busy pads. So each closure
  * is sent again for as long as that helps: alone, which needs no new approvals.
  * The result has the sums. */
@@ -260,6 +303,8 @@ static struct result send_closure(
 	shown.op_count = whole.op_count;
 	memcpy(shown.ops, whole.ops, sizeof(shown.ops));
 	result.tx_status = &shown;
+	if (tx->op_count < first.op_count)
+		rejoin(wallet, &first);
 	return result;
 }
 

@@ -2,15 +2,8 @@
 // them, and the pads that were closed together. Nothing here has a DOM.
 import {groupBy} from "../../common/lists.js";
 import {number, say} from "../../common/words.js";
-import {MINUTE} from "../local.js";
 import {isWholeClosure} from "../signing.js";
-import {
-  FOR_EVER,
-  MARK_MS,
-  periodText,
-  unmarked,
-  whereText,
-} from "./sentences.js";
+import {FOR_EVER, periodText, whereText} from "./sentences.js";
 /** @import {OperationFields} from "#messages" */
 /** @import {Pad} from "#openapi" */
 /** @import {Entry} from "../outbox.js" */
@@ -22,7 +15,7 @@ import {
  * is signed again, alone, for as long as that helps, as `perch-wallet close-pad` does.
  * Return the sums of the verified receipts.
  * @param {Entry} first the granted closure of all pads
- * @param {(index: number) => Promise<Entry | null>} sendAgain one of its operations
+ * @param {(index?: number) => Promise<Entry | null>} sendAgain one operation, or all
  * @param {(sums: ClosureSums) => void} onProgress
  * @returns {Promise<ClosureSums>}
  */
@@ -52,6 +45,11 @@ export async function finishClosure(first, sendAgain, onProgress) {
     }
     sums.isFinished &&= isWhole;
   }
+
+  // Only pads with the same start open together, and each round has set a new one.
+  const hadRounds = !first.receipt.ops.every(isWholeClosure);
+  if (hadRounds && first.ops.length > 1 && !first.ops[0].fields.from)
+    await sendAgain();
   return sums;
 }
 
@@ -99,10 +97,7 @@ const closureOf = ({closures}) =>
  * @param {Pad} pad
  * @returns {number}
  */
-export const closedUntil = (pad) => unmarked(closureOf(pad)?.until ?? 0);
-
-/** @param {Pad} pad */
-const isMarked = (pad) => closureOf(pad)?.until < closedUntil(pad);
+export const closedUntil = (pad) => closureOf(pad)?.until ?? 0;
 
 /**
  * True if a pad was closed with the whole port, and not for a cause of its own, such
@@ -110,11 +105,13 @@ const isMarked = (pad) => closureOf(pad)?.until < closedUntil(pad);
  * @param {Pad} pad
  * @param {Pad[]} pads
  */
-const isClosedWithPort = (pad, pads) =>
-  isMarked(pad) &&
-  pads
-    .filter(isMarked)
-    .every((other) => closureOf(pad).from <= closureOf(other).from + MINUTE);
+function isClosedWithPort(pad, pads) {
+  const own = closureOf(pad);
+  if (!own || own.until % 1000 !== 0 || own.until > FOR_EVER) return false;
+
+  const together = pads.map(closureOf).filter((one) => one?.from === own.from);
+  return together.length > 1 && together.every(({until}) => until >= own.until);
+}
 
 /**
  * Return the closures of the whole port, and the plans that several pads share.
@@ -128,10 +125,9 @@ export function sharedClosures(pads, closuresOf) {
     .flatMap((pad) => closuresOf(pad).map((closure) => ({pad, closure})))
     .filter(({closure}) => !closure.by_authority)
     .filter(({pad, closure}) => closure.planned || isClosedWithPort(pad, pads));
-  // Each round gives an immediate closure a new start.
   const groups = groupBy(
     own,
-    ({closure: {planned, from, until}}) => `${planned && from} ${until}`,
+    ({closure: {planned, from, until}}) => `${planned} ${from} ${until}`,
   );
   return [...groups.values()]
     .filter((group) => group.length > 1)
@@ -142,18 +138,23 @@ export function sharedClosures(pads, closuresOf) {
 }
 
 /**
- * Return a pad's end in an immediate closure. Several pads get the mark of the whole
- * port, except those with a closure of their own, as in `perch-wallet close-pad`.
+ * Return a pad's end in an immediate closure. Among several pads, one with a closure
+ * of its own outlasts the others, as in `perch-wallet close-pad`.
  * @param {Pad} pad
  * @param {Pad[]} pads
  * @param {number} until 0: no end
  * @returns {number}
  */
 export function endAmong(pad, pads, until) {
-  if (pads.length === 1) return unmarked(until);
+  if (pads.length === 1) return until;
 
-  const end = Math.ceil((until || FOR_EVER) / 1000) * 1000;
-  if (!closureOf(pad) || isClosedWithPort(pad, pads)) return end - MARK_MS;
-  // Only a later end takes the mark off a closure.
-  return isMarked(pad) ? Math.max(end, closedUntil(pad)) : end;
+  const end = Math.min(Math.ceil((until || FOR_EVER) / 1000) * 1000, FOR_EVER);
+  const withPort = pads.filter(
+    (one) => !closureOf(one) || isClosedWithPort(one, pads),
+  );
+  if (withPort.includes(pad)) return end;
+
+  const earliest = Math.min(...pads.map(closedUntil));
+  const last = Math.max(end, earliest, ...withPort.map(closedUntil));
+  return last % 1000 === 0 && last <= FOR_EVER ? last + 1 : last;
 }

@@ -44,7 +44,7 @@ import {
   problemShape,
 } from "./parts.js";
 import {affectedShape, createPreview, refusalShape} from "./preview.js";
-import {FOR_EVER, periodText, unmarked, whereText} from "./sentences.js";
+import {FOR_EVER, periodText, whereText} from "./sentences.js";
 /** @import {Pad} from "#openapi" */
 /** @import {Entry} from "../outbox.js" */
 /** @import {PortDay, PortView} from "../port.js" */
@@ -312,7 +312,7 @@ export function createPads(view, controllerState) {
     isFinishing = true;
     const sum = await finishClosure(
       entry,
-      (index) => sendAgain([ops[index]]),
+      (index) => sendAgain(index === undefined ? ops : [ops[index]]),
       ({left}) => {
         report = {
           mood: "warn",
@@ -413,7 +413,6 @@ export function createPads(view, controllerState) {
     const {by_authority: isOthers, planned, from, until} = closure;
     const period = periodText({port, from, until}, "moment");
     const when = planned ? "planned" : "now";
-    const end = planned ? until : unmarked(until);
     const isHalf = day.unfinished.some(
       (one) =>
         pads.includes(one.pad) &&
@@ -451,7 +450,7 @@ export function createPads(view, controllerState) {
           opened,
           when,
           ...(planned && {from}),
-          until: end < FOR_EVER ? end : 0,
+          until: until < FOR_EVER ? until : 0,
         }),
       !isOthers &&
         button(from > Date.now() && planned ? "unplan" : "open", {

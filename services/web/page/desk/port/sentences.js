@@ -16,17 +16,9 @@ import {
 /** @import {Period} from "../../common/api.js" */
 /** @import {Span} from "./notation.js" */
 
-export const FOR_EVER = 4102444800000; // the end of a closure that has none
+// A closure with this end or a later one has none (shared/ledger/port_closure.h).
+export const FOR_EVER = 4102444799000;
 const NEAR_MS = 100 * DAY; // a time that is further away is named with its year
-export const MARK_MS = 7; // a whole port's closure ends so long before a full second
-
-/**
- * Return a closure's end without the mark of shared/ledger/port_closure.h.
- * @param {number} until
- * @returns {number}
- */
-export const unmarked = (until) =>
-  (until + MARK_MS) % 1000 === 0 ? until + MARK_MS : until;
 
 /**
  * @param {string[]} texts
@@ -82,8 +74,8 @@ export function periodText({port, from, until}, form = "fullMoment") {
       ? clock[form](time)
       : `${clock.date(time)} ${clock.time(time)} (${clock.zone(time)})`;
   const start = from ? say("from {0}", moment(from)) : say("from now");
-  return until && unmarked(until) < FOR_EVER
-    ? say("{0} until {1}", start, moment(unmarked(until)))
+  return until && until < FOR_EVER
+    ? say("{0} until {1}", start, moment(until))
     : say("{0} until further notice", start);
 }
 
