@@ -75,6 +75,32 @@ def test_only_the_ports_closure_ends_with_the_port(cluster, closures, left):
             cluster.wallet("kansai", "open-pad --port kansai --pad", pad)
 
 
+def test_repairs_outlast_two_closures_of_the_port(cluster):
+    """The first one leaves both pads with the same start."""
+    close = "close-pad --port kansai --reason ice"
+    cluster.wallet("kansai", close, "--pad=A", "--until", EVENING)
+    cluster.wallet("kansai", close, "--pad=B")
+    for end in " --until +1h", "":
+        cluster.wallet("kansai", close + end, "--all-pads")
+        cluster.wallet("kansai", "open-pad --port kansai --all-pads")
+        assert closed(cluster, "kansai") == "AB"
+    for pad in "AB":
+        cluster.wallet("kansai", "open-pad --port kansai --pad", pad)
+
+
+def test_a_repaired_pad_keeps_its_slot_at_the_ports_end(cluster):
+    end = time.strftime("%Y-%m-%dT%H:%M:00Z", time.gmtime(time.time() + 3 * 3600))
+    close = "close-pad --port haneda --reason ice"
+    cluster.wallet("alice", "reserve --port haneda --pad A --for 5m --from", end)
+    cluster.wallet("haneda", close, "--pad=A", "--until=+1h")
+    for _ in range(2):
+        done = cluster.wallet("haneda", close, "--all-pads", "--until", end)
+        assert done["receipts"][0]["ended"] == 0
+    cluster.wallet("haneda", "open-pad --port haneda --all-pads")
+    assert closed(cluster, "haneda") == "A"
+    cluster.wallet("haneda", "open-pad --port haneda --pad A")
+
+
 def test_a_port_is_closed_until_exactly_the_given_time(cluster):
     cluster.wallet("haneda", "close-pad --port haneda --all-pads --reason wind --until", EVENING)
     for pad in pads_of(cluster, "haneda").values():

@@ -66,6 +66,11 @@ static int64_t later_of(int64_t a, int64_t b)
 	return a > b ? a : b;
 }
 
+static int64_t round_up_to_second(int64_t time)
+{
+	return (time + 999) / 1000 * 1000;
+}
+
 /* Return one side's immediate closure of a pad, or all zeros. */
 static struct perch_closure closure_of(
 	const struct perch_pad *pad, bool by_authority)
@@ -93,9 +98,11 @@ static bool is_closed_with_port(
 		struct perch_closure other =
 			closure_of(&port->pads[i], one.by_authority);
 
+		if (other.until == 0 && port->pads[i].open)
+			return false;
 		if (llabs(other.from - one.from) > slack)
 			continue;
-		if (other.until < one.until)
+		if (other.until + 1 < one.until)
 			return false;
 		together++;
 	}
@@ -157,18 +164,23 @@ static int64_t end_of(
 {
 	int64_t end = until == 0 || until > PORT_CLOSURE_NO_END
 			      ? PORT_CLOSURE_NO_END
-			      : (until + 999) / 1000 * 1000;
+			      : round_up_to_second(until);
 	int64_t earliest = NO_END;
 
 	if (pads->own_until[pad] == 0)
 		return end;
 
-	/* Outlast the pads that will open with the port. If there are none, the
-	 * earliest end must not look like the port's. */
+	/* Differ from the pads that will open with the port. If there are none,
+	 * the earliest end must not look like the port's. */
 	for (size_t i = 0; i < pads->count; i++)
 		earliest = earlier_of(earliest, pads->own_until[i]);
 	end = later_of(end, later_of(pads->port_until, earliest));
-	return end % 1000 == 0 && end < NO_END ? end + 1 : end;
+	end = round_up_to_second(end);
+
+	/* A later end would revoke a slot that starts at the port's end. */
+	if (pads->own_until[pad] < end && end < PORT_CLOSURE_NO_END)
+		return end - 1;
+	return earlier_of(end + 1, NO_END);
 }
 
 static void write_closure(struct wallet *wallet, struct perch_tx *tx,

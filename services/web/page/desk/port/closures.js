@@ -108,9 +108,12 @@ export const closedUntil = (pad) => closureOf(pad)?.until ?? 0;
 function isClosedWithPort(pad, pads) {
   const own = closureOf(pad);
   if (!own || own.until % 1000 !== 0 || own.until > FOR_EVER) return false;
+  if (pads.some((one) => one.open && !closureOf(one))) return false;
 
   const together = pads.map(closureOf).filter((one) => one?.from === own.from);
-  return together.length > 1 && together.every(({until}) => until >= own.until);
+  return (
+    together.length > 1 && together.every(({until}) => until + 1 >= own.until)
+  );
 }
 
 /**
@@ -139,7 +142,7 @@ export function sharedClosures(pads, closuresOf) {
 
 /**
  * Return a pad's end in an immediate closure. Among several pads, one with a closure
- * of its own outlasts the others, as in `perch-wallet close-pad`.
+ * of its own gets another end, as in `perch-wallet close-pad`.
  * @param {Pad} pad
  * @param {Pad[]} pads
  * @param {number} until 0: no end
@@ -155,6 +158,9 @@ export function endAmong(pad, pads, until) {
   if (withPort.includes(pad)) return end;
 
   const earliest = Math.min(...pads.map(closedUntil));
-  const last = Math.max(end, earliest, ...withPort.map(closedUntil));
-  return last % 1000 === 0 && last <= FOR_EVER ? last + 1 : last;
+  const latest = Math.max(end, earliest, ...withPort.map(closedUntil));
+  const last = Math.ceil(latest / 1000) * 1000;
+  // A later end would revoke a slot that starts at the port's end.
+  if (closedUntil(pad) < last && last < FOR_EVER) return last - 1;
+  return last <= FOR_EVER ? last + 1 : last;
 }
