@@ -44,6 +44,8 @@ sim_test(flights_unseen_offer short --flights 100 --rough --seed 1418)
 sim_test(flights_late_stop short --flights 100 --rough --seed 90085)
 # A pad is kept for an emergency whose window the staff have revoked.
 sim_test(flights_revoked_window short --flights 100 --seed 1798870519)
+# A diverted aircraft is back, on its next flight, within its lost window.
+sim_test(flights_back_again short --flights 100 --seed 1798871795)
 sim_test(missions short --missions 600 --seed 1)
 # After a restart of the controller: a return to the pad, and an older order.
 sim_test(missions_return short --missions 100 --seed 1798790313)

@@ -157,13 +157,29 @@ static void track_listed(struct core *core, size_t pad,
 	}
 }
 
+/* True if the aircraft is on a later flight, whose pilot has chosen a slot
+ * here. The port does not always learn that a diverted flight has landed. */
+static bool has_next_landing(
+	const struct core *core, const struct expected_slot *slot)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		const struct core_reservation *next = &core->reservations[i];
+
+		if (is_inbound(&next->ledger) && is_accepted(core, next) &&
+			strncmp(slot->aircraft, next->ledger.aircraft,
+				DRIVER_NAME_SIZE) == 0)
+			return true;
+	}
+	return false;
+}
+
 /* A missing landing is at another port, unless an operation has ended it. A
  * flight that moves from port to port must not keep a pad at each. */
 static void track_missing(struct core *core, struct expected_slot *slot)
 {
 	note_move(core, slot);
 	if (slot->ended_height != 0 || slot->was_diverted ||
-		has_expired(core, slot))
+		has_expired(core, slot) || has_next_landing(core, slot))
 		drop_slot(core, slot);
 }
 
