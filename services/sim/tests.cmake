@@ -60,6 +60,8 @@ sim_test(missions_moved_behind short --missions 100 --seed 272149732)
 sim_test(missions_two_restarts short --missions 100 --seed 403403834)
 # An emergency that the timetable lacks ends on the next pad.
 sim_test(missions_next_pad short --missions 100 --seed 868993102)
+# One block extends a landing, and then moves it.
+sim_test(missions_extended_and_moved short --missions 100 --seed 1798880916)
 sim_test(missions_sanitized "ci;sanitized" --missions 100 --seed 7)
 # A search for a planted bug ends with the first seed that finds it.
 sim_test(planted_flights "ci;busy" --plant-all --seconds 0 --seed 102 --seeds 200)

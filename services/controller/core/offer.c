@@ -300,6 +300,25 @@ static void on_emergency(struct core *core, const struct core_event *event)
 			outcome->end);
 }
 
+/* A `go_around` may take the longer window away before a timetable shows it. */
+static void on_extend(struct core *core, const struct perch_outcome *outcome)
+{
+	int pad = core_pad_at(core, outcome->port, outcome->pad);
+
+	if (pad < 0)
+		return;
+
+	struct expected_slot *slots = core_journal(core, (size_t)pad)->expected;
+	for (size_t i = 0; i < JOURNAL_PAD_EXPECTED_MAX; i++) {
+		struct expected_slot *slot = &slots[i];
+
+		if (core_same_id(&slot->reservation, &outcome->reservation) &&
+			outcome->start <= slot->start && slot->end != 0 &&
+			slot->end < outcome->end)
+			set_time(core, &slot->end, outcome->end);
+	}
+}
+
 /* A standby may never have seen the old slot. Then the id of the controller's
  * transaction names the pad. No proof lists a port's devices, so any key but
  * the operator's counts. */
@@ -352,6 +371,9 @@ void core_track_op(struct core *core, const struct core_event *event)
 	switch (op->kind) {
 	case PERCH_OP_DECLARE_EMERGENCY:
 		on_emergency(core, event);
+		return;
+	case PERCH_OP_EXTEND:
+		on_extend(core, event->outcome);
 		return;
 	case PERCH_OP_GO_AROUND:
 		on_go_around(core, event);
