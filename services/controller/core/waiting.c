@@ -472,6 +472,11 @@ static bool choose_slot(struct core *core, struct core_reservation *self,
 		ready_at(core, self, self->pad) <= planned)
 		return false;
 
+	/* The ledger's clock may be behind, and refuse the first `clear`. */
+	if (!is_lost && self->pending.tx.kind == CORE_TX_CLEAR &&
+		self->pending.code != 0 && core->now < r->start + CORE_SKEW_MS)
+		return false;
+
 	/* The room that was made for a take-off stays free. */
 	bool with_own =
 		is_lost ||

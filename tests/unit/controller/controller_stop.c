@@ -356,6 +356,30 @@ TEST(an_early_request_gets_no_window_long_before_the_booked_one)
 		r->start - 2 * MINUTE);
 }
 
+TEST(an_early_flight_keeps_its_pad_if_the_ledgers_clock_is_a_little_behind)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->start = fixture.now + MINUTE;
+	r->end = r->start + 5 * MINUTE;
+	send_ledger();
+	r->flags = PERCH_AIRBORNE;
+	request_clearance(r);
+	send_ledger();
+	pass_time(MINUTE);
+
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.id = submitted_tx(CORE_TX_CLEAR).id,
+		.tx_status = TX_STATUS_REFUSED,
+		.code = REFUSAL_WINDOW});
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+
+	fixture.actions.count = 0;
+	pass_time(CORE_RETRY_MS);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
 /* ---- the staff's stop ---- */
 
 TEST(a_diverted_flight_that_cannot_ask_gets_a_window)
