@@ -8,6 +8,7 @@
 
 #include "contract/policy/policy.h"
 #include "service/hours_spelling.h"
+#include "closure.h"
 #include "lookup.h"
 
 /* ---- policy.c: setting a rule or a price ---- */
@@ -132,16 +133,6 @@ bool proposal_copy(struct perch_tx *tx, const struct perch_proposal *proposal);
 
 /* ---- commands/close_pad.c ---- */
 
-struct closure_pads {
-	size_t count;
-	const char *names[PERCH_PADS_MAX];
-	/* The end of the signer's immediate closure, if that is not the whole
-	 * port's, but has a cause of its own, such as repairs; else 0. */
-	int64_t own_until[PERCH_PADS_MAX];
-	bool was_never_open[PERCH_PADS_MAX]; /* closed by the genesis */
-	int64_t port_until; /* the end of the whole port's closure, or 0 */
-	bool by_authority;
-};
 /* Read --pad, or ask for the pads that --all-pads means. Return EXIT_GRANTED,
  * or the exit code after printing the error. */
 int closure_read_pads(struct wallet *wallet, struct closure_pads *out);

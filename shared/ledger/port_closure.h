@@ -4,8 +4,8 @@
  * latest end. A whole port's closure gives several pads the same start, and an
  * end in full seconds. A pad that is closed again gets another start. One that
  * was closed before ends 1 ms earlier, or else later. Such pads keep their
- * common start, so no closure is the port's while a pad is open. The desk has a
- * copy of this rule: port/closures.js.
+ * common start, so no closure is the port's while a pad is open. The rule is in
+ * wallet/closure.c, and for the desk in port/closures.js.
  */
 #ifndef PERCH_LEDGER_PORT_CLOSURE_H
 #define PERCH_LEDGER_PORT_CLOSURE_H

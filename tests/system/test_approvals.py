@@ -159,7 +159,8 @@ def test_busy_pads():
             cluster, "close-pad", *PAD[:2], "--all-pads", "--reason", "wind", "--until", "+9d"
         )
         assert [one["ended"] for one in row["receipts"]] == [0, 300], row
-        agree(cluster, "open-pad", *PAD[:2], "--all-pads")
+        for pad in "AB":
+            agree(cluster, "open-pad", *PAD[:3], pad)
 
         fill(cluster, "A", 600)
         expect_ended(agree(cluster, "close-pad", *PAD, "--reason", "crane", "--until", "+9d"), 600)

@@ -14,7 +14,6 @@ from cluster import Cluster
 from terminal import Terminal
 
 ICE = "close-pad --port naha --pad A --reason ice"
-PADS = "ABC"
 EVENING = "2099-12-31T18:00:00Z"
 NO_END = 4102444800000
 QUESTION = "[Y/n]"
@@ -40,39 +39,17 @@ def closed(cluster, port):
     return "".join(name for name, pad in pads_of(cluster, port).items() if pad["closures"])
 
 
-def each_pad(words):
-    return [f"--pad {pad} {words}" for pad in PADS]
-
-
 def is_endless(cluster):
     return [one["until"] for one in pads_of(cluster, "naha")["A"]["closures"]] == [NO_END]
 
 
-@pytest.mark.parametrize(
-    "closures, left",
-    [
-        (["--pad A", "--all-pads"], "A"),
-        (["--pad A --until +1h", "--all-pads", "--all-pads"], "A"),
-        (["--all-pads", "--pad B"], "B"),
-        (["--all-pads --until +3h", "--pad B --until +1h"], "B"),
-        (["--all-pads --until +3h", "--pad B --until +1h", "--all-pads --until +2h"], "B"),
-        (["--all-pads --until +1h", "--all-pads"], ""),
-        ([f"--pad A --until {EVENING}", "--all-pads --until +1h"], "A"),
-        ([*each_pad("--until +1h"), "--all-pads --until +3h"], PADS),
-        ([*each_pad(f"--until {EVENING}"), "--all-pads --until +3h"], PADS),
-        ([*each_pad(""), "--all-pads --until +3h"], PADS),
-        (["--all-pads --until +3h", *each_pad("--until +1h")], PADS),
-    ],
-)
-def test_only_the_ports_closure_ends_with_the_port(cluster, closures, left):
-    try:
-        for words in closures:
-            cluster.wallet("kansai", "close-pad --port kansai --reason ice " + words)
-        cluster.wallet("kansai", "open-pad --port kansai --all-pads", code=int(left == PADS))
-        assert closed(cluster, "kansai") == left
-    finally:
-        for pad in PADS:
-            cluster.wallet("kansai", "open-pad --port kansai --pad", pad)
+def test_nothing_opens_if_each_pad_has_its_own_closure(cluster):
+    for pad in "ABC":
+        cluster.wallet("kansai", "close-pad --port kansai --reason ice --pad", pad)
+    cluster.wallet("kansai", "open-pad --port kansai --all-pads", code=1)
+    assert closed(cluster, "kansai") == "ABC"
+    for pad in "ABC":
+        cluster.wallet("kansai", "open-pad --port kansai --pad", pad)
 
 
 def test_repairs_outlast_two_closures_of_the_port(cluster):

@@ -8,7 +8,6 @@
  * asks first. The question must not delay the closure: the pad is closed for an
  * hour before it. Without an answer, the command does as it was told.
  */
-#include "ledger/port_closure.h"
 #include "service/process.h"
 #include "wallet/company.h"
 #include "wallet/lookup.h"
@@ -32,12 +31,6 @@ enum {
 	ASKED_AHEAD_MS = 15 * 60000,
 };
 
-/* The authority may need new approvals to give the pads one start again after
- * their rounds. So its starts can differ by this much. */
-enum { ROUNDS_MS = 60000 };
-
-#define NO_END INT64_C(4102444800000) /* as the ledger stores it: 2100 */
-
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"pad", "NAME", "name of the pad"},
@@ -59,72 +52,6 @@ static const struct setting own[] = {
 static int64_t or_zero(int64_t time)
 {
 	return time < 0 ? 0 : time;
-}
-
-static int64_t later_of(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
-
-static int64_t round_up_to_second(int64_t time)
-{
-	return (time + 999) / 1000 * 1000;
-}
-
-/* Return one side's immediate closure of a pad, or all zeros. */
-static struct perch_closure closure_of(
-	const struct perch_pad *pad, bool by_authority)
-{
-	for (size_t i = 0; i < pad->closures_count; i++) {
-		const struct perch_closure *one = &pad->closures[i];
-
-		if (!one->planned && one->by_authority == by_authority &&
-			one->until > perch_now())
-			return *one;
-	}
-	return (struct perch_closure){0};
-}
-
-/* See ledger/port_closure.h. */
-static bool is_closed_with_port(
-	const struct perch_port *port, struct perch_closure one)
-{
-	int64_t slack = one.by_authority ? ROUNDS_MS : 0;
-	size_t together = 0;
-
-	if (one.until % 1000 != 0 || one.until == NO_END)
-		return false;
-	for (size_t i = 0; i < port->pads_count; i++) {
-		struct perch_closure other =
-			closure_of(&port->pads[i], one.by_authority);
-
-		if (other.until == 0 && port->pads[i].open)
-			return false;
-		if (llabs(other.from - one.from) > slack)
-			continue;
-		if (other.until + 1 < one.until)
-			return false;
-		together++;
-	}
-	return together > 1 || port->pads_count == 1;
-}
-
-static void list_pads(struct closure_pads *out, const struct perch_port *port,
-	bool by_authority)
-{
-	out->count = port->pads_count;
-	out->by_authority = by_authority;
-	for (size_t i = 0; i < port->pads_count; i++) {
-		struct perch_closure one =
-			closure_of(&port->pads[i], by_authority);
-
-		out->names[i] = port->pads[i].name;
-		out->was_never_open[i] = !port->pads[i].open;
-		if (is_closed_with_port(port, one))
-			out->port_until = later_of(out->port_until, one.until);
-		else
-			out->own_until[i] = one.until;
-	}
 }
 
 int closure_read_pads(struct wallet *wallet, struct closure_pads *out)
@@ -154,33 +81,8 @@ int closure_read_pads(struct wallet *wallet, struct closure_pads *out)
 	port = event.timetable->port;
 	bool by_authority = company_ask(wallet) &&
 			    !company_has_key(wallet, &port.controller);
-	list_pads(out, &port, by_authority);
+	closure_list_pads(out, &port, by_authority, perch_now());
 	return EXIT_GRANTED;
-}
-
-/* Return a pad's end in an immediate closure of the whole port. */
-static int64_t end_of(
-	const struct closure_pads *pads, size_t pad, int64_t until)
-{
-	int64_t end = until == 0 || until > PORT_CLOSURE_NO_END
-			      ? PORT_CLOSURE_NO_END
-			      : round_up_to_second(until);
-	int64_t earliest = NO_END;
-
-	if (pads->own_until[pad] == 0)
-		return end;
-
-	/* Differ from the pads that will open with the port. If there are none,
-	 * the earliest end must not look like the port's. */
-	for (size_t i = 0; i < pads->count; i++)
-		earliest = earlier_of(earliest, pads->own_until[i]);
-	end = later_of(end, later_of(pads->port_until, earliest));
-	end = round_up_to_second(end);
-
-	/* A later end would revoke a slot that starts at the port's end. */
-	if (pads->own_until[pad] < end && end < PORT_CLOSURE_NO_END)
-		return end - 1;
-	return earlier_of(end + 1, NO_END);
 }
 
 static void write_closure(struct wallet *wallet, struct perch_tx *tx,
@@ -190,7 +92,7 @@ static void write_closure(struct wallet *wallet, struct perch_tx *tx,
 
 	perch_tx_start(tx, PERCH_ALL);
 	for (size_t i = 0; i < pads->count; i++) {
-		int64_t end = is_whole ? end_of(pads, i, until) : until;
+		int64_t end = is_whole ? closure_end_of(pads, i, until) : until;
 
 		if (perch_tx_close_pad(tx, wallet_text(wallet, "port"),
 			    pads->names[i], from, end,
