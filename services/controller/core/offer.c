@@ -126,8 +126,18 @@ static void note_move(struct core *core, struct expected_slot *slot)
 		set_time(core, &slot->moved_at, core->now);
 }
 
+/* Timetables and operations come in any order: the newest block counts. */
+static void set_end(struct core *core, struct expected_slot *slot,
+	struct core_reservation *landing, uint64_t height, int64_t end)
+{
+	if (height < landing->end_height)
+		return;
+	landing->end_height = height;
+	set_time(core, &slot->end, end);
+}
+
 static void track_listed(struct core *core, size_t pad,
-	struct expected_slot *slot, const struct core_reservation *landing)
+	struct expected_slot *slot, struct core_reservation *landing)
 {
 	const struct perch_reservation *r = &landing->ledger;
 
@@ -148,7 +158,7 @@ static void track_listed(struct core *core, size_t pad,
 		drop_slot(core, slot);
 	} else if (is_in_place(core, pad, slot, landing)) {
 		set_time(core, &slot->start, r->start);
-		set_time(core, &slot->end, r->end);
+		set_end(core, slot, landing, core->read_height, r->end);
 		set_time(core, &slot->moved_at, 0);
 	} else {
 		note_move(core, slot);
@@ -191,7 +201,7 @@ static void track_pad(struct core *core, size_t pad)
 		if (slots[i].end == 0)
 			continue;
 
-		const struct core_reservation *landing =
+		struct core_reservation *landing =
 			core_find(core, &slots[i].reservation);
 		if (landing != NULL)
 			track_listed(core, pad, &slots[i], landing);
@@ -301,8 +311,11 @@ static void on_emergency(struct core *core, const struct core_event *event)
 }
 
 /* A `go_around` may take the longer window away before a timetable shows it. */
-static void on_extend(struct core *core, const struct perch_outcome *outcome)
+static void on_longer_window(struct core *core, const struct core_event *event)
 {
+	const struct perch_outcome *outcome = event->outcome;
+	struct core_reservation *landing =
+		core_find(core, &outcome->reservation);
 	int pad = core_pad_at(core, outcome->port, outcome->pad);
 
 	if (pad < 0)
@@ -312,9 +325,14 @@ static void on_extend(struct core *core, const struct perch_outcome *outcome)
 	for (size_t i = 0; i < JOURNAL_PAD_EXPECTED_MAX; i++) {
 		struct expected_slot *slot = &slots[i];
 
-		if (core_same_id(&slot->reservation, &outcome->reservation) &&
-			outcome->start <= slot->start && slot->end != 0 &&
-			slot->end < outcome->end)
+		if (!core_same_id(&slot->reservation, &outcome->reservation) ||
+			slot->end == 0 || slot->start < outcome->start ||
+			outcome->end <= slot->end)
+			continue;
+		if (landing != NULL)
+			set_end(core, slot, landing, event->height,
+				outcome->end);
+		else
 			set_time(core, &slot->end, outcome->end);
 	}
 }
@@ -372,8 +390,9 @@ void core_track_op(struct core *core, const struct core_event *event)
 	case PERCH_OP_DECLARE_EMERGENCY:
 		on_emergency(core, event);
 		return;
+	case PERCH_OP_AMEND:
 	case PERCH_OP_EXTEND:
-		on_extend(core, event->outcome);
+		on_longer_window(core, event);
 		return;
 	case PERCH_OP_GO_AROUND:
 		on_go_around(core, event);

@@ -45,6 +45,7 @@ struct core_reservation {
 	size_t pad;        /* index into port.pads */
 	size_t former_pad; /* until the timetable at `pad_height` */
 	uint64_t pad_height;
+	uint64_t end_height; /* its expected slot has the end of this block */
 	/* Its aircraft was in the air when the port first saw it, as after a
 	 * diversion. So its window may be later than the one that was booked.
 	 */

@@ -448,6 +448,18 @@ static bool may_land_here(
 		       strcmp(state->ready.aircraft, aircraft) == 0);
 }
 
+/* The ledger's clock may be behind, and refuse the window's first `clear`. */
+static bool is_early_for_ledger(
+	const struct core *core, const struct core_reservation *self)
+{
+	int64_t start = self->ledger.start;
+
+	return self->ledger.state == PERCH_CONFIRMED &&
+	       self->pending.tx.kind == CORE_TX_CLEAR &&
+	       self->pending.code == REFUSAL_WINDOW && start <= core->now &&
+	       core->now < start + CORE_SKEW_MS;
+}
+
 /* Find a better slot at this port, or else choose the alternate, for which
  * `out` has no pad. Return false if the flight shall keep its slot. */
 static bool choose_slot(struct core *core, struct core_reservation *self,
@@ -472,9 +484,7 @@ static bool choose_slot(struct core *core, struct core_reservation *self,
 		ready_at(core, self, self->pad) <= planned)
 		return false;
 
-	/* The ledger's clock may be behind, and refuse the first `clear`. */
-	if (!is_lost && self->pending.tx.kind == CORE_TX_CLEAR &&
-		self->pending.code != 0 && core->now < r->start + CORE_SKEW_MS)
+	if (is_early_for_ledger(core, self))
 		return false;
 
 	/* The room that was made for a take-off stays free. */

@@ -303,6 +303,12 @@ static struct ruling rule_on_slot(const struct audit *audit,
 	if (is_good && audit->clock < due &&
 		ready_at(audit, flight, flight->pad) <= due)
 		return FORBID("the flight is merely early");
+	if (r->state == PERCH_CONFIRMED &&
+		flight->last.tx.kind == CORE_TX_CLEAR &&
+		flight->last.code == REFUSAL_WINDOW &&
+		r->start <= audit->clock &&
+		audit->clock < r->start + 5 * SECONDS)
+		return FORBID("the ledger's window may not have begun");
 
 	*out = best_slot(audit, flight, from,
 		!is_good || (due < r->start && later_take_off(audit,
