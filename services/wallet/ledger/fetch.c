@@ -212,6 +212,7 @@ bool fetch_reservation(struct fetcher *self, struct perch_reservation *out,
 
 	if (self->has_failed)
 		return false;
+	*out = (struct perch_reservation){0};
 	while ((change = history_next(self->wallet, &history)) != NULL)
 		*out = change->reservation;
 	self->has_failed = history.event.type != PERCH_EVENT_HISTORY;
