@@ -373,6 +373,10 @@ static struct ruling rule_on_waiting(
 	/* The controller may have read a take-off before its timetable. */
 	if (r->state == PERCH_CONFIRMED && !has_left)
 		is_sure = false;
+	/* An older timetable hides a request until the next one comes. */
+	if (r->state == PERCH_CONFIRMED && r->nonce == 0 &&
+		flight->history.word_height > audit->view.table_height)
+		is_sure = false;
 	if (r->state == PERCH_CONTINGENT) {
 		/* audit_stops checks the controller's orders. */
 		waits = (!own->has_order ||
