@@ -64,6 +64,8 @@ sim_test(missions_next_pad short --missions 100 --seed 868993102)
 sim_test(missions_extended_and_moved short --missions 100 --seed 1798880916)
 # A `clear` was refused before the staff put the landing off.
 sim_test(flights_refused_and_moved short --flights 100 --seed 1798873686)
+# A standby inherits a take-off and two emergencies on one pad.
+sim_test(flights_inherited_orders short --flights 100 --seed 1798874884)
 sim_test(missions_sanitized "ci;sanitized" --missions 100 --seed 7)
 # A search for a planted bug ends with the first seed that finds it.
 sim_test(planted_flights "ci;busy" --plant-all --seconds 0 --seed 102 --seeds 200)

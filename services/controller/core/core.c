@@ -124,6 +124,9 @@ static void take_over_orders(struct core *core)
 				(r->flags & PERCH_AIRBORNE) != 0))
 			memcpy(pad->landed_aircraft, r->aircraft,
 				sizeof(pad->landed_aircraft));
+		/* A pad can have a take-off and another aircraft's landing. */
+		if (strcmp(pad->order.aircraft, r->aircraft) != 0)
+			continue;
 		if (may_move || core_find(core, &pad->ordered_id) == NULL)
 			pad->ordered_id = r->id;
 		if (may_move && r->state == PERCH_CONTINGENT &&
