@@ -91,7 +91,9 @@ static void take_over_orders(struct core *core)
 	for (size_t i = 0; i < record->count; i++) {
 		int pad = core_pad_named(core, record->orders[i].pad);
 
-		if (pad < 0)
+		/* A landing comes before a take-off that is still open. */
+		if (pad < 0 || (core->pads[pad].has_order &&
+				       core->pads[pad].order.is_arrival))
 			continue;
 		core->pads[pad].has_order = true;
 		core->pads[pad].order = record->orders[i].movement;

@@ -283,6 +283,17 @@ TEST(an_emergency_goes_on_while_a_new_process_reads_old_blocks)
 	assert_true(gets_order(2 * MINUTE));
 }
 
+/* The interlock's record is in no particular order. */
+TEST(an_emergency_goes_on_beside_the_open_order_of_its_take_off)
+{
+	declare_emergency(begin_landing(), false);
+	interlock_assume(&fixture.interlock, PAD_A,
+		&(struct movement){"JA01", .until = fixture.now + MINUTE});
+	fixture.actions.count = 0;
+	start_core();
+	assert_false(is_stopped());
+}
+
 TEST(an_emergency_goes_on_after_a_process_without_a_journal)
 {
 	declare_emergency(begin_reserved(PERCH_ARRIVAL), false);
