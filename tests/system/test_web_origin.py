@@ -117,7 +117,9 @@ def pages_keep_to_themselves(driver, site, elsewhere):
 
 def only_our_scripts_run(driver, site, elsewhere):
     """This holds also in a browser without trusted types."""
-    added = driver.execute_cdp_cmd(
+    first = driver.current_window_handle
+    driver.switch_to.new_window("tab")
+    driver.execute_cdp_cmd(
         "Page.addScriptToEvaluateOnNewDocument", {"source": FOREIGN_SCRIPTS % elsewhere}
     )
     driver.get(site + "desk/")
@@ -130,14 +132,13 @@ def only_our_scripts_run(driver, site, elsewhere):
         "both are refused",
     )
     assert not driver.execute_script("return window.hasRun"), "a script ran"
-    # Not earlier: a desk that starts slowly reloads after a script has failed.
-    driver.execute_cdp_cmd("Page.removeScriptToEvaluateOnNewDocument", added)
+    # The desk may reload now, because a script has failed. Our script ends with its tab.
+    driver.close()
+    driver.switch_to.window(first)
 
 
 def data_have_no_origin(driver, site, _):
     """A document without an origin has no access to the keys."""
-    # The desk of the step before may still reload, which would cancel a navigation.
-    driver.switch_to.new_window("tab")
     for path in "api/v1/status", "metrics", "nothing.html":
         driver.get(site + path)
         assert driver.execute_script("return origin") == "null", path
