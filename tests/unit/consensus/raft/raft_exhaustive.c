@@ -29,7 +29,7 @@
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 enum { IS_SLOW = 1, STATES_MAX = 20000, PLANTED_MAX = 1 << 18 };
 #else
-enum { IS_SLOW = 0, STATES_MAX = 1 << 23, PLANTED_MAX = STATES_MAX };
+enum { IS_SLOW = 0, STATES_MAX = 1 << 24, PLANTED_MAX = 1 << 23 };
 #endif
 enum { DEPTH_MAX = 160 };
 
