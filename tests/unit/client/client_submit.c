@@ -150,7 +150,7 @@ TEST(many_in_flight)
 	net.config.requests_max = MANY;
 	/* A busy machine needs seconds for all, and none may be sent again. */
 	net.config.patience_ms = net.config.timeout_ms = 600000;
-	fake_network_open(&net);
+	open_connected(); /* hello has its own, short time limit */
 	for (int i = 0; i < MANY; i++)
 		requests[i] = send_tx();
 	fake_network_tx(&tx);
