@@ -24,6 +24,8 @@ foreach(engine ${engines})
 	sim_test(restart_${engine} ci --engine ${engine} --faults power
 		--hours 0 --seed 110 --seeds 2 --seconds 150)
 endforeach()
+# A bft node crashes while an invalid block has replaced its locked one.
+sim_test(replaced_lock ci --engine etcd --byzantine 1 --seed 1798873427 --seeds 1)
 sim_test(study "all;busy;guards=services/sim,shared/consensus/pow"
 	--engine pow --nodes 100)
 sim_test(days "short;sanitized" --seconds 0 --seed 102 --seeds 20)

@@ -132,6 +132,10 @@ struct engine_ops {
 	 * the engine's saved record. If no member may lie, it may have signed
 	 * later blocks of its log, too. NULL if the engine mines. */
 	uint64_t (*signed_height)(struct view record);
+	/* True if the log may have this block in place of one that the node has
+	 * signed. NULL: the engine never replaces such a block. */
+	bool (*may_replace_signed)(
+		struct view record, const struct block_ref *block);
 	/* False: this vote would change nothing, so its signature need not be
 	 * verified. NULL: the engine has no rounds of votes. */
 	bool (*needs_vote)(const void *state, const struct engine_vote *vote);

@@ -125,6 +125,21 @@ uint64_t epoch_signed_height(const struct replica *replica)
 	return height > head.epoch.since ? height : head.epoch.since;
 }
 
+bool epoch_may_replace_signed(const struct replica *replica, struct view bytes)
+{
+	struct view record =
+		view_of(replica->epoch.record, replica->epoch.record_size);
+	struct epoch_head head = open_record(replica->config.engine, &record);
+	const struct engine_ops *engine = epoch_engine(head.epoch.engine);
+	struct block_ref block;
+
+	return engine->may_replace_signed != NULL &&
+	       block_open(&block, bytes, &replica->config.genesis->network) ==
+		       ERR_OK &&
+	       block.header.height > head.epoch.since &&
+	       engine->may_replace_signed(record, &block);
+}
+
 uint64_t epoch_of_record(const struct replica *replica)
 {
 	struct view record =

@@ -45,6 +45,9 @@ bool epoch_signed_another(const struct replica *replica, uint64_t height);
 /* Return the highest block that this node may have signed, according to its
  * record. The ledger's first engine must be one that does not mine. */
 uint64_t epoch_signed_height(const struct replica *replica);
+/* True if this block of the log may have replaced one that the node has signed.
+ */
+bool epoch_may_replace_signed(const struct replica *replica, struct view bytes);
 /* Return the last block of the epoch before the one of the record on disk. */
 uint64_t epoch_of_record(const struct replica *replica);
 /* Find the engine's part of the record on disk, when the engine starts. False:

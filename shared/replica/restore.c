@@ -138,6 +138,10 @@ static enum err verify_signatures(struct replica *replica, struct view bytes)
 	for (size_t i = 0; err == ERR_OK && i < replica->body.txs_count; i++) {
 		struct tx_view tx;
 		err = tx_open(&tx, replica->body.txs[i]);
+		/* Only the ledger can ask for a newer release. */
+		if (err == ERR_VERSION &&
+			chain_supports_next(replica->ledger.chain))
+			err = ERR_ENCODING;
 		if (err == ERR_OK)
 			err = tx_verify_once(&seals, &tx, network);
 	}
@@ -158,8 +162,8 @@ static enum err execute(struct replica *replica, struct view bytes)
 
 /* True if this block is invalid, and nothing shows that this node has ever
  * accepted it. A mined block is executed before it is written. */
-static bool is_unchecked(
-	const struct replica *replica, uint64_t height, enum err err)
+static bool is_unchecked(const struct replica *replica, uint64_t height,
+	enum err err, struct view bytes)
 {
 	bool is_invalid = err != ERR_IO && err != ERR_DAMAGED &&
 			  err != ERR_VERSION && err != ERR_NETWORK;
@@ -167,7 +171,9 @@ static bool is_unchecked(
 	return is_invalid && !replica->config.engine->mines &&
 	       is_recent(replica, height) &&
 	       height > replica->config.disk.final_height &&
-	       height > epoch_signed_height(replica);
+	       (height > epoch_signed_height(replica) ||
+		       (replica->config.genesis->max_faulty > 0 &&
+			       epoch_may_replace_signed(replica, bytes)));
 }
 
 static bool is_own(const struct replica *replica, struct view bytes)
@@ -186,7 +192,7 @@ static bool is_own(const struct replica *replica, struct view bytes)
 static enum restore_action on_failure(const struct replica *replica,
 	uint64_t height, enum err err, struct view bytes)
 {
-	if (is_unchecked(replica, height, err)) {
+	if (is_unchecked(replica, height, err, bytes)) {
 		if (replica->config.genesis->max_faulty > 0 || err == ERR_ROLE)
 			return RESTORE_TRUNCATE;
 		if (!is_own(replica, bytes))

@@ -308,5 +308,6 @@ const struct engine_ops engine_bft = {
 	.is_consistent = bft_is_consistent,
 	.status = status,
 	.signed_height = bft_record_signed,
+	.may_replace_signed = bft_may_replace_signed,
 	.needs_vote = bft_needs_vote,
 };

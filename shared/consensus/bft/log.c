@@ -67,6 +67,16 @@ uint64_t bft_record_signed(struct view bytes)
 	return signed_height(&record);
 }
 
+/* Above the final height, a peer's block is written before it is executed. */
+bool bft_may_replace_signed(struct view bytes, const struct block_ref *block)
+{
+	struct bft_record record;
+
+	return bft_read_record(&record, bytes) &&
+	       block->header.height > record.final &&
+	       !hash_equal(&block->hash, &record.locked.hash);
+}
+
 /* Bring the record up to date. True: it has changed. In the first round, the
  * block in the log shows that this node may have prevoted it, so the record is
  * not needed before the precommit. Never replace the record of a later height,

@@ -10,6 +10,8 @@ bool bft_read_record(struct bft_record *out, struct view record);
 uint64_t bft_signed_height(const struct bft *b);
 /* Return the same for a record on disk. */
 uint64_t bft_record_signed(struct view record);
+/* See struct engine_ops. */
+bool bft_may_replace_signed(struct view record, const struct block_ref *block);
 /* If a repair has removed final blocks from the log, persist that. Otherwise
  * the blocks that a peer sends in their place would count as final after the
  * next restart. */

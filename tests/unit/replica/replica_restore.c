@@ -3,6 +3,9 @@
 /* test: short */
 #include "replica_fixture.h"
 
+#include "gen/common.h"
+#include "ledger/envelope.h"
+
 AROUND_EACH(set_up, tear_down);
 
 static void record_effect(const struct replica_effect *effect)
@@ -17,7 +20,7 @@ static struct block_ref block_of(int proposer)
 }
 
 /* The same, on another genesis, so that the block's state root is wrong. */
-static struct block_ref invalid_block_of(int proposer)
+static struct block_ref invalid_block_for(const char *engine, int proposer)
 {
 	static struct genesis other;
 
@@ -25,7 +28,14 @@ static struct block_ref invalid_block_of(int proposer)
 	other.parties[0].quota++;
 	chain_fixture_close(&self.maker);
 	chain_fixture_open(&self.maker, &other, &state_limits_small);
+	chain_init(self.maker.chain, self.maker.memory.state, &other,
+		engine_find(engine)->chain);
 	return block_of(proposer);
+}
+
+static struct block_ref invalid_block_of(int proposer)
+{
+	return invalid_block_for("raft", proposer);
 }
 
 /* Return the verdict on block 1 of a log that ends at `tip`. */
@@ -88,6 +98,29 @@ TEST(an_invalid_block_stays_if_it_was_accepted_once)
 	assert_int_equal(on_block(1, ERR_OK, block), RESTORE_BAD_BLOCK);
 }
 
+/* Return the verdict of a bft node whose record has a lock at height 1. */
+static enum restore_action on_locked(struct block_ref block, struct hash locked)
+{
+	static uint8_t record[48 + HASH_SIZE] = {[7] = 1, [15] = 1, [23] = 1};
+
+	memcpy(record + 48, locked.bytes, HASH_SIZE);
+	free(self.memory);
+	self.disk.tip = 1;
+	self.disk.record = view_of(record, sizeof(record));
+	assert_int_equal(open_replica("bft", MINE_NEVER).action, RESTORE_READ);
+	return replica_restore_block(self.replica, ERR_OK, block.bytes).action;
+}
+
+TEST(a_lock_shows_only_that_its_own_block_was_accepted)
+{
+	struct block_ref block = invalid_block_for("bft", 1);
+
+	self.genesis->max_faulty = 1;
+	assert_int_equal(on_locked(block, block.hash), RESTORE_BAD_BLOCK);
+	assert_int_equal(
+		on_locked(block, (struct hash){{1}}), RESTORE_TRUNCATE);
+}
+
 TEST(the_signature_of_a_recent_block_is_verified)
 {
 	static uint8_t bytes[BLOCK_BYTES_MAX];
@@ -98,6 +131,24 @@ TEST(the_signature_of_a_recent_block_is_verified)
 	body.signature.bytes[9] ^= 1;
 	block.bytes = view_of(bytes, block_encode(bytes, sizeof(bytes), &body));
 	assert_int_equal(on_block(1, ERR_OK, block), RESTORE_DISCARD);
+}
+
+TEST(a_transaction_of_an_unknown_version_asks_for_no_new_release)
+{
+	static uint8_t tx[TX_BYTES_MAX], bytes[BLOCK_BYTES_MAX], zeros[100];
+	static struct block body;
+	struct block_ref block = block_of(1);
+	struct envelope envelope = {.version = ENCODING_VERSION + 1,
+		.type = MESSAGE_TX,
+		.body = view_of(zeros, sizeof(zeros)),
+		.signature = view_of(zeros, SIGNATURE_SIZE)};
+
+	assert_int_equal(block_decode(&body, block.bytes), ERR_OK);
+	body.txs[body.txs_count++] =
+		view_of(tx, envelope_encode(tx, sizeof(tx), &envelope));
+	block.bytes = view_of(bytes, block_encode(bytes, sizeof(bytes), &body));
+	self.genesis->max_faulty = 1;
+	assert_int_equal(on_block(1, ERR_OK, block), RESTORE_TRUNCATE);
 }
 
 /* Return the verdict on a snapshot at height 1, and a log of (base, tip]. */
