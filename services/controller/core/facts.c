@@ -14,12 +14,10 @@
 #include "actions.h"
 #include "contract/contract.h"
 #include "contract/state/pad.h"
+#include "match.h"
 #include "query.h"
 
 /* ---- measurements ---- */
-
-static struct core_reservation *find_arrival(
-	struct core *core, size_t pad, const char *aircraft, int64_t time);
 
 /* If the pad's share of the journal is full, the movement is lost. The ledger
  * then gets only the pad's last state. */
@@ -48,11 +46,13 @@ static void add_movement(struct core *core, size_t pad, bool is_arrival,
 		.time = time};
 	snprintf(added->aircraft, sizeof(added->aircraft), "%s", aircraft);
 
-	const struct core_reservation *landing =
-		is_arrival ? find_arrival(core, pad, aircraft, time) : NULL;
-	if (landing != NULL && !(is_back && landing == occupant)) {
+	const struct core_reservation *used =
+		is_arrival ? core_find_arrival(core, pad, aircraft, time)
+			   : core_find_planned(
+				     core, pad, aircraft, PERCH_DEPARTURE);
+	if (used != NULL && !(is_back && used == occupant)) {
 		added->has_reservation = true;
-		added->reservation = landing->ledger.id;
+		added->reservation = used->ledger.id;
 	}
 	core->is_unsaved = true;
 }
@@ -68,6 +68,8 @@ static void set_recorded(struct core *core, size_t pad, const char *aircraft)
 	if (aircraft != NULL)
 		memcpy(kept->recorded_aircraft, aircraft,
 			sizeof(kept->recorded_aircraft));
+	/* The analyser assumes that a name inside `core` can be NULL. */
+	/* NOLINTNEXTLINE(clang-analyzer-core.NullDereference) */
 	core->is_unsaved = true;
 }
 
@@ -183,26 +185,6 @@ static bool has_all_reports(const struct core *core, size_t pad)
 	       core->read_height >= core->pads[pad].fact_height;
 }
 
-/* Return the aircraft's unreported take-off with the last clearance, or NULL.
- */
-static struct core_reservation *find_last_unreported(
-	struct core *core, size_t pad, const char *aircraft)
-{
-	struct core_reservation *last = NULL;
-
-	for (size_t i = 0; i < core->count; i++) {
-		struct core_reservation *one = &core->reservations[i];
-
-		if (one->pad == pad &&
-			(one->ledger.flags & PERCH_UNREPORTED) != 0 &&
-			core_could_be(one, aircraft) &&
-			(last == NULL ||
-				one->ledger.until > last->ledger.until))
-			last = one;
-	}
-	return last;
-}
-
 /* True if the pad's last aircraft can have left with this take-off, and no
  * report says so. A clearance that had ended before the aircraft came, or
  * before a measured lift-off, is another flight's. */
@@ -225,7 +207,7 @@ static void add_missed_take_off(
 	struct core *core, size_t pad, const struct pad_state *now)
 {
 	const struct core_reservation *take_off =
-		find_last_unreported(core, pad, now->aircraft);
+		core_find_last_unreported(core, pad, now->aircraft);
 	int64_t time = touchdown_time(core, now);
 
 	if (now->aircraft[0] == '\0' || !lacks_report(core, take_off) ||
@@ -364,71 +346,12 @@ static void report_empty(
 	submit_fact(core, &tx, occupant, out);
 }
 
-/* True if this landing belongs to a round trip that has not begun. */
-static bool is_later_leg(struct core *core, const struct perch_reservation *r)
-{
-	const struct core_reservation *half =
-		r->has_pair ? core_find(core, &r->pair) : NULL;
-
-	return half != NULL && half->ledger.nonce == 0;
-}
-
-/* Return this aircraft's live reservation for this movement, or NULL. Of
- * several landings, prefer that of the present flight. */
-static struct core_reservation *find_planned(struct core *core, size_t pad,
-	const char *aircraft, enum perch_movement movement)
-{
-	struct core_reservation *first = NULL;
-	bool is_arrival = movement == PERCH_ARRIVAL;
-
-	for (size_t i = 0; i < core->count && aircraft[0] != '\0'; i++) {
-		struct core_reservation *reservation = &core->reservations[i];
-		const struct perch_reservation *r = &reservation->ledger;
-
-		if (reservation->pad != pad ||
-			strcmp(r->aircraft, aircraft) != 0 ||
-			(r->state != PERCH_CONFIRMED &&
-				r->state != PERCH_CLEARED &&
-				r->state != PERCH_CONTINGENT) ||
-			(r->movement != PERCH_ANY && r->movement != movement))
-			continue;
-		if (is_arrival && (r->flags & PERCH_AIRBORNE) != 0)
-			return reservation;
-		if (is_arrival && is_later_leg(core, r))
-			continue;
-		/* The ledger keeps a landing whose flight was ended. */
-		if (first == NULL ||
-			(is_arrival && r->start <= core->now &&
-				(first->ledger.flags & PERCH_PRESUMED) != 0))
-			first = reservation;
-	}
-	return first;
-}
-
 /* True if the ledger has the aircraft on its way here. */
 static bool is_on_its_way(
 	const struct core *core, const struct core_reservation *planned)
 {
 	return planned != NULL && planned->ledger.has_pair &&
 	       core_may_fly(core, planned);
-}
-
-/* True if the pilot had asked to land by this time. A flight from a field is in
- * the air only by that request, unless it has yet to leave this pad. */
-static bool was_announced(
-	struct core *core, const struct core_reservation *landing, int64_t time)
-{
-	const struct perch_reservation *r = &landing->ledger;
-
-	if (r->movement != PERCH_ARRIVAL || r->asked == 0 || r->asked > time)
-		return false;
-	if (r->has_pair)
-		return core_may_fly(core, landing);
-
-	const struct core_reservation *take_off =
-		find_planned(core, landing->pad, r->aircraft, PERCH_DEPARTURE);
-	return take_off == NULL || take_off->ledger.until != 0 ||
-	       take_off->ledger.start >= r->start;
 }
 
 /* True if the ledger had the aircraft about to land here when it was first
@@ -440,7 +363,7 @@ static bool was_due(struct core *core, const struct core_reservation *planned)
 
 	const struct perch_reservation *r = &planned->ledger;
 	int64_t seen_at = core->pads[planned->pad].stands_since;
-	if (was_announced(core, planned, seen_at))
+	if (core_was_announced(core, planned, seen_at))
 		return true;
 	return core_may_fly(core, planned) && r->start <= seen_at &&
 	       (r->has_pair || r->nonce != 0 || r->state == PERCH_CONTINGENT);
@@ -471,7 +394,7 @@ static void find_unseen_landing(
 	struct core_reservation *cleared = core_find_cleared(core, pad);
 	struct core_reservation *occupant = core_occupant(core, pad);
 	struct core_reservation *planned =
-		find_planned(core, pad, p->state.aircraft, PERCH_ARRIVAL);
+		core_find_planned(core, pad, p->state.aircraft, PERCH_ARRIVAL);
 
 	if (occupant != NULL && core_could_be(occupant, p->state.aircraft)) {
 		/* An earlier process may have reported a take-off, but never
@@ -519,66 +442,6 @@ static void find_unseen_landing(
 		is_covered || is_new ? time : p->state.measured);
 }
 
-/* Return the reservation with which an aircraft has landed at `time`, or NULL.
- * A later window is the next flight's, unless its aircraft is in the air. */
-static struct core_reservation *find_arrival(
-	struct core *core, size_t pad, const char *aircraft, int64_t time)
-{
-	struct core_reservation *found = core_find_cleared(core, pad);
-
-	if (found != NULL && found->ledger.movement == PERCH_ARRIVAL &&
-		core_could_be(found, aircraft))
-		return found;
-
-	/* The clearance may have ended before the report. */
-	for (size_t i = 0; i < core->count; i++) {
-		const struct perch_reservation *r =
-			&core->reservations[i].ledger;
-
-		if (core->reservations[i].pad == pad &&
-			r->movement == PERCH_ARRIVAL &&
-			(r->state == PERCH_CONFIRMED ||
-				r->state == PERCH_CLEARED) &&
-			r->start <= time && time < r->until &&
-			strcmp(r->aircraft, aircraft) == 0)
-			return &core->reservations[i];
-	}
-
-	found = find_planned(core, pad, aircraft, PERCH_ARRIVAL);
-	return found != NULL && (found->ledger.start <= time ||
-					was_announced(core, found, time) ||
-					(found->ledger.flags &
-						PERCH_AIRBORNE) != 0)
-		       ? found
-		       : NULL;
-}
-
-/* Return the take-off that the ledger has cleared for an aircraft, or NULL. */
-static struct core_reservation *find_cleared_departure(
-	struct core *core, size_t pad, const char *aircraft)
-{
-	struct core_reservation *cleared = core_find_cleared(core, pad);
-
-	return cleared != NULL && cleared->ledger.movement == PERCH_DEPARTURE &&
-			       core_could_be(cleared, aircraft)
-		       ? cleared
-		       : find_last_unreported(core, pad, aircraft);
-}
-
-/* Return the reservation with which an aircraft has left, or NULL. */
-static struct core_reservation *find_departure(
-	struct core *core, size_t pad, const char *aircraft)
-{
-	struct core_reservation *found =
-		find_cleared_departure(core, pad, aircraft);
-
-	if (found == NULL)
-		found = core_occupant(core, pad);
-	return found != NULL && core_could_be(found, aircraft)
-		       ? found
-		       : find_planned(core, pad, aircraft, PERCH_DEPARTURE);
-}
-
 /* Go on with a report that an earlier process may have sent. With another key,
  * the ledger would execute it again, so only ask for its result then. */
 static void resume_report(const struct core *core,
@@ -594,26 +457,6 @@ static void resume_report(const struct core *core,
 				       sizeof(movement->signer)) != 0;
 }
 
-/* Return the reservation that a report names, or NULL. An aircraft that has
- * left the pad since its landing may be on its next flight here, which an old
- * report must not end. */
-static const struct core_reservation *find_reported(
-	struct core *core, size_t pad)
-{
-	const struct core_pad *p = &core->pads[pad];
-	const struct measured_movement *movement =
-		core_journal(core, pad)->movements;
-
-	if (!movement->is_arrival)
-		return find_departure(core, pad, movement->aircraft);
-	if (core_was_occupied(p) && p->stands_since <= movement->time)
-		return find_arrival(
-			core, pad, movement->aircraft, movement->time);
-	return movement->has_reservation
-		       ? core_find(core, &movement->reservation)
-		       : NULL;
-}
-
 /* Report the oldest movement of the pad's journal. */
 static void report_movement(
 	struct core *core, size_t pad, struct core_actions *out)
@@ -621,7 +464,8 @@ static void report_movement(
 	struct core_pad *p = &core->pads[pad];
 	struct measured_movement *movement = core_journal(core, pad)->movements;
 	const struct core_reservation *occupant = core_occupant(core, pad);
-	const struct core_reservation *reservation = find_reported(core, pad);
+	const struct core_reservation *reservation =
+		core_find_reported(core, pad);
 	struct core_tx tx = core_tx_of(
 		movement->is_arrival ? CORE_TX_LANDED : CORE_TX_DEPARTED, pad,
 		reservation);
@@ -779,7 +623,7 @@ static void find_parking(
 		return;
 
 	const struct core_reservation *next =
-		find_planned(core, pad, state->aircraft, PERCH_DEPARTURE);
+		core_find_planned(core, pad, state->aircraft, PERCH_DEPARTURE);
 	if (next != NULL && next != stay &&
 		stay->ledger.state == PERCH_OCCUPIED &&
 		next->ledger.start <=
@@ -815,7 +659,7 @@ static void find_overstay(
 
 	/* The take-off pays for this time, and must not wait for a report. */
 	const struct core_reservation *next =
-		find_planned(core, pad, r->aircraft, PERCH_DEPARTURE);
+		core_find_planned(core, pad, r->aircraft, PERCH_DEPARTURE);
 	if (next != NULL && next->ledger.state != PERCH_CONTINGENT &&
 		next->ledger.start <= core->now)
 		return;
@@ -836,7 +680,7 @@ static void find_leaving(
 	struct core_pad *p = &core->pads[pad];
 	const struct core_reservation *occupant = core_occupant(core, pad);
 	const struct core_reservation *take_off =
-		p->state.by_air ? find_cleared_departure(
+		p->state.by_air ? core_find_cleared_departure(
 					  core, pad, p->departed_aircraft)
 				: NULL;
 

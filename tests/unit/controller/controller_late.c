@@ -279,6 +279,69 @@ TEST(a_late_report_does_not_name_the_next_flight)
 	assert_false(submitted_tx(CORE_TX_LANDED).has_reservation);
 }
 
+/* Let the first report get lost, and return the one that replaces it. */
+static struct core_tx renew(enum core_tx_kind kind)
+{
+	struct core_tx lost = submitted_tx(kind);
+
+	fixture.now += 10 * MINUTE;
+	fixture.actions.count = 0;
+	send_ledger();
+	pass_time(500);
+	send_event((struct core_event){CORE_TX_STATUS, .id = lost.id,
+		.tx_status = TX_STATUS_UNKNOWN, .height = fixture.height,
+		.as_of = fixture.now, .since = 1});
+	pass_time(CORE_ASK_MS);
+	return submitted_tx(kind);
+}
+
+TEST(a_blind_pad_does_not_show_that_the_next_flight_has_landed)
+{
+	struct perch_reservation *r = begin_cleared();
+
+	set_pad(PAD_A, "JA01", true);
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	r->id.bytes[1] = 1;
+	r->state = PERCH_CONFIRMED;
+	r->flags = PERCH_AIRBORNE;
+	assert_true(renew(CORE_TX_LANDED).has_reservation);
+
+	r->id.bytes[1] = 2;
+	r->start = fixture.now;
+	r->end = r->start + 15 * MINUTE;
+	assert_false(renew(CORE_TX_LANDED).has_reservation);
+}
+
+static struct perch_reservation *leave_early(enum perch_movement movement)
+{
+	struct perch_reservation *r = begin_with(movement);
+
+	r->start = fixture.now + 12 * MINUTE;
+	r->end = r->start + MINUTE;
+	send_ledger();
+	set_pad(PAD_A, "JA01", false);
+	set_pad(PAD_A, NULL, true);
+	return r;
+}
+
+TEST(a_late_report_names_no_take_off_that_was_booked_since)
+{
+	leave_early(PERCH_DEPARTURE);
+	assert_true(renew(CORE_TX_DEPARTED).has_reservation);
+
+	leave_early(PERCH_DEPARTURE)->id.bytes[1] = 1;
+	assert_false(renew(CORE_TX_DEPARTED).has_reservation);
+}
+
+TEST(a_take_off_names_no_later_slot_that_may_be_its_landing)
+{
+	leave_early(PERCH_ANY);
+	assert_true(submitted_tx(CORE_TX_DEPARTED).has_reservation);
+
+	add_reservation(PAD_C, "JA01", PERCH_DEPARTURE);
+	assert_false(renew(CORE_TX_DEPARTED).has_reservation);
+}
+
 TEST(a_report_does_not_name_an_ended_flight_before_the_present_one)
 {
 	struct perch_reservation *ended = begin_reserved(PERCH_ARRIVAL);
