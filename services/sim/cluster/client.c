@@ -118,11 +118,10 @@ void client_submit(struct sim_world *world, struct sim_tx *tx)
 }
 
 /* After the faults, clients start new requests for two election timeouts, and
- * then only wait. But the authority goes on until the ledger's time is right.
- */
+ * then only wait. */
 static bool may_begin(const struct sim_world *world)
 {
-	return !world->healed || client_must_set_time(world) ||
+	return !world->healed ||
 	       world->now_us < world->heal_us + 2000 * world->election_ms;
 }
 
@@ -187,7 +186,7 @@ void client_on_plan(struct sim_world *world, const struct sim_plan *plan)
 			request->busy = false; /* the transaction has expired */
 		else
 			send_request(world, slot);
-	} else if (may_begin(world) &&
+	} else if ((may_begin(world) || client_must_set_time(world)) &&
 		   world_chance(world, world->clients.eagerness)) {
 		bool read = world_chance(world, 150);
 		begin_request(
