@@ -181,8 +181,13 @@ static void decide_now(struct sky *sky, struct sky_letter *letter)
 		if (sky_code_of(&sky->receipt) == REFUSAL_GRANTED)
 			return;
 	}
-	sky_fail(sky, "the authority is refused `%s` (%d)",
-		op_find(letter->ops[0].kind)->name, sky_code_of(&sky->receipt));
+	/* Votes that never met have used up the proposals of both keys. */
+	if (sky_code_of(&sky->receipt) == REFUSAL_PROPOSALS)
+		world_fail(sky->world, RESULT_VOID, "the authority must wait");
+	else
+		sky_fail(sky, "the authority is refused `%s` (%d)",
+			op_find(letter->ops[0].kind)->name,
+			sky_code_of(&sky->receipt));
 }
 
 void sky_upgrade(struct sky *sky)
