@@ -13,6 +13,7 @@
 #include "destination.h"
 #include "facts.h"
 #include "guard.h"
+#include "match.h"
 #include "offer.h"
 #include "operations.h"
 #include "permit.h"
@@ -323,6 +324,7 @@ static void on_restored(struct core *core)
 		p->assumed_cleared.height = core->predecessor_height = 0;
 		for (size_t k = 0; k < CORE_RIGHTS_MAX; k++)
 			p->assumed_rights[k].height = 0;
+		memset(p->heights_before, 0, sizeof(p->heights_before));
 		core_journal(core, i)->stop_height = 0;
 		core_set_repetition(core, i, 0);
 	}
@@ -419,6 +421,7 @@ void core_update(struct core *core, const struct core_event *event,
 	case CORE_OP:
 		predecessor_on_op(core, event);
 		core_track_op(core, event);
+		core_date_block(core, event->height, event->as_of);
 		core_on_op(core, event);
 		return;
 	case CORE_COVERED:

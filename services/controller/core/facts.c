@@ -98,6 +98,9 @@ void core_drop_movement(struct core *core, size_t pad)
 	memmove(kept->movements, kept->movements + 1,
 		kept->count * sizeof(kept->movements[0]));
 	memset(&kept->movements[kept->count], 0, sizeof(kept->movements[0]));
+	memmove(p->heights_before, p->heights_before + 1,
+		kept->count * sizeof(p->heights_before[0]));
+	p->heights_before[kept->count] = 0;
 	core->is_unsaved = true;
 }
 
@@ -365,8 +368,11 @@ static bool was_due(struct core *core, const struct core_reservation *planned)
 	int64_t seen_at = core->pads[planned->pad].stands_since;
 	if (core_was_announced(core, planned, seen_at))
 		return true;
+
+	/* In a slot for any movement, a request can be for a take-off. */
+	bool has_asked = r->nonce != 0 && r->movement == PERCH_ARRIVAL;
 	return core_may_fly(core, planned) && r->start <= seen_at &&
-	       (r->has_pair || r->nonce != 0 || r->state == PERCH_CONTINGENT);
+	       (r->has_pair || has_asked || r->state == PERCH_CONTINGENT);
 }
 
 /* True if the aircraft on the pad must have landed there, although its device

@@ -148,13 +148,30 @@ static bool may_be_landing(
 	return (r->flags & PERCH_AIRBORNE) != 0;
 }
 
+void core_date_block(struct core *core, uint64_t height, int64_t time)
+{
+	for (size_t pad = 0; pad < core->port.pads_count; pad++) {
+		const struct journal_pad *kept = core_journal(core, pad);
+		uint64_t *before = core->pads[pad].heights_before;
+
+		for (size_t i = 0; i < kept->count; i++) {
+			if (time <= kept->movements[i].time &&
+				height > before[i])
+				before[i] = height;
+		}
+	}
+}
+
 /* True if an aircraft can have left with this reservation, without a clearance.
  * Before a late report, it may have booked its next flight. */
 static bool may_have_used(const struct core *core,
-	const struct perch_reservation *r,
+	const struct core_reservation *planned,
 	const struct measured_movement *take_off)
 {
+	const struct perch_reservation *r = &planned->ledger;
+	uint64_t before = core->pads[planned->pad].heights_before[0];
 	bool was_booked = !is_late(core, take_off) ||
+			  (before != 0 && r->height <= before) ||
 			  (take_off->has_reservation &&
 				  core_same_id(&take_off->reservation, &r->id));
 
@@ -176,9 +193,8 @@ static struct core_reservation *find_departure(
 		return found;
 
 	found = core_find_planned(core, pad, aircraft, PERCH_DEPARTURE);
-	return found != NULL && may_have_used(core, &found->ledger, take_off)
-		       ? found
-		       : NULL;
+	return found != NULL && may_have_used(core, found, take_off) ? found
+								     : NULL;
 }
 
 const struct core_reservation *core_find_reported(struct core *core, size_t pad)

@@ -31,6 +31,10 @@ struct core_reservation *core_find_arrival(
 struct core_reservation *core_find_cleared_departure(
 	struct core *core, size_t pad, const char *aircraft);
 
+/* Note the time of a block. After an outage, that shows which reservations were
+ * made before a movement that is not reported yet. */
+void core_date_block(struct core *core, uint64_t height, int64_t time);
+
 /* Return the reservation for the pad's next report, or NULL. An aircraft that
  * has left the pad since its landing may be on its next flight here, which an
  * old report must not end. */

@@ -141,7 +141,9 @@ struct core_pad {
 	int64_t stopped_at;     /* when the core learned of the last stop */
 	uint64_t fact_height;   /* the block with the last report about it */
 	size_t inherited; /* movements of an earlier process in the journal */
-	bool was_empty;   /* the last known state */
+	/* For each movement in the journal, a block that is older, or 0. */
+	uint64_t heights_before[JOURNAL_PAD_MOVEMENTS_MAX];
+	bool was_empty;       /* the last known state */
 	int64_t stands_since; /* when the present aircraft was first seen */
 	int64_t left_at;      /* the last lift-off that was measured */
 	struct reported_stay stay;

@@ -333,6 +333,24 @@ TEST(a_late_report_names_no_take_off_that_was_booked_since)
 	assert_false(renew(CORE_TX_DEPARTED).has_reservation);
 }
 
+TEST(the_blocks_of_an_outage_show_what_was_booked_before_a_take_off)
+{
+	for (int was_booked = 0; was_booked < 2; was_booked++) {
+		struct perch_reservation *r = leave_early(PERCH_DEPARTURE);
+		int64_t left_at = submitted_tx(CORE_TX_DEPARTED).time;
+
+		r->id.bytes[1] = 1;
+		r->height = ++fixture.height;
+		send_event((struct core_event){.type = CORE_OP,
+			.height = r->height,
+			.as_of = was_booked ? left_at : left_at + 1,
+			.op = &(struct perch_op){PERCH_OP_RESERVE},
+			.outcome = &(struct perch_outcome){0}});
+		assert_int_equal(
+			renew(CORE_TX_DEPARTED).has_reservation, was_booked);
+	}
+}
+
 TEST(a_take_off_names_no_later_slot_that_may_be_its_landing)
 {
 	leave_early(PERCH_ANY);
@@ -467,10 +485,15 @@ TEST(a_request_to_land_before_the_take_off_is_no_landing)
 /* After a take-off to a field, the ledger takes the next slot for a landing. */
 TEST(an_aircraft_that_is_carried_to_a_guessed_landing_has_not_landed)
 {
-	begin_with(PERCH_ANY)->flags = PERCH_AIRBORNE;
-	send_ledger();
-	set_pad(PAD_A, "JA01", false);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+	for (uint64_t nonce = 0; nonce < 2; nonce++) {
+		struct perch_reservation *r = begin_with(PERCH_ANY);
+
+		r->flags = PERCH_AIRBORNE;
+		r->nonce = nonce;
+		send_ledger();
+		set_pad(PAD_A, "JA01", false);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+	}
 }
 
 TEST(an_aircraft_that_is_carried_here_from_another_port_has_not_landed)
