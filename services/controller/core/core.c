@@ -359,6 +359,8 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 	for (size_t i = p->inherited; i < kept->count; i++) {
 		if (!core_is_last_moment(core, kept->movements[i].time))
 			kept->movements[i].time += step;
+		if (step < 0)
+			p->heights_before[i] = 0;
 		core->is_unsaved = true;
 	}
 }

@@ -162,21 +162,34 @@ void core_date_block(struct core *core, uint64_t height, int64_t time)
 	}
 }
 
-/* True if an aircraft can have left with this reservation, without a clearance.
- * Before a late report, it may have booked its next flight. */
-static bool may_have_used(const struct core *core,
+/* True if the aircraft had this reservation when it left. Before a late report,
+ * it may have booked its next flight. */
+static bool was_booked(const struct core *core,
 	const struct core_reservation *planned,
 	const struct measured_movement *take_off)
 {
 	const struct perch_reservation *r = &planned->ledger;
 	uint64_t before = core->pads[planned->pad].heights_before[0];
-	bool was_booked = !is_late(core, take_off) ||
-			  (before != 0 && r->height <= before) ||
-			  (take_off->has_reservation &&
-				  core_same_id(&take_off->reservation, &r->id));
 
-	return r->start < take_off->time + PAIR_FLIGHT_MS_MIN ||
-	       (was_booked && !may_be_landing(core, r));
+	if (!is_late(core, take_off) ||
+		(r->asked != 0 && r->asked <= take_off->time))
+		return true;
+	if (take_off->has_reservation &&
+		core_same_id(&take_off->reservation, &r->id))
+		return true;
+	return before != 0 && r->height <= before &&
+	       (r->place & PERCH_PLACE_REASSIGNED) == 0;
+}
+
+/* True if an aircraft can have left with this reservation, without a clearance.
+ */
+static bool may_have_used(const struct core *core,
+	const struct core_reservation *planned,
+	const struct measured_movement *take_off)
+{
+	return planned->ledger.start < take_off->time + PAIR_FLIGHT_MS_MIN ||
+	       (was_booked(core, planned, take_off) &&
+		       !may_be_landing(core, &planned->ledger));
 }
 
 /* Return the reservation with which an aircraft has left, or NULL. */

@@ -333,22 +333,45 @@ TEST(a_late_report_names_no_take_off_that_was_booked_since)
 	assert_false(renew(CORE_TX_DEPARTED).has_reservation);
 }
 
+/* Leave with a take-off that the controller reads only later. Its block is
+ * `after_ms` younger than the lift-off. */
+static struct perch_reservation *book_in_outage(int64_t after_ms)
+{
+	struct perch_reservation *r = leave_early(PERCH_DEPARTURE);
+
+	r->id.bytes[1] = 1;
+	r->height = ++fixture.height;
+	send_event((struct core_event){.type = CORE_OP,
+		.height = r->height,
+		.as_of = submitted_tx(CORE_TX_DEPARTED).time + after_ms,
+		.op = &(struct perch_op){PERCH_OP_RESERVE},
+		.outcome = &(struct perch_outcome){0}});
+	return r;
+}
+
 TEST(the_blocks_of_an_outage_show_what_was_booked_before_a_take_off)
 {
-	for (int was_booked = 0; was_booked < 2; was_booked++) {
-		struct perch_reservation *r = leave_early(PERCH_DEPARTURE);
-		int64_t left_at = submitted_tx(CORE_TX_DEPARTED).time;
+	book_in_outage(0);
+	assert_true(renew(CORE_TX_DEPARTED).has_reservation);
 
-		r->id.bytes[1] = 1;
-		r->height = ++fixture.height;
-		send_event((struct core_event){.type = CORE_OP,
-			.height = r->height,
-			.as_of = was_booked ? left_at : left_at + 1,
-			.op = &(struct perch_op){PERCH_OP_RESERVE},
-			.outcome = &(struct perch_outcome){0}});
-		assert_int_equal(
-			renew(CORE_TX_DEPARTED).has_reservation, was_booked);
-	}
+	book_in_outage(1);
+	assert_false(renew(CORE_TX_DEPARTED).has_reservation);
+
+	book_in_outage(0)->place = PERCH_PLACE_REASSIGNED;
+	assert_false(renew(CORE_TX_DEPARTED).has_reservation);
+
+	book_in_outage(0);
+	core_correct_clock(&fixture.core, -MINUTE);
+	assert_false(renew(CORE_TX_DEPARTED).has_reservation);
+}
+
+TEST(a_request_shows_what_was_booked_before_a_take_off)
+{
+	struct perch_reservation *r = leave_early(PERCH_DEPARTURE);
+
+	r->id.bytes[1] = 1;
+	r->asked = submitted_tx(CORE_TX_DEPARTED).time;
+	assert_true(renew(CORE_TX_DEPARTED).has_reservation);
 }
 
 TEST(a_take_off_names_no_later_slot_that_may_be_its_landing)
@@ -494,6 +517,17 @@ TEST(an_aircraft_that_is_carried_to_a_guessed_landing_has_not_landed)
 		set_pad(PAD_A, "JA01", false);
 		assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
 	}
+}
+
+TEST(an_aircraft_that_outlasts_its_guessed_landing_has_landed)
+{
+	struct perch_reservation *r = begin_with(PERCH_ANY);
+
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	set_pad(PAD_A, "JA01", false);
+	make_contingent(r);
+	assert_true(submitted_tx(CORE_TX_LANDED).has_reservation);
 }
 
 TEST(an_aircraft_that_is_carried_here_from_another_port_has_not_landed)
