@@ -26,6 +26,8 @@ foreach(engine ${engines})
 endforeach()
 # A bft node crashes while an invalid block has replaced its locked one.
 sim_test(replaced_lock ci --engine etcd --byzantine 1 --seed 1798873427 --seeds 1)
+# etcd is restored while the voters write the block that it loses.
+sim_test(etcd_restored ci --engine etcd --byzantine 1 --seed 1798874852 --seeds 1)
 # The ledger's time is ahead, and the stations' requests keep expiring.
 sim_test(time_ahead all --engine raft --byzantine 1 --seed 1798873854 --seeds 1)
 # A pilot asks to take off, and then carries the aircraft to a guessed landing.

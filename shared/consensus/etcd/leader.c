@@ -2,6 +2,7 @@
 #include "consensus/etcd/leader.h"
 
 #include "base/check.h"
+#include "consensus/etcd/log.h"
 #include "consensus/raft/members.h"
 #include "consensus/raft/output.h"
 
@@ -83,8 +84,10 @@ void etcd_on_vote(struct etcd *e, struct effects *out, const struct key *from,
 	struct raft_message reply =
 		raft_new_message(&e->log, RAFT_PRE_VOTE_REPLY);
 	reply.round = message->round;
+
+	/* This node will also sign the blocks that still wait for its disk. */
 	if (message->kind == RAFT_PRE_VOTE && !e->log.must_recover &&
-		!e->is_contradicted && e->log.promised <= message->height)
+		!e->is_contradicted && etcd_locked_height(e) <= message->height)
 		raft_send(out, from, &reply, 0, 0);
 	if (message->kind == RAFT_PRE_VOTE_REPLY && peer != NULL &&
 		message->round == e->term)
