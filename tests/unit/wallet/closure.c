@@ -90,6 +90,7 @@ TEST(an_earlier_repair_stays_closed)
 	expect_closed(3, "A0 *0 *-", "A");
 	expect_closed(3, "A1 *0 *0 *-", "A");
 	expect_closed(3, "A1 *1 *-", "A");
+	expect_closed(3, "A3 B3 *3 C1 *-", "ABC");
 	expect_closed(2, "A9 *1 *-", "A");
 	expect_closed(3, "A9 B0 *1 *- *0 *-", "AB");
 }
