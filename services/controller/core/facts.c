@@ -369,7 +369,7 @@ static bool was_due(struct core *core, const struct core_reservation *planned)
 	if (core_was_announced(core, planned, seen_at))
 		return true;
 
-	/* In a slot for any movement, a request can be for a take-off. */
+	/* A request in a slot for any movement can be for a take-off. */
 	bool has_asked = r->nonce != 0 && r->movement == PERCH_ARRIVAL;
 	return core_may_fly(core, planned) && r->start <= seen_at &&
 	       (r->has_pair || has_asked || r->state == PERCH_CONTINGENT);
