@@ -52,6 +52,13 @@ static struct setting settings[] = {
 		"transactions are pending) or never",
 		"always"},
 	{"miners", "N", "pow: mining threads, 0 to 16 (default: 1)", "1"},
+	{"hash-rate", "N",
+		"pow: limit of all mining threads together, in hashes a "
+		"second; "
+		"they then mine on a busy machine, too (default: 0, which "
+		"takes "
+		"all idle CPU time and no other)",
+		"0"},
 	{"request", "ENDPOINT",
 		"address where clients send requests, like "
 		"tcp://192.0.2.4:7001 (default: as in the genesis)"},
@@ -310,6 +317,8 @@ static bool open_chain(struct node *node, const struct engine_ops *engine,
 		.mine = read_mine(),
 		.miners = options_number(
 			&options, "miners", 0, MINER_THREADS_MAX),
+		.hash_rate =
+			options_number(&options, "hash-rate", 0, 100000000),
 		.election_ms = (time_ms)options_number(
 			&options, "election", 10, 60000),
 		.heartbeat_ms = (time_ms)options_number(

@@ -169,7 +169,7 @@ static const char file_settings[] =
 	"dns driver election emergency etcd etcd-ca etcd-cert "
 	"etcd-key etcd-password etcd-user evaluator evaluator-key "
 	"for from genesis "
-	"health-file "
+	"hash-rate health-file "
 	"heartbeat host iso5491-empty iso5491-occupied iso5491-operator "
 	"iso5491-utm json jwt-audience jwt-issuer jwt-keys keep-blocks "
 	"keep-gb key lang listen log-level mavlink-aircraft mavlink-key "

@@ -41,7 +41,8 @@ struct io_config {
 	bool mesh;
 	/* Settings of an engine that mines: */
 	enum replica_mine mine;
-	size_t miners; /* threads, at most MINER_THREADS_MAX */
+	size_t miners;      /* threads, at most MINER_THREADS_MAX */
+	uint64_t hash_rate; /* their limit, in hashes a second; 0: none */
 	time_ms election_ms, heartbeat_ms, skew_ms;
 	/* Access to etcd, if the engine needs it; borrowed until io_close.
 	 */

@@ -16,8 +16,8 @@ void io_mine_start(struct io *io)
 	if (!config->engine->mines || config->mine == MINE_NEVER ||
 		config->miners == 0)
 		return;
-	miner_start(&io->miner, config->bus, config->miners, clock_random(),
-		mined_header_build);
+	miner_start(&io->miner, config->bus, config->miners, config->hash_rate,
+		clock_random(), mined_header_build);
 }
 
 void io_mine_update(struct io *io, const struct replica_effect *effect)

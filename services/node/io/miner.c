@@ -9,8 +9,14 @@
 
 #include "base/check.h"
 #include "base/random.h"
+#include "clock/clock.h"
 
-enum { RATE_MS = 1000 };
+enum {
+	RATE_MS = 1000,
+	/* A thread that had to wait for the CPU makes up for this much time, so
+	 * that a busy machine keeps its hash rate. */
+	CATCH_UP_US = 100000,
+};
 
 /* One worker thread. The thread itself uses only the first two members. */
 struct thread {
@@ -42,6 +48,36 @@ static void yield_to_others(void)
 		(void)setpriority(PRIO_PROCESS, 0, 19); /* only this thread */
 }
 
+/* Wait until the limit allows another slice. False: the job is outdated. */
+static bool await_slice(struct search *search, const struct search_job *job)
+{
+	struct search_limit *limit = &search->limit;
+	bool is_current;
+
+	if (limit->hash_rate == 0)
+		return atomic_load(&search->round) == job->round;
+
+	pthread_mutex_lock(&limit->lock);
+	while ((is_current = atomic_load(&search->round) == job->round)) {
+		uint64_t now = clock_monotonic_us();
+
+		if (now >= limit->next_us) {
+			if (now - limit->next_us > CATCH_UP_US)
+				limit->next_us = now - CATCH_UP_US;
+			limit->next_us += UINT64_C(1000000) * SEARCH_SLICE /
+					  limit->hash_rate;
+			break;
+		}
+
+		struct timespec next = {(time_t)(limit->next_us / 1000000),
+			(long)(limit->next_us % 1000000 * 1000)};
+		pthread_cond_clockwait(&limit->new_round, &limit->lock,
+			CLOCK_MONOTONIC, &next);
+	}
+	pthread_mutex_unlock(&limit->lock);
+	return is_current;
+}
+
 /* Try all 2^32 nonces, starting at job->nonce. True: job->nonce meets the
  * target. False: none does, or the job is outdated. */
 static bool try_all(struct search *search, struct search_job *job,
@@ -49,7 +85,7 @@ static bool try_all(struct search *search, struct search_job *job,
 {
 	uint32_t from = job->nonce;
 	do {
-		if (atomic_load(&search->round) != job->round)
+		if (!await_slice(search, job))
 			return false;
 		bool found = sha256d_search(mined_header, job->target, from,
 			SEARCH_SLICE, &job->nonce);
@@ -79,7 +115,7 @@ void search_run(struct search *search, struct search_job *job)
 static void run(void *context, void *const *jobs, size_t count)
 {
 	struct thread *thread = context;
-	if (!thread->has_yielded)
+	if (!thread->has_yielded && thread->search->limit.hash_rate == 0)
 		yield_to_others();
 	thread->has_yielded = true;
 	for (size_t i = 0; i < count; i++)
@@ -87,7 +123,7 @@ static void run(void *context, void *const *jobs, size_t count)
 }
 
 void miner_start(struct miner **out, struct bus *bus, size_t threads,
-	uint64_t random,
+	uint64_t hash_rate, uint64_t random,
 	void (*build_header)(uint8_t out[MINED_HEADER_SIZE], struct view header,
 		size_t field, uint64_t extra))
 {
@@ -95,6 +131,8 @@ void miner_start(struct miner **out, struct bus *bus, size_t threads,
 	CHECK(miner != NULL && threads <= MINER_THREADS_MAX);
 	random_seed(&miner->random, random);
 	miner->search.build_header = build_header;
+	miner->search.limit = (struct search_limit){
+		hash_rate, PTHREAD_MUTEX_INITIALIZER, PTHREAD_COND_INITIALIZER};
 	while (miner->count < threads) {
 		struct thread *thread = &miner->threads[miner->count++];
 		thread->search = &miner->search;
@@ -144,9 +182,14 @@ static void submit_all(struct miner *miner)
 /* Start a new round. Every running job becomes outdated. */
 static void begin_round(struct miner *miner, bool searching)
 {
+	struct search_limit *limit = &miner->search.limit;
+
 	miner->searching = searching;
 	miner->wanted.round++;
+	pthread_mutex_lock(&limit->lock);
 	atomic_store(&miner->search.round, miner->wanted.round);
+	pthread_cond_broadcast(&limit->new_round);
+	pthread_mutex_unlock(&limit->lock);
 }
 
 void miner_search(struct miner *miner, uint64_t task, struct view header,

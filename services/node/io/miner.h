@@ -3,9 +3,15 @@
  * Each thread has at most one job. When the header to mine changes, each thread
  * notices it after SEARCH_SLICE nonces, returns its job and receives the new
  * one. So outdated jobs never pile up, however often the chain changes.
+ *
+ * Without a limit, the threads take all idle CPU time, and no other. With a
+ * limit of their hash rate, they take the same small share on an idle machine
+ * and on a busy one.
  */
 #ifndef PERCH_NODE_IO_MINER_H
 #define PERCH_NODE_IO_MINER_H
+
+#include <pthread.h>
 
 #include "crypto/sha256d.h"
 #include "gen/ledger.h"
@@ -18,10 +24,19 @@ enum {
 
 /* ---- the search in one thread ---- */
 
-/* Threads share only the two numbers here, so they need no lock. */
+/* The limit of the hash rate, for all threads together. */
+struct search_limit {
+	uint64_t hash_rate; /* hashes a second; 0: no limit */
+	pthread_mutex_t lock;
+	pthread_cond_t new_round;
+	uint64_t next_us; /* monotonic time at which the next slice may begin */
+};
+
+/* Without a limit, threads share only two numbers, so they need no lock. */
 struct search {
 	_Atomic uint64_t round; /* increased to stop the jobs of older rounds */
 	_Atomic uint64_t hashes;
+	struct search_limit limit;
 	/* Compute the 80 bytes to hash from a header and `extra`, a second
 	 * nonce (consensus/pow/mined_header.h). field: offset of the engine
 	 * field in the header. */
@@ -51,10 +66,11 @@ void search_run(struct search *search, struct search_job *job);
 
 struct miner;
 
-/* Start the threads, with the lowest CPU priority. `random` is the seed for the
- * nonces at which they start. build_header: see struct search. */
+/* Start the threads. Together they try `hash_rate` nonces a second at most;
+ * with 0, they have no limit and the lowest CPU priority. `random` is the seed
+ * for the nonces at which they start. build_header: see struct search. */
 void miner_start(struct miner **out, struct bus *bus, size_t threads,
-	uint64_t random,
+	uint64_t hash_rate, uint64_t random,
 	void (*build_header)(uint8_t out[MINED_HEADER_SIZE], struct view header,
 		size_t field, uint64_t extra));
 /* Stop searching and end the threads. */

@@ -37,7 +37,7 @@ static void set_up(void)
 	memset(&bench, 0, sizeof(bench));
 	pair = pair_of(1);
 	assert_int_equal(bus_open(&bench.bus, &pair), ERR_OK);
-	miner_start(&bench.miner, bench.bus, THREADS, 1, make_header);
+	miner_start(&bench.miner, bench.bus, THREADS, 0, 1, make_header);
 }
 
 static void tear_down(void)
@@ -192,6 +192,36 @@ TEST(rate)
 	assert_int_equal(miner_rate(bench.miner, from + 2500), rate);
 }
 
+/* All threads share one limit, and new tasks do not raise it. */
+TEST(keeps_its_limit)
+{
+	enum { HASH_RATE = 50 * SEARCH_SLICE, SLICES = 30, SPARE_SLICES = 6 };
+
+	miner_stop(&bench.miner);
+	miner_start(
+		&bench.miner, bench.bus, THREADS, HASH_RATE, 1, make_header);
+	time_ms from = clock_monotonic();
+	for (uint64_t task = 1; task <= SLICES; task++) {
+		start_task(task, impossible);
+		wait_hashes(task * SEARCH_SLICE);
+	}
+
+	/* The first slice, and those of 100 ms before it, need no wait. */
+	assert_true(clock_monotonic() - from >= (SLICES - SPARE_SLICES) * 20);
+}
+
+/* The second slice would begin after 17 minutes. */
+TEST(a_limit_delays_no_stop)
+{
+	miner_stop(&bench.miner);
+	miner_start(&bench.miner, bench.bus, THREADS, 1, 1, make_header);
+	start_task(1, impossible);
+	wait_hashes(SEARCH_SLICE);
+	miner_cancel(bench.miner);
+	wait_idle();
+	assert_int_equal(miner_hashes(bench.miner), SEARCH_SLICE);
+}
+
 /* The miner can be stopped during a search. It also starts without threads. */
 TEST(stop)
 {
@@ -199,11 +229,11 @@ TEST(stop)
 	start_task(1, impossible);
 	wait_hashes(SEARCH_SLICE);
 	miner_stop(&bench.miner);
-	miner_start(&bench.miner, bench.bus, 1, 1, make_header);
+	miner_start(&bench.miner, bench.bus, 1, 0, 1, make_header);
 	easy(target, 0);
 	start_task(2, target);
 	wait_found();
 	miner_stop(&bench.miner);
-	miner_start(&bench.miner, bench.bus, 0, 1, make_header);
+	miner_start(&bench.miner, bench.bus, 0, 0, 1, make_header);
 	start_task(3, target);
 }
