@@ -6,6 +6,7 @@
 #include "gen/topic.h"
 #include "node/io/io_state.h"
 #include "node/rpc/feed_index.h"
+#include "node/rpc/latencies.h"
 #include "node/rpc/leases.h"
 #include "service/parties.h"
 #include "service/server.h"
@@ -26,7 +27,6 @@ enum {
 	RECENT_KEPT = 128,     /* blocks kept to publish their reverts */
 	NODE_CHAINS_MAX = 2,   /* maximum of chains of one node */
 	STEPS = 3,             /* a transaction is received, ordered, final */
-	LATENCIES_KEPT = 64,   /* waiting times kept for the median */
 	PUBLICATIONS_MAX = 64, /* maximum of messages queued for subscribers */
 };
 
@@ -93,13 +93,6 @@ struct recent_block {
 	struct key proposer;
 };
 
-/* How long the last clients waited until their transaction was received,
- * ordered or final, in microseconds. */
-struct latencies {
-	uint64_t count;
-	uint64_t us[LATENCIES_KEPT];
-};
-
 /* One chain of a node: its I/O loop, and the state of its publications. A node
  * that compares engines has two chains, on one bus. */
 struct node_chain {
@@ -117,6 +110,7 @@ struct node_chain {
 	uint64_t connected_height;   /* height of the last published tip */
 	struct engine_status logged; /* last status written to the log */
 	struct latencies latencies[STEPS];
+	struct timed_txs timed_txs; /* used only on the second chain */
 	/* Queries that wait for a block. Index: client % BUS_CLIENTS_MAX. So
 	 * each connection has a place, and cannot take another one's. */
 	struct next_waiter next_waiters[BUS_CLIENTS_MAX];
@@ -241,8 +235,6 @@ void on_received(void *context, uint64_t token);
  * TX_ORDERED or TX_FINAL. */
 void waiters_block(struct node_chain *chain, const struct block_ref *block,
 	enum tx_stage status);
-/* Return the median of the last waiting times, or 0 if no client waited. */
-uint64_t latencies_median(const struct latencies *latencies);
 /* Answer the submissions whose transactions have expired, or whose wallets are
  * no longer valid: they can have no effect any more. */
 void waiters_sweep(struct node_chain *chain, time_ms block_time);

@@ -151,30 +151,15 @@ static struct waiter *by_key(
 	return &waiters->slots[found->slot];
 }
 
-static int by_size(const void *left, const void *right)
-{
-	const uint64_t *a = left, *b = right;
-	return (*a > *b) - (*a < *b);
-}
-
-uint64_t latencies_median(const struct latencies *latencies)
-{
-	uint64_t sorted[LATENCIES_KEPT];
-	size_t count = latencies->count < LATENCIES_KEPT ? latencies->count
-							 : LATENCIES_KEPT;
-	if (count == 0)
-		return 0;
-	memcpy(sorted, latencies->us, count * sizeof(sorted[0]));
-	qsort(sorted, count, sizeof(sorted[0]), by_size);
-	return sorted[count / 2];
-}
-
 static void add_latency(const struct waiter *waiter, enum tx_stage status)
 {
-	struct latencies *latencies =
-		&waiter->chain->latencies[status - TX_RECEIVED];
-	latencies->us[latencies->count++ % LATENCIES_KEPT] =
-		clock_monotonic_us() - waiter->since;
+	latencies_add(&waiter->chain->latencies[status - TX_RECEIVED],
+		clock_monotonic_us() - waiter->since);
+}
+
+static bool is_second(const struct node_chain *chain)
+{
+	return chain != &chain->node->chains[0];
 }
 
 /* Free the slot, and answer with the transaction's present status. */
@@ -345,8 +330,12 @@ void on_submit_result(void *context, uint64_t token, const struct tx_view *tx,
 	struct node *node = chain->node;
 	struct replica_tx_status tx_status;
 
-	if (token == 0)
-		return; /* no client waits for the result on this chain */
+	if (token == 0) { /* no client waits for the result on this chain */
+		if (result == ERR_OK && is_second(chain))
+			timed_txs_add(
+				&chain->timed_txs, tx, clock_monotonic_us());
+		return;
+	}
 
 	struct waiter *waiter = by_token(node->waiters, token);
 	waiter->key.wallet = tx->body.wallet;
@@ -426,12 +415,17 @@ void waiters_block(struct node_chain *chain, const struct block_ref *block,
 	struct tx_answer answers[BLOCK_TXS_MAX];
 	size_t count = 0;
 
-	if (node->waiters->for_block->count == 0)
+	if (node->waiters->for_block->count == 0 && !is_second(chain))
 		return;
 
 	enum err err = block_decode(&node->decoded, block->bytes);
 	CHECK(err == ERR_OK); /* an executed block is valid */
 
+	if (status == TX_FINAL && is_second(chain))
+		timed_txs_finish(&chain->timed_txs,
+			&chain->latencies[TX_FINAL - TX_RECEIVED],
+			&node->decoded, (time_ms)block->header.time,
+			clock_monotonic_us());
 	for (size_t i = 0; i < node->decoded.txs_count; i++) {
 		struct waiter_key key = {.chain = chain->number};
 		tx_read_id(&key.wallet, &key.id, node->decoded.txs[i]);

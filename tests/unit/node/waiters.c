@@ -207,3 +207,59 @@ TEST(others_may_wait_for_a_block)
 	verify_all(node);
 	assert_int_equal(calls.kept_count, DISK_WAITERS_MAX / 2);
 }
+
+/* ---- the time until final on a second chain ---- */
+
+/* Give a transaction to a chain without a waiting client. Return its bytes. */
+static struct view pass_on(struct node_chain *chain, uint64_t number)
+{
+	static struct tx_builder builder;
+	struct id reservation = id_of(1);
+	struct tx_view tx;
+
+	start_tx(&builder, ALICE, number, 1000, 0);
+	add_cancel(&builder, &reservation);
+	size_t size = tx_sign(builder.signed_bytes, &builder.tx, keys_of(ALICE),
+		&(struct hash){{0}});
+	assert_int_equal(
+		tx_open(&tx, view_of(builder.signed_bytes, size)), ERR_OK);
+	on_submit_result(chain, 0, &tx, ERR_OK);
+	return tx.bytes;
+}
+
+/* Return how many times the chain has measured, after a final block. */
+static uint64_t finalise(struct node_chain *chain, struct view tx, time_ms time)
+{
+	static const uint8_t header[200];
+	static struct block body;
+	uint8_t bytes[1024];
+	struct block_ref block = {.header.time = (uint64_t)time};
+
+	body.header = view_of(header, sizeof(header));
+	body.txs[0] = body.receipts[0] = tx;
+	body.txs_count = body.receipts_count = 1;
+	block.bytes = view_of(bytes, block_encode(bytes, sizeof(bytes), &body));
+	waiters_block(chain, &block, TX_FINAL);
+	return chain->latencies[TX_FINAL - TX_RECEIVED].count;
+}
+
+TEST(only_the_second_chain_is_timed_without_a_client)
+{
+	struct node_chain *first = &fixture->chains[0], *second = first + 1;
+
+	second->node = fixture;
+	assert_int_equal(finalise(first, pass_on(first, 1), 1), 0);
+	assert_int_equal(finalise(second, pass_on(first, 2), 1), 0);
+	assert_int_equal(finalise(second, pass_on(second, 3), 1), 1);
+}
+
+TEST(expired_transactions_make_room_for_timing)
+{
+	struct node_chain *second = &fixture->chains[1];
+
+	second->node = fixture;
+	for (uint64_t number = 1; number <= TIMED_TXS_MAX; number++)
+		pass_on(second, number);
+	assert_int_equal(finalise(second, pass_on(second, 100), 1000), 0);
+	assert_int_equal(finalise(second, pass_on(second, 101), 1), 1);
+}
