@@ -16,6 +16,7 @@
 #include "base/check.h"
 #include "base/integers.h"
 #include "clock/clock.h"
+#include "config/engine_names.h"
 #include "gen/topic.h"
 #include "service/limit_use.h"
 #include "service/log.h"
@@ -325,6 +326,17 @@ static void put_engines(struct node_chain *chain, struct chain_status *status)
 		state_node_engines(state, &chain->node->self->key));
 }
 
+/* Without a leader, transactions go to every node, whatever the setting. */
+static void put_topology(struct node_chain *chain, struct chain_status *status)
+{
+	enum { STAR = 1, MESH = 2 };
+	unsigned engine = state_epoch(io_ledger(chain->io)).engine;
+	bool has_leader = engine_find(engine_name(engine))->leads;
+
+	put_number(status, "topology",
+		has_leader && !chain->io->config.mesh ? STAR : MESH);
+}
+
 static void put_limits(struct node_chain *chain, struct chain_status *status)
 {
 	for (size_t i = 0; i < LIMIT_KINDS; i++) {
@@ -362,6 +374,7 @@ static void put_chain(struct node_chain *chain, struct chain_status *status)
 		put_number(status, latency_names[i],
 			latencies_median(&chain->latencies[i]));
 
+	put_topology(chain, status);
 	put_number(status, "recovering", engine.sign_above == UINT64_MAX);
 	put_number(status, "mute_voters", chain->io->reports.mute_voters);
 	put_number(status, "mempool_idle", replica_mempool_is_idle(replica));
