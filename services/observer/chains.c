@@ -62,25 +62,15 @@ static const char *duration_text(char room[16], uint64_t us)
 	return room;
 }
 
-/* Each node reports how long clients wait for a status such as "final". Return
- * the median of all nodes, in microseconds, or 0 if no node reports it. */
-static uint64_t median_wait(
-	const struct model *model, unsigned chain, const char *number)
+/* Format a large number like "5.12 G". */
+static const char *amount_text(char room[16], double amount)
 {
-	uint64_t sorted[PERCH_NODES_MAX];
-	size_t count = 0;
-	for (size_t i = 0; i < model->node_count; i++) {
-		uint64_t us = observed_chain_number(
-			&model->nodes[i].chains[chain], number);
-		size_t at = count;
-		if (us == 0)
-			continue;
-		for (; at > 0 && sorted[at - 1] > us; at--)
-			sorted[at] = sorted[at - 1];
-		sorted[at] = us;
-		count++;
-	}
-	return count == 0 ? 0 : sorted[count / 2];
+	static const char units[] = " kMGTPEZY";
+	size_t unit = 0;
+	for (; amount >= 999.5 && units[unit + 1] != '\0'; unit++)
+		amount /= 1000;
+	snprintf(room, 16, "%.3g %c", amount, units[unit]);
+	return room;
 }
 
 /* Draw the chain's engine and its final height, which stands above the nodes'
@@ -108,6 +98,7 @@ static void draw_head(
 		{"ordered", "ordered_us", 3}, {"final", "final_us", 2}};
 	const struct observed_engine *engine = &model->engines[chain];
 	struct pieces pieces = {0};
+	uint64_t forks = model->totals[chain].forks;
 	uint64_t reorganisations = 0, deepest = 0;
 	char room[16];
 	struct line_writer line = line_begin(frame);
@@ -126,8 +117,8 @@ static void draw_head(
 			engine_name(engine->next),
 			(unsigned long long)engine->next_from);
 
-	pieces_add(&pieces, 1, model->forks[chain] > 0 ? NOTICE : PLAIN,
-		"  forks %llu", (unsigned long long)model->forks[chain]);
+	pieces_add(&pieces, 1, forks > 0 ? NOTICE : PLAIN, "  forks %llu",
+		(unsigned long long)forks);
 	pieces_add(&pieces, 1, reorganisations > 0 ? NOTICE : PLAIN,
 		"  reorganised %llu", (unsigned long long)reorganisations);
 	if (deepest > 0)
@@ -135,7 +126,7 @@ static void draw_head(
 			(unsigned long long)deepest);
 
 	for (size_t i = 0; i < 3; i++) {
-		uint64_t us = median_wait(model, chain, steps[i].number);
+		uint64_t us = model_median_wait(model, chain, steps[i].number);
 		if (us > 0)
 			pieces_add(&pieces, steps[i].rank, PLAIN, "  %s in %s",
 				steps[i].name, duration_text(room, us));
@@ -145,8 +136,67 @@ static void draw_head(
 	line_end(&line);
 }
 
+/* ---- two chains side by side ---- */
+
+/* Draw the chain's name and its totals, in columns of fixed width. */
+static void draw_compared(
+	struct frame *frame, const struct model *model, unsigned chain)
+{
+	const struct chain_totals *totals = &model->totals[chain];
+	const struct observed_engine *engine = &model->engines[chain];
+	uint64_t us = model_median_wait(model, chain, "final_us");
+	struct pieces pieces = {0};
+	char room[16];
+
+	pieces_add(&pieces, 0, BOLD, "%s: %-4s", model_chain_name(model, chain),
+		engine_name(engine->now));
+	pieces_add(&pieces, 4, PLAIN, " %-8s",
+		engine->now == CHAIN_POW   ? "(miners)"
+		: engine->now == CHAIN_BFT ? "(voters)"
+					   : "(leader)");
+	pieces_add(&pieces, 0, BOLD, "  final in %-7s",
+		us > 0 ? duration_text(room, us) : "?");
+	pieces_add(&pieces, 1, totals->forks > 0 ? NOTICE : PLAIN,
+		"  forks %-2llu", (unsigned long long)totals->forks);
+	pieces_add(&pieces, 2, totals->reverted > 0 ? NOTICE : PLAIN,
+		"  reverted %-3llu", (unsigned long long)totals->reverted);
+	pieces_add(&pieces, 3, PLAIN, "  hashes %s",
+		amount_text(room, (double)totals->hashes));
+	if (engine->next_from > 0)
+		pieces_add(&pieces, 0, NOTICE, "  %s from block %llu on",
+			engine_name(engine->next),
+			(unsigned long long)engine->next_from);
+
+	struct line_writer line = line_begin(frame);
+	line_put_pieces(&line, &pieces);
+	line_end(&line);
+}
+
+/* A genesis with two chains has one that starts with `raft`, and a mined one.
+ */
+static void draw_comparison(struct frame *frame, const struct model *model)
+{
+	char text[160 + 2 * PERCH_NAME_MAX];
+
+	draw_compared(frame, model, CHAIN_RAFT);
+	draw_compared(frame, model, CHAIN_POW);
+	snprintf(text, sizeof(text),
+		"A drone must hover until its clearance is final: briefly on "
+		"%s, "
+		"but long on %s, where miners can still revert the block.",
+		model_chain_name(model, CHAIN_RAFT),
+		model_chain_name(model, CHAIN_POW));
+	lines_put(frame, PLAIN, text, 3);
+}
+
 void chains_draw_heads(struct frame *frame, const struct model *model)
 {
+	if (model->engines[CHAIN_RAFT].from > 0 &&
+		model->engines[CHAIN_POW].from > 0) {
+		draw_comparison(frame, model);
+		return;
+	}
+
 	for (unsigned chain = 0; chain < CHAINS; chain++) {
 		if (model->engines[chain].from > 0)
 			draw_head(frame, model, chain);
@@ -154,17 +204,6 @@ void chains_draw_heads(struct frame *frame, const struct model *model)
 }
 
 /* ---- the state of a node ---- */
-
-/* Format a large number like "5.12 G". */
-static const char *amount_text(char room[16], double amount)
-{
-	static const char units[] = " kMGTPEZY";
-	size_t unit = 0;
-	for (; amount >= 999.5 && units[unit + 1] != '\0'; unit++)
-		amount /= 1000;
-	snprintf(room, 16, "%.3g %c", amount, units[unit]);
-	return room;
-}
 
 static void add_work(
 	struct pieces *pieces, const struct observed_chain *observed_chain)
@@ -273,8 +312,8 @@ static void draw_label(struct line_writer *line, const struct model *model,
 
 	if (chain != 0 && is_drawn(node, 0)) {
 		line_pad(line, MARK_COLUMNS);
-		line_put(line, DIM, "%s",
-			engine_name(model->engines[chain].now));
+		line_put(line, DIM, "%.*s", (int)(end - MARK_COLUMNS - 4),
+			model_chain_name(model, chain));
 	} else {
 		line_put(line, node_style(index), "%c", node_mark(index));
 		line_put(line, BOLD, " %s", node->name);

@@ -48,6 +48,9 @@ static struct setting settings[] = {
 		"view"},
 	{"desk", "ADDRESS",
 		"address of the booking desk, to display in the terminal view"},
+	{"publisher", "ENDPOINT",
+		"address where a node publishes, to display in the terminal "
+		"view"},
 	{"seconds", "N", "stop after N seconds (default: run until stopped)"},
 	{0},
 };
@@ -180,6 +183,7 @@ static void show(struct observer *observer)
 	frame.directory = options_text(&options, "directory");
 	frame.page = options_text(&options, "page");
 	frame.desk = options_text(&options, "desk");
+	frame.publisher = options_text(&options, "publisher");
 
 	if (observer->screen) {
 		show_screen(observer, &frame);

@@ -40,6 +40,24 @@ static void draw_address(
 	line_end(&line);
 }
 
+/* Return the topology that all running nodes report, or NULL. */
+static const char *topology_of(const struct model *model)
+{
+	static const char *const names[] = {NULL, "star", "mesh"};
+	uint64_t agreed = UINT64_MAX;
+
+	for (size_t i = 0; i < model->node_count; i++) {
+		const struct observed_node *node = &model->nodes[i];
+		uint64_t own = observed_chain_number(
+			model_first_chain(node), "topology");
+
+		if (node->liveness == LIVENESS_UP)
+			agreed =
+				agreed == UINT64_MAX || agreed == own ? own : 0;
+	}
+	return agreed < 3 ? names[agreed] : NULL;
+}
+
 static void draw_head(
 	struct frame *frame, const struct model *model, int64_t now)
 {
@@ -52,13 +70,19 @@ static void draw_head(
 	if (!frame->chains_only)
 		pieces_add(&pieces, 3, PLAIN, "  %.1f tx/s",
 			model_rate(model, now));
+	if (topology_of(model) != NULL)
+		pieces_add(
+			&pieces, 1, PLAIN, "  topology %s", topology_of(model));
 	if (frame->directory != NULL)
 		pieces_add(&pieces, 2, PLAIN, "  %s", frame->directory);
+	if (frame->directory != NULL && topology_of(model) != NULL)
+		pieces_add(&pieces, 5, DIM, "  choose: --topology star|mesh");
 	line_put_pieces(&line, &pieces);
 	line_end(&line);
 
 	draw_address(frame, frame->desk, "book a flight");
 	draw_address(frame, frame->page, "the same in the browser");
+	draw_address(frame, frame->publisher, "subscribe to the blocks");
 
 	if (model->alarms > 0) {
 		char alarm[ALARM_SIZE + 8];

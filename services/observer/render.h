@@ -23,6 +23,7 @@ struct frame {
 	const char *directory; /* a demo cluster's, or NULL */
 	const char *page;      /* address of the web page, or NULL */
 	const char *desk;      /* address of the booking desk, or NULL */
+	const char *publisher; /* address for subscribers, or NULL */
 	/* written by render() */
 	unsigned count;
 	char lines[RENDER_ROWS_MAX][RENDER_LINE_BYTES];

@@ -1072,7 +1072,7 @@ components:
         application/json:
           schema:
             type: object
-            required: [network, release, chain, engine, next_engine, next_engine_from, height, stale, now, ahead, final, alarms, alarm, demo, nodes]
+            required: [network, release, chain, engine, next_engine, next_engine_from, chains, height, stale, now, ahead, final, alarms, alarm, demo, nodes]
             properties:
               network:
                 type: object
@@ -1084,6 +1084,7 @@ components:
               engine: {type: string, nullable: true, enum: [raft, pow, bft, etcd, unknown, null], description: "makes the next blocks; null: no node has answered yet"}
               next_engine: {type: string, nullable: true, enum: [raft, pow, bft, etcd, unknown, null], description: "null: no change of the engine is planned"}
               next_engine_from: {type: integer, description: "height of the first block of `next_engine`, or 0"}
+              chains: {type: array, items: {$ref: "#/components/schemas/ChainTotals"}, description: "each chain of the genesis; a network that compares engines has a second, mined one"}
               height: {type: integer, description: newest verified block}
               stale: {type: boolean, description: "true: the server currently gets no blocks, so the data may be out of date"}
               now: {type: integer, description: the server's clock}
@@ -1840,6 +1841,17 @@ components:
               numbers: {type: object, additionalProperties: {type: integer}, description: "like `hash_rate`; section 7 of schemas/protocol.md explains them"}
               reorganisations: {type: integer, description: number of times that the node replaced blocks since perch-web started}
               deepest: {type: integer, description: largest number of blocks that the node replaced at once}
+    ChainTotals:
+      type: object
+      description: what the nodes have reported of one chain since perch-web started; it is not verified
+      required: [chain, engine, final_us, forks, reverted, hashes]
+      properties:
+        chain: {$ref: "#/components/schemas/Chain", description: name of the chain}
+        engine: {$ref: "#/components/schemas/Engine", description: the engine that makes the chain's blocks}
+        final_us: {type: integer, description: "median time from a transaction's arrival until it is final, in microseconds; 0: not measured yet"}
+        forks: {type: integer, description: "number of forks, whatever their length"}
+        reverted: {type: integer, description: number of blocks that at least one node has reverted}
+        hashes: {type: integer, description: "number of hashes that the miners have tried, also before perch-web started"}
     Recent:
       type: object
       description: the newest blocks of a node

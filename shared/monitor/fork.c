@@ -10,13 +10,25 @@
 
 /* ---- forks ---- */
 
+/* True if the newest of these blocks begins a branch. Two branches have
+ * different blocks at every later height, too. */
+static bool begins_branch(
+	const struct model *model, unsigned chain, const struct rivals *rivals)
+{
+	uint64_t height = rivals->height - 1;
+	const struct rivals *below =
+		&model->rivals[chain][height % MODEL_HEIGHTS_MAX];
+
+	return below->height != height || below->count < rivals->count;
+}
+
 static void report_fork(struct model *model, unsigned chain, size_t node,
 	const struct rivals *rivals, int64_t now)
 {
 	const struct perch_hash *hash = &rivals->blocks[rivals->count - 1];
 	struct happening *fork =
 		model_happening(model, HAPPENED_FORK, node, now);
-	model->forks[chain]++;
+	model->totals[chain].forks += begins_branch(model, chain, rivals);
 	fork->chain = chain;
 	fork->height = rivals->height;
 	fork->hash = *hash;
@@ -142,13 +154,29 @@ const struct perch_hash *branch_at(const struct branch *branch, uint64_t height)
 	return &branch->blocks[height % MODEL_RECENT_MAX];
 }
 
+static void count_reverted(struct model *model, unsigned chain, uint64_t height,
+	const struct perch_hash *hash)
+{
+	struct rivals *rivals =
+		&model->rivals[chain][height % MODEL_HEIGHTS_MAX];
+	size_t i = find_rival(rivals, hash);
+
+	if (rivals->height == height && i < rivals->count &&
+		!rivals->is_reverted[i]) {
+		rivals->is_reverted[i] = true;
+		model->totals[chain].reverted++;
+	}
+}
+
 /* Add a reverted block to the stored branch. A node reverts its newest block
  * first. If the array is full, each further block overwrites the highest one,
  * so the lowest blocks of the branch are kept. */
-void fork_revert_block(struct observed_chain *observed_chain, uint64_t height,
-	const struct perch_hash *hash, int64_t now)
+void fork_revert_block(struct model *model, unsigned chain, size_t node,
+	uint64_t height, const struct perch_hash *hash, int64_t now)
 {
-	struct branch *reverted = &observed_chain->reverted;
+	struct branch *reverted = &model->nodes[node].chains[chain].reverted;
+
+	count_reverted(model, chain, height, hash);
 	if (!reverted->open || height != reverted->above)
 		*reverted = (struct branch){.top = height, .open = true};
 	reverted->above = height - 1;

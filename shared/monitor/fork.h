@@ -6,7 +6,7 @@
 
 #include "monitor/model.h"
 
-/* Record that a node has this block. Count a fork if it is not the first block
+/* Record that a node has this block. Report a fork if it is not the first block
  * of its height. */
 void fork_add_block(struct model *model, unsigned chain, size_t node,
 	uint64_t height, const struct perch_hash *hash, int64_t now);
@@ -23,8 +23,8 @@ bool fork_loses(const struct model *model, unsigned chain,
 	const struct observed_node *node);
 /* Record that a node reverted this block. Call it for the newest block
  * first. */
-void fork_revert_block(struct observed_chain *observed_chain, uint64_t height,
-	const struct perch_hash *hash, int64_t now);
+void fork_revert_block(struct model *model, unsigned chain, size_t node,
+	uint64_t height, const struct perch_hash *hash, int64_t now);
 /* Call this for each new block of a node. If the node has just reverted other
  * blocks, record a reorganisation; else do nothing. */
 void fork_connect_block(struct model *model, unsigned chain, size_t node,

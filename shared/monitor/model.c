@@ -192,6 +192,25 @@ uint64_t observed_chain_number(
 	return 0;
 }
 
+uint64_t model_median_wait(
+	const struct model *model, unsigned chain, const char *number)
+{
+	uint64_t sorted[PERCH_NODES_MAX];
+	size_t count = 0;
+	for (size_t i = 0; i < model->node_count; i++) {
+		uint64_t us = observed_chain_number(
+			&model->nodes[i].chains[chain], number);
+		size_t at = count;
+		if (us == 0)
+			continue;
+		for (; at > 0 && sorted[at - 1] > us; at--)
+			sorted[at] = sorted[at - 1];
+		sorted[at] = us;
+		count++;
+	}
+	return count == 0 ? 0 : sorted[count / 2];
+}
+
 double model_rate(const struct model *model, int64_t now)
 {
 	int64_t second = now / 1000;

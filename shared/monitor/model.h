@@ -8,12 +8,12 @@
 #define PERCH_MONITOR_MODEL_H
 
 #include "gen/request.h"
+#include "monitor/branches.h"
 #include "service/options.h"
 #include <perch/client.h>
 #include "config/engine_names.h"
 
 enum {
-	MODEL_RECENT_MAX = 16,  /* number of last blocks drawn for each node */
 	MODEL_FINAL_MAX = 4096, /* number of final heights that are compared */
 	MODEL_NOTES_MAX = 64,
 	MODEL_ROWS_MAX = 512, /* maximum number of pads that are drawn */
@@ -25,19 +25,8 @@ enum {
 	ALARM_SIZE = 400,
 	MODEL_ALARMS_MAX = 64,
 	MODEL_SPAN_MS = 60 * 60 * 1000, /* time that the timetable covers */
-	MODEL_HEIGHTS_MAX = 256, /* number of last heights checked for forks */
-	MODEL_RIVALS_MAX = 16,   /* maximum of blocks stored for one height */
 	MODEL_HAPPENINGS_MAX = 64,
 	MODEL_LEADER = 2, /* value of observed_node.role for a leader */
-};
-
-/* The last branch that a node reverted when it switched to other blocks. */
-struct branch {
-	/* heights of the block below the branch, and of its highest block */
-	uint64_t above, top;
-	struct perch_hash blocks[MODEL_RECENT_MAX]; /* index: height % size */
-	int64_t time;
-	bool open; /* true until the first block of the new branch comes */
 };
 
 /* One node's copy of one chain, with its last blocks. */
@@ -92,14 +81,6 @@ struct observed_node {
 	uint64_t evidence; /* number of reported double signings */
 	uint64_t evidence_request; /* id of the last request for evidence */
 	struct observed_chain chains[CHAINS];
-};
-
-/* Different blocks of one height that nodes have or had. */
-struct rivals {
-	uint64_t height; /* 0: unused entry */
-	size_t count;
-	struct perch_hash blocks[MODEL_RIVALS_MAX];
-	struct perch_key proposers[MODEL_RIVALS_MAX]; /* zeros: not known */
 };
 
 /* A change that people want to read about. Only members that belong to its kind
@@ -181,8 +162,7 @@ struct model {
 	bool is_stale; /* the bookings are out of date */
 	struct final_block final_blocks[CHAINS][MODEL_FINAL_MAX];
 	struct rivals rivals[CHAINS][MODEL_HEIGHTS_MAX];
-	/* Number of forks. Each further block of one height counts as one. */
-	uint64_t forks[CHAINS];
+	struct chain_totals totals[CHAINS];
 	/* Each chain's engine. `from` is 0 until a node reports the chain. */
 	struct observed_engine engines[CHAINS];
 	uint64_t happening_count;
@@ -220,6 +200,11 @@ void model_note(struct model *model, int64_t time, bool refused,
 
 /* Return the name of a chain, or "unknown". */
 const char *model_chain_name(const struct model *model, unsigned chain);
+/* Each node reports how long transactions wait for a status, as a number like
+ * "final_us". Return the median of all nodes, in microseconds, or 0 if no node
+ * reports it. */
+uint64_t model_median_wait(
+	const struct model *model, unsigned chain, const char *number);
 /* Return the transactions per second, over the last 9 full seconds. */
 double model_rate(const struct model *model, int64_t now);
 /* Return the node with this key, or NULL. */

@@ -150,7 +150,7 @@ static void find_reverted(struct model *model, size_t node,
 		return;
 	for (uint64_t height = observed_chain->height; height >= differs;
 		height--)
-		fork_revert_block(observed_chain, height,
+		fork_revert_block(model, status->chain, node, height,
 			observed_chain_block(observed_chain, height), now);
 	fork_connect_block(model, status->chain, node,
 		&status->recent[differs - first], now);
@@ -186,6 +186,16 @@ static bool is_possible(
 	return false;
 }
 
+/* Add a miner's hashes since its last status. Its counter starts again with
+ * the node. A lying node must not make the sum overflow. */
+static void add_hashes(struct chain_totals *totals, uint64_t last, uint64_t now)
+{
+	uint64_t added = now >= last ? now - last : now;
+	uint64_t room = INT64_MAX - totals->hashes;
+
+	totals->hashes += added < room ? added : room;
+}
+
 static bool update_chain(struct model *model, size_t node,
 	const struct perch_chain_status *status, int64_t now)
 {
@@ -193,6 +203,7 @@ static bool update_chain(struct model *model, size_t node,
 		&model->nodes[node].chains[status->chain];
 	uint64_t alarmed_height =
 		observed_chain_number(observed_chain, "contradiction");
+	uint64_t hashes = observed_chain_number(observed_chain, "hashes");
 
 	find_reverted(model, node, status, now);
 	add_proposers(model, status);
@@ -216,6 +227,8 @@ static bool update_chain(struct model *model, size_t node,
 	memcpy(observed_chain->numbers, status->numbers,
 		sizeof(observed_chain->numbers));
 	engine_update(model, node, status->chain, now);
+	add_hashes(&model->totals[status->chain], hashes,
+		observed_chain_number(observed_chain, "hashes"));
 
 	/* The node reports a height at which it and a quorum have signed
 	 * different blocks. */
@@ -291,8 +304,8 @@ bool model_chain(struct model *model, size_t node,
 		if (!observed_chain->is_reported ||
 			hint->height > observed_chain->height)
 			break;
-		fork_revert_block(
-			observed_chain, hint->height, &hint->hash, now);
+		fork_revert_block(model, hint->chain, node, hint->height,
+			&hint->hash, now);
 		observed_chain->height = hint->height - 1;
 		observed_chain->hash = hint->parent;
 		if (observed_chain->lowest > hint->height)

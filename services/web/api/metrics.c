@@ -629,13 +629,15 @@ static void put_ports(FILE *out, const struct web *web)
 static void put_forks(FILE *out, const struct model *model)
 {
 	static const struct family forks = {"perch_forks_total", "counter",
-		"Number of forks: blocks that were seen at a height that "
-		"already had another block."};
+		"Number of forks: places where the nodes' chains have "
+		"branched. "
+		"A fork counts once, whatever its length."};
 	put_family(out, &forks);
 	for (unsigned chain = 0; chain < CHAINS; chain++) {
 		if (model->chain_names[chain][0] != '\0')
-			put_sample(out, forks.name, (double)model->forks[chain],
-				"chain", model->chain_names[chain], NULL);
+			put_sample(out, forks.name,
+				(double)model->totals[chain].forks, "chain",
+				model->chain_names[chain], NULL);
 	}
 }
 

@@ -32,6 +32,29 @@ static void put_engine(struct json *json, const struct observed_engine *engine)
 	json_number(json, "next_engine_from", (int64_t)engine->next_from);
 }
 
+static void put_totals(struct json *json, const struct model *model)
+{
+	json_array(json, "chains");
+	for (unsigned chain = 0; chain < CHAINS; chain++) {
+		const struct chain_totals *totals = &model->totals[chain];
+		const struct observed_engine *engine = &model->engines[chain];
+
+		if (model->chain_names[chain][0] == '\0')
+			continue;
+		json_object(json, NULL);
+		json_text(json, "chain", model->chain_names[chain]);
+		json_text(json, "engine",
+			engine_name(engine->from > 0 ? engine->now : chain));
+		json_number(json, "final_us",
+			(int64_t)model_median_wait(model, chain, "final_us"));
+		json_number(json, "forks", (int64_t)totals->forks);
+		json_number(json, "reverted", (int64_t)totals->reverted);
+		json_number(json, "hashes", (int64_t)totals->hashes);
+		json_end(json);
+	}
+	json_end(json);
+}
+
 void describe_node(struct json *json, const struct web *web,
 	const struct observed_node *node)
 {
@@ -93,6 +116,7 @@ static void serve_status(struct http_request *request)
 	json_text(json, "chain",
 		model_chain_name(&web->monitor.model, web->monitor.chain));
 	put_engine(json, &model->engines[web->monitor.chain]);
+	put_totals(json, model);
 	json_number(json, "height", (int64_t)web->blocks.height);
 	json_bool(json, "stale", model->is_stale);
 	json_number(json, "now", clock_wall());

@@ -160,8 +160,9 @@ TEST(a_reorganisation_is_reported_once)
 	assert_null(branch_at(&chain->reverted, 7));
 	assert_null(branch_at(&chain->reverted, 11));
 
-	/* The model has three competing blocks and one reorganisation. */
-	assert_int_equal(model.forks[0], 3);
+	/* The model has one fork of three blocks, and one reorganisation. */
+	assert_int_equal(model.totals[0].forks, 1);
+	assert_int_equal(model.totals[0].reverted, 3);
 	assert_int_equal(model.happening_count, 5);
 	const struct happening *event = &model.happenings[2];
 	struct perch_hash left = hash(8), joined = hash(108);
@@ -196,7 +197,8 @@ TEST(a_lost_reorganisation_is_found)
 	assert_int_equal(chain->reorganisations, 1);
 	assert_int_equal(chain->deepest, 2);
 	assert_int_equal(chain->reverted.above, 8);
-	assert_int_equal(model.forks[0], 2);
+	assert_int_equal(model.totals[0].forks, 1);
+	assert_int_equal(model.totals[0].reverted, 2);
 	assert_int_equal(model.alarms, 0);
 }
 
@@ -278,12 +280,53 @@ TEST(old_changes_of_the_engine_are_not_reported)
 	assert_int_equal(model.happening_count, 2);
 }
 
+TEST(a_block_that_two_nodes_revert_counts_once)
+{
+	struct perch_node_status reported = status(10, 1);
+
+	for (size_t node = 0; node < 2; node++) {
+		assert_true(model_status(&model, node, &reported, NOW));
+		assert_true(send_hint(node, 2, 10, 10));
+		assert_true(send_hint(node, 1, 10, 110));
+	}
+	assert_int_equal(model.totals[0].forks, 1);
+	assert_int_equal(model.totals[0].reverted, 1);
+
+	/* A third branch, which begins above the first fork. */
+	assert_true(send_hint(0, 1, 11, 111));
+	assert_true(send_hint(1, 1, 11, 211));
+	assert_true(send_hint(2, 1, 11, 311));
+	assert_int_equal(model.totals[0].forks, 2);
+}
+
+static void report_hashes(size_t node, uint64_t hashes)
+{
+	struct perch_node_status reported = status(10, 1);
+
+	reported.chains[0].numbers_count = 1;
+	reported.chains[0].numbers[0] = (struct perch_number){"hashes", hashes};
+	assert_true(model_status(&model, node, &reported, NOW));
+}
+
+TEST(the_work_of_a_restarted_miner_still_counts)
+{
+	report_hashes(0, 100);
+	report_hashes(1, 50);
+	report_hashes(0, 300);
+	report_hashes(0, 7);
+	assert_int_equal(model.totals[0].hashes, 357);
+
+	for (uint64_t i = 0; i < 5000; i++)
+		report_hashes(2, i % 2 << 52);
+	assert_int_equal(model.totals[0].hashes, INT64_MAX);
+}
+
 /* The list of competing blocks at one height is bounded. */
 TEST(rivals_are_bounded)
 {
 	for (uint64_t i = 0; i < 1000; i++)
 		assert_true(send_hint(i % 3, 1, 5, 1000 + i));
-	assert_int_equal(model.forks[0], MODEL_RIVALS_MAX - 1);
+	assert_int_equal(model.totals[0].forks, MODEL_RIVALS_MAX - 1);
 }
 
 static void assert_proposer(uint64_t height, uint64_t number, int node)
@@ -301,7 +344,7 @@ TEST(blocks_have_proposers)
 	struct perch_hash rival = hash(1234);
 	assert_true(model_block(&model, &block, 0, 0));
 	assert_true(send_hint(2, 1, 9, 1234));
-	assert_int_equal(model.forks[0], 1);
+	assert_int_equal(model.totals[0].forks, 1);
 	assert_proposer(9, 9, 1);
 	assert_proposer(9, 1234, -1);
 	fork_set_proposer(&model, 0, 9, &rival, &model.nodes[2].key);

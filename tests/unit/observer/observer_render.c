@@ -37,6 +37,7 @@ static void setup(void)
 	memset(&frame, 0, sizeof(frame));
 	memcpy(model.network, "demo", 5);
 	memcpy(model.chain_names[0], "main", 5);
+	memcpy(model.chain_names[1], "side", 5);
 	model.first_height = 1;
 
 	for (size_t i = 0; i < 5; i++) {
@@ -209,7 +210,8 @@ TEST(a_branch_that_was_left_stands_below)
 	assert_false(is_shown("x1:141x"));
 }
 
-/* With both engines, each line names the engine of its chain. */
+/* With both engines, each line names its chain, and their totals are compared.
+ */
 TEST(two_chains_are_two_lines)
 {
 	struct perch_node_status status = {.role = 2, .chains_count = 2};
@@ -217,15 +219,16 @@ TEST(two_chains_are_two_lines)
 	status.chains[0].height = status.chains[1].height = 1;
 	status.chains[0].recent_count = status.chains[1].recent_count = 1;
 	status.chains[1].chain = 1;
-	status.chains[1].numbers_count = 3;
+	status.chains[1].numbers_count = 4;
+	status.chains[1].numbers[3] = (struct perch_number){"hashes", 6890000};
 	status.chains[1].numbers[0] = (struct perch_number){"work", 1280};
 	status.chains[1].numbers[1] =
-		(struct perch_number){"ordered_us", 2100000};
+		(struct perch_number){"final_us", 14100000};
 	status.chains[1].numbers[2] =
 		(struct perch_number){"hash_rate", 5120000};
 
 	status.chains[0].numbers_count = 2;
-	status.chains[0].numbers[0] = (struct perch_number){"ordered_us", 420};
+	status.chains[0].numbers[0] = (struct perch_number){"topology", 1};
 	status.chains[0].numbers[1] = (struct perch_number){"final_us", 919800};
 	memset(&status.chains[1].recent[0], 0x77, 32);
 
@@ -235,16 +238,19 @@ TEST(two_chains_are_two_lines)
 
 	assert_true(model_status(&model, 0, &status, NOW));
 	draw(NOW);
-	assert_line("pow  ", "ordered in 2.1 s");
-	assert_line("raft  ", "ordered in 0.42 ms");
-	assert_line("raft  ", "final in 920 ms");
+	assert_line("Perch demo", "topology star");
+	line_with("main: raft (leader)  final in 920 ms   forks 0   "
+		  "reverted 0    hashes 0");
+	line_with("side: pow  (miners)  final in 14 s     forks 0   "
+		  "reverted 0    hashes 6.89 M");
+	line_with("is final: briefly on main, but long on side");
 	line_with("1 the_leader_node   0 leader    <00000>");
-	line_with("  pow                           <77777>");
+	line_with("  side                          <77777>");
 
 	model.chain = 1;
 	draw(NOW);
 	line_with("1 the_leader_node     leader    <00000>");
-	line_with("  pow               0           <77777>");
+	line_with("  side              0           <77777>");
 	line_with("  work 1.28 k  5.12 MH/s  height 1");
 }
 
@@ -508,17 +514,23 @@ TEST(at_80_columns_the_least_is_left_out)
 	make_wordy();
 	frame.rows = 60;
 	draw(NOW);
-	line_with("pow       final 123450  forks 0  reorganised 15  "
-		  "ordered in 2.1 s  final in 13 s");
+	assert_line("side: pow", "reverted 0    hashes 0");
 	line_with("  1.85 MH/s  height 123456  final 123450  reorganised 3  "
 		  "mempool 1234  peers 15");
 	line_with("  was at height 123456");
 	line_with("these nodes"); /* the end of the alarm's text */
 	frame.columns = 120;
 	draw(NOW);
-	line_with("(deepest 2)  received in 1.4 ms");
 	line_with("  work 127 M  1.85 MH/s  height 123456  final 123450  "
 		  "reorganised 3  mempool 1234  peers 15");
+
+	model.engines[0].from = 0; /* a network with one chain */
+	draw(NOW);
+	line_with("(deepest 2)  received in 1.4 ms");
+	frame.columns = 80;
+	draw(NOW);
+	line_with("pow       final 123450  forks 0  reorganised 15  "
+		  "ordered in 2.1 s  final in 13 s");
 }
 
 TEST(no_node_is_left_out_silently)
