@@ -206,6 +206,40 @@ def test_page():
         assert errors == []
 
 
+TWO_FORKS = """
+const done = arguments[0];
+Promise.all(["common/model", "monitor/log"].map((name) => import(`/${name}.js`)))
+    .then(([{apply, emptyState}, {newsText}]) => {
+        const state = emptyState();
+        state.network = {chain: "main", chains: [{chain: "main"}, {chain: "side"}]};
+        for (const [time, chain] of ["main", "side"].entries())
+            apply(state, {type: "fork", at: 0, data: {chain, height: 7, time}});
+        done(state.news.map(newsText));
+    });
+"""
+
+
+@pytest.mark.separate("ci")
+def test_two_chains():
+    """Each chain has its name, its blocks and its figures. The leader has a star."""
+    options = {"engine": "compare", "interval": "300ms", "bits": "1f100000", "web": True}
+    with Cluster(nodes=3, **options) as cluster, browser() as driver:
+        page = Page(driver, address(cluster))
+        cluster.wallet("alice", "reserve --port naha --from +1h")
+        page.sees("#chain-totals h3", "main raft: the leader")
+        page.sees("#other-totals h3", "side pow: miners")
+        page.sees("#meaning", "s on side, where miners", 120)
+        until(lambda: page.read("#other-picture .final"), 30, "a final mined block")
+        assert page.read("#chain-totals .work dd") == ["0"] != page.read("#other-totals .work dd")
+
+        page.sees("#topology", "Star")
+        until(lambda: len(page.read("#links .spare")) == 1, 30, "two of three links form the star")
+        assert driver.execute_async_script(TWO_FORKS) == [
+            "side: Fork at block 7",
+            "main: Fork at block 7",
+        ]
+
+
 @pytest.mark.separate("all guards=services/web/page/monitor,services/web/page/common")
 def test_accessibility():
     with axe() as is_accessible, miners() as cluster, browser() as driver:

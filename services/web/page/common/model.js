@@ -34,7 +34,16 @@
 
 /**
  * @typedef {Happening & {kind: string, at: number, top: number, key?: string,
- *   losers?: string[]}} News
+ *   losers?: string[], namesChain?: boolean}} News
+ */
+
+/**
+ * What the nodes report of a chain that the server does not verify.
+ * @typedef {object} OtherChain
+ * @property {Map<string, ChainBlock>} blocks by short hash
+ * @property {Map<string, {tip: string | null, height: number, final: number}>}
+ *   tips by node
+ * @property {number} top greatest height of any block
  */
 
 /** @typedef {Answer<"forbidden">["rules"][number]} ForbiddenRule */
@@ -61,6 +70,7 @@
  * @property {ViewState} view
  * @property {Map<string, NodeState>} nodes by name
  * @property {Map<string, ChainBlock>} blocks by short hash
+ * @property {OtherChain} other empty unless the network has two chains
  * @property {Map<number, Block & {at: number}>} details verified blocks, by
  *   height
  * @property {{at: number, txs: number}[]} rates final transactions of the last
@@ -152,6 +162,7 @@ export function emptyState() {
     },
     nodes: new Map(),
     blocks: new Map(),
+    other: {blocks: new Map(), tips: new Map(), top: 0},
     details: new Map(),
     rates: [],
     skippedAt: -Infinity,
@@ -168,12 +179,13 @@ export function emptyState() {
 }
 
 /**
- * @param {NetworkState} state
- * @returns {NetworkState}
+ * @template {object} Part
+ * @param {Part} part
+ * @returns {Part}
  */
-export function copyState(state) {
-  const copy = {...state};
-  for (const [name, value] of Object.entries(state)) {
+function copyMaps(part) {
+  const copy = {...part};
+  for (const [name, value] of Object.entries(part)) {
     if (value instanceof Map)
       Object.assign(copy, {
         [name]: new Map(/** @type {Map<unknown, unknown>} */ (value)),
@@ -182,24 +194,44 @@ export function copyState(state) {
   return copy;
 }
 
+/**
+ * @param {NetworkState} state
+ * @returns {NetworkState}
+ */
+export const copyState = (state) => ({
+  ...copyMaps(state),
+  other: copyMaps(state.other),
+});
+
 // ---- blocks ----
 
+/** @typedef {Pick<NetworkState, "blocks" | "top">} Tree */
+
 /**
- * Return the blocks of a list that the state does not have, with their parents.
+ * Return the part of a state that has the blocks of this chain.
+ * @param {NetworkState} state
+ * @param {string} chain
+ * @returns {Tree}
+ */
+const treeOf = (state, chain) =>
+  chain === state.network?.chain ? state : state.other;
+
+/**
+ * Return the blocks of a list that the tree does not have, with their parents.
  * A block that is not final names no proposer if a leader orders the blocks:
  * then it comes from the leader.
- * @param {NetworkState} state
+ * @param {Tree} tree
  * @param {RecentBlock[]} list
  * @param {number} top
  * @param {number} final
  * @param {string | null} leader
  */
-function newBlocks(state, list, top, final, leader) {
+function newBlocks(tree, list, top, final, leader) {
   /** @type {ChainBlock[]} */
   const found = [];
   list.forEach((item, i) => {
     const height = top - list.length + 1 + i;
-    const had = state.blocks.get(item.hash);
+    const had = tree.blocks.get(item.hash);
     const parent = i > 0 ? list[i - 1].hash : (had?.parent ?? null);
     const by = item.by ?? had?.by ?? (height > final ? leader : null);
     if (!had || had.by !== by || had.parent !== parent)
@@ -226,11 +258,14 @@ export function compact(state, event) {
     reverted,
     reverted_above: above,
   } = event.data;
-  const leader = state.nodes.get(node)?.leader ?? null;
-  const added = newBlocks(state, blocks, height, final, leader);
+  const tree = treeOf(state, chain);
+  const report = state.nodes.get(node);
+  // The leader belongs to the node's first chain.
+  const leader = report?.chains[0]?.chain === chain ? report.leader : null;
+  const added = newBlocks(tree, blocks, height, final, leader);
   if (reverted.length > 0) {
     const branch = newBlocks(
-      state,
+      tree,
       reverted,
       above + reverted.length,
       final,
@@ -255,19 +290,19 @@ export function compact(state, event) {
 }
 
 /**
- * @param {NetworkState} state
+ * @param {Tree} tree
  * @param {ChainBlock} block
  */
-function addBlock(state, block) {
-  state.blocks.set(block.hash, block);
-  state.top = Math.max(state.top, block.height);
+function addBlock(tree, block) {
+  tree.blocks.set(block.hash, block);
+  tree.top = Math.max(tree.top, block.height);
 }
 
-/** @param {NetworkState} state */
-function forgetOldBlocks(state) {
-  if (state.blocks.size < 2 * BLOCKS_MAX) return;
-  for (const [hash, block] of state.blocks) {
-    if (block.height < state.top - BLOCKS_MAX) state.blocks.delete(hash);
+/** @param {Tree} tree */
+function forgetOldBlocks(tree) {
+  if (tree.blocks.size < 2 * BLOCKS_MAX) return;
+  for (const [hash, block] of tree.blocks) {
+    if (block.height < tree.top - BLOCKS_MAX) tree.blocks.delete(hash);
   }
 }
 
@@ -275,17 +310,15 @@ function forgetOldBlocks(state) {
  * @param {NetworkState} state
  * @param {NewBlocks} data
  */
-function takeRecent(state, data) {
-  const node = state.nodes.get(data.node);
-  if (!node || data.chain !== state.network?.chain) return;
-  data.blocks.forEach((block) => addBlock(state, block));
-  state.nodes.set(data.node, {
-    ...node,
-    tip: data.tip,
-    height: data.height,
-    final: data.final,
-  });
-  forgetOldBlocks(state);
+function takeRecent(state, {node, chain, blocks, tip, height, final}) {
+  const had = state.nodes.get(node);
+  if (!had) return;
+
+  const tree = treeOf(state, chain);
+  blocks.forEach((block) => addBlock(tree, block));
+  forgetOldBlocks(tree);
+  if (tree === state) state.nodes.set(node, {...had, tip, height, final});
+  else state.other.tips.set(node, {tip, height, final});
 }
 
 // ---- the ledger ----
@@ -558,7 +591,7 @@ function takeStatus(state, data) {
  * @param {News} item
  */
 function belongs(had, item) {
-  if (had.kind !== "fork") return false;
+  if (had.kind !== "fork" || had.chain !== item.chain) return false;
   if (item.kind === "fork")
     return (
       !had.losers && item.height >= had.height && item.height <= had.top + 2
@@ -598,6 +631,7 @@ function takeNews(state, event) {
     kind: event.type,
     at: event.at,
     top: event.data.height,
+    namesChain: hasTwoChains(state) && "chain" in event.data,
   };
   item.key = [item.kind, item.time, item.node, item.number].join();
   // The first connection to a node is no news.
@@ -702,6 +736,40 @@ export function apply(state, event) {
 }
 
 // ---- questions ----
+
+/** @param {NetworkState} state */
+const hasTwoChains = (state) => state.network?.chains?.length > 1;
+
+/**
+ * Return a state that has the network's other chain in place of the server's
+ * own, or null. Its final block is the highest that a node reports as final.
+ * @param {NetworkState} state
+ * @returns {NetworkState | null}
+ */
+export function otherChain(state) {
+  if (!hasTwoChains(state)) return null;
+  const {blocks, tips, top} = state.other;
+  const {chain, engine} = state.network.chains.find(
+    (totals) => totals.chain !== state.network.chain,
+  );
+  const [newest] = [...state.nodes.values()]
+    .flatMap((node) => node.chains.filter((each) => each.chain === chain))
+    .sort((a, b) => b.final_height - a.final_height);
+
+  const nodes = new Map(state.nodes);
+  for (const [name, node] of state.nodes)
+    nodes.set(name, {...node, tip: null, ...tips.get(name)});
+
+  return {
+    ...state,
+    network: {...state.network, chain, engine},
+    nodes,
+    blocks,
+    top,
+    verified: newest?.final_height ?? 0,
+    verifiedHash: newest ? short(newest.final_hash) : null,
+  };
+}
 
 /**
  * Return the final transactions a second, in the last ten seconds.

@@ -328,24 +328,30 @@ export function createChain(svg, onBlock) {
 
 /**
  * @param {SVGSVGElement} svg
+ * @param {NetworkState} state
+ */
+export function labelChain(svg, state) {
+  set(svg, {
+    "aria-label": say(
+      "Chain with {0} branches, newest block {1}, final up to {2}",
+      branches(state).length,
+      number(state.top),
+      number(state.verified),
+    ),
+  });
+}
+
+/**
+ * @param {SVGSVGElement} svg
  * @param {HTMLElement} list
  * @param {NetworkState} state
  * @param {(block: ChainBlock) => void} onBlock
  */
 export function describeChain(svg, list, state, onBlock) {
-  const found = branches(state);
-  set(svg, {
-    "aria-label": say(
-      "Chain with {0} branches, newest block {1}, final up to {2}",
-      found.length,
-      number(state.top),
-      number(state.verified),
-    ),
-  });
-
+  labelChain(svg, state);
   fill(
     list,
-    found.map((branch, i) => {
+    branches(state).map((branch, i) => {
       const tip = state.blocks.get(branch.tip);
       return el(
         "li",

@@ -21,7 +21,11 @@ const gaveUp = (depth) =>
  * @param {Partial<News>} item
  * @returns {string}
  */
-export function newsText(item) {
+export const newsText = (item) =>
+  (item.namesChain ? item.chain + ": " : "") + happeningText(item);
+
+/** @param {Partial<News>} item */
+function happeningText(item) {
   switch (item.kind) {
     case "fork":
       return (

@@ -1,7 +1,8 @@
 // The page: takes the server's events, and draws the pictures of the moment
 // that the time line shows.
 import {loadRefusals, setSignIn} from "../common/api.js";
-import {createChain, describeChain} from "./chain.js";
+import {createChain, describeChain, labelChain} from "./chain.js";
+import {drawTotals, meaning} from "./compare.js";
 import {allowDemo, commands, deskAddress, isDemo, onDemo, run} from "./demo.js";
 import {onResize} from "../common/dom.js";
 import {createHistory} from "./history.js";
@@ -13,9 +14,10 @@ import {
   compact,
   emptyState,
   isBusy,
+  otherChain,
   recentRate,
 } from "../common/model.js";
-import {drawNetwork, drawScores, split} from "./nodes.js";
+import {drawNetwork, drawScores, split, topologyText} from "./nodes.js";
 import {followPolicy} from "./policy.js";
 import {drawProposals} from "./proposals.js";
 import {createSearch} from "../common/search.js";
@@ -124,6 +126,8 @@ const timeline = createTimeline(find("timeline"), history, () => draw(true));
 const drawChain = createChain(picture("chain-picture"), (block) =>
   showBlock(shown, block, refusals),
 );
+// The server has no details of the other chain's blocks.
+const drawOther = createChain(picture("other-picture"), () => {});
 const search = createSearch(find("search"), showPorts);
 const map = createMap(find("map"), {
   onPick: showPort,
@@ -185,6 +189,30 @@ function drawFigures(state) {
 }
 
 /**
+ * If the network has two chains, draw the other one beside the server's own.
+ * @param {NetworkState} state
+ */
+function drawComparison(state) {
+  const other = otherChain(state);
+  document.querySelector("main").classList.toggle("compares", other !== null);
+  for (const name of ["other", "chain-totals", "meaning"])
+    find(name).hidden = other === null;
+  // Each chain has its own title then, but none for a planned change.
+  find("chain-title").hidden = other !== null && !state.network.next_engine;
+  if (other === null) return;
+
+  const {chains, chain: own} = state.network;
+  for (const totals of chains)
+    drawTotals(
+      find(totals.chain === own ? "chain-totals" : "other-totals"),
+      totals,
+    );
+  find("meaning").textContent = meaning(chains);
+  drawOther(other);
+  labelChain(picture("other-picture"), other);
+}
+
+/**
  * Draw what changes a few times a second at most.
  * @param {NetworkState} state
  * @param {number} time
@@ -198,6 +226,7 @@ function drawSlowly(state, time) {
 
   const allowed = isDemo() ? commands : null;
   drawNetwork(picture("links"), state, allowed);
+  find("topology").textContent = topologyText(state, isDemo());
   drawScores(find("scores"), state, allowed);
   drawNews(find("news"), state, (at) => timeline.show(at));
   drawTraffic(find("traffic"), state, refusals, (op) =>
@@ -239,6 +268,7 @@ function drawNow() {
   allowDemo(state.network, past === null);
   document.querySelector(".demo").hidden = !isDemo();
   drawFigures(state);
+  drawComparison(state);
   drawChain(state);
   if (performance.now() > slowAt) {
     const begin = performance.now();

@@ -18,7 +18,11 @@ import {N_, clock, metric, number, say, sayWord} from "../common/words.js";
  * @property {boolean} [joinsOneLink]
  */
 
-/** @typedef {{a: string, b: string, off: boolean, cut: boolean}} Link */
+/**
+ * spare: the link is not one of a star's.
+ * @typedef {{a: string, b: string, off: boolean, cut: boolean, spare?:
+ *   boolean}} Link
+ */
 
 /** @typedef {{x: number, y: number}} Centre */
 
@@ -26,6 +30,7 @@ export const WIDTH = 320,
   HEIGHT = 250;
 const ACROSS = 118,
   DOWN = 94; // half the size of the ring of nodes
+const STAR = 1; // the number `topology` in a node's status; a mesh has 2
 
 /**
  * Return the radius of a node's mark. Up to 16 must find room on the ring.
@@ -33,6 +38,48 @@ const ACROSS = 118,
  */
 const radius = (count) =>
   Math.min(23, 0.84 * DOWN * Math.sin(Math.PI / Math.max(count, 2)));
+
+// ---- the topology ----
+
+/**
+ * Return the topology's number if all running nodes report the same.
+ * @param {NetworkState} state
+ */
+function topology(state) {
+  const up = [...state.nodes.values()].filter((node) => node.up);
+  const reported = new Set(up.map((node) => node.numbers.topology));
+  return reported.size === 1 ? [...reported][0] : undefined;
+}
+
+/**
+ * Return the name of the leader if the nodes form a star around it. A leader
+ * that was cut off may not have stepped down yet.
+ * @param {NetworkState} state
+ * @returns {string | undefined}
+ */
+function hub(state) {
+  if (topology(state) !== STAR) return undefined;
+  const leaders = [...state.nodes.values()].filter(leads);
+  return leaders.sort((a, b) => b.term - a.term)[0]?.node;
+}
+
+/**
+ * @param {NetworkState} state
+ * @param {boolean} isDemo
+ * @returns {string}
+ */
+export function topologyText(state, isDemo) {
+  const shape = topology(state);
+  if (shape === undefined) return "";
+  const text =
+    shape === STAR
+      ? say("Star: transactions go to the leader.")
+      : say("Mesh: transactions go to every node.");
+  // Without a leader, the nodes form a mesh with either setting.
+  if (!isDemo || !["raft", "etcd"].includes(state.network.engine)) return text;
+  const option = "--topology " + (shape === STAR ? "mesh" : "star");
+  return text + " " + say("Also try {0}.", "run/cluster.sh " + option);
+}
 
 // ---- the picture ----
 
@@ -43,31 +90,38 @@ const radius = (count) =>
  */
 export function links(state) {
   const nodes = [...state.nodes.values()];
+  const centre = hub(state);
   return nodes.flatMap((a, i) =>
     nodes.slice(i + 1).map((b) => ({
       a: a.node,
       b: b.node,
       off: !a.up || !b.up,
       cut: !a.links.includes(b.node) && !b.links.includes(a.node),
+      spare: centre !== undefined && a.node !== centre && b.node !== centre,
     })),
   );
 }
 
 /**
- * Return the centre of each node, by name.
+ * Return the centre of each node, by name. The nodes stand in a ring, but the
+ * leader of a star stands inside it.
  * @param {NetworkState} state
  * @returns {Map<string, Centre>}
  */
 export function places(state) {
   const nodes = [...state.nodes.keys()];
+  const centre = nodes.length > 3 ? hub(state) : undefined;
+  // With an even number of nodes, links cross the middle of the ring.
+  const inside = nodes.length % 2 === 0 ? 0.35 : 0;
   return new Map(
     nodes.map((name, i) => {
+      const out = name === centre ? inside : 1;
       const turn = (2 * Math.PI * i) / nodes.length - Math.PI / 2;
       return [
         name,
         {
-          x: WIDTH / 2 + ACROSS * Math.cos(turn),
-          y: HEIGHT / 2 + 8 + DOWN * Math.sin(turn),
+          x: WIDTH / 2 + out * ACROSS * Math.cos(turn),
+          y: HEIGHT / 2 + 8 + out * DOWN * Math.sin(turn),
         },
       ];
     }),
@@ -124,7 +178,10 @@ export function linkShape(link, at, commands) {
     {
       key: link.a + " " + link.b,
       ...button,
-      class: link.off ? "off" : link.cut ? "cut" : "whole",
+      class: classes(
+        link.off ? "off" : link.cut ? "cut" : "whole",
+        link.spare && "spare",
+      ),
     },
     ["reach", "line"].map((name) => el("line", {class: name, x1, y1, x2, y2})),
     el("path", {
@@ -193,6 +250,7 @@ export function drawNetwork(svg, state, commands, {below, above, badge} = {}) {
     all = links(state);
   const cut = all.filter((link) => link.cut && !link.off).length;
   svg.classList.toggle("demo", Boolean(commands));
+  svg.classList.toggle("star", hub(state) !== undefined);
   set(svg, {
     viewBox: `0 0 ${WIDTH} ${HEIGHT}`,
     role: commands ? "group" : "img",
