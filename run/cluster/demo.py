@@ -12,14 +12,15 @@ from pathlib import Path
 import processes
 import signals
 from console import Failure, complain, say
-from genesis import first_protocol, newest_protocol
+from genesis import address, first_protocol, newest_protocol
 from layout import FLEETS, Cluster, load, locked, read
-from lookup import observer
+from lookup import find_leader, observer
 from options import Options
 from programs import (
     BIN,
     CHECKER,
     NO_STDOUT,
+    ROOT,
     STDERR_TO_STDOUT,
     VERIFIER,
     capture,
@@ -27,12 +28,26 @@ from programs import (
     spawn_daemon,
 )
 from regions import AIRCRAFT, COMPANIES
-from up import BUILD, build, lack, needs_all_programs, prepare, print_next_steps, start_all
+from up import (
+    BUILD,
+    await_ready,
+    build,
+    lack,
+    needs_all_programs,
+    prepare,
+    print_next_steps,
+    start_clients,
+    start_nodes,
+)
 
 PRICES = {"fukue": "300 + 10 * length", "kansai": "500 + 20 * length"}
 ISLAND_PRICE = "200 + 5 * length"
 # Only pad C of these ports closes at night, because a demo runs at any hour.
 PORTS_WITH_HOURS = ("kabashima", "kansai")
+# All miners together try 2^17 hashes a second, which takes a few percent of one
+# core. The first block needs 2^18 hashes, which is the default interval of 2 s.
+HASH_RATE, FIRST_BITS = 2**17, "1e400000"
+LINK = ROOT / "build/demo"  # the README's commands find the demo's files there
 
 
 def first_commands(cluster: Cluster) -> Iterator[tuple[str, ...]]:
@@ -98,15 +113,20 @@ def temporary_directory() -> str:
 def add_defaults(options: Options) -> None:
     """Turn on what a demo has and `up` has not."""
     existing = load(Path(options.dir), options)
-    engine = existing.engine if existing else options.engine or "raft"
     options.chaos = True
     if not existing:
+        options.bits = options.bits or FIRST_BITS
+        # A single node leads, so nobody would mine.
+        options.engine = options.engine or ("raft" if options.nodes == 1 else "compare")
         options.protocol = options.protocol or newest_protocol(is_frozen=False)
+    # Another target in the genesis is meant for the machine's full speed.
+    if FIRST_BITS in (read(existing.genesis).split() if existing else [options.bits]):
+        options.hash_rate = HASH_RATE
     if no_page := lack("perch-web", "PERCH_WEB"):
         say(f"no page: {no_page}")
     else:
         options.web = True
-    if engine in ("raft", "bft", "etcd"):
+    if (existing or options).engine != "pow":
         options.controllers = options.controllers or "sim"
 
     # The fleets need simulated pads. Other demos book at random, at airports.
@@ -117,6 +137,45 @@ def add_defaults(options: Options) -> None:
     options.faults = options.faults or "goaround=200,lost=100,overstay=50"
     if options.traffic is None:
         options.traffic = 2
+
+
+def let_first_node_lead(cluster: Cluster) -> None:
+    """Make the_leader_node the leader. An election is random, but a leader that
+    stops hands over to the node with the lowest key that has all its blocks."""
+    for _ in range(3):
+        if (leader := find_leader(cluster)) == cluster.nodes[0]:
+            return
+        processes.stop(cluster, [leader])
+        processes.start(cluster, [leader])
+        await_ready(cluster)
+
+
+@contextlib.contextmanager
+def linked(cluster: Cluster) -> Iterator[None]:
+    """Let LINK point to the newest demo of this checkout's own programs. A demo
+    runs without it, too."""
+    if not os.environ.get("PERCH_BIN"):
+        try:
+            if LINK.is_symlink():
+                LINK.unlink()
+            LINK.symlink_to(cluster.dir)
+        except OSError as error:
+            complain(f"no link {LINK}: {error.strerror}; in its place, type {cluster.dir}")
+    try:
+        yield
+    finally:
+        with contextlib.suppress(OSError):
+            if LINK.readlink() == cluster.dir:
+                LINK.unlink()
+
+
+def print_choices(cluster: Cluster, options: Options) -> None:
+    """Say what this demo shows, and how to choose another one."""
+    if cluster.engine == "compare":
+        say("compare: a leader orders the chain main, and the other nodes mine the chain side")
+    if cluster.engine not in ("pow", "bft"):
+        other = "mesh" if options.topology == "star" else "star"
+        say(f"topology: {options.topology}; also try run/cluster.sh --topology {other}")
 
 
 @contextlib.contextmanager
@@ -149,6 +208,8 @@ def watch(cluster: Cluster, options: Options) -> None:
             *observer(cluster),
             "--directory",
             cluster.dir,
+            "--publisher",
+            address(cluster.node_ports(cluster.nodes[0])[1]),
             *(["--seconds", str(seconds)] if seconds else []),
         ],
         *([NO_STDOUT] if options.phone else []),  # the view would hide the QR code
@@ -188,12 +249,17 @@ def demo(options: Options) -> int:
         with contextlib.ExitStack() as locks:
             cluster = prepare(options, locks)
             cleanup.callback(finish, cluster)
-            start_all(cluster)
+            cleanup.enter_context(linked(cluster))
+            start_nodes(cluster)
+            if is_new and cluster.engine in ("raft", "compare"):
+                let_first_node_lead(cluster)
+            start_clients(cluster)
         if is_new:
             set_up(cluster)
         if cluster.islands:
             start_fleets(cluster)
 
+        print_choices(cluster, options)
         say(f"ready: in {cluster.dir}; Ctrl-C stops everything")
         print_next_steps(cluster, options)
         with building_checker(cluster):

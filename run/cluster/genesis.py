@@ -25,6 +25,16 @@ def make_key(cluster: Cluster, name: str) -> None:
             raise Failure(f"no key for {name}")
 
 
+def swap_lowest_key(cluster: Cluster) -> None:
+    """Give the first node the lowest key. The engines order the nodes by their
+    keys, so a leader that stops hands over to the first node."""
+    first, lowest = cluster.nodes[0], min(cluster.nodes, key=lambda name: public_key(cluster, name))
+    if lowest != first:
+        spare = cluster.key(first).rename(cluster.key("spare"))
+        cluster.key(lowest).rename(cluster.key(first))
+        spare.rename(cluster.key(lowest))
+
+
 def public_key(cluster: Cluster, name: str) -> str:
     """Return a public key, 64 hex digits."""
     for line in read(cluster.key(name)).splitlines():
@@ -97,7 +107,7 @@ def genesis(cluster: Cluster, options: Options) -> dict:
             "pads": {pad: {} for pad in site.pads},
         }
 
-    mining = {"pow": {"interval": options.interval, "bits": options.bits}}
+    mining = {"pow": {"interval": options.interval, "bits": options.bits or "1e010000"}}
     return {
         "perch": {
             "name": "islands" if cluster.islands else "demo",
@@ -190,6 +200,8 @@ def make_cluster(cluster: Cluster, options: Options) -> None:
     (cluster.dir / "keys").chmod(0o700)
     for name in (*cluster.nodes, "evaluator", *OPERATORS, "authority", *cluster.ports):
         make_key(cluster, name)
+    if options.command == "demo":
+        swap_lowest_key(cluster)
 
     write(
         cluster.genesis,

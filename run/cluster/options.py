@@ -31,7 +31,7 @@ class Options:
     mine: str = "always"
     miners: int = 1
     interval: str = "2s"
-    bits: str = "1e010000"
+    bits: str = ""
     controllers: str = ""
     speed: int = 20
     faults: str = ""
@@ -44,7 +44,9 @@ class Options:
     web: bool = False
     phone: bool = False
 
-    islands: bool = False  # no option: the demo chooses the ports of a new cluster
+    # These are no options: the demo chooses them.
+    islands: bool = False  # the ports of a new cluster
+    hash_rate: int = 0  # of all miners together, in hashes a second; 0: no limit
 
 
 # A reader gets an option's name and text. It returns the value, or raises

@@ -49,6 +49,8 @@ def etcd_url(cluster: Cluster, options: Options) -> str:
 
 def write_nodes(cluster: Cluster, options: Options) -> None:
     etcd = etcd_url(cluster, options)
+    miners = max(1, len(cluster.nodes) - (cluster.engine == "compare"))  # a leader does not mine
+    limit = [f"hash-rate = {options.hash_rate // miners}"] if options.hash_rate else []
     for name in cluster.nodes:
         write(
             cluster.conf(name),
@@ -57,6 +59,7 @@ def write_nodes(cluster: Cluster, options: Options) -> None:
             f"topology = {options.topology}",
             f"mine = {options.mine}",
             f"miners = {options.miners}",
+            *limit,
             *([f'etcd = "{etcd}"'] if etcd else []),
             *(links.node_settings(cluster, name) if options.chaos else []),
         )

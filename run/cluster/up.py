@@ -240,9 +240,8 @@ def await_ready(cluster: Cluster) -> None:
     )
 
 
-def start_all(cluster: Cluster) -> None:
-    """Start the nodes, and their clients when the nodes are ready. The demo
-    starts the fleets itself, when the ports have their prices."""
+def start_nodes(cluster: Cluster) -> None:
+    """Start the nodes and the evaluator, and wait until they are ready."""
     signals.hold()
     everyone = cluster.everyone()
     say(f"start: {' '.join(cluster.nodes)} and the evaluator")
@@ -250,6 +249,11 @@ def start_all(cluster: Cluster) -> None:
     processes.start(cluster, [*servers, *cluster.nodes, "evaluator"])
     await_ready(cluster)
 
+
+def start_clients(cluster: Cluster) -> None:
+    """Start all other processes. The demo starts the fleets itself, when the
+    ports have their prices."""
+    everyone = cluster.everyone()
     processes.start(cluster, (name for name in reversed(everyone) if name not in FLEETS))
     sites = [name for name in ("web", "tls", "airway") if name in everyone]
     if ended := first_ended(cluster, sites):
@@ -305,7 +309,8 @@ def up(options: Options) -> int:
     with contextlib.ExitStack() as locks:
         cluster = prepare(options, locks)
         try:
-            start_all(cluster)
+            start_nodes(cluster)
+            start_clients(cluster)
             signals.check()
         except signals.Interrupted:
             complain("interrupted; stopping what was started")

@@ -9,6 +9,7 @@ temporary file is left behind.
 # test: guards=run/cluster,run/cluster.sh,services/demo,services/observer
 
 import csv
+import fcntl
 import json
 import os
 import pty
@@ -18,8 +19,10 @@ import shlex
 import shutil
 import signal
 import socket
+import struct
 import subprocess
 import tempfile
+import termios
 import time
 import urllib.request
 from datetime import datetime
@@ -41,6 +44,8 @@ class Demo:
         self.text, self.escapes = "", False
         ours, theirs = pty.openpty() if terminal else os.pipe()
         self.output = ours
+        if terminal:  # with room for the timetable
+            fcntl.ioctl(ours, termios.TIOCSWINSZ, struct.pack("4H", 40, 80, 0, 0))
         self.process = subprocess.Popen(
             [SCRIPT, *options],
             stdin=theirs if terminal else subprocess.DEVNULL,
@@ -106,7 +111,10 @@ def test_in_a_terminal():
         for name in NAMES:
             demo.wait_for(rf"[1-5] {name}")
         demo.wait_for(r"(fukue|hisaka|kabashima|naru|okuura)/[A-H] .*\|alice")
-        demo.wait_for("Perch islands")
+        demo.wait_for("Perch islands.*topology star")
+        demo.wait_for(r"1 the_leader_node +\d+ leader")
+        demo.wait_for(r"side: pow +.miners. +final in [\d.]+ s")
+        demo.wait_for("subscribe to the blocks")
         directory = demo.wait_for("ready: in (.*);")[1]
         run(SCRIPT, "kill", "the_blue_sky", "--dir", directory)
         demo.wait_for("the_blue_sky is down")
@@ -191,6 +199,7 @@ def test_the_first_screen():
         driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", size)
         page = Page(driver, demo.wait_for(r"(http://[^/]+/#\S+)\s", 120)[1])
         page.sees("#map .label", "Fukue 福江")
+        page.sees("#other-totals", "side")
         for word in "reserved", "予約":
             page.sees("#states", word)
             assert driver.execute_script(OUT_OF_VIEW) == []
