@@ -1851,7 +1851,7 @@ components:
         final_us: {type: integer, description: "median time from a transaction's arrival until it is final, in microseconds; 0: not measured yet"}
         forks: {type: integer, description: "number of forks, whatever their length"}
         reverted: {type: integer, description: number of blocks that at least one node has reverted}
-        hashes: {type: integer, description: "number of hashes that the miners have tried, also before perch-web started"}
+        hashes: {type: integer, description: "number of hashes that the miners have tried, each since its own start"}
     Recent:
       type: object
       description: the newest blocks of a node

@@ -34,7 +34,6 @@ struct rivals {
 struct chain_totals {
 	uint64_t forks;    /* a fork counts once, whatever its length */
 	uint64_t reverted; /* a block counts once, however many nodes had it */
-	uint64_t hashes;   /* the miners' tries, since their own start */
 };
 
 #endif

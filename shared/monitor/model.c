@@ -211,6 +211,16 @@ uint64_t model_median_wait(
 	return count == 0 ? 0 : sorted[count / 2];
 }
 
+uint64_t model_hashes(const struct model *model, unsigned chain)
+{
+	uint64_t sum = 0; /* a number in a status is below 2^53 */
+
+	for (size_t i = 0; i < model->node_count; i++)
+		sum += observed_chain_number(
+			&model->nodes[i].chains[chain], "hashes");
+	return sum;
+}
+
 double model_rate(const struct model *model, int64_t now)
 {
 	int64_t second = now / 1000;

@@ -205,6 +205,8 @@ const char *model_chain_name(const struct model *model, unsigned chain);
  * reports it. */
 uint64_t model_median_wait(
 	const struct model *model, unsigned chain, const char *number);
+/* Return the hashes that the nodes have tried, each since its start. */
+uint64_t model_hashes(const struct model *model, unsigned chain);
 /* Return the transactions per second, over the last 9 full seconds. */
 double model_rate(const struct model *model, int64_t now);
 /* Return the node with this key, or NULL. */

@@ -186,16 +186,6 @@ static bool is_possible(
 	return false;
 }
 
-/* Add a miner's hashes since its last status. Its counter starts again with
- * the node. A lying node must not make the sum overflow. */
-static void add_hashes(struct chain_totals *totals, uint64_t last, uint64_t now)
-{
-	uint64_t added = now >= last ? now - last : now;
-	uint64_t room = INT64_MAX - totals->hashes;
-
-	totals->hashes += added < room ? added : room;
-}
-
 static bool update_chain(struct model *model, size_t node,
 	const struct perch_chain_status *status, int64_t now)
 {
@@ -203,7 +193,6 @@ static bool update_chain(struct model *model, size_t node,
 		&model->nodes[node].chains[status->chain];
 	uint64_t alarmed_height =
 		observed_chain_number(observed_chain, "contradiction");
-	uint64_t hashes = observed_chain_number(observed_chain, "hashes");
 
 	find_reverted(model, node, status, now);
 	add_proposers(model, status);
@@ -227,8 +216,6 @@ static bool update_chain(struct model *model, size_t node,
 	memcpy(observed_chain->numbers, status->numbers,
 		sizeof(observed_chain->numbers));
 	engine_update(model, node, status->chain, now);
-	add_hashes(&model->totals[status->chain], hashes,
-		observed_chain_number(observed_chain, "hashes"));
 
 	/* The node reports a height at which it and a quorum have signed
 	 * different blocks. */

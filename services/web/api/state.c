@@ -49,7 +49,8 @@ static void put_totals(struct json *json, const struct model *model)
 			(int64_t)model_median_wait(model, chain, "final_us"));
 		json_number(json, "forks", (int64_t)totals->forks);
 		json_number(json, "reverted", (int64_t)totals->reverted);
-		json_number(json, "hashes", (int64_t)totals->hashes);
+		json_number(
+			json, "hashes", (int64_t)model_hashes(model, chain));
 		json_end(json);
 	}
 	json_end(json);
