@@ -161,7 +161,7 @@ static void draw_compared(
 	pieces_add(&pieces, 2, totals->reverted > 0 ? NOTICE : PLAIN,
 		"  reverted %-3llu", (unsigned long long)totals->reverted);
 	pieces_add(&pieces, 3, PLAIN, "  hashes %s",
-		amount_text(room, (double)totals->hashes));
+		amount_text(room, (double)model_hashes(model, chain)));
 	if (engine->next_from > 0)
 		pieces_add(&pieces, 0, NOTICE, "  %s from block %llu on",
 			engine_name(engine->next),
@@ -246,6 +246,9 @@ static void draw_state(struct line_writer *line, const struct model *model,
 		 (chain != CHAIN_POW && (node->role == MODEL_LEADER ||
 						node->role == CANDIDATE)))
 		line_put(line, BOLD, "%s", model_role(node->role));
+	else if (node->chains[CHAIN_RAFT].is_reported &&
+		 observed_chain_number(&node->chains[chain], "hash_rate") > 0)
+		line_put(line, DIM, "mines");
 }
 
 static void draw_details(struct line_writer *line, const struct model *model,
@@ -295,8 +298,17 @@ static void draw_details(struct line_writer *line, const struct model *model,
 
 /* True if the view has lines for this chain of the node. A node that has not
  * reported any chain gets lines for that of `raft`. */
-static bool is_drawn(const struct observed_node *node, unsigned chain)
+static bool is_drawn(
+	const struct observed_node *node, unsigned chain, enum node_rows each)
 {
+	const struct observed_chain *first = &node->chains[CHAIN_RAFT];
+
+	/* With one row, a node shows the chain whose blocks it makes. */
+	if (each == ROW_FOR_EACH_NODE && node->chains[CHAIN_POW].is_reported &&
+		first->is_reported &&
+		observed_chain_engine(first, CHAIN_RAFT).now != CHAIN_BFT)
+		return chain ==
+		       (node->role == MODEL_LEADER ? CHAIN_RAFT : CHAIN_POW);
 	return node->chains[chain].is_reported ||
 	       &node->chains[chain] == model_first_chain(node);
 }
@@ -304,13 +316,13 @@ static bool is_drawn(const struct observed_node *node, unsigned chain)
 /* Draw a node's mark and name, or the name of its second chain. The score is of
  * the chain whose blocks are verified. */
 static void draw_label(struct line_writer *line, const struct model *model,
-	const struct observed_node *node, unsigned chain)
+	const struct observed_node *node, unsigned chain, bool is_second)
 {
 	size_t index = (size_t)(node - model->nodes);
 	unsigned end = columns_of(line->frame, model).state - 1;
 	char score[24];
 
-	if (chain != 0 && is_drawn(node, 0)) {
+	if (is_second) {
 		line_pad(line, MARK_COLUMNS);
 		line_put(line, DIM, "%.*s", (int)(end - MARK_COLUMNS - 4),
 			model_chain_name(model, chain));
@@ -328,14 +340,15 @@ static void draw_label(struct line_writer *line, const struct model *model,
 }
 
 static void draw_node(struct frame *frame, const struct model *model,
-	const struct observed_node *node, unsigned chain)
+	const struct observed_node *node, unsigned chain, enum node_rows each)
 {
 	struct columns columns = columns_of(frame, model);
 	struct block_range range =
 		blocks_range(frame, model, chain, columns.blocks);
 	struct line_writer line = line_begin(frame);
+	bool is_second = chain != 0 && is_drawn(node, 0, each);
 
-	draw_label(&line, model, node, chain);
+	draw_label(&line, model, node, chain, is_second);
 	line_pad(&line, columns.state);
 
 	if (node->liveness != LIVENESS_UP) {
@@ -375,15 +388,15 @@ static void draw_branch(struct frame *frame, const struct model *model,
 }
 
 static void draw_chains(struct frame *frame, const struct model *model,
-	const struct observed_node *node, bool details, int64_t now)
+	const struct observed_node *node, enum node_rows each, int64_t now)
 {
 	for (unsigned chain = 0; chain < CHAINS; chain++) {
-		if (!is_drawn(node, chain))
+		if (!is_drawn(node, chain, each))
 			continue;
-		draw_node(frame, model, node, chain);
+		draw_node(frame, model, node, chain, each);
 		if (has_branch(frame, model, node, chain, now))
 			draw_branch(frame, model, node, chain);
-		if (!details)
+		if (each != ROWS_WITH_DETAILS)
 			continue;
 		struct line_writer line = line_begin(frame);
 		line_pad(&line, MARK_COLUMNS);
@@ -393,12 +406,12 @@ static void draw_chains(struct frame *frame, const struct model *model,
 }
 
 static unsigned node_rows(const struct frame *frame, const struct model *model,
-	const struct observed_node *node, bool details, int64_t now)
+	const struct observed_node *node, enum node_rows each, int64_t now)
 {
 	unsigned count = 0;
 	for (unsigned chain = 0; chain < CHAINS; chain++) {
-		if (is_drawn(node, chain))
-			count += (details ? 2U : 1U) +
+		if (is_drawn(node, chain, each))
+			count += (each == ROWS_WITH_DETAILS ? 2U : 1U) +
 				 has_branch(frame, model, node, chain, now);
 	}
 	return count;
@@ -406,20 +419,20 @@ static unsigned node_rows(const struct frame *frame, const struct model *model,
 
 /* Nodes that do not fit are counted in the last line. */
 void chains_draw_nodes(struct frame *frame, const struct model *model,
-	bool details, int64_t now)
+	enum node_rows each, int64_t now)
 {
 	size_t count = model->node_count;
 	for (size_t i = 0; i < count; i++) {
 		const struct observed_node *node = &model->nodes[i];
-		unsigned end = frame->count +
-			       node_rows(frame, model, node, details, now);
+		unsigned end =
+			frame->count + node_rows(frame, model, node, each, now);
 		if (end + (i + 1 < count) > frame->rows) {
 			struct line_writer line = line_begin(frame);
 			line_put(&line, DIM, "and %zu more nodes", count - i);
 			line_end(&line);
 			return;
 		}
-		draw_chains(frame, model, node, details, now);
+		draw_chains(frame, model, node, each, now);
 	}
 }
 
@@ -428,6 +441,7 @@ unsigned chains_rows(
 {
 	unsigned count = 0;
 	for (size_t i = 0; i < model->node_count; i++)
-		count += node_rows(frame, model, &model->nodes[i], false, now);
+		count += node_rows(frame, model, &model->nodes[i],
+			ROW_FOR_EACH_CHAIN, now);
 	return count;
 }

@@ -7,11 +7,19 @@
 
 /* Draw a line of totals for each chain (raft, pow) that any node has. */
 void chains_draw_heads(struct frame *frame, const struct model *model);
-/* Draw every node's chains: its mark, name, score, state and last blocks.
- * `details`: another line for each with its height, links and so on. */
+
+/* How many rows a node gets. */
+enum node_rows {
+	ROW_FOR_EACH_NODE,  /* only the chain whose blocks it makes */
+	ROW_FOR_EACH_CHAIN, /* each of its chains */
+	ROWS_WITH_DETAILS,  /* a second row with heights, links and so on */
+};
+
+/* Draw every node's chains: its mark, name, score, state and last blocks. */
 void chains_draw_nodes(struct frame *frame, const struct model *model,
-	bool details, int64_t now);
-/* Return the number of lines that chains_draw_nodes needs without details. */
+	enum node_rows each, int64_t now);
+/* Return the number of lines that chains_draw_nodes needs for
+ * ROW_FOR_EACH_CHAIN. */
 unsigned chains_rows(
 	const struct frame *frame, const struct model *model, int64_t now);
 

@@ -9,6 +9,7 @@
 
 #include "chains.h"
 #include "events.h"
+#include "ledger/block.h"
 #include "monitor/ahead.h"
 #include "monitor/replay_cache.h"
 #include "pad_text.h"
@@ -58,6 +59,23 @@ static const char *topology_of(const struct model *model)
 	return agreed < 3 ? names[agreed] : NULL;
 }
 
+/* A demo also names the other topology. Without a leader, there is no choice.
+ */
+static void add_topology(struct pieces *pieces, const struct frame *frame,
+	const struct model *model)
+{
+	const char *topology = topology_of(model);
+	unsigned engine = model->engines[model->chain].now;
+
+	if (topology == NULL)
+		return;
+	pieces_add(pieces, 1, PLAIN, "  topology %s", topology);
+	if (frame->directory != NULL &&
+		(engine == CHAIN_RAFT || engine == CHAIN_ETCD))
+		pieces_add(pieces, 2, DIM, " (or --topology %s)",
+			strcmp(topology, "star") == 0 ? "mesh" : "star");
+}
+
 static void draw_head(
 	struct frame *frame, const struct model *model, int64_t now)
 {
@@ -70,19 +88,16 @@ static void draw_head(
 	if (!frame->chains_only)
 		pieces_add(&pieces, 3, PLAIN, "  %.1f tx/s",
 			model_rate(model, now));
-	if (topology_of(model) != NULL)
-		pieces_add(
-			&pieces, 1, PLAIN, "  topology %s", topology_of(model));
+	add_topology(&pieces, frame, model);
 	if (frame->directory != NULL)
 		pieces_add(&pieces, 2, PLAIN, "  %s", frame->directory);
-	if (frame->directory != NULL && topology_of(model) != NULL)
-		pieces_add(&pieces, 5, DIM, "  choose: --topology star|mesh");
 	line_put_pieces(&line, &pieces);
 	line_end(&line);
 
 	draw_address(frame, frame->desk, "book a flight");
 	draw_address(frame, frame->page, "the same in the browser");
-	draw_address(frame, frame->publisher, "subscribe to the blocks");
+	draw_address(frame, frame->publisher,
+		"subscribe; key: run/cluster.sh publisher");
 
 	if (model->alarms > 0) {
 		char alarm[ALARM_SIZE + 8];
@@ -365,12 +380,16 @@ void render(struct frame *frame, const struct model *model, int64_t now)
 		draw_operators(frame, model);
 	chains_draw_heads(frame, model);
 
-	/* Use two lines for each node if that leaves room for the timetable and
+	/* Use as many lines for each node as leave room for the timetable and
 	 * the last events. */
 	unsigned others = frame->chains_only ? 0 : PADS_MIN + 1 + ROWS_MIN;
 	unsigned nodes = chains_rows(frame, model, now);
-	chains_draw_nodes(frame, model,
-		frame->count + 2 * nodes + others <= frame->rows, now);
+	enum node_rows each = ROW_FOR_EACH_NODE;
+	if (frame->count + 2 * nodes + others <= frame->rows)
+		each = ROWS_WITH_DETAILS;
+	else if (frame->count + nodes + others <= frame->rows)
+		each = ROW_FOR_EACH_CHAIN;
+	chains_draw_nodes(frame, model, each, now);
 
 	unsigned left = frame->rows - frame->count;
 	if (!frame->chains_only && left > ROWS_MIN)

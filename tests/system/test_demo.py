@@ -9,7 +9,6 @@ temporary file is left behind.
 # test: guards=run/cluster,run/cluster.sh,services/demo,services/observer
 
 import csv
-import fcntl
 import json
 import os
 import pty
@@ -19,10 +18,8 @@ import shlex
 import shutil
 import signal
 import socket
-import struct
 import subprocess
 import tempfile
-import termios
 import time
 import urllib.request
 from datetime import datetime
@@ -44,8 +41,6 @@ class Demo:
         self.text, self.escapes = "", False
         ours, theirs = pty.openpty() if terminal else os.pipe()
         self.output = ours
-        if terminal:  # with room for the timetable
-            fcntl.ioctl(ours, termios.TIOCSWINSZ, struct.pack("4H", 40, 80, 0, 0))
         self.process = subprocess.Popen(
             [SCRIPT, *options],
             stdin=theirs if terminal else subprocess.DEVNULL,
@@ -114,7 +109,7 @@ def test_in_a_terminal():
         demo.wait_for("Perch islands.*topology star")
         demo.wait_for(r"1 the_leader_node +\d+ leader")
         demo.wait_for(r"side: pow +.miners. +final in [\d.]+ s")
-        demo.wait_for("subscribe to the blocks")
+        demo.wait_for("subscribe; key: ")
         directory = demo.wait_for("ready: in (.*);")[1]
         run(SCRIPT, "kill", "the_blue_sky", "--dir", directory)
         demo.wait_for("the_blue_sky is down")

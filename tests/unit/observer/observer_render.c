@@ -245,12 +245,12 @@ TEST(two_chains_are_two_lines)
 		  "reverted 0    hashes 6.89 M");
 	line_with("is final: briefly on main, but long on side");
 	line_with("1 the_leader_node   0 leader    <00000>");
-	line_with("  side                          <77777>");
+	line_with("  side                mines     <77777>");
 
 	model.chain = 1;
 	draw(NOW);
 	line_with("1 the_leader_node     leader    <00000>");
-	line_with("  side              0           <77777>");
+	line_with("  side              0 mines     <77777>");
 	line_with("  work 1.28 k  5.12 MH/s  height 1");
 }
 
@@ -531,6 +531,22 @@ TEST(at_80_columns_the_least_is_left_out)
 	draw(NOW);
 	line_with("pow       final 123450  forks 0  reorganised 15  "
 		  "ordered in 2.1 s  final in 13 s");
+}
+
+/* Two rows for each node would leave no room for the timetable. */
+TEST(a_small_view_shows_the_chain_that_each_node_makes)
+{
+	size_t pads = model.row_count;
+
+	make_wordy();
+	model.row_count = pads;
+	model.nodes[0].role = MODEL_LEADER;
+	model.nodes[0].chains[0].number_count = 0;
+	draw(NOW);
+	assert_line("1 the_leader_node", "leader");
+	assert_line("2 the_blue_sky", "mines");
+	assert_false(is_shown("  side  "));
+	line_with("haneda/A");
 }
 
 TEST(no_node_is_left_out_silently)
