@@ -28,6 +28,7 @@ from programs import (
     spawn_daemon,
 )
 from regions import AIRCRAFT, COMPANIES
+from settings import DEMO_BITS
 from up import (
     BUILD,
     await_ready,
@@ -44,9 +45,6 @@ PRICES = {"fukue": "300 + 10 * length", "kansai": "500 + 20 * length"}
 ISLAND_PRICE = "200 + 5 * length"
 # Only pad C of these ports closes at night, because a demo runs at any hour.
 PORTS_WITH_HOURS = ("kabashima", "kansai")
-# All miners together try 2^17 hashes a second, which takes a few percent of one
-# core. The first block needs 2^18 hashes, which is the default interval of 2 s.
-HASH_RATE, FIRST_BITS = 2**17, "1e400000"
 LINK = ROOT / "build/demo"  # the README's commands find the demo's files there
 
 
@@ -115,13 +113,11 @@ def add_defaults(options: Options) -> None:
     existing = load(Path(options.dir), options)
     options.chaos = True
     if not existing:
-        options.bits = options.bits or FIRST_BITS
-        # A single node leads, so nobody would mine.
-        options.engine = options.engine or ("raft" if options.nodes == 1 else "compare")
+        options.bits = options.bits or DEMO_BITS
+        # A single node is the leader, which does not mine.
+        has_miners = options.nodes != 1 and options.mine != "never" and options.miners > 0
+        options.engine = options.engine or ("compare" if has_miners else "raft")
         options.protocol = options.protocol or newest_protocol(is_frozen=False)
-    # Another target in the genesis is meant for the machine's full speed.
-    if FIRST_BITS in (read(existing.genesis).split() if existing else [options.bits]):
-        options.hash_rate = HASH_RATE
     if no_page := lack("perch-web", "PERCH_WEB"):
         say(f"no page: {no_page}")
     else:
@@ -207,7 +203,7 @@ def watch(cluster: Cluster, options: Options) -> None:
         [
             *observer(cluster),
             "--directory",
-            cluster.dir,
+            LINK.relative_to(ROOT) if LINK.resolve() == cluster.dir else cluster.dir,
             "--publisher",
             address(cluster.node_ports(cluster.nodes[0])[1]),
             *(["--seconds", str(seconds)] if seconds else []),

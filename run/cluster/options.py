@@ -44,9 +44,7 @@ class Options:
     web: bool = False
     phone: bool = False
 
-    # These are no options: the demo chooses them.
-    islands: bool = False  # the ports of a new cluster
-    hash_rate: int = 0  # of all miners together, in hashes a second; 0: no limit
+    islands: bool = False  # no option: the demo chooses the ports of a new cluster
 
 
 # A reader gets an option's name and text. It returns the value, or raises

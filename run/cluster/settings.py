@@ -11,11 +11,15 @@ import links
 from airway import write_airway
 from docks import Docks
 from genesis import address, public_key
-from layout import FLEETS, OPERATORS, PILOTS, SERVICES, Cluster, page_address, setting, write
+from layout import FLEETS, OPERATORS, PILOTS, SERVICES, Cluster, page_address, read, setting, write
 from options import Options
 from programs import BIN, SCRIPT, VERIFIER
 from regions import AIRCRAFT, COMPANIES
 from servers import prepare_etcd
+
+# A demo's miners together try 2^17 hashes a second, which takes a tenth of one core or
+# less. Its first block needs 2^18 hashes, which is the default interval of 2 s.
+DEMO_HASH_RATE, DEMO_BITS = 2**17, "1e3fffff"
 
 
 def identity(cluster: Cluster, name: str) -> list[str]:
@@ -50,7 +54,10 @@ def etcd_url(cluster: Cluster, options: Options) -> str:
 def write_nodes(cluster: Cluster, options: Options) -> None:
     etcd = etcd_url(cluster, options)
     miners = max(1, len(cluster.nodes) - (cluster.engine == "compare"))  # a leader does not mine
-    limit = [f"hash-rate = {options.hash_rate // miners}"] if options.hash_rate else []
+    # A demo's chain keeps its limit, also with `up`. Without it, the difficulty would
+    # rise so far that the next demo mines no block for minutes.
+    is_limited = f"bits = {DEMO_BITS}\n" in read(cluster.genesis)
+    limit = [f"hash-rate = {DEMO_HASH_RATE // miners}"] if is_limited else []
     for name in cluster.nodes:
         write(
             cluster.conf(name),
