@@ -191,8 +191,8 @@ bool bus_next_notice(struct bus *bus, char text[BUS_TEXT_SIZE]);
 /* Limits for the topics of one socket: their number, and the bytes of each. */
 enum { BUS_TOPICS_MAX = 8, BUS_TOPIC_SIZE_MAX = 31 };
 /* For publishers. Call bus_add_topic for each topic right after bus_bind.
- * bus_has_subscriber is true if the topic had a subscriber at the last
- * bus_wait. If not, the publisher need not create the message. */
+ * bus_has_subscriber is true if a connected client had subscribed to the topic
+ * by the last bus_wait. If not, the publisher need not create the message. */
 void bus_add_topic(struct bus_socket *socket, const char *topic);
 bool bus_has_subscriber(const struct bus_socket *socket, const char *topic);
 /* Receive all messages whose first frame begins with this topic. */

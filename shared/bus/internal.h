@@ -71,7 +71,6 @@ struct bus_socket {
 	/* Only for publishers and subscribers. */
 	char topics[BUS_TOPICS_MAX][BUS_TOPIC_SIZE_MAX + 1];
 	size_t topic_count;
-	uint32_t subscriptions[BUS_TOPICS_MAX]; /* subscriptions per topic */
 
 	/* For all sockets except publishers. */
 	void *monitor; /* socket for libzmq's connection events, or NULL */

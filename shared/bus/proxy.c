@@ -3,8 +3,8 @@
  *
  * The bus' thread uses the same data. One lock protects it, and the proxy has
  * this lock while it handles a batch of events. Only the counts of bytes that
- * the bus has received from each client are atomic instead, because every
- * message changes them.
+ * the bus has received from each client, and those of subscriptions, are atomic
+ * instead, because the bus uses them for every message.
  */
 #include "bus/proxy_state.h"
 
@@ -180,8 +180,8 @@ static void begin_handshake(struct proxy *proxy, struct client *client)
 
 /* A client that is refused comes again five times a second, so it is cheaper to
  * let it wait. It waits in a place that nobody else needs. */
-static void add_client(struct proxy *proxy, int fd, uint16_t inner,
-	const struct handshake *handshake)
+static void add_client(struct proxy *proxy, int fd,
+	const struct listener *listener, const struct handshake *handshake)
 {
 	enum standing standing = find_pending_place(proxy, handshake);
 	bool is_full = proxy->count >= proxy->places + PROXY_PENDING_MAX;
@@ -196,7 +196,8 @@ static void add_client(struct proxy *proxy, int fd, uint16_t inner,
 
 	struct client *client = client_new(proxy);
 	client->fds[CLIENT] = fd;
-	client->inner = inner;
+	client->listener = (size_t)(listener - proxy->listeners);
+	client->inner = listener->inner;
 	client->handshake = *handshake;
 	client->reset_at = handshake->since + WAITING_MS;
 	if (standing == PENDING)
@@ -240,7 +241,7 @@ static void accept_clients(struct proxy *proxy, struct listener *listener)
 			proxy_add_notice(proxy, address, too_often);
 			close(fd);
 		} else {
-			add_client(proxy, fd, listener->inner, &handshake);
+			add_client(proxy, fd, listener, &handshake);
 		}
 	}
 }
@@ -584,18 +585,27 @@ void proxy_add_received(struct proxy *proxy, uint32_t id, size_t bytes)
 	}
 }
 
-void proxy_count_unused(struct proxy *proxy, uint32_t id, bool subscribed)
+void proxy_set_subscription(struct proxy *proxy, uint32_t id,
+	const struct proxy_subscription *subscription, bool is_on)
 {
 	lock(proxy);
 	struct client *client = client_find(proxy, id);
-	if (client != NULL && subscribed &&
-		++client->unused_topics > PROXY_UNUSED_TOPICS_MAX)
+	if (client != NULL && is_on)
+		client_subscribe(proxy, client, subscription);
+	else if (client != NULL)
+		client_unsubscribe(proxy, client, &subscription->prefix);
+
+	if (client != NULL &&
+		client_unused_topics(client) > PROXY_UNUSED_TOPICS_MAX)
 		client_disconnect(proxy, client,
 			"is disconnected: it subscribes to too many unknown "
 			"topics; correct its subscriptions");
-	else if (client != NULL && !subscribed && client->unused_topics > 0)
-		client->unused_topics--;
 	unlock(proxy);
+}
+
+bool proxy_has_subscriber(struct proxy *proxy, size_t listener, size_t topic)
+{
+	return atomic_load(&proxy->subscriptions[listener][topic]) > 0;
 }
 
 struct ip proxy_client_address(struct proxy *proxy, struct ip inner)

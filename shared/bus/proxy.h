@@ -87,10 +87,19 @@ void proxy_dismiss(struct proxy *proxy, uint32_t id);
 bool proxy_is_connected(struct proxy *proxy, uint32_t id);
 /* Report that the bus has received so many bytes of this client from libzmq. */
 void proxy_add_received(struct proxy *proxy, uint32_t id, size_t bytes);
-/* Count a client's subscription to a topic that is never published, or its end
- * (subscribed: false). A client with too many is disconnected, because libzmq
- * stores each topic: half a kilobyte of text takes 16 KB. */
-void proxy_count_unused(struct proxy *proxy, uint32_t id, bool subscribed);
+
+/* A subscription to all topics that begin with a prefix. */
+struct proxy_subscription {
+	struct hash prefix; /* the hash of its bytes */
+	unsigned topics;    /* the published topics that it selects, as bits */
+};
+/* Add a subscription to those of a client, or remove it (is_on: false). A
+ * client with too many that select no topic is disconnected, because libzmq
+ * stores each prefix: half a kilobyte of text takes 16 KB. */
+void proxy_set_subscription(struct proxy *proxy, uint32_t id,
+	const struct proxy_subscription *subscription, bool is_on);
+/* True if a client of this listener subscribes to the topic with this index. */
+bool proxy_has_subscriber(struct proxy *proxy, size_t listener, size_t topic);
 
 /* Return the real address of the client that libzmq sees at `inner`. If there
  * is no such client, or `proxy` is NULL, return `inner`. */

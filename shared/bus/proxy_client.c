@@ -215,6 +215,7 @@ void client_close(struct proxy *proxy, struct client *client)
 	close_side(client, INNER);
 	flow_free(&client->in);
 	flow_free(&client->out);
+	client_unsubscribe_all(proxy, client);
 
 	set_held(proxy, client, false);
 	leave_standing(proxy, client);

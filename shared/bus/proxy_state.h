@@ -1,5 +1,4 @@
-/* bus/proxy_state.h -- data and functions shared by proxy.c and proxy_client.c.
- */
+/* bus/proxy_state.h -- data and functions shared by the proxy's files. */
 #ifndef PERCH_BUS_PROXY_STATE_H
 #define PERCH_BUS_PROXY_STATE_H
 
@@ -50,12 +49,14 @@ struct client {
 	uint64_t exempt_since_message; /* exempt bytes since the last message */
 	uint64_t received_at_tick;     /* tally.received at the last tick */
 	struct handshake handshake;
+	size_t listener;        /* index of the port that has accepted it */
 	uint16_t inner;         /* the port of libzmq that it wants */
 	time_ms ended_at;       /* when libzmq disconnected */
 	time_ms reset_at;       /* when to reset a client without a place */
-	unsigned unused_topics; /* subscriptions to unpublished topics */
 	unsigned stalled_ticks; /* ticks while paused, without a message */
 	bool paused;            /* reading stopped: too many bytes wait */
+	struct proxy_subscription *subscriptions; /* each prefix once */
+	size_t subscription_count;
 };
 
 /* The ENROLLED clients of a key, or only their number for a party. */
@@ -106,6 +107,8 @@ struct proxy {
 		parties; /* struct connections, unless it has none */
 	size_t unread, unread_unknown; /* bytes that clients have not read */
 	struct listener listeners[PROXY_LISTENERS_MAX];
+	/* For each listener and topic: the subscriptions that select it. */
+	atomic_int subscriptions[PROXY_LISTENERS_MAX][BUS_TOPICS_MAX];
 	struct client clients[PROXY_CLIENTS_MAX];
 	struct tally tallies[PROXY_CLIENTS_MAX];
 	struct handshake_limiter limiter;
@@ -138,5 +141,17 @@ void client_close(struct proxy *proxy, struct client *client);
 void client_disconnect(
 	struct proxy *proxy, struct client *client, const char *why);
 void proxy_add_notice(struct proxy *proxy, struct ip address, const char *why);
+
+/* ---- proxy_subscriptions.c: also called under the lock ---- */
+
+/* A repeated subscription changes nothing. */
+void client_subscribe(struct proxy *proxy, struct client *client,
+	const struct proxy_subscription *subscription);
+/* A prefix to which the client has not subscribed changes nothing. */
+void client_unsubscribe(
+	struct proxy *proxy, struct client *client, const struct hash *prefix);
+void client_unsubscribe_all(struct proxy *proxy, struct client *client);
+/* Return how many of the client's subscriptions select no published topic. */
+size_t client_unused_topics(const struct client *client);
 
 #endif

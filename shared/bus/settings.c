@@ -42,6 +42,8 @@ struct socket_option {
  *   and long topics must not fill its memory.
  * - ZMQ_SNDTIMEO, ZMQ_RCVTIMEO 0: a call without ZMQ_DONTWAIT does not block.
  * - ZMQ_LINGER: only the last messages of a server are worth waiting for.
+ * - ZMQ_XPUB_VERBOSER: report the subscriptions of each client, and not only
+ *   the first and the last one to a prefix (subscriptions.c).
  *
  * ZMQ_RCVHWM 0 means "no limit". It protects this process from a fault of
  * libzmq 4.3.4, so do not set one. The proxy limits what clients send to the
@@ -93,6 +95,8 @@ static const struct socket_option settings[] = {
 	{ZMQ_IMMEDIATE, INT32, {NONE, 0, NONE, 1, NONE, NONE}},
 	{ZMQ_ROUTER_MANDATORY, INT32_WRITE_ONLY, ROUTERS(1)},
 	{ZMQ_ROUTER_HANDOVER, INT32_WRITE_ONLY, ROUTERS(0)},
+	{ZMQ_XPUB_VERBOSER, INT32_WRITE_ONLY,
+		{NONE, NONE, NONE, NONE, 1, NONE}},
 };
 /* clang-format on */
 

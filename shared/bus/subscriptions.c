@@ -1,9 +1,8 @@
-/* bus/subscriptions.c -- the topics of subscribers, and of publishers, which
- * count the subscriptions to each.
+/* bus/subscriptions.c -- the topics of subscribers and of publishers.
  *
- * The publisher's XPUB socket reports a prefix when the first client subscribes
- * to it, and when the last one unsubscribes or disconnects. Each bus_wait reads
- * these reports, so that clients cannot fill the queue.
+ * The publisher's XPUB socket reports each subscription of each client, and its
+ * end. Each bus_wait reads these reports, so that clients cannot fill the
+ * queue, and passes them to the proxy (proxy_subscriptions.c).
  */
 #include "bus/internal.h"
 
@@ -63,27 +62,20 @@ void bus_discard(struct bus_socket *socket)
 	zmq_msg_close(&part);
 }
 
-/* ---- count the subscriptions to a publisher ---- */
+/* ---- the subscriptions to a publisher ---- */
 
-/* Count a subscription, or its end, for each topic that begins with the prefix.
- * Return false if no topic does. */
-static bool count_subscription(struct bus_socket *socket, struct view report)
+static struct proxy_subscription subscription_to(
+	const struct bus_socket *socket, struct view prefix)
 {
-	struct view prefix = view_of(report.data + 1, report.size - 1);
-	bool found = false;
+	struct proxy_subscription out = {.prefix = hash_bytes(prefix)};
 
 	for (size_t i = 0; i < socket->topic_count; i++) {
 		const char *topic = socket->topics[i];
-		if (prefix.size > strlen(topic) ||
-			memcmp(topic, prefix.data, prefix.size) != 0)
-			continue;
-		found = true;
-		if (report.data[0] == 1)
-			socket->subscriptions[i]++;
-		else if (socket->subscriptions[i] > 0)
-			socket->subscriptions[i]--;
+		if (prefix.size <= strlen(topic) &&
+			memcmp(topic, prefix.data, prefix.size) == 0)
+			out.topics |= 1u << i;
 	}
-	return found;
+	return out;
 }
 
 void subscriptions_update(struct bus_socket *socket)
@@ -98,11 +90,15 @@ void subscriptions_update(struct bus_socket *socket)
 		 * end. Skip all other messages. */
 		if (report.size == 0 || report.data[0] > 1)
 			continue;
-		if (!count_subscription(socket, report))
-			proxy_count_unused(socket->bus->proxy,
-				proxy_client_id(
-					zmq_msg_gets(&message, "Peer-Address")),
-				report.data[0] == 1);
+
+		/* The reports at the end of a connection have no address, and
+		 * so the id 0. The proxy ends those subscriptions itself. */
+		uint32_t id =
+			proxy_client_id(zmq_msg_gets(&message, "Peer-Address"));
+		struct proxy_subscription subscription = subscription_to(
+			socket, view_of(report.data + 1, report.size - 1));
+		proxy_set_subscription(socket->bus->proxy, id, &subscription,
+			report.data[0] == 1);
 	}
 	zmq_msg_close(&message);
 }
@@ -115,5 +111,6 @@ void bus_add_topic(struct bus_socket *socket, const char *topic)
 bool bus_has_subscriber(const struct bus_socket *socket, const char *topic)
 {
 	CHECK(socket->kind == BUS_PUBLISH);
-	return socket->subscriptions[find_topic(socket, topic)] > 0;
+	return proxy_has_subscriber(socket->bus->proxy, socket->listener,
+		find_topic(socket, topic));
 }

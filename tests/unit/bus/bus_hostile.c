@@ -83,20 +83,36 @@ TEST(oversized_topic)
 		bus_receive(subscriber, &message) == ERR_OK);
 }
 
-/* The publisher reads repeated unsubscriptions, invalid subscriptions and
- * floods of them even while it publishes nothing. They do not affect other
- * subscribers. */
-TEST(nonsense_is_no_subscription)
+/* Wait until the publisher has read all that this XSUB socket has sent. The
+ * reports of one client arrive in order. */
+static void await_reports(struct bus_socket *publisher, struct hostile *hostile)
 {
-	static const char *const subscriptions[] = {
-		"\1block", "\1block", "\2block", "\1sta", "\1blocks", "x", ""};
-	static const uint8_t unsubscription[] = {
-		0, 's', 't', 'a', 't', 'u', 's'};
+	zmq_send(hostile->socket, "\1mark", 5, 0);
+	UNTIL(bus_has_subscriber(publisher, "mark"));
+	zmq_send(hostile->socket, "\0mark", 5, 0);
+	UNTIL(!bus_has_subscriber(publisher, "mark"));
+}
+
+static struct bus_socket *bind_publisher(void)
+{
 	struct bus_socket *publisher = bind_server(BUS_PUBLISH);
-	struct hostile hostile = hostile_open(ZMQ_XSUB, ALICE);
 
 	bus_add_topic(publisher, "block");
 	bus_add_topic(publisher, "status");
+	bus_add_topic(publisher, "mark");
+	return publisher;
+}
+
+/* The publisher reads repeated subscriptions, invalid ones and floods of them
+ * even while it publishes nothing. They do not affect other subscribers, and
+ * end with their connection. */
+TEST(nonsense_is_no_subscription)
+{
+	static const char *const subscriptions[] = {
+		"\1block", "\1block", "\2status", "\1statuses", "x", ""};
+	struct bus_socket *publisher = bind_publisher();
+	struct hostile hostile = hostile_open(ZMQ_XSUB, ALICE);
+
 	zmq_connect(hostile.socket, fixture.bound);
 	UNTIL(hostile_saw(&hostile, IS_UP));
 	for (size_t i = 0; i < 500; i++)
@@ -105,22 +121,80 @@ TEST(nonsense_is_no_subscription)
 		i++)
 		zmq_send(hostile.socket, subscriptions[i],
 			strlen(subscriptions[i]), 0);
-	for (size_t i = 0; i < 3; i++)
-		zmq_send(hostile.socket, unsubscription, sizeof(unsubscription),
-			0);
-	UNTIL(publisher->subscriptions[1] == 1);
-	assert_int_equal(publisher->subscriptions[0], 1);
+	await_reports(publisher, &hostile);
+	assert_true(bus_has_subscriber(publisher, "block"));
+	assert_false(bus_has_subscriber(publisher, "status"));
 
 	struct bus_socket *subscriber = connect_client(ALICE, BUS_SUBSCRIBE);
-	bus_subscribe(subscriber, "block");
 	bus_subscribe(subscriber, "stat");
-	UNTIL(publisher->subscriptions[1] == 2);
+	UNTIL(bus_has_subscriber(publisher, "status"));
+	zmq_send(hostile.socket, "\1stat", 5, 0);
+	await_reports(publisher, &hostile);
 	hostile_close(&hostile);
-	UNTIL(publisher->subscriptions[1] == 1);
-	assert_int_equal(publisher->subscriptions[0], 1);
+	UNTIL(!bus_has_subscriber(publisher, "block"));
+	assert_true(bus_has_subscriber(publisher, "status"));
+
 	bus_drop(fixture.buses[ALICE], &subscriber);
 	UNTIL(!bus_has_subscriber(publisher, "status"));
-	assert_false(bus_has_subscriber(publisher, "block"));
+}
+
+/* A client with a short send queue loses subscriptions. If it cancels one of
+ * those later, libzmq reports that like the end of the last subscription. */
+TEST(a_client_ends_only_its_own_subscriptions)
+{
+	const int short_queue = 1, long_queue = 1000;
+	struct bus_socket *publisher = bind_publisher();
+	struct bus_socket *subscriber = connect_client(ALICE, BUS_SUBSCRIBE);
+	struct hostile other = hostile_open(ZMQ_XSUB, ALICE);
+
+	zmq_setsockopt(other.socket, ZMQ_SNDHWM, &short_queue, sizeof(int));
+	zmq_send(other.socket, "\1block", 6, 0);
+	zmq_send(other.socket, "\1status", 7, 0);
+	zmq_connect(other.socket, fixture.bound);
+	UNTIL(bus_has_subscriber(publisher, "block"));
+	zmq_setsockopt(other.socket, ZMQ_SNDHWM, &long_queue, sizeof(int));
+	/* This query lets the socket notice that its queue has room again. */
+	(void)settings_can_read(other.socket);
+	await_reports(publisher, &other);
+	assert_false(bus_has_subscriber(publisher, "status"));
+
+	bus_subscribe(subscriber, "status");
+	UNTIL(bus_has_subscriber(publisher, "status"));
+	zmq_send(other.socket, "\0status", 7, 0);
+	await_reports(publisher, &other);
+	assert_true(bus_has_subscriber(publisher, "status"));
+
+	hostile_close(&other);
+	UNTIL(!bus_has_subscriber(publisher, "block"));
+	assert_true(bus_has_subscriber(publisher, "status"));
+}
+
+/* Each client has its own limit of unknown topics. A topic that another client
+ * has, too, counts while the client subscribes to it, and no longer. */
+TEST(unknown_topics_count_for_each_client)
+{
+	struct bus_socket *publisher = bind_publisher();
+	struct hostile one = hostile_open(ZMQ_XSUB, ALICE);
+	struct hostile two = hostile_open(ZMQ_XSUB, ALICE);
+	uint8_t report[] = {1, 'x', 0};
+
+	zmq_connect(one.socket, fixture.bound);
+	zmq_connect(two.socket, fixture.bound);
+	for (report[2] = 0; report[2] < PROXY_UNUSED_TOPICS_MAX; report[2]++)
+		zmq_send(one.socket, report, sizeof(report), 0);
+	await_reports(publisher, &one);
+	for (report[2] = 0; report[2] < PROXY_UNUSED_TOPICS_MAX; report[2]++)
+		zmq_send(two.socket, report, sizeof(report), 0);
+	await_reports(publisher, &two);
+
+	zmq_send(one.socket, "\0x\0", 3, 0);
+	zmq_send(one.socket, "\1y", 2, 0);
+	await_reports(publisher, &one);
+	zmq_send(two.socket, "\1y", 2, 0);
+	UNTIL(hostile_saw(&two, IS_CUT));
+	assert_false(hostile_saw(&one, IS_CUT));
+	hostile_close(&one);
+	hostile_close(&two);
 }
 
 TEST(excess_frames)
