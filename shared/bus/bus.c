@@ -184,6 +184,8 @@ enum err bus_add_key(struct bus *bus, const struct key *key)
 
 bool bus_next_notice(struct bus *bus, char text[BUS_TEXT_SIZE])
 {
+	if (bus->proxy != NULL)
+		proxy_take_failures(bus->proxy, &bus->failures);
 	return failures_next_notice(&bus->failures, text) ||
 	       (bus->proxy != NULL && proxy_next_notice(bus->proxy, text));
 }
@@ -338,8 +340,8 @@ enum err bus_bind(struct bus *bus, struct bus_socket **out, enum bus_kind kind,
 
 	endpoint_print(bound, &parsed);
 	socket->fd = settings_fd(socket->socket);
-	/* A publisher needs no monitor: its subscribers also connect to a
-	 * request server, which reports their failed handshakes. */
+	/* A publisher needs no monitor: the proxy reports the failed
+	 * handshakes of its subscribers. */
 	if (kind != BUS_PUBLISH)
 		accepted_watch(socket);
 

@@ -8,6 +8,9 @@ static const char *const texts[] = {
 			       "correct its settings",
 	[FAILURE_SERVER_KEY] = "it expects another key of this server, or is "
 			       "not a Perch client; correct its settings",
+	[FAILURE_NO_CURVE] = "it does not use CURVE, or left after the "
+			     "greeting; set CURVE_SERVERKEY and a key pair on "
+			     "its socket (schemas/protocol.md, section 3)",
 	[FAILURE_PLACES] = "too many clients without an enrolled key are "
 			   "connected; enrol its key, or let it retry",
 	[FAILURE_CONNECTIONS] = "its key has too many connections. Make its "
@@ -42,6 +45,17 @@ void failures_add(struct handshake_failures *failures, struct ip address,
 	failures->entries[free].why = why;
 	failures->entries[free].pending = true;
 	failures->entries[free].until = now + FAILURE_REPEAT_MS;
+}
+
+void failures_move(
+	struct handshake_failures *to, struct handshake_failures *from)
+{
+	for (size_t i = 0; i < FAILURES_LOGGED_MAX; i++) {
+		if (from->entries[i].pending)
+			failures_add(to, from->entries[i].address,
+				from->entries[i].why);
+		from->entries[i].pending = false;
+	}
 }
 
 bool failures_next_notice(

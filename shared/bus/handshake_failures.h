@@ -1,8 +1,9 @@
 /* bus/handshake_failures.h -- a list of clients whose handshake with our
  * servers failed, for the log.
  *
- * The ZAP handler reports a client that is not admitted. A client that
- * expects another server key never reaches the handler: accepted.h reports it.
+ * The ZAP handler reports a client that is not admitted. A client without
+ * CURVE, or one that expects another server key, never reaches the handler: the
+ * proxy reports it, or accepted.h.
  */
 #ifndef PERCH_BUS_HANDSHAKE_FAILURES_H
 #define PERCH_BUS_HANDSHAKE_FAILURES_H
@@ -22,6 +23,7 @@ enum {
 enum failure_reason {
 	FAILURE_CLIENT_KEY,
 	FAILURE_SERVER_KEY,
+	FAILURE_NO_CURVE,
 	FAILURE_PLACES,
 	FAILURE_CONNECTIONS,
 	FAILURE_FULL,
@@ -41,6 +43,9 @@ struct handshake_failures {
 /* Add a failed handshake of the client at this address. */
 void failures_add(struct handshake_failures *failures, struct ip address,
 	enum failure_reason why);
+/* Add the new failures of `from` to another list, which then logs them. */
+void failures_move(
+	struct handshake_failures *to, struct handshake_failures *from);
 /* Write the next message for the log. The same one is repeated after a minute
  * at the earliest. Return false if there is none. */
 bool failures_next_notice(

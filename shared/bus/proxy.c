@@ -622,6 +622,13 @@ struct ip proxy_client_address(struct proxy *proxy, struct ip inner)
 	return address;
 }
 
+void proxy_take_failures(struct proxy *proxy, struct handshake_failures *out)
+{
+	lock(proxy);
+	failures_move(out, &proxy->failures);
+	unlock(proxy);
+}
+
 bool proxy_next_notice(struct proxy *proxy, char text[BUS_TEXT_SIZE])
 {
 	char address[IP_TEXT_SIZE];

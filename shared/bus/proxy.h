@@ -19,6 +19,7 @@
 #define PERCH_BUS_PROXY_H
 
 #include "bus/bus.h"
+#include "bus/handshake_failures.h"
 #include "inet/endpoint.h"
 
 enum {
@@ -105,6 +106,8 @@ bool proxy_has_subscriber(struct proxy *proxy, size_t listener, size_t topic);
  * is no such client, or `proxy` is NULL, return `inner`. */
 struct ip proxy_client_address(struct proxy *proxy, struct ip inner);
 
+/* Add the handshakes that have failed before the ZAP handler to a list. */
+void proxy_take_failures(struct proxy *proxy, struct handshake_failures *out);
 /* Write the next message for the log: which client was refused or disconnected,
  * and why. Return false if there is none. */
 bool proxy_next_notice(struct proxy *proxy, char text[BUS_TEXT_SIZE]);

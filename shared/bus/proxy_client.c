@@ -4,8 +4,10 @@
 #include "bus/proxy_state.h"
 
 #include <errno.h>
+#include <linux/sockios.h>
 #include <stdio.h>
 #include <sys/epoll.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 #include <zmq.h>
 
@@ -199,6 +201,54 @@ static size_t window_left(struct proxy *proxy, struct client *client)
 	return client->paused ? 0 : (size_t)(window - waiting);
 }
 
+/* ---- failed handshakes, for the log ---- */
+
+/* True if these bytes, the next ones of a client, can be part of the greeting
+ * of a CURVE client (ZeroMQ RFC 37). The other bytes of a greeting vary. */
+static bool may_greet_with_curve(
+	const struct client *client, const uint8_t *bytes, size_t size)
+{
+	static const uint8_t expected[] = {
+		0xff, [12] = 'C', 'U', 'R', 'V', 'E'};
+
+	for (size_t i = 0; i < size && client->forwarded + i < sizeof(expected);
+		i++) {
+		uint8_t byte = expected[client->forwarded + i];
+		if (byte != 0 && bytes[i] != byte)
+			return false;
+	}
+	return true;
+}
+
+/* Call this when a client has closed its connection without a reset. A libzmq
+ * without CURVE does that as soon as it reads our greeting, usually before it
+ * has named its own mechanism. A client that merely gives up has rarely read
+ * the greeting, and an unread one is not acknowledged, or causes a reset. */
+static bool has_rejected_greeting(const struct client *client)
+{
+	int unacknowledged;
+
+	return client->greeted > 0 && client->forwarded < GREETING_SIZE &&
+	       !client->out.ended &&
+	       ioctl(client->fds[CLIENT], SIOCOUTQ, &unacknowledged) == 0 &&
+	       unacknowledged == 0;
+}
+
+static void report_no_curve(struct proxy *proxy, struct client *client)
+{
+	client->lacks_curve = true;
+	failures_add(
+		&proxy->failures, client->handshake.address, FAILURE_NO_CURVE);
+}
+
+/* Call this when libzmq has closed a connection. It does that without an answer
+ * if it cannot decrypt the client's first command. */
+static bool expects_other_key(const struct client *client)
+{
+	return client->forwarded > GREETING_SIZE && !client->is_welcomed &&
+	       !client->lacks_curve && !client->in.ended;
+}
+
 /* ---- forward bytes between the client and libzmq ---- */
 
 static void close_side(struct client *client, enum side side)
@@ -290,10 +340,14 @@ static void on_client(
 			size = receive(proxy, client->fds[CLIENT], most);
 	}
 	if (size > 0 && !client->out.ended) {
+		if (!may_greet_with_curve(client, proxy->bytes, (size_t)size))
+			report_no_curve(proxy, client);
 		client->forwarded += (uint64_t)size;
 		flow_send(&client->in, client->fds[INNER], proxy->bytes,
 			(size_t)size);
 	}
+	if (size < 0 && !broken && has_rejected_greeting(client))
+		report_no_curve(proxy, client);
 	if (size < 0 || (broken && size == 0)) {
 		client->in.ended = true;
 		flow_flush(&client->in, client->fds[INNER]);
@@ -364,6 +418,7 @@ static void forward_to_client(
 	if (client->greeted == 0)
 		send_greeting(client);
 	client->greeted += dropped;
+	client->is_welcomed |= size > dropped;
 	flow_send(&client->out, client->fds[CLIENT], bytes + dropped,
 		size - dropped);
 }
@@ -385,6 +440,9 @@ static void on_inner(
 		return;
 	}
 	if (size < 0) {
+		if (expects_other_key(client))
+			failures_add(&proxy->failures,
+				client->handshake.address, FAILURE_SERVER_KEY);
 		if (!client->in.ended && window_left(proxy, client) == 0)
 			proxy_add_notice(
 				proxy, client->handshake.address, stalled);

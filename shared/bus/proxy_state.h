@@ -44,6 +44,8 @@ struct client {
 	uint32_t watched[2]; /* epoll events of each fd */
 	struct flow in, out; /* buffers: to libzmq, and to the client */
 	size_t greeted;      /* bytes of its greeting that libzmq has sent */
+	bool is_welcomed;    /* libzmq has sent more than its greeting */
+	bool lacks_curve;    /* its greeting shows that */
 	uint64_t forwarded;  /* bytes sent to libzmq */
 	uint64_t exempt;     /* bytes (heartbeats) not counted as waiting */
 	uint64_t exempt_since_message; /* exempt bytes since the last message */
@@ -112,6 +114,7 @@ struct proxy {
 	struct client clients[PROXY_CLIENTS_MAX];
 	struct tally tallies[PROXY_CLIENTS_MAX];
 	struct handshake_limiter limiter;
+	struct handshake_failures failures;
 	struct notice notices[NOTICES_MAX];
 	size_t notice_first, notice_count;
 	uint8_t bytes[PROXY_READ_SIZE]; /* buffer for one read */

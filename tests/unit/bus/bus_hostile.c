@@ -38,6 +38,41 @@ TEST(null_and_plain)
 	}
 }
 
+/* Connect subscribers that fail their handshake, one after another. Assert that
+ * the log names the cause once. */
+static void assert_logged_once(size_t who, const char *cause)
+{
+	const unsigned ended = ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | IS_CUT;
+	char text[BUS_TEXT_SIZE];
+
+	bind_server(BUS_PUBLISH);
+	for (size_t i = 0; i < 5; i++) {
+		struct hostile hostile = hostile_open(ZMQ_SUB, who);
+		if (who != BUSES) /* the Ed25519 key, and not the CURVE key */
+			zmq_setsockopt(hostile.socket, ZMQ_CURVE_SERVERKEY,
+				&fixture.pairs[SERVER].key, KEY_SIZE);
+		zmq_connect(hostile.socket, fixture.bound);
+		UNTIL(hostile_saw(&hostile, ended));
+		hostile_close(&hostile);
+		if (i == 0)
+			UNTIL(bus_next_notice(fixture.buses[SERVER], text));
+	}
+	assert_non_null(strstr(text, cause));
+	assert_false(bus_next_notice(fixture.buses[SERVER], text));
+}
+
+TEST(subscriber_without_curve_is_logged)
+{
+	assert_logged_once(
+		BUSES, "127.0.0.1 is refused: it does not use CURVE");
+}
+
+TEST(subscriber_with_another_server_key_is_logged)
+{
+	assert_logged_once(
+		ALICE, "127.0.0.1 is refused: it expects another key");
+}
+
 TEST(oversized_frame)
 {
 	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
