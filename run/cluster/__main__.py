@@ -39,6 +39,10 @@ def dispatch(options: Options) -> int:
         from lookup import print_key
 
         return print_key(options)
+    if options.command == "publisher":
+        from lookup import print_publisher
+
+        return print_publisher(options)
     from change import change, down
 
     return down(options) if options.command == "down" else change(options)

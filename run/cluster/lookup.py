@@ -1,13 +1,14 @@
 """run/cluster/lookup.py -- finds the cluster that a command means, and asks its
 nodes for their state."""
 
+import json
 import os
 from pathlib import Path
 
 from console import Failure, UsageError, show
 from layout import MARK, OPERATORS, Cluster, dir_option, load
 from options import Options
-from processes import STOP_S, proc
+from processes import STOP_S, find, proc
 from programs import BIN, Command, ask
 from signals import attempts
 
@@ -69,6 +70,25 @@ def print_key(options: Options) -> int:
     if options.words[0] not in parties:
         raise UsageError(f"key needs one of {', '.join(parties)}")
     show(cluster.key(options.words[0]).read_text().rstrip())
+    return 0
+
+
+def publisher(cluster: Cluster, name: str = "") -> dict:
+    """Return a node's entry in cluster.json. Without a name, take the last node
+    that runs: the first one usually leads, and people kill the leader."""
+    if name and name not in cluster.nodes:
+        raise UsageError(f"publisher needs one of {', '.join(cluster.nodes)}")
+    name = name or next((each for each in reversed(cluster.nodes) if find(cluster, each)), "")
+    if not name:
+        raise Failure("no node runs; start them with run/cluster.sh restart all")
+    nodes = json.loads((cluster.dir / "cluster.json").read_bytes())["nodes"]
+    return nodes[cluster.nodes.index(name)]
+
+
+def print_publisher(options: Options) -> int:
+    """Print the two arguments of the subscribers in schemas/observers."""
+    node = publisher(open_cluster(find_directory(options), options), *options.words)
+    show(f"{node['publish']} {node['curve']}")
     return 0
 
 

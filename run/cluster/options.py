@@ -148,6 +148,9 @@ def check_words(options: Options) -> None:
     elif command == "key":
         if len(words) != 1:
             raise UsageError("key needs the name of one operator or port")
+    elif command == "publisher":
+        if len(words) > 1:
+            raise UsageError("publisher takes the name of one node at most")
     elif command == "heal":
         if words:
             raise UsageError("heal takes no name: it heals everything")
