@@ -12,7 +12,8 @@ add_executable(perch-fleet ${demo}/fleet/main.c ${demo}/fleet/ledger.c
 target_link_libraries(perch-fleet perch_plan perch_service perch_mavlink)
 add_dependencies(programs perch-relay perch-traffic perch-fleet)
 
-# The target `demo` has only the programs that the demo starts without options.
+# The target `demo` has only libperch, and the programs that the demo starts
+# without options.
 add_custom_target(demo)
 foreach(name node evaluator wallet observer controller web relay traffic fleet)
 	if(TARGET perch-${name})

@@ -6,6 +6,7 @@ target_include_directories(perch_client PUBLIC
 
 add_library(perch SHARED $<TARGET_OBJECTS:perch_client>)
 add_dependencies(programs perch)
+add_dependencies(demo perch)
 # Callers allocate the structs of libperch, and a minor release may add fields.
 set_target_properties(perch PROPERTIES LINKER_LANGUAGE C
 	VERSION ${PROJECT_VERSION}
@@ -25,6 +26,9 @@ file(RELATIVE_PATH pc_include ${pc_folder} ${CMAKE_INSTALL_FULL_INCLUDEDIR})
 string(REPLACE "-" "~" pc_version "${PROJECT_VERSION}${PERCH_CANDIDATE}")
 configure_file(${CMAKE_CURRENT_LIST_DIR}/perch.pc.in
 	${CMAKE_BINARY_DIR}/perch.pc @ONLY)
+# With the build folder in PKG_CONFIG_PATH, pkg-config prefers this file.
+configure_file(${CMAKE_CURRENT_LIST_DIR}/perch-uninstalled.pc.in
+	${CMAKE_BINARY_DIR}/perch-uninstalled.pc @ONLY)
 
 install(TARGETS perch LIBRARY COMPONENT perch)
 install(DIRECTORY ${CMAKE_CURRENT_LIST_DIR}/include/perch

@@ -31,6 +31,14 @@ for name in node wallet evaluator observer controller; do
 	"$bin/perch-$name" --version >/dev/null ||
 		fail "perch-$name does not run where it was installed"
 done
+
+# The manual's line also works in the source tree, without an installation.
+eval "set -- $(PKG_CONFIG_PATH=$build pkg-config --cflags --libs perch)"
+# shellcheck disable=SC2086
+$cc $flags "$source/schemas/examples/libperch.c" "$@" -o "$dir/uninstalled"
+"$dir/uninstalled" "$dir/none.zpl" "$dir/none.key" haneda a 2>&1 | grep -q none.zpl ||
+	fail "the example does not run with the libperch of the build folder"
+
 PKG_CONFIG_PATH=$lib/pkgconfig
 export PKG_CONFIG_PATH
 
