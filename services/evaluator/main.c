@@ -176,6 +176,8 @@ static void on_stalled(struct evaluator *evaluator, enum perch_err err)
 	/* A refused key is logged already, and `err` would blame the nodes. */
 	if (admission_is_refused(evaluator->client))
 		return;
+	if (err == PERCH_ERR_AHEAD)
+		return; /* check_nodes logs that, with an evaluator's remedy */
 
 	if (err == PERCH_ERR_RESTORED)
 		execute_restored(evaluator, &evaluator->replay);

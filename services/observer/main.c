@@ -193,12 +193,36 @@ static void show(struct observer *observer)
 	print_frame(&frame);
 }
 
+/* An observer that executes the ledger reads all blocks before --from, too. So
+ * its stream cannot report that this height is above the end of the chain. */
+static void check_from(struct observer *observer)
+{
+	const struct monitor *monitor = &observer->monitor;
+	if (observer->is_from_checked || monitor->replay == NULL)
+		return;
+	struct quorum quorum = monitor_quorum(monitor);
+	if (quorum.up < quorum.needed)
+		return;
+
+	uint64_t newest = monitor_final_height(monitor);
+	observer->is_from_checked = true;
+	if (observer->print_from > newest + 1)
+		fprintf(stderr,
+			"perch-observer: block %llu is wanted, but the newest "
+			"final block is %llu; %s\n",
+			(unsigned long long)observer->print_from,
+			(unsigned long long)newest,
+			perch_err_text(PERCH_ERR_AHEAD));
+}
+
 static void take_event(
 	struct observer *observer, const struct perch_event *event)
 {
 	struct monitor *monitor = &observer->monitor;
 	const struct perch_network *network = perch_network_of(monitor->client);
 	monitor_event(monitor, event);
+	if (options_text(&options, "from") != NULL)
+		check_from(observer);
 	if (event->type == PERCH_EVENT_BLOCK && observer->print_from == 0)
 		observer->print_from = event->block->final_height + 1;
 	if (event->type == PERCH_EVENT_BLOCK && observer->json_events == 0 &&

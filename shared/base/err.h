@@ -110,7 +110,12 @@ enum again {
 		N_("a quorum has signed another block in place of a final "    \
 		   "one: the nodes were restored from a backup, were reset, "  \
 		   "or are Byzantine; ask their operators, then start this "   \
-		   "program again"))
+		   "program again"))                                           \
+	X(AHEAD, "ahead", LATER,                                               \
+		N_("the height to read from is above the end of the chain: "   \
+		   "it "                                                       \
+		   "belongs to another network, or the nodes were restored "   \
+		   "from a backup; read from a lower height, or wait"))
 
 enum err {
 #define X(name, word, again, text) ERR_##name,

@@ -458,6 +458,13 @@ static void explain_stall(struct perch *client)
 			"that are down. If all have deleted it, only a backup "
 			"has it, and a reader must go on with a later block",
 			(unsigned long long)client->stream.next);
+	else if (err == ERR_AHEAD && perch_is_rolled_back(client))
+		snprintf(failure->text, sizeof(failure->text),
+			"block %llu is wanted, but the newest block is %llu; "
+			"%s",
+			(unsigned long long)client->stream.next,
+			(unsigned long long)client->stream.lacking_height,
+			err_text(err));
 	else
 		snprintf(failure->text, sizeof(failure->text), "%s",
 			err_text(err));
@@ -629,8 +636,10 @@ static void note_lack(
 	uint64_t bit = UINT64_C(1) << conn->index;
 
 	stream->lacking &= ~bit;
-	if (height + 1 < stream->next)
+	if (height + 1 < stream->next) {
 		stream->lacking |= bit;
+		stream->lacking_height = height;
+	}
 }
 
 bool perch_is_rolled_back(const struct perch *client)
@@ -669,6 +678,9 @@ static enum err on_head(struct perch *client, const struct conn *conn,
 		if (may_show_restore(client, head->final_height))
 			stream->review_from = head->final_height;
 	}
+	if (perch_is_rolled_back(client) && stream->review_from == 0 &&
+		stream->err != ERR_RESTORED)
+		stall(client, ERR_AHEAD, now);
 	if (head->final_height < stream->next)
 		nothing_new(stream, conn);
 	else if (head->final_height > stream->final && stream->final > 0)

@@ -24,6 +24,7 @@ struct stream {
 	uint64_t request_id;     /* id of the stream's open request, or 0 */
 	uint64_t exhausted;      /* nodes that had nothing new, one bit each */
 	uint64_t lacking;        /* nodes without the last block, likewise */
+	uint64_t lacking_height; /* newest block of the last such node */
 	uint64_t replacing;      /* nodes whose head replaces a block */
 	uint64_t locating;       /* nodes that have proved where to start */
 	time_ms asked_at;        /* when the open request began */

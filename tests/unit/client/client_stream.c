@@ -304,6 +304,19 @@ TEST(another_history)
 	assert_int_equal(net.event.err, PERCH_ERR_RESTORED);
 }
 
+/* The stream says why it is silent, and goes on when its block exists. */
+TEST(a_height_above_the_chain)
+{
+	add_blocks(2);
+	follow(4);
+	await(PERCH_EVENT_STALLED);
+	assert_int_equal(net.event.err, PERCH_ERR_AHEAD);
+	assert_non_null(strstr(net.event.failure->text,
+		"block 4 is wanted, but the newest block is 2"));
+	add_blocks(2);
+	assert_block(4);
+}
+
 /* The nodes are restored from a backup. They have fewer blocks than the client
  * has received, and then make another one. */
 TEST(restored_nodes)
@@ -314,8 +327,9 @@ TEST(restored_nodes)
 	assert_false(perch_is_rolled_back(net.client));
 	for (int i = 0; i < 3; i++)
 		fake_chain_undo(&net.chain);
-	while (!perch_is_rolled_back(net.client))
-		fake_network_step(&net);
+	await(PERCH_EVENT_STALLED);
+	assert_int_equal(net.event.err, PERCH_ERR_AHEAD);
+	assert_true(perch_is_rolled_back(net.client));
 	net.chain.later_ms = 1000;
 	add_blocks(1);
 	await(PERCH_EVENT_STALLED);

@@ -83,7 +83,8 @@ enum perch_event_type {
 	PERCH_EVENT_EVIDENCE,    /* the answer to perch_ask_evidence */
 	/* events of the stream (perch_follow) */
 	PERCH_EVENT_BLOCK, /* the next final block, verified */
-	/* stream interrupted, retrying: see event.err and event.failure */
+	/* Stream interrupted, retrying: see event.err and event.failure.
+	 * PERCH_ERR_AHEAD: a quorum lacks the block before the next one. */
 	PERCH_EVENT_STALLED,
 	/* messages that a node has published (perch_subscribe) */
 	PERCH_EVENT_HINT_STATUS,
@@ -100,7 +101,8 @@ enum perch_event_type {
 	PERCH_EVENT_FEED_BLOCK, /* event.block: a final block, verified */
 	/* With event.err PERCH_OK, enough nodes serve the feed to include an
 	 * honest one. Otherwise too few have done so for 2 s: see
-	 * event.failure. The client keeps trying. */
+	 * event.failure. The client keeps trying. A feed is also served above
+	 * the end of the chain: check a stored height with perch_ask_head. */
 	PERCH_EVENT_FEED_STATE,
 	PERCH_EVENT_LEASE,     /* one node's answer to a heartbeat */
 	PERCH_EVENT_READINESS, /* one node's word on the readiness of ports */

@@ -80,6 +80,7 @@ enum perch_err {
 	PERCH_ERR_RESET,       /* nodes were reset; get GENESIS.members */
 	PERCH_ERR_WAITS,       /* another query waits for the next block */
 	PERCH_ERR_RESTORED,    /* a quorum has replaced a final block */
+	PERCH_ERR_AHEAD,       /* the stream is above the end of the chain */
 };
 
 /* Return the name of an error, such as "timeout". Never NULL. */
