@@ -24,7 +24,7 @@ import {
   states,
   withIds,
 } from "./messages.mjs";
-import {Network} from "./network.mjs";
+import {Network, warnIfAhead} from "./network.mjs";
 import {blockOf} from "./proofs.mjs";
 import {Heartbeats, readReadiness} from "./readiness.mjs";
 import {readReservation} from "./reservations.mjs";
@@ -456,8 +456,9 @@ export class Client {
     );
 
     const first = await this.#firstHeight(height);
-    // The first proof must be fresh.
-    if (height !== "now") await this.#network.finalHeight(this.#deadline());
+    // The first proof must be fresh, too.
+    if (height !== "now")
+      warnIfAhead(first, await this.#network.finalHeight(this.#deadline()));
     return this.#untilClosed(await changes.begin(first));
   }
 

@@ -60,6 +60,20 @@ const otherHistory = (height) =>
 export const warn = (text) => process.emitWarning(text, "PerchWarning");
 
 /**
+ * Say why a stream that waits for the block at `height` stays silent.
+ * @param {number} height
+ * @param {number} newest
+ */
+export function warnIfAhead(height, newest) {
+  if (height > newest + 1)
+    warn(
+      `the stream waits for block ${height}, but the newest block is ${newest}. ` +
+        "The height belongs to another network, or the nodes were restored " +
+        "from a backup; read from a lower height",
+    );
+}
+
+/**
  * Return a function that says, now and then, why a call without a deadline waits.
  * @param {number} deadline
  * @returns {(cause: string) => void}
@@ -81,6 +95,8 @@ export function outageReporter(deadline) {
  * @property {number} [latest] the highest time of those that were read, or 0
  * @property {Set<string>} [restored] the keys of the nodes whose last block is
  *   lower than these, but later
+ * @property {Set<string>} [lacking] the keys of the nodes that lack the block
+ *   before the next one
  */
 
 // Each `deadline` is a value of performance.now().
@@ -501,12 +517,23 @@ export class Network {
    * read. Each block is later than its parent, unless the authority has
    * corrected a time that was ahead of all clocks. A lying node can show a
    * block from before that, so a later time needs several nodes.
+   *
+   * Warn once if an honest node's chain ends below the place.
    * @param {Server} node
    * @param {ReaderPlace} place
    */
-  async #checkEnd(node, {height, parent, latest, restored}) {
+  async #checkEnd(
+    node,
+    {height, parent, latest, restored, lacking = new Set()},
+  ) {
     // A node that is cut off from the others refuses this.
     const head = await this.links.ask(node, "head_query", "head", {fresh: 1});
+    if (head.height + 1 < height && !this.members.includeHonest(lacking.size)) {
+      lacking.add(hex(node.key));
+      if (this.members.includeHonest(lacking.size))
+        warnIfAhead(height, head.height);
+    }
+
     if (
       !parent ||
       same(parent, head.final_hash) ||
@@ -617,7 +644,15 @@ export class Network {
    */
   async *blocks(height, parent, feed) {
     let turn = 0;
-    for (let place = {height, parent, latest: 0, restored: new Set()}; ;) {
+    /** @type {ReaderPlace} */
+    let place = {
+      height,
+      parent,
+      latest: 0,
+      restored: new Set(),
+      lacking: new Set(),
+    };
+    for (;;) {
       const blocks = await (feed?.read(place, turn) ??
         this.readAll(place, turn));
       if (blocks.length === 0 || blocks.at(-1).time < Date.now() - LATE_MS)
@@ -634,6 +669,7 @@ export class Network {
           parent: block.hash,
           latest: Math.max(place.latest, block.time),
           restored: new Set(),
+          lacking: new Set(),
         };
         yield block;
       }

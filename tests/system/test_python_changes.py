@@ -126,6 +126,18 @@ def test_a_stream_can_begin_at_a_later_height(client):
     assert change.height >= stream.height and change.reservation in made
 
 
+@pytest.mark.parametrize("method", ["blocks", "changes"])
+def test_a_height_above_the_chain_is_reported(client, caplog, method):
+    stream = getattr(client("alice"), method)(height=9000)
+    reader = threading.Thread(target=list, args=[stream])
+    reader.start()
+    try:
+        until(lambda: "waits for block 9000, but the newest" in caplog.text, 20, "the warning")
+    finally:
+        stream.close()
+        reader.join()
+
+
 def tamper(monkeypatch, change):
     """change(rule, answer, server) may edit each answer, or raise."""
     ask = Links.ask

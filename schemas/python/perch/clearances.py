@@ -77,7 +77,7 @@ def why_open(network: Network, record: Fields, deadline: float) -> str:
     height = max(record["height"], last - BLOCKS_BACK, head["first_height"])
 
     while height <= last:
-        place = Place(height, None, 0, set())
+        place = Place(height, None, 0, set(), set())
         blocks = network.first(lambda node: network.next_blocks(node, place), deadline)
         if not blocks:
             break

@@ -19,7 +19,7 @@ from .genesis import parse_evaluators, read_genesis
 from .keys import Identity, parse_key, read_seed
 from .links import Links
 from .messages import RULES, STATES, Fields, check, must, with_ids
-from .network import Network
+from .network import Network, warn_if_ahead
 from .proofs import block_of
 from .readiness import Heartbeats, Lease, Readiness, read_readiness
 from .transactions import Signed, encode_operations, settle, sign
@@ -409,7 +409,8 @@ class Client:
 
         first = self._first_height(height)
         if height != "now":
-            self._network.final_height(self._deadline())  # the first proof must be fresh
+            # The first proof must be fresh, too.
+            warn_if_ahead(first, self._network.final_height(self._deadline()))
         return self._stream(first, iter(Changes(evaluators, port, key, first, self._timeout_s)))
 
     def blocks(self, height: int | Literal["now"] = 1, parent: str | None = None) -> Stream[Block]:

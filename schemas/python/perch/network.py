@@ -50,6 +50,7 @@ class Place(NamedTuple):
     parent: bytes | None  # its parent, if that is known
     latest: int  # the highest time of those that were read; 0: none
     restored: set[bytes]  # nodes whose last block is lower than these, but later
+    lacking: set[bytes]  # nodes that lack the block before the next one
 
 
 def other_history(height: int) -> OtherHistory:
@@ -57,6 +58,17 @@ def other_history(height: int) -> OtherHistory:
         f"block {height} of the nodes is not the one that you have; "
         "read the blocks again from an earlier height"
     )
+
+
+def warn_if_ahead(height: int, newest: int) -> None:
+    """Say why a stream that waits for the block at `height` stays silent."""
+    if height > newest + 1:
+        log.warning(
+            "the stream waits for block %d, but the newest block is %d. The height belongs to "
+            "another network, or the nodes were restored from a backup; read from a lower height",
+            height,
+            newest,
+        )
 
 
 class Outage:
@@ -371,9 +383,18 @@ class Network:
         """Raise OtherHistory if the last block of a node is in place of one
         that was read. Each block is later than its parent, unless the authority
         has corrected a time that was ahead of all clocks. A lying node can show
-        a block from before that, so a later time needs several nodes."""
+        a block from before that, so a later time needs several nodes.
+
+        Warn once if an honest node's chain ends below the place."""
         # A node that is cut off from the others refuses this.
         head = self.links.ask(node, "head_query", "head", fresh=1)
+        if head["height"] + 1 < place.height and not self.members.include_honest(
+            len(place.lacking)
+        ):
+            place.lacking.add(node.key)
+            if self.members.include_honest(len(place.lacking)):
+                warn_if_ahead(place.height, head["height"])
+
         if (
             place.parent in (None, head["final_hash"])
             or not 0 < head["final_height"] < place.height
@@ -423,7 +444,7 @@ class Network:
 
         def ask(node: Server) -> int:
             first: int = self.links.ask(node, "head_query", "head")["first_height"]
-            if first <= height or not self.next_blocks(node, Place(first, None, 0, set())):
+            if first <= height or not self.next_blocks(node, Place(first, None, 0, set(), set())):
                 raise NoAnswer("it lacks the block that it reports as its oldest")
             return first
 
@@ -453,7 +474,7 @@ class Network:
         read: Callable[[Place, int], list[Fields]] | None = None,
     ) -> Iterator[Fields]:
         """Yield all blocks from a height on, or those that `read` selects."""
-        place, turn = Place(height, parent, 0, set()), 0
+        place, turn = Place(height, parent, 0, set(), set()), 0
         while True:
             blocks = (read or self.read_all)(place, turn)
             if not blocks or blocks[-1]["time"] < 1000 * time.time() - LATE_MS:
@@ -464,7 +485,6 @@ class Network:
                     raise other_history(place.height - 1)
                 if block["height"] > self.members.height and change_in(block):
                     self.has_seen_change = True
-                place = Place(
-                    block["height"] + 1, block["hash"], max(place.latest, block["time"]), set()
-                )
+                latest = max(place.latest, block["time"])
+                place = Place(block["height"] + 1, block["hash"], latest, set(), set())
                 yield block

@@ -1,5 +1,6 @@
 // support/javascript/changes.mjs -- tests of reservation() and changes().
 import assert from "node:assert/strict";
+import {once} from "node:events";
 import test from "node:test";
 import {NoAnswer, Refused} from "perch-client";
 import {
@@ -321,3 +322,12 @@ test("an expiry is reported while one node is lost and one lies", async (t) => {
     [id, "expired", "time"],
   ]);
 });
+
+for (const method of ["blocks", "changes"])
+  test(`${method}() reports a height above the chain`, async (t) => {
+    const warned = once(process, "warning");
+    const stream = await clientOf(t, "alice")[method]({height: 9000});
+    stream.next(); // ends when the client is closed
+    const [{message}] = await warned;
+    assert.match(message, /waits for block 9000, but the newest/);
+  });
