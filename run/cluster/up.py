@@ -15,7 +15,7 @@ import tcp
 from console import Failure, UsageError, complain, say, warn
 from genesis import describe, first_protocol, make_cluster, newest_protocol
 from layout import FLEETS, Cluster, dir_option, load, locked, port_count, read, setting, writing
-from lookup import answering_nodes
+from lookup import answering_nodes, publisher
 from options import Options
 from programs import BIN, CHECKER, NO_STDERR, ROOT, STDOUT_TO_STDERR, ask, capture, run
 from settings import write_settings
@@ -273,6 +273,8 @@ def print_next_steps(cluster: Cluster, options: Options) -> None:
     node = cluster.nodes[0] if cluster.engine in ("pow", "bft") else "leader"
     chaos = f"cut {node} all, heal, " if options.chaos else ""
     say(f"  run/cluster.sh kill {node}, restart all, {chaos}status")
+    address = publisher(cluster)["publish"]
+    say(f"  schemas/observers/subscriber.py $(run/cluster.sh publisher)   blocks from {address}")
     if options.web:
         page = setting(cluster, "observer", "page")
         say(f"  {page}   the same in the browser")

@@ -49,7 +49,7 @@ OUTSIDE = {
     "mosquitto.h": ("shared/mqtt",),
     "openssl/": ("shared/crypto", "shared/consensus", "services/airway"),
     "leveldb/": ("shared/store",),
-    "zmq.h": ("shared/bus", "tests"),
+    "zmq.h": ("shared/bus", "schemas/observers", "tests"),
     "czmq.h": ("shared/service", "tests/unit/config/zpl.c"),
     "msgpack.h": ("shared/wire",),
     "qrencode.h": ("services/wallet",),
