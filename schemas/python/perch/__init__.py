@@ -9,6 +9,7 @@ Perch's run/docs/integrating/clients.md explains it.
 from .aio import AsyncClient, AsyncStream
 from .calls import Stream
 from .client import Client
+from .controller import Controller
 from .devices import Device
 from .errors import (
     NoAnswer,
@@ -22,6 +23,7 @@ from .errors import (
 )
 from .messages import STATES, aircraft_id
 from .readiness import Lease, Readiness
+from .tasks import Clearance, Movement, Occupant, Request, Unreported
 from .transactions import operation_of
 from .values import (
     Abort,
@@ -44,14 +46,18 @@ __all__ = [
     "AsyncStream",
     "Block",
     "Change",
+    "Clearance",
     "Client",
     "Conflict",
+    "Controller",
     "Device",
     "Flight",
     "Inquiry",
     "Lease",
+    "Movement",
     "NoAnswer",
     "NotSent",
+    "Occupant",
     "Operation",
     "OtherHistory",
     "OutcomeUnknown",
@@ -60,6 +66,7 @@ __all__ = [
     "Pruned",
     "Readiness",
     "Refused",
+    "Request",
     "RequestStatus",
     "Reservation",
     "STATES",
@@ -67,6 +74,7 @@ __all__ = [
     "Stream",
     "Transaction",
     "Unproved",
+    "Unreported",
     "aircraft_id",
     "operation_of",
 ]

@@ -8,6 +8,7 @@ import contextlib
 import itertools
 import math
 import os
+import statistics
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -95,6 +96,7 @@ class Heartbeats:
         self.network, self.fields = network, {"port": port, "controller": os.urandom(16)}
         self.sequence: Iterator[int] = itertools.count(1)
         self.until = -math.inf
+        self.clock_error_ms = 0  # how far this machine's clock is at least ahead of the voters'
         check("heartbeat", self.fields)
 
     def ask(self, **fields: int) -> Round:
@@ -109,7 +111,9 @@ class Heartbeats:
 
         sent_at = time.monotonic()
         claim = SERVES if sent_at < self.until else ASKS
+        before = int(1000 * time.time())
         asked = self.ask(claim=claim, **fields)
+        after = int(1000 * time.time())
         self.network.raise_agreed(asked.refusals)
         grants = {key: each for key, each in asked.answers.items() if each["holder"] == SENDER}
         others = sum(each["holder"] > SENDER for each in asked.answers.values())
@@ -117,12 +121,20 @@ class Heartbeats:
         granted = self.network.members.is_quorum(grants)
         if granted:
             self.until = sent_at + LEASE_S
+            theirs = statistics.median_low(each["time"] for each in grants.values())
+            self.clock_error_ms = min(max(before, theirs), after) - theirs
         elif claim == ASKS and grants:
             # Otherwise, two controllers could each keep a minority for ever.
             self.ask(claim=DECLINES, **fields)
         age = min((each["other_age"] for each in asked.answers.values()), default=0)
         taken = not granted and others >= asked.honest
         return Lease(granted, self.until, taken, timedelta(milliseconds=age))
+
+    def resign(self) -> None:
+        """Give the lease back, which makes the port silent at once."""
+        had_lease, self.until = time.monotonic() < self.until, -math.inf
+        if had_lease:
+            self.ask(claim=DECLINES, state=SILENT)
 
 
 def count(states: list[int], honest: int) -> int | None:

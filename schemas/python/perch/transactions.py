@@ -117,13 +117,18 @@ def advice_if_unsent(ops: list[Fields]) -> str:
 
 
 def sign(
-    identity: Identity, ops: list[Fields], file: pathlib.Path | None, valid_ms: int | None = None
+    identity: Identity,
+    ops: list[Fields],
+    file: pathlib.Path | None,
+    valid_ms: int | None = None,
+    mark: bytes = b"",
 ) -> Signed:
-    """Sign operations. If the file exists, return its transaction instead."""
+    """Sign operations. If the file exists, return its transaction instead. The
+    transaction's id is random, and ends with `mark`."""
     if valid_ms is None:
         valid_ms = VALID_MS
     tx: Fields = {
-        "id": os.urandom(16),
+        "id": os.urandom(16 - len(mark)) + mark,
         "wallet": identity.key,
         "ops": ops,
         "valid_until": int(1000 * time.time()) + valid_ms,

@@ -1,0 +1,471 @@
+"""perch/controller.py -- does the protocol's part of a port's controller.
+
+One thread sends the heartbeats. Another one sends the program's answers, and reads
+the port's proved state, from which tasks.py derives the tasks. So no call waits for
+the network, and an outage delays no stop.
+"""
+
+import contextlib
+import math
+import pathlib
+import threading
+import time
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from datetime import timedelta
+
+from .calls import Call, Cancelled, pause
+from .client import Client, Path, now_ms
+from .errors import NoAnswer, PerchError, Refused, Unproved
+from .evaluator import Timetable
+from .genesis import parse_zpl
+from .messages import OPERATIONS, Fields, must
+from .network import log
+from .proofs import block_of
+from .readiness import Heartbeats
+from .tasks import (
+    AIRBORNE,
+    ARRIVAL,
+    CLEARED,
+    CONTINGENT,
+    DEPARTURE,
+    STOP,
+    Clearance,
+    Movement,
+    Occupant,
+    PortState,
+    Request,
+    Task,
+    Unreported,
+    end_of,
+)
+from .transactions import encode_operations, sign
+
+EMPTY, OCCUPIED = 1, 2  # results of a measurement
+TRY_S = 5  # limit for one try with the network
+READ_S = 0.5  # between two reads of the port
+CURRENT_S = 4  # a read counts as the present state for so long
+HEARTBEAT_S, LEASE_RETRY_S = 5, 1
+KEY_TRIES = 5  # if a free lease is not granted so often, the key is wrong
+HUNG_S = 10  # a program that has not called tasks() for so long gives the port up
+CLOCK_MS = 3000  # largest difference from the nodes' clocks
+MEASURED_MS = 5000  # the ledger accepts a measurement for so long
+REPORT_MS = 60_000  # validity of a report's signature
+STOP_REPEAT_MS = 300_000  # a stop is repeated so long before it lapses
+MARK = b"ctrl"  # ends a report's id, or perch-controller would take a `revoke` for the staff's stop
+POSTPONE = timedelta(seconds=20)
+CAUSES = {
+    "ledger": "it cannot read the ledger",
+    "clock": "this machine's clock differs from the nodes' clocks; set it",
+    "key": "its key gets no lease; give the port's key, or a device's with the role control",
+    "waiting": "the former controller keeps its lease for up to 15 s",
+}
+
+
+@dataclass
+class Answer:
+    """An operation that is on its way to the ledger. A report of an event is sent until
+    it is final. Any other answer is dropped when it is older than MEASURED_MS."""
+
+    pad: str
+    operation: tuple[str, Fields]
+    is_report: bool
+    made: int  # Unix ms
+    request: Request | None = None  # which a `clear` answers
+    signed: bytes = b""  # a transaction whose outcome is unknown
+    is_over: bool = False
+
+
+class Controller:
+    """The controller of one port. It sends heartbeats, and turns the port's proved state
+    into tasks: Request, Clearance, Unreported and Occupant. Your program measures the
+    pads, answers the tasks, and lets an aircraft move only while it has a Clearance.
+
+    `genesis`, `key` and `evaluator` are as for Client. The key is the port's own, or
+    that of a device with the role "control".
+
+    **Call tasks() or next_task() at least once a second**, also while you wait for a
+    person. After 10 s without a call, the port is silent, and no aircraft starts towards it.
+
+    An answer states what you measure at that moment. It returns at once, and is sent in
+    the background. An answer to a task that is out of date has no effect. The logger
+    "perch" gets outages, and the ledger's refusals; a refused task returns later.
+    Threads can share a Controller.
+    """
+
+    def __init__(
+        self, genesis: Path, key: Path, evaluator: str | Sequence[str] | None, port: str
+    ) -> None:
+        self.port = port
+        """The unique name of the port."""
+        self.has_working_pad = True
+        """Set this to false while your sensors fail: the port is then not ready."""
+
+        timeout = timedelta(seconds=TRY_S)
+        self._client = Client(genesis, key, evaluator=evaluator, timeout=timeout)
+        self._network, self._evaluators = self._client._network, self._client._evaluator
+        self._heartbeats = Heartbeats(self._network, port)
+        self._table: Timetable | None = None
+        self._declared: dict[tuple[bytes, int], bool] = {}  # by id and version
+
+        self._changed = threading.Condition()  # guards the following
+        self._state = PortState()
+        self._answers: list[Answer] = []
+        self._postponed: dict[Task, float] = {}
+        self._failure: Exception | None = None
+        self._called_at = time.monotonic()
+        self._read_at = self._leased_at = -math.inf
+        self._announced = "silent"  # the state in the last heartbeat
+        self._denials = 0  # heartbeats in a row that did not get a free lease
+
+        self._threads = [self._start(self._keep_lease), self._start(self._follow_ledger)]
+
+    @classmethod
+    def from_config(cls, path: Path) -> "Controller":
+        """Take `port`, `genesis`, `key` and `evaluator` from a settings file of
+        perch-controller. Raises OSError or ValueError if a file is missing or wrong."""
+        file = pathlib.Path(path)
+        found = parse_zpl(file.read_text(encoding="utf-8"))
+        for name in "port", "genesis", "key":
+            must(
+                isinstance(found.get(name), str),
+                f"{file} lacks the setting {name}; give the settings of the port's controller",
+            )
+        genesis, key = file.parent / found["genesis"], file.parent / found["key"]
+        return cls(genesis, key, found.get("evaluator") or None, found["port"])
+
+    def close(self) -> None:
+        """Send the remaining answers for up to 5 s, and give the port up. The port is
+        then silent, and another controller can take over at once."""
+        with self._changed:
+            self._changed.wait_for(lambda: self._failure or not self._answers, TRY_S)
+            self._failure = self._failure or PerchError("the controller is closed")
+            self._changed.notify_all()
+        for call, thread in self._threads:
+            call.cancel()
+            thread.join()
+
+        for answer in self._answers:
+            if answer.is_report and not answer.is_over:
+                log.warning("pad %s: the ledger may lack '%s'", answer.pad, answer.operation[0])
+        self._heartbeats.resign()
+        self._client.close()
+
+    def __enter__(self) -> "Controller":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    # ---- tasks ----
+
+    def tasks(self) -> list[Task]:
+        """Return the present tasks, the most urgent first. A task stays equal while it
+        lasts. Raises PerchError if another controller serves the port, and Refused
+        ("not_found") if there is no such port. Then stop all aircraft."""
+        with self._changed:
+            if self._failure:
+                raise self._failure
+            self._called_at = now = time.monotonic()
+            self._postponed = {task: at for task, at in self._postponed.items() if now < at}
+            return [each for each in self._present_tasks() if each not in self._postponed]
+
+    def next_task(self) -> Task:
+        """Wait for a task, and return the most urgent one. After clear(), wait for its
+        outcome, so that no other question hides the Clearance. Raises like tasks()."""
+        with self._changed:
+            while True:
+                is_clearing = any(each.request for each in self._answers)
+                for task in self.tasks():
+                    if not is_clearing or isinstance(task, Clearance | Unreported):
+                        return task
+                self._changed.wait(READ_S)
+
+    def _present_tasks(self) -> list[Task]:
+        return self._state.tasks(now_ms(), self._is_serving(), [each.pad for each in self._answers])
+
+    def _is_serving(self) -> bool:
+        """The nodes must have the state, too: a round trip needs its own port to be ready."""
+        return {self._find_cause(), self._announced} <= {"ready", "pads"}
+
+    # ---- answers ----
+
+    def clear(self, request: Request) -> None:
+        """State that the pad is empty for this landing, or that this aircraft is on it for
+        its take-off. **This permits no movement**: wait for the Clearance."""
+        with self._changed:
+            if request not in self._present_tasks():
+                return
+            now, record = now_ms(), self._state.records[request.reservation]
+            if request.is_emergency:
+                self._state.admit_emergency(request, now)
+                return
+
+            self._send(
+                request.pad,
+                "clear",
+                reservation=record["id"],
+                nonce=record["nonce"],
+                movement=ARRIVAL if request.is_landing else DEPARTURE,
+                until=end_of(record, now),
+                pad_state=EMPTY if request.is_landing else OCCUPIED,
+                on_pad="" if request.is_landing else request.aircraft,
+                measured=now,
+            ).request = request
+
+    def postpone(self, task: Request | Occupant, delay: timedelta = POSTPONE) -> None:
+        """Leave a task out of tasks() for `delay`: by default 20 s."""
+        with self._changed:
+            self._postponed[task] = time.monotonic() + delay.total_seconds()
+
+    def revoke(self, clearance: Clearance) -> None:
+        """Withdraw a clearance. It becomes Unreported."""
+        with self._changed:
+            if self._state.group_of(clearance):
+                self._state.stop(clearance)
+                self._withdraw(clearance)
+
+    def moved(self, task: Clearance | Unreported) -> None:
+        """Report that the aircraft has just landed, or has left the pad empty. The report
+        outlasts an outage. After the end of the clearance, it is an incursion."""
+        with self._changed:
+            if not self._state.finish(task) or self._state.is_reported(task):
+                return
+            self._report(task, "landed" if task.is_landing else "departed")
+            if task.is_landing:
+                self.postpone(Occupant(task.pad, task.aircraft))
+            else:
+                self._send(task.pad, "vacated", port=self.port, pad=task.pad, time=now_ms())
+
+    def stayed(self, task: Unreported) -> None:
+        """Report that the aircraft has not moved, and no longer will: it is still on the pad,
+        or has broken off its approach. Never say so because a sensor is silent."""
+        with self._changed:
+            # The ledger accepts `stayed` only after the clearance, so that task returns.
+            if self._state.finish(task) and not self._withdraw(task) and not task.is_landing:
+                self._report(task, "stayed")
+
+    def vacated(self, occupant: Occupant) -> None:
+        """Report that the pad is empty."""
+        with self._changed:
+            if occupant in self._present_tasks():
+                self._send(occupant.pad, "vacated", port=self.port, pad=occupant.pad, time=now_ms())
+
+    def _withdraw(self, task: Movement) -> bool:
+        """Return false if the ledger has no clearance for the task."""
+        record = self._state.records.get(task.reservation)
+        if not record or record["state"] != CLEARED:
+            return False
+        if not any(each.pad == task.pad and each.is_report for each in self._answers):
+            self._send(task.pad, "revoke", reservation=record["id"]).is_report = True
+        return True
+
+    def _report(self, task: Movement, name: str) -> None:
+        fields = {"port": self.port, "pad": task.pad, "aircraft": task.aircraft, "time": now_ms()}
+        reservation = bytes.fromhex(task.reservation)
+        self._send(task.pad, name, reservation=reservation, **fields).is_report = True
+
+    def _send(self, pad: str, name: str, /, **fields: object) -> Answer:
+        self._answers.append(Answer(pad, (name, fields), False, now_ms()))
+        self._changed.notify_all()
+        return self._answers[-1]
+
+    # ---- the threads ----
+
+    def _start(self, work: Callable[[], None]) -> tuple[Call, threading.Thread]:
+        call = Call()
+
+        def run() -> None:
+            try:
+                call.run(work)
+            except Cancelled:
+                pass
+            except Exception as error:
+                with self._changed:
+                    self._failure = self._failure or error
+                    self._changed.notify_all()
+
+        thread = threading.Thread(target=run, name="perch-controller", daemon=True)
+        thread.start()
+        return call, thread
+
+    def _find_cause(self) -> str:
+        """Return the port's readiness, or "silent" if the program has stopped working."""
+        now = time.monotonic()
+        if self._failure or now >= self._called_at + HUNG_S:
+            return "silent"
+        if now >= self._read_at + CURRENT_S and self._table:
+            return "ledger"
+        # The former controller can have acted until the lease was granted.
+        if now >= self._heartbeats.until or self._read_at < self._leased_at or not self._table:
+            return "key" if self._denials >= KEY_TRIES and self._table else "waiting"
+        if abs(self._heartbeats.clock_error_ms) > CLOCK_MS:
+            return "clock"
+        return "ready" if self.has_working_pad else "pads"
+
+    def _keep_lease(self) -> None:
+        logged, taken_at = "", math.inf
+        while True:
+            cause, had_lease = self._find_cause(), time.monotonic() < self._heartbeats.until
+            if cause != logged and (cause != "waiting" or taken_at < math.inf):
+                self._log_cause(logged := cause)
+
+            if not had_lease:
+                self._leased_at = math.inf
+            if cause == "silent":
+                self._heartbeats.resign()
+                self._await_change(cause, HEARTBEAT_S)
+                continue
+
+            lease = self._heartbeats.send(cause, False)
+            now, self._announced = time.monotonic(), cause
+            if lease.granted:
+                self._leased_at = min(self._leased_at, now)
+            is_denied = not (lease.granted or lease.taken or cause == "ledger")
+            self._denials = self._denials + 1 if is_denied else 0
+            taken_at = min(taken_at, now) if lease.taken else math.inf
+            if now - lease.other_age.total_seconds() > taken_at + 2 * LEASE_RETRY_S:
+                raise PerchError(f"another controller serves {self.port}; stop it first")
+            self._await_change(cause, HEARTBEAT_S if lease.granted else LEASE_RETRY_S)
+
+    def _log_cause(self, cause: str) -> None:
+        if cause == "ready":
+            log.info("%s is ready", self.port)
+        elif cause in CAUSES:
+            log.warning("%s is not ready: %s", self.port, CAUSES[cause])
+        elif cause == "silent" and not self._failure:
+            log.warning("%s is silent: the program has not called tasks() in time", self.port)
+
+    def _await_change(self, cause: str, seconds: float) -> None:
+        end = time.monotonic() + seconds
+        while self._find_cause() == cause and time.monotonic() < end:
+            pause(READ_S / 2)
+
+    def _follow_ledger(self) -> None:
+        logged = ""
+        while True:
+            with contextlib.suppress(NoAnswer):  # the read shows the outage
+                for answer in [each for each in self._answers if not each.is_over]:
+                    self._deliver(answer)
+            try:
+                self._read_port()
+                logged = ""
+            except (NoAnswer, Refused, Unproved) as error:
+                if isinstance(error, Refused) and error.code == "not_found" and not self._table:
+                    raise
+                if str(error) != logged:
+                    log.warning("%s: %s", self.port, logged := str(error))
+                pause(READ_S)
+
+            with self._changed:
+                self._changed.wait_for(
+                    lambda: self._answers and not self._answers[0].signed, READ_S
+                )
+            pause(0)  # ends the thread after close()
+
+    # ---- the ledger ----
+
+    def _deliver(self, answer: Answer) -> None:
+        """Raise NoAnswer if the answer must be sent again."""
+        try:
+            if answer.is_report:
+                self._deliver_report(answer)
+            else:
+                self._deliver_once(answer)
+        except Refused as refused:
+            log.warning("pad %s: '%s' is refused: %s", answer.pad, answer.operation[0], refused)
+            if answer.request:
+                self.postpone(answer.request)
+        answer.is_over = True
+
+    def _deliver_once(self, answer: Answer) -> None:
+        """If the outcome stays unknown, the port's state shows it."""
+        request = answer.request
+        with contextlib.suppress(NoAnswer):
+            if request and not request.is_landing:
+                destination = self._client.flight_readiness(request.reservation)
+                if destination.must_wait:
+                    text = f"the flight's destination is not ready ({destination.state})"
+                    raise Refused("destination", text)
+            if (left := answer.made + MEASURED_MS - now_ms()) > 0:
+                self._client.submit(answer.operation, valid=timedelta(milliseconds=left))
+
+    def _deliver_report(self, answer: Answer) -> None:
+        """A second report of a movement is an incursion. So sign again only if the first
+        transaction can have no effect."""
+        if not answer.signed:
+            operations, answer.made = encode_operations([answer.operation]), now_ms()
+            answer.signed = sign(self._client._identity, operations, None, REPORT_MS, MARK).data
+        elif now_ms() > answer.made + REPORT_MS:
+            # Only a later block proves the expiry. The ledger refuses this, in a block.
+            with contextlib.suppress(Refused, NoAnswer):
+                self._client.submit(("report_weather", {"port": self.port}))
+
+        try:
+            self._client.resume(answer.signed)
+        except Refused as refused:
+            if refused.code != "expired":
+                raise
+            answer.signed = b""
+            raise NoAnswer("the report has expired") from refused
+
+    def _read_port(self) -> None:
+        began, evaluators = time.monotonic(), self._evaluators
+        deadline = began + TRY_S
+        least = self._network.final_height(deadline)
+        table = evaluators.retry(
+            lambda each: each.reread_port(
+                self.port, self._table, least, evaluators.share(deadline)
+            ),
+            deadline,
+        )
+        emergencies = self._find_emergencies(table, deadline)
+
+        with self._changed:
+            self._state.update(table, emergencies)
+            self._table, self._read_at = table, began
+            self._answers = [each for each in self._answers if not each.is_over]
+            if self._is_serving():
+                self._repeat_stops()
+            self._changed.notify_all()
+
+    def _repeat_stops(self) -> None:
+        """The staff's stop would lapse after 10 minutes."""
+        for name, pad in self._state.pads.items():
+            reason, is_due = pad["unusable"], pad["unusable_until"] < now_ms() + STOP_REPEAT_MS
+            if reason.startswith(STOP) and is_due and not self._answers:
+                self._send(name, "report_unusable", port=self.port, pad=name, reason=reason)
+
+    def _find_emergencies(self, table: Timetable, deadline: float) -> list[str]:
+        """A flight is also contingent when it has lost its window. That permits nothing."""
+        contingent = [
+            (key, record["version"])
+            for key, record in table.records.items()
+            if record["state"] == CONTINGENT and record["flags"] & AIRBORNE
+        ]
+        self._declared = {
+            each: self._declared[each]
+            if each in self._declared
+            else self._is_declared(*each, deadline)
+            for each in contingent
+        }
+        return [key.hex() for (key, _), is_declared in self._declared.items() if is_declared]
+
+    def _is_declared(self, key: bytes, version: int, deadline: float) -> bool:
+        """True if a certified block has an emergency that made this version of a flight."""
+        heights = [
+            entry["height"]
+            for entry in self._evaluators.history(key, deadline)
+            if OPERATIONS.get(entry["cause"]) == "op_declare_emergency"
+        ]
+        if not heights:
+            return False
+
+        network = self._network
+        block = network.first(lambda node: network.certified_block(node, heights[-1]), deadline)
+        return any(
+            (op.name, op.code, op.reservation_id) == ("declare_emergency", "granted", key.hex())
+            and op.details["version"] == version
+            for tx in block_of(block).transactions
+            for op in tx.operations
+        )

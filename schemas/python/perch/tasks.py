@@ -1,0 +1,265 @@
+"""perch/tasks.py -- derives a controller's tasks from the proved state of its port
+(schemas/protocol.md, "For a port's controller").
+
+The state has the open requests, the clearances and the aircraft on the pads. So a
+controller needs no file, and continues the work of the controller before it.
+This module has no I/O and no clock. Times are Unix ms.
+"""
+
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass, field
+from datetime import datetime
+
+from .evaluator import Timetable
+from .messages import Fields
+from .values import time_of
+
+CONFIRMED, CLEARED, OCCUPIED, OVERSTAY, CONTINGENT = range(2, 7)  # states
+ANY, DEPARTURE, ARRIVAL = range(3)  # movements
+AIRBORNE, ON_PAD, UNREPORTED = 1, 2, 64  # flags
+CLEARANCE_MS = 120_000
+MARGIN_MS = 10_000  # no movement may begin so close to the end of its clearance
+SHORTEST_MS = MARGIN_MS + 5_000  # of a clearance that is worth giving
+REQUEST_MS = 120_000  # an older request must not start an aircraft
+STOP = "stop: "  # begins the reason of a pad that the staff have stopped
+
+
+@dataclass(frozen=True)
+class Movement:
+    """A take-off or landing. It is the base class of three of a Controller's tasks."""
+
+    reservation: str
+    """The id of the reservation: 32 hex digits."""
+    pad: str
+    """The name of the pad."""
+    aircraft: str
+    """The id of the aircraft."""
+    is_landing: bool
+    """True for a landing, and false for a take-off."""
+
+
+@dataclass(frozen=True)
+class Request(Movement):
+    """An aircraft asks for a clearance. Answer with clear() or postpone().
+    A slot for any movement gives a Request of each kind: the pad shows which one is meant."""
+
+    is_emergency: bool
+    """True if the pilot has declared an emergency."""
+    asked: datetime = field(compare=False)
+    """The time of the request. Start an aircraft only if it stood on the pad by then."""
+
+
+@dataclass(frozen=True)
+class Clearance(Movement):
+    """The aircraft may move, but only while tasks() returns this task.
+    Answer with moved() or revoke()."""
+
+    until: datetime
+    """The last moment at which the movement may begin."""
+
+
+@dataclass(frozen=True)
+class Unreported(Movement):
+    """A clearance has ended without a report. Stop the aircraft, but never its motors in
+    the air. Answer with moved() or stayed(); until then, its pad group gets no clearance."""
+
+
+@dataclass(frozen=True)
+class Occupant:
+    """The ledger has a pad as occupied, although it should be empty by now.
+    Answer with vacated() or postpone()."""
+
+    pad: str
+    """The name of the pad."""
+    aircraft: str
+    """The id of the aircraft, or empty after an incursion by an unknown aircraft."""
+
+
+Task = Request | Clearance | Unreported | Occupant
+
+
+def is_on_pad(record: Fields) -> bool:
+    return record["state"] in (OCCUPIED, OVERSTAY) or bool(record["flags"] & ON_PAD)
+
+
+def is_usable(pad: Fields, now: int) -> bool:
+    return bool(
+        pad["open"]
+        and not any(each["from"] <= now < each["until"] for each in pad["closures"])
+        and pad["unusable_until"] <= now
+        and not pad["unusable"].startswith(STOP)
+    )
+
+
+def names_of(record: Fields) -> tuple[str, str, str]:
+    return record["id"].hex(), record["pad"], record["aircraft"]
+
+
+def end_of(record: Fields, now: int) -> int:
+    """Return the end of a clearance that is given now."""
+    return min(now + CLEARANCE_MS, int(record["end"]))
+
+
+class PortState:
+    """A port's proved state, and the movements that may be under way."""
+
+    def __init__(self) -> None:
+        self.pads: dict[str, Fields] = {}
+        self.records: dict[str, Fields] = {}  # by id
+        self.emergencies: Collection[str] = ()  # ids
+        self.movements: dict[str, Clearance | Unreported] = {}  # by pad group
+        self.seen: dict[str, int] = {}  # by id: `until` of the last clearance that was a task
+
+    def update(self, table: Timetable, emergencies: Collection[str]) -> None:
+        self.pads = {pad["name"]: pad for pad in table.port["pads"]}
+        self.records = {key.hex(): record for key, record in table.records.items()}
+        self.emergencies = emergencies
+        self.seen = {key: until for key, until in self.seen.items() if key in self.records}
+
+    def group(self, pad: str) -> str:
+        return str(self.pads[pad]["group"])
+
+    def tasks(self, now: int, is_serving: bool, pending: Collection[str]) -> list[Task]:
+        """Return the tasks, the most urgent first. `is_serving`: the controller has the
+        lease, and this state is current. The pads in `pending` have an answer that
+        this state may lack."""
+        waiting = {self.group(pad) for pad in pending}
+        if is_serving:
+            self.adopt_movements(waiting)
+        for movement in list(self.movements.values()):
+            if isinstance(movement, Clearance) and not self.permits(movement, now, is_serving):
+                self.stop(movement)
+
+        moving = sorted(self.movements.values(), key=lambda each: isinstance(each, Clearance))
+        if not is_serving:
+            return [*moving]
+        busy = waiting | {self.group(each.pad) for each in moving}
+        others: list[Request | Occupant] = [*self.requests(now), *self.occupants()]
+        return [*moving, *(each for each in others if self.group(each.pad) not in busy)]
+
+    # ---- movements ----
+
+    def adopt_movements(self, waiting: set[str]) -> None:
+        """Take up each clearance that lacks its report, whoever has given it."""
+        for key, record in self.records.items():
+            group, is_landing = self.group(record["pad"]), record["movement"] == ARRIVAL
+            if group in waiting or group in self.movements or is_on_pad(record):
+                continue
+
+            is_new = self.seen.get(key) != record["until"]
+            has_lapsed = record["state"] in (CONFIRMED, CONTINGENT) and record["until"] != 0
+            if record["state"] == CLEARED and is_new:
+                until = time_of(record["until"] - MARGIN_MS)
+                self.movements[group] = Clearance(*names_of(record), is_landing, until)
+            elif (
+                record["state"] == CLEARED
+                or record["flags"] & UNREPORTED
+                or (is_landing and has_lapsed and is_new)
+            ):
+                self.movements[group] = Unreported(*names_of(record), is_landing)
+            else:
+                continue
+            self.seen[key] = record["until"]
+
+    def admit_emergency(self, request: Request, now: int) -> None:
+        """An emergency needs no clearance on the ledger."""
+        record = self.records[request.reservation]
+        until = time_of(end_of(record, now) - MARGIN_MS)
+        self.movements[self.group(request.pad)] = Clearance(*names_of(record), True, until)
+
+    def permits(self, clearance: Clearance, now: int, is_serving: bool) -> bool:
+        """Without the ledger, a take-off stops, and a landing may finish."""
+        record = self.records.get(clearance.reservation)
+        return bool(
+            record
+            and (record["state"] == CLEARED or clearance.reservation in self.emergencies)
+            and record["pad"] == clearance.pad
+            and time_of(now) < clearance.until
+            and is_usable(self.pads[clearance.pad], now)
+            and (is_serving or clearance.is_landing)
+        )
+
+    def group_of(self, task: Movement) -> str | None:
+        """Return the key of a task in `movements`, or None if it is answered."""
+        found = (
+            key for key, each in self.movements.items() if each.reservation == task.reservation
+        )
+        return next(found, None)
+
+    def stop(self, task: Movement) -> None:
+        if group := self.group_of(task):
+            self.movements[group] = Unreported(
+                task.reservation, task.pad, task.aircraft, task.is_landing
+            )
+
+    def finish(self, task: Movement) -> bool:
+        """End a movement. Return false if it was answered before."""
+        return self.movements.pop(self.group_of(task) or "", None) is not None
+
+    def is_reported(self, task: Movement) -> bool:
+        """True if the ledger has the movement already, for example from the staff."""
+        record = self.records.get(task.reservation)
+        return bool(record and is_on_pad(record)) if task.is_landing else not record
+
+    # ---- requests and occupants ----
+
+    def on_pad(self, pad: str) -> list[Fields]:
+        return [each for each in self.records.values() if each["pad"] == pad and is_on_pad(each)]
+
+    def asks(self, record: Fields, now: int) -> bool:
+        is_open = record["state"] == CONFIRMED and record["asked"] != 0
+        is_due = record["start"] <= now < record["end"] - SHORTEST_MS
+        return bool(is_due and (is_open or record["id"].hex() in self.emergencies))
+
+    def requests(self, now: int) -> list[Request]:
+        """Return the requests that the ledger's state permits: emergencies first, then
+        landings, then by tier and age."""
+        asking = [each for each in self.records.values() if self.asks(each, now)]
+        asking.sort(key=lambda each: (-each["tier"], each["asked"]))
+        found = [request for record in asking for request in self.requests_of(record, now)]
+        return sorted(found, key=lambda each: (not each.is_emergency, not each.is_landing))
+
+    def requests_of(self, record: Fields, now: int) -> Iterator[Request]:
+        pad, asked = self.pads[record["pad"]], time_of(record["asked"] or record["start"])
+        is_emergency = record["id"].hex() in self.emergencies
+        on_pad = {each["aircraft"] for each in self.on_pad(pad["name"])}
+        may_start = any(
+            each["group"] == pad["group"] and now < each["departing_until"]
+            for each in self.pads.values()
+        )
+        if not is_usable(pad, now):
+            return
+
+        may_land = is_emergency or record["movement"] != DEPARTURE
+        if may_land and not (on_pad or pad["blocked"] or may_start):
+            yield Request(*names_of(record), True, is_emergency, asked)
+        if (
+            record["movement"] != ARRIVAL
+            and not record["flags"] & AIRBORNE
+            and now < record["asked"] + REQUEST_MS
+            and on_pad <= {record["aircraft"]}
+        ):
+            yield Request(*names_of(record), False, False, asked)
+
+    def occupants(self) -> Iterator[Occupant]:
+        """An aircraft may stay if it is parked or has a take-off on its pad, until another
+        aircraft asks for that pad."""
+        for name, pad in self.pads.items():
+            on_pad = self.on_pad(name)
+            if not on_pad:
+                if pad["blocked"]:
+                    yield Occupant(name, "")
+                continue
+
+            aircraft = on_pad[0]["aircraft"]
+            here = [each for each in self.records.values() if each["pad"] == name]
+            may_stay = (on_pad[0]["state"] == OCCUPIED and on_pad[0]["until"] != 0) or any(
+                each["aircraft"] == aircraft and each["movement"] == DEPARTURE for each in here
+            )
+            is_needed = any(
+                each["id"].hex() in self.emergencies
+                or (each["asked"] and (each["aircraft"] != aircraft or each["flags"] & AIRBORNE))
+                for each in here
+            )
+            if is_needed or not may_stay:
+                yield Occupant(name, aircraft)
