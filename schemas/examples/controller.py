@@ -1,74 +1,75 @@
-"""controller.py -- clears the landings of a port whose attendant watches the pads.
+#!/usr/bin/python3
+"""controller.py -- a port's controller that asks an attendant in place of sensors.
 
-    controller.py GENESIS KEY_FILE EVALUATOR PORT
+    controller.py SETTINGS                       a settings file of perch-controller
+    controller.py GENESIS KEY EVALUATOR PORT     or the four settings themselves
 
-It serves one landing at a time, and asks the attendant in place of a sensor.
+run/docs/integrating/own-controller.md shows it at a port of the demo.
 """
+
+import logging
+import pathlib
+import select
 import sys
-import time
+import termios
 
-import perch
-
-ARRIVAL, EMPTY = 2, 1
-MARGIN_S = 10  # no movement may begin so close to the end of its clearance
-genesis, key, evaluator, port = sys.argv[1:]
+sys.path.append(str(pathlib.Path(__file__).parent / "../python"))  # unless it is installed
+import perch  # noqa: E402
 
 
-def now():
-    return int(1000 * time.time())
+def ask(controller, task, question, on_yes, on_no):
+    """Pass the task to on_yes or on_no. The attendant may take any time."""
+    if sys.stdin.isatty():  # an answer must be newer than its question
+        termios.tcflush(sys.stdin, termios.TCIFLUSH)
+    print(f"Pad {task.pad}: {question} [y/n]", flush=True)
+
+    while task in controller.tasks():  # these calls keep the heartbeat going
+        if select.select([sys.stdin], [], [], 0.2)[0]:
+            answer = sys.stdin.buffer.raw.readline() or sys.exit("The attendant has left.")
+            if action := {b"y": on_yes, b"n": on_no}.get(answer.strip().lower()):
+                action(task)
+                return
+    print(f"Pad {task.pad}: that question is out of date.", flush=True)
 
 
-def says_yes(question):
-    while True:
-        print(question, "[y/n]", flush=True)
-        if (answer := input().strip()) in ("y", "n"):
-            return answer == "y"
+def serve(controller, task):
+    match task:
+        case perch.Request(is_landing=True):
+            wish = "declares an EMERGENCY" if task.is_emergency else "asks to land"
+            question = f"{task.aircraft} {wish}. Is the pad empty?"
+            ask(controller, task, question, controller.clear, controller.postpone)
+        case perch.Request():
+            question = f"{task.aircraft} asks to take off. Is it on the pad, with nobody near?"
+            ask(controller, task, question, controller.clear, controller.postpone)
+        case perch.Clearance():  # only this task lets an aircraft move
+            verb = "land" if task.is_landing else "take off"
+            question = (
+                f"{task.aircraft} is CLEARED to {verb} until {task.until.astimezone():%X}. "
+                "Answer y when it has done so, or n to stop it."
+            )
+            ask(controller, task, question, controller.moved, controller.revoke)
+        case perch.Unreported():
+            verb = "landed" if task.is_landing else "taken off"
+            question = f"STOP {task.aircraft}: its clearance has ended. Has it {verb}?"
+            ask(controller, task, question, controller.moved, controller.stayed)
+        case perch.Occupant():
+            question = f"{task.aircraft or 'an intruder'} was here. Is the pad empty again?"
+            ask(controller, task, question, controller.vacated, controller.postpone)
 
 
-def submit(client, name, question=None, **fields):
-    """Outlast an outage. Sign again only if the last transaction has no effect.
-    Each signature needs a new yes to `question`, because an old one may be false."""
-    pending = None
-    while True:
-        if question and not pending:
-            if not says_yes(question):
-                continue
-            fields["time"] = now()
-        try:
-            return client.resume(pending) if pending else client.submit((name, fields))
-        except (perch.NoAnswer, perch.Refused) as error:
-            if isinstance(error, perch.Refused) and error.code != "expired":
-                raise
-            pending = error.transaction if type(error) is perch.OutcomeUnknown else None
-            print(f"Let no aircraft move. Trying '{name}' again: {error}", flush=True)
-            time.sleep(1)
+def main(*settings):
+    if len(settings) not in (1, 4):
+        sys.exit(__doc__)
+    start = perch.Controller.from_config if len(settings) == 1 else perch.Controller
+    with start(*settings) as controller:
+        while True:
+            serve(controller, controller.next_task())
 
 
-def land(client, request):
-    booking, pad, aircraft = bytes.fromhex(request.reservation), request.pad, request.aircraft
-    if not says_yes(f"{aircraft} asks to land. Is pad {pad} empty?"):
-        return
-    until = min(now() + 120_000, int(1000 * request.end.timestamp()))
-    submit(client, "clear", reservation=booking, nonce=request.nonce, movement=ARRIVAL,
-           until=until, pad_state=EMPTY, measured=now())
-
-    # submit() has verified the certificate. Only that permits the movement.
-    seconds = (until - now()) // 1000 - MARGIN_S
-    if seconds <= 0 or not says_yes(f"{aircraft} is cleared for {seconds} s. Answer y when it "
-                                    "has landed, or n to revoke the clearance."):
-        print(f"Stop {aircraft}: it must not land.", flush=True)
-        submit(client, "revoke", reservation=booking)
-        return
-    submit(client, "landed", reservation=booking, port=port, pad=pad, aircraft=aircraft, time=now())
-    submit(client, "vacated", f"Is pad {pad} empty again?", port=port, pad=pad)
-
-
-with perch.Client(genesis, key, evaluator=evaluator) as client:
-    changes = client.changes(port=port)
-    print("Waiting for requests.", flush=True)
-    for change in changes:
-        if change.kind == "requested" and change.proved and change.movement == "arrival":
-            try:
-                land(client, change)
-            except perch.Refused as refused:
-                print(f"{change.aircraft}: {refused}", flush=True)
+logging.basicConfig(level=logging.INFO, format="%(message)s", stream=sys.stdout)
+try:
+    main(*sys.argv[1:])
+except (OSError, ValueError, perch.PerchError) as error:
+    sys.exit(f"controller.py: {error}")
+except KeyboardInterrupt:
+    pass

@@ -1,24 +1,19 @@
 """tests/system/test_python_changes.py -- reservation(), changes() and the window of
-inquire() in Python, also with an evaluator that lies, and the example of a controller.
+inquire() in Python, also with an evaluator that lies.
 """
 
 # test: ci
 
 import contextlib
 import itertools
-import os
-import runpy
-import subprocess
-import sys
 import threading
 from dataclasses import replace
 from datetime import datetime, timedelta, timezone
-from unittest import mock
 
 import pytest
 
 import perch
-from cluster import ROOT, Cluster, until
+from cluster import Cluster, until
 from lying_evaluator import LyingEvaluator, as_release_1_0
 from perch.feed import Feed
 from perch.links import Links
@@ -381,88 +376,6 @@ def test_a_stream_outlasts_one_refusal(cluster, client):
         with pytest.raises(perch.Refused, match="lacks the changes"):
             next(alone)
         assert next(stream).reservation == made.id
-
-
-def run_example(monkeypatch, client, window):
-    """Let it serve one request. Return the names of the operations that it signs."""
-    end = datetime.now(timezone.utc) + window
-    client.changes.return_value = [
-        mock.Mock(kind="requested", movement="arrival", reservation=32 * "0", end=end)
-    ]
-    monkeypatch.setattr("perch.Client", lambda *_, **__: contextlib.nullcontext(client))
-    monkeypatch.setattr("sys.argv", 5 * [""])
-    monkeypatch.setattr("builtins.input", lambda: "y")
-    monkeypatch.setattr("time.sleep", lambda _: None)
-
-    runpy.run_path(str(ROOT / "schemas/examples/controller.py"))
-    return [each.args[0][0] for each in client.submit.mock_calls]
-
-
-def test_the_example_revokes_a_clearance_that_comes_late(monkeypatch, capsys):
-    client = mock.Mock()
-    unknown, unsent = perch.OutcomeUnknown("", b"clear"), perch.NotSent("", b"revoke")
-    client.submit.side_effect = unknown, unsent, perch.Refused("expired", ""), []
-    client.resume.side_effect = unknown, []
-
-    assert run_example(monkeypatch, client, timedelta(seconds=5)) == ["clear", *3 * ["revoke"]]
-    assert client.resume.mock_calls == 2 * [mock.call(b"clear")]
-    assert "is cleared" not in capsys.readouterr().out
-
-
-def test_the_example_frees_no_pad_on_an_old_answer(monkeypatch, capsys):
-    client = mock.Mock()
-    client.submit.side_effect = [], [], perch.Refused("expired", ""), []
-
-    assert run_example(monkeypatch, client, 10 * MINUTE) == ["clear", "landed", *2 * ["vacated"]]
-    assert capsys.readouterr().out.count("empty again?") == 2
-
-
-def book_a_landing_soon(alice, lead=timedelta(seconds=1)):
-    start = datetime.now(timezone.utc) + lead
-    landing = dict(port="naha", pad="A", aircraft="JA02", movement=2)
-    try:
-        return alice.submit(("reserve", landing | window_of(start, 10 * MINUTE)))[0].reservation
-    except perch.Refused as refused:
-        assert refused.code == "past"
-        return book_a_landing_soon(alice, 2 * lead)
-
-
-def test_the_example_clears_a_landing(cluster, client):
-    alice = client("alice")
-    files = (
-        ROOT / "schemas/examples/controller.py",
-        cluster.json["genesis"],
-        cluster.dir / "keys/naha.key",
-    )
-    landing = book_a_landing_soon(alice)
-    stream = alice.changes()
-    with subprocess.Popen(
-        [sys.executable, "-B", *files, evaluator_of(cluster), "naha"],
-        env={**os.environ, "PYTHONPATH": str(ROOT / "schemas/python")},
-        stdin=subprocess.PIPE,
-        stdout=subprocess.PIPE,
-        text=True,
-    ) as example:
-        timer = threading.Timer(WAIT_S, example.kill)
-        timer.start()
-        try:
-            assert example.stdout.readline() == "Waiting for requests.\n"
-            print(*10 * "y", sep="\n", file=example.stdin, flush=True)
-            until(lambda: datetime.now(timezone.utc) > landing.start, 20, "the window begins")
-            requests, answer = 0, "pad_stale"
-            while "pad_stale" in answer:  # a measurement is valid for 5 s only
-                alice.request_clearance(landing)
-                assert "asks to land" in example.stdout.readline()
-                requests, answer = requests + 1, example.stdout.readline()
-            assert [(each.kind, each.state) for each in take(stream, requests + 3)] == [
-                *requests * [("requested", "confirmed")],
-                ("changed", "cleared"),
-                ("changed", "occupied"),
-                ("changed", "released"),
-            ]
-        finally:
-            timer.cancel()
-            example.kill()
 
 
 @pytest.fixture(scope="module")

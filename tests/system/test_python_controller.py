@@ -1,0 +1,326 @@
+"""tests/system/test_python_controller.py -- perch.Controller, and the example that uses it.
+
+The first tests give a port's state to the rules of perch/tasks.py, without a network.
+"""
+
+# test: ci seconds=25
+
+import contextlib
+import itertools
+import os
+import runpy
+import subprocess
+import sys
+import threading
+from datetime import datetime, timedelta, timezone
+from unittest import mock
+
+import pytest
+
+import perch
+from cluster import ROOT, Cluster, until
+from perch import Clearance, Occupant, Request, Unreported, tasks
+from perch.evaluator import Timetable
+from perch.tasks import ARRIVAL, CLEARED, CONFIRMED, CONTINGENT, DEPARTURE, OCCUPIED
+from perch.values import window_of
+
+EXAMPLE = ROOT / "schemas/examples/controller.py"
+NOW, MINUTE_MS = 10**12, 60_000
+MINUTE = timedelta(minutes=1)
+AIRCRAFT = (f"JA{number}" for number in itertools.count(1))
+
+# ---- the rules ----
+
+
+def record(aircraft, pad="A", **fields):
+    return {
+        "id": aircraft.encode() + bytes([fields.get("movement", ARRIVAL)]),
+        **dict(aircraft=aircraft, pad=pad, movement=ARRIVAL, state=CONFIRMED, tier=0, flags=0),
+        **dict(start=NOW - MINUTE_MS, end=NOW + 5 * MINUTE_MS, asked=NOW, until=0),
+        **fields,
+    }
+
+
+def cleared(aircraft, **fields):
+    return record(aircraft, **dict(state=CLEARED, asked=0, until=NOW + MINUTE_MS) | fields)
+
+
+def tasks_of(*records, port=None, now=NOW, is_serving=True, pending=(), **pad_a):
+    """Pads A and B are in one group. Return each task's class and aircraft."""
+    pad = dict(open=1, blocked=0, closures=[], unusable="", unusable_until=0, departing_until=0)
+    pads = [
+        pad | dict(name="A", group="AB") | pad_a,
+        pad | dict(name="B", group="AB"),
+        pad | dict(name="C", group="C"),
+    ]
+    port = port or tasks.PortState()
+    port.update(Timetable(1, {"pads": pads}, {each["id"]: each for each in records}, b""), ())
+    return [(type(each), each.aircraft) for each in port.tasks(now, is_serving, pending)]
+
+
+def test_a_pad_group_has_one_movement():
+    port, others = tasks.PortState(), (record("Y", "B"), record("Z", "C"))
+    assert tasks_of(cleared("X"), *others, port=port) == [(Clearance, "X"), (Request, "Z")]
+    # The ledger has lost X, which may still come. So even Y's clearance moves nothing.
+    assert tasks_of(cleared("Y", pad="B"), port=port) == [(Unreported, "X")]
+    assert tasks_of(*others, pending=["A"]) == [(Request, "Z")]
+
+
+def test_no_landing_on_an_occupied_pad():
+    stay = record("X", state=OCCUPIED, asked=0)
+    take_off = record("X", movement=DEPARTURE, asked=0)
+    assert tasks_of(stay) == [(Occupant, "X")]
+    assert tasks_of(stay, take_off) == []
+    assert tasks_of(stay, take_off, record("Y")) == [(Occupant, "X")]
+    assert tasks_of(stay, take_off | {"asked": NOW}) == [(Request, "X")]
+    assert tasks_of(record("Y"), blocked=1) == [(Occupant, "")]
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [
+        dict(movement=DEPARTURE, asked=NOW - 2 * MINUTE_MS),
+        dict(start=NOW + 1),
+        dict(end=NOW + tasks.MARGIN_MS),
+        dict(state=CONTINGENT, flags=tasks.AIRBORNE),
+    ],
+)
+def test_some_requests_are_no_task(fields):
+    assert tasks_of(record("X", **fields)) == []
+
+
+@pytest.mark.parametrize(
+    "cause",
+    [
+        dict(now=NOW + MINUTE_MS - tasks.MARGIN_MS),
+        dict(unusable="stop: a dog"),
+        dict(closures=[{"from": NOW, "until": NOW + 1}]),
+        dict(is_serving=False),
+    ],
+)
+def test_a_clearance_that_has_ended_never_returns(cause):
+    port, take_off = tasks.PortState(), cleared("X", movement=DEPARTURE)
+    assert tasks_of(take_off, port=port) == [(Clearance, "X")]
+    assert tasks_of(take_off, port=port, **cause) == [(Unreported, "X")]
+    port.movements.clear()
+    assert tasks_of(take_off, port=port) == [(Unreported, "X")]
+
+
+def test_without_the_ledger_only_a_landing_goes_on():
+    port, records = tasks.PortState(), (cleared("X"), record("Z", "C"))
+    assert tasks_of(*records, port=port, is_serving=False) == []
+    tasks_of(*records, port=port)
+    assert tasks_of(*records, port=port, is_serving=False) == [(Clearance, "X")]
+
+
+def test_a_former_controller_has_left_movements_unreported():
+    take_off = record("X", movement=DEPARTURE, flags=tasks.UNREPORTED, until=NOW - 1)
+    landing = record("Z", "C", until=NOW - 1)
+    assert tasks_of(take_off, landing) == [(Unreported, "X"), (Unreported, "Z")]
+
+
+def test_a_slow_attendant_keeps_the_heartbeat_going(monkeypatch, capsys):
+    task, controller = Occupant("A", "X"), mock.Mock()
+    controller.next_task.side_effect = task, KeyboardInterrupt
+    controller.tasks.side_effect = [task], [task], []
+    monkeypatch.setattr("perch.Controller", lambda *_: contextlib.nullcontext(controller))
+    monkeypatch.setattr("sys.argv", 5 * [""])
+
+    silent, other_end = os.pipe()
+    with open(silent) as keyboard, open(other_end, "w"):
+        monkeypatch.setattr("sys.stdin", keyboard)
+        runpy.run_path(str(EXAMPLE))
+    assert "out of date" in capsys.readouterr().out and not controller.vacated.called
+
+
+# ---- with a network ----
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with Cluster(nodes=1) as cluster:
+        yield cluster
+
+
+@pytest.fixture
+def alice(cluster):
+    genesis, key, evaluator, _ = settings(cluster, "alice")
+    with perch.Client(genesis, key, evaluator=evaluator) as client:
+        yield client
+
+
+def settings(cluster, name):
+    evaluator = "{key}@{request}".format(**cluster.json["evaluator"])
+    return cluster.json["genesis"], cluster.dir / f"keys/{name}.key", evaluator, name
+
+
+def task_of(controller, kind):
+    def found():
+        return next((each for each in controller.tasks() if isinstance(each, kind)), None)
+
+    return until(found, 30, f"a task {kind.__name__}")
+
+
+def await_readiness(client, port, state, *running):
+    def has_state():
+        for controller in running:
+            controller.tasks()
+        return client.port_readiness(port).state == state
+
+    until(has_state, 20, f"{port} is {state}")
+
+
+def soon(book, lead=timedelta(seconds=0.5)):
+    """Book with the shortest notice that this machine can give."""
+    try:
+        return book(datetime.now(timezone.utc) + lead)
+    except perch.Refused as refused:
+        assert refused.code == "past"
+        return soon(book, 2 * lead)
+
+
+def ask_to_land(alice, port, pad):
+    fields = dict(port=port, pad=pad, aircraft=next(AIRCRAFT), movement=ARRIVAL)
+    (made,) = soon(lambda start: alice.submit(("reserve", fields | window_of(start, 5 * MINUTE))))
+    alice.request_clearance(made.reservation)
+    return made.reservation
+
+
+def clear(controller):
+    """A measurement can be too old on a busy machine. Its request then returns."""
+
+    def clearance():
+        for task in controller.tasks():
+            if isinstance(task, Clearance):
+                return task
+            if isinstance(task, Request):
+                controller.clear(task)
+
+    return until(clearance, 30, "a clearance")
+
+
+def test_the_example_takes_over_a_silent_port(cluster, alice, caplog, monkeypatch):
+    """No aircraft starts towards a port whose controller has ended. With the
+    example, a flight does, and lands there."""
+    with perch.Controller(*settings(cluster, "naha")) as former:
+        await_readiness(alice, "naha", "ready", former)
+    assert alice.port_readiness("naha").state == "silent"
+
+    name = next(AIRCRAFT)
+    flight = soon(lambda at: alice.fly(name, ("haneda", "A", at), ("naha", "A", at + 5 * MINUTE)))
+    alice.request_clearance(flight.departure)
+    config = cluster.base / "naha.conf"
+    config.write_text(
+        "port = naha\ngenesis = cluster/genesis.zpl\nkey = cluster/keys/naha.key\n"
+        f'evaluator = "{settings(cluster, "naha")[2]}"\n'
+    )
+    monkeypatch.setattr(perch.Controller.postpone, "__defaults__", (timedelta(seconds=0.5),))
+
+    with perch.Controller(*settings(cluster, "haneda")) as haneda:
+        haneda.clear(task_of(haneda, Request))
+        until(lambda: haneda.tasks() and "not ready (silent)" in caplog.text, 20, "a refusal")
+
+        pipes = dict(stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        with subprocess.Popen([sys.executable, "-B", EXAMPLE, config], **pipes) as example:
+            timer = threading.Timer(180, example.kill)
+            timer.start()
+            try:
+                print(*10 * "y", sep="\n", file=example.stdin, flush=True)
+                haneda.moved(clear(haneda))
+                until(lambda: alice.reservation(flight.departure).state == "released", 20, "gone")
+                alice.request_clearance(flight.arrival)
+                assert any(f"{name} is CLEARED to land" in line for line in example.stdout)
+                until(lambda: alice.reservation(flight.arrival).state == "occupied", 20, "down")
+            finally:
+                timer.cancel()
+                example.kill()
+
+
+def test_a_program_that_hangs_is_silent(cluster, alice, monkeypatch):
+    with perch.Controller(*settings(cluster, "kansai")) as controller:
+        await_readiness(alice, "kansai", "ready", controller)
+        with monkeypatch.context() as patch:
+            patch.setattr("perch.controller.HUNG_S", 0.2)
+            await_readiness(alice, "kansai", "silent")
+        controller.has_working_pad = False
+        await_readiness(alice, "kansai", "pads", controller)
+
+
+def test_a_second_controller_gives_up(cluster, alice, monkeypatch):
+    monkeypatch.setattr("perch.controller.HEARTBEAT_S", 0.1)
+    monkeypatch.setattr("perch.controller.LEASE_RETRY_S", 0.1)
+    with perch.Controller(*settings(cluster, "kansai")) as first:
+        await_readiness(alice, "kansai", "ready", first)
+        with (
+            perch.Controller(*settings(cluster, "kansai")) as second,
+            pytest.raises(perch.PerchError, match="another controller serves kansai"),
+        ):
+            until(lambda: first.tasks() or second.tasks(), 20, "an error")
+
+
+def test_an_emergency_from_before_the_start_may_land(cluster, alice):
+    landing = ask_to_land(alice, "haneda", "B")
+    with perch.Controller(*settings(cluster, "haneda")) as controller:
+        clear(controller)
+        alice.submit(("declare_emergency", {"reservation": bytes.fromhex(landing.id)}))
+    with perch.Controller(*settings(cluster, "haneda")) as controller:
+
+        def emergency():
+            for task in controller.tasks():
+                if isinstance(task, Unreported):
+                    controller.stayed(task)
+                elif isinstance(task, Request):
+                    return task
+
+        assert until(emergency, 30, "the request").is_emergency
+        controller.moved(clearance := clear(controller))
+        controller.postpone(Occupant("B", clearance.aircraft), timedelta(0))
+        controller.vacated(task_of(controller, Occupant))
+    assert alice.reservation(landing).state == "released"
+
+
+def test_a_revoked_take_off_stays(cluster, alice):
+    name = next(AIRCRAFT)
+    flight = soon(lambda at: alice.fly(name, ("kansai", "B", at), ("kansai", "C", at + MINUTE * 5)))
+    alice.request_clearance(flight.departure)
+    with perch.Controller(*settings(cluster, "kansai")) as controller:
+        controller.revoke(clear(controller))
+        until(lambda: alice.reservation(flight.departure).state == "confirmed", 20, "revoked")
+
+        def has_stayed():
+            for task in controller.tasks():
+                controller.stayed(task)
+            return not alice.abort(flight.departure).may_start
+
+        until(has_stayed, 20, "the report")
+
+
+def test_a_clearance_comes_before_the_next_request(cluster, alice):
+    landings = [ask_to_land(alice, "haneda", pad) for pad in "AB"]
+    with perch.Controller(*settings(cluster, "haneda")) as controller:
+        until(lambda: len(controller.tasks()) == len(landings), 30, "both requests")
+        controller.clear(first := controller.next_task())
+        task = controller.next_task()
+        # On a busy machine, the measurement can be too old for a clearance.
+        assert task.pad == first.pad or alice.reservation(first.reservation).state == "confirmed"
+
+
+def test_a_report_outlasts_an_outage(cluster, alice, monkeypatch):
+    """The first signature expires unused, and the ledger is idle."""
+    landing, node = ask_to_land(alice, "kansai", "A"), cluster.json["nodes"][0]["name"]
+    monkeypatch.setattr("perch.controller.TRY_S", 1)
+    with perch.Controller(*settings(cluster, "kansai")) as controller:
+        clearance = clear(controller)
+        cluster.script("kill", node)
+        with monkeypatch.context() as patch:
+            patch.setattr("perch.controller.REPORT_MS", 1)
+            controller.moved(clearance)
+            until(lambda: controller._answers[0].signed, 10, "the first signature")
+        controller._answers[0].made = 0
+        cluster.script("restart", node)
+
+        def is_down():
+            controller.tasks()
+            return alice.reservation(landing).state == "occupied"
+
+        until(is_down, 30, "the report")
