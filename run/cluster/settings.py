@@ -131,6 +131,8 @@ def write_controllers(cluster: Cluster, options: Options, docks: Docks | None) -
     if options.command == "demo":
         # The desk's aircraft (JU...) leave a visitor time to check a clearance.
         sim += ["clearance = 2m", "sim-late = JU"]
+        # A visitor may replace a controller for a while.
+        sim += ["sim-forget = yes"]
     for port in cluster.ports:
         write(
             cluster.conf(port),

@@ -517,6 +517,46 @@ TEST(flights_to_and_from_other_drivers)
 	lands_in(&world, naha, movement.aircraft, now + LONG_MS);
 }
 
+/* Roll a drone out for a take-off, and check that it is on the pad. */
+static void rolls_out(
+	struct world *world, int pad, const char *name, time_ms at)
+{
+	struct movement movement = {0};
+	struct pad_state seen;
+
+	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", name);
+	assert_int_equal(world_prepare(world, pad, &movement, at), ERR_OK);
+	world_step(world, at + SECOND);
+	world_pad_state(world, pad, at + SECOND, &seen);
+	assert_string_equal(seen.aircraft, name);
+}
+
+/* For a while, another program serves haneda. It starts the drones that were
+ * rolled out there, and lands a drone that has left naha. */
+TEST(a_port_is_replaced_and_returns)
+{
+	static struct world world;
+	struct movement third = {.aircraft = "JA3", .until = 2 * LONG_MS};
+	struct pad_state seen;
+
+	world_start(&world, 1, WORLD_SPEED_MAX);
+	int a = world_pad(&world, "haneda", "A");
+	int b = world_pad(&world, "haneda", "B");
+	int naha = world_pad(&world, "naha", "A");
+	rolls_out(&world, a, "JA1", 0);
+	rolls_out(&world, b, "JA2", 0);
+	lands_in(&world, naha, "JA1", LONG_MS);
+	rolls_out(&world, naha, "JA3", LONG_MS + SECOND);
+	world_clear(&world, naha, &third);
+	world_step(&world, LONG_MS + 2 * SECOND);
+
+	world_forget(&world, "haneda", 2 * LONG_MS);
+	world_pad_state(&world, b, 2 * LONG_MS, &seen);
+	assert_int_equal(seen.is, PAD_EMPTY);
+	lands_in(&world, b, "JA2", 2 * LONG_MS);
+	rolls_out(&world, a, "JA3", 3 * LONG_MS);
+}
+
 /* Each driver of the table must have a simulated device (rig) here. */
 TEST(every_driver_has_a_rig)
 {

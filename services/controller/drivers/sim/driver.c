@@ -60,6 +60,9 @@ static const struct setting settings[] = {
 		"sim: in a new world, drones whose id begins with TEXT use a "
 		"clearance only in its last seconds (default: none)",
 		""},
+	{"sim-forget", NULL,
+		"sim: at the start, forget where this port's drones are, "
+		"because another program may have served the port"},
 	{0},
 };
 
@@ -223,6 +226,8 @@ static void sim_open(void *self, const struct driver_setup *setup, time_ms now)
 	bool is_read = lock_world(sim);
 	if (is_read)
 		find_pads(sim);
+	if (is_read && options_flag(setup->options, "sim-forget"))
+		world_forget(&sim->image.world, setup->port, now);
 	if (!is_read || !unlock_world(sim) || sim->pad_count == 0)
 		driver_refuse(setup, "sim-world", path,
 			"the file is from another release, or has too many "

@@ -404,9 +404,19 @@ enum err world_prepare(struct world *world, int pad,
 	return ERR_OK;
 }
 
+/* True if a drone that is cleared to land here must have left from a port with
+ * another driver, or with another controller. */
+static bool has_left_unseen(
+	const struct drone *drone, const struct world_pad *pad)
+{
+	return drone->phase == DRONE_HANGAR ||
+	       (drone->phase == DRONE_PARKED &&
+		       strcmp(drone->port, pad->port) != 0);
+}
+
 /* Clear a drone for a movement, unless the movement has already begun. A drone
- * that is cleared to land is in the air. If the simulation does not have it
- * there, it has left from a port with another driver. */
+ * that is cleared to land is in the air, even if the simulation does not have
+ * it there. */
 void world_clear(struct world *world, int pad, const struct movement *movement)
 {
 	struct world_pad *p = &world->pads[pad];
@@ -415,7 +425,9 @@ void world_clear(struct world *world, int pad, const struct movement *movement)
 	if (movement->is_arrival && drone == NULL)
 		drone = add_drone(world, movement->aircraft, p->port);
 	if (movement->is_arrival && drone != NULL &&
-		drone->phase == DRONE_HANGAR) {
+		has_left_unseen(drone, p)) {
+		if (drone->pad >= 0)
+			free_pad(world, drone, false);
 		copy_name(drone->port, p->port);
 		set_phase(drone, DRONE_HOLDING, 0);
 	}
@@ -444,4 +456,36 @@ void world_close(struct world *world, int pad, time_ms now)
 {
 	world_abort(world, pad, now);
 	world->pads[pad].closed = 1;
+}
+
+static bool has_clearance(
+	const struct world *world, const struct drone *drone, time_ms now)
+{
+	for (uint32_t i = 0; i < world->pad_count; i++) {
+		if (now < world->pads[i].cleared_until &&
+			strcmp(world->pads[i].cleared, drone->name) == 0)
+			return true;
+	}
+	return false;
+}
+
+void world_forget(struct world *world, const char *port, time_ms now)
+{
+	world_step(world, now);
+	for (uint32_t i = 0; i < world->drone_count; i++) {
+		struct drone *drone = &world->drones[i];
+		bool is_waiting = drone->phase == DRONE_HANGAR ||
+				  drone->phase == DRONE_PARKED ||
+				  drone->phase == DRONE_FLYING ||
+				  drone->phase == DRONE_HOLDING;
+		bool may_be_here = drone->port[0] == '\0' ||
+				   strcmp(drone->port, port) == 0;
+
+		if (!is_waiting || !may_be_here ||
+			has_clearance(world, drone, now))
+			continue;
+		if (drone->pad >= 0)
+			free_pad(world, drone, false);
+		drone->phase = DRONE_NONE;
+	}
 }

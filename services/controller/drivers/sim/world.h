@@ -89,6 +89,10 @@ enum err world_prepare(struct world *world, int pad,
 void world_clear(struct world *world, int pad, const struct movement *movement);
 void world_abort(struct world *world, int pad, time_ms now);
 void world_close(struct world *world, int pad, time_ms now);
+/* Remove the drones that another controller of this port may have moved: those
+ * at the port, and those that no port expects. A drone that is cleared or moves
+ * stays. The others return with their next take-off or landing. */
+void world_forget(struct world *world, const char *port, time_ms now);
 
 /* Return the fault with this name, such as "goaround"; FAULTS: none. */
 enum fault fault_find(const char *name);
