@@ -83,13 +83,13 @@ def set_up(cluster: Cluster) -> None:
 
 def start_fleets(cluster: Cluster) -> None:
     """Start the islands' companies, and wait for their schedules. Without a
-    terminal, so many bookings would scroll the addresses away."""
+    terminal, so many bookings would scroll the addresses away. The last company
+    has the shuttle, which takes off 5 s after its booking, however long the
+    other schedules took."""
     say("book: the next hours of a parcel company and a medical one")
     for name in FLEETS:
         cluster.log(name).unlink(missing_ok=True)
-    processes.start(cluster, FLEETS)
-
-    for name in FLEETS:
+        processes.start(cluster, [name])
         for _ in signals.attempts(processes.READY_S):
             is_booked = "the schedule is booked" in read(cluster.log(name))
             if is_booked or not processes.find(cluster, name):

@@ -25,7 +25,7 @@ ISLANDS = {
     "hisaka": Port("32.7850", "128.8680", "ABCDEFGH", "Hisaka 久賀"),
     "kabashima": Port("32.7600", "128.9920", "ABCDE", "Kabashima 椛島"),
     "naru": Port("32.8400", "128.9400", "ABCDEF", "Naru 奈留"),
-    "okuura": Port("32.7380", "128.8150", "ABCDE", "Okuura 奥浦"),
+    "okuura": Port("32.7380", "128.8150", "ABCDEF", "Okuura 奥浦"),
 }
 
 # The islands' companies: each one's display name, the mass of its aircraft, and
@@ -36,7 +36,9 @@ COMPANIES = {
 }
 # An aircraft with a schedule has its pads to itself, so a visitor can delay it
 # by any time. The first pads of each port stay free for visitors. The aircraft
-# on call wants the pads of PARCEL4, which causes a conflict now and then.
+# on call wants the pads of PARCEL4, which causes a conflict now and then. The shuttle
+# drops medicine at homes around Okuura, in round trips of a minute. So a visitor
+# who replaces that port's controller soon has an aircraft to serve.
 AIRCRAFT = (
     ("alice", "PARCEL1", "route", "fukue/H,okuura/E,hisaka/H"),
     ("alice", "PARCEL2", "route", "fukue/G,kabashima/E"),
@@ -45,4 +47,5 @@ AIRCRAFT = (
     ("bob", "MEDIC1", "route", "naru/D,fukue/F"),
     ("bob", "MEDIC2", "route", "okuura/D,hisaka/F"),
     ("bob", "MEDIC3", "on-call", "naru/E,kabashima/D"),
+    ("bob", "MEDIC4", "shuttle", "okuura/F,okuura/F"),
 )

@@ -16,7 +16,8 @@
 
 enum {
 	PRICE_MAX = 10000, /* limit for a window, and for an hour of overstay */
-	SOON_MS = 10000,   /* from a booking to its take-off, at least */
+	SOON_MS = 5000,    /* from a booking to its take-off, at least */
+	SHUTTLE_STOP_MS = 20000, /* from its landing to its next take-off */
 	RETRY_MS = 20000,
 	CLIMB_MINUTES = 1,     /* climb and descent together */
 	CALL_MINUTES_MAX = 15, /* an aircraft on call waits up to this long */
@@ -51,7 +52,7 @@ static struct position position_of(
 	return (struct position){0};
 }
 
-static time_ms flight_ms(
+time_ms fleet_flight_ms(
 	const struct demo_fleet *fleet, const char *from, const char *to)
 {
 	struct position a = position_of(fleet, from),
@@ -75,6 +76,29 @@ static const struct fleet_stop *stop_after(
 	return &aircraft->route[0];
 }
 
+/* Return the start of the take-off after the landing `before`. A leg starts at
+ * a full minute, unless it is a shuttle's, or is due at once. */
+static time_ms start_after(const struct demo_fleet *fleet,
+	const struct fleet_aircraft *aircraft,
+	const struct perch_logged_flight *before,
+	const struct perch_port *origin)
+{
+	time_ms soon = perch_now() + origin->lead + SOON_MS;
+
+	if (aircraft->duty == FLEET_SHUTTLE)
+		return later_of(soon, before->landed + SHUTTLE_STOP_MS);
+
+	time_ms start = later_of(
+		aircraft->free_at, before->start + fleet->turnaround_ms);
+	if (aircraft->last.has_reservation)
+		start = later_of(
+			start, before->end + origin->before + origin->after);
+	if (start < soon)
+		return soon;
+	start += FLEET_MINUTE_MS - 1;
+	return start - start % FLEET_MINUTE_MS;
+}
+
 /* Plan the leg after the last one. False: a port is unknown. */
 static bool plan(const struct demo_fleet *fleet,
 	const struct fleet_aircraft *aircraft, struct fleet_leg *leg)
@@ -92,14 +116,12 @@ static bool plan(const struct demo_fleet *fleet,
 	if (origin == NULL || leg->ports[LANDING] == NULL)
 		return false;
 
-	time_ms start = later_of(
-		aircraft->free_at, perch_now() + origin->lead + SOON_MS);
-	start = later_of(start, before->start + fleet->turnaround_ms);
-	if (is_booked)
-		start = later_of(
-			start, before->end + origin->before + origin->after);
-	start += FLEET_MINUTE_MS - 1;
-	start -= start % FLEET_MINUTE_MS;
+	/* A round trip has both windows on one pad, so they cannot overlap. */
+	time_ms start = start_after(fleet, aircraft, before, origin);
+	time_ms flight_ms =
+		origin == leg->ports[LANDING]
+			? origin->duration + origin->before + origin->after
+			: fleet_flight_ms(fleet, from, to->port);
 
 	for (size_t i = TAKE_OFF; i <= LANDING; i++) {
 		leg->halves[i] = (struct perch_reserve){
@@ -107,7 +129,7 @@ static bool plan(const struct demo_fleet *fleet,
 			.start = start,
 			.end = start + leg->ports[i]->duration,
 			.aircraft = aircraft->name,
-			.tier = aircraft->is_on_call && to != base
+			.tier = aircraft->duty == FLEET_ON_CALL && to != base
 					? fleet->urgent_tier
 					: 0,
 			.price_max = PRICE_MAX,
@@ -115,7 +137,7 @@ static bool plan(const struct demo_fleet *fleet,
 			.currency = CURRENCY,
 			.notice_max = NOTICE_MS_MAX,
 		};
-		start += flight_ms(fleet, from, to->port);
+		start += flight_ms;
 	}
 	leg->halves[TAKE_OFF].pad =
 		before->start != 0 ? before->pad : base->pad;
@@ -175,10 +197,32 @@ static const char *book(
 	}
 }
 
+/* Return true if a shuttle's last landing is in the way of a leg, and try to
+ * shorten it. The leg waits for the next round, whose dry run has the change.
+ */
+static bool shortens_landing(struct demo_fleet *fleet,
+	const struct fleet_aircraft *aircraft, const struct fleet_leg *leg)
+{
+	time_ms end =
+		stop_end(leg->ports[TAKE_OFF], leg->halves[TAKE_OFF].start);
+	struct perch_reservation landing;
+	struct perch_tx tx;
+
+	if (aircraft->arrived.end <= end || aircraft->arrived.vacated != 0)
+		return false;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	if (fleet_read_reservation(fleet, &aircraft->arrived, &landing) &&
+		stop_write(&tx, &landing, end, perch_now()) == PERCH_OK &&
+		tx.op_count > 0)
+		(void)fleet_send_checked(fleet, &tx);
+	return true;
+}
+
 bool fleet_dispatch(struct demo_fleet *fleet, struct fleet_aircraft *aircraft)
 {
-	time_ms ahead_ms =
-		aircraft->is_on_call ? 2 * FLEET_MINUTE_MS : fleet->ahead_ms;
+	time_ms ahead_ms = aircraft->duty == FLEET_ON_CALL ? 2 * FLEET_MINUTE_MS
+							   : fleet->ahead_ms;
 	struct fleet_leg leg;
 	const struct perch_reserve *from = &leg.halves[TAKE_OFF],
 				   *to = &leg.halves[LANDING];
@@ -186,11 +230,15 @@ bool fleet_dispatch(struct demo_fleet *fleet, struct fleet_aircraft *aircraft)
 	if (perch_now() < aircraft->retry_at || !plan(fleet, aircraft, &leg) ||
 		from->start > perch_now() + ahead_ms)
 		return false;
+	if (aircraft->duty == FLEET_SHUTTLE &&
+		(aircraft->last.has_reservation ||
+			shortens_landing(fleet, aircraft, &leg)))
+		return false;
 
 	leg.holds = aircraft->last.has_reservation &&
 		    fleet_read_reservation(fleet, &aircraft->last, &leg.before);
 
-	bool ends_call = aircraft->is_on_call &&
+	bool ends_call = aircraft->duty == FLEET_ON_CALL &&
 			 strcmp(to->port, aircraft->route[0].port) == 0;
 	const char *why =
 		book(fleet, &leg, ends_call && aircraft->retry_at == 0);

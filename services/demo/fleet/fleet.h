@@ -19,16 +19,23 @@ struct fleet_stop {
 	char port[PERCH_NAME_MAX + 1], pad[PERCH_NAME_MAX + 1];
 };
 
+enum fleet_duty {
+	FLEET_SCHEDULED,
+	FLEET_ON_CALL, /* flies urgent round trips, and no schedule */
+	FLEET_SHUTTLE, /* books each leg when it has landed, and leaves soon */
+};
+
 struct fleet_aircraft {
 	char name[PERCH_NAME_MAX + 1];
 	struct fleet_stop route[FLEET_STOPS_MAX]; /* a circle, from its base */
 	size_t stop_count;
-	bool is_on_call; /* flies urgent round trips, and no schedule */
+	enum fleet_duty duty;
 
 	/* Lines of its flight log. A line that is missing is zero. */
 	struct perch_logged_flight arrived; /* the last landing that happened */
 	struct perch_logged_flight next;    /* the first unused reservation */
 	struct perch_logged_flight last;    /* the last landing to come */
+	time_ms departed; /* the time of the last take-off that happened */
 
 	/* No new leg starts earlier, so a cancelled leg is not booked again. */
 	time_ms free_at;
@@ -57,6 +64,8 @@ const struct perch_tx_status *fleet_try(
 	struct demo_fleet *fleet, struct perch_tx *tx);
 const struct perch_tx_status *fleet_send(
 	struct demo_fleet *fleet, struct perch_tx *tx);
+/* Send a transaction unless a dry run refuses it. True: it was granted. */
+bool fleet_send_checked(struct demo_fleet *fleet, struct perch_tx *tx);
 /* Return the position of the first operation that is refused or displaces a
  * reservation, or PERCH_OPS_MAX. */
 size_t fleet_find_obstacle(const struct perch_tx_status *receipt);
@@ -66,6 +75,9 @@ const struct perch_port *fleet_port(
 
 /* ---- dispatch.c, pilot.c: both need a log that was just read ---- */
 
+/* Return the time of a flight, in whole minutes. */
+time_ms fleet_flight_ms(
+	const struct demo_fleet *fleet, const char *from, const char *to);
 /* Book one more leg if the schedule is too short. True: it was booked. */
 bool fleet_dispatch(struct demo_fleet *fleet, struct fleet_aircraft *aircraft);
 /* Request the clearance that is due, if there is one. */

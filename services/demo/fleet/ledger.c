@@ -41,6 +41,8 @@ const struct perch_port *fleet_port(
 static void take_line(
 	struct fleet_aircraft *aircraft, const struct perch_logged_flight *line)
 {
+	if (line->departed > aircraft->departed)
+		aircraft->departed = line->departed;
 	if (line->landed != 0) {
 		aircraft->arrived = *line;
 		return;
@@ -140,6 +142,16 @@ const struct perch_tx_status *fleet_send(
 	if (receipt != NULL)
 		fleet->height = receipt->height;
 	return receipt;
+}
+
+bool fleet_send_checked(struct demo_fleet *fleet, struct perch_tx *tx)
+{
+	const struct perch_tx_status *receipt = fleet_try(fleet, tx);
+
+	if (receipt == NULL || fleet_find_obstacle(receipt) != PERCH_OPS_MAX)
+		return false;
+	receipt = fleet_send(fleet, tx);
+	return receipt != NULL && fleet_find_obstacle(receipt) == PERCH_OPS_MAX;
 }
 
 size_t fleet_find_obstacle(const struct perch_tx_status *receipt)

@@ -34,6 +34,10 @@ static struct setting settings[] = {
 		"like --route, for an aircraft that leaves its first port only "
 		"for urgent flights, at random times",
 		""},
+	{"shuttle", "ROUTE...",
+		"like --route, for an aircraft without a schedule, which "
+		"leaves 20 s after each landing",
+		""},
 	{"tier", "N", "priority tier of urgent flights (default: 0)", "0"},
 	{"speed", "KM/H", "cruising speed in km/h, 10 to 500 (default: 60)",
 		"60"},
@@ -53,6 +57,10 @@ static struct options options = {
 	.settings = settings,
 	.has_config = true,
 };
+
+static const char *const duty_settings[] = {[FLEET_SCHEDULED] = "route",
+	[FLEET_ON_CALL] = "on-call",
+	[FLEET_SHUTTLE] = "shuttle"};
 
 static struct fleet_aircraft aircraft[AIRCRAFT_MAX];
 static size_t aircraft_count;
@@ -75,8 +83,10 @@ static bool read_route(struct fleet_aircraft *out, const char **text)
 	return out->stop_count >= 2;
 }
 
-static void read_routes(const char *setting, bool is_on_call)
+static void read_routes(enum fleet_duty duty)
 {
+	const char *setting = duty_settings[duty];
+
 	for (const char *at = options_text(&options, setting); *at != '\0';
 		aircraft_count++) {
 		struct fleet_aircraft *one = &aircraft[aircraft_count];
@@ -85,7 +95,7 @@ static void read_routes(const char *setting, bool is_on_call)
 			options_refuse(&options, setting,
 				"expected up to 32 aircraft, each with 2 to 8 "
 				"pads, like PARCEL1,fukue/A,naru/B");
-		one->is_on_call = is_on_call;
+		one->duty = duty;
 		one->free_at = perch_now() + (time_ms)aircraft_count *
 						     STAGGER_MINUTES *
 						     FLEET_MINUTE_MS;
@@ -106,9 +116,8 @@ static void check_ports(const struct demo_fleet *fleet)
 				"there is no port %.32s; `perch-wallet "
 				"inquire` lists the ports",
 				port);
-			options_refuse(&options,
-				aircraft[i].is_on_call ? "on-call" : "route",
-				why);
+			options_refuse(
+				&options, duty_settings[aircraft[i].duty], why);
 		}
 	}
 }
@@ -164,7 +173,11 @@ static bool run_round(struct demo_fleet *fleet)
 	for (size_t i = 0; i < aircraft_count; i++) {
 		if (!await_log(fleet, &aircraft[i]))
 			return false;
-		if (fleet_dispatch(fleet, &aircraft[i]))
+
+		/* Shuttles come last, and wait for the schedule. So their first
+		 * take-off follows the start of the demo by seconds. */
+		bool may_book = is_done || aircraft[i].duty != FLEET_SHUTTLE;
+		if (may_book && fleet_dispatch(fleet, &aircraft[i]))
 			is_done = false;
 		else
 			fleet_pilot(fleet, &aircraft[i]);
@@ -178,8 +191,9 @@ int main(int argc, char **argv)
 
 	options_read(&options, argc, argv);
 	limits_set();
-	read_routes("route", false);
-	read_routes("on-call", true);
+	read_routes(FLEET_SCHEDULED);
+	read_routes(FLEET_ON_CALL);
+	read_routes(FLEET_SHUTTLE);
 	fleet.urgent_tier = (unsigned)options_number(&options, "tier", 0, 7);
 	fleet.speed_kmh = (unsigned)options_number(&options, "speed", 10, 500);
 	fleet.turnaround_ms =

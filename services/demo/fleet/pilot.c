@@ -10,20 +10,11 @@
 enum {
 	GO_AROUND_IN_MS = 20000,
 	GO_AROUND_FOR_MS = 180000,
-	RENEW_MS =
-		30000, /* a port answers a request to take off for 2 minutes */
+	/* A port answers a request to take off for 2 minutes, and only if the
+	 * aircraft stood on the pad when it was made. */
+	RENEW_MS = 30000,
+	FIRST_RENEW_MS = 4000, /* the roll-out may have been late */
 };
-
-/* Send a transaction unless a dry run refuses it. True: it was granted. */
-static bool send_checked(struct demo_fleet *fleet, struct perch_tx *tx)
-{
-	const struct perch_tx_status *receipt = fleet_try(fleet, tx);
-
-	if (receipt == NULL || fleet_find_obstacle(receipt) != PERCH_OPS_MAX)
-		return false;
-	receipt = fleet_send(fleet, tx);
-	return receipt != NULL && fleet_find_obstacle(receipt) == PERCH_OPS_MAX;
-}
 
 static bool request(struct demo_fleet *fleet, const struct perch_reservation *r)
 {
@@ -36,22 +27,27 @@ static bool request(struct demo_fleet *fleet, const struct perch_reservation *r)
 	tx.valid_until = perch_now() + PERCH_REQUEST_VALID_MS;
 	return perch_tx_request_clearance(
 		       &tx, &r->id, r->nonce + 1, r->aircraft) == PERCH_OK &&
-	       send_checked(fleet, &tx);
+	       fleet_send_checked(fleet, &tx);
+}
+
+static const char *last_port_of(const struct fleet_aircraft *aircraft)
+{
+	return aircraft->arrived.landed != 0 ? aircraft->arrived.port
+					     : aircraft->route[0].port;
 }
 
 static void take_off(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
 	const struct perch_reservation *r)
 {
-	const char *here = aircraft->arrived.landed != 0
-				   ? aircraft->arrived.port
-				   : aircraft->route[0].port;
+	const char *here = last_port_of(aircraft);
 	struct perch_tx tx;
 
 	if (strcmp(here, r->port) == 0) {
 		/* Only an open request is renewed: another one would undo
 		 * somebody's abort or revoke. */
+		time_ms renew_ms = r->nonce == 1 ? FIRST_RENEW_MS : RENEW_MS;
 		bool is_due = r->asked != 0
-				      ? perch_now() >= r->asked + RENEW_MS
+				      ? perch_now() >= r->asked + renew_ms
 				      : aircraft->requested_start != r->start;
 		if (is_due && request(fleet, r))
 			aircraft->requested_start = r->start;
@@ -60,7 +56,7 @@ static void take_off(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
 
 	perch_tx_start(&tx, PERCH_ALL);
 	CHECK(perch_tx_cancel(&tx, &r->id) == PERCH_OK);
-	if (send_checked(fleet, &tx))
+	if (fleet_send_checked(fleet, &tx))
 		log_info("pilot",
 			"%s is at %s, so its leg from %s is cancelled",
 			aircraft->name, here, r->port);
@@ -91,14 +87,30 @@ static void go_around(
 	}
 }
 
+/* True if a shuttle has reached its destination. Its request then moves the
+ * start of the landing's window forward. */
+static bool has_arrived(
+	const struct demo_fleet *fleet, const struct fleet_aircraft *aircraft)
+{
+	time_ms flight_ms = fleet_flight_ms(
+		fleet, last_port_of(aircraft), aircraft->next.port);
+
+	return aircraft->duty == FLEET_SHUTTLE &&
+	       aircraft->next.movement == PERCH_ARRIVAL &&
+	       perch_now() >= aircraft->departed + flight_ms;
+}
+
 void fleet_pilot(struct demo_fleet *fleet, struct fleet_aircraft *aircraft)
 {
 	struct perch_reservation r;
 
-	if (!aircraft->next.has_reservation ||
-		perch_now() < aircraft->next.start ||
+	if (!aircraft->next.has_reservation)
+		return;
+
+	bool is_early = has_arrived(fleet, aircraft);
+	if ((perch_now() < aircraft->next.start && !is_early) ||
 		!fleet_read_reservation(fleet, &aircraft->next, &r) ||
-		perch_now() < r.start)
+		(perch_now() < r.start && !is_early))
 		return;
 
 	if (r.movement == PERCH_DEPARTURE)
