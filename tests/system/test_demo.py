@@ -8,6 +8,7 @@ temporary file is left behind.
 # test: all busy seconds=110 needs=web,airway
 # test: guards=run/cluster,run/cluster.sh,services/demo,services/observer
 
+import contextlib
 import csv
 import json
 import os
@@ -27,7 +28,7 @@ from pathlib import Path
 
 import pytest
 
-from cluster import BIN, SCRIPT, Cluster, processes, run, until
+from cluster import BIN, ROOT, SCRIPT, Cluster, processes, run, until
 
 NAMES = ["the_leader_node", "the_blue_sky", "white_noise", "yellow_submarine", "green_planet"]
 
@@ -128,9 +129,50 @@ def test_without_a_terminal():
         assert re.search(r"reserved|block", demo.text), demo.text
 
 
+@contextlib.contextmanager
+def serving_the_shuttle(directory):
+    """Replace okuura's pads as the guide says, once its shuttle is in the air. At the
+    end, the shuttle must have landed on the example's pad, and have left it again."""
+
+    def wallet(*words):
+        code, out, err = run(
+            BIN / "perch-wallet", *words, "--config", directory / "wallets/bob.conf"
+        )
+        assert code == 0, out + err
+        return out
+
+    def log():
+        return list(csv.DictReader(wallet("history", "--csv", "--aircraft", "MEDIC4").splitlines()))
+
+    ready_at = time.time()
+    take_off, landing = until(
+        lambda: (rows := log()) and rows[0]["departed"] and rows, 15, "take-off"
+    )
+    assert datetime.fromisoformat(take_off["start"]).timestamp() <= ready_at + 5
+
+    guide = (ROOT / "run/docs/integrating/own-controller.md").read_text()
+    command = re.search(r"(?m)^build/release/bin/(perch-controller .*pad\.py)$", guide)[1]
+    program, *words = command.replace("build/demo", str(directory)).split()
+    run(SCRIPT, "stop", "okuura", "--dir", directory)
+    with (
+        open(directory / "logs/pad.log", "w") as output,
+        subprocess.Popen([BIN / program, *words], cwd=ROOT, stdout=output, stderr=output) as pad,
+    ):
+        try:
+            wallet("request-clearance", landing["reservation"])  # this saves a minute's flight
+            yield directory
+            until(lambda: any(row["departed"] for row in log()[2:]), 60, "the second take-off")
+        finally:
+            pad.terminate()
+    said = re.findall("pad.py: MEDIC4 has (.*) pad F", (directory / "logs/pad.log").read_text())
+    assert said == ["landed on", "taken off from"]
+    assert not any("incursion" in row["note"] for row in log())
+
+
 @pytest.mark.separate("ci")
 def test_the_island_service():
-    """The schedule has real speeds and turnarounds, and the aircraft follow changes."""
+    """The schedule has real speeds and turnarounds, and the aircraft follow changes.
+    Meanwhile, the example of a pad program serves the shuttle."""
 
     def wallet(*words):
         code, out, err = run(BIN / "perch-wallet", *words, "--config", alice)
@@ -153,8 +195,11 @@ def test_the_island_service():
                 return
         raise AssertionError(out + err)
 
-    with Demo("--nodes", "1", "--speed", "30", "--faults", "lost=0", terminal=False) as demo:
-        alice = Path(demo.wait_for("ready: in (.*);", 120)[1], "wallets/alice.conf")
+    with (
+        Demo("--nodes", "1", "--speed", "30", "--faults", "lost=0", terminal=False) as demo,
+        serving_the_shuttle(Path(demo.wait_for("ready: in (.*);", 120)[1])) as directory,
+    ):
+        alice = directory / "wallets/alice.conf"
         assert "run/cluster.sh:" not in demo.text, "a step has failed"
         assert "protocol-version = 3" in (alice.parents[1] / "genesis.zpl").read_text()
         ids, rows = zip(*log().items())
