@@ -128,7 +128,7 @@ static void limit_pending(struct accepted *accepted, time_ms now)
 	disconnect(pending[handshake_limiter_choose(handshakes, count)]);
 }
 
-/* Store the client's address now: the proxy has it only while the client is
+/* Store the client's address now: the kernel has it only while the client is
  * connected. */
 static void on_accepted(struct bus_socket *server, int fd, time_ms now)
 {
@@ -144,11 +144,6 @@ static void on_accepted(struct bus_socket *server, int fd, time_ms now)
 		return;
 	client->is_open = true;
 	client->address = socket_address_ip(&from.any);
-	if (server->kind != BUS_PEER_SERVER) {
-		client->address = proxy_client_address(
-			server->bus->proxy, client->address);
-		return;
-	}
 
 	if (handshake_limiter_add(&server->bus->limiter, &client->handshake,
 		    client->address, now))

@@ -1,9 +1,10 @@
 /* bus/accepted.h -- the connections that a server socket has accepted, as
  * libzmq's monitor reports them.
  *
- * They show which clients expect another server key (handshake_failures.h). On
- * the socket for other nodes, which has no proxy, they also limit how many
- * strangers begin a handshake (handshake_limiter.h), and what a member sends.
+ * Only the socket for other nodes needs this, because it has no proxy. The
+ * connections show which clients expect another server key
+ * (handshake_failures.h). They also limit how many strangers begin a handshake
+ * (handshake_limiter.h), and what a member sends.
  */
 #ifndef PERCH_BUS_ACCEPTED_H
 #define PERCH_BUS_ACCEPTED_H

@@ -340,9 +340,8 @@ enum err bus_bind(struct bus *bus, struct bus_socket **out, enum bus_kind kind,
 
 	endpoint_print(bound, &parsed);
 	socket->fd = settings_fd(socket->socket);
-	/* A publisher needs no monitor: the proxy reports the failed
-	 * handshakes of its subscribers. */
-	if (kind != BUS_PUBLISH)
+	/* The proxy reports the failed handshakes of a public socket. */
+	if (!is_public(kind))
 		accepted_watch(socket);
 
 	socket_register(socket);
