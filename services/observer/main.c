@@ -198,21 +198,17 @@ static void show(struct observer *observer)
 static void check_from(struct observer *observer)
 {
 	const struct monitor *monitor = &observer->monitor;
-	if (observer->is_from_checked || monitor->replay == NULL)
-		return;
-	struct quorum quorum = monitor_quorum(monitor);
-	if (quorum.up < quorum.needed)
-		return;
 
-	uint64_t newest = monitor_final_height(monitor);
-	observer->is_from_checked = true;
-	if (observer->print_from > newest + 1)
-		fprintf(stderr,
-			"perch-observer: block %llu is wanted, but the newest "
-			"final block is %llu; %s\n",
-			(unsigned long long)observer->print_from,
-			(unsigned long long)newest,
-			perch_err_text(PERCH_ERR_AHEAD));
+	if (observer->has_warned_of_from || monitor->replay == NULL ||
+		!monitor_lacks(monitor, observer->print_from - 1))
+		return;
+	observer->has_warned_of_from = true;
+	fprintf(stderr,
+		"perch-observer: block %llu is wanted, but the newest final "
+		"block is %llu; %s\n",
+		(unsigned long long)observer->print_from,
+		(unsigned long long)monitor_final_height(monitor),
+		perch_err_text(PERCH_ERR_AHEAD));
 }
 
 static void take_event(

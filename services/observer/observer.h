@@ -22,8 +22,8 @@ struct observer {
 	/* settings and progress of the output */
 	unsigned json_events; /* JSON_ flags; 0: print text, not JSON */
 	bool screen, chains_only, paused;
-	uint64_t print_from;  /* first height to print; 0: not known yet */
-	bool is_from_checked; /* --from was compared with the chain's height */
+	uint64_t print_from;     /* first height to print; 0: not known yet */
+	bool has_warned_of_from; /* --from was reported as above the chain */
 	unsigned printed_alarms;
 	uint64_t printed_notes, printed_happenings;
 };

@@ -345,6 +345,12 @@ uint64_t monitor_final_height(const struct monitor *monitor)
 	return height;
 }
 
+bool monitor_lacks(const struct monitor *monitor, uint64_t height)
+{
+	return count_votes(monitor, 0) - count_votes(monitor, height) >=
+	       perch_network_of(monitor->client)->signers_needed;
+}
+
 static void on_status(struct monitor *monitor, size_t node,
 	const struct perch_node_status *status)
 {

@@ -100,6 +100,8 @@ struct quorum monitor_quorum(const struct monitor *monitor);
 /* Return the highest final height that a running node reports. Ignore it if too
  * few voters have that block: they must have signed it. */
 uint64_t monitor_final_height(const struct monitor *monitor);
+/* True if a quorum of the nodes lacks the block of this height. */
+bool monitor_lacks(const struct monitor *monitor, uint64_t height);
 /* True if the engine has a leader and no node has led for `how_long` ms. Then
  * nothing becomes final. */
 bool monitor_is_leaderless(const struct monitor *monitor, time_ms how_long);
