@@ -1,5 +1,5 @@
 #!/bin/sh
-# libzmq 4.3.4 (Debian 12): an XPUB socket reports the end of a subscription
+# libzmq 4.3.5: an XPUB socket reports the end of a subscription
 # when its last subscriber cancels it. But it sends the same report when a client
 # cancels a subscription that never reached the publisher, although another
 # client still has it. An ordinary SUB socket does that: it drops subscriptions
@@ -10,11 +10,13 @@
 # Fix: do not count the reports. Set ZMQ_XPUB_VERBOSER, and keep a set of
 # subscriptions for each client.
 #
-# Exit code 0: this is still so. It needs Debian's python3-zmq.
+# Exit code 0: this is still so. It needs micromamba.
 set -eu
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 cd "$folder"
+micromamba create --quiet --yes --prefix "$folder/env" --override-channels \
+	-c conda-forge zeromq=4.3.5 pyzmq=27.2.0 >/dev/null
 
 cat >cancel.py <<'END'
 import zmq
@@ -46,9 +48,9 @@ print("the second client cancels:", publisher.recv())
 publisher.send(b"weather")
 print("the first client still gets:", first.recv())
 END
-/usr/bin/python3 cancel.py | tee seen
+env/bin/python cancel.py | tee seen
 cat >expected <<'END'
-libzmq 4.3.4
+libzmq 4.3.5
 the first client subscribes: b'\x01weather'
 the second client subscribes: b'\x01news'
 the second client cancels: b'\x00weather'
