@@ -12,9 +12,9 @@ from pathlib import Path
 import processes
 import signals
 from console import Failure, complain, say
-from genesis import address, first_protocol, newest_protocol
+from genesis import first_protocol, newest_protocol
 from layout import FLEETS, Cluster, load, locked, read
-from lookup import find_leader, observer
+from lookup import find_leader, observer, publisher
 from options import Options
 from programs import (
     BIN,
@@ -205,7 +205,7 @@ def watch(cluster: Cluster, options: Options) -> None:
             "--directory",
             LINK.relative_to(ROOT) if LINK.resolve() == cluster.dir else cluster.dir,
             "--publisher",
-            address(cluster.node_ports(cluster.nodes[0])[1]),
+            publisher(cluster)["publish"],
             *(["--seconds", str(seconds)] if seconds else []),
         ],
         *([NO_STDOUT] if options.phone else []),  # the view would hide the QR code
