@@ -423,7 +423,6 @@ FIGURES = [
     ((" ms**", " ミリ秒で確定"), plain("near", "p50_ms")),
     ((" verified answers", " 件**"), plain("perch_companies", "per_second")),
     ((" of PostgreSQL's", " 倍**"), ratio("perch_companies", "postgresql_64", *RATE)),
-    ((" controllers", " 台のコントローラ"), crowd),
 ]
 
 

@@ -4,12 +4,13 @@ run/docs/tutorials/start.md, and compares what they print.
 A line that begins with `$` is a command, and the lines below it are its output.
 `...` stands for more lines. Times, hashes, heights and the leader's name may
 differ. A block of Python is saved under the path that the text before it names.
-The Japanese README must show the same commands and programs.
+The Japanese README must show the same commands.
 """
 
 # test: short seconds=50 needs=web
 
 import contextlib
+import json
 import os
 import re
 import shutil
@@ -18,6 +19,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import urllib.request
 from pathlib import Path
 
 import pytest
@@ -38,11 +40,13 @@ from cluster import (
 FOLDER = "/tmp/perch"
 EXPORT = "export PATH=$PWD/build/release/bin:$PATH"
 FAILS = "slot_taken|refused: port_rule|voter is missing"  # such a command exits with 1
-COMMAND_S = 120  # timeout; one command also makes a venv and runs pip
+COMMAND_S = 240  # timeout; a command may run pip, or wait for the demo's shuttle
 RESERVATION = r"reservation ([0-9a-f]{32})"
 VARIES = (
     (r"(\d{4}-\d\d-\d\d )?\d\d:\d\d:\d\dZ", "TIME"),
+    (r"until \d\d:\d\d:\d\d", "until TIME"),
     (r"\b[0-9a-f]{16,}\b", "HASH"),
+    (r"block \d+  HASH  \d+ tx", "block N  HASH  N tx"),
     (r"(height|高さ) ?\d+", r"\1 N"),
     (r"the leader is \w+", "the leader is NODE"),
     (r"(?m) +$", ""),
@@ -71,9 +75,8 @@ def matches(shown, printed):
     return re.fullmatch("(.*\n)*".join(parts), printed) is not None
 
 
-def execute(command, shown, language):
-    """Run a command as a shell in a terminal would. Check its output, and
-    return it."""
+def environment(language, checkout):
+    """Return the variables of a user's shell, after the text's `export`."""
     env = {
         **os.environ,
         "PATH": f"{BIN}:{os.environ['PATH']}",
@@ -84,13 +87,22 @@ def execute(command, shown, language):
         "PYTHONDONTWRITEBYTECODE": "1",
         **packages.PIP_OFFLINE,
     }
+    if checkout != ROOT:
+        env.pop("PERCH_BIN", None)
+        env["TMPDIR"] = checkout.parent
+    return env
+
+
+def execute(command, shown, language, checkout=ROOT):
+    """Run a command as a shell in a terminal would. Check its output, and
+    return it."""
     is_endless = "Ctrl-C" in command
     with (
         tempfile.NamedTemporaryFile("r", encoding="utf-8") as output,
         subprocess.Popen(
             ["sh", "-c", command],
-            cwd=ROOT,
-            env=env,
+            cwd=checkout,
+            env=environment(language, checkout),
             stdin=subprocess.PIPE,
             stdout=output,
             stderr=output,
@@ -103,16 +115,18 @@ def execute(command, shown, language):
         def printed():
             return Path(output.name).read_text(encoding="utf-8")
 
+        def has_printed_all():
+            lines = "".join(re.findall(".*\n", printed()))  # without an unfinished one
+            return matches(shown + "...\n", lines)
+
+        if "[y/n]" in shown:
+            os.write(child.stdin.fileno(), 100 * b"y\n")
         if is_endless:
             try:
-                until(
-                    lambda: child.poll() is not None or printed().count("\n") >= shown.count("\n"),
-                    COMMAND_S,
-                    command,
-                )
-                lines = "".join(re.findall(".*\n", printed()))  # without an unfinished one
-                assert matches(shown + "...\n", lines), f"{command} prints\n{printed()}"
+                until(lambda: child.poll() is not None or has_printed_all(), COMMAND_S, command)
+                assert has_printed_all()
             finally:
+                print(f"{command} prints\n{printed()}")
                 if child.poll() is None:
                     os.killpg(child.pid, signal.SIGINT)
             return printed()
@@ -165,13 +179,90 @@ def follow(path, language, program_count, skipped=(), sequel=""):
         reserved.close()
 
 
+def built_checkout(base):
+    """Return a checkout that has this build, and builds nothing. Its commands find
+    only its own demo, although other tests run clusters, too."""
+    checkout = Path(base, "checkout")
+    shutil.copytree(ROOT / "run/cluster", checkout / "run/cluster")
+    for script in "cluster.sh", "python.sh":
+        shutil.copy(ROOT / "run" / script, checkout / "run")
+    for script in "setup.sh", "build.sh":
+        (checkout / "run" / script).symlink_to(shutil.which("true"))
+    (checkout / "schemas").symlink_to(ROOT / "schemas")
+    (checkout / "build").mkdir()
+    (checkout / "build/release").symlink_to(BIN.parent)
+    return checkout
+
+
+@contextlib.contextmanager
+def first_terminal(language):
+    """Run `run/cluster.sh` without options. Yield its checkout, and its page's address."""
+    with tempfile.TemporaryDirectory(prefix="perch-test-") as base:
+        checkout, log = built_checkout(base), Path(base, "terminal")
+        with log.open("w") as output:
+            demo = subprocess.Popen(
+                ["run/cluster.sh"],
+                cwd=checkout,
+                env=environment(language, checkout),
+                stdin=subprocess.DEVNULL,
+                stdout=output,
+                stderr=output,
+            )
+
+        def page():
+            assert demo.poll() is None, "the demo has ended"
+            return re.search(r"(http://[^/]+/)#", log.read_text(encoding="utf-8"))
+
+        try:
+            yield checkout, until(page, COMMAND_S, "the demo is ready")[1]
+        finally:
+            demo.terminate()
+            demo.wait(60)
+            print(log.read_text(encoding="utf-8")[-6000:])
+        assert not processes(base) and not os.path.lexists(checkout / "build/demo")
+
+
+def follow_readme(path, language):
+    def status():
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with opener.open(page + "api/v1/status", timeout=30) as answer:
+            return json.load(answer)
+
+    def mined(total):
+        return status()["chains"][1][total]
+
+    def has_two_branches():
+        """True once both parts have mined some blocks of their own."""
+        chains = [node["chains"][1] for node in status()["nodes"]]
+        return mined("forks") > forks and min(chain["height"] for chain in chains) > height + 3
+
+    with first_terminal(language) as (checkout, page):
+        assert "role: leader" in read(checkout / "build/demo/logs/the_leader_node.log")
+
+        for command, shown in commands(read(path)):
+            if command.startswith(EXPORT):
+                continue
+            if " cut " in command:
+                forks = mined("forks")
+                height = max(node["chains"][1]["height"] for node in status()["nodes"])
+            elif " heal " in command:
+                until(has_two_branches, COMMAND_S, "the mined chain forks")
+                reverted = mined("reverted")
+
+            execute(command.replace("/usr/bin/python3", sys.executable), shown, language, checkout)
+        assert (
+            mined("reverted") > reverted and mined("final_us") > status()["chains"][0]["final_us"]
+        )
+
+
+@pytest.mark.separate("ci seconds=300")
 def test_the_readme_is_true():
-    follow("README.md", "C.UTF-8", 2)
+    follow_readme("README.md", "C.UTF-8")
 
 
 @pytest.mark.separate("all guards=run/docs/README.ja.md,shared/po")
 def test_the_japanese_readme_is_true():
-    follow("run/docs/README.ja.md", "ja_JP.UTF-8", 2)
+    follow_readme("run/docs/README.ja.md", "ja_JP.UTF-8")
 
 
 def test_the_first_page_is_true():
@@ -218,3 +309,10 @@ def test_both_show_the_same():
     assert without_comments("README.md") == without_comments("run/docs/README.ja.md"), (
         "the two READMEs have different commands or programs"
     )
+
+
+def test_the_first_page_has_the_steps_of_the_readme():
+    """So the README's test also covers the commands that need the demo."""
+    steps = [re.sub(r" +# .*", "", command) for command, _ in commands(read("README.md"))]
+    blocks = re.findall(r"(?s)```sh\n(.*?)```", read("run/docs/tutorials/start.md"))
+    assert set("".join(blocks).splitlines()) - set(steps) == {"run/cluster.sh"}

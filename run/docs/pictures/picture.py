@@ -1,6 +1,6 @@
 #!/usr/bin/python3
-"""run/docs/pictures/picture.py -- makes the pictures of start.md: screens of real
-clusters.
+"""run/docs/pictures/picture.py -- makes the pictures of the README and of start.md:
+screens of the demo.
 
     picture.py [SECONDS]    run the demonstration in tmux, kill the leader after
                             SECONDS (75), and write .github/picture.svg
@@ -12,16 +12,15 @@ For the terminal, the script only converts its characters and colours to SVG.
 
 import html
 import re
-import shutil
 import subprocess
 import sys
 import tempfile
 import time
 from pathlib import Path
 
-from studio import ROOT, save
+from studio import ROOT, demo, save
 
-COLUMNS, ROWS = 106, 27
+COLUMNS, ROWS = 106, 32
 WIDTH, HEIGHT, MARGIN = 8.4, 18, 14  # character size and margin, pixels
 FRONT = {
     30: "#101418",
@@ -152,13 +151,14 @@ def cluster(*words):
 
 
 def has_long_chain(driver):
-    heights = re.findall(r'class="height"[^>]*>(\d+)<', driver.page_source)
-    return any(int(height) >= 25 for height in heights)
+    mined = driver.page_source.partition('id="other-picture"')[2]
+    heights = re.findall(r'class="height"[^>]*>(\d+)<', mined)
+    return any(int(height) >= 40 for height in heights)
 
 
 def has_long_fork(driver):
     fork = re.search(r"Fork from block (\d+) to (\d+)", driver.page_source)
-    return fork and int(fork[2]) - int(fork[1]) >= 6
+    return fork and int(fork[2]) - int(fork[1]) >= 4
 
 
 def photograph(address, base):
@@ -176,11 +176,11 @@ def photograph(address, base):
     try:
         driver.execute_cdp_cmd(
             "Emulation.setDeviceMetricsOverride",
-            {"width": 1440, "height": 1140, "deviceScaleFactor": 1, "mobile": False},
+            {"width": 1440, "height": 900, "deviceScaleFactor": 1, "mobile": False},
         )
         driver.get(address)
         WebDriverWait(driver, 300).until(has_long_chain)
-        cluster("cut", "the_leader_node", "the_blue_sky", "all", "--dir", base)
+        cluster("cut", "green_planet", "yellow_submarine", "all", "--dir", base)
         WebDriverWait(driver, 300).until(has_long_fork)
         time.sleep(1)  # until the newest block has moved into the picture
         save(ROOT / ".github/page.png", driver.get_screenshot_as_png())
@@ -189,32 +189,9 @@ def photograph(address, base):
 
 
 def picture_of_page():
-    base = tempfile.mkdtemp(prefix="perch-picture-")
-    cluster(
-        "up",
-        "--engine",
-        "pow",
-        "--interval",
-        "1500ms",
-        "--bits",
-        "1f010000",  # easy enough for the miners of a busy machine
-        "--traffic",
-        "1",
-        "--chaos",
-        "--web",
-        "--dir",
-        base,
-    )
-    try:
-        photograph(
-            re.search(
-                'page = "(.*)"', Path(f"{base}/conf/observer.conf").read_text(encoding="utf-8")
-            )[1],
-            base,
-        )
-    finally:
-        cluster("down", "--dir", base)
-        shutil.rmtree(base)
+    with tempfile.TemporaryDirectory(prefix="perch-picture-") as base, demo("--dir", base):
+        settings = Path(base, "conf/observer.conf").read_text(encoding="utf-8")
+        photograph(re.search('page = "(.*)"', settings)[1], base)
 
 
 def main():
