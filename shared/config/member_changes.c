@@ -11,7 +11,7 @@
 #include "gen/vote.h"
 #include "store/directory.h"
 
-enum { HEAD_BYTES_MAX = 5, FILE_BYTES_MAX = 64 << 20 };
+enum { BIN_HEAD_BYTES_MAX = 5, FILE_BYTES_MAX = 64 << 20 };
 
 enum err member_changes_path(
 	char out[MEMBERS_PATH_MAX], const char *genesis, unsigned chain)
@@ -44,7 +44,7 @@ bool member_changes_next(const struct member_changes *changes, size_t *cursor,
 
 void member_changes_add(struct member_changes *changes, struct view certified)
 {
-	size_t room = certified.size + HEAD_BYTES_MAX;
+	size_t room = certified.size + BIN_HEAD_BYTES_MAX;
 	struct wire_writer writer;
 
 	changes->bytes = realloc(changes->bytes, changes->size + room);

@@ -21,7 +21,7 @@ enum {
 	PERIOD_MS = 300,
 	/* A larger block would delay the next confirmations on a slow link. The
 	 * page fetches it on another connection. */
-	CERTIFIED_BYTES_MAX = 8000,
+	INLINE_BYTES_MAX = 8000,
 	VERSION_BYTES = 8,
 };
 
@@ -80,7 +80,7 @@ static void take_answer(
 
 	end_question(reader);
 	if (event->failure != NULL || reader->outlet.text != NULL ||
-		event->certified->size > CERTIFIED_BYTES_MAX)
+		event->certified->size > INLINE_BYTES_MAX)
 		return;
 
 	struct json *json = json_start();
