@@ -196,18 +196,19 @@ if(HAS_ETCD)
 	endif()
 endif()
 
-# HTTP routes: an array of them for each services/SERVICE/api/NAME.c.
-function(http_routes service)
+# HTTP routes: an array of them for each services/SERVICE/api/NAME.c. The name
+# of the array is the prefix and NAME.
+function(http_routes service prefix)
 	file(GLOB routes CONFIGURE_DEPENDS
 		${CMAKE_SOURCE_DIR}/services/${service}/api/*.c)
-	list(TRANSFORM routes REPLACE ".*/(.*).c" "routes_\\1[]")
+	list(TRANSFORM routes REPLACE ".*/(.*).c" "${prefix}\\1[]")
 	plug_ins(perch_${service} ${service}_routes ${service}_route
 		services/${service}/request.h ${routes})
 	target_link_libraries(perch_${service} PUBLIC perch_http)
 endfunction()
 
 if(HAS_AIRWAY)
-	http_routes(airway)
+	http_routes(airway airway_routes_)
 	target_link_libraries(perch_airway PUBLIC perch_mqtt Library::cjose
 		Library::SQLite Library::OpenSSL3)
 endif()
@@ -284,7 +285,7 @@ if(HAS_WEB)
 		${CMAKE_SOURCE_DIR}/services/web/openapi.yaml
 		${CMAKE_SOURCE_DIR}/schemas/messages.json
 		${CMAKE_SOURCE_DIR}/schemas/javascript/codec.mjs)
-	http_routes(web)
+	http_routes(web routes_)
 	target_link_libraries(perch_web PUBLIC perch_plan perch_sheet m)
 endif()
 

@@ -10,8 +10,8 @@
 
 enum airway_access { FOR_COMPANY, FOR_OWNER, FOR_API_KEY, FOR_ANYBODY };
 
-/* Each file api/NAME.c defines `const struct airway_route routes_NAME[]`, which
- * ends with {{0}}. The build lists these arrays in airway_routes. */
+/* Each file api/NAME.c defines an array of these, airway_routes_NAME, which
+ * ends with {{0}}. The build lists the arrays in airway_routes. */
 struct airway_route {
 	struct http_route
 		http; /* if its path ends with a slash, an id follows */

@@ -80,7 +80,7 @@ static void begin(struct lab *lab, bool trace)
 
 	if (!lab->setup.genesis) {
 		setup_open(&lab->setup);
-		world_open(world, &lab->setup);
+		sim_world_open(world, &lab->setup);
 	}
 
 	lab->options = (struct sim_options){
@@ -146,7 +146,7 @@ static void run_event(struct lab *lab)
 		if (plan.kind == PLAN_CLIENT)
 			lab_request(lab, &plan);
 		else
-			world_step(world, &plan);
+			sim_world_step(world, &plan);
 	}
 
 	lab_watch(lab);

@@ -146,7 +146,7 @@ static void run_here(const struct sim_options *options, struct report *report,
 
 	setup_open(&setup);
 	setup_add_sky(&setup);
-	world_open(&world, &setup);
+	sim_world_open(&world, &setup);
 
 	for (uint64_t i = 0; i < count; i++) {
 		report->seed = from + i * step;
@@ -167,7 +167,7 @@ static void run_here(const struct sim_options *options, struct report *report,
 
 	setitimer(ITIMER_VIRTUAL, &none, NULL);
 	report->done = true;
-	world_close(&world);
+	sim_world_close(&world);
 	setup_close(&setup);
 }
 

@@ -23,13 +23,13 @@ enum {
 
 /* ---- the beginning of a run ---- */
 
-void world_open(struct sim_world *world, struct setup *setup)
+void sim_world_open(struct sim_world *world, struct setup *setup)
 {
 	memset(world, 0, sizeof(*world));
 	world->setup = setup;
 }
 
-void world_close(struct sim_world *world)
+void sim_world_close(struct sim_world *world)
 {
 	for (size_t i = 0; i < SIM_NODES_MAX; i++)
 		node_free(&world->nodes[i]);
@@ -371,7 +371,7 @@ static void run_plan(struct sim_world *world, const struct sim_plan *plan)
 	}
 }
 
-void world_step(struct sim_world *world, const struct sim_plan *plan)
+void sim_world_step(struct sim_world *world, const struct sim_plan *plan)
 {
 	world->same_time =
 		plan->at_us == world->now_us ? world->same_time + 1 : 0;
@@ -405,7 +405,7 @@ static void run_cluster(struct sim_world *world)
 	while (world->result == RESULT_PASSED &&
 		world->now_us < world->end_us &&
 		queue_take(&world->plans, &plan)) {
-		world_step(world, &plan);
+		sim_world_step(world, &plan);
 		if (world->sky)
 			sky_step(world);
 	}

@@ -5,8 +5,8 @@
 #include "world.h"
 
 /* Open the world once, and use it for all seeds. */
-void world_open(struct sim_world *world, struct setup *setup);
-void world_close(struct sim_world *world);
+void sim_world_open(struct sim_world *world, struct setup *setup);
+void sim_world_close(struct sim_world *world);
 enum sim_result world_run(struct sim_world *world,
 	const struct sim_options *options, uint64_t seed);
 /* Drop the previous run. The caller then sets up the next one. */
@@ -17,6 +17,6 @@ void world_reset(struct sim_world *world, const struct sim_options *options,
 void world_set_mining(
 	struct sim_world *world, time_ms interval_ms, uint32_t depth);
 /* Let an event happen that was taken from the queue. */
-void world_step(struct sim_world *world, const struct sim_plan *plan);
+void sim_world_step(struct sim_world *world, const struct sim_plan *plan);
 
 #endif

@@ -408,7 +408,7 @@ static void serve_aircraft_cancel(struct airway_request *request)
 		airway_fail(request);
 }
 
-const struct airway_route routes_aircraft[] = {
+const struct airway_route airway_routes_aircraft[] = {
 	{{"POST", PATH_AIRCRAFT "/reserve"}, serve_aircraft_reserve},
 	{{"DELETE", PATH_AIRCRAFT "/reserve/"}, serve_aircraft_cancel},
 	{{"GET", PATH_AIRCRAFT "/reserve/list"}, serve_aircraft_bookings},

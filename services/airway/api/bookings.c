@@ -320,7 +320,7 @@ void bookings_mark_missing(void)
 	cJSON_Delete(values);
 }
 
-const struct airway_route routes_bookings[] = {
+const struct airway_route airway_routes_bookings[] = {
 	{{"GET", PATH_PORTS "/reserve/list"}, serve_bookings},
 	{{"GET", PATH_PORTS "/reserve/publicDataExtract"}, serve_bookings,
 		FOR_API_KEY},

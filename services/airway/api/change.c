@@ -372,7 +372,7 @@ void serve_cancel(struct airway_request *request)
 		cancel_group(request, id);
 }
 
-const struct airway_route routes_change[] = {
+const struct airway_route airway_routes_change[] = {
 	{{"PUT", PATH_PORTS "/reserve"}, serve_change},
 	{{0}},
 };

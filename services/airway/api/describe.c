@@ -457,7 +457,7 @@ static void serve_remove_pad(struct airway_request *request)
 	submit(request, &pad, &tx);
 }
 
-const struct airway_route routes_describe[] = {
+const struct airway_route airway_routes_describe[] = {
 	{{"POST", PATH_PORTS "/info"}, serve_add_pad, FOR_OWNER},
 	{{"PUT", PATH_PORTS "/info"}, serve_change_pad, FOR_OWNER},
 	{{"DELETE", PATH_PORTS "/info/"}, serve_remove_pad, FOR_OWNER},

@@ -198,7 +198,7 @@ static void serve_environment(struct airway_request *request)
 	airway_answer(request, answer);
 }
 
-const struct airway_route routes_environment[] = {
+const struct airway_route airway_routes_environment[] = {
 	{{"GET", PATH_PORTS "/environment/"}, serve_environment},
 	{{0}},
 };

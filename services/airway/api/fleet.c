@@ -314,7 +314,7 @@ static void serve_aircraft(struct airway_request *request)
 	cJSON_Delete(row);
 }
 
-const struct airway_route routes_fleet[] = {
+const struct airway_route airway_routes_fleet[] = {
 	{{"GET", PATH_AIRCRAFT "/info/list"}, serve_fleet},
 	{{"GET", PATH_AIRCRAFT "/info/detail/"}, serve_aircraft},
 	{{0}},

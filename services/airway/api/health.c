@@ -34,7 +34,7 @@ static void serve_health(struct airway_request *request)
 		airway_answer(request, NULL);
 }
 
-const struct airway_route routes_health[] = {
+const struct airway_route airway_routes_health[] = {
 	{{"GET", "/healthz"}, serve_health, FOR_ANYBODY,
 		.has_health_format = true},
 	{{"GET", "/awshealth/check.html"}, serve_health, FOR_ANYBODY},

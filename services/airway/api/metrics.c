@@ -9,7 +9,7 @@ static void serve_metrics(struct airway_request *request)
 	http_respond_metrics(&request->http, NULL);
 }
 
-const struct airway_route routes_metrics[] = {
+const struct airway_route airway_routes_metrics[] = {
 	{{"GET", "/metrics"}, serve_metrics, FOR_ANYBODY,
 		.ignores_alarms = true},
 	{{0}},

@@ -166,7 +166,7 @@ bool pad_find_usable(
 	return false;
 }
 
-const struct airway_route routes_ports[] = {
+const struct airway_route airway_routes_ports[] = {
 	{{"GET", PATH_PORTS "/info/list"}, serve_pads},
 	{{"GET", PATH_PORTS "/info/detail/"}, serve_pad},
 	{{"GET", PATH_PORTS "/info/publicDataExtract"}, serve_pads,

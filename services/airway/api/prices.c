@@ -477,7 +477,7 @@ static void serve_prices(struct airway_request *request)
 		cJSON_Delete(answer);
 }
 
-const struct airway_route routes_prices[] = {
+const struct airway_route airway_routes_prices[] = {
 	{{"GET", "/asset/api/price/info/resourcePriceList"}, serve_prices},
 	{{0}},
 };

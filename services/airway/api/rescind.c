@@ -25,7 +25,7 @@ static void serve_cancel_of_any(struct airway_request *request)
 		serve_cancel(request);
 }
 
-const struct airway_route routes_rescind[] = {
+const struct airway_route airway_routes_rescind[] = {
 	{{"DELETE", PATH_PORTS "/reserve/"}, serve_cancel_of_any},
 	{{"GET", PATH_PORTS "/reserve/detail/"}, serve_booking_of_any},
 	{{0}},

@@ -709,7 +709,7 @@ static void serve_reserve(struct airway_request *request)
 			GROUP_MEMBERS_MAX);
 }
 
-const struct airway_route routes_reserve[] = {
+const struct airway_route airway_routes_reserve[] = {
 	{{"POST", PATH_PORTS "/reserve"}, serve_reserve},
 	{{0}},
 };

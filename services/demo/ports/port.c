@@ -85,8 +85,8 @@ static void on_prepare(struct simulated_ports *ports,
 		accept(ports, port, true);
 }
 
-void port_receive(struct simulated_ports *ports, struct simulated_port *port,
-	const char *topic, const cJSON *json)
+void iso_port_receive(struct simulated_ports *ports,
+	struct simulated_port *port, const char *topic, const cJSON *json)
 {
 	int64_t kind = message_integer(json, "request_kind");
 	struct port_booking asked = {.step = BOOKING_ASKED,
@@ -137,7 +137,7 @@ static void obey(struct simulated_ports *ports, struct simulated_port *port)
 			lands ? message_text(order, "aircraft") : "");
 }
 
-void port_step(struct simulated_ports *ports, struct simulated_port *port)
+void iso_port_step(struct simulated_ports *ports, struct simulated_port *port)
 {
 	if (port->booking.step == BOOKING_ACCEPTED &&
 		ports->now - port->booking.since >= PREPARE_MS)

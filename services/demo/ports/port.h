@@ -4,8 +4,8 @@
 
 #include "ports.h"
 
-void port_receive(struct simulated_ports *ports, struct simulated_port *port,
-	const char *topic, const cJSON *json);
-void port_step(struct simulated_ports *ports, struct simulated_port *port);
+void iso_port_receive(struct simulated_ports *ports,
+	struct simulated_port *port, const char *topic, const cJSON *json);
+void iso_port_step(struct simulated_ports *ports, struct simulated_port *port);
 
 #endif

@@ -82,7 +82,7 @@ static void receive(struct simulated_ports *ports, struct simulated_port *port,
 		cJSON_Delete(port->claim);
 		port->claim = cJSON_Duplicate(json, true);
 	} else {
-		(port->is_dock ? dock_receive : port_receive)(
+		(port->is_dock ? dock_receive : iso_port_receive)(
 			ports, port, topic, json);
 	}
 }
@@ -127,6 +127,6 @@ void ports_step(struct simulated_ports *ports, time_ms now)
 		struct simulated_port *port = &ports->list[i];
 		if (ports->has_crew)
 			send_crew(ports, port);
-		(port->is_dock ? dock_step : port_step)(ports, port);
+		(port->is_dock ? dock_step : iso_port_step)(ports, port);
 	}
 }

@@ -429,7 +429,7 @@ static bool wait_for_change(struct etcd_client *etcd)
 	http_watch(etcd->http, "/v3/watch",
 		etcd_watch_body(etcd->body, etcd->prefix), etcd->token);
 	while (!etcd->has_changed && (now = clock_monotonic()) < until) {
-		etcd->has_changed = http_wait(etcd->http, until - now);
+		etcd->has_changed = http_poll(etcd->http, until - now);
 		if (has_next(etcd) || atomic_load(&etcd->stops))
 			return false;
 	}
@@ -459,7 +459,7 @@ static void *work(void *argument)
 	while (!atomic_load(&etcd->stops)) {
 		struct call *call = take_next(etcd);
 		if (call == NULL)
-			http_wait(etcd->http, WAIT_MS);
+			http_poll(etcd->http, WAIT_MS);
 		else if (is_urgent(etcd, &call->request) ||
 			 wait_for_change(etcd))
 			push_result(etcd, call, dispatch(etcd, call));

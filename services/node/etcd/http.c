@@ -310,7 +310,7 @@ void http_watch(struct http *http, const char *path, const char *body,
 	http->curl.multi_perform(http->multi, &running);
 }
 
-bool http_wait(struct http *http, time_ms most)
+bool http_poll(struct http *http, time_ms most)
 {
 	int running;
 	http->has_data = false;

@@ -49,8 +49,8 @@ void http_watch(struct http *http, const char *path, const char *body,
 	const char *token);
 /* Wait until more of that answer arrives. False: the time is over, or http_wake
  * was called. */
-bool http_wait(struct http *http, time_ms most);
-/* End the current http_wait, or else the next one. Any thread may call this. */
+bool http_poll(struct http *http, time_ms most);
+/* End the current http_poll, or else the next one. Any thread may call this. */
 void http_wake(struct http *http);
 
 #endif

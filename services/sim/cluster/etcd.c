@@ -185,7 +185,7 @@ static bool is_lost(struct sim_world *world, uint32_t node)
 					 world_chance(world, etcd->loss));
 }
 
-void etcd_ask(struct sim_world *world, struct sim_node *node,
+void etcd_on_request(struct sim_world *world, struct sim_node *node,
 	const struct replica_effect *effect)
 {
 	struct etcd_call *call =

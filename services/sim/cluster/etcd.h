@@ -46,7 +46,7 @@ void etcd_begin(struct sim_world *world);
  * node that named it has lost its disk since. */
 void etcd_heal(struct sim_world *world);
 /* Carry out a REPLICA_EFFECT_ETCD. */
-void etcd_ask(struct sim_world *world, struct sim_node *node,
+void etcd_on_request(struct sim_world *world, struct sim_node *node,
 	const struct replica_effect *effect);
 /* Handle a node's report that etcd and the node have different blocks. */
 void etcd_on_advice(

@@ -32,7 +32,7 @@ TEST(no_disk_is_lost_while_an_overtaken_change_of_members_is_pending)
 
 	setup_open(&setup);
 	setup_members(&setup, 3, 0);
-	world_open(&world, &setup);
+	sim_world_open(&world, &setup);
 	world_reset(&world, &options, 1);
 	world.limits = replica_limits_small;
 	world.node_count = 3;
@@ -46,6 +46,6 @@ TEST(no_disk_is_lost_while_an_overtaken_change_of_members_is_pending)
 	first->final = &block;
 	assert_true(fault_may_lose(&world, &world.nodes[0]));
 
-	world_close(&world);
+	sim_world_close(&world);
 	setup_close(&setup);
 }
