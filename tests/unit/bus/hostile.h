@@ -17,7 +17,7 @@ enum { IS_UP = ZMQ_EVENT_HANDSHAKE_SUCCEEDED, IS_CUT = ZMQ_EVENT_DISCONNECTED };
 
 /* Open a socket with the CURVE keys of client `who`, or without keys if `who`
  * is BUSES. */
-UNUSED static struct hostile hostile_open(int type, size_t who)
+static inline struct hostile hostile_open(int type, size_t who)
 {
 	struct hostile out = {.socket = zmq_socket(fixture.context, type)};
 	static unsigned names;
@@ -44,7 +44,7 @@ UNUSED static struct hostile hostile_open(int type, size_t who)
 	return out;
 }
 
-UNUSED static void hostile_close(struct hostile *hostile)
+static inline void hostile_close(struct hostile *hostile)
 {
 	zmq_socket_monitor(hostile->socket, NULL, 0);
 	zmq_close(hostile->monitor);
@@ -52,7 +52,7 @@ UNUSED static void hostile_close(struct hostile *hostile)
 	fixture.hostile_count--;
 }
 
-UNUSED static bool hostile_saw(struct hostile *hostile, unsigned events)
+static inline bool hostile_saw(struct hostile *hostile, unsigned events)
 {
 	uint8_t frame[256];
 
@@ -66,7 +66,7 @@ UNUSED static bool hostile_saw(struct hostile *hostile, unsigned events)
 	return (hostile->seen & events) != 0;
 }
 
-UNUSED static void hostile_send(
+static inline void hostile_send(
 	struct hostile *hostile, size_t frames, size_t frame_size)
 {
 	uint8_t *bytes = calloc(1, frame_size);

@@ -5,7 +5,7 @@
 #include "contract/invariants.h"
 #include "unit/fixtures/policy_ops.h"
 
-UNUSED static struct record_reservation record_at(const struct id *id)
+static inline struct record_reservation record_at(const struct id *id)
 {
 	struct record_reservation record;
 
@@ -13,13 +13,13 @@ UNUSED static struct record_reservation record_at(const struct id *id)
 	return record;
 }
 
-UNUSED static bool flies(const struct id *id)
+static inline bool flies(const struct id *id)
 {
 	return (record_at(id).flags & RECORD_AIRBORNE) != 0;
 }
 
 /* Check the invariants, and that a snapshot gives the same state root. */
-UNUSED static void assert_sound(void)
+static inline void assert_sound(void)
 {
 	struct violation found = {0};
 	struct state_memory copy;
@@ -31,7 +31,7 @@ UNUSED static void assert_sound(void)
 }
 
 /* Reserve five minutes for X1. */
-UNUSED static struct id book_half(
+static inline struct id book_half(
 	const char *port, const char *pad, time_ms start, uint64_t movement)
 {
 	struct op_reserve op = reserve_op(port, pad, start, start + 5 * MINUTE);

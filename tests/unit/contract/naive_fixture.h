@@ -8,7 +8,7 @@
 #include "sim/naive/naive.h"
 
 /* Return the operator that owns a reservation. */
-UNUSED static enum who owner_of(const struct naive_entry *entry)
+static inline enum who owner_of(const struct naive_entry *entry)
 {
 	enum who who = ALICE;
 
@@ -17,7 +17,7 @@ UNUSED static enum who owner_of(const struct naive_entry *entry)
 	return who;
 }
 
-UNUSED static void read_tx(const struct block *body, size_t index,
+static inline void read_tx(const struct block *body, size_t index,
 	struct tx_view *tx, struct receipt *receipt)
 {
 	assert_int_equal(tx_open(tx, body->txs[index]), ERR_OK);
@@ -27,7 +27,7 @@ UNUSED static void read_tx(const struct block *body, size_t index,
 
 /* Execute a transaction with the naive contract. Assert that the receipt is
  * right. */
-UNUSED static void check_tx(struct naive *naive, const struct tx_view *tx,
+static inline void check_tx(struct naive *naive, const struct tx_view *tx,
 	size_t index, const struct receipt *receipt)
 {
 	if (!naive_run(naive, tx, (uint16_t)index, receipt))
@@ -35,7 +35,7 @@ UNUSED static void check_tx(struct naive *naive, const struct tx_view *tx,
 			(unsigned long long)naive->height, naive->why);
 }
 
-UNUSED static void check_equal(struct naive *naive, const struct state *state)
+static inline void check_equal(struct naive *naive, const struct state *state)
 {
 	assert_int_equal(
 		state_protocol(state).version, naive->protocol.version);
@@ -44,7 +44,7 @@ UNUSED static void check_equal(struct naive *naive, const struct state *state)
 			(unsigned long long)naive->height, naive->why);
 }
 
-UNUSED static void check_state(struct naive *naive, const struct state *state)
+static inline void check_state(struct naive *naive, const struct state *state)
 {
 	struct violation found = {0};
 
@@ -55,7 +55,7 @@ UNUSED static void check_state(struct naive *naive, const struct state *state)
 
 /* Empty the pool. Transactions that the last block left out are removed,
  * too. */
-UNUSED static void empty_pool(struct mempool *pool)
+static inline void empty_pool(struct mempool *pool)
 {
 	struct mempool_item item;
 	uint64_t cursor = 0;

@@ -9,7 +9,7 @@
 static struct due lines[64];
 static size_t line_count;
 
-UNUSED static void open_ledger(void)
+static inline void open_ledger(void)
 {
 	line_count = 0;
 	ledger_open();
@@ -17,7 +17,7 @@ UNUSED static void open_ledger(void)
 	assert_int_equal(set_price(WEST_TOWER, "west", "p", "100 * length"), 0);
 }
 
-UNUSED static void read_lines(void)
+static inline void read_lines(void)
 {
 	for (size_t i = 0; i < f->transitions->due_count; i++) {
 		const struct due *line = &f->transitions->dues[i];
@@ -37,7 +37,7 @@ UNUSED static void read_lines(void)
 	f->transitions->due_count = 0;
 }
 
-UNUSED static void wait_until(time_ms time)
+static inline void wait_until(time_ms time)
 {
 	while (f->now < time) {
 		time_ms due = state_block_due(f->memory.state);
@@ -49,7 +49,7 @@ UNUSED static void wait_until(time_ms time)
 }
 
 /* Add up a reservation's disputed lines, or its others. None may be open. */
-static uint64_t sum_of(const struct id *id, bool is_disputed)
+static inline uint64_t sum_of(const struct id *id, bool is_disputed)
 {
 	uint64_t sum = 0;
 
@@ -64,18 +64,18 @@ static uint64_t sum_of(const struct id *id, bool is_disputed)
 	return sum;
 }
 
-UNUSED static uint64_t bill(const struct id *id)
+static inline uint64_t bill(const struct id *id)
 {
 	return sum_of(id, false);
 }
 
-UNUSED static uint64_t disputed(const struct id *id)
+static inline uint64_t disputed(const struct id *id)
 {
 	return sum_of(id, true);
 }
 
 /* Let west measure X1 on its pad b once a minute, until this time. */
-UNUSED static void measure_until(const struct id *stay, time_ms time)
+static inline void measure_until(const struct id *stay, time_ms time)
 {
 	while (f->now < time) {
 		wait_until(f->now + MINUTE < time ? f->now + MINUTE : time);
@@ -85,7 +85,7 @@ UNUSED static void measure_until(const struct id *stay, time_ms time)
 	}
 }
 
-UNUSED static const struct due *last_line(void)
+static inline const struct due *last_line(void)
 {
 	read_lines();
 	return &lines[line_count - 1];
@@ -97,7 +97,7 @@ struct booked {
 };
 
 /* Return a landing of X1 on west/b that begins in an hour. */
-static struct op_reserve landing_op(time_ms minutes)
+static inline struct op_reserve landing_op(time_ms minutes)
 {
 	time_ms start = f->now + HOUR;
 	struct op_reserve op =
@@ -108,33 +108,33 @@ static struct op_reserve landing_op(time_ms minutes)
 	return op;
 }
 
-UNUSED static struct booked book_as(const struct op_reserve *op)
+static inline struct booked book_as(const struct op_reserve *op)
 {
 	assert_int_equal(reserve_as(ALICE, op), 0);
 	return (struct booked){granted_id(), (time_ms)op->start};
 }
 
-UNUSED static struct booked book_landing(time_ms minutes)
+static inline struct booked book_landing(time_ms minutes)
 {
 	struct op_reserve op = landing_op(minutes);
 
 	return book_as(&op);
 }
 
-UNUSED static void be_cleared(const struct booked *made)
+static inline void be_cleared(const struct booked *made)
 {
 	wait_until(made->start);
 	assert_int_equal(request_clearance(ALICE, &made->id, 1), 0);
 	assert_int_equal(clear(WEST_TOWER, &made->id, MOVEMENT_ARRIVAL), 0);
 }
 
-UNUSED static void land(const struct booked *made)
+static inline void land(const struct booked *made)
 {
 	be_cleared(made);
 	assert_int_equal(landed(WEST_TOWER, "west", "b", &made->id, "X1"), 0);
 }
 
-UNUSED static struct detail_quote quote(void)
+static inline struct detail_quote quote(void)
 {
 	struct detail_quote detail;
 

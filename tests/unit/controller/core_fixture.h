@@ -16,7 +16,6 @@
 enum { PAD_A, PAD_B, PAD_C, PADS, RESERVATIONS_MAX = 8, MINUTE = 60000 };
 
 #define BEGIN INT64_C(1800000000000)
-#define UNUSED __attribute__((unused))
 
 static struct {
 	struct core core;
@@ -41,12 +40,12 @@ static struct {
 
 /* ---- sending events ---- */
 
-UNUSED static void send_event(struct core_event event);
+static inline void send_event(struct core_event event);
 
 /* Carry out an action of the core. The interlock must not refuse an order,
  * unless another order is open, as with two simultaneous emergencies. A
  * requested certificate arrives at once. */
-UNUSED static void act(const struct core_action *action)
+static inline void act(const struct core_action *action)
 {
 	bool is_new;
 
@@ -61,7 +60,7 @@ UNUSED static void act(const struct core_action *action)
 		fixture.saved = fixture.journal;
 }
 
-static void send_event(struct core_event event)
+static inline void send_event(struct core_event event)
 {
 	struct core_actions out;
 
@@ -85,7 +84,7 @@ static void send_event(struct core_event event)
 	}
 }
 
-UNUSED static void send_pads(void)
+static inline void send_pads(void)
 {
 	for (size_t i = 0; i < PADS; i++) {
 		if (fixture.pads[i].is != PAD_UNKNOWN)
@@ -96,7 +95,7 @@ UNUSED static void send_pads(void)
 		(struct core_event){.type = CORE_PADS, .states = fixture.pads});
 }
 
-UNUSED static void send_covered(uint64_t height)
+static inline void send_covered(uint64_t height)
 {
 	if (!fixture.hides_blocks)
 		send_event((struct core_event){
@@ -105,7 +104,7 @@ UNUSED static void send_covered(uint64_t height)
 
 /* Pass a granted operation of the block at `height`, which a person has signed.
  */
-UNUSED static void send_op_at(
+static inline void send_op_at(
 	uint64_t height, struct perch_op op, struct perch_outcome outcome)
 {
 	send_event((struct core_event){.type = CORE_OP,
@@ -120,7 +119,7 @@ UNUSED static void send_op_at(
 
 /* Pass an operation about a reservation, in a new block. The receipt shows the
  * reservation as it is. */
-UNUSED static void send_op(
+static inline void send_op(
 	struct perch_op op, const struct perch_reservation *r)
 {
 	struct perch_outcome outcome = {.reservation = r->id,
@@ -136,7 +135,7 @@ UNUSED static void send_op(
 	send_op_at(++fixture.height, op, outcome);
 }
 
-UNUSED static void send_ledger(void)
+static inline void send_ledger(void)
 {
 	send_event((struct core_event){.type = CORE_LEDGER,
 		.height = ++fixture.height,
@@ -146,14 +145,14 @@ UNUSED static void send_ledger(void)
 		.expects_landing = fixture.expects_landing});
 }
 
-UNUSED static void send_sync(void)
+static inline void send_sync(void)
 {
 	send_event(
 		(struct core_event){.type = CORE_SYNC, .as_of = fixture.now});
 }
 
 /* Let time pass, with measurements but without other events. */
-UNUSED static void pass_time(int64_t how_long)
+static inline void pass_time(int64_t how_long)
 {
 	for (int64_t end = fixture.now + how_long; fixture.now < end;) {
 		fixture.now += 500;
@@ -163,7 +162,7 @@ UNUSED static void pass_time(int64_t how_long)
 }
 
 /* Start a new process, which has no current view yet. */
-UNUSED static void start_core(void)
+static inline void start_core(void)
 {
 	struct core_config config = {.port = "haneda",
 		.clearance_ms = MINUTE,
@@ -179,13 +178,13 @@ UNUSED static void start_core(void)
 	send_pads();
 }
 
-UNUSED static void restart_core(void)
+static inline void restart_core(void)
 {
 	start_core();
 	send_sync();
 }
 
-UNUSED static void begin(void)
+static inline void begin(void)
 {
 	static const char *const names[PADS][2] = {
 		{"A", "near"}, {"B", "near"}, {"C", "far"}};
@@ -208,7 +207,7 @@ UNUSED static void begin(void)
 	fixture.actions.count = 0;
 }
 
-UNUSED static struct perch_reservation *add_reservation(
+static inline struct perch_reservation *add_reservation(
 	size_t pad, const char *aircraft, enum perch_movement movement)
 {
 	struct perch_reservation *r = &fixture.reservations[fixture.count++];
@@ -227,7 +226,7 @@ UNUSED static struct perch_reservation *add_reservation(
 }
 
 /* Begin a test with a reservation of pad A for the aircraft JA01. */
-UNUSED static struct perch_reservation *begin_with(enum perch_movement movement)
+static inline struct perch_reservation *begin_with(enum perch_movement movement)
 {
 	begin();
 	return add_reservation(PAD_A, "JA01", movement);
@@ -235,7 +234,7 @@ UNUSED static struct perch_reservation *begin_with(enum perch_movement movement)
 
 /* Do the same as begin_with, and let the core read the reservation from the
  * ledger. */
-UNUSED static struct perch_reservation *begin_reserved(
+static inline struct perch_reservation *begin_reserved(
 	enum perch_movement movement)
 {
 	struct perch_reservation *r = begin_with(movement);
@@ -244,7 +243,7 @@ UNUSED static struct perch_reservation *begin_reserved(
 	return r;
 }
 
-UNUSED static void request_clearance(struct perch_reservation *r)
+static inline void request_clearance(struct perch_reservation *r)
 {
 	r->nonce++;
 	r->asked = fixture.now;
@@ -254,7 +253,7 @@ UNUSED static void request_clearance(struct perch_reservation *r)
 }
 
 /* Change the ledger as `declare_emergency` does for an aircraft in the air. */
-UNUSED static void declare_emergency(
+static inline void declare_emergency(
 	struct perch_reservation *r, bool names_pad)
 {
 	struct perch_op op = {PERCH_OP_DECLARE_EMERGENCY};
@@ -274,7 +273,7 @@ UNUSED static void declare_emergency(
 	send_ledger();
 }
 
-UNUSED static void close_pad(size_t pad, int64_t from, int64_t until)
+static inline void close_pad(size_t pad, int64_t from, int64_t until)
 {
 	struct perch_pad *p = &fixture.port.pads[pad];
 
@@ -282,7 +281,7 @@ UNUSED static void close_pad(size_t pad, int64_t from, int64_t until)
 		.planned = from > fixture.now, .from = from, .until = until};
 }
 
-UNUSED static void set_pad(size_t pad, const char *aircraft, bool by_air)
+static inline void set_pad(size_t pad, const char *aircraft, bool by_air)
 {
 	fixture.pads[pad].is = aircraft == NULL ? PAD_EMPTY : PAD_OCCUPIED;
 	fixture.pads[pad].by_air = by_air;
@@ -293,7 +292,7 @@ UNUSED static void set_pad(size_t pad, const char *aircraft, bool by_air)
 
 /* ---- checking the actions ---- */
 
-UNUSED static const struct core_action *find_action(
+static inline const struct core_action *find_action(
 	enum core_action_type type, enum core_tx_kind kind)
 {
 	for (size_t i = 0; i < fixture.actions.count; i++) {
@@ -306,13 +305,13 @@ UNUSED static const struct core_action *find_action(
 	return NULL;
 }
 
-UNUSED static bool has_action(
+static inline bool has_action(
 	enum core_action_type type, enum core_tx_kind kind)
 {
 	return find_action(type, kind) != NULL;
 }
 
-UNUSED static struct core_tx submitted_tx(enum core_tx_kind kind)
+static inline struct core_tx submitted_tx(enum core_tx_kind kind)
 {
 	const struct core_action *action = find_action(ACTION_SUBMIT, kind);
 
@@ -321,13 +320,13 @@ UNUSED static struct core_tx submitted_tx(enum core_tx_kind kind)
 }
 
 /* Request a clearance, and return the `clear` that the controller submits. */
-UNUSED static struct core_tx request_clear(struct perch_reservation *r)
+static inline struct core_tx request_clear(struct perch_reservation *r)
 {
 	request_clearance(r);
 	return submitted_tx(CORE_TX_CLEAR);
 }
 
-UNUSED static enum core_obstacle found_obstacle(void)
+static inline enum core_obstacle found_obstacle(void)
 {
 	const struct core_action *action =
 		find_action(ACTION_OBSTACLE, CORE_TX_NONE);
@@ -336,7 +335,7 @@ UNUSED static enum core_obstacle found_obstacle(void)
 }
 
 /* Return the receipt of a `clear`, as the contract writes it. */
-UNUSED static struct perch_outcome clear_outcome(const struct core_tx *tx)
+static inline struct perch_outcome clear_outcome(const struct core_tx *tx)
 {
 	struct perch_outcome outcome = {
 		.has_clearance = true,
@@ -355,7 +354,7 @@ UNUSED static struct perch_outcome clear_outcome(const struct core_tx *tx)
 
 /* Report to the core that this block has granted its transaction. If `outcome`
  * is NULL, a `clear` gets its usual receipt, and others get none. */
-UNUSED static void grant_at(uint64_t height, const struct core_tx *tx,
+static inline void grant_at(uint64_t height, const struct core_tx *tx,
 	const struct perch_outcome *outcome)
 {
 	struct perch_outcome clearance = clear_outcome(tx);
@@ -378,14 +377,14 @@ UNUSED static void grant_at(uint64_t height, const struct core_tx *tx,
 }
 
 /* Grant the transaction in a new block. */
-UNUSED static void grant(
+static inline void grant(
 	const struct core_tx *tx, const struct perch_outcome *outcome)
 {
 	grant_at(++fixture.height, tx, outcome);
 }
 
 /* Get a clearance for this reservation, and put it into the ledger. */
-UNUSED static void clear(struct perch_reservation *r)
+static inline void clear(struct perch_reservation *r)
 {
 	struct core_tx tx = request_clear(r);
 
@@ -400,7 +399,7 @@ UNUSED static void clear(struct perch_reservation *r)
 }
 
 /* Begin a test in which JA01 is cleared to land on pad A. */
-UNUSED static struct perch_reservation *begin_cleared(void)
+static inline struct perch_reservation *begin_cleared(void)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 

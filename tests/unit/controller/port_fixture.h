@@ -17,7 +17,6 @@ enum { STEP_MS = 50, SECOND = 1000, MINUTE = 60000, HOUR = 60 * MINUTE };
 enum { HEIGHT = 10000, BOOKED_MAX = 600, KINDS_MAX = 32, VOTERS = 4 };
 
 #define BEGIN INT64_C(1800000000000)
-#define UNUSED __attribute__((unused))
 
 static struct port_logic port;
 static struct port_actions actions; /* the last step's */
@@ -50,18 +49,18 @@ static struct port_world {
 	bool is_open[KINDS_MAX];
 } world;
 
-static time_ms true_time(void)
+static inline time_ms true_time(void)
 {
 	return BEGIN + world.elapsed;
 }
 
-static struct clocks clocks(void)
+static inline struct clocks clocks(void)
 {
 	return (struct clocks){true_time() + world.wall_error,
 		HOUR + world.elapsed + world.drift};
 }
 
-static void send_event(struct port_event event)
+static inline void send_event(struct port_event event)
 {
 	event.clocks = clocks();
 	port_step(&port, &event, &actions);
@@ -79,7 +78,7 @@ static void send_event(struct port_event event)
 }
 
 /* True once for each query of this type. */
-static bool take(enum port_action_type type)
+static inline bool take(enum port_action_type type)
 {
 	bool was_open = world.is_open[type];
 
@@ -87,7 +86,7 @@ static bool take(enum port_action_type type)
 	return was_open;
 }
 
-static void send_timetable(void)
+static inline void send_timetable(void)
 {
 	const struct port_action *query = &world.last[PORT_READ_TIMETABLE];
 	size_t count = query->count < world.count ? query->count : world.count;
@@ -102,7 +101,7 @@ static void send_timetable(void)
 			count < world.count}});
 }
 
-static void answer_heartbeat(struct heartbeat beat)
+static inline void answer_heartbeat(struct heartbeat beat)
 {
 	for (uint8_t i = 0; i < VOTERS; i++) {
 		struct port_lease_answer answer = {{{i}}, 1, {2, 3},
@@ -123,7 +122,7 @@ static void answer_heartbeat(struct heartbeat beat)
 	}
 }
 
-static void send_history(uint64_t after)
+static inline void send_history(uint64_t after)
 {
 	enum { SPACING = 100, PAGE = 64 }; /* other ports have numbers, too */
 	static struct perch_history page;
@@ -143,7 +142,7 @@ static void send_history(uint64_t after)
 	send_event((struct port_event){PORT_HISTORY, .history = &page});
 }
 
-static void pass_time(time_ms how_long)
+static inline void pass_time(time_ms how_long)
 {
 	struct pad_state states[PERCH_PADS_MAX] = {0};
 
@@ -176,7 +175,7 @@ static void pass_time(time_ms how_long)
 	}
 }
 
-static struct port_block add_blocks(uint64_t count)
+static inline struct port_block add_blocks(uint64_t count)
 {
 	world.head.height += count;
 	world.head.time = true_time();
@@ -184,7 +183,7 @@ static struct port_block add_blocks(uint64_t count)
 }
 
 /* Deliver a block with one operation. */
-UNUSED static void deliver(struct port_event event, struct perch_op op,
+static inline void deliver(struct port_event event, struct perch_op op,
 	struct perch_outcome outcome)
 {
 	event.type = PORT_OP;
@@ -196,7 +195,7 @@ UNUSED static void deliver(struct port_event event, struct perch_op op,
 }
 
 /* Put an operation into a new block of the feed. */
-UNUSED static void publish(struct perch_op op, struct perch_outcome outcome)
+static inline void publish(struct perch_op op, struct perch_outcome outcome)
 {
 	deliver((struct port_event){.block = add_blocks(1),
 			.is_from_feed = true},
@@ -204,7 +203,7 @@ UNUSED static void publish(struct perch_op op, struct perch_outcome outcome)
 }
 
 /* Append a landing on pad A. Its id begins with its index plus 1. */
-UNUSED static struct perch_reservation *book(time_ms after)
+static inline struct perch_reservation *book(time_ms after)
 {
 	struct perch_reservation *r = &world.booked[world.count++];
 
@@ -220,13 +219,13 @@ UNUSED static struct perch_reservation *book(time_ms after)
 	return r;
 }
 
-static void set_feed(enum perch_err err)
+static inline void set_feed(enum perch_err err)
 {
 	send_event((struct port_event){PORT_FEED_STATE, .err = err});
 }
 
 /* Start the controller, and let it read its first timetable. */
-static void start(void)
+static inline void start(void)
 {
 	port_end(&port);
 	world.interlock.pad_count = 0;
@@ -234,7 +233,7 @@ static void start(void)
 	pass_time(2 * STEP_MS);
 }
 
-UNUSED static void start_with_feed(void)
+static inline void start_with_feed(void)
 {
 	start();
 	set_feed(PERCH_OK);
@@ -242,7 +241,7 @@ UNUSED static void start_with_feed(void)
 	assert_true(port.is_synced);
 }
 
-static void set_up(void)
+static inline void set_up(void)
 {
 	memset(&world, 0, sizeof(world));
 	world.config =
@@ -259,7 +258,7 @@ static void set_up(void)
 	add_blocks(HEIGHT);
 }
 
-static void tear_down(void)
+static inline void tear_down(void)
 {
 	port_end(&port);
 }

@@ -33,14 +33,14 @@ static struct {
 	char why[300];
 } bench;
 
-UNUSED static void on_effect(void *context, const struct replica_effect *effect)
+static inline void on_effect(void *context, const struct replica_effect *effect)
 {
 	(void)context;
 	if (effect->type == REPLICA_EFFECT_FINAL)
 		bench.final = effect->height;
 }
 
-UNUSED static void note_submit_result(
+static inline void note_submit_result(
 	void *context, uint64_t token, const struct tx_view *tx, enum err err)
 {
 	(void)context;
@@ -50,13 +50,13 @@ UNUSED static void note_submit_result(
 	bench.tx_results++;
 }
 
-UNUSED static void note_received(void *context, uint64_t token)
+static inline void note_received(void *context, uint64_t token)
 {
 	(void)context;
 	bench.received = token;
 }
 
-UNUSED static void set_up(void)
+static inline void set_up(void)
 {
 	memset(&bench, 0, sizeof(bench));
 	bench.genesis = genesis_new();
@@ -71,7 +71,7 @@ UNUSED static void set_up(void)
 	finder_init(&bench.finder, &node_keys(0)->key);
 }
 
-UNUSED static void tear_down(void)
+static inline void tear_down(void)
 {
 	io_close(&bench.io);
 	finder_close(&bench.finder);
@@ -82,7 +82,7 @@ UNUSED static void tear_down(void)
 
 AROUND_EACH(set_up, tear_down);
 
-UNUSED static enum err open_io(void)
+static inline enum err open_io(void)
 {
 	struct io_config config = {
 		.engine = bench.engine,
@@ -106,13 +106,13 @@ UNUSED static enum err open_io(void)
 	return io_open(&bench.io, &config, bench.why);
 }
 
-UNUSED static void start_io(void)
+static inline void start_io(void)
 {
 	assert_int_equal(open_io(), ERR_OK);
 	io_start(bench.io);
 }
 
-UNUSED static void work(void)
+static inline void work(void)
 {
 	struct bus_socket *sockets[IO_SOCKETS_MAX];
 	bool ready[IO_SOCKETS_MAX];
@@ -129,7 +129,7 @@ UNUSED static void work(void)
 		work())                                                        \
 	assert_true(clock_monotonic() < end)
 
-UNUSED static void until_final(uint64_t height)
+static inline void until_final(uint64_t height)
 {
 	time_ms until = clock_monotonic() + DEADLINE_MS;
 	while (bench.final < height) {
@@ -139,7 +139,7 @@ UNUSED static void until_final(uint64_t height)
 }
 
 /* Sign the transaction that the test has written. */
-UNUSED static struct view signed_tx(int by)
+static inline struct view signed_tx(int by)
 {
 	struct tx_builder *builder = &bench.builder;
 	size_t size = tx_sign(builder->signed_bytes, &builder->tx, keys_of(by),
@@ -149,7 +149,7 @@ UNUSED static struct view signed_tx(int by)
 }
 
 /* Return a large transaction. Its operations need not be granted. */
-UNUSED static struct view large_signed_tx(uint64_t number)
+static inline struct view large_signed_tx(uint64_t number)
 {
 	struct tx_builder *builder = &bench.builder;
 	time_ms now = clock_wall();
@@ -163,7 +163,7 @@ UNUSED static struct view large_signed_tx(uint64_t number)
 }
 
 /* Let the node store a state at this height, which nobody can load. */
-UNUSED static void store_state(uint64_t height)
+static inline void store_state(uint64_t height)
 {
 	struct block_ref block = {.header_bytes = view_text("header")};
 	time_ms until = clock_monotonic() + DEADLINE_MS;
@@ -178,7 +178,7 @@ UNUSED static void store_state(uint64_t height)
 }
 
 /* Make a ledger: first the block that a new leader adds, then BLOCKS others. */
-UNUSED static void make_ledger(void)
+static inline void make_ledger(void)
 {
 	start_io();
 	until_final(1);
@@ -192,7 +192,7 @@ UNUSED static void make_ledger(void)
 }
 
 /* Write the log again, with segment files of only a few blocks each. */
-UNUSED static void make_segments_small(void)
+static inline void make_segments_small(void)
 {
 	uint8_t bytes[LOG_BLOCK_MAX], record[LOG_VOTE_MAX];
 	char was[PATH_SIZE], is[PATH_SIZE], old[PATH_SIZE];
@@ -224,7 +224,7 @@ UNUSED static void make_segments_small(void)
 	directory_remove(was);
 }
 
-UNUSED static struct view small_signed_tx(uint64_t number)
+static inline struct view small_signed_tx(uint64_t number)
 {
 	struct tx_builder *builder = &bench.builder;
 	start_tx(builder, ALICE, number, clock_wall() + MINUTE, TX_MODE_EACH);

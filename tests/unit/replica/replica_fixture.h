@@ -32,9 +32,9 @@ static struct {
 } self;
 
 /* Each test defines this function. dispatch() calls it for each effect. */
-static void record_effect(const struct replica_effect *effect);
+static inline void record_effect(const struct replica_effect *effect);
 
-static void set_up(void)
+static inline void set_up(void)
 {
 	memset(&self, 0, sizeof(self));
 	self.genesis = genesis_new();
@@ -47,7 +47,7 @@ static void set_up(void)
 	chain_fixture_open(&self.maker, self.genesis, &state_limits_small);
 }
 
-static void tear_down(void)
+static inline void tear_down(void)
 {
 	chain_fixture_close(&self.maker);
 	free(self.memory);
@@ -55,18 +55,18 @@ static void tear_down(void)
 }
 
 /* Step the replica at the test's time. dispatch() must follow. */
-static enum err step(struct replica_event event)
+static inline enum err step(struct replica_event event)
 {
 	event.tick = self.tick;
 	return replica_step(self.replica, &event, &self.out);
 }
 
-static void step_type(enum replica_event_type type)
+static inline void step_type(enum replica_event_type type)
 {
 	assert_int_equal(step((struct replica_event){.type = type}), ERR_OK);
 }
 
-UNUSED static enum err step_receive(const struct key *from, struct view message,
+static inline enum err step_receive(const struct key *from, struct view message,
 	const struct view *blocks, size_t count)
 {
 	return step((struct replica_event){
@@ -75,15 +75,15 @@ UNUSED static enum err step_receive(const struct key *from, struct view message,
 	});
 }
 
-static enum err step_vote(enum replica_event_type type, const struct key *from,
-	struct view message)
+static inline enum err step_vote(enum replica_event_type type,
+	const struct key *from, struct view message)
 {
 	return step((struct replica_event){
 		.type = type, .receive = {*from, message}});
 }
 
 /* Return false if the nonce misses the target. */
-UNUSED static bool step_mined(uint64_t task, uint64_t extra, uint32_t nonce)
+static inline bool step_mined(uint64_t task, uint64_t extra, uint32_t nonce)
 {
 	return step((struct replica_event){
 		       .type = REPLICA_EVENT_MINED,
@@ -93,7 +93,7 @@ UNUSED static bool step_mined(uint64_t task, uint64_t extra, uint32_t nonce)
 
 /* Return the list for a call to one of the replica's modules, which no event
  * could cause at this moment. dispatch() must follow. */
-UNUSED static struct replica_effects *direct_step(void)
+static inline struct replica_effects *direct_step(void)
 {
 	self.replica->tick = self.tick;
 	replica_effects_clear(&self.out);
@@ -102,7 +102,7 @@ UNUSED static struct replica_effects *direct_step(void)
 }
 
 /* Dispatch the effects of the last step, and of those that continue it. */
-static void dispatch_only(void)
+static inline void dispatch_only(void)
 {
 	for (;;) {
 		for (size_t i = 0; i < self.out.count; i++) {
@@ -122,10 +122,10 @@ static void dispatch_only(void)
 	assert_true(replica_is_consistent(self.replica));
 }
 
-static void finish_writes(void);
+static inline void finish_writes(void);
 
 /* The same, and finish the new writes unless the disk is slow. */
-static void dispatch(void)
+static inline void dispatch(void)
 {
 	uint64_t before = self.saved;
 
@@ -135,7 +135,7 @@ static void dispatch(void)
 }
 
 /* Report that all writes are durable, and that their signatures are valid. */
-static void finish_writes(void)
+static inline void finish_writes(void)
 {
 	while (self.verify_count > 0) {
 		step((struct replica_event){
@@ -151,7 +151,7 @@ static void finish_writes(void)
 
 /* Return zeroed memory that is aligned to 64 bytes, and write to `allocated`
  * what must be freed. calloc does not touch the pages that stay unused. */
-static void *zeroed(void **allocated, size_t size)
+static inline void *zeroed(void **allocated, size_t size)
 {
 	uint8_t *bytes = *allocated = calloc(1, size + 63);
 
@@ -160,7 +160,7 @@ static void *zeroed(void **allocated, size_t size)
 }
 
 /* Create the replica without restoring or starting it. */
-static void init_replica(const char *engine, enum replica_mine mine)
+static inline void init_replica(const char *engine, enum replica_mine mine)
 {
 	struct replica_config config = {
 		.engine = engine_find(engine),
@@ -182,25 +182,25 @@ static void init_replica(const char *engine, enum replica_mine mine)
 }
 
 /* The same, and restore it without a snapshot, until it needs a block. */
-static struct restore_verdict open_replica(
+static inline struct restore_verdict open_replica(
 	const char *engine, enum replica_mine mine)
 {
 	init_replica(engine, mine);
 	return replica_restore_snapshot(self.replica, NULL);
 }
 
-UNUSED static void start_replica(void)
+static inline void start_replica(void)
 {
 	step_type(REPLICA_EVENT_START);
 	dispatch();
 }
 
-UNUSED static uint64_t tip_height(void)
+static inline uint64_t tip_height(void)
 {
 	return chain_tip(replica_chain(self.replica)).height;
 }
 
-UNUSED static struct block_ref block_at(uint64_t height)
+static inline struct block_ref block_at(uint64_t height)
 {
 	struct block_ref block;
 	struct view bytes;
@@ -212,7 +212,7 @@ UNUSED static struct block_ref block_at(uint64_t height)
 }
 
 /* Sign the transaction with the key of `who`, and submit it. */
-UNUSED static enum err try_submit_tx(struct tx_builder *builder, enum who who)
+static inline enum err try_submit_tx(struct tx_builder *builder, enum who who)
 {
 	static uint8_t bytes[TX_BYTES_MAX];
 	struct tx_view tx;
@@ -226,13 +226,13 @@ UNUSED static enum err try_submit_tx(struct tx_builder *builder, enum who who)
 	return err;
 }
 
-UNUSED static void submit_tx(struct tx_builder *builder, enum who who)
+static inline void submit_tx(struct tx_builder *builder, enum who who)
 {
 	assert_int_equal(try_submit_tx(builder, who), ERR_OK);
 }
 
 /* Let the key of `device` sign for `party` until this time, without a block. */
-UNUSED static void make_device(enum who device, enum who party, time_ms until)
+static inline void make_device(enum who device, enum who party, time_ms until)
 {
 	struct state *state = self.replica->ledger.state;
 
@@ -244,7 +244,7 @@ UNUSED static void make_device(enum who device, enum who party, time_ms until)
 }
 
 /* Return a transaction of the tower that costs about 8 ms. */
-UNUSED static struct tx_builder *costly_tx(uint64_t number)
+static inline struct tx_builder *costly_tx(uint64_t number)
 {
 	static struct tx_builder builder;
 	const struct op_set_port_rule op = {view_text("east"), view_text("a"),
@@ -257,7 +257,8 @@ UNUSED static struct tx_builder *costly_tx(uint64_t number)
 }
 
 /* Deliver a signature for a block, sent by node `from`. */
-static enum err deliver_signed(int from, const struct signed_vote *precommit)
+static inline enum err deliver_signed(
+	int from, const struct signed_vote *precommit)
 {
 	uint8_t message[PRECOMMIT_BYTES_MAX];
 	size_t size = vote_to_bytes(message, precommit);
@@ -270,7 +271,7 @@ static enum err deliver_signed(int from, const struct signed_vote *precommit)
 }
 
 /* Let a node sign a block and send the signature. */
-UNUSED static void sign_as(int by, const struct vote_statement *statement)
+static inline void sign_as(int by, const struct vote_statement *statement)
 {
 	struct signed_vote precommit = vote_sign(MESSAGE_PRECOMMIT, statement,
 		node_keys(by), &self.genesis->network);

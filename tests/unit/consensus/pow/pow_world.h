@@ -18,10 +18,6 @@
 #include "gen/table.h"
 #include "ledger/envelope.h"
 
-#ifndef UNUSED
-#define UNUSED __attribute__((unused))
-#endif
-
 enum {
 	PEERS = 5,              /* number of nodes, including the tested one */
 	HARD_BITS = 0x2000ffff, /* 1 hash in 256 meets this target */
@@ -85,7 +81,7 @@ struct pow_world {
 /* The tested engine, with its simulated disk, ledger and peers. */
 static struct pow_world *world;
 
-static const struct keypair *pow_keys(size_t number)
+static inline const struct keypair *pow_keys(size_t number)
 {
 	static struct keypair pairs[2 * POW_PEERS_MAX];
 	static bool made;
@@ -99,7 +95,7 @@ static const struct keypair *pow_keys(size_t number)
 
 /* ---- mining ---- */
 
-static void mined_block_sign(struct mined_block *mined, size_t signer)
+static inline void mined_block_sign(struct mined_block *mined, size_t signer)
 {
 	struct block body = {
 		.header = view_of(mined->header, mined->header_size),
@@ -114,7 +110,7 @@ static void mined_block_sign(struct mined_block *mined, size_t signer)
 	CHECK(err == ERR_OK);
 }
 
-static void mined_block_solve(struct mined_block *mined)
+static inline void mined_block_solve(struct mined_block *mined)
 {
 	uint8_t mined_header[MINED_HEADER_SIZE], target[32];
 	struct number number;
@@ -133,7 +129,7 @@ static void mined_block_solve(struct mined_block *mined)
 
 /* Mine an empty block on `parent` (NULL: the genesis) with the target `bits`.
  * Different values of `tag` make otherwise equal blocks differ. */
-UNUSED static void mine_block_bits(struct mined_block *out,
+static inline void mine_block_bits(struct mined_block *out,
 	const struct mined_block *parent, time_ms time, uint32_t bits,
 	size_t who, uint8_t tag)
 {
@@ -174,7 +170,7 @@ UNUSED static void mine_block_bits(struct mined_block *out,
 }
 
 /* Mine a block with the required target, `after` ms later than its parent. */
-UNUSED static void mine_block(struct mined_block *out,
+static inline void mine_block(struct mined_block *out,
 	const struct mined_block *parent, time_ms after, size_t who,
 	uint8_t tag)
 {
@@ -186,9 +182,9 @@ UNUSED static void mine_block(struct mined_block *out,
 
 /* ---- carrying out the engine's effects ---- */
 
-static void world_step(struct event *event);
+static inline void world_step(struct event *event);
 
-static void world_connect(const struct effect *effect)
+static inline void world_connect(const struct effect *effect)
 {
 	struct engine_member members[ENGINE_MEMBERS_MAX];
 	struct event event = {.type = EVENT_CONNECTED};
@@ -209,7 +205,7 @@ static void world_connect(const struct effect *effect)
 	world_step(&event);
 }
 
-static void world_send(const struct effect *effect)
+static inline void world_send(const struct effect *effect)
 {
 	struct sent *sent = &world->sent[world->sent_count++ % SENDS_MAX];
 	memset(sent, 0, sizeof(*sent));
@@ -221,7 +217,7 @@ static void world_send(const struct effect *effect)
 	CHECK(err == ERR_OK);
 }
 
-static void world_save(const struct effect *effect)
+static inline void world_save(const struct effect *effect)
 {
 	const struct view *record = &effect->save.record;
 	CHECK(effect->save.task == world->save_task + 1);
@@ -234,7 +230,7 @@ static void world_save(const struct effect *effect)
 	}
 }
 
-static void world_apply_effect(const struct effect *effect)
+static inline void world_apply_effect(const struct effect *effect)
 {
 	switch (effect->type) {
 	case EFFECT_SEND:
@@ -302,7 +298,7 @@ static void world_apply_effect(const struct effect *effect)
 	}
 }
 
-static void world_step(struct event *event)
+static inline void world_step(struct event *event)
 {
 	struct effect connect = {0};
 	uint64_t saved = world->save_task;
@@ -330,7 +326,7 @@ static void world_step(struct event *event)
 }
 
 /* Report to the engine that a quorum has prevoted this block, or signed it. */
-UNUSED static void world_quorum_vote(
+static inline void world_quorum_vote(
 	enum event_type type, const struct mined_block *block)
 {
 	struct event event = {.type = type};
@@ -339,21 +335,21 @@ UNUSED static void world_quorum_vote(
 	world_step(&event);
 }
 
-UNUSED static void world_saved(void)
+static inline void world_saved(void)
 {
 	struct event event = {.type = EVENT_SAVED};
 	event.saved.task = world->save_task;
 	world_step(&event);
 }
 
-UNUSED static void world_wait(time_ms time)
+static inline void world_wait(time_ms time)
 {
 	struct event event = {.type = EVENT_TIMER};
 	world->now += time;
 	world_step(&event);
 }
 
-UNUSED static void world_receive(size_t from, const struct pow_message *message,
+static inline void world_receive(size_t from, const struct pow_message *message,
 	const struct mined_block *const *blocks, size_t count)
 {
 	uint8_t bytes[POW_MESSAGE_BYTES_MAX];
@@ -371,7 +367,7 @@ UNUSED static void world_receive(size_t from, const struct pow_message *message,
 }
 
 /* Let a peer announce this block as its tip. */
-UNUSED static void world_announce(size_t from, const struct mined_block *block)
+static inline void world_announce(size_t from, const struct mined_block *block)
 {
 	struct pow_message message = {
 		.kind = POW_TIP,
@@ -382,7 +378,7 @@ UNUSED static void world_announce(size_t from, const struct mined_block *block)
 	world_receive(from, &message, &block, 1);
 }
 
-UNUSED static const struct sent *world_last_sent(uint64_t kind, size_t to)
+static inline const struct sent *world_last_sent(uint64_t kind, size_t to)
 {
 	for (size_t i = world->sent_count; i > 0; i--) {
 		const struct sent *sent = &world->sent[(i - 1) % SENDS_MAX];
@@ -393,12 +389,12 @@ UNUSED static const struct sent *world_last_sent(uint64_t kind, size_t to)
 	return NULL;
 }
 
-UNUSED static uint64_t world_faults(enum engine_fault fault)
+static inline uint64_t world_faults(enum engine_fault fault)
 {
 	return world->pow->mining_stats.faults[fault];
 }
 
-static void world_begin(void)
+static inline void world_begin(void)
 {
 	struct engine_config config = {
 		.self = pow_keys(world->self)->key,
@@ -420,7 +416,7 @@ static void world_begin(void)
 	world->chain[0] = NETWORK;
 }
 
-UNUSED static void world_start(void)
+static inline void world_start(void)
 {
 	struct event event = {.type = EVENT_START};
 	event.start.record = view_of(world->record, world->record_size);
@@ -431,7 +427,7 @@ UNUSED static void world_start(void)
 }
 
 /* Make `count` blocks, each on the previous one. */
-UNUSED static void world_make_chain(struct mined_block *chain, size_t count,
+static inline void world_make_chain(struct mined_block *chain, size_t count,
 	const struct mined_block *from, time_ms after, uint8_t tag)
 {
 	for (size_t i = 0; i < count; i++)
@@ -440,18 +436,18 @@ UNUSED static void world_make_chain(struct mined_block *chain, size_t count,
 }
 
 /* Let a peer announce each block of a chain, one after the other. */
-UNUSED static void world_announce_all(
+static inline void world_announce_all(
 	size_t from, const struct mined_block *chain, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
 		world_announce(from, &chain[i]);
 }
 
-UNUSED static struct mined_block blocks[64], others[64];
+__attribute__((unused)) static struct mined_block blocks[64], others[64];
 
 /* Make two chains on the genesis: `blocks` and `others`. Let peer 1 announce
  * `blocks`. */
-UNUSED static void world_fork(size_t count, size_t other_count)
+static inline void world_fork(size_t count, size_t other_count)
 {
 	world_make_chain(blocks, count, NULL, INTERVAL, 0);
 	world_make_chain(others, other_count, NULL, INTERVAL, 1);
@@ -460,7 +456,7 @@ UNUSED static void world_fork(size_t count, size_t other_count)
 
 /* Let a peer, whose tip has this height, send `count` blocks of a chain in one
  * message of this kind. */
-UNUSED static void world_send_chain(size_t from, uint64_t kind, uint64_t height,
+static inline void world_send_chain(size_t from, uint64_t kind, uint64_t height,
 	const struct mined_block *chain, size_t count)
 {
 	const struct mined_block *list[ENGINE_ATTACH_MAX];
@@ -470,7 +466,7 @@ UNUSED static void world_send_chain(size_t from, uint64_t kind, uint64_t height,
 	world_receive(from, &message, list, count);
 }
 
-UNUSED static void assert_tip(const struct mined_block *block)
+static inline void assert_tip(const struct mined_block *block)
 {
 	assert_int_equal(world->tip, block->past.height);
 	assert_true(
@@ -479,7 +475,7 @@ UNUSED static void assert_tip(const struct mined_block *block)
 
 /* Restart the engine with this chain in its log, and with its last saved
  * record. */
-UNUSED static void world_restart(const struct mined_block *chain, size_t count)
+static inline void world_restart(const struct mined_block *chain, size_t count)
 {
 	world_begin();
 	for (size_t i = 0; i < count; i++)
@@ -489,7 +485,7 @@ UNUSED static void world_restart(const struct mined_block *chain, size_t count)
 	world_start();
 }
 
-UNUSED static void world_open(void)
+static inline void world_open(void)
 {
 	world = calloc(1, sizeof(*world));
 	size_t size = (engine_find("pow")->size + 63) / 64 * 64;
@@ -509,7 +505,7 @@ UNUSED static void world_open(void)
 	world_start();
 }
 
-UNUSED static void world_close(void)
+static inline void world_close(void)
 {
 	free(world->pow);
 	free(world);
