@@ -89,7 +89,8 @@ foreach(file ${files})
 	foreach(version 1 2)
 		if("version_${version}" IN_LIST markers)
 			marked_test(${name}_version_${version}
-				MARKERS ${markers} no_sanitizer COMMAND ${name}
+				MARKERS ${markers} no_sanitizer all guards=shared/contract
+				COMMAND ${name}
 				ENVIRONMENT PERCH_PROTOCOL=${version})
 		endif()
 	endforeach()
