@@ -12,9 +12,9 @@ endfunction()
 # engine, so only sim_days and sim_planted_flights have days.
 foreach(engine ${engines})
 	string(REPLACE "engine_" "" engine ${engine})
-	set(markers short)
-	if(engine STREQUAL "bft") # one engine runs with the sanitizers, too
-		list(APPEND markers sanitized)
+	set(markers ci)
+	if(engine STREQUAL "bft") # the default engine, also with the sanitizers
+		set(markers short sanitized)
 	endif()
 	sim_test(${engine} "${markers}" --engine ${engine} --hours 0
 		--seed 101 --seeds 12)
@@ -39,41 +39,41 @@ sim_test(days "short;sanitized" --seconds 0 --seed 102 --seeds 20)
 sim_test(flights ci --flights 3000 --seed 1)
 sim_test(flights_sanitized "ci;sanitized" --flights 600 --seed 51)
 # A restarted standby reads emergencies again that have moved on long ago.
-sim_test(flights_old_emergency short --flights 100 --rough --seed 917)
+sim_test(flights_old_emergency ci --flights 100 --rough --seed 917)
 # The staff stop and release a cleared take-off while no controller serves.
-sim_test(flights_unseen_stop short --flights 100 --rough --seed 1114)
+sim_test(flights_unseen_stop ci --flights 100 --rough --seed 1114)
 # A controller's link comes back just as its lease ends.
-sim_test(flights_lease_race short --flights 100 --rough --seed 1319)
+sim_test(flights_lease_race ci --flights 100 --rough --seed 1319)
 # After an outage of both, the controller with the journal comes back.
-sim_test(flights_both_cut_off short --flights 100 --rough --seed 961)
+sim_test(flights_both_cut_off ci --flights 100 --rough --seed 961)
 # A standby's first timetable is from after an offer.
-sim_test(flights_unseen_offer short --flights 100 --rough --seed 1418)
+sim_test(flights_unseen_offer ci --flights 100 --rough --seed 1418)
 # A cut-off controller's order ends after its standby has ordered a landing.
-sim_test(flights_late_stop short --flights 100 --rough --seed 90085)
+sim_test(flights_late_stop ci --flights 100 --rough --seed 90085)
 # A pad is kept for an emergency whose window the staff have revoked.
-sim_test(flights_revoked_window short --flights 100 --seed 1798870519)
+sim_test(flights_revoked_window ci --flights 100 --seed 1798870519)
 # A diverted aircraft is back, on its next flight, within its lost window.
-sim_test(flights_back_again short --flights 100 --seed 1798871795)
+sim_test(flights_back_again ci --flights 100 --seed 1798871795)
 sim_test(missions short --missions 600 --seed 1)
 # After a restart of the controller: a return to the pad, and an older order.
-sim_test(missions_return short --missions 100 --seed 1798790313)
-sim_test(missions_older_order short --missions 100 --seed 1798790825)
+sim_test(missions_return ci --missions 100 --seed 1798790313)
+sim_test(missions_older_order ci --missions 100 --seed 1798790825)
 # A return to a pad whose last stay is contingent.
-sim_test(missions_old_stay short --missions 100 --seed 1798794055)
+sim_test(missions_old_stay ci --missions 100 --seed 1798794055)
 # A touchdown is the first measurement of a controller that lacks the ledger.
-sim_test(missions_first_touchdown short --missions 100 --seed 76775549)
+sim_test(missions_first_touchdown ci --missions 100 --seed 76775549)
 # A restarted wallet finds its landing behind the take-off of an unseen stop.
-sim_test(missions_moved_behind short --missions 100 --seed 272149732)
+sim_test(missions_moved_behind ci --missions 100 --seed 272149732)
 # Two restarts of a port: during a take-off, and before that aircraft returns.
-sim_test(missions_two_restarts short --missions 100 --seed 403403834)
+sim_test(missions_two_restarts ci --missions 100 --seed 403403834)
 # An emergency that the timetable lacks ends on the next pad.
-sim_test(missions_next_pad short --missions 100 --seed 868993102)
+sim_test(missions_next_pad ci --missions 100 --seed 868993102)
 # One block extends a landing, and then moves it.
-sim_test(missions_extended_and_moved short --missions 100 --seed 1798880916)
+sim_test(missions_extended_and_moved ci --missions 100 --seed 1798880916)
 # A `clear` was refused before the staff put the landing off.
-sim_test(flights_refused_and_moved short --flights 100 --seed 1798873686)
+sim_test(flights_refused_and_moved ci --flights 100 --seed 1798873686)
 # A standby inherits a take-off and two emergencies on one pad.
-sim_test(flights_inherited_orders short --flights 100 --seed 1798874884)
+sim_test(flights_inherited_orders ci --flights 100 --seed 1798874884)
 sim_test(missions_sanitized "ci;sanitized" --missions 100 --seed 7)
 # A search for a planted bug ends with the first seed that finds it.
 sim_test(planted_flights "ci;busy" --plant-all --seconds 0 --seed 102 --seeds 200)
