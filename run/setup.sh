@@ -11,6 +11,9 @@
 # usage:
 #   run/setup.sh            all packages, also those of the tests
 #   run/setup.sh programs   only those that build and run Perch
+#   run/setup.sh demo       these, and if possible the tools for the booking desk
+#                           and the Python modules of the examples
+#   run/setup.sh short      those of the short run of run/test.sh
 #   run/setup.sh etcd       etcd, for `run/cluster.sh --engine etcd`
 #   run/setup.sh docks      the broker Mosquitto, for simulated docks
 #   run/setup.sh peers      etcd and PostgreSQL, for `run/bench.sh --peers`
@@ -31,6 +34,8 @@
 #                           run/verifier.sh
 #   run/setup.sh arm64      all packages, a cross compiler and QEMU; unpack the
 #                           libraries for arm64 into build/arm64/root
+#   run/setup.sh --check WORD
+#                           install and print nothing; only set the exit code
 set -eu
 cd "$(dirname "$0")/.."
 
@@ -65,9 +70,9 @@ speed       header:lib25519.h           lib25519-dev           -                
 tests       program:pkg-config          pkg-config             pkgconf-pkg-config   pkgconf
 tests       header:cmocka.h             libcmocka-dev          libcmocka-devel      cmocka
 tests       module:pytest               python3-pytest         python3-pytest       python-pytest
-tests       module:zmq                  python3-zmq            python3-zmq          python-pyzmq
-tests       module:msgpack              python3-msgpack        python3-msgpack      python-msgpack
-tests       module:nacl                 python3-nacl           python3-pynacl       python-pynacl
+python      module:zmq                  python3-zmq            python3-zmq          python-pyzmq
+python      module:msgpack              python3-msgpack        python3-msgpack      python-msgpack
+python      module:nacl                 python3-nacl           python3-pynacl       python-pynacl
 tests       module:ensurepip            python3-venv           python3              python
 tests       module:pip                  python3-pip            python3-pip          python-pip
 tests       module:setuptools           python3-setuptools     python3-setuptools   python-setuptools
@@ -253,6 +258,16 @@ apt() {
 		-o DPkg::Lock::Timeout=300 "$@" >>"$place/log" 2>&1 </dev/null
 }
 
+# Install a list of packages. If that fails, print apt's log.
+apt_install() {
+	# shellcheck disable=SC2086
+	apt install -y --no-install-recommends --no-remove \
+		-o "DPkg::Path=$place/bin:/usr/sbin:/usr/bin:/sbin:/bin" $1 && return
+	cat "$place/log" >&2
+	: >"$place/log"
+	return 1
+}
+
 # install NEEDED OPTIONAL: install two lists of packages.
 install() {
 	# A package starts its service, and creates a database, with these
@@ -268,13 +283,16 @@ install() {
 	trap 'exit 130' INT TERM HUP
 
 	apt update || : # one broken source of another maker must not stop this
-	# shellcheck disable=SC2046,SC2086
-	apt install -y --no-install-recommends --no-remove \
-		-o "DPkg::Path=$place/bin:/usr/sbin:/usr/bin:/sbin:/bin" \
-		$1 $(offered $2) || {
-		cat "$place/log" >&2
-		exit 1
-	}
+	# shellcheck disable=SC2086
+	optional=$(offered $2)
+	apt_install "$1 $optional" && return
+
+	# A conflict among the desk's tools must not keep the demo from running.
+	fewer=$(echo "$optional" | tr ' ' '\n' |
+		grep -vxF "$(rows wasm | column 3 | tr ' ' '\n')" | xargs)
+	[ "$fewer" != "$optional" ] && [ -n "$1$fewer" ] || exit 1
+	echo "setup: trying again without the tools for the booking desk" >&2
+	apt_install "$1 $fewer" || exit 1
 }
 
 # ---- what the user sees ----
@@ -341,6 +359,11 @@ if [ "$word" = --as-root ] && [ $# = 3 ]; then
 	install "$2" "$3"
 	exit
 fi
+only_checks=""
+if [ "$word" = --check ] && [ $# = 2 ]; then
+	only_checks=yes word=$2
+	shift
+fi
 [ $# -le 1 ] || usage 2 >&2
 
 # A command fails without the groups that it needs, and goes on without those
@@ -350,10 +373,15 @@ parts="page airway mqtt page,mqtt,etcd etcd qr"
 needs="" wants="" extras=""
 case $word in
 "")
-	needs="core $parts tests" wants="map texts etcd-server docks package"
+	needs="core $parts python tests" wants="map texts etcd-server docks package"
 	extras="speed format"
 	;;
 programs) needs=core wants="$parts map" extras=speed ;;
+demo) needs=core wants="$parts map python wasm" extras=speed ;;
+short)
+	needs="core $parts python tests" wants="map etcd-server docks" extras=speed
+	! has program chromedriver || wants="$wants wasm" # for the test of the desk
+	;;
 etcd) needs=etcd-server ;;
 browser) needs="browser map" ;;
 docks | container | systemd | lint | coverage) needs=$word ;;
@@ -364,7 +392,7 @@ proof) needs=core ;;
 peers) needs="etcd-server peers" ;;
 package) needs="core $parts package" extras=speed ;;
 wasm) needs="core wasm" wants=$parts extras=speed ;;
-arm64) needs="core $parts tests arm64" extras=speed ;;
+arm64) needs="core $parts python tests arm64" extras=speed ;;
 --help | -h) usage 0 ;;
 *) usage 2 >&2 ;;
 esac
@@ -375,7 +403,12 @@ container="run Perch in a container: run/docs/operating/containers.md"
 	exit 1
 }
 
+[ -z "$only_checks" ] || wants=""
 survey
+if [ -n "$only_checks" ]; then
+	[ -z "$needed" ] || exit 1
+	exit 0
+fi
 if [ -n "$needed$wanted" ] && has debian "" apt; then
 	ask_to_install
 fi

@@ -130,7 +130,10 @@ upgrade)
 *) usage 2 >&2 ;;
 esac
 begun=$(date +%s)
-run/setup.sh || exit 1
+case ${1:-short} in
+short) run/setup.sh short ;;
+*) run/setup.sh ;;
+esac || exit 1
 
 # Random tests take their seed from the commit, so that a run can be repeated.
 # The long run, and a copy without git, take a new one.

@@ -25,20 +25,21 @@ BUILD = ROOT / "run/build.sh", "programs"
 
 
 def build(programs: str | None, verifier: str | None) -> None:
-    """Build these two targets, unless PERCH_BIN names programs. All packages
-    come first, so that nobody waits for a question for the password.
+    """Build these two targets, unless PERCH_BIN names programs. One call of apt
+    installs all packages first, so that nobody waits for a question for the password.
     """
 
     def step(title: str, *command: str | Path) -> bool:
         say(title)
         return run(command, STDOUT_TO_STDERR)  # it prints cause and fix
 
-    if os.environ.get("PERCH_BIN"):
+    if os.environ.get("PERCH_BIN") or not (programs or verifier):
         return
-    setup = ROOT / "run/setup.sh"
-    if programs and not step("setup: the libraries and tools that Perch needs", setup, "programs"):
+    setup, packages = ROOT / "run/setup.sh", "demo" if verifier else "programs"
+    if not step("setup: the libraries and tools that Perch needs", setup, packages) and programs:
         raise SystemExit(1)
-    if verifier and not step("setup: the tools for the booking desk", setup, "wasm"):
+    if verifier and not run((setup, "--check", "wasm"), STDOUT_TO_STDERR):
+        say("setup: going on without the booking desk, whose tools are missing")
         verifier = None
 
     # With one build for both, the programs compile during the verifier's downloads.

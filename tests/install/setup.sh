@@ -43,6 +43,7 @@ ln -s /bin/echo "$top/tools" # xargs runs it
 #   denies      sudo fails
 #   no-lists    apt has not been updated yet
 #   fails       apt fails
+#   conflict    apt refuses to install clang
 #   stuck       systemctl fails
 cat >"$top/model" <<'END'
 #!/bin/sh
@@ -77,8 +78,10 @@ apt-get:indextargets*) [ -e "$m/no-lists" ] || echo Packages ;;
 apt-get:*update) rm -f "$m/no-lists" ;;
 apt-get:*install*)
 	[ ! -e "$m/user" ] || exit 100
+	echo "apt-get install" >>"$m/calls"
 	new=""
 	for word; do
+		[ "$word" != clang ] || [ ! -e "$m/conflict" ] || exit 100
 		case $word in
 		DPkg::Path=*) PATH=${word#*=} && PATH=${PATH%%:*}:$m/bin:$top/tools ;;
 		-* | *=* | install) ;;
@@ -133,12 +136,12 @@ user() {
 	programs "$@"
 }
 
-# setup WORD CODE: run setup.sh, which must end with this code.
+# setup WORD CODE [OPTION]: run setup.sh, which must end with this code.
 setup() {
 	cp "$m/installed" "$m/before"
 	code=0
 	env -u CC PYTHON=python3 PATH="$m/bin:$top/tools" \
-		"$top/run/setup.sh" "$1" >"$m/out" 2>&1 </dev/null || code=$?
+		"$top/run/setup.sh" ${3:-} "$1" >"$m/out" 2>&1 </dev/null || code=$?
 	[ $code = "$2" ] || fail "'$1' ends with $code, not $2"
 
 	new=$(grep -vxFf "$m/before" "$m/installed" | xargs)
@@ -210,6 +213,31 @@ for program in sudo doas; do
 	user
 	setup programs 0
 	never_says .
+done
+
+# One call of apt serves the demo, its desk and the examples in Python.
+debian $(but cmake python3-zmq python3-pytest clang debhelper)
+user sudo
+setup wasm 1 --check
+never_says .
+setup demo 0
+installs "cmake python3-zmq clang"
+[ "$(grep -c "apt-get install" "$m/calls")" = 1 ] || fail "it calls apt twice"
+setup wasm 0 --check
+
+# The short run makes no Debian package.
+setup short 0
+installs python3-pytest
+
+# The demo goes on if apt lacks the desk's tools, or cannot install them.
+for trouble in lacks conflict; do
+	debian $(but cmake libmicrohttpd-dev clang)
+	touch "$m/$trouble"
+	[ $trouble != lacks ] || but clang >"$m/offered"
+	setup demo 0
+	installs "cmake libmicrohttpd-dev"
+	says "without.*clang (for wasm)"
+	setup wasm 1 --check
 done
 
 # A release with lib25519 gets it along with other packages.
