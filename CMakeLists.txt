@@ -298,6 +298,8 @@ include(services/check/check.cmake)
 # ---- libperch: the client library for wallets and observers ----
 include(shared/client/install.cmake)
 
+include(run/cmake/units.cmake)
+
 # ---- tests ----
 if(PERCH_TESTS_LATER) # run/build.sh sets it for one run
 	unset(PERCH_TESTS_LATER CACHE)

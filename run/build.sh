@@ -4,8 +4,10 @@
 #
 # usage:
 #   run/build.sh            release: optimised, as it is installed
-#   run/build.sh programs   release, without the tests
+#   run/build.sh package    release, without the tests
 #   run/build.sh bench      these, and the programs of the benchmarks
+#   run/build.sh programs   the programs, as a quick build
+#   run/build.sh short      these, and the tests of the short run
 #   run/build.sh dev        without optimisation, for a debugger
 #   run/build.sh asan       with the address and undefined behaviour sanitizers
 #   run/build.sh tsan       with the thread sanitizer
@@ -13,8 +15,12 @@
 #   run/build.sh NAME TARGET...
 #                           only these targets, as in `release unit_block`
 #
-# `programs` leaves out a part whose library is missing, and says so. For the
-# other builds, a missing library is an error.
+# The first five share build/release. A quick build compiles several files as
+# one unit, with -O1, in about half the time. The first three replace it with a
+# full build: single files, with -O2. `programs` and `short` keep a full build.
+#
+# `programs` and `package` leave out a part whose library is missing, and say
+# so. For the other builds, a missing library is an error.
 #
 # With PERCH_WERROR=ON in the environment, a warning is an error from then on.
 # That is the default of dev, asan and tsan.
@@ -25,11 +31,13 @@ usage() {
 	sed '1d;/^[^#]/,$d;s/^# \{0,1\}//' "run/build.sh"
 	exit "$1"
 }
-name=${1:-release} target=all toolchain="" all=ON
+name=${1:-release} target=all toolchain="" all=ON quick=OFF
 case $name in
 release) type=Release ;;
-programs) name=release type=Release target=programs all=OFF ;;
+package) name=release type=Release target=programs all=OFF ;;
 bench) name=release type=Release target=bench ;;
+programs) name=release type=Release target=programs all=OFF quick=ON ;;
+short) name=release type=Release target=for_short quick=ON ;;
 dev) type=Dev ;;
 asan) type=Asan ;;
 tsan) type=Tsan ;;
@@ -57,12 +65,19 @@ python="" later=""
 if [ ! -f "build/$name/CMakeCache.txt" ]; then
 	python=$(run/python.sh 2>/dev/null) || :
 	[ "$1" != demo ] || later=ON
+elif [ ! -e "build/$name/QUICK" ]; then
+	quick=OFF
+elif [ $quick = OFF ]; then
+	# These targets may not include every program, and none may stay at -O1.
+	echo "build: replacing the quick build in build/$name with a full one" >&2
+	rm -rf "build/$name"/bin/* "build/$name"/tests/* "build/$name"/libperch*
 fi
 log=$(cmake -S . -B "build/$name" -G Ninja -DCMAKE_BUILD_TYPE=$type $toolchain \
-	-DPERCH_ALL=$all ${PERCH_WERROR:+"-DPERCH_WERROR=$PERCH_WERROR"} \
+	-DPERCH_ALL=$all -DPERCH_QUICK=$quick \
+	${PERCH_WERROR:+"-DPERCH_WERROR=$PERCH_WERROR"} \
 	${python:+"-DPython3_EXECUTABLE=$python"} ${later:+-DPERCH_TESTS_LATER=ON} \
 	--no-warn-unused-cli)
-[ $target = all ] || log=$(echo "$log" | sed '/^-- Without the tests/d')
+[ $all = ON ] || log=$(echo "$log" | sed '/^-- Without the tests/d')
 echo "$log" | sed -n 's/^-- Without /build: without /p' >&2
 
 set -- ninja -C "build/$name" "$@"

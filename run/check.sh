@@ -11,13 +11,12 @@
 set -u
 cd "$(dirname "$0")/.." || exit 1
 python=$(run/python.sh) || exit 1
-build=build/release
 
-libraries="po base wire crypto ledger contract consensus replica node"
+libraries="po base wire crypto ledger contract consensus replica plan pilot node controller"
 build() {
-	cmake -S . -B $build -G Ninja -DCMAKE_BUILD_TYPE=Release >/dev/null &&
+	cmake -S . -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Release >/dev/null &&
 		for layer in $libraries; do echo "perch_$layer"; done |
-		xargs flock $build ninja -C $build --quiet
+		xargs flock "$build" ninja -C "$build" --quiet
 }
 
 usage() {
@@ -49,8 +48,13 @@ for file in tests/source/${1:-*}.py; do
 		echo "run/check.sh: no such check: $1" >&2
 		usage 2 >&2
 	}
+	build=build/release
 	case $file in
-	*/purity.py | */calls.py | */tidy.py) build || bad=1 ;;
+	*/purity.py | */calls.py | */tidy.py)
+		# These checks need an object for each file, which a quick build lacks.
+		[ ! -e $build/QUICK ] || build=build/check
+		build || bad=1
+		;;
 	esac
 	PERCH_BUILD=$build "$python" "$file"
 	case $? in

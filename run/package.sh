@@ -41,9 +41,11 @@ case ${1:-} in
 --help | -h) usage 0 ;;
 -*) usage 2 >&2 ;;
 esac
+[ $# = 0 ] || [ ! -e "$1/QUICK" ] ||
+	fail "$1 is a quick build, with -O1; leave out BUILD to build with -O2"
 if [ "$arch" = "$native" ]; then
 	run/setup.sh package
-	[ $# = 1 ] || run/build.sh programs
+	[ $# = 1 ] || run/build.sh package
 	[ $# = 1 ] || pages build/release
 	PERCH_BUILD=$(realpath "${1:-build/release}")
 	PERCH_SYSROOT="" emulator=""

@@ -65,7 +65,7 @@ due() {
 		echo "run/test.sh: name the commit before your change: run/test.sh due COMMIT" >&2
 		return 2
 	}
-	run/setup.sh >&2 && run/build.sh release build.ninja || return
+	run/setup.sh >&2 && run/build.sh short build.ninja || return
 
 	# shellcheck disable=SC2086
 	names=$(while read -r test paths; do
@@ -101,7 +101,7 @@ browsers)
 	exit 1
 	;;
 proof)
-	run/setup.sh proof && run/build.sh release perch_wire &&
+	run/setup.sh proof && run/build.sh short perch_wire &&
 		exec "$(run/python.sh)" -B tests/proof/prove.py
 	exit 1
 	;;
@@ -238,8 +238,8 @@ coverage() {
 case ${1:-short} in
 short)
 	# The desk needs its verifier. Without it, the test in a browser is skipped.
-	if command -v chromedriver >/dev/null && run/setup.sh wasm &&
-		run/build.sh release desk for_short || build release for_short; then
+	if command -v chromedriver >/dev/null && run/setup.sh --check wasm &&
+		run/build.sh short desk for_short || build short; then
 		tests release -L '^short$'
 	fi
 	;;

@@ -182,4 +182,10 @@ function(marked_program target file)
 		target_link_options(${target} PRIVATE ${wrapped})
 		target_compile_options(${target} PRIVATE -Wno-unused-parameter)
 	endif()
+
+	# A test's public function replaces that of a library. A unit can draw the
+	# library's file into the program all the same, so let the first one win.
+	if(HAS_UNITS AND text MATCHES "\n(void|bool|enum|struct|const|size_t)[^\n(=]*[(]")
+		target_link_options(${target} PRIVATE -Wl,--allow-multiple-definition)
+	endif()
 endfunction()

@@ -138,6 +138,11 @@ file(GLOB files CONFIGURE_DEPENDS ${TESTS}/source/*.py)
 foreach(file ${files})
 	get_filename_component(name ${file} NAME_WE)
 	read_markers(markers ${file})
+	if(PERCH_QUICK AND name MATCHES "^(calls|purity|tidy)$")
+		marked_test(source_${name} MARKERS ${markers} COMMAND sh -c
+			"echo skipped: a quick build has no object for each file && exit 77")
+		continue()
+	endif()
 	marked_test(source_${name} MARKERS ${markers} BUILDS test_programs
 		COMMAND ${DEBIAN_PYTHON} ${file}
 		ENVIRONMENT PERCH_BUILD=${CMAKE_BINARY_DIR}

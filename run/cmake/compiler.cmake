@@ -49,6 +49,20 @@ set(CMAKE_C_FLAGS_TSAN "-O1 -fsanitize=thread -fno-omit-frame-pointer")
 # Threads share the counters.
 set(CMAKE_C_FLAGS_COVERAGE "-Og -fprofile-arcs -ftest-coverage -fprofile-update=atomic")
 
+# The demo and the short run compile in units, with -O1. The file QUICK tells
+# the scripts that this build is not for packages or benchmarks.
+option(PERCH_QUICK "compile in less time, for slightly slower programs" OFF)
+if(PERCH_QUICK)
+	set(optimisation -O1)
+	file(TOUCH ${CMAKE_BINARY_DIR}/QUICK)
+	install(CODE [[message(WARNING "This is a quick build, with -O1. For "
+		"production, run `run/build.sh package` and install again.")]]
+		ALL_COMPONENTS)
+else()
+	set(optimisation -O2)
+	file(REMOVE ${CMAKE_BINARY_DIR}/QUICK)
+endif()
+
 # A backtrace needs line numbers only.
 set(defaults "-g1 -fstack-protector-strong")
 # Each kind of processor has its own guard against forged jumps and returns.
@@ -61,7 +75,7 @@ endif()
 if(CMAKE_BUILD_TYPE STREQUAL "Release" AND
 	CMAKE_C_FLAGS_RELEASE STREQUAL "-O3 -DNDEBUG") # CMake's own default
 	set(CMAKE_C_FLAGS_RELEASE "")
-	string(APPEND defaults " -O2")
+	string(APPEND defaults " ${optimisation}")
 endif()
 # The user's CFLAGS come later, so they win.
 set(CMAKE_C_FLAGS "${defaults} ${CMAKE_C_FLAGS}")

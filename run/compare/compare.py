@@ -488,8 +488,12 @@ class Run:
 
 
 def build():
-    """Build Perch, unless there are programs to measure."""
-    if os.access(REPLAY, os.X_OK):
+    """Build Perch, unless there are fully optimised programs to measure."""
+    folder = Path(BIN).resolve().parent
+    is_quick = (folder / "QUICK").exists()
+    if is_quick and folder != (ROOT / "build/release").resolve():
+        sys.exit(f"run/compare.sh: {folder} is a quick build; run `run/build.sh bench` for it")
+    if os.access(REPLAY, os.X_OK) and not is_quick:
         return
     for command in ["run/setup.sh"], ["run/build.sh", "bench"]:
         if subprocess.run(command, cwd=ROOT, stdout=sys.stderr, check=False).returncode:

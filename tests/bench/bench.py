@@ -81,6 +81,7 @@ def prepare(has_peers, builds=()):
     for command in commands:
         if subprocess.run(command, cwd=ROOT, check=False).returncode:
             sys.exit(1)
+    machine.refuse_quick_build(BIN)
 
 
 def booking(directory, options):

@@ -22,6 +22,13 @@ def program(name, programs=BIN):
     return path if path.exists() else programs / name
 
 
+def refuse_quick_build(programs):
+    """End the benchmark if these programs were compiled with -O1."""
+    build = programs.resolve().parent
+    if (build / "QUICK").exists():
+        sys.exit(f"run/bench.sh: {build} is a quick build; run `run/build.sh bench` for it")
+
+
 def output(*command, check=True):
     """Run a command, and return what it prints. If it fails and `check` is set,
     the benchmark ends with its error message."""

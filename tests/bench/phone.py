@@ -126,6 +126,7 @@ def main(seconds=60, *checkouts):
         sys.exit(f"run/bench.sh: SECONDS must be from 1 to {SECONDS_MAX}")
     builds = {name: Path(name, "build/release/bin").resolve() for name in checkouts} or {".": BIN}
     for name, programs in builds.items():
+        machine.refuse_quick_build(programs)
         with field.running(programs, ports=0) as net, browser() as driver:
             net.cluster.json["ports"] = PORTS
             # The other companies leave the next two hours free.

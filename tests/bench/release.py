@@ -195,6 +195,7 @@ def checkout(text):
             f"{text} has no perch-load in build/release; name a checkout of Perch, and run "
             "`run/build.sh bench` there (up to 1.1.0: `run/build.sh programs`)"
         )
+    machine.refuse_quick_build(Path(text, "build/release/bin"))
     return Path(text).resolve()
 
 

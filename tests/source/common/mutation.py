@@ -83,6 +83,8 @@ def main(changes):
     """Try each (file, text, its replacement, test); exit code 1 if a test
     misses its change. A test is a program, and perhaps a pattern for the names
     of its tests: "unit_io a_node*"."""
+    if (BUILD / "QUICK").exists():
+        sys.exit("a quick build has no object for each file; run run/build.sh first")
     tests = sorted({tuple(change[3].split()) for change in changes})
     must(["ninja", *{test[0] for test in tests}])
     # A test that always fails would seem to find every change.
