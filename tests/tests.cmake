@@ -15,6 +15,9 @@ function(optimise)
 	set_target_properties(${ARGN} PROPERTIES IS_OPTIMISED ON)
 endfunction()
 
+# Hashing a program for its build id takes an eighth of the linker's time.
+add_link_options(-Wl,--build-id=none)
+
 # The sanitizers are there for the product.
 add_compile_options("$<$<CONFIG:Asan>:-fno-sanitize=undefined>")
 # The report of coverage is about the product, too.
