@@ -34,7 +34,7 @@ sim_test(time_ahead all --engine raft --byzantine 1 --seed 1798873854 --seeds 1)
 sim_test(guessed_landing ci --engine pow --byzantine 1 --seed 1798874299 --seeds 1)
 sim_test(study "all;busy;guards=services/sim,shared/consensus/pow"
 	--engine pow --nodes 100)
-sim_test(days "short;sanitized" --seconds 0 --seed 102 --seeds 20)
+sim_test(days "ci;sanitized" --seconds 0 --seed 102 --seeds 20)
 # The closed loop. run/test.sh long flies 300,000 new flights.
 sim_test(flights ci --flights 3000 --seed 1)
 sim_test(flights_sanitized "ci;sanitized" --flights 600 --seed 51)
@@ -54,7 +54,7 @@ sim_test(flights_late_stop ci --flights 100 --rough --seed 90085)
 sim_test(flights_revoked_window ci --flights 100 --seed 1798870519)
 # A diverted aircraft is back, on its next flight, within its lost window.
 sim_test(flights_back_again ci --flights 100 --seed 1798871795)
-sim_test(missions short --missions 600 --seed 1)
+sim_test(missions ci --missions 600 --seed 1)
 # After a restart of the controller: a return to the pad, and an older order.
 sim_test(missions_return ci --missions 100 --seed 1798790313)
 sim_test(missions_older_order ci --missions 100 --seed 1798790825)

@@ -6,7 +6,7 @@ its own earlier votes for a lost disk. A wallet that has only the genesis accept
 the certificates. A node that signs two votes in one round loses its weight.
 """
 
-# test: short
+# test: ci
 
 import json
 

@@ -5,7 +5,7 @@ The first prototypes had such a session, and their names of the commands still
 work.
 """
 
-# test: short sanitized leaks threads
+# test: ci sanitized leaks threads
 
 import json
 
