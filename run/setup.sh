@@ -12,7 +12,7 @@
 #   run/setup.sh            all packages, also those of the tests
 #   run/setup.sh programs   only those that build and run Perch
 #   run/setup.sh demo       these, and if possible the tools for the booking desk
-#                           and the Python modules of the examples
+#                           and what the examples need
 #   run/setup.sh short      those of the short run of run/test.sh
 #   run/setup.sh etcd       etcd, for `run/cluster.sh --engine etcd`
 #   run/setup.sh docks      the broker Mosquitto, for simulated docks
@@ -67,12 +67,12 @@ etcd        header:curl/curl.h          libcurl4-openssl-dev   libcurl-devel    
 qr          header:qrencode.h           libqrencode-dev        qrencode-devel       qrencode
 qr          header:png.h                libpng-dev             libpng-devel         libpng
 speed       header:lib25519.h           lib25519-dev           -                    -
-tests       program:pkg-config          pkg-config             pkgconf-pkg-config   pkgconf
+examples    program:pkg-config          pkg-config             pkgconf-pkg-config   pkgconf
 tests       header:cmocka.h             libcmocka-dev          libcmocka-devel      cmocka
 tests       module:pytest               python3-pytest         python3-pytest       python-pytest
-python      module:zmq                  python3-zmq            python3-zmq          python-pyzmq
-python      module:msgpack              python3-msgpack        python3-msgpack      python-msgpack
-python      module:nacl                 python3-nacl           python3-pynacl       python-pynacl
+examples    module:zmq                  python3-zmq            python3-zmq          python-pyzmq
+examples    module:msgpack              python3-msgpack        python3-msgpack      python-msgpack
+examples    module:nacl                 python3-nacl           python3-pynacl       python-pynacl
 tests       module:ensurepip            python3-venv           python3              python
 tests       module:pip                  python3-pip            python3-pip          python-pip
 tests       module:setuptools           python3-setuptools     python3-setuptools   python-setuptools
@@ -373,13 +373,13 @@ parts="page airway mqtt page,mqtt,etcd etcd qr"
 needs="" wants="" extras=""
 case $word in
 "")
-	needs="core $parts python tests" wants="map texts etcd-server docks package"
+	needs="core $parts examples tests" wants="map texts etcd-server docks package"
 	extras="speed format"
 	;;
 programs) needs=core wants="$parts map" extras=speed ;;
-demo) needs=core wants="$parts map python wasm" extras=speed ;;
+demo) needs=core wants="$parts map examples wasm" extras=speed ;;
 short)
-	needs="core $parts python tests" wants="map etcd-server docks" extras=speed
+	needs="core $parts examples tests" wants="map etcd-server docks" extras=speed
 	! has program chromedriver || wants="$wants wasm" # for the test of the desk
 	;;
 etcd) needs=etcd-server ;;
@@ -392,7 +392,7 @@ proof) needs=core ;;
 peers) needs="etcd-server peers" ;;
 package) needs="core $parts package" extras=speed ;;
 wasm) needs="core wasm" wants=$parts extras=speed ;;
-arm64) needs="core $parts python tests arm64" extras=speed ;;
+arm64) needs="core $parts examples tests arm64" extras=speed ;;
 --help | -h) usage 0 ;;
 *) usage 2 >&2 ;;
 esac
