@@ -7,6 +7,7 @@ The first tests give a port's state to the rules of perch/tasks.py, without a ne
 
 import contextlib
 import itertools
+import math
 import os
 import runpy
 import subprocess
@@ -34,9 +35,9 @@ AIRCRAFT = (f"JA{number}" for number in itertools.count(1))
 
 def record(aircraft, pad="A", **fields):
     return {
-        "id": aircraft.encode() + bytes([fields.get("movement", ARRIVAL)]),
+        "id": aircraft.encode().ljust(15) + bytes([fields.get("movement", ARRIVAL)]),
         **dict(aircraft=aircraft, pad=pad, movement=ARRIVAL, state=CONFIRMED, tier=0, flags=0),
-        **dict(start=NOW - MINUTE_MS, end=NOW + 5 * MINUTE_MS, asked=NOW, until=0),
+        **dict(start=NOW - MINUTE_MS, end=NOW + 5 * MINUTE_MS, asked=NOW, until=0, version=1),
         **fields,
     }
 
@@ -45,17 +46,37 @@ def cleared(aircraft, **fields):
     return record(aircraft, **dict(state=CLEARED, asked=0, until=NOW + MINUTE_MS) | fields)
 
 
-def tasks_of(*records, port=None, now=NOW, is_serving=True, pending=(), **pad_a):
-    """Pads A and B are in one group. Return each task's class and aircraft."""
+def emergency(aircraft, pad="A"):
+    return record(aircraft, pad, state=CONTINGENT, flags=tasks.AIRBORNE, asked=0, declared=True)
+
+
+def table_of(*records, **pad_a):
+    """Pads A and B are in one group."""
     pad = dict(open=1, blocked=0, closures=[], unusable="", unusable_until=0, departing_until=0)
     pads = [
         pad | dict(name="A", group="AB") | pad_a,
         pad | dict(name="B", group="AB"),
         pad | dict(name="C", group="C"),
     ]
+    return Timetable(1, {"pads": pads}, {each["id"]: each for each in records}, b"")
+
+
+def kinds_of(found):
+    return [(type(each), each.aircraft) for each in found]
+
+
+def tasks_of(*records, port=None, now=NOW, is_serving=True, pending=(), **pad_a):
+    """Return each task's class and aircraft."""
     port = port or tasks.PortState()
-    port.update(Timetable(1, {"pads": pads}, {each["id"]: each for each in records}, b""), ())
-    return [(type(each), each.aircraft) for each in port.tasks(now, is_serving, pending)]
+    declared = [each["id"].hex() for each in records if "declared" in each]
+    port.update(table_of(*records, **pad_a), declared)
+    return kinds_of(port.tasks(now, is_serving, pending))
+
+
+def running_port():
+    """Return the state of a controller that has found its port empty."""
+    tasks_of(port=(port := tasks.PortState()))
+    return port
 
 
 def test_a_pad_group_has_one_movement():
@@ -117,6 +138,55 @@ def test_a_former_controller_has_left_movements_unreported():
     take_off = record("X", movement=DEPARTURE, flags=tasks.UNREPORTED, until=NOW - 1)
     landing = record("Z", "C", until=NOW - 1)
     assert tasks_of(take_off, landing) == [(Unreported, "X"), (Unreported, "Z")]
+
+
+@pytest.mark.parametrize(
+    "others, pad", [((), dict(blocked=1)), ([record("Y", state=OCCUPIED, asked=0)], {})]
+)
+@pytest.mark.parametrize("movement", [ARRIVAL, DEPARTURE])
+def test_an_intruder_ends_a_clearance(movement, others, pad):
+    port, own = running_port(), cleared("X", movement=movement)
+    assert tasks_of(own, port=port) == [(Clearance, "X")]
+    assert tasks_of(own, *others, port=port, **pad) == [(Unreported, "X")]
+
+
+def test_a_blocked_pad_is_checked_before_a_take_off():
+    stay, take_off = record("X", state=OCCUPIED, asked=0), record("X", movement=DEPARTURE)
+    assert tasks_of(stay, take_off, blocked=1) == [(Occupant, "X")]
+
+
+# ---- the answers ----
+
+
+@pytest.fixture
+def offline(monkeypatch):
+    """A controller that has the lease, but no threads and no network."""
+    for name in "Client", "Heartbeats", "Controller._start":
+        monkeypatch.setattr(f"perch.controller.{name}", mock.Mock())
+    monkeypatch.setattr("perch.controller.now_ms", lambda: NOW)
+    controller = perch.Controller("", "", None, "naha")
+    controller._heartbeats.configure_mock(until=math.inf, clock_error_ms=0)
+    controller._announced = "ready"
+    read(controller)
+    return controller
+
+
+def read(controller, *records, **pad_a):
+    """Let the controller read this state, and return its tasks."""
+    controller._evaluators.retry.return_value = table_of(*records, **pad_a)
+    controller._read_port()
+    return controller.tasks()
+
+
+def sent(controller):
+    """Return the names of the waiting operations, which then count as delivered."""
+    waiting = [each for each in controller._answers if not each.is_over]
+    for answer in waiting:
+        answer.is_over = True
+    return [each.operation[0] for each in waiting]
+
+
+# ---- the example ----
 
 
 def test_a_slow_attendant_keeps_the_heartbeat_going(monkeypatch, capsys):
@@ -265,14 +335,14 @@ def test_an_emergency_from_before_the_start_may_land(cluster, alice):
         alice.submit(("declare_emergency", {"reservation": bytes.fromhex(landing.id)}))
     with perch.Controller(*settings(cluster, "haneda")) as controller:
 
-        def emergency():
+        def request():
             for task in controller.tasks():
                 if isinstance(task, Unreported):
                     controller.stayed(task)
                 elif isinstance(task, Request):
                     return task
 
-        assert until(emergency, 30, "the request").is_emergency
+        assert until(request, 30, "the request").is_emergency
         controller.moved(clearance := clear(controller))
         controller.postpone(Occupant("B", clearance.aircraft), timedelta(0))
         controller.vacated(task_of(controller, Occupant))

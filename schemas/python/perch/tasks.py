@@ -175,7 +175,7 @@ class PortState:
             and (record["state"] == CLEARED or clearance.reservation in self.emergencies)
             and record["pad"] == clearance.pad
             and time_of(now) < clearance.until
-            and is_usable(self.pads[clearance.pad], now)
+            and self.can_take(record, clearance.is_landing, now)
             and (is_serving or clearance.is_landing)
         )
 
@@ -206,6 +206,18 @@ class PortState:
     def on_pad(self, pad: str) -> list[Fields]:
         return [each for each in self.records.values() if each["pad"] == pad and is_on_pad(each)]
 
+    def can_take(self, record: Fields, is_landing: bool, now: int) -> bool:
+        """True if a reservation's pad can take this movement. Requests and clearances
+        share this rule, or a landing would go on after the staff report an intruder."""
+        pad = self.pads[record["pad"]]
+        on_pad = {each["aircraft"] for each in self.on_pad(pad["name"])}
+        group = [each for each in self.pads.values() if each["group"] == pad["group"]]
+        if not is_usable(pad, now) or pad["blocked"]:
+            return False
+        if is_landing:
+            return not on_pad and all(each["departing_until"] <= now for each in group)
+        return on_pad <= {record["aircraft"]}
+
     def asks(self, record: Fields, now: int) -> bool:
         is_open = record["state"] == CONFIRMED and record["asked"] != 0
         is_due = record["start"] <= now < record["end"] - SHORTEST_MS
@@ -220,30 +232,22 @@ class PortState:
         return sorted(found, key=lambda each: (not each.is_emergency, not each.is_landing))
 
     def requests_of(self, record: Fields, now: int) -> Iterator[Request]:
-        pad, asked = self.pads[record["pad"]], time_of(record["asked"] or record["start"])
+        asked = time_of(record["asked"] or record["start"])
         is_emergency = record["id"].hex() in self.emergencies
-        on_pad = {each["aircraft"] for each in self.on_pad(pad["name"])}
-        may_start = any(
-            each["group"] == pad["group"] and now < each["departing_until"]
-            for each in self.pads.values()
-        )
-        if not is_usable(pad, now):
-            return
-
         may_land = is_emergency or record["movement"] != DEPARTURE
-        if may_land and not (on_pad or pad["blocked"] or may_start):
+        if may_land and self.can_take(record, True, now):
             yield Request(*names_of(record), True, is_emergency, asked)
         if (
             record["movement"] != ARRIVAL
             and not record["flags"] & AIRBORNE
             and now < record["asked"] + REQUEST_MS
-            and on_pad <= {record["aircraft"]}
+            and self.can_take(record, False, now)
         ):
             yield Request(*names_of(record), False, False, asked)
 
     def occupants(self) -> Iterator[Occupant]:
         """An aircraft may stay if it is parked or has a take-off on its pad, until another
-        aircraft asks for that pad."""
+        aircraft asks for that pad, or an incursion blocks it."""
         for name, pad in self.pads.items():
             on_pad = self.on_pad(name)
             if not on_pad:
@@ -261,5 +265,5 @@ class PortState:
                 or (each["asked"] and (each["aircraft"] != aircraft or each["flags"] & AIRBORNE))
                 for each in here
             )
-            if is_needed or not may_stay:
+            if is_needed or pad["blocked"] or not may_stay:
                 yield Occupant(name, aircraft)
