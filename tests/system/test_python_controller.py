@@ -155,6 +155,36 @@ def test_a_blocked_pad_is_checked_before_a_take_off():
     assert tasks_of(stay, take_off, blocked=1) == [(Occupant, "X")]
 
 
+def test_a_landing_that_moves_has_a_movement_on_each_pad():
+    port, second = running_port(), cleared("X", pad="C", until=NOW + 2 * MINUTE_MS)
+    tasks_of(cleared("X"), port=port)
+    assert tasks_of(second, port=port) == [(Unreported, "X"), (Clearance, "X")]
+    on_a, on_c = port.tasks(NOW, True, ())
+    assert tasks_of(port=port) == 2 * [(Unreported, "X")]
+    assert port.finish(on_c) and not port.finish(on_c)
+    assert port.tasks(NOW, True, ()) == [on_a]
+
+
+def test_an_old_task_finishes_no_newer_clearance():
+    port = running_port()
+    tasks_of(cleared("X"), port=port)
+    (clearance,) = port.tasks(NOW, True, ())
+    (unreported,) = port.tasks(NOW + MINUTE_MS, True, ())
+    assert port.finish(unreported)
+    assert tasks_of(cleared("X", until=NOW + 2 * MINUTE_MS), port=port) == [(Clearance, "X")]
+    assert not port.finish(clearance) and not port.finish(unreported)
+
+
+def test_movements_follow_a_change_of_the_pads():
+    port, both = running_port(), (cleared("X"), cleared("Z", pad="C"))
+    tasks_of(*both, port=port)
+    assert {kind for kind, _ in tasks_of(*both, port=port, group="C")} == {Unreported}
+
+    port = running_port()
+    tasks_of(cleared("X"), port=port)
+    assert tasks_of(record("Y", "B"), port=port, name="D") == [(Unreported, "X")]
+
+
 # ---- the answers ----
 
 

@@ -221,7 +221,7 @@ class Controller:
     def revoke(self, clearance: Clearance) -> None:
         """Withdraw a clearance. It becomes Unreported."""
         with self._changed:
-            if self._state.group_of(clearance):
+            if self._state.is_open(clearance):
                 self._state.stop(clearance)
                 self._withdraw(clearance)
 

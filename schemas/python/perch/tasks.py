@@ -76,6 +76,13 @@ class Occupant:
 
 
 Task = Request | Clearance | Unreported | Occupant
+Key = tuple[str, str, bool]
+
+
+def key_of(task: Movement) -> Key:
+    """The key has the pad, because a landing that goes around can be cleared on a second
+    pad while the first pad still lacks its report."""
+    return task.reservation, task.pad, task.is_landing
 
 
 def is_on_pad(record: Fields) -> bool:
@@ -105,19 +112,24 @@ class PortState:
 
     def __init__(self) -> None:
         self.pads: dict[str, Fields] = {}
+        self.groups: dict[str, str] = {}  # by pad; a removed pad can still have a movement
         self.records: dict[str, Fields] = {}  # by id
         self.emergencies: Collection[str] = ()  # ids
-        self.movements: dict[str, Clearance | Unreported] = {}  # by pad group
+        self.movements: dict[Key, Clearance | Unreported] = {}
         self.seen: dict[str, int] = {}  # by id: `until` of the last clearance that was a task
 
     def update(self, table: Timetable, emergencies: Collection[str]) -> None:
         self.pads = {pad["name"]: pad for pad in table.port["pads"]}
+        self.groups |= {name: pad["group"] for name, pad in self.pads.items()}
         self.records = {key.hex(): record for key, record in table.records.items()}
         self.emergencies = emergencies
         self.seen = {key: until for key, until in self.seen.items() if key in self.records}
 
     def group(self, pad: str) -> str:
-        return str(self.pads[pad]["group"])
+        return self.groups[pad]
+
+    def moving_in(self, group: str) -> list[Clearance | Unreported]:
+        return [each for each in self.movements.values() if self.group(each.pad) == group]
 
     def tasks(self, now: int, is_serving: bool, pending: Collection[str]) -> list[Task]:
         """Return the tasks, the most urgent first. `is_serving`: the controller has the
@@ -143,20 +155,20 @@ class PortState:
         """Take up each clearance that lacks its report, whoever has given it."""
         for key, record in self.records.items():
             group, is_landing = self.group(record["pad"]), record["movement"] == ARRIVAL
-            if group in waiting or group in self.movements or is_on_pad(record):
+            if group in waiting or self.moving_in(group) or is_on_pad(record):
                 continue
 
             is_new = self.seen.get(key) != record["until"]
             has_lapsed = record["state"] in (CONFIRMED, CONTINGENT) and record["until"] != 0
             if record["state"] == CLEARED and is_new:
                 until = time_of(record["until"] - MARGIN_MS)
-                self.movements[group] = Clearance(*names_of(record), is_landing, until)
+                self.put(Clearance(*names_of(record), is_landing, until))
             elif (
                 record["state"] == CLEARED
                 or record["flags"] & UNREPORTED
                 or (is_landing and has_lapsed and is_new)
             ):
-                self.movements[group] = Unreported(*names_of(record), is_landing)
+                self.put(Unreported(*names_of(record), is_landing))
             else:
                 continue
             self.seen[key] = record["until"]
@@ -165,7 +177,7 @@ class PortState:
         """An emergency needs no clearance on the ledger."""
         record = self.records[request.reservation]
         until = time_of(end_of(record, now) - MARGIN_MS)
-        self.movements[self.group(request.pad)] = Clearance(*names_of(record), True, until)
+        self.put(Clearance(*names_of(record), True, until))
 
     def permits(self, clearance: Clearance, now: int, is_serving: bool) -> bool:
         """Without the ledger, a take-off stops, and a landing may finish."""
@@ -174,27 +186,29 @@ class PortState:
             record
             and (record["state"] == CLEARED or clearance.reservation in self.emergencies)
             and record["pad"] == clearance.pad
+            and self.moving_in(self.group(clearance.pad)) == [clearance]  # groups can be merged
             and time_of(now) < clearance.until
             and self.can_take(record, clearance.is_landing, now)
             and (is_serving or clearance.is_landing)
         )
 
-    def group_of(self, task: Movement) -> str | None:
-        """Return the key of a task in `movements`, or None if it is answered."""
-        found = (
-            key for key, each in self.movements.items() if each.reservation == task.reservation
-        )
-        return next(found, None)
+    def put(self, task: Clearance | Unreported) -> None:
+        self.movements[key_of(task)] = task
+
+    def is_open(self, task: Movement) -> bool:
+        """True if a task still needs its answer. A Clearance can be answered after its end,
+        but an old task must not end the aircraft's next clearance."""
+        present = self.movements.get(key_of(task))
+        return present == task or (isinstance(task, Clearance) and isinstance(present, Unreported))
 
     def stop(self, task: Movement) -> None:
-        if group := self.group_of(task):
-            self.movements[group] = Unreported(
-                task.reservation, task.pad, task.aircraft, task.is_landing
-            )
+        self.put(Unreported(task.reservation, task.pad, task.aircraft, task.is_landing))
 
     def finish(self, task: Movement) -> bool:
         """End a movement. Return false if it was answered before."""
-        return self.movements.pop(self.group_of(task) or "", None) is not None
+        if is_open := self.is_open(task):
+            del self.movements[key_of(task)]
+        return is_open
 
     def is_reported(self, task: Movement) -> bool:
         """True if the ledger has the movement already, for example from the staff."""
