@@ -185,6 +185,19 @@ def test_movements_follow_a_change_of_the_pads():
     assert tasks_of(record("Y", "B"), port=port, name="D") == [(Unreported, "X")]
 
 
+@pytest.mark.parametrize("declared", [dict(id=record("X", movement=DEPARTURE)["id"]), dict(pad="B")])
+def test_an_emergency_ends_a_take_off_in_its_group(declared):
+    port, take_off = running_port(), cleared("X", movement=DEPARTURE)
+    assert tasks_of(take_off, emergency("Z", "C"), port=port).count((Clearance, "X")) == 1
+    assert tasks_of(take_off, emergency("Y") | declared, port=port) == [(Unreported, "X")]
+
+
+def test_a_landing_goes_on_in_an_emergency():
+    port = running_port()
+    tasks_of(cleared("X"), port=port)
+    assert tasks_of(emergency("X"), emergency("Y", "B"), port=port) == [(Clearance, "X")]
+
+
 # ---- the answers ----
 
 

@@ -182,9 +182,10 @@ class PortState:
     def permits(self, clearance: Clearance, now: int, is_serving: bool) -> bool:
         """Without the ledger, a take-off stops, and a landing may finish."""
         record = self.records.get(clearance.reservation)
+        is_emergency = clearance.is_landing and clearance.reservation in self.emergencies
         return bool(
             record
-            and (record["state"] == CLEARED or clearance.reservation in self.emergencies)
+            and (record["state"] == CLEARED or is_emergency)
             and record["pad"] == clearance.pad
             and self.moving_in(self.group(clearance.pad)) == [clearance]  # groups can be merged
             and time_of(now) < clearance.until
@@ -230,7 +231,12 @@ class PortState:
             return False
         if is_landing:
             return not on_pad and all(each["departing_until"] <= now for each in group)
-        return on_pad <= {record["aircraft"]}
+
+        # No aircraft may climb into the approach of an emergency.
+        declared = [self.records[key] for key in self.emergencies]
+        return on_pad <= {record["aircraft"]} and not any(
+            self.group(each["pad"]) == pad["group"] and now < each["end"] for each in declared
+        )
 
     def asks(self, record: Fields, now: int) -> bool:
         is_open = record["state"] == CONFIRMED and record["asked"] != 0
