@@ -198,6 +198,15 @@ def test_a_landing_goes_on_in_an_emergency():
     assert tasks_of(emergency("X"), emergency("Y", "B"), port=port) == [(Clearance, "X")]
 
 
+def test_a_former_controller_may_have_admitted_each_emergency():
+    port, both = tasks.PortState(), (emergency("X"), emergency("Y", "B"))
+    assert tasks_of(*both, port=port, is_serving=False) == []
+    assert sorted(tasks_of(*both, port=port)) == [(Unreported, "X"), (Unreported, "Y")]
+    for task in port.tasks(NOW, True, ()):
+        port.finish(task)
+    assert tasks_of(*both, port=port) == [(Request, "X"), (Request, "Y")]
+
+
 # ---- the answers ----
 
 

@@ -311,7 +311,7 @@ class Controller:
                 self._log_cause(logged := cause)
 
             if not had_lease:
-                self._leased_at = math.inf
+                self._leased_at, self._state.is_taking_over = math.inf, True
             if cause == "silent":
                 self._heartbeats.resign()
                 self._await_change(cause, HEARTBEAT_S)

@@ -61,7 +61,8 @@ class Clearance(Movement):
 @dataclass(frozen=True)
 class Unreported(Movement):
     """A clearance has ended without a report. Stop the aircraft, but never its motors in
-    the air. Answer with moved() or stayed(); until then, its pad group gets no clearance."""
+    the air. Answer with moved() or stayed(); until then, its pad group gets no clearance.
+    An emergency from before the controller's start begins as this task, too."""
 
 
 @dataclass(frozen=True)
@@ -117,6 +118,7 @@ class PortState:
         self.emergencies: Collection[str] = ()  # ids
         self.movements: dict[Key, Clearance | Unreported] = {}
         self.seen: dict[str, int] = {}  # by id: `until` of the last clearance that was a task
+        self.is_taking_over = True  # another controller may have served until now
 
     def update(self, table: Timetable, emergencies: Collection[str]) -> None:
         self.pads = {pad["name"]: pad for pad in table.port["pads"]}
@@ -137,6 +139,7 @@ class PortState:
         this state may lack."""
         waiting = {self.group(pad) for pad in pending}
         if is_serving:
+            self.adopt_emergencies()
             self.adopt_movements(waiting)
         for movement in list(self.movements.values()):
             if isinstance(movement, Clearance) and not self.permits(movement, now, is_serving):
@@ -150,6 +153,17 @@ class PortState:
         return [*moving, *(each for each in others if self.group(each.pad) not in busy)]
 
     # ---- movements ----
+
+    def adopt_emergencies(self) -> None:
+        """The ledger does not show which emergency a former controller has admitted. That
+        aircraft may be descending while a second one is admitted, or may have landed."""
+        if not self.is_taking_over:
+            return
+        self.is_taking_over = False
+        for key in self.emergencies:
+            task = Unreported(*names_of(self.records[key]), True)
+            self.movements.setdefault(key_of(task), task)
+            self.seen[key] = self.records[key]["until"]
 
     def adopt_movements(self, waiting: set[str]) -> None:
         """Take up each clearance that lacks its report, whoever has given it."""
