@@ -238,6 +238,33 @@ def sent(controller):
     return [each.operation[0] for each in waiting]
 
 
+def test_a_late_revoke_spares_an_emergency(offline, monkeypatch):
+    monkeypatch.setattr("perch.controller.sign", sign := mock.Mock())
+    monkeypatch.setattr("perch.controller.settle", mock.Mock(), raising=False)
+    offline.revoke(*read(offline, cleared("X")))
+    read(offline, record("X", state=CONTINGENT))
+    offline._deliver(*offline._answers)
+    assert not sign.called
+
+
+def test_a_revoke_is_sent_once(offline, monkeypatch):
+    monkeypatch.setattr("perch.controller.sign", sign := mock.Mock())
+    lose = offline._client.resume = mock.Mock(side_effect=perch.NoAnswer("lost"))
+    monkeypatch.setattr("perch.controller.settle", lose, raising=False)
+    offline.revoke(*read(offline, cleared("X")))
+    offline.stayed(*offline.tasks())
+    offline._deliver(*offline._answers)
+    assert sign.call_args.args[3:] == (5000, b"ctrl") and sent(offline) == []
+    assert kinds_of(read(offline, cleared("X"))) == [(Unreported, "X")]
+
+
+def test_no_revoke_without_a_current_read(offline):
+    (clearance,) = read(offline, cleared("X"))
+    offline._read_at -= perch.controller.CURRENT_S
+    offline.revoke(clearance)
+    assert sent(offline) == [] and kinds_of(offline.tasks()) == [(Unreported, "X")]
+
+
 # ---- the example ----
 
 

@@ -39,7 +39,7 @@ from .tasks import (
     Unreported,
     end_of,
 )
-from .transactions import encode_operations, sign
+from .transactions import encode_operations, settle, sign
 
 EMPTY, OCCUPIED = 1, 2  # results of a measurement
 TRY_S = 5  # limit for one try with the network
@@ -52,7 +52,7 @@ CLOCK_MS = 3000  # largest difference from the nodes' clocks
 MEASURED_MS = 5000  # the ledger accepts a measurement for so long
 REPORT_MS = 60_000  # validity of a report's signature
 STOP_REPEAT_MS = 300_000  # a stop is repeated so long before it lapses
-MARK = b"ctrl"  # ends a report's id, or perch-controller would take a `revoke` for the staff's stop
+MARK = b"ctrl"  # ends a transaction's id, or a controller would take a `revoke` for the staff's
 POSTPONE = timedelta(seconds=20)
 CAUSES = {
     "ledger": "it cannot read the ledger",
@@ -219,7 +219,8 @@ class Controller:
             self._postponed[task] = time.monotonic() + delay.total_seconds()
 
     def revoke(self, clearance: Clearance) -> None:
-        """Withdraw a clearance. It becomes Unreported."""
+        """Withdraw a clearance. It becomes Unreported. If the ledger misses the withdrawal,
+        stayed() sends it again."""
         with self._changed:
             if self._state.is_open(clearance):
                 self._state.stop(clearance)
@@ -254,11 +255,20 @@ class Controller:
     def _withdraw(self, task: Movement) -> bool:
         """Return false if the ledger has no clearance for the task."""
         record = self._state.records.get(task.reservation)
-        if not record or record["state"] != CLEARED:
+        if not record or record["state"] != CLEARED or record["pad"] != task.pad:
             return False
-        if not any(each.pad == task.pad and each.is_report for each in self._answers):
-            self._send(task.pad, "revoke", reservation=record["id"]).is_report = True
+        operation = "revoke", {"reservation": record["id"]}
+        is_sent = any(each.operation == operation for each in self._answers)
+        if self._may_revoke(task.reservation) and not is_sent:
+            self._send(task.pad, "revoke", reservation=record["id"])
         return True
+
+    def _may_revoke(self, reservation: str) -> bool:
+        """A late `revoke` would end an emergency that the pilot has declared meanwhile.
+        So it needs a current read with the clearance, and is never repeated."""
+        with self._changed:
+            record = self._state.records.get(reservation)
+            return bool(record and record["state"] == CLEARED and self._is_serving())
 
     def _report(self, task: Movement, name: str) -> None:
         fields = {"port": self.port, "pad": task.pad, "aircraft": task.aircraft, "time": now_ms()}
@@ -380,7 +390,9 @@ class Controller:
 
     def _deliver_once(self, answer: Answer) -> None:
         """If the outcome stays unknown, the port's state shows it."""
-        request = answer.request
+        request, (name, fields) = answer.request, answer.operation
+        if name == "revoke" and not self._may_revoke(fields["reservation"].hex()):
+            return
         with contextlib.suppress(NoAnswer):
             if request and not request.is_landing:
                 destination = self._client.flight_readiness(request.reservation)
@@ -388,7 +400,10 @@ class Controller:
                     text = f"the flight's destination is not ready ({destination.state})"
                     raise Refused("destination", text)
             if (left := answer.made + MEASURED_MS - now_ms()) > 0:
-                self._client.submit(answer.operation, valid=timedelta(milliseconds=left))
+                operations = encode_operations([answer.operation])
+                mark = MARK if name == "revoke" else b""
+                signed = sign(self._client._identity, operations, None, left, mark)
+                settle(self._network, signed, time.monotonic() + TRY_S)
 
     def _deliver_report(self, answer: Answer) -> None:
         """A second report of a movement is an incursion. So sign again only if the first
