@@ -265,6 +265,20 @@ def test_no_revoke_without_a_current_read(offline):
     assert sent(offline) == [] and kinds_of(offline.tasks()) == [(Unreported, "X")]
 
 
+def test_a_stop_revokes_the_clearance_at_once(offline):
+    stop = dict(unusable="stop: a dog", unusable_until=NOW + 10 * MINUTE_MS)
+    read(offline, cleared("X"))
+    for expected in ["revoke"], []:
+        assert kinds_of(read(offline, cleared("X"), **stop)) == [(Unreported, "X")]
+        assert sent(offline) == expected
+
+
+def test_a_measured_movement_keeps_its_clearance(offline):
+    offline.moved(*read(offline, cleared("X")))
+    read(offline, cleared("X"), open=0)
+    assert sent(offline) == ["landed"]
+
+
 # ---- the example ----
 
 

@@ -441,8 +441,15 @@ class Controller:
             self._table, self._read_at = table, began
             self._answers = [each for each in self._answers if not each.is_over]
             if self._is_serving():
+                self._revoke_unsafe()
                 self._repeat_stops()
             self._changed.notify_all()
+
+    def _revoke_unsafe(self) -> None:
+        """Otherwise a pilot would see a clearance for a stopped pad until somebody answers."""
+        pending = [each.pad for each in self._answers]
+        for record in self._state.unsafe_clearances(now_ms(), pending):
+            self._send(record["pad"], "revoke", reservation=record["id"])
 
     def _repeat_stops(self) -> None:
         """The staff's stop would lapse after 10 minutes."""

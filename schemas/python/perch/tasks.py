@@ -118,6 +118,7 @@ class PortState:
         self.emergencies: Collection[str] = ()  # ids
         self.movements: dict[Key, Clearance | Unreported] = {}
         self.seen: dict[str, int] = {}  # by id: `until` of the last clearance that was a task
+        self.withdrawn: dict[str, int] = {}  # by id: `until` of the last unsafe clearance
         self.is_taking_over = True  # another controller may have served until now
 
     def update(self, table: Timetable, emergencies: Collection[str]) -> None:
@@ -126,6 +127,7 @@ class PortState:
         self.records = {key.hex(): record for key, record in table.records.items()}
         self.emergencies = emergencies
         self.seen = {key: until for key, until in self.seen.items() if key in self.records}
+        self.withdrawn = {key: at for key, at in self.withdrawn.items() if key in self.records}
 
     def group(self, pad: str) -> str:
         return self.groups[pad]
@@ -206,6 +208,19 @@ class PortState:
             and self.can_take(record, clearance.is_landing, now)
             and (is_serving or clearance.is_landing)
         )
+
+    def unsafe_clearances(self, now: int, pending: Collection[str]) -> Iterator[Fields]:
+        """Yield each clearance on the ledger once, when its pad can no longer take it. A
+        report that is on its way needs its clearance, so the pads in `pending` wait."""
+        for key, record in self.records.items():
+            if (
+                record["state"] == CLEARED
+                and record["pad"] not in pending
+                and self.withdrawn.get(key) != record["until"]
+                and not self.can_take(record, record["movement"] == ARRIVAL, now)
+            ):
+                self.withdrawn[key] = record["until"]
+                yield record
 
     def put(self, task: Clearance | Unreported) -> None:
         self.movements[key_of(task)] = task
