@@ -279,6 +279,13 @@ def test_a_measured_movement_keeps_its_clearance(offline):
     assert sent(offline) == ["landed"]
 
 
+def test_a_clearance_that_expires_is_not_revoked(offline):
+    ending = cleared("X", until=NOW + tasks.MARGIN_MS)
+    offline.stayed(*read(offline, ending))
+    assert sent(offline) == []
+    assert read(offline, ending, record("Y", "B"), open=0) == [] and sent(offline) == []
+
+
 # ---- the example ----
 
 

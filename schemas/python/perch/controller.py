@@ -38,6 +38,7 @@ from .tasks import (
     Task,
     Unreported,
     end_of,
+    is_revocable,
 )
 from .transactions import encode_operations, settle, sign
 
@@ -268,7 +269,7 @@ class Controller:
         So it needs a current read with the clearance, and is never repeated."""
         with self._changed:
             record = self._state.records.get(reservation)
-            return bool(record and record["state"] == CLEARED and self._is_serving())
+            return bool(record and is_revocable(record, now_ms()) and self._is_serving())
 
     def _report(self, task: Movement, name: str) -> None:
         fields = {"port": self.port, "pad": task.pad, "aircraft": task.aircraft, "time": now_ms()}

@@ -99,6 +99,12 @@ def is_usable(pad: Fields, now: int) -> bool:
     )
 
 
+def is_revocable(record: Fields, now: int) -> bool:
+    """True if a movement may still begin. After that, a `revoke` would protect nobody,
+    and would make the fee for an unused window disputed."""
+    return bool(record["state"] == CLEARED and now < record["until"] - MARGIN_MS)
+
+
 def names_of(record: Fields) -> tuple[str, str, str]:
     return record["id"].hex(), record["pad"], record["aircraft"]
 
@@ -142,7 +148,7 @@ class PortState:
         waiting = {self.group(pad) for pad in pending}
         if is_serving:
             self.adopt_emergencies()
-            self.adopt_movements(waiting)
+            self.adopt_movements(now, waiting)
         for movement in list(self.movements.values()):
             if isinstance(movement, Clearance) and not self.permits(movement, now, is_serving):
                 self.stop(movement)
@@ -150,7 +156,8 @@ class PortState:
         moving = sorted(self.movements.values(), key=lambda each: isinstance(each, Clearance))
         if not is_serving:
             return [*moving]
-        busy = waiting | {self.group(each.pad) for each in moving}
+        cleared = [each["pad"] for each in self.records.values() if each["state"] == CLEARED]
+        busy = waiting | {self.group(pad) for pad in (*cleared, *(each.pad for each in moving))}
         others: list[Request | Occupant] = [*self.requests(now), *self.occupants()]
         return [*moving, *(each for each in others if self.group(each.pad) not in busy)]
 
@@ -167,7 +174,7 @@ class PortState:
             self.movements.setdefault(key_of(task), task)
             self.seen[key] = self.records[key]["until"]
 
-    def adopt_movements(self, waiting: set[str]) -> None:
+    def adopt_movements(self, now: int, waiting: set[str]) -> None:
         """Take up each clearance that lacks its report, whoever has given it."""
         for key, record in self.records.items():
             group, is_landing = self.group(record["pad"]), record["movement"] == ARRIVAL
@@ -179,6 +186,8 @@ class PortState:
             if record["state"] == CLEARED and is_new:
                 until = time_of(record["until"] - MARGIN_MS)
                 self.put(Clearance(*names_of(record), is_landing, until))
+            elif record["state"] == CLEARED and not is_revocable(record, now):
+                continue  # answered; the ledger accepts `stayed` only after the expiry
             elif (
                 record["state"] == CLEARED
                 or record["flags"] & UNREPORTED
@@ -214,7 +223,7 @@ class PortState:
         report that is on its way needs its clearance, so the pads in `pending` wait."""
         for key, record in self.records.items():
             if (
-                record["state"] == CLEARED
+                is_revocable(record, now)
                 and record["pad"] not in pending
                 and self.withdrawn.get(key) != record["until"]
                 and not self.can_take(record, record["movement"] == ARRIVAL, now)
