@@ -23,7 +23,7 @@ from cluster import ROOT, Cluster, until
 from perch import Clearance, Occupant, Request, Unreported, tasks
 from perch.evaluator import Timetable
 from perch.tasks import ARRIVAL, CLEARED, CONFIRMED, CONTINGENT, DEPARTURE, OCCUPIED
-from perch.values import window_of
+from perch.values import time_of, window_of
 
 EXAMPLE = ROOT / "schemas/examples/controller.py"
 NOW, MINUTE_MS = 10**12, 60_000
@@ -284,6 +284,11 @@ def test_a_clearance_that_expires_is_not_revoked(offline):
     offline.stayed(*read(offline, ending))
     assert sent(offline) == []
     assert read(offline, ending, record("Y", "B"), open=0) == [] and sent(offline) == []
+
+
+def test_a_report_has_its_measured_time(offline):
+    offline.moved(*read(offline, cleared("X")), at=time_of(NOW - 1))
+    assert offline._answers[0].operation[1]["time"] == NOW - 1
 
 
 # ---- the example ----

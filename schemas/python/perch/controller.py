@@ -12,7 +12,7 @@ import threading
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 from .calls import Call, Cancelled, pause
 from .client import Client, Path, now_ms
@@ -41,6 +41,7 @@ from .tasks import (
     is_revocable,
 )
 from .transactions import encode_operations, settle, sign
+from .values import ms_of
 
 EMPTY, OCCUPIED = 1, 2  # results of a measurement
 TRY_S = 5  # limit for one try with the network
@@ -227,13 +228,15 @@ class Controller:
                 self._state.stop(clearance)
                 self._withdraw(clearance)
 
-    def moved(self, task: Clearance | Unreported) -> None:
-        """Report that the aircraft has just landed, or has left the pad empty. The report
-        outlasts an outage. After the end of the clearance, it is an incursion."""
+    def moved(self, task: Clearance | Unreported, at: datetime | None = None) -> None:
+        """Report that the aircraft has landed, or has left the pad empty. `at` is the
+        measured time of the movement: by default now. The report outlasts an outage.
+        A movement after the end of the clearance is an incursion."""
+        measured = now_ms() if at is None else ms_of("at", at)
         with self._changed:
             if not self._state.finish(task) or self._state.is_reported(task):
                 return
-            self._report(task, "landed" if task.is_landing else "departed")
+            self._report(task, "landed" if task.is_landing else "departed", measured)
             if task.is_landing:
                 self.postpone(Occupant(task.pad, task.aircraft))
             else:
@@ -245,7 +248,7 @@ class Controller:
         with self._changed:
             # The ledger accepts `stayed` only after the clearance, so that task returns.
             if self._state.finish(task) and not self._withdraw(task) and not task.is_landing:
-                self._report(task, "stayed")
+                self._report(task, "stayed", now_ms())
 
     def vacated(self, occupant: Occupant) -> None:
         """Report that the pad is empty."""
@@ -271,8 +274,8 @@ class Controller:
             record = self._state.records.get(reservation)
             return bool(record and is_revocable(record, now_ms()) and self._is_serving())
 
-    def _report(self, task: Movement, name: str) -> None:
-        fields = {"port": self.port, "pad": task.pad, "aircraft": task.aircraft, "time": now_ms()}
+    def _report(self, task: Movement, name: str, at: int) -> None:
+        fields = {"port": self.port, "pad": task.pad, "aircraft": task.aircraft, "time": at}
         reservation = bytes.fromhex(task.reservation)
         self._send(task.pad, name, reservation=reservation, **fields).is_report = True
 
