@@ -43,9 +43,10 @@ def serve(controller, task):
             ask(controller, task, question, controller.clear, controller.postpone)
         case perch.Clearance():  # only this task lets an aircraft move
             verb = "land" if task.is_landing else "take off"
+            done = "done so" if task.is_landing else "left the pad empty"
             question = (
                 f"{task.aircraft} is CLEARED to {verb} until {task.until.astimezone():%X}. "
-                "Answer y when it has done so, or n to stop it."
+                f"Answer y when it has {done}, or n to stop it."
             )
             ask(controller, task, question, controller.moved, controller.revoke)
         case perch.Unreported():

@@ -291,6 +291,14 @@ def test_a_report_has_its_measured_time(offline):
     assert offline._answers[0].operation[1]["time"] == NOW - 1
 
 
+def test_a_late_report_of_a_take_off_frees_no_pad(offline):
+    stay = record("X", state=OCCUPIED, asked=0)
+    take_off = record("X", movement=DEPARTURE, flags=tasks.UNREPORTED)
+    offline.moved(*read(offline, stay, take_off))
+    assert sent(offline) == ["departed"]
+    assert read(offline, stay) == [Occupant("A", "X")]
+
+
 # ---- the example ----
 
 

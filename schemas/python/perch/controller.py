@@ -229,9 +229,10 @@ class Controller:
                 self._withdraw(clearance)
 
     def moved(self, task: Clearance | Unreported, at: datetime | None = None) -> None:
-        """Report that the aircraft has landed, or has left the pad empty. `at` is the
-        measured time of the movement: by default now. The report outlasts an outage.
-        A movement after the end of the clearance is an incursion."""
+        """Report that the aircraft has landed or taken off. `at` is the measured time of the
+        movement: by default now. A movement after the end of the clearance is an incursion.
+        The report outlasts an outage. For the Clearance of a take-off, it also states that
+        the pad is empty now; after Unreported, an Occupant asks for that."""
         measured = now_ms() if at is None else ms_of("at", at)
         with self._changed:
             if not self._state.finish(task) or self._state.is_reported(task):
@@ -239,7 +240,7 @@ class Controller:
             self._report(task, "landed" if task.is_landing else "departed", measured)
             if task.is_landing:
                 self.postpone(Occupant(task.pad, task.aircraft))
-            else:
+            elif isinstance(task, Clearance):
                 self._send(task.pad, "vacated", port=self.port, pad=task.pad, time=now_ms())
 
     def stayed(self, task: Unreported) -> None:
