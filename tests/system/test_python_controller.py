@@ -21,6 +21,7 @@ import pytest
 import perch
 from cluster import ROOT, Cluster, until
 from perch import Clearance, Occupant, Request, Unreported, tasks
+from perch.calls import pause
 from perch.evaluator import Timetable
 from perch.tasks import ARRIVAL, CLEARED, CONFIRMED, CONTINGENT, DEPARTURE, OCCUPIED
 from perch.values import time_of, window_of
@@ -38,6 +39,7 @@ def record(aircraft, pad="A", **fields):
         "id": aircraft.encode().ljust(15) + bytes([fields.get("movement", ARRIVAL)]),
         **dict(aircraft=aircraft, pad=pad, movement=ARRIVAL, state=CONFIRMED, tier=0, flags=0),
         **dict(start=NOW - MINUTE_MS, end=NOW + 5 * MINUTE_MS, asked=NOW, until=0, version=1),
+        "nonce": 1,
         **fields,
     }
 
@@ -299,6 +301,18 @@ def test_a_late_report_of_a_take_off_frees_no_pad(offline):
     assert read(offline, stay) == [Occupant("A", "X")]
 
 
+def test_an_answer_waits_for_a_read_that_began_after_its_delivery(offline):
+    """Otherwise an older state would show the request again, beside its clearance."""
+
+    def deliver_meanwhile(*_):
+        sent(offline)
+        return table_of(record("X"))
+
+    offline.clear(*read(offline, record("X")))
+    offline._evaluators.retry.side_effect = deliver_meanwhile
+    assert read(offline) == []
+
+
 # ---- the example ----
 
 
@@ -332,9 +346,24 @@ def alice(cluster):
         yield client
 
 
+@pytest.fixture
+def alone():
+    """A cluster and its operator, for a test that leaves a pad stopped."""
+    with Cluster(nodes=1) as cluster:
+        genesis, key, evaluator, _ = settings(cluster, "alice")
+        with perch.Client(genesis, key, evaluator=evaluator) as client:
+            yield cluster, client
+
+
 def settings(cluster, name):
     evaluator = "{key}@{request}".format(**cluster.json["evaluator"])
     return cluster.json["genesis"], cluster.dir / f"keys/{name}.key", evaluator, name
+
+
+def as_staff(cluster, own_port, name, **fields):
+    genesis, key, evaluator, _ = settings(cluster, own_port)
+    with perch.Client(genesis, key, evaluator=evaluator) as staff:
+        staff.submit((name, fields))
 
 
 def task_of(controller, kind):
@@ -486,6 +515,19 @@ def test_a_clearance_comes_before_the_next_request(cluster, alice):
         task = controller.next_task()
         # On a busy machine, the measurement can be too old for a clearance.
         assert task.pad == first.pad or alice.reservation(first.reservation).state == "confirmed"
+
+
+def test_a_slow_delivery_hides_no_stop(alone, monkeypatch):
+    cluster, alice = alone
+    ask_to_land(alice, "naha", "A")
+    with perch.Controller(*settings(cluster, "naha")) as controller:
+        request, is_stuck = task_of(controller, Request), threading.Event()
+        monkeypatch.setattr(controller, "_deliver", lambda _: is_stuck.set() or pause(60))
+        controller.clear(request)
+        assert is_stuck.wait(10)
+        as_staff(cluster, "naha", "report_unusable", port="naha", pad="A", reason="stop: a dog")
+        until(lambda: controller._state.pads["A"]["unusable"], 8, "the stop")
+        controller._answers.clear()
 
 
 def test_a_report_outlasts_an_outage(cluster, alice, monkeypatch):

@@ -1,8 +1,8 @@
 """perch/controller.py -- does the protocol's part of a port's controller.
 
-One thread sends the heartbeats. Another one sends the program's answers, and reads
-the port's proved state, from which tasks.py derives the tasks. So no call waits for
-the network, and an outage delays no stop.
+Separate threads send the heartbeats, send the program's answers, and read the port's
+proved state, from which tasks.py derives the tasks. So no call waits for the network,
+and a slow transaction delays no stop.
 """
 
 import contextlib
@@ -64,7 +64,7 @@ CAUSES = {
 }
 
 
-@dataclass
+@dataclass(eq=False)
 class Answer:
     """An operation that is on its way to the ledger. A report of an event is sent until
     it is final. Any other answer is dropped when it is older than MEASURED_MS."""
@@ -120,7 +120,8 @@ class Controller:
         self._announced = "silent"  # the state in the last heartbeat
         self._denials = 0  # heartbeats in a row that did not get a free lease
 
-        self._threads = [self._start(self._keep_lease), self._start(self._follow_ledger)]
+        work = self._keep_lease, self._follow_ledger, self._send_answers
+        self._threads = [self._start(each) for each in work]
 
     @classmethod
     def from_config(cls, path: Path) -> "Controller":
@@ -359,9 +360,6 @@ class Controller:
     def _follow_ledger(self) -> None:
         logged = ""
         while True:
-            with contextlib.suppress(NoAnswer):  # the read shows the outage
-                for answer in [each for each in self._answers if not each.is_over]:
-                    self._deliver(answer)
             try:
                 self._read_port()
                 logged = ""
@@ -373,10 +371,22 @@ class Controller:
                 pause(READ_S)
 
             with self._changed:
-                self._changed.wait_for(
-                    lambda: self._answers and not self._answers[0].signed, READ_S
-                )
+                self._changed.wait_for(lambda: any(each.is_over for each in self._answers), READ_S)
             pause(0)  # ends the thread after close()
+
+    def _send_answers(self) -> None:
+        def first() -> Answer | None:
+            return next((each for each in self._answers if not each.is_over), None)
+
+        while True:
+            with self._changed:
+                answer = self._changed.wait_for(first, READ_S)
+            try:
+                if answer:
+                    self._deliver(answer)
+            except NoAnswer:  # the read shows the outage
+                pause(READ_S)
+            pause(0)
 
     # ---- the ledger ----
 
@@ -391,7 +401,9 @@ class Controller:
             log.warning("pad %s: '%s' is refused: %s", answer.pad, answer.operation[0], refused)
             if answer.request:
                 self.postpone(answer.request)
-        answer.is_over = True
+        with self._changed:
+            answer.is_over = True
+            self._changed.notify_all()
 
     def _deliver_once(self, answer: Answer) -> None:
         """If the outcome stays unknown, the port's state shows it."""
@@ -432,6 +444,8 @@ class Controller:
     def _read_port(self) -> None:
         began, evaluators = time.monotonic(), self._evaluators
         deadline = began + TRY_S
+        # This read can lack the effect of an answer that is delivered after its start.
+        delivered = [each for each in self._answers if each.is_over]
         least = self._network.final_height(deadline)
         table = evaluators.retry(
             lambda each: each.reread_port(
@@ -444,7 +458,7 @@ class Controller:
         with self._changed:
             self._state.update(table, emergencies)
             self._table, self._read_at = table, began
-            self._answers = [each for each in self._answers if not each.is_over]
+            self._answers = [each for each in self._answers if each not in delivered]
             if self._is_serving():
                 self._revoke_unsafe()
                 self._repeat_stops()
