@@ -217,9 +217,11 @@ def offline(monkeypatch):
     """A controller that has the lease, but no threads and no network."""
     for name in "Client", "Heartbeats", "Controller._start":
         monkeypatch.setattr(f"perch.controller.{name}", mock.Mock())
+    monkeypatch.setattr("perch.controller.PROOF_S", 0, raising=False)
     monkeypatch.setattr("perch.controller.now_ms", lambda: NOW)
     controller = perch.Controller("", "", None, "naha")
     controller._heartbeats.configure_mock(until=math.inf, clock_error_ms=0)
+    controller._evaluators.history.return_value = []
     controller._announced = "ready"
     read(controller)
     return controller
@@ -311,6 +313,24 @@ def test_an_answer_waits_for_a_read_that_began_after_its_delivery(offline):
     offline.clear(*read(offline, record("X")))
     offline._evaluators.retry.side_effect = deliver_meanwhile
     assert read(offline) == []
+
+
+@pytest.mark.parametrize("error", [perch.NoAnswer("down"), perch.Refused("not_found", "pruned")])
+def test_a_missing_history_delays_only_its_flight(offline, error):
+    offline._evaluators.history.side_effect = error
+    both = emergency("X"), record("Z", "C")
+    assert kinds_of(read(offline, *both)) == [(Request, "Z")]
+    offline._look_up()
+    assert kinds_of(read(offline, *both)) == [(Request, "Z")]
+
+    offline._last_granted = lambda *_: [(None, mock.Mock(details={"version": 1}))]
+    offline._look_up()
+    assert kinds_of(read(offline, *both)) == [(Request, "X"), (Request, "Z")]
+
+
+def test_an_unproved_emergency_is_taken_over_too(offline):
+    offline._state.is_taking_over = True
+    assert kinds_of(read(offline, emergency("X"))) == [(Unreported, "X")]
 
 
 # ---- the example ----

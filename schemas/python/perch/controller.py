@@ -1,8 +1,8 @@
 """perch/controller.py -- does the protocol's part of a port's controller.
 
-Separate threads send the heartbeats, send the program's answers, and read the port's
-proved state, from which tasks.py derives the tasks. So no call waits for the network,
-and a slow transaction delays no stop.
+Separate threads send the heartbeats, send the program's answers, look up the causes of
+changes, and read the port's proved state, from which tasks.py derives the tasks. So no
+call waits for the network, and a slow transaction or history delays no stop.
 """
 
 import contextlib
@@ -41,11 +41,12 @@ from .tasks import (
     is_revocable,
 )
 from .transactions import encode_operations, settle, sign
-from .values import ms_of
+from .values import Operation, Transaction, ms_of
 
 EMPTY, OCCUPIED = 1, 2  # results of a measurement
 TRY_S = 5  # limit for one try with the network
 READ_S = 0.5  # between two reads of the port
+PROOF_S = 1  # a read waits so long for the proof of a new emergency
 CURRENT_S = 4  # a read counts as the present state for so long
 HEARTBEAT_S, LEASE_RETRY_S = 5, 1
 KEY_TRIES = 5  # if a free lease is not granted so often, the key is wrong
@@ -78,6 +79,16 @@ class Answer:
     is_over: bool = False
 
 
+@dataclass(eq=False)
+class Lookup:
+    """A question to the history of a reservation. It is repeated until it has a result."""
+
+    question: Callable[[Fields], bool]
+    record: Fields
+    result: bool | None = None
+    tried_at: float = -math.inf
+
+
 class Controller:
     """The controller of one port. It sends heartbeats, and turns the port's proved state
     into tasks: Request, Clearance, Unreported and Occupant. Your program measures the
@@ -108,11 +119,11 @@ class Controller:
         self._network, self._evaluators = self._client._network, self._client._evaluator
         self._heartbeats = Heartbeats(self._network, port)
         self._table: Timetable | None = None
-        self._declared: dict[tuple[bytes, int], bool] = {}  # by id and version
 
         self._changed = threading.Condition()  # guards the following
         self._state = PortState()
         self._answers: list[Answer] = []
+        self._declared: dict[tuple[str, int], Lookup] = {}  # by id and version
         self._postponed: dict[Task, float] = {}
         self._failure: Exception | None = None
         self._called_at = time.monotonic()
@@ -120,7 +131,7 @@ class Controller:
         self._announced = "silent"  # the state in the last heartbeat
         self._denials = 0  # heartbeats in a row that did not get a free lease
 
-        work = self._keep_lease, self._follow_ledger, self._send_answers
+        work = self._keep_lease, self._follow_ledger, self._send_answers, self._find_causes
         self._threads = [self._start(each) for each in work]
 
     @classmethod
@@ -388,6 +399,12 @@ class Controller:
                 pause(READ_S)
             pause(0)
 
+    def _find_causes(self) -> None:
+        while True:
+            with self._changed:
+                self._changed.wait_for(self._open_lookups, READ_S)
+            pause(0 if self._look_up() else READ_S / 2)
+
     # ---- the ledger ----
 
     def _deliver(self, answer: Answer) -> None:
@@ -453,10 +470,9 @@ class Controller:
             ),
             deadline,
         )
-        emergencies = self._find_emergencies(table, deadline)
 
         with self._changed:
-            self._state.update(table, emergencies)
+            self._state.update(table, *self._find_emergencies(table))
             self._table, self._read_at = table, began
             self._answers = [each for each in self._answers if each not in delivered]
             if self._is_serving():
@@ -477,36 +493,70 @@ class Controller:
             if reason.startswith(STOP) and is_due and not self._answers:
                 self._send(name, "report_unusable", port=self.port, pad=name, reason=reason)
 
-    def _find_emergencies(self, table: Timetable, deadline: float) -> list[str]:
-        """A flight is also contingent when it has lost its window. That permits nothing."""
-        contingent = [
-            (key, record["version"])
+    # ---- the history ----
+
+    def _open_lookups(self) -> list[Lookup]:
+        return [each for each in self._declared.values() if each.result is None]
+
+    def _look_up(self) -> bool:
+        """Try the lookup that has waited longest. Return false if it has failed."""
+        with self._changed:
+            lookup = min(self._open_lookups(), key=lambda each: each.tried_at, default=None)
+        if not lookup:
+            return True
+
+        try:
+            lookup.result = lookup.question(lookup.record)
+        except (NoAnswer, Refused, Unproved) as error:
+            if lookup.tried_at == -math.inf:
+                log.warning("pad %s: a flight's history is missing: %s", lookup.record["pad"], error)
+        with self._changed:
+            lookup.tried_at = time.monotonic()
+            self._changed.notify_all()
+        return lookup.result is not None
+
+    def _find_emergencies(self, table: Timetable) -> tuple[list[str], list[str]]:
+        """Return the ids of the proved emergencies, and of those that lack a result.
+        A flight is also contingent when it has lost its window. That permits nothing."""
+        contingent = {
+            (key.hex(), record["version"]): Lookup(self._is_declared, record)
             for key, record in table.records.items()
             if record["state"] == CONTINGENT and record["flags"] & AIRBORNE
-        ]
-        self._declared = {
-            each: self._declared[each]
-            if each in self._declared
-            else self._is_declared(*each, deadline)
-            for each in contingent
         }
-        return [key.hex() for (key, _), is_declared in self._declared.items() if is_declared]
+        new = [lookup for key, lookup in contingent.items() if key not in self._declared]
+        self._declared = {key: self._declared.get(key, each) for key, each in contingent.items()}
 
-    def _is_declared(self, key: bytes, version: int, deadline: float) -> bool:
+        # Without its proof, an emergency would end the landing that its pilot has begun.
+        self._changed.notify_all()
+        self._changed.wait_for(lambda: all(each.result is not None for each in new), PROOF_S)
+        results = {key: lookup.result for (key, _), lookup in self._declared.items()}
+        return (
+            [key for key, result in results.items() if result],
+            [key for key, result in results.items() if result is None],
+        )
+
+    def _is_declared(self, record: Fields) -> bool:
         """True if a certified block has an emergency that made this version of a flight."""
+        return any(
+            op.details["version"] == record["version"]
+            for _, op in self._last_granted("declare_emergency", record["id"])
+        )
+
+    def _last_granted(self, name: str, key: bytes) -> list[tuple[Transaction, Operation]]:
+        """Return a reservation's operations of this name, from the last block that has one."""
+        network, deadline = self._network, time.monotonic() + TRY_S
         heights = [
             entry["height"]
             for entry in self._evaluators.history(key, deadline)
-            if OPERATIONS.get(entry["cause"]) == "op_declare_emergency"
+            if OPERATIONS.get(entry["cause"]) == f"op_{name}"
         ]
         if not heights:
-            return False
+            return []
 
-        network = self._network
         block = network.first(lambda node: network.certified_block(node, heights[-1]), deadline)
-        return any(
-            (op.name, op.code, op.reservation_id) == ("declare_emergency", "granted", key.hex())
-            and op.details["version"] == version
+        return [
+            (tx, op)
             for tx in block_of(block).transactions
             for op in tx.operations
-        )
+            if (op.name, op.code, op.reservation_id) == (name, "granted", key.hex())
+        ]

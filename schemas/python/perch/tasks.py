@@ -122,16 +122,19 @@ class PortState:
         self.groups: dict[str, str] = {}  # by pad; a removed pad can still have a movement
         self.records: dict[str, Fields] = {}  # by id
         self.emergencies: Collection[str] = ()  # ids
+        self.unproved: Collection[str] = ()  # ids that may be emergencies
         self.movements: dict[Key, Clearance | Unreported] = {}
         self.seen: dict[str, int] = {}  # by id: `until` of the last clearance that was a task
         self.withdrawn: dict[str, int] = {}  # by id: `until` of the last unsafe clearance
         self.is_taking_over = True  # another controller may have served until now
 
-    def update(self, table: Timetable, emergencies: Collection[str]) -> None:
+    def update(
+        self, table: Timetable, emergencies: Collection[str], unproved: Collection[str] = ()
+    ) -> None:
         self.pads = {pad["name"]: pad for pad in table.port["pads"]}
         self.groups |= {name: pad["group"] for name, pad in self.pads.items()}
         self.records = {key.hex(): record for key, record in table.records.items()}
-        self.emergencies = emergencies
+        self.emergencies, self.unproved = emergencies, unproved
         self.seen = {key: until for key, until in self.seen.items() if key in self.records}
         self.withdrawn = {key: at for key, at in self.withdrawn.items() if key in self.records}
 
@@ -169,7 +172,7 @@ class PortState:
         if not self.is_taking_over:
             return
         self.is_taking_over = False
-        for key in self.emergencies:
+        for key in (*self.emergencies, *self.unproved):
             task = Unreported(*names_of(self.records[key]), True)
             self.movements.setdefault(key_of(task), task)
             self.seen[key] = self.records[key]["until"]
