@@ -333,6 +333,20 @@ def test_an_unproved_emergency_is_taken_over_too(offline):
     assert kinds_of(read(offline, emergency("X"))) == [(Unreported, "X")]
 
 
+def test_a_withdrawn_clearance_holds_its_group_until_the_cause_is_known(offline):
+    again = record("X", version=2)
+    read(offline, cleared("X"))
+    offline.stayed(*read(offline, again))
+    offline._evaluators.history.side_effect = perch.NoAnswer("down")
+    for _ in range(2):
+        assert read(offline, again) == []
+        offline._look_up()
+
+    offline._evaluators.history.side_effect = None  # the history has no `revoke`
+    offline._look_up()
+    assert kinds_of(read(offline, again)) == [(Request, "X")] and sent(offline) == []
+
+
 # ---- the example ----
 
 
@@ -548,6 +562,33 @@ def test_a_slow_delivery_hides_no_stop(alone, monkeypatch):
         as_staff(cluster, "naha", "report_unusable", port="naha", pad="A", reason="stop: a dog")
         until(lambda: controller._state.pads["A"]["unusable"], 8, "the stop")
         controller._answers.clear()
+
+
+def test_only_the_revoke_of_the_staff_stops_the_pad(alone):
+    cluster, alice = alone
+    landing = ask_to_land(alice, "naha", "A")
+
+    def clear_pad():
+        for task in controller.tasks():
+            if isinstance(task, Clearance):
+                return task
+            (controller.clear if isinstance(task, Request) else controller.stayed)(task)
+
+    with perch.Controller(*settings(cluster, "naha")) as controller:
+        controller.revoke(until(clear_pad, 30, "a clearance"))
+        until(lambda: alice.reservation(landing).state == "confirmed", 20, "revoked")
+        alice.request_clearance(landing)
+        until(clear_pad, 30, "a second clearance")
+
+        as_staff(cluster, "naha", "revoke", reservation=bytes.fromhex(landing.id))
+        alice.request_clearance(landing)
+
+        def is_stopped():
+            clear_pad()
+            return controller._state.pads["A"]["unusable"] == "stop: clearance revoked"
+
+        until(is_stopped, 8, "a stop")
+        assert alice.reservation(landing).state == "confirmed"
 
 
 def test_a_report_outlasts_an_outage(cluster, alice, monkeypatch):

@@ -38,6 +38,7 @@ from .tasks import (
     Task,
     Unreported,
     end_of,
+    is_on_pad,
     is_revocable,
 )
 from .transactions import encode_operations, settle, sign
@@ -124,6 +125,7 @@ class Controller:
         self._state = PortState()
         self._answers: list[Answer] = []
         self._declared: dict[tuple[str, int], Lookup] = {}  # by id and version
+        self._revokes: list[Lookup] = []  # their pad groups get no clearance
         self._postponed: dict[Task, float] = {}
         self._failure: Exception | None = None
         self._called_at = time.monotonic()
@@ -196,7 +198,8 @@ class Controller:
                 self._changed.wait(READ_S)
 
     def _present_tasks(self) -> list[Task]:
-        return self._state.tasks(now_ms(), self._is_serving(), [each.pad for each in self._answers])
+        pads = [each.pad for each in self._answers] + [each.record["pad"] for each in self._revokes]
+        return self._state.tasks(now_ms(), self._is_serving(), pads)
 
     def _is_serving(self) -> bool:
         """The nodes must have the state, too: a round trip needs its own port to be ready."""
@@ -472,7 +475,11 @@ class Controller:
         )
 
         with self._changed:
-            self._state.update(table, *self._find_emergencies(table))
+            emergencies, unproved = self._find_emergencies(table)
+            for record in self._state.maybe_revoked(table):
+                self._revokes.append(Lookup(self._is_revoked_by_others, record))
+            self._state.update(table, emergencies, unproved)
+            self._stop_revoked()
             self._table, self._read_at = table, began
             self._answers = [each for each in self._answers if each not in delivered]
             if self._is_serving():
@@ -496,7 +503,7 @@ class Controller:
     # ---- the history ----
 
     def _open_lookups(self) -> list[Lookup]:
-        return [each for each in self._declared.values() if each.result is None]
+        return [each for each in (*self._declared.values(), *self._revokes) if each.result is None]
 
     def _look_up(self) -> bool:
         """Try the lookup that has waited longest. Return false if it has failed."""
@@ -542,13 +549,36 @@ class Controller:
             for _, op in self._last_granted("declare_emergency", record["id"])
         )
 
-    def _last_granted(self, name: str, key: bytes) -> list[tuple[Transaction, Operation]]:
-        """Return a reservation's operations of this name, from the last block that has one."""
+    def _is_revoked_by_others(self, record: Fields) -> bool:
+        """True if the staff or the authority have revoked this version, or a later one."""
+        found = self._last_granted("revoke", record["id"], record["version"])
+        return any(not tx.id.endswith(MARK.hex()) for tx, _ in found)
+
+    def _stop_revoked(self) -> None:
+        """Without the stop, the pilot would ask again, and be cleared before the staff have
+        released the pad. A missing history holds a group only while the aircraft may ask."""
+        for lookup in list(self._revokes):
+            name, record = lookup.record["pad"], self._state.records.get(lookup.record["id"].hex())
+            pad, may_ask = self._state.pads.get(name), record and not is_on_pad(record)
+            if lookup.result is None and (may_ask or lookup.tried_at == -math.inf):
+                continue
+
+            self._revokes.remove(lookup)
+            if lookup.result and pad and not pad["unusable"].startswith(STOP):
+                fields = {"port": self.port, "pad": name, "reason": STOP + "clearance revoked"}
+                self._send(name, "report_unusable", **fields).is_report = True
+
+    def _last_granted(
+        self, name: str, key: bytes, after: int = 0
+    ) -> list[tuple[Transaction, Operation]]:
+        """Return a reservation's operations of this name, from the last block that has one.
+        Skip the changes up to the version `after`."""
         network, deadline = self._network, time.monotonic() + TRY_S
         heights = [
             entry["height"]
             for entry in self._evaluators.history(key, deadline)
             if OPERATIONS.get(entry["cause"]) == f"op_{name}"
+            and entry["reservation"]["version"] > after
         ]
         if not heights:
             return []

@@ -234,6 +234,15 @@ class PortState:
                 self.withdrawn[key] = record["until"]
                 yield record
 
+    def maybe_revoked(self, table: Timetable) -> Iterator[Fields]:
+        """Yield the records whose permission a `revoke` may have ended in a newer table.
+        The state does not tell that from a go-around. Two steps can hide a clearance."""
+        for record in self.records.values():
+            newer = table.records.get(record["id"])
+            steps = newer["version"] - record["version"] if newer else 1
+            if steps > (0 if record["state"] in (CLEARED, CONTINGENT) else 1):
+                yield record
+
     def put(self, task: Clearance | Unreported) -> None:
         self.movements[key_of(task)] = task
 
