@@ -209,6 +209,16 @@ def test_a_former_controller_may_have_admitted_each_emergency():
     assert tasks_of(*both, port=port) == [(Request, "X"), (Request, "Y")]
 
 
+def test_the_newest_alarm_comes_first():
+    port, lapsed = running_port(), record("X", until=NOW - 1)
+    assert tasks_of(lapsed, port=port) == [(Unreported, "X")]
+    assert tasks_of(lapsed, emergency("Z", "C"), port=port) == [(Request, "Z"), (Unreported, "X")]
+
+    port, declared = running_port(), emergency("Z", "C")
+    assert tasks_of(cleared("X"), declared, port=port) == [(Request, "Z"), (Clearance, "X")]
+    assert tasks_of(declared, port=port) == [(Unreported, "X"), (Request, "Z")]
+
+
 # ---- the answers ----
 
 

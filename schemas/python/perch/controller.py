@@ -29,6 +29,7 @@ from .tasks import (
     CLEARED,
     CONTINGENT,
     DEPARTURE,
+    ROUTINE,
     STOP,
     Clearance,
     Movement,
@@ -40,6 +41,7 @@ from .tasks import (
     end_of,
     is_on_pad,
     is_revocable,
+    urgency_of,
 )
 from .transactions import encode_operations, settle, sign
 from .values import Operation, Transaction, ms_of
@@ -176,8 +178,9 @@ class Controller:
     # ---- tasks ----
 
     def tasks(self) -> list[Task]:
-        """Return the present tasks, the most urgent first. A task stays equal while it
-        lasts. Raises PerchError if another controller serves the port, and Refused
+        """Return the present tasks, the most urgent first: Unreported and emergencies, the
+        newest first; then clearances, landings, take-offs and occupants. A task stays equal
+        while it lasts. Raises PerchError if another controller serves the port, and Refused
         ("not_found") if there is no such port. Then stop all aircraft."""
         with self._changed:
             if self._failure:
@@ -193,7 +196,7 @@ class Controller:
             while True:
                 is_clearing = any(each.request for each in self._answers)
                 for task in self.tasks():
-                    if not is_clearing or isinstance(task, Clearance | Unreported):
+                    if not is_clearing or urgency_of(task) != ROUTINE:
                         return task
                 self._changed.wait(READ_S)
 

@@ -17,6 +17,7 @@ from .values import time_of
 CONFIRMED, CLEARED, OCCUPIED, OVERSTAY, CONTINGENT = range(2, 7)  # states
 ANY, DEPARTURE, ARRIVAL = range(3)  # movements
 AIRBORNE, ON_PAD, UNREPORTED = 1, 2, 64  # flags
+ALARM, MOVING, ROUTINE = range(3)  # urgencies
 CLEARANCE_MS = 120_000
 MARGIN_MS = 10_000  # no movement may begin so close to the end of its clearance
 SHORTEST_MS = MARGIN_MS + 5_000  # of a clearance that is worth giving
@@ -86,6 +87,12 @@ def key_of(task: Movement) -> Key:
     return task.reservation, task.pad, task.is_landing
 
 
+def urgency_of(task: Task) -> int:
+    if isinstance(task, Unreported) or (isinstance(task, Request) and task.is_emergency):
+        return ALARM
+    return MOVING if isinstance(task, Clearance) else ROUTINE
+
+
 def is_on_pad(record: Fields) -> bool:
     return record["state"] in (OCCUPIED, OVERSTAY) or bool(record["flags"] & ON_PAD)
 
@@ -126,6 +133,7 @@ class PortState:
         self.movements: dict[Key, Clearance | Unreported] = {}
         self.seen: dict[str, int] = {}  # by id: `until` of the last clearance that was a task
         self.withdrawn: dict[str, int] = {}  # by id: `until` of the last unsafe clearance
+        self.urgent: list[Task] = []  # the tasks that are not routine, the newest first
         self.is_taking_over = True  # another controller may have served until now
 
     def update(
@@ -156,13 +164,22 @@ class PortState:
             if isinstance(movement, Clearance) and not self.permits(movement, now, is_serving):
                 self.stop(movement)
 
-        moving = sorted(self.movements.values(), key=lambda each: isinstance(each, Clearance))
+        moving = list(self.movements.values())
         if not is_serving:
-            return [*moving]
+            return self.in_order([*moving])
         cleared = [each["pad"] for each in self.records.values() if each["state"] == CLEARED]
         busy = waiting | {self.group(pad) for pad in (*cleared, *(each.pad for each in moving))}
         others: list[Request | Occupant] = [*self.requests(now), *self.occupants()]
-        return [*moving, *(each for each in others if self.group(each.pad) not in busy)]
+        free = [each for each in others if self.group(each.pad) not in busy]
+        return self.in_order([*moving, *free])
+
+    def in_order(self, tasks: list[Task]) -> list[Task]:
+        """A new alarm goes before an old one. Otherwise a program that shows one task at a
+        time would hide a stop or an emergency behind a question that nobody can answer."""
+        urgent = [each for each in tasks if urgency_of(each) != ROUTINE]
+        new = [each for each in urgent if each not in self.urgent]
+        self.urgent = new + [each for each in self.urgent if each in urgent]
+        return sorted(self.urgent, key=urgency_of) + [each for each in tasks if each not in urgent]
 
     # ---- movements ----
 
