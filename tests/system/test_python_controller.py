@@ -357,6 +357,16 @@ def test_a_withdrawn_clearance_holds_its_group_until_the_cause_is_known(offline)
     assert kinds_of(read(offline, again)) == [(Request, "X")] and sent(offline) == []
 
 
+def test_a_postponed_report_holds_only_its_group(offline):
+    records = record("X", until=NOW - 1), record("Y", "B"), record("Z", "C")
+    unreported, request = read(offline, *records)
+    offline.postpone(unreported)
+    assert offline.tasks() == [request]
+
+    offline.stayed(unreported)
+    assert read(offline, record("X", until=NOW - 2)) == [unreported]
+
+
 # ---- the example ----
 
 

@@ -233,8 +233,9 @@ class Controller:
                 measured=now,
             ).request = request
 
-    def postpone(self, task: Request | Occupant, delay: timedelta = POSTPONE) -> None:
-        """Leave a task out of tasks() for `delay`: by default 20 s."""
+    def postpone(self, task: Request | Unreported | Occupant, delay: timedelta = POSTPONE) -> None:
+        """Leave a task out of tasks() for `delay`: by default 20 s. The pad group of an
+        Unreported gets no clearance meanwhile."""
         with self._changed:
             self._postponed[task] = time.monotonic() + delay.total_seconds()
 
@@ -253,7 +254,7 @@ class Controller:
         the pad is empty now; after Unreported, an Occupant asks for that."""
         measured = now_ms() if at is None else ms_of("at", at)
         with self._changed:
-            if not self._state.finish(task) or self._state.is_reported(task):
+            if not self._finish(task) or self._state.is_reported(task):
                 return
             self._report(task, "landed" if task.is_landing else "departed", measured)
             if task.is_landing:
@@ -266,7 +267,7 @@ class Controller:
         or has broken off its approach. Never say so because a sensor is silent."""
         with self._changed:
             # The ledger accepts `stayed` only after the clearance, so that task returns.
-            if self._state.finish(task) and not self._withdraw(task) and not task.is_landing:
+            if self._finish(task) and not self._withdraw(task) and not task.is_landing:
                 self._report(task, "stayed", now_ms())
 
     def vacated(self, occupant: Occupant) -> None:
@@ -274,6 +275,10 @@ class Controller:
         with self._changed:
             if occupant in self._present_tasks():
                 self._send(occupant.pad, "vacated", port=self.port, pad=occupant.pad, time=now_ms())
+
+    def _finish(self, task: Clearance | Unreported) -> bool:
+        self._postponed.pop(task, None)  # or the aircraft's next stop would be hidden
+        return self._state.finish(task)
 
     def _withdraw(self, task: Movement) -> bool:
         """Return false if the ledger has no clearance for the task."""

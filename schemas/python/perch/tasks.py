@@ -63,7 +63,8 @@ class Clearance(Movement):
 class Unreported(Movement):
     """A clearance has ended without a report. Stop the aircraft, but never its motors in
     the air. Answer with moved() or stayed(); until then, its pad group gets no clearance.
-    An emergency from before the controller's start begins as this task, too."""
+    If you cannot tell yet, postpone() it. An emergency from before the controller's start
+    begins as this task, too."""
 
 
 @dataclass(frozen=True)
