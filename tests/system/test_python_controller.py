@@ -13,6 +13,7 @@ import runpy
 import subprocess
 import sys
 import threading
+import time
 from datetime import datetime, timedelta, timezone
 from unittest import mock
 
@@ -365,6 +366,24 @@ def test_a_postponed_report_holds_only_its_group(offline):
 
     offline.stayed(unreported)
     assert read(offline, record("X", until=NOW - 2)) == [unreported]
+
+
+def test_a_port_without_a_usable_pad_is_not_ready(offline):
+    for pad in offline._state.pads.values():
+        assert offline._find_cause() == "ready"
+        pad["unusable"] = "stop: a dog"
+    assert offline._find_cause() == "pads"
+
+
+def test_a_port_without_its_attendant_is_not_ready(offline):
+    waiting = record("X", asked=NOW - MINUTE_MS)
+    for way_out in lambda: read(offline), lambda: offline.postpone(request):
+        (request,) = read(offline, waiting)
+        assert offline._find_cause() == "ready"
+        offline._answered_at = time.monotonic() - 60
+        assert offline.tasks() == [request] and offline._find_cause() == "pads"
+        way_out()
+        assert offline._find_cause() == "ready"
 
 
 # ---- the example ----

@@ -54,6 +54,7 @@ CURRENT_S = 4  # a read counts as the present state for so long
 HEARTBEAT_S, LEASE_RETRY_S = 5, 1
 KEY_TRIES = 5  # if a free lease is not granted so often, the key is wrong
 HUNG_S = 10  # a program that has not called tasks() for so long gives the port up
+UNANSWERED_S = 60  # a landing may wait so long for a program that answers no task
 CLOCK_MS = 3000  # largest difference from the nodes' clocks
 MEASURED_MS = 5000  # the ledger accepts a measurement for so long
 REPORT_MS = 60_000  # validity of a report's signature
@@ -64,6 +65,7 @@ CAUSES = {
     "ledger": "it cannot read the ledger",
     "clock": "this machine's clock differs from the nodes' clocks; set it",
     "key": "its key gets no lease; give the port's key, or a device's with the role control",
+    "pads": "no pad is usable, or a landing waits and no task is answered",
     "waiting": "the former controller keeps its lease for up to 15 s",
 }
 
@@ -102,6 +104,8 @@ class Controller:
 
     **Call tasks() or next_task() at least once a second**, also while you wait for a
     person. After 10 s without a call, the port is silent, and no aircraft starts towards it.
+    The port is also not ready while no pad is usable, or while a landing has waited for a
+    minute in which your program has answered no task.
 
     An answer states what you measure at that moment. It returns at once, and is sent in
     the background. An answer to a task that is out of date has no effect. The logger
@@ -130,7 +134,7 @@ class Controller:
         self._revokes: list[Lookup] = []  # their pad groups get no clearance
         self._postponed: dict[Task, float] = {}
         self._failure: Exception | None = None
-        self._called_at = time.monotonic()
+        self._called_at = self._answered_at = time.monotonic()
         self._read_at = self._leased_at = -math.inf
         self._announced = "silent"  # the state in the last heartbeat
         self._denials = 0  # heartbeats in a row that did not get a free lease
@@ -187,7 +191,10 @@ class Controller:
                 raise self._failure
             self._called_at = now = time.monotonic()
             self._postponed = {task: at for task, at in self._postponed.items() if now < at}
-            return [each for each in self._present_tasks() if each not in self._postponed]
+            found = [each for each in self._present_tasks() if each not in self._postponed]
+            if not found:
+                self._answered_at = now
+            return found
 
     def next_task(self) -> Task:
         """Wait for a task, and return the most urgent one. After clear(), wait for its
@@ -216,6 +223,7 @@ class Controller:
         with self._changed:
             if request not in self._present_tasks():
                 return
+            self._answered_at = time.monotonic()
             now, record = now_ms(), self._state.records[request.reservation]
             if request.is_emergency:
                 self._state.admit_emergency(request, now)
@@ -237,13 +245,15 @@ class Controller:
         """Leave a task out of tasks() for `delay`: by default 20 s. The pad group of an
         Unreported gets no clearance meanwhile."""
         with self._changed:
-            self._postponed[task] = time.monotonic() + delay.total_seconds()
+            self._answered_at = time.monotonic()
+            self._postponed[task] = self._answered_at + delay.total_seconds()
 
     def revoke(self, clearance: Clearance) -> None:
         """Withdraw a clearance. It becomes Unreported. If the ledger misses the withdrawal,
         stayed() sends it again."""
         with self._changed:
             if self._state.is_open(clearance):
+                self._answered_at = time.monotonic()
                 self._state.stop(clearance)
                 self._withdraw(clearance)
 
@@ -274,9 +284,11 @@ class Controller:
         """Report that the pad is empty."""
         with self._changed:
             if occupant in self._present_tasks():
+                self._answered_at = time.monotonic()
                 self._send(occupant.pad, "vacated", port=self.port, pad=occupant.pad, time=now_ms())
 
     def _finish(self, task: Clearance | Unreported) -> bool:
+        self._answered_at = time.monotonic()
         self._postponed.pop(task, None)  # or the aircraft's next stop would be hidden
         return self._state.finish(task)
 
@@ -339,7 +351,14 @@ class Controller:
             return "key" if self._denials >= KEY_TRIES and self._table else "waiting"
         if abs(self._heartbeats.clock_error_ms) > CLOCK_MS:
             return "clock"
-        return "ready" if self.has_working_pad else "pads"
+        return "ready" if self._can_land() else "pads"
+
+    def _can_land(self) -> bool:
+        """Otherwise aircraft would start towards a port whose attendant has walked away.
+        Any answer ends that state, and so does the end of the request."""
+        now, is_idle = now_ms(), time.monotonic() >= self._answered_at + UNANSWERED_S
+        is_deserted = is_idle and self._state.has_landing_since(now - 1000 * UNANSWERED_S, now)
+        return self.has_working_pad and self._state.has_usable_pad(now) and not is_deserted
 
     def _keep_lease(self) -> None:
         logged, taken_at = "", math.inf

@@ -306,6 +306,18 @@ class PortState:
             self.group(each["pad"]) == pad["group"] and now < each["end"] for each in declared
         )
 
+    def has_usable_pad(self, now: int) -> bool:
+        return any(is_usable(pad, now) and not pad["blocked"] for pad in self.pads.values())
+
+    def has_landing_since(self, since: int, now: int) -> bool:
+        """True if an aircraft has been asking to land since that time."""
+        return any(
+            self.asks(each, now)
+            and each["movement"] != DEPARTURE
+            and max(each["asked"], each["start"]) <= since
+            for each in self.records.values()
+        )
+
     def asks(self, record: Fields, now: int) -> bool:
         is_open = record["state"] == CONFIRMED and record["asked"] != 0
         is_due = record["start"] <= now < record["end"] - SHORTEST_MS
