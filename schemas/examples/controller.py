@@ -12,24 +12,33 @@ import pathlib
 import select
 import sys
 import termios
+import time
 
 sys.path.append(str(pathlib.Path(__file__).parent / "../python"))  # unless it is installed
 import perch  # noqa: E402
 
+deaf_until = 0.0  # an answer to a withdrawn question must not count for the next one
 
-def ask(controller, task, question, on_yes, on_no):
-    """Pass the task to on_yes or on_no. The attendant may take any time."""
+
+def ask(controller, task, question, on_yes, on_no, on_doubt=None):
+    """Pass the task to the action of the attendant's answer, which may take any time."""
+    global deaf_until
     if sys.stdin.isatty():  # an answer must be newer than its question
         termios.tcflush(sys.stdin, termios.TCIFLUSH)
     print(f"Pad {task.pad}: {question} [y/n]", flush=True)
 
-    while task in controller.tasks():  # these calls keep the heartbeat going
+    while (tasks := controller.tasks())[:1] == [task]:  # these calls keep the heartbeat going
         if select.select([sys.stdin], [], [], 0.2)[0]:
             answer = sys.stdin.buffer.raw.readline() or sys.exit("The attendant has left.")
-            if action := {b"y": on_yes, b"n": on_no}.get(answer.strip().lower()):
-                action(task)
-                return
-    print(f"Pad {task.pad}: that question is out of date.", flush=True)
+            if time.monotonic() < deaf_until:
+                print("The question has just changed. Read it, and answer again.", flush=True)
+            elif action := {b"y": on_yes, b"n": on_no, b"?": on_doubt}.get(answer.strip().lower()):
+                return action(task)
+
+    if not select.select([sys.stdin], [], [], 0)[0] or sys.stdin.isatty():  # spare a pipe's lines
+        deaf_until = time.monotonic() + 2
+    fate = "must wait" if task in tasks else "is out of date"
+    print(f"Pad {task.pad}: that question {fate}.", flush=True)
 
 
 def serve(controller, task):
@@ -52,7 +61,9 @@ def serve(controller, task):
         case perch.Unreported():
             verb = "landed" if task.is_landing else "taken off"
             question = f"STOP {task.aircraft}: its clearance has ended. Has it {verb}?"
-            ask(controller, task, question, controller.moved, controller.stayed)
+            question += " Answer ? if you cannot tell yet."
+            actions = controller.moved, controller.stayed, controller.postpone
+            ask(controller, task, question, *actions)
         case perch.Occupant():
             question = f"{task.aircraft or 'an intruder'} was here. Is the pad empty again?"
             ask(controller, task, question, controller.vacated, controller.postpone)

@@ -389,18 +389,52 @@ def test_a_port_without_its_attendant_is_not_ready(offline):
 # ---- the example ----
 
 
-def test_a_slow_attendant_keeps_the_heartbeat_going(monkeypatch, capsys):
-    task, controller = Occupant("A", "X"), mock.Mock()
+@pytest.fixture
+def attend(monkeypatch):
+    """Return a function that runs the example, and a function that types a line."""
+    near, far = os.pipe()
+
+    def run(controller):
+        monkeypatch.setattr("perch.Controller", lambda *_: contextlib.nullcontext(controller))
+        runpy.run_path(str(EXAMPLE))
+
+    with open(near) as keyboard, open(far, "w") as keys:
+        monkeypatch.setattr("sys.stdin", keyboard)
+        monkeypatch.setattr("sys.argv", 5 * [""])
+        yield run, lambda line: print(line, file=keys, flush=True)
+
+
+def test_a_slow_attendant_keeps_the_heartbeat_going(attend, capsys):
+    task, controller, (run, _) = Occupant("A", "X"), mock.Mock(), attend
     controller.next_task.side_effect = task, KeyboardInterrupt
     controller.tasks.side_effect = [task], [task], []
-    monkeypatch.setattr("perch.Controller", lambda *_: contextlib.nullcontext(controller))
-    monkeypatch.setattr("sys.argv", 5 * [""])
-
-    silent, other_end = os.pipe()
-    with open(silent) as keyboard, open(other_end, "w"):
-        monkeypatch.setattr("sys.stdin", keyboard)
-        runpy.run_path(str(EXAMPLE))
+    run(controller)
     assert "out of date" in capsys.readouterr().out and not controller.vacated.called
+
+
+def test_an_emergency_interrupts_a_question_without_its_answer(attend, capsys):
+    old, new = Occupant("A", "X"), Request("", "C", "Z", True, True, time_of(NOW))
+    controller, (run, type_line) = mock.Mock(), attend
+
+    def present():
+        yield from ([old], [new, old])
+        type_line("y")  # meant for the old question
+        yield from ([new, old], [new, old], [old])
+
+    controller.next_task.side_effect = old, new, KeyboardInterrupt
+    controller.tasks.side_effect = present()
+    run(controller)
+    assert "EMERGENCY" in capsys.readouterr().out
+    assert not controller.clear.called and not controller.vacated.called
+
+
+def test_the_attendant_can_leave_a_report_for_later(attend):
+    task, controller, (run, type_line) = Unreported("", "A", "X", True), mock.Mock(), attend
+    controller.next_task.side_effect = task, KeyboardInterrupt
+    controller.tasks.side_effect = [task], []
+    type_line("?")
+    run(controller)
+    controller.postpone.assert_called_once_with(task)
 
 
 # ---- with a network ----
