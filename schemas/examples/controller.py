@@ -49,6 +49,7 @@ def serve(controller, task):
             ask(controller, task, question, controller.clear, controller.postpone)
         case perch.Request():
             question = f"{task.aircraft} asks to take off. Is it on the pad, with nobody near?"
+            question += f" Answer n if it was put there after {task.asked.astimezone():%X}."
             ask(controller, task, question, controller.clear, controller.postpone)
         case perch.Clearance():  # only this task lets an aircraft move
             verb = "land" if task.is_landing else "take off"

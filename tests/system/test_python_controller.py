@@ -437,6 +437,14 @@ def test_the_attendant_can_leave_a_report_for_later(attend):
     controller.postpone.assert_called_once_with(task)
 
 
+def test_a_take_off_is_asked_with_the_time_of_its_request(attend, capsys):
+    task, controller = Request("", "A", "X", False, False, time_of(NOW)), mock.Mock()
+    controller.next_task.side_effect = task, KeyboardInterrupt
+    controller.tasks.return_value = []
+    attend[0](controller)
+    assert f"after {task.asked.astimezone():%X}" in capsys.readouterr().out
+
+
 # ---- with a network ----
 
 
