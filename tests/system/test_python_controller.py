@@ -1,6 +1,7 @@
 """tests/system/test_python_controller.py -- perch.Controller, and the example that uses it.
 
-The first tests give a port's state to the rules of perch/tasks.py, without a network.
+The first tests give a port's state to the rules of perch/tasks.py, to a controller without
+threads, and to the example. They need no network.
 """
 
 # test: ci seconds=25
