@@ -387,6 +387,18 @@ def test_a_port_without_its_attendant_is_not_ready(offline):
         assert offline._find_cause() == "ready"
 
 
+def test_repeated_aborts_hold_no_group(offline):
+    for version in 1, 5:
+        found = read(offline, record("X", asked=0, version=version), record("Y", "B"))
+        assert kinds_of(found) == [(Request, "Y")]
+
+
+def test_a_clearance_between_two_reads_can_be_revoked_too(offline):
+    offline.clear(*read(offline, record("X")))
+    sent(offline)
+    assert read(offline, record("X", version=3)) == []
+
+
 # ---- the example ----
 
 

@@ -252,13 +252,15 @@ class PortState:
                 self.withdrawn[key] = record["until"]
                 yield record
 
-    def maybe_revoked(self, table: Timetable) -> Iterator[Fields]:
+    def maybe_revoked(self, table: Timetable, clearing: Collection[str]) -> Iterator[Fields]:
         """Yield the records whose permission a `revoke` may have ended in a newer table.
-        The state does not tell that from a go-around. Two steps can hide a clearance."""
-        for record in self.records.values():
+        The state does not tell that from a go-around. The ids in `clearing` can have got
+        and lost a clearance between the two tables."""
+        for key, record in self.records.items():
             newer = table.records.get(record["id"])
             steps = newer["version"] - record["version"] if newer else 1
-            if steps > (0 if record["state"] in (CLEARED, CONTINGENT) else 1):
+            is_permitted = record["state"] == CLEARED or key in (*self.emergencies, *self.unproved)
+            if (is_permitted and steps > 0) or (key in clearing and steps > 1):
                 yield record
 
     def put(self, task: Clearance | Unreported) -> None:
