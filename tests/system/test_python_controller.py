@@ -189,7 +189,9 @@ def test_movements_follow_a_change_of_the_pads():
     assert tasks_of(record("Y", "B"), port=port, name="D") == [(Unreported, "X")]
 
 
-@pytest.mark.parametrize("declared", [dict(id=record("X", movement=DEPARTURE)["id"]), dict(pad="B")])
+@pytest.mark.parametrize(
+    "declared", [dict(id=record("X", movement=DEPARTURE)["id"]), dict(pad="B")]
+)
 def test_an_emergency_ends_a_take_off_in_its_group(declared):
     port, take_off = running_port(), cleared("X", movement=DEPARTURE)
     assert tasks_of(take_off, emergency("Z", "C"), port=port).count((Clearance, "X")) == 1

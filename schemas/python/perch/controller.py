@@ -544,7 +544,9 @@ class Controller:
             lookup.result = lookup.question(lookup.record)
         except (NoAnswer, Refused, Unproved) as error:
             if lookup.tried_at == -math.inf:
-                log.warning("pad %s: a flight's history is missing: %s", lookup.record["pad"], error)
+                log.warning(
+                    "pad %s: a flight's history is missing: %s", lookup.record["pad"], error
+                )
         with self._changed:
             lookup.tried_at = time.monotonic()
             self._changed.notify_all()
