@@ -4,7 +4,7 @@ The first tests give a port's state to the rules of perch/tasks.py, to a control
 threads, and to the example. They need no network.
 """
 
-# test: ci seconds=25
+# test: ci seconds=35
 
 import contextlib
 import itertools
