@@ -545,6 +545,7 @@ TEST(a_port_is_replaced_and_returns)
 	int naha = world_pad(&world, "naha", "A");
 	rolls_out(&world, a, "JA1", 0);
 	rolls_out(&world, b, "JA2", 0);
+	world_forget_elsewhere(&world, naha, "JA1");
 	lands_in(&world, naha, "JA1", LONG_MS);
 	rolls_out(&world, naha, "JA3", LONG_MS + SECOND);
 	world_clear(&world, naha, &third);

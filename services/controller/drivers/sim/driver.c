@@ -35,6 +35,7 @@ struct sim {
 	int changes_fd; /* readable after a write to the file; -1: none */
 	time_ms now;
 	struct driver_setup setup;
+	bool forgets;     /* the setting sim-forget */
 	size_t pad_count; /* the first pads of the setup, which the world has */
 	int pads[PERCH_PADS_MAX]; /* indices of the port's pads in world.pads */
 	struct pad_state states[PERCH_PADS_MAX];
@@ -226,7 +227,8 @@ static void sim_open(void *self, const struct driver_setup *setup, time_ms now)
 	bool is_read = lock_world(sim);
 	if (is_read)
 		find_pads(sim);
-	if (is_read && options_flag(setup->options, "sim-forget"))
+	sim->forgets = options_flag(setup->options, "sim-forget");
+	if (is_read && sim->forgets)
 		world_forget(&sim->image.world, setup->port, now);
 	if (!is_read || !unlock_world(sim) || sim->pad_count == 0)
 		driver_refuse(setup, "sim-world", path,
@@ -382,6 +384,9 @@ static enum err sim_clear(
 		return ERR_BUSY;
 	if (!lock_reachable(sim, pad))
 		return ERR_UNREACHABLE;
+	if (movement->is_arrival && sim->forgets)
+		world_forget_elsewhere(
+			&sim->image.world, sim->pads[pad], movement->aircraft);
 	/* An early arrival is cleared without time for a preparation. */
 	if (movement->is_arrival)
 		(void)world_prepare(

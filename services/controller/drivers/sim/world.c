@@ -404,19 +404,21 @@ enum err world_prepare(struct world *world, int pad,
 	return ERR_OK;
 }
 
-/* True if a drone that is cleared to land here must have left from a port with
- * another driver, or with another controller. */
-static bool has_left_unseen(
-	const struct drone *drone, const struct world_pad *pad)
+void world_forget_elsewhere(struct world *world, int pad, const char *name)
 {
-	return drone->phase == DRONE_HANGAR ||
-	       (drone->phase == DRONE_PARKED &&
-		       strcmp(drone->port, pad->port) != 0);
+	struct drone *drone = find(world, name);
+
+	if (drone == NULL || drone->phase != DRONE_PARKED ||
+		strcmp(drone->port, world->pads[pad].port) == 0)
+		return;
+	if (drone->pad >= 0)
+		free_pad(world, drone, false);
+	drone->phase = DRONE_NONE;
 }
 
 /* Clear a drone for a movement, unless the movement has already begun. A drone
- * that is cleared to land is in the air, even if the simulation does not have
- * it there. */
+ * that is cleared to land is in the air. If the simulation does not have it
+ * there, it has left from a port with another driver. */
 void world_clear(struct world *world, int pad, const struct movement *movement)
 {
 	struct world_pad *p = &world->pads[pad];
@@ -425,9 +427,7 @@ void world_clear(struct world *world, int pad, const struct movement *movement)
 	if (movement->is_arrival && drone == NULL)
 		drone = add_drone(world, movement->aircraft, p->port);
 	if (movement->is_arrival && drone != NULL &&
-		has_left_unseen(drone, p)) {
-		if (drone->pad >= 0)
-			free_pad(world, drone, false);
+		drone->phase == DRONE_HANGAR) {
 		copy_name(drone->port, p->port);
 		set_phase(drone, DRONE_HOLDING, 0);
 	}

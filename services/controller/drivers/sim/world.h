@@ -93,6 +93,9 @@ void world_close(struct world *world, int pad, time_ms now);
  * at the port, and those that no port expects. A drone that is cleared or moves
  * stays. The others return with their next take-off or landing. */
 void world_forget(struct world *world, const char *port, time_ms now);
+/* Remove a drone that is parked at another port than this pad's. If it is about
+ * to land here, another controller of that port has started it. */
+void world_forget_elsewhere(struct world *world, int pad, const char *name);
 
 /* Return the fault with this name, such as "goaround"; FAULTS: none. */
 enum fault fault_find(const char *name);
