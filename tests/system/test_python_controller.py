@@ -223,6 +223,14 @@ def test_the_newest_alarm_comes_first():
     assert tasks_of(declared, port=port) == [(Unreported, "X"), (Request, "Z")]
 
 
+def test_a_second_clearance_can_end_like_the_first():
+    port = running_port()
+    tasks_of(cleared("X"), port=port)
+    tasks_of(record("X"), port=port)
+    port.finish(*port.tasks(NOW, True, ()))
+    assert tasks_of(cleared("X"), port=port) == [(Clearance, "X")]
+
+
 # ---- the answers ----
 
 

@@ -144,8 +144,11 @@ class PortState:
         self.groups |= {name: pad["group"] for name, pad in self.pads.items()}
         self.records = {key.hex(): record for key, record in table.records.items()}
         self.emergencies, self.unproved = emergencies, unproved
-        self.seen = {key: until for key, until in self.seen.items() if key in self.records}
-        self.withdrawn = {key: at for key, at in self.withdrawn.items() if key in self.records}
+
+        # Forget a clearance that is gone, because the next one can have the same end.
+        untils = {key: record["until"] for key, record in self.records.items()}
+        self.seen = dict(self.seen.items() & untils.items())
+        self.withdrawn = dict(self.withdrawn.items() & untils.items())
 
     def group(self, pad: str) -> str:
         return self.groups[pad]
