@@ -231,6 +231,12 @@ def test_a_second_clearance_can_end_like_the_first():
     assert tasks_of(cleared("X"), port=port) == [(Clearance, "X")]
 
 
+def test_a_take_off_needs_a_request_from_after_the_release():
+    for asked, found in (NOW - 2, []), (NOW, [(Request, "X")]):
+        take_off = record("X", movement=DEPARTURE, asked=asked)
+        assert tasks_of(take_off, unusable_until=NOW - 1) == found
+
+
 # ---- the answers ----
 
 

@@ -346,6 +346,8 @@ class PortState:
             record["movement"] != ARRIVAL
             and not record["flags"] & AIRBORNE
             and now < record["asked"] + REQUEST_MS
+            # A request from before the staff's release would start an aircraft by surprise.
+            and record["asked"] > self.pads[record["pad"]]["unusable_until"]
             and self.can_take(record, False, now)
         ):
             yield Request(*names_of(record), False, False, asked)
