@@ -124,7 +124,7 @@ def test_some_requests_are_no_task(fields):
     ],
 )
 def test_a_clearance_that_has_ended_never_returns(cause):
-    port, take_off = tasks.PortState(), cleared("X", movement=DEPARTURE)
+    port, take_off = running_port(), cleared("X", movement=DEPARTURE)
     assert tasks_of(take_off, port=port) == [(Clearance, "X")]
     assert tasks_of(take_off, port=port, **cause) == [(Unreported, "X")]
     port.movements.clear()
@@ -235,6 +235,11 @@ def test_a_take_off_needs_a_request_from_after_the_release():
     for asked, found in (NOW - 2, []), (NOW, [(Request, "X")]):
         take_off = record("X", movement=DEPARTURE, asked=asked)
         assert tasks_of(take_off, unusable_until=NOW - 1) == found
+
+
+def test_a_former_controller_may_have_stopped_a_take_off():
+    both = cleared("X", movement=DEPARTURE), cleared("Z", pad="C")
+    assert tasks_of(*both) == [(Unreported, "X"), (Clearance, "Z")]
 
 
 # ---- the answers ----

@@ -162,7 +162,7 @@ class PortState:
         this state may lack."""
         waiting = {self.group(pad) for pad in pending}
         if is_serving:
-            self.adopt_emergencies()
+            self.take_over()
             self.adopt_movements(now, waiting)
         for movement in list(self.movements.values()):
             if isinstance(movement, Clearance) and not self.permits(movement, now, is_serving):
@@ -187,9 +187,10 @@ class PortState:
 
     # ---- movements ----
 
-    def adopt_emergencies(self) -> None:
+    def take_over(self) -> None:
         """The ledger does not show which emergency a former controller has admitted. That
-        aircraft may be descending while a second one is admitted, or may have landed."""
+        aircraft may be descending while a second one is admitted, or may have landed. Nor does
+        the ledger show a take-off that was stopped during an outage, which must not start."""
         if not self.is_taking_over:
             return
         self.is_taking_over = False
@@ -197,6 +198,9 @@ class PortState:
             task = Unreported(*names_of(self.records[key]), True)
             self.movements.setdefault(key_of(task), task)
             self.seen[key] = self.records[key]["until"]
+        for key, record in self.records.items():
+            if record["state"] == CLEARED and record["movement"] != ARRIVAL:
+                self.seen[key] = record["until"]
 
     def adopt_movements(self, now: int, waiting: set[str]) -> None:
         """Take up each clearance that lacks its report, whoever has given it."""
