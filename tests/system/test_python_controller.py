@@ -242,6 +242,14 @@ def test_a_former_controller_may_have_stopped_a_take_off():
     assert tasks_of(*both) == [(Unreported, "X"), (Clearance, "Z")]
 
 
+def test_an_emergency_ends_with_its_window():
+    port = running_port()
+    tasks_of(emergency("X"), port=port)
+    port.admit_emergency(*port.tasks(NOW, True, ()), NOW)
+    assert tasks_of(emergency("X"), port=port) == [(Clearance, "X")]
+    assert tasks_of(emergency("X") | {"end": NOW}, port=port) == [(Unreported, "X")]
+
+
 # ---- the answers ----
 
 

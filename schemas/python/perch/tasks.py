@@ -242,6 +242,7 @@ class PortState:
             and record["pad"] == clearance.pad
             and self.moving_in(self.group(clearance.pad)) == [clearance]  # groups can be merged
             and time_of(now) < clearance.until
+            and now < record["end"]  # an emergency elsewhere ends this window at once
             and self.can_take(record, clearance.is_landing, now)
             and (is_serving or clearance.is_landing)
         )
