@@ -250,6 +250,12 @@ def test_an_emergency_ends_with_its_window():
     assert tasks_of(emergency("X") | {"end": NOW}, port=port) == [(Unreported, "X")]
 
 
+def test_the_end_of_a_missing_flight_stops_no_pad():
+    for end, count in (NOW, 1), (NOW - tasks.OVERDUE_MS, 0):
+        tasks_of(emergency("X") | {"end": end}, port=(port := running_port()))
+        assert len([*port.maybe_revoked(table_of(), (), NOW)]) == count
+
+
 # ---- the answers ----
 
 

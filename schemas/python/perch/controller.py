@@ -504,7 +504,7 @@ class Controller:
         with self._changed:
             emergencies, unproved = self._find_emergencies(table)
             clearing = [each.request.reservation for each in self._answers if each.request]
-            for record in self._state.maybe_revoked(table, clearing):
+            for record in self._state.maybe_revoked(table, clearing, now_ms()):
                 self._revokes.append(Lookup(self._is_revoked_by_others, record))
             self._state.update(table, emergencies, unproved)
             self._stop_revoked()

@@ -22,6 +22,7 @@ CLEARANCE_MS = 120_000
 MARGIN_MS = 10_000  # no movement may begin so close to the end of its clearance
 SHORTEST_MS = MARGIN_MS + 5_000  # of a clearance that is worth giving
 REQUEST_MS = 120_000  # an older request must not start an aircraft
+OVERDUE_MS = 3_600_000  # so long after its window, the staff can end a missing flight
 STOP = "stop: "  # begins the reason of a pad that the staff have stopped
 
 
@@ -260,14 +261,19 @@ class PortState:
                 self.withdrawn[key] = record["until"]
                 yield record
 
-    def maybe_revoked(self, table: Timetable, clearing: Collection[str]) -> Iterator[Fields]:
+    def maybe_revoked(
+        self, table: Timetable, clearing: Collection[str], now: int
+    ) -> Iterator[Fields]:
         """Yield the records whose permission a `revoke` may have ended in a newer table.
         The state does not tell that from a go-around. The ids in `clearing` can have got
         and lost a clearance between the two tables."""
         for key, record in self.records.items():
             newer = table.records.get(record["id"])
             steps = newer["version"] - record["version"] if newer else 1
-            is_permitted = record["state"] == CLEARED or key in (*self.emergencies, *self.unproved)
+            may_come = (
+                key in (*self.emergencies, *self.unproved) and now < record["end"] + OVERDUE_MS
+            )
+            is_permitted = record["state"] == CLEARED or may_come
             if (is_permitted and steps > 0) or (key in clearing and steps > 1):
                 yield record
 
