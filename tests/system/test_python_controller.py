@@ -434,6 +434,12 @@ def test_a_clearance_between_two_reads_can_be_revoked_too(offline):
     assert read(offline, record("X", version=3)) == []
 
 
+def test_a_long_movement_leaves_the_port_ready(offline):
+    read(offline, cleared("X"), record("Y", "B", asked=NOW - MINUTE_MS))
+    offline._answered_at = time.monotonic() - 60
+    assert kinds_of(offline.tasks()) == [(Clearance, "X")] and offline._find_cause() == "ready"
+
+
 # ---- the example ----
 
 

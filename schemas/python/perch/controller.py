@@ -192,7 +192,7 @@ class Controller:
             self._called_at = now = time.monotonic()
             self._postponed = {task: at for task, at in self._postponed.items() if now < at}
             found = [each for each in self._present_tasks() if each not in self._postponed]
-            if not found:
+            if all(isinstance(each, Clearance) for each in found):  # a movement takes its time
                 self._answered_at = now
             return found
 
