@@ -440,6 +440,13 @@ def test_a_long_movement_leaves_the_port_ready(offline):
     assert kinds_of(offline.tasks()) == [(Clearance, "X")] and offline._find_cause() == "ready"
 
 
+def test_a_landing_is_reported_once_across_a_lost_lease(offline):
+    for _ in range(2):
+        offline._state.is_taking_over = True
+        offline.moved(*read(offline, emergency("X")))
+    assert sent(offline) == ["landed"]
+
+
 # ---- the example ----
 
 

@@ -313,6 +313,14 @@ class Controller:
     def _report(self, task: Movement, name: str, at: int) -> None:
         fields = {"port": self.port, "pad": task.pad, "aircraft": task.aircraft, "time": at}
         reservation = bytes.fromhex(task.reservation)
+        # After a lost lease, a task returns although its report is on its way.
+        for sent, its_fields in (each.operation for each in self._answers):
+            if (sent, its_fields.get("reservation"), its_fields.get("pad")) == (
+                name,
+                reservation,
+                task.pad,
+            ):
+                return
         self._send(task.pad, name, reservation=reservation, **fields).is_report = True
 
     def _send(self, pad: str, name: str, /, **fields: object) -> Answer:
