@@ -27,7 +27,11 @@ def ask(controller, task, question, on_yes, on_no, on_doubt=None):
         termios.tcflush(sys.stdin, termios.TCIFLUSH)
     print(f"Pad {task.pad}: {question} [y/n]", flush=True)
 
+    shown = {task}
     while (tasks := controller.tasks())[:1] == [task]:  # these calls keep the heartbeat going
+        for stop in {each for each in tasks if isinstance(each, perch.Unreported)} - shown:
+            print(f"Pad {stop.pad}: STOP {stop.aircraft}, too.", flush=True)
+            shown.add(stop)
         if select.select([sys.stdin], [], [], 0.2)[0]:
             answer = sys.stdin.buffer.raw.readline() or sys.exit("The attendant has left.")
             if time.monotonic() < deaf_until:

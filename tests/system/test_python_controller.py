@@ -489,6 +489,14 @@ def test_an_emergency_interrupts_a_question_without_its_answer(attend, capsys):
     assert not controller.clear.called and not controller.vacated.called
 
 
+def test_every_stop_is_shown_at_once(attend, capsys):
+    both, controller = [Unreported("", pad, pad + "1", False) for pad in "AC"], mock.Mock()
+    controller.next_task.side_effect = both[0], KeyboardInterrupt
+    controller.tasks.side_effect = both, both, []
+    attend[0](controller)
+    assert capsys.readouterr().out.count("STOP C1") == 1
+
+
 def test_the_attendant_can_leave_a_report_for_later(attend):
     task, controller, (run, type_line) = Unreported("", "A", "X", True), mock.Mock(), attend
     controller.next_task.side_effect = task, KeyboardInterrupt
