@@ -19,10 +19,15 @@ function methodText({engine}) {
  * @param {ChainTotals} totals
  */
 export function drawTotals(head, totals) {
+  const {forks, reverted} = totals;
   const figures = [
     ["final", say("until final"), finalText(totals)],
-    ["forks", say("forks"), number(totals.forks)],
-    ["reverted", say("reverted blocks"), number(totals.reverted)],
+    ["forks", forks === 1 ? say("fork") : say("forks"), number(forks)],
+    [
+      "reverted",
+      reverted === 1 ? say("reverted block") : say("reverted blocks"),
+      number(reverted),
+    ],
     ["work", say("hashes of work"), metric(totals.hashes)],
   ];
   fill(head, [
