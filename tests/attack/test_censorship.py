@@ -37,8 +37,12 @@ def test_a_censored_wallet():
         row = cluster.wallet("bob", "reserve --port haneda")
         assert row["status"] == "final", row
         assert cluster.wait_leader() == censor, "another one leads already"
-        row = cluster.wallet("alice", f"reserve --port haneda --node {others[0]}")
-        assert row["status"] == "final", row
+
+        # This network has max-faulty 0. So if the wallet asks the censor while it waits,
+        # it believes that no block has the transaction yet, and ends with "unknown".
+        _, sent = cluster.try_json("alice", f"reserve --port haneda --node {others[0]}")
+        ask = f"status {sent['id']} --node {others[0]}"
+        until(lambda: cluster.try_json("alice", ask)[1].get("status") == "final", 60, "her slot")
         assert cluster.leader() != censor, "it leads on"
         until(
             lambda: any(
