@@ -26,6 +26,7 @@ enum {
 	DRIVER_REFUSAL_MS = 3000,  /* how long to report a refused order */
 	DRIVER_AHEAD_MS = 3600000, /* how far its timetable reaches at least */
 	DRIVER_VACATED_MS = 4000,  /* time to notice that an aircraft is off */
+	DRIVER_PRESS_MS = 3000,    /* how long to report a pressed button */
 };
 
 #define DRIVER_SEVERAL "several aircraft" /* no id has a space */
@@ -107,6 +108,11 @@ struct pad_state {
 	 * other pad. */
 	bool is_bound;
 	struct movement ready; /* aircraft "": none */
+	/* Somebody presses the stop button beside the pad, whatever `is` says.
+	 * A short press shows for DRIVER_PRESS_MS after the poll that read it,
+	 * and a latching switch shows until it is reset. The end of a press
+	 * releases nothing: only a person does that, on the ledger. */
+	bool is_stop_pressed;
 	struct weather_reading weather[WEATHER_KINDS];
 };
 
