@@ -12,7 +12,7 @@ from pathlib import Path
 import processes
 import signals
 from console import Failure, complain, say
-from genesis import first_protocol, newest_protocol
+from genesis import first_protocol
 from layout import FLEETS, Cluster, load, locked, read
 from lookup import find_leader, observer, publisher
 from options import Options
@@ -117,7 +117,6 @@ def add_defaults(options: Options) -> None:
         # A single node is the leader, which does not mine.
         has_miners = options.nodes != 1 and options.mine != "never" and options.miners > 0
         options.engine = options.engine or ("compare" if has_miners else "raft")
-        options.protocol = options.protocol or newest_protocol(is_frozen=False)
     if no_page := lack("perch-web", "PERCH_WEB"):
         say(f"no page: {no_page}")
     else:

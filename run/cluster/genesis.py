@@ -51,12 +51,11 @@ def curve_key(cluster: Cluster, name: str) -> str:
     raise Failure(f"no key for {name}")
 
 
-def newest_protocol(is_frozen: bool = True) -> int:
-    """Return the newest protocol version that the programs support, or the newest
-    frozen version. Release 1.0 prints none."""
+def newest_protocol() -> int:
+    """Return the newest protocol version that the programs support. Release 1.0
+    prints none."""
     _, output = capture([BIN / "perch-wallet", "--version"])
-    found = re.findall(r"^protocol version (\d+)", output, re.M)
-    return int(found[0 if is_frozen else -1]) if found else 1
+    return max(map(int, re.findall(r"^protocol version (\d+)", output, re.M)), default=1)
 
 
 def first_protocol(cluster: Cluster) -> int:

@@ -93,7 +93,7 @@ def plan(directory: Path, options: Options, locks: contextlib.ExitStack) -> Clus
         raise UsageError(
             f"--max-faulty {options.max_faulty} needs --nodes {3 * options.max_faulty + 1}"
         )
-    if options.protocol and options.protocol > (newest := newest_protocol(is_frozen=False)):
+    if options.protocol and options.protocol > (newest := newest_protocol()):
         raise UsageError(
             f"--protocol {options.protocol}: these programs support the versions up to {newest}"
         )

@@ -380,7 +380,7 @@ unsigned lookup_protocol(struct wallet *wallet)
 		chain = lookup_status(wallet, (wallet->live_node + i) % count);
 	perch_set_timeout(wallet->client, wallet->timeout_ms);
 	if (chain == NULL)
-		return PROTOCOL_FROZEN;
+		return PROTOCOL_NEWEST;
 
 	return perch_status_number(chain, "protocol_version") <= 1
 		       ? 1

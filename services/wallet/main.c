@@ -94,10 +94,9 @@ static int find_command_index(int argc, char **argv)
 static void print_version(void)
 {
 	printf("perch %s\nprotocol version %d\n", PERCH_RELEASE,
-		PROTOCOL_FROZEN);
+		PROTOCOL_NEWEST);
 	if (protocol_supported() > PROTOCOL_FROZEN)
-		printf("protocol version %u is supported, but may still "
-		       "change\n",
+		printf("protocol version %u may still change\n",
 			protocol_supported());
 }
 

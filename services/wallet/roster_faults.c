@@ -136,8 +136,6 @@ static void write_party_risks(
 void roster_write_faults(FILE *file, const struct roster *roster)
 {
 	struct roster_trust trust = roster_trust(roster);
-	const char *version =
-		roster_option(&roster->network, "protocol-version");
 
 	fprintf(file,
 		TEXT(roster, "This network has engine=%s max-faulty=%zu "
@@ -147,27 +145,26 @@ void roster_write_faults(FILE *file, const struct roster *roster)
 	fputs(TEXT(roster, "It does not withstand:\n"), file);
 	write_node_risks(file, roster, trust);
 	write_party_risks(file, roster, trust);
-
-	if (trust.approvals > 1 && version != NULL && strcmp(version, "1") == 0)
-		fputs(TEXT(roster, "Release 1.0 cannot read this genesis. If "
-				   "it takes part, write approvals=1,\n"
-				   "and run `perch-wallet set-approvals` after "
-				   "the start.\n"),
-			file);
 	roster_warn_of_version(file, roster);
 }
 
 void roster_warn_of_version(FILE *file, const struct roster *roster)
 {
-	const char *version =
-		roster_option(&roster->network, "protocol-version");
+	const char *text = roster_option(&roster->network, "protocol-version");
+	unsigned version = text != NULL ? (unsigned)strtoul(text, NULL, 10)
+					: PROTOCOL_NEWEST;
 
-	if (version != NULL && strtoul(version, NULL, 10) > PROTOCOL_FROZEN)
+	if (version < PROTOCOL_NEWEST)
 		fprintf(file,
-			TEXT(roster, "Protocol version %s is not frozen: its "
-				     "rules may still change, and a later "
-				     "release may be unable to read this "
-				     "ledger. Use it only for tests.\n"),
+			TEXT(roster, "Programs of this release cannot fly with "
+				     "protocol version %u. Use it only to test "
+				     "an upgrade.\n"),
+			version);
+	else if (version > PROTOCOL_FROZEN)
+		fprintf(file,
+			TEXT(roster, "Protocol version %u is not frozen before "
+				     "the final release: a later build may be "
+				     "unable to read this ledger.\n"),
 			version);
 }
 

@@ -91,7 +91,7 @@ void roster_write_genesis(FILE *file, const struct roster *roster, time_ms now)
 	if (roster_option(network, "time") == NULL)
 		fprintf(file, "    time = %s\n", utc_format(time_text, now));
 	if (roster_option(network, "protocol-version") == NULL)
-		fprintf(file, "    protocol-version = %u\n", PROTOCOL_FROZEN);
+		fprintf(file, "    protocol-version = %u\n", PROTOCOL_NEWEST);
 	if (roster_option(network, "max-faulty") == NULL)
 		fprintf(file, "    max-faulty = %zu\n", trust.max_faulty);
 	if (roster_option(network, "approvals") == NULL && trust.approvals > 1)

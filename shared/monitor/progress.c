@@ -376,7 +376,7 @@ struct protocol_offer progress_protocol(
 		.planned_from = confirm_number(
 			model, network, "protocol_from", UINT64_MAX),
 	};
-	uint64_t common = PROTOCOL_FROZEN;
+	uint64_t common = PROTOCOL_NEWEST;
 
 	for (size_t i = 0; i < model->node_count; i++) {
 		uint64_t own = number_of(model, i, "protocol_supported");

@@ -181,11 +181,10 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (version > PROTOCOL_FROZEN && version <= PROTOCOL_NEWEST)
 		fprintf(stderr,
 			wallet_localize(wallet,
-				"Protocol version %s is not frozen: its rules "
-				"may still change, and a later release may be "
-				"unable to read this ledger. Use it only for "
-				"tests.\n"),
-			wallet_text(wallet, "protocol-version"));
+				"Protocol version %u is not frozen before the "
+				"final release: a later build may be unable to "
+				"read this ledger.\n"),
+			(unsigned)version);
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVERY_NODE);
 	code = version == 0 ? EXIT_GRANTED : wait_until_ready(wallet, version);
@@ -211,7 +210,7 @@ const struct command command_upgrade = {
 	       "change is refused while a node or an evaluator "
 	       "is down or too old. Other programs are not "
 	       "checked. "
-	       "Version 3 may still change, so use it only for tests. "
+	       "Choose a moment without flights. "
 	       "No program can go back to an older release afterwards. "
 	       "`perch-observer --status --json` shows the current version "
 	       "(protocol_version), and the one that each node supports "
@@ -219,7 +218,7 @@ const struct command command_upgrade = {
 	       "The authority must sign this. If several keys must sign, the "
 	       "default height leaves them about ten minutes at the present "
 	       "rate of blocks.",
-	.examples = "  perch-wallet upgrade --protocol-version 2 "
+	.examples = "  perch-wallet upgrade --protocol-version 3 "
 		    "--config authority.conf",
 	.settings = own,
 	.granted = N_("the upgrade is planned"),

@@ -226,11 +226,11 @@ TEST(an_upgrade_needs_all_nodes)
 	assert_int_equal(progress_protocol(&model, &network).available, 0);
 }
 
-TEST(a_version_that_may_still_change_is_not_offered)
+TEST(a_version_that_this_release_lacks_is_not_offered)
 {
 	for (size_t i = 0; i < NODES; i++) {
-		set(i, "protocol_version", PROTOCOL_FROZEN);
-		set(i, "protocol_supported", PROTOCOL_FROZEN + 1);
+		set(i, "protocol_version", PROTOCOL_NEWEST);
+		set(i, "protocol_supported", PROTOCOL_NEWEST + 1);
 	}
 	assert_int_equal(progress_protocol(&model, &network).available, 0);
 }
