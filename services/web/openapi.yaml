@@ -1462,7 +1462,6 @@ components:
         changes_pads: {type: boolean, description: a booked stop may move to a free pad}
         allows_jumps: {type: boolean, description: people carry the aircraft where its legs do not meet}
         is_carried: {type: boolean, description: "people always carry the aircraft: allow any pad, and hold no stop"}
-        only_warns: {type: boolean, description: "hold no stop, and only warn of the stops' obstacles"}
         is_one_by_one: {type: boolean, description: "a transaction for each flight, where possible"}
         first_pad: {type: integer, description: "the first of equally good pads; with random numbers, programs that book at the same moment avoid each other"}
     PlanWish:

@@ -48,7 +48,6 @@ static void take_along(
 
 	if (stop->is_old && shared_pad(landing, take_off) &&
 		landing->has_fixed_pad && !take_off->has_fixed_pad &&
-		!draft->request->only_warns &&
 		half_can_change_pad(take_off, draft->now))
 		take_off->want.pad = landing->want.pad;
 }
@@ -96,8 +95,7 @@ static void note_apart(struct plan_draft *draft, const struct ground_time *stop)
 	bool is_jump =
 		!rests && (!stop->is_old || shared_pad(landing, take_off)) &&
 		(take_off->is_edited || (landing->is_edited && is_there));
-	bool is_refused =
-		is_jump && !request->allows_jumps && !request->only_warns;
+	bool is_refused = is_jump && !request->allows_jumps;
 	const struct half *other = take_off->is_edited ? landing : take_off;
 	struct plan_note *note = draft_note(draft,
 		is_refused ? PLAN_OBSTACLE : PLAN_WARNING,
@@ -139,7 +137,7 @@ static bool wants_hold(
 			  (request->action != PLAN_REASSIGN &&
 				  select_is_explicit(request));
 
-	if (request->only_warns || landing->has_fixed_end)
+	if (landing->has_fixed_end)
 		return false;
 	return keeps_hold(draft, stop) ||
 	       ((landing->is_edited || take_off->is_edited) &&
@@ -231,8 +229,7 @@ static void hold(struct plan_draft *draft, const struct ground_time *stop)
 }
 
 /* An aircraft on the pad, or on its way there, still needs the time. */
-static bool should_give_back(
-	const struct plan_draft *draft, const struct ground_time *stop)
+static bool should_give_back(const struct ground_time *stop)
 {
 	const struct half *landing = stop->before,
 			  *old = landing->old_neighbour;
@@ -241,8 +238,7 @@ static bool should_give_back(
 		!half_is_planned(landing))
 		return false;
 	if (stop->is_old)
-		return !draft->request->only_warns ||
-		       draft->request->is_carried;
+		return true;
 	/* A single slot does not end a stop. */
 	return old->is_gone || old->is_edited || landing->is_edited ||
 	       half_is_take_off(stop->after);
@@ -281,17 +277,12 @@ static void make_room(struct plan_draft *draft, const struct ground_time *stop)
 
 	if (least <= end)
 		return;
-	if (half_is_take_off(after) &&
-		(!before->is_edited || before->is_held) &&
-		(!draft->request->only_warns || before->partner != NULL))
+	if (half_is_take_off(after) && (!before->is_edited || before->is_held))
 		least = half_first_end(before,
 			after->want.end - after->want.start, draft->now);
 
 	if (least > (before->partner != NULL ? end : after->want.start)) {
-		draft_note(draft,
-			draft->request->only_warns ? PLAN_WARNING
-						   : PLAN_OBSTACLE,
-			NOTE_BUSY, stop->subject,
+		draft_note(draft, PLAN_OBSTACLE, NOTE_BUSY, stop->subject,
 			stop->subject == before ? after : before);
 		return;
 	}
@@ -360,7 +351,7 @@ static void connect_pair(struct plan_draft *draft, struct half *before,
 				  : before->want.end;
 	if (half_is_landing(before) && half_is_take_off(after))
 		join(draft, &stop);
-	if (should_give_back(draft, &stop))
+	if (should_give_back(&stop))
 		give_back(draft, &stop);
 	if (after != NULL && (before->is_edited || after->is_edited))
 		make_room(draft, &stop);

@@ -25,12 +25,11 @@ void known_copy(char *out, size_t size, const char *text)
 	out[length] = '\0';
 }
 
-struct plan_facts *plan_facts_new(unsigned protocol)
+struct plan_facts *plan_facts_new(void)
 {
 	struct plan_facts *facts = calloc(1, sizeof(*facts));
 
 	CHECK(facts != NULL);
-	facts->protocol = protocol;
 	return facts;
 }
 

@@ -38,8 +38,7 @@ struct plan_need {
 
 struct plan_facts;
 
-/* `protocol`: the ledger's version. */
-struct plan_facts *plan_facts_new(unsigned protocol);
+struct plan_facts *plan_facts_new(void);
 void plan_facts_free(struct plan_facts **facts);
 
 /* Call this for each need, after adding its facts. If a port or a reservation

@@ -76,7 +76,6 @@ struct known_row {
 };
 
 struct plan_facts {
-	unsigned protocol;
 	struct known_port **ports;
 	struct known_row *rows;
 	struct plan_need *done; /* except timetables and histories */

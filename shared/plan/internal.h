@@ -57,7 +57,7 @@ struct half {
 	struct pad_time at, goal;
 	unsigned version;
 	bool is_booked, is_reassigned, is_split, is_in_tx;
-	struct half *twin; /* books its window for another aircraft */
+	struct half *twin; /* replaces it, with another route */
 };
 
 /* An owned array of halves. */

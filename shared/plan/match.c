@@ -218,8 +218,8 @@ static void match_shifted(struct flight_matcher *self, size_t flight,
 	}
 }
 
-/* Before protocol version 3, one block cancels a reassigned flight and books
- * its successor. */
+/* An import that gives a flight another aircraft and another alternate cancels
+ * it, and books its successor in the same block. */
 static const struct flight_key *find_successor(
 	struct flight_matcher *self, const struct flight_key *dropped)
 {

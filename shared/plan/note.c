@@ -47,10 +47,6 @@ static const char *const texts[] = {
 			     "The aircraft may still be at {1}."),
 	[NOTE_TWO_STEPS] = N_("Some flights or turnarounds change in two "
 			      "steps. Do not stop before the last step."),
-	[NOTE_BOOKED_ANEW] =
-		N_("Before protocol version 3, these flights are cancelled and "
-		   "booked again. They keep their slots, but cancellation fees "
-		   "and present prices apply."),
 	[NOTE_NO_DETAILS] = N_("A new flight gets no label or confidential "
 			       "details, and a copy no priority."),
 	[NOTE_NO_ALTERNATE] = N_("This flight was diverted, and its history is "

@@ -231,36 +231,6 @@ static void fill_tx(struct tx_cutter *self, const struct halves *order,
 	}
 }
 
-/* Before protocol version 3, no operation changes a flight's aircraft. */
-static void book_anew(struct plan_draft *draft)
-{
-	size_t count = draft->open.count;
-
-	for (size_t i = 0; i < count; i++) {
-		struct half *old = draft->open.items[i], copy = *old;
-
-		if (!half_changes_aircraft(old))
-			continue;
-		copy.row = NULL;
-		copy.twin = old;
-		copy.is_open = copy.is_booked = false;
-		old->twin = draft_add(draft, &copy);
-		old->is_gone = true;
-		old->aircraft = old->row->record.aircraft;
-		if (old->row->record.has_commitment)
-			draft_note(draft, PLAN_WARNING, NOTE_NO_DETAILS, old,
-				NULL);
-	}
-
-	for (size_t i = count; i < draft->open.count; i++) {
-		struct half *half = draft->open.items[i];
-
-		half->pair = half->pair != NULL ? half->pair->twin : NULL;
-	}
-	if (draft->open.count > count)
-		draft_note(draft, PLAN_WARNING, NOTE_BOOKED_ANEW, NULL, NULL);
-}
-
 /* A half that only follows comes with its neighbour. */
 static int by_turn(const void *a, const void *b)
 {
@@ -277,8 +247,6 @@ void order_steps(struct plan_draft *draft)
 	enum cut_level best =
 		draft->request->is_one_by_one ? KEEPS_FLIGHTS : KEEPS_STOPS;
 
-	if (draft->facts->protocol < op_find(PERCH_OP_REASSIGN)->since)
-		book_anew(draft);
 	halves_sort(open, by_turn);
 	for (size_t i = 0; i < open->count; i++) {
 		struct half *half = open->items[i];

@@ -98,12 +98,9 @@ static void check_times(struct plan_draft *draft)
 		const struct half *half = draft->open.items[i],
 				  *pair = half_live_pair(half);
 		const struct pad_time *time = &half->want;
-		bool is_placed_anew =
-			half->row == NULL || time->start != half->old.start ||
-			time->pad != half->old.pad ||
-			(half_changes_aircraft(half) &&
-				draft->facts->protocol <
-					op_find(PERCH_OP_REASSIGN)->since);
+		bool is_placed_anew = half->row == NULL ||
+				      time->start != half->old.start ||
+				      time->pad != half->old.pad;
 
 		if (half->is_gone || !is_placed_anew)
 			continue;
@@ -209,12 +206,9 @@ static bool is_refusable(const struct plan_draft *draft)
 	for (size_t i = 0; i < plan->note_count; i++) {
 		const struct plan_note *note = &plan->notes[i];
 
-		/* Protocol version 1 grants two legs at once. */
 		if (note->level == PLAN_OBSTACLE &&
 			(note->kind < NOTE_TAKEN ||
-				note->kind > NOTE_PAIR_TIME ||
-				(note->kind == NOTE_BUSY &&
-					draft->facts->protocol < 2)))
+				note->kind > NOTE_PAIR_TIME))
 			return false;
 	}
 	return plan->obstacle_count > 0;

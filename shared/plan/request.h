@@ -27,9 +27,7 @@ enum plan_action {
 	 * with `length_ms`. */
 	PLAN_AMEND,
 	PLAN_CANCEL,
-	/* Give it to `aircraft`. Before protocol version 3, each flight is
-	 * cancelled and booked again in one transaction. */
-	PLAN_REASSIGN,
+	PLAN_REASSIGN, /* give it to `aircraft` */
 };
 
 enum plan_scope {
@@ -106,7 +104,6 @@ struct plan_request {
 	bool allows_jumps; /* people carry the aircraft where legs do not meet
 			    */
 	bool is_carried;   /* they always do: allow any pad, and hold none */
-	bool only_warns;   /* hold and refuse nothing, as release 1.0 did */
 
 	bool is_one_by_one; /* a transaction for each flight, where possible */
 	/* The first of equally good pads. Programs that book at the same moment

@@ -64,8 +64,7 @@ static unsigned pads_for_stop(struct plan_draft *draft,
 {
 	time_ms end = stop_end(&landing->port->record, take_off->want.start);
 
-	if (draft->request->only_warns ||
-		half_limit(landing, end, draft->now) != STOP_UNLIMITED)
+	if (half_limit(landing, end, draft->now) != STOP_UNLIMITED)
 		return pads;
 	return find_free(draft, landing, pads, landing->want.start, end);
 }

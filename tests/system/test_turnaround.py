@@ -266,32 +266,3 @@ def test_version_2():
         a_package_adds_legs_between(cluster)
         fly_takes_the_pads(cluster)
         the_aircraft_is_on_its_pad(cluster)
-
-
-def test_version_1_only_warns():
-    with Cluster(nodes=1, protocol=1) as cluster:
-        book(cluster, "JA1", "haneda/A 10:00 kansai/B 10:15")
-        cluster.wallet("bob", f"reserve --port naha --pad A --from {at('09:00')} --for 55m")
-        taken = cluster.wallet(*leg("JA1", "naha/A 09:30 haneda 09:45"), code=1)
-        assert taken["receipts"][0]["free"] == [], taken
-
-        for text, warning in (
-            ("kansai 11:00 naha 11:15", "holds no pad"),
-            ("haneda/A 12:00 naha 12:15", "lands at naha"),
-            ("naha/A 10:07 haneda 10:30", "another leg"),
-        ):
-            code, _, err = cluster.try_wallet(*leg("JA1", text))
-            assert code == 0 and warning in err, err
-        expect_stop(cluster, "JA1", "B 10:15-10:20", "B 11:00-11:05")
-
-        book(cluster, "JA2", "haneda/A 14:00 kansai/B 15:00", "--for", "50m")
-        cluster.try_wallet(*leg("JA2", "haneda/A 15:30 naha 16:15"))
-        expect_stop(cluster, "JA2", "B 15:00-15:50")
-
-        # Slots that touch look like a hold. Moving one must not buy more time.
-        set_kansai(cluster)
-        _, landing = book(cluster, "JA3", "haneda/A 18:00 kansai/B 18:15")
-        take_off, _ = book(cluster, "JA3", "kansai/B 18:21 naha 19:00")
-        for slot, start in (take_off, "18:30"), (landing, "18:24"), (landing, "18:10"):
-            cluster.wallet("alice", "amend", slot, "--from", at(start))
-        expect_stop(cluster, "JA3", "B 18:10-18:15", "B 18:30-18:35")

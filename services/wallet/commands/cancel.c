@@ -114,8 +114,7 @@ static int run_command(struct wallet *wallet)
 	struct single single = {{wallet,
 		{PLAN_CANCEL, .selected = &selected, .selected_count = 1,
 			.holds_nights = true,
-			.is_carried = options_flag(options, "carried-away")},
-		.keeps_version_1 = true}};
+			.is_carried = options_flag(options, "carried-away")}}};
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	int code = write_bare(wallet, &bare, &selected.id);
 

@@ -16,17 +16,6 @@ bool flights_select_row(struct flight_import *self, size_t flight)
 
 /* ---- mistakes ---- */
 
-/* An import checks the aircraft's way with protocol version 1, too. */
-static bool is_mistake(
-	const struct plan_request *request, const struct plan_note *note)
-{
-	return note->level == PLAN_OBSTACLE ||
-	       (request->only_warns && (note->kind == NOTE_BUSY ||
-					       (note->kind == NOTE_ELSEWHERE &&
-						       !request->allows_jumps &&
-						       !request->is_carried)));
-}
-
 static size_t column_of(const struct plan_note *note)
 {
 	size_t half = note->subject.movement == PERCH_ARRIVAL;
@@ -47,8 +36,7 @@ static void report_obstacles(struct flight_import *self, size_t flight)
 	for (size_t i = 0; i < planning->plan.note_count; i++) {
 		const struct plan_note *note = &planning->plan.notes[i];
 
-		if (note->flight == flight &&
-			is_mistake(&planning->request, note))
+		if (note->flight == flight && note->level == PLAN_OBSTACLE)
 			sheet_mistake(&self->import.sheet, column_of(note),
 				"%s", planning_note_text(planning, text, note));
 	}
@@ -111,8 +99,7 @@ static void print_notes(const struct flight_import *self, size_t flight)
 	for (size_t i = 0; i < planning->plan.note_count; i++) {
 		const struct plan_note *note = &planning->plan.notes[i];
 
-		if (note->flight != flight ||
-			is_mistake(&planning->request, note))
+		if (note->flight != flight || note->level == PLAN_OBSTACLE)
 			continue;
 		planning_note_text(planning, text, note);
 		if (note->level != PLAN_REMARK)

@@ -199,7 +199,7 @@ int diversion_list(struct wallet *wallet, struct place_list *out,
 	}
 
 	uint64_t closed_in = read_past(wallet, &question);
-	fetch_open(&from, wallet, 0);
+	fetch_open(&from, wallet);
 	question.is_by_port =
 		!company_has_key(wallet, &question.landing.operator_key);
 	question.now = perch_now();

@@ -12,9 +12,9 @@
 
 enum { PAGES_MAX = 4096 }; /* pages of one list */
 
-void fetch_open(struct fetcher *self, struct wallet *wallet, unsigned protocol)
+void fetch_open(struct fetcher *self, struct wallet *wallet)
 {
-	*self = (struct fetcher){wallet, plan_facts_new(protocol)};
+	*self = (struct fetcher){wallet, plan_facts_new()};
 	self->has_failed = !company_ask(wallet);
 }
 

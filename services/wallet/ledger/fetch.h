@@ -30,7 +30,7 @@ struct fetcher {
 	bool has_gaps;   /* the evaluator lacks old blocks */
 };
 
-void fetch_open(struct fetcher *self, struct wallet *wallet, unsigned protocol);
+void fetch_open(struct fetcher *self, struct wallet *wallet);
 void fetch_close(struct fetcher *self);
 
 /* Wait for a query that has returned `err`. False: it has no answer, or the

@@ -20,7 +20,7 @@ void planning_read_stops(struct planning *self)
 {
 	const struct options *options = &self->wallet->options;
 
-	self->keeps_version_1 = true;
+	self->has_stop_options = true;
 	self->request.is_carried = options_flag(options, "carried-away");
 	self->request.allows_jumps = options_flag(options, "allow-gaps");
 	self->request.holds_nights = !options_flag(options, "free-nights");
@@ -39,11 +39,8 @@ void planning_read_name(
 
 void planning_open(struct planning *self)
 {
-	unsigned protocol = lookup_protocol(self->wallet);
-
 	planning_close(self);
-	self->request.only_warns = self->keeps_version_1 && protocol == 1;
-	fetch_open(&self->fetch, self->wallet, protocol);
+	fetch_open(&self->fetch, self->wallet);
 }
 
 void planning_close(struct planning *self)

@@ -45,8 +45,8 @@ struct tried_step {
 struct planning {
 	struct wallet *wallet;
 	struct plan_request request;
-	/* With protocol version 1, give the results of release 1.0. */
-	bool keeps_version_1;
+	/* The command takes --change-pads, so its advice may name that. */
+	bool has_stop_options;
 
 	struct fetcher fetch;
 	struct plan plan;

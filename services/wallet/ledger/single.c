@@ -261,30 +261,6 @@ static bool explain_stop(const struct planning *planning, size_t refused)
 	return true;
 }
 
-/* Protocol version 1 also proposes slots during the aircraft's other legs. This
- * replaces the plan. */
-static void drop_busy_slots(
-	struct planning *planning, struct perch_outcome *refusal, size_t half)
-{
-	const struct plan_wish *wish = planning->request.flights;
-	struct plan_wish later;
-	size_t count = 0;
-
-	planning->request.flights = &later;
-	planning->request.only_warns = false;
-	for (size_t i = 0; i < refusal->free_count; i++) {
-		later = *wish;
-		for (size_t k = half; k < 2; k++)
-			later.halves[k].start += refusal->free[i].start -
-						 wish->halves[half].start;
-		if (!planning_make(planning) ||
-			planning_obstacle(planning, NOTE_BUSY) == NULL)
-			refusal->free[count++] = refusal->free[i];
-	}
-	refusal->free_count = count;
-	planning->request.flights = wish;
-}
-
 static void explain(struct single *self)
 {
 	struct planning *planning = &self->planning;
@@ -299,9 +275,6 @@ static void explain(struct single *self)
 	if (explain_stop(planning, op)) {
 		refusal->free_count = 0;
 		self->may_retry = false;
-	} else if (planning->request.only_warns &&
-		   planning->plan.steps[op].kind == PERCH_OP_RESERVE) {
-		drop_busy_slots(planning, refusal, op > self->result.first_op);
 	}
 }
 

@@ -46,7 +46,7 @@ static const char *advice_for(
 	if (note->kind == NOTE_ELSEWHERE || note->kind == NOTE_NEXT_ELSEWHERE)
 		return N_("If people move the aircraft, give --allow-gaps or "
 			  "--carried-away.");
-	if (note->free_pad[0] != '\0' && self->keeps_version_1)
+	if (note->free_pad[0] != '\0' && self->has_stop_options)
 		return N_("--change-pads moves the stop to a free pad.");
 	return NULL;
 }

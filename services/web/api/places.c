@@ -54,8 +54,7 @@ static void make_list(struct place_list *list, struct web *web,
 {
 	static struct plan_trial trial;
 	struct state *state = web->replay.state;
-	struct plan_facts *facts =
-		plan_facts_new(state_protocol(state).version);
+	struct plan_facts *facts = plan_facts_new();
 	const uint64_t random[2] = {clock_random(), clock_random()};
 	struct id id;
 

@@ -119,8 +119,7 @@ static enum err attempt(struct plan_attempt *self, struct json *json)
 {
 	enum err err;
 
-	self->facts =
-		plan_facts_new(state_protocol(self->replay->state).version);
+	self->facts = plan_facts_new();
 	self->work = gather_ended(self->facts, &self->sources);
 	do {
 		err = make(self);

@@ -295,7 +295,6 @@ static void read_request(struct field_reader *reader, struct plan_request *out)
 	out->changes_pads = read_flag(reader, "changes_pads");
 	out->allows_jumps = read_flag(reader, "allows_jumps");
 	out->is_carried = read_flag(reader, "is_carried");
-	out->only_warns = read_flag(reader, "only_warns");
 	out->is_one_by_one = read_flag(reader, "is_one_by_one");
 	out->first_pad =
 		(unsigned)read_number(reader, "first_pad", 0, UINT32_MAX);

@@ -141,14 +141,14 @@ static int64_t bill(void)
 
 /* Begin on Monday at 05:00, with haneda (pads A, B), kansai (A, B, C) and naha
  * (A). */
-static void dispatcher_open(unsigned protocol, time_ms buffer_ms)
+static void dispatcher_open(time_ms buffer_ms)
 {
 	static const char *const ports[] = {"haneda", "kansai", "naha"},
 				 *const groups[] = {"ab", "abc", "a"},
 				 *const pads[] = {"A", "B", "C"};
 	struct state_limits limits = state_limits_small;
 
-	f->genesis->protocol_version = (uint8_t)protocol;
+	f->genesis->protocol_version = PROTOCOL_NEWEST;
 	f->genesis->port_count = 0;
 	f->genesis->parties[ALICE].quota = f->genesis->parties[BOB].quota =
 		100000;
@@ -242,8 +242,7 @@ static struct plan_facts *make_plan(
 	struct plan *out, const struct plan_request *request, bool is_wallet)
 {
 	struct state *state = f->memory.state;
-	struct plan_facts *facts =
-		plan_facts_new(state_protocol(state).version);
+	struct plan_facts *facts = plan_facts_new();
 
 	for (size_t round = 0;; round++) {
 		enum err err = plan_make(out, facts, request, f->now, SIZE_MAX);

@@ -42,15 +42,14 @@ static bool book_wish(struct plan_wish wish)
 }
 
 /* The ports are on a meridian: haneda, after 6 km kansai, after 2 km naha. */
-static void open_flight(
-	unsigned protocol, time_ms buffer_ms, bool has_alternate)
+static void open_flight(time_ms buffer_ms, bool has_alternate)
 {
 	static const uint64_t metres[] = {8000, 0, 6000};
 	struct plan_wish wish = {
 		"JA1", {slot_at("haneda", "A", 0), slot_at("kansai", "A", 10)}};
 	const struct perch_reservation *day[2];
 
-	dispatcher_open(protocol, buffer_ms);
+	dispatcher_open(buffer_ms);
 	for (size_t i = 0; i < 3; i++)
 		assert_int_equal(
 			set_location(AUTHORITY, ports[i],
@@ -78,7 +77,7 @@ static void fly_until(time_ms minute)
 static void make_list(enum who signer)
 {
 	struct state *state = f->memory.state;
-	struct plan_facts *facts = plan_facts_new(0);
+	struct plan_facts *facts = plan_facts_new();
 
 	archive_block();
 	struct place_question question = {
@@ -156,23 +155,19 @@ static void sign_place(const struct landing_place *place)
 
 TEST(a_closed_pad_leads_to_the_next_one)
 {
-	for (unsigned protocol = 1; protocol <= 3; protocol++) {
-		open_flight(protocol, 0, false);
-		fly_until(3);
-		assert_int_equal(
-			close_pad(TOWER, "kansai", "A", 0, 0, "lid"), 0);
-		expect_list(ALICE,
-			"kansai/A closed, *kansai/B 10-15, kansai/C 10-15, "
-			"haneda/A 6-11, naha/A 13.5-18.5");
-		assert_int_equal(list.places[3]->kind, PLACE_BACK);
-		assert_in_range(list.places[4]->port->distance_m, 1990, 2010);
-		assert_int_equal(list.places[4]->price.price, 400);
-	}
+	open_flight(0, false);
+	fly_until(3);
+	assert_int_equal(close_pad(TOWER, "kansai", "A", 0, 0, "lid"), 0);
+	expect_list(ALICE, "kansai/A closed, *kansai/B 10-15, kansai/C 10-15, "
+			   "haneda/A 6-11, naha/A 13.5-18.5");
+	assert_int_equal(list.places[3]->kind, PLACE_BACK);
+	assert_in_range(list.places[4]->port->distance_m, 1990, 2010);
+	assert_int_equal(list.places[4]->price.price, 400);
 }
 
 TEST(a_pad_that_opens_soon_is_still_closed_for_an_emergency)
 {
-	open_flight(3, 0, false);
+	open_flight(0, false);
 	fly_until(3);
 	assert_int_equal(
 		close_pad(TOWER, "kansai", "A", 0, LEAVES + 11 * MINUTE, "lid"),
@@ -185,7 +180,7 @@ TEST(a_pad_that_opens_soon_is_still_closed_for_an_emergency)
 
 TEST(a_slot_that_would_get_no_clearance_is_not_free)
 {
-	open_flight(3, 0, true);
+	open_flight(0, true);
 	assert_int_equal(landed(TOWER, "kansai", "B", NULL, "JA9"), 0);
 	fly_until(3);
 	assert_int_equal(report_unusable(TOWER, "kansai", "C", "cover\n"), 0);
@@ -197,7 +192,7 @@ TEST(a_slot_that_would_get_no_clearance_is_not_free)
 
 TEST(a_silent_or_windy_port_is_not_the_best)
 {
-	open_flight(3, 0, true);
+	open_flight(0, true);
 	fly_until(9);
 	silent_port = "kansai";
 	make_list(ALICE);
@@ -217,7 +212,7 @@ TEST(a_silent_or_windy_port_is_not_the_best)
 
 TEST(a_slot_fits_between_bookings_and_before_the_next_leg)
 {
-	open_flight(3, 0, false);
+	open_flight(0, false);
 	assert_true(book_wish(
 		(struct plan_wish){"JA2", {slot_at("kansai", "B", 9)}}));
 	assert_true(book_wish((struct plan_wish){"JA3",
@@ -232,7 +227,7 @@ TEST(a_slot_fits_between_bookings_and_before_the_next_leg)
 
 TEST(a_curfew_does_not_keep_an_aircraft_without_a_pad_in_the_air)
 {
-	open_flight(3, 0, false);
+	open_flight(0, false);
 	fly_until(9);
 	assert_int_equal(
 		set_rule(TOWER, "kansai", "quiet", "minute >= 06:00"), 0);
@@ -254,7 +249,7 @@ TEST(the_dry_run_finds_all_other_rules)
 	struct op_set_port_rule light =
 		rule_op("haneda", "light", "mass > 1000");
 
-	open_flight(3, 0, false);
+	open_flight(0, false);
 	expect_list(ALICE, none);
 	expect_remark(1, "in the air");
 	fly_until(3);
@@ -275,7 +270,7 @@ TEST(an_aircraft_that_lands_first_may_stay)
 {
 	const struct perch_reservation *other[2];
 
-	open_flight(3, 0, false);
+	open_flight(0, false);
 	assert_true(book_wish((struct plan_wish){
 		"JA5", {slot_at("naha", "A", -5), slot_at("kansai", "B", 4)}}));
 	list_day(other, "JA5");
@@ -297,17 +292,17 @@ TEST(an_aircraft_that_lands_first_may_stay)
 
 TEST(no_go_around_is_suggested_in_an_emergency_or_far_out)
 {
-	open_flight(2, 0, false);
+	open_flight(0, false);
 	fly_until(1);
 	struct id id = write_id(&landing_id);
 	assert_int_equal(emergency(ALICE, &id, "kansai", "B"), 0);
-	expect_list(ALICE, "kansai/B 1.5-6.5, kansai/A 1.5-6.5, kansai/C "
-			   "1.5-6.5, haneda/A 2-7, naha/A 13.5-18.5");
+	expect_list(ALICE, "kansai/B 1.5-6.5, kansai/A refused, kansai/C "
+			   "refused, haneda/A refused, naha/A refused");
 	list.question.past = (struct landing_past){0}; /* after a restart */
 	assert_null(places_next(&list));
 	assert_null(list.best);
 
-	open_flight(2, 0, false);
+	open_flight(0, false);
 	struct plan_selected landing = {landing_id};
 	assert_true(dispatcher_plan(&(struct plan_request){PLAN_AMEND,
 		.selected = &landing, .selected_count = 1, .by_ms = HOUR}));
@@ -319,7 +314,7 @@ TEST(no_go_around_is_suggested_in_an_emergency_or_far_out)
 
 TEST(a_postponed_slot_hides_no_earlier_one)
 {
-	open_flight(3, 0, false);
+	open_flight(0, false);
 	fly_until(11);
 	struct id id = write_id(&landing_id);
 	assert_int_equal(go_around(TOWER, &id, "kansai", "A",
@@ -332,7 +327,7 @@ TEST(a_postponed_slot_hides_no_earlier_one)
 
 TEST(a_port_in_bad_weather_can_offer_the_alternate)
 {
-	open_flight(3, 0, true);
+	open_flight(0, true);
 	fly_until(3);
 	assert_int_equal(set_rule(TOWER, "kansai", "wind", "wind > 10"), 0);
 	expect_list(TOWER, "kansai/A refused, kansai/B refused, kansai/C "
@@ -341,7 +336,7 @@ TEST(a_port_in_bad_weather_can_offer_the_alternate)
 
 TEST(a_port_out_of_reach_is_not_the_best)
 {
-	open_flight(3, 0, false);
+	open_flight(0, false);
 	assert_int_equal(
 		set_location(AUTHORITY, "naha", 1260000000, 3190000000), 0);
 	fly_until(3);
@@ -433,8 +428,7 @@ TEST(each_free_place_is_granted_at_its_price_and_cleared)
 	for (size_t seed = 0; seed < seeds; seed++) {
 		snprintf(test_place, sizeof(test_place), "seed %zu", seed);
 		random_seed(&dice, seed);
-		open_flight(1 + (unsigned)seed % 3, below(3) * 20000,
-			below(2) == 0);
+		open_flight(below(3) * 20000, below(2) == 0);
 		fly_until(1);
 		for (size_t i = (size_t)below(25); i > 0; i--)
 			make_trouble(i);

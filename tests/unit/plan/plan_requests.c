@@ -317,7 +317,7 @@ static void open_day(uint64_t seed)
 {
 	random_seed(&dice, seed);
 	gap_ms = below(3) * MINUTE;
-	dispatcher_open(1 + (unsigned)(seed % PROTOCOL_NEWEST), gap_ms / 2);
+	dispatcher_open(gap_ms / 2);
 	memset(gaps, 0, sizeof(gaps));
 	assert_int_equal(
 		set_price(TOWER, "haneda", "base", "300 + 20 * length"), 0);

@@ -79,8 +79,7 @@ static void read_option(size_t i)
 		{"change-pads", &next.changes_pads},
 		{"allow-gaps", &next.allows_jumps},
 		{"carried-away", &next.is_carried},
-		{"only-warn", &next.only_warns}, {"first-free", &next.searches},
-		{"later-days", &next.is_series},
+		{"first-free", &next.searches}, {"later-days", &next.is_series},
 		{"skip-days", &next.skips_days},
 		{"one-by-one", &next.is_one_by_one}};
 	bool is_known = false;
@@ -306,11 +305,10 @@ static void run_line(const char *rest)
 		refusal_name(trial.refusal.code));
 	is_refused = false;
 
-	if (is(0, "scene") || is(0, "ledger"))
-		dispatcher_open(is(0, "ledger")
-					? (unsigned)strtol(words[1], NULL, 10)
-					: PROTOCOL_NEWEST,
-			is(0, "ledger") ? read_minutes(words[2]) / 2 : 0);
+	if (is(0, "scene"))
+		dispatcher_open(0);
+	else if (is(0, "buffers"))
+		dispatcher_open(read_minutes(words[1]) / 2);
 	else if (is(0, "at"))
 		go_to(read_time(words[1]));
 	else if (is(0, "no-history"))
