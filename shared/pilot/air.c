@@ -365,7 +365,7 @@ static void request_landing(struct pilot *pilot)
 
 	/* Only a new request lets the window begin when the pad has become
 	 * free. */
-	if (pilot->now < leg->reservation.start && !pilot->is_version_1 &&
+	if (pilot->now < leg->reservation.start &&
 		pilot->now >= leg->ask_at + 2 * PILOT_AGAIN_MS)
 		leg->nonce = 0;
 	if (pilot->flight.emergency_call == 0 && !leg->is_emergency)

@@ -28,7 +28,7 @@ static enum perch_err write_stay(struct pilot *pilot, struct perch_tx *tx)
 {
 	const struct perch_reservation *stay = &pilot->change.old;
 	time_ms until = pilot->change.depart - buffers_at(pilot, stay->port);
-	bool holds = !pilot->is_version_1 && !pilot->settings.is_carried_away;
+	bool holds = !pilot->settings.is_carried_away;
 
 	if (stay->state != PERCH_OCCUPIED || (until > stay->end && !holds))
 		return PERCH_OK;

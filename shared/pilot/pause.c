@@ -110,8 +110,7 @@ void pilot_serve_pause(struct pilot *pilot)
 	if (!is->is_connected) {
 		pilot_serve_unheard(pilot);
 	} else if (wants_to_fly(pilot)) {
-		pause->is_on = pilot->has_asked_version = pilot->is_delayed =
-			false;
+		pause->is_on = pilot->is_delayed = false;
 		pilot->next_leg = 0;
 		pilot->began = pilot->now;
 		pilot->flight.change_at = 0;

@@ -244,9 +244,6 @@ static void on_tick(struct pilot *pilot, const struct aircraft_status *aircraft)
 	if (!pilot->settings.has_autopilot)
 		return;
 
-	if (!pilot->has_asked_version)
-		pilot_call(pilot, PILOT_READ_VERSION, &pilot->version_call);
-	pilot->has_asked_version = true;
 	pilot_poll_survey(pilot);
 	read_aircraft(pilot, aircraft);
 }
@@ -258,9 +255,6 @@ static bool on_answer(struct pilot *pilot, const struct pilot_answer *answer)
 	if (pilot_on_legs(pilot, answer))
 		return false;
 
-	if (pilot_is_answer(&pilot->version_call, answer) &&
-		answer->outcome == PILOT_GRANTED)
-		pilot->is_version_1 = answer->number <= 1;
 	if (pilot_is_answer(&pilot->company.call, answer))
 		pilot_on_party(pilot, answer);
 	pilot_on_emergency(pilot, answer);

@@ -74,7 +74,6 @@ enum pilot_action_kind {
 	/* Calls. Each gets one PILOT_ANSWER, at the latest after `timeout_ms`
 	 * if that is not 0. Arguments -> the member of pilot_answer. */
 	PILOT_READ_HEAD,      /* -> number: the nodes' final height */
-	PILOT_READ_VERSION,   /* -> number: 1 in protocol version 1, or more */
 	PILOT_READ_PARTY,     /* -> party; NULL: the key is no device */
 	PILOT_READ_LOG,       /* from, until, next -> log of the aircraft */
 	PILOT_READ_HISTORY,   /* id, number: `after` -> history, evaluator */

@@ -227,8 +227,7 @@ struct pilot {
 
 	/* The ledger. */
 	struct pilot_company company;
-	bool is_version_1, has_asked_version;
-	uint64_t version_call, head_call;
+	uint64_t head_call;
 	uint64_t head_height; /* the nodes' final height */
 	time_ms head_at;      /* the last call for it began or ended */
 	time_ms head_ms;      /* duration of that call */

@@ -27,8 +27,7 @@ static void drop_flights(struct pilot *pilot)
 		return;
 
 	if (take_off->sent_nonce != 0 && !pilot->is_aborted &&
-		!flight->has_sent_abort && !leg_is_over(take_off) &&
-		!pilot->is_version_1) {
+		!flight->has_sent_abort && !leg_is_over(take_off)) {
 		nonce_write_abort(pilot_empty(&pilot->change_tx),
 			&take_off->reservation.id, take_off->sent_nonce,
 			pilot->now);
@@ -307,7 +306,7 @@ void pilot_serve_take_off(struct pilot *pilot)
 		pilot->origin = aircraft->position;
 
 	if (!flight->is_followed) {
-		if (!pilot_show_fault(pilot) && pilot->version_call == 0)
+		if (!pilot_show_fault(pilot))
 			pilot_find(pilot);
 	} else if (flight->is_unwanted) {
 		drop_flights(pilot);

@@ -342,10 +342,7 @@ static void check_stop(struct pilot *pilot, size_t index)
 
 	clock_text(
 		pilot, when, pilot->booked[index].halves[LEG_TAKE_OFF].start);
-	if (pilot->is_version_1)
-		pilot_report(pilot, "short_stop",
-			N_("must stay on %s until %s"), site->name, when);
-	else if (!budget_permits(pilot, price_of_stops(pilot, index)))
+	if (!budget_permits(pilot, price_of_stops(pilot, index)))
 		pilot_report(pilot, "short_stop",
 			N_("--max-price too low: stay on %s until %s"),
 			site->name, when);

@@ -332,8 +332,6 @@ struct pilot_answer evaluator_answer(struct island_evaluator *evaluator,
 		out.reason = "timeout";
 	} else if (kind == PILOT_READ_HEAD) {
 		out.number = apron->archive->height;
-	} else if (kind == PILOT_READ_VERSION) {
-		out.number = apron->protocol;
 	} else if (kind == PILOT_READ_LOG) {
 		out.log = read_log(history, apron, call);
 	} else if (kind == PILOT_READ_HISTORY) {

@@ -194,9 +194,6 @@ struct pilot_answer fly_do_job(struct fly *fly, struct fly_call *call)
 	struct wallet *wallet = fly->wallet;
 
 	switch ((unsigned)action->kind) {
-	case PILOT_READ_VERSION:
-		answer.number = lookup_protocol(wallet) == 1 ? 1 : 2;
-		break;
 	case PILOT_READ_PARTY:
 		if (!company_ask(wallet))
 			answer.outcome = PILOT_UNKNOWN;

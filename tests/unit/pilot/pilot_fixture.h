@@ -159,9 +159,6 @@ static inline void serve_call(struct fake_call *call)
 	case PILOT_READ_HEAD:
 		answer->number = ledger.height + host.lag;
 		break;
-	case PILOT_READ_VERSION:
-		answer->number = 2;
-		break;
 	case PILOT_READ_PARTY:
 		answer->party = &host.company;
 		break;
