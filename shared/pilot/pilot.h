@@ -46,6 +46,9 @@ struct pilot_settings {
 	time_ms timeout_ms;   /* for a query */
 	bool is_japanese;
 	time_ms (*utc_offset)(time_ms at); /* for texts; NULL: UTC */
+	/* The user's policy: divert when the aircraft has been unable to land
+	 * for so long. 0: only a person chooses another place. */
+	time_ms divert_ms;
 
 	/* Without an autopilot: the take-off and the landing. */
 	struct perch_id flight[2];
@@ -87,6 +90,8 @@ enum pilot_action_kind {
 	/* reservation, end, number: the height of its request -> number: the
 	 * refusal that keeps it waiting, or 0. The host shows the details. */
 	PILOT_READ_REASON,
+	/* reservation: the landing -> places, after their dry runs */
+	PILOT_READ_PLACES,
 	PILOT_DRY_RUN, /* tx -> status */
 	PILOT_SUBMIT,  /* tx -> status, when it is final */
 	/* tx, booking -> the same, after agreeing to prices; number: the amount
@@ -174,6 +179,8 @@ struct pilot_actions {
 
 /* ---- events ---- */
 
+struct place_list; /* plan/places.h */
+
 struct pilot_answer {
 	uint64_t ticket;
 	/* For a query, PILOT_GRANTED means that it was answered. A transaction
@@ -190,6 +197,7 @@ struct pilot_answer {
 		const struct perch_history *history;
 		const struct perch_timetable *timetable;
 		const struct perch_outcome *quote;
+		const struct place_list *places;
 		const struct perch_clearance *clearance;
 		const struct perch_tx_status *status; /* NULL: no receipt */
 	};
