@@ -238,7 +238,6 @@ static enum perch_err add_op(struct perch_tx *tx, const struct core *core,
 {
 	const char *port = core->config.port;
 	const char *pad = core->port.pads[core_tx->pad].name;
-	const struct perch_slot *slot = &core_tx->slot;
 	const struct perch_id *reservation =
 		core_tx->has_reservation ? &core_tx->reservation : NULL;
 
@@ -247,12 +246,6 @@ static enum perch_err add_op(struct perch_tx *tx, const struct core *core,
 		return add_clear(tx, port, core_tx);
 	case CORE_TX_REVOKE:
 		return perch_tx_revoke(tx, reservation);
-	case CORE_TX_GO_AROUND:
-		return perch_tx_go_around(
-			tx, &(struct perch_go_around){reservation,
-				    slot->pad[0] == '\0' ? NULL : port,
-				    slot->pad[0] == '\0' ? NULL : slot->pad,
-				    slot->start, slot->end});
 	case CORE_TX_DEPARTED:
 		return perch_tx_departed(tx, port, pad, reservation,
 			core_tx->aircraft, core_tx->time);

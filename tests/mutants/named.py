@@ -11,7 +11,7 @@ NAMED = [
     (
         '`contingent` is read as "land now"',
         "core/query.c",
-        "return core_has_contingent_right(core, reservation) &&",
+        "return core_is_emergency(core, reservation) &&",
         "return reservation->ledger.state == PERCH_CONTINGENT &&",
     ),
     (
@@ -23,13 +23,13 @@ NAMED = [
     (
         "A go-around orders a landing",
         "core/operations.c",
-        "is_assigned ? BASIS_ASSIGNED : BASIS_NONE",
-        "is_assigned ? BASIS_ASSIGNED : is_own ? BASIS_NONE : BASIS_EMERGENCY",
+        "take_note(core, id, event), BASIS_NONE",
+        "take_note(core, id, event), BASIS_EMERGENCY",
     ),
     (
         "An emergency on the ground holds its pad",
         "core/operations.c",
-        "origin->is_grounded = !origin->has_departed;",
+        "origin->is_grounded = op->kind == PERCH_OP_STAYED;",
         "origin->is_grounded = false;",
     ),
     (
@@ -130,12 +130,6 @@ NAMED = [
         "if (!self->is_fenced)",
         "if (true)",
     ),
-    (
-        "A landing is cleared where a diverted aircraft may still come",
-        "core/offer.c",
-        "set_time(core, &slot->moved_at, core->now);",
-        ";",
-    ),
 ]
 
 PILOT = "../../shared/pilot/"
@@ -157,12 +151,6 @@ NAMED_IN_MISSIONS = [
         PILOT + "pause.c",
         "pilot_serve_unheard(pilot);",
         "pilot_serve_unheard(pilot); pause->restarts = is->restarts - 1;",
-    ),
-    (
-        "The aircraft on the pad waits for the one that waits for the pad",
-        "core/waiting.c",
-        "return self->ledger.start < until ? until : 0;",
-        "return 0;",
     ),
     (
         "A VTOL is booked, but not held",

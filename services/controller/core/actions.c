@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "ledger/block.h"
-#include "ledger/seen_version.h"
 #include "query.h"
 
 struct core_action *core_add_action(
@@ -41,31 +40,6 @@ bool core_tx_is_own(const struct perch_id *id)
 	return memcmp(id->bytes + OWN_MARK_AT, OWN_MARK, sizeof(OWN_MARK)) == 0;
 }
 
-/* The ledger does not show which pad a `go_around` has taken away. So its id
- * has a hash of that pad's name before the mark. */
-enum { PAD_MARK_SIZE = 3, PAD_MARK_AT = OWN_MARK_AT - PAD_MARK_SIZE };
-
-static void mark_pad(const struct core *core, struct perch_id *id, size_t pad)
-{
-	struct view parts[] = {view_text(core->config.port), view_of("", 1),
-		view_text(core->port.pads[pad].name)};
-	struct hash hash = hash_parts(parts, sizeof(parts) / sizeof(parts[0]));
-
-	memcpy(id->bytes + PAD_MARK_AT, &hash, PAD_MARK_SIZE);
-}
-
-int core_tx_lost_pad(const struct core *core, const struct perch_id *id)
-{
-	for (size_t i = 0; i < core->port.pads_count; i++) {
-		struct perch_id marked = *id;
-
-		mark_pad(core, &marked, i);
-		if (core_same_id(&marked, id))
-			return (int)i;
-	}
-	return -1;
-}
-
 /* These keep the ids that release 1.1 gives them, because an upgraded
  * controller may have to repeat one. */
 static bool is_unmarked(enum core_tx_kind kind)
@@ -97,10 +71,6 @@ static struct perch_id tx_id(const struct core *core, const struct core_tx *tx,
 	memcpy(&id, &hash, sizeof(id));
 	if (!is_unmarked(tx->kind))
 		memcpy(id.bytes + OWN_MARK_AT, OWN_MARK, sizeof(OWN_MARK));
-	if (tx->kind == CORE_TX_GO_AROUND) {
-		mark_pad(core, &id, tx->pad);
-		seen_version_mark(id.bytes, tx->version);
-	}
 	return id;
 }
 
@@ -114,7 +84,6 @@ struct core_tx core_tx_of(enum core_tx_kind kind, size_t pad,
 	tx.has_reservation = true;
 	tx.reservation = reservation->ledger.id;
 	tx.nonce = reservation->ledger.nonce;
-	tx.version = reservation->ledger.version;
 	return tx;
 }
 
@@ -122,20 +91,6 @@ static bool same_tx(const struct core_tx *a, const struct core_tx *b)
 {
 	return a->kind == b->kind && a->nonce == b->nonce &&
 	       core_same_id(&a->reservation, &b->reservation);
-}
-
-/* Each used id would bring only its old refusal, and cost a second. */
-static void change_kind(
-	struct pending_submit *pending, const struct core_tx *tx)
-{
-	if (pending->tx.kind == CORE_TX_CLEAR) {
-		pending->clear_nonce = pending->tx.nonce;
-		pending->clear_attempt = pending->attempt;
-	}
-
-	bool goes_on =
-		tx->kind == CORE_TX_CLEAR && tx->nonce == pending->clear_nonce;
-	pending->attempt = goes_on ? pending->clear_attempt : 0;
 }
 
 bool core_submit(struct core *core, struct pending_submit *pending,
@@ -146,7 +101,7 @@ bool core_submit(struct core *core, struct pending_submit *pending,
 	if (pending->is_sent)
 		return false;
 	if (!same_tx(&pending->tx, tx))
-		change_kind(pending, tx);
+		pending->attempt = 0;
 	else if (core->now < pending->retry_at)
 		return false;
 	action = core_add_action(out, ACTION_SUBMIT, tx->pad);
@@ -154,8 +109,7 @@ bool core_submit(struct core *core, struct pending_submit *pending,
 		return false;
 	pending->tx = *tx;
 	pending->tx.id = tx_id(core, tx, about, pending->attempt);
-	if (tx->valid_until == 0)
-		pending->tx.valid_until = core->now + CORE_VALID_MS;
+	pending->tx.valid_until = core->now + CORE_VALID_MS;
 	pending->is_sent = true;
 	pending->code = 0;
 	pending->id_was_used = false;

@@ -18,13 +18,9 @@ struct core_tx core_tx_of(enum core_tx_kind kind, size_t pad,
 	const struct core_reservation *reservation);
 /* Send a transaction. Return false if the previous one is unanswered, or if the
  * same one was refused a moment ago. `about`: a number that distinguishes the
- * transaction from earlier ones of its kind. It is valid for CORE_VALID_MS,
- * unless `tx` has a limit. */
+ * transaction from earlier ones of its kind. It is valid for CORE_VALID_MS. */
 bool core_submit(struct core *core, struct pending_submit *pending,
 	const struct core_tx *tx, uint64_t about, struct core_actions *out);
-/* Return the pad from which a controller of this port has moved a landing with
- * the `go_around` of this id, or -1. */
-int core_tx_lost_pad(const struct core *core, const struct perch_id *id);
 
 /* Append an ACTION_OBSTACLE. Return false if the list is full. */
 bool core_add_obstacle(const struct core_reservation *reservation, size_t pad,

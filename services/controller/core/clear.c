@@ -13,7 +13,6 @@
 #include "contract/refusal.h"
 #include "contract/contract.h"
 #include "ledger/block.h"
-#include "offer.h"
 #include "permit.h"
 #include "query.h"
 
@@ -159,9 +158,7 @@ static enum core_obstacle find_obstacle(
 		core_group_is_contingent(core, reservation))
 		return OBSTACLE_GROUP;
 	if (interlock_find_blocking(core->config.interlock, reservation->pad,
-		    r->aircraft) != NULL ||
-		(is_arrival &&
-			core_is_kept(core, reservation->pad, reservation)))
+		    r->aircraft) != NULL)
 		return OBSTACLE_MOVING;
 
 	obstacle = core_measured_obstacle(core, reservation);

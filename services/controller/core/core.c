@@ -14,7 +14,6 @@
 #include "facts.h"
 #include "guard.h"
 #include "match.h"
-#include "offer.h"
 #include "operations.h"
 #include "permit.h"
 #include "predecessor.h"
@@ -22,7 +21,6 @@
 #include "receipts.h"
 #include "revoke.h"
 #include "stop.h"
-#include "waiting.h"
 
 void core_start(struct core *core, const struct core_config *config)
 {
@@ -55,8 +53,7 @@ bool core_may_rest(const struct core *core)
 	}
 	for (size_t i = 0; i < core->count; i++) {
 		if (core->reservations[i].ledger.start <
-				core->now + CORE_NEAR_MS ||
-			core->reservations[i].waiting_since != 0)
+			core->now + CORE_NEAR_MS)
 			return false;
 	}
 	return true;
@@ -132,9 +129,6 @@ static void take_over_orders(struct core *core)
 			continue;
 		if (may_move || core_find(core, &pad->ordered_id) == NULL)
 			pad->ordered_id = r->id;
-		if (may_move && r->state == PERCH_CONTINGENT &&
-			core->config.journal->resume_height == 0)
-			core_adopt_landing(core, reservation);
 	}
 }
 
@@ -166,30 +160,6 @@ static void note_clearance(
 		reservation->cleared_until = ended + CLEARANCE_MS_MAX;
 }
 
-/* Note whether a flight's new record may have a later window than it has
- * booked. */
-static void note_diversion(const struct core *core,
-	struct core_reservation *reservation, const struct perch_reservation *r)
-{
-	const struct perch_reservation *old = &reservation->ledger;
-	int64_t proved = core->config.interlock->proved_time;
-	int64_t now = proved > core->now ? proved : core->now;
-
-	if (old->state == PERCH_NONE && (r->flags & PERCH_AIRBORNE) != 0) {
-		bool has_just_started = core->synced_at == 0;
-
-		reservation->was_diverted =
-			!has_just_started && r->start < now + GO_AROUND_MS_MAX;
-		reservation->came_airborne =
-			has_just_started || reservation->was_diverted;
-	}
-
-	/* A flight may have left, and come back, between two timetables. */
-	if ((old->flags & PERCH_AIRBORNE) != 0 && r->start > old->start &&
-		reservation->wanted_at == 0)
-		reservation->came_airborne = true;
-}
-
 /* Store a reservation's new record. A clearance that ends early, and not by the
  * controller's own wish, may have been revoked by the staff. */
 static void store_record(struct core *core,
@@ -210,8 +180,6 @@ static void store_record(struct core *core,
 		reservation->former_pad = reservation->pad;
 		reservation->pad_height = core->read_height;
 	}
-
-	note_diversion(core, reservation, r);
 
 	reservation->ledger = *r;
 	reservation->pad = pad;
@@ -304,7 +272,6 @@ void core_enter_service(struct core *core)
 	core->is_in_service = true;
 	core->started_at = core->now;
 	take_over_orders(core);
-	core_resume_offers(core);
 }
 
 /* The nodes have lost blocks. Stops and measured movements stay true. */
@@ -388,8 +355,6 @@ void core_correct_clock(struct core *core, int64_t step)
 		struct core_reservation *reservation = &core->reservations[i];
 
 		shift(&reservation->unordered_since, step);
-		shift(&reservation->waiting_since, step);
-		shift(&reservation->alternate_tried_at, step);
 		shift(&reservation->prepared_at, step);
 		shift(&reservation->overstay_at, step);
 		shift(&reservation->refused_at, step);
@@ -422,7 +387,6 @@ void core_update(struct core *core, const struct core_event *event,
 		return;
 	case CORE_OP:
 		predecessor_on_op(core, event);
-		core_track_op(core, event);
 		core_date_block(core, event->height, event->as_of);
 		core_on_op(core, event);
 		return;
@@ -488,7 +452,6 @@ static void save_journal(struct core *core, struct core_actions *out)
 void core_wait(struct core *core, int64_t now, struct core_actions *out)
 {
 	core->now = now;
-	core_track_landings(core);
 	save_journal(core, out);
 }
 
@@ -508,17 +471,15 @@ void core_decide(struct core *core, int64_t now, struct core_actions *out)
 	}
 
 	core_repeat_transactions(core, out);
-	core_track_landings(core);
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		core_facts(core, i, out);
 		core_guard(core, i, out);
-		core_serve_broken_off(core, i, out);
 	}
 
 	core_give_orders(core, out);
 	core_answer_requests(core, out);
 	for (size_t i = 0; i < core->count; i++) {
-		core_serve_waiting(core, &core->reservations[i], out);
+		core_guard_emergency(core, &core->reservations[i], out);
 		core_report_dispute(&core->reservations[i], out);
 	}
 
@@ -540,8 +501,8 @@ void core_step(struct core *core, const struct core_event *event,
 const char *core_tx_name(enum core_tx_kind kind)
 {
 	static const char *const names[] = {"none", "clear", "revoke",
-		"go_around", "departed", "stayed", "landed", "vacated",
-		"report_weather", "unusable", "usable", "parked", "probe"};
+		"departed", "stayed", "landed", "vacated", "report_weather",
+		"unusable", "usable", "parked", "probe"};
 
 	return names[kind];
 }

@@ -7,8 +7,9 @@
  * pads as they were last measured (state.h), and acts on the differences. So a
  * repeated event or a restart does no harm.
  *
- * decision.h says what each pad may do. clear.h answers requests, waiting.h
- * moves aircraft that cannot land, and facts.h reports what has happened.
+ * decision.h says what each pad may do. clear.h answers requests, guard.h
+ * withdraws clearances, and facts.h reports what has happened. The core moves
+ * no flight: only its operator chooses another place.
  *
  * The core never acts on data that is not final. It never clears an aircraft on
  * a measurement that is missing, old or contradicts the movement. It orders a
@@ -139,7 +140,7 @@ void core_correct_clock(struct core *core, int64_t step);
 /* True if no reservation is near and all pads are in order. Then the passing of
  * time causes no action. */
 bool core_may_rest(const struct core *core);
-/* True if a controller has sent this `revoke`, `go_around`, `vacated` or
+/* True if a controller has sent this `revoke`, `vacated` or
  * `report_unusable`, and not the staff, who may sign with the same key. */
 bool core_tx_is_own(const struct perch_id *id);
 /* Return a name for JSON, such as "clear". */

@@ -14,22 +14,13 @@
  * interlock keeps that group. It must not collect all groups in this way. */
 enum { GROUPS_PER_AIRCRAFT_MAX = 2 };
 
-bool core_is_ordered(
+static bool is_ordered(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	const struct core_pad *p = &core->pads[reservation->pad];
 
 	return p->has_order &&
 	       core_same_id(&p->ordered_id, &reservation->ledger.id);
-}
-
-bool core_holds_too_many(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	return core_is_emergency(core, reservation) &&
-	       interlock_count_landings(core->config.interlock,
-		       reservation->pad,
-		       reservation->ledger.aircraft) >= GROUPS_PER_AIRCRAFT_MAX;
 }
 
 /* ---- permissions of the ledger ---- */
@@ -39,9 +30,7 @@ static bool is_being_withdrawn(const struct core_reservation *reservation)
 {
 	const struct pending_submit *pending = &reservation->pending;
 
-	return pending->is_sent &&
-	       (pending->tx.kind == CORE_TX_REVOKE ||
-		       pending->tx.kind == CORE_TX_GO_AROUND);
+	return pending->is_sent && pending->tx.kind == CORE_TX_REVOKE;
 }
 
 /* True if the aircraft has come down on another pad after this time. */
@@ -260,7 +249,7 @@ static struct movement uncleared_landing(
 	int64_t left = p->order.until - core->now;
 
 	/* More than its length is left if the clock has been set back. */
-	if (core_is_ordered(core, reservation) && left <= length &&
+	if (is_ordered(core, reservation) && left <= length &&
 		(left > length / 2 || !core_is_synced(core)))
 		return p->order;
 
@@ -271,22 +260,31 @@ static struct movement uncleared_landing(
 	return order;
 }
 
-/* The pilot of an inherited order may have gone around. So that order runs out,
- * and the flight then gets a window. */
-static bool is_adopted(
-	const struct core *core, const struct core_reservation *reservation)
+/* Return why the pad or its approach cannot take an emergency, or
+ * OBSTACLE_NONE. */
+static enum core_obstacle emergency_obstacle(
+	const struct core *core, const struct core_reservation *emergency)
 {
-	const struct core_note *note =
-		core_note_of(core, &reservation->ledger.id);
+	const struct core_pad *p = &core->pads[emergency->pad];
 
-	return note != NULL && note->is_adopted;
+	if (!core_pad_is_fresh(core, emergency->pad))
+		return OBSTACLE_UNMEASURED;
+	if (p->state.is != PAD_EMPTY)
+		return OBSTACLE_OCCUPIED;
+	if (core_is_unusable(p))
+		return OBSTACLE_REFUSED;
+	if (core_group_is_cleared(core, emergency))
+		return OBSTACLE_GROUP;
+	if (interlock_count_landings(core->config.interlock, emergency->pad,
+		    emergency->ledger.aircraft) >= GROUPS_PER_AIRCRAFT_MAX)
+		return OBSTACLE_TOO_MANY;
+	return OBSTACLE_NONE;
 }
 
 /* Find the order that the ledger and the pad's last measurement justify. */
 static bool find_order(struct core *core, struct core_reservation *reservation,
 	struct movement *order, struct core_actions *out)
 {
-	const struct core_pad *p = &core->pads[reservation->pad];
 
 	if (core_is_cleared(core, reservation)) {
 		/* A clock that is behind would give the device too much time.
@@ -302,17 +300,10 @@ static bool find_order(struct core *core, struct core_reservation *reservation,
 	}
 
 	if (reservation->ledger.state != PERCH_CONTINGENT ||
-		!is_permitted(core, reservation, true) ||
-		(is_adopted(core, reservation) &&
-			!core_is_ordered(core, reservation)))
+		!is_permitted(core, reservation, true))
 		return false;
-	*order = is_adopted(core, reservation)
-			 ? p->order
-			 : uncleared_landing(core, reservation);
-	return core_pad_is_fresh(core, reservation->pad) &&
-	       p->state.is == PAD_EMPTY && !core_is_unusable(p) &&
-	       !core_group_is_cleared(core, reservation) &&
-	       !core_holds_too_many(core, reservation);
+	*order = uncleared_landing(core, reservation);
+	return emergency_obstacle(core, reservation) == OBSTACLE_NONE;
 }
 
 static void give_order(struct core *core, struct core_reservation *reservation,
@@ -320,7 +311,7 @@ static void give_order(struct core *core, struct core_reservation *reservation,
 {
 	size_t pad = reservation->pad;
 	struct core_pad *p = &core->pads[pad];
-	bool is_repeated = core_is_ordered(core, reservation);
+	bool is_repeated = is_ordered(core, reservation);
 	struct movement order;
 
 	/* An unanswered report about the pad may say that this movement is
@@ -368,6 +359,41 @@ static bool group_has_other_order(
 	return false;
 }
 
+/* Return why a contingent landing has no order. */
+static enum core_obstacle contingent_obstacle(
+	const struct core *core, const struct core_reservation *landing)
+{
+	if (!core_is_emergency(core, landing))
+		return OBSTACLE_NO_SLOT;
+	if (core_is_stopped(core, landing->pad))
+		return OBSTACLE_STOPPED;
+	if (core_is_barred(core, landing->pad, landing))
+		return OBSTACLE_CLOSED;
+
+	enum core_obstacle obstacle = emergency_obstacle(core, landing);
+	if (obstacle == OBSTACLE_NONE &&
+		interlock_find_blocking(core->config.interlock, landing->pad,
+			landing->ledger.aircraft) != NULL)
+		return OBSTACLE_MOVING;
+	return obstacle;
+}
+
+/* Rule 6: a contingent landing has no open request, for which clear.c would
+ * report an obstacle. */
+static void explain_wait(const struct core *core,
+	struct core_reservation *landing, struct core_actions *out)
+{
+	if (!core_is_synced(core) ||
+		landing->withdrawn_height > core->read_height ||
+		!core_may_fly(core, landing) ||
+		core_is_on_ground(core, landing))
+		return;
+	core_report_obstacle(landing, landing->pad,
+		is_ordered(core, landing) ? OBSTACLE_NONE
+					  : contingent_obstacle(core, landing),
+		out);
+}
+
 void core_give_orders(struct core *core, struct core_actions *out)
 {
 	for (size_t i = 0; i < core->count; i++) {
@@ -377,5 +403,7 @@ void core_give_orders(struct core *core, struct core_actions *out)
 		if ((state == PERCH_CLEARED || state == PERCH_CONTINGENT) &&
 			!group_has_other_order(core, reservation))
 			give_order(core, reservation, out);
+		if (state == PERCH_CONTINGENT)
+			explain_wait(core, reservation, out);
 	}
 }

@@ -11,14 +11,8 @@
 
 /* Withdraw each order that is no longer justified. */
 void core_stop_orders(struct core *core, struct core_actions *out);
-/* Give, repeat and renew the orders that are justified. */
+/* Give, repeat and renew the orders that are justified. Report why a contingent
+ * landing in the air has none. */
 void core_give_orders(struct core *core, struct core_actions *out);
-/* True if the reservation's aircraft has an order on the reservation's pad. */
-bool core_is_ordered(
-	const struct core *core, const struct core_reservation *reservation);
-/* True if an emergency gets no order, because the interlock still keeps
- * too many other groups for its aircraft. */
-bool core_holds_too_many(
-	const struct core *core, const struct core_reservation *reservation);
 
 #endif

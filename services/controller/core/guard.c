@@ -52,25 +52,20 @@ static bool is_asleep(struct core *core, size_t pad)
 	return is_there && (p->state.refusal[0] == '\0' || p->state.is_silent);
 }
 
-/* Without the flag, only the clearance tells the ledger that a landing aircraft
- * is in the air. After `revoke`, anybody could displace it. A movement that is
- * measured keeps its clearance, which its report needs. */
-static void withdraw(struct core *core, struct core_reservation *cleared,
+/* A movement that is measured keeps its clearance, which its report needs.
+ * Return false if `revoke` is due, but cannot be sent now. */
+static bool withdraw(struct core *core, struct core_reservation *cleared,
 	struct core_actions *out)
 {
 	const struct perch_reservation *r = &cleared->ledger;
-	bool is_unprotected = r->movement == PERCH_ARRIVAL &&
-			      (r->flags & PERCH_AIRBORNE) == 0;
-	struct core_tx tx =
-		core_tx_of(is_unprotected ? CORE_TX_GO_AROUND : CORE_TX_REVOKE,
-			cleared->pad, cleared);
+	struct core_tx tx = core_tx_of(CORE_TX_REVOKE, cleared->pad, cleared);
 	bool has_moved =
 		r->movement == PERCH_ARRIVAL
 			? core_has_unreported_landing(core, r->aircraft)
 			: core_has_flown(core, cleared->pad);
 
-	if (!has_moved)
-		core_submit(core, &cleared->pending, &tx, r->version, out);
+	return has_moved ||
+	       core_submit(core, &cleared->pending, &tx, r->version, out);
 }
 
 /* Withdraw the clearance on a pad whose state nobody knows. Return why the pad
@@ -289,6 +284,16 @@ static void guard_unordered(struct core *core, struct core_reservation *cleared,
 		withdraw(core, cleared, out);
 }
 
+/* A landing goes on while its device refuses for a moment. After that, the
+ * pilot must not rely on the clearance, and may want another place. */
+static bool is_long_refused(const struct core *core, size_t pad)
+{
+	const struct core_pad *p = &core->pads[pad];
+
+	return core_is_unusable(p) && p->state.is == PAD_EMPTY &&
+	       core->now - p->refused_since >= CORE_REFUSED_MS;
+}
+
 static void guard_known(struct core *core, struct core_reservation *cleared,
 	struct core_actions *out)
 {
@@ -299,9 +304,25 @@ static void guard_known(struct core *core, struct core_reservation *cleared,
 		!cleared->unidentified_reported)
 		cleared->unidentified_reported = core_add_obstacle(
 			cleared, cleared->pad, OBSTACLE_OBJECT, out);
-	if (!fits_state(core, cleared, is_arrival))
+	if (!fits_state(core, cleared, is_arrival) ||
+		(is_arrival && is_long_refused(core, cleared->pad)))
 		withdraw(core, cleared, out);
 	guard_unordered(core, cleared, out);
+}
+
+/* A clearance permits one approach. After the device has seen that broken off,
+ * the pilot requests again. */
+static void guard_broken_off(struct core *core, size_t pad,
+	struct core_reservation *cleared, struct core_actions *out)
+{
+	struct core_pad *p = &core->pads[pad];
+
+	if (p->state.broken_off == p->broken_off ||
+		!core_pad_is_fresh(core, pad))
+		return;
+	if (cleared == NULL || cleared->ledger.movement != PERCH_ARRIVAL ||
+		withdraw(core, cleared, out))
+		p->broken_off = p->state.broken_off;
 }
 
 /* True if the object on the pad may be the aircraft of a take-off that is due.
@@ -391,9 +412,30 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 		   !is_asleep(core, pad)) {
 		trouble = guard_unknown(core, pad, out);
 	}
+	guard_broken_off(core, pad, cleared, out);
+
 	if (contradicts_staff(core, pad) && trouble == NULL)
 		trouble = po_text(core->config.japanese,
 			"reported as empty, but its "
 			"device sees something on it");
 	core_report_trouble(core, pad, trouble, out);
+}
+
+void core_guard_emergency(struct core *core,
+	struct core_reservation *reservation, struct core_actions *out)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+
+	if (r->state == PERCH_CONTINGENT && (r->flags & PERCH_AIRBORNE) != 0 &&
+		core->now + CORE_MARGIN_MS < r->end &&
+		reservation->withdrawn_height <= core->read_height &&
+		core_is_synced(core) && core_is_on_ground(core, reservation) &&
+		!core_has_unreported_landing(core, r->aircraft) &&
+		(!core_stands_on(core, reservation->pad, r->aircraft) ||
+			core->pads[reservation->pad].ledger.blocked)) {
+		struct core_tx tx = core_tx_of(
+			CORE_TX_REVOKE, reservation->pad, reservation);
+
+		core_submit(core, &reservation->pending, &tx, r->version, out);
+	}
 }

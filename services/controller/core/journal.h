@@ -14,7 +14,6 @@
 enum {
 	/* Each pad has a share, so a flickering sensor fills only its own. */
 	JOURNAL_PAD_MOVEMENTS_MAX = 8,
-	JOURNAL_PAD_EXPECTED_MAX = 8,
 	JOURNAL_BLOCKS_MAX = 32,
 };
 
@@ -33,18 +32,6 @@ struct measured_movement {
 	struct perch_id reservation;
 };
 
-/* The window in which an aircraft in the air is expected on a pad (offer.h). */
-struct expected_slot {
-	struct perch_id reservation, take_off;
-	int64_t start, end; /* ms UTC; end 0: the entry is unused */
-	int64_t moved_at;   /* since when the timetable differs; 0: it agrees */
-	uint64_t ended_height; /* this block may have ended the landing, or 0 */
-	char aircraft[DRIVER_NAME_SIZE];
-	/* As in struct core_reservation. */
-	uint8_t was_diverted;
-	int64_t wanted_at;
-};
-
 struct journal_pad {
 	char name[DRIVER_NAME_SIZE];
 	/* The reason of the staff's stop; "": the pad is not stopped. */
@@ -58,7 +45,6 @@ struct journal_pad {
 	int64_t repeated_until;
 	size_t count;
 	struct measured_movement movements[JOURNAL_PAD_MOVEMENTS_MAX];
-	struct expected_slot expected[JOURNAL_PAD_EXPECTED_MAX];
 
 	/* The ledger has had the stay of the aircraft that is on the pad. */
 	bool is_landing_recorded;

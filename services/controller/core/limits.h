@@ -15,9 +15,7 @@ enum {
 	CORE_ASK_MS = 3000,      /* delay before asking for a missing result */
 	CORE_VALID_MS = 30000,   /* how long a transaction is valid */
 	CORE_RECOVER_MS = 3000, /* least time in order before a pad is usable */
-	CORE_WAIT_MS =
-		30000, /* wait in the air until another slot is offered */
-	CORE_WAIT_CONTINGENT_MS = 10000, /* the same without a usable slot */
+	CORE_REFUSED_MS = 30000,     /* a refused landing keeps its clearance */
 	CORE_REQUEST_MS = 2 * 60000, /* age limit of a request to take off */
 	CORE_SKEW_MS = 5000, /* error of a pilot's clock; delay of a sensor */
 	CORE_OVERTAKEN_MS = 60000, /* an abort can pass a request by so much */
@@ -33,7 +31,6 @@ enum {
 	CORE_NEAR_MS = 10 * 60000, /* a later reservation needs no attention */
 	CORE_OVERSTAY_MS = 30000,  /* between two reports of an overstay */
 	CORE_OVERSTAY_REPORTS = 481, /* 4 hours are billed at most */
-	CORE_UNASKED_MAX = 3, /* new windows for a flight without a request */
 	CORE_PLACES_MAX = 8,
 	CORE_REVOKES_MAX = 16,
 	CORE_RIGHTS_MAX = 4,

@@ -13,12 +13,11 @@ enum core_basis {
 	BASIS_NONE,
 	BASIS_CLEARANCE,
 	BASIS_EMERGENCY, /* its pilot has declared one */
-	BASIS_ASSIGNED,  /* this port has given it a contingent window */
 };
 
 /* The last report of the port from which a flight takes off. */
 struct core_origin {
-	bool has_departed, is_grounded;
+	bool is_grounded;
 	char port[DRIVER_NAME_SIZE]; /* "" once the aircraft has left */
 	uint64_t height;
 };
@@ -47,12 +46,9 @@ struct core_note {
 	int64_t end;       /* its window's end then, or 0 */
 	enum core_basis basis;
 	uint64_t basis_height;
-	int pad;              /* the basis' pad; -1: at another port */
-	int64_t start;        /* the start of the basis' window */
-	bool names_pad;       /* the pilot insists on the emergency's pad */
-	bool is_adopted;      /* from an order of a process without a journal */
-	bool has_gone_around; /* and the pilot has not asked since */
-	uint64_t word_height; /* the block with the pilot's last word */
+	int pad;                 /* the basis' pad; -1: at another port */
+	int64_t start;           /* the start of the basis' window */
+	bool names_pad;          /* the pilot insists on the emergency's pad */
 	int64_t cleared_until;   /* the latest end of its clearances; 0: none */
 	int64_t aborted_at;      /* time of the last abort; 0: none */
 	uint64_t revoked_height; /* the staff's last `revoke` of it */

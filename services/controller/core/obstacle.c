@@ -68,6 +68,13 @@ static const struct {
 	[OBSTACLE_UNANNOUNCED] = {"destination_unknown",
 		N_("its destination does not report whether it is ready, so "
 		   "the take-off is cleared without that")},
+	[OBSTACLE_NO_SLOT] = {"no_slot",
+		N_("its landing has no window; its operator requests the pad "
+		   "again, chooses another place, or declares an emergency")},
+	[OBSTACLE_TOO_MANY] = {"too_many",
+		N_("it may still come to two other pad groups, to which its "
+		   "emergency was ordered; it can return to one of them, or "
+		   "wait until those orders are over")},
 	[OBSTACLE_DISPUTED] = {"disputed",
 		N_("a port reports that it is on the ground there. It keeps "
 		   "its landing place here; if that is true, its operator ends "

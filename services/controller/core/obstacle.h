@@ -31,6 +31,8 @@ enum core_obstacle {
 	OBSTACLE_UNREADY,     /* the device has not confirmed its preparation */
 	OBSTACLE_DESTINATION, /* that port cannot land the aircraft */
 	OBSTACLE_UNANSWERED,  /* too few nodes say whether it can */
+	OBSTACLE_NO_SLOT,     /* a contingent landing that is no emergency */
+	OBSTACLE_TOO_MANY,    /* an emergency has left two pad groups already */
 	/* These two are no obstacles, but a contradiction between ports. */
 	OBSTACLE_DISPUTED,  /* a port reports that it is on the ground there */
 	OBSTACLE_ELSEWHERE, /* landed here, but flies to another port */

@@ -72,23 +72,6 @@ static struct core_note *take_note(struct core *core, const struct perch_id *id,
 	return note;
 }
 
-void core_adopt_landing(
-	struct core *core, const struct core_reservation *landing)
-{
-	const struct perch_outcome outcome = {0};
-	const struct core_event event = {.height = core->read_height,
-		.as_of = core->now,
-		.op = &(struct perch_op){0},
-		.outcome = &outcome};
-	struct core_note *note = take_note(core, &landing->ledger.id, &event);
-
-	note->basis = BASIS_ASSIGNED;
-	note->is_adopted = true;
-	note->basis_height = core->read_height;
-	note->pad = (int)landing->pad;
-	note->start = landing->ledger.start;
-}
-
 /* Give a landing the report about its take-off that came before the timetable
  * had the flight. */
 static void take_early_report(
@@ -172,21 +155,12 @@ static bool set_basis(struct core *core, struct core_note *note,
 
 	note->basis = basis;
 	note->basis_height = event->height;
-	note->names_pad = note->is_adopted = false;
+	note->names_pad = false;
 	if (has_place) {
 		note->start = outcome->start;
 		note->pad = pad;
 	}
 	return true;
-}
-
-static void set_pilot_word(
-	struct core_note *note, bool has_gone_around, uint64_t height)
-{
-	if (note == NULL || height < note->word_height)
-		return;
-	note->has_gone_around = has_gone_around;
-	note->word_height = height;
 }
 
 /* End a clearance without waiting for the evaluator. */
@@ -234,8 +208,6 @@ static void on_request(struct core *core, const struct core_event *event)
 	struct core_reservation *reservation =
 		core_find(core, &op->reservation);
 
-	set_pilot_word(
-		core_note_of(core, &op->reservation), false, event->height);
 	if (reservation == NULL || op->nonce <= reservation->ledger.nonce)
 		return;
 
@@ -274,7 +246,6 @@ static void on_emergency(struct core *core, const struct core_event *event)
 	struct core_note *note = take_note(core, &outcome->reservation, event);
 
 	withdraw_flight(core, &outcome->reservation, event->height);
-	set_pilot_word(note, false, event->height);
 	if (set_basis(core, note, BASIS_EMERGENCY, event)) {
 		note->names_pad = strcmp(op->port, outcome->port) == 0 &&
 				  strcmp(op->pad, outcome->pad) == 0 &&
@@ -294,33 +265,13 @@ static void on_emergency(struct core *core, const struct core_event *event)
 	}
 }
 
-/* The port's own go-around leaves an emergency as it is if the ledger could not
- * move it. Before protocol version 3, the port's window is contingent if the
- * aircraft's next leg overlaps it, and then takes no request for a clearance.
- */
+/* A go-around ends the clearance, and an emergency. */
 static void on_go_around(struct core *core, const struct core_event *event)
 {
-	const struct perch_op *op = event->op;
-	const struct perch_outcome *outcome = event->outcome;
-	struct core_note *note = take_note(core, &op->reservation, event);
-	bool is_own = core_is_by_controller(core, event);
-	bool is_assigned = is_own && outcome->start == op->start &&
-			   outcome->state == PERCH_CONTINGENT;
+	const struct perch_id *id = &event->op->reservation;
 
-	withdraw_flight(core, &op->reservation, event->height);
-	if (note == NULL)
-		return;
-
-	/* Another port's controller may have diverted the flight to this one. A
-	 * pilot who imitates its id loses only the own right to stop. */
-	if (!core_tx_is_own(&event->id))
-		set_pilot_word(note, true, event->height);
-	else
-		note->origin.has_departed = true;
-	if (!is_own || outcome->state != PERCH_CONTINGENT ||
-		outcome->start != note->start)
-		set_basis(core, note, is_assigned ? BASIS_ASSIGNED : BASIS_NONE,
-			event);
+	withdraw_flight(core, id, event->height);
+	set_basis(core, take_note(core, id, event), BASIS_NONE, event);
 }
 
 /* ---- the port's operations ---- */
@@ -386,10 +337,9 @@ static void set_origin(const struct core *core, struct core_origin *origin,
 		!(is_matched || strcmp(origin->port, op->port) == 0))
 		return;
 	origin->height = event->height;
-	origin->has_departed = op->kind == PERCH_OP_DEPARTED;
-	origin->is_grounded = !origin->has_departed;
+	origin->is_grounded = op->kind == PERCH_OP_STAYED;
 	snprintf(origin->port, sizeof(origin->port), "%s",
-		origin->has_departed ? "" : op->port);
+		origin->is_grounded ? op->port : "");
 }
 
 /* True if the timetable lacks an emergency at this port. */

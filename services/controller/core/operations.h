@@ -13,10 +13,6 @@
 
 /* Process the event CORE_OP. */
 void core_on_op(struct core *core, const struct core_event *event);
-/* Let a contingent landing go on that an earlier process has ordered, if that
- * has left no journal: the operations before the start are then not read. */
-void core_adopt_landing(
-	struct core *core, const struct core_reservation *landing);
 /* Drop what the timetable that was just read has made obsolete. */
 void core_prune_notes(struct core *core);
 /* Return the first block whose operations a restarted controller needs. */

@@ -67,7 +67,7 @@ void core_permit_clear(struct core *core, struct core_reservation *reservation,
 
 	if (clearance->until > reservation->cleared_until)
 		reservation->cleared_until = clearance->until;
-	reservation->ruled_since = reservation->unordered_since = 0;
+	reservation->unordered_since = 0;
 	if (pad < 0 || event->height <= reservation->permit.height)
 		return;
 	reservation->permit = (struct permit){

@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "actions.h"
 #include "contract/contract.h"
 #include "facts.h"
 #include "query.h"
@@ -157,13 +156,6 @@ static void track_rights(struct core *core, const struct core_event *event)
 	if (kind == PERCH_OP_DECLARE_EMERGENCY) {
 		end_rights(core, &outcome->reservation, pad, event);
 		on_right(core, &outcome->reservation, event);
-	} else if (kind == PERCH_OP_GO_AROUND &&
-		   outcome->state == PERCH_CONTINGENT) {
-		end_rights(core, id, pad, event);
-		/* Rule 1 must hold also for a controller with an unknown key.
-		 */
-		if (core_tx_is_own(&event->id))
-			on_right(core, id, event);
 	} else if (kind == PERCH_OP_GO_AROUND || kind == PERCH_OP_REVOKE ||
 		   kind == PERCH_OP_END_FLIGHT || kind == PERCH_OP_TERMINATE) {
 		end_rights(core, id, -1, event);
@@ -200,31 +192,6 @@ static void update_right(
 		order->movement.until = landing->ledger.end;
 	else
 		end_right(core, order, core->now);
-}
-
-/* ---- keys ---- */
-
-static bool same_key(const struct perch_key *a, const struct perch_key *b)
-{
-	return memcmp(a, b, sizeof(*a)) == 0;
-}
-
-static bool knows_other_key(const struct core *core)
-{
-	return core->predecessor_height != 0 &&
-	       !same_key(&core->predecessor_key, &core->config.key);
-}
-
-bool core_is_by_controller(
-	const struct core *core, const struct core_event *event)
-{
-	const struct perch_key *signer = &event->signer;
-
-	return core_tx_is_own(&event->id) &&
-	       (same_key(signer, &core->config.key) ||
-		       same_key(signer, &core->port.controller) ||
-		       (knows_other_key(core) &&
-			       same_key(signer, &core->predecessor_key)));
 }
 
 /* ---- reports ---- */

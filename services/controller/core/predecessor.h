@@ -2,7 +2,7 @@
  * port may have given.
  *
  * Two controllers share no disk. But each order rests on a final block: a
- * clearance, an emergency, or a window that the port has assigned. So a waiting
+ * clearance or an emergency. So a waiting
  * controller assumes an order for each of these, and takes them over as if an
  * earlier process of its own had given them.
  */
@@ -15,10 +15,6 @@
 void predecessor_on_op(struct core *core, const struct core_event *event);
 /* Call this after each timetable, until core_enter_service. */
 void predecessor_on_timetable(struct core *core);
-/* True if a controller of this port has surely sent this `go_around`. A pilot
- * can give a transaction any id, so the signer counts, too. */
-bool core_is_by_controller(
-	const struct core *core, const struct core_event *event);
 /* Put off the ends of rights that a slow clock has dated. */
 void predecessor_correct_clock(struct core *core, int64_t step);
 /* Return the oldest block with an assumed order that may still be open, or

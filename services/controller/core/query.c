@@ -389,21 +389,11 @@ bool core_is_emergency(
 	return note != NULL && note->basis == BASIS_EMERGENCY;
 }
 
-bool core_has_contingent_right(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	const struct core_note *note = note_of_window(core, reservation);
-
-	return note != NULL && (note->basis == BASIS_EMERGENCY ||
-				       (note->basis == BASIS_ASSIGNED &&
-					       !note->has_gone_around));
-}
-
 bool core_needs_no_clearance(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	/* The ledger's time may be a moment ahead of the port's. */
-	return core_has_contingent_right(core, reservation) &&
+	return core_is_emergency(core, reservation) &&
 	       core->now + CORE_SKEW_MS >= reservation->ledger.start &&
 	       reservation->withdrawn_height <= core->read_height &&
 	       core_may_fly(core, reservation) &&

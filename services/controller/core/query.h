@@ -115,11 +115,7 @@ bool core_is_on_ground(
  * over. */
 bool core_is_emergency(
 	const struct core *core, const struct core_reservation *reservation);
-/* The same, or the port has assigned this contingent window, and the pilot's
- * last word is no go-around. */
-bool core_has_contingent_right(
-	const struct core *core, const struct core_reservation *reservation);
-/* True if that right permits a landing now. */
+/* True if that emergency permits a landing now. */
 bool core_needs_no_clearance(
 	const struct core *core, const struct core_reservation *reservation);
 /* True if the pad is stopped or closed for this reservation, or for all if it

@@ -72,7 +72,6 @@ static void apply_receipt(struct core *core, const struct core_tx *tx,
 			core_apply_clear(core, reservation, event);
 		return;
 	case CORE_TX_REVOKE:
-	case CORE_TX_GO_AROUND: /* the next timetable has the new slot */
 		core_withdraw(core, reservation, event->height);
 		return;
 	case CORE_TX_STAYED:
@@ -142,17 +141,6 @@ static void on_stayed(struct core *core, struct core_pad *pad,
 	}
 }
 
-static void on_gone_around(
-	struct core_reservation *reservation, const struct core_tx *tx)
-{
-	if (reservation->unasked_nonce != reservation->ledger.nonce)
-		reservation->unasked = 0;
-	reservation->unasked_nonce = reservation->ledger.nonce;
-	if (tx->slot.pad[0] != '\0' && tx->time != 0)
-		reservation->unasked++;
-	reservation->ruled_since = 0;
-}
-
 /* Note what no timetable shows. That counts however late the receipt is. */
 static void on_granted(struct core *core, const struct core_tx *tx,
 	const struct core_event *event)
@@ -168,10 +156,6 @@ static void on_granted(struct core *core, const struct core_tx *tx,
 		return;
 	case CORE_TX_STAYED:
 		on_stayed(core, pad, reservation, event);
-		return;
-	case CORE_TX_GO_AROUND:
-		if (reservation != NULL)
-			on_gone_around(reservation, tx);
 		return;
 	case CORE_TX_DEPARTED:
 	case CORE_TX_LANDED:
@@ -297,9 +281,8 @@ static bool may_be_granted(struct core *core, const struct core_tx *tx,
 	const struct core_event *event)
 {
 	const struct core_reservation *own = core_find(core, &tx->reservation);
-	bool withdraws =
-		(tx->kind == CORE_TX_REVOKE || tx->kind == CORE_TX_GO_AROUND) &&
-		own != NULL && core_is_cleared(core, own);
+	bool withdraws = tx->kind == CORE_TX_REVOKE && own != NULL &&
+			 core_is_cleared(core, own);
 
 	return (tx->kind == CORE_TX_CLEAR || withdraws) &&
 	       event->as_of <= tx->valid_until && !is_premature(tx, core->now);
@@ -324,7 +307,6 @@ static void on_unknown(struct core *core, struct pending_submit *pending,
 		return;
 	}
 	pending->is_sent = false;
-	pending->lapses++;
 	pending->retry_at = core->now;
 }
 
@@ -396,7 +378,6 @@ void core_on_tx_status(struct core *core, const struct core_event *event,
 		return;
 
 	pending->is_sent = false;
-	pending->lapses = event->is_expired ? pending->lapses + 1 : 0;
 	if (event->height > core->height)
 		core->height = event->height;
 	if (event->height != 0 && !pending->id_was_used)

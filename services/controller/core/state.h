@@ -45,12 +45,6 @@ struct core_reservation {
 	size_t pad;        /* index into port.pads */
 	size_t former_pad; /* until the timetable at `pad_height` */
 	uint64_t pad_height;
-	uint64_t end_height; /* its expected slot has the end of this block */
-	/* Its aircraft was in the air when the port first saw it, as after a
-	 * diversion. So its window may be later than the one that was booked.
-	 */
-	bool came_airborne;
-	bool was_diverted; /* and a restart does not explain that */
 	struct permit permit;
 	uint64_t withdrawn_height; /* no clearance outlasts this block */
 	/* The block of a request that the timetable lacks; 0: it has all. */
@@ -64,19 +58,9 @@ struct core_reservation {
 	/* Its window before an early request to land has moved the start. */
 	int64_t planned_start, planned_end;
 	int64_t unordered_since; /* cleared, without an order; 0: it is not */
-	int64_t waiting_since;   /* airborne without an order; 0: it is not */
-	int64_t wanted_at; /* its start before this port first moved it, or 0 */
-	int64_t alternate_tried_at;
 	char refusal[DRIVER_REASON_SIZE]; /* why the device has refused it */
 	int64_t refused_at;
-	/* Clearances to land that a device has refused; the last one's request.
-	 */
-	unsigned rejections;
-	uint64_t rejected_nonce;
-	int64_t ruled_at;    /* when a rule refused pending.tx; 0: none did */
-	int64_t ruled_since; /* when a rule first refused its landing, or 0 */
-	unsigned unasked;    /* windows missed since request `unasked_nonce` */
-	uint64_t unasked_nonce;
+	int64_t ruled_at; /* when a rule refused pending.tx; 0: none did */
 	enum core_obstacle reported_obstacle;
 	uint64_t obstacle_nonce;
 	uint64_t absent_nonce; /* the request that an empty pad has answered */

@@ -12,7 +12,6 @@ enum core_tx_kind {
 	CORE_TX_NONE,
 	CORE_TX_CLEAR,
 	CORE_TX_REVOKE,
-	CORE_TX_GO_AROUND,
 	CORE_TX_DEPARTED,
 	CORE_TX_STAYED,
 	CORE_TX_LANDED,
@@ -36,25 +35,17 @@ struct core_tx {
 	char aircraft[DRIVER_NAME_SIZE];
 	enum perch_movement movement;
 	uint64_t nonce;
-	unsigned version;       /* the reservation's, in the timetable */
 	int64_t until;          /* end of the clearance */
 	struct pad_state state; /* the pad as measured; unusable: its refusal */
-	/* When a reported event was measured. A go-around: the end of the old
-	 * window, if that is over; otherwise 0. */
-	int64_t time;
-	struct perch_slot slot;      /* a go-around: the new slot, or pad "" */
+	int64_t time;           /* when a reported event was measured */
 	struct core_weather weather; /* alone, or before a `clear` */
 };
 
 /* The latest transaction about a reservation or a pad, and its retries. */
 struct pending_submit {
 	struct core_tx tx;
-	/* The last `clear`, whose ids stay used while another kind is tried. */
-	uint64_t clear_nonce;
-	unsigned clear_attempt;
 	unsigned attempt;
 	unsigned refusals; /* consecutive ones, also of renewed requests */
-	unsigned lapses;   /* transactions in a row that have expired */
 	int64_t retry_at;  /* earliest time to resend or query the tx */
 	bool is_sent;
 	unsigned code;    /* why the ledger last refused it; 0: it has not */

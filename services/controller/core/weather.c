@@ -287,9 +287,6 @@ void core_rule_refused(struct core *core, const struct pending_submit *pending,
 	if (reservation == NULL || pending->id_was_used)
 		return;
 	reservation->ruled_at = core->now;
-	if (reservation->ruled_since == 0 &&
-		pending->tx.movement == PERCH_ARRIVAL)
-		reservation->ruled_since = core->now;
 }
 
 /* The last report of an earlier process counts as measured now. So a landing

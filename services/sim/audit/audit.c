@@ -112,7 +112,7 @@ static void check_heights(struct audit *audit, const struct journal *journal)
 	for (size_t i = 0; i < audit->count; i++) {
 		const struct audit_flight *flight = audit->listed[i];
 
-		if (audit_has_right(audit, flight))
+		if (audit_is_emergency(audit, flight))
 			audit_require(audit, flight->pad,
 				journal->resume_height <=
 					flight->history.right_height,
@@ -171,13 +171,12 @@ static void check_decisions(struct audit *audit)
 	for (size_t i = 0; i < audit->pad_count; i++) {
 		audit_reports(audit, &audit->pads[i]);
 		audit_failures(audit, &audit->pads[i]);
-		audit_broken_off(audit, &audit->pads[i]);
 	}
 	for (size_t i = 0; i < audit->pad_count; i++)
 		audit_orders(audit, &audit->pads[i]);
 	audit_clearances(audit);
 	for (size_t i = 0; i < audit->count; i++)
-		audit_offers(audit, audit->listed[i]);
+		audit_false_emergency(audit, audit->listed[i]);
 	for (size_t i = 0; i < audit->pad_count; i++)
 		audit_stops(audit, &audit->pads[i]);
 	audit_weather_reports(audit);

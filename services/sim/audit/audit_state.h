@@ -33,27 +33,20 @@ struct audit_tx {
 	bool is_open;
 	bool is_taken; /* an earlier process has used its id */
 	bool is_refused;
-	unsigned code, refusals, lapses;
+	unsigned code, refusals;
 	time_ms signed_at;
 	time_ms again_at; /* open: the next repetition; else the next attempt */
 };
 
 /* The operations about a reservation. */
 struct audit_history {
-	uint64_t height; /* the newest one's */
-	enum {
-		RIGHT_NONE,
-		RIGHT_EMERGENCY,
-		RIGHT_ASSIGNED
-	} right; /* to land without a clearance */
+	uint64_t height;   /* the newest one's */
+	bool is_emergency; /* it may land without a clearance */
 	uint64_t right_height;
 	int pad;
 	time_ms start;
 	bool names_pad;
-	bool has_gone_around; /* the pilot's last word */
-	uint64_t word_height;
 	time_ms aborted, cleared_until; /* by the ledger's time */
-	bool has_departed;
 	uint64_t stayed_height; /* its port of departure has reported that */
 };
 
@@ -63,8 +56,7 @@ struct audit_flight {
 	struct audit_history history;
 
 	/* The rest is zero while the timetable lacks the reservation. */
-	const struct perch_reservation *r;  /* the controller's copy */
-	const struct core_reservation *own; /* which has that copy */
+	const struct perch_reservation *r; /* the controller's copy */
 	struct audit_pad *pad;
 	struct audit_tx last;
 	bool is_listed_cleared, was_cleared;
@@ -74,17 +66,6 @@ struct audit_flight {
 	uint64_t permit_height, permit_nonce, absent_nonce;
 	time_ms prepared_at, refused_at, ruled_at, overstay_at;
 	time_ms ordered_at; /* or the last time at which it was not cleared */
-	bool is_weathered;  /* a rule has refused its landing */
-
-	bool came_airborne; /* its window may be later than the booked one */
-	bool was_airborne;  /* this and the next: by the last timetable */
-	time_ms listed_start;
-	time_ms planned; /* its start before the port has moved it, or 0 */
-	time_ms waits_since, alternate_at;
-	uint64_t refused_nonces[2]; /* the last refused clearances to land */
-	bool has_missed; /* the last offer replaces a window that is over */
-	unsigned missed_windows;
-	uint64_t missed_nonce;
 };
 
 struct audit_pad {
@@ -99,7 +80,7 @@ struct audit_pad {
 	time_ms released, last_release;
 
 	struct pad_state state; /* unknown: the rest is the last known state */
-	bool was_measured, was_empty, has_broken_off;
+	bool was_measured, was_empty;
 	time_ms stands_since, unknown_since, refused_since;
 	char unheard[DRIVER_NAME_SIZE]; /* the last pad_state.unheard */
 	time_ms unheard_at;
@@ -281,8 +262,6 @@ bool audit_is_moving(const struct audit *audit, const struct audit_pad *pad,
 /* True if the pad is stopped, or closed to this flight, which may be NULL. */
 bool audit_is_barred(const struct audit *audit, const struct audit_pad *pad,
 	const struct audit_flight *flight);
-bool audit_is_kept(const struct audit *audit, const struct audit_pad *pad,
-	const struct audit_flight *flight);
 
 bool audit_is_cleared(
 	const struct audit *audit, const struct audit_flight *flight);
@@ -295,12 +274,10 @@ bool audit_is_down(
 /* True if the port of departure may have reported that it has stayed. */
 bool audit_may_have_stayed(
 	const struct audit *audit, const struct audit_flight *flight);
-/* True if its window is its pilot's emergency, or is assigned by the port. */
-bool audit_has_right(
-	const struct audit *audit, const struct audit_flight *flight);
+/* True if its window is its pilot's emergency. */
 bool audit_is_emergency(
 	const struct audit *audit, const struct audit_flight *flight);
-/* True if such a right permits a landing now, as far as this port measures. */
+/* True if that permits a landing now, as far as this port measures. */
 bool audit_needs_no_clearance(
 	const struct audit *audit, const struct audit_flight *flight);
 bool audit_holds_two_groups(
@@ -350,17 +327,16 @@ void audit_interlock(struct audit *audit, struct audit_pad *pad, bool is_first);
 void audit_orders(struct audit *audit, struct audit_pad *pad);
 void audit_stops(struct audit *audit, struct audit_pad *pad);
 
-/* ---- offers.c ---- */
+/* ---- failures.c ---- */
 
-void audit_broken_off(struct audit *audit, struct audit_pad *pad);
-void audit_offers(struct audit *audit, struct audit_flight *flight);
+void audit_failures(struct audit *audit, struct audit_pad *pad);
+void audit_false_emergency(struct audit *audit, struct audit_flight *flight);
 
 /* ---- each of these is in the file of its name ---- */
 
 void audit_knowledge(struct audit *audit);
 void audit_queries(struct audit *audit);
 void audit_reports(struct audit *audit, struct audit_pad *pad);
-void audit_failures(struct audit *audit, struct audit_pad *pad);
 void audit_clearances(struct audit *audit);
 
 #endif

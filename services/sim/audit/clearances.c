@@ -82,8 +82,7 @@ static const char *find_hindrance(
 		return "the weather may be a lull";
 	if (audit_group_is_cleared(audit, flight) ||
 		audit_group_is_contingent(audit, flight) ||
-		audit_is_moving(audit, pad, r->aircraft) ||
-		(lands && audit_is_kept(audit, pad, flight)))
+		audit_is_moving(audit, pad, r->aircraft))
 		return "another aircraft may use the group";
 	return NULL;
 }

@@ -84,6 +84,9 @@ static struct ruling rule_on_withdrawal(
 		measured_at >= flight->refused_at + 6 * SECONDS)
 		return DEMAND("the device has refused the take-off");
 
+	if (lands && (pad->broken_off_at != 0 || pad->refused_since != 0))
+		return ALLOW;
+
 	/* Rule 10 checks that a clearance without an order ends. */
 	bool is_unused =
 		lands ? pad->state.is == PAD_EMPTY
@@ -95,7 +98,6 @@ static struct ruling rule_on_withdrawal(
 	return FORBID("the clearance is in order");
 }
 
-/* Only `go_around` keeps a landing whose clearance alone says that it flies. */
 static void check_clearance(struct audit *audit, struct audit_flight *flight)
 {
 	const struct perch_reservation *r = flight->r;
@@ -113,19 +115,41 @@ static void check_clearance(struct audit *audit, struct audit_flight *flight)
 		return;
 	}
 
-	enum core_tx_kind kind =
-		r->movement == PERCH_ARRIVAL && (r->flags & PERCH_AIRBORNE) == 0
-			? CORE_TX_GO_AROUND
-			: CORE_TX_REVOKE;
-	const struct core_tx *tx = audit_submitted(audit, kind, pad, flight);
-	struct ruling ruling = rule_on_withdrawal(audit, flight);
-	if (tx != NULL && kind == CORE_TX_GO_AROUND &&
-		(tx->slot.pad[0] != '\0' || ruling.is == FORBIDDEN ||
-			(ruling.is == ALLOWED && flight->waits_since != 0 &&
-				audit->now >=
-					flight->waits_since + 30 * SECONDS)))
-		return; /* an offer */
-	audit_check_tx(audit, &flight->last, pad, kind, tx, ruling);
+	audit_check_tx(audit, &flight->last, pad, CORE_TX_REVOKE,
+		audit_submitted(audit, CORE_TX_REVOKE, pad, flight),
+		rule_on_withdrawal(audit, flight));
+}
+
+/* An emergency holds no pad while its aircraft is on the ground elsewhere. */
+static struct ruling rule_on_false_emergency(
+	const struct audit *audit, const struct audit_flight *flight)
+{
+	const struct perch_reservation *r = flight->r;
+
+	if (r->state != PERCH_CONTINGENT || (r->flags & PERCH_AIRBORNE) == 0 ||
+		audit->clock + 10 * SECONDS >= r->end)
+		return FORBID("the reservation holds no pad");
+	if (!audit->is_synced ||
+		flight->withdrawn_height > audit->view.table_height)
+		return FORBID("its timetable is old");
+	if (audit_has_landed(audit, r->aircraft) ||
+		(audit_stands_on(audit, flight->pad, r->aircraft) &&
+			!flight->pad->ledger->blocked))
+		return FORBID("the report of the landing needs the window");
+	if (audit_is_down(audit, flight))
+		return DEMAND("the aircraft is on the ground");
+	return audit_may_have_stayed(audit, flight)
+		       ? ALLOW
+		       : FORBID("the aircraft may be in the air");
+}
+
+void audit_false_emergency(struct audit *audit, struct audit_flight *flight)
+{
+	if (!audit_is_cleared(audit, flight))
+		audit_check_tx(audit, &flight->last, flight->pad,
+			CORE_TX_REVOKE,
+			audit_submitted(audit, CORE_TX_REVOKE, NULL, flight),
+			rule_on_false_emergency(audit, flight));
 }
 
 /* ---- reports ---- */

@@ -26,46 +26,13 @@ static struct audit_flight *find_or_add(
 	return flight;
 }
 
-/* Return a flight's start before an earlier process has moved it, or 0. */
-static time_ms saved_plan(const struct audit *audit, const struct perch_id *id)
-{
-	time_ms planned = 0;
-
-	for (size_t i = 0; i < audit->pad_count; i++) {
-		for (size_t k = 0; k < JOURNAL_PAD_EXPECTED_MAX; k++) {
-			const struct expected_slot *slot =
-				&audit->pads[i].saved.expected[k];
-
-			if (slot->end != 0 && same_id(&slot->reservation, id))
-				planned = slot->wanted_at;
-		}
-	}
-	return planned;
-}
-
 static void list_flight(struct audit *audit, const struct perch_reservation *r)
 {
 	struct audit_flight *flight = find_or_add(audit, &r->id);
 	const struct perch_reservation *copy =
 		&audit->core->reservations[audit->count].ledger;
 
-	if (flight->pad == NULL)
-		flight->came_airborne =
-			(r->flags & PERCH_AIRBORNE) != 0 &&
-			(r->start < later_time(audit->clock,
-					    audit->port->config.interlock
-						    ->proved_time) +
-						GO_AROUND_MS_MAX ||
-				audit->view.synced_at == 0);
-	if (!audit->view.has_feed)
-		flight->planned = saved_plan(audit, &r->id);
-	flight->came_airborne |= flight->was_airborne && flight->planned == 0 &&
-				 r->start > flight->listed_start;
-	flight->was_airborne = (r->flags & PERCH_AIRBORNE) != 0;
-	flight->listed_start = r->start;
-
 	flight->r = copy;
-	flight->own = &audit->core->reservations[audit->count];
 	flight->pad = audit_pad_named(audit, r->port, r->pad);
 	flight->seen_at = audit->now;
 	flight->is_listed_cleared = r->state == PERCH_CLEARED;
@@ -161,21 +128,12 @@ static void note_right(struct audit *audit, struct audit_history *history)
 	const struct perch_outcome *outcome = event->outcome;
 	const struct audit_pad *pad =
 		audit_pad_named(audit, outcome->port, outcome->pad);
-	bool is_by_port = op->kind == PERCH_OP_GO_AROUND &&
-			  outcome->state == PERCH_CONTINGENT &&
-			  core_tx_is_own(&event->tx) &&
-			  memcmp(&event->signer, &audit->station->config.key,
-				  sizeof(event->signer)) == 0;
 
-	if (event->block.height < history->right_height ||
-		(is_by_port && outcome->start == history->start))
+	if (event->block.height < history->right_height)
 		return;
 	history->right_height = event->block.height;
-	history->right =
-		op->kind == PERCH_OP_DECLARE_EMERGENCY      ? RIGHT_EMERGENCY
-		: is_by_port && outcome->start == op->start ? RIGHT_ASSIGNED
-							    : RIGHT_NONE;
-	history->names_pad = history->right == RIGHT_EMERGENCY && pad != NULL &&
+	history->is_emergency = op->kind == PERCH_OP_DECLARE_EMERGENCY;
+	history->names_pad = history->is_emergency && pad != NULL &&
 			     pad == audit_pad_named(audit, op->port, op->pad) &&
 			     !if_open_is_marked(event->tx.bytes);
 	if (outcome->has_slot || outcome->has_clearance) {
@@ -188,16 +146,8 @@ static void note_history(struct audit *audit, struct audit_history *history)
 {
 	const struct port_event *event = audit->event;
 	unsigned kind = event->op->kind;
-	bool goes_around =
-		kind == PERCH_OP_GO_AROUND && !core_tx_is_own(&event->tx);
 
 	raise_height(&history->height, event->block.height);
-	if ((goes_around || kind == PERCH_OP_DECLARE_EMERGENCY ||
-		    kind == PERCH_OP_REQUEST_CLEARANCE) &&
-		event->block.height >= history->word_height) {
-		history->has_gone_around = goes_around;
-		history->word_height = event->block.height;
-	}
 	if (kind == PERCH_OP_CLEAR)
 		history->cleared_until = later_time(
 			history->cleared_until, event->outcome->until);
@@ -258,24 +208,15 @@ static void on_flight_op(struct audit *audit, const struct perch_id *id)
 	}
 }
 
-static void on_take_off_report(
-	struct audit *audit, const struct port_event *event)
+static void on_stayed(struct audit *audit, const struct port_event *event)
 {
 	for (size_t i = 0; i < audit->flight_count; i++) {
 		struct audit_flight *flight = &audit->flights[i];
-		const struct perch_reservation *r = flight->r;
 
-		if (event->op->kind == PERCH_OP_STAYED &&
-			(r == NULL ||
-				same_name(r->aircraft, event->op->aircraft))) {
+		if (flight->r == NULL ||
+			same_name(flight->r->aircraft, event->op->aircraft))
 			raise_height(&flight->history.stayed_height,
 				event->block.height);
-			flight->history.has_departed = false;
-		} else if (r != NULL && r->has_pair &&
-			   same_id(&r->pair, &event->op->reservation)) {
-			flight->history.has_departed |=
-				event->outcome->state != PERCH_NONE;
-		}
 	}
 }
 
@@ -318,9 +259,8 @@ static void on_op(struct audit *audit, const struct port_event *event)
 	case PERCH_OP_TERMINATE:
 		on_flight_op(audit, &op->reservation);
 		return;
-	case PERCH_OP_DEPARTED:
 	case PERCH_OP_STAYED:
-		on_take_off_report(audit, event);
+		on_stayed(audit, event);
 		return;
 	case PERCH_OP_REPORT_UNUSABLE:
 		if (pad != NULL && !core_tx_is_own(&event->tx))
@@ -401,16 +341,7 @@ static void on_granted(struct audit *audit, const struct core_tx *tx,
 		&status->ops[status->op_count - 1];
 	bool is_news = status->height > audit->view.table_height;
 
-	if (tx->kind == CORE_TX_GO_AROUND) {
-		if (flight->missed_nonce != flight->nonce)
-			flight->missed_windows = 0;
-		flight->missed_nonce = flight->nonce;
-		flight->missed_windows += flight->has_missed;
-		flight->is_weathered = flight->has_missed = false;
-	}
-
 	if (tx->kind == CORE_TX_CLEAR) {
-		flight->is_weathered = false;
 		if (status->height > flight->permit_height) {
 			flight->permit_height = status->height;
 			flight->permit_nonce = outcome->nonce;
@@ -420,8 +351,7 @@ static void on_granted(struct audit *audit, const struct core_tx *tx,
 			flight->pad = audit_pad_named(
 				audit, outcome->port, outcome->pad);
 		}
-	} else if (tx->kind == CORE_TX_REVOKE ||
-		   tx->kind == CORE_TX_GO_AROUND) {
+	} else if (tx->kind == CORE_TX_REVOKE) {
 		withdraw(audit, flight, status->height);
 	} else if (tx->kind != CORE_TX_STAYED && is_news &&
 		   outcome->state != PERCH_NONE &&
@@ -491,11 +421,9 @@ static void on_measured(struct audit *audit, struct audit_pad *pad,
 	}
 	if (state->is == PAD_EMPTY || is_other)
 		pad->had_stay = false;
-	if (pad->was_measured && state->broken_off != pad->state.broken_off) {
-		pad->has_broken_off = true;
+	if (pad->was_measured && state->broken_off != pad->state.broken_off)
 		pad->broken_off_at =
 			audit->now - (audit->clock - pad->state.measured);
-	}
 
 	pad->was_measured = true;
 	pad->was_empty = state->is == PAD_EMPTY;

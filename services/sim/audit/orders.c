@@ -115,7 +115,7 @@ static bool may_be_emergency(
 					       flight->r->aircraft))
 			return false;
 	}
-	if (history->right == RIGHT_EMERGENCY &&
+	if (history->is_emergency &&
 		history->right_height > audit->view.table_height)
 		return history->pad == (int)pad->index &&
 		       (is_open || history->names_pad);

@@ -140,7 +140,7 @@ bool audit_is_barred(const struct audit *audit, const struct audit_pad *pad,
 	for (size_t i = 0; i < pad->ledger->closures_count; i++) {
 		const struct perch_closure *closure = &pad->ledger->closures[i];
 		bool is_opened =
-			flight != NULL && audit_has_right(audit, flight) &&
+			flight != NULL && audit_is_emergency(audit, flight) &&
 			flight->history.names_pad &&
 			flight->history.right_height > pad->closed_height &&
 			flight->r->start > closure->from;
@@ -151,27 +151,6 @@ bool audit_is_barred(const struct audit *audit, const struct audit_pad *pad,
 	}
 	return pad->journal->stop[0] != '\0' ||
 	       pad->closed_height > audit->view.table_height;
-}
-
-bool audit_is_kept(const struct audit *audit, const struct audit_pad *pad,
-	const struct audit_flight *flight)
-{
-	const struct core_config *config = &audit->core->config;
-	time_ms lands_by = earlier_of(flight->r->end,
-		audit->clock +
-			later_time(config->clearance_ms, config->landing_ms));
-
-	for (size_t i = 0; i < JOURNAL_PAD_EXPECTED_MAX; i++) {
-		const struct expected_slot *slot = &pad->journal->expected[i];
-		time_ms until = earlier_of(slot->end,
-			later_time(slot->start, slot->moved_at) + 5 * MINUTES);
-
-		if (slot->moved_at != 0 && proved_time(audit) < until &&
-			slot->start <= later_time(audit->clock, lands_by - 1) &&
-			!same_name(slot->aircraft, flight->r->aircraft))
-			return true;
-	}
-	return false;
 }
 
 /* ---- flights ---- */
@@ -235,7 +214,7 @@ bool audit_may_have_stayed(
 	       flight->history.stayed_height > audit->view.table_height;
 }
 
-bool audit_has_right(
+bool audit_is_emergency(
 	const struct audit *audit, const struct audit_flight *flight)
 {
 	const struct audit_history *history = &flight->history;
@@ -243,23 +222,13 @@ bool audit_has_right(
 	return flight->r->state == PERCH_CONTINGENT &&
 	       audit->clock < flight->r->end &&
 	       history->pad == (int)flight->pad->index &&
-	       history->start == flight->r->start &&
-	       (history->right == RIGHT_EMERGENCY ||
-		       (history->right == RIGHT_ASSIGNED &&
-			       !history->has_gone_around));
-}
-
-bool audit_is_emergency(
-	const struct audit *audit, const struct audit_flight *flight)
-{
-	return flight->history.right == RIGHT_EMERGENCY &&
-	       audit_has_right(audit, flight);
+	       history->start == flight->r->start && history->is_emergency;
 }
 
 bool audit_needs_no_clearance(
 	const struct audit *audit, const struct audit_flight *flight)
 {
-	return audit_has_right(audit, flight) &&
+	return audit_is_emergency(audit, flight) &&
 	       flight->r->start <= audit->clock + 5 * SECONDS &&
 	       flight->withdrawn_height <= audit->view.table_height &&
 	       audit_may_fly(audit, flight) && !audit_is_down(audit, flight);

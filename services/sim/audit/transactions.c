@@ -67,10 +67,8 @@ static void on_unknown(
 			!is_void && !(is_late && (is_proved || !needs_proof));
 
 	audit->owes_probe = last->is_open && is_late;
-	if (!last->is_open && !is_movement(tx)) {
-		last->lapses++;
+	if (!last->is_open && !is_movement(tx))
 		last->again_at = audit->now;
-	}
 }
 
 static time_ms retry_delay(
@@ -113,7 +111,6 @@ const struct audit_tx *audit_on_result(struct audit *audit)
 			     ? status->ops[status->op_count - 1].code
 			     : status->code;
 	last->is_refused = err != PERCH_OK || last->code != 0;
-	last->lapses = err == PERCH_ERR_EXPIRED ? last->lapses + 1 : 0;
 	last->refusals = last->is_refused ? last->refusals + 1 : 0;
 	if (last->is_refused)
 		last->again_at = audit->now + retry_delay(audit, last);
@@ -219,13 +216,10 @@ void audit_check_tx(struct audit *audit, struct audit_tx *last,
 	audit_require(audit, pad,
 		!last->is_refused || !same_id(&tx->id, &last->tx.id),
 		"uses the id of a refused transaction again");
-	time_ms limit = audit->clock + VALID_MS;
-	if (tx->slot.pad[0] != '\0')
-		limit = earlier_of(limit, tx->slot.start);
-	audit_require(audit, pad, tx->valid_until == limit,
+	audit_require(audit, pad, tx->valid_until == audit->clock + VALID_MS,
 		"gives a transaction a wrong time limit");
 
 	*last = (struct audit_tx){*tx, .is_open = true,
-		.refusals = last->refusals, .lapses = last->lapses,
-		.signed_at = audit->now, .again_at = audit->now + REPEAT_MS};
+		.refusals = last->refusals, .signed_at = audit->now,
+		.again_at = audit->now + REPEAT_MS};
 }

@@ -103,7 +103,6 @@ static void on_refused(struct audit *audit, const struct audit_tx *last)
 	if (flight == NULL || last->is_taken)
 		return;
 	flight->ruled_at = audit->now;
-	flight->is_weathered |= last->tx.movement == PERCH_ARRIVAL;
 }
 
 static bool has_landing(const struct port_timetable *table)

@@ -192,6 +192,8 @@ static void cause_obstacle(
 	case OBSTACLE_DESTINATION: /* see controller_destination.c */
 	case OBSTACLE_UNANSWERED:
 	case OBSTACLE_UNANNOUNCED:
+	case OBSTACLE_NO_SLOT: /* see controller_waiting.c */
+	case OBSTACLE_TOO_MANY:
 	case OBSTACLE_DISPUTED:
 	case OBSTACLE_ELSEWHERE:
 	case OBSTACLE_UNIDENTIFIED:
@@ -302,7 +304,7 @@ TEST(nothing_moves_unproved)
 	pass_time(1000);
 	assert_int_equal(found_obstacle(), OBSTACLE_UNPROVED);
 	pass_time(CORE_PRECAUTION_MS);
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
 }
 

@@ -138,57 +138,6 @@ TEST(version_1_is_seldom_asked_to_park)
 	assert_int_equal(count_refused(CORE_TX_PARKED, REFUSAL_MALFORMED), 1);
 }
 
-/* ---- go-arounds ---- */
-
-/* Return the new slot of JA02, which finds JA09 on its pad C. */
-static struct perch_slot divert(void)
-{
-	struct perch_reservation *r =
-		add_reservation(PAD_C, "JA02", PERCH_ARRIVAL);
-
-	r->state = PERCH_CONTINGENT;
-	r->flags = PERCH_AIRBORNE;
-	set_pad(PAD_C, "JA09", false);
-	send_ledger();
-	pass_time(CORE_WAIT_CONTINGENT_MS + 1000);
-	return submitted_tx(CORE_TX_GO_AROUND).slot;
-}
-
-TEST(a_go_around_avoids_an_aircraft_that_stays)
-{
-	for (int i = 0; i < 4; i++) {
-		struct perch_reservation *stay = begin_stay(true);
-		bool has_room = i < 2;
-
-		stay->end = fixture.now;
-		if (i % 2 == 0)
-			stay->until = CLOSED_FOR_EVER;
-		else
-			stay->state = PERCH_OVERSTAY;
-		fixture.port.pads[PAD_B].blocked = !has_room;
-
-		struct perch_slot slot = divert();
-		assert_string_equal(slot.pad, has_room ? "B" : "C");
-	}
-}
-
-TEST(a_go_around_waits_for_the_take_off_of_a_parked_aircraft)
-{
-	struct perch_reservation *stay = begin_stay(true);
-	struct perch_reservation *take_off =
-		add_reservation(PAD_A, "JA01", PERCH_DEPARTURE);
-
-	stay->end = fixture.now;
-	stay->until = CLOSED_FOR_EVER;
-	take_off->start = fixture.now + 8 * MINUTE;
-	take_off->end = take_off->start + MINUTE;
-	fixture.port.pads[PAD_B].blocked = true;
-
-	struct perch_slot slot = divert();
-	assert_string_equal(slot.pad, "A");
-	assert_true(slot.start >= take_off->end);
-}
-
 /* ---- the staff's report ---- */
 
 TEST(a_sensor_overrules_the_staff_until_the_aircraft_leaves)

@@ -351,8 +351,7 @@ TEST(a_mere_object_has_not_landed)
 		set_pad(PAD_A, "", false);
 		assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
 		assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
-		assert_true(has_action(ACTION_SUBMIT,
-			is_flight ? CORE_TX_REVOKE : CORE_TX_GO_AROUND));
+		assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
 		assert_int_equal(found_obstacle(), OBSTACLE_OBJECT);
 	}
 
@@ -560,8 +559,8 @@ TEST(rolling_is_no_flight)
 
 /* ---- unsafe pads ---- */
 
-/* A pad whose state is unknown is reported. An aircraft that was cleared to
- * land there goes around, so the ledger learns that it is in the air. */
+/* A pad whose state is unknown is reported. The clearance to land there is
+ * withdrawn. */
 TEST(unknown_is_unusable)
 {
 	begin_cleared();
@@ -572,7 +571,7 @@ TEST(unknown_is_unusable)
 	pass_time(2000);
 	struct core_tx report = submitted_tx(CORE_TX_UNUSABLE);
 	assert_true(has_action(ACTION_CLOSE, CORE_TX_NONE));
-	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "");
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
 	grant(&report, NULL);
 	pass_time(10000);
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
@@ -616,7 +615,6 @@ TEST(unknown_revokes)
 	pass_time(CORE_UNKNOWN_MS + 1000);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
 	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
 }
 
 /* An aircraft takes off while its pad is not measured, and its clearance ends
@@ -678,89 +676,21 @@ TEST(not_cleared_any_more)
 	}
 }
 
-TEST(goes_around_to_what_is_free)
+TEST(a_broken_off_approach_ends_its_clearance_and_no_later_one)
 {
-	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-	struct perch_reservation *other =
-		add_reservation(PAD_C, "JA02", PERCH_ARRIVAL);
+	struct perch_reservation *r = begin_cleared();
 
-	fixture.port.after = 1000;
-	other->end = fixture.now + MINUTE;
-	send_ledger();
-	clear(r);
 	fixture.pads[PAD_A].broken_off++;
 	send_pads();
-	struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
-	assert_string_equal(tx.slot.pad, "A");
-	assert_int_equal(tx.slot.end - tx.slot.start, r->end - r->start);
-	assert_true(tx.slot.start > fixture.now);
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+	struct core_tx tx = submitted_tx(CORE_TX_REVOKE);
+
+	r->state = PERCH_CONFIRMED;
 	grant(&tx, NULL);
+	send_ledger();
+	clear(r);
 	pass_time(3000);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
-}
-
-TEST(goes_around_to_its_own_pad)
-{
-	begin();
-	struct perch_reservation *r =
-		add_reservation(PAD_C, "JA01", PERCH_ARRIVAL);
-
-	r->state = PERCH_CONTINGENT;
-	r->flags = PERCH_AIRBORNE;
-	send_ledger();
-	fixture.now = r->end;
-	fixture.actions.count = 0;
-	pass_time(CORE_WAIT_CONTINGENT_MS + 1000);
-	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "C");
-}
-
-/* An aircraft in the air gets another window if its pad is taken or its time is
- * over. If no window was free, the controller tries again. */
-TEST(a_taken_pad_gives_another_window)
-{
-	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-
-	r->state = PERCH_CONTINGENT;
-	r->flags = PERCH_AIRBORNE;
-	set_pad(PAD_A, "JA09", false);
-	send_ledger();
-	pass_time(CORE_WAIT_CONTINGENT_MS - 1000);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
-	pass_time(2000);
-	struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
-	assert_true(tx.slot.start > fixture.now - 2000);
-	assert_int_equal(tx.slot.end - tx.slot.start, r->end - r->start);
-	fixture.actions.count = 0;
-	grant(&tx, NULL);
-	pass_time(CORE_WAIT_CONTINGENT_MS - 3000);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
-	send_ledger(); /* same reservation: no window was free */
-	pass_time(4000);
-	struct core_tx again = submitted_tx(CORE_TX_GO_AROUND);
-	assert_memory_not_equal(&again.id, &tx.id, sizeof(tx.id));
-
-	/* The empty pad is kept for the aircraft until its window is over. */
-	begin();
-	r = add_reservation(PAD_C, "JA01", PERCH_ARRIVAL);
-	declare_emergency(r, false);
-	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
-	fixture.actions.count = 0;
-	pass_time(CORE_WAIT_CONTINGENT_MS + 1000);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
-	fixture.now = r->end;
-	fixture.actions.count = 0;
-	pass_time(CORE_WAIT_CONTINGENT_MS + 1000);
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
-	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
-	begin();
-	r = add_reservation(PAD_C, "JA01", PERCH_ARRIVAL);
-	r->state = PERCH_CONTINGENT;
-	r->flags = PERCH_AIRBORNE;
-	send_ledger();
-	set_pad(PAD_C, "JA01", true);
-	fixture.actions.count = 0;
-	pass_time(CORE_WAIT_CONTINGENT_MS + 1000);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
 }
 
 /* An aircraft was rolled onto the pad, but then its reservation ended. The pad

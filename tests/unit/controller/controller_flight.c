@@ -525,7 +525,7 @@ TEST(an_aircraft_that_has_not_left_gets_no_landing)
 	landing->end = fixture.now + 1000;
 	send_ledger();
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
-	assert_false(comes_within(CORE_TX_GO_AROUND, MINUTE));
+	assert_int_not_equal(found_obstacle(), OBSTACLE_NO_SLOT);
 }
 
 /* The ledger is away, and the aircraft is back before it answers. */
@@ -554,113 +554,7 @@ TEST(a_take_off_is_reported_before_the_return)
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
 }
 
-/* ---- going around ---- */
-
-/* Begin with a flight from another port, whose window of 2 hours is over. */
-static struct perch_reservation *begin_overdue(void)
-{
-	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-
-	r->has_pair = true;
-	r->flags = PERCH_AIRBORNE;
-	r->state = PERCH_CONTINGENT;
-	r->start = fixture.now - 120 * MINUTE;
-	r->end = fixture.now;
-	send_ledger();
-	return r;
-}
-
-/* Grant the go-around, and let its window pass unused. */
-static void miss_window(struct perch_reservation *r)
-{
-	struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
-
-	grant(&tx, NULL);
-	r->start = tx.slot.start;
-	fixture.now = r->end = tx.slot.end;
-	r->version++;
-	send_ledger();
-}
-
-TEST(the_port_of_the_take_off_has_time_to_report_a_stay)
-{
-	begin_overdue();
-	assert_false(comes_within(CORE_TX_GO_AROUND, INTERLOCK_SETTLE_MS));
-	assert_true(comes_within(
-		CORE_TX_GO_AROUND, CORE_WAIT_CONTINGENT_MS + 1000));
-}
-
-TEST(a_new_window_is_short_and_soon)
-{
-	begin_overdue();
-	assert_true(comes_within(CORE_TX_GO_AROUND, 2 * MINUTE));
-	struct perch_slot slot = submitted_tx(CORE_TX_GO_AROUND).slot;
-	assert_int_equal(slot.end - slot.start, EMERGENCY_MS);
-
-	/* Both groups are taken for 20 minutes, and then for 30. */
-	for (int64_t taken = 20; taken <= 30; taken += 10) {
-		begin_overdue();
-		add_reservation(PAD_B, "JA02", PERCH_DEPARTURE)->end =
-			BEGIN + taken * MINUTE;
-		add_reservation(PAD_C, "JA03", PERCH_DEPARTURE)->end =
-			BEGIN + taken * MINUTE;
-		send_ledger();
-		assert_int_equal(comes_within(CORE_TX_GO_AROUND, 2 * MINUTE),
-			taken == 20);
-		if (taken == 20)
-			assert_int_equal(
-				submitted_tx(CORE_TX_GO_AROUND).slot.start,
-				BEGIN + 20 * MINUTE);
-	}
-}
-
-TEST(an_aircraft_that_never_asks_gets_few_windows)
-{
-	struct perch_reservation *r = begin_overdue();
-
-	for (int i = 0; i < 2 * CORE_UNASKED_MAX; i++) {
-		assert_true(comes_within(CORE_TX_GO_AROUND, 2 * MINUTE));
-		miss_window(r);
-		if (i == CORE_UNASKED_MAX - 1) {
-			r->nonce++;
-			send_ledger();
-		}
-	}
-	assert_false(comes_within(CORE_TX_GO_AROUND, EMERGENCY_MS));
-
-	restart_core();
-	assert_false(comes_within(CORE_TX_GO_AROUND, OVERDUE_MS));
-}
-
-TEST(a_window_that_ends_on_a_silent_pad_is_replaced)
-{
-	begin_overdue();
-	fixture.pads[PAD_A].is = PAD_UNKNOWN;
-	assert_true(comes_within(CORE_TX_GO_AROUND, 2 * MINUTE));
-	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "B");
-}
-
-/* All pads are silent, and the alternate is taken. */
-TEST(a_go_around_without_a_window_uses_up_none)
-{
-	struct perch_reservation *r = begin_overdue();
-
-	r->end = fixture.now + 5 * MINUTE;
-	snprintf(r->alternate_pad, sizeof(r->alternate_pad), "Z");
-	for (size_t i = 0; i < PADS; i++)
-		fixture.pads[i].is = PAD_UNKNOWN;
-	send_ledger();
-	for (int i = 0; i < CORE_UNASKED_MAX; i++) {
-		assert_true(comes_within(CORE_TX_GO_AROUND, MINUTE));
-		struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
-		grant(&tx, NULL);
-		send_ledger();
-	}
-
-	fixture.now = r->end;
-	set_pad(PAD_A, NULL, false);
-	assert_true(comes_within(CORE_TX_GO_AROUND, 2 * MINUTE));
-}
+/* ---- the clock ---- */
 
 TEST(a_pad_recovers_after_the_clock_was_set_back)
 {
@@ -674,32 +568,4 @@ TEST(a_pad_recovers_after_the_clock_was_set_back)
 	core_correct_clock(&fixture.core, -24 * 60 * MINUTE);
 	set_pad(PAD_A, NULL, false);
 	assert_true(comes_within(CORE_TX_USABLE, MINUTE));
-}
-
-TEST(the_weather_keeps_no_aircraft_in_the_air)
-{
-	for (unsigned flags = 0; flags <= PERCH_AIRBORNE; flags++) {
-		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-
-		r->flags = flags;
-		r->end = fixture.now + 120 * MINUTE;
-		send_ledger();
-		request_clearance(r);
-		send_ledger();
-		while (fixture.now < BEGIN + CORE_WAIT_MS) {
-			assert_false(
-				has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
-			if (has_action(ACTION_SUBMIT, CORE_TX_CLEAR))
-				send_event((struct core_event){
-					.type = CORE_TX_STATUS,
-					.id = submitted_tx(CORE_TX_CLEAR).id,
-					.tx_status = TX_STATUS_REFUSED,
-					.code = REFUSAL_PORT_RULE});
-			fixture.actions.count = 0;
-			pass_time(500);
-		}
-		/* Without a take-off on the ledger, it would refuse that. */
-		assert_int_equal(
-			has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND), flags);
-	}
 }

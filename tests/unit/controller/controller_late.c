@@ -3,8 +3,6 @@
 /* test: short sanitized arm64 */
 #include "core_fixture.h"
 
-#include "ledger/seen_version.h"
-
 static const struct perch_outcome occupied = {
 	.has_fact = true, .state = PERCH_OCCUPIED};
 
@@ -20,7 +18,7 @@ static struct core_tx break_off(void)
 {
 	fixture.pads[PAD_A].broken_off++;
 	send_pads();
-	return submitted_tx(CORE_TX_GO_AROUND);
+	return submitted_tx(CORE_TX_REVOKE);
 }
 
 /* True if the core gives or repeats an order. */
@@ -33,7 +31,7 @@ static bool orders_a_movement(void)
 
 /* ---- a receipt after a newer timetable ---- */
 
-TEST(a_late_go_around_keeps_the_newer_permit)
+TEST(a_late_revoke_keeps_the_newer_permit)
 {
 	struct perch_reservation *r = begin_cleared();
 	struct core_tx tx = break_off();
@@ -43,7 +41,7 @@ TEST(a_late_go_around_keeps_the_newer_permit)
 	assert_true(orders_a_movement());
 }
 
-TEST(an_order_is_still_aborted_after_a_late_go_around)
+TEST(an_order_is_still_aborted_after_a_late_revoke)
 {
 	struct perch_reservation *r = begin_cleared();
 	struct core_tx tx = break_off();
@@ -57,7 +55,7 @@ TEST(an_order_is_still_aborted_after_a_late_go_around)
 	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
 }
 
-TEST(a_late_go_around_leads_to_a_new_clearance)
+TEST(a_late_revoke_leads_to_a_new_clearance)
 {
 	struct perch_reservation *r = begin_cleared();
 	struct core_tx tx = break_off();
@@ -231,7 +229,7 @@ TEST(the_guards_watch_the_pad_that_the_receipt_names)
 	tx.pad = PAD_C;
 	grant(&tx, NULL);
 	set_pad(PAD_C, "JA02", false);
-	assert_int_equal(submitted_tx(CORE_TX_GO_AROUND).pad, PAD_C);
+	assert_int_equal(submitted_tx(CORE_TX_REVOKE).pad, PAD_C);
 }
 
 TEST(a_clearance_at_another_port_moves_nothing_here)
@@ -242,24 +240,6 @@ TEST(a_clearance_at_another_port_moves_nothing_here)
 	memcpy(outcome.port, "narita", sizeof("narita"));
 	grant(&tx, &outcome);
 	assert_false(orders_a_movement());
-}
-
-TEST(a_go_around_keeps_the_order_of_the_aircraft_in_its_way)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-	struct perch_reservation *other =
-		add_reservation(PAD_A, "JA02", PERCH_ARRIVAL);
-
-	set_pad(PAD_A, "JA01", false);
-	other->end = fixture.now;
-	make_contingent(other);
-	pass_time(CORE_WAIT_CONTINGENT_MS);
-	struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
-
-	clear(r);
-	grant(&tx, NULL);
-	send_op((struct perch_op){PERCH_OP_ABORT_TAKE_OFF}, r);
-	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
 }
 
 TEST(a_late_report_does_not_name_the_next_flight)
@@ -620,21 +600,6 @@ TEST(a_new_key_replaces_a_report_that_has_expired)
 		core_report_signer(&fixture.core, &again.id)->bytes[0], 2);
 }
 
-/* ---- operations that are never read ---- */
-
-TEST(an_emergency_in_skipped_blocks_gets_a_window)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-
-	r->state = PERCH_CONTINGENT;
-	r->flags = PERCH_AIRBORNE;
-	restart_core();
-	send_covered(fixture.height);
-	pass_time(11000);
-	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
-	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "A");
-}
-
 /* ---- a repetition of a stop that overtakes the release ---- */
 
 static void report_at(uint64_t height, const char *reason)
@@ -724,44 +689,4 @@ TEST(a_listed_stop_counts_if_the_repetition_came_before_the_release)
 	list_stop();
 	restart_core();
 	assert_true(core_is_stopped(&fixture.core, PAD_A));
-}
-
-/* ---- an offer that crosses an emergency ---- */
-
-static struct core_tx await_offer(void)
-{
-	fixture.actions.count = 0;
-	pass_time(CORE_WAIT_CONTINGENT_MS + 1000);
-	return submitted_tx(CORE_TX_GO_AROUND);
-}
-
-TEST(an_offer_names_the_version_that_it_has_seen)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-
-	close_pad(PAD_A, fixture.now, fixture.now + 60 * MINUTE);
-	declare_emergency(r, false);
-	struct core_tx tx = await_offer();
-	assert_false(seen_version_is_below(tx.id.bytes, r->version));
-	assert_true(seen_version_is_below(tx.id.bytes, r->version + 1));
-}
-
-TEST(only_the_second_offer_ends_an_emergency_whose_block_is_missing)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-
-	fixture.hides_blocks = true;
-	r->state = PERCH_CONTINGENT;
-	r->flags |= PERCH_AIRBORNE;
-	r->version++;
-	send_ledger();
-	struct core_tx tx = await_offer();
-	assert_true(seen_version_is_below(tx.id.bytes, r->version));
-
-	send_event((struct core_event){.type = CORE_TX_STATUS,
-		.id = tx.id,
-		.tx_status = TX_STATUS_REFUSED,
-		.code = REFUSAL_VERSION});
-	tx = await_offer();
-	assert_false(seen_version_is_below(tx.id.bytes, r->version));
 }

@@ -50,17 +50,6 @@ static size_t count_reports(int64_t how_long)
 	return count;
 }
 
-/* JA01 is in the air, and its window on pad A has begun. */
-static struct perch_reservation *begin_in_the_air(void)
-{
-	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-
-	r->flags = PERCH_AIRBORNE;
-	r->end = fixture.now + 10 * MINUTE;
-	send_ledger();
-	return r;
-}
-
 /* The device says it once. The order is not repeated, and the operator can ask
  * again. */
 TEST(a_refused_take_off_keeps_its_reservation)
@@ -108,7 +97,7 @@ TEST(a_request_is_not_cleared)
 	grant_report("rain");
 }
 
-TEST(a_landing_goes_on)
+TEST(a_refused_landing_goes_on_for_half_a_minute)
 {
 	begin_cleared();
 	refuse("rain");
@@ -116,6 +105,13 @@ TEST(a_landing_goes_on)
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
 	assert_false(has_action(ACTION_ABORT, CORE_TX_NONE));
 	assert_false(has_action(ACTION_CLOSE, CORE_TX_NONE));
+
+	grant_report("rain");
+	pass_time(CORE_REFUSED_MS - 500);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
+	pass_time(500);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
 }
 
 TEST(nothing_is_sent_to_a_pad_that_refuses)
@@ -126,89 +122,6 @@ TEST(nothing_is_sent_to_a_pad_that_refuses)
 	pass_time(CORE_UNKNOWN_MS);
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
 	grant_report("emergency stop");
-
-	fixture.pads[PAD_B].is_bound = true;
-	close_pad(PAD_C, fixture.now + 60 * MINUTE, fixture.now + 90 * MINUTE);
-	send_ledger();
-	pass_time(CORE_WAIT_CONTINGENT_MS);
-	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
-	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "C");
-}
-
-TEST(an_aircraft_that_holds_too_long_gets_another_pad)
-{
-	struct perch_reservation *r = begin_in_the_air();
-	refuse("a bird");
-	request_clearance(r);
-	grant_report("a bird");
-	send_ledger();
-
-	fixture.pads[PAD_B].is = PAD_UNKNOWN;
-	pass_time(CORE_WAIT_MS - 500);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
-	pass_time(500);
-	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "C");
-}
-
-static enum err list_nobody(const void *device, const char *aircraft)
-{
-	(void)device;
-	(void)aircraft;
-	return ERR_NOT_FOUND;
-}
-
-TEST(an_unlisted_aircraft_keeps_its_pad)
-{
-	static void *const device = NULL;
-	struct perch_reservation *r = begin_in_the_air();
-
-	fixture.core.config.check_aircraft = list_nobody;
-	fixture.core.config.device = &device;
-	refuse("not listed");
-	request_clearance(r);
-	grant_report("not listed");
-	pass_time(CORE_WAIT_MS);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
-}
-
-/* The staff have found its pad empty after its window, and a new window would
- * make that unknown again. If the pad is taken, the aircraft needs another. */
-TEST(an_unlisted_emergency_gets_a_new_window_only_if_its_pad_is_taken)
-{
-	static void *const device = NULL;
-
-	for (int is_over = 0; is_over <= 1; is_over++) {
-		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-
-		fixture.core.config.check_aircraft = list_nobody;
-		fixture.core.config.device = &device;
-		r->state = PERCH_CONTINGENT;
-		r->flags = PERCH_AIRBORNE;
-		if (is_over)
-			r->end = fixture.now;
-		else
-			set_pad(PAD_A, "JA02", false);
-		send_ledger();
-		pass_time(CORE_WAIT_CONTINGENT_MS + 1000);
-		assert_int_equal(
-			has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND), !is_over);
-	}
-}
-
-/* The broker is away. A go-around without a window goes to the alternate. */
-TEST(without_another_pad_it_stays_or_gets_its_alternate)
-{
-	struct perch_reservation *r = begin_in_the_air();
-	for (size_t i = 0; i < PADS; i++)
-		fixture.pads[i].is = PAD_UNKNOWN;
-	send_pads();
-	request_clearance(r);
-	count_reports(2 * CORE_WAIT_MS);
-	assert_false(fixture.core.reservations[0].pending.is_sent);
-
-	memcpy(r->alternate_pad, "A", 2);
-	send_ledger();
-	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "");
 }
 
 TEST(an_emergency_lands_in_bad_weather)

@@ -75,8 +75,7 @@ TEST(a_closure_stops_the_pad_before_the_timetable_shows_it)
 	assert_false(gets_order(2000));
 
 	send_ledger();
-	assert_false(gets_order(CORE_WAIT_CONTINGENT_MS));
-	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "B");
+	assert_false(gets_order(MINUTE));
 }
 
 TEST(a_closed_pad_opens_only_for_a_later_emergency_that_names_it)
@@ -179,8 +178,7 @@ TEST(a_go_around_ends_the_order_even_of_an_emergency)
 	send_op((struct perch_op){PERCH_OP_GO_AROUND}, r);
 	assert_true(is_stopped());
 	send_ledger();
-	assert_false(gets_order(CORE_WAIT_CONTINGENT_MS));
-	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "A");
+	assert_false(gets_order(MINUTE));
 }
 
 TEST(an_emergency_stops_a_take_off_whose_pair_the_timetable_lacks)
@@ -254,19 +252,6 @@ TEST(a_stay_counts_if_it_comes_before_the_timetables)
 	assert_false(gets_order(2000));
 }
 
-TEST(a_take_off_counts_if_it_comes_before_the_timetable)
-{
-	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-
-	report_take_off(++fixture.height, PERCH_OP_DEPARTED, r);
-	r->flags = PERCH_AIRBORNE;
-	r->state = PERCH_CONTINGENT;
-	r->end = fixture.now;
-	send_ledger();
-	pass_time(CORE_WAIT_CONTINGENT_MS + 500);
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
-}
-
 TEST(an_emergency_goes_on_while_a_new_process_reads_old_blocks)
 {
 	struct perch_reservation *r = begin_landing();
@@ -294,15 +279,6 @@ TEST(an_emergency_goes_on_beside_the_open_order_of_its_take_off)
 	assert_false(is_stopped());
 }
 
-TEST(an_emergency_goes_on_after_a_process_without_a_journal)
-{
-	declare_emergency(begin_reserved(PERCH_ARRIVAL), false);
-	memset(&fixture.saved, 0, sizeof(fixture.saved));
-	restart_core();
-	assert_false(is_stopped());
-	assert_true(gets_order(2000));
-}
-
 TEST(a_landing_goes_on_after_a_restore)
 {
 	begin_landing();
@@ -311,42 +287,6 @@ TEST(a_landing_goes_on_after_a_restore)
 	send_ledger();
 	send_sync();
 	assert_false(is_stopped());
-}
-
-TEST(only_the_port_can_assign_a_contingent_window)
-{
-	for (uint8_t is_forged = 0; is_forged <= 1; is_forged++) {
-		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-
-		r->flags = PERCH_AIRBORNE;
-		r->state = PERCH_CONTINGENT;
-		memcpy(&fixture.op_tx.bytes[12], "ctrl", 4);
-		fixture.op_signer.bytes[0] = is_forged;
-		send_ledger();
-		send_op((struct perch_op){PERCH_OP_GO_AROUND,
-				.start = r->start},
-			r);
-		send_ledger();
-		assert_int_equal(gets_order(2000), !is_forged);
-	}
-}
-
-TEST(a_diversion_by_another_port_is_no_go_around_of_the_pilot)
-{
-	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-
-	r->flags = PERCH_AIRBORNE;
-	memcpy(&fixture.op_tx.bytes[12], "ctrl", 4);
-	fixture.op_signer.bytes[0] = 1;
-	send_op((struct perch_op){PERCH_OP_GO_AROUND}, r);
-	send_ledger();
-
-	r->state = PERCH_CONTINGENT;
-	r->start = fixture.now;
-	fixture.op_signer.bytes[0] = 0;
-	send_op((struct perch_op){PERCH_OP_GO_AROUND, .start = r->start}, r);
-	send_ledger();
-	assert_true(gets_order(2000));
 }
 
 /* ---- the staff's stop ---- */

@@ -1,0 +1,84 @@
+/* tests/unit/controller/controller_waiting.c -- an aircraft waits in the air.
+ * The controller says why, and leaves the choice of a place to its operator. */
+/* test: short sanitized arm64 */
+#include "core_fixture.h"
+
+static struct perch_reservation *begin_in_the_air(void)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->flags = PERCH_AIRBORNE;
+	send_ledger();
+	fixture.actions.count = 0;
+	return r;
+}
+
+/* The controller must report this obstacle once, and send nothing. */
+static void assert_only_explains(enum core_obstacle obstacle)
+{
+	assert_int_equal(found_obstacle(), obstacle);
+	for (int i = 0; i < 6; i++) {
+		fixture.actions.count = 0;
+		pass_time(MINUTE / 2);
+		assert_false(has_action(ACTION_OBSTACLE, CORE_TX_NONE));
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+		assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	}
+}
+
+TEST(a_request_waits_for_its_own_pad_although_another_is_free)
+{
+	struct perch_reservation *r = begin_in_the_air();
+
+	set_pad(PAD_A, "JA09", false);
+	request_clearance(r);
+	send_ledger();
+	assert_only_explains(OBSTACLE_OCCUPIED);
+
+	set_pad(PAD_A, NULL, false);
+	assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_A);
+}
+
+TEST(a_contingent_landing_without_an_emergency_permits_nothing)
+{
+	begin_in_the_air()->state = PERCH_CONTINGENT;
+	send_ledger();
+	assert_only_explains(OBSTACLE_NO_SLOT);
+}
+
+TEST(the_log_says_why_an_emergency_waits)
+{
+	struct perch_reservation *r = begin_in_the_air();
+
+	set_pad(PAD_A, "JA09", false);
+	declare_emergency(r, false);
+	assert_only_explains(OBSTACLE_OCCUPIED);
+
+	close_pad(PAD_A, fixture.now, fixture.now + 60 * MINUTE);
+	send_ledger();
+	assert_only_explains(OBSTACLE_CLOSED);
+}
+
+TEST(an_emergency_gets_no_order_in_a_third_group)
+{
+	struct perch_reservation *r = begin_in_the_air();
+	const struct movement order = {"JA01", true, fixture.now + 5 * MINUTE};
+
+	interlock_regroup(&fixture.interlock, PAD_B, "third");
+	interlock_assume(&fixture.interlock, PAD_B, &order);
+	interlock_assume(&fixture.interlock, PAD_C, &order);
+	declare_emergency(r, false);
+	assert_only_explains(OBSTACLE_TOO_MANY);
+}
+
+TEST(the_pad_that_a_landing_has_left_is_free_for_the_next_one)
+{
+	struct perch_reservation *r = begin_in_the_air();
+
+	r->pad[0] = 'C';
+	send_op((struct perch_op){PERCH_OP_GO_AROUND}, r);
+	struct perch_reservation *next =
+		add_reservation(PAD_A, "JA02", PERCH_ARRIVAL);
+	send_ledger();
+	clear(next);
+}
