@@ -125,8 +125,7 @@ static void carry_out(struct loop *loop, const struct port_action *action)
 	case PORT_ADD_PADS:
 		if (loop->controller->device == NULL)
 			former_key_open(&loop->former_key, directory,
-				&loop->key_watch.self, action->timetable.port,
-				loop->port.clock.now);
+				&loop->key_watch.self, loop->port.clock.now);
 		break;
 	case PORT_TAKE_OVER:
 		former_key_inherit(&loop->former_key, &loop->port.core);
@@ -356,8 +355,8 @@ static void on_block(struct loop *loop, const struct perch_event *from)
 	step(loop, event);
 }
 
-/* Note whether the nodes admit the key. Report an evaluator that is too old, or
- * that libperch has disconnected for an invalid proof. */
+/* Note whether the nodes admit the key. Report an evaluator that libperch has
+ * disconnected for an invalid proof. */
 static void on_node(struct loop *loop, const struct perch_event *event)
 {
 	bool is_evaluator = event->node == PERCH_EVALUATOR;
@@ -366,8 +365,6 @@ static void on_node(struct loop *loop, const struct perch_event *event)
 					event->err == PERCH_ERR_SIGNATURE);
 
 	loop->is_unadmitted |= admission_is_refused(loop->client);
-	if (is_evaluator)
-		print_if_old(loop->controller, loop->client, event->evaluator);
 	step(loop,
 		(struct port_event){.type = PORT_LINK,
 			.err = has_lied ? event->err : PERCH_OK,
@@ -485,24 +482,14 @@ static void find_fault(struct loop *loop)
 		loop->port.duty.fault = READINESS_KEY;
 }
 
-/* Renew the time of the health file, and the evaluator's heartbeat, which pages
- * of release 1.1 show. Both stay old while the port is not ready. */
+/* Renew the time of the health file, which stays old while the port is not
+ * ready. */
 static void show_health(struct loop *loop)
 {
 	time_ms now = loop->port.clock.read.monotonic;
-	uint64_t request;
 
-	if (loop->port.duty.state != READINESS_READY)
-		return;
-
-	if (now >= loop->heartbeat_at) {
-		loop->heartbeat_at = now + PERCH_HEARTBEAT_MS;
-		(void)perch_ask_heartbeat(loop->client,
-			loop->port.view.reading.evaluator,
-			loop->port_reader.port, true, &request);
-	}
-
-	if (loop->health_fd < 0 || now < loop->health_at)
+	if (loop->port.duty.state != READINESS_READY || loop->health_fd < 0 ||
+		now < loop->health_at)
 		return;
 	loop->health_at = now + HEALTH_MS;
 	(void)futimens(loop->health_fd, NULL);

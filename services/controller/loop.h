@@ -32,10 +32,9 @@ struct loop {
 	int rest_fd; /* readable on a signal or news of the device; 0: none */
 	struct printed_pads printed;
 
-	int health_fd;        /* the setting health-file; -1: none */
-	time_ms health_at;    /* when to renew its time next */
-	time_ms heartbeat_at; /* when the evaluator gets the next one */
-	time_ms disk_at;      /* when to check the disk next */
+	int health_fd;     /* the setting health-file; -1: none */
+	time_ms health_at; /* when to renew its time next */
+	time_ms disk_at;   /* when to check the disk next */
 	bool has_disk_fault;
 	struct key_watch key_watch;
 	bool is_unadmitted;       /* the nodes refuse the key */

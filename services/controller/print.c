@@ -12,13 +12,11 @@
 #include "config/genesis.h"
 #include "contract/cause.h"
 #include "contract/policy/expression.h"
-#include "contract/rule_changes.h"
 #include "contract/state.h"
 #include "po/po.h"
 #include "service/json.h"
 #include "service/nearest.h"
 #include "service/output.h"
-#include "service/release.h"
 #include "wire/wire.h"
 
 const char *print_localize(
@@ -352,29 +350,6 @@ void print_key_end(const struct controller *controller, int64_t until)
 	end(controller, &json, "%s", message);
 }
 
-void print_if_old(const struct controller *controller,
-	const struct perch *client, unsigned evaluator)
-{
-	char message[LINE_BYTES / 2];
-	struct perch_node_info info;
-
-	if (!perch_evaluator_at(client, evaluator, &info) ||
-		info.link != PERCH_UP ||
-		!release_lacks(info.release, PROTOCOL_FROZEN))
-		return;
-
-	struct json json = begin("warning");
-	snprintf(message, sizeof(message),
-		print_localize(controller,
-			"the evaluator %s has release %s, which refuses all "
-			"queries under protocol version %u; have it upgraded, "
-			"because no landing is cleared without an evaluator"),
-		info.node.request, info.release, PROTOCOL_FROZEN);
-	json_text(&json, "code", "old_evaluator");
-	json_text(&json, "text", message);
-	end(controller, &json, "%s", message);
-}
-
 void print_event(const struct controller *controller, const char *event,
 	const char *what)
 {
@@ -550,10 +525,6 @@ static const struct {
 		   "nothing, even if the first one fails. If it is wired to "
 		   "the port's pads, and shall take over, start it with "
 		   "--standby")},
-	[DUTY_OLD_NODES] = {"old_nodes",
-		N_("--standby needs nodes of release 1.2 or later, so this "
-		   "controller does nothing; upgrade the nodes, or run one "
-		   "controller without that setting")},
 };
 
 void print_note(const struct controller *controller, const struct perch *client,

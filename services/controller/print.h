@@ -32,9 +32,6 @@ void print_key_end(const struct controller *controller, int64_t until);
 /* Report that this controller takes the port over, or leaves it. */
 void print_service(const struct controller *controller, bool takes_over);
 void print_crash_loop(const struct controller *controller);
-/* Warn if this evaluator's release lacks the newest protocol version. */
-void print_if_old(const struct controller *controller,
-	const struct perch *client, unsigned evaluator);
 void print_event(const struct controller *controller, const char *event,
 	const char *what);
 

@@ -111,7 +111,6 @@ bool core_submit(struct core *core, struct pending_submit *pending,
 	pending->tx.id = tx_id(core, tx, about, pending->attempt);
 	pending->tx.valid_until = core->now + CORE_VALID_MS;
 	pending->is_sent = true;
-	pending->code = 0;
 	pending->id_was_used = false;
 	pending->retry_at = core->now + CORE_ASK_MS;
 	action->tx = pending->tx;

@@ -10,7 +10,6 @@
 
 #include "actions.h"
 #include "destination.h"
-#include "contract/refusal.h"
 #include "contract/contract.h"
 #include "ledger/block.h"
 #include "permit.h"
@@ -68,18 +67,14 @@ static bool is_unready(
 		       state->ready.is_arrival != is_arrival);
 }
 
-/* An aircraft does not block its own take-off, except in protocol version 1.
- * Only the ledger's refusal shows that version. */
+/* An aircraft does not block its own take-off. */
 static bool is_blocked(
 	const struct core *core, const struct core_reservation *reservation)
 {
-	const struct pending_submit *last = &reservation->pending;
-
 	if (!core->pads[reservation->pad].ledger.blocked)
 		return false;
 	return core_movement_of(core, reservation) != PERCH_DEPARTURE ||
-	       core_measured_obstacle(core, reservation) != OBSTACLE_NONE ||
-	       (last->code == REFUSAL_PAD_BUSY && core->now < last->retry_at);
+	       core_measured_obstacle(core, reservation) != OBSTACLE_NONE;
 }
 
 /* Return when a request was made. One to take off is valid for seconds, so its

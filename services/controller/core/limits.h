@@ -24,7 +24,7 @@ enum {
 	CORE_MARGIN_MS = 10000,  /* time at the end of a clearance in which no
 				    movement may start */
 	CORE_IGNORED_MS = 60000, /* delay after a `stayed` without effect */
-	CORE_UPGRADE_MS = 10 * 60000, /* delay after an unknown operation */
+	CORE_PARK_MS = 10 * 60000, /* delay after a refused `parked` */
 	CORE_CLEARANCE_MIN = 15000,
 	CORE_SAVE_MS =
 		5 * 60000, /* between two saves of a newer height alone */

@@ -124,12 +124,6 @@ static void on_fact(
 static void on_stayed(struct core *core, struct core_pad *pad,
 	struct core_reservation *reservation, const struct core_event *event)
 {
-	/* A ledger of protocol version 1 ignores the reports of an overstay.
-	 * Try again much later, in case of an upgrade. */
-	if (reservation != NULL && reservation->overstay_at != 0 &&
-		event->outcome != NULL && event->outcome->state == PERCH_NONE)
-		reservation->overstay_at = core->now + CORE_UPGRADE_MS;
-
 	if (event->outcome == NULL || event->outcome->state == PERCH_NONE) {
 		pad->pending.retry_at = core->now + CORE_IGNORED_MS;
 	} else if (event->outcome->state == PERCH_CONFIRMED &&
@@ -330,18 +324,11 @@ static void report_elsewhere(const struct core_tx *tx,
 }
 
 /* The trouble at a destination can last for hours, and each refused `clear`
- * takes a block. So wait longer each time. Protocol version 1 refuses every
- * take-off from a blocked pad. */
-static int64_t retry_delay(const struct core *core,
-	const struct pending_submit *pending, unsigned code)
+ * takes a block. So wait longer each time. */
+static int64_t retry_delay(const struct pending_submit *pending, unsigned code)
 {
 	int64_t longer = (int64_t)pending->refusals * CORE_RETRY_MS;
 
-	if (code == REFUSAL_PAD_BUSY &&
-		pending->tx.movement == PERCH_DEPARTURE &&
-		core->pads[pending->tx.pad].ledger.blocked)
-		return (int64_t)CORE_RETRY_MS
-		       << (pending->refusals < 3 ? 2 * pending->refusals : 6);
 	if (code != REFUSAL_DESTINATION)
 		return CORE_RETRY_MS;
 	return longer < CORE_RULE_SAME_MS ? longer : CORE_RULE_SAME_MS;
@@ -409,11 +396,10 @@ void core_on_tx_status(struct core *core, const struct core_event *event,
 		core_rule_refused(core, pending, event->outcome);
 	pending->attempt++;
 	pending->refusals++;
-	pending->retry_at = core->now + retry_delay(core, pending, event->code);
-	pending->code = event->code;
+	pending->retry_at = core->now + retry_delay(pending, event->code);
 	if (pending->tx.kind == CORE_TX_PARKED &&
 		event->code != REFUSAL_STATE && !event->is_expired)
-		core->park_at = core->now + CORE_UPGRADE_MS;
+		core->park_at = core->now + CORE_PARK_MS;
 }
 
 /* ---- unanswered transactions ---- */

@@ -48,7 +48,6 @@ struct pending_submit {
 	unsigned refusals; /* consecutive ones, also of renewed requests */
 	int64_t retry_at;  /* earliest time to resend or query the tx */
 	bool is_sent;
-	unsigned code;    /* why the ledger last refused it; 0: it has not */
 	bool id_was_used; /* an earlier tx has this id: ask for its result */
 };
 

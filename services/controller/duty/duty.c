@@ -190,8 +190,6 @@ static enum duty_company find_company(const struct duty *self)
 		return DUTY_HAS_SECOND;
 	if (tenure->is_held)
 		return tenure->has_standby ? DUTY_HAS_STANDBY : DUTY_ALONE;
-	if (tenure->has_old_nodes)
-		return DUTY_OLD_NODES;
 	if (tenure->is_second)
 		return tenure->is_standby ? DUTY_STANDS_BY : DUTY_IS_SECOND;
 	return tenure->is_opposed ? DUTY_WAITS : self->company;

@@ -30,7 +30,6 @@ enum duty_company {
 	DUTY_STANDS_BY,
 	DUTY_WAITS, /* for the lease of a controller that may be dead */
 	DUTY_IS_SECOND,
-	DUTY_OLD_NODES,
 };
 
 struct duty {

@@ -11,7 +11,7 @@ enum { DELAY_MS = 2000 };
 /* The recent answers. */
 struct tenure_tally {
 	size_t all, granted, renewed, free; /* weights */
-	unsigned opposed, serving, overdue, standby, second, old;
+	unsigned opposed, serving, overdue, standby, second;
 	time_ms other_at;
 };
 
@@ -70,8 +70,7 @@ static time_ms agreed_offset(const struct tenure *self, int sign)
 		for (size_t k = 0; k < self->count; k++) {
 			const struct tenure_vote *vote = &self->votes[k];
 
-			if (!vote->answer.is_old &&
-				offset_of(vote, sign) >= offset)
+			if (offset_of(vote, sign) >= offset)
 				weight += vote->answer.weight;
 		}
 		if (weight >= self->quorum.weight && offset > best)
@@ -90,15 +89,11 @@ static void bound_clock(const struct tenure *self, struct port_clock *clock)
 
 /* ---- the lease ---- */
 
-/* An older node cannot choose between controllers. It must not stop a port, but
- * it gives a standby nothing. */
 static bool is_grant(const struct tenure *self, const struct tenure_vote *vote)
 {
 	return self->claims_since != 0 &&
 	       vote->answer.sent_at >= self->claims_since &&
-	       (vote->answer.is_old
-			       ? !self->is_standby
-			       : vote->answer.lease.holder == HOLDER_SENDER);
+	       vote->answer.lease.holder == HOLDER_SENDER;
 }
 
 static void count_other(struct tenure_tally *tally, const struct tenure *self,
@@ -142,9 +137,7 @@ static struct tenure_tally count_votes(const struct tenure *self, time_ms now)
 			tally.standby += answer->lease.standby != 0;
 			tally.second += answer->lease.second != 0;
 		}
-		tally.old += answer->is_old;
-		if (!answer->is_old)
-			count_other(&tally, self, vote, now);
+		count_other(&tally, self, vote, now);
 	}
 	return tally;
 }
@@ -193,8 +186,6 @@ void tenure_update(const struct step *step, struct tenure *self,
 			is_alone(self, &tally, now);
 	self->is_opposed = !self->is_held && tally.opposed >= honest;
 	self->is_second |= self->is_opposed && tally.serving >= honest;
-	self->has_old_nodes =
-		self->is_standby && !self->is_held && tally.old >= honest;
 }
 
 /* ---- heartbeats ---- */

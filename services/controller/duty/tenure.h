@@ -55,8 +55,7 @@ struct tenure {
 	bool is_held;
 	bool is_opposed; /* another controller has the lease */
 	bool has_standby, has_second;
-	bool had_standby;   /* at any time since the start */
-	bool has_old_nodes; /* too many for a standby */
+	bool had_standby; /* at any time since the start */
 	/* When another controller has last got the lease, by any voter's word.
 	 * It can be before the machine's start, so INT64_MIN is "never". */
 	time_ms other_at;

@@ -15,7 +15,7 @@ static const char FILE_NAME[] = "signer";
 
 void former_key_open(struct former_key *former,
 	const struct directory *directory, const struct perch_key *self,
-	const struct perch_port *port, int64_t now)
+	int64_t now)
 {
 	int fd = openat(directory->fd, FILE_NAME, O_RDONLY | O_CLOEXEC);
 	bool is_read = fd >= 0 && read(fd, &former->key, sizeof(former->key)) ==
@@ -24,7 +24,7 @@ void former_key_open(struct former_key *former,
 	if (fd >= 0)
 		close(fd);
 	if (!is_read)
-		former->key = port->controller;
+		former->key = *self;
 
 	bool is_same = memcmp(&former->key, self, sizeof(*self)) == 0;
 	former->until = is_same ? 0 : now + CLEARANCE_MS_MAX;

@@ -19,11 +19,10 @@ struct former_key {
 	bool is_saved; /* the disk has the present key in its place */
 };
 
-/* Read the key that has signed the last clearance from the folder of orders. If
- * that has none, it is the port's own key, with which release 1.0 ran. */
+/* Read the key that has signed the last clearance from the folder of orders. */
 void former_key_open(struct former_key *former,
 	const struct directory *directory, const struct perch_key *self,
-	const struct perch_port *port, int64_t now);
+	int64_t now);
 /* Call this at PORT_TAKE_OVER: the other controller has signed the last one. */
 void former_key_inherit(struct former_key *former, const struct core *core);
 /* Call this when the present key has signed a clearance. */

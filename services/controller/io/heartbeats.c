@@ -64,14 +64,12 @@ static bool read_answer(struct port_lease_answer *out,
 {
 	*out = (struct port_lease_answer){
 		.weight = voters_weight(client, event->node),
-		.quorum = voters_quorum(client),
-		.is_old = event->type != PERCH_EVENT_LEASE};
-	if (out->weight == 0 || (out->is_old && event->err != PERCH_ERR_TYPE))
+		.quorum = voters_quorum(client)};
+	if (out->weight == 0 || event->type != PERCH_EVENT_LEASE)
 		return false;
 
 	out->node = perch_network_of(client)->nodes[event->node].key;
-	if (!out->is_old)
-		out->lease = *event->lease;
+	out->lease = *event->lease;
 	return true;
 }
 

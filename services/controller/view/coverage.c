@@ -55,7 +55,6 @@ static void follow(const struct step *step)
 	struct coverage *self = &step->view->coverage;
 
 	self->is_following = true;
-	self->quiet_blocks = 0;
 	step_add(step, PORT_FOLLOW)->block = self->covered;
 }
 
@@ -79,7 +78,7 @@ static void skip_to(const struct step *step, const struct port_block *block)
 		follow(step);
 }
 
-void coverage_on_timetable(const struct step *step, bool has_same_pads)
+void coverage_on_timetable(const struct step *step)
 {
 	struct coverage *self = &step->view->coverage;
 	const struct port_block *proved = &step->view->reading.proved;
@@ -97,10 +96,6 @@ void coverage_on_timetable(const struct step *step, bool has_same_pads)
 		start_feed(step);
 	} else if (self->is_following && self->stall == PERCH_ERR_NOT_FOUND) {
 		skip_to(step, proved); /* the next block is deleted */
-	} else if (self->is_dozing) {
-		self->is_dozing = has_same_pads && core_may_rest(step->core);
-		if (self->is_dozing)
-			cover_without_feed(step, proved);
 	}
 }
 
@@ -123,7 +118,7 @@ void coverage_on_head(const struct step *step, uint64_t height)
 	}
 
 	self->head_at = step->now;
-	if (self->feed == FEED_OFF || self->is_dozing)
+	if (self->feed == FEED_OFF)
 		return;
 
 	/* After an outage, the feed is the short way through the gap. A new one
@@ -230,14 +225,8 @@ static void on_feed_block(
 
 static void on_followed(const struct step *step, const struct port_block *block)
 {
-	struct coverage *self = &step->view->coverage;
-	bool may_rest = freshness_may_rest(step->view, step->core);
-
-	self->stall = PERCH_OK;
+	step->view->coverage.stall = PERCH_OK;
 	cover_without_feed(step, block);
-	self->quiet_blocks = may_rest ? self->quiet_blocks + 1 : 0;
-	self->is_dozing = self->feed == FEED_STALLED &&
-			  self->quiet_blocks >= COVERAGE_DOZE_BLOCKS;
 }
 
 void coverage_on_block(const struct step *step, const struct port_event *event)
@@ -270,13 +259,12 @@ void coverage_on_feed_state(const struct step *step, enum perch_err err)
 {
 	struct coverage *self = &step->view->coverage;
 	uint64_t proved = step->view->reading.proved.height;
-	bool has_none = err == PERCH_ERR_NOT_FOUND || err == PERCH_ERR_TYPE;
 
 	freshness_stir(step);
 	if (self->feed == FEED_OFF)
 		return;
 	self->feed = err == PERCH_OK ? FEED_SERVED : FEED_STALLED;
-	if (has_none && proved > COVERAGE_GAP_BLOCKS)
+	if (err == PERCH_ERR_NOT_FOUND && proved > COVERAGE_GAP_BLOCKS)
 		skip_to(step,
 			&(struct port_block){proved - COVERAGE_GAP_BLOCKS});
 }
@@ -300,16 +288,12 @@ void coverage_on_stall(const struct step *step, const struct port_event *event)
 void coverage_ask(const struct step *step)
 {
 	struct coverage *self = &step->view->coverage;
+	bool has_no_feed = self->feed == FEED_STALLED;
 
-	if (self->is_dozing)
-		self->is_dozing =
-			self->feed == FEED_STALLED && core_may_rest(step->core);
-
-	bool has_no_feed = self->feed == FEED_STALLED && !self->is_dozing;
 	if (has_no_feed && !self->is_following) {
 		follow(step);
 	} else if (!has_no_feed && self->is_following &&
-		   (self->is_dozing || self->covered.height >= self->needed)) {
+		   self->covered.height >= self->needed) {
 		self->is_following = false;
 		step_add(step, PORT_UNFOLLOW);
 	}

@@ -19,9 +19,6 @@ enum {
 	/* If the nodes have no feed for a gap, only its newest blocks are read.
 	   They matter most, and that time would not suffice for more. */
 	COVERAGE_GAP_BLOCKS = 2048,
-	/* Without a feed, a port at rest dozes after so many blocks in a row:
-	 * it skips those that change none of its pads. */
-	COVERAGE_DOZE_BLOCKS = 32,
 };
 
 enum feed_state { FEED_OFF, FEED_STARTING, FEED_SERVED, FEED_STALLED };
@@ -35,9 +32,8 @@ struct coverage {
 	uint64_t needed; /* with less, the view is not current */
 
 	enum feed_state feed;
-	bool is_following, is_dozing;
-	unsigned quiet_blocks; /* followed in a row, with the port at rest */
-	enum perch_err stall;  /* as last logged since the last block */
+	bool is_following;
+	enum perch_err stall; /* as last logged since the last block */
 
 	time_ms head_at;     /* when the last head came */
 	time_ms gap_at;      /* when one first came that was not covered */
@@ -52,8 +48,8 @@ struct coverage {
 bool coverage_suffices(const struct coverage *coverage, uint64_t height);
 
 /* Call this when the core has got a timetable. The first one starts the feed.
- * `has_same_pads`: all records of its pads are as in the one before. */
-void coverage_on_timetable(const struct step *step, bool has_same_pads);
+ */
+void coverage_on_timetable(const struct step *step);
 /* Let the next head count only with all operations up to it, like the first. */
 void coverage_renew(struct coverage *coverage);
 void coverage_on_head(const struct step *step, uint64_t height);

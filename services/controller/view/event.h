@@ -36,7 +36,6 @@ struct port_lease_answer {
 	size_t weight;
 	struct voters_quorum quorum;
 	time_ms sent_at; /* the heartbeat's `sequence` */
-	bool is_old;     /* its release has no leases; `lease` is all zero */
 	struct perch_lease lease;
 };
 

@@ -107,21 +107,6 @@ static void ask_head(const struct step *step, bool may_rest)
 
 /* ---- a step ---- */
 
-static void on_timetable(
-	const struct step *step, const struct port_event *event)
-{
-	const struct perch_port *port = event->timetable.port;
-	const struct perch_port *old = &step->core->port;
-	bool has_same_pads =
-		event->read == PORT_READ_PROVED &&
-		port->pads_count == old->pads_count &&
-		memcmp(port->pads, old->pads,
-			port->pads_count * sizeof(port->pads[0])) == 0;
-
-	if (reading_on_answer(step, event))
-		coverage_on_timetable(step, has_same_pads);
-}
-
 static void on_event(const struct step *step, const struct port_event *event)
 {
 	switch (event->type) {
@@ -135,7 +120,8 @@ static void on_event(const struct step *step, const struct port_event *event)
 		on_head(step, event);
 		break;
 	case PORT_TIMETABLE:
-		on_timetable(step, event);
+		if (reading_on_answer(step, event))
+			coverage_on_timetable(step);
 		break;
 	case PORT_NO_TIMETABLE:
 		reading_on_failure(step, event);

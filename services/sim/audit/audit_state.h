@@ -140,7 +140,6 @@ struct audit_view {
 	uint64_t
 		needed_height; /* and must have, after a restart or an outage */
 	time_ms covered_at;
-	unsigned quiet_blocks;
 
 	struct audit_query table;
 	size_t table_count;

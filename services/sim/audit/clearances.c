@@ -72,9 +72,7 @@ static const char *find_hindrance(
 	if (pad->journal->count > 0 ||
 		(pad->report.is_open && pad->report.tx.kind == CORE_TX_VACATED))
 		return "a report about the pad is open";
-	if (pad->ledger->blocked &&
-		(lands || (flight->last.code == REFUSAL_PAD_BUSY &&
-				  audit->now < flight->last.again_at)))
+	if (pad->ledger->blocked && lands)
 		return "the pad is blocked";
 	if (lands && r->has_pair && !audit_may_fly(audit, flight))
 		return "the aircraft has not taken off";

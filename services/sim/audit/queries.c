@@ -114,12 +114,10 @@ static void on_block(struct audit *audit, const struct port_event *event)
 	struct audit_view *view = &audit->view;
 
 	view->stirred_at = audit->now;
-	if (!event->is_from_feed) {
+	if (!event->is_from_feed)
 		raise_height(&view->covered_height, event->block.height);
-		view->quiet_blocks = view->is_busy ? 0 : view->quiet_blocks + 1;
-	} else if (event->block.height > view->table_height) {
+	else if (event->block.height > view->table_height)
 		outdate(view, event->is_alone ? 0 : event->block.height);
-	}
 }
 
 static void on_head(struct audit *audit, const struct port_event *event)
@@ -255,8 +253,7 @@ static bool is_covered(const struct audit_view *view, uint64_t head)
 		       (view->is_stalled ? head : view->needed_height);
 }
 
-/* A gap that cannot be read within 6 s is skipped. A port at rest that has no
- * feed may skip blocks, too. */
+/* A gap that cannot be read within 6 s is skipped. */
 static void check_coverage(struct audit *audit)
 {
 	struct audit_view *view = &audit->view;
@@ -273,10 +270,8 @@ static void check_coverage(struct audit *audit)
 			"skips blocks too soon");
 		raise_height(&view->rules_height, audit->core->covered_height);
 		view->rules_wanted_at = audit->now;
-	}
-	if (is_skipped ||
-		(view->is_stalled && !view->is_following && !view->is_busy))
 		view->covered_height = audit->core->covered_height;
+	}
 	audit_require(audit, NULL,
 		audit->core->covered_height == view->covered_height,
 		"is wrong about which operations it has read");
@@ -289,8 +284,6 @@ static void check_following(struct audit *audit)
 {
 	struct audit_view *view = &audit->view;
 	const struct port_action *follow = audit_asked(audit, PORT_FOLLOW);
-	bool may_doze =
-		view->quiet_blocks >= COVERAGE_DOZE_BLOCKS && !view->is_busy;
 	bool needs_blocks = view->is_stalled ||
 			    (view->is_following &&
 				    view->covered_height < view->needed_height);
@@ -308,11 +301,9 @@ static void check_following(struct audit *audit)
 			"ends a stream that it does not have");
 		view->is_following = false;
 	}
-	if (!may_doze)
-		audit_require(audit, NULL, needs_blocks == view->is_following,
-			needs_blocks
-				? "reads no blocks, although it has no feed"
-				: "reads all blocks beside its feed");
+	audit_require(audit, NULL, needs_blocks == view->is_following,
+		needs_blocks ? "reads no blocks, although it has no feed"
+			     : "reads all blocks beside its feed");
 	if (audit->event->type == PORT_BLOCK && !audit->event->is_from_feed)
 		audit_require(audit, NULL,
 			view->is_served ==

@@ -33,13 +33,11 @@ static void on_granted(struct audit *audit, struct audit_pad *pad)
 	if (tx->kind != CORE_TX_STAYED)
 		return;
 
-	/* The ledger ignores a wrong clock, and in version 1 an overstay. */
+	/* The ledger ignores a wrong clock. */
 	if (state == PERCH_NONE)
 		pad->report.again_at = audit->now + MINUTES;
 	if (flight == NULL || flight->r == NULL)
 		return;
-	if (state == PERCH_NONE && flight->overstay_at != 0)
-		flight->overstay_at = audit->now + 10 * MINUTES;
 	if (state == PERCH_CONFIRMED) {
 		memcpy(pad->stayed, tx->aircraft, sizeof(pad->stayed));
 		pad->stayed_take_off = flight->id;

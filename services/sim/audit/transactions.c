@@ -71,16 +71,11 @@ static void on_unknown(
 		last->again_at = audit->now;
 }
 
-static time_ms retry_delay(
-	const struct audit *audit, const struct audit_tx *last)
+static time_ms retry_delay(const struct audit_tx *last)
 {
-	if (last->code == REFUSAL_DESTINATION)
-		return earlier_of(last->refusals, 20) * SECONDS;
-	if (last->code == REFUSAL_PAD_BUSY &&
-		last->tx.movement == PERCH_DEPARTURE &&
-		audit->pads[last->tx.pad].ledger->blocked)
-		return SECONDS << 2 * earlier_of(last->refusals, 3);
-	return SECONDS;
+	return last->code == REFUSAL_DESTINATION
+		       ? earlier_of(last->refusals, 20) * SECONDS
+		       : SECONDS;
 }
 
 const struct audit_tx *audit_on_result(struct audit *audit)
@@ -113,7 +108,7 @@ const struct audit_tx *audit_on_result(struct audit *audit)
 	last->is_refused = err != PERCH_OK || last->code != 0;
 	last->refusals = last->is_refused ? last->refusals + 1 : 0;
 	if (last->is_refused)
-		last->again_at = audit->now + retry_delay(audit, last);
+		last->again_at = audit->now + retry_delay(last);
 	return last;
 }
 

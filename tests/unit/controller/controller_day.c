@@ -60,13 +60,6 @@ TEST(an_aircraft_blocks_its_pad_for_others_only)
 	assert_int_equal(found_obstacle(), OBSTACLE_BLOCKED);
 }
 
-TEST(version_1_is_seldom_asked_to_clear_a_blocked_pad)
-{
-	request_clearance(begin_blocked("JA01"));
-	assert_in_range(count_refused(CORE_TX_CLEAR, REFUSAL_PAD_BUSY), 2, 7);
-	assert_int_equal(found_obstacle(), OBSTACLE_BLOCKED);
-}
-
 TEST(a_failsafe_return_does_not_use_up_the_next_round_trip)
 {
 	struct perch_reservation *take_off = begin_with(PERCH_DEPARTURE);
@@ -131,11 +124,11 @@ TEST(an_aircraft_that_leaves_at_once_is_not_parked)
 	}
 }
 
-TEST(version_1_is_seldom_asked_to_park)
+TEST(a_refused_parking_is_seldom_repeated)
 {
 	begin_stay(true);
 	fixture.pads[PAD_A].is_home = true;
-	assert_int_equal(count_refused(CORE_TX_PARKED, REFUSAL_MALFORMED), 1);
+	assert_int_equal(count_refused(CORE_TX_PARKED, REFUSAL_ROLE), 1);
 }
 
 /* ---- the staff's report ---- */

@@ -785,15 +785,3 @@ TEST(no_overstay_is_reported_during_the_next_take_off)
 	send_ledger();
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
 }
-
-TEST(a_ledger_of_version_1_gets_few_reports_of_an_overstay)
-{
-	struct perch_outcome ignored = {.has_fact = true};
-
-	begin_overstay();
-	pass_time(2000);
-	struct core_tx tx = submitted_tx(CORE_TX_STAYED);
-	grant(&tx, &ignored);
-	pass_time(2 * CORE_IGNORED_MS);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
-}

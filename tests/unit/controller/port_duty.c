@@ -31,17 +31,11 @@ static void beside(struct heartbeat other, unsigned voters, time_ms how_long)
 static const struct heartbeat serving = {.claim = LEASE_SERVES},
 			      waiting = {.standby = 1};
 
-static void start_first(void)
-{
-	world.has_leases = true;
-	start_with_feed();
-}
-
 static void start_beside(unsigned voters, bool is_standby)
 {
 	world.config.is_standby = is_standby;
 	send_other(serving, voters);
-	start_first();
+	start_with_feed();
 	beside(serving, voters, 10 * SECOND);
 }
 
@@ -55,7 +49,7 @@ static uint64_t state_at_voter(void)
 
 TEST(a_fault_reaches_the_voters_within_a_second)
 {
-	start_first();
+	start_with_feed();
 	assert_int_equal(state_at_voter(), READINESS_READY);
 
 	port.duty.fault = READINESS_DISK;
@@ -66,7 +60,7 @@ TEST(a_fault_reaches_the_voters_within_a_second)
 TEST(a_port_without_an_evaluator_is_not_ready)
 {
 	book(MINUTE);
-	start_first();
+	start_with_feed();
 	world.is_evaluator_silent = true;
 	add_blocks(1);
 	pass_time(6 * SECOND);
@@ -75,7 +69,7 @@ TEST(a_port_without_an_evaluator_is_not_ready)
 
 TEST(a_port_without_a_working_pad_is_not_ready)
 {
-	start_first();
+	start_with_feed();
 	world.are_pads_silent = true;
 	pass_time(9 * SECOND);
 	assert_int_equal(state_at_voter(), READINESS_READY);
@@ -88,7 +82,7 @@ TEST(a_wrong_clock_gives_way_to_the_nodes_clocks)
 	for (time_ms error = -HOUR; error <= HOUR; error += 2 * HOUR) {
 		set_up();
 		world.wall_error = error;
-		start_first();
+		start_with_feed();
 		assert_int_equal(port.clock.now, true_time());
 		assert_int_equal(world.note_counts[NOTE_CLOCK], 1);
 		assert_int_equal(state_at_voter(), READINESS_READY);
@@ -97,7 +91,7 @@ TEST(a_wrong_clock_gives_way_to_the_nodes_clocks)
 
 TEST(a_fast_crystal_does_not_stop_the_port)
 {
-	start_first();
+	start_with_feed();
 	for (int i = 0; i < 20; i++) {
 		world.drift += SECOND;
 		world.wall_error += SECOND;
@@ -106,16 +100,16 @@ TEST(a_fast_crystal_does_not_stop_the_port)
 	}
 }
 
-TEST(with_older_nodes_a_slow_clock_is_a_fault)
+TEST(without_a_quorums_clocks_a_slow_clock_is_a_fault)
 {
 	world.wall_error = -HOUR;
-	start_with_feed();
+	start_without_quorum();
 	assert_int_equal(port.duty.state, READINESS_CLOCK);
 }
 
 TEST(an_idle_port_sends_a_heartbeat_every_5_s)
 {
-	start_first();
+	start_with_feed();
 	world.counts[PORT_SEND_HEARTBEAT] = 0;
 	pass_time(MINUTE);
 	assert_int_equal(world.counts[PORT_SEND_HEARTBEAT], 12);
@@ -135,7 +129,7 @@ TEST(a_second_controller_does_nothing_even_if_the_first_dies)
 TEST(a_replacement_waits_only_for_the_dead_controllers_lease)
 {
 	send_other(serving, ALL);
-	start_first();
+	start_with_feed();
 	pass_time(LEASE_MS - 2 * SECOND);
 	assert_false(port.core.is_in_service);
 	pass_time(5 * SECOND);
@@ -159,14 +153,14 @@ TEST(a_controller_without_a_quorum_gives_its_grants_back)
 TEST(a_lone_controller_needs_no_quorum_within_reach)
 {
 	world.silent_voters = 12;
-	start_first();
+	start_with_feed();
 	pass_time(MINUTE);
 	assert_int_equal(state_at_voter(), READINESS_READY);
 }
 
 TEST(a_controller_leaves_before_its_standby_can_get_the_lease)
 {
-	start_first();
+	start_with_feed();
 	beside(waiting, ALL, 6 * SECOND);
 	assert_int_equal(port.duty.company, DUTY_HAS_STANDBY);
 
@@ -181,7 +175,7 @@ TEST(a_controller_leaves_before_its_standby_can_get_the_lease)
 TEST(a_controller_with_a_fault_gives_way_only_to_a_standby)
 {
 	world.config.is_standby = true;
-	start_first();
+	start_with_feed();
 	port.duty.fault = READINESS_DISK;
 	pass_time(MINUTE);
 	assert_false(actions.must_leave);
@@ -194,19 +188,10 @@ TEST(a_controller_with_a_fault_gives_way_only_to_a_standby)
 
 TEST(a_controller_that_could_not_come_back_does_not_give_way)
 {
-	start_first();
+	start_with_feed();
 	port.duty.fault = READINESS_DISK;
 	beside(waiting, ALL, MINUTE);
 	assert_false(actions.must_leave);
-}
-
-TEST(older_nodes_give_a_standby_nothing)
-{
-	world.config.is_standby = true;
-	start_with_feed();
-	pass_time(MINUTE);
-	assert_false(port.core.is_in_service);
-	assert_int_equal(port.duty.company, DUTY_OLD_NODES);
 }
 
 /* ---- crash loops ---- */
@@ -218,7 +203,7 @@ static time_ms restart_every(time_ms period, bool crashes)
 	time_ms free_ms = 0;
 
 	scratch_data_open(&data);
-	world.has_leases = world.config.is_standby = true;
+	world.config.is_standby = true;
 	while (world.elapsed < 5 * MINUTE) {
 		world.config.pause_ms =
 			crashes_count_start(&data.directory, true_time());

@@ -35,8 +35,6 @@ static struct port_world {
 	/* The history has an entry for each block; this one is given. */
 	struct perch_transition change;
 	bool lacks_history;
-	/* Without `has_leases`, the voters are of release 1.1. */
-	bool has_leases;
 	struct lease_book books[VOTERS];
 	unsigned silent_voters; /* one bit each */
 	bool is_cut_off, is_evaluator_silent, are_pads_silent;
@@ -104,20 +102,18 @@ static inline void send_timetable(void)
 static inline void answer_heartbeat(struct heartbeat beat)
 {
 	for (uint8_t i = 0; i < VOTERS; i++) {
-		struct port_lease_answer answer = {{{i}}, 1, {2, 3},
-			(time_ms)beat.sequence, .is_old = !world.has_leases};
+		struct port_lease_answer answer = {
+			{{i}}, 1, {2, 3}, (time_ms)beat.sequence};
 
 		if ((world.silent_voters >> i & 1) != 0)
 			continue;
-		if (world.has_leases) {
-			bool is_granted = lease_book_record(
-				&world.books[i], &beat, true_time());
-			struct lease lease = lease_book_answer(&world.books[i],
-				&beat, is_granted, true_time());
 
-			lease.time = (uint64_t)true_time();
-			lease_export(&answer.lease, &lease);
-		}
+		bool is_granted =
+			lease_book_record(&world.books[i], &beat, true_time());
+		struct lease lease = lease_book_answer(
+			&world.books[i], &beat, is_granted, true_time());
+		lease.time = (uint64_t)true_time();
+		lease_export(&answer.lease, &lease);
 		send_event((struct port_event){PORT_LEASE, .lease = &answer});
 	}
 }
@@ -239,6 +235,14 @@ static inline void start_with_feed(void)
 	set_feed(PERCH_OK);
 	pass_time(SECOND);
 	assert_true(port.is_synced);
+}
+
+/* The same, but too few voters answer for their clocks to bound the port's. */
+static inline void start_without_quorum(void)
+{
+	world.silent_voters = 12;
+	start_with_feed();
+	pass_time(TENURE_ALONE_MS);
 }
 
 static inline void set_up(void)

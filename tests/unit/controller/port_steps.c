@@ -17,7 +17,7 @@ TEST(a_step_away_from_the_ledger_is_logged_once_and_not_followed)
 	for (time_ms step = -3 * MINUTE; step <= 3 * MINUTE;
 		step += 6 * MINUTE) {
 		set_up();
-		start_with_feed();
+		start_without_quorum();
 		world.wall_error = step;
 		pass_time(5 * SECOND);
 		assert_int_equal(port_error(), 0);
@@ -30,7 +30,7 @@ TEST(a_step_away_from_the_ledger_is_logged_once_and_not_followed)
 TEST(a_step_towards_the_ledger_is_followed_and_keeps_the_age_of_the_view)
 {
 	world.wall_error = 3 * MINUTE;
-	start_with_feed();
+	start_without_quorum();
 	assert_int_equal(port_error(), 3 * MINUTE);
 
 	world.wall_error = 0;
@@ -43,7 +43,7 @@ TEST(a_step_towards_the_ledger_is_followed_and_keeps_the_age_of_the_view)
 TEST(the_next_block_heals_a_step_that_an_old_one_has_let_in)
 {
 	world.head.time -= HOUR;
-	start_with_feed();
+	start_without_quorum();
 	world.wall_error = -3 * MINUTE;
 	assert_int_equal(port_error(), -3 * MINUTE);
 
@@ -67,7 +67,7 @@ TEST(the_interlock_counts_from_blocks_and_saved_orders_only)
 	world.head.time -= 10 * MINUTE;
 	world.interlock.record.count = 1;
 	world.interlock.record.orders[0].counted_at = BEGIN - MINUTE;
-	start_with_feed();
+	start_without_quorum();
 	assert_int_equal(world.interlock.proved_time, true_time() - MINUTE);
 
 	publish((struct perch_op){PERCH_OP_RESERVE}, (struct perch_outcome){0});

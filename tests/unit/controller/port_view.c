@@ -435,7 +435,7 @@ TEST(all_blocks_stand_in_for_a_timetable_until_one_concerns_the_port)
 	struct perch_reservation *landing = book(5 * MINUTE);
 
 	start_with_feed();
-	set_feed(PERCH_ERR_TYPE);
+	set_feed(PERCH_ERR_UNREACHABLE);
 	world.is_evaluator_silent = true;
 	for (int i = 0; i < 10; i++) {
 		follow_blocks(10);
@@ -447,24 +447,6 @@ TEST(all_blocks_stand_in_for_a_timetable_until_one_concerns_the_port)
 		(struct perch_outcome){0});
 	pass_time(READING_OUTDATED_MS + CORE_SYNCED_MS + SECOND);
 	assert_false(is_current());
-}
-
-TEST(a_port_at_rest_skips_blocks_unless_they_have_changed_a_pad)
-{
-	start_with_feed();
-	set_feed(PERCH_ERR_TYPE);
-	follow_blocks(COVERAGE_DOZE_BLOCKS);
-	assert_int_equal(world.counts[PORT_UNFOLLOW], 1);
-	pass_busy_time(MINUTE);
-	pass_time(READING_MS + STEP_MS);
-	assert_true(is_current() && world.counts[PORT_FOLLOW] == 1);
-
-	uint64_t before = world.head.height;
-	add_blocks(3);
-	world.record.pads[0].incursions++;
-	pass_time(READING_MS + STEP_MS);
-	assert_int_equal(world.counts[PORT_FOLLOW], 2);
-	assert_int_equal(world.last[PORT_FOLLOW].block.height, before);
 }
 
 /* ---- restores ---- */
