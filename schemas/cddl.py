@@ -16,8 +16,8 @@ recursive, and each has a largest size. Annotations stand before a rule:
     ;@ open                    a later release may add fields at the end.
                                An older one leaves them out: the reader gets
                                0 or an empty value
-    ;@ short                   the last field, a uint, is left out if it is 0.
-                               No other rule can contain this one
+    ;@ short [2]               the last field, or each of the last 2, is left
+                               out if it is 0 or empty, and no field follows it
     ;@ public NAME [FLAG]      libperch has a struct perch_NAME of the fields
                                (public.py)
 
@@ -31,6 +31,8 @@ An operation has these annotations, too:
     ;@ devices manage book     the roles of the devices that may sign it for an
                                operator or a controller
     ;@ since 2                 first protocol version that has it
+    ;@ until 2                 last protocol version that has it; the rule's
+                               name then ends with _v2
     ;@ refused state version   the refusals of this operation; `role`,
                                `device_role` and `malformed` are left out,
                                because any operation can have them
@@ -123,10 +125,11 @@ class Rule:
         self.name, self.schema, self.place = name, schema, place
         self.comment, self.fields = comment, []
         self.message = self.op = self.limit = 0
-        self.signed = self.open = self.short = self.call = False
+        self.signed = self.open = self.call = False
+        self.short = 0  # number of last fields that can be left out
         self.public = self.flag = None
         self.roles, self.devices, self.refusals = [], [], []  # of an operation
-        self.suspended, self.since = False, 1
+        self.suspended, self.since, self.until = False, 1, 255
         self.suspended_later = ""
 
     @property
@@ -135,6 +138,11 @@ class Rule:
         an aircraft in it, because a report must not be refused for that."""
         return self.roles == ["controller"]
 
+    @property
+    def plain_name(self):
+        """Return an operation's name for people. Its successor has the same."""
+        return self.name.removeprefix("op_").removesuffix(f"_v{self.until}")
+
     def field(self, name):
         return next(m for m in self.fields if m.name == name)
 
@@ -142,12 +150,15 @@ class Rule:
     def rights(self):
         """Return who may sign this operation, and how it may be refused."""
         later = f" ({self.suspended_later})" if self.suspended_later else ""
-        return "Signed by: {}{}.{}{}{}".format(
+        return "Signed by: {}{}.{}{}{}{}".format(
             ", ".join(self.roles),
             " (also if it is suspended)" if self.suspended else later,
             f" Devices: {', '.join(self.devices)}." if self.devices else "",
             f" Since protocol version {self.since}; before, it is `malformed`."
             if self.since > 1
+            else "",
+            f" Until protocol version {self.until}; later, it is `malformed`."
+            if self.until < 255
             else "",
             " Refusals: {}.".format(", ".join(f"`{r}`" for r in self.refusals))
             if self.refusals
@@ -161,6 +172,11 @@ class Rule:
         while self.open and count > 0 and self.fields[count - 1].can_be_empty:
             count -= 1
         return count
+
+    @property
+    def short_fields(self):
+        """Return the fields that a short rule can leave out."""
+        return self.fields[len(self.fields) - self.short :]
 
     @property
     def has_open(self):  # this rule, or one inside it
@@ -324,9 +340,6 @@ class Parser:
         item = self.aliases.get(name) or self.rules.get(name)
         if not item:
             raise SchemaError(place, f"'{name}' is not defined before this")
-        # Clients in other languages shorten whole messages only.
-        if isinstance(item, Rule) and item.short:
-            raise SchemaError(place, f"'{name}' is short, so no rule can contain it")
         return item
 
     def read_scalar(self, alias):
@@ -370,8 +383,8 @@ class Parser:
             elif word == "open" and not rest:
                 rule.open = True
                 continue
-            elif word == "short" and not rest:
-                rule.short = True
+            elif word == "short":
+                rule.short = self.number(rest or ["1"], place, len(rule.fields))
                 continue
             elif word == "public" and 1 <= len(rest) <= 2:
                 rule.public, rule.flag = (rest + [None])[:2]
@@ -394,6 +407,9 @@ class Parser:
             elif word == "since":
                 rule.since = self.number(rest, place, 255)
                 continue
+            elif word == "until":
+                rule.until = self.number(rest, place, 254)
+                continue
             else:
                 raise SchemaError(place, "unknown annotation")
             for other in self.rules.values():
@@ -404,10 +420,10 @@ class Parser:
             raise SchemaError(rule.place, f"who may sign '{rule.name}'?")
         if {"operator", "controller"} & set(rule.roles) and not rule.devices:
             raise SchemaError(rule.place, f"which devices may sign '{rule.name}'?")
-        last = rule.fields[-1]
-        if rule.short and (rule.open or last.many or getattr(last.item, "kind", "") != "uint"):
+        if rule.short and (rule.open or not all(m.can_be_empty for m in rule.short_fields)):
             raise SchemaError(
-                rule.place, f"'{rule.name}' is short, so it ends with a uint and is not open"
+                rule.place,
+                f"'{rule.name}' is short, so its last fields can be empty, and it is not open",
             )
 
     @staticmethod

@@ -109,17 +109,20 @@ def c_read_optional(field):
     ]
 
 
-def c_read_short(field):
-    """Read the last field of a short rule. Zero has only one encoding: the
-    field is left out."""
-    return [
-        f"\tout->{field.name} = 0;",
-        "\tif (more > 0) {",
-        "\t\t" + c_read(field.item, "out->" + field.name),
-        f"\t\tif (more > 1 || out->{field.name} == 0)",
-        "\t\t\twire_read_fail(reader, ERR_ENCODING);",
-        "\t}",
-    ]
+def c_has_value(struct, field):
+    """Return the condition that a field is neither 0 nor empty."""
+    suffix = "_count" if field.many else "" if field.item.kind == "uint" else ".size"
+    return f"{struct}->{field.name}{suffix} != 0"
+
+
+def c_short_count(struct, rule):
+    """Return an expression for the number of fields that a short rule has on
+    the wire."""
+    least = len(rule.fields) - rule.short
+    text = str(least)
+    for count, field in enumerate(rule.short_fields, least + 1):
+        text = f"{c_has_value(struct, field)} ? {count} : {text}"
+    return text
 
 
 LIMIT_C = """	if (bytes.size > %d)
@@ -129,8 +132,11 @@ LIMIT_C = """	if (bytes.size > %d)
 
 def c_source_of(rule):
     read, write = [], []
+    least = rule.required - rule.short
     for index, field in enumerate(rule.fields):
-        read += c_read_field(field) if index < rule.required else c_read_optional(field)
+        read += c_read_field(field) if index < least else c_read_optional(field)
+        if field in rule.short_fields:
+            write += [f"\tif (count == {index})", "\t\treturn;"]
         if not field.many:
             write.append("\t" + c_write(field.item, "in->" + field.name))
             continue
@@ -149,11 +155,15 @@ def c_source_of(rule):
         read.append("\twire_read_skip(reader, more);")
     count = f"{len(rule.fields)}"
     if rule.short:
-        last = rule.fields[-1]
-        head = f"\tsize_t more = wire_read_open(reader, {len(rule.fields) - 1});\n"
-        read[-1:] = c_read_short(last)
-        write[-1:] = [f"\tif (in->{last.name} != 0)", "\t" + write[-1]]
-        count = f"in->{last.name} != 0 ? {count} : {len(rule.fields) - 1}"
+        head = (
+            f"\tsize_t more = wire_read_open(reader, {least});\n\tsize_t count = {least} + more;\n"
+        )
+        # A value has only one encoding, because records are hashed.
+        read += [
+            f"\tif (count != ({c_short_count('out', rule)}))",
+            "\t\twire_read_fail(reader, ERR_ENCODING);",
+        ]
+        count = c_short_count("in", rule)
     fill = {
         "name": rule.name,
         "count": count,
@@ -185,7 +195,9 @@ enum err %(name)s_decode(struct %(name)s *out, struct view bytes)
 
 void %(name)s_write(struct wire_writer *writer, const struct %(name)s *in)
 {
-	wire_write_array(writer, %(count)s);
+	size_t count = %(count)s;
+
+	wire_write_array(writer, count);
 %(write)s
 }
 
@@ -292,7 +304,7 @@ struct schema_rule {
 	const char *refusals;
 	bool is_signed;
 	bool is_open; /* a later release may add fields to it or to its parts */
-	bool is_short; /* the last field is left out if it is 0 */
+	bool is_short; /* its last fields are left out if they are empty */
 	size_t bytes_max;
 	size_t field_count;
 	/* How many fields a message may have. An earlier release leaves the
@@ -386,15 +398,19 @@ def c_table(rules, schemas):
         body.append(f"static const struct schema_field {rule.name}_fields[] = {{")
         for field in rule.fields:
             nested = isinstance(field.item, Rule)
-            not_zero = rule.short and field is rule.fields[-1]
+            # The last field of a short rule is left out, or is not empty.
+            is_filled = rule.short and field is rule.fields[-1]
             cells = [
                 f'"{field.name}"',
                 f'"{field.item.name if nested else field.item.alias or ""}"',
                 "SCHEMA_RULE" if nested else "SCHEMA_" + field.item.kind.upper(),
                 "0, 0"
                 if nested
-                else f"{1 if not_zero else field.item.min}, UINT64_C({field.item.max})",
-                "true, {}, {}".format(*field.many) if field.many else "false, 1, 1",
+                else f"{1 if is_filled and not field.many else field.item.min}, "
+                f"UINT64_C({field.item.max})",
+                f"true, {1 if is_filled else field.many[0]}, {field.many[1]}"
+                if field.many
+                else "false, 1, 1",
                 f"&schema_rules[{index[field.item.name]}]" if nested else "NULL",
             ]
             body.append(f"\t{{{', '.join(cells)}}},")
@@ -497,8 +513,9 @@ OPERATIONS_DEF = """/* gen/operations.def -- made from schemas/ by gen.py: X(num
 """
 
 OPERATION_KIND = """	[%(op)d] = {
-		.name = "%(short)s",
+		.name = "%(plain)s",
 		.since = %(since)d,
+		.until = %(until)d,
 		.roles = %(mask)s,
 		.devices = %(device_mask)s,
 		.when_suspended = %(suspended)s,
@@ -531,6 +548,7 @@ def c_operations(rules):
         dict(
             vars(rule),
             short=rule.name.removeprefix("op_"),
+            plain=rule.plain_name,
             mask=" | ".join("1u << ROLE_" + role.upper() for role in rule.roles),
             device_mask=" | ".join("1u << DEVICE_" + role.upper() for role in rule.devices) or "0",
             ids=c_aircraft_ids(rule),
@@ -618,7 +636,11 @@ def doc(aliases, rules):
         if rule.open:
             facts.append("more fields may follow")
         if rule.short:
-            facts.append("without the last field if that is 0")
+            facts.append(
+                "without the last field if that is 0 or empty"
+                if rule.short == 1
+                else f"without up to {rule.short} last fields that are 0 or empty"
+            )
         lines += ["", f"### {rule.name}", "", " ".join(rule.comment), ""]
         lines += ["; ".join(facts) + "." + (" " + rule.rights if rule.op else ""), ""]
         lines += [row("position", "field", "type", "description"), "|---|---|---|---|"]
@@ -642,14 +664,17 @@ def json_fields(rule):
 def json_limits(rule):
     """Return {field: its limits}. Limits are [min, max] of a uint or of a size
     in bytes, the limits of a rule's fields, or [min, max, limits of an item]
-    for a list."""
+    for a list. A short rule also has `short`: how many fields it can lack."""
     limits = {
         field.name: json_limits(field.item)
         if isinstance(field.item, Rule)
         else [field.item.min, field.item.max]
         for field in rule.fields
     }
-    return {m.name: [*m.many, limits[m.name]] if m.many else limits[m.name] for m in rule.fields}
+    return {
+        **{m.name: [*m.many, limits[m.name]] if m.many else limits[m.name] for m in rule.fields},
+        **({"short": rule.short} if rule.short else {}),
+    }
 
 
 def json_rules(rules):
@@ -662,7 +687,7 @@ def json_rules(rules):
                     {
                         **{
                             word: getattr(rule, word)
-                            for word in ("message", "signed", "op", "short", "reports_aircraft")
+                            for word in ("message", "signed", "op", "reports_aircraft")
                             if getattr(rule, word)
                         },
                         **({"open": True} if rule.has_open else {}),

@@ -14,7 +14,7 @@
  * @typedef {Record<string, any>} Fields
  * @typedef {"uint" | "text" | "bytes" | "list"} Type
  * @typedef {{fields: Kind, limits: Limits, message?: number, op?: number,
- *   short?: boolean, open?: boolean, signed?: boolean,
+ *   open?: boolean, signed?: boolean,
  *   reports_aircraft?: boolean}} Rule
  */
 
@@ -160,6 +160,12 @@ function concat(parts) {
   return bytes;
 }
 
+/**
+ * A short rule leaves out its last fields if they have such values.
+ * @param {any} value
+ */
+const isEmpty = (value) => value === 0 || value?.length === 0;
+
 class Writer {
   /** @param {boolean} refusesNull Otherwise null and undefined leave a field out. */
   constructor(refusesNull) {
@@ -172,9 +178,8 @@ class Writer {
    * @param {Kind} kinds
    * @param {Limits} limits
    * @param {Fields} fields
-   * @param {boolean} isShort
    */
-  fields(kinds, limits, fields, isShort) {
+  fields(kinds, limits, fields) {
     const names = Object.keys(kinds);
     refuseUnknown(names, fields);
     const values = names.map((name) =>
@@ -182,7 +187,8 @@ class Writer {
         ? fields[name]
         : (fields[name] ?? emptyOf(kinds[name])),
     );
-    if (isShort && values.at(-1) === 0) values.pop();
+    const least = names.length - (limits.short ?? 0);
+    while (values.length > least && isEmpty(values.at(-1))) values.pop();
 
     this.parts.push(headOf("list", values.length));
     values.forEach((value, i) =>
@@ -196,7 +202,7 @@ class Writer {
    * @param {Limits} limits
    * @param {any} value
    */
-  value(name, kind, limits, value, isShort = false) {
+  value(name, kind, limits, value) {
     const type = typeOf(kind);
     const [isRight, expected] = EXPECTED[type];
     if (!isRight(value))
@@ -208,7 +214,7 @@ class Writer {
         `${name}: ${JSON.stringify(value).slice(0, 60)} has half a character (a lone surrogate)`,
       );
     if (type === "rule") {
-      this.fields(kind, limits, value, isShort);
+      this.fields(kind, limits, value);
       return;
     }
 
@@ -299,11 +305,11 @@ class Reader {
    * @param {Kind} kinds
    * @param {Limits} limits
    */
-  fields(kinds, limits, isShort = false) {
+  fields(kinds, limits) {
     const names = Object.keys(kinds);
     const count = this.size("list");
-    const mayLackLast = isShort && count === names.length - 1;
-    if (count !== names.length && !mayLackLast && !this.isOpen)
+    const least = names.length - (limits.short ?? 0);
+    if ((count < least || count > names.length) && !this.isOpen)
       throw new Malformed(`${count} fields, not ${names.length}`);
 
     /** @type {Fields} */
@@ -318,8 +324,8 @@ class Reader {
       if (i >= count)
         new Writer(true).value(name, kinds[name], limits[name], fields[name]);
     }
-    if (isShort && !mayLackLast && fields[names[count - 1]] === 0)
-      throw new Malformed("a last field of 0 must be left out");
+    if (limits.short && count > least && isEmpty(fields[names[count - 1]]))
+      throw new Malformed("a last field that is 0 or empty must be left out");
     this.skip(count - names.length);
     return fields;
   }
@@ -380,13 +386,7 @@ export function createCodec(rules) {
   function write(writer, rule, fields) {
     if (!Object.hasOwn(rules, rule))
       throw new RangeError(`schemas/messages.md has no message ${rule}`);
-    writer.value(
-      rule,
-      rules[rule].fields,
-      rules[rule].limits,
-      fields,
-      rules[rule].short,
-    );
+    writer.value(rule, rules[rule].fields, rules[rule].limits, fields);
     return writer.parts;
   }
 
@@ -419,9 +419,9 @@ export function createCodec(rules) {
    */
   function decode(rule, bytes) {
     try {
-      const {fields, limits, short, open} = rules[rule];
+      const {fields, limits, open} = rules[rule];
       const reader = new Reader(bytes, open);
-      const message = reader.fields(fields, limits, short);
+      const message = reader.fields(fields, limits);
       if (!reader.isAtEnd) throw new Malformed("bytes after its end");
       return /** @type {FieldsOf<Name>} */ (message);
     } catch (cause) {

@@ -109,23 +109,11 @@ static enum err read_details(struct perch_outcome *out, struct view details)
 	READ(detail_clearance);
 	READ(detail_fact);
 	READ(detail_closed);
+	READ(detail_closure);
+	READ(detail_stop);
 	READ(detail_namesakes);
 	READ(detail_former);
 	return ERR_ENCODING;
-}
-
-/* Set `nonce` to that of the reservation whose request was refused. */
-static enum err read_nonce(struct perch_outcome *out, struct view details)
-{
-	struct detail_former detail;
-	struct op_request_clearance request;
-
-	if (detail_former_decode(&detail, details) != ERR_OK ||
-		op_request_clearance_decode(&request, detail.former.body) !=
-			ERR_OK)
-		return ERR_ENCODING;
-	out->nonce = request.nonce;
-	return ERR_OK;
 }
 
 /* Decode the details of a refused operation. Ignore details that this release
@@ -145,10 +133,8 @@ static enum err read_refusal(
 		READ(detail_bad_rule);
 	else if (code == REFUSAL_PORT_SETTING)
 		READ(detail_former);
-	else if (code == REFUSAL_VERSION)
+	else if (code == REFUSAL_VERSION || code == REFUSAL_MOVED)
 		READ(detail_granted);
-	else if (code == REFUSAL_NONCE)
-		return read_nonce(out, details);
 	else
 		return ERR_OK;
 	return ERR_ENCODING;

@@ -163,6 +163,7 @@ static bool has_undo_room(const struct op_context *context, const struct op *op)
 	return undo_has_room(context->state) ||
 	       (context->op_index == 0 &&
 		       (op->kind == OP_DECLARE_EMERGENCY ||
+			       op->kind == OP_DECLARE_EMERGENCY_V2 ||
 			       op_find(op->kind)->when_suspended));
 }
 
@@ -186,7 +187,7 @@ static enum refusal run_op(struct op_context *context, const struct op *op)
 	const struct op_kind *kind = op_find(op->kind);
 	uint8_t role = role_of(context);
 
-	if (kind == NULL || kind->since > context->state->protocol.version)
+	if (!op_is_in_version(kind, context->state->protocol.version))
 		return REFUSAL_MALFORMED;
 	if ((kind->roles >> role & 1) == 0)
 		return REFUSAL_ROLE;
@@ -341,7 +342,7 @@ static bool is_from_node(const struct state *state, const struct tx *tx)
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		const struct op_kind *kind = op_find(tx->ops[i].kind);
 
-		if (kind == NULL || kind->since > state->protocol.version ||
+		if (!op_is_in_version(kind, state->protocol.version) ||
 			(kind->roles >> ROLE_NODE & 1) == 0)
 			return false;
 	}
@@ -355,15 +356,17 @@ static bool is_for_suspended(
 {
 	const struct op_kind *found = op_find(kind);
 
-	if (found == NULL || found->since > state->protocol.version)
+	if (!op_is_in_version(found, state->protocol.version))
 		return false;
 	if (!rule_active(state, RULE_SUSPENDED_LANDING))
 		return found->when_suspended;
 
 	/* A port that can clear a landing must be able to stop it. */
 	return found->when_suspended || kind == OP_DECLARE_EMERGENCY ||
-	       kind == OP_CLEAR ||
-	       (kind == OP_REVOKE && role == ROLE_CONTROLLER);
+	       (role == ROLE_CONTROLLER &&
+		       (kind == OP_CLEAR || kind == OP_REVOKE ||
+			       kind == OP_REPORT_UNUSABLE ||
+			       kind == OP_CLOSE_PAD || kind == OP_OPEN_PAD));
 }
 
 /* Check that the signer is allowed to act now. Refusals: ROLE, SUSPENDED. */

@@ -194,6 +194,7 @@ struct op_context {
 struct op_kind {
 	const char *name;
 	uint8_t since;    /* first protocol version that has this operation */
+	uint8_t until;    /* last one; 255: no version has replaced it */
 	unsigned roles;   /* mask of the roles that may sign: 1 << party_role */
 	unsigned devices; /* the same for devices: 1 << device_role */
 	/* True: also accepted from a party that the authority has suspended.
@@ -204,6 +205,13 @@ struct op_kind {
 /* Return the operation with this number, or NULL. The table is made from
  * schemas/contract.cddl. */
 const struct op_kind *op_find(uint64_t number);
+
+/* True if a protocol version has this operation, which may be NULL. */
+static inline bool op_is_in_version(
+	const struct op_kind *kind, unsigned version)
+{
+	return kind != NULL && kind->since <= version && version <= kind->until;
+}
 /* Decode an operation, and execute it with the function of its ops/NAME.c. */
 enum refusal op_apply(struct op_context *context, const struct op *op);
 /* Read an operation's field `reservation: id`. False: the operation has no such

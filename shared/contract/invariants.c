@@ -97,6 +97,7 @@ static bool lacks_protection(
 	       (reservation_at(state, half)->flags & FLAG_AIRBORNE) == 0;
 }
 
+/* True if a clearance is in force on a closed or a stopped pad. */
 static bool clearance_in_closure(
 	const struct state *state, const struct reservation *self)
 {
@@ -105,7 +106,7 @@ static bool clearance_in_closure(
 	time_ms from = self->start > state->time ? self->start : state->time;
 
 	return self->state == RESERVATION_CLEARED &&
-	       !pad_is_open(pad, from, self->until);
+	       (!pad_is_open(pad, from, self->until) || pad_is_stopped(pad));
 }
 
 static bool violation_in_reservation(const struct state *state,
@@ -135,7 +136,7 @@ static bool violation_in_reservation(const struct state *state,
 /* ---- checks of one pad group ---- */
 
 /* True if a reservation overlaps an earlier one of its pad group. Only
- * contingent ones (irregular flights) are allowed to overlap, so comparing the
+ * irregular ones are allowed to overlap, so comparing the
  * neighbours among the others is enough. */
 static bool overlap(const struct state *state, const struct port *port,
 	const struct group *group, uint32_t place)
@@ -144,13 +145,13 @@ static bool overlap(const struct state *state, const struct port *port,
 		reservation_at(state, group_at(state, group, place));
 	time_ms gap = port->before + port->after;
 
-	if (self->state == RESERVATION_CONTINGENT)
+	if (reservation_is_irregular(self))
 		return false;
 	for (uint32_t i = place; i > 0; i--) {
 		const struct reservation *other =
 			reservation_at(state, group_at(state, group, i - 1));
 
-		if (other->state != RESERVATION_CONTINGENT)
+		if (!reservation_is_irregular(other))
 			return self->start < other->end + gap;
 	}
 	return false;
@@ -232,9 +233,9 @@ static bool violation_around(const struct state *state,
 	uint32_t first = group_place(state, group, self->start),
 		 last = first + 1;
 
-	while (self->state != RESERVATION_CONTINGENT && last < group->count &&
-		reservation_at(state, group_at(state, group, last))->state ==
-			RESERVATION_CONTINGENT)
+	while (!reservation_is_irregular(self) && last < group->count &&
+		reservation_is_irregular(
+			reservation_at(state, group_at(state, group, last))))
 		last++;
 	return violation_in_places(&check, group, first, last + 1);
 }
@@ -319,7 +320,7 @@ static bool times_overlap(
 	       b->start < a->end && !(a->paired && id_equal(&a->pair, &b->id));
 }
 
-/* True if a port's go-around may have moved this landing over the next leg. */
+/* True if a go-around may have moved this landing over the next leg. */
 static bool may_overlap_leg(
 	const struct state *state, const struct reservation *self)
 {

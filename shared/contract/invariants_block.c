@@ -72,15 +72,22 @@ static uint64_t *last_movement(
 
 /* ---- checks of operations ---- */
 
-static void store_request(struct block_check *check, struct view body)
+/* The ledger numbers a request itself, so its nonce is stored as 0: unknown.
+ * Before protocol version 3, the operation has the nonce. */
+static void store_request(struct block_check *check, const struct op *op)
 {
-	struct op_request_clearance op;
+	struct op_request_clearance_v2 old;
+	struct id id;
 
-	if (op_request_clearance_decode(&op, body) != ERR_OK)
+	if (!op_read_reservation(op, &id))
 		return;
-	size_t slot = slot_of(&op.reservation);
-	check->recent->requests[slot].reservation = op.reservation;
-	check->recent->requests[slot].nonce = op.nonce;
+	bool has_nonce =
+		op->kind == OP_REQUEST_CLEARANCE_V2 &&
+		op_request_clearance_v2_decode(&old, op->body) == ERR_OK;
+
+	size_t slot = slot_of(&id);
+	check->recent->requests[slot].reservation = id;
+	check->recent->requests[slot].nonce = has_nonce ? old.nonce : 0;
 	check->recent->requests[slot].asked = check->recent->op_count;
 	check->recent->requests[slot].used = false;
 }
@@ -132,7 +139,8 @@ static bool violation_in_clear(
 	if (!id_equal(&check->recent->requests[slot].reservation,
 		    &op.reservation))
 		return false; /* unchecked: the request is no longer stored */
-	if (check->recent->requests[slot].nonce != op.nonce ||
+	uint64_t nonce = check->recent->requests[slot].nonce;
+	if ((nonce != 0 && nonce != op.nonce) ||
 		check->recent->requests[slot].used ||
 		check->recent->requests[slot].asked <
 			*last_movement(check, detail.port, detail.aircraft))
@@ -243,7 +251,8 @@ static bool violation_in_op(struct block_check *check, const struct op *op,
 		return violation_report(check->found, 12, NULL);
 	switch (op->kind) {
 	case OP_REQUEST_CLEARANCE:
-		store_request(check, op->body);
+	case OP_REQUEST_CLEARANCE_V2:
+		store_request(check, op);
 		return false;
 	case OP_CLEAR:
 		return violation_in_clear(check, op->body, receipt->details);
@@ -566,11 +575,14 @@ static void find_changes(struct block_check *check, const struct block *body)
 		for (size_t k = 0; k < tx.body.ops_count; k++) {
 			uint64_t kind = tx.body.ops[k].kind;
 
-			check->closes_pads |= kind == OP_CLOSE_PAD;
+			check->closes_pads |=
+				kind == OP_CLOSE_PAD || kind == OP_CLOSE_PAD_V2;
 			check->grants_tiers |= kind == OP_GRANT_TIER;
-			check->exceeds_quotas |= kind == OP_SET_PARTY ||
-						 kind == OP_GO_AROUND ||
-						 kind == OP_DECLARE_EMERGENCY;
+			check->exceeds_quotas |=
+				kind == OP_SET_PARTY || kind == OP_GO_AROUND ||
+				kind == OP_DECLARE_EMERGENCY ||
+				kind == OP_GO_AROUND_V2 ||
+				kind == OP_DECLARE_EMERGENCY_V2;
 			find_new_hands(check, &tx.body.ops[k]);
 			check->drops_keys |= kind == OP_REPLACE_KEY ||
 					     kind == OP_SET_NODE ||

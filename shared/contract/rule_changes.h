@@ -12,7 +12,8 @@
  * name, like _v1. Without these statements and names, the contract is that of
  * the newest version.
  *
- * A new operation needs no row, but `;@ since` in its schema.
+ * A new operation needs no row, but `;@ since` in its schema. An operation that
+ * it replaces gets `;@ until`, and its last version in its name.
  */
 #ifndef PERCH_CONTRACT_RULE_CHANGES_H
 #define PERCH_CONTRACT_RULE_CHANGES_H
@@ -65,15 +66,18 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 	X(ASKED_TO_LAND, 3,                                                    \
 		"a single landing can have an emergency once its window has "  \
 		"begun and its pilot has asked to land")                       \
-	X(GO_AROUND_SHOWN, 3,                                                  \
-		"an operator's go-around is a transition, even if a "          \
-		"contingent landing stays as it is")                           \
-	X(UNSEEN_EMERGENCY, 3,                                                 \
-		"a go-around is refused if its sender has not seen the "       \
-		"landing's emergency")                                         \
 	X(LANDING_FIRST, 3,                                                    \
-		"a port's go-around gives a confirmed window, even if that "   \
-		"overlaps the aircraft's next leg")                            \
+		"a go-around's window may overlap the aircraft's next leg")    \
+	X(NUMBERED_RECORDS, 3, "a port numbers its closures and stops")        \
+	X(REVOKE_KEEPS_LANDING, 3,                                             \
+		"an aircraft whose clearance to land is revoked counts as "    \
+		"airborne")                                                    \
+	X(STAFF_REVOKE_STOPS, 3,                                               \
+		"a `manage` device that revokes a clearance stops the pad")    \
+	X(EARLY_RAISES_VERSION, 3,                                             \
+		"`leave_early` raises the version even if it moves nothing")   \
+	X(TAKE_OFF_FIRST, 3,                                                   \
+		"a take-off may overlap a landing that waits for its pad")     \
 	X(FEW_MOVES, 3,                                                        \
 		"an operator moves a landing from a usable pad to another "    \
 		"pad group at most twice in 2 minutes")                        \
@@ -82,7 +86,7 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 		"delays")                                                      \
 	X(SUSPENDED_LANDING, 3,                                                \
 		"a suspended operator can declare an emergency, and a "        \
-		"suspended port can clear a landing and revoke")               \
+		"suspended port can clear a landing, revoke, close and open")  \
 	X(SEATS, 3, "the authority can enrol and suspend keys of its own")
 
 enum rule_change {

@@ -363,13 +363,13 @@ static enum err add_reservation(
 		.end = (time_ms)record->end,
 		.height = record->height,
 		.paired = record->pair.size > 0,
-		.place = (uint32_t)record->place % RECORD_PLACE_REASSIGNED,
+		.place = (uint32_t)record->place,
 		.until = (time_ms)record->until,
 		.nonce = record->nonce,
 		.asked = (time_ms)record->asked,
 		.tier = (uint8_t)record->tier,
 		.flags = (uint8_t)record->flags,
-		.is_reassigned = (record->place & RECORD_PLACE_REASSIGNED) != 0,
+		.overlaps = (record->flags & RECORD_OVERLAPS) != 0,
 	};
 	struct window where;
 

@@ -49,6 +49,7 @@ enum {
 	RECORD_STRANDED = 32,
 	RECORD_UNREPORTED = 64,
 	RECORD_SPARED = 128,
+	RECORD_OVERLAPS = 256,
 };
 
 /* How long a report lasts that a pad is unusable. */

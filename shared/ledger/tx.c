@@ -112,8 +112,11 @@ bool tx_is_plain(const struct tx_view *tx)
 bool tx_is_emergency(const struct tx_view *tx)
 {
 	for (size_t i = 0; i < tx->body.ops_count; i++) {
-		if (tx->body.ops[i].kind != OP_DECLARE_EMERGENCY &&
-			tx->body.ops[i].kind != OP_ABORT_TAKE_OFF)
+		uint64_t kind = tx->body.ops[i].kind;
+
+		if (kind != OP_DECLARE_EMERGENCY && kind != OP_ABORT_TAKE_OFF &&
+			kind != OP_DECLARE_EMERGENCY_V2 &&
+			kind != OP_ABORT_TAKE_OFF_V2)
 			return false;
 	}
 	return tx->body.ops_count > 0;

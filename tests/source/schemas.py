@@ -119,11 +119,7 @@ BAD = [
         ";@ message 3\ns = [\n  m: uint .le 1,\n]\n",
         "8: message 3 is 'r' already",
     ),
-    (";@ short\nr = [\n  m: text .size 9,\n]\n", "2: 'r' is short, so it ends with a uint"),
-    (
-        ";@ short\nr = [\n  m: uint .le 1,\n]\ns = [\n  m: r,\n]\n",
-        "6: 'r' is short, so no rule can contain it",
-    ),
+    (";@ short\nr = [\n  m: text .size 9,\n]\n", "2: 'r' is short, so its last fields can be"),
     (";@ op 1\na = uint .le 3\n", "2: only arrays can be annotated"),
     ("a = uint .le 3\n;@ op 1\n", "2: annotation without a rule"),
     (

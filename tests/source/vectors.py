@@ -104,18 +104,18 @@ class VectorFile:
             return value
         missing = {m.name for m in item.fields} ^ set(value)
         assert not missing, f"{item.name}: {missing}"
-        return [
+        array = [
             [self.plain(field.item, v) for v in value[field.name]]
             if field.many
             else self.plain(field.item, value[field.name])
             for field in item.fields
         ]
+        while len(array) > len(item.fields) - item.short and not array[-1]:
+            array.pop()
+        return array
 
     def pack(self, name, value):
-        array = self.plain(self.rules[name], value)
-        if self.rules[name].short and array[-1] == 0:
-            array.pop()
-        return msgpack.packb(array, use_bin_type=True)
+        return msgpack.packb(self.plain(self.rules[name], value), use_bin_type=True)
 
     def note(self, text):
         self.lines += ["# " + line for line in text.split("\n")] + [""]
@@ -336,6 +336,7 @@ def proof_example(out, network, node):
             "duration": 300000,
             "hold": 0,
             "no_show": 0,
+            "next_number": 0,
             "pads": [
                 {
                     "name": pad,
@@ -347,6 +348,7 @@ def proof_example(out, network, node):
                     "unusable_until": 0,
                     "departing_until": 0,
                     "incursions": 0,
+                    "stops": [],
                 }
                 for pad in ("a", "b2")
             ],

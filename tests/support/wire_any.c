@@ -133,9 +133,10 @@ static void sample_item(struct sample *s, const struct schema_field *field)
 
 static void sample_rule(struct sample *s, const struct schema_rule *rule)
 {
-	/* The last field of a short rule is either left out or not 0. */
-	size_t fields = rule->field_count -
-			(rule->is_short && random_below(s->random, 2) == 0);
+	/* The last field of a short rule is either left out or not empty. */
+	size_t fields = rule->is_short && random_below(s->random, 2) == 0
+				? rule->fields_min
+				: rule->field_count;
 
 	wire_write_array(&s->writer, fields);
 	for (size_t i = 0; i < fields; i++) {

@@ -123,20 +123,21 @@ def check_value(name: str, kind: Any, limits: Any, value: Any) -> None:
 # ---- encoding ----
 
 
-def to_array(kind: Any, value: Any) -> Any:
+def to_array(kind: Any, limits: Any, value: Any) -> Any:
     if isinstance(kind, list):
-        return [to_array(kind[0], each) for each in value]
+        return [to_array(kind[0], limits[2], each) for each in value]
     if isinstance(kind, str):
         return value
     refuse_unknown(kind, value)
-    return [to_array(of, value.get(name, empty(of))) for name, of in kind.items()]
+    array = [to_array(of, limits[name], value.get(name, empty(of))) for name, of in kind.items()]
+    while len(array) > len(kind) - limits.get("short", 0) and not array[-1]:
+        array.pop()
+    return array
 
 
 def pack(rule: str, /, **fields: Any) -> bytes:
     """Encode a message. Fields that are left out are 0 or empty."""
-    array = to_array(RULES[rule]["fields"], plain(fields))
-    if "short" in RULES[rule] and array[-1] == 0:
-        array.pop()
+    array = to_array(RULES[rule]["fields"], RULES[rule]["limits"], plain(fields))
     return bytes(msgpack.packb(array))
 
 
@@ -145,7 +146,7 @@ def pack(rule: str, /, **fields: Any) -> bytes:
 
 def to_dict(kind: Any, value: Any) -> Any:
     """An earlier release leaves the newest fields out: they are 0 or empty. The
-    same is true for the last field of a short rule."""
+    same is true for the last fields of a short rule."""
     if isinstance(kind, str):
         return value
     must(isinstance(value, list), "an array is expected")

@@ -48,15 +48,21 @@ bool pad_is_free_for(const struct state *state, uint32_t index,
 	       window_conflicts(state, to, index, &other, 1) == 0;
 }
 
-bool can_divert_to(const struct state *state, uint32_t index,
-	const struct window *to, const struct window *taken)
+bool aircraft_is_free_for(
+	const struct state *state, uint32_t index, const struct window *to)
 {
 	const struct reservation *self = reservation_at(state, index);
 	struct booking_request request = booking_request_of(state, index, to);
 
-	return pad_is_free_for(state, index, to, taken) &&
-	       window_check_aircraft(state, &request,
+	return window_check_aircraft(state, &request,
 		       flight_may_overlap(state, self)) == REFUSAL_GRANTED;
+}
+
+bool can_divert_to(const struct state *state, uint32_t index,
+	const struct window *to, const struct window *taken)
+{
+	return pad_is_free_for(state, index, to, taken) &&
+	       aircraft_is_free_for(state, index, to);
 }
 
 bool rules_permit_diversion(struct state *state, uint32_t index,

@@ -16,6 +16,9 @@ bool can_divert_to(const struct state *state, uint32_t index,
 /* The same, without regard to the other plans of its aircraft. */
 bool pad_is_free_for(const struct state *state, uint32_t index,
 	const struct window *to, const struct window *taken);
+/* True if the reservation's aircraft has no other leg in that window. */
+bool aircraft_is_free_for(
+	const struct state *state, uint32_t index, const struct window *to);
 /* True if the rules of the port permit such a move; with `only_authority`,
  * those that the authority has set. */
 bool rules_permit_diversion(struct state *state, uint32_t index,

@@ -95,6 +95,7 @@ static uint32_t insert_draft(
 			 : draft->hold > 0 ? RESERVATION_HELD
 					   : RESERVATION_CONFIRMED,
 		.movement = draft->movement,
+		.overlaps = draft->overlaps,
 		.tier = draft->tier,
 		.port = draft->window.port,
 		.party = context->party,

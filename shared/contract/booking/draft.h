@@ -23,7 +23,8 @@ struct window_draft {
 	uint8_t movement;
 	uint8_t tier;
 	bool waits;
-	time_ms hold; /* time in which to confirm; 0: no confirmation needed */
+	bool overlaps; /* overlap.h */
+	time_ms hold;  /* time in which to confirm; 0: no confirmation needed */
 	uint32_t alternate_port; /* port's index; TABLE_NONE: no alternate */
 	uint8_t alternate_pad;
 	struct view commitment; /* hash of confidential details, or empty */

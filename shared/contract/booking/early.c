@@ -2,11 +2,25 @@
 #include "contract/booking/early.h"
 
 #include "contract/booking/divert.h"
+#include "contract/booking/overlap.h"
 #include "contract/booking/quota.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/stay.h"
 #include "contract/prices/quote.h"
+#include "contract/state/pad.h"
 #include "contract/state/timetable.h"
+
+static bool is_available(
+	const struct state *state, uint32_t index, const struct window *to)
+{
+	const struct reservation *self = reservation_at(state, index);
+
+	if (!overlap_is_permitted(state, self->movement, to, index))
+		return can_divert_to(state, index, to, NULL);
+	return pad_is_open(&state->ports[to->port].pads[to->pad], to->start,
+		       to->end) &&
+	       aircraft_is_free_for(state, index, to);
+}
 
 bool early_begin(
 	struct op_context *context, uint32_t index, time_ms start, time_ms end)
@@ -19,7 +33,7 @@ bool early_begin(
 	context->details_size = 0; /* no receipt has those of the quota */
 	if (self->state != RESERVATION_CONFIRMED || !has_quota ||
 		end - start > WINDOW_MS_MAX ||
-		!can_divert_to(state, index, &to, NULL) ||
+		!is_available(state, index, &to) ||
 		!rules_permit_diversion(state, index, &to, false))
 		return false;
 

@@ -373,6 +373,18 @@ void flight_withdraw_clearance(
 	reservation_end_edit(state, index, RESERVATION_CLEARED, cause);
 }
 
+void flight_stop_movement(
+	struct state *state, uint32_t index, const struct cause *cause)
+{
+	struct reservation *self = reservation_at(state, index);
+
+	if (self->movement == MOVEMENT_ARRIVAL) {
+		reservation_begin_edit(state, index)->flags |= FLAG_AIRBORNE;
+		reservation_end_edit(state, index, RESERVATION_CLEARED, NULL);
+	}
+	flight_withdraw_clearance(state, index, cause);
+}
+
 struct booking_request flight_weather(const struct state *state, uint32_t index,
 	const struct window *window, uint64_t movement, time_ms until)
 {
@@ -385,7 +397,7 @@ struct booking_request flight_weather(const struct state *state, uint32_t index,
 	return request;
 }
 
-uint64_t flight_nonce_ahead(const struct reservation *self)
+uint64_t flight_nonce_ahead_v2(const struct reservation *self)
 {
 	/* Under version 1, a request can take the last nonce that encodes. */
 	static const uint64_t step = 100, last = (UINT64_C(1) << 53) - 1;
@@ -393,7 +405,7 @@ uint64_t flight_nonce_ahead(const struct reservation *self)
 	return self->nonce < last - step ? self->nonce + step : last;
 }
 
-uint64_t flight_nonce_max(
+uint64_t flight_nonce_max_v2(
 	const struct state *state, const struct reservation *self)
 {
 	if (!rule_active(state, RULE_NONCE_LIMIT))
@@ -401,6 +413,6 @@ uint64_t flight_nonce_max(
 
 	/* A clock that is further ahead signs no valid transaction. */
 	uint64_t by_time = (uint64_t)state->time + TX_VALID_MS_MAX;
-	uint64_t by_count = flight_nonce_ahead(self);
+	uint64_t by_count = flight_nonce_ahead_v2(self);
 	return by_time > by_count ? by_time : by_count;
 }

@@ -76,6 +76,11 @@ void flight_rebook(struct state *state, uint32_t made);
  * stays unreported. */
 void flight_withdraw_clearance(
 	struct state *state, uint32_t index, const struct cause *cause);
+/* The same for a port that stops a movement. An aircraft that was cleared to
+ * land may be on its way, so it counts as airborne: it keeps its landing, and
+ * its operator can move that. */
+void flight_stop_movement(
+	struct state *state, uint32_t index, const struct cause *cause);
 
 /* Return the booking request that lets the weather rules of a window's port
  * decide about a movement from now to `until`. */
@@ -87,12 +92,12 @@ bool flight_has_landing_place(
 
 /* A client whose clock is behind a reservation's nonce counts on from that, and
  * some of its requests get lost. Return the highest nonce that it may reach. */
-uint64_t flight_nonce_ahead(const struct reservation *self);
+uint64_t flight_nonce_ahead_v2(const struct reservation *self);
 
 /* Return the highest nonce that a request or an abort can give a reservation.
  * Without a limit, a stolen device could take the last one, and no colleague
  * could ask to land. */
-uint64_t flight_nonce_max(
+uint64_t flight_nonce_max_v2(
 	const struct state *state, const struct reservation *self);
 
 #endif

@@ -7,6 +7,12 @@
 
 #include "contract/state/layout.h"
 
+enum {
+	/* An aircraft in the air that has less of its window left is late. */
+	LANDING_MS_MIN = 30 * 1000,
+	LATE_LANDING_MS = 3 * 60 * 1000, /* the window that it then gets */
+};
+
 /* True if an aircraft in the air is probably not coming: a port reports that it
  * is on the ground there, or its window ended an hour ago. False while its
  * take-off waits for a report. */

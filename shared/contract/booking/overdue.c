@@ -5,6 +5,7 @@
 
 #include "contract/booking/deadline.h"
 #include "contract/booking/flight.h"
+#include "contract/booking/landing.h"
 #include "contract/booking/quota.h"
 #include "contract/booking/time.h"
 #include "contract/rule_changes.h"
@@ -178,6 +179,23 @@ static void apply_pad(struct catch_up *self, struct view port, struct view pad)
 		self, port, pad, 0, (uint64_t)(self->state->time + HORIZON_MS));
 }
 
+/* The same for one pad, or with an empty name for all pads of a port. */
+static void apply_pads(struct catch_up *self, struct view port, struct view pad)
+{
+	uint32_t number;
+
+	if (pad.size > 0) {
+		apply_pad(self, port, pad);
+		return;
+	}
+	if (!port_find(self->state, port, &number))
+		return;
+
+	const struct port *at = &self->state->ports[number];
+	for (size_t i = 0; i < at->pad_count; i++)
+		apply_pad(self, port, name_view(&at->pads[i].name));
+}
+
 /* Returns the reservation, or NULL if there is none any more. */
 static const struct reservation *apply_named(
 	struct catch_up *self, const struct id *id)
@@ -248,24 +266,17 @@ static void before_extend(struct catch_up *self, const struct op_extend *op)
 	apply_window(self, window);
 }
 
-static void before_go_around(
-	struct catch_up *self, const struct op_go_around *op)
+static void before_emergency(struct catch_up *self, const struct id *id,
+	struct view port, struct view pad)
 {
-	apply_named(self, &op->reservation);
-	apply_asked(self, op->port, op->pad, op->start, op->end);
-}
-
-static void before_emergency(
-	struct catch_up *self, const struct op_declare_emergency *op)
-{
-	const struct reservation *named = apply_named(self, &op->reservation);
+	const struct reservation *named = apply_named(self, id);
 	time_ms now = self->state->time;
 
-	if (named != NULL && op->port.size == 0)
+	if (named != NULL && port.size == 0)
 		apply_window(self, (struct window){named->port, named->pad, now,
 					   now + EMERGENCY_MS});
-	apply_asked(self, op->port, op->pad, (uint64_t)now,
-		(uint64_t)(now + EMERGENCY_MS));
+	apply_asked(
+		self, port, pad, (uint64_t)now, (uint64_t)(now + EMERGENCY_MS));
 }
 
 /* A window can begin now (early.h), so all of that time is asked for. */
@@ -296,7 +307,15 @@ static void before_leave_early(
 static void before_request(
 	struct catch_up *self, const struct op_request_clearance *op)
 {
-	apply_early(self, apply_named(self, &op->reservation));
+	const struct reservation *named = apply_named(self, &op->reservation);
+	time_ms now = self->state->time;
+
+	/* A late landing asks for the next minutes. */
+	if (named != NULL && named->end < now + LANDING_MS_MIN)
+		apply_window(self, (struct window){named->port, named->pad, now,
+					   now + LATE_LANDING_MS});
+	else
+		apply_early(self, named);
 	apply_aircraft(self, op->aircraft);
 }
 
@@ -326,7 +345,7 @@ static void before_op(struct catch_up *self, const struct op *op)
 	const struct op_kind *kind = op_find(op->kind);
 	struct id named;
 
-	if (kind == NULL || kind->since > self->state->protocol.version)
+	if (!op_is_in_version(kind, self->state->protocol.version))
 		return;
 
 	switch (op->kind) {
@@ -334,13 +353,20 @@ static void before_op(struct catch_up *self, const struct op *op)
 		ON(RESERVATION, reservation, before_reservation(self, &body));
 		ON(AMEND, amend, before_amend(self, &body));
 		ON(EXTEND, extend, before_extend(self, &body));
-		ON(GO_AROUND, go_around, before_go_around(self, &body));
+		ON(GO_AROUND, go_around,
+			(apply_named(self, &body.reservation),
+				apply_asked(self, body.port, body.pad,
+					body.start, body.end)));
 		ON(REQUEST_CLEARANCE, request_clearance,
 			before_request(self, &body));
 		ON(LEAVE_EARLY, leave_early, before_leave_early(self, &body));
 		ON(DECLARE_EMERGENCY, declare_emergency,
-			before_emergency(self, &body));
-		ON(CLOSE_PAD, close_pad, apply_pad(self, body.port, body.pad));
+			before_emergency(
+				self, &body.reservation, body.port, body.pad));
+		ON(CLOSE_PAD, close_pad, apply_pads(self, body.port, body.pad));
+		ON(STOP_PAD, stop_pad, apply_pads(self, body.port, body.pad));
+		ON(RELEASE_STOP, release_stop,
+			apply_pads(self, body.port, body.pad));
 		ON(REPORT_UNUSABLE, report_unusable,
 			apply_pad(self, body.port, body.pad));
 		ON(VACATED, vacated, apply_pad(self, body.port, body.pad));
@@ -356,6 +382,19 @@ static void before_op(struct catch_up *self, const struct op *op)
 			before_fact(self, body.reservation, body.aircraft));
 		ON(STAYED, stayed,
 			before_fact(self, body.reservation, body.aircraft));
+		ON(GO_AROUND_V2, go_around_v2,
+			(apply_named(self, &body.reservation),
+				apply_asked(self, body.port, body.pad,
+					body.start, body.end)));
+		ON(REQUEST_CLEARANCE_V2, request_clearance_v2,
+			(apply_early(
+				 self, apply_named(self, &body.reservation)),
+				apply_aircraft(self, body.aircraft)));
+		ON(DECLARE_EMERGENCY_V2, declare_emergency_v2,
+			before_emergency(
+				self, &body.reservation, body.port, body.pad));
+		ON(CLOSE_PAD_V2, close_pad_v2,
+			apply_pad(self, body.port, body.pad));
 	default: /* the operation concerns only the reservation that it names */
 		if (op_read_reservation(op, &named))
 			apply_named(self, &named);

@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "contract/booking/deadline.h"
 #include "contract/booking/landing.h"
+#include "contract/booking/overlap.h"
 #include "contract/booking/quota.h"
 #include "contract/booking/transitions.h"
 #include "contract/policy/usage.h"
@@ -152,6 +153,8 @@ void reservation_set_window(struct state *state, uint32_t index,
 		self->until = self->end;
 	self->state = (uint8_t)to;
 	self->version++;
+	self->overlaps =
+		overlap_is_permitted(state, self->movement, window, TABLE_NONE);
 	attach(state, index);
 
 	struct transition *added = transitions_add(state, self, from, cause);

@@ -20,10 +20,13 @@
 /* An operator needs this long to get ready after a pad was unusable. */
 enum { RECOVERY_MS = 5 * 60 * 1000 };
 
+/* Return until when the pad was last unusable or stopped. */
 static time_ms unusable_until(
 	const struct state *state, const struct reservation *self)
 {
-	return state->ports[self->port].pads[self->pad].unusable_until;
+	const struct pad *pad = &state->ports[self->port].pads[self->pad];
+
+	return pad_is_stopped(pad) ? INT64_MAX : pad->unusable_until;
 }
 
 /* A closure leaves reservations if it has too many for one operation. */

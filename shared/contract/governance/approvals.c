@@ -15,6 +15,7 @@
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
+#include "contract/state/restriction.h"
 #include "contract/state/undo.h"
 #include "gen/policy.h"
 #include "gen/table.h"
@@ -69,9 +70,9 @@ static bool needs_authority(const struct state *state, const struct tx *tx)
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		const struct op_kind *kind = op_find(tx->ops[i].kind);
 
-		if (kind != NULL && tx->ops[i].kind != OP_WITHDRAW &&
-			(kind->roles >> ROLE_AUTHORITY & 1) != 0 &&
-			kind->since <= state->protocol.version)
+		if (op_is_in_version(kind, state->protocol.version) &&
+			tx->ops[i].kind != OP_WITHDRAW &&
+			(kind->roles >> ROLE_AUTHORITY & 1) != 0)
 			return true;
 	}
 	return false;
@@ -188,27 +189,24 @@ bool approval_withdraw(
 	return true;
 }
 
-/* True if the transaction only repeats a closure to which the authority has
- * agreed. That closes nothing more: it handles the next reservations of a busy
- * pad (ops/close_pad.c). */
-static bool continues_closure(const struct op_context *context)
+static bool continues_closure_v2(const struct op_context *context)
 {
 	const struct state *state = context->state;
 	const struct tx *tx = &context->tx->body;
-	struct op_close_pad op;
+	struct op_close_pad_v2 op;
 	struct window window;
 
 	if (!rule_active(state, RULE_CLOSURE_CONTINUES))
 		return false;
-	if (tx->ops_count != 1 || tx->ops[0].kind != OP_CLOSE_PAD ||
-		op_close_pad_decode(&op, tx->ops[0].body) != ERR_OK ||
+	if (tx->ops_count != 1 || tx->ops[0].kind != OP_CLOSE_PAD_V2 ||
+		op_close_pad_v2_decode(&op, tx->ops[0].body) != ERR_OK ||
 		window_find_pad(state, op.port, op.pad, &window) !=
 			REFUSAL_GRANTED)
 		return false;
 
 	const struct pad *pad = &state->ports[window.port].pads[window.pad];
 	struct pad_closure agreed =
-		pad->closures[closure_of_signer(context, op.from != 0)];
+		pad->closures[closure_entry_v2(true, op.from != 0).number - 1];
 	time_ms until = op.until == 0 ? CLOSED_FOR_EVER : (time_ms)op.until;
 
 	if (context->now >= agreed.until)
@@ -216,6 +214,20 @@ static bool continues_closure(const struct op_context *context)
 	if (op.from == 0)
 		return agreed.from <= context->now && until <= agreed.until;
 	return (time_ms)op.from == agreed.from && until == agreed.until;
+}
+
+/* True if the transaction only names a closure that exists. That closes nothing
+ * more: it handles the next reservations of a busy pad (ops/close_pad.c). */
+static bool continues_closure(const struct op_context *context)
+{
+	const struct tx *tx = &context->tx->body;
+	struct op_close_pad op;
+
+	if (!rule_active(context->state, RULE_NUMBERED_RECORDS))
+		return continues_closure_v2(context);
+	return tx->ops_count == 1 && tx->ops[0].kind == OP_CLOSE_PAD &&
+	       op_close_pad_decode(&op, tx->ops[0].body) == ERR_OK &&
+	       op.number != 0;
 }
 
 bool approvals_apply(const struct op_context *context)

@@ -12,6 +12,7 @@
 #include "contract/governance/node_change.h"
 #include "contract/rule_changes.h"
 #include "contract/state/node.h"
+#include "contract/state/restriction.h"
 
 uint8_t protocol_supported(void)
 {
@@ -67,6 +68,7 @@ void protocol_begin(struct state *state)
 	if (state->protocol.next == 0 || state->height < state->protocol.height)
 		return;
 	protocol_set(state, protocol);
+	restrictions_begin_all(state);
 }
 
 struct protocol state_protocol(const struct state *state)

@@ -12,7 +12,8 @@
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
 
-static void stop(struct op_context *context, uint32_t index, uint64_t nonce)
+/* The edit raises the version, so no request that was signed earlier counts. */
+static void stop(struct op_context *context, uint32_t index)
 {
 	struct state *state = context->state;
 
@@ -29,9 +30,9 @@ static void stop(struct op_context *context, uint32_t index, uint64_t nonce)
 		self->until = context->now;
 	}
 	self->asked = 0;
-	if (self->nonce < nonce)
-		self->nonce = nonce;
 	reservation_end_edit(state, index, from, &context->cause);
+	context->reservation = self->id;
+	context->has_reservation = true;
 }
 
 /* An emergency turns a single take-off into a contingent landing, and its pad
@@ -58,36 +59,12 @@ static bool stays(const struct state *state, const struct reservation *self)
 	       (self->flags & FLAG_AIRBORNE) == 0;
 }
 
-/* True if a reservation's nonce is a time that the block, or the clock of the
- * abort's signer, has not passed. Requests on their way may then count on from
- * it, and that signer need not know. */
-static bool is_ahead(const struct state *state, const struct reservation *self,
-	uint64_t wanted)
+/* Find the take-off of the signer's reservation, if it can be aborted. */
+static enum refusal find_take_off(
+	const struct op_context *context, const struct id *id, uint32_t *out)
 {
-	uint64_t now = (uint64_t)state->time;
-
-	return self->nonce > now ||
-	       (self->nonce + 1 >= wanted &&
-		       self->nonce + TX_VALID_MS_MAX > now);
-}
-
-/* Return the nonce up to which an abort refuses requests. */
-static uint64_t nonce_to_stop(const struct state *state,
-	const struct reservation *self, uint64_t wanted)
-{
-	uint64_t most = flight_nonce_max(state, self);
-	uint64_t counted = flight_nonce_ahead(self);
-
-	if (is_ahead(state, self, wanted) && wanted < counted)
-		return counted;
-	return wanted < most ? wanted : most;
-}
-
-enum refusal op_abort_take_off_apply(
-	struct op_context *context, const struct op_abort_take_off *op)
-{
-	struct state *state = context->state;
-	uint32_t index = reservation_find(state, &op->reservation);
+	const struct state *state = context->state;
+	uint32_t index = reservation_find(state, id);
 
 	if (index == TABLE_NONE)
 		return REFUSAL_UNKNOWN_RESERVATION;
@@ -109,11 +86,66 @@ enum refusal op_abort_take_off_apply(
 		self->state == RESERVATION_WAITLISTED)
 		return REFUSAL_STATE;
 
-	stop(context, index, nonce_to_stop(state, self, op->nonce));
-	context->reservation = self->id;
-	context->has_reservation = true;
+	*out = index;
+	return REFUSAL_GRANTED;
+}
+
+enum refusal op_abort_take_off_apply(
+	struct op_context *context, const struct op_abort_take_off *op)
+{
+	uint32_t index;
+
+	RETURN_IF_REFUSED(find_take_off(context, &op->reservation, &index));
+	stop(context, index);
 
 	/* These details prove to the pilot that the aircraft stays. */
+	if (stays(context->state, reservation_at(context->state, index)))
+		window_write_grant(context, index);
+	return REFUSAL_GRANTED;
+}
+
+/* ---- protocol version 2 ---- */
+
+/* True if a reservation's nonce is a time that the block, or the clock of the
+ * abort's signer, has not passed. Requests on their way may then count on from
+ * it, and that signer need not know. */
+static bool is_ahead_v2(const struct state *state,
+	const struct reservation *self, uint64_t wanted)
+{
+	uint64_t now = (uint64_t)state->time;
+
+	return self->nonce > now ||
+	       (self->nonce + 1 >= wanted &&
+		       self->nonce + TX_VALID_MS_MAX > now);
+}
+
+/* Return the nonce up to which an abort refuses requests. */
+static uint64_t nonce_to_stop_v2(const struct state *state,
+	const struct reservation *self, uint64_t wanted)
+{
+	uint64_t most = flight_nonce_max_v2(state, self);
+	uint64_t counted = flight_nonce_ahead_v2(self);
+
+	if (is_ahead_v2(state, self, wanted) && wanted < counted)
+		return counted;
+	return wanted < most ? wanted : most;
+}
+
+enum refusal op_abort_take_off_v2_apply(
+	struct op_context *context, const struct op_abort_take_off_v2 *op)
+{
+	struct state *state = context->state;
+	uint32_t index;
+
+	RETURN_IF_REFUSED(find_take_off(context, &op->reservation, &index));
+
+	struct reservation *self = reservation_at(state, index);
+	uint64_t nonce = nonce_to_stop_v2(state, self, op->nonce);
+	table_touch(&state->reservations, index);
+	if (self->nonce < nonce)
+		self->nonce = nonce;
+	stop(context, index);
+
 	if (self->nonce >= op->nonce && stays(state, self))
 		window_write_grant(context, index);
 	return REFUSAL_GRANTED;

@@ -5,6 +5,7 @@
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"
 #include "contract/booking/outage.h"
+#include "contract/booking/overlap.h"
 #include "contract/booking/quota.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/window.h"
@@ -210,7 +211,8 @@ enum refusal op_amend_apply(
 	struct booking_request request =
 		booking_request_of(state, index, &window);
 	request.pair_time = planned_half(context, self);
-	RETURN_IF_REFUSED(window_check_free(context, &request));
+	if (!overlap_is_permitted(state, self->movement, &window, index))
+		RETURN_IF_REFUSED(window_check_free(context, &request));
 	RETURN_IF_REFUSED(quota_check(context, self, &window));
 
 	/* A postponed landing is checked like any plan. A refusal undoes this.

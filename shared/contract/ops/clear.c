@@ -82,6 +82,8 @@ static enum refusal check_window(const struct op_context *context,
 		return REFUSAL_WINDOW;
 	if (!pad_is_open(pad, now, until))
 		return REFUSAL_PAD_CLOSED;
+	if (pad_is_stopped(pad))
+		return REFUSAL_PAD_STOPPED;
 	if (pad_is_unusable(pad, now))
 		return REFUSAL_PAD_UNUSABLE;
 	return REFUSAL_GRANTED;
@@ -122,7 +124,7 @@ static bool approach_is_blocked(
 		.group = group_of(state, self->port, self->pad)};
 	const struct group_entry *entry;
 
-	if (reader.group->contingent == 0)
+	if (reader.group->irregular == 0)
 		return false;
 	for (; (entry = group_peek(state, &reader)) != NULL &&
 		entry->start <= latest;

@@ -4,7 +4,8 @@
  * window. The reservation becomes contingent, so it is allowed to overlap
  * others. During its window, no other aircraft is cleared on the same approach.
  * So it has one pad for minutes, and only an aircraft that can be moving has
- * one. The port can end its window earlier (`revoke`).
+ * one. The port can end its window earlier (`revoke`). Only the port's
+ * controller reads `insists`.
  */
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"
@@ -191,4 +192,15 @@ enum refusal op_declare_emergency_apply(
 	party_count_emergency(state, context->party);
 	window_write_grant(context, index);
 	return REFUSAL_GRANTED;
+}
+
+/* ---- protocol versions 1 and 2 ---- */
+
+enum refusal op_declare_emergency_v2_apply(
+	struct op_context *context, const struct op_declare_emergency_v2 *op)
+{
+	const struct op_declare_emergency same = {
+		op->reservation, op->port, op->pad, 0};
+
+	return op_declare_emergency_apply(context, &same);
 }

@@ -1,8 +1,8 @@
 /* contract/ops/go_around.c -- `go_around`: an arrival does not land now.
  *
- * The reservation moves to the window that the operation names, or to its
- * alternate pad. If neither is free, it becomes contingent: it is allowed to
- * overlap others. So the aircraft always keeps a place to land.
+ * The reservation moves to the window that the operation names, or else to its
+ * alternate pad. If that is not free, it stays where it is. So the aircraft
+ * always keeps a place to land, and gets none that its operator has not chosen.
  *
  * No quota applies, so the new window is short and soon. It counts one
  * pad-hour, which is the least that the old one counted. Only a turnaround
@@ -25,7 +25,6 @@
 #include "contract/state/port.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
-#include "ledger/seen_version.h"
 
 /* True if the aircraft is in the air: its take-off was cleared, or it is
  * cleared to land here. */
@@ -36,42 +35,6 @@ static bool is_in_air(const struct reservation *self)
 	return (self->flags & FLAG_AIRBORNE) != 0 ||
 	       (self->state == RESERVATION_CLEARED &&
 		       self->movement == MOVEMENT_ARRIVAL);
-}
-
-static enum refusal may_go_around(
-	const struct op_context *context, const struct reservation *self)
-{
-	const struct state *state = context->state;
-	const struct party *signer = state_party_at(state, context->party);
-
-	if (signer->role == ROLE_OPERATOR && self->party != context->party)
-		return REFUSAL_NOT_OWNER;
-	if (signer->role == ROLE_CONTROLLER &&
-		!key_equal(&state->ports[self->port].controller, &signer->key))
-		return REFUSAL_NOT_CONTROLLER;
-
-	/* The port of the landing must not end a clearance at another one. */
-	uint32_t half = reservation_half(state, self);
-	if (signer->role == ROLE_CONTROLLER && half != TABLE_NONE &&
-		reservation_at(state, half)->state == RESERVATION_CLEARED)
-		return REFUSAL_STATE;
-	if (!is_in_air(self))
-		return REFUSAL_STATE;
-	return REFUSAL_GRANTED;
-}
-
-/* True if the sender has an older view of a landing in an emergency. The state
- * shows an emergency only by its window, which may begin a moment ahead. A lost
- * slot of that length looks the same, but has no order that must stop. */
-static bool misses_emergency(
-	const struct op_context *context, const struct reservation *self)
-{
-	if (!rule_active(context->state, RULE_UNSEEN_EMERGENCY))
-		return false;
-	return contingent_blocks(context->state, self) &&
-	       self->end - self->start == EMERGENCY_MS &&
-	       self->start < context->now + WINDOW_MS_MIN &&
-	       seen_version_is_below(context->tx->body.id.bytes, self->version);
 }
 
 /* True if the rules about the weather would let the aircraft land there now. */
@@ -114,67 +77,59 @@ static void keep_turnaround(
 		*to = rest;
 }
 
-/* Return the state of a landing that overlaps its aircraft's next leg. */
-static enum reservation_state overlapping_state(const struct state *state)
+static bool is_short_and_free(const struct op_context *context, uint32_t index,
+	const struct window *to)
 {
-	if (!rule_active(state, RULE_LANDING_FIRST))
-		return RESERVATION_CONTINGENT;
-	return RESERVATION_CONFIRMED;
+	return to->end - to->start >= WINDOW_MS_MIN &&
+	       to->end - to->start <= EMERGENCY_MS &&
+	       to->end - context->now <= GO_AROUND_MS_MAX &&
+	       pad_is_free_for(context->state, index, to, NULL);
 }
 
-/* Move the reservation to the window that the operation names. False: it names
- * none, the window is not free, a rule of the port refuses it, or the operator
- * has moved the aircraft too often. */
+static void move_landing(struct op_context *context, uint32_t index,
+	struct window to, enum reservation_state next, bool is_only_to_land)
+{
+	struct state *state = context->state;
+
+	keep_turnaround(state, index, &to);
+	deal_relocate(state, index, &to, next, &context->cause);
+
+	table_touch(&state->reservations, index);
+	if (is_only_to_land)
+		reservation_at(state, index)->movement = MOVEMENT_ARRIVAL;
+	reservation_set_window(state, index, &to, next, &context->cause);
+}
+
+/* Move the reservation to the window that the operation names. False: the
+ * window is not free, a rule of the port refuses it, or the operator has moved
+ * the aircraft too often. */
 static bool take_window(struct op_context *context, uint32_t index,
 	const struct op_go_around *op)
 {
 	struct state *state = context->state;
-	struct window to;
-
-	if (op->port.size == 0 || window_find_pad(state, op->port, op->pad,
-					  &to) != REFUSAL_GRANTED)
-		return false;
-	to.start = (time_ms)op->start;
-	to.end = (time_ms)op->end;
-	if (to.start < context->now || to.end - to.start < WINDOW_MS_MIN ||
-		to.end - to.start > EMERGENCY_MS ||
-		to.end - context->now > GO_AROUND_MS_MAX ||
-		!pad_is_free_for(state, index, &to, NULL))
-		return false;
-
 	const struct reservation *self = reservation_at(state, index);
-	bool is_own = self->party == context->party;
-	if (is_own && !landing_may_move(state, self, &to, GO_AROUND_MOVES))
+	struct window to = {
+		.start = (time_ms)op->start, .end = (time_ms)op->end};
+
+	/* A person needs some seconds to choose a place that is free now. */
+	if (to.start < context->now)
+		to.start = context->now;
+	if (window_find_pad(state, op->port, op->pad, &to) != REFUSAL_GRANTED ||
+		!is_short_and_free(context, index, &to) ||
+		!landing_may_move(state, self, &to, GO_AROUND_MOVES))
 		return false;
 
-	/* A controller can waive its own rules, but not those of the authority.
-	 */
-	bool is_by_port = key_equal(&state->ports[to.port].controller,
-		&state_party_at(state, context->party)->key);
 	bool is_exempt = must_land(context, index, &to);
-	if (!is_exempt &&
-		!rules_permit_diversion(state, index, &to, is_by_port))
+	if (!is_exempt && !rules_permit_diversion(state, index, &to, false))
 		return false;
 
-	/* The aircraft's next plan must not keep it in the air. The port can
-	 * give it a window that overlaps that plan. */
-	bool is_busy = !can_divert_to(state, index, &to, NULL);
-	if (is_busy && !is_by_port)
-		return false;
-
-	enum reservation_state next =
-		is_busy ? overlapping_state(state) : RESERVATION_CONFIRMED;
-	if (is_own)
-		landing_count_move(state, self, &to);
-	keep_turnaround(state, index, &to);
-	deal_relocate(state, index, &to, next, &context->cause);
-
-	/* A take-off in an exempt window would escape hours and daylight. Only
-	 * a landing may overlap another leg. */
-	table_touch(&state->reservations, index);
-	if (is_exempt || (is_busy && next == RESERVATION_CONFIRMED))
-		reservation_at(state, index)->movement = MOVEMENT_ARRIVAL;
-	reservation_set_window(state, index, &to, next, &context->cause);
+	/* The aircraft's next leg must not keep it in the air, but only a
+	 * landing may overlap another leg. And a take-off in an exempt window
+	 * would escape hours and daylight. */
+	bool is_busy = !aircraft_is_free_for(state, index, &to);
+	landing_count_move(state, self, &to);
+	move_landing(context, index, to, RESERVATION_CONFIRMED,
+		is_exempt || is_busy);
 	return true;
 }
 
@@ -203,9 +158,127 @@ static bool take_alternate(
 	return divert_to(state, index, &to, NULL, &context->cause);
 }
 
+/* End the clearance, the request or the emergency, and leave the slot. After an
+ * emergency, a request gets the next minutes there if they are free. */
+static void keep_slot(struct op_context *context, uint32_t index)
+{
+	struct state *state = context->state;
+
+	if (contingent_blocks(state, reservation_at(state, index))) {
+		contingent_end_window(state, index, &context->cause);
+		return;
+	}
+
+	struct reservation *self = reservation_begin_edit(state, index);
+	enum reservation_state from = self->state;
+	if (from == RESERVATION_CLEARED)
+		self->state = RESERVATION_CONFIRMED;
+	self->until = self->asked = 0;
+	reservation_end_edit(state, index, from, &context->cause);
+}
+
+enum refusal op_go_around_apply(
+	struct op_context *context, const struct op_go_around *op)
+{
+	struct state *state = context->state;
+	uint32_t index = reservation_find(state, &op->reservation);
+
+	if (index == TABLE_NONE)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	const struct reservation *self = reservation_at(state, index);
+	if (self->party != context->party)
+		return REFUSAL_NOT_OWNER;
+	if (!is_in_air(self))
+		return REFUSAL_STATE;
+	/* A late go-around must not end an emergency, or undo a later move. */
+	if (self->version != op->version) {
+		window_write_grant(context, index);
+		return REFUSAL_VERSION;
+	}
+
+	flight_leave_departure(state, index, &context->cause);
+	table_touch(&state->reservations, index);
+	reservation_at(state, index)->flags |= FLAG_AIRBORNE;
+	terms_note_backing(state, index);
+
+	struct bid bid = {op->price_max, op->hourly_max, op->currency};
+	context->cause.bid = &bid;
+	bool has_moved = op->port.size > 0
+				 ? take_window(context, index, op)
+				 : take_alternate(context, index, false);
+	context->cause.bid = NULL;
+	if (has_moved)
+		deal_report(context, index, bid.added);
+	else
+		keep_slot(context, index);
+
+	window_write_grant(context, index);
+	return REFUSAL_GRANTED;
+}
+
+/* ---- protocol versions 1 and 2 ---- */
+
+/* The landing's port can send an aircraft around, too. */
+static enum refusal may_go_around_v2(
+	const struct op_context *context, const struct reservation *self)
+{
+	const struct state *state = context->state;
+	const struct party *signer = state_party_at(state, context->party);
+
+	if (signer->role == ROLE_OPERATOR && self->party != context->party)
+		return REFUSAL_NOT_OWNER;
+	if (signer->role == ROLE_CONTROLLER &&
+		!key_equal(&state->ports[self->port].controller, &signer->key))
+		return REFUSAL_NOT_CONTROLLER;
+
+	/* The port of the landing must not end a clearance at another one. */
+	uint32_t half = reservation_half(state, self);
+	if (signer->role == ROLE_CONTROLLER && half != TABLE_NONE &&
+		reservation_at(state, half)->state == RESERVATION_CLEARED)
+		return REFUSAL_STATE;
+	if (!is_in_air(self))
+		return REFUSAL_STATE;
+	return REFUSAL_GRANTED;
+}
+
+static bool take_window_v2(struct op_context *context, uint32_t index,
+	const struct op_go_around_v2 *op)
+{
+	struct state *state = context->state;
+	struct window to = {
+		.start = (time_ms)op->start, .end = (time_ms)op->end};
+
+	if (op->port.size == 0 ||
+		window_find_pad(state, op->port, op->pad, &to) !=
+			REFUSAL_GRANTED ||
+		to.start < context->now ||
+		!is_short_and_free(context, index, &to))
+		return false;
+
+	/* A controller can waive its own rules, but not those of the authority.
+	 */
+	bool is_by_port = key_equal(&state->ports[to.port].controller,
+		&state_party_at(state, context->party)->key);
+	bool is_exempt = must_land(context, index, &to);
+	if (!is_exempt &&
+		!rules_permit_diversion(state, index, &to, is_by_port))
+		return false;
+
+	/* The aircraft's next plan must not keep it in the air. The port can
+	 * give it a window that overlaps that plan. */
+	bool is_busy = !can_divert_to(state, index, &to, NULL);
+	if (is_busy && !is_by_port)
+		return false;
+
+	move_landing(context, index, to,
+		is_busy ? RESERVATION_CONTINGENT : RESERVATION_CONFIRMED,
+		is_exempt);
+	return true;
+}
+
 /* True if the weather has cost the flight a window: the port's rules refuse the
  * landing, and the port sends it away. */
-static bool is_delayed(const struct op_context *context, uint32_t index)
+static bool is_delayed_v2(const struct op_context *context, uint32_t index)
 {
 	struct state *state = context->state;
 	const struct reservation *self = reservation_at(state, index);
@@ -215,22 +288,9 @@ static bool is_delayed(const struct op_context *context, uint32_t index)
 	       !weather_permits(state, index, &window);
 }
 
-/* The go-around has ended any emergency, and the pilot learns that only from a
- * transition. A controller's vain search for a slot ends none. */
-static void stay_contingent(struct op_context *context, uint32_t index)
-{
-	struct state *state = context->state;
-
-	if (!rule_active(state, RULE_GO_AROUND_SHOWN))
-		return;
-
-	if (reservation_at(state, index)->party == context->party)
-		reservation_lapse(
-			state, index, RESERVATION_CONTINGENT, &context->cause);
-}
-
-enum refusal op_go_around_apply(
-	struct op_context *context, const struct op_go_around *op)
+/* Without a free window, the landing becomes contingent. */
+enum refusal op_go_around_v2_apply(
+	struct op_context *context, const struct op_go_around_v2 *op)
 {
 	struct state *state = context->state;
 
@@ -238,13 +298,9 @@ enum refusal op_go_around_apply(
 	if (index == TABLE_NONE)
 		return REFUSAL_UNKNOWN_RESERVATION;
 	struct reservation *self = reservation_at(state, index);
-	RETURN_IF_REFUSED(may_go_around(context, self));
-	if (misses_emergency(context, self)) {
-		window_write_grant(context, index); /* for a repetition */
-		return REFUSAL_VERSION;
-	}
+	RETURN_IF_REFUSED(may_go_around_v2(context, self));
 
-	bool delayed = is_delayed(context, index);
+	bool delayed = is_delayed_v2(context, index);
 	flight_leave_departure(state, index, &context->cause);
 	table_touch(&state->reservations, index);
 	self->flags |= FLAG_AIRBORNE | (delayed ? FLAG_DELAYED : 0);
@@ -260,7 +316,7 @@ enum refusal op_go_around_apply(
 
 	/* A port with bad weather first offers an alternate that has none. */
 	bool has_moved = (delayed && take_alternate(context, index, true)) ||
-			 take_window(context, index, op) ||
+			 take_window_v2(context, index, op) ||
 			 take_alternate(context, index, false);
 	context->cause.bid = NULL;
 	if (has_moved && is_own)
@@ -268,8 +324,6 @@ enum refusal op_go_around_apply(
 	if (!has_moved && self->state != RESERVATION_CONTINGENT)
 		reservation_set_state(
 			state, index, RESERVATION_CONTINGENT, &context->cause);
-	else if (!has_moved)
-		stay_contingent(context, index);
 
 	mark_reservation(state, self);
 	window_write_grant(context, index);

@@ -10,6 +10,7 @@
 #include "contract/booking/reservation.h"
 #include "contract/booking/stay.h"
 #include "contract/booking/window.h"
+#include "contract/rule_changes.h"
 #include "contract/state/itinerary.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
@@ -67,6 +68,16 @@ static enum refusal move_forward(struct op_context *context, uint32_t index)
 	return REFUSAL_GRANTED;
 }
 
+/* The request that follows names the version that its sender has seen, plus 1.
+ * Without this step, that version could be the one of an abort. */
+static void raise_version(struct op_context *context, uint32_t index)
+{
+	if (!rule_active(context->state, RULE_EARLY_RAISES_VERSION))
+		return;
+	reservation_lapse(
+		context->state, index, RESERVATION_CONFIRMED, &context->cause);
+}
+
 enum refusal op_leave_early_apply(
 	struct op_context *context, const struct op_leave_early *op)
 {
@@ -85,7 +96,9 @@ enum refusal op_leave_early_apply(
 
 	bool has_begun = self->start <= context->now ||
 			 (self->flags & FLAG_UNREPORTED) != 0;
-	if (!has_begun)
+	if (has_begun)
+		raise_version(context, index);
+	else
 		RETURN_IF_REFUSED(move_forward(context, index));
 
 	window_write_grant(context, index);

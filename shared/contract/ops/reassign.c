@@ -68,8 +68,8 @@ static enum refusal check_ports(
 }
 
 /* Give the aircraft a reservation that has none. Neither a request nor a lapsed
- * clearance carries over. The nonce stays, so the port's answer to an old
- * request fits no new request. */
+ * clearance carries over. The version rises, so a request that was signed for
+ * the old aircraft does not start the spare. */
 static enum refusal take_over(
 	struct op_context *context, uint32_t index, struct view aircraft)
 {
@@ -81,7 +81,6 @@ static enum refusal take_over(
 	terms_note_void(state, index);
 
 	struct reservation *self = reservation_begin_edit(state, index);
-	self->is_reassigned = true;
 	self->asked = 0;
 	if (self->state == RESERVATION_CONFIRMED)
 		self->until = 0;

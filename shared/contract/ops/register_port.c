@@ -10,6 +10,7 @@
 #include "contract/state/name.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
+#include "contract/state/restriction.h"
 #include "contract/state/room.h"
 #include "gen/operations.h"
 
@@ -81,5 +82,6 @@ enum refusal op_register_port_apply(
 		};
 	if (!effort_spend(state) || state_add_port(state, &record) != ERR_OK)
 		return REFUSAL_FULL;
+	restrictions_begin(state, state->port_count - 1);
 	return REFUSAL_GRANTED;
 }

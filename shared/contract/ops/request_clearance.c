@@ -4,11 +4,19 @@
  * off or land. The request is open until it is answered or the aircraft moves.
  * So a clearance never answers a request from before the aircraft's last
  * movement.
+ *
+ * A request can arrive late, so it says what its sender has seen. A take-off
+ * needs the present version, which an abort raises. A landing needs only the
+ * right pad: an aircraft in the air must not depend on a fresh read.
  */
+#include "contract/booking/divert.h"
 #include "contract/booking/early.h"
 #include "contract/booking/flight.h"
+#include "contract/booking/landing.h"
+#include "contract/booking/reservation.h"
 #include "contract/booking/window.h"
 #include "contract/policy/check.h"
+#include "contract/prices/quote.h"
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
 #include "contract/state/aircraft.h"
@@ -19,6 +27,8 @@
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
 #include "gen/table.h"
+
+#define NONCE_MAX ((UINT64_C(1) << 53) - 1)
 
 /* Check that a reservation without an aircraft can get this one. */
 static enum refusal check_free(
@@ -47,15 +57,6 @@ static void name_aircraft(
 	mark_reservation(state, reservation_at(state, half));
 }
 
-/* After `reassign`, a request without a name may be for the old aircraft, and
- * would start the spare while people put it on the pad. A landing starts
- * nothing, and its aircraft can be in the air without a reported take-off. */
-static bool needs_name(const struct reservation *self)
-{
-	return self->is_reassigned && self->movement != MOVEMENT_ARRIVAL &&
-	       !flight_may_be_in_air(self);
-}
-
 /* Check the aircraft that the request names. It must be the reservation's own
  * or, if that has none, an aircraft that is not reserved elsewhere at that
  * time. It must belong to the operator, unless it may be in the air. */
@@ -66,8 +67,7 @@ static enum refusal check_aircraft(const struct state *state, uint32_t index,
 	struct view own = reservation_aircraft(state, self);
 
 	if (own.size > 0) {
-		if ((aircraft.size > 0 || needs_name(self)) &&
-			!view_equal(aircraft, own))
+		if (aircraft.size > 0 && !view_equal(aircraft, own))
 			return REFUSAL_AIRCRAFT;
 		if (!flight_may_be_in_air(self) &&
 			!aircraft_is_usable(state, own, self->party))
@@ -118,49 +118,35 @@ static void land_early(struct op_context *context, uint32_t index)
 		self->movement = MOVEMENT_ARRIVAL;
 }
 
-/* A refused request to land learns the reservation's nonce, so that its client
- * can ask again at once. One to take off does not: an abort may have overtaken
- * it. */
-static enum refusal refuse_nonce(
-	struct op_context *context, const struct reservation *self)
+/* A suspended operator still has to bring its aircraft down. */
+static enum refusal find_own(
+	const struct op_context *context, const struct id *id, uint32_t *out)
 {
-	if (!rule_active(context->state, RULE_NONCE_LIMIT))
-		return REFUSAL_NONCE;
-	if (self->movement != MOVEMENT_ARRIVAL &&
-		(self->flags & FLAG_AIRBORNE) == 0)
-		return REFUSAL_NONCE;
+	const struct state *state = context->state;
 
-	struct op_request_clearance last = {self->id, self->nonce};
-	uint8_t body[FORMER_BYTES_MAX];
-	size_t size = op_request_clearance_encode(body, sizeof(body), &last);
-	former_write_as(context, OP_REQUEST_CLEARANCE, view_of(body, size));
-	return REFUSAL_NONCE;
-}
-
-enum refusal op_request_clearance_apply(
-	struct op_context *context, const struct op_request_clearance *op)
-{
-	struct state *state = context->state;
-
-	uint32_t index = reservation_find(state, &op->reservation);
-	if (index == TABLE_NONE)
+	*out = reservation_find(state, id);
+	if (*out == TABLE_NONE)
 		return REFUSAL_UNKNOWN_RESERVATION;
-	struct reservation *self = reservation_at(state, index);
+
+	const struct reservation *self = reservation_at(state, *out);
 	if (self->party != context->party)
 		return REFUSAL_NOT_OWNER;
-	/* A suspended operator still has to bring its aircraft down. */
 	if (!state_party_at(state, self->party)->up &&
 		(self->flags & FLAG_AIRBORNE) == 0)
 		return REFUSAL_SUSPENDED;
-	if (self->state != RESERVATION_CONFIRMED)
-		return REFUSAL_STATE;
-	if (op->nonce <= self->nonce ||
-		op->nonce > flight_nonce_max(state, self))
-		return refuse_nonce(context, self);
-	RETURN_IF_REFUSED(check_aircraft(state, index, self, op->aircraft));
+	return REFUSAL_GRANTED;
+}
+
+static enum refusal open_request(struct op_context *context, uint32_t index,
+	struct view aircraft, uint64_t nonce)
+{
+	struct state *state = context->state;
+	struct reservation *self = reservation_at(state, index);
+
+	RETURN_IF_REFUSED(check_aircraft(state, index, self, aircraft));
 
 	if (self->aircraft == TABLE_NONE) {
-		name_aircraft(state, index, op->aircraft);
+		name_aircraft(state, index, aircraft);
 		if (!self->paired)
 			flight_strand_new(state, index);
 		flight_adopt(state, index, &context->cause);
@@ -173,10 +159,162 @@ enum refusal op_request_clearance_apply(
 
 	terms_note_request(state, index);
 	table_touch(&state->reservations, index);
-	self->nonce = op->nonce;
+	self->nonce = nonce;
 	self->asked = context->now;
 	mark_reservation(state, self);
-	context->reservation = op->reservation;
+	context->reservation = self->id;
 	context->has_reservation = true;
 	return REFUSAL_GRANTED;
+}
+
+/* ---- what the sender has seen ---- */
+
+static bool is_at(const struct state *state, const struct reservation *self,
+	const struct op_request_clearance *op)
+{
+	const struct port *port = &state->ports[self->port];
+
+	return view_equal(op->port, name_view(&port->name)) &&
+	       view_equal(op->pad, name_view(&port->pads[self->pad].name));
+}
+
+/* Refuse, and show the sender how the reservation is now. */
+static enum refusal refuse_unseen(
+	struct op_context *context, uint32_t index, enum refusal code)
+{
+	window_write_grant(context, index);
+	return code;
+}
+
+static enum refusal check_take_off(
+	struct op_context *context, uint32_t index, uint64_t version)
+{
+	struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, index);
+
+	if (version != self->version)
+		return refuse_unseen(context, index, REFUSAL_VERSION);
+	if (pad_is_stopped(&state->ports[self->port].pads[self->pad]))
+		return REFUSAL_PAD_STOPPED;
+	if ((self->flags & FLAG_AIRBORNE) == 0)
+		return REFUSAL_GRANTED;
+
+	/* The slot is for either movement, and the ledger expects a landing in
+	 * it. The operator's word ends that only if it is a mere guess. */
+	if (!flight_is_guessed(state, self))
+		return REFUSAL_AIRBORNE;
+	flight_drop_guess(state, index);
+	return state_party_at(state, self->party)->up ? REFUSAL_GRANTED
+						      : REFUSAL_SUSPENDED;
+}
+
+/* ---- an aircraft that is late ---- */
+
+/* True if an aircraft is in the air, and its window is over or too short for a
+ * clearance. An emergency keeps its window to the end. */
+static bool is_late(const struct state *state, const struct reservation *self)
+{
+	if ((self->flags & FLAG_AIRBORNE) == 0 || reservation_on_pad(self))
+		return false;
+	if (self->state == RESERVATION_CONTINGENT)
+		return !contingent_blocks(state, self);
+	return self->state == RESERVATION_CONFIRMED &&
+	       self->end < state->time + LANDING_MS_MIN;
+}
+
+/* Give a late aircraft the next minutes on its own pad. No rule of the port and
+ * no other leg keeps it in the air, so the window serves only to land. */
+static enum refusal land_late(struct op_context *context, uint32_t index)
+{
+	struct state *state = context->state;
+	struct reservation *self = reservation_at(state, index);
+	const struct window to = {self->port, self->pad, context->now,
+		context->now + LATE_LANDING_MS};
+
+	if (pad_is_free_for(state, index, &to, NULL)) {
+		deal_relocate(state, index, &to, RESERVATION_CONFIRMED,
+			&context->cause);
+		table_touch(&state->reservations, index);
+		self->movement = MOVEMENT_ARRIVAL;
+		reservation_set_window(state, index, &to, RESERVATION_CONFIRMED,
+			&context->cause);
+		return REFUSAL_GRANTED;
+	}
+
+	/* The rest of its window may still do. */
+	if (self->state == RESERVATION_CONFIRMED && context->now < self->end)
+		return REFUSAL_GRANTED;
+	if (!pad_is_open(&state->ports[to.port].pads[to.pad], to.start, to.end))
+		return REFUSAL_PAD_CLOSED;
+
+	struct booking_request request = booking_request_of(state, index, &to);
+	return window_check_free(context, &request);
+}
+
+enum refusal op_request_clearance_apply(
+	struct op_context *context, const struct op_request_clearance *op)
+{
+	struct state *state = context->state;
+	uint32_t index;
+
+	if (op->movement == MOVEMENT_ANY)
+		return REFUSAL_MALFORMED;
+	RETURN_IF_REFUSED(find_own(context, &op->reservation, &index));
+
+	struct reservation *self = reservation_at(state, index);
+	if (!is_at(state, self, op))
+		return refuse_unseen(context, index, REFUSAL_MOVED);
+	if (self->movement != MOVEMENT_ANY && self->movement != op->movement)
+		return REFUSAL_STATE;
+	if (op->movement == MOVEMENT_ARRIVAL && is_late(state, self))
+		RETURN_IF_REFUSED(land_late(context, index));
+	if (self->state != RESERVATION_CONFIRMED)
+		return REFUSAL_STATE;
+	if (op->movement == MOVEMENT_DEPARTURE)
+		RETURN_IF_REFUSED(check_take_off(context, index, op->version));
+
+	table_touch(&state->reservations, index);
+	self->movement = (uint8_t)op->movement;
+	/* Under version 1, a request can take the last nonce that encodes. */
+	RETURN_IF_REFUSED(open_request(
+		context, index, op->aircraft, self->nonce % NONCE_MAX + 1));
+	window_write_grant(context, index);
+	return REFUSAL_GRANTED;
+}
+
+/* ---- protocol versions 1 and 2 ---- */
+
+/* A refused request to land learns the reservation's nonce, so that its client
+ * can ask again at once. One to take off does not: an abort may have overtaken
+ * it. */
+static enum refusal refuse_nonce_v2(
+	struct op_context *context, const struct reservation *self)
+{
+	if (!rule_active(context->state, RULE_NONCE_LIMIT))
+		return REFUSAL_NONCE;
+	if (self->movement != MOVEMENT_ARRIVAL &&
+		(self->flags & FLAG_AIRBORNE) == 0)
+		return REFUSAL_NONCE;
+
+	struct op_request_clearance_v2 last = {self->id, self->nonce};
+	uint8_t body[FORMER_BYTES_MAX];
+	size_t size = op_request_clearance_v2_encode(body, sizeof(body), &last);
+	former_write_as(context, OP_REQUEST_CLEARANCE_V2, view_of(body, size));
+	return REFUSAL_NONCE;
+}
+
+enum refusal op_request_clearance_v2_apply(
+	struct op_context *context, const struct op_request_clearance_v2 *op)
+{
+	uint32_t index;
+
+	RETURN_IF_REFUSED(find_own(context, &op->reservation, &index));
+
+	const struct reservation *self = reservation_at(context->state, index);
+	if (self->state != RESERVATION_CONFIRMED)
+		return REFUSAL_STATE;
+	if (op->nonce <= self->nonce ||
+		op->nonce > flight_nonce_max_v2(context->state, self))
+		return refuse_nonce_v2(context, self);
+	return open_request(context, index, op->aircraft, op->nonce);
 }

@@ -6,6 +6,7 @@
  */
 #include <string.h>
 
+#include "contract/booking/overlap.h"
 #include "contract/booking/divert.h"
 #include "contract/booking/draft.h"
 #include "contract/booking/window.h"
@@ -147,6 +148,11 @@ static enum refusal find_conflicts(struct op_context *context,
 
 	if (draft->tier > state_party_at(state, context->party)->tier)
 		return REFUSAL_TIER_NOT_GRANTED;
+	draft->overlaps = overlap_is_permitted(
+		state, draft->movement, &draft->window, TABLE_NONE);
+	if (draft->overlaps)
+		return REFUSAL_GRANTED;
+
 	conflicts->count = window_conflicts(state, &draft->window, TABLE_NONE,
 		conflicts->indexes, DISPLACED_MAX + 1);
 	bool all = conflicts->count <= DISPLACED_MAX;

@@ -7,11 +7,44 @@
  */
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"
+#include "contract/booking/stop.h"
 #include "contract/prices/settle.h"
 #include "contract/prices/terms.h"
+#include "contract/rule_changes.h"
+#include "contract/state/account.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
+
+/* A person who withdraws a clearance has seen a danger, so the operator's next
+ * request must not bring the clearance back. A `manage` device cannot clear,
+ * so it is no controller. */
+static void stop_if_by_staff(
+	struct op_context *context, const struct reservation *self)
+{
+	const struct pad_range pad = {
+		self->port, self->pad, (uint8_t)(self->pad + 1)};
+
+	if (!rule_active(context->state, RULE_STAFF_REVOKE_STOPS))
+		return;
+
+	const struct party_key *device =
+		account_find_key(context->state, &context->tx->body.wallet);
+	if (device != NULL && device->role == DEVICE_MANAGE)
+		stop_pads(context, &pad, view_text(""));
+}
+
+static void withdraw(struct op_context *context, uint32_t index)
+{
+	struct state *state = context->state;
+
+	if (!rule_active(state, RULE_REVOKE_KEEPS_LANDING)) {
+		flight_withdraw_clearance(state, index, &context->cause);
+		return;
+	}
+	flight_stop_movement(state, index, &context->cause);
+	stop_if_by_staff(context, reservation_at(state, index));
+}
 
 enum refusal op_revoke_apply(
 	struct op_context *context, const struct op_revoke *op)
@@ -30,7 +63,7 @@ enum refusal op_revoke_apply(
 	if (!landing_was_missed(self, context->now))
 		terms_note_hindrance(state, index);
 	if (self->state == RESERVATION_CLEARED)
-		flight_withdraw_clearance(state, index, &context->cause);
+		withdraw(context, index);
 	else if (landing_is_overdue(state, self))
 		landing_end(state, index, RESERVATION_REVOKED, &context->cause);
 	else if (contingent_blocks(state, self))

@@ -365,6 +365,8 @@ static struct dispute dispute_of_unused(const struct state *state,
 		return found;
 
 	if (is_closed(state, self) ||
+		(pad_is_stopped(pad) &&
+			self->start < state->time + UNUSABLE_MS) ||
 		(pad_is_unusable(pad, state->time) &&
 			pad->unusable_until > self->start))
 		return (struct dispute){DUE_INTERRUPTED, self->start};

@@ -148,7 +148,8 @@ void deal_close(struct state *state, uint32_t index, const struct deal *deal,
 	if (!self->has_terms && terms->rate_count + terms->alternate_count == 0)
 		return;
 
-	if (deal->is_too_dear && cause->kind != OP_DECLARE_EMERGENCY)
+	if (deal->is_too_dear && cause->kind != OP_DECLARE_EMERGENCY &&
+		cause->kind != OP_DECLARE_EMERGENCY_V2)
 		party_count_emergency(state, self->party);
 	if (deal->leaves) {
 		struct settlement settlement = {deal->reason,

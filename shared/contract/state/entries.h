@@ -32,6 +32,35 @@ struct party_key {
 	uint8_t label[RECORD_KEY_LABEL_BYTES_MAX];
 };
 
+/* A record_closure, without the text of its reason. */
+struct pad_closure {
+	time_ms from, until; /* both 0: none */
+	uint32_t number;
+	bool by_authority, is_planned;
+	uint8_t reason_size;
+};
+
+/* A record_stop. */
+struct pad_stop {
+	struct key key; /* zeros: the common stop */
+	time_ms since;
+	uint32_t number;
+	uint8_t reason_size;
+	uint8_t reason[RECORD_STOP_REASON_BYTES_MAX];
+};
+
+enum {
+	CLOSURES_MAX = RECORD_PAD_CLOSURES_MAX,
+	STOPS_MAX = RECORD_PAD_STOPS_MAX,
+};
+
+/* The large parts of a pad's stops and closures. Most pads have none, so these
+ * lie outside the port, in memory that is not touched until it is needed. */
+struct pad_restrictions {
+	struct pad_stop stops[STOPS_MAX]; /* pad.stop_count, by number */
+	uint8_t reasons[CLOSURES_MAX][RECORD_CLOSURE_REASON_BYTES_MAX];
+};
+
 /* Bits of reservation.flags. */
 enum {
 	/* The aircraft may be in the air, and lands with this reservation. */
@@ -54,9 +83,6 @@ enum {
 	FLAGS_IN_AIR = FLAG_AIRBORNE | FLAG_DISPUTED | FLAG_DELAYED,
 };
 
-/* A bit of record_reservation.place: release 1.1 decodes no ninth flag. */
-enum { RECORD_PLACE_REASSIGNED = 1 << 23 };
-
 /* All fields that searches read are in the first 64 bytes, one cache line.
  * Loading a reservation from memory costs more time than all work that is done
  * with it. */
@@ -75,8 +101,7 @@ struct reservation {
 	bool paired : 1;
 	bool is_private : 1; /* state->commitments has one for it */
 	bool has_terms : 1;  /* state->terms has them */
-	/* RECORD_PLACE_REASSIGNED. It is never reset. */
-	bool is_reassigned : 1;
+	bool overlaps : 1;   /* RECORD_OVERLAPS (booking/overlap.h) */
 
 	struct id pair; /* the flight's other reservation, if paired */
 	uint64_t height;

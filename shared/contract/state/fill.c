@@ -17,6 +17,7 @@
 #include "contract/state/party.h"
 #include "contract/state/policy_layout.h"
 #include "contract/state/port.h"
+#include "contract/state/restriction.h"
 #include "contract/state/room.h"
 
 const struct state_limits state_limits_default = {
@@ -56,6 +57,7 @@ static uint32_t tariffs_max(const struct state_limits *limits)
 size_t state_bytes(const struct state_limits *limits)
 {
 	size_t port = sizeof(struct port) + sizeof(struct policy) +
+		      PADS_MAX * sizeof(struct pad_restrictions) +
 		      2 * sizeof(uint32_t) + sizeof(struct freed);
 
 	return aligned(sizeof(struct state)) +
@@ -93,7 +95,7 @@ size_t state_bytes(const struct state_limits *limits)
 		       sizeof(struct executed_tx), limits->replay_cache_max)) +
 	       aligned(table_bytes(
 		       sizeof(struct sender), limits->replay_cache_max)) +
-	       aligned(tree_bytes(REPLAY_SLOTS)) + 17 * 64;
+	       aligned(tree_bytes(REPLAY_SLOTS)) + 18 * 64;
 }
 
 static void lay_out_reservations(struct state *state)
@@ -196,6 +198,9 @@ void state_clear(struct state *state)
 		arena_take(arena, limits.ports_max * sizeof(uint32_t));
 	state->policies =
 		arena_take(arena, limits.ports_max * sizeof(struct policy));
+	state->restrictions =
+		arena_take(arena, (size_t)limits.ports_max * PADS_MAX *
+					  sizeof(struct pad_restrictions));
 
 	table_init(&state->parties, arena, sizeof(struct key),
 		sizeof(struct party), limits.parties_max);
@@ -233,17 +238,8 @@ static bool find_group(
 	return false;
 }
 
-static void set_outages(struct pad *pad, const struct record_pad *record)
+static void set_unusable(struct pad *pad, const struct record_pad *record)
 {
-	for (size_t i = 0; i < record->closures_count; i++) {
-		const struct record_closure *closure = &record->closures[i];
-		size_t at = closure_index(
-			closure->by_authority != 0, closure->planned != 0);
-
-		pad->closures[at].from = (time_ms)closure->from;
-		pad->closures[at].until = (time_ms)closure->until;
-	}
-
 	pad->unusable_until = (time_ms)record->unusable_until;
 	pad->unusable_size = (uint8_t)record->unusable.size;
 	if (record->unusable.size > 0)
@@ -267,11 +263,10 @@ static enum err add_pad(struct port *port, const struct record_pad *record)
 	name_set(&pad->name, record->name);
 	pad->open = record->open != 0;
 	pad->blocked = record->blocked != 0;
-	set_outages(pad, record);
+	set_unusable(pad, record);
 	pad->incursions = (uint32_t)record->incursions;
 	pad->departing_until = (time_ms)record->departing_until;
-	port->pad_count++;
-	return ERR_OK;
+	return restrictions_fill(port, port->pad_count++, record);
 }
 
 /* Fill the port that gets the next number. */
@@ -288,6 +283,9 @@ static enum err fill_port(struct state *state, const struct record_port *record)
 	port->duration = (time_ms)record->duration;
 	port->hold = (time_ms)record->hold;
 	port->no_show = (time_ms)record->no_show;
+	port->next_number = (uint32_t)record->next_number;
+	port->restrictions =
+		&state->restrictions[(size_t)state->port_count * PADS_MAX];
 	for (size_t i = 0; i < record->pads_count; i++) {
 		enum err err = add_pad(port, &record->pads[i]);
 
@@ -399,6 +397,7 @@ enum err state_fill(struct state *state, const struct genesis *genesis)
 		state->approvals_needed = genesis->approvals;
 	if (genesis->protocol_version != 0)
 		state->protocol.version = genesis->protocol_version;
+	restrictions_begin_all(state);
 	state_drop_undo(state);
 	return err;
 }

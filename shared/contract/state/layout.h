@@ -30,13 +30,6 @@ enum {
 	EFFORT_MAX = 512, /* limit of expensive steps per block */
 };
 
-/* The bits of an index into pad.closures. */
-enum { CLOSURE_PLANNED = 1, CLOSURE_BY_AUTHORITY = 2, CLOSURES_MAX = 4 };
-
-struct pad_closure {
-	time_ms from, until; /* both 0: none */
-};
-
 struct pad {
 	struct name name;
 	uint8_t group;
@@ -44,24 +37,25 @@ struct pad {
 	bool blocked;       /* blocked after an incursion, until found empty */
 	uint32_t occupants; /* count of reservations with aircraft on the pad */
 	uint32_t incursions;
-	struct pad_closure closures[CLOSURES_MAX];
+	uint8_t stop_count;
+	struct pad_closure closures[CLOSURES_MAX]; /* by number, with gaps */
 	/* The end of a take-off's clearance whose reservation an emergency has
 	 * moved; 0: none, or the take-off was reported. */
 	time_ms departing_until;
-	time_ms unusable_until; /* the end of the last report; 0: none */
+	time_ms unusable_until; /* the end of the last report or stop, or 0 */
 	uint8_t unusable_size;  /* 0: the report was withdrawn */
 	uint8_t unusable[RECORD_PAD_UNUSABLE_BYTES_MAX]; /* its reason */
 };
 
 /* Pads that share one approach. Their live reservations are in order of start,
  * and no two start together. They do not overlap, so they are in order of end
- * as well, except for contingent ones (irregular flights). */
+ * as well, except for irregular ones (timetable.h). */
 struct group {
 	struct name name;
 	uint32_t root; /* index in state->group_nodes, unless count is 0 */
 	uint32_t count;
 	uint32_t cleared; /* the reservation with a clearance, or TABLE_NONE */
-	uint32_t contingent;
+	uint32_t irregular;
 	uint32_t waiting_count;
 	uint32_t waiting[WAITING_MAX]; /* waiting list, in order of service */
 };
@@ -72,10 +66,12 @@ struct port {
 	time_ms lead, before, after, duration, hold, no_show;
 	bool is_located, has_policy;
 	uint32_t latitude, longitude; /* as in record_location */
-	uint32_t live; /* the set of its live reservations (live.h) */
+	uint32_t live;        /* the set of its live reservations (live.h) */
+	uint32_t next_number; /* restriction.h */
 	uint8_t pad_count, group_count;
 	struct pad pads[PADS_MAX];
 	struct group groups[PADS_MAX];
+	struct pad_restrictions *restrictions; /* one for each pad */
 	struct policy *policy; /* policy_layout.h; valid if has_policy */
 	struct profile profile;
 };
@@ -147,6 +143,7 @@ struct state {
 	struct table controllers;      /* the keys that control a port */
 	struct port_order *port_order; /* see port.c */
 	struct policy *policies;       /* room for each port's */
+	struct pad_restrictions *restrictions; /* room for each pad's */
 	struct tree ports_tree;
 	struct tree locations_tree;
 	uint32_t policy_count; /* number of ports that have a policy */

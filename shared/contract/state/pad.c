@@ -2,26 +2,13 @@
  *
  * A closure is a decision: it ends the reservations in its time. "Unusable" is
  * a report about this moment, such as a shower or a silent sensor. It only
- * refuses clearances, and no operator is to blame for the delay.
+ * refuses clearances, and no operator is to blame for the delay. A stop does
+ * the same, but a person has decided it, and it does not lapse.
  */
 #include "contract/state/pad.h"
 
 #include "contract/state/mark.h"
 #include "contract/state/party.h"
-
-size_t closure_index(bool by_authority, bool is_planned)
-{
-	return (by_authority ? CLOSURE_BY_AUTHORITY : 0u) |
-	       (is_planned ? CLOSURE_PLANNED : 0u);
-}
-
-size_t closure_of_signer(const struct op_context *context, bool is_planned)
-{
-	const struct party *signer =
-		state_party_at(context->state, context->party);
-
-	return closure_index(signer->role == ROLE_AUTHORITY, is_planned);
-}
 
 time_ms pad_closed_until(const struct pad *pad, time_ms from, time_ms until)
 {
@@ -44,13 +31,19 @@ bool pad_is_unusable(const struct pad *pad, time_ms now)
 	return pad->unusable_size > 0 && now < pad->unusable_until;
 }
 
+bool pad_is_stopped(const struct pad *pad)
+{
+	return pad->stop_count > 0;
+}
+
 bool pad_is_in_service(const struct state *state, uint32_t port, uint8_t pad)
 {
 	const struct port *at = &state->ports[port];
 	uint32_t controller = table_find(&state->parties, &at->controller);
 
 	return !pad_is_unusable(&at->pads[pad], state->time) &&
-	       !at->pads[pad].blocked && controller != TABLE_NONE &&
+	       !pad_is_stopped(&at->pads[pad]) && !at->pads[pad].blocked &&
+	       controller != TABLE_NONE &&
 	       state_party_at(state, controller)->up;
 }
 

@@ -1,15 +1,10 @@
-/* contract/state/pad.h -- when a pad can be used: its closures, and the
- * port's report that it is unusable now.
+/* contract/state/pad.h -- when a pad can be used: its closures, its stops, and
+ * the port's report that it is unusable now.
  */
 #ifndef PERCH_CONTRACT_STATE_PAD_H
 #define PERCH_CONTRACT_STATE_PAD_H
 
 #include "contract/state/layout.h"
-
-/* Return the index of a closure in pad.closures. */
-size_t closure_index(bool by_authority, bool is_planned);
-/* Return the index of the signer's own closure. */
-size_t closure_of_signer(const struct op_context *context, bool is_planned);
 
 /* The end of a closure that lasts until `open_pad`: the year 2100. */
 #define CLOSED_FOR_EVER INT64_C(4102444800000)
@@ -20,8 +15,10 @@ time_ms pad_closed_until(const struct pad *pad, time_ms from, time_ms until);
 bool pad_is_open(const struct pad *pad, time_ms from, time_ms until);
 /* True if the port reports that the pad cannot be used at this time. */
 bool pad_is_unusable(const struct pad *pad, time_ms now);
-/* True if the port can give a clearance on the pad now: it is neither unusable
- * nor blocked, and its controller is not suspended. */
+/* True if the port's staff have stopped the pad. */
+bool pad_is_stopped(const struct pad *pad);
+/* True if the port can give a clearance on the pad now: it is not unusable,
+ * stopped or blocked, and its controller is not suspended. */
 bool pad_is_in_service(const struct state *state, uint32_t port, uint8_t pad);
 
 /* Keep the approach of a pad for a take-off whose reservation has moved away,

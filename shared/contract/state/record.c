@@ -6,6 +6,7 @@
 #include "contract/state/record.h"
 
 #include "contract/state/party.h"
+#include "contract/state/restriction.h"
 #include "contract/state/stored_terms.h"
 #include "contract/state/timetable.h"
 
@@ -40,8 +41,8 @@ void record_of_reservation(const struct state *state,
 		.flags = reservation->flags,
 		.commitment = reservation_commitment(state, reservation),
 	};
-	if (reservation->is_reassigned)
-		out->place |= RECORD_PLACE_REASSIGNED;
+	if (reservation->overlaps)
+		out->flags |= RECORD_OVERLAPS;
 	if (reservation->has_terms) {
 		out->terms_count = 1;
 		stored_terms_get(state, reservation_index(state, reservation),
@@ -55,20 +56,6 @@ void record_of_reservation(const struct state *state,
 	}
 }
 
-static void record_closures(const struct pad *pad, struct record_pad *out)
-{
-	for (size_t i = 0; i < CLOSURES_MAX; i++) {
-		if (pad->closures[i].until == 0)
-			continue;
-		out->closures[out->closures_count++] = (struct record_closure){
-			.by_authority = (i & CLOSURE_BY_AUTHORITY) != 0,
-			.planned = (i & CLOSURE_PLANNED) != 0,
-			.from = (uint64_t)pad->closures[i].from,
-			.until = (uint64_t)pad->closures[i].until,
-		};
-	}
-}
-
 void record_of_port(const struct port *port, struct record_port *out)
 {
 	out->name = name_view(&port->name);
@@ -79,6 +66,7 @@ void record_of_port(const struct port *port, struct record_port *out)
 	out->duration = (uint64_t)port->duration;
 	out->hold = (uint64_t)port->hold;
 	out->no_show = (uint64_t)port->no_show;
+	out->next_number = port->next_number;
 	out->pads_count = port->pad_count;
 	for (size_t i = 0; i < port->pad_count; i++) {
 		const struct pad *pad = &port->pads[i];
@@ -93,7 +81,7 @@ void record_of_port(const struct port *port, struct record_port *out)
 			.departing_until = (uint64_t)pad->departing_until,
 			.incursions = pad->incursions,
 		};
-		record_closures(pad, &out->pads[i]);
+		restrictions_record(port, (uint8_t)i, &out->pads[i]);
 	}
 }
 

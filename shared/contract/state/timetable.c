@@ -56,20 +56,20 @@ static struct group_entry entry_of(
 		.start = self->start, .index = index, .party = self->party};
 }
 
-/* Return the place of the first contingent reservation that ends after a time,
+/* Return the place of the first irregular reservation that ends after a time,
  * or `limit` if none before that does. Such reservations are about the present,
  * so they are near the group's beginning. */
-static uint32_t first_contingent(const struct state *state,
+static uint32_t first_irregular(const struct state *state,
 	const struct group *group, time_ms time, uint32_t limit)
 {
 	struct group_reader reader = {.group = group};
-	uint32_t left = group->contingent;
+	uint32_t left = group->irregular;
 
 	for (; left > 0 && reader.place < limit; group_skip(&reader)) {
 		const struct reservation *one =
 			scanned_at(state, group_peek(state, &reader));
 
-		if (one->state != RESERVATION_CONTINGENT)
+		if (!reservation_is_irregular(one))
 			continue;
 		if (one->end > time)
 			return reader.place;
@@ -78,7 +78,7 @@ static uint32_t first_contingent(const struct state *state,
 	return limit;
 }
 
-/* Contingent reservations (irregular flights) can overlap others, so an early
+/* Irregular reservations can overlap others, so an early
  * one can end last. All others are in order of end. */
 uint32_t group_search_start(const struct state *state,
 	const struct group *group, time_ms start, time_ms gap)
@@ -91,8 +91,8 @@ uint32_t group_search_start(const struct state *state,
 
 		if (before->end + gap > start) {
 			first = place - 1;
-		} else if (before->state != RESERVATION_CONTINGENT) {
-			uint32_t early = first_contingent(
+		} else if (!reservation_is_irregular(before)) {
+			uint32_t early = first_irregular(
 				state, group, start - gap, place);
 
 			return early < place ? early : first;
@@ -356,8 +356,8 @@ void timetable_count_in(struct state *state, uint32_t index)
 		CHECK(group->cleared == TABLE_NONE);
 		set_u32(state, &group->cleared, index);
 	}
-	if (self->state == RESERVATION_CONTINGENT)
-		set_u32(state, &group->contingent, group->contingent + 1);
+	if (reservation_is_irregular(self))
+		set_u32(state, &group->irregular, group->irregular + 1);
 	if (reservation_on_pad(self))
 		set_u32(state, &pad->occupants, pad->occupants + 1);
 }
@@ -370,8 +370,8 @@ void timetable_count_out(struct state *state, uint32_t index)
 
 	if (self->state == RESERVATION_CLEARED)
 		set_u32(state, &group->cleared, TABLE_NONE);
-	if (self->state == RESERVATION_CONTINGENT)
-		set_u32(state, &group->contingent, group->contingent - 1);
+	if (reservation_is_irregular(self))
+		set_u32(state, &group->irregular, group->irregular - 1);
 	if (reservation_on_pad(self))
 		set_u32(state, &pad->occupants, pad->occupants - 1);
 }
@@ -399,7 +399,7 @@ static enum refusal regroup_live(
 		group_insert_new(state, group, entry);
 		if (is_cleared)
 			group->cleared = entry.index;
-		group->contingent += self->state == RESERVATION_CONTINGENT;
+		group->irregular += reservation_is_irregular(self);
 		group_skip(reader);
 	}
 	return REFUSAL_GRANTED;
@@ -447,7 +447,7 @@ enum refusal reservation_regroup(struct state *state, uint32_t number)
 }
 
 /* Return the first reservation that overlaps an earlier one, or TABLE_NONE.
- * Contingent ones (irregular flights) are allowed to overlap, but not to start
+ * Irregular ones are allowed to overlap, but not to start
  * together. */
 static uint32_t find_overlap(
 	const struct state *state, const struct group *group, time_ms gap)
@@ -459,13 +459,13 @@ static uint32_t find_overlap(
 	for (; (entry = group_peek(state, &reader)) != NULL;
 		group_skip(&reader)) {
 		const struct reservation *self = scanned_at(state, entry);
-		bool contingent = self->state == RESERVATION_CONTINGENT;
+		bool irregular = reservation_is_irregular(self);
 
 		if (self->start == before ||
-			(!contingent && self->start < free_from))
+			(!irregular && self->start < free_from))
 			return entry->index;
 		before = self->start;
-		if (!contingent)
+		if (!irregular)
 			free_from = self->end + gap;
 	}
 	return TABLE_NONE;

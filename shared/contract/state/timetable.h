@@ -27,6 +27,13 @@ static inline bool reservation_on_pad(const struct reservation *self)
 		       (self->flags & FLAG_ON_PAD) != 0);
 }
 
+/* True if a reservation may overlap others of its pad group: a contingent one,
+ * or a take-off in the window of a landing (booking/overlap.h). */
+static inline bool reservation_is_irregular(const struct reservation *self)
+{
+	return self->state == RESERVATION_CONTINGENT || self->overlaps;
+}
+
 /* Return the other half of the flight: its other reservation while that is
  * live and names this one, or else TABLE_NONE. */
 uint32_t reservation_half(

@@ -119,6 +119,8 @@ enum {
 	PERCH_STRANDED = 32, /* a take-off whose landing was taken away */
 	PERCH_UNREPORTED = 64, /* cleared: `departed` or `stayed` is due */
 	PERCH_SPARED = 128, /* a pad was unusable: kept to the window's end */
+	/* A take-off in the window of a landing that waits for its pad. */
+	PERCH_OVERLAPS = 256,
 };
 
 /* A bit of perch_reservation.place: a request must name the new aircraft. */

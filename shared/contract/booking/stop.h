@@ -1,0 +1,17 @@
+/* contract/booking/stop.h -- stops the movements on a pad.
+ *
+ * For shared/contract only. A stop is like the padlock that each worker in a
+ * factory hangs on a switch: the pad is used again when the last one is gone.
+ */
+#ifndef PERCH_CONTRACT_BOOKING_STOP_H
+#define PERCH_CONTRACT_BOOKING_STOP_H
+
+#include "contract/state/restriction.h"
+
+/* Make a stop of the signer's key, with one new number for these pads. Withdraw
+ * their clearances, and end their requests to take off. Returns the stop of the
+ * first pad, whose reason borrows from the state. */
+struct record_stop stop_pads(struct op_context *context,
+	const struct pad_range *pads, struct view reason);
+
+#endif
