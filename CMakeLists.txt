@@ -4,8 +4,8 @@
 # Engines, programs, operations and tests are found by the names of their files
 # and folders, so a new one needs no line here.
 cmake_minimum_required(VERSION 3.22)
-project(perch VERSION 1.2.0 LANGUAGES C)
-set(PERCH_CANDIDATE "-rc.1") # empty in a final release
+project(perch VERSION 2.0.0 LANGUAGES C)
+set(PERCH_CANDIDATE "-dev") # then "-rc.1", and empty in a final release
 
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(PERCH_BIN ${CMAKE_BINARY_DIR}/bin)

@@ -68,6 +68,8 @@ def packages(root, built):
 def changelog(root, built):
     path = "run/CHANGELOG.md"
     for line, row in repo.lines(repo.read(root, path)):
+        if row == "## Unreleased" and built.endswith("-dev"):
+            return
         if row.startswith("## ") and row != "## Unreleased":
             if row != "## " + built:
                 yield path, line, f"describe what changed in release {built}"
