@@ -60,6 +60,12 @@ void driver_set_moved(struct pad_state *state, time_ms at)
 	state->landed_at = state->is == PAD_OCCUPIED ? at : 0;
 }
 
+bool driver_shows_press(time_ms pressed_at, time_ms now)
+{
+	return pressed_at != 0 && pressed_at <= now &&
+	       now - pressed_at < DRIVER_PRESS_MS;
+}
+
 bool driver_has_departed(const struct pad_state *state, const char *aircraft)
 {
 	if (state->is == PAD_UNKNOWN)

@@ -1,0 +1,105 @@
+/* controller/pad_state.h -- what a pad driver reports: the state of a pad, as
+ * its device has measured it. driver.h has the calls to a driver.
+ */
+#ifndef PERCH_CONTROLLER_PAD_STATE_H
+#define PERCH_CONTROLLER_PAD_STATE_H
+
+#include <perch/records.h>
+
+#include "base/view.h"
+
+enum {
+	DRIVER_NAME_SIZE = PERCH_NAME_MAX + 1,
+	DRIVER_REASON_SIZE = 65,  /* the ledger keeps 64 bytes of a reason */
+	DRIVER_REFUSAL_MS = 3000, /* how long to report a refused order */
+	DRIVER_PRESS_MS = 3000,   /* how long to report a pressed button */
+};
+
+#define DRIVER_SEVERAL "several aircraft" /* no id has a space */
+
+enum pad_is { PAD_UNKNOWN, PAD_EMPTY, PAD_OCCUPIED };
+
+/* A movement of one aircraft. The device must not begin it after `until`. */
+struct movement {
+	char aircraft[DRIVER_NAME_SIZE];
+	bool is_arrival;
+	time_ms until;
+};
+
+/* The kinds have the order of the ledger's fields, and of the bits in `has`. */
+enum weather_kind {
+	WEATHER_WIND,       /* m/s */
+	WEATHER_GUST,       /* m/s */
+	WEATHER_RAIN,       /* mm/h */
+	WEATHER_VISIBILITY, /* m */
+	WEATHER_KINDS,
+};
+
+/* The last measurement of one kind of weather, however old it is. */
+struct weather_reading {
+	double value; /* negative: the sensor has failed */
+	time_ms at;   /* 0: the device has never measured it */
+};
+
+/* A pad as the device measured it. */
+struct pad_state {
+	enum pad_is is;
+	/* The id has the ledger's form (wire/aircraft_id.h). "": an object
+	 * without a name. The name proves that a cleared aircraft has stayed.
+	 * So a device that cannot identify aircraft gives it only to an object
+	 * that it has watched without a gap since before that clearance. */
+	char aircraft[DRIVER_NAME_SIZE];
+	bool by_air;       /* the last aircraft to come or leave flew */
+	time_ms lifted_at; /* when the last one lifted off; 0: not known */
+	time_ms landed_at; /* when this one touched down; 0: not known */
+	/* The aircraft that has flown away, even if the pad is unknown now
+	 * because of another one. "": only an empty pad shows a take-off. */
+	char departed[DRIVER_NAME_SIZE];
+	uint32_t broken_off; /* number of broken-off approaches so far */
+	time_ms measured;    /* when the device reported this */
+	/* Why the device refuses movements, or why the pad is unknown; "": no
+	 * reason. The operator reads it on the ledger. A refusal withdraws
+	 * the clearance for a take-off, but ends no reservation. */
+	char refusal[DRIVER_REASON_SIZE];
+	bool is_silent;  /* this refusal only names an aircraft that is off */
+	bool is_weather; /* this refusal does not keep off an emergency */
+	/* The aircraft on the pad can leave without another order: its motors
+	 * run, or its dock has begun a start. */
+	bool may_leave;
+	/* The device shows that no start is permitted or has begun. False if it
+	 * cannot show that: `stayed` then waits until the order has expired. */
+	bool is_idle;
+	bool is_home;    /* the aircraft on the pad belongs there */
+	bool is_vouched; /* the pad is empty only by the staff's report */
+	/* The aircraft that climbs or descends above the pad, with or without
+	 * an order, and also if the pad is unknown. No other one may move in
+	 * the pad's group. "": none is known; DRIVER_SEVERAL: more than one. */
+	char overhead[DRIVER_NAME_SIZE];
+	/* The same, but only by reports that have lasted. One stray report may
+	 * delay a new clearance, but must not withdraw a granted one. */
+	char settled_overhead[DRIVER_NAME_SIZE];
+	/* The pad is unknown only because of aircraft that do not report to be
+	 * there. That usually passes, so a clearance stays for longer. */
+	bool is_precaution;
+	/* The aircraft that is cleared to land here has reported its touchdown
+	 * here, but that may not count yet. */
+	bool has_touched_down;
+	/* The pad is unknown only because this aircraft has fallen silent. That
+	 * closes the pad to others, and takes nothing from the aircraft. */
+	char unheard[DRIVER_NAME_SIZE];
+	/* If the device confirms `prepare`, only the movement that it is ready
+	 * for gets a clearance. */
+	bool must_be_ready;
+	/* The pad receives only the aircraft in `ready`, which can land on no
+	 * other pad. */
+	bool is_bound;
+	struct movement ready; /* aircraft "": none */
+	/* Somebody presses the stop button beside the pad, whatever `is` says.
+	 * A short press shows for DRIVER_PRESS_MS after the poll that read it,
+	 * and a latching switch shows until it is reset. The end of a press
+	 * releases nothing: only a person does that, on the ledger. */
+	bool is_stop_pressed;
+	struct weather_reading weather[WEATHER_KINDS];
+};
+
+#endif
