@@ -212,12 +212,15 @@ static void fuzz_pad_report(struct view bytes)
 	for (size_t i = 0; i < WEATHER_KINDS; i++)
 		CHECK(report.weather[i] == -1 ||
 			(report.weather[i] >= 0 && report.weather[i] < 1e32));
-	CHECK(report.has_weather == 0 || report.is == PAD_UNKNOWN);
+	CHECK((report.has_weather == 0 && !report.is_stop) ||
+		report.is == PAD_UNKNOWN);
 	snprintf(line, sizeof(line), "%s %s %s", setup.pads[report.pad],
-		words[report.is + 3 * report.by_air], report.aircraft);
+		report.is_stop ? "stop" : words[report.is + 3 * report.by_air],
+		report.aircraft);
 	CHECK(pad_report_read(&again, &setup, view_text(line)) == NULL);
 	CHECK(again.pad == report.pad && again.is == report.is &&
 		again.by_air == report.by_air &&
+		again.is_stop == report.is_stop &&
 		strcmp(again.aircraft, report.aircraft) == 0);
 }
 

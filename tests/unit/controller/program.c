@@ -10,6 +10,7 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 
 #include "clock/clock.h"
 #include "controller/drivers/program/child.h"
@@ -85,6 +86,18 @@ static struct pad_state wait_pad(size_t pad, enum pad_is is, time_ms step)
 	return state;
 }
 
+static struct pad_state wait_press(size_t pad)
+{
+	time_ms begin = clock_monotonic();
+	struct pad_state state;
+
+	while (!(state = poll_pad(pad)).is_stop_pressed) {
+		assert_true(clock_monotonic() - begin < DEADLINE_MS);
+		poll(NULL, 0, STEP_MS);
+	}
+	return state;
+}
+
 static bool exists(const char *name)
 {
 	char path[PATH_SIZE];
@@ -144,6 +157,34 @@ TEST(refuses_for_three_seconds)
 	assert_string_equal(wait_pad(1, PAD_EMPTY, 0).refusal, "");
 	now += DRIVER_REFUSAL_MS;
 	assert_string_equal(wait_pad(0, PAD_EMPTY, 0).refusal, "");
+	driver->end(device);
+}
+
+/* A press is no state, so it neither needs nor renews one. */
+TEST(a_press_counts_on_an_unknown_pad)
+{
+	open_script("echo A stop; echo A unknown\n"
+		    "echo B empty; echo B stop at the north gate\n"
+		    "exec cat >$1/commands");
+	assert_int_equal(wait_press(1).is, PAD_EMPTY);
+	assert_true(poll_pad(0).is_stop_pressed);
+	assert_int_equal(poll_pad(0).is, PAD_UNKNOWN);
+
+	now += DRIVER_PRESS_MS;
+	assert_false(poll_pad(0).is_stop_pressed);
+	driver->end(device);
+}
+
+/* The controller was paused meanwhile, so the line is old. */
+TEST(a_press_outlasts_its_program)
+{
+	siginfo_t ended;
+
+	open_script("echo A stop");
+	assert_int_equal(waitid(P_ALL, 0, &ended, WEXITED | WNOWAIT), 0);
+	now += 10 * DRIVER_PRESS_MS;
+	assert_true(poll_pad(0).is_stop_pressed);
+	assert_true(poll_pad(0).is_stop_pressed);
 	driver->end(device);
 }
 
@@ -212,7 +253,7 @@ TEST(reads_lines)
 	static const char *const bad[] = {"", "A", "empty", "a empty",
 		"C empty", "A Empty", "A empt", "A emptyy",
 		"A empty now please", "A refused", "A refused \r",
-		"C refused rain",
+		"C refused rain", "C stop", "stop A", "A stopped",
 		"A occupied 123456789012345678901234567890123",
 		"A occupied JA01\x1b", "A occupied \xff", "\x01 A empty"};
 	struct pad_report report;

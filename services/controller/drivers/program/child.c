@@ -157,18 +157,23 @@ const char *child_windows_fault(const char *command, const char *settings)
 			 : "has the line ends of Windows (CR LF)";
 }
 
-bool child_has_ended(struct child *child, int *status)
+bool child_has_ended(const struct child *child)
 {
 	siginfo_t ended = {0};
 
-	if (waitid(P_PID, (id_t)child->pid, &ended,
-		    WEXITED | WNOHANG | WNOWAIT) != 0 ||
-		ended.si_pid == 0)
-		return false;
+	return waitid(P_PID, (id_t)child->pid, &ended,
+		       WEXITED | WNOHANG | WNOWAIT) == 0 &&
+	       ended.si_pid != 0;
+}
+
+int child_reap(struct child *child)
+{
+	int status = 0;
+
 	child_kill(child); /* until waitpid, no other process gets this id */
-	waitpid(child->pid, status, 0);
+	waitpid(child->pid, &status, 0);
 	close_pipes(child);
-	return true;
+	return status;
 }
 
 void child_kill(const struct child *child)
@@ -188,7 +193,5 @@ void child_end(struct child *child, int timeout_ms)
 	child->input = -1;
 	(void)!poll(&ended, 1, timeout_ms);
 	close(ended.fd);
-	child_kill(child);
-	waitpid(child->pid, NULL, 0);
-	close_pipes(child);
+	(void)child_reap(child);
 }

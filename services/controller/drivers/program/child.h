@@ -22,9 +22,11 @@ int child_start(struct child *child, const char *command, const char *settings);
 /* Return what is wrong if the command names a script whose first line has bytes
  * of Windows, or NULL. Linux finds no interpreter for such a script. */
 const char *child_windows_fault(const char *command, const char *settings);
-/* Return true, and its status as in wait(2), if the program has ended. Then
- * kill all that it has started. */
-bool child_has_ended(struct child *child, int *status);
+/* True if the program has ended. Its last output can still be read. */
+bool child_has_ended(const struct child *child);
+/* Kill all that an ended program has started, and close its pipes. Return its
+ * status as in wait(2). */
+int child_reap(struct child *child);
 /* Kill the program and all that it has started. */
 void child_kill(const struct child *child);
 /* Close the program's input, which asks it to end. Kill it if it still runs

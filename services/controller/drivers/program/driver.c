@@ -66,6 +66,7 @@ struct program_pad {
 	time_ms flight_until;
 	time_ms known_at;   /* time of the last report that was not "unknown" */
 	time_ms refused_at; /* time of the last refusal */
+	time_ms pressed_at; /* time of the last press of the stop button */
 	time_ms unclear_at; /* time of the last line that was not understood */
 };
 
@@ -155,13 +156,9 @@ static bool blame_pad(struct program *p)
 	return false;
 }
 
-static void check_end(struct program *p)
+static void on_end(struct program *p)
 {
-	int status;
-
-	if (!child_has_ended(&p->child, &status))
-		return;
-
+	int status = child_reap(&p->child);
 	bool is_crash = !blame_pad(p) && p->now - p->started_at < CRASH_MS;
 	time_ms delay = is_crash ? CRASH_MS : RESTART_MS;
 
@@ -296,6 +293,8 @@ static void on_line(struct program *p, struct view line)
 
 	if (why != NULL)
 		on_wrong_line(p, line, why);
+	else if (report.is_stop)
+		p->pads[report.pad].pressed_at = p->now;
 	else if (report.refusal[0] != '\0')
 		on_refusal(p, report.pad, view_text(report.refusal));
 	else if (report.has_weather != 0)
@@ -540,6 +539,10 @@ static void program_poll(void *self, time_ms now)
 		restart(p);
 	if (p->child.pid == 0)
 		return;
+
+	/* Ask before reading, or a program's last line could be lost. That may
+	 * be a press of the stop button. */
+	bool has_ended = child_has_ended(&p->child);
 	check_input(p);
 	read_output(p);
 	for (size_t i = 0; i < p->setup.pad_count; i++) {
@@ -547,7 +550,8 @@ static void program_poll(void *self, time_ms now)
 		ask(p, i);
 	}
 	check_silence(p);
-	check_end(p);
+	if (has_ended)
+		on_end(p);
 }
 
 static void program_pad_state(
@@ -557,6 +561,8 @@ static void program_pad_state(
 
 	*out = p->pads[pad].state;
 	memcpy(out->weather, p->weather, sizeof(out->weather));
+	out->is_stop_pressed =
+		driver_shows_press(p->pads[pad].pressed_at, p->now);
 	if (p->now - out->measured > FRESH_MS ||
 		p->now - p->pads[pad].unclear_at < DRIVER_REFUSAL_MS)
 		out->is = PAD_UNKNOWN;

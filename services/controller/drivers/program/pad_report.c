@@ -147,13 +147,14 @@ const char *pad_report_read(struct pad_report *out,
 	size_t count = split(words, line);
 	struct pad_report report = {0};
 	bool is_refusal = view_equal(words[1], view_text("refused"));
+	bool is_stop = view_equal(words[1], view_text("stop"));
 
 	/* A pad may be named "weather", but no state is named like "wind". */
 	if (view_equal(words[0], view_text("weather")) &&
 		find_weather(words[1]) < WEATHER_KINDS)
 		return read_weather(out, words, count);
 
-	if (count < 2 || (count > STATE_WORDS_MAX && !is_refusal))
+	if (count < 2 || (count > STATE_WORDS_MAX && !is_refusal && !is_stop))
 		return "print a pad, its state and the aircraft's name, like "
 		       "\"A occupied JA01XY\"";
 
@@ -165,10 +166,15 @@ const char *pad_report_read(struct pad_report *out,
 	if (is_refusal)
 		return read_refusal(out, report.pad, line, words[2]);
 
+	/* A stop counts whatever follows it on its line. */
+	if (is_stop) {
+		*out = (struct pad_report){.pad = report.pad, .is_stop = true};
+		return NULL;
+	}
+
 	if (!read_state(&report, words[1]))
 		return "no such state; print empty, occupied, departed, "
-		       "landed, "
-		       "unknown or refused after the pad";
+		       "landed, unknown, refused or stop after the pad";
 
 	struct aircraft_id id;
 	enum err err = aircraft_id_read(&id, words[2]);

@@ -14,6 +14,7 @@ struct pad_report {
 	enum pad_is is;
 	bool by_air; /* the device has seen a take-off or a landing */
 	char aircraft[DRIVER_NAME_SIZE]; /* "": not named */
+	bool is_stop; /* the line has no state, but a press of the button */
 	/* Not "": the line has no state, but the reason of a refusal. */
 	char refusal[DRIVER_REASON_SIZE];
 	/* Not 0: the line is about no pad, but has weather[n] for each bit n.

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """controller/drivers/program/pads.py -- a landing pad for perch-controller. The file A plays
-the sensor of pad A: it has the aircraft's name. Each aircraft obeys at once."""
+the sensor of pad A: it has the aircraft's name. The file A.stop plays its stop switch. Each
+aircraft obeys at once."""
 
 import pathlib
 import sys
@@ -9,6 +10,8 @@ for line in sys.stdin:
     command, pad, *aircraft = line.split()
     sensor = pathlib.Path(pad)
     if command == "measure":
+        if pathlib.Path(pad + ".stop").exists():
+            print(pad, "stop", flush=True)
         name = sensor.read_text().strip() if sensor.exists() else ""
         print(pad, "occupied" if name else "empty", name, flush=True)
     elif command in ("prepare", "land"):
