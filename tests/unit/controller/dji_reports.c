@@ -740,6 +740,32 @@ TEST(an_older_warning_counts)
 	WAIT_UNTIL(pad_of(HANEDA).refusal[0] == '\0');
 }
 
+TEST(the_emergency_stop_is_a_stop_button)
+{
+	begin(true);
+	fault(HANEDA, PORT_STOP);
+	WAIT_UNTIL(pad_of(HANEDA).is_stop_pressed);
+	for (int i = 0; i < 100; i++) {
+		advance(STEP_MS);
+		assert_true(pad_of(HANEDA).is_stop_pressed);
+		assert_false(pad_of(KANSAI).is_stop_pressed);
+	}
+
+	ports.list[HANEDA].faults[PORT_STOP] = 0;
+	WAIT_UNTIL(!pad_of(HANEDA).is_stop_pressed);
+}
+
+/* The press has a wrong time, and is over before the next poll. */
+TEST(no_press_of_the_emergency_stop_is_lost)
+{
+	begin(true);
+	now -= MINUTE;
+	deliver_only("haneda-A", "osd", "'data':{'emergency_stop_state':1}");
+	now += MINUTE;
+	deliver("haneda-A", "osd", "'data':{'emergency_stop_state':0}");
+	assert_true(pad_of(HANEDA).is_stop_pressed);
+}
+
 static void assert_named(const char *name)
 {
 	char reason[100];

@@ -388,6 +388,22 @@ TEST(retained_messages)
 	}
 }
 
+TEST(any_message_of_a_button_is_a_press)
+{
+	static const char *const texts[] = {
+		"", "0", "{\"stop\":false}", "\xff"};
+
+	begin(false);
+	for (size_t i = 0; i < 2 * sizeof(texts) / sizeof(texts[0]); i++) {
+		memory_broker_deliver(
+			"perch/device/kansai-A/stop", texts[i / 2], i % 2 == 1);
+		advance(STEP_MS);
+		assert_true(pad_of(KANSAI).is_stop_pressed);
+		assert_false(pad_of(HANEDA).is_stop_pressed);
+		WAIT_UNTIL(!pad_of(KANSAI).is_stop_pressed);
+	}
+}
+
 TEST(one_message_clears_no_pad)
 {
 	FOR_BOTH {

@@ -42,7 +42,8 @@ struct mqtt_pad {
 	struct perch_reservation origin;  /* a landing's take-off; id 0: none */
 	char refusal[DRIVER_REASON_SIZE]; /* why an order was refused */
 	time_ms refused_at;
-	time_ms skew; /* how far the device's clock was ahead */
+	time_ms pressed_at; /* the last poll that has read a stop button */
+	time_ms skew;       /* how far the device's clock was ahead */
 	time_ms skew_at;
 	time_ms stamp;  /* the device's time in its newest measurement */
 	enum pad_is is; /* the state since `changed_at`, perhaps unconfirmed */

@@ -315,6 +315,9 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 			out->measured = fields[i].at;
 	}
 
+	out->is_stop_pressed =
+		fields[DJI_STOP].value != 0 &&
+		mqtt_is_recent(m, fields[DJI_STOP].at, DIALECT_FRESH_MS);
 	/* The rainfall is a grade from 0 to 3, which gives no mm/h. */
 	out->weather[WEATHER_WIND] = dock->wind;
 	out->by_air = dock->by_air;

@@ -289,6 +289,11 @@ void dji_read_osd(struct mqtt *m, size_t pad, const cJSON *json)
 	struct message_reader reader = {.object = json};
 	time_ms stamp = dji_read_time(&reader);
 
+	/* A press counts whatever its time is, and whatever follows it. */
+	if (dji_read_code(&(struct message_reader){.object = json},
+		    codes[DJI_STOP].path, codes[DJI_STOP].last) == 1)
+		m->pads[pad].pressed_at = m->now;
+
 	dji_note_unclear(m, dock, &reader);
 	if (stamp == 0 || !mqtt_is_current(m, pad, stamp))
 		return;

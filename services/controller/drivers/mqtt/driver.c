@@ -19,6 +19,8 @@
 #include "settings.h"
 #include "wire/wire.h"
 
+#define STOP_TOPIC "perch/device/%s/stop"
+
 enum {
 	CONFIRM_MS = 500,
 	/* A dialect may tell a device about a flight this long before. */
@@ -121,6 +123,8 @@ static void mqtt_open(void *self, const struct driver_setup *setup, time_ms now)
 	read_devices(m, setup);
 	CHECK((m->own = calloc(1, m->dialect->size)) != NULL);
 	m->dialect->open(m);
+	for (size_t i = 0; i < m->setup.pad_count; i++)
+		mqtt_subscribe(m, STOP_TOPIC, m->pads[i].device);
 	claim_connect(m);
 }
 
@@ -214,14 +218,40 @@ static void measure(struct mqtt *m, size_t pad)
 		state.is = PAD_UNKNOWN;
 	if (state.measured > m->now)
 		state.measured = m->now;
+	state.is_stop_pressed |= driver_shows_press(p->pressed_at, m->now);
 
 	p->state = state;
 }
 
 /* ---- functions of the driver ---- */
 
+/* Return true if the message is a press of a stop button. Any content counts,
+ * so that a button from a shop needs no programming. A retained message counts,
+ * too: it may be a press from a time when the link was down. */
+static bool take_press(struct mqtt *m, const struct broker_message *message)
+{
+	for (size_t i = 0; i < m->setup.pad_count; i++) {
+		if (!mqtt_is_topic(
+			    message->topic, STOP_TOPIC, m->pads[i].device))
+			continue;
+
+		m->pads[i].pressed_at = m->now;
+		if (message->is_retained)
+			log_warn("mqtt",
+				"a retained message on %s stops pad %s at each "
+				"connection to the broker. Delete it with "
+				"mosquitto_pub -r -n, and release the stop",
+				message->topic, m->setup.pads[i]);
+		return true;
+	}
+	return false;
+}
+
 static void receive(struct mqtt *m, const struct broker_message *message)
 {
+	if (take_press(m, message))
+		return;
+
 	cJSON *json = message_parse(message->payload);
 	char topic[BROKER_TOPIC_SIZE];
 	if (json != NULL) {
@@ -323,7 +353,8 @@ static time_ms mqtt_rest(const void *self, int *fd)
 
 	for (size_t i = 0; i < m->setup.pad_count; i++) {
 		const struct mqtt_pad *p = &m->pads[i];
-		if (p->is_permitted || !claim_holds(m, i))
+		if (p->is_permitted || p->state.is_stop_pressed ||
+			!claim_holds(m, i))
 			return 0;
 		if (p->claim_at + CLAIM_MS < until)
 			until = p->claim_at + CLAIM_MS;
