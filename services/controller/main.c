@@ -23,7 +23,7 @@
 #include "service/translate.h"
 #include "try.h"
 
-enum { SETTINGS_MAX = 48 };
+enum { SETTINGS_MAX = 64 };
 
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
@@ -71,7 +71,8 @@ static const struct setting own[] = {
 		"A"},
 	{"fault", "NAME",
 		"sim: simulate a fault on --pads, and exit: lost, goaround, "
-		"stuck, overstay, intruder or wind"},
+		"stuck, overstay, intruder, wind or stop (a press of the stop "
+		"button)"},
 	{"for", "TIME", "how long a fault of --fault lasts (default: 10s)",
 		"10s"},
 	{"json", NULL, "print one JSON object per line"},
@@ -166,7 +167,7 @@ static int make_fault(struct controller *controller, const char *name)
 		if (err == ERR_NOT_FOUND)
 			options_refuse(&options, "fault",
 				"expected lost, goaround, stuck, overstay, "
-				"intruder or wind");
+				"intruder, wind or stop");
 		if (err != ERR_OK) {
 			fprintf(stderr, "%s: %s: %s\n", options.program,
 				driver->name, err_text(err));

@@ -46,6 +46,10 @@ static const struct setting settings[] = {
 		"mavlink: distance up to which an aircraft counts as on the "
 		"pad, in metres (default: 5)",
 		"5"},
+	{"mavlink-buttons", "COMMAND",
+		"mavlink: command that starts a program which prints \"A "
+		"stop\" "
+		"when the stop button of pad A is pressed"},
 	{0},
 };
 
@@ -54,6 +58,7 @@ static void mav_poll(void *self, time_ms now)
 	struct mav *mav = self;
 
 	lookout_set_time(&mav->lookout, now);
+	buttons_poll(&mav->buttons, now);
 	visitors_poll(mav);
 	mav_receive(mav);
 	lookout_poll(&mav->lookout);
@@ -70,6 +75,7 @@ static void mav_pad_state(const void *self, size_t pad, struct pad_state *out)
 	const struct mav *mav = self;
 
 	lookout_pad_state(&mav->lookout, pad, out);
+	buttons_pad_state(&mav->buttons, pad, out);
 }
 
 static void mav_vacated(void *self, size_t pad, time_ms at)
@@ -157,6 +163,7 @@ static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 	memory_load_claims(&mav->lookout.fleet, setup);
 	memory_load_vacated(mav);
 	visitors_open(mav);
+	buttons_open(&mav->buttons, &mav->setup);
 }
 
 static void mav_add_pads(
@@ -173,7 +180,10 @@ static void mav_add_pads(
 
 static void mav_end(void *self)
 {
-	visitors_close(self);
+	struct mav *mav = self;
+
+	buttons_close(&mav->buttons);
+	visitors_close(mav);
 }
 
 const struct driver driver_mavlink = {

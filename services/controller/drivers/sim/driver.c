@@ -40,6 +40,10 @@ struct sim {
 	int pads[PERCH_PADS_MAX]; /* indices of the port's pads in world.pads */
 	struct pad_state states[PERCH_PADS_MAX];
 	bool must_abort[PERCH_PADS_MAX]; /* the device has missed an abort */
+	struct {
+		time_ms until; /* the end of the last press, as last read */
+		time_ms pressed_at; /* the last poll that has read a press */
+	} buttons[PERCH_PADS_MAX];
 	struct world_image image, old_image;
 };
 
@@ -136,6 +140,37 @@ static bool unlock_world(struct sim *sim)
 	return good;
 }
 
+/* After the world, the file has two lists with a time for each pad: the end of
+ * its last storm, and the end of the last press of its stop button. */
+enum ending { ENDING_STORM, ENDING_PRESS };
+
+static off_t place_of(const struct sim *sim, size_t pad, enum ending ending)
+{
+	size_t index = (size_t)ending * WORLD_PADS_MAX + (size_t)sim->pads[pad];
+
+	return (off_t)(sizeof(sim->image) + index * sizeof(time_ms));
+}
+
+/* Return 0 if the pad has never had such an event. */
+static time_ms read_end(const struct sim *sim, size_t pad, enum ending ending)
+{
+	time_ms until;
+
+	return pread(sim->fd, &until, sizeof(until),
+		       place_of(sim, pad, ending)) == (ssize_t)sizeof(until)
+		       ? until
+		       : 0;
+}
+
+static enum err write_end(
+	struct sim *sim, size_t pad, enum ending ending, time_ms until)
+{
+	return pwrite(sim->fd, &until, sizeof(until),
+		       place_of(sim, pad, ending)) == (ssize_t)sizeof(until)
+		       ? ERR_OK
+		       : ERR_UNREACHABLE;
+}
+
 /* Read the setting sim-faults, a list such as "goaround=100,lost=5". */
 static void read_faults(const struct driver_setup *setup, struct world *world)
 {
@@ -192,6 +227,7 @@ static void find_pads(struct sim *sim)
 			&sim->image.world, sim->setup.port, sim->setup.pads[i]);
 		if (sim->pads[i] < 0)
 			break;
+		sim->buttons[i].until = read_end(sim, i, ENDING_PRESS);
 	}
 
 	for (size_t i = sim->pad_count; i < sim->setup.pad_count; i++)
@@ -254,34 +290,27 @@ static void sim_end(void *self)
 
 /* ---- functions of the driver ---- */
 
-/* Return the place in the file that has the end of a storm at this pad. It is
- * after the world. */
-static off_t storm_place(const struct sim *sim, size_t pad)
-{
-	return (off_t)(sizeof(sim->image) +
-		       (size_t)sim->pads[pad] * sizeof(time_ms));
-}
-
 static void measure_weather(struct sim *sim, size_t pad)
 {
 	static const double calm[WEATHER_KINDS] = {3, 5, 0, 10000};
 	static const double storm[WEATHER_KINDS] = {15, 22, 0, 10000};
-	time_ms until;
-	bool is_storm =
-		pread(sim->fd, &until, sizeof(until), storm_place(sim, pad)) ==
-			(ssize_t)sizeof(until) &&
-		sim->now < until;
+	bool is_storm = sim->now < read_end(sim, pad, ENDING_STORM);
+
 	for (size_t i = 0; i < WEATHER_KINDS; i++)
 		sim->states[pad].weather[i] = (struct weather_reading){
 			is_storm ? storm[i] : calm[i], sim->now};
 }
 
-static enum err begin_storm(struct sim *sim, size_t pad, time_ms until)
+/* A new end shows a press that has begun and ended between two polls. */
+static void read_button(struct sim *sim, size_t pad)
 {
-	return pwrite(sim->fd, &until, sizeof(until), storm_place(sim, pad)) ==
-			       (ssize_t)sizeof(until)
-		       ? ERR_OK
-		       : ERR_UNREACHABLE;
+	time_ms until = read_end(sim, pad, ENDING_PRESS);
+
+	if (sim->now < until || until != sim->buttons[pad].until)
+		sim->buttons[pad].pressed_at = sim->now;
+	sim->buttons[pad].until = until;
+	sim->states[pad].is_stop_pressed =
+		driver_shows_press(sim->buttons[pad].pressed_at, sim->now);
 }
 
 /* Return false if the pad's device in the locked world is silent. If not, give
@@ -324,6 +353,8 @@ static void sim_poll(void *self, time_ms now)
 	}
 	for (size_t i = 0; !good && i < sim->pad_count; i++)
 		sim->states[i].is = PAD_UNKNOWN;
+	for (size_t i = 0; i < sim->pad_count; i++)
+		read_button(sim, i);
 }
 
 /* Only a write to the file changes a pad on which no drone moves. */
@@ -332,7 +363,7 @@ static time_ms sim_rest(const void *self, int *fd)
 	const struct sim *sim = self;
 	const struct world *world = &sim->image.world;
 	for (size_t i = 0; i < sim->pad_count; i++) {
-		if (sim->must_abort[i])
+		if (sim->must_abort[i] || sim->states[i].is_stop_pressed)
 			return 0;
 		for (uint32_t j = 0; j < world->drone_count; j++) {
 			const struct drone *drone = &world->drones[j];
@@ -425,7 +456,9 @@ static enum err sim_fault(
 	if (pad >= sim->pad_count)
 		return ERR_UNREACHABLE;
 	if (strcmp(name, "wind") == 0)
-		return begin_storm(sim, pad, sim->now + how_long);
+		return write_end(sim, pad, ENDING_STORM, sim->now + how_long);
+	if (strcmp(name, "stop") == 0)
+		return write_end(sim, pad, ENDING_PRESS, sim->now + how_long);
 	if (fault == FAULTS)
 		return ERR_NOT_FOUND;
 	if (!lock_world(sim))
