@@ -241,9 +241,11 @@ static void print_pad(const struct controller *controller, size_t pad)
 	json_number(&json, "broken_off", state->broken_off);
 	json_number(&json, "measured", state->measured);
 	json_text(&json, "refusal", state->refusal);
-	end(controller, &json, "pad %s/%s: %s %s%s%s%s", controller->setup.port,
-		name, pad_is_name(state->is), aircraft,
+	json_bool(&json, "stop_pressed", state->is_stop_pressed);
+	end(controller, &json, "pad %s/%s: %s %s%s%s%s%s",
+		controller->setup.port, name, pad_is_name(state->is), aircraft,
 		state->by_air ? " (by air)" : "",
+		state->is_stop_pressed ? " (stop button pressed)" : "",
 		state->refusal[0] == '\0' ? "" : " - ", state->refusal);
 }
 
@@ -251,6 +253,7 @@ static bool has_changed(const struct pad_state *a, const struct pad_state *b)
 {
 	return a->is != b->is || a->by_air != b->by_air ||
 	       a->broken_off != b->broken_off ||
+	       a->is_stop_pressed != b->is_stop_pressed ||
 	       strcmp(a->refusal, b->refusal) != 0 ||
 	       (a->is == PAD_OCCUPIED && strcmp(a->aircraft, b->aircraft) != 0);
 }

@@ -69,6 +69,9 @@ static const char *dispatch(struct controller *controller, const char *line)
 	if (err != PERCH_OK)
 		return aircraft_id_advice(
 			(enum err)err, controller->setup.japanese);
+	if (controller->states[pad].is_stop_pressed)
+		return print_localize(controller,
+			"the pad's stop button is pressed; reset it first");
 	if (strcmp(command, "prepare") == 0 || strcmp(command, "expect") == 0)
 		return err_name(driver_prepare(controller->driver,
 			controller->device, (size_t)pad, &movement));
@@ -103,6 +106,19 @@ static bool read_lines(struct console *console)
 	return true;
 }
 
+/* A new press of a stop button ends the pad's order, as it does on a network.
+ */
+static void obey_buttons(
+	struct controller *controller, const struct printed_pads *before)
+{
+	for (size_t i = 0; i < controller->setup.pad_count; i++) {
+		if (controller->states[i].is_stop_pressed &&
+			!before->states[i].is_stop_pressed)
+			(void)orders_abort(
+				&controller->orders, i, clock_wall());
+	}
+}
+
 int controller_try(struct controller *controller)
 {
 	struct console console = {.controller = controller};
@@ -117,6 +133,7 @@ int controller_try(struct controller *controller)
 			controller->setup.pads[i], "");
 	for (;;) {
 		controller_poll(controller, clock_wall());
+		obey_buttons(controller, &printed);
 		print_pads(controller, &printed);
 		if (ferror(stdout) || poll(fds, 2, POLL_MS) < 0)
 			return EXIT_REFUSED;
