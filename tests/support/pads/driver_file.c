@@ -2,7 +2,7 @@
  * new ones. Its device is a folder with a file for each pad. A docking station
  * writes each file every second, as "occupied JA01XY air 1767225600000": state,
  * aircraft, how it came (air, wheels), time of measurement. Orders go to
- * PAD.order. */
+ * PAD.order. A press of the stop button creates PAD.stop. */
 #include "controller/driver.h"
 
 #include <stdio.h>
@@ -11,6 +11,7 @@
 struct folder {
 	struct driver_setup setup;
 	struct pad_state states[PERCH_PADS_MAX];
+	time_ms pressed_at[PERCH_PADS_MAX];
 };
 
 static FILE *open_pad(struct folder *folder, size_t pad, const char *mode)
@@ -50,6 +51,20 @@ static void read_pad(struct pad_state *state, FILE *file, time_ms now)
 						  : PAD_UNKNOWN;
 }
 
+/* The file keeps a press until a poll has read it. */
+static void read_button(struct folder *folder, size_t pad, time_ms now)
+{
+	char path[512];
+
+	snprintf(path, sizeof(path), "%s/%s.stop",
+		options_text(folder->setup.options, "file-folder"),
+		folder->setup.pads[pad]);
+	if (remove(path) == 0)
+		folder->pressed_at[pad] = now;
+	folder->states[pad].is_stop_pressed =
+		driver_shows_press(folder->pressed_at[pad], now);
+}
+
 static void folder_poll(void *self, time_ms now)
 {
 	struct folder *folder = self;
@@ -59,6 +74,7 @@ static void folder_poll(void *self, time_ms now)
 	for (size_t i = 0; i < folder->setup.pad_count; i++) {
 		FILE *file = open_pad(folder, i, "r");
 
+		read_button(folder, i, now);
 		if (file == NULL)
 			continue;
 		read_pad(&folder->states[i], file, now);

@@ -42,6 +42,8 @@ struct rig_ops {
 	/* Let the aircraft break off its next approach. NULL: this rig cannot
 	 * do that. */
 	void (*break_off)(struct rig *rig, size_t pad, const char *aircraft);
+	/* Press the pad's stop button briefly. */
+	void (*press)(struct rig *rig, size_t pad);
 	/* Stop all reports of the device, or resume them. NULL: send_reports
 	 * obeys rig->is_silent. */
 	void (*silence)(struct rig *rig, bool is_silent);

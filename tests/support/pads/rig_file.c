@@ -126,6 +126,15 @@ static void intrude(struct rig *rig, size_t pad, const char *aircraft)
 	put(rig, pad, aircraft, true);
 }
 
+static void press(struct rig *rig, size_t pad)
+{
+	char path[128];
+
+	path_of(rig, pad, ".stop", path);
+	FILE *file = fopen(path, "w");
+	CHECK(file != NULL && fclose(file) == 0);
+}
+
 /* An order is a name and a time. The station knows no other command. */
 static bool spares_motors(struct rig *rig)
 {
@@ -178,6 +187,7 @@ const struct rig_ops rig_file = {
 	.fly_here = fly_here,
 	.land = land,
 	.intrude = intrude,
+	.press = press,
 	.wire = wire,
 	.spares_motors = spares_motors,
 };

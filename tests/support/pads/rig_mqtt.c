@@ -211,6 +211,15 @@ static void intrude(struct rig *rig, size_t pad, const char *aircraft)
 	ports_put(ports_of(rig), port, port->is_dock ? aircraft : "");
 }
 
+/* The port's own button. A dock's is tested in dji_reports.c. */
+static void press(struct rig *rig, size_t pad)
+{
+	(void)rig;
+	memory_broker_deliver(pad == 0 ? "perch/device/haneda-A/stop"
+				       : "perch/device/haneda-B/stop",
+		"ON", false);
+}
+
 extern const struct driver driver_mqtt;
 
 #define RIG_MQTT                                                               \
@@ -218,7 +227,7 @@ extern const struct driver driver_mqtt;
 		.driver = &driver_mqtt, .begin = begin, .end = end,            \
 		.send_reports = send_reports, .roll_in = roll_in,              \
 		.depart = move, .fly_here = fly_here, .land = move,            \
-		.intrude = intrude, .cut = cut, .wire = wire,                  \
+		.intrude = intrude, .press = press, .cut = cut, .wire = wire,  \
 		.spares_motors = spares_motors,                                \
 	}
 

@@ -171,6 +171,28 @@ static void land(struct rig *rig, size_t pad, const char *aircraft)
 		snprintf(own->aircraft[pad], DRIVER_NAME_SIZE, "%s", aircraft);
 }
 
+/* The program reads its switch only when it is asked. So hold the switch until
+ * the driver has asked. */
+static void press(struct rig *rig, size_t pad)
+{
+	const struct program_rig *own = rig->own;
+	char path[sizeof(own->sensors[0]) + 5];
+	struct pad_state state = {0};
+
+	snprintf(path, sizeof(path), "%s.stop", own->sensors[pad]);
+	FILE *file = fopen(path, "w");
+	CHECK(file != NULL && fclose(file) == 0);
+
+	for (int i = 0; !state.is_stop_pressed; i++) {
+		CHECK(i < DEADLINE_MS / STEP_MS);
+		rig->now += STEP_MS;
+		send_reports(rig);
+		rig->ops->driver->poll(rig->device, rig->now);
+		rig->ops->driver->pad_state(rig->device, pad, &state);
+	}
+	CHECK(remove(path) == 0);
+}
+
 static void hang(struct program_rig *own, size_t pad)
 {
 	char path[sizeof(own->sensors[0]) + 4];
@@ -274,6 +296,7 @@ const struct rig_ops rig_program = {
 	.fly_here = fly_here,
 	.land = land,
 	.intrude = put,
+	.press = press,
 	.silence = silence,
 	.cut = cut,
 	.wire = wire,

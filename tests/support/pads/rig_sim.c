@@ -117,6 +117,11 @@ static void break_off(struct rig *rig, size_t pad, const char *aircraft)
 		ERR_OK);
 }
 
+static void press(struct rig *rig, size_t pad)
+{
+	CHECK(rig->ops->driver->fault(rig->device, pad, "stop", 0) == ERR_OK);
+}
+
 static void silence(struct rig *rig, bool is_silent)
 {
 	time_ms how_long = is_silent ? 3600000 : 0;
@@ -156,6 +161,7 @@ const struct rig_ops rig_sim = {
 	.land = do_nothing,
 	.intrude = intrude,
 	.break_off = break_off,
+	.press = press,
 	.silence = silence,
 	.wire = wire,
 };

@@ -164,6 +164,45 @@ static void no_landing_on_another_aircraft(const struct rig_ops *ops)
 	finish();
 }
 
+/* ---- the stop button ---- */
+
+/* A press shows at its own pad only. It ends by itself, so that a person can
+ * release the stop. An idle port does not rest before that. */
+static void shows_a_press(size_t pad)
+{
+	int fd;
+
+	assert_false(read_pad(pad).is_stop_pressed);
+	rig.ops->press(&rig, pad);
+	for (time_ms i = 0; i < DRIVER_PRESS_MS - STEP_MS; i += STEP_MS) {
+		step();
+		assert_true(read_pad(pad).is_stop_pressed);
+		assert_false(read_pad(1 - pad).is_stop_pressed);
+		assert_true(driver()->rest == NULL ||
+			    driver()->rest(rig.device, &fd) == 0);
+	}
+	advance(DRIVER_PRESS_MS);
+	assert_false(read_pad(pad).is_stop_pressed);
+}
+
+static void a_press_is_reported(const struct rig_ops *ops)
+{
+	begin(ops);
+	roll_in(A);
+	advance(5 * SECOND);
+	shows_a_press(1);
+	assert_int_equal(read_pad(1).is, PAD_EMPTY);
+
+	/* The example program hangs with its sensor. program.c has a press on
+	 * an unknown pad. */
+	if (ops != &rig_program) {
+		set_silent(true);
+		wait_for(0, PAD_UNKNOWN);
+	}
+	shows_a_press(0);
+	finish();
+}
+
 static void run_suite(const struct rig_ops *ops)
 {
 	for (int is_arrival = 0; is_arrival < 2; is_arrival++) {
@@ -195,6 +234,9 @@ static void run_suite(const struct rig_ops *ops)
 
 	print_message("  no landing on another aircraft\n");
 	no_landing_on_another_aircraft(ops);
+
+	print_message("  a press is reported\n");
+	a_press_is_reported(ops);
 }
 
 TEST(sim)
