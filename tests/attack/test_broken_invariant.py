@@ -46,7 +46,7 @@ def book_half_a_flight(party, hours):
 
 def be_cleared(cluster, party, port, aircraft):
     landing = party.reserve(port, "A", 1, 300, aircraft, ARRIVAL)
-    assert party.request(landing, 1) == "granted", "a request"
+    assert party.request(landing) == "granted", "a request"
     cluster.wait_rows(port, event="final", op="clear")
 
 

@@ -16,7 +16,7 @@ PORTS = ("haneda", "kansai", "naha")
 
 
 def ask(alice, reservation):
-    until(lambda: alice.request(reservation, signer.now_ms()) == "granted", 10, "a request")
+    until(lambda: alice.request(reservation) == "granted", 10, "a request")
 
 
 def take_off(cluster, alice, aircraft, pad):

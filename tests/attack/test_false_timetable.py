@@ -19,9 +19,7 @@ def ask_to_land(alice, port, pad, aircraft):
     """Reserve a landing whose window begins at once, and
     request its clearance."""
     landing = alice.reserve(port, pad, 1, 280, aircraft, ARRIVAL)
-    until(
-        lambda: alice.request(landing, signer.now_ms()) == "granted", 10, "a request of " + aircraft
-    )
+    until(lambda: alice.request(landing) == "granted", 10, "a request of " + aircraft)
     return landing
 
 

@@ -151,7 +151,7 @@ def test_controller():
         ):
             aircraft = f"JA0{i}"
             landing = alice.reserve(port, pad, 1, 280, aircraft, ARRIVAL)
-            until(lambda: alice.request(landing, signer.now_ms()) == "granted", 10, "a request")
+            until(lambda: alice.request(landing) == "granted", 10, "a request")
             with listed_first(cluster, lie) as evaluators:
                 cluster.start(
                     lie.__name__,

@@ -262,7 +262,7 @@ class PortWorld(World):
             reservation = alice.reserve(port, "A", 1, 200, aircraft, 1 if order == "depart" else 2)
             if order == "depart":
                 self.wait_row(port, event="pad", aircraft=aircraft)
-            assert alice.request(reservation, 1) == "granted", "was not asked"
+            assert alice.request(reservation) == "granted", "was not asked"
             self.wait_row(port, event="order", order=order, aircraft=aircraft)
             self.wait_row(port, event="final", op=last_op, aircraft=aircraft)
 

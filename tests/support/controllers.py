@@ -2,7 +2,6 @@
 
 from shlex import split
 
-import signer
 from cluster import BIN, Cluster, run, until
 
 SPEED = 30  # a flight takes 20 s, a landing 1 s, a stay 2 s
@@ -48,4 +47,4 @@ def wait_ready(cluster, *ports):
 
 def request_now(cluster, alice, reservation):
     """Request a clearance, which the contract must accept."""
-    assert alice.request(reservation, signer.now_ms()) == "granted", "asked"
+    assert alice.request(reservation) == "granted", "asked"

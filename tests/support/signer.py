@@ -13,6 +13,9 @@ from cluster import ROOT
 from pyclient import Link, Wrong, identity_of, now_ms, unpack
 
 CODES = {}
+DEPARTURE, ARRIVAL = 1, 2
+# By a reservation's id: the fields of a request, as the last receipt has shown them
+SEEN = {}
 
 
 def read_codes():
@@ -54,6 +57,8 @@ class Signer:
             "detail_granted",
             "detail_clearance",
             "detail_fact",
+            "detail_stop",
+            "detail_closure",
             "detail_closed",
             "detail_priced",
             "detail_port_rule",
@@ -64,6 +69,11 @@ class Signer:
                 details = details or unpack(detail, op["details"])
             except (Wrong, ValueError):  # details of another type, or none
                 pass
+        if details and "version" in details:
+            seen = SEEN.setdefault(op["reservation"] or fields.get("reservation"), {})
+            seen.update({name: details[name] for name in ("port", "pad", "version")})
+            if op["code"] == 0 and fields.get("movement"):
+                seen["movement"] = fields["movement"]
         return CODES[op["code"]], op["reservation"], details
 
     def reserve(self, port, pad, start, end, aircraft, movement):
@@ -87,8 +97,23 @@ class Signer:
             raise AssertionError(f"reserve {port}/{pad}: {word} {details}")
         return reservation
 
-    def request(self, reservation, nonce):
-        return self.do("op_request_clearance", reservation=reservation, nonce=nonce)[0]
+    def request(self, reservation, **fields):
+        """Request a clearance as a pilot who has just looked at the reservation, and return
+        the word of the code. A slot for either movement is taken for a landing. `fields`
+        replace what the pilot has seen. The requests of a reservation get the nonces 1, 2, ..."""
+        guess = {"movement": ARRIVAL, "port": "unknown", "pad": "unknown"}
+
+        def ask():
+            seen = {**guess, **SEEN.get(reservation, {}), **fields}
+            return self.do("op_request_clearance", reservation=reservation, **seen)[0]
+
+        word = ask()
+        if word in ("moved", "version"):  # the refusal has shown the reservation
+            word = ask()
+        if word == "state" and "movement" not in {**SEEN.get(reservation, {}), **fields}:
+            guess["movement"] = DEPARTURE
+            word = ask()
+        return word
 
     def close(self):
         self.link.close()

@@ -57,9 +57,7 @@ def a_controller_follows(cluster):
 
 def lands(cluster, alice, port, aircraft):
     landing = alice.reserve(port, "A", 1, 280, aircraft, ARRIVAL)
-    until(
-        lambda: alice.request(landing, signer.now_ms()) == "granted", 10, "a request of " + aircraft
-    )
+    until(lambda: alice.request(landing) == "granted", 10, "a request of " + aircraft)
     cluster.wait_rows(port, event="order", order="land", aircraft=aircraft)
 
 

@@ -131,7 +131,7 @@ def test_killed_between_clear_and_landed():
         check_go_around_limits(cluster, arrival)
         # Kill the controller as soon as the ledger has the clearance. After its
         # restart, it must find out whether the aircraft was ordered to land.
-        until(lambda: alice.request(arrival, signer.now_ms()) == "granted", 10, "a request")
+        until(lambda: alice.request(arrival) == "granted", 10, "a request")
         wait_state(cluster, arrival, CLEARED, 60)
         cluster.script("kill", "kansai")
         cluster.script("restart", "kansai")
@@ -273,7 +273,7 @@ def test_cut_off():
         cluster.wait_rows("naha", 60, event="final", op="landed")
         alice = signer.Signer(cluster, "alice")
         landing = alice.reserve("naha", "A", 1, 200, "JA05", 2)
-        alice.request(landing, signer.now_ms())
+        alice.request(landing)
         cluster.wait_rows("naha", event="warning", code="blocked")
         alice.close()
         cluster.wait_agreement()

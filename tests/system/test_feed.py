@@ -194,7 +194,7 @@ def controller(world, port, conduct):
 
 def lands(world, alice, port, aircraft):
     landing = alice.reserve(port, "A", 1, 280, aircraft, ARRIVAL)
-    assert alice.request(landing, 1) == "granted"
+    assert alice.request(landing) == "granted"
     world.wait_row(port, event="order", order="land", aircraft=aircraft)
     return landing
 
@@ -264,7 +264,7 @@ def test_controller_after_a_restore():
 
         with controller(world, "kansai", lie := SendsLostBlock(lies.certified(block, world.keys))):
             until(lambda: lie.told, 30, "the controller waits for its feed")
-            assert alice.request(landing, 1) == "granted"
+            assert alice.request(landing) == "granted"
             world.wait_row("kansai", event="order", order="land", aircraft="JA01")
 
         alice.reserve("naha", "A", 300, 360, "JA00", ARRIVAL)  # so the port is not idle

@@ -380,7 +380,7 @@ def test_landing_without_programs():
         alice, haneda = Signer(cluster, "alice"), Signer(cluster, "haneda")
         departure = alice.reserve("haneda", "A", 1, 60, "JA01", 1)
         until(lambda: current() == [1, 0], 20, "one evaluator is behind")
-        alice.request(departure, 1)
+        alice.request(departure)
         until(
             lambda: (
                 haneda.do(
@@ -411,7 +411,7 @@ def test_landing_without_programs():
         until(lambda: current() == [0, 0], 20, "the other one is dead")
 
         assert LANDING not in web.samples(), "nobody has asked to land"
-        assert alice.request(landing, 1) == "granted", "the request"
+        assert alice.request(landing) == "granted", "the request"
         until(lambda: 1 < web.samples().get(LANDING, 0) < 60, 10, "it waits")
         alice.close()
         haneda.close()

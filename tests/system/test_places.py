@@ -37,7 +37,7 @@ def flight(cluster):
         times = {"until": now_ms() + 30_000, "measured": now_ms()}
         return tower.do("op_clear", **take_off, **fields, **times)[0] == "granted"
 
-    alice.request(take_off["reservation"], 1)
+    alice.request(take_off["reservation"])
     until(clear, 30, "the clearance")
     place = {"port": "haneda", "pad": "A", "aircraft": "JA1"}
     assert tower.do("op_departed", **take_off, **place, time=now_ms())[0] == "granted"

@@ -120,7 +120,7 @@ def hold_back(cluster):
         assert code == 2 and "wind" in out + err, (wind, code, out, err)
     bob, tower = Signer(cluster, "bob"), Signer(cluster, "kansai")
     made = bob.reserve("kansai", "B", 1, 9, "W1", 2)
-    bob.request(made, 1)
+    bob.request(made)
     until(
         lambda: (
             tower.do(

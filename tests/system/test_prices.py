@@ -358,7 +358,7 @@ def cleared_landing(cluster):
     (made,) = cluster.wallet(
         "alice", "reserve --port haneda --pad B --from +2s --movement arrival --aircraft JA01"
     )["receipts"]
-    alice.request(bytes.fromhex(made["reservation"]), 1)
+    alice.request(bytes.fromhex(made["reservation"]))
     until(
         lambda: (
             tower.do(

@@ -118,7 +118,7 @@ def test_a_wait_lasts_until_the_aircraft_is_down(cluster, web):
         until(lambda: web.samples()["perch_state_height{}"] >= height, 20, "the block")
         return wait()
 
-    assert Signer(cluster, "alice").request(bytes.fromhex(take_off), 1) == "granted"
+    assert Signer(cluster, "alice").request(bytes.fromhex(take_off)) == "granted"
     until(clear, 20, "the take-off is cleared")
     assert do("op_departed", port="haneda", pad="B", aircraft="JA02", time=now_ms())
     assert wait_after("haneda", "vacated --port haneda --pad B") == 0, "it is on its way"

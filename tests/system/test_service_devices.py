@@ -81,9 +81,9 @@ def test_a_flight_while_keys_change(cluster):
     departure = booker.reserve("haneda", "A", 1, 60, "JA01", 1)
     arrival = booker.reserve("kansai", "A", 61, 600, "JA01", 2)
     cluster.wait_rows("haneda", event="pad", **{"is": "occupied", "aircraft": "JA01"})
-    assert flyer.request(departure, now_ms()) == "granted"
+    assert flyer.request(departure) == "granted"
     cluster.wait_rows("haneda", event="final", op="departed")
-    assert flyer.request(arrival, now_ms()) == "granted"
+    assert flyer.request(arrival) == "granted"
     until(lambda: rows(event="not_ordered"), 60, "the port's own key clears")
 
     rows = restart_with(cluster, "kansai", "tower1")
@@ -91,7 +91,7 @@ def test_a_flight_while_keys_change(cluster):
     replace_key(cluster, "kansai", "kansai2")
     sign(cluster, "kansai2", "op_revoke", reservation=arrival)
     sign(cluster, "kansai2", "op_report_unusable", port="kansai", pad="A", reason="")
-    assert Signer(cluster, "second").request(arrival, now_ms()) == "granted"
+    assert Signer(cluster, "second").request(arrival) == "granted"
     until(lambda: len(rows(event="final", op="clear")) == 2, 30, "the device clears")
     assert not rows(event="key")
 
