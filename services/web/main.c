@@ -17,7 +17,6 @@
 #include "service/process.h"
 #include "web/api/archive.h"
 #include "web/api/basemap.h"
-#include "web/api/controllers.h"
 #include "web/api/demo.h"
 #include "web/exports/downloads.h"
 #include "web/events/events.h"
@@ -196,7 +195,6 @@ static void take_event(const struct perch_event *event)
 	flight_stream_take(&web, event);
 	downloads_take(&web, event);
 	plans_take(&web, event);
-	controllers_take(&web, event);
 	probes_take(&web, event);
 	readings_take(&web.readings, web.monitor.client, event);
 	if (event->type == PERCH_EVENT_BLOCK)

@@ -198,8 +198,7 @@ paths:
     get:
       summary: Whether a port's controller is alive and ready
       description: >-
-        A controller sends a heartbeat to every voter every 5 s, and the server counts their answers. For a controller
-        of release 1.1, it asks its own evaluators. No answer has a proof.
+        A controller sends a heartbeat to every voter every 5 s, and the server counts their answers. No answer has a proof.
       parameters:
         - {name: port, in: path, required: true, schema: {type: string}, description: name of the port}
       responses:
@@ -214,7 +213,7 @@ paths:
                   state:
                     type: string
                     enum: [alive, silent, unknown]
-                    description: "`alive`: the port is ready. `silent`: it is not, for any cause. If `readiness` is `unknown`, they say whether an evaluator has a heartbeat of the last 15 s. `unknown`: the evaluators cannot tell either"
+                    description: "`alive`: the port is ready. `silent`: it is not, for any cause. `unknown`: the nodes have no heartbeat of it, or too few of them answer"
                   readiness: {$ref: "#/components/schemas/Readiness", description: whether the port can land an aircraft}
                   standby: {type: boolean, description: a standby controller is waiting}
                   second: {type: boolean, description: a second controller runs that is no standby}
@@ -265,14 +264,13 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [as_of, age, now, started, uptime, protocol, flight, take_offs, destination, starts_known_from]
+                required: [as_of, age, now, started, uptime, flight, take_offs, destination, starts_known_from]
                 properties:
                   as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
                   age: {type: integer, nullable: true, description: "the answer includes all blocks that were final so many ms ago; null: not known"}
                   now: {type: integer, description: the server's clock}
                   started: {type: integer, description: "the server's clock when it started; `uptime` of two answers can be compared if this is the same"}
                   uptime: {type: integer, description: "ms since the server started, by a monotonic clock"}
-                  protocol: {type: integer, description: the protocol version in force}
                   flight: {$ref: "#/components/schemas/Flight", description: the reservation}
                   starts_known_from: {type: integer, description: "before this time, `take_offs` may lack a take-off that was cleared before the server started"}
                   destination:
@@ -368,8 +366,8 @@ paths:
                 properties:
                   as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
                   key: {$ref: "#/components/schemas/Hash", description: the requested key}
-                  key_state: {type: string, enum: [own, device, ended, removed, replaced, unknown], description: "only `own` and `device` can sign. Protocol version 1 forgets a replaced key"}
-                  protocol: {type: integer, description: "the ledger's protocol version; devices need 2"}
+                  key_state: {type: string, enum: [own, device, ended, removed, replaced, unknown], description: "only `own` and `device` can sign"}
+                  protocol: {type: integer, description: "the ledger's protocol version; clients of this release need 3"}
                   name: {type: string, description: unique name of the party}
                   display_name: {type: string, nullable: true, description: "display name of an operator; null: not set"}
                   telephone: {type: string, nullable: true, description: "telephone number; null: not set"}

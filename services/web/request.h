@@ -34,9 +34,6 @@ struct web_request {
 	unsigned step;     /* enum perch_status that it waits for; 0: no `tx` */
 	bool has_reader;   /* a closed network has admitted it */
 	struct key reader; /* the key of its token */
-	/* controllers.c: the evaluator that is asked, and how many before it
-	 * have had no heartbeat for too long */
-	unsigned evaluator, silent_count;
 	struct plan_past past; /* plan.c; web_release clears it */
 };
 

@@ -316,11 +316,7 @@ def a_return_starts_where_the_aircraft_is(cluster, board, rows):
 
 
 def test_a_day_by_hand():
-    with (
-        axe() as is_accessible,
-        Cluster(nodes=1, web=True, protocol=3) as cluster,
-        browser() as driver,
-    ):
+    with axe() as is_accessible, Cluster(nodes=1, web=True) as cluster, browser() as driver:
         make_islands(cluster, "--before", "30s", "--after", "30s", "--duration", "3m")
         set_price(cluster, "100 + 10 * length")
         board = Board(driver, cluster)
@@ -390,11 +386,10 @@ def a_refused_step_is_planned_again(cluster, board, rows):
 
 
 def a_stopped_takeover_is_finished(cluster, board, rows):
-    """Protocol version 1 cancels and books again."""
     board.choose(rows[-4]["reservation"])
     board.press("[name=reassign]")
     board.enter("[name=spare]", "JA6")
-    board.offers("New flights: 2.", "Cancelled flights: 2.")
+    board.offers("JA6")
     interrupt(board, after=0, is_sent=False)
     cluster.wallet("alice", "cancel", rows[-2]["reservation"])
     board.reload()
@@ -402,17 +397,17 @@ def a_stopped_takeover_is_finished(cluster, board, rows):
     board.rows()
     board.run(DISMISS)
     board.press("[name=rest]")
-    taken = board.sign("New flights: 1.", "Cancelled flights: 1.")[76:]
+    taken = board.sign("JA6")[76:]
     assert [(row["aircraft"], row["start"]) for row in taken] == [
         ("JA6", row["start"]) for row in rows[76:78]
     ]
 
 
 def test_a_day_from_a_file(tmp_path):
-    """Five aircraft share the five pads of two ports, with protocol version 1."""
+    """Five aircraft share the five pads of two ports."""
     path = tmp_path / "day.csv"
     flights = ring(NINE, ["haneda", "kansai"], 10 * MINUTE, 15 * MINUTE)
-    with Cluster(nodes=1, web=True, protocol=1) as cluster, browser() as driver:
+    with Cluster(nodes=1, web=True) as cluster, browser() as driver:
         make_islands(cluster, "--duration", "3m")
         board = Board(driver, cluster)
         rows = a_file_is_booked_once(board, path, flights)
@@ -602,7 +597,7 @@ def an_ended_flight_is_not_in_the_air(cluster, board, landing):
 
 
 def test_a_flight_loses_its_pad():
-    with Cluster(nodes=1, web=True, protocol=3) as cluster, browser() as driver:
+    with Cluster(nodes=1, web=True) as cluster, browser() as driver:
         make_islands(cluster)
         board = Board(driver, cluster)
         landing = take_off_for_two_legs(cluster, board)[0]["reservation"]

@@ -1,7 +1,6 @@
 """tests/system/test_desk_legs.py -- the desk's buttons for an aircraft's stops.
 
-The ledger has protocol version 1, which would grant two flights at once. The scenes of
-tests/unit/plan test the planner's decisions.
+The scenes of tests/unit/plan test the planner's decisions.
 """
 
 # test: ci busy needs=web
@@ -133,7 +132,7 @@ def an_unused_hold_is_shown(cluster, desk):
 
 
 def test_desk_legs():
-    with Cluster(nodes=1, web=True, protocol=1) as cluster, browser() as driver:
+    with Cluster(nodes=1, web=True) as cluster, browser() as driver:
         set_kansai(cluster)
         book(cluster, "JA1", "haneda/A 10:00 kansai/B 10:15")
         desk = Desk(driver, cluster, "alice")

@@ -4,7 +4,6 @@ files, reloads, no network, updates, and the demo's address with TLS.
 
 # test: ci busy needs=web
 
-import json
 import re
 import shutil
 import ssl
@@ -197,22 +196,6 @@ def another_genesis_replaces_the_stored_one(relay, desk):
     relay.hooks = {}
 
 
-def a_server_without_a_worker_ends_it(relay, desk):
-    """The 404 of a proxy does not end it, but that of release 1.0 does."""
-    for body in b"404 page not found", b'{"error": "not_found"}':
-        relay.hooks = {"/service_worker.js": lambda *_, body=body: (404, body)}
-        relay.paths.clear()
-        desk.reload()
-        until(lambda: relay.paths.count("/service_worker.js") >= 2, 60, "the worker has asked")
-        assert ask(desk, STATES)[0] == "activated"
-
-    text = "nothing is here; the page is at / and the description of the API at /openapi.yaml"
-    own = json.dumps({"error": "not_found", "text": text}).encode()
-    relay.hooks = {"/service_worker.js": lambda *_: (404, own)}
-    desk.reload()
-    until(lambda: ask(desk, STATES) == [None, None, None], 60, "the worker has retired")
-
-
 def a_phone_needs_no_worker(cluster, driver, printed):
     at = re.search(r"https://\S+", printed)[0]
     assert at.endswith("/desk/#demo=" + address(cluster).split("#")[1])
@@ -265,5 +248,4 @@ def test_desk_offline(tmp_path, monkeypatch):
         denied_storage_is_named(desk)
         another_genesis_replaces_the_stored_one(relay, desk)
         desk.check_console()
-        a_server_without_a_worker_ends_it(relay, desk)
         a_phone_needs_no_worker(cluster, driver, cluster.printed)

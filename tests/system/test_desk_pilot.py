@@ -6,8 +6,6 @@ Tables test the pure decisions. One flight has a phone of role `fly`, and real c
 
 # test: ci busy needs=web guards=services/web/page/desk/pilot
 
-import os
-import subprocess
 import sys
 from shlex import split
 
@@ -39,7 +37,6 @@ window.fetch = (address, options) => {
   return new Promise(() => {});
 };
 """
-SENT_ID = "return import('/desk/wire.js').then(({openTx}) => openTx(sent).id)"
 # The aircraft obeys each order at once.
 PADS = """
 import sys
@@ -55,11 +52,7 @@ for line in sys.stdin:
 
 @pytest.fixture(scope="module")
 def phone():
-    with (
-        axe() as is_accessible,
-        Cluster(nodes=1, web=True, protocol=2) as cluster,
-        browser() as driver,
-    ):
+    with axe() as is_accessible, Cluster(nodes=1, web=True) as cluster, browser() as driver:
         tab = Tab(driver, cluster, is_accessible, party=None)
         tab.look(390, height=664)
         yield tab
@@ -88,7 +81,6 @@ def case(reason, *legs, stage=None, left=60000, **more):
         "verdict": {"reason": reason, "left": left, "clearance": clearance},
         "starts": [{**OFF, "stage": stage}] if stage else [],
         "mayStart": bool(stage) or reason == "unheard",
-        "protocol": 3,
         "now": 100,
         **more,
     }
@@ -117,9 +109,6 @@ PHASES = {
         case("unasked", {**OFF, "movement": "any"}),
     ],
     "amber waiting ground waiting may abort emergency": [case("asked", ASKED, stage="asked")],
-    "amber waiting ground waiting may stop emergency": [
-        case("asked", ASKED, stage="asked", protocol=1)
-    ],
     "green take_off maybe take_off - abort emergency": [
         case("cleared", {**LEFT, "state": "cleared"}, AIR, stage="cleared")
     ],
@@ -173,9 +162,7 @@ PHASES = {
     "grey given_up given_up given_up no emergency": [
         case("state", {**LAND, "state": "contingent", "presumed": True})
     ],
-    "grey given_up given_up look no": [
-        case("state", changed(AIR, "cancelled", "end_flight"), protocol=2)
-    ],
+    "grey given_up given_up look no": [case("state", changed(AIR, "cancelled", "end_flight"))],
     "grey cancelled no_slot cancelled no": [case("state", changed(LAND, "revoked", "close_pad"))],
     "red terminated maybe terminated no": [case("state", changed(AIR, "revoked", "terminate"))],
     "amber unheard bound unknown may_on_ground around emergency": [case("unheard", FINAL)],
@@ -309,38 +296,10 @@ def an_emergency_outlasts_an_earlier_go_around(phone):
     phone.sees("#verdict", "JA02")
 
     overtake_a_go_around(phone)
-    phone.run("deliver()")
-    phone.sees("#outbox [data-state=granted]", "Declare an emergency")
-    phone.has("[data-phase=emergency]")
-    assert phone.run(SENT_ID).endswith(b"open".hex()), "the repetition could open a closed pad"
-    return landing.hex()
-
-
-def version_3_refuses_an_earlier_go_around(phone, landing):
-    cluster, around = phone.cluster, "go-around --port naha --pad A"
-
-    def upgrade():
-        words = f"upgrade --protocol-version 3 --height {phone.get('status')['height'] + 2}"
-        return cluster.try_wallet("authority", words)[0] == 0
-
-    until(upgrade, 30, "the upgrade is planned")
-
-    # The wallet has begun when it opens this pipe, and then waits for its genesis.
-    pipe = cluster.base / "genesis.pipe"
-    os.mkfifo(pipe)
-    words = cluster.wallet_words("alice", around, landing, "--genesis", pipe)
-    with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as late:
-        with pipe.open("w") as genesis:
-            cluster.wallet("alice", "emergency", landing)
-            genesis.write((cluster.dir / "genesis.zpl").read_text())
-        assert "has just got an emergency" in late.stdout.read()
-    assert cluster.wallet("alice", around, landing)["receipts"][0]["state"] == "confirmed"
-
-    phone.reload()  # its first go-around never gets an answer
-    phone.sees("#verdict", "JA02")
-    overtake_a_go_around(phone)
     answer = phone.run("return deliver().then((answer) => answer.json())")
     assert answer["ops"][0]["code"] == "version", answer
+    phone.has("[data-phase=emergency]")
+    return landing.hex()
 
 
 def only_a_pilot_who_insists_opens_a_pad(phone, landing):
@@ -387,6 +346,5 @@ def test_two_taps_divert(phone):
     tap(phone, "#request .sign")
     phone.sees("[data-phase=landed]", "JA01 has landed at haneda", 60)
     landing = an_emergency_outlasts_an_earlier_go_around(phone)
-    version_3_refuses_an_earlier_go_around(phone, landing)
     only_a_pilot_who_insists_opens_a_pad(phone, landing)
     phone.check_console()

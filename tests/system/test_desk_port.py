@@ -11,13 +11,12 @@ import time
 from urllib.parse import quote
 
 import pytest
-import zmq
 
 from browser import axe, browser
 from cluster import BIN, Cluster, until
 from desk import Desk
 from hours_form import hours_of_form, random_hours
-from pyclient import Link, identity_of, unpack
+from pyclient import identity_of, unpack
 from signer import CODES, Signer
 from web_client import RAW, Web, get
 
@@ -452,7 +451,7 @@ def test_a_closure_has_an_end(desk, is_accessible):
     assert desk.read(row_of("A") + ".closed") and not desk.read(row_of("B") + ".closed")
     desk.press("[data-task=open]")
     sign(desk, "End the port's immediate closure of pad A")
-    desk.sees("#port-pads [data-pad=A] .badge", "no controller")
+    desk.sees("#port-pads [data-pad=A] .badge", "state unknown")
     assert not desk.read(row_of("A") + ".closed")
 
 
@@ -788,34 +787,6 @@ def test_a_pilot_without_a_connection_can_call(cluster, web, desk):
     desk.driver.execute_cdp_cmd("Network.setBlockedURLs", {"urls": []})
 
 
-def heartbeat(cluster, who, port, ready=1):
-    """Send a heartbeat, or only ask. Return whether the evaluator has one of that port."""
-    evaluator = cluster.json["evaluator"]
-    link = Link(
-        zmq.Context.instance(),
-        identity_of(cluster, who),
-        evaluator["request"],
-        bytes.fromhex(evaluator["key"]),
-    )
-    _, answer = link.ask("heartbeat_query", port=port, ready=ready)
-    link.close()
-    return answer["received"]
-
-
-def test_only_a_controllers_key_sends_heartbeats(cluster):
-    cluster.new_wallet("stranger")
-    for name, role in ("office", "manage"), ("tower", "control"), ("stolen", "control"):
-        cluster.add_device("kansai", name, role)
-    cluster.wallet("kansai", "remove-device", cluster.public_key("stolen"))
-    until(lambda: "removed" in str(cluster.wallet_rows("kansai", "devices")), 20, "the removal")
-
-    for who in "stranger", "alice", "authority", "naha", "office", "stolen":
-        assert not heartbeat(cluster, who, "kansai"), who
-    assert not heartbeat(cluster, "tower", "haneda"), "another port"
-    assert not heartbeat(cluster, "tower", "kansai", ready=0), "a question"
-    assert heartbeat(cluster, "tower", "kansai")
-
-
 def test_a_dead_controller_is_not_in_service(cluster, web, desk, is_accessible):
     def shows(state, badge):
         desk.has(f"[data-controller={state}]", 60)
@@ -833,7 +804,7 @@ def test_a_dead_controller_is_not_in_service(cluster, web, desk, is_accessible):
     desk.become("haneda")
     desk.go("port")
     shows("alive", "in service")
-    until(lambda: get(web, "controllers/haneda")["state"] == "alive", 30, "without an evaluator")
+    until(lambda: get(web, "controllers/haneda")["state"] == "alive", 30, "the controller is alive")
     assert get(web, "controllers/naha")["state"] == "unknown", "the nodes have no heartbeat"
     web.refuses(404, "GET", "/api/v1/controllers/none")
 
@@ -858,16 +829,6 @@ def test_a_dead_controller_is_not_in_service(cluster, web, desk, is_accessible):
     desk.sees("#port-requests", "alice, JU55")
 
     shows("silent", "no controller")
-
-    # The port goes back to a controller of release 1.1, which reports to its evaluator.
-    cluster.wallet("haneda", "end-heartbeats --port haneda")
-    until(
-        lambda: heartbeat(cluster, "haneda", "haneda") and desk.read("[data-controller=alive]"),
-        60,
-        "the older controller is running",
-    )
-    cluster.script("kill", "evaluator")
-    shows("unknown", "state unknown")
 
 
 def test_no_script_has_failed(cluster, web, desk):

@@ -2,7 +2,8 @@
 aircraft, the pilot can stop that, and an aircraft gets through its day.
 Skipped without Selenium.
 
-The test is the ports' controller. The ledger begins with protocol version 1.
+The test is the ports' controller. The ledger begins with protocol version 2, which the
+desk refuses.
 """
 
 # test: ci busy needs=web
@@ -78,39 +79,23 @@ def never_still(tab):
     assert not tab.run("return wasStill"), "the page has excluded a start"
 
 
-def version_1_cancels_or_declares(tab):
-    for button in "emergency", "stop":
-        first, _ = flight(tab, "JA01", "haneda/A", "naha/A", start=300)
-        tab.sees("#verdict.still", STILL)
-        tab.ask(first)
-        tab.sees("#verdict.amber", AMBER)
-        confirm(tab, button)
-        tab.sees("#done", "The flight is cancelled")
-        tab.row(first, state="cancelled")
-        tab.sees("#verdict.still", STILL)
-
-    # An emergency turns a single take-off into a landing, without its flag.
-    slot = tab.signers["alice"].reserve("kansai", "A", 2, 600, "JA02", 1).hex()
-    tab.go("pilot?reservation=" + slot)
-    row = tab.ask(slot)
-    with never_still(tab):
-        tab.clear(row)
-        confirm(tab, "stop")
-        tab.row(slot, state="contingent", unreported=False)
-        tab.shows("state", AMBER)
-
-
-def the_ledger_is_upgraded(tab):
+def an_old_network_is_named_until_its_upgrade(cluster, driver):
     def upgrade():
-        height = tab.get("status")["height"]
-        return (
-            tab.cluster.try_wallet(
-                "authority", f"upgrade --protocol-version 2 --height {height + 2}"
-            )[0]
-            == 0
-        )
+        words = f"upgrade --protocol-version 3 --height {tab.get('status')['height'] + 2}"
+        return cluster.try_wallet("authority", words)[0] == 0
 
+    def is_upgraded():
+        cluster.wallet("bob", "describe-party --display-name", f"Bob {now_ms()}")  # makes a block
+        return not tab.read("#old-network")
+
+    tab = Tab(driver, cluster, None, party=None)
+    tab.press('[data-party="alice"]')
+    tab.sees("#old-network", "runs protocol version 2, and the desk needs version 3")
+    assert not tab.read("#tabs a"), "no view signs an operation"
     until(upgrade, 30, "the upgrade is planned")
+    until(is_upgraded, 30, "the page sees the upgrade")
+    tab.has('#tabs [href="#pilot"]')
+    return tab
 
 
 def a_colleagues_request_is_seen_and_stopped(tab, port, first):
@@ -284,11 +269,10 @@ def a_terminated_take_off_stays_amber(tab):
 
 
 def test_desk_start():
-    with Cluster(nodes=1, web=True, protocol=1) as cluster, browser() as driver:
-        tab = Tab(driver, cluster, None)
+    with Cluster(nodes=1, web=True, protocol=2) as cluster, browser() as driver:
+        tab = an_old_network_is_named_until_its_upgrade(cluster, driver)
         port = Desk(driver, cluster, "haneda", new_tab=True)
-        version_1_cancels_or_declares(tab.front())
-        the_ledger_is_upgraded(tab)
+        tab.front()
 
         cluster.wallet("authority", "set-port --name haneda --no-show 20m")
         first, landing = flight(tab, "JA03", "haneda/A", "naha/A")

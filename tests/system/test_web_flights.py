@@ -6,7 +6,7 @@ perch-web: pages, news, setbacks, shares, and how old an answer is.
 
 from cluster import Cluster, until
 from pyclient import now_ms
-from rekeying import replacements, submit_together
+from rekeying import submit_together
 from signer import Signer
 from web_client import Web, submit
 
@@ -162,27 +162,6 @@ def shares(cluster, web, alice, bob):
     assert again.rows == own.rows
 
 
-def swapped_keys(cluster, web, alice, bob):
-    """A row stays with its operator if another gets the key in that block."""
-    keys = cluster.public_key("alice"), cluster.public_key("bob")
-    authority, spare = Signer(cluster, "authority"), cluster.new_wallet("spare")
-    swap = replacements((keys[0], spare), (keys[1], keys[0]), (spare, keys[1]))
-    hours = iter(range(100, 700))
-
-    def book_and_swap():
-        (booked, made), (swapped, _) = submit_together(
-            (alice, [slot(next(hours))]), (authority, swap)
-        )
-        submit(authority, swap)
-        return booked < swapped and booked[0] == swapped[0] and made
-
-    made = until(book_and_swap, 20, "one block has the booking and the swap")
-    (last,) = submit(alice, [slot(next(hours))])
-    reader = Reader(web, keys[0])
-    reader.sees(last, state="confirmed")
-    assert made in reader.rows, "the row is another operator's"
-
-
 def replaced_key(cluster, web, *_):
     before = Reader(web, cluster.public_key("alice"))
     before.read()
@@ -229,12 +208,6 @@ def restart_and_age(cluster, web, _, bob):
         if node["name"] != leader:
             cluster.script("kill", node["name"])
     until(lambda: age() > 2000, 10, "one node alone confirms nothing")
-
-
-def test_swapped_keys():
-    """Only protocol version 1 gives a replaced key to another operator."""
-    with Cluster(nodes=3, protocol=1) as cluster:
-        swapped_keys(cluster, Web(cluster), Signer(cluster, "alice"), Signer(cluster, "bob"))
 
 
 def test_web_flights():

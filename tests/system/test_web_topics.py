@@ -62,7 +62,7 @@ class Site:
 
 @pytest.fixture(scope="module")
 def site():
-    with Cluster(nodes=1, protocol=2) as cluster:
+    with Cluster(nodes=1) as cluster:
         yield Site(cluster)
 
 
@@ -97,11 +97,6 @@ class Watcher:
             self.seen |= changed
 
 
-def upgrade(site):
-    height = site.get("status")["height"] + 3
-    return site.signers["authority"].do("op_upgrade", version=3, height=height)[0]
-
-
 def bookings(site, changes):
     with changes():
         site.book("bob", "naha", "JB1")
@@ -115,10 +110,6 @@ def bookings(site, changes):
         site.book("alice", "naha", "JA2")
     with changes("flights", "flight"):
         later = site.book("alice", "naha", "JA1")
-    with changes("party"):
-        until(lambda: upgrade(site) == "granted", 30, "the upgrade is planned")
-        while site.get("flights/" + later.hex())["protocol"] == 2:
-            site.book("bob", "naha", "JB1")
     with changes("flights", "flight"):
         version = site.get("flights/" + later.hex())["flight"]["version"]
         site.do("alice", "op_reassign", reservation=later, version=version, aircraft="JA3")

@@ -45,10 +45,7 @@ static void serve_address(struct http_request *request)
 		json_hex(json, "secret", view_of(&secret, sizeof(secret)));
 	else
 		json_null(json, "secret");
-	json_bool(json, "may_renew",
-		is_closed && reader.role == DEVICE_MANAGE &&
-			state_protocol(state).version >=
-				op_find(OP_RENEW_CALENDAR)->since);
+	json_bool(json, "may_renew", is_closed && reader.role == DEVICE_MANAGE);
 	web_answer(request, json);
 }
 

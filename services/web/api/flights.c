@@ -317,8 +317,6 @@ void flights_describe_times(struct json *json, struct web *web)
 void flights_describe_facts(
 	struct json *json, struct web *web, const struct flight_row *row)
 {
-	json_number(
-		json, "protocol", state_protocol(web->replay.state).version);
 	put_row(json, "flight", web, row);
 	put_take_offs(json, web, &row->reservation);
 	put_destination(json, web, &row->reservation);

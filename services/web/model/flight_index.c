@@ -357,8 +357,7 @@ static bool is_setback(const struct transition *change, bool is_own)
 	       change->from != RESERVATION_CONTINGENT;
 }
 
-/* The same block may have removed or replaced the signer's key. Protocol
- * version 1 forgets a replaced key, but the record still has it. */
+/* The same block may have removed or replaced the signer's key. */
 static bool is_of_owner(const struct state *state, const struct key *signer,
 	const struct transition *change)
 {

@@ -10,7 +10,6 @@ const PREFIX = "perch-";
 const CACHE = PREFIX + VERSION;
 const LANES = 2; // a browser has six connections, and the open desk needs some
 const TRIES = 3;
-const NOT_FOUND = 404;
 const TIMEOUT_MS = 120000; // for one file
 
 const worker = /** @type {ServiceWorkerScope} */ (
@@ -87,16 +86,6 @@ async function takeOver(reply) {
   if (tabs.length <= 1) await worker.skipWaiting();
 }
 
-// A browser keeps a worker whose script is gone. It would hide release 1.0 for
-// ever. Only perch-web's own answer counts: some proxies say 404 while it is down.
-async function retireIfGone() {
-  const {status} = await fetch(location.href, {method: "HEAD"});
-  if (status !== NOT_FOUND) return;
-  const {error, text} = await (await fetch(location.href)).json();
-  if (error === "not_found" && text?.includes("/openapi.yaml"))
-    await worker.registration.unregister();
-}
-
 worker.oninstall = (event) => {
   // In Chromium, a request that wakes the old worker can delay an update by
   // minutes. So those of the API pass it by.
@@ -111,6 +100,4 @@ worker.onfetch = (event) => {
   const address = origin + pathname.replace(/\/index\.html$/, "/");
   if (event.request.method !== "GET" || !hashes.has(address)) return;
   event.respondWith(answer(event.request, address));
-  // No waitUntil: a silent link would hold an update back.
-  if (event.request.mode === "navigate") retireIfGone().catch(() => {});
 };

@@ -213,9 +213,7 @@ test("a spare aircraft gets each flight once", () => {
   expect("flight", request, [op("reassign", "d0", {aircraft: "JA3"})]);
 
   const anew = reserve("JA3", "kansai naha", 60);
-  expect(null, request, [op("cancel", "b0"), ...anew]);
-  expect("loss", request, [op("cancel", "b0")]);
-  expect("loss", request, anew);
+  expect("operation", request, [op("cancel", "b0"), ...anew]);
 });
 
 test("copies have their days, and only an ended flight is booked again", () => {

@@ -11,7 +11,7 @@ const EXPECTED = ["held", "confirmed", "cleared", "contingent"];
 const NO_EMERGENCY = ["close_pad", "go_around", "time"]; // causes of `contingent`
 
 /**
- * True for a landing after `end_flight`. Protocol version 3 keeps it for 3 hours,
+ * True for a landing after `end_flight`. The ledger keeps it for 3 hours,
  * only so that its pilot can still declare an emergency.
  * @param {Partial<Reservation>} row
  * @returns {boolean}

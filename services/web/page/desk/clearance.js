@@ -446,16 +446,16 @@ function padTrouble({port, pad: name}, ports, now) {
 /**
  * Explain an open request. other: the flight's other half, if it is live.
  * @param {{row: Row, other?: Row, ports: Port[], refusal: OpOutcome, now:
- *   number, protocol: number, destination: FlightAnswer["destination"]}} options
+ *   number, destination: FlightAnswer["destination"]}} options
  * @returns {Verdict}
  */
-function whyWaiting({row, other, ports, refusal, now, protocol, destination}) {
+function whyWaiting({row, other, ports, refusal, now, destination}) {
   const pads = row.movement === "departure" && other ? [row, other] : [row];
   const trouble = pads.map((leg) => padTrouble(leg, ports, now)).find(Boolean);
   if (row.stranded) return {reason: "stranded"};
   if (now < row.start) {
     return {
-      reason: protocol > 1 && row.airborne && !other ? "not_free" : "early",
+      reason: row.airborne && !other ? "not_free" : "early",
       left: row.start - now,
     };
   }
@@ -523,7 +523,6 @@ function whyUnasked(row, request) {
  *   starts(legs)    possibleStarts() of the last answer, however old
  *   isFresh()       that answer is recent and confirmed, so it can exclude a start
  *   hasRestarted()  the server started so recently that it may have missed a clearance
- *   protocol()      the ledger's protocol version, or undefined
  *   destination()   the port of the landing and its readiness, if the server answers
  *   mayAsk()        the reservation is confirmed, and has no request of ours that counts
  *   row()           the server's last word, however old, or undefined
@@ -735,7 +734,6 @@ export function followClearance(desk, id, changed) {
       ports,
       refusal,
       now: earliest(),
-      protocol: heard.protocol,
       destination: heard.destination,
     });
   }
@@ -811,7 +809,6 @@ export function followClearance(desk, id, changed) {
     now,
     row: () => heard?.flight,
     hasRestarted: () => Boolean(heard) && !hasAllStarts(heard),
-    protocol: () => heard?.protocol,
     destination: () => (isHeard() ? heard.destination : null),
     earlierNow,
     stop: () => listening.abort(),

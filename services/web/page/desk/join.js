@@ -7,6 +7,7 @@ import {el} from "../common/dom.js";
 import {N_, say} from "../common/words.js";
 import {copyText} from "./files.js";
 import {recall, remember} from "./memory.js";
+import {oldNetworkText} from "./party.js";
 import {bind, byteCount, field, hasHidden, oneLine} from "./port/parts.js";
 import {qrPath, qrShape} from "./qr.js";
 import {hex, signAs} from "./wire.js";
@@ -227,15 +228,8 @@ export function createJoining(desk, redraw, withKey) {
         {tabindex: -1},
         say("Your request to join {0}", request.company),
       ),
-      protocol < 2
-        ? el(
-            "p",
-            {class: "message warn"},
-            say(
-              "This network runs protocol version 1, which has no devices. Ask " +
-                "its authority to upgrade it, or import your company's key file.",
-            ),
-          )
+      !desk.party && oldNetworkText({protocol})
+        ? el("p", {class: "message bad"}, oldNetworkText({protocol}))
         : [
             el(
               "p",

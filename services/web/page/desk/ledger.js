@@ -19,7 +19,7 @@ import {hex, openReceipt, openTx, unpack, unpackEach} from "./wire.js";
  */
 
 const VERIFIER = new URL("../verifier.wasm", import.meta.url);
-// The row of the stored genesis. A new table would lock release 1.0 out of the keys.
+// The row of the stored genesis, in the table "members".
 const GENESIS = "genesis";
 const BLOCKS_KEPT = 64;
 const MEMBERS_MS = 60000; // a removed voter's signature counts no longer than this

@@ -29,6 +29,7 @@ import {
   followParty,
   loadParty,
   may,
+  oldNetworkText,
   retiredText,
 } from "./party.js";
 import {createPending} from "./pending.js";
@@ -190,7 +191,8 @@ function isOffered(name) {
   const {party} = desk;
   if (name === "keys" || !views.has(name)) return name === "keys";
   if (name === "pilot" && location.hash.startsWith("#pilot?")) return true;
-  if (name === "devices") return may(party, "manage") && party.protocol > 1;
+  if (oldNetworkText(party)) return false;
+  if (name === "devices") return may(party, "manage");
   return name === "book" ? may(party, "book") : canSign(party);
 }
 
@@ -267,6 +269,13 @@ function drawFrame() {
         clockText(clockError),
       ),
     failure && !problem && el("p", {class: "message bad"}, errorText(failure)),
+    party &&
+      oldNetworkText(party) &&
+      el(
+        "p",
+        {key: "old", id: "old-network", class: "message bad"},
+        oldNetworkText(party),
+      ),
     party && keyShape(party),
     party &&
       !party.up &&

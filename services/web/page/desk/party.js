@@ -17,13 +17,14 @@ import {recall, remember} from "./memory.js";
 
 /**
  * The state "forgotten": this browser has seen the key enrolled, and the ledger
- * no longer knows it. Protocol version 1 forgets a replaced key at once.
+ * no longer knows it.
  * @typedef {Omit<Answer<"parties/KEY">, "key" | "key_state"> & {key: Key, hex:
  *   string, key_state: Answer<"parties/KEY">["key_state"] | "forgotten"}} Party
  */
 
 /** @typedef {"manage" | "book" | "fly"} Right */
 
+const PROTOCOL = 3; // the only version whose operations the desk signs
 const PAUSE_MS = 1000; // between two questions about the party
 const RESERVE_MS = HOUR; // a device outlasts its flight's landing slot by so much
 const WARNING_MS = 3 * DAY; // before a device ends
@@ -103,6 +104,20 @@ export const endingText = (party) =>
     "This device expires on {0}. A manager of {1} can extend it.",
     ownClock().fullMoment(party.device.until),
     party.name,
+  );
+
+/**
+ * Return why the desk does not work on this network, and the cure; else false.
+ * @param {Pick<Party, "protocol">} party
+ * @returns {string | false}
+ */
+export const oldNetworkText = ({protocol}) =>
+  protocol < PROTOCOL &&
+  say(
+    "This network runs protocol version {0}, and the desk needs version {1}. " +
+      "Ask the network's authority to raise the version with perch-wallet upgrade.",
+    protocol,
+    PROTOCOL,
   );
 
 const RETIRED = {

@@ -61,7 +61,7 @@ import {createSigner} from "./signing.js";
  */
 
 const DRAW_MS = 100;
-const SIGNERS = ["request", "leave", "stop", "end"];
+const SIGNERS = ["request", "leave", "end"];
 /** @type {Omit<Visit, "signers" | "places" | "aborts">} */
 const HIDDEN = {
   isShown: false,
@@ -114,8 +114,6 @@ function situationOf({list, visit, followed}, flight) {
       followed.hasRestarted() ||
       starts.length > 0 ||
       isAsking,
-    // Without an answer, try the abort: version 1 only refuses it.
-    protocol: followed.protocol() ?? 2,
     now: followed.now(),
     trouble:
       landing &&

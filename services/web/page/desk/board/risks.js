@@ -189,8 +189,8 @@ function withNoShowAdvice(risk, first) {
 }
 
 /**
- * False for a risk that only the flight's card shows. An older controller would
- * turn all flights to its port amber.
+ * False for a risk that only the flight's card shows. A port that is cleared by
+ * hand would turn all flights to it amber.
  * @param {Risk} risk
  * @returns {boolean}
  */

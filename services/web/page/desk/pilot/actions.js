@@ -18,7 +18,7 @@ import {hex, operation, unhex} from "../wire.js";
 
 /** @typedef {Partial<Row> & {reservation: string, nonce: number}} TakeOff */
 
-const STOPS_MAX = 32; // in one transaction
+const ABORTS_MAX = 32; // in one transaction
 
 /** @param {TakeOff} row */
 const isWaitingToStart = (row) =>
@@ -27,7 +27,7 @@ const isWaitingToStart = (row) =>
   ["confirmed", "cleared"].includes(row.state);
 
 /**
- * Return the take-offs that a stop names, each once. The flight's own take-off
+ * Return the take-offs that an abort names, each once. The flight's own take-off
  * is always included: another device may have asked a moment ago.
  * @param {Pick<Situation, "legs" | "starts"> & {id?: string}} situation
  * @returns {TakeOff[]}
@@ -42,18 +42,9 @@ export function takeOffsOf({id, legs, starts}) {
     .filter((one) => isLive(one) && canTakeOff(one))
     .sort((a, b) => a.nonce - b.nonce);
   return [...new Map(all.map((one) => [one.reservation, one])).values()].slice(
-    -STOPS_MAX,
+    -ABORTS_MAX,
   );
 }
-
-/**
- * @param {"cancel" | "declare_emergency"} name
- * @returns {(takeOff: TakeOff) => EncodedOp}
- */
-const naming =
-  (name) =>
-  ({reservation}) =>
-    operation(name, {reservation: unhex(reservation)});
 
 /**
  * @param {Situation} situation
@@ -66,46 +57,6 @@ export const abortOps = (situation) =>
       nonce: nextNonce(one, situation.now),
     }),
   );
-
-/**
- * Protocol version 1 has no abort. There, `cancel` stops a take-off before its
- * clearance, and an emergency after it. A landing place must never be
- * cancelled.
- * @param {Situation} situation
- * @returns {TakeOff[]}
- */
-export const cancellable = ({legs, starts, mayStart}) =>
-  !mayStart
-    ? []
-    : takeOffsOf({legs, starts: starts.filter(isWaitingToStart)}).filter(
-        isWaitingToStart,
-      );
-
-/**
- * The ledger executes each operation by itself, so a stop works whichever state the
- * take-off has reached when the transaction arrives.
- * @param {Situation} situation
- * @returns {EncodedOp[]}
- */
-export const stopOps = (situation) =>
-  cancellable(situation).flatMap((one) => [
-    naming("cancel")(one),
-    naming("declare_emergency")(one),
-  ]);
-
-/**
- * Return the operations with which an emergency stops take-offs. A slot for any
- * movement may be where this aircraft wants to land.
- * @param {Situation} situation
- * @returns {EncodedOp[]}
- */
-export function emergencyStops(situation) {
-  if (situation.protocol > 1) return abortOps(situation);
-  if (situation.legs.findLast(isLive)?.airborne) return [];
-  return cancellable(situation)
-    .filter((one) => one.movement === "departure")
-    .map(naming("cancel"));
-}
 
 /**
  * @param {Situation} situation
@@ -190,7 +141,6 @@ export const grantsOf = (entry) =>
 
 const DONE = {
   abort_take_off: N_("The abort is recorded."),
-  cancel: N_("The flight is cancelled."),
   end_flight: N_("The flight has ended, and its landing slot is free."),
   declare_emergency: N_(
     "The emergency is recorded. You have {0}, pad {1}: {2}.",

@@ -6,7 +6,7 @@ import {isGivenUp} from "../airborne.js";
 import {isLive} from "../flight_list.js";
 import {isOnPad} from "../legs.js";
 import {canTakeOff} from "../start.js";
-import {cancellable, takeOffsOf} from "./actions.js";
+import {takeOffsOf} from "./actions.js";
 /** @import {Verdict} from "../clearance.js" */
 /** @import {Row} from "../flight_list.js" */
 /** @import {PossibleStart} from "../start.js" */
@@ -20,7 +20,6 @@ import {cancellable, takeOffsOf} from "./actions.js";
  * @property {Verdict} verdict
  * @property {PossibleStart[]} starts
  * @property {boolean} mayStart a start is not excluded
- * @property {number} protocol the ledger's protocol version
  * @property {number} now the ledger's time
  * @property {Verdict} [trouble] why the last live leg's pad cannot be used
  * @property {boolean} [isMoved] the pilot has not yet accepted the landing's place
@@ -281,28 +280,28 @@ function findColour({phase, isUnsure}, {row, starts, mayStart}) {
  * @param {Situation} situation
  */
 function findButtons({phase, where, isUnsure}, situation) {
-  const {row, legs, verdict, mayStart, protocol} = situation,
+  const {row, legs, verdict, mayStart} = situation,
     landing = landingOf(situation);
-  const stop = protocol > 1 ? "abort" : "stop";
-  const mayStop =
-    (protocol > 1 ? takeOffsOf : cancellable)(situation).length > 0;
+  const mayAbort = takeOffsOf(situation).length > 0;
   const mayFly =
     Boolean(landing) &&
     !["ground", "pad", "other_pad", "other_flight"].includes(where);
   const mayEnd =
-    protocol > 1 &&
     isFlying(landing) &&
     legs.every((leg) => leg.state !== "cleared" || leg === landing);
 
   const buttons = [
-    mayStop && (mayStart || verdict.reason !== "unasked") && stop,
+    mayAbort && (mayStart || verdict.reason !== "unasked") && "abort",
     (!row || (isFlying(row) && phase !== "no_pad" && phase !== "emergency")) &&
       "around",
     (mayFly || mayStart || isUnsure) && "emergency",
   ].filter(Boolean);
-  const more = [mayStop && stop, "around", "emergency", mayEnd && "end"].filter(
-    (name) => name && !buttons.includes(name),
-  );
+  const more = [
+    mayAbort && "abort",
+    "around",
+    "emergency",
+    mayEnd && "end",
+  ].filter((name) => name && !buttons.includes(name));
   return {buttons, more};
 }
 

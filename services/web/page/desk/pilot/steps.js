@@ -72,8 +72,7 @@ export const findElsewhere = (list, row) =>
  * True if the aircraft holds the pad of a take-off that begins soon.
  * @param {Scene} scene
  */
-const mayLeaveEarly = ({list, situation: {row, protocol, now}}) =>
-  protocol > 1 &&
+const mayLeaveEarly = ({list, situation: {row, now}}) =>
   row?.state === "confirmed" &&
   canTakeOff(row) &&
   !row.airborne &&
@@ -151,7 +150,7 @@ function signRequestShape(scene, name, named, label) {
  */
 function requestShape(scene) {
   const {desk, list, visit, verifier, draw} = scene,
-    {row, protocol, now} = scene.situation;
+    {row, now} = scene.situation;
   let named = "",
     problem = null;
   try {
@@ -162,7 +161,7 @@ function requestShape(scene) {
   } catch (error) {
     problem = error.message;
   }
-  const isEarly = protocol > 1 && row.airborne && now < row.start;
+  const isEarly = row.airborne && now < row.start;
   return el(
     "section",
     {key: "request", id: "request", class: "stack"},

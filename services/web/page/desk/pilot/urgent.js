@@ -9,17 +9,15 @@ import {withdrawRequest} from "../clearance.js";
 import {loadClock} from "../local.js";
 import {placeOutcome} from "../places.js";
 import {errorText} from "../signing.js";
+import {hex} from "../wire.js";
 import {
   abortOps,
   actionText,
-  emergencyStops,
   endOps,
   grantsOf,
   isPlacing,
-  stopOps,
   takeOffsOf,
 } from "./actions.js";
-import {withdrawGoArounds} from "./late_go_around.js";
 import {accept, isMeant} from "./moves.js";
 import {isFlying, landingOf} from "./phase.js";
 /** @import {Child} from "../../common/dom.js" */
@@ -31,7 +29,6 @@ const EACH = 1; // the mode of a transaction whose operations are independent
 
 const ACTIONS = {
   abort: N_("Abort the take-off"),
-  stop: N_("Stop the take-off…"),
   end: N_("Landed elsewhere: end the flight…"),
   around: N_("Go around"),
   divert: N_("Divert…"),
@@ -54,6 +51,20 @@ export const callsShape = ({situation}) =>
  */
 const withdraw = ({desk}, rows) =>
   rows.forEach((one) => withdrawRequest(desk, one.reservation));
+
+/**
+ * Stop sending a landing's go-arounds, so that none delays its emergency. The ledger
+ * refuses one that arrives after the emergency.
+ * @param {Scene} scene
+ * @param {string} landing
+ */
+function withdrawGoArounds({desk}, landing) {
+  for (const {id, receipt, ops} of desk.outbox.entries(desk.party.key.hex)) {
+    const [{name, fields}] = ops;
+    if (!receipt && name === "go_around" && hex(fields.reservation) === landing)
+      desk.outbox.dismiss(id).catch(() => {});
+  }
+}
 
 // ---- the buttons ----
 
@@ -125,7 +136,7 @@ const buttonShape = (scene, name) =>
       name,
       class: classes(
         name === "emergency" && "danger",
-        ["abort", "stop"].includes(name) && "abort",
+        name === "abort" && "abort",
       ),
       onclick() {
         if (name === "abort") abort(scene);
@@ -217,7 +228,7 @@ export function doneShape(scene) {
  * @returns {boolean}
  */
 export const isOverdue = ({places, signers, signedAt}) =>
-  [places, signers.stop, signers.end].some((one) => one.isBusy()) &&
+  [places, signers.end].some((one) => one.isBusy()) &&
   performance.now() > signedAt + UNSENT_MS;
 
 /**
@@ -233,7 +244,7 @@ function signOptions(scene, name) {
     now: followed.now,
     onSign() {
       if (name === "emergency")
-        withdrawGoArounds(scene.desk, landingOf(situation)?.reservation ?? id);
+        withdrawGoArounds(scene, landingOf(situation)?.reservation ?? id);
       withdraw(scene, [{reservation: id}, ...legs, ...takeOffsOf(situation)]);
       Object.assign(visit, {done: null, signedAt: performance.now()});
     },
@@ -270,7 +281,7 @@ export function placesShape(scene, name) {
       isEmergency,
       mustChoose: !visit.asking,
       isClosed: reason === "closed",
-      more: isEmergency ? emergencyStops(situation) : [],
+      more: isEmergency ? abortOps(situation) : [],
       warning:
         isEmergency &&
         reason === "stopped" &&
@@ -313,15 +324,12 @@ function contentShape(scene, name) {
   if (name === "around" || name === "emergency")
     return placesShape(scene, name);
 
-  const isEnd = name === "end";
   return [
-    isEnd && groundShape(scene),
-    visit.signers[name].shape((isEnd ? endOps : stopOps)(situation), {
+    groundShape(scene),
+    visit.signers.end.shape(endOps(situation), {
       ...signOptions(scene, name),
-      label: isEnd
-        ? say("Yes, it is on the ground")
-        : say("Yes, stop and give up the flight"),
-      isStale: isEnd && !visit.isOnGround,
+      label: say("Yes, it is on the ground"),
+      isStale: !visit.isOnGround,
       danger: true,
       isUrgent: true,
       mode: EACH,
@@ -336,10 +344,6 @@ function contentShape(scene, name) {
 export function dialogShape(scene) {
   const {visit, situation} = scene,
     name = visit.asking;
-  const cancels =
-    situation.protocol === 1 &&
-    (name === "stop" ||
-      (name === "emergency" && emergencyStops(situation).length > 0));
   const close = () => confirm(scene, null);
   return el(
     "dialog",
@@ -351,16 +355,6 @@ export function dialogShape(scene) {
     },
     name && [
       el("h2", {}, labelOf(scene, name).replace("…", "")),
-      cancels &&
-        el(
-          "p",
-          {key: "why", class: "message warn"},
-          say(
-            "This network (protocol version 1) cannot abort a take-off. Before " +
-              "the clearance, this cancels the flight. After it, this declares an " +
-              "emergency.",
-          ),
-        ),
       name === "around" &&
         mayHaveEmergency(landingOf(situation)) &&
         el(

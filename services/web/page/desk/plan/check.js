@@ -73,7 +73,7 @@ const OPERATIONS = {
   delay: ["split", "join"],
   amend: [],
   cancel: ["cancel"],
-  reassign: ["reassign", "cancel", "reserve"],
+  reassign: ["reassign"],
 };
 
 /** @param {Uint8Array} bytes */
@@ -299,16 +299,7 @@ function boundsOf(request, known) {
         .filter(({legs}) => !legs.some(known.isLive))
         .map((one) => copyOf(one)),
     ];
-  if (action === "reassign")
-    return [
-      selection,
-      selection.map((one) => ({
-        ...copyOf(one),
-        aircraft,
-        isVague: false,
-        isDiverted: false,
-      })),
-    ];
+  if (action === "reassign") return [selection, []];
   if (request.changes !== "apply") return [selection, flights ?? []];
 
   const similar = known.flights.filter((one) =>
@@ -510,12 +501,8 @@ function leavesWholeFlights({request: {action}}, tx) {
     cancelled = named(tx, "cancel");
   const isReplaced =
     action === "cancel" ||
-    matchesAll(
-      cancelled,
-      added,
-      ({flight}, halves) =>
-        resembles(flight, halves[0].aircraft, halves) &&
-        (action === "import" || halves[0].start === flight.legs[0].start),
+    matchesAll(cancelled, added, ({flight}, halves) =>
+      resembles(flight, halves[0].aircraft, halves),
     );
   const isJoined = named(tx, "split", "join").every(
     ({name, fields, flight}, i, all) =>
@@ -523,11 +510,7 @@ function leavesWholeFlights({request: {action}}, tx) {
         ? all.slice(i + 1).some((later) => later.flight === flight)
         : flight.legs.some((row) => row.reservation === idOf(fields.second)),
   );
-  return (
-    isReplaced &&
-    isJoined &&
-    (action !== "reassign" || added.length === cancelled.length)
-  );
+  return isReplaced && isJoined;
 }
 
 /**

@@ -532,9 +532,7 @@ export function createPads(view, controllerState) {
         {role: "alert"},
         el("b", {}, say("Stopped by the staff: “{0}”.", stopReason(pad))),
         " ",
-        say(
-          "Watch the pad: a controller that is cut off, or of release 1.1 or older, does not obey.",
-        ),
+        say("Watch the pad: a controller that is cut off does not obey."),
       ),
       button("release", {
         kind: "release",
