@@ -247,6 +247,8 @@ static void write_ports(struct json *json, const struct genesis *genesis)
 			json_object(json, NULL);
 			json_view(json, "name", genesis->ports[i].pads[k].name);
 			json_bool(json, "open", true);
+			json_array(json, "stops");
+			json_end(json);
 			json_array(json, "closures");
 			json_end(json);
 			json_end(json);

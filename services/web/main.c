@@ -24,7 +24,6 @@
 #include "web/api/flights.h"
 #include "web/api/metrics.h"
 #include "web/api/plan.h"
-#include "web/model/closures.h"
 #include "web/model/probes.h"
 #include "web/api/proofs.h"
 #include "server.h"
@@ -197,8 +196,6 @@ static void take_event(const struct perch_event *event)
 	plans_take(&web, event);
 	probes_take(&web, event);
 	readings_take(&web.readings, web.monitor.client, event);
-	if (event->type == PERCH_EVENT_BLOCK)
-		closures_take(&web.closures, event->block);
 	freshness_update(&web.freshness, &web.monitor);
 	metrics_take(&web, event);
 	log_event(event);
@@ -333,7 +330,6 @@ int main(int argc, char **argv)
 	flight_index_free(&web.flights);
 	port_search_free(&web.search);
 	readings_free(&web.readings);
-	key_map_free(&web.closures);
 	suspensions_free(&web.access.suspensions);
 	free(web.changes);
 	free(web.proposed);

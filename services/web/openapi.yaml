@@ -502,7 +502,7 @@ paths:
         For `declare_emergency`, go by `now`. The answer has no proof, and is no promise, so read the receipt.
       parameters:
         - {name: reservation, in: query, required: true, schema: {type: string}, description: "id of either half of the flight, in hexadecimal"}
-        - {name: wallet, in: query, required: true, schema: {type: string}, description: "the key that will sign: one of the operator, or of the landing's port"}
+        - {name: wallet, in: query, required: true, schema: {type: string}, description: "the key that will sign: one of the operator"}
         - {name: lang, in: query, schema: {type: string, enum: [en, ja]}, description: language of the texts}
       responses:
         "200":
@@ -601,14 +601,13 @@ paths:
                   port: {$ref: "#/components/schemas/Port", description: the port and its pads}
                   unfinished:
                     type: array
-                    description: closures in which reservations may be left; send the same `close_pad` again
+                    description: closures in which reservations may be left; send `close_pad` with their number
                     items:
                       type: object
-                      required: [pad, by_authority, planned]
+                      required: [pad, number]
                       properties:
                         pad: {type: string, description: name of the pad}
-                        by_authority: {type: boolean, description: "true: the authority has closed the pad; false: the port has"}
-                        planned: {type: boolean, description: "true: a planned closure; false: an immediate closure"}
+                        number: {type: integer, description: number of the closure}
                   ended_since: {type: integer, description: reservations that ended until this time may be missing}
                   movements: {type: array, items: {$ref: "#/components/schemas/Reservation"}, description: the reservations of the day}
                   next:
@@ -652,8 +651,7 @@ paths:
       summary: A pad's week before and after a transaction, and the reservations that it concerns
       description: >-
         The body is that of /api/v1/simulate, with one `close_pad`, `open_pad`, `set_hours`, `set_price` or `set_holidays`.
-        Nothing changes. A `close_pad` of this pad is repeated, as its owner will do.
-        The body may also close up to 16 different pads, or open them, in the mode `all`. The reservations of all those pads are then listed.
+        Nothing changes. A `close_pad` of this pad, or of all pads, is repeated with its number, as its owner will do.
         With `set_hours` or `set_holidays`, the port's reservations outside its hours are listed; they stay.
       requestBody:
         required: true
@@ -679,7 +677,7 @@ paths:
                     items:
                       allOf:
                         - $ref: "#/components/schemas/Reservation"
-                        - {type: object, required: [effect], properties: {effect: {type: string, enum: [stays, outside, revoked, diverted, contingent], description: "what would happen to the reservation; `outside`: it stays, but lies outside the opening hours"}}}
+                        - {type: object, required: [effect], properties: {effect: {type: string, enum: [stays, outside, revoked, diverted, in_air], description: "what would happen to the reservation; `in_air`: it stays, because its aircraft may be flying; `outside`: it stays, but lies outside the opening hours"}}}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "403": {$ref: "#/components/responses/Error"}
@@ -851,7 +849,7 @@ paths:
         | `party/KEY` | the party of this key: its record, devices, profile and aircraft; the protocol version |
         | `flights/KEY` | each reservation of the operator of this key |
         | `flight/ID` | each reservation with the operator and aircraft of this one |
-        | `port/NAME` | the port's settings, pads, closures, location, profile and readiness |
+        | `port/NAME` | the port's settings, pads, stops, closures, location, profile and readiness |
         | `timetable/NAME` | the port's reservations, waiting lists, hours, rules and prices |
 
         | event | data | |
@@ -1285,26 +1283,37 @@ components:
         pads: {type: array, items: {$ref: "#/components/schemas/Pad"}, description: the pads of the port}
     Pad:
       type: object
-      required: [name, group, open, blocked, closures, unusable, unusable_until, incursions]
+      required: [name, group, open, blocked, stops, closures, unusable, unusable_until, incursions]
       properties:
         name: {type: string, description: name of the pad}
         group: {type: string, nullable: true, description: pads of one group share an approach}
         open: {type: boolean, description: "false: the genesis has closed the pad, and nobody has opened it. Other closures are in `closures`"}
         blocked: {type: boolean, description: "after an incursion, until the pad is measured empty"}
-        closures:
-          type: array
-          description: the immediate and the planned one of the port and of the authority; each can be over
-          items:
-            type: object
-            required: [by_authority, planned, from, until]
-            properties:
-              by_authority: {type: boolean, description: "true: the authority has closed the pad; false: the port has"}
-              planned: {type: boolean, description: "true: a planned closure; false: an immediate closure"}
-              from: {type: integer, description: "start of the period, in ms since 1970"}
-              until: {type: integer, description: "end of the period, in ms since 1970"}
-        unusable: {type: string, nullable: true, description: why the pad cannot be used before unusable_until}
-        unusable_until: {type: integer, description: "end of the port's report that the pad is unusable, in ms since 1970"}
+        stops: {type: array, maxItems: 8, items: {$ref: "#/components/schemas/Stop"}, description: "the stops of the port's staff. While a pad has one, nothing is cleared there"}
+        closures: {type: array, maxItems: 8, items: {$ref: "#/components/schemas/Closure"}, description: "the closures of the port and of the authority; each can be over"}
+        unusable: {type: string, nullable: true, description: "the fault that the pad's device has reported, until unusable_until"}
+        unusable_until: {type: integer, description: "end of the port's last report that the pad is unusable, or of its last stop, in ms since 1970"}
         incursions: {type: integer, description: number of incursions on this pad so far}
+    Stop:
+      description: one key's stop of a pad. It lasts until `release_stop` names its number
+      type: object
+      required: [number, key, reason, since]
+      properties:
+        number: {type: integer, description: "number of the stop within its port; a stop of all pads has the same one on each"}
+        key: {type: string, nullable: true, description: "the key that has signed it, whose label `/api/v1/parties/{key}` has; null: further keys beyond 7 share it, and only an override ends it"}
+        reason: {type: string, description: "why the pad is stopped, for people"}
+        since: {type: integer, description: "time of its block, in ms since 1970"}
+    Closure:
+      description: one closure of a pad. It lasts until its end, or until `open_pad` names its number
+      type: object
+      required: [number, by_authority, planned, reason, from, until]
+      properties:
+        number: {type: integer, description: "number of the closure within its port; a closure of all pads has the same one on each"}
+        by_authority: {type: boolean, description: "true: the authority has closed the pad; false: the port has"}
+        planned: {type: boolean, description: "true: a planned closure; false: an immediate closure"}
+        reason: {type: string, description: "why the pad is closed, for people; it can be empty"}
+        from: {type: integer, description: "start of the period, in ms since 1970"}
+        until: {type: integer, description: "end of the period, in ms since 1970"}
     Policy:
       description: the hours, rules and prices of a port, and its local time
       type: object
@@ -1393,7 +1402,7 @@ components:
           description: a reservation as it is now, or as it has ended. The server knows no change from before its own start
           required: [nonce, alternate_port, alternate_pad, change, setback, booked_in, granted_in, reassigned_in, own_length, cleared_in, uncleared_in, asked_in, may_start_until]
           properties:
-            nonce: {type: integer, description: nonce of the last request for a clearance}
+            nonce: {type: integer, description: "number of the last request for a clearance, which the ledger counts; 0: none"}
             alternate_port: {type: string, nullable: true, description: "port to divert to; null: no alternate"}
             alternate_pad: {type: string, nullable: true, description: "pad to divert to; null: no alternate"}
             change: {$ref: "#/components/schemas/FlightChange", description: the last change of the reservation}

@@ -73,7 +73,6 @@ struct web {
 	struct web_rates rates;
 	struct web_access access;
 	struct readings readings;
-	struct key_map closures; /* model/closures.h */
 	/* events.c */
 	struct event_feed blocks, live;
 	struct brief brief;

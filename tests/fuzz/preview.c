@@ -42,6 +42,11 @@ static struct op make_op(struct script *script, struct random *random,
 	struct op_set_hours hours = {
 		.port = port, .name = pad, .hours = text, .text = pad};
 
+	if (random_below(random, 3) == 0)
+		close.pad = view_text(""); /* all pads */
+	if (random_below(random, 4) == 0)
+		close.number = random_below(random, 4);
+
 	switch (random_below(random, 6)) {
 	case 0:
 		close.from = (uint64_t)now + random_below(random, 1 << 21);

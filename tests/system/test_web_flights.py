@@ -84,14 +84,14 @@ def clearances(cluster, web, alice, _):
     reader = Reader(web, cluster.public_key("alice"))
     own = alice.reserve("haneda", "B", 1, 100, "JA01", 2)
     start = reader.sees(own, nonce=0)["start"]
-    alice.request(own, 7)
-    reader.sees(own, nonce=7, cleared_in=0, uncleared_in=0)
+    alice.request(own, 1)
+    reader.sees(own, nonce=1, cleared_in=0, uncleared_in=0)
 
-    def clear(pad_state):
+    def clear(pad_state, nonce=1):
         return haneda.do(
             "op_clear",
             reservation=own,
-            nonce=7,
+            nonce=nonce,
             movement=2,
             until=now_ms() + 30000,
             pad_state=pad_state,
@@ -104,6 +104,16 @@ def clearances(cluster, web, alice, _):
     assert row["cleared_in"] == row["change"]["height"] > row["uncleared_in"] > 0, row
     haneda.do("op_revoke", reservation=own)
     assert reader.sees(own, state="confirmed")["setback"]["cause"] == "revoke", reader.rows
+
+    alice.request(own, 2)
+    assert clear(1, nonce=2) == "granted"
+    assert haneda.do("op_stop_pad", port="haneda", pad="B", reason="a child")[0] == "granted"
+    until(lambda: reader.sees(own)["setback"]["cause"] == "stop_pad", 10, "the stop is a setback")
+    (stop,) = web.ask("GET", "/api/v1/ports?prefix=haneda")[1]["ports"][0]["pads"][1]["stops"]
+    assert (stop["key"], stop["reason"]) == (cluster.public_key("haneda"), "a child"), stop
+    assert (
+        haneda.do("op_release_stop", port="haneda", pad="B", number=stop["number"])[0] == "granted"
+    )
     haneda.close()
 
 
@@ -121,8 +131,15 @@ def reasons_of_closures(cluster, web, alice, _):
             for (_, at), reason in closures
         ]
         submit_together((haneda, ops))
-        for _, op in ops:
-            assert haneda.do("op_open_pad", port="haneda", pad=op["pad"], planned=1)[0] == "granted"
+
+        def listed():
+            pads = web.ask("GET", "/api/v1/ports?prefix=haneda")[1]["ports"][0]["pads"]
+            found = [(pad["name"], one) for pad in pads for one in pad["closures"]]
+            return [one["reason"] for _, one in found] == [op["reason"] for _, op in ops] and found
+
+        for pad, one in until(listed, 20, "the API has the reasons"):
+            opened = haneda.do("op_open_pad", port="haneda", pad=pad, number=one["number"])
+            assert opened[0] == "granted"
 
     slots = [slot(80), slot(81, "B"), slot(82, alternate_port="naha", alternate_pad="A")]
     on_a, on_b, diverted = submit(alice, slots)

@@ -101,7 +101,8 @@ def bookings(site, changes):
     with changes():
         site.book("bob", "naha", "JB1")
         site.do("naha", "op_close_pad", port="naha", pad="A", reason="ice")
-        site.do("naha", "op_open_pad", port="naha", pad="A")
+        (closure,) = site.get("ports?prefix=naha")["ports"][0]["pads"][0]["closures"]
+        site.do("naha", "op_open_pad", port="naha", pad="A", number=closure["number"])
         body = site.signers["alice"].identity.tx([("op_reserve", site.slot("haneda", "JA1"))])[1]
         assert site.web.ask("POST", "/api/v1/simulate", body, RAW)[0] == 200
     with changes("timetable"):
@@ -118,6 +119,8 @@ def bookings(site, changes):
 def ports(site, changes):
     with changes("port"):
         site.do("haneda", "op_close_pad", port="haneda", pad="B", reason="ice")
+    with changes("port"):
+        site.do("haneda", "op_stop_pad", port="haneda", pad="B", reason="a child")
     with changes("port"):
         site.do("haneda", "op_describe_port", port="haneda", display_name="羽田")
     with changes("timetable"):

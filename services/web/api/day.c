@@ -169,14 +169,16 @@ static void put_movements(
 
 /* ---- closures ---- */
 
-/* One that begins earlier may have been cleared when the pad was closed. */
+/* One that begins earlier may have been cleared when the pad was closed. A
+ * closure leaves an aircraft that may be in the air where it is. */
 bool awaits_closure(const struct record_reservation *reservation,
 	const struct record_closure *closure)
 {
 	return reservation->start >= closure->from &&
 	       reservation->start < closure->until &&
 	       reservation->state <= RESERVATION_CONFIRMED &&
-	       (reservation->flags & RECORD_UNREPORTED) == 0;
+	       (reservation->flags & (RECORD_UNREPORTED | RECORD_AIRBORNE)) ==
+		       0;
 }
 
 /* True if no reservation awaits the closure. Each one that is read takes a unit
@@ -217,8 +219,7 @@ static void put_unfinished(
 				continue;
 			json_object(json, NULL);
 			json_view(json, "pad", pad->name);
-			json_bool(json, "by_authority", closure->by_authority);
-			json_bool(json, "planned", closure->planned);
+			json_number(json, "number", (int64_t)closure->number);
 			json_end(json);
 		}
 	}

@@ -7,7 +7,6 @@
 #include "base/check.h"
 #include "clock/clock.h"
 #include "plan/ledger.h"
-#include "web/model/closures.h"
 #include "web/request.h"
 
 static bool read_hex(
@@ -66,7 +65,6 @@ static void make_list(struct place_list *list, struct web *web,
 			&web->readings, state, view_text(port->name));
 
 		port->readiness = verdict.state;
-		closures_explain(facts, &web->closures, state, port->name);
 	}
 	places_find(list, facts);
 	plan_facts_free(&facts);
@@ -82,7 +80,6 @@ static void serve_places(struct http_request *request)
 	struct web *web = web_of(request);
 	struct json *json = json_start();
 	struct place_question question = {0};
-	struct record_party party;
 	struct key signer;
 	struct id id;
 
@@ -94,8 +91,6 @@ static void serve_places(struct http_request *request)
 		return;
 
 	question.now = replay_next_time(&web->replay, clock_wall());
-	question.is_by_port = state_party(web->replay.state, &signer, &party) &&
-			      party.role == ROLE_CONTROLLER;
 	make_list(&list, web, &question, &signer);
 	places_put_json(json, &list);
 	web_answer(request, json);

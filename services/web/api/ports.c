@@ -18,8 +18,10 @@
 #include "text/number.h"
 
 enum {
-	/* An answer has so many at most. A port has up to 20 kB of JSON. */
+	/* An answer has so many at most. It ends earlier beyond so many bytes,
+	 * because a port with all its stops and closures has up to 80 kB. */
 	ANSWER_PORTS_MAX = 256,
+	ANSWER_BYTES = JSON_BYTES_MAX / 2,
 	HINT_PORTS_MAX = 1024, /* a larger network gives no hints for a name */
 	GRID_MAX = 64,         /* columns or rows of a map */
 	GRID_DEFAULT = 16,
@@ -206,6 +208,33 @@ static bool find_bounds(const struct state *state, struct box *out)
 
 /* ---- the list ---- */
 
+static void put_stop(struct json *json, const struct perch_stop *stop)
+{
+	static const struct perch_key common; /* that of keys beyond 7 */
+
+	json_object(json, NULL);
+	json_number(json, "number", stop->number);
+	if (memcmp(&stop->key, &common, sizeof(common)) == 0)
+		json_null(json, "key");
+	else
+		json_hex(json, "key", view_of(&stop->key, sizeof(stop->key)));
+	json_text(json, "reason", stop->reason);
+	json_number(json, "since", stop->since);
+	json_end(json);
+}
+
+static void put_closure(struct json *json, const struct perch_closure *closure)
+{
+	json_object(json, NULL);
+	json_number(json, "number", closure->number);
+	json_bool(json, "by_authority", closure->by_authority);
+	json_bool(json, "planned", closure->planned);
+	json_text(json, "reason", closure->reason);
+	json_number(json, "from", closure->from);
+	json_number(json, "until", closure->until);
+	json_end(json);
+}
+
 static void put_pad(struct json *json, const struct perch_pad *pad)
 {
 	json_object(json, NULL);
@@ -214,15 +243,14 @@ static void put_pad(struct json *json, const struct perch_pad *pad)
 	json_bool(json, "open", pad->open);
 	json_bool(json, "blocked", pad->blocked);
 
+	json_array(json, "stops");
+	for (size_t i = 0; i < pad->stops_count; i++)
+		put_stop(json, &pad->stops[i]);
+	json_end(json);
+
 	json_array(json, "closures");
-	for (size_t i = 0; i < pad->closures_count; i++) {
-		json_object(json, NULL);
-		json_bool(json, "by_authority", pad->closures[i].by_authority);
-		json_bool(json, "planned", pad->closures[i].planned);
-		json_number(json, "from", pad->closures[i].from);
-		json_number(json, "until", pad->closures[i].until);
-		json_end(json);
-	}
+	for (size_t i = 0; i < pad->closures_count; i++)
+		put_closure(json, &pad->closures[i]);
 	json_end(json);
 
 	describe_text(json, "unusable", pad->unusable);
@@ -418,13 +446,15 @@ static void serve_ports(struct http_request *request)
 
 	json_number(json, "total", (int64_t)state_port_count(state));
 	json_number(json, "found", (int64_t)found);
-	json_bool(json, "more", skip + limit < found);
 
+	size_t next = skip;
 	json_array(json, "ports");
-	for (size_t i = skip; i < found && i < skip + limit; i++)
+	for (; next < found && next < skip + limit && json->used < ANSWER_BYTES;
+		next++)
 		put_port_at(json, NULL, web_of(request),
-			matches != NULL ? matches[i].port : begin + i);
+			matches != NULL ? matches[next].port : begin + next);
 	json_end(json);
+	json_bool(json, "more", next < found);
 
 	free(matches);
 	web_answer(request, json);

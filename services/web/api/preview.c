@@ -26,7 +26,7 @@ enum {
 	HOURS_WORK_MAX = 1 << 20, /* about 5 ms */
 };
 
-enum preview_effect { STAYS, OUTSIDE, REVOKED, DIVERTED, CONTINGENT };
+enum preview_effect { STAYS, OUTSIDE, REVOKED, DIVERTED, IN_AIR };
 
 /* The reservations that a change concerns, in order of start. */
 struct affected {
@@ -36,7 +36,6 @@ struct affected {
 		struct id id;
 		uint64_t start;
 		size_t pad;
-		bool was_contingent;
 		enum preview_effect effect;
 	} items[AFFECTED_MAX];
 };
@@ -54,24 +53,25 @@ struct preview {
 
 /* ---- a closure ---- */
 
-/* Return the period that an operation closes. The ledger merges an immediate
- * closure with the owner's earlier one. */
+/* Return the period that an operation closes on a pad. It is empty if the
+ * operation names a closure that the pad does not have. */
 static struct record_closure period_of(const struct op_close_pad *op,
 	const struct record_pad *pad, time_ms now)
 {
-	struct record_closure period = {
-		.from = op->from == 0 ? (uint64_t)now : op->from,
-		.until = op->until == 0 ? UINT64_MAX : op->until,
-	};
+	if (op->number == 0)
+		return (struct record_closure){
+			.from = op->from == 0 ? (uint64_t)now : op->from,
+			.until = op->until == 0 ? UINT64_MAX : op->until,
+		};
 
-	for (size_t i = 0; op->from == 0 && i < pad->closures_count; i++) {
-		const struct record_closure *old = &pad->closures[i];
-
-		if (!old->by_authority && !old->planned &&
-			old->until > period.until)
-			period.until = old->until;
+	for (size_t i = 0; i < pad->closures_count; i++) {
+		if (pad->closures[i].number == op->number)
+			return (struct record_closure){
+				.from = pad->closures[i].from,
+				.until = pad->closures[i].until,
+			};
 	}
-	return period;
+	return (struct record_closure){0};
 }
 
 /* List the first reservations in a pad's closure. */
@@ -93,70 +93,62 @@ static void list_pad(struct preview *self, size_t pad)
 			affected->is_complete = false;
 		else
 			affected->items[affected->count++] =
-				(struct affected_one){found.id, found.start,
-					pad,
-					found.state == RESERVATION_CONTINGENT};
+				(struct affected_one){
+					found.id, found.start, pad};
 	}
 }
 
-/* List the reservations that an operation meets, if it closes a pad of this
- * port. A single closure counts only for the pad of the preview. */
-static void list_closure(struct preview *self, const struct op *op)
+/* List the reservations that a closure of this port meets. That of a single pad
+ * counts only for the pad of the preview. */
+static void list_closure(struct preview *self, const struct op_close_pad *op)
 {
-	struct op_close_pad close;
-
-	if (op->kind != OP_CLOSE_PAD ||
-		op_close_pad_decode(&close, op->body) != ERR_OK ||
-		!view_equal(close.port, self->port.name))
-		return;
-
+	memset(self->closures, 0, sizeof(self->closures));
 	for (size_t pad = 0; pad < self->port.pads_count; pad++) {
-		if (!view_equal(close.pad, self->port.pads[pad].name) ||
-			(self->tx.body.ops_count == 1 && pad != self->slot.pad))
+		const struct record_pad *record = &self->port.pads[pad];
+
+		if (op->pad.size > 0 &&
+			(pad != self->slot.pad ||
+				!view_equal(op->pad, record->name)))
 			continue;
-		self->closures[pad] = period_of(&close, &self->port.pads[pad],
-			state_time(self->replay->state));
+		self->closures[pad] =
+			period_of(op, record, state_time(self->replay->state));
 		list_pad(self, pad);
 	}
 }
 
-/* True if this operation of a receipt is a granted closure. */
-static bool read_closed(
-	struct view bytes, size_t index, struct detail_closed *out)
+/* True if a receipt is that of a granted closure. */
+static bool read_closed(struct view bytes, struct detail_closure *out)
 {
 	static struct receipt receipt;
 
 	return receipt_decode(&receipt, bytes) == ERR_OK &&
-	       index < receipt.ops_count &&
-	       receipt.ops[index].code == REFUSAL_GRANTED &&
-	       detail_closed_decode(out, receipt.ops[index].details) == ERR_OK;
+	       receipt.ops_count == 1 &&
+	       receipt.ops[0].code == REFUSAL_GRANTED &&
+	       detail_closure_decode(out, receipt.ops[0].details) == ERR_OK;
 }
 
-/* Repeat one closure alone for as long as that helps, as its owner will. The
- * dry run is one block, whose limits bound the work for all pads together.
- * False: the closure was refused. */
-static bool close_again(struct preview *self, size_t index)
+/* Repeat a closure on one pad for as long as that helps, as its owner will. The
+ * dry run is one block, whose limits bound the work for all pads together. */
+static void close_again(struct preview *self, size_t pad, uint64_t number)
 {
-	static uint8_t receipt[RECEIPT_SCRATCH];
+	static uint8_t receipt[RECEIPT_SCRATCH], body[OP_BODY_BYTES_MAX];
+	const struct op_close_pad op = {.port = self->port.name,
+		.pad = self->port.pads[pad].name,
+		.number = number};
 	struct tx_view again = self->tx;
-	struct detail_closed closed;
+	struct detail_closure closed;
 
-	if (!read_closed(
-		    view_of(self->receipt, self->receipt_size), index, &closed))
-		return false;
-
-	again.body.ops[0] = self->tx.body.ops[index];
-	again.body.ops_count = 1;
-	again.body.id.bytes[1] ^= (uint8_t)index;
-	for (int i = 1; i < CLOSINGS_MAX && closed.left > 0; i++) {
+	again.body.ops[0].body =
+		view_of(body, op_close_pad_encode(body, sizeof(body), &op));
+	again.body.id.bytes[1] ^= (uint8_t)pad;
+	for (int i = 0; i < CLOSINGS_MAX; i++) {
 		again.body.id.bytes[0]++;
 		size_t size =
 			replay_try_execute(self->replay, &again, receipt, NULL);
-		if (!read_closed(view_of(receipt, size), 0, &closed) ||
-			closed.ended + closed.diverted == 0)
+		if (!read_closed(view_of(receipt, size), &closed) ||
+			closed.left == 0 || closed.ended + closed.diverted == 0)
 			break;
 	}
-	return true;
 }
 
 static int compare_affected(const void *left, const void *right)
@@ -179,15 +171,14 @@ static void read_effects(struct preview *self)
 		struct affected_one one = affected->items[i];
 		struct record_reservation now;
 
-		/* An alternate can be a pad that is closed next. */
 		if (!state_reservation(self->replay->state, &one.id, &now))
 			one.effect = REVOKED;
-		else if (now.state == RESERVATION_CONTINGENT &&
-			 !one.was_contingent)
-			one.effect = CONTINGENT;
 		else if (!view_equal(now.port, self->port.name) ||
 			 !view_equal(now.pad, self->port.pads[one.pad].name))
 			one.effect = DIVERTED;
+		else if ((now.flags & (RECORD_AIRBORNE | RECORD_ON_PAD)) ==
+			 RECORD_AIRBORNE)
+			one.effect = IN_AIR;
 
 		if (one.effect == STAYS &&
 			awaits_closure(&now, &self->closures[one.pad]))
@@ -244,27 +235,33 @@ static void put_spelled(struct json *json, const struct op *op)
 /* Execute the transaction, and find the reservations that it concerns. */
 static void execute(struct preview *self)
 {
-	const struct tx *tx = &self->tx.body;
-	uint64_t kind = tx->ops[0].kind;
-	bool has_closed = false;
+	const struct op *op = &self->tx.body.ops[0];
+	struct detail_closure closed;
+	struct op_close_pad close;
 
 	self->affected.count = 0;
 	self->affected.is_complete = true;
-	for (size_t i = 0; i < tx->ops_count; i++)
-		list_closure(self, &tx->ops[i]);
+	if (op->kind == OP_CLOSE_PAD &&
+		op_close_pad_decode(&close, op->body) == ERR_OK &&
+		view_equal(close.port, self->port.name))
+		list_closure(self, &close);
 
 	self->receipt_size = replay_try_execute(
 		self->replay, &self->tx, self->receipt, NULL);
-	for (size_t i = 0; self->affected.count > 0 && i < tx->ops_count; i++)
-		has_closed |= close_again(self, i);
-	if (has_closed) {
+	if (self->affected.count > 0 &&
+		read_closed(
+			view_of(self->receipt, self->receipt_size), &closed)) {
+		for (size_t pad = 0; pad < self->port.pads_count; pad++) {
+			if (closed.left > 0 && self->closures[pad].until > 0)
+				close_again(self, pad, closed.closure.number);
+		}
 		read_effects(self);
 		return;
 	}
 
 	self->affected.count = 0;
 	self->affected.is_complete = true;
-	if (kind == OP_SET_HOURS || kind == OP_SET_HOLIDAYS)
+	if (op->kind == OP_SET_HOURS || op->kind == OP_SET_HOLIDAYS)
 		list_outside(self);
 }
 
@@ -273,7 +270,7 @@ static void put_affected(struct json *json, const struct monitor *monitor,
 	const struct affected *affected)
 {
 	static const char *const effects[] = {
-		"stays", "outside", "revoked", "diverted", "contingent"};
+		"stays", "outside", "revoked", "diverted", "in_air"};
 	struct record_reservation record;
 	struct perch_reservation reservation;
 
@@ -292,47 +289,10 @@ static void put_affected(struct json *json, const struct monitor *monitor,
 	json_bool(json, "complete", affected->is_complete);
 }
 
-/* Return the pad that an operation closes or opens, or an empty name. */
-static struct view pad_of_op(const struct op *op)
-{
-	struct op_close_pad close;
-	struct op_open_pad open;
-
-	if (op->kind == OP_CLOSE_PAD &&
-		op_close_pad_decode(&close, op->body) == ERR_OK)
-		return close.pad;
-	if (op->kind == OP_OPEN_PAD &&
-		op_open_pad_decode(&open, op->body) == ERR_OK)
-		return open.pad;
-	return view_text("");
-}
-
-/* True if a transaction only closes, or only opens, different pads. */
-static bool is_for_pads(const struct tx *tx)
-{
-	struct view pads[RECORD_PORT_PADS_MAX];
-
-	if (tx->ops_count > RECORD_PORT_PADS_MAX || tx->mode != TX_MODE_ALL)
-		return false;
-
-	for (size_t i = 0; i < tx->ops_count; i++) {
-		pads[i] = pad_of_op(&tx->ops[i]);
-		if (pads[i].size == 0 || tx->ops[i].kind != tx->ops[0].kind)
-			return false;
-		for (size_t k = 0; k < i; k++) {
-			if (view_equal(pads[k], pads[i]))
-				return false;
-		}
-	}
-	return true;
-}
-
 bool preview_admits(const struct tx *tx)
 {
 	uint64_t kind = tx->ops[0].kind;
 
-	if (tx->ops_count > 1)
-		return is_for_pads(tx);
 	return tx->ops_count == 1 &&
 	       (kind == OP_CLOSE_PAD || kind == OP_OPEN_PAD ||
 		       kind == OP_SET_HOURS || kind == OP_SET_PRICE ||
@@ -404,8 +364,7 @@ static bool read_change(struct http_request *request, struct tx_view *out)
 
 	web_refuse(request, HTTP_BAD_REQUEST, "encoding",
 		"a preview takes one close_pad, open_pad, set_hours, set_price "
-		"or set_holidays, or closes or opens several pads; "
-		"/api/v1/simulate takes others");
+		"or set_holidays; /api/v1/simulate takes others");
 	return false;
 }
 

@@ -298,11 +298,20 @@ static void update_wait(struct flight_index *index, uint32_t at,
 static bool is_urgent_change(const struct transition *change)
 {
 	return change->cause == OP_DECLARE_EMERGENCY ||
+	       change->cause == OP_DECLARE_EMERGENCY_V2 ||
 	       (change->from == RESERVATION_CLEARED &&
 		       change->cause != OP_DEPARTED);
 }
 
 /* ---- requests without an answer ---- */
+
+/* True if the port or the authority has taken a clearance back. */
+static bool is_withdrawal(const struct transition *change)
+{
+	return change->from == RESERVATION_CLEARED &&
+	       (change->cause == OP_REVOKE || change->cause == OP_STOP_PAD ||
+		       change->cause == OP_CLOSE_PAD);
+}
 
 /* A pilot who gives up after the port's time to answer has still asked. */
 static void update_unanswered(struct flight_past *past,
@@ -325,7 +334,7 @@ static void take_unanswered(const struct flight_index *index,
 		past->unanswered = 0;
 		past->is_withdrawn = false;
 	} else if (change->from == RESERVATION_CLEARED) {
-		past->is_withdrawn = change->cause == OP_REVOKE;
+		past->is_withdrawn = is_withdrawal(change);
 	}
 	if (change->to != RESERVATION_NO_SHOW ||
 		record->movement != PERCH_ARRIVAL || record->pair.size == 0)
@@ -349,7 +358,7 @@ static bool is_setback(const struct transition *change, bool is_own)
 		       change->from != RESERVATION_NONE &&
 		       change->from != RESERVATION_WAITLISTED;
 	if (change->cause == OP_REVOKE || change->cause == OP_TERMINATE ||
-		change->to > RESERVATION_RELEASED)
+		is_withdrawal(change) || change->to > RESERVATION_RELEASED)
 		return true;
 	if (change->left_port[0] != '\0')
 		return change->from != RESERVATION_WAITLISTED;
@@ -368,9 +377,48 @@ static bool is_of_owner(const struct state *state, const struct key *signer,
 		       party == change->party);
 }
 
+/* Read the port, the pad and the reason of a closure, also in an old block.
+ * False: the operation is none. */
+static bool read_closure(const struct op *op, struct op_close_pad *out)
+{
+	struct op_close_pad_v2 old;
+
+	if (op->kind == OP_CLOSE_PAD)
+		return op_close_pad_decode(out, op->body) == ERR_OK;
+	if (op->kind != OP_CLOSE_PAD_V2 ||
+		op_close_pad_v2_decode(&old, op->body) != ERR_OK)
+		return false;
+
+	*out = (struct op_close_pad){
+		.port = old.port, .pad = old.pad, .reason = old.reason};
+	return true;
+}
+
+/* The ledger ignores the reason in an operation that finishes a closure. */
+static struct view reason_of(
+	const struct state *state, const struct op_close_pad *op)
+{
+	static struct record_port port; /* too large for the stack */
+	size_t index;
+
+	if (op->number == 0)
+		return op->reason;
+	if (!state_port_find(state, op->port, &index))
+		return view_text("");
+
+	state_port_at(state, index, &port);
+	for (size_t i = 0; i < port.pads_count; i++) {
+		for (size_t k = 0; k < port.pads[i].closures_count; k++) {
+			if (port.pads[i].closures[k].number == op->number)
+				return port.pads[i].closures[k].reason;
+		}
+	}
+	return view_text("");
+}
+
 /* Return the reason of a transaction's closures: those of the pad of `record`,
  * or all if that is NULL. It is empty if their reasons differ. */
-static struct view closure_reason(
+static struct view closure_reason(const struct state *state,
 	const struct tx *tx, const struct record_reservation *record)
 {
 	struct view reason = view_text("");
@@ -378,12 +426,15 @@ static struct view closure_reason(
 	size_t count = 0;
 
 	for (size_t i = 0; i < tx->ops_count; i++) {
-		if (tx->ops[i].kind != OP_CLOSE_PAD ||
-			op_close_pad_decode(&op, tx->ops[i].body) != ERR_OK)
+		if (!read_closure(&tx->ops[i], &op))
 			continue;
-		if (record != NULL && !(view_equal(op.port, record->port) &&
-					      view_equal(op.pad, record->pad)))
+		if (record != NULL &&
+			!(view_equal(op.port, record->port) &&
+				(op.pad.size == 0 ||
+					view_equal(op.pad, record->pad))))
 			continue;
+
+		op.reason = reason_of(state, &op);
 		if (count++ > 0 && !view_equal(op.reason, reason))
 			return view_text("");
 		reason = op.reason;
@@ -398,8 +449,7 @@ static struct view closure_port(const struct tx *tx)
 	struct op_close_pad op;
 
 	for (size_t i = 0; i < tx->ops_count; i++) {
-		if (tx->ops[i].kind != OP_CLOSE_PAD ||
-			op_close_pad_decode(&op, tx->ops[i].body) != ERR_OK)
+		if (!read_closure(&tx->ops[i], &op))
 			continue;
 		if (port.size > 0 && !view_equal(op.port, port))
 			return view_text("");
@@ -409,7 +459,7 @@ static struct view closure_port(const struct tx *tx)
 }
 
 /* A transition names its transaction, but not the operation in it. */
-static void take_setback(struct flight_past *past,
+static void take_setback(const struct state *state, struct flight_past *past,
 	const struct transition *change, const struct tx *tx)
 {
 	const struct record_reservation *record = &change->record;
@@ -422,12 +472,13 @@ static void take_setback(struct flight_past *past,
 		.start = (time_ms)record->start, .end = (time_ms)record->end};
 	convert_text(place->port, sizeof(place->port), record->port);
 	convert_text(place->pad, sizeof(place->pad), record->pad);
-	if (tx == NULL || change->cause != OP_CLOSE_PAD)
+	if (tx == NULL || (change->cause != OP_CLOSE_PAD &&
+				  change->cause != OP_CLOSE_PAD_V2))
 		return;
 
-	struct view reason = closure_reason(tx, NULL);
+	struct view reason = closure_reason(state, tx, NULL);
 	if (reason.size == 0 && !past->last.has_moved)
-		reason = closure_reason(tx, record);
+		reason = closure_reason(state, tx, record);
 	convert_text(place->reason, sizeof(place->reason), reason);
 	convert_text(place->closed_port, sizeof(place->closed_port),
 		closure_port(tx));
@@ -462,7 +513,7 @@ static void take_change(struct flight_index *index,
 	};
 	if (is_setback(change, tx != NULL && is_of_owner(index->state,
 						     &tx->wallet, change)))
-		take_setback(past, change, tx);
+		take_setback(index->state, past, change, tx);
 	take_unanswered(index, past, change);
 	places_follow(&past->landing, change->cause, (time_ms)record->start);
 
@@ -563,6 +614,8 @@ static void take_outcome(struct flight_index *index, uint64_t height,
 	const struct perch_op *op, const struct perch_outcome *outcome)
 {
 	bool is_clear = op->kind == PERCH_OP_CLEAR;
+	bool is_request = op->kind == PERCH_OP_REQUEST_CLEARANCE ||
+			  op->kind == PERCH_OP_REQUEST_CLEARANCE_V2;
 	struct record_reservation record;
 	struct id id;
 
@@ -579,16 +632,22 @@ static void take_outcome(struct flight_index *index, uint64_t height,
 	uint32_t at = table_find(index->rows, &id);
 	struct flight_past *past = &row_at(index, at)->past;
 	update_unanswered(past, &record, state_time(index->state));
-	if (op->kind == PERCH_OP_REQUEST_CLEARANCE) {
+	if (is_request) {
 		past->asked = height;
 		update_wait(
 			index, at, &record, state_time(index->state), false);
 	}
 	if (op->kind == PERCH_OP_RESERVE && record.movement == PERCH_DEPARTURE)
 		take_take_off(index, &record);
-	if (!is_clear && outcome->has_slot)
+
+	/* Each request's receipt has the window, but only an early or a late
+	 * one changes it. */
+	bool is_grant = !is_clear && outcome->has_slot &&
+			(!is_request || (past->last.height == height &&
+						past->last.cause == op->kind));
+	if (is_grant && !is_request)
 		take_length(index->state, past, &record);
-	if (!is_clear && outcome->has_slot)
+	if (is_grant)
 		past->granted = height;
 	else if (is_clear && outcome->code == 0)
 		past->cleared = height;
