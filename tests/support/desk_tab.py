@@ -196,6 +196,14 @@ class Tab(Desk):
         code = self.signers[party].do(rule, reservation=bytes.fromhex(reservation), **fields)[0]
         assert code == "granted", f"{rule}: {code}"
 
+    def request(self, party, reservation, **seen):
+        """Ask for a clearance as another device does. Return the word of the outcome."""
+        row = self.row(reservation)
+        fields = {name: row[name] for name in ("port", "pad", "version")} | seen
+        fields |= {"reservation": bytes.fromhex(reservation)}
+        movement = 1 if row["movement"] == "departure" else 2
+        return self.signers[party].do("op_request_clearance", movement=movement, **fields)[0]
+
     def shows(self, reason, text=""):
         self.sees(f"#verdict[data-reason={reason}]", text)
 

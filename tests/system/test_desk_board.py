@@ -61,15 +61,6 @@ window.fetch = async (address, options) => {
     return new Response(JSON.stringify(await answer.json(), halve), answer);
 };
 """
-# The port's next day waits for resume().
-HOLD_DAY = """
-const load = fetch;
-window.fetch = async (address, options) => {
-    if (/days/.test(address) && !window.resume)
-        await new Promise((resolve) => (window.resume = resolve));
-    return load(address, options);
-};
-"""
 
 
 def iso(ms):
@@ -560,27 +551,16 @@ def an_aircraft_without_a_pad_comes_first(cluster, board, landing):
     assert not board.read("#notices .bad")
 
 
-def a_port_offers_only_what_is_safe(cluster, board, landing):
-    """The pilot declares an emergency for the closed pad while the owner's list is old."""
+def a_port_sees_the_aircraft_and_moves_none(cluster, board, landing):
     cluster.wallet("kansai", "close-pad --port kansai --pad A --reason Ice")
     board.become("kansai")
     board.sees(".port > :first-child", "JA4 is in the air without a pad")
-    board.press("#urgent [name=places]")
-    board.press('#urgent [data-place^="haneda/"][data-status=free]')
-    board.run(HOLD_DAY)
-    board.press("#port-board [name=day-after]")
-    until(lambda: board.run("return Boolean(window.resume)"), 20, "the view stands still")
-    board.awaits(cluster.wallet("alice", f"emergency {landing} --port kansai --pad A"))
-    board.press("#urgent .sign")
-    board.sees("#notices", "Nothing was sent")
-
-    board.run("resume();" + DISMISS)
-    board.sees("#urgent [data-distress=emergency]", "first stop pad A")
-    assert not board.read("#urgent button")
-    cluster.wallet("kansai", "open-pad --port kansai --pad B")
+    board.sees("#urgent", "Ice")
+    cluster.wallet("alice", "emergency", landing)
+    board.sees("#urgent [data-distress=emergency]", "Only its operator can send it elsewhere")
     board.press("[data-pad=A] [data-task=stop]")
-    board.press("#urgent [name=places]")
-    divert(board, "kansai/B")
+    board.sees("#urgent", "kansai, pad A is stopped since")
+    assert not board.read("#urgent button")
 
 
 def an_ended_flight_is_not_in_the_air(cluster, board, landing):
@@ -602,7 +582,7 @@ def test_a_flight_loses_its_pad():
         board = Board(driver, cluster)
         landing = take_off_for_two_legs(cluster, board)[0]["reservation"]
         an_aircraft_without_a_pad_comes_first(cluster, board, landing)
-        a_port_offers_only_what_is_safe(cluster, board, landing)
+        a_port_sees_the_aircraft_and_moves_none(cluster, board, landing)
         an_ended_flight_is_not_in_the_air(cluster, board, landing)
         board.check_console()
 

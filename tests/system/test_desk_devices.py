@@ -154,8 +154,7 @@ def only_a_colleagues_booking_is_mine(phone, first):
         phone.go("pilot?reservation=" + bobs)
         phone.press("#request .sign")
         phone.shows("refused", "Only the reservation's operator")
-        nonce = phone.run(f"return JSON.parse(localStorage.requests)['{bobs}'].nonce")
-        phone.do("bob", "op_request_clearance", bobs, nonce=nonce)
+        assert phone.request("bob", bobs) == "granted"
         phone.clear(phone.asked(bobs))
         phone.shows("other_request")
     phone.fault()

@@ -26,22 +26,6 @@ window.fetch = (url, options) => {
   if (url.pathname.endsWith("/transactions")) sent.add(String(options.body));
   return load(url, options);
 }"""
-# A is closed before the port, and B just after it. Then the port is closed again.
-WITHOUT_END = """return import("/desk/port/closures.js").then(({endAmong, sharedClosures}) => {
-  const pads = [..."ABCD"].map((name) => ({name, open: true, closures: []}));
-  const close = (some, from, until) =>
-    some.map((pad) => [pad, endAmong(pad, some, until)]).forEach(([pad, end]) => {
-      pad.closures = [{from, until: Math.max(end || 4102444800000, pad.closures[0]?.until ?? 0)}];
-    });
-  const together = () =>
-    sharedClosures(pads, (pad) => pad.closures).flatMap((one) => one.pads.map((pad) => pad.name));
-  close([pads[0]], 1, 0);
-  close(pads, 2, 0);
-  close([pads[1]], 3, Date.now() + 600000);
-  const first = together().join("");
-  close(pads, 240000, Date.now() + 600000);
-  return [first, together().join("")];
-})"""
 # A disputed line of a port west of Greenwich comes after 20,000 others.
 LONG_MONTH = """const load = fetch;
 window.fetch = async (url, options) => {
@@ -122,11 +106,11 @@ def wait_closed(web, names):
     until(lambda: closed() == names, 20, f"the closed pads are '{names}'")
 
 
-def close_port(desk, concerned, pads=PADS):
+def close_port(desk, concerned):
     desk.press("[data-task=close-all]")
     desk.enter("[name=reason]", "wind")
     desk.sees(".affected", f"Reservations concerned: {concerned}")
-    desk.sees(".sentences", f"Close pads {', '.join(pads)} of kansai from now until")
+    desk.sees(".sentences", "Close all pads of kansai from now until")
 
 
 def withdraw_clearance(cluster):
@@ -228,11 +212,15 @@ def test_a_port_closes_with_one_signature(cluster, web, desk):
     desk.become("kansai")
     desk.run(COUNT)
 
-    close_port(desk, 15, PADS.replace("OP", ""))
+    close_port(desk, 15)
     desk.press("button.sign")
     desk.sees("#port-report", "flights: 15.")
     assert desk.run("return [actions, sent.size]") == [3, 1]
     wait_closed(web, PADS)
+    wind = get(web, "ports?prefix=kansai")["ports"][0]["pads"][0]["closures"][0]
+    desk.sees("#port-whole [data-closure]", f"Closure {wind['number']}: from")
+    until(lambda: len(desk.read("[data-pad=P] [data-closure]")) == 2, 20, "repairs and wind")
+    assert wind["reason"] == "wind" and len(desk.read("#port-whole [data-closure]")) == 1
 
     desk.press("[data-task=open-all]")
     desk.press("button.sign")
@@ -240,37 +228,26 @@ def test_a_port_closes_with_one_signature(cluster, web, desk):
     assert desk.run("return [actions, sent.size]") == [3 + 2, 1 + 1]
     wait_closed(web, "OP")
 
-    for end in "+4h", "+5h":
-        cluster.wallet("kansai", "close-pad --port kansai --all-pads --reason wind --until", end)
-    wait_closed(web, PADS)
-    for _ in range(2):
-        get(web, "status", after=cluster.wallet("kansai", "open-pad --port kansai --all-pads"))
-        wait_closed(web, "OP")
-
     for pad in "OP":
         cluster.wallet("kansai", "open-pad --port kansai --pad", pad)
     wait_closed(web, "")
 
 
-def test_a_pad_that_is_closed_again_does_not_open_with_the_port(desk):
-    assert desk.run(WITHOUT_END) == ["CD", "CD"]
-
-
 def test_a_busy_port_closes_in_rounds(cluster, web, desk, is_accessible):
-    """The second and third pad use up the block, so the later pads keep their few slots."""
+    """One operation cannot handle all reservations."""
     counts = [1, 260, 256, 2, 2]
     fill(cluster, counts)
     desk.become("kansai")
     close_port(desk, sum(counts))
     desk.check_looks(is_accessible, "port-whole")
     desk.press("button.sign")
-    desk.sees("#port-report", f"flights: {sum(counts)}. Moved, or now an emergency: 0. Staying: 0.")
+    desk.sees("#port-report", f"flights: {sum(counts)}. Moved: 0. Staying: 0.")
 
     cluster.wallet("kansai", "open-pad --port kansai --all-pads")
     wait_closed(web, "")
     fill(cluster, counts)
     done = cluster.wallet("kansai", "close-pad --port kansai --all-pads --reason wind --until +3h")
-    assert [one["ended"] for one in done["receipts"]] == counts + [0] * 11
+    assert sum(one["ended"] for one in done["receipts"]) == sum(counts)
     wait_closed(web, PADS)
     cluster.wallet("kansai", "open-pad --port kansai --all-pads")
     wait_closed(web, "")

@@ -605,26 +605,27 @@ def no_other_clearance_will_do(tab, old, landing):
 
     def refuses(row, **lie):
         tab.fault(row={**row, "state": "cleared", "asked": 0, **lie})
-        tab.shows("other_request" if "nonce" in lie else "unproved")
+        tab.shows("other_request" if "asked_in" in lie else "unproved")
         tab.fault()
         tab.has("#verdict:is([data-reason=asked], [data-reason=silent], [data-reason=early])")
 
     with tab.never_cleared():
         row = tab.ask(old["reservation"])
         bobs = tab.signers["bob"].reserve("naha", "A", 2, 600, "JA08", 2).hex()
-        tab.do("bob", "op_request_clearance", bobs, nonce=row["nonce"])
+        assert tab.request("bob", bobs) == "granted"
         bobs = tab.clear(tab.asked(bobs))
         tab.do("naha", "op_revoke", bobs["reservation"])
-        tab.do("bob", "op_cancel", bobs["reservation"])
+        tab.do("bob", "op_end_flight", bobs["reservation"])
 
         refuses(row, cleared_in=old["cleared_in"])
         refuses(row, cleared_in=old["cleared_in"], nonce=old["nonce"])
+        refuses(row, cleared_in=old["cleared_in"], asked_in=old["asked_in"])
         refuses(row, cleared_in=row["granted_in"])
-        refuses({**bobs, "reservation": row["reservation"], "wallet": row["wallet"]})
+        refuses(bobs | {name: row[name] for name in ("reservation", "wallet", "asked_in")})
         tab.press(".halves [name=arrival]")
         cleared = tab.clear(row)
         other = tab.ask(landing)
-        refuses({**cleared, "reservation": landing, "nonce": other["nonce"]})
+        refuses(cleared | {name: other[name] for name in ("reservation", "nonce", "asked_in")})
     tab.press(".halves [name=departure]")
     tab.shows("cleared")
     return cleared
@@ -683,7 +684,7 @@ def no_other_aircraft_is_started(tab):
 def a_pilot_can_always_ask_to_land(tab):
     """An earlier request has no outcome, the link seems lost, and the disk is full."""
     slot = tab.signers["alice"].reserve("kansai", "C", 2, 900, "JA12", 2).hex()
-    lost = {"nonce": 1, "state": "waiting", "sent": {"wall": now_ms() - 121000}}
+    lost = {"state": "waiting", "sent": {"wall": now_ms() - 121000}}
     tab.run(
         "localStorage.requests = JSON.stringify("
         "{...JSON.parse(localStorage.requests), ...arguments[0]})",
@@ -710,30 +711,34 @@ def an_unusable_pad_is_named(tab):
 
 
 def a_waiting_pilot_renews_the_request(tab):
-    """The take-off waits for a stopped pad. The test ages the browser's request."""
-
-    def report(reason):
-        code = tab.signers["naha"].do("op_report_unusable", port="naha", pad="A", reason=reason)[0]
-        assert code == "granted"
-
-    report("stop: a child")
+    """A stop ends the first request. The test ages the browser's second one."""
+    naha, place = tab.signers["naha"], {"port": "naha", "pad": "A"}
     slot = tab.signers["alice"].reserve("naha", "A", 2, 900, "JA15", 1).hex()
     tab.go("pilot?reservation=" + slot)
     tab.sees("#request .sentences", "JA15")
-    first = tab.ask(slot)["nonce"]
-    tab.shows("stopped", "staff have stopped naha, pad A: a child")
-    tab.press("[name=emergency]")
+    tab.ask(slot)
+
+    assert naha.do("op_stop_pad", **place, reason="a child")[0] == "granted"
+    tab.shows("stopped", "naha, pad A is stopped since")
+    tab.shows("stopped", "a child")
+    tab.has("#request .sign[aria-disabled=true]")
+    tab.press("[name=more]")
+    tab.press("dialog [name=emergency]")
     tab.sees("#trouble", "does not open for an emergency")
     assert not tab.read("[name=insist]")
     tab.press("dialog .back")
 
+    (stop,) = tab.get("ports?prefix=naha")["ports"][0]["pads"][0]["stops"]
+    assert naha.do("op_release_stop", **place, number=stop["number"])[0] == "granted"
+    tab.shows("was_stopped", "Ask again")
+    first = tab.ask(slot)["nonce"]
+    tab.has("#verdict:is([data-reason=asked], [data-reason=silent])")
     tab.run(AGE_REQUEST, slot)
     row = tab.row(slot, nonce=first + 1)
     tab.fault(row={"asked": row["asked"] - 121000})
     tab.shows("too_old", "Ask again")
     tab.has("#request .sign")
     tab.run(AGE_REQUEST, slot)
-    report("")
     tab.clear(row)  # refused if the page has renewed a request that is too old
     tab.fault()
     tab.shows("cleared", "JA15 at naha, pad A")
@@ -749,23 +754,38 @@ def only_the_pilot_opens_a_closed_pad(tab):
     tab.sees("dialog .sentences", "gets its reserved pad")
     tab.press("[name=insist]")
     tab.sees("dialog .sentences", "gets haneda, pad A")
+    tab.sees("dialog .sentences", "You insist")
     tab.is_accessible(tab)
     tab.press("dialog .back")
-    assert (
-        tab.signers["haneda"].do("op_open_pad", port="haneda", pad="A", planned=0)[0] == "granted"
+    (closure,) = (
+        one
+        for one in tab.get("ports?prefix=haneda")["ports"][0]["pads"][0]["closures"]
+        if one["reason"] == "ice"
     )
+    opened = tab.signers["haneda"].do(
+        "op_open_pad", port="haneda", pad="A", number=closure["number"]
+    )
+    assert opened[0] == "granted"
 
 
-def a_false_nonce_is_forgotten(tab):
-    """The ledger refuses a nonce that is a day ahead."""
-    slot = tab.signers["alice"].reserve("kansai", "C", 9000, 9600, "JA14", 2).hex()
-    tab.fault(row={"nonce": now_ms() + 86400000})
+def a_request_names_what_the_page_shows(tab):
+    """The page shows another pad, and then an old version, than the ledger has."""
+    slot = tab.signers["alice"].reserve("kansai", "C", 9000, 9600, "JA14", 1).hex()
+    version = tab.row(slot)["version"]
+    tab.fault(row={"pad": "B"})
     tab.go("pilot?reservation=" + slot)
-    tab.sees("#request .sentences", "JA14")
+    tab.sees("#request .sentences", "take off from kansai, pad B")
     tab.press("#request .sign")
-    tab.shows("refused")
+    tab.shows("refused", "named a pad that the slot has left")
+
+    tab.fault(row={"version": version})
+    tab.do("alice", "op_abort_take_off", slot)
+    tab.sees("#request .sentences", "take off from kansai, pad C")
+    tab.press("#request .sign")
+    tab.shows("refused", "aborted, stopped or changed")
+    assert tab.row(slot)["nonce"] == 0, "the page has repeated its request"
+
     tab.reload_without_fault()
-    tab.shows("refused")
     tab.ask(slot)
     tab.shows("early")
     tab.reload()
@@ -875,7 +895,7 @@ def test_desk_flights():
         a_pilot_can_always_ask_to_land(tab)
         an_unusable_pad_is_named(tab)
         a_waiting_pilot_renews_the_request(tab)
-        a_false_nonce_is_forgotten(tab)
+        a_request_names_what_the_page_shows(tab)
         slot = a_go_around_ends_the_clearance_at_once(tab)
         an_emergency_is_valid_after_a_sleep(cluster, tab, slot)
         only_the_pilot_opens_a_closed_pad(tab)

@@ -6,6 +6,7 @@ Tables test the pure decisions. One flight has a phone of role `fly`, and real c
 
 # test: ci busy needs=web guards=services/web/page/desk/pilot
 
+import os
 import sys
 from shlex import split
 
@@ -14,6 +15,7 @@ import pytest
 from browser import axe, browser
 from cluster import BIN, Cluster, until
 from desk_tab import Tab
+from pyclient import now_ms
 
 CALL = """
 const [module, name, cases, done] = arguments;
@@ -93,10 +95,10 @@ LAND = {**SLOT, "reservation": "2", "movement": "arrival", "start": 500}
 ASKED, LEFT = {**OFF, "asked": 1}, {**OFF, "unreported": True}
 AIR = {**LAND, "airborne": True}
 FINAL = {**AIR, "state": "cleared"}
-LOST = changed(AIR, "contingent", "close_pad")
+LOST = changed(AIR, "contingent", "time")
 MAYDAY = changed(AIR, "contingent", "declare_emergency", True)
 DOWN = changed(LAND, "occupied", "landed")
-STOPPED = {"reason": "stopped"}
+STOPPED, CLOSED = {"reason": "stopped"}, {"reason": "closed", "until": 600}
 
 # Colour, head, where, step, start and buttons; then the situations that give them.
 PHASES = {
@@ -118,6 +120,7 @@ PHASES = {
     "blue flying bound flying - around emergency": [
         case("unasked", AIR),
         case("unasked", AIR, trouble={"reason": "blocked"}),
+        case("unasked", AIR, trouble={**CLOSED, "until": 500}),
     ],
     "blue holding bound holding - around emergency": [
         case("asked", {**AIR, "asked": 1}),
@@ -129,14 +132,21 @@ PHASES = {
         case("revoked", AIR),
         case("unproved", FINAL),
     ],
-    "red no_pad air no_pad - emergency": [
-        case("state", LOST),
-        case("unasked", AIR, trouble=STOPPED),
-        case("unasked", AIR, trouble={"reason": "unusable"}),
-        case("state", MAYDAY, now=900),
-        case("state", {**MAYDAY, "granted_in": 6}),
+    "blue holding bound wait_or_choose - around emergency": [
+        case(reason, {**AIR, "asked": 1}) for reason in ("silent", "unready", "port_refused")
     ],
-    "red no_pad air no_pad may_on_ground emergency": [case("unheard", LOST)],
+    "grey stopped ground stopped no abort": [case("stopped", OFF, LAND)],
+    "red stopped air no_pad - emergency": [case("unasked", AIR, trouble=STOPPED)],
+    "red no_pad air no_pad - emergency": [
+        case("unasked", AIR, trouble=CLOSED),
+        case("unasked", AIR, trouble={"reason": "unusable"}),
+    ],
+    "red overstay air ask_or_choose - emergency": [
+        case("state", LOST),
+        case("state", MAYDAY, now=900),
+        case("state", changed(AIR, "contingent", "go_around", end=100)),
+    ],
+    "red overstay air ask_or_choose may_on_ground emergency": [case("unheard", LOST)],
     "red moved air moved - around emergency": [
         case("unasked", AIR, isMoved=True),
         case("state", MAYDAY, isMoved=True),
@@ -144,15 +154,12 @@ PHASES = {
     "red moved ground replan no": [case("unasked", OFF, LAND, isMoved=True)],
     "red emergency air emergency - emergency": [case("state", MAYDAY)],
     "red emergency air other_pad - emergency": [case("state", MAYDAY, trouble=STOPPED)],
-    "amber irregular bound overlap - around emergency": [
-        case("state", changed(AIR, "contingent", "go_around", True))
-    ],
     "amber irregular bound irregular - around emergency": [case("state", {**LOST, "change": None})],
     "grey landed pad landed no": [case("state", DOWN), case("state", {**MAYDAY, "on_pad": True})],
     "red emergency air closed_pad - emergency": [
         case("state", MAYDAY, trouble={"reason": "closed"})
     ],
-    "red no_pad maybe if_flying no abort emergency": [case("aborted", LEFT, LOST)],
+    "red overstay maybe if_flying no abort emergency": [case("aborted", LEFT, LOST)],
     "blue holding bound ask_again - around emergency": [case("still_open", {**AIR, "asked": 1})],
     "grey ready other_pad ready no": [case("unasked", OFF, LAND, elsewhere=DOWN)],
     "grey ready other_flight ready no": [case("unasked", OFF, LAND, elsewhere=AIR)],
@@ -206,7 +213,7 @@ def test_moves(phone):
     values = ([row, {**pad, "height": height}] for row, pad, height, _ in cases)
     assert call(phone, "pilot/moves", "differs", values) == [one[-1] for one in cases]
 
-    # A go-around names B. In the last case, the port has moved the landing there unseen.
+    # A go-around names B. In the last case, a colleague has moved the landing there unseen.
     taps = [[{"fields": B, "details": B}, *one] for one in ((A, True), (B, False), (B, True))]
     assert call(phone, "pilot/moves", "isMeant", taps) == [True, True, False]
 
@@ -230,7 +237,8 @@ def test_choices(phone):
     assert signs("emergency", chosen=A) == {}
     assert signs("emergency", chosen=B) == B
     assert signs("emergency", chosen=B, isClosed=True) == {}
-    assert signs("emergency", isClosed=True, insists=True) == A
+    assert signs("emergency", isClosed=True, insists=True) == {**A, "insists": 1}
+    assert signs("emergency", chosen=B, insists=True) == B
 
     shown, answer = [{**free, **A}, free], [{**free, "pad": "C"}, free]
     [rows] = call(phone, "place_choice", "keepOrder", [[shown, answer]])
@@ -242,7 +250,11 @@ def test_choices(phone):
     assert signs("around", chosen=free, listed=taken) is None
     assert signs("around", chosen=free, listed=dropped) is None
     assert signs("emergency", chosen=free, listed=dropped) == {}
-    assert signs("emergency", chosen=free, listed=dropped, insists=True) == B
+    assert signs("emergency", chosen=free, listed=dropped, insists=True) == {**B, "insists": 1}
+
+    cleared, mayday = {**A, "state": "cleared"}, {**A, "state": "contingent"}
+    refusals = [A, cleared], [{}, cleared], [B, cleared], [A, mayday], [{}, mayday]
+    assert call(phone, "place_choice", "mayRepeat", refusals) == [True, True, False, False, False]
 
 
 # ---- a flight ----
@@ -290,7 +302,7 @@ def overtake_a_go_around(phone):
 def an_emergency_outlasts_an_earlier_go_around(phone):
     """The aircraft comes from a field, to a port without a controller."""
     landing = phone.signers["alice"].reserve("naha", "A", 2, 600, "JA02", 2)
-    phone.signers["alice"].request(landing, 1)
+    assert phone.request("alice", landing.hex()) == "granted"
     phone.clear(phone.asked(landing.hex()))
     phone.go("pilot?reservation=" + landing.hex())
     phone.sees("#verdict", "JA02")
@@ -302,11 +314,29 @@ def an_emergency_outlasts_an_earlier_go_around(phone):
     return landing.hex()
 
 
+def a_pilot_whose_slot_ends_asks_for_the_same_pad(phone):
+    """Nobody answers at naha. The slot is so short that its last seconds have begun."""
+    landing = phone.signers["alice"].reserve("naha", "A", 2, 45, "JA03", 2).hex()
+    assert phone.request("alice", landing) == "granted"
+    phone.clear(phone.asked(landing))
+    phone.do("naha", "op_revoke", landing)
+    end = phone.row(landing, airborne=True)["end"]
+    phone.go("pilot?reservation=" + landing)
+    phone.sees("#request .sentences", "JA03")
+    phone.ask(landing)
+    phone.sees("#verdict", "Wait for green, or choose another place", 10)
+    phone.has('.steps [data-place="naha/A"]')
+    until(lambda: phone.row(landing)["end"] > end, 45, "the page keeps its window")
+    phone.row(landing, port="naha", pad="A", state="confirmed")
+    phone.has("#verdict[data-reason=silent]")
+    phone.do("alice", "op_end_flight", landing)
+
+
 def only_a_pilot_who_insists_opens_a_pad(phone, landing):
     """Pad A of kansai is closed. An order would land the aircraft there at once."""
-    phone.cluster.wallet("kansai", "open-pad --port kansai --pad B")
-    phone.cluster.wallet("alice", "emergency --port kansai --pad A", landing)
-    phone.sees("[data-phase=moved]", "Fly to kansai, pad B", 60)
+    for button in "[name=emergency]", '[data-place="kansai/A"]', "dialog .sign":
+        phone.press(button)
+    phone.sees("#done", "You have naha, pad A")
 
     for button in "[name=emergency]", '[data-place="kansai/A"]', "[name=insist]", "dialog .sign":
         phone.press(button)
@@ -314,7 +344,7 @@ def only_a_pilot_who_insists_opens_a_pad(phone, landing):
 
 
 def test_two_taps_divert(phone):
-    """All pads of the destination close, so its controller cannot be faster than the pilot."""
+    """The destination is stopped, and then closed. Only the pilot's taps move the landing."""
     cluster, alice = phone.cluster, phone.signers["alice"]
     control(cluster, "haneda", "occupied JA01")
     control(cluster, "kansai", "empty")
@@ -333,8 +363,25 @@ def test_two_taps_divert(phone):
     tap(phone, "#accept")
     phone.has("[data-phase=flying]")
 
-    for pad in "ACB":
-        cluster.wallet("kansai", "close-pad --port kansai --until +1h --reason ice --pad", pad)
+    cluster.wallet("kansai", "stop-pad --port kansai --pad B --reason sweeping")
+    phone.sees(".red[data-phase=no_pad]", "kansai, pad B is stopped since", 10)
+    phone.sees('[data-place="kansai/B"][data-status=stopped]', "sweeping", 10)
+    phone.press("#request .sign")
+    phone.asked(landing)
+    phone.has('[data-place="kansai/A"][data-status=free]')
+    assert phone.row(landing)["pad"] == "B", "the page has chosen a place"
+    if shots := os.environ.get("PERCH_SHOTS"):
+        for language in "ja", "en":
+            phone.look(390, language=language, height=664)
+            phone.screenshot(f"{shots}/pilot-stopped-{language}.png")
+
+    closure = {"port": "kansai", "pad": "", "until": now_ms() + 3600000, "reason": "ice"}
+    kansai = phone.signers["kansai"]
+    assert kansai.do("op_close_pad", **closure)[0] == "granted"
+    (stop,) = phone.get("ports?prefix=kansai")["ports"][0]["pads"][1]["stops"]
+    assert (
+        kansai.do("op_release_stop", port="kansai", pad="B", number=stop["number"])[0] == "granted"
+    )
     phone.sees(".red[data-phase=no_pad]", "pad B is closed: \u2068ice")
     phone.sees('[data-place="kansai/B"][data-status=closed]', "ice")
     phone.is_accessible(phone)
@@ -345,6 +392,7 @@ def test_two_taps_divert(phone):
     phone.sees("[data-phase=flying]", "bound for haneda")
     tap(phone, "#request .sign")
     phone.sees("[data-phase=landed]", "JA01 has landed at haneda", 60)
+    a_pilot_whose_slot_ends_asks_for_the_same_pad(phone)
     landing = an_emergency_outlasts_an_earlier_go_around(phone)
     only_a_pilot_who_insists_opens_a_pad(phone, landing)
     phone.check_console()

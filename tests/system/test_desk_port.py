@@ -65,7 +65,7 @@ window.fetch = async (url, options) => {
     return answer;
   const lie = await answer.json();
   if (lie.port && window.holds)
-    lie.port.pads[2].closures = [{from: 1, until: 4e12}];
+    lie.port.pads[2].closures = [{number: 1, from: 1, until: 4e12}];
   for (const price of lie.before?.policy.prices ?? [])
     Object.assign(price, {formula: "1 + 2 * length", until: 4e12});
   window.lied = Boolean(window.holds);
@@ -402,7 +402,7 @@ def test_busy_pad_is_closed_wholly(cluster, web, desk, is_accessible):
         "the keyboard reaches the button",
     )
     type_keys(desk, Keys.ENTER)
-    desk.sees("#port-report", "flights: 600. Moved, or now an emergency: 2.")
+    desk.sees("#port-report", "flights: 600. Moved: 2.")
     until(
         lambda: [one["pad"] for one in live(web, "kansai")] == ["B", "B"], 10, "only bob's are left"
     )
@@ -425,11 +425,7 @@ def test_busy_pad_is_closed_wholly(cluster, web, desk, is_accessible):
 
 
 def test_a_closure_has_an_end(desk, is_accessible):
-    desk.press("[data-pad=A] [data-task=close]")
-    desk.sees(".longer", "until further notice")
-    desk.press("[data-hours='0']")
-    assert not desk.read(".longer")
-
+    desk.sees("[data-pad=A] [data-closure]", "until further notice. Reason: “\u2068" + MARKUP)
     desk.press("[data-pad=C] [data-task=close]")
     desk.press("[data-hours='24']")
     desk.sees("[data-effect=revoked]", "bob, JU123456890")
@@ -450,39 +446,57 @@ def test_a_closure_has_an_end(desk, is_accessible):
     desk.check_looks(is_accessible, "port-day")
     assert desk.read(row_of("A") + ".closed") and not desk.read(row_of("B") + ".closed")
     desk.press("[data-task=open]")
-    sign(desk, "End the port's immediate closure of pad A")
+    sign(desk, "of pad A of kansai")
     desk.sees("#port-pads [data-pad=A] .badge", "state unknown")
     assert not desk.read(row_of("A") + ".closed")
 
 
-def test_the_staff_stop_and_release_a_pad(cluster, web, desk):
-    def reason():
-        return get(web, "ports?prefix=kansai")["ports"][0]["pads"][1]["unusable"]
+def test_each_worker_has_a_stop(cluster, web, desk, is_accessible):
+    def stops(pad=1):
+        pads = get(web, "ports?prefix=kansai")["ports"][0]["pads"]
+        return [one["reason"] for one in pads[pad]["stops"]]
 
+    def ben_stops(reason):
+        assert ben.do("op_stop_pad", port="kansai", pad="B", reason=reason)[0] == "granted"
+        desk.sees("[data-pad=B] .stopped", reason)
+
+    cluster.add_device("kansai", "ben", "manage")
+    ben = Signer(cluster, "ben")
+    ben_stops("a light")
+    desk.sees("[data-pad=B] .stopped", "Stopped by \u2068ben\u2069 since")
+    assert not desk.read("[data-task=release]"), "a colleague's stop has a release"
+
+    # No reason keeps a pad from stopping: this one is cleaned and cut.
+    desk.enter("[name=stop_reason]", "\u200b" + 22 * "人")
     desk.press("[data-pad=B] [data-task=stop]")
-    desk.sees("[data-pad=B] .stopped", "keep clear")
-    assert reason() == "stop: keep clear"
-
-    # A release does not end a colleague's later stop, whose long reason is cut.
+    desk.sees("[data-pad=B] .stopped", "Stopped by you since")
+    assert stops() == ["a light", 21 * "人"]
     desk.press("[data-task=release]")
-    cluster.wallet("kansai", "stop-pad --port kansai --pad B --reason", 20 * "人")
-    desk.press(".outdated button")
-    assert reason() == "stop: " + 19 * "人"
-
-    # The stop outlasts the ledger's report.
-    desk.run("window.wall = Date.now; Date.now = () => wall() + 11 * 60000")
-    desk.press("[data-task=release]")
+    until(lambda: len(desk.read(".stopped")) == 1, 20, "one stop is gone")
     desk.sees("#port-pads [data-pad=B] .badge", "stopped")
-    desk.run("Date.now = wall")
-    sign(desk, "Release pad B of kansai")
-    desk.sees("#port-report", "Released")
-    until(lambda: not desk.read(".stopped"), 20, "the stop is gone")
-    assert not reason()
+    assert stops() == ["a light"]
 
-    cluster.wallet("kansai", "stop-pad --port kansai --pad B")
-    desk.sees("[data-pad=B] .stopped", "keep clear")
-    cluster.wallet("kansai", "release-pad --port kansai --pad B")
-    until(lambda: not desk.read(".stopped"), 20, "the wallet releases the pad")
+    desk.press("[data-task=stop-all]")
+    desk.sees("#port-whole .stopped", "Pads A, B, C are stopped by you")
+    assert (stops(0), stops()) == (["keep clear"], ["a light", "keep clear"])
+    desk.press("[data-task=release-all]")
+    until(lambda: len(desk.read(".stopped")) == 1, 20, "only ben's stop is left")
+
+    # An override does not end the colleague's later stop.
+    desk.press("[data-task=override]")
+    desk.press("[name=sure]")
+    ben_stops("a cable")
+    desk.press(".outdated button")
+    desk.press("[data-task=override]")
+    desk.sees("#port-task", "This stop belongs to \u2068ben")
+    desk.has("#port-task .sign[aria-disabled=true]")
+    desk.press("[name=sure]")
+    is_accessible(desk)
+    sign(desk, "Override stop")
+    desk.sees("#port-report", "is ended")
+    until(lambda: not desk.read(".stopped"), 20, "the stop is gone")
+    assert stops() == []
+    ben.close()
 
 
 def test_half_a_closure_is_not_closed(cluster, web, desk):
@@ -596,13 +610,13 @@ def test_a_colleagues_change_stays(cluster, web, desk):
     desk.go("port?tab=day")
     desk.press("[data-pad=A] [data-task=open]")
     desk.has(".sign[aria-disabled=false]")
-    before = pad()
     desk.run(OLD_VIEW)
     close("--until", "+2h")
-    until(lambda: pad() != before, 20, "the closure is longer")
+    until(lambda: len(pad()["closures"]) == 2, 20, "a second closure")
+    later = pad()["closures"][1]
     desk.press("button.sign")
-    desk.has("[data-pad=A] .outdated")
-    assert pad()["closures"], "the pad is still closed"
+    desk.sees("#port-report", "is ended")
+    assert pad()["closures"] == [later], "the pad is still closed"
     desk.reload()
 
 

@@ -28,9 +28,9 @@ import("/desk/wire.js").then(({openTx}) => arguments[0](openTx(sent).validUntil)
 # Return how many starts an unanswered request means, with each of these answers.
 STARTS = """
 const [answers, done] = arguments;
-const request = {reservation: "a", aircraft: "JA", nonce: 5, validUntil: 10000};
+const request = {reservation: "a", aircraft: "JA", version: 5, validUntil: 10000};
 import("/desk/start.js").then(({possibleStarts}) => done(answers.map((answer) =>
-    possibleStarts({flight: {reservation: "b", aircraft: "JA", nonce: 9},
+    possibleStarts({flight: {reservation: "b", aircraft: "JA", version: 9},
         take_offs: [], as_of: {time: 0}, now: 0, age: 0, ...answer}, [],
     [request]).length)));
 """
@@ -99,7 +99,7 @@ def an_old_network_is_named_until_its_upgrade(cluster, driver):
 
 
 def a_colleagues_request_is_seen_and_stopped(tab, port, first):
-    tab.do("alice", "op_request_clearance", first, nonce=1)
+    assert tab.request("alice", first) == "granted"
     tab.shows("other_asked", AMBER)
     with never_still(tab):
         tab.reload()
@@ -129,16 +129,14 @@ def an_abort_overtakes_a_lost_request(tab, first):
         assert tab.driver.execute_async_script(VALID_UNTIL) <= now_ms() + 10000, (
             "the request expires within 10 s"
         )
-        nonce = tab.run("return JSON.parse(localStorage['take-offs']).at(-1).nonce")
+        version = tab.run("return JSON.parse(localStorage['take-offs']).at(-1).version")
         tab.press("[name=abort]")
     tab.sees("#done", "Call the port now")
     shot(tab, "unsent")
     tab.fault()
     tab.sees("#done", "The abort is recorded")
     tab.shows("aborted", STILL)
-    assert tab.signers["alice"].request(bytes.fromhex(first), nonce) == "nonce", (
-        "the late request is refused"
-    )
+    assert tab.request("alice", first, version=version) == "version", "the late request is refused"
 
     counts = tab.driver.execute_async_script(
         STARTS,
@@ -148,9 +146,11 @@ def an_abort_overtakes_a_lost_request(tab, first):
             {"now": 99000, "age": None},
             {"now": 15000},
             {"as_of": {"time": 10000}},
+            {"flight": {"reservation": "a", "aircraft": "JA", "version": 5}},
+            {"flight": {"reservation": "a", "aircraft": "JA", "version": 6}},
         ],
     )
-    assert counts == [1, 1, 1, 0, 0]
+    assert counts == [1, 1, 1, 0, 0, 1, 0]
 
 
 def an_aborted_clearance_is_amber_until_stayed(tab, first, landing):
@@ -171,7 +171,7 @@ def an_aborted_clearance_is_amber_until_stayed(tab, first, landing):
 
 def a_delivery_is_early_twice(tab, first, landing):
     """Its way home ends in a field."""
-    tab.do("alice", "op_request_clearance", landing, nonce=1)
+    assert tab.request("alice", landing) == "granted"
     tab.clear(tab.ask(first))
     report(tab, "op_departed", first)
     tab.shows("voided")
@@ -202,12 +202,12 @@ def a_delivery_is_early_twice(tab, first, landing):
     tab.has("dialog .sign[aria-disabled=true]")
     confirm(tab, "on-ground")
     tab.sees("#done", "The flight has ended")
-    tab.row(home, state="cancelled")
+    tab.row(home, presumed=True)
 
 
 def staff_report_a_parked_aircraft_gone(tab, port):
     slot = tab.signers["alice"].reserve("haneda", "A", 2, 600, "JA04", 2).hex()
-    tab.do("alice", "op_request_clearance", slot, nonce=1)
+    assert tab.request("alice", slot) == "granted"
     tab.clear(tab.asked(slot))
     report(tab, "op_landed", slot)
     tab.signers["haneda"].do("op_parked", port="haneda", pad="A", aircraft="JA04")

@@ -1,4 +1,4 @@
-// Tests which aircraft come first on a board, and when a port's staff may move one.
+// Tests which aircraft come first on a board.
 //
 // test: short
 import assert from "node:assert/strict";
@@ -10,7 +10,7 @@ const source = readFileSync(
   new URL("../../../services/web/page/desk/airborne.js", import.meta.url),
   "base64",
 );
-const {distressOf, isGivenUp, isOvertaken, mayOffer} = await import(
+const {distressOf, isGivenUp, isOvertaken} = await import(
   "data:text/javascript;base64," + source
 );
 
@@ -34,39 +34,35 @@ const EMERGENCY = after("declare_emergency");
 const ENDED = {...after("end_flight"), airborne: false, presumed: true};
 const PAST = {start: at(-9), end: at(-1)};
 
-// The landing, its pad, its distress, and whether the staff may make an offer.
+// The landing, its pad, and its distress.
 const CASES = {
-  "as planned": [{}, {}, null, false],
-  "on the ground": [{airborne: false}, CLOSED, null, false],
-  landed: [{...EMERGENCY, on_pad: true}, STOPPED, null, false],
-  released: [{state: "released"}, STOPPED, null, false],
-  "after end_flight": [{...ENDED, ...PAST}, STOPPED, null, false],
-  "cleared slot": [
-    {state: "cleared", airborne: false},
-    STOPPED,
-    "no_pad",
-    true,
-  ],
-  closed: [after("close_pad"), CLOSED, "no_pad", true],
-  "slow clock": [after("close_pad"), closed(1, 60), "no_pad", true],
-  "opens soon": [after("close_pad"), closed(0, 9), "no_pad", false],
-  "closes later": [after("close_pad"), closed(4, 60, true), "no_pad", false],
-  "opens in time": [{}, closed(0, 4), null, false],
-  "unknown pad": [after("close_pad"), null, "no_pad", false],
-  "unknown cause": [{state: "contingent"}, CLOSED, "no_pad", false],
-  unusable: [{}, {unusable_until: at(9)}, "no_pad", false],
-  blocked: [{}, {blocked: true}, "no_pad", false],
-  "no slot": [after("go_around"), {}, "no_slot", false],
-  overdue: [PAST, {}, "overdue", false],
-  "cleared late": [{...PAST, state: "cleared", until: at(1)}, {}, null, false],
-  "emergency, closed": [EMERGENCY, CLOSED, "emergency", false],
-  "emergency, stopped": [EMERGENCY, STOPPED, "emergency", true],
+  "as planned": [{}, {}, null],
+  "on the ground": [{airborne: false}, CLOSED, null],
+  landed: [{...EMERGENCY, on_pad: true}, STOPPED, null],
+  released: [{state: "released"}, STOPPED, null],
+  "after end_flight": [{...ENDED, ...PAST}, STOPPED, null],
+  "cleared slot": [{state: "cleared", airborne: false}, STOPPED, "no_pad"],
+  stopped: [{}, STOPPED, "no_pad"],
+  closed: [{}, CLOSED, "no_pad"],
+  "slow clock": [{start: at(0)}, closed(1, 60), "no_pad"],
+  "opens soon": [{}, closed(0, 9), "no_pad"],
+  "closes later": [{}, closed(4, 60, true), "no_pad"],
+  "opens in time": [{}, closed(0, 4), null],
+  "unknown pad": [{state: "contingent"}, null, "no_slot"],
+  "unknown cause": [{state: "contingent"}, CLOSED, "no_pad"],
+  unusable: [{}, {unusable: "ice", unusable_until: at(9)}, "no_pad"],
+  blocked: [{}, {blocked: true}, "no_pad"],
+  "no slot": [after("go_around"), {}, "no_slot"],
+  overdue: [PAST, {}, "overdue"],
+  "cleared late": [{...PAST, state: "cleared", until: at(1)}, {}, null],
+  "emergency, closed": [EMERGENCY, CLOSED, "emergency"],
+  "emergency, stopped": [EMERGENCY, STOPPED, "emergency"],
 };
 
-for (const [name, [row, pad, ...expected]] of Object.entries(CASES))
+for (const [name, [row, pad, expected]] of Object.entries(CASES))
   test(name, () => {
     const facts = [{...LANDING, ...row}, pad && {...PAD, ...pad}, at(0)];
-    assert.deepEqual([distressOf(...facts), mayOffer(...facts)], expected);
+    assert.equal(distressOf(...facts), expected);
   });
 
 test("a move, a clearance or an emergency voids a choice", () => {

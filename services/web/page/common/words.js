@@ -141,20 +141,28 @@ export function translatePage() {
  */
 export const isParked = ({state, until}) => state === "occupied" && until > 0;
 
-export const STOP = "stop: "; // begins the reason of a stop by a port's staff
-
 /**
- * True if the staff have stopped a pad. The stop outlasts the ledger's report.
+ * True if a port's staff have stopped a pad.
  * @param {Pad} pad
  * @returns {boolean}
  */
-export const isStopped = (pad) => Boolean(pad.unusable?.startsWith(STOP));
+export const isStopped = (pad) => pad.stops?.length > 0;
 
 /**
+ * Return the reasons of a pad's stops, each once.
  * @param {Pad} pad a stopped one
  * @returns {string}
  */
-export const stopReason = (pad) => pad.unusable.slice(STOP.length);
+export const stopReason = ({stops}) =>
+  [...new Set(stops.map(({reason}) => reason))].filter(Boolean).join("; ") ||
+  say("no reason given");
+
+/**
+ * @param {Pad} pad a stopped one
+ * @returns {number}
+ */
+export const stoppedSince = ({stops}) =>
+  Math.min(...stops.map(({since}) => since));
 
 const STATES = {
   held: N_("held"),

@@ -1,14 +1,12 @@
 // Decisions about an aircraft in the air, without a DOM: whether it has lost its
-// pad, and whether a port's staff can safely offer it another place.
+// pad, and whether a dispatcher's choice of a place still holds.
 /** @import {FlightChange, Pad, Reservation} from "#openapi" */
 
 /** @typedef {Reservation & {change?: FlightChange, setback?: FlightChange}} Arrival */
 
 /** @typedef {Pad & {isStopped: boolean}} LandingPad */
 
-const KEPT_MS = 5 * 60000; // as long as a controller keeps a pad after its own offer
 const EXPECTED = ["held", "confirmed", "cleared", "contingent"];
-const NO_EMERGENCY = ["close_pad", "go_around", "time"]; // causes of `contingent`
 
 /**
  * True for a landing after `end_flight`. The ledger keeps it for 3 hours,
@@ -53,13 +51,12 @@ export const isOvertaken = (old, row) =>
 /**
  * An immediate closure has begun, also if this device's clock is slow.
  * @param {Pad} pad
- * @param {number} start
- * @param {number} [end]
+ * @param {number} time
  */
-const isClosed = ({open, closures}, start, end = start) =>
+const isClosed = ({open, closures}, time) =>
   !open ||
   closures.some(
-    ({planned, from, until}) => (!planned || from <= start) && end < until,
+    ({planned, from, until}) => (!planned || from <= time) && time < until,
   );
 
 /**
@@ -73,7 +70,9 @@ export function padTrouble(row, pad, now) {
   if (!pad) return null;
   if (pad.isStopped) return "stopped";
   if (isClosed(pad, Math.max(now, row.start))) return "closed";
-  return pad.blocked || pad.unusable_until > now ? "unusable" : null;
+  return pad.blocked || (pad.unusable && pad.unusable_until > now)
+    ? "unusable"
+    : null;
 }
 
 /**
@@ -90,28 +89,7 @@ export function distressOf(row, pad, now) {
   const isContingent = row.state === "contingent",
     cause = isContingent && row.change?.cause;
   if (cause === "declare_emergency") return "emergency";
-  if (padTrouble(row, pad, now) || cause === "close_pad") return "no_pad";
+  if (padTrouble(row, pad, now)) return "no_pad";
   if (cause === "time" || now > Math.max(row.end, row.until)) return "overdue";
   return isContingent ? "no_slot" : null;
-}
-
-/**
- * True if the port's staff may move a landing. An offer does not steer the aircraft,
- * and the controller keeps the old pad free for 5 minutes at most. So that pad
- * must be out of service. An emergency can have opened a closed pad, and only a stop
- * overrules the pilot.
- * @param {Arrival} row
- * @param {LandingPad | undefined} pad
- * @param {number} now
- * @returns {boolean}
- */
-export function mayOffer(row, pad, now) {
-  if (!pad || !isInAir(row)) return false;
-
-  const isOrdinary =
-    row.state === "confirmed" || NO_EMERGENCY.includes(row.change?.cause);
-  return (
-    pad.isStopped ||
-    (isOrdinary && isClosed(pad, now, Math.max(now, row.start) + KEPT_MS))
-  );
 }

@@ -2,8 +2,8 @@
 //
 // "Cleared" needs all of these:
 // - This browser's latest request is granted in a verified block.
-// - The verifier accepts a clearance file for that request or one of its renewals,
-//   from no earlier block.
+// - The verifier accepts a clearance file for that reservation, which the ledger
+//   has granted after that request.
 // - The request is not over: see endRequest().
 // - The clearance has not ended by any clock: this device's, the server's, or that
 //   of the request's block plus all time since the request was sent. The last one
@@ -12,10 +12,10 @@
 //   in which the clearance is neither used nor revoked. No certificate proves that.
 //   answers.js bounds the age of what the server says.
 import {wait} from "../common/api.js";
-import {isStopped, stopReason} from "../common/words.js";
+import {isStopped} from "../common/words.js";
 import {followAnswers, moment, since, steadySince} from "./answers.js";
 import {outcomesOf} from "./flight_list.js";
-import {DAY} from "./local.js";
+import {DAY, HOUR} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {owns} from "./party.js";
 import {RENEWAL_NOTE} from "./pending.js";
@@ -30,7 +30,9 @@ import {
   possibleStarts,
   signedTakeOffs,
 } from "./start.js";
+import {stoppedText} from "./stops.js";
 import {hex, operation, unhex, VALID_MS} from "./wire.js";
+/** @import {Operations} from "#messages" */
 /** @import {Port} from "#openapi" */
 /** @import {Clearance} from "../common/verifier.js" */
 /** @import {Heard, Moment} from "./answers.js" */
@@ -47,7 +49,8 @@ import {hex, operation, unhex, VALID_MS} from "./wire.js";
  * @property {string} [port] of a pad with a trouble, or one that is not ready
  * @property {string} [readiness] why that port is not ready
  * @property {string} [pad]
- * @property {string} [text] why that pad is unusable or stopped
+ * @property {string} [text] why that pad is closed or unusable, or the sentence for its stop
+ * @property {number} [until] the end of that pad's closure
  * @property {string} [code] why the request was refused
  * @property {string} [operation] the name of its refused operation
  * @property {OpOutcome} [refusal] the port's refused `clear`
@@ -58,25 +61,25 @@ import {hex, operation, unhex, VALID_MS} from "./wire.js";
 const CLEARED_MS = 4800; // so old may the confirmation of a clearance be
 const NO_START_MS = 2800; // the same for a state that excludes a start
 const FIRST_MS = 2000; // by then, a healthy network has confirmed the server
-const SILENT_MS = 8000; // a controller answers sooner
+const SILENT_MS = 6000; // a controller answers sooner
 const AGAIN_MS = 2000; // after a failure
 export const TAKE_OFF_VALID_MS = 10000; // then an unsent request to take off expires
 const REQUEST_MS = 120000; // a port answers no older request to take off
 const RENEW_MS = 20000;
-const ABORT_MS = 5000; // a port answers no nonce up to this time after an abort
-const NONCES_MAX = 1e12; // so far may a server advance a nonce
+const LAST_MS = 30000; // in a window's last seconds, a request to land extends it
 // With these reasons, the page has no word against a clearance that it has verified.
 const DOUBTS = ["unheard", "unconfirmed", "cut_off", "clock", "checking"];
 /** @type {Record<string, number>} */
-const MOVEMENTS = {departure: 1, arrival: 2};
+export const MOVEMENTS = {departure: 1, arrival: 2};
 
 // ---- this browser's requests ----
 
 /**
  * The latest request for a reservation. All tabs share them.
  * @typedef {object} ClearanceRequest
- * @property {number} nonce
- * @property {{nonce: number, sent: Moment}} [renewal] the last one; each has the next nonce
+ * @property {{sent: Moment, height?: number}} [renewal] the last one, with the height
+ *   of the last one that was granted
+ * @property {boolean} [isRenewing] that renewal has no outcome yet
  * @property {string[]} [entries] the ids of the earlier ones, then its own
  * @property {Moment} sent
  * @property {EntryState} state that of its entry in the outbox
@@ -84,6 +87,8 @@ const MOVEMENTS = {departure: 1, arrival: 2};
  * @property {string} [operation] the name of the operation that has this code
  * @property {number} [height]
  * @property {number} [time]
+ * @property {Partial<Operations["request_clearance"]>} [granted] its
+ *   fields, with the version in its receipt
  * @property {boolean} [isOver]
  * @property {Code} [proof] of its clearance, once the page has said "cleared"
  */
@@ -99,16 +104,27 @@ const MOVEMENTS = {departure: 1, arrival: 2};
 const requests = () => JSON.parse(recall("localStorage", "requests")) ?? {};
 /** @param {string} id */
 const requestOf = (id) => requests()[id];
-/** @param {ClearanceRequest} request */
-const lastNonce = ({nonce, renewal}) => renewal?.nonce ?? nonce;
 
 /**
- * True if the ledger's last request is this one, or one of its renewals.
+ * True if the ledger has a later request than this granted one and its renewals. A
+ * renewal's row can come before its receipt.
+ * @param {Row} row
+ * @param {ClearanceRequest} request
+ */
+const isReplaced = ({asked_in: asked}, {height, renewal, isRenewing}) =>
+  asked > (renewal?.height ?? height) &&
+  !(isRenewing && since(renewal.sent) < RENEW_MS);
+
+/**
+ * True if the ledger's last request is this one, or one of its renewals. A server
+ * that has restarted has no height for it.
  * @param {Row} row
  * @param {ClearanceRequest} [request]
  */
-const isOwnRequest = ({nonce}, request) =>
-  request?.nonce <= nonce && nonce <= lastNonce(request);
+const isOwnRequest = (row, request) =>
+  request?.state === "granted" &&
+  (row.asked_in === 0 || row.asked_in >= request.height) &&
+  !isReplaced(row, request);
 
 /**
  * @param {string} id
@@ -168,22 +184,13 @@ export function withdrawRequest(desk, id) {
 const hasFailed = ({state}) => state === "refused" || state === "lapsed";
 
 /**
- * True if the ledger has refused a request's nonce. A wrong clock or a false row
- * can make it too high, so no later request counts on from it.
- * @param {ClearanceRequest} [request]
- */
-const isMisnumbered = (request) => request?.code === "nonce";
-
-/**
  * True if an entry of the outbox follows the latest request.
  * @param {Entry} entry
  * @param {ClearanceRequest} latest
  */
 const follows = (entry, latest) =>
   !latest.entries?.includes(entry.id) &&
-  (latest.nonce < requestIn(entry).nonce ||
-    (isMisnumbered(latest) &&
-      (entry.state === "sending" || entry.at > latest.sent.wall)));
+  (entry.state === "sending" || entry.at > latest.sent.wall);
 
 /**
  * True if a request has expired without an outcome. None may ever come: a full
@@ -197,11 +204,32 @@ const isLost = ({state, sent}) => state !== "granted" && since(sent) > VALID_MS;
  * force. A later request or a change of the aircraft has ended it, too.
  * @param {Row} row
  * @param {ClearanceRequest} request
+ * @param {number} [height] the row has all blocks up to this one
  */
-const isPast = (row, request) =>
-  row.nonce > lastNonce(request) ||
-  row.reassigned_in > request.height ||
-  (isOwnRequest(row, request) && row.state !== "cleared" && row.asked === 0);
+const isPast = (row, request, height = row.asked_in) =>
+  request.state === "granted" &&
+  request.height <= height &&
+  (isReplaced(row, request) ||
+    row.reassigned_in > request.height ||
+    (row.state !== "cleared" && row.asked === 0));
+
+/**
+ * @param {string} id
+ * @param {Entry} entry
+ */
+function noteRenewal(id, {state, height = 0}) {
+  const request = requestOf(id);
+  if (!request?.renewal || state === "sending" || state === "waiting") return;
+  const last = Math.max(
+    request.renewal.height ?? request.height,
+    state === "granted" ? height : 0,
+  );
+  storeRequest(id, {
+    ...request,
+    isRenewing: false,
+    renewal: {...request.renewal, height: last},
+  });
+}
 
 /**
  * Note the requests that the outbox sends, also after a reload, and the ends
@@ -214,27 +242,27 @@ export function watchRequests(desk, list) {
   async function take(entry) {
     const fields = requestIn(entry);
     if (entry.wallet !== desk.party.key.hex || !fields) return;
-    const id = hex(fields.reservation),
-      {nonce, aircraft} = fields;
+    const {reservation, ...asked} = fields,
+      id = hex(reservation);
     const {state, height, validUntil} = entry;
-    if (entry.note !== "landing")
+    if (fields.movement !== MOVEMENTS.arrival)
       noteTakeOff({
         id: entry.id,
         reservation: id,
-        aircraft,
-        nonce,
+        aircraft: fields.aircraft,
+        version: fields.version,
         validUntil,
         height,
       });
-    if (entry.note === RENEWAL_NOTE) return;
+    if (entry.note === RENEWAL_NOTE) {
+      noteRenewal(id, entry);
+      return;
+    }
 
-    const isLatest = () =>
-      requestOf(id)?.nonce === nonce &&
-      !requestOf(id).entries?.slice(0, -1).includes(entry.id);
+    const isLatest = () => requestOf(id)?.entries?.at(-1) === entry.id;
     const latest = requestOf(id);
     if (!latest || follows(entry, latest))
       storeRequest(id, {
-        nonce,
         entries: [...(latest?.entries ?? []), entry.id],
         state: "sending",
         sent: {...moment(), wall: entry.at},
@@ -251,6 +279,12 @@ export function watchRequests(desk, list) {
         time,
         code,
         operation: entry.ops[at]?.name,
+        ...(state === "granted" && {
+          granted: {
+            ...asked,
+            version: entry.receipt.ops.at(-1).details.version,
+          },
+        }),
       });
     }
   }
@@ -274,54 +308,45 @@ export function watchRequests(desk, list) {
 }
 
 /**
- * Return a nonce above all that the ledger may have taken. A server that lies
- * must not use them up.
- * @param {Pick<Row, "reservation" | "nonce">} row
- * @param {number} [now]
- * @returns {number}
- */
-export function nextNonce(row, now = Date.now()) {
-  const latest = requestOf(row.reservation);
-  const own = Math.max(
-    now,
-    !latest || isMisnumbered(latest) ? 0 : lastNonce(latest) + 1,
-  );
-  return row.nonce >= own && row.nonce < own + NONCES_MAX ? row.nonce + 1 : own;
-}
-
-/**
- * Return the nonce of a new request. A port ignores one that could have been
- * signed before the last abort, but this pilot has seen that abort.
- * @param {Row} row
- * @returns {number}
- */
-export function requestNonce(row) {
-  const now = Date.now();
-  const abortedAt = row.change?.cause === "abort_take_off" && row.change.time;
-  return nextNonce(
-    row,
-    Math.max(now, Math.min(abortedAt || 0, now + CLOCK_MS) + ABORT_MS + 1),
-  );
-}
-
-/**
- * Repeat an open request to take off. Its nonce counts on from the pilot's tap,
- * so the ledger refuses it after an abort that this page has not seen yet.
+ * Repeat an open request with the place and version of the pilot's tap. So the ledger
+ * refuses it after a move or an abort that this page has not seen yet.
  * @param {Desk} desk
- * @param {Row} row
+ * @param {string} id
  * @param {number} now
  */
-async function renewRequest(desk, {reservation: id, aircraft}, now) {
-  const request = requestOf(id),
-    nonce = lastNonce(request) + 1;
-  storeRequest(id, {...request, renewal: {nonce, sent: moment()}});
+async function renewRequest(desk, id, now) {
+  const request = requestOf(id);
+  storeRequest(id, {
+    ...request,
+    isRenewing: true,
+    renewal: {...request.renewal, sent: moment()},
+  });
   const entry = await desk.outbox.send(
     desk.party.key,
-    [operation("request_clearance", {reservation: unhex(id), nonce, aircraft})],
-    {note: RENEWAL_NOTE, now, validMs: TAKE_OFF_VALID_MS},
+    [
+      operation("request_clearance", {
+        ...request.granted,
+        reservation: unhex(id),
+      }),
+    ],
+    {note: RENEWAL_NOTE, now, validMs: TAKE_OFF_VALID_MS, isSeparate: true},
   );
   if (entry) desk.pending.settle(entry, true);
 }
+
+/**
+ * True if an aircraft in the air has too little of its window left. It asks for the
+ * same pad, and gets the next minutes if they are free. An emergency lasts to its end.
+ * @param {Row} row
+ * @param {number} now
+ * @returns {boolean}
+ */
+export const isWindowOver = ({state, airborne, on_pad, end}, now) =>
+  airborne &&
+  !on_pad &&
+  (state === "confirmed"
+    ? end - now < LAST_MS
+    : state === "contingent" && end <= now);
 
 // ---- proofs ----
 
@@ -355,7 +380,8 @@ async function prove(desk, row, request) {
     hex(clearance.reservation) === row.reservation &&
     clearance.nonce === String(row.nonce) &&
     isOwnRequest(row, request) &&
-    clearance.height >= request.height;
+    clearance.height >= request.height &&
+    clearance.version > request.granted?.version;
   return isOwn ? {file, clearance} : null;
 }
 
@@ -428,19 +454,21 @@ function padTrouble({port, pad: name}, ports, now) {
     ?.pads.find((one) => one.name === name);
   if (!pad) return null;
   if (isStopped(pad))
-    return {reason: "stopped", port, pad: name, text: stopReason(pad)};
-  const isClosed =
-    !pad.open ||
-    pad.closures.some(
-      ({from, until}) => from <= now && (until === 0 || now < until),
-    );
-  const reason =
-    pad.unusable && now < pad.unusable_until
-      ? "unusable"
-      : pad.blocked
-        ? "blocked"
-        : isClosed && "closed";
-  return reason && {reason, port, pad: name, text: pad.unusable};
+    return {reason: "stopped", port, pad: name, text: stoppedText(port, pad)};
+  const closure = pad.closures.find(
+    ({planned, from, until}) => (!planned || from <= now) && now < until,
+  );
+  if (closure || !pad.open)
+    return {
+      reason: "closed",
+      port,
+      pad: name,
+      text: closure?.reason,
+      until: closure?.until ?? Infinity,
+    };
+  if (pad.unusable && now < pad.unusable_until)
+    return {reason: "unusable", port, pad: name, text: pad.unusable};
+  return pad.blocked ? {reason: "blocked", port, pad: name} : null;
 }
 
 /**
@@ -483,8 +511,14 @@ function whyClosed({change, asked_in: asked, cleared_in: cleared}) {
   const cause = change?.height >= asked && change.cause;
   if (cause === "abort_take_off") return "aborted";
   if (cause === "stayed") return "stayed";
-  if (cause && change.from === "cleared" && !change.moved)
-    return cause === "revoke" ? "revoked" : "expired";
+  if (cause === "stop_pad") return "was_stopped";
+  if (
+    cause &&
+    change.from === "cleared" &&
+    !change.moved &&
+    cause !== "go_around"
+  )
+    return ["revoke", "close_pad"].includes(cause) ? "revoked" : "expired";
   if (asked === 0 || cleared >= asked) return "ask_again";
   if (change?.height > asked && cause !== "departed")
     return change.moved ? "moved" : "changed";
@@ -492,23 +526,22 @@ function whyClosed({change, asked_in: asked, cleared_in: cleared}) {
 }
 
 /**
- * Explain a confirmed reservation without an open request.
+ * Explain the failure of this browser's latest request, unless that is old news.
  * @param {Row} row
  * @param {ClearanceRequest} request
- * @returns {Verdict}
+ * @returns {Verdict | null}
  */
-function whyUnasked(row, request) {
+function whyFailed(row, request) {
   const isNewest = request?.height
     ? request.height >= Math.max(row.asked_in, row.change?.height ?? 0)
-    : request?.nonce > row.nonce;
+    : request?.sent.wall > (row.change?.time ?? 0);
   if (isNewest && request.state === "refused")
     return {
       reason: "refused",
       code: request.code,
       operation: request.operation,
     };
-  if (isNewest && request.state === "lapsed") return {reason: "lapsed"};
-  return {reason: row.nonce > 0 ? whyClosed(row) : "unasked"};
+  return isNewest && request.state === "lapsed" ? {reason: "lapsed"} : null;
 }
 
 // ---- one reservation ----
@@ -517,14 +550,14 @@ function whyUnasked(row, request) {
  * Follow a reservation until stop(). changed(): the verdict may be another one. It
  * also changes with time alone. Return
  *   verdict(other)  other: the flight's other half, if it is live
- *   renew()         keep an open request to take off young, while its pilot watches
+ *   renew()         keep an open request young, or its window, while its pilot watches
  *   troubleOf(landing) why its pad cannot be used, as a verdict, if that is known
  *   code(verdict)   the clearance, also while it is not confirmed, or undefined
  *   starts(legs)    possibleStarts() of the last answer, however old
  *   isFresh()       that answer is recent and confirmed, so it can exclude a start
  *   hasRestarted()  the server started so recently that it may have missed a clearance
  *   destination()   the port of the landing and its readiness, if the server answers
- *   mayAsk()        the reservation is confirmed, and has no request of ours that counts
+ *   mayAsk()        the ledger takes a request, and has none of ours that counts
  *   row()           the server's last word, however old, or undefined
  *   now()           the best guess of the ledger's time
  *   earlierNow()    the earlier one of this device's time and the server's
@@ -556,7 +589,8 @@ export function followClearance(desk, id, changed) {
     const request = requestOf(id);
     if (!isHeard()) firstAt = performance.now();
     [heard, isVoid, missing] = [answer, false, false];
-    if (request && isPast(answer.flight, request)) endRequest(id);
+    if (request && isPast(answer.flight, request, answer.as_of.height))
+      endRequest(id);
     changed();
   }
 
@@ -592,6 +626,17 @@ export function followClearance(desk, id, changed) {
       Math.max(heard.age, 0) + since(heard.made) < ms,
     );
 
+  /**
+   * True if the last answer may lack the effect of a request.
+   * @param {ClearanceRequest} [request]
+   */
+  const isOnItsWay = (request) =>
+    Boolean(request) &&
+    !request.isOver &&
+    !hasFailed(request) &&
+    !isLost(request) &&
+    !(request.height <= heard.as_of.height);
+
   /** @returns {Verdict} */
   function whyUnsure() {
     if (missing) return {reason: "unknown"};
@@ -613,10 +658,9 @@ export function followClearance(desk, id, changed) {
    * @returns {Verdict}
    */
   function judgeCleared(row, request) {
+    if (isOnItsWay(request)) return {reason: "checking"};
     if (!isOwnRequest(row, request)) return {reason: "other_request"};
     if (request.isOver) return {reason: "over"};
-    if (hasFailed(request)) return {reason: "other_request"};
-    if (request.state !== "granted") return {reason: "checking"};
     const key = [
       row.cleared_in,
       row.nonce,
@@ -689,8 +733,7 @@ export function followClearance(desk, id, changed) {
     earliest() - row.asked > REQUEST_MS &&
     !(earliest() < row.start && watched && since(watched) < REQUEST_MS);
 
-  // A request for a slot for any movement may be one to land, and its renewal
-  // could start the aircraft that has landed meanwhile.
+  // A renewal names the same pad, so it moves nothing.
   function renew() {
     const row = heard?.flight,
       request = requestOf(id);
@@ -698,10 +741,9 @@ export function followClearance(desk, id, changed) {
       !document.hidden &&
       !whyUnsure() &&
       row.state === "confirmed" &&
-      row.movement === "departure" &&
       row.asked > 0 &&
       isOwnRequest(row, request) &&
-      request.state === "granted" &&
+      request.granted &&
       !request.isOver &&
       !(
         row.change?.cause === "revoke" && row.change.height >= request.height
@@ -710,11 +752,11 @@ export function followClearance(desk, id, changed) {
     if (!isWaiting) return;
 
     watched = moment();
-    if (
-      row.start - earliest() < 2 * RENEW_MS &&
-      since((request.renewal ?? request).sent) > RENEW_MS
-    )
-      renewRequest(desk, row, earlierNow()).catch(() => {}); // the next one follows
+    const isDue = canTakeOff(row)
+      ? row.start - earliest() < 2 * RENEW_MS
+      : isWindowOver(row, earliest());
+    if (isDue && since((request.renewal ?? request).sent) > RENEW_MS)
+      renewRequest(desk, id, earlierNow()).catch(() => {}); // the next one follows
   }
 
   /**
@@ -738,6 +780,27 @@ export function followClearance(desk, id, changed) {
     });
   }
 
+  /**
+   * The ledger refuses a request to take off from a stopped pad, so the page names
+   * the stop before the pilot asks.
+   * @param {Row} row
+   * @param {ClearanceRequest} request
+   * @returns {Verdict}
+   */
+  function judgeUnasked(row, request) {
+    const trouble = row.start - now() < HOUR && troubleOf(row);
+    if (trouble && trouble.reason === "stopped") return trouble;
+    return (
+      whyFailed(row, request) ?? {
+        reason: row.nonce > 0 ? whyClosed(row) : "unasked",
+      }
+    );
+  }
+
+  /** @param {Row} row */
+  const takesRequest = (row) =>
+    row.state === "confirmed" || isWindowOver(row, now());
+
   /** @param {Row[]} legs */
   const starts = (legs) =>
     heard ? possibleStarts(heard, legs, signedTakeOffs()) : [];
@@ -756,11 +819,15 @@ export function followClearance(desk, id, changed) {
     const {flight: row} = heard,
       request = requestOf(id);
     if (row.state === "cleared") return judgeCleared(row, request);
-    if (row.state !== "confirmed") return {reason: "state"};
-    if (request?.nonce > row.nonce && !hasFailed(request) && !request.isOver)
-      return {reason: canTakeOff(row) && !isUnsettled() ? "lapsed" : "sending"};
+    if (!takesRequest(row)) return {reason: "state"};
+    if (isOnItsWay(request)) {
+      const hasExpired = canTakeOff(row) && row.asked === 0 && !isUnsettled();
+      return {reason: hasExpired ? "lapsed" : "sending"};
+    }
+    if (row.state !== "confirmed")
+      return whyFailed(row, request) ?? {reason: "state"};
     if (row.asked === 0)
-      return isUnsettled() ? {reason: "in_doubt"} : whyUnasked(row, request);
+      return isUnsettled() ? {reason: "in_doubt"} : judgeUnasked(row, request);
     if (isTooOld(row)) return {reason: "too_old"};
     if (!isOwnRequest(row, request)) return {reason: "other_asked"};
     return request.isOver ? {reason: "still_open"} : judgeWaiting(row, other);
@@ -770,11 +837,11 @@ export function followClearance(desk, id, changed) {
     const row = heard?.flight,
       request = requestOf(id);
     return (
-      row?.state === "confirmed" &&
+      Boolean(row) &&
+      takesRequest(row) &&
       owns(desk.party, row) &&
       (!request ||
         request.isOver ||
-        lastNonce(request) < row.nonce ||
         isTooOld(row) ||
         hasFailed(request) ||
         isLost(request))

@@ -4,9 +4,9 @@
 // reload, the same bytes are sent again, and take effect once (protocol.md,
 // section 6). The server's answer only names a block: the outcome is read from
 // that block, after its certificate is verified.
-import {failure, get, post, wait} from "../common/api.js";
+import {failure, post, wait} from "../common/api.js";
 import {put, readAll, remove} from "./store.js";
-import {hex, isIfOpen, openTx, signTx, unpack, unsignedTx} from "./wire.js";
+import {hex, openTx, signTx, unpack, unsignedTx} from "./wire.js";
 /** @import {Answer} from "../common/answers.d.ts" */
 /** @import {Failure} from "../common/api.js" */
 /** @import {Key} from "./keys.js" */
@@ -50,8 +50,8 @@ import {hex, isIfOpen, openTx, signTx, unpack, unsignedTx} from "./wire.js";
  * @property {number} [validMs] the transaction expires so long after `now`
  * @property {boolean} [isUrgent] send it even if the disk is slow or full, and
  *   retry without back-off
- * @property {boolean} [ifOpen] an emergency opens no closed pad
- * @property {number} [seen] a go-around ends no emergency after this version
+ * @property {boolean} [isSeparate] sign anew, also while the same operations are on
+ *   their way: those may have taken effect, and been undone since
  */
 
 /** @typedef {ReturnType<typeof openOutbox>} Outbox */
@@ -178,13 +178,11 @@ export function openOutbox(ledger) {
    * a second click books nothing.
    * @param {string} wallet
    * @param {EncodedOp[]} ops
-   * @param {boolean} ifOpen
    * @param {() => Promise<Entry>} action
    */
-  function once(wallet, ops, ifOpen, action) {
+  function once(wallet, ops, action) {
     const name = [
       wallet,
-      ifOpen,
       ...ops.flatMap((op) => [op.kind, hex(op.body)]),
     ].join();
     if (!running.has(name))
@@ -209,7 +207,6 @@ export function openOutbox(ledger) {
         once(
           row.wallet,
           unpack("tx", unpack("envelope", row.signed).body).ops,
-          isIfOpen(row),
           () => deliver(row),
         );
     }
@@ -237,16 +234,22 @@ export function openOutbox(ledger) {
   async function send(
     key,
     ops,
-    {mode = 0, note = null, now = Date.now(), validMs, isUrgent, ...marks} = {},
+    {
+      mode = 0,
+      note = null,
+      now = Date.now(),
+      validMs,
+      isUrgent,
+      isSeparate,
+    } = {},
   ) {
     const skew = now - Date.now();
-    await ready;
-    return once(key.hex, ops, Boolean(marks.ifOpen), async () => {
+    const signAndDeliver = async () => {
       if (key.network !== (await ledger.id()))
         throw failure("network", "the key belongs to another network");
       const signed = await signTx(
         key,
-        unsignedTx(key.hex, ops, mode, now, validMs, marks),
+        unsignedTx(key.hex, ops, mode, now, validMs),
       );
       /** @type {Entry} */
       const entry = {
@@ -264,7 +267,10 @@ export function openOutbox(ledger) {
       if (isUrgent) stored.catch(() => {});
       else await stored;
       return deliver(report(entry));
-    });
+    };
+
+    await ready;
+    return isSeparate ? signAndDeliver() : once(key.hex, ops, signAndDeliver);
   }
 
   return {
@@ -285,18 +291,6 @@ export function openOutbox(ledger) {
     watch(watcher) {
       watchers.add(watcher);
       return () => watchers.delete(watcher);
-    },
-    /**
-     * Return an entry's outcome without sending it, or throw why there is none.
-     * @param {Entry} entry
-     */
-    async lookUp(entry) {
-      const answer = await get(
-        `transactions/${entry.wallet}/${entry.id}`,
-        undefined,
-        TIMEOUTS_MS[0],
-      );
-      return prove(ledger, entry, answer);
     },
     /**
      * Drop an entry. An open one can still take effect until its time is over.

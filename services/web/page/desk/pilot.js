@@ -43,6 +43,7 @@ import {createSigner} from "./signing.js";
  * @property {string | null} chosen the half that the pilot has picked
  * @property {string | null} asking the action whose dialog is open
  * @property {boolean} [isOnGround] the pilot has confirmed that, to end the flight
+ * @property {string | null} movement the pilot's choice in a slot for any movement
  * @property {string} typed the aircraft for a slot that names none
  */
 
@@ -69,6 +70,7 @@ const HIDDEN = {
   done: null,
   chosen: null,
   asking: null,
+  movement: null,
   typed: "",
 };
 /** @type {Record<string, Signal>} */

@@ -133,16 +133,26 @@ export const mayBeClosed = ({landing, chosen, listed, isClosed}) =>
   (!isSamePad(chosen ?? landing, landing) && listed?.status === "unknown");
 
 /**
- * Return the fields of an emergency. Naming a closed pad opens it, and the present
- * pad may have closed a moment ago. So both are named only if the pilot insists.
+ * Return the fields of an emergency. A pad that may be closed is named only if the
+ * pilot insists. Without a name, the emergency is for the landing's pad.
  * @param {Choice} choice
- * @returns {{port?: string, pad?: string}}
+ * @returns {{port?: string, pad?: string, insists?: number}}
  */
 export function emergencyFields(choice) {
   const {landing, chosen, insists} = choice;
   const {port, pad} = chosen ?? landing;
-  const isNamed = mayBeClosed(choice)
-    ? insists
-    : !isSamePad({port, pad}, landing);
-  return isNamed ? {port, pad} : {};
+  if (mayBeClosed(choice)) return insists ? {port, pad, insists: 1} : {};
+  return isSamePad({port, pad}, landing) ? {} : {port, pad};
 }
+
+/**
+ * True if a go-around that was refused for its version may be sent again. A clearance
+ * raises the version, too, and must not defeat it. But it undoes no move and no
+ * emergency that its pilot has not seen.
+ * @param {Landing} landing as the page has shown it
+ * @param {{port?: string, pad?: string, state: string}} present from the receipt
+ * @returns {boolean}
+ */
+export const mayRepeat = (landing, present) =>
+  (!landing.port || isSamePad(landing, present)) &&
+  present.state !== "contingent";

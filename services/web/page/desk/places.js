@@ -1,6 +1,6 @@
 // The places where an aircraft can land, and the button that sends it to one.
 //
-// Pilot, dispatcher and port owner share this list. It is the server's word, so it
+// Pilot and dispatcher share this list. It is the server's word, so it
 // only helps to choose: the button works without it, and the outcome comes from the
 // receipt. place_choice.js makes the decisions.
 import {get} from "../common/api.js";
@@ -15,6 +15,7 @@ import {
   isSamePad,
   keepOrder,
   mayBeClosed,
+  mayRepeat,
   outdated,
 } from "./place_choice.js";
 import {isUnready} from "./readiness.js";
@@ -42,8 +43,7 @@ import {
  * @property {boolean} [isClosed] the present pad is closed, whatever the list says
  * @property {EncodedOp[]} [more] further operations of the transaction
  * @property {() => number} [now] the ledger's time
- * @property {boolean} [isOffer] a port signs
- * @property {() => Promise<boolean>} [mayProceed] as in signing.js
+ * @property {boolean} [isPilot] a go-around outlasts a clearance that overtakes it
  * @property {() => void} [onSign]
  * @property {(entry: Entry) => void} [onSettled]
  */
@@ -79,6 +79,7 @@ const STATUSES = {
   taken: N_("Booked"),
   occupied: N_("Occupied"),
   closed: N_("Closed"),
+  stopped: N_("Stopped"),
   unusable: N_("Unusable"),
   refused: N_("Not permitted"),
   unknown: N_("Not known"),
@@ -94,7 +95,9 @@ addSentences({
         op.pad,
         clockOf(op.port).fullSpan(op.start, op.end),
       ),
-    say("Without a free slot, you get your alternate, or the port decides."),
+    op.port === ""
+      ? say("You get your alternate. If it is not free, you keep your slot.")
+      : say("If that slot is not free, you keep your present one."),
     op.price_max > 0
       ? say(
           "It costs {0} more, or at most what the booking permits.",
@@ -127,30 +130,38 @@ export function placeOutcome(desk, entry) {
         "This did not arrive in time. The port may still expect the old landing. Try again, and call the port.",
       ),
     };
+  if (code === "version")
+    return {
+      isAsChosen: false,
+      text: say(
+        "Nothing has changed, because the landing was moved, cleared or made an emergency meanwhile. It is at {0}, pad {1}. Look again, and repeat this if you still want it.",
+        portName(details.port),
+        details.pad,
+      ),
+    };
   if (code !== "granted")
     return {isAsChosen: false, text: outcomeText(entry, desk)};
 
-  const {port, pad, start, end, state} = details;
-  const isAsChosen = fields.port === "" || isSamePad(fields, details);
-  const hasSlot =
-    name !== "go_around" ||
-    states[state] !== "contingent" ||
-    (isAsChosen && start === fields.start);
-  if (!hasSlot)
+  const {port, pad, start, end} = details;
+  const where = [portName(port), pad, clockOf(port).span(start, end)];
+  if (fields.port === "")
     return {
-      isAsChosen: false,
-      text: say("The flight got no new slot. Choose another place."),
+      isAsChosen: true,
+      text: say("Your slot: {0}, pad {1}, {2}.", ...where),
     };
 
-  const slot = say(
-    "New slot: {0}, pad {1}, {2}.",
-    portName(port),
-    pad,
-    clockOf(port).span(start, end),
-  );
+  const isAround = name === "go_around";
+  const isAsChosen =
+    isSamePad(fields, details) &&
+    (!isAround || start === fields.start || end === fields.end);
   return {
     isAsChosen,
-    text: isAsChosen ? slot : say("That pad was not available. {0}", slot),
+    text: isAsChosen
+      ? say("New slot: {0}, pad {1}, {2}.", ...where)
+      : say(
+          "That place was not free. The landing stays at {0}, pad {1}, {2}.",
+          ...where,
+        ),
   };
 }
 
@@ -300,7 +311,7 @@ const insistShape = (showing, {port, pad}, isClosed, redraw) => [
     say(
       isClosed
         ? N_(
-            "{0}, pad {1} is closed. It stays closed unless you tick the box. Otherwise the port offers another pad if it can.",
+            "{0}, pad {1} is closed. It stays closed unless you tick the box. You can also tap another pad.",
           )
         : N_(
             "{0}, pad {1} may be closed by now. You get it only if you tick the box.",
@@ -332,15 +343,13 @@ const insistShape = (showing, {port, pad}, isClosed, redraw) => [
  * @param {Choice} choice
  * @param {PlacesOptions} options
  */
-function labelOf(choice, {isEmergency, isOffer}) {
+function labelOf(choice, {isEmergency}) {
   const {chosen, landing} = choice;
   const isElsewhere = chosen && !isSamePad(chosen, landing);
   if (isEmergency)
     return isElsewhere && landing.port && !emergencyFields(choice).port
       ? say("Declare it for {0}, pad {1}", landing.port, landing.pad)
       : say("Yes, declare an emergency");
-  if (isOffer && chosen)
-    return say("Offer {0}, pad {1}", chosen.port, chosen.pad);
   return isElsewhere
     ? say("Divert to {0}, pad {1}", chosen.port, chosen.pad)
     : say("Yes, go around");
@@ -350,6 +359,7 @@ function labelOf(choice, {isEmergency, isOffer}) {
  * redraw(): the view draws itself again. Return
  *   shape(landing, options)  the list and its button. It is refreshed only while
  *                            the view goes on drawing it
+ *   statusNow(landing)       the present state of its pad, while the list has it
  *   reset()                  forget the list and the choice, when the view closes it
  *   isBusy()                 a transaction is not settled yet
  * @param {Desk} desk
@@ -366,20 +376,18 @@ export function createPlaces(desk, redraw) {
   const versions = new Map(); // from receipts, which can be ahead of a landing's row
 
   /**
-   * The user knows an own emergency that is on its way, but not its version.
+   * Return the version that the page has shown; 0 without an answer of the server.
    * @param {Landing} landing
    */
-  function seenVersion({reservation, version}) {
-    if (!version || emergency.isBusy()) return undefined;
-    return Math.max(version, versions.get(reservation) ?? 0);
-  }
+  const seenVersion = ({reservation, version = 0}) =>
+    Math.max(version, versions.get(reservation) ?? 0);
 
   /**
    * @param {Landing} landing
    * @param {PlacesOptions} options
    */
   function refresh(landing, {isEmergency}) {
-    // The choice stays if the port moves the landing meanwhile.
+    // The choice stays if a colleague moves the landing meanwhile.
     const subject = [landing.reservation, isEmergency].join();
     if (showing?.subject !== subject) showing = {subject, places: [], dueAt: 0};
     if (!document.hidden && performance.now() >= showing.dueAt)
@@ -392,7 +400,7 @@ export function createPlaces(desk, redraw) {
    * @param {Place[]} places
    * @param {PlacesOptions} options
    */
-  function listShape(places, {isEmergency, isOffer}) {
+  function listShape(places, {isEmergency}) {
     const rows = places.map((place) => {
       const isChosen = isSamePad(place, showing.chosen);
       const onclick = () => {
@@ -401,7 +409,7 @@ export function createPlaces(desk, redraw) {
       };
       return rowShape(place, {
         isChosen,
-        hasPrice: !isEmergency && !isOffer,
+        hasPrice: !isEmergency,
         onclick,
       });
     });
@@ -456,30 +464,42 @@ export function createPlaces(desk, redraw) {
     const time = Math.round(now());
     const slot = isEmergency ? null : aroundFields(choice, time);
     const fields = isEmergency ? emergencyFields(choice) : slot;
-    const op = operation(isEmergency ? "declare_emergency" : "go_around", {
-      reservation,
-      ...fields,
-    });
+    /** @param {number} version */
+    const aroundOp = (version) =>
+      operation("go_around", {reservation, version, ...slot});
+    const op = isEmergency
+      ? operation("declare_emergency", {reservation, ...fields})
+      : aroundOp(seenVersion(choice.landing));
+
+    /** @param {Entry} entry */
+    function again({receipt}) {
+      const {code, details} = receipt?.ops[0] ?? {};
+      const isRepeated =
+        code === "version" &&
+        !emergency.isBusy() &&
+        mayRepeat(choice.landing, {...details, state: states[details.state]});
+      return isRepeated ? [aroundOp(details.version)] : null;
+    }
+
     return (isEmergency ? emergency : around).shape([op, ...more], {
       label: fields ? labelOf(choice, options) : say("Choose another place"),
       isStale: !fields,
       danger: true,
       isUrgent: true,
-      ifOpen: isEmergency && !choice.insists,
-      seen: isEmergency ? undefined : seenVersion(choice.landing),
+      again: options.isPilot ? again : undefined,
       mode: EACH,
       now,
-      // A late diversion would miss its slot, and fall to the alternate.
+      // A late diversion would miss its slot.
       ...(choice.chosen &&
         slot?.start && {
           now: () => time,
           validMs: Math.min(slot.start - time, VALID_MS),
         }),
-      mayProceed: options.mayProceed,
       onSign,
       onSettled(entry) {
-        const version = entry.receipt?.ops[0]?.details?.version;
-        if (version) versions.set(choice.landing.reservation, version);
+        const {code, details} = entry.receipt?.ops[0] ?? {};
+        if (code === "granted")
+          versions.set(choice.landing.reservation, details.version);
         onSettled?.(entry);
       },
     });
@@ -518,6 +538,10 @@ export function createPlaces(desk, redraw) {
 
   return {
     shape,
+    /** @param {Landing} landing */
+    statusNow: (landing) =>
+      showing &&
+      placesOf(showing).find((place) => isSamePad(place, landing))?.now,
     reset() {
       clearTimeout(timer);
       showing = null;

@@ -88,11 +88,8 @@ const SETBACKS = {
   changed: N_("The port or the authority has changed it."),
 };
 
-/**
- * @param {FlightChange} setback
- * @returns {string}
- */
-export const closureText = ({closed_port: port, reason}) =>
+/** @param {FlightChange} setback */
+const closureText = ({closed_port: port, reason}) =>
   port
     ? say(
         "Reason for the closure at {0}: {1}",

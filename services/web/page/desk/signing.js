@@ -30,8 +30,9 @@ import {openOperation, states} from "./wire.js";
  * @property {() => number} [now]
  * @property {number} [validMs]
  * @property {boolean} [isUrgent] it is tried also while the connection seems lost
- * @property {boolean} [ifOpen] an emergency opens no closed pad
- * @property {number} [seen] a go-around ends no emergency after this version
+ * @property {boolean} [isSeparate]
+ * @property {(entry: Entry) => EncodedOp[] | null} [again] may answer the first
+ *   outcome with operations that have the same words, which are then sent at once
  * @property {() => Promise<boolean>} [mayProceed] is asked after the click; false
  *   signs nothing
  * @property {Child} [words] shorter ones for many operations, made from their bytes
@@ -151,30 +152,6 @@ addSentences({
 });
 
 /**
- * Return one operation for several that close or open pads, and differ only in the
- * pad. Its `pad` lists the names, none of which has a comma. The earliest end is first.
- * @param {Op[]} ops
- * @returns {Op[]}
- */
-export function joinPads(ops) {
-  if (
-    !["close_pad", "open_pad"].includes(ops[0]?.name) ||
-    ops.some(({name}) => name !== ops[0].name)
-  )
-    return ops;
-
-  const groups = groupBy(ops, ({fields}) =>
-    JSON.stringify({...fields, pad: ""}),
-  );
-  return [...groups.values()]
-    .sort((a, b) => a[0].fields.until - b[0].fields.until)
-    .map((group) => {
-      const pad = group.map(({fields}) => fields.pad).join(", ");
-      return {...group[0], fields: {...group[0].fields, pad}};
-    });
-}
-
-/**
  * Describe decoded operations: a list of {name, fields}.
  * @param {Op[]} ops
  * @returns {Child}
@@ -183,7 +160,7 @@ export const sentencesShape = (ops) =>
   el(
     "div",
     {class: "sentences"},
-    joinPads(ops).map(({name, fields}) => {
+    ops.map(({name, fields}) => {
       const [title, ...rest] = describers
         .get(name)?.(fields, ops)
         .filter(Boolean) ?? [
@@ -288,17 +265,14 @@ export function causeText(desk, ops, receipt) {
  */
 export const hasState = ({details}, state) => states[details?.state] === state;
 
-const CLOSED_AT_ONCE = 256; // reservations that one `close_pad` handles
-
 /**
- * True if the receipt of a granted `close_pad` shows that it has handled all. Only a
- * transaction's first operation is sure of its share of the block.
+ * True if the receipt of a granted `close_pad` shows that it has handled all. Those
+ * that an operation without any effect has left must stay.
  * @param {OpReceipt} receipt
- * @param {number} index of the operation
  * @returns {boolean}
  */
-export const isWholeClosure = ({details: {ended, diverted, left}}, index) =>
-  left === 0 || (index === 0 && ended + diverted + left <= CLOSED_AT_ONCE);
+export const isWholeClosure = ({details: {ended, diverted, left}}) =>
+  left === 0 || ended + diverted === 0;
 
 const UNDECIDED = {
   sending: N_("Sent. The answer has not come yet."),
@@ -425,25 +399,32 @@ export function createSigner(desk, redraw) {
    * @param {SignOptions} options
    */
   async function sign(ops, options) {
-    const {mode, note, now, validMs, isUrgent, ifOpen, seen} = options,
-      {mayProceed, send, onSign, onSettled} = options;
+    const {mode, note, now, validMs, isUrgent, isSeparate} = options,
+      {mayProceed, send, again, onSign, onSettled} = options;
     const address = location.hash;
+    /** @param {EncodedOp[]} sent */
+    const deliver = (sent) =>
+      desk.outbox.send(desk.party.key, sent, {
+        mode,
+        note,
+        validMs,
+        isUrgent,
+        isSeparate,
+        now: now?.(),
+      });
     let entry = null;
     signed = ops;
     onSign?.();
     redraw();
     try {
       if (send) await send();
-      else if (!mayProceed || (await mayProceed()))
-        entry = await desk.outbox.send(desk.party.key, ops, {
-          mode,
-          note,
-          validMs,
-          isUrgent,
-          ifOpen,
-          seen,
-          now: now?.(),
-        });
+      else if (!mayProceed || (await mayProceed())) entry = await deliver(ops);
+
+      const repeated = entry && again?.(entry);
+      if (repeated) {
+        desk.pending.settle(entry, true);
+        entry = await deliver(repeated);
+      }
     } catch (error) {
       desk.notify(say("Nothing was sent. {0}", errorText(error)), "bad");
     }

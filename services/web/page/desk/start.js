@@ -19,13 +19,13 @@ import {recall, remember} from "./memory.js";
  * @property {string} id
  * @property {string} reservation
  * @property {string} aircraft
- * @property {number} nonce
+ * @property {number} version the one that it names
  * @property {number} validUntil
  * @property {number} [height] of its verified block
  */
 
 /**
- * @typedef {Partial<Row> & {reservation: string, nonce: number, stage: "signed"
+ * @typedef {Partial<Row> & {reservation: string, stage: "signed"
  *   | "asked" | "cleared"}} PossibleStart
  */
 
@@ -78,14 +78,15 @@ export const hasAllStarts = (answer) =>
 
 /**
  * True if an answer includes the effect of a request, or the request can have
- * none.
+ * none: the ledger refuses a version that has passed.
  * @param {SignedTakeOff} off
  * @param {FlightAnswer} answer
  */
-const isSettled = ({reservation, nonce, validUntil, height}, answer) =>
+const isSettled = ({reservation, version, validUntil, height}, answer) =>
   height <= answer.as_of.height ||
   (!height && validUntil <= confirmedUntil(answer)) ||
-  (reservation === answer.flight.reservation && nonce <= answer.flight.nonce);
+  (reservation === answer.flight.reservation &&
+    version < answer.flight.version);
 
 /**
  * @param {Row | SignedTakeOff} takeOff

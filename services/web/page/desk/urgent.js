@@ -1,23 +1,21 @@
 // The top of both boards: each aircraft in the air that needs help, with the list of
-// places where it can land. A dispatcher diverts it, and a port's owner makes an offer.
-import {get, loadPort} from "../common/api.js";
+// places where it can land. Only its dispatcher can divert it; a port's owner just sees it.
 import {unverifiedShape} from "../common/details.js";
 import {classes, el} from "../common/dom.js";
-import {operatorName, portName} from "../common/names.js";
+import {isolated, operatorName, portName} from "../common/names.js";
 import {N_, isStopped, say, sayWord} from "../common/words.js";
 import {
   distressOf,
   isInAir,
   isOvertaken,
   mayHaveEmergency,
-  mayOffer,
   padTrouble,
 } from "./airborne.js";
 import {callShape} from "./call.js";
 import {isSamePad} from "./legs.js";
 import {createPlaces, placeOutcome} from "./places.js";
 import {button} from "./plan/forms.js";
-import {closureText} from "./setbacks.js";
+import {stoppedText} from "./stops.js";
 /** @import {Port} from "#openapi" */
 /** @import {Child} from "../common/dom.js" */
 /** @import {Arrival, LandingPad} from "./airborne.js" */
@@ -45,7 +43,6 @@ const TITLES = {
 };
 
 const PADS = {
-  stopped: N_("The staff have stopped {0}, pad {1}."),
   closed: N_("{0}, pad {1}, is closed."),
   unusable: N_("{0}, pad {1}, cannot be used now."),
   expected: N_("It is expected at {0}, pad {1}."),
@@ -61,28 +58,20 @@ function padOf(row, port) {
   return pad && {...pad, isStopped: isStopped(pad)};
 }
 
-/**
- * Throw unless an offer is still safe. The view can be seconds old.
- * @param {Arrival} row
- * @param {number} now
- */
-async function checkOffer(row, now) {
-  const [{flight}, port] = await Promise.all([
-    get(`flights/${row.reservation}`),
-    loadPort(row.port),
-  ]);
-  if (!isSamePad(flight, row) || !mayOffer(flight, padOf(flight, port), now))
-    throw new Error(say("The flight or its pad has changed."));
-  return true;
-}
-
 /** @param {Card} card */
-function factsText({row, trouble}) {
+function factsText({row, pad, trouble}) {
   return [
-    sayWord(PADS, trouble ?? "expected", portName(row.port), row.pad),
-    row.setback?.reason &&
-      row.setback.height === row.change?.height &&
-      closureText(row.setback),
+    trouble === "stopped"
+      ? stoppedText(row.port, pad)
+      : sayWord(PADS, trouble ?? "expected", portName(row.port), row.pad),
+    trouble === "closed" &&
+      pad.closures
+        .filter(
+          ({reason, from, until}) =>
+            reason && from < row.end && row.start < until,
+        )
+        .map(({reason}) => say("Reason for the closure: {0}", isolated(reason)))
+        .join(" "),
     row.disputed && say("A port reports that it is on the ground."),
   ]
     .filter(Boolean)
@@ -109,22 +98,14 @@ function headShape(card, isPort) {
   );
 }
 
-/**
- * @param {Card} card
- * @param {boolean} isPort
- */
-const cautionShape = ({row}, isPort) =>
+/** @param {Card} card */
+const cautionShape = ({row}) =>
   el(
     "p",
     {key: "caution", class: "caution"},
-    isPort
-      ? say(
-          "An offer does not steer the aircraft. Keep pad {0} out of service until it has landed.",
-          row.pad,
-        )
-      : say(
-          "Agree on a place with the pilot first. A diversion does not steer the aircraft, and its old pad stays free for 5 minutes at most.",
-        ),
+    say(
+      "Agree on a place with the pilot first. A diversion does not steer the aircraft, and frees its old pad for others at once.",
+    ),
     mayHaveEmergency(row) && [
       " ",
       el(
@@ -172,8 +153,7 @@ export function createUrgent(root, desk, redraw) {
   }
 
   /** @param {Card} card */
-  const mayMove = ({row, pad, isFlying}) =>
-    isFlying && (!isPort || mayOffer(row, pad, desk.now()));
+  const mayMove = ({isFlying}) => isFlying && !isPort;
 
   /**
    * @param {Arrival[]} rows
@@ -190,7 +170,7 @@ export function createUrgent(root, desk, redraw) {
           (old && isSamePad(old.row, row) ? old.pad : undefined),
         trouble = padTrouble(row, pad, desk.now()),
         distress = distressOf(row, pad, desk.now());
-      // A choice must not undo what the pilot or the port has done since.
+      // A choice must not undo what the pilot or a colleague has done since.
       if (old && !old.places.isBusy() && isOvertaken(old.row, row))
         old.places.reset();
       if (distress || old)
@@ -231,10 +211,6 @@ export function createUrgent(root, desk, redraw) {
     card.places.shape(card.row, {
       mustChoose: true,
       isClosed: card.trouble === "closed",
-      ...(isPort && {
-        isOffer: true,
-        mayProceed: () => checkOffer(card.row, desk.now()),
-      }),
       onSettled: (entry) =>
         show(card, {
           outcome: () => placeOutcome(desk, entry),
@@ -249,12 +225,9 @@ export function createUrgent(root, desk, redraw) {
       {key: "buttons", class: "choice"},
       !card.isOpen &&
         mayMove(card) &&
-        button(
-          "places",
-          isPort ? say("Offer a place…") : say("Divert…"),
-          () => show(card, {isOpen: true}),
-          {class: card.distress && "primary"},
-        ),
+        button("places", say("Divert…"), () => show(card, {isOpen: true}), {
+          class: card.distress && "primary",
+        }),
       !isPort && callShape([card.row.port]),
       (card.isOpen || card.outcome) &&
         button("close", "✕", () => show(card, {}), {
@@ -280,16 +253,16 @@ export function createUrgent(root, desk, redraw) {
         ? el(
             "div",
             {key: "list", class: "list stack", "aria-live": "off"},
-            cautionShape(card, isPort),
+            cautionShape(card),
             placesShape(card),
           )
         : distress &&
-            !mayMove(card) &&
+            isPort &&
             el(
               "p",
-              {class: "no-offer"},
+              {class: "advice"},
               say(
-                "To offer another place, first stop pad {0}: the aircraft may still come there.",
+                "Only its operator can send it elsewhere. It may still come to pad {0}, so keep people away.",
                 row.pad,
               ),
             ),

@@ -153,30 +153,6 @@ export function openReceipt(bytes) {
   };
 }
 
-// An emergency whose id ends with "open" opens no closed pad (ledger/if_open.h).
-const IF_OPEN = "6f70656e";
-
-/**
- * @param {{id: string}} tx
- * @returns {boolean}
- */
-export const isIfOpen = ({id}) => id.endsWith(IF_OPEN);
-
-// "saw" and a version: a go-around ends no newer emergency (ledger/seen_version.h).
-const SEEN = "736177",
-  SEEN_AT = 4;
-
-/** @typedef {{ifOpen?: boolean, seen?: number}} Marks */
-
-/** @param {Marks} marks */
-function newTxId({ifOpen, seen = Infinity}) {
-  const id = crypto.getRandomValues(new Uint8Array(16)),
-    mark = unhex(IF_OPEN);
-  if (ifOpen) id.set(mark, id.length - mark.length);
-  if (seen <= 0xffff) id.set([...unhex(SEEN), seen >> 8, seen & 0xff], SEEN_AT);
-  return id;
-}
-
 /**
  * Encode a `tx` with a new id. mode: 0 all operations or none, 1 each by
  * itself.
@@ -185,7 +161,6 @@ function newTxId({ifOpen, seen = Infinity}) {
  * @param {number} [mode]
  * @param {number} [now]
  * @param {number} [validMs]
- * @param {Marks} [marks]
  * @returns {Uint8Array<ArrayBuffer>}
  */
 export const unsignedTx = (
@@ -194,10 +169,9 @@ export const unsignedTx = (
   mode = 0,
   now = Date.now(),
   validMs = VALID_MS,
-  marks = {},
 ) =>
   pack("tx", {
-    id: newTxId(marks),
+    id: crypto.getRandomValues(new Uint8Array(16)),
     wallet: unhex(wallet),
     valid_until: Math.round(now) + validMs,
     mode,

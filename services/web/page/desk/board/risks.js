@@ -1,13 +1,6 @@
 // The reasons for which a flight needs the dispatcher. They rest on the server's word.
 import {portName} from "../../common/names.js";
-import {
-  isParked,
-  isStopped,
-  stopReason,
-  N_,
-  say,
-  sayWord,
-} from "../../common/words.js";
+import {isParked, isStopped, N_, say, sayWord} from "../../common/words.js";
 import {
   isLanding,
   isNight,
@@ -23,6 +16,7 @@ import {isUnready, readinessText} from "../readiness.js";
 import {hitLeg, portsToCall, setbackText} from "../setbacks.js";
 import {speedWarning} from "../speed.js";
 import {canTakeOff} from "../start.js";
+import {stoppedText} from "../stops.js";
 /** @import {Port} from "#openapi" */
 /** @import {Flight, Row} from "../flight_list.js" */
 /** @import {Leg} from "../legs.js" */
@@ -113,16 +107,8 @@ function padRisk(leg, ports) {
   const pad = ports.get(leg.port)?.pads.find(({name}) => name === leg.pad);
   if (!pad || isOnPad(leg)) return null;
   if (isStopped(pad) && leg.start < Date.now() + HOUR)
-    return warn(
-      "pad",
-      say(
-        "The port's staff have stopped {0}, pad {1}: {2}",
-        portName(leg.port),
-        leg.pad,
-        stopReason(pad),
-      ),
-    );
-  if (pad.unusable_until > Math.max(leg.start, Date.now()))
+    return warn("pad", stoppedText(leg.port, pad));
+  if (pad.unusable && pad.unusable_until > Math.max(leg.start, Date.now()))
     return warn(
       "pad",
       say(

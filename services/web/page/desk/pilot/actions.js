@@ -1,7 +1,6 @@
 // The transactions of the pilot's view: their operations, words and outcomes.
 import {portName} from "../../common/names.js";
 import {N_, say, sayWord} from "../../common/words.js";
-import {nextNonce} from "../clearance.js";
 import {legText, shortId} from "../flight_change.js";
 import {isLive, outcomesOf} from "../flight_list.js";
 import {clockOf} from "../local.js";
@@ -16,7 +15,7 @@ import {hex, operation, unhex} from "../wire.js";
 /** @import {EncodedOp} from "../wire.js" */
 /** @import {Situation} from "./phase.js" */
 
-/** @typedef {Partial<Row> & {reservation: string, nonce: number}} TakeOff */
+/** @typedef {Partial<Row> & {reservation: string}} TakeOff */
 
 const ABORTS_MAX = 32; // in one transaction
 
@@ -35,14 +34,13 @@ const isWaitingToStart = (row) =>
 export function takeOffsOf({id, legs, starts}) {
   /** @type {TakeOff[]} */
   const own =
-    legs.length === 0
-      ? [{reservation: id, nonce: 0}]
-      : legs.filter(isWaitingToStart);
-  const all = [...own, ...starts]
-    .filter((one) => isLive(one) && canTakeOff(one))
-    .sort((a, b) => a.nonce - b.nonce);
+    legs.length === 0 ? [{reservation: id}] : legs.filter(isWaitingToStart);
+  const all = [...own, ...starts].filter(
+    (one) => isLive(one) && canTakeOff(one),
+  );
   return [...new Map(all.map((one) => [one.reservation, one])).values()].slice(
-    -ABORTS_MAX,
+    0,
+    ABORTS_MAX,
   );
 }
 
@@ -52,10 +50,7 @@ export function takeOffsOf({id, legs, starts}) {
  */
 export const abortOps = (situation) =>
   takeOffsOf(situation).map((one) =>
-    operation("abort_take_off", {
-      reservation: unhex(one.reservation),
-      nonce: nextNonce(one, situation.now),
-    }),
+    operation("abort_take_off", {reservation: unhex(one.reservation)}),
   );
 
 /**
@@ -69,6 +64,11 @@ export const endOps = ({id, legs}) => [
 ];
 
 // ---- words ----
+
+const REQUESTS = {
+  1: N_("Ask for a clearance to take off from {0}, pad {1}"),
+  2: N_("Ask for a clearance to land at {0}, pad {1}"),
+};
 
 /** @param {FlightList} list */
 export function addPilotSentences(list) {
@@ -87,9 +87,9 @@ export function addPilotSentences(list) {
   };
 
   addSentences({
-    request_clearance: ({reservation, aircraft}, ops) => [
-      say("Ask the port for a clearance"),
-      place(reservation),
+    request_clearance: ({reservation, movement, port, pad, aircraft}, ops) => [
+      sayWord(REQUESTS, movement, port, pad),
+      say("Reservation {0}. {1}", shortId(hex(reservation)), ""),
       aircraft !== "" && say("Aircraft {0}.", aircraft),
       ops.length === 1 &&
         say("The port answers when the slot has begun and its pad is ready."),
@@ -113,7 +113,7 @@ export function addPilotSentences(list) {
       ),
       place(reservation),
     ],
-    declare_emergency: ({reservation, port, pad}) => [
+    declare_emergency: ({reservation, port, pad, insists}) => [
       say("Declare an emergency"),
       port === ""
         ? say(
@@ -124,6 +124,7 @@ export function addPilotSentences(list) {
             port,
             pad,
           ),
+      insists > 0 && say("You insist on this pad, even if it is closed."),
       port === ""
         ? place(reservation)
         : say("Reservation {0}. {1}", shortId(hex(reservation)), ""),

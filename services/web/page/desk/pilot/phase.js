@@ -73,8 +73,9 @@ const UNSURE = [
   "unknown",
   "not_own",
 ];
-const WITHDRAWN = ["revoked", "expired", "over", "unproved"];
+const WITHDRAWN = ["revoked", "was_stopped", "expired", "over", "unproved"];
 const MUST_ASK = ["too_old", "other_asked", "not_free", "still_open"];
+const UNDER_WAY = ["sending", "asked", "checking", "in_doubt"];
 
 // These steps let a person go to the aircraft.
 const APPROACHES = ["landed", "overstay", "finished"];
@@ -98,18 +99,27 @@ export const isFlying = (row) =>
  */
 export const landingOf = ({legs}) => legs.findLast(isLive);
 
+/**
+ * True if the page opens the list of places by itself: the pad is of no use, or the
+ * port has not answered an aircraft that waits in the air.
+ * @param {Phase["phase"]} phase
+ * @param {Verdict} verdict
+ * @returns {boolean}
+ */
+export const needsPlaces = (phase, {reason}) =>
+  phase === "no_pad" ||
+  (phase === "holding" &&
+    ![...UNDER_WAY, ...UNSURE, "early", "not_left"].includes(reason));
+
 /** @param {Row} row */
 const hasEnded = (row) => !isLive(row) || isGivenUp(row);
 
 /**
- * A go-around without a slot ends an emergency, but leaves only its receipt.
  * @param {Row} row
  * @param {number} now
  */
-const hasEmergency = ({change, granted_in: granted, end}, now) =>
-  change?.cause === "declare_emergency" &&
-  !(granted > change.height) &&
-  now < end;
+const hasEmergency = ({change, end}, now) =>
+  change?.cause === "declare_emergency" && now < end;
 
 /** @param {Row} row */
 function endedPhase(row) {
@@ -122,8 +132,8 @@ function endedPhase(row) {
 }
 
 /**
- * True if a landing's pad is of no use to it. A closure that reaches into a slot
- * takes that slot, and another aircraft can leave before the slot begins.
+ * True if a landing's pad is of no use to it. A closure can end before the slot
+ * begins, and another aircraft can leave by then.
  * @param {Row} landing
  * @param {Situation} situation
  */
@@ -131,7 +141,8 @@ const isBarred = ({state, start}, {trouble, now}) =>
   Boolean(trouble) &&
   (state === "contingent" ||
     now >= start ||
-    ["stopped", "unusable"].includes(trouble.reason));
+    ["stopped", "unusable"].includes(trouble.reason) ||
+    trouble.until > start);
 
 /**
  * Return the phase of a flight whose landing is not as planned, or null.
@@ -144,10 +155,8 @@ function upsetPhase(situation) {
   if (isContingent && hasEmergency(landing, now))
     return isMoved ? "moved" : "emergency";
 
-  // The port can give a contingent slot, and a restarted server has no cause.
-  const {change, end, granted_in: granted} = landing;
-  const mayHaveSlot =
-    now < end && (!change || (change.moved && !(granted > change.height)));
+  // A restarted server has no cause, so this may be an emergency.
+  const mayHaveSlot = now < landing.end && !landing.change;
   if (
     isFlying(landing) &&
     (isBarred(landing, situation) || (isContingent && !mayHaveSlot))
@@ -218,10 +227,12 @@ function findStep(phase, {row, legs, verdict, now, trouble, hasNext}) {
       if (verdict.left < LATE_MS) return "late";
       return canTakeOff(row) ? "take_off" : "land";
     case "ready":
+      if (verdict.reason === "stopped") return "stopped";
       return now < row.start ? "early" : phase;
     case "waiting":
     case "holding":
-      return MUST_ASK.includes(verdict.reason) ? "ask_again" : phase;
+      if (MUST_ASK.includes(verdict.reason)) return "ask_again";
+      return needsPlaces(phase, verdict) ? "wait_or_choose" : phase;
     case "unreported":
       return legs.length > 1 ? phase : "look";
     case "moved":
@@ -231,13 +242,9 @@ function findStep(phase, {row, legs, verdict, now, trouble, hasNext}) {
     case "emergency":
       if (trouble?.reason === "closed") return "closed_pad";
       return trouble ? "other_pad" : phase;
-    case "irregular":
-      // Only an overlap makes the new slot of a go-around contingent.
-      return isFlying(row) && row.change?.cause === "go_around"
-        ? "overlap"
-        : phase;
     case "no_pad":
-      return isFlying(row) ? phase : "if_flying";
+      if (!isFlying(row)) return "if_flying";
+      return trouble ? phase : "ask_or_choose";
     case "landed":
     case "finished":
     case "departed":
@@ -309,11 +316,14 @@ function findButtons({phase, where, isUnsure}, situation) {
  * @param {Phase["phase"]} phase
  * @param {Situation} situation
  */
-function findHead(phase, {row, verdict, now}) {
+function findHead(phase, {row, verdict, now, trouble}) {
   if (phase === "cleared")
     return verdict.clearance.movement === 1 ? "take_off" : "land";
   if (phase === "ready" && now < row.start) return "early";
-  return phase === "waiting" && row.movement === "any" ? "waiting_any" : phase;
+  if (phase === "ready" && verdict.reason === "stopped") return "stopped";
+  if (phase === "no_pad" && trouble?.reason === "stopped") return "stopped";
+  if (phase === "no_pad" && !trouble) return "overstay";
+  return phase;
 }
 
 /**

@@ -34,6 +34,9 @@ const REASONS = {
   other_asked: N_("Another device has asked. Ask here to get the answer here."),
   refused: N_("Your request was refused. {0}."),
   revoked: N_("The clearance is revoked. Call the port before you ask again."),
+  was_stopped: N_(
+    "The port's staff stopped the pad, which ended your request or clearance. Ask again.",
+  ),
   expired: N_("The clearance has expired."),
   aborted: N_("The take-off was aborted. You keep the slot."),
   stayed: N_(
@@ -71,7 +74,6 @@ const REASONS = {
   too_old: N_(
     "The request is older than 2 minutes, so the port does not answer it. Ask again, or abort the take-off.",
   ),
-  stopped: N_("The port's staff have stopped {0}, pad {1}: {2}"),
   unusable: N_("{0}, pad {1} cannot be used now: {2}"),
   blocked: N_("{0}, pad {1} is blocked until it is measured empty."),
   closed: N_("{0}, pad {1} is closed."),
@@ -84,12 +86,41 @@ const REASONS = {
   ),
 };
 
+// The ledger's sentences for these refusals of a request name options of the wallet.
+/** @type {Record<string, string>} */
+const REFUSALS = {
+  moved: N_(
+    "Your request named a pad that the slot has left. Read the place, and ask again.",
+  ),
+  version: N_(
+    "The take-off was aborted, stopped or changed before your request arrived. Ask again only if it is safe.",
+  ),
+  pad_stopped: N_("The pad was stopped when your request arrived. Ask again."),
+  pad_closed: N_(
+    "Your slot is over, and the pad is closed in the next minutes.",
+  ),
+  slot_taken: N_(
+    "Your slot is over, and the pad is not free for the next minutes.",
+  ),
+};
+
+// Why the port does not answer, by the pad's state in the list of places.
+/** @type {Record<string, string>} */
+const IN_USE = {
+  occupied: N_("Another aircraft stands on the pad. Your request stays open."),
+  taken: N_("Another aircraft has the pad now. Your request stays open."),
+};
+
 /**
  * @param {Verdict} trouble
  * @returns {string}
  */
-export const troubleText = ({reason, port, pad, text}) =>
-  sayWord(REASONS, reason, portName(port), pad, text);
+export function troubleText({reason, port, pad, text}) {
+  if (reason === "stopped") return text;
+  return reason === "closed" && text
+    ? say("{0}, pad {1} is closed: {2}", portName(port), pad, isolated(text))
+    : sayWord(REASONS, reason, portName(port), pad, text);
+}
 
 /**
  * Explain a row that is neither confirmed nor cleared, unless its phase says all.
@@ -115,8 +146,13 @@ function reasonText(desk, verdict, row) {
   if (reason === "unasked") return "";
   if (reason === "state") return stateText(row);
   if (verdict.pad) return troubleText(verdict);
-  if (reason === "refused" && code === "destination")
+  if (verdict.operation === "leave_early" && code === "destination")
     return say(REASONS.no_early_landing);
+  if (
+    verdict.operation === "request_clearance" &&
+    Object.hasOwn(REFUSALS, code)
+  )
+    return say(REFUSALS[code]);
   /** @type {Record<string, () => string[]>} */
   const valuesOf = {
     not_free: () => [clockOf(row.port).moment(row.start)],
@@ -132,24 +168,6 @@ function reasonText(desk, verdict, row) {
   };
   const values = valuesOf[reason]?.() ?? [];
   return sayWord(REASONS, reason, ...values);
-}
-
-/**
- * Explain why a landing has no pad.
- * @param {Situation} situation
- */
-function lossText({legs, trouble}) {
-  const {port, pad, setback, change} = landingOf({legs});
-  if (change?.cause === "close_pad" && !change.moved && setback?.reason)
-    return say(
-      "{0}, pad {1} is closed: {2}",
-      portName(port),
-      pad,
-      isolated(setback.reason),
-    );
-  return trouble
-    ? troubleText(trouble)
-    : say("It has lost its slot at {0}.", portName(port));
 }
 
 /** @param {Row} landing */
@@ -168,12 +186,15 @@ function moveText({port, start, end, setback, change}) {
  * @param {Scene} scene
  * @returns {string}
  */
-export function whyText({desk, situation, phase: {phase, isUnsure}}) {
+export function whyText({desk, visit, situation, phase: {phase, isUnsure}}) {
   const {verdict, row, trouble} = situation;
   if (!isUnsure) {
-    if (phase === "no_pad") return lossText(situation);
     if (phase === "moved") return moveText(landingOf(situation));
-    if (phase === "emergency" && trouble) return troubleText(trouble);
+    if (["no_pad", "emergency"].includes(phase) && trouble)
+      return troubleText(trouble);
+
+    const status = verdict.reason === "silent" && visit.places.statusNow(row);
+    if (status && Object.hasOwn(IN_USE, status)) return say(IN_USE[status]);
   }
   return reasonText(desk, verdict, row);
 }

@@ -3,16 +3,17 @@ import {el} from "../../common/dom.js";
 import {portName} from "../../common/names.js";
 import {N_, say, sayWord, settings} from "../../common/words.js";
 import {isGivenUp} from "../airborne.js";
-import {requestNonce, TAKE_OFF_VALID_MS} from "../clearance.js";
+import {isWindowOver, MOVEMENTS, TAKE_OFF_VALID_MS} from "../clearance.js";
 import {isLive, pilotAddress} from "../flight_list.js";
 import {isOnPad, isSamePad} from "../legs.js";
 import {HOUR} from "../local.js";
 import {endsTooSoon, tooSoonText} from "../party.js";
+import {choice} from "../port/parts.js";
 import {routeOf} from "../setbacks.js";
 import {canTakeOff} from "../start.js";
 import {operation, unhex} from "../wire.js";
 import {accept} from "./moves.js";
-import {isFlying, landingOf} from "./phase.js";
+import {isFlying, landingOf, needsPlaces} from "./phase.js";
 import {placesShape} from "./urgent.js";
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Flight, FlightList, Row} from "../flight_list.js" */
@@ -22,7 +23,6 @@ const EARLY_MS = HOUR; // the ledger moves a take-off forward by so much at most
 const READ_MS = 1000; // an earlier tap was meant for what the page showed before
 
 const REQUESTS = {
-  any: N_("Ask for the clearance"),
   departure: N_("Ask to take off"),
   arrival: N_("Ask to land"),
   early: N_("Ask to land early"),
@@ -104,6 +104,17 @@ function outlastsDevice({desk, list, situation: {row}}) {
 }
 
 /**
+ * Return the movement to ask for, or null until the pilot has chosen one.
+ * @param {Scene} scene
+ */
+function movementOf({visit, situation: {row}}) {
+  if (row.airborne) return "arrival";
+  return row.movement === "any" ? visit.movement : row.movement;
+}
+
+/**
+ * A request names the place and the version that the page shows.
+ *
  * A request to take off expires by the earlier of two clocks, so neither a
  * fast device nor a server that lies can prolong it. With a wrong clock, the
  * page could not show the clearance, so it starts no aircraft.
@@ -116,12 +127,16 @@ function signRequestShape(scene, name, named, label) {
   const {visit, followed} = scene,
     {row, verdict} = scene.situation;
   const reservation = unhex(row.reservation),
-    isTakeOff = canTakeOff(row) && !row.airborne;
+    isEarly = name === "leave",
+    isTakeOff = isEarly || movementOf(scene) === "departure";
   const ops = [
-    ...(name === "leave" ? [operation("leave_early", {reservation})] : []),
+    ...(isEarly ? [operation("leave_early", {reservation})] : []),
     operation("request_clearance", {
       reservation,
-      nonce: requestNonce(row),
+      movement: isTakeOff ? MOVEMENTS.departure : MOVEMENTS.arrival,
+      port: row.port,
+      pad: row.pad,
+      version: row.version + (isEarly ? 1 : 0), // `leave_early` raises it
       aircraft: named,
     }),
   ];
@@ -135,8 +150,10 @@ function signRequestShape(scene, name, named, label) {
     isStale:
       !named ||
       outlastsDevice(scene) ||
-      (isTakeOff && (verdict.reason === "clock" || visit.aborts.length > 0)),
-    note: canTakeOff(row) ? null : "landing",
+      (isTakeOff &&
+        (["clock", "stopped"].includes(verdict.reason) ||
+          visit.aborts.length > 0)),
+    isSeparate: true,
     isUrgent: !isTakeOff,
     ...(isTakeOff && {now: followed.earlierNow, validMs: TAKE_OFF_VALID_MS}),
   });
@@ -161,7 +178,8 @@ function requestShape(scene) {
   } catch (error) {
     problem = error.message;
   }
-  const isEarly = row.airborne && now < row.start;
+  const isEarly = row.airborne && now < row.start,
+    movement = movementOf(scene);
   return el(
     "section",
     {key: "request", id: "request", class: "stack"},
@@ -183,6 +201,20 @@ function requestShape(scene) {
         }),
       ),
     problem && el("p", {class: "note"}, problem),
+    row.movement === "any" &&
+      !row.airborne &&
+      choice(
+        N_("Which movement do you ask for?"),
+        [
+          ["departure", N_("Take-off")],
+          ["arrival", N_("Landing")],
+        ],
+        movement,
+        (chosen) => {
+          visit.movement = chosen;
+          draw();
+        },
+      ),
     list.flights &&
       outlastsDevice(scene) &&
       el(
@@ -200,12 +232,21 @@ function requestShape(scene) {
             "the aircraft is near.",
         ),
       ),
-    signRequestShape(
-      scene,
-      "request",
-      named,
-      sayWord(REQUESTS, isEarly ? "early" : row.movement),
-    ),
+    isWindowOver(row, now) &&
+      el(
+        "p",
+        {key: "over", class: "note"},
+        say(
+          "Your slot is over. If the pad is free, this request gives you 3 more minutes there, and the port may charge them.",
+        ),
+      ),
+    movement &&
+      signRequestShape(
+        scene,
+        "request",
+        named,
+        sayWord(REQUESTS, isEarly ? "early" : movement),
+      ),
   );
 }
 
@@ -272,16 +313,21 @@ function movedShape({visit, draw, situation}) {
 export function stepsShape(scene) {
   const {list, visit, followed} = scene,
     {phase} = scene.phase,
-    {row, verdict} = scene.situation;
+    {row, verdict, trouble} = scene.situation;
   const change = spareShape(scene) || (phase === "moved" && movedShape(scene));
   if (change) return change;
 
   // "Leave now" is first, so it cannot slide under a finger that has just asked.
+  // For the same reason, the list is first only if the pad is of no use.
   const next = nextFlight(list, row);
+  const places =
+    needsPlaces(phase, verdict) &&
+    !visit.asking &&
+    placesShape(scene, "around");
   return el(
     "div",
     {key: "steps", class: "stack steps"},
-    phase === "no_pad" && !visit.asking && placesShape(scene, "around"),
+    trouble && places,
     mayLeaveEarly(scene) &&
       el(
         "section",
@@ -289,6 +335,7 @@ export function stepsShape(scene) {
         signRequestShape(scene, "leave", row.aircraft, say("Leave now")),
       ),
     (followed.mayAsk() || verdict.reason === "not_free") && requestShape(scene),
+    !trouble && places,
     next &&
       el(
         "a",

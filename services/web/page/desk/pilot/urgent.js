@@ -1,7 +1,6 @@
 // Abort, go-around, emergency and the end of a flight: their buttons, their dialog
 // and their outcome. None needs an answer of the server to be signed.
 import {classes, el} from "../../common/dom.js";
-import {portName} from "../../common/names.js";
 import {N_, say, sayWord} from "../../common/words.js";
 import {mayHaveEmergency} from "../airborne.js";
 import {callShape} from "../call.js";
@@ -81,6 +80,7 @@ async function abort(scene) {
     mode: EACH,
     now: followed.now(),
     isUrgent: true,
+    isSeparate: true,
   });
   visit.aborts.push(at);
   visit.done = null;
@@ -273,24 +273,24 @@ function signOptions(scene, name) {
 export function placesShape(scene, name) {
   const {visit, situation} = scene,
     isEmergency = name === "emergency";
-  const {reason, port, pad, text} = situation.trouble || {};
+  const {reason, text} = situation.trouble || {};
   return visit.places.shape(
     landingOf(situation) ?? {reservation: situation.id},
     {
       ...signOptions(scene, name),
       isEmergency,
+      isPilot: true,
       mustChoose: !visit.asking,
       isClosed: reason === "closed",
       more: isEmergency ? abortOps(situation) : [],
-      warning:
-        isEmergency &&
-        reason === "stopped" &&
-        say(
-          "The port's staff have stopped {0}, pad {1}: {2}. A person may be on it. It does not open for an emergency, so the port offers another pad if it can.",
-          portName(port),
-          pad,
+      warning: isEmergency &&
+        reason === "stopped" && [
           text,
-        ),
+          el("br", {}),
+          say(
+            "A person may be on it. It does not open for an emergency, so tap another pad.",
+          ),
+        ],
     },
   );
 }

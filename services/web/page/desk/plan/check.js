@@ -289,7 +289,7 @@ const resembles = ({legs}, aircraft, halves) =>
  * @returns {[Flight[], Wish[]]}
  */
 function boundsOf(request, known) {
-  const {action, flights, aircraft} = request,
+  const {action, flights} = request,
     selection = selectionOf(request, known);
   if (action === "repeat") return [[], repeatsOf(request, selection, known)];
   if (action === "rebook")

@@ -182,6 +182,7 @@ export function createBoard(root, {port, redraw}, pads) {
       say("Movements on {0}", clock.day(day.from)),
       day.from,
     );
+    pads.follow(day.port.pads);
     const tracks = day.port.pads.map((pad) => trackOf(pad, day));
     const chosen = day.movements.find((one) => one.reservation === selected);
 
@@ -194,8 +195,8 @@ export function createBoard(root, {port, redraw}, pads) {
         el("h3", {}, label),
         daysShape(clock, clock.dayOf(at ?? Date.now()), pickDay),
         timeline.zoomShape(),
-        pads.closeAllShape(day),
       ),
+      pads.toolsShape(day),
       pads.wholeShape(day),
       pager(day, isCurrent),
       el(

@@ -1,34 +1,12 @@
-// The pads of a port: the button that stops one, their closures, and the forms that
-// release a pad, close it, open it, and report it empty. Several pads close or open
-// in one transaction.
-import {loadPort} from "../../common/api.js";
+// The pads of a port: their state and closures, and the forms that close a pad, open
+// it, override a colleague's stop, and report it empty. stops.js has the stops.
 import {el} from "../../common/dom.js";
-import {groupBy} from "../../common/lists.js";
-import {
-  NC_,
-  N_,
-  STOP,
-  isStopped,
-  number,
-  say,
-  sayWord,
-  stopReason,
-} from "../../common/words.js";
+import {isolated} from "../../common/names.js";
+import {NC_, N_, isStopped, number, say, sayWord} from "../../common/words.js";
 import {HOUR, MINUTE, clockOf, length} from "../local.js";
-import {
-  createSigner,
-  joinPads,
-  outcomeText,
-  outdatedShape,
-} from "../signing.js";
+import {createSigner, outcomeText, outdatedShape} from "../signing.js";
 import {operation} from "../wire.js";
-import {
-  closedText,
-  closedUntil,
-  endAmong,
-  finishClosure,
-  sharedClosures,
-} from "./closures.js";
+import {closedText, finishClosure, sharedRecords} from "./closures.js";
 import {
   bind,
   byteCount,
@@ -42,10 +20,12 @@ import {
   periodProblem,
   problem,
   problemShape,
+  REASON_BYTES,
 } from "./parts.js";
 import {affectedShape, createPreview, refusalShape} from "./preview.js";
 import {FOR_EVER, periodText, whereText} from "./sentences.js";
-/** @import {Pad} from "#openapi" */
+import {createStops, holderText, RELEASE_VALID_MS} from "./stops.js";
+/** @import {Closure, Pad, Stop} from "#openapi" */
 /** @import {Entry} from "../outbox.js" */
 /** @import {PortDay, PortView} from "../port.js" */
 /** @import {EncodedOp} from "../wire.js" */
@@ -54,8 +34,11 @@ import {FOR_EVER, periodText, whereText} from "./sentences.js";
 /**
  * The content of the form for a pad.
  * @typedef {object} Task
- * @property {string} kind "close", "open", "release" or "vacate"
- * @property {string[]} pads several only to close or open them
+ * @property {string} kind "close", "finish", "open", "override" or "vacate"
+ * @property {string} pad "": all pads
+ * @property {Closure} [closure] the one to finish or end; none: that of the genesis
+ * @property {Stop} [stop] the one to override
+ * @property {boolean} [isSure] the user has confirmed that override
  * @property {string} when "now" or "planned"
  * @property {number} from
  * @property {number} until
@@ -63,19 +46,13 @@ import {FOR_EVER, periodText, whereText} from "./sentences.js";
  *   the user types one
  * @property {string} reason
  * @property {number} edition a new one resets the field `until`
- * @property {string} [opened] limitsOf() the pads when the form opened, if the
- *   task ends or repeats one of them. A new closure undoes nothing
- * @property {boolean} [isOutdated] they have changed since then
  */
 
-/** @typedef {Pick<Task, "kind" | "pads"> & Partial<Task>} NewTask */
+/** @typedef {Pick<Task, "kind" | "pad"> & Partial<Task>} NewTask */
 
 /** @typedef {{mood: string, text: () => string}} TaskReport */
 
-const REASON_BYTES = 64;
-// A late report could end the next aircraft's stay, and a late release the next stop.
-const REPORT_VALID_MS = 30000;
-const STOP_REASON = STOP + "keep clear"; // as that of `perch-wallet stop-pad`
+const REPORT_VALID_MS = 30000; // a late report could end the next aircraft's stay
 const USUAL_HOURS = [1, 3, 24];
 const DEFAULT_HOURS = 3; // a closure without an end revokes all later days, too
 const QUARTER = 15 * MINUTE; // more than the notice that a planned closure needs
@@ -114,36 +91,46 @@ function reasonProblem(reason, isPlanned) {
  * The reason changes no effect, so the preview need not wait for it.
  * @param {string} port
  * @param {Task} task
- * @param {Pad[]} pads those of the task
  * @returns {Reading & {tried?: EncodedOp[]}}
  */
-function readTask(port, task, pads) {
-  const [pad] = task.pads,
+function readTask(port, task) {
+  const {kind, pad, closure, stop} = task,
     reason = oneLine(task.reason),
     isPlanned = task.when === "planned";
-  if (task.kind === "vacate")
+  if (kind === "vacate")
     return {ops: [operation("vacated", {port, pad, time: Date.now()})]};
-  if (task.kind === "release")
-    return {ops: [operation("report_unusable", {port, pad, reason: ""})]};
-  if (task.kind === "open") {
-    const ops = task.pads.map((name) =>
-      operation("open_pad", {port, pad: name, planned: Number(isPlanned)}),
-    );
+  if (kind === "override")
+    return {
+      ops: [
+        operation("release_stop", {
+          port,
+          pad,
+          number: stop.number,
+          override: 1,
+        }),
+      ],
+    };
+  if (kind === "open" || kind === "finish") {
+    const ops = [
+      kind === "open"
+        ? operation("open_pad", {port, pad, number: closure?.number})
+        : operation("close_pad", {
+            port,
+            pad,
+            from: closure.planned ? closure.from : 0,
+            until: closure.until < FOR_EVER ? closure.until : 0,
+            reason: closure.reason,
+            number: closure.number,
+          }),
+    ];
     return {tried: ops, ops};
   }
 
   const period = {from: isPlanned ? task.from : 0, until: task.until};
   /** @param {string} why */
-  const close = (why) =>
-    pads.map((one) =>
-      operation("close_pad", {
-        port,
-        pad: one.name,
-        from: period.from,
-        until: isPlanned ? task.until : endAmong(one, pads, task.until),
-        reason: why,
-      }),
-    );
+  const close = (why) => [
+    operation("close_pad", {port, pad, ...period, reason: why}),
+  ];
   if (isPlanned && period.from === 0)
     return problem(
       "from",
@@ -158,43 +145,53 @@ function readTask(port, task, pads) {
 }
 
 /**
- * Return a text that changes with the port's own closures of pads, and with their stops.
- * @param {...Pad} pads
+ * True if the stop or closure of a task is on none of its pads any more.
+ * @param {Task} task
+ * @param {Pad[]} pads
  */
-const limitsOf = (...pads) =>
-  JSON.stringify(
-    pads.map((pad) => [
-      pad.open,
-      pad.closures.filter((one) => !one.by_authority),
-      isStopped(pad) && pad.unusable,
-    ]),
+function isGone({pad, closure, stop}, pads) {
+  const record = closure ?? stop;
+  return (
+    Boolean(record) &&
+    !pads
+      .filter(({name}) => !pad || name === pad)
+      .flatMap((one) =>
+        (closure ? one.closures : one.stops).map((kept) => kept.number),
+      )
+      .includes(record.number)
   );
+}
 
 const TASKS = {
   close: N_("Close {0}…"),
-  open: N_("Open {0}…"),
+  open: N_("End this closure of {0}…"),
+  serve: N_("Open {0}…"),
   unplan: N_("Call off the closure of {0}…"),
   finish: N_("Finish closing {0}…"),
-  release: N_("Release {0}…"),
+  override: N_("Override…"),
   vacate: N_("Report {0} empty…"),
 };
 
 const JOINT_TASKS = {
   close: N_("Close the whole port…"),
-  open: N_("Open these {0} pads…"),
-  unplan: N_("Call off the closure of these {0} pads…"),
-  finish: N_("Finish closing these {0} pads…"),
+  open: N_("End this closure of all these pads…"),
+  unplan: N_("Call off this closure of all these pads…"),
+  finish: N_("Finish closing these pads…"),
+  override: N_("Override…"),
 };
 
 const JOINT_TITLES = {
-  close: N_("Close {0} pads"),
-  open: N_("End a closure of {0} pads"),
+  close: N_("Close the whole port"),
+  finish: N_("Finish a closure of several pads"),
+  open: N_("End a closure of several pads"),
+  override: N_("Override a stop of several pads"),
 };
 
 const TASK_TITLES = {
   close: N_("Close pad {0}"),
+  finish: N_("Finish a closure of pad {0}"),
   open: N_("End a closure of pad {0}"),
-  release: N_("Release pad {0}"),
+  override: N_("Override a stop of pad {0}"),
   vacate: N_("Report pad {0} empty"),
 };
 
@@ -224,27 +221,11 @@ export function createPads(view, controllerState) {
   /** @type {TaskReport | null} */
   let report = null; // the outcome of the last task
   let isFinishing = false;
-  /** @type {Map<string, TaskReport>} */
-  const stops = new Map(); // the progress of this page's last stop, by pad
+  const stops = createStops(view, (pad, stop) =>
+    button("override", {kind: "override", pad, stop}),
+  );
 
   const isBusy = () => isFinishing || signer.isBusy();
-
-  /** @param {Pad[]} all the port's pads */
-  const padsOfTask = (all) => all.filter(({name}) => task.pads.includes(name));
-
-  /**
-   * Return true if the task ends or repeats only what its author has seen.
-   * @param {Pad[]} all the port's pads
-   */
-  function compare(all) {
-    task.isOutdated ||=
-      Boolean(task.opened) && task.opened !== limitsOf(...padsOfTask(all));
-    return !task.isOutdated;
-  }
-
-  // These operations have no version, and the list can be seconds old.
-  const mayProceed = async () =>
-    !task.opened || compare((await loadPort(port)).pads);
 
   /** @param {NewTask} next */
   function begin(next) {
@@ -257,7 +238,7 @@ export function createPads(view, controllerState) {
       edition: 0,
       ...next,
     };
-    if (!("until" in next)) setLength(task, DEFAULT_HOURS);
+    setLength(task, DEFAULT_HOURS);
     report = null;
     preview.stop();
     view.focus(
@@ -267,8 +248,7 @@ export function createPads(view, controllerState) {
 
   /** @param {TaskReport | null} outcome */
   function end(outcome) {
-    const place =
-      task.pads.length > 1 ? "#port-board" : `[data-pad="${task.pads[0]}"]`;
+    const place = task.pad ? `[data-pad="${task.pad}"]` : "#port-board";
     task = null;
     report = outcome;
     preview.stop();
@@ -276,21 +256,18 @@ export function createPads(view, controllerState) {
     view.focus(outcome ? "#port-report" : `${place} [data-task^=close]`);
   }
 
-  /** @param {EncodedOp[]} ops */
-  async function sendAgain(ops) {
+  /** @param {EncodedOp} op */
+  async function sendAgain(op) {
     const entry = await desk.outbox
-      .send(desk.party.key, ops)
+      .send(desk.party.key, [op])
       .catch(/** @returns {null} */ () => null);
     if (entry) desk.pending.settle(entry, true);
     return entry;
   }
 
-  /**
-   * @param {Entry} entry
-   * @param {EncodedOp[]} [ops]
-   */
-  async function onSettled(entry, ops) {
-    const [{name, fields}] = joinPads(entry.ops),
+  /** @param {Entry} entry */
+  async function onSettled(entry) {
+    const [{name, fields}] = entry.ops,
       where = () => whereText(fields);
     if (entry.state !== "granted")
       return end({mood: "bad", text: () => outcomeText(entry, desk)});
@@ -299,10 +276,11 @@ export function createPads(view, controllerState) {
         mood: "good",
         text: () => say("Reported empty: {0}.", where()),
       });
-    if (name === "report_unusable") {
-      stops.delete(fields.pad);
-      return end({mood: "good", text: () => say("Released: {0}.", where())});
-    }
+    if (name === "release_stop")
+      return end({
+        mood: "good",
+        text: () => say("This stop of {0} is ended.", where()),
+      });
     if (name === "open_pad")
       return end({
         mood: "good",
@@ -310,75 +288,23 @@ export function createPads(view, controllerState) {
       });
 
     isFinishing = true;
-    const sum = await finishClosure(
-      entry,
-      (index) => sendAgain(index === undefined ? ops : [ops[index]]),
-      ({left}) => {
-        report = {
-          mood: "warn",
-          text: () =>
-            say(
-              "Still at work on {0}: {1} reservations are left. Keep this page open.",
-              where(),
-              number(left),
-            ),
-        };
-        redraw();
-      },
-    );
+    const sum = await finishClosure(entry, sendAgain, ({left}) => {
+      report = {
+        mood: "warn",
+        text: () =>
+          say(
+            "Still at work on {0}: {1} reservations are left. Keep this page open.",
+            where(),
+            number(left),
+          ),
+      };
+      redraw();
+    });
     isFinishing = false;
     return end({
       mood: sum.isFinished ? "good" : "bad",
       text: () => closedText(fields, sum),
     });
-  }
-
-  /**
-   * A stop has no form and no signer, because nothing may delay or disable it.
-   * @param {string} pad
-   */
-  async function stopPad(pad) {
-    /** @param {TaskReport | null} progress */
-    function show(progress) {
-      if (progress) stops.set(pad, progress);
-      else stops.delete(pad);
-      redraw();
-    }
-
-    if (task?.kind === "release" && task.pads[0] === pad && !isBusy())
-      task = null;
-    report = null;
-    show({
-      mood: "warn",
-      text: () =>
-        say(
-          "The stop is not confirmed yet. If this stays, stop the pad's device by hand.",
-        ),
-    });
-    try {
-      const entry = await desk.outbox.send(
-        desk.party.key,
-        [operation("report_unusable", {port, pad, reason: STOP_REASON})],
-        {isUrgent: true},
-      );
-      const isGranted = entry.state === "granted";
-      desk.pending.settle(entry, isGranted);
-      show(
-        isGranted
-          ? null
-          : {
-              mood: "bad",
-              text: () =>
-                say("The pad is not stopped. {0}", outcomeText(entry, desk)),
-            },
-      );
-      view.renew();
-    } catch (error) {
-      show({
-        mood: "bad",
-        text: () => say("Nothing was sent. {0}", errorText(error)),
-      });
-    }
   }
 
   // ---- the rows of the board ----
@@ -393,44 +319,44 @@ export function createPads(view, controllerState) {
       {
         type: "button",
         key: name,
-        "data-task": next.pads.length > 1 ? name + "-all" : name,
+        "data-task": next.pad ? name : name + "-all",
         "aria-disabled": isBusy(),
         onclick: () => begin(next),
       },
-      next.pads.length > 1
-        ? sayWord(JOINT_TASKS, name, next.pads.length)
-        : sayWord(TASKS, name, next.pads[0]),
+      sayWord(next.pad ? TASKS : JOINT_TASKS, name, next.pad),
     );
 
   /**
-   * @param {Pad[]} closed
-   * @param {Pad["closures"][number]} closure
+   * @param {string[]} pads
+   * @param {Closure} closure
    * @param {PortDay} day
    */
-  function closureShape(closed, closure, day) {
-    const pads = closed.map(({name}) => name),
-      opened = limitsOf(...closed);
-    const {by_authority: isOthers, planned, from, until} = closure;
-    const period = periodText({port, from, until}, "moment");
-    const when = planned ? "planned" : "now";
+  function closureShape(pads, closure, day) {
+    const {by_authority: isOthers, planned, from, until, reason} = closure;
+    const pad = pads.length > 1 ? "" : pads[0];
+    const facts = [closure.number, periodText({port, from, until}, "moment")];
     const isHalf = day.unfinished.some(
-      (one) =>
-        pads.includes(one.pad) &&
-        one.by_authority === isOthers &&
-        one.planned === planned,
+      (one) => pads.includes(one.pad) && one.number === closure.number,
     );
 
     return el(
       "div",
-      {key: `${isOthers} ${when} ${pads}`, class: "row closure"},
+      {
+        key: "closure " + closure.number,
+        class: "row closure",
+        "data-closure": closure.number,
+      },
       el(
         "p",
         {},
+        !pad && [say("Pads {0}:", pads.join(", ")), " "],
         isOthers
-          ? say("The authority's closure, which only it can end: {0}.", period)
-          : pads.length > 1
-            ? say("Pads {0} are closed {1}.", pads.join(", "), period)
-            : say("The port's closure: {0}.", period),
+          ? say(
+              "Closure {0} of the authority, which only it can end: {1}.",
+              ...facts,
+            )
+          : say("Closure {0}: {1}.", ...facts),
+        reason && [" ", say("Reason: “{0}”.", isolated(reason))],
         isHalf &&
           el(
             "b",
@@ -442,22 +368,12 @@ export function createPads(view, controllerState) {
             ),
           ),
       ),
-      !isOthers &&
-        isHalf &&
-        button("finish", {
-          kind: "close",
-          pads,
-          opened,
-          when,
-          ...(planned && {from}),
-          until: until < FOR_EVER ? until : 0,
-        }),
+      !isOthers && isHalf && button("finish", {kind: "finish", pad, closure}),
       !isOthers &&
         button(from > Date.now() && planned ? "unplan" : "open", {
           kind: "open",
-          pads,
-          opened,
-          when,
+          pad,
+          closure,
         }),
     );
   }
@@ -475,9 +391,9 @@ export function createPads(view, controllerState) {
           (state === "sending" || state === "waiting") &&
           ops.some(
             ({name, fields}) =>
-              (name.endsWith("_pad") || name === "report_unusable") &&
+              (name.endsWith("_pad") || name === "release_stop") &&
               fields.port === port &&
-              fields.pad === pad,
+              [pad, ""].includes(fields.pad),
           ),
       );
 
@@ -500,7 +416,8 @@ export function createPads(view, controllerState) {
       return ["", say(NC_("pad", "closed"))];
     if (pad.blocked) return ["bad", say("blocked")];
     if (controllerState() === "silent") return ["bad", say("no controller")];
-    if (pad.unusable_until > Date.now()) return ["warn", say("unusable")];
+    if (pad.unusable && pad.unusable_until > Date.now())
+      return ["warn", say("unusable")];
     if (controllerState() === "unready") return ["bad", say("not ready")];
     return controllerState() === "alive"
       ? ["active", say("in service")]
@@ -523,83 +440,50 @@ export function createPads(view, controllerState) {
   }
 
   /** @param {Pad} pad */
-  const stoppedShape = (pad) =>
-    el(
-      "div",
-      {key: "stopped", class: "row closure stopped"},
-      el(
-        "p",
-        {role: "alert"},
-        el("b", {}, say("Stopped by the staff: “{0}”.", stopReason(pad))),
-        " ",
-        say("Watch the pad: a controller that is cut off does not obey."),
-      ),
-      button("release", {
-        kind: "release",
-        pads: [pad.name],
-        opened: limitsOf(pad),
-      }),
-    );
-
-  /** @param {Pad} pad */
   const buttonsShape = (pad) =>
     el(
       "div",
       {class: "choice"},
-      el(
-        "button",
-        {
-          type: "button",
-          key: "stop",
-          "data-task": "stop",
-          onclick: () => stopPad(pad.name),
-        },
-        say("Stop {0}", pad.name),
-      ),
-      !pad.open &&
-        button("open", {kind: "open", pads: [pad.name], opened: limitsOf(pad)}),
-      button("close", {kind: "close", pads: [pad.name]}),
-      button("vacate", {kind: "vacate", pads: [pad.name]}),
+      stops.buttonShape(pad.name),
+      !pad.open && button("serve", {kind: "open", pad: pad.name}),
+      button("close", {kind: "close", pad: pad.name}),
+      button("vacate", {kind: "vacate", pad: pad.name}),
     );
 
   /**
-   * Describe a pad's stop, its closures, and its open form.
+   * Describe a pad's stops, its closures, and its open form.
    * @param {Pad} pad
    * @param {PortDay} day
    */
   const footShape = (pad, day) => [
-    stops.has(pad.name) &&
-      el(
-        "p",
-        {
-          key: "stopping",
-          role: "alert",
-          class: "stopping message " + stops.get(pad.name).mood,
-        },
-        stops.get(pad.name).text(),
-      ),
-    isStopped(pad) && stoppedShape(pad),
-    shownClosures(pad).map((closure) => closureShape([pad], closure, day)),
-    task?.pads.join() === pad.name && formShape(day),
+    stops.padShape(pad),
+    shownClosures(pad).map((closure) => closureShape([pad.name], closure, day)),
+    task?.pad === pad.name && formShape(day),
   ];
 
   /** @param {PortDay} day */
-  const closeAllShape = ({port: {pads}}) =>
-    pads.length > 1 &&
-    button("close", {kind: "close", pads: pads.map(({name}) => name)});
+  const toolsShape = ({port: {pads}}) =>
+    el(
+      "div",
+      {key: "tools", id: "port-tools", class: "row"},
+      pads.length > 1 && stops.buttonShape(""),
+      stops.reasonShape(),
+      pads.length > 1 && button("close", {kind: "close", pad: ""}),
+    );
 
   /**
-   * Describe the closures and the form of several pads, and the last task's outcome.
+   * Describe the stops, closures and form of several pads, and the last task's outcome.
    * @param {PortDay} day
    */
   const wholeShape = (day) => [
     el(
       "div",
       {key: "whole", id: "port-whole", class: "stack"},
-      sharedClosures(day.port.pads, shownClosures).map(({pads, closure}) =>
-        closureShape(pads, closure, day),
+      stops.wholeShape(day.port.pads),
+      sharedRecords(day.port.pads, shownClosures).map(({pads, record}) =>
+        closureShape(pads, record, day),
       ),
-      task?.pads.length > 1 && formShape(day),
+      task?.pad === "" && formShape(day),
     ),
     el(
       "p",
@@ -686,8 +570,11 @@ export function createPads(view, controllerState) {
    * @param {EncodedOp[]} ops
    */
   function dryRunShape(tried, ops) {
-    const {data, error, isCurrent} = preview.get(tried, {pad: task.pads[0]});
-    const isClosure = task.kind === "close",
+    const {data, error, isCurrent} = preview.get(
+      tried,
+      task.pad ? {pad: task.pad} : {},
+    );
+    const isClosure = task.kind !== "open",
       isRefused = data && data.code !== "granted";
     return [
       el(
@@ -707,51 +594,66 @@ export function createPads(view, controllerState) {
         signer.shape(ops, {
           danger: isClosure,
           isStale: !isCurrent,
-          mayProceed,
           label: !isClosure
             ? say("Sign and end the closure")
-            : task.pads.length > 1
-              ? say("Sign and close {0} pads", task.pads.length)
-              : say("Sign and close pad {0}", task.pads[0]),
-          onSettled: (entry) => onSettled(entry, ops),
+            : task.pad
+              ? say("Sign and close pad {0}", task.pad)
+              : say("Sign and close all pads"),
+          onSettled,
         }),
     ];
   }
 
   /**
-   * The ledger merges two immediate closures, and keeps the later end.
-   * @param {Pad[]} pads
+   * The tick makes the manager read whose stop it is.
+   * @param {EncodedOp[]} ops
    */
-  function longerShape(pads) {
-    if (task.when !== "now" || !(task.until > Date.now())) return null;
-
-    const longer = pads.filter((pad) => closedUntil(pad) > task.until);
-    return [...groupBy(longer, closedUntil)].map(([until, own]) =>
-      el(
-        "p",
-        {class: "longer message warn", role: "alert"},
+  function overrideShape(ops) {
+    const holder = holderText(desk.party, task.stop);
+    return [
+      message(
+        "warn",
         say(
-          "Already closed: {0}, {1}. A new closure does not shorten " +
-            "that. For an earlier end, open the pad when it is ready.",
-          whereText({port, pad: own.map(({name}) => name).join(", ")}),
-          periodText({port, until}, "moment"),
+          "This stop belongs to {0}, and not to you: “{1}”. Somebody may be on the pad. Ask them to release it, if you can.",
+          holder,
+          isolated(task.stop.reason),
         ),
       ),
-    );
+      el(
+        "label",
+        {class: "check"},
+        el("input", {
+          type: "checkbox",
+          name: "sure",
+          checked: Boolean(task.isSure),
+          onchange({target}) {
+            task.isSure = target.checked;
+            redraw();
+          },
+        }),
+        say("I have made sure that nobody is on the pad."),
+      ),
+      signer.shape(ops, {
+        label: say("Override the stop of {0}", holder),
+        danger: true,
+        isStale: !task.isSure,
+        validMs: RELEASE_VALID_MS,
+        onSettled,
+      }),
+    ];
   }
 
   /** @param {PortDay} day */
   const formShape = ({port: {pads}}) =>
-    isBusy() || compare(pads)
-      ? taskShape(padsOfTask(pads))
+    isBusy() || !isGone(task, pads)
+      ? taskShape()
       : outdatedShape(say("Start again"), () => end(null));
 
-  /** @param {Pad[]} pads */
-  function taskShape(pads) {
-    const {tried, ops, problem: found} = readTask(port, task, pads);
+  function taskShape() {
+    const {tried, ops, problem: found} = readTask(port, task);
     return el(
       "div",
-      {id: "port-task", key: "task " + task.kind},
+      {id: "port-task", key: ["task", task.kind, task.stop?.number].join(" ")},
       form(
         "task",
         el(
@@ -760,9 +662,7 @@ export function createPads(view, controllerState) {
           el(
             "h4",
             {tabindex: -1},
-            task.pads.length > 1
-              ? sayWord(JOINT_TITLES, task.kind, task.pads.length)
-              : sayWord(TASK_TITLES, task.kind, task.pads[0]),
+            sayWord(task.pad ? TASK_TITLES : JOINT_TITLES, task.kind, task.pad),
           ),
           el(
             "button",
@@ -780,22 +680,15 @@ export function createPads(view, controllerState) {
             "fieldset",
             {class: "stack", disabled: isBusy()},
             closeFields(found?.field),
-            longerShape(pads),
           ),
         tried && !isFinishing && dryRunShape(tried, ops),
         task.kind === "vacate" &&
           signer.shape(ops, {
-            label: say("I see that pad {0} is empty", task.pads[0]),
+            label: say("I see that pad {0} is empty", task.pad),
             validMs: REPORT_VALID_MS,
             onSettled,
           }),
-        task.kind === "release" &&
-          signer.shape(ops, {
-            label: say("Sign and release pad {0}", task.pads[0]),
-            validMs: REPORT_VALID_MS,
-            mayProceed,
-            onSettled,
-          }),
+        task.kind === "override" && overrideShape(ops),
         problemShape(found),
       ),
     );
@@ -808,7 +701,8 @@ export function createPads(view, controllerState) {
     closures: shownClosures,
     buttonsShape,
     footShape,
-    closeAllShape,
+    follow: stops.follow,
+    toolsShape,
     wholeShape,
   };
 }

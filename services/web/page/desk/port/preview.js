@@ -38,10 +38,8 @@ const UNFOLDED_MAX = 8; // a longer list is folded, below its sums
 // The ledger's sentences for these name options of the wallet.
 /** @type {Record<string, string>} */
 const OWN_WORDS = {
-  pad_closed: N_("a pad has a planned closure already; call that off first"),
-  other_closure: N_(
-    "another closure keeps the pad closed; only its author can end it",
-  ),
+  other_closure: N_("only the authority can end its closure"),
+  unknown_closure: N_("this closure has ended already"),
   notice: N_(
     "a planned closure begins at least 10 minutes from now; begin later, " +
       "or close at once",
@@ -220,7 +218,9 @@ const EFFECTS = {
   revoked: NC_("reservation", "revoked"),
   flight: N_("revoked with its whole flight"),
   diverted: N_("moves to its alternate"),
-  contingent: N_("becomes an emergency: the aircraft may be in the air"),
+  in_air: N_(
+    "stays: the aircraft may be in the air, and its pilot chooses a place",
+  ),
   stays: N_("stays"),
   outside: N_("stays, outside the hours"),
 };

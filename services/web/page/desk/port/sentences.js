@@ -16,7 +16,7 @@ import {
 /** @import {Period} from "../../common/api.js" */
 /** @import {Span} from "./notation.js" */
 
-// A closure with this end or a later one has none (shared/ledger/port_closure.h).
+// A closure with this end or a later one has none.
 export const FOR_EVER = 4102444799000;
 const NEAR_MS = 100 * DAY; // a time that is further away is named with its year
 
@@ -47,11 +47,7 @@ export const dayName = (day) => sayWord(DAY_NAMES, day);
  * @returns {string}
  */
 export const whereText = ({port, pad}) =>
-  !pad
-    ? say("all pads of {0}", port)
-    : pad.includes(",")
-      ? say("pads {1} of {0}", port, pad)
-      : say("pad {1} of {0}", port, pad);
+  pad ? say("pad {1} of {0}", port, pad) : say("all pads of {0}", port);
 
 /**
  * Return the start of a setting, or 0 if it has begun.
@@ -170,22 +166,32 @@ const datesSentence = (text, port, dates) =>
 
 addSentences({
   close_pad: (op) => [
-    say("Close {0} {1}.", whereText(op), periodText(op)),
+    op.number > 0
+      ? say("Finish closure {0} of {1}.", op.number, whereText(op))
+      : say("Close {0} {1}.", whereText(op), periodText(op)),
     ...(op.reason ? [say("Reason: “{0}”.", op.reason)] : []),
     say(
       "Reservations in that time move to their alternates, or end for " +
         "good. If some are left, the desk signs this again until all are done.",
     ),
+    say(
+      "An aircraft in the air keeps its landing, and its pilot chooses a place.",
+    ),
   ],
-  report_unusable: (op) =>
-    op.reason
-      ? [say("Stop {0}.", whereText(op)), say("Reason: “{0}”.", op.reason)]
-      : [
-          say("Release {0}.", whereText(op)),
-          say(
-            "Look at the pad first. An aircraft that waits can land or start at once.",
-          ),
-        ],
+  stop_pad: (op) => [
+    say("Stop {0}.", whereText(op)),
+    say("Reason: “{0}”.", op.reason),
+  ],
+  release_stop: (op) => [
+    op.override
+      ? say("Override stop {0} of {1}.", op.number, whereText(op))
+      : say("Release your stop {0} of {1}.", op.number, whereText(op)),
+    op.override > 0 &&
+      say("The history shows that you have ended another person's stop."),
+    say(
+      "Look at the pad first. An aircraft that waits can land or start at once.",
+    ),
+  ],
   vacated: (op) => [
     say("The pad is empty: {0}", whereText(op)),
     say(
@@ -195,9 +201,10 @@ addSentences({
     ),
   ],
   open_pad: (op) => [
-    op.planned
-      ? say("End the port's planned closure of {0}.", whereText(op))
-      : say("End the port's immediate closure of {0}.", whereText(op)),
+    op.number > 0
+      ? say("End closure {0} of {1}.", op.number, whereText(op))
+      : say("Put {0} into service.", whereText(op)),
+    say("Other closures and stops stay."),
   ],
   set_hours: (op) =>
     op.hours === ""

@@ -1,0 +1,269 @@
+// The stops of a port's pads. Each key has a stop of its own, as each worker in a
+// factory has a padlock: a pad is in service only when all have been released.
+//
+// A stop has no form and no signer, because nothing may delay or disable it. Its
+// owner releases it with one tap. pads.js has the form that overrides a colleague's.
+import {el} from "../../common/dom.js";
+import {isolated} from "../../common/names.js";
+import {N_, say} from "../../common/words.js";
+import {clockOf} from "../local.js";
+import {may} from "../party.js";
+import {outcomeText} from "../signing.js";
+import {operation} from "../wire.js";
+import {sharedRecords} from "./closures.js";
+import {
+  bind,
+  byteCount,
+  errorText,
+  field,
+  hasHidden,
+  oneLine,
+  REASON_BYTES,
+} from "./parts.js";
+/** @import {Pad, Stop} from "#openapi" */
+/** @import {Child} from "../../common/dom.js" */
+/** @import {Party} from "../party.js" */
+/** @import {PortView} from "../port.js" */
+/** @import {TaskReport} from "./pads.js" */
+
+// A late release could arrive when an aircraft waits, and nobody looks at the pad.
+export const RELEASE_VALID_MS = 30000;
+// A new row moves the buttons below it. An earlier tap was meant for another button.
+const READ_MS = 1500;
+
+/**
+ * Return who holds a stop.
+ * @param {Party} party
+ * @param {Stop} stop
+ * @returns {string}
+ */
+export function holderText(party, {key}) {
+  if (key === party.key.hex) return say("you");
+  if (key === null) return say("several people");
+  if (key === party.hex) return say("the port's own key");
+  const label = party.keys.find((one) => one.key === key)?.label;
+  return label ? isolated(label) : say("the key {0}", key.slice(0, 8));
+}
+
+/**
+ * Return a reason that the ledger takes. No typing mistake may keep a pad from stopping.
+ * @param {string} typed
+ * @returns {string}
+ */
+function usableReason(typed) {
+  const letters = [...oneLine(typed)].filter((one) => !hasHidden(one));
+  while (byteCount(letters.join("")) > REASON_BYTES) letters.pop();
+  return oneLine(letters.join("")) || say("keep clear");
+}
+
+/**
+ * In all functions, the pad "" means all pads.
+ * @param {PortView} view
+ * @param {(pad: string, stop: Stop) => Child} overrideButton
+ */
+export function createStops(view, overrideButton) {
+  const {desk, port, redraw} = view;
+  const draft = {stop_reason: ""};
+  /** @type {Map<string, TaskReport>} */
+  const progress = new Map(); // of this page's last stop or release, by pad
+  let layout = "",
+    movedAt = -Infinity;
+
+  /**
+   * @param {string} pad
+   * @param {TaskReport | null} report
+   */
+  function show(pad, report) {
+    if (report) progress.set(pad, report);
+    else progress.delete(pad);
+    redraw();
+  }
+
+  /**
+   * Send one operation. The pad's row shows `waiting` meanwhile, and then any failure.
+   * @param {string} pad
+   * @param {Parameters<typeof desk.outbox.send>[1][number]} op
+   * @param {{waiting: string, failed: string, validMs?: number}} options
+   */
+  async function send(pad, op, {waiting, failed, validMs}) {
+    show(pad, {mood: "warn", text: () => say(waiting)});
+    try {
+      const entry = await desk.outbox.send(desk.party.key, [op], {
+        isUrgent: true,
+        isSeparate: true,
+        validMs,
+        ...(!validMs && {now: desk.now()}), // a wrong clock must not defeat a stop
+      });
+      const isGranted = entry.state === "granted";
+      desk.pending.settle(entry, isGranted);
+      show(
+        pad,
+        isGranted
+          ? null
+          : {mood: "bad", text: () => say(failed, outcomeText(entry, desk))},
+      );
+      view.renew();
+    } catch (error) {
+      show(pad, {
+        mood: "bad",
+        text: () => say("Nothing was sent. {0}", errorText(error)),
+      });
+    }
+  }
+
+  /** @param {string} pad */
+  function stop(pad) {
+    const reason = usableReason(draft.stop_reason);
+    draft.stop_reason = "";
+    return send(pad, operation("stop_pad", {port, pad, reason}), {
+      waiting: N_(
+        "The stop is not confirmed yet. If this stays, stop the pad's device by hand.",
+      ),
+      failed: N_("The pad is not stopped. {0}"),
+    });
+  }
+
+  /**
+   * @param {string} pad
+   * @param {Stop} record
+   */
+  const release = (pad, {number}) =>
+    send(pad, operation("release_stop", {port, pad, number}), {
+      waiting: N_("The release is not confirmed yet."),
+      failed: N_("The stop is not released. {0}"),
+      validMs: RELEASE_VALID_MS,
+    });
+
+  /**
+   * Call this at each drawing, before the rows.
+   * @param {Pad[]} pads
+   */
+  function follow(pads) {
+    const present = JSON.stringify([
+      [...progress.keys()],
+      pads.map(({stops, closures}) => [stops, closures]),
+    ]);
+    if (present === layout) return;
+    [layout, movedAt] = [present, performance.now()];
+    setTimeout(redraw, READ_MS + 1);
+  }
+
+  /**
+   * @param {string} pad
+   * @param {Stop} record
+   */
+  function releaseButton(pad, record) {
+    const isReady =
+      performance.now() - movedAt >= READ_MS &&
+      progress.get(pad)?.mood !== "warn";
+    return el(
+      "button",
+      {
+        type: "button",
+        key: "release",
+        "data-task": pad ? "release" : "release-all",
+        "aria-disabled": !isReady,
+        onclick: ({detail}) => isReady && detail <= 1 && release(pad, record),
+      },
+      pad
+        ? say("Release my stop of {0}", pad)
+        : say("Release my stop of these pads"),
+    );
+  }
+
+  /**
+   * @param {string[]} pads
+   * @param {Stop} record
+   */
+  function recordShape(pads, record) {
+    const {party} = desk,
+      pad = pads.length > 1 ? "" : pads[0];
+    const facts = [
+      holderText(party, record),
+      clockOf(port).moment(record.since),
+      isolated(record.reason || say("no reason given")),
+    ];
+    return el(
+      "div",
+      {
+        key: "stop " + record.number,
+        class: "row closure stopped",
+        "data-stop": record.number,
+      },
+      el(
+        "p",
+        {role: "alert"},
+        el(
+          "b",
+          {},
+          pad
+            ? say("Stopped by {0} since {1}: “{2}”.", ...facts)
+            : say(
+                "Pads {3} are stopped by {0} since {1}: “{2}”.",
+                ...facts,
+                pads.join(", "),
+              ),
+        ),
+      ),
+      record.key === party.key.hex
+        ? releaseButton(pad, record)
+        : may(party, "manage")
+          ? overrideButton(pad, record)
+          : el("small", {}, say("Only its owner or a manager can end it.")),
+    );
+  }
+
+  /** @param {string} pad */
+  const progressShape = (pad) =>
+    progress.has(pad) &&
+    el(
+      "p",
+      {
+        key: "stopping",
+        role: "alert",
+        class: "stopping message " + progress.get(pad).mood,
+      },
+      progress.get(pad).text(),
+    );
+
+  return {
+    follow,
+    /** @param {string} pad */
+    buttonShape: (pad) =>
+      el(
+        "button",
+        {
+          type: "button",
+          key: "stop",
+          "data-task": pad ? "stop" : "stop-all",
+          onclick: () => stop(pad),
+        },
+        pad ? say("Stop {0}", pad) : say("Stop all pads"),
+      ),
+    reasonShape: () =>
+      field(
+        N_("Reason for your next stop (optional; anybody can read it)"),
+        bind(draft, redraw).text("stop_reason"),
+      ),
+    /** @param {Pad} pad */
+    padShape: ({name, stops}) => [
+      progressShape(name),
+      stops.map((record) => recordShape([name], record)),
+      stops.length > 0 &&
+        el(
+          "p",
+          {key: "watch", class: "note"},
+          say(
+            "Watch the pad: a controller that is cut off does not obey. After the last release, an aircraft that waits can land at once.",
+          ),
+        ),
+    ],
+    /** @param {Pad[]} pads */
+    wholeShape: (pads) => [
+      progressShape(""),
+      sharedRecords(pads, ({stops}) => stops).map((one) =>
+        recordShape(one.pads, one.record),
+      ),
+    ],
+  };
+}
