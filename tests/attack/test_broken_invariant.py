@@ -2,7 +2,7 @@
 
 Protocol version 1 grants a take-off, its cancel and its landing in one
 transaction. Each reader reports that once, and continues. After an upgrade, the
-ledger refuses such a transaction.
+ledger refuses such a transaction, and the controllers clear aircraft beside the halves.
 """
 
 # test: ci needs=web,airway
@@ -70,7 +70,6 @@ def test_half_a_flight():
 
         # The first violation must not hide the second one.
         halves = [book_half_a_flight(bob, hours)[1] for hours in (24, 25)]
-        be_cleared(cluster, alice, "naha", "JA01")
         report = f"invariant 7: half a pair: {halves[1]} at naha/A"
         for reader in "evaluator", "web", "airway":
             until(lambda: report in cluster.log(reader), 30, f"{reader} reports")
@@ -83,15 +82,16 @@ def test_half_a_flight():
         cluster.script("stop", "evaluator")
         shutil.rmtree(Path(cluster.dir, "data/evaluator"))
         cluster.script("restart", "evaluator")
-        be_cleared(cluster, alice, "kansai", "JA02")
 
-        cluster.wallet("authority", "upgrade --protocol-version 2")
+        cluster.wallet("authority", "upgrade --protocol-version 3")
         later = iter(range(26, 60))
         until(
             lambda: book_half_a_flight(bob, next(later))[0] == "pair_time",
             30,
-            "version 2 refuses half a flight",
+            "version 3 refuses half a flight",
         )
+        be_cleared(cluster, alice, "naha", "JA01")
+        be_cleared(cluster, alice, "kansai", "JA02")
         cluster.wallet("authority", "cancel", halves[0])
         alice.close()
         bob.close()

@@ -52,7 +52,7 @@ def answer_instead(cluster, program):
 
 def a_killed_controller(cluster, alice):
     """The controller is killed after it has ordered JA01 to land. Then the
-    clearance of JA01 is revoked, the staff release the pad, and JA02 gets it, but
+    clearance of JA01 is revoked and JA02 gets it, but
     JA01 flies on. The restarted controller must not let JA02 land."""
     landing = ask_to_land(alice, "naha", "A", "JA01")
     cluster.wait_rows("naha", event="order", order="land", aircraft="JA01")
@@ -61,9 +61,6 @@ def a_killed_controller(cluster, alice):
     for who, rule in ((authority, "op_revoke"), (alice, "op_cancel")):
         assert who.do(rule, reservation=landing)[0] == "granted", rule
     authority.close()
-    staff = signer.Signer(cluster, "naha")
-    assert staff.do("op_report_unusable", port="naha", pad="A", reason="")[0] == "granted"
-    staff.close()
     ask_to_land(alice, "naha", "A", "JA02")
     cluster.script("restart", "naha")
     wait_obstacle(cluster, "naha", "JA01", "moving")

@@ -17,7 +17,6 @@ programs.
 
 import collections
 import json
-import os
 import sys
 import time
 
@@ -73,34 +72,28 @@ class Log:
         *whole, self.rest = self.rest.split("\n")
         return [json.loads(row) for row in whole if row.startswith("{")]
 
-    def wait(self, nonce, seconds=20):
-        """Return the time at which the clearance for this request became
-        final, in ms."""
+    def wait(self, landing, seconds=20):
+        """Return the time at which the landing's next clearance became final,
+        in ms."""
+        wanted = {"event": "final", "op": "clear", "reservation": landing.hex()}
         end = time.monotonic() + seconds
         while time.monotonic() < end:
             for row in self.rows():
-                if (row["event"], row.get("op"), row.get("nonce")) == ("final", "clear", nonce):
+                if wanted.items() <= row.items():
                     return row["time"]
             time.sleep(0.001)
-        raise AssertionError(f"no clearance for {nonce}")
+        raise AssertionError(f"no clearance for {landing.hex()}")
 
 
 def withdraw(port, landing):
-    """Revoke a clearance with an id like the controller's own. Any other revoke
-    would stop the pad."""
-    tx_id = os.urandom(12) + b"ctrl"
-    tx = port.identity.tx([("op_revoke", {"reservation": landing})], tx_id=tx_id)[2]
-    _, reply = port.link.ask("submit", chain=port.chain, wait=2, tx=tx)
-    receipt = unpack("receipt", reply["receipt"])
-    assert receipt["code"] == 0 and receipt["ops"][0]["code"] == 0, receipt
+    assert port.do("op_revoke", reservation=landing)[0] == "granted"
 
 
 def warm_up(operator, port, log, landing):
     """Get one clearance that is not measured. Then the window has begun, and
     the controller has the ledger and has measured the pad."""
-    nonce = signer.now_ms()
-    until(lambda: operator.request(landing, nonce) == "granted", 20, "a request")
-    log.wait(nonce, 300)
+    until(lambda: operator.request(landing) == "granted", 20, "a request")
+    log.wait(landing, 300)
     withdraw(port, landing)
 
 
@@ -120,11 +113,10 @@ def clearances(cluster, samples):
         begin, before = time.monotonic(), len(others.rows)
         for i in range(samples):
             port, pad = PADS[i % len(PADS)]
-            nonce = signer.now_ms()
             sent = time.time()
-            assert alice.request(landing[port, pad], nonce) == "granted"
+            assert alice.request(landing[port, pad]) == "granted"
             final.append(1000 * (time.time() - sent))
-            took.append(logs[port].wait(nonce) - 1000 * sent)
+            took.append(logs[port].wait(landing[port, pad]) - 1000 * sent)
             withdraw(ports[port], landing[port, pad])
         rate = (len(others.rows) - before) / (time.monotonic() - begin)
     quantiles(
@@ -145,9 +137,9 @@ def busy_port(cluster, samples):
         warm_up(alice, haneda, log, landing)
         begin, before = time.monotonic(), sum(changes.counts)
         for _ in range(samples):
-            nonce, sent = signer.now_ms(), time.time()
-            assert alice.request(landing, nonce) == "granted"
-            took.append(log.wait(nonce, 300) - 1000 * sent)
+            sent = time.time()
+            assert alice.request(landing) == "granted"
+            took.append(log.wait(landing, 300) - 1000 * sent)
             withdraw(haneda, landing)
         rate = (sum(changes.counts) - before) / (time.monotonic() - begin)
     quantiles(

@@ -52,7 +52,9 @@ def fly(net, ends, pad, start):
 
     def move(controller, reservation, at, order, report):
         time.sleep(max(0, at + 1000 - now_ms()) / 1000)
-        request = {"reservation": reservation, "nonce": now_ms()}
+        movement = TAKE_OFF if order == "depart" else LANDING
+        seen = {"port": controller.port, "pad": pad, "movement": movement, "version": 1}
+        request = {"reservation": reservation, **seen}
         _, final = net.submit(("op_request_clearance", request))
         took = controller.wait(event="order", order=order, aircraft=aircraft)["time"] - final
         controller.wait(event="final", op=report, pad=pad)

@@ -24,12 +24,12 @@ def wait_state(cluster, reservation, state, seconds=30):
     )
 
 
-def fault(cluster, port, pads, name, how_long):
+def fault(cluster, port, pads, name, how_long, world="world"):
     code, _, err = run(
         BIN / "perch-controller",
         *split(f"--port {port} --driver sim"),
         "--sim-world",
-        cluster.dir / "world",
+        cluster.dir / world,
         "--pads",
         pads,
         "--fault",

@@ -2,12 +2,14 @@
 
 The tests are a whole flight; a controller that is killed after a clearance;
 clearances that no controller would sign; a cluster without a majority; a port
-whose timetable changes all the time; and a port with rules of its own. The
-simulator's closed loop covers the controller's decisions (services/sim/apron).
+whose timetable changes all the time; stops by people and by a button; and a port
+with rules of its own. The simulator's closed loop covers the controller's decisions
+(services/sim/apron).
 """
 
 # test: ci seconds=300
 
+import itertools
 import json
 import shutil
 import time
@@ -196,24 +198,23 @@ def test_bad_clearances():
             return who.do("op_clear", **clear_fields(landing, nonce, **other))[0]
 
         landing = alice.reserve("naha", "A", 1, 240, "JA04", 2)
-        assert alice.request(landing, 10) == "granted", "first request"
-        assert alice.request(landing, 10) == "nonce", "the same number"
-        assert alice.request(landing, 9) == "nonce", "an older number"
+        for nonce in 1, 2:
+            assert alice.request(landing) == "granted", f"request {nonce}"
         until(lambda: signer.now_ms() >= window_start(cluster, landing), 10, "its window")
         # Refused: the pad was not measured, or too long ago; an aircraft is on
         # it; the number is that of an old request; the signer is not the port's
         # controller.
-        assert clear(naha, 10, pad_state=0) == "pad_stale", "unknown pad"
-        assert clear(naha, 10, measured=signer.now_ms() - 6000) == "pad_stale", "measured 6 s ago"
-        assert clear(naha, 10, measured=0) == "pad_stale", "never measured"
-        assert clear(naha, 10, pad_state=2, on_pad="X") == "pad_busy", "somebody on it"
-        assert clear(naha, 9) == "nonce", "an old nonce"
-        assert clear(haneda, 10) == "not_controller", "another port's"
-        assert clear(alice, 10) == "role", "an operator"
+        assert clear(naha, 2, pad_state=0) == "pad_stale", "unknown pad"
+        assert clear(naha, 2, measured=signer.now_ms() - 6000) == "pad_stale", "measured 6 s ago"
+        assert clear(naha, 2, measured=0) == "pad_stale", "never measured"
+        assert clear(naha, 2, pad_state=2, on_pad="X") == "pad_busy", "somebody on it"
+        assert clear(naha, 1) == "nonce", "an old nonce"
+        assert clear(haneda, 2) == "not_controller", "another port's"
+        assert clear(alice, 2) == "role", "an operator"
         assert history(cluster, landing) == [CONFIRMED]
         # A clearance is granted once, and permits one landing.
-        assert clear(naha, 10) == "granted", "the clearance"
-        assert clear(naha, 10) in ("state", "nonce"), "a second one"
+        assert clear(naha, 2) == "granted", "the clearance"
+        assert clear(naha, 2) in ("state", "nonce"), "a second one"
         fact = {
             "port": "naha",
             "pad": "A",
@@ -282,27 +283,24 @@ def test_cut_off():
         )
 
 
-def clear_landing(cluster, alice, landing):
-    """Ask until the aircraft is cleared. If it goes around, its request is
-    void, and the pilot asks again."""
-    nonce = 0
-
-    def ask():
-        nonlocal nonce
-        nonce = signer.now_ms()
-        return alice.request(landing, nonce) == "granted"
+def clear_landing(cluster, alice, landing, nonces):
+    """Ask until the aircraft is cleared. If it breaks off its approach, the
+    controller revokes a clearance, and the pilot asks again."""
 
     def finals(**fields):
         return len(cluster.log_rows("haneda", event="final", **fields))
 
-    while not finals(op="clear", nonce=nonce):
-        before = finals(op="go_around")
-        until(ask, 10, "a request")
+    while True:
+        before = finals(op="revoke")
+        until(lambda: alice.request(landing) == "granted", 10, "a request")
+        nonce = next(nonces)
         until(
-            lambda: finals(op="clear", nonce=nonce) or finals(op="go_around") > before,
+            lambda: finals(op="clear", nonce=nonce) or finals(op="revoke") > before,
             5,
             "a clearance",
         )
+        if finals(op="clear", nonce=nonce):
+            return
 
 
 def test_busy_port():
@@ -316,15 +314,75 @@ def test_busy_port():
         cluster.wait_rows("haneda", event="synced", synced=True, count=2)
         alice, haneda = (signer.Signer(cluster, who) for who in ("alice", "haneda"))
         landing = alice.reserve("haneda", "A", 2, 3600, "JA01", 2)
+        nonces = itertools.count(1)
         with Changes(cluster, "haneda", "B", reservations=600, rate=200):
             for _ in range(20):
-                clear_landing(cluster, alice, landing)
+                clear_landing(cluster, alice, landing, nonces)
                 haneda.do("op_revoke", reservation=landing)
-                haneda.do("op_report_unusable", port="haneda", pad="A", reason="")
         warnings = cluster.log_rows("haneda", event="warning", code="old_answer")
         assert not warnings
         alice.close()
         haneda.close()
+
+
+# ---- stops ----
+
+
+def stop_pad(worker):
+    """Return the number of the worker's stop of kansai/A."""
+    word, _, details = worker.do("op_stop_pad", port="kansai", pad="A", reason="at work")
+    assert word == "granted"
+    return details["stop"]["number"]
+
+
+def release(worker, number, override=0):
+    return worker.do("op_release_stop", port="kansai", pad="A", number=number, override=override)[0]
+
+
+def test_stops():
+    """Two workers stop a pad. Later its button is pressed while no node runs, and the
+    controller is killed before it can tell the ledger."""
+    with start_cluster(1) as cluster:
+        node = cluster.json["nodes"][0]["name"]
+        # The aircraft must not land before the press. Only a new world takes `sim-late`.
+        for line in f'sim-world = "{cluster.dir}/late"', "sim-late = JA", "clearance = 290s":
+            cluster.set_conf("kansai", line)
+        cluster.script("restart", "kansai")
+        for name in "ann", "ben":
+            cluster.add_device("kansai", name, "manage")
+        alice, ann, ben = (signer.Signer(cluster, name) for name in ("alice", "ann", "ben"))
+
+        def orders():
+            return len(cluster.log_rows("kansai", event="order", order="land"))
+
+        landing = alice.reserve("kansai", "A", 1, 3600, "JA01", 2)
+        anns, bens = stop_pad(ann), stop_pad(ben)
+        assert release(ann, anns) == "granted" and release(ann, bens) == "other_stop"
+        request_now(cluster, alice, landing)
+        cluster.wait_rows("kansai", event="warning", code="stopped")
+        assert orders() == 0
+        assert release(ben, bens) == "granted"
+        until(orders, 30, "the order to land")
+
+        cluster.script("kill", node)
+        aborts = len(cluster.log_rows("kansai", event="order", order="abort"))
+        fault(cluster, "kansai", "A", "stop", "0", world="late")
+        cluster.wait_rows("kansai", count=aborts + 1, event="order", order="abort")
+        # The next line about the pad shows that the press is saved, and over.
+        until(lambda: not port_pad(cluster, "kansai", "A")["stop_pressed"], 10, "the press ends")
+        cluster.script("kill", "kansai")
+        for name in node, "kansai":
+            cluster.script("restart", name)
+        cluster.wait_rows("kansai", 60, event="final", op="stop_pad")
+
+        alice, ann = (signer.Signer(cluster, name) for name in ("alice", "ann"))
+        warnings = len(cluster.log_rows("kansai", event="warning", code="stopped"))
+        request_now(cluster, alice, landing)
+        cluster.wait_rows("kansai", count=warnings + 1, event="warning", code="stopped")
+        assert orders() == 1
+        assert release(ann, bens + 1) == "other_stop"
+        assert release(ann, bens + 1, override=1) == "granted"
+        cluster.wait_rows("kansai", count=2, event="order", order="land")
 
 
 # ---- a port's own rules ----

@@ -24,7 +24,7 @@ def test_aborted():
         request_now(cluster, alice, departure)
         cluster.wait_rows("haneda", event="order", order="depart")
 
-        word = alice.do("op_abort_take_off", reservation=departure, nonce=signer.now_ms())[0]
+        word = alice.do("op_abort_take_off", reservation=departure)[0]
         assert word == "granted"
         cluster.wait_rows("haneda", event="order", order="abort")
         fault(cluster, "haneda", "A", "stuck", "1ms")
@@ -145,7 +145,7 @@ def test_carried_away():
         with switched_on(port, 2, flies=True):
             wait_state(cluster, landing, CLEARED)
             with switched_on(port):
-                cluster.wait_rows("haneda", event="final", op="go_around")
+                cluster.wait_rows("haneda", event="final", op="revoke")
                 cluster.wait_rows(
                     "haneda",
                     event="final",

@@ -144,12 +144,19 @@ def refusals(cluster):
         until(lambda: dock.rows, 20, "a reservation")
         fault(cluster, "naha-A", "stop")
         expect_held(port, "a device of the port has failed")
-        expect_held(dock, "the dock's emergency stop is pressed")
-    assert "naha A  (unusable: the dock's emergency stop is pressed)" in unusable(cluster), (
-        unusable(cluster)
-    )
+        expect_held(dock, "stop button")
     cluster.wallet("bob", "reserve --port naha --from +2h")
+
+    # The dock's emergency stop is a stop of the pad, which outlasts the switch.
     fault(cluster, "naha-A", "stop", "0")
+    wait_pad(cluster, "naha", "A", refusal="", stop_pressed=False)
+    cluster.wallet("naha", "release-pad --port naha --pad A")
+
+
+def own_button(cluster):
+    port = int((cluster.dir / "mqtt/port").read_text())
+    paho.mqtt.publish.single("perch/device/kansai-B/stop", "ON", 1, hostname="127.0.0.1", port=port)
+    cluster.wait_rows("kansai", event="final", op="stop_pad", pad="B")
 
 
 def unseen_landing(cluster):
@@ -187,7 +194,7 @@ def unseen_landing(cluster):
 
     until(is_occupied, 20, "an object on the pad")
     until(
-        lambda: is_occupied() and transitions()[-1]["to"] == "contingent",
+        lambda: is_occupied() and transitions()[-1]["from"] == "cleared",
         20,
         "the clearance is withdrawn",
     )
@@ -546,6 +553,7 @@ def test_faults():
         unseen_landing(cluster)
         wait_known(cluster)
         refusals(cluster)
+        own_button(cluster)
         second_controller(cluster)
         broker_fails(cluster)
         nothing_ended(cluster)

@@ -57,7 +57,8 @@ def test_a_node_sends_what_concerns_the_subject():
         link, wanted = alice.link, slot("naha", 1, aircraft="JA01", movement=ARRIVAL)
         booked, landing = height_of(alice, "op_reserve", **wanted)
         elsewhere, _ = height_of(bob, "op_reserve", **slot("kansai", 1))
-        asked, _ = height_of(alice, "op_request_clearance", reservation=landing, nonce=1)
+        request = {"movement": ARRIVAL, "port": "naha", "pad": "A"}
+        asked, _ = height_of(alice, "op_request_clearance", reservation=landing, **request)
         wanted["aircraft"] = "JA02"
         taken, _ = height_of(bob, "op_reserve", "slot_taken", **wanted)
         waits, _ = height_of(bob, "op_reserve", **wanted, wait=1)
@@ -87,7 +88,7 @@ def test_a_node_sends_what_concerns_the_subject():
         start = signer.now_ms() + 3000
         now = {**wanted, "aircraft": "JA03", "start": start, "end": start + 120000}
         _, landing = height_of(alice, "op_reserve", **now)
-        height_of(alice, "op_request_clearance", reservation=landing, nonce=1)
+        height_of(alice, "op_request_clearance", reservation=landing, **request)
         until(lambda: signer.now_ms() > start + 100, 5, "the window's start")
         cleared = {"reservation": landing, "nonce": 1, "movement": ARRIVAL, "pad_state": 1}
         height_of(naha, "op_clear", **cleared, until=start + 60000, measured=signer.now_ms())
@@ -202,7 +203,7 @@ def lands(world, alice, port, aircraft):
 @pytest.mark.separate
 def test_controller():
     """Even if all nodes hide the feed's blocks, the proofs show a request. If the evaluator
-    stops, the feed shows a revocation. Nodes of release 1.0 have no feed."""
+    stops, the feed shows a revocation. If no node serves the feed, it takes all blocks."""
     with Cluster(nodes=3, controllers="sim", speed=1) as cluster, PortWorld(cluster) as world:
         alice, kansai = (signer.Signer(cluster, who) for who in ("alice", "kansai"))
         alice.reserve("kansai", "C", 300, 360, "JA00", ARRIVAL)  # a movement is near

@@ -90,7 +90,6 @@ def test_a_flight_while_keys_change(cluster):
     until(lambda: rows(event="not_ordered"), 30, "a device takes over")
     replace_key(cluster, "kansai", "kansai2")
     sign(cluster, "kansai2", "op_revoke", reservation=arrival)
-    sign(cluster, "kansai2", "op_report_unusable", port="kansai", pad="A", reason="")
     assert Signer(cluster, "second").request(arrival) == "granted"
     until(lambda: len(rows(event="final", op="clear")) == 2, 30, "the device clears")
     assert not rows(event="key")

@@ -23,6 +23,7 @@ from pyclient import identity_of, now_ms
 LIMIT_S = 10  # from the request, or the controller's start, to the order to land
 DEPARTURE, ARRIVAL = 1, 2
 OCCUPIED = 2
+FIRST_VERSION = 1  # of a reservation
 # An aircraft lands at once. It stays until the test deletes the pad's file.
 PADS = """cd "$(dirname "$0")"
 while read -r command pad aircraft rest; do
@@ -170,7 +171,7 @@ class World:
         """Send the next aircraft from haneda, whose part the test plays."""
         aircraft = next(self.names)
         departure = self.reserve(aircraft, "haneda", "A", DEPARTURE)
-        self.do("alice", "op_request_clearance", reservation=departure, nonce=1)
+        self.request(departure, "haneda", "A", DEPARTURE)
         self.do(
             "haneda",
             "op_clear",
@@ -193,10 +194,11 @@ class World:
         )
         self.flying = aircraft, self.reserve(aircraft, "kansai", "A", ARRIVAL)
 
-    def request(self, landing):
+    def request(self, reservation, port="kansai", pad="A", movement=ARRIVAL):
         """Return when the request was sent."""
         sent = now_ms()
-        self.do("alice", "op_request_clearance", reservation=landing, nonce=1)
+        seen = {"port": port, "pad": pad, "movement": movement, "version": FIRST_VERSION}
+        self.do("alice", "op_request_clearance", reservation=reservation, **seen)
         return sent
 
     def await_landing(self, aircraft, since, event):
@@ -222,7 +224,7 @@ class World:
         first, landing = self.flying
         first_at = self.request(landing)
         second = next(self.names)
-        second_at = self.request(self.reserve(second, "kansai", "B", ARRIVAL))
+        second_at = self.request(self.reserve(second, "kansai", "B", ARRIVAL), pad="B")
         self.await_landing(first, first_at, event)
         self.await_landing(second, second_at, event)
 
