@@ -412,7 +412,7 @@ def test_a_day_from_a_file(tmp_path):
 
 
 def clear(alice, port, slot, **fields):
-    assert alice.request(slot, 1) == "granted"
+    assert alice.request(slot) == "granted"
     fields |= {"reservation": slot, "nonce": 1}
     until(
         lambda: (

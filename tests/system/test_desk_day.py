@@ -87,7 +87,7 @@ def await_release(cluster, clock, pilot, row):
         nonlocal renew_at
         state = fetch(cluster, "flights/" + row["reservation"])["flight"]["state"]
         if state == "confirmed" and clock.now() >= renew_at:
-            pilot.request(bytes.fromhex(row["reservation"]), clock.now())
+            pilot.request(bytes.fromhex(row["reservation"]))
             renew_at = clock.now() + RENEW_MS
         return state == "released"
 
@@ -101,9 +101,9 @@ def fly(cluster, clock, rows):
         due = [row for row in rows if row["start"] == start]
         while clock.now() < start:
             clock.skip_to(min(start, clock.now() + SKIP_MS))
-            pilots["bob"].request(bytes(16), 1)  # a refusal makes a block, too
+            pilots["bob"].request(bytes(16))  # a refusal makes a block, too
         for row in due:
-            asked = pilots[row["operator"]].request(bytes.fromhex(row["reservation"]), clock.now())
+            asked = pilots[row["operator"]].request(bytes.fromhex(row["reservation"]))
             assert asked == "granted", row
         for row in due:
             await_release(cluster, clock, pilots[row["operator"]], row)

@@ -117,7 +117,7 @@ def withdraw_clearance(cluster):
     """Return a landing: a take-off would wait 5 minutes for its port's report."""
     alice, port = Signer(cluster, "alice"), Signer(cluster, "kansai")
     landing = alice.reserve("kansai", "C", 1, 600, "JW1", 2)
-    assert alice.request(landing, 1) == "granted"
+    assert alice.request(landing) == "granted"
 
     def clear():
         times = {"measured": now_ms(), "until": now_ms() + 240_000}
@@ -139,7 +139,7 @@ def test_a_dead_controller_is_not_the_operators_fault(cluster, desk):
         for pad in "AB"
     )
     alice = Signer(cluster, "alice")
-    assert alice.request(bytes.fromhex(asked), 1) == "granted"
+    assert alice.request(bytes.fromhex(asked)) == "granted"
     alice.close()
     withdrawn = withdraw_clearance(cluster)
     for port in "haneda", "kansai":

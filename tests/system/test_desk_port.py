@@ -832,7 +832,7 @@ def test_a_dead_controller_is_not_in_service(cluster, web, desk, is_accessible):
         cluster, "alice", "haneda", [int(time.time()) * 1000 + MINUTE], pad="B", aircraft="JU55"
     )
     alice = Signer(cluster, "alice")
-    assert alice.request(made["reservation"], 1) == "granted"
+    assert alice.request(made["reservation"]) == "granted"
     alice.close()
     desk.press(row_of("B") + ".warn[title*='asked to land']")
     desk.press("[data-pad=A] [data-task=stop]")

@@ -30,7 +30,7 @@ def test_a_refused_move_uses_the_state_of_its_reservation():
             times = {"measured": now_ms(), "until": now_ms() + 60000}
             return port.do("op_clear", **request, **times, movement=1, pad_state=2, on_pad="JA1")
 
-        alice.request(take_off, 1)
+        alice.request(take_off)
         until(lambda: clear()[0] == "granted", 30, "the clearance")
         cluster.wallet("alice", "abort", take_off.hex())
 

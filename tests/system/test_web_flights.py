@@ -84,7 +84,7 @@ def clearances(cluster, web, alice, _):
     reader = Reader(web, cluster.public_key("alice"))
     own = alice.reserve("haneda", "B", 1, 100, "JA01", 2)
     start = reader.sees(own, nonce=0)["start"]
-    alice.request(own, 1)
+    alice.request(own)
     reader.sees(own, nonce=1, cleared_in=0, uncleared_in=0)
 
     def clear(pad_state, nonce=1):
@@ -105,7 +105,7 @@ def clearances(cluster, web, alice, _):
     haneda.do("op_revoke", reservation=own)
     assert reader.sees(own, state="confirmed")["setback"]["cause"] == "revoke", reader.rows
 
-    alice.request(own, 2)
+    alice.request(own)
     assert clear(1, nonce=2) == "granted"
     assert haneda.do("op_stop_pad", port="haneda", pad="B", reason="a child")[0] == "granted"
     until(lambda: reader.sees(own)["setback"]["cause"] == "stop_pad", 10, "the stop is a setback")
