@@ -39,13 +39,6 @@ static void read_timetable(struct loop *loop, const struct port_action *action)
 	loop->is_unsent[PORT_NO_TIMETABLE] = reader->request == 0;
 }
 
-static void read_history(struct loop *loop, uint64_t after)
-{
-	loop->is_unsent[PORT_HISTORY] =
-		perch_history(loop->client, NULL, NULL, loop->port_reader.port,
-			after, &loop->history_request) != PERCH_OK;
-}
-
 static void read_rules(struct loop *loop)
 {
 	loop->is_unsent[PORT_RULES] =
@@ -95,9 +88,6 @@ static void carry_out(struct loop *loop, const struct port_action *action)
 		break;
 	case PORT_READ_RULES:
 		read_rules(loop);
-		break;
-	case PORT_READ_HISTORY:
-		read_history(loop, action->sequence);
 		break;
 	case PORT_SWITCH_EVALUATOR:
 		(void)perch_switch_evaluator(client);
@@ -248,7 +238,7 @@ static void leave(struct loop *loop)
 	perch_unfollow(loop->client);
 
 	loop->must_leave = false;
-	loop->head_request = loop->rules_request = loop->history_request = 0;
+	loop->head_request = loop->rules_request = 0;
 	loop->port_reader.request = 0;
 	loop->port_reader.is_proved = false;
 	memset(loop->is_unsent, 0, sizeof(loop->is_unsent));
@@ -319,19 +309,6 @@ static void on_rules(struct loop *loop, const struct perch_event *event)
 	step(loop, rules);
 }
 
-static void on_history(struct loop *loop, const struct perch_event *event)
-{
-	struct port_event page = {
-		.type = PORT_HISTORY, .evaluator = event->evaluator};
-
-	if (event->type == PERCH_EVENT_HISTORY)
-		page.history = event->history;
-	else
-		page.err = PERCH_ERR_NOT_FOUND;
-	loop->history_request = 0;
-	step(loop, page);
-}
-
 static void on_block(struct loop *loop, const struct perch_event *from)
 {
 	const struct perch_block *block = from->block;
@@ -347,7 +324,6 @@ static void on_block(struct loop *loop, const struct perch_event *from)
 
 	block_reader_start(&loop->block_reader, block);
 	while (block_reader_next(&loop->block_reader, &op, &outcome)) {
-		event.tx = block_reader_tx(&loop->block_reader);
 		event.signer = block_reader_signer(&loop->block_reader);
 		step(loop, event);
 	}
@@ -418,8 +394,6 @@ static void on_event(struct loop *loop, const struct perch_event *event)
 		on_timetable(loop, event);
 	else if (answers(event, loop->rules_request))
 		on_rules(loop, event);
-	else if (answers(event, loop->history_request))
-		on_history(loop, event);
 
 	else if (event->type == PERCH_EVENT_BLOCK ||
 		 event->type == PERCH_EVENT_FEED_BLOCK)

@@ -19,7 +19,7 @@ struct loop {
 	struct port_actions actions;
 
 	/* The open queries, or 0. */
-	uint64_t head_request, rules_request, history_request;
+	uint64_t head_request, rules_request;
 	struct port_reader port_reader; /* the timetable and its proof */
 	bool is_unsent[PORT_RULES + 1]; /* this event must answer a query */
 	struct block_reader block_reader;

@@ -9,16 +9,9 @@ enum { REST_MS_MAX = 2000 };
 
 static uint64_t seen_height(const struct journal *journal)
 {
-	uint64_t height =
-		journal->resume_height > 0 ? journal->resume_height - 1 : 0;
-
-	if (height < journal->stops_height)
-		height = journal->stops_height;
-	for (size_t i = 0; i < PERCH_PADS_MAX; i++) {
-		if (height < journal->pads[i].stop_height)
-			height = journal->pads[i].stop_height;
-	}
-	return height;
+	return journal->resume_height > journal->seen_height
+		       ? journal->resume_height - 1
+		       : journal->seen_height;
 }
 
 void port_start(struct port_logic *port, const struct port_config *config,
@@ -246,6 +239,8 @@ static enum perch_err add_op(struct perch_tx *tx, const struct core *core,
 		return add_clear(tx, port, core_tx);
 	case CORE_TX_REVOKE:
 		return perch_tx_revoke(tx, reservation);
+	case CORE_TX_STOP:
+		return perch_tx_stop_pad(tx, port, pad, core_tx->state.refusal);
 	case CORE_TX_DEPARTED:
 		return perch_tx_departed(tx, port, pad, reservation,
 			core_tx->aircraft, core_tx->time);

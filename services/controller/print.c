@@ -27,9 +27,14 @@ const char *print_localize(
 
 enum { LINE_BYTES = 1024 };
 
+/* The interlock has no pads while the controller waits for the lease. */
 static const char *pad_name(const struct controller *controller, size_t pad)
 {
-	return controller->orders.interlock.pads[pad].name;
+	const struct orders *orders = &controller->orders;
+
+	return pad < orders->interlock.pad_count
+		       ? orders->interlock.pads[pad].name
+		       : orders->journal.pads[pad].name;
 }
 
 static struct json begin(const char *event)
@@ -133,6 +138,8 @@ static void print_tx(const struct controller *controller, const char *event,
 {
 	const struct core_tx *tx = &a->tx;
 	const char *pad = pad_name(controller, tx->pad);
+	bool has_reason =
+		tx->kind == CORE_TX_UNUSABLE || tx->kind == CORE_TX_STOP;
 	bool refused = a->type == ACTION_REFUSED;
 	char id[33], why[LINE_BYTES / 2] = "";
 	struct json json = begin(event);
@@ -144,7 +151,7 @@ static void print_tx(const struct controller *controller, const char *event,
 		put_id(&json, "reservation", &tx->reservation);
 	json_text(&json, "aircraft", tx->aircraft);
 	json_number(&json, "nonce", (int64_t)tx->nonce);
-	if (tx->kind == CORE_TX_UNUSABLE)
+	if (has_reason)
 		json_text(&json, "reason", tx->state.refusal);
 	if (refused)
 		json_text(&json, "code", perch_refusal_name(a->code));
@@ -156,7 +163,7 @@ static void print_tx(const struct controller *controller, const char *event,
 		write_cause(why, controller, tx, a->code);
 	end(controller, &json, "%s %s/%s %s %.8s%s%s%s", core_tx_name(tx->kind),
 		controller->setup.port, pad,
-		tx->kind == CORE_TX_UNUSABLE ? tx->state.refusal : tx->aircraft,
+		has_reason ? tx->state.refusal : tx->aircraft,
 		perch_hex(id, &tx->reservation,
 			tx->has_reservation ? sizeof(tx->reservation) : 0),
 		a->type == ACTION_SUBMIT ? "" : " final",
@@ -437,9 +444,8 @@ static void print_upset(
 		print_warning(controller, "skipped",
 			print_localize(controller,
 				"the blocks %llu to %llu could not be read in "
-				"time; if the staff have stopped a pad or a "
-				"pilot has declared an emergency in them, they "
-				"must do so again"),
+				"time; a pilot who has declared an emergency "
+				"in them must do so again"),
 			height + 1 - action->count, height);
 	else if (action->note == NOTE_RESTORED)
 		print_warning(controller, "restored",
@@ -449,6 +455,13 @@ static void print_upset(
 				"controller goes on with their ledger. Check "
 				"the port's bookings, closures and stops"),
 			height);
+	else if (action->note == NOTE_OLD_NETWORK)
+		print_warning(controller, "old_network", "%s",
+			print_localize(controller,
+				"this network's protocol version is older than "
+				"3, so nothing is cleared; the authority must "
+				"raise it (run/docs/operating/upgrade.md), and "
+				"this controller then begins by itself"));
 	else if (action->note == NOTE_CLOCK)
 		print_warning(controller, "clock",
 			print_localize(controller,
@@ -588,6 +601,7 @@ void print_note(const struct controller *controller, const struct perch *client,
 	case NOTE_SKIPPED:
 	case NOTE_RESTORED:
 	case NOTE_OTHER_PADS:
+	case NOTE_OLD_NETWORK:
 	case NOTE_CLOCK:
 		print_upset(controller, action);
 		break;

@@ -15,16 +15,16 @@ NAMED = [
         "return reservation->ledger.state == PERCH_CONTINGENT &&",
     ),
     (
-        "The staff's revoke does not stop the pad",
-        "core/operations.c",
-        "core_on_staff_revoke(core, event);",
-        ";",
+        "A stop in the timetable does not count",
+        "core/query.c",
+        "return p->ledger.stops_count != 0 ||",
+        "return",
     ),
     (
         "A go-around orders a landing",
-        "core/operations.c",
-        "take_note(core, id, event), BASIS_NONE",
-        "take_note(core, id, event), BASIS_EMERGENCY",
+        "core/query.c",
+        "return note != NULL && note->is_emergency;",
+        "return note != NULL;",
     ),
     (
         "An emergency on the ground holds its pad",
@@ -37,7 +37,7 @@ NAMED = [
         "core/decision.c",
         "/* Rule 1: an order ends when its reservation moves. */",
         "const struct core_note *note = core_note_of(core, &p->ordered_id);"
-        " if (note && note->basis == BASIS_EMERGENCY && note->pad != (int)pad) return true;",
+        " if (note && note->is_emergency && note->pad != (int)pad) return true;",
     ),
     (
         "A report is renewed by the port's own clock",
@@ -52,15 +52,9 @@ NAMED = [
         "kept->count = 0;",
     ),
     (
-        "A request to land starts the aircraft",
+        "A request from before its arrival starts the aircraft",
         "core/clear.c",
-        "made_at(r) + delay < p->stands_since ||",
-        "",
-    ),
-    (
-        "An abort loses to a fast clock",
-        "core/query.c",
-        "take_off->nonce <= (uint64_t)(note->aborted_at + CORE_SKEW_MS);",
+        "asked + CORE_SKEW_MS < core->pads[reservation->pad].stands_since;",
         "false;",
     ),
     (

@@ -31,23 +31,6 @@ void core_add_save(struct core_actions *out)
 
 /* ---- transactions ---- */
 
-/* The last bytes of the id of a transaction that staff can send, too. */
-static const uint8_t OWN_MARK[4] = {'c', 't', 'r', 'l'};
-enum { OWN_MARK_AT = sizeof(struct perch_id) - sizeof(OWN_MARK) };
-
-bool core_tx_is_own(const struct perch_id *id)
-{
-	return memcmp(id->bytes + OWN_MARK_AT, OWN_MARK, sizeof(OWN_MARK)) == 0;
-}
-
-/* These keep the ids that release 1.1 gives them, because an upgraded
- * controller may have to repeat one. */
-static bool is_unmarked(enum core_tx_kind kind)
-{
-	return kind == CORE_TX_CLEAR || kind == CORE_TX_DEPARTED ||
-	       kind == CORE_TX_LANDED;
-}
-
 /*~ The ledger executes each transaction id only once, so a transaction can
  * safely be sent again. The id is not random: it is a hash of what the
  * transaction is about, such as the port, the reservation and the number of the
@@ -69,8 +52,6 @@ static struct perch_id tx_id(const struct core *core, const struct core_tx *tx,
 	struct perch_id id;
 
 	memcpy(&id, &hash, sizeof(id));
-	if (!is_unmarked(tx->kind))
-		memcpy(id.bytes + OWN_MARK_AT, OWN_MARK, sizeof(OWN_MARK));
 	return id;
 }
 

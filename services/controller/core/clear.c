@@ -1,7 +1,8 @@
 /* controller/core/clear.c -- answers requests for a clearance, and prepares
  * pads.
  *
- * Requests become clearances on the ledger. decision.c makes orders of them.
+ * The requests of a proved timetable become clearances on the ledger.
+ * decision.c makes orders of them.
  */
 #include "clear.h"
 
@@ -11,7 +12,6 @@
 #include "actions.h"
 #include "destination.h"
 #include "contract/contract.h"
-#include "ledger/block.h"
 #include "permit.h"
 #include "query.h"
 
@@ -39,7 +39,7 @@ static int64_t clearance_end(
 	const struct perch_reservation *r = &reservation->ledger;
 	int64_t planned = reservation->planned_start;
 	int64_t length = core_clearance_ms(
-		core, core_movement_of(core, reservation) == PERCH_ARRIVAL);
+		core, reservation->ledger.movement == PERCH_ARRIVAL);
 	int64_t until = core->now + length;
 	int64_t last = core->now + CLEARANCE_MS_MAX - CORE_MARGIN_MS;
 
@@ -55,7 +55,7 @@ static bool is_unready(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	const struct pad_state *state = &core->pads[reservation->pad].state;
-	bool is_arrival = core_movement_of(core, reservation) == PERCH_ARRIVAL;
+	bool is_arrival = reservation->ledger.movement == PERCH_ARRIVAL;
 
 	/* A dock cannot begin a start while it winds down the last one. The
 	 * landing dock keeps that task until `stayed`. */
@@ -73,37 +73,19 @@ static bool is_blocked(
 {
 	if (!core->pads[reservation->pad].ledger.blocked)
 		return false;
-	return core_movement_of(core, reservation) != PERCH_DEPARTURE ||
+	return reservation->ledger.movement != PERCH_DEPARTURE ||
 	       core_measured_obstacle(core, reservation) != OBSTACLE_NONE;
 }
 
-/* Return when a request was made. One to take off is valid for seconds, so its
- * block tells. In a slot for any movement, it may be a late one to land, whose
- * nonce is the time of its signature. */
-static int64_t made_at(const struct perch_reservation *r)
-{
-	int64_t signed_at = (int64_t)r->nonce;
-
-	return r->movement == PERCH_ANY && signed_at < r->asked &&
-			       signed_at > r->asked - TX_VALID_MS_MAX
-		       ? signed_at
-		       : r->asked;
-}
-
 /* True if the request must not start the aircraft, because nobody may expect
- * that any more. A request for any movement may have been one to land. */
+ * that any more. The ledger itself ends a request after an abort or a stop. */
 static bool is_old_request(
 	const struct core *core, const struct core_reservation *reservation)
 {
-	const struct perch_reservation *r = &reservation->ledger;
-	const struct core_pad *p = &core->pads[reservation->pad];
-	int64_t delay = r->movement == PERCH_ANY ? 0 : CORE_SKEW_MS;
+	int64_t asked = reservation->ledger.asked;
 
-	if (core->now - r->asked > CORE_REQUEST_MS ||
-		made_at(r) + delay < p->stands_since ||
-		made_at(r) <= core_journal(core, reservation->pad)->released_at)
-		return true;
-	return core_is_overruled(core, r, r->asked);
+	return core->now - asked > CORE_REQUEST_MS ||
+	       asked + CORE_SKEW_MS < core->pads[reservation->pad].stands_since;
 }
 
 /* Return why the reservation's window or pad forbids a clearance, or
@@ -131,7 +113,7 @@ static enum core_obstacle find_obstacle(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	const struct perch_reservation *r = &reservation->ledger;
-	bool is_arrival = core_movement_of(core, reservation) == PERCH_ARRIVAL;
+	bool is_arrival = reservation->ledger.movement == PERCH_ARRIVAL;
 
 	if (!core_is_synced(core))
 		return core->has_ledger ? OBSTACLE_CUT_OFF : OBSTACLE_NO_LEDGER;
@@ -178,35 +160,21 @@ void core_report_dispute(
 	reservation->dispute_reported = is_disputed;
 }
 
-/* A `clear` names no pad, so it could carry the measurement of a former pad.
- * But each move ends an open request. So a request that a timetable shows is
- * safe to answer, and no later move can prolong its wait. A newer request waits
- * until no node can have hidden a move before it. */
-static bool knows_pad(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	return reservation->request_height == 0 ||
-	       (core->covered_height >= reservation->request_height &&
-		       core->moved_height <= core->read_height);
-}
-
 static bool has_request(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	const struct pending_submit *report =
 		&core->pads[reservation->pad].pending;
 
-	/* A go-around has ended the request, and the timetable lacks that. */
-	if (reservation->withdrawn_height > core->read_height &&
-		reservation->withdrawn_height > reservation->request_height)
+	/* An operation has ended or replaced the timetable's request. */
+	if (reservation->withdrawn_height > core->read_height)
 		return false;
 	/* A `clear` that overtakes `vacated` is refused. */
 	if (report->is_sent && report->tx.kind == CORE_TX_VACATED)
 		return false;
 	return reservation->ledger.state == PERCH_CONFIRMED &&
-	       reservation->ledger.asked != 0 && knows_pad(core, reservation) &&
+	       reservation->ledger.asked != 0 &&
 	       core->now < reservation->ledger.end &&
-	       core->covered_height >= reservation->unexplained_height &&
 	       core_journal(core, reservation->pad)->count == 0 &&
 	       !reservation->pending.is_sent;
 }
@@ -226,7 +194,7 @@ static void try_clear(struct core *core, struct core_reservation *reservation,
 	struct core_tx tx =
 		core_tx_of(CORE_TX_CLEAR, reservation->pad, reservation);
 
-	tx.movement = core_movement_of(core, reservation);
+	tx.movement = reservation->ledger.movement;
 	tx.until = clearance_end(core, reservation);
 	tx.state = core->pads[reservation->pad].state;
 	tx.weather = core_weather_to_report(core);
@@ -252,8 +220,10 @@ static void report_absence(struct core *core,
 		return;
 
 	tx.time = pad->state.measured;
-	if (core_submit(core, &pad->pending, &tx, (uint64_t)tx.time, out))
-		reservation->absent_nonce = r->nonce;
+	if (!core_submit(core, &pad->pending, &tx, (uint64_t)tx.time, out))
+		return;
+	reservation->absent_nonce = r->nonce;
+	pad->vacated_time = tx.time;
 }
 
 /* Grant requests for clearances: the highest tier first, then the longest
@@ -281,13 +251,14 @@ static void answer_requests(struct core *core, struct core_actions *out)
 			return;
 		best->is_tried = true;
 		obstacle = find_obstacle(core, best);
-		if (obstacle != OBSTACLE_CUT_OFF || !core->is_excused)
+		if (obstacle != OBSTACLE_CUT_OFF ||
+			!(core->is_excused || core_is_old_network(core)))
 			core_report_obstacle(best, best->pad, obstacle, out);
 		if (obstacle == OBSTACLE_NOT_THERE)
 			report_absence(core, best, out);
 		if (obstacle == OBSTACLE_NONE &&
 			!core_waits_for_weather(core, best) &&
-			(core_movement_of(core, best) == PERCH_ARRIVAL ||
+			(best->ledger.movement == PERCH_ARRIVAL ||
 				core_may_start(core, best, out)))
 			try_clear(core, best, out);
 	}
@@ -353,10 +324,14 @@ static bool has_room(struct core *core, const struct core_reservation *self)
 }
 
 /* True if a device that confirms its preparation shall prepare for this
- * reservation. It prepares for one at a time, also with the aircraft on it. */
+ * reservation. It prepares for one at a time, also with the aircraft on it.
+ * That aircraft leaves before an earlier landing, which needs an empty pad. */
 static bool is_due(const struct core *core, const struct core_reservation *self)
 {
 	const struct pad_state *state = &core->pads[self->pad].state;
+	bool stands_there = self->ledger.movement == PERCH_DEPARTURE &&
+			    state->is == PAD_OCCUPIED &&
+			    core_could_be(self, state->aircraft);
 
 	for (size_t i = 0; i < core->count; i++) {
 		const struct perch_reservation *r =
@@ -364,28 +339,26 @@ static bool is_due(const struct core *core, const struct core_reservation *self)
 		if (core->reservations[i].pad == self->pad &&
 			(r->state == PERCH_CONFIRMED ||
 				r->state == PERCH_CLEARED) &&
-			core->now < r->end && r->start < self->ledger.start)
+			core->now < r->end && r->start < self->ledger.start &&
+			!(stands_there && r->movement == PERCH_ARRIVAL))
 			return false;
 	}
 
-	if (self->ledger.movement == PERCH_ANY && self->ledger.asked == 0)
-		return false;
-	return state->is == PAD_EMPTY ||
-	       (core_movement_of(core, self) == PERCH_DEPARTURE &&
-		       core_could_be(self, state->aircraft));
+	return state->is == PAD_EMPTY || stands_there;
 }
 
 static bool needs_preparation(
 	struct core *core, const struct core_reservation *reservation)
 {
 	const struct perch_reservation *r = &reservation->ledger;
-	bool is_arrival = core_movement_of(core, reservation) == PERCH_ARRIVAL;
-	if ((r->flags & PERCH_ON_PAD) != 0 ||
+	bool is_arrival = reservation->ledger.movement == PERCH_ARRIVAL;
+
+	if (r->movement == PERCH_ANY || (r->flags & PERCH_ON_PAD) != 0 ||
 		(is_arrival && r->has_pair && !core_may_fly(core, reservation)))
 		return false;
 	if (core->pads[reservation->pad].state.must_be_ready)
 		return is_due(core, reservation);
-	return r->movement != PERCH_ANY && has_room(core, reservation) &&
+	return has_room(core, reservation) &&
 	       (is_arrival || is_next(core, reservation));
 }
 
@@ -394,7 +367,7 @@ static void prepare(struct core *core, struct core_reservation *reservation,
 {
 	const struct perch_reservation *r = &reservation->ledger;
 	struct core_pad *pad = &core->pads[reservation->pad];
-	bool is_arrival = core_movement_of(core, reservation) == PERCH_ARRIVAL;
+	bool is_arrival = reservation->ledger.movement == PERCH_ARRIVAL;
 	struct core_action *action;
 
 	if (r->aircraft[0] == '\0' || core->now < r->start - CORE_PREPARE_MS ||

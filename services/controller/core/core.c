@@ -7,6 +7,7 @@
 
 #include "actions.h"
 #include "base/check.h"
+#include "button.h"
 #include "clear.h"
 #include "contract/contract.h"
 #include "decision.h"
@@ -16,17 +17,15 @@
 #include "match.h"
 #include "operations.h"
 #include "permit.h"
+#include "po/po.h"
 #include "predecessor.h"
 #include "query.h"
 #include "receipts.h"
-#include "revoke.h"
-#include "stop.h"
 
 void core_start(struct core *core, const struct core_config *config)
 {
 	memset(core, 0, sizeof(*core));
 	core->config = *config;
-	core->stops_height = config->journal->stops_height;
 }
 
 void core_end(struct core *core)
@@ -46,8 +45,8 @@ bool core_may_rest(const struct core *core)
 			pad->state.refusal[0] != '\0' ||
 			core_is_reported(pad) || pad->outage.pending.is_sent ||
 			core_journal(core, i)->count > 0 ||
-			core_is_stopped(core, i) || pad->has_order ||
-			pad->pending.is_sent ||
+			core_journal(core, i)->press[0] != '\0' ||
+			pad->has_order || pad->pending.is_sent ||
 			core->now < pad->pending.retry_at)
 			return false;
 	}
@@ -160,30 +159,12 @@ static void note_clearance(
 		reservation->cleared_until = ended + CLEARANCE_MS_MAX;
 }
 
-/* Store a reservation's new record. A clearance that ends early, and not by the
- * controller's own wish, may have been revoked by the staff. */
 static void store_record(struct core *core,
 	struct core_reservation *reservation, const struct perch_reservation *r,
 	size_t pad)
 {
-	const struct perch_reservation *old = &reservation->ledger;
-
-	if (old->state == PERCH_CLEARED && r->state == PERCH_CONFIRMED &&
-		r->until != old->until && pad == reservation->pad &&
-		reservation->pending.tx.kind == CORE_TX_CLEAR)
-		reservation->unexplained_height = core->read_height;
-
-	if (old->state == PERCH_NONE) {
-		reservation->former_pad = pad;
-		reservation->pad_height = core->read_height;
-	} else if (pad != reservation->pad) {
-		reservation->former_pad = reservation->pad;
-		reservation->pad_height = core->read_height;
-	}
-
 	reservation->ledger = *r;
 	reservation->pad = pad;
-	reservation->request_height = 0;
 	if (r->state != PERCH_CLEARED)
 		reservation->unordered_since = 0;
 	note_clearance(core, reservation);
@@ -213,9 +194,6 @@ static void store_pads(struct core *core, bool is_first)
 			kept->is_landing_recorded = false;
 			core->is_unsaved = true;
 		}
-		/* Only the controller in service can tell an outdated stop. */
-		if (!core->is_waiting)
-			core_read_stop(core, i);
 	}
 }
 
@@ -274,32 +252,30 @@ void core_enter_service(struct core *core)
 	take_over_orders(core);
 }
 
-/* The nodes have lost blocks. Stops and measured movements stay true. */
+/* The nodes have lost blocks. Measured movements stay true. A lost block may
+ * have had a pad's stop, and its owner may still be on the pad. */
 static void on_restored(struct core *core)
 {
-	core_end_revokes(core);
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		if (core_is_stopped(core, i))
+			core_press(core, i,
+				N_("stopped before the ledger was restored"));
+	}
+
 	core->height = core->read_height = 0;
-	core->moved_height = core->covered_height = 0;
+	core->covered_height = core->config.journal->seen_height = 0;
 	core->synced_at = core->started_at = 0;
 	core->count = core->note_count = 0;
-	core->stops_height = core->config.journal->stops_height = 0;
 	core->saved_at = 0;
 	for (size_t i = 0; i < PERCH_PADS_MAX; i++) {
 		struct core_pad *p = &core->pads[i];
 
-		p->closed_height = p->fact_height = p->outage.height = 0;
+		p->closed_height = p->stopped_height = p->fact_height = 0;
 		p->assumed_cleared.height = core->predecessor_height = 0;
 		for (size_t k = 0; k < CORE_RIGHTS_MAX; k++)
 			p->assumed_rights[k].height = 0;
 		memset(p->heights_before, 0, sizeof(p->heights_before));
-		core_journal(core, i)->stop_height = 0;
-		core_set_repetition(core, i, 0);
 	}
-}
-
-static uint64_t higher_of(uint64_t a, uint64_t b)
-{
-	return a > b ? a : b;
 }
 
 static void shift(int64_t *time, int64_t step)
@@ -313,10 +289,10 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 	struct core_pad *p = &core->pads[pad];
 	struct journal_pad *kept = core_journal(core, pad);
 	int64_t *times[] = {&p->unknown_since, &p->refused_since,
-		&p->unheard_at, &p->stands_since, &p->left_at, &p->stopped_at,
-		&p->idle_since, &p->pending.retry_at,
-		&p->outage.pending.retry_at, &p->outage.seen_at,
-		&p->outage.sent_at, &p->outage.ended_at,
+		&p->unheard_at, &p->stands_since, &p->left_at,
+		&p->button.pending.retry_at, &p->idle_since,
+		&p->pending.retry_at, &p->outage.pending.retry_at,
+		&p->outage.seen_at, &p->outage.sent_at, &p->outage.ended_at,
 		&p->destination.answered_at};
 
 	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
@@ -373,14 +349,16 @@ void core_update(struct core *core, const struct core_event *event,
 	case CORE_TIME:
 		return;
 	case CORE_PADS:
-		for (size_t i = 0; i < core->port.pads_count; i++)
+		for (size_t i = 0; i < core->port.pads_count; i++) {
+			core_on_button(
+				core, i, event->states[i].is_stop_pressed);
 			core_on_measured(core, i, &event->states[i]);
+		}
 		core_weather_measured(core, event->states);
 		return;
 	case CORE_SYNC:
 		if (event->as_of > core->synced_at)
 			core->synced_at = event->as_of;
-		core_settle_revokes(core);
 		return;
 	case CORE_LEDGER:
 		on_ledger(core, event);
@@ -391,22 +369,11 @@ void core_update(struct core *core, const struct core_event *event,
 		core_on_op(core, event);
 		return;
 	case CORE_COVERED:
-		core->covered_height =
-			higher_of(core->covered_height, event->height);
-		core_settle_revokes(core);
-		return;
-	case CORE_SKIPPED:
-		core_forget_repetitions(core);
-		return;
-	case CORE_MISSED_REVOKE:
-		core_on_missed_revoke(core, event);
+		if (event->height > core->covered_height)
+			core->covered_height = event->height;
 		return;
 	case CORE_RESTORED:
 		on_restored(core);
-		return;
-	case CORE_MOVED:
-		core->moved_height =
-			higher_of(core->moved_height, event->height);
 		return;
 	case CORE_TX_STATUS:
 		core_on_tx_status(core, event, out);
@@ -427,31 +394,32 @@ void core_update(struct core *core, const struct core_event *event,
 static void save_journal(struct core *core, struct core_actions *out)
 {
 	struct journal *journal = core->config.journal;
-	bool has_read_all = core->synced_at != 0 && !core->may_lack_stops;
+	bool has_read_all = core->synced_at != 0;
 	bool is_due =
 		core->saved_at == 0 ||
 		(core->now - core->saved_at >= CORE_SAVE_MS &&
 			core_resume_height(core) != journal->resume_height);
 
-	for (size_t i = 0; i < core->port.pads_count; i++)
-		is_due |=
-			journal->stops_height < journal->pads[i].stop_height &&
-			journal->pads[i].stop_height <= core->covered_height;
 	if ((!core->is_unsaved && !(is_due && has_read_all)) ||
 		out->count == CORE_ACTIONS_MAX)
 		return;
 	if (has_read_all) {
 		core->saved_at = core->now;
 		journal->resume_height = core_resume_height(core);
-		journal->stops_height = core->covered_height;
+		journal->seen_height = core->covered_height;
 	}
 	core->is_unsaved = false;
 	core_add_save(out);
 }
 
+/* A press outlasts its controller's service: the successor does not know of it.
+ */
 void core_wait(struct core *core, int64_t now, struct core_actions *out)
 {
 	core->now = now;
+	core_repeat_transactions(core, out);
+	for (size_t i = 0; i < core->port.pads_count; i++)
+		core_report_press(core, i, out);
 	save_journal(core, out);
 }
 
@@ -472,6 +440,7 @@ void core_decide(struct core *core, int64_t now, struct core_actions *out)
 
 	core_repeat_transactions(core, out);
 	for (size_t i = 0; i < core->port.pads_count; i++) {
+		core_report_press(core, i, out);
 		core_facts(core, i, out);
 		core_guard(core, i, out);
 	}
@@ -501,8 +470,8 @@ void core_step(struct core *core, const struct core_event *event,
 const char *core_tx_name(enum core_tx_kind kind)
 {
 	static const char *const names[] = {"none", "clear", "revoke",
-		"departed", "stayed", "landed", "vacated", "report_weather",
-		"unusable", "usable", "parked", "probe"};
+		"stop_pad", "departed", "stayed", "landed", "vacated",
+		"report_weather", "unusable", "usable", "parked", "probe"};
 
 	return names[kind];
 }

@@ -74,13 +74,9 @@ enum core_event_type {
 	/* No operation that concerns this port is missing up to `height`, or
 	 * the missing ones can no longer be read. */
 	CORE_COVERED,
-	CORE_SKIPPED, /* some operations will never come */
-	/* A skipped block has a `revoke` on `pad`: `height`, at `as_of`. */
-	CORE_MISSED_REVOKE,
-	CORE_RESTORED,  /* the nodes have lost blocks: all heights are void */
-	CORE_MOVED,     /* a final block may have changed a reservation's pad */
-	CORE_TX_STATUS, /* the result of a transaction */
-	CORE_RULES,     /* the port's own rules were read, or have changed */
+	CORE_RESTORED,    /* the nodes have lost blocks: all heights are void */
+	CORE_TX_STATUS,   /* the result of a transaction */
+	CORE_RULES,       /* the port's own rules were read, or have changed */
 	CORE_DESTINATION, /* the answer to ACTION_ASK_DESTINATION */
 };
 
@@ -104,7 +100,7 @@ struct core_event {
 	const struct perch_reservation *reservations;
 	size_t count;
 	bool expects_landing; /* CORE_LEDGER: one is booked for soon */
-	struct perch_id id; /* CORE_OP, CORE_TX_STATUS: the transaction's id */
+	struct perch_id id;   /* CORE_TX_STATUS: the transaction's id */
 	enum core_tx_status tx_status;
 	unsigned code;    /* TX_STATUS_REFUSED: reason (enum refusal) */
 	bool id_was_used; /* TX_STATUS_REFUSED: another tx has used the id */
@@ -127,7 +123,8 @@ void core_decide(struct core *core, int64_t now, struct core_actions *out);
 /* Call this once, with a timetable, before the first measurement. The core goes
  * on with the interlock's open orders. */
 void core_enter_service(struct core *core);
-/* Call this in place of core_decide until then. It only keeps the journal. */
+/* Call this in place of core_decide until then. It only keeps the journal, and
+ * sends the stops that the journal still has. */
 void core_wait(struct core *core, int64_t now, struct core_actions *out);
 /* Update, enter service with the first timetable, and decide. The actions
  * replace the previous content of `out`. */
@@ -140,9 +137,6 @@ void core_correct_clock(struct core *core, int64_t step);
 /* True if no reservation is near and all pads are in order. Then the passing of
  * time causes no action. */
 bool core_may_rest(const struct core *core);
-/* True if a controller has sent this `revoke`, `vacated` or
- * `report_unusable`, and not the staff, who may sign with the same key. */
-bool core_tx_is_own(const struct perch_id *id);
 /* Return a name for JSON, such as "clear". */
 const char *core_tx_name(enum core_tx_kind kind);
 

@@ -46,28 +46,12 @@ static bool has_landed_beside(const struct core *core,
 	return false;
 }
 
-/* True if a take-off was stopped, although the ledger still has its clearance.
- * A timetable can show a request before the feed brings its abort. And nobody
- * withdraws a clearance if the staff's stop begins and ends in an outage. */
-static bool was_called_off(
-	const struct core *core, const struct core_reservation *take_off)
-{
-	int64_t cleared_at = take_off->permit.from;
-
-	return core_has_permit(take_off) &&
-	       (core_is_overruled(core, &take_off->ledger, cleared_at) ||
-		       cleared_at <=
-			       core_journal(core, take_off->pad)->released_at);
-}
-
 /* True if the ledger permits this reservation's movement on its pad now. */
 static bool is_permitted(const struct core *core,
 	const struct core_reservation *reservation, bool is_arrival)
 {
 	if (is_being_withdrawn(reservation) ||
 		core_is_barred(core, reservation->pad, reservation))
-		return false;
-	if (!is_arrival && was_called_off(core, reservation))
 		return false;
 	if (core_is_cleared(core, reservation))
 		return is_arrival == (reservation->ledger.movement ==
@@ -91,10 +75,10 @@ static bool may_be_emergency(const struct core *core, size_t pad,
 		core->pads[pad].closed_height > core->read_height ||
 		has_landed_beside(core, reservation, 0))
 		return false;
-	if (note != NULL && note->basis == BASIS_EMERGENCY &&
+	if (note != NULL && note->is_emergency &&
 		note->basis_height > core->read_height)
 		return note->pad == (int)pad &&
-		       (note->names_pad || !core_is_barred(core, pad, NULL));
+		       (note->insists || !core_is_barred(core, pad, NULL));
 	return core->synced_at == 0 &&
 	       (reservation->ledger.flags & PERCH_AIRBORNE) != 0 &&
 	       reservation->ledger.state == PERCH_CONTINGENT &&
@@ -108,8 +92,7 @@ static int rank_of(const struct core *core, const struct core_pad *pad)
 {
 	const struct core_note *note = core_note_of(core, &pad->ordered_id);
 
-	return pad->order.is_arrival +
-	       (note != NULL && note->basis == BASIS_EMERGENCY);
+	return pad->order.is_arrival + (note != NULL && note->is_emergency);
 }
 
 /* True if the pad must give way to another one that has an order, because both
@@ -396,6 +379,9 @@ static void explain_wait(const struct core *core,
 
 void core_give_orders(struct core *core, struct core_actions *out)
 {
+	if (core_is_old_network(core))
+		return;
+
 	for (size_t i = 0; i < core->count; i++) {
 		struct core_reservation *reservation = &core->reservations[i];
 		unsigned state = reservation->ledger.state;

@@ -346,7 +346,9 @@ static void report_empty(
 	struct core_tx tx = core_tx_of(CORE_TX_VACATED, pad, occupant);
 
 	tx.time = time;
-	submit_fact(core, &tx, occupant, out);
+	if (submit_fact(core, &tx, occupant, out) &&
+		time > core->pads[pad].vacated_time)
+		core->pads[pad].vacated_time = time;
 }
 
 /* True if the ledger has the aircraft on its way here. */
@@ -369,7 +371,6 @@ static bool was_due(struct core *core, const struct core_reservation *planned)
 	if (core_was_announced(core, planned, seen_at))
 		return true;
 
-	/* A request in a slot for any movement can be for a take-off. */
 	bool has_asked = r->nonce != 0 && r->movement == PERCH_ARRIVAL;
 	return core_may_fly(core, planned) && r->start <= seen_at &&
 	       (r->has_pair || has_asked || r->state == PERCH_CONTINGENT);

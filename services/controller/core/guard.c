@@ -168,7 +168,7 @@ static bool is_known(const struct core *core, const struct core_pad *pad)
 	       core->now - pad->state.measured < CORE_UNKNOWN_MS;
 }
 
-/* True if a clearance has no order, as after a stop that was soon released. */
+/* True if a clearance has no order, as after a restart. */
 static bool is_unordered(
 	const struct core *core, const struct core_reservation *reservation)
 {
@@ -397,12 +397,6 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 		cleared != NULL && cleared->ledger.movement == PERCH_ARRIVAL;
 	const char *trouble = NULL;
 
-	/* The pilot must not see a clearance that the pad does not get. But a
-	 * landing that has just ended needs it for its report. */
-	if (cleared != NULL && core_is_stopped(core, pad) &&
-		(!is_arrival || (p->state.is == PAD_EMPTY &&
-					p->state.measured >= p->stopped_at)))
-		withdraw(core, cleared, out);
 	if (is_measured) {
 		p->is_shut = false;
 		trouble = guard_refused(core, pad, out);

@@ -34,15 +34,9 @@ struct measured_movement {
 
 struct journal_pad {
 	char name[DRIVER_NAME_SIZE];
-	/* The reason of the staff's stop; "": the pad is not stopped. */
-	char stop[DRIVER_REASON_SIZE];
-	uint64_t stop_height; /* the block of the last stop or release */
-	/* Block times: the staff's last end of a stop, and their last release,
-	 * also without a known stop. */
-	int64_t released_at, release_at;
-	/* The controller's last repetition of the stop is valid until then, and
-	 * may overtake a release. 0: every stop on the ledger counts. */
-	int64_t repeated_until;
+	/* The reason of a stop that the ledger may lack (button.h); "": none.
+	 */
+	char press[DRIVER_REASON_SIZE];
 	size_t count;
 	struct measured_movement movements[JOURNAL_PAD_MOVEMENTS_MAX];
 
@@ -63,7 +57,7 @@ struct journal {
 	/* The operations from this block on may still matter, so a restarted
 	 * controller reads them again. 0: the journal is new. */
 	uint64_t resume_height;
-	uint64_t stops_height; /* the stops are complete up to this block */
+	uint64_t seen_height; /* a ledger that lacks this block was restored */
 	struct journal_pad pads[PERCH_PADS_MAX]; /* ordered as on the ledger */
 	struct journal_block blocks[JOURNAL_BLOCKS_MAX]; /* unordered */
 };

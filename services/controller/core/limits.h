@@ -17,8 +17,7 @@ enum {
 	CORE_RECOVER_MS = 3000, /* least time in order before a pad is usable */
 	CORE_REFUSED_MS = 30000,     /* a refused landing keeps its clearance */
 	CORE_REQUEST_MS = 2 * 60000, /* age limit of a request to take off */
-	CORE_SKEW_MS = 5000, /* error of a pilot's clock; delay of a sensor */
-	CORE_OVERTAKEN_MS = 60000, /* an abort can pass a request by so much */
+	CORE_SKEW_MS = 5000,         /* error of a clock; delay of a sensor */
 	CORE_ABORT_MS = 6000,    /* after an abort, a take-off may still show */
 	CORE_IDLE_MS = 10000,    /* a device shows a start within this time */
 	CORE_MARGIN_MS = 10000,  /* time at the end of a clearance in which no
@@ -31,8 +30,6 @@ enum {
 	CORE_NEAR_MS = 10 * 60000, /* a later reservation needs no attention */
 	CORE_OVERSTAY_MS = 30000,  /* between two reports of an overstay */
 	CORE_OVERSTAY_REPORTS = 481, /* 4 hours are billed at most */
-	CORE_PLACES_MAX = 8,
-	CORE_REVOKES_MAX = 16,
 	CORE_RIGHTS_MAX = 4,
 };
 

@@ -177,8 +177,9 @@ static bool was_booked(const struct core *core,
 	if (take_off->has_reservation &&
 		core_same_id(&take_off->reservation, &r->id))
 		return true;
-	return before != 0 && r->height <= before &&
-	       (r->place & PERCH_PLACE_REASSIGNED) == 0;
+
+	/* A later version may be from a `reassign` to this aircraft. */
+	return before != 0 && r->height <= before && r->version <= 1;
 }
 
 /* True if an aircraft can have left with this reservation, without a clearance.

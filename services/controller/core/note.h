@@ -8,33 +8,11 @@
 #include "controller/core/limits.h"
 #include "controller/driver.h"
 
-/* The permission for a reservation's movement. */
-enum core_basis {
-	BASIS_NONE,
-	BASIS_CLEARANCE,
-	BASIS_EMERGENCY, /* its pilot has declared one */
-};
-
 /* The last report of the port from which a flight takes off. */
 struct core_origin {
 	bool is_grounded;
 	char port[DRIVER_NAME_SIZE]; /* "" once the aircraft has left */
 	uint64_t height;
-};
-
-/* A reservation's pad, as the receipt of one operation shows it. */
-struct core_place {
-	uint64_t height; /* 0: unknown */
-	int pad;         /* -1: at another port */
-};
-
-/* The staff's `revoke`, while operations before it may be missing (revoke.h).
- */
-struct core_revoke {
-	struct perch_id reservation;
-	uint64_t height;
-	struct core_place place; /* the last one before it, so far */
-	bool has_stopped;        /* the pad that follows from `place` */
 };
 
 /* The operations about one reservation (operations.h). */
@@ -43,16 +21,15 @@ struct core_note {
 	uint64_t first_height, height; /* the oldest and the newest block */
 	int64_t time;                  /* the newest block's time */
 	int64_t listed_at; /* when a timetable last had the reservation */
-	int64_t end;       /* its window's end then, or 0 */
-	enum core_basis basis;
+	/* Its pilot's emergency is the last operation that has changed what the
+	 * reservation permits. That operation is in the block at
+	 * `basis_height`. */
+	bool is_emergency;
 	uint64_t basis_height;
-	int pad;                 /* the basis' pad; -1: at another port */
-	int64_t start;           /* the start of the basis' window */
-	bool names_pad;          /* the pilot insists on the emergency's pad */
-	int64_t cleared_until;   /* the latest end of its clearances; 0: none */
-	int64_t aborted_at;      /* time of the last abort; 0: none */
-	uint64_t revoked_height; /* the staff's last `revoke` of it */
-	struct core_place places[CORE_PLACES_MAX]; /* the newest, unordered */
+	int pad;       /* the emergency's pad; -1: at another port */
+	int64_t start; /* the start of the emergency's window */
+	bool insists;  /* the pilot wants that pad even if it is closed */
+	int64_t cleared_until; /* the latest end of its clearances; 0: none */
 	struct core_origin origin;
 };
 

@@ -26,12 +26,12 @@ static const struct {
 		   "measured empty")},
 	[OBSTACLE_CLOSED] = {"closed", N_("the pad is closed")},
 	[OBSTACLE_STOPPED] = {"stopped",
-		N_("the staff have stopped the pad; they end that with "
+		N_("the pad is stopped; whoever has stopped it ends that with "
 		   "perch-wallet release-pad")},
 	[OBSTACLE_OLD_REQUEST] = {"old_request",
 		N_("the request is older than 2 minutes, or than the "
-		   "aircraft's arrival on the pad, an abort or a stop; request "
-		   "the clearance again")},
+		   "aircraft's arrival on the pad; request the clearance "
+		   "again")},
 	[OBSTACLE_GROUP] = {"group", N_("another movement in the pad's group")},
 	[OBSTACLE_MOVING] = {"moving",
 		N_("another aircraft climbs or descends there, or was ordered "

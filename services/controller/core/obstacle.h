@@ -14,7 +14,7 @@ enum core_obstacle {
 	OBSTACLE_OCCUPIED,   /* another aircraft is on the pad */
 	OBSTACLE_BLOCKED,    /* the pad is blocked after an incursion */
 	OBSTACLE_CLOSED,
-	OBSTACLE_STOPPED,     /* the staff have stopped the pad */
+	OBSTACLE_STOPPED,     /* by a person, or by its button */
 	OBSTACLE_OLD_REQUEST, /* this request must not start the aircraft */
 	OBSTACLE_GROUP,  /* another aircraft is cleared for the same approach */
 	OBSTACLE_MOVING, /* another aircraft is possibly on the approach */

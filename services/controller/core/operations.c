@@ -11,12 +11,9 @@
 
 #include "base/check.h"
 #include "contract/contract.h"
-#include "ledger/if_open.h"
 #include "permit.h"
 #include "predecessor.h"
 #include "query.h"
-#include "revoke.h"
-#include "stop.h"
 
 enum {
 	/* Beyond so many notes, only a reservation that the timetable has, or
@@ -24,8 +21,7 @@ enum {
 	NOTES_MAX = 1024,
 	EARLY_NOTES_MAX = NOTES_MAX / 8,
 	NOTE_MS = 2 * EMERGENCY_MS, /* a restart needs no older note */
-	/* The `revoke` that has ended a reservation can come after the
-	   timetable. */
+	/* A flight can leave the timetable, and come back. */
 	LINGER_MS = 30000,
 };
 
@@ -102,8 +98,6 @@ void core_prune_notes(struct core *core)
 		struct core_note *note = &core->notes[i];
 		const struct core_reservation *own = core_find(core, &note->id);
 
-		if (own != NULL)
-			note->end = own->ledger.end;
 		if (note->height > core->read_height)
 			continue;
 		if (own != NULL || note->listed_at == 0 ||
@@ -134,42 +128,16 @@ uint64_t core_resume_height(const struct core *core)
 	return height;
 }
 
-/* Note what permits a movement from this block on, and where. Return false if a
- * later block has said that already. */
-static bool set_basis(struct core *core, struct core_note *note,
-	enum core_basis basis, const struct core_event *event)
+/* Note whether this block leaves the reservation with an emergency. Return
+ * false if a later block has said that already. */
+static bool set_basis(
+	struct core_note *note, bool is_emergency, uint64_t height)
 {
-	const struct perch_outcome *outcome = event->outcome;
-
-	if (note == NULL)
+	if (note == NULL || height < note->basis_height)
 		return false;
-
-	bool has_place = outcome->has_slot || outcome->has_clearance;
-	int pad = is_here(core, outcome->port)
-			  ? core_pad_named(core, outcome->pad)
-			  : -1;
-	if (has_place)
-		core_add_place(note, (struct core_place){event->height, pad});
-	if (event->height < note->basis_height)
-		return false;
-
-	note->basis = basis;
-	note->basis_height = event->height;
-	note->names_pad = false;
-	if (has_place) {
-		note->start = outcome->start;
-		note->pad = pad;
-	}
+	note->is_emergency = is_emergency;
+	note->basis_height = height;
 	return true;
-}
-
-/* End a clearance without waiting for the evaluator. */
-static void withdraw(struct core *core, struct core_reservation *reservation,
-	uint64_t height)
-{
-	if (height >= reservation->permit.height)
-		reservation->unexplained_height = 0;
-	core_withdraw(core, reservation, height);
 }
 
 /* A pilot's operation about a landing also ends its take-off. The `clear` of a
@@ -195,49 +163,11 @@ static void withdraw_flight(
 
 		if (core_same_id(&r->id, id) ||
 			(is_half && r->movement == PERCH_DEPARTURE))
-			withdraw(core, &core->reservations[i], height);
+			core_withdraw(core, &core->reservations[i], height);
 	}
 }
 
 /* ---- the pilot's operations ---- */
-
-/* The ledger grants a request only if the last clearance is over. */
-static void on_request(struct core *core, const struct core_event *event)
-{
-	const struct perch_op *op = event->op;
-	struct core_reservation *reservation =
-		core_find(core, &op->reservation);
-
-	if (reservation == NULL || op->nonce <= reservation->ledger.nonce)
-		return;
-
-	if (reservation->ledger.state == PERCH_CLEARED &&
-		event->as_of < reservation->ledger.until)
-		reservation->unexplained_height = event->height;
-	core_withdraw(core, reservation, event->height);
-	reservation->ledger.nonce = op->nonce;
-	reservation->ledger.asked = event->as_of;
-	reservation->request_height = event->height;
-	if (op->aircraft[0] != '\0')
-		memcpy(reservation->ledger.aircraft, op->aircraft,
-			sizeof(reservation->ledger.aircraft));
-}
-
-static void on_abort(struct core *core, const struct core_event *event)
-{
-	/* The operation may name the landing; the receipt names the take-off.
-	 */
-	const struct perch_id *id = &event->outcome->reservation;
-	struct core_reservation *reservation = core_find(core, id);
-	struct core_note *note = take_note(core, id, event);
-
-	if (note != NULL && event->as_of > note->aborted_at)
-		note->aborted_at = event->as_of;
-	if (reservation != NULL && event->height > core->read_height &&
-		event->height >= reservation->request_height)
-		reservation->ledger.asked = 0;
-	withdraw_flight(core, id, event->height);
-}
 
 static void on_emergency(struct core *core, const struct core_event *event)
 {
@@ -246,10 +176,11 @@ static void on_emergency(struct core *core, const struct core_event *event)
 	struct core_note *note = take_note(core, &outcome->reservation, event);
 
 	withdraw_flight(core, &outcome->reservation, event->height);
-	if (set_basis(core, note, BASIS_EMERGENCY, event)) {
-		note->names_pad = strcmp(op->port, outcome->port) == 0 &&
-				  strcmp(op->pad, outcome->pad) == 0 &&
-				  !if_open_is_marked(event->id.bytes);
+	if (set_basis(note, true, event->height)) {
+		note->pad = core_pad_at(core, outcome->port, outcome->pad);
+		note->start = outcome->start;
+		note->insists = op->insists && core_pad_at(core, op->port,
+						       op->pad) == note->pad;
 		core->is_unsaved = true;
 	}
 
@@ -271,7 +202,7 @@ static void on_go_around(struct core *core, const struct core_event *event)
 	const struct perch_id *id = &event->op->reservation;
 
 	withdraw_flight(core, id, event->height);
-	set_basis(core, take_note(core, id, event), BASIS_NONE, event);
+	set_basis(take_note(core, id, event), false, event->height);
 }
 
 /* ---- the port's operations ---- */
@@ -281,45 +212,51 @@ static void on_clear(struct core *core, const struct core_event *event)
 	struct core_note *note =
 		take_note(core, &event->op->reservation, event);
 
-	set_basis(core, note, BASIS_CLEARANCE, event);
+	set_basis(note, false, event->height);
 	if (note != NULL && event->outcome->until > note->cleared_until)
 		note->cleared_until = event->outcome->until;
 }
 
+static void raise_height(uint64_t *height, uint64_t to)
+{
+	if (to > *height)
+		*height = to;
+}
+
+/* A `revoke` by a manager's device also stops the pad. Only a timetable shows
+ * whether another key is such a device. */
 static void on_revoke(struct core *core, const struct core_event *event)
 {
 	const struct perch_id *id = &event->op->reservation;
-	struct core_note *note = take_note(core, id, event);
+	struct core_reservation *revoked = core_find(core, id);
 
-	if (!core_tx_is_own(&event->id))
-		core_on_staff_revoke(core, event);
-	if (core_find(core, id) != NULL)
-		withdraw(core, core_find(core, id), event->height);
-	set_basis(core, note, BASIS_NONE, event);
+	if (revoked != NULL && memcmp(&event->signer, &core->config.key,
+				       sizeof(event->signer)) != 0)
+		raise_height(&core->pads[revoked->pad].stopped_height,
+			event->height);
+	core_withdraw(core, revoked, event->height);
+	set_basis(take_note(core, id, event), false, event->height);
 }
 
-static void on_report(struct core *core, const struct core_event *event)
+/* A stop or a closure bars its pads until a timetable has its block. That
+ * timetable shows whether it still holds, so no operation opens a pad. */
+static void on_restriction(struct core *core, const struct core_event *event)
 {
 	const struct perch_op *op = event->op;
-	int pad = core_pad_named(core, op->pad);
-
-	if (!is_here(core, op->port) || pad < 0 || core_tx_is_own(&event->id))
-		return;
-	if (op->reason[0] != '\0')
-		core_stop_pad(core, (size_t)pad, op->reason, event->height);
-	else
-		core_release_pad(core, (size_t)pad, event);
-}
-
-static void on_closure(struct core *core, const struct core_event *event)
-{
-	const struct perch_op *op = event->op;
-	int pad = core_pad_named(core, op->pad);
+	bool is_stop = op->kind == PERCH_OP_STOP_PAD;
 
 	/* A planned closure leaves ten minutes to read the timetable. */
-	if (is_here(core, op->port) && pad >= 0 && op->from == 0 &&
-		event->height > core->pads[pad].closed_height)
-		core->pads[pad].closed_height = event->height;
+	if (!is_here(core, op->port) || (!is_stop && op->from != 0))
+		return;
+
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		struct core_pad *p = &core->pads[i];
+
+		if (op->pad[0] == '\0' || strcmp(op->pad, p->ledger.name) == 0)
+			raise_height(is_stop ? &p->stopped_height
+					     : &p->closed_height,
+				event->height);
+	}
 }
 
 /* ---- reports of the port of departure ---- */
@@ -348,7 +285,7 @@ static bool has_unread_emergency(const struct core *core)
 	for (size_t i = 0; i < core->note_count; i++) {
 		const struct core_note *note = &core->notes[i];
 
-		if (note->basis == BASIS_EMERGENCY && note->pad >= 0 &&
+		if (note->is_emergency && note->pad >= 0 &&
 			note->basis_height > core->read_height)
 			return true;
 	}
@@ -405,14 +342,18 @@ void core_on_op(struct core *core, const struct core_event *event)
 
 	switch (event->op->kind) {
 	case PERCH_OP_REQUEST_CLEARANCE:
-		core_redate_releases(core, event);
-		on_request(core, event);
+		/* The ledger grants a request only if the last clearance is
+		 * over. */
+		core_withdraw(core, core_find(core, id), event->height);
 		return;
 	case PERCH_OP_CLEAR:
 		on_clear(core, event);
 		return;
 	case PERCH_OP_ABORT_TAKE_OFF:
-		on_abort(core, event);
+		/* The operation may name the landing; the receipt names the
+		 * take-off. */
+		withdraw_flight(
+			core, &event->outcome->reservation, event->height);
 		return;
 	case PERCH_OP_DECLARE_EMERGENCY:
 		on_emergency(core, event);
@@ -423,16 +364,14 @@ void core_on_op(struct core *core, const struct core_event *event)
 	case PERCH_OP_END_FLIGHT:
 	case PERCH_OP_TERMINATE:
 		withdraw_flight(core, id, event->height);
-		set_basis(core, core_note_of(core, id), BASIS_NONE, event);
+		set_basis(core_note_of(core, id), false, event->height);
 		return;
 	case PERCH_OP_REVOKE:
 		on_revoke(core, event);
 		return;
-	case PERCH_OP_REPORT_UNUSABLE:
-		on_report(core, event);
-		return;
+	case PERCH_OP_STOP_PAD:
 	case PERCH_OP_CLOSE_PAD:
-		on_closure(core, event);
+		on_restriction(core, event);
 		return;
 	case PERCH_OP_DEPARTED:
 	case PERCH_OP_STAYED:

@@ -1,10 +1,12 @@
 /* controller/core/operations.h -- reads the operations of final blocks.
  *
- * A timetable shows states, and not who has caused them. `contingent` can be an
- * emergency, a closure or a go-around; a withdrawn clearance can be the staff's
- * word or the controller's own. Only the operation tells them apart. So the
- * core keeps a note of the operations about each reservation. Without a note, a
- * contingent reservation permits nothing.
+ * An operation that stops a movement takes effect at once, without waiting for
+ * the next timetable.
+ *
+ * A timetable does not show why a landing is `contingent`: that can be an
+ * emergency, or a window that is over. So the core keeps a note of the
+ * operations about each reservation. Without a note, a contingent reservation
+ * permits nothing.
  */
 #ifndef PERCH_CONTROLLER_CORE_OPERATIONS_H
 #define PERCH_CONTROLLER_CORE_OPERATIONS_H

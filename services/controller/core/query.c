@@ -10,9 +10,15 @@ bool core_same_id(const struct perch_id *a, const struct perch_id *b)
 
 /* ---- the port and its pads ---- */
 
+bool core_is_old_network(const struct core *core)
+{
+	return core->has_ledger && core->port.next_number == 0;
+}
+
 bool core_is_synced(const struct core *core)
 {
-	return core->has_ledger && !core->lacks_lease && core->synced_at > 0 &&
+	return core->has_ledger && !core_is_old_network(core) &&
+	       !core->lacks_lease && core->synced_at > 0 &&
 	       core->now - core->synced_at <= CORE_SYNCED_MS;
 }
 
@@ -104,7 +110,11 @@ struct journal_pad *core_journal(const struct core *core, size_t pad)
 
 bool core_is_stopped(const struct core *core, size_t pad)
 {
-	return core_journal(core, pad)->stop[0] != '\0';
+	const struct core_pad *p = &core->pads[pad];
+
+	return p->ledger.stops_count != 0 ||
+	       p->stopped_height > core->read_height || p->button.is_pressed ||
+	       core_journal(core, pad)->press[0] != '\0';
 }
 
 bool core_has_flown(const struct core *core, size_t pad)
@@ -239,20 +249,6 @@ bool core_was_aborted(
 	       (last->is_arrival || last->until + CORE_MARGIN_MS <= kept);
 }
 
-enum perch_movement core_movement_of(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	const struct perch_reservation *r = &reservation->ledger;
-	const struct pad_state *state = &core->pads[reservation->pad].state;
-
-	if (r->movement != PERCH_ANY)
-		return (enum perch_movement)r->movement;
-	return state->is == PAD_OCCUPIED &&
-			       strcmp(state->aircraft, r->aircraft) == 0
-		       ? PERCH_DEPARTURE
-		       : PERCH_ARRIVAL;
-}
-
 bool core_group_is_cleared(
 	const struct core *core, const struct core_reservation *self)
 {
@@ -280,7 +276,7 @@ enum core_obstacle core_measured_obstacle(
 		return OBSTACLE_UNMEASURED;
 	if (state->refusal[0] != '\0' || reservation->refusal[0] != '\0')
 		return OBSTACLE_REFUSED;
-	if (core_movement_of(core, reservation) == PERCH_ARRIVAL)
+	if (reservation->ledger.movement == PERCH_ARRIVAL)
 		return state->is == PAD_EMPTY ? OBSTACLE_NONE
 					      : OBSTACLE_OCCUPIED;
 	if (state->is == PAD_EMPTY)
@@ -317,16 +313,6 @@ struct core_note *core_note_of(
 			return &core->notes[i];
 	}
 	return NULL;
-}
-
-bool core_is_overruled(const struct core *core,
-	const struct perch_reservation *take_off, int64_t time)
-{
-	const struct core_note *note = core_note_of(core, &take_off->id);
-
-	return note != NULL && note->aborted_at != 0 &&
-	       time <= note->aborted_at + CORE_OVERTAKEN_MS &&
-	       take_off->nonce <= (uint64_t)(note->aborted_at + CORE_SKEW_MS);
 }
 
 bool core_is_still_there(
@@ -367,7 +353,7 @@ bool core_is_on_ground(
 			       note->origin.height > core->read_height));
 }
 
-/* Return the note whose basis holds for this contingent window, or NULL. */
+/* Return the note that describes this contingent window, or NULL. */
 static const struct core_note *note_of_window(
 	const struct core *core, const struct core_reservation *reservation)
 {
@@ -386,7 +372,7 @@ bool core_is_emergency(
 {
 	const struct core_note *note = note_of_window(core, reservation);
 
-	return note != NULL && note->basis == BASIS_EMERGENCY;
+	return note != NULL && note->is_emergency;
 }
 
 bool core_needs_no_clearance(
@@ -411,15 +397,15 @@ bool core_is_barred(const struct core *core, size_t pad,
 	const struct core_reservation *reservation)
 {
 	const struct core_pad *p = &core->pads[pad];
-	int64_t named_at = 0; /* when an emergency has named this pad */
+	int64_t insisted_at = 0; /* when an emergency wanted this pad */
 
 	if (core_is_stopped(core, pad) || p->closed_height > core->read_height)
 		return true;
 	if (reservation != NULL && core_is_emergency(core, reservation) &&
-		note_of_window(core, reservation)->names_pad &&
+		note_of_window(core, reservation)->insists &&
 		note_of_window(core, reservation)->basis_height >
 			p->closed_height)
-		named_at = reservation->ledger.start;
+		insisted_at = reservation->ledger.start;
 
 	for (size_t i = 0; i < p->ledger.closures_count; i++) {
 		const struct perch_closure *closure = &p->ledger.closures[i];
@@ -429,10 +415,10 @@ bool core_is_barred(const struct core *core, size_t pad,
 			!closure->planned || closure->from <= core->now;
 
 		if (has_begun && core_surely_reached(core) < closure->until &&
-			named_at <= closure->from)
+			insisted_at <= closure->from)
 			return true;
 	}
-	return !p->ledger.open && named_at == 0;
+	return !p->ledger.open && insisted_at == 0;
 }
 
 const struct perch_key *core_report_signer(

@@ -8,6 +8,8 @@
 bool core_same_id(const struct perch_id *a, const struct perch_id *b);
 
 /* ---- the port and its pads ---- */
+/* True if the ledger's protocol version has no stops in a port's record. */
+bool core_is_old_network(const struct core *core);
 /* True if the core has the newest ledger and may issue clearances. */
 bool core_is_synced(const struct core *core);
 /* Return a time that has passed, even if the port's clock is ahead. */
@@ -29,7 +31,7 @@ bool core_is_reported(const struct core_pad *pad);
 /* True if this aircraft is measured on the pad now. */
 bool core_stands_on(const struct core *core, size_t pad, const char *aircraft);
 /* Return when this aircraft's silence was last the only doubt about the pad. 0:
- * never, or the staff have stopped the pad. */
+ * never, or the pad is stopped. */
 int64_t core_unheard_at(
 	const struct core *core, size_t pad, const char *aircraft);
 /* Return how long a clearance for a landing or a take-off lasts. */
@@ -39,7 +41,8 @@ enum err core_check_aircraft(const struct core *core, const char *aircraft);
 
 /* ---- the journal ---- */
 struct journal_pad *core_journal(const struct core *core, size_t pad);
-/* True if the staff have stopped the pad, and have not released it. */
+/* True if the timetable has a stop of the pad, or lacks one that an operation
+ * or the pad's button has made. */
 bool core_is_stopped(const struct core *core, size_t pad);
 /* True if a take-off from the pad is measured, and not final yet. */
 bool core_has_flown(const struct core *core, size_t pad);
@@ -75,10 +78,6 @@ struct core_reservation *core_find_unreported(
  * ledger lacks the outcome. */
 bool core_was_aborted(
 	const struct core *core, const struct core_reservation *departure);
-/* Return the reservation's movement. If the reservation names none, return a
- * departure when the aircraft is on the pad, else an arrival. */
-enum perch_movement core_movement_of(
-	const struct core *core, const struct core_reservation *reservation);
 /* True if another aircraft is cleared for the same approach (pad group), or
  * about to be. */
 bool core_group_is_cleared(
@@ -94,12 +93,6 @@ bool core_group_is_contingent(
 /* Return the note of a reservation's operations, or NULL. */
 struct core_note *core_note_of(
 	const struct core *core, const struct perch_id *id);
-/* True if the take-off's last request, which was on the ledger by this time,
- * may have been signed before an abort. A clock that is ahead lets it pass the
- * abort. */
-bool core_is_overruled(const struct core *core,
-	const struct perch_reservation *take_off, int64_t time);
-
 /* True if the take-off's aircraft is measured on its pad, and has not flown. */
 bool core_is_still_there(
 	const struct core *core, const struct core_reservation *departure);
@@ -119,7 +112,8 @@ bool core_is_emergency(
 bool core_needs_no_clearance(
 	const struct core *core, const struct core_reservation *reservation);
 /* True if the pad is stopped or closed for this reservation, or for all if it
- * is NULL. A closure yields only to a later emergency that names the pad. */
+ * is NULL. A closure yields only to a later emergency that insists on the pad.
+ */
 bool core_is_barred(const struct core *core, size_t pad,
 	const struct core_reservation *reservation);
 /* Return the key that has signed this report of the journal, or NULL if the

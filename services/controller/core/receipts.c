@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "actions.h"
+#include "button.h"
 #include "contract/contract.h"
 #include "contract/refusal.h"
 #include "contract/state/pad.h"
@@ -95,6 +96,7 @@ static void apply_receipt(struct core *core, const struct core_tx *tx,
 		if (reservation != NULL)
 			reservation->ledger.until = CLOSED_FOR_EVER;
 		return;
+	case CORE_TX_STOP:
 	case CORE_TX_WEATHER:
 	case CORE_TX_PROBE:
 	case CORE_TX_NONE:
@@ -158,7 +160,10 @@ static void on_granted(struct core *core, const struct core_tx *tx,
 		return;
 	case CORE_TX_UNUSABLE:
 	case CORE_TX_USABLE:
-		core_on_report(core, tx, event->height);
+		core_on_report(core, tx);
+		return;
+	case CORE_TX_STOP:
+		core_on_stop_granted(core, tx, event);
 		return;
 	case CORE_TX_REVOKE:
 	case CORE_TX_PARKED:
@@ -177,6 +182,9 @@ static struct pending_submit *find_pending(
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		struct pending_submit *pending = &core->pads[i].pending;
 
+		if (pending->is_sent && core_same_id(&pending->tx.id, id))
+			return pending;
+		pending = &core->pads[i].button.pending;
 		if (pending->is_sent && core_same_id(&pending->tx.id, id))
 			return pending;
 		pending = &core->pads[i].outage.pending;
@@ -323,13 +331,13 @@ static void report_elsewhere(const struct core_tx *tx,
 	action->obstacle = OBSTACLE_ELSEWHERE;
 }
 
-/* The trouble at a destination can last for hours, and each refused `clear`
- * takes a block. So wait longer each time. */
+/* The trouble at a destination can last for hours, and so can a key that may
+ * not stop a pad. Each refusal takes a block. So wait longer each time. */
 static int64_t retry_delay(const struct pending_submit *pending, unsigned code)
 {
 	int64_t longer = (int64_t)pending->refusals * CORE_RETRY_MS;
 
-	if (code != REFUSAL_DESTINATION)
+	if (code != REFUSAL_DESTINATION && pending->tx.kind != CORE_TX_STOP)
 		return CORE_RETRY_MS;
 	return longer < CORE_RULE_SAME_MS ? longer : CORE_RULE_SAME_MS;
 }
@@ -428,6 +436,7 @@ static void repeat(struct core *core, struct pending_submit *pending,
 void core_repeat_transactions(struct core *core, struct core_actions *out)
 {
 	for (size_t i = 0; i < core->port.pads_count; i++) {
+		repeat(core, &core->pads[i].button.pending, out);
 		repeat(core, &core->pads[i].pending, out);
 		repeat(core, &core->pads[i].outage.pending, out);
 	}

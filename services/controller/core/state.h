@@ -42,16 +42,9 @@ struct permit {
 
 struct core_reservation {
 	struct perch_reservation ledger;
-	size_t pad;        /* index into port.pads */
-	size_t former_pad; /* until the timetable at `pad_height` */
-	uint64_t pad_height;
+	size_t pad; /* index into port.pads */
 	struct permit permit;
 	uint64_t withdrawn_height; /* no clearance outlasts this block */
-	/* The block of a request that the timetable lacks; 0: it has all. */
-	uint64_t request_height;
-	/* Its clearance was withdrawn by this block, and the core has not read
-	 * by whom. That may be the staff's stop. */
-	uint64_t unexplained_height;
 	/* The last transaction about the reservation. */
 	struct pending_submit pending;
 	int64_t prepared_at; /* when the pad was last prepared; 0: never */
@@ -80,8 +73,15 @@ struct outage {
 	int64_t sent_at;   /* when the last report or withdrawal was sent */
 	int64_t seen_at;   /* when the pad was last seen in trouble */
 	int64_t ended_at;  /* when the report was withdrawn; 0: it was not */
-	uint64_t height;   /* the block with the last report or withdrawal */
 	unsigned relapses; /* troubles that came soon after the one before */
+};
+
+/* A pad's stop button (button.h). */
+struct stop_button {
+	bool is_pressed;  /* as last measured */
+	uint64_t presses; /* by this process */
+	uint64_t height; /* the block with the last press's stop; 0: none yet */
+	struct pending_submit pending;
 };
 
 /* The last flight whose aircraft was reported to have stayed on a pad. */
@@ -122,8 +122,10 @@ struct core_pad {
 	int64_t unheard_at;
 	struct outage outage;
 	uint64_t closed_height; /* the newest block with an immediate closure */
-	int64_t stopped_at;     /* when the core learned of the last stop */
-	uint64_t fact_height;   /* the block with the last report about it */
+	uint64_t stopped_height; /* the newest block that may stop it */
+	struct stop_button button;
+	uint64_t fact_height; /* the block with the last report about it */
+	int64_t vacated_time; /* the latest time in a `vacated` of its own */
 	size_t inherited; /* movements of an earlier process in the journal */
 	/* For each movement in the journal, a block that is older, or 0. */
 	uint64_t heights_before[JOURNAL_PAD_MOVEMENTS_MAX];
@@ -159,13 +161,10 @@ struct core_pad {
 struct core {
 	struct core_config config;
 	int64_t now, started_at, synced_at, saved_at;
-	uint64_t stops_height;      /* the journal had all stops up to it at the
-				       start */
 	int64_t step, stepped_from; /* the last correction of the clock */
 	/* The caller has let the view expire (pace.h). That clears nothing, but
 	 * is not reported as an obstacle. */
 	bool is_excused;
-	bool may_lack_stops; /* the caller searches skipped blocks for them */
 	bool is_in_service;
 	/* Set by duty/duty.h: the controller may not enter service yet; it is
 	 * in service, but its lease has ended. */
@@ -175,7 +174,6 @@ struct core {
 	struct perch_key predecessor_key;
 	uint64_t height;         /* the newest final height that was seen */
 	uint64_t read_height;    /* height at which the port was last read */
-	uint64_t moved_height;   /* the newest block of a CORE_MOVED */
 	uint64_t covered_height; /* that of the last CORE_COVERED */
 	bool has_ledger;
 	bool is_unsaved; /* the journal has changed in this step */
@@ -189,8 +187,6 @@ struct core {
 	struct core_reservation *reservations; /* owned */
 	size_t note_count;
 	struct core_note *notes; /* owned */
-	size_t revoke_count;
-	struct core_revoke revokes[CORE_REVOKES_MAX];
 };
 
 #endif

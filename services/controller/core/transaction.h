@@ -12,6 +12,7 @@ enum core_tx_kind {
 	CORE_TX_NONE,
 	CORE_TX_CLEAR,
 	CORE_TX_REVOKE,
+	CORE_TX_STOP, /* only for a stop button */
 	CORE_TX_DEPARTED,
 	CORE_TX_STAYED,
 	CORE_TX_LANDED,
@@ -34,10 +35,12 @@ struct core_tx {
 	struct perch_id reservation;
 	char aircraft[DRIVER_NAME_SIZE];
 	enum perch_movement movement;
-	uint64_t nonce;
-	int64_t until;          /* end of the clearance */
-	struct pad_state state; /* the pad as measured; unusable: its refusal */
-	int64_t time;           /* when a reported event was measured */
+	uint64_t nonce; /* the number of a request, or of a press */
+	int64_t until;  /* end of the clearance */
+	/* The pad as measured. `refusal` is the reason of a report or a stop.
+	 */
+	struct pad_state state;
+	int64_t time;                /* when a reported event was measured */
 	struct core_weather weather; /* alone, or before a `clear` */
 };
 

@@ -14,7 +14,6 @@
 #include "actions.h"
 #include "contract/state.h"
 #include "query.h"
-#include "stop.h"
 
 enum {
 	REPEAT_MS = 60000, /* least time between two reports of one trouble */
@@ -44,8 +43,6 @@ static bool submit(struct core *core, size_t pad, const char *reason,
 	if (!core_submit(core, &outage->pending, &tx, (uint64_t)core->now, out))
 		return false;
 	outage->sent_at = core->now;
-	if (core_is_stop_reason(reason))
-		core_set_repetition(core, pad, outage->pending.tx.valid_until);
 	return true;
 }
 
@@ -53,9 +50,7 @@ static bool submit(struct core *core, size_t pad, const char *reason,
 static bool is_outdated(
 	const struct core *core, const struct core_pad *p, const char *reason)
 {
-	if (!core_is_reported(p) ||
-		core_is_stop_reason(reason) !=
-			core_is_stop_reason(p->ledger.unusable))
+	if (!core_is_reported(p))
 		return true;
 	return core->now - p->outage.sent_at >= REPEAT_MS &&
 	       (strcmp(p->ledger.unusable, reason) != 0 ||
@@ -71,7 +66,7 @@ static bool is_awaited(const struct core *core, size_t pad)
 		const struct core_reservation *r = &core->reservations[i];
 
 		if (r->pad == pad &&
-			(core_movement_of(core, r) == PERCH_ARRIVAL ||
+			(r->ledger.movement == PERCH_ARRIVAL ||
 				core_unheard_at(
 					core, pad, r->ledger.aircraft) != 0) &&
 			core_is_waiting(core, r))
@@ -95,19 +90,6 @@ void core_report_trouble(struct core *core, size_t pad, const char *reason,
 	struct core_pad *p = &core->pads[pad];
 	struct outage *outage = &p->outage;
 
-	/* A device's words must not look like the staff's stop. */
-	char quoted[DRIVER_REASON_SIZE];
-	if (reason != NULL && core_is_stop_reason(reason)) {
-		snprintf(quoted, sizeof(quoted), "%s", reason);
-		*strchr(quoted, ':') = ',';
-		reason = quoted;
-	}
-	if (core_is_stopped(core, pad))
-		reason = core_journal(core, pad)->stop;
-
-	if (core->read_height < core_journal(core, pad)->stop_height)
-		return; /* the copy lacks the staff's own report */
-
 	if (reason != NULL) {
 		if (is_outdated(core, p, reason))
 			submit(core, pad, reason, out);
@@ -120,16 +102,11 @@ void core_report_trouble(struct core *core, size_t pad, const char *reason,
 	}
 }
 
-void core_on_report(
-	struct core *core, const struct core_tx *tx, uint64_t height)
+void core_on_report(struct core *core, const struct core_tx *tx)
 {
 	struct outage *outage = &core->pads[tx->pad].outage;
 
-	outage->height = height;
-	/* A stop is no trouble of the device. */
-	if (core_is_stop_reason(tx->state.refusal))
-		outage->relapses = 0;
-	else if (tx->kind == CORE_TX_USABLE)
+	if (tx->kind == CORE_TX_USABLE)
 		outage->ended_at = core->now;
 	else if (outage->ended_at != 0) {
 		bool is_calm = core->now - outage->ended_at >= CALM_MS;

@@ -4,13 +4,11 @@
 
 #include "core.h"
 
-/* Bring the ledger up to date about the pad's trouble; reason NULL: none.
- * The staff's stop takes the place of any trouble. */
+/* Bring the ledger up to date about the pad's trouble; reason NULL: none. */
 void core_report_trouble(struct core *core, size_t pad, const char *reason,
 	struct core_actions *out);
 /* Process a granted CORE_TX_UNUSABLE or CORE_TX_USABLE. */
-void core_on_report(
-	struct core *core, const struct core_tx *tx, uint64_t height);
+void core_on_report(struct core *core, const struct core_tx *tx);
 /* Put a granted report into the copy of the ledger. */
 void core_apply_report(struct core *core, const struct core_tx *tx);
 

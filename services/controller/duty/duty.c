@@ -88,6 +88,8 @@ static bool passes_fence(
 {
 	enum core_action_type type = action->type;
 
+	if (action->tx.kind == CORE_TX_STOP)
+		return true;
 	if (type == ACTION_ABORT)
 		return interlock_has_order(interlock, action->pad, true) ||
 		       interlock_has_order(interlock, action->pad, false);

@@ -16,6 +16,7 @@
 
 #include "base/format.h"
 #include "crypto/crypto.h"
+#include "old_journal.h"
 
 enum { MAGIC_SIZE = 16 };
 
@@ -27,10 +28,13 @@ struct file_kind {
 	const char *meaning; /* completes "the controller cannot tell ..." */
 };
 
-/* Room for either file, and one byte more to detect a longer one. */
+/* Room for any of the files, and one byte more to detect a longer one. */
 struct image {
-	uint8_t bytes[MAGIC_SIZE + sizeof(struct orders_saved) + HASH_SIZE + 1];
+	uint8_t bytes[MAGIC_SIZE + OLD_JOURNAL_BYTES_MAX + HASH_SIZE + 1];
 };
+
+_Static_assert(sizeof(struct orders_saved) <= OLD_JOURNAL_BYTES_MAX,
+	"an image must hold each file");
 
 static bool is_text(const char *text, size_t size)
 {
@@ -63,7 +67,7 @@ static bool is_valid_journal(const void *content)
 		if (pad->count > JOURNAL_PAD_MOVEMENTS_MAX ||
 			!is_text(pad->name, sizeof(pad->name)) ||
 			!is_text(pad->recorded_aircraft, DRIVER_NAME_SIZE) ||
-			!is_text(pad->stop, sizeof(pad->stop)))
+			!is_text(pad->press, sizeof(pad->press)))
 			return false;
 		for (size_t j = 0; j < pad->count; j++) {
 			if (!is_text(pad->movements[j].aircraft,
@@ -78,8 +82,8 @@ static const struct file_kind orders_file = {"orders", "orders.new",
 	"perch-orders 2\n", sizeof(struct interlock_record), is_valid_record,
 	"which aircraft are cleared"};
 static const struct file_kind journal_file = {"journal", "journal.new",
-	"perch-journal5\n", sizeof(struct journal), is_valid_journal,
-	"which pads are stopped and which movements are unreported"};
+	"perch-journal6\n", sizeof(struct journal), is_valid_journal,
+	"which buttons were pressed and which movements are unreported"};
 
 /* ---- reading the files ---- */
 
@@ -98,12 +102,20 @@ static enum err decode(
 {
 	if (!ends_with_hash(file))
 		return ERR_DAMAGED;
+
+	struct view body = view_of(
+		file.data + MAGIC_SIZE, file.size - MAGIC_SIZE - HASH_SIZE);
+	enum err err = ERR_OK;
 	if (memcmp(file.data, kind->magic, MAGIC_SIZE) != 0)
-		return ERR_VERSION;
-	if (file.size != MAGIC_SIZE + kind->size + HASH_SIZE)
-		return ERR_DAMAGED;
-	memcpy(content, file.data + MAGIC_SIZE, kind->size);
-	return kind->is_valid(content) ? ERR_OK : ERR_DAMAGED;
+		err = kind == &journal_file
+			      ? old_journal_read(
+					content, (const char *)file.data, body)
+			      : ERR_VERSION;
+	else if (body.size != kind->size)
+		err = ERR_DAMAGED;
+	else
+		memcpy(content, body.data, body.size);
+	return err == ERR_OK && !kind->is_valid(content) ? ERR_DAMAGED : err;
 }
 
 /* Without a file, nothing was ever saved, and `content` stays as it is. */

@@ -94,22 +94,6 @@ bool op_concerns(const struct known_flights *known, bool is_current,
 	}
 }
 
-bool op_may_move(const struct perch_op *op)
-{
-	switch (op->kind) {
-	case PERCH_OP_AMEND:
-	case PERCH_OP_GO_AROUND:
-	case PERCH_OP_DECLARE_EMERGENCY:
-	case PERCH_OP_CLOSE_PAD:
-	case PERCH_OP_STAYED: /* on a pad that was closed meanwhile */
-		return true;
-	case PERCH_OP_RESERVE:
-		return op->tier > 0;
-	default:
-		return false;
-	}
-}
-
 bool op_may_fly(const struct perch_op *op)
 {
 	switch (op->kind) {
@@ -129,6 +113,5 @@ bool op_only_stops(const struct perch_op *op)
 {
 	return op->kind == PERCH_OP_REVOKE ||
 	       op->kind == PERCH_OP_ABORT_TAKE_OFF ||
-	       op->kind == PERCH_OP_GO_AROUND ||
-	       (op->kind == PERCH_OP_REPORT_UNUSABLE && op->reason[0] != '\0');
+	       op->kind == PERCH_OP_GO_AROUND || op->kind == PERCH_OP_STOP_PAD;
 }

@@ -35,9 +35,6 @@ bool op_names_flight(const struct known_flights *known,
  * `is_current`: the timetable has all changes that are known so far. */
 bool op_concerns(const struct known_flights *known, bool is_current,
 	const struct perch_op *op, const struct perch_outcome *outcome);
-/* True if this operation can move a reservation to another pad. No receipt
- * names the reservations that were diverted to their alternates. */
-bool op_may_move(const struct perch_op *op);
 /* True if an aircraft may be in the air or on a pad after this operation. */
 bool op_may_fly(const struct perch_op *op);
 /* True if this operation permits nothing, and only stops a movement. */

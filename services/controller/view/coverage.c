@@ -70,8 +70,6 @@ static void skip_to(const struct step *step, const struct port_block *block)
 	note->block = *block;
 	note->count = (size_t)(block->height - self->covered.height);
 	self->gap_height = 0;
-	step_to_core(step, (struct core_event){.type = CORE_SKIPPED});
-	missed_search(step, self->covered.height, block->height);
 	cover_without_feed(step, block);
 	rules_read_again(step, block->height);
 	if (self->is_following)
@@ -185,7 +183,6 @@ void coverage_on_op(const struct step *step, const struct port_event *event)
 	step_to_core(step, (struct core_event){.type = CORE_OP,
 				   .height = height,
 				   .as_of = event->block.time,
-				   .id = event->tx,
 				   .signer = event->signer,
 				   .op = event->op,
 				   .outcome = event->outcome});
@@ -193,14 +190,10 @@ void coverage_on_op(const struct step *step, const struct port_event *event)
 	if (event->is_from_feed)
 		note_unlisted(step, event);
 
-	if (height <= reading->proved.height ||
-		!op_concerns(&reading->known, !reading->is_outdated, event->op,
+	if (height > reading->proved.height &&
+		op_concerns(&reading->known, !reading->is_outdated, event->op,
 			event->outcome))
-		return;
-	reading_outdate(step);
-	if (op_may_move(event->op))
-		step_to_core(step, (struct core_event){.type = CORE_MOVED,
-					   .height = height});
+		reading_outdate(step);
 }
 
 /* A block of the feed concerns this port, but has the operations of others,

@@ -1,8 +1,8 @@
 /* controller/view/coverage.h -- brings the core every operation that concerns
  * the port, and tells it up to which block none is missing.
  *
- * A timetable does not show who has revoked a clearance, or why a pad was
- * closed. So the operations matter even if they are old: after a restart or an
+ * A timetable does not show that a pilot has declared an emergency.
+ * So the operations matter even if they are old: after a restart or an
  * outage, the view is not current until it has read those in between.
  *
  * They come from the port's feed. Only while too few nodes serve that, the

@@ -48,14 +48,13 @@ enum port_event_type {
 	PORT_HEAD,         /* block.height; err: no majority confirms one */
 	PORT_TIMETABLE,    /* read, evaluator; if proved: block, timetable */
 	PORT_NO_TIMETABLE, /* err, text, lacks_block: the query has failed */
-	PORT_HISTORY,      /* history, evaluator; or err */
 	PORT_RULES,        /* block.height, weather_fields, weather; or err */
 	PORT_TX_STATUS,    /* tx_status; err and text, if the request failed */
 	PORT_DESTINATION,  /* pad, verdict */
 	PORT_LEASE,        /* lease: one from each voter that answers */
 
 	/* A block is a PORT_OP for each operation, and then a PORT_BLOCK. */
-	PORT_OP,    /* block, is_from_feed, is_alone, tx, signer, op, outcome */
+	PORT_OP,    /* block, is_from_feed, is_alone, signer, op, outcome */
 	PORT_BLOCK, /* block, is_from_feed, is_alone */
 	/* block.height: enough nodes have sent their feed up to this block, and
 	 * its blocks were delivered. It need not concern the port. */
@@ -88,7 +87,6 @@ struct port_event {
 	unsigned weather_fields; /* as in core_event */
 	struct core_weather weather;
 
-	const struct perch_history *history;
 	const struct perch_tx_status *tx_status;
 	const struct port_lease_answer *lease;
 	size_t pad;
@@ -98,7 +96,6 @@ struct port_event {
 	/* The block is older than the feed, and too few nodes have sent it. So
 	 * it may have been lost in a restore. If enough do, it comes again. */
 	bool is_alone;
-	struct perch_id tx;
 	struct perch_key signer;
 	const struct perch_op *op;
 	const struct perch_outcome *outcome;
@@ -113,7 +110,6 @@ enum port_action_type {
 	 * `time`. This replaces an open query. */
 	PORT_READ_TIMETABLE,
 	PORT_READ_RULES,
-	PORT_READ_HISTORY, /* a page of the port's, after `sequence` */
 	PORT_SWITCH_EVALUATOR,
 	/* From block.height on, in place of an older feed. Blocks before `time`
 	 * are older than the feed. */
@@ -142,6 +138,7 @@ enum port_note {
 	NOTE_FAILOVER,     /* count: the index of the new evaluator */
 	NOTE_OLD_ANSWER,   /* count: the evaluator's index */
 	NOTE_FALSE_ANSWER, /* the same */
+	NOTE_OLD_NETWORK,  /* its protocol version is too old */
 	NOTE_NO_PORT,      /* the ledger lacks the port */
 	NOTE_NO_TIMETABLE, /* text */
 	NOTE_STALLED,      /* text */
@@ -165,7 +162,6 @@ struct port_action {
 	struct port_timetable timetable;
 	const char *text;
 	const struct heartbeat *heartbeat;
-	uint64_t sequence;
 };
 
 enum { PORT_ACTIONS_MAX = 29 + 2 * PERCH_PADS_MAX };

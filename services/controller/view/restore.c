@@ -84,6 +84,5 @@ void restore_begin_anew(const struct step *step, uint64_t kept)
 
 	port_clock_forget(step->clock);
 	freshness_stir(step);
-	missed_end(step);
 	step_to_core(step, (struct core_event){.type = CORE_RESTORED});
 }

@@ -6,13 +6,23 @@
 #include "controller/core/query.h"
 #include "port_clock.h"
 
+/* True if the controller may have sent this report. A person may use its key,
+ * but a report that is no newer than the controller's own says nothing new. */
+static bool may_be_own(
+	const struct core *core, size_t pad, const struct port_event *event)
+{
+	return event->op->time <= core->pads[pad].vacated_time &&
+	       memcmp(&event->signer, &core->config.key,
+		       sizeof(event->signer)) == 0;
+}
+
 void vacating_on_op(const struct step *step, struct vacating *pads,
 	const struct port_event *event)
 {
 	const struct perch_op *op = event->op;
 
 	if (op->kind != PERCH_OP_VACATED || event->outcome->code != 0 ||
-		event->is_alone || core_tx_is_own(&event->tx) ||
+		event->is_alone ||
 		strcmp(op->port, step->core->config.port) != 0)
 		return;
 
@@ -20,7 +30,8 @@ void vacating_on_op(const struct step *step, struct vacating *pads,
 	time_ms at =
 		op->time < event->block.time ? op->time : event->block.time;
 	if (pad < 0 || op->time <= pads[pad].since + step->clock->offset ||
-		event->block.height <= pads[pad].height)
+		event->block.height <= pads[pad].height ||
+		may_be_own(step->core, (size_t)pad, event))
 		return;
 	pads[pad].staff_at = at;
 	pads[pad].height = event->block.height;

@@ -51,7 +51,6 @@ static void on_head(const struct step *step, const struct port_event *event)
 		drop_heads(heads, 1);
 	heads->waiting[heads->count++] =
 		(struct head_claim){height, heads->asked_at};
-	missed_on_head(step);
 	coverage_on_head(step, height);
 	reading_on_head(step);
 }
@@ -61,7 +60,7 @@ static bool has_reached(const struct step *step, uint64_t height)
 {
 	const struct port_view *view = step->view;
 
-	if (!view->rules.has_tried || missed_is_awaited(&view->missed) ||
+	if (!view->rules.has_tried ||
 		!coverage_suffices(&view->coverage, height))
 		return false;
 	return view->reading.proved.height >= height ||
@@ -126,9 +125,6 @@ static void on_event(const struct step *step, const struct port_event *event)
 	case PORT_NO_TIMETABLE:
 		reading_on_failure(step, event);
 		break;
-	case PORT_HISTORY:
-		missed_on_answer(step, event);
-		break;
 	case PORT_RULES:
 		rules_on_answer(step, event);
 		break;
@@ -188,7 +184,13 @@ static void note_receipts(const struct step *step)
 void view_ask(const struct step *step)
 {
 	struct port_view *view = step->view;
-	bool is_synced = core_is_synced(step->core) || step->core->is_excused;
+	bool is_old = core_is_old_network(step->core);
+	bool is_synced = core_is_synced(step->core) ||
+			 (step->core->is_excused && !is_old);
+
+	if (is_old && !view->is_old_network)
+		step_log(step, NOTE_OLD_NETWORK);
+	view->is_old_network = is_old;
 
 	if (is_synced != view->is_synced)
 		step_log(step, is_synced ? NOTE_SYNCED : NOTE_CUT_OFF);
@@ -203,7 +205,6 @@ void view_ask(const struct step *step)
 
 	coverage_ask(step);
 	ask_head(step, may_rest);
-	missed_ask(step);
 	rules_ask(step);
 	reading_ask(step);
 }

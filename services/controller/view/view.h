@@ -13,7 +13,6 @@
 #define PERCH_CONTROLLER_VIEW_VIEW_H
 
 #include "coverage.h"
-#include "missed.h"
 #include "pace.h"
 #include "reading.h"
 #include "restore.h"
@@ -47,11 +46,11 @@ struct port_view {
 			    */
 	/* The view is current, or that of an idle port, as last logged. */
 	bool is_synced;
+	bool is_old_network; /* as last logged */
 	struct heads heads;
 	struct pace pace;
 	struct reading reading;
 	struct coverage coverage;
-	struct missed missed;
 	struct rules rules;
 	struct restore restore;
 };

@@ -320,9 +320,6 @@ void station_link_ask(struct station *station, const struct port_action *action)
 	} else if (action->type == PORT_READ_RULES) {
 		answer.type = PORT_RULES;
 		post(station, answer);
-	} else if (action->type == PORT_READ_HISTORY) {
-		answer.type = PORT_HISTORY;
-		post(station, answer);
 	} else if (action->type == PORT_START_FEED) {
 		start_feed(station, action->block.height);
 	} else if (action->type == PORT_SKIP_FEED) {
@@ -428,11 +425,6 @@ static void deliver_message(
 		event.err = feed_state(&station->process->link);
 	} else if (message->type == PORT_RULES && station->has_weather) {
 		read_rules(&event, station);
-	} else if (message->type == PORT_HISTORY) {
-		static struct perch_history empty; /* the archive keeps none */
-
-		empty.as_of.height = message->height;
-		event.history = &empty;
 	} else if (message->type == PORT_TIMETABLE) {
 		event.read = message->read;
 		event.evaluator = station->process->link.evaluator;
@@ -471,7 +463,6 @@ static void deliver_block(struct station *station, uint64_t height,
 		}
 		enum err err = convert_outcome(&outcome, &receipt);
 		CHECK(err == ERR_OK);
-		convert_id(&event.tx, &kept->tx);
 		convert_key(&event.signer, &kept->wallet);
 		event.op = &op;
 		event.outcome = &outcome;

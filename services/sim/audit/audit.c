@@ -19,16 +19,12 @@ struct audit *audit_new(
 	audit->now = audit->view.stirred_at = station->now;
 	audit->clock = port->clock.now;
 	audit->resume_height = journal->resume_height;
-	audit->stops_height = journal->stops_height;
 	audit->view.newest = port->view.newest;
 
 	for (size_t i = 0; i < STATION_PADS_MAX; i++)
-		audit->pads[i] = (struct audit_pad){i,
-			&port->core.pads[i].ledger, &journal->pads[i],
-			journal->pads[i],
-			.released = journal->pads[i].released_at,
-			.last_release = journal->pads[i].release_at,
-			.was_stopped = journal->pads[i].stop[0] != '\0'};
+		audit->pads[i] =
+			(struct audit_pad){i, &port->core.pads[i].ledger,
+				&journal->pads[i], journal->pads[i]};
 	return audit;
 }
 
@@ -77,7 +73,7 @@ static void check_clock(struct audit *audit)
 
 static bool is_saved(const struct audit_pad *pad)
 {
-	size_t at = offsetof(struct journal_pad, stop);
+	size_t at = offsetof(struct journal_pad, press);
 
 	return memcmp((const char *)pad->journal + at,
 		       (const char *)&pad->saved + at,
@@ -99,7 +95,7 @@ static void check_heights(struct audit *audit, const struct journal *journal)
 
 	audit->saved_at = audit->now;
 	audit_require(audit, NULL,
-		journal->stops_height == covered &&
+		journal->seen_height == covered &&
 			journal->resume_height != 0 &&
 			(journal->resume_height == covered + 1 ||
 				(journal->resume_height <= covered &&
@@ -140,11 +136,7 @@ static void check_journal(struct audit *audit)
 	if (was_synced && audit->saved_at == 0)
 		ruling = DEMAND("its saved heights are old");
 	for (size_t i = 0; i < audit->pad_count; i++) {
-		uint64_t stop = audit->pads[i].journal->stop_height;
-
-		if (!is_saved(&audit->pads[i]) ||
-			(was_synced && audit->stops_height < stop &&
-				stop <= audit->view.covered_height))
+		if (!is_saved(&audit->pads[i]))
 			ruling = DEMAND("its journal has changed");
 	}
 	audit_compare(audit, NULL, "save", save != NULL, ruling);
@@ -156,7 +148,6 @@ static void check_journal(struct audit *audit)
 		"sends a transaction before it saves");
 	check_heights(audit, journal);
 	audit->resume_height = journal->resume_height;
-	audit->stops_height = journal->stops_height;
 	for (size_t i = 0; i < audit->pad_count; i++)
 		memcpy(&audit->pads[i].saved, &journal->pads[i],
 			sizeof(journal->pads[i]));

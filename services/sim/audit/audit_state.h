@@ -46,7 +46,7 @@ struct audit_history {
 	int pad;
 	time_ms start;
 	bool names_pad;
-	time_ms aborted, cleared_until; /* by the ledger's time */
+	time_ms cleared_until;  /* by the ledger's time */
 	uint64_t stayed_height; /* its port of departure has reported that */
 };
 
@@ -59,10 +59,9 @@ struct audit_flight {
 	const struct perch_reservation *r; /* the controller's copy */
 	struct audit_pad *pad;
 	struct audit_tx last;
-	bool is_listed_cleared, was_cleared;
-	uint64_t ended_height; /* its last clearance has ended by this block */
+	bool is_listed_cleared;
 	time_ms booked_start, booked_end;
-	uint64_t nonce, request_height, withdrawn_height;
+	uint64_t nonce, withdrawn_height;
 	uint64_t permit_height, permit_nonce, absent_nonce;
 	time_ms prepared_at, refused_at, ruled_at, overstay_at;
 	time_ms ordered_at; /* or the last time at which it was not cleared */
@@ -74,10 +73,8 @@ struct audit_pad {
 	const struct journal_pad *journal;
 	struct journal_pad saved;
 	uint64_t closed_height;
-	bool was_stopped;
-	/* The staff's last release of a stop, and of any kind; the ledger's
-	 * time. */
-	time_ms released, last_release;
+	uint64_t stopped_height;
+	bool is_stopped;
 
 	struct pad_state state; /* unknown: the rest is the last known state */
 	bool was_measured, was_empty;
@@ -101,7 +98,7 @@ struct audit_pad {
 	bool is_asking, may_start;
 	time_ms answered_at;
 
-	struct audit_tx report, outage;
+	struct audit_tx report, outage, stop;
 	bool has_reported; /* a movement, in this process */
 	bool had_stay;     /* the ledger has had the pad's present aircraft */
 	time_ms troubled_at, usable_at;
@@ -143,9 +140,9 @@ struct audit_view {
 
 	struct audit_query table;
 	size_t table_count;
-	/* A timetable below these lacks a change, may lack one, may lack a
-	 * move, and may lack a flight that is far ahead. */
-	uint64_t owed_height, hinted_height, moved_height, far_height;
+	/* A timetable below these lacks a change, may lack one, and
+	 * may lack a flight that is far ahead. */
+	uint64_t owed_height, hinted_height, far_height;
 	uint64_t lacking_height; /* the timetable's at `complete_at` */
 	bool is_hinted, has_cause, has_failed, may_read_far, is_far_owed;
 	bool has_had_slow_pages, has_restarted;
@@ -192,8 +189,7 @@ struct audit {
 	const struct audit_tx *answered;
 	bool has_ops; /* since the last decision */
 	bool owes_probe;
-	uint64_t revoke_height;               /* the staff's newest `revoke` */
-	uint64_t resume_height, stops_height; /* as saved */
+	uint64_t resume_height; /* as saved */
 
 	struct audit_view view;
 	struct audit_weather weather;

@@ -9,16 +9,9 @@ static bool is_old_request(
 {
 	const struct perch_reservation *r = flight->r;
 	time_ms stands = flight->pad->stands_since - audit->now + audit->clock;
-	time_ms aborted = flight->history.aborted;
-	bool is_any = r->movement == PERCH_ANY;
-	time_ms made =
-		is_any ? earlier_of(r->asked, (time_ms)r->nonce) : r->asked;
 
 	return audit->clock > r->asked + 2 * MINUTES ||
-	       made <= flight->pad->released ||
-	       made + (is_any ? 0 : 5 * SECONDS) < stands ||
-	       (r->asked <= aborted + MINUTES &&
-		       (time_ms)r->nonce <= aborted + 5 * SECONDS);
+	       r->asked + 5 * SECONDS < stands;
 }
 
 static bool closes_before(
@@ -57,12 +50,7 @@ static const char *find_hindrance(
 		return "nobody has asked";
 	if (!audit->is_synced)
 		return "its view is not current";
-	if (flight->request_height != 0 &&
-		(view->covered_height < flight->request_height ||
-			view->moved_height > view->table_height))
-		return "the reservation may have moved";
-	if (flight->withdrawn_height > view->table_height &&
-		flight->withdrawn_height > flight->request_height)
+	if (flight->withdrawn_height > view->table_height)
 		return "the request has ended";
 	if (audit->clock < r->start || audit->clock + 15 * SECONDS > r->end)
 		return "it is too early or too late";
@@ -94,13 +82,6 @@ static bool device_agrees(
 			       ? audit_shows(audit, flight->pad, PAD_EMPTY)
 			       : audit_stands_on(audit, flight->pad,
 					 flight->r->aircraft));
-}
-
-/* A clearance that has ended early may have been revoked by the staff. */
-static bool may_be_revoked(
-	const struct audit *audit, const struct audit_flight *flight)
-{
-	return flight->ended_height > audit->view.covered_height;
 }
 
 /* After a restart, the same `clear` brings the proof of the clearance. */
@@ -147,12 +128,7 @@ static struct ruling rule_on_request(
 							   : 5) *
 						   SECONDS)
 		return FORBID("a rule has just refused that");
-	if (!lands && earlier_of(flight->r->asked, (time_ms)flight->r->nonce) <=
-			      pad->last_release)
-		return ALLOW; /* a stop may have come after its release */
-	return may_be_revoked(audit, flight)
-		       ? ALLOW
-		       : DEMAND("nothing is in the way of a request");
+	return DEMAND("nothing is in the way of a request");
 }
 
 /* The nodes' word on a destination counts for a second. */
@@ -247,7 +223,7 @@ static void check_absence(struct audit *audit, struct audit_flight *flight)
 		pad->state.refusal[0] == '\0' && !pad->ledger->blocked &&
 		!flight->last.is_open && find_hindrance(audit, flight) == NULL)
 		ruling =
-			pad->has_order || may_be_revoked(audit, flight)
+			pad->has_order
 				? ALLOW
 				: DEMAND("an absent aircraft asks to take off");
 
@@ -273,7 +249,7 @@ static struct ruling rule_on_prepare(
 		    !audit_needs_no_clearance(audit, flight)) ||
 		(r->flags & PERCH_ON_PAD) != 0 ||
 		audit->clock < r->start - MINUTES || audit->clock >= r->end ||
-		(r->movement == PERCH_ANY && r->asked == 0) ||
+		r->movement == PERCH_ANY ||
 		(lands && r->has_pair && !audit_may_fly(audit, flight)))
 		return FORBID("no movement is due");
 	if (audit->now < flight->prepared_at + 2 * SECONDS)
@@ -291,6 +267,8 @@ static struct ruling rule_on_prepare(
 
 		if (audit->listed[i]->pad == pad && other->start < r->start &&
 			audit->clock < other->end &&
+			(pad->state.is == PAD_EMPTY ||
+				other->movement != PERCH_ARRIVAL) &&
 			(other->state == PERCH_CONFIRMED ||
 				other->state == PERCH_CLEARED))
 			return FORBID("another reservation comes first");

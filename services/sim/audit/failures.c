@@ -1,5 +1,5 @@
-/* sim/audit/failures.c -- "When a pad fails" and "The staff's stop": which
- * clearance is withdrawn, and when a pad is reported as unusable. */
+/* sim/audit/failures.c -- "When a pad fails": which clearance is
+ * withdrawn, and when a pad is reported as unusable. */
 #include "audit_state.h"
 
 static bool is_awaited(
@@ -72,10 +72,6 @@ static struct ruling rule_on_withdrawal(
 	if (lands ? audit_has_landed(audit, flight->r->aircraft)
 		  : audit_has_measured(pad, false, NULL))
 		return FORBID("the report of the movement needs the clearance");
-	if (pad->was_stopped && (!lands || pad->state.is == PAD_EMPTY))
-		return !lands || audit->event->type == PORT_PADS
-			       ? DEMAND("the pad is stopped")
-			       : ALLOW;
 	if (pad->unknown_since != 0 && (!lands || may_sleep(audit, pad)))
 		return FORBID("the aircraft may have used its clearance");
 	if (danger != NULL)
@@ -216,8 +212,6 @@ static const char *find_trouble(
 {
 	const char *denial = is_denied(audit, pad) ? "reported as empty" : NULL;
 
-	if (pad->was_stopped)
-		return pad->journal->stop;
 	if (pad->unknown_since != 0) {
 		if (audit->now < pad->unknown_since + 5 * SECONDS ||
 			may_sleep(audit, pad) || moves_unheard(audit, pad))
@@ -250,9 +244,8 @@ static struct ruling rule_on_unusable(const struct audit *audit,
 
 	if (trouble == NULL)
 		return FORBID("the pad is in order");
-	if (reported[0] == '\0' ||
-		pad->was_stopped != begins_with(reported, "stop: "))
-		return DEMAND("the pad is stopped, or has failed");
+	if (reported[0] == '\0')
+		return DEMAND("the pad has failed");
 	if (audit->now >= pad->outage.signed_at + MINUTES &&
 		(!begins_with(reported, trouble) ||
 			pad->ledger->unusable_until <
@@ -280,8 +273,6 @@ static void count_relapses(const struct audit *audit, struct audit_pad *pad)
 {
 	if (pad->outage.tx.kind == CORE_TX_USABLE) {
 		pad->usable_at = audit->now;
-	} else if (begins_with(pad->outage.tx.state.refusal, "stop: ")) {
-		pad->relapses = 0;
 	} else if (pad->usable_at != 0) {
 		pad->relapses = audit->now < pad->usable_at + 10 * MINUTES
 					? pad->relapses + 1
@@ -295,8 +286,7 @@ static void check_report(struct audit *audit, struct audit_pad *pad,
 {
 	time_ms age = audit->now - pad->outage.signed_at;
 
-	if (!audit->is_synced ||
-		audit->view.table_height < pad->journal->stop_height)
+	if (!audit->is_synced)
 		ruling = FORBID("its timetable may be old");
 	else if (age < SECONDS)
 		ruling = FORBID("it has just reported the pad");
@@ -326,8 +316,7 @@ void audit_failures(struct audit *audit, struct audit_pad *pad)
 	const char *trouble = find_trouble(audit, pad);
 	if (audit->answered == &pad->outage && !pad->outage.is_refused)
 		count_relapses(audit, pad);
-	if ((trouble != NULL || !is_known || pad->refused_since != 0) &&
-		audit->view.table_height >= pad->journal->stop_height)
+	if (trouble != NULL || !is_known || pad->refused_since != 0)
 		pad->troubled_at = audit->now;
 	if (trouble == NULL && pad->ledger->unusable[0] == '\0' &&
 		audit->actions->core.count == 0)

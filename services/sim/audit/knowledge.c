@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "ledger/if_open.h"
 
 /* ---- timetables ---- */
 
@@ -37,7 +36,6 @@ static void list_flight(struct audit *audit, const struct perch_reservation *r)
 	flight->seen_at = audit->now;
 	flight->is_listed_cleared = r->state == PERCH_CLEARED;
 	flight->nonce = r->nonce;
-	flight->request_height = 0;
 	audit->listed[audit->count++] = flight;
 	audit_require(audit, flight->pad,
 		same_id(&copy->id, &r->id) && copy->version == r->version &&
@@ -135,7 +133,7 @@ static void note_right(struct audit *audit, struct audit_history *history)
 	history->is_emergency = op->kind == PERCH_OP_DECLARE_EMERGENCY;
 	history->names_pad = history->is_emergency && pad != NULL &&
 			     pad == audit_pad_named(audit, op->port, op->pad) &&
-			     !if_open_is_marked(event->tx.bytes);
+			     op->insists;
 	if (outcome->has_slot || outcome->has_clearance) {
 		history->pad = pad != NULL ? (int)pad->index : -1;
 		history->start = outcome->start;
@@ -151,25 +149,9 @@ static void note_history(struct audit *audit, struct audit_history *history)
 	if (kind == PERCH_OP_CLEAR)
 		history->cleared_until = later_time(
 			history->cleared_until, event->outcome->until);
-	if (kind == PERCH_OP_ABORT_TAKE_OFF)
-		history->aborted =
-			later_time(history->aborted, event->block.time);
-	else if (kind != PERCH_OP_REQUEST_CLEARANCE)
+	if (kind != PERCH_OP_ABORT_TAKE_OFF &&
+		kind != PERCH_OP_REQUEST_CLEARANCE)
 		note_right(audit, history);
-}
-
-static void on_request(struct audit *audit, struct audit_flight *flight)
-{
-	const struct port_event *event = audit->event;
-
-	if (flight == NULL || flight->r == NULL ||
-		event->op->nonce <= flight->nonce)
-		return;
-	withdraw(audit, flight, event->block.height);
-	flight->nonce = event->op->nonce;
-	flight->request_height = event->block.height;
-	audit_require(audit, flight->pad, flight->r->asked == event->block.time,
-		"has missed a request");
 }
 
 static void on_flight_op(struct audit *audit, const struct perch_id *id)
@@ -184,18 +166,15 @@ static void on_flight_op(struct audit *audit, const struct perch_id *id)
 
 	if (flight != NULL)
 		note_history(audit, &flight->history);
-	if (kind == PERCH_OP_REQUEST_CLEARANCE)
-		on_request(audit, flight);
-	else if (kind == PERCH_OP_REVOKE)
+	if (kind == PERCH_OP_REQUEST_CLEARANCE || kind == PERCH_OP_REVOKE)
 		withdraw(audit, flight, height);
 	else if (kind != PERCH_OP_CLEAR)
 		withdraw_flight(audit, id);
 
-	if (kind == PERCH_OP_ABORT_TAKE_OFF && flight != NULL &&
-		flight->r != NULL && height > audit->view.table_height &&
-		height >= flight->request_height)
-		audit_require(audit, flight->pad, flight->r->asked == 0,
-			"keeps a request after its abort");
+	if (kind == PERCH_OP_REVOKE && flight != NULL && flight->r != NULL &&
+		memcmp(&event->signer, &audit->station->config.key,
+			sizeof(event->signer)) != 0)
+		raise_height(&flight->pad->stopped_height, height);
 
 	for (size_t i = 0;
 		kind == PERCH_OP_DECLARE_EMERGENCY && i < audit->pad_count;
@@ -220,31 +199,27 @@ static void on_stayed(struct audit *audit, const struct port_event *event)
 	}
 }
 
-static void on_staff_report(struct audit *audit, struct audit_pad *pad)
+static void on_restriction(struct audit *audit, const struct port_event *event)
 {
-	const struct port_event *event = audit->event;
-	bool stops = event->op->reason[0] != '\0';
+	const struct perch_op *op = event->op;
 
-	if (event->block.height < pad->journal->stop_height)
-		return;
-	audit_require(audit, pad,
-		stops == (pad->journal->stop[0] != '\0') &&
-			event->block.height == pad->journal->stop_height,
-		"has missed the staff's stop or release");
-	if (!stops && pad->was_stopped)
-		pad->released = event->block.time;
-	if (!stops)
-		pad->last_release = event->block.time;
-	pad->was_stopped = stops;
+	for (size_t i = 0; i < audit->pad_count; i++) {
+		struct audit_pad *pad = &audit->pads[i];
+		const char *name =
+			op->pad[0] != '\0' ? op->pad : pad->ledger->name;
+
+		if (pad != audit_pad_named(audit, op->port, name))
+			continue;
+		if (op->kind == PERCH_OP_STOP_PAD)
+			raise_height(&pad->stopped_height, event->block.height);
+		else if (op->from == 0)
+			raise_height(&pad->closed_height, event->block.height);
+	}
 }
 
 static void on_op(struct audit *audit, const struct port_event *event)
 {
 	const struct perch_op *op = event->op;
-	struct audit_pad *pad = audit_pad_named(audit, op->port, op->pad);
-
-	if (op->kind == PERCH_OP_REVOKE && !core_tx_is_own(&event->tx))
-		raise_height(&audit->revoke_height, event->block.height);
 
 	switch (op->kind) {
 	case PERCH_OP_ABORT_TAKE_OFF:
@@ -262,13 +237,9 @@ static void on_op(struct audit *audit, const struct port_event *event)
 	case PERCH_OP_STAYED:
 		on_stayed(audit, event);
 		return;
-	case PERCH_OP_REPORT_UNUSABLE:
-		if (pad != NULL && !core_tx_is_own(&event->tx))
-			on_staff_report(audit, pad);
-		return;
+	case PERCH_OP_STOP_PAD:
 	case PERCH_OP_CLOSE_PAD:
-		if (pad != NULL && op->from == 0)
-			raise_height(&pad->closed_height, event->block.height);
+		on_restriction(audit, event);
 		return;
 	default:
 		return;
@@ -449,9 +420,6 @@ static void check_flight(struct audit *audit, struct audit_flight *flight)
 			   : "keeps a clearance that has ended");
 	audit_require(audit, flight->pad, r->nonce == flight->nonce,
 		"is wrong about the last request");
-	if (flight->was_cleared && !is_cleared)
-		raise_height(&flight->ended_height, audit->event->block.height);
-	flight->was_cleared = is_cleared;
 
 	if (flight->pad->occupant == NULL &&
 		(r->state == PERCH_OCCUPIED || r->state == PERCH_OVERSTAY ||
@@ -460,19 +428,12 @@ static void check_flight(struct audit *audit, struct audit_flight *flight)
 		flight->pad->occupant = flight;
 }
 
-static void check_stop(struct audit *audit, struct audit_pad *pad)
+static void note_stop(const struct audit *audit, struct audit_pad *pad)
 {
-	bool is_stopped = pad->journal->stop[0] != '\0';
-
-	if (is_stopped == pad->was_stopped)
-		return;
-
-	bool is_revoked = pad->journal->stop_height <= audit->revoke_height;
-	bool is_listed = (audit->has_new_table || audit_has_skipped(audit)) &&
-			 strncmp(pad->ledger->unusable, "stop: ", 6) == 0;
-	audit_require(audit, pad, is_stopped && (is_revoked || is_listed),
-		"stops or releases a pad without its staff");
-	pad->was_stopped = is_stopped;
+	pad->is_stopped = pad->ledger->stops_count != 0 ||
+			  pad->stopped_height > audit->view.table_height ||
+			  pad->journal->press[0] != '\0' ||
+			  audit->core->pads[pad->index].button.is_pressed;
 }
 
 /* From one node alone, an old block can stop a movement, but permits none. */
@@ -481,9 +442,7 @@ static bool counts(const struct audit *audit, const struct port_event *event)
 	unsigned kind = event->op->kind;
 	bool stops = kind == PERCH_OP_REVOKE ||
 		     kind == PERCH_OP_ABORT_TAKE_OFF ||
-		     kind == PERCH_OP_GO_AROUND ||
-		     (kind == PERCH_OP_REPORT_UNUSABLE &&
-			     event->op->reason[0] != '\0');
+		     kind == PERCH_OP_GO_AROUND || kind == PERCH_OP_STOP_PAD;
 
 	return event->outcome->code == 0 &&
 	       (!event->is_alone ||
@@ -510,7 +469,7 @@ void audit_knowledge(struct audit *audit)
 	for (size_t i = 0; i < audit->pad_count; i++) {
 		if (event->type == PORT_PADS)
 			on_measured(audit, &audit->pads[i], &event->states[i]);
-		check_stop(audit, &audit->pads[i]);
+		note_stop(audit, &audit->pads[i]);
 		audit->pads[i].occupant = NULL;
 	}
 	for (size_t i = 0; i < audit->count; i++)

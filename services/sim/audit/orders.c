@@ -77,11 +77,6 @@ static struct ruling rule_on_permission(const struct audit *audit,
 		return FORBID("it is taking the permission back");
 	if (audit_is_barred(audit, flight->pad, flight))
 		return FORBID("the pad is stopped or closed");
-	if (!is_arrival && flight->permit_nonce == r->nonce &&
-		(time_ms)r->nonce <= flight->history.aborted + 5 * SECONDS &&
-		audit->station->config.archive->blocks[flight->permit_height]
-				.time <= flight->history.aborted + MINUTES)
-		return FORBID("the request was signed before an abort");
 	if (audit_is_cleared(audit, flight) &&
 		is_arrival == (r->movement == PERCH_ARRIVAL)) {
 		for (size_t i = 0; i < audit->pad_count; i++) {
@@ -108,7 +103,7 @@ static bool may_be_emergency(
 	const struct audit_pad *pad = flight->pad;
 	bool is_open = !audit_is_barred(audit, pad, NULL);
 
-	if (pad->was_stopped || pad->closed_height > audit->view.table_height)
+	if (pad->is_stopped || pad->closed_height > audit->view.table_height)
 		return false;
 	for (size_t i = 0; i < audit->pad_count; i++) {
 		if (i != pad->index && audit_stands_on(audit, &audit->pads[i],
@@ -341,7 +336,7 @@ void audit_stops(struct audit *audit, struct audit_pad *pad)
 			continue;
 		if (action->type == ACTION_ABORT) {
 			audit_require(audit, pad,
-				!has_saved || !pad->was_stopped,
+				!has_saved || !pad->is_stopped,
 				"waits for the disk before a stop");
 			on_abort(audit, pad);
 		} else if (action->type == ACTION_MOVE) {

@@ -99,8 +99,6 @@ static void on_op(struct audit *audit, const struct port_event *event)
 	if (height <= view->table_height)
 		return;
 
-	if (moves)
-		raise_height(&view->moved_height, height);
 	if (is_here || moves || (is_known && !is_local))
 		outdate(view, height);
 	else if (!is_local &&
@@ -335,8 +333,7 @@ static void check_freshness(struct audit *audit)
 		bool is_read = view->is_following &&
 			       view->covered_height >= head->height;
 
-		if (!is_covered(view, head->height) ||
-			missed_is_awaited(&audit->port->view.missed))
+		if (!is_covered(view, head->height))
 			continue;
 		if (is_proved || (is_read && !view->is_hinted))
 			least = later_time(least, head->asked_at);
@@ -384,7 +381,7 @@ static void note_activity(struct audit *audit)
 
 		view->is_busy |= pad->state.is == PAD_UNKNOWN ||
 				 pad->state.refusal[0] != '\0' ||
-				 pad->was_stopped ||
+				 pad->journal->press[0] != '\0' ||
 				 pad->ledger->unusable[0] != '\0' ||
 				 pad->journal->count > 0;
 		is_stirred |= pad->has_order || pad->outage.is_open ||

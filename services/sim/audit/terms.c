@@ -149,8 +149,7 @@ bool audit_is_barred(const struct audit *audit, const struct audit_pad *pad,
 			(!closure->planned || closure->from <= audit->clock))
 			return true;
 	}
-	return pad->journal->stop[0] != '\0' ||
-	       pad->closed_height > audit->view.table_height;
+	return pad->is_stopped || pad->closed_height > audit->view.table_height;
 }
 
 /* ---- flights ---- */
@@ -173,12 +172,7 @@ bool audit_is_cleared(
 
 bool audit_is_landing(const struct audit_flight *flight)
 {
-	const struct pad_state *state = &flight->pad->state;
-
-	if (flight->r->movement != PERCH_ANY)
-		return flight->r->movement == PERCH_ARRIVAL;
-	return state->is != PAD_OCCUPIED ||
-	       !same_name(state->aircraft, flight->r->aircraft);
+	return flight->r->movement == PERCH_ARRIVAL;
 }
 
 /* The port of a round trip knows whether the aircraft has left. */
@@ -317,5 +311,5 @@ bool audit_was_unheard(const struct audit *audit, const struct audit_pad *pad,
 	const char *aircraft, time_ms span)
 {
 	return pad->unheard_at != 0 && audit->now - pad->unheard_at < span &&
-	       same_name(pad->unheard, aircraft) && !pad->was_stopped;
+	       same_name(pad->unheard, aircraft) && !pad->is_stopped;
 }

@@ -14,10 +14,14 @@ static struct audit_tx *subject_at(struct audit *audit, size_t index)
 	if (index < audit->count)
 		return &audit->listed[index]->last;
 	index -= audit->count;
-	if (index < 2 * audit->pad_count)
-		return index % 2 == 0 ? &audit->pads[index / 2].report
-				      : &audit->pads[index / 2].outage;
-	return index == 2 * audit->pad_count ? &audit->weather.report : NULL;
+	if (index < 3 * audit->pad_count) {
+		struct audit_pad *pad = &audit->pads[index / 3];
+		struct audit_tx *all[] = {
+			&pad->report, &pad->outage, &pad->stop};
+
+		return all[index % 3];
+	}
+	return index == 3 * audit->pad_count ? &audit->weather.report : NULL;
 }
 
 static struct audit_tx *find_open(
@@ -150,6 +154,11 @@ void audit_check_repetitions(struct audit *audit)
 
 		if (action->type == ACTION_RESEND || action->type == ACTION_ASK)
 			check_repetition(audit, action);
+		if (action->type == ACTION_SUBMIT &&
+			action->tx.kind == CORE_TX_STOP)
+			audit->pads[action->pad].stop =
+				(struct audit_tx){action->tx, .is_open = true,
+					.again_at = audit->now + REPEAT_MS};
 	}
 	for (size_t i = 0; (last = subject_at(audit, i)) != NULL; i++) {
 		if (last->is_open)

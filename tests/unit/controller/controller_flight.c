@@ -358,28 +358,7 @@ TEST(a_late_receipt_does_not_undo_an_abort)
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 
-	r->nonce = (uint64_t)fixture.now;
 	clear(r);
-}
-
-TEST(an_older_timetable_does_not_bring_back_an_earlier_request)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-	struct perch_reservation before = *r;
-	struct core_tx tx = request_clear(r);
-
-	before.aircraft[0] = '\0'; /* only the request has named it */
-	send_event((struct core_event){.type = CORE_LEDGER,
-		.height = fixture.height - 1,
-		.port = &fixture.port,
-		.reservations = &before,
-		.count = 1});
-	grant(&tx, NULL);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
-	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
-
-	set_pad(PAD_A, "JA02", false);
-	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
 }
 
 TEST(a_controller_that_was_frozen_reads_the_ledger_before_a_start)

@@ -166,7 +166,8 @@ TEST(an_older_timetable_does_not_restore_the_clearance_before_a_request)
 	struct perch_reservation *r = begin_cleared();
 	struct perch_reservation before = *r;
 
-	request_clearance(r);
+	fixture.height++;
+	send_op((struct perch_op){PERCH_OP_REQUEST_CLEARANCE}, r);
 	send_event((struct core_event){.type = CORE_LEDGER,
 		.height = fixture.height - 1,
 		.port = &fixture.port,
@@ -175,50 +176,18 @@ TEST(an_older_timetable_does_not_restore_the_clearance_before_a_request)
 	assert_false(orders_a_movement());
 }
 
-static void send_move(uint64_t height)
-{
-	send_event((struct core_event){.type = CORE_MOVED, .height = height});
-}
-
-TEST(a_moved_reservation_is_cleared_on_the_measurement_of_its_new_pad)
+TEST(a_request_waits_for_the_timetable_that_shows_its_pad)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 
 	memcpy(r->pad, "C", sizeof("C"));
-	send_move(++fixture.height);
-	request_clearance(r);
+	r->nonce++;
+	r->asked = fixture.now;
+	send_op((struct perch_op){PERCH_OP_REQUEST_CLEARANCE}, r);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+
 	send_ledger();
 	assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_C);
-}
-
-TEST(a_move_counts_for_a_reservation_that_is_read_after_it)
-{
-	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-
-	send_move(fixture.height + 2);
-	send_move(fixture.height); /* a block can come twice */
-	send_ledger();
-	request_clearance(r);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
-}
-
-TEST(later_moves_do_not_prolong_the_wait_of_a_request)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-
-	send_move(++fixture.height);
-	request_clearance(r);
-	send_move(fixture.height + 2);
-	send_ledger();
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
-}
-
-TEST(a_move_that_the_timetable_shows_delays_no_request)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-
-	send_move(fixture.height);
-	assert_int_equal(request_clear(r).pad, PAD_A);
 }
 
 /* A node of the feed has hidden the block that diverted the reservation. */
@@ -337,7 +306,7 @@ TEST(the_blocks_of_an_outage_show_what_was_booked_before_a_take_off)
 	book_in_outage(1);
 	assert_false(renew(CORE_TX_DEPARTED).has_reservation);
 
-	book_in_outage(0)->place = PERCH_PLACE_REASSIGNED;
+	book_in_outage(0)->version = 2; /* as after `reassign` */
 	assert_false(renew(CORE_TX_DEPARTED).has_reservation);
 
 	book_in_outage(0);
@@ -598,95 +567,4 @@ TEST(a_new_key_replaces_a_report_that_has_expired)
 	assert_int_equal(again.time, landed.time);
 	assert_int_equal(
 		core_report_signer(&fixture.core, &again.id)->bytes[0], 2);
-}
-
-/* ---- a repetition of a stop that overtakes the release ---- */
-
-static void report_at(uint64_t height, const char *reason)
-{
-	struct perch_op op = {
-		PERCH_OP_REPORT_UNUSABLE, .port = "haneda", .pad = "A"};
-
-	memcpy(op.reason, reason, strlen(reason) + 1);
-	send_op_at(height, op, (struct perch_outcome){0});
-}
-
-/* Write a stop into the timetable, without its operation or receipt. */
-static void list_stop(void)
-{
-	struct perch_pad *pad = &fixture.port.pads[PAD_A];
-
-	memcpy(pad->unusable, "stop: a shower", sizeof("stop: a shower"));
-	pad->unusable_until = fixture.now + 10 * MINUTE;
-	fixture.height++;
-}
-
-static struct core_tx repeat_stop(void)
-{
-	begin();
-	report_at(++fixture.height, "a shower");
-	send_ledger();
-	return submitted_tx(CORE_TX_UNUSABLE);
-}
-
-static void restart_after_overtaken_release(void)
-{
-	repeat_stop();
-	report_at(++fixture.height, "");
-	list_stop();
-	restart_core();
-	assert_false(core_is_stopped(&fixture.core, PAD_A));
-}
-
-TEST(a_restart_does_not_bring_back_a_released_stop)
-{
-	restart_after_overtaken_release();
-	pass_time(CORE_RECOVER_MS);
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_USABLE));
-}
-
-TEST(an_overtaken_release_counts_if_it_is_read_after_the_restart)
-{
-	repeat_stop();
-	uint64_t height = ++fixture.height;
-
-	list_stop();
-	restart_core();
-	report_at(height, "");
-	send_ledger();
-	assert_false(core_is_stopped(&fixture.core, PAD_A));
-}
-
-TEST(a_true_stop_counts_although_it_looks_like_the_repetition)
-{
-	restart_after_overtaken_release();
-	report_at(fixture.height, "stop: a shower");
-	assert_true(core_is_stopped(&fixture.core, PAD_A));
-}
-
-TEST(every_listed_stop_counts_after_skipped_blocks)
-{
-	restart_after_overtaken_release();
-	send_event((struct core_event){CORE_SKIPPED});
-	assert_true(core_is_stopped(&fixture.core, PAD_A));
-}
-
-TEST(a_listed_stop_counts_if_it_is_later_than_the_repetition)
-{
-	restart_after_overtaken_release();
-	fixture.now += CORE_VALID_MS + 1;
-	list_stop();
-	restart_core();
-	assert_true(core_is_stopped(&fixture.core, PAD_A));
-}
-
-TEST(a_listed_stop_counts_if_the_repetition_came_before_the_release)
-{
-	struct core_tx repetition = repeat_stop();
-
-	grant(&repetition, NULL);
-	report_at(++fixture.height, "");
-	list_stop();
-	restart_core();
-	assert_true(core_is_stopped(&fixture.core, PAD_A));
 }

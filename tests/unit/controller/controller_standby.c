@@ -1,4 +1,4 @@
-/* tests/unit/controller/controller_standby.c -- the orders and stops
+/* tests/unit/controller/controller_standby.c -- the orders
  * that a controller takes over from another one, or from its last process. */
 /* test: short sanitized arm64 */
 #include "controller/core/predecessor.h"
@@ -22,8 +22,8 @@ static void read_op(uint64_t height, unsigned kind, struct perch_outcome result)
 	core_update(&fixture.core,
 		&(struct core_event){CORE_OP, .now = fixture.now,
 			.height = height, .as_of = BEGIN + (int64_t)height,
-			.id = fixture.op_tx, .signer = fixture.op_signer,
-			.op = &op, .outcome = &result},
+			.signer = fixture.op_signer, .op = &op,
+			.outcome = &result},
 		&out);
 	if (fixture.core.is_unsaved)
 		fixture.saved = fixture.journal;
@@ -134,60 +134,4 @@ TEST(a_false_report_of_another_aircraft_does_not_repeat_a_landing)
 	assert_false(reports_landing_after("JA01", PERCH_OP_LANDED, true));
 	assert_false(reports_landing_after("JA01", PERCH_OP_DEPARTED, true));
 	assert_false(reports_landing_after("JA02", PERCH_OP_LANDED, true));
-}
-
-/* ---- released stops ---- */
-
-static void stop_and_release(void)
-{
-	struct perch_op op = {PERCH_OP_REPORT_UNUSABLE, .port = "haneda",
-		.pad = "A", .reason = "a person"};
-
-	send_op_at(++fixture.height, op, (struct perch_outcome){0});
-	op.reason[0] = '\0';
-	send_op_at(++fixture.height, op, (struct perch_outcome){0});
-}
-
-static void check_called_off(int64_t released_after, bool restarts)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-
-	set_pad(PAD_A, "JA01", false);
-	struct core_tx tx = request_clear(r);
-	struct perch_outcome clearance = clear_outcome(&tx);
-	uint64_t height = ++fixture.height;
-
-	fixture.now += released_after;
-	stop_and_release();
-	r->state = PERCH_CLEARED;
-	r->until = tx.until;
-	r->asked = 0;
-	if (restarts)
-		restart_core();
-	grant_at(height, &tx, &clearance);
-	send_ledger();
-	pass_time(1000);
-	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
-}
-
-TEST(a_restart_does_not_start_a_take_off_that_was_stopped)
-{
-	check_called_off(1000, true);
-}
-
-TEST(a_release_at_the_time_of_the_clearance_ends_a_take_off)
-{
-	check_called_off(0, false);
-}
-
-TEST(a_release_bars_no_take_off_after_the_ledgers_time_is_set_back)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-
-	fixture.now += 60 * MINUTE;
-	stop_and_release();
-	fixture.now = BEGIN;
-	restart_core();
-	set_pad(PAD_A, "JA01", false);
-	clear(r);
 }

@@ -36,7 +36,6 @@ static struct perch_reservation *begin_on_pad(enum perch_movement movement)
 {
 	struct perch_reservation *r = begin_reserved(movement);
 
-	r->nonce = (uint64_t)fixture.now;
 	set_pad(PAD_A, "JA01", false);
 	return r;
 }
@@ -46,16 +45,22 @@ static struct perch_op op_at_pad_a(unsigned kind)
 	return (struct perch_op){kind, .port = "haneda", .pad = "A"};
 }
 
-/* The staff send `report_unusable`. */
-static void report_by_staff(const char *reason)
-{
-	struct perch_op op = op_at_pad_a(PERCH_OP_REPORT_UNUSABLE);
-	struct perch_pad *pad = &fixture.port.pads[PAD_A];
+enum { ANN = 1, BEN }; /* first bytes of keys */
 
-	snprintf(op.reason, sizeof(op.reason), "%s", reason);
-	memcpy(pad->unusable, op.reason, sizeof(pad->unusable));
-	pad->unusable_until = fixture.now + 10 * MINUTE;
-	send_op_at(++fixture.height, op, (struct perch_outcome){0});
+/* Pass a `stop_pad` of pad A, which the next timetable has. */
+static void stop_by(uint8_t key)
+{
+	add_stop(PAD_A, key);
+	send_op_at(++fixture.height, op_at_pad_a(PERCH_OP_STOP_PAD),
+		(struct perch_outcome){0});
+}
+
+/* The same for the release of its newest stop. */
+static void release(void)
+{
+	fixture.port.pads[PAD_A].stops_count--;
+	send_op_at(++fixture.height, op_at_pad_a(PERCH_OP_RELEASE_STOP),
+		(struct perch_outcome){0});
 }
 
 /* ---- closures ---- */
@@ -63,7 +68,8 @@ static void report_by_staff(const char *reason)
 static void close_at_once(struct perch_reservation *r)
 {
 	close_pad(PAD_A, fixture.now, fixture.now + 60 * MINUTE);
-	r->state = PERCH_CONTINGENT;
+	if (r->state == PERCH_CLEARED)
+		r->state = PERCH_CONFIRMED;
 	send_op_at(++fixture.height, op_at_pad_a(PERCH_OP_CLOSE_PAD),
 		(struct perch_outcome){0});
 }
@@ -78,7 +84,7 @@ TEST(a_closure_stops_the_pad_before_the_timetable_shows_it)
 	assert_false(gets_order(MINUTE));
 }
 
-TEST(a_closed_pad_opens_only_for_a_later_emergency_that_names_it)
+TEST(a_closed_pad_opens_only_for_a_later_emergency_that_insists)
 {
 	struct perch_reservation *r = begin_landing();
 
@@ -96,23 +102,25 @@ TEST(a_closed_pad_opens_only_for_a_later_emergency_that_names_it)
 	assert_false(gets_order(2000));
 }
 
-TEST(a_closed_pad_does_not_open_for_a_pilot_who_wants_an_open_one)
+TEST(a_stop_or_a_closure_without_a_pad_bars_each_pad_of_its_port)
 {
-	const struct perch_id if_open = {{[12] = 'o', 'p', 'e', 'n'}};
-	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+	const unsigned kinds[] = {PERCH_OP_STOP_PAD, PERCH_OP_CLOSE_PAD};
 
-	fixture.op_tx = if_open;
-	declare_emergency(r, true);
-	assert_true(gets_order(2000));
+	for (size_t i = 0; i < 2; i++) {
+		begin();
+		clear(add_reservation(PAD_C, "JA01", PERCH_ARRIVAL));
+		send_op_at(++fixture.height,
+			(struct perch_op){kinds[i], .port = "naha"},
+			(struct perch_outcome){0});
+		send_op_at(++fixture.height, op_at_pad_a(kinds[i]),
+			(struct perch_outcome){0});
+		assert_false(is_stopped());
 
-	close_at_once(r);
-	pass_time(1000);
-	declare_emergency(r, true);
-	assert_false(gets_order(2000));
-
-	fixture.op_tx = (struct perch_id){0};
-	declare_emergency(r, true);
-	assert_true(gets_order(2000));
+		send_op_at(++fixture.height,
+			(struct perch_op){kinds[i], .port = "haneda"},
+			(struct perch_outcome){0});
+		assert_true(is_stopped());
+	}
 }
 
 /* The starts in a pad group differ, so a window can begin after its block. */
@@ -183,7 +191,7 @@ TEST(a_go_around_ends_the_order_even_of_an_emergency)
 
 TEST(an_emergency_stops_a_take_off_whose_pair_the_timetable_lacks)
 {
-	struct perch_reservation *r = begin_on_pad(PERCH_ANY);
+	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
 	const struct perch_reservation *landing =
 		add_reservation(PAD_C, "JA01", PERCH_ANY);
 
@@ -303,7 +311,7 @@ TEST(a_stop_ends_the_preparation_for_an_emergency_on_a_closed_pad)
 	assert_false(gets_order(5000));
 
 	fixture.actions.count = 0;
-	report_by_staff("a person");
+	stop_by(ANN);
 	assert_int_equal(find_action(ACTION_BAR, CORE_TX_NONE)->code, 1);
 }
 
@@ -334,179 +342,92 @@ TEST(no_order_follows_a_withdrawal_that_a_block_may_have)
 TEST(a_device_learns_of_a_stop_and_of_its_release)
 {
 	begin();
-	report_by_staff("stop: a person");
+	stop_by(ANN);
 	fixture.actions.count = 0;
 	restart_core();
 	assert_int_equal(find_action(ACTION_BAR, CORE_TX_NONE)->code, 1);
 
 	fixture.actions.count = 0;
-	report_by_staff("");
+	release();
+	send_ledger();
 	assert_int_equal(find_action(ACTION_BAR, CORE_TX_NONE)->code, 0);
 }
 
-TEST(a_stop_holds_against_an_emergency_until_it_is_released)
+TEST(a_stop_holds_against_an_emergency_until_a_timetable_has_no_stop)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 
-	fixture.pads[PAD_B].is = fixture.pads[PAD_C].is = PAD_UNKNOWN;
 	declare_emergency(r, true);
-	report_by_staff("stop: a person");
+	stop_by(ANN);
 	assert_true(is_stopped());
+	stop_by(BEN);
 	declare_emergency(r, true);
 	assert_false(gets_order(MINUTE));
 
-	report_by_staff("");
+	release();
+	send_ledger();
+	assert_false(gets_order(2000));
+	release();
+	assert_false(gets_order(2000));
 	send_ledger();
 	assert_true(gets_order(2000));
 }
 
-TEST(the_disk_or_the_ledger_alone_continues_a_stop)
+TEST(an_older_timetable_does_not_undo_a_stop)
 {
-	for (int has_disk = 0; has_disk <= 1; has_disk++) {
-		struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-
-		report_by_staff("stop: a person");
-		if (has_disk)
-			fixture.port.pads[PAD_A].unusable[0] = '\0';
-		else
-			memset(&fixture.saved, 0, sizeof(fixture.saved));
-		fixture.now += 11 * MINUTE;
-		r->end = fixture.now + 5 * MINUTE;
-		restart_core();
-
-		assert_string_equal(
-			submitted_tx(CORE_TX_UNUSABLE).state.refusal,
-			"stop: a person");
-		request_clearance(r);
-		assert_int_equal(found_obstacle(), OBSTACLE_STOPPED);
-	}
-}
-
-TEST(a_repeated_stop_does_not_undo_the_release_that_it_overtakes)
-{
-	begin();
-	report_by_staff("a shower");
-	send_ledger();
-	struct core_tx tx = submitted_tx(CORE_TX_UNUSABLE);
-	assert_string_equal(tx.state.refusal, "stop: a shower");
-
-	report_by_staff("");
-	grant(&tx, NULL);
-	send_ledger();
-	pass_time(CORE_RECOVER_MS);
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_USABLE));
-}
-
-TEST(a_device_cannot_stop_its_pad_for_good)
-{
-	begin();
-	memcpy(fixture.pads[PAD_A].refusal, "stop: lid", sizeof("stop: lid"));
-	pass_time(CORE_UNKNOWN_MS + 1000);
-	struct core_tx tx = submitted_tx(CORE_TX_UNUSABLE);
-
-	grant(&tx, NULL);
-	send_ledger();
-	assert_false(core_is_stopped(&fixture.core, PAD_A));
-}
-
-static void revoke_by_staff(struct perch_reservation *r)
-{
-	r->state = PERCH_CONFIRMED;
-	r->until = fixture.now;
-}
-
-TEST(a_revoked_take_off_needs_a_release_and_then_a_request)
-{
-	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
-
-	clear(r);
-	revoke_by_staff(r);
-	send_op((struct perch_op){PERCH_OP_REVOKE}, r);
-	assert_true(is_stopped());
-	request_clearance(r);
-	send_ledger();
-	assert_int_equal(found_obstacle(), OBSTACLE_STOPPED);
-
-	pass_time(1000);
-	fixture.actions.count = 0;
-	report_by_staff("");
-	send_ledger();
-	assert_int_equal(found_obstacle(), OBSTACLE_OLD_REQUEST);
-	pass_time(1000);
-	r->nonce = (uint64_t)fixture.now;
-	request_clear(r);
-}
-
-TEST(a_request_waits_until_a_withdrawal_is_explained)
-{
-	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
-
-	clear(r);
-	fixture.hides_blocks = true;
-	revoke_by_staff(r);
-	r->nonce++;
-	r->asked = fixture.now;
-	send_ledger();
-	assert_true(is_stopped());
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
-
-	fixture.hides_blocks = false;
-	send_covered(fixture.height);
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
-}
-
-TEST(a_revoke_that_comes_twice_stops_one_pad)
-{
-	struct perch_reservation *r = begin_landing();
-	struct perch_op op = {PERCH_OP_REVOKE, .reservation = r->id};
-	uint64_t height = ++fixture.height;
-
-	fixture.hides_blocks = true;
-	send_op_at(height, op, (struct perch_outcome){0});
-	r->state = PERCH_CONFIRMED;
-	for (char pad = 'B'; pad <= 'C'; pad++) {
-		r->pad[0] = pad;
-		send_ledger();
-	}
-	send_op_at(height, op, (struct perch_outcome){0});
-	assert_string_not_equal(fixture.journal.pads[PAD_A].stop, "");
-	assert_string_equal(fixture.journal.pads[PAD_B].stop, "");
-}
-
-/* Pass a `revoke`, and then the emergency on pad C that came before it. */
-static void revoke_out_of_order(
-	const struct perch_reservation *r, uint64_t height)
-{
-	fixture.hides_blocks = true;
-	send_op_at(height,
-		(struct perch_op){PERCH_OP_REVOKE, .reservation = r->id},
+	begin_landing();
+	send_op_at(fixture.height + 2, op_at_pad_a(PERCH_OP_STOP_PAD),
 		(struct perch_outcome){0});
-	send_op_at(height - 1, (struct perch_op){PERCH_OP_DECLARE_EMERGENCY},
-		(struct perch_outcome){.reservation = r->id,
-			.has_slot = true,
-			.port = "haneda",
-			.pad = "C"});
-	fixture.hides_blocks = false;
-	send_covered(height);
+	assert_true(is_stopped());
+	send_ledger();
+	assert_false(gets_order(2000));
 }
 
-TEST(a_revoke_that_overtakes_a_move_stops_the_new_pad)
+TEST(a_released_stop_that_is_read_late_stops_nothing)
 {
-	const struct perch_reservation *r = begin_landing();
-
-	revoke_out_of_order(r, fixture.height + 2);
-	assert_true(core_is_stopped(&fixture.core, PAD_C));
+	begin_landing();
+	send_op_at(
+		1, op_at_pad_a(PERCH_OP_STOP_PAD), (struct perch_outcome){0});
+	assert_false(is_stopped());
 }
 
-TEST(a_new_process_does_not_guess_the_pad_of_a_revoke)
+TEST(a_stop_needs_neither_the_disk_nor_its_operation)
 {
-	const struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 
-	fixture.height += 5;
-	start_core();
-	revoke_out_of_order(r, fixture.height - 2);
-	assert_true(core_is_stopped(&fixture.core, PAD_C));
+	add_stop(PAD_A, ANN);
+	memset(&fixture.saved, 0, sizeof(fixture.saved));
+	restart_core();
+	request_clearance(r);
+	pass_time(MINUTE);
+	assert_int_equal(found_obstacle(), OBSTACLE_STOPPED);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+}
+
+TEST(the_reason_of_a_report_means_nothing)
+{
+	begin();
+	memcpy(fixture.port.pads[PAD_A].unusable, "stop: lid",
+		sizeof("stop: lid"));
+	send_ledger();
 	assert_false(core_is_stopped(&fixture.core, PAD_A));
+}
+
+TEST(a_revoke_by_another_key_is_a_stop_until_the_next_timetable)
+{
+	for (uint8_t key = 0; key <= ANN; key++) {
+		struct perch_reservation *r = begin_landing();
+
+		fixture.op_signer.bytes[0] = key;
+		r->state = PERCH_CONFIRMED;
+		send_op((struct perch_op){PERCH_OP_REVOKE}, r);
+		assert_true(is_stopped());
+		assert_int_equal(
+			core_is_stopped(&fixture.core, PAD_A), key == ANN);
+
+		send_ledger();
+		clear(r);
+	}
 }
 
 TEST(a_new_process_stops_a_revoked_emergency_at_once)
@@ -517,61 +438,9 @@ TEST(a_new_process_stops_a_revoked_emergency_at_once)
 	start_core();
 	assert_false(is_stopped());
 	fixture.hides_blocks = true;
+	fixture.op_signer.bytes[0] = ANN;
 	send_op((struct perch_op){PERCH_OP_REVOKE}, r);
 	assert_true(is_stopped());
-}
-
-TEST(the_end_of_a_missing_flight_stops_no_pad_if_it_is_read_late)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-
-	declare_emergency(r, false);
-	fixture.now = r->end + 61 * MINUTE;
-	send_ledger();
-	fixture.count = 0;
-	send_ledger();
-	send_op((struct perch_op){PERCH_OP_REVOKE}, r);
-	assert_false(core_is_stopped(&fixture.core, PAD_A));
-}
-
-TEST(a_revoke_follows_a_go_around_that_the_timetable_lacks)
-{
-	struct perch_reservation *r = begin_landing();
-
-	r->pad[0] = 'C';
-	r->state = PERCH_CONTINGENT;
-	send_op((struct perch_op){PERCH_OP_GO_AROUND}, r);
-	send_op((struct perch_op){PERCH_OP_REVOKE}, r);
-	assert_true(core_is_stopped(&fixture.core, PAD_C));
-}
-
-TEST(a_revoke_follows_a_flight_that_a_closure_has_diverted)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-
-	declare_emergency(r, false);
-	r->pad[0] = 'C';
-	send_ledger();
-	send_op((struct perch_op){PERCH_OP_REVOKE}, r);
-	assert_true(core_is_stopped(&fixture.core, PAD_C));
-}
-
-TEST(a_revoke_stops_the_pad_of_a_reservation_that_it_has_ended)
-{
-	struct perch_reservation *r = begin_landing();
-	struct perch_op op = {PERCH_OP_CLEAR};
-
-	op.reservation = r->id;
-	send_op_at(fixture.height, op,
-		(struct perch_outcome){
-			.has_clearance = true, .port = "haneda", .pad = "A"});
-
-	uint64_t height = ++fixture.height;
-	fixture.count = 0;
-	send_ledger();
-	op.kind = PERCH_OP_REVOKE;
-	send_op_at(height, op, (struct perch_outcome){0});
-	assert_string_not_equal(fixture.journal.pads[PAD_A].stop, "");
 }
 
 TEST(a_terminated_landing_ends_before_the_timetable_shows_it)
@@ -584,22 +453,26 @@ TEST(a_terminated_landing_ends_before_the_timetable_shows_it)
 
 TEST(a_request_to_land_never_starts_the_aircraft)
 {
-	struct perch_reservation *r = begin_with(PERCH_ANY);
+	request_clearance(begin_on_pad(PERCH_ARRIVAL));
+	assert_int_equal(found_obstacle(), OBSTACLE_OCCUPIED);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
 
-	r->start = fixture.now + 20000;
-	send_ledger();
+TEST(a_request_does_not_start_an_aircraft_that_came_after_it)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
 	request_clearance(r);
-	pass_time(1000);
-	set_pad(PAD_A, "JA01", false);
+	pass_time(CORE_SKEW_MS + 500);
 	fixture.actions.count = 0;
-	pass_time(20000);
+	set_pad(PAD_A, "JA01", false);
 	assert_int_equal(found_obstacle(), OBSTACLE_OLD_REQUEST);
 	assert_int_equal(request_clear(r).movement, PERCH_DEPARTURE);
 }
 
 TEST(an_aircraft_does_not_inherit_the_time_of_a_crate)
 {
-	struct perch_reservation *r = begin_reserved(PERCH_ANY);
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
 
 	set_pad(PAD_A, "", false);
 	fixture.pads[PAD_A].is = PAD_UNKNOWN;
@@ -610,26 +483,12 @@ TEST(an_aircraft_does_not_inherit_the_time_of_a_crate)
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 }
 
-TEST(a_stop_that_is_read_after_its_release_ends_older_requests)
-{
-	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
-	struct perch_op stop = op_at_pad_a(PERCH_OP_REPORT_UNUSABLE);
-	uint64_t height = ++fixture.height;
-
-	r->asked = fixture.now;
-	stop.reason[0] = 'x';
-	report_by_staff("");
-	send_op_at(height, stop, (struct perch_outcome){0});
-	send_ledger();
-	assert_int_equal(found_obstacle(), OBSTACLE_OLD_REQUEST);
-}
-
 TEST(a_corrected_clock_does_not_date_a_landing_before_its_request)
 {
-	struct perch_reservation *r = begin_reserved(PERCH_ANY);
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
 
 	r->start += 3 * MINUTE;
-	r->nonce = (uint64_t)(r->asked = r->start - 10000);
+	r->asked = r->start - 10000;
 	send_ledger();
 	fixture.pads[PAD_A].landed_at = fixture.now;
 	core_correct_clock(&fixture.core, 3 * MINUTE);
@@ -654,15 +513,6 @@ TEST(a_clock_that_is_set_during_the_start_revives_no_old_request)
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 }
 
-/* `perch-wallet fly` counts its nonces from its own start. */
-TEST(a_request_to_take_off_may_have_an_old_nonce)
-{
-	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
-
-	r->nonce -= MINUTE;
-	request_clear(r);
-}
-
 TEST(a_request_to_take_off_counts_for_two_minutes)
 {
 	for (int is_old = 0; is_old <= 1; is_old++) {
@@ -675,33 +525,6 @@ TEST(a_request_to_take_off_counts_for_two_minutes)
 		assert_int_equal(
 			has_action(ACTION_SUBMIT, CORE_TX_CLEAR), !is_old);
 	}
-}
-
-TEST(a_request_from_a_fast_clock_does_not_pass_an_abort)
-{
-	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
-
-	send_op((struct perch_op){PERCH_OP_ABORT_TAKE_OFF}, r);
-	r->nonce = (uint64_t)fixture.now + 3000;
-	pass_time(6000);
-	request_clearance(r);
-	assert_int_equal(found_obstacle(), OBSTACLE_OLD_REQUEST);
-
-	r->nonce = (uint64_t)fixture.now;
-	request_clear(r);
-}
-
-TEST(an_abort_that_is_read_late_stops_the_start_of_such_a_request)
-{
-	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
-	uint64_t height = ++fixture.height;
-
-	r->nonce += 3000;
-	clear(r);
-	send_op_at(height, (struct perch_op){PERCH_OP_ABORT_TAKE_OFF},
-		(struct perch_outcome){.reservation = r->id});
-	assert_true(is_stopped());
-	assert_false(gets_order(5000));
 }
 
 TEST(a_take_off_ends_with_the_ledger_and_a_landing_goes_on)

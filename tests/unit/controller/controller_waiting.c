@@ -82,3 +82,44 @@ TEST(the_pad_that_a_landing_has_left_is_free_for_the_next_one)
 	send_ledger();
 	clear(next);
 }
+
+TEST(the_aircraft_on_the_pad_leaves_before_a_landing_in_the_same_window)
+{
+	struct perch_reservation *landing = begin_in_the_air();
+	struct pad_state *dock = &fixture.pads[PAD_A];
+
+	dock->must_be_ready = true;
+	set_pad(PAD_A, "JA02", false);
+	request_clearance(landing);
+	pass_time(MINUTE);
+
+	struct perch_reservation *take_off =
+		add_reservation(PAD_A, "JA02", PERCH_DEPARTURE);
+	fixture.actions.count = 0;
+	send_ledger();
+	const struct core_action *prepare =
+		find_action(ACTION_PREPARE, CORE_TX_NONE);
+	assert_non_null(prepare);
+	assert_string_equal(prepare->movement.aircraft, "JA02");
+
+	dock->ready = prepare->movement;
+	send_pads();
+	clear(take_off);
+	dock->ready = (struct movement){"JA01", .is_arrival = true};
+	set_pad(PAD_A, NULL, true);
+	struct core_tx departed = submitted_tx(CORE_TX_DEPARTED);
+	grant(&departed, &(struct perch_outcome){
+				 .has_fact = true, .state = PERCH_RELEASED});
+	assert_string_equal(submitted_tx(CORE_TX_CLEAR).aircraft, "JA01");
+}
+
+TEST(an_old_network_gets_no_clearance_and_no_order)
+{
+	struct perch_reservation *r = begin_in_the_air();
+
+	fixture.port.next_number = 0;
+	request_clearance(r);
+	assert_only_explains(OBSTACLE_NONE);
+	declare_emergency(r, false);
+	assert_only_explains(OBSTACLE_NONE);
+}

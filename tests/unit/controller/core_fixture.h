@@ -31,8 +31,7 @@ static struct {
 	bool expects_landing; /* also one that is too far ahead for the core */
 	struct interlock interlock;
 	struct journal journal, saved;
-	struct perch_key key;  /* the next process signs with it */
-	struct perch_id op_tx; /* the transaction and signer of operations */
+	struct perch_key key; /* the next process signs with it */
 	struct perch_key op_signer;
 	bool hides_blocks; /* no feed confirms that the operations are complete
 			    */
@@ -110,7 +109,6 @@ static inline void send_op_at(
 	send_event((struct core_event){.type = CORE_OP,
 		.height = height,
 		.as_of = fixture.now,
-		.id = fixture.op_tx,
 		.signer = fixture.op_signer,
 		.op = &op,
 		.outcome = &outcome});
@@ -194,6 +192,7 @@ static inline void begin(void)
 	fixture.now = BEGIN;
 	snprintf(fixture.port.name, sizeof(fixture.port.name), "haneda");
 	fixture.port.pads_count = PADS;
+	fixture.port.next_number = 1;
 	for (size_t i = 0; i < PADS; i++) {
 		struct perch_pad *pad = &fixture.port.pads[i];
 
@@ -243,20 +242,19 @@ static inline struct perch_reservation *begin_reserved(
 	return r;
 }
 
+/* Request a clearance, and let the core read the timetable that shows it. */
 static inline void request_clearance(struct perch_reservation *r)
 {
 	r->nonce++;
 	r->asked = fixture.now;
-	send_op((struct perch_op){PERCH_OP_REQUEST_CLEARANCE,
-			.nonce = r->nonce},
-		r);
+	send_op((struct perch_op){PERCH_OP_REQUEST_CLEARANCE}, r);
+	send_ledger();
 }
 
 /* Change the ledger as `declare_emergency` does for an aircraft in the air. */
-static inline void declare_emergency(
-	struct perch_reservation *r, bool names_pad)
+static inline void declare_emergency(struct perch_reservation *r, bool insists)
 {
-	struct perch_op op = {PERCH_OP_DECLARE_EMERGENCY};
+	struct perch_op op = {PERCH_OP_DECLARE_EMERGENCY, .insists = insists};
 
 	r->state = PERCH_CONTINGENT;
 	r->flags |= PERCH_AIRBORNE;
@@ -265,10 +263,8 @@ static inline void declare_emergency(
 	r->end = fixture.now + 15 * MINUTE;
 	r->asked = r->until = 0;
 	r->version++;
-	if (names_pad) {
-		memcpy(op.port, r->port, sizeof(op.port));
-		memcpy(op.pad, r->pad, sizeof(op.pad));
-	}
+	memcpy(op.port, r->port, sizeof(op.port));
+	memcpy(op.pad, r->pad, sizeof(op.pad));
 	send_op(op, r);
 	send_ledger();
 }
@@ -279,6 +275,17 @@ static inline void close_pad(size_t pad, int64_t from, int64_t until)
 
 	p->closures[p->closures_count++] = (struct perch_closure){
 		.planned = from > fixture.now, .from = from, .until = until};
+}
+
+/* Add a stop to the pad's record. `key`: the first byte of its signer's key. */
+static inline void add_stop(size_t pad, uint8_t key)
+{
+	struct perch_pad *p = &fixture.port.pads[pad];
+
+	p->stops[p->stops_count++] =
+		(struct perch_stop){.number = fixture.port.next_number++,
+			.key = {{key}},
+			.since = fixture.now};
 }
 
 static inline void set_pad(size_t pad, const char *aircraft, bool by_air)

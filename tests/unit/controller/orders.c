@@ -143,14 +143,14 @@ TEST(the_journal_outlasts_the_process_and_its_damage_is_named)
 	struct journal_pad *pad = &bench->orders.journal.pads[1];
 	char path[PATH_SIZE];
 
-	memcpy(pad->stop, "stop: a crate", sizeof("stop: a crate"));
+	memcpy(pad->press, "a crate", sizeof("a crate"));
 	pad->count = 1;
 	pad->movements[0].time = BEGIN;
 	carry_out(bench, (struct core_action){ACTION_SAVE});
 	assert_string_equal(bench->why, "");
 	orders_close(&bench->orders);
 	assert_int_equal(try_open(bench), ERR_OK);
-	assert_string_equal(pad->stop, "stop: a crate");
+	assert_string_equal(pad->press, "a crate");
 	assert_int_equal(pad->movements[0].time, BEGIN);
 
 	pad->count = JOURNAL_PAD_MOVEMENTS_MAX + 1;
@@ -162,6 +162,66 @@ TEST(the_journal_outlasts_the_process_and_its_damage_is_named)
 	assert_int_equal(
 		remove(path_of(path, bench->folder, "haneda.pads/journal")), 0);
 	assert_int_equal(try_open(bench), ERR_OK);
+	finish(bench);
+}
+
+/* Write a journal of release 1.2, in which the second pad is stopped, and has
+ * an unreported landing. */
+static void write_old_journal(struct bench *bench, size_t missing)
+{
+	static struct {
+		char magic[16];
+		uint64_t resume_height, stops_height;
+		struct {
+			char name[DRIVER_NAME_SIZE], stop[DRIVER_REASON_SIZE];
+			int64_t stop_height, released_at, release_at;
+			size_t count;
+			struct measured_movement movements[8];
+			struct {
+				struct perch_id reservation;
+				int64_t nonce, from, until, start, wanted_at;
+				char aircraft[DRIVER_NAME_SIZE], has_left;
+			} offers[8];
+			bool is_landing_recorded;
+			char recorded_aircraft[DRIVER_NAME_SIZE];
+		} pads[PERCH_PADS_MAX];
+		struct journal_block blocks[32];
+	} old = {"perch-journal4\n", 7, 9,
+		.pads[1] = {"B", "stop: a crate", .count = 1,
+			.movements = {{"JA01", true, .time = BEGIN}},
+			.is_landing_recorded = true,
+			.recorded_aircraft = "JA02"},
+		.blocks[31].height = 5};
+	size_t size = sizeof(old) - missing;
+	struct hash hash = hash_bytes(view_of(&old, size));
+	char path[PATH_SIZE];
+	FILE *file = fopen(
+		path_of(path, bench->folder, "haneda.pads/journal"), "wb");
+
+	assert_non_null(file);
+	fwrite(&old, size, 1, file);
+	fwrite(&hash, sizeof(hash), 1, file);
+	fclose(file);
+}
+
+TEST(an_old_journal_keeps_its_reports_and_its_stops)
+{
+	struct bench *bench = begin();
+	const struct journal *journal = &bench->orders.journal;
+
+	orders_close(&bench->orders);
+	write_old_journal(bench, 1);
+	assert_int_equal(try_open(bench), ERR_DAMAGED);
+
+	write_old_journal(bench, 0);
+	assert_int_equal(try_open(bench), ERR_OK);
+	assert_int_equal(journal->resume_height, 7);
+	assert_string_equal(journal->pads[0].press, "");
+	assert_string_equal(journal->pads[1].press, "stop: a crate");
+	assert_int_equal(journal->pads[1].count, 1);
+	assert_int_equal(journal->pads[1].movements[0].time, BEGIN);
+	assert_string_equal(journal->pads[1].recorded_aircraft, "JA02");
+	assert_int_equal(journal->blocks[31].height, 5);
 	finish(bench);
 }
 

@@ -115,6 +115,22 @@ TEST(an_idle_port_sends_a_heartbeat_every_5_s)
 	assert_int_equal(world.counts[PORT_SEND_HEARTBEAT], 12);
 }
 
+TEST(on_an_old_network_it_warns_once_and_begins_after_the_upgrade)
+{
+	world.record.next_number = 0;
+	start();
+	set_feed(PERCH_OK);
+	pass_time(2 * MINUTE);
+	assert_int_equal(world.note_counts[NOTE_OLD_NETWORK], 1);
+	assert_int_equal(world.note_counts[NOTE_SYNCED], 0);
+	assert_int_equal(state_at_voter(), READINESS_LEDGER);
+
+	world.record.next_number = 5;
+	add_blocks(1);
+	pass_time(3 * SECOND);
+	assert_int_equal(state_at_voter(), READINESS_READY);
+}
+
 /* ---- the lease ---- */
 
 TEST(a_second_controller_does_nothing_even_if_the_first_dies)
@@ -192,6 +208,14 @@ TEST(a_controller_that_could_not_come_back_does_not_give_way)
 	port.duty.fault = READINESS_DISK;
 	beside(waiting, ALL, MINUTE);
 	assert_false(actions.must_leave);
+}
+
+TEST(a_controller_out_of_service_still_sends_a_press_of_its_journal)
+{
+	world.journal.pads[0] = (struct journal_pad){"A", "pressed"};
+	start_beside(ALL, true);
+	assert_false(port.core.is_in_service);
+	assert_true(port.core.pads[0].button.pending.is_sent);
 }
 
 /* ---- crash loops ---- */

@@ -32,9 +32,6 @@ static struct port_world {
 	struct perch_port record;
 	size_t count;
 	struct perch_reservation booked[BOOKED_MAX];
-	/* The history has an entry for each block; this one is given. */
-	struct perch_transition change;
-	bool lacks_history;
 	struct lease_book books[VOTERS];
 	unsigned silent_voters; /* one bit each */
 	bool is_cut_off, is_evaluator_silent, are_pads_silent;
@@ -118,26 +115,6 @@ static inline void answer_heartbeat(struct heartbeat beat)
 	}
 }
 
-static inline void send_history(uint64_t after)
-{
-	enum { SPACING = 100, PAGE = 64 }; /* other ports have numbers, too */
-	static struct perch_history page;
-	uint64_t height = after / SPACING + 1;
-	size_t count = 0;
-
-	for (; height <= world.head.height && count < PAGE; height++) {
-		page.transitions[count] =
-			height == world.change.height
-				? world.change
-				: (struct perch_transition){.height = height};
-		page.transitions[count++].sequence = height * SPACING;
-	}
-	page.transitions_count = count;
-	page.more = height <= world.head.height;
-	page.as_of.height = world.head.height;
-	send_event((struct port_event){PORT_HISTORY, .history = &page});
-}
-
 static inline void pass_time(time_ms how_long)
 {
 	struct pad_state states[PERCH_PADS_MAX] = {0};
@@ -163,8 +140,6 @@ static inline void pass_time(time_ms how_long)
 				PORT_HEAD, .block.height = world.head.height});
 		if (!world.is_evaluator_silent && take(PORT_READ_TIMETABLE))
 			send_timetable();
-		while (!world.lacks_history && take(PORT_READ_HISTORY))
-			send_history(world.last[PORT_READ_HISTORY].sequence);
 		if (take(PORT_READ_RULES))
 			send_event((struct port_event){
 				PORT_RULES, .block = world.head});
@@ -257,8 +232,10 @@ static inline void set_up(void)
 			.interlock = &world.interlock,
 			.max_faulty = 1,
 			.evaluator_count = 2};
-	world.record = (struct perch_port){
-		.name = "haneda", .pads_count = 1, .pads = {{.name = "A"}}};
+	world.record = (struct perch_port){.name = "haneda",
+		.next_number = 1,
+		.pads_count = 1,
+		.pads = {{.name = "A"}}};
 	add_blocks(HEIGHT);
 }
 

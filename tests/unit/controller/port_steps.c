@@ -136,6 +136,24 @@ TEST(the_driver_gets_a_new_report_of_the_staff_after_its_timetable)
 	assert_int_equal(world.last[PORT_PASS_VACATED].time, reported);
 }
 
+TEST(only_the_time_tells_a_report_of_the_staff_from_one_with_the_same_key)
+{
+	world.config.takes_vacated = true;
+	start_with_feed();
+	world.record.pads[0].blocked = true;
+	change_port();
+	const struct core_tx own = port.core.pads[0].pending.tx;
+	assert_int_equal(own.kind, CORE_TX_VACATED);
+
+	report_vacated(own.time);
+	pass_time(DRIVER_VACATED_MS + SECOND);
+	assert_int_equal(world.counts[PORT_PASS_VACATED], 0);
+
+	report_vacated(true_time());
+	pass_time(DRIVER_VACATED_MS + SECOND);
+	assert_int_equal(world.counts[PORT_PASS_VACATED], 1);
+}
+
 /* ---- transactions ---- */
 
 static struct perch_tx_status status;

@@ -29,7 +29,7 @@ static void follow_blocks(size_t count)
 static struct perch_op request(const struct perch_reservation *r)
 {
 	return (struct perch_op){
-		PERCH_OP_REQUEST_CLEARANCE, .reservation = r->id, .nonce = 7};
+		PERCH_OP_REQUEST_CLEARANCE, .reservation = r->id};
 }
 
 /* ---- with a feed ---- */
@@ -132,40 +132,10 @@ TEST(a_block_of_the_feed_covers_those_before_it_only_if_no_node_lies)
 		publish((struct perch_op){PERCH_OP_RESERVE}, here);
 		assert_int_equal(
 			port.view.coverage.covered.height, HEIGHT + 1 - faulty);
-		assert_int_equal(port.core.moved_height, 0);
 	}
 
 	send_event((struct port_event){PORT_FEED_COVERED, .block = world.head});
 	assert_int_equal(port.view.coverage.covered.height, HEIGHT + 1);
-}
-
-static bool reports_move(struct perch_op op, struct perch_outcome outcome)
-{
-	publish(op, outcome);
-	return port.core.moved_height == world.head.height;
-}
-
-TEST(the_core_learns_of_each_operation_that_can_move_a_reservation)
-{
-	const struct perch_outcome refused = {.code = REFUSAL_STATE};
-	const struct perch_outcome naha = {.port = "naha"};
-	static const struct perch_op ops[] = {
-		{.kind = PERCH_OP_AMEND},
-		{.kind = PERCH_OP_GO_AROUND},
-		{.kind = PERCH_OP_DECLARE_EMERGENCY},
-		{.kind = PERCH_OP_CLOSE_PAD},
-		{.kind = PERCH_OP_STAYED},
-		{.kind = PERCH_OP_RESERVE, .tier = 1},
-	};
-
-	start_with_feed();
-	for (size_t i = 0; i < sizeof(ops) / sizeof(ops[0]); i++) {
-		assert_true(reports_move(ops[i], here));
-		assert_false(reports_move(ops[i], refused));
-	}
-	assert_true(reports_move(ops[1], naha));
-	assert_false(reports_move(ops[0], naha));
-	assert_false(reports_move((struct perch_op){PERCH_OP_RESERVE}, here));
 }
 
 /* ---- how much of the timetable is read ---- */
@@ -338,74 +308,15 @@ TEST(of_a_long_gap_the_newest_blocks_are_tried_for_some_seconds)
 	assert_int_equal(world.last[PORT_FOLLOW].block.height, HEIGHT);
 }
 
-TEST(after_a_skipped_gap_no_stop_counts_as_a_repetition)
+TEST(a_stop_in_skipped_blocks_holds)
 {
 	world.journal.resume_height = 1;
+	world.record.pads[0].stops_count = 1;
 	start();
-	struct journal_pad *kept = port.core.config.journal->pads;
-
-	kept->repeated_until = true_time();
-	set_feed(PERCH_ERR_NOT_FOUND);
-	assert_int_equal(kept->repeated_until, 0);
-}
-
-enum { GAP = 200 };
-
-static void skip_revoke(uint64_t height, unsigned to)
-{
-	world.change = (struct perch_transition){.height = height,
-		.time = BEGIN - HOUR,
-		.to = to,
-		.cause = PERCH_OP_REVOKE,
-		.reservation = {.port = "haneda", .pad = "A"}};
-	world.journal.resume_height = HEIGHT - GAP + 1;
-	start();
-	while (!is_current() && world.elapsed < MINUTE)
-		pass_time(STEP_MS);
+	pass_time(COVERAGE_GAP_MS + 2 * SECOND);
+	assert_true(is_current());
 	assert_int_equal(world.note_counts[NOTE_SKIPPED], 1);
-}
-
-static bool is_stopped(void)
-{
-	return core_is_stopped(&port.core, 0);
-}
-
-TEST(a_revoke_in_any_skipped_block_stops_its_pad)
-{
-	for (uint64_t back = 0; back < GAP + 3; back++) {
-		set_up();
-		skip_revoke(HEIGHT - back, PERCH_CONFIRMED);
-		assert_int_equal(is_stopped(), back < GAP);
-		assert_false(core_is_stopped(&port.core, 1));
-		assert_in_range(world.counts[PORT_READ_HISTORY], 1, 20);
-	}
-}
-
-TEST(a_skipped_revoke_of_an_overdue_landing_stops_nothing)
-{
-	skip_revoke(HEIGHT, PERCH_REVOKED);
-	assert_false(is_stopped());
-}
-
-TEST(a_skipped_revoke_stops_no_pad_that_was_released_since)
-{
-	world.record.pads[0].unusable_until = BEGIN - MINUTE;
-	skip_revoke(HEIGHT, PERCH_CONFIRMED);
-	assert_false(is_stopped());
-}
-
-TEST(aircraft_wait_only_seconds_for_the_history)
-{
-	world.lacks_history = true;
-	skip_revoke(HEIGHT, PERCH_CONTINGENT);
-	assert_in_range(world.elapsed, 10 * SECOND, 14 * SECOND);
-	pass_time(SECOND);
-	assert_int_equal(world.journal.resume_height, HEIGHT - GAP + 1);
-
-	world.lacks_history = false;
-	pass_time(SECOND);
-	assert_true(is_stopped());
-	assert_int_equal(world.journal.stops_height, HEIGHT);
+	assert_true(core_is_stopped(&port.core, 0));
 }
 
 TEST(no_block_of_an_outage_is_skipped_while_the_feed_can_bring_it)
@@ -523,23 +434,23 @@ TEST(a_restore_during_a_restart_is_noticed)
 
 TEST(an_old_block_from_one_node_can_stop_but_permits_nothing)
 {
-	struct perch_reservation *landing = book(5 * MINUTE);
 	struct port_event alone = {.is_from_feed = true, .is_alone = true};
-	const struct perch_op go_around = {PERCH_OP_GO_AROUND};
+	const struct perch_op stop = {PERCH_OP_STOP_PAD, .port = "haneda"};
+	const struct perch_op emergency = {PERCH_OP_DECLARE_EMERGENCY};
 
 	start_with_feed();
 	publish((struct perch_op){PERCH_OP_RESERVE}, here);
 	alone.block = world.head;
-	deliver(alone, request(landing), here);
-	assert_int_equal(port.core.reservations[0].ledger.nonce, 0);
-	deliver(alone, go_around, here);
-	assert_int_equal(port.core.moved_height, HEIGHT + 1);
+	deliver(alone, emergency, here);
+	assert_int_equal(port.core.note_count, 0);
+	deliver(alone, stop, here);
+	assert_true(core_is_stopped(&port.core, 0));
 
 	alone.block.height += 1000;
-	deliver(alone, go_around, here);
-	assert_int_equal(port.core.moved_height, HEIGHT + 1);
+	deliver(alone, stop, here);
+	assert_int_equal(port.core.pads[0].stopped_height, HEIGHT + 1);
 	assert_int_equal(port.view.newest, HEIGHT + 1);
 
-	publish(request(landing), here);
-	assert_int_equal(port.core.reservations[0].ledger.nonce, 7);
+	publish(emergency, here);
+	assert_int_equal(port.core.note_count, 1);
 }

@@ -1,0 +1,98 @@
+/* controller/core/button.c -- see button.h. */
+#include "button.h"
+
+#include <string.h>
+
+#include "actions.h"
+#include "po/po.h"
+#include "query.h"
+
+static const char PRESSED[] = N_("the stop button was pressed");
+
+void core_press(struct core *core, size_t pad, const char *reason)
+{
+	struct stop_button *button = &core->pads[pad].button;
+
+	driver_copy_reason(core_journal(core, pad)->press,
+		view_text(po_text(core->config.japanese, reason)));
+	core->is_unsaved = true;
+	button->presses++;
+	button->height = 0;
+}
+
+void core_on_button(struct core *core, size_t pad, bool is_pressed)
+{
+	struct stop_button *button = &core->pads[pad].button;
+
+	if (is_pressed && !button->is_pressed)
+		core_press(core, pad, PRESSED);
+	button->is_pressed = is_pressed;
+}
+
+/* A stop from before the last press may have been released before that press.
+ * And a receipt without a certificate is the claim of a single node. */
+void core_on_stop_granted(struct core *core, const struct core_tx *tx,
+	const struct core_event *event)
+{
+	struct stop_button *button = &core->pads[tx->pad].button;
+
+	if (tx->nonce == button->presses && event->is_certified)
+		button->height = event->height;
+}
+
+/* On a pad with many stops, the ledger joins further ones under a key of zeros.
+ */
+static bool has_own_stop(const struct core *core, size_t pad)
+{
+	static const struct perch_key joined;
+	const struct perch_pad *record = &core->pads[pad].ledger;
+
+	for (size_t i = 0; i < record->stops_count; i++) {
+		const struct perch_key *key = &record->stops[i].key;
+
+		if (memcmp(key, &core->config.key, sizeof(*key)) == 0 ||
+			memcmp(key, &joined, sizeof(*key)) == 0)
+			return true;
+	}
+	return false;
+}
+
+static void send_stop(struct core *core, size_t pad, struct core_actions *out)
+{
+	struct stop_button *button = &core->pads[pad].button;
+	struct pending_submit *pending = &button->pending;
+	struct core_tx tx = {
+		.kind = CORE_TX_STOP, .pad = pad, .nonce = button->presses};
+
+	/* A second stop does no harm. So replace a transaction that is about to
+	 * expire, and a valid one is on its way when an outage ends. */
+	if (pending->is_sent &&
+		core->now + CORE_SYNCED_MS >= pending->tx.valid_until) {
+		pending->is_sent = false;
+		pending->retry_at = core->now;
+	}
+
+	memcpy(tx.state.refusal, core_journal(core, pad)->press,
+		sizeof(tx.state.refusal));
+	core_submit(core, pending, &tx, (uint64_t)core->now, out);
+}
+
+void core_report_press(struct core *core, size_t pad, struct core_actions *out)
+{
+	struct stop_button *button = &core->pads[pad].button;
+	struct journal_pad *kept = core_journal(core, pad);
+
+	/* The timetable has the stop, or a person has released it already. */
+	if (button->height != 0 && core->read_height >= button->height) {
+		button->height = 0;
+		kept->press[0] = '\0';
+		core->is_unsaved = true;
+	}
+
+	if (button->is_pressed && kept->press[0] == '\0' &&
+		!has_own_stop(core, pad))
+		core_press(core, pad, PRESSED);
+	if (kept->press[0] != '\0' && button->height == 0 &&
+		!core_is_old_network(core))
+		send_stop(core, pad, out);
+}
