@@ -245,8 +245,10 @@ static void on_restriction(struct core *core, const struct core_event *event)
 	const struct perch_op *op = event->op;
 	bool is_stop = op->kind == PERCH_OP_STOP_PAD;
 
-	/* A planned closure leaves ten minutes to read the timetable. */
-	if (!is_here(core, op->port) || (!is_stop && op->from != 0))
+	/* A planned closure leaves ten minutes to read the timetable. An
+	 * operation with a number only continues an earlier closure. */
+	if (!is_here(core, op->port) ||
+		(!is_stop && (op->from != 0 || op->number != 0)))
 		return;
 
 	for (size_t i = 0; i < core->port.pads_count; i++) {

@@ -212,7 +212,7 @@ static void on_restriction(struct audit *audit, const struct port_event *event)
 			continue;
 		if (op->kind == PERCH_OP_STOP_PAD)
 			raise_height(&pad->stopped_height, event->block.height);
-		else if (op->from == 0)
+		else if (op->from == 0 && op->number == 0)
 			raise_height(&pad->closed_height, event->block.height);
 	}
 }

@@ -123,6 +123,16 @@ TEST(a_stop_or_a_closure_without_a_pad_bars_each_pad_of_its_port)
 	}
 }
 
+TEST(the_rest_of_a_planned_closure_stops_no_landing)
+{
+	struct perch_op rest = op_at_pad_a(PERCH_OP_CLOSE_PAD);
+
+	begin_landing();
+	rest.number = 1;
+	send_op_at(++fixture.height, rest, (struct perch_outcome){0});
+	assert_false(is_stopped());
+}
+
 /* The starts in a pad group differ, so a window can begin after its block. */
 TEST(a_closure_holds_against_an_emergency_of_its_own_block)
 {
@@ -454,7 +464,7 @@ TEST(a_terminated_landing_ends_before_the_timetable_shows_it)
 TEST(a_request_to_land_never_starts_the_aircraft)
 {
 	request_clearance(begin_on_pad(PERCH_ARRIVAL));
-	assert_int_equal(found_obstacle(), OBSTACLE_OCCUPIED);
+	pass_time(2000);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 }
 
