@@ -41,7 +41,7 @@ struct audit_tx {
 /* The operations about a reservation. */
 struct audit_history {
 	uint64_t height;   /* the newest one's */
-	bool is_emergency; /* it may land without a clearance */
+	bool is_emergency; /* its landing needs no clearance */
 	uint64_t right_height;
 	int pad;
 	time_ms start;
