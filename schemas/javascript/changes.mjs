@@ -237,18 +237,12 @@ export class Changes {
    * @param {number} deadline
    */
   async #readKeys(evaluator, deadline) {
-    let party;
-    try {
-      party = await evaluator.page(
-        "party_info",
-        {key: this.company},
-        this.#least,
-        deadline,
-      );
-    } catch (error) {
-      if (!(error instanceof Refused)) throw error;
-      return [this.company]; // release 1.0 has no devices
-    }
+    const party = await evaluator.page(
+      "party_info",
+      {key: this.company},
+      this.#least,
+      deadline,
+    );
     if (party.role !== OPERATOR)
       throw new Refused(
         "not_found",
@@ -351,13 +345,7 @@ export class Changes {
    */
   async #readTable(evaluator, port, deadline) {
     const known = this.#view.tables.get(port);
-    const table = await evaluator.readPort(
-      port,
-      this.#least,
-      deadline,
-      Infinity,
-      known,
-    );
+    const table = await evaluator.readPort(port, this.#least, deadline, known);
     if (table.records === known?.records) return {...table, byId: known.byId};
 
     const byId = new Map(table.records.map((each) => [hex(each.id), each]));

@@ -28,8 +28,6 @@ async function askList(network, node) {
       list: new Map(evaluators.map((each) => [hex(each.key), each])),
     };
   } catch (error) {
-    if (error instanceof Refused && error.code === "type")
-      return {node, list: new Map()}; // release 1.1 or older
     if (error instanceof NoAnswer || error instanceof Refused || isFalse(error))
       return {node, error};
     throw error;
@@ -104,8 +102,8 @@ export async function learnEvaluators(network, known, deadline) {
   if (known.length > 0 && ![...found.values()].some(Boolean)) return known;
   must(
     found.size > 0 || needsMore,
-    "this call needs an evaluator, and the nodes name none. They need a " +
-      "release after 1.1 and the setting evaluator-key; or give Client " +
+    "this call needs an evaluator, and the nodes name none. They need the " +
+      "setting evaluator-key; or give Client " +
       '{ evaluator: "KEY@tcp://host:port" }',
   );
   const servers = [...found]

@@ -27,8 +27,6 @@ import {reservationOf} from "./values.mjs";
  */
 
 const RELEARN_MS = 1000; // between queries to the nodes while no evaluator answers
-const FIRST_COUNT = 56; // a proof covers a few more, and a page has 64
-const FIRST_COUNT_MAX = 65535;
 const EMPTY = new Uint8Array(32); // the hash of no reservations
 // Other refusals are about the evaluator, such as its alarm.
 const WRONG_QUERY = [
@@ -212,7 +210,7 @@ export class Evaluators {
    */
   port(name, least, deadline) {
     return this.retry(
-      (each) => each.readPort(name, least, this.share(deadline), Infinity),
+      (each) => each.readPort(name, least, this.share(deadline)),
       deadline,
     );
   }
@@ -358,7 +356,7 @@ export class Evaluator {
         });
       } catch (error) {
         if (!(error instanceof Refused)) throw error;
-        return this.#readUntil(name, least, deadline, end); // release 1.0, or see #askProof
+        return this.#readAll(name, least, deadline); // see #askProof
       }
 
       const {header, port} = this.#openProof(window.proof, name, least);
@@ -391,15 +389,14 @@ export class Evaluator {
    * @param {string} name
    * @param {number} least
    * @param {number} deadline
-   * @param {number} until
    * @param {Timetable} [known] A whole port, which is read again only if it has changed.
    * @returns {Promise<Timetable>}
    */
-  readPort(name, least, deadline, until, known) {
+  readPort(name, least, deadline, known) {
     return this.#inTurn(
       async () =>
         (known && (await this.#renew(known, least, deadline))) ??
-        this.#readUntil(name, least, deadline, until),
+        this.#readAll(name, least, deadline),
     );
   }
 
@@ -411,7 +408,7 @@ export class Evaluator {
    */
   async #renew(known, least, deadline) {
     const {name} = known.port;
-    const {proof} = await this.#askProof(name, least, 1, known.live);
+    const proof = await this.#askProof(name, least, known.live);
     const {header, port} = this.#openProof(proof, name, least);
     if (!same(proof.live, known.live)) return null;
     await this.#confirm(header, deadline);
@@ -436,64 +433,23 @@ export class Evaluator {
   }
 
   /**
-   * Return a port's record, and at least those live reservations that can be in
-   * the way before `until`, proved by a block that is not below `least`.
+   * Return a whole port, proved by a block that is not below `least`.
    * @param {string} name
    * @param {number} least
    * @param {number} deadline
-   * @param {number} until
    */
-  async #readUntil(name, least, deadline, until) {
-    for (let count = until === Infinity ? Infinity : FIRST_COUNT; ;) {
-      const {header, port, records, live, isAll} = await this.#readFirst(
-        name,
-        least,
-        deadline,
-        count,
-      );
-      const end = until + port.before + port.after;
-      if (isAll || records.at(-1).start >= end) {
-        await this.#confirm(header, deadline);
-        return {height: header.height, port, records, live};
-      }
-
-      // Expect the density of the later half, with a margin.
-      const {length} = records,
-        last = records.at(-1).start;
-      const span = Math.max(1, last - records[length >> 1].start);
-      count =
-        length + Math.ceil(length * Math.max(1, (0.6 * (end - last)) / span));
-    }
-  }
-
-  /**
-   * Return the first `count` reservations of a port or more, and the header that
-   * proves them.
-   * @param {string} name
-   * @param {number} least
-   * @param {number} deadline
-   * @param {number} count
-   */
-  async #readFirst(name, least, deadline, count) {
-    const {proof, covered, cuts} = await this.#askProof(name, least, count);
+  async #readAll(name, least, deadline) {
+    const proof = await this.#askProof(name, least);
     const {header, port} = this.#openProof(proof, name, least);
-    // The evaluator takes an empty port as known, and keeps no copy of it.
-    if (same(proof.live, EMPTY))
-      return {header, port, records: [], live: proof.live, isAll: true};
-    const isAll = cuts.length === 0;
-
-    const records = await this.#readTimetable(
-      name,
-      header.height,
-      deadline,
-      isAll ? Infinity : covered,
-    );
-    verify(isAll || records.length >= count, "a proof of too few reservations");
+    const records = same(proof.live, EMPTY)
+      ? []
+      : await this.#readTimetable(name, header.height, deadline, Infinity);
     verify(
-      same(liveHash(proof, records, cuts), proof.live),
+      same(liveHash(proof, records), proof.live),
       "reservations that do not match their proof",
     );
-    return {header, port, records, live: proof.live, isAll};
+    await this.#confirm(header, deadline);
+    return {height: header.height, port, records, live: proof.live};
   }
 
   /**
@@ -519,20 +475,15 @@ export class Evaluator {
   /**
    * @param {string} name
    * @param {number} least
-   * @param {number} count
-   * @param {Uint8Array} known
-   * @returns {Promise<Messages["first_proof"]>}
+   * @param {Uint8Array} [known] The hash of reservations that need no copy.
+   * @returns {Promise<Messages["proof"]>}
    */
-  async #askProof(name, least, count, known = EMPTY) {
+  async #askProof(name, least, known) {
     try {
-      if (count <= FIRST_COUNT_MAX)
-        return await this.#ask("first_query", "first_proof", {
-          port: name,
-          count,
-          known,
-        });
-      const proof = await this.#ask("proof_query", "proof", {port: name});
-      return {proof, covered: 0, cuts: []};
+      return known
+        ? (await this.#ask("first_query", "first_proof", {port: name, known}))
+            .proof
+        : await this.#ask("proof_query", "proof", {port: name});
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
       // An evaluator that is behind lacks new ports, and at first all.

@@ -101,8 +101,8 @@ export class Feed {
   }
 
   /**
-   * Return null if the node has no feed that continues from this place: it runs
-   * release 1.0, lacks older blocks, or has another history.
+   * Return null if the node has no feed that continues from this place: it lacks
+   * older blocks, or has another history.
    * @param {Server} node
    * @param {ReaderPlace} place
    * @returns {Promise<Span | null>}

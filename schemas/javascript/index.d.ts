@@ -294,7 +294,7 @@ export class Client {
   /**
    * Report to all voters, as the port's controller, that the port is "ready" (the default), or why it is not (see Readiness), and ask for its lease.
    * Call this every 5 s: 15 s after the last call, no aircraft starts towards the port. With `standby`, a client without the lease counts as the port's standby.
-   * Nodes grant nothing to a key that may not clear aircraft. Throws Refused ("type") if they are older than release 1.2.
+   * Nodes grant nothing to a key that may not clear aircraft.
    */
   heartbeat(beat: {
     port: string;
@@ -419,7 +419,7 @@ export class OutcomeUnknown extends NoAnswer {
   transaction: Uint8Array;
 }
 
-/** This call has reached no node, so it is safe to repeat it. Programs for release 1.0 catch the base class, and resume `transaction`: that works, too. */
+/** This call has reached no node, so it is safe to repeat it. A program that catches only the base class resumes `transaction`: that works, too. */
 export class NotSent extends OutcomeUnknown {}
 
 /** A server's answer is malformed, or contradicts its proof. */

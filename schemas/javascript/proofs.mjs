@@ -216,29 +216,6 @@ function setHash(leaves) {
 }
 
 /**
- * Return the hash of a set from its first leaves. Each cut has the hashes of
- * later sets only, so no leaf before the last one can be left out.
- * @param {Parameters<typeof setHash>[0]} leaves
- * @param {Messages["proof_cut"][]} cuts
- * @returns {Uint8Array}
- */
-function cutHash(leaves, [cut, ...lower]) {
-  if (!cut) return setHash(leaves);
-  const last = 3 - cut.later.length;
-  /** @type {(typeof leaves)[]} */
-  const sets = [[], [], [], []];
-  for (const leaf of leaves)
-    sets[Math.min(last, Number((leaf.start >> BigInt(cut.shift)) & 3n))].push(
-      leaf,
-    );
-  return h(
-    ...sets.slice(0, last).map(setHash),
-    cutHash(sets[last], lower),
-    ...cut.later,
-  );
-}
-
-/**
  * Return the key of an operator, as the port's hash still has it.
  * @param {Messages["proof"]} proof
  * @param {Uint8Array} key
@@ -272,11 +249,10 @@ const leavesOf = (proof, reservations) =>
  * in order of start, then of id.
  * @param {Messages["proof"]} proof
  * @param {Messages["record_reservation"][]} reservations
- * @param {Messages["proof_cut"][]} cuts
  * @returns {Uint8Array}
  */
-export const liveHash = (proof, reservations, cuts) =>
-  cutHash(leavesOf(proof, reservations), cuts);
+export const liveHash = (proof, reservations) =>
+  setHash(leavesOf(proof, reservations));
 
 /** @param {Messages["window_proof"]} window */
 export const shownCount = ({parts}) =>

@@ -158,9 +158,6 @@ export async function readReadiness(network, deadline, query) {
       (node) => network.links.ask(node, "readiness_query", "readiness", query),
     );
     const lists = [...answers.values()].map(({ports}) => ports);
-    // A node before release 1.2 has no port's heartbeats.
-    for (const {code} of refusals.values())
-      if (code === "type") lists.push([NO_PORT]);
     const firsts = lists.map(([first]) => first ?? NO_PORT);
 
     const states = firsts.map((each) => each.state);

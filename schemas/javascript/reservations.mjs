@@ -91,9 +91,7 @@ export async function readReservation(evaluator, id, least, deadline) {
     ...(await bookedPorts(evaluator.network, last, deadline)),
   ]);
   for (const port of ports) {
-    const record = find(
-      await evaluator.readPort(port, least, deadline, Infinity),
-    );
+    const record = find(await evaluator.readPort(port, least, deadline));
     if (record) return reservationOf(record);
   }
   return reservationOf(last);

@@ -14,7 +14,7 @@ import pytest
 
 import perch
 from cluster import Cluster, until
-from lying_evaluator import LyingEvaluator, as_release_1_0
+from lying_evaluator import LyingEvaluator
 from perch.feed import Feed
 from perch.links import Links
 from perch.values import window_of
@@ -191,7 +191,7 @@ def skips_ahead(feed):
     feed.update({"from": feed["next"], "blocks": []})
 
 
-def has_release_1_0(_):
+def has_no_feed(_):
     raise perch.Refused("type", "")
 
 
@@ -203,8 +203,8 @@ def has_release_1_0(_):
         (repeats_a_block, 1),
         (stays_behind, 1),
         (skips_ahead, 3),
-        (has_release_1_0, 2),
-        (has_release_1_0, 3),
+        (has_no_feed, 2),
+        (has_no_feed, 3),
     ],
 )
 def test_a_false_feed_hides_no_request(cluster, client, monkeypatch, lie, liars):
@@ -398,30 +398,19 @@ def test_a_stream_resumes_in_a_long_history(client, crowd):
         assert next(bob.changes(port="kansai", height=first.height)) == first
 
 
-def test_an_old_evaluator_is_read_up_to_the_window(cluster, client, crowd, monkeypatch):
-    monkeypatch.setattr("perch.connection.ANSWER_S", WAIT_S)  # no page is asked for twice
-    with LyingEvaluator(cluster, ask=as_release_1_0) as counter:
-        alice = client("alice", counter.option[1])
-        alice.reservation(crowd[-1])  # the evaluator has all blocks
-        for at, pages in (10, 1), (90, 2), (620, 10), (639, 10):
-            counter.heard.clear()
-            found = alice.inquire("kansai", crowd[at].start, MINUTE)
-            assert found.reservations == [crowd[0], crowd[at]] and not {"A", "B"} & set(found.free)
-            assert [name for name, _ in counter.heard].count("timetable_query") == pages
+def without_windows(name, _):
+    """An evaluator that refuses the proof of a window is asked for the whole port."""
+    return "not_found" if name == "window_query" else None
 
 
-@pytest.mark.parametrize("count", [1, 60])
-def test_inquire_while_the_port_changes(cluster, client, crowd, count):
-    """60 new reservations push the window out of the second proof."""
-    bob, first = client("bob"), crowd[0].start - 2 * count * MINUTE
-    ops = [reserve("kansai", "A", first + i * MINUTE) for i in range(count)]
+def test_inquire_while_the_port_changes(cluster, client, crowd):
+    bob, ops = client("bob"), [reserve("kansai", "A", crowd[0].start - 2 * MINUTE)]
 
     def book(name, _):
         if name == "timetable" and ops:
-            bob.reservation(bob.submit(*ops)[0].reservation)
-            ops.clear()
+            bob.reservation(bob.submit(ops.pop())[0].reservation)
 
-    with LyingEvaluator(cluster, book, as_release_1_0) as evaluator:
+    with LyingEvaluator(cluster, book, without_windows) as evaluator:
         found = client("alice", evaluator.option[1]).inquire("kansai", crowd[10].start, MINUTE)
     assert found.reservations == [crowd[0], crowd[10]] and not ops
 
@@ -433,10 +422,8 @@ def test_a_window_with_a_hidden_reservation_is_unproved(cluster, client, crowd, 
             fields["reservations"] = [
                 each for each in fields["reservations"] if each["id"].hex() != crowd[hidden].id
             ]
-        if name == "first_proof":
-            fields["covered"] -= 1
 
-    with LyingEvaluator(cluster, lie, as_release_1_0) as liar, pytest.raises(perch.Unproved):
+    with LyingEvaluator(cluster, lie, without_windows) as liar, pytest.raises(perch.Unproved):
         client("alice", liar.option[1]).inquire("kansai", crowd[10].start, MINUTE)
 
 

@@ -172,7 +172,7 @@ def test_only_a_sent_transaction_is_unknown(world, tmp_path, caplog, monkeypatch
         pool.submit(list, client.blocks())
         until(lambda: "cannot be reached" in caplog.text, 20, "a stream says why it waits")
 
-    with client_of(world) as client:  # as a program for release 1.0 does
+    with client_of(world) as client:  # a program may catch only the base class
         assert isinstance(raised.value, perch.OutcomeUnknown)
         assert client.resume(raised.value.transaction)
 

@@ -236,10 +236,7 @@ class Changes:
         return self.read_view(evaluator, ports, deadline)
 
     def read_keys(self, evaluator: Evaluator, deadline: float) -> set[bytes]:
-        try:
-            party = evaluator.page("party", self.least, deadline, "party_info", key=self.company)
-        except Refused:  # release 1.0 has no devices
-            return set()
+        party = evaluator.page("party", self.least, deadline, "party_info", key=self.company)
         if party["role"] != OPERATOR:
             raise Refused(
                 "not_found",

@@ -345,8 +345,7 @@ class Client:
         """Report to all voters, as the port's controller, that the port is "ready", or why it
         is not (see Readiness), and ask for its lease. Call this every 5 s: 15 s after the last
         call, no aircraft starts towards the port. With `standby`, a client without the lease
-        counts as the port's standby. Nodes grant nothing to a key that may not clear aircraft.
-        Raises Refused ("type") if they are older than release 1.2."""
+        counts as the port's standby. Nodes grant nothing to a key that may not clear aircraft."""
         self._need_key()
         sender = self._heartbeats.setdefault(port, Heartbeats(self._network, port))
         return sender.send(state, standby)

@@ -17,12 +17,7 @@ class NoEvaluator(ValueError):
 
 
 def ask_list(network: Network, node: Server) -> dict[bytes, Fields]:
-    try:
-        answer = network.links.ask(node, "evaluators_query", "evaluators")
-    except Refused as refused:
-        if refused.code != "type":
-            raise
-        return {}  # release 1.1 or older
+    answer = network.links.ask(node, "evaluators_query", "evaluators")
     return {each["key"]: each for each in answer["evaluators"]}
 
 
@@ -80,6 +75,6 @@ def learn_evaluators(network: Network, known: list[Server], deadline: float) -> 
     if needs_more:
         raise NoAnswer(f"too few nodes name the same evaluator. {explain(problems)}")
     raise NoEvaluator(
-        "this call needs an evaluator, and the nodes name none. They need a release after 1.1 "
-        'and the setting evaluator-key; or give Client evaluator="KEY@tcp://host:port"'
+        "this call needs an evaluator, and the nodes name none. They need the setting "
+        'evaluator-key; or give Client evaluator="KEY@tcp://host:port"'
     )

@@ -67,8 +67,8 @@ class OutcomeUnknown(NoAnswer):
 
 
 class NotSent(OutcomeUnknown):
-    """This call has reached no node, so it is safe to repeat it. Programs for
-    release 1.0 catch the base class, and resume `transaction`: that works, too."""
+    """This call has reached no node, so it is safe to repeat it. A program
+    that catches only the base class resumes `transaction`: that works, too."""
 
 
 class Unproved(PerchError):

@@ -28,8 +28,6 @@ PAGED = ("first_query", "proof_query", "timetable_query", "window_query")
 LANES_MAX = 8  # connections to an evaluator
 RELEARN_S = 1  # between queries to the nodes while no evaluator answers
 LANE_WAIT_S = 0.02
-COUNT_MAX = 65535  # of first_query
-SPARE = 16  # a port may gain so many reservations between two queries
 
 
 class Timetable(NamedTuple):
@@ -212,7 +210,7 @@ class Evaluator:
         live reservations that overlap [start, end) or the port's buffers."""
         window: Fields = {}
         with self.lane(deadline) as lane:
-            with contextlib.suppress(Refused):  # release 1.0, or see ask_proof()
+            with contextlib.suppress(Refused):  # see ask_proof()
                 window = self.links.ask(
                     lane, "window_query", "window_proof", port=name, start=start, end=end
                 )
@@ -223,56 +221,23 @@ class Evaluator:
                 rest = self.read_timetable(lane, name, header["height"], deadline, last)
                 records += itertools.islice(rest, max(0, shown_count(window) - len(records)))
         if not window:
-            return self.read_port(name, least, deadline, end)
+            return self.read_port(name, least, deadline)
 
         gap = port["before"] + port["after"]
         check_window(window, records, header["time"], start - gap, end + gap)
         self.confirm(header, deadline)
         return timetable_of(header, port, records, window["proof"])
 
-    def read_port(
-        self, name: str, least: int, deadline: float, until: float = math.inf
-    ) -> Timetable:
-        """Return a port, proved by a block that is not below `least`. It has all
-        live reservations that start before `until` plus the port's buffers."""
+    def read_port(self, name: str, least: int, deadline: float) -> Timetable:
+        """Return a whole port, proved by a block that is not below `least`."""
         with self.lane(deadline) as lane:
-            proof, cuts = self.ask_proof(lane, name, least), []
+            proof = self.ask_proof(lane, name, least)
             header, port = self.open_proof(proof, name, least)
-            pages = self.read_timetable(lane, name, header["height"], deadline)
-            records: list[Fields] = []
-
-            def is_enough() -> bool:
-                return bool(
-                    records and records[-1]["start"] >= until + port["before"] + port["after"]
-                )
-
-            while not is_enough() and (record := next(pages, None)):
-                records.append(record)
-            records += itertools.islice(pages, SPARE)
-            if is_enough() and len(records) > COUNT_MAX:
-                records += pages
-            elif is_enough() and live_hash(proof, records) != proof["live"]:
-                # Ask for the hashes of the unread reservations.
-                count, known = len(records), proof["live"]
-                first = self.links.ask(
-                    lane, "first_query", "first_proof", port=name, count=count, known=known
-                )
-                proof, cuts = first["proof"], first["cuts"]
-                header, port = self.open_proof(proof, name, least)
-                verify(not cuts or first["covered"] >= count, "a proof of too few reservations")
-                if proof["live"] != known:  # the port has changed meanwhile
-                    records, pages = [], self.read_timetable(lane, name, header["height"], deadline)
-                records += itertools.islice(
-                    pages, first["covered"] - len(records) if cuts else None
-                )
+            records = list(self.read_timetable(lane, name, header["height"], deadline))
 
         verify(
-            live_hash(proof, records, cuts) == proof["live"],
-            "reservations that do not match their proof",
+            live_hash(proof, records) == proof["live"], "reservations that do not match their proof"
         )
-        records.sort(key=lambda each: int(each["start"]))
-        if cuts and not is_enough():
-            return self.read_port(name, least, deadline)
         self.confirm(header, deadline)
         return timetable_of(header, port, records, proof)
 

@@ -84,7 +84,7 @@ class Feed:
 
     def ask(self, node: Server, place: Place) -> Span | None:
         """Return None if the node has no feed that continues from this place: it
-        runs release 1.0, lacks older blocks, or has another history."""
+        lacks older blocks, or has another history."""
         parent: Fields = {"from_": place.height - 1, "headers_max": 1}
         try:
             with self.links.ahead([node] if place.parent else [], "headers_query", **parent):

@@ -5,7 +5,6 @@ A header proves all that these functions check. members.py checks that the
 voters have signed the header.
 """
 
-from collections.abc import Sequence
 from dataclasses import dataclass
 
 from .errors import verify
@@ -165,18 +164,6 @@ def set_hash(leaves: list[Leaf]) -> bytes:
     )
 
 
-def first_hash(leaves: list[Leaf], cuts: Sequence[Fields]) -> bytes:
-    """Each leaf is hashed before the hashes of the cuts, whatever those say. So
-    a port's hash as the result proves that these are its first reservations."""
-    if not cuts:
-        return set_hash(leaves)
-    shift, later = cuts[0]["shift"], cuts[0]["later"]
-    parts: list[list[Leaf]] = [[] for _ in range(4 - len(later))]
-    for leaf in leaves:
-        parts[min(leaf.start >> shift & 3, len(parts) - 1)].append(leaf)
-    return h(*map(set_hash, parts[:-1]), first_hash(parts[-1], cuts[1:]), *later)
-
-
 def leaves_of(proof: Fields, reservations: list[Fields]) -> list[Leaf]:
     leaves = []
     for record in reservations:
@@ -194,10 +181,9 @@ def leaves_of(proof: Fields, reservations: list[Fields]) -> list[Leaf]:
     return sorted(leaves)
 
 
-def live_hash(proof: Fields, reservations: list[Fields], cuts: Sequence[Fields] = ()) -> bytes:
-    """Return the value that `live` of a proof has for these reservations: all
-    of a port, or with `cuts` its first ones."""
-    return first_hash(leaves_of(proof, reservations), cuts)
+def live_hash(proof: Fields, reservations: list[Fields]) -> bytes:
+    """Return the value that `live` of a proof has for all reservations of a port."""
+    return set_hash(leaves_of(proof, reservations))
 
 
 def shown_count(window: Fields) -> int:

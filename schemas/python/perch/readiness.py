@@ -158,8 +158,6 @@ def read_readiness(network: Network, deadline: float, **query: Any) -> Readiness
         network.follow(deadline)
         asked = Round(network, "readiness_query", "readiness", **query)
         lists = [each["ports"] for each in asked.answers.values()]
-        # A node before release 1.2 has no port's heartbeats.
-        lists += [[NO_PORT] for each in asked.refusals.values() if each.code == "type"]
         firsts = [each[0] if each else NO_PORT for each in lists]
 
         state = count([each["state"] for each in firsts], asked.honest)

@@ -137,8 +137,8 @@ const FALSE_FEEDS = {
     (feed) => Object.assign(feed, {next: feed.from, blocks: []}),
   ],
   skipsAhead: [3, (feed) => Object.assign(feed, {from: feed.next, blocks: []})],
-  someHaveRelease1: [2, refuseType],
-  allHaveRelease1: [3, refuseType],
+  someHaveNoFeed: [2, refuseType],
+  noneHasAFeed: [3, refuseType],
 };
 for (const [title, [liars, lie]] of Object.entries(FALSE_FEEDS))
   test(`a false feed hides no request: ${title}`, async (t) => {

@@ -76,7 +76,7 @@ test("a transaction that was not sent has no unknown outcome", async (t) => {
   await assert.rejects(client.reserve({...slot, file}), unsent);
   await assert.rejects(client.abort("00".repeat(16)), /not sent.*stay clear/);
 
-  // A program for release 1.0 can resume it.
+  // A program that catches only the base class can resume it.
   await assert.rejects(
     client.reserve(slot),
     (error) => error instanceof OutcomeUnknown && error.transaction.length > 0,

@@ -1,28 +1,20 @@
-// support/javascript/windows.mjs -- with an evaluator of release 1.0, inquire() proves
-// a port only up to its window. changes() finds its place in the same port's long history.
+// support/javascript/windows.mjs -- if an evaluator refuses the proof of a window, inquire()
+// proves the whole port. changes() finds its place in the same port's long history.
 import assert from "node:assert/strict";
 import test from "node:test";
 import {Refused} from "./node_modules/perch-client/errors.mjs";
 import {Links} from "./node_modules/perch-client/links.mjs";
-import {
-  clientOf,
-  disableTimeouts,
-  reserveOp,
-  slotAt,
-  take,
-  tamper,
-} from "./world.mjs";
+import {clientOf, reserveOp, slotAt, take, tamper} from "./world.mjs";
 
 const slots = Array.from({length: 640}, () => slotAt("kansai"));
 const made = [];
 const inquire = (client, {port, start, end}) =>
   client.inquire({port, start, end});
 
-// Release 1.0 has no proof of a window.
-const {ask: askAnyRelease} = Links.prototype;
+const {ask: askHonestly} = Links.prototype;
 Links.prototype.ask = async function (server, rule, ...rest) {
-  if (rule === "window_query") throw new Refused("type", "unknown message");
-  return askAnyRelease.call(this, server, rule, ...rest);
+  if (rule === "window_query") throw new Refused("not_found", "no proof yet");
+  return askHonestly.call(this, server, rule, ...rest);
 };
 
 test("an empty port needs no page, which could be of a later block", async (t) => {
@@ -32,7 +24,7 @@ test("an empty port needs no page, which could be of a later block", async (t) =
   assert.deepEqual((await inquire(bob, slots[0])).free, ["A", "B", "C"]);
 });
 
-test("an early window takes few pages, and has a long reservation", async (t) => {
+test("a window has a long reservation", async (t) => {
   const bob = clientOf(t, "bob");
   slots[0] = {...slots[0], pad: "B", end: slots.at(-1).end};
   for (let at = 0; at < slots.length; at += 64)
@@ -41,20 +33,10 @@ test("an early window takes few pages, and has a long reservation", async (t) =>
     ))
       made.push(op.reservation);
 
-  let pages;
-  disableTimeouts(t);
-  tamper(t, (rule) => (pages += rule === "timetable_query"));
-  for (const [at, most] of [
-    [10, 1],
-    [90, 4],
-    [400, 9],
-    [639, 11],
-  ]) {
-    pages = 0;
+  for (const at of [10, 639]) {
     const {reservations, free} = await inquire(bob, slots[at]);
     assert.deepEqual(reservations, [made[0], made[at]]);
     assert(!free.includes("A") && !free.includes("B"));
-    assert(pages <= most, `${pages} pages for the window ${at}`);
   }
 });
 
@@ -70,27 +52,6 @@ for (const hidden of [0, 10])
       name: "Unproved",
     });
   });
-
-test("a true proof that ends before the window is refused", async (t) => {
-  const {ask} = Links.prototype;
-  t.mock.method(
-    Links.prototype,
-    "ask",
-    function (server, rule, expected, query) {
-      return ask.call(
-        this,
-        server,
-        rule,
-        expected,
-        rule === "first_query" ? {...query, count: 1} : query,
-      );
-    },
-  );
-  await assert.rejects(
-    inquire(clientOf(t, "bob"), slots[30]),
-    /too few reservations/,
-  );
-});
 
 test("a stream resumes in a long history", async (t) => {
   const bob = clientOf(t, "bob"),
