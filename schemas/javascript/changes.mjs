@@ -5,10 +5,10 @@
 // one proved timetable to the next, and each must fit its certified block.
 import {Refused, verify} from "./errors.mjs";
 import {Feed} from "./feed.mjs";
-import {hex, operations, sentence} from "./messages.mjs";
+import {hex, nameOf, sentence} from "./messages.mjs";
 import {blockOf} from "./proofs.mjs";
 import {WAITLISTED, grantedIn, isLive} from "./reservations.mjs";
-import {reservationOf} from "./values.mjs";
+import {MOVEMENTS, reservationOf} from "./values.mjs";
 /** @import {Messages} from "#messages" */
 /** @import {Fields} from "./codec.mjs" */
 /** @import {Evaluator, Evaluators, Timetable} from "./evaluator.mjs" */
@@ -29,7 +29,6 @@ const OPERATOR = 1; // a role
 const CONFIRMED = 2,
   CLEARED = 3,
   CONTINGENT = 6;
-const MOVEMENTS = /** @type {const} */ (["any", "departure", "arrival"]);
 const DAY_MS = 86400000;
 
 /** @param {Entry} entry */
@@ -494,9 +493,7 @@ export class Changes {
     const changes = [];
     for (const entry of entries) {
       const {from, to, reservation, proved = reservation} = entry;
-      const cause = entry.cause
-        ? (operations.get(entry.cause)?.slice("op_".length) ?? "unknown")
-        : "time";
+      const cause = entry.cause ? nameOf(entry.cause) : "time";
       verify(
         entry.height === block.height && // else the feed has skipped its block
           causes.has(cause) &&
@@ -516,14 +513,17 @@ export class Changes {
     }
 
     const listed = new Set(entries.filter(({from}) => from === 0).map(idOf));
-    for (const {wallet, name, fields, reservation} of granted) {
+    for (const {wallet, name, fields, details, reservation} of granted) {
       if (
         reservation &&
         (this.port ? reservation.port === this.port : this.#keys.has(wallet))
       )
         verify(listed.has(reservation.id), "a history that lacks a booking");
       if (name === "request_clearance")
-        this.#addRequest(changes, view, block, fields);
+        this.#addRequest(changes, view, block, {
+          ...fields,
+          version: details.version,
+        });
     }
     return changes;
   }
@@ -533,29 +533,37 @@ export class Changes {
    * @param {Change[]} changes
    * @param {View} view
    * @param {Block} block
-   * @param {Fields} request
+   * @param {Fields} request its fields, with the version of its receipt
    */
-  #addRequest(changes, {tables, entries}, block, {reservation, nonce}) {
-    const id = hex(reservation);
+  #addRequest(changes, {tables, entries}, block, request) {
+    const id = hex(request.reservation);
     const live = [...tables.values()]
       .map(({byId}) => byId.get(id))
       .find(Boolean);
-    const record =
-      live ?? entries.find((each) => idOf(each) === id)?.reservation;
+    const history = entries.filter((each) => idOf(each) === id);
+    const record = live ?? history[0]?.reservation;
     if (!record || !this.#isWanted(record)) return;
 
+    // An old block's request has its own nonce, and its receipt has no version.
+    const later = history.filter(({reservation}) =>
+      "nonce" in request
+        ? reservation.nonce >= request.nonce
+        : reservation.version > request.version,
+    );
     const change = changeOf(block, record, {
       kind: "requested",
       state: "confirmed",
       port: this.port ?? record.port,
       cause: "request_clearance",
-      nonce,
-      proved:
-        live?.state === CONFIRMED && live.asked > 0 && live.nonce === nonce,
+      nonce: request.nonce ?? (later[0]?.reservation ?? record).nonce,
+      proved: live?.state === CONFIRMED && live.asked === +block.time,
     });
-    const at = changes.findIndex(
-      (each) => each.reservation === id && each.nonce >= nonce,
+
+    const own = changes.filter(
+      (each) => each.reservation === id && each.kind === "changed",
     );
-    changes.splice(at < 0 ? changes.length : at, 0, change);
+    const answers = later.filter(({height}) => height === block.height).length;
+    const [first] = answers > 0 ? own.slice(-answers) : [];
+    changes.splice(first ? changes.indexOf(first) : changes.length, 0, change);
   }
 }

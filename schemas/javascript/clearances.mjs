@@ -1,9 +1,10 @@
 // Find out what became of a request for a clearance (schemas/protocol.md, "What
 // became of a request").
 import {NoAnswer} from "./errors.mjs";
-import {decode, operations, same, sentence, states} from "./messages.mjs";
+import {padIn} from "./evaluator.mjs";
+import {nameOf, same, sentence, states} from "./messages.mjs";
 import {blockOf} from "./proofs.mjs";
-/** @import {Refused} from "./errors.mjs" */
+import {stopsOf} from "./values.mjs";
 /** @import {Messages} from "#messages" */
 /** @import {Evaluators} from "./evaluator.mjs" */
 /** @import {RequestStatus} from "./index.d.ts" */
@@ -12,10 +13,6 @@ import {blockOf} from "./proofs.mjs";
 const CONFIRMED = 2,
   CLEARED = 3,
   CONTINGENT = 6;
-const ANY = 0, // movements
-  ARRIVAL = 2;
-const AIRBORNE = 1; // a flag
-export const TAKE_OFF_VALID_MS = 10000; // a late request must not start an aircraft
 const BLOCKS_BACK = 512;
 const REFUSAL_MS = 30000; // a controller tries again sooner, so older ones are obsolete
 // Anybody can send a `clear`, but only that of the port can get these refusals.
@@ -34,12 +31,16 @@ const TEXTS = {
   none: "no clearance was requested",
   waiting: "the port has not answered yet",
   cleared: "the port has answered with a clearance",
+  stopped: "a stop of the pad has ended the request; ask again",
   aborted: "the operator has aborted the take-off",
   contingent: "the flight did not go as planned",
   ended: "the reservation has ended",
   moved: "the window or the pad has changed; ask again",
   reassigned: "another aircraft has the flight; ask again",
   movement: "the aircraft has taken off or landed since; ask again",
+  withdrawn:
+    "the request or its clearance has ended; check the aircraft, and ask again",
+  emergency: "the flight is in an emergency, and needs no clearance",
 };
 
 /**
@@ -47,11 +48,33 @@ const TEXTS = {
  * @param {string} code
  * @returns {RequestStatus}
  */
-const statusOf = (state, code) => ({
+export const statusOf = (state, code) => ({
   state,
   code,
   text: TEXTS[code] ?? sentence(code),
+  stops: [],
 });
+
+/**
+ * @param {RequestStatus["state"]} state
+ * @param {Messages["record_pad"]} pad
+ * @returns {RequestStatus}
+ */
+export function stopped(state, pad) {
+  const stops = stopsOf(pad);
+  const why = stops
+    .map(
+      ({reason, since}) =>
+        `${reason} (since ${since.toISOString().slice(11, 19)} UTC)`,
+    )
+    .join("; ");
+  return {
+    state,
+    code: "stopped",
+    text: `the port has stopped the pad: ${why}`,
+    stops,
+  };
+}
 
 /**
  * @param {Messages["history"]["transitions"]} history
@@ -65,12 +88,13 @@ function whyClosed(history, nonce) {
   if (at < 1) return "movement";
 
   const {to, reservation} = history[at],
-    cause = operations.get(history[at].cause);
-  if (cause === "op_abort_take_off") return "aborted";
-  if (cause === "op_reassign") return "reassigned";
+    cause = nameOf(history[at].cause);
+  if (cause === "abort_take_off") return "aborted";
+  if (cause === "reassign") return "reassigned";
+  if (cause === "stop_pad") return "stopped";
   if (to === CLEARED || to === CONTINGENT) return states[to];
   if (reservation.asked) return "ended";
-  return cause === "op_amend" ||
+  return cause === "amend" ||
     /** @type {const} */ (["port", "pad", "start", "end"]).some(
       (name) => reservation[name] !== history[at - 1].reservation[name],
     )
@@ -79,70 +103,68 @@ function whyClosed(history, nonce) {
 }
 
 /**
+ * Yield the operations of the certified blocks from `first` to `last`. Skip the
+ * blocks before the time `since`.
+ * @param {Network} network
+ * @param {{first: number, last: number, since?: number}} span
+ * @param {number} deadline
+ */
+export async function* operationsIn(
+  network,
+  {first, last, since = 0},
+  deadline,
+) {
+  while (first <= last) {
+    const blocks = await network.first(async (node) => {
+      const found = await network.nextBlocks(node, {
+        height: first,
+        parent: null,
+      });
+      if (found.length === 0) throw new NoAnswer(`it lacks block ${first}`);
+      return found.slice(0, last + 1 - first);
+    }, deadline);
+    first += blocks.length;
+    for (const block of blocks.filter(({time}) => time >= since))
+      for (const tx of blockOf(block).transactions) yield* tx.operations;
+  }
+}
+
+/**
  * Return the word with which the ledger has refused the port's last `clear`.
  * @param {Network} network
  * @param {Messages["record_reservation"]} record
  * @param {number} deadline
+ * @param {number} [least] Search no block below this height.
  */
-async function whyOpen(network, record, deadline) {
+export async function whyOpen(network, record, deadline, least = 0) {
   const head = await network.first(
     (node) => network.links.ask(node, "head_query", "head", {}),
     deadline,
   );
   const last = network.height;
-  let height = Math.max(record.height, last - BLOCKS_BACK, head.first_height);
+  const first = Math.max(
+    least,
+    record.height,
+    last - BLOCKS_BACK,
+    head.first_height,
+  );
+  const span = {first, last, since: head.time - REFUSAL_MS};
   let found = "waiting";
 
-  while (height <= last) {
-    const blocks = await network.first(
-      (node) => network.nextBlocks(node, {height, parent: null}),
-      deadline,
-    );
-    if (blocks.length === 0) break;
-    height += blocks.length;
-    const recent = blocks.filter(({time}) => time >= head.time - REFUSAL_MS);
-    for (const tx of recent.flatMap((block) => blockOf(block).transactions))
-      for (const {name, fields, code} of tx.operations)
-        if (
-          name === "clear" &&
-          same(fields.reservation, record.id) &&
-          fields.nonce === record.nonce &&
-          PORT_REFUSALS.includes(code)
-        )
-          found = code;
-  }
+  for await (const {name, fields, code} of operationsIn(
+    network,
+    span,
+    deadline,
+  ))
+    if (
+      name === "clear" &&
+      same(fields.reservation, record.id) &&
+      fields.nonce === record.nonce &&
+      PORT_REFUSALS.includes(code)
+    )
+      found = code;
   return found;
 }
-
-/**
- * True if an evaluator shows that this reservation is a landing.
- * @param {Evaluators} evaluators
- * @param {Uint8Array} id
- * @param {number} deadline
- * @returns {Promise<boolean>}
- */
-export async function isLanding(evaluators, id, deadline) {
-  try {
-    const last = (await evaluators.history(id, deadline)).at(-1).reservation;
-    if (last.movement !== ANY) return last.movement === ARRIVAL;
-
-    // The history has no entry when the flag airborne is set or removed.
-    const least = await evaluators.network.finalHeight(deadline);
-    const {records} = await evaluators.port(last.port, least, deadline);
-    return records.some((each) => same(each.id, id) && each.flags & AIRBORNE);
-  } catch {
-    return false;
-  }
-}
-
-/**
- * Return the nonce with which a refused request to land can be repeated, or null.
- * @param {Pick<Refused, "code" | "details">} refused
- */
-export const nextNonce = ({code, details}) =>
-  code === "nonce" && details.former
-    ? decode("op_request_clearance", details.former.body).nonce + 1
-    : null;
 
 /**
  * @param {Evaluators} evaluators
@@ -153,11 +175,14 @@ export const nextNonce = ({code, details}) =>
 export async function requestStatus(evaluators, id, deadline) {
   const least = await evaluators.network.finalHeight(deadline);
   const {port} = (await evaluators.history(id, deadline)).at(-1).reservation;
-  const {records} = await evaluators.port(port, least, deadline);
+  const table = await evaluators.port(port, least, deadline);
 
-  const live = records.find((each) => same(each.id, id));
-  if (live?.state === CONFIRMED && live.asked)
-    return statusOf("open", await whyOpen(evaluators.network, live, deadline));
+  const live = table.records.find((each) => same(each.id, id));
+  const pad = live?.state === CONFIRMED ? padIn(table, live.pad) : null;
+  if (pad && live.asked)
+    return pad.stops.length > 0
+      ? stopped("open", pad)
+      : statusOf("open", await whyOpen(evaluators.network, live, deadline));
 
   // The history must not be older than the timetable.
   const history = await evaluators.history(id, deadline);
@@ -167,7 +192,9 @@ export async function requestStatus(evaluators, id, deadline) {
         "the block with its end; ask again",
     );
   const {nonce} = live ?? history.at(-1).reservation;
-  return nonce
-    ? statusOf("closed", whyClosed(history, nonce))
-    : statusOf("none", "none");
+  if (!nonce) return statusOf("none", "none");
+  const code = whyClosed(history, nonce);
+  return ["stopped", "cleared"].includes(code) && pad?.stops.length > 0
+    ? stopped("closed", pad)
+    : statusOf("closed", code);
 }

@@ -3,14 +3,9 @@ import {randomBytes} from "node:crypto";
 import {existsSync, readFileSync} from "node:fs";
 import {Batcher} from "./batches.mjs";
 import {Changes} from "./changes.mjs";
-import {
-  TAKE_OFF_VALID_MS,
-  isLanding,
-  nextNonce,
-  requestStatus,
-} from "./clearances.mjs";
+import {requestStatus} from "./clearances.mjs";
 import {deviceOf, readRequest, roleNumber, writeRequest} from "./devices.mjs";
-import {NoAnswer, Refused} from "./errors.mjs";
+import {NoAnswer, PerchError, Refused, Unproved} from "./errors.mjs";
 import {Evaluators} from "./evaluator.mjs";
 import {parseEvaluators, readGenesis} from "./genesis.mjs";
 import {Identity, parseKey, readSeed} from "./keys.mjs";
@@ -25,13 +20,22 @@ import {
   withIds,
 } from "./messages.mjs";
 import {Network, warnIfAhead} from "./network.mjs";
+import {Places, goAroundFields, mayRepeat} from "./places.mjs";
 import {blockOf} from "./proofs.mjs";
 import {Heartbeats, readReadiness} from "./readiness.mjs";
 import {readReservation} from "./reservations.mjs";
 import sodium from "./sodium.cjs";
 import {encodeOperations, openSigned, settle, sign} from "./transactions.mjs";
 import {HOLD, Turnaround, reserves} from "./turnaround.mjs";
-import {limitsOf, msOf, optionsOf, windowOf} from "./values.mjs";
+import {
+  MOVEMENTS,
+  limitsOf,
+  msOf,
+  optionsOf,
+  updated,
+  windowOf,
+} from "./values.mjs";
+import {Waiting} from "./waiting.mjs";
 /** @import {Messages} from "#messages" */
 /** @import {Fields} from "./codec.mjs" */
 /** @import {Reservation, Signing, Validity} from "./index.d.ts" */
@@ -50,10 +54,62 @@ const DEPARTURE = 1,
   ARRIVAL = 2; // movements
 const AIRBORNE = 1; // a flag of a reservation
 const EVALUATOR_FROM = 40; // messages with lower numbers are for nodes
+const TAKE_OFF_VALID_MS = 10000; // a late request must not start an aircraft
+const READ_MS = 3000; // an aircraft waits so long for an evaluator; a refusal has the same facts
+const NOWHERE = "?"; // no port or pad has this name
+const GO_AROUND_TRIES = 3;
 
 /** @param {Reservation | string} reservation */
 const idOf = (reservation) =>
   parseHex("reservation", Object(reservation).id ?? reservation, 16);
+
+/**
+ * Return the reservation, or for an id one that is at no place and has no version.
+ * @param {Reservation | string} reservation
+ * @returns {Reservation}
+ */
+const unseen = (reservation) =>
+  typeof reservation === "object"
+    ? reservation
+    : {
+        id: hex(idOf(reservation)),
+        port: NOWHERE,
+        pad: NOWHERE,
+        start: new Date(0),
+        end: new Date(0),
+        state: "",
+        operator: "",
+        price: 0,
+        currency: "",
+        movement: "any",
+        version: 0,
+      };
+
+/**
+ * @param {Reservation} seen
+ * @param {string} [aircraft]
+ * @returns {[string, Fields]}
+ */
+const requestOf = ({id, movement, port, pad, version}, aircraft = "") => [
+  "request_clearance",
+  {
+    reservation: idOf(id),
+    movement: MOVEMENTS.indexOf(movement),
+    port,
+    pad,
+    version,
+    aircraft,
+  },
+];
+
+/**
+ * An empty or missing name, for example from an empty form, must not mean all pads.
+ * @param {string | null} pad
+ */
+function padName(pad) {
+  must(pad === null || pad, "pad: no name; give a pad, or null for all pads");
+  return pad ?? "";
+}
 
 export class Client {
   #identity;
@@ -221,55 +277,246 @@ export class Client {
    * @param {Argument<"requestClearance", 1>} [options]
    */
   async requestClearance(reservation, options = {}) {
-    const {
-      now,
-      aircraft = "",
-      validMs,
-    } = optionsOf("options", options, "now", "aircraft", "validMs");
-    const named = {reservation: idOf(reservation)};
-    /** @type {[string, Fields]} */
-    const leave = ["leave_early", named];
+    const {movement, now, aircraft, validMs} = optionsOf(
+      "options",
+      options,
+      "movement",
+      "now",
+      "aircraft",
+      "validMs",
+    );
+    const seen = await this.#seenForRequest(reservation, movement);
     /** @type {[string, Fields][]} */
-    const operations = [
-      ...(now ? [leave] : []),
-      ["request_clearance", {...named, nonce: Date.now(), aircraft}],
-    ];
-    try {
-      await this.#request(operations, named.reservation, validMs);
-    } catch (error) {
-      const nonce = nextNonce(error);
-      if (nonce === null) throw error;
-      await this.submit([["request_clearance", {...named, nonce, aircraft}]], {
-        validMs,
-      });
-    }
+    const operations = now
+      ? [
+          ["leave_early", {reservation: idOf(seen)}], // raises the version by 1
+          requestOf({...seen, version: seen.version + 1}, aircraft),
+        ]
+      : [requestOf(seen, aircraft)];
+    const usual = seen.movement === "departure" ? TAKE_OFF_VALID_MS : undefined;
+    const done = await this.submit(operations, {validMs: validMs ?? usual});
+    return updated(seen, done.at(-1).details);
   }
 
   /**
-   * @param {[string, Fields][]} operations
-   * @param {Uint8Array} reservation
-   * @param {number} [validMs]
+   * @param {Reservation | string} reservation
+   * @param {Argument<"waitForClearance", 1>} [options]
    */
-  async #request(operations, reservation, validMs) {
-    try {
-      await this.submit(operations, {validMs: validMs ?? TAKE_OFF_VALID_MS});
-    } catch (error) {
-      if (
-        error.code !== "expired" ||
-        validMs ||
-        !(await isLanding(this.#evaluator, reservation, this.#deadline()))
-      )
-        throw error;
-      await this.submit(operations);
-    }
+  async waitForClearance(reservation, options = {}) {
+    const {
+      movement,
+      timeoutMs = Infinity,
+      divertAfterMs,
+      priceMax,
+    } = optionsOf(
+      "options",
+      options,
+      "movement",
+      "now",
+      "aircraft",
+      "timeoutMs",
+      "signal",
+      "onStatus",
+      "divertAfterMs",
+      "priceMax",
+      "onDivert",
+    );
+    const seen = await this.#seenForRequest(reservation, movement);
+    must(
+      divertAfterMs === undefined ||
+        (seen.movement === "arrival" && divertAfterMs >= 0),
+      "divertAfterMs: only a landing can divert, after a time from 0 on",
+    );
+    must(timeoutMs >= 0, `timeoutMs: ${timeoutMs}, not a number from 0 on`);
+    limitsOf(priceMax); // throws now, and not when the aircraft must divert
+    return new Waiting(this.#parts(), seen, options).run(
+      performance.now() + timeoutMs,
+    );
   }
 
   /** @param {Reservation | string} reservation */
   async abort(reservation) {
     const [{details}] = await this.submit([
-      ["abort_take_off", {reservation: idOf(reservation), nonce: Date.now()}],
+      ["abort_take_off", {reservation: idOf(reservation)}],
     ]);
     return {mayStart: details.state === undefined};
+  }
+
+  /**
+   * @param {Reservation | string} landing
+   * @param {Argument<"goAround", 1>} [options]
+   */
+  async goAround(landing, options = {}) {
+    const {
+      to,
+      slotMs = 300000,
+      priceMax,
+    } = optionsOf("options", options, "to", "slotMs", "priceMax");
+    const seen = await this.#seen(landing);
+    /** @type {Fields} */
+    let place = {port: seen.port, pad: seen.pad}; // without a window, it stays
+    if (to !== undefined) {
+      const {port, pad, start} = optionsOf("to", to, "port", "pad", "start");
+      place = {
+        port,
+        pad,
+        ...windowOf(start, new Date(msOf("start", start) + slotMs)),
+      };
+    }
+    return this.#goAround(
+      {...seen, movement: "arrival"},
+      goAroundFields(seen, place, priceMax),
+    );
+  }
+
+  /**
+   * @param {Reservation | string} landing
+   * @param {Argument<"divert", 1>} [options]
+   */
+  async divert(landing, options = {}) {
+    const {to, priceMax} = optionsOf("options", options, "to", "priceMax");
+    const present = await this.reservation(landing);
+    const seen = typeof landing === "object" ? landing : present;
+    if (present.version !== seen.version && !mayRepeat(seen, present))
+      throw new Refused(
+        "version",
+        "the landing has changed; read it again, and choose again",
+      );
+
+    const places = new Places(this.#parts(), present, priceMax);
+    const fields = await (to === undefined
+      ? places.best()
+      : places.at(optionsOf("to", to, "port", "pad")));
+    if (fields) return this.#goAround(present, fields);
+    throw new Refused(
+      "no_place",
+      "no such place is usable, free and within priceMax, or the aircraft is " +
+        "not known to be in the air; keep waiting, name another place, or " +
+        "declare an emergency",
+    );
+  }
+
+  /**
+   * @param {Reservation | string} reservation
+   * @param {Argument<"declareEmergency", 1>} [options]
+   */
+  async declareEmergency(reservation, options = {}) {
+    const {to = {port: "", pad: ""}, insists} = optionsOf(
+      "options",
+      options,
+      "to",
+      "insists",
+    );
+    const {port, pad} = optionsOf("to", to, "port", "pad");
+    const [done] = await this.submit([
+      [
+        "declare_emergency",
+        {reservation: idOf(reservation), port, pad, insists: insists ? 1 : 0},
+      ],
+    ]);
+    return {
+      ...updated(unseen(reservation), done.details),
+      id: done.reservationId,
+    };
+  }
+
+  /**
+   * Return what the caller has seen. For an id, that is the present state. Without
+   * an evaluator, the ledger shows it when it refuses a request for another place.
+   * The movement of the result is then undefined.
+   * @param {Reservation | string} reservation
+   * @returns {Promise<Reservation>}
+   */
+  async #seen(reservation) {
+    this.#needKey();
+    const id = idOf(reservation);
+    if (typeof reservation === "object") return reservation;
+    try {
+      return await this.#read(
+        id,
+        Math.min(this.#deadline(), performance.now() + READ_MS),
+      );
+    } catch (error) {
+      // A RangeError says that the nodes name no evaluator.
+      if (!(error instanceof PerchError || error instanceof RangeError))
+        throw error;
+    }
+
+    const blank = unseen(reservation);
+    const refused = await this.#probe({...blank, movement: "arrival"});
+    if (refused.code !== "moved") throw refused;
+    return {...updated(blank, refused.details), movement: undefined};
+  }
+
+  /**
+   * Return the ledger's refusal of a request. The second operation is always
+   * refused, so the request has no effect.
+   * @param {Reservation} seen
+   */
+  async #probe(seen) {
+    try {
+      await this.submit([requestOf(seen), requestOf({...seen, port: NOWHERE})]);
+    } catch (error) {
+      if (error instanceof Refused) return error;
+      throw error;
+    }
+    throw new Unproved("a receipt that grants a request for no port");
+  }
+
+  /**
+   * @param {Reservation | string} reservation
+   * @param {"departure" | "arrival"} [movement]
+   */
+  async #seenForRequest(reservation, movement) {
+    must(
+      [undefined, "departure", "arrival"].includes(movement),
+      `movement: ${movement}, not "departure" or "arrival"`,
+    );
+    const seen = await this.#seen(reservation);
+    const meant = movement ?? seen.movement ?? (await this.#onlyMovement(seen));
+    must(
+      meant !== "any",
+      'the reservation permits any movement; give the movement "departure" or "arrival"',
+    );
+    return {...seen, movement: meant};
+  }
+
+  /**
+   * The ledger refuses a movement that the reservation does not permit with `state`.
+   * @param {Reservation} seen
+   * @returns {Promise<Reservation["movement"]>}
+   */
+  async #onlyMovement(seen) {
+    /** @param {Reservation["movement"]} movement */
+    const isRefused = async (movement) =>
+      (await this.#probe({...seen, movement})).code === "state";
+    if (await isRefused("departure")) return "arrival";
+    return (await isRefused("arrival")) ? "departure" : "any";
+  }
+
+  /**
+   * @param {Reservation} seen
+   * @param {Fields} fields
+   */
+  async #goAround(seen, fields) {
+    for (let tries = 1; ; tries++) {
+      try {
+        const [done] = await this.submit([
+          ["go_around", {...fields, version: seen.version}],
+        ]);
+        return updated(seen, done.details);
+      } catch (error) {
+        if (
+          error.code !== "version" ||
+          !error.details.state ||
+          tries === GO_AROUND_TRIES
+        )
+          throw error;
+        const present = updated(seen, error.details);
+        if (!mayRepeat(seen, present)) throw error;
+        seen = present;
+      }
+    }
   }
 
   /** @param {Reservation | string} landing */
@@ -288,6 +535,79 @@ export class Client {
     await this.submit([
       ["parked", optionsOf("the pad", place, "port", "pad", "aircraft")],
     ]);
+  }
+
+  /** @param {Argument<"stopPad", 0>} stop */
+  async stopPad(stop) {
+    const {port, pad, reason} = optionsOf(
+      "the stop",
+      stop,
+      "port",
+      "pad",
+      "reason",
+    );
+    const [{details}] = await this.submit([
+      ["stop_pad", {port, pad: padName(pad), reason}],
+    ]);
+    return details.stop.number;
+  }
+
+  /** @param {Argument<"releaseStop", 0>} stop */
+  async releaseStop(stop) {
+    const {port, pad, number, override} = optionsOf(
+      "the stop",
+      stop,
+      "port",
+      "pad",
+      "number",
+      "override",
+    );
+    await this.submit([
+      [
+        "release_stop",
+        {port, pad: padName(pad), number, override: override ? 1 : 0},
+      ],
+    ]);
+  }
+
+  /** @param {Argument<"closePad", 0>} closure */
+  async closePad(closure) {
+    const {port, pad, reason, start, end} = optionsOf(
+      "the closure",
+      closure,
+      "port",
+      "pad",
+      "reason",
+      "start",
+      "end",
+    );
+    const fields = {
+      port,
+      pad: padName(pad),
+      reason,
+      from: start === undefined ? 0 : msOf("start", start),
+      until: end === undefined ? 0 : msOf("end", end),
+      number: 0,
+    };
+    for (;;) {
+      const [{details}] = await this.submit([["close_pad", fields]]);
+      const isStuck =
+        fields.number > 0 && details.ended + details.diverted === 0;
+      fields.number = details.closure.number;
+      if (details.left === 0 || isStuck) return fields.number;
+    }
+  }
+
+  /** @param {Argument<"openPad", 0>} closure */
+  async openPad(closure) {
+    const {port, pad, number} = optionsOf(
+      "the closure",
+      closure,
+      "port",
+      "pad",
+      "number",
+    );
+    await this.submit([["open_pad", {port, pad: padName(pad), number}]]);
   }
 
   /**
@@ -421,11 +741,23 @@ export class Client {
     return this.#evaluator.inquire(port, window, this.#deadline());
   }
 
+  /** @param {string} port */
+  async pads(port) {
+    check("proof_query", {port});
+    return this.#evaluator.pads(port, this.#deadline());
+  }
+
   /** @param {Reservation | string} reservation */
   async reservation(reservation) {
-    const id = idOf(reservation),
-      evaluators = this.#evaluator,
-      deadline = this.#deadline();
+    return this.#read(idOf(reservation), this.#deadline());
+  }
+
+  /**
+   * @param {Uint8Array} id
+   * @param {number} deadline
+   */
+  async #read(id, deadline) {
+    const evaluators = this.#evaluator;
     const least = await this.#network.finalHeight(deadline);
     return evaluators.retry(
       (each) => readReservation(each, id, least, evaluators.share(deadline)),
@@ -569,6 +901,16 @@ export class Client {
           {reservation: record.id, version: record.version, pad, ...window},
         ],
       ]);
+  }
+
+  /** @returns {import("./places.mjs").Parts} */
+  #parts() {
+    return {
+      client: this,
+      identity: this.#identity,
+      evaluators: this.#evaluator,
+      deadline: () => this.#deadline(),
+    };
   }
 
   #deadline() {

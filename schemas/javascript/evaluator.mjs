@@ -12,7 +12,7 @@ import {
   shownCount,
   stateRoot,
 } from "./proofs.mjs";
-import {reservationOf} from "./values.mjs";
+import {padOf, reservationOf} from "./values.mjs";
 /** @import {Messages} from "#messages" */
 /** @import {Fields, FieldsOf} from "./codec.mjs" */
 /** @import {Server} from "./genesis.mjs" */
@@ -67,7 +67,7 @@ const proofOrder = (a, b) => a.start - b.start || Buffer.compare(a.id, b.id);
  * @param {Messages["record_reservation"][]} reservations
  * @param {Window} window
  */
-function isFree(port, pad, reservations, {start, end}) {
+export function isFree(port, pad, reservations, {start, end}) {
   const group = port.pads
     .filter((each) => each.group === pad.group)
     .map((each) => each.name);
@@ -84,6 +84,16 @@ function isFree(port, pad, reservations, {start, end}) {
         start < each.end + gap,
     )
   );
+}
+
+/**
+ * @param {Timetable} table
+ * @param {string} name
+ */
+export function padIn({port}, name) {
+  const pad = port.pads.find((each) => each.name === name);
+  if (!pad) throw new Refused("unknown_pad", sentence("unknown_pad"));
+  return pad;
 }
 
 // Asks the evaluator that has answered last, and fails over to the others.
@@ -213,6 +223,43 @@ export class Evaluators {
       (each) => each.readPort(name, least, this.share(deadline)),
       deadline,
     );
+  }
+
+  /**
+   * Return a port after all that was final before this call: see readWindow().
+   * @param {string} name
+   * @param {Window} window
+   * @param {number} deadline
+   */
+  async window(name, window, deadline) {
+    const least = await this.network.finalHeight(deadline);
+    return this.retry(
+      (each) => each.readWindow(name, window, least, this.share(deadline)),
+      deadline,
+    );
+  }
+
+  /**
+   * @param {string} name
+   * @param {number} deadline
+   */
+  async pads(name, deadline) {
+    const now = Date.now();
+    if ((await this.network.finalHeight(deadline)) === 0) {
+      // no block can prove the genesis
+      const [port] = /** @type {Messages["record_port"][]} */ (
+        (await this.ask("ports_query", {prefix: name}, deadline)).ports
+      );
+      if (port?.name !== name)
+        throw new Refused("not_found", sentence("unknown_pad"));
+      return port.pads.map((pad) => padOf(pad, now));
+    }
+    const {port} = await this.window(
+      name,
+      {start: now, end: now + 1},
+      deadline,
+    );
+    return port.pads.map((pad) => padOf(pad, now));
   }
 
   /**

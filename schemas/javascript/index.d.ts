@@ -51,6 +51,64 @@ export interface Reservation extends Slot {
   asked?: Date | null;
   /** True if the aircraft is parked, and may stay on the pad beyond the window. */
   parked?: boolean;
+  /** The permitted movement. */
+  movement: "departure" | "arrival" | "any";
+  /** A number that each change raises. A request to take off and a go-around name it, so they undo no change that you have not seen. */
+  version: number;
+  /** The end of the clearance, if a proof shows the state "cleared". Begin no movement in its last 10 seconds. */
+  clearedUntil?: Date | null;
+}
+
+/** A person or a button has stopped a pad. Nothing moves there until the stop is released. */
+export interface Stop {
+  /** The number that releaseStop() needs. */
+  number: number;
+  /** The public key that owns the stop. It is all zeros for the joined stop of further keys, which only an override ends. */
+  key: string;
+  /** Why the pad is stopped. */
+  reason: string;
+  /** When the pad was stopped. */
+  since: Date;
+}
+
+/** A period in which a pad is closed. */
+export interface Closure {
+  /** The number that openPad() needs. */
+  number: number;
+  /** True if the authority has closed the pad, and false if the port has. */
+  byAuthority: boolean;
+  /** Why the pad is closed. */
+  reason: string;
+  /** The start of the closure, inclusive. */
+  start: Date;
+  /** The end of the closure, or null if it lasts until the pad is opened. */
+  end: Date | null;
+}
+
+/** A pad and its condition. */
+export interface Pad {
+  /** The name of the pad. */
+  name: string;
+  /** The name of its pad group, which shares one approach. */
+  group: string;
+  /** The stops of the pad. */
+  stops: Stop[];
+  /** The present and the planned closures. That of the genesis has the number 0. */
+  closures: Closure[];
+  /** The fault that the pad's device reports, or empty. */
+  fault: string;
+  /** True after an incursion, until the pad is measured empty. */
+  blocked: boolean;
+}
+
+/** The options of a request for a clearance. */
+export interface Asking {
+  /** A slot for any movement needs this. */
+  movement?: "departure" | "arrival";
+  /** If true, an aircraft that has landed on the pad leaves before its window. */
+  now?: boolean;
+  /** The id of the aircraft. It is needed if the reservation has none. */
+  aircraft?: string;
 }
 
 /** An event of Client.changes(). It never permits a movement. */
@@ -75,7 +133,7 @@ export interface Change extends Slot {
   aircraft: string;
   /** "departure", "arrival" or "any". */
   movement: "departure" | "arrival" | "any";
-  /** The number that identifies the request for a clearance. */
+  /** The number of the reservation's last request for a clearance. The event of a request that was replaced soon can have the number of a later request. */
   nonce: number;
   /** True if a proved timetable of this or a later block confirms the event: it has this state and window, has this request open, or lacks this ended reservation, which was proved to be live at this port before. */
   proved: boolean;
@@ -85,10 +143,12 @@ export interface Change extends Slot {
 export interface RequestStatus {
   /** "none" if no clearance was requested, otherwise "open" or "closed". */
   state: "none" | "open" | "closed";
-  /** The reason for the state. Open: "waiting", or the ledger's refusal of the port's `clear`. Closed: "cleared", "aborted", "reassigned", "moved", "movement", "contingent" or "ended". Without a request: "none". */
+  /** The reason for the state. Open: "waiting", "stopped", or the ledger's refusal of the port's `clear`. Closed: "cleared", "stopped", "aborted", "reassigned", "moved", "movement", "contingent" or "ended". Without a request: "none". */
   code: string;
   /** An English sentence that explains `code`. */
   text: string;
+  /** With the code "stopped": the present stops of the pad. */
+  stops: Stop[];
 }
 
 /** The voters' answer to a heartbeat. */
@@ -269,15 +329,39 @@ export class Client {
   ): Promise<void>;
 
   /**
-   * Ask the port for a clearance to take off or land. The request stays open until the port answers: see requestStatus() and abort().
-   * A port answers a request to take off only for 2 minutes, so ask again while you wait.
-   * With `now`, an aircraft that has landed on the pad leaves before its window. `aircraft` is needed if the reservation has none, or was reassigned.
-   * It expires after 10 s, and is then sent again for a minute if the evaluator shows a landing. Give `validMs` only for a landing.
+   * Ask the port once for a clearance to take off or land, and return the reservation with its present window and version. waitForClearance() also renews the request.
+   *
+   * Give the Reservation that you have seen. The request is refused if that is now on another pad ("moved"), or if a take-off was aborted, stopped or changed ("version").
+   * An id stands for the present state, so never repeat a call with an id by program. A request to take off expires after 10 s; give `validMs` only for a landing.
    */
   requestClearance(
     reservation: Reservation | string,
-    options?: Validity & {now?: boolean; aircraft?: string},
-  ): Promise<void>;
+    options?: Asking & Validity,
+  ): Promise<Reservation>;
+
+  /**
+   * Ask as requestClearance() does, and renew the request until a proof shows the clearance. Return the reservation, which then has `clearedUntil`. This needs an evaluator.
+   *
+   * The call waits through a stop and an outage, and asks again when a landing's window is over. It undoes nobody's decision:
+   * it throws Refused with "aborted", "reassigned", "moved", "withdrawn", "emergency" or "ended". After any other error, **the request may still be open**.
+   */
+  waitForClearance(
+    reservation: Reservation | string,
+    options?: Asking & {
+      /** After so many milliseconds, the call throws NoAnswer. By default, it has no limit. */
+      timeoutMs?: number;
+      /** Ends the wait with the signal's reason. This aborts no take-off. */
+      signal?: AbortSignal;
+      /** Gets each new reason for the wait. */
+      onStatus?: (status: RequestStatus) => void;
+      /** After so many milliseconds without a clearance, a landing takes the best place as divert() does, and asks there. Without this, it waits for its own pad. */
+      divertAfterMs?: number;
+      /** The most that a diversion may add to the price. Without it, a diversion must cost nothing more. */
+      priceMax?: Price | null;
+      /** Gets the landing after each diversion. */
+      onDivert?: (landing: Reservation) => void;
+    },
+  ): Promise<Reservation>;
 
   /** Return what became of the last request for a clearance. An open request and its refusal are proved; the rest comes from the evaluator without proof. */
   requestStatus(reservation: Reservation | string): Promise<RequestStatus>;
@@ -287,6 +371,38 @@ export class Client {
    * `mayStart`: it was cleared, and the port has not yet measured that the aircraft stays; or another leg can start it. Stay clear, and abort again to ask.
    */
   abort(reservation: Reservation | string): Promise<{mayStart: boolean}>;
+
+  /**
+   * Break off a landing: this ends its clearance, its request and an emergency. Return where the landing is now. It keeps its slot, unless `to` is free for `slotMs`, 5 minutes by default.
+   * A price above `priceMax` causes no refusal, but counts as an emergency. Throws Refused ("version") if the landing has moved, or has become contingent, since you have seen it.
+   */
+  goAround(
+    landing: Reservation | string,
+    options?: {
+      to?: {port: string; pad: string; start: Date};
+      slotMs?: number;
+      priceMax?: Price | null;
+    },
+  ): Promise<Reservation>;
+
+  /**
+   * Move a landing in the air to the first free window of the pad `to`, or else to the best place: another pad of its port that is free now, its alternate, or the earliest free window at its port.
+   * Return where the landing is now, and ask for a clearance there. Without `priceMax`, the move must cost nothing more.
+   * Throws Refused ("no_place") if no place is usable and within the limit; the landing is then unchanged. This needs an evaluator.
+   */
+  divert(
+    landing: Reservation | string,
+    options?: {to?: {port: string; pad: string}; priceMax?: Price | null},
+  ): Promise<Reservation>;
+
+  /**
+   * Declare an emergency, at the reserved pad or at `to`. Return the landing, which has that pad for 15 minutes, and needs no clearance.
+   * With `insists`, the port also lets the aircraft land on a pad that is closed already. A stop holds in any case.
+   */
+  declareEmergency(
+    reservation: Reservation | string,
+    options?: {to?: {port: string; pad: string}; insists?: boolean},
+  ): Promise<Reservation>;
 
   /** Give up the landing of an aircraft that is on the ground elsewhere. Never call this while the aircraft flies: it loses its landing slot. */
   endFlight(landing: Reservation | string): Promise<void>;
@@ -313,6 +429,40 @@ export class Client {
 
   /** Report, with the port's key, that an aircraft is parked on this pad. */
   parked(place: {port: string; pad: string; aircraft: string}): Promise<void>;
+
+  /** Stop a pad, or with null all pads, with a key of the port. Return the stop's number. The stop withdraws the pad's clearance, and lasts until releaseStop(). */
+  stopPad(stop: {
+    port: string;
+    pad: string | null;
+    reason: string;
+  }): Promise<number>;
+
+  /** End this key's stop on a pad, or with null on all pads. Other keys' stops stay. With `override`, the port's own key or a manager ends another key's stop. */
+  releaseStop(stop: {
+    port: string;
+    pad: string | null;
+    number: number;
+    override?: boolean;
+  }): Promise<void>;
+
+  /**
+   * Close a pad, or with null all pads, at once or from `start` on, until `end` or openPad(). Return the closure's number.
+   * Its reservations move to their alternates, or end; a landing in the air stays. A busy port takes several transactions.
+   */
+  closePad(closure: {
+    port: string;
+    pad: string | null;
+    reason: string;
+    start?: Date;
+    end?: Date;
+  }): Promise<number>;
+
+  /** End one closure on a pad, or with null on all pads. Other closures stay. */
+  openPad(closure: {
+    port: string;
+    pad: string | null;
+    number: number;
+  }): Promise<void>;
 
   /** Return this key's request to become a device of the company with this unique name. It has no secret, and nothing is sent. The whole network can read the label. */
   joinRequest(company: string, label?: string): string;
@@ -347,6 +497,9 @@ export class Client {
    * Only Refused ("not_found": there is no such port) comes from the evaluator without proof.
    */
   inquire(window: {port: string; start: Date; end: Date}): Promise<Inquiry>;
+
+  /** Return a port's pads with their stops, closures and faults, proved as for inquire(). */
+  pads(port: string): Promise<Pad[]>;
 
   /**
    * Return a reservation after all that was final before this call. A live one is proved. For any other, it is proved that its ports

@@ -1,7 +1,7 @@
 // The messages of this release with their codec, and the forms of ids and words.
 import {createCodec} from "./codec.mjs";
 import json from "./tables.cjs";
-/** @import {DetailFields} from "#messages" */
+/** @import {DetailFields, Operations} from "#messages" */
 /** @import {Fields, Rule} from "./codec.mjs" */
 
 export {Malformed, refuseUnknown} from "./codec.mjs";
@@ -14,6 +14,16 @@ const tables = json;
 export const {engines, rules, states} = tables;
 const codec = createCodec(rules);
 export const {check, decode, openOperation, operations, pack} = codec;
+
+/**
+ * Return the name of an operation. Old blocks have earlier forms of some
+ * operations, which get the same name.
+ * @param {number} kind
+ */
+export const nameOf = (kind) =>
+  /** @type {keyof Operations | "unknown"} */ (
+    operations.get(kind)?.replace(/^op_|_v2$/g, "") ?? "unknown"
+  );
 
 /** @type {Map<number, string>} */
 export const names = new Map(); // of messages, by number

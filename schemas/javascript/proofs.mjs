@@ -7,6 +7,7 @@ import {h} from "./keys.mjs";
 import {
   decode,
   hex,
+  nameOf,
   openDetails,
   openOperation,
   pack,
@@ -111,7 +112,8 @@ export function openReceiptProof(genesis, receipt, proof) {
  * @param {Messages["op_receipt"]} result
  */
 function operationOf(wallet, op, result) {
-  const {name, fields} = openOperation(op);
+  const {name: opened, fields} = openOperation(op);
+  const name = opened === "unknown" ? opened : nameOf(op.kind);
   const code = refusal(result.code),
     details = openDetails(result.details);
   const isNew = code === "granted" && ["reserve", "reservation"].includes(name);
@@ -127,6 +129,7 @@ function operationOf(wallet, op, result) {
           ...details,
           id: result.reservation,
           operator_key: wallet,
+          movement: "movement" in fields ? fields.movement : 0,
         }),
   };
 }

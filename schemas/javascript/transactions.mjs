@@ -33,6 +33,7 @@ import {explain} from "./refusals.mjs";
 /** @import {Fields} from "./codec.mjs" */
 /** @import {Server} from "./genesis.mjs" */
 /** @import {Operation} from "./index.d.ts" */
+/** @import {Identity} from "./keys.mjs" */
 /** @import {Proof} from "./links.mjs" */
 /** @import {Network} from "./network.mjs" */
 
@@ -49,7 +50,8 @@ import {explain} from "./refusals.mjs";
  */
 
 const PLANNED = /^(reserve|amend|extend|cancel|reassign|split|join)$/;
-export const VALID_MS = 60000; // a new transaction can get into a block for so long
+const PROTOCOL = 3; // the version of the ledger's rules that this package speaks
+const VALID_MS = 60000; // a new transaction can get into a block for so long
 const VALID_MAX_MS = 300000; // no block has a transaction longer before its valid_until
 const UNKNOWN = 0,
   FINAL = 3; // of tx_status
@@ -129,6 +131,8 @@ function adviceFor(ops) {
     return "the aircraft may start: stay clear, and call abort() or resume()";
   if (hasOperation(ops, "abort_take_off"))
     return "the aircraft may start: stay clear, and call abort() again";
+  if (hasOperation(ops, "stop_pad"))
+    return "the pad may not be stopped: stay clear, and call resume()";
   return "do not book again: call resume()";
 }
 
@@ -171,6 +175,56 @@ export async function sign(batcher, voters, ops, file, validMs = VALID_MS) {
       "one needs another file",
   );
   return {...signed, isUnsent: same(signed.data, data)};
+}
+
+/**
+ * Return the operations as an evaluator would grant them now, or null if it
+ * would refuse them. No node accepts the signature.
+ * @param {{ask: (name: string, fields: Fields) => Promise<Fields>}} client
+ * @param {Identity} identity
+ * @param {[string, Fields][]} operations
+ */
+export async function dryRun(client, identity, operations) {
+  const body = pack("tx", {
+    id: newId(),
+    wallet: identity.key,
+    ops: encodeOperations(operations),
+    valid_until: Date.now() + VALID_MS,
+  });
+  const tx = identity.envelope("tx", body, h(identity.network));
+  const {receipt} = await client.ask("simulate", {tx});
+  const results = transactionOf(tx, receipt).operations;
+  return results.every(({code}) => code === "granted") ? results : null;
+}
+
+/**
+ * Name the cause if operations were malformed because the network is older.
+ * @param {Network} network
+ * @param {Messages["op"][]} ops
+ * @param {number} deadline
+ */
+async function checkProtocol(network, ops, deadline) {
+  const status = await network
+    .first(
+      (node) => network.links.ask(node, "status_query", "status", {}),
+      deadline,
+    )
+    .catch((error) => {
+      if (!(error instanceof PerchError)) throw error;
+    });
+  const version = (status ? status.chains : [])
+    .find(({chain}) => chain === network.genesis.chain)
+    ?.numbers.find(({name}) => name === "protocol_version")?.value;
+  if (version < PROTOCOL)
+    throw new Refused(
+      "protocol_version",
+      (hasOperation(ops, "abort_take_off")
+        ? "the aircraft may start: stay clear. "
+        : "") +
+        `the network has protocol version ${version}, and this package needs ` +
+        `version ${PROTOCOL}; ask the authority to raise the version ` +
+        "(run/docs/operating/upgrade.md)",
+    );
 }
 
 /**
@@ -325,11 +379,16 @@ export async function settle(network, signed, deadline) {
       );
     });
 
+  if (final.operations.some(({code}) => code === "malformed"))
+    await checkProtocol(network, signed.tx.ops, deadline);
   if (final.code !== "granted")
     throw new Refused(final.code, sentence(final.code));
   for (const [i, {name, fields, code, details}] of final.operations.entries())
     if (code !== "granted" && code !== "rolled_back") {
-      const [text, textJa] = explain(code, name, {...fields, ...details});
+      // A message names the version that was signed, and not the present one.
+      const values = {...fields, ...details};
+      if ("version" in fields) values.version = fields.version;
+      const [text, textJa] = explain(code, name, values);
       throw new Refused(code, text, details, i, textJa);
     }
   return final.operations;

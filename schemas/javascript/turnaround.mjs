@@ -1,11 +1,9 @@
 // Holds an aircraft's pads before and after one new leg. The windows are those
 // of Perch's planner (shared/plan/stop.h).
-import {randomBytes} from "node:crypto";
 import {Refused} from "./errors.mjs";
-import {h} from "./keys.mjs";
-import {decode, hex, must, pack, parseHex, rules, states} from "./messages.mjs";
+import {decode, hex, must, parseHex, rules, states} from "./messages.mjs";
 import {warn} from "./network.mjs";
-import {VALID_MS, encodeOperations} from "./transactions.mjs";
+import {dryRun, encodeOperations} from "./transactions.mjs";
 import {limitsOf, windowOf} from "./values.mjs";
 /** @import {Details, Messages, Operations} from "#messages" */
 /** @import {Fields} from "./codec.mjs" */
@@ -78,7 +76,8 @@ export class Turnaround {
       const held = [...first, ...reserves(takeOff, longer)];
       for (const [name, fields] of last)
         held.push([name, {...fields, price_max: spent}]);
-      if (first[0] || (await this.#isGranted(held))) return held;
+      if (first[0] || (await dryRun(this.client, this.identity, held)))
+        return held;
     } catch (error) {
       if (first[0] || !(error instanceof Refused)) throw error;
     }
@@ -229,23 +228,5 @@ export class Turnaround {
       op,
     });
     return quote[0] ?? {price: 0, currency: ""};
-  }
-
-  /**
-   * Make a dry run. No node accepts its signature.
-   * @param {Named[]} operations
-   */
-  async #isGranted(operations) {
-    const {identity} = this;
-    const body = pack("tx", {
-      id: randomBytes(16),
-      wallet: identity.key,
-      ops: encodeOperations(operations),
-      valid_until: Date.now() + VALID_MS,
-    });
-    const tx = identity.envelope("tx", body, h(identity.network));
-    const answer = await this.client.ask("simulate", {tx});
-    const receipt = decode("receipt", answer.receipt);
-    return [receipt, ...receipt.ops].every(({code}) => code === 0);
   }
 }

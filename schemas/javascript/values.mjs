@@ -1,9 +1,12 @@
 // Convert the values of index.d.ts to their forms on the wire, and back.
 import {hex, must, refuseUnknown, states} from "./messages.mjs";
 /** @import {DetailFields, Details, Messages, Operations} from "#messages" */
-/** @import {Conflict, Price, Reservation, Slot} from "./index.d.ts" */
+/** @import {Conflict, Pad, Price, Reservation, Slot, Stop} from "./index.d.ts" */
 
 /** @typedef {{start: number, end: number}} Window */
+
+export const MOVEMENTS = /** @type {const} */ (["any", "departure", "arrival"]);
+const FOR_EVER = 4102444800000; // the end of a closure without one: the year 2100
 
 // ---- to the wire ----
 
@@ -124,5 +127,68 @@ export function reservationOf(record) {
     currency,
     asked: record.asked ? new Date(record.asked) : null,
     parked: states[record.state] === "occupied" && record.until !== 0,
+    movement: MOVEMENTS[record.movement ?? 0],
+    version: record.version,
+    clearedUntil:
+      states[record.state] === "cleared" ? new Date(record.until) : null,
+  };
+}
+
+/**
+ * Return a reservation with the place, the state and the version of a receipt.
+ * @param {Reservation} seen
+ * @param {DetailFields} details
+ * @returns {Reservation}
+ */
+export const updated = (seen, details) => ({
+  ...seen,
+  ...slotOf(details),
+  port: details.port,
+  state: states[details.state],
+  version: details.version,
+  asked: null,
+  clearedUntil: null,
+});
+
+/**
+ * @param {Messages["record_pad"]} pad
+ * @returns {Stop[]}
+ */
+export const stopsOf = ({stops}) =>
+  stops.map(({number, key, reason, since}) => ({
+    number,
+    key: hex(key),
+    reason,
+    since: new Date(since),
+  }));
+
+/**
+ * @param {Messages["record_pad"]} pad
+ * @param {number} now
+ * @returns {Pad}
+ */
+export function padOf(pad, now) {
+  const ofGenesis = {
+    number: 0,
+    by_authority: 0,
+    reason: "",
+    from: 0,
+    until: FOR_EVER,
+  };
+  return {
+    name: pad.name,
+    group: pad.group,
+    stops: stopsOf(pad),
+    closures: [...(pad.open ? [] : [ofGenesis]), ...pad.closures]
+      .filter(({until}) => now < until)
+      .map(({number, by_authority, reason, from, until}) => ({
+        number,
+        byAuthority: by_authority === 1,
+        reason,
+        start: new Date(from),
+        end: until < FOR_EVER ? new Date(until) : null,
+      })),
+    fault: now < pad.unusable_until ? pad.unusable : "",
+    blocked: pad.blocked === 1,
   };
 }

@@ -52,11 +52,11 @@ def clear(world, reservation):
     controller, for four minutes."""
     port = world.running.json["ports"][0]["name"]
     controller = pyclient.identity_of(world.running, port)
-    asked = submit(
-        world,
-        world.alice,
-        ("op_request_clearance", {"reservation": reservation, "nonce": 1, "aircraft": "JA001P"}),
-    )
+    request = {"reservation": reservation, "movement": 2, "port": port, "aircraft": "JA001P"}
+    for pad in world.running.json["ports"][0]["pads"]:  # the others are refused with `moved`
+        asked = submit(world, world.alice, ("op_request_clearance", {**request, "pad": pad}))
+        if asked[0]["code"] == 0:
+            break
     must(asked[0]["code"] == 0, f"not asked: {asked}")
 
     def granted():

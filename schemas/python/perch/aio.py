@@ -123,6 +123,12 @@ class AsyncClient:
     """Client.add_device() as a coroutine."""
     devices = awaitable(Client.devices)
     """Client.devices() as a coroutine."""
+    close_pad = awaitable(Client.close_pad)
+    """Client.close_pad() as a coroutine."""
+    open_pad = awaitable(Client.open_pad)
+    """Client.open_pad() as a coroutine."""
+    pads = awaitable(Client.pads)
+    """Client.pads() as a coroutine."""
     inquire = awaitable(Client.inquire)
     """Client.inquire() as a coroutine."""
     reservation = awaitable(Client.reservation)
@@ -134,6 +140,18 @@ class AsyncClient:
 
     request_clearance = awaitable(Client.request_clearance, is_urgent=True)
     """Client.request_clearance() as a coroutine."""
+    wait_for_clearance = awaitable(Client.wait_for_clearance, is_urgent=True)
+    """Client.wait_for_clearance() as a coroutine. Its callbacks run in another thread."""
+    go_around = awaitable(Client.go_around, is_urgent=True)
+    """Client.go_around() as a coroutine."""
+    divert = awaitable(Client.divert, is_urgent=True)
+    """Client.divert() as a coroutine."""
+    declare_emergency = awaitable(Client.declare_emergency, is_urgent=True)
+    """Client.declare_emergency() as a coroutine."""
+    stop_pad = awaitable(Client.stop_pad, is_urgent=True)
+    """Client.stop_pad() as a coroutine."""
+    release_stop = awaitable(Client.release_stop, is_urgent=True)
+    """Client.release_stop() as a coroutine."""
     abort = awaitable(Client.abort, is_urgent=True)
     """Client.abort() as a coroutine."""
     end_flight = awaitable(Client.end_flight, is_urgent=True)

@@ -17,13 +17,12 @@ from .errors import NoAnswer, Refused, Unproved, verify
 from .evaluator import Evaluator, Evaluators, Timetable
 from .feed import Feed
 from .genesis import Server
-from .messages import OPERATIONS, Fields, sentence
-from .proofs import block_of
-from .values import Block, Change, Operation, Reservation, reservation_of
+from .messages import Fields, sentence
+from .proofs import block_of, name_of
+from .values import MOVEMENTS, Block, Change, Operation, Reservation, ms_of, reservation_of
 
 OPERATOR = 1  # a role
 CONFIRMED, CLEARED, CONTINGENT, WAITLISTED = 2, 3, 6, 7  # higher states have ended
-MOVEMENTS = "any", "departure", "arrival"
 DAY_MS, SEQUENCE_MAX = 86400000, 2**53 - 1
 
 
@@ -388,11 +387,7 @@ class Changes:
         changes = []
         for entry in entries:
             record, proved = entry["reservation"], entry.get("proved", entry["reservation"])
-            cause = (
-                OPERATIONS.get(entry["cause"], "unknown").removeprefix("op_")
-                if entry["cause"]
-                else "time"
-            )
+            cause = name_of(entry["cause"]) if entry["cause"] else "time"
             verify(
                 entry["height"] == block.height  # else it names a block that the feed has skipped
                 and cause in causes
@@ -414,37 +409,39 @@ class Changes:
             ):
                 verify(op.reservation_id in listed, "a history that lacks a booking")
             if op.name == "request_clearance":
-                self.add_request(changes, view, block, op.fields)
+                self.add_request(changes, view, block, op)
         return changes
 
-    def add_request(self, changes: list[Change], view: View, block: Block, request: Fields) -> None:
+    def add_request(self, changes: list[Change], view: View, block: Block, op: Operation) -> None:
         """A request is in no history. Put it before the changes that answer it."""
-        key, nonce = request["reservation"], request["nonce"]
+        key, asked = op.fields["reservation"], ms_of("time", block.time)
         live = [table.records[key] for table in view.tables.values() if key in table.records]
-        records = live or [
-            each["reservation"] for each in view.entries if each["reservation"]["id"] == key
-        ]
+        entries = [each for each in view.entries if each["reservation"]["id"] == key]
+        records = live or [each["reservation"] for each in entries]
         if not records or not self.is_wanted(records[0]):
             return
-        is_open = bool(
-            live
-            and live[0]["state"] == CONFIRMED
-            and live[0]["asked"]
-            and live[0]["nonce"] == nonce
+
+        # An old block's request has its own nonce, and its receipt has no version.
+        later = [
+            each
+            for each in entries
+            if (
+                each["reservation"]["nonce"] >= op.fields["nonce"]
+                if "nonce" in op.fields
+                else each["reservation"]["version"] > op.details["version"]
+            )
+        ]
+        nonce = op.fields.get("nonce", (later[0]["reservation"] if later else records[0])["nonce"])
+        is_open = bool(live and live[0]["state"] == CONFIRMED and live[0]["asked"] == asked)
+        change = replace(
+            change_of(block, records[0], "request_clearance", is_open),
+            kind="requested",
+            state="confirmed",
+            nonce=nonce,
+            port=self.port or records[0]["port"],
         )
-        change = change_of(block, records[0], "request_clearance", is_open)
-        later = (
-            i
-            for i, each in enumerate(changes)
-            if each.reservation == key.hex() and each.nonce >= nonce
-        )
-        changes.insert(
-            next(later, len(changes)),
-            replace(
-                change,
-                kind="requested",
-                state="confirmed",
-                nonce=nonce,
-                port=self.port or change.port,
-            ),
-        )
+
+        own = [i for i, each in enumerate(changes) if each.reservation == key.hex()]
+        own = [i for i in own if changes[i].kind == "changed"]
+        answers = min(len(own), sum(each["height"] == block.height for each in later))
+        changes.insert(own[-answers] if answers else len(changes), change)

@@ -1,20 +1,17 @@
 """perch/clearances.py -- finds out what became of a request for a clearance
 (schemas/protocol.md, "What became of a request")."""
 
-from datetime import timedelta
+from collections.abc import Iterator
 
-from .directory import NoEvaluator
-from .errors import NoAnswer, Refused, Unproved
+from .errors import NoAnswer
 from .evaluator import Evaluators
-from .messages import OPERATIONS, STATES, Fields, decode, sentence
+from .genesis import Server
+from .messages import STATES, Fields, sentence
 from .network import Network, Place
-from .proofs import block_of
-from .values import RequestStatus
+from .proofs import block_of, name_of
+from .values import Operation, RequestStatus, stops_of
 
 CONFIRMED, CLEARED, CONTINGENT = 2, 3, 6
-ANY, ARRIVAL = 0, 2  # movements
-AIRBORNE = 1  # a flag
-TAKE_OFF_VALID = timedelta(seconds=10)  # a late request must not start an aircraft
 BLOCKS_BACK = 512
 REFUSAL_MS = 30000  # a controller tries again sooner, so older ones are obsolete
 # Anybody can send a `clear`, but only that of the port can get these refusals.
@@ -32,12 +29,15 @@ TEXTS = {
     "none": "no clearance was requested",
     "waiting": "the port has not answered yet",
     "cleared": "the port has answered with a clearance",
+    "stopped": "a stop of the pad has ended the request; ask again",
     "aborted": "the operator has aborted the take-off",
     "contingent": "the flight did not go as planned",
     "ended": "the reservation has ended",
     "moved": "the window or the pad has changed; ask again",
     "reassigned": "another aircraft has the flight; ask again",
     "movement": "the aircraft has taken off or landed since; ask again",
+    "withdrawn": "the request or its clearance has ended; check the aircraft, and ask again",
+    "emergency": "the flight is in an emergency, and needs no clearance",
 }
 
 
@@ -45,22 +45,30 @@ def status_of(state: str, code: str) -> RequestStatus:
     return RequestStatus(state, code, TEXTS.get(code) or sentence(code))
 
 
+def stopped(state: str, pad: Fields) -> RequestStatus:
+    stops = stops_of(pad)
+    why = "; ".join(f"{each.reason} (since {each.since:%H:%M:%S} UTC)" for each in stops)
+    return RequestStatus(state, "stopped", f"the port has stopped the pad: {why}", stops)
+
+
 def why_closed(history: list[Fields], nonce: int) -> str:
     for before, entry in zip(history, history[1:]):
-        record, cause = entry["reservation"], OPERATIONS.get(entry["cause"])
+        record, cause = entry["reservation"], name_of(entry["cause"])
         if record["nonce"] != nonce or (entry["to"] == CONFIRMED and record["asked"]):
             continue
-        if cause == "op_abort_take_off":
+        if cause == "abort_take_off":
             return "aborted"
-        if cause == "op_reassign":
+        if cause == "reassign":
             return "reassigned"
+        if cause == "stop_pad":
+            return "stopped"
         if entry["to"] in (CLEARED, CONTINGENT):
             return str(STATES[entry["to"]])
         if record["asked"]:
             return "ended"
         return (
             "moved"
-            if cause == "op_amend"
+            if cause == "amend"
             or any(
                 record[name] != before["reservation"][name]
                 for name in ("port", "pad", "start", "end")
@@ -70,62 +78,53 @@ def why_closed(history: list[Fields], nonce: int) -> str:
     return "movement"
 
 
-def why_open(network: Network, record: Fields, deadline: float) -> str:
-    """Return the word with which the ledger has refused the port's last `clear`."""
+def operations_in(
+    network: Network, first: int, last: int, deadline: float, since: int = 0
+) -> Iterator[Operation]:
+    """Yield the operations of the certified blocks from `first` to `last`. Skip the
+    blocks before the time `since`."""
+    while first <= last:
+        place = Place(first, None, 0, set(), set())
+
+        def ask(node: Server) -> list[Fields]:
+            if blocks := network.next_blocks(node, place):
+                return blocks
+            raise NoAnswer(f"it lacks block {place.height}")
+
+        for block in network.first(ask, deadline)[: last + 1 - first]:
+            first += 1
+            if block["time"] >= since:
+                yield from (op for tx in block_of(block).transactions for op in tx.operations)
+
+
+def why_open(network: Network, record: Fields, deadline: float, first: int = 0) -> str:
+    """Return the word with which the ledger has refused the port's last `clear`. Search
+    no block below `first`."""
     head = network.first(lambda node: network.links.ask(node, "head_query", "head"), deadline)
     last, code = network.height, "waiting"
-    height = max(record["height"], last - BLOCKS_BACK, head["first_height"])
+    first = max(first, record["height"], last - BLOCKS_BACK, head["first_height"])
 
-    while height <= last:
-        place = Place(height, None, 0, set(), set())
-        blocks = network.first(lambda node: network.next_blocks(node, place), deadline)
-        if not blocks:
-            break
-        height += len(blocks)
-        for op in (
-            op
-            for block in blocks
-            if block["time"] >= head["time"] - REFUSAL_MS
-            for tx in block_of(block).transactions
-            for op in tx.operations
+    for op in operations_in(network, first, last, deadline, head["time"] - REFUSAL_MS):
+        if (
+            op.name == "clear"
+            and op.fields["reservation"] == record["id"]
+            and op.fields["nonce"] == record["nonce"]
+            and op.code in PORT_REFUSALS
         ):
-            if (
-                op.name == "clear"
-                and op.fields["reservation"] == record["id"]
-                and op.fields["nonce"] == record["nonce"]
-                and op.code in PORT_REFUSALS
-            ):
-                code = op.code
+            code = op.code
     return code
-
-
-def is_landing(evaluators: Evaluators, reservation: bytes, deadline: float) -> bool:
-    """True if an evaluator shows that this reservation is a landing."""
-    try:
-        last = evaluators.history(reservation, deadline)[-1]["reservation"]
-        if last["movement"] != ANY:
-            return bool(last["movement"] == ARRIVAL)
-
-        # The history has no entry when the flag airborne is set or removed.
-        least = evaluators.network.final_height(deadline)
-        live = evaluators.port(last["port"], least, deadline).records.get(reservation)
-    except (NoAnswer, NoEvaluator, Refused, Unproved):
-        return False
-    return bool(live and live["flags"] & AIRBORNE)
-
-
-def next_nonce(refused: Refused) -> int | None:
-    """Return the nonce with which a refused request to land can be repeated."""
-    if refused.code != "nonce" or "former" not in refused.details:
-        return None
-    return int(decode("op_request_clearance", refused.details["former"]["body"])["nonce"]) + 1
 
 
 def request_status(evaluators: Evaluators, reservation: bytes, deadline: float) -> RequestStatus:
     least = evaluators.network.final_height(deadline)
     port = evaluators.history(reservation, deadline)[-1]["reservation"]["port"]
-    live = evaluators.port(port, least, deadline).records.get(reservation)
-    if live and live["state"] == CONFIRMED and live["asked"]:
+    table = evaluators.port(port, least, deadline)
+    live = table.records.get(reservation)
+    pad = table.pad(live["pad"]) if live else {"stops": []}
+    is_open = live and live["state"] == CONFIRMED and live["asked"]
+    if is_open and pad["stops"]:
+        return stopped("open", pad)
+    if live and is_open:
         return status_of("open", why_open(evaluators.network, live, deadline))
 
     # The history must not be older than the timetable.
@@ -136,4 +135,8 @@ def request_status(evaluators: Evaluators, reservation: bytes, deadline: float) 
             "the block with its end; ask again"
         )
     nonce = (live or history[-1]["reservation"])["nonce"]
-    return status_of("closed", why_closed(history, nonce)) if nonce else status_of("none", "none")
+    if not nonce:
+        return status_of("none", "none")
+    code = why_closed(history, nonce)
+    is_stopped = code in ("stopped", "cleared") and live and live["state"] == CONFIRMED
+    return stopped("closed", pad) if is_stopped and pad["stops"] else status_of("closed", code)

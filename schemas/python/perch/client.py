@@ -1,50 +1,65 @@
 """perch/client.py -- the calls of a client."""
 
+import contextlib
+import math
 import os
 import pathlib
 import re
 import time
 import weakref
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any, Literal, TypeVar
 
 from .calls import Stream
 from .changes import Changes, read_reservation
-from .clearances import TAKE_OFF_VALID, is_landing, next_nonce, request_status
+from .clearances import request_status
 from .devices import Device, device_of, read_request, role_number, write_request
-from .errors import Refused
+from .directory import NoEvaluator
+from .errors import NoAnswer, Refused, Unproved
 from .evaluator import Evaluators
 from .genesis import parse_evaluators, read_genesis
 from .keys import Identity, parse_key, read_seed
 from .links import Links
 from .messages import RULES, STATES, Fields, check, must, with_ids
 from .network import Network, warn_if_ahead
+from .places import Places, go_around_fields, may_repeat
 from .proofs import block_of
 from .readiness import Heartbeats, Lease, Readiness, read_readiness
 from .transactions import Signed, encode_operations, settle, sign
 from .turnaround import HOLD, Turnaround
 from .values import (
+    EPOCH,
     MILLISECOND,
+    MOVEMENTS,
     Abort,
     Block,
     Change,
     Flight,
     Inquiry,
     Operation,
+    Pad,
     Price,
     RequestStatus,
     Reservation,
     limits_of,
     ms_of,
+    now_ms,
+    updated,
     window_of,
 )
+from .waiting import Waiting
 
 T = TypeVar("T")
 Path = str | os.PathLike[str]
 DEPARTURE, ARRIVAL = 1, 2  # movements
 AIRBORNE = 1  # a flag of a reservation
 EVALUATOR_FROM = 40  # messages with lower numbers are for nodes
+TAKE_OFF_VALID = timedelta(seconds=10)  # a late request must not start an aircraft
+READ_S = 3  # an aircraft waits so long for an evaluator; a refusal has the same facts
+NOWHERE = "?"  # no port or pad has this name
+GO_AROUND_TRIES = 3
 
 
 class Client:
@@ -211,53 +226,195 @@ class Client:
         self,
         reservation: Reservation | str,
         *,
+        movement: Literal["departure", "arrival"] | None = None,
         now: bool = False,
         aircraft: str = "",
         valid: timedelta | None = None,
-    ) -> None:
-        """Ask the port for a clearance to take off or land. The request stays
-        open until the port answers: see request_status() and abort(). A port answers
-        a request to take off only for 2 minutes, so ask again while you wait. With `now`,
-        an aircraft that has landed on the pad leaves before its window. `aircraft`
-        is needed if the reservation has none, or was reassigned.
-        It expires after 10 s, and is then sent
-        again for a minute if the evaluator shows a landing. Give another `valid`
-        (see submit) only for a landing. A request to land is also repeated if
-        another device has used a later nonce."""
-        named = {"reservation": id_of(reservation)}
-        request = {**named, "nonce": now_ms(), "aircraft": aircraft}
-        operations: list[tuple[str, Fields]] = [
-            *([("leave_early", named)] if now else []),
-            ("request_clearance", request),
-        ]
-        try:
-            self._request(operations, named["reservation"], valid)
-        except Refused as refused:
-            if (nonce := next_nonce(refused)) is None:
-                raise
-            self.submit(("request_clearance", {**request, "nonce": nonce}), valid=valid)
+    ) -> Reservation:
+        """Ask the port once for a clearance to take off or land, and return the reservation
+        with its present window and version. wait_for_clearance() also renews the request.
 
-    def _request(
-        self, operations: list[tuple[str, Fields]], reservation: bytes, valid: timedelta | None
-    ) -> None:
-        try:
-            self.submit(*operations, valid=TAKE_OFF_VALID if valid is None else valid)
-        except Refused as refused:
-            if (
-                refused.code != "expired"
-                or valid
-                or not is_landing(self._evaluator, reservation, self._deadline())
-            ):
-                raise
-            self.submit(*operations)
+        Give the Reservation that you have seen. The request is Refused if that is now on
+        another pad ("moved"), or if a take-off was aborted, stopped or changed ("version").
+        An id stands for the present state, so never repeat a call with an id by program.
+        A slot for any movement needs `movement`. With `now`, an aircraft that has landed on
+        the pad leaves before its window. `aircraft` is needed if the reservation has none.
+        A request to take off expires after 10 s; give `valid` (see submit) only for a landing."""
+        seen = self._seen_for_request(reservation, movement)
+        if valid is None and seen.movement == "departure":
+            valid = TAKE_OFF_VALID
+
+        operations = [request_of(seen, aircraft)]
+        if now:  # leave_early raises the version by 1
+            early = replace(seen, version=seen.version + 1)
+            operations = [
+                ("leave_early", {"reservation": id_of(seen)}),
+                request_of(early, aircraft),
+            ]
+        return updated(seen, self.submit(*operations, valid=valid)[-1].details)
+
+    def wait_for_clearance(
+        self,
+        reservation: Reservation | str,
+        *,
+        movement: Literal["departure", "arrival"] | None = None,
+        now: bool = False,
+        aircraft: str = "",
+        timeout: timedelta | None = None,
+        on_status: Callable[[RequestStatus], object] | None = None,
+        divert_after: timedelta | None = None,
+        price_max: Price | None = None,
+        on_divert: Callable[[Reservation], object] | None = None,
+    ) -> Reservation:
+        """Ask as request_clearance() does, and renew the request until a proof shows the
+        clearance. Return the reservation, which then has `cleared_until`. This needs an evaluator.
+
+        The call waits through a stop and an outage, and asks again when a landing's window is
+        over. `on_status` gets each new reason for the wait. The call undoes nobody's decision:
+        it raises Refused with "aborted", "reassigned", "moved", "withdrawn", "emergency" or
+        "ended". After `timeout`, it raises NoAnswer, and **the request may still be open**.
+
+        A landing waits for its own pad, unless you give `divert_after`. After so long without a
+        clearance, the call takes the best place within `price_max` as divert() does, passes the
+        moved landing to `on_divert`, and asks there."""
+        seen = self._seen_for_request(reservation, movement)
+        must(
+            divert_after is None or seen.movement == "arrival" and divert_after >= timedelta(0),
+            "divert_after: only a landing can divert, after a time from 0 on",
+        )
+        limits_of(price_max)  # raises now, and not when the aircraft must divert
+        waiting = Waiting(self, seen, now, aircraft, on_status)
+        if divert_after is not None:
+            waiting.permit_diversion(divert_after.total_seconds(), price_max, on_divert)
+        seconds = math.inf if timeout is None else timeout.total_seconds()
+        return waiting.run(time.monotonic() + seconds)
 
     def abort(self, reservation: Reservation | str) -> Abort:
         """Stop a take-off, before or after its clearance, and keep its slot. Give
         either half of the flight. After any error, the aircraft may start."""
-        (done,) = self.submit(
-            ("abort_take_off", {"reservation": id_of(reservation), "nonce": now_ms()})
-        )
+        (done,) = self.submit(("abort_take_off", {"reservation": id_of(reservation)}))
         return Abort(may_start="state" not in done.details)
+
+    def go_around(
+        self,
+        landing: Reservation | str,
+        to: tuple[str, str, datetime] | None = None,
+        *,
+        slot: timedelta = timedelta(minutes=5),
+        price_max: Price | None = None,
+    ) -> Reservation:
+        """Break off a landing: this ends its clearance, its request and an emergency. Return
+        where the landing is now. It keeps its slot, unless you name (port, pad, start) and
+        that is free for `slot`. A price above `price_max` causes no refusal, but counts as
+        an emergency. Raises Refused ("version") if the landing has moved, or has become
+        contingent, since you have seen it."""
+        seen = replace(self._seen(landing), movement="arrival")
+        place: Fields = {"port": seen.port, "pad": seen.pad}  # without a window, it stays
+        if to is not None:
+            place = {"port": to[0], "pad": to[1], **window_of(to[2], slot)}
+        return self._go_around(seen, go_around_fields(seen, place, price_max))
+
+    def divert(
+        self,
+        landing: Reservation | str,
+        to: tuple[str, str] | None = None,
+        *,
+        price_max: Price | None = None,
+    ) -> Reservation:
+        """Move a landing in the air to the first free window of (port, pad), or else to the best
+        place: another pad of its port that is free now, its alternate, or the earliest free
+        window at its port. Return where the landing is now, and ask for a clearance there.
+        Without `price_max`, the move must cost nothing more. Raises Refused ("no_place") if no
+        place is usable and within the limit; the landing is then unchanged. This needs an
+        evaluator."""
+        present = self.reservation(landing)
+        seen = landing if isinstance(landing, Reservation) else present
+        if present.version != seen.version and not may_repeat(seen, present):
+            raise Refused("version", "the landing has changed; read it again, and choose again")
+
+        places = Places(self, present, price_max)
+        if fields := places.best() if to is None else places.at(*to):
+            return self._go_around(present, fields)
+        raise Refused(
+            "no_place",
+            "no such place is usable, free and within price_max, or the aircraft is not known "
+            "to be in the air; keep waiting, name another place, or declare an emergency",
+        )
+
+    def declare_emergency(
+        self,
+        reservation: Reservation | str,
+        to: tuple[str, str] | None = None,
+        *,
+        insists: bool = False,
+    ) -> Reservation:
+        """Declare an emergency, at the reserved pad or at (port, pad). Return the landing, which
+        has that pad for 15 minutes, and needs no clearance. With `insists`, the port also lets
+        the aircraft land on a pad that is closed already. A stop holds in any case."""
+        port, pad = to or ("", "")
+        fields = {"reservation": id_of(reservation), "port": port, "pad": pad}
+        (done,) = self.submit(("declare_emergency", {**fields, "insists": int(insists)}))
+        return replace(updated(unseen(reservation), done.details), id=done.reservation_id)
+
+    def _seen(self, reservation: Reservation | str) -> Reservation:
+        """Return what the caller has seen. For an id, that is the present state. Without an
+        evaluator, the ledger shows it when it refuses a request for another place. The
+        movement of the result is then empty."""
+        self._need_key()
+        if isinstance(reservation, Reservation):
+            return reservation
+        with contextlib.suppress(NoAnswer, NoEvaluator, Refused, Unproved):
+            return self._read(id_of(reservation), min(self._deadline(), time.monotonic() + READ_S))
+
+        refused = self._probe(blank := replace(unseen(reservation), movement="arrival"))
+        if refused.code != "moved":
+            raise refused
+        return replace(updated(blank, refused.details), movement="")
+
+    def _probe(self, seen: Reservation) -> Refused:
+        """Return the ledger's refusal of a request. The second operation is always refused,
+        so the request has no effect."""
+        try:
+            self.submit(request_of(seen), request_of(replace(seen, port=NOWHERE)))
+        except Refused as refused:
+            return refused
+        raise Unproved("a receipt that grants a request for no port")
+
+    def _seen_for_request(
+        self, reservation: Reservation | str, movement: str | None
+    ) -> Reservation:
+        must(
+            movement in (None, *MOVEMENTS[1:]),
+            f'movement: {movement!r:.60}, not "departure" or "arrival"',
+        )
+        seen = self._seen(reservation)
+        movement = movement or seen.movement or self._only_movement(seen)
+        must(
+            movement != "any",
+            'the reservation permits any movement; give movement="departure" or "arrival"',
+        )
+        return replace(seen, movement=movement)
+
+    def _only_movement(self, seen: Reservation) -> str:
+        """The ledger refuses a movement that the reservation does not permit with `state`."""
+        for tried, other in ("departure", "arrival"), ("arrival", "departure"):
+            if self._probe(replace(seen, movement=tried)).code == "state":
+                return other
+        return "any"
+
+    def _go_around(self, seen: Reservation, fields: Fields) -> Reservation:
+        tries = GO_AROUND_TRIES
+        while True:
+            try:
+                (done,) = self.submit(("go_around", {**fields, "version": seen.version}))
+                return updated(seen, done.details)
+            except Refused as refused:
+                tries -= 1
+                if refused.code != "version" or "state" not in refused.details or not tries:
+                    raise
+                if not may_repeat(seen, present := updated(seen, refused.details)):
+                    raise
+                seen = present
 
     def end_flight(self, landing: Reservation | str) -> None:
         """Give up the landing of an aircraft that is on the ground elsewhere.
@@ -271,6 +428,50 @@ class Client:
     def parked(self, port: str, pad: str, aircraft: str) -> None:
         """Report, with the port's key, that an aircraft is parked on this pad."""
         self.submit(("parked", {"port": port, "pad": pad, "aircraft": aircraft}))
+
+    def stop_pad(self, port: str, pad: str | None, reason: str) -> int:
+        """Stop a pad, or with None all pads, with a key of the port. Return the stop's number.
+        The stop withdraws the pad's clearance, and lasts until release_stop()."""
+        (done,) = self.submit(("stop_pad", {"port": port, "pad": pad_name(pad), "reason": reason}))
+        return int(done.details["stop"]["number"])
+
+    def release_stop(
+        self, port: str, pad: str | None, number: int, *, override: bool = False
+    ) -> None:
+        """End this key's stop on a pad, or with None on all pads. Other keys' stops stay. With
+        `override`, the port's own key or a manager ends another key's stop."""
+        fields = {"port": port, "pad": pad_name(pad), "number": number, "override": int(override)}
+        self.submit(("release_stop", fields))
+
+    def close_pad(
+        self,
+        port: str,
+        pad: str | None,
+        reason: str,
+        *,
+        start: datetime | None = None,
+        end: datetime | None = None,
+    ) -> int:
+        """Close a pad, or with None all pads, at once or from `start` on, until `end` or
+        open_pad(). Return the closure's number. Its reservations move to their alternates, or
+        end; a landing in the air stays. A busy port takes several transactions."""
+        fields: Fields = {
+            "port": port,
+            "pad": pad_name(pad),
+            "reason": reason,
+            "from": 0 if start is None else ms_of("start", start),
+            "until": 0 if end is None else ms_of("end", end),
+        }
+        while True:
+            done = self.submit(("close_pad", fields))[0].details
+            is_stuck = "number" in fields and not done["ended"] + done["diverted"]
+            fields["number"] = done["closure"]["number"]
+            if not done["left"] or is_stuck:
+                return int(fields["number"])
+
+    def open_pad(self, port: str, pad: str | None, number: int) -> None:
+        """End one closure on a pad, or with None on all pads. Other closures stay."""
+        self.submit(("open_pad", {"port": port, "pad": pad_name(pad), "number": number}))
 
     def submit(
         self,
@@ -371,6 +572,11 @@ class Client:
         check("inquire_query", {"port": port, **window})
         return self._evaluator.inquire(port, window["start"], window["end"], self._deadline())
 
+    def pads(self, port: str) -> list[Pad]:
+        """Return a port's pads with their stops, closures and faults, proved as for inquire()."""
+        check("proof_query", {"port": port})
+        return self._evaluator.pads(port, self._deadline())
+
     def request_status(self, reservation: Reservation | str) -> RequestStatus:
         """Return what became of the last request for a clearance. An open request
         and its refusal are proved; the rest comes from the evaluator without proof."""
@@ -380,7 +586,10 @@ class Client:
         """Return a reservation after all that was final before this call. A live
         one is proved. For any other, it is proved that its ports do not have it.
         Its state, and Refused ("not_found"), then come from the evaluator without proof."""
-        wanted, evaluators, deadline = id_of(reservation), self._evaluator, self._deadline()
+        return self._read(id_of(reservation), self._deadline())
+
+    def _read(self, wanted: bytes, deadline: float) -> Reservation:
+        evaluators = self._evaluator
         least = self._network.final_height(deadline)
         return evaluators.retry(
             lambda each: read_reservation(each, wanted, least, evaluators.share(deadline)), deadline
@@ -483,8 +692,23 @@ class Client:
         )
 
 
-def now_ms() -> int:
-    return int(1000 * time.time())
+def unseen(reservation: Reservation | str) -> Reservation:
+    """Return the reservation, or for an id one that is at no place and has no version."""
+    if isinstance(reservation, Reservation):
+        return reservation
+    return Reservation(NOWHERE, EPOCH, EPOCH, id_of(reservation).hex(), NOWHERE, "", "", 0, "")
+
+
+def request_of(seen: Reservation, aircraft: str = "") -> tuple[str, Fields]:
+    fields = {"movement": MOVEMENTS.index(seen.movement), "port": seen.port, "pad": seen.pad}
+    named = {"reservation": id_of(seen), "version": seen.version, "aircraft": aircraft}
+    return "request_clearance", fields | named
+
+
+def pad_name(pad: str | None) -> str:
+    """An empty name, for example from an empty form, must not mean all pads."""
+    must(pad != "", "pad: an empty name; give a pad, or None for all pads")
+    return "" if pad is None else pad
 
 
 def id_of(reservation: Reservation | str) -> bytes:

@@ -18,7 +18,7 @@ from .genesis import Server
 from .messages import Fields, Malformed, decode, sentence
 from .network import PAUSE_S, SEARCH_S, Network, Outage
 from .proofs import check_window, live_hash, open_header, shown_count, state_root
-from .values import Inquiry, reservation_of
+from .values import Inquiry, Pad, now_ms, pad_of, reservation_of
 
 T = TypeVar("T")
 # Other refusals are about the evaluator, such as its alarm.
@@ -37,6 +37,12 @@ class Timetable(NamedTuple):
     port: Fields
     records: dict[bytes, Fields]
     live: bytes
+
+    def pad(self, name: str) -> Fields:
+        for pad in self.port["pads"]:
+            if pad["name"] == name:
+                return dict(pad)
+        raise Refused("unknown_pad", sentence("unknown_pad"))
 
 
 def timetable_of(header: Fields, port: Fields, records: list[Fields], proof: Fields) -> Timetable:
@@ -150,12 +156,30 @@ class Evaluators:
     def port(self, name: str, least: int, deadline: float) -> Timetable:
         return self.retry(lambda each: each.read_port(name, least, self.share(deadline)), deadline)
 
+    def window(self, name: str, start: int, end: int, deadline: float) -> Timetable:
+        """Return a port after all that was final before this call: see read_window()."""
+        least = self.network.final_height(deadline)
+        return self.retry(
+            lambda each: each.read_window(name, start, end, least, self.share(deadline)), deadline
+        )
+
     def history(self, reservation: bytes, deadline: float) -> list[Fields]:
         """Return the changes of a reservation, at least one, without a proof."""
         height = self.network.height
         return self.retry(
             lambda each: each.read_history(reservation, height, self.share(deadline)), deadline
         )
+
+    def pads(self, name: str, deadline: float) -> list[Pad]:
+        if self.network.final_height(deadline) == 0:  # no block can prove the genesis
+            ports = self.ask("ports_query", {"prefix": name}, deadline)["ports"]
+            if not ports or ports[0]["name"] != name:
+                raise Refused("not_found", sentence("unknown_pad"))
+            return [pad_of(each, 0) for each in ports[0]["pads"]]
+        now = now_ms()
+        return [
+            pad_of(each, now) for each in self.window(name, now, now + 1, deadline).port["pads"]
+        ]
 
     def inquire(self, name: str, start: int, end: int, deadline: float) -> Inquiry:
         least = self.network.final_height(deadline)

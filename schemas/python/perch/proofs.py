@@ -68,12 +68,17 @@ def open_receipt_proof(genesis: Genesis, receipt: bytes, proof: Fields) -> list[
     return headers
 
 
+def name_of(kind: int) -> str:
+    """Return the name of an operation. Old blocks have earlier forms of some
+    operations, which get the same name."""
+    return OPERATIONS.get(kind, "unknown").removeprefix("op_").removesuffix("_v2")
+
+
 def operation_of(wallet: bytes, op: Fields, result: Fields) -> Operation:
     """Anybody can put any bytes into an operation. It is refused then, and its
     name here is "unknown"."""
     try:
-        rule = OPERATIONS[op["kind"]]
-        name, fields = rule.removeprefix("op_"), decode(rule, op["body"])
+        name, fields = name_of(op["kind"]), decode(OPERATIONS[op["kind"]], op["body"])
     except (KeyError, Malformed):
         name, fields = "unknown", {}
 
@@ -83,11 +88,12 @@ def operation_of(wallet: bytes, op: Fields, result: Fields) -> Operation:
         not is_new or "displaced" in details,  # only a grant has this field
         "a granted reservation without its details",
     )
-    reservation = (
-        reservation_of({**details, "id": result["reservation"], "operator_key": wallet})
-        if is_new
-        else None
-    )
+    own = {
+        "id": result["reservation"],
+        "operator_key": wallet,
+        "movement": fields.get("movement", 0),
+    }
+    reservation = reservation_of(details | own) if is_new else None
     return Operation(name, fields, code, details, result["reservation"].hex(), reservation)
 
 

@@ -6,7 +6,7 @@ controller needs no file, and continues the work of the controller before it.
 This module has no I/O and no clock. Times are Unix ms.
 """
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 
@@ -22,8 +22,6 @@ CLEARANCE_MS = 120_000
 MARGIN_MS = 10_000  # no movement may begin so close to the end of its clearance
 SHORTEST_MS = MARGIN_MS + 5_000  # of a clearance that is worth giving
 REQUEST_MS = 120_000  # an older request must not start an aircraft
-OVERDUE_MS = 3_600_000  # so long after its window, the staff can end a missing flight
-STOP = "stop: "  # begins the reason of a pad that the staff have stopped
 
 
 @dataclass(frozen=True)
@@ -42,13 +40,14 @@ class Movement:
 
 @dataclass(frozen=True)
 class Request(Movement):
-    """An aircraft asks for a clearance. Answer with clear() or postpone().
-    A slot for any movement gives a Request of each kind: the pad shows which one is meant."""
+    """An aircraft asks for a clearance. Answer with clear() or postpone()."""
 
     is_emergency: bool
     """True if the pilot has declared an emergency."""
     asked: datetime = field(compare=False)
     """The time of the request. Start an aircraft only if it stood on the pad by then."""
+    is_closed: bool = False
+    """True if the pad is closed, and the pilot of an emergency insists on it."""
 
 
 @dataclass(frozen=True)
@@ -99,13 +98,15 @@ def is_on_pad(record: Fields) -> bool:
     return record["state"] in (OCCUPIED, OVERSTAY) or bool(record["flags"] & ON_PAD)
 
 
-def is_usable(pad: Fields, now: int) -> bool:
-    return bool(
-        pad["open"]
-        and not any(each["from"] <= now < each["until"] for each in pad["closures"])
-        and pad["unusable_until"] <= now
-        and not pad["unusable"].startswith(STOP)
+def is_pad_open(pad: Fields, now: int, insisted: int = 0) -> bool:
+    """A pilot who has insisted at some time overrules the closures that began before it."""
+    return bool(pad["open"] or insisted) and not any(
+        insisted <= each["from"] <= now < each["until"] for each in pad["closures"]
     )
+
+
+def is_usable(pad: Fields, now: int, insisted: int = 0) -> bool:
+    return is_pad_open(pad, now, insisted) and pad["unusable_until"] <= now and not pad["stops"]
 
 
 def is_revocable(record: Fields, now: int) -> bool:
@@ -130,8 +131,9 @@ class PortState:
         self.pads: dict[str, Fields] = {}
         self.groups: dict[str, str] = {}  # by pad; a removed pad can still have a movement
         self.records: dict[str, Fields] = {}  # by id
-        self.emergencies: Collection[str] = ()  # ids
+        self.emergencies: Mapping[str, int] = {}  # by id: when the pilot has insisted, or 0
         self.unproved: Collection[str] = ()  # ids that may be emergencies
+        self.stopping: Collection[str] = ()  # pads whose stop is on its way to the ledger
         self.movements: dict[Key, Clearance | Unreported] = {}
         self.seen: dict[str, int] = {}  # by id: `until` of the last clearance that was a task
         self.withdrawn: dict[str, int] = {}  # by id: `until` of the last unsafe clearance
@@ -139,7 +141,7 @@ class PortState:
         self.is_taking_over = True  # another controller may have served until now
 
     def update(
-        self, table: Timetable, emergencies: Collection[str], unproved: Collection[str] = ()
+        self, table: Timetable, emergencies: Mapping[str, int], unproved: Collection[str] = ()
     ) -> None:
         self.pads = {pad["name"]: pad for pad in table.port["pads"]}
         self.groups |= {name: pad["group"] for name, pad in self.pads.items()}
@@ -161,7 +163,7 @@ class PortState:
         """Return the tasks, the most urgent first. `is_serving`: the controller has the
         lease, and this state is current. The pads in `pending` have an answer that
         this state may lack."""
-        waiting = {self.group(pad) for pad in pending}
+        waiting = {self.group(pad) for pad in pending if pad in self.groups}
         if is_serving:
             self.take_over()
             self.adopt_movements(now, waiting)
@@ -261,22 +263,6 @@ class PortState:
                 self.withdrawn[key] = record["until"]
                 yield record
 
-    def maybe_revoked(
-        self, table: Timetable, clearing: Collection[str], now: int
-    ) -> Iterator[Fields]:
-        """Yield the records whose permission a `revoke` may have ended in a newer table.
-        The state does not tell that from a go-around. The ids in `clearing` can have got
-        and lost a clearance between the two tables."""
-        for key, record in self.records.items():
-            newer = table.records.get(record["id"])
-            steps = newer["version"] - record["version"] if newer else 1
-            may_come = (
-                key in (*self.emergencies, *self.unproved) and now < record["end"] + OVERDUE_MS
-            )
-            is_permitted = record["state"] == CLEARED or may_come
-            if (is_permitted and steps > 0) or (key in clearing and steps > 1):
-                yield record
-
     def put(self, task: Clearance | Unreported) -> None:
         self.movements[key_of(task)] = task
 
@@ -311,7 +297,8 @@ class PortState:
         pad = self.pads[record["pad"]]
         on_pad = {each["aircraft"] for each in self.on_pad(pad["name"])}
         group = [each for each in self.pads.values() if each["group"] == pad["group"]]
-        if not is_usable(pad, now) or pad["blocked"]:
+        insisted = self.emergencies.get(record["id"].hex(), 0) if is_landing else 0
+        if not is_usable(pad, now, insisted) or pad["blocked"] or pad["name"] in self.stopping:
             return False
         if is_landing:
             return not on_pad and all(each["departing_until"] <= now for each in group)
@@ -344,24 +331,23 @@ class PortState:
         landings, then by tier and age."""
         asking = [each for each in self.records.values() if self.asks(each, now)]
         asking.sort(key=lambda each: (-each["tier"], each["asked"]))
-        found = [request for record in asking for request in self.requests_of(record, now)]
+        found = filter(None, (self.request_of(record, now) for record in asking))
         return sorted(found, key=lambda each: (not each.is_emergency, not each.is_landing))
 
-    def requests_of(self, record: Fields, now: int) -> Iterator[Request]:
-        asked = time_of(record["asked"] or record["start"])
+    def request_of(self, record: Fields, now: int) -> Request | None:
         is_emergency = record["id"].hex() in self.emergencies
-        may_land = is_emergency or record["movement"] != DEPARTURE
-        if may_land and self.can_take(record, True, now):
-            yield Request(*names_of(record), True, is_emergency, asked)
+        is_landing = is_emergency or record["movement"] == ARRIVAL
+        # A request from before the end of a stop or a fault would start an aircraft by surprise.
+        since = max(now - REQUEST_MS, self.pads[record["pad"]]["unusable_until"])
         if (
-            record["movement"] != ARRIVAL
-            and not record["flags"] & AIRBORNE
-            and now < record["asked"] + REQUEST_MS
-            # A request from before the staff's release would start an aircraft by surprise.
-            and record["asked"] > self.pads[record["pad"]]["unusable_until"]
-            and self.can_take(record, False, now)
+            not is_landing
+            and record["asked"] <= since
+            or not self.can_take(record, is_landing, now)
         ):
-            yield Request(*names_of(record), False, False, asked)
+            return None
+        asked = time_of(record["asked"] or record["start"])
+        is_closed = not is_pad_open(self.pads[record["pad"]], now)
+        return Request(*names_of(record), is_landing, is_emergency, asked, is_closed)
 
     def occupants(self) -> Iterator[Occupant]:
         """An aircraft may stay if it is parked or has a take-off on its pad, until another

@@ -9,7 +9,7 @@ one. In all other cases the outcome is unknown.
 import os
 import pathlib
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from .batches import may_be_batched
 from .calls import Cancelled
@@ -25,6 +25,7 @@ from .refusals import explain
 from .values import Operation, Transaction
 
 PLANNED = "reserve", "amend", "extend", "cancel", "reassign", "split", "join"
+PROTOCOL = 3  # the version of the ledger's rules that this package speaks
 VALID_MS = 60000  # a new transaction can get into a block for so long
 VALID_MAX_MS = 300000  # no block has a transaction longer before its valid_until
 UNKNOWN, FINAL = 0, 3  # of tx_status
@@ -109,6 +110,8 @@ def advice_for(ops: list[Fields]) -> str:
         return "the aircraft may start: stay clear, and call abort() or resume()"
     if has_operation(ops, "abort_take_off"):
         return "the aircraft may start: stay clear, and call abort() again"
+    if has_operation(ops, "stop_pad"):
+        return "the pad may not be stopped: stay clear, and call resume()"
     return "do not book again: call resume()"
 
 
@@ -117,18 +120,13 @@ def advice_if_unsent(ops: list[Fields]) -> str:
 
 
 def sign(
-    identity: Identity,
-    ops: list[Fields],
-    file: pathlib.Path | None,
-    valid_ms: int | None = None,
-    mark: bytes = b"",
+    identity: Identity, ops: list[Fields], file: pathlib.Path | None, valid_ms: int | None = None
 ) -> Signed:
-    """Sign operations. If the file exists, return its transaction instead. The
-    transaction's id is random, and ends with `mark`."""
+    """Sign operations. If the file exists, return its transaction instead."""
     if valid_ms is None:
         valid_ms = VALID_MS
     tx: Fields = {
-        "id": os.urandom(16 - len(mark)) + mark,
+        "id": os.urandom(16),
         "wallet": identity.key,
         "ops": ops,
         "valid_until": int(1000 * time.time()) + valid_ms,
@@ -149,6 +147,41 @@ def sign(
         "new one needs another file",
     )
     return signed
+
+
+def dry_run(
+    ask: Callable[..., Fields], identity: Identity, operations: Sequence[tuple[str, Fields]]
+) -> list[Operation] | None:
+    """Return the operations as an evaluator would grant them now, or None if it would
+    refuse them. `ask` is Client.ask. No node accepts the signature."""
+    signer = Identity(h(identity.network), bytes(identity.secret))
+    signed = sign(signer, encode_operations(operations), None).data
+    result = transaction_of(signed, ask("simulate", tx=signed)["receipt"])
+    return result.operations if all(op.code == "granted" for op in result.operations) else None
+
+
+def older_network(version: str) -> str:
+    return (
+        f"the network has protocol version {version}, and this package needs version {PROTOCOL}; "
+        "ask the authority to raise the version (run/docs/operating/upgrade.md)"
+    )
+
+
+def check_protocol(network: Network, ops: list[Fields], deadline: float) -> None:
+    """Name the cause if operations were malformed because the network is older."""
+    try:
+        status = network.first(
+            lambda node: network.links.ask(node, "status_query", "status"), deadline
+        )
+    except (NoAnswer, Refused):
+        return
+    for chain in status["chains"]:
+        numbers = {each["name"]: each["value"] for each in chain["numbers"]}
+        version = numbers.get("protocol_version", PROTOCOL)
+        if chain["chain"] == network.genesis.chain and version < PROTOCOL:
+            is_abort = has_operation(ops, "abort_take_off")
+            warning = "the aircraft may start: stay clear. " if is_abort else ""
+            raise Refused("protocol_version", warning + older_network(str(version)))
 
 
 def ask_status(network: Network, node: Server, signed: Signed) -> Fields:
@@ -246,10 +279,14 @@ def settle(network: Network, signed: Signed, deadline: float) -> list[Operation]
             )
         raise
 
+    if any(op.code == "malformed" for op in final.operations):
+        check_protocol(network, signed.tx["ops"], deadline)
     if final.code != "granted":
         raise Refused(final.code, sentence(final.code))
     for i, op in enumerate(final.operations):
         if op.code not in ("granted", "rolled_back"):
-            text, text_ja = explain(op.code, op.name, {**op.fields, **op.details})
+            # A message names the version that was signed, and not the present one.
+            signed_version = {name: op.fields[name] for name in op.fields.keys() & {"version"}}
+            text, text_ja = explain(op.code, op.name, op.fields | op.details | signed_version)
             raise Refused(op.code, text, op.details, i, text_ja)
     return final.operations

@@ -3,15 +3,13 @@
 The windows are those of Perch's planner (shared/plan/stop.h).
 """
 
-import os
-import time
 from collections.abc import Callable
 
 from .errors import Refused
-from .keys import Identity, h
-from .messages import RULES, STATES, Fields, decode, must, pack
+from .keys import Identity
+from .messages import RULES, STATES, Fields, decode, must
 from .network import log
-from .transactions import VALID_MS, encode_operations
+from .transactions import dry_run, encode_operations
 from .values import Price, Reservation, limits_of, window_of
 
 Operations = list[tuple[str, Fields]]
@@ -65,7 +63,7 @@ class Turnaround:
         try:
             held = first + [halves[0], ("reserve", self.lengthen(landing, end, spent))]
             held += [(name, {**fields, "price_max": spent}) for name, fields in last]
-            if first or self.is_granted(held):
+            if first or dry_run(self.ask, self.identity, held):
                 return held
         except Refused:
             if first:
@@ -163,16 +161,3 @@ class Turnaround:
         (op,) = encode_operations([(name, fields)])
         quotes: list[Fields] = self.ask("quote", wallet=self.identity.key, op=op)["quote"]
         return quotes[0] if quotes else {"price": 0, "currency": ""}
-
-    def is_granted(self, operations: Operations) -> bool:
-        """Make a dry run. No node accepts its signature."""
-        signer = Identity(h(self.identity.network), bytes(self.identity.secret))
-        body = pack(
-            "tx",
-            id=os.urandom(16),
-            wallet=signer.key,
-            ops=encode_operations(operations),
-            valid_until=int(1000 * time.time()) + VALID_MS,
-        )
-        receipt = decode("receipt", self.ask("simulate", tx=signer.envelope("tx", body))["receipt"])
-        return not any(each["code"] for each in (receipt, *receipt["ops"]))

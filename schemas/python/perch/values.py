@@ -5,7 +5,8 @@ Ids, keys and hashes are hex digits, as perch-wallet prints them. Returned times
 are in UTC.
 """
 
-from dataclasses import dataclass
+import time as clock
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta, timezone
 from typing import NamedTuple
 
@@ -13,6 +14,8 @@ from .messages import STATES, Fields, must
 
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 MILLISECOND = timedelta(milliseconds=1)
+MOVEMENTS = "any", "departure", "arrival"
+FOR_EVER = 4_102_444_800_000  # the end of a closure without one: the year 2100
 
 
 @dataclass(frozen=True)
@@ -72,6 +75,63 @@ class Reservation(Slot):
     """The time of the open request for a clearance, if there is such a request."""
     parked: bool = False
     """True if the aircraft is parked, and may stay on the pad beyond the window."""
+    movement: str = "any"
+    """The permitted movement: "departure", "arrival" or "any"."""
+    version: int = 0
+    """A number that each change raises. A request to take off and a go-around name it, so
+    they undo no change that you have not seen."""
+    cleared_until: datetime | None = None
+    """The end of the clearance, if a proof shows the state "cleared". Begin no movement in
+    its last 10 seconds."""
+
+
+@dataclass(frozen=True)
+class Stop:
+    """A person or a button has stopped a pad. Nothing moves there until the stop is released."""
+
+    number: int
+    """The number that release_stop() needs."""
+    key: str
+    """The public key that owns the stop. It is all zeros for the joined stop of further keys,
+    which only an override ends."""
+    reason: str
+    """Why the pad is stopped."""
+    since: datetime
+    """When the pad was stopped."""
+
+
+@dataclass(frozen=True)
+class Closure:
+    """A period in which a pad is closed."""
+
+    number: int
+    """The number that open_pad() needs."""
+    by_authority: bool
+    """True if the authority has closed the pad, and false if the port has."""
+    reason: str
+    """Why the pad is closed."""
+    start: datetime
+    """The start of the closure, inclusive."""
+    end: datetime | None
+    """The end of the closure, or None if it lasts until the pad is opened."""
+
+
+@dataclass(frozen=True)
+class Pad:
+    """A pad and its condition."""
+
+    name: str
+    """The name of the pad."""
+    group: str
+    """The name of its pad group, which shares one approach."""
+    stops: list[Stop]
+    """The stops of the pad."""
+    closures: list[Closure]
+    """The present and the planned closures. That of the genesis has the number 0."""
+    fault: str
+    """The fault that the pad's device reports, or empty."""
+    blocked: bool
+    """True after an incursion, until the pad is measured empty."""
 
 
 @dataclass(frozen=True)
@@ -100,7 +160,8 @@ class Change(Slot):
     movement: str
     """The value is "departure", "arrival" or "any"."""
     nonce: int
-    """The number that identifies the request for a clearance."""
+    """The number of the reservation's last request for a clearance. The event of a request
+    that was replaced soon can have the number of a later request."""
     proved: bool
     """True if a proved timetable of this or a later block confirms the event: it has this state
     and window, has this request open, or lacks this ended reservation, which was proved to be
@@ -124,11 +185,13 @@ class RequestStatus:
     state: str
     """The value is "none" if no clearance was requested, otherwise "open" or "closed"."""
     code: str
-    """The reason for the state. Open: "waiting", or the ledger's refusal of the port's `clear`.
-    Closed: "cleared", "aborted", "reassigned", "moved", "movement", "contingent" or "ended".
-    Without a request: "none"."""
+    """The reason for the state. Open: "waiting", "stopped", or the ledger's refusal of the port's
+    `clear`. Closed: "cleared", "stopped", "aborted", "reassigned", "moved", "movement",
+    "contingent" or "ended". Without a request: "none"."""
     text: str
     """An English sentence that explains `code`."""
+    stops: list[Stop] = field(default_factory=list)
+    """With the code "stopped": the present stops of the pad."""
 
 
 class Flight(NamedTuple):
@@ -208,14 +271,18 @@ class Block:
 # ---- to the wire ----
 
 
-def ms_of(name: str, time: datetime) -> int:
-    if not isinstance(time, datetime):
-        raise TypeError(f"{name}: {time!r:.60}, not a datetime")
+def now_ms() -> int:
+    return int(1000 * clock.time())
+
+
+def ms_of(name: str, at: datetime) -> int:
+    if not isinstance(at, datetime):
+        raise TypeError(f"{name}: {at!r:.60}, not a datetime")
     must(
-        time.utcoffset() is not None,
-        f"{name}: {time} has no time zone; use datetime.now(timezone.utc), or astimezone()",
+        at.utcoffset() is not None,
+        f"{name}: {at} has no time zone; use datetime.now(timezone.utc), or astimezone()",
     )
-    return (time - EPOCH) // MILLISECOND
+    return (at - EPOCH) // MILLISECOND
 
 
 def window_of(start: datetime, end: datetime | timedelta) -> Fields:
@@ -281,4 +348,38 @@ def reservation_of(record: Fields) -> Reservation:
         currency=priced.get("currency", ""),
         asked=time_of(record["asked"]) if record.get("asked") else None,
         parked=state == STATES.index("occupied") and record["until"] != 0,
+        movement=MOVEMENTS[record["movement"]],
+        version=record["version"],
+        cleared_until=time_of(record["until"]) if state == STATES.index("cleared") else None,
     )
+
+
+def updated(seen: Reservation, details: Fields) -> Reservation:
+    """Return a reservation with the place, the state and the version of a receipt."""
+    return replace(
+        seen,
+        **vars(slot_of(details)),
+        port=details["port"],
+        state=STATES[details["state"]],
+        version=details["version"],
+        asked=None,
+        cleared_until=None,
+    )
+
+
+def stops_of(pad: Fields) -> list[Stop]:
+    return [
+        Stop(each["number"], each["key"].hex(), each["reason"], time_of(each["since"]))
+        for each in pad["stops"]
+    ]
+
+
+def pad_of(pad: Fields, now: int) -> Pad:
+    closures = [] if pad["open"] else [Closure(0, False, "", EPOCH, None)]
+    for each in pad["closures"]:
+        if now < each["until"]:
+            end = time_of(each["until"]) if each["until"] < FOR_EVER else None
+            side, start = bool(each["by_authority"]), time_of(each["from"])
+            closures.append(Closure(each["number"], side, each["reason"], start, end))
+    fault = pad["unusable"] if now < pad["unusable_until"] else ""
+    return Pad(pad["name"], pad["group"], stops_of(pad), closures, fault, bool(pad["blocked"]))

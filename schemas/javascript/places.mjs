@@ -1,0 +1,249 @@
+// Choose where an aircraft in the air can land instead.
+//
+// A proved timetable suggests the windows. The ledger grants every go-around,
+// even one that gets no window, so a quote and a dry run must confirm a place
+// before it is signed.
+import {PerchError} from "./errors.mjs";
+import {isFree, padIn} from "./evaluator.mjs";
+import {hex, states} from "./messages.mjs";
+import {dryRun, encodeOperations} from "./transactions.mjs";
+import {limitsOf} from "./values.mjs";
+/** @import {Messages} from "#messages" */
+/** @import {Fields} from "./codec.mjs" */
+/** @import {Evaluators, Timetable} from "./evaluator.mjs" */
+/** @import {Price, Reservation} from "./index.d.ts" */
+
+/**
+ * A client, and those of its private parts that a flight needs.
+ * @typedef {object} Parts
+ * @property {import("./client.mjs").Client} client
+ * @property {import("./keys.mjs").Identity} identity
+ * @property {Evaluators} evaluators
+ * @property {() => number} deadline
+ */
+
+/**
+ * A place without a window is the alternate.
+ * @typedef {{port: string, pad: string, start?: number, end?: number}} Place
+ */
+
+const LENGTHS_MS = [300000, 120000]; // the usual window, and the shortest
+const HORIZON_MS = 1800000; // the window of a go-around must end by then
+const ON_PAD = 2; // a flag
+
+/** @param {Place | Reservation} place */
+export const placeName = ({port, pad}) => `${port}/${pad}`;
+
+/** @param {Messages["record_reservation"]} record */
+export const isOnPad = ({state, flags}) =>
+  ["occupied", "overstay"].includes(states[state]) || (flags & ON_PAD) !== 0;
+
+/**
+ * True if a go-around undoes nothing in a newer version of a landing, as after a
+ * clearance. A contingent landing may be a colleague's emergency.
+ * @param {Reservation} seen
+ * @param {Reservation} present
+ */
+export const mayRepeat = (seen, present) =>
+  placeName(present) === placeName(seen) && present.state !== "contingent";
+
+/**
+ * @param {Reservation} seen
+ * @param {Fields} place
+ * @param {Price | null} [priceMax]
+ * @returns {Fields}
+ */
+export function goAroundFields({id, version}, place, priceMax) {
+  const limits = limitsOf(priceMax);
+  delete limits.notice_max;
+  return {reservation: Buffer.from(id, "hex"), version, ...place, ...limits};
+}
+
+/**
+ * Return why a pad can take no landing now, as the word of a refusal, or else "".
+ * @param {Timetable} table
+ * @param {string} name
+ * @param {number} now
+ */
+export function obstacleOf(table, name, now) {
+  const pad = padIn(table, name);
+  if (pad.stops.length > 0) return "stopped";
+  if (now < pad.unusable_until) return "pad_unusable";
+  if (
+    !pad.open ||
+    pad.closures.some(({from, until}) => from <= now && now < until)
+  )
+    return "pad_closed";
+  const isTaken = table.records.some(
+    (each) => each.pad === name && isOnPad(each),
+  );
+  return isTaken || pad.blocked ? "pad_busy" : "";
+}
+
+/**
+ * Return the first free window of a pad that is usable now.
+ * @param {Timetable} table
+ * @param {string} name
+ * @param {string} own the id of the landing
+ * @param {number} now
+ * @returns {Place | null}
+ */
+function firstWindow(table, name, own, now) {
+  if (obstacleOf(table, name, now)) return null;
+  const {port} = table,
+    pad = padIn(table, name);
+  const others = table.records.filter(({id}) => hex(id) !== own);
+  const later = [
+    ...others.map(({end}) => end + port.before + port.after),
+    ...pad.closures.map(({until}) => until),
+  ].filter((time) => time > now);
+
+  for (const start of [now, ...later.sort((a, b) => a - b)])
+    for (const end of LENGTHS_MS.map((length) => start + length))
+      if (end <= now + HORIZON_MS && isFree(port, pad, others, {start, end}))
+        return {port: port.name, pad: name, start, end};
+  return null;
+}
+
+// The places of one landing, which has its present version. The results are the
+// fields of a go-around, or null.
+export class Places {
+  #parts;
+  #landing;
+  #priceMax;
+  #now = Date.now();
+
+  /**
+   * @param {Parts} parts
+   * @param {Reservation} landing
+   * @param {Price | null} [priceMax]
+   */
+  constructor(parts, landing, priceMax) {
+    this.#parts = parts;
+    this.#landing = landing;
+    this.#priceMax = priceMax;
+  }
+
+  /** @param {Place} place */
+  async at({port, pad}) {
+    const place = firstWindow(
+      await this.#read(port),
+      pad,
+      this.#landing.id,
+      this.#now,
+    );
+    return place && this.#confirm(place);
+  }
+
+  /**
+   * @param {Set<string>} [left] These places come last, so that an aircraft does
+   *   not shuttle between two.
+   * @param {boolean} [mayStay] If false, the landing's port is left out.
+   */
+  async best(left = new Set(), mayStay = true) {
+    const places = await this.#inOrder(mayStay);
+    places.sort((a, b) => +left.has(placeName(a)) - +left.has(placeName(b)));
+    for (const place of places) {
+      const fields = await this.#confirm(place);
+      if (fields) return fields;
+    }
+    return null;
+  }
+
+  /**
+   * Return the pads of the port that are free now, the alternate, and later windows.
+   * @param {boolean} mayStay
+   * @returns {Promise<Place[]>}
+   */
+  async #inOrder(mayStay) {
+    const {id, port, pad, state} = this.#landing,
+      now = this.#now;
+    const table = await this.#read(port);
+    const record = table.records.find((each) => hex(each.id) === id);
+    if (!record) return [];
+
+    const hasWindow = state !== "contingent" && now < record.end;
+    const pads = mayStay && (await this.#isReady(port)) ? table.port.pads : [];
+    const here = pads
+      .filter(({name}) => !hasWindow || name !== pad)
+      .map(({name}) => firstWindow(table, name, id, now))
+      .filter(Boolean)
+      .sort((a, b) => a.start - b.start || +(b.pad === pad) - +(a.pad === pad));
+
+    const places = here.filter(({start}) => start === now);
+    const alternate = {port: record.alternate_port, pad: record.alternate_pad};
+    if (await this.#isUsableAlternate(alternate)) places.push(alternate);
+    // A later window is no better than the landing's own window on a usable pad.
+    if (!hasWindow || obstacleOf(table, pad, now))
+      places.push(...here.filter(({start}) => start > now));
+    return places;
+  }
+
+  /** @param {Place} place */
+  async #isUsableAlternate(place) {
+    if (!place.port || placeName(place) === placeName(this.#landing))
+      return false;
+    const table = await this.#read(place.port);
+    return (
+      !obstacleOf(table, place.pad, this.#now) && this.#isReady(place.port)
+    );
+  }
+
+  /**
+   * The booking has signed the price of the alternate.
+   * @param {Place} place
+   */
+  async #confirm(place) {
+    const {client, identity} = this.#parts;
+    const fields = goAroundFields(
+      this.#landing,
+      place.start ? place : {},
+      this.#priceMax,
+    );
+    if (place.start && !(await this.#isAffordable(fields))) return null;
+    const granted = await dryRun(client, identity, [["go_around", fields]]);
+    if (!granted) return null;
+
+    const {port, pad, state, end} = granted[0].details;
+    const isThere = port === place.port && pad === place.pad;
+    return isThere && states[state] === "confirmed" && end > this.#now
+      ? fields
+      : null;
+  }
+
+  /** @param {Fields} fields */
+  async #isAffordable(fields) {
+    const {client, identity} = this.#parts;
+    const [op] = encodeOperations([["go_around", fields]]);
+    const [quote] = (await client.ask("quote", {wallet: identity.key, op}))
+      .quote;
+    if (!quote) return false;
+
+    const {amount = 0, hourly = 0} =
+      this.#priceMax?.currency === quote.currency ? this.#priceMax : {};
+    // At its own port, the landing keeps the hourly price of its booking.
+    const isOwnPort = fields.port === this.#landing.port;
+    return quote.price <= amount && (isOwnPort || quote.hourly <= hourly);
+  }
+
+  /** @param {string} port */
+  #read(port) {
+    const start = Math.min(this.#now, +this.#landing.start);
+    const end = Math.max(this.#now + HORIZON_MS, +this.#landing.end);
+    return this.#parts.evaluators.window(
+      port,
+      {start, end},
+      this.#parts.deadline(),
+    );
+  }
+
+  /** @param {string} port */
+  async #isReady(port) {
+    try {
+      return !(await this.#parts.client.portReadiness(port)).mustWait;
+    } catch (error) {
+      if (!(error instanceof PerchError)) throw error;
+      return true; // no better than a port that sends no heartbeats
+    }
+  }
+}

@@ -1,0 +1,360 @@
+// Renew a request until the port clears it.
+//
+// A renewal must not undo a colleague's abort, reassignment or go-around. The
+// state does not show who has changed a reservation, and an evaluator's history
+// has no proof. So whenever the proved record changes, the certified blocks since
+// the last read say why.
+import {setTimeout as sleep} from "node:timers/promises";
+import {operationsIn, statusOf, stopped, whyOpen} from "./clearances.mjs";
+import {NoAnswer, Refused} from "./errors.mjs";
+import {padIn} from "./evaluator.mjs";
+import {hex, nameOf, same, sentence} from "./messages.mjs";
+import {Places, isOnPad, obstacleOf, placeName} from "./places.mjs";
+import {reservationOf, updated} from "./values.mjs";
+/** @import {Messages} from "#messages" */
+/** @import {Fields} from "./codec.mjs" */
+/** @import {Timetable} from "./evaluator.mjs" */
+/** @import {Client, RequestStatus, Reservation} from "./index.d.ts" */
+/** @import {Parts} from "./places.mjs" */
+
+export const pace = {
+  readMs: 500, // between two reads of the reservation
+  retryMs: 5000, // between two requests, searches for a place, or searches for a refusal
+  renewMs: 20000, // a port answers a request to take off only for 2 minutes
+};
+const WINDOW_LEFT_MS = 30000; // with less, a request to land gets a new window
+const AIRBORNE = 1; // a flag
+const UNENDED = ["held", "confirmed", "cleared", "contingent", "waitlisted"];
+// These refusals of a request pass, or the next read finds their cause.
+const PASSING = [
+  "expired",
+  "moved",
+  "pad_closed",
+  "pad_stopped",
+  "slot_taken",
+  "state",
+  "version",
+];
+// Operations that end the wait, and the code with which they do.
+const LANDING_ENDS = new Map([
+  ["reassign", "reassigned"],
+  ["go_around", "moved"],
+  ["declare_emergency", "emergency"],
+]);
+const TAKE_OFF_ENDS = new Map([
+  ...LANDING_ENDS,
+  ["abort_take_off", "aborted"],
+  ["amend", "moved"],
+  ["revoke", "withdrawn"],
+]);
+
+/** @param {string} code */
+const ending = (code) => new Refused(code, statusOf("closed", code).text);
+/** @param {Reservation} reservation */
+const unconfirmed = ({state}) =>
+  new Refused("state", `the reservation is ${state}, not confirmed`);
+
+// One call of Client.waitForClearance(). index.d.ts explains the options.
+export class Waiting {
+  #parts;
+  #seen;
+  #options;
+  #isLanding;
+  /** @type {Messages["record_reservation"] | undefined} */
+  #record; // as last proved, by the block #height
+  #height = 0;
+  #firstHeight = 0;
+  /** @type {RequestStatus | undefined} */
+  #status; // as last reported
+  #refusal = ""; // of the last request, or of the port's last `clear`
+  #askedAt = -Infinity;
+  #explainAt = performance.now() + pace.retryMs;
+  #divertAfterMs;
+  #divertAt;
+  /** @type {Fields[]} */
+  #diversions = []; // the go-arounds that this call has sent
+  /** @type {Set<string>} */
+  #left = new Set(); // names of places
+
+  /**
+   * @param {Parts} parts
+   * @param {Reservation} seen
+   * @param {Parameters<Client["waitForClearance"]>[1]} options
+   */
+  constructor(parts, seen, options) {
+    this.#parts = parts;
+    this.#seen = seen;
+    this.#options = options;
+    this.#isLanding = seen.movement === "arrival";
+    this.#divertAfterMs = options.divertAfterMs ?? Infinity;
+    this.#divertAt = performance.now() + this.#divertAfterMs;
+  }
+
+  /** @param {number} deadline */
+  async run(deadline) {
+    for (;;) {
+      this.#options.signal?.throwIfAborted();
+      try {
+        const cleared = await this.#step();
+        if (cleared) return cleared;
+      } catch (error) {
+        const {isClosed} = this.#parts.evaluators.network.links;
+        if (!(error instanceof NoAnswer) || isClosed) throw error;
+        if (this.#status?.code !== "no_answer")
+          this.#report({
+            state: "open",
+            code: "no_answer",
+            text: error.message,
+            stops: [],
+          });
+      }
+      if (performance.now() >= deadline)
+        throw new NoAnswer(
+          "no clearance has come in time. The request may be open" +
+            (this.#isLanding
+              ? ""
+              : ", so the aircraft may start: call abort()"),
+        );
+      await sleep(pace.readMs);
+    }
+  }
+
+  async #step() {
+    const table = await this.#read();
+    if (!table) return null;
+    const record = this.#record,
+      {state} = this.#seen;
+    if (state === "cleared") return reservationOf(record);
+    if (isOnPad(record)) throw ending("ended");
+    if (state !== "confirmed" && !(this.#isLanding && state === "contingent"))
+      throw unconfirmed(this.#seen);
+
+    this.#options.signal?.throwIfAborted();
+    if (this.#isRequestDue(table)) await this.#request();
+    else if (performance.now() >= this.#explainAt && record.asked) {
+      const {evaluators, deadline} = this.#parts;
+      this.#refusal = await whyOpen(
+        evaluators.network,
+        record,
+        deadline(),
+        this.#firstHeight,
+      );
+      this.#explainAt = performance.now() + pace.retryMs;
+    }
+    this.#report(this.#statusIn(table));
+
+    if (!(record.flags & AIRBORNE))
+      this.#divertAt = performance.now() + this.#divertAfterMs;
+    else if (performance.now() >= this.#divertAt) await this.#divert();
+    return null;
+  }
+
+  // ---- what has happened ----
+
+  // Prove the reservation, and throw Refused if somebody has decided otherwise.
+  // Return null if the reservation must be read at another place or time.
+  async #read() {
+    const {client, evaluators, deadline} = this.#parts;
+    const seen = this.#seen,
+      former = this.#record;
+    const window = {start: +seen.start, end: +seen.start + 1};
+    const table = await evaluators.window(seen.port, window, deadline());
+    const record = table.records.find(({id}) => hex(id) === seen.id);
+
+    if (!former) this.#firstHeight = table.height;
+    else if (
+      record?.version !== former.version ||
+      record.asked !== former.asked
+    ) {
+      await this.#follow(record, table.height);
+      if (this.#seen !== seen) return null; // this call has diverted it
+    }
+
+    const present = record
+      ? reservationOf(record)
+      : await client.reservation(seen);
+    if (!UNENDED.includes(present.state)) throw ending("ended");
+    if (placeName(present) !== placeName(seen)) throw ending("moved");
+    if (!record) {
+      if (present.state === "waitlisted") throw unconfirmed(present);
+      this.#seen = {...seen, start: present.start};
+      return null;
+    }
+
+    if (!former) await this.#checkFirst(present);
+    this.#seen = {...present, movement: seen.movement};
+    [this.#record, this.#height] = [record, table.height];
+    return table;
+  }
+
+  /**
+   * Compare the first proved state with the reservation that the caller has seen.
+   * @param {Reservation} present
+   */
+  async #checkFirst({id, state, movement, version, end}) {
+    const isCleared = state === "cleared";
+    if (isCleared && movement !== this.#seen.movement)
+      throw new Refused(
+        "state",
+        "the reservation is cleared for the other movement",
+      );
+    // A clearance raises the version, too.
+    if (!this.#isLanding && version > this.#seen.version + +isCleared)
+      throw new Refused("version", sentence("version"));
+
+    if (state === "contingent" && Date.now() < +end) {
+      const {evaluators, deadline} = this.#parts;
+      const acts = (
+        await evaluators.history(Buffer.from(id, "hex"), deadline())
+      )
+        .map(({cause}) => nameOf(cause))
+        .filter((name) =>
+          ["declare_emergency", "go_around", "revoke"].includes(name),
+        );
+      if (acts.at(-1) === "declare_emergency") throw ending("emergency");
+    }
+  }
+
+  /**
+   * Find the causes of a change in the blocks up to `last`.
+   * @param {Messages["record_reservation"] | undefined} record
+   * @param {number} last
+   */
+  async #follow(record, last) {
+    const {evaluators, deadline} = this.#parts;
+    const {id, pair, asked} = this.#record,
+      {port, pad} = this.#seen;
+    const ends = this.#isLanding ? LANDING_ENDS : TAKE_OFF_ENDS;
+    const span = {first: this.#height + 1, last},
+      moves = [];
+    let wasStopped = false;
+    for await (const op of operationsIn(evaluators.network, span, deadline())) {
+      const {name, fields} = op;
+      if (op.code !== "granted") continue;
+      if (name === "stop_pad" && fields.port === port)
+        wasStopped ||= ["", pad].includes(fields.pad);
+      else if (name === "go_around" && this.#isOwn(fields))
+        moves.push(op.details);
+      else if (
+        ends.has(name) &&
+        [id, pair].some((each) => same(each, fields.reservation))
+      )
+        throw ending(ends.get(name));
+    }
+
+    this.#height = last;
+    for (const details of moves) this.#arrive(details);
+    if (
+      this.#isLanding ||
+      !record ||
+      reservationOf(record).state !== "confirmed"
+    )
+      return;
+    // A movement of the aircraft, or a clearance that has expired, also ends a
+    // request to take off.
+    if (asked && !record.asked && !wasStopped) throw ending("withdrawn");
+  }
+
+  /** @param {Fields} fields of a go-around in a block */
+  #isOwn(fields) {
+    return this.#diversions.some(
+      ({reservation, version, port = "", pad = "", start = 0}) =>
+        same(reservation, fields.reservation) &&
+        `${version} ${port} ${pad} ${start}` ===
+          `${fields.version} ${fields.port} ${fields.pad} ${fields.start}`,
+    );
+  }
+
+  /** @param {Timetable} table */
+  #statusIn(table) {
+    const {pad} = this.#seen;
+    const state = this.#record.asked || !this.#refusal ? "open" : "closed";
+    let obstacle = obstacleOf(table, pad, Date.now());
+    if (obstacle === "stopped")
+      return stopped(this.#isLanding ? state : "closed", padIn(table, pad));
+    if (obstacle === "pad_busy" && !this.#isLanding) obstacle = ""; // the aircraft itself is there
+    return statusOf(state, obstacle || this.#refusal || "waiting");
+  }
+
+  /** @param {RequestStatus} status */
+  #report(status) {
+    if (JSON.stringify(status) === JSON.stringify(this.#status)) return;
+    this.#status = status;
+    this.#options.onStatus?.(status);
+  }
+
+  // ---- what this call sends ----
+
+  /** @param {Timetable} table */
+  #isRequestDue(table) {
+    const {asked, pad, start, end} = this.#record;
+    const isOpen = this.#seen.state === "confirmed" && asked;
+    const ageMs = performance.now() - this.#askedAt;
+    if (!this.#isLanding)
+      return (
+        padIn(table, pad).stops.length === 0 &&
+        ageMs >= (isOpen ? pace.renewMs : pace.retryMs)
+      );
+    if (!isOpen || end - Date.now() < WINDOW_LEFT_MS)
+      return ageMs >= pace.retryMs;
+    // A request before the window moves it forward, once the pad is free.
+    return Date.now() < start && ageMs >= pace.renewMs;
+  }
+
+  async #request() {
+    const {now, aircraft} = this.#options;
+    [this.#askedAt, this.#refusal] = [performance.now(), ""];
+    try {
+      this.#seen = await this.#parts.client.requestClearance(this.#seen, {
+        now: now && Date.now() < this.#record.start,
+        aircraft,
+      });
+      // A change that ends this request must show in the next read.
+      this.#record = {...this.#record, asked: -1};
+    } catch (error) {
+      if (!(error instanceof Refused && PASSING.includes(error.code)))
+        throw error;
+      if (!["moved", "pad_stopped", "version"].includes(error.code))
+        this.#refusal = error.code;
+    }
+  }
+
+  // The next read finds the go-around in its block, also after a lost answer.
+  async #divert() {
+    this.#divertAt = performance.now() + pace.retryMs;
+    const places = new Places(this.#parts, this.#seen, this.#options.priceMax);
+    // A port's rule, such as one about the wind, holds for its other pads, too.
+    const fields = await places.best(this.#left, this.#refusal !== "port_rule");
+    if (!fields) return;
+
+    this.#options.signal?.throwIfAborted();
+    this.#diversions.push(fields);
+    try {
+      await this.#parts.client.submit([["go_around", fields]]);
+    } catch (error) {
+      if (!(error instanceof Refused && PASSING.includes(error.code)))
+        throw error;
+    }
+  }
+
+  /**
+   * Take the result of a go-around that this call has sent.
+   * @param {Fields} details
+   */
+  #arrive(details) {
+    const before = this.#seen;
+    this.#seen = updated(before, details);
+    [this.#askedAt, this.#refusal] = [-Infinity, ""];
+    if (
+      placeName(before) === placeName(this.#seen) &&
+      +before.start === details.start
+    )
+      return; // another aircraft has taken the window first
+
+    this.#left.add(placeName(before));
+    const waitMs = Math.max(0, details.start - Date.now());
+    this.#divertAt =
+      performance.now() + Math.max(pace.retryMs, waitMs + this.#divertAfterMs);
+    this.#options.onDivert?.(this.#seen);
+  }
+}
