@@ -49,7 +49,7 @@ def serve(controller, task):
     match task:
         case perch.Request(is_landing=True):
             wish = "declares an EMERGENCY" if task.is_emergency else "asks to land"
-            question = f"{task.aircraft} {wish}. Is the pad empty?"
+            question = f"{task.aircraft} {wish}. Is the {'CLOSED ' * task.is_closed}pad empty?"
             ask(controller, task, question, controller.clear, controller.postpone)
         case perch.Request():
             question = f"{task.aircraft} asks to take off. Is it on the pad, with nobody near?"

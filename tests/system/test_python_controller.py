@@ -31,6 +31,7 @@ from perch.values import time_of, window_of
 EXAMPLE = ROOT / "schemas/examples/controller.py"
 NOW, MINUTE_MS = 10**12, 60_000
 MINUTE = timedelta(minutes=1)
+STOPS = [dict(number=1, key=bytes(32), reason="a dog", since=NOW)]
 AIRCRAFT = (f"JA{number}" for number in itertools.count(1))
 
 # ---- the rules ----
@@ -50,19 +51,20 @@ def cleared(aircraft, **fields):
     return record(aircraft, **dict(state=CLEARED, asked=0, until=NOW + MINUTE_MS) | fields)
 
 
-def emergency(aircraft, pad="A"):
-    return record(aircraft, pad, state=CONTINGENT, flags=tasks.AIRBORNE, asked=0, declared=True)
+def emergency(aircraft, pad="A", insisted=0):
+    return record(aircraft, pad, state=CONTINGENT, flags=tasks.AIRBORNE, asked=0, insisted=insisted)
 
 
 def table_of(*records, **pad_a):
     """Pads A and B are in one group."""
-    pad = dict(open=1, blocked=0, closures=[], unusable="", unusable_until=0, departing_until=0)
+    pad = dict(open=1, blocked=0, closures=[], stops=[], unusable_until=0, departing_until=0)
     pads = [
         pad | dict(name="A", group="AB") | pad_a,
         pad | dict(name="B", group="AB"),
         pad | dict(name="C", group="C"),
     ]
-    return Timetable(1, {"pads": pads}, {each["id"]: each for each in records}, b"")
+    port = {"pads": pads, "next_number": 1}
+    return Timetable(1, port, {each["id"]: each for each in records}, b"")
 
 
 def kinds_of(found):
@@ -72,7 +74,7 @@ def kinds_of(found):
 def tasks_of(*records, port=None, now=NOW, is_serving=True, pending=(), **pad_a):
     """Return each task's class and aircraft."""
     port = port or tasks.PortState()
-    declared = [each["id"].hex() for each in records if "declared" in each]
+    declared = {each["id"].hex(): each["insisted"] for each in records if "insisted" in each}
     port.update(table_of(*records, **pad_a), declared)
     return kinds_of(port.tasks(now, is_serving, pending))
 
@@ -118,7 +120,8 @@ def test_some_requests_are_no_task(fields):
     "cause",
     [
         dict(now=NOW + MINUTE_MS - tasks.MARGIN_MS),
-        dict(unusable="stop: a dog"),
+        dict(stops=STOPS),
+        dict(unusable_until=NOW + 1),
         dict(closures=[{"from": NOW, "until": NOW + 1}]),
         dict(is_serving=False),
     ],
@@ -231,6 +234,18 @@ def test_a_second_clearance_can_end_like_the_first():
     assert tasks_of(cleared("X"), port=port) == [(Clearance, "X")]
 
 
+def test_only_a_pilot_who_insists_overrules_an_earlier_closure():
+    def found(insisted, **pad_a):
+        port = running_port()
+        tasks_of(emergency("X", insisted=insisted), port=port, **pad_a)
+        return [each.is_closed for each in port.tasks(NOW, True, ())]
+
+    closures = [{"from": NOW - 2, "until": NOW + 1}]
+    assert found(NOW) == [False] and found(NOW - 1, closures=closures) == [True]
+    assert found(0, closures=closures) == found(NOW - 2, closures=closures) == []
+    assert found(NOW, stops=STOPS) == []
+
+
 def test_a_take_off_needs_a_request_from_after_the_release():
     for asked, found in (NOW - 2, []), (NOW, [(Request, "X")]):
         take_off = record("X", movement=DEPARTURE, asked=asked)
@@ -248,12 +263,6 @@ def test_an_emergency_ends_with_its_window():
     port.admit_emergency(*port.tasks(NOW, True, ()), NOW)
     assert tasks_of(emergency("X"), port=port) == [(Clearance, "X")]
     assert tasks_of(emergency("X") | {"end": NOW}, port=port) == [(Unreported, "X")]
-
-
-def test_the_end_of_a_missing_flight_stops_no_pad():
-    for end, count in (NOW, 1), (NOW - tasks.OVERDUE_MS, 0):
-        tasks_of(emergency("X") | {"end": end}, port=(port := running_port()))
-        assert len([*port.maybe_revoked(table_of(), (), NOW)]) == count
 
 
 # ---- the answers ----
@@ -305,7 +314,7 @@ def test_a_revoke_is_sent_once(offline, monkeypatch):
     offline.revoke(*read(offline, cleared("X")))
     offline.stayed(*offline.tasks())
     offline._deliver(*offline._answers)
-    assert sign.call_args.args[3:] == (5000, b"ctrl") and sent(offline) == []
+    assert sign.call_args.args[3:] == (5000,) and sent(offline) == []
     assert kinds_of(read(offline, cleared("X"))) == [(Unreported, "X")]
 
 
@@ -316,12 +325,30 @@ def test_no_revoke_without_a_current_read(offline):
     assert sent(offline) == [] and kinds_of(offline.tasks()) == [(Unreported, "X")]
 
 
-def test_a_stop_revokes_the_clearance_at_once(offline):
-    stop = dict(unusable="stop: a dog", unusable_until=NOW + 10 * MINUTE_MS)
+def test_a_fault_revokes_the_clearance_at_once(offline):
+    fault = dict(unusable_until=NOW + 10 * MINUTE_MS)
     read(offline, cleared("X"))
     for expected in ["revoke"], []:
-        assert kinds_of(read(offline, cleared("X"), **stop)) == [(Unreported, "X")]
+        assert kinds_of(read(offline, cleared("X"), **fault)) == [(Unreported, "X")]
         assert sent(offline) == expected
+
+
+def test_a_button_stops_a_pad_without_the_ledger(offline):
+    (clearance,) = read(offline, cleared("X"))
+    offline._read_at -= perch.controller.CURRENT_S
+    for _ in range(2):
+        offline.stop_pad("A")
+    assert kinds_of(offline.tasks()) == [(Unreported, "X")]
+    (answer,) = offline._answers
+    assert answer.is_report and answer.operation[0] == "stop_pad"
+    with pytest.raises(ValueError, match="no pad"):
+        offline.stop_pad("Z")
+
+
+def test_an_older_network_gets_no_clearance(offline):
+    offline._evaluators.retry.return_value.port["next_number"] = 0
+    with pytest.raises(perch.PerchError, match="raise the version"):
+        offline._read_port()
 
 
 def test_a_measured_movement_keeps_its_clearance(offline):
@@ -370,7 +397,7 @@ def test_a_missing_history_delays_only_its_flight(offline, error):
     offline._look_up()
     assert kinds_of(read(offline, *both)) == [(Request, "Z")]
 
-    offline._last_granted = lambda *_: [(None, mock.Mock(details={"version": 1}))]
+    offline._find_declaration = lambda lookup: setattr(lookup, "is_declared", True)
     offline._look_up()
     assert kinds_of(read(offline, *both)) == [(Request, "X"), (Request, "Z")]
 
@@ -378,20 +405,6 @@ def test_a_missing_history_delays_only_its_flight(offline, error):
 def test_an_unproved_emergency_is_taken_over_too(offline):
     offline._state.is_taking_over = True
     assert kinds_of(read(offline, emergency("X"))) == [(Unreported, "X")]
-
-
-def test_a_withdrawn_clearance_holds_its_group_until_the_cause_is_known(offline):
-    again = record("X", version=2)
-    read(offline, cleared("X"))
-    offline.stayed(*read(offline, again))
-    offline._evaluators.history.side_effect = perch.NoAnswer("down")
-    for _ in range(2):
-        assert read(offline, again) == []
-        offline._look_up()
-
-    offline._evaluators.history.side_effect = None  # the history has no `revoke`
-    offline._look_up()
-    assert kinds_of(read(offline, again)) == [(Request, "X")] and sent(offline) == []
 
 
 def test_a_postponed_report_holds_only_its_group(offline):
@@ -407,7 +420,7 @@ def test_a_postponed_report_holds_only_its_group(offline):
 def test_a_port_without_a_usable_pad_is_not_ready(offline):
     for pad in offline._state.pads.values():
         assert offline._find_cause() == "ready"
-        pad["unusable"] = "stop: a dog"
+        pad["stops"] = STOPS
     assert offline._find_cause() == "pads"
 
 
@@ -420,18 +433,6 @@ def test_a_port_without_its_attendant_is_not_ready(offline):
         assert offline.tasks() == [request] and offline._find_cause() == "pads"
         way_out()
         assert offline._find_cause() == "ready"
-
-
-def test_repeated_aborts_hold_no_group(offline):
-    for version in 1, 5:
-        found = read(offline, record("X", asked=0, version=version), record("Y", "B"))
-        assert kinds_of(found) == [(Request, "Y")]
-
-
-def test_a_clearance_between_two_reads_can_be_revoked_too(offline):
-    offline.clear(*read(offline, record("X")))
-    sent(offline)
-    assert read(offline, record("X", version=3)) == []
 
 
 def test_a_long_movement_leaves_the_port_ready(offline):
@@ -544,10 +545,9 @@ def settings(cluster, name):
     return cluster.json["genesis"], cluster.dir / f"keys/{name}.key", evaluator, name
 
 
-def as_staff(cluster, own_port, name, **fields):
-    genesis, key, evaluator, _ = settings(cluster, own_port)
-    with perch.Client(genesis, key, evaluator=evaluator) as staff:
-        staff.submit((name, fields))
+def staff_of(cluster, port):
+    genesis, key, evaluator, _ = settings(cluster, port)
+    return perch.Client(genesis, key, evaluator=evaluator)
 
 
 def task_of(controller, kind):
@@ -658,7 +658,9 @@ def test_an_emergency_from_before_the_start_may_land(cluster, alice):
     landing = ask_to_land(alice, "haneda", "B")
     with perch.Controller(*settings(cluster, "haneda")) as controller:
         clear(controller)
-        alice.submit(("declare_emergency", {"reservation": bytes.fromhex(landing.id)}))
+        with staff_of(cluster, "haneda") as staff:
+            number = staff.close_pad("haneda", "B", "ice")
+        alice.declare_emergency(landing, ("haneda", "B"), insists=True)
     with perch.Controller(*settings(cluster, "haneda")) as controller:
 
         def request():
@@ -668,11 +670,14 @@ def test_an_emergency_from_before_the_start_may_land(cluster, alice):
                 elif isinstance(task, Request):
                     return task
 
-        assert until(request, 30, "the request").is_emergency
+        task = until(request, 30, "the request")
+        assert task.is_emergency and task.is_closed
         controller.moved(clearance := clear(controller))
         controller.postpone(Occupant("B", clearance.aircraft), timedelta(0))
         controller.vacated(task_of(controller, Occupant))
     assert alice.reservation(landing).state == "released"
+    with staff_of(cluster, "haneda") as staff:
+        staff.open_pad("haneda", "B", number)
 
 
 def test_a_revoked_take_off_stays(cluster, alice):
@@ -709,12 +714,13 @@ def test_a_slow_delivery_hides_no_stop(alone, monkeypatch):
         monkeypatch.setattr(controller, "_deliver", lambda _: is_stuck.set() or pause(60))
         controller.clear(request)
         assert is_stuck.wait(10)
-        as_staff(cluster, "naha", "report_unusable", port="naha", pad="A", reason="stop: a dog")
-        until(lambda: controller._state.pads["A"]["unusable"], 8, "the stop")
+        with staff_of(cluster, "naha") as staff:
+            staff.stop_pad("naha", "A", "a dog")
+        until(lambda: controller._state.pads["A"]["stops"], 8, "the stop")
         controller._answers.clear()
 
 
-def test_only_the_revoke_of_the_staff_stops_the_pad(alone):
+def test_a_button_stops_the_pad_and_a_revoke_does_not(alone):
     cluster, alice = alone
     landing = ask_to_land(alice, "naha", "A")
 
@@ -730,15 +736,16 @@ def test_only_the_revoke_of_the_staff_stops_the_pad(alone):
         alice.request_clearance(landing)
         until(clear_pad, 30, "a second clearance")
 
-        as_staff(cluster, "naha", "revoke", reservation=bytes.fromhex(landing.id))
+        controller.stop_pad("A")
+        (stop,) = until(lambda: controller.tasks() and alice.pads("naha")[0].stops, 20, "a stop")
+        controller.stayed(task_of(controller, Unreported))
         alice.request_clearance(landing)
+        until(lambda: any(each["asked"] for each in controller._state.records.values()), 20, "read")
+        assert controller.tasks() == [] and alice.request_status(landing).stops == [stop]
 
-        def is_stopped():
-            clear_pad()
-            return controller._state.pads["A"]["unusable"] == "stop: clearance revoked"
-
-        until(is_stopped, 8, "a stop")
-        assert alice.reservation(landing).state == "confirmed"
+        with staff_of(cluster, "naha") as staff:
+            staff.release_stop("naha", "A", stop.number)
+        until(clear_pad, 30, "a clearance after the release")
 
 
 def test_a_report_outlasts_an_outage(cluster, alice, monkeypatch):

@@ -1,7 +1,7 @@
 """perch/controller.py -- does the protocol's part of a port's controller.
 
-Separate threads send the heartbeats, send the program's answers, look up the causes of
-changes, and read the port's proved state, from which tasks.py derives the tasks. So no
+Separate threads send the heartbeats, send the program's answers, look up the
+emergencies, and read the port's proved state, from which tasks.py derives the tasks. So no
 call waits for the network, and a slow transaction or history delays no stop.
 """
 
@@ -15,13 +15,13 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 
 from .calls import Call, Cancelled, pause
-from .client import Client, Path, now_ms
+from .client import Client, Path
 from .errors import NoAnswer, PerchError, Refused, Unproved
 from .evaluator import Timetable
 from .genesis import parse_zpl
-from .messages import OPERATIONS, Fields, must
+from .messages import Fields, check, must
 from .network import log
-from .proofs import block_of
+from .proofs import block_of, name_of
 from .readiness import Heartbeats
 from .tasks import (
     AIRBORNE,
@@ -30,7 +30,6 @@ from .tasks import (
     CONTINGENT,
     DEPARTURE,
     ROUTINE,
-    STOP,
     Clearance,
     Movement,
     Occupant,
@@ -39,12 +38,11 @@ from .tasks import (
     Task,
     Unreported,
     end_of,
-    is_on_pad,
     is_revocable,
     urgency_of,
 )
-from .transactions import encode_operations, settle, sign
-from .values import Operation, Transaction, ms_of
+from .transactions import encode_operations, older_network, settle, sign
+from .values import ms_of, now_ms
 
 EMPTY, OCCUPIED = 1, 2  # results of a measurement
 TRY_S = 5  # limit for one try with the network
@@ -58,8 +56,7 @@ UNANSWERED_S = 60  # a landing may wait so long for a program that answers no ta
 CLOCK_MS = 3000  # largest difference from the nodes' clocks
 MEASURED_MS = 5000  # the ledger accepts a measurement for so long
 REPORT_MS = 60_000  # validity of a report's signature
-STOP_REPEAT_MS = 300_000  # a stop is repeated so long before it lapses
-MARK = b"ctrl"  # ends a transaction's id, or a controller would take a `revoke` for the staff's
+DECLARE = "declare_emergency"
 POSTPONE = timedelta(seconds=20)
 CAUSES = {
     "ledger": "it cannot read the ledger",
@@ -72,7 +69,7 @@ CAUSES = {
 
 @dataclass(eq=False)
 class Answer:
-    """An operation that is on its way to the ledger. A report of an event is sent until
+    """An operation that is on its way to the ledger. A report or a stop is sent until
     it is final. Any other answer is dropped when it is older than MEASURED_MS."""
 
     pad: str
@@ -86,11 +83,12 @@ class Answer:
 
 @dataclass(eq=False)
 class Lookup:
-    """A question to the history of a reservation. It is repeated until it has a result."""
+    """The search for the emergency that has made a version of a flight. It is repeated
+    until it has a result."""
 
-    question: Callable[[Fields], bool]
     record: Fields
-    result: bool | None = None
+    is_declared: bool | None = None
+    insisted: int = 0  # the block's time if the pilot insists, in Unix ms
     tried_at: float = -math.inf
 
 
@@ -131,7 +129,6 @@ class Controller:
         self._state = PortState()
         self._answers: list[Answer] = []
         self._declared: dict[tuple[str, int], Lookup] = {}  # by id and version
-        self._revokes: list[Lookup] = []  # their pad groups get no clearance
         self._postponed: dict[Task, float] = {}
         self._failure: Exception | None = None
         self._called_at = self._answered_at = time.monotonic()
@@ -139,7 +136,7 @@ class Controller:
         self._announced = "silent"  # the state in the last heartbeat
         self._denials = 0  # heartbeats in a row that did not get a free lease
 
-        work = self._keep_lease, self._follow_ledger, self._send_answers, self._find_causes
+        work = self._keep_lease, self._follow_ledger, self._send_answers, self._prove_emergencies
         self._threads = [self._start(each) for each in work]
 
     @classmethod
@@ -184,8 +181,8 @@ class Controller:
     def tasks(self) -> list[Task]:
         """Return the present tasks, the most urgent first: Unreported and emergencies, the
         newest first; then clearances, landings, take-offs and occupants. A task stays equal
-        while it lasts. Raises PerchError if another controller serves the port, and Refused
-        ("not_found") if there is no such port. Then stop all aircraft."""
+        while it lasts. Raises PerchError if another controller serves the port or the network
+        is too old, and Refused ("not_found") if there is no such port. Then stop all aircraft."""
         with self._changed:
             if self._failure:
                 raise self._failure
@@ -208,7 +205,10 @@ class Controller:
                 self._changed.wait(READ_S)
 
     def _present_tasks(self) -> list[Task]:
-        pads = [each.pad for each in self._answers] + [each.record["pad"] for each in self._revokes]
+        pads = [each.pad for each in self._answers]
+        self._state.stopping = [
+            each.pad for each in self._answers if each.operation[0] == "stop_pad"
+        ]
         return self._state.tasks(now_ms(), self._is_serving(), pads)
 
     def _is_serving(self) -> bool:
@@ -256,6 +256,22 @@ class Controller:
                 self._answered_at = time.monotonic()
                 self._state.stop(clearance)
                 self._withdraw(clearance)
+
+    def stop_pad(self, pad: str, reason: str = "stop button") -> None:
+        """Stop a pad, because a person has pressed a button beside it. Its Clearance becomes
+        Unreported at once, also without the network. The stop reaches the ledger later, and
+        belongs to the controller's key. Only the staff release it."""
+        fields = {"port": self.port, "pad": pad, "reason": reason}
+        check("op_stop_pad", fields)
+        with self._changed:
+            known = self._state.pads
+            must(pad and (pad in known or not known), f"pad: {self.port} has no pad {pad!r}")
+            if not any(
+                each.operation[0] == "stop_pad" and each.pad == pad and not each.is_over
+                for each in self._answers
+            ):
+                self._send(pad, "stop_pad", **fields).is_report = True
+            self._present_tasks()  # ends the Clearance, even if the stop is released very soon
 
     def moved(self, task: Clearance | Unreported, at: datetime | None = None) -> None:
         """Report that the aircraft has landed or taken off. `at` is the measured time of the
@@ -437,7 +453,7 @@ class Controller:
                 pause(READ_S)
             pause(0)
 
-    def _find_causes(self) -> None:
+    def _prove_emergencies(self) -> None:
         while True:
             with self._changed:
                 self._changed.wait_for(self._open_lookups, READ_S)
@@ -473,8 +489,7 @@ class Controller:
                     raise Refused("destination", text)
             if (left := answer.made + MEASURED_MS - now_ms()) > 0:
                 operations = encode_operations([answer.operation])
-                mark = MARK if name == "revoke" else b""
-                signed = sign(self._client._identity, operations, None, left, mark)
+                signed = sign(self._client._identity, operations, None, left)
                 settle(self._network, signed, time.monotonic() + TRY_S)
 
     def _deliver_report(self, answer: Answer) -> None:
@@ -482,7 +497,7 @@ class Controller:
         transaction can have no effect."""
         if not answer.signed:
             operations, answer.made = encode_operations([answer.operation]), now_ms()
-            answer.signed = sign(self._client._identity, operations, None, REPORT_MS, MARK).data
+            answer.signed = sign(self._client._identity, operations, None, REPORT_MS).data
         elif now_ms() > answer.made + REPORT_MS:
             # Only a later block proves the expiry. The ledger refuses this, in a block.
             with contextlib.suppress(Refused, NoAnswer):
@@ -509,37 +524,27 @@ class Controller:
             deadline,
         )
 
+        if not table.port["next_number"]:  # its stops would be missing
+            raise PerchError(older_network("1 or 2"))
+
         with self._changed:
-            emergencies, unproved = self._find_emergencies(table)
-            clearing = [each.request.reservation for each in self._answers if each.request]
-            for record in self._state.maybe_revoked(table, clearing, now_ms()):
-                self._revokes.append(Lookup(self._is_revoked_by_others, record))
-            self._state.update(table, emergencies, unproved)
-            self._stop_revoked()
+            self._state.update(table, *self._find_emergencies(table))
             self._table, self._read_at = table, began
             self._answers = [each for each in self._answers if each not in delivered]
             if self._is_serving():
                 self._revoke_unsafe()
-                self._repeat_stops()
             self._changed.notify_all()
 
     def _revoke_unsafe(self) -> None:
-        """Otherwise a pilot would see a clearance for a stopped pad until somebody answers."""
+        """Otherwise a pilot would see a clearance for an unsafe pad until somebody answers."""
         pending = [each.pad for each in self._answers]
         for record in self._state.unsafe_clearances(now_ms(), pending):
             self._send(record["pad"], "revoke", reservation=record["id"])
 
-    def _repeat_stops(self) -> None:
-        """The staff's stop would lapse after 10 minutes."""
-        for name, pad in self._state.pads.items():
-            reason, is_due = pad["unusable"], pad["unusable_until"] < now_ms() + STOP_REPEAT_MS
-            if reason.startswith(STOP) and is_due and not self._answers:
-                self._send(name, "report_unusable", port=self.port, pad=name, reason=reason)
-
-    # ---- the history ----
+    # ---- emergencies ----
 
     def _open_lookups(self) -> list[Lookup]:
-        return [each for each in (*self._declared.values(), *self._revokes) if each.result is None]
+        return [each for each in self._declared.values() if each.is_declared is None]
 
     def _look_up(self) -> bool:
         """Try the lookup that has waited longest. Return false if it has failed."""
@@ -549,7 +554,7 @@ class Controller:
             return True
 
         try:
-            lookup.result = lookup.question(lookup.record)
+            self._find_declaration(lookup)
         except (NoAnswer, Refused, Unproved) as error:
             if lookup.tried_at == -math.inf:
                 log.warning(
@@ -558,13 +563,13 @@ class Controller:
         with self._changed:
             lookup.tried_at = time.monotonic()
             self._changed.notify_all()
-        return lookup.result is not None
+        return lookup.is_declared is not None
 
-    def _find_emergencies(self, table: Timetable) -> tuple[list[str], list[str]]:
-        """Return the ids of the proved emergencies, and of those that lack a result.
+    def _find_emergencies(self, table: Timetable) -> tuple[dict[str, int], list[str]]:
+        """Return the proved emergencies as PortState has them, and the ids that lack a result.
         A flight is also contingent when it has lost its window. That permits nothing."""
         contingent = {
-            (key.hex(), record["version"]): Lookup(self._is_declared, record)
+            (key.hex(), record["version"]): Lookup(record)
             for key, record in table.records.items()
             if record["state"] == CONTINGENT and record["flags"] & AIRBORNE
         }
@@ -573,58 +578,27 @@ class Controller:
 
         # Without its proof, an emergency would end the landing that its pilot has begun.
         self._changed.notify_all()
-        self._changed.wait_for(lambda: all(each.result is not None for each in new), PROOF_S)
-        results = {key: lookup.result for (key, _), lookup in self._declared.items()}
+        self._changed.wait_for(lambda: all(each.is_declared is not None for each in new), PROOF_S)
+        found = [(key, lookup) for (key, _), lookup in self._declared.items()]
         return (
-            [key for key, result in results.items() if result],
-            [key for key, result in results.items() if result is None],
+            {key: lookup.insisted for key, lookup in found if lookup.is_declared},
+            [key for key, lookup in found if lookup.is_declared is None],
         )
 
-    def _is_declared(self, record: Fields) -> bool:
-        """True if a certified block has an emergency that made this version of a flight."""
-        return any(
-            op.details["version"] == record["version"]
-            for _, op in self._last_granted("declare_emergency", record["id"])
-        )
-
-    def _is_revoked_by_others(self, record: Fields) -> bool:
-        """True if the staff or the authority have revoked this version, or a later one."""
-        found = self._last_granted("revoke", record["id"], record["version"])
-        return any(not tx.id.endswith(MARK.hex()) for tx, _ in found)
-
-    def _stop_revoked(self) -> None:
-        """Without the stop, the pilot would ask again, and be cleared before the staff have
-        released the pad. A missing history holds a group only while the aircraft may ask."""
-        for lookup in list(self._revokes):
-            name, record = lookup.record["pad"], self._state.records.get(lookup.record["id"].hex())
-            pad, may_ask = self._state.pads.get(name), record and not is_on_pad(record)
-            if lookup.result is None and (may_ask or lookup.tried_at == -math.inf):
-                continue
-
-            self._revokes.remove(lookup)
-            if lookup.result and pad and not pad["unusable"].startswith(STOP):
-                fields = {"port": self.port, "pad": name, "reason": STOP + "clearance revoked"}
-                self._send(name, "report_unusable", **fields).is_report = True
-
-    def _last_granted(
-        self, name: str, key: bytes, after: int = 0
-    ) -> list[tuple[Transaction, Operation]]:
-        """Return a reservation's operations of this name, from the last block that has one.
-        Skip the changes up to the version `after`."""
-        network, deadline = self._network, time.monotonic() + TRY_S
-        heights = [
-            entry["height"]
-            for entry in self._evaluators.history(key, deadline)
-            if OPERATIONS.get(entry["cause"]) == f"op_{name}"
-            and entry["reservation"]["version"] > after
-        ]
-        if not heights:
-            return []
-
-        block = network.first(lambda node: network.certified_block(node, heights[-1]), deadline)
-        return [
-            (tx, op)
-            for tx in block_of(block).transactions
-            for op in tx.operations
-            if (op.name, op.code, op.reservation_id) == (name, "granted", key.hex())
-        ]
+    def _find_declaration(self, lookup: Lookup) -> None:
+        """Find out whether a certified block has an emergency that made the record's version."""
+        network, record, deadline = self._network, lookup.record, time.monotonic() + TRY_S
+        history = self._evaluators.history(record["id"], deadline)
+        heights = [each["height"] for each in history if name_of(each["cause"]) == DECLARE]
+        found = []
+        if heights:
+            block = network.first(lambda node: network.certified_block(node, heights[-1]), deadline)
+            found = [
+                block["time"] if op.fields.get("insists") else 0
+                for tx in block_of(block).transactions
+                for op in tx.operations
+                if (op.name, op.code, op.reservation_id) == (DECLARE, "granted", record["id"].hex())
+                and op.details["version"] == record["version"]
+            ]
+        lookup.insisted = max(found, default=0)
+        lookup.is_declared = bool(found)
