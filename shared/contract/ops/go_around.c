@@ -164,6 +164,8 @@ static void keep_slot(struct op_context *context, uint32_t index)
 {
 	struct state *state = context->state;
 
+	/* The port cannot answer a withdrawn request, so it has not failed. */
+	terms_note_void(state, index);
 	if (contingent_blocks(state, reservation_at(state, index))) {
 		contingent_end_window(state, index, &context->cause);
 		return;
