@@ -41,6 +41,7 @@ static void end_take_off_requests(
 		const struct reservation *one = scanned_at(state, entry);
 
 		if (one->pad != pad || one->asked == 0 ||
+			one->end <= context->now ||
 			one->state != RESERVATION_CONFIRMED ||
 			one->movement == MOVEMENT_ARRIVAL ||
 			(one->flags & FLAG_AIRBORNE) != 0)
