@@ -95,11 +95,14 @@ int known_find_pad(const struct known_port *port, const char *name)
 	return NO_PAD;
 }
 
-static void add_closure(
-	struct known_port *port, size_t pad, time_ms from, time_ms until)
+static void add_closure(struct known_port *port, size_t pad,
+	const struct perch_closure *closure)
 {
-	*APPEND(port->closed, port->closed_count) =
-		(struct known_block){NOTE_CLOSED, 1u << pad, from, until};
+	struct known_block *block = APPEND(port->closed, port->closed_count);
+
+	*block = (struct known_block){
+		NOTE_CLOSED, 1u << pad, closure->from, closure->until};
+	SET_TEXT(block->detail, closure->reason);
 }
 
 void plan_add_port(struct plan_facts *facts, const struct perch_port *port,
@@ -123,10 +126,10 @@ void plan_add_port(struct plan_facts *facts, const struct perch_port *port,
 				self->groups[i] |= 1u << k;
 		}
 		if (!pad->open)
-			add_closure(self, i, 0, INT64_MAX);
+			add_closure(self, i,
+				&(struct perch_closure){.until = INT64_MAX});
 		for (size_t k = 0; k < pad->closures_count; k++)
-			add_closure(self, i, pad->closures[k].from,
-				pad->closures[k].until);
+			add_closure(self, i, &pad->closures[k]);
 	}
 }
 
@@ -166,7 +169,10 @@ void plan_add_taken(struct plan_facts *facts,
 		.pad = pad, .movement = reservation->movement,
 		.tier = reservation->tier,
 		.is_parked =
-			stop_is_on_pad(reservation) && reservation->until != 0};
+			stop_is_on_pad(reservation) && reservation->until != 0,
+		.is_in_air = reservation->state == PERCH_CONFIRMED &&
+			     (reservation->flags & PERCH_AIRBORNE) != 0,
+		.is_asked = reservation->asked != 0};
 	SET_TEXT(block.aircraft, reservation->aircraft);
 	SET_TEXT(block.detail, operator_name);
 	/* No tier displaces a movement that has begun. */
@@ -197,21 +203,6 @@ void plan_add_closed(struct plan_facts *facts, const char *port,
 		index == NO_PAD ? all_pads(self) : 1u << index, time.from,
 		time.until};
 	SET_TEXT(block->detail, why);
-}
-
-void plan_add_reason(struct plan_facts *facts, const char *port,
-	const char *pad, time_ms from, const char *reason)
-{
-	struct known_port *self = put_port(facts, port);
-	int index = known_find_pad(self, pad);
-
-	for (size_t i = 0; index != NO_PAD && i < self->closed_count; i++) {
-		struct known_block *block = &self->closed[i];
-
-		if (block->kind == NOTE_CLOSED && block->pads == 1u << index &&
-			block->start == from)
-			SET_TEXT(block->detail, reason);
-	}
 }
 
 bool plan_avoid(struct plan_facts *facts, const struct plan_step *step,

@@ -57,9 +57,6 @@ void plan_add_taken(struct plan_facts *facts,
  * pads, and `why` can be empty. The port's record has its closures. */
 void plan_add_closed(struct plan_facts *facts, const char *port,
 	const char *pad, struct period time, const char *why);
-/* Add the reason for a pad's closure that begins at `from`. */
-void plan_add_reason(struct plan_facts *facts, const char *port,
-	const char *pad, time_ms from, const char *reason);
 
 /* Add a reservation of the company. `own_ms`: its length without a turnaround,
  * if the caller has followed it since its booking; else 0. */

@@ -26,6 +26,8 @@ struct known_block {
 	int pad;
 	unsigned movement, tier;
 	bool is_parked;
+	bool is_in_air; /* a landing that is not cleared */
+	bool is_asked;
 
 	/* A refused window stands for each one of its aircraft that is at least
 	 * as long, and starts before this time, but not earlier. */

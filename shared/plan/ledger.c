@@ -315,26 +315,6 @@ static void read_place_port(struct place_list *list, struct place_port *port,
 	free(policy);
 }
 
-static void read_next_legs(struct plan_facts *facts, const struct state *state,
-	const struct place_list *list)
-{
-	const struct perch_reservation *landing = &list->question.landing;
-	struct record_reservation record;
-	uint64_t cursor = 0;
-
-	while (state_aircraft_booking_next(
-		state, view_text(landing->aircraft), &cursor, &record)) {
-		struct perch_reservation own = {0};
-
-		if ((time_ms)record.start >= list->period.until ||
-			!key_equal(&record.operator_key,
-				(const struct key *)&landing->operator_key))
-			continue;
-		record_reservation_export(&own, &record);
-		plan_add_own(facts, &own, 0);
-	}
-}
-
 void places_read_state(struct place_list *list, struct plan_facts *facts,
 	const struct state *state, const struct place_question *question)
 {
@@ -353,7 +333,6 @@ void places_read_state(struct place_list *list, struct plan_facts *facts,
 
 	for (size_t i = 0; i < list->port_count; i++)
 		read_place_port(list, &list->ports[i], facts, state);
-	read_next_legs(facts, state, list);
 }
 
 void places_try(struct plan_trial *trial, struct place_list *list,
@@ -377,8 +356,7 @@ void places_try(struct plan_trial *trial, struct place_list *list,
 		if (trial->receipt.ops_count > 0)
 			CHECK(convert_outcome(&outcome, trial->receipt.ops) ==
 				ERR_OK);
-		if (places_take(list, place, &outcome) &&
-			!list->question.is_by_port)
+		if (places_take(list, place, &outcome))
 			places_set_price(place, &quote);
 	}
 }

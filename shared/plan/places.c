@@ -122,6 +122,98 @@ struct landing_place *places_next(struct place_list *list)
 	return NULL;
 }
 
+/* ---- a policy's choice ---- */
+
+_Static_assert(PLACES_MAX <= 32, "place_wishes has a bit for each place");
+
+/* A landing's present terms bind the operator already. */
+static bool is_affordable(const struct place_list *list,
+	const struct plan_price *price, const struct place_wishes *wishes)
+{
+	const struct perch_reservation *landing = &list->question.landing;
+	const struct perch_rate *rate = landing->terms->rate;
+	bool is_signed = landing->terms_count > 0 &&
+			 landing->terms->rate_count > 0 &&
+			 strcmp(rate->currency, price->currency) == 0 &&
+			 price->hourly <= rate->hourly_max;
+
+	if (!wishes->has_limits ||
+		(price->price == 0 && (price->hourly == 0 || is_signed)))
+		return true;
+	return price->price <= wishes->max_price &&
+	       (price->hourly <= wishes->max_hourly || is_signed) &&
+	       (wishes->currency == NULL || wishes->currency[0] == '\0' ||
+		       strcmp(wishes->currency, price->currency) == 0);
+}
+
+/* True if the aircraft has this pad now, and the list sees no obstacle. Then it
+ * waits for a cause that a new slot would not remove. */
+static bool has_failed(
+	const struct place_list *list, const struct landing_place *place)
+{
+	const struct place_question *question = &list->question;
+
+	return place->kind == PLACE_SAME_PAD && place->now == PLACE_FREE &&
+	       question->landing.state == PERCH_CONFIRMED &&
+	       question->landing.start <= question->now &&
+	       question->now < question->landing.end;
+}
+
+static unsigned rank_of(const struct landing_place *place)
+{
+	if (place->kind <= PLACE_SAME_PORT && place->now == PLACE_FREE)
+		return 0;
+	return place->kind == PLACE_ALTERNATE && place->now <= PLACE_TAKEN ? 1
+									   : 2;
+}
+
+/* Among pads that are free now, the risks decide: the aircraft lands early. */
+static bool goes_before(
+	const struct landing_place *one, const struct landing_place *other)
+{
+	if (rank_of(one) != rank_of(other))
+		return rank_of(one) < rank_of(other);
+	if (rank_of(one) > 0 && one->start != other->start)
+		return one->start < other->start;
+	return one->drawback_ms < other->drawback_ms;
+}
+
+static const struct landing_place *choose_without(const struct place_list *list,
+	const struct place_wishes *wishes, unsigned skipped)
+{
+	const struct landing_place *best = NULL;
+
+	for (size_t i = 0; i < list->count; i++) {
+		const struct landing_place *place = list->places[i];
+
+		if ((skipped >> i & 1) == 0 && is_usable(place) &&
+			!place->has_bad_weather &&
+			place->port->arrival < place->end &&
+			!has_failed(list, place) &&
+			is_affordable(list, &place->price, wishes) &&
+			(best == NULL || goes_before(place, best)))
+			best = place;
+	}
+	return best;
+}
+
+const struct landing_place *places_choose(
+	const struct place_list *list, const struct place_wishes *wishes)
+{
+	const struct perch_reservation *landing = &list->question.landing;
+	const struct landing_place *best =
+		choose_without(list, wishes, wishes->barred | wishes->last);
+
+	if (best == NULL)
+		best = choose_without(list, wishes, wishes->barred);
+
+	bool is_booked = best != NULL && best->kind == PLACE_SAME_PAD &&
+			 landing->state == PERCH_CONFIRMED &&
+			 landing->start <= best->start &&
+			 best->start + PLACES_SLOT_MS_MIN / 2 <= landing->end;
+	return is_booked ? NULL : best;
+}
+
 /* ---- dry runs ---- */
 
 enum perch_err places_write(struct perch_tx *tx, const struct place_list *list,
@@ -129,8 +221,9 @@ enum perch_err places_write(struct perch_tx *tx, const struct place_list *list,
 {
 	return perch_tx_go_around(
 		tx, &(struct perch_go_around){&list->question.landing.id,
-			    place->port->name, place->pad, place->start,
-			    place->end, place->price.price, place->price.hourly,
+			    list->question.landing.version, place->port->name,
+			    place->pad, place->start, place->end,
+			    place->price.price, place->price.hourly,
 			    place->price.currency});
 }
 
@@ -186,9 +279,6 @@ bool places_take(struct place_list *list, struct landing_place *place,
 		place->is_tried = true;
 	else if (place->end > place->start + PLACES_SLOT_MS_MIN)
 		place->end = place->start + PLACES_SLOT_MS_MIN;
-	else if (list->question.is_by_port)
-		refuse(place, N_("A rule forbids it. In bad weather, a port "
-				 "can offer only the alternate."));
 	else
 		refuse(place,
 			N_("A rule of the port forbids it, or the landing "
@@ -204,6 +294,7 @@ void places_set_price(
 		return;
 	place->price.price = quote->price;
 	place->price.hourly = quote->hourly;
+	place->price.forfeit = quote->forfeit;
 	SET_TEXT(place->price.currency, quote->currency);
 }
 
@@ -242,10 +333,11 @@ static const char *const status_names[] = {
 	[PLACE_OCCUPIED] = "occupied",
 	[PLACE_UNUSABLE] = "unusable",
 	[PLACE_CLOSED] = "closed",
+	[PLACE_STOPPED] = "stopped",
 };
 
 static void put_place(struct json *json, const struct place_list *list,
-	const struct landing_place *place)
+	const struct landing_place *place, bool is_choice)
 {
 	char text[PLAN_TEXT_SIZE];
 
@@ -263,6 +355,7 @@ static void put_place(struct json *json, const struct place_list *list,
 		json_number(json, "until", place->closed_until);
 	json_text(json, "text", place_remark_text(text, list, place));
 	json_bool(json, "is_best", place == list->best);
+	json_bool(json, "is_choice", is_choice);
 
 	if (place->status == PLACE_FREE) {
 		json_number(json, "start", place->start);
@@ -278,10 +371,15 @@ static void put_place(struct json *json, const struct place_list *list,
 
 void places_put_json(struct json *json, const struct place_list *list)
 {
+	const struct landing_place *choice =
+		places_choose(list, &(struct place_wishes){0});
+
 	json_hex(json, "reservation",
 		view_of(&list->question.landing.id, ID_SIZE));
+	json_number(json, "version", list->question.landing.version);
 	json_array(json, "places");
 	for (size_t i = 0; i < list->count; i++)
-		put_place(json, list, list->places[i]);
+		put_place(
+			json, list, list->places[i], list->places[i] == choice);
 	json_end(json);
 }

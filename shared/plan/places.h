@@ -1,7 +1,7 @@
 /* plan/places.h -- the places where an aircraft in the air can land.
  *
- * Pilot, dispatcher, port owner and wallet all choose from this list. A program
- * makes it in three steps:
+ * Pilot, dispatcher, wallet and a program's policy all choose from this list. A
+ *program makes it in three steps:
  *
  *	places_begin	chooses the ports; fetch the facts of each
  *	places_find	finds each pad's first free slot
@@ -42,6 +42,7 @@ enum place_status {
 	PLACE_OCCUPIED,
 	PLACE_UNUSABLE,
 	PLACE_CLOSED,
+	PLACE_STOPPED, /* by the staff: not even an emergency may land */
 };
 
 /* A text for people. Both parts can be empty. */
@@ -61,7 +62,7 @@ struct landing_place {
 
 	/* A free place has these. */
 	time_ms start, end;
-	bool is_tried, has_price;
+	bool is_tried, has_price, has_bad_weather;
 	struct plan_price price; /* an operator signs this limit */
 	time_ms drawback_ms;     /* the wait, and a time for each risk */
 };
@@ -93,7 +94,6 @@ struct place_question {
 	time_ms left;
 	/* NULL, or the one pad to list, which can be at any port. */
 	const char *only_port, *only_pad;
-	bool is_by_port; /* the landing's port signs, and not its operator */
 	bool is_japanese;
 	time_ms now;
 };
@@ -129,8 +129,8 @@ void places_begin(struct place_list *list,
  * them only to a clearance, so a dry run does not find them. */
 void places_add_weather(const struct place_list *list, struct place_port *port,
 	const struct perch_port *record, const struct perch_policy *policy);
-/* The facts have each port with its timetable, and the aircraft's flights. A
- * port that they lack is left out. */
+/* The facts have each port with its timetable. A port that they lack is left
+ * out. */
 void places_find(struct place_list *list, const struct plan_facts *facts);
 
 /* Return the next place that needs a dry run, or NULL. */
@@ -146,10 +146,26 @@ bool places_take(struct place_list *list, struct landing_place *place,
 void places_set_price(
 	struct landing_place *place, const struct perch_outcome *quote);
 
+/* What limits a policy's choice. All zeros: nothing does. */
+struct place_wishes {
+	bool has_limits;
+	uint64_t max_price, max_hourly;
+	const char *currency; /* NULL or "": any */
+	/* Bit i stands for places[i]: never take it; take it only if no other
+	 * place will do. */
+	unsigned barred, last;
+};
+
+/* Choose from a final list for an aircraft that has waited in vain: a pad of
+ * the same port that is usable now, else the alternate, else the earliest slot.
+ * NULL: there is none, or the landing has that slot already. */
+const struct landing_place *places_choose(
+	const struct place_list *list, const struct place_wishes *wishes);
+
 /* Return a place's remark in the question's language. */
 const char *place_remark_text(char out[PLAN_TEXT_SIZE],
 	const struct place_list *list, const struct landing_place *place);
-/* Add the fields `reservation` and `places` to an object. */
+/* Add the fields `reservation`, `version` and `places` to an object. */
 void places_put_json(struct json *json, const struct place_list *list);
 
 #endif

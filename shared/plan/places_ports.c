@@ -54,8 +54,8 @@ static time_ms due_of(const struct place_question *question)
 				       : question->landing.start;
 }
 
-/* A slot that is too late hides a free pad, but the port renews one that is too
- * early. So each doubt makes the estimate earlier. */
+/* A slot that is too late hides a free pad, but a request renews one that is
+ * too early. So each doubt makes the estimate earlier. */
 static time_ms own_arrival(const struct place_question *question)
 {
 	const struct perch_reservation *landing = &question->landing;

@@ -1,7 +1,8 @@
 /* plan/places_slots.c -- each pad's first slot for a go-around.
  *
- * The ledger also grants a slot on a pad that is unusable, or on which an
- * aircraft is parked. No clearance would follow, so such a pad is not free.
+ * The ledger also grants a slot on a pad that is stopped or unusable, or on
+ * which an aircraft is parked. No clearance would follow, so such a pad is not
+ * free.
  */
 #include "client/convert.h"
 #include "plan/facts_state.h"
@@ -24,7 +25,6 @@ enum {
 
 struct pad_search {
 	const struct place_question *question;
-	const struct plan_facts *facts;
 	const struct known_port *port;
 	time_ms arrival; /* as in place_list */
 	int pad;
@@ -140,6 +140,10 @@ static struct pad_obstacle obstacle_on_pad(
 	bool is_unusable = pad->unusable_until > search->question->now;
 	bool has_aircraft = is_occupied(search, time.from);
 
+	if (pad->stops_count > 0)
+		return (struct pad_obstacle){PLACE_STOPPED,
+			N_("The port's staff have stopped the pad."),
+			pad->stops[0].reason};
 	if (closure != NULL && (is_unusable || has_aircraft))
 		return (struct pad_obstacle){PLACE_CLOSED,
 			N_("The pad is closed and blocked, even for an "
@@ -162,32 +166,14 @@ static struct pad_obstacle obstacle_on_pad(
 	return (struct pad_obstacle){0};
 }
 
-static bool has_next_leg(const struct pad_search *search, struct period time)
-{
-	const char *aircraft = search->question->landing.aircraft;
-
-	for (size_t i = 0; i < search->facts->row_count; i++) {
-		const struct perch_reservation *own =
-			&search->facts->rows[i].record;
-
-		if (overlaps(time, own->start, own->end) &&
-			own->state < PERCH_WAITLISTED &&
-			strcmp(own->aircraft, aircraft) == 0 &&
-			!is_of_flight(search, &own->id))
-			return true;
-	}
-	return false;
-}
-
-/* contract/ops/go_around.c has these exceptions. */
+/* contract/ops/go_around.c has this exception. */
 static bool waives_rules(const struct pad_search *search, struct period time)
 {
 	const struct place_question *question = search->question;
 
 	return strcmp(search->port->record.name, question->landing.port) == 0 &&
-	       (question->is_by_port ||
-		       (question->landing.state == PERCH_CONTINGENT &&
-			       time.until <= question->now + EMERGENCY_MS));
+	       question->landing.state == PERCH_CONTINGENT &&
+	       time.until <= question->now + EMERGENCY_MS;
 }
 
 static struct pad_obstacle obstacle_to_slot(
@@ -202,10 +188,6 @@ static struct pad_obstacle obstacle_to_slot(
 		return (struct pad_obstacle){PLACE_REFUSED,
 			N_("The port allows no landing at this time."),
 			rule->detail};
-	if (has_next_leg(search, time))
-		return (struct pad_obstacle){PLACE_REFUSED,
-			N_("The aircraft's next flight is in the way. Delay or "
-			   "cancel it.")};
 	return obstacle;
 }
 
@@ -331,7 +313,8 @@ static void weigh(struct landing_place *place, const struct pad_search *search)
 		add_risk(place, RISK_OBSTACLE_MS,
 			N_("Another aircraft lands here first, and may stay."),
 			NULL);
-	if ((port->bad_weather >> search->pad & 1) != 0)
+	place->has_bad_weather = (port->bad_weather >> search->pad & 1) != 0;
+	if (place->has_bad_weather)
 		add_risk(place, RISK_WEATHER_MS,
 			N_("The weather may forbid a landing."),
 			port->weather_rule);
@@ -383,7 +366,7 @@ void places_find(struct place_list *list, const struct plan_facts *facts)
 {
 	for (size_t i = 0; i < list->port_count; i++) {
 		struct place_port *port = &list->ports[i];
-		struct pad_search search = {&list->question, facts,
+		struct pad_search search = {&list->question,
 			known_find_port(facts, port->name), list->arrival};
 
 		for (; search.port != NULL &&

@@ -137,6 +137,27 @@ static bool is_of_aircraft(
 	       strcmp(block->aircraft, half->aircraft) == 0;
 }
 
+/* True for a take-off from the pad that an aircraft in the air waits for. That
+ * aircraft cannot land before this one has left, so the ledger lets both
+ * windows overlap. The planner never chooses such a pad by itself. */
+static bool leaves_first(const struct plan_draft *draft,
+	const struct half *half, const struct known_block *landing)
+{
+	const struct known_port *port = half->port;
+	bool is_there = (half->row != NULL && half->old.pad == landing->pad) ||
+			(half->has_fixed_pad && half->want.pad == landing->pad);
+
+	if (!half_is_take_off(half) || !landing->is_in_air ||
+		(draft->now < landing->start && !landing->is_asked) ||
+		is_of_aircraft(landing, half))
+		return false;
+
+	for (size_t i = 0; i < port->present_count; i++)
+		is_there |= port->present[i].pad == landing->pad &&
+			    is_of_aircraft(&port->present[i], half);
+	return is_there;
+}
+
 unsigned pads_free(struct plan_draft *draft, struct pad_question *question)
 {
 	const struct half *half = question->half;
@@ -153,8 +174,14 @@ unsigned pads_free(struct plan_draft *draft, struct pad_question *question)
 				block->movement == PERCH_DEPARTURE) ||
 			(question->displaces && block->tier < half->tier))
 			continue;
-		if (block == &walk.placed || meets(question, block, gap))
-			take_block(question, &pads, block);
+		if (block != &walk.placed && !meets(question, block, gap))
+			continue;
+
+		unsigned shared = leaves_first(draft, half, block)
+					  ? pads & 1u << block->pad
+					  : 0;
+		take_block(question, &pads, block);
+		pads |= shared;
 	}
 	return pads;
 }

@@ -1,7 +1,4 @@
 /* wallet/commands/places.c -- `places`: list where an aircraft can land. */
-#include <inttypes.h>
-#include <stdio.h>
-
 #include "service/output.h"
 #include "wallet/ledger/diversion.h"
 
@@ -9,7 +6,6 @@ static void print_advice(
 	const struct wallet *wallet, const struct place_list *list)
 {
 	const struct landing_place *best = list->best;
-	char id[2 * ID_SIZE + 1], limits[96] = "";
 
 	if (best == NULL) {
 		output_line(
@@ -20,15 +16,8 @@ static void print_advice(
 		return;
 	}
 
-	if (best->price.currency[0] != '\0')
-		snprintf(limits, sizeof(limits),
-			" --max-price %" PRIu64 "%s --max-hourly %" PRIu64,
-			best->price.price, best->price.currency,
-			best->price.hourly);
 	output_line("%s", wallet_localize(wallet, "To take the best place:"));
-	output_line("  perch-wallet go-around %s --to %s/%s%s",
-		perch_hex(id, &list->question.landing.id, ID_SIZE),
-		best->port->name, best->pad, limits);
+	diversion_print_command(list, best);
 }
 
 static int run_command(struct wallet *wallet)

@@ -5,53 +5,37 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "client/block_reader.h"
 #include "contract/limits.h"
 #include "fetch.h"
-#include "wallet/company.h"
 #include "wallet/destination.h"
 #include "wallet/lookup.h"
 #include "wallet/policy.h"
 #include "wallet/quote.h"
 
-/* Without the take-off's blocks, the list only lacks the way back. */
-static int read_flight(struct wallet *wallet, struct place_question *out,
-	const struct perch_id *id)
+/* Without the take-off's blocks, the list only lacks the way back. False: the
+ * flight has ended. */
+static bool read_flight(struct wallet *wallet, struct place_question *out,
+	const struct perch_reservation *named)
 {
-	struct perch_reservation named, other;
-	int code = lookup_reservation(wallet, id, &named, NULL);
-
-	if (code != EXIT_GRANTED)
-		return code;
-
-	struct history_reader history = {.reservation = &named.pair};
+	struct history_reader history = {.reservation = &named->pair};
 	const struct perch_transition *change;
-	while (named.has_pair &&
+	struct perch_reservation other;
+
+	while (named->has_pair &&
 		(change = history_next(wallet, &history)) != NULL)
 		other = change->reservation;
-
-	if (places_set_flight(
-		    out, &named, history.cursor.after > 0 ? &other : NULL))
-		return EXIT_GRANTED;
-	return wallet_print_not_found(
-		wallet, wallet_localize(wallet, "this flight has ended"));
+	return places_set_flight(
+		out, named, history.cursor.after > 0 ? &other : NULL);
 }
 
-/* Return the block of the last closure that has changed the landing, or 0. */
-static uint64_t read_past(
-	struct wallet *wallet, struct place_question *question)
+static void read_past(struct wallet *wallet, struct place_question *question)
 {
 	struct history_reader history = {.reservation = &question->landing.id};
 	const struct perch_transition *change;
-	uint64_t height = 0;
 
-	while ((change = history_next(wallet, &history)) != NULL) {
+	while ((change = history_next(wallet, &history)) != NULL)
 		places_follow(&question->past, change->cause,
 			change->reservation.start);
-		if (change->cause == PERCH_OP_CLOSE_PAD)
-			height = change->height;
-	}
-	return height;
 }
 
 static void choose_ports(struct fetcher *from, struct place_list *list,
@@ -117,42 +101,12 @@ static void read_readiness(struct wallet *wallet, struct place_list *list)
 			readiness_verdict(&reader, wallet->client, i).state;
 }
 
-/* Only a closure's block has its reason, and only the history of a reservation
- * that it has changed leads to that block. */
-static void read_reasons(struct fetcher *from, uint64_t height)
+static void read_facts(struct fetcher *from, struct place_list *list)
 {
-	static struct block_reader reader; /* too large for the stack */
-	struct perch_outcome outcome;
-	struct perch_op op;
-
-	const struct perch_block *block = lookup_block(from->wallet, height);
-	if (block != NULL)
-		block_reader_start(&reader, block);
-	while (block != NULL && block_reader_next(&reader, &op, &outcome)) {
-		if (op.kind == PERCH_OP_CLOSE_PAD && outcome.code == 0)
-			plan_add_reason(from->facts, op.port, op.pad,
-				op.from != 0 ? op.from : block->time,
-				op.reason);
-	}
-	perch_unfollow(from->wallet->client);
-}
-
-static void read_facts(
-	struct fetcher *from, struct place_list *list, uint64_t closed_in)
-{
-	const struct perch_reservation *landing = &list->question.landing;
-	struct plan_need legs = {PLAN_NEED_LOG, .period = list->period};
-
 	for (size_t i = 0; i < list->port_count; i++)
 		read_port(from, list, &list->ports[i]);
-	memcpy(legs.name, landing->aircraft, sizeof(legs.name));
-	fetch_need(from, &legs);
-	if (from->has_failed)
-		return;
-
-	if (closed_in != 0 && list->question.only_port == NULL)
-		read_reasons(from, closed_in);
-	read_readiness(from->wallet, list);
+	if (!from->has_failed)
+		read_readiness(from->wallet, list);
 }
 
 /* False: the evaluator does not answer. */
@@ -176,42 +130,57 @@ static bool try_places(struct wallet *wallet, struct place_list *list)
 				  ? status->ops[0]
 				  : (struct perch_outcome){status->code};
 		if (places_take(list, place, &outcome) &&
-			!list->question.is_by_port &&
 			quote_ask(wallet, &tx, 0, &outcome))
 			places_set_price(place, &outcome);
 	}
 	return true;
 }
 
-int diversion_list(struct wallet *wallet, struct place_list *out,
-	const struct perch_id *id, const struct wallet_place *only)
+static bool make_list(struct wallet *wallet, struct place_list *out,
+	struct place_question *question)
 {
-	struct place_question question = {.is_japanese = wallet->japanese};
 	struct fetcher from;
-	int code = read_flight(wallet, &question, id);
 
-	if (code != EXIT_GRANTED)
-		return code;
-
-	if (only != NULL) {
-		question.only_port = only->port;
-		question.only_pad = only->pad;
-	}
-
-	uint64_t closed_in = read_past(wallet, &question);
+	read_past(wallet, question);
 	fetch_open(&from, wallet);
-	question.is_by_port =
-		!company_has_key(wallet, &question.landing.operator_key);
-	question.now = perch_now();
-	choose_ports(&from, out, &question);
-	read_facts(&from, out, closed_in);
+	question->now = perch_now();
+	choose_ports(&from, out, question);
+	read_facts(&from, out);
 
 	out->question.now = perch_now();
 	places_find(out, from.facts);
 	bool is_whole = !from.has_failed && try_places(wallet, out);
 	fetch_close(&from);
+	return is_whole;
+}
 
-	if (is_whole)
+bool diversion_read(struct wallet *wallet, struct place_list *out,
+	const struct perch_reservation *landing)
+{
+	struct place_question question = {.is_japanese = wallet->japanese};
+
+	return read_flight(wallet, &question, landing) &&
+	       make_list(wallet, out, &question);
+}
+
+int diversion_list(struct wallet *wallet, struct place_list *out,
+	const struct perch_id *id, const struct wallet_place *only)
+{
+	struct place_question question = {.is_japanese = wallet->japanese};
+	struct perch_reservation named;
+	int code = lookup_reservation(wallet, id, &named, NULL);
+
+	if (code != EXIT_GRANTED)
+		return code;
+	if (!read_flight(wallet, &question, &named))
+		return wallet_print_not_found(wallet,
+			wallet_localize(wallet, "this flight has ended"));
+
+	if (only != NULL) {
+		question.only_port = only->port;
+		question.only_pad = only->pad;
+	}
+	if (make_list(wallet, out, &question))
 		return EXIT_GRANTED;
 	return wallet_print_error(wallet, EXIT_UNKNOWN, "timeout",
 		wallet_localize(wallet,

@@ -10,9 +10,16 @@
  * list. Return EXIT_GRANTED, or the exit code after printing the error. */
 int diversion_list(struct wallet *wallet, struct place_list *out,
 	const struct perch_id *id, const struct wallet_place *only);
+/* The same for a landing that was just read. This prints nothing. False: the
+ * evaluator does not answer, or the flight has ended. */
+bool diversion_read(struct wallet *wallet, struct place_list *out,
+	const struct perch_reservation *landing);
 
 /* print/place.c: print a place with its slot, price and warnings. */
 void diversion_print(const struct wallet *wallet, const struct place_list *list,
 	const struct landing_place *place);
+/* Print the command that takes a free place. */
+void diversion_print_command(
+	const struct place_list *list, const struct landing_place *place);
 
 #endif

@@ -1,4 +1,5 @@
 /* wallet/print/place.c -- print a place to land. */
+#include <inttypes.h>
 #include <stdio.h>
 
 #include "service/output.h"
@@ -50,4 +51,19 @@ void diversion_print(const struct wallet *wallet, const struct place_list *list,
 	if (place_remark_text(text, list, place)[0] != '\0')
 		output_line("    %s", text);
 	print_readiness(wallet, port->readiness);
+}
+
+void diversion_print_command(
+	const struct place_list *list, const struct landing_place *place)
+{
+	char id[2 * ID_SIZE + 1], limits[96] = "";
+
+	if (place->price.currency[0] != '\0')
+		snprintf(limits, sizeof(limits),
+			" --max-price %" PRIu64 "%s --max-hourly %" PRIu64,
+			place->price.price, place->price.currency,
+			place->price.hourly);
+	output_line("  perch-wallet go-around %s --to %s/%s%s",
+		perch_hex(id, &list->question.landing.id, ID_SIZE),
+		place->port->name, place->pad, limits);
 }

@@ -80,8 +80,7 @@ static void make_list(enum who signer)
 	struct plan_facts *facts = plan_facts_new();
 
 	archive_block();
-	struct place_question question = {
-		.is_by_port = signer == TOWER, .now = f->now};
+	struct place_question question = {.now = f->now};
 	assert_true(places_set_flight(&question, find_booking(&take_off_id),
 		find_booking(&landing_id)));
 
@@ -109,8 +108,8 @@ static void make_list(enum who signer)
  * has a star. */
 static void expect_list(enum who signer, const char *expected)
 {
-	static const char *const words[] = {
-		"free", "refused", "taken", "occupied", "unusable", "closed"};
+	static const char *const words[] = {"free", "refused", "taken",
+		"occupied", "unusable", "closed", "stopped"};
 	char text[512] = "";
 	FILE *file = fmemopen(text, sizeof(text), "w");
 
@@ -160,6 +159,7 @@ TEST(a_closed_pad_leads_to_the_next_one)
 	assert_int_equal(close_pad(TOWER, "kansai", "A", 0, 0, "lid"), 0);
 	expect_list(ALICE, "kansai/A closed, *kansai/B 10-15, kansai/C 10-15, "
 			   "haneda/A 6-11, naha/A 13.5-18.5");
+	expect_remark(0, "lid");
 	assert_int_equal(list.places[3]->kind, PLACE_BACK);
 	assert_in_range(list.places[4]->port->distance_m, 1990, 2010);
 	assert_int_equal(list.places[4]->price.price, 400);
@@ -210,7 +210,7 @@ TEST(a_silent_or_windy_port_is_not_the_best)
 	}
 }
 
-TEST(a_slot_fits_between_bookings_and_before_the_next_leg)
+TEST(a_slot_fits_between_bookings_and_may_overlap_the_next_leg)
 {
 	open_flight(0, false);
 	assert_true(book_wish(
@@ -220,8 +220,8 @@ TEST(a_slot_fits_between_bookings_and_before_the_next_leg)
 	assert_true(book_wish((struct plan_wish){"JA1",
 		{slot_at("kansai", "A", 17), slot_at("haneda", "A", 40)}}));
 	fly_until(3);
-	expect_list(ALICE, "*kansai/A 12-17, kansai/B 14-17, kansai/C 10-13, "
-			   "haneda/A 6-11, naha/A 13.5-17");
+	expect_list(ALICE, "*kansai/A 12-17, kansai/B 14-19, kansai/C 10-13, "
+			   "haneda/A 6-11, naha/A 13.5-18.5");
 	expect_remark(2, "may be on the pad");
 }
 
@@ -233,10 +233,9 @@ TEST(a_curfew_does_not_keep_an_aircraft_without_a_pad_in_the_air)
 		set_rule(TOWER, "kansai", "quiet", "minute >= 06:00"), 0);
 	make_list(ALICE);
 	assert_int_equal(list.places[1]->status, PLACE_REFUSED);
-	make_list(TOWER);
-	assert_int_equal(list.places[1]->status, PLACE_FREE);
 
 	assert_int_equal(close_pad(TOWER, "kansai", "A", 0, 0, "lid"), 0);
+	go_to(LEAVES + 16 * MINUTE); /* its window is over */
 	make_list(ALICE);
 	assert_ptr_equal(list.best, list.places[1]);
 }
@@ -317,7 +316,7 @@ TEST(a_postponed_slot_hides_no_earlier_one)
 	open_flight(0, false);
 	fly_until(11);
 	struct id id = write_id(&landing_id);
-	assert_int_equal(go_around(TOWER, &id, "kansai", "A",
+	assert_int_equal(go_around(ALICE, &id, "kansai", "A",
 				 LEAVES + 30 * MINUTE, LEAVES + 35 * MINUTE),
 		0);
 	assert_int_equal(set_rule(TOWER, "naha", "short", "length > 3"), 0);
@@ -325,13 +324,73 @@ TEST(a_postponed_slot_hides_no_earlier_one)
 			   "11.5-16.5, haneda/A 21-26, naha/A 14.5-16.5");
 }
 
-TEST(a_port_in_bad_weather_can_offer_the_alternate)
+/* ---- a policy's choice ---- */
+
+static void expect_choice(struct place_wishes wishes, const char *expected)
 {
+	char text[80] = "none";
+
+	make_list(ALICE);
+	const struct landing_place *place = places_choose(&list, &wishes);
+	if (place != NULL)
+		snprintf(text, sizeof(text), "%s/%s", place->port->name,
+			place->pad);
+	assert_string_equal(text, expected);
+}
+
+TEST(a_policy_takes_the_same_port_then_the_alternate_then_the_earliest_slot)
+{
+	const struct place_wishes any = {0};
+
 	open_flight(0, true);
+	fly_until(11);
+	assert_int_equal(stop_pad(TOWER, "kansai", "A", "a gull"), 0);
+	expect_choice(any, "kansai/B");
+	assert_int_equal(list.places[0]->status, PLACE_STOPPED);
+	expect_remark(0, "a gull");
+	expect_choice((struct place_wishes){.last = 1 << 1}, "kansai/C");
+
+	assert_int_equal(stop_pad(TOWER, "kansai", "B", ""), 0);
+	assert_int_equal(
+		close_pad(TOWER, "kansai", "C", 0, LEAVES + 12 * MINUTE, "lid"),
+		0);
+	expect_choice(any, "naha/A");
+	expect_choice((struct place_wishes){true, 399, 10000}, "kansai/C");
+	expect_choice(
+		(struct place_wishes){true, 10000, 10000, "USD"}, "haneda/A");
+
+	assert_int_equal(set_rule(TOWER, "naha", "wind", "wind > 10"), 0);
+	expect_choice(any, "kansai/C");
+	silent_port = "kansai";
+	expect_choice(any, "haneda/A");
+}
+
+TEST(a_policy_keeps_a_slot_that_is_still_the_earliest)
+{
+	open_flight(0, false);
+	fly_until(10);
+	for (size_t i = 1; i < 3; i++)
+		assert_int_equal(stop_pad(TOWER, "kansai", pads[i], ""), 0);
+
+	/* No obstacle explains the wait, so the same pad would not help. */
+	expect_choice((struct place_wishes){0}, "naha/A");
+	assert_int_equal(
+		close_pad(TOWER, "kansai", "A", 0, LEAVES + 11 * MINUTE, "lid"),
+		0);
+	expect_choice((struct place_wishes){0}, "none");
+}
+
+TEST(a_take_off_is_planned_into_the_window_of_an_aircraft_that_waits)
+{
+	open_flight(0, false);
 	fly_until(3);
-	assert_int_equal(set_rule(TOWER, "kansai", "wind", "wind > 10"), 0);
-	expect_list(TOWER, "kansai/A refused, kansai/B refused, kansai/C "
-			   "refused, *naha/A 13.5-15, haneda/A refused");
+	struct plan_wish wish = {
+		"JA2", {slot_at("kansai", "A", 11), slot_at("naha", "A", 30)}};
+	assert_false(book_wish(wish));
+
+	go_to(LEAVES + 10 * MINUTE);
+	assert_true(book_wish(wish));
+	assert_int_equal(find_booking(&landing_id)->state, PERCH_CONFIRMED);
 }
 
 TEST(a_port_out_of_reach_is_not_the_best)
