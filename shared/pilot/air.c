@@ -7,8 +7,7 @@
 
 #include <string.h>
 
-#include "ledger/if_open.h"
-#include "ledger/seen_version.h"
+#include "contract/policy/local_time.h"
 
 enum {
 	EXTENSION_MS = 90000,
@@ -16,19 +15,15 @@ enum {
 	AHEAD_MS = 180000,      /* from a new window's start to the touchdown */
 	BLIND_AHEAD_MS = 45000, /* from a request to an unheard touchdown */
 	REACTION_MS = 8000, /* for the crew to turn away from a closed pad */
+	/* A crew that was sent to another pad gets so much time to turn. While
+	 * the mission flies on, its pad must soon be booked again. */
+	TURN_MS = 7000,
+	HELD_TURN_MS = 30000,
 };
 
 static const struct perch_reservation *landing_of(const struct pilot *pilot)
 {
 	return &pilot->flight.legs[LEG_LANDING].reservation;
-}
-
-void pilot_mark_id(uint8_t tx_id[static 16], const struct pilot_action *action)
-{
-	if (action->seen_version != 0)
-		seen_version_mark(tx_id, action->seen_version);
-	if (action->is_if_open)
-		if_open_mark(tx_id);
 }
 
 /* ---- a new window ---- */
@@ -58,6 +53,7 @@ static void on_move(struct pilot *pilot, const struct pilot_answer *answer)
 	const struct pilot_change *change = &pilot->change;
 
 	pilot_note_block(pilot, answer);
+	pilot_end_move(pilot, answer);
 	budget_count_forfeit(
 		pilot, &change->old, answer->outcome, change->forfeit);
 	if (answer->outcome != PILOT_GRANTED) {
@@ -88,22 +84,17 @@ static void on_move(struct pilot *pilot, const struct pilot_answer *answer)
  */
 static void submit_move(struct pilot *pilot)
 {
-	time_ms timeout_ms = pilot->settings.timeout_ms;
-	time_ms until = pilot->now + timeout_ms;
+	const struct site *site = pilot->change.site;
 
-	if (until >= pilot->change.start)
-		until = pilot->change.start - 1;
-	pilot->flight.legs[LEG_LANDING].moves_until = until;
-	pilot->change_tx.valid_until = until;
-
-	struct pilot_action *call = pilot_change(pilot, PILOT_SUBMIT, on_move);
-	call->timeout_ms = timeout_ms;
-	call->seen_version = pilot->change.old.version;
+	pilot->change_tx.valid_until =
+		earlier_of(pilot->now + pilot->settings.timeout_ms,
+			pilot->change.start - 1);
+	pilot_send_move(pilot, site->port, site->pad, on_move);
 }
 
-/* A go-around to a window that is not free, or has begun, is granted, too, and
- * loses the old window. So the dry run must show the new one, and leave time
- * for the transaction. */
+/* A go-around to a window that is not free is granted, too, and withdraws the
+ * clearance and the request. So the dry run must show the new window, and leave
+ * time for the transaction. */
 static void on_dry_move(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	struct pilot_change *change = &pilot->change;
@@ -146,6 +137,7 @@ static enum perch_err write_move(struct pilot *pilot, time_ms end)
 	return perch_tx_go_around(&pilot->change_tx,
 		&(struct perch_go_around){
 			.reservation = &change->old.id,
+			.version = change->old.version,
 			.port = change->site->port,
 			.pad = change->site->pad,
 			.start = change->start,
@@ -258,9 +250,9 @@ static void change_landing(struct pilot *pilot, struct landing_needs needs)
 	}
 }
 
-/* A port has put the landing behind the mission's next take-off. That cannot be
- * flown, and keeps the window from beginning early. Return true while it is
- * booked. */
+/* A go-around has put the landing behind the mission's next take-off. That
+ * cannot be flown, and keeps the window from beginning early. Return true while
+ * it is booked. */
 static bool drop_overtaken(struct pilot *pilot)
 {
 	const struct perch_reservation *next =
@@ -287,7 +279,7 @@ static bool insists(const struct pilot *pilot)
 }
 
 /* True if an earlier closure bars the own emergency, and the aircraft must
- * still land there. The port may have no other pad to offer. */
+ * still land there. */
 static bool must_declare_again(const struct pilot *pilot)
 {
 	const struct pilot_flight *flight = &pilot->flight;
@@ -307,17 +299,14 @@ void pilot_declare(struct pilot *pilot, const struct site *site)
 		perch_tx_declare_emergency(pilot_empty(tx),
 			&landing_of(pilot)->id,
 			site != NULL ? site->port : NULL,
-			site != NULL ? site->pad : NULL) != PERCH_OK)
+			site != NULL ? site->pad : NULL,
+			insists(pilot)) != PERCH_OK)
 		return;
 
 	flight->declare_at = pilot->now + PILOT_AGAIN_MS;
 	flight->declared = *landing_of(pilot);
 	flight->is_insisting = insists(pilot);
-
-	struct pilot_action *call =
-		pilot_call(pilot, PILOT_SUBMIT, &flight->emergency_call);
-	call->tx = tx;
-	call->is_if_open = !flight->is_insisting;
+	pilot_call(pilot, PILOT_SUBMIT, &flight->emergency_call)->tx = tx;
 }
 
 void pilot_on_emergency(struct pilot *pilot, const struct pilot_answer *answer)
@@ -345,8 +334,8 @@ static bool may_declare(const struct pilot *pilot)
 	const struct pilot_flight *flight = &pilot->flight;
 	const struct pilot_leg *leg = &flight->legs[LEG_LANDING];
 
-	/* The port answers an emergency for an occupied pad with another
-	 * window. A second emergency would give that up. */
+	/* A diversion has ended the emergency for an occupied pad. A second
+	 * emergency would give the new pad up. */
 	if ((pilot->aircraft.is_held || pilot->aircraft.is_paused) &&
 		traffic_bars_landing(&flight->traffic) && flight->has_declared)
 		return false;
@@ -361,15 +350,41 @@ static bool may_declare(const struct pilot *pilot)
 
 static void request_landing(struct pilot *pilot)
 {
-	struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
-
-	/* Only a new request lets the window begin when the pad has become
-	 * free. */
-	if (pilot->now < leg->reservation.start &&
-		pilot->now >= leg->ask_at + 2 * PILOT_AGAIN_MS)
-		leg->nonce = 0;
-	if (pilot->flight.emergency_call == 0 && !leg->is_emergency)
+	if (pilot->flight.emergency_call == 0)
 		pilot_request(pilot, LEG_LANDING);
+}
+
+/* A colleague has moved the landing, and the aircraft is seen to go there. In a
+ * manual mode, the goal is only the booked pad, so it must have arrived. */
+static void check_turn(struct pilot *pilot)
+{
+	struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+	const struct goal *goal = &pilot->flight.goal;
+	const struct aircraft_status *is = &pilot->aircraft;
+
+	if (goal->site != NULL && goal->is_near &&
+		strcmp(goal->site->port, leg->sent_to.port) == 0 &&
+		strcmp(goal->site->pad, leg->sent_to.pad) == 0 &&
+		(is->mode != FLIGHT_PILOT ||
+			sites_pad(&pilot->settings.sites, is->position) ==
+				goal->site)) {
+		leg->awaits_person = false;
+		leg->sent_to = (struct pilot_pad){0};
+	}
+}
+
+/* True while a move must not replace what a request or the crew may yet do. */
+static bool is_move_early(const struct pilot *pilot, struct landing_needs needs)
+{
+	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+	const struct aircraft_status *is = &pilot->aircraft;
+
+	if (needs.request && leg->reservation.state == PERCH_CONTINGENT)
+		return leg->request_refusal == 0 && !leg->awaits_person;
+	return is->mode == FLIGHT_MISSION &&
+	       pilot->flight.goal.urgent_since == 0 &&
+	       pilot->now < leg->sent_away_at +
+				    (is->is_held ? HELD_TURN_MS : TURN_MS);
 }
 
 /* A clearance ends with its window, and a later touchdown is an incursion. That
@@ -424,6 +439,7 @@ void pilot_serve_landing(struct pilot *pilot)
 		&pilot->route, &leg->reservation, pilot->now);
 	struct landing_needs needs = find_needs(pilot);
 	check_time_left(pilot);
+	check_turn(pilot);
 	watch_goal(pilot);
 
 	bool has_fault =
@@ -439,15 +455,13 @@ void pilot_serve_landing(struct pilot *pilot)
 	/* A cleared landing cannot be extended. */
 	if (needs.request && pilot->now >= leg->short_since + EXTENDING_MS)
 		request_landing(pilot);
+	pilot_serve_wait(pilot,
+		goal->is_near && site_is_booked(goal->site, &leg->reservation));
 	if (pilot_is_stale(pilot) || flight->emergency_call != 0 ||
 		!pilot_has_caught_up(pilot))
 		return;
 
-	/* The port may have moved the landing for a take-off. */
-	if (pilot->now < leg->yields_until &&
-		pilot->aircraft.mode == FLIGHT_MISSION &&
-		goal->urgent_since == 0)
-		needs.move = false;
+	needs.move &= !is_move_early(pilot, needs);
 	/* Otherwise the hold would last until this clearance has run out. */
 	needs.move |= leg->is_cut_short && pilot->aircraft.is_held &&
 		      pilot_cleared_until(pilot, LEG_LANDING, goal->site) != 0;
@@ -459,7 +473,7 @@ void pilot_serve_landing(struct pilot *pilot)
 
 /* The ports may still hear an aircraft that this link has lost. It flies on, so
  * its landing is requested by the last estimate. A request for another pad
- * would accept a port's offer that the aircraft does not follow. */
+ * would follow a colleague's move that the aircraft may not know. */
 void pilot_serve_unheard(struct pilot *pilot)
 {
 	struct pilot_flight *flight = &pilot->flight;
@@ -480,6 +494,7 @@ void pilot_serve_unheard(struct pilot *pilot)
 		goal_update(goal, &pilot->settings.sites, &pilot->aircraft,
 			&pilot->route, landing_of(pilot), pilot->now);
 	goal->course_since = 0;
+	pilot_serve_wait(pilot, false);
 	pilot->in_air_at = pilot->now;
 	if (site_is_booked(goal->site, landing_of(pilot)) &&
 		(goal->is_near ||

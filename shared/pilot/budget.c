@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "contract/contract.h"
+#include "plan/places.h"
 
 uint64_t budget_price_of(const struct perch_reservation *r)
 {
@@ -95,6 +96,23 @@ bool budget_permits(const struct pilot *pilot, uint64_t price)
 {
 	return price <= budget_left(pilot) ||
 	       (pilot->survey.is_complete && !pilot->settings.has_max_price);
+}
+
+/* The last survey's amounts will do: an aircraft that waits buys nothing else.
+ * Without an autopilot, the two legs are all that was booked. */
+void budget_limit_places(const struct pilot *pilot, struct place_wishes *out)
+{
+	const struct pilot_settings *settings = &pilot->settings;
+	uint64_t spent = budget_spent(pilot);
+
+	for (size_t i = 0; i < 2 && !settings->has_autopilot; i++)
+		spent += budget_price_of(&pilot->flight.legs[i].reservation);
+
+	out->has_limits = true;
+	out->max_price =
+		settings->max_price > spent ? settings->max_price - spent : 0;
+	out->max_hourly = settings->max_hourly;
+	out->currency = settings->currency;
 }
 
 /* prices.md: newly blocked time is an extension, at `hourly_max` at most. A

@@ -24,7 +24,7 @@ static bool has_begun(const struct perch_reservation *r)
 	       (r->flags & PERCH_AIRBORNE) != 0;
 }
 
-/* A port can have moved the present landing behind the next flights. */
+/* A go-around can have moved the present landing behind the next flights. */
 static void put_airborne_first(struct pilot_survey *survey)
 {
 	struct pilot_entry **unused = survey->unused;

@@ -22,7 +22,7 @@ void pilot_follow_first(struct pilot *pilot)
 			flight->legs[i] = (struct pilot_leg){
 				.exists = r->state != 0,
 				.reservation = *r,
-				.sent_nonce = r->nonce,
+				.has_requested = r->nonce != 0,
 				.old_version = r->version,
 			};
 	}

@@ -12,7 +12,8 @@ enum {
 	/* An emergency closes an approach for 15 minutes, so the port gets this
 	 * time for an ordinary clearance. */
 	CLEARANCE_TIMEOUT_MS = 12000,
-	UNREPORTED_MS = 20000, /* a port reports a take-off sooner */
+	UNREPORTED_MS = 20000,  /* a port reports a take-off sooner */
+	WINDOW_LEFT_MS = 30000, /* the rule of `request_clearance` */
 	/* A turn sweeps over other places in less time. */
 	COURSE_MS = 3000,
 	COURSE_DEGREES = 10,
@@ -127,8 +128,8 @@ static const struct site *follow_return(struct goal *goal,
 	return seen_at >= goal->course_since + COURSE_MS ? site : goal->site;
 }
 
-/* A paused mission does not follow a port's offer of another pad, unless the
- * crew has flown there. A plane's circle only passes it. */
+/* A paused mission does not follow a colleague's move to another pad, unless
+ * the crew has flown there. A plane's circle only passes it. */
 static bool is_mission_paused(const struct aircraft_status *aircraft,
 	const struct site *planned, const struct site *booked)
 {
@@ -151,8 +152,11 @@ void goal_update(struct goal *goal, const struct sites *sites,
 	const struct site *before = goal->site;
 	const struct hop *hop = &route->hops[0];
 	bool is_flying = aircraft->landed != ON_GROUND;
-	bool is_paused = is_mission_paused(
-		aircraft, hop->sites[LEG_LANDING], booked_site(sites, landing));
+	/* A crew that takes over after a diversion flies to the new pad. */
+	bool is_paused =
+		!(goal->is_diverted && aircraft->mode == FLIGHT_PILOT) &&
+		is_mission_paused(aircraft, hop->sites[LEG_LANDING],
+			booked_site(sites, landing));
 	bool is_waiting = aircraft->is_held || is_paused;
 
 	if (goal->since == 0)
@@ -209,6 +213,11 @@ void goal_update(struct goal *goal, const struct sites *sites,
 		goal->urgent_since = now;
 }
 
+bool landing_needs_window(const struct perch_reservation *landing, time_ms now)
+{
+	return landing->end < now + WINDOW_LEFT_MS;
+}
+
 struct landing_needs goal_needs(const struct goal *goal,
 	const struct perch_reservation *landing, bool has_emergency,
 	time_ms now)
@@ -239,6 +248,9 @@ struct landing_needs goal_needs(const struct goal *goal,
 	bool is_too_early = urgent_ms >= SETTLE_MS &&
 			    urgent_ms < CLEARANCE_TIMEOUT_MS &&
 			    landing->start > now + CLEARANCE_TIMEOUT_MS / 2;
+	bool is_late = is_there && goal->is_near &&
+		       landing->state == PERCH_CONTINGENT &&
+		       landing_needs_window(landing, now);
 	/* The pilot may be about to fly to the pad of a declared emergency. */
 	bool may_move =
 		is_airborne && is_settled && (!has_emergency || goal->is_near);
@@ -249,7 +261,7 @@ struct landing_needs goal_needs(const struct goal *goal,
 		.extension =
 			is_usable &&
 			landing->end < now + goal->remaining_ms + GOAL_SPARE_MS,
-		.request = is_usable && goal->is_near,
+		.request = (is_usable && goal->is_near) || is_late,
 	};
 }
 

@@ -27,6 +27,7 @@ struct goal {
 	const struct site *course;
 	time_ms course_since;
 	bool is_doubtful;    /* a return does not head for `site` */
+	bool is_diverted;    /* the crew was told to fly to the booked pad */
 	bool needs_steering; /* a resumed mission may not lead to `site` */
 };
 
@@ -34,6 +35,9 @@ struct goal {
 void goal_update(struct goal *goal, const struct sites *sites,
 	const struct aircraft_status *aircraft, const struct trip_route *route,
 	const struct perch_reservation *landing, time_ms now);
+
+/* True if a request for this landing asks for a new window on its pad. */
+bool landing_needs_window(const struct perch_reservation *landing, time_ms now);
 
 /* Several can be true. If a move succeeds, the later ones are not needed. */
 struct landing_needs {

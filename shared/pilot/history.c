@@ -38,6 +38,12 @@ bool history_same_id(const struct perch_id *a, const struct perch_id *b)
 	return memcmp(a, b, sizeof(*a)) == 0;
 }
 
+bool history_same_pad(
+	const struct perch_reservation *a, const struct perch_reservation *b)
+{
+	return strcmp(a->port, b->port) == 0 && strcmp(a->pad, b->pad) == 0;
+}
+
 const struct perch_reservation *history_find_live(
 	const struct perch_timetable *timetable, const struct perch_id *id)
 {

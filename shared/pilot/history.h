@@ -27,6 +27,8 @@ bool history_advance(
 const struct perch_reservation *history_find_live(
 	const struct perch_timetable *timetable, const struct perch_id *id);
 bool history_same_id(const struct perch_id *a, const struct perch_id *b);
+bool history_same_pad(
+	const struct perch_reservation *a, const struct perch_reservation *b);
 
 bool landing_is_on_pad(const struct perch_reservation *landing);
 /* True if the port has reported the touchdown without this landing: on another

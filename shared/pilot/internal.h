@@ -80,8 +80,13 @@ bool pilot_is_stale(const struct pilot *pilot);
 /* True if the legs show the pilot's last change, or will not soon. */
 bool pilot_has_caught_up(const struct pilot *pilot);
 /* Request a clearance, unless a request is open or was just sent, or a person
- * has said stop. Renew an open request to take off. */
+ * has said stop. Renew an open request where that helps. */
 void pilot_request(struct pilot *pilot, enum leg_end end);
+/* Submit the go-around in `change_tx`, and record it as the pilot's own. Its
+ * handler must call pilot_end_move. */
+struct pilot_action *pilot_send_move(struct pilot *pilot, const char *port,
+	const char *pad, pilot_handler *on_answer);
+void pilot_end_move(struct pilot *pilot, const struct pilot_answer *answer);
 /* Record the outcome of the emergency that was sent. */
 void pilot_end_declaring(struct pilot *pilot, enum pilot_outcome outcome);
 /* Return the end of the clearance for a movement on `site`, or 0. */
@@ -134,6 +139,15 @@ void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer);
 bool traffic_is_pad_ready(const struct perch_timetable *timetable,
 	const struct site *site, time_ms now);
 
+/* ---- divert.c: an aircraft that cannot land ---- */
+
+/* Call this in each step of a flight in the air. `wants_to_land`: the aircraft
+ * is at its booked pad. */
+void pilot_serve_wait(struct pilot *pilot, bool wants_to_land);
+void pilot_on_places(struct pilot *pilot, const struct pilot_answer *answer);
+/* The history shows the policy's go-around, which the leg is yet to get. */
+void pilot_on_diverted(struct pilot *pilot, const struct perch_reservation *to);
+
 /* ---- budget.c: amounts are in the units of max_price ---- */
 
 /* Return the price of a reservation's present window. */
@@ -153,6 +167,9 @@ uint64_t budget_spent(const struct pilot *pilot);
 /* Without a limit or a complete survey, nothing is left. */
 uint64_t budget_left(const struct pilot *pilot);
 bool budget_permits(const struct pilot *pilot, uint64_t price);
+/* Limit the price of a diversion to what the flight has left. */
+struct place_wishes;
+void budget_limit_places(const struct pilot *pilot, struct place_wishes *out);
 /* Return the most that `leave_early` adds to a flight's price. That operation
  * signs no limit, and the ledger has no quote for it. PERCH_PRICE_ANY: the
  * price has another currency than the limit. */
@@ -222,6 +239,8 @@ void pilot_serve_timed(struct pilot *pilot);
 /* Show whether a movement on this pad is cleared, or why not. */
 void pilot_show_clearance(
 	struct pilot *pilot, enum leg_end end, const struct site *site);
+/* Show why a movement on this pad has no clearance. */
+void pilot_show_wait(struct pilot *pilot, enum leg_end end, const char *pad);
 /* Replace a "CLEARED take-off" that is no longer true. */
 void pilot_withdraw_take_off(struct pilot *pilot);
 void pilot_show_device(struct pilot *pilot);

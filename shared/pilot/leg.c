@@ -3,8 +3,10 @@
  */
 #include "internal.h"
 
+#include <stdio.h>
+#include <string.h>
+
 #include "monitor/describe.h"
-#include "nonce.h"
 
 enum {
 	HEAD_MS = 2000, /* between two checks of the evaluator's height */
@@ -14,12 +16,7 @@ enum {
 	/* A port answers a request to take off for 2 minutes, and not at all if
 	 * it came before the aircraft or before the pad's release. */
 	RENEW_MS = 20000,
-	/* Nor does it answer a nonce up to this time after an abort. */
-	ABORT_MS = 5000,
-	/* A port puts a landing off by at least so much for a take-off. A
-	   request could undo that before the other pilot has taken the room. */
-	PUT_OFF_MS = 60000,
-	YIELD_MS = 7000,
+	RENEW_LANDING_MS = 2 * PILOT_AGAIN_MS,
 };
 
 static struct pilot_action *about(const struct pilot *pilot, enum leg_end end,
@@ -30,7 +27,6 @@ static struct pilot_action *about(const struct pilot *pilot, enum leg_end end,
 	action->end = end;
 	action->id = leg->reservation.id;
 	action->reservation = leg->reservation;
-	action->number = leg->nonce;
 	return action;
 }
 
@@ -72,12 +68,11 @@ bool pilot_has_left(const struct pilot *pilot)
 
 bool pilot_has_stayed(const struct pilot *pilot)
 {
-	const struct pilot_leg *leg = &pilot->flight.legs[LEG_TAKE_OFF];
-	const struct perch_reservation *r = &leg->reservation;
+	const struct perch_reservation *r =
+		&pilot->flight.legs[LEG_TAKE_OFF].reservation;
 
 	return pilot->is_aborted && r->state == PERCH_CONFIRMED &&
-	       (r->flags & PERCH_UNREPORTED) == 0 &&
-	       r->nonce >= leg->sent_nonce && r->asked == 0;
+	       (r->flags & PERCH_UNREPORTED) == 0 && r->asked == 0;
 }
 
 /* A slow link gets more time, as much as it has needed before. */
@@ -115,60 +110,63 @@ time_ms pilot_cleared_until(
 
 /* ---- requests ---- */
 
-/* An abort refuses the nonces up to its own time. Those of a take-off count
- * from the flight's beginning, so none can undo an abort that was not read yet.
- */
-static uint64_t next_nonce(const struct pilot *pilot, enum leg_end end)
+/* Only a new request lets a window begin when its pad has become free, or
+ * replaces a window that is over. */
+static bool is_landing_due(const struct pilot *pilot)
 {
-	const struct pilot_leg *leg = &pilot->flight.legs[end];
-	uint64_t last = leg->sent_nonce > leg->reservation.nonce
-				? leg->sent_nonce
-				: leg->reservation.nonce;
-	uint64_t least =
-		(uint64_t)(end == LEG_LANDING ? pilot->now : pilot->began);
+	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+	const struct perch_reservation *r = &leg->reservation;
+	bool is_ending = landing_needs_window(r, pilot->now);
 
-	if (end == LEG_TAKE_OFF && pilot->began <= leg->aborted_at + ABORT_MS)
-		least = (uint64_t)(leg->aborted_at + ABORT_MS + 1);
-	return last < least ? least : last + 1;
+	if (leg->read_height == 0 && !pilot_is_stale(pilot))
+		return false;
+	if (r->state == PERCH_CONTINGENT)
+		return is_ending && !leg->was_on_pad && !leg->is_left_over &&
+		       (!leg->is_emergency || pilot->now >= r->end);
+	return r->state == PERCH_CONFIRMED &&
+	       (!leg->is_requested ||
+		       (pilot->now >= leg->renew_at &&
+			       (is_ending || pilot->now < r->start)));
 }
 
-static bool is_request_due(const struct pilot *pilot, enum leg_end end)
+/* The request names the version of the last change that was read. So it cannot
+ * undo an abort that was not read yet, and none is sent after one that was. */
+static bool is_take_off_due(const struct pilot *pilot)
 {
-	const struct pilot_leg *leg = &pilot->flight.legs[end];
-	/* The ledger keeps an ended window for minutes after an unused
-	 * clearance. Only a request then makes the port give a new one. */
-	bool is_over = pilot->now >= leg->reservation.end &&
-		       !(end == LEG_LANDING && pilot->aircraft.is_held);
+	const struct pilot_leg *leg = &pilot->flight.legs[LEG_TAKE_OFF];
 
-	if (leg->reservation.state != PERCH_CONFIRMED || leg->awaits_person ||
-		leg->request_call != 0 || leg->signer_call != 0 || is_over ||
-		pilot->now < leg->ask_at)
-		return false;
-	if (end == LEG_LANDING)
-		return leg->nonce == 0 &&
-		       (leg->read_height != 0 || pilot_is_stale(pilot));
-	return !pilot->is_aborted && leg->read_height != 0 &&
-	       !pilot_is_stale(pilot) &&
-	       (leg->nonce == 0 || pilot->now >= leg->renew_at);
+	return leg->reservation.state == PERCH_CONFIRMED &&
+	       pilot->now < leg->reservation.end && !pilot->is_aborted &&
+	       leg->read_height != 0 && !pilot_is_stale(pilot) &&
+	       !pilot->flight.traffic.is_stopped &&
+	       (!leg->is_requested || pilot->now >= leg->renew_at);
 }
 
 void pilot_request(struct pilot *pilot, enum leg_end end)
 {
 	struct pilot_leg *leg = &pilot->flight.legs[end];
+	const struct perch_reservation *r = &leg->reservation;
+	bool is_landing = end == LEG_LANDING;
 
-	if (!is_request_due(pilot, end))
+	if (leg->awaits_person || leg->request_call != 0 ||
+		pilot->now < leg->ask_at ||
+		!(is_landing ? is_landing_due(pilot) : is_take_off_due(pilot)))
 		return;
-	leg->is_renewal = leg->nonce != 0;
-	leg->renew_at = pilot->now + RENEW_MS;
+
+	leg->is_renewal = leg->is_requested;
+	leg->renew_at = pilot->now + (is_landing ? RENEW_LANDING_MS : RENEW_MS);
 	if (!leg->is_renewal)
 		leg->ask_at = leg->explain_at = pilot->now + PILOT_AGAIN_MS;
+	leg->has_requested = leg->is_unconfirmed = true;
 
 	struct perch_tx *tx = pilot_empty(&pilot->request_txs[end]);
-	if (end == LEG_TAKE_OFF)
+	if (!is_landing)
 		tx->valid_until = pilot->now + PERCH_REQUEST_VALID_MS;
-	leg->sent_nonce = next_nonce(pilot, end);
-	if (perch_tx_request_clearance(tx, &leg->reservation.id,
-		    leg->sent_nonce, pilot->settings.aircraft) == PERCH_OK)
+
+	struct perch_request_clearance seen = {&r->id,
+		is_landing ? PERCH_ARRIVAL : PERCH_DEPARTURE, r->port, r->pad,
+		r->version, pilot->settings.aircraft};
+	if (perch_tx_request_clearance(tx, &seen) == PERCH_OK)
 		pilot_call(pilot, PILOT_SUBMIT, &leg->request_call)->tx = tx;
 }
 
@@ -177,7 +175,10 @@ static void open_request(struct pilot *pilot, enum leg_end end, uint64_t height)
 	struct pilot_leg *leg = &pilot->flight.legs[end];
 
 	leg->request_call = 0;
-	leg->nonce = leg->granted_nonce = leg->sent_nonce;
+	leg->is_requested = true;
+	leg->is_unconfirmed = false;
+	leg->request_refusal = 0;
+	leg->renewal_height = height;
 	if (leg->is_renewal)
 		return;
 
@@ -186,29 +187,33 @@ static void open_request(struct pilot *pilot, enum leg_end end, uint64_t height)
 	about(pilot, end, pilot_act(pilot, PILOT_SHOW_REQUEST));
 }
 
+/* A refusal shows the reservation's place and version, but the pilot takes
+ * neither: only the history says who has changed them. */
 static void on_request(struct pilot *pilot, enum leg_end end,
 	const struct pilot_answer *answer)
 {
 	struct pilot_leg *leg = &pilot->flight.legs[end];
+	const struct perch_tx_status *status = answer->status;
 
 	pilot_check_key(pilot, answer);
 	if (answer->outcome == PILOT_GRANTED) {
-		open_request(pilot, end, answer->status->height);
+		open_request(pilot, end, status->height);
 		return;
 	}
 
 	/* A renewal is refused if the clearance has overtaken it. */
-	if (leg->is_renewal || answer->status == NULL)
+	if (leg->is_renewal || status == NULL)
 		return;
-	if (leg->reservation.state == PERCH_CONFIRMED &&
-		nonce_learn(answer->status, &leg->reservation.nonce))
-		leg->sent_nonce = leg->reservation.nonce;
-	pilot_act(pilot, PILOT_SHOW_REFUSAL);
+
+	unsigned code = status->op_count > 0 ? status->ops->code : status->code;
+	if (code != leg->request_refusal)
+		pilot_act(pilot, PILOT_SHOW_REFUSAL);
+	leg->request_refusal = code;
 }
 
 static bool needs_reason(const struct pilot *pilot, const struct pilot_leg *leg)
 {
-	return leg->nonce != 0 && pilot->now >= leg->explain_at;
+	return leg->is_requested && pilot->now >= leg->explain_at;
 }
 
 /* A movement closes a request without an entry in the history, and the flight
@@ -232,9 +237,10 @@ static void on_timetable(struct pilot *pilot, enum leg_end end,
 		return;
 
 	leg->explain_at = pilot->now + PILOT_AGAIN_MS;
-	if (live != NULL && live->nonce == leg->nonce &&
+	if (live != NULL &&
+		answer->timetable->as_of.height >= leg->renewal_height &&
 		live->version == leg->reservation.version && live->asked == 0) {
-		leg->nonce = 0;
+		leg->is_requested = false;
 	} else if (live != NULL && leg->reason_call == 0) {
 		struct pilot_action *call = about(pilot, end,
 			pilot_call(
@@ -272,7 +278,7 @@ static void on_proof(struct pilot *pilot, enum leg_end end,
 		leg->cleared_height = 0;
 	if (answer->outcome != PILOT_GRANTED ||
 		!pilot->settings.has_autopilot ||
-		proof->nonce < leg->granted_nonce ||
+		proof->height < leg->request_height ||
 		proof->height <= pilot->used_height)
 		return;
 
@@ -284,6 +290,58 @@ static void on_proof(struct pilot *pilot, enum leg_end end,
 	if (is_short)
 		pilot_report(pilot, "short_clearance",
 			N_("clearance may end before touchdown"));
+}
+
+/* ---- go-arounds ---- */
+
+struct pilot_action *pilot_send_move(struct pilot *pilot, const char *port,
+	const char *pad, pilot_handler *on_answer)
+{
+	struct pilot_move *move = &pilot->flight.legs[LEG_LANDING].move;
+	struct pilot_action *call =
+		pilot_change(pilot, PILOT_SUBMIT, on_answer);
+
+	*move = (struct pilot_move){.is_unanswered = true,
+		.valid_until = pilot->change_tx.valid_until};
+	snprintf(move->to.port, sizeof(move->to.port), "%s", port);
+	snprintf(move->to.pad, sizeof(move->to.pad), "%s", pad);
+	call->timeout_ms = pilot->settings.timeout_ms;
+	return call;
+}
+
+void pilot_end_move(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	struct pilot_move *move = &pilot->flight.legs[LEG_LANDING].move;
+
+	if (move->is_unanswered && answer->outcome == PILOT_GRANTED)
+		move->height = answer->status->height;
+	else if (answer->outcome == PILOT_REFUSED)
+		*move = (struct pilot_move){0};
+	move->is_unanswered = false;
+}
+
+/* The history does not name a signer. Without its receipt, the pilot knows its
+ * own go-around by the new window. */
+static bool is_own_move(
+	const struct pilot_leg *leg, const struct perch_transition *change)
+{
+	const struct perch_reservation *r = &change->reservation;
+
+	return change->height == leg->move.height ||
+	       (change->time <= leg->move.valid_until &&
+		       strcmp(r->port, leg->move.to.port) == 0 &&
+		       strcmp(r->pad, leg->move.to.pad) == 0 &&
+		       (r->start != leg->reservation.start ||
+			       !history_same_pad(r, &leg->reservation)));
+}
+
+/* A go-around that has kept its slot can be the pilot's own, or a colleague's
+ * "do not land". The receipt decides that. */
+static bool awaits_receipt(
+	const struct pilot_leg *leg, const struct perch_transition *change)
+{
+	return change->cause == PERCH_OP_GO_AROUND && leg->move.is_unanswered &&
+	       !is_own_move(leg, change);
 }
 
 /* ---- the history ---- */
@@ -304,44 +362,67 @@ void pilot_end_declaring(struct pilot *pilot, enum pilot_outcome outcome)
 		budget_price_of(&flight->declared));
 }
 
-static void await_person(struct pilot *pilot, enum leg_end end)
-{
-	pilot->flight.legs[end].awaits_person = true;
-	about(pilot, end, pilot_act(pilot, PILOT_SHOW_STOP));
-}
-
-/* An abort's nonce is the time of its signer, who is often at this machine. One
- * that is ahead of this clock says nothing, so the block's time decides. */
-static void on_abort(struct pilot *pilot, struct pilot_leg *leg,
-	const struct perch_transition *abort)
-{
-	time_ms signed_at = (time_ms)abort->reservation.nonce;
-
-	leg->aborted_at = abort->time;
-	pilot->is_aborted |=
-		abort->reservation.version > leg->old_version ||
-		(signed_at > pilot->now ? abort->time : signed_at) >=
-			pilot->began;
-}
-
-/* A person must decide whether the aircraft tries again. The history does not
- * show who has revoked, or who has signed a go-around. */
-static void check_stop(struct pilot *pilot, enum leg_end end,
+/* True if a change was meant for this run of the pilot. */
+static bool is_news(const struct pilot *pilot, const struct pilot_leg *leg,
 	const struct perch_transition *change)
+{
+	return change->reservation.version > leg->old_version ||
+	       change->time >= pilot->began;
+}
+
+/* A stop before the clearance only delays a take-off. After it, the crew has
+ * begun to start, and must not be surprised by a second try. */
+static bool stops_take_off(const struct perch_transition *change)
+{
+	return change->to == PERCH_CONFIRMED &&
+	       (change->cause == PERCH_OP_REVOKE ||
+		       (change->cause == PERCH_OP_STOP_PAD &&
+			       change->from == PERCH_CLEARED));
+}
+
+/* True if somebody else has broken off or moved the landing. Without an
+ * autopilot, nothing shows whether the aircraft follows a move. A request would
+ * then give its old pad to others. */
+static bool take_move(
+	struct pilot *pilot, const struct perch_transition *change)
+{
+	struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+	const struct perch_reservation *r = &change->reservation;
+	bool is_moved = !history_same_pad(r, &leg->reservation);
+
+	if (is_moved)
+		pilot->flight.goal.is_diverted = false;
+	if (change->cause != PERCH_OP_GO_AROUND)
+		return is_moved && !pilot->settings.has_autopilot &&
+		       (r->flags & PERCH_AIRBORNE) != 0 &&
+		       change->cause != PERCH_OP_DECLARE_EMERGENCY;
+
+	if (is_own_move(leg, change)) {
+		if (leg->move.arrives_at != 0) {
+			pilot_on_diverted(pilot, r);
+			leg->sent_away_at = pilot->now;
+		}
+		leg->move = (struct pilot_move){0};
+		return false;
+	}
+
+	leg->sent_away_at = pilot->now;
+	leg->sent_to = (struct pilot_pad){0};
+	if (is_moved) {
+		memcpy(leg->sent_to.port, r->port, sizeof(r->port));
+		memcpy(leg->sent_to.pad, r->pad, sizeof(r->pad));
+	}
+	return true;
+}
+
+/* A request of the pilot that is still on its way is no person's decision. */
+static void await_person(struct pilot *pilot, enum leg_end end)
 {
 	struct pilot_leg *leg = &pilot->flight.legs[end];
 
-	if (change->reservation.version <= leg->old_version &&
-		change->time < pilot->began)
-		return;
-	if (end == LEG_TAKE_OFF && change->cause == PERCH_OP_REVOKE &&
-		change->to == PERCH_CONFIRMED)
-		await_person(pilot, end);
-	if (end == LEG_LANDING && change->cause == PERCH_OP_GO_AROUND &&
-		change->time > leg->moves_until)
-		about(pilot, end,
-			pilot_call(pilot, PILOT_READ_SIGNER, &leg->signer_call))
-			->number = change->height;
+	leg->awaits_person = true;
+	leg->stop_nonce = leg->reservation.nonce + (leg->request_call != 0);
+	about(pilot, end, pilot_act(pilot, PILOT_SHOW_STOP));
 }
 
 static void apply(struct pilot *pilot, enum leg_end end,
@@ -356,18 +437,14 @@ static void apply(struct pilot *pilot, enum leg_end end,
 		r->version > pilot->flight.declared.version)
 		pilot_end_declaring(pilot, PILOT_GRANTED);
 	if (leg->request_call != 0 && change->to == PERCH_CLEARED &&
-		r->nonce == leg->sent_nonce)
+		r->nonce > leg->reservation.nonce)
 		open_request(pilot, end, change->height);
 	/* A new request or an emergency is the person's decision. */
-	if ((r->nonce > leg->reservation.nonce && r->nonce > leg->sent_nonce) ||
-		is_declared)
+	if (r->nonce > leg->stop_nonce || is_declared)
 		leg->awaits_person = false;
-	if (change->cause == PERCH_OP_GO_AROUND &&
-		change->time > leg->moves_until) {
-		leg->yields_until = pilot->now + YIELD_MS;
-		if (r->start > pilot->now + PUT_OFF_MS)
-			leg->ask_at = leg->yields_until;
-	}
+	bool is_stopped = is_news(pilot, leg, change) &&
+			  (end == LEG_LANDING ? take_move(pilot, change)
+					      : stops_take_off(change));
 
 	leg->reservation = pilot->booked[0].halves[end] = *r;
 	pilot->flight.legs[LEG_LANDING].has_flags = false;
@@ -381,27 +458,27 @@ static void apply(struct pilot *pilot, enum leg_end end,
 			    change->cause != PERCH_OP_GO_AROUND &&
 			    (leg->is_emergency || is_declared);
 	if (change->to != PERCH_CONFIRMED || r->asked == 0)
-		leg->nonce = 0;
+		leg->is_requested = false;
 	/* The report of the take-off voids an earlier request to land. */
 	if (end == LEG_TAKE_OFF)
-		pilot->flight.legs[LEG_LANDING].nonce = 0;
+		pilot->flight.legs[LEG_LANDING].is_requested = false;
 	if (change->to == PERCH_CLEARED && change->from != PERCH_CLEARED) {
 		leg->cleared_height = change->height;
 		leg->proof_call = 0;
 	}
 	if (change->cause == PERCH_OP_ABORT_TAKE_OFF)
-		on_abort(pilot, leg, change);
+		pilot->is_aborted |= is_news(pilot, leg, change);
 
 	about(pilot, end, pilot_act(pilot, PILOT_SHOW_STATE));
 	if (change->cause == PERCH_OP_CLOSE_PAD &&
 		change->height > pilot->closure_height)
 		about(pilot, end, pilot_act(pilot, PILOT_SHOW_CLOSURE))
 			->number = pilot->closure_height = change->height;
-	check_stop(pilot, end, change);
+	if (is_stopped)
+		await_person(pilot, end);
 }
 
-/* A spare aircraft skips what happened before it got the flight. Only its
- * nonces must still be above those of an abort. */
+/* A spare aircraft skips what happened before it got the flight. */
 static void apply_if_own(struct pilot *pilot, enum leg_end end,
 	const struct perch_transition *change)
 {
@@ -410,13 +487,11 @@ static void apply_if_own(struct pilot *pilot, enum leg_end end,
 
 	if (history_view_for(&own, pilot->settings.aircraft, leg->old_version))
 		apply(pilot, end, &own);
-	else if (change->cause == PERCH_OP_ABORT_TAKE_OFF)
-		leg->aborted_at = change->time;
 }
 
 static void ask_for_history(struct pilot *pilot, struct pilot_leg *leg)
 {
-	if (leg->history_call != 0 || leg->signer_call != 0)
+	if (leg->history_call != 0)
 		return;
 	leg->asked_height = pilot->head_height;
 	leg->asked_count = pilot->head_count;
@@ -454,7 +529,6 @@ static bool overtakes_take_off(
 	       leg->read_height < landing->transitions[0].height;
 }
 
-/* Reading pauses at a go-around until its signer is known. */
 static void on_history(struct pilot *pilot, enum leg_end end,
 	const struct pilot_answer *answer)
 {
@@ -470,7 +544,7 @@ static void on_history(struct pilot *pilot, enum leg_end end,
 		return;
 
 	for (size_t i = 0; i < page->transitions_count; i++) {
-		if (leg->signer_call != 0)
+		if (awaits_receipt(leg, &page->transitions[i]))
 			return;
 		if (history_advance(&leg->cursor, &page->transitions[i]))
 			apply_if_own(pilot, end, &page->transitions[i]);
@@ -556,9 +630,6 @@ bool pilot_on_legs(struct pilot *pilot, const struct pilot_answer *answer)
 			on_timetable(pilot, end, answer);
 		if (pilot_is_answer(&leg->reason_call, answer) && is_granted)
 			leg->refusal = (unsigned)answer->number;
-		if (pilot_is_answer(&leg->signer_call, answer) && is_granted &&
-			answer->number != 0)
-			await_person(pilot, end);
 	}
 	return false;
 }

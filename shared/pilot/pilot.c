@@ -259,6 +259,7 @@ static bool on_answer(struct pilot *pilot, const struct pilot_answer *answer)
 		pilot_on_party(pilot, answer);
 	pilot_on_emergency(pilot, answer);
 	pilot_on_traffic(pilot, answer);
+	pilot_on_places(pilot, answer);
 	pilot_on_survey(pilot, answer);
 	pilot_on_change(pilot, answer);
 	return true;
@@ -268,7 +269,7 @@ static bool on_answer(struct pilot *pilot, const struct pilot_answer *answer)
 static void on_signal(struct pilot *pilot)
 {
 	const struct pilot_leg *take_off = &pilot->flight.legs[LEG_TAKE_OFF];
-	uint64_t nonce = leg_is_over(take_off) ? 0 : take_off->sent_nonce;
+	bool must_abort = take_off->has_requested && !leg_is_over(take_off);
 
 	pilot->has_ended = true;
 	if (pilot->pause.is_on) {
@@ -279,7 +280,7 @@ static void on_signal(struct pilot *pilot)
 	if (pilot_is_on_ground(pilot))
 		pilot_report(
 			pilot, "interrupted", N_("NOT cleared: wallet ended"));
-	pilot_end(pilot, PILOT_UNKNOWN, "interrupted")->abort_nonce = nonce;
+	pilot_end(pilot, PILOT_UNKNOWN, "interrupted")->must_abort = must_abort;
 }
 
 void pilot_step(struct pilot *pilot, struct pilot_actions *out,

@@ -4,7 +4,7 @@
  * The pilot books the flights of a mission, requests their clearances, and
  * moves a landing to where the aircraft is seen to go. Without an autopilot, it
  * follows one booked flight, and requests each clearance when its window
- * begins.
+ * begins. An aircraft that cannot land waits, unless `divert_ms` is set.
  *
  * It has no I/O and no clock, and never waits: an answer and a timeout are
  * events. So a silent evaluator delays neither a request to land nor an
@@ -84,9 +84,6 @@ enum pilot_action_kind {
 	PILOT_READ_QUOTE,     /* tx -> quote of its first operation, or NULL */
 	/* id, end, number: a height -> that block's clearance, if verified */
 	PILOT_READ_PROOF,
-	/* id, number: a height -> number: 1 if the pilot's company has signed
-	 * that block's last go-around of the reservation */
-	PILOT_READ_SIGNER,
 	/* reservation, end, number: the height of its request -> number: the
 	 * refusal that keeps it waiting, or 0. The host shows the details. */
 	PILOT_READ_REASON,
@@ -101,10 +98,11 @@ enum pilot_action_kind {
 	/* These get no answer. */
 	PILOT_PERMIT,        /* permits; at least after each tick */
 	PILOT_SHOW_TEXT,     /* text */
-	PILOT_SHOW_STATE,    /* reservation, end, number: the open nonce */
+	PILOT_SHOW_STATE,    /* reservation, end */
 	PILOT_SHOW_REQUEST,  /* the same, when the ledger has a new request */
-	PILOT_SHOW_STOP,     /* id, end: a person must make the next request */
+	PILOT_SHOW_STOP,     /* the same: a person must make the next request */
 	PILOT_SHOW_CLOSURE,  /* reservation, number: the closure's height */
+	PILOT_SHOW_PLACES,   /* places */
 	PILOT_SHOW_LOCKOUT,  /* reservation: the landing. The key is refused */
 	PILOT_SHOW_OBSTACLE, /* reservation: another flight of the aircraft */
 	PILOT_SHOW_TURNAROUND, /* reservation, until: a booking extends it */
@@ -138,14 +136,19 @@ struct pilot_booking {
 	bool is_in_air;
 };
 
+/* The list of this step's answer, and the place that a policy would take. */
+struct pilot_places {
+	const struct place_list *list;      /* plan/places.h */
+	const struct landing_place *choice; /* NULL: none */
+};
+
 /* The end of a mission, or of the flight. */
 struct pilot_ending {
 	enum pilot_outcome outcome;
 	const char *word; /* for scripts; NULL: no mission was under way */
 	bool is_final;    /* the pilot takes no more events */
 	bool may_repeat;  /* nobody has said stop */
-	/* Not 0: the host must abort the take-off up to this nonce. */
-	uint64_t abort_nonce;
+	bool must_abort;  /* the host must abort the take-off */
 };
 
 /* Pointers are valid until the next step. */
@@ -159,15 +162,13 @@ struct pilot_action {
 	time_ms from, until;
 	char port[PERCH_NAME_MAX + 1];
 	struct perch_bytes next;
-	/* The host copies it, and gives it a new id with pilot_mark_id. */
-	const struct perch_tx *tx;
-	unsigned seen_version; /* a go-around: that of its landing; or 0 */
-	bool is_if_open;       /* an emergency: it opens no closed pad */
+	const struct perch_tx *tx; /* the host copies it, with a new id */
 	union {
 		struct perch_reservation reservation;
 		struct pilot_permits permits;
 		struct pilot_text text;
 		struct pilot_booking booking;
+		struct pilot_places places;
 		struct pilot_ending ending;
 	};
 };
@@ -178,8 +179,6 @@ struct pilot_actions {
 };
 
 /* ---- events ---- */
-
-struct place_list; /* plan/places.h */
 
 struct pilot_answer {
 	uint64_t ticket;
@@ -217,9 +216,6 @@ void pilot_close(struct pilot **pilot);
 /* Take an event, and replace `out` with what the host must do, in order. */
 void pilot_step(struct pilot *pilot, struct pilot_actions *out,
 	const struct pilot_event *event);
-
-/* Put an action's marks into the new id of its transaction. */
-void pilot_mark_id(uint8_t tx_id[static 16], const struct pilot_action *action);
 
 /* True if a device that ends at `until` (0: never) may begin a flight whose
  * last window ends at `landing_end`. */

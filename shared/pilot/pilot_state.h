@@ -14,6 +14,21 @@ enum {
 	PILOT_HALVES_MAX = 2 * MISSION_LEGS_MAX,
 	PILOT_ENTRIES_MAX = 3 * PILOT_HALVES_MAX,
 	PILOT_KEYS_MAX = 16,
+	PILOT_DIVERSIONS_MAX = 6, /* by the policy, in one flight */
+};
+
+struct pilot_pad {
+	char port[PERCH_NAME_MAX + 1], pad[PERCH_NAME_MAX + 1];
+};
+
+/* The pilot's last go-around, until the history shows it. Any other go-around
+ * is a colleague's. */
+struct pilot_move {
+	struct pilot_pad to;
+	time_ms valid_until;
+	bool is_unanswered;
+	uint64_t height;    /* its block, from the receipt; or 0 */
+	time_ms arrives_at; /* the estimate for a diversion; else 0 */
 };
 
 /* Half of the followed flight. Its source is the evaluator's history, which
@@ -23,16 +38,17 @@ struct pilot_leg {
 	struct perch_reservation reservation; /* newest state that was read */
 	struct history_cursor cursor;
 	uint64_t read_height; /* the history is complete up to this block */
-	uint64_t history_call, signer_call, proof_call;
+	uint64_t history_call, proof_call;
 	uint64_t request_call, timetable_call, reason_call;
 	/* The pilot's `head_height` and `head_count` at the last history call,
 	 * and the last count whose height the evaluator has shown. */
 	uint64_t asked_height, asked_count, shown_count;
 
-	uint64_t nonce;         /* the open clearance request; 0: none */
-	uint64_t sent_nonce;    /* the last one that was signed; 0: none */
-	uint64_t granted_nonce; /* the last one that the ledger has taken */
-	uint64_t request_height;
+	bool has_requested;  /* a request was ever signed */
+	bool is_requested;   /* one is open */
+	bool is_unconfirmed; /* the ledger has not taken the last one */
+	uint64_t request_height, renewal_height;
+	unsigned request_refusal; /* why it has not, or 0 */
 	bool is_renewal;
 	unsigned refusal; /* why the open request waits, or 0 */
 	time_ms ask_at, renew_at, explain_at;
@@ -50,32 +66,48 @@ struct pilot_leg {
 	bool was_on_pad;
 	bool is_left_over; /* see landing_is_left_over */
 	bool is_emergency; /* contingent by its operator's declaration */
-	/* The port has revoked the take-off, or the operator has broken off the
-	 * landing. The next request must come from a person. */
+	/* The port has withdrawn the take-off's clearance, or a colleague has
+	 * broken off or moved the landing. The next request must come from a
+	 * person, and then has a nonce above `stop_nonce`. */
 	bool awaits_person;
-	time_ms aborted_at;  /* time of the last abort's block */
-	time_ms moves_until; /* the pilot's last go-around expires */
+	uint64_t stop_nonce;
+	struct pilot_pad sent_to; /* by that colleague, or empty */
+	struct pilot_move move;
+	time_ms sent_away_at; /* by a colleague, or by the policy */
 	/* A change up to this version, from before `began`, was meant for an
 	 * earlier run. */
 	unsigned old_version;
-	time_ms yields_until; /* a port's move is not undone before then */
 };
 
-/* Other aircraft at the pad of the next movement. */
+/* The state of the next movement's pad, and the other aircraft at it. */
 struct pilot_traffic {
 	const struct site *site; /* NULL: nothing is known */
 	uint64_t call;
 	time_ms read_at;
 	bool is_occupied;
-	bool is_stopped; /* by the staff: a person may be on it */
-	/* The start of the pad's closure, or 0; and when the crew was warned.
-	 */
+	bool is_stopped;        /* by the staff: a person may be on it */
+	struct perch_stop stop; /* the oldest one */
+	/* The start of the pad's latest closure, or 0; and when the crew was
+	 * warned. */
 	time_ms closed_from, warned_at;
+	struct perch_closure closure;     /* the present one that ends last */
+	char fault[PILOT_TEXT_SIZE / 2];  /* of its device, or empty */
 	char leaving[PERCH_NAME_MAX + 1]; /* stands there, or takes off next */
 	char waiting[PERCH_NAME_MAX + 1]; /* is in the air, and needs the pad */
-	/* The next take-off behind the own landing: its length, or 0; its end.
-	 */
-	time_ms queued_ms, queued_end;
+};
+
+/* An aircraft in the air that cannot land, and its diversions. */
+struct pilot_wait {
+	time_ms since; /* 0: it does not wait */
+	uint64_t call;
+	time_ms read_at; /* the list of places, in this wait; or 0 */
+	bool has_failed; /* that reading */
+	bool has_listed, is_too_dear;
+	struct pilot_pad advice; /* in the list that was shown */
+
+	time_ms arrives_at; /* at the place of the last diversion, or 0 */
+	size_t left_count;
+	struct pilot_pad left[PILOT_DIVERSIONS_MAX];
 };
 
 /* The current flight. It is zeroed for the next one. */
@@ -86,12 +118,12 @@ struct pilot_flight {
 				 */
 	struct position armed_on; /* its last place, if it was armed there */
 	bool was_unheard;         /* a radio gap has followed that place */
-	time_ms room_until; /* the time before the landing is left to a take-off
-			     */
-	unsigned generation; /* the mission for which `booked` was read */
-	struct hop planned;  /* the mission's hop, as last seen in the air */
+	unsigned generation;      /* the mission for which `booked` was read */
+	struct hop planned; /* the mission's hop, as last seen in the air */
 	struct pilot_traffic traffic;
-	time_ms change_at; /* no change is tried before then */
+	struct site
+		booked_site; /* without an autopilot: the pad of `traffic` */
+	time_ms change_at;   /* no change is tried before then */
 	unsigned paid_changes;
 
 	/* Before the take-off. */
@@ -109,6 +141,7 @@ struct pilot_flight {
 	bool is_down;               /* last seen disarmed on the ground */
 	const struct site *down_on; /* the pad of its touchdown, or NULL */
 	struct goal goal;
+	struct pilot_wait wait;
 	bool has_declared;
 	bool is_insisting; /* the last emergency sent may open a closed pad */
 	bool was_if_open;  /* the one in force may not */

@@ -3,8 +3,8 @@
  */
 #include "internal.h"
 
+#include "base/check.h"
 #include "monitor/listing.h"
-#include "nonce.h"
 
 /* ---- giving up a flight ---- */
 
@@ -26,11 +26,10 @@ static void drop_flights(struct pilot *pilot)
 	if (!pilot_may_change(pilot))
 		return;
 
-	if (take_off->sent_nonce != 0 && !pilot->is_aborted &&
+	if (take_off->has_requested && !pilot->is_aborted &&
 		!flight->has_sent_abort && !leg_is_over(take_off)) {
-		nonce_write_abort(pilot_empty(&pilot->change_tx),
-			&take_off->reservation.id, take_off->sent_nonce,
-			pilot->now);
+		CHECK(perch_tx_abort_take_off(pilot_empty(&pilot->change_tx),
+			      &take_off->reservation.id) == PERCH_OK);
 		pilot_try(pilot, on_abort);
 	} else if (pilot_give_back(pilot, 0, 0)) {
 		if (flight->generation != pilot->aircraft.mission.generation)
@@ -197,7 +196,7 @@ static bool lacks_device(struct pilot *pilot)
 	const struct pilot_leg *landing = &pilot->flight.legs[LEG_LANDING];
 
 	if (take_off->reservation.state != PERCH_CONFIRMED ||
-		take_off->nonce != 0 || take_off->request_call != 0 ||
+		take_off->is_requested || take_off->request_call != 0 ||
 		take_off->reservation.asked != 0 || pilot->is_aborted ||
 		pilot_is_stale(pilot))
 		return false;

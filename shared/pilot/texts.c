@@ -14,6 +14,7 @@ enum {
 	/* The port reports a landing, and then clears the take-off. */
 	SHORTEST_STOP_MS = 15000,
 	ROUTINE_MS = 4000,
+	DAY_MS = 24 * 3600000,
 	CLOCK_SIZE = 16,
 };
 
@@ -56,20 +57,70 @@ void pilot_show_mismatch(struct pilot *pilot, enum leg_end end,
 			site->name, booked->port, booked->pad);
 }
 
-static void show_wait(struct pilot *pilot, enum leg_end end, const char *pad)
+/* Return the end of a text that gives a reason, which can be empty. */
+static const char *because(char out[PILOT_TEXT_SIZE / 2], const char *reason)
+{
+	snprintf(out, PILOT_TEXT_SIZE / 2, "%s%s",
+		reason[0] != '\0' ? ": " : "", reason);
+	return out;
+}
+
+/* The clock alone would hide that a stop is from another day. */
+static void show_stop(struct pilot *pilot, const char *pad)
+{
+	const struct perch_stop *stop = &pilot->flight.traffic.stop;
+	char when[CLOCK_SIZE], why[PILOT_TEXT_SIZE / 2];
+
+	if (pilot->now - stop->since < DAY_MS)
+		pilot_status(pilot, "stopped",
+			N_("NOT cleared: %s stopped since %s%s"), pad,
+			clock_text(pilot, when, stop->since),
+			because(why, stop->reason));
+	else
+		pilot_status(pilot, "stopped",
+			N_("NOT cleared: %s stopped for over a day%s"), pad,
+			because(why, stop->reason));
+}
+
+/* Show the pad's stop, closure or fault. Return false if it has none. */
+static bool show_pad(struct pilot *pilot, const char *pad)
+{
+	const struct pilot_traffic *traffic = &pilot->flight.traffic;
+	const struct perch_closure *closure = &traffic->closure;
+	const char *code = "not_cleared";
+	char when[CLOCK_SIZE], why[PILOT_TEXT_SIZE / 2];
+
+	if (traffic->is_stopped)
+		show_stop(pilot, pad);
+	else if (closure->until >= pilot->now + DAY_MS)
+		pilot_status(pilot, code, N_("NOT cleared: %s closed%s"), pad,
+			because(why, closure->reason));
+	else if (closure->until > pilot->now)
+		pilot_status(pilot, code,
+			N_("NOT cleared: %s closed until %s%s"), pad,
+			clock_text(pilot, when, closure->until),
+			because(why, closure->reason));
+	else if (traffic->fault[0] != '\0')
+		pilot_status(pilot, code, N_("NOT cleared: %s has a fault: %s"),
+			pad, traffic->fault);
+	else
+		return false;
+	return true;
+}
+
+/* Show an emergency, or a person's word. Return false if there is neither. */
+static bool show_decision(
+	struct pilot *pilot, enum leg_end end, const char *pad)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[end];
 	const struct pilot_traffic *traffic = &pilot->flight.traffic;
-	const struct perch_reservation *r = &leg->reservation;
-	unsigned refusal = leg->nonce != 0 ? leg->refusal : 0;
-	bool is_sending = leg->request_call != 0 &&
-			  (leg->is_renewal || pilot->now < leg->ask_at);
 	const char *code = "not_cleared";
-	char when[CLOCK_SIZE];
 
 	if (leg->is_emergency && traffic_bars_landing(traffic))
 		pilot_status(pilot, "emergency",
-			N_("EMERGENCY: %s occupied: divert"),
+			traffic->is_stopped
+				? N_("EMERGENCY: %s stopped: divert")
+				: N_("EMERGENCY: %s occupied: divert"),
 			traffic->site->name);
 	else if (leg->is_emergency && pilot->aircraft.is_held)
 		pilot_status(pilot, "emergency",
@@ -82,10 +133,30 @@ static void show_wait(struct pilot *pilot, enum leg_end end, const char *pad)
 	else if (leg->awaits_person && end == LEG_LANDING)
 		pilot_status(
 			pilot, code, N_("NOT cleared: went around; ask again"));
-	else if (leg->awaits_person)
+	else if (leg->awaits_person && !traffic->is_stopped)
 		pilot_status(
 			pilot, code, N_("NOT cleared: revoked; call the port"));
-	else if (pilot_is_stale(pilot))
+	else
+		return false;
+	return true;
+}
+
+void pilot_show_wait(struct pilot *pilot, enum leg_end end, const char *pad)
+{
+	const struct pilot_leg *leg = &pilot->flight.legs[end];
+	const struct pilot_traffic *traffic = &pilot->flight.traffic;
+	const struct perch_reservation *r = &leg->reservation;
+	unsigned refusal = leg->is_requested ? leg->refusal : 0;
+	bool is_sending = leg->request_call != 0 &&
+			  (leg->is_renewal || pilot->now < leg->ask_at);
+	const char *code = "not_cleared";
+	char when[CLOCK_SIZE];
+
+	if (show_decision(pilot, end, pad) ||
+		(!pilot_is_stale(pilot) && show_pad(pilot, pad)))
+		return;
+
+	if (pilot_is_stale(pilot))
 		pilot_status(pilot, code,
 			N_("NOT cleared: no answer from the ledger"));
 	else if (end == LEG_LANDING && traffic->leaving[0] != '\0')
@@ -95,9 +166,7 @@ static void show_wait(struct pilot *pilot, enum leg_end end, const char *pad)
 	else if (r->state > PERCH_CLEARED || pilot->now >= r->end)
 		pilot_status(
 			pilot, code, N_("NOT cleared: no slot at %s"), pad);
-	else if (leg->ask_at != 0 && !is_sending &&
-		 leg->sent_nonce > leg->granted_nonce &&
-		 leg->sent_nonce > r->nonce)
+	else if (leg->is_unconfirmed && !is_sending)
 		pilot_status(pilot, code,
 			N_("NOT cleared: request not on the ledger"));
 	else if (pilot->now + PILOT_AGAIN_MS < r->start)
@@ -108,10 +177,12 @@ static void show_wait(struct pilot *pilot, enum leg_end end, const char *pad)
 	else if (refusal == REFUSAL_DESTINATION)
 		pilot_status(
 			pilot, code, N_("NOT cleared: destination not ready"));
-	else if (refusal != REFUSAL_GRANTED)
+	else if (refusal != REFUSAL_GRANTED && refusal != REFUSAL_PAD_STOPPED &&
+		 refusal != REFUSAL_PAD_UNUSABLE)
 		pilot_status(pilot, code, N_("NOT cleared: %s %s"), pad,
 			perch_refusal_name(refusal));
-	else if (leg->nonce != 0 && pilot->now >= leg->ask_at + PILOT_REPEAT_MS)
+	else if (leg->is_requested &&
+		 pilot->now >= leg->ask_at + PILOT_REPEAT_MS)
 		pilot_status(pilot, code,
 			N_("NOT cleared: no answer from %s: pad in use, or the "
 			   "port does not hear you"),
@@ -228,7 +299,11 @@ void pilot_show_clearance(
 	else if (until != 0)
 		show_cleared_landing(pilot, site->name, when);
 	else if (end == LEG_LANDING && !pilot->flight.goal.is_near &&
-		 leg->sent_nonce == 0 && !leg->is_emergency &&
+		 pilot->flight.goal.is_diverted && !leg->is_emergency)
+		pilot_status(pilot, "not_cleared",
+			N_("NOT cleared: diverted; steer to %s"), site->name);
+	else if (end == LEG_LANDING && !pilot->flight.goal.is_near &&
+		 !leg->has_requested && !leg->is_emergency &&
 		 !leg->awaits_person)
 		pilot_status(pilot, "en_route", N_("will ask to land near %s"),
 			site->name);
@@ -236,7 +311,7 @@ void pilot_show_clearance(
 		pilot_status(pilot, "asking",
 			N_("wait for the clearance at %s"), site->name);
 	else
-		show_wait(pilot, end, site->name);
+		pilot_show_wait(pilot, end, site->name);
 
 	if (until != 0 && end == LEG_TAKE_OFF)
 		pilot->flight.cleared_site = site;

@@ -3,6 +3,11 @@
  */
 #include "internal.h"
 
+#include <stdio.h>
+#include <string.h>
+
+enum { ROUTINE_MS = 4000 }; /* most requests are cleared sooner */
+
 static void end_flight(struct pilot *pilot)
 {
 	const struct pilot_leg *take_off = &pilot->flight.legs[LEG_TAKE_OFF];
@@ -33,7 +38,7 @@ static bool has_device(struct pilot *pilot)
 	const struct pilot_leg *take_off = &legs[LEG_TAKE_OFF];
 
 	if (take_off->reservation.state != PERCH_CONFIRMED ||
-		take_off->sent_nonce != 0 || take_off->reservation.nonce != 0)
+		take_off->has_requested || take_off->reservation.nonce != 0)
 		return true;
 
 	enum pilot_outcome outcome =
@@ -46,21 +51,71 @@ static bool has_device(struct pilot *pilot)
 	return outcome == PILOT_GRANTED;
 }
 
+/* Watch the pad of a movement that waits, and show why it does. A take-off has
+ * the host's explanation, unless a stop keeps it from being requested. */
+static void explain_wait(struct pilot *pilot, enum leg_end end, bool is_due)
+{
+	struct pilot_flight *flight = &pilot->flight;
+	struct pilot_leg *leg = &flight->legs[end];
+	const struct perch_reservation *r = &leg->reservation;
+	struct site *site = &flight->booked_site;
+
+	if (!is_due || leg->was_on_pad || leg->is_left_over ||
+		(r->state != PERCH_CONFIRMED && r->state != PERCH_CONTINGENT) ||
+		!site_is_booked(site, r)) {
+		pilot_watch(pilot, NULL);
+		pilot->status[0] = '\0';
+		leg->waits_since = 0;
+		memcpy(site->port, r->port, sizeof(site->port));
+		memcpy(site->pad, r->pad, sizeof(site->pad));
+		snprintf(site->name, sizeof(site->name), "%s/%s", r->port,
+			r->pad);
+		return;
+	}
+
+	if (leg->waits_since == 0)
+		leg->waits_since = pilot->now;
+	bool is_long = pilot->now >= leg->waits_since + ROUTINE_MS;
+	pilot_watch(pilot, is_long ? site : NULL);
+	if (is_long &&
+		(flight->traffic.read_at != 0 || pilot_is_stale(pilot)) &&
+		(end == LEG_LANDING || flight->traffic.is_stopped))
+		pilot_show_wait(pilot, end, site->name);
+}
+
+/* An aircraft is taken to be at its pad when the window begins. A diversion has
+ * its own estimate. */
+static bool has_arrived(const struct pilot *pilot)
+{
+	const struct pilot_flight *flight = &pilot->flight;
+	time_ms at = flight->wait.arrives_at;
+
+	return pilot->now >= flight->legs[LEG_LANDING].reservation.start ||
+	       (at != 0 && pilot->now >= at);
+}
+
 static void make_requests(struct pilot *pilot)
 {
 	const struct pilot_leg *legs = pilot->flight.legs;
-	const struct perch_reservation *landing =
-		&legs[LEG_LANDING].reservation;
+	bool is_due = pilot->now >= legs[LEG_TAKE_OFF].reservation.start;
 
-	if (pilot->now >= legs[LEG_TAKE_OFF].reservation.start)
+	if (is_due)
 		pilot_request(pilot, LEG_TAKE_OFF);
-	if (pilot->now < landing->start || !pilot_has_left(pilot))
+	if (!pilot_has_left(pilot)) {
+		explain_wait(pilot, LEG_TAKE_OFF, is_due);
+		return;
+	}
+
+	is_due = has_arrived(pilot);
+	explain_wait(pilot, LEG_LANDING, is_due);
+	pilot_serve_wait(pilot, is_due);
+	if (!is_due)
 		return;
 
 	if (pilot->settings.declares_emergency &&
-		landing->state == PERCH_CONFIRMED)
+		legs[LEG_LANDING].reservation.state == PERCH_CONFIRMED)
 		pilot_declare(pilot, NULL);
-	else if (!legs[LEG_LANDING].is_emergency)
+	else
 		pilot_request(pilot, LEG_LANDING);
 }
 

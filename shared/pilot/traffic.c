@@ -1,10 +1,11 @@
-/* pilot/traffic.c -- find the other aircraft at a pad in its port's timetable.
+/* pilot/traffic.c -- find a pad's stops, closures and other aircraft in its
+ * port's timetable.
  */
 #include "internal.h"
 
 #include <string.h>
 
-#include "monitor/describe.h"
+#include "client/convert.h"
 
 /* NULL: the port lacks it. */
 static const struct perch_pad *pad_of(
@@ -27,7 +28,7 @@ bool traffic_is_pad_ready(const struct perch_timetable *timetable,
 			landing_is_on_pad(&timetable->reservations[i]))
 			return false;
 	}
-	return pad != NULL && !pad->blocked &&
+	return pad != NULL && !pad->blocked && pad->stops_count == 0 &&
 	       perch_pad_unusable(pad, now) == NULL;
 }
 
@@ -42,23 +43,7 @@ void pilot_watch(struct pilot *pilot, const struct site *site)
 		pilot_call_timetable(pilot, &traffic->call, site->port, 1);
 }
 
-/* True if an aircraft must still land on the pad before this take-off. */
-static bool is_yet_to_come(const struct perch_timetable *timetable,
-	const struct perch_reservation *take_off)
-{
-	for (size_t i = 0; i < timetable->reservations_count; i++) {
-		const struct perch_reservation *r = &timetable->reservations[i];
-
-		if (r->movement == PERCH_ARRIVAL &&
-			r->start < take_off->start && !landing_is_on_pad(r) &&
-			!describe_is_ended(r) &&
-			strcmp(r->aircraft, take_off->aircraft) == 0)
-			return true;
-	}
-	return false;
-}
-
-/* A contingent landing cannot be requested. A flight from a field is in the air
+/* A contingent landing has no open request. A flight from a field is in the air
  * only by its request. */
 static bool waits_to_land(const struct perch_reservation *r)
 {
@@ -73,22 +58,11 @@ static bool waits_to_land(const struct perch_reservation *r)
 
 /* An aircraft that people have put on a pad shows only by its take-off. */
 static void take_other(const struct pilot *pilot, struct pilot_traffic *traffic,
-	const struct perch_timetable *timetable,
 	const struct perch_reservation *r)
 {
 	bool is_there =
 		landing_is_on_pad(r) ||
 		(r->movement == PERCH_DEPARTURE && r->start <= pilot->now);
-
-	time_ms behind =
-		r->start - pilot->flight.legs[LEG_LANDING].reservation.end;
-
-	if (r->movement == PERCH_DEPARTURE && behind >= 0 &&
-		traffic->queued_ms == 0 && behind < PILOT_GAP_MS &&
-		!is_yet_to_come(timetable, r)) {
-		traffic->queued_ms = r->end - r->start;
-		traffic->queued_end = r->end;
-	}
 
 	traffic->is_occupied |= is_there || r->state == PERCH_CLEARED;
 	if (is_there)
@@ -97,13 +71,30 @@ static void take_other(const struct pilot *pilot, struct pilot_traffic *traffic,
 		memcpy(traffic->waiting, r->aircraft, sizeof(r->aircraft));
 }
 
-/* The report lapses while the controller is down, but only the staff's release
- * ends a stop. */
-static bool is_stopped(const struct perch_pad *pad)
+/* The staff and their devices write these texts, and a terminal shows them. */
+static void copy_text(char *out, size_t size, const char *text)
 {
-	static const char prefix[] = "stop: ";
+	convert_printable(out, size, view_text(text));
+}
 
-	return strncmp(pad->unusable, prefix, strlen(prefix)) == 0;
+static void take_pad(struct pilot *pilot, const struct perch_pad *pad)
+{
+	struct pilot_traffic *traffic = &pilot->flight.traffic;
+	const char *fault = perch_pad_unusable(pad, pilot->now);
+	const struct perch_stop *oldest = pad->stops;
+
+	traffic->is_occupied = pad->blocked;
+	traffic->fault[0] = '\0';
+	if (fault != NULL)
+		copy_text(traffic->fault, sizeof(traffic->fault), fault);
+
+	for (size_t i = 1; i < pad->stops_count; i++) {
+		if (pad->stops[i].since < oldest->since)
+			oldest = &pad->stops[i];
+	}
+	traffic->is_stopped = pad->stops_count > 0;
+	traffic->stop = *oldest;
+	copy_text(traffic->stop.reason, sizeof(oldest->reason), oldest->reason);
 }
 
 /* Warn the crew of each closure that an emergency could open. */
@@ -112,12 +103,20 @@ static void take_closures(struct pilot *pilot, const struct perch_pad *pad)
 	struct pilot_traffic *traffic = &pilot->flight.traffic;
 	time_ms from = 0;
 
-	for (size_t i = 0; pad != NULL && i < pad->closures_count; i++) {
+	traffic->closure = (struct perch_closure){0};
+	for (size_t i = 0; i < pad->closures_count; i++) {
 		const struct perch_closure *one = &pad->closures[i];
 
-		if ((!one->planned || one->from <= pilot->now) &&
-			pilot->now < one->until && one->from > from)
+		if ((one->planned && pilot->now < one->from) ||
+			one->until <= pilot->now)
+			continue;
+		if (one->from > from)
 			from = one->from;
+		if (one->until > traffic->closure.until) {
+			traffic->closure = *one;
+			copy_text(traffic->closure.reason, sizeof(one->reason),
+				one->reason);
+		}
 	}
 
 	if (from > traffic->closed_from) {
@@ -145,24 +144,25 @@ void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
 	if (answer->outcome != PILOT_GRANTED)
 		return;
 
+	static const struct perch_pad none;
 	const struct perch_pad *pad = pad_of(timetable, traffic->site);
 	bool was_awaited = traffic->waiting[0] != '\0';
-	traffic->is_occupied = pad != NULL && pad->blocked;
-	traffic->is_stopped = pad != NULL && is_stopped(pad);
-	if (pilot->flight.was_in_air)
-		take_closures(pilot, pad);
-	traffic->queued_ms = 0;
+	bool is_in_air = pilot->settings.has_autopilot
+				 ? pilot->flight.was_in_air
+				 : pilot_has_left(pilot);
+	take_pad(pilot, pad != NULL ? pad : &none);
+	if (is_in_air)
+		take_closures(pilot, pad != NULL ? pad : &none);
 	traffic->leaving[0] = traffic->waiting[0] = '\0';
 	for (size_t i = 0; i < timetable->reservations_count; i++) {
 		const struct perch_reservation *r = &timetable->reservations[i];
 
 		if (site_is_booked(traffic->site, r) &&
 			strcmp(r->aircraft, pilot->settings.aircraft) != 0)
-			take_other(pilot, traffic, timetable, r);
+			take_other(pilot, traffic, r);
 	}
 
-	if (!was_awaited && traffic->waiting[0] != '\0' &&
-		!pilot->flight.was_in_air)
+	if (!was_awaited && traffic->waiting[0] != '\0' && !is_in_air)
 		pilot_report(pilot, "awaited",
 			N_("%s waits to land: you leave first"),
 			traffic->waiting);

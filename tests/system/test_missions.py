@@ -19,7 +19,6 @@ import pytest
 
 from cluster import BIN, Cluster, until
 from copter import AIR, AUTO, BRAKE, GROUND, GUIDED, LAND, LANDING, RTL, Copter
-from signer import Signer, now_ms
 
 PADS = {
     "haneda/A": (355494000, 1397798000),
@@ -215,7 +214,7 @@ def test_a_delivery_with_a_rival_and_a_restart():
         assert landing["until"] - landing["start"] > 150000, "too short for a descent"
         cluster.wallet("haneda", "revoke", one.steps("arrival", "cleared")[-1]["reservation"])
         one.reads("NOT cleared")
-        cluster.wait_rows("haneda", event="final", op="unusable")
+        one.reads("haneda/A stopped since")
         cluster.wallet("haneda", "release-pad --port=haneda --pad=A")
         one.land("haneda/A")
         one.ends("arrived")
@@ -310,17 +309,13 @@ def test_a_new_mission_is_booked_and_aborted():
         one.ends("aborted")
         one.expect_states("cancelled cancelled confirmed confirmed")
 
-        # An abort of an earlier run does not end the next one, whatever its nonce.
-        take_off = bytes.fromhex(one.steps("departure", "cleared")[-1]["reservation"])
-        alice = Signer(cluster, "alice")
-        word = alice.do("op_abort_take_off", reservation=take_off, nonce=now_ms() + 240000)[0]
-        assert word == "granted"
+        # An abort of an earlier run does not end the next one.
         cluster.processes[one.name].wait(30)
         one.start().reads("CLEARED take-off")
 
 
-def test_version_1_lands_an_aircraft_without_a_booking():
-    with two_ports(protocol=1) as cluster:
+def test_an_aircraft_without_a_booking_lands():
+    with two_ports() as cluster:
         one = Pilot(cluster, "field", "kansai/A", "haneda/A")
         one.leave()
         one.start().land("kansai/A")
@@ -496,19 +491,15 @@ def test_unused_flights_are_given_back_after_an_outage():
         one.expect_states("released occupied cancelled cancelled")
 
 
-def test_a_port_moves_a_holding_aircraft():
+def test_a_holding_aircraft_diverts_from_a_closed_pad():
     with two_ports() as cluster:
-        one = Pilot(cluster, "haneda/A", "kansai/A").start("--hold")
+        one = Pilot(cluster, "haneda/A", "kansai/A").start("--hold", "--divert=10s")
         one.take_off("haneda/A")
         cluster.wallet("kansai", "close-pad --port=kansai --pad=A --reason=repair")
-        cluster.wallet(
-            "kansai",
-            "go-around",
-            one.steps("arrival", "confirmed")[-1]["reservation"],
-            *split("--port=kansai --pad=B --from=+5s --for=10m"),
-        )
         one.approach("kansai/A")
-        one.reads("NOT cleared: fly to kansai/B")
+        one.reads("kansai/A closed: repair")
+        one.reads("DIVERT: fly to kansai/B")
+        assert one.mode == BRAKE, one.texts
         one.set(mode=GUIDED)
         one.land("kansai/B")
 
@@ -517,7 +508,7 @@ def test_a_low_battery_diverts_from_an_occupied_pad():
     with two_ports() as cluster:
         two = Pilot(cluster, "field", "kansai/A", system=2)
         two.leave()
-        one = Pilot(cluster, "haneda/A", "kansai/A").start("--hold")
+        one = Pilot(cluster, "haneda/A", "kansai/A").start("--hold", "--divert=45s")
         one.take_off("haneda/A")
         two.touch_down("kansai/A")  # without a clearance
         cluster.wait_rows("kansai", event="final", op="landed")
@@ -529,7 +520,7 @@ def test_a_low_battery_diverts_from_an_occupied_pad():
         one.reads("battery low, pad occupied: take over")
         one.reads("EMERGENCY: kansai/A occupied")
         one.reads("NOT cleared: fly to kansai/B")
-        one.reads("NOT cleared: fly to kansai/B")  # the offer has stayed
+        one.reads("NOT cleared: fly to kansai/B")  # no second emergency has moved it back
         assert one.mode == BRAKE, one.texts
 
         one.set(mode=GUIDED)
@@ -590,11 +581,13 @@ def test_free_moves_leave_the_price_limit_alone():
         one = Pilot(cluster, "haneda/A", "kansai/A", "haneda/A")
         one.start("--again", "--max-price=1400").take_off("haneda/A")
         cluster.wallet(
-            "kansai",
+            "alice",
             "go-around",
-            one.steps("arrival", "confirmed")[-1]["reservation"],
+            landing := one.steps("arrival", "confirmed")[-1]["reservation"],
             *split("--port=kansai --pad=A --from=+15s --for=5m"),
         )
+        one.reads("went around")
+        cluster.wallet("alice", "request-clearance", landing)
         one.land("kansai/A")
         one.reads("CLEARED take-off kansai/A")
 

@@ -217,7 +217,7 @@ def fly_takes_the_pads(cluster):
 def the_aircraft_is_on_its_pad(cluster):
     alice, port = Signer(cluster, "alice"), Signer(cluster, "kansai")
     landing = alice.reserve("kansai", "C", 2, 300, "JA5", 2)
-    alice.do("op_request_clearance", reservation=landing, nonce=1)
+    alice.request(landing)
     until(
         lambda: (
             port.do(
@@ -255,7 +255,7 @@ def the_aircraft_is_on_its_pad(cluster):
     assert take_off["pad"] == "C" and take_off["start"] < now_ms() + 120000, take_off
 
 
-def test_version_2():
+def test_stops_between_legs():
     with Cluster(nodes=1) as cluster:
         set_kansai(cluster)
         the_hold_follows_its_leg(cluster)

@@ -29,6 +29,7 @@ enum {
 	TRY_AGAIN = -1,    /* try_pair returns this to be called again */
 	SOON_MS = 2000,    /* minimum time from now to the take-off's window */
 	FLIGHT_MS = 60000, /* ledger's minimum time from take-off to landing */
+	DIVERT_MS_MIN = 10000,
 };
 
 static const struct setting own[] = {
@@ -64,6 +65,10 @@ static const struct setting own[] = {
 		"percentage of flights that declare an emergency in the air "
 		"(default: 0)",
 		"0"},
+	{"divert", "DURATION",
+		"take another place when the aircraft has been unable to land "
+		"for this long, within --max-price; with --mavlink, this needs "
+		"--hold (default: wait, and list the places)"},
 	{"clearance-out", "FILE",
 		"file for the newest clearance: first for the take-off, then "
 		"for the landing"},
@@ -314,6 +319,20 @@ static time_ms utc_offset(time_ms at)
 	return (time_ms)local.tm_gmtoff * 1000;
 }
 
+static void read_limits(
+	const struct wallet *wallet, struct pilot_settings *settings)
+{
+	const struct quotes limits = quotes_read(wallet);
+
+	settings->has_max_price = limits.has_max_price;
+	settings->max_price = limits.max_price;
+	settings->max_hourly =
+		limits.has_max_hourly ? limits.max_hourly : limits.max_price;
+	memcpy(settings->currency, limits.currency, sizeof(settings->currency));
+	if (wallet_text(wallet, "divert") != NULL)
+		settings->divert_ms = wallet_duration(wallet, "divert");
+}
+
 static void prepare(struct fly *fly, struct wallet *wallet)
 {
 	const char *aircraft =
@@ -330,6 +349,7 @@ static void prepare(struct fly *fly, struct wallet *wallet)
 		.utc_offset = utc_offset,
 		.wants_proofs = wallet_text(wallet, "clearance-out") != NULL,
 	};
+	read_limits(wallet, settings);
 
 	if (aircraft != NULL)
 		snprintf(settings->aircraft, sizeof(settings->aircraft), "%s",
@@ -343,7 +363,6 @@ static void read_mission_settings(
 	const struct wallet *wallet, struct pilot_settings *settings)
 {
 	const struct options *options = &wallet->options;
-	const struct quotes limits = quotes_read(wallet);
 	const char *depart = wallet_text(wallet, "depart");
 
 	if (options_flag(options, "allow-gaps") ||
@@ -366,12 +385,6 @@ static void read_mission_settings(
 			wallet_time(wallet, "depart") - perch_now();
 	else
 		settings->depart_at = wallet_time(wallet, "depart");
-
-	settings->has_max_price = limits.has_max_price;
-	settings->max_price = limits.max_price;
-	settings->max_hourly =
-		limits.has_max_hourly ? limits.max_hourly : limits.max_price;
-	memcpy(settings->currency, limits.currency, sizeof(settings->currency));
 }
 
 /* ---- flying ---- */
@@ -498,6 +511,20 @@ static bool has_autopilot(const struct wallet *wallet)
 	return true;
 }
 
+static void check_policy(const struct wallet *wallet, bool is_mission)
+{
+	if (wallet_text(wallet, "divert") == NULL)
+		return;
+	if (wallet_duration(wallet, "divert") < DIVERT_MS_MIN)
+		wallet_refuse(wallet, "--divert",
+			"give 10s or more; a port may need that long to clear "
+			"a free pad");
+	if (is_mission && !options_flag(&wallet->options, "hold"))
+		wallet_refuse(wallet, "--divert",
+			"with --mavlink, this needs --hold; otherwise the "
+			"mission would land on the pad that it has given up");
+}
+
 static int run_command(struct wallet *wallet)
 {
 	const char *path = wallet_text(wallet, "clearance-out");
@@ -505,6 +532,7 @@ static int run_command(struct wallet *wallet)
 	static struct fly fly;
 	int code;
 
+	check_policy(wallet, is_mission);
 	if (path != NULL)
 		clearance_check_path(wallet, path);
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
@@ -531,14 +559,18 @@ const struct command command_fly = {
 	.doc = "Carry out a whole flight: reserve a take-off and a landing, "
 	       "request each clearance, and follow the flight until the pad is "
 	       "empty again. Ctrl-C aborts a take-off that was requested. "
-	       "After a revoked take-off or your own go-around, `fly` waits "
-	       "for your `request-clearance`. With "
+	       "After a revoked take-off or a colleague's go-around, `fly` "
+	       "waits for your `request-clearance`. If the aircraft cannot "
+	       "land, `fly` says why and lists the other places; only with "
+	       "--divert does it take one. With "
 	       "--mavlink, the flights are those of the autopilot's mission: "
 	       "each landing is requested as the aircraft comes near, and the "
 	       "ground station shows the answers. This never arms or disarms "
 	       "the aircraft. If the key is a device, it must stay valid for "
 	       "an hour after the landing's window.",
 	.examples = "  perch-wallet fly --from haneda --to kansai --config "
+		    "alice.conf\n"
+		    "  perch-wallet fly --to kansai --divert 30s --config "
 		    "alice.conf\n"
 		    "  perch-wallet fly --clearance-out landing.clearance "
 		    "--json \\\n"

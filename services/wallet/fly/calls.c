@@ -10,6 +10,7 @@
 #include "gen/vote.h"
 #include "wallet/company.h"
 #include "wallet/destination.h"
+#include "wallet/ledger/diversion.h"
 #include "wallet/print/clearance_file.h"
 #include "wallet/refused.h"
 #include "wallet/lookup.h"
@@ -186,6 +187,7 @@ static unsigned explain_wait(struct fly *fly, const struct pilot_action *action)
 
 struct pilot_answer fly_do_job(struct fly *fly, struct fly_call *call)
 {
+	static struct place_list places; /* too large for the stack */
 	const struct pilot_action *action = &call->action;
 	const struct perch_transition change = {.height = action->number,
 		.cause = PERCH_OP_CLOSE_PAD,
@@ -201,9 +203,10 @@ struct pilot_answer fly_do_job(struct fly *fly, struct fly_call *call)
 				       ? &wallet->company
 				       : NULL;
 		break;
-	case PILOT_READ_SIGNER:
-		answer.number = lookup_is_own_go_around(
-			wallet, &action->id, action->number);
+	case PILOT_READ_PLACES:
+		if (!diversion_read(wallet, &places, &action->reservation))
+			answer.outcome = PILOT_UNKNOWN;
+		answer.places = &places;
 		break;
 	case PILOT_READ_REASON:
 		answer.number = explain_wait(fly, action);

@@ -4,7 +4,7 @@
  * Most calls of the pilot are single requests of libperch, and run side by
  * side. The others are jobs: they use the wallet's ordinary functions, which
  * wait for their answers, and run one after another. The pilot gets its ticks
- * and answers during those waits, too. A request, its proof, a move and an
+ * and answers during those waits, too. A request, its proof, a go-around and an
  * emergency are no jobs.
  */
 #ifndef PERCH_WALLET_FLY_FLY_H

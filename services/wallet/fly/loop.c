@@ -22,7 +22,6 @@ static void add_call(struct fly *fly, const struct pilot_action *action)
 		CHECK(call->tx != NULL);
 		*call->tx = *action->tx;
 		call->tx->id = perch_id_random();
-		pilot_mark_id(call->tx->id.bytes, action);
 	}
 
 	while (*end != NULL)
@@ -75,9 +74,8 @@ static int print_end(struct fly *fly)
 		return code;
 	if (strcmp(ending->word, PILOT_DEVICE_ENDS) == 0)
 		fly_print_device_ends(fly);
-	if (ending->abort_nonce != 0)
-		start = take_off_abort_at_exit(
-			fly->wallet, &fly->end.id, ending->abort_nonce);
+	if (ending->must_abort)
+		start = take_off_abort_at_exit(fly->wallet, &fly->end.id);
 	return fly_print_end(fly, code, ending->word, start);
 }
 

@@ -1,6 +1,9 @@
 /* wallet/fly/show.c -- print what the pilot reports, as sentences or JSON. */
 #include "fly.h"
 
+#include "service/output.h"
+#include "wallet/ledger/diversion.h"
+
 static const char *state_word(const struct wallet *wallet, unsigned state)
 {
 	static const char *const words[] = {NC_("state", "unknown"),
@@ -44,7 +47,6 @@ static void print_step(const struct fly *fly, const struct pilot_action *action,
 	json_text(&json, "step",
 		step != NULL ? "requested" : wallet_state_name(r->state));
 	json_number(&json, "time", perch_now());
-	json_number(&json, "nonce", (int64_t)action->number);
 	wallet_json_reservation(&json, "reservation", r);
 	wallet_json_print(&json);
 }
@@ -122,9 +124,10 @@ static void print_stop(const struct fly *fly, const struct pilot_action *action)
 	const struct perch_id *id = &action->reservation.id;
 	const char *text = wallet_localize(
 		wallet, action->end == LEG_LANDING
-				? N_("Your company has broken off the landing, "
-				     "so `fly` does not ask again. When the "
-				     "aircraft is ready to land, run:")
+				? N_("This landing was broken off or moved, so "
+				     "`fly` does not ask again. When the "
+				     "aircraft is ready to land on the pad "
+				     "above, run:")
 				: N_("The port has revoked the clearance, so "
 				     "`fly` does not ask again. Call the port. "
 				     "When it has released the pad, run:"));
@@ -143,6 +146,41 @@ static void print_stop(const struct fly *fly, const struct pilot_action *action)
 	json_text(&json, "code",
 		action->end == LEG_LANDING ? "go_around" : "revoked");
 	wallet_json_print(&json);
+}
+
+static void print_places(
+	const struct wallet *wallet, const struct pilot_places *places)
+{
+	const struct place_list *list = places->list;
+
+	if (wallet->json) {
+		struct json json = wallet_json();
+
+		json_text(&json, "event", "places");
+		json_object(&json, "list");
+		places_put_json(&json, list);
+		json_end(&json);
+		wallet_json_print(&json);
+		return;
+	}
+
+	output_line("%s", wallet_localize(wallet, "Places to land:"));
+	for (size_t i = 0; i < list->count; i++)
+		diversion_print(wallet, list, list->places[i]);
+	if (places->choice == NULL) {
+		output_line("%s",
+			wallet_localize(wallet,
+				"No better place is free. If the aircraft must "
+				"land, call the port, or see `perch-wallet "
+				"emergency --help`."));
+	} else {
+		output_line("%s",
+			wallet_localize(wallet,
+				"The aircraft keeps its pad, and waits. To "
+				"divert it, run:"));
+		diversion_print_command(list, places->choice);
+	}
+	fflush(stdout);
 }
 
 void fly_print_text(const struct fly *fly, const char *code, const char *text)
@@ -205,7 +243,9 @@ void fly_show(const struct fly *fly, const struct pilot_action *action)
 
 	switch ((unsigned)action->kind) {
 	case PILOT_SHOW_TEXT:
-		autopilot_show(fly->autopilot, text->severity, text->station);
+		if (fly->autopilot != NULL)
+			autopilot_show(
+				fly->autopilot, text->severity, text->station);
 		if (text->terminal[0] != '\0')
 			fly_print_text(fly, text->code, text->terminal);
 		break;
@@ -217,6 +257,9 @@ void fly_show(const struct fly *fly, const struct pilot_action *action)
 		break;
 	case PILOT_SHOW_STOP:
 		print_stop(fly, action);
+		break;
+	case PILOT_SHOW_PLACES:
+		print_places(wallet, &action->places);
 		break;
 	case PILOT_SHOW_LOCKOUT:
 		print_lockout(wallet, r);

@@ -3,9 +3,6 @@
 /* test: short sanitized */
 #include "pilot_fixture.h"
 
-#include "ledger/if_open.h"
-#include "ledger/seen_version.h"
-
 AROUND_EACH(set_up, stop_pilot);
 
 enum { URGENT_MS = 12 * SECOND }; /* from a low battery to the emergency */
@@ -207,12 +204,12 @@ TEST(a_clearance_without_time_to_leave_the_hold_does_not_end_it)
 	}
 }
 
-TEST(a_paused_mission_takes_an_offered_pad_only_there_and_by_hand)
+TEST(a_paused_mission_takes_a_colleagues_pad_only_there_and_by_hand)
 {
 	leave();
 	run_to(MINUTE);
 	ledger.is_blocked = true;
-	offer(OSHIMA);
+	send_to(OSHIMA);
 	run_for(SECOND);
 	aircraft.mode = FLIGHT_PILOT;
 	aircraft.is_near = aircraft.is_paused = true;
@@ -383,11 +380,11 @@ TEST(a_move_is_not_repeated_while_the_history_lacks_it)
 	assert_int_equal(MOVES.count, 1);
 }
 
-TEST(a_ports_move_is_not_undone_at_once)
+TEST(a_colleagues_move_is_not_undone_at_once)
 {
 	leave();
 	run_to(MINUTE);
-	offer(OSHIMA);
+	send_to(OSHIMA);
 	run_to_call(&MOVES);
 	assert_int_equal(MOVES.first, MINUTE + 7 * SECOND);
 }
@@ -399,7 +396,7 @@ TEST(a_next_flight_that_the_landing_is_put_behind_is_booked_again)
 	leave();
 	landing->start += 11 * MINUTE;
 	landing->end += 11 * MINUTE;
-	offer(KANSAI);
+	send_to(KANSAI);
 	aircraft.is_near = true;
 	run_for(10 * SECOND);
 	assert_int_equal(later->state, PERCH_CANCELLED);
@@ -504,13 +501,14 @@ TEST(a_move_on_the_booked_pad_does_not_put_off_the_emergency)
 	assert_int_equal(MOVES.count, 1);
 }
 
-TEST(a_move_names_the_version_that_it_has_seen)
+TEST(a_late_move_does_not_undo_a_colleagues_one)
 {
 	divert();
-	unsigned seen = landing->version;
+	MOVES.there_ms = SECOND;
 	run_to_call(&MOVES);
-	assert_false(seen_version_is_below(MOVES.marks.bytes, seen));
-	assert_true(seen_version_is_below(MOVES.marks.bytes, seen + 1));
+	send_to(HANEDA);
+	run_for(2 * SECOND);
+	assert_string_equal(landing->port, "haneda");
 }
 
 TEST(an_emergency_insists_on_a_closure_that_the_crew_has_read)
@@ -520,7 +518,7 @@ TEST(an_emergency_insists_on_a_closure_that_the_crew_has_read)
 	ledger.closed_from = began;
 	assert_declares_in_time();
 	assert_int_equal(times_shown("oshima/A is CLOSED"), 1);
-	assert_false(if_open_is_marked(EMERGENCIES.marks.bytes));
+	assert_true(ledger.insists);
 }
 
 TEST(a_new_closure_holds_until_the_crew_could_turn_away)
@@ -531,11 +529,11 @@ TEST(a_new_closure_holds_until_the_crew_could_turn_away)
 	ledger.closed_from = began + now;
 	run_for(7 * SECOND);
 	assert_int_equal(EMERGENCIES.count, 1);
-	assert_true(if_open_is_marked(EMERGENCIES.marks.bytes));
+	assert_false(ledger.insists);
 
 	run_for(MINUTE);
 	assert_int_equal(EMERGENCIES.count, 2);
-	assert_false(if_open_is_marked(EMERGENCIES.marks.bytes));
+	assert_true(ledger.insists);
 }
 
 TEST(a_closure_after_the_emergency_causes_no_second_one)
@@ -548,7 +546,7 @@ TEST(a_closure_after_the_emergency_causes_no_second_one)
 	assert_int_equal(EMERGENCIES.count, 1);
 }
 
-TEST(an_emergency_that_a_late_move_has_ended_is_declared_again)
+TEST(a_late_move_does_not_end_an_emergency)
 {
 	divert();
 	aircraft.is_battery_low = ledger.is_blocked = true;
@@ -556,25 +554,21 @@ TEST(an_emergency_that_a_late_move_has_ended_is_declared_again)
 	run_for(URGENT_MS - 2 * SECOND);
 	ledger.is_blocked = false;
 	run_to_call(&EMERGENCIES);
-	run_for(SECOND + 500);
-	assert_int_equal(landing->state, PERCH_CONFIRMED);
-
-	run_for(2 * SECOND);
+	run_for(10 * SECOND);
+	assert_int_equal(MOVES.count, 1);
+	assert_int_equal(EMERGENCIES.count, 1);
 	assert_int_equal(landing->state, PERCH_CONTINGENT);
 }
 
 TEST(a_go_around_ends_an_emergency_even_if_the_landing_stays_contingent)
 {
-	for (int is_own = 0; is_own < 2; is_own++) {
-		divert();
-		ledger.is_blocked = true;
-		assert_declares_in_time();
+	divert();
+	ledger.is_blocked = true;
+	assert_declares_in_time();
 
-		host.is_own_go_around = is_own;
-		change(landing, PERCH_OP_GO_AROUND, PERCH_CONTINGENT);
-		run_for(30 * SECOND);
-		assert_int_equal(EMERGENCIES.count, 2);
-	}
+	change(landing, PERCH_OP_GO_AROUND, PERCH_CONTINGENT);
+	run_for(30 * SECOND);
+	assert_int_equal(EMERGENCIES.count, 2);
 }
 
 TEST(refused_emergencies_leave_time_for_a_move_and_a_request)
@@ -589,17 +583,6 @@ TEST(refused_emergencies_leave_time_for_a_move_and_a_request)
 	ledger.is_blocked = false;
 	run_for(20 * SECOND);
 	assert_string_equal(landing->port, "oshima");
-	assert_int_not_equal(landing->asked, 0);
-}
-
-TEST(the_ports_answer_to_an_emergency_is_requested_before_its_receipt_comes)
-{
-	divert();
-	aircraft.is_battery_low = ledger.is_blocked = true;
-	EMERGENCIES.back_ms = NEVER;
-	run_to_call(&EMERGENCIES);
-	offer(OSHIMA);
-	run_for(SECOND);
 	assert_int_not_equal(landing->asked, 0);
 }
 
@@ -632,11 +615,11 @@ TEST(a_return_onto_another_aircraft_gets_a_warning)
 	assert_screen("NOT cleared: kansai/A occupied: divert");
 }
 
-TEST(an_aircraft_that_waits_before_an_occupied_pad_keeps_the_ports_offer)
+TEST(an_aircraft_that_waits_before_an_occupied_pad_keeps_its_new_pad)
 {
 	wait_behind(PERCH_OCCUPIED);
 	assert_declares_in_time();
-	offer(OSHIMA);
+	send_to(OSHIMA);
 	run_for(30 * SECOND);
 	assert_int_equal(EMERGENCIES.count, 1);
 
@@ -648,35 +631,6 @@ TEST(an_aircraft_that_waits_before_an_occupied_pad_keeps_the_ports_offer)
 	aircraft.is_paused = false; /* the mission goes on after all */
 	run_for(1);
 	assert_int_equal(EMERGENCIES.count, 2);
-}
-
-TEST(a_flight_from_a_field_makes_no_room_for_an_aircraft_yet_to_come)
-{
-	for (size_t is_coming = 0; is_coming < 2; is_coming++) {
-		set_up_unbooked();
-		aircraft.position = field;
-		run_for(SECOND);
-		lift_off();
-		run_to(ledger.all[0].start - began);
-
-		time_ms end = ledger.all[0].end;
-		ledger.other = (struct perch_reservation){.port = "kansai",
-			.pad = "A",
-			.aircraft = "JA02",
-			.state = PERCH_CONFIRMED,
-			.movement = PERCH_ARRIVAL,
-			.start = end,
-			.end = end + MINUTE};
-		ledger.all[1] = ledger.other;
-		ledger.count += is_coming;
-		ledger.other.movement = PERCH_DEPARTURE;
-		ledger.other.start += MINUTE;
-		ledger.other.end += MINUTE;
-
-		aircraft.is_near = true;
-		run_for(30 * SECOND);
-		assert_int_equal(SENT(AMEND).count, !is_coming);
-	}
 }
 
 TEST(an_early_flight_from_a_field_pays_for_its_window_only_in_the_air)
@@ -747,19 +701,15 @@ TEST(a_stopped_pad_counts_as_occupied_but_a_failed_pad_does_not)
 {
 	leave();
 	aircraft.is_near = aircraft.is_held = true;
-	ledger.unusable = "the sensor is silent";
+	ledger.fault = "stop: the sensor is silent"; /* a text means nothing */
 	run_for(10 * SECOND);
 	assert_false(host.permits.is_pad_occupied);
 
-	ledger.unusable = "stop: a child";
+	ledger.stop = "a child";
 	run_for(10 * SECOND);
 	assert_true(host.permits.is_pad_occupied);
 
-	ledger.has_lapsed = true;
-	run_for(10 * SECOND);
-	assert_true(host.permits.is_pad_occupied);
-
-	ledger.unusable = NULL;
+	ledger.stop = NULL;
 	run_for(10 * SECOND);
 	assert_false(host.permits.is_pad_occupied);
 }

@@ -8,6 +8,8 @@
 
 #include "pilot_ledger.h"
 
+#include "plan/places.h"
+
 enum { HANEDA, KANSAI, OSHIMA, PAD_COUNT };
 enum { LIFT_OFF = 10 * SECOND, FLIGHT_MS = 100 * SECOND, MAX_PRICE = 1000 };
 enum { TIMEOUT_MS = 10 * SECOND, NEVER = HOUR, OPEN_MAX = 24, OP_KINDS = 256 };
@@ -26,7 +28,6 @@ struct fake_link {
 	const char *refusal;
 	size_t count;
 	time_ms first, last;
-	struct perch_id marks; /* the last id, without its random bytes */
 };
 
 static struct fake_host {
@@ -34,13 +35,16 @@ static struct fake_host {
 	struct fake_link calls[PILOT_DRY_RUN + 1];
 	struct fake_link sent[OP_KINDS]; /* by a transaction's last operation */
 	struct perch_party_info company;
-	bool is_own_go_around; /* or the port's */
-	bool is_busy;          /* each tick has a block */
-	uint64_t lag;          /* the evaluator is so many blocks behind */
+	bool is_busy; /* each tick has a block */
+	uint64_t lag; /* the evaluator is so many blocks behind */
 	bool hides_log;
 	time_ms free_at; /* not 0: the next booking must leave then */
 	size_t taken; /* so many dry runs of a move find their window taken */
 
+	unsigned free_pads;   /* the list of places has these, by their bits */
+	uint64_t place_price; /* of each */
+
+	size_t lists_shown;
 	uint64_t bid; /* the last move's */
 	struct pilot_booking booking;
 	struct pilot_permits permits;
@@ -88,8 +92,6 @@ static inline void begin_call(const struct pilot_action *action)
 	if (link->count++ == 0)
 		link->first = now;
 	link->last = now;
-	link->marks = (struct perch_id){0};
-	pilot_mark_id(link->marks.bytes, action);
 
 	while (call->state != FAKE_FREE)
 		assert_true(++call < open_calls + OPEN_MAX);
@@ -137,6 +139,12 @@ static inline void serve_tx(struct fake_call *call)
 		host.free_at = 0;
 	}
 
+	if (last->code == REFUSAL_GRANTED)
+		last->code = check_seen(tx->ops[tx->op_count - 1].kind,
+			body_of(tx, tx->op_count - 1));
+	if (last->code != REFUSAL_GRANTED)
+		call->answer.reason = perch_refusal_name(last->code);
+
 	if (began + now > tx->valid_until)
 		call->answer.reason = "expired";
 	else
@@ -145,6 +153,34 @@ static inline void serve_tx(struct fake_call *call)
 		execute(tx);
 	call->status.op_count = tx->op_count;
 	call->status.height = ledger.height;
+}
+
+/* A port is a minute away for each step in `pads`, and has a slot from then. */
+static inline const struct place_list *read_places(void)
+{
+	static struct place_list list;
+
+	memset(&list, 0, sizeof(list));
+	list.question = (struct place_question){*landing, .now = began + now};
+	for (size_t i = 0; i < PAD_COUNT; i++) {
+		struct place_port *port = &list.ports[i];
+		struct landing_place *place = port->pads;
+		bool is_own = strcmp(landing->port, pads[i].port) == 0;
+		enum place_status status = (host.free_pads >> i & 1) != 0
+						   ? PLACE_FREE
+						   : PLACE_STOPPED;
+
+		memcpy(port->name, pads[i].port, sizeof(port->name));
+		port->readiness = READINESS_READY;
+		port->arrival = began + now + (time_ms)(i + 1) * MINUTE;
+		*place = (struct landing_place){port, "A",
+			is_own ? PLACE_SAME_PAD : PLACE_NEARBY, status, status,
+			.start = port->arrival + 30 * SECOND,
+			.end = port->arrival + 5 * MINUTE,
+			.price = {host.place_price, .currency = "JPY"}};
+		list.places[list.count++] = place;
+	}
+	return &list;
 }
 
 static inline void serve_call(struct fake_call *call)
@@ -183,8 +219,8 @@ static inline void serve_call(struct fake_call *call)
 		read_proof(&call->proof, action->number);
 		answer->clearance = &call->proof;
 		break;
-	case PILOT_READ_SIGNER:
-		answer->number = host.is_own_go_around;
+	case PILOT_READ_PLACES:
+		answer->places = read_places();
 		break;
 	case PILOT_READ_REASON:
 		break;
@@ -226,6 +262,8 @@ static inline void step(struct pilot_event event)
 			show(&action->text);
 		} else if (action->kind == PILOT_SHOW_STATE) {
 			host.states_shown[action->end]++;
+		} else if (action->kind == PILOT_SHOW_PLACES) {
+			host.lists_shown++;
 		} else if (action->kind == PILOT_END) {
 			host.ending = action->ending;
 			host.ended_at = now;
@@ -427,8 +465,8 @@ static inline void report_landing(void)
 	change(landing, PERCH_OP_LANDED, PERCH_OCCUPIED);
 }
 
-/* The port moves the landing. */
-static inline void offer(size_t pad)
+/* A dispatcher of the same company moves the landing. */
+static inline void send_to(size_t pad)
 {
 	memcpy(landing->port, pads[pad].port, sizeof(landing->port));
 	change(landing, PERCH_OP_GO_AROUND, PERCH_CONFIRMED);

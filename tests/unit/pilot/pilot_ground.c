@@ -267,7 +267,6 @@ TEST(a_flight_that_another_aircraft_has_got_is_left_alone)
 TEST(a_spare_aircraft_ignores_the_abort_of_the_aircraft_before)
 {
 	give_flight_to("JA02");
-	take_off->nonce = (uint64_t)(began + now);
 	change(take_off, PERCH_OP_ABORT_TAKE_OFF, PERCH_CONFIRMED);
 	give_flight_to("JA01");
 	run_to_call(&REQUESTS);

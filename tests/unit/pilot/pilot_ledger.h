@@ -28,9 +28,10 @@ static struct fake_ledger {
 	uint8_t booking_count;
 	struct perch_reservation other; /* another aircraft's, or all zero */
 	bool is_blocked;                /* each pad */
-	const char *unusable;           /* the reason for each pad, or NULL */
-	bool has_lapsed;                /* that report */
+	const char *fault, *stop;       /* the reason for each pad, or NULL */
 	time_ms closed_from;            /* each pad; 0: it is open */
+	time_ms closed_until;           /* 0: it has no end */
+	bool insists;                   /* the last emergency */
 } ledger;
 
 /* ---- changes ---- */
@@ -117,11 +118,18 @@ static inline void execute_op(unsigned kind, struct view body)
 	if (kind == PERCH_OP_REQUEST_CLEARANCE) {
 		DECODE(op_request_clearance, op, body);
 		assert_true(view_equal(op.aircraft, view_text("JA01")));
-		find(&op.reservation)->nonce = op.nonce;
-		find(&op.reservation)->asked = began + now;
+		r = find(&op.reservation);
+		if (r->end < began + now + 30 * SECOND &&
+			(r->flags & PERCH_AIRBORNE) != 0 &&
+			!ledger.is_blocked) {
+			r->start = began + now;
+			r->end = r->start + 3 * MINUTE;
+			change(r, kind, PERCH_CONFIRMED);
+		}
+		r->nonce++;
+		r->asked = began + now;
 	} else if (kind == PERCH_OP_ABORT_TAKE_OFF) {
 		DECODE(op_abort_take_off, op, body);
-		find(&op.reservation)->nonce = op.nonce;
 		change(find(&op.reservation), kind, PERCH_CONFIRMED);
 	} else if (kind == PERCH_OP_GO_AROUND) {
 		DECODE(op_go_around, op, body);
@@ -130,6 +138,7 @@ static inline void execute_op(unsigned kind, struct view body)
 	} else if (kind == PERCH_OP_DECLARE_EMERGENCY) {
 		DECODE(op_declare_emergency, op, body);
 		uint64_t start = (uint64_t)(began + now);
+		ledger.insists = op.insists != 0;
 		set_window(find(&op.reservation), op.port, start,
 			start + 15 * MINUTE);
 		change(find(&op.reservation), kind, PERCH_CONTINGENT);
@@ -154,6 +163,31 @@ static inline void execute_op(unsigned kind, struct view body)
 		if (r->has_pair && find(&r->pair)->state < PERCH_RELEASED)
 			change(find(&r->pair), kind, PERCH_CANCELLED);
 	}
+}
+
+/* Return why the ledger refuses an operation for what its sender has seen. */
+static inline enum refusal check_seen(unsigned kind, struct view body)
+{
+	if (kind == PERCH_OP_GO_AROUND) {
+		DECODE(op_go_around, op, body);
+		if (op.version != find(&op.reservation)->version)
+			return REFUSAL_VERSION;
+	} else if (kind == PERCH_OP_REQUEST_CLEARANCE) {
+		DECODE(op_request_clearance, op, body);
+		const struct perch_reservation *r = find(&op.reservation);
+
+		assert_int_equal(op.movement, r->movement);
+		if (!view_equal(op.port, view_text(r->port)) ||
+			!view_equal(op.pad, view_text(r->pad)))
+			return REFUSAL_MOVED;
+		if (r->movement == PERCH_DEPARTURE && op.version != r->version)
+			return REFUSAL_VERSION;
+		if (r->movement == PERCH_DEPARTURE && ledger.stop != NULL)
+			return REFUSAL_PAD_STOPPED;
+		if (r->state == PERCH_CONTINGENT && ledger.is_blocked)
+			return REFUSAL_SLOT_TAKEN;
+	}
+	return REFUSAL_GRANTED;
 }
 
 static inline struct view body_of(const struct perch_tx *tx, size_t op)
@@ -203,18 +237,25 @@ static inline void read_log(struct perch_flight_log *out, struct perch_key key)
 static inline void read_timetable(struct perch_timetable *out, const char *port)
 {
 	out->as_of.height = ledger.height;
+	struct perch_pad *pad = out->port.pads;
+
 	out->port.pads_count = 1;
-	out->port.pads[0] =
-		(struct perch_pad){.name = "A", .blocked = ledger.is_blocked};
-	out->port.pads[0].closures_count = ledger.closed_from != 0;
-	out->port.pads[0].closures[0] = (struct perch_closure){
-		.from = ledger.closed_from, .until = INT64_MAX};
-	if (ledger.unusable != NULL) {
-		snprintf(out->port.pads[0].unusable,
-			sizeof(out->port.pads[0].unusable), "%s",
-			ledger.unusable);
-		out->port.pads[0].unusable_until =
-			ledger.has_lapsed ? 1 : INT64_MAX;
+	*pad = (struct perch_pad){.name = "A",
+		.blocked = ledger.is_blocked,
+		.closures_count = ledger.closed_from != 0,
+		.closures = {{.from = ledger.closed_from,
+			.until = ledger.closed_until != 0 ? ledger.closed_until
+							  : INT64_MAX,
+			.reason = "repair"}},
+		.stops_count = ledger.stop != NULL,
+		.stops = {{.since = began}}};
+	if (ledger.stop != NULL)
+		snprintf(pad->stops->reason, sizeof(pad->stops->reason), "%s",
+			ledger.stop);
+	if (ledger.fault != NULL) {
+		snprintf(pad->unusable, sizeof(pad->unusable), "%s",
+			ledger.fault);
+		pad->unusable_until = INT64_MAX;
 	}
 
 	out->reservations_count = 0;

@@ -43,12 +43,12 @@ TEST(no_landing_is_requested_for_an_unheard_aircraft_on_its_pad)
 	assert_int_equal(REQUESTS.count, 1);
 }
 
-TEST(an_unheard_aircraft_accepts_no_offer_of_another_pad)
+TEST(an_unheard_aircraft_follows_no_move_to_another_pad)
 {
 	leave();
 	come_near();
 	aircraft.is_connected = false;
-	offer(OSHIMA);
+	send_to(OSHIMA);
 	run_to(3 * MINUTE);
 	assert_int_equal(REQUESTS.last, MINUTE);
 }
@@ -92,7 +92,7 @@ TEST(an_unanswered_extension_delays_no_request_and_no_other_follows_it)
 	assert_int_equal(REQUESTS.last, MINUTE);
 }
 
-/* ---- a new window from the port ---- */
+/* ---- a window that is short, or over ---- */
 
 static void get_window(time_ms in, time_ms length)
 {
@@ -101,16 +101,7 @@ static void get_window(time_ms in, time_ms length)
 	run_for(10 * SECOND);
 	landing->start = began + now + in;
 	landing->end = landing->start + length;
-	offer(KANSAI);
-}
-
-TEST(a_landing_that_was_put_off_leaves_time_to_move_a_take_off)
-{
-	get_window(4 * MINUTE, 5 * MINUTE);
-	run_for(7 * SECOND);
-	assert_int_equal(landing->asked, 0);
-	run_for(SECOND);
-	assert_int_not_equal(landing->asked, 0);
+	change(landing, PERCH_OP_AMEND, PERCH_CONFIRMED);
 }
 
 TEST(a_short_window_is_extended_before_the_request)
@@ -121,15 +112,32 @@ TEST(a_short_window_is_extended_before_the_request)
 	assert_true(landing->end > began + now + FLIGHT_MS);
 }
 
-TEST(a_held_aircraft_asks_again_after_its_window)
+TEST(an_aircraft_whose_window_is_over_asks_for_its_own_pad)
 {
-	SENT(EXTEND).refusal = "slot_taken";
-	get_window(-MINUTE, MINUTE);
-	run_for(10 * SECOND);
-	assert_int_equal(landing->asked, 0);
-	aircraft.is_held = true;
-	run_for(SECOND);
-	assert_int_not_equal(landing->asked, 0);
+	for (int i = 0; i < 4; i++) {
+		set_up();
+		settings.has_autopilot = i % 2;
+		SENT(EXTEND).refusal = "slot_taken";
+		get_window(-MINUTE, MINUTE);
+		if (i >= 2)
+			change(landing, 0, PERCH_CONTINGENT);
+
+		run_for(10 * SECOND);
+		assert_int_equal(landing->state, PERCH_CONFIRMED);
+		assert_true(landing->end > began + now + 2 * MINUTE);
+		assert_int_not_equal(landing->asked, 0);
+		assert_int_equal(SENT(GO_AROUND).count, 0);
+	}
+}
+
+TEST(an_open_request_is_renewed_before_its_window_ends)
+{
+	settings.has_autopilot = false;
+	leave();
+	run_to(9 * MINUTE);
+	assert_int_equal(REQUESTS.count, 2);
+	run_to(10 * MINUTE);
+	assert_true(landing->end > began + 12 * MINUTE);
 }
 
 TEST(a_clearance_that_its_window_cuts_short_ends_no_hold)
@@ -178,7 +186,7 @@ TEST(a_request_that_was_closed_before_its_answer_is_made_again)
 	leave();
 	REQUESTS.back_ms = 5 * SECOND;
 	come_near();
-	offer(KANSAI);
+	change(landing, PERCH_OP_AMEND, PERCH_CONFIRMED);
 	run_for(6 * SECOND);
 	assert_int_not_equal(landing->asked, 0);
 }
@@ -188,7 +196,7 @@ TEST(a_signal_aborts_a_request_that_has_no_answer_yet)
 	REQUESTS.back_ms = NEVER;
 	run_for(SECOND);
 	step((struct pilot_event){PILOT_SIGNAL});
-	assert_int_equal(host.ending.abort_nonce, began);
+	assert_true(host.ending.must_abort);
 }
 
 TEST(a_flight_ends_although_its_proofs_never_come)
@@ -338,7 +346,7 @@ TEST(the_crew_learns_that_the_device_was_removed)
 
 /* ---- asking again ---- */
 
-TEST(a_request_to_take_off_is_renewed_within_its_window_and_counts_on)
+TEST(a_request_to_take_off_is_renewed_within_its_window)
 {
 	for (int i = 0; i < 2; i++) {
 		set_up_at(MINUTE);
@@ -347,8 +355,6 @@ TEST(a_request_to_take_off_is_renewed_within_its_window_and_counts_on)
 		run_to(3 * MINUTE);
 		assert_int_equal(REQUESTS.first, MINUTE);
 		assert_int_equal(REQUESTS.last, MINUTE + 40 * SECOND);
-		/* A later abort has a higher nonce than each renewal. */
-		assert_int_equal(take_off->nonce, began + 2);
 	}
 }
 
@@ -392,39 +398,109 @@ TEST(a_revoked_take_off_is_not_booked_again)
 	}
 }
 
-/* The port answers with a new window before the signer is known. */
-static void go_around(bool is_own)
+TEST(a_request_that_an_abort_overtakes_is_not_repeated)
 {
-	leave();
-	come_near();
-	run_to(70 * SECOND);
-	ledger.is_blocked = true;
-	CALLS(READ_SIGNER).back_ms = 2 * SECOND;
-	host.is_own_go_around = is_own;
-	change(landing, PERCH_OP_GO_AROUND, PERCH_CONTINGENT);
-	run_for(SECOND);
-
-	host.is_own_go_around = false;
-	offer(KANSAI);
-	run_to(90 * SECOND);
-}
-
-TEST(a_landing_is_requested_again_only_after_the_ports_go_around)
-{
-	for (int i = 0; i < 4; i++) {
+	for (int i = 0; i < 2; i++) {
 		set_up();
-		settings.has_autopilot = i % 2;
-		go_around(i < 2);
-		assert_int_equal(REQUESTS.count, i < 2 ? 2 : 3);
+		settings.has_autopilot = i;
+		aircraft.is_armed = true;
+		REQUESTS.there_ms = SECOND;
+		run_to_call(&REQUESTS);
+
+		/* The refusal has the new version before the history does. */
+		CALLS(READ_HISTORY).there_ms = 5 * SECOND;
+		run_for(1);
+		change(take_off, PERCH_OP_ABORT_TAKE_OFF, PERCH_CONFIRMED);
+		run_to(MINUTE - SECOND);
+		assert_int_equal(take_off->nonce, 0);
 	}
 }
 
-TEST(after_the_crews_new_request_a_moved_landing_is_requested_again)
+TEST(a_stop_delays_a_take_off_but_after_the_clearance_a_person_must_ask)
+{
+	for (int i = 0; i < 4; i++) {
+		bool was_cleared = i >= 2;
+
+		set_up();
+		settings.has_autopilot = i % 2;
+		run_for(SECOND);
+		if (was_cleared)
+			clear(take_off, MINUTE);
+		run_for(SECOND);
+		ledger.stop = "a child";
+		change(take_off, PERCH_OP_STOP_PAD, PERCH_CONFIRMED);
+		run_to(10 * SECOND);
+		assert_int_equal(
+			times_shown("haneda/A stopped since 08:00:00: a child"),
+			1);
+
+		size_t count = REQUESTS.count;
+		run_to(30 * SECOND);
+		assert_int_equal(REQUESTS.count, count);
+		ledger.stop = NULL;
+		run_to(35 * SECOND);
+		assert_int_equal(take_off->asked == 0, was_cleared);
+	}
+}
+
+static void wait_for_clearance(bool has_autopilot)
+{
+	set_up();
+	settings.has_autopilot = has_autopilot;
+	leave();
+	come_near();
+	run_to(70 * SECOND);
+}
+
+TEST(a_landing_is_requested_again_after_a_stop_or_a_revocation)
+{
+	for (int i = 0; i < 4; i++) {
+		wait_for_clearance(i % 2);
+		change(landing, i < 2 ? PERCH_OP_STOP_PAD : PERCH_OP_REVOKE,
+			PERCH_CONFIRMED);
+		run_for(SECOND);
+		assert_int_not_equal(landing->asked, 0);
+	}
+}
+
+TEST(no_request_follows_a_colleagues_go_around)
+{
+	for (int i = 0; i < 4; i++) {
+		wait_for_clearance(i % 2);
+		send_to(i < 2 ? KANSAI : OSHIMA);
+		run_to(12 * MINUTE);
+		assert_int_equal(REQUESTS.count, 2);
+	}
+}
+
+TEST(no_request_follows_a_landing_that_the_ledger_has_moved_in_the_air)
+{
+	wait_for_clearance(false);
+	memcpy(landing->port, "oshima", sizeof("oshima"));
+	change(landing, 0, PERCH_CONFIRMED);
+	run_for(MINUTE);
+	assert_int_equal(REQUESTS.count, 2);
+}
+
+TEST(a_request_on_its_way_names_the_old_pad)
 {
 	settings.has_autopilot = false;
-	go_around(true);
-	landing->nonce = (uint64_t)began + 80 * SECOND;
-	offer(KANSAI);
+	leave();
+	REQUESTS.there_ms = SECOND;
+	run_to_call(&REQUESTS);
+	send_to(OSHIMA);
+	run_for(MINUTE);
+	assert_int_equal(landing->nonce, 0);
+}
+
+TEST(after_a_persons_request_the_pilot_asks_again)
+{
+	wait_for_clearance(false);
+	send_to(OSHIMA);
+	run_for(10 * SECOND);
+	landing->nonce++;
+	clear(landing, SECOND);
+	change(landing, 0, PERCH_CONFIRMED);
 	run_for(3 * SECOND);
 	assert_int_equal(REQUESTS.count, 3);
 }

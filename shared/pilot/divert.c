@@ -1,0 +1,260 @@
+/* pilot/divert.c -- an aircraft in the air waits for its pad: show the crew the
+ * other places, or take one by the user's policy.
+ *
+ * No port moves a flight. Without a policy, the pilot moves none either, except
+ * to where the aircraft is seen to go (air.c).
+ */
+#include "internal.h"
+
+#include <string.h>
+
+#include "plan/places.h"
+
+enum {
+	/* Most landings are cleared sooner. The crew must see the places within
+	 * 10 s. */
+	LIST_MS = 5000,
+};
+
+static struct pilot_leg *landing_of(struct pilot *pilot)
+{
+	return &pilot->flight.legs[LEG_LANDING];
+}
+
+/* ---- the choice ---- */
+
+/* The ledger does not steer an aircraft. One that still flies its mission would
+ * come down on the pad that a diversion gives to others. */
+static bool is_steerable(const struct pilot *pilot)
+{
+	const struct aircraft_status *is = &pilot->aircraft;
+
+	return !pilot->settings.has_autopilot ||
+	       (is->is_connected && is->landed != LANDING &&
+		       (is->is_held || is->is_paused ||
+			       is->mode == FLIGHT_PILOT));
+}
+
+/* True if the policy chooses now. After too many diversions, a person does. */
+static bool is_due(const struct pilot *pilot)
+{
+	const struct pilot_wait *wait = &pilot->flight.wait;
+
+	return pilot->settings.divert_ms != 0 &&
+	       pilot->now >= wait->since + pilot->settings.divert_ms &&
+	       wait->left_count < PILOT_DIVERSIONS_MAX && is_steerable(pilot);
+}
+
+static bool is_at(
+	const struct landing_place *place, const char *port, const char *pad)
+{
+	return strcmp(place->port->name, port) == 0 &&
+	       strcmp(place->pad, pad) == 0;
+}
+
+/* Without a pad's position, the pilot would not see the aircraft arrive. */
+static bool has_position(
+	const struct pilot *pilot, const struct landing_place *place)
+{
+	const struct sites *sites = &pilot->settings.sites;
+
+	for (size_t i = 0; i < sites->count; i++) {
+		if (is_at(place, sites->all[i].port, sites->all[i].pad))
+			return true;
+	}
+	return !pilot->settings.has_autopilot;
+}
+
+static bool was_left(
+	const struct pilot *pilot, const struct landing_place *place)
+{
+	const struct pilot_wait *wait = &pilot->flight.wait;
+
+	for (size_t i = 0; i < wait->left_count; i++) {
+		if (place->kind != PLACE_SAME_PAD &&
+			is_at(place, wait->left[i].port, wait->left[i].pad))
+			return true;
+	}
+	return false;
+}
+
+static struct place_wishes wishes_of(
+	const struct pilot *pilot, const struct place_list *list)
+{
+	struct place_wishes wishes = {0};
+
+	for (size_t i = 0; i < list->count; i++) {
+		if (!has_position(pilot, list->places[i]))
+			wishes.barred |= 1u << i;
+		if (was_left(pilot, list->places[i]))
+			wishes.last |= 1u << i;
+	}
+	return wishes;
+}
+
+/* ---- the go-around ---- */
+
+static void on_diversion(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	pilot_note_block(pilot, answer);
+	pilot_check_key(pilot, answer);
+	pilot_end_move(pilot, answer);
+	budget_count_forfeit(pilot, &pilot->change.old, answer->outcome,
+		pilot->change.forfeit);
+}
+
+static void divert(struct pilot *pilot, const struct place_list *list,
+	const struct landing_place *place)
+{
+	struct perch_tx *tx = pilot_empty(&pilot->change_tx);
+
+	if (places_write(tx, list, place) != PERCH_OK)
+		return;
+
+	/* A survey that is under way would begin another change. */
+	pilot_drop_survey(pilot);
+	pilot->change = (struct pilot_change){.old = list->question.landing,
+		.forfeit = place->price.forfeit};
+	tx->valid_until = pilot->now + earlier_of(pilot->settings.timeout_ms,
+					       PLACES_LEAD_MS);
+
+	pilot_send_move(pilot, place->port->name, place->pad, on_diversion);
+	landing_of(pilot)->move.arrives_at = place->port->arrival;
+}
+
+void pilot_on_diverted(struct pilot *pilot, const struct perch_reservation *to)
+{
+	struct pilot_wait *wait = &pilot->flight.wait;
+	const struct perch_reservation *from = &landing_of(pilot)->reservation;
+	struct pilot_pad *left = &wait->left[wait->left_count];
+
+	if (wait->left_count < PILOT_DIVERSIONS_MAX) {
+		memcpy(left->port, from->port, sizeof(left->port));
+		memcpy(left->pad, from->pad, sizeof(left->pad));
+		wait->left_count++;
+	}
+	wait->since = 0;
+	wait->arrives_at = landing_of(pilot)->move.arrives_at;
+	if (history_same_pad(from, to))
+		return;
+
+	pilot->flight.goal.is_diverted = true;
+	pilot_report(pilot, "diverted",
+		pilot->settings.has_autopilot
+			? N_("DIVERT: fly to %s/%s by hand")
+			: N_("DIVERT: fly to %s/%s"),
+		to->port, to->pad);
+}
+
+/* ---- the list ---- */
+
+/* Show the list once in each wait, and again if its advice changes. */
+static void show_places(struct pilot *pilot, const struct place_list *list,
+	const struct landing_place *choice)
+{
+	struct pilot_wait *wait = &pilot->flight.wait;
+	struct pilot_pad advice = {0};
+
+	if (choice != NULL) {
+		memcpy(advice.port, choice->port->name, sizeof(advice.port));
+		memcpy(advice.pad, choice->pad, sizeof(advice.pad));
+	}
+	if (wait->has_listed && strcmp(advice.port, wait->advice.port) == 0 &&
+		strcmp(advice.pad, wait->advice.pad) == 0)
+		return;
+
+	wait->has_listed = true;
+	wait->advice = advice;
+	pilot_act(pilot, PILOT_SHOW_PLACES)->places =
+		(struct pilot_places){list, choice};
+	if (choice != NULL && choice->kind != PLACE_SAME_PAD)
+		pilot_report(pilot, "place", N_("another place is free: %s/%s"),
+			advice.port, advice.pad);
+}
+
+void pilot_on_places(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	struct pilot_wait *wait = &pilot->flight.wait;
+	const struct place_list *list = answer->places;
+
+	if (!pilot_is_answer(&wait->call, answer))
+		return;
+	wait->read_at = pilot->now;
+	wait->has_failed = answer->outcome != PILOT_GRANTED ||
+			   list->question.landing.version !=
+				   landing_of(pilot)->reservation.version;
+	if (wait->has_failed)
+		return;
+
+	struct place_wishes wishes = wishes_of(pilot, list);
+	const struct landing_place *any = places_choose(list, &wishes);
+	budget_limit_places(pilot, &wishes);
+	const struct landing_place *choice = places_choose(list, &wishes);
+
+	if (is_due(pilot) && choice != NULL) {
+		/* The go-around would end an emergency that is on its way. */
+		if (pilot->change.call == 0 &&
+			pilot->flight.emergency_call == 0)
+			divert(pilot, list, choice);
+		return;
+	}
+
+	if (is_due(pilot) && any != NULL && !wait->is_too_dear)
+		pilot_report(pilot, "too_dear",
+			N_("not diverted: %s/%s is above --max-price"),
+			any->port->name, any->pad);
+	wait->is_too_dear = is_due(pilot) && any != NULL;
+	show_places(pilot, list, any);
+}
+
+static time_ms next_list_at(const struct pilot *pilot)
+{
+	const struct pilot_wait *wait = &pilot->flight.wait;
+
+	if (is_due(pilot))
+		return wait->read_at < wait->since + pilot->settings.divert_ms
+			       ? pilot->now
+			       : wait->read_at + LIST_MS;
+	if (wait->read_at == 0)
+		return wait->since + LIST_MS;
+	return wait->read_at +
+	       (wait->has_failed ? PILOT_AGAIN_MS : PILOT_REPEAT_MS);
+}
+
+/* An emergency gets no clearance, so only an obstacle shows that it waits. And
+ * after a colleague's go-around, a person decides. */
+static bool is_left_waiting(struct pilot *pilot)
+{
+	const struct pilot_leg *leg = landing_of(pilot);
+	unsigned state = leg->reservation.state;
+
+	return (state == PERCH_CONFIRMED || state == PERCH_CONTINGENT) &&
+	       !leg->was_on_pad && !leg->is_left_over && !leg->awaits_person &&
+	       (!leg->is_emergency || pilot->now >= leg->reservation.end ||
+		       traffic_bars_landing(&pilot->flight.traffic));
+}
+
+void pilot_serve_wait(struct pilot *pilot, bool wants_to_land)
+{
+	struct pilot_wait *wait = &pilot->flight.wait;
+
+	if (!wants_to_land || !is_left_waiting(pilot)) {
+		wait->since = 0;
+		wait->call = 0;
+		return;
+	}
+	if (wait->since == 0) {
+		wait->since = pilot->now;
+		wait->read_at = 0;
+		wait->has_listed = wait->is_too_dear = false;
+	}
+
+	if (wait->call == 0 && pilot->now >= next_list_at(pilot) &&
+		!pilot_is_stale(pilot) && pilot_has_caught_up(pilot)) {
+		struct pilot_action *call =
+			pilot_call(pilot, PILOT_READ_PLACES, &wait->call);
+
+		call->reservation = landing_of(pilot)->reservation;
+		call->id = call->reservation.id;
+	}
+}
