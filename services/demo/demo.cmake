@@ -8,7 +8,7 @@ add_executable(perch-traffic ${demo}/traffic.c)
 target_link_libraries(perch-traffic perch_client perch_service)
 
 add_executable(perch-fleet ${demo}/fleet/main.c ${demo}/fleet/ledger.c
-	${demo}/fleet/dispatch.c ${demo}/fleet/pilot.c)
+	${demo}/fleet/dispatch.c ${demo}/fleet/pilot.c ${demo}/fleet/divert.c)
 target_link_libraries(perch-fleet perch_plan perch_service perch_mavlink)
 add_dependencies(programs perch-relay perch-traffic perch-fleet)
 

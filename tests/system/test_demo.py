@@ -188,7 +188,7 @@ def test_the_island_service():
         return (end - start).total_seconds() / 60
 
     def move_to_now(*words):
-        """A slow machine may need more notice. A late go-around is granted without its window."""
+        """A slow machine may need more notice."""
         for notice in "+2s", "+10s", "+30s":
             code, out, err = run(BIN / "perch-wallet", *words, "--from", notice, "--config", alice)
             if code == 0 and "not free" not in err:

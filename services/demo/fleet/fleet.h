@@ -41,18 +41,25 @@ struct fleet_aircraft {
 	time_ms free_at;
 	time_ms retry_at;        /* after a leg that could not be booked */
 	time_ms requested_start; /* identifies the last requested take-off */
+
+	time_ms waits_since; /* for a clearance to land; or 0 */
+	time_ms act_at;      /* no request to land is renewed before then */
+	time_ms arrives_at;  /* the estimate after a diversion; or 0 */
 };
 
 struct demo_fleet {
 	struct perch *client;
 	struct perch_ports ports;
 	uint64_t height; /* the last transaction is in this block */
-	time_ms ahead_ms, turnaround_ms;
+	time_ms ahead_ms, turnaround_ms, divert_ms;
 	unsigned speed_kmh, urgent_tier;
 };
 
 /* ---- ledger.c: false or NULL means that there is no answer ---- */
 
+/* Wait for the answer to a request. It must have this type. */
+bool fleet_await(struct demo_fleet *fleet, uint64_t request,
+	enum perch_event_type type, struct perch_event *event);
 bool fleet_read_ports(struct demo_fleet *fleet);
 /* Read the aircraft's lines. False also if they lack the last transaction. */
 bool fleet_read_log(struct demo_fleet *fleet, struct fleet_aircraft *aircraft);
@@ -73,13 +80,18 @@ size_t fleet_find_obstacle(const struct perch_tx_status *receipt);
 const struct perch_port *fleet_port(
 	const struct demo_fleet *fleet, const char *name);
 
-/* ---- dispatch.c, pilot.c: both need a log that was just read ---- */
+/* ---- dispatch.c, pilot.c, divert.c: all need a log that was just read ---- */
 
 /* Return the time of a flight, in whole minutes. */
 time_ms fleet_flight_ms(
 	const struct demo_fleet *fleet, const char *from, const char *to);
 /* Book one more leg if the schedule is too short. True: it was booked. */
 bool fleet_dispatch(struct demo_fleet *fleet, struct fleet_aircraft *aircraft);
+/* Return the port that the aircraft is at, or has left last. */
+const char *fleet_last_port(const struct fleet_aircraft *aircraft);
+/* Move a landing to the place that the policy chooses. True: it has moved. */
+bool fleet_divert(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
+	const struct perch_reservation *landing);
 /* Request the clearance that is due, if there is one. */
 void fleet_pilot(struct demo_fleet *fleet, struct fleet_aircraft *aircraft);
 

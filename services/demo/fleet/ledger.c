@@ -9,7 +9,7 @@
  */
 #define DELAY_MS_MAX (360 * FLEET_MINUTE_MS)
 
-static bool await(struct demo_fleet *fleet, uint64_t request,
+bool fleet_await(struct demo_fleet *fleet, uint64_t request,
 	enum perch_event_type type, struct perch_event *event)
 {
 	return perch_wait(fleet->client, request, event) == PERCH_OK &&
@@ -22,7 +22,7 @@ bool fleet_read_ports(struct demo_fleet *fleet)
 	uint64_t request;
 
 	if (perch_ports(fleet->client, &request) != PERCH_OK ||
-		!await(fleet, request, PERCH_EVENT_PORTS, &event))
+		!fleet_await(fleet, request, PERCH_EVENT_PORTS, &event))
 		return false;
 	fleet->ports = *event.ports;
 	return true;
@@ -70,7 +70,7 @@ bool fleet_read_log(struct demo_fleet *fleet, struct fleet_aircraft *aircraft)
 	for (;;) {
 		if (perch_ask_flight_log(fleet->client, NULL, aircraft->name,
 			    NULL, from, until, next, &request) != PERCH_OK ||
-			!await(fleet, request, PERCH_EVENT_FLIGHT_LOG,
+			!fleet_await(fleet, request, PERCH_EVENT_FLIGHT_LOG,
 				&event) ||
 			event.flight_log->as_of.height < fleet->height)
 			return false;
@@ -93,7 +93,7 @@ bool fleet_read_reservation(struct demo_fleet *fleet,
 
 	if (perch_timetable(fleet->client, line->port, line->end - 1,
 		    &request) != PERCH_OK ||
-		!await(fleet, request, PERCH_EVENT_TIMETABLE, &event))
+		!fleet_await(fleet, request, PERCH_EVENT_TIMETABLE, &event))
 		return false;
 
 	for (size_t i = 0; i < event.timetable->reservations_count; i++) {
@@ -113,7 +113,7 @@ static const struct perch_tx_status *await_receipt(
 {
 	struct perch_event event;
 
-	return await(fleet, request, type, &event) &&
+	return fleet_await(fleet, request, type, &event) &&
 			       event.tx_status->op_count > 0
 		       ? event.tx_status
 		       : NULL;

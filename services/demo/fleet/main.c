@@ -44,6 +44,10 @@ static struct setting settings[] = {
 	{"turnaround", "MINUTES",
 		"minutes from a landing to the next take-off (default: 12)",
 		"12"},
+	{"divert", "SECONDS",
+		"seconds for which an aircraft waits to land before it takes "
+		"another place, 10 to 3600 (default: 30)",
+		"30"},
 	{"ahead", "HOURS",
 		"hours for which the schedule is booked ahead (default: 4)",
 		"4"},
@@ -199,6 +203,8 @@ int main(int argc, char **argv)
 	fleet.turnaround_ms =
 		FLEET_MINUTE_MS *
 		(time_ms)options_number(&options, "turnaround", 1, 600);
+	fleet.divert_ms =
+		1000 * (time_ms)options_number(&options, "divert", 10, 3600);
 	fleet.ahead_ms = 60 * FLEET_MINUTE_MS *
 			 (time_ms)options_number(&options, "ahead", 1, 48);
 

@@ -8,8 +8,7 @@
 #include "service/log.h"
 
 enum {
-	GO_AROUND_IN_MS = 20000,
-	GO_AROUND_FOR_MS = 180000,
+	AGAIN_MS = 5000, /* between two tries of an aircraft that waits */
 	/* A port answers a request to take off for 2 minutes, and only if the
 	 * aircraft stood on the pad when it was made. */
 	RENEW_MS = 30000,
@@ -18,19 +17,17 @@ enum {
 
 static bool request(struct demo_fleet *fleet, const struct perch_reservation *r)
 {
+	struct perch_request_clearance seen = {
+		&r->id, r->movement, r->port, r->pad, r->version, r->aircraft};
 	struct perch_tx tx;
-
-	if (r->state != PERCH_CONFIRMED)
-		return false;
 
 	perch_tx_start(&tx, PERCH_ALL);
 	tx.valid_until = perch_now() + PERCH_REQUEST_VALID_MS;
-	return perch_tx_request_clearance(
-		       &tx, &r->id, r->nonce + 1, r->aircraft) == PERCH_OK &&
+	return perch_tx_request_clearance(&tx, &seen) == PERCH_OK &&
 	       fleet_send_checked(fleet, &tx);
 }
 
-static const char *last_port_of(const struct fleet_aircraft *aircraft)
+const char *fleet_last_port(const struct fleet_aircraft *aircraft)
 {
 	return aircraft->arrived.landed != 0 ? aircraft->arrived.port
 					     : aircraft->route[0].port;
@@ -39,7 +36,7 @@ static const char *last_port_of(const struct fleet_aircraft *aircraft)
 static void take_off(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
 	const struct perch_reservation *r)
 {
-	const char *here = last_port_of(aircraft);
+	const char *here = fleet_last_port(aircraft);
 	struct perch_tx tx;
 
 	if (strcmp(here, r->port) == 0) {
@@ -49,7 +46,7 @@ static void take_off(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
 		bool is_due = r->asked != 0
 				      ? perch_now() >= r->asked + renew_ms
 				      : aircraft->requested_start != r->start;
-		if (is_due && request(fleet, r))
+		if (is_due && r->state == PERCH_CONFIRMED && request(fleet, r))
 			aircraft->requested_start = r->start;
 		return;
 	}
@@ -62,41 +59,47 @@ static void take_off(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
 			aircraft->name, here, r->port);
 }
 
-/* Move a landing that has lost its window to any free pad of its port. */
-static void go_around(
-	struct demo_fleet *fleet, const struct perch_reservation *r)
+/* A request also replaces a window that is over, if the pad is free. */
+static void land(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
+	const struct perch_reservation *r)
 {
-	const struct perch_port *port = fleet_port(fleet, r->port);
-	struct perch_go_around to = {.reservation = &r->id, .port = r->port};
-	struct perch_tx tx;
+	time_ms now = perch_now();
+	bool has_emergency = r->state == PERCH_CONTINGENT &&
+			     aircraft->next.emergency && now < r->end;
 
-	for (size_t i = 0; port != NULL && i <= port->pads_count; i++) {
-		to.pad = i == 0 ? r->pad : port->pads[i - 1].name;
-		to.start = perch_now() + GO_AROUND_IN_MS;
-		to.end = to.start + GO_AROUND_FOR_MS;
-		perch_tx_start(&tx, PERCH_ALL);
-		CHECK(perch_tx_go_around(&tx, &to) == PERCH_OK);
-
-		const struct perch_tx_status *receipt = fleet_try(fleet, &tx);
-		if (receipt == NULL)
-			return;
-		if (receipt->ops[0].state == PERCH_CONFIRMED) {
-			(void)fleet_send(fleet, &tx);
-			return;
-		}
+	if (has_emergency ||
+		(r->state != PERCH_CONFIRMED && r->state != PERCH_CONTINGENT)) {
+		aircraft->waits_since = 0;
+		return;
 	}
+	if (aircraft->waits_since == 0)
+		aircraft->waits_since = now;
+	if (r->state == PERCH_CONFIRMED && r->asked == 0 && request(fleet, r))
+		return;
+	if (now < aircraft->act_at)
+		return;
+
+	aircraft->act_at = now + AGAIN_MS;
+	if (now >= aircraft->waits_since + fleet->divert_ms &&
+		fleet_divert(fleet, aircraft, r))
+		aircraft->waits_since = 0;
+	else if (now < r->start || now >= r->end)
+		(void)request(fleet, r);
 }
 
-/* True if a shuttle has reached its destination. Its request then moves the
- * start of the landing's window forward. */
+/* True if a shuttle or a diverted aircraft has reached its destination. Its
+ * request then moves the start of the landing's window forward. */
 static bool has_arrived(
 	const struct demo_fleet *fleet, const struct fleet_aircraft *aircraft)
 {
 	time_ms flight_ms = fleet_flight_ms(
-		fleet, last_port_of(aircraft), aircraft->next.port);
+		fleet, fleet_last_port(aircraft), aircraft->next.port);
 
+	if (aircraft->next.movement != PERCH_ARRIVAL)
+		return false;
+	if (aircraft->arrives_at > aircraft->departed)
+		return perch_now() >= aircraft->arrives_at;
 	return aircraft->duty == FLEET_SHUTTLE &&
-	       aircraft->next.movement == PERCH_ARRIVAL &&
 	       perch_now() >= aircraft->departed + flight_ms;
 }
 
@@ -110,14 +113,15 @@ void fleet_pilot(struct demo_fleet *fleet, struct fleet_aircraft *aircraft)
 	bool is_early = has_arrived(fleet, aircraft);
 	if ((perch_now() < aircraft->next.start && !is_early) ||
 		!fleet_read_reservation(fleet, &aircraft->next, &r) ||
-		(perch_now() < r.start && !is_early))
+		(perch_now() < r.start && !is_early)) {
+		aircraft->waits_since = 0;
 		return;
+	}
 
-	if (r.movement == PERCH_DEPARTURE)
+	if (r.movement == PERCH_DEPARTURE) {
+		aircraft->waits_since = 0;
 		take_off(fleet, aircraft, &r);
-	else if (perch_now() >= r.end ||
-		 (r.state == PERCH_CONTINGENT && !aircraft->next.emergency))
-		go_around(fleet, &r);
-	else if (r.asked == 0)
-		(void)request(fleet, &r);
+	} else {
+		land(fleet, aircraft, &r);
+	}
 }
