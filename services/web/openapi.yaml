@@ -511,10 +511,11 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [as_of, reservation, places]
+                required: [as_of, reservation, version, places]
                 properties:
                   as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
                   reservation: {type: string, description: id of the landing}
+                  version: {type: integer, description: "the landing's version, which a `go_around` must name"}
                   places: {type: array, items: {$ref: "#/components/schemas/Place"}, description: "the places, in order of `kind`, and then of distance"}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
@@ -1554,21 +1555,22 @@ components:
             alternate_currency: {type: string, description: currency of the alternate's two prices}
     Place:
       type: object
-      required: [kind, port, pad, readiness, status, now, text, is_best]
+      required: [kind, port, pad, readiness, status, now, text, is_best, is_choice]
       properties:
         kind: {type: string, enum: [same_pad, same_port, alternate, back, nearby], description: "how the place relates to the flight; `back` is the port of departure"}
         port: {type: string, description: name of the port}
         pad: {type: string, description: name of the pad}
         distance_m: {type: integer, description: "distance from the landing's port, in metres; missing if either has no location"}
         readiness: {$ref: "#/components/schemas/Readiness", description: whether the port can land an aircraft}
-        status: {type: string, enum: [free, refused, taken, occupied, unusable, closed], description: "`free`: the pad has a slot for a go-around. Otherwise, what is in the way"}
-        now: {type: string, enum: [free, taken, occupied, unusable, closed], description: "the pad in the next 2 minutes, without the port's rules. An emergency that names a closed pad opens it"}
+        status: {type: string, enum: [free, refused, taken, occupied, unusable, closed, stopped], description: "`free`: the pad has a slot for a go-around. Otherwise, what is in the way"}
+        now: {type: string, enum: [free, taken, occupied, unusable, closed, stopped], description: "the pad in the next 2 minutes, without the port's rules. An emergency that insists opens a closed pad, but never a stopped one"}
         until: {type: integer, description: "end of the present closure, in Unix ms, if it has one"}
         text: {type: string, description: "why the place is not free, or a warning, or empty"}
         is_best: {type: boolean, description: true for at most one place to suggest}
+        is_choice: {type: boolean, description: "true for the place that the policy of `fly --divert` takes, without a price limit"}
         start: {type: integer, description: "if free: start of the slot, in Unix ms; at least 30 s ahead"}
         end: {type: integer, description: "if free: end of the slot, in Unix ms"}
-        price: {type: integer, description: "if free: the operator's `price_max`, in `currency`; missing if it is unknown, or the port signs"}
+        price: {type: integer, description: "if free: the operator's `price_max`, in `currency`; missing if it is unknown"}
         hourly: {type: integer, description: "the same for `hourly_max`"}
         currency: {type: string, description: currency of both prices; empty at a port without prices}
     Plan:
