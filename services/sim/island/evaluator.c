@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "client/convert.h"
+#include "plan/ledger.h"
 #include "sim/apron/ledger.h"
 #include "sim/apron/story.h"
 
@@ -258,13 +259,47 @@ static uint64_t read_reason(
 		       : 0;
 }
 
-static bool is_signer(const struct apron *apron,
+/* The list is that of the newest state, also while the evaluator lags. A port
+ * that is down does not show in it. NULL: the flight has ended. */
+static const struct place_list *read_places(struct apron *apron,
+	const struct island_history *history,
 	const struct apron_aircraft *aircraft, const struct island_call *call)
 {
-	const struct archive_op *op =
-		find_op(apron->archive, call, OP_GO_AROUND, call->number);
+	static struct place_list list;
+	static struct plan_trial trial;
+	const struct perch_reservation *landing = NULL, *take_off = NULL;
+	struct place_question question = {
+		.now = latest(apron->now, state_time(apron->state) + 1)};
 
-	return op != NULL && key_equal(&op->wallet, &aircraft->company);
+	for (size_t i = 0; i < history->count; i++) {
+		const struct perch_transition *change = &history->all[i];
+		const struct perch_reservation *r = &change->reservation;
+
+		if (is_same(&r->id, &call->id)) {
+			landing = r;
+			places_follow(&question.past, change->cause, r->start);
+		} else if (r->has_pair && is_same(&r->pair, &call->id)) {
+			take_off = r;
+		}
+	}
+	if (landing == NULL || !places_set_flight(&question, landing, take_off))
+		return NULL;
+	question.landing.asked = apron->now; /* the aircraft is there */
+
+	struct plan_facts *facts = plan_facts_new();
+	arena_mark mark = arena_now(&apron->arena);
+	contract_begin(apron->state, state_height(apron->state) + 1,
+		question.now, NULL);
+	places_read_state(&list, facts, apron->state, &question);
+	for (size_t i = 0; i < list.port_count; i++)
+		list.ports[i].readiness = READINESS_READY;
+	places_find(&list, facts);
+	places_try(&trial, &list, apron->state, &aircraft->company,
+		&(struct id){{1}});
+
+	arena_rollback(&apron->arena, mark);
+	plan_facts_free(&facts);
+	return &list;
 }
 
 /* ---- transactions ---- */
@@ -341,8 +376,9 @@ struct pilot_answer evaluator_answer(struct island_evaluator *evaluator,
 	} else if (kind == PILOT_READ_PROOF) {
 		out.clearance = read_proof(history, call, apron->now);
 		out.outcome = out.clearance ? PILOT_GRANTED : PILOT_REFUSED;
-	} else if (kind == PILOT_READ_SIGNER) {
-		out.number = is_signer(apron, aircraft, call);
+	} else if (kind == PILOT_READ_PLACES) {
+		out.places = read_places(apron, history, aircraft, call);
+		out.outcome = out.places ? PILOT_GRANTED : PILOT_REFUSED;
 	} else if (kind == PILOT_READ_REASON) {
 		out.number = read_reason(apron, call);
 	} else if (call->tx != NULL && kind == PILOT_DRY_RUN) {

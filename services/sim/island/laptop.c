@@ -113,9 +113,7 @@ static void save_booking(struct island_wallet *wallet, const struct id *tx)
 static time_ms latency_of(struct island *island, enum pilot_action_kind kind)
 {
 	struct apron *apron = &island->apron;
-	bool is_for_nodes = kind == PILOT_READ_HEAD ||
-			    kind == PILOT_READ_PROOF ||
-			    kind == PILOT_READ_SIGNER;
+	bool is_for_nodes = kind == PILOT_READ_HEAD || kind == PILOT_READ_PROOF;
 
 	if (!is_for_nodes && apron->now < island->evaluator.silent_until)
 		return APRON_NEVER;
@@ -145,7 +143,6 @@ static void call(struct island *island, struct island_aircraft *aircraft,
 		return;
 
 	struct apron_letter letter = letter_of(apron, aircraft, action->tx);
-	pilot_mark_id(letter.tx.id.bytes, action);
 	call->tx = malloc(sizeof(*call->tx));
 	CHECK(call->tx != NULL);
 	*call->tx = letter.tx;
@@ -190,13 +187,12 @@ static void end(struct island *island, struct island_aircraft *aircraft,
 {
 	const struct pilot_ending *ending = &action->ending;
 	struct apron *apron = &island->apron;
-	struct op_abort_take_off op = {write_id(&action->id),
-		(uint64_t)latest((time_ms)ending->abort_nonce, apron->now)};
+	struct op_abort_take_off op = {write_id(&action->id)};
 
 	story_add(apron, NULL, aircraft->twin, "the %s of %s ends: %s",
 		ending->is_final ? "wallet" : "mission", aircraft->twin->name,
 		ending->word != NULL ? ending->word : "idle");
-	if (ending->abort_nonce != 0 && apron->protocol >= 2)
+	if (ending->must_abort)
 		LEDGER_SEND(apron, ledger_by_pilot(apron, aircraft->twin),
 			OP_ABORT_TAKE_OFF, op_abort_take_off, &op);
 	if (ending->is_final) {
