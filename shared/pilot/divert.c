@@ -254,7 +254,10 @@ void pilot_serve_wait(struct pilot *pilot, bool wants_to_land)
 		struct pilot_action *call =
 			pilot_call(pilot, PILOT_READ_PLACES, &wait->call);
 
+		/* The history lacks requests, and without one the list would
+		 * expect the aircraft only when its window begins. */
 		call->reservation = landing_of(pilot)->reservation;
+		call->reservation.asked = wait->since;
 		call->id = call->reservation.id;
 	}
 }
