@@ -829,6 +829,9 @@ export function followClearance(desk, id, changed) {
     if (row.asked === 0)
       return isUnsettled() ? {reason: "in_doubt"} : judgeUnasked(row, request);
     if (isTooOld(row)) return {reason: "too_old"};
+    // A withdrawn request gets no receipt, and may have arrived.
+    if (request?.isOver && !request.height && !isLost(request))
+      return {reason: "still_open"};
     if (!isOwnRequest(row, request)) return {reason: "other_asked"};
     return request.isOver ? {reason: "still_open"} : judgeWaiting(row, other);
   }
