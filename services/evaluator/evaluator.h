@@ -85,9 +85,6 @@ struct evaluator {
 	unsigned chain_number; /* chain to execute */
 	struct archive *archive;
 	struct copies copies;
-	/* By the monotonic clock: the start, and each port's last heartbeat. */
-	time_ms started_at;
-	struct key_map heartbeats;
 	/* ERR_ROOT: a block is invalid or needs an upgrade. ERR_RESTORED: the
 	 * nodes have replaced final blocks. Then do nothing more. */
 	enum err alarm;
@@ -226,11 +223,6 @@ MUST_CHECK enum err charges_answer(struct evaluator *evaluator,
 void proposals_add(
 	struct archive *archive, const struct tx *tx, struct view bytes);
 MUST_CHECK enum err proposals_answer(struct evaluator *evaluator,
-	const struct query *query, struct wire_writer *out);
-
-/* ---- heartbeats.c: whether controllers are alive ---- */
-/* Answer a heartbeat_query. ERR_NOT_FOUND: there is no such port. */
-MUST_CHECK enum err heartbeats_answer(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out);
 
 /* ---- as_of.c ---- */

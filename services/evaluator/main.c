@@ -342,7 +342,6 @@ int main(int argc, char **argv)
 		open_client(&evaluator, &network, why) &&
 		(backup != NULL || open_server(&evaluator, why))) {
 		verifier_start(&evaluator.verifier, evaluator.bus);
-		evaluator.started_at = clock_monotonic();
 		code = backup == NULL ? run(&evaluator, fd)
 				      : fill(&evaluator, backup);
 	} else {
@@ -353,7 +352,6 @@ int main(int argc, char **argv)
 	free(evaluator.next_job);
 	present_close(&evaluator);
 	timetable_close(&evaluator);
-	key_map_free(&evaluator.heartbeats);
 	execute_close(&evaluator);
 	parties_free(&evaluator.parties);
 	perch_close(&evaluator.client);

@@ -34,9 +34,6 @@ struct command {
 	const struct setting *settings;
 	/* Sentence to print when the transaction is granted. */
 	const char *granted;
-	/* For a command with an operation of protocol version 2: the text of
-	 * its refusal by a ledger of version 1. */
-	const char *in_version_1;
 	/* True: one granted operation is enough. (Cancelling one half of a pair
 	 * cancels both, so cancelling the other half is refused.) */
 	bool one_is_enough;

@@ -33,19 +33,13 @@ bool company_ask(struct wallet *wallet)
 	if (wallet->has_own_key)
 		return true;
 	if (perch_ask_party(wallet->client, NULL, &request) != PERCH_OK ||
-		!wallet_wait(wallet, request, &event))
+		!wallet_wait(wallet, request, &event) ||
+		event.type != PERCH_EVENT_PARTY)
 		return false;
 
-	if (event.type == PERCH_EVENT_PARTY) {
-		wallet->company = *event.party;
-		wallet->has_own_key = is_self(wallet, &event.party->party);
-		return true;
-	}
-
-	/* An evaluator of release 1.0 lacks the query, and its network has no
-	 * devices. */
-	wallet->has_own_key = event.err == PERCH_ERR_TYPE;
-	return wallet->has_own_key;
+	wallet->company = *event.party;
+	wallet->has_own_key = is_self(wallet, &event.party->party);
+	return true;
 }
 
 bool company_has_signer(struct wallet *wallet, const struct perch_key *key)

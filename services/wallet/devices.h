@@ -10,10 +10,6 @@
 
 #include "wallet.h"
 
-#define DEVICES_IN_VERSION_1                                                   \
-	N_("protocol version 1 has no devices; the authority raises the "      \
-	   "version with `perch-wallet upgrade`")
-
 /* Ask for the party of a key (NULL: the wallet's). `out` is valid until the
  * next request. Return EXIT_GRANTED, or the exit code after printing why. */
 int devices_read(struct wallet *wallet, const struct perch_key *key,

@@ -8,12 +8,11 @@
 
 #include "client/host.h"
 #include "company.h"
-#include "contract/rule_changes.h"
 #include "gaps.h"
 #include "wire/wire.h"
 #include "wallet/values.h"
 
-enum { BLOCKS_AHEAD = 10, BLOCK_MS = 3000, PROBE_MS = 3000, STATUS_MS = 2000 };
+enum { BLOCKS_AHEAD = 10, BLOCK_MS = 3000, PROBE_MS = 3000 };
 
 int lookup_tx(struct wallet *wallet, const struct perch_key *owner,
 	const struct perch_id *id, struct perch_event *event, bool *found)
@@ -368,24 +367,6 @@ const struct perch_chain_status *lookup_status(
 			return &event.status->chains[i];
 	}
 	return NULL;
-}
-
-unsigned lookup_protocol(struct wallet *wallet)
-{
-	const struct perch_chain_status *chain = NULL;
-	size_t count = wallet->network->node_count;
-
-	perch_set_timeout(wallet->client, STATUS_MS);
-	for (size_t i = 0; chain == NULL && i < count; i++)
-		chain = lookup_status(wallet, (wallet->live_node + i) % count);
-	perch_set_timeout(wallet->client, wallet->timeout_ms);
-	if (chain == NULL)
-		return PROTOCOL_NEWEST;
-
-	return perch_status_number(chain, "protocol_version") <= 1
-		       ? 1
-		       : (unsigned)perch_status_number(
-				 chain, "protocol_version");
 }
 
 int lookup_head(struct wallet *wallet, bool fresh, struct perch_event *event)

@@ -107,10 +107,6 @@ int lookup_pad(struct wallet *wallet, const char *port, int64_t start,
 const struct perch_chain_status *lookup_status(
 	struct wallet *wallet, size_t node);
 
-/* Return the ledger's protocol version; without an answer, that of a new
- * network. */
-unsigned lookup_protocol(struct wallet *wallet);
-
 /* Ask for the head of the ledger; `fresh` as in perch_ask_head. Return
  * EXIT_GRANTED, or the exit code after printing the error. */
 int lookup_head(struct wallet *wallet, bool fresh, struct perch_event *event);

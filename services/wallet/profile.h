@@ -16,9 +16,6 @@
 		"telephone", "NUMBER",                                         \
 			"telephone number, like +81-3-0000-0000"               \
 	}
-#define PROFILE_IN_VERSION_1                                                   \
-	N_("protocol version 1 has no display names and telephone numbers; "   \
-	   "the authority can raise the version with `upgrade`")
 
 /* Replace the values that --display-name and --telephone give; an empty text
  * counts. Return how many are given. Exit if one is malformed. */
@@ -41,7 +38,7 @@ int profile_change(struct wallet *wallet, const char *port,
 	const struct perch_key *party, struct perch_profile *out);
 
 /* Ask for the profiles of the ports of perch_ports_after. They are valid until
- * the next request. NULL: no answer, as from an evaluator of release 1.0. */
+ * the next request. NULL: no answer. */
 const struct perch_profiles *profiles_ask(
 	struct wallet *wallet, const char *prefix, unsigned skip);
 /* Return a port's profile, or NULL. `profiles` may be NULL. */

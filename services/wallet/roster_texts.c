@@ -44,10 +44,6 @@ static void write_options(FILE *file, const struct roster_entry *entry)
 		const char *value = entry->options[i].value;
 		int first = (int)strcspn(value, ",");
 
-		/* Release 1.0 refuses a genesis that has this setting. */
-		if (strcmp(name, "approvals") == 0 && strcmp(value, "1") == 0)
-			continue;
-
 		if (strcmp(name, "pads") == 0)
 			write_pads(file, value);
 		else if (strcmp(name, "at") == 0)

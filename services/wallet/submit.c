@@ -231,7 +231,8 @@ struct result wallet_simulate_now(struct wallet *wallet, struct perch_tx *tx)
 	enum perch_err err = perch_simulate(wallet->client, tx, &request);
 	if (err == PERCH_OK && wallet_wait(wallet, request, &event) &&
 		event.type == PERCH_EVENT_SIMULATE)
-		return refused_result_of(wallet, tx, event.tx_status);
+		return protocol_explain(
+			wallet, refused_result_of(wallet, tx, event.tx_status));
 	err = err != PERCH_OK ? err : event.err;
 	struct result result =
 		unknown_result(wallet, tx, err, perch_err_name(err), NULL);
@@ -274,16 +275,10 @@ struct result wallet_send(
 	}
 
 	if (wallet_wait(wallet, *request, &event))
-		return result_of(wallet, tx, &event);
+		return protocol_explain(wallet, result_of(wallet, tx, &event));
 	return unknown_result(wallet, tx, PERCH_ERR_TIMEOUT, "interrupted",
 		wallet_localize(wallet,
 			"interrupted; the transaction may have been sent"));
-}
-
-bool wallet_needs_version_2(const struct result *result)
-{
-	return result->exit_code == EXIT_REFUSED &&
-	       strcmp(result->reason, "malformed") == 0;
 }
 
 int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
@@ -293,10 +288,6 @@ int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
 
 	if (wallet->command->one_is_enough && result->tx_status != NULL)
 		accept_any(wallet, result);
-	if (wallet->command->in_version_1 != NULL &&
-		wallet_needs_version_2(result))
-		result->text =
-			wallet_localize(wallet, wallet->command->in_version_1);
 	refused_add_state(wallet, tx, result);
 	code = wallet_print_result(wallet, result);
 	fflush(stdout);

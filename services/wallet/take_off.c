@@ -25,10 +25,6 @@ static const char *warning_of(const struct result *result)
 			"yet measured that it stays; repeat `perch-wallet "
 			"abort` to ask again. If another leg of this aircraft "
 			"has a request, abort that, too.");
-	if (wallet_needs_version_2(result))
-		return N_("The aircraft may start. Stay clear. Use "
-			  "`perch-wallet cancel`; if that is refused, ask the "
-			  "port to `revoke` the clearance.");
 	if (strcmp(result->reason, "airborne") == 0)
 		return N_("The aircraft may be in the air. Ask for a clearance "
 			  "to land, or declare an emergency.");

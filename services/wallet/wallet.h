@@ -36,6 +36,7 @@ struct wallet {
 	int64_t timeout_ms;      /* for queries: the same, or less in `fly` */
 	bool is_urgent;          /* wait for no block that proves an expiry */
 	const struct perch_network *network; /* owned and updated by `client` */
+	bool has_protocol, is_old_network;   /* the answer to protocol_warn */
 	bool has_key;
 	bool has_own_key; /* the key is known to be no device (company.h) */
 	struct perch_party_info company; /* the last answer to company_ask */
@@ -196,8 +197,6 @@ struct result {
 	struct start_verdict start;
 	const struct plan_cost *cost; /* the change of the bills, or NULL */
 };
-/* True if the ledger has refused an operation as unknown to its version. */
-bool wallet_needs_version_2(const struct result *result);
 /* A command may go on without an answer of the evaluator, but not after a
  * signal. Return EXIT_GRANTED, or the exit code after printing the error. */
 int wallet_check_signal(const struct wallet *wallet);
@@ -217,6 +216,15 @@ int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
 	struct result *result);
 /* Send a transaction, print the result and disconnect. Return the exit code. */
 int wallet_submit(struct wallet *wallet, struct perch_tx *tx);
+
+/* ---- protocol.c: networks of an older protocol version ---- */
+
+/* If the network is older than this release, warn of that, once. This sends a
+ * query. Return true if the network is older. */
+bool protocol_warn(struct wallet *wallet);
+/* If a result is `malformed` because the network is older, return it with the
+ * reason "old_protocol" and the cure. Return any other result as it is. */
+struct result protocol_explain(struct wallet *wallet, struct result result);
 
 /* ---- print/print.c ---- */
 

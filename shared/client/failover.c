@@ -85,10 +85,6 @@ bool failover_on_refusal(struct perch *client, struct request *request,
 	if (request->checking && request->first.evaluator)
 		note_failure(&request->round, RANK_BROKEN);
 
-	/* An evaluator of release 1.0 can prove the window in another way, and
-	 * may be the only good one. So the caller must learn of its refusal. */
-	if (err == ERR_TYPE && request->query.type == MESSAGE_WINDOW_QUERY)
-		return false;
 	return has_choice(client, request) &&
 	       ask_another(client, request, rank_of(err), now);
 }

@@ -24,7 +24,6 @@ enum {
 	WAIT_MS = 30000,
 	STALL_MS = 2000,
 	RETRY_MS = 1000,
-	UPGRADE_MS = 60000, /* pause after a node of release 1.0 has refused */
 };
 
 /* ---- starting and ending a feed ---- */
@@ -359,8 +358,7 @@ void feed_on_answer(struct perch *client, struct conn *conn,
 	request_end(client, request);
 	if (envelope->type == MESSAGE_REFUSED) {
 		err = refusal_of(envelope->body);
-		give_up(client, conn, err,
-			err == ERR_TYPE ? UPGRADE_MS : RETRY_MS, now);
+		give_up(client, conn, err, RETRY_MS, now);
 		return;
 	}
 
@@ -409,8 +407,7 @@ static void explain_stall(struct perch *client)
 	snprintf(failure->text, sizeof(failure->text),
 		"too few nodes serve the feed; follow all blocks meanwhile. "
 		"The last cause: %s",
-		err == ERR_TYPE ? "a node of release 1.0 has no feed"
-		: err == ERR_NOT_FOUND
+		err == ERR_NOT_FOUND
 			? "a node lacks the port or company, or has no feed "
 			  "for such old blocks"
 			: err_text(err));

@@ -11,6 +11,7 @@
 #include "client/host.h"
 #include "client/internal.h"
 #include "clock/clock.h"
+#include "contract/rule_changes.h"
 #include "inet/endpoint.h"
 #include "po/po.h"
 
@@ -389,4 +390,17 @@ uint64_t perch_status_number(
 			return chain->numbers[i].value;
 	}
 	return 0;
+}
+
+const char *perch_protocol_advice(
+	const struct perch_chain_status *chain, const char *language)
+{
+	if (perch_status_number(chain, "protocol_version") >= PROTOCOL_NEWEST)
+		return NULL;
+	return po_text(strcmp(language, "ja") == 0,
+		N_("this network has an older protocol version, on which this "
+		   "release cannot fly, stop or close anything. Use the "
+		   "programs of release 1.x until the authority has run "
+		   "`perch-wallet upgrade --protocol-version 3`: see "
+		   "run/docs/operating/upgrade.md"));
 }

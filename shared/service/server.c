@@ -225,8 +225,6 @@ static enum err decode_for_evaluator(struct query *query)
 		return profiles_query_decode(&query->profiles, body);
 	case MESSAGE_NAMES_QUERY:
 		return names_query_decode(&query->names, body);
-	case MESSAGE_HEARTBEAT_QUERY:
-		return heartbeat_query_decode(&query->heartbeat, body);
 	case MESSAGE_PARTY_QUERY:
 		return party_query_decode(&query->party, body);
 	case MESSAGE_AIRCRAFT_QUERY:

@@ -90,7 +90,6 @@ struct query {
 		struct names_query names;
 		struct aircraft_query aircraft;
 		struct party_query party;
-		struct heartbeat_query heartbeat;
 		struct heartbeat beat;
 		struct policy_query policy;
 		struct week_query week;

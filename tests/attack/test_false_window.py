@@ -1,5 +1,5 @@
 """tests/attack/test_false_window.py -- the wallet and both packages prove a window of a
-busy port, also with an evaluator of release 1.0. They accept no false proof.
+busy port. They accept no false proof.
 """
 
 # test: ci seconds=170
@@ -13,7 +13,7 @@ import packages
 import perch
 import signer
 from cluster import Cluster, run
-from lying_evaluator import LyingEvaluator, as_release_1_0
+from lying_evaluator import LyingEvaluator
 from perch.values import time_of
 
 MINUTE, HOUR, DAY = 60000, 3600000, 86400000
@@ -126,25 +126,6 @@ def test_a_long_window_is_of_one_block(cluster, booked, inquire):
     is_repeated = names.count("window_query") > 1
     assert found == before or is_repeated and found == set(booked)
     assert "timetable_query" in names
-
-
-def test_an_evaluator_of_release_1_0(cluster, booked, inquire):
-    with LyingEvaluator(cluster, ask=as_release_1_0) as old:
-        dead = f"{cluster.public_key('evaluator')}@tcp://127.0.0.1:1"
-        new = "{key}@{request}".format(**cluster.json["evaluator"])
-        for evaluators in old.option[1], f"{old.option[1]},{dead}", f"{old.option[1]},{new}":
-            assert inquire(evaluators, *WINDOW) == overlapping(booked, *WINDOW)
-
-
-def test_an_evaluator_of_release_1_0_beside_a_liar(cluster, booked, inquire):
-    with (
-        LyingEvaluator(cluster, ask=as_release_1_0) as old,
-        LyingEvaluator(
-            cluster, lambda name, proof: name == "window_proof" and omits(proof)
-        ) as liar,
-    ):
-        evaluators = f"{liar.option[1]},{old.option[1]}"
-        assert inquire(evaluators, *WINDOW) == overlapping(booked, *WINDOW)
 
 
 def test_free_pads(cluster, booked):

@@ -14,7 +14,7 @@ from networks import change_genesis
 
 @pytest.fixture(scope="module")
 def closed():
-    with Cluster(nodes=3, controllers="sim", protocol=2) as cluster:
+    with Cluster(nodes=3, controllers="sim") as cluster:
         change_genesis(cluster, "observers = anyone", "observers = enrolled")
         for name in "evaluator", "haneda", "kansai":
             cluster.script("restart", name)
@@ -31,8 +31,7 @@ def test_its_aircraft_lands(closed):
     closed.wait_rows("haneda", 90, event="order", order="depart")
 
     assert suspend(closed, kansai) == "airborne"
-    code, _, warning = closed.try_wallet("authority", "set-party --set suspended --party", alice)
-    assert code == 0 and "on its way to kansai" in warning, warning
+    assert suspend(closed, alice) == "granted"
     assert closed.wallet("authority", "cancel-all --party", alice, code=1)["code"] == "not_found"
 
     assert closed.processes["fly"].wait(180) == 0, closed.log("fly")
@@ -42,8 +41,8 @@ def test_its_aircraft_lands(closed):
     until(lambda: "is suspended" in str(closed.try_wallet("alice", "history")), 60, "alice is out")
 
 
-def test_a_suspended_port_lands_an_aircraft_in_version_3():
-    with Cluster(nodes=1, controllers="sim", protocol=3) as cluster:
+def test_a_suspended_port_lands_an_aircraft():
+    with Cluster(nodes=1, controllers="sim") as cluster:
         change_genesis(cluster, "observers = anyone", "observers = enrolled")
         for name in "evaluator", "haneda", "kansai":
             cluster.script("restart", name)

@@ -257,12 +257,6 @@ def test_a_suspended_port_takes_no_booking(closed):
     closed.wallet(*reserve, 0)
 
 
-def test_a_seat_needs_version_3(closed):
-    key = closed.new_wallet("seat")
-    row = closed.wallet("authority", "register authority --name seat --party", key, code=1)
-    assert "needs protocol version 3" in row["text"], row
-
-
 def test_a_node_refuses_no_transaction_that_a_block_may_have(closed, context):
     node = closed.json["nodes"][0]
     others = [closed.pid(other["name"]) for other in closed.json["nodes"][1:]]

@@ -158,10 +158,7 @@ def test_a_ready_alternate_stands_in(cluster):
         until(is_grounded, 5, "a closed pad is no alternate")
 
 
-def test_a_dead_port_is_silent_until_its_owner_ends_that(cluster):
-    def end(who="naha", code=0):
-        return cluster.wallet(who, "end-heartbeats --port naha", code=code)["code"]
-
+def test_a_dead_port_is_silent(cluster):
     def state():
         with client_of(cluster, "alice") as alice:
             return alice.port_readiness("naha").state
@@ -170,21 +167,15 @@ def test_a_dead_port_is_silent_until_its_owner_ends_that(cluster):
     for name in "alice", "kansai", "office":
         with client_of(cluster, name) as stranger:
             assert not stranger.heartbeat("naha").granted, name
-    assert end() == "no_heartbeats"
+    assert state() == "unknown"
 
     with beating(cluster, "naha"):
-        assert end(code=1) == "controller_runs"
-    until(lambda: end("alice", 1) == "not_controller", 30, "a foreign key is ignored")
-    assert state() == "silent"
-    assert end("office") == "granted"
-    assert state() == "unknown"
+        pass
+    until(lambda: state() == "silent", 30, "the port is silent")
 
     with beating(cluster, "naha"):
         assert state() == "ready"
     cluster.script("kill", cluster.json["nodes"][0]["name"])
-    assert end(code=3) == "nodes_missing"
-    assert state() == "unknown"
-
     with beating(cluster, "naha") as send:
         assert send().granted, "two of three nodes are a quorum"
     cluster.script("restart", "all")

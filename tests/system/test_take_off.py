@@ -315,19 +315,3 @@ def test_any_movement():
         assert packages.succeed(*javascript) == "expired\n"
         with pytest.raises(perch.Refused, match="expired"):
             package_asks()
-
-
-def test_version_1():
-    with Cluster(nodes=1, protocol=1) as cluster:
-        with fly(cluster, "JA1") as flying:
-            row, _ = wait_request(flying)
-        for said in (
-            flying.rows[-1][1],
-            cluster.wallet("alice", f"abort {row['reservation']}", code=1),
-        ):
-            assert said["may_start"] and "cancel" in said["advice"], said
-        try:
-            raise AssertionError(client_of(cluster, "alice").abort(row["reservation"]))
-        except perch.Refused as refused:
-            assert "stay clear, and cancel" in refused.text, refused
-        reasons(cluster)

@@ -36,6 +36,5 @@ const struct command command_abort = {
 	.words = "ID",
 	.examples = "  perch-wallet abort 5f0c... --config alice.conf",
 	.granted = N_("aborted; the slot stays"),
-	.in_version_1 = N_("protocol version 1 has no abort"),
 	.run = run_command,
 };

@@ -90,13 +90,6 @@ static int submit(struct wallet *wallet, struct perch_tx *tx,
 	const struct perch_party_key *device)
 {
 	uint64_t request;
-
-	/* That version would refuse with the same word as for a wrong role. */
-	if (lookup_protocol(wallet) == 1)
-		return wallet_close(wallet,
-			wallet_print_error(wallet, EXIT_REFUSED, "malformed",
-				wallet_localize(wallet, DEVICES_IN_VERSION_1)));
-
 	struct result result = wallet_send(wallet, tx, &request);
 	if (strcmp(result.reason, "malformed") == 0)
 		result.text = wallet_localize(wallet,

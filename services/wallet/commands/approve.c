@@ -48,14 +48,6 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		"`perch-wallet proposals`");
 }
 
-static int submit(struct wallet *wallet, struct perch_tx *tx)
-{
-	struct perch_key party;
-
-	return suspension_find(&party, tx) ? suspension_submit(wallet, tx)
-					   : closure_submit(wallet, tx);
-}
-
 const struct command command_approve = {
 	.name = "approve",
 	.group = GROUP_AUTHORITY,
@@ -71,5 +63,5 @@ const struct command command_approve = {
 	.examples = "  perch-wallet approve 7d1e... --config authority.conf",
 	.granted = N_("enough keys have agreed; the change is made"),
 	.write_tx = write_tx,
-	.submit = submit,
+	.submit = closure_submit,
 };

@@ -45,6 +45,5 @@ const struct command command_describe_party = {
 		    "      --telephone 03-0000-0000 --config alice.conf",
 	.settings = own,
 	.granted = N_("the party is set"),
-	.in_version_1 = PROFILE_IN_VERSION_1,
 	.write_tx = write_tx,
 };

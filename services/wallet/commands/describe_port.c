@@ -42,6 +42,5 @@ const struct command command_describe_port = {
 		    "      --telephone 098-000-0000 --config naha.conf",
 	.settings = own,
 	.granted = N_("the port is changed"),
-	.in_version_1 = PROFILE_IN_VERSION_1,
 	.write_tx = write_tx,
 };

@@ -37,7 +37,6 @@ const struct command command_end_devices = {
 	.settings = own,
 	.granted = N_("the devices that were added or changed since then are "
 		      "removed"),
-	.in_version_1 = DEVICES_IN_VERSION_1,
 	.submit = proposal_submit,
 	.write_tx = write_tx,
 };

@@ -23,8 +23,5 @@ const struct command command_end_flight = {
 	.words = "ID",
 	.examples = "  perch-wallet end-flight 5f0c... --config alice.conf",
 	.granted = N_("the flight has ended"),
-	.in_version_1 = N_("protocol version 1 cannot end a flight; `cancel` "
-			   "the landing an hour after its window, or ask the "
-			   "authority to `terminate` it"),
 	.write_tx = write_tx,
 };

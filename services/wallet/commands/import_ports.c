@@ -496,11 +496,6 @@ static void try_port(struct import *import, struct port_row *row)
 	import->planned += row->is_new;
 	if (row->is_new)
 		print_port(import, row);
-	else if (wallet_needs_version_2(&result))
-		sheet_refuse(sheet,
-			row->profile.display_name[0] != '\0' ? DISPLAY_NAME
-							     : TELEPHONE,
-			PROFILE_IN_VERSION_1);
 	else if (is_reason(&result, REFUSAL_EXISTS) ||
 		 is_reason(&result, REFUSAL_NOT_CONTROLLER) ||
 		 is_reason(&result, REFUSAL_KEY_RETIRED))

@@ -591,25 +591,6 @@ static int print_timetable(struct wallet *wallet, struct port_reader *reader)
 
 /* ---- a proved window ---- */
 
-enum { FIRST_COUNT = 56 }; /* a proof covers a few more, and a page has 64 */
-
-/* Read a port from its first reservation to the end of a window. */
-static int read_until(
-	struct wallet *wallet, struct port_reader *reader, int64_t end)
-{
-	const struct perch_port *port = &reader->proof.port;
-	struct perch_event event;
-	int code;
-
-	reader->first = FIRST_COUNT;
-	do { /* the first proof gives the port's buffers */
-		reader->until = end + port->before + port->after;
-		code = read_port(wallet, reader, &event);
-	} while (code == EXIT_GRANTED &&
-		 reader->until < end + port->before + port->after);
-	return code;
-}
-
 /* Add a page's reservations that are not in the list yet, up to `count_max`.
  * Return true if there were any. */
 static bool add_page(struct port_reader *reader,
@@ -672,9 +653,6 @@ static int read_window(struct wallet *wallet, struct port_reader *reader,
 			refuse_names(wallet);
 		if (!wallet_wait(wallet, request, &event))
 			return EXIT_UNKNOWN;
-		if (event.err ==
-			PERCH_ERR_TYPE) /* an evaluator of release 1.0 */
-			return read_until(wallet, reader, end);
 		if (event.type == PERCH_EVENT_FAILED)
 			return wallet_print_failure(wallet, &event);
 

@@ -26,7 +26,5 @@ const struct command command_parked = {
 	.words = "ID",
 	.examples = "  perch-wallet parked 5f0c... --config haneda.conf",
 	.granted = N_("reported"),
-	.in_version_1 = N_("protocol version 1 has no parking; the operator "
-			   "can `extend` the landing"),
 	.write_tx = write_tx,
 };

@@ -160,19 +160,6 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	return is_port ? register_controller(wallet, &key, name) : EXIT_GRANTED;
 }
 
-/* A profile is `malformed` in protocol version 1. So is a seat before version
- * 3, but that refusal has a text of its own. */
-static int submit(struct wallet *wallet, struct perch_tx *tx)
-{
-	bool is_seat = strcmp(wallet->options.args[0], "authority") == 0;
-	uint64_t request;
-	struct result result = wallet_send(wallet, tx, &request);
-
-	if (!is_seat && wallet_needs_version_2(&result))
-		result.text = wallet_localize(wallet, PROFILE_IN_VERSION_1);
-	return wallet_finish(wallet, tx, request, &result);
-}
-
 const struct command command_register = {
 	.name = "register",
 	.group = GROUP_AUTHORITY,
@@ -195,6 +182,5 @@ const struct command command_register = {
 		"      --config authority.conf",
 	.settings = own,
 	.granted = N_("registered"),
-	.submit = submit,
 	.write_tx = write_tx,
 };

@@ -42,6 +42,5 @@ const struct command command_remove_device = {
 		      "open requests to take off stay until `perch-wallet "
 		      "abort`, and it may know the calendar's address until "
 		      "`perch-wallet renew-calendar`"),
-	.in_version_1 = DEVICES_IN_VERSION_1,
 	.write_tx = write_tx,
 };

@@ -20,7 +20,5 @@ const struct command command_renew_calendar = {
 	       "with the role manage must sign this.",
 	.examples = "  perch-wallet renew-calendar --config alice.conf",
 	.granted = N_("the calendar has a new address; the desk shows it"),
-	.in_version_1 = N_("in protocol version 1, the address of a calendar "
-			   "cannot be changed"),
 	.write_tx = write_tx,
 };

@@ -49,7 +49,6 @@ const struct command command_replace_key = {
 	.granted = N_("the new key is in force. The party's devices stay; if "
 		      "the old key was stolen, check them with `perch-wallet "
 		      "devices`, and use `end-devices`"),
-	.in_version_1 = DEVICES_IN_VERSION_1,
 	.submit = proposal_submit,
 	.write_tx = write_tx,
 };

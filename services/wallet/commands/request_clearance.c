@@ -162,7 +162,5 @@ const struct command command_request_clearance = {
 		"  perch-wallet request-clearance 5f0c... --config alice.conf",
 	.settings = own,
 	.granted = N_("clearance requested; wait for the port's answer"),
-	.in_version_1 = N_("protocol version 1 has no --now; `amend` the "
-			   "flight, or wait for its window"),
 	.run = run_command,
 };

@@ -78,5 +78,4 @@ const struct command command_set_party = {
 	.settings = own,
 	.granted = N_("the party is set"),
 	.write_tx = write_tx,
-	.submit = suspension_submit,
 };

@@ -1,7 +1,7 @@
 /* wallet/ledger/fetch.h -- fetch the planner's facts from an evaluator.
  *
- * An evaluator of release 1.1 answers all these queries. Only one query is open
- * at a time, so a rate limit delays a large plan, and does not refuse it.
+ * Only one query is open at a time, so a rate limit delays a large plan, and
+ * does not refuse it.
  */
 #ifndef PERCH_WALLET_LEDGER_FETCH_H
 #define PERCH_WALLET_LEDGER_FETCH_H

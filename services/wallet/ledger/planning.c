@@ -39,6 +39,7 @@ void planning_read_name(
 
 void planning_open(struct planning *self)
 {
+	protocol_warn(self->wallet);
 	planning_close(self);
 	fetch_open(&self->fetch, self->wallet);
 }

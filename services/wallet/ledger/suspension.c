@@ -160,7 +160,8 @@ int suspension_write_ports(struct wallet *wallet, struct perch_tx *tx,
 	return wallet_check_signal(wallet);
 }
 
-bool suspension_find(struct perch_key *party, const struct perch_tx *tx)
+/* True if a transaction suspends a party. */
+static bool find_suspended(struct perch_key *party, const struct perch_tx *tx)
 {
 	struct op_set_party op;
 
@@ -196,116 +197,10 @@ int suspension_check_proposal(struct wallet *wallet, const struct perch_tx *tx)
 	struct perch_key party;
 
 	/* PERCH_EACH: it was proposed with --force. */
-	if (tx->mode == PERCH_EACH || !suspension_find(&party, tx))
+	if (tx->mode == PERCH_EACH || !find_suspended(&party, tx))
 		return EXIT_GRANTED;
 
 	const struct perch_reservation *flight = find_flight_to(wallet, &party);
 	return flight != NULL ? refuse_flight(wallet, flight)
 			      : wallet_check_signal(wallet);
-}
-
-/* ---- after the transaction ---- */
-
-static void warn_of_flight(
-	const struct wallet *wallet, const struct perch_reservation *flight)
-{
-	fprintf(stderr, "%s: ", wallet->program);
-	fprintf(stderr,
-		wallet_localize(wallet,
-			"warning: aircraft %s may be in the air, on its way to "
-			"%s. Before protocol version 3, a suspended operator "
-			"cannot declare an emergency, and a suspended port "
-			"clears no landing. Call the pilot, or keep the party "
-			"active until the landing"),
-		flight->aircraft, flight->port);
-	fputc('\n', stderr);
-}
-
-/* Only a timetable shows that a landing's aircraft has taken off. */
-static void warn_if_airborne(
-	struct fetcher *fetcher, const struct perch_logged_flight *line)
-{
-	struct perch_event event;
-	uint64_t request;
-
-	if (line->movement == PERCH_DEPARTURE ||
-		(line->state != PERCH_CONFIRMED &&
-			line->state != PERCH_CLEARED &&
-			line->state != PERCH_CONTINGENT))
-		return;
-
-	enum perch_err err = perch_timetable(
-		fetcher->wallet->client, line->port, line->start, &request);
-	if (!fetch_await(fetcher, err, &request, &event))
-		return;
-
-	for (size_t i = 0; i < event.timetable->reservations_count; i++) {
-		const struct perch_reservation *one =
-			&event.timetable->reservations[i];
-
-		if (memcmp(&one->id, &line->reservation, sizeof(one->id)) ==
-				0 &&
-			reservation_may_be_flying(one->state, one->flags))
-			warn_of_flight(fetcher->wallet, one);
-	}
-}
-
-static void warn_of_own_flights(
-	struct wallet *wallet, const struct perch_key *party)
-{
-	enum { NEAR_MS = 4 * 3600 * 1000 };
-	static struct perch_flight_log page;
-	struct fetcher fetcher = {.wallet = wallet};
-	int64_t now = perch_now();
-	uint8_t cursor[32];
-	struct perch_bytes next = {cursor, 0};
-	struct perch_event event;
-	uint64_t request;
-
-	do {
-		enum perch_err err =
-			perch_ask_flight_log(wallet->client, party, NULL, NULL,
-				now - NEAR_MS, now + NEAR_MS, next, &request);
-		if (!fetch_await(&fetcher, err, &request, &event))
-			return;
-
-		/* The next request overwrites the client's copy. */
-		page = *event.flight_log;
-		next.size = page.next.size;
-		if (next.size > 0)
-			memcpy(cursor, page.next.data, next.size);
-
-		for (size_t i = 0;
-			i < page.flights_count && !fetcher.has_failed; i++)
-			warn_if_airborne(&fetcher, &page.flights[i]);
-	} while (next.size > 0);
-}
-
-int suspension_submit(struct wallet *wallet, struct perch_tx *tx)
-{
-	static struct perch_tx_status status;
-	struct perch_key party;
-	uint64_t request;
-	struct result result = wallet_send(wallet, tx, &request);
-
-	/* A wallet that stays must not miss its transaction's next event. */
-	if (result.tx_status == NULL ||
-		(wallet->stays && result.status == PERCH_ORDERED) ||
-		!suspension_find(&party, tx) ||
-		(result.exit_code != EXIT_GRANTED &&
-			strcmp(result.reason, "approvals") != 0))
-		return wallet_finish(wallet, tx, request, &result);
-
-	/* The next request overwrites the client's copy. */
-	status = *result.tx_status;
-	result.tx_status = &status;
-	if (lookup_protocol(wallet) < 3 && lookup_can_ask(wallet)) {
-		const struct perch_reservation *flight =
-			find_flight_to(wallet, &party);
-
-		if (flight != NULL)
-			warn_of_flight(wallet, flight);
-		warn_of_own_flights(wallet, &party);
-	}
-	return wallet_finish(wallet, tx, request, &result);
 }

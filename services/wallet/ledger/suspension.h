@@ -2,8 +2,7 @@
  *
  * The ledger clears no take-off to a suspended port, but still grants bookings
  * there. So the same transaction gives the port a rule of the authority that
- * refuses them. Every protocol version enforces that, and every client shows
- * it.
+ * refuses them. Every client shows that rule.
  */
 #ifndef PERCH_WALLET_LEDGER_SUSPENSION_H
 #define PERCH_WALLET_LEDGER_SUSPENSION_H
@@ -22,12 +21,7 @@ enum suspension_change {
 int suspension_write_ports(struct wallet *wallet, struct perch_tx *tx,
 	const struct perch_key *party, enum suspension_change change);
 
-/* True if a transaction suspends a party. */
-bool suspension_find(struct perch_key *party, const struct perch_tx *tx);
 /* Refuse another key's proposal as suspension_write_ports would now. */
 int suspension_check_proposal(struct wallet *wallet, const struct perch_tx *tx);
-/* As wallet_submit, and warn of flights that a suspension hinders. The search
- * comes last, so it delays no suspension, and misses no take-off. */
-int suspension_submit(struct wallet *wallet, struct perch_tx *tx);
 
 #endif

@@ -86,8 +86,7 @@ struct perch_window {
 	struct perch_hash hashes[PERCH_PARTS_MAX]; /* hashes of omitted sets */
 };
 
-/* Ask for the proof of a port's reservations in [start, end). An evaluator of
- * release 1.0 refuses this with PERCH_ERR_TYPE: use perch_prove_first then. */
+/* Ask for the proof of a port's reservations in [start, end). */
 enum perch_err perch_prove_window(struct perch *client, const char *port,
 	int64_t start, int64_t end, uint64_t *request);
 /* Return PERCH_OK if these are live reservations of this port, and none is

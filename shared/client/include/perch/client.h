@@ -161,6 +161,11 @@ enum perch_err perch_ask_peers(struct perch *client, uint64_t *request);
 /* Ask one node for its status. No other node is asked instead. */
 enum perch_err perch_ask_status(
 	struct perch *client, size_t node, uint64_t *request);
+/* libperch writes only the operations of the newest protocol version, which an
+ * older ledger refuses as `malformed`. If a chain of a node's status is older,
+ * return a sentence with the cure, in the language "en" or "ja". Else NULL. */
+const char *perch_protocol_advice(
+	const struct perch_chain_status *chain, const char *language);
 /* Ask for a part of a snapshot of the ledger's state. height 0: the newest. */
 enum perch_err perch_ask_state(struct perch *client, uint64_t height,
 	uint64_t offset, uint64_t *request);
@@ -240,8 +245,8 @@ void perch_unfollow(struct perch *client); /* end the stream */
  * restored from a backup, a lying one can send a lost block: its certificate
  * still holds.
  *
- * Nodes of release 1.0 have no feed, and no node has one for old blocks: see
- * PERCH_EVENT_FEED_STATE. Then use perch_follow and perch_feed_skip.
+ * No node has a feed for old blocks: see PERCH_EVENT_FEED_STATE.
+ * Then use perch_follow and perch_feed_skip.
  * PERCH_ERR_LENGTH: the name or the height is invalid. */
 enum perch_err perch_feed_port(
 	struct perch *client, const char *port, uint64_t from);

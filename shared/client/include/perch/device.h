@@ -1,4 +1,4 @@
-/* perch/device.h -- let a device join a company (protocol version 2).
+/* perch/device.h -- let a device join a company.
  *
  * A device has its own key, and signs for its company. On the new device:
  *

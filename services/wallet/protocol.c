@@ -1,0 +1,61 @@
+/* wallet/protocol.c -- explain a network of an older protocol version.
+ *
+ * The wallet speaks only the newest version. It does not ask for the network's
+ * version before it signs, because that would delay each stop and each
+ * emergency. So whatever an older ledger understands still works there: the
+ * authority needs that to raise the version.
+ */
+#include "lookup.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum { STATUS_MS = 2000 };
+
+/* Return the cure, or NULL if the network is not older, or no node answers. */
+static const char *ask_advice(struct wallet *wallet)
+{
+	const struct perch_chain_status *chain = NULL;
+	size_t count = wallet->network->node_count;
+
+	perch_set_timeout(wallet->client, STATUS_MS);
+	for (size_t i = 0; chain == NULL && i < count; i++)
+		chain = lookup_status(wallet, (wallet->live_node + i) % count);
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+
+	return chain != NULL
+		       ? perch_protocol_advice(chain, wallet_language(wallet))
+		       : NULL;
+}
+
+bool protocol_warn(struct wallet *wallet)
+{
+	if (wallet->has_protocol)
+		return wallet->is_old_network;
+
+	const char *advice = ask_advice(wallet);
+	wallet->has_protocol = true;
+	wallet->is_old_network = advice != NULL;
+	if (advice != NULL)
+		fprintf(stderr, "%s: %s: %s\n", wallet->program,
+			wallet_localize(wallet, "warning"), advice);
+	return wallet->is_old_network;
+}
+
+struct result protocol_explain(struct wallet *wallet, struct result result)
+{
+	static struct perch_tx_status kept;
+
+	if (result.tx_status == NULL || strcmp(result.reason, "malformed") != 0)
+		return result;
+
+	kept = *result.tx_status; /* the next request reuses its memory */
+	result.tx_status = &kept;
+
+	const char *advice = ask_advice(wallet);
+	if (advice != NULL) {
+		result.reason = "old_protocol";
+		result.text = advice;
+	}
+	return result;
+}
