@@ -42,12 +42,30 @@ bool perch_block_tx_at(const struct perch_block *block, size_t index,
 	return true;
 }
 
+unsigned perch_op_newest(unsigned kind)
+{
+	static const uint8_t replaced[][2] = {
+		{PERCH_OP_REQUEST_CLEARANCE_V2, PERCH_OP_REQUEST_CLEARANCE},
+		{PERCH_OP_ABORT_TAKE_OFF_V2, PERCH_OP_ABORT_TAKE_OFF},
+		{PERCH_OP_GO_AROUND_V2, PERCH_OP_GO_AROUND},
+		{PERCH_OP_DECLARE_EMERGENCY_V2, PERCH_OP_DECLARE_EMERGENCY},
+		{PERCH_OP_CLOSE_PAD_V2, PERCH_OP_CLOSE_PAD},
+		{PERCH_OP_OPEN_PAD_V2, PERCH_OP_OPEN_PAD},
+	};
+
+	for (size_t i = 0; i < sizeof(replaced) / sizeof(replaced[0]); i++) {
+		if (replaced[i][0] == kind)
+			return replaced[i][1];
+	}
+	return kind;
+}
+
 static bool read_op(const struct tx *tx, const struct receipt *receipt,
 	size_t index, struct perch_op *out, struct perch_outcome *outcome)
 {
 	memset(out, 0, sizeof(*out));
 	op_expand(out, &tx->ops[index]);
-	if (out->kind == PERCH_OP_CLOSE_PAD) {
+	if (perch_op_newest(out->kind) == PERCH_OP_CLOSE_PAD) {
 		out->start = out->from;
 		out->end = out->until;
 	}

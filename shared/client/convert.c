@@ -154,7 +154,7 @@ enum err convert_outcome(struct perch_outcome *out, const struct op_receipt *in)
 	err = in->code == REFUSAL_GRANTED
 		      ? read_details(out, in->details)
 		      : read_refusal(out, in->code, in->details);
-	/* A refused go-around shows a window, but has not got it. */
+	/* A refused request or go-around shows a window, but has not got it. */
 	out->has_slot &= in->code == REFUSAL_GRANTED;
 	out->has_slot |= out->has_price;
 	if (out->has_clearance) {

@@ -10,6 +10,7 @@
 #include "base/hex.h"
 #include "client/host.h"
 #include "client/internal.h"
+#include "client/old_protocol.h"
 #include "clock/clock.h"
 #include "contract/rule_changes.h"
 #include "inet/endpoint.h"
@@ -397,10 +398,5 @@ const char *perch_protocol_advice(
 {
 	if (perch_status_number(chain, "protocol_version") >= PROTOCOL_NEWEST)
 		return NULL;
-	return po_text(strcmp(language, "ja") == 0,
-		N_("this network has an older protocol version, on which this "
-		   "release cannot fly, stop or close anything. Use the "
-		   "programs of release 1.x until the authority has run "
-		   "`perch-wallet upgrade --protocol-version 3`: see "
-		   "run/docs/operating/upgrade.md"));
+	return po_text(strcmp(language, "ja") == 0, OLD_PROTOCOL_TEXT);
 }

@@ -33,6 +33,11 @@ struct perch_block {
 const char *perch_refusal_name(unsigned code);
 const char *perch_refusal_text(unsigned code, const char *language);
 
+/* Old blocks, and the causes of old state changes, have operations that a later
+ * protocol version has replaced. Return the kind that does the same today, such
+ * as PERCH_OP_CLOSE_PAD for PERCH_OP_CLOSE_PAD_V2, or else `kind` itself. */
+unsigned perch_op_newest(unsigned kind);
+
 /* A transaction in a block. */
 struct perch_block_tx {
 	struct perch_id id;      /* the id that the signer chose */

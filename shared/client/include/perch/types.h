@@ -132,8 +132,8 @@ struct perch_pad;
  * several that have begun at `from`, return the one that ends last. */
 const struct perch_closure *perch_pad_closure(
 	const struct perch_pad *pad, int64_t from, int64_t until);
-/* Return why the pad cannot be used at this time, or NULL. The port has written
- * the text: it can have any characters. */
+/* Return the fault of the pad's device at this time, or NULL. The port has
+ * written the text: it can have any characters. Stops are in pad->stops. */
 const char *perch_pad_unusable(const struct perch_pad *pad, int64_t now);
 
 /* A node, or an evaluator, and its addresses. */

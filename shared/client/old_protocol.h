@@ -1,0 +1,13 @@
+/* client/old_protocol.h -- what each client says about an older network. */
+#ifndef PERCH_CLIENT_OLD_PROTOCOL_H
+#define PERCH_CLIENT_OLD_PROTOCOL_H
+
+#include "po/po.h"
+
+#define OLD_PROTOCOL_TEXT                                                      \
+	N_("this network has an older protocol version, on which this "        \
+	   "release cannot fly, stop or close anything; use the programs of "  \
+	   "release 1.x until the authority has run `perch-wallet upgrade "    \
+	   "--protocol-version 3`: see run/docs/operating/upgrade.md")
+
+#endif
