@@ -303,10 +303,11 @@ void charges_add_lines(struct archive *archive, const struct state *state,
 	for (size_t i = 0; i < transitions->due_count; i++) {
 		const struct due *due = &transitions->dues[i];
 		/* These lines have the prices that the booking has signed. */
-		bool is_as_booked = due->waiver == DUE_WAIVING ||
-				    due->cause == OP_REASSIGN ||
-				    due->cause == OP_LEAVE_EARLY ||
-				    due->cause == OP_REQUEST_CLEARANCE;
+		bool is_as_booked =
+			due->waiver == DUE_WAIVING ||
+			due->cause == OP_REASSIGN ||
+			due->cause == OP_LEAVE_EARLY ||
+			perch_op_newest(due->cause) == OP_REQUEST_CLEARANCE;
 		bool has_tx = due->cause != 0 && !is_as_booked &&
 			      due->reason == DUE_OPEN;
 		struct id id;

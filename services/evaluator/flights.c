@@ -279,12 +279,12 @@ static void add_request(struct archive *archive, const struct state *state,
 	const struct logged_signer signer = {
 		view_of(&tx->wallet, KEY_SIZE), label_of(state, &tx->wallet)};
 	uint8_t key[REQUEST_KEY_BYTES], bytes[LOGGED_SIGNER_BYTES_MAX];
-	struct op_request_clearance request;
+	struct id reservation;
 
-	CHECK(op_request_clearance_decode(&request, op->body) == ERR_OK);
+	CHECK(op_read_reservation(op, &reservation));
 	size_t size = logged_signer_encode(bytes, sizeof(bytes), &signer);
 	CHECK(size > 0);
-	archive_put(archive, request_key(key, &request.reservation, number),
+	archive_put(archive, request_key(key, &reservation, number),
 		view_of(bytes, size));
 }
 
@@ -390,7 +390,7 @@ void flights_add_op(struct archive *archive, const struct replay *replay,
 	struct op_landed report;
 	struct detail_fact fact;
 
-	if (op->kind == OP_REQUEST_CLEARANCE)
+	if (perch_op_newest((unsigned)op->kind) == OP_REQUEST_CLEARANCE)
 		add_request(archive, replay->state, tx, number, op);
 	if (read_report(replay->state, op, &report) &&
 		detail_fact_decode(&fact, receipt->details) == ERR_OK &&

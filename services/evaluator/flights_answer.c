@@ -82,9 +82,11 @@ static bool withdraws(
 static void add_events(
 	struct logged_flight *line, const struct history_entry *entry)
 {
+	unsigned cause = perch_op_newest((unsigned)entry->cause);
+
 	line->withdrawn |= withdraws(line, entry);
-	line->emergency |= entry->cause == OP_DECLARE_EMERGENCY;
-	line->go_around |= entry->cause == OP_GO_AROUND &&
+	line->emergency |= cause == OP_DECLARE_EMERGENCY;
+	line->go_around |= cause == OP_GO_AROUND &&
 			   entry->reservation.movement != MOVEMENT_DEPARTURE;
 	line->overstay |= entry->to == RESERVATION_OVERSTAY;
 }

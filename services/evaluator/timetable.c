@@ -20,10 +20,17 @@
 enum {
 	PAGE_MAX = 64, /* number of reservations in an answer */
 	LATE_MAX = PAGE_MAX / 2,
+	FRAME_BYTES =
+		AS_OF_BYTES_MAX + 8, /* of an answer, beside its records */
 	UNPROVED_MAX = 2048, /* reservations in a copy that no proof covers */
 	COPY_MS = 10000,     /* how long a copy waits for the next query */
 	COPIES_BYTES_MAX = 64 << 20,
 };
+
+_Static_assert(FRAME_BYTES + RECORD_PORT_BYTES_MAX +
+			       (LATE_MAX + 2) * RECORD_RESERVATION_BYTES_MAX <=
+		       ENVELOPE_BODY_BYTES_MAX,
+	"each page gets past the late reservations");
 
 struct copy {
 	TAILQ_ENTRY(copy) link;
@@ -34,7 +41,7 @@ struct copy {
 	time_ms next; /* `from` of the query that continues here */
 	size_t at;    /* position of the next reservation in `bytes` */
 	bool is_cut;  /* the timetable has more reservations than the copy */
-	size_t size, room;
+	size_t size, room, port_size;
 	uint8_t bytes[]; /* the record of the port, then the reservations */
 };
 
@@ -137,7 +144,7 @@ static struct copy *copy_timetable(const struct state *state, size_t port,
 	struct wire_writer writer = extend(&copy, RECORD_PORT_BYTES_MAX);
 	record_port_write(&writer, &port_record);
 	extended(copy, &writer);
-	copy->at = copy->size;
+	copy->at = copy->port_size = copy->size;
 
 	size_t late = count_late(state, port, from);
 	while (state_timetable_next(state, port, from, &cursor, &record)) {
@@ -234,8 +241,14 @@ enum err timetable_answer(struct evaluator *evaluator,
 	found.as_of = copy->as_of;
 	record_port_read(&reader, &found.port);
 
-	reader.at = copy->bytes + copy->at;
-	while (reader.at < reader.end && found.reservations_count < PAGE_MAX)
+	/* A port with many stops and closures leaves room for fewer. */
+	size_t room = out->size - out->used - FRAME_BYTES - copy->port_size;
+	const uint8_t *first = copy->bytes + copy->at;
+
+	reader.at = first;
+	while (reader.at < reader.end && found.reservations_count < PAGE_MAX &&
+		(size_t)(reader.at - first) + RECORD_RESERVATION_BYTES_MAX <=
+			room)
 		record_reservation_read(&reader,
 			&found.reservations[found.reservations_count++]);
 	CHECK(reader.err == ERR_OK);
@@ -246,7 +259,9 @@ enum err timetable_answer(struct evaluator *evaluator,
 	copy->at = (size_t)(reader.at - copy->bytes);
 	copy->used_at = clock_monotonic();
 	if (reader.at < reader.end)
-		copy->next = (time_ms)found.reservations[PAGE_MAX - 1].start;
+		copy->next = (time_ms)found
+				     .reservations[found.reservations_count - 1]
+				     .start;
 	else
 		drop(&evaluator->copies, copy);
 	return ERR_OK;
