@@ -254,14 +254,16 @@ static struct space_use *find_use(
 	return NULL;
 }
 
-/* True if a transaction is one operation that an aircraft in the air needs,
- * or that stops a stolen device. */
+/* True if a transaction is one operation that a person on a pad or an aircraft
+ * in the air needs, or that stops a stolen device. */
 static bool is_urgent(const struct tx_view *tx)
 {
 	uint64_t kind = tx->body.ops_count == 1 ? tx->body.ops[0].kind : 0;
 
-	return tx_is_emergency(tx) || kind == OP_GO_AROUND ||
-	       kind == OP_REQUEST_CLEARANCE || kind == OP_CLEAR ||
+	return tx_is_emergency(tx) || kind == OP_STOP_PAD ||
+	       kind == OP_RELEASE_STOP || kind == OP_GO_AROUND ||
+	       kind == OP_GO_AROUND_V2 || kind == OP_REQUEST_CLEARANCE ||
+	       kind == OP_REQUEST_CLEARANCE_V2 || kind == OP_CLEAR ||
 	       kind == OP_LANDED || kind == OP_VACATED ||
 	       kind == OP_REMOVE_DEVICE;
 }
