@@ -38,6 +38,8 @@ static const char *const actions[] = {
 	[PERCH_OP_REGISTER_PORT] = "registered a port",
 	[PERCH_OP_CLOSE_PAD] = "closed",
 	[PERCH_OP_OPEN_PAD] = "ended its closure of",
+	[PERCH_OP_STOP_PAD] = "stopped",
+	[PERCH_OP_RELEASE_STOP] = "released its stop of",
 	[PERCH_OP_REPORT_UNUSABLE] = "reported as unusable:",
 	[PERCH_OP_SIGNAL_VERSION] = "signalled its protocol version",
 	[PERCH_OP_UPGRADE] = "planned an upgrade",
@@ -75,8 +77,10 @@ static const char *const actions[] = {
 
 static const char *action_of(const struct perch_op *op)
 {
-	unsigned kind = op->kind;
+	unsigned kind = perch_op_newest(op->kind);
 
+	if (kind == PERCH_OP_RELEASE_STOP && op->override)
+		return "overrode the stop of";
 	if (kind == PERCH_OP_SET_PORT_RULE && op->when[0] == '\0')
 		return "removed the rule";
 	if (kind == PERCH_OP_SET_PRICE && op->formula[0] == '\0')
@@ -151,6 +155,17 @@ static void write_policy(
 			outcome->currency);
 }
 
+/* Write the number and the reason of a stop or closure. */
+static void write_restriction(const struct perch_op *op,
+	const struct perch_outcome *outcome, char *out, size_t size)
+{
+	unsigned number = describe_restriction_number(op, outcome);
+
+	if (number != 0)
+		snprintf(out, size, " (number %u)%s%s", number,
+			op->reason[0] != '\0' ? ": " : "", op->reason);
+}
+
 enum { SIGNER_SIZE = PERCH_NAME_MAX + MONITOR_LABEL_SIZE + sizeof(" ()") };
 
 /* Return the name of a party or node, or else the first digits of its key. A
@@ -205,7 +220,7 @@ static void note_op(struct monitor *monitor, const struct perch_block *block,
 			end = old.end;
 		}
 	}
-	if (op->kind == PERCH_OP_CLOSE_PAD && start == 0)
+	if (perch_op_newest(op->kind) == PERCH_OP_CLOSE_PAD && start == 0)
 		start = block->time; /* the pad closes at once */
 
 	if (!refused && outcome->displaced > 0)
@@ -214,6 +229,7 @@ static void note_op(struct monitor *monitor, const struct perch_block *block,
 	else if (!refused && op->kind == PERCH_OP_RESERVE && op->tier > 0)
 		snprintf(also, sizeof(also), ", tier %u", op->tier);
 	write_contradiction(monitor, outcome, also, sizeof(also));
+	write_restriction(op, outcome, also, sizeof(also));
 	write_policy(outcome, also, sizeof(also));
 
 	if (op->kind == PERCH_OP_SET_PORT_RULE ||
@@ -221,11 +237,12 @@ static void note_op(struct monitor *monitor, const struct perch_block *block,
 		op->kind == PERCH_OP_SET_HOURS)
 		snprintf(where, sizeof(where), " %s/%s", port, op->name);
 	else if (end > 0)
-		snprintf(where, sizeof(where), " %s/%s %s-%s", port, pad,
-			time_text(from, start), time_text(to, end));
+		snprintf(where, sizeof(where), " %s%s%s %s-%s", port,
+			pad[0] != '\0' ? "/" : "", pad, time_text(from, start),
+			time_text(to, end));
 	else if (pad[0] != '\0')
-		snprintf(where, sizeof(where), " %s/%s %s", port, pad,
-			op->aircraft);
+		snprintf(where, sizeof(where), " %s/%s%s%s", port, pad,
+			op->aircraft[0] != '\0' ? " " : "", op->aircraft);
 	else if (port[0] != '\0')
 		snprintf(where, sizeof(where), " %s", port);
 	else if (memcmp(&op->reservation, &none, sizeof(none)) != 0)

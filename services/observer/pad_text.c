@@ -2,7 +2,8 @@
  *
  * An overstay or a contingent (irregular) reservation comes first, then a
  * clearance, an open request and an aircraft on the pad, then whether the pad
- * is blocked or closed. A request does not hide that, since it waits for it.
+ * is blocked, stopped or closed. A request does not hide that, since it waits
+ * for it.
  */
 #include "pad_text.h"
 
@@ -68,6 +69,7 @@ enum style pad_text(const struct model *model, size_t row, int64_t now,
 	const struct perch_closure *closure =
 		perch_pad_closure(pad, now, now + 1);
 	bool is_usable = !pad->blocked && closure == NULL &&
+			 pad->stops_count == 0 &&
 			 perch_pad_unusable(pad, now) == NULL;
 	enum style style = PLAIN;
 	int best = 0;
@@ -102,7 +104,9 @@ enum style pad_text(const struct model *model, size_t row, int64_t now,
 
 	if (is_usable)
 		return PLAIN;
-	if (closure == NULL)
+	if (pad->stops_count > 0)
+		snprintf(out, PAD_TEXT_COLUMNS, "stopped");
+	else if (closure == NULL)
 		snprintf(out, PAD_TEXT_COLUMNS, "unusable");
 	else if (closure->until - now > FOR_EVER_MS)
 		snprintf(out, PAD_TEXT_COLUMNS, "closed");

@@ -59,7 +59,7 @@ void describe_block(struct json *json, const struct monitor *monitor,
 
 static const char *kind_word(unsigned kind)
 {
-	const struct op_kind *found = op_find(kind);
+	const struct op_kind *found = op_find(perch_op_newest(kind));
 	if (kind == 0)
 		return "time";
 	return found == NULL ? "unknown" : found->name;
@@ -162,6 +162,28 @@ static void put_policy_op(struct json *json, const struct perch_op *op)
 	}
 }
 
+unsigned describe_restriction_number(
+	const struct perch_op *op, const struct perch_outcome *outcome)
+{
+	if (outcome->has_stop)
+		return outcome->stop.number;
+	return outcome->has_closure ? outcome->closure.number : op->number;
+}
+
+void describe_restriction(struct json *json, const struct perch_op *op,
+	const struct perch_outcome *outcome)
+{
+	unsigned number = describe_restriction_number(op, outcome);
+
+	if (number == 0)
+		return;
+	json_number(json, "number", number);
+	if (op->reason[0] != '\0')
+		json_text(json, "reason", op->reason);
+	if (op->kind == PERCH_OP_RELEASE_STOP)
+		json_bool(json, "override", op->override);
+}
+
 static void put_op(struct json *json, const struct perch_op *op,
 	const struct perch_outcome *outcome)
 {
@@ -176,8 +198,13 @@ static void put_op(struct json *json, const struct perch_op *op,
 		json_null(json, "reservation");
 
 	describe_outcome(json, outcome);
-	if (!outcome->has_slot && op->end > 0)
+	if (!outcome->has_slot && op->end > 0) {
 		put_slot(json, op->port, op->pad, op->start, op->end);
+	} else if (describe_restriction_number(op, outcome) != 0) {
+		json_text(json, "port", op->port);
+		json_text(json, "pad", op->pad);
+	}
+	describe_restriction(json, op, outcome);
 	put_policy_op(json, op);
 	if (op->kind == PERCH_OP_DESCRIBE_PORT)
 		json_text(json, "port", op->port);

@@ -75,4 +75,12 @@ bool describe_is_parked(const struct perch_reservation *reservation);
 /* True if this landing remains after `end_flight`, only for an emergency. */
 bool describe_is_ended(const struct perch_reservation *reservation);
 
+/* Return the number of the stop or closure that an operation makes or ends, or
+ * 0. */
+unsigned describe_restriction_number(
+	const struct perch_op *op, const struct perch_outcome *outcome);
+/* Add that number, the reason, and whether a release is an override. */
+void describe_restriction(struct json *json, const struct perch_op *op,
+	const struct perch_outcome *outcome);
+
 #endif
