@@ -6,7 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "airway/ledger/ledger.h"
 #include "base/check.h"
+#include "client/old_protocol.h"
 #include "http/health.h"
 #include "monitor/refusal_facts.h"
 
@@ -221,6 +223,13 @@ void airway_explain(struct airway_request *request, const char *id)
 				      "book, and a "
 				      "port's bans and prices need manage"),
 			id);
+		return;
+	}
+
+	if (refusal->code == REFUSAL_MALFORMED &&
+		ledger_is_old(request->airway)) {
+		airway_refuse(request, HTTP_CONFLICT, "%s: %s (old_protocol)",
+			id, po_text(request->is_japanese, OLD_PROTOCOL_TEXT));
 		return;
 	}
 

@@ -116,17 +116,28 @@ static bool check_status(struct airway_request *request)
 	return false;
 }
 
-/* Return the port's own immediate or planned closure, unless it is over. */
-static const struct perch_closure *own_closure(
-	const struct perch_pad *pad, bool is_planned, time_ms now)
+/* True if this is a closure of the port's side, which is not over. */
+static bool is_own(const struct perch_closure *closure, time_ms now)
 {
-	for (size_t i = 0; i < pad->closures_count; i++) {
-		const struct perch_closure *one = &pad->closures[i];
-		if (!one->by_authority && one->planned == is_planned &&
-			now < one->until)
-			return one;
+	return !closure->by_authority && now < closure->until;
+}
+
+/* True if another pad has this closure, too. A request is about one pad, so it
+ * does not replace the closure of a whole port. */
+static bool is_shared(
+	const struct named_pad *named, const struct perch_closure *closure)
+{
+	for (size_t i = 0; i < named->port.pads_count; i++) {
+		const struct perch_pad *pad = &named->port.pads[i];
+
+		for (size_t k = 0; i != named->pad && k < pad->closures_count;
+			k++) {
+			if (pad->closures[k].number == closure->number &&
+				pad->closures[k].from == closure->from)
+				return true;
+		}
 	}
-	return NULL;
+	return false;
 }
 
 /* True if the pad has this closure already, by anybody. */
@@ -143,22 +154,27 @@ static bool has_closure(
 	return false;
 }
 
-/* End the port's closures that are in force, or else cancel its plan. If only
+/* End the port's closures that are in force, or else cancel its plans. If only
  * the authority has closed the pad, the ledger refuses and says why. */
-static enum perch_err write_opening(struct perch_tx *tx, const char *port,
+static void write_opening(struct perch_tx *tx, const char *port,
 	const struct perch_pad *pad, time_ms now)
 {
-	const struct perch_closure *plan = own_closure(pad, true, now);
-	bool has_begun = plan != NULL && plan->from <= now;
-	bool is_closed =
-		!pad->open || perch_pad_closure(pad, now, now + 1) != NULL;
-	enum perch_err err = PERCH_OK;
+	const struct perch_closure *present =
+		perch_pad_closure(pad, now, now + 1);
+	bool is_closed = !pad->open || present != NULL;
 
-	if (own_closure(pad, false, now) != NULL || (is_closed && !has_begun))
-		err = perch_tx_open_pad(tx, port, pad->name, false);
-	if (err == PERCH_OK && (has_begun || (plan != NULL && !is_closed)))
-		err = perch_tx_open_pad(tx, port, pad->name, true);
-	return err;
+	if (!pad->open)
+		CHECK(perch_tx_open_pad(tx, port, pad->name, 0) == PERCH_OK);
+	for (size_t i = 0; i < pad->closures_count; i++) {
+		const struct perch_closure *one = &pad->closures[i];
+
+		if (is_own(one, now) && (one->from <= now || !is_closed))
+			CHECK(perch_tx_open_pad(tx, port, pad->name,
+				      one->number) == PERCH_OK);
+	}
+	if (tx->op_count == 0 && present != NULL)
+		CHECK(perch_tx_open_pad(tx, port, pad->name, present->number) ==
+			PERCH_OK);
 }
 
 /* True if the pad has a reservation that this closure must move or end. */
@@ -175,7 +191,8 @@ static bool has_left(const struct state *state, const struct named_pad *named,
 		(time_ms)one.start < closure->until) {
 		if (view_equal(one.pad, pad) && (time_ms)one.end > from &&
 			one.state <= RESERVATION_CONFIRMED &&
-			(one.flags & RECORD_UNREPORTED) == 0)
+			(one.flags & (RECORD_UNREPORTED | RECORD_AIRBORNE)) ==
+				0)
 			return true;
 	}
 	return false;
@@ -185,28 +202,26 @@ static bool has_left(const struct state *state, const struct named_pad *named,
  * port's closure until it has left none, also one of an earlier request. */
 static void write_again(struct perch_tx *tx,
 	const struct airway_request *request, const struct named_pad *named,
-	time_ms until, const char *reason)
+	time_ms until)
 {
 	const struct perch_pad *pad = &named->port.pads[named->pad];
 	time_ms now = clock_wall();
 
-	for (int is_planned = 0; is_planned <= 1; is_planned++) {
-		const struct perch_closure *own =
-			own_closure(pad, is_planned, now);
+	for (size_t i = 0; i < pad->closures_count; i++) {
+		const struct perch_closure *one = &pad->closures[i];
+		struct perch_close_pad again = {
+			named->port.name, pad->name, .number = one->number};
 
-		if (own != NULL && own->until == until &&
+		if (is_own(one, now) && one->until == until &&
 			has_left(
-				ledger_state(request->airway), named, own, now))
-			CHECK(perch_tx_close_pad(tx, named->port.name,
-				      pad->name, is_planned ? own->from : 0,
-				      until == FOR_EVER ? 0 : until,
-				      reason) == PERCH_OK);
+				ledger_state(request->airway), named, one, now))
+			CHECK(perch_tx_close_pad(tx, &again) == PERCH_OK);
 	}
 }
 
 /* Build the operations that give the pad the closure that the request wants. It
- * replaces the port's own one of the same kind. But a plan never opens a pad:
- * the ledger refuses it while the port's earlier plan is in force. */
+ * replaces the pad's own one of the same kind, immediate or planned. But a plan
+ * never opens a pad, so it replaces no plan that has begun. */
 static void write_closure(struct perch_tx *tx,
 	const struct airway_request *request, const struct named_pad *named)
 {
@@ -223,25 +238,29 @@ static void write_closure(struct perch_tx *tx,
 	perch_tx_start(tx, PERCH_ALL);
 	if (status < STATUS_NOT_USABLE) {
 		if (status != 0 && !request->is_granted)
-			CHECK(write_opening(tx, port, pad, now) == PERCH_OK);
+			write_opening(tx, port, pad, now);
 		return;
 	}
 	if (request->is_granted || until <= now ||
 		has_closure(pad, from, until, now)) {
-		write_again(tx, request, named, until, reason);
+		write_again(tx, request, named, until);
 		return;
 	}
 
 	bool is_planned = from > now;
-	const struct perch_closure *old = own_closure(pad, is_planned, now);
-	enum perch_err err = PERCH_OK;
-	if (old != NULL && (!is_planned || old->from > now))
-		err = perch_tx_open_pad(tx, port, pad->name, is_planned);
-	if (err == PERCH_OK)
-		err = perch_tx_close_pad(tx, port, pad->name,
-			is_planned ? from : 0, until == FOR_EVER ? 0 : until,
-			reason);
-	CHECK(err == PERCH_OK);
+	for (size_t i = 0; i < pad->closures_count; i++) {
+		const struct perch_closure *old = &pad->closures[i];
+
+		if (is_own(old, now) && old->planned == is_planned &&
+			(!is_planned || old->from > now) &&
+			!is_shared(named, old))
+			CHECK(perch_tx_open_pad(tx, port, pad->name,
+				      old->number) == PERCH_OK);
+	}
+
+	struct perch_close_pad closure = {port, pad->name,
+		is_planned ? from : 0, until == FOR_EVER ? 0 : until, reason};
+	CHECK(perch_tx_close_pad(tx, &closure) == PERCH_OK);
 }
 
 /* Find the key of --controller that may do most at a port, or NULL. */

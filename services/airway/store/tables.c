@@ -14,7 +14,6 @@
 #include "base/check.h"
 #include "client/convert.h"
 #include "clock/clock.h"
-#include "ledger/port_closure.h"
 #include "airway/ledger/bans.h"
 #include "airway/ledger/ledger.h"
 #include "airway/ledger/names.h"
@@ -332,13 +331,7 @@ static struct perch_closure next_closure(const struct record_pad *record)
 		perch_pad_closure(&pad, clock_wall(), FOR_EVER);
 	if (!pad.open)
 		return (struct perch_closure){.until = FOR_EVER};
-	if (closure == NULL)
-		return (struct perch_closure){0};
-
-	struct perch_closure shown = *closure;
-	if (shown.until >= PORT_CLOSURE_NO_END)
-		shown.until = FOR_EVER;
-	return shown;
+	return closure != NULL ? *closure : (struct perch_closure){0};
 }
 
 static void put_pad(
