@@ -12,7 +12,7 @@
 #include "wire/wire.h"
 #include "wallet/values.h"
 
-enum { BLOCKS_AHEAD = 10, BLOCK_MS = 3000, PROBE_MS = 3000 };
+enum { BLOCKS_AHEAD = 10, BLOCK_MS = 3000, PROBE_MS = 3000, STEP_MS = 5 };
 
 int lookup_tx(struct wallet *wallet, const struct perch_key *owner,
 	const struct perch_id *id, struct perch_event *event, bool *found)
@@ -141,6 +141,48 @@ int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
 	return code;
 }
 
+bool lookup_await_height(
+	struct wallet *wallet, uint64_t height, int64_t limit_ms)
+{
+	static const struct perch_id none;
+	int64_t until = perch_now() + limit_ms;
+
+	do {
+		struct history_reader history = {.reservation = &none};
+
+		if (!read_page(wallet, &history))
+			return false;
+		if (history.event.history->as_of.height >= height)
+			return true;
+		wallet_next(wallet, &history.event, STEP_MS);
+	} while (perch_now() < until);
+	return false;
+}
+
+bool lookup_quickly(struct wallet *wallet, const struct perch_id *id,
+	struct perch_reservation *out, int64_t limit_ms)
+{
+	struct history_reader history = {.reservation = id};
+	const struct perch_transition *change;
+	struct perch_event event;
+	uint64_t request;
+
+	*out = (struct perch_reservation){0};
+	perch_set_timeout(wallet->client, limit_ms);
+	bool is_fresh =
+		wallet_has_evaluator(wallet) &&
+		perch_ask_head(wallet->client, false, &request) == PERCH_OK &&
+		wallet_wait(wallet, request, &event) &&
+		event.type == PERCH_EVENT_HEAD &&
+		lookup_await_height(wallet, event.head->final_height, limit_ms);
+	while (is_fresh && (change = history_next(wallet, &history)) != NULL)
+		*out = change->reservation;
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+
+	return history.event.type == PERCH_EVENT_HISTORY &&
+	       out->state != PERCH_NONE;
+}
+
 int lookup_stay(struct wallet *wallet, const char *argument,
 	struct perch_reservation *out)
 {
@@ -189,13 +231,15 @@ static bool find_closure(struct perch_op *out, const struct perch_block *block,
 	for (size_t i = 0; perch_block_op_at(block, i, 0, &op, &outcome); i++) {
 		for (size_t j = 0;
 			perch_block_op_at(block, i, j, &op, &outcome); j++) {
-			if (op.kind != PERCH_OP_CLOSE_PAD ||
+			if (perch_op_newest(op.kind) != PERCH_OP_CLOSE_PAD ||
 				outcome.code != 0 || op.reason[0] == '\0')
 				continue;
 			/* The pads of a whole port count as one closure. */
 			if (count == 0 || strcmp(op.port, out->port) != 0 ||
 				strcmp(op.reason, out->reason) != 0)
 				count++;
+			if (op.pad[0] == '\0' && strcmp(op.port, r->port) == 0)
+				memcpy(op.pad, r->pad, sizeof(op.pad));
 			*out = op;
 			if (strcmp(op.port, r->port) == 0 &&
 				strcmp(op.pad, r->pad) == 0)
@@ -226,7 +270,7 @@ void lookup_print_closure(
 {
 	struct perch_op op;
 
-	if (transition->cause != PERCH_OP_CLOSE_PAD)
+	if (perch_op_newest(transition->cause) != PERCH_OP_CLOSE_PAD)
 		return;
 
 	const struct perch_block *block =

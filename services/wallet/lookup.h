@@ -43,6 +43,15 @@ bool lookup_can_ask(struct wallet *wallet);
 int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
 	struct perch_reservation *out, bool *found);
 
+/* Read a reservation for a command that must not wait: the evaluator gets about
+ * `limit_ms` to show the newest final block. Print nothing. False: it has not,
+ * or does not know the reservation. */
+bool lookup_quickly(struct wallet *wallet, const struct perch_id *id,
+	struct perch_reservation *out, int64_t limit_ms);
+/* Wait until the evaluator has a block. False: it has not within `limit_ms`. */
+bool lookup_await_height(
+	struct wallet *wallet, uint64_t height, int64_t limit_ms);
+
 /* Connect, and read the reservation that an argument names. Exit unless its
  * aircraft is on the pad. Returns as lookup_reservation does. */
 int lookup_stay(struct wallet *wallet, const char *argument,

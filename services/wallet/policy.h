@@ -8,7 +8,6 @@
 
 #include "contract/policy/policy.h"
 #include "service/hours_spelling.h"
-#include "closure.h"
 #include "lookup.h"
 
 /* ---- policy.c: setting a rule or a price ---- */
@@ -133,11 +132,8 @@ bool proposal_copy(struct perch_tx *tx, const struct perch_proposal *proposal);
 
 /* ---- commands/close_pad.c ---- */
 
-/* Read --pad, or ask for the pads that --all-pads means. Return EXIT_GRANTED,
- * or the exit code after printing the error. */
-int closure_read_pads(struct wallet *wallet, struct closure_pads *out);
-/* As wallet_submit. If the transaction closes pads, repeat each closure until
- * the pad's reservations are handled. */
+/* As wallet_submit. If the transaction is a closure, repeat it until its
+ * reservations are handled. */
 int closure_submit(struct wallet *wallet, struct perch_tx *tx);
 
 #endif

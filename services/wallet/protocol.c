@@ -12,8 +12,7 @@
 
 enum { STATUS_MS = 2000 };
 
-/* Return the cure, or NULL if the network is not older, or no node answers. */
-static const char *ask_advice(struct wallet *wallet)
+const char *protocol_advice(struct wallet *wallet)
 {
 	const struct perch_chain_status *chain = NULL;
 	size_t count = wallet->network->node_count;
@@ -33,7 +32,7 @@ bool protocol_warn(struct wallet *wallet)
 	if (wallet->has_protocol)
 		return wallet->is_old_network;
 
-	const char *advice = ask_advice(wallet);
+	const char *advice = protocol_advice(wallet);
 	wallet->has_protocol = true;
 	wallet->is_old_network = advice != NULL;
 	if (advice != NULL)
@@ -52,9 +51,9 @@ struct result protocol_explain(struct wallet *wallet, struct result result)
 	kept = *result.tx_status; /* the next request reuses its memory */
 	result.tx_status = &kept;
 
-	const char *advice = ask_advice(wallet);
+	const char *advice = protocol_advice(wallet);
 	if (advice != NULL) {
-		result.reason = "old_protocol";
+		result.reason = OLD_PROTOCOL;
 		result.text = advice;
 	}
 	return result;

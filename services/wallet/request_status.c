@@ -48,7 +48,13 @@ static struct request_reason closed_by(const struct perch_transition *change,
 {
 	const struct perch_reservation *r = &change->reservation;
 
-	if (change->cause == PERCH_OP_ABORT_TAKE_OFF)
+	if (change->cause == PERCH_OP_STOP_PAD)
+		return (struct request_reason){"closed", "stopped",
+			N_("the request is closed: the port's staff have "
+			   "stopped the "
+			   "pad; request a clearance again after their "
+			   "release")};
+	if (perch_op_newest(change->cause) == PERCH_OP_ABORT_TAKE_OFF)
 		return (struct request_reason){"closed", "aborted",
 			N_("the request is closed: the operator has aborted "
 			   "the take-off")};

@@ -5,16 +5,15 @@
 
 #include <string.h>
 
-#include "pilot/nonce.h"
+#include "base/check.h"
 #include "service/process.h"
 
 enum { EXIT_WAIT_MS = 5000 };
 
-void take_off_write_abort(
-	struct perch_tx *tx, const struct perch_id *id, uint64_t sent_nonce)
+void take_off_write_abort(struct perch_tx *tx, const struct perch_id *id)
 {
 	perch_tx_start(tx, PERCH_ALL);
-	nonce_write_abort(tx, id, sent_nonce, perch_now());
+	CHECK(perch_tx_abort_take_off(tx, id) == PERCH_OK);
 }
 
 static const char *warning_of(const struct result *result)
@@ -51,7 +50,7 @@ struct start_verdict take_off_after_abort(
 }
 
 struct start_verdict take_off_abort_at_exit(
-	struct wallet *wallet, const struct perch_id *id, uint64_t sent_nonce)
+	struct wallet *wallet, const struct perch_id *id)
 {
 	struct result result = {.exit_code = EXIT_UNKNOWN, .reason = "timeout"};
 	int64_t until = perch_now() + EXIT_WAIT_MS, left;
@@ -61,7 +60,7 @@ struct start_verdict take_off_abort_at_exit(
 
 	while (signals_take(wallet->signals) != 0)
 		continue;
-	take_off_write_abort(&tx, id, sent_nonce);
+	take_off_write_abort(&tx, id);
 	if (perch_submit(wallet->client, &tx, PERCH_FINAL, &request) !=
 		PERCH_OK)
 		return take_off_after_abort(wallet, &result);

@@ -7,10 +7,8 @@
 #include "wallet.h"
 
 /* Start a transaction that aborts a take-off. It also defeats the requests that
- * were signed until now, and are still on their way. `sent_nonce` is that of
- * the caller's last one, or 0. */
-void take_off_write_abort(
-	struct perch_tx *tx, const struct perch_id *id, uint64_t sent_nonce);
+ * were signed until now, and are still on their way. */
+void take_off_write_abort(struct perch_tx *tx, const struct perch_id *id);
 
 /* Return the verdict for any result of that transaction. */
 struct start_verdict take_off_after_abort(
@@ -19,6 +17,6 @@ struct start_verdict take_off_after_abort(
 /* Abort a take-off after SIGINT or SIGTERM. Waits for 5 s at most, or until the
  * next signal. */
 struct start_verdict take_off_abort_at_exit(
-	struct wallet *wallet, const struct perch_id *id, uint64_t sent_nonce);
+	struct wallet *wallet, const struct perch_id *id);
 
 #endif

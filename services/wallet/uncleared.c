@@ -1,5 +1,6 @@
 /* wallet/uncleared.c -- tells an operator why its clearance does not come: a
- * pad is unusable, the destination is not ready, or the ledger has refused it.
+ * pad is stopped, closed or unusable, the destination is not ready, or the
+ * ledger has refused it.
  *
  * The refusal is the receipt of the controller's `clear`. It changes no state,
  * so the evaluator's history lacks it, and only the blocks have it.
@@ -12,6 +13,7 @@
 #include "destination.h"
 #include "monitor/describe.h"
 #include "monitor/refusal_facts.h"
+#include "restrictions.h"
 #include "wire/wire.h"
 
 enum {
@@ -29,7 +31,7 @@ static bool is_answer(unsigned code)
 	       code == REFUSAL_WINDOW || code == REFUSAL_PAD_CLOSED ||
 	       code == REFUSAL_PAD_UNUSABLE || code == REFUSAL_PAD_STALE ||
 	       code == REFUSAL_PAD_BUSY || code == REFUSAL_PORT_RULE ||
-	       code == REFUSAL_DESTINATION;
+	       code == REFUSAL_DESTINATION || code == REFUSAL_PAD_STOPPED;
 }
 
 /* Store the outcome and the facts of the block's last `clear` of this
@@ -131,35 +133,62 @@ void uncleared_print_text(const struct wallet *wallet, const char *text,
 	fflush(stdout);
 }
 
-/* Write why the reservation's pad cannot be used now. False: it can. */
-static bool explain_pad(struct wallet *wallet,
-	const struct perch_reservation *r, char *out, size_t size)
+/* Write the stops of a pad, or else its closures that have begun. Return the
+ * refusal that they cause, or 0. */
+static unsigned explain_restrictions(const struct wallet *wallet,
+	const struct restrictions *list, char *out, size_t size)
 {
+	char text[RESTRICTION_TEXT_SIZE];
+	unsigned code = REFUSAL_GRANTED;
+
+	out[0] = '\0';
+	for (size_t i = 0; i < list->count; i++) {
+		bool is_stop = list->items[i].kind == RESTRICTION_STOP;
+		size_t used = strlen(out);
+
+		if (!is_stop && (code == REFUSAL_PAD_STOPPED ||
+					list->items[i].from > perch_now()))
+			continue;
+		restriction_text(wallet, text, list, i);
+		if (used > 0 && used + strlen(text) + 3 > size)
+			break;
+		snprintf(out + used, size - used, "%s%.*s",
+			used > 0 ? "; " : "", (int)(size - used - 1), text);
+		code = is_stop ? REFUSAL_PAD_STOPPED : REFUSAL_PAD_CLOSED;
+	}
+	return code;
+}
+
+/* Write why the reservation's pad cannot be used now. Return the refusal that a
+ * clearance would get for that; 0: the pad can be used. */
+static unsigned explain_pad(struct wallet *wallet,
+	const struct perch_reservation *r, unsigned kinds, char *out,
+	size_t size)
+{
+	static struct restrictions list;
 	struct perch_event event;
-	uint64_t request;
 
-	if (perch_timetable(wallet->client, r->port, r->end, &request) !=
-			PERCH_OK ||
-		!wallet_wait(wallet, request, &event) ||
-		event.type != PERCH_EVENT_TIMETABLE)
-		return false;
+	if (!restrictions_ask(wallet, &list, r->port, r->pad, kinds, &event))
+		return REFUSAL_GRANTED;
 
-	const struct perch_port *port = &event.timetable->port;
-	for (size_t i = 0; i < port->pads_count; i++) {
-		const char *reason =
-			perch_pad_unusable(&port->pads[i], perch_now());
+	unsigned code = explain_restrictions(wallet, &list, out, size);
+	for (size_t i = 0; code == REFUSAL_GRANTED && i < list.port.pads_count;
+		i++) {
+		const struct perch_pad *pad = &list.port.pads[i];
+		const char *reason = perch_pad_unusable(pad, perch_now());
 
-		if (reason == NULL || strcmp(port->pads[i].name, r->pad) != 0)
+		if (reason == NULL || strcmp(pad->name, r->pad) != 0)
 			continue;
 		snprintf(out, size,
 			wallet_localize(wallet, "%s/%s cannot be used now: %s"),
 			r->port, r->pad, reason);
-		return true;
+		code = REFUSAL_PAD_UNUSABLE;
 	}
-	return false;
+	return code;
 }
 
-/* Do the same for the pad on which a take-off's flight is to land. */
+/* Do the same for the pad on which a take-off's flight is to land. A closure
+ * there may be over before the landing. */
 static bool explain_landing_pad(struct wallet *wallet,
 	const struct perch_reservation *r, char *out, size_t size)
 {
@@ -172,7 +201,8 @@ static bool explain_landing_pad(struct wallet *wallet,
 	while ((transition = history_next(wallet, &history)) != NULL)
 		landing = transition->reservation;
 	return landing.state == PERCH_CONFIRMED &&
-	       explain_pad(wallet, &landing, out, size);
+	       explain_pad(wallet, &landing, RESTRICTION_STOP, out, size) !=
+		       REFUSAL_GRANTED;
 }
 
 /* Write why the ledger has refused the clearance. For a take-off, a rule can be
@@ -213,12 +243,15 @@ bool uncleared_find(struct wallet *wallet, struct uncleared *search,
 		perch_now() >= reservation->end)
 		return false;
 
-	if (explain_pad(wallet, reservation, text, sizeof(text)))
-		outcome.code = REFUSAL_PAD_UNUSABLE;
-	else if (explain_landing_pad(wallet, reservation, text, sizeof(text)) ||
-		 destination_explain(wallet, reservation, text, sizeof(text)))
+	outcome.code = explain_pad(wallet, reservation,
+		RESTRICTION_STOP | RESTRICTION_CLOSURE, text, sizeof(text));
+	if (outcome.code == REFUSAL_GRANTED &&
+		(explain_landing_pad(wallet, reservation, text, sizeof(text)) ||
+			destination_explain(
+				wallet, reservation, text, sizeof(text))))
 		outcome.code = REFUSAL_DESTINATION;
-	else if (!explain_refusal(wallet, search, reservation, &outcome, text))
+	if (outcome.code == REFUSAL_GRANTED &&
+		!explain_refusal(wallet, search, reservation, &outcome, text))
 		return false;
 
 	text_make_plain(text);

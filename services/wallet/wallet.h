@@ -196,6 +196,8 @@ struct result {
 			  */
 	struct start_verdict start;
 	const struct plan_cost *cost; /* the change of the bills, or NULL */
+	/* Stops and closures to list with the result, or NULL. */
+	const struct restrictions *restrictions;
 };
 /* A command may go on without an answer of the evaluator, but not after a
  * signal. Return EXIT_GRANTED, or the exit code after printing the error. */
@@ -219,11 +221,16 @@ int wallet_submit(struct wallet *wallet, struct perch_tx *tx);
 
 /* ---- protocol.c: networks of an older protocol version ---- */
 
+#define OLD_PROTOCOL "old_protocol" /* the reason in a result */
+
+/* Ask the nodes, and return the cure. NULL: the network is not older, or no
+ * node answers. */
+const char *protocol_advice(struct wallet *wallet);
 /* If the network is older than this release, warn of that, once. This sends a
  * query. Return true if the network is older. */
 bool protocol_warn(struct wallet *wallet);
 /* If a result is `malformed` because the network is older, return it with the
- * reason "old_protocol" and the cure. Return any other result as it is. */
+ * reason OLD_PROTOCOL and the cure. Return any other result as it is. */
 struct result protocol_explain(struct wallet *wallet, struct result result);
 
 /* ---- print/print.c ---- */

@@ -13,7 +13,7 @@ static int run_command(struct wallet *wallet)
 
 	wallet->wait = PERCH_FINAL;
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
-	take_off_write_abort(&tx, &id, 0);
+	take_off_write_abort(&tx, &id);
 
 	struct result result = wallet_send(wallet, &tx, &request);
 	result.start = take_off_after_abort(wallet, &result);
@@ -31,8 +31,7 @@ const struct command command_abort = {
 	       "whether the aircraft may start (with --json: may_start); the "
 	       "exit code says only whether the abort was granted. Repeat the "
 	       "command to ask again. The command always waits for a final "
-	       "block. With protocol version 1, use `cancel` before the "
-	       "clearance, and the port's `revoke` after it.",
+	       "block.",
 	.words = "ID",
 	.examples = "  perch-wallet abort 5f0c... --config alice.conf",
 	.granted = N_("aborted; the slot stays"),

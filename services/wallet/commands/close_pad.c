@@ -9,9 +9,11 @@
  * hour before it. Without an answer, the command does as it was told.
  */
 #include "service/process.h"
-#include "wallet/company.h"
+#include "base/check.h"
+#include "gen/export.h"
 #include "wallet/lookup.h"
 #include "wallet/policy.h"
+#include "wallet/restrictions.h"
 #include "wallet/values.h"
 
 #include <poll.h>
@@ -22,8 +24,6 @@
 #include <termios.h>
 #include <unistd.h>
 
-enum { AT_ONCE = 256 }; /* reservations that one operation can handle */
-
 enum {
 	FIRST_MS = 60 * 60000, /* length of the closure before the question */
 	ANSWER_S = 30,
@@ -32,11 +32,7 @@ enum {
 };
 
 static const struct setting own[] = {
-	{"port", "NAME", "name of the port", NULL, true},
-	{"pad", "NAME", "name of the pad"},
-	{"all-pads", NULL,
-		"all pads of the port in one transaction, in place of --pad; "
-		"needs an evaluator"},
+	SETTINGS_PADS,
 	{"from", "TIME",
 		"start of the closure: +1h or 2026-01-31T08:30:00Z, at least "
 		"10m ahead (default: now, with --reason)"},
@@ -46,6 +42,10 @@ static const struct setting own[] = {
 	{"reason", "TEXT",
 		"reason for the closure, up to 64 bytes; needed without "
 		"--from"},
+	{"number", "N",
+		"make no new closure, and handle the reservations that this "
+		"one "
+		"has left"},
 	{0},
 };
 
@@ -54,64 +54,25 @@ static int64_t or_zero(int64_t time)
 	return time < 0 ? 0 : time;
 }
 
-int closure_read_pads(struct wallet *wallet, struct closure_pads *out)
+static void write_closure(
+	struct wallet *wallet, struct perch_tx *tx, int64_t until)
 {
-	static struct perch_port port;
-	const char *pad = wallet_text(wallet, "pad");
-	struct perch_event event;
-	uint64_t request;
+	uint64_t number = 0;
 
-	if ((pad != NULL) == options_flag(&wallet->options, "all-pads"))
-		wallet_refuse(
-			wallet, "--pad --all-pads", "give one of the two");
-	*out = (struct closure_pads){1, {pad}};
-	if (pad != NULL)
-		return EXIT_GRANTED;
-
-	wallet_check_values(wallet);
-	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
-	wallet_await_evaluator(wallet);
-	int code = policy_await(wallet,
-		perch_timetable(wallet->client, wallet_text(wallet, "port"),
-			perch_now(), &request),
-		&request, &event);
-	if (code != EXIT_GRANTED)
-		return code;
-
-	port = event.timetable->port;
-	bool by_authority = company_ask(wallet) &&
-			    !company_has_key(wallet, &port.controller);
-	closure_list_pads(out, &port, by_authority, perch_now());
-	return EXIT_GRANTED;
-}
-
-static void write_closure(struct wallet *wallet, struct perch_tx *tx,
-	const struct closure_pads *pads, int64_t from, int64_t until)
-{
-	bool is_whole = from == 0 && options_flag(&wallet->options, "all-pads");
+	(void)restrictions_number(wallet, &number);
+	struct perch_close_pad closure = {wallet_text(wallet, "port"),
+		restrictions_pad(wallet), or_zero(wallet_time(wallet, "from")),
+		until, wallet_text(wallet, "reason"), (unsigned)number};
 
 	perch_tx_start(tx, PERCH_ALL);
-	for (size_t i = 0; i < pads->count; i++) {
-		int64_t end = is_whole ? closure_end_of(pads, i, until) : until;
-
-		if (perch_tx_close_pad(tx, wallet_text(wallet, "port"),
-			    pads->names[i], from, end,
-			    wallet_text(wallet, "reason")) != PERCH_OK)
-			wallet_refuse_values(wallet, "--reason --from --until");
-	}
+	if (perch_tx_close_pad(tx, &closure) != PERCH_OK)
+		wallet_refuse_values(wallet, "--reason --from --until");
 }
-
-static struct closure_pads chosen; /* by write_tx, for submit */
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
-	int code = closure_read_pads(wallet, &chosen);
-	if (code != EXIT_GRANTED)
-		return code;
-
-	write_closure(wallet, tx, &chosen, or_zero(wallet_time(wallet, "from")),
-		or_zero(wallet_time(wallet, "until")));
-	if (chosen.count > 1)
+	write_closure(wallet, tx, or_zero(wallet_time(wallet, "until")));
+	if (restrictions_pad(wallet) == NULL)
 		wallet->granted =
 			wallet_localize(wallet, "all pads are closed");
 	return EXIT_GRANTED;
@@ -119,106 +80,69 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 
 /* ---- sending ---- */
 
-/* Explain a repetition that has failed. Protocol version 1 needs the approvals
- * again for each. */
-static void explain_rest(const struct wallet *wallet, struct result *result,
-	const struct perch_tx_status *whole)
-{
-	static char text[600];
-
-	if (whole->op_count > 1) {
-		result->text = wallet_localize(wallet,
-			"the pads are closed, but reservations may be left on "
-			"them; repeat the command for each pad, with --pad");
-	} else if (strcmp(result->reason, "approvals") == 0) {
-		snprintf(text, sizeof(text),
-			wallet_localize(wallet,
-				"the pad is closed, but %u reservations are "
-				"left on "
-				"it. Protocol version 1 handles 256 for each "
-				"agreement: let the other keys repeat the "
-				"command"),
-			whole->ops[0].left);
-		result->text = text;
-	}
-}
-
 static bool has_closed(const struct result *result)
 {
 	return result->exit_code == EXIT_GRANTED && result->tx_status != NULL &&
-	       result->tx_status->op_count > 0 &&
-	       result->tx_status->ops[0].has_closed;
+	       result->tx_status->op_count == 1 &&
+	       result->tx_status->ops[0].has_closure;
 }
 
-/* Only a transaction's first operation is sure to handle AT_ONCE reservations.
- * The others share a limit with the whole block. */
-static bool needs_repeat(const struct perch_outcome *outcome, size_t index)
+/* `left` also counts what must stay, such as a landing in the air. */
+static bool needs_repeat(const struct perch_outcome *outcome)
 {
-	size_t handled = (size_t)outcome->ended + outcome->diverted;
-
-	return outcome->has_closed && outcome->left > 0 &&
-	       (index > 0 ||
-		       (handled > 0 && handled + outcome->left > AT_ONCE));
+	return outcome->left > 0 && outcome->ended + outcome->diverted > 0;
 }
 
-/* Give the pads one start again after their rounds, so that they open together.
- * If that fails, they must be opened one by one. */
-static void rejoin(struct wallet *wallet, const struct perch_tx *first)
+/* Replace a closure by the operation that handles its further reservations. */
+static void write_repeat(struct perch_tx *tx, unsigned number)
 {
-	static struct perch_tx tx;
-	uint64_t request;
+	struct op op = {
+		tx->ops[0].kind, view_of(tx->ops[0].body, tx->ops[0].size)};
+	struct perch_op first = {0};
 
-	if (chosen.count < 2 || chosen.by_authority ||
-		wallet_time(wallet, "from") > 0)
-		return;
-	perch_tx_start(&tx, first->mode);
-	for (size_t i = 0; i < first->op_count; i++)
-		tx.ops[tx.op_count++] = first->ops[i];
-	(void)wallet_send(wallet, &tx, &request);
+	op_expand(&first, &op);
+	perch_tx_start(tx, PERCH_ALL);
+	CHECK(perch_tx_close_pad(tx, &(struct perch_close_pad){first.port,
+					     first.pad, .number = number}) ==
+		PERCH_OK);
 }
 
-/* One transaction handles only some reservations of busy pads. So each closure
- * is sent again for as long as that helps: alone, which needs no new approvals.
- * The result has the sums. */
+/* One transaction handles only some reservations of busy pads. So the closure's
+ * number is sent for as long as that helps, which needs no new approvals. The
+ * result has the sums. */
 static struct result send_closure(
 	struct wallet *wallet, struct perch_tx *tx, uint64_t *request)
 {
-	static struct perch_tx_status whole, shown;
-	static struct perch_tx first;
+	static struct perch_tx_status shown;
+	static char text[400];
 
 	struct result result = proposal_send(wallet, tx, request);
 	if (!has_closed(&result) || wallet->is_dry_run)
 		return result;
-	whole = *result.tx_status;
-	first = *tx;
 
-	for (size_t i = 0; i < whole.op_count; i++) {
-		struct perch_outcome *sum = &whole.ops[i];
-
-		for (bool repeats = needs_repeat(sum, i); repeats;) {
-			perch_tx_start(tx, first.mode);
-			tx->ops[tx->op_count++] = first.ops[i];
-			result = proposal_send(wallet, tx, request);
-			if (!has_closed(&result)) {
-				explain_rest(wallet, &result, &whole);
-				return result;
-			}
-
-			const struct perch_outcome *last =
-				result.tx_status->ops;
-			sum->ended += last->ended;
-			sum->diverted += last->diverted;
-			sum->left = last->left;
-			repeats = needs_repeat(last, 0);
+	struct perch_outcome sum = result.tx_status->ops[0];
+	while (needs_repeat(result.tx_status->ops)) {
+		write_repeat(tx, sum.closure.number);
+		result = wallet_send(wallet, tx, request);
+		if (!has_closed(&result)) {
+			snprintf(text, sizeof(text),
+				wallet_localize(wallet,
+					"the closure is in force, but %u "
+					"reservations "
+					"are left in it; repeat `close-pad` "
+					"with --number %u"),
+				sum.left, sum.closure.number);
+			result.text = text;
+			return result;
 		}
+		sum.ended += result.tx_status->ops[0].ended;
+		sum.diverted += result.tx_status->ops[0].diverted;
+		sum.left = result.tx_status->ops[0].left;
 	}
 
 	shown = *result.tx_status;
-	shown.op_count = whole.op_count;
-	memcpy(shown.ops, whole.ops, sizeof(shown.ops));
+	shown.ops[0] = sum;
 	result.tx_status = &shown;
-	if (tx->op_count < first.op_count)
-		rejoin(wallet, &first);
 	return result;
 }
 
@@ -243,7 +167,6 @@ static bool can_ask(const struct wallet *wallet)
 static bool preview(struct wallet *wallet, const struct perch_tx *tx)
 {
 	static struct perch_tx tried;
-	unsigned ended = 0, moved = 0;
 
 	tried = *tx;
 	struct result result = lookup_can_ask(wallet)
@@ -258,10 +181,8 @@ static bool preview(struct wallet *wallet, const struct perch_tx *tx)
 		return true;
 	}
 
-	for (size_t i = 0; i < result.tx_status->op_count; i++) {
-		ended += result.tx_status->ops[i].ended;
-		moved += result.tx_status->ops[i].diverted;
-	}
+	unsigned ended = result.tx_status->ops[0].ended;
+	unsigned moved = result.tx_status->ops[0].diverted;
 	if (ended + moved == 0)
 		return false;
 	fprintf(stderr,
@@ -306,14 +227,34 @@ static void warn_of_end(const struct wallet *wallet)
 		stderr);
 }
 
+/* Send the closure without an end. It replaces the closure `first` of the first
+ * hour, if that is not 0: so `open-pad` finds only one. */
+static int close_for_good(
+	struct wallet *wallet, struct perch_tx *tx, unsigned first)
+{
+	static struct perch_tx opening;
+	uint64_t request, other;
+	struct result result = send_closure(wallet, tx, &request);
+
+	perch_tx_start(&opening, PERCH_ALL);
+	if (first != 0 && has_closed(&result) && result.status == PERCH_FINAL &&
+		perch_tx_open_pad(&opening, wallet_text(wallet, "port"),
+			restrictions_pad(wallet), first) == PERCH_OK)
+		(void)wallet_send(
+			wallet, &opening, &other); /* else it runs out */
+	return wallet_finish(wallet, tx, request, &result);
+}
+
 static int close_and_ask(struct wallet *wallet, struct perch_tx *endless)
 {
 	static struct perch_tx first;
 	uint64_t request;
 
-	write_closure(wallet, &first, &chosen, 0, perch_now() + FIRST_MS);
+	write_closure(wallet, &first, perch_now() + FIRST_MS);
 	struct result result = send_closure(wallet, &first, &request);
 	bool is_closed = has_closed(&result);
+	unsigned number =
+		is_closed ? result.tx_status->ops[0].closure.number : 0;
 	bool may_be_closed =
 		result.exit_code != EXIT_REFUSED && !result.not_sent;
 
@@ -339,7 +280,7 @@ static int close_and_ask(struct wallet *wallet, struct perch_tx *endless)
 			   signals_take(wallet->signals) == SIGINT)) {
 		code = wallet_finish(wallet, &first, request, &result);
 	} else {
-		code = closure_submit(wallet, endless);
+		code = close_for_good(wallet, endless, number);
 		is_endless = code == EXIT_GRANTED;
 	}
 
@@ -352,7 +293,9 @@ static int submit(struct wallet *wallet, struct perch_tx *tx)
 {
 	int64_t from = or_zero(wallet_time(wallet, "from"));
 
-	if (wallet_text(wallet, "until") != NULL || !can_ask(wallet))
+	if (wallet_text(wallet, "until") != NULL ||
+		options_was_given(&wallet->options, "number") ||
+		!can_ask(wallet))
 		return closure_submit(wallet, tx);
 
 	signal(SIGHUP, SIG_IGN);
@@ -374,12 +317,11 @@ const struct command command_close_pad = {
 	.summary = "close a pad or a whole port, now or later",
 	.doc = "Close a pad, at once or later. Reservations during the closure "
 	       "move to their alternates, or end. The landing of an aircraft "
-	       "in the air never ends: without a free alternate, it becomes "
-	       "contingent, and people must decide. The port's controller or "
-	       "the authority must sign this. Each of them can have one "
-	       "immediate and one planned closure of a pad. These closures are "
-	       "independent. To change a planned closure, use open-pad "
-	       "--planned first. Without --until, on a terminal, the pad is "
+	       "in the air stays where it is, without a clearance: call its "
+	       "pilot. Each closure has a number, and changes no other one. "
+	       "The port or the authority must sign this. Each of them can "
+	       "have 4 closures of a pad, of which 3 may be planned. "
+	       "Without --until, on a terminal, the pad is "
 	       "closed for an hour at once, and the command asks before it "
 	       "revokes later reservations. No answer within 30 s means yes.",
 	.examples = "  perch-wallet close-pad --port haneda --pad A --reason "

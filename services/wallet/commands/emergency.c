@@ -7,8 +7,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "ledger/if_open.h"
-
 static const struct setting own[] = {
 	{"port", "NAME", "port to land at (default: as reserved)"},
 	{"pad", "NAME", "pad to land on; needed with --port"},
@@ -22,13 +20,12 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 
 	if (perch_tx_declare_emergency(tx, &id, wallet_text(wallet, "port"),
-		    wallet_text(wallet, "pad")) != PERCH_OK) {
+		    wallet_text(wallet, "pad"),
+		    options_flag(&wallet->options, "insist")) != PERCH_OK) {
 		wallet_check_values(wallet);
 		wallet_refuse(wallet, "--port --pad",
 			"give both a port and a pad, or neither");
 	}
-	if (!options_flag(&wallet->options, "insist"))
-		if_open_mark(tx->id.bytes);
 	return EXIT_GRANTED;
 }
 
@@ -58,10 +55,11 @@ static void explain_closed_pad(const struct wallet *wallet)
 
 	if (names_pad != options_flag(&wallet->options, "insist"))
 		fputs(wallet_localize(wallet,
-			      "If this pad is closed, it stays closed, and the "
-			      "port offers another. To land there all the "
-			      "same, "
-			      "repeat with --port, --pad and --insist.\n"),
+			      "If this pad is closed, it stays closed: choose "
+			      "another from `perch-wallet places`. To land "
+			      "there "
+			      "all the same, repeat with --port, --pad and "
+			      "--insist.\n"),
 			stderr);
 }
 
@@ -89,10 +87,10 @@ const struct command command_emergency = {
 	       "is taken. The port orders the landing when the pad is free. A "
 	       "closed pad opens only if --port and --pad name it "
 	       "with --insist, and a pad "
-	       "that its staff have stopped never does. If the port moves the "
-	       "landing to another pad, request a clearance there. If 15 "
+	       "that its staff have stopped never does. The port never "
+	       "moves the landing. If 15 "
 	       "minutes are not enough, declare the emergency "
-	       "again. In protocol version 3, an emergency also works for "
+	       "again. An emergency also works for "
 	       "about 3 hours after a wrong `end-flight`, and moves from a "
 	       "usable pad at most twice in 2 minutes. If the aircraft gets "
 	       "another pad than you name, a warning says so. `places` lists "

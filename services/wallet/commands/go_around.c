@@ -1,5 +1,8 @@
 /* wallet/commands/go_around.c -- `go-around`: give an arrival that cannot land
  * now another slot.
+ *
+ * Only the operator moves an aircraft. For the port's staff, the command stops
+ * the landing's pad instead.
  */
 #include "wallet/quote.h"
 
@@ -7,11 +10,15 @@
 #include <string.h>
 
 #include "contract/contract.h"
-#include "ledger/seen_version.h"
+#include "wallet/company.h"
 #include "wallet/ledger/diversion.h"
+#include "wallet/lookup.h"
+#include "wallet/staff.h"
 #include "wallet/values.h"
 
-enum { DEFAULT_FROM_MS = 60000, DEFAULT_FOR_MS = 5 * 60000 };
+enum { DEFAULT_FROM_MS = 60000, DEFAULT_FOR_MS = 5 * 60000, TRIES_MAX = 3 };
+
+#define UNSEEN UINT32_MAX /* a version that no reservation has */
 
 static const struct setting own[] = {
 	{"to", "PORT/PAD",
@@ -30,6 +37,9 @@ static const struct setting own[] = {
 	{"max-hourly", "AMOUNT",
 		"pay at most this per hour at a port that you have not booked "
 		"(default: --max-price)"},
+	{"seen-version", "N",
+		"the landing's version that you have seen; refuse if it has "
+		"another (default: read it now)"},
 	{0},
 };
 
@@ -70,7 +80,7 @@ static void read_window(struct wallet *wallet, struct perch_go_around *op)
 
 /* Return EXIT_GRANTED, or the exit code after printing the error. */
 static int find_window(struct wallet *wallet, struct perch_go_around *op,
-	const struct wallet_place *to)
+	const struct wallet_place *to, struct perch_reservation *landing)
 {
 	static struct place_list list;
 	char why[PLAN_TEXT_SIZE], text[2 * PLAN_TEXT_SIZE];
@@ -101,8 +111,12 @@ static int find_window(struct wallet *wallet, struct perch_go_around *op,
 			      "go-around as an emergency.\n"),
 			stderr);
 
-	*op = (struct perch_go_around){&list.question.landing.id, to->port,
-		to->pad, place->start, place->end};
+	*landing = list.question.landing;
+	*op = (struct perch_go_around){.reservation = &list.question.landing.id,
+		.port = to->port,
+		.pad = to->pad,
+		.start = place->start,
+		.end = place->end};
 	return EXIT_GRANTED;
 }
 
@@ -110,18 +124,20 @@ static int find_window(struct wallet *wallet, struct perch_go_around *op,
 static void explain(struct wallet *wallet, const struct perch_go_around *op,
 	const struct perch_outcome *granted)
 {
-
 	if (granted->state == PERCH_CONTINGENT)
 		wallet->granted = wallet_localize(wallet,
-			"contingent: do not land; when the port has given the "
-			"aircraft a new window, request a clearance again");
+			"the landing is broken off, and has no window; request "
+			"a clearance for this pad, or choose one from "
+			"`perch-wallet places`");
 
-	if (op->port != NULL && (granted->start != op->start ||
-					strcmp(granted->port, op->port) != 0 ||
-					strcmp(granted->pad, op->pad) != 0))
+	if (op->port != NULL &&
+		(granted->end < op->end || granted->start < op->start ||
+			strcmp(granted->port, op->port) != 0 ||
+			strcmp(granted->pad, op->pad) != 0))
 		fprintf(stderr,
 			wallet_localize(wallet,
-				"The window that you named is not "
+				"The landing keeps its old slot. The window "
+				"that you named is not "
 				"free, or a rule forbids it: see "
 				"`perch-wallet rules %s`. Or the "
 				"landing has already moved in the "
@@ -129,77 +145,119 @@ static void explain(struct wallet *wallet, const struct perch_go_around *op,
 			op->port);
 }
 
-/* True if the refusal shows an emergency from before this command. The ledger's
- * time corrects a clock that is behind. */
-static bool meets_older_emergency(const struct result *result, int64_t began)
+/* ---- sending ---- */
+
+static void write_go_around(const struct wallet *wallet, struct perch_tx *tx,
+	const struct perch_go_around *op)
 {
-	const struct perch_tx_status *status = result->tx_status;
-
-	if (result->exit_code != EXIT_REFUSED || status == NULL ||
-		status->ops[0].code != REFUSAL_VERSION)
-		return false;
-
-	int64_t behind_ms = status->as_of_time - perch_now();
-	return status->ops[0].start <= began + (behind_ms > 0 ? behind_ms : 0);
+	perch_tx_start(tx, PERCH_ALL);
+	if (perch_tx_go_around(tx, op) != PERCH_OK) {
+		wallet_check_values(wallet);
+		wallet_refuse(wallet, "--port --pad",
+			"give both a port and a pad, or neither");
+	}
 }
 
-/* The command ends only an emergency that was declared before it began. A query
- * would delay each go-around, so the first try claims to have seen nothing. */
-static struct result send_go_around(struct wallet *wallet, struct perch_tx *tx,
-	uint64_t *request, int64_t began)
+/* True if a refusal shows only a change that a go-around may undo, such as a
+ * clearance. It must not undo a colleague's diversion, or end an emergency that
+ * its sender has not seen. `seen` is empty if nothing was read before. */
+static bool may_repeat(const struct perch_outcome *refusal,
+	const struct perch_reservation *seen)
 {
-	/* Only a receipt permits the second try. */
-	if (wallet->wait > PERCH_RECEIVED)
-		seen_version_mark(tx->id.bytes, 0);
+	return refusal->code == REFUSAL_VERSION &&
+	       refusal->state != PERCH_CONTINGENT &&
+	       (seen->state == PERCH_NONE ||
+		       (strcmp(refusal->port, seen->port) == 0 &&
+			       strcmp(refusal->pad, seen->pad) == 0));
+}
 
-	struct result result = wallet_send(wallet, tx, request);
-	if (!meets_older_emergency(&result, began))
-		return result;
+static void explain_refusal(const struct wallet *wallet, struct result *result)
+{
+	if (strcmp(result->reason, "version") == 0)
+		result->text = wallet_localize(wallet,
+			"the landing has moved or changed, or has an "
+			"emergency, "
+			"which a go-around would end. If you still want that, "
+			"repeat the command with --seen-version");
+	if (strcmp(result->reason, "role") == 0 && result->tx_status != NULL)
+		result->text = wallet_localize(wallet,
+			"only its operator moves an aircraft. The port's staff "
+			"run `stop-pad`, and the authority `close-pad`");
+}
 
-	tx->id = perch_id_random();
-	seen_version_mark(tx->id.bytes, result.tx_status->ops[0].version);
-	return wallet_send(wallet, tx, request);
+static int send_go_around(struct wallet *wallet, struct perch_go_around *op,
+	struct perch_reservation *seen, struct quotes *quotes)
+{
+	bool is_stated = options_was_given(&wallet->options, "seen-version");
+	struct result result;
+	struct perch_tx tx;
+	uint64_t request;
+
+	if (!is_stated)
+		op->version =
+			seen->state != PERCH_NONE ? seen->version : UNSEEN;
+	/* Only a receipt shows the version. */
+	if (op->version == UNSEEN && wallet->wait < PERCH_ORDERED)
+		wallet->wait = PERCH_ORDERED;
+
+	for (int tries = 1;; tries++) {
+		write_go_around(wallet, &tx, op);
+		if (op->port != NULL)
+			quotes_sign_in_air(quotes, &tx);
+		result = wallet_send(wallet, &tx, &request);
+
+		const struct perch_tx_status *status = result.tx_status;
+		if (is_stated || tries == TRIES_MAX || status == NULL ||
+			status->op_count == 0 || !may_repeat(status->ops, seen))
+			break;
+		op->version = status->ops[0].version;
+		seen->state = status->ops[0].state;
+		memcpy(seen->port, status->ops[0].port, sizeof(seen->port));
+		memcpy(seen->pad, status->ops[0].pad, sizeof(seen->pad));
+	}
+
+	if (result.exit_code == EXIT_GRANTED && result.tx_status != NULL)
+		explain(wallet, op, &result.tx_status->ops[0]);
+	explain_refusal(wallet, &result);
+	return wallet_finish(wallet, &tx, request, &result);
 }
 
 static int run_command(struct wallet *wallet)
 {
-	int64_t began = perch_now();
 	struct quotes quotes = quotes_read_in_air(wallet);
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 	struct wallet_place to = wallet_place(wallet, "to");
 	bool is_from_list = to.port[0] != '\0';
 	struct perch_go_around op = {&id};
+	struct perch_reservation seen;
 	struct perch_tx tx;
-	uint64_t request;
 
 	read_window(wallet, &op);
-	if (is_from_list) {
-		wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
+	write_go_around(wallet, &tx, &op); /* exits if a value is wrong */
+	uint64_t stated = options_was_given(&wallet->options, "seen-version")
+				  ? options_number(&wallet->options,
+					    "seen-version", 0, UNSEEN - 1)
+				  : 0;
 
-		int code = find_window(wallet, &op, &to);
-		if (code != EXIT_GRANTED)
-			return wallet_close(wallet, code);
+	wallet_open(wallet,
+		NEED_NODES | NEED_KEY | (is_from_list ? NEED_EVALUATOR : 0u));
+	if (!lookup_quickly(wallet, &id, &seen, STAFF_LOOKUP_MS))
+		seen.state = PERCH_NONE;
+	bool stops = seen.state != PERCH_NONE && seen.state < PERCH_RELEASED &&
+		     !company_has_key(wallet, &seen.operator_key) &&
+		     staff_has_key(wallet);
+
+	int code = is_from_list && !stops ? find_window(wallet, &op, &to, &seen)
+					  : wallet_check_signal(wallet);
+	if (code != EXIT_GRANTED)
+		return wallet_close(wallet, code);
+	if (stops) {
+		staff_write_stop(wallet, &tx, &seen, "landing sent around");
+		return wallet_submit(wallet, &tx);
 	}
 
-	perch_tx_start(&tx, PERCH_ALL);
-	if (perch_tx_go_around(&tx, &op) != PERCH_OK) {
-		wallet_check_values(wallet);
-		wallet_refuse(wallet, "--port --pad",
-			"give both a port and a pad, or neither");
-	}
-	if (!is_from_list)
-		wallet_open(wallet, NEED_NODES | NEED_KEY);
-	if (op.port != NULL)
-		quotes_sign_in_air(&quotes, &tx);
-	/* A later block would give the flight its alternate instead. */
-	if (is_from_list && op.start < perch_now() + WALLET_VALID_MS_MAX)
-		tx.valid_until =
-			earlier_of(op.start, perch_now() + PERCH_VALID_MS);
-
-	struct result result = send_go_around(wallet, &tx, &request, began);
-	if (result.exit_code == EXIT_GRANTED && result.tx_status != NULL)
-		explain(wallet, &op, &result.tx_status->ops[0]);
-	return wallet_finish(wallet, &tx, request, &result);
+	op.version = (unsigned)stated;
+	return send_go_around(wallet, &op, &seen, &quotes);
 }
 
 const struct command command_go_around = {
@@ -207,22 +265,20 @@ const struct command command_go_around = {
 	.group = GROUP_FLY,
 	.summary = "abort a landing, and get another slot",
 	.doc = "Abort a landing. ID is the id of the landing. The aircraft "
-	       "gets the slot that --to, or --port and --pad name, or else the "
-	       "reservation's alternate. That slot lasts 15 minutes at most, "
-	       "and ends within 30 minutes. If neither is free and permitted "
-	       "by the port's rules, the aircraft keeps its old slot, and the "
-	       "reservation becomes contingent, until the port's controller "
-	       "gives it a new window. No rule "
-	       "then refuses a slot at the same port that ends within 15 "
-	       "minutes. In each case, the pad's order ends, and the aircraft "
+	       "gets the slot that --to, or --port and --pad name; without "
+	       "them, its alternate. That slot lasts 15 minutes at most, "
+	       "and ends within 30 minutes. If it is not free and permitted "
+	       "by the port's rules, the aircraft keeps its old slot. "
+	       "In each case, the pad's order ends, and the aircraft "
 	       "may land only after a new `request-clearance`. A go-around is "
 	       "never refused for its price: it costs "
 	       "at most what you have signed with the booking, or give as "
 	       "--max-price. If that is less than the price, the ledger counts "
 	       "an emergency. With --to, nothing is sent if that pad has no "
-	       "free slot. A go-around ends an emergency. In protocol version "
-	       "3, it is refused if the emergency was declared after this "
-	       "command began.",
+	       "free slot. A go-around ends an emergency, and is refused if "
+	       "the emergency was declared after this command began. If the "
+	       "port's staff sign the command, it moves nothing, and stops the "
+	       "landing's pad until they run `release-pad`.",
 	.words = "ID",
 	.examples = "  perch-wallet go-around 5f0c... --to haneda/B --config "
 		    "alice.conf\n"

@@ -35,7 +35,7 @@ static int print_transitions(
 	while ((transition = history_next(wallet, &history)) != NULL) {
 		wallet_print_transition(wallet, transition);
 		last = transition->reservation;
-		if (transition->cause == PERCH_OP_CLOSE_PAD)
+		if (perch_op_newest(transition->cause) == PERCH_OP_CLOSE_PAD)
 			closure = *transition;
 	}
 

@@ -16,6 +16,7 @@
 #include "monitor/describe.h"
 #include "service/output.h"
 #include "wallet/profile.h"
+#include "wallet/restrictions.h"
 #include "wallet/values.h"
 
 static const struct setting own[] = {
@@ -77,7 +78,10 @@ static void print_pad(const struct wallet *wallet, const char *port,
 	int64_t now = perch_now();
 	const char *reason = perch_pad_unusable(pad, now);
 
-	if (perch_pad_closure(pad, now, now + 1) != NULL)
+	if (pad->stops_count > 0)
+		output_line("%s %s  (%s)", port, pad->name,
+			wallet_localize(wallet, "stopped"));
+	else if (perch_pad_closure(pad, now, now + 1) != NULL)
 		output_line("%s %s  (%s)", port, pad->name,
 			wallet_localize(wallet, "closed"));
 	else if (reason != NULL)
@@ -85,6 +89,19 @@ static void print_pad(const struct wallet *wallet, const char *port,
 			wallet_localize(wallet, "unusable"), reason);
 	else
 		output_line("%s %s", port, pad->name);
+}
+
+/* This may send a query, so `port` must not be used afterwards if it is a part
+ * of the last answer. */
+static void print_restrictions(
+	struct wallet *wallet, struct json *json, const struct perch_port *port)
+{
+	static struct restrictions list;
+
+	restrictions_list(&list, port, wallet_text(wallet, "pad"),
+		RESTRICTION_STOP | RESTRICTION_CLOSURE, perch_now());
+	restrictions_name(wallet, &list);
+	restrictions_print(wallet, json, &list);
 }
 
 static void write_location(
@@ -100,7 +117,7 @@ static void write_location(
 	}
 }
 
-static void print_port(const struct wallet *wallet, struct json *json,
+static void print_port(struct wallet *wallet, struct json *json,
 	const struct perch_port *port, const struct perch_ports *page,
 	const struct perch_profiles *profiles)
 {
@@ -116,6 +133,7 @@ static void print_port(const struct wallet *wallet, struct json *json,
 			print_pad(wallet, port->name, &port->pads[i]);
 	}
 	json_end(json);
+	print_restrictions(wallet, json, port);
 	json_end(json);
 }
 
@@ -124,7 +142,8 @@ static int print_ports(struct wallet *wallet)
 	const char *prefix = wallet_text(wallet, "prefix");
 	struct perch_as_of as_of = {0};
 	struct json json = wallet_json();
-	static struct perch_ports page; /* outlasts the next request */
+	static struct perch_ports page; /* both outlast the next request */
+	static struct perch_profiles kept;
 	unsigned count = 0;
 
 	for (bool more = true; more;) {
@@ -146,6 +165,10 @@ static int print_ports(struct wallet *wallet)
 
 		const struct perch_profiles *profiles =
 			profiles_ask(wallet, prefix, count);
+		if (profiles != NULL) {
+			kept = *profiles;
+			profiles = &kept;
+		}
 		for (size_t i = 0; i < page.ports_count; i++)
 			print_port(
 				wallet, &json, &page.ports[i], &page, profiles);
@@ -563,6 +586,8 @@ static int print_timetable(struct wallet *wallet, struct port_reader *reader)
 	wallet_json_as_of(&json, &as_of);
 	json_bool(&json, "proved", proved);
 	json_bool(&json, "more", reader->has_more);
+	print_restrictions(wallet, &json,
+		proved ? &reader->proof.port : &event.timetable->port);
 	if (!proved) /* no proof covers the profile */
 		profile_print(wallet, &json, port,
 			profiles_find(profiles_ask(wallet, port, 0), port));
@@ -791,8 +816,9 @@ const struct command command_inquire = {
 	.alias = "inquiry",
 	.group = GROUP_ASK,
 	.summary = "list ports, reservations or free pads",
-	.doc = "List all ports, their display names, telephone numbers and "
-	       "pads. With PORT, list its reservations. With PORT and --from, "
+	.doc = "List all ports, their display names, telephone numbers, "
+	       "pads, stops and closures. With PORT, list its reservations. "
+	       "With PORT and --from, "
 	       "list the pads that are free then, their prices, and the "
 	       "reservations in the way. With --aircraft, show which operator "
 	       "owns an aircraft.",

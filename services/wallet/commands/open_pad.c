@@ -1,68 +1,123 @@
-/* wallet/commands/open_pad.c -- `open-pad`: end a pad's closure, or cancel a
+/* wallet/commands/open_pad.c -- `open-pad`: end one closure, or call off a
  * planned one.
  */
-#include "wallet/policy.h"
+#include "wallet/restrictions.h"
 #include "wallet/values.h"
 
-#include <stdio.h>
-
 static const struct setting own[] = {
-	{"port", "NAME", "name of the port", NULL, true},
-	{"pad", "NAME", "name of the pad"},
-	{"all-pads", NULL,
-		"all pads of the port in one transaction, in place of --pad; "
-		"a pad that you have closed by itself stays "
-		"closed; needs an evaluator"},
-	{"planned", NULL, "end the planned closure, not the immediate one"},
+	SETTINGS_PADS,
+	{"number", "N",
+		"number of the closure (default: your only closure there, "
+		"which needs an evaluator)"},
+	{"planned", NULL, "without --number: look only at planned closures"},
 	{0},
 };
 
+/* Opening the port must never end the repair of one pad. */
+static bool is_meant(const struct wallet *wallet,
+	const struct restrictions *list, const struct restriction *one)
+{
+	bool has_one_pad = (one->pads & (one->pads - 1)) == 0;
+
+	if (!one->is_own ||
+		(options_flag(&wallet->options, "planned") && !one->is_planned))
+		return false;
+	return restrictions_pad(wallet) != NULL ||
+	       (one->number != 0 &&
+		       (!has_one_pad || list->port.pads_count == 1));
+}
+
+static int refuse(const struct wallet *wallet, const struct restrictions *list,
+	size_t meant_count)
+{
+	bool has_own = false;
+
+	for (size_t i = 0; i < list->count; i++)
+		has_own |= list->items[i].is_own;
+
+	if (meant_count > 1)
+		return restrictions_refuse(wallet, list, "several",
+			wallet_localize(wallet,
+				"you have several closures here; choose one "
+				"with --number"));
+	if (list->count > 0 && !has_own)
+		return restrictions_refuse(wallet, list, "other_closure",
+			wallet_localize(wallet,
+				"none of these closures is yours; ask the "
+				"side that has closed the pad to open it"));
+	return restrictions_refuse(wallet, list, "unknown_closure",
+		wallet_localize(wallet,
+			"you have no such closure; end the closure of a "
+			"single pad with --pad, or any closure with --number"));
+}
+
+static void write_opening(struct wallet *wallet, struct perch_tx *tx,
+	const char *pad, uint64_t number)
+{
+	if (perch_tx_open_pad(tx, wallet_text(wallet, "port"), pad,
+		    (unsigned)number) != PERCH_OK)
+		wallet_refuse_values(wallet, "--port --pad");
+}
+
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
-	bool is_planned = options_flag(&wallet->options, "planned");
-	struct closure_pads pads;
-	int code = closure_read_pads(wallet, &pads);
-	if (code != EXIT_GRANTED)
-		return code;
+	static struct restrictions list;
+	const char *pad = restrictions_pad(wallet);
+	const struct restriction *meant = NULL;
+	size_t count = 0;
+	uint64_t number;
 
-	/* A pad that only another party has closed refuses the operation. */
-	if (pads.count > 1)
-		tx->mode = PERCH_EACH;
-	for (size_t i = 0; i < pads.count; i++) {
-		if ((pads.own_until[i] != 0 || pads.was_never_open[i]) &&
-			!is_planned) {
-			fprintf(stderr,
-				wallet_localize(wallet,
-					"pad %s has a closure of its own, and "
-					"stays closed; open it with --pad\n"),
-				pads.names[i]);
-			wallet->granted = wallet_localize(wallet,
-				"your closure of the other pads is ended");
-			continue;
-		}
-		if (perch_tx_open_pad(tx, wallet_text(wallet, "port"),
-			    pads.names[i], is_planned) != PERCH_OK)
-			wallet_refuse_values(wallet, "--port --pad");
+	if (restrictions_number(wallet, &number)) {
+		write_opening(wallet, tx, pad, number);
+		return EXIT_GRANTED;
 	}
 
-	if (tx->op_count == 0)
-		return wallet_print_not_found(wallet,
-			"nothing was opened, because each pad has a "
-			"closure of its own");
+	int code = restrictions_read(wallet, &list, RESTRICTION_CLOSURE);
+	if (code != EXIT_GRANTED)
+		return code;
+	for (size_t i = 0; i < list.count; i++) {
+		if (is_meant(wallet, &list, &list.items[i])) {
+			meant = &list.items[i];
+			count++;
+		}
+	}
+	if (count != 1)
+		return refuse(wallet, &list, count);
+
+	/* Closures from before protocol version 3 share their numbers. */
+	bool is_shared = false;
+	for (size_t i = 0; i < list.count; i++)
+		is_shared |= &list.items[i] != meant &&
+			     list.items[i].number == meant->number;
+	if (pad != NULL || !is_shared) {
+		write_opening(wallet, tx, pad, meant->number);
+		return EXIT_GRANTED;
+	}
+
+	for (size_t i = 0; i < list.port.pads_count; i++) {
+		if ((meant->pads >> i & 1) != 0)
+			write_opening(wallet, tx, list.port.pads[i].name,
+				meant->number);
+	}
 	return EXIT_GRANTED;
 }
 
 const struct command command_open_pad = {
 	.name = "open-pad",
 	.group = GROUP_CONTROL,
-	.summary = "open a closed pad, or a whole port",
-	.doc = "End your own closure of a pad, or your planned one. The port's "
-	       "controller or the authority must sign this. Neither can end a "
-	       "closure of the other, so the pad may stay closed.",
+	.summary = "end a closure of a pad, or of a whole port",
+	.doc = "End one closure, or call off a planned one. Other closures "
+	       "stay, and the command lists them. With --all-pads, it ends the "
+	       "closure of the whole port, and not the repair of one pad. If "
+	       "you have several closures there, it lists them, and needs "
+	       "--number. The port or the authority must sign this. Neither "
+	       "can end a closure of the other.",
 	.examples = "  perch-wallet open-pad --port haneda --pad A --config "
-		    "authority.conf",
+		    "authority.conf\n"
+		    "  perch-wallet open-pad --port haneda --all-pads --number "
+		    "7 --config haneda.conf",
 	.settings = own,
 	.granted = N_("your closure is ended"),
-	.one_is_enough = true,
 	.write_tx = write_tx,
+	.submit = restrictions_submit,
 };

@@ -1,50 +1,98 @@
-/* wallet/commands/release_pad.c -- `release-pad`: end the staff's stop of a
- * pad, with a `report_unusable` that has no reason.
+/* wallet/commands/release_pad.c -- `release-pad`: end one stop of a pad.
+ *
+ * A release names a stop's number, so a late one ends no later stop. The
+ * command finds only the signer's own number. Whoever overrides a colleague's
+ * stop must have read it, and so types its number.
  */
-#include "wallet/wallet.h"
+#include "wallet/restrictions.h"
 #include "wallet/values.h"
 
-/* A release that arrives late could end a later stop. */
-enum { VALID_MS = 30000 };
-
 static const struct setting own[] = {
-	{"port", "NAME", "name of the port", NULL, true},
-	{"pad", "NAME", "name of the pad", NULL, true},
+	SETTINGS_PADS,
+	{"number", "N",
+		"number of the stop (default: that of your own stop, which "
+		"needs an evaluator)"},
+	{"override", NULL,
+		"end the stop of another key, which --number names; needs the "
+		"port's own key or the role manage"},
 	{0},
 };
 
-static int run_command(struct wallet *wallet)
+/* Return EXIT_GRANTED, or the exit code after printing the error. */
+static int find_own_stop(struct wallet *wallet, uint64_t *number)
 {
-	struct perch_tx tx;
-	uint64_t request;
+	static struct restrictions stops;
+	size_t count = 0;
+	int code = restrictions_read(wallet, &stops, RESTRICTION_STOP);
 
-	perch_tx_start(&tx, PERCH_ALL);
-	if (perch_tx_report_unusable(&tx, wallet_text(wallet, "port"),
-		    wallet_text(wallet, "pad"), NULL) != PERCH_OK)
+	if (code != EXIT_GRANTED)
+		return code;
+	for (size_t i = 0; i < stops.count; i++) {
+		if (stops.items[i].is_own) {
+			*number = stops.items[i].number;
+			count++;
+		}
+	}
+
+	if (stops.count == 0)
+		return restrictions_refuse(wallet, &stops, "unknown_stop",
+			wallet_localize(wallet,
+				"there is no stop to release; `perch-wallet "
+				"inquire` shows closures and faults"));
+	if (count == 0)
+		return restrictions_refuse(wallet, &stops, "other_stop",
+			wallet_localize(wallet,
+				"this key has no stop here. Ask those who have "
+				"stopped the pad to release it. If they are "
+				"gone, a manager checks the pad, and gives "
+				"--override and --number"));
+	if (count > 1)
+		return restrictions_refuse(wallet, &stops, "several",
+			wallet_localize(wallet,
+				"this key has several stops here; choose one "
+				"with --number"));
+	return EXIT_GRANTED;
+}
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	uint64_t number = 0;
+	bool has_number = restrictions_number(wallet, &number);
+	int code = has_number ? EXIT_GRANTED : find_own_stop(wallet, &number);
+
+	if (code != EXIT_GRANTED)
+		return code;
+
+	/* A config file must not make each release an override. */
+	bool overrides = has_number &&
+			 options_was_given(&wallet->options, "override") &&
+			 options_flag(&wallet->options, "override");
+	if (perch_tx_release_stop(tx, wallet_text(wallet, "port"),
+		    restrictions_pad(wallet), (unsigned)number,
+		    overrides) != PERCH_OK)
 		wallet_refuse_values(wallet, "--port --pad");
-
-	/* This may wait for a passphrase. */
-	wallet_open(wallet, NEED_NODES | NEED_KEY);
-	tx.valid_until = perch_now() + VALID_MS;
-	struct result result = wallet_send(wallet, &tx, &request);
-	return wallet_finish(wallet, &tx, request, &result);
+	return EXIT_GRANTED;
 }
 
 const struct command command_release_pad = {
 	.name = "release-pad",
 	.group = GROUP_CONTROL,
-	.summary = "end the stop of a pad",
-	.doc = "Release a pad after `stop-pad` or `revoke`. Look at the pad "
-	       "first: an aircraft that waits can land or start at once. This "
-	       "ends neither a closure nor a fault of the pad's device. The "
-	       "port's key or any of its devices can sign this. The release "
-	       "expires unless it is in a block within 30 s. If the pad has "
-	       "had no stop for a minute, this frees a slot that is kept for a "
-	       "diverted aircraft.",
+	.summary = "end your stop of a pad",
+	.doc = "End your own stop of a pad, after `stop-pad`, `revoke` or "
+	       "`go-around`. Look at the pad first: if yours is the last stop, "
+	       "an aircraft that waits can land at once. The command lists the "
+	       "stops and closures that remain, each with its number, owner "
+	       "and reason. A manager can end an absent colleague's stop with "
+	       "--override and --number, which the ledger records. This ends "
+	       "neither a closure nor a fault of the pad's device.",
 	.examples = "  perch-wallet release-pad --port haneda --pad A --config "
-		    "haneda.conf",
+		    "haneda.conf\n"
+		    "  perch-wallet release-pad --port haneda --pad A --number "
+		    "7 --override \\\n"
+		    "      --config haneda.conf",
 	.settings = own,
-	.granted = N_("the pad is released; stay clear: an aircraft that waits "
-		      "can now land or start"),
-	.run = run_command,
+	.granted = N_("the stop is released; stay clear: an aircraft that "
+		      "waits can now land or start"),
+	.write_tx = write_tx,
+	.submit = restrictions_submit,
 };

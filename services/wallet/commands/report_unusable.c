@@ -30,8 +30,8 @@ const struct command command_report_unusable = {
 	       "a report without --reason, nothing is cleared on the pad and "
 	       "no take-off towards it. All reservations stay. The port's "
 	       "controller must sign this. A running perch-controller does it "
-	       "by itself, and takes a report by the staff for a stop that "
-	       "does not lapse: see `stop-pad`.",
+	       "by itself. This is for the fault of a device. If a person is "
+	       "on the pad, use `stop-pad`.",
 	.examples = "  perch-wallet report-unusable --port haneda --pad A "
 		    "--reason shower \\\n"
 		    "      --config haneda.conf",

@@ -2,29 +2,46 @@
  * clearance to take off or land.
  *
  * The port's controller answers with a clearance, or not at all.
+ *
+ * A request names the movement, the place and the version that its sender has
+ * seen. The command reads them once, at its start, and never repeats a refused
+ * request: an abort or a diversion may have come in between.
  */
 #include "wallet/destination.h"
 #include "wallet/lookup.h"
-#include "pilot/nonce.h"
 #include "wallet/request_status.h"
+#include "wallet/values.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "base/check.h"
+#include "contract/refusal.h"
+
 enum { LOOKUP_MS = 3000 }; /* a silent evaluator delays a request so long */
+
+#define UNSEEN UINT32_MAX /* a version that no reservation has */
 
 static const struct setting own[] = {
 	{"aircraft", "SERIAL",
 		"serial number of the aircraft; needed if the reservation has "
-		"none, or was reassigned"},
+		"none"},
+	{"movement", "WORD",
+		"take-off or landing; needed if the slot permits either"},
+	{"seen-at", "PLACE",
+		"PORT/PAD where you have seen the reservation; refuse if it is "
+		"elsewhere (default: read it now)"},
+	{"seen-version", "N",
+		"the version of the take-off that you have seen; refuse if it "
+		"has another (default: read it now)"},
 	{"now", NULL,
 		"take off before the window: move the flight forward to now, "
 		"if the aircraft has landed on this pad"},
 	{"valid", "DURATION",
 		"the request expires unless it is in a block within this time, "
-		"up to 4m; raise it only for a landing (default: 10s, or 60s "
-		"if the evaluator shows a landing)"},
+		"up to 4m; raise it only for a landing (default: 10s for a "
+		"take-off, 60s "
+		"for a landing)"},
 	{0},
 };
 
@@ -42,37 +59,169 @@ static int64_t read_validity(const struct wallet *wallet)
 	return valid;
 }
 
-/* True if the evaluator shows in time that this reservation is a landing. */
-static bool is_landing(struct wallet *wallet, const struct perch_id *id)
+/* ---- what the sender has seen ---- */
+
+/* What is not known yet is PERCH_ANY, empty, or UNSEEN. */
+struct sighting {
+	struct perch_id id;
+	unsigned movement, version;
+	struct wallet_place place;
+};
+
+static struct sighting read_stated(const struct wallet *wallet)
 {
-	struct history_reader history = {.reservation = id};
-	const struct perch_transition *change;
-	struct perch_reservation last = {0};
+	const char *movement = wallet_text(wallet, "movement");
+	struct sighting seen = {wallet_id(wallet, wallet->options.args[0]),
+		.version = UNSEEN, .place = wallet_place(wallet, "seen-at")};
 
-	int64_t until = perch_now() + LOOKUP_MS;
-	perch_set_timeout(wallet->client, LOOKUP_MS);
-	bool has_evaluator = wallet_has_evaluator(wallet);
-	while (has_evaluator &&
-		(change = history_next(wallet, &history)) != NULL)
-		last = change->reservation;
+	if (movement != NULL && strcmp(movement, "landing") == 0)
+		seen.movement = PERCH_ARRIVAL;
+	else if (movement != NULL && strcmp(movement, "take-off") != 0)
+		wallet_refuse_value(
+			wallet, "movement", N_("expected take-off or landing"));
+	else if (movement != NULL || options_flag(&wallet->options, "now"))
+		seen.movement = PERCH_DEPARTURE;
 
-	/* The history has no entry when the flag airborne is set or removed. */
-	int64_t left = until - perch_now();
-	bool is_airborne = false;
-	if (history.event.type == PERCH_EVENT_HISTORY &&
-		last.movement == PERCH_ANY && left > 0) {
-		perch_set_timeout(wallet->client, left);
-		is_airborne = request_status_refresh(wallet, &last) &&
-			      (last.flags & PERCH_AIRBORNE) != 0;
-	}
-	perch_set_timeout(wallet->client, wallet->timeout_ms);
-
-	/* After Ctrl-C, no request may be sent. */
-	if (history.event.type == PERCH_EVENT_WAKE ||
-		wallet_check_signal(wallet) != EXIT_GRANTED)
-		exit(wallet_close(wallet, EXIT_UNKNOWN));
-	return last.movement == PERCH_ARRIVAL || is_airborne;
+	if (wallet_text(wallet, "seen-version") != NULL)
+		seen.version = (unsigned)options_number(
+			&wallet->options, "seen-version", 0, UNSEEN - 2);
+	return seen;
 }
+
+static bool has_place_and_version(const struct sighting *seen)
+{
+	return seen->place.port[0] != '\0' &&
+	       (seen->version != UNSEEN || seen->movement == PERCH_ARRIVAL);
+}
+
+/* Fill in what the user has not stated. */
+static void complete(struct sighting *seen, const char *port, const char *pad,
+	unsigned version)
+{
+	if (seen->place.port[0] == '\0') {
+		memcpy(seen->place.port, port, sizeof(seen->place.port));
+		memcpy(seen->place.pad, pad, sizeof(seen->place.pad));
+	}
+	if (seen->version == UNSEEN)
+		seen->version = version;
+}
+
+static bool ask_evaluator(struct wallet *wallet, struct sighting *seen)
+{
+	struct perch_reservation now;
+
+	if (!lookup_quickly(wallet, &seen->id, &now, LOOKUP_MS))
+		return false;
+
+	/* A request fixes the movement, and the history has no entry for it. */
+	if (seen->movement == PERCH_ANY && now.movement == PERCH_ANY) {
+		perch_set_timeout(wallet->client, LOOKUP_MS);
+		(void)request_status_refresh(wallet, &now);
+		perch_set_timeout(wallet->client, wallet->timeout_ms);
+	}
+
+	complete(seen, now.port, now.pad, now.version);
+	if (seen->movement == PERCH_ANY)
+		seen->movement = now.movement;
+	return true;
+}
+
+static void write_request(const struct wallet *wallet, struct perch_tx *tx,
+	const struct sighting *seen)
+{
+	struct perch_request_clearance request = {&seen->id, seen->movement,
+		seen->place.port, seen->place.pad, seen->version,
+		wallet_aircraft(wallet, wallet_text(wallet, "aircraft"))};
+
+	if (perch_tx_request_clearance(tx, &request) != PERCH_OK)
+		wallet_refuse_values(wallet, "--seen-at");
+}
+
+/* Ask the ledger, with a transaction that it must refuse: its last request is
+ * for a take-off without a version. With `tries_landing`, a request to land
+ * comes first, and is rolled back. Return the refusal of the first request, or
+ * NULL if there is no receipt. */
+static const struct perch_outcome *probe(struct wallet *wallet,
+	struct result *result, struct sighting seen, bool tries_landing)
+{
+	static struct perch_tx tx;
+	enum perch_status wait = wallet->wait;
+	uint64_t request;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	seen.version = UNSEEN;
+	seen.movement = PERCH_ARRIVAL;
+	if (tries_landing)
+		write_request(wallet, &tx, &seen);
+	seen.movement = PERCH_DEPARTURE;
+	write_request(wallet, &tx, &seen);
+
+	wallet->wait = wait > PERCH_ORDERED ? wait : PERCH_ORDERED;
+	*result = wallet_send(wallet, &tx, &request);
+	wallet->wait = wait;
+	return result->tx_status != NULL && result->tx_status->op_count > 0
+		       ? result->tx_status->ops
+		       : NULL;
+}
+
+/* Without an evaluator, learn the rest from refusals. False: `result` has
+ * another refusal, or none. */
+static bool ask_ledger(
+	struct wallet *wallet, struct result *result, struct sighting *seen)
+{
+	struct sighting there = {seen->id, .place = {"-", "-"}};
+	const struct perch_outcome *refusal =
+		probe(wallet, result, there, false);
+
+	if (refusal == NULL || refusal->port[0] == '\0')
+		return false;
+	there = (struct sighting){seen->id, .version = UNSEEN};
+	complete(&there, refusal->port, refusal->pad, refusal->version);
+	complete(seen, refusal->port, refusal->pad, refusal->version);
+	if (seen->movement != PERCH_ANY)
+		return true;
+
+	/* The ledger refuses a movement that the slot forbids with `state`. */
+	refusal = probe(wallet, result, there, false);
+	if (refusal != NULL && refusal->code == REFUSAL_STATE) {
+		seen->movement = PERCH_ARRIVAL;
+		return true;
+	}
+	if (refusal == NULL || refusal->code != REFUSAL_VERSION)
+		return false;
+
+	refusal = probe(wallet, result, there, true);
+	if (refusal != NULL && refusal->code == REFUSAL_STATE)
+		seen->movement = PERCH_DEPARTURE;
+	return refusal != NULL && refusal->code != REFUSAL_MOVED;
+}
+
+/* Return EXIT_GRANTED, or the exit code after printing the error. */
+static int read_unstated(struct wallet *wallet, struct sighting *seen)
+{
+	bool is_known =
+		(seen->movement != PERCH_ANY && has_place_and_version(seen)) ||
+		ask_evaluator(wallet, seen);
+	struct result result;
+
+	int code = wallet_check_signal(wallet);
+	if (code != EXIT_GRANTED)
+		return code;
+	if (!is_known && !ask_ledger(wallet, &result, seen)) {
+		/* A probe requests nothing, whatever becomes of it. */
+		result.not_sent |= result.exit_code != EXIT_REFUSED;
+		result.valid_until = 0;
+		return wallet_print_result(wallet, &result);
+	}
+
+	if (seen->movement == PERCH_ANY)
+		wallet_refuse(wallet, "--movement",
+			"this slot permits a take-off or a landing; give "
+			"--movement take-off or --movement landing");
+	return EXIT_GRANTED;
+}
+
+/* ---- the request ---- */
 
 /* The warning comes last, so that it does not delay the request. */
 static int finish_granted(struct wallet *wallet, const struct perch_id *id,
@@ -87,41 +236,33 @@ static int finish_granted(struct wallet *wallet, const struct perch_id *id,
 
 static int run_command(struct wallet *wallet)
 {
-	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
-	const char *aircraft =
-		wallet_aircraft(wallet, wallet_text(wallet, "aircraft"));
+	struct sighting seen = read_stated(wallet);
 	int64_t valid = read_validity(wallet);
 	struct perch_tx tx;
 	uint64_t request;
 
-	perch_tx_start(&tx, PERCH_ALL);
-	if ((options_flag(&wallet->options, "now") &&
-		    perch_tx_leave_early(&tx, &id) != PERCH_OK) ||
-		perch_tx_request_clearance(
-			&tx, &id, (uint64_t)perch_now(), aircraft) != PERCH_OK)
-		return EXIT_USAGE;
+	/* This exits if the id is wrong, before a passphrase is asked for. */
+	(void)wallet_aircraft(wallet, wallet_text(wallet, "aircraft"));
+	wallet_open(wallet, NEED_NODES | NEED_KEY);
+	int code = read_unstated(wallet, &seen);
+	if (code != EXIT_GRANTED)
+		return wallet_close(wallet, code);
 
-	wallet_open(
-		wallet, NEED_NODES | NEED_KEY); /* may ask for a passphrase */
-	int64_t began = perch_now();
-	bool is_short = valid == 0 && !is_landing(wallet, &id);
+	perch_tx_start(&tx, PERCH_ALL);
+	if (options_flag(&wallet->options, "now")) {
+		CHECK(perch_tx_leave_early(&tx, &seen.id) == PERCH_OK);
+		seen.version++;
+	}
+	write_request(wallet, &tx, &seen);
+
+	bool is_take_off = seen.movement == PERCH_DEPARTURE;
+	bool is_short = valid == 0 && is_take_off;
 	if (is_short || valid != 0)
-		tx.valid_until =
-			began + (is_short ? PERCH_REQUEST_VALID_MS : valid);
+		tx.valid_until = perch_now() +
+				 (is_short ? PERCH_REQUEST_VALID_MS : valid);
 	struct result result = wallet_send(wallet, &tx, &request);
 
-	uint64_t nonce;
-	struct perch_tx again;
-	perch_tx_start(&again, PERCH_ALL);
-	if (nonce_learn(result.tx_status, &nonce) &&
-		perch_tx_request_clearance(&again, &id, nonce + 1, aircraft) ==
-			PERCH_OK) {
-		tx = again;
-		tx.valid_until = valid != 0 ? began + valid : 0;
-		is_short = false;
-		result = wallet_send(wallet, &tx, &request);
-	}
-	if (is_short)
+	if (is_take_off)
 		wallet->granted = wallet_localize(wallet,
 			"clearance requested; wait for the port's answer\n"
 			"  A request to take off counts for 2 minutes, and "
@@ -130,17 +271,16 @@ static int run_command(struct wallet *wallet)
 		strcmp(result.reason, "expired") == 0)
 		result.text = wallet_localize(wallet,
 			"no block had the request within 10 s; check "
-			"this machine's clock and ask again, for a "
-			"landing with --valid 1m");
-	if (result.exit_code == EXIT_UNKNOWN && !result.not_sent)
+			"this machine's clock and ask again");
+	if (result.exit_code == EXIT_UNKNOWN && !result.not_sent && is_take_off)
 		result.start = (struct start_verdict){
 			.text = wallet_localize(wallet,
-				"The request may be open. If it is for a "
-				"take-off, the aircraft may start: stay clear, "
+				"The request may be open, so "
+				"the aircraft may start: stay clear, "
 				"or use `perch-wallet abort`."),
 			.may_start = true};
 	if (result.exit_code == EXIT_GRANTED && result.status == PERCH_FINAL)
-		return finish_granted(wallet, &id, &result);
+		return finish_granted(wallet, &seen.id, &result);
 	return wallet_finish(wallet, &tx, request, &result);
 }
 
@@ -149,7 +289,10 @@ const struct command command_request_clearance = {
 	.group = GROUP_FLY,
 	.summary = "ask for a clearance to take off or land",
 	.doc = "Ask the port's controller for a clearance to take off or land. "
-	       "ID is the id of the reservation. The request stays open after "
+	       "ID is the id of the reservation. The request names its pad and "
+	       "version, which the command reads from the evaluator or the "
+	       "ledger, so it is refused after a later abort or diversion. The "
+	       "request stays open after "
 	       "this command has ended, so the aircraft may start; "
 	       "`perch-wallet abort ID` stops that. "
 	       "A request to take off counts for 2 minutes, and only if the "

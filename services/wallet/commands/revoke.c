@@ -1,16 +1,37 @@
-/* wallet/commands/revoke.c -- `revoke`: withdraw a clearance, or end an
- * emergency.
+/* wallet/commands/revoke.c -- `revoke`: withdraw a clearance, end an emergency,
+ * or end an overdue landing.
  */
-#include "wallet/wallet.h"
+#include "wallet/lookup.h"
+#include "wallet/staff.h"
+
+#include "base/check.h"
+#include "contract/contract.h"
+
+/* True if an aircraft may still move with this reservation. */
+static bool needs_stop(const struct perch_reservation *r)
+{
+	return r->state == PERCH_CLEARED ||
+	       ((r->state == PERCH_CONFIRMED || r->state == PERCH_CONTINGENT) &&
+		       perch_now() < r->end + OVERDUE_MS);
+}
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+	struct perch_reservation seen;
 
-	if (perch_tx_revoke(tx, &id) != PERCH_OK)
-		wallet_refuse(wallet, wallet->options.args[0],
-			"this is not a valid reservation id");
-	return EXIT_GRANTED;
+	wallet_open(wallet, NEED_NODES | NEED_KEY);
+	bool stops = lookup_quickly(wallet, &id, &seen, STAFF_LOOKUP_MS) &&
+		     needs_stop(&seen) && staff_has_key(wallet);
+	if (stops)
+		staff_write_stop(wallet, tx, &seen, "clearance revoked");
+
+	/* The stop must hold even if the emergency is over already. */
+	if (stops && seen.state == PERCH_CONTINGENT)
+		tx->mode = PERCH_EACH;
+	if (!stops || seen.state == PERCH_CONTINGENT)
+		CHECK(perch_tx_revoke(tx, &id) == PERCH_OK);
+	return wallet_check_signal(wallet);
 }
 
 const struct command command_revoke = {
@@ -21,13 +42,17 @@ const struct command command_revoke = {
 	       "with an emergency, end its window: the aircraft keeps "
 	       "its reservation, but needs another window. For a landing whose "
 	       "aircraft has not arrived an hour after its window, end the "
-	       "reservation. ID is the id of the reservation. The port's "
-	       "controller or the authority must sign this. A running "
-	       "perch-controller then keeps the pad stopped, until the port's "
-	       "staff run `release-pad`. One of release 1.1 or older does not.",
+	       "reservation. ID is the id of the reservation. If the port's "
+	       "staff sign this, it stops the reservation's pad until they run "
+	       "`release-pad`; that needs an evaluator. If the authority signs "
+	       "it, the operator can ask again at once: only `close-pad` keeps "
+	       "the pad free.",
 	.words = "ID",
 	.examples = "  perch-wallet revoke 5f0c... --config authority.conf",
-	.granted = N_("revoked; the port's controller keeps the pad stopped "
-		      "until `perch-wallet release-pad`"),
+	.granted =
+		N_("revoked; the operator may get a new clearance at once. "
+		   "To keep the pad free, the authority needs `close-pad`, and "
+		   "the port's staff `stop-pad`"),
+	.one_is_enough = true,
 	.write_tx = write_tx,
 };

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "contract/contract.h"
+#include "monitor/describe.h"
 #include "wallet/names.h"
 #include "service/output.h"
 
@@ -48,9 +49,27 @@ static bool is_own(const struct wallet *wallet, const struct perch_key *key)
 
 static const char *kind_name(unsigned kind)
 {
-	const struct op_kind *found = op_find(kind);
+	const struct op_kind *found = op_find(perch_op_newest(kind));
 
 	return found == NULL ? "?" : found->name;
+}
+
+/* Print the rest of an operation that makes or ends a stop or closure. */
+static void print_restriction(const struct wallet *wallet,
+	const struct perch_block_tx *tx, const struct perch_op *op,
+	const struct perch_outcome *outcome)
+{
+	unsigned number = describe_restriction_number(op, outcome);
+	char signer[9];
+
+	if (number == 0)
+		return;
+	output_line(
+		wallet_localize(wallet, "    pad %s, number %u, key %s%s%s%s"),
+		op->pad[0] != '\0' ? op->pad : "*", number,
+		perch_hex(signer, &tx->wallet, 4),
+		op->override ? ", override" : "",
+		op->reason[0] != '\0' ? ": " : "", op->reason);
 }
 
 static void print_op(const struct wallet *wallet,
@@ -73,6 +92,7 @@ static void print_op(const struct wallet *wallet,
 					  has_slot ? outcome->pad : op->pad,
 					  start,
 					  has_slot ? outcome->end : op->end));
+		print_restriction(wallet, tx, op, outcome);
 		fflush(stdout);
 		return;
 	}
@@ -82,6 +102,7 @@ static void print_op(const struct wallet *wallet,
 	json_text(&json, "id", hex);
 	json_hex(&json, "wallet", view_of(&tx->wallet, sizeof(tx->wallet)));
 	json_text(&json, "op", kind_name(op->kind));
+	describe_restriction(&json, op, outcome);
 	json_array(&json, "receipts");
 	wallet_json_outcome(wallet, &json, outcome);
 	json_end(&json);

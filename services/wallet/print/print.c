@@ -17,6 +17,7 @@
 #include "monitor/describe.h"
 #include "wallet/policy.h"
 #include "wallet/quote.h"
+#include "wallet/restrictions.h"
 #include "monitor/refusal_facts.h"
 #include "service/output.h"
 
@@ -56,6 +57,14 @@ static void json_slot(
 	json_end(json);
 }
 
+/* True if a refusal shows how the reservation is now. */
+static bool shows_reservation(const struct perch_outcome *outcome)
+{
+	return (outcome->code == REFUSAL_MOVED ||
+		       outcome->code == REFUSAL_VERSION) &&
+	       outcome->port[0] != '\0';
+}
+
 void wallet_json_outcome(const struct wallet *wallet, struct json *json,
 	const struct perch_outcome *outcome)
 {
@@ -68,7 +77,7 @@ void wallet_json_outcome(const struct wallet *wallet, struct json *json,
 			view_of(&outcome->reservation,
 				sizeof(outcome->reservation)));
 
-	if (outcome->has_slot) {
+	if (outcome->has_slot || shows_reservation(outcome)) {
 		json_text(json, "port", outcome->port);
 		json_text(json, "pad", outcome->pad);
 		json_number(json, "start", outcome->start);
@@ -87,7 +96,11 @@ void wallet_json_outcome(const struct wallet *wallet, struct json *json,
 		json_text(json, "state", perch_state_name(outcome->state));
 	}
 
-	if (outcome->has_closed) {
+	if (outcome->has_stop)
+		json_number(json, "number", outcome->stop.number);
+	if (outcome->has_closure)
+		json_number(json, "number", outcome->closure.number);
+	if (outcome->has_closure || outcome->has_closed) {
 		json_number(json, "ended", outcome->ended);
 		json_number(json, "diverted", outcome->diverted);
 		json_number(json, "left", outcome->left);
@@ -238,6 +251,8 @@ static int print_json(const struct wallet *wallet, const struct result *result)
 	if (result->cost != NULL)
 		quote_json_cost(&json, result->cost);
 	wallet_json_start(&json, &result->start);
+	if (result->restrictions != NULL)
+		restrictions_print(wallet, &json, result->restrictions);
 	if (wallet->is_dry_run)
 		json_bool(&json, "dry_run", true);
 	if (result->valid_until > 0)
@@ -260,6 +275,19 @@ static void print_outcome(
 		printf("  %s %s\n", outcome->port,
 			wallet_format_slot(slot, outcome->pad, outcome->start,
 				outcome->end));
+	if (shows_reservation(outcome))
+		printf(wallet_localize(
+			       wallet, "  now: %s %s, %s, version %u\n"),
+			outcome->port,
+			wallet_format_slot(slot, outcome->pad, outcome->start,
+				outcome->end),
+			perch_state_name(outcome->state), outcome->version);
+	if (outcome->has_stop)
+		printf(wallet_localize(wallet, "  stop %u\n"),
+			outcome->stop.number);
+	if (outcome->has_closure)
+		printf(wallet_localize(wallet, "  closure %u\n"),
+			outcome->closure.number);
 	policy_print_price(wallet, outcome);
 	policy_print_replaced(wallet, outcome);
 	if (outcome->has_reservation && !wallet->is_dry_run)
@@ -372,6 +400,8 @@ static void print_receipt(
 				: wallet_localize(wallet, command->granted));
 	for (size_t i = 0; i < tx_status->op_count; i++)
 		print_outcome(wallet, &tx_status->ops[i]);
+	if (result->restrictions != NULL)
+		restrictions_print(wallet, NULL, result->restrictions);
 	if (result->exit_code == EXIT_REFUSED)
 		print_helpful_command(wallet, tx_status);
 	if (wallet->is_dry_run || result->not_sent) {
@@ -463,6 +493,8 @@ int wallet_print_result(const struct wallet *wallet, const struct result *plain)
 	else
 		print_unknown(wallet, result);
 
+	if (result->tx_status == NULL && result->restrictions != NULL)
+		restrictions_print(wallet, NULL, result->restrictions);
 	if (result->start.text != NULL)
 		puts(result->start.text);
 	return result->exit_code;
@@ -674,6 +706,10 @@ void wallet_print_transition(
 			perch_state_name(transition->from),
 			wallet_state_name(transition->to));
 		wallet_print_reservation(wallet, &transition->reservation);
+		if (transition->cause == PERCH_OP_STOP_PAD)
+			output_line("    %s",
+				wallet_localize(wallet, "the port's staff have "
+							"stopped the pad"));
 		return;
 	}
 	json = wallet_json();
