@@ -146,7 +146,7 @@ bool places_take(struct place_list *list, struct landing_place *place,
 void places_set_price(
 	struct landing_place *place, const struct perch_outcome *quote);
 
-/* What limits a policy's choice. All zeros: nothing does. */
+/* The limits of a policy's choice. All zeros: it has none. */
 struct place_wishes {
 	bool has_limits;
 	uint64_t max_price, max_hourly;

@@ -42,7 +42,7 @@ static struct fake_host {
 	size_t taken; /* so many dry runs of a move find their window taken */
 
 	unsigned free_pads;   /* the list of places has these, by their bits */
-	uint64_t place_price; /* of each */
+	uint64_t place_price; /* each place costs so much */
 
 	size_t lists_shown;
 	uint64_t bid; /* the last move's */

@@ -1,0 +1,147 @@
+/* pilot/flight_state.h -- the part of a pilot's state that begins anew with
+ * each flight. pilot_state.h has the rest, and explains the members `call`.
+ */
+#ifndef PERCH_PILOT_FLIGHT_STATE_H
+#define PERCH_PILOT_FLIGHT_STATE_H
+
+#include "goal.h"
+#include "history.h"
+#include "pilot.h"
+
+/* A pad that never clears must not make a flight pay again and again. */
+enum { PILOT_DIVERSIONS_MAX = 6 };
+
+struct pilot_pad {
+	char port[PERCH_NAME_MAX + 1], pad[PERCH_NAME_MAX + 1];
+};
+
+/* The pilot's last go-around, until the history shows it. Any other go-around
+ * is a colleague's. */
+struct pilot_move {
+	struct pilot_pad to;
+	time_ms valid_until;
+	bool is_unanswered;
+	uint64_t height;    /* its block, from the receipt; or 0 */
+	time_ms arrives_at; /* the estimate for a diversion; else 0 */
+};
+
+/* Half of the followed flight. Its source is the evaluator's history, which
+ * permits no movement: only `proof` does. */
+struct pilot_leg {
+	bool exists;
+	struct perch_reservation reservation; /* newest state that was read */
+	struct history_cursor cursor;
+	uint64_t read_height; /* the history is complete up to this block */
+	uint64_t history_call, proof_call;
+	uint64_t request_call, timetable_call, reason_call;
+	/* The pilot's `head_height` and `head_count` at the last history call,
+	 * and the last count whose height the evaluator has shown. */
+	uint64_t asked_height, asked_count, shown_count;
+
+	bool has_requested;  /* a request was ever signed */
+	bool is_requested;   /* one is open */
+	bool is_unconfirmed; /* the ledger has not taken the last one */
+	uint64_t request_height, renewal_height;
+	unsigned request_refusal; /* why it has not, or 0 */
+	bool is_renewal;
+	unsigned refusal; /* why the open request waits, or 0 */
+	time_ms ask_at, renew_at, explain_at;
+	time_ms waits_since; /* the clearance was first needed */
+
+	uint64_t cleared_height; /* block of a clearance that lacks its proof */
+	struct perch_clearance proof;
+	bool is_cut_short; /* `proof` ends with the window, before the touchdown
+			    */
+	time_ms short_since; /* the window ends before the touchdown; or 0 */
+
+	bool has_flags;     /* the timetable was read since the last change */
+	time_ms changed_at; /* that change was read then */
+	bool is_used;       /* that change reported a cleared movement */
+	bool was_on_pad;
+	bool is_left_over; /* see landing_is_left_over */
+	bool is_emergency; /* contingent by its operator's declaration */
+	/* The port has withdrawn the take-off's clearance, or a colleague has
+	 * broken off or moved the landing. The next request must come from a
+	 * person, and then has a nonce above `stop_nonce`. */
+	bool awaits_person;
+	uint64_t stop_nonce;
+	struct pilot_pad sent_to; /* by that colleague, or empty */
+	struct pilot_move move;
+	time_ms sent_away_at; /* by a colleague, or by the policy */
+	/* A change up to this version, from before `began`, was meant for an
+	 * earlier run. */
+	unsigned old_version;
+};
+
+/* The state of the next movement's pad, and the other aircraft at it. */
+struct pilot_traffic {
+	const struct site *site; /* NULL: nothing is known */
+	uint64_t call;
+	time_ms read_at;
+	bool is_occupied;
+	bool is_stopped;        /* by the staff: a person may be on it */
+	struct perch_stop stop; /* the oldest one */
+	/* The start of the pad's latest closure, or 0; and when the crew was
+	 * warned. */
+	time_ms closed_from, warned_at;
+	struct perch_closure closure;     /* the present one that ends last */
+	char fault[PILOT_TEXT_SIZE / 2];  /* the device's report, or empty */
+	char leaving[PERCH_NAME_MAX + 1]; /* stands there, or takes off next */
+	char waiting[PERCH_NAME_MAX + 1]; /* is in the air, and needs the pad */
+};
+
+/* An aircraft in the air that cannot land, and its diversions. */
+struct pilot_wait {
+	time_ms since; /* 0: it does not wait */
+	uint64_t call;
+	time_ms read_at; /* the list of places, in this wait; or 0 */
+	bool has_failed; /* that reading */
+	bool has_listed, is_too_dear;
+	struct pilot_pad advice; /* the last list has named this pad */
+
+	time_ms arrives_at; /* at the place of the last diversion, or 0 */
+	size_t left_count;
+	struct pilot_pad left[PILOT_DIVERSIONS_MAX];
+};
+
+/* The current flight. It is zeroed for the next one. */
+struct pilot_flight {
+	bool is_followed; /* `legs` are those of booked[0] */
+	struct pilot_leg legs[2];
+	bool has_dropped_later; /* the pilot itself may have cancelled the next
+				 */
+	struct position armed_on; /* its last place, if it was armed there */
+	bool was_unheard;         /* a radio gap has followed that place */
+	unsigned generation;      /* the mission for which `booked` was read */
+	struct hop planned; /* the mission's hop, as last seen in the air */
+	struct pilot_traffic traffic;
+	struct site booked_site; /* stands in for an autopilot's site */
+	time_ms change_at;       /* no change is tried before then */
+	unsigned paid_changes;
+
+	/* Before the take-off. */
+	const struct site *cleared_site; /* as the screen says, or NULL */
+	bool is_unwanted; /* the mission has changed, and needs other flights */
+	bool is_resting;  /* a planned stop needs no clearance yet */
+	bool has_sent_abort, has_given_back, keeps_left_over;
+	unsigned lost_state;   /* how its slot has ended */
+	unsigned restarts;     /* the aircraft's, while it had its slot */
+	time_ms differs_since; /* from the mission; 0: it does not */
+
+	/* After it. */
+	bool was_in_air;
+	bool was_breaking_off;      /* its mission, when last seen in the air */
+	bool is_down;               /* last seen disarmed on the ground */
+	const struct site *down_on; /* the pad of its touchdown, or NULL */
+	struct goal goal;
+	struct pilot_wait wait;
+	bool has_declared;
+	bool is_insisting; /* the last emergency sent may open a closed pad */
+	bool was_if_open;  /* the one in force may not */
+	uint64_t emergency_call;
+	time_ms declare_at;
+	struct perch_reservation declared; /* the landing at that time */
+	bool has_tried_cancels, has_tried_ending, has_ended_landing;
+};
+
+#endif
