@@ -186,11 +186,13 @@ def own(root, graph, path, name):
         return f"{layer} may not use {first}; an arrow points down a layer only"
     # files.c uses the real log, on the disk in memory of fake_disk.h. main.c
     # reads the command line. station_link.c stands in for libperch, and island/
-    # for the wallet around the pure pilot.
+    # for the wallet around the pure pilot and its list of places.
     if (
         folder.startswith("services/sim")
         and first not in repo.PURE
-        and not (folder == "services/sim/island" and first in ("client", "mavlink", "pilot"))
+        and not (
+            folder == "services/sim/island" and first in ("client", "mavlink", "pilot", "plan")
+        )
         and os.path.basename(path) not in ("files.c", "fake_disk.h", "main.c", "station_link.c")
     ):
         return "the simulator stands on the pure layers only, not on " + first
