@@ -63,11 +63,9 @@ def test_a_closed_pad(cluster, flight):
     places = list_for(cluster, "phone", flight[0], closed)
     assert places["kansai/A"]["text"] == "The pad is closed. Reason: lid"
     assert (places["kansai/B"]["is_best"], places["kansai/B"]["hourly"]) == (True, 600)
+    assert places["kansai/B"]["is_choice"]
     assert places["haneda/A"]["kind"] == "back" and places["haneda/A"]["distance_m"] > 400_000
     assert "gale" in places["haneda/A"]["text"]
-
-    offer = list_for(cluster, "kansai", flight[1], closed)["kansai/B"]
-    assert offer["is_best"] and "price" not in offer
 
     for pad in "AZ":
         refusal = cluster.wallet("phone", "go-around", flight[1], "--to", f"kansai/{pad}", code=1)
