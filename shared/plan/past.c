@@ -171,8 +171,8 @@ static bool had_same_route(struct plan_draft *draft, const struct half *half,
 	if (!past_is_same_route(&as_booked, other) || !need_record(draft, half))
 		return false;
 	return strcmp(half->aircraft, other->aircraft) == 0 ||
-	       ((row->record.place & PERCH_PLACE_REASSIGNED) != 0 &&
-		       need_history(draft, half) && row->change_count > 0 &&
+	       (row->record.version > 1 && need_history(draft, half) &&
+		       row->change_count > 0 &&
 		       strcmp(row->changes[0].aircraft, other->aircraft) == 0);
 }
 

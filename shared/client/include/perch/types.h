@@ -123,9 +123,6 @@ enum {
 	PERCH_OVERLAPS = 256,
 };
 
-/* A bit of perch_reservation.place: a request must name the new aircraft. */
-enum { PERCH_PLACE_REASSIGNED = 1 << 23 };
-
 struct perch_pad;
 
 /* Return the first closure of the pad that overlaps [from, until), or NULL. Of
