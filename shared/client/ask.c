@@ -402,16 +402,6 @@ enum perch_err perch_probe_evaluator(
 		request);
 }
 
-enum perch_err perch_ask_heartbeat(struct perch *client, unsigned evaluator,
-	const char *port, bool is_ready, uint64_t *request)
-{
-	return ask_one_evaluator(client, evaluator, MESSAGE_HEARTBEAT_QUERY,
-		MESSAGE_LAST_HEARTBEAT,
-		ENCODE(client, heartbeat_query, .port = text_or_empty(port),
-			.ready = is_ready),
-		request);
-}
-
 enum perch_err perch_ask_flight_log(struct perch *client,
 	const struct perch_key *wallet, const char *aircraft, const char *port,
 	int64_t from, int64_t until, struct perch_bytes next, uint64_t *request)

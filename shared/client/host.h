@@ -57,12 +57,6 @@ void perch_announce(struct perch *client, const struct endpoint *address);
  * PERCH_EVENT_HISTORY. */
 enum perch_err perch_probe_evaluator(
 	struct perch *client, unsigned evaluator, uint64_t *request);
-/* Ask one evaluator for the last heartbeat of a port's controller, without
- * failover: PERCH_EVENT_HEARTBEAT. With `is_ready`, the query is a heartbeat.
- */
-enum { PERCH_HEARTBEAT_MS = 5000 };
-enum perch_err perch_ask_heartbeat(struct perch *client, unsigned evaluator,
-	const char *port, bool is_ready, uint64_t *request);
 /* Return the index of the node that has this name, or -1. */
 int perch_node_named(const struct perch_network *network, const char *name);
 

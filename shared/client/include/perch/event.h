@@ -95,7 +95,6 @@ enum perch_event_type {
 	PERCH_EVENT_CERTIFIED,  /* a block and its certificate, as bytes */
 	PERCH_EVENT_PARTY,      /* the answer to perch_ask_party */
 	PERCH_EVENT_PROFILES,   /* the answer to perch_ask_profiles */
-	PERCH_EVENT_HEARTBEAT,  /* the last heartbeat of a port's controller */
 	PERCH_EVENT_WINDOW,     /* the answer to perch_prove_window */
 	/* events of the feed (perch_feed_port, perch_feed_company) */
 	PERCH_EVENT_FEED_BLOCK, /* event.block: a final block, verified */
@@ -123,30 +122,29 @@ struct perch_event {
 		const struct perch_peers *peers;   /* PEERS */
 		/* a node's status, for the events STATUS and HINT_STATUS */
 		const struct perch_node_status *status;
-		const struct perch_state_chunk *state;        /* STATE */
-		const struct perch_inquire *inquire;          /* INQUIRE */
-		const struct perch_timetable *timetable;      /* TIMETABLE */
-		const struct perch_history *history;          /* HISTORY */
-		const struct perch_flight_log *flight_log;    /* FLIGHT_LOG */
-		const struct perch_proof *proof;              /* PROOF */
-		const struct perch_window *window;            /* WINDOW */
-		const struct perch_ports *ports;              /* PORTS */
-		const struct perch_profiles *profiles;        /* PROFILES */
-		const struct perch_name_hints *names;         /* NAMES */
-		const struct perch_aircraft_owner *owner;     /* AIRCRAFT */
-		const struct perch_party_info *party;         /* PARTY */
-		const struct perch_last_heartbeat *heartbeat; /* HEARTBEAT */
-		const struct perch_lease *lease;              /* LEASE */
-		const struct perch_readiness *readiness;      /* READINESS */
-		const struct perch_policy_answer *policy;     /* POLICY */
-		const struct perch_week *week;                /* WEEK */
-		const struct perch_rule_trial *trial;         /* RULE_TRIAL */
-		const struct perch_quote_answer *quote;       /* QUOTE */
-		const struct perch_statement *statement;      /* STATEMENT */
-		const struct perch_proposals *proposals;      /* PROPOSALS */
-		const struct perch_certificate *certificate;  /* CERTIFICATE */
-		const struct perch_bytes *certified;          /* CERTIFIED */
-		const struct perch_evidence *evidence;        /* EVIDENCE */
+		const struct perch_state_chunk *state;       /* STATE */
+		const struct perch_inquire *inquire;         /* INQUIRE */
+		const struct perch_timetable *timetable;     /* TIMETABLE */
+		const struct perch_history *history;         /* HISTORY */
+		const struct perch_flight_log *flight_log;   /* FLIGHT_LOG */
+		const struct perch_proof *proof;             /* PROOF */
+		const struct perch_window *window;           /* WINDOW */
+		const struct perch_ports *ports;             /* PORTS */
+		const struct perch_profiles *profiles;       /* PROFILES */
+		const struct perch_name_hints *names;        /* NAMES */
+		const struct perch_aircraft_owner *owner;    /* AIRCRAFT */
+		const struct perch_party_info *party;        /* PARTY */
+		const struct perch_lease *lease;             /* LEASE */
+		const struct perch_readiness *readiness;     /* READINESS */
+		const struct perch_policy_answer *policy;    /* POLICY */
+		const struct perch_week *week;               /* WEEK */
+		const struct perch_rule_trial *trial;        /* RULE_TRIAL */
+		const struct perch_quote_answer *quote;      /* QUOTE */
+		const struct perch_statement *statement;     /* STATEMENT */
+		const struct perch_proposals *proposals;     /* PROPOSALS */
+		const struct perch_certificate *certificate; /* CERTIFICATE */
+		const struct perch_bytes *certified;         /* CERTIFIED */
+		const struct perch_evidence *evidence;       /* EVIDENCE */
 		const struct perch_block *block;         /* BLOCK, FEED_BLOCK */
 		const struct perch_tx_hint *tx_hint;     /* HINT_TX */
 		const struct perch_slot_hint *slot_hint; /* HINT_SLOT */
