@@ -42,23 +42,6 @@ bool company_ask(struct wallet *wallet)
 	return true;
 }
 
-bool company_has_signer(struct wallet *wallet, const struct perch_key *key)
-{
-	struct perch_event event;
-	uint64_t request;
-
-	if (is_self(wallet, key) || company_has_key(wallet, key))
-		return true;
-
-	/* company_ask does not fetch the devices for a company's own key. */
-	bool is_answered =
-		perch_ask_party(wallet->client, NULL, &request) == PERCH_OK &&
-		wallet_wait(wallet, request, &event) &&
-		event.type == PERCH_EVENT_PARTY;
-	return devices_with_key(is_answered ? event.party : &wallet->company,
-		       key) != NULL;
-}
-
 struct perch_key company_key(const struct wallet *wallet)
 {
 	return wallet->company.has_party ? wallet->company.party

@@ -12,9 +12,6 @@
 /* Renew wallet->company. Nothing is sent if the wallet's key is known to be a
  * party's own. Return false if there is no answer; the last one then stays. */
 bool company_ask(struct wallet *wallet);
-/* True if this is the company's own key or one of its devices. This may send a
- * query. */
-bool company_has_signer(struct wallet *wallet, const struct perch_key *key);
 
 /* The functions below send nothing. Before an answer, they take the wallet's
  * key for the company's own one. */

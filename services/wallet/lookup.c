@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "client/host.h"
-#include "company.h"
 #include "gaps.h"
 #include "wire/wire.h"
 #include "wallet/values.h"
@@ -278,40 +277,6 @@ void lookup_print_closure(
 	if (block != NULL && find_closure(&op, block, &transition->reservation))
 		print_closure(wallet, &op);
 	perch_unfollow(wallet->client);
-}
-
-/* Find the signer of a reservation's last go-around in a block. */
-static bool find_go_around(struct perch_key *signer,
-	const struct perch_block *block, const struct perch_id *id)
-{
-	struct perch_block_tx tx;
-	struct perch_outcome outcome;
-	struct perch_op op;
-	bool is_found = false;
-
-	for (size_t i = 0; perch_block_tx_at(block, i, &tx); i++) {
-		for (size_t j = 0;
-			perch_block_op_at(block, i, j, &op, &outcome); j++) {
-			if (op.kind != PERCH_OP_GO_AROUND ||
-				outcome.code != 0 ||
-				memcmp(&op.reservation, id, sizeof(*id)) != 0)
-				continue;
-			*signer = tx.wallet;
-			is_found = true;
-		}
-	}
-	return is_found;
-}
-
-bool lookup_is_own_go_around(
-	struct wallet *wallet, const struct perch_id *id, uint64_t height)
-{
-	struct perch_key signer;
-
-	const struct perch_block *block = lookup_block(wallet, height);
-	bool is_found = block != NULL && find_go_around(&signer, block, id);
-	perch_unfollow(wallet->client);
-	return is_found && company_has_signer(wallet, &signer);
 }
 
 bool lookup_has_rules(struct wallet *wallet, const char *port)

@@ -66,11 +66,6 @@ const struct perch_block *lookup_block(struct wallet *wallet, uint64_t height);
 void lookup_print_closure(
 	struct wallet *wallet, const struct perch_transition *transition);
 
-/* True if the wallet's company has signed a reservation's last go-around in a
- * block. False if a port or the authority has, or no node sends the block. */
-bool lookup_is_own_go_around(
-	struct wallet *wallet, const struct perch_id *id, uint64_t height);
-
 /* ---- uncleared.c: why a clearance does not come ---- */
 
 enum { UNCLEARED_TEXT_SIZE = 600 };

@@ -27,18 +27,15 @@ const char *protocol_advice(struct wallet *wallet)
 		       : NULL;
 }
 
-bool protocol_warn(struct wallet *wallet)
+void protocol_warn(struct wallet *wallet)
 {
-	if (wallet->has_protocol)
-		return wallet->is_old_network;
+	const char *advice =
+		wallet->has_asked_protocol ? NULL : protocol_advice(wallet);
 
-	const char *advice = protocol_advice(wallet);
-	wallet->has_protocol = true;
-	wallet->is_old_network = advice != NULL;
+	wallet->has_asked_protocol = true;
 	if (advice != NULL)
 		fprintf(stderr, "%s: %s: %s\n", wallet->program,
 			wallet_localize(wallet, "warning"), advice);
-	return wallet->is_old_network;
 }
 
 struct result protocol_explain(struct wallet *wallet, struct result result)

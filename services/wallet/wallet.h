@@ -36,7 +36,7 @@ struct wallet {
 	int64_t timeout_ms;      /* for queries: the same, or less in `fly` */
 	bool is_urgent;          /* wait for no block that proves an expiry */
 	const struct perch_network *network; /* owned and updated by `client` */
-	bool has_protocol, is_old_network;   /* the answer to protocol_warn */
+	bool has_asked_protocol;             /* by protocol_warn */
 	bool has_key;
 	bool has_own_key; /* the key is known to be no device (company.h) */
 	struct perch_party_info company; /* the last answer to company_ask */
@@ -227,8 +227,8 @@ int wallet_submit(struct wallet *wallet, struct perch_tx *tx);
  * node answers. */
 const char *protocol_advice(struct wallet *wallet);
 /* If the network is older than this release, warn of that, once. This sends a
- * query. Return true if the network is older. */
-bool protocol_warn(struct wallet *wallet);
+ * query. */
+void protocol_warn(struct wallet *wallet);
 /* If a result is `malformed` because the network is older, return it with the
  * reason OLD_PROTOCOL and the cure. Return any other result as it is. */
 struct result protocol_explain(struct wallet *wallet, struct result result);

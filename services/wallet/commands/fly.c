@@ -536,6 +536,11 @@ static int run_command(struct wallet *wallet)
 	if (path != NULL)
 		clearance_check_path(wallet, path);
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
+	const char *advice = protocol_advice(wallet);
+	if (advice != NULL)
+		return wallet_close(
+			wallet, wallet_print_error(wallet, EXIT_REFUSED,
+					OLD_PROTOCOL, advice));
 	catch_hangup();
 
 	/* An aircraft in the air cannot wait until somebody reads. */
