@@ -15,6 +15,7 @@ bool naive_misspells_aircraft(uint64_t kind, struct view body)
 {
 	struct op_reserve reserve;
 	struct op_request_clearance request;
+	struct op_request_clearance_v2 old;
 	struct op_register_aircraft registration;
 	struct op_describe_aircraft description;
 	struct op_lend_aircraft loan;
@@ -26,6 +27,9 @@ bool naive_misspells_aircraft(uint64_t kind, struct view body)
 	if (kind == OP_REQUEST_CLEARANCE &&
 		op_request_clearance_decode(&request, body) == ERR_OK)
 		id = request.aircraft;
+	if (kind == OP_REQUEST_CLEARANCE_V2 &&
+		op_request_clearance_v2_decode(&old, body) == ERR_OK)
+		id = old.aircraft;
 	if (kind == OP_REGISTER_AIRCRAFT &&
 		op_register_aircraft_decode(&registration, body) == ERR_OK)
 		id = registration.aircraft;

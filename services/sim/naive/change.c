@@ -81,6 +81,7 @@ void naive_move(struct naive *naive, struct naive_entry *entry,
 	if (state == RESERVATION_HELD && entry->until > to->end)
 		entry->until = to->end;
 	entry->spared = false;
+	entry->overlaps = naive_leaves_first(naive, entry, to);
 	entry->port = to->port;
 	entry->pad = to->pad;
 	entry->start = to->start;

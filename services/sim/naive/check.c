@@ -113,15 +113,28 @@ static bool is_as_priced(struct naive *naive, const struct op_receipt *receipt,
 static bool is_as_numbered(struct naive *naive, struct view details)
 {
 	struct detail_former detail;
-	struct op_request_clearance last;
+	struct op_request_clearance_v2 last;
 
 	bool has_nonce = detail_former_decode(&detail, details) == ERR_OK &&
-			 op_request_clearance_decode(
+			 op_request_clearance_v2_decode(
 				 &last, detail.former.body) == ERR_OK;
 	return !naive_differs(
 		       naive, "a nonce", naive->verdict.has_nonce, has_nonce) &&
 	       (!has_nonce || !naive_differs(naive, "the nonce",
 				      naive->verdict.nonce, last.nonce));
+}
+
+/* Return the number of the stop or closure in a receipt, or 0. */
+static uint64_t number_in(struct view details)
+{
+	struct detail_closure closure;
+	struct detail_stop stop;
+
+	if (detail_closure_decode(&closure, details) == ERR_OK)
+		return closure.closure.number;
+	if (detail_stop_decode(&stop, details) == ERR_OK)
+		return stop.stop.number;
+	return 0;
 }
 
 bool naive_details_equal(struct naive *naive, const struct record_party *signer,
@@ -142,12 +155,14 @@ bool naive_details_equal(struct naive *naive, const struct record_party *signer,
 		return !naive_fault_differs(naive, receipt->details);
 	if (receipt->code == REFUSAL_NONCE)
 		return is_as_numbered(naive, receipt->details);
-	if (receipt->code == REFUSAL_VERSION) {
-		if (detail_granted_decode(&granted, receipt->details) != ERR_OK)
-			granted.version = 0;
-		return !naive_differs(naive, "the version shown",
-			naive->verdict.version, granted.version);
-	}
+	if (naive->verdict.shows_reservation)
+		return !naive_differs(naive, "readable details", 1,
+			       detail_granted_decode(
+				       &granted, receipt->details) == ERR_OK) &&
+		       is_as_granted(naive, receipt, &granted);
+	if (naive_differs(naive, "the number of a stop or closure",
+		    naive->verdict.number, number_in(receipt->details)))
+		return false;
 
 	if (naive->verdict.is_abort &&
 		naive_differs(naive, "a possible start",
@@ -190,7 +205,8 @@ static bool entry_differs(struct naive *naive, const struct naive_entry *at,
 	uint64_t flags = (at->airborne ? 1u : 0u) | (at->on_pad ? 2u : 0u) |
 			 (at->disputed ? 4u : 0u) | (at->presumed ? 8u : 0u) |
 			 (at->delayed ? 16u : 0u) | (at->stranded ? 32u : 0u) |
-			 (at->unreported ? 64u : 0u) | (at->spared ? 128u : 0u);
+			 (at->unreported ? 64u : 0u) |
+			 (at->spared ? 128u : 0u) | (at->overlaps ? 256u : 0u);
 	struct view pair = view_of(&at->pair, at->paired ? ID_SIZE : 0);
 
 	return naive_differs(naive, "state", at->state, record->state) ||
@@ -210,8 +226,6 @@ static bool entry_differs(struct naive *naive, const struct naive_entry *at,
 	       naive_differs(
 		       naive, "movement", at->movement, record->movement) ||
 	       naive_differs(naive, "height", at->height, record->height) ||
-	       naive_differs(naive, "reassigned", at->reassigned,
-		       record->place >> 23) ||
 	       naive_differs(naive, "tier", at->tier, record->tier) ||
 	       naive_differs(naive, "flags", flags, record->flags) ||
 	       naive_differs(
@@ -225,21 +239,68 @@ static bool entry_differs(struct naive *naive, const struct naive_entry *at,
 		       key_equal(&at->owner, &record->operator_key));
 }
 
+static bool closures_differ(struct naive *naive, const struct record_pad *own,
+	const struct record_pad *real)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < NAIVE_CLOSURES; i++)
+		count += own->closures[i].until != 0;
+	if (naive_differs(naive, "closures", count, real->closures_count))
+		return true;
+
+	const struct record_closure *b = real->closures;
+	for (size_t i = 0; i < NAIVE_CLOSURES; i++) {
+		const struct record_closure *a = &own->closures[i];
+
+		if (a->until == 0)
+			continue;
+		if (naive_differs(naive, "closed from", a->from, b->from) ||
+			naive_differs(
+				naive, "closed until", a->until, b->until) ||
+			naive_differs(naive, "closed by", a->by_authority,
+				b->by_authority) ||
+			naive_differs(
+				naive, "planned", a->planned, b->planned) ||
+			naive_differs(naive, "a closure's reason",
+				a->reason.size, b->reason.size) ||
+			naive_differs(naive, "a closure's number",
+				naive->protocol.version < 3 ? 0 : a->number,
+				b->number))
+			return true;
+		b++;
+	}
+	return false;
+}
+
+static bool stops_differ(struct naive *naive, const struct record_pad *own,
+	const struct record_pad *real)
+{
+	if (naive_differs(naive, "stops", own->stops_count, real->stops_count))
+		return true;
+
+	for (size_t i = 0; i < own->stops_count; i++) {
+		const struct record_stop *a = &own->stops[i],
+					 *b = &real->stops[i];
+
+		if (naive_differs(
+			    naive, "a stop's number", a->number, b->number) ||
+			naive_differs(naive, "a stop's key", 1,
+				key_equal(&a->key, &b->key)) ||
+			naive_differs(naive, "a stop's reason", a->reason.size,
+				b->reason.size) ||
+			naive_differs(
+				naive, "stopped since", a->since, b->since))
+			return true;
+	}
+	return false;
+}
+
 static bool outages_differ(struct naive *naive, const struct record_pad *a,
 	const struct record_pad *b)
 {
-	struct record_closure real[4] = {{0}};
-
-	for (size_t i = 0; i < b->closures_count; i++)
-		real[2 * b->closures[i].by_authority + b->closures[i].planned] =
-			b->closures[i];
-	for (size_t i = 0; i < 4; i++) {
-		if (naive_differs(naive, "closed from", a->closures[i].from,
-			    real[i].from) ||
-			naive_differs(naive, "closed until",
-				a->closures[i].until, real[i].until))
-			return true;
-	}
+	if (closures_differ(naive, a, b) || stops_differ(naive, a, b))
+		return true;
 	return naive_differs(
 		       naive, "unusable", a->unusable.size, b->unusable.size) ||
 	       naive_differs(naive, "unusable until", a->unusable_until,
@@ -276,6 +337,9 @@ static bool ports_differ(struct naive *naive, const struct state *state)
 		if (location_differs(naive, state, i, index))
 			return true;
 		state_port_at(state, index, &port);
+		if (naive_differs(naive, "the next number", naive->numbers[i],
+			    port.next_number))
+			return true;
 		for (size_t k = 0; k < port.pads_count; k++) {
 			const struct record_pad *a = &naive->pads[i][k];
 			const struct record_pad *b = &port.pads[k];

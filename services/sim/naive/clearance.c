@@ -3,7 +3,7 @@
  */
 #include <string.h>
 
-#include "aircraft.h"
+#include "account.h"
 #include "base/check.h"
 #include "bill.h"
 #include "change.h"
@@ -14,16 +14,8 @@
 #include "gen/table.h"
 #include "list.h"
 #include "outage.h"
+#include "pads.h"
 #include "window.h"
-#include "wire/aircraft_id.h"
-
-static bool has_aircraft(const struct naive_entry *entry, struct view aircraft)
-{
-	struct aircraft_id id;
-
-	return view_equal(
-		view_text(entry->aircraft), aircraft_id_or_text(&id, aircraft));
-}
 
 /* An aircraft is at this place at `time`, so it has left any other pad. It has
  * left this one at `time_here`, unless that is 0. */
@@ -34,7 +26,7 @@ static void note_seen(struct naive *naive, struct view aircraft, size_t port,
 		struct naive_entry *at = &naive->list[i];
 		bool is_here = at->port == port && at->pad == pad;
 
-		if (!has_aircraft(at, aircraft))
+		if (!naive_names(at, aircraft))
 			continue;
 		if (!is_here && naive_is_measured(naive, at) &&
 			time >= at->start)
@@ -42,103 +34,6 @@ static void note_seen(struct naive *naive, struct view aircraft, size_t port,
 		naive_note_gone(naive, at, is_here ? time_here : time);
 	}
 }
-
-static enum refusal may_name(
-	struct naive *naive, struct naive_entry entry, const char *aircraft)
-{
-	struct naive_window window = {
-		entry.port, entry.pad, entry.start, entry.end};
-
-	memcpy(entry.aircraft, aircraft, sizeof(entry.aircraft));
-	if (!naive_may_book(naive, &entry))
-		return REFUSAL_AIRCRAFT_TAKEN;
-	return naive_busy(naive, &entry, &window, NULL) ? REFUSAL_AIRCRAFT_BUSY
-							: REFUSAL_GRANTED;
-}
-
-static bool has_lost_landing(
-	const struct naive *naive, const struct naive_entry *self)
-{
-	return naive->protocol.version >= 2 && self->movement == 1 &&
-	       self->stranded;
-}
-
-static enum refusal apply_request_clearance(
-	struct naive *naive, const struct naive_context *context)
-{
-	struct op_request_clearance op;
-
-	if (op_request_clearance_decode(&op, context->body) != ERR_OK)
-		return REFUSAL_MALFORMED;
-	struct naive_entry *self = naive_find(naive, &op.reservation);
-	if (self == NULL)
-		return REFUSAL_UNKNOWN_RESERVATION;
-	if (!key_equal(&self->owner, &context->signer->key))
-		return REFUSAL_NOT_OWNER;
-	if (!context->signer->up && !self->airborne)
-		return REFUSAL_SUSPENDED;
-	if (self->state != RESERVATION_CONFIRMED)
-		return REFUSAL_STATE;
-	if (op.nonce <= self->nonce ||
-		op.nonce != naive_limit_nonce(naive, self, op.nonce)) {
-		naive->verdict.has_nonce =
-			naive->protocol.version >= 2 &&
-			(self->movement == 2 || self->airborne);
-		naive->verdict.nonce = self->nonce;
-		return REFUSAL_NONCE;
-	}
-	if (self->aircraft[0] != '\0') {
-		/* An aircraft that may be in the air has to land. */
-		bool is_down = !self->airborne &&
-			       (self->until == 0 || self->movement != 2);
-		bool needs_name =
-			self->reassigned && is_down && self->movement != 2;
-
-		if ((op.aircraft.size > 0 || needs_name) &&
-			!has_aircraft(self, op.aircraft))
-			return REFUSAL_AIRCRAFT;
-		if (is_down && !naive_has_aircraft(
-				       naive, self->aircraft, &self->owner))
-			return REFUSAL_AIRCRAFT_TAKEN;
-	} else {
-		struct naive_entry *half = naive_pair(naive, self);
-		char aircraft[33] = "";
-
-		if (op.aircraft.size == 0)
-			return REFUSAL_AIRCRAFT;
-		memcpy(aircraft, op.aircraft.data, op.aircraft.size);
-		enum refusal code = may_name(naive, *self, aircraft);
-		if (code == REFUSAL_GRANTED && half != NULL)
-			code = may_name(naive, *half, aircraft);
-		if (code != REFUSAL_GRANTED)
-			return code;
-
-		struct naive_entry named = *self;
-		memcpy(named.aircraft, aircraft, sizeof(aircraft));
-		naive_strand_new(naive, &named);
-		if (has_lost_landing(naive, &named))
-			return REFUSAL_LANDING_LOST;
-		if (half != NULL)
-			memcpy(half->aircraft, aircraft, sizeof(aircraft));
-		memcpy(self->aircraft, aircraft, sizeof(aircraft));
-		naive_strand_new(naive, self);
-		naive_adopt(naive, self);
-	}
-	if (has_lost_landing(naive, self))
-		return REFUSAL_LANDING_LOST;
-	naive_arrive_early(naive, self);
-	naive_note_request(naive, self);
-	self->nonce = op.nonce;
-	self->asked = naive->now;
-	return REFUSAL_GRANTED;
-}
-
-const struct naive_op naive_op_request_clearance = {
-	.apply = apply_request_clearance,
-	.roles = BY_OPERATOR,
-	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY,
-	.when_suspended = true,
-};
 
 /* True if another aircraft is on the pad, or possibly moves in its pad
  * group. */
@@ -211,6 +106,7 @@ static bool is_ready(struct naive *naive, const struct naive_entry *up,
 	return landing->state == RESERVATION_CONFIRMED &&
 	       naive_is_open(naive, &window) &&
 	       !naive_is_unusable(naive, landing) &&
+	       !naive_is_stopped(naive, landing) &&
 	       (!naive->pads[landing->port][landing->pad].blocked ||
 		       (naive->protocol.version >= 2 &&
 			       up->port == landing->port &&
@@ -308,13 +204,15 @@ static enum refusal apply_clear(
 	struct naive_window window = {self->port, self->pad, now, until};
 	if (!naive_is_open(naive, &window))
 		return REFUSAL_PAD_CLOSED;
+	if (naive_is_stopped(naive, self))
+		return REFUSAL_PAD_STOPPED;
 	if (naive_is_unusable(naive, self))
 		return REFUSAL_PAD_UNUSABLE;
 	if (op.pad_state == 0 || age > 5000 || age < -5000 ||
 		(op.movement == 1 && op.pad_state == 1))
 		return REFUSAL_PAD_STALE;
 	if (op.movement == 2 ? op.pad_state == 2
-			     : !has_aircraft(self, op.on_pad))
+			     : !naive_names(self, op.on_pad))
 		return REFUSAL_PAD_BUSY;
 	if (is_busy(naive, self, op.movement))
 		return REFUSAL_PAD_BUSY;
@@ -364,6 +262,14 @@ static enum refusal apply_revoke(
 		if (!self->airborne || naive->now < self->end)
 			naive_note_hindrance(naive, self);
 		naive_withdraw(naive, self);
+
+		const struct naive_device *device =
+			naive_device(naive, &context->tx->wallet);
+		if (naive->protocol.version >= 3 && device != NULL &&
+			device->role == DEVICE_MANAGE)
+			naive_stop(naive, context,
+				&(struct naive_window){self->port, self->pad},
+				0);
 		return REFUSAL_GRANTED;
 	}
 	if (naive_is_doubtful(naive, self) &&
@@ -392,7 +298,7 @@ static void clear_requests(
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
 
-		if (aircraft.size == 0 || !has_aircraft(at, aircraft) ||
+		if (aircraft.size == 0 || !naive_names(at, aircraft) ||
 			at->port != port || at->state == RESERVATION_WAITLISTED)
 			continue;
 		if (at->asked != 0 && naive->now < at->start)
@@ -460,7 +366,7 @@ static enum refusal begin_fact(struct naive *naive,
 	if (self != NULL &&
 		(self->state == RESERVATION_WAITLISTED || is_far(naive, self) ||
 			self->port != where.port || self->pad != where.pad ||
-			!has_aircraft(self, op.aircraft)))
+			!naive_names(self, op.aircraft)))
 		self = NULL;
 	fact->aircraft = op.aircraft;
 	fact->port = where.port;
@@ -492,7 +398,7 @@ static void dispute(
 		struct naive_entry *at = &naive->list[i];
 
 		if (fact->aircraft.size > 0 &&
-			has_aircraft(at, fact->aircraft) && at->airborne)
+			naive_names(at, fact->aircraft) && at->airborne)
 			at->disputed = landed;
 	}
 }
@@ -647,7 +553,7 @@ static enum refusal apply_landed(
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
 
-		if (fact.aircraft.size > 0 && has_aircraft(at, fact.aircraft) &&
+		if (fact.aircraft.size > 0 && naive_names(at, fact.aircraft) &&
 			at->airborne && at->port == fact.port &&
 			naive->now - fact.time < 60000 && !fact.is_repeated &&
 			naive_pair(naive, at) == NULL) {

@@ -160,12 +160,17 @@ static bool begin_earlier(struct naive *naive, struct naive_entry *self,
 {
 	struct naive_window to = {
 		self->port, self->pad, self->start - ahead, end};
+	bool is_available =
+		naive_leaves_first(naive, self, &to)
+			? naive_is_open(naive, &to) &&
+				  !naive_busy(naive, self, &to,
+					  naive_may_overlap(naive, self))
+			: naive_can_move(naive, self, &to, NULL);
 
 	if (self->state != RESERVATION_CONFIRMED || ahead <= 0 ||
 		to.end - to.start > DAY ||
 		!naive_may_last(naive, self, to.end - to.start) ||
-		!naive_can_move(naive, self, &to, NULL) ||
-		!naive_may_move(naive, self, &to))
+		!is_available || !naive_may_move(naive, self, &to))
 		return false;
 	naive_fees_advance(naive, self,
 		end == self->end ? NULL
@@ -191,6 +196,7 @@ void naive_arrive_early(struct naive *naive, struct naive_entry *self)
 	if (naive->protocol.version >= 2 && self->airborne && !self->disputed &&
 		naive_pair(naive, self) == NULL && controller != NULL &&
 		controller->up && !naive_is_unusable(naive, self) &&
+		!naive_is_stopped(naive, self) &&
 		!naive->pads[self->port][self->pad].blocked &&
 		begin_earlier(naive, self, self->start - naive->now, self->end))
 		self->movement = 2;
@@ -243,8 +249,10 @@ static enum refusal apply_leave_early(
 	if (self->state != RESERVATION_CONFIRMED || self->movement == 2 ||
 		self->airborne)
 		return REFUSAL_STATE;
-	if (self->start <= naive->now || self->unreported)
+	if (self->start <= naive->now || self->unreported) {
+		self->version += naive->protocol.version >= 3;
 		return REFUSAL_GRANTED;
+	}
 
 	static struct naive before;
 	naive_copy(&before, naive);
@@ -277,14 +285,28 @@ static bool may_start(const struct naive *naive, const struct naive_entry *self)
 	       self->state == RESERVATION_CONTINGENT;
 }
 
-static enum refusal apply_abort_take_off(
-	struct naive *naive, const struct naive_context *context)
+/* Protocol version 2 refuses late requests by their nonces. */
+static void raise_nonce(
+	struct naive *naive, struct naive_entry *self, uint64_t nonce)
 {
-	struct op_abort_take_off op;
+	uint64_t wanted = naive_limit_nonce(naive, self, nonce);
+	int64_t lead = (int64_t)self->nonce - naive->now;
 
-	if (op_abort_take_off_decode(&op, context->body) != ERR_OK)
-		return REFUSAL_MALFORMED;
-	struct naive_entry *self = naive_find(naive, &op.reservation);
+	if (lead > 0 || (lead > -300000 && nonce <= self->nonce + 1))
+		self->nonce += 100;
+	if (self->nonce > 9007199254740991)
+		self->nonce = 9007199254740991;
+	if (wanted > self->nonce)
+		self->nonce = wanted;
+	naive->verdict.may_start = wanted < nonce;
+}
+
+static enum refusal abort_take_off(struct naive *naive,
+	const struct naive_context *context, const struct id *id,
+	uint64_t nonce)
+{
+	struct naive_entry *self = naive_find(naive, id);
+
 	if (self == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;
 	if (!key_equal(&self->owner, &context->signer->key))
@@ -306,20 +328,24 @@ static enum refusal apply_abort_take_off(
 	}
 	if (self->state == RESERVATION_CLEARED)
 		self->state = RESERVATION_CONFIRMED;
-	uint64_t wanted = naive_limit_nonce(naive, self, op.nonce);
-	int64_t lead = (int64_t)self->nonce - naive->now;
-	if (lead > 0 || (lead > -300000 && op.nonce <= self->nonce + 1))
-		self->nonce += 100;
-	if (self->nonce > 9007199254740991)
-		self->nonce = 9007199254740991;
-	if (wanted > self->nonce)
-		self->nonce = wanted;
+	if (naive->protocol.version == 2)
+		raise_nonce(naive, self, nonce);
 	self->asked = 0;
 	self->version++;
 
 	naive->verdict.is_abort = true;
-	naive->verdict.may_start = wanted < op.nonce || may_start(naive, self);
+	naive->verdict.may_start |= may_start(naive, self);
 	return REFUSAL_GRANTED;
+}
+
+static enum refusal apply_abort_take_off(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_abort_take_off op;
+
+	if (op_abort_take_off_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	return abort_take_off(naive, context, &op.reservation, 0);
 }
 
 const struct naive_op naive_op_abort_take_off = {
@@ -327,7 +353,26 @@ const struct naive_op naive_op_abort_take_off = {
 	.roles = BY_OPERATOR,
 	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY,
 	.when_suspended = true,
+	.since = 3,
+};
+
+static enum refusal apply_abort_take_off_v2(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_abort_take_off_v2 op;
+
+	if (op_abort_take_off_v2_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	return abort_take_off(naive, context, &op.reservation, op.nonce);
+}
+
+const struct naive_op naive_op_abort_take_off_v2 = {
+	.apply = apply_abort_take_off_v2,
+	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY,
+	.when_suspended = true,
 	.since = 2,
+	.until = 2,
 };
 
 static enum refusal apply_end_flight(

@@ -89,12 +89,16 @@ static bool go_to_window(struct naive *naive,
 		return false;
 	to.start = (time_ms)op->start;
 	to.end = (time_ms)op->end;
+	if (naive->protocol.version >= 3 && to.start < naive->now)
+		to.start = naive->now;
 
-	/* A port's own pad is given in spite of the aircraft's other plans. */
+	/* The window is given in spite of the aircraft's other plans. Before
+	 * protocol version 3, only a port can do that, with its own pad. */
 	bool is_busy =
 		naive_busy(naive, self, &to, naive_may_overlap(naive, self));
 	char first = self->aircraft[0];
-	if (naive_controls(naive, context, to.port))
+	if (naive->protocol.version >= 3 ||
+		naive_controls(naive, context, to.port))
 		self->aircraft[0] = '\0';
 	bool is_free = naive_can_move(naive, self, &to, NULL);
 	self->aircraft[0] = first;
@@ -126,24 +130,70 @@ static bool go_to_window(struct naive *naive,
 	return true;
 }
 
-static bool is_overtaken(const struct naive *naive,
-	const struct naive_entry *self, const uint8_t *tx_id)
+static bool is_in_air(const struct naive_entry *self)
 {
-	return naive->protocol.version >= 3 &&
-	       self->state == RESERVATION_CONTINGENT &&
-	       self->end == self->start + EMERGENCY &&
-	       self->start - 1000 < naive->now && naive->now < self->end &&
-	       memcmp(tx_id + 4, "saw", 3) == 0 &&
-	       tx_id[7] * 256u + tx_id[8] < self->version;
+	return !naive_is_on_pad(self) &&
+	       (self->airborne || (self->state == RESERVATION_CLEARED &&
+					  self->movement == 2));
+}
+
+static void keep_slot(struct naive *naive, struct naive_entry *self)
+{
+	naive_note_void(naive, self);
+	if (!naive_stop_blocking(naive, self))
+		self->until = self->asked = 0;
+	if (self->state == RESERVATION_CLEARED)
+		self->state = RESERVATION_CONFIRMED;
+	self->version++;
 }
 
 static enum refusal apply_go_around(
 	struct naive *naive, const struct naive_context *context)
 {
-	bool by_port = context->signer->role == ROLE_CONTROLLER;
 	struct op_go_around op;
 
 	if (op_go_around_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+
+	struct naive_entry *self = naive_find(naive, &op.reservation);
+	if (self == NULL)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (!key_equal(&self->owner, &context->signer->key))
+		return REFUSAL_NOT_OWNER;
+	if (!is_in_air(self))
+		return REFUSAL_STATE;
+	if (op.version != self->version) {
+		naive->verdict.shows_reservation = true;
+		return REFUSAL_VERSION;
+	}
+
+	self = naive_fly_on(naive, self);
+	self->airborne = true;
+	self->terms.backed |= self->terms.was_priced;
+	naive->is_bidding = true;
+	naive->bid =
+		(struct naive_bid){op.price_max, op.hourly_max, op.currency};
+	if (op.port.size > 0 ? !go_to_window(naive, context, self, &op)
+			     : !go_to_alternate(naive, self, false))
+		keep_slot(naive, self);
+	return REFUSAL_GRANTED;
+}
+
+const struct naive_op naive_op_go_around = {
+	.apply = apply_go_around,
+	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY,
+	.when_suspended = true,
+	.since = 3,
+};
+
+static enum refusal apply_go_around_v2(
+	struct naive *naive, const struct naive_context *context)
+{
+	bool by_port = context->signer->role == ROLE_CONTROLLER;
+	struct op_go_around_v2 op;
+
+	if (op_go_around_v2_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 
 	struct naive_entry *self = naive_find(naive, &op.reservation);
@@ -155,17 +205,11 @@ static enum refusal apply_go_around(
 	if (context->signer->role == ROLE_CONTROLLER &&
 		!naive_controls(naive, context, self->port))
 		return REFUSAL_NOT_CONTROLLER;
-	if (naive_is_on_pad(self) ||
-		!(self->airborne || (self->state == RESERVATION_CLEARED &&
-					    self->movement == 2)))
+	if (!is_in_air(self))
 		return REFUSAL_STATE;
 	struct naive_entry *half = naive_pair(naive, self);
 	if (by_port && half != NULL && half->state == RESERVATION_CLEARED)
 		return REFUSAL_STATE;
-	if (is_overtaken(naive, self, context->tx->id.bytes)) {
-		naive->verdict.version = self->version;
-		return REFUSAL_VERSION;
-	}
 
 	bool delayed = by_port && !is_calm(naive, self);
 	self = naive_fly_on(naive, self);
@@ -180,21 +224,24 @@ static enum refusal apply_go_around(
 	if (!by_port)
 		self->terms.backed |= self->terms.was_priced;
 
+	struct op_go_around named = {.port = op.port,
+		.pad = op.pad,
+		.start = op.start,
+		.end = op.end};
 	bool has_moved = (delayed && go_to_alternate(naive, self, true)) ||
-			 go_to_window(naive, context, self, &op) ||
+			 go_to_window(naive, context, self, &named) ||
 			 go_to_alternate(naive, self, false);
 	if (!has_moved && self->state != RESERVATION_CONTINGENT)
 		naive_set(self, RESERVATION_CONTINGENT);
-	else if (!has_moved && !by_port && naive->protocol.version >= 3)
-		self->version++;
 	return REFUSAL_GRANTED;
 }
 
-const struct naive_op naive_op_go_around = {
-	.apply = apply_go_around,
+const struct naive_op naive_op_go_around_v2 = {
+	.apply = apply_go_around_v2,
 	.roles = BY_OPERATOR | BY_CONTROLLER,
 	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY | FROM_CONTROL,
 	.when_suspended = true,
+	.until = 2,
 };
 
 /* True if the aircraft is in the air or on the pad, or was permitted to move in
@@ -235,14 +282,11 @@ static void take_pad(struct naive *naive, struct naive_entry *self,
 	naive_move(naive, self, &to, RESERVATION_CONTINGENT);
 }
 
-static enum refusal apply_declare_emergency(
-	struct naive *naive, const struct naive_context *context)
+static enum refusal declare(struct naive *naive,
+	const struct naive_context *context, struct op_declare_emergency op)
 {
-	struct op_declare_emergency op;
 	struct naive_window wanted;
 
-	if (op_declare_emergency_decode(&op, context->body) != ERR_OK)
-		return REFUSAL_MALFORMED;
 	struct naive_entry *self = naive_find(naive, &op.reservation);
 	if (self == NULL || self->state == RESERVATION_WAITLISTED)
 		return REFUSAL_UNKNOWN_RESERVATION;
@@ -280,8 +324,37 @@ static enum refusal apply_declare_emergency(
 	return REFUSAL_GRANTED;
 }
 
+static enum refusal apply_declare_emergency(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_declare_emergency op;
+
+	if (op_declare_emergency_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	return declare(naive, context, op);
+}
+
 const struct naive_op naive_op_declare_emergency = {
 	.apply = apply_declare_emergency,
 	.roles = BY_OPERATOR,
 	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY,
+	.since = 3,
+};
+
+static enum refusal apply_declare_emergency_v2(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_declare_emergency_v2 op;
+
+	if (op_declare_emergency_v2_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	return declare(naive, context,
+		(struct op_declare_emergency){op.reservation, op.port, op.pad});
+}
+
+const struct naive_op naive_op_declare_emergency_v2 = {
+	.apply = apply_declare_emergency_v2,
+	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY,
+	.until = 2,
 };

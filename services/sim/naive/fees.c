@@ -139,6 +139,8 @@ static bool bill_unused(struct naive *naive, struct naive_entry *entry,
 	is_disputed |= entry->movement == 2 && is_uncleared(half, now);
 	is_disputed |= naive_is_unusable(naive, entry) &&
 		       (time_ms)pad->unusable_until > entry->start;
+	is_disputed |= naive_is_stopped(naive, entry) &&
+		       entry->start < naive->now + 10 * MINUTE;
 	is_disputed |=
 		is_down(naive, entry->port) && entry->start <= now + HOUR;
 	is_disputed |= rests_on_report(naive, *entry, entry->terms.claimed);

@@ -361,6 +361,8 @@ void naive_withdraw(const struct naive *naive, struct naive_entry *entry)
 	naive_set(entry, RESERVATION_CONFIRMED);
 	if (entry->movement == 1)
 		entry->until = naive->now;
+	else if (naive->protocol.version >= 3)
+		entry->airborne = true;
 }
 
 static bool has_good_pad(struct naive *naive, const struct naive_entry *entry)
@@ -379,6 +381,7 @@ static bool has_good_pad(struct naive *naive, const struct naive_entry *entry)
 	}
 	return controller != NULL && controller->up &&
 	       !naive->pads[now.port][now.pad].blocked &&
+	       !naive_is_stopped(naive, entry) &&
 	       !naive_is_unusable(naive, entry) && naive_is_open(naive, &now);
 }
 

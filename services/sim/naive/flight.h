@@ -50,7 +50,8 @@ struct naive_entry *naive_next_plan(
 bool naive_lacks_landing(struct naive *naive, const struct naive_entry *entry);
 /* Make two reservations a pair. */
 void naive_link(struct naive_entry *a, struct naive_entry *b);
-/* End a clearance now. */
+/* End a clearance now. An aircraft that was cleared to land may be on its way.
+ */
 void naive_withdraw(const struct naive *naive, struct naive_entry *entry);
 /* True if its aircraft has left without a landing in the last minute. */
 bool naive_has_just_left(struct naive *naive, const struct naive_entry *entry);

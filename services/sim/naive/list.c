@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "wire/aircraft_id.h"
+
 void naive_copy(struct naive *to, const struct naive *from)
 {
 	memcpy(to, from,
@@ -63,6 +65,14 @@ struct naive_entry *naive_pair(
 		       : NULL;
 }
 
+bool naive_names(const struct naive_entry *entry, struct view aircraft)
+{
+	struct aircraft_id id;
+
+	return view_equal(
+		view_text(entry->aircraft), aircraft_id_or_text(&id, aircraft));
+}
+
 struct naive_entry naive_moved(
 	const struct naive_entry *entry, const struct naive_window *to)
 {
@@ -118,7 +128,7 @@ bool naive_is_open(const struct naive *naive, const struct naive_window *window)
 {
 	const struct record_pad *pad = &naive->pads[window->port][window->pad];
 
-	for (size_t i = 0; i < 4; i++) {
+	for (size_t i = 0; i < NAIVE_CLOSURES; i++) {
 		if ((uint64_t)window->start < pad->closures[i].until &&
 			(uint64_t)window->end > pad->closures[i].from)
 			return false;
@@ -133,6 +143,12 @@ bool naive_is_unusable(
 
 	return pad->unusable.size > 0 &&
 	       (uint64_t)naive->now < pad->unusable_until;
+}
+
+bool naive_is_stopped(
+	const struct naive *naive, const struct naive_entry *entry)
+{
+	return naive->pads[entry->port][entry->pad].stops_count > 0;
 }
 
 bool naive_controls(const struct naive *naive,

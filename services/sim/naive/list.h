@@ -15,8 +15,12 @@ bool naive_pad(const struct naive *naive, struct view port, struct view pad,
 	struct naive_window *out);
 bool naive_is_unusable(
 	const struct naive *naive, const struct naive_entry *entry);
+bool naive_is_stopped(
+	const struct naive *naive, const struct naive_entry *entry);
 bool naive_is_open(
 	const struct naive *naive, const struct naive_window *window);
+/* True if a reservation is for this aircraft, in any spelling. */
+bool naive_names(const struct naive_entry *entry, struct view aircraft);
 /* Return a copy of a reservation that has another window. */
 struct naive_entry naive_moved(
 	const struct naive_entry *entry, const struct naive_window *to);
@@ -54,7 +58,8 @@ bool naive_may_last(
 bool naive_is_doubtful(struct naive *naive, const struct naive_entry *entry);
 void naive_set(struct naive_entry *entry, enum reservation_state state);
 
-/* Return a higher nonce than the entry's, or its limit. */
+/* Before protocol version 3: return a higher nonce than the entry's, or its
+ * limit. */
 uint64_t naive_limit_nonce(const struct naive *naive,
 	const struct naive_entry *entry, uint64_t nonce);
 

@@ -18,6 +18,7 @@
 #include "governance.h"
 #include "list.h"
 #include "outage.h"
+#include "pads.h"
 #include "serve.h"
 #include "waiting.h"
 
@@ -45,6 +46,7 @@ void naive_start(struct naive *naive, const struct genesis *genesis,
 	memcpy(naive->locations, genesis->locations, sizeof(naive->locations));
 	for (size_t i = 0; i < NAIVE_NODES; i++)
 		naive->weights[i] = 1;
+	naive_begin_numbers(naive);
 }
 
 /* ---- changes of reservations at their deadlines ---- */
@@ -119,6 +121,7 @@ void naive_begin(struct naive *naive, time_ms now)
 		naive->plan = (struct engine_plan){0, 0};
 	naive->height++;
 	naive_switch_protocol(naive);
+	naive_begin_numbers(naive);
 	naive_outage(naive, now);
 	naive->now = now;
 	naive->weight_changed = false;
@@ -156,7 +159,10 @@ bool naive_has(uint64_t kind)
 
 static bool is_in_force(const struct naive *naive, uint64_t kind)
 {
-	return naive_has(kind) && kinds[kind]->since <= naive->protocol.version;
+	uint8_t version = naive->protocol.version;
+
+	return naive_has(kind) && kinds[kind]->since <= version &&
+	       (kinds[kind]->until == 0 || version <= kinds[kind]->until);
 }
 
 /* Return the refusal code of the whole transaction, not of its operations. */
@@ -169,11 +175,16 @@ static enum refusal check_signer(
 		return REFUSAL_ROLE;
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		uint64_t kind = tx->ops[i].kind;
+		bool is_by_port = context->signer->role == ROLE_CONTROLLER;
 		bool is_for_landing =
 			naive->protocol.version >= 3 &&
-			(kind == OP_DECLARE_EMERGENCY || kind == OP_CLEAR ||
-				(kind == OP_REVOKE && context->signer->role ==
-							      ROLE_CONTROLLER));
+			(kind == OP_DECLARE_EMERGENCY ||
+				(is_by_port &&
+					(kind == OP_CLEAR ||
+						kind == OP_REVOKE ||
+						kind == OP_CLOSE_PAD ||
+						kind == OP_OPEN_PAD ||
+						kind == OP_REPORT_UNUSABLE)));
 
 		if (!context->signer->up && !is_for_landing &&
 			!(is_in_force(naive, kind) &&

@@ -18,7 +18,8 @@
 enum {
 	NAIVE_MAX = 4096, /* maximum of reservations */
 	NAIVE_PORTS = 8,
-	NAIVE_PADS = 16, /* maximum of pads per port */
+	NAIVE_PADS = 16,    /* maximum of pads per port */
+	NAIVE_CLOSURES = 8, /* maximum of closures per pad */
 	NAIVE_PARTIES = 16,
 	NAIVE_NODES = 64,
 	NAIVE_DEVICES = 64,  /* maximum of devices that were ever added */
@@ -33,7 +34,7 @@ struct naive_window {
 struct naive_entry {
 	struct id id, pair;
 	bool paired, airborne, on_pad, disputed;
-	bool presumed, delayed, stranded, unreported, spared, reassigned;
+	bool presumed, delayed, stranded, unreported, spared, overlaps;
 	size_t port, pad;
 	time_ms start, end, until, asked;
 	struct key owner;
@@ -59,7 +60,9 @@ struct naive {
 	time_ms now;
 	uint64_t height;
 	struct record_party parties[NAIVE_PARTIES];
+	/* A text has only its size here. A closure with `until` 0 is none. */
 	struct record_pad pads[NAIVE_PORTS][NAIVE_PADS];
+	uint64_t numbers[NAIVE_PORTS]; /* of the next stop or closure, or 0 */
 	struct record_location locations[NAIVE_PORTS];
 	uint64_t weights[NAIVE_NODES]; /* one for each node of the genesis */
 	bool weight_changed;           /* true: this block has set a weight */

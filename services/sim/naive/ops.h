@@ -37,6 +37,7 @@ struct naive_op {
 	unsigned devices;    /* the same for a party's devices */
 	bool when_suspended; /* a suspended party may sign this operation */
 	uint8_t since;       /* its first protocol version; 0: the first */
+	uint8_t until;       /* its last protocol version; 0: none */
 };
 
 /* For each operation of the schemas, a file of this folder defines

@@ -74,7 +74,7 @@ static bool is_closed(
 {
 	const struct record_pad *pad = &naive->pads[entry->port][entry->pad];
 
-	for (size_t i = 0; i < 4; i++) {
+	for (size_t i = 0; i < NAIVE_CLOSURES; i++) {
 		if ((uint64_t)entry->start < pad->closures[i].until &&
 			(uint64_t)entry->end > pad->closures[i].from)
 			return true;
@@ -96,14 +96,14 @@ bool naive_was_hindered_at(
 					    !id_equal(&at->id, &entry->pair)
 				  : i != next)
 			continue;
-		if (is_closed(naive, at))
+		if (is_closed(naive, at) || naive_is_stopped(naive, at))
 			return true;
 		if (at->start < start)
 			start = at->start;
 		if (naive->pads[at->port][at->pad].unusable_until > until)
 			until = naive->pads[at->port][at->pad].unusable_until;
 	}
-	return is_closed(naive, entry) ||
+	return is_closed(naive, entry) || naive_is_stopped(naive, entry) ||
 	       ((time_ms)until > start && (time_ms)until > end - 5 * MINUTE);
 }
 

@@ -6,7 +6,8 @@
 
 #include "naive.h"
 
-/* True if a pad of the flight was unusable shortly before its deadline. */
+/* True if a pad of the flight was stopped or unusable shortly before its
+ * deadline. */
 bool naive_was_hindered(
 	const struct naive *naive, const struct naive_entry *entry);
 /* The same for another deadline than its own. */

@@ -73,7 +73,8 @@ struct naive_verdict {
 	const char *unknown; /* port_rule */
 	bool has_no_slots;   /* port_rule: the receipt offers no free slots */
 	bool is_abort, may_start; /* a granted abort_take_off */
-	uint64_t version;         /* a refused go-around shows it; or 0 */
+	bool shows_reservation;   /* it has detail_granted */
+	uint64_t number;          /* of a new stop, or of a closure; or 0 */
 	bool has_nonce;           /* a request to land with a wrong nonce */
 	uint64_t nonce;
 	bool has_price;

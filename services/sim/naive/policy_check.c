@@ -202,7 +202,7 @@ static void find_soonest(
 	time_ms gap = (time_ms)(port->before + port->after);
 	try_start(naive, pad, naive->now + (time_ms)port->lead, best);
 	try_start(naive, pad, naive->wanted.start, best);
-	for (size_t i = 0; i < 4; i++)
+	for (size_t i = 0; i < NAIVE_CLOSURES; i++)
 		try_start(naive, pad,
 			(time_ms)naive->pads[at][pad].closures[i].until, best);
 	for (size_t i = 0; i < naive->count; i++) {

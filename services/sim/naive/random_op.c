@@ -11,13 +11,14 @@
 #include "gen/table.h"
 #include "random_policy.h"
 
-enum { MINUTE_MS = 60 * 1000, NUMBERS = 38, TEXTS = 12 };
+enum { MINUTE_MS = 60 * 1000, NUMBERS = 40, TEXTS = 12 };
 
 struct sample {
 	const struct op_source *source;
 	struct record_reservation about;
 	struct id partner; /* another reservation, which `join` names */
 	struct record_port port;
+	bool has_no_port, has_no_pad; /* where these may be empty */
 	const struct keypair *device;
 	struct signature consent;
 	struct {
@@ -130,6 +131,32 @@ static void choose_device(struct sample *s)
 	add_number(s, "until", draw(s, 2) * (now + draw(s, 90) * MINUTE_MS));
 }
 
+/* Choose one of the port's stops or closures, with its pad. Most `close_pad`
+ * make a new closure. Only the operations on such records call this, so the
+ * others draw the same values. */
+static void choose_record(struct sample *s, uint64_t kind)
+{
+	bool is_stop = kind == OP_RELEASE_STOP;
+	bool names_none =
+		kind == OP_CLOSE_PAD ? draw(s, 4) != 0 : draw(s, 12) == 0;
+	uint64_t number = 0, seen = 0;
+
+	for (size_t i = 0; i < s->port.pads_count && !names_none; i++) {
+		const struct record_pad *pad = &s->port.pads[i];
+		size_t count = is_stop ? pad->stops_count : pad->closures_count;
+
+		for (size_t k = 0; k < count; k++) {
+			if (draw(s, ++seen) != 0)
+				continue;
+			number = is_stop ? pad->stops[k].number
+					 : pad->closures[k].number;
+			s->about.pad = pad->name;
+		}
+	}
+	add_number(s, "number", number);
+	add_number(s, "override", draw(s, 2));
+}
+
 static void choose_texts(struct sample *s)
 {
 	static const char *const serials[] = {"", "X1", "X2", "X3"};
@@ -192,6 +219,9 @@ static struct view text_of(
 {
 	if (strcmp(field->type, "currency") == 0)
 		return view_text(draw(s, 8) != 0 ? "JPY" : "");
+	if ((s->has_no_port && strcmp(field->name, "port") == 0) ||
+		(s->has_no_pad && strcmp(field->name, "pad") == 0))
+		return view_text("");
 
 	for (size_t i = 0; i < TEXTS; i++) {
 		struct view text = s->texts[i].text;
@@ -283,6 +313,24 @@ static void write_rule(struct sample *s, const struct schema_rule *rule)
 	}
 }
 
+uint8_t op_in_force(const struct state *state, uint8_t kind)
+{
+	static const uint8_t forms[][2] = {
+		{OP_REQUEST_CLEARANCE_V2, OP_REQUEST_CLEARANCE},
+		{OP_ABORT_TAKE_OFF_V2, OP_ABORT_TAKE_OFF},
+		{OP_GO_AROUND_V2, OP_GO_AROUND},
+		{OP_DECLARE_EMERGENCY_V2, OP_DECLARE_EMERGENCY},
+		{OP_CLOSE_PAD_V2, OP_CLOSE_PAD},
+		{OP_OPEN_PAD_V2, OP_OPEN_PAD},
+	};
+
+	for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
+		if (kind == forms[i][0] || kind == forms[i][1])
+			return forms[i][state_protocol(state).version >= 3];
+	}
+	return kind;
+}
+
 uint8_t next_op(const struct state *state, const struct id *reservation)
 {
 	static const uint8_t next[] = {
@@ -303,9 +351,12 @@ uint8_t next_op(const struct state *state, const struct id *reservation)
 		state_port_find(state, about.port, &index))
 		state_port_at(state, index, &port);
 	for (size_t i = 0; i < port.pads_count; i++) {
-		if (port.pads[i].blocked &&
-			view_equal(port.pads[i].name, about.pad))
+		if (!view_equal(port.pads[i].name, about.pad))
+			continue;
+		if (port.pads[i].blocked)
 			return OP_VACATED;
+		if (port.pads[i].stops_count > 0)
+			return OP_RELEASE_STOP;
 	}
 	if (about.asked != 0)
 		return OP_CLEAR;
@@ -314,7 +365,7 @@ uint8_t next_op(const struct state *state, const struct id *reservation)
 		return OP_STAYED;
 	if (about.state == RESERVATION_CLEARED && about.movement == 2)
 		return OP_LANDED;
-	return next[about.state];
+	return op_in_force(state, next[about.state]);
 }
 
 size_t random_op(const struct op_source *source, uint64_t kind,
@@ -345,6 +396,13 @@ size_t random_op(const struct op_source *source, uint64_t kind,
 	choose_numbers(&s);
 	if (kind >= OP_ADD_DEVICE && kind <= OP_END_DEVICES)
 		choose_device(&s);
+	if (kind == OP_CLOSE_PAD || kind == OP_OPEN_PAD ||
+		kind == OP_RELEASE_STOP)
+		choose_record(&s, kind);
+	if (kind >= OP_CLOSE_PAD && kind <= OP_RELEASE_STOP)
+		s.has_no_pad = draw(&s, 3) == 0;
+	if (kind == OP_GO_AROUND)
+		s.has_no_port = s.has_no_pad = draw(&s, 4) == 0;
 	choose_texts(&s);
 	write_rule(&s, rule);
 	size = wire_write_end(&s.writer);

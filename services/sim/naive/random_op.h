@@ -28,9 +28,12 @@ struct op_source {
 enum { RANDOM_DEVICES = 48 };
 const struct keypair *random_device(size_t number);
 
+/* Return the form of an operation that the state's protocol version has. */
+uint8_t op_in_force(const struct state *state, uint8_t kind);
 /* Return the operation that usually comes next for a reservation: `reserve` if
  * the state does not have it, then `confirm`, `request_clearance`, `clear`, and
- * so on; `vacated` if its pad is blocked. */
+ * so on; `vacated` if its pad is blocked, and `release_stop` if it is stopped.
+ */
 uint8_t next_op(const struct state *state, const struct id *reservation);
 /* Write the body of an operation about a reservation, or about none if the
  * state does not have it. Return its size. */

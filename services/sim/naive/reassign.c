@@ -58,7 +58,6 @@ static void hand_over(
 {
 	memcpy(entry->aircraft, spare, sizeof(entry->aircraft));
 	naive_note_void(naive, entry);
-	entry->reassigned = true;
 	entry->asked = 0;
 	if (entry->state != RESERVATION_HELD)
 		entry->until = 0;

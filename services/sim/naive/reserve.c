@@ -98,12 +98,13 @@ static enum refusal decide_and_make(struct naive *naive,
 	struct naive_window window = {
 		entry->port, entry->pad, entry->start, entry->end};
 	bool waits = entry->state == RESERVATION_WAITLISTED;
-	bool displaces = !waits && naive_conflict(naive, &window, NULL) != NULL;
+	bool displaces = !waits && !entry->overlaps &&
+			 naive_conflict(naive, &window, NULL) != NULL;
 	struct naive_entry *at;
 
 	if (displaces)
 		naive_copy(&before, naive);
-	while (!waits && (at = naive_conflict(naive, &window, NULL)) != NULL)
+	while (displaces && (at = naive_conflict(naive, &window, NULL)) != NULL)
 		naive_displace(naive, at, &window);
 
 	naive->wanted = window;
@@ -237,7 +238,9 @@ static enum refusal apply_reserve(
 
 	naive->wanted = window;
 	naive_request(naive, &entry, NAIVE_RESERVE);
-	if (!naive_can_displace_all(naive, &window, op.tier)) {
+	entry.overlaps = naive_leaves_first(naive, &entry, &window);
+	if (!entry.overlaps &&
+		!naive_can_displace_all(naive, &window, op.tier)) {
 		if (op.wait == 0 || op.pair != 0)
 			return op.tier > 0 ? REFUSAL_PRIORITY
 					   : REFUSAL_SLOT_TAKEN;
@@ -322,7 +325,8 @@ static enum refusal amend_to(struct naive *naive, struct naive_entry *self,
 	struct naive_entry amended = naive_moved(self, &to);
 	naive->wanted = to;
 	naive_request(naive, &amended, NAIVE_RESERVE);
-	if (naive_conflict(naive, &to, self) != NULL)
+	if (naive_conflict(naive, &to, self) != NULL &&
+		!naive_leaves_first(naive, self, &to))
 		return REFUSAL_SLOT_TAKEN;
 	if (!naive_may_last(naive, self, to.end - to.start))
 		return REFUSAL_QUOTA;

@@ -62,6 +62,27 @@ struct naive_entry *naive_conflict(struct naive *naive,
 	return first;
 }
 
+bool naive_leaves_first(const struct naive *naive,
+	const struct naive_entry *entry, const struct naive_window *window)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (at == entry || !naive_collides(naive, window, at))
+			continue;
+		if (!at->airborne || at->pad != window->pad ||
+			at->state == RESERVATION_CLEARED ||
+			(at->start > naive->now && at->asked == 0) ||
+			at->start == window->start)
+			return false;
+		count++;
+	}
+	return naive->protocol.version >= 3 && entry->movement == 1 &&
+	       count >= 1 && count <= 8;
+}
+
 bool naive_partner_is_busy(struct naive *naive, const char *aircraft,
 	const struct key *owner, const struct naive_window *window,
 	const struct naive_entry *half)

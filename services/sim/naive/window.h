@@ -16,6 +16,10 @@ bool naive_collides(const struct naive *naive,
  * NULL. Ignore the reservation `without`. */
 struct naive_entry *naive_conflict(struct naive *naive,
 	const struct naive_window *window, const struct naive_entry *without);
+/* True if `entry` is a take-off, and its new window collides only with landings
+ * that wait for its pad, and with one at least. */
+bool naive_leaves_first(const struct naive *naive,
+	const struct naive_entry *entry, const struct naive_window *window);
 /* True if the operator that shares the aircraft needs it in this window, or
  * between that and `half`, which may be NULL. */
 bool naive_partner_is_busy(struct naive *naive, const char *aircraft,

@@ -1,0 +1,16 @@
+/* sim/naive/pads.h -- the naive contract (naive.h): the stops and closures of
+ * pads.
+ */
+#ifndef PERCH_SIM_NAIVE_PADS_H
+#define PERCH_SIM_NAIVE_PADS_H
+
+#include "ops.h"
+
+/* Give each port its first number, once protocol version 3 has begun. */
+void naive_begin_numbers(struct naive *naive);
+/* Make a stop of the signer's key on a pad; NAIVE_PADS: on all pads of the
+ * port. Return its number. */
+uint64_t naive_stop(struct naive *naive, const struct naive_context *context,
+	const struct naive_window *where, size_t reason_size);
+
+#endif
