@@ -161,7 +161,7 @@ bool key_watch_on_event(struct key_watch *watch, struct perch *client,
 		watch->query = 0;
 		if (event->type == PERCH_EVENT_PARTY)
 			take_hint(watch, event->party, now);
-		else if (!watch->has_hint) /* release 1.0 refuses the query */
+		else if (!watch->has_hint) /* a probe must decide then */
 			watch->hint = KEY_FOREIGN;
 		if (watch->is_needed)
 			try_if_contradicted(watch, client, port, now);
