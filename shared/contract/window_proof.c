@@ -6,8 +6,9 @@
 #include "contract/state/record.h"
 #include "contract/state/timetable.h"
 
-/* The other fields take 18 kB at most, and a frame has 64 KiB. */
-enum { RECORDS_BYTES_MAX = 46000 };
+/* For the port's record and its reservations. The other fields take 14 kB at
+ * most, and a frame has 64 KiB. */
+enum { RECORDS_BYTES_MAX = 50000 };
 
 _Static_assert(1 + 3 * BRANCH_DEPTH_MAX * TREE_WIDTH <= WINDOW_PROOF_PARTS_MAX,
 	"the paths to three borders fit");
@@ -140,6 +141,7 @@ static bool show(const struct state *state, const struct window_starts *starts,
 	struct maker maker = {
 		.state = state,
 		.out = out,
+		.bytes = out->proof.port.size,
 		.head = 1 + count_before(state, set,
 				    earlier_of(starts->now, starts->until)),
 		.first = first > 0 ? first - 1 : 0,
