@@ -98,6 +98,18 @@ def test_a_node_sends_what_concerns_the_subject():
         reports = [height_of(kansai, "op_stayed", **stayed)[0] for _ in range(2)]
         assert read_feed(link, reports[0], port="naha") == reports
 
+        # These change no reservation, but concern the aircraft that is due at that port.
+        pad = {"port": "naha", "pad": "B"}
+        restrictions = [
+            height_of(naha, "op_stop_pad", **pad)[0],
+            height_of(naha, "op_release_stop", **pad, number=1)[0],
+            height_of(naha, "op_close_pad", **pad, reason="ice")[0],
+            height_of(naha, "op_open_pad", **pad, number=2)[0],
+        ]
+        for subject in {"port": "naha"}, {"company": alice.identity.key}:
+            assert read_feed(link, restrictions[0], **subject) == restrictions
+        assert read_feed(link, restrictions[0], company=bob.identity.key) == []
+
 
 def test_a_node_names_the_blocks_that_it_has_not_indexed():
     with Cluster(nodes=1) as cluster:

@@ -92,14 +92,49 @@ static void note_key(struct feed_index *index, const struct state *state,
 		note(index, FEED_EVERYBODY);
 }
 
-/* Read the port of an operation that changes no timetable, but that the port's
- * controller needs. False: this is no such operation. */
+static bool is_restriction(uint64_t kind)
+{
+	return kind == OP_STOP_PAD || kind == OP_RELEASE_STOP ||
+	       kind == OP_CLOSE_PAD || kind == OP_OPEN_PAD;
+}
+
+/* A stop, a closure or their end changes no landing that waits, but its pilot
+ * must see it. So note the operators of the port's next reservations. `last` is
+ * the port that was read last in this block: a port can send many stops. */
+static void note_operators(struct feed_index *index, const struct state *state,
+	struct view name, uint32_t *last)
+{
+	enum { NEAR_MS = 30 * 60 * 1000, NEAR_MAX = 256 };
+	struct record_reservation record;
+	time_ms now = state_time(state);
+	uint64_t cursor = 0;
+	uint32_t number, company;
+	size_t port;
+
+	if (!state_port_number(state, name, &number) || number == *last ||
+		!state_port_find(state, name, &port))
+		return;
+	*last = number;
+
+	for (size_t i = 0;
+		i < NEAR_MAX &&
+		state_timetable_next(state, port, now, &cursor, &record) &&
+		(time_ms)record.start < now + NEAR_MS;
+		i++) {
+		if (find_company(state, &record.operator_key, &company))
+			note(index, company);
+	}
+}
+
+/* Read the port of an operation that need not change a reservation, but that
+ * the port's controller needs. False: this is no such operation. */
 static bool read_port(const struct op *op, struct view *out)
 {
 	struct wire_reader reader = wire_reader_of(op->body);
 
 	if (op->kind != OP_VACATED && op->kind != OP_SET_PORT_RULE &&
-		op->kind != OP_SET_HOURS && op->kind != OP_SET_PRICE)
+		op->kind != OP_SET_HOURS && op->kind != OP_SET_PRICE &&
+		!is_restriction(op->kind))
 		return false;
 	(void)wire_read_list(&reader, 1, op->body.size);
 	*out = wire_read_text(&reader, 1, op->body.size); /* the first field */
@@ -130,7 +165,7 @@ static void note_stay(struct feed_index *index, const struct state *state,
 }
 
 static void note_tx(struct feed_index *index, const struct state *state,
-	struct view bytes, struct view receipt)
+	struct view bytes, struct view receipt, uint32_t *last_port)
 {
 	static const struct hash unused;
 	struct op_replace_key replace;
@@ -143,14 +178,19 @@ static void note_tx(struct feed_index *index, const struct state *state,
 	for (size_t i = 0; i < tx.body.ops_count; i++) {
 		const struct op *op = &tx.body.ops[i];
 
-		if (read_port(op, &port) && is_granted(receipt, i))
+		if (read_port(op, &port) && is_granted(receipt, i)) {
 			note_port(index, state, port);
-		else if (op->kind == OP_STAYED && is_granted(receipt, i))
+			if (is_restriction(op->kind))
+				note_operators(index, state, port, last_port);
+		} else if (op->kind == OP_STAYED && is_granted(receipt, i)) {
 			note_stay(index, state,
 				receipt_of(receipt).ops[i].reservation);
-		else if (op->kind == OP_REPLACE_KEY && is_granted(receipt, i) &&
-			 op_replace_key_decode(&replace, op->body) == ERR_OK)
+		} else if (op->kind == OP_REPLACE_KEY &&
+			   is_granted(receipt, i) &&
+			   op_replace_key_decode(&replace, op->body) ==
+				   ERR_OK) {
 			note_key(index, state, &replace.by, receipt);
+		}
 	}
 }
 
@@ -181,6 +221,7 @@ void feed_index_add(struct feed_index *index, const struct state *state,
 {
 	struct node_change change;
 	struct block body;
+	uint32_t last_port = UINT32_MAX;
 
 	if (block->header.height < index->next)
 		return;
@@ -192,7 +233,8 @@ void feed_index_add(struct feed_index *index, const struct state *state,
 
 	note_changes(index, state, transitions);
 	for (size_t i = 0; i < body.txs_count; i++)
-		note_tx(index, state, body.txs[i], body.receipts[i]);
+		note_tx(index, state, body.txs[i], body.receipts[i],
+			&last_port);
 	if (node_change_find(&body, &change))
 		note(index, FEED_EVERYBODY);
 	index->next++;
