@@ -9,6 +9,7 @@
 
 #include "base/check.h"
 #include "service/log.h"
+#include "service/release.h"
 #include "operators.h"
 
 void execute_close(struct evaluator *evaluator)
@@ -72,9 +73,16 @@ static enum err restore(struct evaluator *evaluator, char *why)
 			"another directory");
 		return err;
 	}
+	if (err == ERR_VERSION ||
+		(err == ERR_ROOT &&
+			release_may_be_draft(evaluator->replay.state))) {
+		snprintf(why, WHY_MAX,
+			"the stored state has the format of another release, "
+			"or " RELEASE_DRAFT_TEXT);
+		return err;
+	}
 	if (err != ERR_OK) {
-		bool moved = err != ERR_VERSION &&
-			     archive_mark_damaged(evaluator->archive);
+		bool moved = archive_mark_damaged(evaluator->archive);
 		snprintf(why, WHY_MAX, "cannot load the stored state (%s); %s",
 			err_name(err),
 			moved ? "start the evaluator again, which rebuilds it "

@@ -21,6 +21,7 @@
 #include "contract/policy/record.h"
 #include "contract/prices/terms.h"
 #include "contract/replay_cache.h"
+#include "contract/rule_changes.h"
 #include "contract/state/account.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/changes.h"
@@ -175,6 +176,14 @@ static enum err load_singles(struct state *state, struct view *rest)
 	return err;
 }
 
+/* In the draft of protocol version 3 that release 1.2.0-rc.1 has had, ports had
+ * no numbers. Such a snapshot is not damaged, so nobody may delete it. */
+static bool is_draft(const struct state *state)
+{
+	return rule_active(state, RULE_NUMBERED_RECORDS) &&
+	       state->port_count > 0 && state->ports[0].next_number == 0;
+}
+
 static enum err load_network(struct state *state, struct view *rest)
 {
 	struct snapshot_network head;
@@ -203,7 +212,7 @@ static enum err load_network(struct state *state, struct view *rest)
 	if (err == ERR_OK)
 		err = load_singles(state, rest);
 	state->nodes_hash = nodes_hash(state);
-	return err;
+	return err == ERR_OK && is_draft(state) ? ERR_VERSION : err;
 }
 
 static enum err load_fleet(struct state *state, struct view *rest)

@@ -340,6 +340,18 @@ def running():
             process.wait(TIMEOUT_FACTOR * 20)
 
 
+def reaches_the_newest_version(height):
+    def is_granted(who, words):
+        options = "--key", f"keys/{who}.key", "--config", "wallets/alice.conf"
+        return try_program("wallet", *words.split(), *options)[0] == 0
+
+    # Each refusal makes a block.
+    upgrade = f"upgrade --protocol-version 3 --height {height + 10}"
+    assert is_granted("authority", upgrade)
+    until(lambda: is_granted("haneda", "stop-pad --port haneda --pad A"), 30, "a stop", 0.05)
+    assert is_granted("haneda", "release-pad --port haneda --pad A")
+
+
 def goes_on(then):
     """The network gives the old answers, and takes a new reservation."""
     with running():
@@ -351,6 +363,7 @@ def goes_on(then):
             *split("reserve --port haneda --pad A --from +20d --max-price 1000JPY --json")
         )
         assert booked["height"] > then["height"], booked
+        reaches_the_newest_version(booked["height"])
 
 
 def archives():
@@ -380,6 +393,36 @@ def test_backups():
             goes_on(then)
 
 
+def contents(folder):
+    files = (path for path in Path(folder).rglob("*") if path.is_file())
+    return {
+        path: path.read_bytes()
+        for path in files
+        if path.parent.name in ("log", "snapshots") and path.name != "lock"
+    }
+
+
+@pytest.mark.namespace
+@pytest.mark.parametrize(
+    "name, data",
+    [("node", "blocks"), ("node", "snapshot"), ("node", "upgraded"), ("evaluator", "snapshot")],
+)
+def test_a_ledger_of_the_candidate_is_refused(name, data):
+    """Release 1.2.0-rc.1 has written these, in its draft of protocol version 3."""
+    with tempfile.TemporaryDirectory(prefix="perch-test-") as folder:
+        hosts.check("ip", "link", "set", "lo", "up")
+        hosts.check("tar", "-xf", RELEASES / "refused/1.2.0-rc.1.tar.xz", "-C", folder)
+        conf = Path(folder, data, "conf", (NODES[0] if name == "node" else name) + ".conf")
+        if name == "node":
+            program("node", "restore", "--config", conf)
+
+        before = contents(folder)
+        for _ in range(2):
+            code, _, err = try_program(name, "--config", conf)
+            assert code == 1 and "1.2.0-rc.1" in err and "make a new network" in err, err
+        assert contents(folder) == before and not list(Path(folder).rglob("damaged*"))
+
+
 def begins_with(new, old):
     """True if fields or words have only got more, at their end."""
     if isinstance(old, dict):
@@ -403,7 +446,7 @@ def test_messages():
         for name in ("refusals", "states", "engines"):
             assert begins_with(new[name], old[name]), name + " have changed"
         for name, rule in old["rules"].items():
-            now = new["rules"].get(name, {})
+            now = new["rules"].get(name + "_v2") or new["rules"].get(name, {})
             assert begins_with(now.get("fields"), rule["fields"]) and all(
                 now.get(mark) == rule.get(mark) for mark in ("message", "op", "signed")
             ), f"{name} is no longer that of {archive.name}"
