@@ -13,6 +13,7 @@ from functools import partial
 from cluster import BIN, DOUBLES, LONG, Cluster, finals, print_gap, until, wait_finals
 from joiner import Joiner
 from lying_evaluator import LyingEvaluator
+from signer import Signer
 
 RATE = 50 if LONG else 15
 RAFT, BFT = 0, 2  # numbers of engines
@@ -126,7 +127,7 @@ def test_checks_the_evaluators():
         Cluster(nodes=1, protocol=1) as cluster,
         evaluator_of(cluster, "1.0.12") as old_one,
         evaluator_of(cluster, "1.10.0") as later_one,
-        evaluator_of(cluster, "1.1.0") as previous,
+        evaluator_of(cluster, "1.2.0-rc.1") as previous,
     ):
         old, later = old_one.option[1], later_one.option[1]
         present = "{key}@{request}".format(**cluster.json["evaluator"])
@@ -141,8 +142,8 @@ def test_checks_the_evaluators():
         assert old.split("@")[1] + " has the old release 1.0.12" in row["text"], row
         row = plan(2, [dead, old], "--timeout", "3s", code=1)
         assert ":1 does not answer" in row["text"] and row["text"].count("tcp://") == 2, row
-        row = plan(3, [present, later, previous.option[1]], code=1)
-        assert "old release 1.1.0" in row["text"] and row["text"].count("tcp://") == 1, row
+        row = plan(3, [present, previous.option[1]], code=1)
+        assert "old release 1.2.0-rc.1" in row["text"] and row["text"].count("tcp://") == 1, row
         assert cluster.status()["protocol"]["planned"] == 0
 
         plan(2, [present, later])
@@ -152,12 +153,12 @@ def test_checks_the_evaluators():
 
 
 def test_controller_leaves_an_old_evaluator():
-    """The controller warns ahead, and fails over when the evaluator refuses all queries."""
+    """The controller fails over when an evaluator refuses all queries."""
     os.environ["PERCH_BIN"] = str(BIN)
     refusal = None
     with (
         Cluster(nodes=1, controllers="sim") as cluster,
-        evaluator_of(cluster, "1.0.0", lambda *_: refusal) as old,
+        evaluator_of(cluster, "1.1.0", lambda *_: refusal) as old,
     ):
         spare = cluster.json["evaluator"]
         cluster.script("stop", "naha")
@@ -165,13 +166,41 @@ def test_controller_leaves_an_old_evaluator():
             *("port", BIN / "perch-controller", "--json", "--config", cluster.conf("naha")),
             *("--evaluator", f"{old.option[1]},{spare['key']}@{spare['request']}"),
         )
-        cluster.wait_rows("port", code="old_evaluator")
+        cluster.wait_rows("port", event="synced", synced=True)
 
         refusal = "root"
         cluster.wallet("bob", "reserve --port naha --from +1m --for 1m")
         cluster.wait_rows("port", 60, event="failover", text=spare["request"])
-        for row in cluster.log_rows("port", code="old_evaluator"):
-            assert old.option[1].split("@")[1] + " has release 1.0.0" in row["text"], row
+
+
+def test_the_wallet_on_an_older_network():
+    """It names the cure once. A closure from before the upgrade gets a number."""
+    os.environ["PERCH_BIN"] = str(BIN)
+    with Cluster(nodes=1, protocol=2) as cluster:
+        naha = Signer(cluster, "naha")
+        wind = [("op_close_pad_v2", {"port": "naha", "pad": pad, "reason": "wind"}) for pad in "BC"]
+        naha.do("op_close_pad_v2", port="naha", pad="A", reason="repair")
+        naha.link.ask("submit", chain=0, wait=2, tx=naha.identity.tx(wind)[2])
+        take_off = Signer(cluster, "alice").reserve("haneda", "A", 600, 700, "JA1", 1).hex()
+
+        for who, words in (
+            ("naha", "stop-pad --port naha --pad A"),
+            ("naha", "open-pad --port naha --pad A"),
+            ("alice", f"request-clearance {take_off}"),
+            ("alice", f"request-clearance {take_off} --evaluator="),
+            ("alice", "fly --from haneda --to kansai"),
+        ):
+            code, out, err = cluster.try_wallet(who, words)
+            assert code == 1 and '"old_protocol"' in out, out + err
+            assert (out + err).count("upgrade --protocol-version 3") == 1, out + err
+        assert len(cluster.wallet("alice", "inquire naha")["closures"]) == 2
+
+        height = cluster.chains(cluster.json["nodes"][0]["name"])[0]["height"]
+        cluster.wallet("authority", "upgrade --protocol-version 3 --height", height + 3)
+        request = "alice", "request-clearance", take_off
+        until(lambda: cluster.try_wallet(*request)[0] == 0, 20, "the version is in force")
+        (left,) = cluster.wallet("naha", "open-pad --port naha --all-pads")["closures"]
+        assert left["pads"] == ["A"], left
 
 
 def test_plans_an_engine():

@@ -1,11 +1,12 @@
 """tests/upgrade/test_from_release.py -- upgrades a running network of the real
-programs of release 1.0.0 or 1.1.0 to the next protocol version, as
+programs of a release 1.x to protocol version 3, as
 run/docs/operating/upgrade.md says.
 
     run/test.sh upgrade OLD_BIN
 
-Two companies reserve all the time, and an aircraft takes off every few seconds.
-Bob's wallets and the controller of naha are never upgraded. At the end, each
+Two companies reserve all the time. While the servers are upgraded, an aircraft
+takes off every few seconds. The flights pause for the protocol version. The
+controller of naha is upgraded too late. At the end, each
 acknowledged transaction must be in the ledger, and each aircraft must have
 landed with a clearance, in its first window.
 """
@@ -28,7 +29,7 @@ from lines import Lines
 OLD, NEW = Path(os.environ["PERCH_OLD_BIN"]), BIN
 OLD_RELEASE, NEW_RELEASE = (run(at / "perch-node", "--version")[1].split()[1] for at in (OLD, NEW))
 IS_FROM_1_0 = OLD_RELEASE == "1.0.0"
-VERSION = 2 if IS_FROM_1_0 else 3  # the first protocol version that the old release lacks
+VERSION = 3
 NODES = {"raft": ("blue", "white", "sky"), "bft": ("blue", "white", "sky", "red")}
 EVALUATORS = "chart", "atlas"
 FORGOTTEN = "late"  # an evaluator that is upgraded only after the protocol version
@@ -37,6 +38,7 @@ WALLETS = "alice", "bob", "authority", "second"
 RATE = 10  # transactions a second
 TAKE_OFF_EVERY_S = 5
 SPEED = 12  # a flight takes 50 s, a landing 2.5 s, a stay 5 s
+WATCHED_S = 20  # an old controller gets so long to give a wrong order
 MONTH = time.strftime("%Y-%m", time.gmtime())
 
 
@@ -129,14 +131,6 @@ class Network(Cluster):
         self.stop_cleanly(name)
         self.launch(name, release)
 
-    def roll_back_controller(self, port):
-        self.stop_cleanly(port)
-        self.set_conf(port, f'evaluator = "{self.evaluator("chart")}"')
-        for journal in (self.dir / port).rglob("journal"):
-            journal.unlink()
-        self.launch(port, OLD)
-        until(lambda: self.try_wallet(port, "end-heartbeats --port", port)[0] == 0, 30, "no lease")
-
     def observe(self, *words):
         return run(NEW / "perch-observer", *words, "--config", self.conf("observer"))
 
@@ -203,6 +197,9 @@ class Service(contextlib.ExitStack):
                 *("--config", network.conf("alice"), "--other", network.dir / "bob/bob.key"),
             )
         )
+        self.start_take_offs()
+
+    def start_take_offs(self):
         self.closed = threading.Event()
         self.dispatcher = threading.Thread(target=self.dispatch)
         self.dispatcher.start()
@@ -212,7 +209,7 @@ class Service(contextlib.ExitStack):
         return super().__exit__(*why)
 
     def dispatch(self):
-        for number in itertools.count():
+        for number in itertools.count(len(self.flights)):
             self.flights.append(self.enter_context(Flight(self.network, number, self.releases)))
             if self.closed.wait(TAKE_OFF_EVERY_S):
                 return
@@ -260,34 +257,26 @@ def upgrade_evaluators(network, service):
             network.statement(name)
 
 
-def upgrade_controllers(network, service):
-    """Stop each controller at a bad moment."""
+def upgrade_clients(network, service):
+    """The controller of naha stays old at first. It must give no order."""
+    for port in "haneda", "kansai":
+        network.remove_setting(port, "evaluator")
+        network.install(port, NEW)
+    network.set_conf("page", "public = yes")
+    network.install("page", NEW)
+    until(lambda: network.http_status("/api/v1/ports") == 200, 30, "the page is public")
+    service.releases = {"alice": NEW, "bob": NEW}
 
-    def await_order(port, order):
-        count = len(network.log_rows(port, event="order", order=order))
-        network.wait_rows(port, 60, count + 1, event="order", order=order)
+    orders = len(network.log_rows("naha", event="order", order="land"))
+    slot = "--port naha --pad P --from +5s --for 3m --aircraft LATE --max-price 5000"
+    landing = network.wallet("alice", "reserve " + slot)["receipts"][0]["reservation"]
+    network.wallet("alice", "request-clearance --movement landing", landing)
+    time.sleep(WATCHED_S)
+    assert len(network.log_rows("naha", event="order", order="land")) == orders
+    assert network.wallet("alice", "status", landing)["request"]["state"] == "open"
 
-    for release, order in (NEW, "depart"), (OLD, "land"), (NEW, "land"):
-        with service.step(f"{title('haneda', release)} after its order to {order}"):
-            await_order("haneda", order)
-            if release == OLD:
-                network.roll_back_controller("haneda")
-            else:
-                network.remove_setting("haneda", "evaluator")
-                network.install("haneda", NEW)
-
-    with service.step("upgrade kansai while an aircraft waits for it"):
-        network.stop_cleanly("kansai")
-        until(lambda: any(each.waits_for("kansai") for each in service.flights), 60, "a request")
-        network.launch("kansai", NEW)
-
-
-def upgrade_page(network, service):
-    assert network.http_status("/api/v1/ports") == 200
-    with service.step("upgrade the page"):
-        network.set_conf("page", "public = yes")
-        network.install("page", NEW)
-        until(lambda: network.http_status("/api/v1/ports") == 200, 30, "the page is public")
+    network.install("naha", NEW)
+    network.wait_rows("naha", event="order", order="land", aircraft="LATE")
 
 
 def reassign_a_flight(network):
@@ -302,39 +291,32 @@ def was_flown(row):
     return row["aircraft"].startswith("JA")
 
 
-def raise_version(network, service):
+def raise_version(network):
     def versions():
         return {network.chains(name)[0]["numbers"]["protocol_version"] for name in network.nodes}
 
-    until(lambda: {each.release for each in service.airborne()} == {OLD, NEW}, 60, "both fly")
-    assert versions() == {VERSION - 1}
-    is_recommended = "--protocol-version" in network.observe("--status")[1]
-    assert is_recommended == IS_FROM_1_0, "only a frozen version is recommended"
-    with service.step("raise the protocol version"):
-        command = "upgrade", "--protocol-version", VERSION, "--evaluator"
-        row = network.wallet("second", *command, network.evaluator(*EVALUATORS, FORGOTTEN), code=1)
-        assert f"{network.address(FORGOTTEN)} has the old release {OLD_RELEASE}" in row["text"], row
+    assert "--protocol-version 3" in network.observe("--status")[1]
+    command = "upgrade", "--protocol-version", VERSION, "--evaluator"
+    row = network.wallet("second", *command, network.evaluator(*EVALUATORS, FORGOTTEN), code=1)
+    assert f"{network.address(FORGOTTEN)} has the old release {OLD_RELEASE}" in row["text"], row
 
-        height = network.chains("blue")[0]["height"] + 15 * RATE
-        command += network.evaluator(*EVALUATORS), "--height", height
-        assert network.wallet("second", *command, code=1)["code"] == "approvals"
-        network.wallet("authority", *command)
-        until(lambda: versions() == {VERSION}, 60, "the version is in force")
-        assert {each.release for each in service.airborne()} == {OLD, NEW}
+    height = network.chains("blue")[0]["height"] + 15 * RATE
+    command += network.evaluator(*EVALUATORS), "--height", height
+    assert network.wallet("second", *command, code=1)["code"] == "approvals"
+    network.wallet("authority", *command)
+    until(lambda: versions() == {VERSION}, 60, "the version is in force")
 
-    # The old controller and the old wallets must get past operations that they lack.
-    network.wallet("naha", "describe-port", "--port", "naha", "--display-name", "Naha")
-    network.wallet("bob", "describe-party", "--display-name", "Bob")
-    if VERSION >= 3:
-        reassign_a_flight(network)
+    until(lambda: "All queries are refused" in network.log(FORGOTTEN), 30, "it has stopped")
+    network.stop(FORGOTTEN)
+    network.launch(FORGOTTEN, NEW)
 
-    with service.step("upgrade the forgotten evaluator"):
-        until(lambda: "All queries are refused" in network.log(FORGOTTEN), 30, "it has stopped")
-        network.stop(FORGOTTEN)
-        network.launch(FORGOTTEN, NEW)
 
+def fly_again(network, service):
+    reassign_a_flight(network)
     count = len(service.flights) + 2 * len(PORTS)
+    service.start_take_offs()
     until(lambda: len(service.flights) >= count, 60, "each company books each route again")
+    service.stop_take_offs()
 
 
 def check_flights(network, flights):
@@ -387,7 +369,7 @@ def check_late_rollback(network):
 
 @pytest.mark.parametrize("engine", NODES)
 def test_upgrade(engine):
-    assert NEW_RELEASE != OLD_RELEASE and OLD_RELEASE in ("1.0.0", "1.1.0")
+    assert NEW_RELEASE != OLD_RELEASE and OLD_RELEASE.startswith("1.")
     with Network(engine) as network, Service(network) as service:
         until(lambda: service.flights and service.flights[0].process.poll() == 0, 90, "a flight")
         settled = [row for row in network.statement("chart") if row["reason"] not in ("", "open")]
@@ -397,12 +379,12 @@ def test_upgrade(engine):
         network.programs = NEW
         upgrade_nodes(network, service)
         upgrade_evaluators(network, service)
-        upgrade_controllers(network, service)
-        upgrade_page(network, service)
-        service.releases["alice"] = NEW
-        raise_version(network, service)
-
         service.stop_take_offs()
+        check_flights(network, service.flights)
+
+        raise_version(network)
+        upgrade_clients(network, service)
+        fly_again(network, service)
         check_flights(network, service.flights)
         service.traffic.stop()
         check_ledger(network, service.traffic)
