@@ -158,7 +158,7 @@ def test_busy_pads():
         row = agree(
             cluster, "close-pad", *PAD[:2], "--all-pads", "--reason", "wind", "--until", "+9d"
         )
-        assert [one["ended"] for one in row["receipts"]] == [0, 300], row
+        expect_ended(row, 300)
         for pad in "AB":
             agree(cluster, "open-pad", *PAD[:3], pad)
 
@@ -175,21 +175,16 @@ def test_busy_pads():
 
 
 def test_version_one():
-    """The keys close a busy pad in turns. They can also leave that version."""
+    """The keys can leave that version, also by `approve`."""
     with network(nodes=1, protocol=1) as cluster:
-        fill(cluster, "A", 300)
-        words = "close-pad", *PAD, "--reason", "crane"
-        propose(cluster, "authority", *words)
-        row = propose(cluster, "second", *words)
-        assert "closed, but 44 reservations" in row["text"], row
-        expect_ended(cluster.wallet("authority", *words), 44)
-        until(lambda: cluster.status()["protocol"]["available"] >= 2, 20, "an offer")
-        agree(cluster, "upgrade", "--protocol-version", "2")
-        assert cluster.status()["protocol"]["planned"] == 2, cluster.status()
+        until(lambda: cluster.status()["protocol"]["available"] == 3, 20, "an offer")
+        propose(cluster, "authority", "upgrade", "--protocol-version", "3")
+        cluster.wallet("second", "approve", waiting(cluster)[0]["hash"])
+        assert cluster.status()["protocol"]["planned"] == 3, cluster.status()
 
 
 def test_seats():
-    with network(nodes=1, protocol=3) as cluster:
+    with network(nodes=1) as cluster:
         key = cluster.new_wallet("fourth")
         agree(cluster, "register authority --name fourth --approvals 4 --party", key)
 

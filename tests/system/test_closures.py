@@ -1,15 +1,14 @@
-"""tests/system/test_closures.py -- the wallet's closures: which pads open with
-the port, and the question before a closure without an end.
+"""tests/system/test_closures.py -- the wallet's closures: each is independent of
+the others, and the question before a closure without an end.
 """
 
 # test: ci guards=services/wallet/commands
 
+import itertools
 import signal
-import time
 
 import pytest
 
-import perch
 from cluster import Cluster
 from terminal import Terminal
 
@@ -25,63 +24,75 @@ def cluster():
         yield running
 
 
-def pads_of(cluster, port):
-    evaluator = "{key}@{request}".format(**cluster.json["evaluator"])
-    key = cluster.dir / "keys/alice.key"
-    with perch.Client(cluster.json["genesis"], key, evaluator=evaluator) as alice:
-        deadline = time.monotonic() + 30
-        height = alice._network.final_height(deadline)
-        pads = alice._evaluator.port(port, height, deadline).port["pads"]
-    return {pad["name"]: pad for pad in pads}
+def closures(cluster, port):
+    return cluster.wallet("alice", "inquire", port)["closures"]
 
 
 def closed(cluster, port):
-    return "".join(name for name, pad in pads_of(cluster, port).items() if pad["closures"])
+    return "".join(sorted({pad for one in closures(cluster, port) for pad in one["pads"]}))
 
 
 def is_endless(cluster):
-    return [one["until"] for one in pads_of(cluster, "naha")["A"]["closures"]] == [NO_END]
+    return [one["until"] for one in closures(cluster, "naha")] == [0]
 
 
-def test_nothing_opens_if_each_pad_has_its_own_closure(cluster):
+def close(cluster, who, *words):
+    return cluster.wallet(who, "close-pad --port kansai", *words)["receipts"][0]["number"]
+
+
+def test_opening_the_port_ends_no_closure_of_one_pad(cluster):
     for pad in "ABC":
-        cluster.wallet("kansai", "close-pad --port kansai --reason ice --pad", pad)
-    cluster.wallet("kansai", "open-pad --port kansai --all-pads", code=1)
-    assert closed(cluster, "kansai") == "ABC"
+        close(cluster, "kansai", "--reason=ice", "--pad", pad)
+    refused = cluster.wallet("kansai", "open-pad --port kansai --all-pads", code=1)
+    assert refused["code"] == "unknown_closure" and len(refused["closures"]) == 3, refused
     for pad in "ABC":
         cluster.wallet("kansai", "open-pad --port kansai --pad", pad)
 
 
-def test_repairs_outlast_two_closures_of_the_port(cluster):
-    """The first one leaves both pads with the same start."""
-    close = "close-pad --port kansai --reason ice"
-    cluster.wallet("kansai", close, "--pad=A", "--until", EVENING)
-    cluster.wallet("kansai", close, "--pad=B")
-    for end in " --until +1h", "":
-        cluster.wallet("kansai", close + end, "--all-pads")
-        cluster.wallet("kansai", "open-pad --port kansai --all-pads")
-        assert closed(cluster, "kansai") == "AB"
-    for pad in "AB":
-        cluster.wallet("kansai", "open-pad --port kansai --pad", pad)
+ENDS = [(), ("--until", EVENING)]
 
 
-def test_a_repaired_pad_keeps_its_slot_at_the_ports_end(cluster):
-    end = time.strftime("%Y-%m-%dT%H:%M:00Z", time.gmtime(time.time() + 3 * 3600))
-    close = "close-pad --port haneda --reason ice"
-    cluster.wallet("alice", "reserve --port haneda --pad A --for 5m --from", end)
-    cluster.wallet("haneda", close, "--pad=A", "--until=+1h")
-    for _ in range(2):
-        done = cluster.wallet("haneda", close, "--all-pads", "--until", end)
-        assert done["receipts"][0]["ended"] == 0
-    cluster.wallet("haneda", "open-pad --port haneda --all-pads")
-    assert closed(cluster, "haneda") == "A"
-    cluster.wallet("haneda", "open-pad --port haneda --pad A")
+@pytest.mark.parametrize(
+    "repair_end, wind_end", [*itertools.product(ENDS, ENDS), (("--until=+1h",), ENDS[1])]
+)
+def test_a_repair_and_the_wind_are_independent(cluster, repair_end, wind_end):
+    words = {
+        "repair": ("--pad=A", "--reason=repair", *repair_end),
+        "wind": ("--all-pads", "--reason=wind", *wind_end),
+    }
+    for made, ended in itertools.product(itertools.permutations(words), words):
+        numbers = {name: close(cluster, "kansai", *words[name]) for name in made}
+        before = {one["reason"]: one for one in closures(cluster, "kansai")}
+
+        def end(name):
+            option = "--all-pads" if name == "wind" else f"--pad=A --number={numbers[name]}"
+            return cluster.wallet("kansai", "open-pad --port kansai " + option)["closures"]
+
+        (other,) = set(words) - {ended}
+        assert end(ended) == [before[other]]
+        assert before[other]["pads"] == list("ABC" if other == "wind" else "A")
+        assert end(other) == []
 
 
-def test_a_port_is_closed_until_exactly_the_given_time(cluster):
-    cluster.wallet("haneda", "close-pad --port haneda --all-pads --reason wind --until", EVENING)
-    for pad in pads_of(cluster, "haneda").values():
-        assert pad["closures"][0]["until"] == NO_END - 6 * 3_600_000
+def test_several_closures_need_a_number(cluster):
+    ice = close(cluster, "kansai", "--pad=A", "--reason=ice")
+    crane = close(cluster, "kansai", "--pad=A", "--from=+1h", "--until", EVENING)
+    other = close(cluster, "authority", "--pad=A", "--reason=audit")
+    open_pad = "kansai", "open-pad --port kansai --pad A"
+
+    refused = cluster.wallet(*open_pad, code=1)
+    assert refused["code"] == "several", refused
+    assert [(one["number"], one["by"], one["until"]) for one in refused["closures"]] == [
+        (ice, "kansai", 0),
+        (crane, "kansai", NO_END - 6 * 3_600_000),
+        (other, "the authority", 0),
+    ]
+
+    cluster.wallet(*open_pad, "--planned")
+    cluster.wallet(*open_pad)
+    for more in (), ("--number", other):
+        assert cluster.wallet(*open_pad, *more, code=1)["code"] == "other_closure"
+    cluster.wallet("authority", open_pad[1])
 
 
 def test_the_question_comes_after_the_pad_is_closed(cluster):
@@ -98,6 +109,7 @@ def test_the_question_comes_after_the_pad_is_closed(cluster):
             terminal.type(answer)
             terminal.read_until("end by itself")
             assert terminal.wait() == 0 and not is_endless(cluster)
+        cluster.wallet("naha", "open-pad --port naha --pad A")
 
     assert cluster.wallet("naha", ICE)["receipts"][0]["ended"] == 1
     cluster.wallet("naha", "open-pad --port naha --pad A")

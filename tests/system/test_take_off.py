@@ -163,7 +163,7 @@ def stay(cluster):
     take_off = book(cluster, "kansai", "A", 900, "JA4", 1)
     for wrong in ([landing], [], [landing, "--pad", "A"]):
         assert cluster.try_wallet("kansai", "vacated", *wrong)[0] == 2, wrong
-    sign(cluster, "alice", "request_clearance", reservation=bytes.fromhex(landing), nonce=1)
+    cluster.wallet("alice", "request-clearance", landing)
     until(lambda: now_ms() > row["start"], 5, "the window")
     clear(cluster, row, 1, movement=2, pad_state=1, on_pad="")
     cluster.wallet("kansai", f"landed {landing}")
@@ -183,9 +183,9 @@ def reasons(cluster):
     alice = client_of(cluster, "alice")
     row = row_of(cluster, "naha", take_off := book(cluster, "naha", "A", 1, "JA5", 1))
     expect_request(cluster, take_off, "none", "none")
-    before = now_ms()
+    before, seen = now_ms(), {name: row[name] for name in ("port", "pad", "version")}
     alice.submit(
-        ("request_clearance", {"reservation": bytes.fromhex(take_off), "nonce": 1}),
+        ("request_clearance", {"reservation": bytes.fromhex(take_off), "movement": 1, **seen}),
         file=cluster.dir / "request.tx",
     )
     signed = decode("tx", decode("envelope", (cluster.dir / "request.tx").read_bytes())["body"])
@@ -235,32 +235,7 @@ def slow_clock(cluster):
             assert refused.code == "expired", refused
 
 
-def fast_colleague(cluster):
-    """Another device's clock is 4 minutes ahead. Only a landing follows it."""
-    take_off = book(cluster, "haneda", "A", 10800, "JA8", 1)
-    landing = book(cluster, "kansai", "A", 12600, "JA8", 2)
-    nonce = now_ms() + 240000
-    for leg in take_off, landing:
-        sign(cluster, "alice", "request_clearance", reservation=bytes.fromhex(leg), nonce=nonce)
-
-    cluster.wallet("alice", f"request-clearance {landing}")
-    assert cluster.wallet("alice", f"request-clearance {take_off}", code=1)["code"] == "nonce"
-    with client_of(cluster, "alice") as alice:
-        alice.request_clearance(landing)
-        try:
-            raise AssertionError(alice.request_clearance(take_off))
-        except perch.Refused as refused:
-            assert refused.code == "nonce", refused
-    for number, code in (nonce + 2, "nonce"), (nonce + 3, "granted"):
-        fields = {"reservation": bytes.fromhex(landing), "nonce": number}
-        sign(cluster, "alice", "request_clearance", code, **fields)
-
-    assert not cluster.wallet("alice", f"abort {take_off}")["may_start"]
-    fields = {"reservation": bytes.fromhex(take_off), "nonce": nonce + 1}
-    sign(cluster, "alice", "request_clearance", "nonce", **fields)
-
-
-def test_version_2():
+def test_take_off():
     signal.signal(signal.SIGHUP, signal.default_int_handler)  # undo nohup
     with Cluster(nodes=1) as cluster:
         signal_closes_request(cluster, signal.SIGINT)
@@ -270,7 +245,6 @@ def test_version_2():
         stay(cluster)
         if not SANITIZED:  # a sanitizer's library must be loaded first
             slow_clock(cluster)
-        fast_colleague(cluster)
         reasons(cluster)
 
 
@@ -299,7 +273,7 @@ def test_any_movement():
             with mock.patch("time.time", lambda: time.time_ns() / 1e9 - 15):
                 alice.request_clearance(slot)
 
-        sign(cluster, "alice", "request_clearance", reservation=bytes.fromhex(take_off), nonce=1)
+        cluster.wallet("alice", "request-clearance", take_off)
         until(lambda: now_ms() > row["start"], 30, "the window")
         clear(cluster, row, 1)
         until(lambda: wallet_code() == 0, 30, "the wallet asks to land")
