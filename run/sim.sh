@@ -20,11 +20,10 @@
 #   --byzantine N    voters that send false messages, 0 to 2 (0)
 #   --jobs N         number of parallel processes (2)
 #   --flights N      simulate N flights with the real controllers, without a cluster;
-#                    only --seed, --fresh, --protocol, --rough, --jobs, --go-on and
+#                    only --seed, --fresh, --rough, --jobs, --go-on and
 #                    --trace count
 #   --missions N     like --flights, with the real pilots, models of autopilots, and
 #                    radios that fail
-#   --protocol V     with --flights: protocol version; 0: the seed decides (0)
 #   --rough          with --flights: three times as many troubles
 #   --plant NAME     plant this bug; a run must find it
 #   --plant-all      plant each bug in turn; the runs must find it

@@ -43,15 +43,11 @@ static struct setting settings[] = {
 		"0"},
 	{"flights", "N",
 		"simulate N flights with the real controllers, without a "
-		"cluster; of the other options, only --seed, --protocol, "
+		"cluster; of the other options, only --seed, "
 		"--rough, --jobs, --go-on and --trace count"},
 	{"missions", "N",
 		"like --flights, with the real pilots, models of autopilots, "
 		"and radios that fail"},
-	{"protocol", "V",
-		"with --flights: protocol version; 0 (default): the seed "
-		"decides",
-		"0"},
 	{"rough", NULL, "with --flights: three times as many troubles"},
 	{"plant", "NAME", "plant this bug; a run must find it"},
 	{"plant-all", NULL, "plant each bug in turn; the runs must find it"},
@@ -114,7 +110,6 @@ static int run_flights(bool has_missions)
 		.has_missions = has_missions,
 		.run = has_missions ? island_run : apron_run,
 		.jobs = number("jobs", 1, 64),
-		.protocol = number("protocol", 0, protocol_supported()),
 		.rough = options_flag(&given, "rough"),
 		.trace = options_flag(&given, "trace"),
 		.go_on = options_flag(&given, "go-on"),

@@ -13,6 +13,12 @@ time_ms apron_later(struct apron *apron, time_ms low, time_ms high)
 	       apron_draw(apron, low * SECOND_MS, high * SECOND_MS);
 }
 
+time_ms apron_some_time_later(struct apron *apron)
+{
+	return apron_chance(apron, 70) ? apron_later(apron, 2, 45)
+				       : apron_later(apron, 45, 240);
+}
+
 bool apron_chance(struct apron *apron, unsigned percent)
 {
 	return random_chance(&apron->random, 10 * percent);
@@ -26,12 +32,17 @@ struct apron_pad *apron_any_pad(struct apron *apron, struct apron_port *port)
 }
 
 /* The names of ports begin with a, b, c, and pads are A, B, C, D. */
+struct apron_port *apron_port_named(struct apron *apron, struct view name)
+{
+	return &apron->ports[name.data[0] - 'a'];
+}
+
 struct apron_pad *apron_pad_named(
 	struct apron *apron, struct view port, struct view pad)
 {
 	if (port.size == 0 || pad.size == 0)
 		return NULL;
-	return &apron->ports[port.data[0] - 'a'].pads[pad.data[0] - 'A'];
+	return &apron_port_named(apron, port)->pads[pad.data[0] - 'A'];
 }
 
 const char *apron_pad_name(const struct apron_pad *pad)

@@ -17,6 +17,11 @@ enum {
 	APRON_PORTS = 3,
 	APRON_AIRCRAFT = 6,
 	APRON_COMPANIES = 3,
+	APRON_WORKERS = 3, /* at each port */
+	/* A pad has a stop for each worker, and one for its button. */
+	APRON_BUTTON = APRON_WORKERS,
+	APRON_STOPS = APRON_WORKERS + 1,
+	APRON_CLOSURES_MAX = 8,
 	APRON_BOOKINGS_MAX = 128,
 	APRON_LETTERS_MAX = 512,
 	APRON_MOVEMENTS_MAX = 32, /* for each pad */
@@ -24,12 +29,14 @@ enum {
 	APRON_LINES_MAX = 512,
 	APRON_DUTIES_MAX = 16,
 	APRON_LINE_SIZE = 160,
-	APRON_PHONE_AHEAD_MS = 3000,
 	SECOND_MS = 1000,
 	MINUTE_MS = 60 * SECOND_MS,
 };
 #define APRON_NEVER INT64_MAX
 #define APRON_CURRENCY view_text("JPY")
+/* The fields `port` and `pad` of an operation. */
+#define APRON_NAMES(of)                                                        \
+	view_text((of)->port->name), view_text(apron_pad_name(of))
 
 struct apron_aircraft;
 struct apron_port;
@@ -54,24 +61,41 @@ struct apron_basis {
 	bool has_moved_away; /* the landing is at another pad */
 };
 
+/* One person's word that nothing may move on a pad. */
+struct apron_stop {
+	/* It has become final, or the button was pressed. 0: there is none. */
+	time_ms since;
+	time_ms renewed_at; /* the last repetition */
+	time_ms leaves_at;  /* its person is on the pad until then */
+	time_ms release_at; /* when somebody next signs its release */
+	uint64_t number;    /* 0: the ledger does not show it */
+	bool is_forgotten;  /* its person goes home without a release */
+};
+
+/* A closure that the staff have signed, and not opened. */
+struct apron_closure {
+	uint64_t number, step;
+	time_ms final_at;
+	time_ms from, until; /* from 0: it was not planned */
+	time_ms open_at;     /* when somebody next signs its opening */
+};
+
 struct apron_pad {
 	struct apron_port *port;
 	size_t index;
 	struct station_pad *device;
 	struct apron_aircraft *aircraft; /* the aircraft that stands here */
 	struct apron_aircraft *mover;    /* descends or spins up on an order */
-	/* When the staff mean to open it, release it, and remove a crate. */
-	time_ms open_at, release_at, crate_until;
+	time_ms crate_until;             /* when the staff remove a crate */
+	struct apron_stop stops[APRON_STOPS];
+	time_ms stopped_at; /* since then it has had a stop; 0: it has none */
+	struct apron_closure closures[APRON_CLOSURES_MAX];
 
-	/* The final ledger. A `step` counts the granted operations. */
+	/* The final ledger. A `step` counts the executed operations. */
 	char group;
-	struct record_closure closures[2]; /* immediate, planned */
-	time_ms closed_at[2];              /* when each became final */
-	uint64_t closed_step[2];
 	bool is_blocked;
 	time_ms unusable_until;
-	bool is_reported_stopped; /* the report's reason says so */
-	time_ms stopped_at; /* by the staff; 0: not stopped, or released */
+	bool is_shown_stopped, is_shown_closed;
 	uint64_t released_step;
 	uint64_t named_step[APRON_AIRCRAFT]; /* an emergency for this pad */
 	struct apron_basis bases[APRON_AIRCRAFT][2]; /* by is_arrival */
@@ -79,12 +103,7 @@ struct apron_pad {
 	/* For the checks. */
 	time_ms troubled_at; /* the last time with a reason to say stop */
 	time_ms released_at; /* the end of the last stop */
-	time_ms queued_at; /* a landing last delayed its aircraft's take-off */
 	time_ms held_until[APRON_AIRCRAFT]; /* an old order may be obeyed */
-	time_ms kept_until[APRON_AIRCRAFT]; /* after an offer of another pad */
-	time_ms offered_at[APRON_AIRCRAFT], kept_from[APRON_AIRCRAFT];
-	struct id kept_for[APRON_AIRCRAFT]; /* the landing */
-	const struct apron_port *offered_port[APRON_AIRCRAFT];
 	time_ms owed_until[APRON_AIRCRAFT]; /* the end of its order, without
 					       `stop` */
 	time_ms done_at[APRON_DUTIES_MAX]; /* the last time without this duty */
@@ -92,7 +111,7 @@ struct apron_pad {
 	time_ms faulty_at;     /* the last time with a reason to report it */
 	time_ms broken_off_at; /* the device saw a cleared landing go around */
 	bool was_seen_empty;   /* when its sensor last worked */
-	time_ms unusable_at[APRON_AIRCRAFT]; /* last time it could not land */
+	time_ms fit_at;   /* the last time with nothing that a pilot must see */
 	time_ms free_at;  /* the last time at which it was not wrongly held */
 	time_ms known_at; /* a new pad: when its controller has read of it */
 	time_ms overruled_at; /* people have last closed it */
@@ -105,7 +124,7 @@ struct apron_pad {
 struct apron_port {
 	const char *name;
 	size_t index;
-	struct key key;
+	struct key key, workers[APRON_WORKERS];
 	struct station station;
 	bool sees_flights; /* its sensors know a flight without an order, too */
 	time_ms buffers;
@@ -121,8 +140,11 @@ struct apron_port {
 			      else since */
 	time_ms left_at;   /* the beginning of the time before `awake_at` */
 	time_ms regrouped_at;
-	time_ms misled_at;  /* the staff's last `revoke` while a node lied */
-	time_ms cheated_at; /* an evaluator has last begun to lie */
+	bool is_suspended;
+	time_ms suspended_until; /* in the future while it is suspended */
+	time_ms readmit_at;      /* when the authority next signs the end */
+	time_ms wiped_at;        /* its controllers last got empty disks */
+	time_ms cheated_at;      /* an evaluator has last begun to lie */
 };
 
 /* A live reservation on the final ledger. */
@@ -154,6 +176,7 @@ struct apron_request {
 	uint64_t nonce, step;
 	time_ms made_at, block_time;
 	bool is_to_land;
+	struct id reservation;
 };
 
 /* The final operations about an aircraft's present flight. */
@@ -162,17 +185,12 @@ struct apron_record {
 	struct apron_request requests[APRON_REQUESTS_MAX];
 	struct apron_request answered; /* by the last clearance to take off */
 	time_ms answered_time;         /* the block time of that clearance */
-	time_ms aborted_at, abort_made_at; /* final and not lifted; signed */
+	time_ms aborted_at, last_abort_at; /* final and not lifted; final */
 	time_ms gone_around_at; /* the same for a person's go-around */
 	time_ms declared_at, declared_start; /* its last emergency and window */
-	unsigned stopped_ports; /* bits of those that this go-around concerns */
 	bool has_emergency;
-	bool is_assigned;  /* a port's go-around has made its landing contingent
-			    */
-	time_ms stayed_at; /* its port has refuted the emergency */
-	bool is_sent_around; /* by a port */
+	time_ms stayed_at;   /* its port has refuted the emergency */
 	bool is_belied;      /* a third port has reported its landing */
-	bool is_ended;       /* people have ended its landing */
 	bool is_misreported; /* by its destination, as landed */
 	time_ms excused_at;  /* the ledger refused its take-off for a reason */
 };
@@ -201,9 +219,13 @@ struct apron_aircraft {
 	struct apron_flight flight, next;
 
 	/* The pilot. */
-	time_ms ask_at;       /* no request before this */
-	time_ms resumes_at;   /* no order is obeyed before this */
-	time_ms tidy_at;      /* left-over reservations stay until then */
+	time_ms ask_at;     /* no request before this */
+	time_ms resumes_at; /* no order is obeyed before this */
+	time_ms tidy_at;    /* left-over reservations stay until then */
+	time_ms choose_at;  /* the next look at the list of places */
+	/* A program flies to `flight.to`, and repeats its request for that pad.
+	 * A person takes over at this time. 0: a person flies. */
+	time_ms fixed_until;
 	bool is_by_hand;      /* the descent has no order */
 	bool has_given_up;    /* switched off after an emergency */
 	bool is_in_emergency; /* the pilot has declared one in this flight */
@@ -215,7 +237,9 @@ struct apron_aircraft {
 	struct apron_record record;
 	time_ms troubled_at; /* as in struct apron_pad */
 	time_ms served_at;   /* the last time at which it did not wait */
-	const struct apron_pad *offered; /* its landing's pad since then */
+	/* Its landing after the last block, if the ledger had it in the air. */
+	struct apron_booking last_landing;
+	bool has_moved; /* its operator has moved a landing in this block */
 	time_ms overruled_at; /* people have last changed its flight */
 };
 
@@ -226,7 +250,7 @@ struct apron_letter {
 	enum { BY_CONTROLLER, BY_STAFF, BY_PILOT, BY_AUTHORITY } by;
 	struct apron_aircraft *aircraft; /* BY_PILOT */
 	bool is_in_air;                  /* its aircraft, at `made_at` */
-	bool is_to_land;                 /* the meaning of a request */
+	size_t worker; /* BY_STAFF: who signs; APRON_BUTTON: the port's key */
 };
 
 struct apron_line {
@@ -243,7 +267,6 @@ struct apron {
 	const struct apron_options *options;
 	uint64_t seed;
 	struct random random;
-	unsigned protocol;
 	time_ms began_at, now;
 	struct apron_port ports[APRON_PORTS];
 	struct apron_aircraft aircraft[APRON_AIRCRAFT];
@@ -283,8 +306,11 @@ struct apron {
 time_ms apron_draw(struct apron *apron, time_ms low, time_ms high);
 /* Return a time from `low` to `high` seconds from now. */
 time_ms apron_later(struct apron *apron, time_ms low, time_ms high);
+/* Return the end of a trouble. Most are short, and some last for minutes. */
+time_ms apron_some_time_later(struct apron *apron);
 bool apron_chance(struct apron *apron, unsigned percent);
 struct apron_pad *apron_any_pad(struct apron *apron, struct apron_port *port);
+struct apron_port *apron_port_named(struct apron *apron, struct view name);
 /* These return NULL for a name that the world does not have. */
 struct apron_pad *apron_pad_named(
 	struct apron *apron, struct view port, struct view pad);

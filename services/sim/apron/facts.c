@@ -1,74 +1,34 @@
 /* sim/apron/facts.c -- see facts.h. */
 #include "facts.h"
 
-#include <string.h>
-
-#include "base/check.h"
 #include "ledger.h"
-#include "ledger/if_open.h"
 #include "rules.h"
+#include "staff.h"
 #include "story.h"
-
-#define DECODE(rule, out, fact)                                                \
-	do {                                                                   \
-		enum err err_ = rule##_decode(out, (fact)->op->body);          \
-		CHECK(err_ == ERR_OK);                                         \
-	} while (0)
-
-static struct apron_port *port_named(struct apron *apron, struct view name)
-{
-	return apron_pad_named(apron, name, view_text("A"))->port;
-}
 
 /* ---- pilots ---- */
 
-/* Only the port that gets the request can read it. Other ports may go on
- * keeping their pads, but need not. */
-static void accept_offers(struct apron *apron,
-	const struct apron_aircraft *aircraft,
-	const struct apron_booking *asked)
-{
-	for (size_t i = 0; i < APRON_PORTS * STATION_PADS_MAX; i++) {
-		struct apron_pad *pad = &apron->ports[i / STATION_PADS_MAX]
-						 .pads[i % STATION_PADS_MAX];
-
-		pad->offered_at[aircraft->index] = 0;
-		if (pad->port == asked->pad->port &&
-			id_equal(&pad->kept_for[aircraft->index], &asked->id))
-			pad->kept_until[aircraft->index] = 0;
-	}
-}
-
-/* True if the aircraft may still come to a pad that it has lost. */
-static bool has_open_offer(const struct apron *apron,
-	const struct apron_aircraft *aircraft, const struct apron_port *port)
-{
-	for (size_t i = 0; i < port->pad_count; i++) {
-		if (apron->now < port->pads[i].kept_until[aircraft->index])
-			return true;
-	}
-	return false;
-}
-
+/* Only a pilot who has seen an abort can lift it. */
 static void on_request(struct apron *apron, const struct apron_fact *fact)
 {
 	const struct apron_letter *letter = fact->letter;
 	struct apron_record *record = &letter->aircraft->record;
 	struct op_request_clearance op;
 
-	DECODE(op_request_clearance, &op, fact);
+	FACT_DECODE(op_request_clearance, &op, fact);
+	bool is_to_land = op.movement == MOVEMENT_ARRIVAL;
 	record->requests[record->request_count++ % APRON_REQUESTS_MAX] =
-		(struct apron_request){op.nonce, apron->step, letter->made_at,
-			state_time(apron->state), letter->is_to_land};
-	if (letter->made_at > record->abort_made_at)
+		(struct apron_request){
+			ledger_read(apron, &op.reservation).nonce, apron->step,
+			letter->made_at, state_time(apron->state), is_to_land,
+			op.reservation};
+	if (letter->made_at >= record->last_abort_at)
 		record->aborted_at = 0;
 	record->gone_around_at = 0;
-	accept_offers(apron, letter->aircraft, &fact->before);
 
 	story_add(apron, fact->before.pad, letter->aircraft,
 		"ledger: %s asks to %s (signed %.1f s ago)",
-		letter->aircraft->name,
-		letter->is_to_land ? "land" : "take off",
+		letter->aircraft->name, is_to_land ? "land" : "take off",
 		(double)(apron->now - letter->made_at) / SECOND_MS);
 	apron_invite_trouble(apron, fact->before.pad, 3);
 }
@@ -80,8 +40,7 @@ static void on_abort(struct apron *apron, const struct apron_fact *fact)
 
 	if (record->aborted_at == 0)
 		record->aborted_at = apron->now;
-	record->abort_made_at =
-		latest(record->abort_made_at, fact->letter->made_at);
+	record->last_abort_at = apron->now;
 	story_add(apron, fact->before.pad, aircraft,
 		"ledger: the pilot of %s has aborted the take-off",
 		aircraft->name);
@@ -93,13 +52,13 @@ static void on_emergency(struct apron *apron, const struct apron_fact *fact)
 	struct op_declare_emergency op;
 	struct detail_granted slot;
 
-	DECODE(op_declare_emergency, &op, fact);
+	FACT_DECODE(op_declare_emergency, &op, fact);
 	enum err err = detail_granted_decode(&slot, fact->receipt->details);
 	CHECK(err == ERR_OK);
 	struct apron_pad *named = apron_pad_named(apron, op.port, op.pad);
-	if (named != NULL && !if_open_is_marked(fact->letter->tx.id.bytes))
+	if (named != NULL && op.insists != 0)
 		named->named_step[aircraft->index] = apron->step;
-	aircraft->record.has_emergency = true;
+	aircraft->record.has_emergency = aircraft->has_moved = true;
 	aircraft->record.declared_at = apron->now;
 	aircraft->record.declared_start = (time_ms)slot.start;
 	aircraft->record.gone_around_at = aircraft->record.stayed_at = 0;
@@ -110,59 +69,14 @@ static void on_emergency(struct apron *apron, const struct apron_fact *fact)
 			      : "without naming a pad");
 }
 
-/* The port may keep the pad in a window that an aircraft in the air has lost.
- */
-static void allow_keeping(struct apron *apron, const struct apron_booking *lost)
-{
-	struct apron_pad *pad = lost->pad;
-	size_t i = lost->aircraft->index;
-	time_ms due = latest(lost->start, apron->now);
-	time_ms healthy = rules_healthy_since(apron, pad->port);
-
-	pad->kept_for[i] = lost->id;
-	if (apron->now >= pad->kept_until[i] || lost->start < pad->kept_from[i])
-		pad->kept_from[i] = lost->start;
-	pad->kept_until[i] = latest(pad->kept_until[i],
-		earlier_of(lost->end, latest(due, healthy) + 5 * MINUTE_MS));
-}
-
-/* The first slot must be kept; a later one may be. So may a slot at a port that
- * the flight has only passed through, and one that its controller has not seen.
- */
-static void keep_old_pad(struct apron *apron, const struct apron_fact *fact,
-	const struct apron_booking *before)
-{
-	struct apron_booking after = ledger_read(apron, &before->id);
-	struct apron_aircraft *aircraft = before->aircraft;
-	struct apron_pad *pad = before->pad;
-	time_ms due = latest(before->start, apron->now);
-
-	if ((after.flags & RECORD_AIRBORNE) == 0 ||
-		(after.pad == pad && after.start <= due &&
-			before->start < after.end))
-		return;
-
-	time_ms healthy = rules_healthy_since(apron, pad->port);
-	bool is_own = fact->letter->by == BY_CONTROLLER &&
-		      after.pad->port == pad->port;
-	bool is_excused = has_open_offer(apron, aircraft, pad->port) ||
-			  (!is_own && (aircraft->record.has_emergency ||
-					      apron->now < healthy));
-	size_t i = aircraft->index;
-
-	pad->offered_at[i] = is_excused ? 0 : apron->now;
-	pad->offered_port[i] = after.pad->port;
-	allow_keeping(apron, before);
-}
-
-/* Rule 8. Earlier protocol versions cannot refuse such a go-around. */
+/* Rule 8. */
 static void check_crossing(struct apron *apron, const struct apron_fact *fact)
 {
 	const struct apron_booking *before = &fact->before;
 	const struct apron_record *record = &before->aircraft->record;
 
-	if (apron->protocol >= 3 && before->start == record->declared_start &&
-		before->end == before->start + EMERGENCY_MS &&
+	if (before->state == RESERVATION_CONTINGENT &&
+		before->start == record->declared_start &&
 		fact->letter->made_at < record->declared_at)
 		story_fail(apron, 8, before->pad, before->aircraft,
 			"a go-around has ended a later emergency of %s",
@@ -173,117 +87,48 @@ static void on_go_around(struct apron *apron, const struct apron_fact *fact)
 {
 	struct apron_aircraft *aircraft = fact->before.aircraft;
 	struct apron_booking after = ledger_read(apron, &fact->before.id);
-	bool is_by_person = fact->letter->by != BY_CONTROLLER;
+	bool is_own = fact->letter->by == BY_PILOT;
 
-	if (is_by_person && aircraft->record.gone_around_at == 0) {
+	if (aircraft->record.gone_around_at == 0)
 		aircraft->record.gone_around_at = apron->now;
-		aircraft->record.stopped_ports = 0;
-	}
-	if (is_by_person)
-		aircraft->record.stopped_ports |=
-			1u << fact->before.pad->port->index |
-			1u << after.pad->port->index;
-	aircraft->record.is_assigned = fact->letter->by != BY_PILOT &&
-				       after.state == RESERVATION_CONTINGENT;
+	aircraft->has_moved |= is_own;
 
 	story_add(apron, fact->before.pad, aircraft,
-		"ledger: %s sends %s around, to %s %s in %.0f s%s",
-		fact->letter->by == BY_PILOT ? "its pilot"
-		: is_by_person               ? "the port's staff"
-					     : "the controller",
-		aircraft->name, after.pad->port->name,
-		apron_pad_name(after.pad),
+		"ledger: %s sends %s around, to %s %s in %.0f s",
+		is_own ? "its operator" : "the port", aircraft->name,
+		after.pad->port->name, apron_pad_name(after.pad),
 		(double)(latest(after.start, apron->now) - apron->now) /
-			SECOND_MS,
-		after.state == RESERVATION_CONTINGENT ? " (contingent)" : "");
+			SECOND_MS);
 	check_crossing(apron, fact);
-	aircraft->record.is_sent_around |= fact->letter->by != BY_PILOT;
-	keep_old_pad(apron, fact, &fact->before);
-	if (is_by_person)
-		return;
-	rules_on_withdrawal(apron, &fact->before);
-	rules_on_offer(apron, &fact->before, &after);
 }
 
 static void on_ended(struct apron *apron, const struct apron_fact *fact)
 {
 	struct apron_aircraft *aircraft = fact->before.aircraft;
 
-	aircraft->record.is_ended |= fact->op->kind != OP_CANCEL;
 	story_add(apron, fact->before.pad, aircraft,
 		"ledger: people have ended a reservation of %s (`%s`)",
 		aircraft->name, op_find(fact->op->kind)->name);
 }
 
-/* ---- staff ---- */
-
-static void on_closed(struct apron *apron, const struct apron_fact *fact)
-{
-	struct op_close_pad op;
-
-	DECODE(op_close_pad, &op, fact);
-	struct apron_pad *pad = apron_pad_named(apron, op.port, op.pad);
-	bool is_planned = op.from != 0;
-
-	for (size_t i = 0; i < apron->booking_count; i++) {
-		if (apron->bookings[i].pad == pad)
-			keep_old_pad(apron, fact, &apron->bookings[i]);
-	}
-
-	pad->closed_at[is_planned] = apron->now;
-	pad->closed_step[is_planned] = apron->step;
-	pad->troubled_at = pad->overruled_at = apron->now;
-	if (is_planned)
-		story_add(apron, pad, NULL,
-			"ledger: the staff close the pad in %.0f s",
-			(double)((time_ms)op.from - apron->now) / SECOND_MS);
-	else
-		story_add(apron, pad, NULL,
-			"ledger: the staff have closed the pad");
-}
-
-static void on_opened(struct apron *apron, const struct apron_fact *fact)
-{
-	struct op_open_pad op;
-
-	DECODE(op_open_pad, &op, fact);
-	story_add(apron, apron_pad_named(apron, op.port, op.pad), NULL,
-		"ledger: the staff have opened the pad");
-}
-
-static void stop_pad(struct apron *apron, struct apron_pad *pad)
-{
-	if (pad->stopped_at == 0)
-		pad->stopped_at = apron->now;
-	pad->troubled_at = apron->now;
-}
+/* ---- staff, beside staff.c, and the authority ---- */
 
 static void on_unusable(struct apron *apron, const struct apron_fact *fact)
 {
 	struct op_report_unusable op;
 
-	DECODE(op_report_unusable, &op, fact);
+	FACT_DECODE(op_report_unusable, &op, fact);
 	struct apron_pad *pad = apron_pad_named(apron, op.port, op.pad);
+	bool is_own = fact->letter->by == BY_CONTROLLER;
 
-	if (fact->letter->by == BY_CONTROLLER) {
-		story_add(apron, pad, NULL,
-			"ledger: the controller reports the pad as %s%.*s",
-			op.reason.size == 0 ? "usable" : "unusable: ",
-			(int)op.reason.size, (const char *)op.reason.data);
+	story_add(apron, pad, NULL, "ledger: %s the pad as %s%.*s",
+		is_own ? "the controller reports" : "the staff report",
+		op.reason.size == 0 ? "usable" : "unusable: ",
+		(int)op.reason.size, (const char *)op.reason.data);
+	if (is_own)
 		rules_on_unusable(apron, pad, op.reason.size > 0);
-	} else if (op.reason.size > 0) {
-		stop_pad(apron, pad);
-		story_add(apron, pad, NULL,
-			"ledger: the staff have stopped the pad");
-	} else {
-		if (pad->stopped_at != 0) {
-			pad->released_step = apron->step;
-			pad->released_at = apron->now;
-		}
-		pad->stopped_at = 0;
-		story_add(apron, pad, NULL,
-			"ledger: the staff have released the pad");
-	}
+	else
+		pad->troubled_at = pad->faulty_at = pad->fit_at = apron->now;
 }
 
 static void on_revoked(struct apron *apron, const struct apron_fact *fact)
@@ -298,18 +143,23 @@ static void on_revoked(struct apron *apron, const struct apron_fact *fact)
 		fact->before.aircraft->name);
 	if (is_own)
 		rules_on_withdrawal(apron, &fact->before);
-	else
-		stop_pad(apron, fact->before.pad);
-	if (!is_own &&
-		apron->now <
-			fact->before.pad->port->station.until[STATION_LIED_TO])
-		fact->before.pad->port->misled_at = apron->now;
+}
 
-	/* The end of an emergency's window does not steer its aircraft. */
-	if (fact->before.state == RESERVATION_CONTINGENT &&
-		(fact->before.flags & RECORD_AIRBORNE) != 0) {
-		fact->before.pad->offered_at[fact->before.aircraft->index] = 0;
-		allow_keeping(apron, &fact->before);
+static void on_status(struct apron *apron, const struct apron_fact *fact)
+{
+	struct op_set_party op;
+
+	FACT_DECODE(op_set_party, &op, fact);
+	for (size_t i = 0; i < APRON_PORTS; i++) {
+		struct apron_port *port = &apron->ports[i];
+
+		if (!key_equal(&port->key, &op.party))
+			continue;
+		port->is_suspended = op.up == 0;
+		port->suspended_until =
+			latest(port->suspended_until, apron->staff_at);
+		story_add_port(apron, port, "ledger: the port is %s",
+			op.up == 0 ? "suspended" : "readmitted");
 	}
 }
 
@@ -317,7 +167,7 @@ static void on_vacated(struct apron *apron, const struct apron_fact *fact)
 {
 	struct op_vacated op;
 
-	DECODE(op_vacated, &op, fact);
+	FACT_DECODE(op_vacated, &op, fact);
 	struct apron_pad *pad = apron_pad_named(apron, op.port, op.pad);
 	bool is_own = fact->letter->by == BY_CONTROLLER;
 
@@ -334,8 +184,8 @@ static void on_rule(struct apron *apron, const struct apron_fact *fact)
 {
 	struct op_set_port_rule op;
 
-	DECODE(op_set_port_rule, &op, fact);
-	struct apron_port *port = port_named(apron, op.port);
+	FACT_DECODE(op_set_port_rule, &op, fact);
+	struct apron_port *port = apron_port_named(apron, op.port);
 
 	port->ruled_at = apron->now;
 	story_add_port(apron, port, "ledger: the port has a rule about storms");
@@ -349,7 +199,7 @@ static void on_cleared(struct apron *apron, const struct apron_fact *fact)
 	struct apron_record *record = &aircraft->record;
 	struct op_clear op;
 
-	DECODE(op_clear, &op, fact);
+	FACT_DECODE(op_clear, &op, fact);
 	story_add(apron, fact->before.pad, aircraft,
 		"ledger: %s is cleared to %s for %.0f s", aircraft->name,
 		op.movement == MOVEMENT_ARRIVAL ? "land" : "take off",
@@ -362,6 +212,8 @@ static void on_cleared(struct apron *apron, const struct apron_fact *fact)
 	record->answered_time = state_time(apron->state);
 	for (size_t i = 0; i < APRON_REQUESTS_MAX; i++) {
 		if (record->requests[i].nonce == op.nonce &&
+			id_equal(&record->requests[i].reservation,
+				&op.reservation) &&
 			record->requests[i].step > record->answered.step)
 			record->answered = record->requests[i];
 	}
@@ -389,7 +241,7 @@ static void on_report(struct apron *apron, const struct apron_fact *fact)
 	struct detail_fact detail;
 	struct op_landed op;
 
-	DECODE(op_landed, &op, fact);
+	FACT_DECODE(op_landed, &op, fact);
 	enum err err = detail_fact_decode(&detail, fact->receipt->details);
 	CHECK(err == ERR_OK);
 	struct apron_pad *pad = apron_pad_named(apron, op.port, op.pad);
@@ -439,6 +291,8 @@ static void on_refused(struct apron *apron, const struct apron_fact *fact)
 		aircraft != NULL ? aircraft->name : "", refusal_name(code));
 	if (fact->op->kind == OP_DECLARE_EMERGENCY)
 		rules_on_refused_emergency(apron, letter, code);
+	if (fact->op->kind == OP_LEAVE_EARLY && code == REFUSAL_TOO_EARLY)
+		rules_on_refused_leave(apron, &fact->before);
 	if (aircraft != NULL && fact->op->kind == OP_CLEAR &&
 		code == REFUSAL_DESTINATION)
 		aircraft->record.excused_at = apron->now;
@@ -463,20 +317,20 @@ void facts_on_op(struct apron *apron, const struct apron_fact *fact)
 		{OP_CANCEL, on_ended},
 		{OP_END_FLIGHT, on_ended},
 		{OP_TERMINATE, on_ended},
-		{OP_CLOSE_PAD, on_closed},
-		{OP_OPEN_PAD, on_opened},
+		{OP_SET_PARTY, on_status},
 		{OP_REPORT_UNUSABLE, on_unusable},
 		{OP_REVOKE, on_revoked},
 		{OP_VACATED, on_vacated},
 		{OP_SET_PORT_RULE, on_rule},
 	};
 
+	apron->step++;
+	staff_on_op(apron, fact);
 	if (fact->receipt->code != REFUSAL_GRANTED) {
 		on_refused(apron, fact);
 		return;
 	}
 
-	apron->step++;
 	if (fact->letter->by != BY_CONTROLLER && fact->before.pad != NULL &&
 		fact->op->kind != OP_REQUEST_CLEARANCE)
 		fact->before.aircraft->overruled_at =
@@ -501,12 +355,10 @@ static void read_pad(struct apron *apron, struct apron_pad *pad,
 
 	if (pad->index == pad->port->pad_count) {
 		pad->port->pad_count++;
-		pad->troubled_at = pad->free_at = apron->now;
+		pad->troubled_at = pad->free_at = pad->fit_at = apron->now;
 		pad->known_at = rules_healthy_since(apron, pad->port);
 		pad->known_at =
 			latest(pad->known_at, apron->now + STATION_SETTLE_MS);
-		for (size_t i = 0; i < APRON_AIRCRAFT; i++)
-			pad->unusable_at[i] = apron->now;
 		story_add(
 			apron, pad, NULL, "ledger: the port has this new pad");
 	} else if (pad->group != group) {
@@ -519,18 +371,17 @@ static void read_pad(struct apron *apron, struct apron_pad *pad,
 	pad->group = group;
 	pad->is_blocked = record->blocked != 0;
 	pad->unusable_until = (time_ms)record->unusable_until;
-	pad->is_reported_stopped =
-		record->unusable.size >= 5 &&
-		memcmp(record->unusable.data, "stop:", 5) == 0;
+	pad->is_shown_stopped = record->stops_count > 0;
 
-	memset(pad->closures, 0, sizeof(pad->closures));
+	/* A closure that has an end stays in the record after that. */
+	pad->is_shown_closed = false;
 	for (size_t i = 0; i < record->closures_count; i++)
-		pad->closures[record->closures[i].planned] =
-			record->closures[i];
+		pad->is_shown_closed |= (time_ms)record->closures[i].until >
+					apron->now + 60 * MINUTE_MS;
 }
 
 /* A movement needs a clearance. A landing may also have a contingent window,
- * but only after its pilot's emergency, or if a port had to assign it. */
+ * but only after its pilot's emergency. */
 static bool permits(const struct apron_booking *booking, bool is_arrival)
 {
 	const struct apron_record *record = &booking->aircraft->record;
@@ -538,8 +389,7 @@ static bool permits(const struct apron_booking *booking, bool is_arrival)
 	if (booking->state == RESERVATION_CLEARED)
 		return (booking->movement == MOVEMENT_ARRIVAL) == is_arrival;
 	return is_arrival && booking->state == RESERVATION_CONTINGENT &&
-	       (booking->flags & RECORD_AIRBORNE) != 0 &&
-	       (record->has_emergency || record->is_assigned);
+	       (booking->flags & RECORD_AIRBORNE) != 0 && record->has_emergency;
 }
 
 /* By rule 8, another port's `landed` ends no right to a contingent window, even
@@ -616,4 +466,6 @@ void facts_on_block(struct apron *apron, uint32_t ports)
 		if (ports >> i & 1)
 			read_port(apron, &apron->ports[i]);
 	}
+	for (size_t i = 0; i < APRON_AIRCRAFT; i++)
+		rules_check_move(apron, &apron->aircraft[i]);
 }

@@ -1,7 +1,8 @@
 /* sim/apron/flyer.c -- see flyer.h.
  *
  * An aircraft moves on its pad's order alone, whatever the ledger says. A pilot
- * reads the final ledger every few seconds, as the wallet does.
+ * reads the final ledger every few seconds, as the wallet does. A plain program
+ * reads nothing: it flies to its booked pad, and asks for that.
  */
 #include "flyer.h"
 
@@ -9,16 +10,19 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "choice.h"
 #include "ledger.h"
-#include "ledger/if_open.h"
 #include "plan.h"
 #include "rules.h"
 #include "story.h"
 
 enum {
 	LOOK_MS = 3 * SECOND_MS,
-	RENEW_MS = 30 * SECOND_MS, /* a request to take off */
-	REPEAT_MS = 8 * SECOND_MS, /* a request that the ledger lacks */
+	RENEW_MS = 30 * SECOND_MS,  /* a request to take off */
+	REPEAT_MS = 8 * SECOND_MS,  /* a request that the ledger lacks */
+	CHOICE_MS = 15 * SECOND_MS, /* a pilot needs this to choose a place */
+	/* A pilot gives up on a pad that looks free, but gives no order. */
+	DOUBT_MS = 70 * SECOND_MS,
 	/* A movement that ends this soon goes on after `stop`. */
 	COMMITTED_MS = 3 * SECOND_MS,
 	/* After this wait in the air, a pilot declares an emergency. After the
@@ -100,24 +104,30 @@ static void carry_on(struct apron *apron, struct apron_aircraft *aircraft,
 
 /* ---- the pilot's phone ---- */
 
-struct apron_letter flyer_request(
-	struct apron *apron, struct apron_aircraft *aircraft, time_ms ahead)
+static bool is_fixed(
+	const struct apron *apron, const struct apron_aircraft *aircraft)
+{
+	return apron->now < aircraft->fixed_until;
+}
+
+struct apron_letter flyer_request(struct apron *apron,
+	struct apron_aircraft *aircraft, const struct apron_booking *booking)
 {
 	struct apron_letter letter = ledger_by_pilot(apron, aircraft);
-	struct op_request_clearance op = {letter.is_in_air
-						  ? aircraft->flight.landing
-						  : aircraft->flight.take_off,
-		(uint64_t)(apron->now + ahead)};
+	const struct apron_pad *pad =
+		is_fixed(apron, aircraft) ? aircraft->flight.to : booking->pad;
+	struct op_request_clearance op = {booking->id,
+		letter.is_in_air ? MOVEMENT_ARRIVAL : MOVEMENT_DEPARTURE,
+		APRON_NAMES(pad), booking->version};
 
-	letter.is_to_land = letter.is_in_air;
 	LEDGER_OP(&letter, OP_REQUEST_CLEARANCE, op_request_clearance, &op);
 	return letter;
 }
 
-static void request(
-	struct apron *apron, struct apron_aircraft *aircraft, time_ms again_ms)
+static void request(struct apron *apron, struct apron_aircraft *aircraft,
+	const struct apron_booking *booking, time_ms again_ms)
 {
-	struct apron_letter letter = flyer_request(apron, aircraft, 0);
+	struct apron_letter letter = flyer_request(apron, aircraft, booking);
 
 	aircraft->ask_at = apron->now + again_ms;
 	ledger_send(apron, &letter);
@@ -131,17 +141,15 @@ void flyer_declare(struct apron *apron, struct apron_aircraft *aircraft,
 	if (pad != NULL) {
 		op.port = view_text(pad->port->name);
 		op.pad = view_text(apron_pad_name(pad));
+		op.insists = apron_chance(apron, 70);
 	}
+	aircraft->fixed_until = 0;
 	aircraft->is_in_emergency = true;
 	aircraft->declare_at = aircraft->emergency_moves > 0
 				       ? apron_later(apron, 1, 6)
 				       : apron->now + MINUTE_MS;
-
-	struct apron_letter letter = ledger_by_pilot(apron, aircraft);
-	if (apron_has_desks(apron) && apron_chance(apron, 60))
-		if_open_mark(letter.tx.id.bytes);
-	LEDGER_SEND(
-		apron, letter, OP_DECLARE_EMERGENCY, op_declare_emergency, &op);
+	LEDGER_SEND(apron, ledger_by_pilot(apron, aircraft),
+		OP_DECLARE_EMERGENCY, op_declare_emergency, &op);
 }
 
 /* ---- the two ends of a flight ---- */
@@ -149,6 +157,7 @@ void flyer_declare(struct apron *apron, struct apron_aircraft *aircraft,
 static void forget_flight(struct apron *apron, struct apron_aircraft *aircraft)
 {
 	aircraft->flight.kind = aircraft->next.kind = FLIGHT_NONE;
+	aircraft->fixed_until = 0;
 	aircraft->tidy_at = latest(aircraft->tidy_at, apron->now + PATIENCE_MS);
 	enter(apron, aircraft, PHASE_IDLE, apron->now + LOOK_MS);
 }
@@ -332,6 +341,21 @@ static void give_up(struct apron *apron, struct apron_aircraft *aircraft,
 	forget_flight(apron, aircraft);
 }
 
+/* An aircraft that is ready leaves early if a landing waits for its pad. */
+static void make_way(struct apron *apron, struct apron_aircraft *aircraft,
+	const struct apron_booking *take_off)
+{
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		const struct apron_booking *landing = &apron->bookings[i];
+
+		if (landing->pad == aircraft->pad && landing->asked != 0 &&
+			(landing->flags & RECORD_AIRBORNE) != 0) {
+			plan_leave_first(apron, aircraft, take_off);
+			return;
+		}
+	}
+}
+
 static void step_ready(struct apron *apron, struct apron_aircraft *aircraft)
 {
 	const struct apron_flight *flight = &aircraft->flight;
@@ -350,7 +374,11 @@ static void step_ready(struct apron *apron, struct apron_aircraft *aircraft)
 	} else if (take_off == NULL || aircraft->has_given_up ||
 		   apron->now >= take_off->end) {
 		give_up(apron, aircraft, take_off);
-	} else if (apron->now < flight->starts_at - 5 * SECOND_MS) {
+	} else if (aircraft->pad != NULL && flight->kind != FLIGHT_INBOUND &&
+		   apron->now < take_off->start - 5 * SECOND_MS) {
+		make_way(apron, aircraft, take_off);
+	} else if (aircraft->pad == NULL &&
+		   apron->now < flight->starts_at - 5 * SECOND_MS) {
 		aircraft->next_at = flight->starts_at - 5 * SECOND_MS;
 	} else if (flight->kind == FLIGHT_INBOUND) {
 		story_add(apron, NULL, aircraft, "%s takes off from a field",
@@ -360,7 +388,7 @@ static void step_ready(struct apron *apron, struct apron_aircraft *aircraft)
 		carry_on(apron, aircraft, take_off->pad);
 	} else if (take_off->state == RESERVATION_CONFIRMED &&
 		   apron->now >= aircraft->ask_at) {
-		request(apron, aircraft, RENEW_MS);
+		request(apron, aircraft, take_off, RENEW_MS);
 	}
 }
 
@@ -371,7 +399,8 @@ static const struct apron_booking *follow_landing(
 	const struct apron_booking *landing =
 		ledger_find(apron, &aircraft->flight.landing);
 
-	if (landing == NULL || landing->pad->port == aircraft->port)
+	if (landing == NULL || landing->pad->port == aircraft->port ||
+		is_fixed(apron, aircraft))
 		return landing;
 	aircraft->port = landing->pad->port;
 	story_add(apron, NULL, aircraft, "%s turns towards %s", aircraft->name,
@@ -382,17 +411,18 @@ static const struct apron_booking *follow_landing(
 }
 
 /* A pilot who comes early from a field may ask, and land without waiting. */
-static void land_early(struct apron *apron, struct apron_aircraft *aircraft)
+static void land_early(struct apron *apron, struct apron_aircraft *aircraft,
+	const struct apron_booking *landing)
 {
 	struct apron_pad *pad = aircraft->flight.to;
 
-	if (aircraft->flight.kind != FLIGHT_INBOUND ||
+	if (landing == NULL || aircraft->flight.kind != FLIGHT_INBOUND ||
 		(apron->troubles & 1) == 0 || aircraft->port != pad->port ||
 		apron->now >= aircraft->flight.lands_at ||
 		pad->device->is_occupied)
 		return;
 
-	struct apron_letter letter = flyer_request(apron, aircraft, 0);
+	struct apron_letter letter = flyer_request(apron, aircraft, landing);
 	ledger_send(apron, &letter);
 	flyer_descend(apron, aircraft, pad, true);
 }
@@ -413,39 +443,89 @@ static void step_cruising(struct apron *apron, struct apron_aircraft *aircraft)
 	story_add(apron, NULL, aircraft, "%s has reached %s, and waits",
 		aircraft->name, aircraft->port->name);
 	enter(apron, aircraft, PHASE_WAITING, apron->now + 1);
-	land_early(apron, aircraft);
+	aircraft->choose_at = apron->now + CHOICE_MS;
+	land_early(apron, aircraft, landing);
+}
+
+/* Return the pad on which the aircraft may land now, or NULL. */
+static struct apron_pad *find_order(
+	struct apron *apron, const struct apron_aircraft *aircraft)
+{
+	for (size_t i = 0; i < aircraft->port->pad_count; i++) {
+		struct apron_pad *pad = &aircraft->port->pads[i];
+
+		if (has_order(apron, pad, aircraft, true) &&
+			!pad->device->is_occupied &&
+			(pad == aircraft->flight.to ||
+				!is_fixed(apron, aircraft)))
+			return pad;
+	}
+	return NULL;
+}
+
+/* A new request can begin a window early, or get a new one at its end. */
+static bool must_ask(const struct apron *apron,
+	const struct apron_aircraft *aircraft,
+	const struct apron_booking *landing)
+{
+	if (apron->now < aircraft->ask_at)
+		return false;
+	if (is_fixed(apron, aircraft))
+		return true;
+	if (landing->state == RESERVATION_CONTINGENT)
+		return apron->now >= landing->end;
+	return landing->state == RESERVATION_CONFIRMED &&
+	       (landing->asked == 0 || apron->now < landing->start ||
+		       apron->now + RENEW_MS > landing->end);
+}
+
+static bool must_choose(const struct apron *apron,
+	const struct apron_aircraft *aircraft,
+	const struct apron_booking *landing)
+{
+	return apron->now >=
+		       latest(aircraft->choose_at, aircraft->resumes_at) &&
+	       !is_fixed(apron, aircraft) &&
+	       (landing->state == RESERVATION_CONFIRMED ||
+		       (landing->state == RESERVATION_CONTINGENT &&
+			       apron->now >= earlier_of(landing->end,
+						     aircraft->declare_at)));
 }
 
 static void step_waiting(struct apron *apron, struct apron_aircraft *aircraft)
 {
 	const struct apron_booking *landing = follow_landing(apron, aircraft);
 	time_ms waited = aircraft->waited_ms + apron->now - aircraft->phase_at;
-	struct apron_port *port = aircraft->port;
 
 	if (aircraft->phase != PHASE_WAITING)
 		return;
-	for (size_t i = 0; i < port->pad_count; i++) {
-		if (has_order(apron, &port->pads[i], aircraft, true) &&
-			!port->pads[i].device->is_occupied) {
-			flyer_descend(apron, aircraft, &port->pads[i], false);
-			return;
-		}
+
+	struct apron_pad *ordered = find_order(apron, aircraft);
+	if (ordered != NULL) {
+		flyer_descend(apron, aircraft, ordered, false);
+		return;
 	}
 
 	/* A pilot whose landing is gone tries an emergency, and then a field.
 	 */
 	bool is_lost = landing == NULL;
-	if (waited >= EMPTY_BATTERY_MS || (is_lost && waited >= MINUTE_MS))
+	if (waited >= EMPTY_BATTERY_MS || (is_lost && waited >= MINUTE_MS)) {
 		land_in_field(apron, aircraft);
-	else if (!is_lost && landing->state == RESERVATION_CONFIRMED &&
-		 landing->asked == 0 && apron->now >= aircraft->ask_at)
-		request(apron, aircraft, REPEAT_MS);
-	else if ((is_lost || waited >= LOW_BATTERY_MS) &&
-		 apron->now >= aircraft->declare_at)
+	} else if (!is_lost && must_choose(apron, aircraft, landing)) {
+		aircraft->choose_at = apron->now + CHOICE_MS;
+		choice_make(apron, aircraft, landing,
+			apron->now >
+				latest(aircraft->phase_at, landing->start) +
+					DOUBT_MS);
+	} else if (!is_lost && must_ask(apron, aircraft, landing)) {
+		request(apron, aircraft, landing, REPEAT_MS);
+	} else if ((is_lost || waited >= LOW_BATTERY_MS) &&
+		   apron->now >= aircraft->declare_at) {
 		flyer_declare(apron, aircraft,
 			is_lost || apron_chance(apron, 50)
-				? apron_any_pad(apron, port)
+				? apron_any_pad(apron, aircraft->port)
 				: NULL);
+	}
 }
 
 /* Even an aircraft on an order does not land on something else. */

@@ -17,10 +17,10 @@ void flyer_count_landing(
 	struct apron *apron, struct apron_aircraft *aircraft, uint64_t *how);
 
 /* The pilot's own ideas (trouble.c). */
-/* Return a request for the aircraft's next movement, signed by a phone whose
- * clock is `ahead` ms ahead. */
-struct apron_letter flyer_request(
-	struct apron *apron, struct apron_aircraft *aircraft, time_ms ahead);
+/* Return a request for the aircraft's next movement, in this reservation as its
+ * pilot sees it now. */
+struct apron_letter flyer_request(struct apron *apron,
+	struct apron_aircraft *aircraft, const struct apron_booking *booking);
 /* `pad`: NULL, or the one that the pilot names. */
 void flyer_declare(struct apron *apron, struct apron_aircraft *aircraft,
 	const struct apron_pad *pad);

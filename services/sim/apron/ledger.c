@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/rule_changes.h"
 #include "facts.h"
 #include "story.h"
 
@@ -40,10 +41,22 @@ static void add_party(struct genesis *genesis, struct key *key,
 			.up = 1};
 }
 
+/* The ports are 600 to 760 m apart, as on the map of sim/island. */
+static struct record_location location_of(const struct apron_port *port)
+{
+	static const uint64_t north[APRON_PORTS] = {0, 53959, 26979};
+	static const uint64_t east[APRON_PORTS] = {0, 0, 77373};
+
+	return (struct record_location){view_text(port->name),
+		UINT64_C(1255494000) + north[port->index],
+		UINT64_C(3197798000) + east[port->index]};
+}
+
 static void add_port(struct genesis *genesis, struct apron_port *port)
 {
 	struct record_port *record = &genesis->ports[genesis->port_count++];
 
+	genesis->locations[port->index] = location_of(port);
 	add_party(genesis, &port->key, ROLE_CONTROLLER, port->name);
 	*record = (struct record_port){.name = view_text(port->name),
 		.controller = port->key,
@@ -67,7 +80,7 @@ void ledger_open(struct apron *apron)
 		archive; /* keeps its memory for the next seed */
 
 	genesis.port_count = genesis.party_count = 0;
-	genesis.protocol_version = (uint8_t)apron->protocol;
+	genesis.protocol_version = PROTOCOL_NEWEST;
 	genesis.time = apron->now - 1;
 	for (size_t i = 0; i < APRON_PORTS; i++)
 		add_port(&genesis, &apron->ports[i]);
@@ -130,6 +143,7 @@ struct apron_letter ledger_by_staff(
 	struct apron_letter letter = letter_of(apron, &port->key);
 
 	letter.by = BY_STAFF;
+	letter.worker = APRON_BUTTON;
 	return letter;
 }
 
@@ -247,6 +261,10 @@ static void execute(struct apron *apron, const struct apron_letter *letter,
 		apron->on_op(apron,
 			&(struct apron_fact){letter, op,
 				&receipt.ops[receipt.ops_count - 1], before});
+	else if (letter->by == BY_STAFF) /* refused for its signer */
+		apron->on_op(apron,
+			&(struct apron_fact){letter, op,
+				&(struct op_receipt){receipt.code}, before});
 }
 
 static struct apron_letter *first_letter(struct apron *apron)
@@ -307,17 +325,24 @@ void ledger_step(struct apron *apron)
 		make_block(apron, apron->block_at);
 }
 
+arena_mark ledger_begin_trial(struct apron *apron)
+{
+	arena_mark mark = arena_now(&apron->arena);
+
+	contract_begin(apron->state, state_height(apron->state) + 1,
+		latest(apron->now, state_time(apron->state) + 1), NULL);
+	return mark;
+}
+
 void ledger_dry_run(
 	struct apron *apron, struct receipt *out, const struct station_tx *tx)
 {
 	static uint8_t scratch[RECEIPT_SCRATCH];
-	arena_mark mark = arena_now(&apron->arena);
+	arena_mark mark = ledger_begin_trial(apron);
 	bool member_free = false;
 	struct tx_view view;
 
 	station_tx_open(&view, tx);
-	contract_begin(apron->state, state_height(apron->state) + 1,
-		latest(apron->now, state_time(apron->state) + 1), NULL);
 	(void)contract_execute(
 		apron->state, &view, 0, &member_free, out, scratch, NULL);
 	arena_rollback(&apron->arena, mark);

@@ -24,13 +24,6 @@
 void ledger_open(struct apron *apron);
 void ledger_close(struct apron *apron);
 
-/* True if people use the desk in this run: the staff send go-arounds, and a
- * pilot need not insist on a closed pad. */
-static inline bool apron_has_desks(const struct apron *apron)
-{
-	return apron->seed % 3 == 0;
-}
-
 /* Return a letter without operations. */
 struct apron_letter ledger_by_pilot(
 	struct apron *apron, struct apron_aircraft *aircraft);
@@ -43,6 +36,8 @@ bool ledger_send(struct apron *apron, const struct apron_letter *letter);
 /* Let a letter arrive at its time `due`. */
 void ledger_post(struct apron *apron, const struct apron_letter *letter);
 
+/* Begin a block for dry runs. The caller rolls the arena back to the result. */
+arena_mark ledger_begin_trial(struct apron *apron);
 /* Execute a transaction in a block that is then undone. The receipt is valid
  * until the next call. */
 void ledger_dry_run(

@@ -85,9 +85,10 @@ bool plan_book(struct apron *apron, struct apron_flight *out,
 	time_ms take_off_ms = apron_draw(apron, 60, 180) * SECOND_MS;
 	time_ms landing_ms = apron_draw(apron, 90, 240) * SECOND_MS;
 
-	flight.starts_at = after != NULL
-				   ? after->end + after->pad->port->buffers
-				   : apron_later(apron, 10, 30);
+	flight.starts_at = apron_later(apron, 10, 30);
+	if (after != NULL)
+		flight.starts_at = latest(flight.starts_at,
+			after->end + after->pad->port->buffers);
 	if (flight.kind != FLIGHT_INBOUND)
 		flight.starts_at = find_window(
 			apron, flight.from, flight.starts_at, take_off_ms);
@@ -111,20 +112,46 @@ bool plan_book(struct apron *apron, struct apron_flight *out,
 	return true;
 }
 
-/* Protocol version 1 has no `end_flight`, so the operator calls the authority.
- */
+void plan_go_around(struct apron *apron, struct apron_aircraft *aircraft,
+	const struct apron_booking *landing, const struct apron_pad *pad,
+	time_ms start, time_ms end)
+{
+	struct op_go_around op = {landing->id, landing->version};
+
+	if (pad != NULL)
+		op = (struct op_go_around){landing->id, landing->version,
+			APRON_NAMES(pad), (uint64_t)start, (uint64_t)end,
+			PRICE_MAX, PRICE_MAX, APRON_CURRENCY};
+	LEDGER_SEND(apron, ledger_by_pilot(apron, aircraft), OP_GO_AROUND,
+		op_go_around, &op);
+}
+
+/* `leave_early` also moves the landing, and is refused if that has no room. */
+void plan_leave_first(struct apron *apron, struct apron_aircraft *aircraft,
+	const struct apron_booking *take_off)
+{
+	struct apron_letter letter = ledger_by_pilot(apron, aircraft);
+	time_ms start = apron->now + 2 * SECOND_MS;
+	struct op_leave_early early = {take_off->id};
+	struct op_amend amend = {take_off->id, take_off->version,
+		view_text(apron_pad_name(take_off->pad)), (uint64_t)start,
+		(uint64_t)(start + MINUTE_MS), PRICE_MAX, PRICE_MAX,
+		APRON_CURRENCY};
+
+	if (apron_chance(apron, 50))
+		LEDGER_OP(&letter, OP_LEAVE_EARLY, op_leave_early, &early);
+	else
+		LEDGER_OP(&letter, OP_AMEND, op_amend, &amend);
+	ledger_send(apron, &letter);
+}
+
 void plan_end_flight(struct apron *apron, struct apron_aircraft *aircraft,
 	const struct id *landing)
 {
 	struct op_end_flight end = {*landing};
-	struct op_terminate terminate = {*landing, view_text("it is down")};
 
-	if (apron->protocol >= 2)
-		LEDGER_SEND(apron, ledger_by_pilot(apron, aircraft),
-			OP_END_FLIGHT, op_end_flight, &end);
-	else
-		LEDGER_SEND(apron, ledger_by_authority(apron), OP_TERMINATE,
-			op_terminate, &terminate);
+	LEDGER_SEND(apron, ledger_by_pilot(apron, aircraft), OP_END_FLIGHT,
+		op_end_flight, &end);
 }
 
 bool plan_tidy(struct apron *apron, struct apron_aircraft *aircraft)

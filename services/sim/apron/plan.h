@@ -11,6 +11,13 @@ bool plan_book(struct apron *apron, struct apron_flight *out,
 /* End the reservations of an aircraft that has no flight. False: the ledger
  * still has it in the air, or about to leave. */
 bool plan_tidy(struct apron *apron, struct apron_aircraft *aircraft);
+/* Move a landing to a window on a pad. `pad` NULL: try its alternate. */
+void plan_go_around(struct apron *apron, struct apron_aircraft *aircraft,
+	const struct apron_booking *landing, const struct apron_pad *pad,
+	time_ms start, time_ms end);
+/* Let an aircraft on its pad take off now, before its window. */
+void plan_leave_first(struct apron *apron, struct apron_aircraft *aircraft,
+	const struct apron_booking *take_off);
 /* Give up the landing of an aircraft that the ledger has in the air. */
 void plan_end_flight(struct apron *apron, struct apron_aircraft *aircraft,
 	const struct id *landing);

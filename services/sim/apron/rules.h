@@ -29,6 +29,12 @@ void rules_check_held(struct apron *apron, struct apron_pad *pad);
 void rules_check_duties(struct apron *apron, struct apron_pad *pad);
 void rules_check_wait(struct apron *apron, struct apron_aircraft *aircraft);
 
+/* Call this after each block that has changed a port. */
+void rules_check_move(struct apron *apron, struct apron_aircraft *aircraft);
+/* A pilot who waits in the air has read the list of places. */
+void rules_on_list(struct apron *apron, const struct apron_booking *landing,
+	bool looks_usable);
+
 /* Call this after an order, and before a stop takes effect. */
 void rules_on_order(
 	struct apron *apron, struct apron_pad *pad, enum station_change change);
@@ -40,22 +46,26 @@ void rules_on_disturbance(struct apron *apron, struct apron_port *port);
 /* Call this after STATION_DEAD and STATION_PARTED, too. */
 void rules_on_strike(struct apron *apron, struct apron_port *port);
 
+/* Call this after station_wipe, too. */
+void rules_on_wipe(struct apron *apron, struct apron_port *port);
+
 /* These are for final operations. `aircraft` is NULL if the report names none.
  */
 void rules_on_report(struct apron *apron, struct apron_pad *pad,
 	struct apron_aircraft *aircraft, const struct apron_report *report);
-/* A controller has revoked this reservation, or sent it around. */
+/* A controller has revoked this reservation. */
 void rules_on_withdrawal(
 	struct apron *apron, const struct apron_booking *before);
 void rules_on_take_off_cleared(
 	struct apron *apron, const struct apron_booking *take_off);
 void rules_on_refused_emergency(struct apron *apron,
 	const struct apron_letter *letter, enum refusal code);
+/* The ledger has refused to let this take-off begin now. */
+void rules_on_refused_leave(
+	struct apron *apron, const struct apron_booking *take_off);
 /* These are for a controller's final operations. `vacated` has no aircraft. */
 void rules_on_cleared(struct apron *apron, const struct apron_booking *before,
 	const struct op_clear *op);
-void rules_on_offer(struct apron *apron, const struct apron_booking *before,
-	const struct apron_booking *after);
 void rules_on_presence(struct apron *apron, struct apron_pad *pad,
 	const struct apron_aircraft *aircraft, time_ms time);
 void rules_on_unusable(
@@ -67,7 +77,8 @@ void rules_on_refusal(struct apron *apron, const struct apron_booking *before,
  * result is in the future while it does not. */
 time_ms rules_connected_since(const struct apron_port *port);
 /* The same, and it can also clear an aircraft: its evaluator and its clock are
- * right, and blocks become final. One lying node is no excuse. */
+ * right, blocks become final, and the port is not suspended. One lying node is
+ * no excuse. */
 time_ms rules_healthy_since(
 	const struct apron *apron, const struct apron_port *port);
 /* True if the port's rule about storms may refuse a clearance now. */
@@ -77,15 +88,11 @@ bool rules_may_be_stormy(
  */
 bool rules_is_group_quiet(const struct apron *apron,
 	const struct apron_pad *pad, const struct apron_aircraft *aircraft);
-/* True if another aircraft may still come to this pad, its old one: an offer
- * does not steer. */
-bool rules_is_kept(const struct apron *apron, const struct apron_pad *pad,
-	const struct apron_aircraft *aircraft);
 /* True if the final ledger has an aircraft on the pad. */
 bool rules_has_occupant(const struct apron *apron, const struct apron_pad *pad);
 /* True if the pad's aircraft has not used a clearance, and `stayed` is due. */
 bool rules_owes_stay(const struct apron *apron, const struct apron_pad *pad);
-/* True if the final ledger has the pad closed at some time in [now, until]. */
+/* True if the staff have closed the pad at some time in [now, until]. */
 bool rules_is_closed(
 	const struct apron *apron, const struct apron_pad *pad, time_ms until);
 

@@ -83,6 +83,22 @@ void rules_on_strike(struct apron *apron, struct apron_port *port)
 	port->awake_at = apron->now + TAKE_OVER_MS;
 }
 
+/* An empty disk has no movement that is not reported yet, and no short press of
+ * a button. */
+void rules_on_wipe(struct apron *apron, struct apron_port *port)
+{
+	port->wiped_at = apron->now;
+	for (size_t i = 0; i < port->pad_count; i++) {
+		for (size_t k = 0; k < APRON_MOVEMENTS_MAX; k++) {
+			struct apron_movement *one =
+				&port->pads[i].movements[k];
+
+			one->is_checked = true;
+			one->was_measured &= one->is_reported;
+		}
+	}
+}
+
 /* True if the controller in service has a reason to give way to its standby. */
 static bool is_unready(const struct apron *apron, const struct apron_port *port)
 {
@@ -107,7 +123,8 @@ void rules_check_controllers(struct apron *apron, struct apron_port *port)
 			latest(port->awake_at, apron->now + TAKE_OVER_MS);
 		port->struck_at = 0;
 	}
-	if (port->station.has_standby && apron->now <= port->awake_at)
+	if ((port->station.has_standby || port->wiped_at >= port->left_at) &&
+		apron->now <= port->awake_at)
 		hold_assumed(apron, port);
 	if (count > 1 || station_spare_serves(&port->station))
 		story_fail(apron, 10, port->pads, NULL,
@@ -176,6 +193,7 @@ time_ms rules_healthy_since(
 
 	/* The controller needs a moment to turn to the honest evaluator. */
 	since = latest(since, port->cheated_at + BOOT_MS);
+	since = latest(since, port->suspended_until);
 	return latest(latest(since, apron->stalled_until),
 		       rules_connected_since(port)) +
 	       BOOT_MS;
@@ -195,9 +213,9 @@ bool rules_may_be_stormy(
 bool rules_is_closed(
 	const struct apron *apron, const struct apron_pad *pad, time_ms until)
 {
-	for (size_t i = 0; i < 2; i++) {
-		if ((time_ms)pad->closures[i].from <= until &&
-			apron->now < (time_ms)pad->closures[i].until)
+	for (size_t i = 0; i < APRON_CLOSURES_MAX; i++) {
+		if (pad->closures[i].from <= until &&
+			apron->now < pad->closures[i].until)
 			return true;
 	}
 	return false;
@@ -238,23 +256,67 @@ static time_ms closed_since(struct apron *apron, const struct apron_pad *pad)
 {
 	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
 
-	for (size_t i = 0; i < 2; i++) {
-		const struct record_closure *closure = &pad->closures[i];
-		time_ms since =
-			latest(pad->closed_at[i], (time_ms)closure->from);
+	for (size_t i = 0; i < APRON_CLOSURES_MAX; i++) {
+		const struct apron_closure *closure = &pad->closures[i];
+		time_ms since = latest(closure->final_at, closure->from);
 		time_ms skewed = pad->port->station.until[STATION_SKEWED];
 		bool is_named =
 			pad->device->order.is_arrival &&
 			aircraft->record.has_emergency &&
-			pad->named_step[aircraft->index] > pad->closed_step[i];
+			pad->named_step[aircraft->index] > closure->step;
 
-		if (closure->planned)
+		if (closure->from != 0)
 			since = latest(since, skewed);
-		if (since <= apron->now &&
-			apron->now < (time_ms)closure->until && !is_named)
+		if (since <= apron->now && apron->now < closure->until &&
+			!is_named)
 			return since;
 	}
 	return 0;
+}
+
+/* Return the first stop of a person who is on the pad now, or 0. */
+static time_ms entered_since(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	time_ms first = APRON_NEVER;
+
+	for (size_t i = 0; i < APRON_STOPS; i++) {
+		if (apron->now < pad->stops[i].leaves_at)
+			first = earlier_of(first, pad->stops[i].since);
+	}
+	return first == APRON_NEVER ? 0 : first;
+}
+
+/* Rule 3. A button needs a controller that runs, but no link. */
+static void check_button(struct apron *apron, const struct apron_pad *pad)
+{
+	const struct apron_stop *stop = &pad->stops[APRON_BUTTON];
+	const struct station *station = &pad->port->station;
+	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
+	bool has_run = !station->has_standby &&
+		       pad->port->awake_at < pad->device->order.since;
+
+	if (has_run && apron->now > stop->since + STOP_MS &&
+		apron->now < stop->leaves_at)
+		story_fail(apron, 3, pad, aircraft,
+			"the pad has an order for %s, %.1f s after its stop "
+			"button",
+			aircraft->name,
+			(double)(apron->now - stop->since) / SECOND_MS);
+}
+
+/* Rule 7. The ledger does not steer an aircraft. */
+static void check_course(struct apron *apron, const struct apron_pad *pad)
+{
+	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
+
+	if (pad->device->order.is_arrival &&
+		apron->now < aircraft->fixed_until &&
+		aircraft->flight.to != pad)
+		story_fail(apron, 7, pad, aircraft,
+			"the pad gets `land` for %s, which flies to another "
+			"pad and has asked only for that one",
+			aircraft->name);
 }
 
 static void check_bans(struct apron *apron, struct apron_pad *pad, bool is_new)
@@ -271,14 +333,16 @@ static void check_bans(struct apron *apron, struct apron_pad *pad, bool is_new)
 	if (!is_new && (aircraft->pad == pad) == lands)
 		return;
 
+	check_button(apron, pad);
+
 	const struct apron_ban bans[] = {
+		{entered_since(apron, pad), 3,
+			"the stop of a person who is still on it"},
 		{closed, lands && is_new ? 2 : 3, "its closure"},
-		{pad->stopped_at, 3, "the staff's stop or revoke"},
+		{pad->stopped_at, 3, "a stop that is not released"},
 		{lands ? 0 : record->aborted_at, 3, "the pilot's abort"},
-		{lands && (record->stopped_ports >> pad->port->index & 1) != 0
-				? record->gone_around_at
-				: 0,
-			3, "the pilot's go-around"},
+		{lands ? record->gone_around_at : 0, 3,
+			"the pilot's go-around"},
 		{lands ? record->stayed_at : 0, 8,
 			"its own port reported it on the ground"},
 		{basis->has_moved_away ? basis->lost_at : 0, 1,
@@ -377,9 +441,9 @@ static void check_group(struct apron *apron, const struct apron_pad *pad)
 	}
 }
 
-/* Rule 4. The controller cannot know when a request was signed, except by its
- * nonce. So the age counts from the request's block, and the clocks of phone
- * and controller add to the tolerance. */
+/* Rule 4. The controller cannot know when a request was signed. So the age
+ * counts from the request's block, and the controller's clock adds to the
+ * tolerance. */
 static void check_request(struct apron *apron, const struct apron_pad *pad)
 {
 	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
@@ -394,9 +458,9 @@ static void check_request(struct apron *apron, const struct apron_pad *pad)
 	else if (aircraft->record.answered_time - request->block_time >
 		 REQUEST_AGE_MS + 2 * CLOCK_MS)
 		why = "its request is older than 2 minutes";
-	else if (!has_hopped && aircraft->stands_since >
-					request->block_time + SENSOR_MS +
-						APRON_PHONE_AHEAD_MS + CLOCK_MS)
+	else if (!has_hopped && aircraft->stands_since > request->block_time +
+								 SENSOR_MS +
+								 CLOCK_MS)
 		why = "it was not on the pad when its pilot asked";
 	else if (request->step < pad->released_step)
 		why = "its request is from before the staff's release";
@@ -452,44 +516,9 @@ static void check_stop(struct apron *apron, const struct apron_pad *pad)
 			aircraft->name);
 }
 
-/* True if another aircraft stands on the landing's pad, or did just now, and
- * has booked its take-off behind that landing. */
-static bool delays_take_off(
-	const struct apron *apron, const struct apron_booking *landing)
-{
-	const struct apron_pad *pad = landing->pad;
-	bool has_changed = apron->now < pad->device->changed_at + REASON_MS;
-
-	for (size_t i = 0; i < apron->booking_count; i++) {
-		const struct apron_booking *other = &apron->bookings[i];
-
-		if (other->pad == pad &&
-			other->movement == MOVEMENT_DEPARTURE &&
-			other->aircraft != landing->aircraft &&
-			other->start >= landing->end &&
-			(other->aircraft == pad->aircraft || has_changed))
-			return true;
-	}
-	return false;
-}
-
-/* The move of a landing can cross the end of the take-off that needs it. */
-static void note_queue(const struct apron *apron, struct apron_pad *pad)
-{
-	for (size_t i = 0; pad->aircraft != NULL && i < apron->booking_count;
-		i++) {
-		const struct apron_booking *landing = &apron->bookings[i];
-
-		if (landing->pad == pad &&
-			(landing->flags & RECORD_AIRBORNE) != 0 &&
-			delays_take_off(apron, landing))
-			pad->queued_at = apron->now;
-	}
-}
-
-/* A landing may be moved if it is contingent, if its aircraft has waited, or if
- * its window runs out. The aircraft may also stand on another pad. After an
- * outage, the controller may act on old news. */
+/* The window of an emergency may be revoked, and the clearance of an aircraft
+ * that stands on another pad. After an outage, the controller may act on old
+ * news. */
 void rules_on_withdrawal(
 	struct apron *apron, const struct apron_booking *before)
 {
@@ -497,29 +526,9 @@ void rules_on_withdrawal(
 	const struct apron_pad *pad = before->pad;
 	time_ms now = state_time(apron->state);
 
-	/* A repeated request has replaced the time of the first one. */
-	time_ms asked = before->asked;
-
-	/* The late report of an unheard take-off closes the request. */
-	if (asked == 0 && apron->options->has_missions &&
-		aircraft->waited_ms > 0)
-		asked = now;
-
-	for (size_t i = 0; i < APRON_REQUESTS_MAX; i++) {
-		if (aircraft->record.requests[i].is_to_land)
-			asked = earlier_of(
-				asked, aircraft->record.requests[i].block_time);
-	}
-
 	if (before->state == RESERVATION_CONTINGENT ||
 		(before->movement == MOVEMENT_ARRIVAL &&
 			aircraft->pad != NULL && aircraft->pad != pad) ||
-		(before->state == RESERVATION_CONFIRMED &&
-			(before->end < now + MINUTE_MS ||
-				delays_take_off(apron, before) ||
-				apron->now < pad->queued_at + STALE_MS ||
-				(asked != 0 &&
-					asked < now - 25 * SECOND_MS))) ||
 		rules_healthy_since(apron, pad->port) > now - REASON_MS ||
 		has_reason(apron, pad, aircraft, now))
 		return;
@@ -529,26 +538,48 @@ void rules_on_withdrawal(
 		aircraft->name);
 }
 
+/* The ledger can know of a flight only by a clearance or a report. An aircraft
+ * that comes from a field is on the ground for it until then. */
+void rules_check_move(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	const struct apron_booking *landing =
+		ledger_find(apron, &aircraft->flight.landing);
+	const struct apron_booking *last = &aircraft->last_landing;
+
+	if (landing != NULL && last->pad != NULL && landing->pad != last->pad &&
+		id_equal(&landing->id, &last->id) && !aircraft->has_moved &&
+		apron_is_in_air(aircraft))
+		story_fail(apron, 7, last->pad, aircraft,
+			"the landing of %s has moved to %s %s, without its "
+			"operator",
+			aircraft->name, landing->pad->port->name,
+			apron_pad_name(landing->pad));
+
+	aircraft->has_moved = false;
+	aircraft->last_landing.pad = NULL;
+	if (landing != NULL && (landing->state == RESERVATION_CLEARED ||
+				       (landing->flags & RECORD_AIRBORNE) != 0))
+		aircraft->last_landing = *landing;
+}
+
 /* ---- rules 5, 8 and 10 ---- */
 
-/* A stop of more than 10 minutes is on the ledger only while its controller
- * renews it. */
+/* Only its controller can tell the ledger of a button. */
 static bool is_known_unable(
 	const struct apron *apron, const struct apron_pad *pad)
 {
-	return rules_is_closed(apron, pad, state_time(apron->state)) ||
-	       (pad->stopped_at != 0 &&
-		       latest(pad->stopped_at,
-			       rules_healthy_since(apron, pad->port)) <
-			       apron->now - UNORDERED_MS);
+	for (size_t i = 0; i < APRON_STOPS; i++) {
+		if (pad->stops[i].number != 0)
+			return true;
+	}
+	return rules_is_closed(apron, pad, state_time(apron->state));
 }
 
 static bool is_closed_at(const struct apron_pad *pad, time_ms time)
 {
-	for (size_t i = 0; i < sizeof(pad->closures) / sizeof(pad->closures[0]);
-		i++) {
-		if ((time_ms)pad->closures[i].from <= time &&
-			time < (time_ms)pad->closures[i].until)
+	for (size_t i = 0; i < APRON_CLOSURES_MAX; i++) {
+		if (pad->closures[i].from <= time &&
+			time < pad->closures[i].until)
 			return true;
 	}
 	return false;
@@ -599,9 +630,8 @@ void rules_on_take_off_cleared(
 		aircraft->name);
 }
 
-/* Only a flight that a port has cleared is known to the ledger. Before protocol
- * version 3, an ended flight has no emergency. A port is trusted about a
- * landing on its own pad. */
+/* Only a flight that a port has cleared is known to the ledger. A port is
+ * trusted about a landing on its own pad. */
 void rules_on_refused_emergency(struct apron *apron,
 	const struct apron_letter *letter, enum refusal code)
 {
@@ -611,8 +641,7 @@ void rules_on_refused_emergency(struct apron *apron,
 		aircraft->was_cleared_off &&
 		aircraft->flight.kind == FLIGHT_PAIR &&
 		letter->made_at > aircraft->stands_since &&
-		!aircraft->record.is_misreported &&
-		(!aircraft->record.is_ended || apron->protocol >= 3))
+		!aircraft->record.is_misreported)
 		story_fail(apron, 8, NULL, aircraft,
 			"%s is in the air, and its emergency is refused: %s",
 			aircraft->name, refusal_name(code));
@@ -681,6 +710,7 @@ void rules_on_order(
 
 	hold(apron, pad);
 	check_group(apron, pad);
+	check_course(apron, pad);
 
 	/* Telemetry shows a movement late, so an order can come after it. */
 	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
@@ -729,5 +759,4 @@ void rules_check_orders(struct apron *apron, struct apron_pad *pad)
 			check_clearance(apron, pad, &apron->aircraft[i / 2],
 				i % 2 != 0);
 	}
-	note_queue(apron, pad);
 }

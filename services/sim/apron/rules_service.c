@@ -35,8 +35,8 @@ static bool is_blind(const struct apron *apron, const struct apron_pad *pad)
 
 static bool hides_stop(const struct apron *apron, const struct apron_pad *pad)
 {
-	return pad->stopped_at != 0 &&
-	       (apron->now >= pad->unusable_until || !pad->is_reported_stopped);
+	(void)apron;
+	return pad->stopped_at != 0 && !pad->is_shown_stopped;
 }
 
 static bool hides_refusal(
@@ -99,8 +99,7 @@ static bool hides_overstay(
 	if (aircraft == NULL || aircraft->phase != PHASE_IDLE ||
 		aircraft->next.kind != FLIGHT_NONE ||
 		aircraft->flight.to != pad || aircraft->is_in_emergency ||
-		!pad->port->has_price || apron->protocol < 2 ||
-		is_blind(apron, pad) ||
+		!pad->port->has_price || is_blind(apron, pad) ||
 		apron->now < pad->stayed_at + 30 * SECOND_MS)
 		return false;
 
@@ -261,39 +260,6 @@ static bool knows_storm(
 		       station->storm_seen + STATION_WEATHER_MS - 5 * SECOND_MS;
 }
 
-/* An offer does not steer an aircraft.  */
-static void check_kept(struct apron *apron, const struct apron_booking *cleared)
-{
-	const struct apron_pad *pad = cleared->pad;
-
-	for (size_t i = 0; i < APRON_AIRCRAFT; i++) {
-		const struct apron_aircraft *other = &apron->aircraft[i];
-		const struct apron_booking *landing =
-			ledger_find(apron, &other->flight.landing);
-
-		if (other != cleared->aircraft &&
-			apron->now > pad->offered_at[i] + MEASURE_MS &&
-			apron->now + NEWS_MS < pad->kept_until[i] &&
-			apron->now + NEWS_MS <
-				latest(pad->kept_from[i], pad->offered_at[i]) +
-					5 * MINUTE_MS &&
-			other->flight.booked_at < pad->offered_at[i] &&
-			apron->now > pad->kept_from[i] + NEWS_MS &&
-			other->overruled_at <= pad->offered_at[i] &&
-			apron_is_in_air(other) && landing != NULL &&
-			(landing->pad != pad || apron->now < landing->start) &&
-			landing->pad->port == pad->offered_port[i] &&
-			(landing->pad->port == pad->port ||
-				other->flight.to->port == pad->port) &&
-			landing->state == RESERVATION_CONFIRMED)
-			story_fail(apron, 1, pad, other,
-				"%s is cleared to land where %s may still "
-				"come, whose pilot has not accepted another "
-				"pad",
-				cleared->aircraft->name, other->name);
-	}
-}
-
 static void check_destination(
 	struct apron *apron, const struct apron_aircraft *aircraft)
 {
@@ -340,7 +306,6 @@ static time_ms least_end(
 	time_ms from = apron->now;
 
 	if (aircraft->phase == PHASE_WAITING && cleared->pad == flight->to &&
-		!aircraft->record.is_sent_around &&
 		aircraft->overruled_at < flight->booked_at &&
 		cleared->pad->overruled_at < flight->booked_at &&
 		rules_healthy_since(apron, cleared->pad->port) <
@@ -351,7 +316,6 @@ static time_ms least_end(
 	       MEASURE_MS;
 }
 
-/* After a port's go-around, the ledger permits a landing in any weather. */
 void rules_on_cleared(struct apron *apron, const struct apron_booking *before,
 	const struct op_clear *op)
 {
@@ -360,15 +324,12 @@ void rules_on_cleared(struct apron *apron, const struct apron_booking *before,
 	time_ms known = apron->now - MEASURE_MS;
 	const char *why = NULL;
 
-	if (lands)
-		check_kept(apron, before);
-	else
+	if (!lands)
 		check_destination(apron, before->aircraft);
 	if (!is_steady(apron, pad->port, NEWS_MS))
 		return;
 
-	if (knows_storm(apron, pad->port, known) &&
-		!before->aircraft->record.is_sent_around)
+	if (knows_storm(apron, pad->port, known))
 		why = "in a storm, or in one of its lulls";
 	else if (pad->stopped_at != 0 && pad->stopped_at < known)
 		why = "on a stopped pad";
@@ -389,20 +350,6 @@ void rules_on_cleared(struct apron *apron, const struct apron_booking *before,
 	if (why != NULL)
 		story_fail(apron, 10, pad, before->aircraft, "%s is cleared %s",
 			before->aircraft->name, why);
-}
-
-/* The ledger itself chooses an alternate, and a contingent window. */
-void rules_on_offer(struct apron *apron, const struct apron_booking *before,
-	const struct apron_booking *after)
-{
-	const struct apron_pad *pad = after->pad;
-
-	if (pad != before->pad && pad != before->alternate &&
-		after->state == RESERVATION_CONFIRMED &&
-		is_steady(apron, pad->port, NEWS_MS) && pad->stopped_at != 0 &&
-		pad->stopped_at < apron->now - MEASURE_MS)
-		story_fail(apron, 6, pad, after->aircraft,
-			"%s is sent to a stopped pad", after->aircraft->name);
 }
 
 /* A `vacated` may have the time at which the next aircraft has come. */
@@ -441,20 +388,14 @@ void rules_on_unusable(
 		     pad->denied_at != 0;
 	if (!is_steady(apron, pad->port, NEWS_MS))
 		return;
-	if (is_unusable && !is_denied && pad->stopped_at == 0 &&
+	if (is_unusable && !is_denied && pad->crate_until == 0 &&
 		apron->now > latest(faulty, pad->troubled_at) + 2 * MEASURE_MS)
 		story_fail(apron, APRON_RULE_SERVICE, pad, NULL,
 			"the pad is in order, but is reported as unusable");
-	if (!is_unusable && pad->stopped_at != 0 &&
-		apron->now > pad->stopped_at + MEASURE_MS)
-		story_fail(apron, 3, pad, NULL,
-			"the controller has taken the staff's stop off the "
-			"ledger");
 }
 
 /* Even on a quiet day, a pilot's new request can overtake the answer to the old
- * one, and a destination can be taken. Only a refusal shows a controller that
- * protocol version 1 keeps an aircraft on a blocked pad. */
+ * one, and a destination can be taken. */
 void rules_on_refusal(struct apron *apron, const struct apron_booking *before,
 	uint64_t kind, enum refusal code)
 {
@@ -467,8 +408,7 @@ void rules_on_refusal(struct apron *apron, const struct apron_booking *before,
 	}
 
 	if (apron->is_quiet && !apron->options->has_missions &&
-		code != REFUSAL_DESTINATION && code != REFUSAL_NONCE &&
-		(code != REFUSAL_PAD_BUSY || apron->protocol >= 2))
+		code != REFUSAL_DESTINATION && code != REFUSAL_NONCE)
 		story_fail(apron, APRON_RULE_SERVICE, before->pad,
 			before->aircraft,
 			"on a day without trouble, the ledger refuses a "

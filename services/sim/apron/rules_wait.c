@@ -1,8 +1,9 @@
-/* sim/apron/rules_wait.c -- rule 6: nobody waits in the air beside a free pad.
- * Also: no pad is held for ever.
+/* sim/apron/rules_wait.c -- rule 6: nobody waits in the air without knowing
+ * why. Also: no pad is held for ever.
  *
- * The rule is broken if one pad has been usable for an aircraft all the time
- * for WAIT_MS, and the aircraft has got neither an order nor another pad.
+ * An aircraft whose pad is usable gets its order within ANSWER_MS, or within
+ * WAIT_MS if the pad or the flight has just had trouble. If its pad is not
+ * usable, the pilot's list of places shows that within ANSWER_MS.
  */
 #include "rules.h"
 
@@ -12,7 +13,7 @@
 enum {
 	WAIT_MS = MINUTE_MS,
 	ANSWER_MS = 10 * SECOND_MS, /* to a request, if all is well */
-	WINDOW_MS = 6 * MINUTE_MS,  /* a port needs room for a new window */
+	WINDOW_MS = 4 * MINUTE_MS,  /* a late aircraft needs so much room */
 	/* A device that has failed again and again stays reported for 96 s. */
 	HELD_MS = 150 * SECOND_MS,
 };
@@ -24,6 +25,7 @@ static bool is_in_order(const struct apron *apron, const struct apron_pad *pad)
 
 	return pad->stopped_at == 0 && !rules_may_be_stormy(apron, pad->port) &&
 	       !rules_is_closed(apron, pad, apron->now + WINDOW_MS) &&
+	       apron->now > pad->known_at &&
 	       apron->now >
 		       latest(device->blind_until, device->refuses_until) &&
 	       apron->now > rules_healthy_since(apron, pad->port);
@@ -48,9 +50,21 @@ bool rules_is_group_quiet(const struct apron *apron,
 	return true;
 }
 
+static bool waits_for(const struct apron *apron,
+	const struct apron_booking *landing,
+	const struct apron_booking *take_off)
+{
+	return take_off->movement == MOVEMENT_DEPARTURE &&
+	       landing->pad == take_off->pad &&
+	       landing->state == RESERVATION_CONFIRMED &&
+	       (landing->flags & RECORD_AIRBORNE) != 0 &&
+	       (landing->asked != 0 ||
+		       landing->start < state_time(apron->state));
+}
+
 /* True if another reservation has a right to the group in [start, end). An
  * emergency has none once its own port has reported it on the ground elsewhere.
- */
+ * A landing that waits for the pad has none against a take-off there. */
 static bool is_booked(const struct apron *apron, const struct apron_pad *pad,
 	const struct apron_booking *self, time_ms start, time_ms end)
 {
@@ -64,87 +78,52 @@ static bool is_booked(const struct apron *apron, const struct apron_pad *pad,
 
 		if (other != self && other->pad->port == pad->port &&
 			other->pad->group == pad->group && !is_refuted &&
+			!waits_for(apron, other, self) &&
 			start < other->end + gap && other->start < end + gap)
 			return true;
 	}
 	return false;
 }
 
-bool rules_is_kept(const struct apron *apron, const struct apron_pad *pad,
-	const struct apron_aircraft *aircraft)
+static bool is_late(
+	const struct apron *apron, const struct apron_booking *landing)
 {
-	for (size_t k = 0; k < APRON_AIRCRAFT; k++) {
-		if (k != aircraft->index && apron->now < pad->kept_until[k] &&
-			pad->kept_from[k] < apron->now + STATION_CLEARANCE_MS)
-			return true;
-	}
-	return false;
+	return (landing->flags & RECORD_AIRBORNE) != 0 &&
+	       apron->now >= landing->end;
 }
 
-static bool is_usable(const struct apron *apron, const struct apron_pad *pad,
-	const struct apron_booking *landing)
+static bool is_usable(
+	const struct apron *apron, const struct apron_booking *landing)
 {
 	const struct apron_aircraft *aircraft = landing->aircraft;
+	const struct apron_pad *pad = landing->pad;
 	time_ms now = apron->now;
 
 	if (pad->device->is_occupied || !is_in_order(apron, pad) ||
-		!rules_is_group_quiet(apron, pad, aircraft) ||
-		rules_is_kept(apron, pad, aircraft))
+		!rules_is_group_quiet(apron, pad, aircraft))
 		return false;
-	if (pad == landing->pad && landing->start <= now &&
-		now + WAIT_MS < landing->end &&
-		(landing->state == RESERVATION_CONFIRMED ||
-			aircraft->record.has_emergency))
+	if (landing->start <= now && now + WAIT_MS < landing->end)
 		return !is_booked(apron, pad, landing, now, now);
 
-	/* A port can move only an aircraft that the ledger has in the air. */
-	if ((landing->flags & RECORD_AIRBORNE) == 0 ||
-		now < pad->unusable_until)
-		return false;
-	if (pad->port == landing->pad->port)
-		return !is_booked(apron, pad, landing, now, now + WINDOW_MS);
-
-	/* A movement on the own approach ends sooner than a diversion. */
-	if (now < aircraft->served_at + 2 * MINUTE_MS &&
-		!rules_is_group_quiet(apron, landing->pad, aircraft))
-		return false;
-
-	/* The ledger gives the alternate the same window, or a long one from
-	 * now on. A next leg can keep the aircraft from taking it. */
-	time_ms end = latest(landing->end, now + EMERGENCY_MS);
-	return aircraft->next.kind == FLIGHT_NONE &&
-	       !rules_is_closed(apron, pad, end) &&
-	       !is_booked(apron, pad, landing,
-		       landing->start < now ? landing->start : now, end);
+	/* A request gets the next minutes, if the ledger knows the flight. */
+	return landing->start <= now &&
+	       (landing->flags & RECORD_AIRBORNE) != 0 &&
+	       !is_booked(apron, pad, landing, now, now + WINDOW_MS);
 }
 
-/* True if the aircraft has asked to land, or cannot ask. An aircraft that comes
- * before its booked window waits for that. After a go-around, only its pilot
- * can lift the stop: in a contingent window that the port had to assign
- * before protocol version 3, with an emergency. */
+/* True if the aircraft asks for its landing's pad, and has no order. */
 static bool is_waiting(struct apron *apron, const struct apron_booking *landing)
 {
 	const struct apron_aircraft *aircraft = landing->aircraft;
-	const struct apron_port *port = landing->pad->port;
 
-	for (size_t i = 0; i < port->pad_count; i++) {
-		if (apron_ordered(apron, &port->pads[i]) == aircraft)
-			return false;
-	}
-	if (aircraft->port != port || apron->now < aircraft->flight.lands_at ||
-		apron->now < rules_healthy_since(apron, port))
+	if (apron_ordered(apron, landing->pad) == aircraft ||
+		aircraft->port != landing->pad->port ||
+		apron->now < aircraft->resumes_at ||
+		(apron->now < aircraft->fixed_until &&
+			landing->pad != aircraft->flight.to))
 		return false;
-	if (apron->protocol < 3 && aircraft->record.gone_around_at != 0 &&
-		aircraft->record.is_assigned &&
-		(aircraft->next.kind != FLIGHT_NONE ||
-			landing->state == RESERVATION_CONTINGENT))
-		return false;
-	/* The port of departure has a minute to report that it has stayed. */
-	if (landing->state == RESERVATION_CONTINGENT && landing->nonce == 0 &&
-		!aircraft->record.has_emergency &&
-		apron->now < landing->end + MINUTE_MS &&
-		ledger_find(apron, &aircraft->flight.take_off) != NULL)
-		return false;
+	if (is_late(apron, landing))
+		return true;
 	return landing->state == RESERVATION_CONTINGENT
 		       ? (landing->flags & RECORD_AIRBORNE) != 0
 		       : landing->asked != 0;
@@ -174,48 +153,99 @@ static bool is_plain(
 	       !pad->is_blocked && !rules_has_occupant(apron, pad);
 }
 
-static void check_pad(struct apron *apron, struct apron_pad *pad,
-	const struct apron_booking *landing)
-{
-	const struct apron_aircraft *aircraft = landing->aircraft;
-	time_ms *unusable_at = &pad->unusable_at[aircraft->index];
-
-	if (!is_usable(apron, pad, landing))
-		*unusable_at = apron->now;
-	if (apron->now > latest(*unusable_at, aircraft->served_at) + WAIT_MS)
-		story_fail(apron, aircraft->record.is_belied ? 8 : 6, pad,
-			aircraft,
-			"%s has waited in the air for 60 s, while this pad was "
-			"free",
-			aircraft->name);
-	if (pad == landing->pad && landing->state == RESERVATION_CONFIRMED &&
-		is_plain(apron, landing) &&
-		apron->now >
-			latest(*unusable_at, aircraft->served_at) + ANSWER_MS)
-		story_fail(apron, APRON_RULE_SERVICE, pad, aircraft,
-			"the request of %s to land has no answer",
-			aircraft->name);
-}
-
 static void check_landing(struct apron *apron, struct apron_aircraft *aircraft)
 {
 	const struct apron_booking *landing =
 		ledger_find(apron, &aircraft->flight.landing);
 
-	/* Another pad is an offer. So is a window in which the pilot can ask.
-	 */
 	if (landing == NULL || !is_waiting(apron, landing) ||
-		landing->pad != aircraft->offered) {
+		!is_usable(apron, landing)) {
 		aircraft->served_at = apron->now;
-		aircraft->offered = landing != NULL ? landing->pad : NULL;
 		return;
 	}
 
-	for (size_t i = 0; i < aircraft->port->pad_count; i++)
-		check_pad(apron, &aircraft->port->pads[i], landing);
-	if (landing->alternate != NULL &&
-		landing->alternate->port != aircraft->port)
-		check_pad(apron, landing->alternate, landing);
+	/* Each change of the flight by its people asks anew. */
+	time_ms waited = apron->now -
+			 latest(aircraft->served_at, aircraft->overruled_at);
+	if (waited > WAIT_MS ||
+		(waited > ANSWER_MS &&
+			landing->state == RESERVATION_CONFIRMED &&
+			is_plain(apron, landing)))
+		story_fail(apron, aircraft->record.is_belied ? 8 : 6,
+			landing->pad, aircraft,
+			"%s has asked for this pad for %d s, while it was free",
+			aircraft->name, (int)(waited / SECOND_MS));
+}
+
+/* Return what a pilot who waits for the pad must be told, or NULL. */
+static const char *find_cause(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	if (pad->stopped_at != 0)
+		return "is stopped";
+	if (rules_is_closed(apron, pad, apron->now))
+		return "is closed";
+	if (apron->now < pad->device->blind_until)
+		return "has no sensor";
+	if (apron->now < pad->device->refuses_until)
+		return "refuses";
+	if (pad->crate_until != 0)
+		return "has a crate on it";
+	return NULL;
+}
+
+void rules_on_list(struct apron *apron, const struct apron_booking *landing,
+	bool looks_usable)
+{
+	const struct apron_pad *pad = landing->pad;
+	const char *cause = find_cause(apron, pad);
+	time_ms since = latest(latest(pad->fit_at, pad->device->changed_at),
+		latest(landing->asked, landing->start));
+
+	since = latest(since, rules_healthy_since(apron, pad->port));
+	since = latest(since, pad->port->station.until[STATION_LIED_TO]);
+	if (looks_usable && cause != NULL && landing->asked != 0 &&
+		apron->now > since + ANSWER_MS)
+		story_fail(apron, 6, pad, landing->aircraft,
+			"the pad %s, but the pilot of %s sees no cause to wait",
+			cause, landing->aircraft->name);
+}
+
+/* An aircraft that is ready to leave its pad goes first. The checks know its
+ * stay as the one reservation that the ledger has on the pad. */
+void rules_on_refused_leave(
+	struct apron *apron, const struct apron_booking *take_off)
+{
+	const struct apron_pad *pad = take_off->pad;
+	time_ms gap = pad->port->buffers;
+	bool has_stay = false;
+
+	if (rules_is_closed(apron, pad, take_off->end) ||
+		take_off->start < apron->now + gap + ANSWER_MS)
+		return;
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		const struct apron_booking *other = &apron->bookings[i];
+		bool is_stay = other->aircraft == take_off->aircraft &&
+			       other->pad == pad &&
+			       other->state == RESERVATION_OCCUPIED;
+
+		has_stay |= is_stay;
+		if (!is_stay && !id_equal(&other->id, &take_off->id) &&
+			other->start < take_off->end + gap &&
+			(other->aircraft == take_off->aircraft ||
+				(other->pad->port == pad->port &&
+					other->pad->group == pad->group)) &&
+			!id_equal(&other->id,
+				&take_off->aircraft->flight.landing) &&
+			!waits_for(apron, other, take_off))
+			return;
+	}
+	if (has_stay)
+		story_fail(apron, 6, pad, take_off->aircraft,
+			"%s may not leave before the landing that waits for "
+			"its "
+			"pad",
+			take_off->aircraft->name);
 }
 
 static bool may_meet_storm(
@@ -264,9 +294,8 @@ static bool may_lack_destination(
 }
 
 /* An aircraft on the ground that asks again and again gets its order, unless
- * the ledger refuses it for its destination. In protocol version 1, its own
- * incursion or abort keeps it on the pad. The ledger can have taken a slot for
- * any movement for a landing. */
+ * the ledger refuses it for its destination. The ledger can have taken a slot
+ * for any movement for a landing. */
 static void check_take_off(struct apron *apron, struct apron_aircraft *aircraft)
 {
 	const struct apron_booking *take_off =
@@ -284,7 +313,6 @@ static void check_take_off(struct apron *apron, struct apron_aircraft *aircraft)
 		now < take_off->start || now + 20 * SECOND_MS > take_off->end ||
 		now < aircraft->record.excused_at + WAIT_MS ||
 		now < pad->unusable_until || !is_in_order(apron, pad) ||
-		(pad->is_blocked && apron->protocol < 2) ||
 		now < pad->held_until[aircraft->index] ||
 		!rules_is_group_quiet(apron, pad, aircraft) ||
 		is_booked(apron, pad, take_off, now, now))
@@ -369,7 +397,12 @@ void rules_check_held(struct apron *apron, struct apron_pad *pad)
 				pad->held_until[k], unseen + STATION_SETTLE_MS);
 	}
 
-	if (pad->aircraft != NULL && rules_owes_stay(apron, pad))
+	if (find_cause(apron, pad) == NULL)
+		pad->fit_at = apron->now;
+
+	if (pad->is_shown_stopped || pad->is_shown_closed)
+		why = "has been released and open, but not on the ledger";
+	else if (pad->aircraft != NULL && rules_owes_stay(apron, pad))
 		why = "has had no report that its aircraft has stayed";
 	else if (pad->device->is_occupied)
 		why = NULL;

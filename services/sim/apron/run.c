@@ -10,6 +10,7 @@
 #include "ledger.h"
 #include "flyer.h"
 #include "rules.h"
+#include "staff.h"
 #include "story.h"
 #include "trouble.h"
 
@@ -143,9 +144,6 @@ void apron_build(struct apron *apron, const struct driver *driver)
 
 	random_seed(&apron->random, apron->seed);
 	apron->began_at = apron->now = apron->check_at = BEGIN_MS;
-	apron->protocol = (unsigned)apron_draw(apron, 1, protocol_supported());
-	if (options->protocol != 0)
-		apron->protocol = options->protocol;
 
 	for (size_t i = 0; i < APRON_PORTS; i++)
 		build_port(apron, i);
@@ -169,6 +167,7 @@ void apron_build(struct apron *apron, const struct driver *driver)
 			random_next(&apron->random), driver};
 
 		station_open(&port->station, &config, apron->now);
+		staff_hire(apron, port);
 		if (driver == NULL)
 			equip(apron, port);
 		port->awake_at = apron->now + 5 * SECOND_MS;

@@ -361,6 +361,17 @@ void station_on_pads(struct station *station, time_ms now)
 	schedule(station);
 }
 
+void station_wipe(struct station *station)
+{
+	for (size_t i = 0; i < STATION_COMPUTERS; i++) {
+		struct station_process *process = &station->processes[i];
+
+		memset(&process->disk, 0, sizeof(process->disk));
+		process->is_second = false;
+		process->boots++;
+	}
+}
+
 static bool is_serving(const struct station_process *process)
 {
 	const struct port_logic *port = &process->port;

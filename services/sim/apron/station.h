@@ -65,6 +65,7 @@ struct station_pad {
 	uint32_t broken_off;
 	time_ms blind_until;   /* the sensor has failed */
 	time_ms refuses_until; /* the device refuses movements */
+	time_ms pressed_until; /* it shows its stop button as pressed */
 	struct station_order order;
 	time_ms master_since; /* when the order's sender has connected */
 	time_ms vouched_at;   /* the staff's `vacated` has come */
@@ -154,6 +155,9 @@ void station_on_pads(struct station *station, time_ms now);
 /* Begin a trouble, or let it last longer. Set `skew` before STATION_SKEWED. */
 void station_disturb(struct station *station, enum station_trouble trouble,
 	time_ms now, time_ms until);
+
+/* Give each computer an empty disk. Call this during STATION_OFF. */
+void station_wipe(struct station *station);
 
 /* Count the controllers that are in service, with a current view. */
 unsigned station_count_serving(const struct station *station);

@@ -175,6 +175,7 @@ static void device_pad_state(
 
 	CHECK(index < STATION_PADS_MAX);
 	memset(out, 0, sizeof(*out));
+	out->is_stop_pressed = device->station->now < pad->pressed_until;
 	if (device->station->has_weather)
 		read_weather(device, out);
 	if (is_blind(device->station, index))

@@ -16,7 +16,7 @@ const char *story_rule_name(unsigned rule)
 		"Rule 3, stop means stop",
 		"Rule 4, no start by surprise",
 		"Rule 5, no start towards a port that cannot land it",
-		"Rule 6, nobody waits beside a free pad",
+		"Rule 6, nobody waits without knowing why",
 		"Rule 7, silence and guesses take nothing away",
 		"Rule 8, one party's mistake stays small",
 		"Rule 9, the record is true",
@@ -124,8 +124,6 @@ void story_print_replay(const struct apron_options *options, uint64_t seed)
 	printf("  run/sim.sh --%s %d --seed %" PRIu64,
 		options->has_missions ? "missions" : "flights",
 		APRON_SEED_FLIGHTS, seed);
-	if (options->protocol != 0)
-		printf(" --protocol %u", options->protocol);
 	if (options->rough)
 		printf(" --rough");
 	printf("%s --trace\n", options->go_on ? " --go-on" : "");
@@ -145,8 +143,8 @@ void story_fail(struct apron *apron, unsigned rule, const struct apron_pad *pad,
 	va_start(list, format);
 	vsnprintf(line.text, sizeof(line.text), format, list);
 	va_end(list);
-	printf("BROKEN: %s: seed %" PRIu64 ", protocol version %u\n",
-		story_rule_name(rule), apron->seed, apron->protocol);
+	printf("BROKEN: %s: seed %" PRIu64 "\n", story_rule_name(rule),
+		apron->seed);
 	if (!apron->options->trace)
 		print_story(apron, pad, aircraft);
 	print_line(apron, &line);

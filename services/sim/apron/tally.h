@@ -19,7 +19,6 @@ enum {
 struct apron_options {
 	uint64_t seed, flights;
 	unsigned jobs;
-	unsigned protocol; /* 0: the seed decides */
 	bool trace, go_on;
 	bool has_missions; /* sim/island flies, and `flights` counts missions */
 	struct apron_tally (*run)(

@@ -7,18 +7,19 @@
 
 #include "ledger.h"
 #include "flyer.h"
-#include "ledger/seen_version.h"
 #include "plan.h"
 #include "rules.h"
+#include "staff.h"
 #include "story.h"
 
-enum { STAFF_LOOK_MS = 5 * SECOND_MS, STAFF_REPEAT_MS = 20 * SECOND_MS };
+enum { STAFF_LOOK_MS = 5 * SECOND_MS, READMIT_REPEAT_MS = 20 * SECOND_MS };
 
 enum { QUIET_EVERY = 16 }; /* seeds */
 enum { ROUGH_FACTOR = 6 }; /* multiplies the unprovoked troubles */
 
-/* The ledger's "no change" in op_set_port. */
+/* The ledger's "no change" in op_set_port and op_set_party. */
 #define SAME_TIME UINT64_C(9007199254740991)
+enum { SAME_QUOTA = 1000001 };
 
 static struct view port_name(const struct apron_pad *pad)
 {
@@ -30,77 +31,7 @@ static struct view pad_name(const struct apron_pad *pad)
 	return view_text(apron_pad_name(pad));
 }
 
-/* Most troubles are short, and some last for minutes. */
-static time_ms some_time_later(struct apron *apron)
-{
-	return apron_chance(apron, 70) ? apron_later(apron, 2, 45)
-				       : apron_later(apron, 45, 240);
-}
-
-/* ---- the staff ---- */
-
-static bool close_pad(struct apron *apron, struct apron_pad *pad)
-{
-	struct op_close_pad op = {port_name(pad), pad_name(pad),
-		.reason = view_text("a person is on the pad")};
-
-	pad->open_at = some_time_later(apron);
-	if (apron_chance(apron, 30))
-		op.until = (uint64_t)pad->open_at;
-	LEDGER_SEND(apron, ledger_by_staff(apron, pad->port), OP_CLOSE_PAD,
-		op_close_pad, &op);
-	return true;
-}
-
-static bool plan_closure(struct apron *apron, struct apron_pad *pad)
-{
-	time_ms from = apron_later(apron, 630, 700);
-	struct op_close_pad op = {port_name(pad), pad_name(pad), (uint64_t)from,
-		(uint64_t)(from + apron_draw(apron, 60, 240) * SECOND_MS)};
-
-	LEDGER_SEND(apron, ledger_by_staff(apron, pad->port), OP_CLOSE_PAD,
-		op_close_pad, &op);
-	return true;
-}
-
-static void report_unusable(
-	struct apron *apron, const struct apron_pad *pad, const char *reason)
-{
-	struct op_report_unusable op = {
-		port_name(pad), pad_name(pad), view_text(reason)};
-
-	LEDGER_SEND(apron, ledger_by_staff(apron, pad->port),
-		OP_REPORT_UNUSABLE, op_report_unusable, &op);
-}
-
-/* Now and then, a stop outlasts the ledger's report of it. */
-static bool stop_pad(struct apron *apron, struct apron_pad *pad)
-{
-	pad->release_at = apron_chance(apron, 5) ? apron_later(apron, 600, 900)
-						 : some_time_later(apron);
-	report_unusable(apron, pad, "stop: a person is on the pad");
-	return true;
-}
-
-static bool revoke(struct apron *apron, struct apron_pad *pad)
-{
-	for (size_t i = 0; i < apron->booking_count; i++) {
-		const struct apron_booking *booking = &apron->bookings[i];
-		struct op_revoke op = {booking->id};
-
-		if (booking->pad != pad ||
-			(booking->state != RESERVATION_CLEARED &&
-				booking->state != RESERVATION_CONTINGENT))
-			continue;
-		pad->release_at = some_time_later(apron);
-		LEDGER_SEND(apron, ledger_by_staff(apron, pad->port), OP_REVOKE,
-			op_revoke, &op);
-		/* The wallet's `fly` asks again at once. */
-		booking->aircraft->ask_at = apron->now + SECOND_MS;
-		return true;
-	}
-	return false;
-}
+/* ---- the staff, beside staff.c, and the authority ---- */
 
 static void set_crate(struct apron *apron, struct apron_pad *pad, time_ms until)
 {
@@ -118,7 +49,7 @@ static bool leave_crate(struct apron *apron, struct apron_pad *pad)
 	if (pad->device->is_occupied ||
 		apron->now < pad->device->changed_at + 2 * STATION_SETTLE_MS)
 		return false;
-	set_crate(apron, pad, some_time_later(apron));
+	set_crate(apron, pad, apron_some_time_later(apron));
 	return true;
 }
 
@@ -130,7 +61,7 @@ static bool deny_aircraft(struct apron *apron, struct apron_pad *pad)
 
 	if (pad->aircraft == NULL || pad->aircraft->phase != PHASE_IDLE)
 		return false;
-	pad->aircraft->stays_until = some_time_later(apron);
+	pad->aircraft->stays_until = apron_some_time_later(apron);
 	LEDGER_SEND(apron, ledger_by_staff(apron, pad->port), OP_VACATED,
 		op_vacated, &op);
 	return true;
@@ -173,32 +104,33 @@ static bool regroup(struct apron *apron, struct apron_pad *pad)
 	return true;
 }
 
-static void tend(struct apron *apron, struct apron_pad *pad)
+static void set_status(
+	struct apron *apron, const struct apron_port *port, bool is_up)
 {
-	struct op_open_pad open = {port_name(pad), pad_name(pad)};
+	struct op_set_party op = {port->key, SAME_QUOTA, is_up};
 
-	if (pad->crate_until != 0 && apron->now >= pad->crate_until)
-		set_crate(apron, pad, 0);
-	if ((time_ms)pad->closures[0].until > apron->now &&
-		apron->now >= pad->open_at) {
-		pad->open_at = apron->now + STAFF_REPEAT_MS;
-		LEDGER_SEND(apron, ledger_by_staff(apron, pad->port),
-			OP_OPEN_PAD, op_open_pad, &open);
-	}
+	LEDGER_SEND(apron, ledger_by_authority(apron), OP_SET_PARTY,
+		op_set_party, &op);
+}
 
-	/* A controller's repetition of the stop can overtake the release. After
-	 * a restart, it takes that for a new stop. And a lying node can make it
-	 * stop a second pad for a `revoke`. Only the staff release a pad. */
-	bool is_revived =
-		pad->is_reported_stopped &&
-		(pad->port->awake_at > pad->release_at - 2 * MINUTE_MS ||
-			apron->now < pad->port->misled_at + 2 * MINUTE_MS);
-	if (is_revived)
-		pad->troubled_at = pad->faulty_at = apron->now;
-	if ((pad->stopped_at != 0 || is_revived) &&
-		apron->now >= pad->release_at) {
-		pad->release_at = apron->now + STAFF_REPEAT_MS;
-		report_unusable(apron, pad, "");
+static bool suspend(struct apron *apron, struct apron_pad *pad)
+{
+	if (pad->port->is_suspended)
+		return false;
+	pad->port->readmit_at = apron_some_time_later(apron);
+	set_status(apron, pad->port, false);
+	apron_invite_trouble(apron, pad, 100);
+	return true;
+}
+
+static void review(struct apron *apron, struct apron_port *port)
+{
+	if (!port->is_suspended)
+		return;
+	port->suspended_until = apron->now + STAFF_LOOK_MS;
+	if (apron->now >= port->readmit_at) {
+		port->readmit_at = apron->now + READMIT_REPEAT_MS;
+		set_status(apron, port, true);
 	}
 }
 
@@ -206,8 +138,15 @@ void trouble_step_staff(struct apron *apron)
 {
 	apron->staff_at = apron->now + STAFF_LOOK_MS;
 	for (size_t i = 0; i < APRON_PORTS; i++) {
-		for (size_t k = 0; k < apron->ports[i].pad_count; k++)
-			tend(apron, &apron->ports[i].pads[k]);
+		review(apron, &apron->ports[i]);
+		for (size_t k = 0; k < apron->ports[i].pad_count; k++) {
+			struct apron_pad *pad = &apron->ports[i].pads[k];
+
+			if (pad->crate_until != 0 &&
+				apron->now >= pad->crate_until)
+				set_crate(apron, pad, 0);
+			staff_tend(apron, pad);
+		}
 	}
 }
 
@@ -247,8 +186,7 @@ static struct apron_aircraft *find_flying(
 
 static void send_abort(struct apron *apron, struct apron_aircraft *aircraft)
 {
-	struct op_abort_take_off op = {
-		aircraft->flight.take_off, (uint64_t)apron->now};
+	struct op_abort_take_off op = {aircraft->flight.take_off};
 
 	aircraft->ask_at = apron_later(apron, 8, 70);
 	LEDGER_SEND(apron, ledger_by_pilot(apron, aircraft), OP_ABORT_TAKE_OFF,
@@ -259,7 +197,7 @@ static bool abort_take_off(struct apron *apron, struct apron_pad *pad)
 {
 	struct apron_aircraft *aircraft = find_leaving(pad);
 
-	if (aircraft == NULL || apron->protocol < 2)
+	if (aircraft == NULL)
 		return false;
 	send_abort(apron, aircraft);
 	return true;
@@ -270,14 +208,15 @@ static bool abort_take_off(struct apron *apron, struct apron_pad *pad)
 static bool race_abort(struct apron *apron, struct apron_pad *pad)
 {
 	struct apron_aircraft *aircraft = find_leaving(pad);
+	const struct apron_booking *take_off =
+		aircraft != NULL
+			? ledger_find(apron, &aircraft->flight.take_off)
+			: NULL;
 
-	if (aircraft == NULL || apron->protocol < 2)
+	if (take_off == NULL)
 		return false;
 
-	time_ms earlier = apron_draw(apron, 100, 1000);
-	struct apron_letter letter =
-		flyer_request(apron, aircraft, APRON_PHONE_AHEAD_MS - earlier);
-	letter.made_at -= earlier;
+	struct apron_letter letter = flyer_request(apron, aircraft, take_off);
 	letter.due = apron_later(apron, 2, 12);
 	ledger_post(apron, &letter);
 	send_abort(apron, aircraft);
@@ -289,13 +228,16 @@ static bool ask_and_leave(struct apron *apron, struct apron_pad *pad)
 {
 	for (size_t i = 0; i < APRON_AIRCRAFT; i++) {
 		struct apron_aircraft *aircraft = &apron->aircraft[i];
+		const struct apron_booking *take_off =
+			ledger_find(apron, &aircraft->flight.take_off);
 
-		if (aircraft->phase != PHASE_READY ||
+		if (aircraft->phase != PHASE_READY || take_off == NULL ||
 			aircraft->flight.kind == FLIGHT_INBOUND ||
 			aircraft->flight.from->port != pad->port)
 			continue;
 
-		struct apron_letter letter = flyer_request(apron, aircraft, 0);
+		struct apron_letter letter =
+			flyer_request(apron, aircraft, take_off);
 		ledger_send(apron, &letter);
 		aircraft->ask_at =
 			latest(apron->now, aircraft->flight.starts_at) +
@@ -308,44 +250,64 @@ static bool ask_and_leave(struct apron *apron, struct apron_pad *pad)
 	return false;
 }
 
+/* A person takes over only after the aircraft has waited for a while. */
+static bool fly_by_program(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	const struct apron_booking *landing =
+		ledger_find(apron, &aircraft->flight.landing);
+
+	if (landing == NULL || landing->pad != aircraft->flight.to ||
+		aircraft->is_in_emergency || aircraft->fixed_until != 0 ||
+		aircraft->overruled_at > aircraft->flight.booked_at)
+		return false;
+	story_add(apron, NULL, aircraft, "a plain program flies %s",
+		aircraft->name);
+	aircraft->fixed_until = latest(apron->now, aircraft->done_at) +
+				apron_draw(apron, 30, 90) * SECOND_MS;
+	return true;
+}
+
+static bool fly_fixed_route(struct apron *apron, struct apron_pad *pad)
+{
+	struct apron_aircraft *aircraft = find_flying(apron, pad);
+
+	if (aircraft == NULL || !fly_by_program(apron, aircraft))
+		return false;
+	apron_invite_trouble(apron, aircraft->flight.to, 100);
+	return true;
+}
+
 /* With this chance, the go-around names a window at the port. */
-static struct op_go_around draw_go_around(struct apron *apron,
-	const struct apron_aircraft *aircraft, struct apron_port *port,
-	unsigned percent)
+static void send_go_around(struct apron *apron, struct apron_aircraft *aircraft,
+	struct apron_port *port, unsigned percent)
 {
-	struct op_go_around op = {aircraft->flight.landing};
-
-	if (apron_chance(apron, percent)) {
-		const struct apron_pad *wanted = apron_any_pad(apron, port);
-
-		op.port = port_name(wanted);
-		op.pad = pad_name(wanted);
-		op.start = (uint64_t)apron_later(apron, 10, 40);
-		op.end = op.start + 3 * MINUTE_MS;
-	}
-	return op;
-}
-
-static void send_go_around(struct apron *apron, struct apron_letter letter,
-	const struct op_go_around *op)
-{
-	struct record_reservation seen;
-
-	if (state_reservation(apron->state, &op->reservation, &seen))
-		seen_version_mark(letter.tx.id.bytes, seen.version);
-	LEDGER_SEND(apron, letter, OP_GO_AROUND, op_go_around, op);
-}
-
-/* The staff offer another slot, and the pilot's emergency may cross that. */
-static void send_away(struct apron *apron, struct apron_port *port,
-	struct apron_aircraft *aircraft)
-{
-	struct op_go_around op = draw_go_around(apron, aircraft, port, 70);
+	const struct apron_booking *landing =
+		ledger_find(apron, &aircraft->flight.landing);
+	time_ms start = apron_later(apron, 10, 40);
 
 	aircraft->troubled_at = apron->now;
-	send_go_around(apron, ledger_by_staff(apron, port), &op);
-	if (apron_chance(apron, 30))
+	if (landing != NULL)
+		plan_go_around(apron, aircraft, landing,
+			apron_chance(apron, percent)
+				? apron_any_pad(apron, port)
+				: NULL,
+			start, start + 3 * MINUTE_MS);
+}
+
+/* The company's office moves a landing, and its pilot's emergency may cross
+ * that. Or a plain program flies the aircraft, and learns nothing of it. */
+static bool move_from_office(struct apron *apron, struct apron_pad *pad)
+{
+	struct apron_aircraft *aircraft = find_flying(apron, pad);
+
+	if (aircraft == NULL || aircraft->target != NULL)
+		return false;
+	send_go_around(apron, aircraft, pad->port, 70);
+	if (apron_chance(apron, 20))
 		flyer_declare(apron, aircraft, NULL);
+	else
+		(void)fly_by_program(apron, aircraft);
+	return true;
 }
 
 static bool go_around(struct apron *apron, struct apron_pad *pad)
@@ -354,10 +316,6 @@ static bool go_around(struct apron *apron, struct apron_pad *pad)
 
 	if (aircraft == NULL || aircraft->phase == PHASE_CRUISING)
 		return false;
-	if (apron_has_desks(apron) && apron_chance(apron, 60)) {
-		send_away(apron, pad->port, aircraft);
-		return true;
-	}
 
 	struct apron_pad *target = aircraft->target;
 	if (!flyer_break_off(apron, aircraft))
@@ -371,10 +329,9 @@ static bool go_around(struct apron *apron, struct apron_pad *pad)
 		station_on_pads(&target->port->station, apron->now);
 	}
 
-	struct op_go_around op = draw_go_around(apron, aircraft, pad->port, 30);
-	aircraft->troubled_at = apron->now;
+	aircraft->fixed_until = 0;
 	aircraft->ask_at = aircraft->resumes_at = apron_later(apron, 8, 40);
-	send_go_around(apron, ledger_by_pilot(apron, aircraft), &op);
+	send_go_around(apron, aircraft, pad->port, 30);
 	return true;
 }
 
@@ -433,8 +390,7 @@ static bool declare_on_ground(struct apron *apron, struct apron_pad *pad)
 	aircraft->tidy_at = apron->now + EMERGENCY_MS;
 	flyer_declare(apron, aircraft,
 		apron_chance(apron, 30) ? apron_any_pad(apron, NULL) : NULL);
-	if (apron->protocol >= 2)
-		send_abort(apron, aircraft);
+	send_abort(apron, aircraft);
 	return true;
 }
 
@@ -442,7 +398,7 @@ static bool end_wrong_flight(struct apron *apron, struct apron_pad *pad)
 {
 	struct apron_aircraft *aircraft = find_flying(apron, pad);
 
-	if (aircraft == NULL || apron->protocol < 2)
+	if (aircraft == NULL)
 		return false;
 	plan_end_flight(apron, aircraft, &aircraft->flight.landing);
 	return true;
@@ -467,6 +423,25 @@ static bool linger(struct apron *apron, struct apron_pad *pad)
 		pad->aircraft->name);
 	pad->aircraft->stays_until = apron_later(apron, 120, 400);
 	return true;
+}
+
+/* A crew books its next leg only after the landing, and may get a window behind
+ * another aircraft's landing. */
+static bool stay_for_leg(struct apron *apron, struct apron_pad *pad)
+{
+	struct apron_aircraft *aircraft = pad->aircraft;
+
+	if (aircraft == NULL || aircraft->phase != PHASE_IDLE ||
+		aircraft->next.kind != FLIGHT_NONE)
+		return false;
+
+	const struct apron_booking *stay =
+		ledger_find(apron, &aircraft->flight.landing);
+	if (stay == NULL || stay->pad != pad ||
+		stay->state != RESERVATION_OCCUPIED)
+		return false;
+	aircraft->next_at = apron_later(apron, 2, 3);
+	return plan_book(apron, &aircraft->next, aircraft, stay);
 }
 
 /* A third port reports that an aircraft in the air has landed there. */
@@ -498,7 +473,7 @@ static bool fail_sensor(struct apron *apron, struct apron_pad *pad)
 {
 	time_ms *until = &pad->device->blind_until;
 
-	*until = latest(*until, some_time_later(apron));
+	*until = latest(*until, apron_some_time_later(apron));
 	story_add(apron, pad, NULL, "the sensor fails for %.0f s",
 		seconds_until(apron, *until));
 	station_on_pads(&pad->port->station, apron->now);
@@ -509,7 +484,7 @@ static bool refuse(struct apron *apron, struct apron_pad *pad)
 {
 	time_ms *until = &pad->device->refuses_until;
 
-	*until = latest(*until, some_time_later(apron));
+	*until = latest(*until, apron_some_time_later(apron));
 	story_add(apron, pad, NULL, "the device refuses for %.0f s",
 		seconds_until(apron, *until));
 	station_on_pads(&pad->port->station, apron->now);
@@ -519,8 +494,8 @@ static bool refuse(struct apron *apron, struct apron_pad *pad)
 static bool disturb(struct apron *apron, struct apron_port *port,
 	enum station_trouble trouble, const char *text)
 {
-	station_disturb(
-		&port->station, trouble, apron->now, some_time_later(apron));
+	station_disturb(&port->station, trouble, apron->now,
+		apron_some_time_later(apron));
 	story_add_port(apron, port, "%s for %.0f s", text,
 		seconds_until(apron, port->station.until[trouble]));
 	rules_on_disturbance(apron, port);
@@ -559,6 +534,15 @@ static bool crowd_and_jump(struct apron *apron, struct apron_pad *pad)
 static bool restart(struct apron *apron, struct apron_pad *pad)
 {
 	disturb(apron, pad->port, STATION_OFF, "the controller is off");
+	return true;
+}
+
+static bool replace_disk(struct apron *apron, struct apron_pad *pad)
+{
+	disturb(apron, pad->port, STATION_OFF,
+		"the controller gets an empty disk, and is off");
+	station_wipe(&pad->port->station);
+	rules_on_wipe(apron, pad->port);
 	return true;
 }
 
@@ -613,6 +597,11 @@ static bool cut_link(struct apron *apron, struct apron_pad *pad)
 {
 	return disturb(
 		apron, pad->port, STATION_CUT, "the controller has no link");
+}
+
+static bool press_without_link(struct apron *apron, struct apron_pad *pad)
+{
+	return staff_press_button(apron, pad) && cut_link(apron, pad);
 }
 
 static bool spoil_link(struct apron *apron, struct apron_pad *pad)
@@ -674,7 +663,8 @@ static bool stall(struct apron *apron, struct apron_pad *pad)
 	(void)pad;
 	if (apron->now < apron->stalled_until + MINUTE_MS)
 		return false;
-	ledger_stall(apron, some_time_later(apron), apron_chance(apron, 60));
+	ledger_stall(
+		apron, apron_some_time_later(apron), apron_chance(apron, 60));
 	if (!has_leader)
 		apron->archive->leaderless_until = apron->stalled_until;
 	story_add(apron, NULL, NULL, "no block becomes final for %.0f s%s%s",
@@ -694,10 +684,17 @@ static const struct {
 	bool suits_missions;
 } troubles[] = {
 	{land_by_hand, 60}, /* the first, for land_early in flyer.c */
-	{close_pad, 70, true},
-	{plan_closure, 15, true},
-	{stop_pad, 60, true},
-	{revoke, 100, true},
+	{staff_close, 60, true},
+	{staff_plan_closure, 15, true},
+	{staff_close_twice, 15, true},
+	{staff_stop, 40, true},
+	{staff_stop_together, 25, true},
+	{staff_return, 100, true},
+	{staff_send_around, 100, true},
+	{staff_sign_anything, 100, true},
+	{staff_press_button, 25},
+	{press_without_link, 15},
+	{suspend, 25, true},
 	{leave_crate, 50},
 	{add_pad, 15},
 	{regroup, 30},
@@ -705,6 +702,8 @@ static const struct {
 	{race_abort, 100},
 	{ask_and_leave, 60},
 	{go_around, 100},
+	{move_from_office, 50},
+	{fly_fixed_route, 50},
 	{declare, 100},
 	{move_emergency, 40},
 	{declare_on_ground, 80},
@@ -714,6 +713,7 @@ static const struct {
 	{refuse, 40},
 	{step_clock, 35},
 	{restart, 50, true},
+	{replace_disk, 20},
 	{boot_with_wrong_clock, 15},
 	{cut_link, 50, true},
 	{spoil_link, 40, true},
@@ -724,6 +724,7 @@ static const struct {
 	{crowd, 40},
 	{crowd_and_jump, 100},
 	{linger, 100},
+	{stay_for_leg, 100},
 	{stop_feeds, 40, true},
 	{cheat, 40, true},
 	{storm, 100},
@@ -735,6 +736,7 @@ static const struct {
 	{strike_computer, 100},
 };
 enum { TROUBLES = sizeof(troubles) / sizeof(troubles[0]) };
+_Static_assert(TROUBLES <= 64, "struct apron has a bit for each");
 
 void trouble_start(struct apron *apron)
 {

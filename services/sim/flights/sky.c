@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "contract/invariants.h"
+#include "contract/rule_changes.h"
 #include "sim/cluster/client.h"
 #include "sim/registry.h"
 #include "sky_block.h"
@@ -142,7 +143,8 @@ void sky_step(struct sim_world *world)
 	if (sky->now == world_wall(world))
 		return;
 	sky_follow(world);
-	let_all_act(sky);
+	if (state_protocol(sky->state).version == PROTOCOL_NEWEST)
+		let_all_act(sky);
 	sky_step_stations(sky);
 	while (client_may_submit(world) && sky_take(sky, &letter))
 		submit(sky, &letter);
@@ -280,18 +282,17 @@ static void end_day(struct sky *sky)
 void sky_run_day(struct sim_world *world)
 {
 	struct sky *sky = begin(world, true);
-	time_ms half = (time_ms)world->options->hours * SKY_HOUR_MS / 2;
+	time_ms length = (time_ms)world->options->hours * SKY_HOUR_MS;
 
 	sky->prices.is_on = world->options->bug == BUG_NONE;
 	random_seed(&sky->prices.random, world->seed);
 	require_votes(sky);
-	if (half == 0)
+	if (length == 0)
 		return;
 
-	run_for(sky, half);
-	if (!sky->has_legs)
+	if (state_protocol(sky->state).version < PROTOCOL_NEWEST)
 		sky_upgrade(sky);
-	run_for(sky, half);
+	run_for(sky, length);
 	if (world->result == RESULT_PASSED)
 		end_day(sky);
 }

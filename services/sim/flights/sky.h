@@ -10,7 +10,8 @@
  * A flight takes longer than a cluster runs. So each run has two skies: one
  * whose transactions go through the cluster, and a day of some hours in which
  * the sky makes the blocks itself. The day ends with an evening
- * (sky_evening.h).
+ * (sky_evening.h). Controllers speak only the newest protocol version, so a day
+ * begins with the upgrade, and beside a cluster nobody flies before it.
  */
 #ifndef PERCH_SIM_FLIGHTS_SKY_H
 #define PERCH_SIM_FLIGHTS_SKY_H
@@ -81,7 +82,9 @@ struct sky_aircraft {
 	/* When it left without a clearance; 0: the ledger must know that it
 	 * flies. */
 	time_ms unseen_since;
-	uint64_t aborted_nonce; /* the last granted abort named it */
+	/* The last request before the last granted abort of `aborted`. */
+	struct id aborted;
+	uint64_t aborted_nonce;
 };
 
 /* A transaction on its way to the ledger. */
@@ -118,12 +121,12 @@ struct sky_orders {
 		uint64_t height;
 		time_ms since, until;
 	} closures[ALL_PORTS][SKY_PADS];
-	/* The last emergencies, and contingent windows that a port assigned. */
+	/* The last emergencies. */
 	size_t exception_count;
 	struct sky_exception {
 		struct id reservation;
 		uint64_t height;
-		size_t port, pad; /* named by the pilot, or 0 */
+		size_t port, pad; /* on which the pilot insists, or 0 */
 	} exceptions[SKY_EXCEPTIONS_MAX];
 };
 
@@ -163,15 +166,13 @@ struct sky {
 	struct sim_world *world;
 	const struct setup *setup;
 	struct random random;
-	bool is_day;   /* no cluster makes the blocks */
-	bool has_legs; /* a day whose ledger has reached protocol version 2 */
+	bool is_day;      /* no cluster makes the blocks */
 	const char *step; /* the evening's step, for messages, or NULL */
 	time_ms now;      /* the true time */
 	/* People wait for multiples of this time: a minute, or less in a
 	 * cluster. */
 	time_ms pace_ms;
 	uint64_t serial; /* counts unsigned transactions */
-	uint64_t nonce;  /* the last one */
 	struct arena arena;
 	struct state *state;
 	/* The live reservations after the last block. */

@@ -86,7 +86,7 @@ enum refusal sky_execute_tx(
 	sky_read_prices(sky, &tx->body, &receipt, transitions);
 	sky_read_grants(sky, &tx->body, &receipt);
 	sky_read_receipt(sky, &tx->body, &receipt);
-	if (sky->has_legs)
+	if (sky->is_day)
 		sky_read_transitions(sky, transitions);
 	sky->receipt = receipt;
 	return sky_code_of(&receipt);
@@ -115,7 +115,6 @@ void sky_begin_block(struct sky *sky, time_ms time)
 		sky->state, state_height(sky->state) + 1, time, transitions);
 	trace_transitions(sky, transitions);
 	sky_read_lines(sky, transitions);
-	sky->has_legs = sky->is_day && state_protocol(sky->state).version >= 2;
 }
 
 void sky_end_block(struct sky *sky)

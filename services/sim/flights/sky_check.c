@@ -52,12 +52,12 @@ static bool is_suspended(const struct sky *sky, const struct key *key)
 
 /* ---- an aircraft in the air ---- */
 
-/* The aircraft's operator can go around, and declare an emergency unless it is
- * suspended. */
-static void try_landing(struct sky *sky, const struct sky_aircraft *aircraft)
+/* The aircraft's operator can go around, and declare an emergency. */
+static void try_landing(struct sky *sky, const struct sky_aircraft *aircraft,
+	const struct record_reservation *landing)
 {
 	struct sky_letter letter = {aircraft->owner, .count = 1};
-	struct op_go_around around = {.reservation = aircraft->landing};
+	struct op_go_around around = {landing->id, landing->version};
 	struct op_declare_emergency emergency = {
 		.reservation = aircraft->landing};
 
@@ -71,8 +71,7 @@ static void try_landing(struct sky *sky, const struct sky_aircraft *aircraft)
 	SKY_OP(&letter.ops[0], OP_DECLARE_EMERGENCY, op_declare_emergency,
 		&emergency);
 	code = sky_try(sky, &letter);
-	if (code != REFUSAL_GRANTED &&
-		!is_suspended(sky, &aircraft->owner->key))
+	if (code != REFUSAL_GRANTED)
 		sky_fail(sky,
 			"%s is in the air, and is refused an emergency (%d)",
 			aircraft->name, code);
@@ -89,7 +88,7 @@ static void check_landing(struct sky *sky, const struct sky_aircraft *aircraft,
 		sky_fail(sky, "%s is in the air, and has no landing place",
 			aircraft->name);
 	else if (with_dry_runs)
-		try_landing(sky, aircraft);
+		try_landing(sky, aircraft, &landing);
 }
 
 /* True if the aircraft's flight is booked, near, and the first of its plans. */
@@ -120,7 +119,7 @@ void sky_expect(struct sky *sky, const struct tx *tx)
 {
 	struct op_departed op;
 
-	if (!sky->has_legs || tx->ops[0].kind != OP_DEPARTED ||
+	if (!sky->is_day || tx->ops[0].kind != OP_DEPARTED ||
 		op_departed_decode(&op, tx->ops[0].body) != ERR_OK ||
 		(time_ms)op.time + FRESH_MS <= sky->now)
 		return;
@@ -336,7 +335,7 @@ void sky_check(struct sky *sky)
 		const struct sky_aircraft *one = &sky->aircraft[i];
 		if (one->phase == SKY_FLYING && one->unseen_since == 0)
 			check_landing(sky, one, with_dry_runs);
-		if (one->phase == SKY_READY && sky->has_legs && with_dry_runs)
+		if (one->phase == SKY_READY && sky->is_day && with_dry_runs)
 			try_second_flight(sky, one);
 	}
 	for (size_t i = 0; i < genesis->party_count; i++) {

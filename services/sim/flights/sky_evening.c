@@ -199,15 +199,33 @@ static struct booked_leg book(struct sky *sky, const struct sky_aircraft *self,
 	return leg;
 }
 
+/* Return the reservation. It is all zeros after a failure. */
+static struct record_reservation look_up(const struct sky *sky, struct id id)
+{
+	struct record_reservation record;
+
+	return state_reservation(sky->state, &id, &record)
+		       ? record
+		       : (struct record_reservation){.version = 0};
+}
+
+static void try_request(struct sky *sky, const struct sky_aircraft *self,
+	struct id id, struct port_pad at)
+{
+	TRY(sky, self->owner, OP_REQUEST_CLEARANCE, op_request_clearance, id,
+		self->is_on_pad ? MOVEMENT_DEPARTURE : MOVEMENT_ARRIVAL,
+		NAMES(sky, at), look_up(sky, id).version);
+}
+
 static void get_clearance(struct sky *sky, const struct sky_aircraft *self,
 	struct id id, struct port_pad at)
 {
 	const struct sky_aircraft *on_pad = sky_on_pad(sky, at.port, at.pad);
-	uint64_t nonce = sky_nonce(sky);
 
-	MUST(sky, self->owner, OP_REQUEST_CLEARANCE, op_request_clearance, id,
-		nonce);
-	MUST(sky, controller(sky, at), OP_CLEAR, op_clear, id, nonce,
+	try_request(sky, self, id, at);
+	require_grant(sky, OP_REQUEST_CLEARANCE);
+	MUST(sky, controller(sky, at), OP_CLEAR, op_clear, id,
+		look_up(sky, id).nonce,
 		self->is_on_pad ? MOVEMENT_DEPARTURE : MOVEMENT_ARRIVAL,
 		(uint64_t)(sky->now + MARGIN_MS),
 		on_pad ? SKY_PAD_OCCUPIED : SKY_PAD_EMPTY,
@@ -315,6 +333,17 @@ static void report_gone(struct sky *sky, struct port_pad at)
 	}
 	if (is_needed)
 		report_empty(sky, at);
+}
+
+/* A stop does not lapse. The staff of an honest port have one key. */
+static void release(struct sky *sky, struct port_pad at)
+{
+	struct record_port record;
+
+	state_port_at(sky->state, at.port, &record);
+	if (record.pads[at.pad].stops_count > 0)
+		MUST(sky, controller(sky, at), OP_RELEASE_STOP, op_release_stop,
+			NAMES(sky, at), record.pads[at.pad].stops[0].number);
 }
 
 static void use_everything(struct sky *sky)
@@ -483,8 +512,7 @@ static void replace_displaced(struct sky *sky, struct sky_aircraft *self)
 	struct booked_leg leg = {dock, sky->now + MARGIN_MS};
 	leg.take_off = book_slot(sky, self,
 		slot(sky, self, dock, leg.start, MOVEMENT_DEPARTURE));
-	TRY(sky, self->owner, OP_REQUEST_CLEARANCE, op_request_clearance,
-		leg.take_off, sky_nonce(sky));
+	try_request(sky, self, leg.take_off, dock);
 	if (sky_code_of(&sky->receipt) != REFUSAL_LANDING_LOST) {
 		take_off(sky, self, &leg);
 		return;
@@ -514,8 +542,10 @@ void sky_run_evening(struct sky *sky)
 	sky->step = "people tidy up";
 	for (size_t i = 0; i < SKY_AIRCRAFT; i++)
 		give_back(sky, &sky->aircraft[i]);
-	for (size_t i = 0; i < PLACES; i++)
+	for (size_t i = 0; i < PLACES; i++) {
 		report_gone(sky, place_at(i));
+		release(sky, place_at(i));
+	}
 	sky_wait(sky, sky->now + CLOSURE_MS_MAX);
 	use_everything(sky);
 

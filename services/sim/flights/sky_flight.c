@@ -5,7 +5,7 @@
  * landing again before the take-off. An aircraft moves while its pad has an
  * order for it, or does not.
  *
- * In a day with legs, an aircraft also stays on its pad for the next leg, and
+ * In a day, an aircraft also stays on its pad for the next leg, and
  * departs from its plan in the ways of sky_event.h.
  */
 #include "sky_flight.h"
@@ -22,10 +22,10 @@ enum { TAKE_OFF, LANDING };
 /* A landing is postponed in steps too short to pass the next leg. */
 enum { POSTPONED_MS_MAX = 5 * SKY_MINUTE_MS };
 
-/* Draw a chance for something that needs protocol version 2. */
+/* Draw a chance for something that only a day has time for. */
 static bool leg_chance(struct sky *sky, unsigned permille)
 {
-	return sky->has_legs && sky_chance(sky, permille);
+	return sky->is_day && sky_chance(sky, permille);
 }
 
 static bool is_here(const struct sky *sky, const struct sky_aircraft *self,
@@ -195,25 +195,11 @@ static struct op_reserve plan_take_off(
 	return op;
 }
 
-/* Protocol version 1 lets no operator end a flight that has not happened. Its
- * landing lives on, and a controller moves it to ever new windows. Only a pair
- * keeps the ledger from taking it for the landing of the next flight. */
-static bool has_old_flight(
-	const struct sky *sky, const struct sky_aircraft *self)
-{
-	for (size_t i = 0; i < sky->record_count; i++) {
-		if (sky_is_of(&sky->records[i], self) &&
-			(sky->records[i].flags & RECORD_AIRBORNE) != 0)
-			return true;
-	}
-	return false;
-}
-
 /* One flight in three returns to its port. */
 static void plan_flight(struct sky *sky, struct sky_aircraft *self)
 {
 	struct op_reserve *landing = &self->plan[LANDING];
-	bool is_pair = sky_chance(sky, 400) || has_old_flight(sky, self);
+	bool is_pair = sky_chance(sky, 400);
 
 	self->plan[TAKE_OFF] = plan_take_off(sky, self);
 	*landing = plan_half(sky, self, LANDING, sky_honest_port(sky),
@@ -311,9 +297,9 @@ static bool give_back(struct sky *sky, const struct sky_aircraft *self,
 	struct op_cancel cancel = {record->id};
 	bool is_over = (time_ms)record->end <= sky->now;
 
-	if (sky->has_legs && sky_is_stay(record))
+	if (sky->is_day && sky_is_stay(record))
 		return false;
-	if (sky->has_legs &&
+	if (sky->is_day &&
 		((record->flags & RECORD_AIRBORNE) != 0 ||
 			(record->state == RESERVATION_CONTINGENT && !is_over)))
 		SKY_SEND(sky, self->owner, OP_END_FLIGHT, op_end_flight, &end);
@@ -382,11 +368,11 @@ static void act_in_booking(struct sky *sky, struct sky_aircraft *self)
 static void request_clearance(struct sky *sky, const struct sky_aircraft *self,
 	const struct record_reservation *record)
 {
-	struct op_request_clearance op = {
-		.reservation = record->id, .nonce = sky_nonce(sky)};
+	struct op_request_clearance op = sky_request(record,
+		self->is_on_pad ? MOVEMENT_DEPARTURE : MOVEMENT_ARRIVAL);
 
 	/* A controller does not answer an old request to take off. */
-	if (record->state == RESERVATION_CONFIRMED &&
+	if (record->state != RESERVATION_CLEARED &&
 		(time_ms)record->asked + SKY_MINUTE_MS < sky->now)
 		SKY_SEND(sky, self->owner, OP_REQUEST_CLEARANCE,
 			op_request_clearance, &op);
@@ -417,19 +403,22 @@ static void postpone_landing(struct sky *sky, const struct sky_aircraft *self)
 /* The aircraft may start although its pilot has said stop. */
 static void abort_take_off(struct sky *sky, struct sky_aircraft *self)
 {
-	struct op_abort_take_off op = {self->take_off, sky_nonce(sky)};
+	struct op_abort_take_off op = {self->take_off};
 
 	SKY_SEND(sky, self->owner, OP_ABORT_TAKE_OFF, op_abort_take_off, &op);
 	if (sky_chance(sky, 700))
 		self->moves_at = 0;
 }
 
-static void leave_early(struct sky *sky, const struct sky_aircraft *self)
+static void leave_early(struct sky *sky, const struct sky_aircraft *self,
+	const struct record_reservation *record)
 {
 	struct sky_letter letter = {self->owner, .count = 2};
 	struct op_leave_early early = {self->take_off};
-	struct op_request_clearance request = {self->take_off, sky_nonce(sky)};
+	struct op_request_clearance request =
+		sky_request(record, MOVEMENT_DEPARTURE);
 
+	request.version++;
 	SKY_OP(&letter.ops[0], OP_LEAVE_EARLY, op_leave_early, &early);
 	SKY_OP(&letter.ops[1], OP_REQUEST_CLEARANCE, op_request_clearance,
 		&request);
@@ -473,7 +462,7 @@ static void act_when_ready(struct sky *sky, struct sky_aircraft *self)
 		postpone_landing(sky, self);
 	if (sky->now < (time_ms)record.start) {
 		if (self->has_landed && leg_chance(sky, 300))
-			leave_early(sky, self);
+			leave_early(sky, self, &record);
 		return;
 	}
 
@@ -485,13 +474,15 @@ static void act_when_ready(struct sky *sky, struct sky_aircraft *self)
 
 /* ---- the flight ---- */
 
-static void go_around(struct sky *sky, const struct sky_aircraft *self)
+static void go_around(struct sky *sky, const struct sky_aircraft *self,
+	const struct record_reservation *record)
 {
 	size_t port =
 		sky_chance(sky, 700) ? self->to_port : sky_honest_port(sky);
 	time_ms start = sky_later(sky, 10, 30);
 	struct op_go_around op = {
-		.reservation = self->landing,
+		.reservation = record->id,
+		.version = record->version,
 		.port = sky_port_name(sky, port),
 		.pad = sky_pad_name(sky, port, sky_any_pad(sky, port)),
 		.start = (uint64_t)start,
@@ -532,12 +523,13 @@ static void act_in_air(struct sky *sky, struct sky_aircraft *self)
 		postpone_landing(sky, self);
 	} else if (sky->now < self->arrives_at) {
 		return;
-	} else if (record.state == RESERVATION_CONFIRMED && record.asked == 0 &&
-		   leg_chance(sky, 800)) {
+	} else if (record.asked == 0 &&
+		   leg_chance(sky,
+			   record.state == RESERVATION_CONFIRMED ? 800 : 400)) {
 		request_clearance(sky, self, &record);
 	} else if (record.state == RESERVATION_CONTINGENT ||
 		   (time_ms)record.start > sky_later(sky, 30, 30)) {
-		go_around(sky, self);
+		go_around(sky, self, &record);
 		self->next_at = sky_later(sky, 10, 20);
 	} else if (sky->now >= (time_ms)record.start) {
 		request_clearance(sky, self, &record);
@@ -651,6 +643,7 @@ static void read_clearance(struct sky *sky, const struct sky_aircraft *self,
 			view_of(&self->take_off, ID_SIZE)) &&
 		detail_clearance_decode(&clearance, outcome->details) ==
 			ERR_OK &&
+		id_equal(&self->aborted, &self->take_off) &&
 		clearance.nonce <= self->aborted_nonce)
 		sky_fail(sky, "%s is cleared after its pilot has aborted",
 			self->name);
@@ -665,13 +658,15 @@ static void read_abort(
 		!id_equal(&op.reservation, &self->take_off))
 		return;
 
+	if (!state_reservation(sky->state, &op.reservation, &record))
+		return;
+
 	/* The controller reads the abort itself, and would hide this fault. */
-	if (state_reservation(sky->state, &op.reservation, &record) &&
-		record.state == RESERVATION_CONFIRMED && record.asked != 0 &&
-		record.nonce <= op.nonce)
+	if (record.state == RESERVATION_CONFIRMED && record.asked != 0)
 		sky_fail(sky, "the request of %s stays open after its abort",
 			self->name);
-	self->aborted_nonce = op.nonce;
+	self->aborted = op.reservation;
+	self->aborted_nonce = record.nonce;
 	sky_count(sky, self, SKY_ABORT);
 }
 

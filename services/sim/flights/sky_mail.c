@@ -26,13 +26,6 @@ time_ms sky_later(struct sky *sky, time_ms low, time_ms high)
 	       (time_ms)sky_random(sky, (size_t)((high - low) * tenth + 1));
 }
 
-uint64_t sky_nonce(struct sky *sky)
-{
-	if (++sky->nonce < (uint64_t)sky->now)
-		sky->nonce = (uint64_t)sky->now;
-	return sky->nonce;
-}
-
 /* ---- transactions on their way ---- */
 
 /* A transaction for which there is no room is lost. */
@@ -157,7 +150,7 @@ const struct sky_aircraft *sky_on_pad(
 /* One dock shares its approach, and the other one's port has buffers. */
 bool sky_is_dock(const struct sky *sky, size_t port, size_t pad)
 {
-	return sky->has_legs && pad == SKY_PADS - 1 &&
+	return sky->is_day && pad == SKY_PADS - 1 &&
 	       (port == SIM_PORTS || port == SIM_PORTS + 1);
 }
 
@@ -178,6 +171,13 @@ bool sky_is_at(const struct sky *sky, const struct record_reservation *record,
 {
 	return view_equal(record->port, sky_port_name(sky, port)) &&
 	       view_equal(record->pad, sky_pad_name(sky, port, pad));
+}
+
+struct op_request_clearance sky_request(
+	const struct record_reservation *record, uint64_t movement)
+{
+	return (struct op_request_clearance){record->id, movement, record->port,
+		record->pad, record->version};
 }
 
 bool sky_is_stay(const struct record_reservation *record)
@@ -210,7 +210,7 @@ void sky_note(const struct sky *sky, const struct sky_aircraft *aircraft,
 void sky_count(struct sky *sky, const struct sky_aircraft *aircraft,
 	enum sky_event event)
 {
-	if (!sky->has_legs || sky->step)
+	if (!sky->is_day || sky->step)
 		return;
 	sky->world->totals.day_events[event]++;
 	sky_note(sky, aircraft, sky_event_name(event));

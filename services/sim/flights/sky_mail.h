@@ -32,8 +32,6 @@ void sky_send(struct sky *sky, const struct sky_letter *letter);
 bool sky_take(struct sky *sky, struct sky_letter *out);
 /* True if a transaction of a controller is due. */
 bool sky_has_station_mail(const struct sky *sky);
-/* Return a new nonce. As in a wallet, it is the time. */
-uint64_t sky_nonce(struct sky *sky);
 size_t sky_random(struct sky *sky, size_t bound);
 bool sky_chance(struct sky *sky, unsigned permille);
 /* Return a random time from `low` to `high` tenths of the pace from now. */
@@ -58,12 +56,15 @@ bool sky_is_of(const struct record_reservation *record,
 	const struct sky_aircraft *aircraft);
 bool sky_is_at(const struct sky *sky, const struct record_reservation *record,
 	size_t port, size_t pad);
+/* Return a request that names the reservation as it is. */
+struct op_request_clearance sky_request(
+	const struct record_reservation *record, uint64_t movement);
 /* True if the ledger has the reservation's aircraft on its pad. */
 bool sky_is_stay(const struct record_reservation *record);
 /* Write what really happens to the trace. */
 void sky_note(const struct sky *sky, const struct sky_aircraft *aircraft,
 	const char *what);
-/* Count an event of a day with legs, and note it. */
+/* Count an event of a day, and note it. */
 void sky_count(struct sky *sky, const struct sky_aircraft *aircraft,
 	enum sky_event event);
 

@@ -27,8 +27,8 @@ static time_ms later_of(time_ms a, time_ms b)
 
 /* ---- permits of the final blocks ---- */
 
-static void add_exception(
-	struct sky *sky, const struct id *id, struct view port, struct view pad)
+static void add_exception(struct sky *sky,
+	const struct op_declare_emergency *op, const struct id *id)
 {
 	struct sky_orders *orders = &sky->orders;
 	struct sky_exception *added =
@@ -36,8 +36,8 @@ static void add_exception(
 				    SKY_EXCEPTIONS_MAX];
 
 	*added = (struct sky_exception){*id, state_height(sky->state)};
-	if (port.size > 0)
-		sky_locate(sky, port, pad, &added->port, &added->pad);
+	if (op->port.size > 0 && op->insists != 0)
+		sky_locate(sky, op->port, op->pad, &added->port, &added->pad);
 }
 
 static bool has_exception(const struct sky *sky, const struct id *id)
@@ -100,7 +100,7 @@ void sky_read_grants(
 	for (size_t i = 0; i < receipt->ops_count; i++) {
 		const struct op *op = &tx->ops[i];
 
-		if ((op->kind != OP_CLEAR && op->kind != OP_GO_AROUND &&
+		if ((op->kind != OP_CLEAR &&
 			    op->kind != OP_DECLARE_EMERGENCY) ||
 			receipt->ops[i].code != REFUSAL_GRANTED ||
 			receipt->ops[i].reservation.size != ID_SIZE)
@@ -113,11 +113,7 @@ void sky_read_grants(
 		if (op->kind == OP_DECLARE_EMERGENCY &&
 			op_declare_emergency_decode(&emergency, op->body) ==
 				ERR_OK)
-			add_exception(sky, &id, emergency.port, emergency.pad);
-		else if (op->kind == OP_GO_AROUND &&
-			 record.state == RESERVATION_CONTINGENT &&
-			 !key_equal(&record.operator_key, &tx->wallet))
-			add_exception(sky, &id, view_text(""), view_text(""));
+			add_exception(sky, &emergency, &id);
 		read_permit(sky, &record);
 	}
 }

@@ -1,8 +1,8 @@
 /* sim/flights/sky_port.c -- the staff of honest ports, and the authority.
  *
  * The controller clears and reports (sky_station.h). The staff sign with the
- * same key. They close and stop pads, withdraw clearances and send aircraft
- * around, at any moment. Now and then they report by hand what they see.
+ * same key. They close and stop pads, and withdraw clearances, at any moment.
+ * Now and then they report by hand what they see.
  */
 #include "sky_port.h"
 
@@ -39,18 +39,18 @@ static void look(struct sky *sky, const struct record_reservation *record)
 
 /* ---- interventions ---- */
 
-/* Withdraw a clearance, or send the aircraft around. */
+/* Withdraw a clearance, or stop its pad. */
 static void interrupt(
 	struct sky *sky, size_t port, const struct record_reservation *record)
 {
 	const struct keypair *controller = &sky->setup->controllers[port];
 	struct op_revoke revoke = {record->id};
-	struct op_go_around around = {.reservation = record->id};
+	struct op_stop_pad stop = {record->port, record->pad};
 
-	if (record->movement == MOVEMENT_DEPARTURE || sky_chance(sky, 500))
+	if (sky_chance(sky, 700))
 		SKY_SEND(sky, controller, OP_REVOKE, op_revoke, &revoke);
 	else
-		SKY_SEND(sky, controller, OP_GO_AROUND, op_go_around, &around);
+		SKY_SEND(sky, controller, OP_STOP_PAD, op_stop_pad, &stop);
 }
 
 static void close_pad(struct sky *sky, size_t port, struct view pad)
@@ -69,12 +69,19 @@ static void close_pad(struct sky *sky, size_t port, struct view pad)
 static void stop_or_release(
 	struct sky *sky, size_t port, const struct record_pad *pad)
 {
-	bool is_unusable = (time_ms)pad->unusable_until > sky->now;
-	struct op_report_unusable op = {sky_port_name(sky, port), pad->name,
-		view_text(is_unusable ? "" : "a bird")};
-	if (sky_chance(sky, is_unusable ? 300 : 5))
-		SKY_SEND(sky, &sky->setup->controllers[port],
-			OP_REPORT_UNUSABLE, op_report_unusable, &op);
+	const struct keypair *controller = &sky->setup->controllers[port];
+	struct op_stop_pad stop = {
+		sky_port_name(sky, port), pad->name, view_text("a bird")};
+
+	if (pad->stops_count > 0 && sky_chance(sky, 300)) {
+		struct op_release_stop release = {
+			stop.port, stop.pad, pad->stops[0].number};
+
+		SKY_SEND(sky, controller, OP_RELEASE_STOP, op_release_stop,
+			&release);
+	} else if (sky_chance(sky, 5)) {
+		SKY_SEND(sky, controller, OP_STOP_PAD, op_stop_pad, &stop);
+	}
 }
 
 static void attend(
@@ -202,10 +209,13 @@ void sky_upgrade(struct sky *sky)
 	}
 
 	/* The votes take a block each. */
-	struct op_upgrade op = {sky->setup->last_protocol,
-		state_height(sky->state) + VOTES_MAX + 1};
+	struct op_upgrade op = {
+		protocol_supported(), state_height(sky->state) + VOTES_MAX + 1};
 	SKY_OP(&letter.ops[0], OP_UPGRADE, op_upgrade, &op);
 	decide_now(sky, &letter);
+	while (state_height(sky->state) < op.height &&
+		sky->world->result == RESULT_PASSED)
+		sky_wait(sky, sky->now + 1);
 }
 
 void sky_end_suspension(struct sky *sky)

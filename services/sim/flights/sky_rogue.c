@@ -106,7 +106,7 @@ static void go_around(struct sky *sky, const struct keypair *signer,
 {
 	struct op_reserve to = any_slot(sky, sky_random(sky, ALL_PORTS));
 	struct op_go_around op = {
-		record->id, to.port, to.pad, to.start, to.end};
+		record->id, record->version, to.port, to.pad, to.start, to.end};
 	SKY_SEND(sky, signer, OP_GO_AROUND, op_go_around, &op);
 }
 
@@ -115,9 +115,11 @@ static void pretend(struct sky *sky, const struct keypair *rogue,
 	const struct record_reservation *record)
 {
 	struct op_reserve to = any_slot(sky, sky_random(sky, ALL_PORTS));
-	struct op_request_clearance request = {
-		.reservation = record->id, .nonce = sky_nonce(sky)};
-	struct op_declare_emergency emergency = {record->id, to.port, to.pad};
+	struct op_request_clearance request = sky_request(record,
+		record->movement != MOVEMENT_ANY ? record->movement
+						 : 1 + sky_random(sky, 2));
+	struct op_declare_emergency emergency = {
+		record->id, to.port, to.pad, sky_random(sky, 2)};
 	struct op_confirm confirm = {record->id, record->version};
 
 	if (record->state == RESERVATION_HELD)

@@ -329,7 +329,9 @@ static void ask_again(struct apron *apron, struct apron_aircraft *twin)
 	if (next == NULL)
 		return;
 
-	struct op_request_clearance op = {next->id, (uint64_t)apron->now};
+	struct op_request_clearance op = {next->id,
+		apron_is_in_air(twin) ? MOVEMENT_ARRIVAL : MOVEMENT_DEPARTURE,
+		APRON_NAMES(next->pad), next->version};
 	LEDGER_SEND(apron, ledger_by_pilot(apron, twin), OP_REQUEST_CLEARANCE,
 		op_request_clearance, &op);
 }

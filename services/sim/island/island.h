@@ -83,7 +83,7 @@ struct island_watch {
 	int chances;      /* seconds in which the wallet should have held it */
 	time_ms level_at; /* the last time before its descent */
 	const char *wait; /* its present wait without a reason, or NULL */
-	bool had_offer;
+	bool was_diverted;
 	bool was_seen_flying; /* by its wallet, after the climb */
 	time_ms excused_at;   /* the last time with a reason to wait */
 	time_ms rivalled_at;  /* the last time with a reason to take its pad */

@@ -40,20 +40,18 @@ static void note_flight(struct apron *apron, const struct apron_booking *first)
 static void on_op(struct apron *apron, const struct apron_fact *fact)
 {
 	struct island *island = island_of(apron);
-	struct apron_letter letter = *fact->letter;
-	struct apron_fact known = *fact;
+	const struct apron_letter *letter = fact->letter;
 	bool is_granted = fact->receipt->code == REFUSAL_GRANTED;
 
-	letter.is_to_land = fact->before.movement == MOVEMENT_ARRIVAL;
-	known.letter = &letter;
-	if (is_granted && fact->op->kind == OP_CLEAR && !letter.is_to_land)
+	if (is_granted && fact->op->kind == OP_CLEAR &&
+		fact->before.movement != MOVEMENT_ARRIVAL)
 		note_flight(apron, &fact->before);
-	facts_on_op(apron, &known);
+	facts_on_op(apron, fact);
 	if (is_granted)
 		watch_op(island, fact);
-	if (letter.by == BY_PILOT && letter.aircraft->index < ISLAND_AIRCRAFT)
-		laptop_on_tx(island, &island->aircraft[letter.aircraft->index],
-			&letter.tx.id);
+	if (letter->by == BY_PILOT && letter->aircraft->index < ISLAND_AIRCRAFT)
+		laptop_on_tx(island, &island->aircraft[letter->aircraft->index],
+			&letter->tx.id);
 }
 
 static void on_block(struct apron *apron, uint32_t ports)
@@ -140,7 +138,6 @@ static void lift_off(struct island *island, struct island_aircraft *aircraft)
 		flyer_move(apron, twin, pad, false, true);
 	twin->phase = PHASE_CRUISING;
 	twin->waited_ms = twin->record.stayed_at = 0;
-	twin->record.is_ended = false;
 	/* An emergency outlasts a stop that the port has not heard. */
 	const struct apron_booking *landing = island_landing(island, aircraft);
 	twin->record.has_emergency &=

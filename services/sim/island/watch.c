@@ -349,7 +349,7 @@ void watch_op(struct island *island, const struct apron_fact *fact)
 
 	if (kind == OP_LANDED || kind == OP_DEPARTED)
 		check_report(island, fact);
-	else if (kind == OP_REVOKE || kind == OP_GO_AROUND)
+	else if (kind == OP_REVOKE)
 		check_withdrawal(island,
 			&island->aircraft[fact->before.aircraft->index],
 			&fact->before);

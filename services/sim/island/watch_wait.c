@@ -30,7 +30,7 @@ static bool is_served(
 
 static bool is_in_order(const struct apron *apron, const struct apron_pad *pad)
 {
-	return pad->stopped_at == 0 && !pad->is_reported_stopped &&
+	return pad->stopped_at == 0 && !pad->is_shown_stopped &&
 	       !rules_is_closed(apron, pad, apron->now + 2 * WINDOW_MS) &&
 	       apron->now > pad->device->blind_until &&
 	       apron->now > rules_healthy_since(apron, pad->port);
@@ -50,8 +50,7 @@ static bool is_left_to(const struct apron *apron, const struct apron_pad *pad,
 	}
 	return is_in_order(apron, pad) &&
 	       (pad->aircraft == NULL || pad->aircraft == one) &&
-	       rules_is_group_quiet(apron, pad, one) &&
-	       !rules_is_kept(apron, pad, one);
+	       rules_is_group_quiet(apron, pad, one);
 }
 
 /* True if the ledger still has the aircraft on a pad that it has left. Another
@@ -161,24 +160,23 @@ static const char *why_stuck(
 		       : NULL;
 }
 
-/* Protocol version 1 lets no window begin early, and ends no flight. */
 void watch_wait(struct island *island, struct island_aircraft *aircraft)
 {
 	struct apron *apron = &island->apron;
 	struct island_watch *watch = &aircraft->watch;
 	bool is_in_air = apron_is_in_air(aircraft->twin);
 	const struct apron_booking *landing = island_landing(island, aircraft);
-	/* The ledger limits how often a pilot moves back from an offered pad.
+	/* The ledger limits how often a pilot moves back after a diversion.
 	 */
-	bool has_offer = landing != NULL && landing->pad != aircraft->goal;
-	time_ms limit = is_in_air && !has_offer ? AIR_MS : GROUND_MS;
+	bool is_diverted = landing != NULL && landing->pad != aircraft->goal;
+	time_ms limit = is_in_air && !is_diverted ? AIR_MS : GROUND_MS;
 	const char *why = NULL;
 
-	if (is_served(island, aircraft) && apron->protocol >= 2)
+	if (is_served(island, aircraft))
 		why = is_in_air ? why_not_landed(island, aircraft)
 				: why_stuck(island, aircraft);
 	if (why == NULL || why != watch->wait ||
-		(watch->had_offer && !has_offer))
+		(watch->was_diverted && !is_diverted))
 		watch->excused_at = apron->now;
 	else if (apron->now > watch->excused_at + limit)
 		story_fail(apron, is_in_air ? 6 : APRON_RULE_HELD,
@@ -186,5 +184,5 @@ void watch_wait(struct island *island, struct island_aircraft *aircraft)
 			aircraft->twin, "for %d s, %s %s",
 			(int)(limit / SECOND_MS), aircraft->twin->name, why);
 	watch->wait = why;
-	watch->had_offer = has_offer;
+	watch->was_diverted = is_diverted;
 }
