@@ -382,8 +382,9 @@ static bool dispatcher_move(const struct perch_reservation *half)
 {
 	struct id id = write_id(&half->id);
 
-	struct op_request_clearance ask = {
-		id, half->nonce + 1, view_text(half->aircraft)};
+	struct op_request_clearance ask = {id, half->movement,
+		view_text(half->port), view_text(half->pad), half->version,
+		view_text(half->aircraft)};
 	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &ask);
 	if (submit_op() != 0 || clear(TOWER, &id, half->movement) != 0)
 		return false;

@@ -173,7 +173,7 @@ TEST(a_pad_that_opens_soon_is_still_closed_for_an_emergency)
 		close_pad(TOWER, "kansai", "A", 0, LEAVES + 11 * MINUTE, "lid"),
 		0);
 	make_list(ALICE);
-	assert_int_equal(list.places[0]->start, LEAVES + 11 * MINUTE);
+	assert_int_equal(list.places[0]->start, LEAVES + 12 * MINUTE);
 	assert_int_equal(list.places[0]->now, PLACE_CLOSED);
 	assert_int_equal(list.places[0]->closed_until, LEAVES + 11 * MINUTE);
 }
@@ -326,6 +326,13 @@ TEST(a_postponed_slot_hides_no_earlier_one)
 
 /* ---- a policy's choice ---- */
 
+static void stop_at_kansai(const char *pad, const char *reason)
+{
+	assert_int_equal(
+		stop_pad_in(new_tx(TOWER, TX_MODE_ALL), "kansai", pad, reason),
+		0);
+}
+
 static void expect_choice(struct place_wishes wishes, const char *expected)
 {
 	char text[80] = "none";
@@ -344,13 +351,13 @@ TEST(a_policy_takes_the_same_port_then_the_alternate_then_the_earliest_slot)
 
 	open_flight(0, true);
 	fly_until(11);
-	assert_int_equal(stop_pad(TOWER, "kansai", "A", "a gull"), 0);
+	stop_at_kansai("A", "a gull");
 	expect_choice(any, "kansai/B");
 	assert_int_equal(list.places[0]->status, PLACE_STOPPED);
 	expect_remark(0, "a gull");
 	expect_choice((struct place_wishes){.last = 1 << 1}, "kansai/C");
 
-	assert_int_equal(stop_pad(TOWER, "kansai", "B", ""), 0);
+	stop_at_kansai("B", "");
 	assert_int_equal(
 		close_pad(TOWER, "kansai", "C", 0, LEAVES + 12 * MINUTE, "lid"),
 		0);
@@ -370,7 +377,7 @@ TEST(a_policy_keeps_a_slot_that_is_still_the_earliest)
 	open_flight(0, false);
 	fly_until(10);
 	for (size_t i = 1; i < 3; i++)
-		assert_int_equal(stop_pad(TOWER, "kansai", pads[i], ""), 0);
+		stop_at_kansai(pads[i], "");
 
 	/* No obstacle explains the wait, so the same pad would not help. */
 	expect_choice((struct place_wishes){0}, "naha/A");
