@@ -31,6 +31,7 @@ static bool is_steerable(const struct pilot *pilot)
 
 	return !pilot->settings.has_autopilot ||
 	       (is->is_connected && is->landed != LANDING &&
+		       !pilot_is_on_ground(pilot) &&
 		       (is->is_held || is->is_paused ||
 			       is->mode == FLIGHT_PILOT));
 }
@@ -113,8 +114,8 @@ static void divert(struct pilot *pilot, const struct place_list *list,
 
 	/* A survey that is under way would begin another change. */
 	pilot_drop_survey(pilot);
-	pilot->change = (struct pilot_change){.old = list->question.landing,
-		.forfeit = place->price.forfeit};
+	pilot->change = (struct pilot_change){
+		.old = list->question.landing, .forfeit = place->price.forfeit};
 	tx->valid_until = pilot->now + earlier_of(pilot->settings.timeout_ms,
 					       PLACES_LEAD_MS);
 

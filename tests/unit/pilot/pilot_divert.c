@@ -53,7 +53,8 @@ TEST(the_crew_reads_a_closures_reason_and_end_or_a_fault)
 		arrive(i, 0);
 		ledger.fault = "cover\n";
 		run_for(10 * SECOND);
-		assert_int_equal(times_shown("kansai/A has a fault: cover?"), 1);
+		assert_int_equal(
+			times_shown("kansai/A has a fault: cover?"), 1);
 
 		ledger.closed_from = began;
 		ledger.closed_until = began + HOUR;
@@ -172,6 +173,18 @@ TEST(a_mission_that_flies_on_keeps_its_pad)
 	arrive_at_stop(true, DIVERT_MS);
 	aircraft.is_held = false;
 	run_for(2 * MINUTE);
+	assert_int_equal(MOVES.count, 0);
+}
+
+TEST(a_list_that_comes_after_the_touchdown_moves_nothing)
+{
+	arrive(true, DIVERT_MS);
+	run_for(DIVERT_MS - SECOND);
+	CALLS(READ_PLACES).back_ms = 2 * SECOND;
+	run_to_call(&CALLS(READ_PLACES));
+	aircraft.mode = FLIGHT_PILOT;
+	touch_down(pads[KANSAI].position);
+	run_for(5 * SECOND);
 	assert_int_equal(MOVES.count, 0);
 }
 
