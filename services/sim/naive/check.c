@@ -42,7 +42,9 @@ static bool is_as_granted(struct naive *naive, const struct op_receipt *receipt,
 	struct id id = {{0}};
 
 	memcpy(&id, receipt->reservation.data, receipt->reservation.size);
-	const struct naive_entry *at = naive_find(naive, &id);
+	const struct naive_entry *at = naive->verdict.shown != NULL
+					       ? naive->verdict.shown
+					       : naive_find(naive, &id);
 	if (at == NULL)
 		return !naive_differs(naive, "a granted reservation", 0, 1);
 	const struct record_port *port = &naive->genesis->ports[at->port];
@@ -155,7 +157,7 @@ bool naive_details_equal(struct naive *naive, const struct record_party *signer,
 		return !naive_fault_differs(naive, receipt->details);
 	if (receipt->code == REFUSAL_NONCE)
 		return is_as_numbered(naive, receipt->details);
-	if (naive->verdict.shows_reservation)
+	if (naive->verdict.shown != NULL)
 		return !naive_differs(naive, "readable details", 1,
 			       detail_granted_decode(
 				       &granted, receipt->details) == ERR_OK) &&

@@ -163,7 +163,7 @@ static enum refusal apply_go_around(
 	if (!is_in_air(self))
 		return REFUSAL_STATE;
 	if (op.version != self->version) {
-		naive->verdict.shows_reservation = true;
+		naive->verdict.shown = self;
 		return REFUSAL_VERSION;
 	}
 

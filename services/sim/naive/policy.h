@@ -72,10 +72,10 @@ struct naive_verdict {
 	size_t clause;       /* port_rule: position in naive.clauses */
 	const char *unknown; /* port_rule */
 	bool has_no_slots;   /* port_rule: the receipt offers no free slots */
-	bool is_abort, may_start; /* a granted abort_take_off */
-	bool shows_reservation;   /* it has detail_granted */
-	uint64_t number;          /* of a new stop, or of a closure; or 0 */
-	bool has_nonce;           /* a request to land with a wrong nonce */
+	bool is_abort, may_start;        /* a granted abort_take_off */
+	const struct naive_entry *shown; /* in detail_granted; or NULL */
+	uint64_t number; /* of a new stop, or of a closure; or 0 */
+	bool has_nonce;  /* a request to land with a wrong nonce */
 	uint64_t nonce;
 	bool has_price;
 	int64_t price;

@@ -189,9 +189,9 @@ static enum refusal apply_request_clearance(
 	enum refusal code = request(naive, context, self, &op);
 	if (code != REFUSAL_GRANTED && code != REFUSAL_SLOT_TAKEN)
 		naive_copy(naive, &before);
-	naive->verdict.shows_reservation = code == REFUSAL_GRANTED ||
-					   code == REFUSAL_MOVED ||
-					   code == REFUSAL_VERSION;
+	if (code == REFUSAL_GRANTED || code == REFUSAL_MOVED ||
+		code == REFUSAL_VERSION)
+		naive->verdict.shown = self;
 	return code;
 }
 
