@@ -19,7 +19,7 @@
 #include "service/translate.h"
 #include "text/number.h"
 
-enum { SETTINGS_MAX = 48, KEY_FIRST = 1000, KEY_CONFIG = 999 };
+enum { SETTINGS_MAX = 64, KEY_FIRST = 1000, KEY_CONFIG = 999 };
 enum { FILE_SIZE_MAX = 64 << 10 };
 
 /* The state that argp's callback works on. */
