@@ -472,12 +472,13 @@ function padTrouble({port, pad: name}, ports, now) {
 }
 
 /**
- * Explain an open request. other: the flight's other half, if it is live.
+ * Explain an open request. other: the flight's other half, if it is live. asked: the
+ * time of the pilot's own request, before its renewals.
  * @param {{row: Row, other?: Row, ports: Port[], refusal: OpOutcome, now:
- *   number, destination: FlightAnswer["destination"]}} options
+ *   number, asked: number, destination: FlightAnswer["destination"]}} options
  * @returns {Verdict}
  */
-function whyWaiting({row, other, ports, refusal, now, destination}) {
+function whyWaiting({row, other, ports, refusal, now, asked, destination}) {
   const pads = row.movement === "departure" && other ? [row, other] : [row];
   const trouble = pads.map((leg) => padTrouble(leg, ports, now)).find(Boolean);
   if (row.stranded) return {reason: "stranded"};
@@ -497,10 +498,10 @@ function whyWaiting({row, other, ports, refusal, now, destination}) {
   if (destination?.must_wait && destination.port !== row.port)
     return {reason: "destination", ...destination};
   if (refusal) return {reason: "port_refused", refusal};
-  return {
-    reason:
-      now - Math.max(row.asked, row.start) > SILENT_MS ? "silent" : "asked",
-  };
+
+  // A renewal gives a landing a new window, but its wait goes on.
+  const due = row.airborne ? asked : Math.max(asked, row.start);
+  return {reason: now - due > SILENT_MS ? "silent" : "asked"};
 }
 
 /**
@@ -776,6 +777,7 @@ export function followClearance(desk, id, changed) {
       ports,
       refusal,
       now: earliest(),
+      asked: requestOf(id).time,
       destination: heard.destination,
     });
   }
