@@ -17,7 +17,7 @@ def project():
         yield installed, cluster
 
 
-@pytest.mark.parametrize("name", ["links", "windows", "changes", "wasm"])
+@pytest.mark.parametrize("name", ["links", "windows", "changes", "flights", "wasm"])
 def test_script(project, name):
     installed, cluster = project
     packages.succeed(*installed.command(f"tests/support/javascript/{name}.mjs"), cluster.dir)

@@ -1,0 +1,271 @@
+// support/javascript/flights.mjs -- requests, waits, stops and diversions. The tests
+// sign for the ports. test_python_flights.py has the same stories.
+import assert from "node:assert/strict";
+import {randomBytes} from "node:crypto";
+import {writeFileSync} from "node:fs";
+import test from "node:test";
+import {setTimeout as sleep} from "node:timers/promises";
+import {Refused} from "perch-client";
+import {pace} from "./node_modules/perch-client/waiting.mjs";
+import {MINUTE, clientOf, directory, tamper} from "./world.mjs";
+
+const DEPARTURE = 1,
+  ARRIVAL = 2;
+Object.assign(pace, {readMs: 20, retryMs: 100, renewMs: 100});
+let count = 100; // of ports and aircraft
+const bytes = (digits) => Buffer.from(digits, "hex");
+
+/** Return a new port with the pads A and B, and the clients of alice and of its staff. */
+async function newPort(t) {
+  const port = `port${++count}`;
+  const seed = randomBytes(32).toString("hex");
+  writeFileSync(`${directory}/keys/${port}.key`, `seed ${seed}\n`);
+  const alice = clientOf(t, "alice"),
+    staff = clientOf(t, port),
+    key = bytes(staff.key);
+  await clientOf(t, "authority").submit([
+    ["register_party", {party: key, name: port, role: 2}],
+    [
+      "register_port",
+      {
+        name: port,
+        controller: key,
+        duration: MINUTE,
+        pads: [{name: "A"}, {name: "B"}],
+      },
+    ],
+  ]);
+
+  /** Book with the shortest notice that this machine can give. */
+  async function book(movement, {lengthMs = 5 * MINUTE, ...more} = {}) {
+    for (let leadMs = 250; ; leadMs *= 2) {
+      const start = Date.now() + leadMs;
+      const fields = {
+        port,
+        pad: "A",
+        start,
+        end: start + lengthMs,
+        aircraft: `JA${++count}`,
+        movement,
+        ...more,
+      };
+      try {
+        return (await alice.submit([["reserve", fields]]))[0].reservation;
+      } catch (error) {
+        if (error.code !== "past") throw error;
+      }
+    }
+  }
+
+  /** Answer the next request of a reservation. */
+  async function clear({id}) {
+    for (const end = Date.now() + MINUTE; ; await sleep(50)) {
+      const {reservations} = await staff.ask("timetable", {port});
+      const record =
+        reservations.find((each) => bytes(id).equals(each.id)) ?? {};
+      const {nonce = 0, movement = ARRIVAL, aircraft} = record;
+      const measured =
+        movement === ARRIVAL
+          ? {pad_state: 1}
+          : {pad_state: 2, on_pad: aircraft};
+      const times = {
+        measured: Date.now(),
+        until: Math.min(Date.now() + MINUTE, record.end ?? 0),
+      };
+      try {
+        return await staff.submit([
+          [
+            "clear",
+            {reservation: bytes(id), nonce, movement, ...measured, ...times},
+          ],
+        ]);
+      } catch (error) {
+        if (!(error instanceof Refused) || Date.now() > end) throw error;
+      }
+    }
+  }
+
+  const stop = (pad, reason = "a dog") => staff.stopPad({port, pad, reason});
+
+  /** Return a landing in the air, whose pad A is stopped, and the number of that stop. */
+  async function approach(more) {
+    const landing = await alice.requestClearance(await book(ARRIVAL, more));
+    await clear(landing);
+    const number = await stop("A");
+    return [await alice.reservation(landing), number];
+  }
+  return {port, alice, staff, book, clear, stop, approach};
+}
+
+/** Wait for a clearance. The story has each expected code, and what happens then. */
+async function wait(alice, reservation, story, options) {
+  const acts = [];
+  const onStatus = (status) => {
+    if (status.code === story[0]?.[0]) acts.push(story.shift()[1](status));
+  };
+  try {
+    const cleared = await alice.waitForClearance(reservation, {
+      timeoutMs: MINUTE,
+      onStatus,
+      ...options,
+    });
+    assert(story.length === 0 && cleared.clearedUntil);
+    return cleared;
+  } finally {
+    await Promise.all(acts);
+  }
+}
+
+test("a repeated request undoes no abort", async (t) => {
+  const {alice, book} = await newPort(t);
+  const takeOff = await alice.requestClearance(await book(DEPARTURE));
+  await alice.abort(takeOff);
+  await assert.rejects(alice.requestClearance(takeOff), {code: "version"});
+  await assert.rejects(alice.waitForClearance(takeOff), {code: "version"});
+  const again = await alice.requestClearance(takeOff.id);
+  assert.equal(again.version, takeOff.version + 1);
+});
+
+test("an id needs no evaluator", async (t) => {
+  const {alice, book} = await newPort(t);
+  tamper(t, (rule) => {
+    if (rule === "history_query") throw new Refused("alarm", "");
+  });
+  for (const [movement, pad, name] of [
+    [DEPARTURE, "A", "departure"],
+    [ARRIVAL, "B", "arrival"],
+  ]) {
+    const asked = await alice.requestClearance(
+      (await book(movement, {pad})).id,
+    );
+    assert.deepEqual([asked.pad, asked.movement], [pad, name]);
+  }
+  const start = Date.now() + 60 * MINUTE;
+  const either = await book(0, {start, end: start + MINUTE});
+  await assert.rejects(alice.requestClearance(either.id), /any movement/);
+  await alice.requestClearance(either.id, {movement: "arrival"});
+});
+
+test("a take-off waits through a stop", async (t) => {
+  const {port, alice, staff, book, clear, stop} = await newPort(t);
+  const takeOff = await book(DEPARTURE);
+  async function release(status) {
+    assert.match(status.text, /a dog \(since/);
+    assert.deepEqual(await alice.requestStatus(takeOff), status);
+    await staff.releaseStop({port, pad: "A", number: status.stops[0].number});
+  }
+  await wait(alice, takeOff, [
+    ["waiting", () => stop("A")],
+    ["stopped", release],
+    ["waiting", () => clear(takeOff)],
+  ]);
+});
+
+test("a stop hides no abort of a colleague", async (t) => {
+  const {port, alice, staff, book, stop} = await newPort(t);
+  const takeOff = await book(DEPARTURE);
+  async function decide() {
+    const number = await stop(null);
+    await alice.abort(takeOff);
+    await staff.releaseStop({port, pad: null, number});
+  }
+  await assert.rejects(wait(alice, takeOff, [["waiting", decide]]), {
+    code: "aborted",
+  });
+  assert.equal((await alice.reservation(takeOff)).asked, null);
+});
+
+test("a landing follows no move of a colleague", async (t) => {
+  const {alice, approach} = await newPort(t);
+  const [landing] = await approach();
+  await assert.rejects(
+    wait(alice, landing, [["stopped", () => alice.divert(landing)]]),
+    {code: "moved"},
+  );
+  await assert.rejects(alice.requestClearance(landing), {code: "moved"});
+  await assert.rejects(alice.goAround(landing), {code: "version"});
+  assert.equal((await alice.reservation(landing)).pad, "B");
+});
+
+test("a landing waits for its own pad, and asks again at the end of its window", async (t) => {
+  const {port, alice, staff, clear, approach} = await newPort(t);
+  const [landing, number] = await approach({lengthMs: 25000});
+  const cleared = await wait(alice, landing, [
+    ["stopped", () => staff.releaseStop({port, pad: "A", number})],
+    ["waiting", () => clear(landing)],
+  ]);
+  assert(cleared.pad === "A" && +cleared.end > +landing.end + MINUTE);
+});
+
+test("a go-around is repeated after a clearance, but ends no emergency", async (t) => {
+  const {alice, book, clear} = await newPort(t);
+  const landing = await alice.requestClearance(await book(ARRIVAL));
+  await clear(landing);
+  const around = await alice.goAround(landing);
+  assert.deepEqual([around.end, around.state], [landing.end, "confirmed"]);
+
+  const emergency = await alice.declareEmergency(landing);
+  await assert.rejects(alice.goAround(around), {code: "version"});
+  await assert.rejects(alice.divert(around), {code: "version"});
+  await assert.rejects(alice.waitForClearance(emergency, {divertAfterMs: 0}), {
+    code: "emergency",
+  });
+});
+
+test("a policy diverts to another pad, and then to the alternate", async (t) => {
+  const {port, alice, stop, approach} = await newPort(t);
+  const other = await newPort(t),
+    places = [],
+    acts = [];
+  const [landing] = await approach({
+    alternate_port: other.port,
+    alternate_pad: "B",
+  });
+  const onDivert = (moved) => {
+    places.push(`${moved.port}/${moved.pad}`);
+    acts.push(moved.port === port ? stop("B") : other.clear(landing));
+  };
+  // With pad A stopped, too, no later search finds another place.
+  await other.stop("A");
+  await wait(alice, landing, [], {divertAfterMs: 0, onDivert});
+  await Promise.all(acts);
+  assert.deepEqual(places, [`${port}/B`, `${other.port}/B`]);
+});
+
+test("a diversion takes the earliest window", async (t) => {
+  const {alice, book, approach} = await newPort(t);
+  const [landing] = await approach();
+  const taken = await book(ARRIVAL, {pad: "B"});
+  const moved = await alice.divert(landing);
+  assert.deepEqual([moved.pad, moved.start], ["B", taken.end]);
+});
+
+test("a diversion stays within the price limit", async (t) => {
+  const {alice, approach} = await newPort(t);
+  const [landing] = await approach();
+  const {port, staff} = await newPort(t);
+  await staff.submit([
+    ["set_price", {port, name: "fee", formula: "100", currency: "JPY"}],
+  ]);
+
+  const to = {port, pad: "A"};
+  await assert.rejects(alice.divert(landing, {to}), {code: "no_place"});
+  const priceMax = {amount: 100, hourly: 100, currency: "JPY"};
+  assert.equal((await alice.divert(landing, {to, priceMax})).port, port);
+});
+
+test("closures and stops end one by one", async (t) => {
+  const {port, alice, staff, stop} = await newPort(t);
+  const repair = await staff.closePad({port, pad: "A", reason: "repair"});
+  const wind = await staff.closePad({port, pad: null, reason: "wind"});
+  const number = await stop("B");
+  await staff.openPad({port, pad: null, number: wind});
+
+  const [a, b] = await alice.pads(port);
+  assert.deepEqual(
+    a.closures.map((each) => [each.number, each.reason, each.end]),
+    [[repair, "repair", null]],
+  );
+  assert.deepEqual([a.stops, b.closures, b.stops[0].number], [[], [], number]);
+  await assert.rejects(staff.releaseStop({port, number}), /null for all pads/);
+});

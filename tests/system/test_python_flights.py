@@ -1,0 +1,301 @@
+"""tests/system/test_python_flights.py -- requests, waits, stops and diversions in Python. The
+tests sign for the ports. support/javascript/flights.mjs has the same stories.
+"""
+
+# test: ci
+
+import contextlib
+import itertools
+from datetime import datetime, timedelta, timezone
+from unittest import mock
+
+import pytest
+
+import perch
+from cluster import Cluster, until
+from perch.values import now_ms, window_of
+
+SECOND, MINUTE = timedelta(seconds=1), timedelta(minutes=1)
+AIRCRAFT = (f"JA{number}" for number in itertools.count(1))
+DEPARTURE, ARRIVAL = 1, 2
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with Cluster(nodes=1) as cluster:
+        yield cluster
+
+
+def client_of(cluster, name, **options):
+    evaluator = "{key}@{request}".format(**cluster.json["evaluator"])
+    key = cluster.dir / f"keys/{name}.key"
+    return perch.Client(cluster.json["genesis"], key, **{"evaluator": evaluator} | options)
+
+
+@pytest.fixture(scope="module")
+def alice(cluster):
+    with client_of(cluster, "alice") as client:
+        yield client
+
+
+@pytest.fixture(scope="module")
+def authority(cluster):
+    with client_of(cluster, "authority") as client:
+        yield client
+
+
+@pytest.fixture(autouse=True)
+def quick(monkeypatch):
+    monkeypatch.setattr("perch.waiting.READ_S", 0.02)
+    monkeypatch.setattr("perch.waiting.RETRY_S", 0.1)
+    monkeypatch.setattr("perch.waiting.RENEW_S", 0.1)
+
+
+class Port:
+    """A new port with the pads A and B, and the client of its key."""
+
+    names = (f"port{number}" for number in itertools.count(1))
+
+    def __init__(self, cluster, authority, alice):
+        self.name, self.alice = next(self.names), alice
+        key = bytes.fromhex(cluster.new_wallet(self.name))
+        port = dict(name=self.name, controller=key, duration=60000)
+        authority.submit(
+            ("register_party", dict(party=key, name=self.name, role=2)),
+            ("register_port", dict(port, pads=[{"name": "A"}, {"name": "B"}])),
+        )
+        self.staff = client_of(cluster, self.name)
+
+    def book(self, movement, pad="A", length=5 * MINUTE, **more):
+        """Book with the shortest notice that this machine can give."""
+        fields = dict(port=self.name, pad=pad, aircraft=next(AIRCRAFT), movement=movement, **more)
+        for lead in (SECOND * 2**i / 4 for i in itertools.count()):
+            window = window_of(datetime.now(timezone.utc) + lead, length)
+            try:
+                return self.alice.submit(("reserve", fields | window))[0].reservation
+            except perch.Refused as refused:
+                assert refused.code == "past"
+
+    def clear(self, reservation):
+        def attempt():
+            records = self.staff.ask("timetable", port=self.name)["reservations"]
+            (record,) = (each for each in records if each["id"].hex() == reservation.id)
+            fields = {name: record[name] for name in ("nonce", "movement")}
+            is_landing = record["movement"] == ARRIVAL
+            fields |= (
+                dict(pad_state=1) if is_landing else dict(pad_state=2, on_pad=record["aircraft"])
+            )
+            fields |= dict(measured=now_ms(), until=min(now_ms() + 60000, record["end"]))
+            with contextlib.suppress(perch.Refused):
+                return self.staff.submit(("clear", dict(fields, reservation=record["id"])))
+
+        until(attempt, 20, "a clearance")
+
+    def approach(self, **more):
+        """Return a landing in the air, whose pad A is stopped, and the number of that stop."""
+        self.clear(landing := self.alice.request_clearance(self.book(ARRIVAL, **more)))
+        number = self.staff.stop_pad(self.name, "A", "a dog")
+        return self.alice.reservation(landing), number
+
+
+@pytest.fixture
+def new_port(cluster, authority, alice):
+    with contextlib.ExitStack() as stack:
+
+        def make():
+            made = Port(cluster, authority, alice)
+            stack.enter_context(made.staff)
+            return made
+
+        yield make
+
+
+@pytest.fixture
+def port(new_port):
+    return new_port()
+
+
+def wait(alice, reservation, *story, **options):
+    """Wait for a clearance. The story has each expected code, and what happens then."""
+    steps = list(story)
+
+    def on_status(status):
+        if steps and status.code == steps[0][0]:
+            steps.pop(0)[1](status)
+
+    cleared = alice.wait_for_clearance(reservation, timeout=MINUTE, on_status=on_status, **options)
+    assert not steps and cleared.cleared_until
+    return cleared
+
+
+def refused(code):
+    return pytest.raises(perch.Refused, match=f"^{code}:")
+
+
+def test_a_repeated_request_undoes_no_abort(alice, port):
+    take_off = alice.request_clearance(port.book(DEPARTURE))
+    alice.abort(take_off)
+    for call in alice.request_clearance, alice.wait_for_clearance:
+        with refused("version"):
+            call(take_off)
+    assert alice.request_clearance(take_off.id).version == take_off.version + 1
+
+
+def test_an_id_needs_no_evaluator(alice, port, monkeypatch):
+    monkeypatch.setattr("perch.client.Client._read", mock.Mock(side_effect=perch.NoAnswer("down")))
+    for movement, pad, name in (DEPARTURE, "A", "departure"), (ARRIVAL, "B", "arrival"):
+        asked = alice.request_clearance(port.book(movement, pad).id)
+        assert (asked.pad, asked.movement) == (pad, name)
+
+    either = alice.reserve(port.name, "A", asked.end + MINUTE, MINUTE, aircraft=next(AIRCRAFT))
+    for seen in either, either.id:
+        with pytest.raises(ValueError, match="any movement"):
+            alice.request_clearance(seen)
+    assert alice.request_status(either).code == "none"
+    assert alice.request_clearance(either.id, movement="arrival").movement == "arrival"
+
+
+def test_a_take_off_waits_through_a_stop(alice, port):
+    take_off = port.book(DEPARTURE)
+
+    def release(status):
+        (stop,) = status.stops
+        assert "a dog" in status.text and stop.key == port.staff.key
+        assert alice.request_status(take_off) == status
+        port.staff.release_stop(port.name, "A", stop.number)
+
+    wait(
+        alice,
+        take_off,
+        ("waiting", lambda _: port.staff.stop_pad(port.name, "A", "a dog")),
+        ("stopped", release),
+        ("waiting", lambda _: port.clear(take_off)),
+    )
+
+
+@pytest.mark.parametrize("code", ["aborted", "reassigned"])
+def test_a_stop_hides_no_decision_of_a_colleague(alice, port, code):
+    take_off = port.book(DEPARTURE)
+
+    def decide(_):
+        number = port.staff.stop_pad(port.name, None, "a dog")
+        if code == "aborted":
+            alice.abort(take_off)
+        else:
+            spare = dict(version=take_off.version + 1, aircraft=next(AIRCRAFT))
+            alice.submit(("reassign", dict(spare, reservation=bytes.fromhex(take_off.id))))
+        port.staff.release_stop(port.name, None, number)
+
+    with refused(code):
+        wait(alice, take_off, ("waiting", decide))
+    assert not alice.reservation(take_off).asked
+
+
+def test_a_landing_follows_no_move_of_a_colleague(alice, port):
+    landing, _ = port.approach()
+    with refused("moved"):
+        wait(alice, landing, ("stopped", lambda _: alice.divert(landing)))
+    with refused("moved"):
+        alice.request_clearance(landing)
+    with refused("version"):
+        alice.go_around(landing)
+    present = alice.reservation(landing)
+    assert present.pad == "B" and not present.asked
+
+
+def test_a_landing_asks_again_at_the_end_of_its_window(alice, port):
+    landing, number = port.approach(length=25 * SECOND)
+    cleared = wait(
+        alice,
+        landing,
+        ("stopped", lambda _: port.staff.release_stop(port.name, "A", number)),
+        ("waiting", lambda _: port.clear(landing)),
+    )
+    assert cleared.pad == "A" and cleared.end > landing.end + MINUTE
+
+
+def test_a_go_around_is_repeated_after_a_clearance_but_ends_no_emergency(alice, port):
+    port.clear(landing := alice.request_clearance(port.book(ARRIVAL)))
+    around = alice.go_around(landing)
+    assert (around.pad, around.end, around.state) == ("A", landing.end, "confirmed")
+
+    emergency = alice.declare_emergency(landing)
+    for call in alice.go_around, alice.divert:
+        with refused("version"):
+            call(around)
+    with refused("emergency"):
+        alice.wait_for_clearance(emergency, divert_after=timedelta(0))
+
+
+def test_without_a_policy_a_landing_waits_for_its_own_pad(alice, port):
+    landing, _ = port.approach()
+    with pytest.raises(perch.NoAnswer, match="may be open"):
+        alice.wait_for_clearance(landing, timeout=SECOND / 2)
+    assert alice.reservation(landing).pad == "A"
+
+
+def test_a_policy_diverts_to_another_pad_and_then_to_the_alternate(alice, port, new_port):
+    other, places = new_port(), []
+    landing, _ = port.approach(alternate_port=other.name, alternate_pad="B")
+
+    def on_divert(moved):
+        places.append((moved.port, moved.pad))
+        if moved.port == port.name:
+            port.staff.stop_pad(port.name, "B", "a cat")
+
+    def on_status(status):
+        if status.code == "waiting" and len(places) == 2:
+            other.clear(landing)
+
+    options = dict(divert_after=timedelta(0), on_divert=on_divert, on_status=on_status)
+    cleared = alice.wait_for_clearance(landing, timeout=MINUTE, **options)
+    assert places == [(port.name, "B"), (other.name, "B")] and cleared.port == other.name
+
+
+def test_a_diversion_takes_the_earliest_window(alice, port):
+    landing, _ = port.approach()
+    taken = port.book(ARRIVAL, "B")
+    moved = alice.divert(landing)
+    assert (moved.pad, moved.start) == ("B", taken.end)
+
+
+def test_a_diversion_stays_within_the_price_limit(alice, port, new_port):
+    (landing, _), other = port.approach(), new_port()
+    fee = dict(port=other.name, name="fee", formula="100", currency="JPY")
+    other.staff.submit(("set_price", fee))
+
+    for limit in None, perch.Price(99, "JPY"), perch.Price(100, "EUR"):
+        with refused("no_place"):
+            alice.divert(landing, (other.name, "A"), price_max=limit)
+    assert alice.reservation(landing) == landing
+    moved = alice.divert(landing, (other.name, "A"), price_max=perch.Price(100, "JPY", 100))
+    assert moved.port == other.name
+
+
+def test_closures_and_stops_end_one_by_one(alice, port):
+    repair = port.staff.close_pad(port.name, "A", "repair")
+    wind = port.staff.close_pad(port.name, None, "wind")
+    stop = port.staff.stop_pad(port.name, "B", "a dog")
+    port.staff.open_pad(port.name, None, wind)
+
+    a, b = alice.pads(port.name)
+    assert [(each.number, each.reason, each.end) for each in a.closures] == [
+        (repair, "repair", None)
+    ]
+    assert (a.stops, b.closures, [each.number for each in b.stops]) == ([], [], [stop])
+    with pytest.raises(ValueError, match="None for all pads"):
+        port.staff.release_stop(port.name, "", stop)
+
+
+def test_an_older_network_is_named_with_its_cure():
+    with Cluster(nodes=1, protocol=2) as cluster, client_of(cluster, "alice") as alice:
+        start = datetime.now(timezone.utc) + 60 * MINUTE
+        made = alice.reserve("haneda", "A", start, MINUTE, aircraft="JA1")
+        with pytest.raises(perch.Refused, match="may start.*version 2.*upgrade.md"):
+            alice.abort(made)
+
+        changes = alice.changes()
+        named = {"reservation": bytes.fromhex(made.id), "nonce": 7}
+        alice.submit(("request_clearance_v2", named), ("abort_take_off_v2", named))
+        causes = [(each.cause, each.nonce) for each in itertools.islice(changes, 2)]
+        assert causes == [("request_clearance", 7), ("abort_take_off", 7)]
