@@ -160,9 +160,10 @@ const haneda = new Client(genesis, {key: `${directory}/keys/haneda.key`});
 const reason = async () => (await client.requestStatus(flight.departure)).code;
 const request = {
   reservation: Buffer.from(flight.departure.id, "hex"),
-  nonce: 1,
+  movement: 1,
 };
-await client.submit([["request_clearance", request]], {
+const {port, pad, version} = await client.reservation(flight.departure);
+await client.submit([["request_clearance", {...request, port, pad, version}]], {
   file: `${file}.request`,
 });
 assert(
@@ -171,13 +172,16 @@ assert(
     Date.now() + 10000,
 );
 assert.equal(await reason(), "waiting");
-await errorOf(haneda.submit([["clear", {...request, movement: 1}]]));
+await errorOf(haneda.submit([["clear", {...request, nonce: 1}]]));
 assert.equal(await reason(), "window");
 assert.deepEqual(await client.abort(flight.arrival), {mayStart: false});
 assert.equal(await reason(), "aborted");
-await assert.rejects(client.requestClearance(flight.departure, {now: true}), {
-  code: "too_early",
-});
+await assert.rejects(
+  client.requestClearance(flight.departure.id, {now: true}),
+  {
+    code: "too_early",
+  },
+);
 await assert.rejects(client.endFlight(flight.arrival), {code: "state"});
 await assert.rejects(
   haneda.parked({port: "haneda", pad: "A", aircraft: "JA78"}),
@@ -189,18 +193,13 @@ haneda.close();
 // With a slow clock, only the request to land gets through.
 const trueNow = Date.now;
 Date.now = () => trueNow() - 15000;
-await assert.rejects(client.requestClearance(flight.departure), {
+await assert.rejects(client.requestClearance(flight.departure.id), {
   code: "expired",
 });
 await client.requestClearance(flight.arrival);
-
-// A request to land follows the nonce of a fast clock.
-Date.now = () => trueNow() + 60000;
-await client.requestClearance(flight.arrival);
 Date.now = trueNow;
-await client.requestClearance(flight.arrival);
 
-await client.requestClearance(flight.departure);
+await client.requestClearance(flight.departure.id);
 await client.cancel(flight.departure);
 assert.equal(await reason(), "ended");
 assert((await client.inquire(window)).free.includes("A"));

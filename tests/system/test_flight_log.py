@@ -41,14 +41,13 @@ def ids(lines):
 
 
 def clear(operator, port, reservation, movement, on_pad, length=20000):
-    nonce = now_ms()
-    until(lambda: operator.request(reservation, nonce) == "granted", 10, "ask")
+    until(lambda: operator.request(reservation, movement=movement) == "granted", 10, "ask")
     until(
         lambda: (
             port.do(
                 "op_clear",
                 reservation=reservation,
-                nonce=nonce,
+                nonce=1,
                 movement=movement,
                 until=now_ms() + length,
                 pad_state=2 if on_pad else 1,
@@ -96,6 +95,7 @@ def diverted_flight_of_a_lent_aircraft(cluster, alice):
         alice,
         "op_go_around",
         reservation=back,
+        version=1,
         port="naha",
         pad="A",
         start=now_ms() + 1500,

@@ -99,13 +99,14 @@ class Scene:
         )
 
     def clear(self, port, reservation, **measured):
-        request = {"reservation": bytes.fromhex(reservation), "nonce": 1}
-        self.submit("alice", ("request_clearance", request))
+        named = {"reservation": bytes.fromhex(reservation), "movement": measured["movement"]}
+        seen = {"port": self.named(port), "pad": "A", "version": 1}
+        self.submit("alice", ("request_clearance", named | seen))
 
         def attempt():
             times = {"measured": now(), "until": now() + 4 * MINUTE}
             with contextlib.suppress(perch.Refused):
-                return self.submit(port, ("clear", request | measured | times))
+                return self.submit(port, ("clear", named | {"nonce": 1} | measured | times))
 
         until(attempt, 30, "a clearance")
 

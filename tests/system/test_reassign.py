@@ -14,10 +14,10 @@ from signer import Signer
 
 
 def test_the_request_ends_and_the_flight_log_follows():
-    with Cluster(nodes=1, protocol=3) as cluster:
+    with Cluster(nodes=1) as cluster:
         alice = Signer(cluster, "alice")
         take_off = alice.reserve("haneda", "A", 600, 900, "JA1", 1)
-        alice.request(take_off, 1)
+        alice.request(take_off)
         code = alice.do("op_reassign", reservation=take_off, version=1, aircraft="JA2")[0]
         alice.close()
         assert code == "granted"

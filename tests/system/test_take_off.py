@@ -251,9 +251,8 @@ def test_take_off():
 @pytest.mark.separate
 @pytest.mark.skipif(SANITIZED, reason="a sanitizer's library must be loaded first")
 def test_any_movement():
-    """A slot for any movement is a landing only while it has the flag airborne.
-    The history records neither change of the flag. With a clock that is 15 s
-    behind, only a request to land is valid for long enough."""
+    """The sender names the movement of a slot that permits either. With a clock that is
+    15 s behind, only a request to land is valid for long enough."""
     shift = {"LD_PRELOAD": f"{DOUBLES}/libperch-shift.so", "PERCH_SHIFT_MS": "-15000"}
 
     with (
@@ -261,31 +260,24 @@ def test_any_movement():
         Cluster(nodes=1) as cluster,
         client_of(cluster, "alice") as alice,
     ):
-        row = row_of(cluster, "haneda", take_off := book(cluster, "haneda", "A", 15, "JA9", 1))
         slot = book(cluster, "kansai", "A", 900, "JA9", 0)
+        expect_request(cluster, slot, "none", "none")
         javascript = *project.command("tests/support/javascript/slow_clock.mjs"), cluster.dir, slot
 
-        def wallet_code():
+        def wallet_code(movement):
             with mock.patch.dict(os.environ, shift):
-                return cluster.try_wallet("alice", "request-clearance", slot)[0]
+                words = "request-clearance", slot, "--movement", movement
+                return cluster.try_wallet("alice", *words)[0]
 
-        def package_asks():
+        def package_asks(movement):
             with mock.patch("time.time", lambda: time.time_ns() / 1e9 - 15):
-                alice.request_clearance(slot)
+                alice.request_clearance(slot, movement=movement)
 
-        cluster.wallet("alice", "request-clearance", take_off)
-        until(lambda: now_ms() > row["start"], 30, "the window")
-        clear(cluster, row, 1)
-        until(lambda: wallet_code() == 0, 30, "the wallet asks to land")
-        package_asks()
-        assert packages.succeed(*javascript) == "granted\n"
-
-        # This change writes the flag into the history, and `stayed` leaves it there.
-        cluster.wallet("alice", "extend", slot, "--until", "+30m")
-        cluster.wallet("alice", f"abort {take_off}")
-        cluster.wallet("haneda", f"stayed {take_off}")
-        until(lambda: not row_of(cluster, "kansai", slot)["airborne"], 30, "it has stayed")
-        assert wallet_code() == 1
-        assert packages.succeed(*javascript) == "expired\n"
+        assert wallet_code("take-off") == 1
+        assert packages.succeed(*javascript, "departure") == "expired\n"
         with pytest.raises(perch.Refused, match="expired"):
-            package_asks()
+            package_asks("departure")
+
+        assert wallet_code("landing") == 0
+        package_asks("arrival")
+        assert packages.succeed(*javascript, "arrival") == "granted\n"
