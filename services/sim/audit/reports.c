@@ -89,7 +89,8 @@ static void check_named(struct audit *audit, const struct audit_pad *pad,
 	audit_require(audit, pad,
 		named->pad == pad &&
 			(lands ? named->r->movement != PERCH_DEPARTURE &&
-						named->r->start <= tx->time
+						(named->r->start <= tx->time ||
+							named->r->asked != 0)
 			       : named->r->movement != PERCH_ARRIVAL ||
 						named == pad->occupant),
 		"reports a movement for a wrong reservation");
