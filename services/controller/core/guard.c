@@ -377,6 +377,32 @@ static bool contradicts_staff(struct core *core, size_t pad)
 	       !is_about_to_leave(core, pad);
 }
 
+/* True if a landing waits because of an object of which the ledger knows
+ * nothing, such as a crate. Without a report, its pilot would see a free pad.
+ */
+static bool hides_obstacle(struct core *core, size_t pad)
+{
+	const struct core_pad *p = &core->pads[pad];
+
+	if (!core_is_mere_object(&p->state) || p->ledger.blocked ||
+		core->now - p->stands_since < CORE_UNKNOWN_MS ||
+		core_occupant(core, pad) != NULL ||
+		is_about_to_leave(core, pad))
+		return false;
+
+	for (size_t i = 0; i < core->count; i++) {
+		const struct core_reservation *landing = &core->reservations[i];
+
+		if (landing->pad == pad &&
+			landing->ledger.movement == PERCH_ARRIVAL &&
+			(core_is_waiting(core, landing) ||
+				(core_may_fly(core, landing) &&
+					landing->ledger.start <= core->now)))
+			return true;
+	}
+	return false;
+}
+
 void core_guard(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
@@ -412,6 +438,9 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 		trouble = po_text(core->config.japanese,
 			"reported as empty, but its "
 			"device sees something on it");
+	if (trouble == NULL && is_measured && hides_obstacle(core, pad))
+		trouble = po_text(core->config.japanese,
+			"an unknown object is on the pad");
 	core_report_trouble(core, pad, trouble, out);
 }
 

@@ -101,6 +101,7 @@ struct audit_pad {
 	struct audit_tx report, outage, stop;
 	bool has_reported; /* a movement, in this process */
 	bool had_stay;     /* the ledger has had the pad's present aircraft */
+	bool may_be_reported; /* for an object, until that report has ended */
 	time_ms troubled_at, usable_at;
 	unsigned relapses;
 	char stayed[DRIVER_NAME_SIZE]; /* the last aircraft that did not leave

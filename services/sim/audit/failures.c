@@ -206,6 +206,13 @@ static bool moves_unheard(
 	       audit_was_unheard(audit, pad, own->order.aircraft, 5 * SECONDS);
 }
 
+/* The pilot of a waiting landing may have to learn of a crate. */
+static bool may_hide_object(const struct audit_pad *pad)
+{
+	return pad->state.is == PAD_OCCUPIED &&
+	       pad->state.aircraft[0] == '\0' && pad->occupant == NULL;
+}
+
 /* Return how the reason of the pad's report begins, or NULL if none is due. */
 static const char *find_trouble(
 	const struct audit *audit, struct audit_pad *pad)
@@ -243,7 +250,8 @@ static struct ruling rule_on_unusable(const struct audit *audit,
 	const char *reported = pad->ledger->unusable;
 
 	if (trouble == NULL)
-		return FORBID("the pad is in order");
+		return may_hide_object(pad) ? ALLOW
+					    : FORBID("the pad is in order");
 	if (reported[0] == '\0')
 		return DEMAND("the pad has failed");
 	if (audit->now >= pad->outage.signed_at + MINUTES &&
@@ -259,6 +267,8 @@ static struct ruling rule_on_usable(
 {
 	if (pad->ledger->unusable[0] == '\0')
 		return FORBID("the pad is not reported");
+	if (pad->may_be_reported)
+		return ALLOW;
 
 	time_ms doublings = has_waiting(audit, pad, true)
 				    ? 0
@@ -314,6 +324,10 @@ void audit_failures(struct audit *audit, struct audit_pad *pad)
 	}
 
 	const char *trouble = find_trouble(audit, pad);
+	pad->may_be_reported =
+		may_hide_object(pad) ||
+		(pad->may_be_reported && (pad->ledger->unusable[0] != '\0' ||
+						 pad->outage.is_open));
 	if (audit->answered == &pad->outage && !pad->outage.is_refused)
 		count_relapses(audit, pad);
 	if (trouble != NULL || !is_known || pad->refused_since != 0)

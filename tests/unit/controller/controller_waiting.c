@@ -123,3 +123,24 @@ TEST(an_old_network_gets_no_clearance_and_no_order)
 	declare_emergency(r, false);
 	assert_only_explains(OBSTACLE_NONE);
 }
+
+TEST(a_crate_is_reported_while_a_landing_waits_for_its_pad)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	set_pad(PAD_A, "", false);
+	pass_time(MINUTE);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+
+	request_clearance(r);
+	struct core_tx tx = submitted_tx(CORE_TX_UNUSABLE);
+	assert_string_equal(
+		tx.state.refusal, "an unknown object is on the pad");
+	grant(&tx, NULL);
+
+	/* The object may be an aircraft, which must be able to leave. */
+	add_reservation(PAD_A, "JA02", PERCH_DEPARTURE);
+	send_ledger();
+	pass_time(CORE_RECOVER_MS);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_USABLE));
+}
