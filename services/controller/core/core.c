@@ -243,6 +243,8 @@ static void on_ledger(struct core *core, const struct core_event *event)
 	core_prune_notes(core);
 	if (!core->is_in_service)
 		predecessor_on_timetable(core);
+	if (is_first && core->config.journal->resume_height == 0)
+		predecessor_on_new_journal(core);
 }
 
 void core_enter_service(struct core *core)

@@ -63,8 +63,9 @@ static bool is_permitted(const struct core *core,
 }
 
 /* True if an ordered landing may be an emergency's, which the core cannot see
- * yet: it is still reading old blocks after its start, or the timetable lacks
- * the emergency. A `stop` would send an aircraft around that must come down. */
+ * yet: it is still reading old blocks after its start, it has skipped them, or
+ * the timetable lacks the emergency. A `stop` would send an aircraft around
+ * that must come down. Such an order is not renewed. */
 static bool may_be_emergency(const struct core *core, size_t pad,
 	const struct core_reservation *reservation)
 {
@@ -79,7 +80,8 @@ static bool may_be_emergency(const struct core *core, size_t pad,
 		note->basis_height > core->read_height)
 		return note->pad == (int)pad &&
 		       (note->insists || !core_is_barred(core, pad, NULL));
-	return core->synced_at == 0 &&
+	return (core->synced_at == 0 ||
+		       (note == NULL && core->now < reservation->ledger.end)) &&
 	       (reservation->ledger.flags & PERCH_AIRBORNE) != 0 &&
 	       reservation->ledger.state == PERCH_CONTINGENT &&
 	       !core_is_barred(core, pad, NULL);

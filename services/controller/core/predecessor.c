@@ -285,6 +285,40 @@ void predecessor_on_timetable(struct core *core)
 	}
 }
 
+/* Assume the orders that only older blocks would show: that of an emergency,
+ * and that of a take-off whose clearance has ended early. */
+static void assume_unread(struct core *core, const struct core_reservation *own)
+{
+	const struct perch_reservation *r = &own->ledger;
+
+	if (r->state == PERCH_CONTINGENT && (r->flags & PERCH_AIRBORNE) != 0 &&
+		core->now < r->end) {
+		struct perch_outcome window = {.end = r->end};
+
+		memcpy(window.port, r->port, sizeof(window.port));
+		memcpy(window.pad, r->pad, sizeof(window.pad));
+		on_right(core, &r->id,
+			&(struct core_event){.height = core->read_height,
+				.as_of = r->start,
+				.outcome = &window});
+	} else if (r->until != 0 && (r->flags & PERCH_UNREPORTED) != 0) {
+		assume_cleared(core, own->pad,
+			(struct assumed_order){.height = core->read_height,
+				.movement.until =
+					r->until +
+					core_clearance_ms(core, false)},
+			r->aircraft);
+	}
+}
+
+void predecessor_on_new_journal(struct core *core)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		if (core->reservations[i].ledger.state != PERCH_CLEARED)
+			assume_unread(core, &core->reservations[i]);
+	}
+}
+
 void predecessor_correct_clock(struct core *core, int64_t step)
 {
 	/* A time that is too late only keeps a pad free for longer. */

@@ -15,6 +15,9 @@
 void predecessor_on_op(struct core *core, const struct core_event *event);
 /* Call this after each timetable, until core_enter_service. */
 void predecessor_on_timetable(struct core *core);
+/* Call this after the first timetable if the journal is new, so that no older
+ * block will be read. */
+void predecessor_on_new_journal(struct core *core);
 /* Put off the ends of rights that a slow clock has dated. */
 void predecessor_correct_clock(struct core *core, int64_t step);
 /* Return the oldest block with an assumed order that may still be open, or

@@ -114,7 +114,10 @@ static bool may_be_emergency(
 		history->right_height > audit->view.table_height)
 		return history->pad == (int)pad->index &&
 		       (is_open || history->names_pad);
-	return is_open && audit->view.synced_at == 0 &&
+	return is_open &&
+	       (audit->view.synced_at == 0 ||
+		       (history->height == 0 &&
+			       audit->clock < flight->r->end)) &&
 	       (flight->r->flags & PERCH_AIRBORNE) != 0 &&
 	       flight->r->state == PERCH_CONTINGENT;
 }

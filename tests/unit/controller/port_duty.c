@@ -292,6 +292,30 @@ TEST(a_standby_keeps_the_pad_for_an_order_whose_flight_has_moved)
 	assert_non_null(take_over());
 }
 
+TEST(a_new_disk_assumes_the_orders_of_an_emergency_and_of_an_aborted_start)
+{
+	for (int lands = 0; lands <= 1; lands++) {
+		set_up();
+		struct perch_reservation *r = book(0);
+
+		if (lands) {
+			r->state = PERCH_CONTINGENT;
+			r->flags = PERCH_AIRBORNE;
+		} else {
+			r->movement = PERCH_DEPARTURE;
+			r->flags = PERCH_UNREPORTED;
+			r->until = true_time();
+		}
+		world.record.pads[0].open = true;
+		send_other(serving, ALL);
+		start_with_feed();
+		assert_non_null(take_over());
+
+		/* A `stop` would send the emergency around. */
+		assert_int_equal(port.core.pads[0].has_order, lands);
+	}
+}
+
 TEST(a_reported_landing_ends_the_assumed_order)
 {
 	start_beside(ALL, true);
