@@ -204,7 +204,9 @@ static uint64_t hourly_limit(
 static void note_transition(struct sky_account *account, const struct due *line)
 {
 	bool is_own = line->cause == OP_GO_AROUND ||
-		      line->cause == OP_DECLARE_EMERGENCY;
+		      line->cause == OP_DECLARE_EMERGENCY ||
+		      (line->cause == OP_REQUEST_CLEARANCE &&
+			      line->kind != DUE_EXTENSION);
 	bool is_early = line->cause == OP_LEAVE_EARLY ||
 			line->cause == OP_REQUEST_CLEARANCE;
 
