@@ -11,31 +11,23 @@
 static enum readiness_state read_readiness(const struct apron *apron,
 	const struct place_port *port, const struct apron_aircraft *aircraft)
 {
-	size_t index = (size_t)(port->name[0] - 'a');
+	const struct lease_book *book =
+		apron->archive->leases[port->name[0] - 'a'];
 
 	return (enum readiness_state)lease_book_read(
-		apron->archive->leases[index], view_text(aircraft->name),
-		apron->now)
+		book, view_text(aircraft->name), apron->now)
 		.state;
 }
 
 const struct place_list *choice_list(struct apron *apron,
-	const struct apron_aircraft *aircraft, const struct id *landing)
+	const struct apron_aircraft *aircraft,
+	const struct place_question *question)
 {
 	static struct place_list list; /* these are too large for the stack */
 	static struct plan_trial trial;
-	struct place_question question = {.now = apron->now};
-	struct record_reservation record;
-
-	if (!state_reservation(apron->state, landing, &record))
-		return NULL;
-	record_reservation_export(&question.landing, &record);
-	question.past.due = aircraft->flight.lands_at;
-	question.past.has_emergency = aircraft->record.has_emergency;
-
 	struct plan_facts *facts = plan_facts_new();
 	arena_mark mark = ledger_begin_trial(apron);
-	places_read_state(&list, facts, apron->state, &question);
+	places_read_state(&list, facts, apron->state, question);
 	for (size_t i = 0; i < list.port_count; i++)
 		list.ports[i].readiness =
 			read_readiness(apron, &list.ports[i], aircraft);
@@ -46,6 +38,20 @@ const struct place_list *choice_list(struct apron *apron,
 		&(struct id){{0}});
 	arena_rollback(&apron->arena, mark);
 	return &list;
+}
+
+static struct place_question ask_about(const struct apron *apron,
+	const struct apron_aircraft *aircraft, const struct id *landing)
+{
+	struct place_question question = {.now = apron->now,
+		.past = {aircraft->flight.lands_at,
+			aircraft->record.has_emergency}};
+	struct record_reservation record;
+
+	bool is_live = state_reservation(apron->state, landing, &record);
+	CHECK(is_live);
+	record_reservation_export(&question.landing, &record);
+	return question;
 }
 
 /* True if the list shows nothing that keeps an aircraft off the pad itself. */
@@ -89,8 +95,9 @@ static time_ms stay_until(const struct apron *apron,
 void choice_make(struct apron *apron, struct apron_aircraft *aircraft,
 	const struct apron_booking *landing, bool doubts_pad)
 {
-	const struct place_list *list =
-		choice_list(apron, aircraft, &landing->id);
+	struct place_question question =
+		ask_about(apron, aircraft, &landing->id);
+	const struct place_list *list = choice_list(apron, aircraft, &question);
 	const struct landing_place *own = find_own(list), *best = NULL;
 
 	CHECK(own != NULL);

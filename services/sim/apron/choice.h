@@ -9,10 +9,11 @@
 #include "apron.h"
 #include "plan/places.h"
 
-/* Return the list for a landing, as its operator gets it from the final ledger.
- * It is valid until the next call. NULL: the landing has ended. */
+/* Return the list that the aircraft's operator gets from the final ledger. It
+ * is valid until the next call. */
 const struct place_list *choice_list(struct apron *apron,
-	const struct apron_aircraft *aircraft, const struct id *landing);
+	const struct apron_aircraft *aircraft,
+	const struct place_question *question);
 /* Go around to the earliest free and usable place, unless that is the slot that
  * the aircraft has. `doubts_pad`: its own pad looks free, but gives no order.
  */

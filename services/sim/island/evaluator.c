@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "client/convert.h"
-#include "plan/ledger.h"
+#include "sim/apron/choice.h"
 #include "sim/apron/ledger.h"
 #include "sim/apron/story.h"
 
@@ -251,6 +251,8 @@ static uint64_t read_reason(
 	const struct archive_op *op =
 		find_op(archive, call, OP_CLEAR, archive->height);
 
+	if (booking != NULL && booking->pad->is_shown_stopped)
+		return REFUSAL_PAD_STOPPED;
 	if (booking != NULL && apron->now < booking->pad->unusable_until)
 		return REFUSAL_PAD_UNUSABLE;
 	return op != NULL && apron->now < archive->blocks[op->height].time +
@@ -259,14 +261,12 @@ static uint64_t read_reason(
 		       : 0;
 }
 
-/* The list is that of the newest state, also while the evaluator lags. A port
- * that is down does not show in it. NULL: the flight has ended. */
+/* The list is that of the newest state, also while the evaluator lags. NULL:
+ * the flight has ended. */
 static const struct place_list *read_places(struct apron *apron,
 	const struct island_history *history,
 	const struct apron_aircraft *aircraft, const struct island_call *call)
 {
-	static struct place_list list;
-	static struct plan_trial trial;
 	const struct perch_reservation *landing = NULL, *take_off = NULL;
 	struct place_question question = {
 		.now = latest(apron->now, state_time(apron->state) + 1)};
@@ -285,21 +285,7 @@ static const struct place_list *read_places(struct apron *apron,
 	if (landing == NULL || !places_set_flight(&question, landing, take_off))
 		return NULL;
 	question.landing.asked = apron->now; /* the aircraft is there */
-
-	struct plan_facts *facts = plan_facts_new();
-	arena_mark mark = arena_now(&apron->arena);
-	contract_begin(apron->state, state_height(apron->state) + 1,
-		question.now, NULL);
-	places_read_state(&list, facts, apron->state, &question);
-	for (size_t i = 0; i < list.port_count; i++)
-		list.ports[i].readiness = READINESS_READY;
-	places_find(&list, facts);
-	places_try(&trial, &list, apron->state, &aircraft->company,
-		&(struct id){{1}});
-
-	arena_rollback(&apron->arena, mark);
-	plan_facts_free(&facts);
-	return &list;
+	return choice_list(apron, aircraft, &question);
 }
 
 /* ---- transactions ---- */

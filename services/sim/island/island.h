@@ -28,6 +28,7 @@ struct island_wallet {
 	struct flight_tracker tracker;
 	struct pilot_bookings bookings; /* on disk */
 	bool is_last_booking_void;
+	time_ms divert_ms; /* its `--divert`; 0: it has no policy */
 	time_ms began_at, next_at;
 	size_t call_count;
 	struct island_call calls[ISLAND_CALLS_MAX];
@@ -80,9 +81,10 @@ struct island_watch {
 	time_ms aimed_since; /* the wallet has heard of the true one */
 	time_ms linked_ms;   /* this wallet has had a good radio for so long */
 	time_ms warned_at;   /* the screen has said "take over" */
-	int chances;      /* seconds in which the wallet should have held it */
-	time_ms level_at; /* the last time before its descent */
-	const char *wait; /* its present wait without a reason, or NULL */
+	int chances;       /* seconds in which the wallet should have held it */
+	time_ms paused_at; /* the last time in a hold, or steered */
+	time_ms level_at;  /* the last time before its descent */
+	const char *wait;  /* its present wait without a reason, or NULL */
 	bool was_diverted;
 	bool was_seen_flying; /* by its wallet, after the climb */
 	time_ms excused_at;   /* the last time with a reason to wait */

@@ -22,6 +22,7 @@ void laptop_start(struct island *island, struct island_aircraft *aircraft)
 	struct pilot_settings settings = {
 		.began = apron->now,
 		.timeout_ms = TIMEOUT_MS,
+		.divert_ms = wallet->divert_ms,
 		.has_autopilot = true,
 		.sites = {island->sites, island->site_count},
 		.bookings = &wallet->bookings,

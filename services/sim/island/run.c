@@ -118,6 +118,9 @@ static void build(struct island *island)
 			.item_count = 1, .landed = ON_GROUND,
 			.place = island_field_near(aircraft, (struct spot){0})};
 		aircraft->crew.until = apron_later(apron, 10, 40);
+		if (apron_chance(apron, 50))
+			aircraft->wallet.divert_ms =
+				apron_draw(apron, 15, 60) * SECOND_MS;
 		laptop_kill(aircraft);
 	}
 	mishap_start(island);

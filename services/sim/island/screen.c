@@ -47,6 +47,29 @@ static void read_verdict(struct island *island,
 	}
 }
 
+/* Most crews follow a diversion by their own policy. Some also take a place
+ * that the wallet only shows, and the others wait. */
+static void read_course(struct island *island, struct island_aircraft *aircraft,
+	const char *text)
+{
+	struct island_crew *crew = &aircraft->crew;
+	unsigned percent = 0;
+
+	if (has(text, "take over") || has(text, ": divert") ||
+		has(text, "land by hand") || has(text, "by hand until"))
+		percent = 100;
+	else if (has(text, "DIVERT: fly to"))
+		percent = 80;
+	else if (has(text, "fly to") || has(text, "another place is free"))
+		percent = 30;
+	if (percent == 0 || !apron_chance(&island->apron, percent))
+		return;
+
+	bool is_anywhere = has(text, ": divert") && !has(text, "steer to");
+	plan(island, &crew->takes_over_at, 6);
+	crew->named_pad = is_anywhere ? NULL : island_pad_in(island, text);
+}
+
 void screen_show(struct island *island, struct island_aircraft *aircraft,
 	const struct mavlink_frame *frame)
 {
@@ -61,14 +84,7 @@ void screen_show(struct island *island, struct island_aircraft *aircraft,
 
 	if (has(text, "take over"))
 		aircraft->watch.warned_at = island->apron.now;
-	if (has(text, "take over") || has(text, "divert") ||
-		has(text, "land by hand") || has(text, "by hand until") ||
-		(has(text, "fly to") && apron_chance(&island->apron, 30))) {
-		plan(island, &crew->takes_over_at, 6);
-		crew->named_pad = has(text, "divert")
-					  ? NULL
-					  : island_pad_in(island, text);
-	}
+	read_course(island, aircraft, text);
 	if (has(text, "; disarm"))
 		crew->until = earlier_of(
 			crew->until, apron_later(&island->apron, 2, 10));

@@ -255,6 +255,10 @@ static void check_move(struct island *island, struct island_aircraft *aircraft,
 	const struct apron_pad *old = fact->before.pad;
 	const struct apron_pad *pad = ledger_read(apron, &fact->before.id).pad;
 
+	/* Its user's policy may move an aircraft that waits for its crew. */
+	if (fact->op->kind == OP_GO_AROUND && aircraft->wallet.divert_ms != 0 &&
+		aircraft->watch.paused_at > fact->letter->made_at - STALE_MS)
+		return;
 	if (pad != old && old == aircraft->goal && fact->letter->is_in_air &&
 		aircraft->watch.aimed_at[island_pad_number(pad)] <
 			fact->letter->made_at - STALE_MS &&
@@ -406,6 +410,9 @@ void watch_step(struct island *island, struct island_aircraft *aircraft)
 	note_clearances(island, aircraft);
 	if (aircraft->twin->pad != NULL && aircraft->twin->pad->stopped_at != 0)
 		watch->rivalled_at = now;
+	if (aircraft->craft.mode == CRAFT_HOLD ||
+		aircraft->craft.mode == CRAFT_GUIDED)
+		watch->paused_at = now;
 	if (aircraft->craft.landed == IN_AIR)
 		watch->level_at = now;
 	if (aircraft->wallet.pilot == NULL)
