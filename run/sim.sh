@@ -20,8 +20,8 @@
 #   --byzantine N    voters that send false messages, 0 to 2 (0)
 #   --jobs N         number of parallel processes (2)
 #   --flights N      simulate N flights with the real controllers, without a cluster;
-#                    only --seed, --fresh, --rough, --jobs, --go-on and
-#                    --trace count
+#                    only --seed, --fresh, --rough, --plant, --plant-all, --jobs,
+#                    --go-on and --trace count
 #   --missions N     like --flights, with the real pilots, models of autopilots, and
 #                    radios that fail
 #   --rough          with --flights: three times as many troubles

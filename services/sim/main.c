@@ -43,7 +43,8 @@ static struct setting settings[] = {
 		"0"},
 	{"flights", "N",
 		"simulate N flights with the real controllers, without a "
-		"cluster; of the other options, only --seed, "
+		"cluster; of the other options, only --seed, --plant, "
+		"--plant-all, "
 		"--rough, --jobs, --go-on and --trace count"},
 	{"missions", "N",
 		"like --flights, with the real pilots, models of autopilots, "
@@ -117,6 +118,15 @@ static int run_flights(bool has_missions)
 
 	if (options.trace)
 		options.jobs = 1;
+
+	const char *name = options_text(&given, "plant");
+	enum bug bug;
+	if (name != NULL && !(bug_find(name, &bug) && bug_is_of_pads(bug)))
+		options_refuse(&given, "plant",
+			"the closed loop has no such bug; BUG_PAD_LIST in "
+			"services/sim/faults/bug_flight.h lists the names");
+	if (name != NULL || options_flag(&given, "plant-all"))
+		return apron_run_planted(&options, name);
 	return apron_run_all(&options);
 }
 
@@ -162,6 +172,10 @@ int main(int argc, char **argv)
 		options_refuse(&given, "plant",
 			"unknown bug; services/sim/faults/bug.h and "
 			"bug_flight.h list the names");
+	if (bug_is_of_pads(options.bug))
+		options_refuse(&given, "plant",
+			"only the closed loop finds this bug; add --flights "
+			"3000");
 
 	if (options.nodes > ENGINE_MEMBERS_MAX - 2) {
 		if (!options.engine->mines)

@@ -163,7 +163,9 @@ void apron_build(struct apron *apron, const struct driver *driver)
 		struct station_config config = {port->name, (uint32_t)i,
 			port->key, apron->archive,
 			{apron, on_tx, on_order, options->trace ? on_log : NULL,
-				driver == NULL ? on_breach : NULL},
+				driver == NULL && !options->is_planted
+					? on_breach
+					: NULL},
 			random_next(&apron->random), driver};
 
 		station_open(&port->station, &config, apron->now);

@@ -365,7 +365,8 @@ void station_on_pads(struct station *station, time_ms now)
 
 void station_wipe(struct station *station)
 {
-	for (size_t i = 0; i < STATION_COMPUTERS; i++) {
+	for (size_t i = 0; i < STATION_COMPUTERS && !is_spare(station, i);
+		i++) {
 		struct station_process *process = &station->processes[i];
 
 		memset(&process->disk, 0, sizeof(process->disk));

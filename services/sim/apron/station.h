@@ -156,7 +156,8 @@ void station_on_pads(struct station *station, time_ms now);
 void station_disturb(struct station *station, enum station_trouble trouble,
 	time_ms now, time_ms until);
 
-/* Give each computer an empty disk. Call this during STATION_OFF. */
+/* Give each computer but a spare an empty disk. Call this during STATION_OFF.
+ */
 void station_wipe(struct station *station);
 
 /* Count the controllers that are in service, with a current view. */

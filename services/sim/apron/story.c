@@ -5,6 +5,8 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "sim/faults/bug.h"
+
 enum { STORY_LINES = 24 };
 
 const char *story_rule_name(unsigned rule)
@@ -124,6 +126,8 @@ void story_print_replay(const struct apron_options *options, uint64_t seed)
 	printf("  run/sim.sh --%s %d --seed %" PRIu64,
 		options->has_missions ? "missions" : "flights",
 		APRON_SEED_FLIGHTS, seed);
+	if (bug_planted() != BUG_NONE)
+		printf(" --plant %s", bug_name(bug_planted()));
 	if (options->rough)
 		printf(" --rough");
 	printf("%s --trace\n", options->go_on ? " --go-on" : "");
@@ -135,6 +139,9 @@ void story_fail(struct apron *apron, unsigned rule, const struct apron_pad *pad,
 	struct apron_line line = {apron->now, pad ? pad->port : NULL, pad};
 	va_list list;
 
+	if (apron->options->is_planted &&
+		(rule == APRON_RULE_HELD || rule == APRON_RULE_SERVICE))
+		return;
 	if (apron->tally.broken[rule] != 0 ||
 		(apron->tally.failed_seeds != 0 && !apron->options->go_on))
 		return;

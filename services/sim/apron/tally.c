@@ -5,11 +5,13 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/check.h"
+#include "sim/faults/bug.h"
 #include "sim/world.h"
 #include "story.h"
 
@@ -206,4 +208,42 @@ int apron_run_all(const struct apron_options *options)
 		return RESULT_WRONG;
 	/* A rare seed has so many troubles that little flies. */
 	return 100 * tally.voids > tally.seeds ? RESULT_VOID : RESULT_PASSED;
+}
+
+/* A finding counts only if its seed passes without the bug. */
+static bool find_bug(const struct apron_options *options, enum bug bug)
+{
+	struct apron_options planted = *options;
+	uint64_t end =
+		options->seed + (options->flights - 1) / APRON_SEED_FLIGHTS + 1;
+
+	planted.is_planted = true;
+	for (uint64_t seed = options->seed; seed < end; seed++) {
+		bug_plant(bug);
+		if (options->run(&planted, seed).failed_seeds == 0)
+			continue;
+
+		bug_plant(BUG_NONE);
+		planted.trace = false;
+		if (options->run(&planted, seed).failed_seeds != 0)
+			break;
+		printf("%-16s found at seed %" PRIu64 "\n", bug_name(bug),
+			seed);
+		return true;
+	}
+	printf("%-16s NOT FOUND: %s\n", bug_name(bug), bug_text(bug));
+	return false;
+}
+
+int apron_run_planted(const struct apron_options *options, const char *name)
+{
+	unsigned missed = 0;
+
+	crypto_start();
+	for (enum bug bug = BUG_NONE; bug < BUGS; bug++) {
+		if (name != NULL ? strcmp(name, bug_name(bug)) == 0
+				 : bug_is_of_pads(bug))
+			missed += !find_bug(options, bug);
+	}
+	return missed > 0 ? RESULT_VOID : RESULT_PASSED;
 }

@@ -23,6 +23,8 @@ struct apron_options {
 	bool has_missions; /* sim/island flies, and `flights` counts missions */
 	struct apron_tally (*run)(
 		const struct apron_options *options, uint64_t seed);
+	/* A bug is planted, so only the ten rules count, and not the audit. */
+	bool is_planted;
 	bool rough; /* about three times as many troubles */
 };
 
@@ -48,5 +50,8 @@ struct apron_tally {
 
 /* Run the seeds, print the result, and return the program's exit code. */
 int apron_run_all(const struct apron_options *options);
+/* Plant a bug of faults/bug_flight.h, or each one for NULL, and run seeds until
+ * one breaks a rule of safety. Return the program's exit code. */
+int apron_run_planted(const struct apron_options *options, const char *name);
 
 #endif

@@ -14,7 +14,7 @@ struct bug_row {
 
 static const struct bug_row rows[BUGS] = {
 #define X(name, word, what) [BUG_##name] = {(word), (what)},
-	BUG_LIST(X) BUG_BFT_LIST(X) BUG_FLIGHT_LIST(X)
+	BUG_LIST(X) BUG_BFT_LIST(X) BUG_FLIGHT_LIST(X) BUG_PAD_LIST(X)
 #undef X
 };
 
@@ -42,6 +42,8 @@ bool bug_find(const char *name, enum bug *bug)
 bool bug_is_for(
 	enum bug bug, const struct engine_ops *engine, unsigned byzantine)
 {
+	if (bug_is_of_pads(bug))
+		return false;
 	if (byzantine > 0)
 		return bug == BUG_ANY_SIGNATURE ||
 		       (bug == BUG_LATE_RESULT && engine->chain == CHAIN_RAFT);
@@ -52,7 +54,12 @@ bool bug_is_for(
 
 bool bug_is_of_flights(enum bug bug)
 {
-	return bug >= BUG_LAPSE_GROUNDS;
+	return bug >= BUG_LAPSE_GROUNDS && !bug_is_of_pads(bug);
+}
+
+bool bug_is_of_pads(enum bug bug)
+{
+	return bug >= BUG_RELEASE_ALL;
 }
 
 bool bug_is_planted(const struct sim_world *world, enum bug bug)

@@ -79,7 +79,7 @@
 
 enum bug {
 #define X(name, word, what) BUG_##name,
-	BUG_LIST(X) BUG_BFT_LIST(X) BUG_FLIGHT_LIST(X)
+	BUG_LIST(X) BUG_BFT_LIST(X) BUG_FLIGHT_LIST(X) BUG_PAD_LIST(X)
 #undef X
 		BUGS
 };
@@ -102,6 +102,8 @@ bool bug_is_for(
 
 /* True if the bug is in the contract's rules for flights. */
 bool bug_is_of_flights(enum bug bug);
+/* True if only the closed loop can find the bug. */
+bool bug_is_of_pads(enum bug bug);
 
 /* ---- hooks at the places where a bug can be planted ---- */
 /* Set the bug of this run, for the functions that are replaced at link time. */

@@ -2,7 +2,8 @@
  *
  * The linker puts each function here in the place of one of the contract. Each
  * bug was once a real one, or is its near relative. Only the day of a run has
- * them, where no naive contract runs: the truth has to find them.
+ * them, where no naive contract runs: the truth has to find them. The last ones
+ * are for the closed loop, which then runs without its audit.
  */
 #include "bug_flight.h"
 
@@ -19,6 +20,7 @@
 #include "contract/state/aircraft.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
+#include "contract/state/restriction.h"
 #include "contract/state/timetable.h"
 #include "contract/policy/policy.h"
 #include "gen/operations.h"
@@ -51,6 +53,11 @@ WRAPPED(op_parked_apply);
 WRAPPED(op_vacated_apply);
 WRAPPED(op_end_flight_apply);
 WRAPPED(op_abort_take_off_apply);
+WRAPPED(op_stop_pad_apply);
+WRAPPED(op_release_stop_apply);
+WRAPPED(op_request_clearance_apply);
+WRAPPED(op_close_pad_apply);
+WRAPPED(op_open_pad_apply);
 
 /* ---- a flight that the ledger does not know ---- */
 
@@ -282,6 +289,7 @@ bool __wrap_rule_active(const struct state *state, enum rule_change rule)
 	if ((bug == BUG_UNSEEN_LEG && rule == RULE_SEEN_TO_LEAVE) ||
 		(bug == BUG_TWO_FLIGHTS && rule == RULE_ONE_LEG_AT_A_TIME) ||
 		(bug == BUG_SILENT_STRAND && rule == RULE_LANDING_LOST) ||
+		(bug == BUG_REVOKE_UNDONE && rule == RULE_STAFF_REVOKE_STOPS) ||
 		(bug == BUG_NO_EARLY_LANDING && rule == RULE_EARLY_ARRIVAL))
 		return false;
 	return __real_rule_active(state, rule);
@@ -340,3 +348,96 @@ IGNORED(op_extend, BUG_NO_TURNAROUND)
 IGNORED(op_parked, BUG_DOCK_OVERSTAYS)
 IGNORED(op_end_flight, BUG_ENDLESS_FLIGHT)
 IGNORED(op_abort_take_off, BUG_ABORT_IGNORED)
+
+/* ---- a stop has no owner, and the port moves flights ---- */
+
+enum refusal __wrap_op_stop_pad_apply(
+	struct op_context *context, const struct op_stop_pad *op)
+{
+	if (bug_planted() == BUG_SUSPENDED_STOP &&
+		!state_party_at(context->state, context->party)->up)
+		return REFUSAL_SUSPENDED;
+	return __real_op_stop_pad_apply(context, op);
+}
+
+/* Read the pad that an operation names. False: it names all, or none. */
+static bool read_pad(const struct state *state, struct view port,
+	struct view pad, struct record_pad *out)
+{
+	struct record_port record;
+	struct window at;
+
+	if (window_find_pad(state, port, pad, &at) != REFUSAL_GRANTED)
+		return false;
+	state_port_at(state, at.port, &record);
+	*out = record.pads[at.pad];
+	return true;
+}
+
+enum refusal __wrap_op_release_stop_apply(
+	struct op_context *context, const struct op_release_stop *op)
+{
+	enum refusal code = __real_op_release_stop_apply(context, op);
+	struct record_pad pad;
+
+	if (bug_planted() != BUG_RELEASE_ALL || code != REFUSAL_GRANTED ||
+		!read_pad(context->state, op->port, op->pad, &pad))
+		return code;
+
+	for (size_t i = 0; i < pad.stops_count; i++)
+		(void)__real_op_release_stop_apply(
+			context, &(struct op_release_stop){op->port, op->pad,
+					 pad.stops[i].number, 1});
+	return code;
+}
+
+enum refusal __wrap_op_open_pad_apply(
+	struct op_context *context, const struct op_open_pad *op)
+{
+	enum refusal code = __real_op_open_pad_apply(context, op);
+	struct record_pad pad;
+
+	if (bug_planted() != BUG_OPEN_ALL || code != REFUSAL_GRANTED ||
+		!read_pad(context->state, op->port, op->pad, &pad))
+		return code;
+
+	for (size_t i = 0; i < pad.closures_count; i++)
+		(void)__real_op_open_pad_apply(
+			context, &(struct op_open_pad){op->port, op->pad,
+					 pad.closures[i].number});
+	return code;
+}
+
+enum refusal __wrap_op_request_clearance_apply(
+	struct op_context *context, const struct op_request_clearance *op)
+{
+	struct op_request_clearance read = *op;
+	struct record_reservation record;
+
+	if (bug_planted() == BUG_REQUEST_FOLLOWS &&
+		state_reservation(context->state, &op->reservation, &record)) {
+		read.port = record.port;
+		read.pad = record.pad;
+	}
+	return __real_op_request_clearance_apply(context, &read);
+}
+
+enum refusal __wrap_op_close_pad_apply(
+	struct op_context *context, const struct op_close_pad *op)
+{
+	enum refusal code = __real_op_close_pad_apply(context, op);
+	struct state *state = context->state;
+	struct record_reservation record;
+	uint32_t cursor = 0;
+
+	while (bug_planted() == BUG_PORT_DIVERTS && code == REFUSAL_GRANTED &&
+		state_reservation_next(state, &cursor, &record)) {
+		if (record.state == RESERVATION_CONFIRMED &&
+			(record.flags & RECORD_AIRBORNE) != 0 &&
+			view_equal(record.port, op->port) &&
+			view_equal(record.pad, op->pad))
+			(void)divert(state, reservation_find(state, &record.id),
+				NULL, &context->cause);
+	}
+	return code;
+}

@@ -73,4 +73,20 @@
 		"an operator cannot end a flight in a field")                  \
 	X(ABORT_IGNORED, "abort-ignored", "a request stays open after an abort")
 
+/* These need people beside the pads, so the closed loop has to find them. */
+#define BUG_PAD_LIST(X)                                                        \
+	X(RELEASE_ALL, "release-all",                                          \
+		"a release ends a colleague's stop, too")                      \
+	X(REVOKE_UNDONE, "revoke-undone",                                      \
+		"a request undoes the staff's go-around")                      \
+	X(SUSPENDED_STOP, "suspended-stop",                                    \
+		"a suspended port cannot stop a pad")                          \
+	X(REQUEST_FOLLOWS, "request-follows",                                  \
+		"a repeated request accepts a pad that its sender has not "    \
+		"seen")                                                        \
+	X(PORT_DIVERTS, "port-diverts",                                        \
+		"a port moves a landing in the air, and its pad is free for "  \
+		"others")                                                      \
+	X(OPEN_ALL, "open-all", "the end of the wind also ends a repair")
+
 #endif
