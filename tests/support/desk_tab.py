@@ -228,7 +228,7 @@ class Tab(Desk):
             nonce=row["nonce"],
             movement=1 if is_departure else 2,
             measured=now_ms(),
-            until=now_ms() + CLEARANCE_MS,
+            until=min(now_ms() + CLEARANCE_MS, row["end"]),
             pad_state=2 if is_departure else 1,
             on_pad=row["aircraft"] if is_departure else "",
         )

@@ -366,8 +366,10 @@ def test_two_taps_divert(phone):
     cluster.wallet("kansai", "stop-pad --port kansai --pad B --reason sweeping")
     phone.sees(".red[data-phase=no_pad]", "kansai, pad B is stopped since", 10)
     phone.sees('[data-place="kansai/B"][data-status=stopped]', "sweeping", 10)
+    phone.run("scrollTo(0, document.body.scrollHeight)")  # the list comes first
     phone.press("#request .sign")
     phone.asked(landing)
+    phone.run("scrollTo(0, 0)")
     phone.has('[data-place="kansai/A"][data-status=free]')
     assert phone.row(landing)["pad"] == "B", "the page has chosen a place"
     if shots := os.environ.get("PERCH_SHOTS"):
