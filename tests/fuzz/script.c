@@ -173,6 +173,7 @@ static struct op write_likely(struct script *script, uint8_t kind, uint8_t *out)
 		keys[i] = key_of(i);
 	if (kind == 0)
 		kind = next_op(script->state, &id);
+	kind = op_in_force(script->state, kind);
 	size_t size = random_op(&source, kind, &id, out);
 	return (struct op){.kind = kind, .body = view_of(out, size)};
 }
@@ -395,13 +396,12 @@ static void execute_op(struct script *script, uint8_t signer, struct op op)
 	execute_tx(script, &tx);
 }
 
-/* Plan the newest protocol version for the next block, and begin that block.
+/* Plan a protocol version for the next block, and begin that block.
  * The genesis has version 1, which refuses later operations as malformed. */
-static void upgrade(struct script *script)
+static void upgrade(struct script *script, uint8_t version)
 {
-	struct op_signal_version signal = {PROTOCOL_NEWEST};
-	struct op_upgrade plan = {
-		PROTOCOL_NEWEST, state_height(script->state) + 1};
+	struct op_signal_version signal = {version};
+	struct op_upgrade plan = {version, state_height(script->state) + 1};
 	uint8_t body[OP_BODY_BYTES_MAX];
 
 	size_t size = op_signal_version_encode(body, sizeof(body), &signal);
@@ -431,10 +431,10 @@ void script_run(struct script *script, struct view bytes)
 			add_op(script, what);
 		else if (what < 232)
 			execute(script);
-		else if (what < 255)
+		else if (what < 254)
 			begin_block(script);
 		else
-			upgrade(script);
+			upgrade(script, what == 254 ? 2 : PROTOCOL_NEWEST);
 	}
 	execute(script);
 }

@@ -53,7 +53,7 @@ static uint64_t take_landing(const struct flight_plan *flight)
 
 static void land(const struct id *id)
 {
-	assert_int_equal(request_clearance(ALICE, id, 9), 0);
+	assert_int_equal(request_movement(ALICE, id, MOVEMENT_ARRIVAL), 0);
 	assert_int_equal(clear(WEST_TOWER, id, MOVEMENT_ARRIVAL), 0);
 	assert_int_equal(landed(WEST_TOWER, "west", "b", id, "X1"), 0);
 	assert_int_equal(fact_detail().incursion, 0);
@@ -178,7 +178,7 @@ TEST(a_port_does_not_ground_an_aircraft_that_goes_around)
 	assert_int_equal(clear_take_off(&flight), 0);
 	assert_int_equal(
 		go_around(WEST_TOWER, &flight.arrival, NULL, NULL, 0, 0),
-		REFUSAL_STATE);
+		ledger_is_v2() ? REFUSAL_STATE : REFUSAL_ROLE);
 	assert_int_equal(
 		go_around(ALICE, &flight.arrival, NULL, NULL, 0, 0), 0);
 	next_block(2 * MINUTE);
@@ -256,21 +256,16 @@ TEST(a_request_names_the_aircraft_of_both_halves)
 	struct id in_the_way = book_half("north", "a", at + 10 * MINUTE, 1);
 	next_block(HOUR);
 
-	struct op_request_clearance op = {.reservation = flight.departure,
-		.nonce = 1,
-		.aircraft = view_text("X1")};
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
-	assert_int_equal(submit_op(), REFUSAL_AIRCRAFT_BUSY);
+	assert_int_equal(request_naming(ALICE, &flight.departure, "X1"),
+		REFUSAL_AIRCRAFT_BUSY);
 
 	assert_int_equal(cancel(ALICE, &in_the_way), 0);
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
-	assert_int_equal(submit_op(), 0);
+	assert_int_equal(request_naming(ALICE, &flight.departure, "X1"), 0);
 	assert_sound();
 
 	assert_int_equal(clear_take_off(&flight), 0);
 	assert_true(flies(&flight.arrival));
-	assert_true(
-		view_equal(record_at(&flight.arrival).aircraft, op.aircraft));
+	expect_text(record_at(&flight.arrival).aircraft, "X1");
 }
 
 TEST(a_take_off_protects_the_next_landing_only)
@@ -467,7 +462,7 @@ TEST(a_take_off_is_refused_for_the_pad_of_its_landing)
 	op.aircraft = view_text("X2");
 	assert_int_equal(reserve_as(BOB, &op), 0);
 	struct id id = granted_id();
-	assert_int_equal(request_clearance(BOB, &id, 1), 0);
+	assert_int_equal(request_movement(BOB, &id, MOVEMENT_ARRIVAL), 0);
 	assert_int_equal(clear(WEST_TOWER, &id, MOVEMENT_ARRIVAL), 0);
 	assert_int_equal(landed(WEST_TOWER, "west", "b", &id, "X2"), 0);
 	next_block(MINUTE);
@@ -475,6 +470,12 @@ TEST(a_take_off_is_refused_for_the_pad_of_its_landing)
 
 	assert_int_equal(vacated(WEST_TOWER, "west", "b"), 0);
 	assert_int_equal(clear_take_off(&flight), 0);
+}
+
+static void needs_ports_that_move_flights(void)
+{
+	if (!ledger_is_v2())
+		skip();
 }
 
 /* A storm begins in flight. `wind`: at the alternate. */
@@ -506,8 +507,19 @@ static struct id fly_into_storm(uint64_t wind)
 	return flight.arrival;
 }
 
+TEST(in_a_storm_its_operator_takes_the_alternate)
+{
+	struct id id = fly_into_storm(3);
+
+	assert_int_equal(go_around(ALICE, &id, NULL, NULL, 0, 0), 0);
+	expect_text(record_at(&id).port, "north");
+	assert_int_equal(request_clearance(ALICE, &id, 2), 0);
+	assert_int_equal(clear(TOWER, &id, MOVEMENT_ARRIVAL), 0);
+}
+
 TEST(after_a_refused_window_it_gets_its_alternate)
 {
+	needs_ports_that_move_flights();
 	struct id id = fly_into_storm(3);
 
 	assert_int_equal(go_around(WEST_TOWER, &id, "west", "b", f->now,
@@ -520,6 +532,7 @@ TEST(after_a_refused_window_it_gets_its_alternate)
 
 TEST(it_is_not_sent_to_an_alternate_that_cannot_clear_it)
 {
+	needs_ports_that_move_flights();
 	for (int i = 0; i < 3; i++) {
 		ledger_restart(&state_limits_small);
 		struct id id = fly_into_storm(3);
@@ -539,6 +552,7 @@ TEST(it_is_not_sent_to_an_alternate_that_cannot_clear_it)
 
 TEST(after_a_refused_window_it_lands)
 {
+	needs_ports_that_move_flights();
 	struct id id = fly_into_storm(15);
 
 	/* The operator cannot waive the rule by choosing another window. */
@@ -562,12 +576,12 @@ TEST(a_go_around_is_short_and_soon)
 {
 	static const struct {
 		time_ms start, end;
-		uint64_t state;
+		bool is_taken;
 	} cases[] = {
-		{0, DAY, RESERVATION_CONTINGENT},
-		{0, 15 * MINUTE + 1, RESERVATION_CONTINGENT},
-		{29 * MINUTE, 30 * MINUTE + 1, RESERVATION_CONTINGENT},
-		{15 * MINUTE, 30 * MINUTE, RESERVATION_CONFIRMED},
+		{0, DAY, false},
+		{0, 15 * MINUTE + 1, false},
+		{29 * MINUTE, 30 * MINUTE + 1, false},
+		{15 * MINUTE, 30 * MINUTE, true},
 	};
 	struct flight_plan flight = take_off();
 
@@ -576,7 +590,11 @@ TEST(a_go_around_is_short_and_soon)
 			go_around(ALICE, &flight.arrival, "east", "c",
 				f->now + cases[i].start, f->now + cases[i].end),
 			0);
-		assert_int_equal(grant_detail().state, cases[i].state);
+		expect_text(grant_detail().port,
+			cases[i].is_taken ? "east" : "west");
+		assert_int_equal(grant_detail().state,
+			cases[i].is_taken ? RESERVATION_CONFIRMED
+					  : state_without_a_place());
 	}
 
 	/* Nor can it be moved or extended to a time at which nobody flies. */
@@ -594,10 +612,12 @@ TEST(the_next_take_off_keeps_no_aircraft_in_the_air)
 	book_half("north", "a", at, MOVEMENT_DEPARTURE);
 	next_block(at - f->now);
 	assert_int_equal(go_around(ALICE, id, "west", "b", at, at + MINUTE), 0);
-	assert_int_equal(record_at(id).start, flight.lands);
-
-	assert_int_equal(
-		go_around(WEST_TOWER, id, "west", "b", at, at + MINUTE), 0);
+	if (ledger_is_v2()) { /* only the port can give that window */
+		assert_int_equal(record_at(id).start, flight.lands);
+		assert_int_equal(
+			go_around(WEST_TOWER, id, "west", "b", at, at + MINUTE),
+			0);
+	}
 	assert_int_equal(record_at(id).start, at);
 	assert_int_equal(record_at(id).state, test_protocol() >= 3
 						      ? RESERVATION_CONFIRMED

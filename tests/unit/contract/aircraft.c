@@ -56,13 +56,8 @@ TEST(who_uses_it_first)
 
 	/* A request for a clearance can name the aircraft, too. */
 	assert_int_equal(reserve_hour(BOB, 7, ""), 0);
-	struct op_request_clearance ask = {
-		.reservation = granted_id(),
-		.nonce = 1,
-		.aircraft = view_text("X1"),
-	};
-	ADD_OP(new_tx(BOB, TX_MODE_ALL), op_request_clearance, &ask);
-	assert_int_equal(submit_op(), TAKEN);
+	id = granted_id();
+	assert_int_equal(request_naming(BOB, &id, "X1"), TAKEN);
 }
 
 /* Each row has the ledger's form, then other spellings of the same id. */

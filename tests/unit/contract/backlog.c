@@ -278,11 +278,11 @@ TEST(a_lapsed_clearance_blocks_no_other)
 		ids[i] = granted_id();
 	}
 	next_block(30 * SECOND);
-	assert_int_equal(request_clearance(BOB, &ids[0], 1), 0);
+	assert_int_equal(request_movement(BOB, &ids[0], MOVEMENT_ARRIVAL), 0);
 	assert_int_equal(clear(WEST_TOWER, &ids[0], MOVEMENT_ARRIVAL), 0);
 
 	fall_behind(&ids[0], RESERVATION_CLEARED);
-	assert_int_equal(request_clearance(BOB, &ids[1], 1), 0);
+	assert_int_equal(request_movement(BOB, &ids[1], MOVEMENT_ARRIVAL), 0);
 	assert_int_equal(clear(WEST_TOWER, &ids[1], MOVEMENT_ARRIVAL), 0);
 }
 

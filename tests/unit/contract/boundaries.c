@@ -163,11 +163,10 @@ TEST(a_take_off_is_unchanged_until_its_landing_is_reserved)
 		&f->builder, &id, 1, "a", f->now + DAY, f->now + DAY + MINUTE);
 	assert_int_equal(end_with_landing(), code);
 
-	struct op_request_clearance request = {
-		.reservation = begin_with_take_off(),
-		.nonce = 1,
-		.aircraft = view_text("X1")};
-	ADD_OP(&f->builder, op_request_clearance, &request);
+	struct id take_off = begin_with_take_off();
+	struct op_request_clearance request = request_op(&take_off);
+	request.aircraft = view_text("X1");
+	add_request_op(&f->builder, &request, 1);
 	assert_int_equal(end_with_landing(), code);
 
 	begin_with_take_off();
@@ -201,14 +200,16 @@ TEST(a_late_report_of_a_joined_landing_blocks_the_pad)
 	assert_int_equal(pad_at("east", 0).blocked, test_protocol() > 1);
 }
 
-static uint64_t plan_closure(enum who who, time_ms from, time_ms until)
+static uint64_t plan_closure(
+	enum who who, time_ms from, time_ms until, uint64_t number)
 {
 	struct op_close_pad op = {.port = view_text("east"),
 		.pad = view_text("a"),
 		.from = (uint64_t)from,
-		.until = (uint64_t)until};
+		.until = (uint64_t)until,
+		.number = number};
 
-	ADD_OP(new_tx(who, TX_MODE_ALL), op_close_pad, &op);
+	add_close_op(new_tx(who, TX_MODE_ALL), &op);
 	uint64_t code = submit();
 	return code != 0 ? code : f->result.receipt.ops[0].code;
 }
@@ -221,15 +222,16 @@ TEST(one_key_repeats_only_the_same_planned_closure)
 	f->genesis->approvals = 2;
 	ledger_restart(&state_limits_small);
 	assert_int_equal(
-		plan_closure(AUTHORITY, from, until), REFUSAL_APPROVALS);
-	assert_int_equal(plan_closure(AUTHORITY_2, from, until), 0);
+		plan_closure(AUTHORITY, from, until, 0), REFUSAL_APPROVALS);
+	assert_int_equal(plan_closure(AUTHORITY_2, from, until, 0), 0);
 
-	assert_int_equal(plan_closure(AUTHORITY, from, until),
+	uint64_t number = closure_detail().closure.number;
+	assert_int_equal(plan_closure(AUTHORITY, from, until, number),
 		test_protocol() < 2 ? REFUSAL_APPROVALS : 0);
 	assert_int_equal(
-		plan_closure(AUTHORITY, from + 1, until), REFUSAL_APPROVALS);
-	assert_int_equal(
-		plan_closure(AUTHORITY_2, from, until - 1), REFUSAL_APPROVALS);
+		plan_closure(AUTHORITY, from + 1, until, 0), REFUSAL_APPROVALS);
+	assert_int_equal(plan_closure(AUTHORITY_2, from, until - 1, 0),
+		REFUSAL_APPROVALS);
 }
 
 TEST(a_second_party_with_the_same_name)

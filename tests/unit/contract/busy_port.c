@@ -5,6 +5,7 @@
 #include "contract/invariants.h"
 #include "contract/state/undo.h"
 #include "terms_fixture.h"
+#include "unit/fixtures/device_ops.h"
 
 #include "contract/booking/deadline.h"
 #include "contract/booking/reservation.h"
@@ -180,7 +181,7 @@ static struct id land_now(const char *aircraft)
 	struct id id = granted_id();
 
 	next_block(1);
-	assert_cheap(request_clearance(BOB, &id, 1), 0);
+	assert_cheap(request_movement(BOB, &id, MOVEMENT_ARRIVAL), 0);
 	return id;
 }
 
@@ -253,16 +254,16 @@ TEST(a_plan_is_repeated_until_the_pad_is_empty)
 {
 	fill(0, first, SLOT, 600);
 
-	time_ms from = f->now + CLOSURE_NOTICE_MS_MIN;
+	struct op_close_pad op = {view_text("hub"), view_text("a"),
+		(uint64_t)f->now + CLOSURE_NOTICE_MS_MIN};
 	for (size_t i = 0; i < 3; i++) {
-		assert_int_equal(close_pad(TOWER, "hub", "a", from, 0, ""), 0);
+		add_close_op(new_tx(TOWER, TX_MODE_ALL), &op);
+		assert_int_equal(submit_op(), 0);
+		op.number = closure_detail().closure.number;
 		next_block(1);
 	}
 	assert_int_equal(state_live_count(state), 0);
-	assert_int_equal(
-		close_pad(TOWER, "hub", "a", first, 0, ""), REFUSAL_PAD_CLOSED);
-	assert_int_equal(
-		close_pad(TOWER, "hub", "a", from, first, ""), REFUSAL_NOTICE);
+	assert_int_equal(pad_named("hub", "a").closures_count, 1);
 }
 
 TEST(no_closure_takes_the_turn_of_another)
@@ -434,8 +435,10 @@ TEST(the_largest_operations_keep_to_their_charges)
 	struct op_close_pad closure = {.port = view_text("hub"),
 		.pad = view_text("a"),
 		.reason = view_text("ice")};
-	for (size_t i = 0; i < TX_OPS_MAX; i++)
-		ADD_OP(builder, op_close_pad, &closure);
+	for (size_t i = 0; i < TX_OPS_MAX; i++) {
+		add_close_op(builder, &closure);
+		closure.number = 1;
+	}
 	assert_int_equal(submit_op(), 0);
 	assert_charged("closures", mark);
 
@@ -461,6 +464,90 @@ TEST(the_largest_operations_keep_to_their_charges)
 		assert_true(arena_now(state->arena) - mark < UNDO_BEGIN_MAX);
 	}
 	assert_true(f->transitions->count > TIME_EFFECTS_MAX / 2);
+}
+
+/* Add the port "big". Each of its 16 pads has a request to take off for every
+ * second of the next two minutes, which is the most that a stop ends. */
+static void add_busiest_port(void)
+{
+	struct record_port port = {.name = view_text("big"),
+		.controller = keys_of(TOWER)->key,
+		.pads_count = PADS_MAX,
+		.next_number = 1};
+	struct reservation draft = {.state = RESERVATION_CONFIRMED,
+		.movement = MOVEMENT_DEPARTURE,
+		.port = state->port_count,
+		.alternate_port = TABLE_NONE,
+		.asked = f->now};
+
+	for (size_t i = 0; i < PADS_MAX; i++)
+		port.pads[i] = (struct record_pad){
+			.name = view_of(&"abcdefghijklmnop"[i], 1),
+			.group = view_of(&"abcdefghijklmnop"[i], 1),
+			.open = 1};
+	assert_int_equal(state_add_port(state, &port), ERR_OK);
+
+	for (uint32_t i = 0; i < PADS_MAX * 121; i++) {
+		memcpy(&draft.id,
+			hash_bytes(view_of(&draft, sizeof(draft))).bytes,
+			sizeof(draft.id));
+		draft.pad = i % PADS_MAX;
+		draft.start = f->now + i / PADS_MAX * 1000;
+		draft.end = draft.start + 1000;
+		reservation_insert(
+			state, &draft, view_of(NULL, 0), view_of(NULL, 0));
+	}
+	next_block(1);
+}
+
+TEST(the_largest_stops_and_closures_keep_to_their_charges)
+{
+	static const char longest[] = "0123456789012345678901234567890123456789"
+				      "012345678901234567890123";
+	const struct op_stop_pad stop = {
+		view_text("big"), .reason = view_text(longest)};
+	struct state_memory copy;
+
+	fill_port(GROUP_LIVE_MAX / 4);
+	add_busiest_port();
+
+	/* A stop is granted even as the last transaction of a full block. */
+	arena_mark mark = clean_mark();
+	state->undo = UNDO_TXS_MAX;
+	struct tx_builder *builder = new_tx(TOWER, TX_MODE_EACH);
+	for (size_t i = 0; i < TX_OPS_MAX; i++)
+		ADD_OP(builder, op_stop_pad, &stop);
+	assert_int_equal(submit_op(), 0);
+	assert_int_equal(f->transitions->count, PADS_MAX * 121);
+	state->undo -= UNDO_TXS_MAX;
+	assert_charged("stops", mark);
+	assert_true(state->undo < UNDO_STEP_MAX);
+
+	/* Then every pad gets all the records that it can have. */
+	for (int i = 0; i < 8; i++) {
+		next_block(1);
+		mark = clean_mark();
+		assert_int_equal(add_device(TOWER, i, DEVICE_CONTROL), 0);
+		assert_int_equal(
+			stop_pad_in(phone_tx(i), "big", "", longest), 0);
+		assert_int_equal(close_pad(i % 2 ? TOWER : AUTHORITY, "big", "",
+					 0, 0, longest),
+			0);
+		assert_charged("records", mark);
+	}
+	assert_int_equal(pad_named("big", "p").stops_count, 8);
+	assert_int_equal(pad_named("big", "p").closures_count, 8);
+
+	struct hash root = state_root(state);
+	uint8_t *bytes = malloc(state_save_bytes(state));
+	size_t size = state_save(state, bytes);
+	state_memory_open(
+		&copy, f->genesis, &state_limits_default, JOURNAL_BYTES);
+	assert_int_equal(
+		state_load(copy.state, f->genesis, view_of(bytes, size), &root),
+		ERR_OK);
+	state_memory_close(&copy);
+	free(bytes);
 }
 
 /* ---- a block without room ---- */

@@ -53,7 +53,8 @@ TEST(nobody_ends_the_closure_of_another)
 	assert_int_equal(open_pad(TOWER, "east", "a"), 0);
 	assert_true(is_open_at(f->now + HOUR));
 	assert_false(is_open_at(week));
-	assert_int_equal(end_plan(AUTHORITY, "east", "a"), 0);
+	assert_int_equal(end_plan(AUTHORITY, "east", "a"),
+		ledger_is_v2() ? 0 : REFUSAL_UNKNOWN_CLOSURE);
 	assert_false(is_open_at(week));
 	assert_int_equal(end_plan(TOWER, "east", "a"), 0);
 	assert_true(is_open_at(week));
@@ -65,7 +66,7 @@ TEST(a_closure_changes_no_other)
 
 	assert_int_equal(close_pad(TOWER, "east", "a", at, at + HOUR, ""), 0);
 	assert_int_equal(close_pad(TOWER, "east", "a", at + 5 * HOUR, 0, ""),
-		REFUSAL_PAD_CLOSED);
+		ledger_is_v2() ? REFUSAL_PAD_CLOSED : 0);
 	assert_int_equal(
 		close_pad(TOWER, "east", "a", 0, at - 30 * MINUTE, "ice"), 0);
 	assert_int_equal(

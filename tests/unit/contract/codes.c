@@ -36,7 +36,7 @@ TEST(role_and_form)
 			       : op->roles >> ROLE_AUTHORITY & 1 ? AUTHORITY
 								 : TOWER;
 
-		if (op->since > test_protocol())
+		if (!op_is_in_version(op, test_protocol()))
 			continue;
 		write_empty(OBSERVER, kind);
 		assert_int_equal(submit_op(), REFUSAL_ROLE);
@@ -103,7 +103,8 @@ TEST(not_yours)
 	assert_int_equal(departed(WEST_TOWER, "east", "a", NULL, ""), tower);
 	assert_int_equal(landed(WEST_TOWER, "east", "a", NULL, ""), tower);
 	assert_int_equal(vacated(WEST_TOWER, "east", "a"), tower);
-	assert_int_equal(go_around(WEST_TOWER, &id, NULL, NULL, 0, 0), tower);
+	assert_int_equal(go_around(WEST_TOWER, &id, NULL, NULL, 0, 0),
+		ledger_is_v2() ? tower : REFUSAL_ROLE);
 	assert_int_equal(
 		close_pad(WEST_TOWER, "east", "a", 0, 0, "ice"), tower);
 	assert_int_equal(open_pad(WEST_TOWER, "east", "a"), tower);
@@ -310,15 +311,13 @@ TEST(requests)
 	op.aircraft = view_text("X1");
 	assert_int_equal(reserve_as(ALICE, &op), 0);
 	assert_int_equal(reserve(ALICE, "east", "a", at, at + HOUR), 0);
-	struct op_request_clearance ask = {
-		.reservation = granted_id(), .nonce = 1};
-	assert_int_equal(request_clearance(ALICE, &ask.reservation, 1),
-		REFUSAL_AIRCRAFT);
+	struct id id = granted_id();
+	assert_int_equal(request_naming(ALICE, &id, ""), REFUSAL_AIRCRAFT);
+	if (ledger_is_v2())
+		assert_int_equal(
+			request_clearance(ALICE, &id, 0), REFUSAL_NONCE);
 	assert_int_equal(
-		request_clearance(ALICE, &ask.reservation, 0), REFUSAL_NONCE);
-	ask.aircraft = view_text("X1");
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &ask);
-	assert_int_equal(submit_op(), REFUSAL_AIRCRAFT_BUSY);
+		request_naming(ALICE, &id, "X1"), REFUSAL_AIRCRAFT_BUSY);
 }
 
 TEST(clear)
@@ -503,7 +502,7 @@ TEST(closing)
 		close_pad(TOWER, "east", "a", at, at, ""), REFUSAL_BAD_WINDOW);
 	assert_int_equal(close_pad(TOWER, "east", "a", at, at + HOUR, ""), 0);
 	assert_int_equal(close_pad(TOWER, "east", "a", at, at + 2 * HOUR, ""),
-		REFUSAL_PAD_CLOSED);
+		ledger_is_v2() ? REFUSAL_PAD_CLOSED : 0);
 }
 
 /* The authority plans upgrades and replaces keys while the network runs. */
@@ -619,7 +618,7 @@ TEST(extend)
 		extend(ALICE, &nothing, end + 1), REFUSAL_UNKNOWN_RESERVATION);
 	assert_int_equal(extend(BOB, &id, end + 1), REFUSAL_NOT_OWNER);
 	next_block(HOUR + MINUTE);
-	assert_int_equal(request_clearance(ALICE, &id, 1), 0);
+	assert_int_equal(request_movement(ALICE, &id, MOVEMENT_ARRIVAL), 0);
 	assert_int_equal(extend(ALICE, &id, end), REFUSAL_BAD_WINDOW);
 	assert_int_equal(
 		extend(ALICE, &id, at + 24 * HOUR + 1), REFUSAL_BAD_WINDOW);
@@ -686,12 +685,11 @@ TEST(aircraft_id)
 {
 	struct op_reserve op =
 		reserve_op("east", "a", f->now + HOUR, f->now + 2 * HOUR);
-	struct op_request_clearance ask = {.aircraft = view_text("x1")};
 
-	op.aircraft = ask.aircraft;
+	op.aircraft = view_text("x1");
 	assert_int_equal(reserve_as(ALICE, &op), REFUSAL_AIRCRAFT_ID);
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &ask);
-	assert_int_equal(submit_op(), REFUSAL_AIRCRAFT_ID);
+	assert_int_equal(
+		request_naming(ALICE, &nothing, "x1"), REFUSAL_AIRCRAFT_ID);
 	assert_int_equal(
 		register_aircraft(ALICE, "x1", ALICE), REFUSAL_AIRCRAFT_ID);
 	assert_int_equal(
@@ -719,13 +717,8 @@ TEST(aircraft)
 	struct op_reserve op =
 		reserve_op("east", "a", f->now + HOUR, f->now + 2 * HOUR);
 	assert_int_equal(reserve_as(ALICE, &op), 0);
-	struct op_request_clearance ask = {
-		.reservation = granted_id(),
-		.nonce = 1,
-		.aircraft = view_text("X1"),
-	};
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &ask);
-	assert_int_equal(submit_op(), taken);
+	struct id id = granted_id();
+	assert_int_equal(request_naming(ALICE, &id, "X1"), taken);
 	op.pad = view_text("c");
 	op.aircraft = view_text("X1");
 	assert_int_equal(reserve_as(ALICE, &op), taken);
@@ -821,10 +814,7 @@ TEST(a_full_aircraft)
 	assert_int_equal(join(ALICE, &named, &unnamed), REFUSAL_FULL);
 	assert_int_equal(reassign(ALICE, &unnamed, 1, "X1"),
 		test_protocol() < 3 ? REFUSAL_MALFORMED : REFUSAL_FULL);
-	struct op_request_clearance request = {
-		.reservation = unnamed, .nonce = 1, .aircraft = op.aircraft};
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &request);
-	assert_int_equal(submit_op(), REFUSAL_FULL);
+	assert_int_equal(request_naming(ALICE, &unnamed, "X1"), REFUSAL_FULL);
 
 	op.start = (uint64_t)(f->now + 10 * MINUTE);
 	op.end = op.start + 1000;
@@ -851,11 +841,9 @@ static bool is_in_force(uint64_t kind, int code)
 		return test_protocol() >= 2;
 	if (kind == OP_SET_PARTY && code == REFUSAL_TOO_FEW_KEYS)
 		return test_protocol() >= 3;
-	if (kind == OP_GO_AROUND && code == REFUSAL_VERSION)
-		return test_protocol() >= 3;
 	if (code == REFUSAL_DEVICE_ROLE)
 		return false; /* unit_devices tries each operation and role */
-	return op_find(kind)->since <= test_protocol() &&
+	return op_is_in_version(op_find(kind), test_protocol()) &&
 	       code <= last_refusal();
 }
 

@@ -15,7 +15,7 @@ TEST(unknown_in_version_1)
 	assert_int_equal(
 		abort_take_off(ALICE, &flight.departure, 0), REFUSAL_MALFORMED);
 	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 9, 0), 0);
-	write_empty(ALICE, OP_ABORT_TAKE_OFF);
+	write_empty(ALICE, OP_ABORT_TAKE_OFF_V2);
 	assert_int_equal(submit(), REFUSAL_SUSPENDED);
 }
 
@@ -32,14 +32,17 @@ TEST(abort_before_clearance)
 	assert_int_equal(clear(TOWER, up, MOVEMENT_DEPARTURE), REFUSAL_NONCE);
 
 	/* The abort overtakes a request from a dead spot. */
+	struct op_request_clearance delayed = request_op(up);
 	assert_int_equal(abort_take_off(ALICE, &flight.arrival, 2), 0);
-	assert_int_equal(request_clearance(ALICE, up, 2), REFUSAL_NONCE);
+	add_request_op(new_tx(ALICE, TX_MODE_ALL), &delayed, 2);
+	assert_int_equal(
+		submit_op(), ledger_is_v2() ? REFUSAL_NONCE : REFUSAL_VERSION);
 	assert_int_equal(ask_and_clear(TOWER, up, MOVEMENT_DEPARTURE), 0);
 }
 
 TEST(abort_never_lowers_the_nonce)
 {
-	needs_version_2();
+	only_in_version(2);
 	struct id up = plan_flight(0).departure;
 
 	assert_int_equal(abort_take_off(ALICE, &up, 5), 0);
@@ -56,7 +59,7 @@ TEST(bounds_of_the_nonce_after_an_abort)
 	} cases[] = {{0, 2, 2}, {1, 3, 101}, {0, 1, 100}, {OLD, OLD, OLD},
 		{OLD + 1, OLD + 1, OLD + 101}};
 
-	needs_version_2();
+	only_in_version(2);
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct id up = plan_flight(0).departure;
 		uint64_t asked = (uint64_t)(f->now + cases[i].request);
@@ -183,9 +186,8 @@ TEST(each_operation_keeps_legs_apart)
 
 	assert_int_equal(
 		reserve(ALICE, "east", "c", between, between + MINUTE), 0);
-	struct op_request_clearance names = {granted_id(), 1, view_text("X1")};
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &names);
-	assert_int_equal(submit_op(), busy);
+	struct id unnamed = granted_id();
+	assert_int_equal(request_naming(ALICE, &unnamed, "X1"), busy);
 }
 
 TEST(no_flight_while_in_the_air)

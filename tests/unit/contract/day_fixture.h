@@ -21,8 +21,7 @@ static struct record_reservation record_of(const struct id *id)
 static uint64_t ask_and_clear(
 	enum who port, const struct id *id, uint64_t movement)
 {
-	assert_int_equal(
-		request_clearance(ALICE, id, record_of(id).nonce + 1), 0);
+	assert_int_equal(request_movement(ALICE, id, movement), 0);
 	return clear(port, id, movement);
 }
 

@@ -45,7 +45,11 @@ static const char *const rights[OP_LAST + 1] = {
 	[OP_EXTEND] = "ombf...",
 	[OP_DECLARE_EMERGENCY] = "ombf...",
 	[OP_END_FLIGHT] = "ombf...",
-	[OP_GO_AROUND] = "ombfomc",
+	[OP_GO_AROUND] = "ombf...",
+	[OP_REQUEST_CLEARANCE_V2] = "ombf...",
+	[OP_ABORT_TAKE_OFF_V2] = "ombf...",
+	[OP_DECLARE_EMERGENCY_V2] = "ombf...",
+	[OP_GO_AROUND_V2] = "ombfomc",
 	[OP_ADD_DEVICE] = "om..om.",
 	[OP_REMOVE_DEVICE] = "om..om.",
 	[OP_DESCRIBE_PORT] = "....om.",
@@ -58,6 +62,10 @@ static const char *const rights[OP_LAST + 1] = {
 	[OP_SET_NOTICE] = "....om.",
 	[OP_CLOSE_PAD] = "....omc",
 	[OP_OPEN_PAD] = "....omc",
+	[OP_CLOSE_PAD_V2] = "....omc",
+	[OP_OPEN_PAD_V2] = "....omc",
+	[OP_STOP_PAD] = "....omc",
+	[OP_RELEASE_STOP] = "....omc",
 	[OP_REPORT_UNUSABLE] = "....omc",
 	[OP_REVOKE] = "....omc",
 	[OP_VACATED] = "....omc",
@@ -125,7 +133,7 @@ TEST(every_operation_with_every_role)
 		/* A new operation gets its row when its version is frozen. */
 		if (rights[kind] == NULL && kind > OP_RENEW_CALENDAR)
 			continue;
-		if (op_find(kind)->since > test_protocol())
+		if (!op_is_in_version(op_find(kind), test_protocol()))
 			continue;
 		for (int i = 0; i < SIGNERS; i++) {
 			uint64_t code = try_kind(i, kind);
@@ -173,16 +181,15 @@ TEST(a_pilot_lands_after_the_company_has_a_new_key)
 	assert_int_equal(replace_key(&keys_of(ALICE)->key, &phone(9)->key), 0);
 	next_block(flight.lands - f->now);
 
-	struct op_request_clearance request = {
-		flight.arrival, 1, view_text("X1")};
-	ADD_OP(phone_tx(2), op_request_clearance, &request);
+	struct op_request_clearance request = request_op(&flight.arrival);
+	add_request_op(phone_tx(2), &request, 1);
 	assert_int_equal(submit(), REFUSAL_ROLE);
-	ADD_OP(phone_tx(1), op_request_clearance, &request);
+	add_request_op(phone_tx(1), &request, 1);
 	assert_int_equal(submit_op(), 0);
 	assert_int_equal(
 		clear(WEST_TOWER, &flight.arrival, MOVEMENT_ARRIVAL), 0);
-	ADD_OP(phone_tx(1), op_declare_emergency,
-		&(struct op_declare_emergency){flight.arrival});
+	add_emergency_op(
+		phone_tx(1), &(struct op_declare_emergency){flight.arrival});
 	assert_int_equal(submit_op(), 0);
 }
 
@@ -290,11 +297,13 @@ TEST(a_reverted_block_leaves_no_device)
 	assert_snapshot_loads();
 }
 
+/* ---- the nonces of protocol version 2 ---- */
+
 static uint64_t request_by(int number, const struct id *id, uint64_t nonce)
 {
-	struct op_request_clearance op = {*id, nonce, view_text("X1")};
+	struct op_request_clearance_v2 op = {*id, nonce, view_text("X1")};
 
-	ADD_OP(phone_tx(number), op_request_clearance, &op);
+	ADD_OP(phone_tx(number), op_request_clearance_v2, &op);
 	return submit_op();
 }
 
@@ -302,22 +311,21 @@ static uint64_t request_by(int number, const struct id *id, uint64_t nonce)
 static uint64_t nonce_in_receipt(void)
 {
 	struct detail_former detail;
-	struct op_request_clearance op;
+	struct op_request_clearance_v2 op;
 
 	assert_int_equal(
 		detail_former_decode(&detail, f->result.receipt.ops[0].details),
 		ERR_OK);
 	assert_int_equal(
-		op_request_clearance_decode(&op, detail.former.body), ERR_OK);
+		op_request_clearance_v2_decode(&op, detail.former.body),
+		ERR_OK);
 	return op.nonce;
 }
 
 /* Return whether the receipt proves that the aircraft stays. */
 static bool abort_by(int number, const struct id *id, uint64_t nonce)
 {
-	struct op_abort_take_off op = {*id, nonce};
-
-	ADD_OP(phone_tx(number), op_abort_take_off, &op);
+	add_abort_op(phone_tx(number), id, nonce);
 	assert_int_equal(submit_op(), 0);
 	return f->result.receipt.ops[0].details.size > 0;
 }
@@ -325,6 +333,7 @@ static bool abort_by(int number, const struct id *id, uint64_t nonce)
 /* Phone 1 is stolen. Its colleague learns the next nonce. */
 TEST(no_device_uses_up_the_nonces_of_a_landing)
 {
+	only_in_version(2);
 	const uint64_t now = (uint64_t)f->now, limit = now + 5 * MINUTE;
 	struct id landing = plan_flight(HOUR).arrival;
 
@@ -343,6 +352,7 @@ TEST(no_device_uses_up_the_nonces_of_a_landing)
 
 TEST(an_abort_defeats_requests_that_count_on_from_a_high_nonce)
 {
+	only_in_version(2);
 	const uint64_t now = (uint64_t)f->now, limit = now + 5 * MINUTE;
 	struct id up = plan_flight(HOUR).departure;
 

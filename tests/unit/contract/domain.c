@@ -139,8 +139,11 @@ static void check_block(struct test_run *t, const struct block_ref *block)
 		fail_msg("in block %llu: %s",
 			(unsigned long long)t->naive.height, t->naive.why);
 	check_ledger(t);
-	for (size_t i = 0; i < t->naive.count; i++)
+	for (size_t i = 0; i < t->naive.count; i++) {
 		t->disputed += t->naive.list[i].disputed;
+		t->overlaps += t->naive.list[i].overlaps;
+	}
+	t->shared_stops += t->naive.pads[1][0].stops_count == 8;
 }
 
 /* Compute the state root from all records, without the hashes that the state
@@ -250,14 +253,15 @@ static void put_weight(struct test_run *t)
 		ERR_OK);
 }
 
-/* Let a node signal the protocol version under test, and the authority plan it.
+/* Let a node signal the next protocol version, and the authority plan it.
  * That is refused until all voters have signalled it. */
 static void put_upgrade(struct test_run *t)
 {
 	const struct keypair *node = node_keys((int)draw(t, VOTERS));
-	struct op_signal_version signal = {draw(t, 10) ? test_protocol() : 1};
-	struct op_upgrade plan = {
-		test_protocol(), t->naive.height + draw(t, 6)};
+	uint64_t next = t->upgrade_step != 0 ? t->naive.protocol.version + 1u
+					     : test_protocol();
+	struct op_signal_version signal = {draw(t, 10) ? next : 1};
+	struct op_upgrade plan = {next, t->naive.height + draw(t, 6)};
 
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, 0);
 	t->builder.tx.wallet = node->key;
@@ -467,11 +471,67 @@ static enum who write_bad_day_tx(struct test_run *t)
 	return owner_of(&at);
 }
 
-/* Let an operator or a port add a device, or change one. */
-static void put_device(struct test_run *t)
+/* Book or move a take-off into the window of a landing. */
+static enum who write_take_off_into(
+	struct test_run *t, const struct naive_entry *landing)
 {
-	static const enum who parties[] = {ALICE, BOB, TOWER, WEST_TOWER};
-	enum who who = parties[draw(t, 4)];
+	const struct record_port *port = &t->genesis->ports[landing->port];
+	struct naive_entry other = some_entry(t);
+	enum who who = draw(t, 2) ? ALICE : BOB;
+	time_ms start = t->now + (time_ms)(port->lead + draw(t, 2) * 20000);
+	struct op_reserve op = likely_reserve(t, who, start);
+
+	op.port = port->name;
+	op.pad = port->pads[landing->pad].name;
+	op.movement = MOVEMENT_DEPARTURE;
+	if (other.port != landing->port ||
+		other.movement != MOVEMENT_DEPARTURE) {
+		ADD_OP(&t->builder, op_reserve, &op);
+		return who;
+	}
+	add_amend(&t->builder, &other.id, other.version, pads[landing->pad],
+		start, (time_ms)op.end);
+	return owner_of(&other);
+}
+
+/* Write a transaction of a day with stops, closures, late aircraft and pads
+ * that are swapped. Return the party that signs it. */
+static enum who write_busy_pad_tx(struct test_run *t)
+{
+	static const uint8_t at_port[] = {OP_STOP_PAD, OP_RELEASE_STOP,
+		OP_RELEASE_STOP, OP_CLOSE_PAD, OP_OPEN_PAD, OP_OPEN_PAD};
+	struct naive_entry at = some_entry(t);
+	uint64_t choice = draw(t, 16);
+
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, TX_MODE_ALL);
+	if (t->naive.height < 4)
+		return write_tariff(t);
+	if (choice < 2)
+		return add_op_on(t, &at, at_port[draw(t, sizeof(at_port))]);
+	if (choice < 5 && at.airborne)
+		return add_op_on(t, &at, OP_REQUEST_CLEARANCE);
+	if (choice < 9 && at.airborne)
+		return write_take_off_into(t, &at);
+	return write_flight_tx(t);
+}
+
+/* Let many devices of a port stop one pad, and release it. */
+static enum who write_workers_tx(struct test_run *t)
+{
+	struct op_stop_pad stop = {view_text("east"),
+		view_text(draw(t, 2) ? "a" : ""), view_text("work")};
+
+	start_tx(&t->builder, TOWER, ++t->number, t->now + MINUTE, TX_MODE_ALL);
+	if (draw(t, 4) == 0)
+		add_op_on(t, &(struct naive_entry){.port = 1}, OP_RELEASE_STOP);
+	else
+		ADD_OP(&t->builder, op_stop_pad, &stop);
+	return TOWER;
+}
+
+/* Let an operator or a port add a device, or change one. */
+static void put_device(struct test_run *t, enum who who)
+{
 	struct op_source source = source_of(t);
 	struct id none = {{0}};
 
@@ -515,7 +575,10 @@ static void put_outage(struct test_run *t)
 
 static void fill_block(struct test_run *t)
 {
-	if (t->ops >= t->upgrade_from &&
+	static const enum who with_devices[] = {ALICE, BOB, TOWER, WEST_TOWER};
+	size_t later = (t->naive.protocol.version - 1u) * t->upgrade_step;
+
+	if (t->ops >= t->upgrade_from + later &&
 		t->naive.protocol.version < test_protocol())
 		put_upgrade(t);
 	if (draw(t, 4) == 0)
@@ -527,7 +590,7 @@ static void fill_block(struct test_run *t)
 	if (draw(t, 10) == 0)
 		put_report(t);
 	if (draw(t, 10) == 0)
-		put_device(t);
+		put_device(t, with_devices[draw(t, 4)]);
 	if (t->naive.protocol.version >= 3 && draw(t, 10) == 0)
 		put_outage(t);
 	for (uint64_t i = draw(t, TXS); i > 0; i--) {
@@ -590,7 +653,8 @@ static void one_block(struct test_run *t)
 
 static bool was_never_granted(const struct test_run *t, uint64_t kind)
 {
-	return naive_has(kind) && op_find(kind)->since <= test_protocol() &&
+	return naive_has(kind) &&
+	       op_is_in_version(op_find(kind), test_protocol()) &&
 	       t->kinds[kind] == 0;
 }
 
@@ -638,7 +702,7 @@ TEST(domain)
 		test_run_new(test_seed("domain"), 1, write_random_tx);
 	size_t most = ops_wanted(OPS);
 
-	t->upgrade_from = OPS / 3;
+	t->upgrade_from = t->upgrade_step = OPS / 2 / test_protocol();
 	/* Some operations are granted only in the epoch of a certain engine. */
 	while (t->ops < most || (lacks_a_case(t) && t->ops < 4 * most)) {
 		if (t->ops >= most && t->naive.height > 2000 &&
@@ -710,6 +774,57 @@ TEST(bad_days)
 	printf("%zu operations, %zu reassigned, %zu waived\n", ops, reassigned,
 		waived);
 	assert_true(reassigned > 0 && waived > 0);
+}
+
+/* Every other ledger begins with protocol version 2, which leaves closures,
+ * open requests and contingent landings to version 3. */
+TEST(busy_pads)
+{
+	static const enum refusal wanted[] = {REFUSAL_PAD_STOPPED,
+		REFUSAL_MOVED, REFUSAL_UNKNOWN_STOP, REFUSAL_UNKNOWN_CLOSURE,
+		REFUSAL_OTHER_CLOSURE};
+	enum { WANTED = sizeof(wanted) / sizeof(wanted[0]) };
+	uint64_t seed = test_seed("busy_pads");
+	size_t ops = 0, overlaps = 0, counts[WANTED] = {0};
+
+	if (test_protocol() < 3)
+		skip();
+	for (bool lacks = true; ops < ops_wanted(OPS / 8) || lacks; seed++) {
+		struct test_run *t = test_run_new(seed,
+			seed % 2 == 0 ? 2 : test_protocol(), write_busy_pad_tx);
+
+		t->upgrade_from = 200;
+		while (t->ops < 1000)
+			one_block(t);
+		ops += t->ops;
+		overlaps += t->overlaps;
+		lacks = overlaps == 0;
+		for (size_t i = 0; i < WANTED; i++) {
+			counts[i] += t->codes[wanted[i]];
+			lacks |= counts[i] == 0;
+		}
+		test_run_free(t);
+		assert_true(!lacks || ops < 2 * OPS);
+	}
+	printf("%zu operations, %zu overlaps\n", ops, overlaps);
+}
+
+TEST(workers)
+{
+	if (test_protocol() < 3)
+		skip();
+
+	struct test_run *t = test_run_new(
+		test_seed("workers"), test_protocol(), write_workers_tx);
+	while (t->ops < ops_wanted(OPS / 30)) {
+		put_device(t, TOWER);
+		one_block(t);
+	}
+	printf("%zu released, %zu refused, %zu blocks with a shared stop\n",
+		t->kinds[OP_RELEASE_STOP], t->codes[REFUSAL_OTHER_STOP],
+		t->shared_stops);
+	assert_true(t->shared_stops > 0 && t->codes[REFUSAL_OTHER_STOP] > 0);
+	test_run_free(t);
 }
 
 /* Run many short ledgers, each with the next seed. An old ledger has so many

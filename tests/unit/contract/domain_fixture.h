@@ -6,7 +6,6 @@
 #include "naive_fixture.h"
 
 #include "base/random.h"
-#include "ledger/seen_version.h"
 #include "sim/naive/random_policy.h"
 #include "sim/naive/account.h"
 #include "sim/naive/bill.h"
@@ -33,7 +32,8 @@ struct test_run {
 	enum who (*write_tx)(struct test_run *t);
 	bool breaks_flights; /* see the test broken_flights */
 	size_t upgrade_from; /* count of operations before an upgrade */
-	size_t ops, own_ops, reverted, epochs, disputed,
+	size_t upgrade_step; /* the same from one upgrade to the next */
+	size_t ops, own_ops, reverted, epochs, disputed, overlaps, shared_stops,
 		codes[REFUSAL_LAST + 1], kinds[OP_LAST + 1];
 };
 
@@ -155,12 +155,12 @@ static uint64_t some_kind(struct test_run *t, const struct naive_entry *at)
 		kind = 1 + draw(t, OP_LAST);
 	} while (kind == OP_RESERVE || !naive_has(kind) ||
 		 (op_find(kind)->roles >> ROLE_AUTHORITY & 1 &&
-			 kind != OP_OPEN_PAD && kind != OP_SET_WEIGHT &&
-			 kind != OP_SET_ENGINE && kind != OP_SET_TIME &&
-			 kind != OP_REGISTER_AIRCRAFT &&
+			 kind != OP_OPEN_PAD && kind != OP_OPEN_PAD_V2 &&
+			 kind != OP_SET_WEIGHT && kind != OP_SET_ENGINE &&
+			 kind != OP_SET_TIME && kind != OP_REGISTER_AIRCRAFT &&
 			 kind != OP_DESCRIBE_AIRCRAFT && draw(t, 8)) ||
 		 ((kind == OP_DEPARTED || kind == OP_LANDED ||
-			  kind == OP_REMOVE_DEVICE) &&
+			  kind == OP_REMOVE_DEVICE || kind == OP_STOP_PAD) &&
 			 draw(t, 8)));
 	return kind;
 }
@@ -205,14 +205,14 @@ static enum who add_op_on(
 {
 	uint8_t body[OP_BODY_BYTES_MAX];
 	struct op_source source = source_of(t);
+
+	if (draw(t, 50) != 0)
+		kind = op_in_force(source.state, (uint8_t)kind);
 	size_t size = random_op(&source, kind, &at->id, body);
 
 	assert_true(size <= sizeof(t->builder.bodies[0]));
 	memcpy(t->builder.bodies[t->builder.tx.ops_count], body, size);
 	add_encoded_op(&t->builder, kind, size);
-	if (kind == OP_GO_AROUND && t->builder.tx.ops_count == 1)
-		seen_version_mark(
-			t->builder.tx.id.bytes, at->version - t->number % 2);
 	return some_signer(t, kind, at);
 }
 
@@ -224,7 +224,10 @@ static uint64_t missing_kind(struct test_run *t)
 	for (uint64_t i = 0; i < OP_LAST; i++) {
 		uint64_t kind = 1 + (first + i) % OP_LAST;
 
-		if (kind > OP_RESERVE && naive_has(kind) && t->kinds[kind] == 0)
+		if (kind > OP_RESERVE && naive_has(kind) &&
+			t->kinds[kind] == 0 &&
+			op_is_in_version(
+				op_find(kind), t->naive.protocol.version))
 			return kind;
 	}
 	return 0;

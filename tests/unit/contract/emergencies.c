@@ -215,7 +215,7 @@ TEST(a_suspended_operator_has_one_from_version_3)
 	flight = take_off();
 	op.reservation = flight.arrival;
 	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 9, 0), 0);
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_declare_emergency, &op);
+	add_emergency_op(new_tx(ALICE, TX_MODE_ALL), &op);
 	if (test_protocol() < 3) {
 		assert_int_equal(submit(), REFUSAL_SUSPENDED);
 		return;

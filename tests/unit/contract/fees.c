@@ -643,3 +643,79 @@ TEST(a_dead_port_takes_no_fee_from_a_working_one)
 	assert_int_equal(bill(&made.id), 6000);
 	assert_int_equal(disputed(&made.id), 0);
 }
+
+/* ---- stops, and landings that keep their pad ---- */
+
+static uint64_t stop_west(void)
+{
+	GRANT(stop_pad_in(new_tx(WEST_TOWER, TX_MODE_ALL), "west", "b", ""));
+	return granted_stop();
+}
+
+TEST(nobody_pays_for_a_no_show_on_a_stopped_pad)
+{
+	/* How long before the window's end the stop is released. */
+	static const struct {
+		time_ms before;
+		uint64_t bill;
+	} cases[] = {{-1, 0}, {5 * MINUTE - 1, 0}, {5 * MINUTE, 6000}};
+
+	if (test_protocol() < 3)
+		skip();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct booked made = book_landing(10);
+		time_ms end = made.start + 10 * MINUTE;
+		uint64_t number = stop_west();
+
+		wait_until(end - cases[i].before);
+		GRANT(release_stop_in(new_tx(WEST_TOWER, TX_MODE_ALL), "west",
+			"b", number, false));
+		wait_until(end + 1);
+		assert_int_equal(bill(&made.id), cases[i].bill);
+	}
+}
+
+TEST(a_stop_frees_no_window_that_is_far_ahead)
+{
+	if (test_protocol() < 3)
+		skip();
+	GRANT(set_notice(WEST_TOWER, "west", DAY));
+	struct booked made = book_landing(10);
+
+	stop_west();
+	GRANT(cancel(ALICE, &made.id));
+	assert_int_equal(bill(&made.id), 6000);
+}
+
+/* Otherwise the port would seem to have ignored the request. */
+TEST(a_request_that_a_go_around_withdraws_disputes_nothing)
+{
+	if (test_protocol() < 3)
+		skip();
+	struct booked made = book_landing(10);
+
+	be_cleared(&made);
+	GRANT(go_around(ALICE, &made.id, NULL, NULL, 0, 0));
+	GRANT(request_clearance(ALICE, &made.id, 2));
+	GRANT(go_around(ALICE, &made.id, NULL, NULL, 0, 0));
+	wait_until(made.start + 10 * MINUTE);
+	GRANT(end_flight(ALICE, &made.id));
+	assert_int_equal(bill(&made.id), 6000);
+}
+
+TEST(a_late_landing_pays_for_its_minutes)
+{
+	if (test_protocol() < 3)
+		skip();
+	struct booked made = book_landing(10);
+
+	be_cleared(&made);
+	GRANT(go_around(ALICE, &made.id, NULL, NULL, 0, 0));
+	wait_until(made.start + 20 * MINUTE);
+	GRANT(request_clearance(ALICE, &made.id, 2));
+	GRANT(clear(WEST_TOWER, &made.id, MOVEMENT_ARRIVAL));
+	GRANT(landed(WEST_TOWER, "west", "b", &made.id, "X1"));
+	wait_until(f->now + 3 * MINUTE - 1);
+	GRANT(vacated(WEST_TOWER, "west", "b"));
+	assert_int_equal(bill(&made.id), 6300);
+}

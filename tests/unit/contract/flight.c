@@ -18,7 +18,7 @@ TEST(flight)
 	assert_int_equal(request_clearance(ALICE, &flight.departure, 7), 0);
 	assert_true(
 		state_reservation(f->memory.state, &flight.departure, &record));
-	assert_int_equal(record.nonce, 7);
+	assert_int_equal(record.nonce, ledger_is_v2() ? 7 : 1);
 	assert_int_equal(record.asked, f->now);
 	assert_int_equal(
 		clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE), 0);
@@ -30,7 +30,7 @@ TEST(flight)
 	assert_true(view_equal(detail.aircraft, view_text("X1")));
 	assert_true(key_equal(&keys_of(ALICE)->key, &detail.operator_key));
 	assert_int_equal(detail.movement, MOVEMENT_DEPARTURE);
-	assert_int_equal(detail.nonce, 7);
+	assert_int_equal(detail.nonce, ledger_is_v2() ? 7 : 1);
 	assert_int_equal(detail.from, f->now);
 	assert_int_equal(detail.until, f->now + MINUTE);
 	assert_int_equal(state_of(&flight.departure), RESERVATION_CLEARED);
@@ -72,34 +72,28 @@ TEST(request)
 		REFUSAL_UNKNOWN_RESERVATION);
 	assert_int_equal(request_clearance(BOB, &flight.departure, 1),
 		REFUSAL_NOT_OWNER);
-	assert_int_equal(
-		request_clearance(ALICE, &flight.departure, 0), REFUSAL_NONCE);
+
+	/* From protocol version 3 on, the ledger numbers the requests. */
+	uint64_t stale = ledger_is_v2() ? REFUSAL_NONCE : 0;
+	assert_int_equal(request_clearance(ALICE, &flight.departure, 0), stale);
 	assert_int_equal(request_clearance(ALICE, &flight.departure, 5), 0);
-	assert_int_equal(
-		request_clearance(ALICE, &flight.departure, 5), REFUSAL_NONCE);
+	assert_int_equal(request_clearance(ALICE, &flight.departure, 5), stale);
 	assert_int_equal(request_clearance(ALICE, &flight.departure, 6), 0);
 
 	/* An aircraft other than the reservation's is refused. */
-	struct op_request_clearance op = {.reservation = flight.departure,
-		.nonce = 8,
-		.aircraft = view_text("X2")};
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
-	assert_int_equal(submit_op(), REFUSAL_AIRCRAFT);
+	assert_int_equal(request_naming(ALICE, &flight.departure, "X2"),
+		REFUSAL_AIRCRAFT);
 
 	/* If a reservation has no aircraft, the request must name one that is
 	 * not reserved elsewhere at that time. */
 	assert_int_equal(reserve(ALICE, "east", "c", flight.leaves,
 				 flight.leaves + MINUTE),
 		0);
-	op.reservation = granted_id();
+	struct id id = granted_id();
+	assert_int_equal(request_naming(ALICE, &id, ""), REFUSAL_AIRCRAFT);
 	assert_int_equal(
-		request_clearance(ALICE, &op.reservation, 1), REFUSAL_AIRCRAFT);
-	op.aircraft = view_text("X1");
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
-	assert_int_equal(submit_op(), REFUSAL_AIRCRAFT_BUSY);
-	op.aircraft = view_text("X2");
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
-	assert_int_equal(submit_op(), 0);
+		request_naming(ALICE, &id, "X1"), REFUSAL_AIRCRAFT_BUSY);
+	assert_int_equal(request_naming(ALICE, &id, "X2"), 0);
 	add_reserve(new_tx(ALICE, TX_MODE_ALL), "north", "a", flight.leaves,
 		flight.leaves + MINUTE, "X2", 0, MOVEMENT_ANY);
 	assert_int_equal(submit_op(), REFUSAL_AIRCRAFT_BUSY);
@@ -199,8 +193,8 @@ TEST(group)
 	assert_int_equal(submit_op(), 0);
 	struct id second = granted_id();
 	next_block(HOUR);
-	assert_int_equal(request_clearance(ALICE, &first, 1), 0);
-	assert_int_equal(request_clearance(BOB, &second, 1), 0);
+	assert_int_equal(request_movement(ALICE, &first, MOVEMENT_ARRIVAL), 0);
+	assert_int_equal(request_movement(BOB, &second, MOVEMENT_ARRIVAL), 0);
 	assert_int_equal(clear(TOWER, &first, MOVEMENT_ARRIVAL), 0);
 	assert_int_equal(landed(TOWER, "east", "a", &first, "X1"), 0);
 	next_block(MINUTE);

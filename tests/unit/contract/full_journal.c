@@ -40,8 +40,8 @@ TEST(a_full_journal_admits_only_a_fact_or_an_emergency_that_comes_first)
 	next_block(1);
 
 	struct tx_builder *builder = new_tx(ALICE, TX_MODE_EACH);
-	ADD_OP(builder, op_declare_emergency, &emergency);
-	ADD_OP(builder, op_declare_emergency, &emergency);
+	add_emergency_op(builder, &emergency);
+	add_emergency_op(builder, &emergency);
 	fills_journal = true;
 	assert_int_equal(submit(), 0);
 	assert_int_equal(f->result.receipt.ops[0].code, 0);

@@ -214,7 +214,8 @@ static void stage_block(struct stage *s, enum who who)
 	s->block = build(&s->fixture, s->now, false);
 	mempool_remove(s->fixture.pool, &key, &id);
 	assert_true(s->fixture.transitions->count > 0 ||
-		    s->builder.tx.ops[0].kind == OP_REQUEST_CLEARANCE);
+		    s->builder.tx.ops[0].kind == OP_REQUEST_CLEARANCE ||
+		    s->builder.tx.ops[0].kind == OP_REQUEST_CLEARANCE_V2);
 }
 
 static int violated_rule(struct stage *s)
@@ -385,9 +386,13 @@ TEST(blocks_of_a_flight)
 	plant_reserved(s);
 	accept_block(s);
 
-	struct op_request_clearance ask = {
-		.reservation = departure, .nonce = 1};
-	ADD_OP(stage_write(s, ALICE), op_request_clearance, &ask);
+	struct op_request_clearance_v2 old = {departure, .nonce = 1};
+	struct op_request_clearance ask = {departure, MOVEMENT_DEPARTURE,
+		view_text("east"), view_text("a"), .version = 1};
+	if (test_protocol() < 3)
+		ADD_OP(stage_write(s, ALICE), op_request_clearance_v2, &old);
+	else
+		ADD_OP(stage_write(s, ALICE), op_request_clearance, &ask);
 	stage_block(s, ALICE);
 	accept_block(s);
 	s->now = start;

@@ -188,8 +188,8 @@ TEST(every_operation_of_the_authority_needs_its_keys)
 	for (unsigned number = 1; number <= OP_LAST; number++) {
 		const struct op_kind *kind = op_find(number);
 
-		if (kind == NULL || number == OP_WITHDRAW ||
-			kind->since > test_protocol() ||
+		if (!op_is_in_version(kind, test_protocol()) ||
+			number == OP_WITHDRAW ||
 			(kind->roles >> ROLE_AUTHORITY & 1) == 0)
 			continue;
 		struct tx_builder *builder = new_tx(AUTHORITY, TX_MODE_EACH);
@@ -234,7 +234,7 @@ static uint64_t close_for_ever(enum who who)
 		.pad = view_text("a"),
 		.reason = view_text("ice")};
 
-	ADD_OP(new_tx(who, TX_MODE_ALL), op_close_pad, &op);
+	add_close_op(new_tx(who, TX_MODE_ALL), &op);
 	return submit_authority_op();
 }
 

@@ -265,14 +265,11 @@ TEST(a_request_names_it_for_a_landing)
 	add_reserve(new_tx(ALICE, TX_MODE_ALL), "west", "b", at, at + MINUTE,
 		"", 0, MOVEMENT_ARRIVAL);
 	assert_int_equal(submit_op(), 0);
-	struct op_request_clearance op = {.reservation = granted_id(),
-		.nonce = 1,
-		.aircraft = view_text("X1")};
+	struct id id = granted_id();
 	lose_aircraft_in_the_air();
 
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
-	assert_int_equal(submit_op(), 0);
-	assert_true(flies(&op.reservation));
+	assert_int_equal(request_naming(ALICE, &id, "X1"), 0);
+	assert_true(flies(&id));
 }
 
 TEST(its_landing_does_not_become_a_later_reservation)

@@ -190,11 +190,7 @@ static struct id book_unnamed(
 
 static void request_for_x1(const struct id *id)
 {
-	struct op_request_clearance op = {
-		.reservation = *id, .nonce = 1, .aircraft = view_text("X1")};
-
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
-	assert_int_equal(submit_op(), 0);
+	assert_int_equal(request_naming(ALICE, id, "X1"), 0);
 }
 
 TEST(a_landing_is_protected_when_its_request_names_the_aircraft)
@@ -253,7 +249,7 @@ static void take_emergency_back(const struct id *id)
 	struct tx_builder *tx = new_tx(ALICE, TX_MODE_ALL);
 	struct op_declare_emergency op = {.reservation = *id};
 
-	ADD_OP(tx, op_declare_emergency, &op);
+	add_emergency_op(tx, &op);
 	add_cancel(tx, &(struct id){0});
 	assert_int_equal(submit(), 0);
 	assert_int_equal(
@@ -363,10 +359,8 @@ static uint64_t no_landing(void)
 /* Return the refusal of the request, or else that of the clearance. */
 static uint64_t try_take_off(const struct id *id)
 {
-	struct op_request_clearance op = {*id, 1, view_text("X1")};
+	uint64_t code = request_naming(ALICE, id, "X1");
 
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
-	uint64_t code = submit_op();
 	return code != 0 ? code : clear(TOWER, id, MOVEMENT_DEPARTURE);
 }
 
@@ -498,7 +492,8 @@ TEST(the_approach_is_taken_until_the_clearance_or_the_report_ends_it)
 		struct id other = granted_id();
 
 		next_block(1000);
-		assert_int_equal(request_clearance(BOB, &other, 1), 0);
+		assert_int_equal(
+			request_movement(BOB, &other, MOVEMENT_ARRIVAL), 0);
 		assert_int_equal(clear(TOWER, &other, MOVEMENT_ARRIVAL),
 			REFUSAL_PAD_BUSY);
 

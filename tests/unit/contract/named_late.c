@@ -11,11 +11,10 @@ AROUND_EACH(ledger_open, ledger_close);
 
 static void add_request(const struct id *id, const char *aircraft)
 {
-	struct op_request_clearance op = {.reservation = *id,
-		.nonce = 1,
-		.aircraft = view_text(aircraft)};
+	struct op_request_clearance op = request_op(id);
 
-	ADD_OP(&f->builder, op_request_clearance, &op);
+	op.aircraft = view_text(aircraft);
+	add_request_op(&f->builder, &op, 1);
 }
 
 /* X1 leaves without a landing. Then book a flight without an aircraft. Unless

@@ -44,7 +44,7 @@ TEST(a_revoked_clearance_leaves_the_emergency)
 {
 	struct id id = reserve_single(f->now, MOVEMENT_ANY);
 
-	GRANT(request_clearance(BOB, &id, 1));
+	GRANT(request_movement(BOB, &id, MOVEMENT_ARRIVAL));
 	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
 	GRANT(revoke_clearance(TOWER, &id));
 	assert_int_equal(is_grounded(&id), !is_version_3());
@@ -87,7 +87,8 @@ TEST(a_landing_comes_before_the_next_leg)
 	GRANT(request_clearance(BOB, &id, 1));
 	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
 	GRANT(go_around(BOB, &id, "east", "a", start, end));
-	GRANT(go_around(TOWER, &id, "east", "a", start, end));
+	if (!is_version_3())
+		GRANT(go_around(TOWER, &id, "east", "a", start, end));
 	assert_int_equal(record_of(&id).start, start);
 	if (is_version_3()) {
 		next_block(10 * MINUTE);
@@ -125,7 +126,7 @@ TEST(a_pilot_declares_after_a_wrong_end)
 	GRANT(end_flight(ALICE, &id));
 	next_block(3 * HOUR - 1);
 
-	ADD_OP(phone_tx(1), op_declare_emergency, &op);
+	add_emergency_op(phone_tx(1), &op);
 	if (!is_version_3()) {
 		assert_int_equal(submit_op(), REFUSAL_UNKNOWN_RESERVATION);
 		return;
@@ -204,10 +205,9 @@ static bool moves(const struct id *id, const char *port, const char *pad)
 	return is_at(id, port, pad);
 }
 
-static bool goes_around(
-	enum who who, const struct id *id, const char *port, const char *pad)
+static bool goes_around(const struct id *id, const char *port, const char *pad)
 {
-	GRANT(go_around(who, id, port, pad, f->now, f->now + 5 * MINUTE));
+	GRANT(go_around(ALICE, id, port, pad, f->now, f->now + 5 * MINUTE));
 	return is_at(id, port, pad);
 }
 
@@ -246,23 +246,22 @@ TEST(a_go_around_or_an_end_gives_no_further_move)
 {
 	struct id id = move_twice();
 
-	assert_true(goes_around(ALICE, &id, "east", "b"));
-	assert_int_equal(goes_around(ALICE, &id, "east", "c"), !is_version_3());
+	assert_true(goes_around(&id, "east", "b"));
+	assert_int_equal(goes_around(&id, "east", "c"), !is_version_3());
 	assert_int_equal(moves(&id, "west", "b"), !is_version_3());
 	if (!is_version_3())
 		return;
 
 	GRANT(end_flight(ALICE, &id));
 	assert_false(moves(&id, "west", "b"));
-	assert_true(goes_around(TOWER, &id, "east", "c"));
 }
 
 TEST(go_arounds_leave_a_move_for_an_emergency)
 {
 	struct id id = take_off().arrival;
 
-	assert_true(goes_around(ALICE, &id, "east", "c"));
-	assert_int_equal(goes_around(ALICE, &id, "east", "a"), !is_version_3());
+	assert_true(goes_around(&id, "east", "c"));
+	assert_int_equal(goes_around(&id, "east", "a"), !is_version_3());
 	assert_true(moves(&id, "north", "a"));
 	assert_int_equal(moves(&id, "west", "b"), !is_version_3());
 }
@@ -279,7 +278,17 @@ TEST(an_aircraft_leaves_an_unusable_pad)
 {
 	struct id id = move_twice();
 
-	GRANT(report_unusable(TOWER, "east", "a", "stop: a person"));
+	GRANT(report_unusable(TOWER, "east", "a", "lid"));
+	assert_true(moves(&id, "north", "a"));
+}
+
+TEST(an_aircraft_leaves_a_stopped_pad)
+{
+	if (!is_version_3())
+		skip();
+
+	struct id id = move_twice();
+	GRANT(stop_pad_in(new_tx(TOWER, TX_MODE_ALL), "east", "a", "a person"));
 	assert_true(moves(&id, "north", "a"));
 }
 
@@ -326,8 +335,6 @@ TEST(the_history_shows_that_the_operator_has_ended_an_emergency)
 
 	GRANT(emergency(ALICE, &id, "east", "a"));
 	uint64_t version = record_of(&id).version;
-	GRANT(go_around(TOWER, &id, NULL, NULL, 0, 0));
-	assert_int_equal(record_of(&id).version, version);
 
 	GRANT(go_around(ALICE, &id, NULL, NULL, 0, 0));
 	assert_int_equal(record_of(&id).state, RESERVATION_CONTINGENT);

@@ -376,17 +376,21 @@ TEST(no_rule_keeps_an_aircraft_in_the_air)
 
 	leave(&flight);
 	assert_int_equal(set_rule(WEST_TOWER, "west", "shut", "tier == 0"), 0);
-	assert_int_equal(go_around(WEST_TOWER, id, "west", "b",
-				 f->now + 15 * MINUTE, f->now + 30 * MINUTE),
-		0);
-	assert_int_equal(grant_detail().state, RESERVATION_CONFIRMED);
+	if (ledger_is_v2()) { /* a port can waive its own rule */
+		assert_int_equal(
+			go_around(WEST_TOWER, id, "west", "b",
+				f->now + 15 * MINUTE, f->now + 30 * MINUTE),
+			0);
+		assert_int_equal(grant_detail().state, RESERVATION_CONFIRMED);
+	}
 
 	for (time_ms length = 0; length <= 1; length++) {
 		assert_int_equal(
 			go_around(ALICE, id, "west", "b", f->now + length,
 				f->now + 15 * MINUTE + length),
 			0);
-		assert_int_equal(grant_detail().state, RESERVATION_CONTINGENT);
+		assert_int_equal(grant_detail().state, state_without_a_place());
+		assert_true((time_ms)grant_detail().start > f->now + length);
 	}
 
 	assert_int_equal(emergency(ALICE, id, "west", "b"), 0);
@@ -411,10 +415,10 @@ TEST(a_go_around_is_no_way_around_a_rule_or_a_price)
 	assert_int_equal(
 		go_around(ALICE, id, "west", "b", soon, soon + 15 * MINUTE), 0);
 	assert_int_equal(price(), 20 * 10);
-	assert_int_equal(go_around(WEST_TOWER, id, "west", "b", soon,
-				 soon + 10 * MINUTE),
+	assert_int_equal(go_around(port_or_alice(WEST_TOWER), id, "west", "b",
+				 soon, soon + 10 * MINUTE),
 		0);
-	assert_int_equal(grant_detail().state, RESERVATION_CONFIRMED);
+	assert_int_equal(seen_now(id).end, soon + 10 * MINUTE);
 
 	assert_int_equal(
 		go_around(ALICE, id, "east", "c", soon, soon + MINUTE), 0);
@@ -422,12 +426,15 @@ TEST(a_go_around_is_no_way_around_a_rule_or_a_price)
 
 	assert_int_equal(set_rule(AUTHORITY, "east", "shut", "tier == 0"), 0);
 	assert_int_equal(set_rule(WEST_TOWER, "west", "shut", "tier == 0"), 0);
-	assert_int_equal(
-		go_around(TOWER, id, "east", "c", soon, soon + 15 * MINUTE), 0);
-	assert_int_equal(grant_detail().state, RESERVATION_CONTINGENT);
+	assert_int_equal(go_around(port_or_alice(TOWER), id, "east", "c", soon,
+				 soon + 15 * MINUTE),
+		0);
+	assert_int_equal(grant_detail().state, state_without_a_place());
+	assert_int_equal(grant_detail().end, soon + MINUTE);
 	assert_int_equal(
 		go_around(ALICE, id, "west", "b", soon, soon + MINUTE), 0);
-	assert_int_equal(grant_detail().state, RESERVATION_CONTINGENT);
+	assert_int_equal(grant_detail().state, state_without_a_place());
+	expect_text(grant_detail().port, "east");
 }
 
 TEST(an_alternate_is_no_way_around_a_rule)

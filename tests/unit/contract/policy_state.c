@@ -62,7 +62,8 @@ TEST(a_port_cannot_cancel_a_price_of_the_authority)
 
 TEST(a_transaction_has_a_limit_of_work)
 {
-	struct op_open_pad open = {view_text("east"), view_text("a")};
+	struct op_open_pad_v2 old = {view_text("east"), view_text("a")};
+	struct op_close_pad close = {old.port, old.pad, WEDNESDAY + 20 * DAY};
 	struct detail_port_rule first, last;
 	char when[512] = "gap < 1 and (minute == 1";
 
@@ -83,8 +84,16 @@ TEST(a_transaction_has_a_limit_of_work)
 	assert_int_equal(cancel(BOB, &id), 0);
 
 	new_tx(TOWER, TX_MODE_EACH);
-	for (int i = 0; i < 64; i++)
-		ADD_OP(&f->builder, op_open_pad, &open);
+	for (uint64_t i = 0; i < 64; i++) {
+		struct op_open_pad open = {old.port, old.pad, i / 2 + 1};
+
+		if (ledger_is_v2())
+			ADD_OP(&f->builder, op_open_pad_v2, &old);
+		else if (i % 2 == 0)
+			ADD_OP(&f->builder, op_close_pad, &close);
+		else
+			ADD_OP(&f->builder, op_open_pad, &open);
+	}
 	assert_int_equal(submit_op(), 0);
 	assert_in_range(
 		f->memory.state->rules_work, TX_WORK_MAX, 2 * TX_WORK_MAX);

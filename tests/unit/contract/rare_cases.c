@@ -28,7 +28,7 @@ static struct id book_slot(enum who who, const char *port, const char *pad,
 
 static void be_cleared(enum who by, const struct id *id, uint64_t movement)
 {
-	GRANTED(request_clearance(ALICE, id, record_at(id).nonce + 1));
+	GRANTED(request_movement(ALICE, id, movement));
 	GRANTED(clear(by, id, movement));
 }
 
@@ -146,13 +146,20 @@ TEST(an_expired_hold_is_in_no_way)
 	CATCHES_UP(emergency(ALICE, id, "busy", "b"), REFUSAL_GROUNDED);
 	CATCHES_UP(report_unusable(TOWER, "busy", "b", "ice"), 0);
 	CATCHES_UP(vacated(TOWER, "busy", "b"), 0);
+	if (!ledger_is_v2()) {
+		CATCHES_UP(stop_pad_in(new_tx(TOWER, 0), "busy", "", ""), 0);
+		CATCHES_UP(release_stop_in(
+				   new_tx(TOWER, 0), "busy", "b", 9, false),
+			REFUSAL_UNKNOWN_STOP);
+	}
 	CATCHES_UP(close_pad(TOWER, "east", "c", 0, 0, "ice"), 0);
 	assert_int_equal(closure_detail().diverted, 1);
 
 	CATCHES_UP(reserve_soon(ALICE, "busy"), 0);
 	assert_int_equal(state_of(&scene.waiting), RESERVATION_NONE);
 	assert_int_equal(reserve_soon(ALICE, "south"), REFUSAL_UNKNOWN_PAD);
-	GRANTED(open_pad(TOWER, "busy", "b"));
+	assert_int_equal(open_pad(TOWER, "busy", "b"),
+		ledger_is_v2() ? 0 : REFUSAL_UNKNOWN_CLOSURE);
 }
 
 /* ---- other limits of a block ---- */
@@ -288,12 +295,12 @@ TEST(a_block_without_effort_left_still_closes_pads)
 
 	be_cleared(TOWER, &cleared, MOVEMENT_ARRIVAL);
 	GRANTED(set_no_show("north", MINUTE));
-	ADD_OP(new_tx(TOWER, TX_MODE_ALL), op_close_pad, &op);
+	add_close_op(new_tx(TOWER, TX_MODE_ALL), &op);
 	op.pad = view_text("c");
-	ADD_OP(&f->builder, op_close_pad, &op);
+	add_close_op(&f->builder, &op);
 	GRANTED(submit_op());
 	assert_int_equal(state_of(&first), RESERVATION_NONE);
-	assert_int_equal(state_of(&cleared), RESERVATION_CONTINGENT);
+	assert_int_equal(state_of(&cleared), state_without_a_place());
 	assert_int_equal(state_of(&left), RESERVATION_CONFIRMED);
 }
 
@@ -304,9 +311,12 @@ TEST(a_closure_spares_a_clearance_that_touches_it)
 
 	be_cleared(TOWER, &id, MOVEMENT_DEPARTURE);
 	GRANTED(close_pad(TOWER, "east", "a", from, 0, ""));
+	struct op_close_pad again = {view_text("east"), view_text("a"),
+		(uint64_t)from, .number = closure_detail().closure.number};
 	next_block(HOUR - MINUTE);
 	be_cleared(TOWER, &id, MOVEMENT_DEPARTURE);
-	GRANTED(close_pad(TOWER, "east", "a", from, 0, ""));
+	add_close_op(new_tx(TOWER, TX_MODE_ALL), &again);
+	GRANTED(submit_op());
 	assert_int_equal(state_of(&id), RESERVATION_CLEARED);
 }
 
@@ -330,7 +340,15 @@ TEST(an_aircraft_stays_after_a_closure)
 	GRANTED(close_pad(WEST_TOWER, "west", "b", 0, f->now + HOUR, "ice"));
 	next_block(MINUTE);
 	stay(&flight);
-	assert_int_equal(fact_detail().state, RESERVATION_REVOKED);
+	assert_int_equal(fact_detail().state,
+		ledger_is_v2() ? RESERVATION_REVOKED : RESERVATION_CONFIRMED);
+	if (!ledger_is_v2()) { /* the closure has left the landing */
+		GRANTED(request_clearance(ALICE, &flight.departure, 2));
+		assert_int_equal(
+			clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE),
+			REFUSAL_DESTINATION);
+		GRANTED(cancel(ALICE, &flight.departure));
+	}
 
 	/* A window that is over needs no other pad. */
 	flight = begin_flight();
@@ -448,6 +466,8 @@ TEST(an_expected_aircraft_takes_off_from_its_landing_place)
 	be_cleared(TOWER, &up, MOVEMENT_DEPARTURE);
 	GRANTED(departed(TOWER, "east", "a", &up, "X1"));
 	next_block(HOUR);
+	if (!ledger_is_v2())
+		skip(); /* the request is refused: ops/request_clearance.c */
 	be_cleared(WEST_TOWER, &down, MOVEMENT_DEPARTURE);
 	assert_sound();
 }
@@ -478,14 +498,11 @@ TEST(only_version_1_cancels_a_landing_that_was_named_in_the_air)
 	struct id up = book_slot(ALICE, "east", "a", f->now, MINUTE, "");
 	struct id down =
 		book_slot(ALICE, "west", "b", f->now + HOUR, MINUTE, "");
-	struct op_request_clearance op = {
-		.reservation = down, .nonce = 1, .aircraft = view_text("X1")};
 
 	GRANTED(join(ALICE, &up, &down));
 	GRANTED(departed(TOWER, "east", "c", &left, "X1"));
 	GRANTED(departed(TOWER, "east", "a", &up, ""));
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
-	GRANTED(submit_op());
+	GRANTED(request_naming(ALICE, &down, "X1"));
 	assert_int_equal(cancel(ALICE, &down),
 		test_protocol() == 1 ? 0 : REFUSAL_AIRBORNE);
 }
@@ -537,15 +554,14 @@ TEST(the_bid_of_a_go_around_pays_for_no_later_operation)
 	GRANTED(set_price(TOWER, "east", "fee", "100"));
 	GRANTED(set_price(WEST_TOWER, "west", "fee", "900"));
 	struct id id = book_half("east", "a", f->now, MOVEMENT_ARRIVAL);
-	struct op_go_around around = {
-		id, .price_max = PRICE_ANY, .hourly_max = PRICE_ANY};
 	struct op_declare_emergency away = {.reservation = id,
 		.port = view_text("west"),
 		.pad = view_text("b")};
 
 	be_cleared(TOWER, &id, MOVEMENT_ARRIVAL);
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_go_around, &around);
-	ADD_OP(&f->builder, op_declare_emergency, &away);
+	struct op_go_around around = go_around_op(&id, NULL, NULL, 0, 0);
+	add_go_around_op(new_tx(ALICE, TX_MODE_ALL), &around);
+	add_emergency_op(&f->builder, &away);
 	GRANTED(submit_op());
 	assert_true(record_at(&id).terms[0].limit < 900);
 

@@ -545,7 +545,7 @@ TEST(flight)
 	struct flight_plan flight = plan_flight(HOUR);
 	const struct id *id = &flight.departure;
 
-	assert_int_equal(request_clearance(ALICE, id, 0), REFUSAL_NONCE);
+	assert_int_equal(clear(TOWER, id, 1), REFUSAL_NONCE);
 	assert_int_equal(request_clearance(ALICE, id, 1), 0);
 	assert_int_equal(clear(TOWER, id, 1), REFUSAL_WINDOW);
 	assert_int_equal(clear(WEST_TOWER, id, 1), REFUSAL_NOT_CONTROLLER);

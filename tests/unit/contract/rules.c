@@ -234,7 +234,9 @@ TEST(closures)
 
 	next_block(HOUR + 2 * MINUTE);
 	assert_int_equal(close_pad(TOWER, "east", "a", at + 2 * HOUR, 0, ""),
-		REFUSAL_PAD_CLOSED);
+		ledger_is_v2() ? REFUSAL_PAD_CLOSED : 0);
+	if (!ledger_is_v2())
+		assert_int_equal(end_plan(TOWER, "east", "a"), 0);
 
 	assert_int_equal(
 		open_pad(WEST_TOWER, "east", "a"), REFUSAL_NOT_CONTROLLER);
@@ -253,8 +255,8 @@ TEST(closed_in_flight)
 	struct flight_plan flight = take_off();
 
 	assert_int_equal(close_pad(WEST_TOWER, "west", "b", 0, 0, "fire"), 0);
-	assert_int_equal(closure_detail().diverted, 1);
-	assert_int_equal(state_of(&flight.arrival), RESERVATION_CONTINGENT);
+	assert_int_equal(closure_detail().diverted, ledger_is_v2());
+	assert_int_equal(state_of(&flight.arrival), state_without_a_place());
 	/* The aircraft gets another pad that is free. */
 	assert_int_equal(go_around(ALICE, &flight.arrival, "east", "c",
 				 f->now + MINUTE, f->now + 10 * MINUTE),
@@ -264,8 +266,8 @@ TEST(closed_in_flight)
 	assert_int_equal(request_clearance(ALICE, &flight.arrival, 1), 0);
 	assert_int_equal(clear(TOWER, &flight.arrival, 2), 0);
 	assert_int_equal(close_pad(TOWER, "east", "c", 0, 0, "ice"), 0);
-	assert_int_equal(closure_detail().diverted, 1);
-	assert_int_equal(state_of(&flight.arrival), RESERVATION_CONTINGENT);
+	assert_int_equal(closure_detail().diverted, ledger_is_v2());
+	assert_int_equal(state_of(&flight.arrival), state_without_a_place());
 	assert_int_equal(landed(TOWER, "east", "c", &flight.arrival, "X1"), 0);
 	assert_int_equal(fact_detail().incursion, 1);
 
@@ -315,7 +317,7 @@ TEST(closed_in_flight)
 	assert_int_equal(request_clearance(ALICE, &flight.departure, 1), 0);
 	assert_int_equal(clear(TOWER, &flight.departure, 1), 0);
 	assert_int_equal(close_pad(WEST_TOWER, "west", "b", 0, 0, "ice"), 0);
-	assert_int_equal(state_of(&flight.arrival), RESERVATION_CONTINGENT);
+	assert_int_equal(state_of(&flight.arrival), state_without_a_place());
 	assert_int_equal(
 		departed(TOWER, "east", "a", &flight.departure, "X1"), 0);
 	next_block(HOUR);
@@ -335,24 +337,23 @@ TEST(go_around)
 	flight = take_off();
 	assert_int_equal(
 		go_around(BOB, id, NULL, NULL, 0, 0), REFUSAL_NOT_OWNER);
-	assert_int_equal(
-		go_around(TOWER, id, NULL, NULL, 0, 0), REFUSAL_NOT_CONTROLLER);
+	assert_int_equal(go_around(TOWER, id, NULL, NULL, 0, 0),
+		ledger_is_v2() ? REFUSAL_NOT_CONTROLLER : REFUSAL_ROLE);
 	assert_int_equal(
 		reserve(BOB, "east", "c", f->now, f->now + 5 * MINUTE), 0);
-	/* The requested pad is not free, so the aircraft keeps its old slot, in
-	 * the state `contingent`. */
-	assert_int_equal(go_around(WEST_TOWER, id, "east", "c", f->now + MINUTE,
-				 f->now + 2 * MINUTE),
+	/* The requested pad is not free, so the aircraft keeps its old slot. */
+	assert_int_equal(go_around(port_or_alice(WEST_TOWER), id, "east", "c",
+				 f->now + MINUTE, f->now + 2 * MINUTE),
 		0);
-	assert_int_equal(grant_detail().state, RESERVATION_CONTINGENT);
-	/* A controller gets a pad of another port for minutes only. */
+	assert_int_equal(grant_detail().state, state_without_a_place());
+	/* A go-around gets a pad of another port for minutes only. */
 	time_ms at = f->now + 10 * MINUTE;
-	assert_int_equal(go_around(WEST_TOWER, id, "east", "c", at,
-				 at + 15 * MINUTE + 1),
+	assert_int_equal(go_around(port_or_alice(WEST_TOWER), id, "east", "c",
+				 at, at + 15 * MINUTE + 1),
 		0);
-	assert_int_equal(grant_detail().state, RESERVATION_CONTINGENT);
-	assert_int_equal(
-		go_around(WEST_TOWER, id, "east", "c", at, at + 15 * MINUTE),
+	assert_int_equal(grant_detail().state, state_without_a_place());
+	assert_int_equal(go_around(port_or_alice(WEST_TOWER), id, "east", "c",
+				 at, at + 15 * MINUTE),
 		0);
 	assert_int_equal(grant_detail().state, RESERVATION_CONFIRMED);
 	struct record_reservation record;
@@ -381,7 +382,7 @@ TEST(alternate)
 	assert_int_equal(grant_detail().state, RESERVATION_CONFIRMED);
 	assert_true(view_equal(grant_detail().port, view_text("north")));
 	assert_int_equal(go_around(ALICE, &id, NULL, NULL, 0, 0), 0);
-	assert_int_equal(grant_detail().state, RESERVATION_CONTINGENT);
+	assert_int_equal(grant_detail().state, state_without_a_place());
 }
 
 static struct keypair numbered_pair(uint8_t number)
@@ -440,15 +441,13 @@ TEST(down_in_flight)
 	assert_int_equal(submit(), REFUSAL_SUSPENDED);
 	/* A suspended party may go around only in a transaction without other
 	 * operations. */
-	struct op_go_around op = {.reservation = *id,
-		.port = view_text(""),
-		.pad = view_text("")};
-	ADD_OP(new_tx(ALICE, TX_MODE_EACH), op_go_around, &op);
+	struct op_go_around op = go_around_op(id, NULL, NULL, 0, 0);
+	add_go_around_op(new_tx(ALICE, TX_MODE_EACH), &op);
 	add_reservation(&f->builder, "east");
 	assert_int_equal(submit(), REFUSAL_SUSPENDED);
 	assert_int_equal(state_of(id), RESERVATION_CONFIRMED);
 	assert_int_equal(go_around(ALICE, id, NULL, NULL, 0, 0), 0);
-	assert_int_equal(state_of(id), RESERVATION_CONTINGENT);
+	assert_int_equal(state_of(id), state_without_a_place());
 	assert_int_equal(landed(WEST_TOWER, "west", "b", id, "X1"), 0);
 	next_block(2 * HOUR);
 	assert_int_equal(state_of(id), RESERVATION_CONTINGENT);

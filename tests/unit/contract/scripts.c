@@ -25,11 +25,12 @@ static void run(void (*target)(struct view), int count, size_t size)
 /* Return true if a script that selects this operation reaches its rules. */
 static bool is_reached(uint8_t kind, uint8_t seed)
 {
-	enum { UPGRADE = 255, ADD_OP_OF_KIND = 96, EXECUTE = 128 };
-	enum { LIKELY_SIGNER = 0x10 };
+	enum { UPGRADE_TO_2 = 254, UPGRADE = 255, ADD_OP_OF_KIND = 96 };
+	enum { EXECUTE = 128, LIKELY_SIGNER = 0x10 };
 	static struct script script;
-	const uint8_t bytes[] = {UPGRADE, 0, ADD_OP_OF_KIND, kind - 1, 0, 0,
-		seed, EXECUTE, LIKELY_SIGNER};
+	const bool is_old = op_find(kind)->until < PROTOCOL_NEWEST;
+	const uint8_t bytes[] = {is_old ? UPGRADE_TO_2 : UPGRADE, 0,
+		ADD_OP_OF_KIND, kind - 1, 0, 0, seed, EXECUTE, LIKELY_SIGNER};
 	struct state *state = script_state(0);
 	arena_mark start = arena_now(state_arena(state));
 

@@ -308,7 +308,7 @@ TEST(an_overstay_ends_where_the_next_window_begins)
 
 TEST(the_alternate_has_the_prices_of_the_booking)
 {
-	for (int is_own = 0; is_own < 2; is_own++) {
+	for (int is_own = !ledger_is_v2(); is_own < 2; is_own++) {
 		struct op_reserve op = landing_op(10);
 
 		op.alternate_port = view_text("east");
@@ -361,6 +361,14 @@ TEST(a_false_take_off_makes_no_landing_due)
 	assert_int_equal(bill(&flight.departure) + bill(&flight.arrival), 0);
 }
 
+/* From protocol version 3 on, a landing whose clearance was revoked is in the
+ * air until its operator ends it. */
+static void end_if_airborne(const struct id *id)
+{
+	if ((seen_now(id).flags & RECORD_AIRBORNE) != 0)
+		assert_int_equal(end_flight(ALICE, id), 0);
+}
+
 TEST(a_port_cannot_make_a_no_show)
 {
 	for (int trick = 0; trick < 3; trick++) {
@@ -382,6 +390,7 @@ TEST(a_port_cannot_make_a_no_show)
 				0);
 
 		wait_until(made.start + HOUR);
+		end_if_airborne(&made.id);
 		assert_int_equal(bill(&made.id), 0);
 		assert_int_equal(last_line()->reason,
 			test_protocol() == 1 ? DUE_NOT_CLEARED
@@ -398,6 +407,7 @@ TEST(a_withdrawn_clearance_buys_no_free_time)
 	assert_int_equal(revoke_clearance(WEST_TOWER, &made.id), 0);
 	assert_int_equal(extend(ALICE, &made.id, made.start + HOUR), 0);
 	wait_until(made.start + HOUR);
+	end_if_airborne(&made.id);
 	assert_int_equal(bill(&made.id), 6000);
 }
 

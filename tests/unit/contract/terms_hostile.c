@@ -31,6 +31,7 @@ static void go_unsigned(
 	const struct id *id, const char *port, const char *pad, time_ms minutes)
 {
 	struct op_go_around op = {.reservation = *id,
+		.version = seen_now(id).version,
 		.port = view_text(port),
 		.pad = view_text(pad),
 		.start = (uint64_t)f->now,
@@ -38,7 +39,7 @@ static void go_unsigned(
 		.price_max = 1,
 		.currency = view_text("none")};
 
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_go_around, &op);
+	add_go_around_op(new_tx(ALICE, TX_MODE_ALL), &op);
 	assert_int_equal(submit_op(), 0);
 	assert_int_equal(state_of(id), RESERVATION_CONFIRMED);
 }
@@ -179,7 +180,7 @@ TEST(a_missed_window_is_not_taken_away)
 		go_unsigned(&made.id, "west", "b", 15);
 		wait_until(f->now + 2 * HOUR);
 
-		if (!revokes)
+		if (!revokes && ledger_is_v2())
 			assert_int_equal(go_around(WEST_TOWER, &made.id, "west",
 						 "b", f->now, f->now + MINUTE),
 				0);
@@ -191,6 +192,9 @@ TEST(a_missed_window_is_not_taken_away)
 
 TEST(a_port_collects_each_signed_price_once)
 {
+	if (!ledger_is_v2())
+		skip(); /* no port moves a flight */
+
 	struct op_reserve op = landing_op(10);
 
 	assert_int_equal(set_price(TOWER, "east", "p", "500"), 0);

@@ -97,8 +97,9 @@ TEST(go_around_keeps_the_turnaround)
 
 	assert_int_equal(extend(ALICE, &out.arrival, back.leaves), 0);
 	next_block(10 * MINUTE);
-	assert_int_equal(go_around(WEST_TOWER, &out.arrival, "west", "b",
-				 f->now + MINUTE, f->now + 5 * MINUTE),
+	assert_int_equal(
+		go_around(port_or_alice(WEST_TOWER), &out.arrival, "west", "b",
+			f->now + MINUTE, f->now + 5 * MINUTE),
 		0);
 	assert_int_equal(record_of(&out.arrival).start, f->now + MINUTE);
 	assert_int_equal(record_of(&out.arrival).end,
@@ -125,8 +126,8 @@ TEST(go_around_to_another_pad)
 	assert_int_equal(extend(ALICE, &back.arrival, next.leaves), 0);
 	assert_int_equal(
 		departed(WEST_TOWER, "west", "b", &back.departure, "X1"), 0);
-	assert_int_equal(go_around(TOWER, &back.arrival, "east", "c",
-				 back.lands, back.lands + MINUTE),
+	assert_int_equal(go_around(port_or_alice(TOWER), &back.arrival, "east",
+				 "c", back.lands, back.lands + MINUTE),
 		0);
 	assert_int_equal(record_of(&back.arrival).end, back.lands + MINUTE);
 }

@@ -1,74 +1,98 @@
-/* tests/unit/contract/ops/go_around.c -- a go-around that crosses an emergency.
- */
-#include "ledger/seen_version.h"
-#include "unit/fixtures/ledger_ops.h"
+/* tests/unit/contract/ops/go_around.c -- only its operator moves an aircraft,
+ * and only as far as it has seen the landing. */
+#include "unit/contract/pads_fixture.h"
 
-#define GRANT(operation) assert_int_equal(operation, REFUSAL_GRANTED)
-
-static struct record_reservation record_of(const struct id *id)
+TEST(a_port_moves_no_aircraft)
 {
-	struct record_reservation record;
+	needs_version_3();
+	struct id id = approach_east();
 
-	assert_true(state_reservation(f->memory.state, id, &record));
-	return record;
-}
-
-static struct id approach(void)
-{
-	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "a", f->now,
-		f->now + HOUR, "X7", 0, MOVEMENT_ARRIVAL);
-	GRANT(submit_op());
-
-	struct id id = granted_id();
-	GRANT(request_clearance(ALICE, &id, 1));
-	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
-	return id;
-}
-
-static uint64_t go_around_from(enum who who, const struct id *id, uint64_t seen)
-{
-	struct op_go_around op = {*id, view_text("east"), view_text("a"),
-		(uint64_t)f->now + MINUTE, (uint64_t)f->now + 5 * MINUTE};
-	struct tx_builder *builder = new_tx(who, TX_MODE_ALL);
-
-	seen_version_mark(builder->tx.id.bytes, seen);
-	ADD_OP(builder, op_go_around, &op);
-	return submit_op();
+	assert_int_equal(
+		go_around(TOWER, &id, "east", "c", f->now, f->now + MINUTE),
+		REFUSAL_ROLE);
+	assert_int_equal(state_of(&id), RESERVATION_CLEARED);
 }
 
 TEST(a_go_around_ends_only_an_emergency_that_it_has_seen)
 {
-	struct id id = approach();
-	struct detail_granted shown;
-
-	for (int is_own = 0; is_own < 2; is_own++) {
-		enum who who = is_own ? ALICE : TOWER;
-		uint64_t seen = record_of(&id).version;
-
-		GRANT(emergency(ALICE, &id, "east", "a"));
-		assert_int_equal(go_around_from(who, &id, seen),
-			test_protocol() >= 3 ? REFUSAL_VERSION
-					     : REFUSAL_GRANTED);
-		assert_int_equal(record_of(&id).state == RESERVATION_CONTINGENT,
-			test_protocol() >= 3);
-
-		assert_int_equal(detail_granted_decode(&shown,
-					 f->result.receipt.ops[0].details),
-			ERR_OK);
-		GRANT(go_around_from(who, &id, shown.version));
-		assert_int_equal(record_of(&id).state, RESERVATION_CONFIRMED);
-	}
-}
-
-TEST(an_old_view_is_no_obstacle_without_an_emergency)
-{
-	struct id id = approach();
-
-	GRANT(go_around_from(ALICE, &id, 0));
-	GRANT(close_pad(TOWER, "east", "a", 0, 0, "ice"));
-	GRANT(go_around_from(ALICE, &id, 0));
+	needs_version_3();
+	struct id id = approach_east();
+	struct op_go_around op = go_around_op(
+		&id, "east", "a", f->now + MINUTE, f->now + 5 * MINUTE);
 
 	GRANT(emergency(ALICE, &id, "east", "a"));
-	next_block(EMERGENCY_MS + MINUTE);
-	GRANT(go_around_from(ALICE, &id, 0));
+	assert_int_equal(go_around_with(ALICE, &op), REFUSAL_VERSION);
+	assert_int_equal(grant_detail().state, RESERVATION_CONTINGENT);
+
+	op.version = grant_detail().version;
+	GRANT(go_around_with(ALICE, &op));
+	assert_int_equal(state_of(&id), RESERVATION_CONFIRMED);
+}
+
+TEST(a_go_around_undoes_no_diversion_of_a_colleague)
+{
+	needs_version_3();
+	struct id id = fly_east();
+	struct op_go_around op = go_around_op(
+		&id, "east", "a", f->now + MINUTE, f->now + 5 * MINUTE);
+
+	GRANT(go_around(ALICE, &id, NULL, NULL, 0, 0));
+	assert_int_equal(go_around_with(ALICE, &op), REFUSAL_VERSION);
+	expect_text(grant_detail().pad, "c");
+	assert_true(is_on(&id, "c"));
+}
+
+/* The alternate is free, but the operator has not asked for it. */
+TEST(a_go_around_to_a_taken_window_keeps_its_slot)
+{
+	needs_version_3();
+	struct id id = approach_east();
+	struct record_reservation before = record_at(&id);
+
+	GRANT(reserve(BOB, "west", "b", f->now, f->now + HOUR));
+	for (int is_cleared = 1; is_cleared >= 0; is_cleared--) {
+		GRANT(go_around(
+			ALICE, &id, "west", "b", f->now, f->now + MINUTE));
+		expect_text(grant_detail().pad, "a");
+		assert_int_equal(grant_detail().state, RESERVATION_CONFIRMED);
+		assert_int_equal(grant_detail().start, before.start);
+		assert_int_equal(grant_detail().end, before.end);
+		assert_int_equal(last_transition(&id)->cause, OP_GO_AROUND);
+
+		assert_int_equal(
+			clear(TOWER, &id, MOVEMENT_ARRIVAL), REFUSAL_NONCE);
+		GRANT(request_clearance(ALICE, &id, 0));
+	}
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+}
+
+/* The emergency's window overlaps Bob's, so it cannot become a booking. */
+TEST(a_go_around_gets_no_slot_from_an_emergency)
+{
+	needs_version_3();
+	struct id id = fly_east();
+
+	GRANT(reserve_for(
+		BOB, "X2", "c", f->now, f->now + HOUR, MOVEMENT_ARRIVAL));
+	struct id bobs = granted_id();
+	GRANT(emergency(ALICE, &id, "east", "c"));
+	next_block(1000);
+	GRANT(go_around(ALICE, &id, "east", "c", f->now, f->now + MINUTE));
+	assert_int_equal(state_of(&id), RESERVATION_CONTINGENT);
+	assert_sound();
+
+	/* The emergency is over, and blocks the pad no longer. */
+	GRANT(request_clearance(BOB, &bobs, 1));
+	GRANT(clear(TOWER, &bobs, MOVEMENT_ARRIVAL));
+}
+
+TEST(a_start_that_has_passed_counts_as_now)
+{
+	needs_version_3();
+	struct id id = fly_east();
+
+	GRANT(go_around(
+		ALICE, &id, "east", "c", f->now - 5000, f->now + MINUTE));
+	assert_true(is_on(&id, "c"));
+	assert_int_equal(record_at(&id).start, f->now);
 }

@@ -132,14 +132,6 @@ TEST(reassign_does_not_evade_the_mass_that_the_authority_has_signed)
 	assert_int_equal(give(&id, "X3"), 0);
 }
 
-static uint64_t ask(const struct id *id, uint64_t nonce, const char *aircraft)
-{
-	struct op_request_clearance op = {*id, nonce, view_text(aircraft)};
-
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
-	return submit_op();
-}
-
 TEST(reassign_passes_on_no_request)
 {
 	make_fleet();
@@ -152,30 +144,27 @@ TEST(reassign_passes_on_no_request)
 
 	struct op_clear late = good_clear(id, MOVEMENT_DEPARTURE);
 	assert_int_not_equal(clear_with(TOWER, &late), 0);
-	assert_int_equal(request_clearance(ALICE, id, 1), REFUSAL_NONCE);
-	assert_int_equal(ask(id, 2, "X2"), 0);
+	assert_int_equal(request_naming(ALICE, id, "X2"), 0);
 	assert_int_not_equal(clear_with(TOWER, &late), 0);
 	assert_int_equal(clear(TOWER, id, MOVEMENT_DEPARTURE), 0);
 }
 
-TEST(reassign_makes_requests_to_take_off_name_the_spare)
+TEST(reassign_lets_no_request_for_the_old_aircraft_start_the_spare)
 {
 	make_fleet();
 	struct flight_plan flight = plan_flight(HOUR);
 	const struct id *id = &flight.departure;
 
 	next_block(HOUR);
+	struct op_request_clearance old = request_op(id);
 	assert_int_equal(give(&flight.arrival, "X2"), 0);
 	reload();
-	assert_int_equal(ask(id, 1, "X1"), REFUSAL_AIRCRAFT);
-	assert_int_equal(ask(id, 1, ""), REFUSAL_AIRCRAFT);
-	assert_int_equal(ask(id, 1, "X2"), 0);
-	assert_int_equal(ask(id, 2, ""), REFUSAL_AIRCRAFT);
-	assert_int_equal(ask(&flight.arrival, 1, "X1"), REFUSAL_AIRCRAFT);
-	assert_int_equal(ask(&flight.arrival, 1, ""), 0);
-
+	assert_int_equal(request_with(ALICE, &old), REFUSAL_VERSION);
+	assert_int_equal(request_naming(ALICE, id, "X1"), REFUSAL_AIRCRAFT);
+	assert_int_equal(request_naming(ALICE, id, ""), 0);
+	assert_int_equal(
+		request_naming(ALICE, &flight.arrival, "X1"), REFUSAL_AIRCRAFT);
 	assert_int_equal(clear(TOWER, id, MOVEMENT_DEPARTURE), 0);
-	assert_int_equal(ask(&flight.arrival, 2, ""), 0);
 }
 
 TEST(reassign_waits_until_a_cleared_aircraft_has_stayed)
