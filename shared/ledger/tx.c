@@ -115,6 +115,7 @@ bool tx_is_emergency(const struct tx_view *tx)
 		uint64_t kind = tx->body.ops[i].kind;
 
 		if (kind != OP_DECLARE_EMERGENCY && kind != OP_ABORT_TAKE_OFF &&
+			kind != OP_STOP_PAD &&
 			kind != OP_DECLARE_EMERGENCY_V2 &&
 			kind != OP_ABORT_TAKE_OFF_V2)
 			return false;

@@ -260,9 +260,9 @@ static bool is_urgent(const struct tx_view *tx)
 {
 	uint64_t kind = tx->body.ops_count == 1 ? tx->body.ops[0].kind : 0;
 
-	return tx_is_emergency(tx) || kind == OP_STOP_PAD ||
-	       kind == OP_RELEASE_STOP || kind == OP_GO_AROUND ||
-	       kind == OP_GO_AROUND_V2 || kind == OP_REQUEST_CLEARANCE ||
+	return tx_is_emergency(tx) || kind == OP_RELEASE_STOP ||
+	       kind == OP_GO_AROUND || kind == OP_GO_AROUND_V2 ||
+	       kind == OP_REQUEST_CLEARANCE ||
 	       kind == OP_REQUEST_CLEARANCE_V2 || kind == OP_CLEAR ||
 	       kind == OP_LANDED || kind == OP_VACATED ||
 	       kind == OP_REMOVE_DEVICE;

@@ -129,6 +129,21 @@ TEST(an_abort_passes_the_backlog_of_its_wallet)
 	assert_int_equal(waiting(TOWER), HEAVY_WAITING_MAX);
 }
 
+TEST(a_stop_passes_the_backlog_of_its_wallet)
+{
+	static struct tx_builder builder;
+
+	lead_beside_tower();
+	submit_tx(costly_tx(101), TOWER);
+	submit_tx(costly_tx(102), TOWER);
+
+	start_tx(&builder, TOWER, 103, self.tick.wall + MINUTE, 0);
+	ADD_OP(&builder, op_stop_pad, &(struct op_stop_pad){view_text("east")});
+	submit_tx(&builder, TOWER);
+	build_if_due();
+	assert_int_equal(waiting(TOWER), HEAVY_WAITING_MAX);
+}
+
 TEST(emergencies_have_a_share_too)
 {
 	enum err err = ERR_OK;
