@@ -180,8 +180,9 @@ static enum err load_singles(struct state *state, struct view *rest)
  * no numbers. Such a snapshot is not damaged, so nobody may delete it. */
 static bool is_draft(const struct state *state)
 {
-	return rule_active(state, RULE_NUMBERED_RECORDS) &&
-	       state->port_count > 0 && state->ports[0].next_number == 0;
+	if (!rule_active(state, RULE_NUMBERED_RECORDS))
+		return false;
+	return state->port_count > 0 && state->ports[0].next_number == 0;
 }
 
 static enum err load_network(struct state *state, struct view *rest)
