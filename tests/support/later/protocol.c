@@ -26,6 +26,7 @@ const struct op_kind *__wrap_op_find(uint64_t number)
 	static const struct op_kind later = {
 		.name = "later",
 		.since = PROTOCOL_LATER,
+		.until = UINT8_MAX,
 		.roles = 1u << ROLE_AUTHORITY,
 	};
 
