@@ -176,8 +176,8 @@ static enum err load_singles(struct state *state, struct view *rest)
 	return err;
 }
 
-/* In the draft of protocol version 3 that release 1.2.0-rc.1 has had, ports had
- * no numbers. Such a snapshot is not damaged, so nobody may delete it. */
+/* Ports had no numbers in the draft of protocol version 3 of release
+ * 1.2.0-rc.1. Such a snapshot is not damaged, so nobody may delete it. */
 static bool is_draft(const struct state *state)
 {
 	if (!rule_active(state, RULE_NUMBERED_RECORDS))

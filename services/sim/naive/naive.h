@@ -62,7 +62,7 @@ struct naive {
 	struct record_party parties[NAIVE_PARTIES];
 	/* A text has only its size here. A closure with `until` 0 is none. */
 	struct record_pad pads[NAIVE_PORTS][NAIVE_PADS];
-	uint64_t numbers[NAIVE_PORTS]; /* of the next stop or closure, or 0 */
+	uint64_t numbers[NAIVE_PORTS]; /* the next record's number, or 0 */
 	struct record_location locations[NAIVE_PORTS];
 	uint64_t weights[NAIVE_NODES]; /* one for each node of the genesis */
 	bool weight_changed;           /* true: this block has set a weight */

@@ -73,8 +73,8 @@ struct naive_verdict {
 	const char *unknown; /* port_rule */
 	bool has_no_slots;   /* port_rule: the receipt offers no free slots */
 	bool is_abort, may_start;        /* a granted abort_take_off */
-	const struct naive_entry *shown; /* in detail_granted; or NULL */
-	uint64_t number; /* of a new stop, or of a closure; or 0 */
+	const struct naive_entry *shown; /* detail_granted; or NULL */
+	uint64_t number; /* a stop's or closure's number, or 0 */
 	bool has_nonce;  /* a request to land with a wrong nonce */
 	uint64_t nonce;
 	bool has_price;

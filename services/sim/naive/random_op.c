@@ -18,7 +18,7 @@ struct sample {
 	struct record_reservation about;
 	struct id partner; /* another reservation, which `join` names */
 	struct record_port port;
-	bool has_no_port, has_no_pad; /* where these may be empty */
+	bool has_no_port, has_no_pad; /* some operations allow that */
 	const struct keypair *device;
 	struct signature consent;
 	struct {

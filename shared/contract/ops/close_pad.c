@@ -120,7 +120,7 @@ static void close_window(
 	for (size_t i = 0; i < count && !undo_is_exceeded(state); i++) {
 		uint32_t index = reservation_find(state, &inside[i]);
 
-		/* It may have ended as the other half of a flight. */
+		/* The half of a flight may have ended with the other. */
 		if (index != TABLE_NONE)
 			displace_counted(context, closure, index);
 	}

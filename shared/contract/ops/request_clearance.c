@@ -167,7 +167,7 @@ static enum refusal open_request(struct op_context *context, uint32_t index,
 	return REFUSAL_GRANTED;
 }
 
-/* ---- what the sender has seen ---- */
+/* ---- the sender's view of the reservation ---- */
 
 static bool is_at(const struct state *state, const struct reservation *self,
 	const struct op_request_clearance *op)

@@ -124,7 +124,7 @@ TEST(leave_early_and_its_request_go_together)
 TEST(a_late_aircraft_gets_the_next_minutes)
 {
 	static const struct {
-		time_ms left; /* of the window */
+		time_ms left; /* the rest of the window */
 		bool is_late;
 	} cases[] = {{30000, false}, {29999, true}, {0, true}, {-HOUR, true}};
 
@@ -197,7 +197,7 @@ TEST(only_an_aircraft_in_the_air_is_late)
 	assert_int_equal(record_at(&id).end, end);
 }
 
-/* ---- what version 2 has left ---- */
+/* ---- remains of version 2 ---- */
 
 TEST(a_nonce_of_version_2_counts_on)
 {
@@ -222,7 +222,7 @@ TEST(a_contingent_landing_of_version_2_gets_a_window)
 	GRANT(open_pad(TOWER, "east", "a"));
 	raise_to_version_3();
 
-	/* In its window, it looks like an emergency. */
+	/* The landing looks like an emergency in its window. */
 	assert_int_equal(request_clearance(ALICE, &id, 1), REFUSAL_STATE);
 	GRANT(go_around(ALICE, &id, NULL, NULL, 0, 0));
 	GRANT(request_clearance(ALICE, &id, 1));

@@ -1,4 +1,4 @@
-/* tests/unit/contract/ops/stop_pad.c -- what a stop does to a pad and to its
+/* tests/unit/contract/ops/stop_pad.c -- the effects of a stop on a pad and its
  * flights. release_stop.c tests who owns a stop. */
 #include "unit/contract/pads_fixture.h"
 
@@ -64,7 +64,7 @@ TEST(a_stop_leaves_other_pads_and_an_open_request_to_land)
 	GRANT(release_by(ANN, "a", stop_by(ANN, "a")));
 	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
 
-	stop_by(ANN, "b"); /* in the same pad group */
+	stop_by(ANN, "b"); /* a pad of the same group */
 	assert_int_equal(state_of(&id), RESERVATION_CLEARED);
 }
 
