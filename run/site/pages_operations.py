@@ -33,6 +33,7 @@ GROUPS = (
     "Parties and devices",
     "The network",
 )
+NO_END = 255  # `until` of an operation that no protocol version has replaced
 UNDECLARED = ("role", "malformed")  # any operation can have these refusals
 SIGNERS = {
     "operator": "an operator",
@@ -44,6 +45,9 @@ INTRODUCTION = """\
 An operation is one request to the ledger. A transaction has up to 64 operations, and is atomic
 unless it asks for a result for each. [The wallet](../commands/perch-wallet.md), the desk and the
 client libraries build operations for you."""
+REPLACED = """\
+A program that reads old blocks also meets the earlier forms of these operations. No client sends
+them, and the newest protocol version refuses them as `malformed`."""
 CONVENTIONS = """\
 ## Refusals of any operation
 
@@ -70,11 +74,15 @@ fields, and after the arrow the result. R1, T1 and L1 name a reservation, a take
 In the tables of fields, "Unix ms" means milliseconds since 1970-01-01 UTC."""
 
 
-def operations(root=ROOT):
-    """Return {name: rule of the schemas}."""
+def all_operations(root):
     names = "common", "ledger", "terms", "contract", "request", "policy"
     rules = cddl.parse([Path(root, "schemas", name + ".cddl") for name in names]).rules
     return {name.removeprefix("op_"): rule for name, rule in rules.items() if rule.op}
+
+
+def operations(root=ROOT):
+    """Return {name: rule of the schemas} for the newest protocol version."""
+    return {name: rule for name, rule in all_operations(root).items() if rule.until == NO_END}
 
 
 def sections(name, root=ROOT):
@@ -114,10 +122,9 @@ def summary(name, rule, example):
     if rule.devices:
         roles = ", ".join(f"`{role}`" for role in rule.devices)
         facts["[Device roles](../../explanation/ownership.md#devices)"] = roles
-        facts["While suspended"] = "may be signed" if rule.suspended else "refused"
-        if rule.suspended_later:
-            facts["While suspended"] = "refused before protocol version 3"
-    facts["Protocol version"] = f"{rule.since} and later"
+        facts["While suspended"] = (
+            "may be signed" if rule.suspended or rule.suspended_later else "refused"
+        )
     if commands := dict.fromkeys(re.findall(r"(?m)^perch-wallet ([\w-]+)", example)):
         facts["Wallet commands in the example"] = ", ".join(
             f"[`{command}`](../commands/perch-wallet.md#{command})" for command in commands
@@ -183,6 +190,16 @@ def operation_page(name, rule):
     return document(name, f"schemas/{rule.schema}.cddl and {SOURCES}/{name}.txt", blocks)
 
 
+def replaced_list():
+    encoding = os.path.relpath("schemas/messages.md", FOLDER)
+    return "\n".join(
+        f"- [`{name}`]({encoding}#op_{name}), operation {rule.op}: "
+        f"now [`{(now := name.rpartition('_v')[0])}`]({now}.md)."
+        for name, rule in sorted(all_operations(ROOT).items())
+        if rule.until != NO_END
+    )
+
+
 def index(rules):
     blocks = [INTRODUCTION]
     for group in GROUPS:
@@ -192,7 +209,8 @@ def index(rules):
             if sections(name)["Group"] == group
         ]
         blocks += [f"## {group}", "\n".join(items)]
-    return document("Operations", "run/site/pages_operations.py", [*blocks, CONVENTIONS])
+    blocks += ["## Operations of old blocks", REPLACED, replaced_list(), CONVENTIONS]
+    return document("Operations", "run/site/pages_operations.py", blocks)
 
 
 def pages():

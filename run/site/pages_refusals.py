@@ -7,6 +7,7 @@ import re
 import sys
 
 from page import REFERENCE, ROOT, document, escape, link_pages, read
+from pages_operations import NO_END
 
 sys.path += [str(ROOT / "schemas"), str(ROOT / "shared/po")]
 import catalog
@@ -77,6 +78,17 @@ def cause_item(conditions, message, label="With details: "):
     return f"- {label}{cause}. **Fix:** {fix}."
 
 
+def operation_links(rules, code):
+    """Name the operations that have a refusal. A replaced one has no page, and is
+    named only if its successor lacks the refusal."""
+    names = [name for name, rule in rules.items() if code in rule.refusals]
+    return [
+        f"[{name}](operations/{name}.md)" if rules[name].until == NO_END else f"`{name}`"
+        for name in names
+        if rules[name].until == NO_END or name.rpartition("_v")[0] not in names
+    ]
+
+
 def refusals_page():
     texts, specific, commands, rules = notes("refusals"), causes(), causes("COMMAND"), operations()
     blocks = [texts["introduction"]]
@@ -86,9 +98,7 @@ def refusals_page():
         items = [cause_item(*row) for row in specific.get(code, [])]
         items.insert(0, cause_item("", message, "In general: " if items else "Message: "))
         sources = [GENERAL[code]] if code in GENERAL else []
-        sources += [
-            f"[{n}](operations/{n}.md)" for n, rule in rules.items() if code in rule.refusals
-        ]
+        sources += operation_links(rules, code)
         summary = [f"See `{command}`." for (command,) in commands.get(code, [])]
         summary += [
             f"A retry {RETRY[retry]}.",

@@ -9,8 +9,8 @@ NAME=VALUE. A label that begins with T is a take-off, and with L a landing; "and
 on the next line adds the landing of a flight. Other fields are taken from the
 reservation, as a client would. "(outage ends)" lets time pass without blocks.
 
-A result is "refused: CODE", or a list of "granted", "incursion", and labels with
-their state, flags, pad or window.
+A result is "refused: CODE", or a list of "granted", "incursion", "number N" for a
+new stop or closure, and labels with their state, flags, pad, window or NAME=VALUE.
 """
 
 import re
@@ -23,7 +23,8 @@ from perch import messages
 
 MIDNIGHT = 1_800_057_600_000
 MINUTE = 60_000
-# The keys of tests/unit/fixtures/contract_fixture.h, and two new controllers.
+# The keys of tests/unit/fixtures/contract_fixture.h, two new controllers, and two
+# devices of kansai.
 SEEDS = {
     "alice": (1, 7),
     "bob": (2, 7),
@@ -32,12 +33,13 @@ SEEDS = {
     "node": (1, 9),
     "haneda": (1, 1),
     "kansai": (2, 1),
+    "ann": (3, 1),
+    "ben": (4, 1),
 }
-KEYS = {
-    name: bytes(SigningKey(bytes(seed).ljust(32, b"\0")).verify_key) for name, seed in SEEDS.items()
-}
+SECRETS = {name: SigningKey(bytes(seed).ljust(32, b"\0")) for name, seed in SEEDS.items()}
+KEYS = {name: bytes(secret.verify_key) for name, secret in SECRETS.items()}
+NETWORK = b"\x55" * 32
 FLAGS = {"airborne": 1, "disputed": 4}
-SINCE = {"reassign": 3, "report_outage": 3}  # operations of a protocol version that is not frozen
 LABEL = r"\b[RTL]\d\b"
 UNCHANGED = dict.fromkeys(("lead", "before", "after", "duration", "hold", "no_show"), 2**53 - 1)
 
@@ -79,6 +81,10 @@ class Ledger:
             party = {"party": KEYS[name], "name": name, "role": 2}
             port = {"name": name, "controller": KEYS[name], "duration": MINUTE, "pads": pads}
             self.submit("authority", [("op_register_party", party), ("op_register_port", port)])
+        for name in "ann", "ben":
+            consent = SECRETS[name].sign(b"perch/1/consent\0" + NETWORK + b"kansai").signature
+            device = {"device": KEYS[name], "role": 1, "label": name, "consent": consent}
+            self.check(self.submit("kansai", [("op_add_device", device)]), "granted")
 
     def step(self, tx=b"", is_outage=False):
         """Go to the time `now`, and return the receipt of the transaction, if any."""
@@ -111,7 +117,7 @@ class Ledger:
         fields = record | {"reservation": record["id"], "pad_state": 1}
         if label[0] == "T":
             fields |= {"pad_state": 2, "on_pad": record["aircraft"]}
-        return fields if rule == "op_clear" else fields | {"nonce": record["nonce"] + 1}
+        return fields
 
     def fields(self, rule, text):
         known = messages.RULES[rule]["fields"]
@@ -148,6 +154,10 @@ class Ledger:
         details = [messages.open_details(op["details"]) for op in receipt["ops"]]
         assert any(each.get("incursion") for each in details) == ("incursion" in result)
         for label, *words in map(str.split, result.split(", ")):
+            if label == "number":
+                record = details[0].get("stop") or details[0]["closure"]
+                assert [str(record["number"])] == words
+                continue
             assert words or label in ("granted", "incursion")
             for word in words:
                 record = self.records[self.ids[label]]
@@ -159,8 +169,7 @@ class Ledger:
 
 def run(timeline):
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
-    version = max(SINCE.get(word, 1) for word in timeline.split())
-    with subprocess.Popen([DOUBLES / "timeline", str(version)], text=True, **pipes) as process:
+    with subprocess.Popen([DOUBLES / "timeline"], text=True, **pipes) as process:
         ledger = Ledger(process)
         for line in re.sub(r"\n +and ", " and ", timeline).splitlines():
             print(line)  # a failure shows the lines up to its own

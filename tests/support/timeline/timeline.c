@@ -56,15 +56,11 @@ static void execute(const char *hex)
 		receipt_encode(receipt, sizeof(receipt), &f->result.receipt));
 }
 
-/* The argument is the lowest protocol version that the timeline needs. */
-int main(int count, char **words)
+int main(void)
 {
 	static char line[2 * BYTES_MAX];
-	uint8_t needed = count > 1 ? (uint8_t)strtoul(words[1], NULL, 10) : 0;
 
 	ledger_open();
-	f->genesis->protocol_version =
-		needed > PROTOCOL_FROZEN ? needed : PROTOCOL_FROZEN;
 	add_party(f->genesis, AUTHORITY_2, "deputy", ROLE_AUTHORITY, 0, true);
 	ledger_restart(&state_limits_small);
 
