@@ -99,11 +99,11 @@ def test_a_node_sends_what_concerns_the_subject():
         assert read_feed(link, reports[0], port="naha") == reports
 
         # These change no reservation, but concern the aircraft that is due at that port.
-        pad = {"port": "naha", "pad": "B"}
+        pad = {"port": "naha", "pad": "A"}
         restrictions = [
             height_of(naha, "op_stop_pad", **pad)[0],
             height_of(naha, "op_release_stop", **pad, number=1)[0],
-            height_of(naha, "op_close_pad", **pad, reason="ice")[0],
+            height_of(naha, "op_close_pad", **pad, reason="ice", until=start + 60000)[0],
             height_of(naha, "op_open_pad", **pad, number=2)[0],
         ]
         for subject in {"port": "naha"}, {"company": alice.identity.key}:

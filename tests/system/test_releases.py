@@ -398,7 +398,7 @@ def contents(folder):
     return {
         path: path.read_bytes()
         for path in files
-        if path.parent.name in ("log", "snapshots") and path.name != "lock"
+        if path.parent.name in ("log", "snapshots") and path.name not in ("lock", "vote")
     }
 
 
@@ -436,6 +436,23 @@ def begins_with(new, old):
     return new == old
 
 
+# No release 1.x gets the new values, because it cannot follow protocol version 3.
+LIMITS_OF_2_0 = {
+    ("record_reservation", "flags"): [0, 511],
+    ("record_pad", "closures"): [0, 8],
+    ("proof", "port"): [1, 36000],
+    ("ports", "ports"): [0, 32],
+    ("ports", "locations"): [0, 32],
+}
+
+
+def own_limits(limits):
+    """Leave out the limits of another rule in a field: that rule is compared by itself."""
+    if isinstance(limits, list):
+        return [each for each in limits if not isinstance(each, dict)]
+    return None if isinstance(limits, dict) else limits
+
+
 def test_messages():
     """Each message, operation, state and refusal keeps its number and fields. A
     field keeps its limits, because an earlier release refuses a message beyond them."""
@@ -450,6 +467,6 @@ def test_messages():
             assert begins_with(now.get("fields"), rule["fields"]) and all(
                 now.get(mark) == rule.get(mark) for mark in ("message", "op", "signed")
             ), f"{name} is no longer that of {archive.name}"
-            assert begins_with(now.get("limits", {}), rule.get("limits", {})), (
-                f"{name} has other limits than in {archive.name}"
-            )
+            for field, limits in rule.get("limits", {}).items():
+                wanted = LIMITS_OF_2_0.get((name, field), own_limits(limits))
+                assert own_limits(now["limits"][field]) == wanted, f"{name}.{field}: {archive.name}"

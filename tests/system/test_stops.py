@@ -116,13 +116,13 @@ def test_a_go_around_ends_no_emergency_that_it_has_not_seen(cluster):
     cluster.wallet("alice", "go-around", landing, ALONE, "--seen-version", version)
 
 
-@pytest.mark.parametrize("pad, options", [("A", ()), ("B", (ALONE,))])
-def test_a_request_finds_its_movement(cluster, pad, options):
+@pytest.mark.parametrize("hour, options", [(1, ()), (4, (ALONE,))])
+def test_a_request_finds_its_movement(cluster, hour, options):
     def request(slot, *more):
         return cluster.try_wallet("alice", "request-clearance", slot, *options, *more)[0]
 
     either, take_off, landing = (
-        book(cluster, "naha/" + pad, 3600 * (1 + movement), f"JA3{pad}{movement}", movement)
+        book(cluster, "naha/A", 3600 * (hour + movement), f"JA3{hour}{movement}", movement)
         for movement in (EITHER, TAKE_OFF, LANDING)
     )
     assert request(either) == 2
@@ -135,7 +135,7 @@ def test_a_request_finds_its_movement(cluster, pad, options):
 
 
 def test_a_request_states_what_was_seen(cluster):
-    take_off = book(cluster, "haneda/A", 3600, "JA4", TAKE_OFF)
+    take_off = book(cluster, "haneda/A", 100, "JA4", TAKE_OFF)
     request = "alice", f"request-clearance {take_off}"
     version = cluster.wallet(*request)["receipts"][0]["version"]
 

@@ -177,29 +177,31 @@ def test_the_wallet_on_an_older_network():
     """It names the cure once. A closure from before the upgrade gets a number."""
     os.environ["PERCH_BIN"] = str(BIN)
     with Cluster(nodes=1, protocol=2) as cluster:
-        naha = Signer(cluster, "naha")
-        wind = [("op_close_pad_v2", {"port": "naha", "pad": pad, "reason": "wind"}) for pad in "BC"]
-        naha.do("op_close_pad_v2", port="naha", pad="A", reason="repair")
-        naha.link.ask("submit", chain=0, wait=2, tx=naha.identity.tx(wind)[2])
+        kansai = Signer(cluster, "kansai")
+        wind = [
+            ("op_close_pad_v2", {"port": "kansai", "pad": pad, "reason": "wind"}) for pad in "BC"
+        ]
+        kansai.do("op_close_pad_v2", port="kansai", pad="A", reason="repair")
+        kansai.link.ask("submit", chain=0, wait=2, tx=kansai.identity.tx(wind)[2])
         take_off = Signer(cluster, "alice").reserve("haneda", "A", 600, 700, "JA1", 1).hex()
 
         for who, words in (
-            ("naha", "stop-pad --port naha --pad A"),
-            ("naha", "open-pad --port naha --pad A"),
+            ("kansai", "stop-pad --port kansai --pad A"),
+            ("kansai", "open-pad --port kansai --pad A"),
             ("alice", f"request-clearance {take_off}"),
             ("alice", f"request-clearance {take_off} --evaluator="),
-            ("alice", "fly --from haneda --to kansai"),
+            ("alice", "fly --from haneda --to naha"),
         ):
             code, out, err = cluster.try_wallet(who, words)
             assert code == 1 and '"old_protocol"' in out, out + err
             assert (out + err).count("upgrade --protocol-version 3") == 1, out + err
-        assert len(cluster.wallet("alice", "inquire naha")["closures"]) == 2
+        assert len(cluster.wallet("alice", "inquire kansai")["closures"]) == 2
 
         height = cluster.chains(cluster.json["nodes"][0]["name"])[0]["height"]
         cluster.wallet("authority", "upgrade --protocol-version 3 --height", height + 3)
         request = "alice", "request-clearance", take_off
         until(lambda: cluster.try_wallet(*request)[0] == 0, 20, "the version is in force")
-        (left,) = cluster.wallet("naha", "open-pad --port naha --all-pads")["closures"]
+        (left,) = cluster.wallet("kansai", "open-pad --port kansai --all-pads")["closures"]
         assert left["pads"] == ["A"], left
 
 
