@@ -396,7 +396,9 @@ uint64_t perch_status_number(
 const char *perch_protocol_advice(
 	const struct perch_chain_status *chain, const char *language)
 {
-	if (perch_status_number(chain, "protocol_version") >= PROTOCOL_NEWEST)
+	uint64_t version = perch_status_number(chain, "protocol_version");
+
+	if (version == 0 || version >= PROTOCOL_NEWEST)
 		return NULL;
 	return po_text(strcmp(language, "ja") == 0, OLD_PROTOCOL_TEXT);
 }

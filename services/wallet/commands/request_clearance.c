@@ -207,12 +207,16 @@ static int read_unstated(struct wallet *wallet, struct sighting *seen)
 	int code = wallet_check_signal(wallet);
 	if (code != EXIT_GRANTED)
 		return code;
-	if (!is_known && !ask_ledger(wallet, &result, seen)) {
-		/* A probe requests nothing, whatever becomes of it. */
-		result.not_sent |= result.exit_code != EXIT_REFUSED;
-		result.valid_until = 0;
-		return wallet_print_result(wallet, &result);
-	}
+	if (!is_known && !ask_ledger(wallet, &result, seen))
+		return result.exit_code == EXIT_REFUSED
+			       ? wallet_print_result(wallet, &result)
+			       : wallet_print_error(wallet, EXIT_UNKNOWN,
+					 result.reason,
+					 wallet_localize(wallet,
+						 "neither an evaluator nor the "
+						 "ledger has shown the "
+						 "reservation, so nothing was "
+						 "requested; ask again"));
 
 	if (seen->movement == PERCH_ANY)
 		wallet_refuse(wallet, "--movement",

@@ -184,7 +184,8 @@ TEST(round_trip)
 		PERCH_OK);
 	assert_int_equal(perch_tx_set_party(&tx, &key, 9, true), PERCH_OK);
 	assert_int_equal(
-		perch_tx_close_pad(&tx, "haneda", "a", 0, good.end, "ice"),
+		perch_tx_close_pad(&tx, &(struct perch_close_pad){"haneda", "a",
+						0, good.end, "ice"}),
 		PERCH_OK);
 	op = read_op(&tx, 0);
 	assert_int_equal(op.kind, PERCH_OP_LANDED);
@@ -235,13 +236,15 @@ TEST(half_a_place)
 
 	perch_tx_start(&tx, PERCH_ALL);
 	assert_int_equal(
-		perch_tx_declare_emergency(&tx, &tx.id, "haneda", NULL),
+		perch_tx_declare_emergency(&tx, &tx.id, "haneda", NULL, false),
 		PERCH_ERR_LENGTH);
-	assert_int_equal(perch_tx_declare_emergency(&tx, &tx.id, NULL, "a"),
+	assert_int_equal(
+		perch_tx_declare_emergency(&tx, &tx.id, NULL, "a", false),
 		PERCH_ERR_LENGTH);
 	assert_int_equal(tx.op_count, 0);
 	assert_int_equal(
-		perch_tx_declare_emergency(&tx, &tx.id, NULL, NULL), PERCH_OK);
+		perch_tx_declare_emergency(&tx, &tx.id, NULL, NULL, false),
+		PERCH_OK);
 }
 
 /* If a lying node attaches a clearance to a refusal, the client ignores that

@@ -196,11 +196,11 @@ static void leaves_early(void)
 
 static void asks(void)
 {
-	struct op_request_clearance op = {
-		*event.id, (uint64_t)f->now, view_text(aircraft)};
+	struct op_request_clearance op = request_op(event.id);
 
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
-	GRANT(submit_op());
+	op.movement = event.movement;
+	op.aircraft = view_text(aircraft);
+	GRANT(request_with(ALICE, &op));
 }
 
 static void is_cleared(void)
@@ -246,14 +246,13 @@ static void measures(void)
 static void goes_around(void)
 {
 	enum who who = strcmp(event.actor, "alice") == 0 ? ALICE : TOWER;
-	struct op_go_around op = {*event.id};
+	struct op_go_around op =
+		event.start != 0 ? go_around_op(event.id, event.at.port,
+					   event.at.pad, event.start, event.end)
+				 : go_around_op(event.id, NULL, NULL, 0, 0);
 
-	if (event.start != 0)
-		op = (struct op_go_around){*event.id, view_text(event.at.port),
-			view_text(event.at.pad), (uint64_t)event.start,
-			(uint64_t)event.end};
-	ADD_OP(new_tx(who, TX_MODE_ALL), op_go_around, &op);
-	GRANT(submit_op());
+	op.price_max = op.hourly_max = 0;
+	GRANT(go_around_with(who, &op));
 }
 
 static void declares_emergency(void)

@@ -49,7 +49,7 @@ static void is_no_show(struct life *life)
 static void asks_at_last(struct life *life)
 {
 	wait_until(life->end - 4 * SECOND);
-	DO(request_clearance(ALICE, &life->id, 1));
+	DO(request_movement(ALICE, &life->id, life->movement));
 	if (chance(50))
 		is_cancelled(life);
 	else
@@ -60,8 +60,7 @@ static void get_clearance(struct life *life)
 {
 	wait_until(life->start);
 	wait_some(life, life->start);
-	DO(request_clearance(
-		ALICE, &life->id, (uint64_t)f->now + version_of(life)));
+	DO(request_movement(ALICE, &life->id, life->movement));
 	DO(clear(place_of(life)->tower, &life->id, life->movement));
 }
 
@@ -127,11 +126,12 @@ static void goes_around(struct life *life)
 	time_ms start = draw_time(f->now + SECOND, f->now + 10 * MINUTE);
 	struct period window = {
 		start, draw_time(start + MINUTE, start + 15 * MINUTE)};
-	struct op_go_around op = {life->id, view_text(at->port),
-		view_text(at->pad), (uint64_t)window.from,
-		(uint64_t)window.until, cost(&bill->tariff, 15 * 60), 0,
-		view_text("JPY")};
-	DO(SIGN(op_go_around, &op));
+	struct op_go_around op = go_around_op(
+		&life->id, at->port, at->pad, window.from, window.until);
+	op.price_max = cost(&bill->tariff, 15 * 60);
+	op.hourly_max = 0;
+	op.currency = view_text("JPY");
+	DO(go_around_with(ALICE, &op));
 
 	bill->signed_price += op.price_max;
 	uint64_t before = amount_of(bill);
@@ -152,10 +152,11 @@ static void take_alternate(struct life *life)
 
 static void lands_at_alternate(struct life *life)
 {
-	struct op_go_around op = {.reservation = life->id};
-
 	get_clearance(life);
-	DO(SIGN(op_go_around, &op));
+
+	struct op_go_around op = go_around_op(&life->id, NULL, NULL, 0, 0);
+	op.price_max = op.hourly_max = 0;
+	DO(go_around_with(ALICE, &op));
 	give_back(life, NULL);
 
 	if (life->end < f->now + MINUTE)
@@ -217,7 +218,7 @@ static void is_not_cleared(struct life *life)
 		return;
 	}
 	wait_until(life->start);
-	DO(request_clearance(ALICE, &life->id, 1));
+	DO(request_movement(ALICE, &life->id, life->movement));
 	if (test_protocol() > 1)
 		is_no_show(life);
 }
