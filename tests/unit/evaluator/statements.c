@@ -229,6 +229,13 @@ static void loses_clearance(struct life *life)
 	DO(revoke_clearance(place_of(life)->tower, &life->id));
 	if (test_protocol() > 1)
 		is_no_show(life);
+
+	/* The aircraft may be in the air, so its landing stays until it is
+	 * overdue. */
+	if (test_protocol() > 2 && life->movement == MOVEMENT_ARRIVAL) {
+		wait_until(life->end + OVERDUE_MS + MINUTE);
+		DO(revoke_clearance(place_of(life)->tower, &life->id));
+	}
 }
 
 /* The port reports a movement that nobody has asked for, and keeps the pad
