@@ -476,6 +476,7 @@ def test_each_worker_has_a_stop(cluster, web, desk, is_accessible):
     desk.sees("#port-pads [data-pad=B] .badge", "stopped")
     assert stops() == ["a light"]
 
+    desk.enter("[name=stop_reason]", "")
     desk.press("[data-task=stop-all]")
     desk.sees("#port-whole .stopped", "Pads A, B, C are stopped by you")
     assert (stops(0), stops()) == (["keep clear"], ["a light", "keep clear"])

@@ -114,7 +114,6 @@ export function createStops(view, overrideButton) {
   /** @param {string} pad */
   function stop(pad) {
     const reason = usableReason(draft.stop_reason);
-    draft.stop_reason = "";
     return send(pad, operation("stop_pad", {port, pad, reason}), {
       waiting: N_(
         "The stop is not confirmed yet. If this stays, stop the pad's device by hand.",
