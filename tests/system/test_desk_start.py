@@ -254,7 +254,9 @@ def a_terminated_take_off_stays_amber(tab):
     tab.shows("unasked", AMBER)
 
     def has_snapshot():
-        tab.signers["naha"].do("op_vacated", port="naha", pad="A", time=now_ms())
+        """The node offers its last snapshot but one, which must follow the clearance."""
+        for _ in range(3 * 20):
+            tab.signers["naha"].do("op_vacated", port="naha", pad="A", time=now_ms())
         return glob.glob(f"{cluster.dir}/**/*.snapshot", recursive=True)
 
     # The new server starts from a state that has no trace of the take-off.
