@@ -220,6 +220,35 @@ def test_the_island_service():
         assert log()[ids[6]]["state"] == "confirmed"
 
 
+@pytest.mark.separate("all guards=services/demo/fleet")
+def test_a_closed_port_shows_a_diversion():
+    """No port moves a flight, so the shuttle's own company must."""
+    with Demo("--nodes", "1", "--faults", "lost=0", terminal=False) as demo:
+        directory = Path(demo.wait_for("ready: in (.*);", 120)[1])
+
+        def wallet(who, words):
+            config = directory / f"wallets/{who}.conf"
+            code, out, err = run(BIN / "perch-wallet", *words.split(), "--config", config)
+            assert code == 0, out + err
+            return out
+
+        def log():
+            rows = wallet("bob", "history --csv --aircraft MEDIC4").splitlines()
+            return list(csv.DictReader(rows))
+
+        _, landing = until(
+            lambda: (rows := log()) and rows[0]["departed"] and rows, 60, "the take-off"
+        )
+        wallet(landing["port"], f"close-pad --port {landing['port']} --all-pads --reason wind")
+
+        def is_elsewhere():
+            (row,) = (row for row in log() if row["reservation"] == landing["reservation"])
+            return row["port"] != landing["port"] and row["state"] == "confirmed"
+
+        assert not is_elsewhere()
+        until(is_elsewhere, 240, "a landing place at another port")
+
+
 OUT_OF_VIEW = """
 const end = document.querySelector("footer").getBoundingClientRect().top;
 return ["#about", "#desk", "#chain", "#links", "#map"].filter((selector) => {
