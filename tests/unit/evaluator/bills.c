@@ -274,6 +274,12 @@ static void closes(void)
 	GRANT(close_pad(TOWER, event.actor, "A", 0, f->now + DAY, "ice"));
 }
 
+static void stops(void)
+{
+	GRANT(stop_pad_in(
+		new_tx(TOWER, TX_MODE_ALL), event.actor, "A", "person"));
+}
+
 static void reports_unusable(void)
 {
 	GRANT(report_unusable(TOWER, event.actor, "A", "rain"));
@@ -320,6 +326,7 @@ static const struct {
 	{"reports the pad empty", reports_empty},
 	{"reports the pad unusable", reports_unusable},
 	{"closes the pad", closes},
+	{"stops the pad", stops},
 	{"withdraws the clearance", withdraws},
 	{"the authority ends the flight", terminates},
 	{"the ledger is down until ", is_down},
