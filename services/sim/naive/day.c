@@ -408,8 +408,11 @@ static enum refusal apply_end_flight(
 		naive_give_up(naive, self);
 		return REFUSAL_GRANTED;
 	}
-	if (is_cleared)
+	if (is_cleared) {
 		naive_withdraw(naive, self);
+		if (self->movement != 1)
+			self->until = 0;
+	}
 	naive_keep_ended(naive, self);
 	return REFUSAL_GRANTED;
 }

@@ -359,9 +359,9 @@ void naive_link(struct naive_entry *a, struct naive_entry *b)
 void naive_withdraw(const struct naive *naive, struct naive_entry *entry)
 {
 	naive_set(entry, RESERVATION_CONFIRMED);
-	if (entry->movement == 1)
+	if (entry->movement == 1 || naive->protocol.version >= 3)
 		entry->until = naive->now;
-	else if (naive->protocol.version >= 3)
+	if (entry->movement != 1 && naive->protocol.version >= 3)
 		entry->airborne = true;
 }
 

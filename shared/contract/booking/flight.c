@@ -382,7 +382,13 @@ void flight_stop_movement(
 		reservation_begin_edit(state, index)->flags |= FLAG_AIRBORNE;
 		reservation_end_edit(state, index, RESERVATION_CLEARED, NULL);
 	}
-	flight_withdraw_clearance(state, index, cause);
+
+	/* The aircraft may have touched down already, and its report may be on
+	 * its way. So the clearance counts until now, as if it had run out. */
+	self = reservation_begin_edit(state, index);
+	self->state = RESERVATION_CONFIRMED;
+	self->until = state->time;
+	reservation_end_edit(state, index, RESERVATION_CLEARED, cause);
 }
 
 struct booking_request flight_weather(const struct state *state, uint32_t index,

@@ -54,6 +54,24 @@ TEST(a_stop_withdraws_the_clearance_to_land)
 	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
 }
 
+TEST(only_a_touchdown_after_the_stop_is_an_incursion)
+{
+	for (int is_after = 0; is_after < 2; is_after++) {
+		ledger_restart(&state_limits_small);
+		hire_workers();
+		struct id id = approach_east();
+
+		next_block(5000);
+		stop_by(ANN, "a");
+		time_ms touchdown = f->now - 1 + is_after;
+
+		next_block(2000);
+		GRANT(landed_at(touchdown, TOWER, "east", "a", &id, "X1"));
+		assert_int_equal(pad_named("east", "a").incursions, is_after);
+		assert_sound();
+	}
+}
+
 TEST(a_stop_leaves_other_pads_and_an_open_request_to_land)
 {
 	hire_workers();
