@@ -168,6 +168,11 @@ static void stop_order(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
 
+	if (p->has_stray_order &&
+		(p->has_order ||
+			core_add_action(out, ACTION_ABORT, pad) != NULL))
+		p->has_stray_order = false;
+
 	if (!p->has_order || may_go_on(core, pad))
 		return;
 	if (!interlock_has_order(

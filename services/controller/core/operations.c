@@ -128,6 +128,20 @@ uint64_t core_resume_height(const struct core *core)
 	return height;
 }
 
+uint64_t core_emergency_height(const struct core *core)
+{
+	uint64_t height = 0;
+
+	for (size_t i = 0; i < core->count; i++) {
+		const struct core_reservation *one = &core->reservations[i];
+
+		if (core_looks_like_emergency(core, one) &&
+			(height == 0 || one->ledger.height < height))
+			height = one->ledger.height;
+	}
+	return height;
+}
+
 /* Note whether this block leaves the reservation with an emergency. Return
  * false if a later block has said that already. */
 static bool set_basis(

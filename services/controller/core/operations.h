@@ -19,5 +19,8 @@ void core_on_op(struct core *core, const struct core_event *event);
 void core_prune_notes(struct core *core);
 /* Return the first block whose operations a restarted controller needs. */
 uint64_t core_resume_height(const struct core *core);
+/* The same for a controller with a new journal: the oldest block that has
+ * booked a landing which may have an emergency now. 0: there is none. */
+uint64_t core_emergency_height(const struct core *core);
 
 #endif

@@ -291,8 +291,7 @@ static void assume_unread(struct core *core, const struct core_reservation *own)
 {
 	const struct perch_reservation *r = &own->ledger;
 
-	if (r->state == PERCH_CONTINGENT && (r->flags & PERCH_AIRBORNE) != 0 &&
-		core->now < r->end) {
+	if (core_looks_like_emergency(core, own)) {
 		struct perch_outcome window = {.end = r->end};
 
 		memcpy(window.port, r->port, sizeof(window.port));
@@ -313,6 +312,7 @@ static void assume_unread(struct core *core, const struct core_reservation *own)
 
 void predecessor_on_new_journal(struct core *core)
 {
+	core->has_new_journal = true;
 	for (size_t i = 0; i < core->count; i++) {
 		if (core->reservations[i].ledger.state != PERCH_CLEARED)
 			assume_unread(core, &core->reservations[i]);
@@ -386,8 +386,11 @@ void predecessor_hand_over(struct core *core, struct interlock *interlock,
 	core->is_unsaved = true;
 
 	for (size_t i = 0; i < core->port.pads_count; i++) {
-		const struct core_pad *p = &core->pads[i];
+		struct core_pad *p = &core->pads[i];
 
+		/* No timetable shows the order of a flight that has left the
+		 * port. */
+		p->has_stray_order = core->has_new_journal && !was_replaced;
 		if (is_open(core, &p->assumed_cleared.movement))
 			interlock_assume(
 				interlock, i, &p->assumed_cleared.movement);

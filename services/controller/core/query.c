@@ -375,6 +375,15 @@ bool core_is_emergency(
 	return note != NULL && note->is_emergency;
 }
 
+bool core_looks_like_emergency(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+
+	return r->state == PERCH_CONTINGENT &&
+	       (r->flags & PERCH_AIRBORNE) != 0 && core->now < r->end;
+}
+
 bool core_needs_no_clearance(
 	const struct core *core, const struct core_reservation *reservation)
 {

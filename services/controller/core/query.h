@@ -108,7 +108,11 @@ bool core_is_on_ground(
  * over. */
 bool core_is_emergency(
 	const struct core *core, const struct core_reservation *reservation);
-/* True if that emergency permits a landing now. */
+/* True if the timetable alone suggests such an emergency. That permits nothing.
+ */
+bool core_looks_like_emergency(
+	const struct core *core, const struct core_reservation *reservation);
+/* True if an emergency permits a landing now. */
 bool core_needs_no_clearance(
 	const struct core *core, const struct core_reservation *reservation);
 /* True if the pad is stopped or closed for this reservation, or for all if it

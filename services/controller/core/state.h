@@ -151,8 +151,9 @@ struct core_pad {
 	bool has_order; /* `order` is in force, for reservation `ordered_id` */
 	struct movement order;
 	struct perch_id ordered_id;
-	int64_t ordered_at; /* 0: the order must be repeated */
-	int64_t idle_since; /* first measurement with `is_idle`; 0: none */
+	int64_t ordered_at;   /* 0: the order must be repeated */
+	bool has_stray_order; /* the device may have one that nobody knows */
+	int64_t idle_since;   /* first measurement with `is_idle`; 0: none */
 	struct pending_submit pending; /* last transaction about the pad */
 	struct core_destination destination;
 	struct assumed_order assumed_cleared, assumed_rights[CORE_RIGHTS_MAX];
@@ -165,6 +166,7 @@ struct core {
 	/* The caller has let the view expire (pace.h). That clears nothing, but
 	 * is not reported as an obstacle. */
 	bool is_excused;
+	bool has_new_journal; /* as after the loss of a disk */
 	bool is_in_service;
 	/* Set by duty/duty.h: the controller may not enter service yet; it is
 	 * in service, but its lease has ended. */

@@ -1,6 +1,7 @@
 /* controller/view/coverage.c -- see coverage.h. */
 #include "coverage.h"
 
+#include "controller/core/operations.h"
 #include "freshness.h"
 #include "port_clock.h"
 #include "view.h"
@@ -83,6 +84,8 @@ void coverage_on_timetable(const struct step *step)
 
 	if (self->feed == FEED_OFF) {
 		self->feed = FEED_STARTING;
+		if (self->resume_height == 0)
+			self->resume_height = core_emergency_height(step->core);
 		if (self->needed < proved->height)
 			self->needed = proved->height;
 		if (self->resume_height == 0 ||

@@ -300,8 +300,9 @@ static void on_abort(struct audit *audit, struct audit_pad *pad)
 
 	if (pad->has_order)
 		ruling = rule_on_stop(audit, pad);
-	else if (pad->is_prepared &&
-		 audit_action(audit, pad, ACTION_BAR) != NULL)
+	else if (audit->core->has_new_journal ||
+		 (pad->is_prepared &&
+			 audit_action(audit, pad, ACTION_BAR) != NULL))
 		ruling = ALLOW;
 	audit_compare(audit, pad, "stop", true, ruling);
 

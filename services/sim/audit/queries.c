@@ -205,6 +205,23 @@ static void on_event(struct audit *audit, const struct port_event *event)
 
 /* ---- the feed ---- */
 
+/* Without a journal, an emergency is read from its landing's booking on. */
+static uint64_t first_needed(const struct audit *audit)
+{
+	uint64_t height = audit->resume_height;
+
+	for (size_t i = 0; i < audit->count && audit->resume_height == 0; i++) {
+		const struct perch_reservation *r = audit->listed[i]->r;
+
+		if (r->state == PERCH_CONTINGENT &&
+			(r->flags & PERCH_AIRBORNE) != 0 &&
+			audit->clock < r->end &&
+			(height == 0 || r->height < height))
+			height = r->height;
+	}
+	return height;
+}
+
 /* A new feed reads the operations that a restart or an outage has missed. */
 static void check_feed_start(struct audit *audit)
 {
@@ -213,12 +230,11 @@ static void check_feed_start(struct audit *audit)
 	struct ruling ruling = FORBID("it has a feed");
 
 	if (audit->has_new_table && !view->has_feed) {
-		bool resumes = audit->resume_height != 0 &&
-			       audit->resume_height <= view->table_height;
+		uint64_t first = first_needed(audit);
+		bool resumes = first != 0 && first <= view->table_height;
 
 		view->has_feed = true;
-		view->covered_height =
-			resumes ? audit->resume_height - 1 : view->table_height;
+		view->covered_height = resumes ? first - 1 : view->table_height;
 		raise_height(&view->needed_height, view->table_height);
 		ruling = DEMAND("it has its first timetable");
 	} else if (audit->event->type == PORT_HEAD &&

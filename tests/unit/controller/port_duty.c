@@ -316,6 +316,14 @@ TEST(a_new_disk_assumes_the_orders_of_an_emergency_and_of_an_aborted_start)
 	}
 }
 
+TEST(a_new_disk_ends_the_orders_that_no_timetable_shows)
+{
+	send_other(serving, ALL);
+	start_with_feed();
+	assert_null(take_over());
+	assert_int_equal(world.aborts, 1);
+}
+
 TEST(a_reported_landing_ends_the_assumed_order)
 {
 	start_beside(ALL, true);

@@ -42,6 +42,7 @@ static struct port_world {
 	size_t counts[KINDS_MAX], note_counts[KINDS_MAX];
 	struct port_action last[KINDS_MAX], last_note[KINDS_MAX];
 	bool is_open[KINDS_MAX];
+	size_t aborts;
 } world;
 
 static inline time_ms true_time(void)
@@ -59,6 +60,9 @@ static inline void send_event(struct port_event event)
 {
 	event.clocks = clocks();
 	port_step(&port, &event, &actions);
+	for (size_t i = 0; i < actions.core.count; i++)
+		world.aborts += actions.core.items[i].type == ACTION_ABORT;
+
 	for (size_t i = 0; i < actions.count; i++) {
 		const struct port_action *action = &actions.items[i];
 

@@ -275,6 +275,17 @@ TEST(a_restart_is_current_only_after_the_operations_in_between)
 	assert_int_equal(world.note_counts[NOTE_SKIPPED], 0);
 }
 
+TEST(a_new_disk_reads_an_emergency_from_the_block_of_its_booking_on)
+{
+	struct perch_reservation *r = book(0);
+
+	r->state = PERCH_CONTINGENT;
+	r->flags = PERCH_AIRBORNE;
+	r->height = HEIGHT - 50;
+	start();
+	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT - 50);
+}
+
 TEST(a_gap_without_a_feed_is_read_block_by_block)
 {
 	world.journal.resume_height = HEIGHT - 1;
