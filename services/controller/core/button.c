@@ -12,10 +12,13 @@ static const char PRESSED[] = N_("the stop button was pressed");
 void core_press(struct core *core, size_t pad, const char *reason)
 {
 	struct stop_button *button = &core->pads[pad].button;
+	struct journal_pad *kept = core_journal(core, pad);
 
-	driver_copy_reason(core_journal(core, pad)->press,
-		view_text(po_text(core->config.japanese, reason)));
-	core->is_unsaved = true;
+	if (kept->press[0] == '\0') {
+		driver_copy_reason(kept->press,
+			view_text(po_text(core->config.japanese, reason)));
+		core->is_unsaved = true;
+	}
 	button->presses++;
 	button->height = 0;
 }
