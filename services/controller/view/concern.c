@@ -71,11 +71,11 @@ bool op_concerns(const struct known_flights *known, bool is_current,
 
 	switch (op->kind) {
 	case PERCH_OP_RESERVE:
-	case PERCH_OP_AMEND:
 	case PERCH_OP_RESERVATION:
 	case PERCH_OP_SET_NODE:
 	case PERCH_OP_REPORT_WEATHER:
 		return false;
+	case PERCH_OP_AMEND:
 	case PERCH_OP_CANCEL:
 	case PERCH_OP_CONFIRM:
 	case PERCH_OP_REQUEST_CLEARANCE:

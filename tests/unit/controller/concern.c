@@ -35,9 +35,10 @@ static bool concerns(struct perch_op op, struct perch_outcome outcome)
 
 TEST(only_flights_of_this_port_concern_it)
 {
-	static const unsigned kinds[] = {PERCH_OP_CANCEL, PERCH_OP_CONFIRM,
-		PERCH_OP_REQUEST_CLEARANCE, PERCH_OP_CLEAR, PERCH_OP_REVOKE,
-		PERCH_OP_DEPARTED, PERCH_OP_LANDED, PERCH_OP_VACATED};
+	static const unsigned kinds[] = {PERCH_OP_AMEND, PERCH_OP_CANCEL,
+		PERCH_OP_CONFIRM, PERCH_OP_REQUEST_CLEARANCE, PERCH_OP_CLEAR,
+		PERCH_OP_REVOKE, PERCH_OP_DEPARTED, PERCH_OP_LANDED,
+		PERCH_OP_VACATED};
 	const struct perch_outcome granted = {0};
 
 	for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++) {
