@@ -288,6 +288,22 @@ static bool walk_field(
 	return true;
 }
 
+/* Return field `index` of an array of `count` fields. A short rule does not end
+ * with an empty field that it can leave out. */
+static struct schema_field field_at(
+	const struct schema_rule *rule, size_t index, size_t count)
+{
+	struct schema_field field = rule->fields[index];
+
+	if (rule->is_short && index + 1 == count && count > rule->fields_min) {
+		if (field.is_list)
+			field.count_min = 1;
+		else
+			field.min = 1;
+	}
+	return field;
+}
+
 /* A message of an earlier release ends before its newest fields. One of a
  * later release has more, of any type. */
 static bool walk_rule(struct table_walk *walk, const struct schema_rule *rule)
@@ -301,7 +317,9 @@ static bool walk_rule(struct table_walk *walk, const struct schema_rule *rule)
 		const uint8_t *at = walk->reader.at;
 
 		if (i < rule->field_count) {
-			if (!walk_field(walk, &rule->fields[i]))
+			struct schema_field field = field_at(rule, i, count);
+
+			if (!walk_field(walk, &field))
 				return false;
 			continue;
 		}
