@@ -83,17 +83,26 @@ void rules_on_strike(struct apron *apron, struct apron_port *port)
 	port->awake_at = apron->now + TAKE_OVER_MS;
 }
 
-/* An empty disk has no movement that is not reported yet, and no short press of
- * a button. */
+/* An empty disk has no record of a movement or of its report, and none of an
+ * emergency. An emergency's order runs out by itself. */
 void rules_on_wipe(struct apron *apron, struct apron_port *port)
 {
 	port->wiped_at = apron->now;
+	rules_on_disturbance(apron, port);
+
 	for (size_t i = 0; i < port->pad_count; i++) {
+		struct apron_pad *pad = &port->pads[i];
+		const struct apron_aircraft *ordered =
+			apron_ordered(apron, pad);
+
+		if (ordered != NULL && ordered->record.has_emergency &&
+			pad->device->order.is_arrival)
+			pad->orphan_until = pad->device->order.until;
 		for (size_t k = 0; k < APRON_MOVEMENTS_MAX; k++) {
-			struct apron_movement *one =
-				&port->pads[i].movements[k];
+			struct apron_movement *one = &pad->movements[k];
 
 			one->is_checked = true;
+			one->is_lost |= !one->is_reported;
 			one->was_measured &= one->is_reported;
 		}
 	}
@@ -126,6 +135,8 @@ void rules_check_controllers(struct apron *apron, struct apron_port *port)
 	if ((port->station.has_standby || port->wiped_at >= port->left_at) &&
 		apron->now <= port->awake_at)
 		hold_assumed(apron, port);
+	if (port->wiped_at >= port->left_at && apron->now <= port->awake_at)
+		port->blank_until = apron->now;
 	if (count > 1 || station_spare_serves(&port->station))
 		story_fail(apron, 10, port->pads, NULL,
 			"a second controller speaks for the port");
@@ -171,7 +182,8 @@ void rules_on_disturbance(struct apron *apron, struct apron_port *port)
 			apron->archive->leaderless_until);
 	port->awake_at =
 		latest(until[STATION_OFF], latest(link, ledger)) + BOOT_MS;
-	if (has_standby)
+	/* A controller with an empty disk waits for the lease, too. */
+	if (has_standby || port->wiped_at >= port->left_at)
 		port->awake_at =
 			latest(port->awake_at, apron->now) + TAKE_OVER_MS;
 }
@@ -694,6 +706,10 @@ static void hold(struct apron *apron, struct apron_pad *pad)
 
 static void check_order(struct apron *apron, struct apron_pad *pad, bool is_new)
 {
+	if (!is_new && pad->device->order.until == pad->orphan_until &&
+		pad->stopped_at == 0)
+		return;
+
 	check_bans(apron, pad, is_new);
 	check_room(apron, pad, is_new);
 	check_link(apron, pad);

@@ -163,7 +163,8 @@ void rules_on_report(struct apron *apron, struct apron_pad *pad,
 
 	/* A report that has crossed the flight's take-off or diversion blocks
 	 * the pad, but only a second one can end the flight. */
-	if (movement->is_reported && !movement->is_premature)
+	if (movement->is_reported && !movement->is_premature &&
+		!movement->is_lost)
 		story_fail(apron, 9, pad, aircraft,
 			"the ledger has the %s of %s twice", name,
 			aircraft->name);
