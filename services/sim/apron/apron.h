@@ -102,9 +102,8 @@ struct apron_pad {
 	struct apron_basis bases[APRON_AIRCRAFT][2]; /* by is_arrival */
 
 	/* For the checks. */
-	time_ms troubled_at;  /* the last time with a reason to say stop */
-	time_ms orphan_until; /* the end of an order that a disk has lost */
-	time_ms released_at;  /* the end of the last stop */
+	time_ms troubled_at; /* the last time with a reason to say stop */
+	time_ms released_at; /* the end of the last stop */
 	time_ms held_until[APRON_AIRCRAFT]; /* an old order may be obeyed */
 	time_ms owed_until[APRON_AIRCRAFT]; /* the end of its order, without
 					       `stop` */
@@ -146,8 +145,7 @@ struct apron_port {
 	time_ms suspended_until; /* in the future while it is suspended */
 	time_ms readmit_at;      /* when the authority next signs the end */
 	time_ms wiped_at;        /* its controllers last got empty disks */
-	time_ms blank_until; /* they know of no emergency from before this */
-	time_ms cheated_at;  /* an evaluator has last begun to lie */
+	time_ms cheated_at;      /* an evaluator has last begun to lie */
 };
 
 /* A live reservation on the final ledger. */

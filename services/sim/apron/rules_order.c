@@ -83,8 +83,7 @@ void rules_on_strike(struct apron *apron, struct apron_port *port)
 	port->awake_at = apron->now + TAKE_OVER_MS;
 }
 
-/* An empty disk has no record of a movement or of its report, and none of an
- * emergency. An emergency's order runs out by itself. */
+/* An empty disk has no record of a movement, or of its report. */
 void rules_on_wipe(struct apron *apron, struct apron_port *port)
 {
 	port->wiped_at = apron->now;
@@ -92,12 +91,7 @@ void rules_on_wipe(struct apron *apron, struct apron_port *port)
 
 	for (size_t i = 0; i < port->pad_count; i++) {
 		struct apron_pad *pad = &port->pads[i];
-		const struct apron_aircraft *ordered =
-			apron_ordered(apron, pad);
 
-		if (ordered != NULL && ordered->record.has_emergency &&
-			pad->device->order.is_arrival)
-			pad->orphan_until = pad->device->order.until;
 		for (size_t k = 0; k < APRON_MOVEMENTS_MAX; k++) {
 			struct apron_movement *one = &pad->movements[k];
 
@@ -135,8 +129,6 @@ void rules_check_controllers(struct apron *apron, struct apron_port *port)
 	if ((port->station.has_standby || port->wiped_at >= port->left_at) &&
 		apron->now <= port->awake_at)
 		hold_assumed(apron, port);
-	if (port->wiped_at >= port->left_at && apron->now <= port->awake_at)
-		port->blank_until = apron->now;
 	if (count > 1 || station_spare_serves(&port->station))
 		story_fail(apron, 10, port->pads, NULL,
 			"a second controller speaks for the port");
@@ -706,10 +698,6 @@ static void hold(struct apron *apron, struct apron_pad *pad)
 
 static void check_order(struct apron *apron, struct apron_pad *pad, bool is_new)
 {
-	if (!is_new && pad->device->order.until == pad->orphan_until &&
-		pad->stopped_at == 0)
-		return;
-
 	check_bans(apron, pad, is_new);
 	check_room(apron, pad, is_new);
 	check_link(apron, pad);

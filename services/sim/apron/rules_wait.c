@@ -124,9 +124,6 @@ static bool is_waiting(struct apron *apron, const struct apron_booking *landing)
 		return false;
 	if (is_late(apron, landing))
 		return true;
-	if (landing->state == RESERVATION_CONTINGENT &&
-		aircraft->record.declared_at < landing->pad->port->blank_until)
-		return false; /* its pilot must declare the emergency again */
 	return landing->state == RESERVATION_CONTINGENT
 		       ? (landing->flags & RECORD_AIRBORNE) != 0
 		       : landing->asked != 0;
