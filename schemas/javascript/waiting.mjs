@@ -24,6 +24,7 @@ export const pace = {
 };
 const WINDOW_LEFT_MS = 30000; // with less, a request to land gets a new window
 const AIRBORNE = 1; // a flag
+const FLIGHT_ENDED = 8; // a flag of a landing, after end_flight
 const UNENDED = ["held", "confirmed", "cleared", "contingent", "waitlisted"];
 // These refusals of a request pass, or the next read finds their cause.
 const PASSING = [
@@ -125,7 +126,8 @@ export class Waiting {
     const record = this.#record,
       {state} = this.#seen;
     if (state === "cleared") return reservationOf(record);
-    if (isOnPad(record)) throw ending("ended");
+    if (isOnPad(record) || (this.#isLanding && record.flags & FLIGHT_ENDED))
+      throw ending("ended");
     if (state !== "confirmed" && !(this.#isLanding && state === "contingent"))
       throw unconfirmed(this.#seen);
 

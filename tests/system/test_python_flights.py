@@ -227,6 +227,12 @@ def test_a_go_around_is_repeated_after_a_clearance_but_ends_no_emergency(alice, 
         alice.wait_for_clearance(emergency, divert_after=timedelta(0))
 
 
+def test_the_end_of_a_flight_ends_its_wait(alice, port):
+    landing, _ = port.approach()
+    with refused("ended"):
+        wait(alice, landing, ("stopped", lambda _: alice.end_flight(landing)))
+
+
 def test_without_a_policy_a_landing_waits_for_its_own_pad(alice, port):
     landing, _ = port.approach()
     with pytest.raises(perch.NoAnswer, match="may be open"):

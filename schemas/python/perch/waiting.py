@@ -28,6 +28,7 @@ READ_S = 0.5  # between two reads of the reservation
 RETRY_S = 5  # between two requests, searches for a place, or searches for a refusal
 RENEW_S = 20  # a port answers a request to take off only for 2 minutes
 WINDOW_LEFT_MS = 30_000  # with less, a request to land gets a new window
+FLIGHT_ENDED = 8  # a flag of a landing, after end_flight
 # These refusals of a request pass, or the next read finds their cause.
 PASSING = "expired", "moved", "pad_closed", "pad_stopped", "slot_taken", "state", "version"
 # Operations that end the wait, and the code with which they do.
@@ -95,7 +96,7 @@ class Waiting:
         record = self.record
         if record["state"] == CLEARED:
             return reservation_of(record)
-        if is_on_pad(record):
+        if is_on_pad(record) or self.is_landing and record["flags"] & FLIGHT_ENDED:
             raise ending("ended")
         if record["state"] != CONFIRMED and not (self.is_landing and record["state"] == CONTINGENT):
             raise Refused("state", f"the reservation is {self.seen.state}, not confirmed")
