@@ -143,9 +143,10 @@ def abort_too_late(cluster):
         report(cluster, "departed", row)
         late = cluster.wallet("alice", "abort", row["pair"], code=1)
         assert late["may_start"] and "in the air" in late["advice"], late
+        # The landing remains for a while, so that a pilot can still declare an emergency.
         cluster.wallet("alice", "end-flight", row["pair"])
         until(
-            lambda: flying.rows[-1][1].get("code") == "cancelled",
+            lambda: flying.rows[-1][1].get("code") == "contingent",
             20,
             "fly follows the aircraft to the end",
         )
@@ -154,7 +155,7 @@ def abort_too_late(cluster):
     assert (
         "withdrawn" in up["note"]
         and up["departed"]
-        and (down["state"], down["landed"]) == ("cancelled", "")
+        and (down["state"], down["landed"]) == ("contingent", "")
     ), (up, down)
 
 
