@@ -7,12 +7,16 @@
 enum { OVERLAPPED_MAX = 8 };
 
 /* Until a landing is due or has asked, its window keeps other aircraft from
- * being put on the pad. */
+ * being put on the pad. No port has seen an aircraft leave a field, so its
+ * request to land is the only sign that it flies. */
 static bool waits_for_pad(const struct state *state,
 	const struct reservation *landing, const struct window *window)
 {
-	return landing->pad == window->pad &&
-	       (landing->flags & FLAG_AIRBORNE) != 0 &&
+	bool is_in_air =
+		(landing->flags & FLAG_AIRBORNE) != 0 ||
+		(landing->movement == MOVEMENT_ARRIVAL && landing->asked != 0);
+
+	return landing->pad == window->pad && is_in_air &&
 	       landing->state != RESERVATION_CLEARED &&
 	       (landing->start <= state->time || landing->asked != 0);
 }
