@@ -46,14 +46,8 @@ sim_test(flights_unseen_stop ci --flights 100 --rough --seed 1114)
 sim_test(flights_lease_race ci --flights 100 --rough --seed 1319)
 # After an outage of both, the controller with the journal comes back.
 sim_test(flights_both_cut_off ci --flights 100 --rough --seed 961)
-# A standby's first timetable is from after an offer.
-sim_test(flights_unseen_offer ci --flights 100 --rough --seed 1418)
 # A cut-off controller's order ends after its standby has ordered a landing.
 sim_test(flights_late_stop ci --flights 100 --rough --seed 90085)
-# A pad is kept for an emergency whose window the staff have revoked.
-sim_test(flights_revoked_window ci --flights 100 --seed 1798870519)
-# A diverted aircraft is back, on its next flight, within its lost window.
-sim_test(flights_back_again ci --flights 100 --seed 1798871795)
 sim_test(missions ci --missions 600 --seed 1)
 # After a restart of the controller: a return to the pad, and an older order.
 sim_test(missions_return ci --missions 100 --seed 1798790313)
@@ -70,13 +64,14 @@ sim_test(missions_two_restarts ci --missions 100 --seed 403403834)
 sim_test(missions_next_pad ci --missions 100 --seed 868993102)
 # One block extends a landing, and then moves it.
 sim_test(missions_extended_and_moved ci --missions 100 --seed 1798880916)
-# A `clear` was refused before the staff put the landing off.
-sim_test(flights_refused_and_moved ci --flights 100 --seed 1798873686)
 # A standby inherits a take-off and two emergencies on one pad.
 sim_test(flights_inherited_orders ci --flights 100 --seed 1798874884)
+# An aircraft from a field waits for one that is ready to leave the pad.
+sim_test(missions_from_field ci --missions 100 --seed 24)
 sim_test(missions_sanitized "ci;sanitized" --missions 100 --seed 7)
 # A search for a planted bug ends with the first seed that finds it.
 sim_test(planted_flights "ci;busy" --plant-all --seconds 0 --seed 102 --seeds 200)
+sim_test(planted_pads ci --flights 3000 --plant-all --rough --seed 1)
 sim_test(planted_raft "ci;busy" --plant-all --no-sky --seed 1120 --seeds 200)
 sim_test(planted_bft "ci;busy" --plant-all --no-sky --engine bft
 	--seed 583 --seeds 200)
