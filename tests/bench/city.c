@@ -61,6 +61,7 @@ struct city *city_open(void)
 	for (unsigned i = 0; i < CITY_NODES; i++)
 		city.nodes[i] = pair_of(1 + i);
 	city.genesis.time = T0;
+	city.genesis.protocol_version = protocol_supported();
 	for (uint8_t i = 0; i < CITY_OPERATORS; i++)
 		add_party(&city.operators[i], ROLE_OPERATOR, 1, i);
 	for (uint8_t i = 0; i < CITY_PORTS; i++)
@@ -148,6 +149,23 @@ static size_t write_reserve(
 	return op_reserve_encode(out, 1280, &op);
 }
 
+/* Nothing changes a take-off before its request, so it has its first version.
+ */
+static size_t write_request(
+	const struct flight *flight, bool lands, uint8_t out[1280])
+{
+	int pad = lands ? flight->landing : flight->pad;
+	struct op_request_clearance op = {
+		.reservation = flight->ids[lands],
+		.movement = lands ? MOVEMENT_ARRIVAL : MOVEMENT_DEPARTURE,
+		.port = view_text(names[pad / CITY_PADS]),
+		.pad = view_text(pads[pad % CITY_PADS]),
+		.version = 1,
+	};
+
+	return op_request_clearance_encode(out, 1280, &op);
+}
+
 static size_t write_clear(
 	const struct flight *flight, bool lands, int64_t now, uint8_t out[1280])
 {
@@ -190,14 +208,12 @@ static size_t write_step(const struct flight *flight, enum step step,
 	static const uint64_t kinds[STEPS] = {OP_RESERVE, OP_REQUEST_CLEARANCE,
 		OP_CLEAR, OP_DEPARTED, OP_REQUEST_CLEARANCE, OP_CLEAR,
 		OP_LANDED, OP_VACATED};
-	struct op_request_clearance ask = {
-		.reservation = flight->ids[step == ASK_2], .nonce = 1};
 
 	*kind = kinds[step];
 	if (step == RESERVE)
 		return write_reserve(flight, false, out);
 	if (step == ASK || step == ASK_2)
-		return op_request_clearance_encode(out, 1280, &ask);
+		return write_request(flight, step == ASK_2, out);
 	if (step == CLEAR || step == CLEAR_2)
 		return write_clear(flight, step == CLEAR_2, now, out);
 	return write_fact(flight, step, out);

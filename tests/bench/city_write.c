@@ -52,7 +52,8 @@ static void print_genesis(
 
 	fprintf(file,
 		"perch\n    name = city\n    time = 2023-11-14T22:13:20Z\n"
-		"    observers = anyone\nnodes\n");
+		"    protocol-version = %u\n    observers = anyone\nnodes\n",
+		city->genesis.protocol_version);
 	for (int i = 0; i < CITY_NODES; i++) {
 		fprintf(file, "    %s\n        key = %s\n        role = %s\n",
 			node_names[i], hex_of(&city->nodes[i].key),

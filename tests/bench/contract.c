@@ -45,6 +45,7 @@ static void make_genesis(void)
 
 	keypair_from_seed(&proposer, seed);
 	genesis.time = T0;
+	genesis.protocol_version = protocol_supported();
 	for (int i = 0; i < OPERATORS; i++) {
 		seed[1] = (uint8_t)(i + 1);
 		keypair_from_seed(&operators[i], seed);
