@@ -12,7 +12,6 @@ from pathlib import Path
 import processes
 import signals
 from console import Failure, complain, say
-from genesis import first_protocol
 from layout import FLEETS, Cluster, load, locked, read
 from lookup import find_leader, observer, publisher
 from options import Options
@@ -50,7 +49,6 @@ LINK = ROOT / "build/demo"  # the README's commands find the demo's files there
 
 def first_commands(cluster: Cluster) -> Iterator[tuple[str, ...]]:
     """Yield the wallet's commands that set up a new demo, each after its signer."""
-    has_names = first_protocol(cluster) >= 2
     for name, port in cluster.ports.items():
         at = ("--port", name)
         yield name, "set-local-time", *at, "--zone", "+09:00"
@@ -58,12 +56,11 @@ def first_commands(cluster: Cluster) -> Iterator[tuple[str, ...]]:
             yield name, "set-hours", *at, "--pad", "C", "--open", "07:00-21:00"
         if price := PRICES.get(name, ISLAND_PRICE if cluster.islands else ""):
             yield name, "set-price", *at, "--name", "base", "--currency", "JPY", "--price", price
-        if has_names:
-            as_utf8 = os.fsdecode(port.display_name.encode())  # in any locale
-            yield name, "describe-port", *at, "--display-name", as_utf8
+        as_utf8 = os.fsdecode(port.display_name.encode())  # in any locale
+        yield name, "describe-port", *at, "--display-name", as_utf8
 
     for company, (display_name, mass, _) in COMPANIES.items():
-        if has_names and cluster.islands:
+        if cluster.islands:
             yield company, "describe-party", "--display-name", display_name
         for owner, aircraft, _, _ in AIRCRAFT:
             if cluster.islands and owner == company:

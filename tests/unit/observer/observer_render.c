@@ -334,7 +334,7 @@ TEST(important_events_stay)
 }
 
 /* A pad's line shows the aircraft on it, the aircraft that is cleared and until
- * when, or that the pad is blocked or closed. */
+ * when, or that the pad is blocked, stopped or closed. */
 TEST(pads_show_who_is_on_them)
 {
 	struct perch_reservation booking = {.port = "haneda",
@@ -367,6 +367,12 @@ TEST(pads_show_who_is_on_them)
 	/* After the clearance has expired, the landing is no longer shown. */
 	draw(NOW + MINUTE);
 	assert_false(is_shown("lands"));
+
+	model_clear_timetable(&model);
+	port.pads[2].stops_count = 1;
+	add_ports(&port);
+	draw(NOW);
+	assert_line("haneda/C", "stopped");
 }
 
 TEST(a_request_comes_before_a_parked_aircraft)
