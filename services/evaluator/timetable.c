@@ -20,8 +20,7 @@
 enum {
 	PAGE_MAX = 64, /* number of reservations in an answer */
 	LATE_MAX = PAGE_MAX / 2,
-	FRAME_BYTES =
-		AS_OF_BYTES_MAX + 8, /* of an answer, beside its records */
+	FRAME_BYTES = AS_OF_BYTES_MAX + 8, /* bytes beside the records */
 	UNPROVED_MAX = 2048, /* reservations in a copy that no proof covers */
 	COPY_MS = 10000,     /* how long a copy waits for the next query */
 	COPIES_BYTES_MAX = 64 << 20,

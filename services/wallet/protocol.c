@@ -1,14 +1,10 @@
-/* wallet/protocol.c -- explain a network of an older protocol version.
- *
- * The wallet speaks only the newest version. It does not ask for the network's
- * version before it signs, because that would delay each stop and each
- * emergency. So whatever an older ledger understands still works there: the
- * authority needs that to raise the version.
- */
-#include "lookup.h"
+/* wallet/protocol.c -- see protocol.h. */
+#include "protocol.h"
 
 #include <stdio.h>
 #include <string.h>
+
+#include "lookup.h"
 
 enum { STATUS_MS = 2000 };
 

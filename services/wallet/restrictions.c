@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "devices.h"
 #include "lookup.h"
+#include "protocol.h"
 #include "values.h"
 #include "wire/wire.h"
 
@@ -117,7 +118,7 @@ void restrictions_list(struct restrictions *out, const struct perch_port *port,
 	out->count = kept;
 }
 
-/* ---- who has set a restriction ---- */
+/* ---- owners ---- */
 
 static bool is_key(const struct perch_key *a, const struct perch_key *b)
 {
@@ -160,7 +161,8 @@ void restrictions_name(struct wallet *wallet, struct restrictions *list)
 		event.type == PERCH_EVENT_PARTY)
 		staff = event.party;
 
-	/* Without an answer, a key of the staff could pass for the authority. */
+	/* Without an answer, a key of the staff could pass for the authority.
+	 */
 	bool is_port = is_key(&self, &port->controller) ||
 		       devices_with_key(staff, &self) != NULL;
 	bool is_other = !is_port && staff->has_party;
@@ -253,11 +255,11 @@ int restrictions_read(
 int restrictions_refuse(const struct wallet *wallet,
 	const struct restrictions *list, const char *word, const char *text)
 {
-	return wallet_print_result(wallet,
-		&(struct result){.exit_code = EXIT_REFUSED,
-			.reason = word,
-			.text = text,
-			.restrictions = list});
+	return wallet_print_result(
+		wallet, &(struct result){.exit_code = EXIT_REFUSED,
+				.reason = word,
+				.text = text,
+				.restrictions = list});
 }
 
 int restrictions_submit(struct wallet *wallet, struct perch_tx *tx)

@@ -9,6 +9,7 @@
 #include <poll.h>
 #include <string.h>
 
+#include "wallet/protocol.h"
 #include "wallet/refused.h"
 
 enum {

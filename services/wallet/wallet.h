@@ -219,20 +219,6 @@ int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
 /* Send a transaction, print the result and disconnect. Return the exit code. */
 int wallet_submit(struct wallet *wallet, struct perch_tx *tx);
 
-/* ---- protocol.c: networks of an older protocol version ---- */
-
-#define OLD_PROTOCOL "old_protocol" /* the reason in a result */
-
-/* Ask the nodes, and return the cure. NULL: the network is not older, or no
- * node answers. */
-const char *protocol_advice(struct wallet *wallet);
-/* If the network is older than this release, warn of that, once. This sends a
- * query. */
-void protocol_warn(struct wallet *wallet);
-/* If a result is `malformed` because the network is older, return it with the
- * reason OLD_PROTOCOL and the cure. Return any other result as it is. */
-struct result protocol_explain(struct wallet *wallet, struct result result);
-
 /* ---- print/print.c ---- */
 
 /* Print a result as one JSON object (--json) or as sentences. Return

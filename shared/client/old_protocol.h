@@ -1,4 +1,4 @@
-/* client/old_protocol.h -- what each client says about an older network. */
+/* client/old_protocol.h -- the message of each client on an older network. */
 #ifndef PERCH_CLIENT_OLD_PROTOCOL_H
 #define PERCH_CLIENT_OLD_PROTOCOL_H
 

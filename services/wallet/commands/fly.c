@@ -10,6 +10,7 @@
 #include "wallet/ledger/single.h"
 #include "wallet/print/clearance_file.h"
 #include "wallet/policy.h"
+#include "wallet/protocol.h"
 
 #include <inttypes.h>
 #include <signal.h>

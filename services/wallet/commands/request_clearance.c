@@ -59,9 +59,9 @@ static int64_t read_validity(const struct wallet *wallet)
 	return valid;
 }
 
-/* ---- what the sender has seen ---- */
+/* ---- reading the place and the version ---- */
 
-/* What is not known yet is PERCH_ANY, empty, or UNSEEN. */
+/* A value that is not known yet is PERCH_ANY, empty, or UNSEEN. */
 struct sighting {
 	struct perch_id id;
 	unsigned movement, version;

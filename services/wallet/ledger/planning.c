@@ -9,6 +9,7 @@
 #include "wallet/company.h"
 #include "wallet/lookup.h"
 #include "wallet/names.h"
+#include "wallet/protocol.h"
 #include "wallet/values.h"
 
 #define WORK_MAX ((size_t)4000000000) /* about 20 s */

@@ -13,13 +13,13 @@ static const char *pads_text(
 	char out[PADS_TEXT_SIZE], const struct perch_port *port, unsigned pads)
 {
 	const char *separator = "/";
-	size_t used = (size_t)sprintf(out, "%s", port->name);
+	size_t used = (size_t)snprintf(out, PADS_TEXT_SIZE, "%s", port->name);
 
 	for (size_t i = 0; i < port->pads_count; i++) {
 		if ((pads >> i & 1) == 0)
 			continue;
-		used += (size_t)sprintf(
-			out + used, "%s%s", separator, port->pads[i].name);
+		used += (size_t)snprintf(out + used, PADS_TEXT_SIZE - used,
+			"%s%s", separator, port->pads[i].name);
 		separator = ",";
 	}
 	return out;

@@ -32,6 +32,11 @@ struct perch_block {
  * language, "en" or "ja". Never NULL. */
 const char *perch_refusal_name(unsigned code);
 const char *perch_refusal_text(unsigned code, const char *language);
+/* libperch writes only the operations of the newest protocol version, which an
+ * older ledger refuses as `malformed`. If a chain of a node's status is older,
+ * return a sentence with the cure, in the language "en" or "ja". Else NULL. */
+const char *perch_protocol_advice(
+	const struct perch_chain_status *chain, const char *language);
 
 /* Old blocks, and the causes of old state changes, have operations that a later
  * protocol version has replaced. Return the kind that does the same today, such

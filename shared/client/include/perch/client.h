@@ -161,11 +161,6 @@ enum perch_err perch_ask_peers(struct perch *client, uint64_t *request);
 /* Ask one node for its status. No other node is asked instead. */
 enum perch_err perch_ask_status(
 	struct perch *client, size_t node, uint64_t *request);
-/* libperch writes only the operations of the newest protocol version, which an
- * older ledger refuses as `malformed`. If a chain of a node's status is older,
- * return a sentence with the cure, in the language "en" or "ja". Else NULL. */
-const char *perch_protocol_advice(
-	const struct perch_chain_status *chain, const char *language);
 /* Ask for a part of a snapshot of the ledger's state. height 0: the newest. */
 enum perch_err perch_ask_state(struct perch *client, uint64_t height,
 	uint64_t offset, uint64_t *request);
