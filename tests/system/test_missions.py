@@ -245,8 +245,9 @@ def test_a_failsafe_return_and_a_new_battery():
         one.touch_down("field")
         one.set(is_on=False)
         cluster.wait_rows("JA1", count=2, code="landed_elsewhere")
+        # An ended flight stays contingent for a while, so that it can declare an emergency.
         one.expect_states(
-            "released released cancelled cancelled", "released cancelled cancelled cancelled"
+            "released released cancelled cancelled", "released contingent cancelled cancelled"
         )
 
 
