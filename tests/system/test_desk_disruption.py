@@ -114,20 +114,22 @@ def close_port(desk, concerned):
 
 
 def withdraw_clearance(cluster):
-    """Return a landing: a take-off would wait 5 minutes for its port's report."""
+    """Return a take-off: a landing would count as airborne, and be no no-show."""
     alice, port = Signer(cluster, "alice"), Signer(cluster, "kansai")
-    landing = alice.reserve("kansai", "C", 1, 600, "JW1", 2)
-    assert alice.request(landing) == "granted"
+    slot = alice.reserve("kansai", "C", 1, 600, "JW1", 1)
+    assert alice.request(slot) == "granted"
 
     def clear():
-        times = {"measured": now_ms(), "until": now_ms() + 240_000}
-        return port.do("op_clear", reservation=landing, nonce=1, movement=2, pad_state=1, **times)
+        fields = {"measured": now_ms(), "until": now_ms() + 240_000, "on_pad": "JW1"}
+        return port.do("op_clear", reservation=slot, nonce=1, movement=1, pad_state=2, **fields)
 
     until(lambda: clear()[0] == "granted", 30, "the slot begins")
-    assert port.do("op_revoke", reservation=landing)[0] == "granted"
+    assert port.do("op_revoke", reservation=slot)[0] == "granted"
+    place = {"port": "kansai", "pad": "C", "aircraft": "JW1"}
+    assert port.do("op_stayed", reservation=slot, **place, time=now_ms())[0] == "granted"
     alice.close()
     port.close()
-    return landing.hex()
+    return slot.hex()
 
 
 def test_a_dead_controller_is_not_the_operators_fault(cluster, desk):
