@@ -39,6 +39,12 @@ static bool must_announce(const struct io *io)
 	const struct state *state = io_ledger(io);
 	uint8_t supported = protocol_supported();
 	uint8_t announced = state_node_protocol(state, &io->config.self->key);
+
+	/* `bft` makes no block without a transaction. Nothing can be proved
+	 * before the first block, so no port would become ready. */
+	if (state_height(state) == 0 &&
+		replica_epoch(io->replica).engine == CHAIN_BFT)
+		return true;
 	return announced != supported &&
 	       (supported > state_protocol(state).version ||
 		       announced > supported);
