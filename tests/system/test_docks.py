@@ -122,12 +122,10 @@ def test_paired_by_clearance():
         ), cluster.log("haneda")
 
 
-def expect_held(flight, reason):
+def expect_held(flight, reason, field="not_cleared"):
     """The operator reads the reason, and keeps its flight."""
     until(
-        lambda: any(
-            reason in row.get("text", "") for _, row in flight.rows if "not_cleared" in row
-        ),
+        lambda: any(reason in row.get("text", "") for _, row in flight.rows if field in row),
         30,
         reason,
     )
@@ -144,7 +142,9 @@ def refusals(cluster):
         until(lambda: dock.rows, 20, "a reservation")
         fault(cluster, "naha-A", "stop")
         expect_held(port, "a device of the port has failed")
-        expect_held(dock, "stop button")
+        expect_held(dock, "the stop button was pressed", field="code")
+    reported = "naha A  (unusable: the dock's emergency stop is pressed)"
+    until(lambda: reported in unusable(cluster), 20, reported)
     cluster.wallet("bob", "reserve --port naha --from +2h")
 
     # The dock's emergency stop is a stop of the pad, which outlasts the switch.
