@@ -69,6 +69,8 @@ def test_a_computer_dies():
         cluster.wait_rows("first", event="role", code="has_second")
         assert not cluster.log_rows("second", event="pad")
 
+        # A computer with a new disk has begun with an abort for each pad.
+        aborts = cluster.log_rows("first", event="order", order="abort")
         os.kill(first.pid, signal.SIGSTOP)
         try:
             land(cluster, alice, "second", "A", signer.now_ms())
@@ -77,7 +79,7 @@ def test_a_computer_dies():
         cluster.wait_rows("first", event="role", code="leaves")
         wait_for_naha(cluster, alice)
         cluster.wait_rows("first", event="role", code="standby")
-        assert not cluster.log_rows("first", event="order")
+        assert cluster.log_rows("first", event="order") == aborts
         assert not cluster.log_rows("first", event="submitted")
 
         second.kill()
