@@ -43,20 +43,20 @@ def wait_pad(cluster, log, pad, **fields):
     until(last, 20, f"{log}/{pad} is {fields}")
 
 
-def unusable(cluster):
-    """Return the lines of `inquire` about pads that cannot be used now."""
+def inquire(cluster, mark):
+    """Return the lines of `inquire` about pads with this mark."""
     _, out, _ = run(
         BIN / "perch-wallet", "inquire", "--config", cluster.wallet_conf("alice"), "--lang", "en"
     )
     assert "naha A" in out, out
-    return [line for line in out.splitlines() if "(unusable: " in line]
+    return [line for line in out.splitlines() if mark in line]
 
 
 def wait_known(cluster):
     for port, pads in PADS.items():
         for pad in pads:
             wait_pad(cluster, port, pad, refusal="", **{"is": "empty"})
-    until(lambda: not unusable(cluster), 60, "usable pads")
+    until(lambda: not inquire(cluster, "(unusable: "), 60, "usable pads")
 
 
 def fault(cluster, device, name, how_long="10m"):
@@ -143,8 +143,8 @@ def refusals(cluster):
         fault(cluster, "naha-A", "stop")
         expect_held(port, "a device of the port has failed")
         expect_held(dock, "the stop button was pressed", field="code")
-    reported = "naha A  (unusable: the dock's emergency stop is pressed)"
-    until(lambda: reported in unusable(cluster), 20, reported)
+    assert inquire(cluster, "(stopped)") == ["naha A  (stopped)"]
+    cluster.wait_rows("naha", event="final", reason="the dock's emergency stop is pressed")
     cluster.wallet("bob", "reserve --port naha --from +2h")
 
     # The dock's emergency stop is a stop of the pad, which outlasts the switch.
