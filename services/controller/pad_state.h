@@ -1,5 +1,5 @@
-/* controller/pad_state.h -- what a pad driver reports: the state of a pad, as
- * its device has measured it. driver.h has the calls to a driver.
+/* controller/pad_state.h -- the state of a pad, as its device has measured it
+ * and its driver reports it. driver.h has the calls to a driver.
  */
 #ifndef PERCH_CONTROLLER_PAD_STATE_H
 #define PERCH_CONTROLLER_PAD_STATE_H
