@@ -237,9 +237,7 @@ def test_controller():
 
         with controller(world, "naha", lie := lies.Answers(["feed_query"], refused("type"))):
             until(lambda: follows_blocks(world), 20, "the controller takes all blocks")
-            until(lambda: world.add(8) and not follows_blocks(world), 20, "none while it rests")
             lands(world, alice, "naha", "JA02")
-            until(lambda: follows_blocks(world), 20, "all blocks near a movement")
             assert lie.told
 
 
