@@ -30,7 +30,7 @@
 #define WRAPPED(name) __typeof__(name) __real_##name, __wrap_##name
 
 WRAPPED(reservation_lapse);
-WRAPPED(flight_withdraw_clearance);
+WRAPPED(flight_stop_movement);
 WRAPPED(flight_landing);
 WRAPPED(flight_protect);
 WRAPPED(flight_strand);
@@ -90,12 +90,12 @@ void __wrap_reservation_lapse(struct state *state, uint32_t index,
 		assume_on_ground(state, index);
 }
 
-void __wrap_flight_withdraw_clearance(
+void __wrap_flight_stop_movement(
 	struct state *state, uint32_t index, const struct cause *cause)
 {
 	enum bug bug = bug_planted();
 
-	__real_flight_withdraw_clearance(state, index, cause);
+	__real_flight_stop_movement(state, index, cause);
 	if ((bug == BUG_CLOSURE_GROUNDS && cause->kind == OP_CLOSE_PAD) ||
 		(bug == BUG_REVOKE_GROUNDS && cause->kind == OP_REVOKE))
 		assume_on_ground(state, index);
@@ -138,6 +138,16 @@ void __wrap_flight_strand(struct state *state, uint32_t landing)
 		__real_flight_strand(state, landing);
 }
 
+static void borrow_next_leg(struct state *state, const struct id *take_off)
+{
+	uint32_t index = reservation_find(state, take_off);
+
+	if (bug_planted() == BUG_NEXT_LEG && index != TABLE_NONE &&
+		(reservation_at(state, index)->flags & FLAG_STRANDED) != 0 &&
+		flight_landing(state, index) != TABLE_NONE)
+		remove_flag(state, index, FLAG_STRANDED);
+}
+
 enum refusal __wrap_op_clear_apply(
 	struct op_context *context, const struct op_clear *op)
 {
@@ -149,9 +159,7 @@ enum refusal __wrap_op_clear_apply(
 		if (state->ports[self->port].pads[self->pad].blocked)
 			return REFUSAL_PAD_BUSY;
 	}
-	if (bug_planted() == BUG_NEXT_LEG && index != TABLE_NONE &&
-		flight_landing(state, index) != TABLE_NONE)
-		remove_flag(state, index, FLAG_STRANDED);
+	borrow_next_leg(state, &op->reservation);
 	return __real_op_clear_apply(context, op);
 }
 
@@ -414,6 +422,7 @@ enum refusal __wrap_op_request_clearance_apply(
 	struct op_request_clearance read = *op;
 	struct record_reservation record;
 
+	borrow_next_leg(context->state, &op->reservation);
 	if (bug_planted() == BUG_REQUEST_FOLLOWS &&
 		state_reservation(context->state, &op->reservation, &record)) {
 		read.port = record.port;
