@@ -186,13 +186,15 @@ def own(root, graph, path, name):
         return f"{layer} may not use {first}; an arrow points down a layer only"
     # files.c uses the real log, on the disk in memory of fake_disk.h. main.c
     # reads the command line. station_link.c stands in for libperch, and island/
-    # for the wallet around the pure pilot and its list of places.
+    # for the wallet around the pure pilot and its list of places. The pilots of
+    # choice.c read that list, too.
     if (
         folder.startswith("services/sim")
         and first not in repo.PURE
         and not (
             folder == "services/sim/island" and first in ("client", "mavlink", "pilot", "plan")
         )
+        and not (path.startswith("services/sim/apron/choice.") and first == "plan")
         and os.path.basename(path) not in ("files.c", "fake_disk.h", "main.c", "station_link.c")
     ):
         return "the simulator stands on the pure layers only, not on " + first

@@ -64,7 +64,7 @@ struct apron_basis {
 
 /* One person's word that nothing may move on a pad. */
 struct apron_stop {
-	/* It has become final, or the button was pressed. 0: there is none. */
+	/* When the stop became final, or the button was pressed; 0: none. */
 	time_ms since;
 	time_ms renewed_at; /* the last repetition */
 	time_ms leaves_at;  /* its person is on the pad until then */
@@ -142,7 +142,7 @@ struct apron_port {
 	time_ms left_at;   /* the beginning of the time before `awake_at` */
 	time_ms regrouped_at;
 	bool is_suspended;
-	time_ms suspended_until; /* in the future while it is suspended */
+	time_ms suspended_until; /* the end so far; may be in the future */
 	time_ms readmit_at;      /* when the authority next signs the end */
 	time_ms wiped_at;        /* its controllers last got empty disks */
 	time_ms cheated_at;      /* an evaluator has last begun to lie */

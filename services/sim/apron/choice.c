@@ -93,7 +93,7 @@ static time_ms stay_until(const struct apron *apron,
 }
 
 void choice_make(struct apron *apron, struct apron_aircraft *aircraft,
-	const struct apron_booking *landing, bool doubts_pad)
+	const struct apron_booking *landing, bool is_unanswered)
 {
 	struct place_question question =
 		ask_about(apron, aircraft, &landing->id);
@@ -104,7 +104,7 @@ void choice_make(struct apron *apron, struct apron_aircraft *aircraft,
 	rules_on_list(apron, landing, looks_usable(own));
 
 	time_ms first =
-		doubts_pad ? APRON_NEVER : stay_until(apron, own, landing);
+		is_unanswered ? APRON_NEVER : stay_until(apron, own, landing);
 	for (size_t i = 0; i < list->count; i++) {
 		const struct landing_place *place = list->places[i];
 		time_ms from = free_from(place, place->start);
@@ -112,7 +112,7 @@ void choice_make(struct apron *apron, struct apron_aircraft *aircraft,
 		if (place->status != PLACE_FREE || !looks_usable(place) ||
 			from >= first ||
 			(place == own && apron->now < landing->end &&
-				doubts_pad))
+				is_unanswered))
 			continue;
 		first = from;
 		best = place;

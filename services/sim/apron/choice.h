@@ -15,9 +15,10 @@ const struct place_list *choice_list(struct apron *apron,
 	const struct apron_aircraft *aircraft,
 	const struct place_question *question);
 /* Go around to the earliest free and usable place, unless that is the slot that
- * the aircraft has. `doubts_pad`: its own pad looks free, but gives no order.
+ * the aircraft has. `is_unanswered`: its own pad looks free, but gives no
+ * order.
  */
 void choice_make(struct apron *apron, struct apron_aircraft *aircraft,
-	const struct apron_booking *landing, bool doubts_pad);
+	const struct apron_booking *landing, bool is_unanswered);
 
 #endif

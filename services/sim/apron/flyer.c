@@ -22,7 +22,7 @@ enum {
 	REPEAT_MS = 8 * SECOND_MS,  /* a request that the ledger lacks */
 	CHOICE_MS = 15 * SECOND_MS, /* a pilot needs this to choose a place */
 	/* A pilot gives up on a pad that looks free, but gives no order. */
-	DOUBT_MS = 70 * SECOND_MS,
+	UNANSWERED_MS = 70 * SECOND_MS,
 	/* A movement that ends this soon goes on after `stop`. */
 	COMMITTED_MS = 3 * SECOND_MS,
 	/* After this wait in the air, a pilot declares an emergency. After the
@@ -516,7 +516,7 @@ static void step_waiting(struct apron *apron, struct apron_aircraft *aircraft)
 		choice_make(apron, aircraft, landing,
 			apron->now >
 				latest(aircraft->phase_at, landing->start) +
-					DOUBT_MS);
+					UNANSWERED_MS);
 	} else if (!is_lost && must_ask(apron, aircraft, landing)) {
 		request(apron, aircraft, landing, REPEAT_MS);
 	} else if ((is_lost || waited >= LOW_BATTERY_MS) &&

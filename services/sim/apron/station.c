@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "client/convert.h"
 #include "base/check.h"
 #include "station_state.h"
 
@@ -210,7 +209,7 @@ static void start(struct station *station)
 	controller->driver = station->config.driver != NULL
 				     ? station->config.driver
 				     : &station_driver;
-	convert_key(&config.core.key, &station->config.key);
+	memcpy(&config.core.key, &station->config.key, KEY_SIZE);
 	config.core.check_aircraft = controller->driver->check_aircraft;
 	config.core.landing_ms = controller->driver->landing_ms;
 	controller->setup.port = station->config.port;

@@ -65,7 +65,7 @@ struct station_pad {
 	uint32_t broken_off;
 	time_ms blind_until;   /* the sensor has failed */
 	time_ms refuses_until; /* the device refuses movements */
-	time_ms pressed_until; /* it shows its stop button as pressed */
+	time_ms pressed_until; /* the stop button shows as pressed */
 	struct station_order order;
 	time_ms master_since; /* when the order's sender has connected */
 	time_ms vouched_at;   /* the staff's `vacated` has come */
