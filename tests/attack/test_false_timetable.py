@@ -52,13 +52,13 @@ def answer_instead(cluster, program):
 
 def a_killed_controller(cluster, alice):
     """The controller is killed after it has ordered JA01 to land. Then the
-    clearance of JA01 is revoked and JA02 gets it, but
+    clearance of JA01 is revoked, its flight is ended, and JA02 gets the pad, but
     JA01 flies on. The restarted controller must not let JA02 land."""
     landing = ask_to_land(alice, "naha", "A", "JA01")
     cluster.wait_rows("naha", event="order", order="land", aircraft="JA01")
     cluster.script("kill", "naha")
     authority = signer.Signer(cluster, "authority")
-    for who, rule in ((authority, "op_revoke"), (alice, "op_cancel")):
+    for who, rule in ((authority, "op_revoke"), (alice, "op_end_flight")):
         assert who.do(rule, reservation=landing)[0] == "granted", rule
     authority.close()
     ask_to_land(alice, "naha", "A", "JA02")
