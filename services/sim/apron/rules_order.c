@@ -83,7 +83,9 @@ void rules_on_strike(struct apron *apron, struct apron_port *port)
 	port->awake_at = apron->now + TAKE_OVER_MS;
 }
 
-/* An empty disk has no record of a movement, or of its report. */
+/* An empty disk has no record of a movement, or of its report. Nor has it one
+ * of an order that was stopped, which its aircraft may not have obeyed. Rule 1
+ * then holds only against an aircraft that really moves. */
 void rules_on_wipe(struct apron *apron, struct apron_port *port)
 {
 	port->wiped_at = apron->now;
@@ -92,6 +94,10 @@ void rules_on_wipe(struct apron *apron, struct apron_port *port)
 	for (size_t i = 0; i < port->pad_count; i++) {
 		struct apron_pad *pad = &port->pads[i];
 
+		for (size_t k = 0; k < APRON_AIRCRAFT; k++) {
+			if (apron_ordered(apron, pad) != &apron->aircraft[k])
+				pad->owed_until[k] = 0;
+		}
 		for (size_t k = 0; k < APRON_MOVEMENTS_MAX; k++) {
 			struct apron_movement *one = &pad->movements[k];
 

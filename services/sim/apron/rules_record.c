@@ -161,10 +161,14 @@ void rules_on_report(struct apron *apron, struct apron_pad *pad,
 	bool is_overtaken = latest(pad->overruled_at, aircraft->overruled_at) >=
 			    movement->at - STATION_CLEARANCE_MS;
 
+	/* After the staff's false `vacated`, only the disk has the landing. */
+	bool is_forgotten =
+		movement->is_lost ||
+		earlier_of(pad->denied_at, pad->port->wiped_at) > movement->at;
+
 	/* A report that has crossed the flight's take-off or diversion blocks
 	 * the pad, but only a second one can end the flight. */
-	if (movement->is_reported && !movement->is_premature &&
-		!movement->is_lost)
+	if (movement->is_reported && !movement->is_premature && !is_forgotten)
 		story_fail(apron, 9, pad, aircraft,
 			"the ledger has the %s of %s twice", name,
 			aircraft->name);
