@@ -114,22 +114,20 @@ def close_port(desk, concerned):
 
 
 def withdraw_clearance(cluster):
-    """Return a take-off: a landing would count as airborne, and be no no-show."""
+    """Return a landing. It counts as airborne, and so is no no-show."""
     alice, port = Signer(cluster, "alice"), Signer(cluster, "kansai")
-    slot = alice.reserve("kansai", "C", 1, 600, "JW1", 1)
-    assert alice.request(slot) == "granted"
+    landing = alice.reserve("kansai", "C", 1, 600, "JW1", 2)
+    assert alice.request(landing) == "granted"
 
     def clear():
-        fields = {"measured": now_ms(), "until": now_ms() + 240_000, "on_pad": "JW1"}
-        return port.do("op_clear", reservation=slot, nonce=1, movement=1, pad_state=2, **fields)
+        times = {"measured": now_ms(), "until": now_ms() + 240_000}
+        return port.do("op_clear", reservation=landing, nonce=1, movement=2, pad_state=1, **times)
 
     until(lambda: clear()[0] == "granted", 30, "the slot begins")
-    assert port.do("op_revoke", reservation=slot)[0] == "granted"
-    place = {"port": "kansai", "pad": "C", "aircraft": "JW1"}
-    assert port.do("op_stayed", reservation=slot, **place, time=now_ms())[0] == "granted"
+    assert port.do("op_revoke", reservation=landing)[0] == "granted"
     alice.close()
     port.close()
-    return slot.hex()
+    return landing.hex()
 
 
 def test_a_dead_controller_is_not_the_operators_fault(cluster, desk):
@@ -152,8 +150,9 @@ def test_a_dead_controller_is_not_the_operators_fault(cluster, desk):
     desk.has(".flight[data-state=no_show]", 60)
     desk.sees(".flight", "not used in time")
     desk.choose(withdrawn)
-    desk.has(".flight[data-state=withdrawn]", 60)
-    desk.sees(".flight", "its clearance was withdrawn")
+    desk.sees(".flight", "The clearance at kansai is revoked")
+    desk.has(".flight [name=divert]")
+    cluster.wallet("alice", "end-flight", withdrawn)
     desk.choose(asked)
     desk.has(".flight[data-state=unanswered]", 60)
     desk.sees(".flight", "did not answer the request")
