@@ -178,7 +178,7 @@ def test_safe_defaults():
             assert (found["main"], found["max-faulty"], found.get("approvals")) == (
                 engine,
                 str(faulty),
-                str(approvals) if approvals > 1 else None,
+                str(approvals) if approvals > 1 or "approvals" in options else None,
             ), found
 
             _, out, _ = make(base, text, "--json", "--out", "again")

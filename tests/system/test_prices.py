@@ -2,6 +2,7 @@
 
 # test: ci
 
+import contextlib
 import csv
 import datetime
 import json
@@ -385,7 +386,7 @@ def test_a_disputed_line_has_its_own_sum(cluster):
     tower = Signer(cluster, "haneda")
     tower.do("op_revoke", reservation=bytes.fromhex(made["reservation"]))
     tower.close()
-    cluster.wallet("alice", f"cancel {made['reservation']}")
+    cluster.wallet("alice", f"end-flight {made['reservation']}")
 
     ask = "alice", "statement", "--month", month_of(made)
     *lines, sums = cluster.wallet_rows(*ask)
@@ -435,8 +436,17 @@ def test_a_limit_without_a_share_gets_a_warning(cluster):
         assert ("`or own_per_day > 4`" in out) == warns, out
 
 
+@contextlib.contextmanager
+def stopped(cluster, port):
+    """A landing may leave a usable pad only once in 2 minutes, but a stopped pad always."""
+    pad = "--port", port, "--pad", "A"
+    (stop,) = cluster.wallet(port, "stop-pad", *pad)["receipts"]
+    yield
+    cluster.wallet(port, "release-pad", *pad, "--number", stop["number"])
+
+
 def test_a_go_around_is_never_refused(cluster):
-    """It asks no evaluator. A dearer port gets no more than was signed."""
+    """It asks for no quote. A dearer port gets no more than was signed."""
     made = cleared_landing(cluster)
     cluster.in_air = made["reservation"]
     around = "alice", "go-around", made["reservation"], "--pad", "A", "--port"
@@ -444,7 +454,8 @@ def test_a_go_around_is_never_refused(cluster):
     with LyingEvaluator(cluster) as lying:
         row = cluster.wallet(*around, "naha", "--max-price", "700JPY", *lying.option)
         assert row["receipts"][0]["price"] == 700, row
-        cluster.wallet(*around, "kansai", *lying.option)
+        with stopped(cluster, "naha"):
+            cluster.wallet(*around, "kansai", *lying.option)
     assert all(name != "quote_query" for name, _ in lying.heard), lying.heard
     lines = lines_of(cluster, made)
     assert [line[2:] for line in lines] == [(10, 50), (50, 50)], lines
@@ -456,9 +467,10 @@ def test_a_quote_needs_no_evaluator(cluster):
     row = cluster.wallet("alice", "reserve", *slot(9))
     assert row["signed"][0]["price"] == row["receipts"][0]["price"] == 50, row
 
-    row = cluster.wallet(
-        "alice", "go-around", cluster.in_air, *split("--port naha --pad A --max-price 800JPY")
-    )
+    with stopped(cluster, "kansai"):
+        row = cluster.wallet(
+            "alice", "go-around", cluster.in_air, *split("--port naha --pad A --max-price 800JPY")
+        )
     assert row["receipts"][0]["price"] == 800, row
 
 
