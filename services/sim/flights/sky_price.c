@@ -253,6 +253,17 @@ static void check_line(
 		account->left -= line->amount;
 }
 
+/* A half that is given back in time does not show its closure as the reason. */
+static bool has_met_closure(const struct sky *sky, const struct due *line)
+{
+	size_t port, pad;
+
+	sky_locate(
+		sky, view_text(line->port), view_text(line->pad), &port, &pad);
+	return line->reason == DUE_TAKEN_AWAY || line->waiver == DUE_WAIVING ||
+	       line->start < sky->orders.closures[port][pad].until;
+}
+
 void sky_read_lines(struct sky *sky, const struct transitions *transitions)
 {
 	for (size_t i = 0; sky->prices.is_on && i < transitions->due_count;
@@ -271,8 +282,7 @@ void sky_read_lines(struct sky *sky, const struct transitions *transitions)
 		/* A closure at one half of a flight makes the other free, too.
 		 */
 		if (line->cause == OP_CANCEL &&
-			(transitions->dues[0].reason == DUE_TAKEN_AWAY ||
-				transitions->dues[0].waiver == DUE_WAIVING) &&
+			has_met_closure(sky, transitions->dues) &&
 			line->amount == 0)
 			account->is_changed = true;
 		if (line->kind != DUE_OVERSTAY && line->kind != DUE_EXTENSION)
