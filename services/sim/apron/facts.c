@@ -143,6 +143,8 @@ static void on_revoked(struct apron *apron, const struct apron_fact *fact)
 		fact->before.aircraft->name);
 	if (is_own)
 		rules_on_withdrawal(apron, &fact->before);
+	else /* any order there may end as a precaution */
+		fact->before.pad->troubled_at = apron->now;
 }
 
 static void on_status(struct apron *apron, const struct apron_fact *fact)
