@@ -92,6 +92,23 @@ static bool is_late(
 	       apron->now >= landing->end;
 }
 
+/* By rule 8, an emergency gets no order while it holds two other pads. */
+static bool holds_too_many(
+	const struct apron *apron, const struct apron_booking *landing)
+{
+	const struct apron_port *port = landing->pad->port;
+	size_t count = 0;
+
+	for (size_t i = 0; i < port->pad_count; i++) {
+		const struct apron_pad *other = &port->pads[i];
+
+		count += other->group != landing->pad->group &&
+			 apron->now <
+				 other->held_until[landing->aircraft->index];
+	}
+	return landing->state == RESERVATION_CONTINGENT && count >= 2;
+}
+
 static bool is_usable(
 	const struct apron *apron, const struct apron_booking *landing)
 {
@@ -100,7 +117,8 @@ static bool is_usable(
 	time_ms now = apron->now;
 
 	if (pad->device->is_occupied || !is_in_order(apron, pad) ||
-		!rules_is_group_quiet(apron, pad, aircraft))
+		!rules_is_group_quiet(apron, pad, aircraft) ||
+		holds_too_many(apron, landing))
 		return false;
 	if (landing->start <= now && now + WAIT_MS < landing->end)
 		return !is_booked(apron, pad, landing, now, now);
