@@ -65,6 +65,10 @@ struct pilot_leg {
 	 * person, and then has a nonce above `stop_nonce`. */
 	bool awaits_person;
 	uint64_t stop_nonce;
+	/* The version after that change, and that in the last request's
+	 * receipt. */
+	unsigned stop_version, asked_version;
+	time_ms withdraw_at;
 	struct pilot_pad sent_to; /* by that colleague, or empty */
 	struct pilot_move move;
 	time_ms sent_away_at; /* by a colleague, or by the policy */

@@ -95,6 +95,13 @@ bool pilot_has_caught_up(const struct pilot *pilot)
 	return true;
 }
 
+/* True if the ledger has taken a request of the pilot behind a colleague's
+ * go-around. It checks no version of a landing, so it cannot refuse that. */
+static bool has_undone_go_around(const struct pilot_leg *leg)
+{
+	return leg->awaits_person && leg->asked_version >= leg->stop_version;
+}
+
 /* Without an evaluator, a revocation would not be seen. Waiting is safe on the
  * ground. In the air it is not, because no new clearance could end the hold. */
 time_ms pilot_cleared_until(
@@ -102,7 +109,8 @@ time_ms pilot_cleared_until(
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[end];
 
-	if (end == LEG_TAKE_OFF && pilot_is_stale(pilot))
+	if (end == LEG_TAKE_OFF ? pilot_is_stale(pilot)
+				: has_undone_go_around(leg))
 		return 0;
 	return goal_cleared_until(
 		site, &leg->reservation, &leg->proof, pilot->now);
@@ -197,6 +205,7 @@ static void on_request(struct pilot *pilot, enum leg_end end,
 
 	pilot_check_key(pilot, answer);
 	if (answer->outcome == PILOT_GRANTED) {
+		leg->asked_version = status->ops[0].version;
 		open_request(pilot, end, status->height);
 		return;
 	}
@@ -344,6 +353,35 @@ static bool awaits_receipt(
 	       !is_own_move(leg, change);
 }
 
+static void on_withdrawal(
+	struct pilot *pilot, const struct pilot_answer *answer)
+{
+	pilot_note_block(pilot, answer);
+	pilot_check_key(pilot, answer);
+}
+
+/* Repeat the colleague's go-around. Without a window, it keeps the slot. The
+ * history then shows it as it has shown the first one. */
+static void withdraw_request(struct pilot *pilot)
+{
+	struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+	const struct perch_reservation *r = &leg->reservation;
+	struct perch_go_around again = {&r->id, r->version, r->port, r->pad};
+
+	if (!has_undone_go_around(leg) || pilot->now < leg->withdraw_at ||
+		(r->state != PERCH_CONFIRMED && r->state != PERCH_CLEARED) ||
+		pilot->change.call != 0 || pilot->flight.emergency_call != 0 ||
+		pilot_is_stale(pilot) ||
+		perch_tx_go_around(pilot_empty(&pilot->change_tx), &again) !=
+			PERCH_OK)
+		return;
+
+	/* A survey that is under way would begin another change. */
+	pilot_drop_survey(pilot);
+	leg->withdraw_at = pilot->now + PILOT_SOON_MS;
+	pilot_change(pilot, PILOT_SUBMIT, on_withdrawal);
+}
+
 /* ---- the history ---- */
 
 void pilot_end_declaring(struct pilot *pilot, enum pilot_outcome outcome)
@@ -415,13 +453,16 @@ static bool take_move(
 	return true;
 }
 
-/* A request of the pilot that is still on its way is no person's decision. */
+/* A request of the pilot that is still on its way, or has arrived later, is no
+ * person's decision. */
 static void await_person(struct pilot *pilot, enum leg_end end)
 {
 	struct pilot_leg *leg = &pilot->flight.legs[end];
 
 	leg->awaits_person = true;
-	leg->stop_nonce = leg->reservation.nonce + (leg->request_call != 0);
+	leg->stop_version = leg->reservation.version;
+	leg->stop_nonce = leg->reservation.nonce +
+			  (leg->request_call != 0 || has_undone_go_around(leg));
 	about(pilot, end, pilot_act(pilot, PILOT_SHOW_STOP));
 }
 
@@ -587,6 +628,7 @@ void pilot_poll_legs(struct pilot *pilot)
 		pilot_call(pilot, PILOT_READ_HEAD, &pilot->head_call);
 		pilot->head_at = pilot->now;
 	}
+	withdraw_request(pilot);
 
 	for (enum leg_end end = LEG_TAKE_OFF; end <= LEG_LANDING; end++) {
 		struct pilot_leg *leg = &pilot->flight.legs[end];

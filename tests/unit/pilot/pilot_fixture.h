@@ -151,6 +151,10 @@ static inline void serve_tx(struct fake_call *call)
 		call->answer.status = &call->status;
 	if (call->answer.reason == NULL && call->action.kind != PILOT_DRY_RUN)
 		execute(tx);
+	if (tx->ops[tx->op_count - 1].kind == PERCH_OP_REQUEST_CLEARANCE) {
+		DECODE(op_request_clearance, op, body_of(tx, tx->op_count - 1));
+		last->version = find(&op.reservation)->version;
+	}
 	call->status.op_count = tx->op_count;
 	call->status.height = ledger.height;
 }

@@ -133,7 +133,9 @@ static inline void execute_op(unsigned kind, struct view body)
 		change(find(&op.reservation), kind, PERCH_CONFIRMED);
 	} else if (kind == PERCH_OP_GO_AROUND) {
 		DECODE(op_go_around, op, body);
-		set_window(find(&op.reservation), op.port, op.start, op.end);
+		if (op.end != 0)
+			set_window(find(&op.reservation), op.port, op.start,
+				op.end);
 		change(find(&op.reservation), kind, PERCH_CONFIRMED);
 	} else if (kind == PERCH_OP_DECLARE_EMERGENCY) {
 		DECODE(op_declare_emergency, op, body);

@@ -473,6 +473,47 @@ TEST(no_request_follows_a_colleagues_go_around)
 	}
 }
 
+/* The receipt comes before or after the history's news, and the port may be
+ * quick. */
+TEST(a_request_that_arrives_behind_a_colleagues_go_around_is_withdrawn)
+{
+	for (int i = 0; i < 8; i++) {
+		bool is_port_quick = i & 4;
+
+		set_up();
+		settings.has_autopilot = i & 1;
+		leave();
+		REQUESTS.there_ms = i & 2 ? SECOND : 5;
+		come_near();
+		send_to(KANSAI);
+		while (landing->asked == 0)
+			run_for(1);
+		if (is_port_quick)
+			clear(landing, 3 * MINUTE);
+
+		for (int ms = 0; ms < 5 * SECOND; ms += 10) {
+			run_for(10);
+			assert_int_equal(host.permits.until[0][LEG_LANDING], 0);
+		}
+		run_for(MINUTE);
+		assert_int_equal(landing->state, PERCH_CONFIRMED);
+		assert_int_equal(landing->asked, 0);
+		assert_int_equal(landing->nonce, 1);
+	}
+}
+
+TEST(a_request_that_arrives_before_a_colleagues_go_around_needs_no_withdrawal)
+{
+	leave();
+	REQUESTS.back_ms = SECOND;
+	come_near();
+	run_for(10);
+	send_to(KANSAI);
+	run_for(MINUTE);
+	assert_int_equal(landing->nonce, 1);
+	assert_int_equal(SENT(GO_AROUND).count, 0);
+}
+
 TEST(no_request_follows_a_landing_that_the_ledger_has_moved_in_the_air)
 {
 	wait_for_clearance(false);
