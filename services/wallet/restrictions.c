@@ -33,6 +33,11 @@ bool restrictions_number(const struct wallet *wallet, uint64_t *out)
 	return true;
 }
 
+bool restriction_has_begun(const struct restriction *one)
+{
+	return !one->is_planned || one->from <= perch_now();
+}
+
 /* ---- making the list ---- */
 
 /* Closures from before protocol version 3 share their numbers, and so do the
@@ -286,7 +291,7 @@ int restrictions_submit(struct wallet *wallet, struct perch_tx *tx)
 
 	bool is_in_force = false;
 	for (size_t i = 0; i < left.count; i++)
-		is_in_force |= left.items[i].from <= perch_now();
+		is_in_force |= restriction_has_begun(&left.items[i]);
 	if (is_in_force && tx->ops[0].kind == PERCH_OP_RELEASE_STOP)
 		wallet->granted = wallet_localize(
 			wallet, "the stop is released, but these remain:");

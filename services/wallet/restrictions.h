@@ -19,8 +19,8 @@ struct restriction {
 	uint64_t number; /* 0: the genesis has closed the pad */
 	unsigned pads;   /* a bit for each pad, by its index in the port */
 	bool is_own;     /* the wallet's key has set it, or that key's side */
-	bool by_authority, is_planned; /* only of a closure */
-	struct perch_key key;          /* only of a stop */
+	bool by_authority, is_planned;   /* only of a closure */
+	struct perch_key key;            /* only of a stop */
 	char by[2 * PERCH_NAME_MAX + 1]; /* for people: a label, name or key */
 	char reason[2 * PERCH_NAME_MAX + 1]; /* safe to print */
 	int64_t from, until;                 /* until 0: it has no end */
@@ -44,6 +44,9 @@ struct restrictions {
 const char *restrictions_pad(const struct wallet *wallet);
 /* Read --number. False: it is not on the command line. */
 bool restrictions_number(const struct wallet *wallet, uint64_t *out);
+
+/* True for a stop or an immediate closure, also if this clock is slow. */
+bool restriction_has_begun(const struct restriction *one);
 
 /* List the restrictions of some kinds (or-ed) that are not over at `now`, and
  * that concern `pad`; NULL: any pad. This sends nothing, so `by` is a key. */

@@ -95,6 +95,15 @@ def test_several_closures_need_a_number(cluster):
     cluster.wallet("authority", open_pad[1])
 
 
+def test_opening_a_pad_calls_off_no_plan(cluster):
+    crane = close(cluster, "kansai", "--pad=A", "--from=+1h", "--until", EVENING)
+    open_pad = "kansai", "open-pad --port kansai --pad A"
+
+    refused = cluster.wallet(*open_pad, code=1)
+    assert "--planned" in refused["text"] and refused["closures"][0]["number"] == crane
+    assert cluster.wallet(*open_pad, "--planned")["closures"] == []
+
+
 def test_the_question_comes_after_the_pad_is_closed(cluster):
     cluster.wallet("alice", "reserve --port naha --pad A --from +70h --for 5m")
     with Terminal(cluster, "naha", ICE + " --from +1h") as terminal:

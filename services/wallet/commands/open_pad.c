@@ -9,7 +9,7 @@ static const struct setting own[] = {
 	{"number", "N",
 		"number of the closure (default: your only closure there, "
 		"which needs an evaluator)"},
-	{"planned", NULL, "without --number: look only at planned closures"},
+	{"planned", NULL, "without --number: call off a planned closure"},
 	{0},
 };
 
@@ -83,6 +83,14 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	}
 	if (count != 1)
 		return refuse(wallet, &list, count);
+
+	/* The closure that the user means may have ended a moment ago. */
+	if (!restriction_has_begun(meant) &&
+		!options_flag(&wallet->options, "planned"))
+		return restrictions_refuse(wallet, &list, "unknown_closure",
+			wallet_localize(wallet,
+				"no closure of yours has begun here; to call "
+				"off the planned one, give --planned"));
 
 	/* Closures from before protocol version 3 share their numbers. */
 	bool is_shared = false;
