@@ -146,8 +146,9 @@ static unsigned explain_restrictions(const struct wallet *wallet,
 		bool is_stop = list->items[i].kind == RESTRICTION_STOP;
 		size_t used = strlen(out);
 
-		if (!is_stop && (code == REFUSAL_PAD_STOPPED ||
-					list->items[i].from > perch_now()))
+		if (!is_stop &&
+			(code == REFUSAL_PAD_STOPPED ||
+				!restriction_has_begun(&list->items[i])))
 			continue;
 		restriction_text(wallet, text, list, i);
 		if (used > 0 && used + strlen(text) + 3 > size)
@@ -238,8 +239,10 @@ bool uncleared_find(struct wallet *wallet, struct uncleared *search,
 	struct perch_outcome outcome = {0};
 	char text[sizeof(search->text)];
 
-	if (reservation->state != PERCH_CONFIRMED ||
-		perch_now() < reservation->start ||
+	/* An aircraft in the air can land early, unless its pad is barred. */
+	bool is_early = perch_now() < reservation->start &&
+			(reservation->flags & PERCH_AIRBORNE) == 0;
+	if (reservation->state != PERCH_CONFIRMED || is_early ||
 		perch_now() >= reservation->end)
 		return false;
 

@@ -115,6 +115,13 @@ def test_a_go_around_ends_no_emergency_that_it_has_not_seen(cluster):
     cluster.wallet("alice", "go-around", landing, "--seen-version", version - 1, code=1)
     cluster.wallet("alice", "go-around", landing, ALONE, "--seen-version", version)
 
+    # An aircraft that is early reads the stop, too.
+    stop(cluster, "ann", "--port kansai --pad C")
+    cluster.wallet("alice", f"go-around {landing} --port kansai --pad C --from +20m --for 2m")
+    cluster.wallet("alice", "request-clearance", landing)
+    assert cluster.wallet("alice", "status", landing)["request"]["code"] == "pad_stopped"
+    cluster.wallet("ann", "release-pad --port kansai --pad C")
+
 
 @pytest.mark.parametrize("hour, options", [(1, ()), (4, (ALONE,))])
 def test_a_request_finds_its_movement(cluster, hour, options):
