@@ -69,7 +69,8 @@ export function closedText(fields, {ended, diverted, left, isFinished}) {
 }
 
 /**
- * Return the stops or closures that several pads have, each once.
+ * Return the stops or closures that several pads have, each once. Different closures
+ * from before protocol version 3 can share a number, and one button would end them all.
  * @template {{number: number}} Kept
  * @param {Pad[]} pads
  * @param {(pad: Pad) => Kept[]} recordsOf
@@ -79,8 +80,11 @@ export function sharedRecords(pads, recordsOf) {
   const all = pads.flatMap((pad) =>
     recordsOf(pad).map((record) => ({pad, record})),
   );
+  /** @param {typeof all} group */
+  const isOne = (group) =>
+    new Set(group.map(({record}) => JSON.stringify(record))).size === 1;
   return [...groupBy(all, ({record}) => record.number).values()]
-    .filter((group) => group.length > 1)
+    .filter((group) => group.length > 1 && isOne(group))
     .map((group) => ({
       pads: group.map(({pad}) => pad.name),
       record: group[0].record,
