@@ -354,7 +354,7 @@ export class Client {
       signal?: AbortSignal;
       /** Gets each new reason for the wait. */
       onStatus?: (status: RequestStatus) => void;
-      /** After so many milliseconds without a clearance, a landing takes the best place as divert() does, and asks there. Without this, it waits for its own pad. */
+      /** After so many milliseconds without a clearance, a landing takes the best place as divert() does, and asks there, at most six times. Without this, it waits for its own pad. */
       divertAfterMs?: number;
       /** The most that a diversion may add to the price. Without it, a diversion must cost nothing more. */
       priceMax?: Price | null;

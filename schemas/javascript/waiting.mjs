@@ -21,11 +21,14 @@ export const pace = {
   readMs: 500, // between two reads of the reservation
   retryMs: 5000, // between two requests, searches for a place, or searches for a refusal
   renewMs: 20000, // a port answers a request to take off only for 2 minutes
+  diversionsMax: 6, // pads that never clear must not make a flight pay again and again
 };
 const WINDOW_LEFT_MS = 30000; // with less, a request to land gets a new window
 const AIRBORNE = 1; // a flag
 const FLIGHT_ENDED = 8; // a flag of a landing, after end_flight
 const UNENDED = ["held", "confirmed", "cleared", "contingent", "waitlisted"];
+const UNASKED =
+  "Nothing was requested yet; requestClearance() needs no evaluator";
 // These refusals of a request pass, or the next read finds their cause.
 const PASSING = [
   "expired",
@@ -74,6 +77,7 @@ export class Waiting {
   #divertAt;
   /** @type {Fields[]} */
   #diversions = []; // the go-arounds that this call has sent
+  #moveCount = 0; // those that have moved the landing
   /** @type {Set<string>} */
   #left = new Set(); // names of places
 
@@ -103,9 +107,9 @@ export class Waiting {
         if (!(error instanceof NoAnswer) || isClosed) throw error;
         if (this.#status?.code !== "no_answer")
           this.#report({
-            state: "open",
+            state: this.#record ? "open" : "none",
             code: "no_answer",
-            text: error.message,
+            text: this.#record ? error.message : `${error.message}. ${UNASKED}`,
             stops: [],
           });
       }
@@ -147,7 +151,11 @@ export class Waiting {
 
     if (!(record.flags & AIRBORNE))
       this.#divertAt = performance.now() + this.#divertAfterMs;
-    else if (performance.now() >= this.#divertAt) await this.#divert();
+    else if (
+      performance.now() >= this.#divertAt &&
+      this.#moveCount < pace.diversionsMax
+    )
+      await this.#divert();
     return null;
   }
 
@@ -163,8 +171,10 @@ export class Waiting {
     const table = await evaluators.window(seen.port, window, deadline());
     const record = table.records.find(({id}) => hex(id) === seen.id);
 
-    if (!former) this.#firstHeight = table.height;
-    else if (
+    if (!former) {
+      this.#firstHeight = table.height;
+      this.#divertAt = performance.now() + this.#divertAfterMs;
+    } else if (
       record?.version !== former.version ||
       record.asked !== former.asked
     ) {
@@ -240,8 +250,11 @@ export class Waiting {
       else if (
         ends.has(name) &&
         [id, pair].some((each) => same(each, fields.reservation))
-      )
+      ) {
+        if (name === "go_around" && this.#isLanding)
+          await this.#withdrawBehind(op.details.version);
         throw ending(ends.get(name));
+      }
     }
 
     this.#height = last;
@@ -321,6 +334,20 @@ export class Waiting {
     }
   }
 
+  /**
+   * Repeat a colleague's go-around if a request of this call has arrived behind it.
+   * The ledger checks no version of a landing, so it has granted that request.
+   * @param {number} version
+   */
+  async #withdrawBehind(version) {
+    if (this.#seen.version < version) return;
+    try {
+      await this.#parts.client.goAround(this.#seen);
+    } catch (error) {
+      if (!(error instanceof Refused)) throw error; // else a later decision stands
+    }
+  }
+
   // The next read finds the go-around in its block, also after a lost answer.
   async #divert() {
     this.#divertAt = performance.now() + pace.retryMs;
@@ -354,6 +381,7 @@ export class Waiting {
       return; // another aircraft has taken the window first
 
     this.#left.add(placeName(before));
+    this.#moveCount++;
     const waitMs = Math.max(0, details.start - Date.now());
     this.#divertAt =
       performance.now() + Math.max(pace.retryMs, waitMs + this.#divertAfterMs);

@@ -6,6 +6,7 @@ tests sign for the ports. support/javascript/flights.mjs has the same stories.
 
 import contextlib
 import itertools
+import time
 from datetime import datetime, timedelta, timezone
 from unittest import mock
 
@@ -201,6 +202,75 @@ def test_a_landing_follows_no_move_of_a_colleague(alice, port):
         alice.go_around(landing)
     present = alice.reservation(landing)
     assert present.pad == "B" and not present.asked
+
+
+def before_first(monkeypatch, name, act):
+    """Let somebody act while the first operation of this name is on its way."""
+    submit, acts = perch.Client.submit, [act]
+
+    def delayed(client, *operations, **options):
+        if operations[0][0] == name and acts:
+            acts.pop()()
+        return submit(client, *operations, **options)
+
+    monkeypatch.setattr(perch.Client, "submit", delayed)
+
+
+def test_a_request_behind_a_colleagues_go_around_is_withdrawn(alice, port, monkeypatch):
+    landing, _ = port.approach()
+    before_first(monkeypatch, "request_clearance", lambda: alice.go_around(landing))
+    with refused("moved"):
+        wait(alice, landing)
+    assert not alice.reservation(landing).asked
+
+
+def test_a_colleagues_go_around_ends_the_policy(alice, port, new_port, monkeypatch):
+    landing, _ = port.approach(alternate_port=new_port().name, alternate_pad="B")
+    port.staff.stop_pad(port.name, "B", "a cat")
+    before_first(monkeypatch, "go_around", lambda: alice.go_around(landing))
+    with refused("moved"):
+        alice.wait_for_clearance(landing, divert_after=timedelta(0), timeout=5 * SECOND)
+    present = alice.reservation(landing)
+    assert present.port == port.name and not present.asked
+
+
+def test_a_policy_makes_only_so_many_diversions(alice, port, new_port, monkeypatch):
+    monkeypatch.setattr("perch.waiting.DIVERSIONS_MAX", 1)
+    landing, _ = port.approach(alternate_port=new_port().name, alternate_pad="B")
+    places = []
+
+    def on_divert(moved):
+        places.append(moved.pad)
+        port.staff.stop_pad(port.name, "B", "a cat")
+
+    options = dict(divert_after=timedelta(0), on_divert=on_divert)
+    with pytest.raises(perch.NoAnswer):
+        alice.wait_for_clearance(landing, timeout=2 * SECOND, **options)
+    assert places == ["B"]
+
+
+def test_the_way_to_a_new_pad_does_not_count_as_waiting(alice, port, monkeypatch):
+    landing, _ = port.approach()
+    clock = mock.Mock(wraps=time)
+    monkeypatch.setattr("perch.waiting.time", clock)
+    search = mock.Mock(wraps=perch.waiting.Places)
+    monkeypatch.setattr("perch.waiting.Places", search)
+
+    def skip_to(seconds):
+        clock.monotonic = lambda: time.monotonic() + seconds
+
+    story = ("stopped", lambda _: skip_to(11)), ("waiting", lambda _: port.clear(landing))
+    wait(alice, landing, *story, divert_after=10 * SECOND, on_divert=lambda _: skip_to(30))
+    assert search.call_count == 1
+
+
+def test_a_wait_without_an_evaluator_says_that_it_has_not_asked(alice, port, monkeypatch):
+    landing, statuses = port.book(ARRIVAL), []
+    failure = mock.Mock(side_effect=perch.NoAnswer("down"))
+    monkeypatch.setattr("perch.evaluator.Evaluators.window", failure)
+    with pytest.raises(perch.NoAnswer):
+        alice.wait_for_clearance(landing, timeout=timedelta(0), on_status=statuses.append)
+    assert statuses[0].state == "none" and "request_clearance()" in statuses[0].text
 
 
 def test_a_landing_asks_again_at_the_end_of_its_window(alice, port):

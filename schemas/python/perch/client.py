@@ -276,7 +276,7 @@ class Client:
 
         A landing waits for its own pad, unless you give `divert_after`. After so long without a
         clearance, the call takes the best place within `price_max` as divert() does, passes the
-        moved landing to `on_divert`, and asks there."""
+        moved landing to `on_divert`, and asks there. It diverts at most six times."""
         seen = self._seen_for_request(reservation, movement)
         must(
             divert_after is None or seen.movement == "arrival" and divert_after >= timedelta(0),

@@ -5,6 +5,7 @@ show who has changed a reservation, and an evaluator's history has no proof. So 
 the proved record changes, the certified blocks since the last read say why.
 """
 
+import contextlib
 import math
 import time
 from collections.abc import Callable
@@ -27,6 +28,7 @@ if TYPE_CHECKING:
 READ_S = 0.5  # between two reads of the reservation
 RETRY_S = 5  # between two requests, searches for a place, or searches for a refusal
 RENEW_S = 20  # a port answers a request to take off only for 2 minutes
+DIVERSIONS_MAX = 6  # pads that never clear must not make a flight pay again and again
 WINDOW_LEFT_MS = 30_000  # with less, a request to land gets a new window
 FLIGHT_ENDED = 8  # a flag of a landing, after end_flight
 # These refusals of a request pass, or the next read finds their cause.
@@ -39,9 +41,17 @@ TAKE_OFF_ENDS = LANDING_ENDS | {
     "revoke": "withdrawn",
 }
 
+UNASKED = "Nothing was requested yet; request_clearance() needs no evaluator"
+
 
 def ending(code: str) -> Refused:
     return Refused(code, status_of("closed", code).text)
+
+
+def move_of(fields: Fields) -> tuple[object, ...]:
+    """Return what tells go-arounds apart. One to the alternate names no place."""
+    names = "reservation", "version", "port", "pad", "start"
+    return tuple(fields.get(name) or None for name in names)
 
 
 class Waiting:
@@ -74,7 +84,8 @@ class Waiting:
     ) -> None:
         self.divert_after_s, self.price_max, self.on_divert = after_s, price_max, on_divert
         self.divert_at = time.monotonic() + after_s
-        self.diversions: list[Fields] = []  # the go-arounds that this call has sent
+        self.sent: set[tuple[object, ...]] = set()  # this call's go-arounds
+        self.diversions = 0  # those that have moved the landing
         self.left: set[tuple[str, str]] = set()  # ports and pads
 
     def run(self, deadline: float) -> Reservation:
@@ -84,7 +95,11 @@ class Waiting:
                     return cleared
             except NoAnswer as error:
                 if self.status is None or self.status.code != "no_answer":
-                    self.report(RequestStatus("open", "no_answer", str(error)))
+                    self.report(
+                        RequestStatus("open", "no_answer", str(error))
+                        if self.record
+                        else RequestStatus("none", "no_answer", f"{error}. {UNASKED}")
+                    )
             if time.monotonic() >= deadline:
                 advice = "" if self.is_landing else ", so the aircraft may start: call abort()"
                 raise NoAnswer(f"no clearance has come in time. The request may be open{advice}")
@@ -110,7 +125,7 @@ class Waiting:
         self.report(self.status_in(table))
         if not record["flags"] & AIRBORNE:
             self.divert_at = time.monotonic() + self.divert_after_s
-        elif time.monotonic() >= self.divert_at:
+        elif time.monotonic() >= self.divert_at and self.diversions < DIVERSIONS_MAX:
             self.divert()
         return None
 
@@ -126,6 +141,7 @@ class Waiting:
 
         if not self.record:
             self.first_height = table.height
+            self.divert_at = time.monotonic() + self.divert_after_s
         elif any(record.get(name) != self.record[name] for name in ("version", "asked")):
             self.follow(record, table.height)
             if self.seen is not seen:  # this call has diverted it
@@ -174,11 +190,11 @@ class Waiting:
                 continue
             if op.name == "stop_pad" and op.fields["port"] == self.seen.port:
                 was_stopped |= op.fields["pad"] in ("", self.seen.pad)
-            elif op.name == "go_around" and any(
-                each.items() <= op.fields.items() for each in self.diversions
-            ):
+            elif op.name == "go_around" and move_of(op.fields) in self.sent:
                 moves.append(op.details)
             elif op.name in ends and op.fields["reservation"] in flight:
+                if op.name == "go_around" and self.is_landing:
+                    self.withdraw_behind(op.details["version"])
                 raise ending(ends[op.name])
 
         self.height = height
@@ -233,13 +249,20 @@ class Waiting:
         else:  # a change that ends this request must show in the next read
             self.record = {**self.record, "asked": -1}
 
+    def withdraw_behind(self, version: int) -> None:
+        """Repeat a colleague's go-around if a request of this call has arrived behind it. The
+        ledger checks no version of a landing, so it has granted that request."""
+        if self.seen.version >= version:
+            with contextlib.suppress(Refused):  # a later decision stands
+                self.client.go_around(self.seen)
+
     def divert(self) -> None:
         """The next read finds the go-around in its block, also after a lost answer."""
         self.divert_at = time.monotonic() + RETRY_S
         places = Places(self.client, self.seen, self.price_max)
         # A port's rule, such as one about the wind, holds for its other pads, too.
         if fields := places.best(self.left, may_stay=self.refusal != "port_rule"):
-            self.diversions.append(fields)
+            self.sent.add(move_of(fields))
             try:
                 self.client.submit(("go_around", fields))
             except Refused as refused:
@@ -258,7 +281,8 @@ class Waiting:
             return  # another aircraft has taken the window first
 
         self.left.add((before.port, before.pad))
+        self.diversions += 1
+        if self.on_divert:  # this may return only when the aircraft is there
+            self.on_divert(self.seen)
         wait_s = max(0, details["start"] - now_ms()) / 1000
         self.divert_at = time.monotonic() + max(RETRY_S, wait_s + self.divert_after_s)
-        if self.on_divert:
-            self.on_divert(self.seen)

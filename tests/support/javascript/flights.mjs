@@ -232,6 +232,31 @@ test("a policy diverts to another pad, and then to the alternate", async (t) => 
   assert.deepEqual(places, [`${port}/B`, `${other.port}/B`]);
 });
 
+test("a request behind a colleague's go-around is withdrawn", async (t) => {
+  const {alice, approach} = await newPort(t);
+  const [landing] = await approach();
+  const request = alice.requestClearance.bind(alice);
+  alice.requestClearance = async (...words) => {
+    await alice.goAround(landing);
+    return request(...words);
+  };
+  await assert.rejects(wait(alice, landing, []), {code: "moved"});
+  assert(!(await alice.reservation(landing)).asked);
+});
+
+test("a policy makes only so many diversions", async (t) => {
+  const {diversionsMax} = pace;
+  pace.diversionsMax = 0;
+  t.after(() => Object.assign(pace, {diversionsMax}));
+  const {alice, approach} = await newPort(t);
+  const [landing] = await approach();
+  await assert.rejects(
+    alice.waitForClearance(landing, {divertAfterMs: 0, timeoutMs: 500}),
+    /in time/,
+  );
+  assert.equal((await alice.reservation(landing)).pad, "A");
+});
+
 test("a diversion takes the earliest window", async (t) => {
   const {alice, book, approach} = await newPort(t);
   const [landing] = await approach();
