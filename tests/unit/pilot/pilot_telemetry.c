@@ -105,12 +105,12 @@ TEST(a_landing_awaits_its_report_through_a_drift_or_a_boot_without_a_fix)
 	}
 }
 
-TEST(a_circle_that_crosses_an_offered_pad_does_not_accept_it)
+TEST(a_circle_that_crosses_a_colleagues_pad_does_not_ask_there)
 {
 	leave();
 	run_to(MINUTE);
 	ledger.is_blocked = true;
-	offer(OSHIMA);
+	send_to(OSHIMA);
 	run_for(SECOND);
 	aircraft.mode = FLIGHT_PILOT;
 	aircraft.is_near = aircraft.is_paused = true;
