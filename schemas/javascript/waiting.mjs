@@ -136,6 +136,9 @@ export class Waiting {
       throw unconfirmed(this.#seen);
 
     this.#options.signal?.throwIfAborted();
+    // A stop ends a request to take off, so ask right after it.
+    if (!this.#isLanding && padIn(table, record.pad).stops.length > 0)
+      this.#askedAt = -Infinity;
     if (this.#isRequestDue(table)) await this.#request();
     else if (performance.now() >= this.#explainAt && record.asked) {
       const {evaluators, deadline} = this.#parts;

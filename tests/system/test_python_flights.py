@@ -80,7 +80,9 @@ class Port:
     def clear(self, reservation):
         def attempt():
             records = self.staff.ask("timetable", port=self.name)["reservations"]
-            (record,) = (each for each in records if each["id"].hex() == reservation.id)
+            record = next((each for each in records if each["id"].hex() == reservation.id), None)
+            if record is None:  # the evaluator lags
+                return None
             fields = {name: record[name] for name in ("nonce", "movement")}
             is_landing = record["movement"] == ARRIVAL
             fields |= (

@@ -116,6 +116,8 @@ class Waiting:
         if record["state"] != CONFIRMED and not (self.is_landing and record["state"] == CONTINGENT):
             raise Refused("state", f"the reservation is {self.seen.state}, not confirmed")
 
+        if not self.is_landing and table.pad(record["pad"])["stops"]:
+            self.asked_at = -math.inf  # the stop has ended the request: ask right after it
         if self.is_request_due(table):
             self.request()
         elif time.monotonic() >= self.explain_at and record["asked"]:
