@@ -9,7 +9,7 @@ static const struct setting own[] = {
 	{"number", "N",
 		"number of the closure (default: your only closure there, "
 		"which needs an evaluator)"},
-	{"planned", NULL, "without --number: call off a planned closure"},
+	{"planned", NULL, "without --number: look only at planned closures"},
 	{0},
 };
 
