@@ -53,7 +53,7 @@ NAMED = [
     ),
     (
         "A request from before its arrival starts the aircraft",
-        "core/clear.c",
+        "core/query.c",
         "asked + CORE_SKEW_MS < core->pads[reservation->pad].stands_since;",
         "false;",
     ),

@@ -77,17 +77,6 @@ static bool is_blocked(
 	       core_measured_obstacle(core, reservation) != OBSTACLE_NONE;
 }
 
-/* True if the request must not start the aircraft, because nobody may expect
- * that any more. The ledger itself ends a request after an abort or a stop. */
-static bool is_old_request(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	int64_t asked = reservation->ledger.asked;
-
-	return core->now - asked > CORE_REQUEST_MS ||
-	       asked + CORE_SKEW_MS < core->pads[reservation->pad].stands_since;
-}
-
 /* Return why the reservation's window or pad forbids a clearance, or
  * OBSTACLE_NONE. */
 static enum core_obstacle slot_obstacle(
@@ -143,7 +132,7 @@ static enum core_obstacle find_obstacle(
 		return obstacle;
 	if (core_is_reported(&core->pads[reservation->pad]))
 		return OBSTACLE_RECOVERING;
-	if (!is_arrival && is_old_request(core, reservation))
+	if (!is_arrival && core_is_old_request(core, reservation))
 		return OBSTACLE_OLD_REQUEST;
 	return is_unready(core, reservation) ? OBSTACLE_UNREADY : OBSTACLE_NONE;
 }

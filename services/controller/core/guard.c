@@ -377,6 +377,23 @@ static bool contradicts_staff(struct core *core, size_t pad)
 	       !is_about_to_leave(core, pad);
 }
 
+/* True if a pilot says that the object on the pad is an aircraft, and wants to
+ * take off. A mere booking says nothing: its aircraft may be elsewhere. */
+static bool asks_to_leave(const struct core *core, size_t pad)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		const struct core_reservation *take_off =
+			&core->reservations[i];
+
+		if (take_off->pad == pad &&
+			take_off->ledger.movement == PERCH_DEPARTURE &&
+			core_is_waiting(core, take_off) &&
+			!core_is_old_request(core, take_off))
+			return true;
+	}
+	return false;
+}
+
 /* True if a landing waits because of an object of which the ledger knows
  * nothing, such as a crate. Without a report, its pilot would see a free pad.
  */
@@ -386,8 +403,7 @@ static bool hides_obstacle(struct core *core, size_t pad)
 
 	if (!core_is_mere_object(&p->state) || p->ledger.blocked ||
 		core->now - p->stands_since < CORE_UNKNOWN_MS ||
-		core_occupant(core, pad) != NULL ||
-		is_about_to_leave(core, pad))
+		core_occupant(core, pad) != NULL || asks_to_leave(core, pad))
 		return false;
 
 	for (size_t i = 0; i < core->count; i++) {

@@ -208,6 +208,15 @@ bool core_is_waiting(
 		       r->start <= core->now && core->now < r->end);
 }
 
+bool core_is_old_request(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	int64_t asked = reservation->ledger.asked;
+
+	return core->now - asked > CORE_REQUEST_MS ||
+	       asked + CORE_SKEW_MS < core->pads[reservation->pad].stands_since;
+}
+
 bool core_could_be(
 	const struct core_reservation *reservation, const char *aircraft)
 {

@@ -64,6 +64,10 @@ bool core_is_last_moment(const struct core *core, int64_t time);
 /* True if the reservation is cleared, or its operator waits for that now. */
 bool core_is_waiting(
 	const struct core *core, const struct core_reservation *reservation);
+/* True if the request must not start the aircraft, because nobody may expect
+ * that any more. The ledger itself ends a request after an abort or a stop. */
+bool core_is_old_request(
+	const struct core *core, const struct core_reservation *reservation);
 /* True if the reservation can be for the aircraft with this name. An empty name
  * matches every name. */
 bool core_could_be(

@@ -138,9 +138,16 @@ TEST(a_crate_is_reported_while_a_landing_waits_for_its_pad)
 		tx.state.refusal, "an unknown object is on the pad");
 	grant(&tx, NULL);
 
-	/* The object may be an aircraft, which must be able to leave. */
-	add_reservation(PAD_A, "JA02", PERCH_DEPARTURE);
+	/* A booked take-off does not make the object an aircraft. */
+	struct perch_reservation *take_off =
+		add_reservation(PAD_A, "JA02", PERCH_DEPARTURE);
+	fixture.actions.count = 0;
 	send_ledger();
+	pass_time(2 * CORE_RECOVER_MS);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_USABLE));
+
+	/* Its pilot's request does, and an aircraft must be able to leave. */
+	request_clearance(take_off);
 	pass_time(CORE_RECOVER_MS);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_USABLE));
 }
