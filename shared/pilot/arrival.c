@@ -94,14 +94,25 @@ static bool is_expected(struct pilot *pilot)
 	       pilot_is_own(pilot, &leg->reservation.id);
 }
 
+/* True if the aircraft is back on its first pad, whose port has missed the hop
+ * and says that it has stayed. That port will report no landing. */
+static bool is_hop_missed(const struct pilot *pilot, const struct site *here)
+{
+	const struct pilot_leg *legs = pilot->flight.legs;
+
+	return (legs[LEG_LANDING].reservation.flags & PERCH_DISPUTED) != 0 &&
+	       site_is_booked(here, &legs[LEG_TAKE_OFF].reservation);
+}
+
 /* Wait for the port's report, or give back the landing of an aircraft that is
  * down elsewhere. Return true when that is done. */
 static bool close_landing(struct pilot *pilot, const struct site *here)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
 	bool awaits_report = !leg->was_on_pad && !leg->is_left_over &&
-			     here != NULL &&
-			     site_is_booked(here, &leg->reservation);
+			     !pilot->flight.has_ended_landing && here != NULL &&
+			     site_is_booked(here, &leg->reservation) &&
+			     !is_hop_missed(pilot, here);
 
 	if (!awaits_report && !is_expected(pilot))
 		return true;

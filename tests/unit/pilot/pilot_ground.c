@@ -383,6 +383,23 @@ TEST(a_landing_that_its_port_never_reports_is_kept_and_has_no_known_result)
 	assert_int_equal(SENT(END_FLIGHT).count + SENT(CANCEL).count, 0);
 }
 
+TEST(a_return_ends_its_own_flight_once_the_port_says_that_it_has_stayed)
+{
+	leave();
+	run_to(MINUTE);
+	strcpy(landing->port, "haneda");
+	change(landing, PERCH_OP_DECLARE_EMERGENCY, PERCH_CONTINGENT);
+	touch_down(pads[HANEDA].position);
+	run_for(30 * SECOND);
+	assert_int_equal(SENT(END_FLIGHT).count, 0);
+
+	landing->flags |= PERCH_DISPUTED;
+	change(landing, PERCH_OP_STAYED, PERCH_CONTINGENT);
+	run_for(15 * SECOND);
+	assert_int_equal(SENT(END_FLIGHT).count, 1);
+	assert_string_equal(host.ending.word, "landed_elsewhere");
+}
+
 /* No port sees this flight. */
 static void hop_into_field(void)
 {
