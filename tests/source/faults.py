@@ -691,7 +691,7 @@ FAULTS = [
     # A stolen device takes the last nonce of a landing.
     (
         CONTRACT + "ops/request_clearance.c",
-        "op->nonce > flight_nonce_max(state, self)",
+        "op->nonce > flight_nonce_max_v2(context->state, self)",
         "false",
         "unit_devices no_device_uses_up_the_nonces_of_a_landing",
     ),
