@@ -416,6 +416,10 @@ class Parser:
                 if word != "limit" and getattr(rule, word) == getattr(other, word):
                     raise SchemaError(place, f"{word} {rest[0]} is '{other.name}' already")
         self.notes = []
+        self.check_annotations(rule)
+
+    @staticmethod
+    def check_annotations(rule):
         if rule.op and not rule.roles:
             raise SchemaError(rule.place, f"who may sign '{rule.name}'?")
         if {"operator", "controller"} & set(rule.roles) and not rule.devices:
