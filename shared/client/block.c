@@ -120,14 +120,6 @@ bool block_reader_next(struct block_reader *reader, struct perch_op *out,
 	}
 }
 
-struct perch_id block_reader_tx(const struct block_reader *reader)
-{
-	struct perch_id id;
-
-	memcpy(&id, &reader->tx.body.id, sizeof(id));
-	return id;
-}
-
 struct perch_key block_reader_signer(const struct block_reader *reader)
 {
 	struct perch_key key;

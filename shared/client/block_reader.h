@@ -21,9 +21,7 @@ void block_reader_start(
 /* Read the next operation, like perch_block_op_at. False: there is none. */
 bool block_reader_next(struct block_reader *reader, struct perch_op *out,
 	struct perch_outcome *outcome);
-/* Return the id of the transaction of the operation that was read last. */
-struct perch_id block_reader_tx(const struct block_reader *reader);
-/* Return that transaction's signer. */
+/* Return the signer of the operation that was read last. */
 struct perch_key block_reader_signer(const struct block_reader *reader);
 
 #endif
