@@ -113,12 +113,14 @@ static enum refusal land_late(struct naive *naive, struct naive_entry *self)
 {
 	struct naive_window to = {
 		self->port, self->pad, naive->now, naive->now + 3 * MINUTE};
+	time_ms cleared_until = self->until;
 
 	if (naive_is_open(naive, &to) &&
 		naive_conflict(naive, &to, self) == NULL) {
 		naive_pay_move(naive, self, &to);
 		self->movement = 2;
 		naive_move(naive, self, &to, RESERVATION_CONFIRMED);
+		self->until = cleared_until;
 		return REFUSAL_GRANTED;
 	}
 	if (self->state == RESERVATION_CONFIRMED && naive->now < self->end)

@@ -230,6 +230,7 @@ static enum refusal land_late(struct op_context *context, uint32_t index)
 	struct reservation *self = reservation_at(state, index);
 	const struct window to = {self->port, self->pad, context->now,
 		context->now + LATE_LANDING_MS};
+	time_ms cleared_until = self->until;
 
 	if (pad_is_free_for(state, index, &to, NULL)) {
 		deal_relocate(state, index, &to, RESERVATION_CONFIRMED,
@@ -238,6 +239,11 @@ static enum refusal land_late(struct op_context *context, uint32_t index)
 		self->movement = MOVEMENT_ARRIVAL;
 		reservation_set_window(state, index, &to, RESERVATION_CONFIRMED,
 			&context->cause);
+
+		/* A wallet without its radio asks after the touchdown, too. So
+		 * the last clearance still covers a late report. */
+		reservation_begin_edit(state, index)->until = cleared_until;
+		reservation_end_edit(state, index, RESERVATION_CONFIRMED, NULL);
 		return REFUSAL_GRANTED;
 	}
 

@@ -144,6 +144,25 @@ TEST(a_late_aircraft_gets_the_next_minutes)
 	}
 }
 
+TEST(the_next_minutes_keep_the_clearance_of_an_unreported_touchdown)
+{
+	needs_version_3();
+	for (int is_after = 0; is_after < 2; is_after++) {
+		ledger_restart(&state_limits_small);
+		struct id id = approach_east();
+		time_ms touchdown =
+			(time_ms)record_at(&id).until - 1 + is_after;
+
+		next_block((time_ms)record_at(&id).end - f->now);
+		GRANT(request_clearance(ALICE, &id, 1));
+		assert_int_equal(record_at(&id).end, f->now + 3 * MINUTE);
+		assert_sound();
+
+		GRANT(landed_at(touchdown, TOWER, "east", "a", &id, "X1"));
+		assert_int_equal(pad_named("east", "a").incursions, is_after);
+	}
+}
+
 TEST(a_late_aircraft_takes_no_slot_of_another)
 {
 	needs_version_3();
