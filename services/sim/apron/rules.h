@@ -53,6 +53,7 @@ void rules_on_wipe(struct apron *apron, struct apron_port *port);
  */
 void rules_on_report(struct apron *apron, struct apron_pad *pad,
 	struct apron_aircraft *aircraft, const struct apron_report *report);
+void rules_on_stop(struct apron *apron, struct apron_pad *pad);
 /* A controller has revoked this reservation. */
 void rules_on_withdrawal(
 	struct apron *apron, const struct apron_booking *before);

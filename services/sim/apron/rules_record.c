@@ -49,6 +49,15 @@ void rules_on_movement(struct apron *apron, struct apron_pad *pad,
 		.is_checked = is_crowded};
 }
 
+/* The ledger dates a stop by its block. In a stall, that can be long before the
+ * stop is final, and so before a movement that nobody could have stopped. */
+void rules_on_stop(struct apron *apron, struct apron_pad *pad)
+{
+	if (pad->movement_count > 0 &&
+		state_time(apron->state) <= last_movement(pad)->at)
+		last_movement(pad)->was_cleared = false;
+}
+
 /* A movement counts as measured if a running controller with a working sensor
  * has watched the pad before and after it. */
 static void check_measured(struct apron *apron, struct apron_pad *pad)

@@ -3,6 +3,7 @@
 
 #include "contract/keys.h"
 #include "ledger.h"
+#include "rules.h"
 #include "story.h"
 
 enum {
@@ -222,6 +223,7 @@ static void enter(struct apron *apron, const struct apron_letter *letter,
 			read_number(&record.pads[i], &letter->tx.wallet),
 			is_lax};
 		note_stops(apron, pad);
+		rules_on_stop(apron, pad);
 		story_add(apron, pad, NULL,
 			"ledger: worker %zu has said stop, and walks onto the "
 			"pad",
@@ -244,6 +246,7 @@ static void on_button(struct apron *apron, const struct op_stop_pad *op)
 	state_port_at(apron->state, pad->port->index, &record);
 	if (stop->since == 0)
 		stop->since = apron->now;
+	rules_on_stop(apron, pad);
 	stop->renewed_at = apron->now;
 	stop->number = read_number(&record.pads[pad->index], &pad->port->key);
 	note_stops(apron, pad);
