@@ -677,6 +677,21 @@ def test_closes_pads(cluster, service):
     )
 
 
+def test_the_end_of_a_repair_leaves_the_closure_of_the_port(cluster):
+    service = Service(cluster, "opener", "--controller", cluster.dir / "keys/kansai.key")
+    for more in "--pad B --reason repair", "--all-pads --reason wind":
+        cluster.wallet("kansai", f"close-pad --port kansai --until +1m {more}")
+
+    alice = Caller(service, "alice")
+    until(lambda: "kansai.C" in alice.ports(activeStatus="3,4"), 20, "the closures")
+    for pads in "ABC", "AC":
+        alice.ok("PUT", "/info", {"dronePortId": "kansai.B", "activeStatus": 2})
+        (wind,) = cluster.wallet("bob", "inquire kansai")["closures"]
+        assert (wind["reason"], wind["pads"]) == ("wind", list(pads))
+    cluster.wallet("kansai", "open-pad --port kansai --all-pads")
+    service.stop()
+
+
 def test_weather(cluster, service):
     alice, now = Caller(service, "alice"), (time.time() - EPOCH) / 60
 

@@ -154,23 +154,32 @@ static bool has_closure(
 	return false;
 }
 
-/* End the port's closures that are in force, or else cancel its plans. If only
- * the authority has closed the pad, the ledger refuses and says why. */
-static void write_opening(struct perch_tx *tx, const char *port,
-	const struct perch_pad *pad, time_ms now)
+/* End the port's closures that are in force, or else cancel its plans. The end
+ * of a repair must not open the pad in a storm, so a closure of the whole port
+ * ends only if the pad has none of its own. If only the authority has closed
+ * the pad, the ledger refuses and says why. */
+static void write_opening(
+	struct perch_tx *tx, const struct named_pad *named, time_ms now)
 {
+	const struct perch_pad *pad = &named->port.pads[named->pad];
+	const char *port = named->port.name;
 	const struct perch_closure *present =
 		perch_pad_closure(pad, now, now + 1);
 	bool is_closed = !pad->open || present != NULL;
 
 	if (!pad->open)
 		CHECK(perch_tx_open_pad(tx, port, pad->name, 0) == PERCH_OK);
-	for (size_t i = 0; i < pad->closures_count; i++) {
-		const struct perch_closure *one = &pad->closures[i];
+	for (int shared = 0; shared < 2 && (!shared || tx->op_count == 0);
+		shared++) {
+		for (size_t i = 0; i < pad->closures_count; i++) {
+			const struct perch_closure *one = &pad->closures[i];
 
-		if (is_own(one, now) && (one->from <= now || !is_closed))
-			CHECK(perch_tx_open_pad(tx, port, pad->name,
-				      one->number) == PERCH_OK);
+			if (is_own(one, now) &&
+				(one->from <= now || !is_closed) &&
+				is_shared(named, one) == shared)
+				CHECK(perch_tx_open_pad(tx, port, pad->name,
+					      one->number) == PERCH_OK);
+		}
 	}
 	if (tx->op_count == 0 && present != NULL)
 		CHECK(perch_tx_open_pad(tx, port, pad->name, present->number) ==
@@ -238,7 +247,7 @@ static void write_closure(struct perch_tx *tx,
 	perch_tx_start(tx, PERCH_ALL);
 	if (status < STATUS_NOT_USABLE) {
 		if (status != 0 && !request->is_granted)
-			write_opening(tx, port, pad, now);
+			write_opening(tx, named, now);
 		return;
 	}
 	if (request->is_granted || until <= now ||
