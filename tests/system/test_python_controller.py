@@ -201,6 +201,12 @@ def test_an_emergency_ends_a_take_off_in_its_group(declared):
     assert tasks_of(take_off, emergency("Y") | declared, port=port) == [(Unreported, "X")]
 
 
+def test_the_aircraft_on_the_pad_leaves_before_an_emergency():
+    stay, take_off = record("Y", state=OCCUPIED, asked=0), record("Y", movement=DEPARTURE)
+    assert (Request, "Y") in tasks_of(emergency("X"), stay, take_off, port=running_port())
+    assert (Request, "Y") not in tasks_of(emergency("X", "B"), stay, take_off, port=running_port())
+
+
 def test_a_landing_goes_on_in_an_emergency():
     port = running_port()
     tasks_of(cleared("X"), port=port)

@@ -303,8 +303,9 @@ class PortState:
         if is_landing:
             return not on_pad and all(each["departing_until"] <= now for each in group)
 
-        # No aircraft may climb into the approach of an emergency.
-        declared = [self.records[key] for key in self.emergencies]
+        # No aircraft may climb into the approach of an emergency, unless it frees its pad.
+        emergencies = (self.records[key] for key in self.emergencies)
+        declared = [each for each in emergencies if each["pad"] != pad["name"]]
         return on_pad <= {record["aircraft"]} and not any(
             self.group(each["pad"]) == pad["group"] and now < each["end"] for each in declared
         )

@@ -295,6 +295,15 @@ enum core_obstacle core_measured_obstacle(
 		       : OBSTACLE_OCCUPIED;
 }
 
+/* True if a landing cannot begin until this take-off has freed its pad. */
+static bool waits_for_take_off(const struct core_reservation *landing,
+	const struct core_reservation *self)
+{
+	return self->ledger.movement == PERCH_DEPARTURE &&
+	       landing->pad == self->pad &&
+	       (landing->ledger.flags & PERCH_AIRBORNE) != 0;
+}
+
 bool core_group_is_contingent(
 	const struct core *core, const struct core_reservation *self)
 {
@@ -306,7 +315,8 @@ bool core_group_is_contingent(
 			r->start <= core->now + core->port.before &&
 			core->now < r->end &&
 			strcmp(r->aircraft, self->ledger.aircraft) != 0 &&
-			core_same_group(core, self->pad, other->pad))
+			core_same_group(core, self->pad, other->pad) &&
+			!waits_for_take_off(other, self))
 			return true;
 	}
 	return false;

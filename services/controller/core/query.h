@@ -90,7 +90,7 @@ bool core_group_is_cleared(
 enum core_obstacle core_measured_obstacle(
 	const struct core *core, const struct core_reservation *reservation);
 /* True if another aircraft's contingent window has the approach now. The ledger
- * then refuses each clearance there. */
+ * then refuses this clearance. The aircraft on that window's pad may leave. */
 bool core_group_is_contingent(
 	const struct core *core, const struct core_reservation *self);
 /* ---- flights ---- */

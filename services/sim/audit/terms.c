@@ -262,6 +262,10 @@ bool audit_group_is_contingent(
 	for (size_t i = 0; i < audit->count; i++) {
 		const struct perch_reservation *r = audit->listed[i]->r;
 
+		if (audit->listed[i]->pad == flight->pad &&
+			(r->flags & PERCH_AIRBORNE) != 0 &&
+			!audit_is_landing(flight))
+			continue;
 		if (r->state == PERCH_CONTINGENT &&
 			r->start - audit->core->port.before <= audit->clock &&
 			audit->clock < r->end &&

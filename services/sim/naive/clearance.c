@@ -65,6 +65,9 @@ static bool is_busy(const struct naive *naive, const struct naive_entry *self,
 		if (at->pad == self->pad && naive_is_on_pad(at) &&
 			(!same || movement == 2))
 			return true;
+		if (naive->protocol.version >= 3 && movement == 1 &&
+			at->pad == self->pad && at->airborne)
+			continue;
 		if (at->state == RESERVATION_CONTINGENT && !same &&
 			at->start - before <= naive->now &&
 			naive->now < at->end)

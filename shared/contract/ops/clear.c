@@ -114,10 +114,21 @@ static bool has_same_aircraft(const struct state *state,
 		reservation_aircraft(state, a), reservation_aircraft(state, b));
 }
 
+/* True if a landing cannot begin until this take-off has freed its pad. */
+static bool waits_for_take_off(const struct state *state,
+	const struct reservation *landing, const struct reservation *self,
+	uint64_t movement)
+{
+	if (!rule_active(state, RULE_TAKE_OFF_FIRST))
+		return false;
+	return movement == MOVEMENT_DEPARTURE && landing->pad == self->pad &&
+	       (landing->flags & FLAG_AIRBORNE) != 0;
+}
+
 /* A contingent reservation (such as an emergency) blocks the approach for other
  * aircraft during its window. */
-static bool approach_is_blocked(
-	const struct state *state, const struct reservation *self)
+static bool approach_is_blocked(const struct state *state,
+	const struct reservation *self, uint64_t movement)
 {
 	time_ms latest = state->time + state->ports[self->port].before;
 	struct group_reader reader = {
@@ -133,7 +144,8 @@ static bool approach_is_blocked(
 
 		if (other->state == RESERVATION_CONTINGENT &&
 			state->time < other->end &&
-			!has_same_aircraft(state, other, self))
+			!has_same_aircraft(state, other, self) &&
+			!waits_for_take_off(state, other, self, movement))
 			return true;
 	}
 	return false;
@@ -163,7 +175,7 @@ static enum refusal check_pad(const struct state *state,
 		port->groups[pad->group].cleared != TABLE_NONE ||
 		group_has_departing(
 			port, pad->group, state->time, is_own ? pad : NULL) ||
-		approach_is_blocked(state, self))
+		approach_is_blocked(state, self, movement))
 		return REFUSAL_PAD_BUSY;
 	while ((index = occupant_next(state, &walk)) != TABLE_NONE) {
 		if (movement == MOVEMENT_ARRIVAL ||

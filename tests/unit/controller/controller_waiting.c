@@ -113,6 +113,32 @@ TEST(the_aircraft_on_the_pad_leaves_before_a_landing_in_the_same_window)
 	assert_string_equal(submitted_tx(CORE_TX_CLEAR).aircraft, "JA01");
 }
 
+TEST(the_aircraft_on_the_pad_leaves_before_an_emergency)
+{
+	struct perch_reservation *emergency = begin_in_the_air();
+	struct perch_reservation *beside =
+		add_reservation(PAD_B, "JA03", PERCH_DEPARTURE);
+	struct perch_reservation *take_off =
+		add_reservation(PAD_A, "JA02", PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA02", false);
+	set_pad(PAD_B, "JA03", false);
+	declare_emergency(emergency, false);
+	request_clearance(beside);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+
+	clear(take_off);
+	set_pad(PAD_A, NULL, true);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	struct core_tx departed = submitted_tx(CORE_TX_DEPARTED);
+	grant(&departed, &(struct perch_outcome){
+				 .has_fact = true, .state = PERCH_RELEASED});
+	const struct core_action *order =
+		find_action(ACTION_MOVE, CORE_TX_NONE);
+	assert_non_null(order);
+	assert_string_equal(order->movement.aircraft, "JA01");
+}
+
 TEST(an_old_network_gets_no_clearance_and_no_order)
 {
 	struct perch_reservation *r = begin_in_the_air();

@@ -144,3 +144,25 @@ TEST(a_take_off_that_overlaps_gets_no_further_window)
 	assert_int_equal(record_at(&id).flags, 0);
 	assert_sound();
 }
+
+TEST(the_aircraft_on_the_pad_leaves_before_an_emergency)
+{
+	struct id landing = wait_for_bob();
+
+	GRANT(emergency(ALICE, &landing, "east", "a"));
+	next_block(1000);
+	GRANT(bob_leaves(f->now, f->now + MINUTE));
+	struct id take_off = granted_id();
+	GRANT(request_clearance(BOB, &take_off, 1));
+
+	/* On the group's other pad, the emergency can land at any moment. */
+	next_block(1000);
+	GRANT(emergency(ALICE, &landing, "east", "b"));
+	assert_int_equal(
+		clear(TOWER, &take_off, MOVEMENT_DEPARTURE), REFUSAL_PAD_BUSY);
+
+	next_block(1000);
+	GRANT(emergency(ALICE, &landing, "east", "a"));
+	GRANT(clear(TOWER, &take_off, MOVEMENT_DEPARTURE));
+	assert_sound();
+}
