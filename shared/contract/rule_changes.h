@@ -78,6 +78,9 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 		"`leave_early` raises the version even if it moves nothing")   \
 	X(TAKE_OFF_FIRST, 3,                                                   \
 		"a take-off may overlap a landing that waits for its pad")     \
+	X(REPEAT_KEEPS_TIME, 3,                                                \
+		"a repeated request does not restart the port's time to "      \
+		"answer")                                                      \
 	X(FEW_MOVES, 3,                                                        \
 		"an operator moves a landing from a usable pad to another "    \
 		"pad group at most twice in 2 minutes")                        \

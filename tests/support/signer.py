@@ -100,7 +100,7 @@ class Signer:
     def request(self, reservation, **fields):
         """Request a clearance as a pilot who has just looked at the reservation, and return
         the word of the code. A slot for either movement is taken for a landing. `fields`
-        replace what the pilot has seen. The requests of a reservation get the nonces 1, 2, ..."""
+        replace what the pilot has seen. Only a request that is not open yet gets a new nonce."""
         guess = {"movement": ARRIVAL, "port": "unknown", "pad": "unknown"}
 
         def ask():

@@ -198,23 +198,23 @@ def test_bad_clearances():
             return who.do("op_clear", **clear_fields(landing, nonce, **other))[0]
 
         landing = alice.reserve("naha", "A", 1, 240, "JA04", 2)
-        for nonce in 1, 2:
-            assert alice.request(landing) == "granted", f"request {nonce}"
+        for attempt in "a request", "its repetition":
+            assert alice.request(landing) == "granted", attempt
         until(lambda: signer.now_ms() >= window_start(cluster, landing), 10, "its window")
         # Refused: the pad was not measured, or too long ago; an aircraft is on
-        # it; the number is that of an old request; the signer is not the port's
+        # it; the number is not the request's; the signer is not the port's
         # controller.
-        assert clear(naha, 2, pad_state=0) == "pad_stale", "unknown pad"
-        assert clear(naha, 2, measured=signer.now_ms() - 6000) == "pad_stale", "measured 6 s ago"
-        assert clear(naha, 2, measured=0) == "pad_stale", "never measured"
-        assert clear(naha, 2, pad_state=2, on_pad="X") == "pad_busy", "somebody on it"
-        assert clear(naha, 1) == "nonce", "an old nonce"
-        assert clear(haneda, 2) == "not_controller", "another port's"
-        assert clear(alice, 2) == "role", "an operator"
+        assert clear(naha, 1, pad_state=0) == "pad_stale", "unknown pad"
+        assert clear(naha, 1, measured=signer.now_ms() - 6000) == "pad_stale", "measured 6 s ago"
+        assert clear(naha, 1, measured=0) == "pad_stale", "never measured"
+        assert clear(naha, 1, pad_state=2, on_pad="X") == "pad_busy", "somebody on it"
+        assert clear(naha, 2) == "nonce", "another nonce"
+        assert clear(haneda, 1) == "not_controller", "another port's"
+        assert clear(alice, 1) == "role", "an operator"
         assert history(cluster, landing) == [CONFIRMED]
         # A clearance is granted once, and permits one landing.
-        assert clear(naha, 2) == "granted", "the clearance"
-        assert clear(naha, 2) in ("state", "nonce"), "a second one"
+        assert clear(naha, 1) == "granted", "the clearance"
+        assert clear(naha, 1) in ("state", "nonce"), "a second one"
         fact = {
             "port": "naha",
             "pad": "A",

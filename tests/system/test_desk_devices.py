@@ -233,9 +233,9 @@ def a_colleague_takes_over(phone, landing):
     assert not phone.read("#notices .bad"), phone.read("#notices")
     phone.press(f'.flight a.fly[href$="{landing}"]')
     phone.shows("other_asked")
-    nonce = phone.row(landing)["nonce"]
+    asked = phone.row(landing)["asked"]
     phone.press("#request .sign")
-    row = until(lambda: (row := phone.row(landing))["nonce"] > nonce and row, 20, "a new request")
+    row = until(lambda: (row := phone.row(landing))["asked"] > asked and row, 20, "a new request")
     phone.clear(row)
     phone.shows("cleared", "Cleared to land")
     phone.press("[name=emergency]")

@@ -731,10 +731,10 @@ def a_waiting_pilot_renews_the_request(tab):
     (stop,) = tab.get("ports?prefix=naha")["ports"][0]["pads"][0]["stops"]
     assert naha.do("op_release_stop", **place, number=stop["number"])[0] == "granted"
     tab.shows("was_stopped", "Ask again")
-    first = tab.ask(slot)["nonce"]
+    first = tab.ask(slot)["asked"]
     tab.has("#verdict:is([data-reason=asked], [data-reason=silent])")
     tab.run(AGE_REQUEST, slot)
-    row = tab.row(slot, nonce=first + 1)
+    row = until(lambda: (row := tab.row(slot))["asked"] > first and row, 20, "a renewal")
     tab.fault(row={"asked": row["asked"] - 121000})
     tab.shows("too_old", "Ask again")
     tab.has("#request .sign")

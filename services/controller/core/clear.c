@@ -195,7 +195,8 @@ static void try_clear(struct core *core, struct core_reservation *reservation,
 }
 
 /* Tell the ledger that the aircraft which asks to take off is not on its pad. A
- * request without an answer would put its price in doubt. */
+ * request without an answer would put its price in doubt, and so would its
+ * repetition. */
 static void report_absence(struct core *core,
 	struct core_reservation *reservation, struct core_actions *out)
 {
@@ -204,14 +205,14 @@ static void report_absence(struct core *core,
 	struct core_tx tx =
 		core_tx_of(CORE_TX_VACATED, reservation->pad, reservation);
 
-	if (r->terms_count == 0 || reservation->absent_nonce == r->nonce ||
+	if (r->terms_count == 0 || reservation->absent_asked == r->asked ||
 		pad->has_order || core_occupant(core, reservation->pad) != NULL)
 		return;
 
 	tx.time = pad->state.measured;
 	if (!core_submit(core, &pad->pending, &tx, (uint64_t)tx.time, out))
 		return;
-	reservation->absent_nonce = r->nonce;
+	reservation->absent_asked = r->asked;
 	pad->vacated_time = tx.time;
 }
 

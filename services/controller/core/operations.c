@@ -183,6 +183,22 @@ static void withdraw_flight(
 
 /* ---- the pilot's operations ---- */
 
+/* The ledger grants a request only if the last clearance is over. But the
+ * repetition of an open request ends nothing, and must not make the answer wait
+ * for yet another timetable. That answer can be in the same block. */
+static void on_request(struct core *core, const struct core_event *event)
+{
+	struct core_reservation *own = core_find(core, &event->op->reservation);
+
+	if (own == NULL || own->permit.height == event->height)
+		return;
+
+	bool is_unanswered = own->ledger.state == PERCH_CONFIRMED &&
+			     own->ledger.asked != 0 && !own->pending.is_sent;
+	if (!is_unanswered)
+		core_withdraw(core, own, event->height);
+}
+
 static void on_emergency(struct core *core, const struct core_event *event)
 {
 	const struct perch_op *op = event->op;
@@ -358,9 +374,7 @@ void core_on_op(struct core *core, const struct core_event *event)
 
 	switch (event->op->kind) {
 	case PERCH_OP_REQUEST_CLEARANCE:
-		/* The ledger grants a request only if the last clearance is
-		 * over. */
-		core_withdraw(core, core_find(core, id), event->height);
+		on_request(core, event);
 		return;
 	case PERCH_OP_CLEAR:
 		on_clear(core, event);

@@ -56,8 +56,8 @@ struct core_reservation {
 	int64_t ruled_at; /* when a rule refused pending.tx; 0: none did */
 	enum core_obstacle reported_obstacle;
 	uint64_t obstacle_nonce;
-	uint64_t absent_nonce; /* the request that an empty pad has answered */
-	bool is_tried;         /* this step has looked at its request */
+	int64_t absent_asked; /* the request that an empty pad has answered */
+	bool is_tried;        /* this step has looked at its request */
 	bool dispute_reported;
 	int64_t overstay_at; /* the next report is due 30 s after this */
 	unsigned overstay_reports;

@@ -12,7 +12,7 @@ enum {
 	/* A port answers a request to take off for 2 minutes, and only if the
 	 * aircraft stood on the pad when it was made. */
 	RENEW_MS = 30000,
-	FIRST_RENEW_MS = 4000, /* the roll-out may have been late */
+	EARLY_RENEW_MS = 4000, /* the roll-out may have been late */
 };
 
 static bool request(struct demo_fleet *fleet, const struct perch_reservation *r)
@@ -42,7 +42,9 @@ static void take_off(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
 	if (strcmp(here, r->port) == 0) {
 		/* Only an open request is renewed: another one would undo
 		 * somebody's abort or revoke. */
-		time_ms renew_ms = r->nonce == 1 ? FIRST_RENEW_MS : RENEW_MS;
+		time_ms renew_ms = r->asked < r->start + RENEW_MS
+					   ? EARLY_RENEW_MS
+					   : RENEW_MS;
 		bool is_due = r->asked != 0
 				      ? perch_now() >= r->asked + renew_ms
 				      : aircraft->requested_start != r->start;

@@ -62,7 +62,8 @@ struct audit_flight {
 	bool is_listed_cleared;
 	time_ms booked_start, booked_end;
 	uint64_t nonce, withdrawn_height;
-	uint64_t permit_height, permit_nonce, absent_nonce;
+	uint64_t permit_height, permit_nonce;
+	time_ms absent_asked;
 	time_ms prepared_at, refused_at, ruled_at, overstay_at;
 	time_ms ordered_at; /* or the last time at which it was not cleared */
 };

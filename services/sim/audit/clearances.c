@@ -217,7 +217,7 @@ static void check_absence(struct audit *audit, struct audit_flight *flight)
 	if (pad->occupant != NULL)
 		return;
 	if (flight->r->terms_count > 0 &&
-		flight->absent_nonce != flight->r->nonce &&
+		flight->absent_asked != flight->r->asked &&
 		!audit_is_landing(flight) &&
 		audit_shows(audit, pad, PAD_EMPTY) &&
 		pad->state.refusal[0] == '\0' && !pad->ledger->blocked &&
@@ -232,7 +232,7 @@ static void check_absence(struct audit *audit, struct audit_flight *flight)
 		return;
 	audit_require(audit, pad, tx->time == pad->state.measured,
 		"reports a time that it has not measured");
-	flight->absent_nonce = flight->r->nonce;
+	flight->absent_asked = flight->r->asked;
 }
 
 /* ---- `prepare` ---- */

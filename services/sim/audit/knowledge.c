@@ -154,6 +154,15 @@ static void note_history(struct audit *audit, struct audit_history *history)
 		note_right(audit, history);
 }
 
+/* True if a request is open already, or this block answers it. */
+static bool is_repeated(const struct audit_flight *flight, uint64_t height)
+{
+	return flight != NULL && flight->r != NULL &&
+	       (flight->permit_height == height ||
+		       (flight->r->state == PERCH_CONFIRMED &&
+			       flight->r->asked != 0 && !flight->last.is_open));
+}
+
 static void on_flight_op(struct audit *audit, const struct perch_id *id)
 {
 	const struct port_event *event = audit->event;
@@ -166,6 +175,8 @@ static void on_flight_op(struct audit *audit, const struct perch_id *id)
 
 	if (flight != NULL)
 		note_history(audit, &flight->history);
+	if (kind == PERCH_OP_REQUEST_CLEARANCE && is_repeated(flight, height))
+		return;
 	if (kind == PERCH_OP_REQUEST_CLEARANCE || kind == PERCH_OP_REVOKE)
 		withdraw(audit, flight, height);
 	else if (kind != PERCH_OP_CLEAR)

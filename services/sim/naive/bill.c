@@ -210,7 +210,7 @@ void naive_note_request(struct naive *naive, struct naive_entry *entry)
 	if (!takes_notes(naive, entry))
 		return;
 	entry->terms.backed = true;
-	if (entry->asked != 0 &&
+	if (naive->protocol.version < 3 && entry->asked != 0 &&
 		(from < entry->asked + 15000 || from < entry->start + 15000))
 		naive_note_void(naive, entry);
 	if (entry->terms.overdue != 0 || is_own_obstacle(naive, entry))

@@ -171,6 +171,8 @@ static enum refusal request(struct naive *naive,
 			check_take_off(naive, context, self, op->version));
 
 	self->movement = op->movement;
+	if (self->asked != 0)
+		return ask(naive, self, op->aircraft, self->nonce);
 	return ask(naive, self, op->aircraft,
 		self->nonce == 9007199254740991 ? 1 : self->nonce + 1);
 }

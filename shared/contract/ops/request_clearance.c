@@ -257,6 +257,14 @@ static enum refusal land_late(struct op_context *context, uint32_t index)
 	return window_check_free(context, &request);
 }
 
+/* An open request keeps its number when it is repeated, or the port's `clear`
+ * might never catch up with it. Under version 1, a request can have taken the
+ * last nonce that encodes. */
+static uint64_t next_nonce(const struct reservation *self)
+{
+	return self->asked != 0 ? self->nonce : self->nonce % NONCE_MAX + 1;
+}
+
 enum refusal op_request_clearance_apply(
 	struct op_context *context, const struct op_request_clearance *op)
 {
@@ -281,9 +289,8 @@ enum refusal op_request_clearance_apply(
 
 	table_touch(&state->reservations, index);
 	self->movement = (uint8_t)op->movement;
-	/* Under version 1, a request can take the last nonce that encodes. */
-	RETURN_IF_REFUSED(open_request(
-		context, index, op->aircraft, self->nonce % NONCE_MAX + 1));
+	RETURN_IF_REFUSED(
+		open_request(context, index, op->aircraft, next_nonce(self)));
 	window_write_grant(context, index);
 	return REFUSAL_GRANTED;
 }

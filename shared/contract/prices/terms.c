@@ -18,7 +18,7 @@ enum {
 	ANSWER_MS = 2 * 60 * 1000,    /* a port's time to answer a request */
 	ANSWER_V1_MS = 5 * 60 * 1000, /* or half of the window */
 	CLEARANCE_MS_MIN = 5000,      /* no aircraft can use a shorter one */
-	REPLACE_MS = 15 * 1000, /* a port's `clear` can be on its way so long */
+	REPLACE_V2_MS = 15 * 1000,    /* a `clear` can be on its way so long */
 };
 
 struct record_terms terms_of(const struct state *state, uint32_t index)
@@ -142,6 +142,26 @@ static time_ms time_to_answer(const struct state *state, time_ms span)
 	return ANSWER_MS;
 }
 
+/* A `clear` names its request, so an operator could outrun the port with new
+ * ones. */
+static bool outruns_port_v2(
+	const struct state *state, const struct reservation *self)
+{
+	time_ms open_since =
+		self->asked > self->start ? self->asked : self->start;
+
+	return self->asked != 0 && state->time < open_since + REPLACE_V2_MS;
+}
+
+/* True if a request takes the place of one that the port may be answering. */
+static bool replaces_request(
+	const struct state *state, const struct reservation *self)
+{
+	if (!rule_active(state, RULE_REPEAT_KEEPS_TIME))
+		return outruns_port_v2(state, self);
+	return false;
+}
+
 void terms_note_request(struct state *state, uint32_t index)
 {
 	const struct reservation *self = reservation_at(state, index);
@@ -150,11 +170,7 @@ void terms_note_request(struct state *state, uint32_t index)
 	if (!flight_has_terms(state, index))
 		return;
 
-	/* A `clear` names its request, so an operator could outrun the port
-	 * with new ones. */
-	time_ms open_since =
-		self->asked > self->start ? self->asked : self->start;
-	if (self->asked != 0 && state->time < open_since + REPLACE_MS)
+	if (replaces_request(state, self))
 		terms_note_void(state, index);
 
 	time_ms span = self->end - self->start;

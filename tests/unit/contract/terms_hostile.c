@@ -275,7 +275,9 @@ TEST(outrunning_the_port_is_no_excuse)
 				request_clearance(ALICE, &made.id, ++nonce), 0);
 		}
 		wait_until(made.start + HOUR);
-		assert_int_equal(bill(&made.id), every == 2000 ? 400 : 0);
+		/* From version 3 on, no repetition outruns the port. */
+		bool outruns = every == 2000 && test_protocol() < 3;
+		assert_int_equal(bill(&made.id), outruns ? 400 : 0);
 	}
 }
 

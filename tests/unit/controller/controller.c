@@ -80,6 +80,12 @@ TEST(absence_answers_a_priced_request_once)
 	grant(&tx, NULL);
 	pass_time(CORE_ASK_MS);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_VACATED));
+
+	/* A repetition has the same number, and needs an answer of its own. */
+	r->asked = fixture.now;
+	send_ledger();
+	tx = submitted_tx(CORE_TX_VACATED);
+	grant(&tx, NULL);
 	set_pad(PAD_A, "JA01", false);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 }

@@ -190,6 +190,36 @@ TEST(a_request_waits_for_the_timetable_that_shows_its_pad)
 	assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_C);
 }
 
+TEST(a_request_is_answered_although_each_timetable_lacks_a_repetition)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	r->nonce++;
+	r->asked = fixture.now;
+	send_op((struct perch_op){PERCH_OP_REQUEST_CLEARANCE}, r);
+	for (int i = 0; i < 2; i++) {
+		send_op((struct perch_op){PERCH_OP_REQUEST_CLEARANCE}, r);
+		send_event((struct core_event){.type = CORE_LEDGER,
+			.height = fixture.height - 1,
+			.port = &fixture.port,
+			.reservations = r,
+			.count = 1});
+	}
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(a_repetition_in_the_block_of_the_clearance_stops_nothing)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+	struct core_tx tx = request_clear(r);
+
+	grant(&tx, NULL);
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+	fixture.height--;
+	send_op((struct perch_op){PERCH_OP_REQUEST_CLEARANCE}, r);
+	assert_false(has_action(ACTION_ABORT, CORE_TX_NONE));
+}
+
 /* A node of the feed has hidden the block that diverted the reservation. */
 TEST(the_guards_watch_the_pad_that_the_receipt_names)
 {

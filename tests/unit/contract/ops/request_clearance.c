@@ -46,9 +46,28 @@ TEST(the_ledger_numbers_requests)
 	struct op_clear late = good_clear(&id, MOVEMENT_DEPARTURE);
 
 	/* A request changes no version, so a program can repeat it. */
+	next_block(1000);
 	GRANT(request_with(ALICE, &op));
+	assert_int_equal(record_at(&id).asked, f->now);
+	assert_int_equal(record_at(&id).nonce, 1);
+
+	GRANT(abort_take_off(ALICE, &id, 0));
+	GRANT(request_clearance(ALICE, &id, 0));
 	assert_int_equal(record_at(&id).nonce, 2);
 	assert_int_equal(clear_with(TOWER, &late), REFUSAL_NONCE);
+}
+
+TEST(a_repeated_request_does_not_outrun_its_answer)
+{
+	needs_version_3();
+	struct id id = fly_east();
+
+	next_block(10 * MINUTE);
+	GRANT(request_clearance(ALICE, &id, 0));
+	struct op_clear slow = good_clear(&id, MOVEMENT_ARRIVAL);
+	next_block(1000);
+	GRANT(request_clearance(ALICE, &id, 0));
+	GRANT(clear_with(TOWER, &slow));
 }
 
 TEST(a_request_to_land_needs_only_the_right_pad)
@@ -226,6 +245,9 @@ TEST(a_nonce_of_version_2_counts_on)
 
 	GRANT(request_clearance(ALICE, &id, nonce));
 	raise_to_version_3();
+	GRANT(request_clearance(ALICE, &id, 0));
+	assert_int_equal(record_at(&id).nonce, nonce);
+	GRANT(abort_take_off(ALICE, &id, 0));
 	GRANT(request_clearance(ALICE, &id, 0));
 	assert_int_equal(record_at(&id).nonce, nonce + 1);
 	GRANT(clear(TOWER, &id, MOVEMENT_DEPARTURE));
