@@ -81,6 +81,9 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 	X(REPEAT_KEEPS_TIME, 3,                                                \
 		"a repeated request does not restart the port's time to "      \
 		"answer")                                                      \
+	X(TIMELY_REQUEST, 3,                                                   \
+		"a port need not answer a request to take off that comes "     \
+		"over a minute before its window")                             \
 	X(FEW_MOVES, 3,                                                        \
 		"an operator moves a landing from a usable pad to another "    \
 		"pad group at most twice in 2 minutes")                        \

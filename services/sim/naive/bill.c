@@ -215,6 +215,9 @@ void naive_note_request(struct naive *naive, struct naive_entry *entry)
 		naive_note_void(naive, entry);
 	if (entry->terms.overdue != 0 || is_own_obstacle(naive, entry))
 		return;
+	if (naive->protocol.version >= 3 && entry->movement == 1 &&
+		entry->start - from > MINUTE)
+		return;
 
 	if (!entry->airborne && tolerance > 0 &&
 		entry->start + tolerance < last)

@@ -18,7 +18,8 @@ enum {
 	ANSWER_MS = 2 * 60 * 1000,    /* a port's time to answer a request */
 	ANSWER_V1_MS = 5 * 60 * 1000, /* or half of the window */
 	CLEARANCE_MS_MIN = 5000,      /* no aircraft can use a shorter one */
-	REPLACE_V2_MS = 15 * 1000,    /* a `clear` can be on its way so long */
+	AHEAD_MS = 60 * 1000, /* leaves the port half of its time to answer */
+	REPLACE_V2_MS = 15 * 1000, /* a `clear` can be on its way so long */
 };
 
 struct record_terms terms_of(const struct state *state, uint32_t index)
@@ -162,6 +163,17 @@ static bool replaces_request(
 	return false;
 }
 
+/* A controller must not answer an old request to take off, and this one will be
+ * old soon after the window has begun. */
+static bool is_premature(
+	const struct state *state, const struct reservation *self)
+{
+	if (!rule_active(state, RULE_TIMELY_REQUEST))
+		return false;
+	return self->movement == MOVEMENT_DEPARTURE &&
+	       state->time < self->start - AHEAD_MS;
+}
+
 void terms_note_request(struct state *state, uint32_t index)
 {
 	const struct reservation *self = reservation_at(state, index);
@@ -184,7 +196,7 @@ void terms_note_request(struct state *state, uint32_t index)
 	struct record_terms terms = terms_of(state, index);
 	terms.backed = 1;
 	if (terms.overdue == 0 && overdue <= self->start + span &&
-		can_be_cleared(state, self)) {
+		can_be_cleared(state, self) && !is_premature(state, self)) {
 		terms.asked = (uint64_t)state->time;
 		terms.overdue = (uint64_t)overdue;
 	}

@@ -281,6 +281,19 @@ TEST(outrunning_the_port_is_no_excuse)
 	}
 }
 
+TEST(a_request_that_is_too_old_to_answer_is_no_excuse)
+{
+	for (time_ms ahead = MINUTE; ahead <= MINUTE + 1; ahead++) {
+		struct booked made = book_take_off();
+		bool counts = ahead == MINUTE || test_protocol() < 3;
+
+		wait_until(made.start - ahead);
+		assert_int_equal(request_clearance(ALICE, &made.id, 1), 0);
+		wait_until(made.start + HOUR);
+		assert_int_equal(bill(&made.id), counts ? 0 : 2000);
+	}
+}
+
 TEST(a_request_that_a_flight_has_voided_is_no_excuse)
 {
 	struct booked made = book_landing(10);
