@@ -313,9 +313,26 @@ static bool has_room(struct core *core, const struct core_reservation *self)
 	return true;
 }
 
+/* True if one reservation of a pad comes before another. A take-off can overlap
+ * a landing. Then the aircraft on the pad leaves first, but a take-off whose
+ * aircraft is not there keeps no landing waiting. */
+static bool comes_first(const struct core *core,
+	const struct core_reservation *a, const struct core_reservation *b)
+{
+	bool is_empty = core->pads[a->pad].state.is == PAD_EMPTY;
+
+	if (a->ledger.movement == PERCH_ARRIVAL &&
+		b->ledger.movement == PERCH_DEPARTURE)
+		return is_empty && (a->ledger.start < b->ledger.start ||
+					   core_is_waiting(core, a));
+	if (a->ledger.movement == PERCH_DEPARTURE &&
+		b->ledger.movement == PERCH_ARRIVAL && core_is_waiting(core, b))
+		return false;
+	return a->ledger.start < b->ledger.start;
+}
+
 /* True if a device that confirms its preparation shall prepare for this
- * reservation. It prepares for one at a time, also with the aircraft on it.
- * That aircraft leaves before an earlier landing, which needs an empty pad. */
+ * reservation. It prepares for one at a time, also with the aircraft on it. */
 static bool is_due(const struct core *core, const struct core_reservation *self)
 {
 	const struct pad_state *state = &core->pads[self->pad].state;
@@ -329,8 +346,8 @@ static bool is_due(const struct core *core, const struct core_reservation *self)
 		if (core->reservations[i].pad == self->pad &&
 			(r->state == PERCH_CONFIRMED ||
 				r->state == PERCH_CLEARED) &&
-			core->now < r->end && r->start < self->ledger.start &&
-			!(stands_there && r->movement == PERCH_ARRIVAL))
+			core->now < r->end &&
+			comes_first(core, &core->reservations[i], self))
 			return false;
 	}
 

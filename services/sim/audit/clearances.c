@@ -237,6 +237,15 @@ static void check_absence(struct audit *audit, struct audit_flight *flight)
 
 /* ---- `prepare` ---- */
 
+static bool is_asking(
+	const struct audit *audit, const struct perch_reservation *r)
+{
+	if (r->state == PERCH_CLEARED)
+		return audit->clock < r->until;
+	return r->state == PERCH_CONFIRMED && r->asked != 0 &&
+	       r->start <= audit->clock;
+}
+
 /* A dock prepares for one reservation at a time, from a minute before it. */
 static struct ruling rule_on_prepare(
 	const struct audit *audit, const struct audit_flight *flight)
@@ -264,8 +273,14 @@ static struct ruling rule_on_prepare(
 
 	for (size_t i = 0; i < audit->count; i++) {
 		const struct perch_reservation *other = audit->listed[i]->r;
+		bool is_earlier = other->start < r->start;
 
-		if (audit->listed[i]->pad == pad && other->start < r->start &&
+		/* A landing that waits comes before a take-off. */
+		if (!lands && other->movement == PERCH_ARRIVAL)
+			is_earlier |= is_asking(audit, other);
+		if (lands && other->movement == PERCH_DEPARTURE)
+			is_earlier &= !is_asking(audit, r);
+		if (audit->listed[i]->pad == pad && is_earlier &&
 			audit->clock < other->end &&
 			(pad->state.is == PAD_EMPTY ||
 				other->movement != PERCH_ARRIVAL) &&

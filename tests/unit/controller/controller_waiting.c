@@ -139,6 +139,22 @@ TEST(the_aircraft_on_the_pad_leaves_before_an_emergency)
 	assert_string_equal(order->movement.aircraft, "JA01");
 }
 
+TEST(a_take_off_without_its_aircraft_keeps_no_dock_from_a_landing)
+{
+	struct perch_reservation *landing = begin_in_the_air();
+
+	fixture.pads[PAD_A].must_be_ready = true;
+	add_reservation(PAD_A, "JA02", PERCH_DEPARTURE)->start -= MINUTE;
+	send_pads();
+	request_clearance(landing);
+	fixture.actions.count = 0;
+	pass_time(10000);
+
+	assert_true(has_action(ACTION_PREPARE, CORE_TX_NONE));
+	for (size_t i = 0; i < fixture.actions.count; i++)
+		assert_true(fixture.actions.items[i].movement.is_arrival);
+}
+
 TEST(an_old_network_gets_no_clearance_and_no_order)
 {
 	struct perch_reservation *r = begin_in_the_air();
