@@ -122,12 +122,6 @@ static struct perch_reservation *start(enum perch_movement movement)
 	return r;
 }
 
-static void give_alternate(struct perch_reservation *r)
-{
-	snprintf(r->alternate_pad, sizeof(r->alternate_pad), "Z");
-	send_ledger();
-}
-
 static bool has_sent(enum core_tx_kind kind)
 {
 	return has_action(ACTION_SUBMIT, kind);
@@ -174,7 +168,7 @@ TEST(a_gap_outlasts_the_window)
 		descend_unheard();
 		run(5 * MINUTE);
 		r->state = PERCH_CONTINGENT;
-		give_alternate(r);
+		send_ledger();
 		run(5 * MINUTE);
 		assert_true(has_sent(CORE_TX_UNUSABLE));
 
@@ -182,7 +176,6 @@ TEST(a_gap_outlasts_the_window)
 		run(boot);
 		one->landed = ON_GROUND;
 		run(5 * SECOND);
-		assert_false(has_sent(CORE_TX_GO_AROUND));
 		assert_int_equal(
 			submitted_tx(CORE_TX_LANDED).time, r->until - 1);
 	}
@@ -268,19 +261,19 @@ TEST(a_stop_ends_the_clearance_of_a_silent_aircraft)
 	clear(start(PERCH_ARRIVAL));
 	descend_unheard();
 	snprintf(
-		fixture.journal.pads[PAD_A].stop, DRIVER_REASON_SIZE, "stop: ");
+		fixture.journal.pads[PAD_A].press, DRIVER_REASON_SIZE, "a dog");
 	run(SECOND);
 	assert_true(has_sent(CORE_TX_REVOKE));
 }
 
 TEST(a_short_stop_at_the_start_of_a_gap_ends_the_clearance)
 {
-	char *stop = fixture.journal.pads[PAD_A].stop;
+	char *stop = fixture.journal.pads[PAD_A].press;
 
 	clear(start(PERCH_ARRIVAL));
 	one->is_silent = true;
 	run(4 * SECOND);
-	snprintf(stop, DRIVER_REASON_SIZE, "stop: ");
+	snprintf(stop, DRIVER_REASON_SIZE, "a dog");
 	run(SECOND);
 	stop[0] = '\0';
 	run(5 * SECOND);
@@ -302,35 +295,17 @@ TEST(a_gap_in_the_climb_takes_nothing)
 	assert_int_equal(submitted_tx(CORE_TX_DEPARTED).time, r->until - 1);
 }
 
-TEST(a_port_that_stays_deaf_offers_the_alternate)
+TEST(a_port_that_stays_deaf_clears_nothing)
 {
 	struct perch_reservation *r = start(PERCH_ARRIVAL);
 
-	give_alternate(r);
 	one->is_silent = true;
 	run(5 * SECOND);
 	request_clearance(r);
 	send_ledger();
 	run(2 * MINUTE);
-	assert_false(has_sent(CORE_TX_GO_AROUND));
-	run(SECOND);
-	assert_true(has_sent(CORE_TX_GO_AROUND));
-}
-
-TEST(a_request_after_an_unused_clearance_and_its_window_gets_a_new_one)
-{
-	struct perch_reservation *r = start(PERCH_ARRIVAL);
-
-	clear(r);
-	r->end = r->until;
-	run(MINUTE + 5 * SECOND);
-	r->state = PERCH_CONFIRMED;
-	send_ledger();
-	request_clearance(r);
-	send_ledger();
-	run(35 * SECOND);
-	assert_true(submitted_tx(CORE_TX_GO_AROUND).slot.end >
-		    fixture.now + MINUTE);
+	assert_false(has_sent(CORE_TX_CLEAR));
+	assert_true(has_sent(CORE_TX_UNUSABLE));
 }
 
 TEST(a_vtol_leaves_its_pad_only_by_climbing)
@@ -377,7 +352,7 @@ TEST(only_a_descent_to_the_cleared_pad_can_be_broken_off)
 		run(5 * SECOND);
 		one->landed = IN_AIR;
 		run(4 * SECOND);
-		assert_int_equal(has_sent(CORE_TX_GO_AROUND), north == 0);
+		assert_int_equal(has_sent(CORE_TX_REVOKE), north == 0);
 	}
 }
 
@@ -684,44 +659,18 @@ TEST(a_second_aircraft_in_the_air_does_not_hide_a_cleared_landing)
 
 /* ---- the aircraft on the pad leaves first ---- */
 
-enum variant {
-	PLAIN,
-	UNASKED,
-	EARLY,
-	BLOCKED,
-	LONG_WINDOW,
-	NO_HURRY,
-	VARIANTS
-};
-
-TEST(a_landing_makes_room_for_the_take_off)
+TEST(a_landing_waits_for_the_take_off_from_its_pad)
 {
-	for (enum variant variant = PLAIN; variant < VARIANTS; variant++) {
-		struct perch_reservation *landing = start(PERCH_ARRIVAL);
+	struct perch_reservation *landing = start(PERCH_ARRIVAL);
 
-		two->north = 0;
-		run(5 * SECOND);
-		fixture.port.pads[PAD_A].blocked = variant == BLOCKED;
-		landing->start += variant == EARLY ? 2 * MINUTE : 0;
-		landing->end += (variant == LONG_WINDOW ? 25 : 3) * MINUTE;
+	two->north = 0;
+	run(5 * SECOND);
+	request_clearance(landing);
+	run(11 * SECOND);
+	assert_false(has_sent(CORE_TX_CLEAR));
 
-		struct perch_reservation *take_off =
-			add_reservation(PAD_A, "JA02", PERCH_DEPARTURE);
-		take_off->start =
-			landing->end + (variant == NO_HURRY ? 10 * MINUTE : 0);
-		take_off->end = take_off->start + 3 * MINUTE;
-		send_ledger();
-		if (variant != UNASKED)
-			request_clearance(landing);
-		send_ledger();
-
-		run(11 * SECOND);
-		assert_int_equal(
-			has_sent(CORE_TX_GO_AROUND), variant != NO_HURRY);
-		if (variant != NO_HURRY)
-			assert_true(
-				submitted_tx(CORE_TX_GO_AROUND).slot.start >
-				(variant < BLOCKED ? take_off->start
-						   : fixture.now + 4 * MINUTE));
-	}
+	struct perch_reservation *take_off =
+		add_reservation(PAD_A, "JA02", PERCH_DEPARTURE);
+	send_ledger();
+	assert_string_equal(request_clear(take_off).aircraft, "JA02");
 }
