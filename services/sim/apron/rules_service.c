@@ -394,8 +394,8 @@ void rules_on_unusable(
 			"the pad is in order, but is reported as unusable");
 }
 
-/* Even on a quiet day, a pilot's new request can overtake the answer to the old
- * one, and a destination can be taken. */
+/* Even on a quiet day, a pilot's go-around can overtake the answer to a
+ * request, also to another port, and a destination can be taken. */
 void rules_on_refusal(struct apron *apron, const struct apron_booking *before,
 	uint64_t kind, enum refusal code)
 {
@@ -408,7 +408,8 @@ void rules_on_refusal(struct apron *apron, const struct apron_booking *before,
 	}
 
 	if (apron->is_quiet && !apron->options->has_missions &&
-		code != REFUSAL_DESTINATION && code != REFUSAL_NONCE)
+		code != REFUSAL_DESTINATION && code != REFUSAL_NONCE &&
+		!(kind == OP_CLEAR && code == REFUSAL_NOT_CONTROLLER))
 		story_fail(apron, APRON_RULE_SERVICE, before->pad,
 			before->aircraft,
 			"on a day without trouble, the ledger refuses a "
