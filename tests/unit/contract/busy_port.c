@@ -370,6 +370,21 @@ static void assert_deadlines(struct state *of, time_ms after, size_t count)
 	assert_int_equal(deadline_first(of), TABLE_NONE);
 }
 
+/* Do the same as ledger_copy, with the default limits. */
+static void load_copy(struct state_memory *copy)
+{
+	struct hash root = state_root(state);
+	uint8_t *bytes = malloc(state_save_bytes(state));
+	size_t size = state_save(state, bytes);
+
+	state_memory_open(
+		copy, f->genesis, &state_limits_default, JOURNAL_BYTES);
+	assert_int_equal(state_load(copy->state, f->genesis,
+				 view_of(bytes, size), &root),
+		ERR_OK);
+	free(bytes);
+}
+
 TEST(a_new_no_show_reaches_all_reservations)
 {
 	enum { EACH = 3000 };
@@ -385,14 +400,8 @@ TEST(a_new_no_show_reaches_all_reservations)
 	assert_int_equal(set_no_show("west", 1000), REFUSAL_FULL);
 
 	/* A node that starts from a snapshot goes on with the change. */
+	load_copy(&copy);
 	struct hash root = state_root(state);
-	uint8_t *bytes = malloc(state_save_bytes(state));
-	size_t size = state_save(state, bytes);
-	state_memory_open(
-		&copy, f->genesis, &state_limits_default, JOURNAL_BYTES);
-	assert_int_equal(
-		state_load(copy.state, f->genesis, view_of(bytes, size), &root),
-		ERR_OK);
 	state->tolerance.from++;
 	struct hash other = state_root(state);
 	assert_false(hash_equal(&root, &other));
@@ -407,7 +416,6 @@ TEST(a_new_no_show_reaches_all_reservations)
 	assert_deadlines(state, 1000, 4 * EACH);
 	assert_deadlines(copy.state, 1000, 4 * EACH);
 	state_memory_close(&copy);
-	free(bytes);
 }
 
 TEST(the_largest_operations_keep_to_their_charges)
@@ -538,16 +546,8 @@ TEST(the_largest_stops_and_closures_keep_to_their_charges)
 	assert_int_equal(pad_named("big", "p").stops_count, 8);
 	assert_int_equal(pad_named("big", "p").closures_count, 8);
 
-	struct hash root = state_root(state);
-	uint8_t *bytes = malloc(state_save_bytes(state));
-	size_t size = state_save(state, bytes);
-	state_memory_open(
-		&copy, f->genesis, &state_limits_default, JOURNAL_BYTES);
-	assert_int_equal(
-		state_load(copy.state, f->genesis, view_of(bytes, size), &root),
-		ERR_OK);
+	load_copy(&copy);
 	state_memory_close(&copy);
-	free(bytes);
 }
 
 /* ---- a block without room ---- */
