@@ -19,17 +19,6 @@ uint8_t protocol_supported(void)
 	return PROTOCOL_NEWEST;
 }
 
-bool rule_active(const struct state *state, enum rule_change rule)
-{
-	static const uint8_t since[] = {
-#define X(name, version, text) [RULE_##name] = version,
-		RULE_CHANGES(X)
-#undef X
-	};
-
-	return state->protocol.version >= since[rule];
-}
-
 const struct contract_node *protocol_unready(
 	const struct state *state, uint64_t version)
 {
