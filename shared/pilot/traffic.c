@@ -3,9 +3,10 @@
  */
 #include "internal.h"
 
+#include <stdio.h>
 #include <string.h>
 
-#include "client/convert.h"
+#include "wire/wire.h"
 
 /* NULL: the port lacks it. */
 static const struct perch_pad *pad_of(
@@ -74,7 +75,8 @@ static void take_other(const struct pilot *pilot, struct pilot_traffic *traffic,
 /* The staff and their devices write these texts, and a terminal shows them. */
 static void copy_text(char *out, size_t size, const char *text)
 {
-	convert_printable(out, size, view_text(text));
+	snprintf(out, size, "%s", text);
+	text_make_plain(out);
 }
 
 static void take_pad(struct pilot *pilot, const struct perch_pad *pad)
