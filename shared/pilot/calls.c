@@ -47,6 +47,18 @@ void pilot_call_history(struct pilot *pilot, uint64_t *call,
 	action->number = cursor->after;
 }
 
+struct pilot_action *pilot_change(struct pilot *pilot,
+	enum pilot_action_kind kind, pilot_handler *on_answer)
+{
+	struct pilot_action *action =
+		pilot_call(pilot, kind, &pilot->change.call);
+
+	action->tx = &pilot->change_tx;
+	pilot->change.on_answer = on_answer;
+	pilot->change.called_at = pilot->now;
+	return action;
+}
+
 bool pilot_is_answer(uint64_t *call, const struct pilot_answer *answer)
 {
 	if (*call != answer->ticket)

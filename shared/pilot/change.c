@@ -40,18 +40,6 @@ bool pilot_is_outdated(const struct pilot *pilot)
 			       !pilot->aircraft.is_connected));
 }
 
-struct pilot_action *pilot_change(struct pilot *pilot,
-	enum pilot_action_kind kind, pilot_handler *on_answer)
-{
-	struct pilot_action *action =
-		pilot_call(pilot, kind, &pilot->change.call);
-
-	action->tx = &pilot->change_tx;
-	pilot->change.on_answer = on_answer;
-	pilot->change.called_at = pilot->now;
-	return action;
-}
-
 void pilot_on_change(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	if (pilot_is_answer(&pilot->change.call, answer))

@@ -123,30 +123,6 @@ static void divert(struct pilot *pilot, const struct place_list *list,
 	landing_of(pilot)->move.arrives_at = place->port->arrival;
 }
 
-void pilot_on_diverted(struct pilot *pilot, const struct perch_reservation *to)
-{
-	struct pilot_wait *wait = &pilot->flight.wait;
-	const struct perch_reservation *from = &landing_of(pilot)->reservation;
-	struct pilot_pad *left = &wait->left[wait->left_count];
-
-	if (wait->left_count < PILOT_DIVERSIONS_MAX) {
-		memcpy(left->port, from->port, sizeof(left->port));
-		memcpy(left->pad, from->pad, sizeof(left->pad));
-		wait->left_count++;
-	}
-	wait->since = 0;
-	wait->arrives_at = landing_of(pilot)->move.arrives_at;
-	if (history_same_pad(from, to))
-		return;
-
-	pilot->flight.goal.is_diverted = true;
-	pilot_report(pilot, "diverted",
-		pilot->settings.has_autopilot
-			? N_("DIVERT: fly to %s/%s by hand")
-			: N_("DIVERT: fly to %s/%s"),
-		to->port, to->pad);
-}
-
 /* ---- the list ---- */
 
 /* Show the list once in each wait, and again if its advice changes. */

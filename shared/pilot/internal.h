@@ -36,6 +36,9 @@ void pilot_call_timetable(
 	struct pilot *pilot, uint64_t *call, const char *port, time_ms from);
 void pilot_call_history(struct pilot *pilot, uint64_t *call,
 	const struct perch_id *id, const struct history_cursor *cursor);
+/* Make the change's next call, with `change_tx`. */
+struct pilot_action *pilot_change(struct pilot *pilot,
+	enum pilot_action_kind kind, pilot_handler *on_answer);
 /* True if this is the answer to `*call`, which then becomes 0. */
 bool pilot_is_answer(uint64_t *call, const struct pilot_answer *answer);
 /* Empty a transaction, and return it. */
@@ -118,9 +121,6 @@ void pilot_expect(struct pilot *pilot, const struct perch_id *id);
 /* True if a change may begin, because a survey has just ended, with or without
  * success. Otherwise start one if it is due. */
 bool pilot_may_change(struct pilot *pilot);
-/* Make the change's next call, with `change_tx`. */
-struct pilot_action *pilot_change(struct pilot *pilot,
-	enum pilot_action_kind kind, pilot_handler *on_answer);
 /* Submit `change_tx`, unless a dry run refuses it. `on_end` may be NULL. */
 void pilot_try(struct pilot *pilot, pilot_handler *on_end);
 /* True if the aircraft no longer does what the change was meant for. */
@@ -145,8 +145,6 @@ bool traffic_is_pad_ready(const struct perch_timetable *timetable,
  * is at its booked pad. */
 void pilot_serve_wait(struct pilot *pilot, bool wants_to_land);
 void pilot_on_places(struct pilot *pilot, const struct pilot_answer *answer);
-/* The history shows the policy's go-around, which the leg is yet to get. */
-void pilot_on_diverted(struct pilot *pilot, const struct perch_reservation *to);
 
 /* ---- budget.c: amounts are in the units of max_price ---- */
 

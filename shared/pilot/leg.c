@@ -418,6 +418,32 @@ static bool stops_take_off(const struct perch_transition *change)
 			       change->from == PERCH_CLEARED));
 }
 
+/* The history shows the policy's go-around, which the leg is yet to get. */
+static void on_diverted(struct pilot *pilot, const struct perch_reservation *to)
+{
+	struct pilot_wait *wait = &pilot->flight.wait;
+	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+	const struct perch_reservation *from = &leg->reservation;
+	struct pilot_pad *left = &wait->left[wait->left_count];
+
+	if (wait->left_count < PILOT_DIVERSIONS_MAX) {
+		memcpy(left->port, from->port, sizeof(left->port));
+		memcpy(left->pad, from->pad, sizeof(left->pad));
+		wait->left_count++;
+	}
+	wait->since = 0;
+	wait->arrives_at = leg->move.arrives_at;
+	if (history_same_pad(from, to))
+		return;
+
+	pilot->flight.goal.is_diverted = true;
+	pilot_report(pilot, "diverted",
+		pilot->settings.has_autopilot
+			? N_("DIVERT: fly to %s/%s by hand")
+			: N_("DIVERT: fly to %s/%s"),
+		to->port, to->pad);
+}
+
 /* True if somebody else has broken off or moved the landing. Without an
  * autopilot, nothing shows whether the aircraft follows a move. A request would
  * then give its old pad to others. */
@@ -437,7 +463,7 @@ static bool take_move(
 
 	if (is_own_move(leg, change)) {
 		if (leg->move.arrives_at != 0) {
-			pilot_on_diverted(pilot, r);
+			on_diverted(pilot, r);
 			leg->sent_away_at = pilot->now;
 		}
 		leg->move = (struct pilot_move){0};
