@@ -6,9 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "airway/ledger/ledger.h"
 #include "base/check.h"
 #include "client/old_protocol.h"
+#include "contract/rule_changes.h"
 #include "http/health.h"
 #include "monitor/refusal_facts.h"
 
@@ -227,7 +227,8 @@ void airway_explain(struct airway_request *request, const char *id)
 	}
 
 	if (refusal->code == REFUSAL_MALFORMED &&
-		ledger_is_old(request->airway)) {
+		state_protocol(request->airway->replay.state).version <
+			PROTOCOL_NEWEST) {
 		airway_refuse(request, HTTP_CONFLICT, "%s: %s (old_protocol)",
 			id, po_text(request->is_japanese, OLD_PROTOCOL_TEXT));
 		return;

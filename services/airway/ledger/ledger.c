@@ -16,7 +16,6 @@
 #include "client/convert.h"
 #include "client/host.h"
 #include "clock/clock.h"
-#include "contract/rule_changes.h"
 #include "service/log.h"
 #include "airway/request.h"
 #include "airway/store/list.h"
@@ -34,11 +33,6 @@ enum {
 const struct state *ledger_state(const struct airway *airway)
 {
 	return airway->replay.state;
-}
-
-bool ledger_is_old(const struct airway *airway)
-{
-	return state_protocol(ledger_state(airway)).version < PROTOCOL_NEWEST;
 }
 
 /* ---- waiting ---- */

@@ -5,8 +5,6 @@
 #include "airway/airway.h"
 
 const struct state *ledger_state(const struct airway *airway);
-/* True if the ledger has an older protocol version than this release speaks. */
-bool ledger_is_old(const struct airway *airway);
 /* True if the state has every block that was final when the request arrived.
  * Otherwise the request waits for that, and its handler has to return. */
 bool ledger_is_fresh(struct airway_request *request);
