@@ -63,6 +63,8 @@ bool fleet_await(struct demo_fleet *fleet, uint64_t request,
 bool fleet_read_ports(struct demo_fleet *fleet);
 /* Read the aircraft's lines. False also if they lack the last transaction. */
 bool fleet_read_log(struct demo_fleet *fleet, struct fleet_aircraft *aircraft);
+/* Return the port that the aircraft is at, or has left last. */
+const char *fleet_last_port(const struct fleet_aircraft *aircraft);
 bool fleet_read_reservation(struct demo_fleet *fleet,
 	const struct perch_logged_flight *line, struct perch_reservation *out);
 /* Return the receipt of a dry run, or of a final transaction. It is valid until
@@ -87,8 +89,6 @@ time_ms fleet_flight_ms(
 	const struct demo_fleet *fleet, const char *from, const char *to);
 /* Book one more leg if the schedule is too short. True: it was booked. */
 bool fleet_dispatch(struct demo_fleet *fleet, struct fleet_aircraft *aircraft);
-/* Return the port that the aircraft is at, or has left last. */
-const char *fleet_last_port(const struct fleet_aircraft *aircraft);
 /* Move a landing to the place that the policy chooses. True: it has moved. */
 bool fleet_divert(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
 	const struct perch_reservation *landing);

@@ -85,6 +85,12 @@ bool fleet_read_log(struct demo_fleet *fleet, struct fleet_aircraft *aircraft)
 	}
 }
 
+const char *fleet_last_port(const struct fleet_aircraft *aircraft)
+{
+	return aircraft->arrived.landed != 0 ? aircraft->arrived.port
+					     : aircraft->route[0].port;
+}
+
 bool fleet_read_reservation(struct demo_fleet *fleet,
 	const struct perch_logged_flight *line, struct perch_reservation *out)
 {

@@ -27,12 +27,6 @@ static bool request(struct demo_fleet *fleet, const struct perch_reservation *r)
 	       fleet_send_checked(fleet, &tx);
 }
 
-const char *fleet_last_port(const struct fleet_aircraft *aircraft)
-{
-	return aircraft->arrived.landed != 0 ? aircraft->arrived.port
-					     : aircraft->route[0].port;
-}
-
 static void take_off(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
 	const struct perch_reservation *r)
 {
