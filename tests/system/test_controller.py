@@ -353,6 +353,7 @@ def test_stops():
         alice, ann, ben = (signer.Signer(cluster, name) for name in ("alice", "ann", "ben"))
 
         def orders():
+            """The controller repeats an order each second, and each time counts."""
             return len(cluster.log_rows("kansai", event="order", order="land"))
 
         landing = alice.reserve("kansai", "A", 1, 3600, "JA01", 2)
@@ -368,6 +369,7 @@ def test_stops():
         aborts = len(cluster.log_rows("kansai", event="order", order="abort"))
         fault(cluster, "kansai", "A", "stop", "0", world="late")
         cluster.wait_rows("kansai", count=aborts + 1, event="order", order="abort")
+        before_press = orders()
         # The next line about the pad shows that the press is saved, and over.
         until(lambda: not port_pad(cluster, "kansai", "A")["stop_pressed"], 10, "the press ends")
         cluster.script("kill", "kansai")
@@ -379,10 +381,10 @@ def test_stops():
         warnings = len(cluster.log_rows("kansai", event="warning", code="stopped"))
         request_now(cluster, alice, landing)
         cluster.wait_rows("kansai", count=warnings + 1, event="warning", code="stopped")
-        assert orders() == 1
+        assert orders() == before_press
         assert release(ann, bens + 1) == "other_stop"
         assert release(ann, bens + 1, override=1) == "granted"
-        cluster.wait_rows("kansai", count=2, event="order", order="land")
+        until(lambda: orders() > before_press, 30, "a new order to land")
 
 
 # ---- a port's own rules ----
