@@ -134,7 +134,7 @@ def test_settings():
         for program in ("node", "evaluator", "wallet", "observer", "web", "controller", "airway"):
             path = BIN / f"perch-{program}"
             help_text([path])
-            check(0, ["perch 1."], [path, "--version"])
+            check(0, ["perch 2."], [path, "--version"])
         for command in re.findall(r"^  ([a-z-]+) +\S", help_text([WALLET]), re.M):
             if command != "perch-wallet":
                 help_text([WALLET, command])
