@@ -25,7 +25,7 @@ mkdir -p "${to%:}" && cp "${@:1:$#-1}" "${to%:}/"
 
 
 def without_blocks(text):
-    return re.sub(r"(?ms)^```.*?^```", "", text)
+    return re.sub(r"(?ms)^ *```.*?^ *```", "", text)
 
 
 def handbook():
