@@ -387,7 +387,7 @@ TEST(a_return_ends_its_own_flight_once_the_port_says_that_it_has_stayed)
 {
 	leave();
 	run_to(MINUTE);
-	strcpy(landing->port, "haneda");
+	memcpy(landing->port, pads[HANEDA].port, sizeof(landing->port));
 	change(landing, PERCH_OP_DECLARE_EMERGENCY, PERCH_CONTINGENT);
 	touch_down(pads[HANEDA].position);
 	run_for(30 * SECOND);
