@@ -51,6 +51,7 @@ unsigned perch_op_newest(unsigned kind)
 		{PERCH_OP_DECLARE_EMERGENCY_V2, PERCH_OP_DECLARE_EMERGENCY},
 		{PERCH_OP_CLOSE_PAD_V2, PERCH_OP_CLOSE_PAD},
 		{PERCH_OP_OPEN_PAD_V2, PERCH_OP_OPEN_PAD},
+		{PERCH_OP_REPORT_UNUSABLE_V2, PERCH_OP_REPORT_UNUSABLE},
 	};
 
 	for (size_t i = 0; i < sizeof(replaced) / sizeof(replaced[0]); i++) {

@@ -559,6 +559,15 @@ const struct naive_op naive_op_report_unusable = {
 	.apply = apply_report_unusable,
 	.roles = BY_CONTROLLER,
 	.devices = FROM_MANAGE | FROM_CONTROL,
+	.since = 3,
+};
+
+/* The earlier form has the same fields. */
+const struct naive_op naive_op_report_unusable_v2 = {
+	.apply = apply_report_unusable,
+	.roles = BY_CONTROLLER,
+	.devices = FROM_MANAGE | FROM_CONTROL,
+	.until = 2,
 };
 
 static enum refusal apply_set_location(

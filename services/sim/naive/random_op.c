@@ -322,6 +322,7 @@ uint8_t op_in_force(const struct state *state, uint8_t kind)
 		{OP_DECLARE_EMERGENCY_V2, OP_DECLARE_EMERGENCY},
 		{OP_CLOSE_PAD_V2, OP_CLOSE_PAD},
 		{OP_OPEN_PAD_V2, OP_OPEN_PAD},
+		{OP_REPORT_UNUSABLE_V2, OP_REPORT_UNUSABLE},
 	};
 
 	for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {

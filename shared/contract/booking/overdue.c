@@ -393,6 +393,8 @@ static void before_op(struct catch_up *self, const struct op *op)
 		ON(DECLARE_EMERGENCY_V2, declare_emergency_v2,
 			before_emergency(
 				self, &body.reservation, body.port, body.pad));
+		ON(REPORT_UNUSABLE_V2, report_unusable_v2,
+			apply_pad(self, body.port, body.pad));
 		ON(CLOSE_PAD_V2, close_pad_v2,
 			apply_pad(self, body.port, body.pad));
 	default: /* the operation concerns only the reservation that it names */

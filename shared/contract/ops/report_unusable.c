@@ -31,3 +31,13 @@ enum refusal op_report_unusable_apply(
 	mark_port(state, where.port);
 	return REFUSAL_GRANTED;
 }
+
+/* ---- protocol versions 1 and 2 ---- */
+
+enum refusal op_report_unusable_v2_apply(
+	struct op_context *context, const struct op_report_unusable_v2 *op)
+{
+	const struct op_report_unusable same = {op->port, op->pad, op->reason};
+
+	return op_report_unusable_apply(context, &same);
+}

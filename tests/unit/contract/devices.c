@@ -67,6 +67,7 @@ static const char *const rights[OP_LAST + 1] = {
 	[OP_STOP_PAD] = "....omc",
 	[OP_RELEASE_STOP] = "....omc",
 	[OP_REPORT_UNUSABLE] = "....omc",
+	[OP_REPORT_UNUSABLE_V2] = "....omc",
 	[OP_REVOKE] = "....omc",
 	[OP_VACATED] = "....omc",
 	[OP_CLEAR] = "....o.c",

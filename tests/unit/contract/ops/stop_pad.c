@@ -238,3 +238,14 @@ TEST(a_rollback_takes_stops_and_their_numbers_back)
 	reload();
 	assert_int_equal(stop_by(BEN, ""), second);
 }
+
+/* The wallet of release 1.2.0-rc.1 sends this for `stop-pad`. */
+TEST(an_old_wallet_is_not_told_that_it_has_stopped_a_pad)
+{
+	struct op_report_unusable_v2 old = {
+		view_text("east"), view_text("a"), view_text("a dog")};
+
+	ADD_OP(new_tx(TOWER, TX_MODE_ALL), op_report_unusable_v2, &old);
+	assert_int_equal(submit_op(),
+		ledger_is_v2() ? REFUSAL_GRANTED : REFUSAL_MALFORMED);
+}
