@@ -240,6 +240,22 @@ def test_a_second_clearance_can_end_like_the_first():
     assert tasks_of(cleared("X"), port=port) == [(Clearance, "X")]
 
 
+@pytest.mark.parametrize("is_answered_first", [False, True])
+def test_a_stopped_landing_is_asked_about_once(is_answered_first):
+    port, stopped = running_port(), record("X", asked=0, until=NOW - 1, version=2)
+    tasks_of(cleared("X"), port=port)
+    tasks_of(cleared("X") if is_answered_first else stopped, port=port)
+    assert port.finish(*port.tasks(NOW, True, ()))
+    assert tasks_of(stopped, port=port) == []
+
+
+def test_a_missed_clearance_is_asked_about():
+    port = running_port()
+    tasks_of(cleared("X"), port=port)
+    port.finish(*port.tasks(NOW, True, ()))
+    assert tasks_of(record("X", until=NOW - 1, version=4), port=port) == [(Unreported, "X")]
+
+
 def test_only_a_pilot_who_insists_overrules_an_earlier_closure():
     def found(insisted, **pad_a):
         port = running_port()

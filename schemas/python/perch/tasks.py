@@ -115,6 +115,13 @@ def is_revocable(record: Fields, now: int) -> bool:
     return bool(record["state"] == CLEARED and now < record["until"] - MARGIN_MS)
 
 
+def is_cut_short(before: Fields, after: Fields) -> bool:
+    """A stop or a revoke changes `until`, but it is still the same clearance. The end of
+    a further clearance would have raised the version by at least 3."""
+    has_ended = before["state"] == CLEARED and after["state"] != CLEARED
+    return bool(has_ended and after["version"] < before["version"] + 3)
+
+
 def names_of(record: Fields) -> tuple[str, str, str]:
     return record["id"].hex(), record["pad"], record["aircraft"]
 
@@ -145,8 +152,13 @@ class PortState:
     ) -> None:
         self.pads = {pad["name"]: pad for pad in table.port["pads"]}
         self.groups |= {name: pad["group"] for name, pad in self.pads.items()}
+        former = self.records
         self.records = {key.hex(): record for key, record in table.records.items()}
         self.emergencies, self.unproved = emergencies, unproved
+
+        for key in self.seen.keys() & self.records.keys():
+            if is_cut_short(former[key], self.records[key]):
+                self.seen[key] = self.records[key]["until"]
 
         # Forget a clearance that is gone, because the next one can have the same end.
         untils = {key: record["until"] for key, record in self.records.items()}
