@@ -122,8 +122,8 @@ const struct command command_open_pad = {
 	       "can end a closure of the other.",
 	.examples = "  perch-wallet open-pad --port haneda --pad A --config "
 		    "authority.conf\n"
-		    "  perch-wallet open-pad --port haneda --all-pads --number "
-		    "7 --config haneda.conf",
+		    "  perch-wallet open-pad --port naha --all-pads --number "
+		    "7 --config naha.conf",
 	.settings = own,
 	.granted = N_("your closure is ended"),
 	.write_tx = write_tx,
