@@ -467,6 +467,72 @@ TEST(a_return_is_kept_whose_take_off_an_earlier_process_has_measured)
 	assert_int_equal(fixture.saved.pads[PAD_A].count, 1);
 }
 
+TEST(a_return_is_kept_whose_aircraft_a_new_process_finds_above_its_pad)
+{
+	struct pad_state *pad = &fixture.pads[PAD_A];
+
+	begin_reserved(PERCH_ARRIVAL)->state = PERCH_OCCUPIED;
+	pad->is = PAD_UNKNOWN;
+	memcpy(pad->settled_overhead, "JA01", sizeof("JA01"));
+	restart_core();
+	pass_time(2000);
+
+	pad->settled_overhead[0] = '\0';
+	set_pad(PAD_A, "JA01", true);
+	assert_int_equal(fixture.saved.pads[PAD_A].count, 1);
+}
+
+TEST(a_return_is_kept_although_the_last_stay_is_contingent)
+{
+	struct perch_reservation *stay = begin_with(PERCH_ARRIVAL);
+
+	stay->state = PERCH_CONTINGENT;
+	stay->flags = PERCH_ON_PAD;
+	set_pad(PAD_A, "JA01", false);
+	send_ledger();
+	pass_time(2 * MINUTE);
+	set_pad(PAD_A, NULL, true);
+	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	send_pads();
+	grant(&tx, NULL);
+	send_ledger();
+	set_pad(PAD_A, "JA01", true);
+	assert_int_equal(fixture.saved.pads[PAD_A].count, 1);
+}
+
+TEST(a_touchdown_that_is_the_first_measurement_keeps_its_time)
+{
+	struct pad_state *pad = &fixture.pads[PAD_A];
+
+	begin();
+	pad->is = PAD_UNKNOWN;
+	start_core();
+	fixture.now += 1000;
+	pad->landed_at = fixture.now;
+	fixture.now += 2000;
+	set_pad(PAD_A, "JA01", true);
+
+	pass_time(500);
+	assert_int_equal(submitted_tx(CORE_TX_LANDED).time, pad->landed_at);
+}
+
+TEST(an_emergency_that_the_timetable_lacks_ends_on_the_next_pad)
+{
+	struct perch_reservation *r = begin_cleared();
+	struct perch_reservation emergency = *r;
+
+	emergency.state = PERCH_CONTINGENT;
+	emergency.end = fixture.now + 15 * MINUTE;
+	send_op((struct perch_op){PERCH_OP_DECLARE_EMERGENCY}, &emergency);
+	pass_time(1000);
+	assert_false(has_action(ACTION_ABORT, CORE_TX_NONE));
+
+	set_pad(PAD_C, "JA01", true);
+	assert_false(fixture.core.pads[PAD_A].has_order);
+}
+
 /* ---- aircraft that only seem to have landed ---- */
 
 TEST(a_request_to_land_before_the_take_off_is_no_landing)

@@ -481,3 +481,20 @@ TEST(an_early_descent_stops_the_landing_of_another_aircraft)
 	report_at(pad->position.latitude, LANDING, 5 * SECOND);
 	assert_int_equal(pad_is(), PAD_UNKNOWN);
 }
+
+/* A port has restarted twice: during a take-off, and before that aircraft's
+ * return. The core reports the old take-off with the landing. */
+TEST(an_approach_after_a_restart_is_no_take_off)
+{
+	for (int may_land = 0; may_land < 2; may_land++) {
+		fleet = (struct fleet){
+			.now = SECOND, .radius = 5, .pad_count = 1};
+		struct vehicle *vehicle = add(1, "JA01", PAD);
+
+		vehicle->unreported = vehicle->claims = 1u << PAD;
+		vehicle->landing_until[PAD] = may_land ? 60 * SECOND : 0;
+		report(IN_AIR, 3 * SECOND);
+		assert_string_equal(
+			fleet.pads[PAD].departed, may_land ? "" : "JA01");
+	}
+}
