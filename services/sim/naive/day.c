@@ -223,7 +223,11 @@ static enum refusal move_forward(struct naive *naive, struct naive_entry *self)
 		stay->version++;
 	}
 
-	time_ms ahead = self->start - start;
+	struct naive_window to = {self->port, self->pad, start};
+	while (naive->protocol.version >= 3 && naive_start_is_taken(naive, &to))
+		to.start++;
+
+	time_ms ahead = self->start - to.start;
 	if (ahead > HOUR ||
 		!begin_earlier(naive, self, ahead, self->end - ahead))
 		return REFUSAL_TOO_EARLY;

@@ -37,6 +37,19 @@ static time_ms end_stay(struct op_context *context, uint32_t stay)
 	return end + gap;
 }
 
+/* The starts of a pad group must be unique. A landing that waits for the pad
+ * can begin in this very millisecond, and must not keep the aircraft there. */
+static time_ms free_start(
+	struct state *state, const struct window *window, time_ms start)
+{
+	if (!rule_active(state, RULE_TAKE_OFF_FIRST))
+		return start;
+	while (group_has_start(
+		state, group_of(state, window->port, window->pad), start))
+		start++;
+	return start;
+}
+
 /* A refusal undoes the changes. */
 static enum refusal move_forward(struct op_context *context, uint32_t index)
 {
@@ -52,7 +65,8 @@ static enum refusal move_forward(struct op_context *context, uint32_t index)
 		itinerary_neighbour(state, self, false) != TABLE_NONE)
 		return REFUSAL_TOO_EARLY;
 
-	time_ms ahead = planned.start - end_stay(context, stay);
+	time_ms ahead = planned.start -
+			free_start(state, &planned, end_stay(context, stay));
 	if (ahead <= 0 || ahead > EARLY_MS ||
 		!early_begin(context, index, planned.start - ahead,
 			planned.end - ahead))

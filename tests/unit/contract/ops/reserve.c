@@ -2,9 +2,9 @@
  * landing that waits for its pad, by `reserve`, `amend` and `leave_early`. */
 #include "unit/contract/pads_fixture.h"
 
-/* Return Alice's landing on east/a, a minute into its five. Bob's X2 has landed
- * there before, and is still on the pad. */
-static struct id wait_for_bob(void)
+/* Return Alice's landing on east/a, so long into its five minutes. Bob's X2 has
+ * landed there before, and is still on the pad. */
+static struct id wait_for_bob_since(time_ms how_long)
 {
 	needs_version_3();
 	struct id landing = fly_east();
@@ -15,9 +15,14 @@ static struct id wait_for_bob(void)
 	GRANT(request_clearance(BOB, &stay, 1));
 	GRANT(clear(TOWER, &stay, MOVEMENT_ARRIVAL));
 	GRANT(landed(TOWER, "east", "a", &stay, "X2"));
-	next_block(11 * MINUTE);
+	next_block((time_ms)record_at(&landing).start + how_long - f->now);
 	GRANT(request_clearance(ALICE, &landing, 1));
 	return landing;
+}
+
+static struct id wait_for_bob(void)
+{
+	return wait_for_bob_since(MINUTE);
 }
 
 static uint64_t bob_leaves(time_ms start, time_ms end)
@@ -61,6 +66,18 @@ TEST(the_aircraft_on_the_pad_moves_its_take_off)
 					 f->now + MINUTE));
 		swap_aircraft(&id, &landing);
 	}
+}
+
+TEST(the_aircraft_on_the_pad_leaves_early_just_as_the_landing_begins)
+{
+	struct id landing = wait_for_bob_since(0);
+
+	GRANT(bob_leaves(f->now + 20 * MINUTE, f->now + 21 * MINUTE));
+	struct id id = granted_id();
+	GRANT(leave_early(BOB, &id));
+	assert_int_equal(record_at(&id).start, f->now + 1);
+	next_block(1);
+	swap_aircraft(&id, &landing);
 }
 
 TEST(only_a_take_off_overlaps_only_a_landing_that_waits)
