@@ -38,36 +38,17 @@ sim_test(days "ci;sanitized" --seconds 0 --seed 102 --seeds 20)
 # The closed loop. run/test.sh long flies 300,000 new flights.
 sim_test(flights ci --flights 3000 --seed 1)
 sim_test(flights_sanitized "ci;sanitized" --flights 600 --seed 51)
-# A restarted standby reads emergencies again that have moved on long ago.
-sim_test(flights_old_emergency ci --flights 100 --rough --seed 917)
-# The staff stop and release a cleared take-off while no controller serves.
-sim_test(flights_unseen_stop ci --flights 100 --rough --seed 1114)
-# A controller's link comes back just as its lease ends.
-sim_test(flights_lease_race ci --flights 100 --rough --seed 1319)
-# After an outage of both, the controller with the journal comes back.
-sim_test(flights_both_cut_off ci --flights 100 --rough --seed 961)
+# A change of the world or the controller changes a seed's story. So a rare story
+# belongs in a unit test, unless it needs two controllers and their voters.
+#
+# A cut-off controller with a standby hears the voters again before its view is
+# current. At first it leaves the lease to the standby, and later it asks for it.
+sim_test(flights_link_returns ci --flights 100 --rough --seed 8300002)
 # A cut-off controller's order ends after its standby has ordered a landing.
-sim_test(flights_late_stop ci --flights 100 --rough --seed 90085)
+sim_test(flights_late_stop ci --flights 100 --rough --seed 8300034)
+# A new process inherits an order on a pad where another aircraft may move, too.
+sim_test(flights_inherited_orders ci --flights 100 --seed 1798925731)
 sim_test(missions ci --missions 600 --seed 1)
-# After a restart of the controller: a return to the pad, and an older order.
-sim_test(missions_return ci --missions 100 --seed 1798790313)
-sim_test(missions_older_order ci --missions 100 --seed 1798790825)
-# A return to a pad whose last stay is contingent.
-sim_test(missions_old_stay ci --missions 100 --seed 1798794055)
-# A touchdown is the first measurement of a controller that lacks the ledger.
-sim_test(missions_first_touchdown ci --missions 100 --seed 76775549)
-# A restarted wallet finds its landing behind the take-off of an unseen stop.
-sim_test(missions_moved_behind ci --missions 100 --seed 272149732)
-# Two restarts of a port: during a take-off, and before that aircraft returns.
-sim_test(missions_two_restarts ci --missions 100 --seed 403403834)
-# An emergency that the timetable lacks ends on the next pad.
-sim_test(missions_next_pad ci --missions 100 --seed 868993102)
-# One block extends a landing, and then moves it.
-sim_test(missions_extended_and_moved ci --missions 100 --seed 1798880916)
-# A standby inherits a take-off and two emergencies on one pad.
-sim_test(flights_inherited_orders ci --flights 100 --seed 1798874884)
-# An aircraft from a field waits for one that is ready to leave the pad.
-sim_test(missions_from_field ci --missions 100 --seed 24)
 sim_test(missions_sanitized "ci;sanitized" --missions 100 --seed 7)
 # A search for a planted bug ends with the first seed that finds it.
 sim_test(planted_flights "ci;busy" --plant-all --seconds 0 --seed 181 --seeds 200)
