@@ -53,9 +53,10 @@ void rules_on_movement(struct apron *apron, struct apron_pad *pad,
  * stop is final, and so before a movement that nobody could have stopped. */
 void rules_on_stop(struct apron *apron, struct apron_pad *pad)
 {
-	if (pad->movement_count > 0 &&
-		state_time(apron->state) <= last_movement(pad)->at)
-		last_movement(pad)->was_cleared = false;
+	for (size_t i = 0; i < APRON_MOVEMENTS_MAX; i++) {
+		if (state_time(apron->state) <= pad->movements[i].at)
+			pad->movements[i].was_cleared = false;
+	}
 }
 
 /* A movement counts as measured if a running controller with a working sensor
