@@ -238,7 +238,9 @@ def test_desk_offline(tmp_path, monkeypatch):
         Relay(cluster) as relay,
         browser("--window-size=390,664", "--disable-gpu") as driver,
     ):
-        slot = cluster.wallet("alice", "reserve --port naha --from +9h --aircraft JA001P")
+        slot = cluster.wallet(
+            "alice", "reserve --port naha --from +9h --aircraft JA001P --movement departure"
+        )
         pilot = "pilot?reservation=" + slot["receipts"][0]["reservation"]
         desk = the_first_visit_survives_lost_files(relay, driver)
         desk.go(pilot)
