@@ -135,7 +135,7 @@ def test_a_request_finds_its_movement(cluster, hour, options):
     assert request(either) == 2
     assert cluster.wallet("alice", "status", either)["request"]["state"] == "none"
 
-    assert request(either, "--movement=landing") == 0
+    assert request(either, "--movement=arrival") == 0
     for slot in either, take_off, landing:
         assert request(slot) == 0
         assert cluster.wallet("alice", "status", slot)["request"]["state"] == "open"

@@ -270,7 +270,7 @@ def upgrade_clients(network, service):
     orders = len(network.log_rows("naha", event="order", order="land"))
     slot = "--port naha --pad P --from +5s --for 3m --aircraft LATE --max-price 5000"
     landing = network.wallet("alice", "reserve " + slot)["receipts"][0]["reservation"]
-    network.wallet("alice", "request-clearance --movement landing", landing)
+    network.wallet("alice", "request-clearance --movement arrival", landing)
     time.sleep(WATCHED_S)
     assert len(network.log_rows("naha", event="order", order="land")) == orders
     assert network.wallet("alice", "status", landing)["request"]["state"] == "open"

@@ -27,7 +27,7 @@ static const struct setting own[] = {
 		"serial number of the aircraft; needed if the reservation has "
 		"none"},
 	{"movement", "WORD",
-		"take-off or landing; needed if the slot permits either"},
+		"departure or arrival; needed if the slot permits either"},
 	{"seen-at", "PLACE",
 		"PORT/PAD where you have seen the reservation; refuse if it is "
 		"elsewhere (default: read it now)"},
@@ -74,11 +74,11 @@ static struct sighting read_stated(const struct wallet *wallet)
 	struct sighting seen = {wallet_id(wallet, wallet->options.args[0]),
 		.version = UNSEEN, .place = wallet_place(wallet, "seen-at")};
 
-	if (movement != NULL && strcmp(movement, "landing") == 0)
+	if (movement != NULL && strcmp(movement, "arrival") == 0)
 		seen.movement = PERCH_ARRIVAL;
-	else if (movement != NULL && strcmp(movement, "take-off") != 0)
-		wallet_refuse_value(
-			wallet, "movement", N_("expected take-off or landing"));
+	else if (movement != NULL && strcmp(movement, "departure") != 0)
+		wallet_refuse_value(wallet, "movement",
+			N_("expected departure or arrival"));
 	else if (movement != NULL || options_flag(&wallet->options, "now"))
 		seen.movement = PERCH_DEPARTURE;
 
@@ -221,7 +221,7 @@ static int read_unstated(struct wallet *wallet, struct sighting *seen)
 	if (seen->movement == PERCH_ANY)
 		wallet_refuse(wallet, "--movement",
 			"this slot permits a take-off or a landing; give "
-			"--movement take-off or --movement landing");
+			"--movement departure or --movement arrival");
 	return EXIT_GRANTED;
 }
 

@@ -611,10 +611,10 @@ TEST(request_without_answer_warns_and_expires_soon)
 {
 	for (int i = 0; i < FAKE_NODES; i++)
 		fixture.net.nodes[i].mute = true;
-	pid_t child =
-		start("request-clearance 00112233445566778899aabbccddeeff"
-		      " --movement take-off --seen-at haneda/a --seen-version 1"
-		      " --timeout 3m --json --config %C");
+	pid_t child = start(
+		"request-clearance 00112233445566778899aabbccddeeff"
+		" --movement departure --seen-at haneda/a --seen-version 1"
+		" --timeout 3m --json --config %C");
 	while (fixture.net.nodes[0].request_counts[MESSAGE_SUBMIT] == 0)
 		fake_network_step(&fixture.net);
 	assert_int_equal(kill(child, SIGINT), 0);
