@@ -516,9 +516,9 @@ void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 	terms->backed &= terms->was_priced;
 	entry->terms = *terms;
 
-	if (naive->is_bidding || naive->kind == OP_REQUEST_CLEARANCE)
-		naive_party(naive, &entry->owner)->emergencies += price > limit;
-	if (naive->is_bidding)
-		expect_price(naive, entry,
-			total(entry) - naive_lower(total(entry), refund));
+	if (!naive->is_bidding)
+		return;
+	naive_party(naive, &entry->owner)->emergencies += price > limit;
+	expect_price(
+		naive, entry, total(entry) - naive_lower(total(entry), refund));
 }
