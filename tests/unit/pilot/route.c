@@ -134,8 +134,10 @@ TEST(a_landing_is_requested_near_its_pad)
 	aircraft.mode = FLIGHT_PILOT;
 	assert_int_equal(needs_at(4), REQUEST);
 	assert_int_equal(needs_at(250), REQUEST | EXTENSION);
+
+	/* A request gets a late aircraft the next minutes, if they are free. */
 	landing.state = PERCH_CONTINGENT;
-	assert_int_equal(needs_at(310), MOVE);
+	assert_int_equal(needs_at(310), MOVE | REQUEST);
 }
 
 TEST(only_an_aircraft_that_must_land_has_an_emergency)
