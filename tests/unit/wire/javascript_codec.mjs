@@ -138,9 +138,8 @@ const small = createCodec({
     limits: {n: [1, 300], t: [0, 3]},
   },
   short: {
-    short: true,
     fields: {n: "uint", m: "uint"},
-    limits: {n: [0, 9], m: [0, 9]},
+    limits: {n: [0, 9], m: [0, 9], short: 1},
   },
 });
 
