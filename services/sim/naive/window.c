@@ -72,7 +72,8 @@ bool naive_leaves_first(const struct naive *naive,
 
 		if (at == entry || !naive_collides(naive, window, at))
 			continue;
-		if (!(at->airborne || (at->movement == 2 && at->asked != 0)) ||
+		if (!(at->airborne || (!at->paired && at->movement == 2 &&
+					      at->asked != 0)) ||
 			at->pad != window->pad ||
 			at->state == RESERVATION_CLEARED ||
 			(at->start > naive->now && at->asked == 0) ||

@@ -14,7 +14,8 @@ static bool waits_for_pad(const struct state *state,
 {
 	bool is_in_air =
 		(landing->flags & FLAG_AIRBORNE) != 0 ||
-		(landing->movement == MOVEMENT_ARRIVAL && landing->asked != 0);
+		(!landing->paired && landing->movement == MOVEMENT_ARRIVAL &&
+			landing->asked != 0);
 
 	return landing->pad == window->pad && is_in_air &&
 	       landing->state != RESERVATION_CLEARED &&

@@ -104,6 +104,23 @@ TEST(only_a_take_off_overlaps_only_a_landing_that_waits)
 		bob_leaves(now + 11 * MINUTE, now + 12 * MINUTE), taken);
 }
 
+TEST(no_take_off_overlaps_a_flight_that_has_not_left)
+{
+	needs_version_3();
+	time_ms start = f->now + 10 * MINUTE;
+
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "west", "b", f->now,
+		f->now + MINUTE, "X1", 1, MOVEMENT_DEPARTURE);
+	add_reserve(&f->builder, "east", "a", start, start + 5 * MINUTE, "X1",
+		1, MOVEMENT_ARRIVAL);
+	GRANT(submit_op());
+	struct id landing = receipt_id(&f->result.receipt, 1);
+
+	GRANT(request_clearance(ALICE, &landing, 1));
+	assert_int_equal(bob_leaves(start + MINUTE, start + 2 * MINUTE),
+		REFUSAL_SLOT_TAKEN);
+}
+
 /* The take-off starts after the landing, and ends before it. A search that
  * takes the windows of a group to be in order of end would miss the landing. */
 TEST(a_take_off_inside_a_landing_hides_nothing)
