@@ -617,7 +617,7 @@ def test_a_colleagues_change_stays(cluster, web, desk):
     later = pad()["closures"][1]
     desk.press("button.sign")
     desk.sees("#port-report", "is ended")
-    assert pad()["closures"] == [later], "the pad is still closed"
+    until(lambda: pad()["closures"] == [later], 20, "only the later closure remains")
     desk.reload()
 
 
