@@ -148,7 +148,9 @@ export async function whyOpen(network, record, deadline, least = 0) {
     last - BLOCKS_BACK,
     head.first_height,
   );
-  const span = {first, last, since: head.time - REFUSAL_MS};
+  // A repeated request keeps its nonce, so only the time shows what has answered it.
+  const since = Math.max(head.time - REFUSAL_MS, record.asked);
+  const span = {first, last, since};
   let found = "waiting";
 
   for await (const {name, fields, code} of operationsIn(

@@ -104,7 +104,9 @@ def why_open(network: Network, record: Fields, deadline: float, first: int = 0) 
     last, code = network.height, "waiting"
     first = max(first, record["height"], last - BLOCKS_BACK, head["first_height"])
 
-    for op in operations_in(network, first, last, deadline, head["time"] - REFUSAL_MS):
+    # A repeated request keeps its nonce, so only the time shows what has answered it.
+    since = max(head["time"] - REFUSAL_MS, record["asked"])
+    for op in operations_in(network, first, last, deadline, since):
         if (
             op.name == "clear"
             and op.fields["reservation"] == record["id"]
