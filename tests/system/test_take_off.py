@@ -274,11 +274,11 @@ def test_any_movement():
             with mock.patch("time.time", lambda: time.time_ns() / 1e9 - 15):
                 alice.request_clearance(slot, movement=movement)
 
-        assert wallet_code("take-off") == 1
+        assert wallet_code("departure") == 1
         assert packages.succeed(*javascript, "departure") == "expired\n"
         with pytest.raises(perch.Refused, match="expired"):
             package_asks("departure")
 
-        assert wallet_code("landing") == 0
+        assert wallet_code("arrival") == 0
         package_asks("arrival")
         assert packages.succeed(*javascript, "arrival") == "granted\n"
