@@ -231,13 +231,15 @@ TEST(a_take_off_to_an_unusable_pad_is_tried_seldom)
 	send_ledger();
 	request_clearance(r);
 
-	const struct pending_submit *pending =
-		&fixture.core.reservations[0].pending;
 	for (int i = 0; i < 600; i++) {
 		fixture.actions.count = 0;
 		if (i % 25 == 24) /* the pilot renews the request */
 			request_clearance(r);
 		pass_time(1000);
+
+		/* Each timetable gives the core a new array. */
+		const struct pending_submit *pending =
+			&fixture.core.reservations[0].pending;
 		count += pending->is_sent;
 		send_event((struct core_event){.type = CORE_TX_STATUS,
 			.id = pending->tx.id,
