@@ -240,7 +240,7 @@ TEST(a_rollback_takes_stops_and_their_numbers_back)
 }
 
 /* The wallet of release 1.2.0-rc.1 sends this for `stop-pad`. */
-TEST(an_old_wallet_is_not_told_that_it_has_stopped_a_pad)
+TEST(the_stop_of_an_old_wallet_is_refused)
 {
 	struct op_report_unusable_v2 old = {
 		view_text("east"), view_text("a"), view_text("a dog")};
