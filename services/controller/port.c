@@ -242,14 +242,18 @@ static enum perch_err add_op(struct perch_tx *tx, const struct core *core,
 	case CORE_TX_STOP:
 		return perch_tx_stop_pad(tx, port, pad, core_tx->state.refusal);
 	case CORE_TX_DEPARTED:
-		return perch_tx_departed(tx, port, pad, reservation,
-			core_tx->aircraft, core_tx->time);
+		return perch_tx_departed(
+			tx, &(struct perch_departed){port, pad,
+				    core->port.pads[core_tx->pad].last_lock, 0,
+				    core_tx->aircraft, core_tx->time});
 	case CORE_TX_STAYED:
 		return perch_tx_stayed(tx, port, pad, reservation,
 			core_tx->aircraft, core_tx->time);
 	case CORE_TX_LANDED:
-		return perch_tx_landed(tx, port, pad, reservation,
-			core_tx->aircraft, core_tx->time);
+		return perch_tx_landed(
+			tx, &(struct perch_landed){port, pad,
+				    core->port.pads[core_tx->pad].last_lock, 0,
+				    core_tx->aircraft, true, core_tx->time});
 	case CORE_TX_VACATED:
 		return perch_tx_vacated(tx, port, pad, core_tx->time);
 	case CORE_TX_PARKED:

@@ -52,22 +52,22 @@ static uint64_t offset_at(
 
 /* Read a port's report of a take-off, a landing or an empty pad. False: this is
  * another operation. A report without a time gets that of its block. */
-static bool read_report(
-	const struct state *state, const struct op *op, struct op_landed *out)
+static bool read_report(const struct state *state, const struct op *op,
+	struct op_landed_v2 *out)
 {
-	struct op_departed departed;
+	struct op_departed_v2 departed;
 	struct op_vacated vacated;
 
 	if (op->kind == OP_DEPARTED &&
-		op_departed_decode(&departed, op->body) == ERR_OK)
-		*out = (struct op_landed){departed.port, departed.pad,
+		op_departed_v2_decode(&departed, op->body) == ERR_OK)
+		*out = (struct op_landed_v2){departed.port, departed.pad,
 			departed.reservation, departed.aircraft, departed.time};
 	else if (op->kind == OP_VACATED &&
 		 op_vacated_decode(&vacated, op->body) == ERR_OK)
-		*out = (struct op_landed){
+		*out = (struct op_landed_v2){
 			vacated.port, vacated.pad, .time = vacated.time};
 	else if (op->kind != OP_LANDED ||
-		 op_landed_decode(out, op->body) != ERR_OK)
+		 op_landed_v2_decode(out, op->body) != ERR_OK)
 		return false;
 
 	if (out->time == 0)
@@ -159,7 +159,7 @@ static void find_report(struct flight_step *step, const struct state *state,
 			body->receipts[transition->tx_index]) == ERR_OK);
 
 	for (size_t i = 0; i < receipt.ops_count; i++) {
-		struct op_landed report;
+		struct op_landed_v2 report;
 		struct detail_fact fact;
 
 		if (tx->ops[i].kind != transition->cause ||
@@ -332,7 +332,7 @@ static bool find_operator(const struct state *state, struct view aircraft,
  * and its operator. The operation's number stands in place of the height. */
 static void add_incursion(struct archive *archive, const struct state *state,
 	const struct tx *tx, uint64_t number, bool is_landing,
-	const struct op_landed *report)
+	const struct op_landed_v2 *report)
 {
 	struct record_reservation place = {
 		.start = report->time, .height = number};
@@ -387,7 +387,7 @@ void flights_add_op(struct archive *archive, const struct replay *replay,
 	const struct op *op = &tx->ops[op_index];
 	uint64_t number = state_height(replay->state) * OPS_OF_BLOCK +
 			  tx_index * TX_OPS_MAX + op_index;
-	struct op_landed report;
+	struct op_landed_v2 report;
 	struct detail_fact fact;
 
 	if (perch_op_newest((unsigned)op->kind) == OP_REQUEST_CLEARANCE)

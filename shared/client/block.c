@@ -52,6 +52,8 @@ unsigned perch_op_newest(unsigned kind)
 		{PERCH_OP_CLOSE_PAD_V2, PERCH_OP_CLOSE_PAD},
 		{PERCH_OP_OPEN_PAD_V2, PERCH_OP_OPEN_PAD},
 		{PERCH_OP_REPORT_UNUSABLE_V2, PERCH_OP_REPORT_UNUSABLE},
+		{PERCH_OP_DEPARTED_V2, PERCH_OP_DEPARTED},
+		{PERCH_OP_LANDED_V2, PERCH_OP_LANDED},
 	};
 
 	for (size_t i = 0; i < sizeof(replaced) / sizeof(replaced[0]); i++) {

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "contract/booking/emergency.h"
 #include "contract/rule_changes.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
@@ -106,7 +107,8 @@ static bool clearance_in_closure(
 	time_ms from = self->start > state->time ? self->start : state->time;
 
 	return self->state == RESERVATION_CLEARED &&
-	       (!pad_is_open(pad, from, self->until) || pad_is_stopped(pad));
+	       (!pad_is_open_for(state, self, from, self->until) ||
+		       pad_is_stopped(pad));
 }
 
 static bool violation_in_reservation(const struct state *state,
@@ -316,8 +318,9 @@ static bool times_overlap(
 	const struct reservation *a, const struct reservation *b)
 {
 	return a->state != RESERVATION_CONTINGENT &&
-	       b->state != RESERVATION_CONTINGENT && a->start < b->end &&
-	       b->start < a->end && !(a->paired && id_equal(&a->pair, &b->id));
+	       b->state != RESERVATION_CONTINGENT && !a->emergency &&
+	       !b->emergency && a->start < b->end && b->start < a->end &&
+	       !(a->paired && id_equal(&a->pair, &b->id));
 }
 
 /* True if a go-around may have moved this landing over the next leg. */

@@ -114,6 +114,23 @@ static void void_landing_request(struct block_check *check)
 	}
 }
 
+/* The request of an emergency stays open, so it can have several clearances. */
+static bool answers_emergency(
+	const struct block_check *check, const struct id *id)
+{
+	for (size_t i = 0; i < check->transitions->count; i++) {
+		const struct transition *transition =
+			&check->transitions->items[i];
+
+		if (transition->tx_index == check->tx_index &&
+			transition->cause == OP_CLEAR &&
+			id_equal(&transition->record.id, id) &&
+			(transition->record.flags & RECORD_EMERGENCY) != 0)
+			return true;
+	}
+	return check->transitions->lost > 0;
+}
+
 static bool violation_in_clear(
 	struct block_check *check, struct view body, struct view details)
 {
@@ -134,6 +151,9 @@ static bool violation_in_clear(
 		return violation_report(check->found, 3, &op.reservation);
 	if (op.movement == MOVEMENT_DEPARTURE)
 		void_landing_request(check);
+
+	if (answers_emergency(check, &op.reservation))
+		return false;
 
 	size_t slot = slot_of(&op.reservation);
 	if (!id_equal(&check->recent->requests[slot].reservation,
@@ -179,14 +199,14 @@ static const struct transition *find_used_clearance(
 	return NULL;
 }
 
-static bool violation_in_fact(
+static bool violation_in_fact_v2(
 	struct block_check *check, const struct op *op, struct view details)
 {
-	struct op_departed fact; /* op_landed has the same fields */
+	struct op_departed_v2 fact; /* op_landed_v2 has the same fields */
 	struct detail_fact detail;
 	struct aircraft_id id;
 
-	if (op_departed_decode(&fact, op->body) != ERR_OK ||
+	if (op_departed_v2_decode(&fact, op->body) != ERR_OK ||
 		detail_fact_decode(&detail, details) != ERR_OK)
 		return violation_report(check->found, 12, NULL);
 	fact.aircraft = aircraft_id_or_text(&id, fact.aircraft);
@@ -256,9 +276,9 @@ static bool violation_in_op(struct block_check *check, const struct op *op,
 		return false;
 	case OP_CLEAR:
 		return violation_in_clear(check, op->body, receipt->details);
-	case OP_DEPARTED:
-	case OP_LANDED:
-		return violation_in_fact(check, op, receipt->details);
+	case OP_DEPARTED_V2:
+	case OP_LANDED_V2:
+		return violation_in_fact_v2(check, op, receipt->details);
 	default:
 		return false;
 	}
@@ -276,6 +296,7 @@ static bool violation_in_reports(
 
 		if (transition->tx_index == check->tx_index &&
 			(transition->cause == OP_LANDED ||
+				transition->cause == OP_LANDED_V2 ||
 				transition->cause == OP_VACATED) &&
 			!check->drops_keys &&
 			(transition->from != transition->to ||
@@ -452,6 +473,7 @@ static bool may_be_way_down(const struct block_check *check, size_t index)
 			key_equal(&later->record.operator_key,
 				&record->operator_key) &&
 			(later->cause == OP_DEPARTED ||
+				later->cause == OP_DEPARTED_V2 ||
 				view_equal(later->record.aircraft,
 					record->aircraft)))
 			return true;
@@ -514,7 +536,7 @@ static bool violation_in_transition(
 	if (transition->from == RESERVATION_OVERSTAY &&
 		transition->to == RESERVATION_RELEASED &&
 		transition->cause != OP_VACATED &&
-		transition->cause != OP_DEPARTED &&
+		transition->cause != OP_DEPARTED_V2 &&
 		transition->cause != OP_TERMINATE)
 		return violation_report(check->found, 11, id);
 	if (transition->to == RESERVATION_CLEARED &&

@@ -64,8 +64,8 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 		"a landing remains without a window after `end_flight`, so "   \
 		"that its pilot can declare an emergency")                     \
 	X(ASKED_TO_LAND, 3,                                                    \
-		"a single landing can have an emergency once its window has "  \
-		"begun and its pilot has asked to land")                       \
+		"a flight that is due can go around or have an emergency "     \
+		"once its pilot has asked to land")                            \
 	X(LANDING_FIRST, 3,                                                    \
 		"a go-around's window may overlap the aircraft's next leg")    \
 	X(NUMBERED_RECORDS, 3, "a port numbers its closures and stops")        \
@@ -93,6 +93,15 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 	X(SUSPENDED_LANDING, 3,                                                \
 		"a suspended operator can declare an emergency, and a "        \
 		"suspended port can clear a landing, revoke, close and open")  \
+	X(LOCKS, 3,                                                            \
+		"a clearance locks its pad group until a report ends the "     \
+		"lock")                                                        \
+	X(EMERGENCY_REQUEST, 3,                                                \
+		"an emergency is a request that goes first, and is answered "  \
+		"by a clearance")                                              \
+	X(ABSENCE_AHEAD, 3,                                                    \
+		"an empty pad also answers a request to take off in the next " \
+		"minute")                                                      \
 	X(SEATS, 3, "the authority can enrol and suspend keys of its own")
 
 enum rule_change {

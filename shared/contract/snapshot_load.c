@@ -380,6 +380,11 @@ static enum err add_reservation(
 		.tier = (uint8_t)record->tier,
 		.flags = (uint8_t)record->flags,
 		.overlaps = (record->flags & RECORD_OVERLAPS) != 0,
+		.seen = (record->flags & RECORD_SEEN) != 0,
+		.emergency = (record->flags & RECORD_EMERGENCY) != 0,
+		.insists = (record->flags & RECORD_INSISTS) != 0,
+		.unidentified = (record->flags & RECORD_UNIDENTIFIED) != 0,
+		.went_around = (record->flags & RECORD_WENT_AROUND) != 0,
 	};
 	struct window where;
 

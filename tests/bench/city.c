@@ -186,19 +186,19 @@ static size_t write_fact(
 	const struct flight *flight, enum step step, uint8_t out[1280])
 {
 	int pad = step == DEPART ? flight->pad : flight->landing;
-	struct op_departed op = {
+	struct op_departed_v2 op = {
 		.port = view_text(names[pad / CITY_PADS]),
 		.pad = view_text(pads[pad % CITY_PADS]),
 		.reservation = view_of(&flight->ids[step != DEPART], ID_SIZE),
 		.aircraft = view_text(flight->aircraft),
 	};
-	struct op_landed landed = {
+	struct op_landed_v2 landed = {
 		op.port, op.pad, op.reservation, op.aircraft, 0};
 	struct op_vacated vacated = {op.port, op.pad, 0};
 
 	if (step == DEPART)
-		return op_departed_encode(out, 1280, &op);
-	return step == LAND ? op_landed_encode(out, 1280, &landed)
+		return op_departed_v2_encode(out, 1280, &op);
+	return step == LAND ? op_landed_v2_encode(out, 1280, &landed)
 			    : op_vacated_encode(out, 1280, &vacated);
 }
 

@@ -349,6 +349,9 @@ def proof_example(out, network, node):
                     "departing_until": 0,
                     "incursions": 0,
                     "stops": [],
+                    "lock": [],
+                    "last_lock": 0,
+                    "reports": 0,
                 }
                 for pad in ("a", "b2")
             ],

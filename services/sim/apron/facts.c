@@ -241,9 +241,9 @@ static bool is_airborne(
 static void on_report(struct apron *apron, const struct apron_fact *fact)
 {
 	struct detail_fact detail;
-	struct op_landed op;
+	struct op_landed_v2 op;
 
-	FACT_DECODE(op_landed, &op, fact);
+	FACT_DECODE(op_landed_v2, &op, fact);
 	enum err err = detail_fact_decode(&detail, fact->receipt->details);
 	CHECK(err == ERR_OK);
 	struct apron_pad *pad = apron_pad_named(apron, op.port, op.pad);

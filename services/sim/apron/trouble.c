@@ -454,11 +454,11 @@ static bool report_falsely(struct apron *apron, struct apron_pad *pad)
 		third->port == aircraft->flight.from->port)
 		return false;
 
-	struct op_landed op = {port_name(third), pad_name(third),
+	struct op_landed_v2 op = {port_name(third), pad_name(third),
 		.aircraft = view_text(aircraft->name),
 		.time = (uint64_t)apron->now};
 	LEDGER_SEND(apron, ledger_by_staff(apron, third->port), OP_LANDED,
-		op_landed, &op);
+		op_landed_v2, &op);
 	return true;
 }
 

@@ -265,7 +265,7 @@ static struct sim_tx *report(struct sim_world *world)
 {
 	const struct naive_entry *departure = find_departure(world);
 	struct tx_draft draft = {.body = {.mode = 0}};
-	struct op_departed op = {
+	struct op_departed_v2 op = {
 		.port = port_name(0),
 		.time = (uint64_t)world_wall(world),
 	};
@@ -274,15 +274,15 @@ static struct sim_tx *report(struct sim_world *world)
 		op.pad = view_text(pads[0][departure->pad]);
 		op.reservation = view_of(&departure->id, ID_SIZE);
 		op.aircraft = view_text(departure->aircraft);
-		ADD_OP(&draft, OP_DEPARTED, op_departed, &op);
+		ADD_OP(&draft, OP_DEPARTED_V2, op_departed_v2, &op);
 	} else {
-		struct op_landed lie = {
+		struct op_landed_v2 lie = {
 			.port = op.port,
 			.pad = view_text(pads[0][world_random(world, 3)]),
 			.aircraft = any_aircraft(world),
 			.time = op.time,
 		};
-		ADD_OP(&draft, OP_LANDED, op_landed, &lie);
+		ADD_OP(&draft, OP_LANDED_V2, op_landed_v2, &lie);
 	}
 
 	draft.body.valid_until = (uint64_t)valid_until(world);

@@ -117,10 +117,10 @@ static bool is_next_flight(
 
 void sky_expect(struct sky *sky, const struct tx *tx)
 {
-	struct op_departed op;
+	struct op_departed_v2 op;
 
 	if (!sky->is_day || tx->ops[0].kind != OP_DEPARTED ||
-		op_departed_decode(&op, tx->ops[0].body) != ERR_OK ||
+		op_departed_v2_decode(&op, tx->ops[0].body) != ERR_OK ||
 		(time_ms)op.time + FRESH_MS <= sky->now)
 		return;
 

@@ -246,7 +246,7 @@ static void take_off(struct sky *sky, struct sky_aircraft *self,
 	sky_wait(sky, leg->start);
 	get_clearance(sky, self, leg->take_off, from);
 	self->is_on_pad = false;
-	MUST(sky, controller(sky, from), OP_DEPARTED, op_departed,
+	MUST(sky, controller(sky, from), OP_DEPARTED_V2, op_departed_v2,
 		NAMES(sky, from), view_of(&leg->take_off, ID_SIZE),
 		view_text(self->name), (uint64_t)sky->now);
 	report_empty(sky, from);
@@ -266,7 +266,7 @@ static void land(struct sky *sky, struct sky_aircraft *self,
 	get_clearance(sky, self, leg->landing, leg->to);
 	put_on(self, leg->to);
 	self->landing = leg->landing;
-	MUST(sky, controller(sky, leg->to), OP_LANDED, op_landed,
+	MUST(sky, controller(sky, leg->to), OP_LANDED_V2, op_landed_v2,
 		NAMES(sky, leg->to), view_of(&leg->landing, ID_SIZE),
 		view_text(self->name), (uint64_t)sky->now);
 	sky->world->totals.evening_flights++;
@@ -488,8 +488,9 @@ static void return_by_failsafe(struct sky *sky, struct sky_aircraft *self)
 	struct booked_leg leg = book_soon(sky, self, empty_place(sky));
 	take_off(sky, self, &leg);
 	put_on(self, dock);
-	MUST(sky, controller(sky, dock), OP_LANDED, op_landed, NAMES(sky, dock),
-		view_text(""), view_text(self->name), (uint64_t)sky->now);
+	MUST(sky, controller(sky, dock), OP_LANDED_V2, op_landed_v2,
+		NAMES(sky, dock), view_text(""), view_text(self->name),
+		(uint64_t)sky->now);
 	MUST(sky, self->owner, OP_END_FLIGHT, op_end_flight, leg.landing);
 	fly(sky, self, dock);
 }

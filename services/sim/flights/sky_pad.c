@@ -69,13 +69,14 @@ void sky_staff_watch(
 	struct view port = sky_port_name(sky, aircraft->port);
 	struct view pad = sky_pad_name(sky, aircraft->port, aircraft->pad);
 	struct view name = view_text(aircraft->name);
-	struct op_landed landed = {port, pad, named, name, (uint64_t)sky->now};
-	struct op_departed departed = {port, pad, named, name, landed.time};
+	struct op_landed_v2 landed = {
+		port, pad, named, name, (uint64_t)sky->now};
+	struct op_departed_v2 departed = {port, pad, named, name, landed.time};
 
 	if (!sky_chance(sky, 200))
 		return;
 	if (aircraft->is_on_pad)
-		SKY_SEND(sky, key, OP_LANDED, op_landed, &landed);
+		SKY_SEND(sky, key, OP_LANDED_V2, op_landed_v2, &landed);
 	else
-		SKY_SEND(sky, key, OP_DEPARTED, op_departed, &departed);
+		SKY_SEND(sky, key, OP_DEPARTED_V2, op_departed_v2, &departed);
 }

@@ -253,16 +253,18 @@ static void report_falsely(struct sky *sky, size_t port, struct view pad,
 		view_of(&record->id, sky_chance(sky, 800) ? ID_SIZE : 0);
 	uint64_t time =
 		sky_chance(sky, 700) ? (uint64_t)sky->now : record->start;
-	struct op_departed departed = {name, pad, id, record->aircraft, time};
-	struct op_landed landed = {name, pad, id, record->aircraft, time};
+	struct op_departed_v2 departed = {
+		name, pad, id, record->aircraft, time};
+	struct op_landed_v2 landed = {name, pad, id, record->aircraft, time};
 	struct op_stayed stayed = {name, pad, id, record->aircraft, time};
 	struct op_vacated vacated = {name, pad, time};
 	size_t pick = sky_random(sky, 10);
 
 	if (pick < 3)
-		SKY_SEND(sky, byzantine, OP_DEPARTED, op_departed, &departed);
+		SKY_SEND(sky, byzantine, OP_DEPARTED_V2, op_departed_v2,
+			&departed);
 	else if (pick < 5)
-		SKY_SEND(sky, byzantine, OP_LANDED, op_landed, &landed);
+		SKY_SEND(sky, byzantine, OP_LANDED_V2, op_landed_v2, &landed);
 	else if (pick < 7)
 		SKY_SEND(sky, byzantine, OP_STAYED, op_stayed, &stayed);
 	else

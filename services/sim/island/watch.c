@@ -301,10 +301,10 @@ static void check_report(struct island *island, const struct apron_fact *fact)
 {
 	struct apron *apron = &island->apron;
 	struct detail_fact detail;
-	struct op_landed op;
+	struct op_landed_v2 op;
 
 	bool is_read =
-		op_landed_decode(&op, fact->op->body) == ERR_OK &&
+		op_landed_v2_decode(&op, fact->op->body) == ERR_OK &&
 		detail_fact_decode(&detail, fact->receipt->details) == ERR_OK;
 	CHECK(is_read);
 	const struct apron_pad *pad = apron_pad_named(apron, op.port, op.pad);

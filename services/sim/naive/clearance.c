@@ -350,11 +350,11 @@ static enum refusal begin_fact(struct naive *naive,
 	const struct naive_context *context, uint64_t movement,
 	struct naive_fact *fact)
 {
-	struct op_departed op; /* op_landed has the same fields */
+	struct op_departed_v2 op; /* op_landed_v2 has the same fields */
 	struct naive_window where;
 	struct id id = {{0}};
 
-	if (op_departed_decode(&op, context->body) != ERR_OK)
+	if (op_departed_v2_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	enum refusal code = find_pad(naive, context, op.port, op.pad, &where);
 	if (code != REFUSAL_GRANTED)

@@ -28,8 +28,9 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		wallet_refuse(wallet, wallet->options.args[0],
 			"expected a landing whose aircraft may be in the air");
 
-	return perch_tx_landed(tx, landing.port, landing.pad, &id,
-		       landing.aircraft, clock_wall()) == PERCH_OK
+	return perch_tx_landed(tx, &(struct perch_landed){landing.port,
+					   landing.pad, 0, 0, landing.aircraft,
+					   true, clock_wall()}) == PERCH_OK
 		       ? EXIT_GRANTED
 		       : EXIT_USAGE;
 }

@@ -17,6 +17,7 @@
 #include "base/check.h"
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"
+#include "contract/booking/recall.h"
 #include "contract/state/port.h"
 #include "contract/state/undo.h"
 
@@ -61,6 +62,10 @@ time_ms reservation_own_deadline(
 	case RESERVATION_CONTINGENT:
 		if (landing_is_ended(self))
 			return self->end + ENDURANCE_MS;
+		if (self->emergency)
+			return self->end;
+		if (self->unidentified && (self->flags & FLAG_ON_PAD) == 0)
+			return self->until + RECALL_MS;
 		return (self->flags & (FLAG_AIRBORNE | FLAG_ON_PAD)) == 0
 			       ? self->end
 			       : INT64_MAX;

@@ -69,6 +69,57 @@ enum refusal fact_find_reservation(const struct op_context *context,
 	return REFUSAL_GRANTED;
 }
 
+enum refusal fact_count(
+	struct state *state, const struct fact *fact, uint64_t sequence)
+{
+	struct pad *pad = &state->ports[fact->where.port].pads[fact->where.pad];
+
+	if (sequence == 0)
+		return REFUSAL_GRANTED;
+	if (sequence != (uint64_t)pad->reports + 1)
+		return REFUSAL_SEQUENCE;
+
+	set_u32(state, &pad->reports, (uint32_t)sequence);
+	mark_port(state, fact->where.port);
+	return REFUSAL_GRANTED;
+}
+
+void fact_find_lock(const struct op_context *context, uint64_t number,
+	struct view aircraft, uint64_t movement, uint64_t time,
+	struct fact *out)
+{
+	const struct state *state = context->state;
+	const struct pad_lock *lock =
+		&state->ports[out->where.port].pads[out->where.pad].lock;
+
+	out->aircraft = aircraft;
+	out->is_fresh = (time_ms)time > context->now - PAIR_FLIGHT_MS_MIN;
+	if (number == 0 || number < lock->first || number > lock->number ||
+		movement != lock->movement ||
+		(aircraft.size > 0 &&
+			!view_equal(aircraft, name_view(&lock->aircraft))))
+		return;
+
+	out->lock = *lock;
+	out->id = lock->reservation;
+	out->aircraft = name_view(&out->lock.aircraft);
+	out->was_cleared =
+		lock->withdrawn == 0 || (time_ms)time < lock->withdrawn;
+
+	/* The operator may have moved the reservation since, or may have given
+	 * it to another aircraft. */
+	uint32_t index = reservation_find(state, &lock->reservation);
+	if (index == TABLE_NONE)
+		return;
+	const struct reservation *self = reservation_at(state, index);
+	if (self->port != out->where.port || self->pad != out->where.pad ||
+		self->movement != movement ||
+		!view_equal(out->aircraft, reservation_aircraft(state, self)))
+		return;
+	out->index = index;
+	out->cleared = self->state == RESERVATION_CLEARED;
+}
+
 /* If there are several landing places, only the one with the lowest id is in
  * the receipt and the transitions: the order of this list differs on a node
  * that started from a snapshot. */
@@ -112,8 +163,7 @@ static struct pad *pad_of(
 	return &context->state->ports[fact->where.port].pads[fact->where.pad];
 }
 
-/* True if a clearance covers the movement. */
-static bool is_covered(
+static bool is_covered_v2(
 	const struct state *state, const struct fact *fact, bool is_matched)
 {
 	bool had_clearance = fact->cleared || fact->was_cleared;
@@ -121,6 +171,15 @@ static bool is_covered(
 	if (!rule_active(state, RULE_UNMATCHED_IS_INCURSION))
 		return had_clearance;
 	return had_clearance && is_matched;
+}
+
+/* True if a clearance covers the movement. */
+static bool is_covered(
+	const struct state *state, const struct fact *fact, bool is_matched)
+{
+	if (!rule_active(state, RULE_LOCKS))
+		return is_covered_v2(state, fact, is_matched);
+	return fact->was_cleared;
 }
 
 void fact_check_incursion(

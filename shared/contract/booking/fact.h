@@ -6,6 +6,9 @@
  * empty. The time of the movement counts, not that of the report, which may be
  * late after an outage.
  *
+ * A movement belongs to the flight whose lock its report names (state/lock.h).
+ * The ledger guesses no other flight for it.
+ *
  * A report can be wrong: one controller must not take a landing place at
  * another port from an aircraft in the air. If a landing is reported elsewhere,
  * the landing place is marked as disputed, and people decide.
@@ -23,6 +26,9 @@ struct fact {
 	 */
 	uint32_t index;
 	struct view aircraft;
+	/* A copy of the lock that the fact names; its number is 0 if the pad
+	 * has no such lock. */
+	struct pad_lock lock;
 	bool cleared; /* a valid clearance permits this movement */
 	/* A clearance permitted it at its time, and has lapsed since. */
 	bool was_cleared;
@@ -42,6 +48,14 @@ enum refusal fact_find_pad(const struct op_context *context, struct view port,
 enum refusal fact_find_reservation(const struct op_context *context,
 	struct view reservation, struct view aircraft, uint64_t movement,
 	uint64_t time, struct fact *out);
+/* Count a report of the pad. SEQUENCE: it is not the next one. */
+enum refusal fact_count(
+	struct state *state, const struct fact *fact, uint64_t sequence);
+/* Find the lock that a report names, if that is for this aircraft and movement,
+ * and the lock's reservation. An empty `aircraft` stands for the lock's. */
+void fact_find_lock(const struct op_context *context, uint64_t number,
+	struct view aircraft, uint64_t movement, uint64_t time,
+	struct fact *out);
 /* Mark the aircraft's landing places as disputed (it is on the ground), or not
  * any more (it has departed). Put one of those into the receipt. */
 void fact_dispute(

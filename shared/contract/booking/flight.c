@@ -1,13 +1,16 @@
 /* contract/booking/flight.c -- links a take-off with its landing. */
 #include "contract/booking/flight.h"
 
+#include "contract/booking/emergency.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/unpaired_leg.h"
 #include "contract/policy/check.h"
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
 #include "contract/state/itinerary.h"
+#include "contract/state/lock.h"
 #include "contract/state/mark.h"
+#include "contract/state/pad.h"
 #include "contract/state/timetable.h"
 #include "contract/state/undo.h"
 
@@ -57,7 +60,7 @@ static void set_airborne(struct state *state, uint32_t landing, time_ms since,
 	enum reservation_state from = self->state;
 
 	self->flags |= FLAG_AIRBORNE;
-	if (self->asked <= since)
+	if (self->asked <= since && !self->emergency)
 		self->asked = 0;
 	if (from == RESERVATION_HELD) { /* the hold could expire in flight */
 		self->state = RESERVATION_CONTINGENT;
@@ -114,6 +117,16 @@ static bool has_landing_place(
 {
 	return flight_has_landing_place(
 		state, reservation_aircraft(state, self), self->party);
+}
+
+void flight_note_seen(struct state *state, uint32_t landing)
+{
+	if (!rule_active(state, RULE_EMERGENCY_REQUEST))
+		return;
+
+	table_touch(&state->reservations, landing);
+	reservation_at(state, landing)->seen = true;
+	mark_reservation(state, reservation_at(state, landing));
 }
 
 void flight_note_departure(struct state *state, uint32_t departure)
@@ -175,6 +188,20 @@ bool flight_may_be_in_air(const struct reservation *self)
 		       self->movement == MOVEMENT_ARRIVAL);
 }
 
+bool flight_is_announced(
+	const struct state *state, const struct reservation *self)
+{
+	if (!rule_active(state, RULE_ASKED_TO_LAND))
+		return false;
+
+	uint32_t half = reservation_half(state, self);
+	const struct reservation *first =
+		half != TABLE_NONE ? reservation_at(state, half) : self;
+	return self->state == RESERVATION_CONFIRMED &&
+	       self->movement == MOVEMENT_ARRIVAL && self->nonce != 0 &&
+	       first->start <= state->time;
+}
+
 static bool follows_unpaired_departure(
 	const struct state *state, const struct reservation *landing)
 {
@@ -196,6 +223,7 @@ void flight_drop_guess(struct state *state, uint32_t landing)
 	struct reservation *self = reservation_begin_edit(state, landing);
 
 	self->flags &= (uint8_t)~FLAGS_IN_AIR;
+	self->seen = false;
 	reservation_end_edit(state, landing, self->state, NULL);
 }
 
@@ -230,8 +258,10 @@ static void guess_landing(
 		flight_is_guessed(state, reservation_at(state, next)))
 		flight_drop_guess(state, next);
 	if (self->movement != MOVEMENT_DEPARTURE &&
-		!has_landing_place(state, self))
+		!has_landing_place(state, self)) {
+		flight_note_seen(state, index);
 		set_airborne(state, index, INT64_MAX, cause);
+	}
 }
 
 void flight_adopt(
@@ -368,7 +398,7 @@ void flight_withdraw_clearance(
 {
 	struct reservation *self = reservation_begin_edit(state, index);
 
-	self->state = RESERVATION_CONFIRMED;
+	self->state = (uint8_t)state_after_clearance(self);
 	self->until = self->movement == MOVEMENT_DEPARTURE ? state->time : 0;
 	reservation_end_edit(state, index, RESERVATION_CLEARED, cause);
 }
@@ -386,9 +416,28 @@ void flight_stop_movement(
 	/* The aircraft may have touched down already, and its report may be on
 	 * its way. So the clearance counts until now, as if it had run out. */
 	self = reservation_begin_edit(state, index);
-	self->state = RESERVATION_CONFIRMED;
+	self->state = (uint8_t)state_after_clearance(self);
 	self->until = state->time;
 	reservation_end_edit(state, index, RESERVATION_CLEARED, cause);
+}
+
+void flight_give_up_take_off(struct state *state, uint32_t index)
+{
+	const struct reservation *self = reservation_at(state, index);
+
+	if (!rule_active(state, RULE_LOCKS)) {
+		if (self->until > state->time)
+			pad_set_departing_v2(
+				state, self->port, self->pad, self->until);
+		return;
+	}
+	lock_withdraw(state, self, true);
+}
+
+/* Under version 1, a request can have taken the last nonce that encodes. */
+uint64_t flight_next_nonce(const struct reservation *self)
+{
+	return self->nonce % ((UINT64_C(1) << 53) - 1) + 1;
 }
 
 struct booking_request flight_weather(const struct state *state, uint32_t index,

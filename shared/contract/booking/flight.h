@@ -2,8 +2,8 @@
  *
  * For shared/contract only. An aircraft flies whether or not a report has
  * arrived. So its landing has FLAG_AIRBORNE from the take-off's clearance on,
- * and the take-off has FLAG_UNREPORTED until its port reports `departed` or
- * `stayed`. Nothing displaces a reservation with either flag.
+ * and the take-off has FLAG_UNREPORTED until its port reports that it has left
+ * or stayed. Nothing displaces a reservation with either flag.
  */
 #ifndef PERCH_CONTRACT_BOOKING_FLIGHT_H
 #define PERCH_CONTRACT_BOOKING_FLIGHT_H
@@ -44,6 +44,12 @@ bool flight_needs_landing(
 /* True if the aircraft may be in the air, on its way here: its take-off was
  * cleared, or this landing was. */
 bool flight_may_be_in_air(const struct reservation *self);
+/* True if a flight is due, and its pilot has asked to land. No port need have
+ * seen it leave: it comes from outside the network, or its port is down. */
+bool flight_is_announced(
+	const struct state *state, const struct reservation *self);
+/* Note that a port has seen the aircraft of this landing leave. */
+void flight_note_seen(struct state *state, uint32_t landing);
 /* True if a landing is protected only because it was booked after its aircraft
  * had left. That may be on a field by now, so its operator can still say so. */
 bool flight_is_guessed(
@@ -81,6 +87,11 @@ void flight_withdraw_clearance(
  * its operator can move that. */
 void flight_stop_movement(
 	struct state *state, uint32_t index, const struct cause *cause);
+/* The operator gives up an unreported take-off. The aircraft may start all the
+ * same, so the operator's word does not free the approach for others. */
+void flight_give_up_take_off(struct state *state, uint32_t index);
+/* Return the nonce for a new request. */
+uint64_t flight_next_nonce(const struct reservation *self);
 
 /* Return the booking request that lets the weather rules of a window's port
  * decide about a movement from now to `until`. */

@@ -46,8 +46,7 @@ void landing_end(struct state *state, uint32_t index, enum reservation_state to,
 		state, index, contingent ? RESERVATION_RELEASED : to, cause);
 }
 
-/* Return when the window ends if it is ended now: after its start. */
-static time_ms present_end(
+time_ms landing_present_end(
 	const struct state *state, const struct reservation *self)
 {
 	return state->time > self->start ? state->time : self->start + 1;
@@ -57,7 +56,7 @@ bool contingent_blocks(
 	const struct state *state, const struct reservation *self)
 {
 	return self->state == RESERVATION_CONTINGENT &&
-	       self->end > present_end(state, self);
+	       self->end > landing_present_end(state, self);
 }
 
 void contingent_end_window(
@@ -65,7 +64,7 @@ void contingent_end_window(
 {
 	struct reservation *self = reservation_begin_edit(state, index);
 
-	reservation_set_end(state, self, present_end(state, self));
+	reservation_set_end(state, self, landing_present_end(state, self));
 	reservation_end_edit(state, index, RESERVATION_CONTINGENT, cause);
 }
 
@@ -94,6 +93,7 @@ void landing_set_ended(
 
 	terms_end_window(state, index, to.start, cause);
 	table_touch(&state->reservations, index);
+	self->emergency = self->insists = false; /* if so, it is contingent */
 	self->flags = FLAG_PRESUMED;
 	self->movement = MOVEMENT_ARRIVAL;
 	reservation_set_window(

@@ -29,8 +29,11 @@ bool landing_is_overdue(
  * is released. */
 void landing_end(struct state *state, uint32_t index, enum reservation_state to,
 	const struct cause *cause);
-/* True if the reservation is contingent and its window is not over: it blocks
- * the pad for other aircraft. */
+/* Return when the window ends if it is ended now: after its start. */
+time_ms landing_present_end(
+	const struct state *state, const struct reservation *self);
+/* True if the reservation is contingent and its window is not over: nobody else
+ * can book that time. */
 bool contingent_blocks(
 	const struct state *state, const struct reservation *self);
 /* End the window of such a reservation. An aircraft in the air keeps the

@@ -311,7 +311,8 @@ static void before_request(
 	time_ms now = self->state->time;
 
 	/* A late landing asks for the next minutes. */
-	if (named != NULL && named->end < now + LANDING_MS_MIN)
+	if (named != NULL && (named->end < now + LANDING_MS_MIN ||
+				     named->state > RESERVATION_CLEARED))
 		apply_window(self, (struct window){named->port, named->pad, now,
 					   now + LATE_LANDING_MS});
 	else
@@ -327,6 +328,23 @@ static void before_fact(
 	if (reservation.size == ID_SIZE) {
 		memcpy(&id, reservation.data, ID_SIZE);
 		apply_named(self, &id);
+	}
+	apply_aircraft(self, aircraft);
+}
+
+/* A report concerns the reservation of its pad's lock. */
+static void before_report(struct catch_up *self, struct view port,
+	struct view pad, struct view aircraft)
+{
+	const struct state *state = self->state;
+	struct window where;
+
+	if (window_find_pad(state, port, pad, &where) == REFUSAL_GRANTED) {
+		const struct id locked = state->ports[where.port]
+						 .pads[where.pad]
+						 .lock.reservation;
+
+		apply_named(self, &locked);
 	}
 	apply_aircraft(self, aircraft);
 }
@@ -377,10 +395,19 @@ static void before_op(struct catch_up *self, const struct op *op)
 			(apply_named(self, &body.reservation),
 				apply_aircraft(self, body.aircraft)));
 		ON(DEPARTED, departed,
-			before_fact(self, body.reservation, body.aircraft));
+			before_report(
+				self, body.port, body.pad, body.aircraft));
 		ON(LANDED, landed,
-			before_fact(self, body.reservation, body.aircraft));
+			before_report(
+				self, body.port, body.pad, body.aircraft));
+		ON(UNUSED, unused,
+			before_report(
+				self, body.port, body.pad, body.aircraft));
 		ON(STAYED, stayed,
+			before_fact(self, body.reservation, body.aircraft));
+		ON(DEPARTED_V2, departed_v2,
+			before_fact(self, body.reservation, body.aircraft));
+		ON(LANDED_V2, landed_v2,
 			before_fact(self, body.reservation, body.aircraft));
 		ON(GO_AROUND_V2, go_around_v2,
 			(apply_named(self, &body.reservation),

@@ -17,6 +17,7 @@
 #include "contract/prices/settle.h"
 #include "contract/prices/terms.h"
 #include "contract/state/freed.h"
+#include "contract/state/lock.h"
 #include "contract/state/mark.h"
 #include "contract/state/timetable.h"
 #include "contract/state/stored_terms.h"
@@ -39,6 +40,16 @@ static void detach(struct state *state, uint32_t index)
 	timetable_remove(state, index, self);
 	if (self->state != RESERVATION_WAITLISTED)
 		waiting_note_pad(state, self->port, self->pad);
+}
+
+/* Every end of a clearance comes through here, so none can leave its lock in
+ * force. */
+static void note_transition(struct state *state, const struct reservation *self,
+	enum reservation_state from, enum reservation_state to,
+	const struct cause *cause)
+{
+	if (from == RESERVATION_CLEARED && to != RESERVATION_CLEARED)
+		lock_withdraw(state, self, cause_is_by(cause, self->party));
 }
 
 /* ---- changing a reservation ---- */
@@ -94,6 +105,7 @@ void reservation_end_edit(struct state *state, uint32_t index,
 		CHECK(from == self->state);
 		return;
 	}
+	note_transition(state, self, from, self->state, cause);
 	self->version++;
 	transitions_add(state, self, from, cause);
 }
@@ -135,6 +147,7 @@ void reservation_set_window(struct state *state, uint32_t index,
 	enum reservation_state from = self->state;
 	struct view left = name_view(&state->ports[self->port].name);
 
+	note_transition(state, self, from, to, cause);
 	detach(state, index);
 	quota_count(state, self, false);
 	table_touch(&state->reservations, index);
@@ -143,9 +156,12 @@ void reservation_set_window(struct state *state, uint32_t index,
 	self->start = window->start;
 	self->end = window->end;
 	quota_count(state, self, true);
-	self->asked = 0;
+	if (to == RESERVATION_CONFIRMED)
+		self->emergency = self->insists = false;
+	if (!self->emergency)
+		self->asked = 0;
 	self->flags &= (uint8_t)~FLAG_SPARED;
-	if (from != to || to != RESERVATION_HELD)
+	if (from != to || (to != RESERVATION_HELD && to != RESERVATION_CLEARED))
 		self->until = 0;
 	if (to == RESERVATION_HELD && from != to)
 		self->until = reservation_hold_until(state, self);
@@ -188,6 +204,7 @@ void reservation_end(struct state *state, uint32_t index,
 
 	if (!landing_is_ended(self))
 		terms_end(state, index, to, cause);
+	note_transition(state, self, from, to, cause);
 	detach(state, index);
 	quota_count(state, self, false);
 	table_touch(&state->reservations, index);
@@ -209,7 +226,7 @@ void aircraft_void_requests(
 		at = reservation_at(state, at)->aircraft_next) {
 		struct reservation *self = reservation_at(state, at);
 
-		if (self->asked == 0 || self->port != port)
+		if (self->asked == 0 || self->emergency || self->port != port)
 			continue;
 		/* A port must not escape a request in the window this way. */
 		if (state->time < self->start)

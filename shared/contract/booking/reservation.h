@@ -34,7 +34,8 @@ void reservation_set_state(struct state *state, uint32_t index,
 void reservation_lapse(struct state *state, uint32_t index,
 	enum reservation_state to, const struct cause *cause);
 /* Move a reservation to another window, and perhaps to another state. If its
- * pad group changes, the caller has checked that the new one has room. */
+ * pad group changes, the caller has checked that the new one has room. Only an
+ * emergency keeps its request, and ends if it becomes CONFIRMED. */
 void reservation_set_window(struct state *state, uint32_t index,
 	const struct window *window, enum reservation_state to,
 	const struct cause *cause);
@@ -42,7 +43,7 @@ void reservation_set_window(struct state *state, uint32_t index,
 void reservation_end(struct state *state, uint32_t index,
 	enum reservation_state to, const struct cause *cause);
 /* Void the aircraft's open requests for a clearance at this port, because it
- * has moved. */
+ * has moved. That of an emergency stays open. */
 void aircraft_void_requests(
 	struct state *state, struct view aircraft, uint32_t port);
 

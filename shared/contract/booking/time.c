@@ -8,6 +8,7 @@
 
 #include "base/check.h"
 #include "contract/booking/deadline.h"
+#include "contract/booking/emergency.h"
 #include "contract/booking/flight.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/stay.h"
@@ -82,6 +83,8 @@ bool flight_spare(struct state *state, uint32_t index, time_ms deadline)
 static enum reservation_state next_state(
 	const struct state *state, const struct reservation *self)
 {
+	if (self->emergency)
+		return RESERVATION_CONTINGENT;
 	if (self->state != RESERVATION_CONFIRMED)
 		return transition_at_deadline(self->state);
 	if ((self->flags & FLAG_AIRBORNE) != 0)
@@ -120,6 +123,10 @@ void time_apply_deadline(
 	CHECK(to != RESERVATION_NONE);
 	if (flight_spare(state, index, reservation_own_deadline(state, self)))
 		return;
+	if (self->emergency && from == RESERVATION_CONTINGENT) {
+		emergency_end(state, index, cause);
+		return;
+	}
 	if (to == RESERVATION_OVERSTAY) {
 		outlast_window(state, index, cause);
 		return;

@@ -21,7 +21,8 @@
  * OCCUPIED to CANCELLED, EXPIRED or NO_SHOW. So neither a wallet nor time alone
  * can free a pad while an aircraft is on it or on its way. A reservation
  * becomes CONTINGENT when something did not go as planned. From there, a new
- * window leads back to CONFIRMED; otherwise the reservation can only end.
+ * window leads back to CONFIRMED, and the clearance of an emergency to CLEARED;
+ * otherwise the reservation can only end.
  */
 static const unsigned allowed[STATE_COUNT] = {
 	[RESERVATION_NONE] = TO(HELD) | TO(CONFIRMED) | TO(WAITLISTED),
@@ -40,11 +41,11 @@ static const unsigned allowed[STATE_COUNT] = {
 	[RESERVATION_OVERSTAY] =
 		TO(OCCUPIED) | TO(OVERSTAY) | TO(RELEASED) | TO(CONTINGENT),
 	[RESERVATION_CONTINGENT] =
-		TO(CONTINGENT) | TO(CONFIRMED) | TO(RELEASED),
+		TO(CONTINGENT) | TO(CONFIRMED) | TO(CLEARED) | TO(RELEASED),
 };
 
-/* A reservation's state after its deadline. time.c has two exceptions, for a
- * confirmed one whose aircraft is in the air, and after an outage. */
+/* A reservation's state after its deadline. time.c has the exceptions: a
+ * confirmed one whose aircraft is in the air, an emergency, and an outage. */
 static const enum reservation_state at_deadline[STATE_COUNT] = {
 	[RESERVATION_WAITLISTED] = RESERVATION_EXPIRED,
 	[RESERVATION_HELD] = RESERVATION_EXPIRED,

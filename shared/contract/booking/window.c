@@ -245,7 +245,8 @@ void window_write_grant(struct op_context *context, uint32_t index)
 	/* Its `until` is that of an earlier clearance, or of its parking. */
 	bool has_lapsed = record.state == RESERVATION_CONFIRMED ||
 			  record.state == RESERVATION_OCCUPIED ||
-			  record.state == RESERVATION_CONTINGENT;
+			  record.state == RESERVATION_CONTINGENT ||
+			  at->emergency;
 	struct detail_granted detail = {
 		.port = record.port,
 		.pad = record.pad,

@@ -2,13 +2,12 @@
  *
  * Before the clearance, this is certain: no clearance can follow. After it, the
  * aircraft may be starting. So the take-off remains unreported, and its landing
- * protected, until the port reports `stayed` or `departed`.
+ * protected, until the port reports `unused` or `departed`.
  */
 #include "contract/booking/flight.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/window.h"
 #include "contract/prices/terms.h"
-#include "contract/state/pad.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
 
@@ -23,11 +22,9 @@ static void stop(struct op_context *context, uint32_t index)
 	enum reservation_state from = self->state;
 	if (from == RESERVATION_CLEARED)
 		self->state = RESERVATION_CONFIRMED;
-	/* An operator's word does not free the approach for others. */
-	if ((self->flags & FLAG_UNREPORTED) != 0 &&
-		self->until > context->now) {
-		pad_set_departing(state, self->port, self->pad, self->until);
-		self->until = context->now;
+	if ((self->flags & FLAG_UNREPORTED) != 0) {
+		flight_give_up_take_off(state, index);
+		self->until = earlier_of(self->until, context->now);
 	}
 	self->asked = 0;
 	reservation_end_edit(state, index, from, &context->cause);
@@ -41,7 +38,7 @@ static bool can_start(const struct reservation *leg)
 {
 	return (leg->asked != 0 && leg->movement != MOVEMENT_ARRIVAL) ||
 	       (leg->flags & FLAG_UNREPORTED) != 0 ||
-	       (leg->state == RESERVATION_CONTINGENT &&
+	       ((leg->state == RESERVATION_CONTINGENT || leg->emergency) &&
 		       (leg->flags & FLAG_AIRBORNE) != 0);
 }
 

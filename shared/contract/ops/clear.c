@@ -4,14 +4,21 @@
  * time. A reservation is only the right to a window. So every check here is
  * about this moment: which aircraft is on the pad, measured seconds ago, which
  * other aircraft may be moving, and whether the flight has a place to land.
+ *
+ * The clearance locks the pad's group (state/lock.h). For an emergency, the
+ * window, the weather and a device's fault do not count, because the aircraft
+ * must come down. A stop and a lock count for everybody.
  */
 #include "contract/booking/deadline.h"
+#include "contract/booking/emergency.h"
 #include "contract/booking/flight.h"
+#include "contract/booking/recall.h"
 #include "contract/booking/reservation.h"
 #include "contract/policy/enforce.h"
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
 #include "contract/state/itinerary.h"
+#include "contract/state/lock.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
@@ -51,7 +58,8 @@ static enum refusal check_request(const struct op_context *context,
 
 	if (!key_equal(&port->controller, &signer->key))
 		return REFUSAL_NOT_CONTROLLER;
-	if (self->state != RESERVATION_CONFIRMED ||
+	bool is_emergency = self->emergency && !reservation_on_pad(self);
+	if ((self->state != RESERVATION_CONFIRMED && !is_emergency) ||
 		(self->movement != MOVEMENT_ANY &&
 			self->movement != op->movement))
 		return REFUSAL_STATE;
@@ -77,14 +85,14 @@ static enum refusal check_window(const struct op_context *context,
 	const struct pad *pad = &port->pads[self->pad];
 	time_ms now = context->now, until = (time_ms)op->until;
 
-	if (now < self->start || until <= now || until > self->end ||
-		until - now > CLEARANCE_MS_MAX)
+	if ((now < self->start && !self->emergency) || until <= now ||
+		until > self->end || until - now > CLEARANCE_MS_MAX)
 		return REFUSAL_WINDOW;
-	if (!pad_is_open(pad, now, until))
+	if (!pad_is_open_for(context->state, self, now, until))
 		return REFUSAL_PAD_CLOSED;
 	if (pad_is_stopped(pad))
 		return REFUSAL_PAD_STOPPED;
-	if (pad_is_unusable(pad, now))
+	if (pad_is_unusable(pad, now) && !self->emergency)
 		return REFUSAL_PAD_UNUSABLE;
 	return REFUSAL_GRANTED;
 }
@@ -114,21 +122,10 @@ static bool has_same_aircraft(const struct state *state,
 		reservation_aircraft(state, a), reservation_aircraft(state, b));
 }
 
-/* True if a landing cannot begin until this take-off has freed its pad. */
-static bool waits_for_take_off(const struct state *state,
-	const struct reservation *landing, const struct reservation *self,
-	uint64_t movement)
-{
-	if (!rule_active(state, RULE_TAKE_OFF_FIRST))
-		return false;
-	return movement == MOVEMENT_DEPARTURE && landing->pad == self->pad &&
-	       (landing->flags & FLAG_AIRBORNE) != 0;
-}
-
 /* A contingent reservation (such as an emergency) blocks the approach for other
  * aircraft during its window. */
-static bool approach_is_blocked(const struct state *state,
-	const struct reservation *self, uint64_t movement)
+static bool approach_is_blocked_v2(
+	const struct state *state, const struct reservation *self)
 {
 	time_ms latest = state->time + state->ports[self->port].before;
 	struct group_reader reader = {
@@ -144,8 +141,7 @@ static bool approach_is_blocked(const struct state *state,
 
 		if (other->state == RESERVATION_CONTINGENT &&
 			state->time < other->end &&
-			!has_same_aircraft(state, other, self) &&
-			!waits_for_take_off(state, other, self, movement))
+			!has_same_aircraft(state, other, self))
 			return true;
 	}
 	return false;
@@ -161,6 +157,20 @@ static bool leaves_own_pad(const struct state *state, uint64_t movement)
 	return movement == MOVEMENT_DEPARTURE;
 }
 
+/* True if another movement comes first in the pad's group. */
+static bool must_wait(const struct state *state, const struct reservation *self,
+	uint64_t movement)
+{
+	const struct port *port = &state->ports[self->port];
+	const struct pad *pad = &port->pads[self->pad];
+
+	if (!rule_active(state, RULE_EMERGENCY_REQUEST))
+		return group_has_departing_v2(port, pad->group, state->time,
+			       leaves_own_pad(state, movement) ? pad : NULL) ||
+		       approach_is_blocked_v2(state, self);
+	return emergency_goes_first(state, self, movement);
+}
+
 /* Check what the ledger has recorded about the pad and its approach. */
 static enum refusal check_pad(const struct state *state,
 	const struct reservation *self, uint64_t movement)
@@ -170,12 +180,11 @@ static enum refusal check_pad(const struct state *state,
 	struct occupant_walk walk = occupants_of(state, self->port, self->pad);
 	uint32_t index;
 
-	bool is_own = leaves_own_pad(state, movement);
-	if ((pad->blocked && !is_own) ||
-		port->groups[pad->group].cleared != TABLE_NONE ||
-		group_has_departing(
-			port, pad->group, state->time, is_own ? pad : NULL) ||
-		approach_is_blocked(state, self, movement))
+	uint32_t cleared = port->groups[pad->group].cleared;
+	if ((pad->blocked && !leaves_own_pad(state, movement)) ||
+		(cleared != TABLE_NONE &&
+			cleared != reservation_index(state, self)) ||
+		must_wait(state, self, movement))
 		return REFUSAL_PAD_BUSY;
 	while ((index = occupant_next(state, &walk)) != TABLE_NONE) {
 		if (movement == MOVEMENT_ARRIVAL ||
@@ -183,6 +192,11 @@ static enum refusal check_pad(const struct state *state,
 				state, reservation_at(state, index), self))
 			return REFUSAL_PAD_BUSY;
 	}
+
+	if (lock_is_in_way(state, self, movement))
+		return REFUSAL_LOCKED;
+	if (emergency_exceeds_share(state, self))
+		return REFUSAL_UNSEEN_EMERGENCY;
 	return REFUSAL_GRANTED;
 }
 
@@ -295,6 +309,8 @@ static void let_take_off(struct op_context *context, uint32_t index)
 		self->paired = false;
 	self->flags &= (uint8_t)~FLAGS_IN_AIR;
 	self->flags |= FLAG_UNREPORTED;
+	self->seen = false;
+	recall_rule_out(state, self);
 	flight_end_guesses(state, index);
 	flight_protect(state, index, &context->cause);
 }
@@ -305,13 +321,16 @@ static void grant(
 	struct state *state = context->state;
 	struct reservation *self = reservation_begin_edit(state, index);
 	const struct port *port = &state->ports[self->port];
+	enum reservation_state from = self->state;
 
 	self->state = RESERVATION_CLEARED;
 	self->movement = (uint8_t)op->movement;
 	self->until = (time_ms)op->until;
-	self->asked = 0;
-	reservation_end_edit(
-		state, index, RESERVATION_CONFIRMED, &context->cause);
+	if (!self->emergency)
+		self->asked = 0;
+	reservation_end_edit(state, index, from, &context->cause);
+	lock_set(state, self);
+
 	struct detail_clearance detail = {
 		.port = name_view(&port->name),
 		.pad = name_view(&port->pads[self->pad].name),
@@ -346,8 +365,8 @@ enum refusal op_clear_apply(
 	RETURN_IF_REFUSED(check_window(context, self, op));
 	RETURN_IF_REFUSED(check_measured(context, self, op));
 	RETURN_IF_REFUSED(check_pad(state, self, op->movement));
-	if ((self->flags & FLAG_DELAYED) == 0 ||
-		op->movement != MOVEMENT_ARRIVAL)
+	bool must_land = (self->flags & FLAG_DELAYED) != 0 || self->emergency;
+	if (!must_land || op->movement != MOVEMENT_ARRIVAL)
 		RETURN_IF_REFUSED(
 			check_weather(context, index, op->movement, until));
 	if (op->movement == MOVEMENT_DEPARTURE)

@@ -1,20 +1,19 @@
 /* contract/ops/declare_emergency.c -- `declare_emergency`: report an emergency.
  *
  * An emergency is granted at once: it needs no proof, no quota and no free
- * window. The reservation becomes contingent, so it is allowed to overlap
- * others. During its window, no other aircraft is cleared on the same approach.
- * So it has one pad for minutes, and only an aircraft that can be moving has
- * one. The port can end its window earlier (`revoke`). Only the port's
- * controller reads `insists`.
+ * window. So it has one pad for minutes, and only an aircraft that can be
+ * moving has one. The port still has to clear it (booking/emergency.h), and can
+ * end it earlier (`end_emergency`).
  */
+#include "contract/booking/emergency.h"
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"
+#include "contract/booking/recall.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/window.h"
 #include "contract/prices/quote.h"
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
-#include "contract/state/pad.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
 #include "contract/state/room.h"
@@ -44,18 +43,6 @@ static bool flies_without_landing(
 	return flight_lacks_landing(state, self);
 }
 
-/* True if an aircraft from outside the network is due, and has asked to land.
- * No take-off shows that it flies, and the port may withhold or revoke its
- * clearance. */
-static bool has_asked_to_land(
-	const struct state *state, const struct reservation *self)
-{
-	if (!rule_active(state, RULE_ASKED_TO_LAND))
-		return false;
-	return !self->paired && self->movement == MOVEMENT_ARRIVAL &&
-	       self->nonce != 0 && self->start <= state->time;
-}
-
 /* True if the aircraft can be moving: it is in the air or on the pad, or it has
  * a clearance. That may have ended minutes ago, and the report may be late.
  * Or its operator has ended its flight, perhaps by mistake. */
@@ -63,7 +50,7 @@ static bool can_move(
 	const struct op_context *context, const struct reservation *self)
 {
 	if (flies_without_landing(context->state, self) ||
-		has_asked_to_land(context->state, self) ||
+		flight_is_announced(context->state, self) ||
 		landing_is_ended(self))
 		return true;
 	return reservation_on_pad(self) || (self->flags & FLAG_AIRBORNE) != 0 ||
@@ -71,10 +58,24 @@ static bool can_move(
 		       context->now < self->until + EMERGENCY_MS);
 }
 
-/* An aircraft has one emergency: its earlier ones no longer block a pad. That
- * is in no transitions, because their order would differ on a node that started
- * from a snapshot. A take-off keeps its approach, because the aircraft may
- * still use its clearance. */
+/* Before version 3, any contingent window counts as an emergency. A take-off
+ * keeps its approach, because the aircraft may still use its clearance. */
+static void end_other(const struct op_context *context, uint32_t index)
+{
+	struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, index);
+
+	if (!rule_active(state, RULE_EMERGENCY_REQUEST)) {
+		if ((self->flags & FLAG_UNREPORTED) == 0 &&
+			contingent_blocks(state, self))
+			contingent_end_window(state, index, NULL);
+		return;
+	}
+	if (self->emergency)
+		emergency_end(state, index, &context->cause);
+}
+
+/* An aircraft has one emergency, so an earlier one ends. */
 static void end_others(const struct op_context *context, uint32_t index)
 {
 	struct state *state = context->state;
@@ -85,10 +86,8 @@ static void end_others(const struct op_context *context, uint32_t index)
 		at = reservation_at(state, at)->aircraft_next) {
 		const struct reservation *one = reservation_at(state, at);
 
-		if (at != index && one->party == context->party &&
-			(one->flags & FLAG_UNREPORTED) == 0 &&
-			contingent_blocks(state, one))
-			contingent_end_window(state, at, NULL);
+		if (at != index && one->party == context->party)
+			end_other(context, at);
 	}
 }
 
@@ -109,6 +108,18 @@ static void block_pad(struct op_context *context, uint32_t index)
 	reservation_end_edit(context->state, index, from, &context->cause);
 }
 
+/* An aircraft that is descending to its pad must not get a `stop` because it
+ * declares an emergency. But a pilot who no longer insists on a closed pad
+ * loses the clearance for it. */
+static bool keeps_clearance(const struct state *state,
+	const struct reservation *self, const struct window *to)
+{
+	return self->emergency && self->state == RESERVATION_CLEARED &&
+	       self->movement == MOVEMENT_ARRIVAL && to->port == self->port &&
+	       to->pad == self->pad &&
+	       pad_is_open_for(state, self, state->time, self->until);
+}
+
 /* Give the aircraft the wanted pad now. If its group or port is full, or it has
  * moved too often, it gets the pad that it has reserved. */
 static void take_pad(
@@ -123,27 +134,40 @@ static void take_pad(
 
 	landing_count_move(state, self, &to);
 
-	/* The aircraft may still use the clearance of this take-off. */
-	if ((self->flags & FLAG_UNREPORTED) != 0 && self->until > context->now)
-		pad_set_departing(state, self->port, self->pad, self->until);
+	if ((self->flags & FLAG_UNREPORTED) != 0)
+		flight_give_up_take_off(state, index);
 
+	enum reservation_state next = keeps_clearance(state, self, &to)
+					      ? RESERVATION_CLEARED
+					      : RESERVATION_CONTINGENT;
 	to.start = free_start(context, group_of(state, to.port, to.pad));
 	to.end = to.start + EMERGENCY_MS;
 	table_touch(&state->reservations, index);
 	self->flags &= (uint8_t) ~(FLAG_UNREPORTED | FLAG_STRANDED);
 	self->flags |= FLAG_AIRBORNE;
 	self->movement = MOVEMENT_ARRIVAL;
-	deal_relocate(
-		state, index, &to, RESERVATION_CONTINGENT, &context->cause);
+	deal_relocate(state, index, &to, next, &context->cause);
 	self->flags &= (uint8_t)~FLAG_PRESUMED; /* deal_relocate reads it */
-	reservation_set_window(
-		state, index, &to, RESERVATION_CONTINGENT, &context->cause);
+	reservation_set_window(state, index, &to, next, &context->cause);
+}
+
+/* True if the aircraft is in the air although its landing was reported. Nobody
+ * asks for another pad for an aircraft that stands on one. */
+static bool contradicts_landing(const struct state *state,
+	const struct reservation *self, const struct window *wanted)
+{
+	if (!rule_active(state, RULE_EMERGENCY_REQUEST))
+		return false;
+	return recall_is_possible(state, self) ||
+	       (reservation_on_pad(self) && wanted != NULL &&
+		       (wanted->port != self->port ||
+			       wanted->pad != self->pad));
 }
 
 /* `wanted`: NULL, or the pad to land on. Returns the reservation's index, or
  * TABLE_NONE if the aircraft does not move. */
-static uint32_t declare_flying(
-	struct op_context *context, uint32_t index, const struct window *wanted)
+static uint32_t declare_flying(struct op_context *context, uint32_t index,
+	const struct window *wanted, bool insists)
 {
 	struct state *state = context->state;
 	uint32_t half = reservation_half(state, reservation_at(state, index));
@@ -157,9 +181,14 @@ static uint32_t declare_flying(
 	if (half != TABLE_NONE &&
 		reservation_at(state, index)->movement == MOVEMENT_DEPARTURE)
 		index = half;
+	if (flight_lacks_landing(state, reservation_at(state, index)))
+		flight_note_seen(state, index);
 	flight_leave_departure(state, index, &context->cause);
+	if (contradicts_landing(state, reservation_at(state, index), wanted))
+		recall_landing(state, index, &context->cause);
 
 	end_others(context, index);
+	emergency_begin(state, index, insists);
 	terms_note_backing(state, index);
 	struct window own = window_of(reservation_at(state, index));
 	if (reservation_on_pad(reservation_at(state, index)))
@@ -185,8 +214,8 @@ enum refusal op_declare_emergency_apply(
 					 &wanted) != REFUSAL_GRANTED)
 		return REFUSAL_UNKNOWN_PAD;
 
-	index = declare_flying(
-		context, index, op->port.size > 0 ? &wanted : NULL);
+	index = declare_flying(context, index,
+		op->port.size > 0 ? &wanted : NULL, op->insists != 0);
 	if (index == TABLE_NONE)
 		return REFUSAL_GROUNDED;
 	party_count_emergency(state, context->party);

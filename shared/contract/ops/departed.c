@@ -1,7 +1,9 @@
 /* contract/ops/departed.c -- `departed`: an aircraft took off.
  *
- * Its clearance has protected its landing place already. If it left without
- * one, or the landing was booked later, this report does.
+ * The report ends the lock that it names, and that lock's take-off. Without a
+ * lock, the movement may be a mechanic's test hover, so it uses up no flight.
+ * The ledger only notes that the aircraft has left: its pilot can then ask to
+ * land, or declare an emergency.
  */
 #include "contract/booking/fact.h"
 #include "contract/booking/flight.h"
@@ -12,8 +14,11 @@
 #include "contract/rule_changes.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/itinerary.h"
+#include "contract/state/lock.h"
 #include "contract/state/pad.h"
+#include "contract/state/party.h"
 #include "contract/state/timetable.h"
+#include "contract/state/undo.h"
 #include "gen/operations.h"
 
 /* Release the reservation. Without a valid clearance, it becomes CONTINGENT
@@ -78,10 +83,75 @@ static void depart(
 		flight_begin(state, landing, time, &context->cause);
 }
 
+/* Mark the landings of this operator's aircraft in the air as seen. */
+static void note_seen(struct state *state, struct view aircraft, uint32_t party)
+{
+	for (uint32_t at = aircraft_first(state, aircraft);
+		at != TABLE_NONE && !undo_is_exceeded(state);
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if (one->party == party && (one->flags & FLAG_AIRBORNE) != 0)
+			flight_note_seen(state, at);
+	}
+}
+
+/* Return a reservation that shows whose aircraft has left, or TABLE_NONE. */
+static uint32_t find_owner(const struct state *state, const struct fact *fact)
+{
+	uint32_t next = itinerary_next_leg(state, fact->aircraft);
+
+	if (next != TABLE_NONE &&
+		reservation_at(state, next)->port == fact->where.port)
+		return next;
+	return stay_find(state, fact->aircraft, &fact->where);
+}
+
+enum refusal op_departed_apply(
+	struct op_context *context, const struct op_departed *op)
+{
+	struct state *state = context->state;
+	time_ms time = (time_ms)op->time;
+	struct fact fact;
+
+	RETURN_IF_REFUSED(fact_find_pad(context, op->port, op->pad, &fact));
+	RETURN_IF_REFUSED(fact_count(state, &fact, op->sequence));
+	fact_find_lock(context, op->lock, op->aircraft, MOVEMENT_DEPARTURE,
+		op->time, &fact);
+
+	bool is_used = is_departure(context, fact.index);
+	fact_check_incursion(context, &fact, is_used);
+	terms_note_seen(state, fact.aircraft, &fact.where, time, time);
+	if (is_used) {
+		depart(context, &fact, time);
+	} else if (fact.is_fresh) {
+		uint32_t owner = find_owner(state, &fact);
+
+		if (owner != TABLE_NONE)
+			flight_note_departure(state, owner);
+	}
+
+	if (fact.lock.number != 0) {
+		lock_end(state, &fact.where);
+		note_seen(state, fact.aircraft,
+			table_find(&state->parties, &fact.lock.operator_key));
+	}
+	fact_dispute(context, &fact, false);
+	aircraft_void_requests(state, fact.aircraft, fact.where.port);
+	fact_write_details(context, &fact,
+		is_used ? RESERVATION_RELEASED : RESERVATION_NONE);
+	return REFUSAL_GRANTED;
+}
+
+/* ---- protocol versions 1 and 2 ---- */
+
+/* A report names a reservation, and the ledger guesses the flight of a movement
+ * without a clearance. */
+
 /* True if the report shows an aircraft that leaves without a take-off: it names
  * the aircraft's stay, or is fresh and names a reservation that it cannot use,
  * or none. */
-static bool is_unplanned(
+static bool is_unplanned_v2(
 	const struct op_context *context, const struct fact *fact)
 {
 	const struct state *state = context->state;
@@ -95,7 +165,7 @@ static bool is_unplanned(
 
 /* Return the take-off with which such an aircraft may have begun its next leg,
  * or TABLE_NONE. A slot for any movement is a take-off if a landing follows. */
-static uint32_t next_take_off(
+static uint32_t next_take_off_v2(
 	const struct state *state, const struct fact *fact)
 {
 	uint32_t next = itinerary_next_leg(state, fact->aircraft);
@@ -117,7 +187,7 @@ static uint32_t next_take_off(
 /* Return the aircraft's last take-off from this pad whose clearance was over at
  * `time`, or TABLE_NONE. If that remained unreported, an older `stayed` could
  * still arrive, and end the protection of its landing. */
-static uint32_t lapsed_take_off(
+static uint32_t lapsed_take_off_v2(
 	const struct state *state, const struct fact *fact, time_ms time)
 {
 	const struct reservation *one;
@@ -139,7 +209,7 @@ static uint32_t lapsed_take_off(
 }
 
 /* True if the take-off's operator has landed the aircraft at its port. */
-static bool has_landed_for(const struct state *state, uint32_t take_off)
+static bool has_landed_for_v2(const struct state *state, uint32_t take_off)
 {
 	const struct reservation *self = reservation_at(state, take_off), *one;
 
@@ -158,13 +228,13 @@ static bool has_landed_for(const struct state *state, uint32_t take_off)
 /* True if the report uses up this take-off. A port can be wrong about which
  * aircraft has left, and cannot tell its owner from its hirer. So the take-off
  * must be near, or the ledger must expect its operator's aircraft there. */
-static bool uses_up(
+static bool uses_up_v2(
 	const struct state *state, const struct fact *fact, uint32_t take_off)
 {
 	const struct reservation *self = reservation_at(state, take_off);
 
 	if (self->start <= state->time + EMERGENCY_MS ||
-		has_landed_for(state, take_off))
+		has_landed_for_v2(state, take_off))
 		return true;
 	return self->pad == fact->where.pad &&
 	       !stay_exists(state, fact->aircraft) &&
@@ -174,18 +244,18 @@ static bool uses_up(
 /* Return the take-off that the report is about, or TABLE_NONE. If it names an
  * ended reservation, `vacated` has overtaken it, or it is a repetition: then
  * the ledger has just seen the aircraft leave, or land again. */
-static uint32_t find_leg(const struct state *state,
-	const struct op_departed *op, const struct fact *fact)
+static uint32_t find_leg_v2(const struct state *state,
+	const struct op_departed_v2 *op, const struct fact *fact)
 {
-	uint32_t next = next_take_off(state, fact);
+	uint32_t next = next_take_off_v2(state, fact);
 
 	if (next == TABLE_NONE)
-		return lapsed_take_off(state, fact, (time_ms)op->time);
+		return lapsed_take_off_v2(state, fact, (time_ms)op->time);
 	if (op->reservation.size == 0 ||
 		reservation_find(state, &fact->id) != TABLE_NONE)
 		return next;
 
-	bool is_repeated = has_landed_for(state, next) ||
+	bool is_repeated = has_landed_for_v2(state, next) ||
 			   unpaired_leg_exists(state, UNPAIRED_DEPARTURE,
 				   reservation_at(state, next),
 				   state->time - PAIR_FLIGHT_MS_MIN, INT64_MAX);
@@ -193,14 +263,14 @@ static uint32_t find_leg(const struct state *state,
 }
 
 /* An aircraft that was seen to leave is in the air, cleared or not. */
-static void depart_unplanned(struct op_context *context,
-	const struct op_departed *op, const struct fact *fact)
+static void depart_unplanned_v2(struct op_context *context,
+	const struct op_departed_v2 *op, const struct fact *fact)
 {
 	struct state *state = context->state;
 	time_ms time = (time_ms)op->time;
-	const struct fact leg = {.index = find_leg(state, op, fact)};
+	const struct fact leg = {.index = find_leg_v2(state, op, fact)};
 	bool is_used =
-		leg.index != TABLE_NONE && uses_up(state, fact, leg.index);
+		leg.index != TABLE_NONE && uses_up_v2(state, fact, leg.index);
 
 	if (is_used)
 		depart(context, &leg, time);
@@ -220,7 +290,7 @@ static void depart_unplanned(struct op_context *context,
 
 /* True if the ledger has taken a slot for any movement as the landing of an
  * aircraft, which now takes off with it. */
-static bool refutes_guess(const struct state *state, const struct fact *fact)
+static bool refutes_guess_v2(const struct state *state, const struct fact *fact)
 {
 	if (!rule_active(state, RULE_SEEN_TO_LEAVE))
 		return false;
@@ -233,8 +303,8 @@ static bool refutes_guess(const struct state *state, const struct fact *fact)
 	       flight_is_guessed(state, self);
 }
 
-enum refusal op_departed_apply(
-	struct op_context *context, const struct op_departed *op)
+enum refusal op_departed_v2_apply(
+	struct op_context *context, const struct op_departed_v2 *op)
 {
 	struct state *state = context->state;
 	enum reservation_state became = RESERVATION_NONE;
@@ -244,20 +314,20 @@ enum refusal op_departed_apply(
 	RETURN_IF_REFUSED(fact_find_reservation(context, op->reservation,
 		op->aircraft, MOVEMENT_DEPARTURE, op->time, &fact));
 
-	if (refutes_guess(state, &fact))
+	if (refutes_guess_v2(state, &fact))
 		flight_drop_guess(state, fact.index);
 	fact_check_incursion(context, &fact, is_departure(context, fact.index));
 	terms_note_seen(state, op->aircraft, &fact.where, (time_ms)op->time,
 		(time_ms)op->time);
 	if (is_departure(context, fact.index))
 		became = RESERVATION_RELEASED;
-	if (is_unplanned(context, &fact))
-		depart_unplanned(context, op, &fact);
+	if (is_unplanned_v2(context, &fact))
+		depart_unplanned_v2(context, op, &fact);
 	else if (became == RESERVATION_RELEASED)
 		depart(context, &fact, (time_ms)op->time);
 
 	if (fact.is_fresh)
-		pad_set_departing(state, fact.where.port, fact.where.pad, 0);
+		pad_set_departing_v2(state, fact.where.port, fact.where.pad, 0);
 	fact_dispute(context, &fact, false);
 	aircraft_void_requests(state, op->aircraft, fact.where.port);
 	fact_write_details(context, &fact, became);

@@ -9,8 +9,10 @@
  * keeps the rest of its window.
  */
 #include "contract/booking/divert.h"
+#include "contract/booking/emergency.h"
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"
+#include "contract/booking/recall.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/stay.h"
 #include "contract/booking/window.h"
@@ -54,7 +56,7 @@ static bool must_land(const struct op_context *context, uint32_t index,
 {
 	const struct reservation *self = reservation_at(context->state, index);
 
-	return self->state == RESERVATION_CONTINGENT &&
+	return (self->state == RESERVATION_CONTINGENT || self->emergency) &&
 	       to->port == self->port && to->end <= context->now + EMERGENCY_MS;
 }
 
@@ -166,8 +168,8 @@ static void keep_slot(struct op_context *context, uint32_t index)
 
 	/* The port cannot answer a withdrawn request, so it has not failed. */
 	terms_note_void(state, index);
-	if (contingent_blocks(state, reservation_at(state, index))) {
-		contingent_end_window(state, index, &context->cause);
+	if (reservation_at(state, index)->emergency) {
+		emergency_end(state, index, &context->cause);
 		return;
 	}
 
@@ -175,7 +177,8 @@ static void keep_slot(struct op_context *context, uint32_t index)
 	enum reservation_state from = self->state;
 	if (from == RESERVATION_CLEARED)
 		self->state = RESERVATION_CONFIRMED;
-	self->until = self->asked = 0;
+	self->until = earlier_of(self->until, context->now);
+	self->asked = 0;
 	reservation_end_edit(state, index, from, &context->cause);
 }
 
@@ -190,7 +193,8 @@ enum refusal op_go_around_apply(
 	const struct reservation *self = reservation_at(state, index);
 	if (self->party != context->party)
 		return REFUSAL_NOT_OWNER;
-	if (!is_in_air(self))
+	bool is_recall = recall_is_possible(state, self);
+	if (!is_in_air(self) && !flight_is_announced(state, self) && !is_recall)
 		return REFUSAL_STATE;
 	/* A late go-around must not end an emergency, or undo a later move. */
 	if (self->version != op->version) {
@@ -198,9 +202,12 @@ enum refusal op_go_around_apply(
 		return REFUSAL_VERSION;
 	}
 
+	if (is_recall)
+		recall_landing(state, index, &context->cause);
 	flight_leave_departure(state, index, &context->cause);
 	table_touch(&state->reservations, index);
 	reservation_at(state, index)->flags |= FLAG_AIRBORNE;
+	reservation_at(state, index)->went_around = true;
 	terms_note_backing(state, index);
 
 	struct bid bid = {op->price_max, op->hourly_max, op->currency};

@@ -1,11 +1,20 @@
 /* contract/ops/landed.c -- `landed`: an aircraft is on the pad.
+ *
+ * The report records the landing of the lock that it names. Without a lock, it
+ * blocks the pad, and ends no flight. An object that no device has identified
+ * may be a passer-by, with the aircraft still on its way. So its report leaves
+ * the lock to run out, and the landing can be recalled (booking/recall.h).
  */
 #include <string.h>
 
 #include "contract/booking/fact.h"
 #include "contract/booking/flight.h"
+#include "contract/booking/landing.h"
 #include "contract/booking/reservation.h"
+#include "contract/booking/unpaired_leg.h"
 #include "contract/prices/terms.h"
+#include "contract/state/lock.h"
+#include "contract/state/pad.h"
 #include "contract/state/timetable.h"
 #include "contract/state/undo.h"
 #include "gen/operations.h"
@@ -34,9 +43,9 @@ static bool is_arrival(const struct op_context *context, uint32_t index)
 	       !is_on_ground_elsewhere(context->state, self);
 }
 
-/* Record a landing without a valid clearance: the aircraft is on the pad all
- * the same. */
-static void land_uncleared(struct op_context *context, const struct fact *fact)
+/* Record a landing without a valid clearance, or in an emergency. The aircraft
+ * is on the pad, perhaps in the window of another one. */
+static void land_contingent(struct op_context *context, const struct fact *fact)
 {
 	struct state *state = context->state;
 
@@ -48,8 +57,11 @@ static void land_uncleared(struct op_context *context, const struct fact *fact)
 	self->state = RESERVATION_CONTINGENT;
 	self->flags &= (uint8_t) ~(FLAGS_IN_AIR | FLAG_PRESUMED);
 	self->flags |= FLAG_ON_PAD;
-	if (!fact->was_cleared)
+	if (!fact->was_cleared || self->emergency)
 		self->until = 0;
+	if (self->emergency)
+		self->asked = 0;
+	self->emergency = self->insists = self->went_around = false;
 	reservation_end_edit(state, fact->index, from, &context->cause);
 }
 
@@ -66,11 +78,83 @@ static void land_cleared(struct op_context *context, uint32_t index)
 		context->state, index, RESERVATION_CLEARED, &context->cause);
 }
 
+/* Record the landing of the lock's reservation. Returns its new state, or NONE
+ * if it cannot record that. */
+static enum reservation_state land(
+	struct op_context *context, const struct fact *fact, bool is_identified)
+{
+	struct state *state = context->state;
+
+	/* A sensor's word alone ends no flight that was told to stay away. */
+	if (!is_arrival(context, fact->index) ||
+		landing_is_ended(reservation_at(state, fact->index)) ||
+		(!is_identified && !fact->was_cleared))
+		return RESERVATION_NONE;
+
+	struct reservation *self = reservation_begin_edit(state, fact->index);
+	self->unidentified = !is_identified;
+	reservation_end_edit(state, fact->index, self->state, NULL);
+
+	if (fact->cleared && !self->emergency)
+		land_cleared(context, fact->index);
+	else
+		land_contingent(context, fact);
+	return self->state;
+}
+
+/* The aircraft of a test hover is down again. Only the port that its flights
+ * concern can say so. */
+static void forget_departures(struct state *state, const struct fact *fact)
+{
+	for (uint32_t at = aircraft_first(state, fact->aircraft);
+		at != TABLE_NONE && !undo_is_exceeded(state);
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if (one->port == fact->where.port &&
+			flight_lacks_landing(state, one))
+			unpaired_leg_drop(
+				state, UNPAIRED_DEPARTURE, one, 0, INT64_MAX);
+	}
+}
+
+enum refusal op_landed_apply(
+	struct op_context *context, const struct op_landed *op)
+{
+	struct state *state = context->state;
+	struct fact fact;
+
+	RETURN_IF_REFUSED(fact_find_pad(context, op->port, op->pad, &fact));
+	RETURN_IF_REFUSED(fact_count(state, &fact, op->sequence));
+	fact_find_lock(context, op->lock, op->aircraft, MOVEMENT_ARRIVAL,
+		op->time, &fact);
+
+	enum reservation_state became = land(context, &fact, op->identified);
+	fact_check_incursion(context, &fact, became != RESERVATION_NONE);
+	if (became == RESERVATION_NONE)
+		pad_block(state, fact.where.port, fact.where.pad);
+
+	if (op->identified) {
+		if (fact.lock.number != 0)
+			lock_end(state, &fact.where);
+		if (fact.is_fresh)
+			forget_departures(state, &fact);
+		terms_note_seen(state, fact.aircraft, &fact.where, 0,
+			(time_ms)op->time);
+		fact_dispute(context, &fact, true);
+		aircraft_void_requests(state, fact.aircraft, fact.where.port);
+	}
+	fact_write_details(context, &fact, became);
+	return REFUSAL_GRANTED;
+}
+
+/* ---- protocol versions 1 and 2 ---- */
+
 /* Return the aircraft's landing place at this port, or TABLE_NONE. Of several,
  * it is that with the lowest id: the order of the list differs on a node that
  * started from a snapshot. A round trip whose take-off is unreported may still
  * be ahead, and does not count. */
-static uint32_t first_landing(
+static uint32_t first_landing_v2(
 	const struct state *state, const struct fact *fact)
 {
 	uint32_t at = aircraft_first(state, fact->aircraft), first = TABLE_NONE;
@@ -94,14 +178,14 @@ static uint32_t first_landing(
 /* An aircraft that has landed needs no other landing place at this port. Let
  * such a reservation end with its window, not at once, in case the report was a
  * mistake. */
-static void release_landings(
+static void release_landings_v2(
 	struct op_context *context, const struct fact *fact)
 {
 	struct state *state = context->state;
 	uint32_t at;
 
 	while (undo_has_room(state) &&
-		(at = first_landing(state, fact)) != TABLE_NONE) {
+		(at = first_landing_v2(state, fact)) != TABLE_NONE) {
 		terms_note_claim(state, at);
 
 		struct reservation *self = reservation_begin_edit(state, at);
@@ -116,8 +200,8 @@ static void release_landings(
 
 /* True if the report is about a landing that the ledger has seen already: the
  * reservation that it names is on its pad, or over. */
-static bool is_repeated(const struct state *state, const struct op_landed *op,
-	const struct fact *fact)
+static bool is_repeated_v2(const struct state *state,
+	const struct op_landed_v2 *op, const struct fact *fact)
 {
 	if (op->reservation.size == 0)
 		return false;
@@ -127,8 +211,8 @@ static bool is_repeated(const struct state *state, const struct op_landed *op,
 	       reservation_on_pad(reservation_at(state, index));
 }
 
-enum refusal op_landed_apply(
-	struct op_context *context, const struct op_landed *op)
+enum refusal op_landed_v2_apply(
+	struct op_context *context, const struct op_landed_v2 *op)
 {
 	enum reservation_state became = RESERVATION_NONE;
 	struct fact fact;
@@ -140,19 +224,20 @@ enum refusal op_landed_apply(
 	terms_note_seen(context->state, op->aircraft, &fact.where, 0,
 		(time_ms)op->time);
 
-	bool is_news = fact.is_fresh && !is_repeated(context->state, op, &fact);
+	bool is_news =
+		fact.is_fresh && !is_repeated_v2(context->state, op, &fact);
 	if (fact.cleared) {
 		land_cleared(context, fact.index);
 		became = RESERVATION_OCCUPIED;
 	} else if (is_arrival(context, fact.index)) {
-		land_uncleared(context, &fact);
+		land_contingent(context, &fact);
 		became = RESERVATION_CONTINGENT;
 	}
 	fact_check_incursion(context, &fact, became != RESERVATION_NONE);
 
 	/* After an older landing, the aircraft may have left again. */
 	if (is_news)
-		release_landings(context, &fact);
+		release_landings_v2(context, &fact);
 	fact_dispute(context, &fact, true);
 	aircraft_void_requests(context->state, op->aircraft, fact.where.port);
 	fact_write_details(context, &fact, became);

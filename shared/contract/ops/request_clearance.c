@@ -7,12 +7,15 @@
  *
  * A request can arrive late, so it says what its sender has seen. A take-off
  * needs the present version, which an abort raises. A landing needs only the
- * right pad: an aircraft in the air must not depend on a fresh read.
+ * right pad: an aircraft in the air must not depend on a fresh read. Only if it
+ * would undo a go-around or a reported landing, it needs the version, which
+ * its refusal shows.
  */
 #include "contract/booking/divert.h"
 #include "contract/booking/early.h"
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"
+#include "contract/booking/recall.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/window.h"
 #include "contract/policy/check.h"
@@ -27,8 +30,6 @@
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
 #include "gen/table.h"
-
-#define NONCE_MAX ((UINT64_C(1) << 53) - 1)
 
 /* Check that a reservation without an aircraft can get this one. */
 static enum refusal check_free(
@@ -118,6 +119,22 @@ static void land_early(struct op_context *context, uint32_t index)
 		self->movement = MOVEMENT_ARRIVAL;
 }
 
+/* True if a port has seen the aircraft leave without a clearance, and this can
+ * be its landing. Such a report changes no flight, but its pilot's request
+ * does.
+ */
+static bool has_left_uncleared(
+	const struct state *state, const struct reservation *self)
+{
+	if (!rule_active(state, RULE_LOCKS))
+		return false;
+	return self->state == RESERVATION_CONFIRMED &&
+	       self->movement != MOVEMENT_DEPARTURE &&
+	       (self->flags & FLAG_UNREPORTED) == 0 &&
+	       self->start <= state->time + ENDURANCE_MS &&
+	       flight_lacks_landing(state, self);
+}
+
 /* A suspended operator still has to bring its aircraft down. */
 static enum refusal find_own(
 	const struct op_context *context, const struct id *id, uint32_t *out)
@@ -132,7 +149,9 @@ static enum refusal find_own(
 	if (self->party != context->party)
 		return REFUSAL_NOT_OWNER;
 	if (!state_party_at(state, self->party)->up &&
-		(self->flags & FLAG_AIRBORNE) == 0)
+		(self->flags & FLAG_AIRBORNE) == 0 &&
+		!recall_is_possible(state, self) &&
+		!has_left_uncleared(state, self))
 		return REFUSAL_SUSPENDED;
 	return REFUSAL_GRANTED;
 }
@@ -196,14 +215,14 @@ static enum refusal check_take_off(
 		return refuse_unseen(context, index, REFUSAL_VERSION);
 	if (pad_is_stopped(&state->ports[self->port].pads[self->pad]))
 		return REFUSAL_PAD_STOPPED;
-	if ((self->flags & FLAG_AIRBORNE) == 0)
-		return REFUSAL_GRANTED;
-
-	/* The slot is for either movement, and the ledger expects a landing in
-	 * it. The operator's word ends that only if it is a mere guess. */
-	if (!flight_is_guessed(state, self))
-		return REFUSAL_AIRBORNE;
-	flight_drop_guess(state, index);
+	if ((self->flags & FLAG_AIRBORNE) != 0) {
+		/* The slot is for either movement, and the ledger expects a
+		 * landing in it. The operator's word ends that only if it is a
+		 * mere guess. */
+		if (!flight_is_guessed(state, self))
+			return REFUSAL_AIRBORNE;
+		flight_drop_guess(state, index);
+	}
 	return state_party_at(state, self->party)->up ? REFUSAL_GRANTED
 						      : REFUSAL_SUSPENDED;
 }
@@ -217,7 +236,7 @@ static bool is_late(const struct state *state, const struct reservation *self)
 	if ((self->flags & FLAG_AIRBORNE) == 0 || reservation_on_pad(self))
 		return false;
 	if (self->state == RESERVATION_CONTINGENT)
-		return !contingent_blocks(state, self);
+		return !self->emergency;
 	return self->state == RESERVATION_CONFIRMED &&
 	       self->end < state->time + LANDING_MS_MIN;
 }
@@ -228,9 +247,14 @@ static enum refusal land_late(struct op_context *context, uint32_t index)
 {
 	struct state *state = context->state;
 	struct reservation *self = reservation_at(state, index);
-	const struct window to = {self->port, self->pad, context->now,
-		context->now + LATE_LANDING_MS};
+	struct window to = {self->port, self->pad, context->now, self->end};
 	time_ms cleared_until = self->until;
+
+	/* A recalled landing keeps the rest of its window. */
+	if (self->start > context->now ||
+		self->end < context->now + LATE_LANDING_MS ||
+		!can_divert_to(state, index, &to, NULL))
+		to.end = context->now + LATE_LANDING_MS;
 
 	if (pad_is_free_for(state, index, &to, NULL)) {
 		deal_relocate(state, index, &to, RESERVATION_CONFIRMED,
@@ -257,12 +281,35 @@ static enum refusal land_late(struct op_context *context, uint32_t index)
 	return window_check_free(context, &request);
 }
 
+/* A request to land is the operator's word that the aircraft is in the air. */
+static enum refusal check_landing(
+	struct op_context *context, uint32_t index, uint64_t version)
+{
+	struct state *state = context->state;
+	struct reservation *self = reservation_at(state, index);
+	bool is_recall = recall_is_possible(state, self);
+
+	if ((self->went_around || is_recall) && version != self->version)
+		return refuse_unseen(context, index, REFUSAL_VERSION);
+	table_touch(&state->reservations, index);
+	self->went_around = false;
+
+	if (is_recall) {
+		recall_landing(state, index, &context->cause);
+	} else if (has_left_uncleared(state, self)) {
+		flight_leave_departure(state, index, &context->cause);
+		flight_note_seen(state, index);
+		flight_begin(state, index, 0, &context->cause);
+	}
+	return is_late(state, self) ? land_late(context, index)
+				    : REFUSAL_GRANTED;
+}
+
 /* An open request keeps its number when it is repeated, or the port's `clear`
- * might never catch up with it. Under version 1, a request can have taken the
- * last nonce that encodes. */
+ * might never catch up with it. */
 static uint64_t next_nonce(const struct reservation *self)
 {
-	return self->asked != 0 ? self->nonce : self->nonce % NONCE_MAX + 1;
+	return self->asked != 0 ? self->nonce : flight_next_nonce(self);
 }
 
 enum refusal op_request_clearance_apply(
@@ -280,8 +327,8 @@ enum refusal op_request_clearance_apply(
 		return refuse_unseen(context, index, REFUSAL_MOVED);
 	if (self->movement != MOVEMENT_ANY && self->movement != op->movement)
 		return REFUSAL_STATE;
-	if (op->movement == MOVEMENT_ARRIVAL && is_late(state, self))
-		RETURN_IF_REFUSED(land_late(context, index));
+	if (op->movement == MOVEMENT_ARRIVAL)
+		RETURN_IF_REFUSED(check_landing(context, index, op->version));
 	if (self->state != RESERVATION_CONFIRMED)
 		return REFUSAL_STATE;
 	if (op->movement == MOVEMENT_DEPARTURE)

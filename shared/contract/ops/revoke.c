@@ -1,9 +1,9 @@
 /* contract/ops/revoke.c -- `revoke`: withdraw what the port has permitted.
  *
  * That is a clearance until it is used, the landing of an aircraft that is
- * overdue, or an emergency's right to block the pad. A dispute is not enough:
- * any port can raise one, and a `revoke` that was meant for a clearance may
- * arrive after its end.
+ * overdue, or the window of a contingent reservation. A `revoke` that was meant
+ * for a clearance may arrive after its end. So it ends no emergency, and no
+ * landing because of a dispute, which any port can raise.
  */
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"
@@ -66,7 +66,8 @@ enum refusal op_revoke_apply(
 		withdraw(context, index);
 	else if (landing_is_overdue(state, self))
 		landing_end(state, index, RESERVATION_REVOKED, &context->cause);
-	else if (contingent_blocks(state, self))
+	else if (contingent_blocks(state, self) && !self->emergency &&
+		 !self->unidentified)
 		contingent_end_window(state, index, &context->cause);
 	else
 		return REFUSAL_STATE;

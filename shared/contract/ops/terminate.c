@@ -8,7 +8,7 @@
 #include "contract/booking/flight.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/transitions.h"
-#include "contract/state/mark.h"
+#include "contract/state/pad.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
@@ -20,16 +20,6 @@ static bool may_terminate(
 	       (self->flags & (FLAG_AIRBORNE | FLAG_UNREPORTED)) != 0;
 }
 
-/* The aircraft is still there, so only a measurement frees the pad. */
-static void block_pad(struct state *state, const struct reservation *self)
-{
-	struct pad *pad = &state->ports[self->port].pads[self->pad];
-
-	arena_touch(state->arena, pad, sizeof(*pad));
-	pad->blocked = true;
-	mark_port(state, self->port);
-}
-
 static void end_one(
 	struct state *state, uint32_t index, const struct cause *cause)
 {
@@ -37,7 +27,7 @@ static void end_one(
 	enum reservation_state to = RESERVATION_REVOKED;
 
 	if (reservation_on_pad(self))
-		block_pad(state, self);
+		pad_block(state, self->port, self->pad);
 	if (self->state == RESERVATION_CLEARED)
 		flight_withdraw_clearance(state, index, cause);
 

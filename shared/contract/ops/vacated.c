@@ -5,6 +5,7 @@
  * record than a block can release, it stays occupied until the next report.
  */
 #include "contract/booking/fact.h"
+#include "contract/booking/recall.h"
 #include "contract/booking/reservation.h"
 #include "contract/prices/terms.h"
 #include "contract/state/mark.h"
@@ -47,9 +48,14 @@ enum refusal op_vacated_apply(
 		const struct reservation *self = reservation_at(state, index);
 
 		fact.id = self->id;
-		became = RESERVATION_RELEASED;
 		terms_note_gone(state, index, (time_ms)op->time);
-		reservation_end(state, index, became, &context->cause);
+		if (recall_is_possible(state, self)) {
+			became = RESERVATION_CONTINGENT;
+			recall_keep(state, index, &context->cause);
+		} else {
+			became = RESERVATION_RELEASED;
+			reservation_end(state, index, became, &context->cause);
+		}
 	}
 	unblock(state, &fact.where);
 	fact_write_details(context, &fact, became);

@@ -88,6 +88,17 @@ static bool is_ended_by_others(const struct state *state,
 	       cause->kind == OP_TERMINATE;
 }
 
+static bool is_take_off_report(const struct cause *cause)
+{
+	return cause->kind == OP_DEPARTED || cause->kind == OP_DEPARTED_V2;
+}
+
+/* An unidentified landing remains for a while after its pad was vacated. */
+static bool has_landed(const struct reservation *self)
+{
+	return reservation_on_pad(self) || self->unidentified;
+}
+
 static bool is_closed(const struct state *state, const struct reservation *self)
 {
 	return !pad_is_open(pad_of(state, self), self->start, self->end);
@@ -424,12 +435,12 @@ static enum due_reason settle_used(
 	const struct state *state, uint32_t index, struct record_terms *terms)
 {
 	const struct reservation *self = reservation_at(state, index);
-	time_ms reported =
-		terms->claimed != 0 ? (time_ms)terms->claimed : state->time;
+	bool was_vacated = self->unidentified && !reservation_on_pad(self);
+	time_ms left = was_vacated ? self->until : state->time;
+	time_ms reported = terms->claimed != 0 ? (time_ms)terms->claimed : left;
 
 	terms_cut(state, index, terms,
-		later_of(
-			paid_until(self, terms, state->time), self->start + 1));
+		later_of(paid_until(self, terms, left), self->start + 1));
 	return unless_disputed(terms,
 		dispute_of_report(state, index, terms, reported), DUE_USED);
 }
@@ -447,7 +458,7 @@ static enum due_reason settle(const struct state *state, uint32_t index,
 	if (is_ended_by_others(state, self, to, cause))
 		return terms_waive(state, index, terms, now, DUE_TAKEN_AWAY);
 	if (to == RESERVATION_RELEASED &&
-		(reservation_on_pad(self) || cause->kind == OP_DEPARTED))
+		(has_landed(self) || is_take_off_report(cause)))
 		return settle_used(state, index, terms);
 	if (to == RESERVATION_NO_SHOW)
 		return settle_unused(
@@ -507,7 +518,7 @@ void fees_end(struct state *state, uint32_t index, enum reservation_state to,
 
 	if (to != RESERVATION_RELEASED)
 		pass_to_half(state, self, &terms, cause);
-	else if (cause->kind == OP_DEPARTED)
+	else if (is_take_off_report(cause))
 		deduct_buffers(state, self);
 	if (!self->has_terms)
 		return;
@@ -520,7 +531,7 @@ void fees_end(struct state *state, uint32_t index, enum reservation_state to,
 	if (terms.rate_count == 0 || due_is_free(reason))
 		return;
 
-	if (reservation_on_pad(self))
+	if (has_landed(self))
 		terms_list_overstay(state, index, &terms, overstay,
 			terms.backed ? DUE_USED : DUE_UNCONFIRMED, cause);
 	else if (to != RESERVATION_RELEASED)

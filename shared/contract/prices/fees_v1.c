@@ -101,7 +101,7 @@ enum due_reason fees_v1_give_back(const struct state *state, uint32_t index,
 static bool was_used(const struct reservation *self, const struct cause *cause)
 {
 	return cause->kind != OP_TERMINATE &&
-	       (reservation_on_pad(self) || cause->kind == OP_DEPARTED);
+	       (reservation_on_pad(self) || cause->kind == OP_DEPARTED_V2);
 }
 
 /* Reduce the terms of a reservation that ends to what is due. */

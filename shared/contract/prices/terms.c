@@ -117,6 +117,15 @@ void terms_note_void(struct state *state, uint32_t index)
 	terms_store(state, index, &terms);
 }
 
+/* A request counts from a minute before its window (is_premature). If the
+ * aircraft is put on the pad after it, the port must not answer it. */
+static time_ms absence_ahead(const struct state *state)
+{
+	if (!rule_active(state, RULE_ABSENCE_AHEAD))
+		return 0;
+	return AHEAD_MS;
+}
+
 void terms_note_empty(
 	struct state *state, const struct window *where, time_ms time)
 {
@@ -126,7 +135,8 @@ void terms_note_empty(
 		uint32_t index = group_at(state, group, i);
 		const struct reservation *one = reservation_at(state, index);
 
-		if (one->start > earlier_of(time, state->time))
+		if (one->start >
+			earlier_of(time, state->time) + absence_ahead(state))
 			return;
 		if (one->pad == where->pad &&
 			one->movement == MOVEMENT_DEPARTURE)

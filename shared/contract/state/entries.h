@@ -49,6 +49,17 @@ struct pad_stop {
 	uint8_t reason[RECORD_STOP_REASON_BYTES_MAX];
 };
 
+/* A record_lock. */
+struct pad_lock {
+	uint32_t number, first; /* both 0: the pad has no lock */
+	struct id reservation;
+	struct key operator_key;
+	time_ms from, until, withdrawn;
+	struct name aircraft;
+	uint8_t movement;
+	bool by_operator, is_unseen;
+};
+
 enum {
 	CLOSURES_MAX = RECORD_PAD_CLOSURES_MAX,
 	STOPS_MAX = RECORD_PAD_STOPS_MAX,
@@ -99,9 +110,13 @@ struct reservation {
 	uint8_t state; /* enum reservation_state */
 	uint8_t movement;
 	bool paired : 1;
-	bool is_private : 1; /* state->commitments has one for it */
-	bool has_terms : 1;  /* state->terms has them */
-	bool overlaps : 1;   /* RECORD_OVERLAPS (booking/overlap.h) */
+	bool is_private : 1;   /* state->commitments has one for it */
+	bool has_terms : 1;    /* state->terms has them */
+	bool overlaps : 1;     /* RECORD_OVERLAPS (booking/overlap.h) */
+	bool emergency : 1;    /* RECORD_EMERGENCY (booking/emergency.h) */
+	bool insists : 1;      /* RECORD_INSISTS */
+	bool seen : 1;         /* RECORD_SEEN */
+	bool unidentified : 1; /* RECORD_UNIDENTIFIED (booking/recall.h) */
 
 	struct id pair; /* the flight's other reservation, if paired */
 	uint64_t height;
@@ -113,6 +128,7 @@ struct reservation {
 	uint8_t tier;
 	uint8_t flags;
 	uint8_t alternate_pad;
+	bool went_around; /* RECORD_WENT_AROUND */
 };
 _Static_assert(sizeof(struct reservation) == 128, "two lines of a cache");
 

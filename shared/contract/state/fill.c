@@ -10,6 +10,7 @@
 #include "contract/state/group.h"
 #include "contract/state/live.h"
 #include "contract/state/location.h"
+#include "contract/state/lock.h"
 #include "contract/state/mark.h"
 #include "contract/state/name.h"
 #include "contract/state/node.h"
@@ -266,6 +267,8 @@ static enum err add_pad(struct port *port, const struct record_pad *record)
 	set_unusable(pad, record);
 	pad->incursions = (uint32_t)record->incursions;
 	pad->departing_until = (time_ms)record->departing_until;
+	if (!lock_fill(pad, record))
+		return ERR_ENCODING;
 	return restrictions_fill(port, port->pad_count++, record);
 }
 

@@ -39,8 +39,10 @@ struct pad {
 	uint32_t incursions;
 	uint8_t stop_count;
 	struct pad_closure closures[CLOSURES_MAX]; /* by number, with gaps */
-	/* The end of a take-off's clearance whose reservation an emergency has
-	 * moved; 0: none, or the take-off was reported. */
+	struct pad_lock lock;                      /* lock.h */
+	uint32_t last_lock, reports;
+	/* Before locks: the end of a take-off's clearance whose reservation an
+	 * emergency has moved; 0: none, or the take-off was reported. */
 	time_ms departing_until;
 	time_ms unusable_until; /* the end of the last report or stop, or 0 */
 	uint8_t unusable_size;  /* 0: the report was withdrawn */

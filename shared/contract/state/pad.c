@@ -47,7 +47,16 @@ bool pad_is_in_service(const struct state *state, uint32_t port, uint8_t pad)
 	       state_party_at(state, controller)->up;
 }
 
-void pad_set_departing(
+void pad_block(struct state *state, uint32_t port, uint8_t pad)
+{
+	struct pad *self = &state->ports[port].pads[pad];
+
+	arena_touch(state->arena, &self->blocked, sizeof(self->blocked));
+	self->blocked = true;
+	mark_port(state, port);
+}
+
+void pad_set_departing_v2(
 	struct state *state, uint32_t port, uint8_t pad, time_ms until)
 {
 	time_ms *at = &state->ports[port].pads[pad].departing_until;
@@ -60,7 +69,7 @@ void pad_set_departing(
 	mark_port(state, port);
 }
 
-bool group_has_departing(const struct port *port, uint8_t group, time_ms now,
+bool group_has_departing_v2(const struct port *port, uint8_t group, time_ms now,
 	const struct pad *except)
 {
 	for (size_t i = 0; i < port->pad_count; i++) {

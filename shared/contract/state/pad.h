@@ -20,15 +20,17 @@ bool pad_is_stopped(const struct pad *pad);
 /* True if the port can give a clearance on the pad now: it is not unusable,
  * stopped or blocked, and its controller is not suspended. */
 bool pad_is_in_service(const struct state *state, uint32_t port, uint8_t pad);
+/* Note that something is on the pad. Only a measurement frees it again. */
+void pad_block(struct state *state, uint32_t port, uint8_t pad);
 
 /* Keep the approach of a pad for a take-off whose reservation has moved away,
  * or that was aborted. `until`: the end of its clearance, or 0 when the
  * take-off is reported. */
-void pad_set_departing(
+void pad_set_departing_v2(
 	struct state *state, uint32_t port, uint8_t pad, time_ms until);
 /* True if such a take-off can happen in this pad group, on another pad than
  * `except`, which may be NULL. */
-bool group_has_departing(const struct port *port, uint8_t group, time_ms now,
+bool group_has_departing_v2(const struct port *port, uint8_t group, time_ms now,
 	const struct pad *except);
 
 #endif

@@ -5,10 +5,21 @@
  */
 #include "contract/state/record.h"
 
+#include "contract/state/lock.h"
 #include "contract/state/party.h"
 #include "contract/state/restriction.h"
 #include "contract/state/stored_terms.h"
 #include "contract/state/timetable.h"
+
+static uint64_t flags_of(const struct reservation *self)
+{
+	return self->flags | (self->overlaps ? RECORD_OVERLAPS : 0u) |
+	       (self->seen ? RECORD_SEEN : 0u) |
+	       (self->emergency ? RECORD_EMERGENCY : 0u) |
+	       (self->insists ? RECORD_INSISTS : 0u) |
+	       (self->unidentified ? RECORD_UNIDENTIFIED : 0u) |
+	       (self->went_around ? RECORD_WENT_AROUND : 0u);
+}
 
 void record_of_reservation(const struct state *state,
 	const struct reservation *reservation, struct record_reservation *out)
@@ -38,11 +49,9 @@ void record_of_reservation(const struct state *state,
 		.nonce = reservation->nonce,
 		.asked = (uint64_t)reservation->asked,
 		.tier = reservation->tier,
-		.flags = reservation->flags,
+		.flags = flags_of(reservation),
 		.commitment = reservation_commitment(state, reservation),
 	};
-	if (reservation->overlaps)
-		out->flags |= RECORD_OVERLAPS;
 	if (reservation->has_terms) {
 		out->terms_count = 1;
 		stored_terms_get(state, reservation_index(state, reservation),
@@ -82,6 +91,7 @@ void record_of_port(const struct port *port, struct record_port *out)
 			.incursions = pad->incursions,
 		};
 		restrictions_record(port, (uint8_t)i, &out->pads[i]);
+		lock_record(pad, &out->pads[i]);
 	}
 }
 

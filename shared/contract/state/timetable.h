@@ -28,10 +28,12 @@ static inline bool reservation_on_pad(const struct reservation *self)
 }
 
 /* True if a reservation may overlap others of its pad group: a contingent one,
- * or a take-off in the window of a landing (booking/overlap.h). */
+ * a take-off in the window of a landing (booking/overlap.h), or an emergency.
+ */
 static inline bool reservation_is_irregular(const struct reservation *self)
 {
-	return self->state == RESERVATION_CONTINGENT || self->overlaps;
+	return self->state == RESERVATION_CONTINGENT || self->overlaps ||
+	       self->emergency;
 }
 
 /* Return the other half of the flight: its other reservation while that is

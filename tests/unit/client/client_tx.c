@@ -177,10 +177,10 @@ TEST(round_trip)
 
 	perch_tx_start(&tx, PERCH_EACH);
 	assert_int_equal(
-		perch_tx_landed(&tx, "haneda", "a", &tx.id, "JA01", good.start),
+		perch_tx_stayed(&tx, "haneda", "a", &tx.id, "JA01", good.start),
 		PERCH_OK);
 	assert_int_equal(
-		perch_tx_landed(&tx, "haneda", "a", NULL, NULL, good.start),
+		perch_tx_stayed(&tx, "haneda", "a", NULL, NULL, good.start),
 		PERCH_OK);
 	assert_int_equal(perch_tx_set_party(&tx, &key, 9, true), PERCH_OK);
 	assert_int_equal(
@@ -188,7 +188,7 @@ TEST(round_trip)
 						0, good.end, "ice"}),
 		PERCH_OK);
 	op = read_op(&tx, 0);
-	assert_int_equal(op.kind, PERCH_OP_LANDED);
+	assert_int_equal(op.kind, PERCH_OP_STAYED);
 	assert_true(op.has_reservation);
 	assert_memory_equal(&op.reservation, &tx.id, sizeof(tx.id));
 	assert_string_equal(op.aircraft, "JA01");

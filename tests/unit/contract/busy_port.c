@@ -685,17 +685,17 @@ TEST(waiting_lists_beyond_the_journal_come_before_a_newcomer)
 
 static void add_landed(struct tx_builder *builder)
 {
-	struct op_landed op = {.port = view_text("hub"),
+	struct op_landed_v2 op = {.port = view_text("hub"),
 		.pad = view_text("b"),
 		.aircraft = view_text("X1"),
 		.time = T0 - HOUR};
 
-	ADD_OP(builder, op_landed, &op);
+	ADD_OP(builder, op_landed_v2, &op);
 }
 
 TEST(operations_beyond_the_journal_are_refused)
 {
-	struct op_departed left = {.port = view_text("hub"),
+	struct op_departed_v2 left = {.port = view_text("hub"),
 		.pad = view_text("b"),
 		.aircraft = view_text("X1"),
 		.time = T0};
@@ -706,7 +706,7 @@ TEST(operations_beyond_the_journal_are_refused)
 	struct tx_builder *builder = new_tx(TOWER, TX_MODE_EACH);
 	for (size_t i = 0; i < TX_OPS_MAX / 2; i++) {
 		add_landed(builder);
-		ADD_OP(builder, op_departed, &left);
+		ADD_OP(builder, op_departed_v2, &left);
 	}
 	assert_int_equal(submit_op(), 0);
 	assert_int_equal(f->result.receipt.ops[1].code, 0);

@@ -315,12 +315,12 @@ TEST(fact_guards)
 	assert_int_equal(
 		vacated(WEST_TOWER, "east", "a"), REFUSAL_NOT_CONTROLLER);
 	assert_int_equal(vacated(TOWER, "east", "z"), REFUSAL_UNKNOWN_PAD);
-	struct op_landed op = {
+	struct op_landed_v2 op = {
 		.port = view_text("east"),
 		.pad = view_text("a"),
 		.reservation = view_of(&flight.departure, 8),
 	};
-	ADD_OP(new_tx(TOWER, TX_MODE_ALL), op_landed, &op);
+	ADD_OP(new_tx(TOWER, TX_MODE_ALL), op_landed_v2, &op);
 	assert_int_equal(submit_op(), REFUSAL_MALFORMED);
 	/* A take-off reported for the wrong aircraft or pad changes no
 	 * reservation. */

@@ -343,13 +343,13 @@ static void plant_disputed(struct stage *s, const struct id *arrival)
 {
 	struct transition *transition = &s->fixture.transitions->items[0];
 	struct op_cancel cancel = {.reservation = *arrival};
-	struct op_landed landed = {
+	struct op_landed_v2 landed = {
 		.port = view_text("north"),
 		.pad = view_text("a"),
 		.aircraft = view_text("X1"),
 	};
 
-	ADD_OP(stage_write(s, TOWER), op_landed, &landed);
+	ADD_OP(stage_write(s, TOWER), op_landed_v2, &landed);
 	stage_block(s, TOWER);
 	assert_int_equal(s->fixture.transitions->count, 1);
 	EXPECT_RULE(s, transition->record.flags, RECORD_AIRBORNE, 8);
@@ -410,13 +410,13 @@ TEST(blocks_of_a_flight)
 	plant_cleared(s, &departure, &arrival);
 	accept_block(s);
 
-	struct op_departed left = {
+	struct op_departed_v2 left = {
 		.port = view_text("east"),
 		.pad = view_text("a"),
 		.reservation = view_of(&departure, ID_SIZE),
 		.aircraft = view_text("X1"),
 	};
-	ADD_OP(stage_write(s, TOWER), op_departed, &left);
+	ADD_OP(stage_write(s, TOWER), op_departed_v2, &left);
 	stage_block(s, TOWER);
 	plant_departed(s);
 	accept_block(s);
@@ -475,9 +475,9 @@ TEST(blocks_of_a_landing_that_is_used_at_once)
 		pool_put(&s->fixture, &s->builder, ALICE, s->genesis), ERR_OK);
 	struct id id =
 		reservation_id_of(&keys_of(ALICE)->key, &s->builder.tx.id, 0);
-	struct op_landed landed = {view_text("east"), view_text("a"),
+	struct op_landed_v2 landed = {view_text("east"), view_text("a"),
 		view_of(&id, ID_SIZE), view_text("X1")};
-	ADD_OP(stage_write(s, TOWER), op_landed, &landed);
+	ADD_OP(stage_write(s, TOWER), op_landed_v2, &landed);
 	stage_block(s, TOWER);
 
 	assert_int_equal(violated_rule(s), 0);

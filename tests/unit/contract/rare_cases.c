@@ -219,11 +219,11 @@ static void launch_flights(time_ms start)
 
 	new_tx(TOWER, TX_MODE_ALL);
 	for (size_t i = 0; i < TX_OPS_MAX; i += 2) {
-		struct op_departed op = {view_text("east"), view_text("a"),
+		struct op_departed_v2 op = {view_text("east"), view_text("a"),
 			f->result.receipt.ops[i].reservation, view_text("X1"),
 			T0};
 
-		ADD_OP(&f->builder, op_departed, &op);
+		ADD_OP(&f->builder, op_departed_v2, &op);
 	}
 	GRANTED(submit_op());
 }
@@ -231,9 +231,9 @@ static void launch_flights(time_ms start)
 /* Each report disputes all landings of the aircraft, or ends that dispute. */
 TEST(a_full_undo_journal_refuses_further_operations)
 {
-	struct op_landed down = {view_text("east"), view_text("c"),
+	struct op_landed_v2 down = {view_text("east"), view_text("c"),
 		.aircraft = view_text("X1"), .time = T0};
-	struct op_departed up = {
+	struct op_departed_v2 up = {
 		down.port, down.pad, .aircraft = down.aircraft, .time = T0};
 
 	restart_large();
@@ -245,8 +245,8 @@ TEST(a_full_undo_journal_refuses_further_operations)
 
 	new_tx(TOWER, TX_MODE_EACH);
 	for (size_t i = 0; i < TX_OPS_MAX; i += 2) {
-		ADD_OP(&f->builder, op_landed, &down);
-		ADD_OP(&f->builder, op_departed, &up);
+		ADD_OP(&f->builder, op_landed_v2, &down);
+		ADD_OP(&f->builder, op_departed_v2, &up);
 	}
 	GRANTED(submit_op());
 	assert_int_equal(code_at(TX_OPS_MAX - 1), REFUSAL_FULL);

@@ -117,10 +117,16 @@ enum {
 	PERCH_PRESUMED = 8,  /* a take-off, paired only while unreported */
 	PERCH_DELAYED = 16,  /* the weather refuses this landing no more */
 	PERCH_STRANDED = 32, /* a take-off whose landing was taken away */
-	PERCH_UNREPORTED = 64, /* cleared: `departed` or `stayed` is due */
+	PERCH_UNREPORTED = 64, /* cleared: its port's report is due */
 	PERCH_SPARED = 128, /* a pad was unusable: kept to the window's end */
 	/* A take-off in the window of a landing that waits for its pad. */
 	PERCH_OVERLAPS = 256,
+	PERCH_SEEN = 512,       /* a port has reported this flight's take-off */
+	PERCH_EMERGENCY = 1024, /* an emergency whose window is not over */
+	PERCH_INSISTS = 2048,   /* it opens a pad that was closed before it */
+	/* What has come onto the pad may not be this landing's aircraft. */
+	PERCH_UNIDENTIFIED = 4096,
+	PERCH_WENT_AROUND = 8192, /* a request needs the present version */
 };
 
 struct perch_pad;
