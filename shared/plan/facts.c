@@ -306,6 +306,14 @@ void plan_add_own(struct plan_facts *facts,
 		row->own_ms = own_ms;
 }
 
+/* Only an unidentified landing is still live when its pad is vacated. */
+static unsigned flags_of_line(const struct perch_logged_flight *line)
+{
+	if (line->state != PERCH_CONTINGENT || line->landed == 0)
+		return 0;
+	return line->vacated != 0 ? PERCH_UNIDENTIFIED : PERCH_ON_PAD;
+}
+
 void plan_add_line(
 	struct plan_facts *facts, const struct perch_logged_flight *line)
 {
@@ -329,9 +337,7 @@ void plan_add_line(
 		.has_pair = line->has_pair,
 		.pair = line->pair,
 		.movement = line->movement,
-		.flags = line->state == PERCH_CONTINGENT && line->landed != 0
-				 ? PERCH_ON_PAD
-				 : 0,
+		.flags = flags_of_line(line),
 	};
 	SET_TEXT(row->record.port, line->port);
 	SET_TEXT(row->record.pad, line->pad);

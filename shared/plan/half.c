@@ -36,6 +36,7 @@ bool half_is_live(const struct half *half)
 
 	return state < PERCH_CONTINGENT ||
 	       (state == PERCH_CONTINGENT &&
+		       !stop_is_vacated(&half->row->record) &&
 		       (half_is_on_pad(half) ||
 			       half->movement == PERCH_ARRIVAL));
 }

@@ -228,6 +228,12 @@ struct half *past_successor(
 	return last;
 }
 
+static bool is_flown(const struct half *half)
+{
+	return half->row->record.state == PERCH_RELEASED ||
+	       stop_is_vacated(&half->row->record);
+}
+
 const struct half *past_last_landing(
 	struct plan_draft *draft, const char *aircraft)
 {
@@ -238,7 +244,7 @@ const struct half *past_last_landing(
 	for (size_t i = 0; i < draft->facts->row_count; i++) {
 		const struct half *half = &draft->halves[i];
 
-		if (half->row->record.state == PERCH_RELEASED &&
+		if (is_flown(half) &&
 			half->old.start > draft->now - LOCAL_DAY_MS &&
 			(last == NULL || half->old.start > last->old.start) &&
 			strcmp(half->aircraft, aircraft) == 0)
@@ -248,8 +254,5 @@ const struct half *past_last_landing(
 	/* A diversion can begin before the window of an early take-off. */
 	if (last != NULL && last->movement == PERCH_DEPARTURE)
 		last = last->pair;
-	return half_is_landing(last) &&
-			       last->row->record.state == PERCH_RELEASED
-		       ? last
-		       : NULL;
+	return half_is_landing(last) && is_flown(last) ? last : NULL;
 }

@@ -57,15 +57,14 @@ static bool is_usable(const struct landing_place *place)
 	       !readiness_grounds(place->port->readiness);
 }
 
-/* A server that has started since the booking may have missed the declaration.
- * Then only the window shows it. */
-static bool may_be_emergency(const struct place_question *question)
+/* True if an emergency on this pad waits at most for a movement to end. A place
+ * whose lock is overdue has no slot either. */
+static bool serves_emergency(const struct place_question *question,
+	const struct landing_place *place)
 {
-	const struct perch_reservation *landing = &question->landing;
-
-	return question->past.has_emergency ||
-	       (question->past.due == 0 && landing->state == PERCH_CONTINGENT &&
-		       landing->end - landing->start == EMERGENCY_MS);
+	return place->kind == PLACE_SAME_PAD &&
+	       (question->landing.flags & PERCH_EMERGENCY) != 0 &&
+	       place->now <= PLACE_LOCKED && place->status != PLACE_LOCKED;
 }
 
 /* True if a pad at the destination makes every go-around bad advice. That would
@@ -75,9 +74,7 @@ static bool is_worth_staying(
 {
 	const struct place_question *question = &list->question;
 
-	if (place->kind == PLACE_SAME_PAD && may_be_emergency(question) &&
-		question->now < question->landing.end &&
-		place->now <= PLACE_TAKEN)
+	if (serves_emergency(question, place))
 		return true;
 	return place->kind <= PLACE_SAME_PORT && is_usable(place) &&
 	       list->arrival >=
@@ -163,8 +160,8 @@ static unsigned rank_of(const struct landing_place *place)
 {
 	if (place->kind <= PLACE_SAME_PORT && place->now == PLACE_FREE)
 		return 0;
-	return place->kind == PLACE_ALTERNATE && place->now <= PLACE_TAKEN ? 1
-									   : 2;
+	return place->kind == PLACE_ALTERNATE && place->now <= PLACE_LOCKED ? 1
+									    : 2;
 }
 
 /* Among pads that are free now, the risks decide: the aircraft lands early. */
@@ -233,7 +230,7 @@ static void refuse(struct landing_place *place, const char *sentence)
 	if (place->status != PLACE_FREE)
 		return;
 	place->status = PLACE_REFUSED;
-	if (place->now < PLACE_OCCUPIED)
+	if (place->now < PLACE_LOCKED)
 		place->remark = (struct place_remark){sentence};
 }
 
@@ -330,6 +327,7 @@ static const char *const status_names[] = {
 	[PLACE_FREE] = "free",
 	[PLACE_REFUSED] = "refused",
 	[PLACE_TAKEN] = "taken",
+	[PLACE_LOCKED] = "locked",
 	[PLACE_OCCUPIED] = "occupied",
 	[PLACE_UNUSABLE] = "unusable",
 	[PLACE_CLOSED] = "closed",

@@ -39,6 +39,7 @@ enum place_status {
 	PLACE_FREE,
 	PLACE_REFUSED, /* by a rule of the port or of the ledger */
 	PLACE_TAKEN,
+	PLACE_LOCKED, /* plan/locked.h */
 	PLACE_OCCUPIED,
 	PLACE_UNUSABLE,
 	PLACE_CLOSED,
@@ -83,7 +84,6 @@ struct place_port {
 /* The facts that only a landing's history has. All zeros: it is unknown. */
 struct landing_past {
 	time_ms due; /* its start before any go-around or emergency */
-	bool has_emergency;
 };
 
 struct place_question {

@@ -190,9 +190,6 @@ void places_follow(struct landing_past *past, unsigned cause, time_ms start)
 	if (cause == PERCH_OP_RESERVE || cause == PERCH_OP_AMEND ||
 		cause == PERCH_OP_LEAVE_EARLY)
 		past->due = start;
-	if (cause == PERCH_OP_DECLARE_EMERGENCY ||
-		cause == PERCH_OP_GO_AROUND || cause == PERCH_OP_REVOKE)
-		past->has_emergency = cause == PERCH_OP_DECLARE_EMERGENCY;
 }
 
 bool places_set_flight(struct place_question *question,

@@ -1,11 +1,12 @@
 /* plan/places_slots.c -- each pad's first slot for a go-around.
  *
- * The ledger also grants a slot on a pad that is stopped or unusable, or on
- * which an aircraft is parked. No clearance would follow, so such a pad is not
- * free.
+ * The ledger also grants a slot on a pad that is stopped, unusable or locked,
+ * or on which an aircraft is parked. No clearance would follow, so such a pad
+ * is not free.
  */
 #include "client/convert.h"
 #include "plan/facts_state.h"
+#include "plan/locked.h"
 #include "plan/places.h"
 #include "po/po.h"
 
@@ -128,6 +129,34 @@ static bool is_taken(const struct pad_search *search, struct period time)
 	return false;
 }
 
+/* A lock outlasts its reservation's window, and ends only with a report. */
+static struct pad_obstacle obstacle_of_lock(
+	const struct pad_search *search, struct period time)
+{
+	const struct place_question *question = search->question;
+	const struct perch_port *port = &search->port->record;
+	const char *name = port->pads[search->pad].name;
+	const struct perch_pad *pad =
+		locked_in_way(port, name, &question->landing);
+	bool is_now = time.from <= question->now;
+
+	if (pad != NULL && locked_is_overdue(pad->lock, question->now))
+		return (struct pad_obstacle){PLACE_LOCKED,
+			N_("The pad is locked: the port has not reported the "
+			   "end of an earlier clearance. Call the port.")};
+	if (pad != NULL && (is_now || time.from < pad->lock->until))
+		return (struct pad_obstacle){PLACE_LOCKED,
+			N_("The pad is locked while another aircraft may be "
+			   "moving.")};
+	if (is_now && locked_share(port, name, &question->landing,
+			      question->now) != NULL)
+		return (struct pad_obstacle){PLACE_LOCKED,
+			N_("No port has seen this flight leave, and such an "
+			   "emergency of your company holds another pad "
+			   "here.")};
+	return (struct pad_obstacle){0};
+}
+
 /* Return the worst thing that is in the way of any aircraft. A controller
  * renews its report of an unusable pad, so the report's end promises nothing.
  */
@@ -139,6 +168,7 @@ static struct pad_obstacle obstacle_on_pad(
 		find_closed(search, NOTE_CLOSED, time);
 	bool is_unusable = pad->unusable_until > search->question->now;
 	bool has_aircraft = is_occupied(search, time.from);
+	struct pad_obstacle lock = obstacle_of_lock(search, time);
 
 	if (pad->stops_count > 0)
 		return (struct pad_obstacle){PLACE_STOPPED,
@@ -160,6 +190,8 @@ static struct pad_obstacle obstacle_on_pad(
 	if (has_aircraft)
 		return (struct pad_obstacle){
 			PLACE_OCCUPIED, N_("An aircraft is on the pad.")};
+	if (lock.status != PLACE_FREE)
+		return lock;
 	if (is_taken(search, time))
 		return (struct pad_obstacle){
 			PLACE_TAKEN, N_("The pad is booked.")};
@@ -172,7 +204,8 @@ static bool waives_rules(const struct pad_search *search, struct period time)
 	const struct place_question *question = search->question;
 
 	return strcmp(search->port->record.name, question->landing.port) == 0 &&
-	       question->landing.state == PERCH_CONTINGENT &&
+	       (question->landing.state == PERCH_CONTINGENT ||
+		       (question->landing.flags & PERCH_EMERGENCY) != 0) &&
 	       time.until <= question->now + EMERGENCY_MS;
 }
 
@@ -358,7 +391,7 @@ static void add_pad(struct place_port *port, const struct pad_search *search)
 	find_slot(place, search);
 	if (place->status == PLACE_FREE)
 		weigh(place, search);
-	if (place->now >= PLACE_OCCUPIED)
+	if (place->now >= PLACE_LOCKED)
 		set_remark(place, present.sentence, present.detail);
 }
 

@@ -10,6 +10,13 @@ bool stop_is_on_pad(const struct perch_reservation *landing)
 	       (landing->flags & PERCH_ON_PAD) != 0;
 }
 
+bool stop_is_vacated(const struct perch_reservation *landing)
+{
+	return landing->state == PERCH_CONTINGENT &&
+	       (landing->flags & (PERCH_UNIDENTIFIED | PERCH_ON_PAD)) ==
+		       PERCH_UNIDENTIFIED;
+}
+
 enum stop_limit stop_limit_of(
 	const struct perch_reservation *landing, time_ms end, time_ms now)
 {

@@ -23,6 +23,9 @@ enum stop_limit {
 };
 
 bool stop_is_on_pad(const struct perch_reservation *landing);
+/* True if an unidentified landing's pad is empty again. It counts as over, but
+ * the ledger keeps it for some minutes, in case the aircraft still flies. */
+bool stop_is_vacated(const struct perch_reservation *landing);
 enum stop_limit stop_limit_of(
 	const struct perch_reservation *landing, time_ms end, time_ms now);
 

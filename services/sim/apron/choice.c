@@ -43,9 +43,8 @@ const struct place_list *choice_list(struct apron *apron,
 static struct place_question ask_about(const struct apron *apron,
 	const struct apron_aircraft *aircraft, const struct id *landing)
 {
-	struct place_question question = {.now = apron->now,
-		.past = {aircraft->flight.lands_at,
-			aircraft->record.has_emergency}};
+	struct place_question question = {
+		.now = apron->now, .past = {aircraft->flight.lands_at}};
 	struct record_reservation record;
 
 	bool is_live = state_reservation(apron->state, landing, &record);

@@ -109,7 +109,7 @@ static void make_list(enum who signer)
 static void expect_list(enum who signer, const char *expected)
 {
 	static const char *const words[] = {"free", "refused", "taken",
-		"occupied", "unusable", "closed", "stopped"};
+		"locked", "occupied", "unusable", "closed", "stopped"};
 	char text[512] = "";
 	FILE *file = fmemopen(text, sizeof(text), "w");
 
