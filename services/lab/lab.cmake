@@ -14,7 +14,7 @@ file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.c)
 file(GLOB_RECURSE simulator CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/sim/*.c)
 list(APPEND sources ${simulator})
 list(FILTER sources EXCLUDE REGEX "/(main|run|summary|study|files|replay).c$")
-list(FILTER sources EXCLUDE REGEX "/services/sim/(apron|audit|flights|island)/")
+list(FILTER sources EXCLUDE REGEX "/services/sim/(apron|flights|island)/")
 list(APPEND lab_sources ${sources})
 
 wasm_module(${LAB}/lab.wasm SOURCES ${lab_sources} LIBRARIES libsodium

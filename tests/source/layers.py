@@ -84,7 +84,7 @@ PURE_SYSTEM = {
 # A service includes no other one, but for these: the folders that may use it.
 BORROWS = {
     "sim": ("services/lab/",),
-    "controller": ("services/sim/apron/station", "services/sim/audit/", "services/sim/island/"),
+    "controller": ("services/sim/apron/station", "services/sim/island/"),
     "lab": ("services/sim/main.c",),
     "node": ("services/sim/cluster/files.c",),
     "wallet": ("services/check/verifier.c",),

@@ -82,16 +82,6 @@ static void on_log(void *self, const struct station *station, const char *text)
 		"controller %s", text);
 }
 
-static void on_breach(
-	void *self, const struct station *station, size_t pad, const char *text)
-{
-	struct apron *apron = self;
-
-	story_fail(apron, APRON_RULE_MANUAL,
-		&apron->ports[station->config.number].pads[pad], NULL,
-		"the controller %s", text);
-}
-
 /* ---- the beginning ---- */
 
 static void build_port(struct apron *apron, size_t index)
@@ -162,10 +152,8 @@ void apron_build(struct apron *apron, const struct driver *driver)
 		struct apron_port *port = &apron->ports[i];
 		struct station_config config = {port->name, (uint32_t)i,
 			port->key, apron->archive,
-			{apron, on_tx, on_order, options->trace ? on_log : NULL,
-				driver == NULL && !options->is_planted
-					? on_breach
-					: NULL},
+			{apron, on_tx, on_order,
+				options->trace ? on_log : NULL},
 			random_next(&apron->random), driver};
 
 		station_open(&port->station, &config, apron->now);

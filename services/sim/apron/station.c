@@ -87,29 +87,11 @@ static void log_note(
 
 /* ---- steps ---- */
 
-/* The audit follows a process that serves from its first timetable on, with no
- * other controller's orders. The checks of the world follow every process. */
-static void audit(struct station_process *process,
-	const struct port_event *event, const struct port_actions *out)
-{
-	const struct port_logic *port = &process->port;
-
-	if (port->duty.is_fenced ||
-		(port->core.has_ledger && !port->core.is_in_service)) {
-		free(process->audit);
-		process->audit = NULL;
-	}
-	if (process->audit != NULL)
-		audit_step(process->audit, event, out);
-}
-
-static void carry_out(struct station *station, const struct port_event *event,
-	const struct port_actions *out)
+static void carry_out(struct station *station, const struct port_actions *out)
 {
 	struct station_process *process = station->process;
 	char why[ORDERS_WHY];
 
-	audit(process, event, out);
 	process->must_leave = out->must_leave;
 
 	for (size_t i = 0; i < out->count; i++) {
@@ -150,7 +132,7 @@ static void deliver(struct station *station, struct port_event *event)
 
 	event->clocks = clocks_of(station);
 	port_step(&process->port, event, &actions);
-	carry_out(station, event, &actions);
+	carry_out(station, &actions);
 
 	bool is_news = event->type == PORT_BLOCK ||
 		       event->type == PORT_TX_STATUS ||
@@ -162,14 +144,11 @@ static void deliver(struct station *station, struct port_event *event)
 static void measure(struct station *station)
 {
 	struct station_process *process = station->process;
-	struct port_event event = {
-		process->controller.device != NULL ? PORT_PADS : PORT_TIME,
-		clocks_of(station), .states = process->controller.states};
 	struct port_actions actions;
 
-	controller_measure(
-		&process->controller, &process->port, event.clocks, &actions);
-	carry_out(station, &event, &actions);
+	controller_measure(&process->controller, &process->port,
+		clocks_of(station), &actions);
+	carry_out(station, &actions);
 
 	time_ms wait =
 		port_rests_until(&process->port) - process->port.clock.now;
@@ -224,8 +203,6 @@ static void start(struct station *station)
 	snprintf(config.core.port, sizeof(config.core.port), "%s",
 		station->config.port);
 	port_start(&process->port, &config, clocks_of(station));
-	if (station->config.host.on_breach != NULL)
-		process->audit = audit_new(station, &process->port);
 }
 
 /* Only what the process has saved is left. */
@@ -236,8 +213,6 @@ static void kill_process(struct station_process *process)
 	process->is_running = false;
 	process->disk = process->controller.orders.saved;
 	process->is_second = process->port.duty.tenure.is_second;
-	free(process->audit);
-	process->audit = NULL;
 	port_end(&process->port);
 	controller_close(&process->controller);
 }

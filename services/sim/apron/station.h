@@ -105,10 +105,6 @@ struct station_host {
 	/* A line of the controller's log. May be NULL. */
 	void (*on_log)(
 		void *self, const struct station *station, const char *text);
-	/* A step has broken a promise of the manual (audit/audit.h). The text
-	 * completes "the controller ...". NULL: no step is audited. */
-	void (*on_breach)(void *self, const struct station *station, size_t pad,
-		const char *text);
 };
 
 struct station_config {

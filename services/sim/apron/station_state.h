@@ -3,7 +3,6 @@
 #define PERCH_SIM_APRON_STATION_STATE_H
 
 #include "controller/controller.h"
-#include "sim/audit/audit.h"
 #include "station.h"
 
 enum {
@@ -71,7 +70,6 @@ struct station_process {
 	time_ms poll_at, settles_at;
 	struct controller controller;
 	struct port_logic port;
-	struct audit *audit; /* owned; may be NULL */
 	struct orders_saved disk;
 	bool is_second; /* on disk, too */
 	struct station_link link;

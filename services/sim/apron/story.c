@@ -24,7 +24,6 @@ const char *story_rule_name(unsigned rule)
 		"Rule 9, the record is true",
 		"Rule 10, green is true",
 		"A port serves promptly, and sends nothing needless",
-		"The controller does what its manual says",
 	};
 
 	return names[rule];

@@ -12,8 +12,7 @@ enum {
 	 * are held for ever. */
 	APRON_RULE_HELD = 0,
 	APRON_RULE_SERVICE = 11, /* rules_service.c */
-	APRON_RULE_MANUAL = 12,  /* audit/audit.h */
-	APRON_RULES = 13,
+	APRON_RULES = 12,
 };
 
 struct apron_options {
@@ -23,7 +22,7 @@ struct apron_options {
 	bool has_missions; /* sim/island flies, and `flights` counts missions */
 	struct apron_tally (*run)(
 		const struct apron_options *options, uint64_t seed);
-	/* A bug is planted, so only the ten rules count, and not the audit. */
+	/* A bug is planted, so only the ten rules count. */
 	bool is_planted;
 	bool rough; /* about three times as many troubles */
 };
