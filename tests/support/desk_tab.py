@@ -196,6 +196,12 @@ class Tab(Desk):
         code = self.signers[party].do(rule, reservation=bytes.fromhex(reservation), **fields)[0]
         assert code == "granted", f"{rule}: {code}"
 
+    def report(self, rule, row, **fields):
+        """Report a row's movement as its port does. See Signer.report."""
+        port = self.signers[row["port"]]
+        code = port.report(rule, row["port"], row["pad"], row["aircraft"], **fields)[0]
+        assert code == "granted", f"{rule}: {code}"
+
     def request(self, party, reservation, **seen):
         """Ask for a clearance as another device does. Return the word of the outcome."""
         row = self.row(reservation)

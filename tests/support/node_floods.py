@@ -49,7 +49,7 @@ def operator():
 
 def controller():
     """Report landings that never were."""
-    landing = {"port": "naha", "pad": "A", "reservation": b"", "aircraft": "JA02"}
+    landing = {"port": "naha", "pad": "A", "aircraft": "JA02", "identified": 1}
     return "naha", [("op_landed", {**landing, "time": now_ms()})]
 
 

@@ -5,12 +5,13 @@ also operations that no program of Perch would sign.
     code, details = haneda.do("op_clear", reservation=id, ...)
 """
 
+import contextlib
 import re
 
 import zmq
 
-from cluster import ROOT
-from pyclient import Link, Wrong, identity_of, now_ms, unpack
+from cluster import ROOT, until
+from pyclient import Link, Refused, Wrong, identity_of, now_ms, unpack
 
 CODES = {}
 DEPARTURE, ARRIVAL = 1, 2
@@ -29,7 +30,7 @@ def read_codes():
 class Signer:
     def __init__(self, cluster, name, chain=0):
         self.chain = chain
-        self.identity = identity_of(cluster, name)
+        self.identity, self.cluster = identity_of(cluster, name), cluster
         node = cluster.json["nodes"][0]
         self.context = zmq.Context.instance()
         self.link = Link(self.context, self.identity, node["request"], bytes.fromhex(node["key"]))
@@ -114,6 +115,32 @@ class Signer:
             guess["movement"] = DEPARTURE
             word = ask()
         return word
+
+    def pad(self, port, pad):
+        """Return a pad's record, from an evaluator that has the node's last final block."""
+        height = self.link.ask("head_query", chain=self.chain)[1]["final_height"]
+        row = self.cluster.json["evaluator"]
+        link = Link(self.context, self.identity, row["request"], bytes.fromhex(row["key"]))
+
+        def read():
+            try:
+                _, page = link.ask("timetable_query", port=port, from_=now_ms())
+            except Refused:  # it is starting, or has not seen the port yet
+                return None
+            return page["as_of"]["height"] >= height and page
+
+        with contextlib.closing(link):
+            pads = until(read, 30, f"the evaluator has block {height}")["port"]["pads"]
+        return next(each for each in pads if each["name"] == pad)
+
+    def report(self, rule, port, pad, aircraft, **fields):
+        """Send op_departed, op_landed or op_unused as a person who sees the aircraft now: with
+        the pad's lock, if it has one, and uncounted. `fields` replace those, such as lock=0 or
+        identified=0; with `lock`, no evaluator is needed. Return as do()."""
+        if "lock" not in fields:
+            fields["lock"] = next((lock["number"] for lock in self.pad(port, pad)["lock"]), 0)
+        usual = {"time": now_ms(), **({"identified": 1} if rule == "op_landed" else {})}
+        return self.do(rule, port=port, pad=pad, aircraft=aircraft, **{**usual, **fields})
 
     def close(self):
         self.link.close()

@@ -7,7 +7,8 @@ A line has the time, the signer, an operation, its fields and the expected resul
 A field is a reservation's label, PORT or PORT/PAD, a window, an aircraft, or
 NAME=VALUE. A label that begins with T is a take-off, and with L a landing; "and"
 on the next line adds the landing of a flight. Other fields are taken from the
-reservation, as a client would. "(outage ends)" lets time pass without blocks.
+reservation, as a client would: a report names the lock of the reservation's last
+clearance, and a landing is identified. "(outage ends)" lets time pass without blocks.
 
 A result is "refused: CODE", or a list of "granted", "incursion", "number N" for a
 new stop or closure, and labels with their state, flags, pad, window or NAME=VALUE.
@@ -15,6 +16,7 @@ new stop or closure, and labels with their state, flags, pad, window or NAME=VAL
 
 import re
 import subprocess
+from collections import Counter
 
 from nacl.signing import SigningKey
 
@@ -39,7 +41,17 @@ SEEDS = {
 SECRETS = {name: SigningKey(bytes(seed).ljust(32, b"\0")) for name, seed in SEEDS.items()}
 KEYS = {name: bytes(secret.verify_key) for name, secret in SECRETS.items()}
 NETWORK = b"\x55" * 32
-FLAGS = {"airborne": 1, "disputed": 4}
+FLAGS = {
+    "airborne": 1,
+    "on_pad": 2,
+    "disputed": 4,
+    "unreported": 64,
+    "seen": 512,
+    "emergency": 1024,
+    "insists": 2048,
+    "unidentified": 4096,
+    "went_around": 8192,
+}
 LABEL = r"\b[RTL]\d\b"
 UNCHANGED = dict.fromkeys(("lead", "before", "after", "duration", "hold", "no_show"), 2**53 - 1)
 
@@ -75,6 +87,7 @@ class Ledger:
     def __init__(self, process):
         self.process, self.now, self.count = process, MIDNIGHT, 0
         self.ids, self.records = {}, {}  # by label; by id
+        self.locks, self.last_lock = {}, Counter()  # lock numbers by id; by (port, pad)
 
         pads = [{"name": "A"}, {"name": "B"}]
         for name in "haneda", "kansai":
@@ -115,6 +128,7 @@ class Ledger:
             return {"movement": "RTL".index(label[0])}
         record = self.records[self.ids[label]]
         fields = record | {"reservation": record["id"], "pad_state": 1}
+        fields["lock"] = self.locks.get(record["id"], 0)
         if label[0] == "T":
             fields |= {"pad_state": 2, "on_pad": record["aircraft"]}
         return fields
@@ -122,6 +136,7 @@ class Ledger:
     def fields(self, rule, text):
         known = messages.RULES[rule]["fields"]
         implied, given = UNCHANGED | {"up": 2, "time": self.now, "measured": self.now}, {}
+        implied["identified"] = 1
         for word in text.split():
             if re.fullmatch(LABEL, word):
                 implied |= self.implied(rule, word)
@@ -142,6 +157,10 @@ class Ledger:
         if name == "reserve":
             made = [op["reservation"] for op in receipt["ops"]]
             self.ids.update(zip(re.findall(LABEL, text), made))
+        if name == "clear" and [op["code"] for op in receipt["ops"]] == [0]:
+            record = self.records[parts[0]["reservation"]]
+            self.last_lock[record["port"], record["pad"]] += 1
+            self.locks[record["id"]] = self.last_lock[record["port"], record["pad"]]
         return receipt
 
     def check(self, receipt, result):
