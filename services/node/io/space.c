@@ -255,7 +255,8 @@ static struct space_use *find_use(
 }
 
 /* True if a transaction is one operation that a person on a pad or an aircraft
- * in the air needs, or that stops a stolen device. */
+ * in the air needs, or that stops a stolen device. A landing waits for each
+ * report that ends a lock. */
 static bool is_urgent(const struct tx_view *tx)
 {
 	uint64_t kind = tx->body.ops_count == 1 ? tx->body.ops[0].kind : 0;
@@ -264,7 +265,9 @@ static bool is_urgent(const struct tx_view *tx)
 	       kind == OP_GO_AROUND || kind == OP_GO_AROUND_V2 ||
 	       kind == OP_REQUEST_CLEARANCE ||
 	       kind == OP_REQUEST_CLEARANCE_V2 || kind == OP_CLEAR ||
-	       kind == OP_LANDED || kind == OP_VACATED ||
+	       kind == OP_DEPARTED || kind == OP_LANDED ||
+	       kind == OP_LANDED_V2 || kind == OP_UNUSED ||
+	       kind == OP_VACATED || kind == OP_END_EMERGENCY ||
 	       kind == OP_REMOVE_DEVICE;
 }
 

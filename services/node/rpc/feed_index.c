@@ -98,9 +98,10 @@ static bool is_restriction(uint64_t kind)
 	       kind == OP_CLOSE_PAD || kind == OP_OPEN_PAD;
 }
 
-/* A stop, a closure or their end changes no landing that waits, but its pilot
- * must see it. So note the operators of the port's next reservations. `last` is
- * the port that was read last in this block: a port can send many stops. */
+/* A stop, a closure, their end and the end of a lock change no landing that
+ * waits, but its pilot must see them. So note the operators of the port's next
+ * reservations. `last` is the port that was read last in this block: a port can
+ * send many stops. */
 static void note_operators(struct feed_index *index, const struct state *state,
 	struct view name, uint32_t *last)
 {
@@ -132,9 +133,9 @@ static bool read_port(const struct op *op, struct view *out)
 {
 	struct wire_reader reader = wire_reader_of(op->body);
 
-	if (op->kind != OP_VACATED && op->kind != OP_SET_PORT_RULE &&
-		op->kind != OP_SET_HOURS && op->kind != OP_SET_PRICE &&
-		!is_restriction(op->kind))
+	if (op->kind != OP_VACATED && op->kind != OP_UNUSED &&
+		op->kind != OP_SET_PORT_RULE && op->kind != OP_SET_HOURS &&
+		op->kind != OP_SET_PRICE && !is_restriction(op->kind))
 		return false;
 	(void)wire_read_list(&reader, 1, op->body.size);
 	*out = wire_read_text(&reader, 1, op->body.size); /* the first field */
@@ -149,17 +150,16 @@ static bool is_granted(struct view bytes, size_t op)
 	       receipt.ops[op].code == REFUSAL_GRANTED;
 }
 
-/* A `stayed` ends an emergency at the port of the landing that its receipt
- * names. If that landing was disputed before, no record changes there. */
-static void note_stay(struct feed_index *index, const struct state *state,
-	struct view landing)
+/* Note the port of a reservation, if `reservation` is the id of a live one. */
+static void note_port_of(struct feed_index *index, const struct state *state,
+	struct view reservation)
 {
 	struct record_reservation record;
 	struct id id;
 
-	if (landing.size != sizeof(id))
+	if (reservation.size != sizeof(id))
 		return;
-	memcpy(&id, landing.data, sizeof(id));
+	memcpy(&id, reservation.data, sizeof(id));
 	if (state_reservation(state, &id, &record))
 		note_port(index, state, record.port);
 }
@@ -180,17 +180,22 @@ static void note_tx(struct feed_index *index, const struct state *state,
 
 		if (read_port(op, &port) && is_granted(receipt, i)) {
 			note_port(index, state, port);
-			if (is_restriction(op->kind))
+			if (is_restriction(op->kind) || op->kind == OP_UNUSED)
 				note_operators(index, state, port, last_port);
-		} else if (op->kind == OP_STAYED && is_granted(receipt, i)) {
-			note_stay(index, state,
-				receipt_of(receipt).ops[i].reservation);
 		} else if (op->kind == OP_REPLACE_KEY &&
 			   is_granted(receipt, i) &&
 			   op_replace_key_decode(&replace, op->body) ==
 				   ERR_OK) {
 			note_key(index, state, &replace.by, receipt);
 		}
+
+		/* An aircraft on its pad disputes the landing that the receipt
+		 * names. If that landing was disputed before, no record changes
+		 * at its port. */
+		if ((op->kind == OP_STAYED || op->kind == OP_UNUSED) &&
+			is_granted(receipt, i))
+			note_port_of(index, state,
+				receipt_of(receipt).ops[i].reservation);
 	}
 }
 
@@ -213,6 +218,11 @@ static void note_changes(struct feed_index *index, const struct state *state,
 		if (each->from == RESERVATION_WAITLISTED ||
 			each->to == RESERVATION_WAITLISTED)
 			note_port(index, state, each->record.port);
+		/* A landing is not cleared while its take-off is, and its own
+		 * record does not show the end of that clearance. */
+		if (each->from == RESERVATION_CLEARED &&
+			each->record.movement == MOVEMENT_DEPARTURE)
+			note_port_of(index, state, each->record.pair);
 	}
 }
 

@@ -254,19 +254,37 @@ TEST(one_wallet_cannot_flush_the_records_of_all)
 	assert_false(flood_is_limited(50, &(uint64_t){number - 1}));
 }
 
-/* Send emergencies of a key of one party, until one is refused or there are
- * `most`. Return their number. */
-static size_t send_emergencies(struct space *space, uint8_t key, size_t most)
+/* Send one kind of operation with a key of one party, until it is refused or
+ * there are `most`. Return their number. */
+static size_t send_kind(
+	struct space *space, uint8_t key, uint8_t kind, size_t most)
 {
-	static struct tx_view tx = {.bytes.size = SPACE_WALLET_BYTES,
-		.body = {.ops_count = 1, .ops = {{OP_DECLARE_EMERGENCY}}}};
+	static struct tx_view tx = {
+		.bytes.size = SPACE_WALLET_BYTES, .body.ops_count = 1};
 	struct share share = {.party = {{1}}, .key = {{key}}};
 	size_t count = 0;
 
 	tx.body.wallet = share.key;
+	tx.body.ops[0].kind = kind;
 	for (; count < most && !space_limits(space, &share, &tx, HOUR); count++)
 		space_count(space, &share, &tx, HOUR);
 	return count;
+}
+
+static size_t send_emergencies(struct space *space, uint8_t key, size_t most)
+{
+	return send_kind(space, key, OP_DECLARE_EMERGENCY, most);
+}
+
+TEST(a_limited_port_can_still_end_its_locks)
+{
+	static const uint8_t kinds[] = {OP_DEPARTED, OP_LANDED, OP_LANDED_V2,
+		OP_UNUSED, OP_END_EMERGENCY};
+	static struct space space = {.is_tight = true};
+
+	(void)send_kind(&space, 1, OP_SET_PRICE, SIZE_MAX);
+	for (size_t i = 0; i < sizeof(kinds); i++)
+		assert_int_equal(send_kind(&space, 1, kinds[i], 1), 1);
 }
 
 TEST(the_keys_of_a_party_share_its_disk_space)
