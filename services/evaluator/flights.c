@@ -50,25 +50,52 @@ static uint64_t offset_at(
 	return state_local_date(state, port, (time_ms)at).offset;
 }
 
-/* Read a port's report of a take-off, a landing or an empty pad. False: this is
- * another operation. A report without a time gets that of its block. */
+/* A port's report of a take-off, a landing or an empty pad. */
+struct port_report {
+	struct detail_fact fact;
+	struct view reservation; /* empty: none */
+	uint64_t time;
+};
+
+/* Read a granted operation. False: it is no such report. The old forms name
+ * their reservation; for the others, only the receipt does. A report without a
+ * time gets that of its block. */
 static bool read_report(const struct state *state, const struct op *op,
-	struct op_landed_v2 *out)
+	const struct op_receipt *receipt, struct port_report *out)
 {
-	struct op_departed_v2 departed;
+	struct op_departed departed;
+	struct op_landed landed;
 	struct op_vacated vacated;
+	struct op_departed_v2 departed_v2;
+	struct op_landed_v2 landed_v2;
+
+	if (detail_fact_decode(&out->fact, receipt->details) != ERR_OK)
+		return false;
+	out->reservation = receipt->reservation;
 
 	if (op->kind == OP_DEPARTED &&
-		op_departed_v2_decode(&departed, op->body) == ERR_OK)
-		*out = (struct op_landed_v2){departed.port, departed.pad,
-			departed.reservation, departed.aircraft, departed.time};
-	else if (op->kind == OP_VACATED &&
-		 op_vacated_decode(&vacated, op->body) == ERR_OK)
-		*out = (struct op_landed_v2){
-			vacated.port, vacated.pad, .time = vacated.time};
-	else if (op->kind != OP_LANDED ||
-		 op_landed_v2_decode(out, op->body) != ERR_OK)
+		op_departed_decode(&departed, op->body) == ERR_OK) {
+		out->time = departed.time;
+	} else if (op->kind == OP_LANDED &&
+		   op_landed_decode(&landed, op->body) == ERR_OK) {
+		out->time = landed.time;
+		/* A passer-by is no incursion of the lock's aircraft. */
+		if (!landed.identified)
+			out->fact.aircraft = view_text("");
+	} else if (op->kind == OP_VACATED &&
+		   op_vacated_decode(&vacated, op->body) == ERR_OK) {
+		out->time = vacated.time;
+	} else if (op->kind == OP_DEPARTED_V2 &&
+		   op_departed_v2_decode(&departed_v2, op->body) == ERR_OK) {
+		out->time = departed_v2.time;
+		out->reservation = departed_v2.reservation;
+	} else if (op->kind == OP_LANDED_V2 &&
+		   op_landed_v2_decode(&landed_v2, op->body) == ERR_OK) {
+		out->time = landed_v2.time;
+		out->reservation = landed_v2.reservation;
+	} else {
 		return false;
+	}
 
 	if (out->time == 0)
 		out->time = (uint64_t)state_time(state);
@@ -149,37 +176,34 @@ static void find_report(struct flight_step *step, const struct state *state,
 	struct tx_view opened;
 	const struct tx *tx = &opened.body;
 	struct receipt receipt;
+	unsigned cause = perch_op_newest(transition->cause);
 
-	if (transition->cause != OP_DEPARTED &&
-		transition->cause != OP_LANDED &&
-		transition->cause != OP_VACATED)
+	if (cause != OP_DEPARTED && cause != OP_LANDED && cause != OP_VACATED)
 		return;
 	CHECK(tx_open(&opened, body->txs[transition->tx_index]) == ERR_OK &&
 		receipt_decode(&receipt,
 			body->receipts[transition->tx_index]) == ERR_OK);
 
 	for (size_t i = 0; i < receipt.ops_count; i++) {
-		struct op_landed_v2 report;
-		struct detail_fact fact;
+		struct port_report report;
 
 		if (tx->ops[i].kind != transition->cause ||
 			receipt.ops[i].code != REFUSAL_GRANTED ||
-			!read_report(state, &tx->ops[i], &report) ||
-			detail_fact_decode(&fact, receipt.ops[i].details) !=
-				ERR_OK ||
-			fact.state != transition->to)
+			!read_report(
+				state, &tx->ops[i], &receipt.ops[i], &report) ||
+			report.fact.state != transition->to)
 			continue;
 
 		if (transition->cause == OP_VACATED
-				? view_equal(report.port,
+				? view_equal(report.fact.port,
 					  transition->record.port) &&
-					  view_equal(report.pad,
+					  view_equal(report.fact.pad,
 						  transition->record.pad)
 				: view_equal(report.reservation,
 					  view_of(&transition->record.id,
 						  ID_SIZE))) {
 			step->observed = report.time;
-			step->incursion = fact.incursion;
+			step->incursion = report.fact.incursion;
 			return;
 		}
 	}
@@ -332,17 +356,18 @@ static bool find_operator(const struct state *state, struct view aircraft,
  * and its operator. The operation's number stands in place of the height. */
 static void add_incursion(struct archive *archive, const struct state *state,
 	const struct tx *tx, uint64_t number, bool is_landing,
-	const struct op_landed_v2 *report)
+	const struct port_report *report)
 {
+	const struct detail_fact *fact = &report->fact;
 	struct record_reservation place = {
 		.start = report->time, .height = number};
 	struct logged_flight line = {
 		.movement = is_landing ? MOVEMENT_ARRIVAL : MOVEMENT_DEPARTURE,
-		.aircraft = report->aircraft,
-		.port = report->port,
-		.pad = report->pad,
+		.aircraft = fact->aircraft,
+		.port = fact->port,
+		.pad = fact->pad,
 		.listed = report->time,
-		.offset = offset_at(state, report->port, report->time),
+		.offset = offset_at(state, fact->port, report->time),
 		.departed = is_landing ? 0 : report->time,
 		.landed = is_landing ? report->time : 0,
 		.incursion = 1,
@@ -355,8 +380,8 @@ static void add_incursion(struct archive *archive, const struct state *state,
 	struct view subject = {0};
 	struct record_party party;
 
-	if (report->aircraft.size > 0 &&
-		find_operator(state, report->aircraft, &party)) {
+	if (fact->aircraft.size > 0 &&
+		find_operator(state, fact->aircraft, &party)) {
 		subject = operators_subject(
 			&room, operators_number(state, &party.key));
 		line.operator_key = view_of(&party.key, KEY_SIZE);
@@ -368,10 +393,10 @@ static void add_incursion(struct archive *archive, const struct state *state,
 
 	CHECK(value.size > 0);
 	archive_put(archive,
-		place_key(key, FLIGHTS_OF_PORT, report->port, &place), value);
-	if (report->aircraft.size > 0)
+		place_key(key, FLIGHTS_OF_PORT, fact->port, &place), value);
+	if (fact->aircraft.size > 0)
 		archive_put(archive,
-			place_key(key, FLIGHTS_OF_AIRCRAFT, report->aircraft,
+			place_key(key, FLIGHTS_OF_AIRCRAFT, fact->aircraft,
 				&place),
 			value);
 	if (subject.size > 0)
@@ -387,16 +412,13 @@ void flights_add_op(struct archive *archive, const struct replay *replay,
 	const struct op *op = &tx->ops[op_index];
 	uint64_t number = state_height(replay->state) * OPS_OF_BLOCK +
 			  tx_index * TX_OPS_MAX + op_index;
-	struct op_landed_v2 report;
-	struct detail_fact fact;
+	unsigned kind = perch_op_newest((unsigned)op->kind);
+	struct port_report report;
 
-	if (perch_op_newest((unsigned)op->kind) == OP_REQUEST_CLEARANCE)
+	if (kind == OP_REQUEST_CLEARANCE)
 		add_request(archive, replay->state, tx, number, op);
-	if (read_report(replay->state, op, &report) &&
-		detail_fact_decode(&fact, receipt->details) == ERR_OK &&
-		fact.incursion && fact.state == RESERVATION_NONE) {
-		report.aircraft = fact.aircraft; /* the ledger's form of it */
+	if (read_report(replay->state, op, receipt, &report) &&
+		report.fact.incursion && report.fact.state == RESERVATION_NONE)
 		add_incursion(archive, replay->state, tx, number,
-			op->kind == OP_LANDED, &report);
-	}
+			kind == OP_LANDED, &report);
 }

@@ -49,6 +49,12 @@ struct line_bytes {
 	struct key operator_key;
 };
 
+/* Return an entry's cause in its present form, also for an old block. */
+static unsigned cause_of(const struct history_entry *entry)
+{
+	return perch_op_newest((unsigned)entry->cause);
+}
+
 /* True if a change of the window is a new plan. Once the flight has begun, an
  * amendment must not hide that it went elsewhere. */
 static bool is_new_plan(
@@ -74,7 +80,7 @@ static bool withdraws(
 	return entry->from == RESERVATION_CLEARED &&
 	       entry->time < line->cleared_until &&
 	       record->until != line->cleared_until &&
-	       entry->cause != OP_DEPARTED && entry->cause != OP_LANDED;
+	       cause_of(entry) != OP_DEPARTED && cause_of(entry) != OP_LANDED;
 }
 
 /* Note what did not go as planned. A go-around also ends a take-off whose
@@ -82,13 +88,19 @@ static bool withdraws(
 static void add_events(
 	struct logged_flight *line, const struct history_entry *entry)
 {
-	unsigned cause = perch_op_newest((unsigned)entry->cause);
+	unsigned cause = cause_of(entry);
 
 	line->withdrawn |= withdraws(line, entry);
 	line->emergency |= cause == OP_DECLARE_EMERGENCY;
 	line->go_around |= cause == OP_GO_AROUND &&
 			   entry->reservation.movement != MOVEMENT_DEPARTURE;
 	line->overstay |= entry->to == RESERVATION_OVERSTAY;
+
+	/* The operator has recalled the landing: something else was on the pad.
+	 */
+	if (line->landed != 0 &&
+		(entry->reservation.flags & RECORD_AIRBORNE) != 0)
+		line->landed = line->vacated = line->overstay = 0;
 }
 
 static void add_window(struct logged_flight *line, struct line_bytes *bytes,
@@ -138,9 +150,9 @@ static void add_step(struct logged_flight *line,
 	}
 
 	if (step->observed != 0)
-		*(entry->cause == OP_DEPARTED       ? &line->departed
-			: entry->cause == OP_LANDED ? &line->landed
-						    : &line->vacated) =
+		*(cause_of(entry) == OP_DEPARTED       ? &line->departed
+			: cause_of(entry) == OP_LANDED ? &line->landed
+						       : &line->vacated) =
 			step->observed;
 	line->incursion |= step->incursion;
 	line->partial |= step->is_mark;
@@ -262,7 +274,7 @@ static uint64_t find_take_off(
 		after = entries[count - 1].sequence;
 		reader->entries_read += count;
 		for (size_t i = 0; i < count; i++) {
-			if (entries[i].cause != OP_DEPARTED ||
+			if (cause_of(&entries[i]) != OP_DEPARTED ||
 				!view_equal(entries[i].reservation.aircraft,
 					line->aircraft))
 				continue;
