@@ -49,8 +49,9 @@ struct pad_state {
 	 * So a device that cannot identify aircraft gives it only to an object
 	 * that it has watched without a gap since before that clearance. */
 	char aircraft[DRIVER_NAME_SIZE];
-	/* The device has not identified what is on the pad. The driver has
-	 * named it after the aircraft that was ordered to land. */
+	/* The device has not identified what occupies the pad: `aircraft` is
+	 * empty, or only names the aircraft that was ordered to land. That may
+	 * still be in the air, while a passer-by stands on the pad. */
 	bool is_unidentified;
 	bool by_air;       /* the last aircraft to come or leave flew */
 	time_ms lifted_at; /* when the last one lifted off; 0: not known */

@@ -473,6 +473,26 @@ TEST(the_next_take_off_names_nothing_before_the_landing)
 	WAIT_UNTIL(pad_of(KANSAI).aircraft[0] != '\0');
 }
 
+/* The ledger keeps an unidentified landing for 15 minutes after its pad was
+ * vacated. The aircraft may be brought out for its next flight meanwhile. */
+TEST(a_kept_landing_does_not_delay_the_next_take_off)
+{
+	begin(false);
+	struct perch_reservation both[] = {flight[1], flight[0]};
+	struct movement next = {"JA01", false, now + 5 * MINUTE};
+
+	both[0].state = PERCH_CONTINGENT;
+	both[0].flags = PERCH_UNIDENTIFIED;
+	driver->timetable(sides[KANSAI].device, both, 2);
+	ports_put(&ports, &ports.list[KANSAI], "JA01");
+	WAIT_UNTIL(pad_of(KANSAI).is == PAD_OCCUPIED);
+	assert_true(pad_of(KANSAI).is_unidentified);
+
+	assert_int_equal(
+		driver->prepare(sides[KANSAI].device, 0, &next), ERR_OK);
+	WAIT_UNTIL(strcmp(pad_of(KANSAI).aircraft, "JA01") == 0);
+}
+
 /* ---- aborts ---- */
 
 #define CANCEL_LANDING "\"request_kind\":5"
@@ -504,7 +524,8 @@ TEST(a_resumed_emergency_prepares_the_port)
 	struct perch_reservation emergency = flight[1];
 	struct movement landing = movement_of(KANSAI, MINUTE);
 
-	emergency.state = PERCH_CONTINGENT;
+	emergency.state = PERCH_CLEARED;
+	emergency.flags |= PERCH_EMERGENCY;
 	fault(KANSAI, PORT_OUTSIDE);
 	for (int takeovers = 1; takeovers <= 2; takeovers++) {
 		driver->resume(sides[KANSAI].device, 0, &landing);

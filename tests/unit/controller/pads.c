@@ -113,6 +113,30 @@ static void lands_when_cleared(void)
 	lands(A);
 	assert_string_equal(read_pad(0).aircraft, A);
 	assert_true(read_pad(0).by_air);
+
+	/* The telemetry of ISO 5491 cannot tell it from a passer-by. */
+	assert_int_equal(read_pad(0).is_unidentified, rig.ops == &rig_iso5491);
+}
+
+/* Something else comes onto the pad, while the cleared aircraft is still in the
+ * air. */
+static void a_stranger_is_not_the_cleared_aircraft(void)
+{
+	finish();
+	begin_slowly(rig.ops);
+	fly_here(B);
+	fly_here(A);
+	assert_int_equal(clear_arrival(A), ERR_OK);
+	rig.ops->intrude(&rig, 0, B);
+
+	for (time_ms i = 0; i < SOON_MS; i += STEP_MS) {
+		step();
+		struct pad_state state = read_pad(0);
+		if (state.is != PAD_OCCUPIED || state.is_unidentified)
+			continue;
+		assert_string_not_equal(state.aircraft, "");
+		assert_string_not_equal(state.aircraft, A);
+	}
 }
 
 static void goes_around(void)
@@ -284,6 +308,8 @@ static const struct {
 	{"abort is heard", abort_is_received},
 	{"closed is closed", closed_is_closed},
 	{"lands when cleared", lands_when_cleared},
+	{"a stranger is not the cleared aircraft",
+		a_stranger_is_not_the_cleared_aircraft},
 	{"goes around", goes_around},
 	{"an intruder is seen", intruder_is_seen},
 	{"silence is unknown", silence_is_unknown},

@@ -321,6 +321,28 @@ TEST(a_movement_has_the_time_of_its_first_line)
 	driver->end(device);
 }
 
+/* A reader of tags can be slower than the pad's sensor. */
+TEST(a_later_name_identifies_a_landing)
+{
+	struct movement order = {"JA01", true, now + 60 * SECOND};
+
+	open_script("echo A empty\n"
+		    "until [ -e $1/down ]; do sleep 0.01; done\n"
+		    "echo A occupied\n"
+		    "until [ -e $1/read ]; do sleep 0.01; done\n"
+		    "echo A occupied JA01; echo B empty; exec cat >/dev/null");
+	assert_false(wait_pad(0, PAD_EMPTY, 0).is_unidentified);
+	driver->resume(device, 0, &order);
+	create("down");
+	assert_true(wait_pad(0, PAD_OCCUPIED, 0).is_unidentified);
+
+	create("read");
+	wait_pad(1, PAD_EMPTY, 0);
+	assert_false(poll_pad(0).is_unidentified);
+	assert_true(poll_pad(0).by_air);
+	driver->end(device);
+}
+
 TEST(an_object_from_a_gap_has_not_landed)
 {
 	for (int gap = 0; gap < 2; gap++) {

@@ -36,7 +36,9 @@ static void note_clearance(
 		       r->state == PERCH_CLEARED ||
 		       r->state == PERCH_CONTINGENT;
 
-	if (pad >= 0 && is_open && (r->flags & PERCH_ON_PAD) == 0)
+	/* After an unidentified landing, `until` is not a clearance's end. */
+	if (pad >= 0 && is_open &&
+		(r->flags & (PERCH_ON_PAD | PERCH_UNIDENTIFIED)) == 0)
 		fleet_cleared(
 			vehicle, pad, r->movement != PERCH_DEPARTURE, r->until);
 }

@@ -112,8 +112,10 @@ void mqtt_refuse(struct mqtt *m, size_t pad, const char *reason)
 
 bool mqtt_may_move(const struct perch_reservation *r)
 {
+	bool has_landed = (r->flags & (PERCH_ON_PAD | PERCH_UNIDENTIFIED)) != 0;
+
 	return r->state == PERCH_CONFIRMED || r->state == PERCH_CLEARED ||
-	       (r->state == PERCH_CONTINGENT && (r->flags & PERCH_ON_PAD) == 0);
+	       (r->state == PERCH_CONTINGENT && !has_landed);
 }
 
 const struct perch_reservation *mqtt_reservation(

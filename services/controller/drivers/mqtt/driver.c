@@ -197,6 +197,8 @@ static void measure(struct mqtt *m, size_t pad)
 	struct pad_state state = {0};
 
 	m->dialect->measure(m, pad, &state);
+	if (state.is == PAD_OCCUPIED && state.aircraft[0] == '\0')
+		state.is_unidentified = true;
 	date_movement(m, p, &state);
 	if (!mqtt_is_recent(m, state.measured, DIALECT_FRESH_MS)) {
 		state.is = PAD_UNKNOWN;

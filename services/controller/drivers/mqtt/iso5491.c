@@ -8,8 +8,8 @@
  * The telemetry names no aircraft, so the one on the pad is the one for which
  * the port is ready. Such a name lasts only while the pad is watched, and a
  * take-off that was cleared gives none: its aircraft may have left. An object
- * is the aircraft that was ordered to land only if it came while the pad was
- * watched.
+ * gets the name of the aircraft that was ordered to land only if it came while
+ * the pad was watched, and it stays unidentified.
  */
 #include "dialect.h"
 
@@ -270,10 +270,10 @@ static void iso_step(struct mqtt *m, size_t pad)
 		!mqtt_is_recent(m, p->since, DIALECT_ANSWER_MS))
 		refuse(m, pad, no_answer, "");
 
-	/* An emergency needs no clearance, so nobody may have asked the port.
-	 */
+	/* An emergency is cleared before the port is ready, so the earlier
+	 * process may not have asked the port. */
 	bool is_unasked = p->is_presumed && m->pads[pad].is_permitted &&
-			  r != NULL && r->state == PERCH_CONTINGENT;
+			  r != NULL && (r->flags & PERCH_EMERGENCY) != 0;
 	if ((p->step != ISO_ASKED && !is_unasked) ||
 		mqtt_is_recent(m, p->sent_at, DIALECT_REPEAT_MS))
 		return;
@@ -397,9 +397,9 @@ static bool is_expected(const struct mqtt *m, const char *aircraft)
 {
 	for (size_t i = 0; i < m->reservation_count; i++) {
 		const struct perch_reservation *r = &m->timetable[i];
-		bool may_land = r->state == PERCH_CLEARED ||
-				(r->state == PERCH_CONTINGENT &&
-					(r->flags & PERCH_ON_PAD) == 0);
+		bool may_land =
+			r->state == PERCH_CLEARED ||
+			(r->state == PERCH_CONTINGENT && mqtt_may_move(r));
 
 		if (strcmp(r->aircraft, aircraft) == 0 &&
 			((r->flags & PERCH_AIRBORNE) != 0 ||
@@ -413,6 +413,7 @@ static bool is_expected(const struct mqtt *m, const char *aircraft)
 static void drop_identity(struct iso_port *port)
 {
 	port->seen.aircraft[0] = '\0';
+	port->seen.is_unidentified = false;
 	port->seen.by_air = port->has_moved = false;
 }
 
@@ -433,8 +434,9 @@ static void on_seen(struct mqtt *m, size_t pad, enum pad_is is)
 	if (is != seen->is) {
 		seen->is = is;
 		seen->by_air = port->has_moved = fits;
+		seen->is_unidentified = fits && order->is_arrival;
 		snprintf(seen->aircraft, sizeof(seen->aircraft), "%s",
-			fits && order->is_arrival ? order->aircraft : "");
+			seen->is_unidentified ? order->aircraft : "");
 	}
 
 	/* The object may have come, or have been exchanged, in a gap. */

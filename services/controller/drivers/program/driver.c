@@ -233,6 +233,8 @@ static void on_report(struct program *p, const struct pad_report *report)
 	state->measured = pad->known_at = p->read_at;
 	state->is = report->is;
 	memcpy(state->aircraft, report->aircraft, sizeof(state->aircraft));
+	state->is_unidentified =
+		report->is == PAD_OCCUPIED && report->aircraft[0] == '\0';
 	if (is_new) {
 		state->by_air = fits_order;
 		driver_set_moved(state, p->read_at);
