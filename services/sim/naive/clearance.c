@@ -510,11 +510,12 @@ static enum refusal apply_departed(
 	return REFUSAL_GRANTED;
 }
 
-const struct naive_op naive_op_departed = {
+const struct naive_op naive_op_departed_v2 = {
 	.apply = apply_departed,
 	.roles = BY_CONTROLLER,
 	.devices = FROM_MANAGE | FROM_CONTROL,
 	.when_suspended = true,
+	.until = 2,
 };
 
 static void bring_down(struct naive_entry *entry)
@@ -571,11 +572,12 @@ static enum refusal apply_landed(
 	return REFUSAL_GRANTED;
 }
 
-const struct naive_op naive_op_landed = {
+const struct naive_op naive_op_landed_v2 = {
 	.apply = apply_landed,
 	.roles = BY_CONTROLLER,
 	.devices = FROM_MANAGE | FROM_CONTROL,
 	.when_suspended = true,
+	.until = 2,
 };
 
 /* The take-off did not happen, so its flight is an ordinary one again. */

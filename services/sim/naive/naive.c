@@ -145,6 +145,10 @@ const struct naive_op naive_op_register_party = {NULL},
 		      naive_op_set_node = {NULL}, naive_op_set_port = {NULL},
 		      naive_op_withdraw = {NULL};
 
+/* The reports about locks are missing. */
+const struct naive_op naive_op_departed = {NULL}, naive_op_landed = {NULL},
+		      naive_op_unused = {NULL}, naive_op_end_emergency = {NULL};
+
 static const struct naive_op *const kinds[OP_LAST + 1] = {
 #define X(number, name) [number] = &naive_op_##name,
 #include "gen/operations.def"
