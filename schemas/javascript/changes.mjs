@@ -50,7 +50,8 @@ const hasSeen = ({wereLive, tables}, entry) =>
 
 /**
  * Return the fields of a timetable's record that never change without an entry in
- * the history. An emergency shortens contingent windows without one.
+ * the history. In old blocks, an emergency shortens contingent windows without
+ * one.
  * @param {string} port
  * @param {Booking} [record]
  */
@@ -96,7 +97,8 @@ function checkOrder(entries, height) {
  * @returns {Change}
  */
 function changeOf({height, time}, record, more) {
-  const {id, state, port, pad, start, end, operator} = reservationOf(record);
+  const {id, state, port, pad, start, end, operator, emergency, landed} =
+    reservationOf(record);
   return {
     height,
     time,
@@ -110,6 +112,8 @@ function changeOf({height, time}, record, more) {
     operator,
     aircraft: record.aircraft,
     movement: MOVEMENTS[record.movement],
+    emergency,
+    landed,
     ...more,
   };
 }

@@ -530,6 +530,19 @@ export class Client {
     await this.submit([["vacated", {port, pad, time: Date.now()}]]);
   }
 
+  /** @param {Argument<"unused", 0>} report */
+  async unused(report) {
+    const fields = optionsOf(
+      "the report",
+      report,
+      "port",
+      "pad",
+      "lock",
+      "aircraft",
+    );
+    await this.submit([["unused", {...fields, time: Date.now()}]]);
+  }
+
   /** @param {Argument<"parked", 0>} place */
   async parked(place) {
     await this.submit([

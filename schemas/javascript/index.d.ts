@@ -57,6 +57,14 @@ export interface Reservation extends Slot {
   version: number;
   /** The end of the clearance, if a proof shows the state "cleared". Begin no movement in its last 10 seconds. */
   clearedUntil?: Date | null;
+  /** True during a declared emergency. The state is "contingent" while it waits, and then "cleared". No state alone means an emergency. */
+  emergency?: boolean;
+  /** True if the port has reported the landing, and the reservation has not ended. */
+  landed?: boolean;
+  /** True if that report is only a sensor's, which may have seen a passer-by. If the aircraft is still in the air, call recallLanding(). */
+  unidentified?: boolean;
+  /** True after a go-around, until the next request to land. That needs the present version. */
+  wentAround?: boolean;
 }
 
 /** A person or a button has stopped a pad. Nothing moves there until the stop is released. */
@@ -85,6 +93,26 @@ export interface Closure {
   end: Date | null;
 }
 
+/** A clearance locks its pad's group. No other aircraft is cleared there until the port reports the movement, or that the lock is unused. */
+export interface Lock {
+  /** The number that unused() needs. */
+  number: number;
+  /** The name of the pad that has the lock. */
+  pad: string;
+  /** The id of the reservation that was cleared. It may have moved or ended since. */
+  reservation: string;
+  /** The operator's public key: 64 hex digits. */
+  operator: string;
+  /** The id of the aircraft. */
+  aircraft: string;
+  /** The movement that was cleared. */
+  movement: "departure" | "arrival";
+  /** The end of the clearance. The lock outlasts it. */
+  until: Date;
+  /** When the clearance was withdrawn or ran out, or null while it is in force. */
+  withdrawn: Date | null;
+}
+
 /** A pad and its condition. */
 export interface Pad {
   /** The name of the pad. */
@@ -99,6 +127,8 @@ export interface Pad {
   fault: string;
   /** True after an incursion, until the pad is measured empty. */
   blocked: boolean;
+  /** The lock of the pad's last clearance, until a report ends it. */
+  lock: Lock | null;
 }
 
 /** The options of a request for a clearance. */
@@ -137,6 +167,10 @@ export interface Change extends Slot {
   nonce: number;
   /** True if a proved timetable of this or a later block confirms the event: it has this state and window, has this request open, or lacks this ended reservation, which was proved to be live at this port before. */
   proved: boolean;
+  /** True if the flight has a declared emergency after the change. */
+  emergency: boolean;
+  /** True if the flight counts as landed after the change, as for a Reservation. */
+  landed: boolean;
 }
 
 /** The status of the last request for a clearance. It never permits a movement. */
@@ -427,6 +461,17 @@ export class Client {
   /** Report, with the port's key, that you see this pad empty now. */
   vacated(place: {port: string; pad: string}): Promise<void>;
 
+  /**
+   * Report, with the port's key, that no aircraft can still move under the withdrawn lock with this number. That frees the pad's group.
+   * Give `aircraft` if you see it on the pad: its cleared take-off has then not happened.
+   */
+  unused(report: {
+    port: string;
+    pad: string;
+    lock: number;
+    aircraft?: string;
+  }): Promise<void>;
+
   /** Report, with the port's key, that an aircraft is parked on this pad. */
   parked(place: {port: string; pad: string; aircraft: string}): Promise<void>;
 
@@ -498,7 +543,7 @@ export class Client {
    */
   inquire(window: {port: string; start: Date; end: Date}): Promise<Inquiry>;
 
-  /** Return a port's pads with their stops, closures and faults, proved as for inquire(). */
+  /** Return a port's pads with stops, closures, faults and locks, proved as for inquire(). */
   pads(port: string): Promise<Pad[]>;
 
   /**

@@ -1,7 +1,8 @@
 // Convert the values of index.d.ts to their forms on the wire, and back.
 import {hex, must, refuseUnknown, states} from "./messages.mjs";
+import {EMERGENCY, UNIDENTIFIED, WENT_AROUND, hasLanded} from "./records.mjs";
 /** @import {DetailFields, Details, Messages, Operations} from "#messages" */
-/** @import {Conflict, Pad, Price, Reservation, Slot, Stop} from "./index.d.ts" */
+/** @import {Conflict, Lock, Pad, Price, Reservation, Slot, Stop} from "./index.d.ts" */
 
 /** @typedef {{start: number, end: number}} Window */
 
@@ -131,6 +132,10 @@ export function reservationOf(record) {
     version: record.version,
     clearedUntil:
       states[record.state] === "cleared" ? new Date(record.until) : null,
+    emergency: (record.flags & EMERGENCY) !== 0,
+    landed: hasLanded(record),
+    unidentified: (record.flags & UNIDENTIFIED) !== 0,
+    wentAround: (record.flags & WENT_AROUND) !== 0,
   };
 }
 
@@ -164,6 +169,24 @@ export const stopsOf = ({stops}) =>
 
 /**
  * @param {Messages["record_pad"]} pad
+ * @returns {Lock | null}
+ */
+export function lockOf({name, lock: [lock]}) {
+  if (!lock) return null;
+  return {
+    number: lock.number,
+    pad: name,
+    reservation: hex(lock.reservation),
+    operator: hex(lock.operator_key),
+    aircraft: lock.aircraft,
+    movement: lock.movement === 1 ? "departure" : "arrival",
+    until: new Date(lock.until),
+    withdrawn: lock.withdrawn ? new Date(lock.withdrawn) : null,
+  };
+}
+
+/**
+ * @param {Messages["record_pad"]} pad
  * @param {number} now
  * @returns {Pad}
  */
@@ -190,5 +213,6 @@ export function padOf(pad, now) {
       })),
     fault: now < pad.unusable_until ? pad.unusable : "",
     blocked: pad.blocked === 1,
+    lock: lockOf(pad),
   };
 }

@@ -158,6 +158,8 @@ class AsyncClient:
     """Client.end_flight() as a coroutine."""
     vacated = awaitable(Client.vacated, is_urgent=True)
     """Client.vacated() as a coroutine."""
+    unused = awaitable(Client.unused, is_urgent=True)
+    """Client.unused() as a coroutine."""
     parked = awaitable(Client.parked, is_urgent=True)
     """Client.parked() as a coroutine."""
     remove_device = awaitable(Client.remove_device, is_urgent=True)

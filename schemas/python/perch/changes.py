@@ -32,7 +32,7 @@ def is_live(record: Fields) -> bool:
 
 def place_in(port: str, record: Fields | None) -> tuple[object, ...] | None:
     """Return the fields of a timetable's record that never change without an
-    entry in the history. An emergency shortens contingent windows without one."""
+    entry in the history. In old blocks, an emergency shortens contingent windows without one."""
     if not record or record["port"] != port or not is_live(record):
         return None
     end = record["end"] if record["state"] != CONTINGENT else None
@@ -74,6 +74,8 @@ def change_of(block: Block, record: Fields, cause: str, proved: bool) -> Change:
         movement=MOVEMENTS[record["movement"]],
         nonce=record["nonce"],
         proved=proved,
+        emergency=now.emergency,
+        landed=now.landed,
     )
 
 

@@ -425,6 +425,13 @@ class Client:
         """Report, with the port's key, that you see this pad empty now."""
         self.submit(("vacated", {"port": port, "pad": pad, "time": now_ms()}))
 
+    def unused(self, port: str, pad: str, lock: int, aircraft: str = "") -> None:
+        """Report, with the port's key, that no aircraft can still move under the withdrawn
+        lock with this number. That frees the pad's group. Give `aircraft` if you see it on the
+        pad: its cleared take-off has then not happened."""
+        fields = {"port": port, "pad": pad, "lock": lock, "aircraft": aircraft, "time": now_ms()}
+        self.submit(("unused", fields))
+
     def parked(self, port: str, pad: str, aircraft: str) -> None:
         """Report, with the port's key, that an aircraft is parked on this pad."""
         self.submit(("parked", {"port": port, "pad": pad, "aircraft": aircraft}))
@@ -573,7 +580,7 @@ class Client:
         return self._evaluator.inquire(port, window["start"], window["end"], self._deadline())
 
     def pads(self, port: str) -> list[Pad]:
-        """Return a port's pads with their stops, closures and faults, proved as for inquire()."""
+        """Return a port's pads with stops, closures, faults and locks, proved as for inquire()."""
         check("proof_query", {"port": port})
         return self._evaluator.pads(port, self._deadline())
 

@@ -11,6 +11,7 @@ from datetime import datetime, timedelta, timezone
 from typing import NamedTuple
 
 from .messages import STATES, Fields, must
+from .records import EMERGENCY, UNIDENTIFIED, WENT_AROUND, has_landed
 
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 MILLISECOND = timedelta(milliseconds=1)
@@ -83,6 +84,16 @@ class Reservation(Slot):
     cleared_until: datetime | None = None
     """The end of the clearance, if a proof shows the state "cleared". Begin no movement in
     its last 10 seconds."""
+    emergency: bool = False
+    """True during a declared emergency. The state is "contingent" while it waits, and then
+    "cleared". No state alone means an emergency."""
+    landed: bool = False
+    """True if the port has reported the landing, and the reservation has not ended."""
+    unidentified: bool = False
+    """True if that report is only a sensor's, which may have seen a passer-by. If the aircraft
+    is still in the air, call recall_landing()."""
+    went_around: bool = False
+    """True after a go-around, until the next request to land. That needs the present version."""
 
 
 @dataclass(frozen=True)
@@ -117,6 +128,29 @@ class Closure:
 
 
 @dataclass(frozen=True)
+class Lock:
+    """A clearance locks its pad's group. No other aircraft is cleared there until the port
+    reports the movement, or that the lock is unused."""
+
+    number: int
+    """The number that unused() needs."""
+    pad: str
+    """The name of the pad that has the lock."""
+    reservation: str
+    """The id of the reservation that was cleared. It may have moved or ended since."""
+    operator: str
+    """The operator's public key: 64 hex digits."""
+    aircraft: str
+    """The id of the aircraft."""
+    movement: str
+    """The value is "departure" or "arrival"."""
+    until: datetime
+    """The end of the clearance. The lock outlasts it."""
+    withdrawn: datetime | None
+    """When the clearance was withdrawn or ran out, or None while it is in force."""
+
+
+@dataclass(frozen=True)
 class Pad:
     """A pad and its condition."""
 
@@ -132,6 +166,8 @@ class Pad:
     """The fault that the pad's device reports, or empty."""
     blocked: bool
     """True after an incursion, until the pad is measured empty."""
+    lock: Lock | None
+    """The lock of the pad's last clearance, until a report ends it."""
 
 
 @dataclass(frozen=True)
@@ -166,6 +202,10 @@ class Change(Slot):
     """True if a proved timetable of this or a later block confirms the event: it has this state
     and window, has this request open, or lacks this ended reservation, which was proved to be
     live at this port before."""
+    emergency: bool = False
+    """True if the flight has a declared emergency after the change."""
+    landed: bool = False
+    """True if the flight counts as landed after the change, as for a Reservation."""
 
 
 @dataclass(frozen=True)
@@ -337,7 +377,7 @@ def reservation_of(record: Fields) -> Reservation:
     `id` and `operator_key`."""
     rates = [rate for terms in record.get("terms", []) for rate in terms["rate"]]
     priced = rates[0] if rates else record
-    state = record["state"]
+    state, flags = record["state"], record.get("flags", 0)
     return Reservation(
         **vars(slot_of(record)),
         id=record["id"].hex(),
@@ -351,6 +391,10 @@ def reservation_of(record: Fields) -> Reservation:
         movement=MOVEMENTS[record["movement"]],
         version=record["version"],
         cleared_until=time_of(record["until"]) if state == STATES.index("cleared") else None,
+        emergency=bool(flags & EMERGENCY),
+        landed=has_landed(record),
+        unidentified=bool(flags & UNIDENTIFIED),
+        went_around=bool(flags & WENT_AROUND),
     )
 
 
@@ -374,6 +418,22 @@ def stops_of(pad: Fields) -> list[Stop]:
     ]
 
 
+def lock_of(pad: Fields) -> Lock | None:
+    if not pad["lock"]:
+        return None
+    (lock,) = pad["lock"]
+    return Lock(
+        number=lock["number"],
+        pad=pad["name"],
+        reservation=lock["reservation"].hex(),
+        operator=lock["operator_key"].hex(),
+        aircraft=lock["aircraft"],
+        movement=MOVEMENTS[lock["movement"]],
+        until=time_of(lock["until"]),
+        withdrawn=time_of(lock["withdrawn"]) if lock["withdrawn"] else None,
+    )
+
+
 def pad_of(pad: Fields, now: int) -> Pad:
     closures = [] if pad["open"] else [Closure(0, False, "", EPOCH, None)]
     for each in pad["closures"]:
@@ -382,4 +442,5 @@ def pad_of(pad: Fields, now: int) -> Pad:
             side, start = bool(each["by_authority"]), time_of(each["from"])
             closures.append(Closure(each["number"], side, each["reason"], start, end))
     fault = pad["unusable"] if now < pad["unusable_until"] else ""
-    return Pad(pad["name"], pad["group"], stops_of(pad), closures, fault, bool(pad["blocked"]))
+    blocked = bool(pad["blocked"])
+    return Pad(pad["name"], pad["group"], stops_of(pad), closures, fault, blocked, lock_of(pad))

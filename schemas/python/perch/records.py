@@ -1,0 +1,59 @@
+"""perch/records.py -- reads the ledger's records of reservations and pads
+(schemas/contract.cddl).
+
+A pilot and a controller must judge a pad alike, so both use these rules.
+Times are Unix ms.
+"""
+
+from .messages import Fields
+
+CONFIRMED, CLEARED, OCCUPIED, OVERSTAY, CONTINGENT = range(2, 7)  # states
+ANY, DEPARTURE, ARRIVAL = range(3)  # movements
+AIRBORNE, ON_PAD, FLIGHT_ENDED = 1, 2, 8  # flags; the third is a landing's, after end_flight
+SEEN, EMERGENCY, INSISTS, UNIDENTIFIED, WENT_AROUND = 512, 1024, 2048, 4096, 8192
+
+
+def is_on_pad(record: Fields) -> bool:
+    return record["state"] in (OCCUPIED, OVERSTAY) or bool(record.get("flags", 0) & ON_PAD)
+
+
+def has_landed(record: Fields) -> bool:
+    """An unidentified landing stays on the ledger after its pad was vacated, so that its
+    pilot can recall it. Until then, it counts as a landing."""
+    return is_on_pad(record) or bool(record.get("flags", 0) & UNIDENTIFIED)
+
+
+def is_asking(record: Fields) -> bool:
+    """True if a request waits for its clearance. An emergency is such a request."""
+    waiting = CONTINGENT if record["flags"] & EMERGENCY else CONFIRMED
+    return bool(record["asked"] and record["state"] == waiting and not is_on_pad(record))
+
+
+def is_closed(pad: Fields, now: int, record: Fields | None = None) -> bool:
+    """An emergency that insists overrules the closures that began before it."""
+    insisted = record["asked"] if record and record["flags"] & INSISTS else 0
+    return not (pad["open"] or insisted) or any(
+        insisted <= each["from"] <= now < each["until"] for each in pad["closures"]
+    )
+
+
+def hindrance_of(pad: Fields, now: int, record: Fields | None = None) -> str:
+    """Return why a pad is out of service, for everybody or for one reservation, or else "".
+    A device's fault keeps no emergency in the air."""
+    if pad["stops"]:
+        return "stopped"
+    if now < pad["unusable_until"] and not (record and record["flags"] & EMERGENCY):
+        return "pad_unusable"
+    return "pad_closed" if is_closed(pad, now, record) else ""
+
+
+def locked_in_way(port: Fields, pad: Fields, record: Fields) -> Fields | None:
+    """Return the pad whose lock keeps a reservation from a clearance on `pad`. An aircraft
+    may have a lock on another pad of the group, and may renew its own."""
+    for other in port["pads"]:
+        for lock in other["lock"] if other["group"] == pad["group"] else ():
+            is_own = all(lock[name] == record[name] for name in ("aircraft", "operator_key"))
+            is_same = (lock["reservation"], lock["movement"]) == (record["id"], record["movement"])
+            if not is_own or (other["name"] == pad["name"] and not is_same):
+                return dict(other)
+    return None
