@@ -15,7 +15,8 @@
 
 enum {
 	APRON_PORTS = 3,
-	APRON_AIRCRAFT = 6,
+	APRON_REAL_AIRCRAFT = 6,
+	APRON_AIRCRAFT = APRON_REAL_AIRCRAFT + 2, /* with those of phantom.h */
 	APRON_COMPANIES = 3,
 	APRON_WORKERS = 3, /* at each port */
 	/* A pad has a stop for each worker, and one for its button. */
@@ -43,18 +44,30 @@ struct apron_port;
 
 /* A true arrival on a pad, or a true departure from it. */
 struct apron_movement {
-	struct apron_aircraft *aircraft; /* NULL: the entry is unused */
-	time_ms at;
+	struct apron_aircraft *aircraft; /* NULL: a crate or a passer-by */
+	time_ms at;                      /* 0: the entry is unused */
 	bool is_arrival;
 	bool by_air;                   /* the device saw it fly */
+	bool is_unidentified;          /* the device has read no name */
+	bool has_lock;                 /* the pad had one for this movement */
 	bool was_cleared;              /* by the final ledger at that time */
 	bool was_on_time;              /* a block had shown the right time */
 	bool is_checked, was_measured; /* some seconds later */
-	bool is_lost; /* with a disk, before its report was final */
-	bool is_reported, is_premature; /* see struct apron_report */
+	bool is_reported;
 };
 
-/* Since when the final ledger gives an aircraft no right to move on a pad. */
+/* A pad's lock on the final ledger. */
+struct apron_lock {
+	struct apron_aircraft *aircraft; /* NULL: the pad has none */
+	struct id reservation;
+	uint64_t number;
+	bool is_arrival, is_unseen;
+	time_ms until, withdrawn;
+	bool is_made_up; /* for a phantom's emergency, whatever the ledger says
+			  */
+};
+
+/* Since when a pad has no lock in force for an aircraft's movement. */
 struct apron_basis {
 	time_ms lost_at;    /* 0: it has one */
 	time_ms cleared_at; /* its clearance became final; 0: it has none */
@@ -87,7 +100,7 @@ struct apron_pad {
 	struct station_pad *device;
 	struct apron_aircraft *aircraft; /* the aircraft that stands here */
 	struct apron_aircraft *mover;    /* descends or spins up on an order */
-	time_ms crate_until;             /* when the staff remove a crate */
+	time_ms crate_until; /* when a crate or a passer-by is gone */
 	struct apron_stop stops[APRON_STOPS];
 	time_ms stopped_at; /* since then it has had a stop; 0: it has none */
 	struct apron_closure closures[APRON_CLOSURES_MAX];
@@ -97,6 +110,7 @@ struct apron_pad {
 	bool is_blocked;
 	time_ms unusable_until;
 	bool is_shown_stopped, is_shown_closed;
+	struct apron_lock lock;
 	uint64_t released_step;
 	uint64_t named_step[APRON_AIRCRAFT]; /* an emergency for this pad */
 	struct apron_basis bases[APRON_AIRCRAFT][2]; /* by is_arrival */
@@ -109,6 +123,11 @@ struct apron_pad {
 					       `stop` */
 	time_ms done_at[APRON_DUTIES_MAX]; /* the last time without this duty */
 	time_ms stayed_at, denied_at; /* the last `stayed`; false `vacated` */
+	time_ms unlock_at;    /* the staff send no `unused` before this */
+	time_ms unlocked_at;  /* the staff have last ended a lock */
+	time_ms reported_at;  /* the last report about its lock or its device */
+	time_ms overflown_at; /* its sensor has last seen an aircraft above */
+	time_ms excused_since; /* the start of the last order that ended late */
 	time_ms faulty_at;     /* the last time with a reason to report it */
 	time_ms broken_off_at; /* the device saw a cleared landing go around */
 	bool was_seen_empty;   /* when its sensor last worked */
@@ -128,6 +147,13 @@ struct apron_port {
 	struct key key, workers[APRON_WORKERS];
 	struct station station;
 	bool sees_flights; /* its sensors know a flight without an order, too */
+	/* What its sensors show when something comes under an order to land. */
+	enum {
+		SENSOR_IDENTIFIES,
+		SENSOR_GUESSES,  /* the order's aircraft, as with the driver
+				    iso5491 */
+		SENSOR_NAMELESS, /* no name, as with the driver program */
+	} sensor;
 	time_ms buffers;
 	bool has_price;
 	time_ms ruled_at; /* its rule about storms became final; 0: none */
@@ -145,7 +171,8 @@ struct apron_port {
 	time_ms suspended_until; /* the end so far; may be in the future */
 	time_ms readmit_at;      /* when the authority next signs the end */
 	time_ms wiped_at;        /* its controllers last got empty disks */
-	time_ms cheated_at;      /* an evaluator has last begun to lie */
+	unsigned wipe_in;   /* they get them after so many steps; 0: never */
+	time_ms cheated_at; /* an evaluator has last begun to lie */
 };
 
 /* A live reservation on the final ledger. */
@@ -187,13 +214,14 @@ struct apron_record {
 	struct apron_request answered; /* by the last clearance to take off */
 	time_ms answered_time;         /* the block time of that clearance */
 	time_ms aborted_at, last_abort_at; /* final and not lifted; final */
-	time_ms gone_around_at; /* the same for a person's go-around */
+	time_ms gone_around_at, last_around_at; /* the same for a go-around */
 	time_ms declared_at, declared_start; /* its last emergency and window */
 	bool has_emergency;
-	time_ms stayed_at;   /* its port has refuted the emergency */
-	bool is_belied;      /* a third port has reported its landing */
-	bool is_misreported; /* by its destination, as landed */
-	time_ms excused_at;  /* the ledger refused its take-off for a reason */
+	time_ms departed_at;   /* the report of its take-off, if that was prompt
+				*/
+	bool has_left_cleared; /* that report has ended a lock */
+	bool is_belied;        /* a third port has reported its landing */
+	time_ms excused_at; /* the ledger refused its take-off for a reason */
 };
 
 enum apron_phase {
@@ -209,13 +237,15 @@ struct apron_aircraft {
 	char name[STATION_NAME_SIZE];
 	size_t index;
 	struct key company;
+	bool is_phantom;
 	enum apron_phase phase;
 	time_ms next_at;  /* its next step */
 	time_ms phase_at; /* when the phase began */
 	time_ms done_at;  /* when the start, the cruise or the descent ends */
-	struct apron_port *port;  /* its place, or its destination */
-	struct apron_pad *pad;    /* the pad under it, or NULL */
-	struct apron_pad *target; /* the pad of its start or descent */
+	struct apron_port *port;    /* its place, or its destination */
+	struct apron_pad *pad;      /* the pad under it, or NULL */
+	struct apron_pad *target;   /* the pad of its start or descent */
+	struct apron_pad *test_pad; /* it hovers above this pad for a test */
 	time_ms stands_since, stays_until;
 	struct apron_flight flight, next;
 
@@ -227,10 +257,11 @@ struct apron_aircraft {
 	/* A program flies to `flight.to`, and repeats its request for that pad.
 	 * A person takes over at this time. 0: a person flies. */
 	time_ms fixed_until;
-	bool is_by_hand;      /* the descent has no order */
-	bool has_given_up;    /* switched off after an emergency */
-	bool is_in_emergency; /* the pilot has declared one in this flight */
-	bool was_cleared_off; /* this flight began with an order */
+	uint64_t fixed_version; /* the program has read no later one */
+	bool is_by_hand;        /* the descent has no order */
+	bool has_given_up;      /* switched off after an emergency */
+	bool is_in_emergency;   /* the pilot has declared one in this flight */
+	bool was_cleared_off;   /* this flight began with an order */
 	unsigned emergency_moves; /* more pads that the phone will name */
 	time_ms declare_at;
 	time_ms waited_ms;

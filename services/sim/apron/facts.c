@@ -8,7 +8,7 @@
 
 /* ---- pilots ---- */
 
-/* Only a pilot who has seen an abort can lift it. */
+/* Only a pilot who has seen an abort or a go-around can lift it. */
 static void on_request(struct apron *apron, const struct apron_fact *fact)
 {
 	const struct apron_letter *letter = fact->letter;
@@ -24,7 +24,8 @@ static void on_request(struct apron *apron, const struct apron_fact *fact)
 			op.reservation};
 	if (letter->made_at >= record->last_abort_at)
 		record->aborted_at = 0;
-	record->gone_around_at = 0;
+	if (letter->made_at >= record->last_around_at)
+		record->gone_around_at = 0;
 
 	story_add(apron, fact->before.pad, letter->aircraft,
 		"ledger: %s asks to %s (signed %.1f s ago)",
@@ -61,7 +62,7 @@ static void on_emergency(struct apron *apron, const struct apron_fact *fact)
 	aircraft->record.has_emergency = aircraft->has_moved = true;
 	aircraft->record.declared_at = apron->now;
 	aircraft->record.declared_start = (time_ms)slot.start;
-	aircraft->record.gone_around_at = aircraft->record.stayed_at = 0;
+	aircraft->record.gone_around_at = 0;
 
 	story_add(apron, apron_pad_named(apron, slot.port, slot.pad), aircraft,
 		"ledger: %s has an emergency here, %s", aircraft->name,
@@ -75,7 +76,7 @@ static void check_crossing(struct apron *apron, const struct apron_fact *fact)
 	const struct apron_booking *before = &fact->before;
 	const struct apron_record *record = &before->aircraft->record;
 
-	if (before->state == RESERVATION_CONTINGENT &&
+	if ((before->flags & RECORD_EMERGENCY) != 0 &&
 		before->start == record->declared_start &&
 		fact->letter->made_at < record->declared_at)
 		story_fail(apron, 8, before->pad, before->aircraft,
@@ -91,6 +92,7 @@ static void on_go_around(struct apron *apron, const struct apron_fact *fact)
 
 	if (aircraft->record.gone_around_at == 0)
 		aircraft->record.gone_around_at = apron->now;
+	aircraft->record.last_around_at = apron->now;
 	aircraft->has_moved |= is_own;
 
 	story_add(apron, fact->before.pad, aircraft,
@@ -125,6 +127,7 @@ static void on_unusable(struct apron *apron, const struct apron_fact *fact)
 		is_own ? "the controller reports" : "the staff report",
 		op.reason.size == 0 ? "usable" : "unusable: ",
 		(int)op.reason.size, (const char *)op.reason.data);
+	pad->reported_at = apron->now;
 	if (is_own)
 		rules_on_unusable(apron, pad, op.reason.size > 0);
 	else
@@ -145,6 +148,19 @@ static void on_revoked(struct apron *apron, const struct apron_fact *fact)
 		rules_on_withdrawal(apron, &fact->before);
 	else /* any order there may end as a precaution */
 		fact->before.pad->troubled_at = apron->now;
+}
+
+static void on_emergency_ended(
+	struct apron *apron, const struct apron_fact *fact)
+{
+	bool is_own = fact->letter->by == BY_CONTROLLER;
+
+	story_add(apron, fact->before.pad, fact->before.aircraft,
+		"ledger: %s ended the emergency of %s",
+		is_own ? "the controller has" : "the staff have",
+		fact->before.aircraft->name);
+	if (is_own)
+		rules_on_emergency_ended(apron, &fact->before);
 }
 
 static void on_status(struct apron *apron, const struct apron_fact *fact)
@@ -206,6 +222,10 @@ static void on_cleared(struct apron *apron, const struct apron_fact *fact)
 		"ledger: %s is cleared to %s for %.0f s", aircraft->name,
 		op.movement == MOVEMENT_ARRIVAL ? "land" : "take off",
 		(double)((time_ms)op.until - apron->now) / SECOND_MS);
+	rules_on_locked(apron, &fact->before);
+	fact->before.pad->lock.is_made_up =
+		aircraft->is_phantom &&
+		(fact->before.flags & RECORD_EMERGENCY) != 0;
 	rules_on_cleared(apron, &fact->before, &op);
 	if (op.movement == MOVEMENT_ARRIVAL)
 		return;
@@ -222,62 +242,107 @@ static void on_cleared(struct apron *apron, const struct apron_fact *fact)
 	rules_on_take_off_cleared(apron, &fact->before);
 }
 
-/* A `stayed` about any other reservation reports an overstay. */
-static bool is_take_off(const struct apron_aircraft *aircraft, struct view id)
-{
-	return view_equal(
-		id, view_of(&aircraft->flight.take_off, sizeof(struct id)));
-}
-
-static bool is_airborne(
-	struct apron *apron, const struct apron_aircraft *aircraft)
-{
-	return aircraft != NULL &&
-	       (ledger_read(apron, &aircraft->flight.landing).flags &
-		       RECORD_AIRBORNE) != 0;
-}
-
-/* The operations `landed`, `departed` and `stayed` have the same fields. */
-static void on_report(struct apron *apron, const struct apron_fact *fact)
+static struct detail_fact detail_of(const struct apron_fact *fact)
 {
 	struct detail_fact detail;
-	struct op_landed_v2 op;
-
-	FACT_DECODE(op_landed_v2, &op, fact);
 	enum err err = detail_fact_decode(&detail, fact->receipt->details);
+
 	CHECK(err == ERR_OK);
+	return detail;
+}
+
+static void on_movement(struct apron *apron, const struct apron_fact *fact,
+	struct apron_report *report)
+{
+	struct detail_fact detail = detail_of(fact);
+	struct apron_pad *pad = apron_pad_named(apron, detail.port, detail.pad);
+	struct apron_aircraft *aircraft =
+		apron_aircraft_named(apron, detail.aircraft);
+	bool is_own = fact->letter->by == BY_CONTROLLER;
+
+	story_add(apron, pad, aircraft, "ledger: %s that %s has %s%s%s",
+		is_own ? "the controller reports" : "the staff falsely report",
+		aircraft != NULL ? aircraft->name : "something",
+		op_find(fact->op->kind)->name,
+		report->is_identified ? "" : ", unidentified",
+		detail.incursion ? ", an incursion" : "");
+	pad->reported_at = apron->now;
+	report->is_incursion = detail.incursion != 0;
+	report->ends_flight = detail.state != RESERVATION_NONE;
+	if (is_own) {
+		rules_on_report(apron, pad, aircraft, report);
+	} else {
+		aircraft->record.is_belied = true;
+		pad->troubled_at = apron->now;
+	}
+}
+
+static void on_landed(struct apron *apron, const struct apron_fact *fact)
+{
+	struct op_landed op;
+
+	FACT_DECODE(op_landed, &op, fact);
+	on_movement(apron, fact,
+		&(struct apron_report){true, (time_ms)op.time,
+			.is_identified = op.identified != 0});
+}
+
+static void on_departed(struct apron *apron, const struct apron_fact *fact)
+{
+	struct op_departed op;
+
+	FACT_DECODE(op_departed, &op, fact);
+	on_movement(apron, fact,
+		&(struct apron_report){
+			false, (time_ms)op.time, .is_identified = true});
+}
+
+static void on_stayed(struct apron *apron, const struct apron_fact *fact)
+{
+	struct op_stayed op;
+
+	FACT_DECODE(op_stayed, &op, fact);
+	struct apron_pad *pad = apron_pad_named(apron, op.port, op.pad);
+	struct apron_aircraft *aircraft =
+		apron_aircraft_named(apron, op.aircraft);
+
+	story_add(apron, pad, aircraft,
+		"ledger: the controller reports that %s has stayed",
+		aircraft != NULL ? aircraft->name : "something");
+	if (aircraft == NULL)
+		return;
+	rules_on_presence(apron, pad, aircraft, (time_ms)op.time);
+	if (view_equal(op.reservation,
+		    view_of(&aircraft->flight.take_off, sizeof(struct id))))
+		aircraft->troubled_at = apron->now;
+}
+
+static void on_unused(struct apron *apron, const struct apron_fact *fact)
+{
+	struct op_unused op;
+
+	FACT_DECODE(op_unused, &op, fact);
 	struct apron_pad *pad = apron_pad_named(apron, op.port, op.pad);
 	struct apron_aircraft *aircraft =
 		apron_aircraft_named(apron, op.aircraft);
 	bool is_own = fact->letter->by == BY_CONTROLLER;
 
-	story_add(apron, pad, aircraft, "ledger: %s that %s has %s%s",
-		is_own ? "the controller reports" : "the staff falsely report",
-		aircraft != NULL ? aircraft->name : "something",
-		op_find(fact->op->kind)->name,
-		detail.incursion ? ", an incursion" : "");
-	if (is_own && fact->op->kind == OP_STAYED)
-		rules_on_presence(apron, pad, aircraft, (time_ms)op.time);
-	if (!is_own) {
-		/* After a diversion, the liar can be the destination itself. */
-		struct apron_booking landing =
-			ledger_read(apron, &aircraft->flight.landing);
-
-		if (landing.pad != NULL && landing.pad->port == pad->port)
-			aircraft->record.is_misreported = true;
-		aircraft->record.is_belied = true;
-		pad->troubled_at = apron->now;
-	} else if (fact->op->kind != OP_STAYED) {
-		rules_on_report(apron, pad, aircraft,
-			&(struct apron_report){fact->op->kind == OP_LANDED,
-				(time_ms)op.time, detail.incursion != 0,
-				is_airborne(apron, aircraft)});
-	} else if (aircraft != NULL && detail.state != RESERVATION_NONE &&
-		   is_take_off(aircraft, op.reservation)) {
+	story_add(apron, pad, pad->lock.aircraft,
+		"ledger: %s the lock as unused%s%s",
+		is_own ? "the controller reports" : "the staff report",
+		aircraft != NULL ? ", and on the pad is " : "",
+		aircraft != NULL ? aircraft->name : "");
+	pad->reported_at = apron->now;
+	if (aircraft != NULL)
 		aircraft->troubled_at = apron->now;
-		if (aircraft->record.has_emergency && aircraft->pad == pad)
-			aircraft->record.stayed_at = apron->now;
+	if (!is_own) {
+		pad->unlocked_at = apron->now;
+		return;
 	}
+
+	rules_on_unused(apron, pad);
+	if (aircraft != NULL && !pad->lock.is_arrival)
+		rules_on_presence(apron, pad, aircraft, (time_ms)op.time);
 }
 
 static void on_refused(struct apron *apron, const struct apron_fact *fact)
@@ -310,9 +375,11 @@ void facts_on_op(struct apron *apron, const struct apron_fact *fact)
 	} notes[] = {
 		{OP_REQUEST_CLEARANCE, on_request},
 		{OP_CLEAR, on_cleared},
-		{OP_DEPARTED, on_report},
-		{OP_LANDED, on_report},
-		{OP_STAYED, on_report},
+		{OP_DEPARTED, on_departed},
+		{OP_LANDED, on_landed},
+		{OP_UNUSED, on_unused},
+		{OP_STAYED, on_stayed},
+		{OP_END_EMERGENCY, on_emergency_ended},
 		{OP_ABORT_TAKE_OFF, on_abort},
 		{OP_DECLARE_EMERGENCY, on_emergency},
 		{OP_GO_AROUND, on_go_around},
@@ -350,6 +417,26 @@ void facts_on_op(struct apron *apron, const struct apron_fact *fact)
 
 /* ---- the state after a block ---- */
 
+static void read_lock(struct apron *apron, struct apron_pad *pad,
+	const struct record_pad *record)
+{
+	const struct record_lock *in = record->lock;
+	struct apron_lock before = pad->lock;
+
+	if (record->lock_count == 0) {
+		pad->lock = (struct apron_lock){0};
+		return;
+	}
+
+	pad->lock = (struct apron_lock){
+		apron_aircraft_named(apron, in->aircraft), in->reservation,
+		in->number, in->movement == MOVEMENT_ARRIVAL, in->unseen != 0,
+		(time_ms)in->until, (time_ms)in->withdrawn, before.is_made_up};
+	if (before.number != pad->lock.number ||
+		before.withdrawn != pad->lock.withdrawn)
+		rules_on_lock(apron, pad);
+}
+
 static void read_pad(struct apron *apron, struct apron_pad *pad,
 	const struct record_pad *record)
 {
@@ -371,6 +458,7 @@ static void read_pad(struct apron *apron, struct apron_pad *pad,
 			"ledger: the pad is in group %c now", group);
 	}
 	pad->group = group;
+	read_lock(apron, pad, record);
 	pad->is_blocked = record->blocked != 0;
 	pad->unusable_until = (time_ms)record->unusable_until;
 	pad->is_shown_stopped = record->stops_count > 0;
@@ -382,83 +470,51 @@ static void read_pad(struct apron *apron, struct apron_pad *pad,
 					apron->now + 60 * MINUTE_MS;
 }
 
-/* A movement needs a clearance. A landing may also have a contingent window,
- * but only after its pilot's emergency. */
-static bool permits(const struct apron_booking *booking, bool is_arrival)
+static bool lands_elsewhere(const struct apron *apron,
+	const struct apron_pad *pad, const struct apron_aircraft *aircraft)
 {
-	const struct apron_record *record = &booking->aircraft->record;
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		const struct apron_booking *booking = &apron->bookings[i];
 
-	if (booking->state == RESERVATION_CLEARED)
-		return (booking->movement == MOVEMENT_ARRIVAL) == is_arrival;
-	return is_arrival && booking->state == RESERVATION_CONTINGENT &&
-	       (booking->flags & RECORD_AIRBORNE) != 0 && record->has_emergency;
+		if (booking->aircraft == aircraft && booking->pad != pad &&
+			(booking->flags & RECORD_AIRBORNE) != 0)
+			return true;
+	}
+	return false;
 }
 
-/* By rule 8, another port's `landed` ends no right to a contingent window, even
- * when the aircraft's next flight has replaced its record. */
-static bool keeps_right(
-	const struct apron_basis *basis, const struct apron_booking *booking)
-{
-	return basis->lost_at == 0 && basis->cleared_at == 0 &&
-	       booking->state == RESERVATION_CONTINGENT &&
-	       (booking->flags & RECORD_DISPUTED) != 0;
-}
-
+/* Only a lock in force permits a movement. */
 static void read_basis(struct apron *apron, struct apron_pad *pad,
 	const struct apron_aircraft *aircraft, bool is_arrival)
 {
 	struct apron_basis *basis = &pad->bases[aircraft->index][is_arrival];
-	const struct apron_booking *found = NULL;
-	bool is_elsewhere = false;
+	const struct apron_lock *lock = &pad->lock;
 
-	for (size_t i = 0; i < apron->booking_count; i++) {
-		const struct apron_booking *booking = &apron->bookings[i];
-
-		if (booking->aircraft != aircraft)
-			continue;
-		if (booking->pad == pad && (permits(booking, is_arrival) ||
-						   keeps_right(basis, booking)))
-			found = booking;
-		is_elsewhere |= booking->pad != pad &&
-				(booking->flags & RECORD_AIRBORNE) != 0;
-	}
-
-	if (found == NULL) {
+	if (lock->aircraft != aircraft || lock->is_arrival != is_arrival ||
+		lock->withdrawn != 0) {
 		if (basis->lost_at == 0)
 			*basis = (struct apron_basis){.lost_at = apron->now,
-				.has_moved_away = is_arrival && is_elsewhere};
-	} else if (found->state != RESERVATION_CLEARED) {
-		*basis = (struct apron_basis){0};
-	} else if (basis->cleared_until != found->until) {
-		*basis = (struct apron_basis){.cleared_at = apron->now,
-			.cleared_until = found->until};
+				.has_moved_away =
+					is_arrival &&
+					lands_elsewhere(apron, pad, aircraft)};
+	} else if (basis->cleared_until != lock->until) {
+		*basis = (struct apron_basis){
+			.cleared_at = apron->now, .cleared_until = lock->until};
 	}
 }
 
 static void read_port(struct apron *apron, struct apron_port *port)
 {
-	bool has_booking[STATION_PADS_MAX][APRON_AIRCRAFT] = {{false}};
 	struct record_port record;
 
 	state_port_at(apron->state, port->index, &record);
-	for (size_t i = 0; i < apron->booking_count; i++) {
-		const struct apron_booking *booking = &apron->bookings[i];
-
-		if (booking->pad->port == port)
-			has_booking[booking->pad->index]
-				   [booking->aircraft->index] = true;
-	}
-
 	for (size_t i = 0; i < record.pads_count; i++) {
 		struct apron_pad *pad = &port->pads[i];
 
 		read_pad(apron, pad, &record.pads[i]);
-		for (size_t k = 0; k < 2 * APRON_AIRCRAFT; k++) {
-			if (has_booking[i][k / 2] ||
-				pad->bases[k / 2][k % 2].lost_at == 0)
-				read_basis(apron, pad, &apron->aircraft[k / 2],
-					k % 2 != 0);
-		}
+		for (size_t k = 0; k < 2 * APRON_AIRCRAFT; k++)
+			read_basis(apron, pad, &apron->aircraft[k / 2],
+				k % 2 != 0);
 	}
 }
 

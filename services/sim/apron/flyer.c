@@ -32,6 +32,7 @@ enum {
 	/* A port has so long to report a movement, or that an aircraft has
 	 * stayed. Then people end the flight. */
 	PATIENCE_MS = 5 * MINUTE_MS,
+	LONG_WAIT_MS = 5 * MINUTE_MS,
 };
 
 static void set_overhead(
@@ -62,6 +63,35 @@ static void enter(struct apron *apron, struct apron_aircraft *aircraft,
 
 /* ---- on and off a pad ---- */
 
+void flyer_guess_name(struct apron *apron, struct apron_pad *pad)
+{
+	struct station_pad *device = pad->device;
+
+	if (pad->port->sensor == SENSOR_IDENTIFIES ||
+		apron->now >= device->order.until || !device->order.is_arrival)
+		return;
+
+	device->is_unidentified = device->by_air = true;
+	memset(device->aircraft, 0, sizeof(device->aircraft));
+	if (pad->port->sensor == SENSOR_GUESSES)
+		memcpy(device->aircraft, device->order.aircraft,
+			sizeof(device->aircraft));
+}
+
+/* Before a take-off, the crew enters the name that the sensor cannot read. */
+static void enter_name(
+	struct apron *apron, const struct apron_aircraft *aircraft)
+{
+	struct station_pad *device = aircraft->pad->device;
+
+	if (device->aircraft[0] != '\0')
+		return;
+	memcpy(device->aircraft, aircraft->name, sizeof(aircraft->name));
+	device->is_unidentified = false;
+	aircraft->pad->noticed_at = apron->now;
+	station_on_pads(&aircraft->pad->port->station, apron->now);
+}
+
 void flyer_move(struct apron *apron, struct apron_aircraft *aircraft,
 	struct apron_pad *pad, bool is_arrival, bool by_air)
 {
@@ -76,6 +106,9 @@ void flyer_move(struct apron *apron, struct apron_aircraft *aircraft,
 		memcpy(device->aircraft, aircraft->name,
 			sizeof(aircraft->name));
 	device->by_air = by_air;
+	device->is_unidentified = false;
+	if (is_arrival && pad->mover == aircraft)
+		flyer_guess_name(apron, pad);
 	pad->changed_before = device->changed_at;
 	device->changed_at = apron->now;
 	station_on_pads(&pad->port->station, apron->now);
@@ -118,7 +151,9 @@ struct apron_letter flyer_request(struct apron *apron,
 		is_fixed(apron, aircraft) ? aircraft->flight.to : booking->pad;
 	struct op_request_clearance op = {booking->id,
 		letter.is_in_air ? MOVEMENT_ARRIVAL : MOVEMENT_DEPARTURE,
-		APRON_NAMES(pad), booking->version};
+		APRON_NAMES(pad),
+		is_fixed(apron, aircraft) ? aircraft->fixed_version
+					  : booking->version};
 
 	LEDGER_OP(&letter, OP_REQUEST_CLEARANCE, op_request_clearance, &op);
 	return letter;
@@ -179,7 +214,7 @@ static void fly(struct apron *apron, struct apron_aircraft *aircraft)
 	time_ms planned = flight->lands_at + apron_draw(apron, -25, 30) * 1000;
 
 	aircraft->port = flight->to->port;
-	aircraft->ask_at = aircraft->record.stayed_at = 0;
+	aircraft->ask_at = 0;
 	enter(apron, aircraft, PHASE_CRUISING,
 		latest(planned, apron_later(apron, 20, 40)));
 	aircraft->next_at = apron->now + LOOK_MS;
@@ -192,8 +227,44 @@ static void lift_off(struct apron *apron, struct apron_aircraft *aircraft)
 		aircraft->name, aircraft->flight.to->port->name,
 		apron_pad_name(aircraft->flight.to));
 	flyer_move(apron, aircraft, aircraft->pad, false, true);
-	aircraft->was_cleared_off = true;
+	aircraft->was_cleared_off = aircraft->phase == PHASE_STARTING;
 	fly(apron, aircraft);
+}
+
+void flyer_leave_unasked(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	story_add(apron, aircraft->pad, aircraft,
+		"the pilot of %s does not wait for an order", aircraft->name);
+	lift_off(apron, aircraft);
+	aircraft->ask_at = apron_later(apron, 1, 30);
+}
+
+void flyer_test_hover(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	struct apron_pad *pad = aircraft->pad;
+
+	story_add(apron, pad, aircraft, "a mechanic lets %s hover",
+		aircraft->name);
+	flyer_move(apron, aircraft, pad, false, true);
+	set_overhead(apron, pad, aircraft->name);
+	aircraft->test_pad = pad;
+	aircraft->next_at = apron_later(apron, 5, 20);
+}
+
+/* A mechanic who sees that the pad is wanted lands beside it. */
+static void end_test(struct apron *apron, struct apron_aircraft *aircraft)
+{
+	struct apron_pad *pad = aircraft->test_pad;
+	bool is_free = !pad->device->is_occupied && pad->mover == NULL &&
+		       apron->now >= pad->device->order.until;
+
+	story_add(apron, pad, aircraft, "%s is down again, %s the pad",
+		aircraft->name, is_free ? "on" : "beside");
+	if (strcmp(pad->device->overhead, aircraft->name) == 0)
+		set_overhead(apron, pad, "");
+	if (is_free)
+		flyer_move(apron, aircraft, pad, true, true);
+	aircraft->test_pad = NULL;
 }
 
 void flyer_count_landing(
@@ -202,6 +273,7 @@ void flyer_count_landing(
 	uint64_t waited = (uint64_t)aircraft->waited_ms;
 
 	++*how;
+	apron->tally.excused[EXCUSE_LONG_WAIT] += waited > LONG_WAIT_MS;
 	apron->tally.wait_ms += waited;
 	if (waited > apron->tally.wait_ms_max)
 		apron->tally.wait_ms_max = waited;
@@ -237,6 +309,9 @@ static void touch_down(struct apron *apron, struct apron_aircraft *aircraft)
 		: pad == aircraft->flight.to ? &tally->as_planned
 					     : &tally->diverted);
 	forget_flight(apron, aircraft);
+	/* A landing without a lock leaves the flight open on the ledger. */
+	if (aircraft->is_by_hand)
+		aircraft->tidy_at = apron_later(apron, 10, 90);
 	if (next.kind != FLIGHT_NONE && next.from == pad)
 		aircraft->next = next;
 }
@@ -291,7 +366,8 @@ void flyer_on_order(
 	if (change == STATION_STOPPED && pad->mover != NULL)
 		(void)flyer_break_off(apron, pad->mover);
 	if (change == STATION_ORDERED && aircraft != NULL &&
-		aircraft->target == NULL)
+		aircraft->target == NULL && aircraft->test_pad == NULL &&
+		!aircraft->is_phantom)
 		aircraft->next_at = apron->now + 1;
 }
 
@@ -363,6 +439,9 @@ static void step_ready(struct apron *apron, struct apron_aircraft *aircraft)
 		apron, flight->kind == FLIGHT_INBOUND ? &flight->landing
 						      : &flight->take_off);
 
+	if (aircraft->pad != NULL)
+		enter_name(apron, aircraft);
+
 	if (aircraft->pad != NULL && !aircraft->has_given_up &&
 		has_order(apron, aircraft->pad, aircraft, false)) {
 		enter(apron, aircraft, PHASE_STARTING,
@@ -427,12 +506,30 @@ static void land_early(struct apron *apron, struct apron_aircraft *aircraft,
 	flyer_descend(apron, aircraft, pad, true);
 }
 
+/* True if the ledger has the aircraft on the ground, although it flies: it has
+ * left without a clearance, or something else has come onto its pad. */
+static bool is_mistaken(const struct apron_aircraft *aircraft,
+	const struct apron_booking *landing)
+{
+	if (landing == NULL)
+		return false;
+	return (landing->flags & RECORD_UNIDENTIFIED) != 0 ||
+	       (aircraft->flight.kind == FLIGHT_PAIR &&
+		       landing->state == RESERVATION_CONFIRMED &&
+		       (landing->flags & RECORD_AIRBORNE) == 0);
+}
+
 static void step_cruising(struct apron *apron, struct apron_aircraft *aircraft)
 {
 	const struct apron_booking *landing = follow_landing(apron, aircraft);
 
 	if (apron->now < aircraft->done_at) {
-		if (aircraft->emergency_moves == 0)
+		bool must_tell = !aircraft->was_cleared_off &&
+				 is_mistaken(aircraft, landing);
+
+		if (must_tell && apron->now >= aircraft->ask_at)
+			request(apron, aircraft, landing, REPEAT_MS);
+		if (aircraft->emergency_moves == 0 && !must_tell)
 			aircraft->next_at = aircraft->done_at;
 		return;
 	}
@@ -470,10 +567,10 @@ static bool must_ask(const struct apron *apron,
 {
 	if (apron->now < aircraft->ask_at)
 		return false;
-	if (is_fixed(apron, aircraft))
+	if (is_fixed(apron, aircraft) || is_mistaken(aircraft, landing))
 		return true;
 	if (landing->state == RESERVATION_CONTINGENT)
-		return apron->now >= landing->end;
+		return (landing->flags & RECORD_EMERGENCY) == 0;
 	return landing->state == RESERVATION_CONFIRMED &&
 	       (landing->asked == 0 || apron->now < landing->start ||
 		       apron->now + RENEW_MS > landing->end);
@@ -483,13 +580,14 @@ static bool must_choose(const struct apron *apron,
 	const struct apron_aircraft *aircraft,
 	const struct apron_booking *landing)
 {
-	return apron->now >=
-		       latest(aircraft->choose_at, aircraft->resumes_at) &&
-	       !is_fixed(apron, aircraft) &&
-	       (landing->state == RESERVATION_CONFIRMED ||
-		       (landing->state == RESERVATION_CONTINGENT &&
-			       apron->now >= earlier_of(landing->end,
-						     aircraft->declare_at)));
+	if (apron->now < latest(aircraft->choose_at, aircraft->resumes_at) ||
+		is_fixed(apron, aircraft) ||
+		(landing->flags & RECORD_UNIDENTIFIED) != 0)
+		return false;
+	if (landing->state != RESERVATION_CONTINGENT)
+		return landing->state == RESERVATION_CONFIRMED;
+	return (landing->flags & RECORD_EMERGENCY) == 0 ||
+	       apron->now >= aircraft->declare_at;
 }
 
 static void step_waiting(struct apron *apron, struct apron_aircraft *aircraft)
@@ -533,15 +631,22 @@ static void step_descending(
 	struct apron *apron, struct apron_aircraft *aircraft)
 {
 	CHECK(aircraft->target != NULL);
-	if (aircraft->target->device->is_occupied)
-		go_back(apron, aircraft);
-	else
+	if (!aircraft->target->device->is_occupied) {
 		touch_down(apron, aircraft);
+		return;
+	}
+	apron->tally.excused[EXCUSE_OCCUPIED_PAD] += !aircraft->is_by_hand;
+	go_back(apron, aircraft);
 }
 
 void flyer_step(struct apron *apron, struct apron_aircraft *aircraft)
 {
 	aircraft->next_at = apron->now + LOOK_MS;
+	if (aircraft->test_pad != NULL) {
+		end_test(apron, aircraft);
+		return;
+	}
+
 	if (aircraft->emergency_moves > 0 &&
 		apron->now >= aircraft->declare_at) {
 		aircraft->emergency_moves--;

@@ -12,6 +12,8 @@ void flyer_on_order(
 /* Put an aircraft on a pad, or take it off. */
 void flyer_move(struct apron *apron, struct apron_aircraft *aircraft,
 	struct apron_pad *pad, bool is_arrival, bool by_air);
+/* Let the sensor of an occupied pad show what it knows of the newcomer. */
+void flyer_guess_name(struct apron *apron, struct apron_pad *pad);
 /* Add a landing to the count `how`, and its wait to the tally. */
 void flyer_count_landing(
 	struct apron *apron, struct apron_aircraft *aircraft, uint64_t *how);
@@ -28,5 +30,8 @@ void flyer_declare(struct apron *apron, struct apron_aircraft *aircraft,
 bool flyer_break_off(struct apron *apron, struct apron_aircraft *aircraft);
 void flyer_descend(struct apron *apron, struct apron_aircraft *aircraft,
 	struct apron_pad *pad, bool is_by_hand);
+/* Lift off without an order: for some seconds, or for the booked flight. */
+void flyer_test_hover(struct apron *apron, struct apron_aircraft *aircraft);
+void flyer_leave_unasked(struct apron *apron, struct apron_aircraft *aircraft);
 
 #endif

@@ -90,7 +90,10 @@ void ledger_open(struct apron *apron)
 		if (i < APRON_COMPANIES)
 			add_party(&genesis, key, ROLE_OPERATOR, companies[i]);
 		else
-			*key = apron->aircraft[i % APRON_COMPANIES].company;
+			*key = apron->aircraft[i < APRON_REAL_AIRCRAFT
+						       ? i % APRON_COMPANIES
+						       : 0]
+				       .company;
 	}
 	add_party(&genesis, &apron->authority, ROLE_AUTHORITY, "office");
 

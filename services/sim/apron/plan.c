@@ -112,6 +112,20 @@ bool plan_book(struct apron *apron, struct apron_flight *out,
 	return true;
 }
 
+bool plan_book_landing(struct apron *apron, struct apron_aircraft *aircraft,
+	struct apron_pad *pad)
+{
+	time_ms start =
+		find_window(apron, pad, apron_later(apron, 2, 4), MINUTE_MS);
+
+	if (start == 0)
+		return false;
+	aircraft->flight = (struct apron_flight){FLIGHT_INBOUND, .from = pad,
+		.to = pad, .booked_at = apron->now, .lands_at = start};
+	send_booking(apron, &aircraft->flight, aircraft, MINUTE_MS);
+	return true;
+}
+
 void plan_go_around(struct apron *apron, struct apron_aircraft *aircraft,
 	const struct apron_booking *landing, const struct apron_pad *pad,
 	time_ms start, time_ms end)

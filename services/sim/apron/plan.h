@@ -8,6 +8,10 @@
  * new leg follows. False: no windows are free soon. */
 bool plan_book(struct apron *apron, struct apron_flight *out,
 	struct apron_aircraft *aircraft, const struct apron_booking *after);
+/* Book a short landing from a field on this pad, as the aircraft's flight.
+ * False: no window is free soon. */
+bool plan_book_landing(struct apron *apron, struct apron_aircraft *aircraft,
+	struct apron_pad *pad);
 /* End the reservations of an aircraft that has no flight. False: the ledger
  * still has it in the air, or about to leave. */
 bool plan_tidy(struct apron *apron, struct apron_aircraft *aircraft);

@@ -2,7 +2,8 @@
  *
  * rules_order.c checks the orders at the pads (rules 1 to 5, 7, 8 and 10),
  * rules_wait.c the waits (rule 6, and pads that are held for ever),
- * rules_record.c the reports (rule 9), and rules_service.c what else a user
+ * rules_record.c the reports (rule 9), rules_lock.c the ends of locks and the
+ * order of emergencies (rules 1 and 8), and rules_service.c what else a user
  * would call a fault. A time limit counts from the final block or from the end
  * of the controller's trouble, whichever is later.
  */
@@ -18,7 +19,8 @@ struct apron_report {
 	bool is_arrival;
 	time_ms time;
 	bool is_incursion;
-	bool is_premature; /* the ledger still has the flight in the air */
+	bool is_identified;
+	bool ends_flight; /* it has changed a reservation */
 };
 
 /* Call each of these every RULES_EVERY_MS. */
@@ -26,6 +28,7 @@ void rules_check_controllers(struct apron *apron, struct apron_port *port);
 void rules_check_orders(struct apron *apron, struct apron_pad *pad);
 void rules_check_records(struct apron *apron, struct apron_pad *pad);
 void rules_check_held(struct apron *apron, struct apron_pad *pad);
+void rules_check_lock(struct apron *apron, struct apron_pad *pad);
 void rules_check_duties(struct apron *apron, struct apron_pad *pad);
 void rules_check_wait(struct apron *apron, struct apron_aircraft *aircraft);
 
@@ -40,6 +43,8 @@ void rules_on_order(
 	struct apron *apron, struct apron_pad *pad, enum station_change change);
 void rules_on_movement(struct apron *apron, struct apron_pad *pad,
 	struct apron_aircraft *aircraft, bool is_arrival);
+/* A crate or a passer-by has come onto the pad. */
+void rules_on_object(struct apron *apron, struct apron_pad *pad);
 /* Call this after station_disturb and ledger_stall. */
 void rules_on_disturbance(struct apron *apron, struct apron_port *port);
 
@@ -53,7 +58,13 @@ void rules_on_wipe(struct apron *apron, struct apron_port *port);
  */
 void rules_on_report(struct apron *apron, struct apron_pad *pad,
 	struct apron_aircraft *aircraft, const struct apron_report *report);
-void rules_on_stop(struct apron *apron, struct apron_pad *pad);
+/* A block has set or withdrawn the pad's lock. */
+void rules_on_lock(struct apron *apron, struct apron_pad *pad);
+/* These are for a controller's `clear`, `unused` and `end_emergency`. */
+void rules_on_locked(struct apron *apron, const struct apron_booking *cleared);
+void rules_on_unused(struct apron *apron, struct apron_pad *pad);
+void rules_on_emergency_ended(
+	struct apron *apron, const struct apron_booking *before);
 /* A controller has revoked this reservation. */
 void rules_on_withdrawal(
 	struct apron *apron, const struct apron_booking *before);
@@ -85,13 +96,17 @@ time_ms rules_healthy_since(
 /* True if the port's rule about storms may refuse a clearance now. */
 bool rules_may_be_stormy(
 	const struct apron *apron, const struct apron_port *port);
-/* True if no other aircraft has an order in the group, or may obey an old one.
+/* True if no other aircraft has a lock in the group, or may obey an old order.
  */
 bool rules_is_group_quiet(const struct apron *apron,
 	const struct apron_pad *pad, const struct apron_aircraft *aircraft);
+/* Return a pad of another group that an unseen emergency of the aircraft's
+ * company holds, or NULL. */
+const struct apron_pad *rules_find_share(const struct apron *apron,
+	const struct apron_pad *pad, const struct apron_aircraft *aircraft);
 /* True if the final ledger has an aircraft on the pad. */
 bool rules_has_occupant(const struct apron *apron, const struct apron_pad *pad);
-/* True if the pad's aircraft has not used a clearance, and `stayed` is due. */
+/* True if the pad's aircraft has not used a clearance, and a report is due. */
 bool rules_owes_stay(const struct apron *apron, const struct apron_pad *pad);
 /* True if the staff have closed the pad at some time in [now, until]. */
 bool rules_is_closed(

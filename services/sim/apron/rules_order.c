@@ -38,73 +38,26 @@ enum {
 
 /* ---- a controller's outages ---- */
 
-/* An order stays on disk until the report of its movement is final. So after a
- * restart, it blocks its group until it has expired. */
-static void hold_unreported(const struct apron *apron, struct apron_pad *pad)
-{
-	for (size_t i = 0; i < APRON_MOVEMENTS_MAX; i++) {
-		const struct apron_movement *one = &pad->movements[i];
-
-		if (!one->by_air ||
-			(one->is_reported && apron->now > one->at + STALE_MS))
-			continue;
-
-		time_ms *held = &pad->held_until[one->aircraft->index];
-		*held = latest(
-			*held, one->at + 2 * STATION_CLEARANCE_MS + MINUTE_MS);
-	}
-}
-
-/* A successor keeps each group for an order that it must assume. */
-static void hold_assumed(const struct apron *apron, struct apron_port *port)
-{
-	for (size_t i = 0; i < port->pad_count; i++) {
-		for (size_t k = 0; k < APRON_AIRCRAFT; k++) {
-			const struct apron_basis *bases =
-				port->pads[i].bases[k];
-			time_ms *held = &port->pads[i].held_until[k];
-			time_ms lost =
-				bases[0].lost_at == 0 || bases[1].lost_at == 0
-					? apron->now
-					: latest(bases[0].lost_at,
-						  bases[1].lost_at);
-
-			if (lost > port->left_at - 3 * MINUTE_MS)
-				*held = latest(*held,
-					apron->now + 2 * STATION_CLEARANCE_MS +
-						MINUTE_MS);
-		}
-	}
-}
-
 void rules_on_strike(struct apron *apron, struct apron_port *port)
 {
 	port->struck_at = port->left_at = apron->now;
 	port->awake_at = apron->now + TAKE_OVER_MS;
 }
 
-/* An empty disk has no record of a movement, or of its report. Nor has it one
- * of an order that was stopped, which its aircraft may not have obeyed. Rule 1
- * then holds only against an aircraft that really moves. */
+/* An empty disk excuses no order, because the ledger has the locks. It only
+ * loses the reports that were not final yet. */
 void rules_on_wipe(struct apron *apron, struct apron_port *port)
 {
 	port->wiped_at = apron->now;
 	rules_on_disturbance(apron, port);
 
-	for (size_t i = 0; i < port->pad_count; i++) {
-		struct apron_pad *pad = &port->pads[i];
+	for (size_t i = 0; i < port->pad_count * APRON_MOVEMENTS_MAX; i++) {
+		struct apron_movement *one =
+			&port->pads[i / APRON_MOVEMENTS_MAX]
+				 .movements[i % APRON_MOVEMENTS_MAX];
 
-		for (size_t k = 0; k < APRON_AIRCRAFT; k++) {
-			if (apron_ordered(apron, pad) != &apron->aircraft[k])
-				pad->owed_until[k] = 0;
-		}
-		for (size_t k = 0; k < APRON_MOVEMENTS_MAX; k++) {
-			struct apron_movement *one = &pad->movements[k];
-
-			one->is_checked = true;
-			one->is_lost |= !one->is_reported;
-			one->was_measured &= one->is_reported;
-		}
+		one->is_checked = true;
+		one->was_measured &= one->is_reported;
 	}
 }
 
@@ -132,9 +85,6 @@ void rules_check_controllers(struct apron *apron, struct apron_port *port)
 			latest(port->awake_at, apron->now + TAKE_OVER_MS);
 		port->struck_at = 0;
 	}
-	if ((port->station.has_standby || port->wiped_at >= port->left_at) &&
-		apron->now <= port->awake_at)
-		hold_assumed(apron, port);
 	if (count > 1 || station_spare_serves(&port->station))
 		story_fail(apron, 10, port->pads, NULL,
 			"a second controller speaks for the port");
@@ -158,10 +108,6 @@ void rules_on_disturbance(struct apron *apron, struct apron_port *port)
 		port->down_at = apron->now;
 	port->down_until = down;
 	port->struck_at = 0;
-
-	for (size_t i = 0;
-		apron->now < until[STATION_OFF] && i < port->pad_count; i++)
-		hold_unreported(apron, &port->pads[i]);
 
 	if (apron->now < until[STATION_CUT] && port->cut_until < apron->now)
 		port->cut_at = apron->now;
@@ -239,8 +185,8 @@ struct apron_ban {
 	const char *why;
 };
 
-static bool breaks(struct apron *apron, const struct apron_pad *pad,
-	bool is_new, struct apron_ban ban)
+static bool breaks(struct apron *apron, struct apron_pad *pad, bool is_new,
+	struct apron_ban ban)
 {
 	struct apron_aircraft *aircraft = apron_ordered(apron, pad);
 	time_ms known = latest(ban.since, rules_connected_since(pad->port));
@@ -256,6 +202,12 @@ static bool breaks(struct apron *apron, const struct apron_pad *pad,
 			pad->device->order.is_arrival ? "land" : "depart",
 			aircraft->name,
 			(double)(apron->now - ban.since) / SECOND_MS, ban.why);
+
+	if (apron->now > ban.since + STOP_MS &&
+		pad->excused_since != pad->device->order.since) {
+		pad->excused_since = pad->device->order.since;
+		apron->tally.excused[EXCUSE_LATE_STOP]++;
+	}
 	return true;
 }
 
@@ -353,17 +305,30 @@ static void check_bans(struct apron *apron, struct apron_pad *pad, bool is_new)
 		{lands ? 0 : record->aborted_at, 3, "the pilot's abort"},
 		{lands ? record->gone_around_at : 0, 3,
 			"the pilot's go-around"},
-		{lands ? record->stayed_at : 0, 8,
-			"its own port reported it on the ground"},
 		{basis->has_moved_away ? basis->lost_at : 0, 1,
 			"its landing has moved"},
 		{basis->lost_at, lands ? 2 : 4,
-			"it has lost its clearance, without an emergency"},
+			"the end of its lock's clearance"},
 	};
 	for (size_t i = 0; i < sizeof(bans) / sizeof(bans[0]); i++) {
 		if (breaks(apron, pad, is_new, bans[i]))
 			return;
 	}
+}
+
+/* Rule 1. The device counts an order's seconds itself, so no outage excuses an
+ * order that outlasts its lock. */
+static void check_length(struct apron *apron, const struct apron_pad *pad)
+{
+	const struct station_order *order = &pad->device->order;
+	const struct apron_lock *lock = &pad->lock;
+
+	if (lock->aircraft == apron_ordered(apron, pad) &&
+		lock->withdrawn == 0 && order->until > lock->until)
+		story_fail(apron, 1, pad, lock->aircraft,
+			"the order for %s outlasts its clearance by %.1f s",
+			lock->aircraft->name,
+			(double)(order->until - lock->until) / SECOND_MS);
 }
 
 /* Rule 2. A controller needs no ledger for this, but a sensor. */
@@ -526,9 +491,8 @@ static void check_stop(struct apron *apron, const struct apron_pad *pad)
 			aircraft->name);
 }
 
-/* The window of an emergency may be revoked, and the clearance of an aircraft
- * that stands on another pad. After an outage, the controller may act on old
- * news. */
+/* The clearance of an aircraft that stands on another pad may be revoked. After
+ * an outage, the controller may act on old news. */
 void rules_on_withdrawal(
 	struct apron *apron, const struct apron_booking *before)
 {
@@ -539,13 +503,31 @@ void rules_on_withdrawal(
 	if (before->state == RESERVATION_CONTINGENT ||
 		(before->movement == MOVEMENT_ARRIVAL &&
 			aircraft->pad != NULL && aircraft->pad != pad) ||
-		rules_healthy_since(apron, pad->port) > now - REASON_MS ||
 		has_reason(apron, pad, aircraft, now))
 		return;
+	if (rules_healthy_since(apron, pad->port) > now - REASON_MS) {
+		apron->tally.excused[EXCUSE_WITHDRAWAL]++;
+		return;
+	}
 	story_fail(apron, aircraft->record.is_belied ? 8 : 7, pad, aircraft,
 		"the controller takes the %s of %s without a reason",
 		before->state == RESERVATION_CLEARED ? "clearance" : "landing",
 		aircraft->name);
+}
+
+/* A pilot can contradict a landing that no device has identified. */
+static void check_grounded(struct apron *apron,
+	const struct apron_aircraft *aircraft,
+	const struct apron_booking *landing)
+{
+	bool is_on_pad = landing->state == RESERVATION_OCCUPIED ||
+			 (landing->flags & RECORD_ON_PAD) != 0;
+
+	if (is_on_pad && (landing->flags & RECORD_UNIDENTIFIED) == 0 &&
+		apron_is_in_air(aircraft) && !apron->options->has_missions)
+		story_fail(apron, 7, landing->pad, aircraft,
+			"%s is in the air, but the ledger has ended its flight",
+			aircraft->name);
 }
 
 /* The ledger can know of a flight only by a clearance or a report. An aircraft
@@ -564,6 +546,9 @@ void rules_check_move(struct apron *apron, struct apron_aircraft *aircraft)
 			"operator",
 			aircraft->name, landing->pad->port->name,
 			apron_pad_name(landing->pad));
+
+	if (landing != NULL)
+		check_grounded(apron, aircraft, landing);
 
 	aircraft->has_moved = false;
 	aircraft->last_landing.pad = NULL;
@@ -640,21 +625,21 @@ void rules_on_take_off_cleared(
 		aircraft->name);
 }
 
-/* Only a flight that a port has cleared is known to the ledger. A port is
- * trusted about a landing on its own pad. */
+/* Only a flight that a port has cleared is known to the ledger. */
 void rules_on_refused_emergency(struct apron *apron,
 	const struct apron_letter *letter, enum refusal code)
 {
 	const struct apron_aircraft *aircraft = letter->aircraft;
 
-	if (letter->is_in_air && apron_is_in_air(aircraft) &&
-		aircraft->was_cleared_off &&
-		aircraft->flight.kind == FLIGHT_PAIR &&
-		letter->made_at > aircraft->stands_since &&
-		!aircraft->record.is_misreported)
+	if (!letter->is_in_air || !apron_is_in_air(aircraft) ||
+		letter->made_at <= aircraft->stands_since)
+		return;
+	if (aircraft->was_cleared_off && aircraft->flight.kind == FLIGHT_PAIR)
 		story_fail(apron, 8, NULL, aircraft,
 			"%s is in the air, and its emergency is refused: %s",
 			aircraft->name, refusal_name(code));
+	else
+		apron->tally.excused[EXCUSE_NO_EMERGENCY]++;
 }
 
 /* Rule 10. The last 10 s of a clearance have no order. A take-off on a blind
@@ -719,6 +704,7 @@ void rules_on_order(
 	}
 
 	hold(apron, pad);
+	check_length(apron, pad);
 	check_group(apron, pad);
 	check_course(apron, pad);
 

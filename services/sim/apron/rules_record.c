@@ -1,9 +1,11 @@
 /* sim/apron/rules_record.c -- rule 9: each measured movement reaches the ledger
- * once, with its measured time, and a cleared one is no incursion. */
+ * once, with its measured time, and a cleared one is no incursion. An uncleared
+ * one uses up no reservation. */
 #include "rules.h"
 
 #include <stdlib.h>
 
+#include "ledger.h"
 #include "story.h"
 
 enum {
@@ -35,12 +37,16 @@ void rules_on_movement(struct apron *apron, struct apron_pad *pad,
 	if (pad->mover != aircraft)
 		pad->troubled_at = aircraft->troubled_at = apron->now;
 
+	if (device->by_air && pad->stopped_at != 0)
+		apron->tally.excused[EXCUSE_STOPPED_PAD]++;
+
 	pad->owed_until[aircraft->index] = 0;
 	pad->movement_count++;
 	*last_movement(pad) = (struct apron_movement){aircraft, apron->now,
-		is_arrival, device->by_air,
-		.was_cleared = apron->now < basis->cleared_until &&
-			       pad->stopped_at == 0 &&
+		is_arrival, device->by_air, device->is_unidentified,
+		.has_lock = pad->lock.aircraft == aircraft &&
+			    pad->lock.is_arrival == is_arrival,
+		.was_cleared = apron->now + TIME_MS < basis->cleared_until &&
 			       (pad->mover == aircraft ||
 				       apron->now < device->order.until),
 		.was_on_time = pad->port->station.until[STATION_SKEWED] <
@@ -49,13 +55,32 @@ void rules_on_movement(struct apron *apron, struct apron_pad *pad,
 		.is_checked = is_crowded};
 }
 
-/* The ledger dates a stop by its block. In a stall, that can be long before the
- * stop is final, and so before a movement that nobody could have stopped. */
-void rules_on_stop(struct apron *apron, struct apron_pad *pad)
+void rules_on_object(struct apron *apron, struct apron_pad *pad)
 {
+	pad->movement_count++;
+	*last_movement(pad) = (struct apron_movement){NULL, apron->now, true,
+		.is_unidentified = true, .is_checked = true};
+}
+
+/* The ledger dates a lock and its withdrawal by their blocks. In a stall, that
+ * can be long before they are final, and so before a movement that did not know
+ * of them. */
+void rules_on_lock(struct apron *apron, struct apron_pad *pad)
+{
+	const struct apron_lock *lock = &pad->lock;
+
 	for (size_t i = 0; i < APRON_MOVEMENTS_MAX; i++) {
-		if (state_time(apron->state) <= pad->movements[i].at)
-			pad->movements[i].was_cleared = false;
+		struct apron_movement *movement = &pad->movements[i];
+
+		if (movement->aircraft != lock->aircraft ||
+			movement->is_arrival != lock->is_arrival)
+			continue;
+		if (state_time(apron->state) <=
+			movement->at + 2 * MEASURED_MS_MAX)
+			movement->has_lock = true;
+		if (lock->withdrawn != 0 &&
+			lock->withdrawn <= movement->at + TIME_MS)
+			movement->was_cleared = false;
 	}
 }
 
@@ -77,8 +102,8 @@ static void check_measured(struct apron *apron, struct apron_pad *pad)
 		latest(pad->port->awake_at, device->blind_until) <
 			movement->at - MEASURE_MS;
 
-	/* A measured movement ends its order for certain. */
-	if (movement->was_measured &&
+	/* A measured movement ends its order, unless it may be a passer-by. */
+	if (movement->was_measured && !movement->is_unidentified &&
 		device->order.is_arrival == movement->is_arrival)
 		pad->held_until[movement->aircraft->index] = apron->now;
 }
@@ -97,7 +122,7 @@ void rules_check_records(struct apron *apron, struct apron_pad *pad)
 		time_ms since = latest(
 			movement->at, rules_healthy_since(apron, pad->port));
 
-		if (movement->is_reported)
+		if (movement->is_reported || !movement->by_air)
 			continue;
 		if (apron->now < since + REPORT_MS)
 			return;
@@ -109,7 +134,22 @@ void rules_check_records(struct apron *apron, struct apron_pad *pad)
 				movement->aircraft->name,
 				(double)(apron->now - movement->at) /
 					SECOND_MS);
+		apron->tally.excused[EXCUSE_UNREPORTED]++;
 	}
+}
+
+/* An unidentified landing may be any newcomer. */
+static bool fits(const struct apron_movement *movement,
+	const struct apron_aircraft *aircraft,
+	const struct apron_report *report)
+{
+	if (movement->at == 0 || movement->is_arrival != report->is_arrival)
+		return false;
+	if (!report->is_identified)
+		return movement->is_unidentified ||
+		       movement->aircraft == aircraft;
+	return movement->aircraft != NULL &&
+	       (aircraft == NULL || movement->aircraft == aircraft);
 }
 
 /* Return the movement that a report is about: the nearest in time. The time of
@@ -125,15 +165,15 @@ static struct apron_movement *find_movement(struct apron_pad *pad,
 		struct apron_movement *movement = &pad->movements[i];
 		time_ms gap = llabs(report->time - movement->at);
 
-		if (movement->aircraft != aircraft || aircraft == NULL ||
-			movement->is_arrival != report->is_arrival)
+		if (!fits(movement, aircraft, report))
 			continue;
 		/* A wrong clock can give any time, also at a later measurement.
 		 */
 		if ((!movement->was_on_time ||
 			    (movement->is_checked &&
 				    !movement->was_measured)) &&
-			!movement->is_reported && movement->by_air &&
+			!movement->is_reported &&
+			(movement->by_air || movement->aircraft == NULL) &&
 			gap > TIME_MS)
 			gap = TIME_MS + 1 +
 			      (movement != last_movement(pad) &&
@@ -146,54 +186,122 @@ static struct apron_movement *find_movement(struct apron_pad *pad,
 	return best;
 }
 
-/* The contract calls a cleared movement an incursion if people have closed the
- * pad or ended the flight before its report; no controller can prevent that. A
- * movement after the staff's stop is not cleared, even if `revoke` is late. */
+/* True if the controller has watched the movement with the right time. One that
+ * is not checked yet has just been measured. */
+static bool is_timed(
+	const struct apron_pad *pad, const struct apron_movement *movement)
+{
+	time_ms watched = latest(pad->port->awake_at, pad->device->blind_until);
+
+	return movement->was_on_time &&
+	       (movement->was_measured ||
+		       (!movement->is_checked && movement->by_air &&
+			       watched < movement->at - MEASURE_MS));
+}
+
+static void check_time(struct apron *apron, const struct apron_pad *pad,
+	const struct apron_movement *movement,
+	const struct apron_report *report)
+{
+	const char *name = name_of(movement->is_arrival);
+	bool is_strict = is_timed(pad, movement);
+
+	if (llabs(report->time - movement->at) > TIME_MS) {
+		apron->tally.excused[EXCUSE_MISTIMED]++;
+		if (is_strict)
+			story_fail(apron, 9, pad, movement->aircraft,
+				"the %s of %s is reported with a time that is "
+				"wrong by %.0f s",
+				name, movement->aircraft->name,
+				(double)(report->time - movement->at) /
+					SECOND_MS);
+	}
+
+	if (movement->was_cleared && report->is_incursion) {
+		apron->tally.excused[EXCUSE_INCURSION]++;
+		if (is_strict && pad->unlocked_at < movement->at)
+			story_fail(apron, 9, pad, movement->aircraft,
+				"the cleared %s of %s is recorded as an "
+				"incursion",
+				name, movement->aircraft->name);
+	}
+}
+
+/* True if this block has ended a take-off of the aircraft that had
+ * no clearance. The bookings are still those of the last block. */
+static bool has_lost_take_off(
+	struct apron *apron, const struct apron_aircraft *aircraft)
+{
+	for (size_t i = 0; i < apron->transitions->count; i++) {
+		const struct record_reservation *record =
+			&apron->transitions->items[i].record;
+		const struct apron_booking *before =
+			ledger_find(apron, &record->id);
+
+		if (before != NULL && before->aircraft == aircraft &&
+			before->movement == MOVEMENT_DEPARTURE &&
+			before->state == RESERVATION_CONFIRMED &&
+			(before->flags & RECORD_UNREPORTED) == 0 &&
+			record->state == RESERVATION_RELEASED)
+			return aircraft->overruled_at < apron->now &&
+			       !apron_is_in_air(aircraft);
+	}
+	return false;
+}
+
+static void check_uncleared(struct apron *apron, const struct apron_pad *pad,
+	const struct apron_movement *movement,
+	const struct apron_report *report)
+{
+	if (!movement->has_lock && is_timed(pad, movement) &&
+		(report->ends_flight ||
+			has_lost_take_off(apron, movement->aircraft)))
+		story_fail(apron, 9, pad, movement->aircraft,
+			"the %s of %s had no lock, but has used up a "
+			"reservation",
+			name_of(movement->is_arrival),
+			movement->aircraft->name);
+}
+
+/* The ledger takes a report for news only while it is fresh. */
+static void note_departure(struct apron *apron,
+	const struct apron_movement *movement,
+	const struct apron_report *report)
+{
+	struct apron_aircraft *aircraft = movement->aircraft;
+
+	if (movement->is_arrival || movement->at != aircraft->stands_since ||
+		!apron_is_in_air(aircraft))
+		return;
+	aircraft->record.has_left_cleared = report->ends_flight;
+	if (apron->now < movement->at + 2 * MEASURE_MS && movement->was_on_time)
+		aircraft->record.departed_at = apron->now;
+}
+
 void rules_on_report(struct apron *apron, struct apron_pad *pad,
 	struct apron_aircraft *aircraft, const struct apron_report *report)
 {
 	struct apron_movement *movement = find_movement(pad, aircraft, report);
 	const char *name = name_of(report->is_arrival);
 
-	if (movement == NULL) {
-		story_fail(apron, 9, pad, aircraft,
-			"the ledger has a %s that has not happened", name);
+	if (movement == NULL || movement->is_reported) {
+		story_fail(apron, 9, pad, aircraft, "the ledger has a %s %s",
+			name,
+			movement == NULL ? "that has not happened" : "twice");
 		return;
 	}
 
-	/* A movement that is not checked yet has just been measured. */
-	bool is_timed = !movement->is_reported && movement->was_on_time &&
-			(movement->was_measured ||
-				(!movement->is_checked && movement->by_air &&
-					latest(pad->port->awake_at,
-						pad->device->blind_until) <
-						movement->at - MEASURE_MS));
-	bool is_overtaken = latest(pad->overruled_at, aircraft->overruled_at) >=
-			    movement->at - STATION_CLEARANCE_MS;
-
-	/* After the staff's false `vacated`, only the disk has the landing. */
-	bool is_forgotten =
-		movement->is_lost ||
-		earlier_of(pad->denied_at, pad->port->wiped_at) > movement->at;
-
-	/* A report that has crossed the flight's take-off or diversion blocks
-	 * the pad, but only a second one can end the flight. */
-	if (movement->is_reported && !movement->is_premature && !is_forgotten)
-		story_fail(apron, 9, pad, aircraft,
-			"the ledger has the %s of %s twice", name,
-			aircraft->name);
-	else if (is_timed && llabs(report->time - movement->at) > TIME_MS)
-		story_fail(apron, 9, pad, aircraft,
-			"the %s of %s is reported with a time that is wrong by "
-			"%.0f s",
-			name, aircraft->name,
-			(double)(report->time - movement->at) / SECOND_MS);
-	else if (is_timed && movement->was_cleared && report->is_incursion &&
-		 !is_overtaken)
-		story_fail(apron, 9, pad, aircraft,
-			"the cleared %s of %s is recorded as an incursion",
-			name, aircraft->name);
-	movement->is_premature = !movement->is_reported && report->is_arrival &&
-				 report->is_premature;
 	movement->is_reported = true;
+	if (movement->aircraft == NULL)
+		return;
+	if (report->is_arrival &&
+		report->is_identified == movement->is_unidentified &&
+		is_timed(pad, movement) && pad->noticed_at < movement->at)
+		story_fail(apron, 9, pad, aircraft,
+			"the report is wrong about whether the sensor has "
+			"identified %s",
+			movement->aircraft->name);
+	check_time(apron, pad, movement, report);
+	check_uncleared(apron, pad, movement, report);
+	note_departure(apron, movement, report);
 }

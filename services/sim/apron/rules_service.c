@@ -99,7 +99,8 @@ static bool hides_overstay(
 	if (aircraft == NULL || aircraft->phase != PHASE_IDLE ||
 		aircraft->next.kind != FLIGHT_NONE ||
 		aircraft->flight.to != pad || aircraft->is_in_emergency ||
-		!pad->port->has_price || is_blind(apron, pad) ||
+		!pad->port->has_price || pad->device->is_unidentified ||
+		is_blind(apron, pad) ||
 		apron->now < pad->stayed_at + 30 * SECOND_MS)
 		return false;
 
@@ -203,7 +204,7 @@ static const struct {
 		"the ledger has not shown that the sensor is silent"},
 	{hides_movement, 4, "a measured movement has not been reported"},
 	{stays_taken, 8, "the pad has been empty, but not free on the ledger"},
-	{hides_stay, 10, "an unused clearance has had no `stayed`"},
+	{hides_stay, 10, "an unused clearance has had no report"},
 	{hides_overstay, 15, "the report of an overstay has been due"},
 	{keeps_clearance, 8,
 		"a pad that is stopped or blocked has kept its clearance"},
@@ -321,6 +322,7 @@ void rules_on_cleared(struct apron *apron, const struct apron_booking *before,
 {
 	const struct apron_pad *pad = before->pad;
 	bool lands = op->movement == MOVEMENT_ARRIVAL;
+	bool is_emergency = (before->flags & RECORD_EMERGENCY) != 0;
 	time_ms known = apron->now - MEASURE_MS;
 	const char *why = NULL;
 
@@ -329,7 +331,7 @@ void rules_on_cleared(struct apron *apron, const struct apron_booking *before,
 	if (!is_steady(apron, pad->port, NEWS_MS))
 		return;
 
-	if (knows_storm(apron, pad->port, known))
+	if (!is_emergency && knows_storm(apron, pad->port, known))
 		why = "in a storm, or in one of its lulls";
 	else if (pad->stopped_at != 0 && pad->stopped_at < known)
 		why = "on a stopped pad";
@@ -337,7 +339,7 @@ void rules_on_cleared(struct apron *apron, const struct apron_booking *before,
 		 (lands ? pad->device->is_occupied
 			: pad->aircraft != before->aircraft))
 		why = "against the pad's sensor";
-	else if (is_unready(apron, before))
+	else if (!is_emergency && is_unready(apron, before))
 		why = "before the dock is ready";
 	else if (lands && apron->options->has_missions)
 		return; /* the driver `mavlink` has its own length */

@@ -38,7 +38,9 @@ bool rules_is_group_quiet(const struct apron *apron,
 		const struct apron_pad *other = &pad->port->pads[i];
 
 		if (other->group == pad->group &&
-			other->device->overhead[0] != '\0')
+			(other->device->overhead[0] != '\0' ||
+				(other->lock.aircraft != NULL &&
+					other->lock.aircraft != aircraft)))
 			return false;
 		for (size_t k = 0;
 			other->group == pad->group && k < APRON_AIRCRAFT; k++) {
@@ -62,8 +64,7 @@ static bool waits_for(const struct apron *apron,
 		       landing->start < state_time(apron->state));
 }
 
-/* True if another reservation has a right to the group in [start, end). An
- * emergency has none once its own port has reported it on the ground elsewhere.
+/* True if another reservation has a right to the group in [start, end).
  * A landing that waits for the pad has none against a take-off there. */
 static bool is_booked(const struct apron *apron, const struct apron_pad *pad,
 	const struct apron_booking *self, time_ms start, time_ms end)
@@ -72,12 +73,9 @@ static bool is_booked(const struct apron *apron, const struct apron_pad *pad,
 
 	for (size_t i = 0; i < apron->booking_count; i++) {
 		const struct apron_booking *other = &apron->bookings[i];
-		bool is_refuted = other->state == RESERVATION_CONTINGENT &&
-				  other->aircraft->record.stayed_at != 0 &&
-				  other->aircraft->pad != other->pad;
 
 		if (other != self && other->pad->port == pad->port &&
-			other->pad->group == pad->group && !is_refuted &&
+			other->pad->group == pad->group &&
 			!waits_for(apron, other, self) &&
 			start < other->end + gap && other->start < end + gap)
 			return true;
@@ -92,21 +90,36 @@ static bool is_late(
 	       apron->now >= landing->end;
 }
 
-/* By rule 8, an emergency gets no order while it holds two other pads. */
-static bool holds_too_many(
+/* On its own pad, a lock lets only the same movement be cleared again. */
+static bool is_locked_against(const struct apron_booking *booking)
+{
+	const struct apron_lock *lock = &booking->pad->lock;
+
+	return lock->aircraft != NULL &&
+	       (!id_equal(&lock->reservation, &booking->id) ||
+		       lock->is_arrival !=
+			       (booking->movement == MOVEMENT_ARRIVAL));
+}
+
+/* Rule 8: an emergency waits only for another one. One whose take-off a port
+ * has reported does not wait for a phantom. */
+static bool has_rival(
 	const struct apron *apron, const struct apron_booking *landing)
 {
-	const struct apron_port *port = landing->pad->port;
-	size_t count = 0;
+	const struct apron_pad *pad = landing->pad;
+	bool is_seen = landing->aircraft->record.has_left_cleared;
 
-	for (size_t i = 0; i < port->pad_count; i++) {
-		const struct apron_pad *other = &port->pads[i];
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		const struct apron_booking *other = &apron->bookings[i];
 
-		count += other->group != landing->pad->group &&
-			 apron->now <
-				 other->held_until[landing->aircraft->index];
+		if (other != landing && other->pad->port == pad->port &&
+			other->pad->group == pad->group &&
+			(other->flags & RECORD_EMERGENCY) != 0 &&
+			!(is_seen && other->aircraft->is_phantom))
+			return true;
 	}
-	return landing->state == RESERVATION_CONTINGENT && count >= 2;
+	return !is_seen &&
+	       rules_find_share(apron, pad, landing->aircraft) != NULL;
 }
 
 static bool is_usable(
@@ -118,8 +131,10 @@ static bool is_usable(
 
 	if (pad->device->is_occupied || !is_in_order(apron, pad) ||
 		!rules_is_group_quiet(apron, pad, aircraft) ||
-		holds_too_many(apron, landing))
+		is_locked_against(landing))
 		return false;
+	if ((landing->flags & RECORD_EMERGENCY) != 0)
+		return !has_rival(apron, landing);
 	if (landing->start <= now && now + WAIT_MS < landing->end)
 		return !is_booked(apron, pad, landing, now, now);
 
@@ -142,9 +157,17 @@ static bool is_waiting(struct apron *apron, const struct apron_booking *landing)
 		return false;
 	if (is_late(apron, landing))
 		return true;
-	return landing->state == RESERVATION_CONTINGENT
-		       ? (landing->flags & RECORD_AIRBORNE) != 0
-		       : landing->asked != 0;
+	if (landing->state == RESERVATION_CONTINGENT)
+		return (landing->flags & RECORD_AIRBORNE) != 0;
+
+	/* After a take-off without a clearance or a report, the pilot has to go
+	 * around. */
+	if (aircraft->flight.kind == FLIGHT_PAIR &&
+		!aircraft->was_cleared_off &&
+		aircraft->record.departed_at == 0 &&
+		(landing->flags & RECORD_AIRBORNE) == 0)
+		return false;
+	return landing->asked != 0;
 }
 
 /* True if nothing has gone wrong with this open request, on its pad, or at the
@@ -187,9 +210,14 @@ static void check_landing(struct apron *apron, struct apron_aircraft *aircraft)
 			 latest(aircraft->served_at, aircraft->overruled_at);
 	if (waited > WAIT_MS ||
 		(waited > ANSWER_MS &&
-			landing->state == RESERVATION_CONFIRMED &&
+			(landing->state == RESERVATION_CONFIRMED ||
+				(landing->flags & RECORD_EMERGENCY) != 0) &&
 			is_plain(apron, landing)))
-		story_fail(apron, aircraft->record.is_belied ? 8 : 6,
+		story_fail(apron,
+			aircraft->record.is_belied ||
+					(landing->flags & RECORD_EMERGENCY) != 0
+				? 8
+				: 6,
 			landing->pad, aircraft,
 			"%s has asked for this pad for %d s, while it was free",
 			aircraft->name, (int)(waited / SECOND_MS));
@@ -332,6 +360,7 @@ static void check_take_off(struct apron *apron, struct apron_aircraft *aircraft)
 		now < aircraft->record.excused_at + WAIT_MS ||
 		now < pad->unusable_until || !is_in_order(apron, pad) ||
 		now < pad->held_until[aircraft->index] ||
+		pad->lock.aircraft != NULL ||
 		!rules_is_group_quiet(apron, pad, aircraft) ||
 		is_booked(apron, pad, take_off, now, now))
 		aircraft->served_at = now;
@@ -375,11 +404,14 @@ bool rules_has_occupant(const struct apron *apron, const struct apron_pad *pad)
 	return false;
 }
 
-/* An emergency on the ground holds its pad elsewhere until `stayed`. A
- * restarted controller that has no record of the clearance assumes the longest
- * one. */
+/* A take-off's landing stays protected until its port says that the aircraft
+ * has not left. While the take-off has its lock, rules_check_lock asks for
+ * that. */
 bool rules_owes_stay(const struct apron *apron, const struct apron_pad *pad)
 {
+	if (pad->lock.aircraft != NULL || pad->device->aircraft[0] == '\0')
+		return false;
+
 	for (size_t i = 0; i < apron->booking_count; i++) {
 		const struct apron_booking *booking = &apron->bookings[i];
 
@@ -388,14 +420,7 @@ bool rules_owes_stay(const struct apron *apron, const struct apron_pad *pad)
 			pad->device->changed_at > booking->until)
 			continue;
 		if (booking->pad == pad && booking->aircraft == pad->aircraft &&
-			(booking->flags & RECORD_UNREPORTED) != 0 &&
-			apron->now >
-				booking->until +
-					(pad->port->awake_at > booking->until -
-									STATION_CLEARANCE_MS
-							? CLEARANCE_MS_MAX
-							: 0) &&
-			apron->now > pad->device->order.until)
+			(booking->flags & RECORD_UNREPORTED) != 0)
 			return true;
 	}
 	return false;

@@ -9,6 +9,7 @@
 #include "facts.h"
 #include "ledger.h"
 #include "flyer.h"
+#include "phantom.h"
 #include "rules.h"
 #include "staff.h"
 #include "story.h"
@@ -119,6 +120,9 @@ static void equip(struct apron *apron, struct apron_port *port)
 	port->station.has_docks = apron_chance(apron, 20);
 	port->station.has_weather = apron_chance(apron, 20);
 	port->station.has_standby = apron_chance(apron, 15);
+	if (apron_chance(apron, 25))
+		port->sensor = apron_chance(apron, 50) ? SENSOR_GUESSES
+						       : SENSOR_NAMELESS;
 	port->has_price = apron_chance(apron, 25);
 	if (port->has_price)
 		LEDGER_SEND(apron, ledger_by_staff(apron, port), OP_SET_PRICE,
@@ -143,7 +147,10 @@ void apron_build(struct apron *apron, const struct driver *driver)
 		snprintf(aircraft->name, sizeof(aircraft->name),
 			"JU000000000%zu", i + 1);
 		aircraft->index = i;
-		aircraft->next_at = apron_later(apron, 5, 60);
+		aircraft->is_phantom = i >= APRON_REAL_AIRCRAFT;
+		aircraft->next_at = aircraft->is_phantom
+					    ? APRON_NEVER
+					    : apron_later(apron, 5, 60);
 	}
 	ledger_open(apron);
 	trouble_start(apron);
@@ -177,10 +184,11 @@ static void check(struct apron *apron)
 			rules_check_orders(apron, pad);
 			rules_check_records(apron, pad);
 			rules_check_held(apron, pad);
+			rules_check_lock(apron, pad);
 			rules_check_duties(apron, pad);
 		}
 	}
-	for (size_t i = 0; i < APRON_AIRCRAFT; i++)
+	for (size_t i = 0; i < APRON_REAL_AIRCRAFT; i++)
 		rules_check_wait(apron, &apron->aircraft[i]);
 }
 
@@ -207,8 +215,13 @@ void apron_step_ledger(struct apron *apron)
 void apron_step_stations(struct apron *apron)
 {
 	for (size_t i = 0; i < APRON_PORTS; i++) {
-		if (apron->now >= apron->ports[i].station.next_at)
-			station_step(&apron->ports[i].station, apron->now);
+		struct apron_port *port = &apron->ports[i];
+
+		if (apron->now < port->station.next_at)
+			continue;
+		station_step(&port->station, apron->now);
+		if (port->wipe_in != 0 && --port->wipe_in == 0)
+			trouble_wipe(apron, port, apron_later(apron, 0, 3) + 1);
 	}
 }
 
@@ -222,8 +235,14 @@ static void step(struct apron *apron)
 
 	apron_step_ledger(apron);
 	for (size_t i = 0; i < APRON_AIRCRAFT; i++) {
-		if (apron->now >= apron->aircraft[i].next_at)
-			flyer_step(apron, &apron->aircraft[i]);
+		struct apron_aircraft *aircraft = &apron->aircraft[i];
+
+		if (apron->now < aircraft->next_at)
+			continue;
+		if (aircraft->is_phantom)
+			phantom_step(apron, aircraft);
+		else
+			flyer_step(apron, aircraft);
 	}
 	apron_step_stations(apron);
 	if (apron->now >= apron->check_at)

@@ -8,6 +8,7 @@
 
 enum {
 	REPEAT_MS = 20 * SECOND_MS, /* a release or an opening without effect */
+	UNLOCK_MS = 2 * MINUTE_MS,  /* after a lock's clearance */
 	MANAGERS =
 		2, /* the first workers; the others have the role `control` */
 	PRESS_MS = 3 * SECOND_MS, /* a driver shows a short press for so long */
@@ -223,7 +224,6 @@ static void enter(struct apron *apron, const struct apron_letter *letter,
 			read_number(&record.pads[i], &letter->tx.wallet),
 			is_lax};
 		note_stops(apron, pad);
-		rules_on_stop(apron, pad);
 		story_add(apron, pad, NULL,
 			"ledger: worker %zu has said stop, and walks onto the "
 			"pad",
@@ -246,7 +246,6 @@ static void on_button(struct apron *apron, const struct op_stop_pad *op)
 	state_port_at(apron->state, pad->port->index, &record);
 	if (stop->since == 0)
 		stop->since = apron->now;
-	rules_on_stop(apron, pad);
 	stop->renewed_at = apron->now;
 	stop->number = read_number(&record.pads[pad->index], &pad->port->key);
 	note_stops(apron, pad);
@@ -490,6 +489,25 @@ bool staff_sign_anything(struct apron *apron, struct apron_pad *pad)
 
 /* ---- steps ---- */
 
+/* A manager sees that nothing moves at the pad, and ends a lock that its
+ * controller has not ended: that is dead or cut off, or its sensor is silent.
+ */
+static void unlock(struct apron *apron, struct apron_pad *pad)
+{
+	const struct apron_lock *lock = &pad->lock;
+
+	if (lock->aircraft == NULL || pad->mover != NULL ||
+		apron->now < latest(lock->until + UNLOCK_MS, pad->unlock_at))
+		return;
+
+	struct op_unused op = {APRON_NAMES(pad), lock->number,
+		view_text(pad->aircraft != NULL ? pad->aircraft->name : ""),
+		(uint64_t)apron->now};
+	pad->unlock_at = apron->now + REPEAT_MS;
+	LEDGER_SEND(apron, by_worker(apron, pad, any_manager(apron)), OP_UNUSED,
+		op_unused, &op);
+}
+
 void staff_tend(struct apron *apron, struct apron_pad *pad)
 {
 	for (size_t i = 0; i < APRON_STOPS; i++) {
@@ -513,6 +531,7 @@ void staff_tend(struct apron *apron, struct apron_pad *pad)
 			apron->now < closure->until)
 			send_opening(apron, pad, closure);
 	}
+	unlock(apron, pad);
 }
 
 void staff_on_op(struct apron *apron, const struct apron_fact *fact)

@@ -11,7 +11,7 @@
 
 /* Let the port give its workers their keys. */
 void staff_hire(struct apron *apron, struct apron_port *port);
-/* Release and open what is due on this pad. */
+/* Release, open and unlock what is due on this pad. */
 void staff_tend(struct apron *apron, struct apron_pad *pad);
 /* Note an executed operation of the staff, granted or not, or a controller's
  * stop. */

@@ -60,6 +60,7 @@ struct station_pad {
 	bool is_occupied;
 	char aircraft[STATION_NAME_SIZE]; /* "": an object without a name */
 	bool by_air;                      /* the device has seen it fly */
+	bool is_unidentified;             /* its name is a guess, or missing */
 	bool is_home;                     /* its aircraft rests in a dock */
 	time_ms changed_at;
 	uint32_t broken_off;

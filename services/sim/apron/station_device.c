@@ -1,6 +1,6 @@
 /* sim/apron/station_device.c -- the pad driver of a station.
  *
- * It behaves like drivers/program with a sensor that reads the aircraft's name.
+ * It behaves like drivers/program with a sensor.
  * The device outlives the controller, and so does an order until its time is
  * over.
  */
@@ -183,6 +183,7 @@ static void device_pad_state(
 
 	out->is = pad->is_occupied ? PAD_OCCUPIED : PAD_EMPTY;
 	memcpy(out->aircraft, pad->aircraft, sizeof(out->aircraft));
+	out->is_unidentified = pad->is_unidentified;
 	out->by_air = pad->by_air;
 	out->is_home = pad->is_home && pad->is_occupied;
 	out->broken_off = pad->broken_off;

@@ -16,6 +16,42 @@
 #include "story.h"
 
 enum { JOBS_MAX = 64, LIMITS_SEEDS_MIN = 30 };
+enum { EXCUSES_FREE = 10, EXCUSES_ROUGH_FACTOR = 5 };
+
+/* The limits are for 1,000 flights or missions, and about twice what a long run
+ * has. */
+static const struct {
+	const char *text;
+	double max, missions_max;
+} excuses[APRON_EXCUSES] = {
+	[EXCUSE_UNREPORTED] = {"movements without a report: not measured, or "
+			       "lost with a disk",
+		99, 99},
+	[EXCUSE_MISTIMED] =
+		{"reports with a wrong time: not watched, or a wrong clock", 99,
+			99},
+	[EXCUSE_INCURSION] = {"cleared movements as incursions: the same, or "
+			      "after the staff's `unused`",
+		99, 99},
+	[EXCUSE_LATE_STOP] =
+		{"orders that ended late: the controller was off or cut off",
+			99, 99},
+	[EXCUSE_STOPPED_PAD] = {"movements on a stopped pad: too late to break "
+				"off, or without an order",
+		99, 99},
+	[EXCUSE_OCCUPIED_PAD] =
+		{"ordered descents onto something that has come meanwhile", 99,
+			99},
+	[EXCUSE_WITHDRAWAL] =
+		{"clearances withdrawn without a reason, after an outage", 99,
+			99},
+	[EXCUSE_NO_EMERGENCY] =
+		{"emergencies refused in the air: the ledger knew of no flight",
+			99, 99},
+	[EXCUSE_LONG_WAIT] =
+		{"waits of over 5 minutes in the air, each with a cause", 99,
+			99},
+};
 
 /* Memory that the processes share. */
 struct apron_jobs {
@@ -34,6 +70,8 @@ static void add(struct apron_tally *to, const struct apron_tally *from)
 	to->failed_seeds += from->failed_seeds;
 	for (size_t i = 0; i < APRON_RULES; i++)
 		to->broken[i] += from->broken[i];
+	for (size_t i = 0; i < APRON_EXCUSES; i++)
+		to->excused[i] += from->excused[i];
 	to->flights += from->flights;
 	to->as_planned += from->as_planned;
 	to->diverted += from->diverted;
@@ -90,6 +128,21 @@ static double percent_sent_to_field(const struct apron_tally *tally)
 	return percent(tally->in_field - tally->forced_down, tally->flights);
 }
 
+static double excuse_limit(const struct apron_tally *tally, size_t index)
+{
+	return tally->missions != 0 ? excuses[index].missions_max
+				    : excuses[index].max;
+}
+
+static void print_excuses(const struct apron_tally *tally)
+{
+	printf("excused: count, in 1,000 flights, limit\n");
+	for (size_t i = 0; i < APRON_EXCUSES; i++)
+		printf("%6" PRIu64 " %6.2f %5.1f  %s\n", tally->excused[i],
+			10 * percent(tally->excused[i], tally->flights),
+			excuse_limit(tally, i), excuses[i].text);
+}
+
 static void print_tally(const struct apron_tally *tally, bool has_table)
 {
 	if (tally->missions != 0)
@@ -124,6 +177,7 @@ static void print_tally(const struct apron_tally *tally, bool has_table)
 		percent(tally->sent, tally->flights) / 100,
 		percent(tally->refused, tally->sent),
 		percent(tally->queries, tally->simulated_ms) * 600);
+	print_excuses(tally);
 	printf("actions: %016" PRIx64 "\n", tally->actions);
 
 	for (unsigned i = 1; has_table && i <= APRON_RULES; i++)
@@ -168,6 +222,23 @@ static bool is_poor(const struct apron_tally *tally)
 	return false;
 }
 
+/* A small count varies much, so a few outcomes are always allowed. */
+static bool is_overexcused(const struct apron_tally *tally, double factor)
+{
+	for (size_t i = 0; i < APRON_EXCUSES; i++) {
+		double max = EXCUSES_FREE + factor * excuse_limit(tally, i) *
+						    (double)tally->flights /
+						    1000;
+
+		if ((double)tally->excused[i] <= max)
+			continue;
+		printf("POOR: %" PRIu64 " %s; the limit is %.0f\n",
+			tally->excused[i], excuses[i].text, max);
+		return true;
+	}
+	return false;
+}
+
 int apron_run_all(const struct apron_options *options)
 {
 	struct apron_jobs *shared = mmap(NULL, sizeof(*shared),
@@ -204,7 +275,9 @@ int apron_run_all(const struct apron_options *options)
 	print_tally(&tally, options->go_on);
 	if (has_crashed)
 		return RESULT_CRASH;
-	if (tally.failed_seeds != 0 || (!options->rough && is_poor(&tally)))
+	if (tally.failed_seeds != 0 || (!options->rough && is_poor(&tally)) ||
+		is_overexcused(
+			&tally, options->rough ? EXCUSES_ROUGH_FACTOR : 1))
 		return RESULT_WRONG;
 	/* A rare seed has so many troubles that little flies. */
 	return 100 * tally.voids > tally.seeds ? RESULT_VOID : RESULT_PASSED;

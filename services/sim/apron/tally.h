@@ -15,6 +15,20 @@ enum {
 	APRON_RULES = 12,
 };
 
+/* Outcomes that a rule excuses. Each has a limit (tally.c). */
+enum apron_excuse {
+	EXCUSE_UNREPORTED,
+	EXCUSE_MISTIMED,
+	EXCUSE_INCURSION,
+	EXCUSE_LATE_STOP,
+	EXCUSE_STOPPED_PAD,
+	EXCUSE_OCCUPIED_PAD,
+	EXCUSE_WITHDRAWAL,
+	EXCUSE_NO_EMERGENCY,
+	EXCUSE_LONG_WAIT,
+	APRON_EXCUSES
+};
+
 struct apron_options {
 	uint64_t seed, flights;
 	unsigned jobs;
@@ -30,6 +44,7 @@ struct apron_options {
 struct apron_tally {
 	uint64_t seeds, voids, failed_seeds;
 	uint64_t broken[APRON_RULES]; /* seeds that broke each rule */
+	uint64_t excused[APRON_EXCUSES];
 	uint64_t flights;
 	/* How flights ended: on an order on the booked pad, on an order on
 	 * another pad, by hand on a pad, and in a field. */

@@ -5,8 +5,11 @@
  */
 #include "trouble.h"
 
+#include <string.h>
+
 #include "ledger.h"
 #include "flyer.h"
+#include "phantom.h"
 #include "plan.h"
 #include "rules.h"
 #include "staff.h"
@@ -33,23 +36,50 @@ static struct view pad_name(const struct apron_pad *pad)
 
 /* ---- the staff, beside staff.c, and the authority ---- */
 
-static void set_crate(struct apron *apron, struct apron_pad *pad, time_ms until)
+static void set_object(
+	struct apron *apron, struct apron_pad *pad, time_ms until)
 {
-	story_add(apron, pad, NULL, "somebody %s the pad",
-		until != 0 ? "leaves a crate on" : "takes the crate off");
+	struct station_pad *device = pad->device;
+
 	pad->crate_until = until;
-	pad->troubled_at = pad->device->changed_at = apron->now;
-	pad->device->is_occupied = until != 0;
-	pad->device->by_air = false;
+	pad->changed_before = device->changed_at;
+	pad->troubled_at = device->changed_at = apron->now;
+	device->is_occupied = until != 0;
+	device->by_air = device->is_unidentified = false;
+	memset(device->aircraft, 0, sizeof(device->aircraft));
 	station_on_pads(&pad->port->station, apron->now);
+	if (until == 0)
+		return;
+
+	flyer_guess_name(apron, pad);
+	rules_on_object(apron, pad);
+	apron->staff_at = earlier_of(apron->staff_at, until);
+}
+
+static bool has_room(const struct apron *apron, const struct apron_pad *pad)
+{
+	return !pad->device->is_occupied &&
+	       apron->now >= pad->device->changed_at + 2 * STATION_SETTLE_MS;
 }
 
 static bool leave_crate(struct apron *apron, struct apron_pad *pad)
 {
-	if (pad->device->is_occupied ||
-		apron->now < pad->device->changed_at + 2 * STATION_SETTLE_MS)
+	if (!has_room(apron, pad))
 		return false;
-	set_crate(apron, pad, apron_some_time_later(apron));
+	story_add(apron, pad, NULL, "somebody leaves a crate on the pad");
+	set_object(apron, pad, apron_some_time_later(apron));
+	return true;
+}
+
+/* A sensor that cannot identify aircraft takes a person for the landing that
+ * its pad has ordered. */
+static bool pass_by(struct apron *apron, struct apron_pad *pad)
+{
+	if (!has_room(apron, pad) ||
+		(apron_ordered(apron, pad) == NULL && apron_chance(apron, 80)))
+		return false;
+	story_add(apron, pad, NULL, "a passer-by crosses the pad");
+	set_object(apron, pad, apron_later(apron, 1, 8));
 	return true;
 }
 
@@ -143,8 +173,11 @@ void trouble_step_staff(struct apron *apron)
 			struct apron_pad *pad = &apron->ports[i].pads[k];
 
 			if (pad->crate_until != 0 &&
-				apron->now >= pad->crate_until)
-				set_crate(apron, pad, 0);
+				apron->now >= pad->crate_until) {
+				story_add(apron, pad, NULL,
+					"the pad is empty again");
+				set_object(apron, pad, 0);
+			}
 			staff_tend(apron, pad);
 		}
 	}
@@ -262,6 +295,7 @@ static bool fly_by_program(struct apron *apron, struct apron_aircraft *aircraft)
 		return false;
 	story_add(apron, NULL, aircraft, "a plain program flies %s",
 		aircraft->name);
+	aircraft->fixed_version = landing->version;
 	aircraft->fixed_until = latest(apron->now, aircraft->done_at) +
 				apron_draw(apron, 30, 90) * SECOND_MS;
 	return true;
@@ -415,6 +449,34 @@ static bool land_by_hand(struct apron *apron, struct apron_pad *pad)
 	return true;
 }
 
+/* The aircraft has a later flight, for which its pilot has not asked yet. */
+static bool test_hover(struct apron *apron, struct apron_pad *pad)
+{
+	struct apron_aircraft *aircraft = pad->aircraft;
+
+	if (aircraft == NULL ||
+		apron->now < pad->device->changed_at + 2 * STATION_SETTLE_MS ||
+		(aircraft->phase == PHASE_IDLE
+				? aircraft->next.kind == FLIGHT_NONE
+				: aircraft->phase != PHASE_READY ||
+					  aircraft->ask_at != 0))
+		return false;
+	flyer_test_hover(apron, aircraft);
+	return true;
+}
+
+static bool leave_unasked(struct apron *apron, struct apron_pad *pad)
+{
+	struct apron_aircraft *aircraft = find_leaving(pad);
+
+	if (aircraft == NULL || aircraft->phase != PHASE_READY ||
+		aircraft->flight.kind != FLIGHT_PAIR ||
+		apron->now < pad->device->changed_at + 2 * STATION_SETTLE_MS)
+		return false;
+	flyer_leave_unasked(apron, aircraft);
+	return true;
+}
+
 static bool linger(struct apron *apron, struct apron_pad *pad)
 {
 	if (pad->aircraft == NULL || pad->aircraft->phase != PHASE_IDLE)
@@ -454,11 +516,11 @@ static bool report_falsely(struct apron *apron, struct apron_pad *pad)
 		third->port == aircraft->flight.from->port)
 		return false;
 
-	struct op_landed_v2 op = {port_name(third), pad_name(third),
-		.aircraft = view_text(aircraft->name),
+	struct op_landed op = {port_name(third), pad_name(third),
+		.aircraft = view_text(aircraft->name), .identified = 1,
 		.time = (uint64_t)apron->now};
 	LEDGER_SEND(apron, ledger_by_staff(apron, third->port), OP_LANDED,
-		op_landed_v2, &op);
+		op_landed, &op);
 	return true;
 }
 
@@ -537,12 +599,45 @@ static bool restart(struct apron *apron, struct apron_pad *pad)
 	return true;
 }
 
+void trouble_wipe(struct apron *apron, struct apron_port *port, time_ms until)
+{
+	station_disturb(&port->station, STATION_OFF, apron->now, until);
+	station_wipe(&port->station);
+	story_add_port(apron, port,
+		"the controller gets an empty disk, and is off for %.0f s",
+		seconds_until(apron, port->station.until[STATION_OFF]));
+	rules_on_wipe(apron, port);
+}
+
 static bool replace_disk(struct apron *apron, struct apron_pad *pad)
 {
-	disturb(apron, pad->port, STATION_OFF,
-		"the controller gets an empty disk, and is off");
-	station_wipe(&pad->port->station);
-	rules_on_wipe(apron, pad->port);
+	trouble_wipe(apron, pad->port, apron_some_time_later(apron));
+	return true;
+}
+
+/* The disk is lost right after one of the controller's next steps, such as
+ * between a measurement and its report. Steps are dense where much happens. */
+static bool lose_disk(struct apron *apron, struct apron_pad *pad)
+{
+	pad->port->wipe_in = (unsigned)apron_draw(apron, 1, 60);
+	return true;
+}
+
+/* The port of departure dies for minutes, before it can report the take-off. */
+static bool die_at_take_off(struct apron *apron, struct apron_pad *pad)
+{
+	if (pad->mover == NULL || pad->mover->phase != PHASE_STARTING)
+		return false;
+
+	time_ms until = apron_later(apron, 150, 360);
+	if (apron_chance(apron, 50)) {
+		trouble_wipe(apron, pad->port, until);
+		return true;
+	}
+	station_disturb(&pad->port->station, STATION_OFF, apron->now, until);
+	story_add_port(apron, pad->port, "the controller is off for %.0f s",
+		seconds_until(apron, until));
+	rules_on_disturbance(apron, pad->port);
 	return true;
 }
 
@@ -714,6 +809,12 @@ static const struct {
 	{step_clock, 35},
 	{restart, 50, true},
 	{replace_disk, 20},
+	{lose_disk, 40},
+	{die_at_take_off, 60},
+	{pass_by, 100},
+	{test_hover, 100},
+	{leave_unasked, 60},
+	{phantom_invent, 20},
 	{boot_with_wrong_clock, 15},
 	{cut_link, 50, true},
 	{spoil_link, 40, true},

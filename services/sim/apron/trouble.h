@@ -14,4 +14,7 @@ void trouble_step(struct apron *apron);
 /* Let the staff open, release and tidy pads. This is due at `staff_at`. */
 void trouble_step_staff(struct apron *apron);
 
+/* Kill the port's controllers, which start at `until` with empty disks. */
+void trouble_wipe(struct apron *apron, struct apron_port *port, time_ms until);
+
 #endif

@@ -18,6 +18,7 @@
 #include "contract/governance/approvals.h"
 #include "contract/rule_changes.h"
 #include "contract/state/aircraft.h"
+#include "contract/state/itinerary.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
 #include "contract/state/restriction.h"
@@ -58,6 +59,8 @@ WRAPPED(op_release_stop_apply);
 WRAPPED(op_request_clearance_apply);
 WRAPPED(op_close_pad_apply);
 WRAPPED(op_open_pad_apply);
+WRAPPED(op_landed_apply);
+WRAPPED(op_departed_apply);
 
 /* ---- a flight that the ledger does not know ---- */
 
@@ -218,6 +221,9 @@ enum refusal __wrap_op_declare_emergency_apply(
 		return REFUSAL_GROUNDED;
 
 	enum refusal code = __real_op_declare_emergency_apply(context, op);
+	if (bug_planted() == BUG_MADE_UP && code == REFUSAL_GRANTED)
+		flight_note_seen(
+			state, reservation_find(state, &context->reservation));
 	if (bug_planted() == BUG_LONG_EMERGENCY && code == REFUSAL_GRANTED) {
 		index = reservation_find(state, &context->reservation);
 		struct reservation *self = reservation_begin_edit(state, index);
@@ -447,6 +453,40 @@ enum refusal __wrap_op_close_pad_apply(
 			view_equal(record.pad, op->pad))
 			(void)divert(state, reservation_find(state, &record.id),
 				NULL, &context->cause);
+	}
+	return code;
+}
+
+/* ---- the ledger guesses which flight a movement belongs to ---- */
+
+enum refusal __wrap_op_landed_apply(
+	struct op_context *context, const struct op_landed *op)
+{
+	struct op_landed read = *op;
+
+	if (bug_planted() == BUG_PASSER_BY)
+		read.identified = 1;
+	return __real_op_landed_apply(context, &read);
+}
+
+enum refusal __wrap_op_departed_apply(
+	struct op_context *context, const struct op_departed *op)
+{
+	enum refusal code = __real_op_departed_apply(context, op);
+	struct state *state = context->state;
+
+	if (bug_planted() != BUG_TEST_HOVER || code != REFUSAL_GRANTED ||
+		op->lock != 0)
+		return code;
+
+	uint32_t next = itinerary_next_leg(state, op->aircraft);
+	if (next != TABLE_NONE &&
+		reservation_at(state, next)->state == RESERVATION_CONFIRMED &&
+		reservation_at(state, next)->movement == MOVEMENT_DEPARTURE) {
+		reservation_set_state(
+			state, next, RESERVATION_CONTINGENT, &context->cause);
+		reservation_end(
+			state, next, RESERVATION_RELEASED, &context->cause);
 	}
 	return code;
 }

@@ -87,6 +87,11 @@
 	X(PORT_DIVERTS, "port-diverts",                                        \
 		"a port moves a landing in the air, and its pad is free for "  \
 		"others")                                                      \
-	X(OPEN_ALL, "open-all", "the end of the wind also ends a repair")
+	X(OPEN_ALL, "open-all", "the end of the wind also ends a repair")      \
+	X(PASSER_BY, "passer-by", "a passer-by ends a flight in the air")      \
+	X(TEST_HOVER, "test-hover", "a test hover uses up a later flight")     \
+	X(MADE_UP, "made-up",                                                  \
+		"made-up emergencies count as those of flights that were "     \
+		"seen")
 
 #endif

@@ -140,7 +140,7 @@ static void lift_off(struct island *island, struct island_aircraft *aircraft)
 	if (pad != NULL)
 		flyer_move(apron, twin, pad, false, true);
 	twin->phase = PHASE_CRUISING;
-	twin->waited_ms = twin->record.stayed_at = 0;
+	twin->waited_ms = 0;
 	/* An emergency outlasts a stop that the port has not heard. */
 	const struct apron_booking *landing = island_landing(island, aircraft);
 	twin->record.has_emergency &=
