@@ -11,6 +11,14 @@ one connection each, send 120 requests per second for SECONDS. Each window of
 the pad gets ten requests, and must have exactly one winner. Busy port:
 clearances at a port with 992 reservations, while 73 change each second.
 
+    run/bench.sh orders [SAMPLES [TAKEOVERS]]
+
+The default network has a booked port behind a link of 100 ms, while other
+companies book at a city's rate. Landing: the time from the final request to the
+pad's `land`. Stop: from the final `stop_pad` to the pad's `stop`. Standby: from the
+death of the controller in service to the other one's `land`, for an aircraft that
+asks at that moment.
+
 Prints one line of JSON for each benchmark. PERCH_BIN: directory of the
 programs.
 """
@@ -20,9 +28,10 @@ import json
 import sys
 import time
 
+import field
 import signer
 from busy_port import Changes
-from cluster import Cluster, until
+from cluster import BIN, Cluster, until
 from machine import end_on_signals
 from pyclient import open_envelope, pack, unpack
 
@@ -36,6 +45,9 @@ PADS = [
 ]
 RATE, CONTENDERS, TRAFFIC = 120, 10, 47
 RESERVATIONS, CHANGES = 992, 73
+LINK_MS = 100  # the round trip
+# The odd part spreads the requests over the controller's second between two proofs.
+APART_S = 2.15
 
 
 def quantiles(name, took, **more):
@@ -212,8 +224,97 @@ def contest(cluster, seconds):
         one.close()
 
 
+class Landing:
+    """A landing whose aircraft stays in the air, at a port of field.py."""
+
+    def __init__(self, net, port, pad):
+        self.net, self.place, self.stops = net, {"port": port, "pad": pad}, 0
+        start = signer.now_ms() + 3000
+        slot = {"aircraft": "JA" + pad.upper(), "movement": 2, "end": start + 3000000}
+        (self.id,), _ = net.submit(field.reservation(port, pad, start, **slot))
+        until(lambda: signer.now_ms() > start, 5, "the window begins")
+
+    def time_order(self, controller, order, *op, **more):
+        """Send an operation. Return when it was final, and when the pad got the order."""
+        sent = signer.now_ms()
+        _, final = self.net.submit(op, **more)
+        row = controller.wait(sent, event="order", order=order, pad=self.place["pad"])
+        return final, row["time"]
+
+    def request(self, controller):
+        request = {"reservation": self.id, "movement": 2, **self.place}
+        return self.time_order(controller, "land", "op_request_clearance", request)
+
+    def stop(self, controller):
+        stop = {"reason": "at work", **self.place}
+        return self.time_order(controller, "abort", "op_stop_pad", stop, signer=controller.port)
+
+    def release(self):
+        """End the last stop. The port has no others, so their numbers are consecutive."""
+        self.stops += 1
+        release = "op_release_stop", {"number": self.stops, **self.place}
+        self.net.submit(release, signer=self.place["port"])
+
+
+def start_computer(net, port, name):
+    """The simulated aircraft would land only at the end of their long clearances."""
+    data = net.cluster.base / name
+    data.mkdir(exist_ok=True)
+    options = "--standby", "--data", data, "--sim-late", "JA", "--clearance", "290s"
+    return net.controller(port, LINK_MS, name=name, options=options)
+
+
+def land_and_stop(net, controller, samples):
+    landing, took = Landing(net, controller.port, "b"), {"land": [], "stop": []}
+    for _ in range(samples):
+        for order, step in ("land", landing.request), ("stop", landing.stop):
+            time.sleep(APART_S)
+            final, ordered = step(controller)
+            took[order].append(ordered - final)
+        landing.release()
+    quantiles("final_request_to_land", took["land"], link_ms=LINK_MS)
+    quantiles("final_stop_to_stop", took["stop"], link_ms=LINK_MS)
+    return landing
+
+
+def take_over(net, serving, landing, takeovers):
+    took = []
+    for i in range(takeovers):
+        standby = start_computer(net, serving.port, f"standby{i}")
+        standby.wait(event="role", code="standby")
+        standby.wait(event="synced", synced=True)
+
+        process = net.cluster.processes.pop(serving.name)
+        process.kill()
+        died_at = signer.now_ms()
+        process.wait()
+        took.append(landing.request(standby)[1] - died_at)
+
+        landing.stop(standby)
+        landing.release()
+        serving = standby
+    quantiles("death_to_standbys_land", took, link_ms=LINK_MS)
+
+
+def orders(samples=30, takeovers=3):
+    with field.running(BIN) as net:
+        first = start_computer(net, net.port(is_booked=True), "first")
+        first.wait(event="readiness", code="ready")
+
+        def work():
+            landing = land_and_stop(net, first, samples)
+            take_over(net, first, landing, takeovers)
+            return {}
+
+        print(json.dumps({"name": "other_companies", **net.beside_city(work)}))
+
+
 def main():
     end_on_signals()
+    if sys.argv[1:2] == ["orders"]:
+        orders(*map(int, sys.argv[2:]))
+        return
+
     samples = int(sys.argv[1]) if len(sys.argv) > 1 else 300
     seconds = float(sys.argv[2]) if len(sys.argv) > 2 else 20
 

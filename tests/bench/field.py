@@ -1,4 +1,5 @@
-"""tests/bench/field.py -- a default network with ports behind slow links, for ports.py.
+"""tests/bench/field.py -- a default network with ports behind slow links, for ports.py
+and clearance.py.
 
 Only the controllers are behind a relay. Nodes, evaluator and operators are not.
 """
@@ -27,18 +28,19 @@ HEADER_BYTES = 52  # of IPv4 and TCP, in each packet
 class Controller:
     """The controller of a port. It ends with the cluster."""
 
-    def __init__(self, cluster, port):
-        self.cluster, self.port, self.pid = cluster, port, cluster.processes[port].pid
+    def __init__(self, cluster, port, name):
+        self.cluster, self.port, self.name = cluster, port, name
+        self.pid = cluster.processes[name].pid
 
     def rows(self, **fields):
-        return self.cluster.log_rows(self.port, **fields)
+        return self.cluster.log_rows(self.name, **fields)
 
-    def wait(self, **fields):
+    def wait(self, since=0, **fields):
         def rows():
             network.check_alive(self.cluster)
-            return self.rows(**fields)
+            return [row for row in self.rows(**fields) if row["time"] >= since]
 
-        return machine.until(rows, f"{self.port} prints {fields}", pause_s=0.2)[0]
+        return machine.until(rows, f"{self.name} prints {fields}", pause_s=0.2)[0]
 
     def cut_off_percent(self, begin, end):
         return cut_off_percent(self.rows(event="synced"), begin, end)
@@ -135,16 +137,18 @@ class Field:
         assert library.exists(), f"there is no {library.name}; run/build.sh bench builds it"
         return "env", f"LD_PRELOAD={library}", f"PERCH_VIA={self.relays[round_trip_ms]}"
 
-    def controller(self, port, round_trip_ms=0, world=None):
-        """Start a controller. Aircraft fly between the ports of one simulated world."""
+    def controller(self, port, round_trip_ms=0, world=None, name=None, options=()):
+        """Start a controller. Aircraft fly between the ports of one simulated world.
+        A port's second controller needs a `name`."""
+        name = name or port
         command = network.command(
             self.cluster,
             *("perch-controller", "--json", "--port", port, "--evaluator", self.evaluator),
             *("--key", network.key_file(self.cluster, port), "--driver", "sim"),
-            *("--sim-world", self.cluster.dir / f"{world or port}.world"),
+            *("--sim-world", self.cluster.dir / f"{world or port}.world", *options),
         )
-        self.cluster.start(port, *(self.via(round_trip_ms) if round_trip_ms else ()), *command)
-        return Controller(self.cluster, port)
+        self.cluster.start(name, *(self.via(round_trip_ms) if round_trip_ms else ()), *command)
+        return Controller(self.cluster, port, name)
 
     def beside_city(self, work):
         """Return the fields of work(), while other companies book at a city's rate."""

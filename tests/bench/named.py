@@ -26,6 +26,9 @@ BENCHMARKS = {
     "clearance": Benchmark(
         "[SAMPLES [SECONDS]]", "time until a clearance is final", ["clearance.py"]
     ),
+    "orders": Benchmark(
+        "[SAMPLES [TAKEOVERS]]", "time until a pad gets land or stop", ["clearance.py", "orders"]
+    ),
     "airway": Benchmark(
         "[TURNS [NODES]]", "time that perch-airway adds to a reservation", ["airway.py"]
     ),
